@@ -14,25 +14,32 @@
 (*  - a group that is asked takes a checkpoint if it has executed anything new, *)
 (*    else it writes its state record again if that is what keeps the file;     *)
 (*  - a checkpoint that failed is tried again after a time;                     *)
-(*  - state records may take one file more than ops; before that is full, what  *)
-(*    no checkpoint covers is moved out of the oldest file, with another file;  *)
+(*  - state records may take one file more than ops; what lets the oldest file  *)
+(*    go is never refused: a state record that it waits for, and what is moved; *)
+(*  - what no checkpoint covers is moved out of the oldest file when ops have   *)
+(*    begun their last file and a quarter of the log is of no use, and at the   *)
+(*    latest before the file of the state records is full;                      *)
 (*  - a group that is gone keeps no file once the checkpoint of its keeper,     *)
 (*    group 1, covers the removal; until then the keeper is asked for it.       *)
 (* Abstractions, each of which a finer system refines:                          *)
 (*  - what is appended is flushed at once, ops and state records have one size; *)
 (*    there is no crash, no rot, no view change: Journal and JournalGroups;     *)
-(*  - each op in the log can commit: the other replicas are there;              *)
+(*  - each op in the log can commit, but those that Cut counts;                 *)
+(*  - Files stands for whichever bound the log comes to first: that of its      *)
+(*    files, of its index, of its disk;                                         *)
 (*  - snapshot and pairing are one step, the beginning another; a failure is    *)
 (*    that of either;                                                           *)
 (*  - a checkpoint is due by bytes, too, so that a machine holds little in      *)
 (*    memory: not for the sake of the log, so it is left out.                   *)
-(* With more groups than Room - 1 the reserve is too small: Progress fails, as  *)
-(* a test of the Go model shows.  JournalGroups keeps a slot for each group.    *)
+(* A log is too small if what never commits and a state record of each group    *)
+(* take more than three quarters of all its files but one: Progress may fail    *)
+(* then, as a test of the Go model shows.                                       *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS Groups,   \* Number of groups; group 1 is the keeper.
           MaxOp,    \* Requests that are offered to group 1,
           OtherOp,  \* ... and to each other group.
+          Cut,      \* The last ops of group 2 that never commit, as after a view change.
           Removal,  \* Op of group 1 that removes group 2; 0: none.
           Room,     \* Records that a file has room for.
           Files,    \* Files that ops may take.
@@ -49,6 +56,8 @@ BugNames ==
       "no_reserve_for_state",       \* R17: state records have the files that ops have
       "ops_in_reserve",             \* R17: ops go on in a file that state records have begun
       "nothing_moved",              \* R17: what no checkpoint covers stays in the oldest file
+      "moves_only_in_reserve",      \* R17: ... until state records fill their file
+      "awaited_state_refused",      \* R17: the record that lets a file go finds the log full
       "wait_counts_ops",            \* R17: a failed checkpoint waits for the next op
       "released_before_state_record", \* R17: ... above the new base
       "gone_group_kept",            \* R17: a group that is gone keeps its files for ever
@@ -56,6 +65,7 @@ BugNames ==
       "gone_too_early" }            \* R17: its files go before that checkpoint
 ASSUME /\ {MaxOp, OtherOp, Removal, MaxFail} \subseteq Nat
        /\ {Groups, Room, Every, Half, Queue} \subseteq Nat \ {0} /\ Files \in Nat \ {0, 1}
+       /\ Cut \in 0..OtherOp
        /\ Removal > 0 => Groups > 1
        /\ Every <= Half \* Else it is full before one is due.
        /\ Bugs \subseteq BugNames
@@ -82,6 +92,7 @@ Keeper == 1
 Asks == {"checkpoint", "state"}
 Bug(b) == b \in Bugs
 Offered(g) == IF g = Keeper THEN MaxOp ELSE OtherOp
+Commits(g) == IF g = 2 THEN OtherOp - Cut ELSE Offered(g)
 
 -----------------------------------------------------------------------------
 \* The files.
@@ -95,11 +106,8 @@ Last(fs) == fs[Len(fs)]
 Fits(fs, limit) == Len(Last(fs)) < Room \/ Len(fs) < limit
 Put(fs, x) == IF Len(Last(fs)) < Room THEN [fs EXCEPT ![Len(fs)] = Append(@, x)]
               ELSE Append(fs, <<x>>)
-StateFiles == IF Bug("no_reserve_for_state") THEN Files
-              ELSE IF moved THEN Files + 2 ELSE Files + 1
 OpFits == /\ Fits(files, Files)
           /\ Len(files) <= Files \/ Bug("ops_in_reserve")
-StateFits == Fits(files, StateFiles)
 
 \* What keeps the oldest file of fs.  The log knows of each group up to which op it may go
 \* and whether it is gone; no boot asks for a departed group.
@@ -107,9 +115,10 @@ Known == [released |-> released, gone |-> gone]
 Departed(known, g) ==
     /\ known.gone[g] /\ ~Bug("gone_group_kept")
     /\ known.released[Keeper] >= Removal \/ Bug("gone_too_early")
-Uncovered(fs, known, x) ==
-    /\ x.kind = "op" /\ ~Departed(known, x.group) /\ ~Has(Tail(fs), x)
+Needed(known, x) ==
+    /\ x.kind = "op" /\ ~Departed(known, x.group)
     /\ known.gone[x.group] \/ x.op > known.released[x.group]
+Uncovered(fs, known, x) == Needed(known, x) /\ ~Has(Tail(fs), x)
 NeedsCheckpoint(fs, known, g) ==
     \E i \in 1..Len(fs[1]) : fs[1][i].group = g /\ Uncovered(fs, known, fs[1][i])
 NeedsState(fs, known, g) ==
@@ -124,13 +133,20 @@ Keeps(fs, known, g) ==
 \* Nothing keeps the oldest file.
 Goes(fs, known) == Len(fs) > 1 /\ \A g \in Group : ~Keeps(fs, known, g)
 
-\* Soon not even a state record will find room.  Then what keeps the oldest file is written
-\* again at the head; a state record is not, its group is asked for another.
-Tight(fs) == Len(fs) > Files /\ 2 * Len(Last(fs)) > Room
+\* Soon no op will find room though the log needs little of what it has, or not even a state
+\* record will.  Then what keeps the oldest file is written again at the head; a state record is
+\* not, its group is asked for another.
+NeededOps(fs, known) ==
+    Cardinality({ x \in UNION { { fs[i][j] : j \in 1..Len(fs[i]) } : i \in 1..Len(fs) } :
+                    Needed(known, x) })
+Sparse(fs, known) == 4 * (NeededOps(fs, known) + Groups) <= 3 * (Len(fs) - 1) * Room
+Tight(fs, known) ==
+    \/ Len(fs) >= Files /\ Sparse(fs, known) /\ ~Bug("moves_only_in_reserve")
+    \/ Len(fs) > Files /\ 2 * Len(Last(fs)) > Room
 RECURSIVE Move(_, _, _)
 Move(fs, known, i) ==
     IF i > Len(fs[1]) THEN fs
-    ELSE IF Uncovered(fs, known, fs[1][i]) /\ Fits(fs, Files + 2)
+    ELSE IF Uncovered(fs, known, fs[1][i])
          THEN Move(Put(fs, fs[1][i]), known, i + 1) ELSE Move(fs, known, i + 1)
 
 \* What the log asks group g for: it is more than half full.  Where a group is gone, its keeper
@@ -142,6 +158,12 @@ AsksOf(fs, known, g) ==
             /\ \E h \in Group : known.gone[h] /\ Needs(fs, known, h) # {}
          THEN {"checkpoint"} ELSE {}
 
+\* A group that the oldest file waits for may go beyond the bound: its record is the way out.
+StateFits(g) ==
+    IF Bug("no_reserve_for_state") THEN Fits(files, Files)
+    ELSE \/ Fits(files, Files + 1)
+         \/ AsksOf(files, Known, g) # {} /\ ~Bug("awaited_state_refused")
+
 \* What becomes of files when the log is looked at: the oldest go, or what keeps the oldest is
 \* moved; the groups that keep it then are asked.  A look needs no step of its own: nothing is
 \* appended before it, and what the groups do meanwhile they might have done before.
@@ -150,7 +172,8 @@ AsksOf(fs, known, g) ==
 RECURSIVE Looked(_, _, _)
 Looked(fs, known, was) ==
     IF Goes(fs, known) THEN Looked(Tail(fs), known, FALSE)
-    ELSE IF Tight(fs) /\ ~was /\ ~Bug("nothing_moved") THEN Looked(Move(fs, known, 1), known, TRUE)
+    ELSE IF Tight(fs, known) /\ ~was /\ ~Bug("nothing_moved")
+    THEN Looked(Move(fs, known, 1), known, TRUE)
     ELSE [files |-> fs, moved |-> was, asked |-> [g \in Group |-> AsksOf(fs, known, g)]]
 LookAt(fs, known) ==
     \E log \in {Looked(fs, known, moved)} :
@@ -169,7 +192,7 @@ Refuses ==
 -----------------------------------------------------------------------------
 \* A node takes no op while records are held, or too far above a checkpoint: its state
 \* record must fit into a file.
-Held == \E g \in Group : stored[g] < head[g] \/ (owes[g] /\ ~StateFits)
+Held == \E g \in Group : stored[g] < head[g] \/ (owes[g] /\ ~StateFits(g))
 Full(g) == Held \/ head[g] > base[g] + Half
 Init ==
     /\ head = [g \in Group |-> 0] /\ stored = head
@@ -205,7 +228,7 @@ StoreHeld(g) ==
 \* Go: model/logspace refuse; impl/replica logLane.tick, Storage.appendLog.
 Refuse ==
     /\ \E g \in Group : \/ stored[g] < head[g] /\ ~OpFits
-                        \/ owes[g] /\ ~StateFits
+                        \/ owes[g] /\ ~StateFits(g)
     /\ UNCHANGED <<head, stored, commit, base, running, waits, owes, released, gone, fails>>
     /\ Refuses
     /\ <<files, moved, asked>>' # <<files, moved, asked>>
@@ -215,7 +238,7 @@ Refuse ==
 \* Go: model/logspace execute; impl/replica Host.executed, Storage.Forget.
 Due(g, k) == running[g] = 0 /\ ~waits[g] /\ k >= base[g] + Every
 Execute(g) ==
-    /\ ~gone[g] /\ commit[g] < stored[g]
+    /\ ~gone[g] /\ commit[g] < stored[g] /\ commit[g] < Commits(g)
     /\ commit' = [commit EXCEPT ![g] = @ + 1]
     /\ LET op == commit[g] + 1
            removes == g = Keeper /\ op = Removal
@@ -277,7 +300,7 @@ EndWait(g) ==
 \* the log may go up to the checkpoint.
 \* Go: model/logspace writeState; impl/replica Storage.storeState, Storage.release.
 WriteState(g) ==
-    /\ owes[g] /\ StateFits
+    /\ owes[g] /\ StateFits(g)
     /\ owes' = [owes EXCEPT ![g] = FALSE]
     /\ released' = [released EXCEPT ![g] = base[g]]
     /\ UNCHANGED <<head, stored, commit, base, running, waits, gone, fails>>
@@ -322,10 +345,14 @@ LogKnown ==
     \A g \in Group : Wanted(g) =>
         Has(files, State(g)) \/ \A k \in 1..stored[g] : Has(files, Op(g, k))
 
+\* ReserveKept, R17: the ops that the log needs fit into the files of ops, so that moving them
+\* together makes room for the state record of a view change.  Mutant ops_in_reserve breaks it.
+ReserveKept == NeededOps(files, Known) <= Files * Room
+
 \* Progress, R17: every request that is offered is executed, for the log has room again.
 \* Mutants due_only_when_executed, asks_at_flushes_only, asks_at_files_only,
-\* state_not_repeated, no_reserve_for_state, ops_in_reserve, nothing_moved, wait_counts_ops,
-\* gone_group_kept and gone_asks_nobody break it.
-Done(g) == gone[g] \/ commit[g] = Offered(g)
+\* state_not_repeated, no_reserve_for_state, nothing_moved, moves_only_in_reserve,
+\* awaited_state_refused, wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
+Done(g) == gone[g] \/ commit[g] = Commits(g)
 Progress == \A g \in Group : ~Done(g) ~> Done(g)
 =============================================================================

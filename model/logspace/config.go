@@ -13,7 +13,7 @@ const (
 	FailMax = 9
 
 	// moveFiles are those that only state records and what is moved may take.
-	moveFiles = 2
+	moveFiles = 4
 )
 
 // Config holds the constants of LogSpace.tla. Bounds are guards of the actions.
@@ -22,6 +22,8 @@ type Config struct {
 	Groups int
 	// MaxOp are the requests that are offered to the keeper, OtherOp those to each other group.
 	MaxOp, OtherOp int
+	// Cut is how many ops of the second group, its last, never commit.
+	Cut int
 	// Removal is the keeper's op that removes the second group; 0 if none does.
 	Removal int
 	// Room is how many records a file has room for, Files how many files ops may take.
@@ -45,6 +47,7 @@ func (c Config) Validate() error {
 		{"Groups", c.Groups, 1, GroupsMax},
 		{"MaxOp", c.MaxOp, 0, OpMax},
 		{"OtherOp", c.OtherOp, 0, OpMax},
+		{"Cut", c.Cut, 0, c.OtherOp},
 		{"Removal", c.Removal, 0, OpMax},
 		{"Room", c.Room, 1, RoomMax},
 		{"Files", c.Files, 2, FilesMax},

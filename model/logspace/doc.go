@@ -15,12 +15,13 @@
 // # What it never does
 //
 // It knows no crash, no flush and no view: what is appended is there. Every op in the log can
-// commit. It imports no package under impl.
+// commit, but those of [Config].Cut. It imports no package under impl.
 //
 // # Invariants
 //
 //   - BodiesStay: the log has each op that no checkpoint covers.
 //   - LogKnown: a boot finds the whole log, in a state record or in ops.
+//   - ReserveKept: the ops that the log needs fit into the files of ops.
 //
 // # Labels and canonical text
 //

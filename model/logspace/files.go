@@ -21,16 +21,17 @@ func (m *machine) opFits(s *State) bool {
 		(int(s.Files.Count) <= m.Files || m.bugs.has(OpsInReserve))
 }
 
-// stateFits is LogSpace!StateFits: there is room for a state record.
-func (m *machine) stateFits(s *State) bool {
-	limit := m.Files + 1
-	switch {
-	case m.bugs.has(NoReserveForState):
-		limit = m.Files
-	case s.Moved:
-		limit++
+// stateFits is LogSpace!StateFits: there is room for a state record of group g.
+func (m *machine) stateFits(s *State, g uint8) bool {
+	if m.bugs.has(NoReserveForState) {
+		return m.fits(&s.Files, m.Files)
 	}
-	return m.fits(&s.Files, limit)
+	if m.fits(&s.Files, m.Files+1) {
+		return true
+	}
+	now := *s
+	m.ask(&now)
+	return now.Group[g].Asked != Asks{} && !m.bugs.has(AwaitedStateRefused)
 }
 
 // covered says that a checkpoint of the keeper covers the removal.
@@ -42,13 +43,14 @@ func (m *machine) departed(s *State, g uint8) bool {
 		!m.bugs.has(GoneGroupKept)
 }
 
-// uncovered is LogSpace!Uncovered: record x of the oldest file is an op that neither a
-// checkpoint covers nor a copy behind.
-func (m *machine) uncovered(s *State, x Record) bool {
+// needed is LogSpace!Needed: record x is an op that no checkpoint covers.
+func (m *machine) needed(s *State, x Record) bool {
 	g := &s.Group[x.Group]
-	return !x.IsState && !m.departed(s, x.Group) && !s.Files.has(1, x) &&
-		(g.Gone || x.Op > g.Released)
+	return !x.IsState && !m.departed(s, x.Group) && (g.Gone || x.Op > g.Released)
 }
+
+// uncovered is LogSpace!Uncovered: record x of the oldest file is needed, and has no copy behind.
+func (m *machine) uncovered(s *State, x Record) bool { return m.needed(s, x) && !s.Files.has(1, x) }
 
 // needs is LogSpace!Needs: what group g must do for the oldest file to go.
 func (m *machine) needs(s *State, g uint8) (needs Asks) {
@@ -79,15 +81,31 @@ func (f *Files) drop() {
 	f.Each[f.Count] = File{}
 }
 
-// tight is LogSpace!Tight: soon not even a state record will find room.
-func (m *machine) tight(f *Files) bool {
-	return int(f.Count) > m.Files && 2*f.last().count() > m.Room
+// neededOps is LogSpace!NeededOps: how many ops the log needs, their copies not counted.
+func (m *machine) neededOps(s *State) (n int) {
+	for i, file := range s.Files.Each[:s.Files.Count] {
+		for _, x := range file[:file.count()] {
+			if m.needed(s, x) && !s.Files.has(i+1, x) {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// tight is LogSpace!Tight: soon no op will find room though the log needs little of what it has,
+// or not even a state record will.
+func (m *machine) tight(s *State) bool {
+	files, last := int(s.Files.Count), s.Files.last().count()
+	sparse := 4*(m.neededOps(s)+m.Groups) <= 3*(files-1)*m.Room
+	return files >= m.Files && sparse && !m.bugs.has(MovesOnlyInReserve) ||
+		files > m.Files && 2*last > m.Room
 }
 
 // move is LogSpace!Move: what keeps the oldest file is written again at the head.
 func (m *machine) move(s *State) {
 	for _, x := range s.Files.Each[0] {
-		if x.Group > 0 && m.uncovered(s, x) && m.fits(&s.Files, m.Files+moveFiles) {
+		if x.Group > 0 && m.uncovered(s, x) {
 			m.put(&s.Files, x)
 		}
 	}
@@ -102,7 +120,7 @@ func (m *machine) look(s *State) {
 			s.Files.drop()
 			s.Moved = false
 			continue
-		case m.tight(&s.Files) && !s.Moved && !m.bugs.has(NothingMoved):
+		case m.tight(s) && !s.Moved && !m.bugs.has(NothingMoved):
 			m.move(s)
 			s.Moved = true
 			continue

@@ -16,6 +16,7 @@ func (m *machine) invariants() []explore.Property[State] {
 	}{
 		{"BodiesStay", m.bodiesStay},
 		{"LogKnown", m.logKnown},
+		{"ReserveKept", m.reserveKept},
 	} {
 		all = append(all, explore.Property[State]{
 			Name: p.name, Check: func(s State) error { return p.check(&s) },
@@ -56,6 +57,14 @@ func (m *machine) logKnown(s *State) error {
 		if op := m.missing(s, g, 0); op > 0 && !s.Files.has(0, stateOf(g)) {
 			return fmt.Errorf("op %d of group %d is not in the log, nor is a state record", op, g)
 		}
+	}
+	return nil
+}
+
+// reserveKept is LogSpace!ReserveKept: the ops that the log needs fit into the files of ops.
+func (m *machine) reserveKept(s *State) error {
+	if needed := m.neededOps(s); needed > m.Files*m.Room {
+		return fmt.Errorf("the log needs %d ops, and their files hold %d", needed, m.Files*m.Room)
 	}
 	return nil
 }

@@ -44,8 +44,8 @@ func (m *machine) owed(s *State, a Action) bool {
 
 // Progress is LogSpace!Progress: every request that is offered is executed. Mutants
 // due_only_when_executed, asks_at_flushes_only, asks_at_files_only, state_not_repeated,
-// no_reserve_for_state, ops_in_reserve, nothing_moved, wait_counts_ops, gone_group_kept and
-// gone_asks_nobody break it.
+// no_reserve_for_state, nothing_moved, moves_only_in_reserve, awaited_state_refused,
+// wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func Progress(c Config) (properties []explore.LeadsTo[State]) {
@@ -62,5 +62,5 @@ func Progress(c Config) (properties []explore.LeadsTo[State]) {
 
 // done is LogSpace!Done: nothing is owed to the clients of a group.
 func (m *machine) done(s *State, g uint8) bool {
-	return s.Group[g].Gone || int(s.Group[g].Commit) == m.offered(g)
+	return s.Group[g].Gone || int(s.Group[g].Commit) == m.commits(g)
 }

@@ -2,7 +2,6 @@ package logspace_test
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -24,6 +23,10 @@ var bounds = map[string]config{
 	"":     {Groups: 1, MaxOp: 6, Room: 2, Files: 2, Every: 2, Half: 4, Queue: 2, MaxFail: 1},
 	"due":  {Groups: 1, MaxOp: 4, Room: 3, Files: 3, Every: 1, Half: 1, Queue: 1, MaxFail: 1},
 	"idle": {Groups: 2, MaxOp: 1, OtherOp: 3, Room: 3, Files: 2, Every: 1, Half: 1, Queue: 1},
+	"cut":  {Groups: 2, MaxOp: 3, OtherOp: 1, Cut: 1, Room: 2, Files: 3, Every: 1, Half: 1, Queue: 1},
+	"awaited": {
+		Groups: 2, MaxOp: 3, OtherOp: 1, Room: 2, Files: 2, Every: 2, Half: 3, Queue: 1,
+	},
 	"gone": {
 		Groups: 2, MaxOp: 3, OtherOp: 1, Removal: 1, Room: 3, Files: 2, Every: 1, Half: 1, Queue: 1,
 	},
@@ -45,7 +48,8 @@ func live(t *testing.T, c config) *explore.Liveness[state, action] {
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, depth int }{
-		"": {8389, 34}, "due": {1505, 22}, "idle": {16889, 26}, "gone": {3475, 22},
+		"": {8506, 31}, "due": {1505, 22}, "idle": {17387, 27}, "gone": {3444, 22},
+		"cut": {4805, 22}, "awaited": {14503, 30},
 	} {
 		t.Run("space-"+bound, func(t *testing.T) {
 			t.Parallel()
@@ -79,8 +83,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 	leaves.OtherOp, leaves.Removal = 2, 1
 	keeper := leaves
 	keeper.MaxOp, keeper.OtherOp, keeper.Every, keeper.Half = 2, 3, 3, 3
-	// Its graph is large: TestOpsInTheReserveLeaveNoRoomForAStateRecord has the way there.
-	caught := map[logspace.Bug]bool{logspace.OpsInReserve: true}
+	caught := map[logspace.Bug]bool{}
 	for _, tc := range []struct {
 		bug      logspace.Bug
 		bound    config
@@ -92,7 +95,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{logspace.AsksAtFilesOnly, one(4), "Progress", 12},
 		{logspace.StateNotRepeated, bounds["idle"], "Progress", 14},
 		{logspace.NoReserveForState, one(4), "Progress", 10},
-		{logspace.NothingMoved, one(5), "Progress", 15},
+		{logspace.OpsInReserve, one(5), "ReserveKept", 11},
+		{logspace.NothingMoved, bounds["cut"], "Progress", 13},
+		{logspace.MovesOnlyInReserve, bounds["cut"], "Progress", 13},
+		{logspace.AwaitedStateRefused, bounds["awaited"], "Progress", 13},
 		{logspace.WaitCountsOps, fails, "Progress", 6},
 		{logspace.ReleasedBeforeStateRecord, early, "LogKnown", 6},
 		{logspace.GoneGroupKept, bounds["gone"], "Progress", 13},
@@ -122,40 +128,13 @@ func TestEachMutantIsCaught(t *testing.T) {
 	assert.Len(t, caught, len(logspace.Bugs()))
 }
 
-// State records have begun a file that is kept back for them, and an op that was held goes on in
-// it; then what is moved fills the rest, and the other group's state record waits for ever.
-func TestOpsInTheReserveLeaveNoRoomForAStateRecord(t *testing.T) {
+// What never commits and the state records must leave a quarter of all files but one, or moving
+// them gains too little and the log may be full for good.
+func TestALogCanBeTooSmallForWhatNeverCommits(t *testing.T) {
 	t.Parallel()
-	c := config{
-		Groups: 2, MaxOp: 3, OtherOp: 3, Removal: 1, Room: 3, Files: 2, Every: 2, Half: 3, Queue: 1,
-	}
-	way := strings.Fields(`Prepare(1) Prepare(2) Prepare(2) Prepare(2) Tick(2) Execute(2)
-		WriteState(2) Tick(2) Execute(2) EndCheckpoint(2) WriteState(2) Tick(2) Prepare(1)
-		Execute(2) EndCheckpoint(2) Tick(2) WriteState(2)`)
-	before := exploretest.Walk(t, logspace.Model(c), way...)
-	assert.NotContains(t, exploretest.Enabled(logspace.Model(c), before), "StoreHeld(1)")
-
-	c.Bugs = []logspace.Bug{logspace.OpsInReserve}
-	m := logspace.Model(c)
-	stuck := exploretest.WalkFrom(t, m, before, strings.Fields(`StoreHeld(1) EndCheckpoint(2)
-		Execute(1) Execute(1) EndCheckpoint(1) WriteState(2)`)...)
-	fair := logspace.Fairness(c)
-	m.Next(stuck, func(a action, _ state) {
-		assert.Negative(t, fair.Class(stuck, a), "%s is owed, and would help", a)
-	})
-	lines := strings.Join(m.Format(stuck), "\n")
-	assert.Contains(t, lines, "g1 = head=2 stored=2 commit=2 base=2 released=0 owes asked for its")
-	assert.Contains(t, lines, "files = <1:1 2:1 2:2> <2:3 2:0s 2:0s> <2:0s 1:2 1:1> <2:1 2:2 2:0s>")
-}
-
-// A file has room for a state record of each group and one more, or the log may be full for good:
-// a group may be asked once too often.
-func TestTheReserveIsForAStateRecordOfEachGroupAndOneMore(t *testing.T) {
-	t.Parallel()
-	c := config{Groups: 2, MaxOp: 4, OtherOp: 1, Room: 2, Files: 2, Every: 2, Half: 3, Queue: 1}
+	c := bounds["cut"]
+	c.Files--
 	assert.NotNil(t, live(t, c).Violation)
-	c.Room++
-	assert.Nil(t, live(t, c).Violation)
 }
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
@@ -199,7 +178,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 12"},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 14"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

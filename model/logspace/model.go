@@ -31,6 +31,14 @@ func (m *machine) offered(g uint8) int {
 	return m.OtherOp
 }
 
+// commits is LogSpace!Commits: how many ops of group g can commit.
+func (m *machine) commits(g uint8) int {
+	if g == keeper {
+		return m.MaxOp
+	}
+	return m.OtherOp - m.Cut
+}
+
 // Model returns the model of LogSpace.tla under c: who sees to it that the log has room again.
 // With c.Bugs empty all invariants hold; each mutant breaks those that its comment names.
 //

@@ -21,11 +21,16 @@ const (
 	StateNotRepeated
 	// NoReserveForState (R17): state records have the files that ops have. Breaks Progress.
 	NoReserveForState
-	// OpsInReserve (R17): ops go on in a file that state records have begun. Breaks Progress.
+	// OpsInReserve (R17): ops go on in a file that state records have begun. Breaks ReserveKept.
 	OpsInReserve
 	// NothingMoved (R17): what no checkpoint covers stays in the oldest file. Breaks
 	// Progress.
 	NothingMoved
+	// MovesOnlyInReserve (R17): it does until state records fill their file. Breaks Progress.
+	MovesOnlyInReserve
+	// AwaitedStateRefused (R17): the record that lets a file go finds the log full. Breaks
+	// Progress.
+	AwaitedStateRefused
 	// WaitCountsOps (R17): a failed checkpoint waits for the next op. Breaks Progress.
 	WaitCountsOps
 	// ReleasedBeforeStateRecord (R17): the log goes before a state record above the new base.
@@ -44,8 +49,8 @@ const (
 // bugNames are the names in the module; element i is that of bug i+1.
 var bugNames = [bugMax]string{
 	"due_only_when_executed", "asks_at_flushes_only", "asks_at_files_only", "state_not_repeated",
-	"no_reserve_for_state", "ops_in_reserve", "nothing_moved", "wait_counts_ops",
-	"released_before_state_record",
+	"no_reserve_for_state", "ops_in_reserve", "nothing_moved", "moves_only_in_reserve",
+	"awaited_state_refused", "wait_counts_ops", "released_before_state_record",
 	"gone_group_kept", "gone_asks_nobody", "gone_too_early",
 }
 

@@ -2,8 +2,8 @@ package logspace
 
 // held is LogSpace!Held: records wait for room.
 func (m *machine) held(s *State) bool {
-	for _, x := range s.Group {
-		if x.Stored < x.Head || x.Owes && !m.stateFits(s) {
+	for g, x := range s.Group {
+		if x.Stored < x.Head || x.Owes && !m.stateFits(s, uint8(g)) {
 			return true
 		}
 	}
@@ -71,8 +71,8 @@ func (m *machine) storeHeld(s *State, g uint8, yield func(Action, State)) {
 // refuse is LogSpace!Refuse: what is held is tried again, and refused.
 func (m *machine) refuse(s *State, yield func(Action, State)) {
 	refused := false
-	for _, x := range s.Group {
-		refused = refused || x.Stored < x.Head && !m.opFits(s) || x.Owes && !m.stateFits(s)
+	for g, x := range s.Group {
+		refused = refused || x.Stored < x.Head && !m.opFits(s) || x.Owes && !m.stateFits(s, uint8(g))
 	}
 	next := *s
 	if refused {
@@ -91,7 +91,7 @@ func (m *machine) due(x *Standing, op uint8) bool {
 // execute is LogSpace!Execute: a group executes its next op, and begins a checkpoint if one is
 // due.
 func (m *machine) execute(s *State, g uint8, yield func(Action, State)) {
-	if s.Group[g].Gone || s.Group[g].Commit >= s.Group[g].Stored {
+	if m.done(s, g) || s.Group[g].Commit >= s.Group[g].Stored {
 		return
 	}
 	next := *s
@@ -175,7 +175,7 @@ func (m *machine) endWait(s *State, g uint8, yield func(Action, State)) {
 
 // writeState is LogSpace!WriteState: a state record is appended, where no op may go, too.
 func (m *machine) writeState(s *State, g uint8, yield func(Action, State)) {
-	if !s.Group[g].Owes || !m.stateFits(s) {
+	if !s.Group[g].Owes || !m.stateFits(s, g) {
 		return
 	}
 	next := *s

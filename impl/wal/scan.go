@@ -71,9 +71,8 @@ func (s *scanner) run() error {
 		if err != nil {
 			return err
 		}
-		follows := len(s.cells) == 0 || c.h.chain == s.last().checksum
 		switch {
-		case found && c.h.sequence == s.next && follows && !s.beyond(c.h):
+		case found && c.h.sequence == s.next && s.follows(c.h) && !s.beyond(c.h):
 			at = s.take(c)
 			continue
 		case at.file+1 < len(s.images) && s.images[at.file+1].first == s.next:
@@ -97,6 +96,9 @@ func (s *scanner) run() error {
 		at = s.take(resumed)
 	}
 	s.end = at
+	if len(s.cells) == 0 && s.next > 1 { // Files went for the sake of a batch that is not here (R15).
+		s.damaged, s.cut = true, true
+	}
 	for i := at.file; i < len(s.images); i++ {
 		if err := s.rest(at, true); err != nil {
 			return err
@@ -119,6 +121,11 @@ func (s *scanner) last() header {
 		return header{}
 	}
 	return s.cells[len(s.cells)-1].h
+}
+
+// follows says whether a batch goes on with the chain. The first one names what was released.
+func (s *scanner) follows(h header) bool {
+	return len(s.cells) == 0 || h.chain == s.last().checksum
 }
 
 // take adopts a batch and returns the place behind it.
@@ -412,7 +419,7 @@ func (s *scanner) leftover(h header, at place) Reason {
 	switch {
 	case h.sequence > s.next:
 		return Orphaned
-	case h.sequence == s.next && h.chain == s.last().checksum:
+	case h.sequence == s.next && s.follows(h):
 		return TornTail // It goes on with the log, and its state record does not verify.
 	}
 	return ForeignIncarnation

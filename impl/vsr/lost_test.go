@@ -103,3 +103,32 @@ func TestASupersededBodyInTheJournalIsNotHeldForAMerge(t *testing.T) {
 	r.journal.remove(superseded.ID())
 	require.False(t, r.heldForMerge(superseded.ID()))
 }
+
+// R10: only a merge can drop an op of which nobody has the body, and backups that hear their
+// primary begin none.
+func TestAPrimaryLeavesItsViewIfNobodyHasTheBodyThatItLost(t *testing.T) {
+	t.Parallel()
+	for name, committed := range map[string]bool{"it leaves": false, "not if it is committed": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, p := parked(t)
+			id := p.Header.ID()
+			r.Step(StateStored{LogView: 1})
+			r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+			if committed {
+				r.Step(Receive{Message: &wire.PrepareOK{View: 1, Op: 1, PrepareChecksum: id.Checksum}})
+			}
+			r.Step(PrepareLost{ID: id})
+			asked, left := map[wire.ReplicaID]bool{}, false
+			for tick := 0; tick < 20_000 && !left; tick++ {
+				out := r.Step(Tick{})
+				left = out.StoreSuperblock != nil
+				for _, e := range out.Messages {
+					asked[e.To] = asked[e.To] || e.Message.Command() == wire.CommandRequestPrepares
+				}
+			}
+			require.Equal(t, !committed, left)
+			require.Equal(t, map[wire.ReplicaID]bool{0: true, 2: true}, asked)
+		})
+	}
+}

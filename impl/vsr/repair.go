@@ -1,6 +1,10 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // lacksPrepares reports whether the replica should have a prepare that it has not: a body at or
 // below the head or a header at or below commit max (R9), or, as a new primary, a body of the
@@ -50,6 +54,15 @@ func (r *Replica) lowestFaulty() (wire.Op, bool) {
 	return lowest, lowest > 0
 }
 
+// starves reports whether this primary has lost the body of an uncommitted op and has asked each
+// peer in vain, one of them twice. Only a merge can drop that op, and while the backups hear their
+// primary they begin none: it has to leave its view itself (R10, R12).
+func (r *Replica) starves() bool {
+	uncommitted := func(id wire.PrepareID) bool { return id.Op > r.commitMax }
+	return r.isPrimary() && r.timers.repair.attempts >= r.config.ReplicaCount &&
+		slices.ContainsFunc(r.missing.faulty, uncommitted)
+}
+
 // repairHead is the highest op of the log whose body repair asks for: the head (R9).
 func (r *Replica) repairHead() wire.Op {
 	if r.config.Defects.Has(DefectNarrowRepair) {
@@ -62,15 +75,14 @@ func (r *Replica) repairHead() wire.Op {
 // or commit max, within the limits of repair. It needs no event to start, and of earlier requests
 // it remembers only whose turn it is: it looks at what is there (R9).
 func (r *Replica) requestPrepares() {
-	if r.config.ReplicaCount == 1 {
-		return
-	}
 	hole := r.hasHole()
 	if hole && r.readBelow() {
 		hole = false // no peer is asked for it
 	}
 	from, ok := r.firstMissing()
 	switch {
+	case r.config.ReplicaCount == 1:
+		return
 	case hole:
 		r.turn.begin(r.view, r.repaired().base.Op)
 		r.requestBelow()

@@ -44,3 +44,20 @@ func (r *Replica) newStartView(commit wire.Op) *wire.StartView {
 // logOfVote and logOfView are the suffixes that peers have sent.
 func logOfVote(m *wire.DoViewChange) log { return log{base: m.Base, headers: m.Headers} }
 func logOfView(m *wire.StartView) log    { return log{base: m.Base, headers: m.Headers} }
+
+// Within returns the record with so many headers at most, or with those alone that may be
+// uncommitted if they are more. The rest becomes a hole at the next boot, as below an adopted
+// suffix, which the replica closes from its own journal (R2, R11). It shares memory with s.
+func (s *StateRecord) Within(headers int) *StateRecord {
+	if len(s.Headers) <= headers {
+		return s
+	}
+	l := log{base: s.Base, headers: s.Headers}
+	l = l.above(max(l.base.Op, min(l.at(l.head()).Commit, l.head()-wire.Op(headers))))
+	short := *s
+	short.Base, short.Headers = l.base, l.headers
+	short.Doubtful = slices.DeleteFunc(slices.Clone(s.Doubtful), func(id wire.PrepareID) bool {
+		return id.Op <= l.base.Op
+	})
+	return &short
+}

@@ -133,6 +133,8 @@ func (r *Replica) onTick() {
 	if t.repair.fired() {
 		r.requestPrepares()
 		switch {
+		case r.starves():
+			r.startViewChange()
 		case r.lacksPrepares():
 			t.repair.backoff(r)
 		case r.isPrimary():

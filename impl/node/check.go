@@ -143,7 +143,7 @@ func (c *Config) checkRanges() error {
 		{"clients.request_max", c.Clients.RequestMax, 4096, wire.MaxBodyBytes},
 		{"clients.memory_max", c.Clients.MemoryMax, 1 << 20, 1 << 40},
 		{"batches.bytes", c.Batches.Bytes, 4096, wire.MaxBodyBytes},
-		{"storage.wal_file", c.Storage.WALFile, 1 << 20, 4 << 30},
+		{"storage.wal_file", c.Storage.WALFile, 1 << 20, 1 << 30},
 		{"trace.max", c.Trace.Max, 2 << 20, 1 << 50},
 		{"storage.wal_max", c.Storage.WALMax, 4 * c.Storage.WALFile, 1 << 50},
 	} {

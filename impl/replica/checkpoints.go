@@ -66,10 +66,21 @@ func (h *Host) plan() {
 func (s *Storage) recordOps() int { return max(4, int(s.options.Log.FileBytes)/wire.HeaderBytes) }
 
 // full says that the host takes no new ops: the log has no room for them, or so many are above
-// the checkpoint that its state record would not fit into a file soon.
+// the checkpoint that their headers would fill half a file.
 func (h *Host) full() bool {
 	head := h.core.Standing().Head
 	return h.storage.Full() || head > h.checkpoints.prepare.Op+wire.Op(h.storage.recordOps()/2)
+}
+
+// crowdsOut says that an op would take the room of what the replica lacks below it. No checkpoint
+// covers what cannot be executed: a log that is full of it would be so for good (R17).
+func (h *Host) crowdsOut(op wire.Op) bool {
+	if !h.storage.logLane.pressed.Load() {
+		return false
+	}
+	now := h.core.Standing()
+	lacks := now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution
+	return now.Status == vsr.StatusNormal && lacks && op > now.Head
 }
 
 // executed takes note of an executed op, and begins a checkpoint if one is due. The state is that

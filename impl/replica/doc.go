@@ -90,11 +90,12 @@
 // When the log or the disk is full the storage keeps the records that it was given and says so
 // ([Storage.Full]); hosts then answer requests with [StatusDiskFull] and drop further prepares,
 // which their senders send again. Space elsewhere on the disk ends it, or a checkpoint. A host
-// whose ops above the checkpoint fill half a state record refuses, too: that record must fit into
-// a file of the log. A boot takes the room that it needs from what the log has set aside.
+// whose headers above the checkpoint would fill half a file refuses, too. A boot takes the room
+// that it needs from what the log has set aside.
 //
-// Where no op commits the log does not fill with the state records of view changes alone: what no
-// checkpoint will cover soon is moved from the oldest file to the head of the log before the files
-// that are kept back for state records are full (spec/JournalGroups.tla Move, NoStall). Mutant
-// no_slot_for_moving breaks it.
+// No log is full for good (spec/LogSpace.tla). It asks the groups that keep its oldest file when
+// half of its files or of its index are in use, or the disk has no room. What no checkpoint covers
+// is moved to its head before the last file is full. A replica that cannot execute takes no new op
+// into a log that is short of room. A state record leaves out the headers of committed ops that
+// would make it larger than a quarter of a file; a boot finds them with their bodies.
 package replica

@@ -189,17 +189,17 @@ func (h *Host) Tick() {
 // Receive takes a message of another replica. The frame has been verified by wire.Decode, and
 // its sender by whoever owns the connection (R20); the host keeps the message.
 func (h *Host) Receive(m wire.Message) {
-	switch m.Command() { //nolint:exhaustive // all others are the core's to judge
-	case wire.CommandRequest, wire.CommandReply:
+	switch m := m.(type) { //nolint:gochecksumtype // all others are the core's to judge
+	case *wire.Request, *wire.Reply:
 		h.counters.Dropped++ // no replica sends these
 		return
-	case wire.CommandPrepare:
-		if h.full() {
+	case *wire.Prepare:
+		if h.full() || h.crowdsOut(m.Header.Op) {
 			h.counters.Dropped++ // its sender sends it again (R10)
 			return
 		}
-	case wire.CommandRepairPrepare: // what is missing here is taken: the checkpoint waits for it
-		if h.storage.Full() {
+	case *wire.RepairPrepare: // what is missing here is taken: the checkpoint waits for it
+		if h.storage.Full() || h.crowdsOut(m.Prepare.Header.Op) {
 			h.counters.Dropped++ // its sender sends it again (R10)
 			return
 		}

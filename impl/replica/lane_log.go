@@ -24,8 +24,8 @@ type logLane struct {
 	wake chan struct{}
 	// asked are jobs that the lane has not taken over yet, the newest first.
 	asked atomic.Pointer[asked]
-	// full says that jobs are held.
-	full atomic.Bool
+	// full says that jobs are held, pressed that the log was short of room at the last look.
+	full, pressed atomic.Bool
 
 	mu sync.Mutex
 	// jobs wait to be appended, in the order in which they were asked for.
@@ -124,8 +124,10 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 	s.logLane.submit(jobs...)
 }
 
-// storeState asks for a state record, which is always flushed (R2).
+// storeState asks for a state record, which is always flushed (R2). It has to fit into a file,
+// however far the log has come above its checkpoint.
 func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
+	state = state.Within(s.recordOps() / 4)
 	s.logLane.submit(logJob{
 		record: stateRecord(g.config.Group, state), durable: true,
 		done: Completion{Group: g.config.Group, input: vsr.StateStored{LogView: state.LogView}},
@@ -308,6 +310,10 @@ func (s *Storage) write(durable bool, records ...wal.Record) error {
 		appendTo = s.log.AppendToFlush
 	}
 	_, err := appendTo(records...)
+	if r := &records[0]; errors.Is(err, wal.ErrFull) && len(records) == 1 &&
+		r.Kind == wal.KindState && s.awaited[r.Group] {
+		_, err = s.log.AppendAwaited(*r)
+	}
 	return err
 }
 

@@ -184,25 +184,27 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 	for i := newest; i < len(records); i++ {
 		record := &records[i]
 		b.Shortened = b.Shortened || record.Kind == wal.KindPrepare && !record.Fill &&
-			record.Op > r.Base.Op && record.LogView == r.LogView && !r.InLog(record.ID())
+			record.Op > max(r.Base.Op, r.LogBase.Op) && record.LogView == r.LogView &&
+			!r.InLog(record.ID())
 	}
 	if c.ReplicaCount == 1 {
 		s.cutTorn(r, records)
 	}
 	r.Faulty = inLog(r, r.Faulty)
 	if c.ReplicaCount == 1 {
-		return s.refuseRot(records[newest:], r.Base.Op)
+		return s.refuseRot(r, records, newest)
 	}
 	return nil
 }
 
 // cutTorn ends the log of a solo replica below a prepare that a state record names and a death
 // tore: a record says what is being stored with it, too. Nobody heard of it, nor of what is above,
-// and nobody else can have it. The next thing that the log gets is a state record without it.
+// and nobody else can have it. The next thing that the log gets is a state record without it. A copy
+// that a death tore costs nothing: the file that it was moved from has stayed.
 func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 	for i := range records {
 		torn := &records[i]
-		if torn.Present || s.report.Flushed(torn) || !r.InLog(torn.ID()) {
+		if torn.Present || torn.Fill || s.report.Flushed(torn) || !r.InLog(torn.ID()) {
 			continue
 		}
 		r.Headers = r.Headers[:slices.IndexFunc(r.Headers, func(h wire.PrepareHeader) bool {
@@ -214,10 +216,18 @@ func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 // refuseRot refuses a solo replica whose log, behind its newest state record, has a body that was
 // flushed and is not legible: it has no peer to repair it from. What a boot wrote behind its last
 // flush may be torn, one batch or several, and was then never acknowledged. What the checkpoint
-// covers is not missed; what a state record names is the core's to refuse.
-func (s *Storage) refuseRot(records []wal.Recovered, base wire.Op) error {
+// covers is not missed; what a state record names is the core's to refuse, and what it leaves out
+// below its base was committed.
+func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered, newest int) error {
+	stored := func(op wire.Op) bool {
+		return slices.ContainsFunc(log.Stored, func(id wire.PrepareID) bool { return id.Op == op })
+	}
 	for i := range records {
-		if r := &records[i]; !r.Present && r.Op > base && s.report.Flushed(r) {
+		r := &records[i]
+		if r.Present || r.Op <= log.Base.Op {
+			continue
+		}
+		if i >= newest && !r.Fill && s.report.Flushed(r) || r.Op <= log.LogBase.Op && !stored(r.Op) {
 			return fmt.Errorf("body of op %d: unreadable, and a solo replica has no peer to repair "+
 				"it from: restore its data from a backup", r.Op)
 		}

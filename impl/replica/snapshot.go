@@ -109,7 +109,7 @@ func (s *Storage) release(g *group, op wire.Op) {
 }
 
 // releaseLog lets go of the files that the checkpoints cover, and finds out which groups keep
-// the oldest one when the log is more than half full. What no checkpoint will cover soon is moved
+// the oldest one when the log is pressed for room. What no checkpoint will cover soon is moved
 // before it is too late.
 func (s *Storage) releaseLog() error {
 	s.mu.Lock()
@@ -128,12 +128,14 @@ func (s *Storage) releaseLog() error {
 		return err
 	}
 	moved := 0
-	if released == 0 && s.log.Tight() {
+	if released == 0 && s.log.Tight(bases) {
 		if moved, released, err = s.moveOldest(bases); err != nil {
 			return err
 		}
 	}
-	pressed := 2*s.log.Files() > s.options.Log.FilesMax
+	pressed, more := s.log.Pressed(), released > 0 && s.log.Tight(bases)
+	s.logLane.pressed.Store(pressed)
+	clear(s.awaited)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, g := range s.groups {
@@ -142,6 +144,7 @@ func (s *Storage) releaseLog() error {
 	if pressed {
 		for id, need := range s.log.Blocking(bases) {
 			if g := s.holder(id); g != nil {
+				s.awaited[g.config.Group] = true
 				g.blocking.Checkpoint = g.blocking.Checkpoint || need.Checkpoint || g.config.Group != id
 				g.blocking.State = g.blocking.State || need.State && g.config.Group == id
 			}
@@ -151,7 +154,7 @@ func (s *Storage) releaseLog() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.released, l.moved = l.released+released, l.moved+moved
-	l.releasing = l.releasing || released > 0 && s.log.Tight() // There may be more to move.
+	l.releasing = l.releasing || more
 	if released > 0 && len(l.held) > 0 {
 		l.retry = true
 	}

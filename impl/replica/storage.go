@@ -24,6 +24,7 @@ type Storage struct {
 	// logMu and superMu are held while a lane, or a boot, uses the file behind it.
 	logMu   sync.Mutex
 	log     *wal.Log
+	awaited map[wire.GroupID]bool // whom the oldest file waits for; under logMu
 	superMu sync.Mutex
 	super   *superblock.Store
 
@@ -80,7 +81,7 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 	s := &Storage{
 		disk: disk, options: options, super: super, log: log, report: report,
 		groups: map[wire.GroupID]*group{}, records: map[wire.GroupID][]wal.Recovered{},
-		gone: map[wire.GroupID]departure{},
+		gone: map[wire.GroupID]departure{}, awaited: map[wire.GroupID]bool{},
 	}
 	s.logLane.wake = make(chan struct{}, 1)
 	s.stateLane.wake = make(chan struct{}, 1)

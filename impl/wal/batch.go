@@ -67,9 +67,10 @@ func roundUp(n, unit int) int { return (n + unit - 1) / unit * unit }
 // encode makes the bytes of a batch in memory that is given, zeros, at least as long as the batch.
 // It sets size and checksums of h and returns it too.
 func encode(h header, records []Record, zeros []byte) (header, []byte) {
-	bodies := 0
+	bodies, lost := 0, false
 	for _, r := range records {
 		bodies += len(r.Body)
+		lost = lost || r.ChecksumBody == checksumLost
 	}
 	h.records, h.size = uint32(len(records)), uint32(batchSize(len(records), bodies))
 	b := zeros[:h.size]
@@ -82,7 +83,7 @@ func encode(h header, records []Record, zeros []byte) (header, []byte) {
 		at += copy(b[at:], r.Body)
 	}
 	h.checksumIndex = halfOf(b[headerBytes:end])
-	if len(records) != 1 {
+	if len(records) != 1 && !lost { // It would vouch for a body that is not there.
 		h.checksumWhole = halfOf(b[headerBytes:at])
 	}
 	putHeader(b, h)

@@ -30,8 +30,8 @@
 //   - The two indexes of a batch never share a sector.
 //   - A file is released only if of each group in it a newer state record is flushed, and
 //     all its ops lie at or below the group's checkpoint or have a flushed copy behind it.
-//   - State records alone do not fill it: [Log.Move] copies what keeps the oldest file, in room
-//     that prepares and state records leave to it.
+//   - What never commits does not fill it: [Log.Move] copies what keeps the oldest file, and
+//     neither that nor the state records which the file waits for are refused by a bound.
 //   - Two spare files stand by when prepares find no room, if the disk ever had it for them:
 //     one for the state record without which nothing is released, one for [Log.MakeRoom] to
 //     give away to the snapshot of the checkpoint. So a full disk can always be released from.
@@ -75,7 +75,8 @@
 //	80   8  file
 //	88   8  offset
 //	96   8  half of the checksum of the index
-//	104  8  half of the checksum of index and bodies in a row; zero if there is one record
+//	104  8  half of the checksum of index and bodies in a row; zero if there is one record,
+//	        or one whose body is lost: that has size 0, and 1 as the checksum of the body
 //	112 16  checksum of bytes 0 to 111
 //
 // The last character of the magic is the version of the format. Every version has a checksum at

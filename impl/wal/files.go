@@ -32,8 +32,7 @@ type reserve uint8
 const (
 	reservePrepare reserve = iota + 1 // Not at all.
 	reserveState                      // The last spare, and one file more.
-	reserveMove                       // As that, and another file.
-	reserveBoot                       // Whatever there is: without it there is no log.
+	reserveAll                        // Whatever there is: for a boot, and to let the oldest file go.
 )
 
 func liveName(first Sequence) string { return fmt.Sprintf("%016x%s", uint64(first), suffixLive) }
@@ -52,9 +51,10 @@ func parseName(name, suffix string) (uint64, bool) {
 //
 // Errors: ErrFull, with nothing changed; the disk's, which poisons.
 func (l *Log) roll(reserve reserve) error {
-	if len(l.files) >= l.limit(reserve) && reserve != reserveBoot {
+	if l.exceeds(len(l.files)+1, reserve) {
 		return ErrFull
 	}
+	l.starved = false
 	for len(l.spares) < sparesWanted {
 		err := l.makeSpare()
 		if err == nil {
@@ -63,6 +63,7 @@ func (l *Log) roll(reserve reserve) error {
 		if !errors.Is(err, storage.ErrFull) {
 			return l.poison(err)
 		}
+		l.starved = true
 		if len(l.spares) == 0 || reserve == reservePrepare {
 			return ErrFull
 		}
@@ -179,15 +180,10 @@ func (l *Log) clearStart(name string) (err error) {
 // that no boot asks for: its records keep no file, and it needs no state record.
 const Gone = ^wire.Op(0)
 
-// limit is how many files a batch may find full and still get another.
-func (l *Log) limit(reserve reserve) int {
-	switch {
-	case reserve == reservePrepare:
-		return l.config.FilesMax
-	case reserve == reserveMove, len(l.files) > 0 && l.files[0].moved:
-		return l.config.FilesMax + 2 // The state record of a moved file's group lets it go.
-	}
-	return l.config.FilesMax + 1
+// exceeds says whether so many files are more than a batch may lie in.
+func (l *Log) exceeds(files int, reserve reserve) bool {
+	return reserve == reservePrepare && files > l.config.FilesMax ||
+		reserve == reserveState && files > l.config.FilesMax+1
 }
 
 // Release lets go of the oldest files whose ops all lie at or below the checkpoints of their
@@ -218,7 +214,7 @@ func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 
 // stateSince says whether the group has a flushed state record in the batches from first on.
 func (l *Log) stateSince(group wire.GroupID, first Sequence) bool {
-	state := l.states[group]
+	state := l.states[group].sequence
 	return state >= first && state <= l.synced
 }
 

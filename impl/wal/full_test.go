@@ -41,11 +41,11 @@ func TestAFullDiskIsAnAnswer(t *testing.T) {
 			head := fillFiles(t, disk, l, 3)
 			limit(disk)
 			head = untilFull(t, l, head)
-			store(t, l, state(1, head, false), prepare(1, head+1, 3000))
+			store(t, l, state(1, head, false))
 			n, err := l.Release(map[wire.GroupID]wire.Op{1: head})
 			require.NoError(t, err)
 			assert.Positive(t, n)
-			store(t, l, prepare(1, head+2, 3000))
+			store(t, l, prepare(1, head+1, 3000))
 		})
 	}
 }

@@ -33,8 +33,8 @@ type Config struct {
 	// FileBytes is the size of a file, a multiple of SectorBytes.
 	FileBytes int64
 	// FilesMax bounds the files with batches, RecordsMax the records in them, and so the
-	// index in memory. Prepares stop there; state records may go one file further, and what is
-	// moved another one.
+	// index in memory. Prepares stop there; state records may go one file further, and what lets
+	// the oldest file go as far as it must.
 	FilesMax, RecordsMax int
 	// Incarnation is this boot's (R4), Kernel the kernel's boot id; zero: not known.
 	Incarnation, Kernel wire.Uint128
@@ -74,14 +74,21 @@ type Log struct {
 	spares    []string // Zeroed at their start, names durable.
 	spareNext uint64
 	failure   error
+	starved   bool   // The disk had no room for the spares when the last file was wanted.
 	memory    []byte // For the next batch.
 
 	mu sync.RWMutex // Guards what Read looks at.
 	// files hold batches, oldest first; the last one is written to. Their numbers are consecutive.
 	files   []*file
 	index   index
-	states  map[wire.GroupID]Sequence // The newest state record.
+	states  map[wire.GroupID]newestState
 	records int
+}
+
+// newestState says of a group's newest state record in which batch it lies, and how large it is.
+type newestState struct {
+	sequence Sequence
+	bytes    uint32
 }
 
 // file is a live file.
@@ -141,29 +148,42 @@ const (
 // where the disk can do that, which makes append and flush together quicker. What waits for the
 // operating system only is not to go this way: it would wait for the disk.
 func (l *Log) AppendToFlush(records ...Record) (Sequence, error) {
-	return l.append(records, wayAround)
+	return l.append(records, reserveState, wayAround)
+}
+
+// AppendAwaited is [Log.AppendToFlush] for the state record of a group that the oldest file waits
+// for ([Log.Blocking]). It is the way out of a full log, so that only a full disk refuses it.
+//
+// Source: R17; spec/LogSpace.tla StateFits.
+func (l *Log) AppendAwaited(state Record) (Sequence, error) {
+	return l.append([]Record{state}, reserveAll, wayAround)
 }
 
 // Append writes records as one batch and returns its sequence once the operating system has
 // it. It does not flush. A batch has at least one record, and its bodies are not kept.
 //
 // Errors: ErrTooLarge, ErrFull, an invalid record: nothing is written, and the log works on.
-// Batches with a state record may use the space that is kept back from others. ErrPoisoned
+// Batches of state records alone may use the space that is kept back from others. ErrPoisoned
 // after an earlier failure. Any other error is the disk's, and poisons.
 //
 // Source: spec/Journal.tla WriteBatch, CanWrite.
-func (l *Log) Append(records ...Record) (Sequence, error) { return l.append(records, wayCached) }
+func (l *Log) Append(records ...Record) (Sequence, error) {
+	return l.append(records, reserveState, wayCached)
+}
 
-func (l *Log) append(records []Record, way way) (Sequence, error) {
+// append writes a batch that may go so far into the reserve, unless there is a prepare in it.
+func (l *Log) append(records []Record, reserve reserve, way way) (Sequence, error) {
 	if err := l.usable("append to"); err != nil {
 		return 0, err
 	}
-	urgent, bodies := false, 0
+	bodies := 0
 	for _, r := range records {
 		if err := r.check(); err != nil {
 			return 0, fmt.Errorf("append to log: %w", err)
 		}
-		urgent = urgent || r.Kind == KindState
+		if r.Kind == KindPrepare {
+			reserve = reservePrepare
+		}
 		bodies += len(r.Body)
 	}
 	size := int64(batchSize(len(records), bodies))
@@ -173,12 +193,9 @@ func (l *Log) append(records []Record, way way) (Sequence, error) {
 	case size > l.config.FileBytes:
 		return 0, fmt.Errorf("append to log: %w: %d bytes, expected at most %d",
 			ErrTooLarge, size, l.config.FileBytes)
-	case !urgent && l.records+len(records) > l.config.RecordsMax:
+	case reserve == reservePrepare &&
+		(l.exceeds(len(l.files), reserve) || l.records+len(records) > l.config.RecordsMax):
 		return 0, fmt.Errorf("append to log: %w", ErrFull)
-	}
-	reserve := reservePrepare
-	if urgent {
-		reserve = reserveState
 	}
 	if err := l.write(records, 0, reserve, way); err != nil {
 		return 0, fmt.Errorf("append to log: %w", err)
@@ -193,7 +210,9 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) er
 		bodies += len(r.Body)
 	}
 	size := int64(batchSize(len(records), bodies))
-	if len(l.files) == 0 || l.offset+size > l.config.FileBytes {
+	// Only a file with another behind it can go, so that prepares do not fill the index in one.
+	if len(l.files) == 0 || l.offset+size > l.config.FileBytes ||
+		reserve == reservePrepare && 4*l.files[len(l.files)-1].records >= l.config.RecordsMax {
 		if err := l.roll(reserve); err != nil {
 			return err
 		}
@@ -256,7 +275,7 @@ func (l *Log) hold(f *file, h header, records []indexed, damaged []bool) {
 		x := &records[i]
 		switch x.Kind {
 		case KindState:
-			l.states[x.Group] = h.sequence
+			l.states[x.Group] = newestState{h.sequence, x.size}
 		case KindPrepare:
 			highest = max(highest, x.Op)
 			if damaged != nil && damaged[i] {

@@ -10,17 +10,20 @@ import (
 // moveBytes bounds the bodies that are moved in one batch; a larger one goes alone.
 const moveBytes = 1 << 20
 
+// checksumLost stands in an index for the checksum of a body that is lost. No body has it.
+var checksumLost = wire.Checksum{Lo: 1}
+
 // Move writes those bodies of the oldest file again that no checkpoint covers, at the head of the
 // log, as repair would, and flushes. It returns how many. Then the file can go as soon as the
 // groups in it have newer state records, though their ops do not commit: else state records
-// alone, of view change after view change, would fill the log for good. What does not verify is
-// left alone, and keeps its file.
+// alone, of view change after view change, would fill the log for good. Of a body that does not
+// verify the loss is moved, as a record without one: a vote must never say that it never came (R12).
 //
 // Moving a file that holds nothing else frees nothing. But prepares stop a file before state
 // records, so that there is something superseded to be found in the files behind.
 //
-// Errors: ErrFull, with some bodies moved, which is harmless; ErrPoisoned; the disk's, which
-// poisons.
+// Errors: ErrFull of the disk, with some bodies moved, which is harmless; ErrPoisoned; the disk's,
+// which poisons.
 //
 // Source: R17; spec/JournalGroups.tla Move, NoStall.
 func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
@@ -37,7 +40,7 @@ func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 		if len(batch) == 0 {
 			return nil
 		}
-		if err := l.write(batch, 0, reserveMove, wayCached); err != nil {
+		if err := l.write(batch, 0, reserveAll, wayCached); err != nil {
 			return fmt.Errorf("move bodies in log: %w", err)
 		}
 		moved, batch = moved+len(batch), nil
@@ -45,21 +48,22 @@ func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	}
 	for _, x := range l.uncopied(oldest, checkpoints) {
 		body, err := l.Read(x.group, x.id)
+		record := Record{Head: Head{
+			Kind: KindPrepare, Group: x.group, Op: x.id.Op, Checksum: x.id.Checksum, Fill: true,
+		}, Body: body}
 		if errors.Is(err, ErrDamaged) || errors.Is(err, ErrAbsent) {
-			continue
-		}
-		if err != nil {
+			record.ChecksumBody = checksumLost
+		} else if err != nil {
 			return moved, fmt.Errorf("move bodies in log: %w", err)
 		}
-		if bytes += len(body); bytes > min(moveBytes, int(l.config.FileBytes/8)) {
+		size := len(body) + 2*indexBytes
+		if bytes += size; bytes > min(moveBytes, int(l.config.FileBytes/8)) {
 			if err := write(); err != nil {
 				return moved, err
 			}
-			bytes = len(body)
+			bytes = size
 		}
-		batch = append(batch, Record{Head: Head{
-			Kind: KindPrepare, Group: x.group, Op: x.id.Op, Checksum: x.id.Checksum, Fill: true,
-		}, Body: body})
+		batch = append(batch, record)
 	}
 	if err := write(); err != nil {
 		return moved, err

@@ -33,7 +33,7 @@ func TestStateRecordsAloneDoNotFillTheLog(t *testing.T) {
 					continue
 				}
 				require.NoError(t, l.Sync())
-				for round := 0; moves && l.Tight(); round++ {
+				for round := 0; moves && l.Tight(nil); round++ {
 					require.Less(t, round, l.Files(), "all of it was moved, and it is as full as before")
 					moved += moveOldest(t, l)
 				}
@@ -64,7 +64,9 @@ func moveOldest(t *testing.T, l *wal.Log) int {
 	require.NoError(t, err)
 	for _, group := range []wire.GroupID{1, 2} {
 		if l.Blocking(nil)[group].State {
-			store(t, l, state(group, 1, false))
+			_, err := l.AppendAwaited(state(group, 1, false))
+			require.NoError(t, err)
+			require.NoError(t, l.Sync())
 		}
 	}
 	released, err := l.Release(nil)
@@ -113,4 +115,42 @@ func TestACopyThatIsNotFlushedLetsNothingGo(t *testing.T) {
 		_, err := l.Read(1, prepare(1, op, 0).ID())
 		require.NoError(t, err, "op %d", op)
 	}
+}
+
+// R12: a boot knows of a body that was lost after the file has gone in which it was.
+func TestTheLossOfABodyIsMovedWithItsNeighbours(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	l, _ := open(t, disk, 1)
+	store(t, l, prepare(1, 1, 317), prepare(1, 2, 317))
+	store(t, l, prepare(2, 1, 15_000))
+	flip(1024+260)(t, disk)
+	require.Equal(t, 2, moveOldest(t, l))
+	disk.PowerLoss(memdisk.Nothing)
+	_, report := open(t, disk, 2)
+	present := map[wire.Op]bool{}
+	for _, r := range report.Records {
+		if r.Group == 1 && r.Kind == wal.KindPrepare {
+			present[r.Op] = r.Present
+		}
+	}
+	assert.Equal(t, map[wire.Op]bool{1: false, 2: true}, present)
+}
+
+// R17, ReserveKept and StateFits of LogSpace: who may use what is kept back.
+func TestTheReserveIsForStateRecordsAlone(t *testing.T) {
+	t.Parallel()
+	l, _ := open(t, memdisk.New(1), 1)
+	head := untilFull(t, l, 0)
+	large := state(1, head, false)
+	large.Body = make([]byte, 10_000)
+	_, err := l.Append(large, prepare(1, head+1, 10))
+	require.ErrorIs(t, err, wal.ErrFull, "a prepare does not go along with one")
+	store(t, l, large)
+	_, err = l.Append(prepare(1, head+1, 10))
+	require.ErrorIs(t, err, wal.ErrFull, "nor behind one")
+	_, err = l.Append(large)
+	require.ErrorIs(t, err, wal.ErrFull, "they have one file")
+	_, err = l.AppendAwaited(large)
+	require.NoError(t, err)
 }

@@ -29,7 +29,7 @@ const fileBytesMax = 1 << 30
 func Open(disk storage.Disk, config Config) (*Log, Report, error) {
 	l := &Log{
 		disk: disk, config: config, index: index{pages: map[pageKey]*page{}},
-		states: map[wire.GroupID]Sequence{},
+		states: map[wire.GroupID]newestState{},
 	}
 	report := Report{
 		recorded: map[wire.GroupID]bool{}, settled: map[wire.GroupID]bool{},
@@ -145,7 +145,7 @@ func (l *Log) settle(s *scanner, spares []string) error {
 	if s.damaged {
 		flags = flagDoubt
 	}
-	if err := l.write(nil, flags, reserveBoot, wayCached); err != nil {
+	if err := l.write(nil, flags, reserveAll, wayCached); err != nil {
 		return err
 	}
 	if err := l.Sync(); err != nil {

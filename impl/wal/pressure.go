@@ -73,8 +73,47 @@ func (l *Log) marked(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]bool
 	return groups
 }
 
-// Tight says that soon not even a state record will find room: the files that are kept back for
-// it are in use, and more than half full.
-func (l *Log) Tight() bool {
-	return len(l.files) > l.config.FilesMax && l.config.FileBytes-l.offset < l.config.FileBytes/2
+// Pressed says that the groups which keep the oldest file should be asked to let it go: half of the
+// files or of the index are in use, or the disk has no room for more.
+//
+// Source: R17; spec/LogSpace.tla AsksOf.
+func (l *Log) Pressed() bool {
+	return 2*len(l.files) > l.config.FilesMax || 2*l.records > l.config.RecordsMax || l.starved
+}
+
+// Tight says that it is time for [Log.Move]. Soon no prepare will find room, though a quarter of
+// the log is of no use: an op that a view change has cut is never covered if its group stays idle.
+// Or not even a state record will: the file that is kept back for it is more than half full. The
+// checkpoints are as in [Log.Release].
+//
+// Source: R17; spec/LogSpace.tla Tight.
+func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
+	files := len(l.files)
+	if files > l.config.FilesMax && 2*l.offset > l.config.FileBytes {
+		return true
+	}
+	if files < l.config.FilesMax && 4*l.records <= 3*l.config.RecordsMax {
+		return false
+	}
+	bytes, records := l.needed(checkpoints)
+	return 4*bytes <= 3*int64(files-1)*l.config.FileBytes && 2*records <= l.config.RecordsMax
+}
+
+// needed is what would be left if all of the log were moved: the ops above the checkpoints, and the
+// newest state record of each group.
+func (l *Log) needed(checkpoints map[wire.GroupID]wire.Op) (bytes int64, records int) {
+	for _, f := range l.files {
+		for i := range f.bodies {
+			b := &f.bodies[i]
+			if b.id.Op > checkpoints[b.group] && !l.copied(f, named{b.group, b.id}) {
+				bytes, records = bytes+int64(b.size)+2*indexBytes, records+1
+			}
+		}
+	}
+	for group, state := range l.states {
+		if checkpoints[group] != Gone {
+			bytes, records = bytes+int64(batchSize(1, int(state.bytes))), records+1
+		}
+	}
+	return bytes, records
 }

@@ -1,0 +1,189 @@
+package replica_test
+
+import (
+	"errors"
+	"path"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// R17, Progress of LogSpace: a group that has executed one op and is idle keeps the oldest file
+// until the log asks it. The log does, whichever bound it comes to.
+func TestAnIdleGroupIsAskedWhateverBoundsTheLog(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		records   int
+		diskFiles int64
+	}{
+		"its index":                        {records: 100},
+		"an index that one file overflows": {records: 12},
+		"a disk that is smaller than it":   {diskFiles: 12},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := checkpointing(t, 2)
+			c.options = func(o *replica.Options) {
+				o.Log = wal.Config{FileBytes: ringFileBytes, FilesMax: 64, RecordsMax: tc.records}
+			}
+			c.boot()
+			for _, p := range c.processes {
+				p.disk.Limit(tc.diskFiles * ringFileBytes)
+			}
+			c.register(1)
+			c.writes(c.register(0), 1, 400)
+			c.ticks(500)
+			c.has(400)
+		})
+	}
+}
+
+// R17, mutant moves_only_in_reserve of LogSpace: a view change has cut an op, and its group is idle
+// from then on. No checkpoint will ever cover that record, whole or not.
+func TestAnOpThatWasCutDoesNotKeepItsFile(t *testing.T) {
+	t.Parallel()
+	for name, torn := range map[string]bool{"whole": false, "torn": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := checkpointing(t, 2)
+			c.boot()
+			session, old := c.register(1), c.primary(1)
+			c.drop = func(wire.Message) bool { return true }
+			old.hosts[1].Request(write(1, session, 1, 1, 1))
+			c.settle()
+			old.kill(false)
+			if torn {
+				const body = 2*2*wal.SectorBytes + 300 // of the third batch
+				require.NoError(t, old.disk.Rot(path.Join(datadir.Log, "0000000000000001.wal"), body, 1))
+			}
+			c.drop = nil
+			c.primary(1)
+			old.boot()
+			require.Equal(t, torn, len(old.storage.Report().Discarded) > 0)
+			session = c.register(0)
+			for n := 1; n <= 300; n++ {
+				c.writes(session, n, n)
+				c.ticks(2)
+				require.False(t, old.storage.Full(), "at request %d", n)
+			}
+			c.ticks(200)
+			c.has(300)
+		})
+	}
+}
+
+// R17, mutant awaited_state_refused of LogSpace: the state records that the oldest file waits for
+// are more than the log holds behind it.
+func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
+	t.Parallel()
+	const groups = 24
+	c := checkpointing(t, groups)
+	c.boot()
+	for g := wire.GroupID(1); g < groups; g++ {
+		c.primary(g).hosts[g].Request(&wire.Request{
+			Group: g, Client: wire.ClientID{Lo: 1}, Number: 1, Operation: wire.OperationRegister,
+		})
+	}
+	c.settle()
+	session := c.register(0)
+	for _, p := range c.processes {
+		for range (ringFiles + 1) * ringFileBytes / wal.SectorBytes {
+			p.hosts[0].RepeatState()
+			p.work()
+		}
+		require.True(t, p.storage.Full())
+	}
+	c.writes(session, 1, 20)
+	c.ticks(500)
+	c.has(20)
+}
+
+// R14, R17: a replica that is alone dies while an op is moved. The copy is torn, the op is not.
+func TestASoloReplicaKeepsAnOpWhoseCopyADeathTore(t *testing.T) {
+	t.Parallel()
+	c := soloCluster(t, 1)
+	c.options = func(o *replica.Options) { o.Log = wal.Config{FileBytes: ringFileBytes, FilesMax: 3} }
+	c.boot()
+	p := c.processes[0]
+	c.writes(c.register(0), 1, 7)
+	c.fatal = func(p *process, _ error) { p.kill(false) }
+	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		const stateBytes = 7 * wal.SectorBytes // of the batch of a state record here, at least
+		if op.Kind == memdisk.OperationWrite && op.Bytes < stateBytes && op.Offset < ringFileBytes/2 {
+			return &memdisk.Fault{Err: errors.New("torn"), Bytes: memdisk.SectorBytes}
+		}
+		return nil
+	})
+	for i := 0; p.storage != nil; i++ {
+		require.Less(t, i, 100, "nothing was moved")
+		p.hosts[0].RepeatState()
+		p.work()
+	}
+	p.disk.Inject(nil)
+	p.boot()
+	c.primary(0)
+	c.has(7)
+}
+
+// R17: a backup lacks an op, and neither repair nor a transfer gets through while large ops go on
+// coming. It leaves room for what it lacks.
+func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
+	t.Parallel()
+	c := checkpointing(t, 1)
+	c.boot()
+	session, behind := c.register(0), c.processes[2]
+	behind.kill(false)
+	c.writes(session, 1, 2)
+	c.drop = func(m wire.Message) bool {
+		return m.Command() == wire.CommandRepairPrepare || m.Command() == wire.CommandCheckpointChunk
+	}
+	behind.boot()
+	c.ticks(20)
+	for n := 3; n <= 60; n++ {
+		large := write(0, session, n, 0, 0)
+		large.Body = make([]byte, ringFileBytes/4)
+		require.Zero(t, c.request(large).Status)
+		c.ticks(10)
+	}
+	c.drop = nil
+	c.writes(session, 61, 70)
+	c.ticks(1000)
+	c.has(70)
+}
+
+// R2: a backup whose checkpoints do not end has more headers above the last one than a file of the
+// log holds. It stores its state all the same, and boots from that with all of its log.
+func TestAStateRecordFitsIntoAFileHoweverLongTheLogIs(t *testing.T) {
+	t.Parallel()
+	const ops = 2 * ringFileBytes / wire.HeaderBytes
+	c := checkpointing(t, 1)
+	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
+	c.options = func(o *replica.Options) {
+		if o.Incarnation.Hi == 3 { // The others have large files, and release nothing.
+			small(o)
+		}
+	}
+	c.boot()
+	session, behind := c.register(0), c.processes[2]
+	behind.still = replica.LaneState
+	c.writes(session, 1, ops)
+	c.ticks(200)
+	c.has(ops)
+	behind.kill(true)
+	behind.boot()
+	c.ticks(20) // It adopts the log, as far as the superblock.
+	behind.kill(true)
+	behind.still = 0
+	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandRepairPrepare }
+	behind.boot()
+	require.False(t, behind.hosts[0].Standing().Untrusted)
+	require.EqualValues(t, ops+1, behind.hosts[0].Standing().Head)
+	c.ticks(200)
+	c.has(ops)
+}

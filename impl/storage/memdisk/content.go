@@ -1,9 +1,6 @@
 package memdisk
 
-import (
-	"bytes"
-	"slices"
-)
+import "bytes"
 
 // content is what a file holds: the bytes that were written, and zeros behind them up to its
 // size. A file that was made full of zeros costs nothing until somebody writes.
@@ -12,8 +9,11 @@ type content struct {
 	size    int64
 }
 
-// clone returns a copy that shares nothing.
-func (c *content) clone() content { return content{slices.Clone(c.written), c.size} }
+// become makes the content a copy of another, with which it shares nothing.
+func (c *content) become(other *content) {
+	c.written, c.size = c.written[:0], other.size
+	c.write(other.written, 0)
+}
 
 // resize cuts the content, or extends it with zeros.
 func (c *content) resize(size int64) {
@@ -29,14 +29,17 @@ func (c *content) reach(offset int64) {
 	if offset <= int64(old) {
 		return
 	}
-	if offset > int64(cap(c.written)) { // Most files are filled to their size.
-		grown := make([]byte, offset, max(offset, min(c.size, growth*int64(cap(c.written)))))
-		copy(grown, c.written)
-		c.written = grown
-		return
-	}
+	c.makeRoom(offset)
 	c.written = c.written[:offset]
-	clear(c.written[old:]) // what lay there before a cut
+	clear(c.written[old:]) // what lay there before
+}
+
+// makeRoom sees to memory for the written part up to an offset.
+func (c *content) makeRoom(offset int64) {
+	if old := c.written; offset > int64(cap(old)) { // Most files are filled to their size.
+		c.written = append(takeMemory(max(offset, min(c.size, growth*int64(cap(old))))), old...)
+		giveMemory(old)
+	}
 }
 
 // growth bounds how much memory a file takes for what it had: its size is known.
@@ -47,8 +50,10 @@ func (c *content) write(p []byte, offset int64) {
 	if len(p) == 0 {
 		return
 	}
-	c.reach(offset + int64(len(p)))
-	copy(c.written[offset:], p)
+	c.makeRoom(offset + int64(len(p)))
+	c.reach(offset)
+	over := copy(c.written[offset:], p)
+	c.written = append(c.written, p[over:]...)
 }
 
 // read fills p from an offset on, and returns how many bytes there were.

@@ -1,9 +1,6 @@
 package memdisk
 
-import (
-	"path"
-	"slices"
-)
+import "slices"
 
 // Contents returns what was written of a file: as the disk has it if stable, else as the operating
 // system shows it; nil if there is no such file. Behind it are zeros up to the file's size. It is
@@ -31,7 +28,7 @@ func (d *Disk) Flushed(name string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	node := d.cached[name]
-	waits := slices.ContainsFunc(d.changes[path.Dir(name)], func(c entryChange) bool {
+	waits := slices.ContainsFunc(d.changes[directoryOf(name)], func(c entryChange) bool {
 		return c.add == name || c.remove == name
 	})
 	return node != nil && d.stable[name] == node && !waits && len(node.dirty) == 0 &&

@@ -78,9 +78,10 @@ func (d *Disk) PowerLoss(survives Survival) {
 		f.inode.land(f.path, survives)
 	}
 	for _, f := range files { // After all have landed: a write can land in another file.
-		f.inode.cached = f.inode.stable.clone()
+		f.inode.cached.become(&f.inode.stable)
 	}
 	d.cached = maps.Clone(d.stable)
+	clear(d.listed)
 	d.note(Operation{Kind: OperationPowerLoss})
 }
 
@@ -91,7 +92,7 @@ func (d *Disk) DropCache() {
 	defer d.mu.Unlock()
 	for _, node := range d.cached {
 		if len(node.dirty) == 0 && len(node.sizes) == 0 {
-			node.cached = node.stable.clone()
+			node.cached.become(&node.stable)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -27,6 +28,8 @@ type Disk struct {
 	cached, stable map[string]*inode
 	// changes are what SyncDir has still to make stable, by directory, in order.
 	changes map[string][]entryChange
+	// listed are the names in those directories that have not changed since List was asked.
+	listed map[string][]string
 	// inodes counts the files ever made; each has a number, for a fixed order.
 	inodes int
 	// process counts kills and power losses: handles of an older process are dead.
@@ -54,6 +57,7 @@ func New(seed uint64) *Disk {
 		cached:  map[string]*inode{},
 		stable:  map[string]*inode{},
 		changes: map[string][]entryChange{},
+		listed:  map[string][]string{},
 	}
 }
 
@@ -158,14 +162,25 @@ func (d *Disk) List(directory string) ([]string, error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var names []string
-	for name := range d.cached {
-		if path.Dir(name) == directory {
-			names = append(names, path.Base(name))
+	names, known := d.listed[directory]
+	if !known {
+		for name := range d.cached {
+			if directoryOf(name) == directory {
+				names = append(names, path.Base(name))
+			}
 		}
+		slices.Sort(names)
+		d.listed[directory] = names
 	}
-	slices.Sort(names)
-	return names, nil
+	return slices.Clone(names), nil
+}
+
+// directoryOf is [path.Dir] of a path that is clean already, as those of all files are.
+func directoryOf(name string) string {
+	if slash := strings.LastIndexByte(name, '/'); slash >= 0 {
+		return name[:slash]
+	}
+	return "."
 }
 
 // SyncDir implements [storage.Disk].
@@ -187,7 +202,8 @@ func (d *Disk) SyncDir(directory string) error {
 
 // change notes a change of a directory that is not yet stable.
 func (d *Disk) change(c entryChange) {
-	directory := path.Dir(c.name())
+	directory := directoryOf(c.name())
+	delete(d.listed, directory)
 	d.changes[directory] = append(d.changes[directory], c)
 }
 
@@ -202,7 +218,8 @@ func (c entryChange) name() string {
 // landEntries makes those changes of a directory stable that survive; none is
 // pending afterwards.
 func (d *Disk) landEntries(directory string, survives Survival) {
-	for _, c := range d.changes[directory] {
+	changes := d.changes[directory]
+	for _, c := range changes {
 		if !survives(Unsynced{Kind: UnsyncedEntry, Path: c.name()}) {
 			continue
 		}
@@ -211,7 +228,8 @@ func (d *Disk) landEntries(directory string, survives Survival) {
 			d.stable[c.add] = c.inode
 		}
 	}
-	delete(d.changes, directory)
+	clear(changes)
+	d.changes[directory] = changes[:0]
 }
 
 func (d *Disk) handle(name string, node *inode) *file {

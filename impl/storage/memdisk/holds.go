@@ -1,9 +1,6 @@
 package memdisk
 
-import (
-	"bytes"
-	"path"
-)
+import "bytes"
 
 // nearBytes is how far behind a place bytes are looked for before all files are.
 const nearBytes = 64 << 10
@@ -30,7 +27,7 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 	if near == nil {
 		near = &Found{}
 	}
-	if node := files[near.path]; node != nil && path.Dir(near.path) == directory {
+	if node := files[near.path]; node != nil && directoryOf(near.path) == directory {
 		held := node.holds(stable).written
 		from, to := min(near.offset, len(held)), min(near.offset+nearBytes, len(held))
 		if i := bytes.Index(held[from:to], p); i >= 0 {
@@ -39,7 +36,7 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 		}
 	}
 	for name, node := range files {
-		if path.Dir(name) != directory {
+		if directoryOf(name) != directory {
 			continue
 		}
 		if i := node.holds(stable).index(p); i >= 0 {

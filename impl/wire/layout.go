@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 )
@@ -38,11 +39,17 @@ type span struct{ from, to int }
 // between the shared fields and the area of the command.
 var reservedShared = []span{{56, 60}, {62, 128}}
 
+// blankHeader is what reserved bytes are compared with, many at once.
+var blankHeader [HeaderBytes]byte
+
 // checkReserved refuses a header that has a byte set in one of the spans, or in the shared
 // ones.
 func checkReserved(header []byte, spans []span) *FrameError {
 	for _, list := range [...][]span{reservedShared, spans} {
 		for _, s := range list {
+			if bytes.Equal(header[s.from:s.to], blankHeader[s.from:s.to]) {
+				continue
+			}
 			for i, b := range header[s.from:s.to] {
 				if b != 0 {
 					field := fmt.Sprintf("reserved byte %d", s.from+i)

@@ -12,7 +12,7 @@ type adopter struct {
 	report *Report
 	files  int
 	sized  bool
-	queue  chan cell
+	queue  chan *cell
 	done   chan struct{}
 }
 
@@ -20,12 +20,12 @@ type adopter struct {
 func newAdopter(l *Log, report *Report, files int) *adopter {
 	a := &adopter{
 		log: l, report: report, files: files,
-		queue: make(chan cell, adopting), done: make(chan struct{}),
+		queue: make(chan *cell, adopting), done: make(chan struct{}),
 	}
 	go func() {
 		defer close(a.done)
 		for c := range a.queue {
-			a.adopt(c)
+			a.adopt(*c)
 		}
 	}()
 	return a
@@ -39,7 +39,7 @@ func (a *adopter) take(c cell) {
 	} else {
 		c.body = nil
 	}
-	a.queue <- c
+	a.queue <- &c
 }
 
 // wait returns when all that was taken is adopted. Nothing may be taken after it.

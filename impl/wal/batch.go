@@ -162,10 +162,13 @@ func getIndexed(b []byte) indexed {
 	}
 }
 
+// hasMagic says whether a header may lie at the start of b. It is cheap enough for each sector.
+func hasMagic(b []byte) bool { return len(b) >= headerBytes && string(b[:len(magic)]) == magic }
+
 // decodeHeader reads a header at the start of b. It reports false unless it is one that encode
 // wrote, of a batch of at most so many bytes.
 func decodeHeader(b []byte, room int) (header, bool) {
-	if len(b) < headerBytes || string(b[:len(magic)]) != magic {
+	if !hasMagic(b) {
 		return header{}, false
 	}
 	h := getHeader(b)

@@ -53,6 +53,7 @@ func (l *Log) open(report *Report) error {
 		return err
 	}
 	s := &scanner{}
+	defer s.reader.giveBack()
 	for _, first := range live {
 		f, err := l.disk.Open(l.path(liveName(first)))
 		if err != nil {

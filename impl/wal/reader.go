@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"sync"
 )
 
 // reader reads whole files for the scan, one at a time, the next one while the scan is at work
@@ -62,6 +63,11 @@ func (r *reader) load(i int) ([]byte, error) {
 func (r *reader) begin(i int) {
 	next := &read{image: i, content: r.spare, done: make(chan struct{})}
 	r.ahead, r.spare = next, nil
+	if next.content == nil {
+		if memory, ok := memories.Get().(*[]byte); ok {
+			next.content = *memory
+		}
+	}
 	go func() {
 		defer close(next.done)
 		next.content, next.err = r.images[i].read(next.content)
@@ -81,6 +87,22 @@ func (r *reader) wait() {
 func (r *reader) stop() {
 	r.wait()
 	r.stopped = true
+}
+
+// memories are those of readers that are done, for whoever recovers many small logs.
+var memories sync.Pool
+
+// keptBytesMax bounds each of them: a server recovers once, and has larger files.
+const keptBytesMax = 8 << 20
+
+// giveBack ends the use of a reader that has stopped, and of all that it has returned.
+func (r *reader) giveBack() {
+	for _, memory := range [][]byte{r.content, r.spare} {
+		if memory != nil && cap(memory) <= keptBytesMax {
+			memories.Put(&memory)
+		}
+	}
+	r.content, r.spare, r.loaded = nil, nil, -1
 }
 
 // read returns the whole file, in the memory given if it is enough.

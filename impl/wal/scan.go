@@ -179,6 +179,9 @@ func (s *scanner) cell(at place) (cell, bool, error) {
 		return s.verify(c, b[:h.size])
 	}
 	for end := 2 * SectorBytes; end <= len(b); end += SectorBytes {
+		if !hasMagic(b[end-headerBytes:]) {
+			continue
+		}
 		h, records, ok := decodeBack(b[:end])
 		if ok && int(h.size) == end && s.belongs(h, at) {
 			return s.verify(cell{at: at, h: h, records: records, back: true}, b[:end])
@@ -296,6 +299,11 @@ func (s *scanner) behind(from place) ([]cell, error) {
 	}
 	var all []cell
 	for offset := from.offset; offset < int64(len(b)); {
+		back := min(offset+SectorBytes-headerBytes, int64(len(b)))
+		if !hasMagic(b[offset:]) && !hasMagic(b[back:]) {
+			offset += SectorBytes
+			continue
+		}
 		c, found := s.legible(b, place{from.file, offset})
 		if !found {
 			offset += SectorBytes
@@ -360,14 +368,15 @@ func (s *scanner) rest(from place, end bool) error {
 	for offset := from.offset; offset < int64(len(b)); {
 		sector := b[offset:min(offset+SectorBytes, int64(len(b)))]
 		at, size := place{from.file, offset}, int64(len(sector))
+		if allZero(sector) {
+			offset, first = offset+size, false
+			continue
+		}
 		h, records, batch := decodeFront(b[offset:])
 		var reason Reason
 		switch {
 		case batch:
 			size, reason = int64(h.size), s.leftover(h, at)
-		case allZero(sector):
-			offset, first = offset+size, false
-			continue
 		case first: // And as long as it goes on without zeros.
 			reason = TornTail
 		default:

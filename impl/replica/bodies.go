@@ -39,7 +39,8 @@ func (b *bodies) drop(i int) {
 
 // get returns the prepare of an identity, nil if it is not among the newest.
 func (b *bodies) get(id wire.PrepareID) *wire.Prepare {
-	for _, p := range b.ring {
+	for age := range bodiesMax { // the newest first
+		p := b.ring[(b.next+bodiesMax-1-age)%bodiesMax]
 		if p != nil && p.Header.Op == id.Op && p.Header.Checksum == id.Checksum {
 			return p
 		}

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -47,7 +48,7 @@ const answerBytes = 96
 // the core, which repairs it (R6).
 func (h *Host) execute() {
 	id := h.executes[0]
-	h.executes = h.executes[1:]
+	h.executes = slices.Delete(h.executes, 0, 1) // in place: the core hands out one at a time
 	p, err := h.body(id)
 	if err != nil {
 		h.inputs = append(h.inputs, vsr.NotExecuted{ID: id})

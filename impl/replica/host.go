@@ -275,7 +275,11 @@ func (h *Host) Query(code uint32, body []byte) ([]byte, error) {
 
 // step gives the core an input and then does all that follows from it.
 func (h *Host) step(in vsr.Input) {
-	h.inputs = append(h.inputs, in)
+	if len(h.inputs) == 0 {
+		h.apply(in)
+	} else {
+		h.inputs = append(h.inputs, in)
+	}
 	h.run()
 }
 
@@ -286,7 +290,7 @@ func (h *Host) run() {
 		case len(h.inputs) > 0:
 			in := h.inputs[0]
 			h.inputs = slices.Delete(h.inputs, 0, 1)
-			h.carryOut(h.core.Step(in))
+			h.apply(in)
 		case len(h.executes) > 0 && executed < executesMax:
 			executed++
 			h.execute()
@@ -296,8 +300,14 @@ func (h *Host) run() {
 	}
 }
 
+// apply is one step of the core, with its effects.
+func (h *Host) apply(in vsr.Input) {
+	out := h.core.Step(in)
+	h.carryOut(&out)
+}
+
 // carryOut does what the core asks for. Nothing of it depends on the rest (impl/vsr Output).
-func (h *Host) carryOut(out vsr.Output) {
+func (h *Host) carryOut(out *vsr.Output) {
 	h.report(out.Events) // before anybody can hear of it
 	if len(out.StorePrepares) > 0 {
 		h.prepared(out.StorePrepares)
@@ -315,12 +325,12 @@ func (h *Host) carryOut(out vsr.Output) {
 	for _, read := range out.Reads {
 		h.read(read)
 	}
-	h.carryOutTransfer(&out)
+	h.carryOutTransfer(out)
 	if out.Release > 0 {
 		h.storage.release(h.group, out.Release)
 	}
 	h.executes = append(h.executes, out.Executes...)
-	h.answerReads(&out)
+	h.answerReads(out)
 	for _, reply := range out.Replies {
 		h.onReply(reply)
 	}

@@ -259,7 +259,7 @@ func (s *Storage) appendLog() ([]Completion, error) {
 // themselves, into what the log keeps back for them; what finds no room even so is held.
 func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 	batch, held = s.logLane.pass(batch)
-	var records []wal.Record
+	records := make([]wal.Record, 0, len(batch))
 	durable := false
 	for _, job := range batch {
 		if job.then == nil {

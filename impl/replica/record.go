@@ -3,6 +3,7 @@ package replica
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -104,6 +105,7 @@ func decodeState(logView wire.View, b []byte) (vsr.StateRecord, error) {
 	}
 	s.Base = getID(b)
 	b = b[stateHeadBytes:]
+	s.Headers = slices.Grow(s.Headers, int(headers))
 	for range headers {
 		h, err := wire.DecodePrepareHeader(b[:wire.HeaderBytes])
 		if err != nil {

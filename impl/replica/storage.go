@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -29,13 +30,14 @@ type Storage struct {
 
 	logLane   logLane
 	stateLane stateLane
+	// failure is asked for after each call of a host, so it takes no lock.
+	failure atomic.Pointer[error]
 
 	mu      sync.Mutex // guards what follows, never held while the disk works
 	groups  map[wire.GroupID]*group
 	records map[wire.GroupID][]wal.Recovered // found by Open, not yet taken by a boot
 	gone    map[wire.GroupID]departure
 	ticks   int
-	failure error
 }
 
 // group is what the storage knows of a group that has a host.
@@ -180,19 +182,16 @@ var errClosed = errors.New("the storage is closed")
 
 // fail notes the first failure: nothing is done any more.
 func (s *Storage) fail(err error) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.failure == nil {
-		s.failure = err
-	}
+	s.failure.CompareAndSwap(nil, &err)
 	return err
 }
 
 // Err returns the failure that ended the storage, or nil.
 func (s *Storage) Err() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.failure
+	if failure := s.failure.Load(); failure != nil {
+		return *failure
+	}
+	return nil
 }
 
 // forget takes a group off that has no host after all.

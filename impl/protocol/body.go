@@ -9,6 +9,9 @@ type Body interface {
 	layout(c *coder)
 }
 
+// bodyFirstBytes is the room that a body begins with: most need no more.
+const bodyFirstBytes = 48
+
 // Encode returns the bytes of a body.
 //
 // Errors: [*BodyError] for a value that has no form, such as a name of 300 bytes.
@@ -17,11 +20,19 @@ func Encode(b Body) ([]byte, error) { return Append(nil, b) }
 // Append appends the bytes of a body to dst, which it returns unchanged with an error of
 // [Encode].
 func Append(dst []byte, b Body) ([]byte, error) {
-	c := coder{bytes: dst, from: len(dst)}
-	b.layout(&c)
+	c := newCoder()
+	defer c.giveBack()
+	c.bytes, c.from = dst, len(dst)
+	if dst == nil {
+		c.bytes = make([]byte, 0, bodyFirstBytes)
+	}
+	b.layout(c)
 	if c.refused != nil {
 		c.refused.Verb, c.refused.Body = "encode", nameOf(b)
 		return dst, c.refused
+	}
+	if len(c.bytes) == 0 {
+		return dst, nil
 	}
 	return c.bytes, nil
 }
@@ -41,8 +52,10 @@ func MustAppend(dst []byte, b Body) []byte {
 //
 // Errors: [*BodyError]; b is of no use then.
 func Decode(body []byte, b Body) error {
-	c := coder{bytes: body, decoding: true}
-	b.layout(&c)
+	c := newCoder()
+	defer c.giveBack()
+	c.bytes, c.decoding = body, true
+	b.layout(c)
 	if c.refused == nil && c.at < len(body) {
 		c.refuse("end", "%d more bytes", "the end of the body", len(body)-c.at)
 	}

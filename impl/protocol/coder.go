@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -16,6 +17,20 @@ type coder struct {
 	from     int    // encoding: where the body begins
 	at       int    // decoding: the next byte
 	refused  *BodyError
+}
+
+// coders are those that nobody uses: what is handed to a [Body] cannot lie on the stack.
+var coders = sync.Pool{New: func() any { return new(coder) }}
+
+// newCoder returns one that is zero.
+func newCoder() *coder {
+	return coders.Get().(*coder) //nolint:forcetypeassert // nothing else is in there
+}
+
+// giveBack ends the use of a coder.
+func (c *coder) giveBack() {
+	*c = coder{}
+	coders.Put(c)
 }
 
 // offset is where the next field begins.
@@ -228,8 +243,8 @@ func repeat[T any](c *coder, items *[]T, more func(i int) bool, item func(*coder
 	}
 	for i := 0; c.refused == nil && more(i); i++ {
 		var next T
-		item(c, &next)
 		*items = append(*items, next)
+		item(c, &(*items)[len(*items)-1])
 	}
 }
 

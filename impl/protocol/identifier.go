@@ -51,8 +51,9 @@ func (c *coder) ident(field string, i *Identifier) {
 	if c.refused != nil {
 		return
 	}
-	enum(c, field+"_kind", &i.Kind, 0, uint8(ByName))
+	enum(c, field, &i.Kind, 0, uint8(ByName))
 	if c.refused != nil {
+		c.refused.Field += "_kind"
 		return
 	}
 	if i.Kind == ByName {
@@ -61,7 +62,7 @@ func (c *coder) ident(field string, i *Identifier) {
 	}
 	at, value := c.offset(), []byte(nil)
 	if !c.decoding {
-		value = binary.LittleEndian.AppendUint32(nil, i.ID)
+		value = binary.LittleEndian.AppendUint32(make([]byte, 0, idBytes), i.ID)
 	}
 	c.value(field, &value)
 	switch {

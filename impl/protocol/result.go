@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -39,10 +41,10 @@ func (r *Result) layout(c *coder) {
 //
 // Errors: those of [Append], for the payload.
 func Success(dst []byte, payload Body) ([]byte, error) {
-	out := append(dst, 0, 0, 0, 0)
 	if payload == nil {
-		return out, nil
+		return append(dst, 0, 0, 0, 0), nil
 	}
+	out := append(slices.Grow(dst, bodyFirstBytes), 0, 0, 0, 0)
 	out, err := Append(out, payload)
 	if err != nil {
 		return dst, err

@@ -2,6 +2,7 @@ package clienttable
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -29,14 +30,14 @@ const (
 // Source: R17, R21; Sessions!CheckpointTable.
 func (t *Table) AppendSnapshot(dst []byte) []byte {
 	start := len(dst)
-	u32, u64 := binary.LittleEndian.AppendUint32, binary.LittleEndian.AppendUint64
+	dst = slices.Grow(dst, t.snapshotBytes())
 	dst = append(dst, snapshotMagic...)
 	dst = append(dst, byte(t.config.Shape), 0, 0, 0)
-	dst = u32(dst, uint32(t.capacity))
-	dst = u32(dst, uint32(t.config.Ring))
-	dst = u32(dst, uint32(t.config.ReplyBytes))
-	dst = u32(dst, uint32(len(t.rows)))
-	dst = u64(dst, uint64(t.op))
+	dst = appendU32(dst, uint32(t.capacity))
+	dst = appendU32(dst, uint32(t.config.Ring))
+	dst = appendU32(dst, uint32(t.config.ReplyBytes))
+	dst = appendU32(dst, uint32(len(t.rows)))
+	dst = appendU64(dst, uint64(t.op))
 	for slot := range t.capacity {
 		used := byte(0)
 		if slot < len(t.slots) && t.slots[slot] != nil {
@@ -52,29 +53,42 @@ func (t *Table) AppendSnapshot(dst []byte) []byte {
 	return appendChecksum(dst, wire.ChecksumOf(dst[start:]))
 }
 
-func appendRow(dst []byte, w *row) []byte {
-	u16 := binary.LittleEndian.AppendUint16
-	u32, u64 := binary.LittleEndian.AppendUint32, binary.LittleEndian.AppendUint64
-	dst = u64(u64(dst, w.Client.Lo), w.Client.Hi)
-	dst = u32(dst, uint32(w.Owner))
-	dst = u16(u16(dst, uint16(len(w.Replies))), w.Place)
-	dst = u64(dst, uint64(w.Registration))
-	dst = u64(dst, uint64(w.Session))
-	dst = u64(dst, uint64(w.Born))
-	dst = u64(dst, uint64(w.Watermark))
-	dst = u64(dst, uint64(w.BoundWatermark))
-	dst = u64(dst, uint64(w.Newest))
-	for i := range w.Replies {
-		r := &w.Replies[i]
-		dst = u64(dst, uint64(r.Session))
-		dst = u64(dst, uint64(r.Number))
-		dst = appendChecksum(dst, r.Checksum)
-		dst = u64(dst, uint64(r.Op))
-		if r.Omitted {
-			dst = u32(dst, omittedSize)
+// snapshotBytes is the size of the snapshot.
+func (t *Table) snapshotBytes() int {
+	size := snapshotHeaderBytes + t.capacity + snapshotChecksumBytes
+	for _, w := range t.slots {
+		if w == nil {
 			continue
 		}
-		dst = u32(dst, uint32(len(r.Body)))
+		size += snapshotRowBytes
+		for i := range w.Replies {
+			size += snapshotReplyBytes + len(w.Replies[i].Body)
+		}
+	}
+	return size
+}
+
+func appendRow(dst []byte, w *row) []byte {
+	dst = appendU64(appendU64(dst, w.Client.Lo), w.Client.Hi)
+	dst = appendU32(dst, uint32(w.Owner))
+	dst = appendU16(appendU16(dst, uint16(len(w.Replies))), w.Place)
+	dst = appendU64(dst, uint64(w.Registration))
+	dst = appendU64(dst, uint64(w.Session))
+	dst = appendU64(dst, uint64(w.Born))
+	dst = appendU64(dst, uint64(w.Watermark))
+	dst = appendU64(dst, uint64(w.BoundWatermark))
+	dst = appendU64(dst, uint64(w.Newest))
+	for i := range w.Replies {
+		r := &w.Replies[i]
+		dst = appendU64(dst, uint64(r.Session))
+		dst = appendU64(dst, uint64(r.Number))
+		dst = appendChecksum(dst, r.Checksum)
+		dst = appendU64(dst, uint64(r.Op))
+		if r.Omitted {
+			dst = appendU32(dst, omittedSize)
+			continue
+		}
+		dst = appendU32(dst, uint32(len(r.Body)))
 		dst = append(dst, r.Body...)
 	}
 	return dst
@@ -84,3 +98,7 @@ func appendChecksum(dst []byte, c wire.Checksum) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, c.Lo)
 	return binary.LittleEndian.AppendUint64(dst, c.Hi)
 }
+
+func appendU16(dst []byte, v uint16) []byte { return binary.LittleEndian.AppendUint16(dst, v) }
+func appendU32(dst []byte, v uint32) []byte { return binary.LittleEndian.AppendUint32(dst, v) }
+func appendU64(dst []byte, v uint64) []byte { return binary.LittleEndian.AppendUint64(dst, v) }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 
 	"go.uber.org/multierr"
 )
@@ -101,6 +102,9 @@ func (l *Log) visit(
 	return nil
 }
 
+// windows are memory for what a visit reads first: each poll of a segment needs one.
+var windows = sync.Pool{New: func() any { return new([windowFirstBytes]byte) }}
+
 func (l *Log) visitOne(
 	s *segment, position int64, visit func(Batch) bool,
 ) (more bool, err error) {
@@ -112,6 +116,9 @@ func (l *Log) visitOne(
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
 	w := &walker{file: file, group: l.config.Group, at: position, end: s.covered}
+	window := windows.Get().(*[windowFirstBytes]byte) //nolint:forcetypeassert // nothing else is there
+	defer windows.Put(window)
+	w.window = window[:0]
 	w.begin(s, position)
 	for !w.done() {
 		b, _, reason, err := w.next()

@@ -16,9 +16,12 @@ const pairBytes = 16
 
 // AppendSnapshot appends the keys that are not 0, in order, each with its value.
 func (m *Register) AppendSnapshot(dst []byte) []byte {
-	for _, key := range slices.Sorted(maps.Keys(m.values)) {
-		if m.values[key] != 0 {
-			dst = append(dst, RegisterBody(key, m.values[key])...)
+	keys := slices.AppendSeq(make([]uint64, 0, len(m.values)), maps.Keys(m.values))
+	slices.Sort(keys)
+	dst = slices.Grow(dst, len(keys)*pairBytes)
+	for _, key := range keys {
+		if value := m.values[key]; value != 0 {
+			dst = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(dst, key), value)
 		}
 	}
 	return dst

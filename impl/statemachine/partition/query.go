@@ -57,6 +57,8 @@ type polling struct {
 	// next is the offset that is wanted next, left how many messages.
 	next uint64
 	left uint32
+	// there is how many messages the log has from the first that is wanted.
+	there uint64
 	// bytes is how large the answer may become.
 	bytes int
 }
@@ -68,6 +70,10 @@ func (p *polling) take(record []byte) bool {
 		return false
 	}
 	b, _ := batch.View(record)
+	if len(p.answer) == pollHeaderBytes { // Room at once, as if all batches were like the first.
+		batches := min(uint64(p.left), p.there) / uint64(max(1, b.Header().Messages))
+		p.answer = slices.Grow(p.answer, int(min(batches*uint64(len(record)), uint64(p.bytes))))
+	}
 	var n uint32
 	p.answer, n = b.AppendRange(p.answer, p.next, p.left)
 	p.next += uint64(n)
@@ -87,6 +93,7 @@ func (m *Machine) poll(body []byte) []byte {
 	from, err := m.seek(&ask)
 	p.next, p.left = from, ask.Count
 	if err == nil && from < m.next {
+		p.there = m.next - from
 		err = m.collect(&p)
 	}
 	if err != nil {

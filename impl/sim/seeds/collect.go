@@ -15,10 +15,10 @@ var swarming struct {
 	count, before int
 }
 
-// collectSeldom makes the garbage collector of the process run less often until the returned
+// CollectSeldom makes the garbage collector of the process run less often until the returned
 // function is called by all who have one. Somebody who wants it to run less often still, or never,
 // has their way.
-func collectSeldom() (restore func()) {
+func CollectSeldom() (restore func()) {
 	swarming.Lock()
 	defer swarming.Unlock()
 	if swarming.count++; swarming.count == 1 {

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
 
@@ -66,6 +67,7 @@ func main() {
 	if err != nil {
 		usage(err.Error())
 	}
+	seeds.CollectSeldom() // to the end of the process
 	found := mutants.Seeds{}
 	if all {
 		found = count(simulators, from, to)

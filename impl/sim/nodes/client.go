@@ -32,6 +32,9 @@ type client struct {
 	reads   wire.RequestNumber
 	floor   wire.Op
 	request wire.Request
+	// frame is that of the request; refusals are by process.
+	frame    *frame
+	refusals [processesMax]refusal
 	// operation is the outstanding request as the history has it; lives tells the clients of
 	// the history apart, as an open request is followed by others.
 	operation lin.Operation
@@ -77,6 +80,7 @@ func (c *client) tick() {
 		default:
 			c.begin()
 		}
+		c.frame = frameOf(&c.request)
 	} else {
 		c.s.result.Resent++
 		c.target = (c.target + 1) % c.s.plan.shape.replicas
@@ -113,7 +117,7 @@ func (c *client) waits() bool {
 
 func (c *client) send() {
 	c.sendAt = c.s.schedule.now + c.s.plan.shape.patience
-	c.s.request(c.place, c.target, &c.request)
+	c.s.request(c.place, c.target, c.frame)
 }
 
 func (c *client) envelope() wire.Request {

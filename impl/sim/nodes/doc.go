@@ -51,7 +51,7 @@
 //
 //   - One seed, one run, to the byte: a digest of all frames is pinned by a test. What clients do
 //     moves no other source of chance.
-//   - Every frame goes through the codec.
+//   - Every frame goes through the codec, once for all its journeys unless it changes (frame.go).
 //   - A run that committed nothing, compared nothing or, with faults on, injected nothing fails.
 //   - The checks fail where they should: TestEachDefectIsCaught, with mutants of the host
 //     (report_before_flush, execute_twice, no_sessions, local_reads) and of the core.

@@ -12,7 +12,7 @@ import (
 // inject decides whether a fault happens, and counts it. There are none once all is healed. A
 // kind that is switched on and has not happened by the middle of the run happens then.
 func (s *simulation) inject(r random, kind string, rate, outOf int) bool {
-	if !s.due(r, kind, rate, outOf) {
+	if !s.possible(rate) || !s.due(r, kind, rate, outOf) {
 		return false
 	}
 	s.result.Injected[kind]++
@@ -137,7 +137,7 @@ func (p *process) logFile(r random) string {
 	if err != nil || len(names) == 0 {
 		return ""
 	}
-	return path.Join(datadir.Log, names[r.IntN(len(names))])
+	return datadir.Log + "/" + names[r.IntN(len(names))]
 }
 
 // strike returns faults for the operations of one piece of work: from the n-th on nothing

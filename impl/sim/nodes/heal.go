@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -44,22 +45,25 @@ func (s *simulation) heal() {
 // settled reports whether all that is owed is done. If it is not within its time, the run
 // fails: rule R10, property NoStall.
 func (s *simulation) settled() bool {
+	patience := min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
+	if s.schedule.now-s.result.HealedAt < patience {
+		return !slices.ContainsFunc(s.clients, (*client).isOwed) && s.owed() == ""
+	}
 	owed := s.owed()
 	if owed == "" {
 		return true
-	}
-	patience := min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
-	if s.schedule.now-s.result.HealedAt < patience {
-		return false
 	}
 	s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.states())
 	return false
 }
 
+// isOwed says that a client has not had all its answers.
+func (c *client) isOwed() bool { return c.busy || c.answered < healedRequests }
+
 // owed returns what is still owed, or nothing.
 func (s *simulation) owed() string {
 	for _, c := range s.clients {
-		if c.busy || c.answered < healedRequests {
+		if c.isOwed() {
 			return fmt.Sprintf("client %d of group %d has %d of %d requests answered", c.place,
 				c.group, c.answered, healedRequests)
 		}
@@ -119,8 +123,10 @@ func (s *simulation) finish() error {
 			r.Delivered[wire.Command(command).String()] = count
 		}
 	}
-	for stop, count := range s.stops { //nolint:maporder // each by itself
-		r.Stops[stop.String()] = count
+	for stop, count := range s.stops {
+		if count > 0 {
+			r.Stops[vsr.StopReason(stop).String()] = count
+		}
 	}
 	for _, w := range s.check.groups {
 		r.Committed += len(w.log)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -32,10 +33,25 @@ type shownName struct {
 	created bool
 }
 
+// histories are the emptied operations of runs that are over, for the next ones: their memory.
+var histories sync.Pool
+
 func newHistory() history {
-	return history{
-		operations: make(map[lin.Model][]lin.Operation), named: make(map[shownID]*shownName),
+	operations, ok := histories.Get().(map[lin.Model][]lin.Operation)
+	if !ok {
+		operations = make(map[lin.Model][]lin.Operation)
 	}
+	return history{operations: operations, named: make(map[shownID]*shownName)}
+}
+
+// giveBack ends the use of a history.
+func (h *history) giveBack() {
+	for model, of := range h.operations { //nolint:maporder // each by itself
+		clear(of)
+		h.operations[model] = of[:0]
+	}
+	histories.Put(h.operations)
+	h.operations = nil
 }
 
 // moment returns the next step, from 1.

@@ -10,7 +10,7 @@ import (
 type packet struct {
 	from, to int
 	command  wire.Command
-	frame    []byte
+	frame    *frame
 	// damaged says that a fault has changed it: it must not be taken for a good one.
 	damaged bool
 	flight  *flight
@@ -22,7 +22,7 @@ const delayMaxTicks = 300
 // send puts a frame of a process on its way.
 func (s *simulation) send(p packet) {
 	s.result.Frames++
-	_, _ = s.digest.Write(p.frame) // it never fails
+	_, _ = s.digest.Write(p.frame.bytes) // it never fails
 	if s.lost(&p) {
 		return
 	}
@@ -61,9 +61,9 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 		delay = chance.skewed(delayMaxTicks)
 	}
 	if s.inject(chance, "corrupt", s.plan.rates.corrupt, 1000) {
-		p.frame, p.damaged = slices.Clone(p.frame), true
-		bit := chance.IntN(8 * len(p.frame))
-		p.frame[bit/8] ^= 1 << (bit % 8)
+		p.frame, p.damaged = &frame{bytes: slices.Clone(p.frame.bytes)}, true
+		bit := chance.IntN(8 * len(p.frame.bytes))
+		p.frame.bytes[bit/8] ^= 1 << (bit % 8)
 	}
 	if kind == eventPacket && p.from >= 0 {
 		if clog := s.network.clogged[p.from][to]; clog > now+delay {
@@ -106,7 +106,7 @@ func (s *simulation) landed(p *packet) bool {
 
 // decode returns what a frame says, nil if it was damaged on the way (R20).
 func (s *simulation) decode(p *packet) wire.Message {
-	m, err := wire.Decode(p.frame)
+	m, err := p.frame.decode()
 	switch {
 	case p.damaged && err == nil:
 		s.fail(FailCorruption, "a damaged %s was taken for a good one", m.Command())
@@ -152,8 +152,8 @@ func (s *simulation) arrive(p *process, e *event) {
 
 // sendReply sends a reply to the client that waits for it.
 func (s *simulation) sendReply(p *process, m *wire.Reply) {
-	frame := wire.Encode(m)
-	_, _ = s.digest.Write(frame)
+	frame := s.clients[clientOf(m.Client)].refusals[p.id].frameOf(m)
+	_, _ = s.digest.Write(frame.bytes)
 	reply := packet{from: p.id, to: -1, command: m.Command(), frame: frame}
 	if s.network.cut[p.id] || s.lost(&reply) {
 		return
@@ -168,9 +168,9 @@ func (s *simulation) arriveReply(e *event) {
 }
 
 // request sends a client's request.
-func (s *simulation) request(client, to int, m *wire.Request) {
+func (s *simulation) request(client, to int, f *frame) {
 	s.result.Frames++
-	p := packet{from: -1 - client, to: to, command: m.Command(), frame: wire.Encode(m)}
+	p := packet{from: -1 - client, to: to, command: wire.CommandRequest, frame: f}
 	if s.lost(&p) {
 		return
 	}

@@ -30,7 +30,7 @@ type simulation struct {
 	// healedChunks counts the parts of checkpoints that came after the faults.
 	healedChunks int
 	// stops are the ticks of hosts by where the commit walk stood, delivered the frames by command.
-	stops     map[vsr.StopReason]int
+	stops     [math.MaxUint8 + 1]int
 	delivered [math.MaxUint8 + 1]int
 	digest    digest
 	weathers  digest
@@ -57,7 +57,7 @@ func Run(options Options) (*Result, error) {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
 	s := newSimulation(options)
-	defer s.schedule.giveBack()
+	defer s.giveBack()
 	if err := s.start(); err != nil {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
@@ -78,7 +78,7 @@ func newSimulation(options Options) *simulation {
 	s := &simulation{
 		options: options, chances: newChances(options.Seed), schedule: newSchedule(),
 		digest:   xxh3.New(),
-		weathers: xxh3.New(), history: newHistory(), stops: make(map[vsr.StopReason]int),
+		weathers: xxh3.New(), history: newHistory(),
 		result: &Result{
 			Seed: options.Seed, Injected: map[string]int{}, Delivered: map[string]int{},
 			Replies: map[string]int{}, Answers: map[string]int{}, Stops: map[string]int{},
@@ -95,6 +95,15 @@ func newSimulation(options Options) *simulation {
 	}
 	s.check = newChecker(s)
 	return s
+}
+
+// giveBack leaves the memory of a run that is over to the next ones.
+func (s *simulation) giveBack() {
+	s.schedule.giveBack()
+	s.history.giveBack()
+	for _, p := range s.processes {
+		p.disk.Discard()
+	}
 }
 
 // start boots all processes.

@@ -54,11 +54,11 @@ func pollBody(from uint64, most int) []byte {
 
 // polled returns the messages in the answer to a poll, or what is wrong with it.
 func polled(answer []byte) (messages []string, wrong string) {
-	messages = []string{}
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {
 		return nil, fmt.Sprintf("no answer to a poll: %v", err)
 	}
+	messages = make([]string, 0, min(reply.Count, pollMax))
 	for rest := reply.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		if err != nil {

@@ -53,7 +53,7 @@ type process struct {
 	// last is the message that was encoded last; nobody changes its frame. It was checked in the run
 	// lastRun of runs, which count what hosts were let do: the disk is the same until the next one.
 	last          wire.Message
-	lastFrame     []byte
+	lastFrame     *frame
 	lastRun, runs int
 	// newest is where its log had what was looked for last.
 	newest memdisk.Found
@@ -81,6 +81,9 @@ func (p *process) newDisk() {
 	p.rotten = false
 	p.tape = tape{}
 	p.s.check.forgets(p)
+	if p.disk != nil {
+		p.disk.Discard()
+	}
 	p.disk = memdisk.New(p.s.options.Seed*31 + uint64(p.id)*7 + p.disks)
 	p.disk.KeepNoLog()
 	if err := replica.Format(p.disk, ClusterID); err != nil {
@@ -95,7 +98,7 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 		p.s.check.sent(p, group, m)
 	}
 	if !again {
-		p.last, p.lastFrame = m, wire.Encode(m)
+		p.last, p.lastFrame = m, frameOf(m)
 	}
 	p.lastRun = p.runs
 	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), frame: p.lastFrame})
@@ -262,11 +265,12 @@ func (p *process) run(h *replica.Host, do func()) {
 		return
 	}
 	p.runs++
-	s, dies, struck := p.s, false, false
+	s := p.s
+	var struck *bool // nil unless it is to die
 	if s.possible(s.plan.rates.crashInHost) && p.mayDoubt() &&
 		s.due(s.chances.faults, "crash_in_host", s.plan.rates.crashInHost, 10_000) {
-		dies, p.dying = true, true
-		p.disk.Inject(p.strike(true, hostOperations, &struck))
+		struck, p.dying = new(bool), true
+		p.disk.Inject(p.strike(true, hostOperations, struck))
 	}
 	s.guard(p, func() {
 		do()
@@ -274,10 +278,10 @@ func (p *process) run(h *replica.Host, do func()) {
 			h.Work()
 		}
 	})
-	if dies {
+	if struck != nil {
 		p.dying = false
 		p.disk.Inject(nil)
-		if struck {
+		if *struck {
 			s.result.Injected["crash_in_host"]++
 			p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
 			return

@@ -2,8 +2,6 @@ package nodes
 
 import (
 	"encoding/binary"
-	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +66,9 @@ func readBatch(name string, content []byte, offset int64) (rawBatch, bool) {
 func readBack(name string, content []byte, offset int64) (rawBatch, bool) {
 	for end := offset + 2*memdisk.SectorBytes; end <= int64(len(content)); end += memdisk.SectorBytes {
 		h := content[end-rawHeaderBytes : end]
+		if binary.LittleEndian.Uint64(h[88:]) != uint64(offset) {
+			continue // as nearly all sectors do
+		}
 		b, ok := readHeader(h, name, offset)
 		if index := rawIndexBytes * recordsOf(h); ok && b.at.bytes == end-offset && index < b.at.bytes {
 			if b.read(h, content[end-rawHeaderBytes-index:][:index]) {
@@ -108,6 +109,7 @@ func (b *rawBatch) read(header, index []byte) bool {
 	}
 	u64, u32 := binary.LittleEndian.Uint64, binary.LittleEndian.Uint32
 	body := b.at.offset + rawHeaderBytes + int64(len(index))
+	b.records = make([]rawRecord, 0, len(index)/rawIndexBytes)
 	for x := index; len(x) > 0; x = x[rawIndexBytes:] {
 		size := int64(u32(x[52:]))
 		b.records = append(b.records, rawRecord{
@@ -131,7 +133,9 @@ func fileNumber(name string) (uint64, bool) {
 
 // fileName is the path of the live file that begins with a sequence.
 func fileName(sequence uint64) string {
-	return path.Join(datadir.Log, fmt.Sprintf("%016x%s", sequence, rawSuffix))
+	const zeros = "0000000000000000"
+	digits := strconv.FormatUint(sequence, 16)
+	return datadir.Log + "/" + zeros[len(digits):] + digits + rawSuffix
 }
 
 // liveFiles are the paths of the files of a log that have batches, oldest first.
@@ -149,6 +153,17 @@ func liveFiles(d *memdisk.Disk) []string {
 	return names
 }
 
+// oldestFile is the first of liveFiles; empty if there is none.
+func oldestFile(d *memdisk.Disk) string {
+	names, _ := d.List(datadir.Log) // with an error there are none
+	for _, name := range names {
+		if strings.HasSuffix(name, rawSuffix) {
+			return datadir.Log + "/" + name
+		}
+	}
+	return ""
+}
+
 // rawLog walks over the batches of a log in their order. Where one has no index that is legible,
 // or is missing, it goes on with the next that is. What it returns as broken are batches
 // that follow the one before them with another chain than its checksum.
@@ -160,12 +175,16 @@ func rawLog(d *memdisk.Disk) (all, broken []rawBatch) {
 		if first, _ := fileNumber(name); first != next {
 			next, before = first, ""
 		}
+		following, goesOn := uint64(0), false
+		if i+1 < len(names) {
+			following, goesOn = fileNumber(names[i+1])
+		}
 		for offset := int64(0); offset < int64(len(content)); {
 			b, ok := readBatch(name, content, offset)
 			if !ok {
 				b, ok = readBack(name, content, offset)
 			}
-			ended := i+1 < len(names) && names[i+1] == fileName(next)
+			ended := goesOn && following == next
 			follows := before == "" || b.chain == before
 			switch {
 			case ok && b.sequence == next && (follows || !ended):

@@ -59,8 +59,8 @@ func (c *checker) logged(p *process) {
 	if _, flushes := p.storage.Counts(); flushes > t.flushes {
 		t.flushes, t.flushed = flushes, t.newest.checksum
 	}
-	if files := liveFiles(p.disk); len(files) > 0 && files[0] != t.oldest {
-		t.oldest = files[0]
+	if oldest := oldestFile(p.disk); oldest != "" && oldest != t.oldest {
+		t.oldest = oldest
 		for group := range c.groups {
 			c.recorded(p, wire.GroupID(group))
 		}

@@ -27,3 +27,21 @@ func TestASupersededPrepareDoesNotGoBelowTheLog(t *testing.T) {
 	arrive(chain[1])
 	require.Equal(t, logOf(chain[1:]), r.log.headers)
 }
+
+// R9, R11: an answer has room for one body. It is the one that the log above the hole names, or the
+// same question would get the same answer for ever.
+func TestAHoleIsServedFromItsTop(t *testing.T) {
+	t.Parallel()
+	r, first := backupWith(t)
+	r.config.Limits.RepairOps = 1
+	top := &wire.Prepare{
+		Header: wire.PrepareHeader{Op: 2, Operation: 240, Parent: first.Header.Checksum},
+	}
+	top.Seal()
+	r.Step(Receive{Message: top})
+	r.Step(PrepareStored{ID: top.Header.ID()})
+	out := r.Step(Receive{Message: &wire.RequestPrepares{
+		Replica: 2, FromOp: 1, ToOp: 2, Wanted: []wire.Checksum{wire.AnyPrepare, top.Header.Checksum},
+	}})
+	require.Equal(t, []Read{{IDs: []wire.PrepareID{top.Header.ID()}, To: 2}}, out.Reads)
+}

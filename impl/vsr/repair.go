@@ -135,14 +135,20 @@ func (r *Replica) wantedAt(wanted log, op wire.Op) wire.Checksum {
 
 // onRequestPrepares has the asked prepares read, those of them that are stored. It answers in
 // any status: a body is the same whoever serves it. The ceiling is the window, in ops and bytes,
-// and the head: also what is uncommitted is served (R9).
+// and the head: also what is uncommitted is served (R9). A question about a hole names its last op
+// alone, and is served from there downward: without that one the others are of no use (R11).
 func (r *Replica) onRequestPrepares(m *wire.RequestPrepares) {
 	var ids []wire.PrepareID
-	released := false
 	window := r.newRepairWindow()
-	for i, checksum := range m.Wanted[:min(len(m.Wanted), repairOpsCeiling)] {
+	wanted := m.Wanted[:min(len(m.Wanted), repairOpsCeiling)]
+	first := slices.IndexFunc(wanted, func(c wire.Checksum) bool { return c != wire.NoPrepare })
+	released := first >= 0 && m.FromOp+wire.Op(first) <= r.checkpoint.Op
+	order := slices.All(wanted)
+	if n := len(wanted); n > 0 && wanted[0] == wire.AnyPrepare && wanted[n-1] != wire.AnyPrepare {
+		order = slices.Backward(wanted)
+	}
+	for i, checksum := range order {
 		op := m.FromOp + wire.Op(i)
-		released = released || checksum != wire.NoPrepare && op <= r.checkpoint.Op
 		if checksum == wire.AnyPrepare {
 			if !r.log.has(op) {
 				continue

@@ -73,7 +73,7 @@ func (s *simulation) send(p Packet) {
 	case s.inject("delay", r.delay, 1000):
 		s.transmit(eventPacket, p.To, p, s.random.skewed(delayMaxTicks))
 	case s.comesLate(&p):
-		s.transmit(eventPacket, p.To, p, s.random.between(1, lateMaxTicks))
+		s.transmit(eventPacket, p.To, p, s.random.between(lateMaxTicks/2, lateMaxTicks))
 	case s.inject("reorder", r.reorder, 1000):
 		s.transmit(eventPacket, p.To, p, s.usualDelay())
 	default:

@@ -51,11 +51,14 @@ func (s *simulation) returning() int {
 	return replica
 }
 
+// restless says that this run has unrest.
+func (s *simulation) restless() bool { return s.options.Seed%4 >= 2 }
+
 // unrest changes views under a replica that has lost its disk, and crashes it again: what it is
-// told is of an earlier view or boot then. In most runs there is none.
+// told is of an earlier view or boot then. In half of the runs there is none.
 func (s *simulation) unrest() {
 	replica := s.returning()
-	if replica < 0 || s.options.Seed%4 != 3 {
+	if replica < 0 || !s.restless() {
 		return
 	}
 	s.kept++
@@ -70,10 +73,9 @@ func (s *simulation) unrest() {
 	}
 }
 
-// comesLate delays what tells a replica that has lost its disk who is in a view, mostly.
+// comesLate delays what tells a replica that has lost its disk who is in a view.
 func (s *simulation) comesLate(p *Packet) bool {
-	return p.Message.Command() == wire.CommandConfirmViewOK && s.options.Seed%4 == 3 &&
-		p.To == s.returning() && s.random.chance(3, 4)
+	return p.Message.Command() == wire.CommandConfirmViewOK && s.restless() && p.To == s.returning()
 }
 
 // wiped lets a replica forget what it promised, once. What it has voted binds it still: it must

@@ -10,10 +10,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/record"
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -140,12 +138,8 @@ func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
 		return o, usage(command, "--ticks %d: expected 1 to %d", f.ticks, ticksMax)
 	}
 	for _, name := range f.defects {
-		if defect, err := replica.ParseDefect(name); err == nil {
-			o.Defects |= defect
-		} else if core, coreErr := vsr.ParseDefect(name); coreErr == nil {
-			o.Core |= core
-		} else {
-			return o, usage(command, "--defect: %v; or one of the core's", err)
+		if err := o.Break(name); err != nil {
+			return o, usage(command, "--defect: %v", err)
 		}
 	}
 	if err := o.Validate(); err != nil {

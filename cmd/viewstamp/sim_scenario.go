@@ -12,14 +12,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 )
 
 func (t *tool) simScenario() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "scenario [--update] FILE|FOLDER...",
-		Short: "hand-written scenarios with expected output",
+		Short: "scenarios: written by hand with expected output, or by shrink",
 		Long: long(`Run scenarios and compare their output with what they expect. The checks in a scenario
-must hold; those of a twin (twin_*.txt), which breaks a rule on purpose, must not.
+must hold; those of a twin (twin_*.txt), which breaks a rule on purpose, must not. One of whole
+processes, as "sim shrink" writes it, lists faults and expects no output.
 
 The scenarios of this repository are in the program: "regress/4294" needs no file.`,
 			"viewstamp sim scenario regress/4294",
@@ -28,11 +30,21 @@ The scenarios of this repository are in the program: "regress/4294" needs no fil
 		Args: some("FILE or FOLDER"),
 	}
 	update := command.Flags().Bool("update", false, "rewrite the expected output in the files")
+	trace := command.Flags().String("trace", "",
+		"write what the replicas did to this file, of one scenario of whole processes")
 	asJSON := jsonFlag(command.Flags())
-	command.RunE = func(_ *cobra.Command, args []string) error {
+	command.RunE = func(command *cobra.Command, args []string) error {
 		scenarios, err := findScenarios(args, *update)
 		if err != nil {
 			return err
+		}
+		if *trace != "" {
+			if len(scenarios) != 1 || !nodes.IsScenario(scenarios[0].text) {
+				return usage(command, "--trace: expected one scenario, of whole processes")
+			}
+			if err := traceScenario(scenarios[0], *trace); err != nil {
+				return err
+			}
 		}
 		report := t.report("sim scenario", *asJSON)
 		for _, s := range scenarios {
@@ -57,6 +69,15 @@ The scenarios of this repository are in the program: "regress/4294" needs no fil
 		return report.end()
 	}
 	return command
+}
+
+// traceScenario writes the trace of a scenario of whole processes.
+func traceScenario(s namedText, file string) error {
+	options, err := nodes.ParseScenario(s.name, s.text)
+	if err == nil {
+		_, err = traceNodes(options, file)
+	}
+	return err
 }
 
 // namedText is a scenario.

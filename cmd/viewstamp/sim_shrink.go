@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -12,16 +13,19 @@ import (
 func (t *tool) simShrink() *cobra.Command {
 	var f nodesFlags
 	command := &cobra.Command{
-		Use:   "shrink --seed N",
+		Use:   "shrink --seed N [--out FILE]",
 		Short: "the smallest run of whole processes that fails like a seed",
-		Long: long(`Leave out kinds of fault, groups, clients, processes and ticks, one after the other,
-as long as the run fails in the same way, and print the command that runs what is left.
+		Long: long(`Leave out kinds of fault, groups, clients, processes and ticks, and then one fault after
+the other, as long as the run fails in the same way. What is left is a scenario, a line
+for each fault, which "sim scenario" runs; it is printed unless --out names a file.
 The flags are those of "sim nodes", with which the seed fails.`,
-			"viewstamp sim shrink --seed 3 --defect execute_twice"),
+			"viewstamp sim shrink --seed 3 --defect send_first --out small.txt",
+			"viewstamp sim scenario small.txt --trace small.jsonl"),
 		Args: none,
 	}
 	flags := command.Flags()
 	seed := flags.Uint64("seed", 1, "a seed that fails")
+	out := flags.String("out", "", "write the scenario to this file")
 	f.add(flags)
 	asJSON := jsonFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
@@ -39,7 +43,17 @@ The flags are those of "sim nodes", with which the seed fails.`,
 			report.bar.clear()
 			return fmt.Errorf("shrink seed %d: %w", *seed, err)
 		}
-		report.add(verify.NodesRun(smallest))
+		c := verify.NodesRun(smallest)
+		c.Figures[verify.FigureFaults] = float64(len(smallest.Faults))
+		c.Reproduce, c.Detail = options.Command(), smallest.Scenario()
+		if *out != "" {
+			if err := os.WriteFile(*out, []byte(c.Detail), 0o644); err != nil {
+				report.add(c) // It has the scenario, which may have taken minutes.
+				return fmt.Errorf("write scenario: %w", err)
+			}
+			c.Reproduce, c.Detail = "viewstamp sim scenario "+*out, ""
+		}
+		report.add(c)
 		return report.end()
 	}
 	return command

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/traces/scenario"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )
@@ -21,6 +22,10 @@ const twinPrefix = "twin_"
 //
 // Errors: a scenario that cannot be read or carried out.
 func RunScenario(name, text string) (Check, scenario.Result, error) {
+	if nodes.IsScenario(text) {
+		c, err := runNodesScenario(name, text)
+		return c, scenario.Result{}, err
+	}
 	result, err := scenario.Run(name, text)
 	if err != nil {
 		return Check{}, result, err
@@ -45,6 +50,32 @@ func RunScenario(name, text string) (Check, scenario.Result, error) {
 		c.fail("%s: a check fails, as the expected output has it; only a twin's may", name)
 	}
 	return c, result, nil
+}
+
+// FigureFaults is how many faults a scenario of whole processes has.
+const FigureFaults = "faults"
+
+// runNodesScenario runs a scenario of whole processes. If it passes without one of its faults it
+// has told another story than the one that is written, and is undecided.
+func runNodesScenario(name, text string) (Check, error) {
+	options, err := nodes.ParseScenario(name, text)
+	if err != nil {
+		return Check{}, err
+	}
+	options.Judge = JudgeNodes
+	result, err := nodes.Run(options)
+	if err != nil {
+		return Check{}, err
+	}
+	c := NodesRun(result)
+	c.Name, c.Reproduce = nameOf("scenario", name), "viewstamp sim scenario "+name
+	c.Figures[FigureScenarios], c.Figures[FigureFaults] = 1, float64(len(result.Faults))
+	for _, f := range options.Faults {
+		if c.Status == Passed && !slices.Contains(result.Faults, f) {
+			c.Status, c.Reason = Undecided, fmt.Sprintf("%s: there was no occasion for %q", name, f)
+		}
+	}
+	return c, nil
 }
 
 // ScenarioFolders lists the folders of the embedded scenarios, sorted.

@@ -120,7 +120,7 @@ func (p *process) rejoin() {
 		})
 	}
 	if p.replaced && len(p.hosts) > 0 {
-		p.replaced = p.wiped()
+		p.replaced = p.wiped() || p.hurt.segments
 	}
 }
 

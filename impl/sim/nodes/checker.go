@@ -52,6 +52,8 @@ type watched struct {
 	// promises are what each process speaks for.
 	promises [processesMax]promises
 	heads    heads
+	// messages are those that clients have seen of a trimmed partition, by offset.
+	messages map[uint64]string
 }
 
 type viewOp struct {
@@ -77,7 +79,7 @@ func newChecker(s *simulation) checker {
 		w := &watched{
 			prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
 			requests: map[request]placed{}, checkpoints: map[wire.Op]wire.Checksum{},
-			heads: heads{},
+			heads: heads{}, messages: map[uint64]string{},
 		}
 		for i := range w.found {
 			w.found[i] = map[wire.PrepareID]memdisk.Found{}
@@ -208,6 +210,7 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		c.served(p, group, m)
 	case *wire.RepairPrepare:
 		w.see(&m.Prepare)
+		c.repairs(p, m)
 		w.batches.repaired(c.s.result, &m.Prepare)
 		c.served(p, group, &m.Prepare)
 	case *wire.PrepareOK:
@@ -334,7 +337,7 @@ func (c *checker) acknowledged(p *process, m *wire.Reply) {
 	w := c.groups[m.Group]
 	id := wire.PrepareID{Op: m.Op, Checksum: w.log[m.Op-1].checksum}
 	needle := w.needles[id]
-	if needle == nil {
+	if needle == nil || c.s.gone(m.Group) {
 		return
 	}
 	holders := 0

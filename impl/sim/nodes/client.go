@@ -47,6 +47,13 @@ type client struct {
 	seen      map[uint64]uint64
 	known     int64
 	knownName string
+	// chore is the outstanding request if it is one, the last of so many.
+	chore  *chore
+	chores int
+	// refused counts how often the outstanding request was not accepted; view is the newest that a
+	// refusal has named.
+	refused int
+	view    wire.View
 	// answered counts requests that were begun and answered in the healed phase.
 	answered    int
 	begunHealed bool
@@ -65,16 +72,19 @@ func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }
 
 // tick begins or sends, as the time demands.
 func (c *client) tick() {
-	if c.s.schedule.now < c.sendAt {
+	if c.s.schedule.now < c.sendAt || c.s.gone(c.group) {
 		return
 	}
 	if !c.busy {
-		if c.s.healed && (c.answered >= healedRequests || c.waits()) {
+		if c.idles() || c.s.healed && (c.answered >= healedRequests || c.waits()) {
 			return
 		}
 		switch {
 		case c.session == 0:
 			c.register()
+		case !c.s.options.Calm && !c.s.healed && c.s.chances.clients.chance(1, logoutOdds):
+			c.logout()
+			return
 		case c.wantsRead():
 			c.beginRead()
 		default:
@@ -138,6 +148,31 @@ func (c *client) register() {
 	c.request.Operation, c.request.Number = wire.OperationRegister, c.registration
 }
 
+// logoutOdds is of how many things that a client does one is a Logout.
+const logoutOdds = 100
+
+// logout ends the session. There is no answer: it may execute when the client has another (R18).
+func (c *client) logout() {
+	m := c.envelope()
+	m.Operation, m.Session, m.Number = wire.OperationLogout, c.session, c.number+1
+	c.s.request(c.place, c.target, frameOf(&m))
+	c.session = 0
+	c.rest()
+}
+
+// backOff sends again after a refusal: soon to the primary of a newer view that it names, else to
+// the next process, and later each time, up to the patience that a client has with silence.
+func (c *client) backOff(m *wire.Reply) {
+	const doublingsMax = 6
+	if n := c.s.plan.shape.replicas; m.View > c.view {
+		c.view, c.refused = m.View, 0
+		c.target = (int(m.View) + n - 1) % n // tick takes the next
+	}
+	longest := min(4<<min(c.refused, doublingsMax), c.s.plan.shape.patience)
+	c.refused++
+	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, longest)
+}
+
 // begin chooses the next operation.
 func (c *client) begin() {
 	c.number++
@@ -165,6 +200,7 @@ func groupKey(group wire.GroupID) string { return "group-" + strconv.Itoa(int(gr
 // rest ends the outstanding request.
 func (c *client) rest() {
 	c.busy, c.registering, c.reading = false, false, false
+	c.chore, c.refused = nil, 0
 	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, c.s.plan.shape.thinkTicks)
 }
 
@@ -190,7 +226,7 @@ func (c *client) onReply(m *wire.Reply) {
 			c.finish(m)
 		}
 	case replica.StatusNotAccepted, replica.StatusDiskFull: // elsewhere, or later
-		c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, 5)
+		c.backOff(m)
 	case replica.StatusInvalidSession, replica.StatusApplied, replica.StatusRefused:
 		if m.Status != replica.StatusInvalidSession {
 			c.s.fail(FailReply, "client %d: request %d of session %d has status %d, though no "+
@@ -229,7 +265,13 @@ func (c *client) unknown() {
 
 // finish takes the result of the outstanding request.
 func (c *client) finish(m *wire.Reply) {
-	if wrong := c.s.workloadOf(c.group).end(c, m.Body); wrong != "" {
+	var wrong string
+	if c.chore != nil {
+		wrong = c.endChore(m.Body)
+	} else {
+		wrong = c.s.workloadOf(c.group).end(c, m.Body)
+	}
+	if wrong != "" {
 		c.s.fail(FailReply, "client %d, group %d: %s", c.place, c.group, wrong)
 		return
 	}

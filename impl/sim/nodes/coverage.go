@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/traces"
@@ -34,11 +35,24 @@ func NewCoverage(judged bool) coverage.Table {
 		vsr.OutcomeBlocked.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
-		"body_moved",
+		"body_moved", "group_removed",
 		// Only what rots on its way, a group that nobody uses, ops that do not commit for long.
 	}, "refetched", "state_repeated", "body_moved")
 	c.Expect("batch", batchNames)
 	c.Expect("read", kindNames())
+	c.Expect("discard", coverage.Names([]wal.Reason{
+		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
+		// Each takes two faults, one right after the other.
+	}), wal.Orphaned.String(), wal.ForeignIncarnation.String())
+	var ruined, operations []string
+	for _, r := range ruins {
+		ruined = append(ruined, r.name)
+	}
+	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
+		operations = append(operations, chore.name)
+	}
+	c.Expect("ruin", ruined)
+	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.
 		c.Expect("action", traces.Actions(), traces.ActionPipelineExecute,
@@ -60,7 +74,7 @@ func kindNames() []string {
 // effectNames are what faults came to.
 var effectNames = []string{
 	"killed", "power_lost", "torn_write", "corrupt_dropped", "overflow", "clogged", "filtered",
-	"disk_replaced",
+	"disk_replaced", "rot_segment",
 	"partition_uniform_size", "partition_uniform", "partition_isolate", "partition_one_way",
 	"partition_clients",
 }
@@ -88,7 +102,8 @@ func (r *Result) Outcome() seeds.Outcome {
 		Seen: coverage.Counts{
 			"fault": r.Injected, "message": r.Delivered, "answer": r.Answers, "reply": r.Replies,
 			"stop": r.Stops, "merge": r.Merges, "refusal": r.Refusals, "host": r.Hosts,
-			"batch": r.Batches, "read": r.Reads, "action": r.Actions,
+			"batch": r.Batches, "read": r.Reads, "action": r.Actions, "discard": r.Discards,
+			"ruin": r.Ruins, "operation": r.Chores,
 		},
 	}
 	if r.Failure != nil {

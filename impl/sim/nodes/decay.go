@@ -21,6 +21,8 @@ type hurt struct {
 	copies int
 	rotten map[string]int64
 	gone   bool
+	// segments says that a file of a partition has rotted.
+	segments bool
 }
 
 // batchPlace is where a batch lies.
@@ -44,18 +46,18 @@ const endBytes = 32
 func (s *simulation) decay(p *process) {
 	const outOf = 10_000
 	r, chance := &s.plan.rates, s.chances.decay
-	if p.up && s.inject(chance, "rot_end", r.rotEnd, outOf) {
+	if p.up && s.inject(chance, "rot_end", p.site(), r.rotEnd, outOf) {
 		p.rotEnd(chance)
 	}
 	rots := s.possible(r.rotBatch) && p.up && p.mayRot() && p.hurt.batches < rotMax
-	if rots && s.inject(chance, "rot_batch", r.rotBatch, outOf) {
+	if rots && s.inject(chance, "rot_batch", p.site(), r.rotBatch, outOf) {
 		p.rotBatch(chance)
 	}
-	if p.copiesWhole() && s.inject(chance, "rot_superblock", r.rotSuperblock, outOf) {
+	if p.copiesWhole() && s.inject(chance, "rot_superblock", p.site(), r.rotSuperblock, outOf) {
 		p.rotCopy(chance)
 	}
-	if s.possible(r.superblockGone) && p.logFile(chance) != "" && s.plan.atlas.mayLoseDisk(p) &&
-		s.inject(chance, "superblock_gone", r.superblockGone, outOf) {
+	if s.possible(r.superblockGone) && p.joined && !p.replaced && s.plan.atlas.mayLoseDisk(p) &&
+		s.inject(chance, "superblock_gone", p.site(), r.superblockGone, outOf) {
 		p.loseSuperblock(chance)
 	}
 }
@@ -178,7 +180,7 @@ func (p *process) withoutSuperblock() {
 	if !p.hurt.gone {
 		return
 	}
-	p.s.check.refused(p, p.open())
+	p.s.check.refused(p, p.host())
 	p.newDisk()
 	p.replaced = true
 }

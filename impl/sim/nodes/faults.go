@@ -11,8 +11,8 @@ import (
 
 // inject decides whether a fault happens, and counts it. There are none once all is healed. A
 // kind that is switched on and has not happened by the middle of the run happens then.
-func (s *simulation) inject(r random, kind string, rate, outOf int) bool {
-	if !s.possible(rate) || !s.due(r, kind, rate, outOf) {
+func (s *simulation) inject(r random, kind string, at site, rate, outOf int) bool {
+	if !s.possible(rate) || !s.due(r, kind, at, rate, outOf) {
 		return false
 	}
 	s.result.Injected[kind]++
@@ -23,12 +23,16 @@ func (s *simulation) inject(r random, kind string, rate, outOf int) bool {
 func (s *simulation) possible(rate int) bool { return !s.healed && rate != 0 }
 
 // due decides whether a fault happens that is counted if it takes effect.
-func (s *simulation) due(r random, kind string, rate, outOf int) bool {
+func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 	if !s.possible(rate) {
 		return false
 	}
-	hit := r.chance(rate, outOf)
-	return hit || 2*s.schedule.now > s.options.Ticks && s.result.Injected[kind] == 0
+	hit := r.whether.IntN(outOf) < rate ||
+		2*s.schedule.now > s.options.Ticks && s.result.Injected[kind] == 0
+	if s.script != nil {
+		return s.scripted(occasion{kind, at}, hit)
+	}
+	return hit
 }
 
 // injectFaults begins what is bound to neither a frame nor work of the disk.
@@ -36,33 +40,33 @@ func (s *simulation) injectFaults() {
 	const outOf = 10_000
 	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.now
 	for _, p := range s.processes {
-		if p.up && s.inject(chance, "kill", r.kill, outOf) {
+		if p.up && s.inject(chance, "kill", p.site(), r.kill, outOf) {
 			p.crash(false)
 		}
 		if s.possible(r.powerLoss) && p.up && s.plan.atlas.mayLosePower(p) &&
-			s.inject(chance, "power_loss", r.powerLoss, outOf) {
+			s.inject(chance, "power_loss", p.site(), r.powerLoss, outOf) {
 			p.crash(true)
 		}
 	}
-	if s.inject(chance, "kill_all", r.killAll, outOf) {
+	if s.inject(chance, "kill_all", site{}, r.killAll, outOf) {
 		for _, p := range s.processes {
 			p.crash(false)
 		}
 	}
-	if s.plan.atlas.everywhere && s.inject(chance, "power_loss_all", r.powerLossAll, outOf) {
+	if s.plan.atlas.everywhere && s.inject(chance, "power_loss_all", site{}, r.powerLossAll, outOf) {
 		for _, p := range s.processes {
 			p.crash(s.plan.atlas.mayLosePower(p))
 		}
 	}
 	p := s.processes[chance.IntN(len(s.processes))]
-	if s.inject(chance, "pause", r.pause, outOf) {
+	if s.inject(chance, "pause", p.site(), r.pause, outOf) {
 		p.pausedUntil = now + chance.skewed(300)
 	}
-	if p.up && p.fullUntil == 0 && s.inject(chance, "full_disk", r.fullDisk, outOf) {
+	if p.up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.site(), r.fullDisk, outOf) {
 		p.disk.Limit(p.disk.UsedBytes() + int64(chance.IntN(s.plan.shape.logFileBytes)))
 		p.fullUntil = now + chance.skewed(400)
 	}
-	if p.up && s.inject(chance, "leave_view", r.leaveView, outOf) {
+	if p.up && s.inject(chance, "leave_view", p.site(), r.leaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
 	}
@@ -77,17 +81,18 @@ func (s *simulation) injectLoss() {
 		if !s.plan.atlas.mayLose(p) {
 			continue
 		}
-		if s.possible(r.rot) && p.mayRot() && s.inject(chance, "rot", r.rot, outOf) {
+		if s.possible(r.rot) && p.mayRot() && s.inject(chance, "rot", p.site(), r.rot, outOf) {
 			s.rot(p)
 		}
 		s.decay(p)
 		s.rotTail(p)
+		s.rotAdoption(p)
 		if s.possible(r.rotFile) && p.up && s.plan.atlas.mayLoseDisk(p) &&
-			s.inject(chance, "rot_file", r.rotFile, outOf) {
+			s.inject(chance, "rot_file", p.site(), r.rotFile, outOf) {
 			s.rotFile(p)
 		}
 		if s.possible(r.wipe) && p.up && s.plan.atlas.mayLoseDisk(p) &&
-			s.inject(chance, "wipe", r.wipe, outOf) {
+			s.inject(chance, "wipe", p.site(), r.wipe, outOf) {
 			p.crash(false)
 			p.newDisk()
 			p.replaced = true
@@ -108,8 +113,9 @@ func (s *simulation) rot(p *process) {
 	}
 }
 
-// rotFile kills a process and flips a bit in a copy of its superblock, in both, or in a snapshot.
-// Where the boot refuses what it finds, somebody gives the process another disk.
+// rotFile kills a process and flips a bit in a copy of its superblock, in both, in a snapshot or
+// in a file of a partition. Where the boot refuses what it finds, somebody gives the process another
+// disk; at the end of the faults also where messages have rotted, which nothing repairs.
 func (s *simulation) rotFile(p *process) {
 	chance := s.chances.faults
 	p.crash(false)
@@ -122,6 +128,12 @@ func (s *simulation) rotFile(p *process) {
 	names, err := p.disk.List(datadir.Snapshots(group))
 	if err == nil && len(names) > 0 && chance.chance(1, 2) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
+	}
+	names, err = p.disk.List(datadir.Segments(group))
+	if err == nil && len(names) > 0 && chance.chance(1, 2) {
+		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
+		p.hurt.segments = true
+		s.result.Injected["rot_segment"]++
 	}
 	for _, file := range files {
 		offset := int64(chance.skewed(1<<12) - 1)
@@ -179,9 +191,9 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 	}
 	chance, fault := s.chances.faults, memdisk.Fault{}
 	switch {
-	case s.inject(chance, "lost_write", r.lostWrite, 1000):
+	case s.inject(chance, "lost_write", p.site(), r.lostWrite, 1000):
 		fault.Lost = true
-	case s.inject(chance, "misdirected_write", r.misdirectedWrite, 1000):
+	case s.inject(chance, "misdirected_write", p.site(), r.misdirectedWrite, 1000):
 		fault.Elsewhere = &memdisk.Place{
 			Path:   p.logFile(chance),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,

@@ -27,7 +27,7 @@ type rates struct {
 	lostWrite, misdirectedWrite     int // per 1,000 times that a victim's log works
 	pause                           int // per 10,000 ticks
 	leaveView                       int // per 10,000 ticks
-	rotTail                         int // per 10,000 ticks, of a victim
+	rotTail, rotAdoption            int // per 10,000 ticks, of a victim
 	rotState                        int // per 100 state records that a victim flushes
 	rotWaiting                      int // per 100 boots of a victim
 	crashAgain, crashInRepair       int // per 100 boots
@@ -79,6 +79,7 @@ var features = []feature{
 	{"rot_waiting", func(r *rates) *int { return &r.rotWaiting }, 10, 2, true},
 	{"crash_again", func(r *rates) *int { return &r.crashAgain }, 10, 2, true},
 	{"crash_in_repair", func(r *rates) *int { return &r.crashInRepair }, 10, 2, true},
+	{"rot_adoption", func(r *rates) *int { return &r.rotAdoption }, 5, 3, true},
 }
 
 // shape is what a run is like apart from its faults.
@@ -119,6 +120,7 @@ type plan struct {
 	timers vsr.Timers
 	limits vsr.Limits
 	atlas  atlas
+	space  space
 	// modelled says that the model of traces has all that happens in the run.
 	modelled bool
 	// on are the kinds of fault that are switched on.
@@ -184,6 +186,9 @@ func planFor(o Options, chances *chances) plan {
 	}
 	if random.chance(1, 8) && !o.Calm {
 		p.keepToModel(o.Only)
+	}
+	if !o.Calm && !p.modelled {
+		p.drawSpace(chances.space)
 	}
 	p.words = append(p.words, p.shape.words(groups, p.replicated()),
 		fmt.Sprintf("heartbeat=%d repair=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks),

@@ -1,11 +1,14 @@
 package nodes
 
 import (
+	"bytes"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -38,6 +41,10 @@ func (s *simulation) heal() {
 	for _, p := range s.processes {
 		p.pausedUntil, p.fullUntil = 0, 0
 		p.disk.Limit(0)
+		if p.hurt.segments {
+			p.crash(false)
+			p.newDisk()
+		}
 		s.schedule.after(s.chances.faults.between(1, 20), event{kind: eventRestart, process: p.id})
 	}
 }
@@ -58,7 +65,9 @@ func (s *simulation) settled() bool {
 }
 
 // isOwed says that a client has not had all its answers.
-func (c *client) isOwed() bool { return c.busy || c.answered < healedRequests }
+func (c *client) isOwed() bool {
+	return (c.busy || c.answered < healedRequests) && !c.s.gone(c.group)
+}
 
 // owed returns what is still owed, or nothing.
 func (s *simulation) owed() string {
@@ -72,7 +81,10 @@ func (s *simulation) owed() string {
 		if !p.up {
 			return fmt.Sprintf("process %d is down", p.id)
 		}
-		for _, group := range s.groups() {
+		for _, group := range p.groups() {
+			if s.gone(group) {
+				return fmt.Sprintf("process %d, group %d: it is gone, and hosted", p.id, group)
+			}
 			first, state := s.processes[0].state(group), p.state(group)
 			switch {
 			case state.Status != vsr.StatusNormal || state.View != first.View:
@@ -96,7 +108,7 @@ func (s *simulation) states() string {
 		if p.storage.Full() {
 			fmt.Fprintf(&b, "p%d its log is full; ", p.id)
 		}
-		for _, group := range s.groups() {
+		for _, group := range p.groups() {
 			state := p.state(group)
 			fmt.Fprintf(&b, "p%d g%d %s view=%d log_view=%d head=%d commit=%d/%d stop=%s "+
 				"untrusted=%t; ", p.id, group, state.Status, state.View, state.LogView, state.Head,
@@ -153,6 +165,9 @@ func (s *simulation) finish() error {
 		}
 	}
 	s.checkVacuity()
+	if r.Failure == nil && !s.options.Calm {
+		s.ruin()
+	}
 	r.Passed = r.Failure == nil
 	return nil
 }
@@ -160,13 +175,14 @@ func (s *simulation) finish() error {
 // compareStates compares what the replicas have executed in the end, and demands that all that
 // a client was told of is among it.
 func (s *simulation) compareStates() {
-	for _, group := range s.groups() {
+	for _, group := range s.processes[0].groups() {
 		want := s.processes[0].sessions(group).Checksum()
 		for _, p := range s.processes {
 			if p.sessions(group).Checksum() != want {
 				s.fail(FailState, "process %d, group %d: ends in another state than process 0", p.id,
 					group)
 			}
+			s.compareSegments(p, group)
 			if told := s.check.groups[group].acknowledged; p.state(group).CommitMin < told {
 				s.fail(FailDurability, "process %d, group %d: ends at op %d, but op %d was acknowledged",
 					p.id, group, p.state(group).CommitMin, told)
@@ -175,10 +191,23 @@ func (s *simulation) compareStates() {
 	}
 }
 
+// compareSegments demands that a partition has the same bytes in its files as at process 0, as far
+// as both have them: they may be at different checkpoints.
+func (s *simulation) compareSegments(p *process, group wire.GroupID) {
+	names, _ := p.disk.List(datadir.Segments(group)) // with an error there are none
+	for _, name := range names {
+		name = path.Join(datadir.Segments(group), name)
+		a, b := p.disk.Contents(name, false), s.processes[0].disk.Contents(name, false)
+		if both := min(len(a), len(b)); path.Ext(name) == ".log" && !bytes.Equal(a[:both], b[:both]) {
+			s.fail(FailState, "process %d: %s has other bytes than at process 0", p.id, name)
+		}
+	}
+}
+
 // readAll reads each partition as it is in the end, from its first message to its last.
 func (s *simulation) readAll() {
 	const page = 500 // which fits into an answer
-	for _, group := range s.groups() {
+	for _, group := range s.processes[0].groups() {
 		if s.workloadOf(group) == (partitionLog{}) {
 			for from, got := uint64(0), page; got == page; from += page {
 				got = s.poll(s.processes[0], group, from, page, (processesMax+1)*readersEach,
@@ -193,7 +222,7 @@ func (s *simulation) checkVacuity() {
 	switch {
 	case s.result.Committed == 0:
 		s.fail(FailVacuous, "nothing was committed")
-	case !s.options.Calm && len(s.result.Injected) == 0:
+	case !s.options.Calm && !s.options.Scripted && len(s.result.Injected) == 0:
 		s.fail(FailVacuous, "no fault was injected")
 	case s.result.Comparisons == 0 && len(s.processes) > 1:
 		s.fail(FailVacuous, "no op was executed by two replicas")

@@ -13,6 +13,9 @@ import (
 // models are those of the histories, in the order in which they are judged.
 var models = []lin.Model{lin.Register, lin.Partition, lin.Offsets, lin.Metadata}
 
+// unrecorded is the model of a request that is in no history.
+const unrecorded lin.Model = ""
+
 // history is what the clients saw, in steps: each call and each return is a step of its own.
 type history struct {
 	operations map[lin.Model][]lin.Operation
@@ -81,6 +84,9 @@ func (h *history) shows(group wire.GroupID, id uint32, name string, creation boo
 }
 
 func (h *history) add(model lin.Model, o lin.Operation) {
+	if model == unrecorded {
+		return
+	}
 	of := h.operations[model]
 	if len(of) == cap(of) { // Each is large, and there are many: twice the room at once.
 		of = slices.Grow(of, max(64, len(of)))

@@ -41,6 +41,9 @@ type partitionMachine struct {
 // Execute implements statemachine.Machine.
 func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 	m.reached(&p.Header)
+	if o := p.Header.Operation; o == partition.OperationRetain || o == partition.OperationTruncate {
+		defer m.trimmed(p, m.Stats())
+	}
 	return m.Machine.Execute(p)
 }
 

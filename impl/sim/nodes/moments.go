@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"path"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -18,7 +19,7 @@ func (s *simulation) rotTail(p *process) {
 	const outOf = 10_000
 	chance := s.chances.moments
 	if !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
-		!s.inject(chance, "rot_tail", s.plan.rates.rotTail, outOf) {
+		!s.inject(chance, "rot_tail", p.site(), s.plan.rates.rotTail, outOf) {
 		return
 	}
 	at := p.tape.newest.at
@@ -41,7 +42,7 @@ func (p *process) rotState() bool {
 		if x.kind != wal.KindState || x.bytes == 0 {
 			continue
 		}
-		if !s.inject(chance, "rot_state", s.plan.rates.rotState, 100) {
+		if !s.inject(chance, "rot_state", p.site(), s.plan.rates.rotState, 100) {
 			return false
 		}
 		at := t.newest.at
@@ -54,22 +55,51 @@ func (p *process) rotState() bool {
 	return false
 }
 
+// rotAdoption ends a victim, and the newest state record of a group rots, behind which the log has
+// gone on: what was stored since is of a log that no boot finds any more (R2).
+func (s *simulation) rotAdoption(p *process) {
+	const outOf = 10_000
+	chance, rate := s.chances.moments, s.plan.rates.rotAdoption
+	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
+		!s.inject(chance, "rot_adoption", p.site(), rate, outOf) {
+		return
+	}
+	group := wire.GroupID(chance.IntN(len(p.hosts)))
+	all, _ := rawLog(p.disk)
+	for _, b := range slices.Backward(all) {
+		for _, x := range b.records {
+			if x.kind == wal.KindState && x.group == group {
+				p.crash(false)
+				p.rot()
+				p.hurt.batches++
+				p.rotAt(b.at.path, x.offset)
+				return
+			}
+		}
+	}
+}
+
 // diesInRepair says that a process dies while its boot repairs its log.
 func (p *process) diesInRepair() bool {
 	return p.joined && p.mayDoubt() &&
-		p.s.inject(p.s.chances.moments, "crash_in_repair", p.s.plan.rates.crashInRepair, 100)
+		p.s.inject(p.s.chances.moments, "crash_in_repair", p.site(), p.s.plan.rates.crashInRepair, 100)
 }
 
 // repairOperations are about how many operations a boot has from its first write to the log on.
 const repairOperations = 10
 
 // strikeRepair returns a fault for the operations of a boot: from the n-th on, counted from the
-// first write to the log, nothing happens any more.
-func (p *process) strikeRepair() func(memdisk.Operation) *memdisk.Fault {
+// first write to the log, nothing happens any more. Where batches lie behind the end, the death
+// may come between the boot's own batch and the zeros that keep them from following it.
+func (p *process) strikeRepair(f forecast) func(memdisk.Operation) *memdisk.Fault {
 	chance := p.s.chances.moments
 	n, count := chance.IntN(repairOperations), -1
 	fault := memdisk.Fault{Err: errStruck, After: chance.chance(1, 2)}
+	bare := f.left > 0 && chance.chance(3, 4)
 	return func(op memdisk.Operation) *memdisk.Fault {
+		if bare && op.Kind == memdisk.OperationWrite && op.Bytes == 3*memdisk.SectorBytes {
+			return &memdisk.Fault{Err: errStruck, Bytes: 2 * memdisk.SectorBytes}
+		}
 		if count >= 0 || op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log {
 			count++
 		}
@@ -83,11 +113,11 @@ func (p *process) strikeRepair() func(memdisk.Operation) *memdisk.Fault {
 // followBoot lets something happen to a process that has just booted.
 func (p *process) followBoot() {
 	s, chance := p.s, p.s.chances.moments
-	if s.inject(chance, "crash_again", s.plan.rates.crashAgain, 100) {
+	if s.inject(chance, "crash_again", p.site(), s.plan.rates.crashAgain, 100) {
 		p.diesAt = s.schedule.now + chance.skewed(32)
 	}
 	if s.plan.atlas.mayLose(p) && p.hurt.batches < rotMax && p.mayRot() &&
-		s.due(chance, "rot_waiting", s.plan.rates.rotWaiting, 100) {
+		s.due(chance, "rot_waiting", p.site(), s.plan.rates.rotWaiting, 100) {
 		p.rotWaiting(chance)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// packet is a frame under way. from is negative for a client's.
+// packet is a frame under way. from and to are -1 and below for clients.
 type packet struct {
 	from, to int
 	command  wire.Command
@@ -32,14 +32,14 @@ func (s *simulation) send(p packet) {
 // carry schedules the arrival of a frame, or of two.
 func (s *simulation) carry(kind eventKind, p packet, to int) {
 	s.transmit(kind, p, to)
-	if s.inject(s.chances.packets, "duplicate", s.plan.rates.duplicate, 1000) {
+	if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.duplicate, 1000) {
 		s.transmit(kind, p, to)
 	}
 }
 
 // lost says that a frame does not even get under way.
 func (s *simulation) lost(p *packet) bool {
-	if s.inject(s.chances.packets, "lose", s.plan.rates.lose, 1000) {
+	if s.inject(s.chances.packets, "lose", p.site(), s.plan.rates.lose, 1000) {
 		return true
 	}
 	f := &s.network.filtered
@@ -57,10 +57,10 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 	if mean := s.plan.shape.packetMean; mean > 0 {
 		delay += chance.geometric(mean)
 	}
-	if s.inject(chance, "delay", s.plan.rates.delay, 1000) {
+	if s.inject(chance, "delay", p.site(), s.plan.rates.delay, 1000) {
 		delay = chance.skewed(delayMaxTicks)
 	}
-	if s.inject(chance, "corrupt", s.plan.rates.corrupt, 1000) {
+	if s.inject(chance, "corrupt", p.site(), s.plan.rates.corrupt, 1000) {
 		p.frame, p.damaged = &frame{bytes: slices.Clone(p.frame.bytes)}, true
 		bit := chance.IntN(8 * len(p.frame.bytes))
 		p.frame.bytes[bit/8] ^= 1 << (bit % 8)
@@ -134,7 +134,7 @@ func (s *simulation) arrive(p *process, e *event) {
 		return
 	}
 	m := s.decode(&e.packet)
-	if m == nil {
+	if m == nil || !p.has(m.GroupID()) {
 		return
 	}
 	h := p.hosts[m.GroupID()]
@@ -147,14 +147,16 @@ func (s *simulation) arrive(p *process, e *event) {
 		p.run(h, func() { h.Request(request) })
 		return
 	}
+	p.serving = serving{asked: m.Command() == wire.CommandRequestPrepares}
 	p.run(h, func() { h.Receive(m) })
+	p.serving.asked = false
 }
 
 // sendReply sends a reply to the client that waits for it.
 func (s *simulation) sendReply(p *process, m *wire.Reply) {
 	frame := s.clients[clientOf(m.Client)].refusals[p.id].frameOf(m)
 	_, _ = s.digest.Write(frame.bytes)
-	reply := packet{from: p.id, to: -1, command: m.Command(), frame: frame}
+	reply := packet{from: p.id, to: -1 - clientOf(m.Client), command: m.Command(), frame: frame}
 	if s.network.cut[p.id] || s.lost(&reply) {
 		return
 	}

@@ -25,6 +25,7 @@ type simulation struct {
 	history   history
 	check     checker
 	healed    bool
+	script    *script // nil in most runs
 	// pollBodies are requests for messages, by where they begin.
 	pollBodies [pollFrom][]byte
 	// healedChunks counts the parts of checkpoints that came after the faults.
@@ -78,16 +79,18 @@ func newSimulation(options Options) *simulation {
 	s := &simulation{
 		options: options, chances: newChances(options.Seed), schedule: newSchedule(),
 		digest:   xxh3.New(),
-		weathers: xxh3.New(), history: newHistory(),
+		weathers: xxh3.New(), history: newHistory(), script: newScript(&options),
 		result: &Result{
 			Seed: options.Seed, Injected: map[string]int{}, Delivered: map[string]int{},
 			Replies: map[string]int{}, Answers: map[string]int{}, Stops: map[string]int{},
 			Merges: map[string]int{}, Refusals: map[string]int{},
 			Hosts: map[string]int{}, Batches: map[string]int{}, Reads: map[string]int{},
-			Actions: map[string]int{}, command: options.Command(),
+			Actions: map[string]int{}, Discards: map[string]int{}, Ruins: map[string]int{},
+			Chores: map[string]int{}, options: options,
 		},
 	}
 	s.plan = planFor(options, &s.chances)
+	s.plan.allow(options.Faults)
 	s.result.Features = s.plan.words
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
@@ -148,6 +151,10 @@ func (s *simulation) guard(p *process, do func()) {
 // processes' and clients' clocks move, then new faults begin.
 func (s *simulation) tick() {
 	due := s.schedule.next()
+	s.chances.begin(s.schedule.now)
+	if s.script != nil {
+		clear(s.script.occasions)
+	}
 	s.chances.order.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
 	for i := range due {
 		if s.result.Failure != nil {
@@ -193,9 +200,9 @@ func (s *simulation) happen(e *event) {
 // Timestamp of virtual time: a tick is 10 ms.
 func (s *simulation) Now() uint64 { return uint64(s.schedule.now) * 10_000 }
 
-// groups lists the groups in order.
-func (s *simulation) groups() []wire.GroupID {
-	all := make([]wire.GroupID, len(s.plan.shape.policies))
+// groups lists the groups that a process hosts, in order.
+func (p *process) groups() []wire.GroupID {
+	all := make([]wire.GroupID, len(p.hosts))
 	for i := range all {
 		all[i] = wire.GroupID(i)
 	}

@@ -42,6 +42,26 @@ type Options struct {
 	// Defects and Core break rules on purpose; a check should then fail.
 	Defects replica.Defects
 	Core    vsr.Defects
+	// Scripted says that Faults happen and no others, each if there is an occasion for it.
+	Scripted bool
+	Faults   []Fault
+
+	// takeDown asks for the faults that chance decides on, in the result.
+	takeDown bool
+}
+
+// Break switches a defect of the host or of the core on. Errors: there is none of that name.
+func (o *Options) Break(name string) error {
+	if core, err := vsr.ParseDefect(name); err == nil {
+		o.Core |= core
+		return nil
+	}
+	defect, err := replica.ParseDefect(name)
+	if err != nil {
+		return fmt.Errorf("%w; or one of the core's", err)
+	}
+	o.Defects |= defect
+	return nil
 }
 
 // LeavesOut names the checks that a run with these options does without. Disks without faults are
@@ -87,8 +107,12 @@ func (o Options) withDefaults() (Options, error) {
 
 // Command is the command that runs the same seed again.
 func (o Options) Command() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "viewstamp sim nodes --seeds %d..%d", o.Seed, o.Seed)
+	verb := fmt.Sprintf("viewstamp sim nodes --seeds %d..%d", o.Seed, o.Seed)
+	return strings.Join(append([]string{verb}, o.settings()...), " --")
+}
+
+// settings are the options that are not the usual ones, each as a flag's name and its value.
+func (o Options) settings() (all []string) {
 	for _, flag := range []struct {
 		name         string
 		value, usual int
@@ -99,27 +123,27 @@ func (o Options) Command() string {
 		{"clients", o.Clients, 0},
 	} {
 		if flag.value != flag.usual && flag.value != 0 {
-			fmt.Fprintf(&b, " --%s %d", flag.name, flag.value)
+			all = append(all, fmt.Sprintf("%s %d", flag.name, flag.value))
 		}
 	}
 	if o.Calm {
-		b.WriteString(" --faults none")
+		all = append(all, "faults none")
 	}
 	if o.Writes {
-		b.WriteString(" --writes")
+		all = append(all, "writes")
 	}
 	if len(o.Only) > 0 {
-		fmt.Fprintf(&b, " --only %s", strings.Join(o.Only, ","))
+		all = append(all, "only "+strings.Join(o.Only, ","))
 	}
 	for _, name := range replica.DefectNames() {
 		if defect, err := replica.ParseDefect(name); err == nil && o.Defects.Has(defect) {
-			fmt.Fprintf(&b, " --defect %s", name)
+			all = append(all, "defect "+name)
 		}
 	}
 	for _, name := range vsr.DefectNames() {
 		if defect, err := vsr.ParseDefect(name); err == nil && o.Core.Has(defect) {
-			fmt.Fprintf(&b, " --defect %s", name)
+			all = append(all, "defect "+name)
 		}
 	}
-	return b.String()
+	return all
 }

@@ -29,7 +29,7 @@ func (partitionLog) ask(c *client) uint32 {
 func (partitionLog) told(c *client, answer []byte) (wrong string) {
 	o := &c.operation
 	if o.Kind == lin.Poll {
-		o.Output.Values, wrong = polled(answer)
+		_, o.Output.Values, wrong = polled(answer)
 		return wrong
 	}
 	if len(answer) == 0 {
@@ -52,24 +52,31 @@ func pollBody(from uint64, most int) []byte {
 	})
 }
 
-// polled returns the messages in the answer to a poll, or what is wrong with it.
-func polled(answer []byte) (messages []string, wrong string) {
+// polled returns the messages in the answer to a poll and the offset of the first, or what is wrong.
+func polled(answer []byte) (first uint64, messages []string, wrong string) {
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {
-		return nil, fmt.Sprintf("no answer to a poll: %v", err)
+		return 0, nil, fmt.Sprintf("no answer to a poll: %v", err)
 	}
 	messages = make([]string, 0, min(reply.Count, pollMax))
 	for rest := reply.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		if err != nil {
-			return nil, fmt.Sprintf("no batch in a poll: %v", err)
+			return 0, nil, fmt.Sprintf("no batch in a poll: %v", err)
 		}
 		for m := range b.Messages() {
+			if len(messages) == 0 {
+				first = m.Offset
+			}
+			if m.Offset != first+uint64(len(messages)) {
+				return 0, nil, fmt.Sprintf("a poll has offset %d after %d from %d on", m.Offset,
+					len(messages), first)
+			}
 			messages = append(messages, string(m.Payload))
 		}
 		rest = behind
 	}
-	return messages, ""
+	return first, messages, ""
 }
 
 // pollMax is how many messages a poll asks for, pollFrom bounds where one of a single replica
@@ -85,7 +92,7 @@ func (s *simulation) pollSomewhere() {
 	chance := s.chances.clients
 	p, group := s.processes[chance.IntN(len(s.processes))], chance.IntN(len(s.plan.shape.workloads))
 	from := chance.IntN(pollFrom)
-	if p.up && s.workloadOf(wire.GroupID(group)) == (partitionLog{}) {
+	if p.has(wire.GroupID(group)) && s.workloadOf(wire.GroupID(group)) == (partitionLog{}) {
 		reader := (p.id+1)*readersEach + p.boot
 		s.poll(p, wire.GroupID(group), uint64(from), pollMax, reader, lin.LevelSerializable)
 	}
@@ -112,7 +119,9 @@ func (s *simulation) poll(
 ) int {
 	answer, err := p.hosts[group].Query(uint32(protocol.CodePoll), s.pollBody(from, most))
 	if err != nil {
-		s.fail(FailReply, "process %d, group %d: %v", p.id, group, err)
+		if !p.hurt.segments {
+			s.fail(FailReply, "process %d, group %d: %v", p.id, group, err)
+		}
 		return 0
 	}
 	call := s.history.moment()
@@ -124,9 +133,14 @@ func (s *simulation) poll(
 		},
 	}
 	var wrong string
-	if o.Output.Values, wrong = polled(answer); wrong != "" {
+	if _, o.Output.Values, wrong = polled(answer); wrong != "" {
 		s.fail(FailReply, "process %d, group %d: %s", p.id, group, wrong)
 		return 0
+	}
+	if m, ok := p.sessions(group).Machine().(*partitionMachine); ok && len(o.Output.Values) < most &&
+		from+uint64(len(o.Output.Values)) < m.Stats().Next {
+		s.fail(FailRead, "process %d, group %d: shows %d messages from offset %d on, and has more", p.id,
+			group, len(o.Output.Values), from)
 	}
 	s.result.Polls++
 	s.history.add(lin.Partition, o)

@@ -64,7 +64,8 @@ type process struct {
 	hurt hurt
 	tape tape
 	// diesAt is when it dies again, soon after a boot; 0 if it does not.
-	diesAt int
+	diesAt  int
+	serving serving
 }
 
 func newProcess(s *simulation, id int) *process {
@@ -117,21 +118,22 @@ func (p *process) start() {
 	if s.result.Failure != nil {
 		return
 	}
+	f := foresee(p.disk)
 	dies := s.possible(s.plan.rates.crashInBoot) && p.mayDoubt() &&
-		s.inject(s.chances.faults, "crash_in_boot", s.plan.rates.crashInBoot, 100)
+		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.crashInBoot, 100)
 	if dies {
 		p.disk.Inject(p.strike(true, bootOperations, nil))
 	} else if dies = p.diesInRepair(); dies {
-		p.disk.Inject(p.strikeRepair())
+		p.disk.Inject(p.strikeRepair(f))
 	}
 	var err error
-	s.guard(p, func() { err = p.open() })
+	s.guard(p, func() { err = p.open(f) })
 	p.disk.Inject(nil)
 	switch {
 	case dies && s.result.Failure == nil:
 		p.up = true
 		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
-	case err != nil && p.suspect && s.result.Failure == nil:
+	case err != nil && (p.suspect || p.hurt.segments) && s.result.Failure == nil:
 		s.result.Injected["disk_replaced"]++
 		p.storage, p.hosts = nil, nil
 		p.newDisk()
@@ -154,7 +156,8 @@ const (
 	hostOperations = 3
 )
 
-func (p *process) open() error {
+// host opens the storage, and a host for each group that the catalogue has.
+func (p *process) host() error {
 	s := p.s
 	var err error
 	p.storage, err = replica.Open(p.disk, replica.Options{
@@ -163,20 +166,36 @@ func (p *process) open() error {
 		Kernel:      wire.Uint128{Lo: p.kernel},
 		Log: wal.Config{
 			FileBytes: int64(s.plan.shape.logFileBytes), FilesMax: s.plan.shape.logFiles,
+			RecordsMax: s.plan.space.records,
 		},
-		Defects: s.options.Defects,
+		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
 	})
 	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
 	p.hosts = nil
-	for _, group := range s.groups() {
+	for group := range s.lastGroup() + 1 {
+		if group == s.lastGroup() && p.knowsRemoval() {
+			p.storage.Forget(group, keeper, s.plan.space.removal)
+			break
+		}
+		s.check.stillKnown(p, group)
 		host, err := replica.NewHost(p.config(group), p.storage, s.newMachine(p, group), s, p)
 		if err != nil {
 			return fmt.Errorf("boot group %d: %w", group, err)
 		}
 		p.hosts = append(p.hosts, host)
 	}
+	return nil
+}
+
+// open boots, and compares what comes of it with what was there.
+func (p *process) open(f forecast) error {
+	if err := p.host(); err != nil {
+		return err
+	}
+	s := p.s
+	s.check.foreseen(p, f)
 	p.up, p.joined, p.suspect, p.latent = true, true, false, false
 	s.check.written(p)
 	s.check.booted(p)
@@ -244,6 +263,7 @@ func (p *process) tick() {
 	for _, h := range p.hosts {
 		p.s.stops[h.Stop()]++
 	}
+	p.reconcile()
 	p.rejoin()
 }
 
@@ -251,7 +271,7 @@ func (p *process) tick() {
 // wrong.
 func (p *process) ticks() int {
 	switch {
-	case !p.s.inject(p.s.chances.faults, "skew", p.s.plan.rates.skew, 1000):
+	case !p.s.inject(p.s.chances.faults, "skew", p.site(), p.s.plan.rates.skew, 1000):
 		return 1
 	case p.fast:
 		return 2
@@ -268,7 +288,7 @@ func (p *process) run(h *replica.Host, do func()) {
 	s := p.s
 	var struck *bool // nil unless it is to die
 	if s.possible(s.plan.rates.crashInHost) && p.mayDoubt() &&
-		s.due(s.chances.faults, "crash_in_host", s.plan.rates.crashInHost, 10_000) {
+		s.due(s.chances.faults, "crash_in_host", p.site(), s.plan.rates.crashInHost, 10_000) {
 		struck, p.dying = new(bool), true
 		p.disk.Inject(p.strike(true, hostOperations, struck))
 	}
@@ -298,7 +318,7 @@ func (p *process) serve() {
 		}
 		p.busy[lane] = true
 		delay := p.s.chances.disks.between(1, p.s.plan.shape.laneTicks)
-		if p.s.inject(p.s.chances.disks, "slow_disk", p.s.plan.rates.slowDisk, 1000) {
+		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.slowDisk, 1000) {
 			delay = p.s.chances.disks.skewed(200)
 		}
 		p.s.schedule.after(delay, event{
@@ -317,9 +337,9 @@ func (p *process) work(e *event) {
 	p.busy[e.lane] = false
 	chance := s.chances.faults
 	dies := s.possible(s.plan.rates.crashInWork) && p.mayDoubt() &&
-		s.inject(chance, "crash_in_work", s.plan.rates.crashInWork, 1000)
+		s.inject(chance, "crash_in_work", p.site(), s.plan.rates.crashInWork, 1000)
 	fails := !dies && s.possible(s.plan.rates.failedOperation) && p.mayDoubt() &&
-		s.inject(chance, "failed_operation", s.plan.rates.failedOperation, 1000)
+		s.inject(chance, "failed_operation", p.site(), s.plan.rates.failedOperation, 1000)
 	if dies || fails {
 		p.disk.Inject(p.strike(dies, workOperations, nil))
 	} else if e.lane == replica.LaneLog {
@@ -361,7 +381,7 @@ var errStruck = errors.New("the disk fails")
 
 // complete hands a completion to its host.
 func (p *process) complete(e *event) {
-	if e.boot != p.boot || !p.up || p.later(e) {
+	if e.boot != p.boot || !p.has(e.done.Group) || p.later(e) {
 		return
 	}
 	h := p.hosts[e.done.Group]

@@ -6,7 +6,11 @@ import (
 )
 
 // random is a source of chance of a run: equal seeds give equal runs.
-type random struct{ *rand.Rand }
+type random struct {
+	*rand.Rand
+	// whether decides that a fault happens, so that a kind which is on moves nothing until one does.
+	whether *rand.Rand
+}
 
 // chances are the sources of a run, each for one purpose, so that what one purpose draws moves
 // no other: another mix of requests meets the same weather. A new one goes at the end.
@@ -20,19 +24,35 @@ type chances struct {
 	clients random // what clients ask for, and when
 	decay   random // what rots of what was written last
 	moments random // faults that follow one another closely
+	space   random // what makes room scarce
+
+	seed    uint64
+	sources []*rand.PCG
 }
 
 func newChances(seed uint64) chances {
-	n := uint64(0)
-	next := func() random {
-		const stream = 0x6e6f6465735f7369 // any fixed number
-		n++
-		return random{rand.New(rand.NewPCG(seed, stream+n))} //nolint:forbidigo // the seeded constructor
+	c := chances{seed: seed}
+	next := func() *rand.Rand {
+		source := new(rand.PCG) //nolint:forbidigo // begin seeds it
+		c.sources = append(c.sources, source)
+		return rand.New(source) //nolint:forbidigo // as above
 	}
-	return chances{
-		shape: next(), weather: next(), packets: next(), faults: next(), disks: next(),
-		order: next(), clients: next(), decay: next(),
-		moments: next(),
+	for _, r := range []*random{
+		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,
+		&c.moments, &c.space,
+	} {
+		*r = random{next(), next()}
+	}
+	c.begin(0)
+	return c
+}
+
+// begin seeds all sources for a tick. What one tick draws moves nothing in the next, so that a
+// fault is the same when an earlier one is left out ([Shrink]).
+func (c *chances) begin(tick int) {
+	const odd = 0x9e3779b97f4a7c15 // spreads small numbers over all bits
+	for i, source := range c.sources {
+		source.Seed((c.seed+1)*odd, uint64(tick<<8+i+1)*odd)
 	}
 }
 

@@ -19,7 +19,9 @@ import (
 type rawBatch struct {
 	at       batchPlace
 	sequence uint64
-	marked   bool // with the mark of doubt
+	synced   uint64 // the newest batch that it knows to be flushed
+	boot     uint64 // which of its process wrote it
+	marked   bool   // with the mark of doubt
 	// checksum is that of its header, chain that of the batch before, as bytes.
 	checksum, chain string
 	records         []rawRecord
@@ -34,6 +36,7 @@ type rawRecord struct {
 	inDoubt bool
 	// offset is where in the file its body begins.
 	offset, bytes int64
+	sum           uint64 // half of its checksum
 }
 
 // The format.
@@ -55,8 +58,7 @@ func readBatch(name string, content []byte, offset int64) (rawBatch, bool) {
 	h := content[offset:][:rawHeaderBytes]
 	b, ok := readHeader(h, name, offset)
 	index := offset + rawHeaderBytes
-	if !ok || b.at.bytes > int64(len(content))-offset ||
-		index+rawIndexBytes*recordsOf(h) > int64(len(content)) {
+	if !ok || index+rawIndexBytes*recordsOf(h) > int64(len(content)) {
 		return rawBatch{}, false
 	}
 	return b, b.read(h, content[index:][:rawIndexBytes*recordsOf(h)])
@@ -69,14 +71,21 @@ func readBack(name string, content []byte, offset int64) (rawBatch, bool) {
 		if binary.LittleEndian.Uint64(h[88:]) != uint64(offset) {
 			continue // as nearly all sectors do
 		}
-		b, ok := readHeader(h, name, offset)
-		if index := rawIndexBytes * recordsOf(h); ok && b.at.bytes == end-offset && index < b.at.bytes {
-			if b.read(h, content[end-rawHeaderBytes-index:][:index]) {
-				return b, true
-			}
+		if b, ok := readEnd(name, content, offset, end); ok {
+			return b, true
 		}
 	}
 	return rawBatch{}, false
+}
+
+// readEnd reads the batch between two offsets of a file by the index at its end.
+func readEnd(name string, content []byte, offset, end int64) (rawBatch, bool) {
+	h := content[end-rawHeaderBytes : end]
+	b, ok := readHeader(h, name, offset)
+	index := rawIndexBytes * recordsOf(h)
+	ok = ok && b.at.bytes == end-offset && index < b.at.bytes &&
+		b.read(h, content[end-rawHeaderBytes-index:][:index])
+	return b, ok
 }
 
 func recordsOf(header []byte) int64 { return int64(binary.LittleEndian.Uint32(header[4:])) }
@@ -97,7 +106,7 @@ func readHeader(h []byte, name string, offset int64) (rawBatch, bool) {
 	}
 	return rawBatch{
 		at:       batchPlace{name, offset, int64(binary.LittleEndian.Uint32(h[24:]))},
-		sequence: u64(h[8:]), marked: h[28]&1 != 0,
+		sequence: u64(h[8:]), synced: u64(h[16:]), boot: u64(h[48:]), marked: h[28]&1 != 0,
 		checksum: string(h[rawChecked:]), chain: string(h[32:48]),
 	}, true
 }
@@ -115,6 +124,7 @@ func (b *rawBatch) read(header, index []byte) bool {
 		b.records = append(b.records, rawRecord{
 			kind: wal.Kind(x[56]), group: wire.GroupID(u64(x)), op: wire.Op(u64(x[8:])),
 			view: wire.View(u32(x[48:])), inDoubt: x[57]&2 != 0, offset: body, bytes: size,
+			sum: u64(x[32:]),
 		})
 		body += size
 	}

@@ -43,7 +43,7 @@ func (s *simulation) ask(h *replica.Host, m *wire.Request) {
 func (c *client) onReadReply(m *wire.Reply) {
 	switch {
 	case m.Status == replica.StatusNotAccepted:
-		c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, 5)
+		c.backOff(m)
 		return
 	case m.Status != 0:
 		c.s.fail(FailReply, "client %d: status %d of a read", c.place, m.Status)

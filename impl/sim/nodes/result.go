@@ -23,6 +23,7 @@ const (
 	FailContradiction = "contradiction"       // a process found its own state impossible
 	FailBoot          = "boot"                // a process could not boot from its disk
 	FailStorage       = "storage"             // the storage failed, though no fault struck it
+	FailBound         = "bound"               // more at once than the configuration allows
 	FailHistory       = "history"             // what the clients saw is not linearizable
 	FailStalled       = "stalled"             // after the faults there was no progress
 	FailVacuous       = "vacuous"             // nothing was committed, injected or compared
@@ -79,8 +80,13 @@ type Result struct {
 	// events that were held against the model.
 	Injected, Delivered, Replies, Answers, Stops, Merges, Refusals, Hosts, Batches,
 	Reads, Actions map[string]int
+	// Discards counts what boots did not adopt, by reason, Ruins what a last boot had to refuse,
+	// Chores the operations outside of the histories that succeeded.
+	Discards, Ruins, Chores map[string]int
+	// Faults are those that happened, in order; only of scenarios and of what [Shrink] returns.
+	Faults []Fault
 
-	command string
+	options Options
 }
 
 // Chosen is what a seed chose, or was told.
@@ -92,8 +98,8 @@ type Chosen struct {
 	Modelled bool
 }
 
-// Reproduce returns the command that runs the same again.
-func (r *Result) Reproduce() string { return r.command }
+// Reproduce returns the command that runs the same seed again, with the faults of chance.
+func (r *Result) Reproduce() string { return r.options.Command() }
 
 // String returns a short summary in one line.
 func (r *Result) String() string {

@@ -38,7 +38,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "9cc0093e0a1fb92c 66fa3309759384ca eaf812175e8224ac 0fdd499d18bf5a6b ", digests)
+	assert.Equal(t, "a1ad25307acadbc6 967d6f07af980ad4 acb8b60759d04618 3e7862c2c5ce6d7c ", digests)
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are
@@ -69,45 +69,6 @@ func TestSeedsPass(t *testing.T) {
 func TestMoreClientsThanRowsAreAnsweredInTime(t *testing.T) {
 	t.Parallel()
 	result := run(t, nodes.Options{Seed: 4, Clients: 48})
-	assert.True(t, result.Passed, result.String())
-}
-
-// Seeds that failed once, though the product did nothing wrong.
-func TestSeedsThatTheChecksWereWrongAboutPass(t *testing.T) {
-	t.Parallel()
-	for name, options := range map[string]nodes.Options{
-		"a rejoined disk that loses all but its mark, beside one in doubt": {
-			Seed: 9, Ticks: 2500, Groups: 1,
-		},
-		"a state record in a rotten index":                     {Seed: 1834},
-		"a group that a rotten index names":                    {Seed: 17009},
-		"a state record that the end of a batch shows":         {Seed: 10528},
-		"a copy of the superblock that rots twice":             {Seed: 1612},
-		"an only body that rots beside one in doubt":           {Seed: 15947},
-		"a history of offsets with many that are lost":         {Seed: 13226},
-		"a doubt of which the cut log has used a number again": {Seed: 1536},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			result := run(t, options)
-			assert.True(t, result.Passed, result.String())
-		})
-	}
-}
-
-// A mark of doubt went with the oldest file of a log that had no record of one group, and the next
-// boot trusted the log of that group (R15).
-func TestADoubtByAMarkStaysWhereTheLogHasNothingOfTheGroup(t *testing.T) {
-	t.Parallel()
-	result := run(t, nodes.Options{Seed: 13900})
-	assert.True(t, result.Passed, result.String())
-}
-
-// A primary installed a checkpoint of ops that it had prepared, took them for under way for good,
-// and told their clients to wait (R18, R21).
-func TestAPrimaryThatInstallsACheckpointAnswersItsClients(t *testing.T) {
-	t.Parallel()
-	result := run(t, nodes.Options{Seed: 8397})
 	assert.True(t, result.Passed, result.String())
 }
 

@@ -10,11 +10,14 @@ import (
 var ErrPasses = errors.New("the run passes, expected one that fails")
 
 // Shrink looks for the smallest run that fails like the given one: fewer kinds of fault, groups,
-// clients, processes and ticks. Each step keeps the kind of failure, though not its text. tried is
-// called after each run, if it is not nil. If ctx ends, the smallest so far is returned.
+// clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs it
+// again. Each step keeps the kind of failure, though not its text.
+//
+// tried is called after each run, if it is not nil. If ctx ends the smallest so far is returned.
 //
 // Errors: ErrPasses; options out of range.
 func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result, error) {
+	options.takeDown = true
 	first, err := Run(options)
 	if err != nil {
 		return nil, err
@@ -31,7 +34,42 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 			s.best.Chosen.Replicas) || changed
 		changed = s.lowerTicks() || changed
 	}
+	s.options.Scripted, s.options.Faults = true, s.best.Faults
+	for changed := true; changed; {
+		changed = s.thinOut()
+		changed = s.lowerTicks() || changed
+		changed = s.lower(func(o *Options) *int { return &o.Clients }, s.best.Chosen.Clients) || changed
+	}
+	o := s.options
+	o.Only = nil // The list says it.
+	s.try(o)
 	return s.best, s.err
+}
+
+// runsMax bounds a search: a failure may need each of thousands of lost frames for its timing.
+const runsMax = 3000
+
+// thinOut leaves out single faults: all of a kind, then halves of the list, quarters, and so on.
+func (s *shrinker) thinOut() (changed bool) {
+	try := func(faults []Fault) bool {
+		o := s.options
+		o.Faults = faults
+		fails := len(faults) < len(s.best.Faults) && s.try(o)
+		changed = changed || fails
+		return fails
+	}
+	for _, kind := range FeatureNames() {
+		try(slices.DeleteFunc(slices.Clone(s.best.Faults), func(f Fault) bool { return f.Kind == kind }))
+	}
+	for span := len(s.best.Faults); span > 0; span /= 2 {
+		for from := 0; from < len(s.best.Faults); {
+			all := s.best.Faults
+			if !try(slices.Concat(all[:from], all[min(from+span, len(all)):])) {
+				from += span
+			}
+		}
+	}
+	return changed
 }
 
 // shrinker is the search: what fails so far, and what it was asked for.
@@ -47,7 +85,7 @@ type shrinker struct {
 
 // try runs smaller options and keeps them if they fail alike.
 func (s *shrinker) try(o Options) bool {
-	if s.err != nil || s.ctx.Err() != nil {
+	if s.err != nil || s.ctx.Err() != nil || s.runs >= runsMax {
 		return false
 	}
 	r, err := Run(o)

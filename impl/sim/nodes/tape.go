@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"bytes"
+	"fmt"
 	"path"
 	"slices"
 
@@ -22,6 +23,8 @@ type tape struct {
 	// flushed is the checksum of the newest batch that a flush covered; empty if none did.
 	flushed string
 	flushes int
+	// unflushed are the bytes of records that the disk had not got after the last work on the log.
+	unflushed int64
 	// doubted are the groups that were in doubt at the last boot by what their log says, by the
 	// batch that was then the newest.
 	doubted map[wire.GroupID]uint64
@@ -45,7 +48,26 @@ func (c *checker) follow(p *process) {
 			t.next = batchPlace{path: name}
 			continue
 		}
+		c.appended(p, &b)
 		t.newest, t.next = b, batchPlace{path: b.at.path, offset: b.at.offset + b.at.bytes}
+	}
+}
+
+// appended demands that a batch calls the one before it flushed only if the disk has that, and
+// counts what the disk has not got (R14).
+func (c *checker) appended(p *process, b *rawBatch) {
+	t := &p.tape
+	if b.synced == t.newest.sequence {
+		t.unflushed = 0
+		stable, at := p.disk.Contents(t.newest.at.path, true), t.newest.at.offset+rawChecked
+		if b.at.offset > 0 && !c.s.plan.atlas.mayLose(p) &&
+			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.checksum)) {
+			c.s.fail(FailPromise, "process %d: batch %d says that the one before is flushed, which its "+
+				"disk has not", p.id, b.sequence)
+		}
+	}
+	for _, x := range b.records {
+		t.unflushed += x.bytes
 	}
 }
 
@@ -55,7 +77,15 @@ func (c *checker) logged(p *process) {
 		return
 	}
 	t := &p.tape
+	most := int64(c.s.plan.space.bounds.UnflushedBytes)
+	if most > 0 && t.unflushed > most && !p.disk.Flushed(t.newest.at.path) {
+		c.s.fail(FailBound, "process %d: goes on with %d bytes that are not flushed, expected at most "+
+			"%d", p.id, t.unflushed, most)
+	}
 	c.follow(p)
+	if t.unflushed > most && p.disk.Flushed(t.newest.at.path) {
+		t.unflushed = 0
+	}
 	if _, flushes := p.storage.Counts(); flushes > t.flushes {
 		t.flushes, t.flushed = flushes, t.newest.checksum
 	}
@@ -71,7 +101,7 @@ func (c *checker) logged(p *process) {
 // process names (R2), which no file takes along that goes (R17).
 func (c *checker) recorded(p *process, group wire.GroupID) {
 	view := c.groups[group].durable[p.id].LogView
-	if view == 0 || p.dying || c.s.options.Calm || c.s.plan.atlas.mayLose(p) {
+	if view == 0 || p.dying || !p.has(group) || c.s.options.Calm || c.s.plan.atlas.mayLose(p) {
 		return
 	}
 	if !onDisk(p.disk, group, view) {
@@ -87,6 +117,7 @@ func (c *checker) recovered(p *process) {
 		return
 	}
 	c.mirrored(p)
+	c.snapshots(p)
 	c.withinView(p)
 	all, broken := rawLog(p.disk)
 	if len(broken) > 0 {
@@ -125,6 +156,20 @@ func (c *checker) mirrored(p *process) {
 	}
 }
 
+// snapshots demands that the snapshot which the superblock names is still there after a boot, and
+// that a newer one which the boot goes on from is flushed (R17).
+func (c *checker) snapshots(p *process) {
+	for _, group := range p.groups() {
+		paired := c.groups[group].durable[p.id].Checkpoint.Op
+		for _, op := range []wire.Op{paired, p.hosts[group].Checkpoint().Op} {
+			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
+			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) {
+				c.s.fail(FailDurableFirst, "process %d: boots, and its disk has not %s", p.id, name)
+			}
+		}
+	}
+}
+
 // kept demands that the newest batch that a process had flushed is still in its log, or that it
 // doubts all groups: rot, or a cut, has taken it (R15).
 func (c *checker) kept(p *process) {
@@ -132,7 +177,7 @@ func (c *checker) kept(p *process) {
 		p.disk.Holds(datadir.Log, []byte(p.tape.flushed), false, nil) {
 		return
 	}
-	for _, group := range c.s.groups() {
+	for _, group := range p.groups() {
 		if now := p.state(group); !now.Untrusted && !now.Wiped {
 			c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, and the batch that it "+
 				"flushed last is gone", p.id, group)
@@ -145,7 +190,7 @@ func (c *checker) kept(p *process) {
 func (c *checker) doubtKept(p *process, all []rawBatch) {
 	report, doubted := p.storage.Report(), map[wire.GroupID]uint64{}
 	newest := all[len(all)-1].sequence
-	for _, group := range c.s.groups() {
+	for _, group := range p.groups() {
 		since, was := p.tape.doubted[group]
 		if !report.InDoubt(group, !c.s.replicated(group)) {
 			if was && !slices.ContainsFunc(all, func(b rawBatch) bool {

@@ -40,6 +40,10 @@ func (h heads) started(m *wire.StartView) {
 // voted demands that a vote has nothing in it, behind what its log view has inherited, but what was
 // prepared in that view (R2).
 func (c *checker) voted(p *process, group wire.GroupID, m *wire.DoViewChange) {
+	if n := len(m.Headers); n > 0 && m.Headers[n-1].View > m.LogView {
+		c.s.fail(FailAgreement, "process %d, group %d: votes in log view %d with an op of view %d", p.id,
+			group, m.LogView, m.Headers[n-1].View)
+	}
 	top := c.groups[group].heads[m.LogView]
 	if !top.begun || c.leads(p, m.LogView) {
 		return
@@ -62,7 +66,7 @@ func (c *checker) leads(p *process, view wire.View) bool {
 // view has handed out: what an earlier view stored is no part of it (R2). The primary itself may
 // have died before anybody heard of what it stored.
 func (c *checker) withinView(p *process) {
-	for _, group := range c.s.groups() {
+	for _, group := range p.groups() {
 		now, w := p.state(group), c.groups[group]
 		top := w.heads[now.LogView]
 		if now.Wiped || c.leads(p, now.LogView) || !top.begun && now.LogView > 0 {

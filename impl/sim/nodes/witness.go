@@ -55,7 +55,7 @@ func (c *checker) served(p *process, group wire.GroupID, m *wire.Prepare) {
 // to the newest of them (R15). Bodies may be gone where the log says so.
 func (c *checker) booted(p *process) {
 	c.stateFlushed(p)
-	for _, group := range c.s.groups() {
+	for _, group := range p.groups() {
 		made, now := &c.groups[group].promises[p.id], p.state(group)
 		switch {
 		case now.Untrusted || now.Wiped:
@@ -92,6 +92,9 @@ func (c *checker) stateFlushed(p *process) {
 // is lost, which was to be flushed first (R2).
 func (c *checker) stateBehind(p *process) (superblock.GroupState, bool) {
 	for _, state := range p.storage.Groups() {
+		if !p.has(state.Group) {
+			continue
+		}
 		if now := p.state(state.Group); !now.Wiped && now.LogView < state.LogView {
 			return state, true
 		}

@@ -21,6 +21,9 @@ func (catalogue) machine(_ *process, w watching) statemachine.Machine {
 }
 
 func (catalogue) begin(c *client) {
+	if c.beginChore(catalogueChores, 4) {
+		return
+	}
 	chance, o := c.s.chances.clients, &c.operation
 	name := "stream-" + strconv.Itoa(chance.IntN(c.s.plan.shape.keys+1))
 	c.model, o.Input.Value = lin.Metadata, lin.Text(name)

@@ -23,6 +23,9 @@ const (
 	partitionOfLog = 0
 )
 
+// segmentBytes is so small that each run has many files.
+const segmentBytes = 4096
+
 // String returns the name.
 func (partitionLog) String() string { return "partition" }
 
@@ -32,7 +35,8 @@ func (partitionLog) machine(p *process, w watching) statemachine.Machine {
 			Stream: streamOfLog, Topic: topicOfLog, Partition: partitionOfLog, PollBytes: 1 << 20,
 			Disk: p.disk,
 			Segments: segment.Config{
-				Directory: datadir.Segments(w.group), Group: w.group, SegmentBytes: 4096, IndexBytes: 512,
+				Directory: datadir.Segments(w.group), Group: w.group, SegmentBytes: segmentBytes,
+				IndexBytes: 512,
 			},
 		}),
 		watching: w,
@@ -41,14 +45,11 @@ func (partitionLog) machine(p *process, w watching) statemachine.Machine {
 
 func (partitionLog) begin(c *client) {
 	chance, o := c.s.chances.clients, &c.operation
-	log := o.Key
 	o.Key += "." + consumerOf(chance.IntN(c.s.plan.shape.keys))
 	c.model = lin.Offsets
 	switch kind := chance.IntN(8); {
 	case kind < 6 || c.known < 0:
-		payload := fmt.Sprintf("%d of client %d", o.Call, c.place)
-		o.Key, o.Kind, o.Input.Value, c.model = log, lin.Append, lin.Text(payload), lin.Partition
-		c.request.Operation, c.request.Body = protocol.OperationSend, sendBody(payload)
+		c.beginSend()
 	case kind == 6:
 		offset := chance.IntN(int(c.known) + 1)
 		o.Kind, o.Input.Number = lin.StoreOffset, lin.Int(int64(offset))
@@ -63,6 +64,14 @@ func (partitionLog) begin(c *client) {
 			GetOffset: consumer(o.Key),
 		})
 	}
+}
+
+// beginSend asks for a message to be appended that is like no other.
+func (c *client) beginSend() {
+	o := &c.operation
+	payload := fmt.Sprintf("%d of client %d", o.Call, c.place)
+	o.Key, o.Kind, o.Input.Value = groupKey(c.group), lin.Append, lin.Text(payload)
+	c.model, c.request.Operation, c.request.Body = lin.Partition, protocol.OperationSend, sendBody(payload)
 }
 
 func (partitionLog) end(c *client, result []byte) string {

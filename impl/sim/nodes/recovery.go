@@ -1,0 +1,108 @@
+package nodes
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// forecast is what R14 says of the bytes of a log, before a boot looks at them.
+type forecast struct {
+	// adopted counts batches, left those that lie where they belong and are not adopted.
+	adopted, left int
+}
+
+// foresee applies R14: a batch counts if it goes on with the chain, or if a chain from it on knows
+// that what is missing before it was flushed.
+func foresee(d *memdisk.Disk) forecast {
+	var f forecast
+	var legible []rawBatch
+	names := liveFiles(d)
+	for _, name := range names {
+		content := d.Contents(name, false)
+		for _, b := range batchesIn(name, content) {
+			if f.left++; b.statesVerify(content) {
+				legible = append(legible, b)
+			}
+		}
+	}
+	if len(legible) == 0 {
+		return f
+	}
+	slices.SortStableFunc(legible, func(a, b rawBatch) int {
+		return cmp.Compare(a.sequence, b.sequence)
+	})
+	next, _ := fileNumber(names[0])
+	before := ""
+	for i := range legible {
+		b := &legible[i]
+		if b.sequence == next && (before == "" || b.chain == before) ||
+			b.sequence > next && vouches(legible[i:]) {
+			next, before = b.sequence+1, b.checksum
+			f.adopted++
+			f.left--
+		}
+	}
+	return f
+}
+
+// batchesIn are the batches of a file of which one index at least lies where it belongs.
+func batchesIn(name string, content []byte) (all []rawBatch) {
+	const sector = memdisk.SectorBytes
+	for at := int64(0); at+sector <= int64(len(content)); at += sector {
+		b, ok := readBatch(name, content, at)
+		if h := content[at+sector-rawHeaderBytes:]; !ok && string(h[:len(rawMagic)]) == rawMagic {
+			if begin := at + sector - int64(binary.LittleEndian.Uint32(h[24:])); begin >= 0 {
+				b, ok = readEnd(name, content, begin, at+sector)
+			}
+		}
+		if ok {
+			all, at = append(all, b), b.at.offset+b.at.bytes-sector
+		}
+	}
+	return all
+}
+
+// statesVerify says that no state record of the batch is damaged, which makes it illegible.
+func (b *rawBatch) statesVerify(content []byte) bool {
+	return !slices.ContainsFunc(b.records, func(x rawRecord) bool {
+		if x.kind != wal.KindState {
+			return false
+		}
+		if unwritten := x.offset + x.bytes - int64(len(content)); unwritten > 0 {
+			content = slices.Concat(content, make([]byte, unwritten))
+		}
+		return wire.ChecksumOf(content[x.offset:][:x.bytes]).Lo != x.sum
+	})
+}
+
+// vouches says that a chain from the first batch on knows the one before it to be flushed.
+func vouches(batches []rawBatch) bool {
+	last := &batches[0]
+	for i := range batches {
+		if batches[i].chain == last.checksum {
+			last = &batches[i]
+		}
+	}
+	return last.synced+1 >= batches[0].sequence
+}
+
+// foreseen demands that a boot has adopted no more and no less than R14 says, and that it calls
+// nothing a batch of this log which belongs elsewhere.
+func (c *checker) foreseen(p *process, f forecast) {
+	report := p.storage.Report()
+	if report.Batches != f.adopted {
+		c.s.fail(FailBoot, "process %d: its boot adopts %d batches, expected %d", p.id, report.Batches,
+			f.adopted)
+	}
+	for _, d := range report.Discarded {
+		c.s.result.Discards[d.Reason.String()]++
+		if f.left == 0 && (d.Reason == wal.ForeignIncarnation || d.Reason == wal.Orphaned) {
+			c.s.fail(FailBoot, "process %d: %s, and no batch is left that belongs there", p.id, d)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package nodes
+
+import (
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/impl/credentials"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// chore is a request that no model of histories has. It is held to what all others are beside
+// their history: it executes once, with the same answer and to the same state at each replica,
+// across checkpoints, boots and transfers.
+type chore struct {
+	name      string
+	operation wire.Operation
+	body      func(c *client) []byte
+}
+
+// What the chores of the catalogue are about: names that no history has.
+const (
+	choreName = "chores"
+	// choreHash has the form of the hash of a password, which is all that a machine looks at.
+	choreHash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$" +
+		"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+)
+
+var (
+	it             = protocol.Named(choreName)
+	choreStream    = &protocol.StreamRef{Stream: it}
+	choreTopic     = &protocol.TopicRef{Stream: it, Topic: it}
+	choreGroup     = &protocol.GroupRef{Stream: it, Topic: it, Group: it}
+	chorePartition = &protocol.ChangePartitions{Stream: it, Topic: it, Count: 1}
+)
+
+// catalogueChores are all operations of the catalogue, in an order in which each succeeds. Every
+// client goes through them, and they get in one another's way.
+var catalogueChores = []chore{
+	plain(protocol.OperationCreateStream, &protocol.CreateStream{Name: choreName}),
+	plain(protocol.OperationCreateTopic,
+		&protocol.CreateTopic{Stream: it, Partitions: 1, Name: choreName}),
+	plain(protocol.OperationCreateGroup, &protocol.CreateGroup{Stream: it, Topic: it, Name: choreName}),
+	plain(protocol.OperationJoinGroup, choreGroup),
+	plain(protocol.OperationCreateUser,
+		&protocol.CreateUser{Name: choreName, Password: choreHash, Status: protocol.UserActive}),
+	{"create_token", protocol.OperationCreateToken, func(c *client) []byte {
+		digest := credentials.DigestOf(strconv.FormatInt(c.operation.Call, 10))
+		return append(protocol.MustAppend(nil, &protocol.CreateToken{Name: choreName}), digest[:]...)
+	}},
+	plain(protocol.OperationCreatePartitions, chorePartition),
+	plain(protocol.OperationUpdateStream, &protocol.UpdateStream{Stream: it, Name: choreName}),
+	plain(protocol.OperationUpdateTopic, &protocol.UpdateTopic{Stream: it, Topic: it, Name: choreName}),
+	plain(protocol.OperationChangePassword,
+		&protocol.ChangePassword{User: it, Current: choreHash, New: choreHash}),
+	plain(protocol.OperationUpdatePermissions,
+		&protocol.UpdatePermissions{User: it, Permissions: &protocol.Permissions{}}),
+	plain(protocol.OperationUpdateUser,
+		&protocol.UpdateUser{User: it, Status: new(protocol.UserInactive)}),
+	{"delete_segments", protocol.OperationDeleteSegments, func(c *client) []byte {
+		body := protocol.MustAppend(nil, &protocol.DeleteSegments{Stream: it, Topic: it, Segments: 1})
+		return metadata.WithOffset(body, uint64(c.operation.Call))
+	}},
+	plain(protocol.OperationPurgeTopic, choreTopic),
+	plain(protocol.OperationPurgeStream, choreStream),
+	plain(protocol.OperationDeletePartitions, chorePartition),
+	plain(protocol.OperationLeaveGroup, choreGroup),
+	plain(protocol.OperationDeleteToken, &protocol.TokenRef{Name: choreName}),
+	plain(protocol.OperationDeleteUser, &protocol.UserRef{User: it}),
+	plain(protocol.OperationDeleteGroup, choreGroup),
+	plain(protocol.OperationDeleteTopic, choreTopic),
+	plain(protocol.OperationDeleteStream, choreStream),
+}
+
+// partitionChores are the operations of a partition that the cluster itself asks for.
+var partitionChores = []chore{
+	{"advance_offset", partition.OperationAdvanceOffset, func(c *client) []byte {
+		return protocol.MustAppend(nil, &protocol.StoreOffset{
+			GetOffset: consumer(choreName), Offset: uint64(max(c.known, 0)),
+		})
+	}},
+	{"truncate", partition.OperationTruncate, func(c *client) []byte {
+		return partition.TruncateBody(uint64(c.s.chances.clients.IntN(int(c.known) + 2)))
+	}},
+	{"retain", partition.OperationRetain, func(c *client) []byte {
+		chance := c.s.chances.clients
+		const second = 1_000_000
+		return partition.RetainBody(uint64(chance.IntN(4)*second), uint64(chance.IntN(4)*segmentBytes),
+			chance.chance(1, 2))
+	}},
+	{"purge", partition.OperationPurge, func(c *client) []byte {
+		const generationTicks = 400
+		return partition.PurgeBody(uint64(c.s.schedule.now / generationTicks))
+	}},
+}
+
+// plain is a chore whose body is always the same.
+func plain(operation wire.Operation, body protocol.Body) chore {
+	bytes := protocol.MustAppend(nil, body)
+	return chore{protocol.OperationName(operation), operation, func(*client) []byte { return bytes }}
+}
+
+// beginChore makes the client's next chore its request in n of 8 cases, and reports whether it did.
+func (c *client) beginChore(chores []chore, n int) bool {
+	if c.s.options.Calm || !c.s.chances.clients.chance(n, 8) {
+		return false
+	}
+	c.chore, c.model = &chores[c.chores%len(chores)], unrecorded
+	c.chores++
+	c.request.Operation, c.request.Body = c.chore.operation, c.chore.body(c)
+	return true
+}
+
+// endChore counts a chore that was not refused, and returns what is wrong with its result.
+func (c *client) endChore(result []byte) string {
+	var r protocol.Result
+	if err := protocol.Decode(result, &r); err != nil {
+		return err.Error()
+	}
+	if len(r.Rejections) == 0 {
+		c.s.result.Chores[c.chore.name]++
+	}
+	return ""
+}

@@ -31,6 +31,9 @@ var simulators = []struct{ folder, names string }{
 	{"impl/superblock/", SimulatorNodes},
 	{"impl/clienttable/", SimulatorNodes},
 	{"impl/replica/", SimulatorNodes},
+	{"impl/checkpoint/", SimulatorNodes},
+	{"impl/segment/", SimulatorNodes},
+	{"impl/statemachine/", SimulatorNodes},
 }
 
 // rulesOfLostDisks are about replicas whose disk is new (R16), or whose log is in doubt (R15).
@@ -67,14 +70,17 @@ type Seeds struct {
 	Failure string `json:"failure"`
 }
 
+// Uncovered begins a failure that is of no single seed, but of all up to one.
+const Uncovered = "coverage: no seed has seen "
+
 // huntMax bounds the time of one hunt, the build left out.
 const huntMax = 10 * time.Minute
 
 // hunter is the program that is built with a mutant: a package of this tree.
 const hunter = "./traces/mutants/seeds"
 
-// Hunt builds the simulators of a mutant with it and runs seeds, from 1 up, until one fails; the
-// same seeds must pass without it. It waits while [AtOnceMax] others are tried.
+// Hunt builds the simulators of a mutant with it and runs seeds, from 1 up, until one fails; that
+// seed must pass without it. It waits while [AtOnceMax] others are tried.
 //
 // The verdict is Caught if a seed fails, or if all together have not seen what they should, and
 // Survived if not.
@@ -90,22 +96,28 @@ func (r *Runner) Hunt(ctx context.Context, p Patch, seeds uint64) (Verdict, Seed
 		return broken(ctx, err), Seeds{}
 	}
 	defer r.remove(folder)
-	if err := r.huntsNothing(ctx, p.Simulators(), seeds); err != nil {
-		return broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
-	}
 	program := filepath.Join(folder, "seeds")
 	built, err := r.build(ctx, target{folder: hunter}, program, overlay)
 	if err != nil {
 		return broken(ctx, err), Seeds{}
 	}
-	ran := r.hunt(ctx, p.Simulators(), program, seeds)
+	ran := r.hunt(ctx, p.Simulators(), program, 1, seeds)
 	v, found := judgeHunt(ctx, ran)
+	if v.Outcome == Caught {
+		from := found.Seed
+		if strings.HasPrefix(found.Failure, Uncovered) {
+			from = 1
+		}
+		if err := r.huntsNothing(ctx, found.Simulator, from, found.Seed); err != nil {
+			return broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
+		}
+	}
 	v.CPU = built.cpu + ran.cpu
 	return v, found
 }
 
-func (r *Runner) hunt(ctx context.Context, names, program string, seeds uint64) result {
-	return r.start(ctx, huntMax, r.root, program, names, "1", fmt.Sprint(seeds))
+func (r *Runner) hunt(ctx context.Context, names, program string, from, to uint64) result {
+	return r.start(ctx, huntMax, r.root, program, names, fmt.Sprint(from), fmt.Sprint(to))
 }
 
 // judgeHunt says what a hunt has found.
@@ -135,14 +147,14 @@ func judgeHunt(ctx context.Context, ran result) (Verdict, Seeds) {
 }
 
 // huntsNothing says which of the seeds fails on the tree as it is. They are run once.
-func (r *Runner) huntsNothing(ctx context.Context, names string, seeds uint64) error {
-	b, p := r.onceFor(hunter, fmt.Sprintf("%s %d", names, seeds))
+func (r *Runner) huntsNothing(ctx context.Context, names string, from, to uint64) error {
+	b, p := r.onceFor(hunter, fmt.Sprintf("%s %d %d", names, from, to))
 	p.once.Do(func() {
 		b.once.Do(func() { _, b.err = r.build(ctx, target{folder: hunter}, b.path, "") })
 		if p.err = b.err; p.err != nil {
 			return
 		}
-		v, found := judgeHunt(ctx, r.hunt(ctx, names, b.path, seeds))
+		v, found := judgeHunt(ctx, r.hunt(ctx, names, b.path, from, to))
 		switch v.Outcome {
 		case Survived:
 		case Caught:

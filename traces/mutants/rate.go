@@ -23,7 +23,7 @@ func (r *Runner) Rate(ctx context.Context, p Patch, seeds uint64) (Verdict, Seed
 		return broken(ctx, err), Seeds{}
 	}
 	defer r.remove(folder)
-	if err := r.huntsNothing(ctx, p.Simulators(), seeds); err != nil {
+	if err := r.huntsNothing(ctx, p.Simulators(), 1, seeds); err != nil {
 		return broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
 	}
 	program := filepath.Join(folder, "seeds")

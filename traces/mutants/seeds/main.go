@@ -101,7 +101,7 @@ func hunt(simulators []simulator, from, to uint64) mutants.Seeds {
 			if missing := s.missing(); len(missing) > 0 {
 				return mutants.Seeds{
 					Ran: ran, Seed: seed, Simulator: s.name,
-					Failure: "coverage: no seed has seen " + strings.Join(missing, ", "),
+					Failure: mutants.Uncovered + strings.Join(missing, ", "),
 				}
 			}
 		}

@@ -135,7 +135,7 @@ func read(disk storage.Disk, directory string, beside []string) (Outcome, [2]cop
 	var copies [2]copyOf
 	for i, name := range []string{FileA, FileB} {
 		var err error
-		if copies[i], err = readCopy(disk, path.Join(directory, name)); err != nil {
+		if copies[i], err = readCopy(disk, path.Join(directory, name), &copies[0]); err != nil {
 			return nil, copies, err
 		}
 	}
@@ -195,8 +195,9 @@ func judge(copies [2]copyOf) Outcome {
 	return Unreadable{Version: a.version, Why: a.why, File: a.file}
 }
 
-// readCopy reads one file. One that is longer than any record is read no further.
-func readCopy(disk storage.Disk, name string) (c copyOf, err error) {
+// readCopy reads one file. One that is longer than any record is read no further. What is
+// equal to the copy that was read before, as it mostly is, says the same.
+func readCopy(disk storage.Disk, name string, before *copyOf) (c copyOf, err error) {
 	c.file = name
 	f, err := disk.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -217,6 +218,10 @@ func readCopy(disk storage.Disk, name string) (c copyOf, err error) {
 		return c, err
 	}
 	c.content = c.content[:n]
+	if n > 0 && string(c.content) == string(before.content) {
+		c.record, c.version, c.why = before.record, before.version, before.why
+		return c, nil
+	}
 	c.record, c.version, c.why = decode(c.content)
 	return c, nil
 }

@@ -104,6 +104,7 @@ func decode(b []byte) (r Record, version uint16, why Why) {
 		Sequence: binary.LittleEndian.Uint64(b[offsetSequence:]),
 		Cluster:  wire.ClusterID(getUint128(b[offsetCluster:])),
 	}
+	r.Groups = slices.Grow(r.Groups, (len(b)-headerBytes)/groupBytes)
 	for at := headerBytes; at < len(b); at += groupBytes {
 		g := GroupState{Group: wire.GroupID(binary.LittleEndian.Uint64(b[at:]))}
 		state := b[at+offsetState:][:StateBytes]

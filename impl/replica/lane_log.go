@@ -80,6 +80,11 @@ func (l *logLane) collect() {
 	for a := l.asked.Swap(nil); a != nil; a = a.before {
 		calls = append(calls, a.jobs)
 	}
+	count := 0
+	for _, jobs := range calls {
+		count += len(jobs)
+	}
+	l.jobs = slices.Grow(l.jobs, count)
 	for _, jobs := range slices.Backward(calls) {
 		l.jobs = append(l.jobs, jobs...)
 	}

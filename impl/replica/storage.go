@@ -91,6 +91,13 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 			s.records[g.Group] = nil // The log may have nothing of it, and a mark of doubt (R15).
 		}
 	}
+	counts := map[wire.GroupID]int{}
+	for i := range report.Records {
+		counts[report.Records[i].Group]++
+	}
+	for id, count := range counts {
+		s.records[id] = make([]wal.Recovered, 0, count)
+	}
 	for _, r := range report.Records {
 		s.records[r.Group] = append(s.records[r.Group], r)
 	}

@@ -39,7 +39,7 @@ type scanner struct {
 	reader reader
 
 	// What it has found so far.
-	cells     []cell // Adopted; without records and bodies.
+	cells     []*cell // Adopted; without records and bodies.
 	adopt     func(cell)
 	discarded []Discard
 	damaged   bool
@@ -126,13 +126,13 @@ func (s *scanner) take(c cell) place {
 	s.covered = max(s.covered, c.h.syncedThrough)
 	s.adopt(c)
 	c.records, c.body = nil, nil
-	s.cells = append(s.cells, c)
+	s.cells = append(s.cells, &c)
 	s.next++
 	return place{c.at.file, c.at.offset + int64(c.h.size)}
 }
 
 // unreadable notes what of an adopted batch does not verify: rot, if it was ever flushed.
-func (s *scanner) unreadable(c cell) {
+func (s *scanner) unreadable(c *cell) {
 	reason := Rot
 	if c.h.sequence > s.covered {
 		reason = TornTail

@@ -26,12 +26,14 @@ const answerBytes = 58
 // AppendAnswer appends an answer, little-endian, and returns it: what [Sessions] makes of a
 // prepare. Whoever tells the client reads it with [ParseAnswer].
 func AppendAnswer(dst []byte, a clienttable.Answer) []byte {
-	u64 := binary.LittleEndian.AppendUint64
 	dst = slices.Grow(dst, answerBytes+len(a.Body))
 	dst = append(dst, byte(a.Kind), byte(a.Reason))
-	dst = u64(u64(dst, uint64(a.Session)), uint64(a.Born))
-	dst = u64(u64(dst, uint64(a.Watermark)), uint64(a.Number))
-	dst = u64(u64(u64(dst, a.Checksum.Lo), a.Checksum.Hi), uint64(a.Op))
+	for _, word := range [...]uint64{
+		uint64(a.Session), uint64(a.Born), uint64(a.Watermark), uint64(a.Number),
+		a.Checksum.Lo, a.Checksum.Hi, uint64(a.Op),
+	} {
+		dst = binary.LittleEndian.AppendUint64(dst, word)
+	}
 	return append(dst, a.Body...)
 }
 

@@ -56,10 +56,10 @@ func (s *Sessions) Execute(p *wire.Prepare) []byte {
 // transfer has the whole of an op or nothing of it. A body that is no batch panics: none gets into
 // a log.
 func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable.Answer)) {
-	execute := s.table.Execute
+	execute, also := s.table.Execute, s.table.ExecuteAlso
 	err := wire.EachRequest(p, func(q *wire.Prepare) {
 		yield(q, s.decide(q, execute(q.Header.Op, MessageOf(&q.Header))))
-		execute = s.table.ExecuteAlso
+		execute = also
 	})
 	if err != nil {
 		panic(fmt.Sprintf("statemachine: op %d of a log: %v", p.Header.Op, err))

@@ -14,7 +14,7 @@ import (
 // begins with: each time it takes twice as much as before.
 const (
 	slabBytes      = 256 << 10
-	slabFirstBytes = slabBytes / 8
+	slabFirstBytes = 4 << 10
 )
 
 // record is one batch of the tail.
@@ -74,7 +74,7 @@ func (m *Machine) keep(content []byte) []byte {
 		return append([]byte(nil), content...)
 	}
 	if cap(m.slab)-len(m.slab) < len(content) {
-		m.slab = make([]byte, 0, min(slabBytes, max(slabFirstBytes, 2*cap(m.slab))))
+		m.slab = make([]byte, 0, min(slabBytes, max(slabFirstBytes, 2*cap(m.slab), len(content))))
 	}
 	start := len(m.slab)
 	m.slab = append(m.slab, content...)

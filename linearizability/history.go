@@ -214,7 +214,9 @@ func (h *History) Sort() {
 	}
 }
 
-func compareOperations(a, b Operation) int {
+func compareOperations(a, b Operation) int { return byCall(&a, &b) }
+
+func byCall(a, b *Operation) int {
 	return cmp.Or(
 		cmp.Compare(a.Call, b.Call),
 		cmp.Compare(a.Client, b.Client),
@@ -239,7 +241,6 @@ func (h *History) partitions() []partition {
 	}
 	result := make([]partition, 0, len(byKey))
 	for key, operations := range byKey {
-		byCall := func(a, b *Operation) int { return compareOperations(*a, *b) }
 		if !slices.IsSortedFunc(operations, byCall) { // Files are.
 			slices.SortStableFunc(operations, byCall)
 		}

@@ -131,6 +131,6 @@ func membersOf(a, b *zone) []*Operation {
 			members = append(members, o)
 		}
 	}
-	slices.SortStableFunc(members, func(x, y *Operation) int { return compareOperations(*x, *y) })
+	slices.SortStableFunc(members, byCall)
 	return members
 }

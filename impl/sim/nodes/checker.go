@@ -337,13 +337,23 @@ func (c *checker) acknowledged(p *process, m *wire.Reply) {
 	if needle == nil {
 		return
 	}
-	holders := 0
+	// A disk that has not got it is searched to its end: those that never had it are asked last.
+	holders, quorum := 0, vsr.QuorumsOf(len(c.s.processes)).Replication
+	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
-		if c.s.plan.atlas.mayLose(other) || c.holds(other, m.Group, id, needle) {
+		switch _, had := w.found[other.id][id]; {
+		case c.s.plan.atlas.mayLose(other), had && c.holds(other, m.Group, id, needle):
+			holders++
+		case !had:
+			unlikely = append(unlikely, other)
+		}
+	}
+	for _, other := range unlikely {
+		if holders < quorum && c.holds(other, m.Group, id, needle) {
 			holders++
 		}
 	}
-	if holders < vsr.QuorumsOf(len(c.s.processes)).Replication {
+	if holders < quorum {
 		c.s.fail(FailDurability, "process %d, group %d: op %d is acknowledged, but %d disks hold it",
 			p.id, m.Group, m.Op, holders)
 	}

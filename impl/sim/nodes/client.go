@@ -16,6 +16,7 @@ type client struct {
 	s     *simulation
 	place int
 	group wire.GroupID
+	key   string // of the group
 	// target is the process that it believes to be the primary.
 	target int
 	// registration is the number of its Registers, session what the last one gave.
@@ -53,8 +54,9 @@ type client struct {
 }
 
 func newClient(s *simulation, place int) *client {
+	group := wire.GroupID(place % len(s.plan.shape.policies))
 	return &client{
-		s: s, place: place, group: wire.GroupID(place % len(s.plan.shape.policies)),
+		s: s, place: place, group: group, key: groupKey(group),
 		target: place % s.plan.shape.replicas, seen: map[uint64]uint64{}, known: -1,
 		sendAt: s.chances.clients.between(1, s.plan.shape.thinkTicks),
 	}
@@ -155,7 +157,7 @@ func (c *client) beginOperation() {
 	call := c.s.history.moment()
 	c.operation = lin.Operation{
 		Client: c.lives*clientsMax + c.place, ID: uint64(call), Call: call,
-		Key: groupKey(c.group),
+		Key: c.key,
 	}
 }
 

@@ -1,9 +1,6 @@
 package sim
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -29,12 +26,13 @@ func (p *promises) add(view wire.View, id wire.PrepareID) bool {
 // broken returns the lowest promised op that a log lacks, or 0. has tells whether the log, with
 // the bodies, has a prepare.
 func (p *promises) broken(has func(wire.PrepareID) bool) wire.Op {
-	for _, op := range slices.Sorted(maps.Keys(p.ids)) {
-		if !has(wire.PrepareID{Op: op, Checksum: p.ids[op]}) {
-			return op
+	lowest := wire.Op(0)
+	for op, checksum := range p.ids { //nolint:maporder // A minimum.
+		if (lowest == 0 || op < lowest) && !has(wire.PrepareID{Op: op, Checksum: checksum}) {
+			lowest = op
 		}
 	}
-	return 0
+	return lowest
 }
 
 // written checks that no write took the durable views back (R1, R2).

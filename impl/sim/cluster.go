@@ -148,11 +148,14 @@ func (c *Cluster) Input(replica int, in vsr.Input) {
 		m.disk.release(out.Release)
 	}
 	m.executes = append(m.executes, out.Executes...)
-	for _, e := range out.Messages {
+	var frame []byte
+	for i, e := range out.Messages {
+		if i == 0 || e.Message != out.Messages[i-1].Message { // most go to several, as they are
+			frame = wire.Encode(e.Message)
+		}
 		c.sent++
 		c.packets = append(c.packets, Packet{
-			Number: c.sent, From: replica, To: int(e.To), Frame: wire.Encode(e.Message),
-			Message: e.Message,
+			Number: c.sent, From: replica, To: int(e.To), Frame: frame, Message: e.Message,
 		})
 	}
 	events, replies := out.Events, out.Replies

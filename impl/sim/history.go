@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -21,7 +22,12 @@ func (h *history) moment() int64 {
 	return h.clock
 }
 
-func (h *history) add(o lin.Operation) { h.operations = append(h.operations, o) }
+func (h *history) add(o lin.Operation) {
+	if n := len(h.operations); n == cap(h.operations) { // Each is large: twice the room at once.
+		h.operations = slices.Grow(h.operations, n)
+	}
+	h.operations = append(h.operations, o)
+}
 
 func (h *history) history() *lin.History {
 	return &lin.History{Model: lin.Register, Unit: lin.Steps, Operations: h.operations}

@@ -23,11 +23,10 @@ type readUnderWay struct {
 }
 
 // queryRegister reads a key of a machine: executing a read changes nothing.
-func queryRegister(m statemachine.Machine, key uint64) uint64 {
-	result := m.Execute(&wire.Prepare{
-		Header: wire.PrepareHeader{Operation: statemachine.RegisterRead},
-		Body:   statemachine.RegisterBody(key),
-	})
+// The read is made in the memory of p.
+func queryRegister(m statemachine.Machine, key uint64, p *wire.Prepare) uint64 {
+	p.Header.Operation, p.Body = statemachine.RegisterRead, statemachine.RegisterBody(key)
+	result := m.Execute(p)
 	_, value, _ := statemachine.ParseRegisterResult(result)
 	return value
 }
@@ -82,7 +81,7 @@ func (s *simulation) answerRead(replica int, ready vsr.ReadReady) {
 	s.sendReply(replica, &wire.Reply{
 		Cluster: ClusterID, Replica: wire.ReplicaID(replica), Client: request.Client, Op: op,
 		Commit: op, Number: request.Number, Operation: request.Operation,
-		Body: statemachine.RegisterBody(queryRegister(machine, key)),
+		Body: statemachine.RegisterBody(queryRegister(machine, key, new(wire.Prepare))),
 	})
 }
 
@@ -140,9 +139,9 @@ type registerWrite struct {
 // noteWrites keeps which op wrote what, when an op is executed for the first time: the value of
 // each key after it is what the machine says that executed it.
 func (c *checker) noteWrites(replica int, op wire.Op) {
-	m := c.s.cluster.Machine(replica)
+	m, read := c.s.cluster.Machine(replica), new(wire.Prepare)
 	for key := range uint64(c.s.plan.shape.keys) {
-		value, writes := queryRegister(m, key), c.writes[key]
+		value, writes := queryRegister(m, key, read), c.writes[key]
 		if n := len(writes); n == 0 && value != 0 || n > 0 && writes[n-1].value != value {
 			c.writes[key] = append(writes, registerWrite{op: op, value: value})
 		}

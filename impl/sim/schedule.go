@@ -30,18 +30,26 @@ const horizon = 1 << 10
 type schedule struct {
 	now     int
 	buckets [horizon][]event
+	// spare is memory of ticks that are over: few of the next ones have events at a time.
+	spare [][]event
 }
 
 // after puts an event into the calendar, delay ticks from now: at least one, at most the
 // horizon.
 func (s *schedule) after(delay int, e event) {
 	at := s.now + max(1, min(delay, horizon-1))
-	s.buckets[at%horizon] = append(s.buckets[at%horizon], e)
+	bucket := &s.buckets[at%horizon]
+	if last := len(s.spare) - 1; *bucket == nil && last >= 0 {
+		*bucket, s.spare = s.spare[last], s.spare[:last]
+	}
+	*bucket = append(*bucket, e)
 }
 
 // next lets one tick pass and returns what is due. The slice is valid until the next call.
 func (s *schedule) next() []event {
-	s.buckets[s.now%horizon] = s.buckets[s.now%horizon][:0]
+	if over := &s.buckets[s.now%horizon]; *over != nil {
+		s.spare, *over = append(s.spare, (*over)[:0]), nil
+	}
 	s.now++
 	return s.buckets[s.now%horizon]
 }

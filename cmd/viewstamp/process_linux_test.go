@@ -74,6 +74,8 @@ func TestADirectoryOfAnotherUserGetsOneLineAndStaysAsItIs(t *testing.T) {
 	}{
 		"the directory itself":        {".", 0, all},
 		"the log":                     {"wal", 0, all},
+		"the directory, to write":     {".", 0o500, []string{"serve"}},
+		"the log, to write":           {"wal", 0o500, []string{"serve"}},
 		"a superblock":                {superblockA, 0, []string{"serve", "inspect", "format"}},
 		"a superblock, to write":      {superblockA, 0o400, []string{"serve"}},
 		"a file of the log":           {firstWAL, 0, []string{"serve", "inspect"}},

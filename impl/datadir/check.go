@@ -24,8 +24,9 @@ func Exists(name string) error {
 }
 
 // Check refuses a directory that holds anything but the files of a data directory, or files that
-// cannot be opened with the flag: os.O_RDONLY or os.O_RDWR. It changes nothing: who is about to
-// write asks it first, so that no directory is half written before it is refused.
+// cannot be opened with the flag: os.O_RDONLY or os.O_RDWR, which on Linux also asks that files
+// can be made in each directory. It changes nothing: who is about to write asks it first, so that
+// no directory is half written before it is refused.
 func Check(name string, flag int) (err error) {
 	if err := Exists(name); err != nil {
 		return err
@@ -45,7 +46,12 @@ func Check(name string, flag int) (err error) {
 		case !Known(at, entry.IsDir()):
 			return fmt.Errorf("%s: no part of a data directory, expected superblock.a, superblock.b, "+
 				"wal and groups", whole)
+		case entry.IsDir() && flag == os.O_RDONLY:
+			return nil
 		case entry.IsDir():
+			if err := writable(name + "/" + at); err != nil { // Not cleaned: name may have links.
+				return fmt.Errorf("%s: %w, expected to make and remove files in it", whole, err)
+			}
 			return nil
 		}
 		f, err := root.OpenFile(at, flag, 0)

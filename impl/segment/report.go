@@ -115,5 +115,6 @@ type LostError struct {
 // Error names file, position and reason.
 func (e *LostError) Error() string {
 	return fmt.Sprintf("segment %s at %d is %s: expected what the checkpoint covers; "+
-		"remove this partition's data and let it join anew", e.File, e.Position, e.Reason)
+		"restore it, or give this replica an empty directory with 'viewstamp format --replace'",
+		e.File, e.Position, e.Reason)
 }

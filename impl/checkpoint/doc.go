@@ -37,7 +37,7 @@
 //	    56     16  checksum of that op's prepare
 //	    72      8  bytes of the state
 //	    80      8  bytes of the client table
-//	    88      8  bytes of the mark: 0, or 64 for a partition
+//	    88      8  bytes of the mark: 0, or 64 for a partition whose checkpoint Take made
 //	    96      8  timestamp of that op's prepare
 //	   104         state, client table, mark of the segments
 //

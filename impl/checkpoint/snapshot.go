@@ -39,7 +39,8 @@ type Snapshot struct {
 	Timestamp uint64
 	// State is the state machine's, Clients the client table's.
 	State, Clients []byte
-	// Segments is a partition's: how far its segments reach. Nil in other groups.
+	// Segments is how far a partition's segments reach, as [Take] notes it. Nil in other groups,
+	// and in the snapshots of hosts, whose machines say it in State.
 	Segments *segment.Mark
 }
 

@@ -130,6 +130,7 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 		Directory: name, Cluster: wire.Uint128(record.Cluster).String(), Sequence: record.Sequence,
 		Groups: []Group{},
 	}
+	gone := goneGroups(disk, record)
 	for _, state := range record.Groups {
 		if state.Group == datadir.Identity {
 			report.Identity = &Identity{
@@ -138,7 +139,7 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 			}
 			continue
 		}
-		g, err := group(disk, state)
+		g, err := group(disk, state, gone(state.Group))
 		if err != nil {
 			return Report{}, err
 		}
@@ -154,10 +155,14 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 }
 
 // group asks recovery about one group.
-func group(disk storage.Disk, state superblock.GroupState) (Group, error) {
+func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, error) {
 	g := Group{
 		Group: state.Group, Replica: state.Replica, View: state.View, LogView: state.LogView,
 		CommitMax: state.CommitMax, Paired: state.Checkpoint.Op, Discarded: []string{},
+	}
+	if gone {
+		g.Discarded = append(g.Discarded, path.Dir(datadir.Segments(g.Group))+" group_gone")
+		return g, nil
 	}
 	found, err := checkpoint.Inspect(disk, datadir.Snapshots(g.Group), g.Group, state.VsrState)
 	var mismatch *checkpoint.MismatchError
@@ -172,19 +177,16 @@ func group(disk storage.Disk, state superblock.GroupState) (Group, error) {
 	for _, d := range found.Discarded {
 		g.Discarded = append(g.Discarded, d.String())
 	}
-	return g, g.readSegments(disk, found.Snapshot.Segments)
+	return g, g.readSegments(disk, markOf(&found.Snapshot))
 }
 
-func (g *Group) readSegments(disk storage.Disk, mark *segment.Mark) (err error) {
+func (g *Group) readSegments(disk storage.Disk, mark segment.Mark) (err error) {
 	directory := datadir.Segments(g.Group)
 	names, err := disk.List(directory)
-	if err != nil || mark == nil && len(names) == 0 {
+	if err != nil || mark == (segment.Mark{}) && len(names) == 0 {
 		return err
 	}
-	if mark == nil {
-		mark = &segment.Mark{}
-	}
-	l, report, err := segment.Open(disk, segment.DefaultConfig(directory, g.Group), *mark)
+	l, report, err := segment.Open(disk, segment.DefaultConfig(directory, g.Group), mark)
 	var lost *segment.LostError
 	if errors.As(err, &lost) {
 		g.Refused = lost.Error()

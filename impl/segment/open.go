@@ -60,6 +60,24 @@ func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
 	return o.Log, o.report, nil
 }
 
+// Check refuses what [Open] would refuse. It reads no more than that does, and changes nothing.
+//
+// Errors: those of Open.
+func Check(disk storage.Disk, config Config, mark Mark) error {
+	o := &opening{Log: &Log{disk: disk, config: config, mark: mark}}
+	err := errors.Join(config.check(), mark.check())
+	if err == nil {
+		err = o.names()
+	}
+	if err == nil {
+		err = o.adopt()
+	}
+	if err = multierr.Append(err, o.Close()); err != nil {
+		return fmt.Errorf("check segments of group %d: %w", config.Group, err)
+	}
+	return nil
+}
+
 func (o *opening) open() error {
 	if err := o.names(); err != nil {
 		return err

@@ -99,6 +99,18 @@ func (m *Machine) Restore(snapshot []byte) error {
 	return nil
 }
 
+// MarkOf returns how far the segments reach that a snapshot names, for who has the files of a
+// partition and not its configuration. False: the bytes do not begin as such a snapshot does.
+func MarkOf(snapshot []byte) (mark segment.Mark, ok bool) {
+	if len(snapshot) < headBytes+8 || string(snapshot[:6]) != magic+"\x01\x00" {
+		return mark, false
+	}
+	r := &reader{rest: snapshot[headBytes:]}
+	(&Machine{config: Config{Partition: binary.LittleEndian.Uint32(r.rest)}}).decodeState(r)
+	r.note(mark.UnmarshalBinary(r.take(segment.MarkBytes)))
+	return mark, r.err == nil
+}
+
 // errEnd: the snapshot ends too early.
 var errEnd = errors.New("the snapshot ends early")
 

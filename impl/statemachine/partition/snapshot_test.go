@@ -120,6 +120,7 @@ func FuzzRestore(f *testing.F) {
 	f.Add(small(f).AppendSnapshot(nil))
 	f.Add(partition.New(config(nil)).AppendSnapshot(nil))
 	f.Fuzz(func(t *testing.T, p []byte) {
+		_, marked := partition.MarkOf(p)
 		for _, disk := range []*memdisk.Disk{nil, memdisk.New(1)} {
 			c := config(nil)
 			if disk != nil {
@@ -129,6 +130,7 @@ func FuzzRestore(f *testing.F) {
 			if m.Restore(p) != nil {
 				continue
 			}
+			require.True(t, marked)
 			require.Equal(t, p, m.AppendSnapshot(nil))
 			next := m.Stats().Next
 			if next < math.MaxUint64-1 {

@@ -20,9 +20,14 @@ import (
 // newNode runs a node that is a cluster by itself, and returns who asks it.
 func newNode(t *testing.T) *asked {
 	t.Helper()
+	return newNodeIn(t, filepath.Join(t.TempDir(), "data"), io.Discard)
+}
+
+// newNodeIn is newNode with a directory, which it formats, and a place for what the node logs.
+func newNodeIn(t *testing.T, directory string, log io.Writer) *asked {
+	t.Helper()
 	free, err := dev.FreeAddresses(2)
 	require.NoError(t, err)
-	directory := filepath.Join(t.TempDir(), "data")
 	require.NoError(t, node.Format(directory, node.Identity{Cluster: "c", Replicas: 1}))
 	config, err := node.LoadConfig(write(t, "node.toml", fmt.Sprintf("data_dir = %q\n[cluster]\n"+
 		"name = \"c\"\nreplica = 0\n[[replicas]]\nmesh = %q\nclient = %q\n"+
@@ -30,7 +35,7 @@ func newNode(t *testing.T) *asked {
 		"[storage]\nwal_file = \"8 MiB\"\nwal_max = \"64 MiB\"\n", directory, free[0], free[1])),
 		nil, nil)
 	require.NoError(t, err)
-	n, err := node.Start(config, slog.New(slog.NewTextHandler(io.Discard, nil)))
+	n, err := node.Start(config, slog.New(slog.NewTextHandler(log, nil)))
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

@@ -7,6 +7,7 @@ import (
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -39,11 +40,24 @@ func checkDirectory(disk storage.Disk, name string, id Identity) error {
 		if err := checkIdentity(found.Record.Groups, id); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-	}
-	if err := wal.Check(disk, datadir.Log); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+		if err := checkFiles(disk, found.Record); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
 	}
 	return nil
+}
+
+// checkFiles refuses a log, snapshots and segments that are not what a superblock stands for.
+func checkFiles(disk storage.Disk, record superblock.Record) error {
+	if err := wal.Check(disk, datadir.Log); err != nil {
+		return err
+	}
+	if len(record.Groups) > 1 { // Beside the identity: a boot begins the log before it hosts any.
+		if err := wal.Begun(disk, datadir.Log); err != nil {
+			return err
+		}
+	}
+	return inspect.CheckGroups(disk, record)
 }
 
 // checkIdentity refuses the directory of another replica.

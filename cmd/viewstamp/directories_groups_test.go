@@ -1,0 +1,113 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// withMessages is the directory that a node has left, with checkpoints: group 1 has three
+// messages, group 2 is gone.
+func withMessages(t *testing.T) string {
+	t.Helper()
+	directory := filepath.Join(t.TempDir(), "data")
+	require.True(t, t.Run("a node fills it and ends", func(t *testing.T) {
+		a := newNodeIn(t, directory, io.Discard)
+		a.ok("stream create shop")
+		a.ok("topic create shop orders")
+		a.ok("topic create shop returns")
+		a.ok("topic delete shop returns")
+		a.ok("send shop orders", write(t, "lines", "one\ntwo\nthree\n"))
+	}))
+	each(t, directory, "wal/*.spare", os.Remove) // Less to copy.
+	return directory
+}
+
+// each changes what a pattern finds in a directory.
+func each(t *testing.T, directory, pattern string, change func(path string) error) {
+	t.Helper()
+	found, err := filepath.Glob(filepath.Join(directory, pattern))
+	require.NoError(t, err)
+	require.NotEmpty(t, found, pattern)
+	for _, path := range found {
+		require.NoError(t, change(path))
+	}
+}
+
+func flipLastBit(path string) error {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	b[len(b)-1] ^= 1
+	return os.WriteFile(path, b, 0o600)
+}
+
+func TestInspectAdoptsTheSegmentsThatANodeHasWritten(t *testing.T) {
+	t.Parallel()
+	status, stdout, stderr := do(t, "inspect", withMessages(t))
+	require.Equal(t, statusPassed, status, stderr)
+	assert.Contains(t, stdout, "offsets 0 to 3")
+	assert.NotContains(t, stdout, "discard "+datadir.Segments(1))
+}
+
+// Seed 004's refusals of snapshots, and those of segments, on what a node has written.
+func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
+	t.Parallel()
+	good := os.DirFS(withMessages(t))
+	diary := func(path string) error { return text(filepath.Join(path, "diary")) }
+	for name, tc := range map[string]struct {
+		pattern string
+		change  func(path string) error
+		want    string
+	}{
+		"a log that is gone":             {"wal", os.RemoveAll, "log is gone"},
+		"a foreign file among snapshots": {"groups/*1/snapshots", diary, "diary is foreign"},
+		"a foreign file among segments":  {"groups/*1/segments", diary, "no file of a partition"},
+		"no snapshot of the metadata":    {"groups/*0/snapshots/*", os.Remove, "is missing"},
+		"no snapshot of a partition":     {"groups/*1/snapshots/*", os.Remove, "is missing"},
+		"a rotten snapshot":              {"groups/*1/snapshots/*", flipLastBit, "is damaged"},
+		"no segment":                     {"groups/*1/segments/*.log", os.Remove, "is missing"},
+		"a rotten segment":               {"groups/*1/segments/*.log", flipLastBit, "is damaged"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			directory := filepath.Join(t.TempDir(), "data")
+			require.NoError(t, os.CopyFS(directory, good))
+			each(t, directory, tc.pattern, tc.change)
+			status, stdout, stderr := do(t, "inspect", directory)
+			assert.Equal(t, statusFailed, status)
+			assert.Contains(t, stdout+stderr, tc.want)
+			requireRefusal(t, doInTime, lines(t, directory)["serve"], directory, tc.want)
+		})
+	}
+}
+
+// The control. An index is derived data, and the files of a group that is gone go before its place
+// in the superblock does: a crash may come between.
+func TestWhatABootDoesWithoutIsNotMissed(t *testing.T) {
+	t.Parallel()
+	directory := withMessages(t)
+	each(t, directory, "groups/*1/segments/*.index", os.Remove)
+	disk, err := storage.OpenDirectory(directory)
+	require.NoError(t, err)
+	super, err := superblock.Open(disk, datadir.Superblock, wire.ClusterIDOf("c"), datadir.Log)
+	require.NoError(t, err)
+	paired, _ := super.Record().Find(1)
+	require.NotZero(t, paired.Checkpoint)
+	require.NoError(t, super.Write(superblock.GroupState{Group: 2, VsrState: paired}))
+	require.NoError(t, disk.Close())
+
+	status, stdout, stderr := do(t, "inspect", directory)
+	assert.Equal(t, statusPassed, status, stdout+stderr)
+	require.NoError(t, boot(t.TempDir(), directory))
+}

@@ -7,10 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
 )
 
 // asProgram makes the test binary the program itself.
@@ -108,4 +111,20 @@ func TestADirectoryOfTheUserIsNotRefused(t *testing.T) {
 	forNobody(t, directory)
 	status, _, stderr := doAsNobody(t, lines(t, directory)["inspect"]...)
 	require.Equal(t, statusPassed, status, stderr)
+}
+
+// The file system is asked by hand what the node should say.
+func TestANodeSaysWhetherItsLogIsWrittenAroundThePageCache(t *testing.T) {
+	t.Parallel()
+	at := t.TempDir()
+	f, err := os.OpenFile(filepath.Join(at, "f"), os.O_RDWR|os.O_CREATE|syscall.O_DIRECT, 0o600)
+	if err == nil {
+		_, err = f.WriteAt(storage.Aligned(storage.AroundBytes), storage.AroundBytes)
+		require.NoError(t, f.Close())
+	}
+	var log bytes.Buffer
+	t.Cleanup(func() { // After the node's end.
+		require.Contains(t, log.String(), "wal_direct="+strconv.FormatBool(err == nil))
+	})
+	newNodeIn(t, filepath.Join(at, "data"), &log)
 }

@@ -115,6 +115,7 @@ func start(
 	if err := n.openStorage(open); err != nil {
 		return nil, err
 	}
+	direct := logIsDirect(n.disk)
 	if n.trace, err = openRecorder(config, n.storage.Served(), log); err != nil {
 		return nil, err
 	}
@@ -149,7 +150,7 @@ func start(
 	log.Info("serving", "cluster", config.Cluster.Name, "replica", n.replica,
 		"replicas", len(config.Replicas), "data_dir", config.DataDir, "mesh",
 		listeners.mesh.Addr().String(), "client", listeners.client.Addr().String(),
-		"admin", n.admin.address(), "shards", count)
+		"admin", n.admin.address(), "shards", count, "wal_direct", direct)
 	return n, nil
 }
 

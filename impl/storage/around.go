@@ -44,6 +44,21 @@ func WriteAround(f File, p []byte, offset int64) (int, error) {
 	return f.WriteAt(p, offset)
 }
 
+// CanGoAround says whether [WriteAround] takes single sectors around the page cache. It finds out
+// by reading the file's second one in that way, which is refused where a write would be.
+func CanGoAround(f File) bool {
+	file, ok := f.(osFile)
+	if !ok || file.around == nil {
+		return false
+	}
+	second, ok := file.around.take().(io.ReaderAt)
+	if !ok {
+		return false
+	}
+	_, err := second.ReadAt(Aligned(AroundBytes), AroundBytes)
+	return err == nil
+}
+
 // around is a file's second descriptor, which is opened when it is needed first. Most files
 // never are written to in this way.
 type around struct {

@@ -2,6 +2,7 @@ package superblock_test
 
 import (
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -46,7 +47,7 @@ func requireMatrix(t *testing.T, subject faultmatrix.Subject) {
 		t.Errorf("%s: %v", wrong.Case, wrong.Err)
 	}
 	require.Greater(t, r.Cases, 100)
-	t.Logf("%d cases", r.Cases)
+	t.Attr("fault_cases", strconv.Itoa(r.Cases))
 }
 
 // Negative controls: the matrix notices each step that is left out.

@@ -3,6 +3,7 @@ package wal_test
 import (
 	"errors"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -36,7 +37,7 @@ func TestFaultMatrix(t *testing.T) {
 				t.Errorf("%s: %v", wrong.Case, wrong.Err)
 			}
 			require.Greater(t, r.Cases, 20)
-			t.Logf("%d cases", r.Cases)
+			t.Attr("fault_cases", strconv.Itoa(r.Cases))
 		})
 	}
 }

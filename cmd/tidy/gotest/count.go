@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -17,6 +19,7 @@ type event struct {
 	Test       string
 	Output     string
 	Elapsed    float64 // Seconds.
+	Key, Value string  // Of an attribute.
 }
 
 // tally is what a run of tests came to.
@@ -37,6 +40,8 @@ type counter struct {
 	output map[key][]string
 	// failedIn counts the failed tests of each package.
 	failedIn map[string]int
+	// figures are the sums of the attributes that are numbers, by package and name.
+	figures map[string]map[string]float64
 }
 
 // lineMaxBytes bounds a line of go test -json; one is as long as a line that a test
@@ -46,7 +51,10 @@ const lineMaxBytes = 64 << 20
 // count reads the events of go test -json to the end and prints what failed and a
 // line for each package. A line that is no event is printed as it is.
 func count(events io.Reader, out io.Writer) (tally, error) {
-	c := counter{out: out, output: map[key][]string{}, failedIn: map[string]int{}}
+	c := counter{
+		out: out, output: map[key][]string{}, failedIn: map[string]int{},
+		figures: map[string]map[string]float64{},
+	}
 	lines := bufio.NewScanner(events)
 	lines.Buffer(nil, lineMaxBytes)
 	for lines.Scan() {
@@ -67,6 +75,13 @@ func (c *counter) add(e event) {
 		c.output[at] = nil // Known as running, even if it prints nothing.
 	case "output":
 		c.output[at] = append(c.output[at], e.Output)
+	case "attr":
+		if value, err := strconv.ParseFloat(e.Value, 64); err == nil {
+			if c.figures[e.Package] == nil {
+				c.figures[e.Package] = map[string]float64{}
+			}
+			c.figures[e.Package][e.Key] += value
+		}
 	case "build-output":
 		fmt.Fprint(c.out, e.Output)
 	case "pass", "fail", "skip":
@@ -98,7 +113,12 @@ func (c *counter) endTest(e event) {
 func (c *counter) endPackage(e event) {
 	switch e.Action {
 	case "pass":
-		fmt.Fprintf(c.out, "ok  \t%s\t%.1fs\n", e.Package, e.Elapsed)
+		fmt.Fprintf(c.out, "ok  \t%s\t%.1fs", e.Package, e.Elapsed)
+		figures := c.figures[e.Package]
+		for _, name := range slices.Sorted(maps.Keys(figures)) {
+			fmt.Fprintf(c.out, "\t%.10g %s", figures[name], strings.ReplaceAll(name, "_", " "))
+		}
+		fmt.Fprintln(c.out)
 	case "fail":
 		for _, at := range c.unfinished(e.Package) {
 			c.printOutput(at)

@@ -31,6 +31,16 @@ func TestCount(t *testing.T) {
 			},
 			passed: 2, printed: []string{"ok  \tp\t0.2s\n"}, silent: []string{"chatter"},
 		},
+		"figures are summed up in the line of their package": {
+			events: []string{
+				`{"Action":"attr","Package":"p","Test":"TestA","Key":"fault_cases","Value":"3"}`,
+				`{"Action":"attr","Package":"p","Test":"TestB","Key":"fault_cases","Value":"4"}`,
+				`{"Action":"attr","Package":"p","Test":"TestB","Key":"word","Value":"x"}`,
+				`{"Action":"attr","Package":"q","Test":"TestA","Key":"fault_cases","Value":"9"}`,
+				`{"Action":"pass","Package":"p","Elapsed":1}`,
+			},
+			printed: []string{"ok  \tp\t1.0s\t7 fault cases\n"},
+		},
 		"a failing test prints its output": {
 			events: []string{
 				`{"Action":"output","Package":"p","Test":"TestA","Output":"=== RUN   TestA\n"}`,

@@ -7,7 +7,8 @@
 //	N passed, N failed, N skipped
 //
 // where subtests count as tests, and a package that fails without a failing test (it
-// does not build, it panics, it ran out of time) counts as one failed.
+// does not build, it panics, it ran out of time) counts as one failed. Numbers that
+// tests give with t.Attr are summed up by name in the line of their package.
 //
 // Exit status: 0 if something passed and nothing failed, else 1.
 package main

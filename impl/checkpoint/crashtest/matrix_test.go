@@ -2,6 +2,7 @@ package crashtest_test
 
 import (
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func TestFaultMatrix(t *testing.T) {
 			}
 			assert.Empty(t, r.Wrong)
 			require.Greater(t, r.Cases, 20)
-			t.Logf("%d cases", r.Cases)
+			t.Attr("fault_cases", strconv.Itoa(r.Cases))
 		})
 	}
 }

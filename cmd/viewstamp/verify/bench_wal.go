@@ -259,6 +259,11 @@ func (b *walBench) alternate(ctx context.Context) (_ Figures, err error) {
 	}
 	figures := b.figures(took[log])
 	figures.share(shares, walShare)
+	var busy time.Duration // Without the turns of the bare loop.
+	for _, d := range took[log] {
+		busy += d
+	}
+	figures["per_second"] = float64(int(walAppends / busy.Seconds()))
 	figures["bare_us_p50"] = micros(median(took[loop]))
 	return figures, nil
 }

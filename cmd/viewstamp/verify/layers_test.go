@@ -362,6 +362,7 @@ func TestThePlansAreWellFormed(t *testing.T) {
 			}
 			require.True(t, seen["conform/recorded conform"])
 			require.True(t, seen["check/ci-110 tlc"])
+			require.True(t, seen["storage/costs go"])
 		})
 	}
 }

@@ -159,7 +159,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 		}},
 		planScenarios(), planHistories(sizes), FaultMatrix(sizes.FaultStride),
 		Section{Jobs: append(Storage(sizes.Storage),
-			Partitions(sizes.Partitions), Sessions(sizes.Sessions))},
+			storageCosts(costBodyBytes), Partitions(sizes.Partitions), Sessions(sizes.Sessions))},
 		FindCodeMutants().Section(sizes.CodeMutants),
 	)
 	return append(sections, planTLC(sizes, models, manifest)...), nil

@@ -26,12 +26,19 @@ func example(op wire.Op) Snapshot {
 func FuzzDecode(f *testing.F) {
 	p, _ := example(3).encode()
 	f.Add(p, false)
+	f.Add([]byte(fileName(3)), false)
 	f.Add(p[:len(p)-1], true)
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		if seal && len(p) >= headerBytes { // noise alone never passes the checksum
 			put128(p, wire.Uint128(wire.ChecksumOf(p[atMagic:])))
 		}
+		if op, ok := parseName(string(p)); ok {
+			require.Equal(t, string(p), fileName(op))
+		}
+		size, sized := Size(p)
 		if s, sum, why := decode(p); why == 0 {
+			require.True(t, sized)
+			require.Len(t, p, int(size))
 			again, sumAgain := s.encode()
 			require.Equal(t, p, again)
 			require.Equal(t, sum, sumAgain)

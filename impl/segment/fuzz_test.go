@@ -21,6 +21,7 @@ func FuzzDecode(f *testing.F) {
 	mark, err := Mark{Last: 0, Bytes: 81, Next: 2, Op: 3, Chain: sum}.AppendBinary(nil)
 	require.NoError(f, err)
 	f.Add(mark, false)
+	f.Add([]byte(logName(3)), false)
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		if seal && len(p) >= BatchHeaderBytes { // noise alone never passes the checksum
 			if string(p[atMagic:atSize]) == magicBatch {
@@ -34,6 +35,9 @@ func FuzzDecode(f *testing.F) {
 		}
 		if e, group, reason := decodeIndex(p); reason == 0 {
 			require.Equal(t, p, e.encode(group))
+		}
+		if start, ok := parseName(string(p), suffixLog); ok {
+			require.Equal(t, string(p), logName(start))
 		}
 		var m Mark
 		if m.UnmarshalBinary(p) == nil {

@@ -19,6 +19,7 @@
 (*  - what no checkpoint covers is moved out of the oldest file when ops have   *)
 (*    begun their last file and a quarter of the log is of no use, and at the   *)
 (*    latest before the file of the state records is full;                      *)
+(*  - if too much is of use for that, all groups are asked for a checkpoint;    *)
 (*  - a group that is gone keeps no file once the checkpoint of its keeper,     *)
 (*    group 1, covers the removal; until then the keeper is asked for it.       *)
 (* Abstractions, each of which a finer system refines:                          *)
@@ -57,6 +58,7 @@ BugNames ==
       "ops_in_reserve",             \* R17: ops go on in a file that state records have begun
       "nothing_moved",              \* R17: what no checkpoint covers stays in the oldest file
       "moves_only_in_reserve",      \* R17: ... until state records fill their file
+      "asks_oldest_only",           \* R17: who has no op in that file is never asked
       "awaited_state_refused",      \* R17: the record that lets a file go finds the log full
       "wait_counts_ops",            \* R17: a failed checkpoint waits for the next op
       "released_before_state_record", \* R17: ... above the new base
@@ -158,6 +160,12 @@ AsksOf(fs, known, g) ==
             /\ \E h \in Group : known.gone[h] /\ Needs(fs, known, h) # {}
          THEN {"checkpoint"} ELSE {}
 
+\* What keeps the oldest file may never commit, and is moved only if the others make room.
+Asked(fs, known, g) ==
+    IF /\ AsksOf(fs, known, g) = {} /\ ~known.gone[g] /\ ~Bug("asks_oldest_only")
+       /\ Len(fs) >= Files /\ ~Sparse(fs, known)
+    THEN {"checkpoint"} ELSE AsksOf(fs, known, g)
+
 \* A group that the oldest file waits for may go beyond the bound: its record is the way out.
 StateFits(g) ==
     IF Bug("no_reserve_for_state") THEN Fits(files, Files)
@@ -174,7 +182,7 @@ Looked(fs, known, was) ==
     IF Goes(fs, known) THEN Looked(Tail(fs), known, FALSE)
     ELSE IF Tight(fs, known) /\ ~was /\ ~Bug("nothing_moved")
     THEN Looked(Move(fs, known, 1), known, TRUE)
-    ELSE [files |-> fs, moved |-> was, asked |-> [g \in Group |-> AsksOf(fs, known, g)]]
+    ELSE [files |-> fs, moved |-> was, asked |-> [g \in Group |-> Asked(fs, known, g)]]
 LookAt(fs, known) ==
     \E log \in {Looked(fs, known, moved)} :
         files' = log.files /\ moved' = log.moved /\ asked' = log.asked
@@ -352,7 +360,8 @@ ReserveKept == NeededOps(files, Known) <= Files * Room
 \* Progress, R17: every request that is offered is executed, for the log has room again.
 \* Mutants due_only_when_executed, asks_at_flushes_only, asks_at_files_only,
 \* state_not_repeated, no_reserve_for_state, nothing_moved, moves_only_in_reserve,
-\* awaited_state_refused, wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
+\* asks_oldest_only, awaited_state_refused, wait_counts_ops, gone_group_kept and
+\* gone_asks_nobody break it.
 Done(g) == gone[g] \/ commit[g] = Commits(g)
 Progress == \A g \in Group : ~Done(g) ~> Done(g)
 =============================================================================

@@ -93,12 +93,16 @@ func (m *machine) neededOps(s *State) (n int) {
 	return n
 }
 
+// sparse is LogSpace!Sparse: a quarter of the files before the last is of no use.
+func (m *machine) sparse(s *State) bool {
+	return 4*(m.neededOps(s)+m.Groups) <= 3*(int(s.Files.Count)-1)*m.Room
+}
+
 // tight is LogSpace!Tight: soon no op will find room though the log needs little of what it has,
 // or not even a state record will.
 func (m *machine) tight(s *State) bool {
 	files, last := int(s.Files.Count), s.Files.last().count()
-	sparse := 4*(m.neededOps(s)+m.Groups) <= 3*(files-1)*m.Room
-	return files >= m.Files && sparse && !m.bugs.has(MovesOnlyInReserve) ||
+	return files >= m.Files && m.sparse(s) && !m.bugs.has(MovesOnlyInReserve) ||
 		files > m.Files && 2*last > m.Room
 }
 
@@ -128,6 +132,14 @@ func (m *machine) look(s *State) {
 		break
 	}
 	m.ask(s)
+	if int(s.Files.Count) < m.Files || m.sparse(s) || m.bugs.has(AsksOldestOnly) {
+		return
+	}
+	for g := 1; g <= m.Groups; g++ { // LogSpace!Asked
+		if x := &s.Group[g]; x.Asked == (Asks{}) && !x.Gone {
+			x.Asked.Checkpoint = true
+		}
+	}
 }
 
 // ask is LogSpace!AsksOf, of all groups.

@@ -44,8 +44,8 @@ func (m *machine) owed(s *State, a Action) bool {
 
 // Progress is LogSpace!Progress: every request that is offered is executed. Mutants
 // due_only_when_executed, asks_at_flushes_only, asks_at_files_only, state_not_repeated,
-// no_reserve_for_state, nothing_moved, moves_only_in_reserve, awaited_state_refused,
-// wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
+// no_reserve_for_state, nothing_moved, moves_only_in_reserve, asks_oldest_only,
+// awaited_state_refused, wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func Progress(c Config) (properties []explore.LeadsTo[State]) {

@@ -48,8 +48,8 @@ func live(t *testing.T, c config) *explore.Liveness[state, action] {
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, depth int }{
-		"": {8506, 31}, "due": {1505, 22}, "idle": {17387, 27}, "gone": {3444, 22},
-		"cut": {4805, 22}, "awaited": {14503, 30},
+		"": {8506, 31}, "due": {1505, 22}, "idle": {25829, 28}, "gone": {3477, 22},
+		"cut": {6689, 23}, "awaited": {28516, 30},
 	} {
 		t.Run("space-"+bound, func(t *testing.T) {
 			t.Parallel()
@@ -83,6 +83,8 @@ func TestEachMutantIsCaught(t *testing.T) {
 	leaves.OtherOp, leaves.Removal = 2, 1
 	keeper := leaves
 	keeper.MaxOp, keeper.OtherOp, keeper.Every, keeper.Half = 2, 3, 3, 3
+	dense := bounds["cut"]
+	dense.MaxOp, dense.Every, dense.Half = 4, 4, 4
 	caught := map[logspace.Bug]bool{}
 	for _, tc := range []struct {
 		bug      logspace.Bug
@@ -98,11 +100,12 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{logspace.OpsInReserve, one(5), "ReserveKept", 11},
 		{logspace.NothingMoved, bounds["cut"], "Progress", 13},
 		{logspace.MovesOnlyInReserve, bounds["cut"], "Progress", 13},
+		{logspace.AsksOldestOnly, dense, "Progress", 14},
 		{logspace.AwaitedStateRefused, bounds["awaited"], "Progress", 13},
 		{logspace.WaitCountsOps, fails, "Progress", 6},
 		{logspace.ReleasedBeforeStateRecord, early, "LogKnown", 6},
 		{logspace.GoneGroupKept, bounds["gone"], "Progress", 13},
-		{logspace.GoneAsksNobody, keeper, "Progress", 13},
+		{logspace.GoneAsksNobody, keeper, "Progress", 20},
 		{logspace.GoneTooEarly, leaves, "BodiesStay", 8},
 	} {
 		caught[tc.bug] = true
@@ -178,7 +181,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 14"},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 15"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -28,6 +28,8 @@ const (
 	NothingMoved
 	// MovesOnlyInReserve (R17): it does until state records fill their file. Breaks Progress.
 	MovesOnlyInReserve
+	// AsksOldestOnly (R17): who has no op in that file is never asked. Breaks Progress.
+	AsksOldestOnly
 	// AwaitedStateRefused (R17): the record that lets a file go finds the log full. Breaks
 	// Progress.
 	AwaitedStateRefused
@@ -50,7 +52,7 @@ const (
 var bugNames = [bugMax]string{
 	"due_only_when_executed", "asks_at_flushes_only", "asks_at_files_only", "state_not_repeated",
 	"no_reserve_for_state", "ops_in_reserve", "nothing_moved", "moves_only_in_reserve",
-	"awaited_state_refused", "wait_counts_ops", "released_before_state_record",
+	"asks_oldest_only", "awaited_state_refused", "wait_counts_ops", "released_before_state_record",
 	"gone_group_kept", "gone_asks_nobody", "gone_too_early",
 }
 

@@ -170,6 +170,7 @@ func TestEachCheckOfWhoHasLostItsDiskFails(t *testing.T) {
 		"it adopts a view that one other is in": {FailIncarnation, func(s *simulation) {
 			lost(s)
 			s.check.hears(1, &wire.ConfirmViewOK{View: 3, Incarnation: s.cluster.incarnation(1)})
+			s.check.disk(1).wiped = false // The log is stored before it counts.
 			s.check.adopts(1, 3)
 		}},
 		"it goes back to an older view": {FailIncarnation, func(s *simulation) {

@@ -69,10 +69,10 @@ func (c *checker) speaksForLog(p *Packet) {
 // many others have told this boot that they are in it that the rest, with itself, are too few
 // for a vote of a later view.
 func (c *checker) adopts(replica int, view wire.View) {
-	if !c.isOut(replica) {
+	n, w := len(c.replicas), &c.replicas[replica].rejoining
+	if !w.answered || w.adopted { // Its disk has the log by now, and no longer says that it was new.
 		return
 	}
-	n, w := len(c.replicas), &c.replicas[replica].rejoining
 	w.adopted = true
 	enough := n - vsr.QuorumsOf(n).ViewChange + 1
 	if told := bits.OnesCount64(w.told[view]); told < enough {

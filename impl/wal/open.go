@@ -72,6 +72,10 @@ func (l *Log) open(report *Report) error {
 	if err != nil {
 		return err
 	}
+	if err := s.cutShort(l.config.FileBytes); err != nil {
+		return err
+	}
+	report.Gap = s.missing
 	report.Batches, report.Discarded, report.Damaged = len(s.cells), s.discarded, s.damaged
 	last := s.last()
 	report.SameKernel = last.sequence > 0 && !l.config.Kernel.IsZero() &&
@@ -259,13 +263,13 @@ func (l *Log) keep(s *scanner) (beyond []*file) {
 
 // renew removes the last file if no batch ever came into it: its name may be one that a failed
 // flush of the directory has lost. A batch proves that the name was flushed. A file that is
-// shorter than it should be is filled up.
+// shorter than it should be is filled up; behind a cut only when the doubt about that is durable.
 func (l *Log) renew(s *scanner) error {
-	if len(l.files) == 0 {
+	if len(l.files) == 0 || s.cut {
 		return nil
 	}
 	last := l.files[len(l.files)-1]
-	if l.offset > 0 || s.cut {
+	if l.offset > 0 {
 		return last.Allocate(l.config.FileBytes)
 	}
 	l.files = l.files[:len(l.files)-1]
@@ -278,6 +282,9 @@ func (l *Log) clearRest(s *scanner) error {
 	f := l.files[len(l.files)-1]
 	if f.first != s.images[s.end.file].first {
 		return nil // The batch went into a new file.
+	}
+	if err := f.Allocate(l.config.FileBytes); err != nil {
+		return err
 	}
 	size, err := f.Size()
 	if err != nil {

@@ -42,3 +42,26 @@ func TestBodiesAreFoundBehindAFileThatWasRemoved(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, again.Body, body)
 }
+
+// R15: files have their whole size before they have a name, so no crash leaves one that ends early.
+func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
+	t.Parallel()
+	for name, size := range map[string]int64{"between two batches": 2048, "to nothing": 0} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			disk := memdisk.New(1)
+			l, _ := open(t, disk, 1)
+			store(t, l, prepare(1, 1, 317))
+			store(t, l, prepare(1, 2, 317))
+			file, err := disk.Open(firstFile)
+			require.NoError(t, err)
+			require.NoError(t, file.Truncate(size))
+			for boot := range uint64(2) {
+				disk.Kill()
+				_, report := open(t, disk, 2+boot)
+				require.True(t, report.InDoubt(1, true), report)
+				require.Equal(t, boot == 0, report.DiscardedBytes() == config(1).FileBytes-size, report)
+			}
+		})
+	}
+}

@@ -97,6 +97,8 @@ type Report struct {
 	Discarded []Discard
 	// Damaged: something was unreadable or out of place, so every group is in doubt.
 	Damaged bool
+	// Gap is the first batch that was flushed and of which no index is left; 0 if there is none.
+	Gap Sequence
 	// SameKernel: the kernel has not restarted since the newest batch was written.
 	SameKernel bool
 

@@ -43,6 +43,7 @@ type scanner struct {
 	adopt     func(cell)
 	discarded []Discard
 	damaged   bool
+	missing   Sequence // The first batch of the first gap.
 	next      Sequence
 	covered   Sequence // The newest batch that a later one knows to be flushed.
 	end       place
@@ -113,6 +114,20 @@ func (s *scanner) run() error {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Offset, b.Offset))
 	})
 	return nil
+}
+
+// cutShort notes a last file that ends with its last batch and before its size: what it held
+// behind is gone (R15). One of a smaller size that is full to the byte looks the same.
+func (s *scanner) cutShort(fileBytes int64) error {
+	if len(s.images) == 0 || s.cut || s.end.offset >= fileBytes {
+		return nil
+	}
+	b, err := s.reader.load(s.end.file)
+	if err == nil && int64(len(b)) <= s.end.offset {
+		s.damaged, s.cut = true, true
+		s.discard(s.end, fileBytes, TornTail)
+	}
+	return err
 }
 
 // last is the header of the newest batch adopted.
@@ -347,7 +362,7 @@ func (s *scanner) legible(b []byte, at place) (cell, bool) {
 
 // gap notes what lies between two places as rot.
 func (s *scanner) gap(from, to place) error {
-	s.damaged = true
+	s.damaged, s.missing = true, cmp.Or(s.missing, s.next)
 	for ; from.file < to.file; from = (place{file: from.file + 1}) {
 		b, err := s.reader.load(from.file)
 		if err != nil {

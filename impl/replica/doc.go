@@ -52,7 +52,7 @@
 //     demands (R3). Mutant report_before_flush breaks it.
 //   - A state record is durable before the superblock that names its log view; the core sees
 //     to the order, and the storage never swaps what a group asked for in one lane (R2). Prepares
-//     that find a full log wait; a state record may pass them.
+//     that find a full log wait, fills are refused; a state record may pass them.
 //   - One flush for each batch of the log, whatever the number of groups in it; one update of
 //     the superblock for all groups that wait for one.
 //   - An op reaches the machine once per boot, in op order, with the body of its checksum (R5).
@@ -95,7 +95,7 @@
 //
 // No log is full for good (spec/LogSpace.tla). It asks the groups that keep its oldest file when
 // half of its files or of its index are in use, or the disk has no room. What no checkpoint covers
-// is moved to its head before the last file is full. A replica that cannot execute takes no new op
-// into a log that is short of room. A state record leaves out the headers of committed ops that
-// would make it larger than a quarter of a file; a boot finds them with their bodies.
+// is moved to its head before the last file is full. A replica that cannot execute stores only its
+// next ops in a log that is short of room. A state record leaves out the headers of committed ops
+// that would make it larger than a quarter of a file; a boot finds them with their bodies.
 package replica

@@ -199,7 +199,9 @@ func (h *Host) Receive(m wire.Message) {
 			return
 		}
 	case *wire.RepairPrepare: // what is missing here is taken: the checkpoint waits for it
-		if h.storage.Full() || h.crowdsOut(m.Prepare.Header.Op) {
+		now, op := h.core.Standing(), m.Prepare.Header.Op
+		extends := now.Status == vsr.StatusNormal && op > now.Head // else it can be refused later
+		if extends && (h.storage.Full() || h.crowdsOut(op)) {
 			h.counters.Dropped++ // its sender sends it again (R10)
 			return
 		}
@@ -311,7 +313,7 @@ func (h *Host) carryOut(out *vsr.Output) {
 	h.report(out.Events) // before anybody can hear of it
 	if len(out.StorePrepares) > 0 {
 		h.prepared(out.StorePrepares)
-		h.storage.storePrepares(h.group, out.StorePrepares)
+		h.storage.storePrepares(h.group, h.withRoom(out.StorePrepares))
 	}
 	if out.StoreState != nil {
 		h.storage.storeState(h.group, out.StoreState)

@@ -24,7 +24,7 @@ type logLane struct {
 	wake chan struct{}
 	// asked are jobs that the lane has not taken over yet, the newest first.
 	asked atomic.Pointer[asked]
-	// full says that jobs are held, pressed that the log was short of room at the last look.
+	// full says that jobs are held, pressed that the log is short of room.
 	full, pressed atomic.Bool
 
 	mu sync.Mutex
@@ -253,8 +253,16 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	}
 	l.unflushedBytes += bytes
 	l.flushDue = l.flushDue || l.unflushedBytes > s.options.Bounds.UnflushedBytes
-	l.held = append(l.held, held...)
+	for _, job := range held {
+		if job.record.Fill { // Nothing must wait for it.
+			job.done.input = vsr.FillRefused{ID: job.record.ID()}
+			done = append(done, job)
+		} else {
+			l.held = append(l.held, job)
+		}
+	}
 	l.full.Store(len(l.held) > 0)
+	l.pressed.Store(s.log.Pressed())
 	// Large ops fill file after file long before a checkpoint is due by their number, and no
 	// flush will ask for what is held: the log itself asks, at each file and each refusal.
 	l.releasing = l.releasing || s.log.Files() > files || len(held) > 0

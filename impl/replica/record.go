@@ -20,9 +20,18 @@ import (
 //	    28      4  doubtful
 //	    32         headers, 256 bytes each, rising ops
 //	               doubtful, 24 bytes each: op and checksum
+//
+// An empty log of view 0 in doubt is the mark of a new disk (R16). That of a replica which has
+// kept its disk has one more byte, 1.
 const (
 	stateHeadBytes = 32
 	identityBytes  = 24
+)
+
+// The bodies of the two.
+var (
+	emptyState = string(make([]byte, stateHeadBytes))
+	keptState  = emptyState + "\x01"
 )
 
 // prepareRecord is the record of a prepare.
@@ -65,6 +74,9 @@ func stateRecord(group wire.GroupID, s *vsr.StateRecord) wal.Record {
 	for _, id := range s.Doubtful {
 		b = appendID(b, id)
 	}
+	if s.Untrusted && !s.Wiped && string(b) == emptyState {
+		b = []byte(keptState)
+	}
 	return wal.Record{
 		Head: wal.Head{
 			Kind: wal.KindState, Group: group, Op: head, LogView: s.LogView, InDoubt: s.Untrusted,
@@ -92,6 +104,10 @@ func getID(b []byte) wire.PrepareID {
 // written it.
 func decodeState(logView wire.View, b []byte) (vsr.StateRecord, error) {
 	s := vsr.StateRecord{LogView: logView}
+	if string(b) == keptState {
+		s.Untrusted = true
+		return s, nil
+	}
 	if len(b) < stateHeadBytes {
 		return s, fmt.Errorf("decode state record: %d bytes, expected at least %d",
 			len(b), stateHeadBytes)

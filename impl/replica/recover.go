@@ -164,9 +164,7 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 				return fmt.Errorf("replay log: %w", err)
 			}
 			r.Place(&state)
-			// No log was ever stored in view 0 with a doubt but by markDoubt.
-			r.Wiped = record.InDoubt && state.LogView == 0 && len(state.Headers) == 0 &&
-				state.Base.IsZero()
+			r.Wiped = record.InDoubt && state.LogView == 0 && string(record.Body) == emptyState
 		case !record.Present:
 			r.Faulty = append(r.Faulty, record.ID())
 		case record.Fill || i < newest:
@@ -213,12 +211,18 @@ func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 	}
 }
 
+var errAlone = errors.New("unreadable, and a solo replica has no peer to repair it from: " +
+	"restore its data from a backup")
+
 // refuseRot refuses a solo replica whose log, behind its newest state record, has a body that was
 // flushed and is not legible: it has no peer to repair it from. What a boot wrote behind its last
 // flush may be torn, one batch or several, and was then never acknowledged. What the checkpoint
 // covers is not missed; what a state record names is the core's to refuse, and what it leaves out
-// below its base was committed.
+// below its base was committed. Of a whole batch that rotted nobody knows whose ops it had.
 func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered, newest int) error {
+	if s.report.Gap > 0 {
+		return fmt.Errorf("batch %d of the log: %w", s.report.Gap, errAlone)
+	}
 	stored := func(op wire.Op) bool {
 		return slices.ContainsFunc(log.Stored, func(id wire.PrepareID) bool { return id.Op == op })
 	}
@@ -228,8 +232,7 @@ func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered, newest 
 			continue
 		}
 		if i >= newest && !r.Fill && s.report.Flushed(r) || r.Op <= log.LogBase.Op && !stored(r.Op) {
-			return fmt.Errorf("body of op %d: unreadable, and a solo replica has no peer to repair "+
-				"it from: restore its data from a backup", r.Op)
+			return fmt.Errorf("body of op %d: %w", r.Op, errAlone)
 		}
 	}
 	return nil

@@ -114,6 +114,30 @@ func TestASoloReplicaDoesNotBootOverRot(t *testing.T) {
 	require.ErrorContains(t, err, "unreadable, and a solo replica has no peer")
 }
 
+// R14: of a batch in the middle of the log not even the indexes are left. What lies behind it has
+// no place then, and nobody else has any of it.
+func TestASoloReplicaDoesNotBootOverAGap(t *testing.T) {
+	t.Parallel()
+	c := soloCluster(t, 1)
+	c.boot()
+	c.writes(c.register(0), 1, 3)
+	p := c.processes[0]
+	p.kill(false)
+	const batch = 2 * memdisk.SectorBytes
+	for _, offset := range []int64{2 * batch, 3*batch - 1} {
+		require.NoError(t, p.disk.Rot(path.Join(datadir.Log, "0000000000000001.wal"), offset, 1))
+	}
+	for range 2 {
+		p.boots++
+		storage, err := replica.Open(p.disk, p.storageOptions())
+		require.NoError(t, err)
+		_, err = replica.NewHost(replica.Config{GroupConfig: replica.GroupConfig{ReplicaCount: 1}},
+			storage, &counter{}, c, p)
+		require.ErrorContains(t, err, "batch 3 of the log: unreadable, and a solo replica has no peer")
+		p.kill(false)
+	}
+}
+
 // rotBody flips a bit in the middle of the batch with a body so long, whose index stays legible.
 func (p *process) rotBody(long int) {
 	batch := p.batchOf(long)

@@ -133,13 +133,15 @@ func (s *Storage) releaseLog() error {
 			return err
 		}
 	}
-	pressed, more := s.log.Pressed(), released > 0 && s.log.Tight(bases)
+	pressed, tight := s.log.Pressed(), s.log.Tight(bases)
+	// What keeps the oldest file may never commit, and is moved only if the others make room.
+	all := wal.Need{Checkpoint: s.log.Brimming() && !tight}
 	s.logLane.pressed.Store(pressed)
 	clear(s.awaited)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, g := range s.groups {
-		g.blocking = wal.Need{}
+		g.blocking = all
 	}
 	if pressed {
 		for id, need := range s.log.Blocking(bases) {
@@ -154,7 +156,7 @@ func (s *Storage) releaseLog() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.released, l.moved = l.released+released, l.moved+moved
-	l.releasing = l.releasing || more
+	l.releasing = l.releasing || released > 0 && tight // There may be more to move.
 	if released > 0 && len(l.held) > 0 {
 		l.retry = true
 	}

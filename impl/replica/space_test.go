@@ -1,7 +1,6 @@
 package replica_test
 
 import (
-	"errors"
 	"path"
 	"testing"
 
@@ -9,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -78,6 +77,29 @@ func TestAnOpThatWasCutDoesNotKeepItsFile(t *testing.T) {
 	}
 }
 
+// R17, mutant asks_oldest_only of LogSpace: an op does not commit, and behind it the index fills
+// with ops of a group that has none in its file, and no checkpoint due.
+func TestALogThatIsTooFullToMoveAsksAllGroups(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 2)
+	c.options = func(o *replica.Options) { o.Log.RecordsMax, o.Log.FilesMax = 400, 64 }
+	c.boot()
+	c.drop = func(m wire.Message) bool {
+		return m.GroupID() == 1 && m.Command() == wire.CommandPrepareOK
+	}
+	c.primary(1).hosts[1].Request(&wire.Request{
+		Group: 1, Client: wire.ClientID{Lo: 1}, Number: 1, Operation: wire.OperationRegister,
+	})
+	c.settle()
+	for _, p := range c.processes {
+		for range 100 { // The rest of the first file's share of the index.
+			p.hosts[1].RepeatState()
+			p.work()
+		}
+	}
+	c.writes(c.register(0), 1, 500)
+}
+
 // R17, mutant awaited_state_refused of LogSpace: the state records that the oldest file waits for
 // are more than the log holds behind it.
 func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
@@ -102,33 +124,6 @@ func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
 	c.writes(session, 1, 20)
 	c.ticks(500)
 	c.has(20)
-}
-
-// R14, R17: a replica that is alone dies while an op is moved. The copy is torn, the op is not.
-func TestASoloReplicaKeepsAnOpWhoseCopyADeathTore(t *testing.T) {
-	t.Parallel()
-	c := soloCluster(t, 1)
-	c.options = func(o *replica.Options) { o.Log = wal.Config{FileBytes: ringFileBytes, FilesMax: 3} }
-	c.boot()
-	p := c.processes[0]
-	c.writes(c.register(0), 1, 7)
-	c.fatal = func(p *process, _ error) { p.kill(false) }
-	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
-		const stateBytes = 7 * wal.SectorBytes // of the batch of a state record here, at least
-		if op.Kind == memdisk.OperationWrite && op.Bytes < stateBytes && op.Offset < ringFileBytes/2 {
-			return &memdisk.Fault{Err: errors.New("torn"), Bytes: memdisk.SectorBytes}
-		}
-		return nil
-	})
-	for i := 0; p.storage != nil; i++ {
-		require.Less(t, i, 100, "nothing was moved")
-		p.hosts[0].RepeatState()
-		p.work()
-	}
-	p.disk.Inject(nil)
-	p.boot()
-	c.primary(0)
-	c.has(7)
 }
 
 // R17: a backup lacks an op, and neither repair nor a transfer gets through while large ops go on

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // A process gets a new disk. It is not new to the group, and stays out of its quorums until it
@@ -44,4 +45,25 @@ func TestAReplicaOnANewDiskStaysOutUntilItHoldsTheLog(t *testing.T) {
 	lost.boot()
 	require.False(t, lost.hosts[0].Standing().Wiped)
 	require.False(t, lost.hosts[0].Standing().Untrusted)
+}
+
+// R15, R16: a group that never had an op is in doubt after a power loss, and the log asks for its
+// state record. Were that taken for the mark of a new disk, nobody would ever vote again.
+func TestAnEmptyLogInDoubtIsNoNewDisk(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyReplicated, 1)
+	c.options = func(o *replica.Options) { o.Kernel = wire.Uint128(o.Incarnation) }
+	c.boot()
+	c.reboot()
+	for _, p := range c.processes {
+		require.True(t, p.hosts[0].Standing().Untrusted)
+		p.hosts[0].RepeatState()
+		p.work()
+	}
+	c.reboot()
+	for _, p := range c.processes {
+		require.True(t, p.hosts[0].Standing().Untrusted)
+		require.False(t, p.hosts[0].Wiped())
+	}
+	c.register(0)
 }

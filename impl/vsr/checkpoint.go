@@ -75,6 +75,7 @@ func (r *Replica) storeLog(l log) {
 	r.out.StoreState = &StateRecord{
 		LogView: r.logView, Base: l.base, Headers: headers, Doubtful: r.doubtfulIn(l),
 		Untrusted: r.untrusted,
+		Wiped:     r.lost.wiped,
 	}
 }
 

@@ -45,3 +45,16 @@ func TestAHoleIsServedFromItsTop(t *testing.T) {
 	}})
 	require.Equal(t, []Read{{IDs: []wire.PrepareID{top.Header.ID()}, To: 2}}, out.Reads)
 }
+
+// R12, R17: the header stays, the op is not one that never came, and nothing waits for its body.
+func TestAHoleKeepsAHeaderWhoseBodyFindsNoRoom(t *testing.T) {
+	t.Parallel()
+	_, p := backupWith(t)
+	r := running(t, 2)
+	r.log.base, r.commitMax = p.Header.ID(), 1
+	require.Len(t, r.Step(Receive{Message: &wire.RepairPrepare{Prepare: *p}}).StorePrepares, 1)
+	r.Step(FillRefused{ID: p.Header.ID()})
+	require.Equal(t, StopMissingBody, r.Stop())
+	require.Equal(t, wire.Bits{false}, r.newVote().Nack)
+	require.NotNil(t, r.Step(LeaveView{}).StoreSuperblock)
+}

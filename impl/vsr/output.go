@@ -87,6 +87,8 @@ type StateRecord struct {
 	// Untrusted says that the record does not end the doubt about the log (R15): it only moves
 	// the base. A record that adopts a log ends it.
 	Untrusted bool
+	// Wiped says that the replica has lost its disk and holds no log yet (R16).
+	Wiped bool
 	// Doubtful are the ops of Headers that the replica may have acknowledged and lost (R15).
 	// They are in doubt until their body is stored, also after a restart: the WAL gives them
 	// back in Recovered.Doubtful.

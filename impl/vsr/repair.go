@@ -228,6 +228,23 @@ func (r *Replica) fill(p *wire.Prepare) {
 		StorePrepare{LogView: r.logView, Fill: true, Prepare: p})
 }
 
+// FillRefused answers a fill of Output.StorePrepares for which the host has no room. It is asked
+// for again (R9). If it waited instead, no change of view or head could begin, and so no transfer,
+// which may be the only way to room (R17, R21). Spec TransferLog RepairHeader, without the body.
+type FillRefused struct{ ID wire.PrepareID }
+
+func (FillRefused) isInput() {}
+
+// onFillRefused does without a body for now. The header may have come with it, out of a hole: then
+// the op is committed, and no vote may nack it (R12).
+func (r *Replica) onFillRefused(id wire.PrepareID) {
+	r.filling = slices.DeleteFunc(r.filling, func(x wire.PrepareID) bool { return x == id })
+	known := r.journal.has(id) || r.missing.isFaulty(id) || r.missing.isDoubtful(id)
+	if !known && id.Op <= r.commitMax && r.log.contains(id) {
+		r.missing.doubtful = append(r.missing.doubtful, id)
+	}
+}
+
 // onFilled acknowledges the op. A new primary looks at each tick whether it was the last.
 func (r *Replica) onFilled(id wire.PrepareID) {
 	r.journal.add(id)

@@ -108,6 +108,8 @@ func (r *Replica) Step(in Input) Output {
 		r.onReceive(in.Message)
 	case PrepareStored:
 		r.onPrepareStored(in.ID)
+	case FillRefused:
+		r.onFillRefused(in.ID)
 	case PrepareLost:
 		r.onPrepareLost(in.ID)
 	case StateStored:

@@ -81,6 +81,11 @@ func (l *Log) Pressed() bool {
 	return 2*len(l.files) > l.config.FilesMax || 2*l.records > l.config.RecordsMax || l.starved
 }
 
+// Brimming says that prepares have begun their last file, or the last quarter of the index.
+func (l *Log) Brimming() bool {
+	return len(l.files) >= l.config.FilesMax || 4*l.records > 3*l.config.RecordsMax
+}
+
 // Tight says that it is time for [Log.Move]. Soon no prepare will find room, though a quarter of
 // the log is of no use: an op that a view change has cut is never covered if its group stays idle.
 // Or not even a state record will: the file that is kept back for it is more than half full. The
@@ -92,7 +97,7 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 	if files > l.config.FilesMax && 2*l.offset > l.config.FileBytes {
 		return true
 	}
-	if files < l.config.FilesMax && 4*l.records <= 3*l.config.RecordsMax {
+	if !l.Brimming() {
 		return false
 	}
 	bytes, records := l.needed(checkpoints)

@@ -74,11 +74,11 @@ func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }
 
 // tick begins or sends, as the time demands.
 func (c *client) tick() {
-	if c.s.schedule.now < c.sendAt || c.s.gone(c.group) {
+	if c.s.schedule.now < c.sendAt || c.s.gone(c.group) || c.s.idles(c.group) {
 		return
 	}
 	if !c.busy {
-		if c.idles() || c.s.healed && (c.answered >= healedRequests || c.waits()) {
+		if c.s.healed && (c.answered >= healedRequests || c.waits()) {
 			return
 		}
 		switch {

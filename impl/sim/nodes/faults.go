@@ -198,6 +198,9 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			Path:   p.logFile(chance),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,
 		}
+		if chance.chance(1, 2) { // Mostly it is not far.
+			fault.Elsewhere.Path = p.tape.next.path
+		}
 	default:
 		return nil
 	}

@@ -31,6 +31,7 @@ type rates struct {
 	rotState                        int // per 100 state records that a victim flushes
 	rotWaiting                      int // per 100 boots of a victim
 	crashAgain, crashInRepair       int // per 100 boots
+	powerLossUnflushed              int // per 100 batches behind one that is not flushed
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -80,6 +81,7 @@ var features = []feature{
 	{"crash_again", func(r *rates) *int { return &r.crashAgain }, 10, 2, true},
 	{"crash_in_repair", func(r *rates) *int { return &r.crashInRepair }, 10, 2, true},
 	{"rot_adoption", func(r *rates) *int { return &r.rotAdoption }, 5, 3, true},
+	{"power_loss_unflushed", func(r *rates) *int { return &r.powerLossUnflushed }, 10, 2, true},
 }
 
 // shape is what a run is like apart from its faults.

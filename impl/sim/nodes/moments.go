@@ -55,6 +55,19 @@ func (p *process) rotState() bool {
 	return false
 }
 
+// losesUnflushed takes the power of a process that has several batches which are not flushed: a
+// later one may land without an earlier one. It reports whether it did.
+func (p *process) losesUnflushed() bool {
+	s, b, rate := p.s, &p.tape.newest, p.s.plan.rates.powerLossUnflushed
+	if !s.possible(rate) || b.sequence < b.synced+2 || p.tape.flushed == b.checksum ||
+		!s.plan.atlas.mayLosePower(p) ||
+		!s.inject(s.chances.moments, "power_loss_unflushed", p.site(), rate, 100) {
+		return false
+	}
+	p.crash(true)
+	return true
+}
+
 // rotAdoption ends a victim, and the newest state record of a group rots, behind which the log has
 // gone on: what was stored since is of a log that no boot finds any more (R2).
 func (s *simulation) rotAdoption(p *process) {

@@ -102,6 +102,9 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 		p.last, p.lastFrame = m, frameOf(m)
 	}
 	p.lastRun = p.runs
+	if p.s.plan.space.cutOff && p.s.idles(group) {
+		return
+	}
 	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), frame: p.lastFrame})
 }
 
@@ -364,7 +367,7 @@ func (p *process) work(e *event) {
 		s.check.written(p)
 	case replica.LaneLog:
 		s.check.logged(p)
-		if p.rotState() {
+		if p.rotState() || p.losesUnflushed() {
 			return
 		}
 	}

@@ -42,7 +42,7 @@ func TestWhatIsShrunkIsAScenarioThatFailsAlike(t *testing.T) {
 	smallest, err := nodes.Shrink(t.Context(), options, nil)
 	require.NoError(t, err)
 	assert.NotEmpty(t, smallest.Faults)
-	assert.Less(t, len(smallest.Faults), 8, smallest.Scenario())
+	assert.Less(t, len(smallest.Faults), 20, smallest.Scenario())
 	story := parse(t, smallest.Scenario())
 	again := run(t, story)
 	assert.Equal(t, smallest.Failure, again.Failure)

@@ -16,9 +16,12 @@ import (
 type space struct {
 	records int // of the log's index; 0: as in a server
 	bounds  wal.Bounds
-	// idleAt is the tick from which the last group has no requests, until all others have had
-	// theirs answered after the faults; 0: never.
+	// idleAt is the tick from which the clients of the last group are silent, until all others
+	// have had their answers after the faults; 0: never.
 	idleAt int
+	// cutOff says that its replicas hear nothing of one another for as long: what they have stored
+	// does not commit, and must not hold up the other groups.
+	cutOff bool
 	// removal is the op of the catalogue with which the last group is gone; 0: none.
 	removal wire.Op
 }
@@ -37,34 +40,34 @@ func (p *plan) drawSpace(random random) {
 			p.shape.workloads[i] = trimmedLog{}
 		}
 	}
-	switch random.IntN(4) {
+	switch random.IntN(3) {
 	case 0:
-		p.shape.logFiles = 3 + groups
+		p.shape.logFiles, p.shape.logFileBytes = 3+groups, 32<<10
 	case 1:
-		s.records = groups * p.shape.logFileBytes / wire.HeaderBytes
+		s.records = 4*vsr.PipelineMax + 16*groups
 	}
 	switch fate := random.IntN(3); {
 	case groups == 1:
 	case fate == 0:
-		s.idleAt = random.skewed(DefaultTicks)
+		s.idleAt, s.cutOff = random.skewed(DefaultTicks), random.chance(2, 3)
 	case fate == 1:
 		s.removal = wire.Op(random.between(2, 40))
 	}
-	p.words = append(p.words, fmt.Sprintf("records=%d unflushed<=%d repair<=%d idle_at=%d removal=%d",
-		s.records, s.bounds.UnflushedBytes, p.limits.RepairBytes, s.idleAt, s.removal))
+	p.words = append(p.words, fmt.Sprintf("records=%d unflushed<=%d repair<=%d idle_at=%d "+
+		"cut_off=%t removal=%d", s.records, s.bounds.UnflushedBytes, p.limits.RepairBytes, s.idleAt,
+		s.cutOff, s.removal))
 }
 
 // lastGroup is the one that may be idle, or go.
 func (s *simulation) lastGroup() wire.GroupID { return wire.GroupID(len(s.check.groups) - 1) }
 
-// idles says that a client begins nothing for now.
-func (c *client) idles() bool {
-	s, at := c.s, c.s.plan.space.idleAt
-	if at == 0 || c.group != s.lastGroup() || s.schedule.now < at {
+// idles says that a group has no requests for now.
+func (s *simulation) idles(group wire.GroupID) bool {
+	if at := s.plan.space.idleAt; at == 0 || group != s.lastGroup() || s.schedule.now < at {
 		return false
 	}
 	return !s.healed || slices.ContainsFunc(s.clients, func(other *client) bool {
-		return other.group != c.group && other.isOwed()
+		return other.group != group && other.isOwed()
 	})
 }
 

@@ -68,6 +68,11 @@ func (c *checker) appended(p *process, b *rawBatch) {
 	}
 	for _, x := range b.records {
 		t.unflushed += x.bytes
+		// A quarter of a file of headers, and which of them are in doubt.
+		if most := int64(c.s.plan.shape.logFileBytes / 3); x.kind == wal.KindState && x.bytes > most {
+			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
+				p.id, x.group, x.bytes, most)
+		}
 	}
 }
 

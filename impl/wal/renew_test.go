@@ -1,6 +1,7 @@
 package wal_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -64,4 +65,28 @@ func TestAFileThatWasCutShortIsNoCleanEnd(t *testing.T) {
 			}
 		})
 	}
+}
+
+// R14, R15: a batch lands without the one before it, in the middle of what the file's earlier use
+// has left. It is no part of that.
+func TestABatchWithinAStaleOneHasItsOwnReason(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	l, _ := open(t, disk, 1)
+	store(t, l, prepare(1, 1, 14_900))
+	stale := slices.Clone(disk.Contents(firstFile, false)[1024:2048])
+	store(t, l, state(1, 1, false))
+	_, err := l.Release(map[wire.GroupID]wire.Op{1: 1})
+	require.NoError(t, err)
+	for op := range wire.Op(2) {
+		_, err = l.Append(prepare(1, 2+op, 317))
+		require.NoError(t, err)
+	}
+	file, err := disk.Open("wal/0000000000000003.wal")
+	require.NoError(t, err)
+	_, err = file.WriteAt(stale, 1024)
+	require.NoError(t, err)
+	disk.Kill()
+	_, report := open(t, disk, 2)
+	require.Contains(t, report.String(), "offset=2048 bytes=1024 records=1 body_bytes=317 reason=orph")
 }

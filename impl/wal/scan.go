@@ -398,7 +398,7 @@ func (s *scanner) rest(from place, end bool) error {
 		var reason Reason
 		switch {
 		case batch:
-			size, reason = int64(h.size), s.leftover(h, at)
+			size, reason = extent(h, b[offset:]), s.leftover(h, at)
 		case first: // And as long as it goes on without zeros.
 			reason = TornTail
 		default:
@@ -417,6 +417,19 @@ func (s *scanner) rest(from place, end bool) error {
 		offset += size
 	}
 	return nil
+}
+
+// extent is how far a batch at the start of b reaches that is not adopted: another one may have
+// been written over its middle or its end, and has a reason of its own.
+func extent(h header, b []byte) int64 {
+	for at := SectorBytes; at < int(h.size); at += SectorBytes {
+		for _, within := range [...]int{0, SectorBytes - headerBytes} {
+			if other, ok := decodeHeader(b[at+within:], fileBytesMax); ok && other != h {
+				return int64(at)
+			}
+		}
+	}
+	return int64(h.size)
 }
 
 // lowerEnd says what garbage is: a batch may lie below it of which the index at the end is left,

@@ -15,8 +15,8 @@ func (t *tool) simShrink() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "shrink --seed N [--out FILE]",
 		Short: "the smallest run of whole processes that fails like a seed",
-		Long: long(`Leave out kinds of fault, groups, clients, processes and ticks, and then one fault after
-the other, as long as the run fails in the same way. What is left is a scenario, a line
+		Long: long(`Leave out kinds of fault, groups, clients, processes and ticks, and then single
+faults, as long as the run fails in the same way. What is left is a scenario, a line
 for each fault, which "sim scenario" runs; it is printed unless --out names a file.
 The flags are those of "sim nodes", with which the seed fails.`,
 			"viewstamp sim shrink --seed 3 --defect send_first --out small.txt",

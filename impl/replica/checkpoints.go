@@ -56,15 +56,18 @@ func (h *Host) restore(s *checkpoint.Snapshot) error {
 // plan sets when the next one is due: also when a state record would fill a quarter of a file of
 // the log.
 func (h *Host) plan() {
-	every := h.storage.recordOps() / 4
+	every := h.storage.stateOps()
 	if n := h.config.CheckpointOps; n > 0 {
 		every = min(every, n)
 	}
 	h.checkpoints.next = h.checkpoints.prepare.Op + wire.Op(every)
 }
 
-// recordOps is how many ops a state record can have: it must fit into a file of the log.
+// recordOps is how many headers a file of the log has room for.
 func (s *Storage) recordOps() int { return max(4, int(s.options.Log.FileBytes)/wire.HeaderBytes) }
+
+// stateOps is how many of them a state record has at most, unless more are uncommitted.
+func (s *Storage) stateOps() int { return s.recordOps() / 4 }
 
 // full says that the host takes no new ops: the log has no room for them, or so many are above
 // the checkpoint that their headers would fill half a file.

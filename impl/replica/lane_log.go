@@ -132,7 +132,7 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 // storeState asks for a state record, which is always flushed (R2). It has to fit into a file,
 // however far the log has come above its checkpoint.
 func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
-	state = state.Within(s.recordOps() / 4)
+	state = state.Within(s.stateOps())
 	s.logLane.submit(logJob{
 		record: stateRecord(g.config.Group, state), durable: true,
 		done: Completion{Group: g.config.Group, input: vsr.StateStored{LogView: state.LogView}},

@@ -98,8 +98,8 @@ func (s *struck) check(t *testing.T, old, next wire.Op) error {
 	return err
 }
 
-// R14, R17, R21: the fault matrix over hosts and lanes as a server has them. A replica that is alone
-// has no peer that could make up for what it loses.
+// R14, R17, R21: the fault matrix over hosts and lanes as a server has them. A replica that is
+// alone has no peer that could make up for what it loses.
 func TestTheMatrixOfAHostLosesNothing(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

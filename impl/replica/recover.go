@@ -185,20 +185,39 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 			record.Op > max(r.Base.Op, r.LogBase.Op) && record.LogView == r.LogView &&
 			!r.InLog(record.ID())
 	}
+	if c.ReplicaCount == 1 || len(r.Headers) >= s.stateOps() {
+		s.closeHole(r, c.Group)
+	}
 	if c.ReplicaCount == 1 {
 		s.cutTorn(r, records)
 	}
 	r.Faulty = inLog(r, r.Faulty)
 	if c.ReplicaCount == 1 {
-		return s.refuseRot(r, records, newest)
+		return s.refuseRot(r, records[newest:])
 	}
 	return nil
 }
 
+// closeHole puts back the headers that a state record has left out: each names the one below it
+// (R11). Repair would take longer than a view change may. What cannot be read is left to it.
+func (s *Storage) closeHole(r *vsr.Recovered, group wire.GroupID) {
+	var below []wire.PrepareHeader
+	for r.LogBase.Op > r.Base.Op {
+		p, err := s.Read(group, r.LogBase)
+		if err != nil {
+			break
+		}
+		below = append(below, p.Header)
+		r.LogBase = wire.PrepareID{Op: p.Header.Op - 1, Checksum: p.Header.Parent}
+	}
+	slices.Reverse(below)
+	r.Headers = slices.Concat(below, r.Headers)
+}
+
 // cutTorn ends the log of a solo replica below a prepare that a state record names and a death
 // tore: a record says what is being stored with it, too. Nobody heard of it, nor of what is above,
-// and nobody else can have it. The next thing that the log gets is a state record without it. A copy
-// that a death tore costs nothing: the file that it was moved from has stayed.
+// and nobody else can have it. The next thing that the log gets is a state record without it. A
+// copy that a death tore costs nothing: the file that it was moved from has stayed.
 func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 	for i := range records {
 		torn := &records[i]
@@ -219,19 +238,15 @@ var errAlone = errors.New("unreadable, and a solo replica has no peer to repair 
 // flush may be torn, one batch or several, and was then never acknowledged. What the checkpoint
 // covers is not missed; what a state record names is the core's to refuse, and what it leaves out
 // below its base was committed. Of a whole batch that rotted nobody knows whose ops it had.
-func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered, newest int) error {
+func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered) error {
 	if s.report.Gap > 0 {
 		return fmt.Errorf("batch %d of the log: %w", s.report.Gap, errAlone)
 	}
-	stored := func(op wire.Op) bool {
-		return slices.ContainsFunc(log.Stored, func(id wire.PrepareID) bool { return id.Op == op })
+	if log.LogBase.Op > log.Base.Op {
+		return fmt.Errorf("body of op %d: %w", log.LogBase.Op, errAlone)
 	}
 	for i := range records {
-		r := &records[i]
-		if r.Present || r.Op <= log.Base.Op {
-			continue
-		}
-		if i >= newest && !r.Fill && s.report.Flushed(r) || r.Op <= log.LogBase.Op && !stored(r.Op) {
+		if r := &records[i]; !r.Present && !r.Fill && r.Op > log.Base.Op && s.report.Flushed(r) {
 			return fmt.Errorf("body of op %d: %w", r.Op, errAlone)
 		}
 	}

@@ -120,28 +120,32 @@ func (s *Storage) releaseLog() error {
 	for id, g := range s.groups {
 		bases[id] = g.released
 	}
-	sweep := s.departed(bases)
+	sweep, resting := s.departed(bases), s.ticks < s.denseUntil
 	s.mu.Unlock()
 	s.stateLane.sweep(sweep)
 	released, err := s.log.Release(bases)
 	if err != nil {
 		return err
 	}
-	moved := 0
-	if released == 0 && s.log.Tight(bases) {
+	resting = resting && released == 0
+	moved, tight := 0, !resting && s.log.Tight(bases)
+	if released == 0 && tight {
 		if moved, released, err = s.moveOldest(bases); err != nil {
 			return err
 		}
 	}
-	pressed, tight := s.log.Pressed(), s.log.Tight(bases)
+	pressed := s.log.Pressed()
 	// What keeps the oldest file may never commit, and is moved only if the others make room.
-	all := wal.Need{Checkpoint: s.log.Brimming() && !tight}
+	dense := !resting && s.log.Brimming() && !tight
 	s.logLane.pressed.Store(pressed)
 	clear(s.awaited)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if dense {
+		s.denseUntil = s.ticks + retryTicks
+	}
 	for _, g := range s.groups {
-		g.blocking = all
+		g.blocking = wal.Need{Checkpoint: dense || resting && g.blocking.Checkpoint}
 	}
 	if pressed {
 		for id, need := range s.log.Blocking(bases) {

@@ -47,7 +47,9 @@ func TestAnIdleGroupIsAskedWhateverBoundsTheLog(t *testing.T) {
 // from then on. No checkpoint will ever cover that record, whole or not.
 func TestAnOpThatWasCutDoesNotKeepItsFile(t *testing.T) {
 	t.Parallel()
-	for name, torn := range map[string]bool{"whole": false, "torn": true} {
+	for name, tc := range map[string]struct{ torn, smallDisk bool }{
+		"whole": {}, "torn": {torn: true}, "on a disk that is smaller than the log": {smallDisk: true},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := checkpointing(t, 2)
@@ -57,19 +59,23 @@ func TestAnOpThatWasCutDoesNotKeepItsFile(t *testing.T) {
 			old.hosts[1].Request(write(1, session, 1, 1, 1))
 			c.settle()
 			old.kill(false)
-			if torn {
+			if tc.torn {
 				const body = 2*2*wal.SectorBytes + 300 // of the third batch
 				require.NoError(t, old.disk.Rot(path.Join(datadir.Log, "0000000000000001.wal"), body, 1))
 			}
 			c.drop = nil
 			c.primary(1)
+			if tc.smallDisk {
+				c.options = small
+				old.disk.Limit(12 * ringFileBytes)
+			}
 			old.boot()
-			require.Equal(t, torn, len(old.storage.Report().Discarded) > 0)
+			require.Equal(t, tc.torn, len(old.storage.Report().Discarded) > 0)
 			session = c.register(0)
 			for n := 1; n <= 300; n++ {
 				c.writes(session, n, n)
 				c.ticks(2)
-				require.False(t, old.storage.Full(), "at request %d", n)
+				require.False(t, old.storage.Full() && !tc.smallDisk, "at request %d", n)
 			}
 			c.ticks(200)
 			c.has(300)
@@ -178,6 +184,7 @@ func TestAStateRecordFitsIntoAFileHoweverLongTheLogIs(t *testing.T) {
 	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandRepairPrepare }
 	behind.boot()
 	require.False(t, behind.hosts[0].Standing().Untrusted)
+	require.Empty(t, behind.hosts[0].State().Hollow, "before any repair")
 	require.EqualValues(t, ops+1, behind.hosts[0].Standing().Head)
 	c.ticks(200)
 	c.has(ops)

@@ -39,6 +39,9 @@ type Storage struct {
 	records map[wire.GroupID][]wal.Recovered // found by Open, not yet taken by a boot
 	gone    map[wire.GroupID]departure
 	ticks   int
+	// denseUntil is the tick until which the log counts as too full for a move: to find that out
+	// takes a pass over its index, and a checkpoint of each group follows.
+	denseUntil int
 }
 
 // group is what the storage knows of a group that has a host.

@@ -75,14 +75,15 @@ func (r *Replica) repairHead() wire.Op {
 // or commit max, within the limits of repair. It needs no event to start, and of earlier requests
 // it remembers only whose turn it is: it looks at what is there (R9).
 func (r *Replica) requestPrepares() {
+	if r.config.ReplicaCount == 1 {
+		return
+	}
 	hole := r.hasHole()
 	if hole && r.readBelow() {
 		hole = false // no peer is asked for it
 	}
 	from, ok := r.firstMissing()
 	switch {
-	case r.config.ReplicaCount == 1:
-		return
 	case hole:
 		r.turn.begin(r.view, r.repaired().base.Op)
 		r.requestBelow()

@@ -46,8 +46,8 @@ func logOfVote(m *wire.DoViewChange) log { return log{base: m.Base, headers: m.H
 func logOfView(m *wire.StartView) log    { return log{base: m.Base, headers: m.Headers} }
 
 // Within returns the record with so many headers at most, or with those alone that may be
-// uncommitted if they are more. The rest becomes a hole at the next boot, as below an adopted
-// suffix, which the replica closes from its own journal (R2, R11). It shares memory with s.
+// uncommitted if they are more. The rest is a hole, as below an adopted suffix, which the next
+// boot closes as far as it has the bodies (R2, R11). It shares memory with s.
 func (s *StateRecord) Within(headers int) *StateRecord {
 	if len(s.Headers) <= headers {
 		return s

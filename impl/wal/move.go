@@ -7,8 +7,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// moveBytes bounds the bodies that are moved in one batch; a larger one goes alone.
-const moveBytes = 1 << 20
+// moveBytes bounds the bodies that are moved in one batch, and so does a file's size divided by
+// movesInFile; a larger one goes alone.
+const moveBytes, movesInFile = 1 << 20, 8
 
 // checksumLost stands in an index for the checksum of a body that is lost. No body has it.
 var checksumLost = wire.Checksum{Lo: 1}
@@ -17,7 +18,7 @@ var checksumLost = wire.Checksum{Lo: 1}
 // log, as repair would, and flushes. It returns how many. Then the file can go as soon as the
 // groups in it have newer state records, though their ops do not commit: else state records
 // alone, of view change after view change, would fill the log for good. Of a body that does not
-// verify the loss is moved, as a record without one: a vote must never say that it never came (R12).
+// verify the loss is moved, as a record without one: no vote must say that it never came (R12).
 //
 // Moving a file that holds nothing else frees nothing. But prepares stop a file before state
 // records, so that there is something superseded to be found in the files behind.
@@ -57,7 +58,7 @@ func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 			return moved, fmt.Errorf("move bodies in log: %w", err)
 		}
 		size := len(body) + 2*indexBytes
-		if bytes += size; bytes > min(moveBytes, int(l.config.FileBytes/8)) {
+		if bytes += size; bytes > min(moveBytes, int(l.config.FileBytes/movesInFile)) {
 			if err := write(); err != nil {
 				return moved, err
 			}

@@ -154,3 +154,14 @@ func TestTheReserveIsForStateRecordsAlone(t *testing.T) {
 	_, err = l.AppendAwaited(large)
 	require.NoError(t, err)
 }
+
+// Two of these ops fill a file by two thirds, and no move would change that.
+func TestALogIsNotTightByWhatItsFilesCannotHold(t *testing.T) {
+	t.Parallel()
+	l, _ := open(t, memdisk.New(1), 1)
+	for op := wire.Op(1); !l.Brimming(); op++ {
+		store(t, l, prepare(1, op, 5200))
+	}
+	assert.False(t, l.Tight(nil))
+	assert.True(t, l.Tight(map[wire.GroupID]wire.Op{1: 8}))
+}

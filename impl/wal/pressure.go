@@ -97,22 +97,50 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 	if files > l.config.FilesMax && 2*l.offset > l.config.FileBytes {
 		return true
 	}
-	if !l.Brimming() {
+	if l.starved && files > 1 { // The last spare must hold what is moved, and the state records.
+		bytes, _ := l.needed(l.files[:1], checkpoints)
+		if 2*bytes > l.config.FileBytes {
+			return false
+		}
+	} else if !l.Brimming() {
 		return false
 	}
-	bytes, records := l.needed(checkpoints)
+	bytes, records := l.needed(l.files, checkpoints)
 	return 4*bytes <= 3*int64(files-1)*l.config.FileBytes && 2*records <= l.config.RecordsMax
 }
 
-// needed is what would be left if all of the log were moved: the ops above the checkpoints, and the
-// newest state record of each group.
-func (l *Log) needed(checkpoints map[wire.GroupID]wire.Op) (bytes int64, records int) {
-	for _, f := range l.files {
+// covered says that a file has no op above the checkpoints.
+func (f *file) covered(checkpoints map[wire.GroupID]wire.Op) bool {
+	for group, op := range f.highest {
+		if op > checkpoints[group] {
+			return false
+		}
+	}
+	return true
+}
+
+// needed is what it would take to move files: their ops above the checkpoints, none of which lies
+// in two files, and the newest state record of each group.
+func (l *Log) needed(files []*file, checkpoints map[wire.GroupID]wire.Op) (int64, int) {
+	bytes, records := int64(0), 0
+	for _, f := range files {
+		if f.moved || f.covered(checkpoints) {
+			continue
+		}
 		for i := range f.bodies {
 			b := &f.bodies[i]
-			if b.id.Op > checkpoints[b.group] && !l.copied(f, named{b.group, b.id}) {
-				bytes, records = bytes+int64(b.size)+2*indexBytes, records+1
+			if b.id.Op <= checkpoints[b.group] {
+				continue
 			}
+			left := l.config.FileBytes - bytes%l.config.FileBytes
+			size := int64(b.size) + 2*indexBytes
+			if size > l.config.FileBytes/movesInFile { // It has a batch to itself.
+				size = int64(batchSize(1, int(b.size)))
+			}
+			if size > left {
+				bytes += left
+			}
+			bytes, records = bytes+size, records+1
 		}
 	}
 	for group, state := range l.states {

@@ -114,8 +114,8 @@ func (s *simulation) rot(p *process) {
 }
 
 // rotFile kills a process and flips a bit in a copy of its superblock, in both, in a snapshot or
-// in a file of a partition. Where the boot refuses what it finds, somebody gives the process another
-// disk; at the end of the faults also where messages have rotted, which nothing repairs.
+// in a file of a partition. Where the boot refuses what it finds, somebody gives the process
+// another disk; at the end of the faults also where messages have rotted, which nothing repairs.
 func (s *simulation) rotFile(p *process) {
 	chance := s.chances.faults
 	p.crash(false)

@@ -52,7 +52,7 @@ func pollBody(from uint64, most int) []byte {
 	})
 }
 
-// polled returns the messages in the answer to a poll and the offset of the first, or what is wrong.
+// polled returns the messages that answer a poll and the offset of the first, or what is wrong.
 func polled(answer []byte) (first uint64, messages []string, wrong string) {
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {

@@ -33,9 +33,9 @@ type chances struct {
 func newChances(seed uint64) chances {
 	c := chances{seed: seed}
 	next := func() *rand.Rand {
-		source := new(rand.PCG) //nolint:forbidigo // begin seeds it
+		source := new(rand.PCG)
 		c.sources = append(c.sources, source)
-		return rand.New(source) //nolint:forbidigo // as above
+		return rand.New(source) //nolint:forbidigo // begin seeds it
 	}
 	for _, r := range []*random{
 		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,

@@ -10,8 +10,8 @@ import (
 var ErrPasses = errors.New("the run passes, expected one that fails")
 
 // Shrink looks for the smallest run that fails like the given one: fewer kinds of fault, groups,
-// clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs it
-// again. Each step keeps the kind of failure, though not its text.
+// clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs
+// it again. Each step keeps the kind of failure, though not its text.
 //
 // tried is called after each run, if it is not nil. If ctx ends the smallest so far is returned.
 //

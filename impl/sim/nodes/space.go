@@ -104,7 +104,8 @@ func (p *process) has(group wire.GroupID) bool { return int(group) < len(p.hosts
 // there before: nothing of a group goes while a boot may ask for it (R17).
 func (c *checker) stillKnown(p *process, group wire.GroupID) {
 	same := func(g superblock.GroupState) bool { return g.Group == group }
-	if c.groups[group].durable[p.id].ReplicaCount > 0 && !slices.ContainsFunc(p.storage.Groups(), same) {
+	if c.groups[group].durable[p.id].ReplicaCount > 0 &&
+		!slices.ContainsFunc(p.storage.Groups(), same) {
 		c.s.fail(FailMonotone, "process %d, group %d: its superblock has forgotten it", p.id, group)
 	}
 }
@@ -117,7 +118,8 @@ func (c *checker) repairs(p *process, m *wire.RepairPrepare) {
 	}
 	p.serving.prepares++
 	p.serving.bytes += len(m.Prepare.Body)
-	if most := c.s.plan.limits.RepairBytes; most > 0 && p.serving.prepares > 1 && p.serving.bytes > most {
+	most := c.s.plan.limits.RepairBytes
+	if most > 0 && p.serving.prepares > 1 && p.serving.bytes > most {
 		c.s.fail(FailBound, "process %d, group %d: answers one question with %d bytes, expected at "+
 			"most %d", p.id, m.Group, p.serving.bytes, most)
 	}

@@ -71,7 +71,8 @@ func (c *client) beginSend() {
 	o := &c.operation
 	payload := fmt.Sprintf("%d of client %d", o.Call, c.place)
 	o.Key, o.Kind, o.Input.Value = groupKey(c.group), lin.Append, lin.Text(payload)
-	c.model, c.request.Operation, c.request.Body = lin.Partition, protocol.OperationSend, sendBody(payload)
+	c.model = lin.Partition
+	c.request.Operation, c.request.Body = protocol.OperationSend, sendBody(payload)
 }
 
 func (partitionLog) end(c *client, result []byte) string {

@@ -18,7 +18,7 @@ import (
 // a run; with the actions that are held against the model, if runs are judged.
 func NewCoverage(judged bool) coverage.Table {
 	var c coverage.Table
-	c.Expect("fault", slices.Concat(FeatureNames(), effectNames))
+	c.Expect("fault", slices.Concat(FeatureNames(), effectNames), "rot_segment") // It is seldom.
 	c.Expect("message", coverage.Names(wire.Commands()))
 	c.Expect("answer", coverage.Names([]clienttable.AnswerKind{
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
@@ -43,7 +43,7 @@ func NewCoverage(judged bool) coverage.Table {
 	c.Expect("discard", coverage.Names([]wal.Reason{
 		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
 		// Each takes two faults, one right after the other.
-	}), wal.Orphaned.String(), wal.ForeignIncarnation.String())
+	}), wal.Orphaned.String(), wal.Misdirected.String(), wal.ForeignIncarnation.String())
 	var ruined, operations []string
 	for _, r := range ruins {
 		ruined = append(ruined, r.name)
@@ -51,7 +51,7 @@ func NewCoverage(judged bool) coverage.Table {
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
-	c.Expect("ruin", ruined)
+	c.Expect("ruin", ruined, ruined[len(ruined)-soloRuins:]...) // One seed in nine is solo.
 	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.

@@ -130,13 +130,16 @@ func (s *simulation) rotFile(p *process) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
 	}
 	names, err = p.disk.List(datadir.Segments(group))
-	if err == nil && len(names) > 0 && chance.chance(1, 2) {
+	if err == nil && len(names) > 0 && chance.chance(3, 4) {
 		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
 		p.hurt.segments = true
 		s.result.Injected["rot_segment"]++
 	}
 	for _, file := range files {
 		offset := int64(chance.skewed(1<<12) - 1)
+		if chance.chance(1, 2) {
+			offset = int64(chance.IntN(1 << 12))
+		}
 		for p.disk.Rot(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
 			offset /= 2 // it lies behind the end
 		}
@@ -205,6 +208,7 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 		return nil
 	}
 	p.rot()
+	p.strayed = chance.chance(1, 2)
 	struck := false
 	return func(op memdisk.Operation) *memdisk.Fault {
 		if struck || op.Kind != memdisk.OperationWrite || path.Dir(op.Path) != datadir.Log {

@@ -146,7 +146,7 @@ func (s *simulation) finish() error {
 	}
 	if r.Failure == nil {
 		s.compareStates()
-		s.readAll()
+		s.readAll(s.processes[0], (processesMax+1)*readersEach, lin.LevelLinearizable)
 	}
 	for _, c := range s.clients {
 		if c.busy && !c.registering && !c.reading {
@@ -204,14 +204,13 @@ func (s *simulation) compareSegments(p *process, group wire.GroupID) {
 	}
 }
 
-// readAll reads each partition as it is in the end, from its first message to its last.
-func (s *simulation) readAll() {
+// readAll reads each partition of a process, from its first message to its last.
+func (s *simulation) readAll(p *process, reader int, level lin.Level) {
 	const page = 500 // which fits into an answer
-	for _, group := range s.processes[0].groups() {
+	for _, group := range p.groups() {
 		if s.workloadOf(group) == (partitionLog{}) {
 			for from, got := uint64(0), page; got == page; from += page {
-				got = s.poll(s.processes[0], group, from, page, (processesMax+1)*readersEach,
-					lin.LevelLinearizable)
+				got = s.poll(p, group, from, page, reader, level)
 			}
 		}
 	}

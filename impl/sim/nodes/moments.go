@@ -92,10 +92,15 @@ func (s *simulation) rotAdoption(p *process) {
 	}
 }
 
-// diesInRepair says that a process dies while its boot repairs its log.
-func (p *process) diesInRepair() bool {
+// diesInRepair says that a process dies while its boot repairs its log: more often where
+// batches lie behind its end.
+func (p *process) diesInRepair(f forecast) bool {
+	rate := p.s.plan.rates.crashInRepair
+	if rate > 0 && f.left > 0 {
+		rate = 60
+	}
 	return p.joined && p.mayDoubt() &&
-		p.s.inject(p.s.chances.moments, "crash_in_repair", p.site(), p.s.plan.rates.crashInRepair, 100)
+		p.s.inject(p.s.chances.moments, "crash_in_repair", p.site(), rate, 100)
 }
 
 // repairOperations are about how many operations a boot has from its first write to the log on.
@@ -137,6 +142,10 @@ func (p *process) followBoot() {
 
 // dieAgain ends a process whose time has come.
 func (p *process) dieAgain() {
+	if p.strayed && p.up && !p.s.healed && p.s.plan.atlas.mayLosePower(p) {
+		p.strayed = false
+		p.crash(true)
+	}
 	if p.diesAt == 0 || p.s.schedule.now < p.diesAt {
 		return
 	}

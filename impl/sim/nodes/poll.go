@@ -93,8 +93,7 @@ func (s *simulation) pollSomewhere() {
 	p, group := s.processes[chance.IntN(len(s.processes))], chance.IntN(len(s.plan.shape.workloads))
 	from := chance.IntN(pollFrom)
 	if p.has(wire.GroupID(group)) && s.workloadOf(wire.GroupID(group)) == (partitionLog{}) {
-		reader := (p.id+1)*readersEach + p.boot
-		s.poll(p, wire.GroupID(group), uint64(from), pollMax, reader, lin.LevelSerializable)
+		s.poll(p, wire.GroupID(group), uint64(from), pollMax, p.reader(), lin.LevelSerializable)
 	}
 }
 
@@ -111,6 +110,9 @@ func (s *simulation) pollBody(from uint64, most int) []byte {
 
 // readersEach bounds the boots of a process, each of which is a reader of its own.
 const readersEach = 1 << 20
+
+// reader is the client of the history that polls this boot.
+func (p *process) reader() int { return (p.id+1)*readersEach + p.boot }
 
 // poll asks a replica for messages and puts what it says into the history. It returns how many
 // there were.

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
 // process is one process with its disk, its storage and a host for each group.
@@ -60,6 +61,8 @@ type process struct {
 	// owedUntil is how many batches the log must have before a write that the disk dropped
 	// shows; 0 if it dropped none.
 	owedUntil int
+	// strayed says that it loses power as soon as that shows: until then the page cache hides it.
+	strayed bool
 	// hurt is what the disk has lost, tape what its log has.
 	hurt hurt
 	tape tape
@@ -126,7 +129,7 @@ func (p *process) start() {
 		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.crashInBoot, 100)
 	if dies {
 		p.disk.Inject(p.strike(true, bootOperations, nil))
-	} else if dies = p.diesInRepair(); dies {
+	} else if dies = p.diesInRepair(f); dies {
 		p.disk.Inject(p.strikeRepair(f))
 	}
 	var err error
@@ -205,6 +208,9 @@ func (p *process) open(f forecast) error {
 	s.check.recovered(p)
 	p.hurt.copies = 0
 	p.keepsMark()
+	if p.hurt.segments {
+		s.readAll(p, p.reader(), lin.LevelSerializable)
+	}
 	p.followBoot()
 	return nil
 }

@@ -22,6 +22,7 @@ type ruin struct {
 
 var ruins = []ruin{
 	{"newer_superblock", (*process).newerSuperblock},
+	{"rotten_snapshot", (*process).rotSnapshots},
 	{"older_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Prepare.Op-- })},
 	{"unpaired_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Timestamp++ })},
 	{"foreign_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Group++; s.Prepare.Op++ })},
@@ -59,6 +60,16 @@ func (p *process) newerSuperblock() bool {
 	const version, checksum = 4, 48
 	name := path.Join(datadir.Superblock, superblock.FileB)
 	return errors.Join(p.disk.Rot(name, version, 2), p.disk.Rot(name, checksum, 1)) == nil
+}
+
+// rotSnapshots flips a bit anywhere in each snapshot of a group that has one paired.
+func (p *process) rotSnapshots() bool {
+	names, err := p.disk.List(datadir.Snapshots(0))
+	for _, name := range names {
+		name = path.Join(datadir.Snapshots(0), name)
+		p.rotAt(name, int64(p.s.chances.moments.skewed(max(1, len(p.disk.Contents(name, false))))-1))
+	}
+	return err == nil && p.s.check.groups[0].durable[p.id].Checkpoint.Op > 0
 }
 
 // swapSnapshot puts another snapshot, which verifies, in the place of the paired one.

@@ -49,7 +49,8 @@ func (p *plan) drawSpace(random random) {
 	switch fate := random.IntN(3); {
 	case groups == 1:
 	case fate == 0:
-		s.idleAt, s.cutOff = random.skewed(DefaultTicks), random.chance(2, 3)
+		s.idleAt, s.cutOff = random.pick(1, random.skewed(DefaultTicks), random.skewed(DefaultTicks)),
+			random.chance(2, 3)
 	case fate == 1:
 		s.removal = wire.Op(random.between(2, 40))
 	}

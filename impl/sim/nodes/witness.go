@@ -58,6 +58,8 @@ func (c *checker) booted(p *process) {
 	for _, group := range p.groups() {
 		made, now := &c.groups[group].promises[p.id], p.state(group)
 		switch {
+		case now.Wiped && p.disks == 1:
+			c.s.fail(FailBoot, "process %d, group %d: boots as if its disk were new", p.id, group)
 		case now.Untrusted || now.Wiped:
 			*made = promises{}
 			continue

@@ -104,7 +104,7 @@ type file struct {
 	bodies  []location
 	absent  []named // What does not verify.
 	records int
-	marked  bool // A batch in it carries the mark of doubt.
+	marked  bool // A batch in it carries the mark of doubt, or is the last before a restart.
 	moved   bool // [Log.Move] has been over it.
 }
 

@@ -81,7 +81,20 @@ func (l *Log) open(report *Report) error {
 	report.SameKernel = last.sequence > 0 && !l.config.Kernel.IsZero() &&
 		last.kernel == l.config.Kernel
 	l.newest, l.offset = header{sequence: s.next - 1, checksum: last.checksum}, s.end.offset
+	l.markRestarts(s.cells)
 	return l.settle(s, spares)
+}
+
+// markRestarts marks the files with the last batch before a restart of the kernel. That batch is
+// what puts groups of policy replicated in doubt, those too that have no record left (R15).
+func (l *Log) markRestarts(cells []*cell) {
+	next := header{incarnation: l.config.Incarnation, kernel: l.config.Kernel}
+	for i := len(cells) - 1; i >= 0; i-- {
+		if restartBetween(&cells[i].h, &next) {
+			l.files[cells[i].at.file].marked = true
+		}
+		next = cells[i].h
+	}
 }
 
 // names lists the directory. Whatever is not the log's is refused.

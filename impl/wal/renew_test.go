@@ -90,3 +90,23 @@ func TestABatchWithinAStaleOneHasItsOwnReason(t *testing.T) {
 	_, report := open(t, disk, 2)
 	require.Contains(t, report.String(), "offset=2048 bytes=1024 records=1 body_bytes=317 reason=orph")
 }
+
+// R15: a power loss has taken all that a group of policy replicated had in the log. That two
+// batches name different kernels is all that says so, until the group has a state record.
+func TestTheSignOfARestartStaysForAGroupWithoutARecord(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	open(t, disk, 1)
+	disk.PowerLoss(memdisk.Nothing)
+	for boot := range uint64(3) {
+		c := config(2 + boot)
+		c.Kernel.Lo++
+		l, report, err := wal.Open(disk, c)
+		require.NoError(t, err)
+		require.True(t, report.InDoubt(2, false), "at boot %d", 2+boot)
+		store(t, l, prepare(1, wire.Op(1+boot), 14_900), state(1, wire.Op(1+boot), false))
+		_, err = l.Release(map[wire.GroupID]wire.Op{1: wire.Op(1 + boot), 2: 0})
+		require.NoError(t, err)
+		disk.Kill()
+	}
+}

@@ -114,11 +114,15 @@ type Report struct {
 	settled   map[wire.GroupID]bool
 }
 
+// restartBetween says whether the kernel may have restarted between a batch and the next.
+func restartBetween(h, next *header) bool {
+	return next.incarnation != h.incarnation && (next.kernel.IsZero() || next.kernel != h.kernel)
+}
+
 // follow notes whether the kernel restarted before a batch. What it took may be missing until a
 // state record says so or ends it: another death of the process changes nothing about that.
 func (r *Report) follow(h header) {
-	if r.newest.sequence > 0 && h.incarnation != r.newest.incarnation &&
-		(h.kernel.IsZero() || h.kernel != r.newest.kernel) {
+	if r.newest.sequence > 0 && restartBetween(&r.newest, &h) {
 		r.restarted = true
 		clear(r.settled)
 	}

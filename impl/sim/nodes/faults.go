@@ -161,9 +161,9 @@ func (p *process) strike(
 	dies bool, operations int, struck *bool,
 ) func(memdisk.Operation) *memdisk.Fault {
 	chance := p.s.chances.faults
-	n, count := chance.IntN(operations), 0
+	n, count := chance.pick(0, chance.IntN(operations)), 0 // Most work is one write, or one flush.
 	fault := memdisk.Fault{Err: errStruck, After: chance.chance(1, 2)}
-	if chance.chance(1, 2) {
+	if chance.chance(3, 4) {
 		fault.Bytes = memdisk.SectorBytes * chance.IntN(4) // what tears is torn at a sector
 	}
 	return func(op memdisk.Operation) *memdisk.Fault {
@@ -215,25 +215,10 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			return nil
 		}
 		struck = true
-		batches, _ := p.storage.Counts()
-		p.owedUntil = batches + batchesAfterLoss
+		p.owedUntil = p.tape.newest.sequence + 2 // The one behind that which is being written.
 		return &fault
 	}
 }
 
-// batchesAfterLoss is how many more batches a log has when a lost write shows as a hole: one
-// that says that the lost one was flushed, and is flushed itself.
-const batchesAfterLoss = 4
-
-// owesWrite says that the disk has dropped a write, and that nothing shows it yet.
-func (p *process) owesWrite() bool {
-	if p.owedUntil == 0 {
-		return false
-	}
-	if p.storage != nil {
-		if batches, flushes := p.storage.Counts(); batches >= p.owedUntil && flushes > 0 {
-			p.owedUntil = 0
-		}
-	}
-	return p.owedUntil > 0
-}
+// owesWrite says that the disk has dropped a write, and has no later batch yet that shows it.
+func (p *process) owesWrite() bool { return p.tape.flushedAt < p.owedUntil }

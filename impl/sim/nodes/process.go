@@ -58,9 +58,8 @@ type process struct {
 	lastRun, runs int
 	// newest is where its log had what was looked for last.
 	newest memdisk.Found
-	// owedUntil is how many batches the log must have before a write that the disk dropped
-	// shows; 0 if it dropped none.
-	owedUntil int
+	// owedUntil is the batch whose flush shows a write that the disk dropped; 0 if it dropped none.
+	owedUntil uint64
 	// strayed says that it loses power as soon as that shows: until then the page cache hides it.
 	strayed bool
 	// hurt is what the disk has lost, tape what its log has.
@@ -407,9 +406,6 @@ func (p *process) crash(powerLoss bool) {
 	s.result.Crashes++
 	s.check.dies(p)
 	p.collect()
-	if p.owesWrite() {
-		p.owedUntil = batchesAfterLoss // of the next boot, whose log counts anew
-	}
 	p.up, p.storage, p.hosts = false, nil, nil
 	p.boot++
 	p.busy = [3]bool{}

@@ -38,7 +38,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "388bee60175112a1 8a080e8b565dbe8c 012f766cb46f5ba9 3e7862c2c5ce6d7c ", digests)
+	assert.Equal(t, "d507a6bfc4f20177 8a080e8b565dbe8c 8eebea988cfdd9b9 3e7862c2c5ce6d7c ", digests)
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are

@@ -111,10 +111,10 @@ func (c *checker) stillKnown(p *process, group wire.GroupID) {
 	}
 }
 
-// repairs demands that what a process serves to one replica at once is one prepare, or within the
+// repairs demands that what a process serves to one replica at once is one body, or within the
 // bound (R9).
 func (c *checker) repairs(p *process, m *wire.RepairPrepare) {
-	if !p.serving.asked {
+	if !p.serving.asked || len(m.Prepare.Body) == 0 {
 		return
 	}
 	p.serving.prepares++

@@ -21,8 +21,9 @@ type tape struct {
 	// oldest is the path of the oldest file.
 	oldest string
 	// flushed is the checksum of the newest batch that a flush covered; empty if none did.
-	flushed string
-	flushes int
+	flushed   string
+	flushedAt uint64 // its sequence
+	flushes   int
 	// unflushed are the bytes of records that the disk had not got after the last work on the log.
 	unflushed int64
 	// doubted are the groups that were in doubt at the last boot by what their log says, by the
@@ -92,7 +93,7 @@ func (c *checker) logged(p *process) {
 		t.unflushed = 0
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.flushes {
-		t.flushes, t.flushed = flushes, t.newest.checksum
+		t.flushes, t.flushed, t.flushedAt = flushes, t.newest.checksum, t.newest.sequence
 	}
 	if oldest := oldestFile(p.disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
@@ -139,7 +140,8 @@ func (c *checker) recovered(p *process) {
 	newest := all[len(all)-1]
 	p.tape = tape{
 		newest: newest, oldest: all[0].at.path, doubted: p.tape.doubted, flushed: newest.checksum,
-		next: batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
+		flushedAt: newest.sequence,
+		next:      batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
 	}
 	c.cleared(p, p.storage.Report().Discarded)
 }

@@ -169,6 +169,27 @@ func TestATraceOfWholeProcessesExplainsAnOp(t *testing.T) {
 	require.NotContains(t, stdout, "op=2 ")
 }
 
+func TestAFailingSeedBecomesAScenarioAndATrace(t *testing.T) {
+	t.Parallel()
+	story, trace := filepath.Join(t.TempDir(), "s.txt"), filepath.Join(t.TempDir(), "s.jsonl")
+	status, stdout, _ := do(t, "sim", "shrink", "--seed", "3", "--ticks", "200", "--defect",
+		"execute_twice", "--out", story)
+	require.Equal(t, 1, status)
+	require.Contains(t, stdout, "viewstamp sim scenario "+story)
+	status, stdout, _ = do(t, "sim", "scenario", story, "--trace", trace)
+	require.Equal(t, 1, status)
+	require.Contains(t, stdout, "execution at tick")
+	status, stdout, _ = do(t, "trace", "show", "--group", "0", "--op", "3", trace)
+	require.Zero(t, status)
+	require.Contains(t, stdout, "WalkExecute")
+
+	for fault, want := range map[string]int{"9 kill p0": 0, "9 kill p5": 3, "9 flood": 2} {
+		story := write(t, "own.txt", "nodes seed=5 ticks=50 replicas=3\n"+fault)
+		status, _, _ = do(t, "sim", "scenario", story)
+		require.Equal(t, want, status, fault)
+	}
+}
+
 func TestATraceIsShownToPeopleAndToOtherTools(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

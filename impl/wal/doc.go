@@ -43,7 +43,9 @@
 // boot since that record, or, under the policy replicated, unless the kernel is the one that
 // ran when the newest batch was written, and at every boot since that record: then what the
 // system was given is still there. A cut destroys its evidence, so the batch that overwrites
-// it carries a mark.
+// it carries a mark. A file with a mark, or with the last batch before a restart, stays until every
+// group has a newer state record. A last file that is cut short counts as damage, and so does a log
+// whose older files went and that has no batch.
 //
 // Damage at the end cannot always be told from a torn write. It can if one of the indexes
 // is legible: then the batch is adopted, with the bodies that verify. (A state record that

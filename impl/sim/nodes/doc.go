@@ -14,12 +14,15 @@
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
 //	           fast or slow; a primary that leaves its view; a second death soon after a boot, or
 //	           while it repairs its log
-//	disks      torn, lost and misdirected writes, operations that fail, rot of any file but a
-//	           partition's, full or slow for a while, gone for good; the newest batches rot, and
+//	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
+//	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
 //	           batch or state record rots as its process ends, a body before it is executed
+//	room       logs of few files or with a small index; a group that is idle, cut off or removed
+//	           while the others go on (space.go)
 //
-// Clients send requests, and read at level linearizable, at any process; what one replica has
+// Clients send requests with every operation of the machines, and read at level linearizable, at
+// any process; they follow the view that a refusal names, and back off. What one replica has
 // executed is read beside them. In the second phase all is healed, and each group must answer its
 // clients, become one view and agree on one state. At the end what the clients saw must be
 // linearizable: values, messages and their offsets, stored offsets, names. [Swarm] runs many
@@ -27,7 +30,11 @@
 //
 // Each boot is compared with the bytes of its log, which a reader of this package finds
 // (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
-// without a state record, and the superblock has both its copies (tape.go).
+// without a state record, and the superblock has both its copies (tape.go). It adopts what R14
+// says of those bytes (recovery.go). After a run that has passed, a disk is ruined beyond what the
+// atlas allows, and its boot must refuse (ruin.go).
+//
+// [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
 // One seed in eight keeps to what the model of traces has: no checkpoints, nothing that makes a
 // log doubtful. The events of such a run are held against the model by whoever knows it

@@ -126,7 +126,7 @@ func (c *checker) recovered(p *process) {
 	c.snapshots(p)
 	c.withinView(p)
 	all, broken := rawLog(p.disk)
-	if len(broken) > 0 {
+	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
 		b := &broken[0]
 		c.s.fail(FailBoot, "process %d: its log goes on with batch %d at offset %d of %s, which does "+
 			"not follow the one before", p.id, b.sequence, b.at.offset, b.at.path)

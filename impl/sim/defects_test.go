@@ -69,7 +69,8 @@ func TestEachDefectIsCaught(t *testing.T) {
 			want: []string{FailAgreement, FailDurability, FailContradiction, FailPromise},
 		},
 		{name: "wiped_votes", want: wipedKinds},
-		{name: "wiped_any_view", want: wipedKinds},
+		{name: "wiped_any_view", want: []string{FailIncarnation}},
+		{name: "wiped_any_view", tolerated: []string{FailIncarnation}, want: wipedKinds},
 	} {
 		t.Run(fmt.Sprint(tc.name, " tolerating ", tc.tolerated), func(t *testing.T) {
 			t.Parallel()

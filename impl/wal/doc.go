@@ -30,6 +30,8 @@
 //   - The two indexes of a batch never share a sector.
 //   - A file is released only if of each group in it a newer state record is flushed, and
 //     all its ops lie at or below the group's checkpoint or have a flushed copy behind it.
+//   - A file that was released does not come back, though the flush of its directory failed: the
+//     next boot renames it again.
 //   - What never commits does not fill it: [Log.Move] copies what keeps the oldest file, and
 //     neither that nor the state records which the file waits for are refused by a bound.
 //   - Two spare files stand by when prepares find no room, if the disk ever had it for them:

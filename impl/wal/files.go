@@ -147,35 +147,6 @@ func (l *Log) fill(name string) (err error) {
 	return f.Sync()
 }
 
-// addSpare makes a spare of a file whose batches count no more. Its name is durable before
-// its first sector goes: else a power loss could show a live file without its first batch.
-func (l *Log) addSpare(name string) error {
-	spare := l.nextSpare()
-	if err := l.disk.Rename(l.path(name), l.path(spare)); err != nil {
-		return err
-	}
-	if err := l.disk.SyncDir(l.config.Directory); err != nil {
-		return err
-	}
-	if err := l.clearStart(l.path(spare)); err != nil {
-		return err
-	}
-	l.spares = append(l.spares, spare)
-	return nil
-}
-
-func (l *Log) clearStart(name string) (err error) {
-	f, err := l.disk.Open(name)
-	if err != nil {
-		return err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	if _, err := f.WriteAt(make([]byte, SectorBytes), 0); err != nil {
-		return err
-	}
-	return f.Sync()
-}
-
 // Gone is the checkpoint, for [Log.Release] and [Log.Blocking], of a group that exists no more and
 // that no boot asks for: its records keep no file, and it needs no state record.
 const Gone = ^wire.Op(0)
@@ -189,7 +160,7 @@ func (l *Log) exceeds(files int, reserve reserve) bool {
 // Release lets go of the oldest files whose ops all lie at or below the checkpoints of their
 // groups, or have a copy behind that is flushed ([Log.Move]), as far as each of these groups has
 // a newer state record that is flushed. It returns how many files went. Bodies in them are absent
-// from then on (R3).
+// from then on (R3). A log whose only file nearly fills the index goes on in a second.
 //
 // The caller has made the checkpoints durable and paired before (R17). It names every group that it
 // has, also one without a checkpoint (op 0), and one of which the log has no record: it may be in
@@ -201,6 +172,9 @@ func (l *Log) exceeds(files int, reserve reserve) bool {
 func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	if err := l.usable("release"); err != nil {
 		return 0, err
+	}
+	if err := l.leaveOnlyFile(); err != nil {
+		return 0, fmt.Errorf("release log: %w", err)
 	}
 	released := 0
 	for len(l.files) > 1 && len(l.needs(checkpoints)) == 0 {
@@ -262,15 +236,4 @@ func (l *Log) MakeRoom() (int64, error) {
 		return 0, fmt.Errorf("make room in log: %w", l.poison(err))
 	}
 	return l.config.FileBytes, nil
-}
-
-// retire makes a spare of a file, or removes it where there are enough.
-func (l *Log) retire(name string) error {
-	if len(l.spares) < sparesMax {
-		return l.addSpare(name)
-	}
-	if err := l.disk.Remove(l.path(name)); err != nil {
-		return err
-	}
-	return l.disk.SyncDir(l.config.Directory)
 }

@@ -74,12 +74,13 @@ func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 }
 
 // uncopied are the ops in a file above the checkpoints, of which no flushed copy lies in a later
-// file.
+// file. Each comes once, though a torn move has left a second record of it.
 func (l *Log) uncopied(f *file, checkpoints map[wire.GroupID]wire.Op) []named {
 	var all []named
+	listed := map[named]bool{}
 	add := func(x named) {
-		if x.id.Op > checkpoints[x.group] && !l.copied(f, x) {
-			all = append(all, x)
+		if x.id.Op > checkpoints[x.group] && !listed[x] && !l.copied(f, x) {
+			all, listed[x] = append(all, x), true
 		}
 	}
 	for i := range f.bodies {

@@ -1,6 +1,7 @@
 package wal_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -164,4 +165,56 @@ func TestALogIsNotTightByWhatItsFilesCannotHold(t *testing.T) {
 	}
 	assert.False(t, l.Tight(nil))
 	assert.True(t, l.Tight(map[wire.GroupID]wire.Op{1: 8}))
+}
+
+// smallIndex opens a log with room for 40 records, 10 in a file.
+func smallIndex(t *testing.T, disk *memdisk.Disk, boot uint64) *wal.Log {
+	c := config(boot)
+	c.RecordsMax = 40
+	l, _, err := wal.Open(disk, c)
+	require.NoError(t, err)
+	return l
+}
+
+// R17, NeededOps of LogSpace: a death between a move and the release leaves each op twice. Counted
+// twice they are too many to be moved, and the file would stay for good.
+func TestWhatWasMovedCountsOnceAfterABoot(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	l := smallIndex(t, disk, 1)
+	for op := wire.Op(1); op <= 10; op++ {
+		store(t, l, prepare(1, op, 10))
+	}
+	for op := wire.Op(1); op <= 21; op++ {
+		store(t, l, prepare(2, op, 10))
+	}
+	covered := map[wire.GroupID]wire.Op{2: 20}
+	require.True(t, l.Tight(covered))
+	moved, err := l.Move(covered)
+	require.NoError(t, err)
+	require.Equal(t, 10, moved)
+	disk.Kill()
+	assert.True(t, smallIndex(t, disk, 2).Tight(covered))
+}
+
+func TestAnOpWithTwoRecordsInAFileIsMovedOnce(t *testing.T) {
+	t.Parallel()
+	l, _ := open(t, memdisk.New(1), 1)
+	store(t, l, prepare(1, 1, 317))
+	store(t, l, prepare(1, 1, 317))
+	store(t, l, prepare(2, 1, 15_000))
+	assert.Equal(t, 1, moveOldest(t, l))
+}
+
+// R17: a prepare begins the next file, and none finds room.
+func TestAnOnlyFileThatFillsTheIndexGoes(t *testing.T) {
+	t.Parallel()
+	l := smallIndex(t, memdisk.New(1), 1)
+	store(t, l, slices.Repeat([]wal.Record{state(1, 0, false)}, 40)...)
+	_, err := l.Append(prepare(1, 1, 10))
+	require.ErrorIs(t, err, wal.ErrFull)
+	_, err = l.Release(nil)
+	require.NoError(t, err)
+	moveOldest(t, l)
+	store(t, l, prepare(1, 1, 10))
 }

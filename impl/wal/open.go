@@ -82,7 +82,7 @@ func (l *Log) open(report *Report) error {
 		last.kernel == l.config.Kernel
 	l.newest, l.offset = header{sequence: s.next - 1, checksum: last.checksum}, s.end.offset
 	l.markRestarts(s.cells)
-	return l.settle(s, spares)
+	return l.settle(s, live, spares)
 }
 
 // markRestarts marks the files with the last batch before a restart of the kernel. That batch is
@@ -145,13 +145,13 @@ func (l *Log) adopt(c cell, report *Report) {
 
 // settle makes durable what was found, then the doubt about what was not, then lets go of
 // what was not adopted, in this order.
-func (l *Log) settle(s *scanner, spares []string) error {
+func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 	l.synced = s.next - 1
 	if len(s.images)+len(spares) > 0 { // Else there may be no directory yet.
 		if err := l.rewrite(s); err != nil {
 			return err
 		}
-		if err := l.removeSpares(spares); err != nil {
+		if err := l.removeSpares(live, spares); err != nil {
 			return err
 		}
 	}
@@ -185,7 +185,12 @@ func (l *Log) settle(s *scanner, spares []string) error {
 // removeSpares removes the spares of an earlier life; new ones are made. The name of one may
 // have come by a flush of the directory that failed: to the disk it may still be a live file
 // with batches, which must not come back with its start overwritten.
-func (l *Log) removeSpares(names []string) error {
+func (l *Log) removeSpares(live []Sequence, names []string) error {
+	for i := 0; i < len(names) && len(live) > 0; i++ {
+		if err := l.retireAgain(names[i], live[0]); err != nil {
+			return err
+		}
+	}
 	for _, name := range append(names, nameTemporary) {
 		if err := l.disk.Remove(l.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -230,7 +235,7 @@ func RemoveSpares(disk storage.Disk, directory string) error {
 	if len(live)+len(spares) == 0 { // There may be no directory yet.
 		return nil
 	}
-	if err := l.removeSpares(spares); err != nil {
+	if err := l.removeSpares(live, spares); err != nil {
 		return fmt.Errorf("remove spares of log: %w", err)
 	}
 	return nil
@@ -274,7 +279,7 @@ func (l *Log) keep(s *scanner) (beyond []*file) {
 	return beyond
 }
 
-// renew removes the last file if no batch ever came into it: its name may be one that a failed
+// renew replaces the last file if no batch ever came into it: its name may be one that a failed
 // flush of the directory has lost. A batch proves that the name was flushed. A file that is
 // shorter than it should be is filled up; behind a cut only when the doubt about that is durable.
 func (l *Log) renew(s *scanner) error {
@@ -287,6 +292,11 @@ func (l *Log) renew(s *scanner) error {
 	}
 	l.files = l.files[:len(l.files)-1]
 	l.offset = l.config.FileBytes // Full: the next batch takes another file.
+	// That one has the same name, and takes its place in one step. A removal that a failed flush
+	// drops would leave the name to come back when the log has gone on without it.
+	if err := l.makeSpare(); !errors.Is(err, storage.ErrFull) {
+		return multierr.Append(err, last.Close())
+	}
 	return l.drop(last)
 }
 

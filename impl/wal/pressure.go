@@ -1,6 +1,10 @@
 package wal
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"errors"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // Need is what a group must do before the oldest file can go.
 type Need struct {
@@ -86,6 +90,24 @@ func (l *Log) Brimming() bool {
 	return len(l.files) >= l.config.FilesMax || 4*l.records > 3*l.config.RecordsMax
 }
 
+// leaveOnlyFile goes on in a second file if the first takes most of the index, as state records and
+// moves may: only a file with another behind it can go, and no prepare may find room to begin one.
+// Without room on the disk it stays as it is.
+//
+// Source: R17; spec/LogSpace.tla, where a log that is full has two files at least.
+func (l *Log) leaveOnlyFile() error {
+	if len(l.files) > 1 || 4*l.records <= 3*l.config.RecordsMax {
+		return nil
+	}
+	switch err := l.write(nil, 0, reservePrepare, wayCached); {
+	case errors.Is(err, ErrFull):
+		return nil
+	case err != nil:
+		return err
+	}
+	return l.Sync()
+}
+
 // Tight says that it is time for [Log.Move]. Soon no prepare will find room, though a quarter of
 // the log is of no use: an op that a view change has cut is never covered if its group stays idle.
 // Or not even a state record will: the file that is kept back for it is more than half full. The
@@ -119,8 +141,10 @@ func (f *file) covered(checkpoints map[wire.GroupID]wire.Op) bool {
 	return true
 }
 
-// needed is what it would take to move files: their ops above the checkpoints, none of which lies
-// in two files, and the newest state record of each group.
+// needed is what it would take to move files: their ops above the checkpoints, each once, and the
+// newest state record of each group. A boot finds an op twice if a death came after its move.
+//
+// Source: R17; spec/LogSpace.tla NeededOps.
 func (l *Log) needed(files []*file, checkpoints map[wire.GroupID]wire.Op) (int64, int) {
 	bytes, records := int64(0), 0
 	for _, f := range files {
@@ -129,7 +153,7 @@ func (l *Log) needed(files []*file, checkpoints map[wire.GroupID]wire.Op) (int64
 		}
 		for i := range f.bodies {
 			b := &f.bodies[i]
-			if b.id.Op <= checkpoints[b.group] {
+			if b.id.Op <= checkpoints[b.group] || l.copied(f, named{b.group, b.id}) {
 				continue
 			}
 			left := l.config.FileBytes - bytes%l.config.FileBytes

@@ -1,0 +1,93 @@
+package wal_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// R14, R17: the flush of the directory fails as the oldest file goes. Whether the disk has the new
+// name is left to its seed.
+func TestAReleasedFileDoesNotComeBack(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(24) {
+		disk := memdisk.New(seed)
+		l, _ := open(t, disk, 1)
+		head := fillFiles(t, disk, l, 6)
+		store(t, l, state(1, head, false))
+		failNth(disk, memdisk.OperationSyncDir, 1+seed%4, false) // Later files are too many spares.
+		covered := map[wire.GroupID]wire.Op{1: head}
+		_, err := l.Release(covered)
+		require.ErrorIs(t, err, errDisk)
+		disk.Kill()
+		l, _ = open(t, disk, 2)
+		released, err := l.Release(covered)
+		require.NoError(t, err)
+		require.Positive(t, released)
+		disk.PowerLoss(memdisk.Nothing)
+		_, report := open(t, disk, 3)
+		require.False(t, report.Damaged, "seed %d: %s", seed, report)
+	}
+}
+
+// failNth lets an operation of a kind fail, the n-th from now, after its effect or instead of it.
+func failNth(disk *memdisk.Disk, kind memdisk.OperationKind, n uint64, after bool) {
+	disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		if op.Kind == kind {
+			if n--; n == 0 {
+				return &memdisk.Fault{Err: errDisk, After: after}
+			}
+		}
+		return nil
+	})
+}
+
+var errDisk = errors.New("the disk fails")
+
+// A power loss brings back a spare that was removed, and the next boot dies at its first rename.
+func TestOnlyTheLastFileIsRetiredAgain(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(40) {
+		disk := memdisk.New(seed)
+		l, _ := open(t, disk, 1)
+		head := fillFiles(t, disk, l, 7)
+		store(t, l, state(1, head, false))
+		failNth(disk, memdisk.OperationRename, 4, true)
+		_, err := l.Release(map[wire.GroupID]wire.Op{1: head})
+		require.ErrorIs(t, err, errDisk)
+		disk.PowerLoss(nil)
+		failNth(disk, memdisk.OperationRename, 1, true)
+		_, _, err = wal.Open(disk, config(2))
+		require.ErrorIs(t, err, errDisk)
+		disk.Kill()
+		_, report := open(t, disk, 3)
+		require.False(t, report.Damaged, "seed %d: %s", seed, report)
+	}
+}
+
+// R14: a death leaves a file without a batch, and a flush of the directory fails in the next boot.
+func TestAFileWithoutABatchDoesNotComeBack(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(30) {
+		disk := memdisk.New(seed)
+		l, _ := open(t, disk, 1)
+		failNth(disk, memdisk.OperationSyncDir, 1, true)
+		_, err := l.Append(prepare(1, 1, 15_500))
+		require.ErrorIs(t, err, errDisk)
+		disk.Kill()
+		failNth(disk, memdisk.OperationSyncDir, 1+seed%3, false)
+		_, _, err = wal.Open(disk, config(2))
+		require.ErrorIs(t, err, errDisk)
+		disk.Kill()
+		l, _ = open(t, disk, 3)
+		fillFiles(t, disk, l, 4)
+		disk.PowerLoss(memdisk.Nothing)
+		_, report := open(t, disk, 4)
+		require.False(t, report.Damaged, "seed %d: %s", seed, report)
+	}
+}

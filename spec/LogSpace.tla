@@ -99,7 +99,7 @@ Commits(g) == IF g = 2 THEN OtherOp - Cut ELSE Offered(g)
 -----------------------------------------------------------------------------
 \* The files.
 Op(g, k) == [group |-> g, kind |-> "op", op |-> k]
-\* A state record has all of the log, also what is held.
+\* A state record has all of the log that is stored; what is held comes behind it.
 State(g) == [group |-> g, kind |-> "state", op |-> 0]
 Has(fs, x) == \E i \in 1..Len(fs) : \E j \in 1..Len(fs[i]) : fs[i][j] = x
 Last(fs) == fs[Len(fs)]

@@ -51,8 +51,9 @@
 //   - Nothing is reported to a core as stored before the storage has it as the group's policy
 //     demands (R3). Mutant report_before_flush breaks it.
 //   - A state record is durable before the superblock that names its log view; the core sees
-//     to the order, and the storage never swaps what a group asked for in one lane (R2). Prepares
-//     that find a full log wait, fills are refused; a state record may pass them.
+//     to the order, and the storage keeps that of a group's state records and of its prepares
+//     (R2). Prepares that find a full log wait, fills are refused; a state record passes those
+//     that are not written yet, and ends below them.
 //   - One flush for each batch of the log, whatever the number of groups in it; one update of
 //     the superblock for all groups that wait for one.
 //   - An op reaches the machine once per boot, in op order, with the body of its checksum (R5).

@@ -56,11 +56,12 @@ func (h *Host) execute() {
 	}
 	done := vsr.Executed{ID: id}
 	h.answers = h.answers[:0]
-	var bytes []byte // The answers to a batch, one behind the other.
+	bytes := h.encoded[:0] // The answers to a batch, one behind the other.
 	batch := p.Header.Operation == wire.OperationBatch
 	if n := wire.RequestsOf(p); batch {
-		done.Results = make([]vsr.RequestResult, 0, n)
-		bytes = make([]byte, 0, n*answerBytes)
+		h.results = slices.Grow(h.results[:0], n) // The core is done with those of the op before.
+		h.encoded = slices.Grow(bytes, n*answerBytes)
+		done.Results, bytes = h.results, h.encoded
 	}
 	h.sessions.Decide(p, func(q *wire.Prepare, answer clienttable.Answer) {
 		h.breakRules(q, answer)

@@ -22,9 +22,10 @@ func (c *cluster) leaves() {
 	}
 }
 
-func (p *process) knows(id wire.GroupID) bool {
+// knowsGone says that the superblock still has group 1.
+func (p *process) knowsGone() bool {
 	for _, g := range p.storage.Groups() {
-		if g.Group == id {
+		if g.Group == 1 {
 			return true
 		}
 	}
@@ -51,7 +52,7 @@ func TestAGroupThatIsGoneKeepsNothing(t *testing.T) {
 	c.has(ops)
 	for _, p := range c.processes {
 		assert.Greater(t, p.storage.Released(), ringFiles)
-		assert.False(t, p.knows(1))
+		assert.False(t, p.knowsGone())
 		assert.Empty(t, must(p.disk.List(datadir.Snapshots(1))))
 		p.kill(true)
 	}
@@ -118,7 +119,7 @@ func TestAGroupThatIsGoneIsBackAfterABootBelowItsRemoval(t *testing.T) {
 	c.leaves()
 	c.ticks(20)
 	for _, p := range c.processes {
-		require.True(t, p.knows(1))
+		require.True(t, p.knowsGone())
 		p.kill(true)
 	}
 	c.groups, c.sent = 2, nil
@@ -136,4 +137,31 @@ func TestAGroupThatIsGoneIsBackAfterABootBelowItsRemoval(t *testing.T) {
 		p.storage.Forget(1, 0, p.hosts[0].Sessions().Op())
 		assert.Empty(t, p.storage.Strangers())
 	}
+}
+
+// R17: a death comes between the keeper's snapshot and its pairing. The boot goes on from it, but
+// the next one need not.
+func TestAGroupThatIsGoneStaysUntilTheSnapshotIsPaired(t *testing.T) {
+	t.Parallel()
+	c := checkpointing(t, 2)
+	c.boot()
+	c.register(1)
+	c.register(0)
+	c.ticks(100)
+	p := c.processes[2]
+	removal := p.hosts[0].Sessions().Op()
+	require.False(t, p.hosts[0].Cover())
+	p.append()
+	p.append()
+	must(p.storage.Work(replica.LaneState))
+	p.kill(false)
+	c.groups = 1
+	c.drop = func(m wire.Message) bool { return m.GroupID() == 1 }
+	p.boot()
+	require.Equal(t, removal, p.hosts[0].Checkpoint().Op)
+	p.storage.Forget(1, 0, removal)
+	p.work()
+	assert.True(t, p.knowsGone())
+	c.ticks(100)
+	assert.False(t, p.knowsGone())
 }

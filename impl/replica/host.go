@@ -106,6 +106,9 @@ type Host struct {
 	readers   readers
 	// answers are those of the op that was executed last.
 	answers []clienttable.Answer
+	// results and encoded are memory of those of a batch. A reply takes the second along.
+	results []vsr.RequestResult
+	encoded []byte
 
 	discarded int
 	counters  Counters

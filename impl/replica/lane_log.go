@@ -55,6 +55,8 @@ type logJob struct {
 	durable bool // it counts when it is flushed
 	done    Completion
 	then    *checkpointJob
+	// state is what a state record was made of: see [logLane.statesAhead].
+	state *vsr.StateRecord
 }
 
 // asked are the jobs of one call of submit, and those of the calls before.
@@ -133,8 +135,10 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 // however far the log has come above its checkpoint.
 func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
 	state = state.Within(s.stateOps())
+	kept := *state // The core goes on with its memory.
+	kept.Headers, kept.Doubtful = slices.Clone(state.Headers), slices.Clone(state.Doubtful)
 	s.logLane.submit(logJob{
-		record: stateRecord(g.config.Group, state), durable: true,
+		record: stateRecord(g.config.Group, state), durable: true, state: &kept,
 		done: Completion{Group: g.config.Group, input: vsr.StateStored{LogView: state.LogView}},
 	})
 }
@@ -220,6 +224,7 @@ func (l *logLane) take() []logJob {
 	if len(l.jobs) == 0 {
 		l.jobs = nil
 	}
+	l.statesAhead(batch)
 	return batch
 }
 
@@ -243,6 +248,7 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	}
 	l.mu.Lock()
 	l.batches++
+	l.flushing = slices.Grow(l.flushing, len(appended)-len(done))
 	for _, job := range appended {
 		if job.durable && !s.options.Defects.Has(DefectReportBeforeFlush) {
 			l.flushing = append(l.flushing, job)
@@ -348,7 +354,7 @@ func (l *logLane) pass(batch []logJob) (free, waiting []logJob) {
 }
 
 // waits says whether a job has to wait as others are held: prepares do, and a state record behind
-// another of its group. A state record passes prepares: those that it should follow are in it.
+// another of its group. A state record passes prepares, and ends below them.
 func waits(held []logJob, job *logJob) bool {
 	if len(held) == 0 || job.then != nil {
 		return false

@@ -136,6 +136,10 @@ func (s *Storage) updateSuperblock(changes []stateChange) ([]Completion, error) 
 	for i := range changes {
 		c := &changes[i]
 		c.group.state = next[c.group]
+		if g := c.group; g.unpaired > 0 { // Each boot comes to an update: it adopts a view or leaves one.
+			s.release(g, g.unpaired)
+			g.unpaired = 0
+		}
 		if c.checkpoint != nil {
 			done = append(done, c.checkpoint.paired())
 			continue

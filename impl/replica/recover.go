@@ -60,7 +60,11 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		return nil, Boot{}, err
 	}
 	if found.Checkpoint.Op > 0 { // maybe newer than the superblock's: its next update says so
-		g.state.Checkpoint, g.released = found.Checkpoint, found.Checkpoint.Op
+		g.released = g.state.Checkpoint.Op
+		if found.Checkpoint.Op > g.released {
+			g.unpaired = found.Checkpoint.Op
+		}
+		g.state.Checkpoint = found.Checkpoint
 		g.state.CommitMax = max(g.state.CommitMax, found.Checkpoint.Op)
 		b.Snapshot = &found.Snapshot
 		b.Recovered.Base, b.Recovered.Timestamp = found.Snapshot.Prepare, found.Snapshot.Timestamp
@@ -215,7 +219,7 @@ func (s *Storage) closeHole(r *vsr.Recovered, group wire.GroupID) {
 }
 
 // cutTorn ends the log of a solo replica below a prepare that a state record names and a death
-// tore: a record says what is being stored with it, too. Nobody heard of it, nor of what is above,
+// tore: under the policy replicated one flush is for both. It was never promised to outlive that,
 // and nobody else can have it. The next thing that the log gets is a state record without it. A
 // copy that a death tore costs nothing: the file that it was moved from has stayed.
 func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {

@@ -67,11 +67,12 @@ func TestASoloReplicaBootsOverWhatADeathTore(t *testing.T) {
 	}
 }
 
-// A state record names what is being stored with it. If a death tears that, the record behind it
-// counts, and the op is not missed: nobody heard of it.
+// A state record names what the batch before it has, which the policy replicated has not flushed.
+// If a death tears that, the record behind it counts, and the op is not missed.
 func TestASoloReplicaBootsOverWhatAStateRecordNamesAndADeathTore(t *testing.T) {
 	t.Parallel()
 	c := soloCluster(t, 1)
+	c.policy = vsr.PolicyReplicated
 	c.boot()
 	session := c.register(0)
 	p := c.processes[0]
@@ -79,6 +80,7 @@ func TestASoloReplicaBootsOverWhatAStateRecordNamesAndADeathTore(t *testing.T) {
 	long := write(0, session, 1, 1, 2)
 	long.Body = append(long.Body, body...)
 	p.hosts[0].Request(long)
+	p.append()
 	p.hosts[0].RepeatState()
 	p.append()
 	p.rotBody(len(body))

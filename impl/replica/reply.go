@@ -93,12 +93,14 @@ func ParseSessionBody(b []byte) (session, born wire.SessionNumber, watermark wir
 func (h *Host) Request(m *wire.Request) {
 	standing := h.core.Standing()
 	h.noteView(standing.View)
-	answer := h.sessions.Answer(m)
+	var answer clienttable.Answer
 	switch {
 	case standing.Leads && h.config.NoPreflight:
 		answer.Kind = clienttable.Prepare
 	case standing.Leads:
 		answer = h.sessions.Judge(&h.preflight, m)
+	default:
+		answer = h.sessions.Answer(m)
 	}
 	switch answer.Kind {
 	case clienttable.InFlight:
@@ -159,6 +161,7 @@ func (h *Host) onReply(reply *wire.Reply) {
 		h.refuse(m, why)
 		return
 	}
+	h.encoded = nil // The network keeps the body.
 	answer, err := statemachine.ParseAnswer(reply.Body)
 	if err != nil {
 		panic(fmt.Sprintf("replica: a result of this host: %v", err)) // it was made by execute

@@ -51,6 +51,9 @@ type group struct {
 	state superblock.VsrState
 	// released is the op that a paired checkpoint covers; the log of the group may go up to it.
 	released wire.Op
+	// unpaired is the op of a snapshot that the boot went on from and the superblock does not name
+	// yet; 0 if there is none. If it rots the next boot needs all that the older one does (R17).
+	unpaired wire.Op
 	// blocking says what the oldest file of a log that fills waits for.
 	blocking wal.Need
 }

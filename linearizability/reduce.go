@@ -34,6 +34,9 @@ import (
 func reduce(spec *specification, operations []*Operation) []candidate {
 	isOpen := func(o *Operation) bool { return o.Open }
 	operations = withoutSilent(operations)
+	if !slices.ContainsFunc(operations, isOpen) {
+		return recorded(operations)
+	}
 	if spec.shapes != nil {
 		operations = withoutLate(operations)
 	}
@@ -56,8 +59,11 @@ func withoutLate(operations []*Operation) []*Operation {
 
 func withoutSilent(operations []*Operation) []*Operation {
 	return filter(operations, func(o *Operation) bool {
+		if o.constrains() {
+			return true
+		}
 		_, mutates := o.written()
-		return mutates || o.constrains()
+		return mutates
 	})
 }
 

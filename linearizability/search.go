@@ -79,14 +79,14 @@ func search(
 		}
 	}
 	result := porcupine.CheckOperationsTimeout(s.model(empty), history, 0)
+	if result == porcupine.Ok {
+		return outcome{verdict: Linearizable, stop: StopNone, steps: s.steps, deepest: s.deepest}
+	}
 	found := outcome{
 		verdict: Violation, stop: s.stop, steps: s.steps, deepest: s.deepest,
 		stuck: s.deepest.stuck(candidates),
 	}
-	switch {
-	case result == porcupine.Ok:
-		found.verdict, found.stop = Linearizable, StopNone
-	case s.stop != StopNone:
+	if s.stop != StopNone {
 		found.verdict = Undecided
 	}
 	return found

@@ -40,15 +40,15 @@ func (p *Partitioning) layout(c *coder) {
 	if c.refused != nil {
 		return
 	}
-	got := fmt.Sprintf("%d bytes", len(value))
+	got := func() string { return fmt.Sprintf("%d bytes", len(value)) }
 	switch p.Kind {
 	case Balanced:
 		if len(value) != 0 {
-			c.refuseAt(at, "partitioning_value", got, "none where the node chooses")
+			c.refuseAt(at, "partitioning_value", got(), "none where the node chooses")
 		}
 	case ToPartition:
 		if len(value) != idBytes {
-			c.refuseAt(at, "partitioning_value", got, "4 of a partition")
+			c.refuseAt(at, "partitioning_value", got(), "4 of a partition")
 			return
 		}
 		if c.decoding {
@@ -56,7 +56,7 @@ func (p *Partitioning) layout(c *coder) {
 		}
 	case ByKey:
 		if len(value) == 0 {
-			c.refuseAt(at, "partitioning_value", got, "1 to 255 of a key")
+			c.refuseAt(at, "partitioning_value", got(), "1 to 255 of a key")
 		}
 		if c.decoding {
 			p.Key = value

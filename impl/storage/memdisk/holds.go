@@ -2,7 +2,8 @@ package memdisk
 
 import "bytes"
 
-// nearBytes is how far behind a place bytes are looked for before all files are.
+// nearBytes is how far behind a place, and then before it, bytes are looked for before all files
+// are.
 const nearBytes = 64 << 10
 
 // Found is where a file held bytes that somebody looked for; zero if nobody has.
@@ -29,10 +30,12 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 	}
 	if node := files[near.path]; node != nil && directoryOf(near.path) == directory {
 		held := node.holds(stable).written
-		from, to := min(near.offset, len(held)), min(near.offset+nearBytes, len(held))
-		if i := bytes.Index(held[from:to], p); i >= 0 {
-			near.offset = from + i
-			return true
+		for _, from := range [...]int{near.offset, max(0, near.offset-nearBytes)} {
+			from = min(from, len(held))
+			if i := bytes.Index(held[from:min(from+nearBytes, len(held))], p); i >= 0 {
+				near.offset = from + i
+				return true
+			}
 		}
 	}
 	for name, node := range files {

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -102,12 +103,15 @@ func (r *report) hunt(
 			return fmt.Errorf("--write-table: %w", err)
 		}
 	}
+	var mu sync.Mutex
 	hunted := func(name string, by mutants.Seeds, outcome mutants.Outcome) {
+		mu.Lock()
+		defer mu.Unlock()
 		if outcome == mutants.Caught || outcome == mutants.Survived {
 			table[name] = by
 		}
 	}
-	r.do(ctx, []verify.Section{found.SwarmSection(keep, f.seeds, hunted)}, 1)
+	r.do(ctx, []verify.Section{found.SwarmSection(keep, f.seeds, hunted)}, mutants.AtOnceMax)
 	if !f.writeTable || found.Root == "" {
 		return nil
 	}

@@ -23,13 +23,13 @@ func (t *tool) simNodes() *cobra.Command {
 		Short: "whole processes on disks that fail: many runs",
 		Long: long(fmt.Sprintf(`Run all seeds from A to B of the simulator of whole processes:
 production hosts with their write-ahead log and superblock on disks in memory, several
-groups in each process. With at least %d seeds, and the kinds of fault left to the seeds,
+groups in each process. With at least %d seeds, and all but --ticks left to the seeds,
 something that no seed has seen is a failure: a fault, a message, a stop of the commit
-walk, an outcome of a merge.
+walk, an outcome of a merge; what is seldom, from %d seeds on. One seed prints its choice.
 
 A seed whose choice says "modelled" has no checkpoint and no log in doubt: each event of
 its replicas is held against the model, and its trace is one for 'trace conform'.`,
-			coverageSeeds),
+			coverageSeeds, nodes.SeldomSeeds),
 			"viewstamp sim nodes --seeds 1..500",
 			"viewstamp sim nodes --seeds 7..7 --only kill,power_loss --ticks 400",
 			"viewstamp sim nodes --seeds 7..7 --trace run.jsonl && "+
@@ -98,7 +98,7 @@ func traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
 // nodesFlags are the flags of runs of whole processes.
 type nodesFlags struct {
 	ticks, replicas, groups, clients int
-	faults                           string
+	faults, season                   string
 	writes                           bool
 	only, defects                    []string
 }
@@ -112,6 +112,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 		"chooses")
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
 		"none, or swarm: the seed chooses the kinds of fault")
+	flags.StringVar(&f.season, "season", "", "storm, rush or cramped; without it the seed decides, "+
+		"and --groups, --clients and --only mean storm")
 	flags.BoolVar(&f.writes, "writes", false, "no client reads: all that they ask for goes through "+
 		"the log")
 	flags.StringSliceVar(&f.only, "only", nil, "kinds of fault that the seed may choose")
@@ -122,14 +124,14 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 // whole says that a range of seeds should see everything that there is to see.
 func (f *nodesFlags) whole() bool {
 	return f.faults == string(sim.FaultsSwarm) && f.replicas == 0 && f.groups == 0 &&
-		f.clients == 0 && !f.writes && len(f.only) == 0 && len(f.defects) == 0
+		f.clients == 0 && !f.writes && len(f.only) == 0 && len(f.defects) == 0 && f.season == ""
 }
 
 // options returns the options of a run, or which flag is out of range.
 func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
 	o := nodes.Options{
 		Ticks: f.ticks, Replicas: f.replicas, Groups: f.groups, Clients: f.clients, Only: f.only,
-		Calm: f.faults == string(sim.FaultsNone), Writes: f.writes,
+		Calm: f.faults == string(sim.FaultsNone), Writes: f.writes, Season: nodes.Season(f.season),
 	}
 	switch {
 	case !o.Calm && f.faults != string(sim.FaultsSwarm):

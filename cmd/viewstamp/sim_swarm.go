@@ -25,7 +25,10 @@ func (t *tool) simSwarm() *cobra.Command {
 		Short: "many runs, and what they have seen together",
 		Long: long(fmt.Sprintf(`Run all seeds from A to B on all cores, and print what they have seen
 together. With at least %d seeds, and the kinds of fault left to the seeds, something that
-no seed has seen is a failure: a message, a fault, a refusal.`, coverageSeeds),
+no seed has seen is a failure: a message, a fault, a refusal.
+
+These are cores alone. The swarm of whole processes, with their storage,
+is 'sim nodes'.`, coverageSeeds),
 			"viewstamp sim swarm --seeds 1..500"),
 		Args: none,
 	}

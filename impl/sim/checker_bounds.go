@@ -158,6 +158,9 @@ func (c *checker) askedFor(replica int, m *wire.RequestPrepares) {
 	}
 	placed, head := c.disk(replica).placed(), c.s.cluster.State(replica).OpHead
 	for i, checksum := range m.Wanted {
+		if asksForHole(m) && i < len(m.Wanted)-1 {
+			continue // without the last the others are of no use (R11)
+		}
 		if checksum == wire.AnyPrepare {
 			return // what its log has there may fill the answer
 		}

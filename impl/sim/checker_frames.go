@@ -53,6 +53,7 @@ func (c *checker) sent(p Packet) {
 		c.replicas[p.From].rejoining.probes = true
 	case *wire.RequestPrepares:
 		c.takesTurns(&p, m)
+		c.backsOff(p.From, m)
 	case *wire.Request, *wire.Reply, *wire.CheckpointChunk:
 	}
 }

@@ -51,6 +51,8 @@ func (c *checker) followTransfer(replica int, e *vsr.Event) {
 		}
 	case vsr.EventAbandonTransfer:
 		t.fetching = false
+	case vsr.EventRaiseHead: // It drops the transfer, which goes on with whoever answers next.
+		t.asked = wire.RequestCheckpoint{}
 	case vsr.EventInstall:
 		t.fetching, t.installing, t.ended = false, false, true
 		t.chunk = vsr.StoreChunk{}
@@ -175,6 +177,9 @@ func (c *checker) restored(replica int, op wire.Op) {
 func (c *checker) stepped(replica int, executes bool) {
 	c.acknowledgesAdopted(replica)
 	c.servesAsked(replica)
+	if c.s.ticking {
+		c.keepsPace(replica)
+	}
 	c.asksAgain(replica)
 	t := &c.replicas[replica].transfer
 	if executes && t.fetching {

@@ -91,8 +91,8 @@ func (s *simulation) complete(e *event) {
 	switch e.kind {
 	case eventWrite:
 		i := s.random.IntN(s.cluster.Writes(e.replica))
-		if ticks := s.held(e.replica, i); ticks > 0 {
-			s.schedule.after(ticks, *e)
+		if s.held(e.replica, i) {
+			s.schedule.after(1, *e)
 			return
 		}
 		p.writes--

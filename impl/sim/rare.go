@@ -18,6 +18,8 @@ type rarely struct {
 	// execute and checkpoint are how many of 1,000 take long, greedy how many ticks of 10,000
 	// somebody asks for too much in.
 	execute, checkpoint, greedy int
+	// late is in how many ticks of 1,000 an old question for the head of a log arrives.
+	late int
 	// heldUntil is when each replica's own checkpoint may be written.
 	heldUntil []int
 }
@@ -32,7 +34,9 @@ const (
 )
 
 // rareNames are what it is counted by.
-var rareNames = []string{"lost_tail", "lost_body", "slow_execute", "slow_checkpoint", "greedy"}
+var rareNames = []string{
+	"lost_tail", "lost_body", "slow_execute", "slow_checkpoint", "greedy", "echo", "late_question",
+}
 
 // drawRare chooses what is rare in this run.
 func (s *simulation) drawRare() {
@@ -49,8 +53,11 @@ func (s *simulation) drawRare() {
 	r.execute = r.random.pick(0, 20, 100)
 	r.checkpoint = r.random.pick(0, 200, 500)
 	r.greedy = r.random.pick(0, 50)
+	r.late = r.random.pick(0, 0, 100)
+	s.plan.limits.RepairOps = r.random.pick(2, 4, vsr.RepairWindow)
 	s.plan.words = append(s.plan.words, fmt.Sprintf("loss=%d slow_execute=%d slow_checkpoint=%d "+
-		"greedy=%d", r.loss, r.execute, r.checkpoint, r.greedy))
+		"greedy=%d late_question=%d window=%d", r.loss, r.execute, r.checkpoint, r.greedy, r.late,
+		s.plan.limits.RepairOps))
 }
 
 // happensRarely injects what is rare and bound to no write.
@@ -58,6 +65,9 @@ func (s *simulation) happensRarely() {
 	r := &s.rare
 	if s.rarely("greedy", r.greedy, 10_000) {
 		s.asksTooMuch()
+	}
+	if s.rarely("late_question", r.late, 1000) {
+		s.asksForHead()
 	}
 	if r.loss != lossNone && s.schedule.now >= r.tick {
 		s.loseUnderACrash()
@@ -77,16 +87,60 @@ func (s *simulation) rarely(kind string, rate, outOf int) bool {
 func (s *simulation) asksTooMuch() {
 	const ops = 4 * vsr.RepairWindow
 	to := s.rare.random.IntN(s.options.Replicas)
-	from := wire.ReplicaID((to + 1) % s.options.Replicas)
 	m := &wire.RequestPrepares{
-		Cluster: ClusterID, Replica: from, FromOp: s.check.disk(to).placed().base.Op + 1,
+		Cluster: ClusterID, Replica: s.peerOf(to), FromOp: s.check.disk(to).placed().base.Op + 1,
 	}
 	m.ToOp = m.FromOp + ops - 1
 	for range ops {
 		m.Wanted = append(m.Wanted, wire.AnyPrepare)
 	}
-	s.schedule.after(1, event{kind: eventPacket, replica: to, packet: Packet{
-		From: int(from), To: to, Frame: wire.Encode(m), Message: m,
+	s.sendAsPeer(to, 1, m)
+}
+
+// asksForHead lets a replica be asked for its log by a peer that has long caught up: the answer of
+// a primary meets a log that grows (R7, R11).
+func (s *simulation) asksForHead() {
+	if to := s.rare.random.IntN(s.options.Replicas); s.cluster.Up(to) {
+		s.sendAsPeer(to, 1, &wire.RequestStartView{
+			Cluster: ClusterID, Replica: s.peerOf(to), View: s.cluster.Core(to).View(), Head: 1,
+		})
+	}
+}
+
+// echo lets a checkpoint that is held up end while its replica repairs a merged log, and sends that
+// replica the first op that it covers: answers to old questions that come very late (R17).
+func (s *simulation) echo(replica int) {
+	r, now := &s.rare, s.schedule.now
+	if r.heldUntil[replica] <= now {
+		return
+	}
+	r.heldUntil[replica] = now
+	d := s.check.disk(replica)
+	placed := d.placed()
+	if len(placed.checksums) == 0 {
+		return
+	}
+	p := d.read(wire.PrepareID{Op: placed.base.Op + 1, Checksum: placed.checksums[0]})
+	for delay := 1; p != nil && delay <= echoTicks; delay++ {
+		if s.rarely("echo", 1, 2) {
+			s.sendAsPeer(replica, delay, &wire.RepairPrepare{
+				Cluster: ClusterID, Replica: s.peerOf(replica), View: p.Header.View, Prepare: *p,
+			})
+		}
+	}
+}
+
+// echoTicks is about how long a new primary may repair.
+const echoTicks = 60
+
+func (s *simulation) peerOf(replica int) wire.ReplicaID {
+	return wire.ReplicaID((replica + 1) % s.options.Replicas)
+}
+
+// sendAsPeer lets a message arrive that no replica has sent.
+func (s *simulation) sendAsPeer(to, delay int, m wire.Message) {
+	s.schedule.after(delay, event{kind: eventPacket, replica: to, packet: Packet{
+		From: int(m.From()), To: to, Frame: wire.Encode(m), Message: m,
 	}})
 }
 
@@ -131,13 +185,13 @@ func (s *simulation) holdCheckpoint(replica int) {
 	}
 }
 
-// held says for how many ticks the i-th write of a replica is held up: one of a checkpoint.
-func (s *simulation) held(replica, i int) int {
+// held says whether the i-th write of a replica is held up: one of a checkpoint.
+func (s *simulation) held(replica, i int) bool {
 	w := &s.cluster.members[replica].writes[i]
 	if w.install || w.kind != writeSnapshot && w.kind != writePairing {
-		return 0
+		return false
 	}
-	return max(0, s.rare.heldUntil[replica]-s.schedule.now)
+	return s.schedule.now < s.rare.heldUntil[replica]
 }
 
 // tear takes the newest prepares that the log has after its last state record, at most count, and

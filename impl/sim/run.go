@@ -222,4 +222,8 @@ func (s *simulation) onEvent(replica int, e vsr.Event) {
 		s.options.Trace.Record(replica, e)
 	}
 	s.check.onEvent(replica, &e)
+	s.check.replicas[replica].pacing.note(&e)
+	if e.Action == vsr.ActionMergeVotes {
+		s.echo(replica)
+	}
 }

@@ -31,6 +31,9 @@ func swarmJob(
 func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 	c := job.empty()
 	c.Status, c.Detail = Passed, s.Coverage.String()
+	if s.Chosen != nil {
+		c.Detail += fmt.Sprintf("chosen: %s\n", strings.Join(s.Chosen, " "))
+	}
 	c.Figures = Figures{FigureSeeds: float64(s.Seeds)}
 	for name, n := range s.Figures {
 		c.Figures[name] = float64(n)

@@ -37,10 +37,10 @@ type watched struct {
 	found [processesMax]map[wire.PrepareID]memdisk.Found
 	// acknowledged is the highest op that a client was told of.
 	acknowledged wire.Op
-	// requests are the ops at which requests reached a machine, places the requests of each op
-	// in the order in which they did, by op.
-	requests map[request]placed
-	places   [][]request
+	// newest is the last request of each client that has reached a machine, places the requests of
+	// each op in the order in which they did, by op.
+	newest [clientsMax]request
+	places [][]request
 	// batches are the ops that several requests share.
 	batches batches
 	// checkpoints are the pairings that superblocks had, by op.
@@ -52,6 +52,7 @@ type watched struct {
 	// promises are what each process speaks for.
 	promises [processesMax]promises
 	heads    heads
+	starving [processesMax]starving
 	// messages are those that clients have seen of a trimmed partition, by offset.
 	messages map[uint64]string
 }
@@ -78,8 +79,8 @@ func newChecker(s *simulation) checker {
 	for range s.plan.shape.policies {
 		w := &watched{
 			prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
-			requests: map[request]placed{}, checkpoints: map[wire.Op]wire.Checksum{},
-			heads: heads{}, messages: map[uint64]string{},
+			checkpoints: map[wire.Op]wire.Checksum{},
+			heads:       heads{}, messages: map[uint64]string{},
 		}
 		for i := range w.found {
 			w.found[i] = map[wire.PrepareID]memdisk.Found{}
@@ -98,7 +99,7 @@ func (c *checker) booting(p *process, group wire.GroupID) {
 // op of it.
 func (c *checker) restored(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
-	if int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum {
+	if !p.ruined && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
 		c.s.fail(FailAgreement, "process %d, group %d: goes on from a checkpoint of %s, which nobody "+
 			"executed", p.id, group, id)
 	}
@@ -171,6 +172,9 @@ func (c *checker) written(p *process) {
 		}
 		c.paired(p, now.Group, now.Checkpoint)
 	}
+	if c.groups[keeper].durable[p.id].Checkpoint.Op < c.s.plan.space.removal {
+		c.stillKnown(p, c.s.lastGroup())
+	}
 }
 
 // paired compares the checkpoints of replicas at the same op: they are equal to the byte.
@@ -227,9 +231,10 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 	case *wire.StartView:
 		w.heads.started(m)
 		c.durableFirst(p, group, m.View, m.Command())
+	case *wire.RequestPrepares:
+		c.asksInVain(p, m, p.state(group))
 	case *wire.Request, *wire.Reply, *wire.Commit, *wire.RequestStartView,
-		*wire.RequestPrepares, *wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint,
-		*wire.CheckpointChunk:
+		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk:
 	}
 }
 

@@ -3,6 +3,8 @@ package nodes
 import (
 	"strconv"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -183,8 +185,8 @@ func (c *client) begin() {
 	c.request = c.envelope()
 	c.request.Session, c.request.Number = c.session, c.number
 	c.s.workloadOf(c.group).begin(c)
-	bytes := append([]byte{byte(c.request.Operation)}, c.request.Body...)
-	c.request.RequestChecksum = wire.ChecksumOf(bytes)
+	sum := xxh3.Hash128Seed(c.request.Body, uint64(c.request.Operation)) // Nobody else computes it.
+	c.request.RequestChecksum = wire.Checksum{Lo: sum.Lo, Hi: sum.Hi}
 }
 
 // beginOperation begins an operation of the history.

@@ -14,11 +14,22 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// NewCoverage returns the table of a swarm with all counts at zero: everything that can happen in
-// a run; with the actions that are held against the model, if runs are judged.
-func NewCoverage(judged bool) coverage.Table {
+// SeldomSeeds is how many seeds see together what a hundred may miss.
+const SeldomSeeds = 2000
+
+// seldom are those rows: each takes two faults in a row, or one at a rare moment.
+var seldom = []string{
+	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "refetched",
+	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
+	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
+	"solo_wipe", "solo_rot",
+}
+
+// NewCoverage returns the table of so many seeds with all counts at zero: everything that can
+// happen in a run; with the actions that are held against the model, if runs are judged.
+func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	var c coverage.Table
-	c.Expect("fault", slices.Concat(FeatureNames(), effectNames), "rot_segment") // It is seldom.
+	c.Expect("fault", slices.Concat(FeatureNames(), effectNames))
 	c.Expect("message", coverage.Names(wire.Commands()))
 	c.Expect("answer", coverage.Names([]clienttable.AnswerKind{
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
@@ -36,14 +47,14 @@ func NewCoverage(judged bool) coverage.Table {
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
 		"body_moved", "group_removed",
-		// Only what rots on its way, a group that nobody uses, ops that do not commit for long.
-	}, "refetched", "state_repeated", "body_moved")
+	})
+	c.Expect("season", coverage.Names(seasons))
+	c.Expect("forgery", coverage.Names(forgedCommands))
 	c.Expect("batch", batchNames)
 	c.Expect("read", kindNames())
 	c.Expect("discard", coverage.Names([]wal.Reason{
 		wal.TornTail, wal.Rot, wal.StaleRecycled, wal.Orphaned, wal.Misdirected, wal.ForeignIncarnation,
-		// Each takes two faults, one right after the other.
-	}), wal.Orphaned.String(), wal.Misdirected.String(), wal.ForeignIncarnation.String())
+	}))
 	var ruined, operations []string
 	for _, r := range ruins {
 		ruined = append(ruined, r.name)
@@ -51,7 +62,7 @@ func NewCoverage(judged bool) coverage.Table {
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
-	c.Expect("ruin", ruined, ruined[len(ruined)-soloRuins:]...) // One seed in nine is solo.
+	c.Expect("ruin", ruined)
 	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.
@@ -59,6 +70,12 @@ func NewCoverage(judged bool) coverage.Table {
 			traces.ActionStallTruncate)
 	}
 	c.Expect("refusal", coverage.Names(vsr.Refusals()), unexpectedRefusals()...)
+	for i := range c {
+		offer := c[i].Group == "forgery" && c[i].Name == wire.CommandCheckpointChunk.String()
+		if seeds < SeldomSeeds && (offer || slices.Contains(seldom, c[i].Name)) {
+			c[i].Expected = false
+		}
+	}
 	return c
 }
 
@@ -103,7 +120,8 @@ func (r *Result) Outcome() seeds.Outcome {
 			"fault": r.Injected, "message": r.Delivered, "answer": r.Answers, "reply": r.Replies,
 			"stop": r.Stops, "merge": r.Merges, "refusal": r.Refusals, "host": r.Hosts,
 			"batch": r.Batches, "read": r.Reads, "action": r.Actions, "discard": r.Discards,
-			"ruin": r.Ruins, "operation": r.Chores,
+			"ruin": r.Ruins, "operation": r.Chores, "forgery": r.Forgeries,
+			"season": {r.Chosen.Season.String(): 1},
 		},
 	}
 	if r.Failure != nil {

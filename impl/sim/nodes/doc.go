@@ -9,17 +9,21 @@
 // there are faults, of which the seed switches some on (features.go):
 //
 //	frames     lost, doubled, delayed, reordered, damaged; links full, clogged, or without one
-//	           command; partitions of three modes, in both directions or in one
+//	           command; partitions of three modes, in both directions or in one; frames of another
+//	           history that their receiver can tell from the truth (forge.go)
 //	processes  killed or without power, between two operations of the disk, in the middle of a
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
 //	           fast or slow; a primary that leaves its view; a second death soon after a boot, or
-//	           while it repairs its log
+//	           while it repairs its log; a death in a move, in a release, with a full log
 //	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
 //	           batch or state record rots as its process ends, a body before it is executed
 //	room       logs of few files or with a small index; a group that is idle, cut off or removed
 //	           while the others go on (space.go)
+//
+// Most seeds are storms of such faults. One in 8 is cramped, with up to 16 groups in a small log,
+// and one in 32 a rush of 256 clients ([Season]).
 //
 // Clients send requests with every operation of the machines, and read at level linearizable, at
 // any process; they follow the view that a refusal names, and back off. What one replica has
@@ -31,12 +35,12 @@
 // Each boot is compared with the bytes of its log, which a reader of this package finds
 // (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
 // without a state record, and the superblock has both its copies (tape.go). It adopts what R14
-// says of those bytes (recovery.go). After a run that has passed, a disk is ruined beyond what the
-// atlas allows, and its boot must refuse (ruin.go).
+// says of those bytes (recovery.go). After a run that has passed, disks are ruined beyond what the
+// atlas allows, and their boots must refuse, or know of it (ruin.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
-// One seed in eight keeps to what the model of traces has: no checkpoints, nothing that makes a
+// One storm in seven keeps to what the model of traces has: no checkpoints, nothing that makes a
 // log doubtful. The events of such a run are held against the model by whoever knows it
 // (Options.Judge).
 //

@@ -87,6 +87,7 @@ func (s *simulation) injectLoss() {
 		s.decay(p)
 		s.rotTail(p)
 		s.rotAdoption(p)
+		s.rotOldest(p)
 		if s.possible(r.rotFile) && p.up && s.plan.atlas.mayLoseDisk(p) &&
 			s.inject(chance, "rot_file", p.site(), r.rotFile, outOf) {
 			s.rotFile(p)

@@ -32,6 +32,12 @@ type rates struct {
 	rotWaiting                      int // per 100 boots of a victim
 	crashAgain, crashInRepair       int // per 100 boots
 	powerLossUnflushed              int // per 100 batches behind one that is not flushed
+	forge                           int // per 1,000 frames
+	rotOldest                       int // per 10,000 ticks, of a victim
+	rotInherited                    int // per 100 views that a victim starts with uncommitted ops
+	crashInMove                     int // per 100 times that a log moves bodies
+	crashInRelease                  int // per 100 files that a log lets go
+	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -82,6 +88,12 @@ var features = []feature{
 	{"crash_in_repair", func(r *rates) *int { return &r.crashInRepair }, 10, 2, true},
 	{"rot_adoption", func(r *rates) *int { return &r.rotAdoption }, 5, 3, true},
 	{"power_loss_unflushed", func(r *rates) *int { return &r.powerLossUnflushed }, 10, 2, true},
+	{"forge", func(r *rates) *int { return &r.forge }, 10, 4, true},
+	{"rot_oldest", func(r *rates) *int { return &r.rotOldest }, 10, 3, true},
+	{"rot_inherited", func(r *rates) *int { return &r.rotInherited }, 25, 2, true},
+	{"crash_in_move", func(r *rates) *int { return &r.crashInMove }, 20, 2, true},
+	{"crash_in_release", func(r *rates) *int { return &r.crashInRelease }, 5, 2, true},
+	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
 }
 
 // shape is what a run is like apart from its faults.
@@ -115,7 +127,7 @@ type shape struct {
 	noPreflight bool // every request that reaches a primary gets an op
 }
 
-// plan is what a seed has chosen: rates, shape, and the same in words.
+// plan is what a seed has chosen.
 type plan struct {
 	rates  rates
 	shape  shape
@@ -123,11 +135,9 @@ type plan struct {
 	limits vsr.Limits
 	atlas  atlas
 	space  space
+	season Season
 	// modelled says that the model of traces has all that happens in the run.
 	modelled bool
-	// on are the kinds of fault that are switched on.
-	on    []string
-	words []string
 }
 
 // planFor lets the seed's random source choose.
@@ -155,6 +165,9 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.reads = 0
 	}
 	groups := pick(1, 1, 2, 3, 5)
+	if p.season = seasonOf(&o); p.season == SeasonCramped {
+		groups, p.shape.replicas = chances.season.between(8, groupsMax), chances.season.pick(1, 3, 3)
+	}
 	smallest := pick(8, 16)
 	mixed := random.chance(1, 2)
 	for range groupsMax {
@@ -176,6 +189,13 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.workloads[0], p.shape.policies[0] = catalogue{}, vsr.PolicyPersisted
 	}
 	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
+	p.drawTrouble(&o, chances)
+	return p
+}
+
+// drawTrouble lets the seed choose what makes life hard in a run of that shape.
+func (p *plan) drawTrouble(o *Options, chances *chances) {
+	random := chances.shape
 	if o.Calm {
 		p.calm()
 	} else {
@@ -186,39 +206,73 @@ func planFor(o Options, chances *chances) plan {
 	if crowd := random.pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
 		p.gather(crowd)
 	}
-	if random.chance(1, 8) && !o.Calm {
+	switch p.season {
+	case SeasonRush:
+		p.hasten(chances.season, 8)
+		p.rush()
+	case SeasonCramped:
+		p.hasten(chances.season, 1)
+	case SeasonStorm:
+	}
+	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {
 		p.drawSpace(chances.space)
 	}
-	p.words = append(p.words, p.shape.words(groups, p.replicated()),
+	if p.season != SeasonStorm { // What was asked for counts more than what the season likes.
+		set(&p.shape.clients, o.Clients)
+		p.keepOnly(o.Only)
+	}
+}
+
+// on are the kinds of fault that are switched on.
+func (p *plan) on() (names []string) {
+	for i := range features {
+		if *features[i].rate(&p.rates) > 0 {
+			names = append(names, features[i].name)
+		}
+	}
+	return names
+}
+
+// keepOnly switches all other kinds of fault off, if any are named.
+func (p *plan) keepOnly(names []string) {
+	for i := range features {
+		if len(names) > 0 && !slices.Contains(names, features[i].name) {
+			*features[i].rate(&p.rates) = 0
+		}
+	}
+}
+
+// words says all of it; the rates only if chance decides on faults, and no script.
+func (p *plan) words(scripted bool) []string {
+	words := []string{"season=" + p.season.String()}
+	for i := range features {
+		if rate := *features[i].rate(&p.rates); rate > 0 && !scripted {
+			words = append(words, fmt.Sprintf("%s=%d", features[i].name, rate))
+		}
+	}
+	if p.modelled {
+		words = append(words, "modelled")
+	}
+	if p.space != (space{}) {
+		words = append(words, p.space.words(p.limits.RepairBytes))
+	}
+	return append(words, p.shape.words(len(p.shape.policies), p.replicated()),
 		fmt.Sprintf("heartbeat=%d repair=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks),
 		p.limitWords(), p.atlas.words())
-	return p
 }
 
 // keepToModel leaves out what the model of traces lacks, if anything remains.
 func (p *plan) keepToModel(only []string) {
 	lacks := func(name string) bool { return !slices.Contains(modelled, name) }
 	if p.shape.replicas > modelledReplicasMax || slices.ContainsFunc(only, lacks) ||
-		!slices.ContainsFunc(p.on, func(name string) bool { return !lacks(name) }) {
+		!slices.ContainsFunc(p.on(), func(name string) bool { return !lacks(name) }) {
 		return
 	}
 	p.modelled = true
-	p.on, p.words = nil, nil
-	for i := range features {
-		f := &features[i]
-		rate := f.rate(&p.rates)
-		switch {
-		case lacks(f.name):
-			*rate = 0
-		case *rate > 0:
-			p.on = append(p.on, f.name)
-			p.words = append(p.words, fmt.Sprintf("%s=%d", f.name, *rate))
-		}
-	}
-	p.words = append(p.words, "modelled")
+	p.keepOnly(modelled)
 	p.atlas = atlas{}
 	// A log that no run fills half: else it would ask for a checkpoint.
 	p.shape.checkpointOps, p.shape.logFiles, p.shape.logFileBytes = 1<<20, 64, 4<<20
@@ -289,8 +343,6 @@ func (p *plan) draw(random random, only []string, late bool) {
 			continue
 		}
 		*f.rate(&p.rates) = rate
-		p.on = append(p.on, f.name)
-		p.words = append(p.words, fmt.Sprintf("%s=%d", f.name, rate))
 	}
 }
 

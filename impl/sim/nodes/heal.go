@@ -3,12 +3,10 @@ package nodes
 import (
 	"bytes"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
-	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -39,7 +37,7 @@ func (s *simulation) heal() {
 	shape.packetMean, shape.laneTicks = min(shape.packetMean, 2), min(shape.laneTicks, 3)
 	shape.patience = max(shape.patience, 100)
 	for _, p := range s.processes {
-		p.pausedUntil, p.fullUntil = 0, 0
+		p.pausedUntil, p.fullUntil, p.deafUntil = 0, 0, 0
 		p.disk.Limit(0)
 		if p.hurt.segments {
 			p.crash(false)
@@ -85,19 +83,34 @@ func (s *simulation) owed() string {
 			if s.gone(group) {
 				return fmt.Sprintf("process %d, group %d: it is gone, and hosted", p.id, group)
 			}
-			first, state := s.processes[0].state(group), p.state(group)
-			switch {
-			case state.Status != vsr.StatusNormal || state.View != first.View:
-				return fmt.Sprintf("process %d, group %d: not in one view with process 0", p.id, group)
-			case state.CommitMin != state.Head || state.Head != first.Head:
-				return fmt.Sprintf("process %d, group %d: not all is executed", p.id, group)
+			if how := p.lags(group); how != "" {
+				return fmt.Sprintf("process %d, group %d: %s", p.id, group, how)
 			}
 		}
 	}
 	return ""
 }
 
-// states says in one line where each replica stands.
+// agrees says that all processes have executed the whole log of one view of a group.
+func (s *simulation) agrees(group wire.GroupID) bool {
+	return !slices.ContainsFunc(s.processes, func(p *process) bool {
+		return !p.has(group) || p.lags(group) != ""
+	})
+}
+
+// lags says how a replica is not where that of process 0 is, or should be; nothing if it is.
+func (p *process) lags(group wire.GroupID) string {
+	first, state := p.s.processes[0].state(group), p.state(group)
+	switch {
+	case state.Status != vsr.StatusNormal || state.View != first.View:
+		return "not in one view with process 0"
+	case state.CommitMin != state.Head || state.Head != first.Head:
+		return "not all is executed"
+	}
+	return ""
+}
+
+// states says in one line where the replicas stand; of several groups, of those that do not agree.
 func (s *simulation) states() string {
 	var b strings.Builder
 	for _, p := range s.processes {
@@ -109,6 +122,9 @@ func (s *simulation) states() string {
 			fmt.Fprintf(&b, "p%d its log is full; ", p.id)
 		}
 		for _, group := range p.groups() {
+			if s.agrees(group) && len(p.hosts) > 1 {
+				continue
+			}
 			state := p.state(group)
 			fmt.Fprintf(&b, "p%d g%d %s view=%d log_view=%d head=%d commit=%d/%d stop=%s "+
 				"untrusted=%t; ", p.id, group, state.Status, state.View, state.LogView, state.Head,
@@ -142,7 +158,9 @@ func (s *simulation) finish() error {
 	}
 	for _, w := range s.check.groups {
 		r.Committed += len(w.log)
-		r.Requests += len(w.requests)
+		for _, requests := range w.places {
+			r.Requests += len(requests)
+		}
 	}
 	if r.Failure == nil {
 		s.compareStates()
@@ -194,11 +212,9 @@ func (s *simulation) compareStates() {
 // compareSegments demands that a partition has the same bytes in its files as at process 0, as far
 // as both have them: they may be at different checkpoints.
 func (s *simulation) compareSegments(p *process, group wire.GroupID) {
-	names, _ := p.disk.List(datadir.Segments(group)) // with an error there are none
-	for _, name := range names {
-		name = path.Join(datadir.Segments(group), name)
+	for _, name := range segmentFiles(p.disk, group) {
 		a, b := p.disk.Contents(name, false), s.processes[0].disk.Contents(name, false)
-		if both := min(len(a), len(b)); path.Ext(name) == ".log" && !bytes.Equal(a[:both], b[:both]) {
+		if both := min(len(a), len(b)); !bytes.Equal(a[:both], b[:both]) {
 			s.fail(FailState, "process %d: %s has other bytes than at process 0", p.id, name)
 		}
 	}

@@ -1,6 +1,9 @@
 package nodes
 
 import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
@@ -36,6 +39,8 @@ func (m *registerMachine) Execute(p *wire.Prepare) []byte {
 type partitionMachine struct {
 	*partition.Machine
 	watching
+	// damaged says that its files may have rotted.
+	damaged bool
 }
 
 // Execute implements statemachine.Machine.
@@ -45,6 +50,19 @@ func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 		defer m.trimmed(p, m.Stats())
 	}
 	return m.Machine.Execute(p)
+}
+
+// Query implements statemachine.Querier. A poll that cannot be answered shows no message: whoever
+// forgets to ask why must not take a part for the whole (R14).
+func (m *partitionMachine) Query(code uint32, body []byte) []byte {
+	answer := m.Machine.Query(code, body)
+	var reply protocol.PollReply
+	if m.damaged && code == uint32(protocol.CodePoll) && protocol.Decode(answer, &reply) == nil &&
+		reply.Count == 0 && len(reply.Batches) > 0 {
+		m.check.s.fail(FailRead, "process %d, group %d: a poll without messages has %d bytes of them",
+			m.process, m.group, len(reply.Batches))
+	}
+	return answer
 }
 
 type metadataMachine struct {
@@ -70,9 +88,8 @@ type request struct {
 }
 
 // reached is called before a request is executed by a machine: each op reaches it once per boot, in
-// order (R5), and each number of a session at one place of one op only (R18). A batch reaches it
-// request by request; one that comes twice is at two places of it. Most reach several processes at
-// the same place: that one is looked at first.
+// order (R5), a batch request by request. Each place of an op has one request at all processes, and
+// those of a client rise from place to place, so that none has two (R18).
 func (w *watching) reached(h *wire.PrepareHeader) {
 	s := w.check.s
 	if h.Op < w.at.op {
@@ -85,21 +102,23 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 		w.at = placed{op: h.Op}
 	}
 	of := w.check.groups[w.group]
-	known, asked := of.requests, request{h.Client, h.Session, h.Request}
+	asked := request{h.Client, h.Session, h.Request}
 	for int(h.Op) >= len(of.places) {
 		of.places = append(of.places, nil)
 	}
 	places := &of.places[h.Op]
-	if w.at.place < len(*places) && (*places)[w.at.place] == asked {
-		return // where it reached another process
+	if w.at.place < len(*places) {
+		if (*places)[w.at.place] != asked {
+			s.fail(FailAgreement, "process %d, group %d: op %d has another request at place %d than "+
+				"elsewhere", w.process, w.group, h.Op, w.at.place)
+		}
+		return
 	}
-	if w.at.place == len(*places) {
-		*places = append(*places, asked)
+	newest := &of.newest[clientOf(h.Client)]
+	if cmp.Or(cmp.Compare(h.Session, newest.session), cmp.Compare(h.Request, newest.number)) <= 0 {
+		s.fail(FailExecution, "process %d, group %d: op %d executes request %d of session %d of client "+
+			"%d, after %d of %d", w.process, w.group, h.Op, h.Request, h.Session, h.Client.Lo,
+			newest.number, newest.session)
 	}
-	if at, again := known[asked]; again && at != w.at {
-		s.fail(FailExecution, "process %d, group %d: request %d of client %d is executed at op %d "+
-			"and at op %d, places %d and %d", w.process, w.group, h.Request, h.Client.Lo, at.op,
-			w.at.op, at.place, w.at.place)
-	}
-	known[asked] = w.at
+	*places, *newest = append(*places, asked), asked
 }

@@ -18,7 +18,7 @@ import (
 func (s *simulation) rotTail(p *process) {
 	const outOf = 10_000
 	chance := s.chances.moments
-	if !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
+	if !s.possible(s.plan.rates.rotTail) || !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
 		!s.inject(chance, "rot_tail", p.site(), s.plan.rates.rotTail, outOf) {
 		return
 	}
@@ -136,7 +136,7 @@ func (p *process) followBoot() {
 	}
 	if s.plan.atlas.mayLose(p) && p.hurt.batches < rotMax && p.mayRot() &&
 		s.due(chance, "rot_waiting", p.site(), s.plan.rates.rotWaiting, 100) {
-		p.rotWaiting(chance)
+		p.rotWaiting()
 	}
 }
 
@@ -156,25 +156,108 @@ func (p *process) dieAgain() {
 }
 
 // rotWaiting lets a body rot that a boot has found whole and that is yet to be executed (R6).
-func (p *process) rotWaiting(chance random) {
+func (p *process) rotWaiting() {
+	p.rotBody("rot_waiting", func(_ *rawBatch, x rawRecord) bool { return p.waits(x.group, x.op) })
+}
+
+// rotOldest lets a body rot that keeps the oldest file of the log, and may have to be moved (R17).
+func (s *simulation) rotOldest(p *process) {
+	const outOf, every = 10_000, 64 // The whole log is read, and mostly there is no such body.
+	rate := s.plan.rates.rotOldest
+	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || p.tape.oldest == p.tape.next.path ||
+		s.schedule.now%every != 0 || !p.mayRot() ||
+		!s.due(s.chances.moments, "rot_oldest", p.site(), rate*every, outOf) {
+		return
+	}
+	p.rotBody("rot_oldest", func(b *rawBatch, x rawRecord) bool {
+		return b.at.path == p.tape.oldest && p.waits(x.group, x.op)
+	})
+}
+
+// rotInherited lets the last body rot with which a victim has started a view, before it commits.
+// The victim hears nothing for a while, so that nobody gives it back (R10).
+func (p *process) rotInherited(m wire.Message) {
+	const deafTimeouts = 48 // of repair: five questions, with their backoff
+	s, rate := p.s, p.s.plan.rates.rotInherited
+	view, starts := m.(*wire.StartView)
+	if !starts || len(view.Headers) == 0 || !s.possible(rate) || !s.plan.atlas.mayLose(p) {
+		return
+	}
+	last := &view.Headers[len(view.Headers)-1]
+	if last.Op <= view.Commit || last.Timestamp > p.bootedAt || p.hurt.batches >= rotMax ||
+		!p.mayRot() || !s.due(s.chances.moments, "rot_inherited", p.site(), rate, 100) {
+		return
+	}
+	p.deafUntil = s.schedule.now + deafTimeouts*s.plan.timers.RepairTicks
+	p.rotBody("rot_inherited", func(_ *rawBatch, x rawRecord) bool {
+		return x.group == view.Group && x.op == last.Op
+	})
+}
+
+// rotBody flips a bit in one of the bodies that fit, and counts it, if there is any.
+func (p *process) rotBody(kind string, fits func(*rawBatch, rawRecord) bool) {
 	batches, _ := rawLog(p.disk)
-	var waiting []rawRecord
-	var where []string
+	var bodies []batchPlace
 	for i := range batches {
 		for _, x := range batches[i].records {
-			if x.kind == wal.KindPrepare && p.waits(x.group, x.op) {
-				waiting, where = append(waiting, x), append(where, batches[i].at.path)
+			if x.kind == wal.KindPrepare && x.bytes > 0 && fits(&batches[i], x) {
+				bodies = append(bodies, batchPlace{batches[i].at.path, x.offset, x.bytes})
 			}
 		}
 	}
-	if len(waiting) == 0 {
+	if len(bodies) == 0 {
 		return
 	}
-	p.s.result.Injected["rot_waiting"]++
+	p.s.result.Injected[kind]++
 	p.rot()
 	p.hurt.batches++
-	i := chance.IntN(len(waiting))
-	p.rotAt(where[i], waiting[i].offset+int64(chance.IntN(int(waiting[i].bytes))))
+	chance := p.s.chances.moments
+	at := bodies[chance.IntN(len(bodies))]
+	p.rotAt(at.path, at.offset+int64(chance.IntN(int(at.bytes))))
+}
+
+// diesFull ends a process whose log has no room, after a state record: that names prepares which
+// the log never gets (R17). Of its next batch a part of a sector is left. It reports whether it
+// did.
+func (p *process) diesFull() bool {
+	s, t, rate := p.s, &p.tape, p.s.plan.rates.crashWhenFull
+	isState := func(x rawRecord) bool { return x.kind == wal.KindState }
+	if !s.possible(rate) || !p.storage.Full() || t.flushed != t.newest.checksum ||
+		!slices.ContainsFunc(t.newest.records, isState) || !p.mayDoubt() ||
+		!s.inject(s.chances.moments, "crash_when_full", p.site(), rate, 100) {
+		return false
+	}
+	p.crash(false)
+	if t.next.offset < int64(s.plan.shape.logFileBytes) {
+		p.overwrite(t.next.path, t.next.offset, []byte(rawMagic))
+	}
+	return true
+}
+
+// strikeRoom returns faults for a piece of work in which the log may make room (R17). The process
+// may die in a move, which is a write of what was read, and leave the copy torn, or whole and not
+// flushed; or by the flush of the directory that lets a file go.
+func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
+	s, r, chance := p.s, &p.s.plan.rates, p.s.chances.moments
+	if !s.possible(r.crashInMove) && !s.possible(r.crashInRelease) {
+		return nil
+	}
+	var last memdisk.Operation
+	return func(op memdisk.Operation) *memdisk.Fault {
+		moves := last.Kind == memdisk.OperationRead && op.Kind == memdisk.OperationWrite
+		releases := last.Kind == memdisk.OperationRename && path.Ext(last.Path) == rawSuffix
+		last = op
+		switch {
+		case moves && p.mayDoubt() && s.inject(chance, "crash_in_move", p.site(), r.crashInMove, 100):
+			sectors := chance.between(1, int(op.Bytes/memdisk.SectorBytes))
+			return &memdisk.Fault{
+				Err: errStruck, Bytes: sectors * memdisk.SectorBytes, After: chance.chance(1, 4),
+			}
+		case releases && s.inject(chance, "crash_in_release", p.site(), r.crashInRelease, 100):
+			return &memdisk.Fault{Err: errStruck}
+		}
+		return nil
+	}
 }
 
 // waits says that a replica has an op in its log that it has not executed since its boot.

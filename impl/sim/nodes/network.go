@@ -133,6 +133,9 @@ func (s *simulation) arrive(p *process, e *event) {
 	if !p.up || from >= 0 && s.network.blocked[from][p.id] || from < 0 && s.network.cut[p.id] {
 		return
 	}
+	if s.schedule.now < p.deafUntil {
+		return
+	}
 	m := s.decode(&e.packet)
 	if m == nil || !p.has(m.GroupID()) {
 		return
@@ -147,6 +150,7 @@ func (s *simulation) arrive(p *process, e *event) {
 		p.run(h, func() { h.Request(request) })
 		return
 	}
+	p.forge(h, &e.packet, m)
 	p.serving = serving{asked: m.Command() == wire.CommandRequestPrepares}
 	p.run(h, func() { h.Receive(m) })
 	p.serving.asked = false

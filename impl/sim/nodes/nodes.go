@@ -3,6 +3,7 @@ package nodes
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -86,15 +87,16 @@ func newSimulation(options Options) *simulation {
 			Merges: map[string]int{}, Refusals: map[string]int{},
 			Hosts: map[string]int{}, Batches: map[string]int{}, Reads: map[string]int{},
 			Actions: map[string]int{}, Discards: map[string]int{}, Ruins: map[string]int{},
-			Chores: map[string]int{}, options: options,
+			Chores: map[string]int{}, Forgeries: map[string]int{}, options: options,
 		},
 	}
 	s.plan = planFor(options, &s.chances)
 	s.plan.allow(options.Faults)
-	s.result.Features = s.plan.words
+	s.result.Features = s.plan.words(options.Scripted)
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
-		Clients: s.plan.shape.clients, Faults: s.plan.on, Modelled: s.plan.modelled,
+		Clients: s.plan.shape.clients, Faults: s.plan.on(), Modelled: s.plan.modelled,
+		Season: s.plan.season,
 	}
 	s.check = newChecker(s)
 	return s
@@ -172,6 +174,8 @@ func (s *simulation) tick() {
 	if !s.healed {
 		s.changeWeather()
 		s.injectFaults()
+	} else if s.plan.season == SeasonCramped && s.plan.space.cutOff {
+		s.plan.space.cutOff = !slices.ContainsFunc(s.processes, (*process).tooSmall)
 	}
 }
 

@@ -28,6 +28,9 @@ type Options struct {
 	Ticks int
 	// Replicas, Groups and Clients: if zero, the seed chooses.
 	Replicas, Groups, Clients int
+	// Season is the kind of run. If empty the seed decides, or Groups, Clients and Only make it a
+	// storm. Calm has none.
+	Season Season
 	// Only names the kinds of fault that may be switched on ([FeatureNames]); all if empty.
 	Only []string
 	// Calm switches all faults off, and the checks of [Options.LeavesOut].
@@ -95,6 +98,8 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("groups %d: expected 1 to %d", o.Groups, groupsMax)
 	case o.Clients < 0 || o.Clients > clientsMax:
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
+	case o.Season != "" && !slices.Contains(seasons, o.Season):
+		return o, fmt.Errorf("season %q: expected storm, rush or cramped", o.Season)
 	}
 	for _, name := range o.Only {
 		if !slices.Contains(FeatureNames(), name) {
@@ -128,6 +133,9 @@ func (o Options) settings() (all []string) {
 	}
 	if o.Calm {
 		all = append(all, "faults none")
+	}
+	if o.Season != "" {
+		all = append(all, "season "+o.Season.String())
 	}
 	if o.Writes {
 		all = append(all, "writes")

@@ -45,6 +45,14 @@ type process struct {
 	busy [3]bool
 	// pausedUntil holds everything back: the process stands still and does not notice.
 	pausedUntil int
+	// ruined says that the run is over, and its disk is not what the run has left (ruin.go).
+	ruined bool
+	// bootedAt is the time of its last boot: what was prepared since it may have in memory.
+	bootedAt uint64
+	// deafUntil is when frames reach it again.
+	deafUntil int
+	// partitionNumber is what it believes each of its partitions to be.
+	partitionNumber uint32
 	// fullUntil is when its disk has room again; 0 if it has.
 	fullUntil int
 	// dying says that an operation of its disk may fail now, and kill it: nobody else reads it.
@@ -71,7 +79,9 @@ type process struct {
 }
 
 func newProcess(s *simulation, id int) *process {
-	p := &process{s: s, id: id, kernel: 1, fast: s.chances.shape.chance(1, 2)}
+	p := &process{
+		s: s, id: id, kernel: 1, fast: s.chances.shape.chance(1, 2), partitionNumber: partitionOfLog,
+	}
 	p.newDisk()
 	return p
 }
@@ -102,9 +112,10 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 	}
 	if !again {
 		p.last, p.lastFrame = m, frameOf(m)
+		p.rotInherited(m)
 	}
 	p.lastRun = p.runs
-	if p.s.plan.space.cutOff && p.s.idles(group) {
+	if space := &p.s.plan.space; space.cutOff && group >= space.idleFrom && p.s.idles(group) {
 		return
 	}
 	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), frame: p.lastFrame})
@@ -161,11 +172,10 @@ const (
 	hostOperations = 3
 )
 
-// host opens the storage, and a host for each group that the catalogue has.
-func (p *process) host() error {
+// storageOptions are those of this boot.
+func (p *process) storageOptions() replica.Options {
 	s := p.s
-	var err error
-	p.storage, err = replica.Open(p.disk, replica.Options{
+	return replica.Options{
 		Cluster:     ClusterID,
 		Incarnation: wire.Incarnation{Hi: uint64(p.id) + 1, Lo: uint64(p.boot) + 1},
 		Kernel:      wire.Uint128{Lo: p.kernel},
@@ -174,7 +184,14 @@ func (p *process) host() error {
 			RecordsMax: s.plan.space.records,
 		},
 		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
-	})
+	}
+}
+
+// host opens the storage, and a host for each group that the catalogue has.
+func (p *process) host() error {
+	s := p.s
+	var err error
+	p.storage, err = replica.Open(p.disk, p.storageOptions())
 	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
@@ -205,7 +222,7 @@ func (p *process) open(f forecast) error {
 	s.check.written(p)
 	s.check.booted(p)
 	s.check.recovered(p)
-	p.hurt.copies = 0
+	p.hurt.copies, p.bootedAt = 0, s.Now()
 	p.keepsMark()
 	if p.hurt.segments {
 		s.readAll(p, p.reader(), lin.LevelSerializable)
@@ -326,6 +343,9 @@ func (p *process) serve() {
 		}
 		p.busy[lane] = true
 		delay := p.s.chances.disks.between(1, p.s.plan.shape.laneTicks)
+		if lane == replica.LaneState && !p.s.healed {
+			delay += p.s.chances.disks.between(0, p.s.plan.space.stateTicks)
+		}
 		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.slowDisk, 1000) {
 			delay = p.s.chances.disks.skewed(200)
 		}
@@ -351,7 +371,11 @@ func (p *process) work(e *event) {
 	if dies || fails {
 		p.disk.Inject(p.strike(dies, workOperations, nil))
 	} else if e.lane == replica.LaneLog {
-		p.disk.Inject(p.astray())
+		faults := p.astray()
+		if faults == nil {
+			faults = p.strikeRoom()
+		}
+		p.disk.Inject(faults)
 	}
 	var done []replica.Completion
 	var err error
@@ -372,7 +396,7 @@ func (p *process) work(e *event) {
 		s.check.written(p)
 	case replica.LaneLog:
 		s.check.logged(p)
-		if p.rotState() || p.losesUnflushed() {
+		if p.rotState() || p.losesUnflushed() || p.diesFull() {
 			return
 		}
 	}
@@ -408,7 +432,7 @@ func (p *process) crash(powerLoss bool) {
 	p.collect()
 	p.up, p.storage, p.hosts = false, nil, nil
 	p.boot++
-	p.busy = [3]bool{}
+	p.busy, p.deafUntil = [3]bool{}, 0
 	if powerLoss {
 		s.result.Injected["power_lost"]++
 		p.kernel++

@@ -25,6 +25,7 @@ type chances struct {
 	decay   random // what rots of what was written last
 	moments random // faults that follow one another closely
 	space   random // what makes room scarce
+	season  random // what a rush and a cramped log are like
 
 	seed    uint64
 	sources []*rand.PCG
@@ -39,7 +40,7 @@ func newChances(seed uint64) chances {
 	}
 	for _, r := range []*random{
 		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,
-		&c.moments, &c.space,
+		&c.moments, &c.space, &c.season,
 	} {
 		*r = random{next(), next()}
 	}

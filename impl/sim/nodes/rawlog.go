@@ -22,6 +22,7 @@ type rawBatch struct {
 	synced   uint64 // the newest batch that it knows to be flushed
 	boot     uint64 // which of its process wrote it
 	marked   bool   // with the mark of doubt
+	vouches  bool   // by one checksum for all its bodies
 	// checksum is that of its header, chain that of the batch before, as bytes.
 	checksum, chain string
 	records         []rawRecord
@@ -107,7 +108,7 @@ func readHeader(h []byte, name string, offset int64) (rawBatch, bool) {
 	return rawBatch{
 		at:       batchPlace{name, offset, int64(binary.LittleEndian.Uint32(h[24:]))},
 		sequence: u64(h[8:]), synced: u64(h[16:]), boot: u64(h[48:]), marked: h[28]&1 != 0,
-		checksum: string(h[rawChecked:]), chain: string(h[32:48]),
+		checksum: string(h[rawChecked:]), chain: string(h[32:48]), vouches: u64(h[104:]) != 0,
 	}, true
 }
 

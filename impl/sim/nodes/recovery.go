@@ -1,11 +1,17 @@
 package nodes
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
+	"io/fs"
+	"path"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -14,12 +20,14 @@ import (
 type forecast struct {
 	// adopted counts batches, left those that lie where they belong and are not adopted.
 	adopted, left int
+	// superblock is the newer of its copies that can be read.
+	superblock superblock.Record
 }
 
 // foresee applies R14: a batch counts if it goes on with the chain, or if a chain from it on knows
 // that what is missing before it was flushed.
 func foresee(d *memdisk.Disk) forecast {
-	var f forecast
+	f := forecast{superblock: newerCopy(d)}
 	var legible []rawBatch
 	names := liveFiles(d)
 	for _, name := range names {
@@ -48,6 +56,36 @@ func foresee(d *memdisk.Disk) forecast {
 		}
 	}
 	return f
+}
+
+// newerCopy reads each copy of the superblock by itself, if they differ (R16).
+func newerCopy(d *memdisk.Disk) (newer superblock.Record) {
+	a := path.Join(datadir.Superblock, superblock.FileA)
+	b := path.Join(datadir.Superblock, superblock.FileB)
+	if bytes.Equal(d.Contents(a, false), d.Contents(b, false)) {
+		return newer
+	}
+	for _, name := range []string{a, b} {
+		outcome, _ := superblock.Read(without{d, name}, datadir.Superblock) // nil after an error
+		if one, ok := outcome.(superblock.Present); ok && one.Record.Sequence > newer.Sequence {
+			newer = one.Record
+		}
+	}
+	return newer
+}
+
+// without is a disk on which one file is not found.
+type without struct {
+	storage.Disk
+	name string
+}
+
+// Open implements storage.Disk.
+func (d without) Open(name string) (storage.File, error) {
+	if name == d.name {
+		return nil, fs.ErrNotExist
+	}
+	return d.Disk.Open(name) //nolint:wrapcheck // It stands for that disk.
 }
 
 // batchesIn are the batches of a file of which one index at least lies where it belongs.
@@ -98,6 +136,12 @@ func (c *checker) foreseen(p *process, f forecast) {
 	if report.Batches != f.adopted {
 		c.s.fail(FailBoot, "process %d: its boot adopts %d batches, expected %d", p.id, report.Batches,
 			f.adopted)
+	}
+	for _, now := range p.storage.Groups() {
+		if had, _ := f.superblock.Find(now.Group); now.View < had.View {
+			c.s.fail(FailBoot, "process %d, group %d: boots in view %d, and a copy of its superblock says "+
+				"%d", p.id, now.Group, now.View, had.View)
+		}
 	}
 	for _, d := range report.Discarded {
 		c.s.result.Discards[d.Reason.String()]++

@@ -81,8 +81,9 @@ type Result struct {
 	Injected, Delivered, Replies, Answers, Stops, Merges, Refusals, Hosts, Batches,
 	Reads, Actions map[string]int
 	// Discards counts what boots did not adopt, by reason, Ruins what a last boot had to refuse,
-	// Chores the operations outside of the histories that succeeded.
-	Discards, Ruins, Chores map[string]int
+	// Chores the operations outside of the histories that succeeded, Forgeries the frames of another
+	// history.
+	Discards, Ruins, Chores, Forgeries map[string]int
 	// Faults are those that happened, in order; only of scenarios and of what [Shrink] returns.
 	Faults []Fault
 
@@ -96,6 +97,7 @@ type Chosen struct {
 	Faults []string
 	// Modelled says that the model of traces has all that happens in the run.
 	Modelled bool
+	Season   Season
 }
 
 // Reproduce returns the command that runs the same seed again, with the faults of chance.

@@ -12,47 +12,83 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// ruin is damage that no atlas allows, as nothing can mend it. It comes when a run has passed, to
-// the disk as the run has left it, and the next boot must refuse (R14, R16, R17).
+// ruin is damage that no atlas allows. It comes when a run has passed, to the disks as the run has
+// left them. The next boot must refuse, or know of it (R14, R15, R16, R17).
 type ruin struct {
 	name string
 	// do reports false if the disk has nothing that it could be done to.
 	do func(p *process) bool
+	// noticed says whether a process that has booted all the same does no harm; nil if none may boot.
+	noticed func(p *process) bool
+	// boots says that it must not refuse: its peers have what it needs.
+	boots bool
 }
 
 var ruins = []ruin{
-	{"newer_superblock", (*process).newerSuperblock},
-	{"rotten_snapshot", (*process).rotSnapshots},
-	{"older_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Prepare.Op-- })},
-	{"unpaired_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Timestamp++ })},
-	{"foreign_snapshot", swapSnapshot(func(s *checkpoint.Snapshot) { s.Group++; s.Prepare.Op++ })},
-	{"solo_wipe", func(p *process) bool { p.newDisk(); return true }},
-	{"solo_rot", (*process).rotAcknowledged},
+	{name: "newer_superblock", do: (*process).newerSuperblock},
+	{name: "rotten_snapshot", do: (*process).rotSnapshots},
+	{name: "older_snapshot", do: swapSnapshot(func(s *checkpoint.Snapshot) { s.Prepare.Op-- })},
+	{name: "unpaired_snapshot", do: swapSnapshot(func(s *checkpoint.Snapshot) { s.Timestamp++ })},
+	{
+		name: "foreign_snapshot",
+		do:   swapSnapshot(func(s *checkpoint.Snapshot) { s.Group++; s.Prepare.Op++ }),
+	},
+	{
+		name: "forked_snapshot", do: swapSnapshot(func(s *checkpoint.Snapshot) { s.Prepare.Op++ }),
+		noticed: func(p *process) bool {
+			now := p.state(0)
+			return now.Head == now.Checkpoint || now.CommitMax > now.Checkpoint // nothing, or a hole
+		},
+	},
+	{name: "forked_base", do: (*process).appendForkedBase},
+	{name: "forked_record", do: (*process).appendForked, noticed: (*process).distrusts, boots: true},
+	{name: "lost_log_view", do: (*process).loseLogView, noticed: (*process).distrusts, boots: true},
+	{name: "lost_batches", do: (*process).loseBatches, noticed: (*process).distrusts, boots: true},
+	{name: "forked_segments", do: (*process).forkSegments},
+	{name: "foreign_segment", do: (*process).misdirectSegment, noticed: (*process).hidesFirstMessage},
+	{name: "foreign_partition", do: (*process).renumberPartition},
+	{name: "solo_wipe", do: func(p *process) bool { p.newDisk(); return true }},
+	{name: "solo_rot", do: (*process).rotAcknowledged},
 }
 
 // soloRuins is how many of them, the last, are such only for a process that has no peers.
 const soloRuins = 2
 
-// ruin ends a process and demands that it does not come back from a ruined disk.
+// ruin ends the processes, and lets each meet a ruin that its disk can have.
 func (s *simulation) ruin() {
-	chance, choice := s.chances.moments, ruins[:len(ruins)-soloRuins]
+	choice := ruins[:len(ruins)-soloRuins]
 	if len(s.processes) == 1 {
 		choice = ruins[len(choice):]
 	}
-	p, r := s.processes[chance.IntN(len(s.processes))], choice[chance.IntN(len(choice))]
-	p.disk.Kill()
-	if s.plan.atlas.mayLose(p) || !r.do(p) { // A victim may refuse for another reason.
-		return
-	}
-	s.result.Ruins[r.name]++
 	s.options.Trace, s.judge = nil, nil
-	p.boot++
-	s.guard(p, func() {
-		if p.host() == nil {
-			s.fail(FailBoot, "process %d: boots from a disk with %s", p.id, r.name)
+	for _, p := range s.processes {
+		if s.plan.atlas.mayLose(p) { // A victim may refuse for another reason.
+			continue
 		}
-	})
+		p.disk.Kill()
+		for _, i := range s.chances.moments.Perm(len(choice)) {
+			if choice[i].do(p) {
+				s.guard(p, func() { p.bootRuined(&choice[i]) })
+				break
+			}
+		}
+	}
 }
+
+func (p *process) bootRuined(r *ruin) {
+	p.s.result.Ruins[r.name]++
+	p.boot++
+	p.ruined = true
+	switch err := p.host(); {
+	case err != nil && r.boots:
+		p.s.fail(FailBoot, "process %d: refuses a disk with %s: %v", p.id, r.name, err)
+	case err == nil && (r.noticed == nil || !r.noticed(p)):
+		p.s.fail(FailBoot, "process %d: boots from a disk with %s", p.id, r.name)
+	}
+}
+
+// distrusts says that the first group knows that its log may lack something (R15).
+func (p *process) distrusts() bool { return p.state(0).Untrusted }
 
 // newerSuperblock makes one copy look like that of another program: its version, and a checksum
 // that is not this one's.
@@ -65,28 +101,36 @@ func (p *process) newerSuperblock() bool {
 // rotSnapshots flips a bit anywhere in each snapshot of a group that has one paired.
 func (p *process) rotSnapshots() bool {
 	names, err := p.disk.List(datadir.Snapshots(0))
+	if err != nil || p.s.check.groups[0].durable[p.id].Checkpoint.Op == 0 {
+		return false
+	}
 	for _, name := range names {
 		name = path.Join(datadir.Snapshots(0), name)
 		p.rotAt(name, int64(p.s.chances.moments.skewed(max(1, len(p.disk.Contents(name, false))))-1))
 	}
-	return err == nil && p.s.check.groups[0].durable[p.id].Checkpoint.Op > 0
+	return true
+}
+
+// onlySnapshot returns that of a group and its path, if it has one, paired, and no other.
+func (p *process) onlySnapshot(group wire.GroupID) (s checkpoint.Snapshot, name string, ok bool) {
+	names, err := p.disk.List(datadir.Snapshots(group))
+	if err != nil || len(names) != 1 || p.s.check.groups[group].durable[p.id].Checkpoint.Op < 2 {
+		return s, "", false
+	}
+	name = path.Join(datadir.Snapshots(group), names[0])
+	s, _, err = checkpoint.Decode(slices.Clone(p.disk.Contents(name, false)), ClusterID, group)
+	return s, name, err == nil
 }
 
 // swapSnapshot puts another snapshot, which verifies, in the place of the paired one.
 func swapSnapshot(change func(*checkpoint.Snapshot)) func(*process) bool {
 	return func(p *process) bool {
-		directory, op := datadir.Snapshots(0), p.s.check.groups[0].durable[p.id].Checkpoint.Op
-		names, err := p.disk.List(directory)
-		if err != nil || len(names) != 1 || op < 2 {
-			return false
-		}
-		name := path.Join(directory, names[0])
-		snapshot, _, err := checkpoint.Decode(slices.Clone(p.disk.Contents(name, false)), ClusterID, 0)
-		if err != nil || p.disk.Remove(name) != nil {
+		snapshot, name, ok := p.onlySnapshot(0)
+		if !ok || p.disk.Remove(name) != nil {
 			return false
 		}
 		change(&snapshot)
-		_, err = checkpoint.Write(p.disk, directory, snapshot)
+		_, err := checkpoint.Write(p.disk, datadir.Snapshots(0), snapshot)
 		return err == nil
 	}
 }

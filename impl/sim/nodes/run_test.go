@@ -38,7 +38,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d507a6bfc4f20177 8a080e8b565dbe8c 8eebea988cfdd9b9 3e7862c2c5ce6d7c ", digests)
+	assert.Equal(t, "d4b1bec9b98cc645 83625025050cca8e 37878dfc73d3136a dbecf3284d2cb318 ", digests)
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are
@@ -129,6 +129,7 @@ func TestOptionsOutOfRangeAreRefused(t *testing.T) {
 	for want, options := range map[string]nodes.Options{
 		"ticks -1: expected at least 1":      {Ticks: -1},
 		"replicas 7: expected 1 to 6":        {Replicas: 7},
+		`season "spring": expected storm`:    {Season: "spring"},
 		"groups 17: expected 1 to 16":        {Groups: 17},
 		"clients 257: expected 1 to 256":     {Clients: 257},
 		`only "flood": expected one of lose`: {Only: []string{"kill", "flood"}},

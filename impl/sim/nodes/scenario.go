@@ -90,6 +90,8 @@ func (o *Options) parseHead(settings []string) error {
 			o.Seed, err = strconv.ParseUint(value, 10, 64)
 		case numbers[key] != nil:
 			*numbers[key], err = strconv.Atoi(value)
+		case key == "season":
+			o.Season = Season(value)
 		case key == "only":
 			o.Only = strings.Split(value, ",")
 		case key == "defect":
@@ -101,8 +103,8 @@ func (o *Options) parseHead(settings []string) error {
 		case setting == "writes":
 			o.Writes = true
 		default:
-			return fmt.Errorf("%q: expected seed=, ticks=, replicas=, groups=, clients=, only=, "+
-				"defect=, faults=none or writes", setting)
+			return fmt.Errorf("%q: expected seed=, ticks=, replicas=, groups=, clients=, season=, "+
+				"only=, defect=, faults=none or writes", setting)
 		}
 		if err != nil {
 			return fmt.Errorf("%q: expected a number", setting)

@@ -25,6 +25,9 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 	if first.Failure == nil {
 		return nil, ErrPasses
 	}
+	if first.Chosen.Season != SeasonStorm { // Fewer groups, clients or faults would make it one.
+		options.Season = first.Chosen.Season
+	}
 	s := &shrinker{ctx: ctx, best: first, options: options, kind: first.Failure.Kind, tried: tried}
 	for changed := true; changed && s.err == nil; {
 		changed = s.dropFaults()

@@ -16,10 +16,18 @@ import (
 type space struct {
 	records int // of the log's index; 0: as in a server
 	bounds  wal.Bounds
-	// idleAt is the tick from which the clients of the last group are silent, until all others
-	// have had their answers after the faults; 0: never.
-	idleAt int
-	// cutOff says that its replicas hear nothing of one another for as long: what they have stored
+	// idleAt is the tick from which the clients of the groups from idleFrom on are silent, until all
+	// others have had their answers after the faults; 0: never.
+	idleAt   int
+	idleFrom wire.GroupID
+	// stagger, if not 0, is how many ticks apart they fall silent, the last first; the others are
+	// silent until then.
+	stagger int
+	// stateTicks is how much longer a snapshot or the superblock may take: the log fills meanwhile.
+	stateTicks int
+	// padding is how many bytes a message may have beside those that tell it from others.
+	padding int
+	// cutOff says that their replicas hear nothing of one another for as long: what they have stored
 	// does not commit, and must not hold up the other groups.
 	cutOff bool
 	// removal is the op of the catalogue with which the last group is gone; 0: none.
@@ -40,36 +48,76 @@ func (p *plan) drawSpace(random random) {
 			p.shape.workloads[i] = trimmedLog{}
 		}
 	}
-	switch random.IntN(3) {
-	case 0:
+	switch scarce := random.IntN(3); {
+	case p.season == SeasonRush:
+	case scarce == 0:
 		p.shape.logFiles, p.shape.logFileBytes = 3+groups, 32<<10
-	case 1:
+	case scarce == 1:
 		s.records = 4*vsr.PipelineMax + 16*groups
 	}
 	switch fate := random.IntN(3); {
 	case groups == 1:
 	case fate == 0:
+		s.idleFrom = wire.GroupID(groups - 1)
 		s.idleAt, s.cutOff = random.pick(1, random.skewed(DefaultTicks), random.skewed(DefaultTicks)),
 			random.chance(2, 3)
 	case fate == 1:
 		s.removal = wire.Op(random.between(2, 40))
 	}
-	p.words = append(p.words, fmt.Sprintf("records=%d unflushed<=%d repair<=%d idle_at=%d "+
-		"cut_off=%t removal=%d", s.records, s.bounds.UnflushedBytes, p.limits.RepairBytes, s.idleAt,
-		s.cutOff, s.removal))
+	if p.season != SeasonRush {
+		s.padding = random.pick(0, 0, 0, p.shape.logFileBytes/64)
+	}
+	if p.season == SeasonCramped {
+		p.cramp(random)
+	}
 }
 
-// lastGroup is the one that may be idle, or go.
+func (s *space) words(repairBytes int) string {
+	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
+		"idle_at=%d stagger=%d cut_off=%t removal=%d", s.records, s.bounds.UnflushedBytes, repairBytes,
+		s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger, s.cutOff, s.removal)
+}
+
+// lastGroup is the one that may go.
 func (s *simulation) lastGroup() wire.GroupID { return wire.GroupID(len(s.check.groups) - 1) }
 
 // idles says that a group has no requests for now.
 func (s *simulation) idles(group wire.GroupID) bool {
-	if at := s.plan.space.idleAt; at == 0 || group != s.lastGroup() || s.schedule.now < at {
+	space, from := &s.plan.space, s.plan.space.idleFrom
+	if space.idleAt == 0 {
+		return false
+	}
+	due := s.schedule.now >= space.idleAt+space.stagger*int(s.lastGroup()-max(group, from))
+	if group < from {
+		return space.stagger > 0 && !due && !s.healed
+	}
+	if !due {
 		return false
 	}
 	return !s.healed || slices.ContainsFunc(s.clients, func(other *client) bool {
-		return other.group != group && other.isOwed()
+		return other.group < from && other.isOwed()
 	})
+}
+
+// tooSmall says that the groups which are cut off may take more of a log than it promises to get
+// around: half of its index, or three quarters of all its files but one (LogSpace.tla). The others
+// are owed nothing then until those can commit.
+func (p *process) tooSmall() bool {
+	const (
+		opBytes    = 1000 // of the largest request, its places in the indexes and in a state record
+		stateBytes = 1024
+	)
+	plan, ops := &p.s.plan, 0
+	for group, h := range p.hosts {
+		if now := h.Standing(); wire.GroupID(group) < plan.space.idleFrom {
+			ops += plan.limits.Pipeline
+		} else {
+			ops += int(now.Head - now.CommitMin)
+		}
+	}
+	bytes := ops*(opBytes+plan.space.padding) + len(p.hosts)*stateBytes
+	return plan.space.records > 0 && 2*(ops+len(p.hosts)) > plan.space.records ||
+		4*bytes > 3*(plan.shape.logFiles-1)*plan.shape.logFileBytes
 }
 
 // gone says that some replica of the catalogue has executed the removal of a group.
@@ -101,33 +149,12 @@ func (p *process) reconcile() {
 // has says whether a process hosts a group now.
 func (p *process) has(group wire.GroupID) bool { return int(group) < len(p.hosts) }
 
-// stillKnown demands that a boot finds a group that it has to host in the superblock, if it was
-// there before: nothing of a group goes while a boot may ask for it (R17).
+// stillKnown demands that a group is in the superblock, if it was there before: nothing of it goes
+// while a boot may ask for it (R17).
 func (c *checker) stillKnown(p *process, group wire.GroupID) {
 	same := func(g superblock.GroupState) bool { return g.Group == group }
 	if c.groups[group].durable[p.id].ReplicaCount > 0 &&
 		!slices.ContainsFunc(p.storage.Groups(), same) {
 		c.s.fail(FailMonotone, "process %d, group %d: its superblock has forgotten it", p.id, group)
 	}
-}
-
-// repairs demands that what a process serves to one replica at once is one body, or within the
-// bound (R9).
-func (c *checker) repairs(p *process, m *wire.RepairPrepare) {
-	if !p.serving.asked || len(m.Prepare.Body) == 0 {
-		return
-	}
-	p.serving.prepares++
-	p.serving.bytes += len(m.Prepare.Body)
-	most := c.s.plan.limits.RepairBytes
-	if most > 0 && p.serving.prepares > 1 && p.serving.bytes > most {
-		c.s.fail(FailBound, "process %d, group %d: answers one question with %d bytes, expected at "+
-			"most %d", p.id, m.Group, p.serving.bytes, most)
-	}
-}
-
-// serving is what a process has sent in answer to the question of repair that it is being asked.
-type serving struct {
-	asked           bool
-	prepares, bytes int
 }

@@ -29,6 +29,9 @@ type tape struct {
 	// doubted are the groups that were in doubt at the last boot by what their log says, by the
 	// batch that was then the newest.
 	doubted map[wire.GroupID]uint64
+	// bootedAt is the newest batch of the last boot, stated the groups with a state record since.
+	bootedAt uint64
+	stated   [groupsMax]bool
 }
 
 // follow reads on to the newest batch. Where the log goes on in another file it demands that the
@@ -69,6 +72,11 @@ func (c *checker) appended(p *process, b *rawBatch) {
 	}
 	for _, x := range b.records {
 		t.unflushed += x.bytes
+		t.stated[x.group] = t.stated[x.group] || x.kind == wal.KindState
+		if x.kind == wal.KindPrepare && x.bytes == 0 && b.vouches {
+			c.s.fail(FailPromise, "process %d, group %d: batch %d vouches for all its bodies, and that of "+
+				"op %d is lost", p.id, x.group, b.sequence, x.op)
+		}
 		// A quarter of a file of headers, and which of them are in doubt.
 		if most := int64(c.s.plan.shape.logFileBytes / 3); x.kind == wal.KindState && x.bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
@@ -97,8 +105,24 @@ func (c *checker) logged(p *process) {
 	}
 	if oldest := oldestFile(p.disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
+		c.doubtRecorded(p)
 		for group := range c.groups {
 			c.recorded(p, wire.GroupID(group))
+		}
+	}
+}
+
+// doubtRecorded demands that the files in which a boot has found a reason for doubt go only when
+// each group in doubt has a newer state record, which goes on with it or ends it (R15, R17).
+func (c *checker) doubtRecorded(p *process) {
+	t := &p.tape
+	if first, _ := fileNumber(t.oldest); first <= t.bootedAt {
+		return
+	}
+	for _, group := range p.groups() {
+		if _, doubted := t.doubted[group]; doubted && !t.stated[group] {
+			c.s.fail(FailPromise, "process %d, group %d: has booted in doubt, and nothing in its log "+
+				"says so any more", p.id, group)
 		}
 	}
 }
@@ -124,6 +148,7 @@ func (c *checker) recovered(p *process) {
 	}
 	c.mirrored(p)
 	c.snapshots(p)
+	c.segmentsCut(p)
 	c.withinView(p)
 	all, broken := rawLog(p.disk)
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
@@ -136,12 +161,13 @@ func (c *checker) recovered(p *process) {
 		return
 	}
 	c.kept(p)
+	c.retired(p)
 	c.doubtKept(p, all)
 	newest := all[len(all)-1]
 	p.tape = tape{
 		newest: newest, oldest: all[0].at.path, doubted: p.tape.doubted, flushed: newest.checksum,
-		flushedAt: newest.sequence,
-		next:      batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
+		flushedAt: newest.sequence, bootedAt: newest.sequence,
+		next: batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
 	}
 	c.cleared(p, p.storage.Report().Discarded)
 }
@@ -174,6 +200,37 @@ func (c *checker) snapshots(p *process) {
 				c.s.fail(FailDurableFirst, "process %d: boots, and its disk has not %s", p.id, name)
 			}
 		}
+	}
+}
+
+// segmentsCut demands that the files of a partition have nothing after a boot but what its
+// checkpoint covers (R17).
+func (c *checker) segmentsCut(p *process) {
+	for _, group := range p.groups() {
+		m, ok := p.sessions(group).Machine().(*partitionMachine)
+		if !ok || m.Segments() == nil {
+			continue
+		}
+		there := 0
+		for _, name := range segmentFiles(p.disk, group) {
+			there += len(p.disk.Contents(name, false))
+		}
+		if covered := m.Segments().Bytes(); int64(there) > covered {
+			c.s.fail(FailBoot, "process %d, group %d: boots with %d bytes in segments, and its checkpoint "+
+				"covers %d", p.id, group, there, covered)
+		}
+	}
+}
+
+// retired demands that the disk has no file after a boot which the log has let go: a power loss
+// would bring it back. Rot may hide from a boot which file it was.
+func (c *checker) retired(p *process) {
+	was := p.tape.oldest
+	if was == "" || was >= oldestFile(p.disk) {
+		return
+	}
+	if _, legible := readBatch(was, p.disk.Contents(was, true), 0); legible && !p.hurt.elsewhere {
+		c.s.fail(FailDurableFirst, "process %d: boots without %s, which its disk still has", p.id, was)
 	}
 }
 

@@ -35,6 +35,10 @@ var (
 	chorePartition = &protocol.ChangePartitions{Stream: it, Topic: it, Count: 1}
 )
 
+// unknownChore is an operation of some later release. It has to be refused as it executes, and to
+// end no process, now or when a boot executes it again (iggy#4063).
+var unknownChore = chore{"unknown", 200, func(*client) []byte { return []byte("a new form") }}
+
 // catalogueChores are all operations of the catalogue, in an order in which each succeeds. Every
 // client goes through them, and they get in one another's way.
 var catalogueChores = []chore{
@@ -44,6 +48,7 @@ var catalogueChores = []chore{
 	plain(protocol.OperationCreateGroup,
 		&protocol.CreateGroup{Stream: it, Topic: it, Name: choreName}),
 	plain(protocol.OperationJoinGroup, choreGroup),
+	unknownChore,
 	plain(protocol.OperationCreateUser,
 		&protocol.CreateUser{Name: choreName, Password: choreHash, Status: protocol.UserActive}),
 	{"create_token", protocol.OperationCreateToken, func(c *client) []byte {
@@ -114,13 +119,13 @@ func (c *client) beginChore(chores []chore, n int) bool {
 	return true
 }
 
-// endChore counts a chore that was not refused, and returns what is wrong with its result.
+// endChore counts a chore that came to what it is for, and returns what is wrong with its result.
 func (c *client) endChore(result []byte) string {
 	var r protocol.Result
 	if err := protocol.Decode(result, &r); err != nil {
 		return err.Error()
 	}
-	if len(r.Rejections) == 0 {
+	if refused := len(r.Rejections) > 0; refused == (c.chore.name == unknownChore.name) {
 		c.s.result.Chores[c.chore.name]++
 	}
 	return ""

@@ -3,6 +3,7 @@ package nodes
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -10,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -32,14 +34,16 @@ func (partitionLog) String() string { return "partition" }
 func (partitionLog) machine(p *process, w watching) statemachine.Machine {
 	return &partitionMachine{
 		Machine: partition.New(partition.Config{
-			Stream: streamOfLog, Topic: topicOfLog, Partition: partitionOfLog, PollBytes: 1 << 20,
-			Disk: p.disk,
-			Segments: segment.Config{
-				Directory: datadir.Segments(w.group), Group: w.group, SegmentBytes: segmentBytes,
-				IndexBytes: 512,
-			},
+			Stream: streamOfLog, Topic: topicOfLog, Partition: p.partitionNumber, PollBytes: 4 << 20,
+			Disk: p.disk, Segments: segmentConfig(w.group),
 		}),
-		watching: w,
+		watching: w, damaged: p.hurt.segments,
+	}
+}
+
+func segmentConfig(group wire.GroupID) segment.Config {
+	return segment.Config{
+		Directory: datadir.Segments(group), Group: group, SegmentBytes: segmentBytes, IndexBytes: 512,
 	}
 }
 
@@ -69,8 +73,11 @@ func (partitionLog) begin(c *client) {
 // beginSend asks for a message to be appended that is like no other.
 func (c *client) beginSend() {
 	o := &c.operation
-	payload := fmt.Sprintf("%d of client %d", o.Call, c.place)
-	o.Key, o.Kind, o.Input.Value = groupKey(c.group), lin.Append, lin.Text(payload)
+	payload := strconv.FormatInt(o.Call, 10) + " of client " + strconv.Itoa(c.place)
+	if most := c.s.plan.space.padding; most > 0 {
+		payload += strings.Repeat(".", c.s.chances.clients.IntN(most+1))
+	}
+	o.Key, o.Kind, o.Input.Value = c.key, lin.Append, lin.Text(payload)
 	c.model = lin.Partition
 	c.request.Operation, c.request.Body = protocol.OperationSend, sendBody(payload)
 }

@@ -33,6 +33,8 @@ type Swarm struct {
 	Undecided []uint64
 	Figures   map[string]int
 	Coverage  coverage.Table
+	// Chosen is what the seed chose, if there is only one.
+	Chosen []string
 }
 
 // Passed reports whether no seed failed.
@@ -76,6 +78,9 @@ func Sum(
 
 func (s *Swarm) add(o *Outcome) {
 	s.Seeds++
+	if s.From == s.To {
+		s.Chosen = o.Chosen
+	}
 	if o.Failure != "" {
 		s.Failures = append(s.Failures, *o)
 	}

@@ -58,7 +58,7 @@ func coresWith(name string, o sim.Options) simulator {
 
 // nodes is the simulator of whole processes on disks that fail.
 func nodes() simulator {
-	return counting(mutants.SimulatorNodes, whole.NewCoverage(true),
+	return counting(mutants.SimulatorNodes, whole.NewCoverage(true, coverageSeeds),
 		func(seed uint64) (seeds.Outcome, error) {
 			r, err := whole.Run(whole.Options{Seed: seed, Judge: judge})
 			if err != nil {

@@ -1,0 +1,103 @@
+package nodes
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	lin "github.com/viewstamp/viewstamp/linearizability"
+)
+
+// withSegments is a sound run of one partition, and a process of it that has written segments.
+func withSegments(t *testing.T) (*simulation, *process) {
+	t.Helper()
+	options, err := Options{Seed: 1, Replicas: 3, Groups: 1, Clients: 4, Calm: true}.withDefaults()
+	require.NoError(t, err)
+	s := newSimulation(options)
+	s.plan.shape.workloads[0], s.plan.shape.checkpointOps = partitionLog{}, 8
+	s.plan.atlas = atlas{}
+	require.NoError(t, s.start())
+	for range 200 {
+		s.tick()
+	}
+	require.Nil(t, s.result.Failure)
+	return s, s.processes[1]
+}
+
+// Each case spoils one thing of a sound run, and is named by what the failure has to say.
+func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
+	t.Parallel()
+	for want, spoil := range map[string]func(*simulation, *process){
+		"has other bytes than at process 0": func(s *simulation, p *process) {
+			p.rotAt(segmentFiles(p.disk, 0)[0], 100)
+			s.compareSegments(p, 0)
+		},
+		"and its checkpoint covers": func(s *simulation, p *process) {
+			p.overwrite(segmentFiles(p.disk, 0)[0], segmentBytes, []byte("a tail"))
+			s.check.segmentsCut(p)
+		},
+		"and has more": func(s *simulation, p *process) {
+			s.pollBodies[0] = pollBody(0, 1)
+			s.poll(p, 0, 0, pollMax, p.reader(), lin.LevelSerializable)
+		},
+		"has another request at place 0": func(s *simulation, _ *process) {
+			w := watching{check: &s.check}
+			w.reached(&wire.PrepareHeader{Op: wire.Op(len(s.check.groups[0].places) - 1)})
+		},
+		"executes request 1 of session 1": func(s *simulation, _ *process) {
+			w := watching{check: &s.check}
+			w.reached(&wire.PrepareHeader{Op: 999, Client: wire.ClientID{Lo: 1}, Session: 1, Request: 1})
+		},
+		"nothing in its log says so": func(s *simulation, p *process) {
+			p.tape = tape{oldest: fileName(9), bootedAt: 8, doubted: map[wire.GroupID]uint64{0: 8}}
+			s.check.doubtRecorded(p)
+		},
+		"which its disk still has": func(s *simulation, p *process) {
+			p.tape.oldest = fileName(1)
+			_ = p.disk.Rename(fileName(1), fileName(9))
+			s.check.retired(p)
+		},
+		"vouches for all its bodies": func(s *simulation, p *process) {
+			s.check.appended(p, &rawBatch{vouches: true, records: []rawRecord{{kind: wal.KindPrepare}}})
+		},
+		"a copy of its superblock says 7": func(s *simulation, p *process) {
+			newer := []superblock.GroupState{{VsrState: superblock.VsrState{View: 7}}}
+			s.check.foreseen(p, forecast{superblock: superblock.Record{Groups: newer}})
+		},
+		"has asked 5 times": func(s *simulation, p *process) {
+			for range 5 {
+				s.check.asksInVain(p, &wire.RequestPrepares{FromOp: 1}, vsr.Standing{Leads: true})
+			}
+		},
+		"acts on a commit": func(_ *simulation, p *process) {
+			p.ignores(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
+		},
+		"boots from a disk with nothing": func(_ *simulation, p *process) {
+			p.bootRuined(&ruin{name: "nothing", noticed: (*process).distrusts})
+		},
+		"refuses a disk with another version": func(_ *simulation, p *process) {
+			p.newerSuperblock()
+			p.bootRuined(&ruin{name: "another version", boots: true})
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			s, p := withSegments(t)
+			spoil(s, p)
+			require.NotNil(t, s.result.Failure)
+			require.Contains(t, s.result.Failure.Text, want)
+		})
+	}
+}
+
+func TestAnOffsetKeepsItsMessage(t *testing.T) {
+	t.Parallel()
+	s, _ := withSegments(t)
+	require.Empty(t, s.clients[0].sees(3, "one"))
+	require.Empty(t, s.clients[1].sees(3, "one"))
+	require.Equal(t, `offset 3 has "two", and had "one"`, s.clients[1].sees(3, "two"))
+}

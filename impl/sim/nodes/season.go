@@ -1,0 +1,97 @@
+package nodes
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+)
+
+// Season is a kind of run whose settings have to come together: drawn one by one they hardly would.
+type Season string
+
+// The seasons.
+const (
+	// SeasonStorm has its faults so close together that a group is without a primary half the time.
+	SeasonStorm Season = "storm"
+	// SeasonRush has a fast network, all the clients that there can be, and time between its faults:
+	// they meet full batches, large checkpoints and replicas that are far behind.
+	SeasonRush Season = "rush"
+	// SeasonCramped has many groups in a log with few files or a small index, and most
+	// of them fall idle (R17).
+	SeasonCramped Season = "cramped"
+)
+
+var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped}
+
+// String returns the name.
+func (s Season) String() string { return string(s) }
+
+// seasonOf goes by the seed itself, so that any 32 in a row have all seasons; a rush takes as long
+// as a dozen storms. Whoever names groups, clients or faults and no season gets a storm.
+func seasonOf(o *Options) Season {
+	switch {
+	case o.Calm:
+	case o.Season != "":
+		return o.Season
+	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0:
+	case o.Seed%32 == 26:
+		return SeasonRush
+	case o.Seed%8 == 5:
+		return SeasonCramped
+	}
+	return SeasonStorm
+}
+
+// rush makes room for all clients.
+func (p *plan) rush() {
+	p.gather(clientsMax)
+	s := &p.shape
+	s.keys, s.reads = clientsMax, min(s.reads, 1)
+	s.logFileBytes, s.chunkBytes = 256<<10, 64<<10
+	s.checkpointOps, s.stateEvery = 16*s.checkpointOps, 64
+	p.limits = vsr.Limits{Pipeline: 8, BatchRequests: clientsMax, Queue: clientsMax}
+}
+
+// hasten lets nothing wait for long, and keeps fewer kinds of fault, so many times as seldom: a run
+// gets far enough to fill its log. The weather stays as it was drawn.
+func (p *plan) hasten(random random, seldom int) {
+	s := &p.shape
+	s.packetMin, s.packetMean, s.laneTicks, s.doneTicks, s.thinkTicks = 1, 0, 1, 1, 1
+	s.restartTicks, s.linkCapacity = min(s.restartTicks, 100), 64
+	for i := range features {
+		r, f := &p.rates, &features[i]
+		rate, stays := f.rate(r), random.chance(1, 3) || slices.Contains(always, f.name)
+		switch cramped := p.season == SeasonCramped; {
+		case rate == &r.partition || rate == &r.clog || rate == &r.filter:
+		case cramped && (rate == &r.kill || rate == &r.powerLoss): // Boots show what went too early.
+			*rate = 2 * f.base
+		case cramped && (rate == &r.crashInMove || rate == &r.crashWhenFull):
+			*rate = f.base << random.between(1, f.doublings)
+		case stays || cramped && f.late:
+			*rate = (*rate + seldom - 1) / seldom
+		default:
+			*rate = 0
+		}
+	}
+}
+
+// cramp leaves two groups busy in a small log, beside others that keep its oldest file.
+func (p *plan) cramp(random random) {
+	s, shape, groups := &p.space, &p.shape, len(p.shape.policies)
+	shape.logFiles, shape.logFileBytes = max(4, 2+groups/4), 32<<10
+	shape.clients, shape.capacity, shape.reads = groups, 16, min(shape.reads, 2)
+	p.limits.Pipeline = min(p.limits.Pipeline, 2)
+	s.idleFrom, s.cutOff, s.records, s.removal = 2, true, 0, 0
+	switch random.pick(0, 1, 1, 1, 2, 3, 3, 3) {
+	case 0: // They have never had a record.
+		s.idleAt = 1
+	case 1: // They have filled the oldest file before the two begin; the index is full first.
+		s.idleAt, s.stagger, s.records = 20, random.between(3, 8), 64+6*groups
+		shape.logFiles, shape.logFileBytes, shape.checkpointOps = 16, 256<<10, -1
+	case 2: // No group is busy: the state records of boots fill the index.
+		s.idleFrom, s.idleAt, s.cutOff, s.records = 0, 1, false, max(48, 6*groups)
+		shape.logFileBytes, p.rates.kill = 256<<10, 80
+	default: // Their state records are more than the reserve holds.
+		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.chance(1, 2), random.pick(0, 12)
+	}
+}

@@ -1,0 +1,47 @@
+package nodes_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+)
+
+// Shrinking stays in the season of its failure by this.
+func TestASeasonLeavesWhatWasAskedFor(t *testing.T) {
+	t.Parallel()
+	for _, season := range []nodes.Season{nodes.SeasonRush, nodes.SeasonCramped} {
+		for groups := 1; groups <= 4; groups++ {
+			r := run(t, nodes.Options{
+				Seed: uint64(groups), Ticks: 200, Season: season, Groups: groups, Clients: 2,
+				Only: []string{"kill"}, Scripted: true,
+			})
+			require.True(t, r.Passed, r.String())
+			assert.Equal(t, []int{groups, 2}, []int{r.Chosen.Groups, r.Chosen.Clients})
+			assert.Subset(t, []string{"kill"}, r.Chosen.Faults)
+			again, err := nodes.ParseScenario("it", r.Scenario())
+			require.NoError(t, err)
+			assert.Equal(t, r.Digest, run(t, again).Digest)
+		}
+	}
+}
+
+func TestWhatIsSeldomIsDemandedOfManySeeds(t *testing.T) {
+	t.Parallel()
+	assert.NotContains(t, nodes.NewCoverage(true, nodes.SeldomSeeds-1).Missing(), "discard/orphaned")
+	assert.Contains(t, nodes.NewCoverage(true, nodes.SeldomSeeds).Missing(), "discard/orphaned")
+}
+
+// iggy#4063: an op that no replica knows is refused by all alike, also when boots execute it again.
+func TestAnOperationOfALaterReleaseEndsNoProcess(t *testing.T) {
+	t.Parallel()
+	r := run(t, nodes.Options{
+		Seed: 1, Replicas: 3, Groups: 2, Clients: 8, Scripted: true,
+		Faults: []nodes.Fault{{Tick: 1400, Kind: "kill_all"}},
+	})
+	require.True(t, r.Passed, r.String())
+	assert.Positive(t, r.Chores["unknown"])
+	assert.Equal(t, 3, r.Crashes)
+}

@@ -184,6 +184,24 @@ func TestMeshRefusesStrangers(t *testing.T) {
 	}
 }
 
+// iggy#4063: a release in which an op means something else has another version, and does not join.
+func TestMeshRefusesAnotherVersion(t *testing.T) {
+	t.Parallel()
+	peers := openPeers(t, 2, nil)
+	for magic, want := range map[string]transport.Verdict{
+		"vsmesh\x00\x02": transport.VerdictMagic,
+		"vsmesh\x00\x01": transport.VerdictCluster, // The control: it gets as far as its name.
+	} {
+		conn := dial(t, peers[1].address)
+		_, err := conn.Write(append([]byte(magic), make([]byte, 56)...))
+		require.NoError(t, err)
+		var verdict [1]byte
+		_, err = io.ReadFull(conn, verdict[:])
+		require.NoError(t, err)
+		assert.Equal(t, want, transport.Verdict(verdict[0]))
+	}
+}
+
 // What a handshake was can be said again, but it proves nothing: the listener's nonce is new.
 func TestMeshRefusesAReplayedHandshake(t *testing.T) {
 	t.Parallel()

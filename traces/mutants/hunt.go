@@ -73,8 +73,9 @@ type Seeds struct {
 // Uncovered begins a failure that is of no single seed, but of all up to one.
 const Uncovered = "coverage: no seed has seen "
 
-// huntMax bounds the time of one hunt, the build left out.
-const huntMax = 10 * time.Minute
+// huntMax bounds the time of one hunt, the build left out: 2,000 seeds of three simulators can take
+// more than ten minutes on a busy core.
+const huntMax = 30 * time.Minute
 
 // hunter is the program that is built with a mutant: a package of this tree.
 const hunter = "./traces/mutants/seeds"

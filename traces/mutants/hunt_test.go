@@ -137,9 +137,6 @@ func TestTheTableOfTheSwarmKeepsWhatWasHunted(t *testing.T) {
 	require.ErrorContains(t, err, "a has 2 cells, expected 7")
 }
 
-// openMax bounds the mutants that are open: it may only fall.
-const openMax = 9
-
 func TestAMutantConcernsWhatItsRulesAreAbout(t *testing.T) {
 	t.Parallel()
 	p := mutant(t)
@@ -175,7 +172,7 @@ func TestTheTableOfTheSwarmIsThatOfThePatches(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, SwarmTable(patches, hunted), string(text),
 		"write it anew: go run ./cmd/viewstamp check --code-mutants --by-swarm --write-table")
-	require.LessOrEqual(t, len(Open(patches, hunted)), openMax, "hunt what is new with 2,000 seeds")
+	require.Empty(t, Open(patches, hunted), "hunt what is new with 2,000 seeds")
 	for _, p := range patches {
 		require.False(t, hunted[p.Name].Failure != "" && p.Unseen != "",
 			"%s is found, its patch says %q", p.Name, p.Unseen)

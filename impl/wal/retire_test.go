@@ -17,11 +17,8 @@ func TestAReleasedFileDoesNotComeBack(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(24) {
 		disk := memdisk.New(seed)
-		l, _ := open(t, disk, 1)
-		head := fillFiles(t, disk, l, 6)
-		store(t, l, state(1, head, false))
+		l, covered := releasable(t, disk, 6)
 		failNth(disk, memdisk.OperationSyncDir, 1+seed%4, false) // Later files are too many spares.
-		covered := map[wire.GroupID]wire.Op{1: head}
 		_, err := l.Release(covered)
 		require.ErrorIs(t, err, errDisk)
 		disk.Kill()
@@ -33,6 +30,14 @@ func TestAReleasedFileDoesNotComeBack(t *testing.T) {
 		_, report := open(t, disk, 3)
 		require.False(t, report.Damaged, "seed %d: %s", seed, report)
 	}
+}
+
+// releasable returns a log of so many files, and checkpoints by which all but the last may go.
+func releasable(t *testing.T, disk *memdisk.Disk, files int) (*wal.Log, map[wire.GroupID]wire.Op) {
+	l, _ := open(t, disk, 1)
+	head := fillFiles(t, disk, l, files)
+	store(t, l, state(1, head, false))
+	return l, map[wire.GroupID]wire.Op{1: head}
 }
 
 // failNth lets an operation of a kind fail, the n-th from now, after its effect or instead of it.
@@ -54,11 +59,9 @@ func TestOnlyTheLastFileIsRetiredAgain(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(40) {
 		disk := memdisk.New(seed)
-		l, _ := open(t, disk, 1)
-		head := fillFiles(t, disk, l, 7)
-		store(t, l, state(1, head, false))
+		l, covered := releasable(t, disk, 7)
 		failNth(disk, memdisk.OperationRename, 4, true)
-		_, err := l.Release(map[wire.GroupID]wire.Op{1: head})
+		_, err := l.Release(covered)
 		require.ErrorIs(t, err, errDisk)
 		disk.PowerLoss(nil)
 		failNth(disk, memdisk.OperationRename, 1, true)

@@ -361,17 +361,21 @@ Boot(r) ==
   /\ Gc(votes)
 
 \* Restart(r): the process is killed and finds everything that it had written: its log
-\* stays trusted if it was.  The mutant takes a rotten last record for a torn tail.
-\* VRR 4.3; R15.  Go: model/merge Restart.
+\* stays trusted if it was.  One mutant takes a rotten last record for a torn tail; the
+\* other ends the log below any, and its doubt does not help when all logs are short.
+\* VRR 4.3; R14, R15.  Go: model/merge Restart.
 Restart(r) ==
   /\ count.restart < MaxRestart /\ status[r] # "wiped"
   /\ count' = [count EXCEPT !.restart = @ + 1]
   /\ LET n == Len(headers[r])
          cut == Bug("cut_rotten_tail") /\ n > adopted[r] /\ bodies[r][n] = "faulty"
-         left == IF cut THEN n - 1 ELSE n
+         rotten == { i \in adopted[r]+1..n :
+                       Bug("log_ends_below_rot") /\ bodies[r][i] = "faulty" }
+         left == IF cut THEN n - 1 ELSE Max({ i \in 0..n : \A j \in rotten : i < j })
      IN /\ headers' = [headers EXCEPT ![r] = SubSeq(@, 1, left)]
         /\ bodies' = [bodies EXCEPT ![r] = SubSeq(@, 1, left)]
-  /\ trusted' = [trusted EXCEPT ![r] = @ \/ Bug("restart_clears_doubt")]
+        /\ trusted' = [trusted EXCEPT ![r] =
+                         (@ /\ rotten = {}) \/ Bug("restart_clears_doubt")]
   /\ Boot(r)
 
 \* PowerLoss(r, c): the log comes back untrusted.  Bodies above c are gone, and headers
@@ -439,8 +443,8 @@ TypeOK ==
   /\ \A v \in Views \ started : view_log[v] = <<>> /\ start_head[v] = 0
 
 \* What was committed is in the log of each view that starts later.
-\* Broken by most mutants; drop_without_nacks, untrusted_counts, nack_faulty and
-\* last_resort_ignores_faulty first.
+\* Broken by most mutants; drop_without_nacks, untrusted_counts, nack_faulty,
+\* log_ends_below_rot and last_resort_ignores_faulty first.
 CommittedKept ==
   \A c \in committed : \A v \in started : v >= c[3] => InLog(view_log[v], c[1], c[2])
 

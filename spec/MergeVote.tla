@@ -53,6 +53,7 @@ BugNames ==
     "start_with_rotten_body",     \* R13: it does not look again at what it had fetched
     "displaced_is_stored",        \* R13: a body that gave way to a fetched one still proves
     "cut_rotten_tail",            \* R14: a rotten last record is cut as a torn tail
+    "log_ends_below_rot",         \* R14: a log ends, in doubt, below a body that rotted
     "untrusted_nacks",            \* R15: an untrusted log nacks
     "untrusted_counts",           \* R15: its vote makes up a quorum
     "lost_is_hollow",             \* R15: a body not found at boot never came

@@ -54,6 +54,12 @@ func (m *machine) restart(s *State, r uint8, yield yielder) {
 	if n := x.Log.Length; m.bug.cutRottenTail && n > x.Adopted && x.Log.Bodies[n-1] == Faulty {
 		x.Log.cut(n - 1)
 	}
+	for i := x.Adopted; m.bug.logEndsBelowRot && i < x.Log.Length; i++ {
+		if x.Log.Bodies[i] == Faulty {
+			x.Log.cut(i)
+			x.Trusted = false
+		}
+	}
 	x.Trusted = x.Trusted || m.bug.restartClearsDoubt
 	m.boot(&next, r)
 	yield(Action{Kind: Restart, Replica: r}, next)

@@ -60,6 +60,8 @@ const (
 	DisplacedIsStored Bug = "displaced_is_stored"
 	// CutRottenTail (R14): a rotten last record is cut as a torn tail. Breaks CommittedKept.
 	CutRottenTail Bug = "cut_rotten_tail"
+	// LogEndsBelowRot (R14): a log ends, in doubt, below a body that rotted. Breaks CommittedKept.
+	LogEndsBelowRot Bug = "log_ends_below_rot"
 	// UntrustedNacks (R15): an untrusted log nacks. Breaks NackTrue and CommittedKept.
 	UntrustedNacks Bug = "untrusted_nacks"
 	// UntrustedCounts (R15): its vote makes up a quorum. Breaks CommittedKept.
@@ -101,7 +103,8 @@ func Bugs() []Bug {
 		DropBelowCommit, DropWithoutNacks, NackQuorumMinusOne, NoLastResort,
 		LastResortWhenPersisted, LastResortIgnoresFaulty, RedoForgetsFetched, MergeNotRedone,
 		MergeKeptOverViews, PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody,
-		DisplacedIsStored, CutRottenTail, UntrustedNacks, UntrustedCounts, LostIsHollow,
+		DisplacedIsStored, CutRottenTail, LogEndsBelowRot,
+		UntrustedNacks, UntrustedCounts, LostIsHollow,
 		AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase, HollowOutlivesRestart,
 		AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes, WipedAnyView,
 		WipedIsTrusted,
@@ -133,6 +136,7 @@ type bugSwitches struct {
 	startBeforeRepair       bool
 	startWithRottenBody     bool
 	displacedIsStored       bool
+	logEndsBelowRot         bool
 	cutRottenTail           bool
 	untrustedNacks          bool
 	untrustedCounts         bool
@@ -176,6 +180,7 @@ func switches(bugs []Bug) bugSwitches {
 		StartWithRottenBody:     &s.startWithRottenBody,
 		DisplacedIsStored:       &s.displacedIsStored,
 		CutRottenTail:           &s.cutRottenTail,
+		LogEndsBelowRot:         &s.logEndsBelowRot,
 		UntrustedNacks:          &s.untrustedNacks,
 		UntrustedCounts:         &s.untrustedCounts,
 		LostIsHollow:            &s.lostIsHollow,

@@ -31,10 +31,10 @@ func newAdopter(l *Log, report *Report, files int) *adopter {
 	return a
 }
 
-// take hands over a batch. Of its content only state records are needed later.
+// take hands over a batch. Of its content only state records and what is damaged are needed later.
 func (a *adopter) take(c cell) {
 	isState := func(x indexed) bool { return x.Kind == KindState }
-	if slices.ContainsFunc(c.records, isState) {
+	if c.absent != nil || slices.ContainsFunc(c.records, isState) {
 		c.body = slices.Clone(c.body)
 	} else {
 		c.body = nil

@@ -30,8 +30,8 @@
 //   - The two indexes of a batch never share a sector.
 //   - A file is released only if of each group in it a newer state record is flushed, and
 //     all its ops lie at or below the group's checkpoint or have a flushed copy behind it.
-//   - A file that was released does not come back, though the flush of its directory failed: the
-//     next boot renames it again.
+//   - A file that was released or dropped does not come back, though the flush of its directory
+//     failed: the next boot renames it again.
 //   - What never commits does not fill it: [Log.Move] copies what keeps the oldest file, and
 //     neither that nor the state records which the file waits for are refused by a bound.
 //   - Two spare files stand by when prepares find no room, if the disk ever had it for them:
@@ -56,8 +56,9 @@
 // # Files
 //
 // SEQUENCE.wal holds the batches from that sequence on (16 hexadecimal digits), NUMBER.spare
-// nothing that counts, new.tmp is a spare in the making. All have the same size and are
-// written full of zeros when they are made. The lowest name says where the log begins.
+// nothing that counts, new.tmp is a spare in the making, SEQUENCE.dropped a file that a boot is
+// removing. All have the same size and are written full of zeros when they are made. The lowest
+// name says where the log begins.
 //
 // # Batch
 //

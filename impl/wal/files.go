@@ -42,8 +42,11 @@ func spareName(n uint64) string { return fmt.Sprintf("%016x%s", n, suffixSpare) 
 // parseName reads the number of a live or spare file.
 func parseName(name, suffix string) (uint64, bool) {
 	digits, found := strings.CutSuffix(name, suffix)
+	if !found || len(digits) != 16 || digits != strings.ToLower(digits) {
+		return 0, false
+	}
 	n, err := strconv.ParseUint(digits, 16, 64)
-	return n, found && err == nil && digits == fmt.Sprintf("%016x", n) // not in capitals
+	return n, err == nil
 }
 
 // roll goes on in the next file. All that was written is flushed first, so that a flush
@@ -210,6 +213,9 @@ func (l *Log) forgetOldest() *file {
 	for i := range oldest.bodies {
 		b := &oldest.bodies[i]
 		l.index.remove(b.group, b.id.Op, position{oldest.number, uint32(i)})
+	}
+	if l.index.ops > l.records { // RecordsMax would bound nothing.
+		panic(fmt.Sprintf("wal: the index has %d ops for %d records", l.index.ops, l.records))
 	}
 	return oldest
 }

@@ -14,6 +14,7 @@ const pageOps = 64
 // to the oldest. What lies in a released file ends it.
 type index struct {
 	pages map[pageKey]*page
+	ops   int // That have a body.
 	// last is the page that was added to last, and of which key.
 	last    *page
 	lastKey pageKey
@@ -62,6 +63,7 @@ func (x *index) add(group wire.GroupID, op wire.Op, at position) (older position
 	older = x.last.newest[op%pageOps]
 	if older.isZero() {
 		x.last.used++
+		x.ops++
 	}
 	x.last.newest[op%pageOps] = at
 	return older
@@ -76,6 +78,7 @@ func (x *index) remove(group wire.GroupID, op wire.Op, at position) {
 	}
 	p.newest[op%pageOps] = position{}
 	p.used--
+	x.ops--
 	if p.used == 0 {
 		delete(x.pages, k)
 		x.last = nil

@@ -31,9 +31,9 @@ func TestIndexFindsWhatAMapOfIdentitiesFinds(t *testing.T) {
 			"hold": func(t *rapid.T) {
 				k, f := keys.Draw(t, "key"), l.files[len(l.files)-1]
 				stored[k] = position{f.number, uint32(len(f.bodies))}
-				l.holdBody(f, &indexed{Head: Head{
+				l.hold(f, header{}, []indexed{{Head: Head{
 					Kind: KindPrepare, Group: k.group, Op: k.id.Op, Checksum: k.id.Checksum,
-				}}, 0)
+				}}}, nil)
 			},
 			"roll": func(*rapid.T) { l.addFile(nil, 1) },
 			"release": func(t *rapid.T) {

@@ -48,10 +48,11 @@ func Open(disk storage.Disk, config Config) (*Log, Report, error) {
 }
 
 func (l *Log) open(report *Report) error {
-	live, spares, err := l.names()
+	found, err := l.names()
 	if err != nil {
 		return err
 	}
+	live := found.live
 	s := &scanner{}
 	defer s.reader.giveBack()
 	for _, first := range live {
@@ -82,7 +83,10 @@ func (l *Log) open(report *Report) error {
 		last.kernel == l.config.Kernel
 	l.newest, l.offset = header{sequence: s.next - 1, checksum: last.checksum}, s.end.offset
 	l.markRestarts(s.cells)
-	return l.settle(s, live, spares)
+	if err := l.dropAgain(found); err != nil {
+		return err
+	}
+	return l.settle(s, live, found.spares)
 }
 
 // markRestarts marks the files with the last batch before a restart of the kernel. That batch is
@@ -97,25 +101,34 @@ func (l *Log) markRestarts(cells []*cell) {
 	}
 }
 
+// listing is what the directory has, each kind in order.
+type listing struct {
+	live, dropped []Sequence
+	spares        []string
+}
+
 // names lists the directory. Whatever is not the log's is refused.
-func (l *Log) names() (live []Sequence, spares []string, err error) {
+func (l *Log) names() (found listing, err error) {
 	names, err := l.disk.List(l.config.Directory)
 	if err != nil {
-		return nil, nil, err
+		return listing{}, err
 	}
 	for _, name := range names {
 		if first, ok := parseName(name, suffixLive); ok && first > 0 {
-			live = append(live, Sequence(first))
+			found.live = append(found.live, Sequence(first))
 		} else if n, ok := parseName(name, suffixSpare); ok {
-			spares = append(spares, name)
+			found.spares = append(found.spares, name)
 			l.spareNext = max(l.spareNext, n+1)
+		} else if first, ok := parseName(name, suffixDropped); ok && first > 0 {
+			found.dropped = append(found.dropped, Sequence(first))
 		} else if name != nameTemporary {
-			return nil, nil, fmt.Errorf("%s is no file of a log, expected SEQUENCE%s, NUMBER%s or %s",
+			return listing{}, fmt.Errorf("%s is no file of a log, expected SEQUENCE%s, NUMBER%s or %s",
 				l.path(name), suffixLive, suffixSpare, nameTemporary)
 		}
 	}
-	slices.Sort(live)
-	return live, spares, nil
+	slices.Sort(found.live)
+	slices.Sort(found.dropped)
+	return found, nil
 }
 
 // adopt takes a batch that the scan has found into index and report.
@@ -136,6 +149,8 @@ func (l *Log) adopt(c cell, report *Report) {
 		if x.Kind == KindState {
 			r.Body = slices.Clone(c.body[at : at+int(x.size)])
 			report.recorded[x.Group], report.settled[x.Group] = x.InDoubt, true
+		} else if !r.Present {
+			r.Remains = slices.Clone(c.body[at:][:min(x.size, wire.HeaderBytes)])
 		}
 		report.Records = append(report.Records, r)
 		at += int(x.size)
@@ -209,11 +224,11 @@ var ErrGone = errors.New("the write-ahead log is gone, with what this replica ac
 // Errors: [ErrGone]; those of [Open] for files that are not the log's; the disk's.
 func Begun(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	live, _, err := l.names()
+	found, err := l.names()
 	if err != nil {
 		return fmt.Errorf("look for the log: %w", err)
 	}
-	if len(live) == 0 {
+	if len(found.live) == 0 {
 		return ErrGone
 	}
 	return nil
@@ -228,14 +243,14 @@ func RemoveSpares(disk storage.Disk, directory string) error {
 		return err
 	}
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	live, spares, err := l.names()
+	found, err := l.names()
 	if err != nil {
 		return err
 	}
-	if len(live)+len(spares) == 0 { // There may be no directory yet.
+	if len(found.live)+len(found.spares) == 0 { // There may be no directory yet.
 		return nil
 	}
-	if err := l.removeSpares(live, spares); err != nil {
+	if err := l.removeSpares(found.live, found.spares); err != nil {
 		return fmt.Errorf("remove spares of log: %w", err)
 	}
 	return nil
@@ -320,18 +335,6 @@ func (l *Log) clearRest(s *scanner) error {
 		}
 	}
 	return f.Sync()
-}
-
-// drop removes a file that was cut off. It is not used again: what lies in it would look as
-// if it belonged there, should the file get the same name.
-func (l *Log) drop(f *file) error {
-	if err := f.Close(); err != nil {
-		return err
-	}
-	if err := l.disk.Remove(l.path(liveName(f.first))); err != nil {
-		return err
-	}
-	return l.disk.SyncDir(l.config.Directory)
 }
 
 // fillSpares makes the spares that a roll wants to find. A full disk can wait.

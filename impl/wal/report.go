@@ -84,6 +84,9 @@ type Recovered struct {
 	Present bool
 	// Body is a state record's.
 	Body []byte
+	// Remains are the first bytes of a prepare that is not Present, at most wire.HeaderBytes, as they
+	// lie there: nothing here vouches for them.
+	Remains []byte
 }
 
 // Report says what [Open] found.

@@ -2,8 +2,10 @@ package wal_test
 
 import (
 	"errors"
+	"path"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -92,5 +94,62 @@ func TestAFileWithoutABatchDoesNotComeBack(t *testing.T) {
 		disk.PowerLoss(memdisk.Nothing)
 		_, report := open(t, disk, 4)
 		require.False(t, report.Damaged, "seed %d: %s", seed, report)
+	}
+}
+
+// The two reasons for which a boot removes a last file without a batch.
+func cutFirstFile(disk *memdisk.Disk) {
+	_ = disk.Tear(path.Join(config(1).Directory, "0000000000000001.wal"), 1024)
+}
+func leaveNoRoom(disk *memdisk.Disk) { disk.Limit(2 * config(1).FileBytes) }
+
+// dropping returns a log whose boot before has died of a flush of the directory in such a removal,
+// the first or the second.
+func dropping(t *testing.T, disk *memdisk.Disk, reason func(*memdisk.Disk), flush uint64) *wal.Log {
+	l, _ := open(t, disk, 1)
+	store(t, l, prepare(2, 1, 10))
+	store(t, l, prepare(2, 2, 10))
+	failNth(disk, memdisk.OperationSyncDir, 1, true)
+	_, err := l.Append(prepare(1, 1, 15_500))
+	require.ErrorIs(t, err, errDisk)
+	disk.Kill()
+	reason(disk)
+	failNth(disk, memdisk.OperationSyncDir, 2+flush, false)
+	_, _, err = wal.Open(disk, config(2))
+	require.ErrorIs(t, err, errDisk)
+	disk.Kill()
+	disk.Limit(0)
+	l, _ = open(t, disk, 3)
+	return l
+}
+
+func TestADroppedFileDoesNotComeBack(t *testing.T) {
+	t.Parallel()
+	for i, reason := range []func(*memdisk.Disk){cutFirstFile, leaveNoRoom} {
+		for seed := range uint64(40) {
+			disk := memdisk.New(seed)
+			fillFiles(t, disk, dropping(t, disk, reason, 1+seed%2), 4)
+			disk.PowerLoss(memdisk.Nothing)
+			_, report := open(t, disk, 4)
+			assert.False(t, report.Damaged, "reason %d, seed %d: %s", i, seed, report)
+		}
+	}
+}
+
+// A power loss brings back the other name of the file, and the boot dies after its first rename.
+func TestAFileThatTheLogHasPassedIsNotDroppedAgain(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		disk := memdisk.New(seed)
+		l := dropping(t, disk, cutFirstFile, 2)
+		store(t, l, prepare(2, 1, 10))
+		store(t, l, prepare(2, 2, 10))
+		disk.PowerLoss(memdisk.Nothing)
+		failNth(disk, memdisk.OperationRename, 1, true)
+		_, _, err := wal.Open(disk, config(4))
+		require.ErrorIs(t, err, errDisk)
+		names, err := disk.List(config(1).Directory)
+		require.NoError(t, err)
+		assert.NotContains(t, names, "0000000000000004.wal", "seed %d", seed)
 	}
 }

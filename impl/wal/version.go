@@ -57,11 +57,11 @@ func otherVersion(b []byte) (version byte, found bool) {
 // Errors: a file that is not the log's; [*VersionError]; else the disk's.
 func Check(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	live, _, err := l.names()
+	found, err := l.names()
 	if err != nil {
 		return fmt.Errorf("check log: %w", err)
 	}
-	for _, first := range live {
+	for _, first := range found.live {
 		if err := l.checkVersion(first); err != nil {
 			return fmt.Errorf("check log: %w", err)
 		}

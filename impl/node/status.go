@@ -42,6 +42,8 @@ type GroupStatus struct {
 	CommitMax wire.Op        `json:"commit_max"`
 	// Stop is why the commit walk stands where it does (R5).
 	Stop string `json:"stop"`
+	// Lacks is an op without which this new primary cannot start its view (R13).
+	Lacks wire.Op `json:"lacks_op,omitempty"`
 	// Untrusted says that the log may lack what this replica acknowledged (R15).
 	Untrusted bool `json:"untrusted"`
 	// Wiped says that the replica has lost its disk and takes no part in any quorum yet; it has
@@ -125,7 +127,7 @@ func (g *group) status() GroupStatus {
 		CommitMin: standing.CommitMin, CommitMax: standing.CommitMax,
 		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: len(g.waiting),
 		Wiped: standing.Wiped, Withheld: g.host.Refused(vsr.RefuseWiped),
-		Executed: counters.Executed, Discarded: g.host.Discarded(),
+		Executed: counters.Executed, Discarded: g.host.Discarded(), Lacks: g.host.Lacks(),
 		refused: make(map[replica.Refusal]uint64),
 	}
 	for _, r := range replica.Refusals() {

@@ -106,7 +106,7 @@ type Host struct {
 	readers   readers
 	// answers are those of the op that was executed last.
 	answers []clienttable.Answer
-	// results and encoded are memory of those of a batch. A reply takes the second along.
+	// results and encoded are memory of those of a batch.
 	results []vsr.RequestResult
 	encoded []byte
 
@@ -245,6 +245,9 @@ func (h *Host) Wiped() bool { return h.core.Wiped() }
 
 // Stop is [vsr.Standing].Stop.
 func (h *Host) Stop() vsr.StopReason { return h.core.Stop() }
+
+// Lacks is [vsr.Replica.Lacks].
+func (h *Host) Lacks() wire.Op { return h.core.Lacks() }
 
 // State returns the projection of the replica that traces show.
 func (h *Host) State() vsr.State { return h.core.State() }

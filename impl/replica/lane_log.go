@@ -18,6 +18,10 @@ const batchBytesMax = 4 << 20
 // retryTicks is how often prepares that found the log full are tried again.
 const retryTicks = 16
 
+// RestTicks is how long a log has got nothing when it notes that its last prepares are flushed
+// ([wal.Log.Vouch]).
+const RestTicks = 100
+
 // logLane is the queue of the write-ahead log. What a host does for a request takes no lock of it:
 // it is one for all groups.
 type logLane struct {
@@ -40,6 +44,8 @@ type logLane struct {
 	flushDue bool
 	// unflushedBytes were appended and not flushed, for so many ticks.
 	unflushedBytes, ticks int
+	// unvouched says that a prepare was appended since the log has rested.
+	unvouched bool
 	// room says that the superblock found none on the disk, releasing that a checkpoint or a
 	// state record may let files go.
 	room, releasing bool
@@ -65,7 +71,7 @@ type asked struct {
 	before *asked
 }
 
-// submit asks for jobs, and wakes nobody: see [Storage.Wake].
+// submit takes over jobs, and wakes nobody: see [Storage.Wake].
 func (l *logLane) submit(jobs ...logJob) {
 	next := &asked{jobs: jobs}
 	for {
@@ -78,17 +84,18 @@ func (l *logLane) submit(jobs ...logJob) {
 
 // collect takes over what was asked for, oldest first. The caller holds the lock.
 func (l *logLane) collect() {
-	var calls [][]logJob
-	for a := l.asked.Swap(nil); a != nil; a = a.before {
-		calls = append(calls, a.jobs)
+	newest, count := l.asked.Swap(nil), 0
+	if newest != nil && newest.before == nil && len(l.jobs) == 0 {
+		l.jobs = newest.jobs
+		return
 	}
-	count := 0
-	for _, jobs := range calls {
-		count += len(jobs)
+	for a := newest; a != nil; a = a.before {
+		count += len(a.jobs)
 	}
-	l.jobs = slices.Grow(l.jobs, count)
-	for _, jobs := range slices.Backward(calls) {
-		l.jobs = append(l.jobs, jobs...)
+	end := len(l.jobs) + count
+	l.jobs = slices.Grow(l.jobs, count)[:end]
+	for a := newest; a != nil; a = a.before {
+		end -= copy(l.jobs[end-len(a.jobs):], a.jobs)
 	}
 }
 
@@ -98,9 +105,12 @@ func (l *logLane) ready() bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.jobs) > 0 || len(l.flushing) > 0 || l.flushDue ||
+	return len(l.jobs) > 0 || len(l.flushing) > 0 || l.flushDue || l.rests() ||
 		l.room || l.releasing || l.broken != nil || l.retry && len(l.held) > 0
 }
+
+// rests says that it is time to vouch. The caller holds the lock.
+func (l *logLane) rests() bool { return l.unvouched && l.ticks >= RestTicks }
 
 func (l *logLane) tick(bounds wal.Bounds) {
 	l.mu.Lock()
@@ -112,7 +122,7 @@ func (l *logLane) tick(bounds wal.Bounds) {
 	if len(l.held) > 0 && l.ticks%retryTicks == 0 {
 		l.retry = true
 	}
-	if l.flushDue || l.retry {
+	if l.flushDue || l.retry || l.rests() {
 		signal(l.wake)
 	}
 }
@@ -144,7 +154,7 @@ func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
 }
 
 // workLog does one thing: flush what was appended, or let go of what checkpoints cover, or make
-// room, or append what waits. A flush is one for all that was appended before it.
+// room, or vouch, or append what waits. A flush is one for all that was appended before it.
 func (s *Storage) workLog() ([]Completion, error) {
 	s.logMu.Lock()
 	defer s.logMu.Unlock()
@@ -158,7 +168,7 @@ func (s *Storage) workLog() ([]Completion, error) {
 	default:
 		l.room = false
 	}
-	broken := l.broken
+	broken, rests := l.broken, l.rests()
 	l.mu.Unlock()
 	switch {
 	case broken != nil:
@@ -169,8 +179,19 @@ func (s *Storage) workLog() ([]Completion, error) {
 		return nil, s.releaseLog()
 	case room:
 		return nil, s.makeRoom()
+	case rests:
+		return nil, s.vouch()
 	}
 	return s.appendLog()
+}
+
+// vouch ends a log that rests with a batch that a boot can do without. Its flush is the next thing.
+func (s *Storage) vouch() error {
+	l := &s.logLane
+	l.mu.Lock()
+	l.unvouched, l.flushDue = false, true
+	l.mu.Unlock()
+	return s.log.Vouch()
 }
 
 func (s *Storage) flushLog() ([]Completion, error) {
@@ -250,6 +271,7 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	l.batches++
 	l.flushing = slices.Grow(l.flushing, len(appended)-len(done))
 	for _, job := range appended {
+		l.unvouched = l.unvouched || job.record.Kind == wal.KindPrepare
 		if job.durable && !s.options.Defects.Has(DefectReportBeforeFlush) {
 			l.flushing = append(l.flushing, job)
 		}

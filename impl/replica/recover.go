@@ -158,6 +158,7 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 			newest = i
 		}
 	}
+	var behind vsr.Recovered
 	for i := range records {
 		record := &records[i]
 		switch {
@@ -169,18 +170,14 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 			}
 			r.Place(&state)
 			r.Wiped = record.InDoubt && state.LogView == 0 && string(record.Body) == emptyState
-		case !record.Present:
-			r.Faulty = append(r.Faulty, record.ID())
-		case record.Fill || i < newest:
-			r.Stored = append(r.Stored, record.ID())
-		default:
-			placed, err := s.place(r, c.Group, record)
-			if err != nil {
+		case !record.Fill && i >= newest:
+			if err := s.place(b, &behind, c, record); err != nil {
 				return err
 			}
-			if !placed {
-				b.Discarded++
-			}
+		case record.Present:
+			r.Stored = append(r.Stored, record.ID())
+		default:
+			r.Faulty = append(r.Faulty, record.ID())
 		}
 	}
 	for i := newest; i < len(records); i++ {
@@ -258,22 +255,25 @@ func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered) error {
 }
 
 // place puts a prepare at the head of the log if it belongs there.
-func (s *Storage) place(r *vsr.Recovered, group wire.GroupID, record *wal.Recovered) (bool, error) {
-	p, err := s.Read(group, record.ID())
-	if err != nil {
-		if errors.Is(err, wal.ErrDamaged) { // since the log was opened
-			r.Faulty = append(r.Faulty, record.ID())
-			return false, nil
-		}
-		return false, fmt.Errorf("replay log: %w", err)
+func (s *Storage) place(
+	b *Boot, behind *vsr.Recovered, c GroupConfig, record *wal.Recovered,
+) error {
+	r := &b.Recovered
+	h, err := s.headerOf(r, record)
+	if h == nil || r.Extend(record.LogView, h) {
+		return err
 	}
-	h := p.Header
-	r.Stored = append(r.Stored, h.ID())
-	return r.Extend(record.LogView, &h), nil
+	b.Discarded++
+	// Under the policy replicated a power loss may take a committed op from all: no hole must wait for
+	// it.
+	kept := c.Policy != vsr.PolicyReplicated || s.report.Flushed(record)
+	if record.LogView == r.LogView && kept {
+		b.resume(behind, h)
+	}
+	return nil
 }
 
-// inLog keeps the identities that the log has a header of. A prepare whose record is rotten
-// took its header along: the log ends below it, in doubt, and peers have what is missing.
+// inLog keeps the identities that the log has a header of.
 func inLog(r *vsr.Recovered, ids []wire.PrepareID) []wire.PrepareID {
 	return slices.DeleteFunc(ids, func(id wire.PrepareID) bool {
 		return id.Op <= r.Base.Op || !r.InLog(id)

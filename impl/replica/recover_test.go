@@ -156,7 +156,7 @@ func (p *process) batchOf(long int) (batch memdisk.Operation) {
 	return batch
 }
 
-// The index of a batch says which op rotted, and not what its header was: the log ends below it,
+// Rot of the last batch looks like what a death has torn: the log ends below it,
 // and what was acknowledged from there on is gone. So it is in doubt, and no vote (R15): else the
 // short log would nack what it has forgotten, and one more that never had it would cut it.
 func TestALogThatEndsBelowARottenPrepareIsInDoubt(t *testing.T) {
@@ -168,10 +168,9 @@ func TestALogThatEndsBelowARottenPrepareIsInDoubt(t *testing.T) {
 	request := write(0, session, 1, 1, 2)
 	request.Body = append(request.Body, body...)
 	require.Zero(t, c.request(request).Status)
-	require.Zero(t, c.request(write(0, session, 2, 1, 3)).Status)
 	c.ticks(20)
 	p := c.processes[2]
-	require.EqualValues(t, 3, p.hosts[0].Standing().Head)
+	require.EqualValues(t, 2, p.hosts[0].Standing().Head)
 	p.rotBody(len(body))
 	p.kill(false)
 	p.boot()
@@ -179,12 +178,11 @@ func TestALogThatEndsBelowARottenPrepareIsInDoubt(t *testing.T) {
 	assert.True(t, p.hosts[0].Standing().Untrusted)
 	c.ticks(200)
 	assert.False(t, p.hosts[0].Standing().Untrusted)
-	assert.Equal(t, uint64(3), p.value(1))
+	assert.EqualValues(t, 2, p.hosts[0].Standing().CommitMin)
 }
 
-// A snapshot covers the op that rotted, but the log behind it ends there all the same while the
-// state record above the snapshot is missing: what was acknowledged above is in doubt.
-func TestALogThatEndsBelowARottenPrepareOfACheckpointIsInDoubt(t *testing.T) {
+// A snapshot covers the op that rotted, and the state record above the snapshot is missing.
+func TestALogGoesOnBehindARottenPrepareOfACheckpoint(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.config = func(config *replica.Config) { config.CheckpointOps = 8 }
@@ -211,8 +209,7 @@ func TestALogThatEndsBelowARottenPrepareOfACheckpointIsInDoubt(t *testing.T) {
 	p.kill(false)
 	p.still = 0
 	p.boot()
-	standing := p.hosts[0].Standing()
-	assert.True(t, standing.Untrusted || standing.Head == 12, "%+v", standing)
+	assert.EqualValues(t, 12, p.hosts[0].Standing().Head)
 	c.ticks(200)
 	assert.False(t, p.hosts[0].Standing().Untrusted)
 	assert.Equal(t, uint64(11), p.value(1))

@@ -3,6 +3,7 @@ package replica
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -161,11 +162,11 @@ func (h *Host) onReply(reply *wire.Reply) {
 		h.refuse(m, why)
 		return
 	}
-	h.encoded = nil // The network keeps the body.
 	answer, err := statemachine.ParseAnswer(reply.Body)
 	if err != nil {
 		panic(fmt.Sprintf("replica: a result of this host: %v", err)) // it was made by execute
 	}
+	answer.Body = slices.Clone(answer.Body) // The network keeps it.
 	h.reply(m, answer)
 }
 

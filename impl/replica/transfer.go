@@ -271,7 +271,11 @@ func (h *Host) fetched(asked *vsr.InstallCheckpoint) (checkpoint.Snapshot, error
 // installed puts the machine to where the checkpoint is, which counts by now.
 func (h *Host) installed(job *checkpointJob) {
 	s := &job.snapshot
-	if err := errors.Join(h.sessions.RestoreParts(s.State, s.Clients), h.endIncoming()); err != nil {
+	err := h.endIncoming()
+	if err == nil { // Last: the host goes on for a moment after an error, and with the old state.
+		err = h.sessions.RestoreParts(s.State, s.Clients)
+	}
+	if err != nil {
 		h.storage.breakDown(fmt.Errorf("install checkpoint of group %d: %w", h.config.Group, err))
 		return
 	}

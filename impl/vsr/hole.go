@@ -41,6 +41,21 @@ func (r *Replica) readBelow() bool {
 	return true
 }
 
+// takeOwn takes what readBelow has asked for. A new primary reads on at once: at a window a tick a
+// long hole would outlast the view change, and the next one begins at its top again (R13).
+func (r *Replica) takeOwn(prepares []*wire.Prepare) {
+	var before wire.Op
+	if r.merged != nil {
+		before = r.merged.log.base.Op
+	}
+	for _, p := range prepares {
+		r.takeBelow(p)
+	}
+	if r.hasHole() && r.repaired().base.Op < before {
+		r.readBelow()
+	}
+}
+
 // requestBelow asks a peer for the prepares below a hole.
 func (r *Replica) requestBelow() {
 	l := r.repaired()

@@ -173,11 +173,11 @@ func (r *Replica) onRequestPrepares(m *wire.RequestPrepares) {
 
 // onPreparesRead sends what was read.
 func (r *Replica) onPreparesRead(in PreparesRead) {
+	if in.To == r.config.Replica {
+		r.takeOwn(in.Prepares)
+		return
+	}
 	for _, p := range in.Prepares {
-		if in.To == r.config.Replica {
-			r.takeBelow(p) // it was for the replica itself
-			continue
-		}
 		r.send(in.To, &wire.RepairPrepare{
 			Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 			Replica: r.config.Replica, Prepare: *p,

@@ -259,6 +259,20 @@ func (r *Replica) Blocked() []wire.Op {
 	return slices.Clone(r.merged.open)
 }
 
+// Lacks returns an op without which this new primary cannot start its view, 0 if there is none. If
+// each view's primary stops at the same one, nobody has it: also where that is a committed op, of
+// which no merge speaks (R12, R13).
+func (r *Replica) Lacks() wire.Op {
+	if r.merged == nil {
+		return 0
+	}
+	if r.hasHole() {
+		return r.merged.log.base.Op
+	}
+	op, _ := r.firstMissing()
+	return op
+}
+
 // startMergedView starts the view once every body of the merged log is stored (R13).
 // VRR 4.2, step 4; spec BecomePrimary.
 func (r *Replica) startMergedView() {

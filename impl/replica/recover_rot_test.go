@@ -1,0 +1,141 @@
+package replica_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// rotLong is the size of a body that is to rot.
+const rotLong = 8 * memdisk.SectorBytes
+
+// rots are where in the batch of one prepare bits flip; from its end if negative.
+var rots = map[string][]int64{
+	"body": {rotLong / 2}, "header": {300},
+	"batch": {0, -1 - memdisk.SectorBytes}, // A sector of zeros is written behind it.
+}
+
+func (p *process) rotNewest(offsets []int64) {
+	batch := p.batchOf(rotLong)
+	for _, at := range offsets {
+		require.NoError(p.c.t, p.disk.Rot(batch.Path, batch.Offset+(batch.Bytes+at)%batch.Bytes, 1))
+	}
+}
+
+// rebootedOverRot has four long requests and a write of 7 acknowledged, lets those rot that are
+// chosen, and boots all processes anew.
+func rebootedOverRot(
+	t *testing.T, offsets []int64, chosen func(request, process int) bool,
+) *cluster {
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	session := c.register(0)
+	for n := range 4 {
+		require.Zero(t, c.request(longWrite(session, n+1)).Status)
+		for i, p := range c.processes {
+			if chosen(n, i) {
+				p.rotNewest(offsets)
+			}
+		}
+	}
+	require.Zero(t, c.request(write(0, session, 5, 1, 7)).Status)
+	c.reboot()
+	return c
+}
+
+func longWrite(session wire.SessionNumber, number int) *wire.Request {
+	request := write(0, session, number, 1, 2)
+	request.Body = make([]byte, rotLong)
+	return request
+}
+
+// hasSeven demands that all come to the last write.
+func (c *cluster) hasSeven() {
+	c.primary(0)
+	c.ticks(400)
+	for _, p := range c.processes {
+		assert.EqualValues(c.t, 7, p.value(1))
+	}
+}
+
+// R14: each op has two good copies. Spec mutant log_ends_below_rot.
+func TestRotOfAnotherOpAtEachReplicaLosesNothing(t *testing.T) {
+	t.Parallel()
+	for name, offsets := range rots {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := rebootedOverRot(t, offsets, func(request, process int) bool { return request == process })
+			for _, p := range c.processes {
+				assert.Equal(t, name != "body", p.hosts[0].Standing().Untrusted)
+			}
+			c.hasSeven()
+		})
+	}
+}
+
+// R12, R14: no copy is left, and a person has to decide.
+func TestNoViewBeginsWithoutAnOpThatRottedEverywhere(t *testing.T) {
+	t.Parallel()
+	for name, offsets := range rots {
+		c := rebootedOverRot(t, offsets, func(request, _ int) bool { return request == 1 })
+		var lacks wire.Op
+		for range 2000 {
+			c.ticks(1)
+			lacks = max(lacks, c.processes[1].hosts[0].Lacks())
+		}
+		assert.EqualValues(t, 3, lacks, name)
+		for _, p := range c.processes {
+			assert.Equal(t, vsr.StatusViewChange, p.hosts[0].Standing().Status, name)
+			assert.EqualValues(t, 6, p.hosts[0].Standing().Head, name)
+		}
+	}
+}
+
+// R14: four ops share the last batch with prepares, and none of them says that another is
+// committed.
+func TestRotInTheLastPreparesOfLogsThatHaveRestedLosesNothing(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	session, primary := c.register(0), c.primary(0).hosts[0]
+	for n := range c.processes {
+		primary.Request(longWrite(session, n+1))
+	}
+	primary.Request(write(0, session, 4, 1, 7))
+	c.ticks(replica.RestTicks + 2)
+	for i, p := range c.processes {
+		p.rotNewest([]int64{rotLong/2 + int64(i)*rotLong})
+	}
+	c.reboot()
+	for _, p := range c.processes {
+		assert.Equal(t, 1, p.hosts[0].Standing().Doubtful)
+	}
+	c.hasSeven()
+}
+
+// R11, R13: all logs have a hole of more windows than a view change has ticks.
+func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
+	t.Parallel()
+	const ticks, ops = 30, 40 * vsr.RepairWindow
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.options = func(o *replica.Options) { o.Log.FileBytes = 4 << 20 }
+	c.config = func(config *replica.Config) { config.Timers.ViewChangeStatusTicks = ticks }
+	c.boot()
+	session := c.register(0)
+	for n := range ops {
+		c.request(write(0, session, n+1, 1, 2))
+	}
+	for i, p := range c.processes {
+		c.request(longWrite(session, ops+1+i))
+		p.rotNewest(rots["header"])
+	}
+	c.request(write(0, session, ops+4, 1, 7))
+	c.reboot()
+	c.hasSeven()
+}

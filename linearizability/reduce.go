@@ -139,7 +139,8 @@ func lowerEnds(spec *specification, candidates []candidate) {
 type writers map[Value]int
 
 func writersOf(spec *specification, candidates []candidate) writers {
-	w := writers{spec.initial: 1}
+	w := make(writers, len(candidates)/2)
+	w[spec.initial] = 1
 	for _, c := range candidates {
 		if v, mutates := c.operation.written(); mutates {
 			w[v]++

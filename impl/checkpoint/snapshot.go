@@ -46,7 +46,7 @@ type Snapshot struct {
 
 // encode returns the bytes of the file and their checksum, which is the pairing's.
 func (s Snapshot) encode() ([]byte, wire.Checksum) {
-	p := make([]byte, headerBytes)
+	p := make([]byte, headerBytes, headerBytes+len(s.State)+len(s.Clients)+segment.MarkBytes)
 	copy(p[atMagic:], magic)
 	binary.LittleEndian.PutUint16(p[atVersion:], Version)
 	put128(p[atCluster:], wire.Uint128(s.Cluster))

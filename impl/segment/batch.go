@@ -3,6 +3,7 @@ package segment
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -46,9 +47,12 @@ func (b Batch) bytes() int64 { return BatchHeaderBytes + int64(len(b.Body)) }
 // next is the offset behind the batch.
 func (b Batch) next() uint64 { return b.Offset + uint64(b.Messages) }
 
-// encode returns the bytes of a batch and its checksum.
-func (b Batch) encode(group wire.GroupID, chain wire.Checksum) ([]byte, wire.Checksum) {
-	p := make([]byte, BatchHeaderBytes, b.bytes())
+// encode returns the bytes of a batch and its checksum, in the memory given if it is enough.
+func (b Batch) encode(
+	memory []byte, group wire.GroupID, chain wire.Checksum,
+) ([]byte, wire.Checksum) {
+	p := slices.Grow(memory[:0], int(b.bytes()))[:BatchHeaderBytes]
+	clear(p)
 	copy(p[atMagic:], magicBatch)
 	binary.LittleEndian.PutUint32(p[atSize:], uint32(b.bytes()))
 	binary.LittleEndian.PutUint64(p[atGroup:], uint64(group))

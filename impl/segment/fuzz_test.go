@@ -11,7 +11,7 @@ import (
 
 // Whatever the bytes: no panic, and what is accepted is written the same way again.
 func FuzzDecode(f *testing.F) {
-	b, sum := Batch{Op: 3, Offset: 4, Timestamp: 5, Messages: 2, Body: []byte("x")}.encode(
+	b, sum := Batch{Op: 3, Offset: 4, Timestamp: 5, Messages: 2, Body: []byte("x")}.encode(nil,
 		5, getChecksum(make([]byte, 16)))
 	f.Add(b, false)
 	f.Add(b[:len(b)-1], true)
@@ -30,7 +30,7 @@ func FuzzDecode(f *testing.F) {
 			putChecksum(p, wire.ChecksumOf(p[atMagic:]))
 		}
 		if b, l, reason := decode(p); reason == 0 {
-			again, _ := b.encode(l.group, l.before)
+			again, _ := b.encode(nil, l.group, l.before)
 			require.Equal(t, p, again)
 		}
 		if e, group, reason := decodeIndex(p); reason == 0 {

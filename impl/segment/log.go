@@ -100,7 +100,9 @@ func (l *Log) Append(b Batch) error {
 	if err != nil {
 		return l.failed(fmt.Errorf("append to segment: %w", err))
 	}
-	content, sum := b.encode(l.config.Group, l.mark.Chain)
+	window := takeWindow()
+	defer windows.Put(window)
+	content, sum := b.encode(window[:], l.config.Group, l.mark.Chain)
 	s.dirty = true
 	if _, err := s.file.WriteAt(content, s.covered); err != nil {
 		if back := l.undo(s); back != nil {

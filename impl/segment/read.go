@@ -102,8 +102,12 @@ func (l *Log) visit(
 	return nil
 }
 
-// windows are memory for what a visit reads first: each poll of a segment needs one.
+// windows are memory for what a visit reads first, and for a batch on its way to a file.
 var windows = sync.Pool{New: func() any { return new([windowFirstBytes]byte) }}
+
+func takeWindow() *[windowFirstBytes]byte {
+	return windows.Get().(*[windowFirstBytes]byte) //nolint:forcetypeassert // nothing else is there
+}
 
 func (l *Log) visitOne(
 	s *segment, position int64, visit func(Batch) bool,
@@ -116,7 +120,7 @@ func (l *Log) visitOne(
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
 	w := &walker{file: file, group: l.config.Group, at: position, end: s.covered}
-	window := windows.Get().(*[windowFirstBytes]byte) //nolint:forcetypeassert // nothing else is there
+	window := takeWindow()
 	defer windows.Put(window)
 	w.window = window[:0]
 	w.begin(s, position)

@@ -17,6 +17,14 @@ type Retention struct {
 	Hold uint64
 }
 
+// Takes says whether the oldest segment may go: it ends before the offset next, with a batch of
+// that timestamp, and with it all segments have so many bytes.
+func (r Retention) Takes(next, timestamp uint64, bytes int64) bool {
+	old := r.Age > 0 && r.Now > timestamp && r.Now-timestamp >= r.Age
+	much := r.Bytes > 0 && bytes > r.Bytes
+	return next <= r.Hold && (old || much)
+}
+
 // Retain moves the start over the oldest segments that need not be kept, and returns how many
 // went. The last segment always stays. Their files stay too, until Trim; they cannot be read.
 //
@@ -25,9 +33,7 @@ func (l *Log) Retain(r Retention) int {
 	n, bytes := 0, l.Bytes()
 	for n < len(l.segments)-1 {
 		s := l.segments[n]
-		old := r.Age > 0 && r.Now > s.timestamp && r.Now-s.timestamp >= r.Age
-		much := r.Bytes > 0 && bytes > r.Bytes
-		if s.next > r.Hold || !old && !much {
+		if !r.Takes(s.next, s.timestamp, bytes) {
 			break
 		}
 		bytes -= s.covered
@@ -61,7 +67,7 @@ func (l *Log) Skip(b Batch) error {
 		return fmt.Errorf("skip in segments of group %d: %w", l.config.Group, err)
 	}
 	l.Purge()
-	_, sum := b.encode(l.config.Group, l.mark.Chain)
+	_, sum := b.encode(nil, l.config.Group, l.mark.Chain)
 	next := b.next()
 	l.mark = Mark{
 		Start: next, Last: next, Next: next, Op: b.Op, Timestamp: b.Timestamp, Chain: sum,

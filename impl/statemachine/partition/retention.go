@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -34,11 +35,8 @@ func (m *Machine) outOfBounds(now, age, bytes uint64, held bool) func(extent, in
 	if held {
 		hold = m.unread()
 	}
-	return func(e extent, kept int64) bool {
-		old := age > 0 && now > e.timestamp && now-e.timestamp >= age
-		much := bytes > 0 && uint64(kept) > bytes
-		return e.next <= hold && (old || much)
-	}
+	r := segment.Retention{Now: now, Age: age, Bytes: int64(min(bytes, math.MaxInt64)), Hold: hold}
+	return func(e extent, kept int64) bool { return r.Takes(e.next, e.timestamp, kept) }
 }
 
 // WouldRetain says whether an [OperationRetain] at that time would drop something: one that would

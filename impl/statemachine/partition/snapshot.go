@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/segment"
@@ -43,6 +44,7 @@ func (m *Machine) mark() segment.Mark {
 
 // appendState appends what does not depend on where the messages are.
 func (m *Machine) appendState(dst []byte) []byte {
+	dst = slices.Grow(dst, 256+(len(m.extents)+2*len(m.offsets))*extentBytes) // enough, mostly
 	for _, word := range []uint64{
 		uint64(m.config.Partition), m.start, m.next, m.timestamp, m.generation,
 		m.chain.Lo, m.chain.Hi, uint64(len(m.extents)),

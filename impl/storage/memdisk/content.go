@@ -36,8 +36,9 @@ func (c *content) reach(offset int64) {
 
 // makeRoom sees to memory for the written part up to an offset.
 func (c *content) makeRoom(offset int64) {
-	if old := c.written; offset > int64(cap(old)) { // Most files are filled to their size.
-		c.written = append(takeMemory(max(offset, min(c.size, growth*int64(cap(old))))), old...)
+	if old := c.written; offset > int64(cap(old)) {
+		expected := max(c.size, pooledBytes) // Most files are filled to their size; small ones grow on.
+		c.written = append(takeMemory(max(offset, min(expected, growth*int64(cap(old))))), old...)
 		giveMemory(old)
 	}
 }

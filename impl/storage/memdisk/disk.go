@@ -28,7 +28,7 @@ type Disk struct {
 	cached, stable map[string]*inode
 	// changes are what SyncDir has still to make stable, by directory, in order.
 	changes map[string][]entryChange
-	// listed are the names in those directories that have not changed since List was asked.
+	// listed are the names in those directories that List was asked for, in order.
 	listed map[string][]string
 	// inodes counts the files ever made; each has a number, for a fixed order.
 	inodes int
@@ -172,7 +172,7 @@ func (d *Disk) List(directory string) ([]string, error) {
 		slices.Sort(names)
 		d.listed[directory] = names
 	}
-	return slices.Clone(names), nil
+	return append([]string(nil), names...), nil
 }
 
 // directoryOf is [path.Dir] of a path that is clean already, as those of all files are.
@@ -203,8 +203,21 @@ func (d *Disk) SyncDir(directory string) error {
 // change notes a change of a directory that is not yet stable.
 func (d *Disk) change(c entryChange) {
 	directory := directoryOf(c.name())
-	delete(d.listed, directory)
+	if names, known := d.listed[directory]; known {
+		d.listed[directory] = c.applyTo(names)
+	}
 	d.changes[directory] = append(d.changes[directory], c)
+}
+
+// applyTo returns the names of the directory with the change, in order and in place.
+func (c entryChange) applyTo(names []string) []string {
+	if i, found := slices.BinarySearch(names, path.Base(c.remove)); found && c.remove != "" {
+		names = slices.Delete(names, i, i+1)
+	}
+	if i, found := slices.BinarySearch(names, path.Base(c.add)); !found && c.add != "" {
+		names = slices.Insert(names, i, path.Base(c.add))
+	}
+	return names
 }
 
 // name is the path that the change is about.

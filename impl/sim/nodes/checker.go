@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -146,6 +147,15 @@ func (c *checker) executed(
 			group, h.Op)
 	default:
 		c.s.result.Comparisons++
+	}
+}
+
+// inStep demands that the client table of a host stands at the op of its machine, also when a
+// checkpoint could not be put in place: else it would answer for what is not executed (R18, R21).
+func (c *checker) inStep(p *process, h *replica.Host) {
+	if table, machine := h.Sessions().Op(), c.groups[h.Group()].done[p.id]; table != machine {
+		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its machine at op %d",
+			p.id, h.Group(), table, machine)
 	}
 }
 

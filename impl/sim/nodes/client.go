@@ -35,9 +35,7 @@ type client struct {
 	reads   wire.RequestNumber
 	floor   wire.Op
 	request wire.Request
-	// frame is that of the request; refusals are by process.
-	frame    *frame
-	refusals [processesMax]refusal
+	parcel  parcel // of the request
 	// operation is the outstanding request as the history has it; lives tells the clients of
 	// the history apart, as an open request is followed by others.
 	operation lin.Operation
@@ -47,7 +45,7 @@ type client struct {
 	// seen are the values that it knows of a register's keys, known the highest offset that it
 	// was given by a partition, -1 before; in the catalogue the id of the stream that it created
 	// last, and knownName its name.
-	seen      map[uint64]uint64
+	seen      []uint64
 	known     int64
 	knownName string
 	// chore is the outstanding request if it is one, the last of so many.
@@ -66,7 +64,7 @@ func newClient(s *simulation, place int) *client {
 	group := wire.GroupID(place % len(s.plan.shape.policies))
 	return &client{
 		s: s, place: place, group: group, key: groupKey(group),
-		target: place % s.plan.shape.replicas, seen: map[uint64]uint64{}, known: -1,
+		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), known: -1,
 		sendAt: s.chances.clients.between(1, s.plan.shape.thinkTicks),
 	}
 }
@@ -74,9 +72,9 @@ func newClient(s *simulation, place int) *client {
 // clientOf returns the place of the client that an id belongs to.
 func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }
 
-// tick begins or sends, as the time demands.
+// tick begins or sends, when its time has come.
 func (c *client) tick() {
-	if c.s.schedule.now < c.sendAt || c.s.gone(c.group) || c.s.idles(c.group) {
+	if c.s.gone(c.group) || c.s.idles(c.group) {
 		return
 	}
 	if !c.busy {
@@ -94,7 +92,7 @@ func (c *client) tick() {
 		default:
 			c.begin()
 		}
-		c.frame = frameOf(&c.request)
+		c.parcel = c.parcelOf(new(c.request))
 	} else {
 		c.s.result.Resent++
 		c.target = (c.target + 1) % c.s.plan.shape.replicas
@@ -131,7 +129,7 @@ func (c *client) waits() bool {
 
 func (c *client) send() {
 	c.sendAt = c.s.schedule.now + c.s.plan.shape.patience
-	c.s.request(c.place, c.target, c.frame)
+	c.s.request(c.place, c.target, c.parcel)
 }
 
 func (c *client) envelope() wire.Request {
@@ -159,7 +157,7 @@ const logoutOdds = 100
 func (c *client) logout() {
 	m := c.envelope()
 	m.Operation, m.Session, m.Number = wire.OperationLogout, c.session, c.number+1
-	c.s.request(c.place, c.target, frameOf(&m))
+	c.s.request(c.place, c.target, c.parcelOf(&m))
 	c.session = 0
 	c.rest()
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -73,6 +74,27 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 				s.check.asksInVain(p, &wire.RequestPrepares{FromOp: 1}, vsr.Standing{Leads: true})
 			}
 		},
+		"has no copy of op 999": func(s *simulation, p *process) {
+			p.tape.live = []rawBatch{{records: []rawRecord{{kind: wal.KindPrepare, op: 999}}}}
+			s.check.released(p)
+		},
+		"writes a damaged copy": func(s *simulation, p *process) {
+			s.check.copied(p, &p.tape.newest, rawRecord{bytes: wire.HeaderBytes})
+		},
+		"its machine at op 0": func(s *simulation, p *process) {
+			s.check.booting(p, 0)
+			s.check.inStep(p, p.hosts[0])
+		},
+		"its log rests": func(s *simulation, p *process) {
+			s.healed, p.tape.rested = true, -replica.RestTicks/2 // A calm tape stands still.
+			p.tape.newest.records = []rawRecord{{kind: wal.KindPrepare}}
+			s.tickUntil(func() bool { return false })
+		},
+		"without op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
+		"its superblock has forgotten it": func(s *simulation, p *process) {
+			s.check.groups = append(s.check.groups, s.check.groups[0])
+			s.check.stillKnown(p, 1)
+		},
 		"acts on a commit": func(_ *simulation, p *process) {
 			p.ignores(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
 		},
@@ -100,4 +122,17 @@ func TestAnOffsetKeepsItsMessage(t *testing.T) {
 	require.Empty(t, s.clients[0].sees(3, "one"))
 	require.Empty(t, s.clients[1].sees(3, "one"))
 	require.Equal(t, `offset 3 has "two", and had "one"`, s.clients[1].sees(3, "two"))
+}
+
+func TestALogIsTooSmallForMoreThanHalfItsIndexOrThreeQuartersOfItsFilesButOne(t *testing.T) {
+	t.Parallel()
+	s, p := withSegments(t)
+	s.plan.space.idleFrom, s.plan.shape.logFiles = 1, 2 // 4 ops and a state record: 5,024 bytes
+	for _, tc := range []struct {
+		records, fileBytes int
+		want               bool
+	}{{0, 6700, false}, {10, 6700, false}, {9, 6700, true}, {0, 6698, true}} {
+		s.plan.space.records, s.plan.shape.logFileBytes = tc.records, tc.fileBytes
+		require.Equal(t, tc.want, p.tooSmall(), "%+v", tc)
+	}
 }

@@ -19,10 +19,10 @@ const SeldomSeeds = 2000
 
 // seldom are those rows: each takes two faults in a row, or one at a rare moment.
 var seldom = []string{
-	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "refetched",
+	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
-	"solo_wipe", "solo_rot",
+	"solo_wipe", "solo_rot", scatteredRot,
 }
 
 // NewCoverage returns the table of so many seeds with all counts at zero: everything that can
@@ -40,10 +40,8 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	c.Expect("reply", statuses)
 	c.Expect("stop", coverage.Names(vsr.StopReasons()))
-	// An op stays open only if voters lost what nobody else holds; that a person must decide
-	// takes more loss than the atlas allows.
-	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String(),
-		vsr.OutcomeBlocked.String())
+	// An op stays open only if voters lost what nobody else holds.
+	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
 		"body_moved", "group_removed",
@@ -62,7 +60,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
-	c.Expect("ruin", ruined)
+	c.Expect("ruin", append(ruined, scatteredRot, lostQuorum))
 	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.

@@ -14,7 +14,8 @@
 //	processes  killed or without power, between two operations of the disk, in the middle of a
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
 //	           fast or slow; a primary that leaves its view; a second death soon after a boot, or
-//	           while it repairs its log; a death in a move, in a release, with a full log
+//	           while it repairs its log; a death in a move, in a release, with a full log, while
+//	           a fetched checkpoint is put in place
 //	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
@@ -36,7 +37,8 @@
 // (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
 // without a state record, and the superblock has both its copies (tape.go). It adopts what R14
 // says of those bytes (recovery.go). After a run that has passed, disks are ruined beyond what the
-// atlas allows, and their boots must refuse, or know of it (ruin.go).
+// atlas allows, and their boots must refuse, or know of it (ruin.go). Or another op rots at each
+// process, and nothing may be lost; or all copies of one, and no view may begin (ruin_cluster.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
@@ -62,7 +64,8 @@
 //
 //   - One seed, one run, to the byte: a digest of all frames is pinned by a test. What clients do
 //     moves no other source of chance.
-//   - Every frame goes through the codec, once for all its journeys unless it changes (frame.go).
+//   - Every frame between processes goes through the codec, once for all its journeys unless it
+//     changes; of requests and replies those of one client in 16 do, and all that are damaged.
 //   - A run that committed nothing, compared nothing or, with faults on, injected nothing fails.
 //   - The checks fail where they should: TestEachDefectIsCaught, with mutants of the host
 //     (report_before_flush, execute_twice, no_sessions, local_reads) and of the core.

@@ -38,6 +38,7 @@ type rates struct {
 	crashInMove                     int // per 100 times that a log moves bodies
 	crashInRelease                  int // per 100 files that a log lets go
 	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
+	crashInRestore                  int // per 100 checkpoints that a partition has fetched
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -94,6 +95,7 @@ var features = []feature{
 	{"crash_in_move", func(r *rates) *int { return &r.crashInMove }, 20, 2, true},
 	{"crash_in_release", func(r *rates) *int { return &r.crashInRelease }, 5, 2, true},
 	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
+	{"crash_in_restore", func(r *rates) *int { return &r.crashInRestore }, 10, 2, true},
 }
 
 // shape is what a run is like apart from its faults.
@@ -187,6 +189,9 @@ func planFor(o Options, chances *chances) plan {
 	p.shape.policies, p.shape.workloads = p.shape.policies[:groups], p.shape.workloads[:groups]
 	if groups > 1 {
 		p.shape.workloads[0], p.shape.policies[0] = catalogue{}, vsr.PolicyPersisted
+	}
+	if w := workloadNamed(o.Workload); w != nil {
+		p.shape.workloads = slices.Repeat([]workload{w}, groups)
 	}
 	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
 	p.drawTrouble(&o, chances)

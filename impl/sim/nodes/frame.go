@@ -1,7 +1,7 @@
 package nodes
 
 import (
-	"bytes"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -50,27 +50,37 @@ func (f *frame) decode() (wire.Message, error) {
 	}
 }
 
-// refusal is the last reply with a status that a process has sent to a client.
-type refusal struct {
-	reply wire.Reply
+// sealedClients is of how many clients one has its requests and replies in sealed frames, as they
+// are when a server passes them on to another. Those of the others are values, as between a
+// connection and its host.
+const sealedClients = 16
+
+// parcel is what a packet carries: a frame, or else a message that nobody changes.
+type parcel struct {
 	frame *frame
+	plain wire.Message
 }
 
-// frameOf returns the frame of a reply: the last one, if it says the same again.
-func (r *refusal) frameOf(m *wire.Reply) *frame {
-	if m.Status == 0 {
-		return frameOf(m)
+// parcelOf packs a request of the client, or a reply to it.
+func (c *client) parcelOf(m wire.Message) parcel {
+	if c.place%sealedClients == 0 {
+		return parcel{frame: frameOf(m)}
 	}
-	if !sameReply(&r.reply, m) {
-		r.reply, r.frame = *m, frameOf(m)
-	}
-	return r.frame
+	return parcel{plain: m}
 }
 
-func sameReply(a, b *wire.Reply) bool {
-	return a.Number == b.Number && a.View == b.View && a.Status == b.Status &&
-		a.Cluster == b.Cluster && a.Group == b.Group && a.Replica == b.Replica &&
-		a.Client == b.Client && a.Op == b.Op && a.Commit == b.Commit && a.Timestamp == b.Timestamp &&
-		a.Operation == b.Operation && a.RequestChecksum == b.RequestChecksum &&
-		bytes.Equal(a.Body, b.Body)
+// open returns the message.
+func (p parcel) open() (wire.Message, error) {
+	if p.frame == nil {
+		return p.plain, nil
+	}
+	return p.frame.decode()
+}
+
+// encode returns the bytes of the message, in memory of their own.
+func (p parcel) encode() []byte {
+	if p.frame == nil {
+		return wire.Encode(p.plain)
+	}
+	return slices.Clone(p.frame.bytes)
 }

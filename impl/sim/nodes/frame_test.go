@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,21 +30,16 @@ func TestWhatAReceiverChangesReachesNoOther(t *testing.T) {
 	require.ErrorContains(t, err, "checksum_body")
 }
 
-func TestARefusalThatDiffersInAnyFieldHasItsOwnFrame(t *testing.T) {
+func TestAParcelSaysTheSameSealedOrNot(t *testing.T) {
 	t.Parallel()
-	for i := range reflect.TypeFor[wire.Reply]().NumField() {
-		var last refusal
-		m := wire.Reply{Status: 1}
-		first := last.frameOf(&m)
-		require.Same(t, first, last.frameOf(&m))
-		switch field := reflect.ValueOf(&m).Elem().Field(i); {
-		case field.CanUint():
-			field.SetUint(2)
-		case field.Kind() == reflect.Struct:
-			field.Field(0).SetUint(2)
-		default:
-			field.SetBytes([]byte{2})
-		}
-		require.Equal(t, wire.Encode(&m), last.frameOf(&m).bytes, "field %d", i)
+	sent := &wire.Request{Client: wire.ClientID{Lo: 1}, Operation: wire.OperationRegister}
+	for place, sealed := range []bool{true, false} {
+		p := (&client{place: place}).parcelOf(sent)
+		require.Equal(t, sealed, p.frame != nil)
+		p.encode()[0]++
+		got, err := p.open()
+		require.NoError(t, err)
+		require.Equal(t, sent, got)
+		require.Equal(t, wire.Encode(sent), p.encode())
 	}
 }

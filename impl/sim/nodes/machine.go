@@ -52,6 +52,18 @@ func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
 	return m.Machine.Execute(p)
 }
 
+// Restore implements statemachine.Snapshotter. The process may die while it opens the files of a
+// checkpoint that it has fetched, and which counts already (R21).
+func (m *partitionMachine) Restore(snapshot []byte) error {
+	s := m.check.s
+	p, rate := s.processes[m.process], s.plan.rates.crashInRestore
+	if p.up && !p.dying && p.mayDoubt() &&
+		s.inject(s.chances.moments, "crash_in_restore", p.site(), rate, 100) {
+		p.strikeHost()
+	}
+	return m.Machine.Restore(snapshot) //nolint:wrapcheck // It stands for that machine.
+}
+
 // Query implements statemachine.Querier. A poll that cannot be answered shows no message: whoever
 // forgets to ask why must not take a part for the whole (R14).
 func (m *partitionMachine) Query(code uint32, body []byte) []byte {
@@ -119,6 +131,9 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 		s.fail(FailExecution, "process %d, group %d: op %d executes request %d of session %d of client "+
 			"%d, after %d of %d", w.process, w.group, h.Op, h.Request, h.Session, h.Client.Lo,
 			newest.number, newest.session)
+	}
+	if *places == nil { // Batches that follow one another are alike.
+		*places = make([]request, 0, len(of.places[h.Op-1]))
 	}
 	*places, *newest = append(*places, asked), asked
 }

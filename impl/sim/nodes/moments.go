@@ -26,6 +26,12 @@ func (s *simulation) rotTail(p *process) {
 	p.crash(false)
 	p.rot()
 	p.hurt.batches++
+	p.rotIndexes(at)
+}
+
+// rotIndexes flips a bit at both ends of a batch: nothing says any more what it held.
+func (p *process) rotIndexes(at batchPlace) {
+	chance := p.s.chances.moments
 	p.rotAt(at.path, at.offset+int64(chance.IntN(endBytes)))
 	p.rotAt(at.path, at.offset+at.bytes-1-int64(chance.IntN(endBytes)))
 }

@@ -1,7 +1,10 @@
 package nodes
 
 import (
+	"encoding/binary"
 	"slices"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -10,7 +13,7 @@ import (
 type packet struct {
 	from, to int
 	command  wire.Command
-	frame    *frame
+	parcel
 	// damaged says that a fault has changed it: it must not be taken for a good one.
 	damaged bool
 	flight  *flight
@@ -22,7 +25,7 @@ const delayMaxTicks = 300
 // send puts a frame of a process on its way.
 func (s *simulation) send(p packet) {
 	s.result.Frames++
-	_, _ = s.digest.Write(p.frame.bytes) // it never fails
+	_, _ = s.digest.Write(p.frame.bytes[:needleBytes]) // Its checksums stand for the rest.
 	if s.lost(&p) {
 		return
 	}
@@ -61,7 +64,7 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 		delay = chance.skewed(delayMaxTicks)
 	}
 	if s.inject(chance, "corrupt", p.site(), s.plan.rates.corrupt, 1000) {
-		p.frame, p.damaged = &frame{bytes: slices.Clone(p.frame.bytes)}, true
+		p.frame, p.damaged = &frame{bytes: p.encode()}, true
 		bit := chance.IntN(8 * len(p.frame.bytes))
 		p.frame.bytes[bit/8] ^= 1 << (bit % 8)
 	}
@@ -106,7 +109,7 @@ func (s *simulation) landed(p *packet) bool {
 
 // decode returns what a frame says, nil if it was damaged on the way (R20).
 func (s *simulation) decode(p *packet) wire.Message {
-	m, err := p.frame.decode()
+	m, err := p.open()
 	switch {
 	case p.damaged && err == nil:
 		s.fail(FailCorruption, "a damaged %s was taken for a good one", m.Command())
@@ -158,13 +161,26 @@ func (s *simulation) arrive(p *process, e *event) {
 
 // sendReply sends a reply to the client that waits for it.
 func (s *simulation) sendReply(p *process, m *wire.Reply) {
-	frame := s.clients[clientOf(m.Client)].refusals[p.id].frameOf(m)
-	_, _ = s.digest.Write(frame.bytes)
-	reply := packet{from: p.id, to: -1 - clientOf(m.Client), command: m.Command(), frame: frame}
+	s.fold(m)
+	c := s.clients[clientOf(m.Client)]
+	reply := packet{from: p.id, to: -1 - c.place, command: m.Command(), parcel: c.parcelOf(m)}
 	if s.network.cut[p.id] || s.lost(&reply) {
 		return
 	}
-	s.carry(eventReply, reply, clientOf(m.Client))
+	s.carry(eventReply, reply, c.place)
+}
+
+// fold takes into the digest who is told what.
+func (s *simulation) fold(m *wire.Reply) {
+	b := s.folded[:0]
+	for _, word := range [...]uint64{
+		m.Client.Lo, uint64(m.Number), uint64(m.Op), uint64(m.View)<<32 | uint64(m.Status),
+		xxh3.Hash(m.Body),
+	} {
+		b = binary.LittleEndian.AppendUint64(b, word)
+	}
+	_, _ = s.digest.Write(b) // it never fails
+	s.folded = b
 }
 
 func (s *simulation) arriveReply(e *event) {
@@ -174,9 +190,9 @@ func (s *simulation) arriveReply(e *event) {
 }
 
 // request sends a client's request.
-func (s *simulation) request(client, to int, f *frame) {
+func (s *simulation) request(client, to int, what parcel) {
 	s.result.Frames++
-	p := packet{from: -1 - client, to: to, command: wire.CommandRequest, frame: f}
+	p := packet{from: -1 - client, to: to, command: wire.CommandRequest, parcel: what}
 	if s.lost(&p) {
 		return
 	}

@@ -35,6 +35,7 @@ type simulation struct {
 	stops     [math.MaxUint8 + 1]int
 	delivered [math.MaxUint8 + 1]int
 	digest    digest
+	folded    []byte // memory of what goes into it
 	weathers  digest
 	result    *Result
 	// judge is nil if the run is not judged; events counts what it was told.
@@ -67,7 +68,7 @@ func Run(options Options) (*Result, error) {
 		s.tick()
 	}
 	s.heal()
-	for s.result.Failure == nil && !s.settled() {
+	for s.result.Failure == nil && !s.settled(s.result.HealedAt) {
 		s.tick()
 	}
 	if err := s.finish(); err != nil {
@@ -81,14 +82,7 @@ func newSimulation(options Options) *simulation {
 		options: options, chances: newChances(options.Seed), schedule: newSchedule(),
 		digest:   xxh3.New(),
 		weathers: xxh3.New(), history: newHistory(), script: newScript(&options),
-		result: &Result{
-			Seed: options.Seed, Injected: map[string]int{}, Delivered: map[string]int{},
-			Replies: map[string]int{}, Answers: map[string]int{}, Stops: map[string]int{},
-			Merges: map[string]int{}, Refusals: map[string]int{},
-			Hosts: map[string]int{}, Batches: map[string]int{}, Reads: map[string]int{},
-			Actions: map[string]int{}, Discards: map[string]int{}, Ruins: map[string]int{},
-			Chores: map[string]int{}, Forgeries: map[string]int{}, options: options,
-		},
+		result: newResult(options),
 	}
 	s.plan = planFor(options, &s.chances)
 	s.plan.allow(options.Faults)
@@ -168,7 +162,9 @@ func (s *simulation) tick() {
 		p.tick()
 	}
 	for _, c := range s.clients {
-		c.tick()
+		if s.schedule.now >= c.sendAt {
+			c.tick()
+		}
 	}
 	s.pollSomewhere()
 	if !s.healed {

@@ -31,6 +31,9 @@ type Options struct {
 	// Season is the kind of run. If empty the seed decides, or Groups, Clients and Only make it a
 	// storm. Calm has none.
 	Season Season
+	// Workload is "register" or "partition" for all groups; if empty the seed chooses, and the first
+	// of several groups is a catalogue.
+	Workload string
 	// Only names the kinds of fault that may be switched on ([FeatureNames]); all if empty.
 	Only []string
 	// Calm switches all faults off, and the checks of [Options.LeavesOut].
@@ -100,6 +103,8 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
 	case o.Season != "" && !slices.Contains(seasons, o.Season):
 		return o, fmt.Errorf("season %q: expected storm, rush or cramped", o.Season)
+	case o.Workload != "" && workloadNamed(o.Workload) == nil:
+		return o, fmt.Errorf("workload %q: expected register or partition", o.Workload)
 	}
 	for _, name := range o.Only {
 		if !slices.Contains(FeatureNames(), name) {
@@ -136,6 +141,9 @@ func (o Options) settings() (all []string) {
 	}
 	if o.Season != "" {
 		all = append(all, "season "+o.Season.String())
+	}
+	if o.Workload != "" {
+		all = append(all, "workload "+o.Workload)
 	}
 	if o.Writes {
 		all = append(all, "writes")

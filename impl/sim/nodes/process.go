@@ -56,7 +56,8 @@ type process struct {
 	// fullUntil is when its disk has room again; 0 if it has.
 	fullUntil int
 	// dying says that an operation of its disk may fail now, and kill it: nobody else reads it.
-	dying bool
+	// struck says that one has.
+	dying, struck bool
 	// fast says which way its clock is wrong, in runs with such clocks.
 	fast bool
 	// last is the message that was encoded last; nobody changes its frame. It was checked in the run
@@ -118,7 +119,7 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 	if space := &p.s.plan.space; space.cutOff && group >= space.idleFrom && p.s.idles(group) {
 		return
 	}
-	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), frame: p.lastFrame})
+	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), parcel: parcel{frame: p.lastFrame}})
 }
 
 // Reply implements replica.Network.
@@ -219,8 +220,6 @@ func (p *process) open(f forecast) error {
 	s := p.s
 	s.check.foreseen(p, f)
 	p.up, p.joined, p.suspect, p.latent = true, true, false, false
-	s.check.written(p)
-	s.check.booted(p)
 	s.check.recovered(p)
 	p.hurt.copies, p.bootedAt = 0, s.Now()
 	p.keepsMark()
@@ -278,6 +277,7 @@ func (p *process) tick() {
 	}
 	for range p.ticks() {
 		p.storage.Tick()
+		p.s.check.rests(p)
 		for _, h := range p.hosts {
 			p.run(h, h.Tick)
 		}
@@ -311,11 +311,9 @@ func (p *process) run(h *replica.Host, do func()) {
 	}
 	p.runs++
 	s := p.s
-	var struck *bool // nil unless it is to die
 	if s.possible(s.plan.rates.crashInHost) && p.mayDoubt() &&
 		s.due(s.chances.faults, "crash_in_host", p.site(), s.plan.rates.crashInHost, 10_000) {
-		struck, p.dying = new(bool), true
-		p.disk.Inject(p.strike(true, hostOperations, struck))
+		p.strikeHost()
 	}
 	s.guard(p, func() {
 		do()
@@ -323,16 +321,24 @@ func (p *process) run(h *replica.Host, do func()) {
 			h.Work()
 		}
 	})
-	if struck != nil {
+	s.check.inStep(p, h)
+	if p.dying {
 		p.dying = false
 		p.disk.Inject(nil)
-		if *struck {
+		if p.struck {
 			s.result.Injected["crash_in_host"]++
 			p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
 			return
 		}
 	}
 	p.serve()
+}
+
+// strikeHost lets the process die at one of the next operations of its disk, if the host that is
+// running has so many.
+func (p *process) strikeHost() {
+	p.dying, p.struck = true, false
+	p.disk.Inject(p.strike(true, hostOperations, &p.struck))
 }
 
 // serve puts a lane that is ready into the calendar: the disk takes its time.

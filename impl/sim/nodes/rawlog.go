@@ -30,11 +30,12 @@ type rawBatch struct {
 
 // rawRecord is what an index says of a record, whose body may have rotted.
 type rawRecord struct {
-	kind    wal.Kind
-	group   wire.GroupID
-	op      wire.Op
-	view    wire.View
-	inDoubt bool
+	kind          wal.Kind
+	group         wire.GroupID
+	op            wire.Op
+	view          wire.View
+	inDoubt, fill bool
+	identity      uint64 // half of a prepare's checksum
 	// offset is where in the file its body begins.
 	offset, bytes int64
 	sum           uint64 // half of its checksum
@@ -65,8 +66,11 @@ func readBatch(name string, content []byte, offset int64) (rawBatch, bool) {
 	return b, b.read(h, content[index:][:rawIndexBytes*recordsOf(h)])
 }
 
-// readBack reads the batch that begins at an offset of a file by the index at its end.
-func readBack(name string, content []byte, offset int64) (rawBatch, bool) {
+// readEither is readBatch, by the index at the end of the batch if the first is illegible.
+func readEither(name string, content []byte, offset int64) (rawBatch, bool) {
+	if b, ok := readBatch(name, content, offset); ok {
+		return b, true
+	}
 	for end := offset + 2*memdisk.SectorBytes; end <= int64(len(content)); end += memdisk.SectorBytes {
 		h := content[end-rawHeaderBytes : end]
 		if binary.LittleEndian.Uint64(h[88:]) != uint64(offset) {
@@ -125,7 +129,7 @@ func (b *rawBatch) read(header, index []byte) bool {
 		b.records = append(b.records, rawRecord{
 			kind: wal.Kind(x[56]), group: wire.GroupID(u64(x)), op: wire.Op(u64(x[8:])),
 			view: wire.View(u32(x[48:])), inDoubt: x[57]&2 != 0, offset: body, bytes: size,
-			sum: u64(x[32:]),
+			sum: u64(x[32:]), identity: u64(x[16:]), fill: x[57]&1 != 0,
 		})
 		body += size
 	}
@@ -191,10 +195,7 @@ func rawLog(d *memdisk.Disk) (all, broken []rawBatch) {
 			following, goesOn = fileNumber(names[i+1])
 		}
 		for offset := int64(0); offset < int64(len(content)); {
-			b, ok := readBatch(name, content, offset)
-			if !ok {
-				b, ok = readBack(name, content, offset)
-			}
+			b, ok := readEither(name, content, offset)
 			ended := goesOn && following == next
 			follows := before == "" || b.chain == before
 			switch {
@@ -224,26 +225,4 @@ func (b *rawBatch) hasState(group wire.GroupID, view wire.View, trusted bool) bo
 		return x.kind == wal.KindState && x.group == group && x.view >= view &&
 			!(trusted && x.inDoubt)
 	})
-}
-
-// onDisk says whether the disk itself has a state record of a group, of that log view at least. A
-// batch that was torn at its start is whole for its end, so that one counts where no other does.
-func onDisk(d *memdisk.Disk, group wire.GroupID, view wire.View) bool {
-	return onDiskBy(readBatch, d, group, view) || onDiskBy(readBack, d, group, view)
-}
-
-func onDiskBy(
-	read func(name string, content []byte, offset int64) (rawBatch, bool), d *memdisk.Disk,
-	group wire.GroupID, view wire.View,
-) bool {
-	for _, name := range slices.Backward(liveFiles(d)) {
-		content := d.Contents(name, true)
-		for offset := int64(0); offset < int64(len(content)); offset += memdisk.SectorBytes {
-			b, ok := read(name, content, offset)
-			if ok && b.hasState(group, view, false) {
-				return true
-			}
-		}
-	}
-	return false
 }

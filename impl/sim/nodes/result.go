@@ -65,7 +65,7 @@ type Result struct {
 	Frames              int
 	// Comparisons counts executed ops that were compared with another execution.
 	Comparisons int
-	// Digest folds every frame that was sent, in order; Weather every change of the links.
+	// Digest folds frames and replies as they were sent; Weather every change of the links.
 	Digest, Weather uint64
 	// Undecided says why the history was not decided; empty if it was.
 	Undecided string
@@ -88,6 +88,17 @@ type Result struct {
 	Faults []Fault
 
 	options Options
+}
+
+func newResult(options Options) *Result {
+	return &Result{
+		Seed: options.Seed, Injected: map[string]int{}, Delivered: map[string]int{},
+		Replies: map[string]int{}, Answers: map[string]int{}, Stops: map[string]int{},
+		Merges: map[string]int{}, Refusals: map[string]int{},
+		Hosts: map[string]int{}, Batches: map[string]int{}, Reads: map[string]int{},
+		Actions: map[string]int{}, Discards: map[string]int{}, Ruins: map[string]int{},
+		Chores: map[string]int{}, Forgeries: map[string]int{}, options: options,
+	}
 }
 
 // Chosen is what a seed chose, or was told.

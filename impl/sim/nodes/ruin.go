@@ -61,6 +61,9 @@ func (s *simulation) ruin() {
 		choice = ruins[len(choice):]
 	}
 	s.options.Trace, s.judge = nil, nil
+	if s.ruinCluster() {
+		return
+	}
 	for _, p := range s.processes {
 		if s.plan.atlas.mayLose(p) { // A victim may refuse for another reason.
 			continue

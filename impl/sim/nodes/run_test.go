@@ -30,7 +30,7 @@ func TestOneSeedIsOneRun(t *testing.T) {
 	assert.NotEqual(t, first.Digest, run(t, options).Digest)
 }
 
-// The digests fold every byte that processes and clients were sent. They change with every
+// The digests fold the frames of processes and what clients were told. They change with every
 // change of the simulator, the host or the core: run these seeds twice and put in what comes out.
 func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	t.Parallel()
@@ -38,7 +38,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d4b1bec9b98cc645 83625025050cca8e 37878dfc73d3136a dbecf3284d2cb318 ", digests)
+	assert.Equal(t, "ab434723ad6517b0 440b18a283f83923 9bf86f93a6d6b916 361c6fa1fa5cd733 ", digests)
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are
@@ -94,7 +94,7 @@ func TestEachDefectIsCaught(t *testing.T) {
 		"report_before_flush": {nodes.FailPromise, nodes.FailDurability},
 		"execute_twice":       {nodes.FailExecution},
 		"no_sessions":         {nodes.FailExecution},
-		"sessions_volatile":   {nodes.FailContradiction, nodes.FailRead},
+		"sessions_volatile":   {nodes.FailState},
 		"local_reads":         {nodes.FailRead, nodes.FailHistory},
 		"volatile_view": {
 			nodes.FailMonotone, nodes.FailStorage, nodes.FailContradiction, nodes.FailDurableFirst,
@@ -127,12 +127,13 @@ func TestEachDefectIsCaught(t *testing.T) {
 func TestOptionsOutOfRangeAreRefused(t *testing.T) {
 	t.Parallel()
 	for want, options := range map[string]nodes.Options{
-		"ticks -1: expected at least 1":      {Ticks: -1},
-		"replicas 7: expected 1 to 6":        {Replicas: 7},
-		`season "spring": expected storm`:    {Season: "spring"},
-		"groups 17: expected 1 to 16":        {Groups: 17},
-		"clients 257: expected 1 to 256":     {Clients: 257},
-		`only "flood": expected one of lose`: {Only: []string{"kill", "flood"}},
+		"ticks -1: expected at least 1":       {Ticks: -1},
+		"replicas 7: expected 1 to 6":         {Replicas: 7},
+		`season "spring": expected storm`:     {Season: "spring"},
+		`workload "queue": expected register`: {Workload: "queue"},
+		"groups 17: expected 1 to 16":         {Groups: 17},
+		"clients 257: expected 1 to 256":      {Clients: 257},
+		`only "flood": expected one of lose`:  {Only: []string{"kill", "flood"}},
 	} {
 		require.ErrorContains(t, options.Validate(), want)
 		_, err := nodes.Run(options)
@@ -174,4 +175,14 @@ func TestARunSaysWhichChecksItDoesWithout(t *testing.T) {
 	assert.Empty(t, nodes.Options{Writes: true}.LeavesOut())
 	assert.Equal(t, []string{"promise_read", "promise_stored", "acknowledged_stored"},
 		nodes.Options{Calm: true}.LeavesOut())
+}
+
+func TestAWorkloadIsThatOfAllGroups(t *testing.T) {
+	t.Parallel()
+	result := run(t, nodes.Options{Seed: 3, Ticks: 100, Groups: 2, Workload: "register"})
+	require.True(t, result.Passed, result.String())
+	assert.Contains(t, result.Scenario(), "[register register]")
+	again, err := nodes.ParseScenario("it", result.Scenario())
+	require.NoError(t, err)
+	assert.Equal(t, "register", again.Workload)
 }

@@ -92,6 +92,8 @@ func (o *Options) parseHead(settings []string) error {
 			*numbers[key], err = strconv.Atoi(value)
 		case key == "season":
 			o.Season = Season(value)
+		case key == "workload":
+			o.Workload = value
 		case key == "only":
 			o.Only = strings.Split(value, ",")
 		case key == "defect":
@@ -104,7 +106,7 @@ func (o *Options) parseHead(settings []string) error {
 			o.Writes = true
 		default:
 			return fmt.Errorf("%q: expected seed=, ticks=, replicas=, groups=, clients=, season=, "+
-				"only=, defect=, faults=none or writes", setting)
+				"workload=, only=, defect=, faults=none or writes", setting)
 		}
 		if err != nil {
 			return fmt.Errorf("%q: expected a number", setting)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -18,6 +19,8 @@ type tape struct {
 	// next is where the batch behind the newest will lie; newest is that one.
 	next   batchPlace
 	newest rawBatch
+	// live are the batches in the files that the log has, as they were written or a boot found them.
+	live []rawBatch
 	// oldest is the path of the oldest file.
 	oldest string
 	// flushed is the checksum of the newest batch that a flush covered; empty if none did.
@@ -26,6 +29,8 @@ type tape struct {
 	flushes   int
 	// unflushed are the bytes of records that the disk had not got after the last work on the log.
 	unflushed int64
+	// rested counts the ticks of the process since the last work on the log.
+	rested int
 	// doubted are the groups that were in doubt at the last boot by what their log says, by the
 	// batch that was then the newest.
 	doubted map[wire.GroupID]uint64
@@ -53,6 +58,7 @@ func (c *checker) follow(p *process) {
 			continue
 		}
 		c.appended(p, &b)
+		t.live = append(t.live, b)
 		t.newest, t.next = b, batchPlace{path: b.at.path, offset: b.at.offset + b.at.bytes}
 	}
 }
@@ -77,6 +83,9 @@ func (c *checker) appended(p *process, b *rawBatch) {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d vouches for all its bodies, and that of "+
 				"op %d is lost", p.id, x.group, b.sequence, x.op)
 		}
+		if x.fill && x.bytes > 0 && p.hurt.elsewhere {
+			c.copied(p, b, x)
+		}
 		// A quarter of a file of headers, and which of them are in doubt.
 		if most := int64(c.s.plan.shape.logFileBytes / 3); x.kind == wal.KindState && x.bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
@@ -91,6 +100,7 @@ func (c *checker) logged(p *process) {
 		return
 	}
 	t := &p.tape
+	t.rested = 0
 	most := int64(c.s.plan.space.bounds.UnflushedBytes)
 	if most > 0 && t.unflushed > most && !p.disk.Flushed(t.newest.at.path) {
 		c.s.fail(FailBound, "process %d: goes on with %d bytes that are not flushed, expected at most "+
@@ -105,10 +115,26 @@ func (c *checker) logged(p *process) {
 	}
 	if oldest := oldestFile(p.disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
+		c.released(p)
 		c.doubtRecorded(p)
 		for group := range c.groups {
 			c.recorded(p, wire.GroupID(group))
 		}
+	}
+}
+
+// rests demands that a log which has had nothing to do for a while does not end with a prepare, if
+// it has room for one more batch: a boot would take its rot for a tear (R14).
+func (c *checker) rests(p *process) {
+	t, shape := &p.tape, &c.s.plan.shape
+	if t.rested++; t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
+		return
+	}
+	extends := func(x rawRecord) bool { return x.kind == wal.KindPrepare && !x.fill }
+	if slices.ContainsFunc(t.newest.records, extends) &&
+		t.next.offset+2*wal.SectorBytes <= int64(shape.logFileBytes) {
+		c.s.fail(FailPromise, "process %d: its log rests, and nothing says that batch %d is flushed",
+			p.id, t.newest.sequence)
 	}
 }
 
@@ -134,7 +160,7 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 	if view == 0 || p.dying || !p.has(group) || c.s.options.Calm || c.s.plan.atlas.mayLose(p) {
 		return
 	}
-	if !onDisk(p.disk, group, view) {
+	if !p.onDisk(func(b *rawBatch) bool { return b.hasState(group, view, false) }) {
 		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock says log view %d, of which "+
 			"its disk has no state record", p.id, group, view)
 	}
@@ -143,14 +169,14 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 // recovered compares what a boot has made of its disk with the bytes there, and with what was
 // there before.
 func (c *checker) recovered(p *process) {
-	if c.s.options.Calm {
-		return
-	}
+	all, broken := rawLog(p.disk)
+	p.tape.live = all
+	c.written(p)
+	c.booted(p)
 	c.mirrored(p)
 	c.snapshots(p)
 	c.segmentsCut(p)
 	c.withinView(p)
-	all, broken := rawLog(p.disk)
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
 		b := &broken[0]
 		c.s.fail(FailBoot, "process %d: its log goes on with batch %d at offset %d of %s, which does "+
@@ -166,7 +192,7 @@ func (c *checker) recovered(p *process) {
 	newest := all[len(all)-1]
 	p.tape = tape{
 		newest: newest, oldest: all[0].at.path, doubted: p.tape.doubted, flushed: newest.checksum,
-		flushedAt: newest.sequence, bootedAt: newest.sequence,
+		flushedAt: newest.sequence, bootedAt: newest.sequence, live: all,
 		next: batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
 	}
 	c.cleared(p, p.storage.Report().Discarded)

@@ -28,6 +28,16 @@ type workload interface {
 // several groups does, as in a server.
 var workloads = []workload{register{}, partitionLog{}}
 
+// workloadNamed returns one of them, or nil.
+func workloadNamed(name string) workload {
+	for _, w := range workloads {
+		if w.String() == name {
+			return w
+		}
+	}
+	return nil
+}
+
 // workloadOf returns that of a group.
 func (s *simulation) workloadOf(group wire.GroupID) workload {
 	return s.plan.shape.workloads[group]
@@ -80,7 +90,7 @@ func (register) end(c *client, result []byte) string {
 		c.operation.Output.OK = code == statemachine.ResultOK
 	default: // a write has no output
 	}
-	c.seen[uint64(c.request.Body[0])] = answer
+	c.seen[c.request.Body[0]] = answer
 	return ""
 }
 

@@ -9,10 +9,15 @@ import (
 // is alive: a run keeps little, and leaves much behind.
 const swarmGCPercent = 400
 
+// ballastBytes count as alive, so that the heap does not shrink between two runs: the next one
+// would have to get its pages from the operating system again.
+const ballastBytes = 32 << 20
+
 // swarming counts the swarms that are under way, and keeps what the percentage was before them.
 var swarming struct {
 	sync.Mutex
 	count, before int
+	ballast       []byte
 }
 
 // CollectSeldom makes the garbage collector of the process run less often until the returned
@@ -22,6 +27,7 @@ func CollectSeldom() (restore func()) {
 	swarming.Lock()
 	defer swarming.Unlock()
 	if swarming.count++; swarming.count == 1 {
+		swarming.ballast = make([]byte, ballastBytes)
 		swarming.before = debug.SetGCPercent(swarmGCPercent)
 		if swarming.before < 0 || swarming.before > swarmGCPercent {
 			debug.SetGCPercent(swarming.before)
@@ -31,6 +37,7 @@ func CollectSeldom() (restore func()) {
 		swarming.Lock()
 		defer swarming.Unlock()
 		if swarming.count--; swarming.count == 0 {
+			swarming.ballast = nil
 			debug.SetGCPercent(swarming.before)
 		}
 	}

@@ -336,6 +336,16 @@ func TestTheReadmesDefectIsFound(t *testing.T) {
 	require.Contains(t, text, "stalled")
 }
 
+func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
+	t.Parallel()
+	for flags, whole := range map[string]bool{"": true, "--json": true, "--wipe": false} {
+		status, text, _ := do(t, strings.Fields("sim swarm --seeds 1..2 "+flags)...)
+		require.Equal(t, statusPassed, status)
+		require.Contains(t, text, "sim/swarm")
+		require.Equal(t, whole, strings.Contains(text, "sim/nodes"), flags)
+	}
+}
+
 // Every verb that design.md lists has --json: one object and nothing else.
 func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 	t.Parallel()

@@ -98,7 +98,7 @@ func traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
 // nodesFlags are the flags of runs of whole processes.
 type nodesFlags struct {
 	ticks, replicas, groups, clients int
-	faults, season                   string
+	faults, season, workload         string
 	writes                           bool
 	only, defects                    []string
 }
@@ -114,6 +114,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 		"none, or swarm: the seed chooses the kinds of fault")
 	flags.StringVar(&f.season, "season", "", "storm, rush or cramped; without it the seed decides, "+
 		"and --groups, --clients and --only mean storm")
+	flags.StringVar(&f.workload, "workload", "", "register or partition, for all groups; without it "+
+		"the seed chooses")
 	flags.BoolVar(&f.writes, "writes", false, "no client reads: all that they ask for goes through "+
 		"the log")
 	flags.StringSliceVar(&f.only, "only", nil, "kinds of fault that the seed may choose")
@@ -124,7 +126,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 // whole says that a range of seeds should see everything that there is to see.
 func (f *nodesFlags) whole() bool {
 	return f.faults == string(sim.FaultsSwarm) && f.replicas == 0 && f.groups == 0 &&
-		f.clients == 0 && !f.writes && len(f.only) == 0 && len(f.defects) == 0 && f.season == ""
+		f.clients == 0 && !f.writes && len(f.only) == 0 && len(f.defects) == 0 && f.season == "" &&
+		f.workload == ""
 }
 
 // options returns the options of a run, or which flag is out of range.
@@ -132,6 +135,7 @@ func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
 	o := nodes.Options{
 		Ticks: f.ticks, Replicas: f.replicas, Groups: f.groups, Clients: f.clients, Only: f.only,
 		Calm: f.faults == string(sim.FaultsNone), Writes: f.writes, Season: nodes.Season(f.season),
+		Workload: f.workload,
 	}
 	switch {
 	case !o.Calm && f.faults != string(sim.FaultsSwarm):

@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 )
 
 // coverageSeeds is how many seeds a swarm must have before something that it has never
@@ -23,12 +25,13 @@ func (t *tool) simSwarm() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "swarm --seeds A..B",
 		Short: "many runs, and what they have seen together",
-		Long: long(fmt.Sprintf(`Run all seeds from A to B on all cores, and print what they have seen
+		Long: long(fmt.Sprintf(`Run all seeds from A to B on all CPUs, and print what they have seen
 together. With at least %d seeds, and the kinds of fault left to the seeds, something that
 no seed has seen is a failure: a message, a fault, a refusal.
 
-These are cores alone. The swarm of whole processes, with their storage,
-is 'sim nodes'.`, coverageSeeds),
+Each seed runs twice: cores alone, and whole processes with their storage. With any flag but
+--seeds and --json only the cores run; whole processes have their flags at 'sim nodes'.`,
+			coverageSeeds),
 			"viewstamp sim swarm --seeds 1..500"),
 		Args: none,
 	}
@@ -47,10 +50,15 @@ is 'sim nodes'.`, coverageSeeds),
 		}
 		report := t.report("sim swarm", *asJSON)
 		coverage := options.Faults == sim.FaultsSwarm && to-from+1 >= coverageSeeds
-		job := verify.Swarm(from, to, options, coverage, report.bar.swarm)
+		jobs := []verify.Job{verify.Swarm(from, to, options, coverage, report.bar.swarm)}
+		shaped := false
+		flags.Visit(func(f *pflag.Flag) { shaped = shaped || f.Name != "seeds" && f.Name != "json" })
+		if !shaped {
+			jobs = append(jobs, verify.Nodes(from, to, nodes.Options{}, coverage, report.bar.swarm))
+		}
 		report.details = true
 		ctx := command.Context()
-		verify.Run(ctx, []verify.Section{{Jobs: []verify.Job{job}}}, 1,
+		verify.Run(ctx, []verify.Section{{Jobs: jobs}}, 1,
 			verify.Observer{Reported: report.add})
 		return report.end()
 	}

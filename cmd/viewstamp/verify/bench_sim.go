@@ -36,9 +36,9 @@ const (
 )
 
 // BenchSim are the jobs that measure the simulators, of cores alone and of whole nodes: at three
-// replicas without faults, nodes without reads too, and in swarm mode. The seeds are always the
-// same. A run that fails, fails the job; the figures say whether the goal is met. They need the
-// machine to themselves.
+// replicas without faults, nodes without reads too and once with the cheapest machine, and in swarm
+// mode. The seeds are always the same. A run that fails, fails the job; the figures say whether the
+// goal is met. They need the machine to themselves.
 func BenchSim() []Job {
 	return []Job{
 		benchSimJob("sim-cores", benchCalmGoal, benchCores(sim.Options{
@@ -48,6 +48,10 @@ func BenchSim() []Job {
 			benchCores(sim.Options{Faults: sim.FaultsSwarm}, benchSimSeeds)),
 		benchSimJob("sim-nodes", benchCalmGoal, benchNodes(nodes.Options{
 			Replicas: 3, Groups: 2, Clients: 256, Calm: true, Writes: true, Ticks: benchCalmTicks,
+		}, benchCalmSeeds)),
+		benchSimJob("sim-nodes-register", benchCalmGoal, benchNodes(nodes.Options{
+			Replicas: 3, Groups: 1, Clients: 256, Calm: true, Writes: true, Ticks: benchCalmTicks,
+			Workload: "register",
 		}, benchCalmSeeds)),
 		benchSimJob("sim-nodes-swarm", benchSwarmGoal, benchNodes(nodes.Options{}, benchSimSeeds)),
 	}

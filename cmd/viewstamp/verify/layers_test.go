@@ -377,3 +377,10 @@ func TestARestartShowsTheHoleOfAnEarlierAdoption(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, report.Passed(), "%v", report)
 }
+
+func TestARunIsReproducedWithAllItsFlags(t *testing.T) {
+	t.Parallel()
+	require.Equal(t, "viewstamp sim run --seed 1 --replicas 5 --wipe --rare", ReproduceRun(sim.Options{
+		Seed: 1, Faults: sim.FaultsSwarm, Replicas: 5, Wipe: true, Rare: true,
+	}))
+}

@@ -34,6 +34,7 @@ func flagsOf(o sim.Options) string {
 		}
 	}
 	add("ticks", o.Ticks, sim.DefaultTicks)
+	add("replicas", o.Replicas, 3)
 	add("clients", o.Clients, 0)
 	add("requests", o.Requests, 0)
 	if o.Faults != sim.FaultsSwarm {
@@ -41,6 +42,12 @@ func flagsOf(o sim.Options) string {
 	}
 	if o.NoCheckpoints && o.Faults == sim.FaultsSwarm {
 		text += " --checkpoints=false"
+	}
+	if o.Wipe {
+		text += " --wipe"
+	}
+	if o.Rare {
+		text += " --rare"
 	}
 	names, err := DefectNames()
 	for _, name := range names {

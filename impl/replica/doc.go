@@ -69,8 +69,7 @@
 //     checkpoint of the group that says so covers the removal ([Storage.Forget]). Mutant
 //     replica_gone_too_early breaks it.
 //   - A log goes on behind a prepare that rotted, if its header verifies or a later one says that
-//
-// it     was committed (R14). A log that rests says of its last prepares that they were not torn.
+//     it was committed (R14). A log that rests says of its last prepares that they were not torn.
 //   - A failed write or flush ends the storage: nothing is done or reported any more.
 //
 // # Checkpoints

@@ -51,7 +51,8 @@
 //
 // Damage at the end cannot always be told from a torn write. It can if one of the indexes
 // is legible: then the batch is adopted, with the bodies that verify. (A state record that
-// does not verify makes its batch illegible: there is only one copy of it.)
+// does not verify makes its batch illegible: there is only one copy of it.) Whether a body
+// that does not was torn or has rotted only a later batch of the same boot says: [Log.Vouch].
 //
 // # Files
 //

@@ -96,24 +96,27 @@ func TestASoloReplicaBootsOverWhatAStateRecordNamesAndADeathTore(t *testing.T) {
 // The control: what was flushed and rots is refused, whatever lies behind it.
 func TestASoloReplicaDoesNotBootOverRot(t *testing.T) {
 	t.Parallel()
-	c := soloCluster(t, 1)
-	c.boot()
-	session := c.register(0)
-	body := make([]byte, 8*memdisk.SectorBytes)
-	request := write(0, session, 1, 1, 2)
-	request.Body = append(request.Body, body...)
-	require.Zero(t, c.request(request).Status)
-	require.Zero(t, c.request(write(0, session, 2, 1, 3)).Status)
-	p := c.processes[0]
-	p.rotBody(len(body))
-	p.kill(false)
-	storage, err := replica.Open(p.disk, replica.Options{
-		Cluster: clusterID, Incarnation: wire.Incarnation{Lo: 9}, Kernel: wire.Uint128{Lo: 1},
-	})
-	require.NoError(t, err)
-	_, err = replica.NewHost(replica.Config{GroupConfig: replica.GroupConfig{ReplicaCount: 1}},
-		storage, &counter{}, c, p)
-	require.ErrorContains(t, err, "unreadable, and a solo replica has no peer")
+	for name, offsets := range rots {
+		for behind := range 2 {
+			c := soloCluster(t, 1)
+			c.boot()
+			session, p := c.register(0), c.processes[0]
+			require.Zero(t, c.request(longWrite(session, 1)).Status)
+			for range behind {
+				require.Zero(t, c.request(write(0, session, 2, 1, 3)).Status)
+			}
+			c.ticks(replica.RestTicks)
+			p.rotNewest(offsets)
+			p.kill(false)
+			storage, err := replica.Open(p.disk, replica.Options{
+				Cluster: clusterID, Incarnation: wire.Incarnation{Lo: 9}, Kernel: wire.Uint128{Lo: 1},
+			})
+			require.NoError(t, err)
+			_, err = replica.NewHost(replica.Config{GroupConfig: replica.GroupConfig{ReplicaCount: 1}},
+				storage, &counter{}, c, p)
+			require.ErrorContains(t, err, "unreadable, and a solo replica has no peer", name)
+		}
+	}
 }
 
 // R14: of a batch in the middle of the log not even the indexes are left. What lies behind it has

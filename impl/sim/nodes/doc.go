@@ -15,7 +15,7 @@
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
 //	           fast or slow; a primary that leaves its view; a second death soon after a boot, or
 //	           while it repairs its log; a death in a move, in a release, with a full log, while
-//	           a fetched checkpoint is put in place
+//	           a snapshot is written or a fetched one is put in place
 //	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last

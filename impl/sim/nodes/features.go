@@ -39,6 +39,7 @@ type rates struct {
 	crashInRelease                  int // per 100 files that a log lets go
 	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
 	crashInRestore                  int // per 100 checkpoints that a partition has fetched
+	crashInSnapshot                 int // per 1,000 snapshots
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -96,6 +97,7 @@ var features = []feature{
 	{"crash_in_release", func(r *rates) *int { return &r.crashInRelease }, 5, 2, true},
 	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
 	{"crash_in_restore", func(r *rates) *int { return &r.crashInRestore }, 10, 2, true},
+	{"crash_in_snapshot", func(r *rates) *int { return &r.crashInSnapshot }, 5, 2, true},
 }
 
 // shape is what a run is like apart from its faults.

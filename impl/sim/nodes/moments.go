@@ -266,6 +266,19 @@ func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 	}
 }
 
+// strikeSnapshot returns a fault for a piece of work that may write a snapshot: the process dies
+// when that has its name, which the disk has not. The next boot finds it (R17).
+func (p *process) strikeSnapshot() func(memdisk.Operation) *memdisk.Fault {
+	return func(op memdisk.Operation) *memdisk.Fault {
+		s, rate := p.s, p.s.plan.rates.crashInSnapshot
+		if path.Ext(op.To) == ".snapshot" &&
+			s.inject(s.chances.moments, "crash_in_snapshot", p.site(), rate, 1000) {
+			return &memdisk.Fault{Err: errStruck, After: true}
+		}
+		return nil
+	}
+}
+
 // waits says that a replica has an op in its log that it has not executed since its boot.
 func (p *process) waits(group wire.GroupID, op wire.Op) bool {
 	if uint64(group) >= uint64(len(p.hosts)) {

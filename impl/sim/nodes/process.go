@@ -382,6 +382,8 @@ func (p *process) work(e *event) {
 			faults = p.strikeRoom()
 		}
 		p.disk.Inject(faults)
+	} else {
+		p.disk.Inject(p.strikeSnapshot())
 	}
 	var done []replica.Completion
 	var err error

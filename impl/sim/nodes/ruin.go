@@ -138,7 +138,7 @@ func swapSnapshot(change func(*checkpoint.Snapshot)) func(*process) bool {
 	}
 }
 
-// rotAcknowledged lets each copy of the first op above the snapshot rot, which has executed, if
+// rotAcknowledged lets each copy of the first or the last executed op above the snapshot rot, if
 // the boot that stored it has lived to say in a later batch that it was flushed.
 func (p *process) rotAcknowledged() bool {
 	w := p.s.check.groups[0]
@@ -147,6 +147,7 @@ func (p *process) rotAcknowledged() bool {
 	if err != nil || op > wire.Op(len(w.log)) {
 		return false
 	}
+	op = wire.Op(p.s.chances.moments.pick(int(op), len(w.log)))
 	all, _ := rawLog(p.disk)
 	known := false
 	for i := range all {

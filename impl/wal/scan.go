@@ -90,6 +90,7 @@ func (s *scanner) run() error {
 		if !found {
 			break
 		}
+		resumed.body = slices.Clone(resumed.body) // The files of the gap are read into its memory.
 		if err := s.gap(at, resumed.at); err != nil {
 			return err
 		}

@@ -23,15 +23,16 @@ CONSTANTS Together,    \* BOOLEAN: the first votes of a view are a quorum's, in 
           CommitKept,  \* BOOLEAN: commit numbers survive a restart
           SpareCopy,   \* BOOLEAN: no fault takes the last copy of a committed op
           Bases,       \* BOOLEAN: a StartView's log may begin above a committed op
+          Gaps,        \* BOOLEAN: rot may take a whole record, and leave a gap in a log
           MaxOp, MaxView,
           MaxRequest,  \* Requests in one behaviour.
-          MaxRot,      \* Bodies that become unreadable.
+          MaxRot,      \* Bodies and records that become unreadable.
           MaxRestart,  \* Restarts with a trusted log.
           MaxPower,    \* Restarts with an untrusted log,
           MaxLoss,     \* of which so many lose something.
           MaxWipe      \* Replicas that lose their disk.
 ASSUME /\ Together \/ MaxWipe = 0
-       /\ {Together, OneSlot, CommitKept, SpareCopy, Bases} \subseteq BOOLEAN
+       /\ {Together, OneSlot, CommitKept, SpareCopy, Bases, Gaps} \subseteq BOOLEAN
        /\ {MaxOp, MaxView, MaxRequest, MaxRot, MaxRestart, MaxPower, MaxLoss, MaxWipe}
             \subseteq Nat
 
@@ -82,8 +83,9 @@ VotesUseful(v) == \/ view[Primary(v)] < v
                   \/ view[Primary(v)] = v /\ status[Primary(v)] = "view_change"
 Gc(sent) == votes' = [v \in Views |-> IF VotesUseful(v)' THEN sent[v] ELSE {}]
 
-\* r's log has that entry, and its body is there.
-Holds(r, i, v) == i <= Len(headers[r]) /\ headers[r][i] = v /\ bodies[r][i] = "stored"
+\* r has that entry, and its body is there.
+There == {"stored", "detached"}
+Holds(r, i, v) == i <= Len(headers[r]) /\ headers[r][i] = v /\ bodies[r][i] \in There
 InLog(log, i, v) == i <= Len(log) /\ log[i] = v
 \* The base of r's log: the highest op that it has neither header nor body of.  headers
 \* shows what stands there all the same, as a ghost.
@@ -189,9 +191,10 @@ VotesFrom(S, v) == { D \in SUBSET votes[v] :
                        { m.replica : m \in D } = S /\ Cardinality(D) = Cardinality(S) }
 
 \* Where the new primary's own log has the merged entry, its body is the one there.
-OwnEntry(p, log, i) == InLog(headers[p], i, log[i])
+OwnEntry(p, log, i) == InLog(headers[p], i, log[i]) /\ bodies[p][i] # "gone"
 MergedBody(p, i) == LET m == merged[p][1]
-                    IN IF OwnEntry(p, m.log, i) THEN bodies[p][i] ELSE m.bodies[i]
+                    IN IF ~OwnEntry(p, m.log, i) THEN m.bodies[i]
+                       ELSE IF bodies[p][i] \in There THEN "stored" ELSE bodies[p][i]
 FetchedBefore(p, log, i) == Parked(p) /\ InLog(merged[p][1].log, i, log[i])
 \* The ops of a log whose bodies p holds by now.
 HeldOf(p, log) ==
@@ -313,7 +316,7 @@ ReceiveStartView(r, v) ==
               known(i) == OwnEntry(r, log, i) /\ bodies[r][i] # "below"
               lost(i) == bodies[r][i] = "hollow" /\ Bases /\ doubt(i)
               body == [i \in 1..n |->
-                         CASE known(i) /\ bodies[r][i] = "stored" -> "stored"
+                         CASE known(i) /\ bodies[r][i] \in There -> "stored"
                            [] i <= b -> "below"
                            [] known(i) /\ ~lost(i) -> bodies[r][i]
                            [] OTHER -> none(i)]
@@ -334,9 +337,12 @@ ReceiveStartView(r, v) ==
 -----------------------------------------------------------------------------
 (* Faults.  What lies below the base of a log is committed: a boot knows that. *)
 
-\* May r lose the body of entry <<i, v>>?
+\* May r lose the body of entry <<i, v>>?  Where headers go with bodies, nothing would
+\* tell of an op that lost its last copy between the acknowledgements and the commit.
 Spared(r, i, v) ==
-  /\ SpareCopy /\ \E c \in committed : c[1] = i /\ c[2] = v
+  /\ SpareCopy
+  /\ \/ \E c \in committed : c[1] = i /\ c[2] = v
+     \/ Gaps /\ \E w \in Views : Cardinality(Counted(i, v, w)) >= ReplicationQuorum(N)
   /\ \A s \in Replicas \ {r} : ~Holds(s, i, v)
 
 \* Rot(r, i): a stored body becomes unreadable, and r knows.  It may be one that was
@@ -352,12 +358,12 @@ Rot(r, i) ==
   /\ UNCHANGED <<roleVars, headers, adopted, commit, viewVars, prepare_oks, committed>>
 
 \* What each restart does.
+KnownAtBoot(r) == IF CommitKept THEN commit[r] ELSE Base(r)
 Boot(r) ==
   /\ status' = [status EXCEPT ![r] = "recovering"]
-  /\ commit' = IF CommitKept THEN commit ELSE [commit EXCEPT ![r] = Base(r)]
+  /\ commit' = [commit EXCEPT ![r] = KnownAtBoot(r)]
   /\ merged' = [merged EXCEPT ![r] = <<>>]
-  /\ UNCHANGED <<view, log_view, adopted, view_log, start_head, started, prepare_oks,
-                 committed>>
+  /\ UNCHANGED <<view, view_log, start_head, started, prepare_oks, committed>>
   /\ Gc(votes)
 
 \* Restart(r): the process is killed and finds everything that it had written: its log
@@ -376,7 +382,7 @@ Restart(r) ==
         /\ bodies' = [bodies EXCEPT ![r] = SubSeq(@, 1, left)]
         /\ trusted' = [trusted EXCEPT ![r] =
                          (@ /\ rotten = {}) \/ Bug("restart_clears_doubt")]
-  /\ Boot(r)
+  /\ Boot(r) /\ UNCHANGED <<log_view, adopted>>
 
 \* PowerLoss(r, c): the log comes back untrusted.  Bodies above c are gone, and headers
 \* above the adopted head with them; what is missing may have been there.  That holds of
@@ -386,7 +392,7 @@ Restart(r) ==
 PowerLoss(r, c) ==
   /\ count.power < MaxPower /\ status[r] # "wiped" /\ c <= Len(headers[r])
   /\ LET n    == Max({c, adopted[r]})
-         gone == { i \in c+1..Len(headers[r]) : bodies[r][i] = "stored" }
+         gone == { i \in c+1..Len(headers[r]) : bodies[r][i] \in There }
          kept(i) == i <= c /\ (bodies[r][i] # "hollow" \/ Bug("hollow_outlives_restart"))
          missing == IF Bug("lost_is_hollow") THEN "hollow" ELSE "doubtful"
      IN /\ gone # {} => count.loss < MaxLoss
@@ -398,14 +404,35 @@ PowerLoss(r, c) ==
         /\ bodies' = [bodies EXCEPT ![r] =
              [i \in 1..n |-> IF kept(i) \/ @[i] = "below" THEN @[i] ELSE missing]]
   /\ trusted' = [trusted EXCEPT ![r] = FALSE]
-  /\ Boot(r)
+  /\ Boot(r) /\ UNCHANGED <<log_view, adopted>>
+
+\* LoseRecord(r, c): r boots, untrusted, without the record of op c, of which no state
+\* record has the header; if c = 0 without its state records, and so without its log view.
+\* The prepares that it finds above are detached.  SpareCopy leaves somebody the log view
+\* of each commit too.  (A real boot may find the state record of an older view, and
+\* its log; here it finds none.)  R2, R14, R15.  Go: model/merge LoseRecord.
+LoseRecord(r, c) ==
+  /\ Gaps /\ count.rot < MaxRot /\ count' = [count EXCEPT !.rot = @ + 1]
+  /\ IF c = 0
+     THEN /\ log_view[r] > 0
+          /\ SpareCopy => \A x \in committed : \E s \in Replicas \ {r} : log_view[s] >= x[3]
+          /\ log_view' = [log_view EXCEPT ![r] = 0]
+          /\ adopted' = [adopted EXCEPT ![r] = Min({@, KnownAtBoot(r)})]
+     ELSE /\ c \in Max({adopted[r], KnownAtBoot(r)})+1..Len(headers[r])
+          /\ bodies[r][c] \in There /\ ~Spared(r, c, headers[r][c])
+          /\ UNCHANGED <<log_view, adopted>>
+  /\ bodies' = [bodies EXCEPT ![r] = [i \in 1..Len(@) |->
+       IF i < c \/ i <= KnownAtBoot(r) THEN IF @[i] = "hollow" THEN "doubtful" ELSE @[i]
+       ELSE IF i > c /\ @[i] \in There THEN "detached" ELSE "gone"]]
+  /\ trusted' = [trusted EXCEPT ![r] = FALSE]
+  /\ Boot(r) /\ UNCHANGED headers
 
 \* Wipe(r): the disk is lost, and with it all that r ever promised.  R16.
 \* Go: model/merge Wipe.
 Wipe(r) ==
   /\ count.wipe < MaxWipe /\ count' = [count EXCEPT !.wipe = @ + 1]
   /\ \A i \in 1..Len(headers[r]) :
-       bodies[r][i] = "stored" => ~Spared(r, i, headers[r][i])
+       bodies[r][i] \in There => ~Spared(r, i, headers[r][i])
   /\ status' = [status EXCEPT ![r] = "wiped"]
   /\ view' = [view EXCEPT ![r] = 0] /\ log_view' = [log_view EXCEPT ![r] = 0]
   /\ headers' = [headers EXCEPT ![r] = <<>>] /\ bodies' = [bodies EXCEPT ![r] = <<>>]
@@ -421,7 +448,7 @@ Next ==
        \/ BecomePrimary(r) \/ Restart(r) \/ Wipe(r)
   \/ \E r \in Replicas, i \in Ops :
        \/ RepairPrepare(r, i) \/ RepairMerged(r, i) \/ Rot(r, i)
-  \/ \E r \in Replicas, c \in 0..MaxOp : PowerLoss(r, c)
+  \/ \E r \in Replicas, c \in 0..MaxOp : PowerLoss(r, c) \/ LoseRecord(r, c)
   \/ \E r \in Replicas, v \in Views : ReceiveStartView(r, v)
   \/ \E S \in SUBSET Replicas, v \in Views : SendDoViewChange(S, v)
   \/ \E r \in Replicas, S \in SUBSET Replicas : MergeVotes(r, S)
@@ -444,7 +471,8 @@ TypeOK ==
 
 \* What was committed is in the log of each view that starts later.
 \* Broken by most mutants; drop_without_nacks, untrusted_counts, nack_faulty,
-\* log_ends_below_rot and last_resort_ignores_faulty first.
+\* log_ends_below_rot, detached_ignored, canonical_below_commit and
+\* last_resort_ignores_faulty first.
 CommittedKept ==
   \A c \in committed : \A v \in started : v >= c[3] => InLog(view_log[v], c[1], c[2])
 
@@ -489,7 +517,7 @@ PrimaryWhole ==
 BodyTrue == \A r \in Replicas : \A i \in 1..Len(headers[r]) : bodies[r][i] # "other"
 
 \* An entry determines what lies below it, in the logs of views and of replicas.
-\* Broken by keep_superseded.
+\* Broken by keep_superseded and detached_of_any_view.
 LogMatching ==
   LET logs == { view_log[v] : v \in started } \cup { headers[r] : r \in Replicas }
   IN \A a, b \in logs : \A i \in 1..Min({Len(a), Len(b)}) :

@@ -12,11 +12,14 @@
 (*   "faulty"    it held the body and knows that it has lost it;                *)
 (*   "below"     the log begins above it, so it was committed: the vote knows   *)
 (*               that by its commit number, and says nothing else of it;        *)
+(*   "gone"      the record is lost, header and all: the log ends below it, and *)
+(*               headers shows what stood there as a ghost;                     *)
+(*   "detached"  it holds the prepare, and has lost what placed it in its log;  *)
 (*   "other"     another entry's body stands there (mutant only).               *)
 (* What it says about entry <<i, v>> of the canonical log:                      *)
 (*                                                                              *)
 (*   the voter's log, of whatever log view    trusted      untrusted (R15)      *)
-(*   same entry, "stored"                     proves       proves               *)
+(*   same entry, "stored" or "detached"       proves       proves               *)
 (*   i is above its head                      nacks        -                    *)
 (*   another entry at i, whatever its body    nacks        -                    *)
 (*   same entry, "hollow"                     nacks        -                    *)
@@ -54,6 +57,9 @@ BugNames ==
     "displaced_is_stored",        \* R13: a body that gave way to a fetched one still proves
     "cut_rotten_tail",            \* R14: a rotten last record is cut as a torn tail
     "log_ends_below_rot",         \* R14: a log ends, in doubt, below a body that rotted
+    "detached_ignored",           \* R14: no log goes on with a detached prepare
+    "detached_of_any_view",       \* R14: it goes on with one of a superseded view
+    "canonical_below_commit",     \* R14: it ends below what a damaged log has executed
     "untrusted_nacks",            \* R15: an untrusted log nacks
     "untrusted_counts",           \* R15: its vote makes up a quorum
     "lost_is_hollow",             \* R15: a body not found at boot never came
@@ -92,11 +98,15 @@ ASSUME /\ [n \in 1..7 |-> ReplicationQuorum(n)] = <<1, 2, 2, 2, 3, 3, 3>>
 -----------------------------------------------------------------------------
 \* One vote, one entry <<i, v>>.
 
-HasHeader(m, i, v) == i <= Len(m.headers) /\ m.headers[i] = v
+HasHeader(m, i, v) == i <= Len(m.headers) /\ m.headers[i] = v /\ m.bodies[i] # "gone"
+\* The head of the voter's log: what is detached or gone lies above it.
+HeadOf(m) ==
+  IF m.trusted THEN Len(m.headers)
+  ELSE Cardinality({ i \in 1..Len(m.headers) : m.bodies[i] \notin {"gone", "detached"} })
 
 \* The vote proves a body, for that very checksum; its log view does not matter.
 \* Go: model/merge WhatVoteSays.
-Proves(m, i, v) == /\ i <= Len(m.headers) /\ m.bodies[i] \in {"stored", "other"}
+Proves(m, i, v) == /\ i <= Len(m.headers) /\ m.bodies[i] \in {"stored", "detached", "other"}
                    /\ m.headers[i] = v \/ Bug("present_by_op")
 
 \* The vote nacks: no commit can have counted the voter's acknowledgement.
@@ -118,19 +128,42 @@ HasQuorum(D) ==
      IN Cardinality(counted) >= ViewChangeQuorum(N)
   \/ Cardinality(D) = N
 
+\* Where each replica has lost another record, all logs are short and no op is lost.  So
+\* a log of log view v goes on: with what a damaged log knows to be committed, if a lower
+\* log view is left to it; then with each detached prepare of view v that comes next.  The
+\* log of a view only grows, so that one was next in it.  R12, R14.
+\* Go: model/merge Rules.continued; impl/vsr Votes.continued.
+RECURSIVE Attached(_, _, _)
+Attached(D, log, v) ==
+  LET i    == Len(log) + 1
+      next == { m.headers[i] : m \in { x \in D :
+                  /\ i <= Len(x.headers) /\ x.bodies[i] = "detached"
+                  /\ x.headers[i] = v \/ Bug("detached_of_any_view") } }
+  IN IF next = {} \/ Bug("detached_ignored") THEN log
+     ELSE Attached(D, Append(log, Min(next)), v)
+Continued(D, log, v) ==
+  LET ahead == { m \in D : /\ ~m.trusted /\ m.log_view < v
+                           /\ m.commit \in Len(log)+1..Len(m.headers)
+                           /\ IF log = <<>> THEN TRUE ELSE HasHeader(m, Len(log), log[Len(log)]) }
+      most  == CHOOSE m \in ahead : \A x \in ahead : x.commit <= m.commit
+  IN Attached(D, IF ahead = {} \/ Bug("canonical_below_commit") THEN log
+                 ELSE SubSeq(most.headers, 1, most.commit), v)
+
 \* The canonical headers: the longest log of the highest log view, trusted or not.
 \* What two votes of one log view hold in common is equal, so there is no tie.
 LexBelow(a, b) == a[1] < b[1] \/ (a[1] = b[1] /\ a[2] <= b[2])
 NotAbove(a, b) ==
-  LexBelow(<<a.log_view, Len(a.headers)>>, <<b.log_view, Len(b.headers)>>)
+  LexBelow(<<a.log_view, HeadOf(a)>>, <<b.log_view, HeadOf(b)>>)
 NotLonger(a, b) ==
   LexBelow(<<Len(a.headers), b.log_view>>, <<Len(b.headers), a.log_view>>)
 Canonical(D) ==
   LET trusted == { m \in D : m.trusted }
       from == IF Bug("canonical_of_trusted_only") /\ trusted # {} THEN trusted ELSE D
       long == (CHOOSE m \in D : \A x \in D : NotLonger(x, m)).headers
+      top  == CHOOSE m \in from : \A x \in from : NotAbove(x, m)
       best == IF Bug("longest_ignores_log_view") THEN long
-              ELSE (CHOOSE m \in from : \A x \in from : NotAbove(x, m)).headers
+              ELSE IF trusted = D THEN top.headers
+              ELSE Continued(D, SubSeq(top.headers, 1, HeadOf(top)), top.log_view)
   IN IF Bug("keep_superseded") /\ Len(long) > Len(best)
      THEN best \o SubSeq(long, Len(best) + 1, Len(long)) ELSE best
 MergedCommit(D) == Max({ m.commit : m \in D })

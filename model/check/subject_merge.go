@@ -33,7 +33,7 @@ func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 		MaxRestart: r.number("MaxRestart"), MaxPower: r.number("MaxPower"),
 		MaxLoss: r.number("MaxLoss"), MaxWipe: r.number("MaxWipe"),
 		Together: r.truth("Together"), OneSlot: r.truth("OneSlot"),
-		CommitKept: r.truth("CommitKept"), SpareCopy: r.truth("SpareCopy"),
+		CommitKept: r.truth("CommitKept"), SpareCopy: r.truth("SpareCopy"), Gaps: r.truth("Gaps"),
 		Bases: r.truth("Bases"),
 	}
 	policy := r.text("Policy")

@@ -23,6 +23,7 @@ const (
 	RepairMerged
 	Rot
 	PowerLoss
+	LoseRecord
 	ReceiveStartView
 	SendDoViewChange
 	MergeVotes
@@ -32,7 +33,7 @@ const (
 func ActionKinds() []ActionKind {
 	return []ActionKind{
 		ClientRequest, ReceivePrepare, PrimaryCommit, ReceiveCommit, BecomePrimary, Restart,
-		Wipe, RepairPrepare, RepairMerged, Rot, PowerLoss, ReceiveStartView,
+		Wipe, RepairPrepare, RepairMerged, Rot, PowerLoss, LoseRecord, ReceiveStartView,
 		SendDoViewChange, MergeVotes,
 	}
 }
@@ -62,6 +63,8 @@ func (k ActionKind) String() string {
 		return "Rot"
 	case PowerLoss:
 		return "PowerLoss"
+	case LoseRecord:
+		return "LoseRecord"
 	case ReceiveStartView:
 		return "ReceiveStartView"
 	case SendDoViewChange:
@@ -99,7 +102,7 @@ type Action struct {
 	Kind ActionKind
 	// Replica is r or p; SendDoViewChange has none.
 	Replica uint8
-	// Number is the op i, the op c of PowerLoss, or the view v.
+	// Number is the op i, the op c of PowerLoss and LoseRecord, or the view v.
 	Number uint8
 	// Set is S of SendDoViewChange and MergeVotes.
 	Set ReplicaSet
@@ -114,7 +117,7 @@ func (a Action) arguments() []string {
 	switch a.Kind {
 	case ClientRequest, ReceivePrepare, PrimaryCommit, ReceiveCommit, BecomePrimary, Restart, Wipe:
 		return []string{replica}
-	case RepairPrepare, RepairMerged, Rot, PowerLoss, ReceiveStartView:
+	case RepairPrepare, RepairMerged, Rot, PowerLoss, LoseRecord, ReceiveStartView:
 		return []string{replica, number}
 	case SendDoViewChange:
 		return []string{a.Set.String(), number}
@@ -187,7 +190,7 @@ func (m *machine) eachOf(a Action, add func(Action)) {
 	switch a.Kind {
 	case RepairPrepare, RepairMerged, Rot:
 		numbers(1, m.MaxOp)
-	case PowerLoss:
+	case PowerLoss, LoseRecord:
 		numbers(0, m.MaxOp)
 	case ReceiveStartView:
 		numbers(0, m.MaxView)

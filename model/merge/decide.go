@@ -253,7 +253,7 @@ func (r Rules) canonical(votes []Vote) Log {
 	for i := range votes {
 		v := &votes[i]
 		if (v.Trusted || !trustedOnly) && (best == nil || v.LogView > best.LogView ||
-			v.LogView == best.LogView && v.Log.Length > best.Log.Length) {
+			v.LogView == best.LogView && v.Log.head() > best.Log.head()) {
 			best = v
 		}
 		if long == nil || v.Log.Length > long.Log.Length ||
@@ -261,10 +261,10 @@ func (r Rules) canonical(votes []Vote) Log {
 			long = v
 		}
 	}
+	log := r.continued(votes, best)
 	if r.bug.longestIgnoresLogView {
-		best = long
+		log = long.Log
 	}
-	log := best.Log
 	if r.bug.keepSuperseded && long.Log.Length > log.Length {
 		copy(log.Headers[log.Length:], long.Log.Headers[log.Length:])
 		log.Length = long.Log.Length

@@ -3,7 +3,11 @@ package merge
 // spared reports whether r must not lose the body of an entry, as it has the last copy of
 // a committed op: Merge!Spared.
 func (m *machine) spared(s *State, r, op, view uint8) bool {
-	return m.SpareCopy && s.Committed[op-1]&rowBits(view) != 0 && !m.canFetch(s, r, op, view)
+	needed := s.Committed[op-1]&rowBits(view) != 0
+	for w := uint8(0); m.Gaps && int(w) <= m.MaxView; w++ {
+		needed = needed || m.mayCommit(s, op, view, w)
+	}
+	return m.SpareCopy && needed && !m.canFetch(s, r, op, view)
 }
 
 // rot is Merge!Rot, for each op: a stored body becomes unreadable, and r knows.
@@ -79,7 +83,7 @@ func (m *machine) powerLoss(s *State, r uint8, yield yielder) {
 	for c := range x.Log.Length + 1 {
 		loses, spared := false, false
 		for i := c; i < x.Log.Length; i++ {
-			if x.Log.Bodies[i] == Stored {
+			if x.Log.Bodies[i].there() {
 				loses = true
 				spared = spared || m.spared(s, r, i+1, x.Log.Headers[i])
 			}
@@ -114,7 +118,7 @@ func (m *machine) wipe(s *State, r uint8, yield yielder) {
 	}
 	x := &s.Replicas[r]
 	for i := range x.Log.Length {
-		if x.Log.Bodies[i] == Stored && m.spared(s, r, i+1, x.Log.Headers[i]) {
+		if x.Log.Bodies[i].there() && m.spared(s, r, i+1, x.Log.Headers[i]) {
 			return
 		}
 	}

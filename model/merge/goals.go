@@ -1,6 +1,10 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/explore"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
@@ -47,6 +51,9 @@ func (m *machine) goals() []explore.Goal[State] {
 		}
 		return false
 	}))
+	add(m.Gaps && m.MaxRot > 0, "DetachedPrepare", func(s *State) bool {
+		return !m.all(s, func(x *Replica) bool { return !slices.Contains(x.Log.Bodies[:], Detached) })
+	})
 	add(m.MaxWipe > 0, "WipedRejoined", func(s *State) bool {
 		return s.Count.Wipe > 0 && m.all(s, func(x *Replica) bool { return x.Status == Normal })
 	})

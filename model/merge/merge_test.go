@@ -138,6 +138,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 			c.N, c.Together, c.MaxPower, c.MaxLoss, c.MaxRestart = 2, false, 1, 1, 1
 		}),
 		"two views": with(func(c *config) { c.MaxView, c.MaxRequest = 2, 2 }),
+		"gaps":      with(func(c *config) { c.N, c.Gaps, c.MaxRot = 2, true, 1 }),
 	} {
 		labels, operators := map[string]bool{}, map[string]bool{}
 		for _, call := range merge.ActionCalls(c) {

@@ -66,6 +66,7 @@ func (m *machine) next(s State, yield func(Action, State)) {
 		m.repairMerged(&s, r, yield)
 		m.rot(&s, r, yield)
 		m.powerLoss(&s, r, yield)
+		m.loseRecord(&s, r, yield)
 		for v := range uint8(m.MaxView + 1) {
 			m.receiveStartView(&s, r, v, yield)
 		}

@@ -62,6 +62,13 @@ const (
 	CutRottenTail Bug = "cut_rotten_tail"
 	// LogEndsBelowRot (R14): a log ends, in doubt, below a body that rotted. Breaks CommittedKept.
 	LogEndsBelowRot Bug = "log_ends_below_rot"
+	// DetachedIgnored (R14): no log goes on with a detached prepare. Breaks CommittedKept.
+	DetachedIgnored Bug = "detached_ignored"
+	// DetachedOfAnyView (R14): it goes on with one of a superseded view. Breaks LogMatching.
+	DetachedOfAnyView Bug = "detached_of_any_view"
+	// CanonicalBelowCommit (R14): it ends below what a damaged log has executed. Breaks
+	// CommittedKept.
+	CanonicalBelowCommit Bug = "canonical_below_commit"
 	// UntrustedNacks (R15): an untrusted log nacks. Breaks NackTrue and CommittedKept.
 	UntrustedNacks Bug = "untrusted_nacks"
 	// UntrustedCounts (R15): its vote makes up a quorum. Breaks CommittedKept.
@@ -103,8 +110,8 @@ func Bugs() []Bug {
 		DropBelowCommit, DropWithoutNacks, NackQuorumMinusOne, NoLastResort,
 		LastResortWhenPersisted, LastResortIgnoresFaulty, RedoForgetsFetched, MergeNotRedone,
 		MergeKeptOverViews, PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody,
-		DisplacedIsStored, CutRottenTail, LogEndsBelowRot,
-		UntrustedNacks, UntrustedCounts, LostIsHollow,
+		DisplacedIsStored, CutRottenTail, LogEndsBelowRot, DetachedIgnored, DetachedOfAnyView,
+		CanonicalBelowCommit, UntrustedNacks, UntrustedCounts, LostIsHollow,
 		AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase, HollowOutlivesRestart,
 		AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes, WipedAnyView,
 		WipedIsTrusted,
@@ -138,6 +145,9 @@ type bugSwitches struct {
 	displacedIsStored       bool
 	logEndsBelowRot         bool
 	cutRottenTail           bool
+	detachedIgnored         bool
+	detachedOfAnyView       bool
+	canonicalBelowCommit    bool
 	untrustedNacks          bool
 	untrustedCounts         bool
 	lostIsHollow            bool
@@ -181,6 +191,9 @@ func switches(bugs []Bug) bugSwitches {
 		DisplacedIsStored:       &s.displacedIsStored,
 		CutRottenTail:           &s.cutRottenTail,
 		LogEndsBelowRot:         &s.logEndsBelowRot,
+		DetachedIgnored:         &s.detachedIgnored,
+		DetachedOfAnyView:       &s.detachedOfAnyView,
+		CanonicalBelowCommit:    &s.canonicalBelowCommit,
 		UntrustedNacks:          &s.untrustedNacks,
 		UntrustedCounts:         &s.untrustedCounts,
 		LostIsHollow:            &s.lostIsHollow,

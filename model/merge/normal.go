@@ -39,19 +39,24 @@ func (m *machine) primaryCommit(s *State, p uint8, yield yielder) {
 	}
 	op := x.Commit + 1
 	v := x.Log.Headers[op-1]
-	count := 0
-	for r := range uint8(m.N) {
-		if m.counts(s, r, op, v, x.View) {
-			count++
-		}
-	}
-	if count < m.rules.Quorums.Replication {
+	if !m.mayCommit(s, op, v, x.View) {
 		return
 	}
 	next := *s
 	next.Replicas[p].Commit = op
 	next.Committed[op-1] |= pairBit(v, x.View)
 	yield(Action{Kind: PrimaryCommit, Replica: p}, next)
+}
+
+// mayCommit reports whether a commit in view w counts a replication quorum for an entry.
+func (m *machine) mayCommit(s *State, op, v, w uint8) bool {
+	count := 0
+	for r := range uint8(m.N) {
+		if m.counts(s, r, op, v, w) {
+			count++
+		}
+	}
+	return count >= m.rules.Quorums.Replication
 }
 
 // counts reports whether a commit in view w of an entry counts r's acknowledgement:

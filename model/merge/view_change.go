@@ -127,10 +127,13 @@ func (m *machine) eachChoice(s *State, p, v uint8, visit func(set ReplicaSet, vo
 
 // mergedBody is what is known of the body of an op of the merged log: Merge!MergedBody.
 func (x *Replica) mergedBody(op uint8) Body {
-	if x.Log.has(op, x.Merged.Log.Headers[op-1]) {
-		return x.Log.Bodies[op-1]
+	switch {
+	case !x.Log.has(op, x.Merged.Log.Headers[op-1]):
+		return x.Merged.Log.Bodies[op-1]
+	case x.Log.Bodies[op-1].there():
+		return Stored
 	}
-	return x.Merged.Log.Bodies[op-1]
+	return x.Log.Bodies[op-1]
 }
 
 // heldBy reports whether p holds the body of an entry by now: Merge!HeldOf.
@@ -368,7 +371,7 @@ func (m *machine) adoptedBody(x *Replica, op, view, base uint8) Body {
 	doubt := !x.Trusted && !m.bug.adoptionClearsDoubt ||
 		m.Bases && op <= x.Commit && !m.bug.doubtEndsBelowBase
 	switch {
-	case body == Stored:
+	case body.there():
 		return Stored
 	case op <= base:
 		return Below

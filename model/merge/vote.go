@@ -20,7 +20,14 @@ const (
 	Other
 	// Below: the log begins above the op, so it was committed. The header is a ghost.
 	Below
+	// Gone: the record is lost, and the log ends below it. The header is a ghost.
+	Gone
+	// Detached: the replica holds the prepare, and has lost what placed it in its log.
+	Detached
 )
+
+// there reports whether the replica holds the body: Merge!There.
+func (b Body) there() bool { return b == Stored || b == Detached }
 
 // String is the knowledge as the module writes it.
 func (b Body) String() string {
@@ -37,6 +44,10 @@ func (b Body) String() string {
 		return "other"
 	case Below:
 		return "below"
+	case Gone:
+		return "gone"
+	case Detached:
+		return "detached"
 	}
 	return fmt.Sprintf("Body(%d)", uint8(b))
 }
@@ -52,12 +63,21 @@ type Log struct {
 
 // has reports whether the log has entry <<op, view>>: MergeVote!HasHeader.
 func (l *Log) has(op, view uint8) bool {
-	return op <= l.Length && l.Headers[op-1] == view
+	return op <= l.Length && l.Headers[op-1] == view && l.Bodies[op-1] != Gone
 }
 
 // holds reports whether the log has the entry with its body: Merge!Holds.
 func (l *Log) holds(op, view uint8) bool {
-	return l.has(op, view) && l.Bodies[op-1] == Stored
+	return l.has(op, view) && l.Bodies[op-1].there()
+}
+
+// head is the op below the first that is gone or detached: MergeVote!HeadOf.
+func (l *Log) head() uint8 {
+	op := l.Length
+	for op > 0 && (l.Bodies[op-1] == Gone || l.Bodies[op-1] == Detached) {
+		op--
+	}
+	return op
 }
 
 // base is the highest op that the log begins above: Merge!Base.
@@ -112,7 +132,7 @@ func (r Rules) WhatVoteSays(vote *Vote, op, view uint8) Saying {
 	if op <= vote.Log.Length {
 		body = vote.Log.Bodies[op-1]
 	}
-	s.Proves = (body == Stored || body == Other) && (same || r.bug.presentByOp)
+	s.Proves = (body.there() || body == Other) && (same || r.bug.presentByOp)
 	s.KnowsLoss = same && body == Faulty
 	if vote.Trusted || r.bug.untrustedNacks {
 		s.Nacks = !same || body == Hollow && !r.bug.adoptedNeverNacks ||

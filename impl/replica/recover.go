@@ -79,11 +79,16 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		return nil, Boot{}, err
 	}
 	r := &b.Recovered
+	// Rot may bare the mark of a new disk. A log view in the superblock shows that it has rejoined.
+	r.Wiped = r.Wiped && g.state.LogView == 0
 	if !fresh {
 		// A superblock ahead of the log means that the log of its log view is lost (R2). A log
 		// that ends below what it had may lack what was acknowledged (R15).
 		r.Untrusted = doubted || s.report.InDoubt(c.Group, g.durable()) ||
 			g.state.LogView > r.LogView || b.Shortened
+	}
+	if err := s.findUnplaced(r, c.Group); err != nil {
+		return nil, Boot{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

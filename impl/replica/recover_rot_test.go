@@ -1,6 +1,8 @@
 package replica_test
 
 import (
+	"path"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -21,8 +23,9 @@ var rots = map[string][]int64{
 	"batch": {0, -1 - memdisk.SectorBytes}, // A sector of zeros is written behind it.
 }
 
-func (p *process) rotNewest(offsets []int64) {
-	batch := p.batchOf(rotLong)
+func (p *process) rotNewest(offsets []int64) { p.rotIn(p.batchOf(rotLong), offsets) }
+
+func (p *process) rotIn(batch memdisk.Operation, offsets []int64) {
 	for _, at := range offsets {
 		require.NoError(p.c.t, p.disk.Rot(batch.Path, batch.Offset+(batch.Bytes+at)%batch.Bytes, 1))
 	}
@@ -97,10 +100,9 @@ func TestNoViewBeginsWithoutAnOpThatRottedEverywhere(t *testing.T) {
 	}
 }
 
-// R14: four ops share the last batch with prepares, and none of them says that another is
-// committed.
-func TestRotInTheLastPreparesOfLogsThatHaveRestedLosesNothing(t *testing.T) {
-	t.Parallel()
+// rottenInOneBatch lets four ops share a batch, so that none of them says that another is
+// committed. After so many ticks another of them rots at each process.
+func rottenInOneBatch(t *testing.T, ticks int) *cluster {
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.boot()
 	session, primary := c.register(0), c.primary(0).hosts[0]
@@ -108,15 +110,42 @@ func TestRotInTheLastPreparesOfLogsThatHaveRestedLosesNothing(t *testing.T) {
 		primary.Request(longWrite(session, n+1))
 	}
 	primary.Request(write(0, session, 4, 1, 7))
-	c.ticks(replica.RestTicks + 2)
+	c.ticks(ticks)
 	for i, p := range c.processes {
 		p.rotNewest([]int64{rotLong/2 + int64(i)*rotLong})
 	}
+	return c
+}
+
+// R14: a later batch says that the last one with prepares was flushed.
+func TestRotInTheLastPreparesOfLogsThatHaveRestedLosesNothing(t *testing.T) {
+	t.Parallel()
+	c := rottenInOneBatch(t, replica.RestTicks+2)
 	c.reboot()
 	for _, p := range c.processes {
 		assert.Equal(t, 1, p.hosts[0].Standing().Doubtful)
 	}
 	c.hasSeven()
+}
+
+// R12, R14: nothing says that the last batch was flushed, nor that any of its ops is committed.
+// Spec mutant detached_ignored.
+func TestLogsThatAllEndBelowTheirRotArePutTogether(t *testing.T) {
+	t.Parallel()
+	for name, boots := range map[string]int{"at once": 1, "after another boot": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := rottenInOneBatch(t, 2)
+			for range boots {
+				c.reboot()
+				for i, p := range c.processes {
+					assert.EqualValues(t, 1+i, p.hosts[0].Standing().Head)
+				}
+				c.ticks(2)
+			}
+			c.hasSeven()
+		})
+	}
 }
 
 // R11, R13: all logs have a hole of more windows than a view change has ticks.
@@ -137,5 +166,34 @@ func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
 	}
 	c.request(write(0, session, ops+4, 1, 7))
 	c.reboot()
+	c.hasSeven()
+}
+
+// R16: the state record with which it has rejoined rots, and its vote is needed.
+func TestAReplicaThatHasRejoinedIsNotWipedAgainByRot(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	session, p := c.register(0), c.processes[2]
+	c.reboot()
+	c.primary(0)
+	p.kill(false)
+	p.disk = memdisk.New(9)
+	require.NoError(t, replica.Format(p.disk, clusterID))
+	c.config = func(config *replica.Config) { config.Fresh = false }
+	p.boot()
+	booted := len(p.disk.Operations())
+	c.ticks(200)
+	since := p.disk.Operations()[booted:]
+	state := since[slices.IndexFunc(since, func(o memdisk.Operation) bool {
+		return o.Kind == memdisk.OperationWrite && path.Ext(o.Path) == ".wal"
+	})]
+	c.request(longWrite(session, 1))
+	c.processes[1].rotNewest(rots["header"])
+	c.request(write(0, session, 2, 1, 7))
+	p.rotIn(state, rots["batch"])
+	c.reboot()
+	require.Zero(t, p.hosts[0].Standing().LogView)
+	assert.False(t, p.hosts[0].Wiped())
 	c.hasSeven()
 }

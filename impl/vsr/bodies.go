@@ -88,7 +88,7 @@ func (r *Replica) adoptMissing(adopted log) {
 		return !adopted.contains(id)
 	})
 	r.missing.doubtful = doubtful
-	r.untrusted = false
+	r.untrusted, r.detached = false, nil
 }
 
 // onPrepareLost takes note that a body which was stored cannot be read any more (R14). It is

@@ -142,6 +142,9 @@ type Recovered struct {
 	Headers []wire.PrepareHeader
 	// Stored lists the prepares whose bodies can be read, in any order.
 	Stored []wire.PrepareID
+	// Unplaced are the headers of those of them that are not in the log, in any order. They count if
+	// it is untrusted: it may have lost what placed them (R14).
+	Unplaced []wire.PrepareHeader
 	// Untrusted says that the log may lack ops that this replica acknowledged (R15): it will
 	// not count towards a view change quorum until it has adopted the log of a view.
 	Untrusted bool

@@ -135,6 +135,10 @@ func (h *hostile) message() wire.Message {
 			Untrusted: h.script.flag(), LogView: wire.View(h.script.below(int(view) + 1)),
 		}
 		m.Present, m.Nack, m.Faulty = h.bits(len(l.headers))
+		if m.Untrusted {
+			beyond, _ := h.log()
+			m.Detached = beyond.headers
+		}
 		return m
 	case 6:
 		l, commit := h.log()

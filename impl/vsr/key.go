@@ -28,7 +28,9 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	}
 	k.ids(r.missing.faulty)
 	k.ids(r.missing.doubtful)
-	k.flag(r.untrusted)
+	if k.flag(r.untrusted); r.untrusted {
+		k.log(log{headers: r.detached})
+	}
 	r.lost.appendKey(&k)
 	k.number(uint64(r.commitMin), uint64(r.commitMax))
 	k.flag(r.executing)

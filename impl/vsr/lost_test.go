@@ -132,3 +132,20 @@ func TestAPrimaryLeavesItsViewIfNobodyHasTheBodyThatItLost(t *testing.T) {
 		})
 	}
 }
+
+// R9: a request is for one window, and what is asked for first may never come.
+func TestRepairAsksFirstForWhatTheCommitWalkNeeds(t *testing.T) {
+	t.Parallel()
+	for name, rotten := range map[string]wire.Op{"rot above it": 3, "rot of what is executed": 1} {
+		r := running(t, 1)
+		r.log, r.commitMin = log{headers: chainIn(0, 0, 0)}, 1
+		r.journal.add(r.log.identity(1))
+		r.journal.add(r.log.identity(3))
+		r.onPrepareLost(r.log.identity(rotten))
+		for _, want := range []wire.Op{2, rotten} {
+			op, _ := r.firstMissing()
+			require.Equal(t, want, op, name)
+			r.journal.add(r.log.identity(op))
+		}
+	}
+}

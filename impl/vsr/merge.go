@@ -73,9 +73,10 @@ type Merge struct {
 }
 
 // Decide is the merge of a view change (R12, R15). The canonical log is the longest of the
-// highest log view among all votes, trusted or not. Upwards from the merged commit an op is
-// kept if a vote, or the new primary, has the body; dropped with all above it by a nack
-// quorum, or as the last resort; else it is open.
+// highest log view among all votes, trusted or not, and goes on with the voters' detached
+// prepares of that view (R14). Upwards from the merged commit an op is kept if a vote, or the new
+// primary, has the body; dropped with all above it by a nack quorum, or as the last resort; else it
+// is open.
 //
 // Each vote may be a suffix of its log: what lies below is committed, so that the merged commit
 // is at or above each vote's base, and only ops of which each vote speaks are decided.
@@ -135,7 +136,7 @@ func (v Votes) canonical() log {
 			best = vote
 		}
 	}
-	return logOfVote(best)
+	return v.continued(best)
 }
 
 type fate uint8
@@ -153,7 +154,8 @@ func (v Votes) fate(h *wire.PrepareHeader, commit wire.Op) fate {
 	proved := h.Op <= commit || v.Held(id)
 	for _, vote := range v.Votes {
 		says := whatVoteSays(vote, id)
-		proved = proved || says.proves
+		detached := detachedAt(vote, h.Op, h.View)
+		proved = proved || says.proves || detached != nil && detached.ID() == id
 		if says.nacks {
 			nacks++
 		}

@@ -37,6 +37,7 @@ func (r *Replica) recover(stored Recovered) error {
 			"from: restore its data from a backup, or format it as a new cluster")
 	}
 	r.bootDoubt(stored)
+	r.bootDetached(stored.Unplaced)
 	if r.config.ReplicaCount == 1 && len(r.missing.faulty) > 0 {
 		return fmt.Errorf("body of op %d: unreadable, and a solo replica has no peer to repair "+
 			"it from: restore its data from a backup", r.missing.faulty[0].Op)

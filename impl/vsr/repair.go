@@ -14,7 +14,8 @@ func (r *Replica) lacksPrepares() bool {
 	return ok || r.hasHole()
 }
 
-// firstMissing returns the lowest op that repair should ask for.
+// firstMissing returns the op that repair should ask for. What the commit walk needs next comes
+// first: a host short of room refuses the rest, and peers may have released what is executed (R9).
 func (r *Replica) firstMissing() (wire.Op, bool) {
 	if r.merged != nil {
 		for i := range r.merged.log.headers {
@@ -28,8 +29,8 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 	if r.status != StatusNormal {
 		return 0, false
 	}
-	if op, ok := r.lowestFaulty(); ok || r.isPrimary() {
-		return op, ok
+	if r.isPrimary() {
+		return r.lowestFaulty()
 	}
 	for op := max(r.commitMin, r.log.base.Op) + 1; op <= r.repairHead(); op++ {
 		if !r.holds(op) {
@@ -39,7 +40,7 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 	if next, _ := r.next(); next <= r.commitMax && !r.config.Defects.Has(DefectNarrowRepair) {
 		return next, true
 	}
-	return 0, false
+	return r.lowestFaulty()
 }
 
 // lowestFaulty returns the lowest op of the log whose body was lost. It may have been executed:

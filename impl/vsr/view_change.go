@@ -114,6 +114,7 @@ func (r *Replica) newVote() *wire.DoViewChange {
 		Replica: r.config.Replica, LogView: r.logView, Commit: max(r.commitMin, l.base.Op),
 		Base: l.base, Headers: slices.Clone(l.headers), Present: wire.NewBits(n),
 		Nack: wire.NewBits(n), Faulty: wire.NewBits(n), Untrusted: r.untrusted,
+		Detached: r.heldDetached(),
 	}
 	for i := range vote.Headers {
 		id := vote.Headers[i].ID()

@@ -86,10 +86,11 @@
 //
 // DoViewChange (11), op = the head. Body: n headers of prepares in op order, then
 // ceil(n/8) bytes of present bits, then as many of nack bits and of faulty bits; bit i speaks
-// for header i and is bit i%8, least significant first, of byte i/8.
+// for header i and is bit i%8, least significant first, of byte i/8. Then the headers of the
+// detached prepares.
 //
 //	128 op 8 | 136 commit 8 | 144 group 8 | 152 log_view 4 | 156 header_count 4
-//	160 untrusted 1 | 168 base_op 8 | 176 base_checksum 16
+//	160 untrusted 1 | 164 detached_count 4 | 168 base_op 8 | 176 base_checksum 16
 //
 // StartView (12), op = the head. Body: headers of prepares in op order, above the base.
 //

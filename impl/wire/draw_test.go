@@ -192,6 +192,9 @@ func drawMessage(t *rapid.T, c Command) Message {
 			Commit:  commit, Base: base, Headers: headers, Untrusted: rapid.Bool().Draw(t, "untrusted"),
 		}
 		drawKnowledge(t, m)
+		if m.Untrusted {
+			_, m.Detached, _ = drawLog(t, e)
+		}
 		return m
 	case CommandStartView:
 		base, headers, commit := drawLog(t, e)

@@ -99,7 +99,7 @@ func bodyBytes(m Message) int {
 			panic(fmt.Sprintf("encode %s: %d headers, %d present bits, %d nack bits, "+
 				"%d faulty bits", m.Command(), n, len(m.Present), len(m.Nack), len(m.Faulty)))
 		}
-		return doViewChangeBodyBytes(n)
+		return doViewChangeBodyBytes(n) + len(m.Detached)*HeaderBytes
 	case *StartView:
 		return len(m.Headers) * HeaderBytes
 	case *RequestPrepares:

@@ -119,6 +119,9 @@ type DoViewChange struct {
 	// Untrusted says that the log may lack ops that the sender acknowledged (R15): what it
 	// does not hold proves nothing, and it makes up no quorum.
 	Untrusted bool
+	// Detached are prepares that the sender holds, bodies and all, and that its log does not reach
+	// since it has lost a record (R14). Their ops do not descend. A trusted log has none.
+	Detached []PrepareHeader
 }
 
 // StartView carries the log of View. Broadcast, Incarnation is zero; as the answer to a

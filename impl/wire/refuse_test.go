@@ -2,6 +2,7 @@ package wire
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -334,6 +335,27 @@ func TestSamplesAreAcceptedWhenSealedAnew(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, s.message, m)
 	}
+}
+
+func TestDetachedHeadersThatAreRefused(t *testing.T) {
+	t.Parallel()
+	for text, change := range map[string]func(*DoViewChange){
+		"detached_count is 2, want 0": func(m *DoViewChange) { m.Untrusted = false },
+		"detached[1].op is 20":        func(m *DoViewChange) { slices.Reverse(m.Detached) },
+		"detached[0].group":           func(m *DoViewChange) { m.Group++ },
+		"detached[1].checksum":        func(m *DoViewChange) { m.Detached[1].Op++ },
+	} {
+		m := &DoViewChange{
+			Cluster: sampleCluster, Group: sampleGroup, Untrusted: true, Detached: sampleHeaders(20, 21),
+		}
+		change(m)
+		_, err := Decode(Encode(m))
+		require.ErrorContains(t, err, text)
+	}
+	frame := set32(164, 4)(sampleFrame(CommandDoViewChange))
+	seal(frame)
+	_, err := Decode(frame)
+	require.ErrorContains(t, err, "detached_count is 4, want at most")
 }
 
 func TestErrorSaysWhatWhereAndWhatWasExpected(t *testing.T) {

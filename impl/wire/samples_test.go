@@ -222,7 +222,7 @@ func viewChangeSamples() []sample {
 		{
 			dvc, shared(11, 256+3*256+3, 6, 2, place{128, uint64(22)}, place{136, uint64(19)},
 				place{144, sampleGroup}, place{152, uint32(5)}, place{156, uint32(3)},
-				place{160, uint8(1)},
+				place{160, uint8(1)}, place{164, uint32(0)},
 				place{168, uint64(19)}, place{176, dvc.Base.Checksum}),
 			append(headerBytes(headers), 0b001, 0b010, 0b100),
 		},

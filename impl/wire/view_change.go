@@ -40,11 +40,12 @@ const (
 	doViewChangeCount   = 156 // ours: how many headers the body has
 	// ours: 1 if the sender's log is untrusted, else 0
 	doViewChangeUntrusted = 160
+	doViewChangeDetached  = 164 // ours: how many headers follow the bit sets
 	doViewChangeBase      = 168 // ours: op, then checksum
 )
 
 // The last 32 bytes are upstream's bit sets of 128 bits each; ours stand in the body.
-var doViewChangeReserved = []span{{161, 168}, {192, 256}}
+var doViewChangeReserved = []span{{161, 164}, {192, 256}}
 
 // doViewChangeBodyBytes is the size of n headers and three bit sets.
 func doViewChangeBodyBytes(n int) int { return n*HeaderBytes + 3*bitsBytes(n) }
@@ -61,7 +62,9 @@ func putDoViewChange(frame []byte, m *DoViewChange) {
 	clear(bits)
 	m.Present.put(bits[:bitsBytes(n)])
 	m.Nack.put(bits[bitsBytes(n) : 2*bitsBytes(n)])
-	m.Faulty.put(bits[2*bitsBytes(n):])
+	m.Faulty.put(bits[2*bitsBytes(n) : 3*bitsBytes(n)])
+	putU32(frame, doViewChangeDetached, uint32(len(m.Detached)))
+	putHeaders(bits[3*bitsBytes(n):], m.Detached)
 	if m.Untrusted {
 		frame[doViewChangeUntrusted] = 1
 	}
@@ -88,14 +91,17 @@ func getDoViewChange(frame []byte) (Message, *FrameError) {
 		return nil, refuse(ReasonRange, "untrusted", flag, "0 or 1")
 	}
 	m.Untrusted = frame[doViewChangeUntrusted] == 1
+	body, refused := getDetached(m, frame)
+	if refused != nil {
+		return nil, refused
+	}
 	// The count must fit the body before anything of its size is computed or allocated.
-	body, n := frame[HeaderBytes:], getU32(frame, doViewChangeCount)
+	n := getU32(frame, doViewChangeCount)
 	if n > MaxFrameBytes/HeaderBytes || len(body) != doViewChangeBodyBytes(int(n)) {
 		return nil, refuse(ReasonBody, "header_count", n,
 			fmt.Sprintf("the number of headers and bits in %d bytes", len(body)))
 	}
 	count := int(n)
-	var refused *FrameError
 	l := sentLog{frame, m.Cluster, m.Group, m.Base, m.Commit}
 	if m.Headers, refused = l.headers(count); refused != nil {
 		return nil, refused
@@ -104,6 +110,37 @@ func getDoViewChange(frame []byte) (Message, *FrameError) {
 		return nil, refused
 	}
 	return m, nil
+}
+
+// getDetached reads the headers at the end of a vote, and returns the body before them.
+func getDetached(m *DoViewChange, frame []byte) ([]byte, *FrameError) {
+	body, n := frame[HeaderBytes:], getU32(frame, doViewChangeDetached)
+	switch {
+	case n == 0:
+		return body, nil
+	case !m.Untrusted:
+		return nil, refuse(ReasonRange, "detached_count", n, "0 of a trusted log")
+	case n > uint32(len(body)/HeaderBytes):
+		return nil, refuse(ReasonBody, "detached_count", n,
+			fmt.Sprintf("at most the number of headers in %d bytes", len(body)))
+	}
+	m.Detached = make([]PrepareHeader, n)
+	at := len(body) - int(n)*HeaderBytes
+	for i := range m.Detached {
+		h := &m.Detached[i]
+		refused := getSealedHeader(body[at+i*HeaderBytes:][:HeaderBytes], h)
+		if refused == nil {
+			refused = checkNested(h, m.Cluster, m.Group)
+		}
+		if refused == nil && i > 0 && h.Op < m.Detached[i-1].Op {
+			refused = refuse(ReasonOrder, "op", h.Op, fmt.Sprint("at least ", m.Detached[i-1].Op))
+		}
+		if refused != nil {
+			refused.Field = fmt.Sprintf("detached[%d].%s", i, refused.Field)
+			return nil, refused
+		}
+	}
+	return body[:at], nil
 }
 
 // getVoteBits reads the bit sets of a vote of n headers: nothing beyond them, and at most one

@@ -69,20 +69,25 @@ func votesOf(c Case) vsr.Votes {
 }
 
 func voteOf(v *merge.Vote) *wire.DoViewChange {
-	n := int(v.Log.Length)
 	out := &wire.DoViewChange{
 		Replica: wire.ReplicaID(v.Replica), LogView: wire.View(v.LogView),
 		Commit: wire.Op(v.Commit), Untrusted: !v.Trusted,
-		Present: wire.NewBits(n), Nack: wire.NewBits(n), Faulty: wire.NewBits(n),
 	}
-	for i := range n {
+	var parent wire.Checksum
+	for i, body := range v.Log.Bodies[:v.Log.Length] {
 		id := idOf(i, v.Log.Headers[i])
-		out.Headers = append(out.Headers, wire.PrepareHeader{
-			Op: id.Op, Checksum: id.Checksum, View: wire.View(v.Log.Headers[i]),
-		})
-		out.Present[i] = v.Log.Bodies[i] == merge.Stored
-		out.Nack[i] = v.Log.Bodies[i] == merge.Hollow
-		out.Faulty[i] = v.Log.Bodies[i] == merge.Faulty
+		h := wire.PrepareHeader{
+			Op: id.Op, Checksum: id.Checksum, Parent: parent, View: wire.View(v.Log.Headers[i]),
+		}
+		parent = id.Checksum
+		if body == merge.Detached {
+			out.Detached = append(out.Detached, h)
+		} else if body != merge.Gone {
+			out.Headers = append(out.Headers, h)
+			out.Present = append(out.Present, body == merge.Stored)
+			out.Nack = append(out.Nack, body == merge.Hollow)
+			out.Faulty = append(out.Faulty, body == merge.Faulty)
+		}
 	}
 	return out
 }

@@ -90,6 +90,49 @@ func TestEachPairOfVotesIsMergedAsTheModelSays(t *testing.T) {
 	require.Equal(t, 3*228*228*2, compared)
 }
 
+// withGaps are the untrusted votes of a replica that had this log in view 1, and has lost records
+// of it, or its log view.
+func withGaps(replica uint8, whole merge.Log) (out []merge.Vote) {
+	for head := range whole.Length + 1 {
+		for gone := range 1 << (whole.Length - head) {
+			l := whole
+			for i := head; i < l.Length; i++ {
+				l.Bodies[i] = []merge.Body{merge.Detached, merge.Gone}[gone>>(i-head)&1]
+			}
+			for commit := range head + 1 {
+				out = append(out, merge.Vote{Replica: replica, Commit: commit, Log: l},
+					merge.Vote{Replica: replica, LogView: 1, Commit: commit, Log: l})
+			}
+		}
+	}
+	return out
+}
+
+func TestVotesWithDetachedPreparesAreMergedAsTheModelSays(t *testing.T) {
+	t.Parallel()
+	ignores := func(v vsr.Votes) vsr.Merge {
+		for _, vote := range v.Votes {
+			vote.Detached = nil
+		}
+		return v.Decide()
+	}
+	for _, whole := range []merge.Log{logOf(0, 0, 1), logOf(0, 1, 1), logOf(1, 1, 1)} {
+		others := append(withGaps(1, whole), votesFor(1, []merge.Log{{}, whole})...)
+		matters := false
+		for i, first := range withGaps(0, whole) {
+			for j, second := range others {
+				c := Case{
+					Replicas: 2, Policy: merge.Policy(1 + (i+j)%2), Votes: []merge.Vote{first, second},
+					Held: nothing,
+				}
+				require.Empty(t, Compare(c, decide), "%+v", c.Votes)
+				matters = matters || Compare(c, ignores) != ""
+			}
+		}
+		require.True(t, matters)
+	}
+}
+
 // randomCase draws votes of one to all replicas of a group of up to seven.
 func randomCase(r *rand.Rand) Case {
 	var logs []merge.Log

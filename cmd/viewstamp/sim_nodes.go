@@ -112,7 +112,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 		"chooses")
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
 		"none, or swarm: the seed chooses the kinds of fault")
-	flags.StringVar(&f.season, "season", "", "storm, rush or cramped; without it the seed decides, "+
+	flags.StringVar(&f.season, "season", "", "storm, rush, cramped or scattered; "+
+		"without it the seed decides, "+
 		"and --groups, --clients and --only mean storm")
 	flags.StringVar(&f.workload, "workload", "", "register or partition, for all groups; without it "+
 		"the seed chooses")

@@ -7,18 +7,39 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // atlas says where faults may go that take away what a replica acknowledged. The protocol
-// promises nothing to clients if all of a replication quorum lose the same op, so one process
-// fewer than that, the victims, may lose anything at all; a process alone may lose nothing.
-// What takes away only what nobody acknowledged may happen everywhere: kills, torn and unsynced
+// promises nothing to clients if all of a replication quorum lose the same op, so at each op one
+// process fewer than that may be faulty. Either these are the same at all ops, the victims, and may
+// lose anything at all; or there are no victims, and they are those that rot strikes first at that
+// op. What takes away only what nobody acknowledged may happen everywhere: kills, torn and unsynced
 // writes, full disks, failed operations.
 type atlas struct {
 	victims [processesMax]bool
+	// faulty are the processes that have lost a record of an op; nil in a run with victims.
+	faulty map[groupOp][]int
 	// everywhere says that power may be lost by all processes, even at once: no group of the
 	// run is of the policy replicated, whose acknowledgements die with the power of a quorum.
 	everywhere bool
+}
+
+// groupOp is an op of a group; logViewOp stands for its state records, which hold its log view.
+type groupOp struct {
+	group wire.GroupID
+	op    wire.Op
+}
+
+const logViewOp = 0
+
+// at is the op at which a process is faulty that loses the record.
+func (x rawRecord) at() groupOp {
+	if x.kind == wal.KindState {
+		return groupOp{x.group, logViewOp}
+	}
+	return groupOp{x.group, x.op}
 }
 
 // drawAtlas lets the seed choose the victims.
@@ -34,6 +55,34 @@ func drawAtlas(r random, replicas int, replicated int) atlas {
 // mayLose says whether a process may lose what it acknowledged: by rot, by a write that the
 // disk drops or puts elsewhere.
 func (a *atlas) mayLose(p *process) bool { return a.victims[p.id] }
+
+// excuses says that the disk of a process need not have an op.
+func (a *atlas) excuses(p *process, group wire.GroupID, op wire.Op) bool {
+	return a.victims[p.id] || slices.Contains(a.faulty[groupOp{group, op}], p.id)
+}
+
+// grant makes a process faulty at the ops of some records, if it may be at all of them, and reports
+// whether. An op that is not committed may have no other copy, and a person would have to help.
+func (a *atlas) grant(p *process, records []rawRecord) bool {
+	tolerated := vsr.QuorumsOf(len(p.s.processes)).Replication - 1
+	if a.faulty == nil || tolerated == 0 {
+		return false
+	}
+	var more []groupOp
+	for _, x := range records {
+		switch at := x.at(); {
+		case a.excuses(p, at.group, at.op), slices.Contains(more, at):
+		case len(a.faulty[at]) >= tolerated, int(at.op) > len(p.s.check.groups[at.group].log):
+			return false
+		default:
+			more = append(more, at)
+		}
+	}
+	for _, at := range more {
+		a.faulty[at] = append(a.faulty[at], p.id)
+	}
+	return true
+}
 
 // mayLosePower says whether a process may lose what it did not flush. One that the disk owes a
 // write may not until later batches show the hole: nobody could tell a log that ends before the
@@ -139,6 +188,9 @@ func (a *atlas) words() string {
 	power := where
 	if a.everywhere {
 		power = "everywhere"
+	}
+	if a.faulty != nil {
+		where = "by_op"
 	}
 	return fmt.Sprintf("loss:%s power_loss:%s", where, power)
 }

@@ -38,6 +38,9 @@ type watched struct {
 	found [processesMax]map[wire.PrepareID]memdisk.Found
 	// acknowledged is the highest op that a client was told of.
 	acknowledged wire.Op
+	// said is the highest op that a prepare calls committed, scattered the highest that was when rot
+	// last struck all processes.
+	said, scattered wire.Op
 	// newest is the last request of each client that has reached a machine, places the requests of
 	// each op in the order in which they did, by op.
 	newest [clientsMax]request
@@ -211,6 +214,7 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 	switch m := m.(type) {
 	case *wire.Prepare:
 		w.see(m)
+		w.said = max(w.said, m.Header.Commit)
 		w.heads.rise(m.Header.View, m.Header.Op)
 		at := viewOp{m.Header.View, m.Header.Op}
 		if known, ok := w.prepared[at]; ok && known != m.Header.Checksum {
@@ -243,6 +247,7 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		c.durableFirst(p, group, m.View, m.Command())
 	case *wire.RequestPrepares:
 		c.asksInVain(p, m, p.state(group))
+		c.asksForNext(p, m, p.state(group))
 	case *wire.Request, *wire.Reply, *wire.Commit, *wire.RequestStartView,
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk:
 	}
@@ -260,7 +265,7 @@ func (w *watched) see(p *wire.Prepare) {
 // demands (R3).
 func (c *checker) stored(p *process, group wire.GroupID, id wire.PrepareID, verb string) {
 	needle := c.groups[group].needles[id]
-	if needle == nil || c.s.options.Calm || c.s.plan.atlas.mayLose(p) {
+	if needle == nil || c.s.options.Calm || c.s.plan.atlas.excuses(p, group, id.Op) {
 		return // nobody has seen its bytes, or they may rot
 	}
 	if !c.holds(p, group, id, needle) {
@@ -360,7 +365,7 @@ func (c *checker) acknowledged(p *process, m *wire.Reply) {
 	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
 		switch _, had := w.found[other.id][id]; {
-		case c.s.plan.atlas.mayLose(other), had && c.holds(other, m.Group, id, needle):
+		case c.s.plan.atlas.excuses(other, m.Group, id.Op), had && c.holds(other, m.Group, id, needle):
 			holders++
 		case !had:
 			unlikely = append(unlikely, other)

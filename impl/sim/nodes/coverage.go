@@ -22,7 +22,7 @@ var seldom = []string{
 	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
-	"solo_wipe", "solo_rot", scatteredRot,
+	"solo_wipe", "solo_rot",
 }
 
 // NewCoverage returns the table of so many seeds with all counts at zero: everything that can
@@ -60,7 +60,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
-	c.Expect("ruin", append(ruined, scatteredRot, lostQuorum))
+	c.Expect("ruin", append(ruined, lostQuorum))
 	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.
@@ -89,7 +89,7 @@ func kindNames() []string {
 // effectNames are what faults came to.
 var effectNames = []string{
 	"killed", "power_lost", "torn_write", "corrupt_dropped", "overflow", "clogged", "filtered",
-	"disk_replaced", "rot_segment",
+	"disk_replaced", "rot_segment", "scattered_prepare", "scattered_state", "scattered_batch",
 	"partition_uniform_size", "partition_uniform", "partition_isolate", "partition_one_way",
 	"partition_clients",
 }

@@ -24,7 +24,7 @@
 //	           while the others go on (space.go)
 //
 // Most seeds are storms of such faults. One in 8 is cramped, with up to 16 groups in a small log,
-// and one in 32 a rush of 256 clients ([Season]).
+// one in 8 has rot scattered over all logs, and one in 32 is a rush of 256 clients ([Season]).
 //
 // Clients send requests with every operation of the machines, and read at level linearizable, at
 // any process; they follow the view that a refusal names, and back off. What one replica has
@@ -37,8 +37,8 @@
 // (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
 // without a state record, and the superblock has both its copies (tape.go). It adopts what R14
 // says of those bytes (recovery.go). After a run that has passed, disks are ruined beyond what the
-// atlas allows, and their boots must refuse, or know of it (ruin.go). Or another op rots at each
-// process, and nothing may be lost; or all copies of one, and no view may begin (ruin_cluster.go).
+// atlas allows, and their boots must refuse, or know of it (ruin.go). Or all copies of an op
+// rot, and no view may begin (ruin_cluster.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
@@ -53,6 +53,9 @@
 // they may lose anything. Everything else, what was never flushed included, happens to all; but
 // where a group has the policy replicated only the victims lose power. And while the replicas on
 // a new disk have not rejoined, as many others as a view change needs keep logs that they trust.
+//
+// Where rot is scattered there are no victims: the atlas counts op by op who has lost a record, and
+// grants it to as many. The checks of a disk leave out those ops alone (scatter.go).
 //
 // # What it never does
 //

@@ -71,6 +71,7 @@ func (s *simulation) injectFaults() {
 		p.run(h, h.LeaveView)
 	}
 	s.injectLoss()
+	s.scatterRot()
 }
 
 // injectLoss lets a process lose something whose disk may.

@@ -40,6 +40,7 @@ type rates struct {
 	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
 	crashInRestore                  int // per 100 checkpoints that a partition has fetched
 	crashInSnapshot                 int // per 1,000 snapshots
+	rotScattered                    int // per 10,000 ticks
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -98,6 +99,7 @@ var features = []feature{
 	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
 	{"crash_in_restore", func(r *rates) *int { return &r.crashInRestore }, 10, 2, true},
 	{"crash_in_snapshot", func(r *rates) *int { return &r.crashInSnapshot }, 5, 2, true},
+	{rotScattered, func(r *rates) *int { return &r.rotScattered }, 0, 0, true}, // by its season
 }
 
 // shape is what a run is like apart from its faults.
@@ -172,6 +174,9 @@ func planFor(o Options, chances *chances) plan {
 	if p.season = seasonOf(&o); p.season == SeasonCramped {
 		groups, p.shape.replicas = chances.season.between(8, groupsMax), chances.season.pick(1, 3, 3)
 	}
+	if p.season == SeasonScattered {
+		p.shape.replicas = max(2, p.shape.replicas)
+	}
 	smallest := pick(8, 16)
 	mixed := random.chance(1, 2)
 	for range groupsMax {
@@ -219,6 +224,8 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 		p.rush()
 	case SeasonCramped:
 		p.hasten(chances.season, 1)
+	case SeasonScattered:
+		p.scatter(chances.season)
 	case SeasonStorm:
 	}
 	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm {

@@ -47,11 +47,11 @@ func (s *simulation) heal() {
 	}
 }
 
-// settled reports whether all that is owed is done. If it is not within its time since a tick, the
+// settled reports whether all that is owed is done. If it is not within its time, the
 // run fails: rule R10, property NoStall.
-func (s *simulation) settled(since int) bool {
+func (s *simulation) settled() bool {
 	patience := min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
-	if s.schedule.now-since < patience {
+	if s.schedule.now-s.result.HealedAt < patience {
 		return !slices.ContainsFunc(s.clients, (*client).isOwed) && s.owed() == ""
 	}
 	owed := s.owed()

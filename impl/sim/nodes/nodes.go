@@ -68,7 +68,7 @@ func Run(options Options) (*Result, error) {
 		s.tick()
 	}
 	s.heal()
-	for s.result.Failure == nil && !s.settled(s.result.HealedAt) {
+	for s.result.Failure == nil && !s.settled() {
 		s.tick()
 	}
 	if err := s.finish(); err != nil {

@@ -16,12 +16,10 @@ func (c *checker) released(p *process) {
 		n = len(t.live)
 	}
 	gone := t.live[:n]
-	if t.live = t.live[n:]; c.s.plan.atlas.mayLose(p) {
-		return
-	}
+	t.live = t.live[n:]
 	for i := range gone {
 		for _, x := range gone[i].records {
-			if x.kind == wal.KindPrepare && p.has(x.group) &&
+			if x.kind == wal.KindPrepare && p.has(x.group) && !c.s.plan.atlas.excuses(p, x.group, x.op) &&
 				x.op > c.groups[x.group].durable[p.id].Checkpoint.Op && !p.onDisk(x.isIn) {
 				c.s.fail(FailPromise, "process %d, group %d: lets %s go, and its disk has no copy of op %d",
 					p.id, x.group, gone[i].at.path, x.op)

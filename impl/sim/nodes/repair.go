@@ -48,3 +48,15 @@ func (c *checker) asksInVain(p *process, m *wire.RequestPrepares, now vsr.Standi
 			"times for op %d of its pipeline", p.id, m.Group, m.View, was.questions, m.FromOp)
 	}
 }
+
+// asksForNext demands that a backup whose commit walk waits for a body does not ask for later ones
+// instead (R9).
+func (c *checker) asksForNext(p *process, m *wire.RequestPrepares, now vsr.Standing) {
+	next := now.CommitMin + 1
+	if now.Leads || now.Status != vsr.StatusNormal || now.Stop != vsr.StopMissingBody ||
+		m.FromOp <= next {
+		return
+	}
+	c.s.fail(FailStalled, "process %d, group %d: waits for op %d, and asks for those from %d on", p.id,
+		m.Group, next, m.FromOp)
+}

@@ -65,7 +65,7 @@ func (s *simulation) ruin() {
 		return
 	}
 	for _, p := range s.processes {
-		if s.plan.atlas.mayLose(p) { // A victim may refuse for another reason.
+		if s.plan.atlas.mayLose(p) || p.hurt.elsewhere { // It may refuse for another reason.
 			continue
 		}
 		p.disk.Kill()

@@ -8,12 +8,12 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Ruins of the whole cluster: rot at more processes than an atlas has victims. They strike the
+// The ruin of a whole cluster: rot of one op at more processes than an atlas allows. It strikes the
 // first group, if that has the policy persisted, in ops that are made for it when a run has passed.
 
 const (
-	scatteredRot, lostQuorum = "scattered_rot", "lost_quorum"
-	// clusterRuinOdds is of how many such runs one ends with each of the two.
+	lostQuorum = "lost_quorum"
+	// clusterRuinOdds is of how many such runs one ends with it.
 	clusterRuinOdds = 8
 	// lostQuorumTicks is how long replicas have to do wrong: several view changes.
 	lostQuorumTicks = 400
@@ -21,15 +21,14 @@ const (
 
 // ruinCluster reports whether the run has had such an end.
 func (s *simulation) ruinCluster() bool {
-	ends := []func(){s.scatterRot, s.loseQuorum}
-	i := s.chances.decay.IntN(clusterRuinOdds)
-	if i >= len(ends) || len(s.processes) == 1 || s.replicated(0) {
+	if s.chances.decay.IntN(clusterRuinOdds) != 1 || len(s.processes) == 1 || s.replicated(0) ||
+		s.plan.season == SeasonScattered {
 		return false
 	}
 	s.plan.space.idleAt, s.plan.space.cutOff = 0, false
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
 	s.result = newResult(s.options) // The figures of the run stay as they are.
-	ends[i]()
+	s.loseQuorum()
 	for _, p := range s.processes {
 		p.collect()
 	}
@@ -39,51 +38,12 @@ func (s *simulation) ruinCluster() bool {
 	return true
 }
 
-// scatterRot ends all processes, and at each another op rots. Every op has good copies, so nothing
-// may be lost, and all must go on (R14).
-func (s *simulation) scatterRot() {
-	mayBeWiped := func(p *process) bool { return p.marked && p.hurt.elsewhere } // and cannot vote
-	first := wire.Op(len(s.check.groups[0].log)) + 1
-	if slices.ContainsFunc(s.processes, mayBeWiped) || !s.serveAgain(len(s.processes)+1) {
-		return
-	}
-	s.result.Ruins[scatteredRot]++
-	for i, at := range s.chances.decay.Perm(len(s.processes)) {
-		p := s.processes[at]
-		p.rotPrepares(func(b *rawBatch, x rawRecord) {
-			switch {
-			case x.op != first+wire.Op(i):
-			case len(b.records) == 1 && s.chances.decay.chance(1, 3):
-				p.rotIndexes(b.at)
-			default:
-				p.rotAt(b.at.path, x.offset+int64(s.chances.decay.IntN(int(x.bytes))))
-			}
-		})
-	}
-	if s.serveAgain(1) {
-		s.compareStates()
-	}
-}
-
-// askAgain has a client of the first group make so many more requests, one after the other.
-func (s *simulation) askAgain(requests int) {
-	s.plan.shape.reads, s.clients[0].answered = 0, healedRequests-requests
-}
-
-// serveAgain is another healed phase for so many requests. It reports whether it passed.
-func (s *simulation) serveAgain(requests int) bool {
-	s.askAgain(requests)
-	for since := s.schedule.now; s.result.Failure == nil && !s.settled(since); {
-		s.tick()
-	}
-	return s.result.Failure == nil
-}
-
 // loseQuorum lets an op commit at no more replicas than it must, and takes it from them all; one
 // keeps its header. Nobody owes progress then, but no view may begin without the op (R12, R15).
 func (s *simulation) loseQuorum() {
 	holders, w, c := s.cutToQuorum(), s.check.groups[0], s.clients[0]
-	s.askAgain(2) // The batch of the second says that the first was flushed.
+	// Two more requests: the batch of the second says that the first was flushed.
+	s.plan.shape.reads, c.answered = 0, healedRequests-2
 	if !s.tickUntil(func() bool { return c.answered == healedRequests-1 }) {
 		return
 	}

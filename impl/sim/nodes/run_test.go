@@ -38,7 +38,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "ab434723ad6517b0 f434c9bf8b93b1b5 9bf86f93a6d6b916 361c6fa1fa5cd733 ", digests)
+	assert.Equal(t, "ab434723ad6517b0 5d62ae8597ecdda6 9bf86f93a6d6b916 361c6fa1fa5cd733 ", digests)
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are

@@ -19,25 +19,33 @@ const (
 	// SeasonCramped has many groups in a log with few files or a small index, and most
 	// of them fall idle (R17).
 	SeasonCramped Season = "cramped"
+	// SeasonScattered has no victims: the logs of all processes rot, each at
+	// other ops (R12, R14).
+	SeasonScattered Season = "scattered"
 )
 
-var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped}
+var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered}
 
 // String returns the name.
 func (s Season) String() string { return string(s) }
 
 // seasonOf goes by the seed itself, so that any 32 in a row have all seasons; a rush takes as long
-// as a dozen storms. Whoever names groups, clients or faults and no season gets a storm.
+// as a dozen storms. Whoever names groups, clients or faults and no season gets a storm, or the
+// season without which a fault does not happen.
 func seasonOf(o *Options) Season {
 	switch {
 	case o.Calm:
 	case o.Season != "":
 		return o.Season
+	case slices.Contains(o.Only, rotScattered):
+		return SeasonScattered
 	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0:
 	case o.Seed%32 == 26:
 		return SeasonRush
 	case o.Seed%8 == 5:
 		return SeasonCramped
+	case o.Seed%8 == 7 && o.Replicas != 1:
+		return SeasonScattered
 	}
 	return SeasonStorm
 }

@@ -157,7 +157,8 @@ func (c *checker) doubtRecorded(p *process) {
 // process names (R2), which no file takes along that goes (R17).
 func (c *checker) recorded(p *process, group wire.GroupID) {
 	view := c.groups[group].durable[p.id].LogView
-	if view == 0 || p.dying || !p.has(group) || c.s.options.Calm || c.s.plan.atlas.mayLose(p) {
+	if view == 0 || p.dying || !p.has(group) || c.s.options.Calm ||
+		c.s.plan.atlas.excuses(p, group, logViewOp) {
 		return
 	}
 	if !p.onDisk(func(b *rawBatch) bool { return b.hasState(group, view, false) }) {

@@ -31,7 +31,7 @@ func (p *promises) add(view wire.View, id wire.PrepareID) {
 func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wire.PrepareID) {
 	w := c.groups[group]
 	w.promises[p.id].add(view, id)
-	if c.s.options.Calm || p.dying || c.s.plan.atlas.mayLose(p) ||
+	if c.s.options.Calm || p.dying || c.s.plan.atlas.excuses(p, group, id.Op) ||
 		id.Op <= w.durable[p.id].Checkpoint.Op {
 		return
 	}
@@ -44,7 +44,8 @@ func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wi
 // served demands that the body which a process hands on is that of its header, whatever its disk
 // has made of it (R3).
 func (c *checker) served(p *process, group wire.GroupID, m *wire.Prepare) {
-	if c.s.plan.atlas.mayLose(p) && wire.ChecksumOf(m.Body) != m.Header.ChecksumBody {
+	if c.s.plan.atlas.excuses(p, group, m.Header.Op) &&
+		wire.ChecksumOf(m.Body) != m.Header.ChecksumBody {
 		c.s.fail(FailCorruption, "process %d, group %d: hands on another body for op %d than that of "+
 			"its header", p.id, group, m.Header.Op)
 	}
@@ -58,7 +59,7 @@ func (c *checker) booted(p *process) {
 	for _, group := range p.groups() {
 		made, now := &c.groups[group].promises[p.id], p.state(group)
 		switch {
-		case now.Wiped && p.disks == 1:
+		case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].LogView > 0):
 			c.s.fail(FailBoot, "process %d, group %d: boots as if its disk were new", p.id, group)
 		case now.Untrusted || now.Wiped:
 			*made = promises{}

@@ -1,0 +1,117 @@
+package nodes
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Rot at all processes, each at other ops. No log is whole then, and no op is lost (R12, R14).
+
+const (
+	rotScattered = "rot_scattered"
+	// scatterTries is how many ops the atlas is asked for until one rots; the last is logViewOp.
+	scatterTries = 4
+)
+
+// scatter gives a run an atlas that goes by op, and several ops under way at a time.
+func (p *plan) scatter(random random) {
+	think := p.shape.thinkTicks
+	p.hasten(random, 2)
+	p.shape.thinkTicks, p.shape.restartTicks = 4*think, 20
+	p.shape.clients, p.limits.Pipeline = max(p.shape.clients, 6), max(p.limits.Pipeline, 4)
+	p.atlas.victims, p.atlas.faulty = [processesMax]bool{}, map[groupOp][]int{}
+	p.rates.rotScattered = 10 << random.between(0, 2)
+}
+
+// scatterRot lets records of a group rot at each process. It prefers the moments at which ops are
+// committed and no prepare says so yet, and then those ops. Mostly all processes die at once, so
+// that no trusted log is left.
+func (s *simulation) scatterRot() {
+	chance, rate := s.chances.decay, s.plan.rates.rotScattered
+	if !s.possible(rate) {
+		return
+	}
+	group := wire.GroupID(chance.IntN(len(s.check.groups)))
+	w := s.check.groups[group]
+	committed := wire.Op(len(w.log))
+	unsaid := int(committed - min(committed, w.said))
+	// Who has a checkpoint of such an op may be the last to know of it, and loses its log view.
+	knows := func(p *process) bool { return w.durable[p.id].Checkpoint.Op > w.said }
+	if slices.ContainsFunc(s.processes, knows) {
+		rate *= 8
+	}
+	if committed == w.scattered ||
+		!s.due(chance, rotScattered, site{}, rate*(1+4*min(unsaid, 4)), 10_000) {
+		return
+	}
+	w.scattered = committed
+	all, span := chance.chance(7, 8), chance.pick(unsaid, unsaid, unsaid, 4*recentMax)
+	for _, i := range chance.Perm(len(s.processes)) {
+		p := s.processes[i]
+		for try, struck := 0, false; try < scatterTries && p.up && !struck; try++ {
+			op := committed - min(committed, wire.Op(chance.IntN(max(span, 1))))
+			if try == scatterTries-1 || try == 0 && knows(p) {
+				op = logViewOp
+			}
+			struck = p.rotOp(chance, groupOp{group, op})
+		}
+		if all || chance.chance(1, 3) {
+			p.crash(false)
+		}
+	}
+}
+
+// rotOp lets the records of an op rot, as far as the atlas grants it, and reports whether any. Of
+// state records it takes those of the newest log view.
+func (p *process) rotOp(chance random, at groupOp) (struck bool) {
+	view := p.s.check.groups[at.group].durable[p.id].LogView
+	for i := range p.tape.live {
+		for _, x := range p.tape.live[i].records {
+			if x.at() == at && x.bytes > 0 && (x.kind != wal.KindState || x.view >= view) {
+				struck = p.rotRecord(chance, p.tape.live[i:], x) || struck
+			}
+		}
+	}
+	return struck
+}
+
+// rotRecord flips a bit in a record of the first of the batches, or in both its indexes, if the
+// atlas grants it, and reports whether.
+func (p *process) rotRecord(chance random, batches []rawBatch, x rawRecord) bool {
+	lost, resumes, kind := []rawRecord{x}, true, "scattered_prepare"
+	indexes := chance.chance(1, 4)
+	if indexes || x.kind == wal.KindState {
+		lost, resumes = lostWith(batches)
+		kind = "scattered_state"
+	}
+	if !p.s.plan.atlas.grant(p, lost) {
+		return false
+	}
+	if !resumes { // What it wrote next might be cut too.
+		p.crash(false)
+	}
+	if at := batches[0].at; indexes {
+		kind = "scattered_batch"
+		p.rotIndexes(at)
+	} else {
+		p.rotAt(at.path, x.offset+int64(chance.IntN(int(x.bytes))))
+	}
+	p.hurt.elsewhere = true
+	p.s.result.Injected[kind]++
+	p.s.result.Injected[rotScattered]++
+	return true
+}
+
+// lostWith are the records that a boot may not find if the first of the batches is illegible: up to
+// one that calls all before it flushed (R14). It reports whether there is such a batch.
+func lostWith(batches []rawBatch) (lost []rawRecord, resumes bool) {
+	for i := range batches {
+		if i > 0 && batches[i].synced+1 == batches[i].sequence {
+			return lost, true
+		}
+		lost = slices.Concat(lost, batches[i].records)
+	}
+	return lost, false
+}

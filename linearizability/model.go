@@ -129,14 +129,14 @@ func (o *Operation) end() int64 {
 // written returns the value that the operation brings, if it can change its
 // object at all: what the contract of observers.sees is about.
 func (o *Operation) written() (v Value, mutates bool) {
-	switch {
-	case slices.Contains([]Kind{Write, Put, Append, Create, Delete, Execute, Add}, o.Kind):
+	switch o.Kind { //nolint:exhaustive // the others only read
+	case Write, Put, Append, Create, Delete, Execute, Add:
 		return o.Input.Value, true
-	case o.Kind == CAS:
+	case CAS:
 		return o.Input.To, o.Open || o.Output.OK
-	case o.Kind == StoreOffset:
+	case StoreOffset:
 		return Text(o.Input.Number.String()), true
-	case o.Kind == DeleteOffset:
+	case DeleteOffset:
 		return Value{}, o.Open || o.Output.OK
 	}
 	return Value{}, false

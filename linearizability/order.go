@@ -123,7 +123,6 @@ type survey struct {
 
 func surveyOf(spec *specification, candidates []candidate) *survey {
 	s := &survey{
-		writers:  writersOf(spec, candidates),
 		answers:  make(map[Value]int32),
 		expected: make(map[Value]bool),
 		refused:  make(map[Value]bool),
@@ -142,6 +141,9 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 		if !o.Open {
 			s.answered++
 		}
+	}
+	if len(s.answers)+len(s.expected) > 0 { // Else nobody asks how often a value is written.
+		s.writers = writersOf(spec, candidates)
 	}
 	return s
 }

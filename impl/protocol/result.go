@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -54,7 +55,12 @@ func Success(dst []byte, payload Body) ([]byte, error) {
 
 // Reject appends the result of a request that was committed and not carried out.
 func Reject(dst []byte, status Status) []byte {
-	return MustAppend(dst, &Result{Rejections: []Rejection{{Status: status}}})
+	if status == StatusOK {
+		panic("reject: status 0, expected a reason")
+	}
+	dst = append(dst, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0) // one rejection, of place 0
+	binary.LittleEndian.PutUint32(dst[len(dst)-4:], uint32(status))
+	return dst
 }
 
 // Framed reports whether replies of the operation stand behind a result: those of metadata

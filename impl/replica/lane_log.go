@@ -234,7 +234,7 @@ func (l *logLane) take() []logJob {
 	}
 	n, bytes := 0, 0
 	for n < len(l.jobs) {
-		bytes += len(l.jobs[n].record.Body)
+		bytes += l.jobs[n].record.Bytes()
 		if n > 0 && bytes > batchBytesMax {
 			break
 		}
@@ -262,7 +262,7 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	var done []logJob
 	bytes := 0
 	for _, job := range appended {
-		bytes += len(job.record.Body)
+		bytes += job.record.Bytes()
 		if !job.durable || s.options.Defects.Has(DefectReportBeforeFlush) {
 			done = append(done, job)
 		}

@@ -38,16 +38,16 @@ func (h *Host) Ask(
 	}
 	h.Read(level, func(why vsr.Refusal) {
 		if why != 0 {
-			h.send(h.frame(m, StatusNotAccepted))
+			h.send(replyTo(m), StatusNotAccepted)
 			return
 		}
 		answer, status := query()
-		reply := h.frame(m, status)
+		reply := replyTo(m)
 		if status == 0 {
 			at := h.sessions.Op()
 			reply.Op, reply.Commit, reply.Body = at, at, answer
 		}
-		h.send(reply)
+		h.send(reply, status)
 	})
 }
 

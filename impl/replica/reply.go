@@ -114,16 +114,16 @@ func (h *Host) Request(m *wire.Request) {
 	case clienttable.SessionGiven, clienttable.Replied, clienttable.Gone, clienttable.Refused,
 		clienttable.Over, clienttable.Taken, clienttable.NotAccepted:
 		h.counters.Refused[RefuseSession]++
-		h.reply(m, answer)
+		h.reply(replyTo(m), answer)
 		return
 	}
 	switch {
 	case !standing.Leads:
-		h.refuse(m, RefuseNotPrimary)
+		h.refuse(replyTo(m), RefuseNotPrimary)
 	case h.full():
-		h.refuse(m, RefuseFull)
+		h.refuse(replyTo(m), RefuseFull)
 	case len(m.Body) > h.storage.bodyMax():
-		h.refuse(m, RefuseTooLarge)
+		h.refuse(replyTo(m), RefuseTooLarge)
 	default:
 		stamped := *m
 		stamped.Timestamp = h.clock.Now()
@@ -134,7 +134,7 @@ func (h *Host) Request(m *wire.Request) {
 }
 
 // refuse answers a request that is not passed on.
-func (h *Host) refuse(m *wire.Request, why Refusal) {
+func (h *Host) refuse(r *wire.Reply, why Refusal) {
 	h.counters.Refused[why]++
 	status := StatusNotAccepted
 	switch why {
@@ -144,68 +144,69 @@ func (h *Host) refuse(m *wire.Request, why Refusal) {
 		status = StatusDiskFull
 	case RefuseNotPrimary, RefuseBusy, RefuseSession, refusalCount:
 	}
-	h.send(h.frame(m, status))
+	h.send(r, status)
 }
 
-// onReply takes a reply of the core: a result, which is an answer of the sessions, or a denial.
-func (h *Host) onReply(reply *wire.Reply) {
+// onReply takes a reply of the core: a result, which is an answer of the sessions, or a denial. The
+// client's is made in its place.
+func (h *Host) onReply(r *wire.Reply) {
+	status, result := r.Status, r.Body
 	m := &wire.Request{
-		Client: reply.Client, Number: reply.Number, Operation: reply.Operation,
-		RequestChecksum: reply.RequestChecksum,
+		Client: r.Client, Number: r.Number, Operation: r.Operation, RequestChecksum: r.RequestChecksum,
 	}
-	if reply.Status != 0 {
+	*r = *replyTo(m)
+	if status != 0 {
 		why := RefuseBusy
-		if reply.Status == vsr.ReplyNotPrimary {
+		if status == vsr.ReplyNotPrimary {
 			why = RefuseNotPrimary
 		}
 		h.preflight.Dropped(statemachine.MessageOfRequest(m))
-		h.refuse(m, why)
+		h.refuse(r, why)
 		return
 	}
-	answer, err := statemachine.ParseAnswer(reply.Body)
+	answer, err := statemachine.ParseAnswer(result)
 	if err != nil {
 		panic(fmt.Sprintf("replica: a result of this host: %v", err)) // it was made by execute
 	}
 	answer.Body = slices.Clone(answer.Body) // The network keeps it.
-	h.reply(m, answer)
+	h.reply(r, answer)
 }
 
 // reply tells a client an answer. The same answer has the same bytes whenever it is given, but
 // for the replica that gives it and its view.
-func (h *Host) reply(m *wire.Request, a clienttable.Answer) {
+func (h *Host) reply(r *wire.Reply, a clienttable.Answer) {
 	switch a.Kind {
 	case clienttable.Replied:
-		r := h.frame(m, 0)
 		r.Op, r.Commit, r.Body = a.Op, a.Op, a.Body
-		h.send(r)
+		h.send(r, 0)
 	case clienttable.SessionGiven:
-		r := h.frame(m, 0)
 		r.Op, r.Commit, r.Body = wire.Op(a.Session), wire.Op(a.Session), SessionBody(a)
-		h.send(r)
+		h.send(r, 0)
 	case clienttable.Gone:
-		h.send(h.frame(m, StatusApplied))
+		h.send(r, StatusApplied)
 	case clienttable.Refused:
-		h.send(h.frame(m, StatusRefused))
+		h.send(r, StatusRefused)
 	case clienttable.Over:
-		h.send(h.frame(m, StatusInvalidSession))
+		h.send(r, StatusInvalidSession)
 	case clienttable.Taken:
-		h.send(h.frame(m, StatusUnauthorized))
+		h.send(r, StatusUnauthorized)
 	case clienttable.NotAccepted:
-		h.send(h.frame(m, StatusNotAccepted))
+		h.send(r, StatusNotAccepted)
 	case clienttable.Silent, clienttable.Prepare, clienttable.InFlight:
 	}
 }
 
-func (h *Host) frame(m *wire.Request, status uint32) *wire.Reply {
+// replyTo begins a reply with what names its request.
+func replyTo(m *wire.Request) *wire.Reply {
 	return &wire.Reply{
-		Cluster: h.storage.options.Cluster, Group: h.config.Group,
-		View: h.core.View(), Replica: h.config.Replica, Client: m.Client,
-		Number: m.Number, Operation: m.Operation, RequestChecksum: m.RequestChecksum,
-		Status: status,
+		Client: m.Client, Number: m.Number, Operation: m.Operation, RequestChecksum: m.RequestChecksum,
 	}
 }
 
-func (h *Host) send(r *wire.Reply) {
+// send ends a reply with who gives it.
+func (h *Host) send(r *wire.Reply, status uint32) {
+	r.Cluster, r.Group = h.storage.options.Cluster, h.config.Group
+	r.View, r.Replica, r.Status = h.core.View(), h.config.Replica, status
 	h.counters.Replies++
 	h.network.Reply(r)
 }

@@ -11,7 +11,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 type Output struct {
 	// Messages go to other replicas.
 	Messages []Envelope
-	// Replies go to clients.
+	// Replies go to clients. Each is the caller's, to keep or to change.
 	Replies []*wire.Reply
 	// StorePrepares are to be appended to the WAL; report each with [PrepareStored].
 	StorePrepares []StorePrepare

@@ -69,7 +69,7 @@ func roundUp(n, unit int) int { return (n + unit - 1) / unit * unit }
 func encode(h header, records []Record, zeros []byte) (header, []byte) {
 	bodies, lost := 0, false
 	for _, r := range records {
-		bodies += len(r.Body)
+		bodies += r.Bytes()
 		lost = lost || r.ChecksumBody == checksumLost
 	}
 	h.records, h.size = uint32(len(records)), uint32(batchSize(len(records), bodies))
@@ -77,10 +77,12 @@ func encode(h header, records []Record, zeros []byte) (header, []byte) {
 	end := indexSize(len(records))
 	at := end
 	for i, r := range records {
-		putIndexed(b[headerBytes+i*indexBytes:], indexed{
-			r.Head, r.checksumBody(), uint32(len(r.Body)),
-		})
-		at += copy(b[at:], r.Body)
+		body := append(append(b[at:at], r.Body...), r.Rest...)
+		if r.ChecksumBody.IsZero() {
+			r.ChecksumBody = wire.ChecksumOf(body)
+		}
+		putIndexed(b[headerBytes+i*indexBytes:], indexed{r.Head, r.ChecksumBody, uint32(len(body))})
+		at += len(body)
 	}
 	h.checksumIndex = halfOf(b[headerBytes:end])
 	if len(records) != 1 && !lost { // It would vouch for a body that is not there.

@@ -184,7 +184,7 @@ func (l *Log) append(records []Record, reserve reserve, way way) (Sequence, erro
 		if r.Kind == KindPrepare {
 			reserve = reservePrepare
 		}
-		bodies += len(r.Body)
+		bodies += r.Bytes()
 	}
 	size := int64(batchSize(len(records), bodies))
 	switch {
@@ -207,7 +207,7 @@ func (l *Log) append(records []Record, reserve reserve, way way) (Sequence, erro
 func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) error {
 	bodies := 0
 	for _, r := range records {
-		bodies += len(r.Body)
+		bodies += r.Bytes()
 	}
 	size := int64(batchSize(len(records), bodies))
 	// Only a file with another behind it can go, so that prepares do not fill the index in one.

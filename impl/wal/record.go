@@ -34,18 +34,15 @@ func (k Kind) String() string {
 // Record is what a group stores. Its head is in both indexes of its batch, its body once.
 type Record struct {
 	Head
-	Body []byte
-	// ChecksumBody is wire.ChecksumOf(Body) if the caller knows it: a frame has it. Zero: Append
-	// computes it. A wrong one makes the body count as damaged.
+	// Body and Rest are stored, and read, as one body: whoever has it in two parts need not join them.
+	Body, Rest []byte
+	// ChecksumBody is wire.ChecksumOf of that if the caller knows it. Zero: Append computes it. A
+	// wrong one makes the body count as damaged.
 	ChecksumBody wire.Checksum
 }
 
-func (r Record) checksumBody() wire.Checksum {
-	if r.ChecksumBody.IsZero() {
-		return wire.ChecksumOf(r.Body)
-	}
-	return r.ChecksumBody
-}
+// Bytes returns the size of the body that is stored.
+func (r *Record) Bytes() int { return len(r.Body) + len(r.Rest) }
 
 // Head is what the index says of a record.
 type Head struct {

@@ -6,12 +6,13 @@ import (
 )
 
 // swarmGCPercent is how much a swarm lets the heap grow between two collections, in percent of what
-// is alive: a run keeps little, and leaves much behind.
-const swarmGCPercent = 400
+// is alive: a run keeps little, and leaves much behind. More would cost more in
+// pages that the operating system has to give than it saves.
+const swarmGCPercent = 125
 
 // ballastBytes count as alive, so that the heap does not shrink between two runs: the next one
 // would have to get its pages from the operating system again.
-const ballastBytes = 32 << 20
+const ballastBytes = 64 << 20
 
 // swarming counts the swarms that are under way, and keeps what the percentage was before them.
 var swarming struct {

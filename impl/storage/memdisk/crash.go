@@ -78,7 +78,7 @@ func (d *Disk) PowerLoss(survives Survival) {
 		f.inode.land(f.path, survives)
 	}
 	for _, f := range files { // After all have landed: a write can land in another file.
-		f.inode.cached.become(&f.inode.stable)
+		f.inode.forgetCache()
 	}
 	d.cached = maps.Clone(d.stable)
 	clear(d.listed)
@@ -92,7 +92,7 @@ func (d *Disk) DropCache() {
 	defer d.mu.Unlock()
 	for _, node := range d.cached {
 		if len(node.dirty) == 0 && len(node.sizes) == 0 {
-			node.cached.become(&node.stable)
+			node.forgetCache()
 		}
 	}
 }
@@ -116,6 +116,7 @@ func (d *Disk) Rot(path string, offset int64, mask byte) error {
 	if offset < 0 || offset >= node.cached.size {
 		return fmt.Errorf("rot %s: offset %d, expected 0 to %d", path, offset, node.cached.size-1)
 	}
+	node.part()
 	node.cached.flip(offset, mask)
 	if offset < node.stable.size {
 		node.stable.flip(offset, mask)
@@ -136,6 +137,7 @@ func (d *Disk) Tear(path string, keepBytes int64) error {
 	if keepBytes < 0 {
 		return fmt.Errorf("tear %s: %d bytes kept, expected 0 or more", path, keepBytes)
 	}
+	node.part()
 	node.cached.resize(min(keepBytes, node.cached.size))
 	node.stable.resize(min(keepBytes, node.stable.size))
 	return nil

@@ -13,6 +13,8 @@ type inode struct {
 	number int
 	// cached is the page cache, stable what the disk holds.
 	cached, stable content
+	// parted says that the two no longer share their memory (share.go).
+	parted bool
 	// dirty are the sectors of cached that a sync has to write.
 	dirty sectors
 	// sizes are the sizes that the file has taken since the last sync, in order.
@@ -58,6 +60,9 @@ func (n *inode) resize(size int64) {
 	if size == old {
 		return
 	}
+	if size < old {
+		n.part()
+	}
 	n.cached.resize(size)
 	n.touch(min(old, size), max(old, size))
 	n.sizes = append(n.sizes, size)
@@ -69,13 +74,35 @@ func (n *inode) write(p []byte, offset int64) {
 	if end > n.cached.size {
 		n.resize(end)
 	}
+	if offset < int64(len(n.stable.written)) {
+		n.part()
+	}
 	n.cached.write(p, offset)
+	if !n.parted { // The memory may have moved.
+		n.stable.written = n.cached.written[:len(n.stable.written)]
+	}
 	n.touch(offset, end)
 }
 
 // land makes that part of what is unsynced stable which survives; all of it if survives is nil.
 // Afterwards all of it counts as clean, whether it is on the disk or not.
 func (n *inode) land(path string, survives Survival) {
+	switch {
+	case len(n.dirty) == 0 && len(n.sizes) == 0:
+	case !n.parted && survives == nil && len(n.astray) == 0:
+		n.stable = n.cached
+	default:
+		n.part()
+		n.landEach(path, survives)
+	}
+	n.sizes = n.sizes[:0]
+	clear(n.dirty)
+	n.dirty = n.dirty[:0]
+	n.astray = nil
+}
+
+// landEach copies the sizes and sectors that survive.
+func (n *inode) landEach(path string, survives Survival) {
 	for _, size := range n.sizes {
 		if survives != nil && !survives(Unsynced{Kind: UnsyncedSize, Path: path, Size: size}) {
 			break // No size without those before it: file systems keep a log of them.
@@ -98,10 +125,6 @@ func (n *inode) land(path string, survives Survival) {
 			n.store(s, s+1, to)
 		}
 	}
-	n.sizes = n.sizes[:0]
-	clear(n.dirty)
-	n.dirty = n.dirty[:0]
-	n.astray = nil
 }
 
 // store puts the sectors [first, end) as they are cached onto the disk from a place on, as far as
@@ -111,6 +134,7 @@ func (n *inode) store(first, end int64, to target) {
 		return
 	}
 	at := to.sector * SectorBytes
+	to.inode.part()
 	to.inode.stable.put(n.cached.slice(first*SectorBytes, end*SectorBytes), at,
 		at+(end-first)*SectorBytes)
 }

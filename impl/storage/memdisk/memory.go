@@ -40,7 +40,9 @@ func (d *Disk) Discard() {
 	d.process++
 	for _, node := range d.cached {
 		giveMemory(node.cached.written)
-		giveMemory(node.stable.written)
+		if node.parted {
+			giveMemory(node.stable.written)
+		}
 		*node = inode{} // It may have another name.
 	}
 	clear(d.cached)

@@ -2,11 +2,11 @@
 //
 // # What it owns
 //
-// Snapshot files, OP.snapshot with 20 decimal digits, in a directory of the group's own. [Take]
-// runs the phases: the segments are flushed and the snapshot is durable; the pairing of its op
-// and checksum is durable in the superblock; only then is anything let go: the log below, after
-// a state record above the new base, segments below the start, older snapshots. [Recover]
-// cross-checks snapshots and superblock.
+// Snapshot files, OP.snapshot with 20 decimal digits, in a directory of the group's own. The
+// phases are the caller's: the segments are flushed and the snapshot is durable ([Write]); the
+// pairing of its op and checksum is durable in the superblock; only then is anything let go: the
+// log below, after a state record above the new base, segments below the start, older snapshots
+// ([Clean]). [Recover] cross-checks snapshots and superblock.
 //
 // # What it never does
 //
@@ -37,7 +37,7 @@
 //	    56     16  checksum of that op's prepare
 //	    72      8  bytes of the state
 //	    80      8  bytes of the client table
-//	    88      8  bytes of the mark: 0, or 64 for a partition whose checkpoint Take made
+//	    88      8  bytes of the mark: 0, or 64 for segments of which the state does not say it
 //	    96      8  timestamp of that op's prepare
 //	   104         state, client table, mark of the segments
 //

@@ -4,37 +4,12 @@ import (
 	"path"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
-
-// R17: when the log is released the snapshot is durable and the superblock names it, so that
-// whatever happens then the snapshot counts.
-func TestTheLogIsReleasedAfterThePairing(t *testing.T) {
-	t.Parallel()
-	disk := memdisk.New(1)
-	cluster := wire.ClusterID{Lo: 7}
-	super, err := superblock.Format(disk, "super", cluster)
-	require.NoError(t, err)
-	released := false
-	release := func(bases map[wire.GroupID]wire.Op) error {
-		released = true
-		assert.Equal(t, map[wire.GroupID]wire.Op{5: 3}, bases)
-		state, found := super.Record().Find(5)
-		require.True(t, found, "the superblock knows nothing of the group yet")
-		assert.Equal(t, wire.Op(3), state.Checkpoint.Op)
-		return nil
-	}
-	require.NoError(t, Take(disk, super, release, Part{
-		Directory: "s", Snapshot: example(3),
-		State: superblock.VsrState{Cluster: cluster, ReplicaCount: 1},
-	}))
-	require.True(t, released)
-}
 
 // R17: a boot that adopts a newer snapshot leaves the one that the superblock names, until the
 // newer one is named, too: if it is lost there is the other.

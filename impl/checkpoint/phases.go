@@ -7,9 +7,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Write is the first phase of a checkpoint by itself: the snapshot is durable when it returns.
-// The identity is what the superblock is to be told, the pairing. Whoever has a write-ahead log
-// that others wait for does the phases one by one; [Take] does all.
+// Write is the first phase of a checkpoint: the snapshot is durable when it returns. The identity
+// is what the superblock is to be told, the pairing.
 //
 // Errors: storage.ErrFull, with the older snapshots intact; the disk's.
 //

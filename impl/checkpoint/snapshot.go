@@ -39,8 +39,8 @@ type Snapshot struct {
 	Timestamp uint64
 	// State is the state machine's, Clients the client table's.
 	State, Clients []byte
-	// Segments is how far a partition's segments reach, as [Take] notes it. Nil in other groups,
-	// and in the snapshots of hosts, whose machines say it in State.
+	// Segments is how far a partition's segments reach. Nil in other groups, and in the snapshots of
+	// hosts, whose machines say it in State.
 	Segments *segment.Mark
 }
 

@@ -37,7 +37,7 @@ func CheckGroups(disk storage.Disk, record superblock.Record) error {
 }
 
 // markOf is how far a snapshot's segments reach. Those of hosts say it in the machine's state,
-// those of [checkpoint.Take] beside it.
+// others beside it.
 func markOf(s *checkpoint.Snapshot) segment.Mark {
 	if s.Segments != nil {
 		return *s.Segments

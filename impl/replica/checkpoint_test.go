@@ -84,6 +84,31 @@ func TestMoreOpsAreCommittedThanTheLogHolds(t *testing.T) {
 	c.writes(session, ops+1, ops+20)
 }
 
+// R17: the snapshot is durable, and a state record lies behind the oldest file. If the snapshot
+// rots before the superblock names it, the next boot needs that file.
+func TestTheLogIsReleasedAfterThePairing(t *testing.T) {
+	t.Parallel()
+	c := checkpointing(t, 1)
+	c.config = func(config *replica.Config) { config.CheckpointOps = -1 }
+	c.boot()
+	session, p := c.register(0), c.processes[1]
+	p.still = replica.LaneState
+	c.writes(session, 1, 2*every)
+	p.hosts[0].RepeatState()
+	c.ticks(20)
+	_, err := p.storage.Work(replica.LaneState)
+	require.NoError(t, err)
+	names, err := p.disk.List(datadir.Snapshots(0))
+	require.NoError(t, err)
+	require.Len(t, names, 1)
+	c.ticks(20)
+	require.Zero(t, p.storage.Groups()[0].Checkpoint)
+	assert.Zero(t, p.storage.Released())
+	p.still = 0
+	c.ticks(20)
+	assert.Positive(t, p.storage.Released())
+}
+
 // Large ops fill the log long before a checkpoint is due by their number: the log asks for one when
 // it is half full, and goes on.
 func TestALogThatLargeOpsFillAsksForCheckpoints(t *testing.T) {

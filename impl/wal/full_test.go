@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/checkpoint/crashtest"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -98,7 +99,7 @@ func TestACheckpointFinishesOnAFullDisk(t *testing.T) {
 	disk.Limit(disk.UsedBytes())
 	head = untilFull(t, l, head)
 	take := func() error {
-		return checkpoint.Take(disk, super, func(bases map[wire.GroupID]wire.Op) error {
+		return crashtest.Take(disk, super, func(bases map[wire.GroupID]wire.Op) error {
 			if _, err := l.Append(state(1, head, false)); err != nil {
 				return err
 			}
@@ -108,7 +109,7 @@ func TestACheckpointFinishesOnAFullDisk(t *testing.T) {
 			n, err := l.Release(bases)
 			assert.Positive(t, n)
 			return err
-		}, checkpoint.Part{
+		}, crashtest.Part{
 			Directory: "snapshots", State: superblock.VsrState{
 				Cluster: wire.ClusterID{Lo: 7}, ReplicaCount: 1, CommitMax: head,
 			},

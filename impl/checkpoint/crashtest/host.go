@@ -193,9 +193,9 @@ func (h *host) execute(group wire.GroupID, op wire.Op, body []byte) error {
 
 // take makes a checkpoint of both groups.
 func (h *host) take() error {
-	part := func(group wire.GroupID) checkpoint.Part {
+	part := func(group wire.GroupID) Part {
 		op := h.executed[group]
-		return checkpoint.Part{
+		return Part{
 			Directory: directorySnapshots(group), State: h.state(group),
 			Snapshot: checkpoint.Snapshot{
 				Cluster: cluster, Group: group, Clients: []byte("clients"),
@@ -206,8 +206,14 @@ func (h *host) take() error {
 	a, b := part(metadata), part(partition)
 	a.Snapshot.State = binary.LittleEndian.AppendUint64(
 		binary.LittleEndian.AppendUint64(nil, h.fold.Lo), h.fold.Hi)
-	b.Log = h.segments
-	return checkpoint.Take(h.disk, h.super, h.release, a, b)
+	if err := h.segments.Sync(); err != nil {
+		return err
+	}
+	b.Snapshot.Segments = new(h.segments.Mark())
+	if err := Take(h.disk, h.super, h.release, a, b); err != nil {
+		return err
+	}
+	return h.segments.Trim()
 }
 
 func (h *host) release(bases map[wire.GroupID]wire.Op) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/checkpoint/crashtest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -126,10 +127,10 @@ func (h *host) take() error {
 // pair makes a snapshot durable, pairs it, and lets the log go below.
 func (h *host) pair(op wire.Op, snapshot []byte) error {
 	h.wanted = op
-	return checkpoint.Take(h.disk, h.super, func(bases map[wire.GroupID]wire.Op) error {
+	return crashtest.Take(h.disk, h.super, func(bases map[wire.GroupID]wire.Op) error {
 		h.released = bases[group]
 		return nil
-	}, checkpoint.Part{
+	}, crashtest.Part{
 		Directory: "snapshots", State: h.state(),
 		Snapshot: checkpoint.Snapshot{
 			Cluster: clusterID, Group: group, State: snapshot,

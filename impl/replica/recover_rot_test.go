@@ -148,6 +148,38 @@ func TestLogsThatAllEndBelowTheirRotArePutTogether(t *testing.T) {
 	}
 }
 
+// R12, R14: the two that were in view 1 lose its state record, and keep its prepares.
+func TestNoViewBeginsBelowWhatDetachedPreparesCallCommitted(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	session, holders := c.register(0), c.processes[1:]
+	c.ticks(replica.RestTicks + 30)
+	c.processes[0].kill(false)
+	before := []int{len(holders[0].disk.Operations()), len(holders[1].disk.Operations())}
+	c.primary(0)
+	c.writes(session, 1, 3)
+	for i, p := range holders {
+		p.rotIn(p.firstBatchSince(before[i]), rots["batch"])
+	}
+	c.reboot()
+	c.ticks(1500)
+	refused := uint64(0)
+	for _, p := range c.processes {
+		assert.NotEqual(t, vsr.StatusNormal, p.hosts[0].Standing().Status)
+		refused += p.hosts[0].Refused(vsr.RefuseDivergence)
+	}
+	assert.Positive(t, refused)
+}
+
+// firstBatchSince is the first write to the log behind so many operations of the disk.
+func (p *process) firstBatchSince(operations int) memdisk.Operation {
+	since := p.disk.Operations()[operations:]
+	return since[slices.IndexFunc(since, func(o memdisk.Operation) bool {
+		return o.Kind == memdisk.OperationWrite && path.Ext(o.Path) == ".wal"
+	})]
+}
+
 // R11, R13: all logs have a hole of more windows than a view change has ticks.
 func TestANewPrimaryClosesALongHoleInTime(t *testing.T) {
 	t.Parallel()
@@ -184,10 +216,7 @@ func TestAReplicaThatHasRejoinedIsNotWipedAgainByRot(t *testing.T) {
 	p.boot()
 	booted := len(p.disk.Operations())
 	c.ticks(200)
-	since := p.disk.Operations()[booted:]
-	state := since[slices.IndexFunc(since, func(o memdisk.Operation) bool {
-		return o.Kind == memdisk.OperationWrite && path.Ext(o.Path) == ".wal"
-	})]
+	state := p.firstBatchSince(booted)
 	c.request(longWrite(session, 1))
 	c.processes[1].rotNewest(rots["header"])
 	c.request(write(0, session, 2, 1, 7))

@@ -56,6 +56,21 @@ func (v Votes) continued(top *wire.DoViewChange) log {
 	return l
 }
 
+// detachedCommit is the highest op that a detached prepare of the votes calls committed. If all who
+// had its log view have lost that, no log goes on with it: better no view than one without the op.
+// Under the policy replicated a power loss may have taken the op from all.
+func (r *Replica) detachedCommit(votes []*wire.DoViewChange) (commit wire.Op) {
+	if r.config.Policy == PolicyReplicated {
+		return 0
+	}
+	for _, vote := range votes {
+		for i := range vote.Detached {
+			commit = max(commit, vote.Detached[i].Commit)
+		}
+	}
+	return commit
+}
+
 // following returns the detached prepare of a view whose parent is the head of a log, or nil.
 func (v Votes) following(l log, view wire.View) *wire.PrepareHeader {
 	for _, vote := range v.Votes {

@@ -205,7 +205,7 @@ func (r *Replica) park(votes []*wire.DoViewChange, m Merge, allDecided bool) boo
 	}
 	l := r.completed(log{base: m.Base, headers: m.Headers}, votes)
 	reason := r.refusesLog(l)
-	if l.head() < max(r.commitMax, m.Commit) {
+	if l.head() < max(r.commitMax, m.Commit, r.detachedCommit(votes)) {
 		reason = RefuseDivergence // what is known to be committed is in each later view's log
 	}
 	if reason != 0 && r.config.Defects == 0 {

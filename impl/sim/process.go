@@ -79,6 +79,7 @@ func (s *simulation) takeCheckpoint(replica int) {
 	if s.cluster.CheckpointDue(replica) && s.random.IntN(3) == 0 {
 		s.cluster.TakeCheckpoint(replica)
 		s.holdCheckpoint(replica)
+		s.misreportCheckpoint(replica)
 	}
 }
 

@@ -36,6 +36,7 @@ const (
 // rareNames are what it is counted by.
 var rareNames = []string{
 	"lost_tail", "lost_body", "slow_execute", "slow_checkpoint", "greedy", "echo", "late_question",
+	"misreported_checkpoint",
 }
 
 // drawRare chooses what is rare in this run.
@@ -183,6 +184,27 @@ func (s *simulation) holdCheckpoint(replica int) {
 	if s.rarely("slow_checkpoint", s.rare.checkpoint, 1000) {
 		s.rare.heldUntil[replica] = s.schedule.now + s.rare.random.between(20, 400)
 	}
+}
+
+// misreportCheckpoint plays a host that errs: it tells a copy of the core of a checkpoint at the
+// head of its log, which is not even committed. The core must not take it (R17).
+func (s *simulation) misreportCheckpoint(replica int) {
+	if !s.options.Rare {
+		return
+	}
+	core := s.cluster.Core(replica).Clone()
+	now := core.State()
+	if now.OpHead <= now.CommitMax+1 {
+		return // A host may still be executing the next one, from an earlier view.
+	}
+	s.result.Injected["misreported_checkpoint"]++
+	defer func() {
+		if recover() == nil {
+			s.fail(FailPromise, "replica %d takes a checkpoint of op %d, and has executed up to op %d",
+				replica, now.OpHead, now.CommitMin)
+		}
+	}()
+	core.Step(vsr.Checkpointed{ID: wire.PrepareID{Op: now.OpHead, Checksum: now.HeadChecksum}})
 }
 
 // held says whether the i-th write of a replica is held up: one of a checkpoint.

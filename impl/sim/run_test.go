@@ -2,7 +2,9 @@ package sim_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"testing"
 
@@ -44,6 +46,15 @@ func TestEverySeedIsTheSameEachTime(t *testing.T) {
 		_, otherTrace, _ := recorded(t, options)
 		assert.False(t, bytes.Equal(trace, otherTrace), "another seed, the same run")
 	}
+}
+
+// The hash changes with every change of the simulator, the core or the format of traces: run the
+// seed twice and put in what comes out.
+func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
+	t.Parallel()
+	_, trace, _ := recorded(t, sim.Options{Seed: 7, Ticks: 1000, Faults: sim.FaultsSwarm})
+	assert.Equal(t, "17dc65256a58d684ae81cc6b04e52351b30c72bc729ce3b7cc3fc5a20c6c5d7c",
+		fmt.Sprintf("%x", sha256.Sum256(trace)))
 }
 
 // A failing run must fail the same way when it is reproduced.

@@ -36,6 +36,18 @@ func (t Table) Add(seen Counts) {
 	}
 }
 
+// Counts returns the count of each row, also of those at zero.
+func (t Table) Counts() Counts {
+	counts := Counts{}
+	for _, row := range t {
+		if counts[row.Group] == nil {
+			counts[row.Group] = map[string]int{}
+		}
+		counts[row.Group][row.Name] = row.Count
+	}
+	return counts
+}
+
 // Missing names what was expected and never happened, as "group/name".
 func (t Table) Missing() []string {
 	var missing []string

@@ -144,9 +144,10 @@ func (p *process) keepsMark() {
 }
 
 // doubts says that a process may vote in doubt, or be in doubt about an op: nobody knows of one
-// that is down.
+// that is down, or of a group that it does not host yet.
 func (p *process) doubts() bool {
-	return !p.up || p.latent || slices.ContainsFunc(p.hosts, (*replica.Host).Doubts)
+	return !p.up || p.latent || p.awaitsGroup() ||
+		slices.ContainsFunc(p.hosts, (*replica.Host).Doubts)
 }
 
 // wiped says that some replica takes no part in votes, as if its disk were new (R16).
@@ -169,7 +170,7 @@ func (p *process) rejoin() {
 		})
 	}
 	if p.replaced && len(p.hosts) > 0 {
-		p.replaced = p.wiped() || p.hurt.segments
+		p.replaced = p.wiped() || p.hurt.segments || p.awaitsGroup()
 	}
 }
 

@@ -179,6 +179,9 @@ func (c *checker) written(p *process) {
 			c.s.fail(FailMonotone, "process %d, group %d: its superblock says %+v after %+v", p.id,
 				now.Group, now.VsrState, was)
 		}
+		if now.View > was.View || now.LogView > was.LogView || now.Checkpoint != was.Checkpoint {
+			p.staleUpdate(superblock.GroupState{Group: now.Group, VsrState: was})
+		}
 		w.durable[p.id] = now.VsrState
 		if now.LogView > was.LogView {
 			c.recorded(p, now.Group)

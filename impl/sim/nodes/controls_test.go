@@ -98,6 +98,16 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		"acts on a commit": func(_ *simulation, p *process) {
 			p.ignores(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
 		},
+		"meets a log that lacks": func(_ *simulation, p *process) {
+			p.run(p.hosts[0], func() { p.hosts[0].Receive(&wire.StartView{Cluster: ClusterID, View: 3}) })
+		},
+		"does not refuse to go back": func(s *simulation, p *process) {
+			s.options.Calm = false
+			p.staleUpdate(p.storage.Groups()[0])
+		},
+		"has cost its log the prepare record of op 999": func(_ *simulation, p *process) {
+			p.stillHolds([]wal.Recovered{{Head: wal.Head{Kind: wal.KindPrepare, Op: 999}, Present: true}})
+		},
 		"boots from a disk with nothing": func(_ *simulation, p *process) {
 			p.bootRuined(&ruin{name: "nothing", noticed: (*process).distrusts})
 		},

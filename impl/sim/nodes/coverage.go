@@ -22,7 +22,7 @@ var seldom = []string{
 	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
-	"solo_wipe", "solo_rot",
+	"solo_wipe", "solo_rot", lostLogView, statusName(replica.StatusApplied),
 }
 
 // NewCoverage returns the table of so many seeds with all counts at zero: everything that can
@@ -35,7 +35,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 		clienttable.Replied, clienttable.SessionGiven, clienttable.Over,
 	}))
 	var statuses []string
-	for _, status := range []uint32{replica.StatusNotAccepted, replica.StatusInvalidSession} {
+	for _, status := range []uint32{
+		replica.StatusNotAccepted, replica.StatusInvalidSession, replica.StatusApplied,
+	} {
 		statuses = append(statuses, statusName(status))
 	}
 	c.Expect("reply", statuses)
@@ -44,7 +46,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
-		"body_moved", "group_removed",
+		"body_moved", "group_hosted_late", "group_removed",
 	})
 	c.Expect("season", coverage.Names(seasons))
 	c.Expect("forgery", coverage.Names(forgedCommands))
@@ -60,7 +62,8 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
-	c.Expect("ruin", append(ruined, lostQuorum))
+	c.Expect("ruin", append(ruined, lostQuorum, lostLogView))
+	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {
 		// Upstream's second driver, and what a defect does: the code has neither.
@@ -92,16 +95,15 @@ var effectNames = []string{
 	"disk_replaced", "rot_segment", "scattered_prepare", "scattered_state", "scattered_batch",
 	"partition_uniform_size", "partition_uniform", "partition_isolate", "partition_one_way",
 	"partition_clients",
+	diedIn(vsr.StatusNormal), diedIn(vsr.StatusViewChange), diedIn(vsr.StatusRecovering),
 }
 
-// unexpectedRefusals are those that no sound run has: contradictions, and what hosts and the
-// simulated clients never let a core see.
+// unexpectedRefusals are those that need not come: what hosts and the simulated clients do not
+// let a core see.
 func unexpectedRefusals() []string {
 	return coverage.Names([]vsr.Refusal{
-		vsr.RefuseDivergence, vsr.RefuseCluster, vsr.RefuseGroup, vsr.RefuseSender,
-		vsr.RefuseCommand, vsr.RefuseQueueFull, vsr.RefuseTooLarge, vsr.RefuseOperation,
-		vsr.RefuseUnderWay, vsr.RefuseTooManyReads, vsr.RefuseBrokenLog,
-		vsr.RefuseViewChanged, vsr.RefuseTooLong,
+		vsr.RefuseCluster, vsr.RefuseGroup, vsr.RefuseSender, vsr.RefuseCommand, vsr.RefuseTooLarge,
+		vsr.RefuseOperation, vsr.RefuseTooManyReads, vsr.RefuseBrokenLog, vsr.RefuseTooLong,
 	})
 }
 
@@ -118,7 +120,7 @@ func (r *Result) Outcome() seeds.Outcome {
 			"fault": r.Injected, "message": r.Delivered, "answer": r.Answers, "reply": r.Replies,
 			"stop": r.Stops, "merge": r.Merges, "refusal": r.Refusals, "host": r.Hosts,
 			"batch": r.Batches, "read": r.Reads, "action": r.Actions, "discard": r.Discards,
-			"ruin": r.Ruins, "operation": r.Chores, "forgery": r.Forgeries,
+			"ruin": r.Ruins, "operation": r.Chores, "forgery": r.Forgeries, "misuse": r.Misuses,
 			"season": {r.Chosen.Season.String(): 1},
 		},
 	}

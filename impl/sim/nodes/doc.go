@@ -20,8 +20,8 @@
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
 //	           batch or state record rots as its process ends, a body before it is executed
-//	room       logs of few files or with a small index; a group that is idle, cut off or removed
-//	           while the others go on (space.go)
+//	room       logs of few files or with a small index; a group that is idle or cut off (space.go),
+//	           created or removed (reconcile.go) while the others go on
 //
 // Most seeds are storms of such faults. One in 8 is cramped, with up to 16 groups in a small log,
 // one in 8 has rot scattered over all logs, and one in 32 is a rush of 256 clients ([Season]).
@@ -38,7 +38,11 @@
 // without a state record, and the superblock has both its copies (tape.go). It adopts what R14
 // says of those bytes (recovery.go). After a run that has passed, disks are ruined beyond what the
 // atlas allows, and their boots must refuse, or know of it (ruin.go). Or all copies of an op
-// rot, and no view may begin (ruin_cluster.go).
+// rot, or all state records, and no view may begin without what is committed (ruin_cluster.go).
+//
+// No fault gets a sound host as far as the guards of the layers below it, so the simulator plays a
+// caller that errs: an update of the superblock comes again, a catalogue is sealed with a flipped
+// bit (misuse.go), the log is used in any order and after a failed flush (misuse_log.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
@@ -59,14 +63,17 @@
 //
 // # What it never does
 //
+// It does not run package node: sockets, shards, routing and logins. Which groups a process hosts
+// it decides by itself, after the node's rules.
+//
 // It reads no clock, starts no goroutine within a run, and takes no chance but the seed's, from
 // one source for each purpose (random.go). It believes disks, frames, executions and replies; of
 // what a host says about itself it takes claims, which must fit the rest.
 //
 // # Invariants
 //
-//   - One seed, one run, to the byte: a digest of all frames is pinned by a test. What clients do
-//     moves no other source of chance.
+//   - One seed, one run, to the byte: tests pin a digest of all frames and the hash of a trace.
+//     What clients do moves no other source of chance.
 //   - Every frame between processes goes through the codec, once for all its journeys unless it
 //     changes; of requests and replies those of one client in 16 do, and all that are damaged.
 //   - A run that committed nothing, compared nothing or, with faults on, injected nothing fails.

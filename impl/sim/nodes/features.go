@@ -112,6 +112,8 @@ type shape struct {
 	mode                       partitionMode
 	symmetric                  bool
 	partitionTicks, wholeTicks int
+	unpartition                int // in how many ticks of 100 a partition ends after that
+	clogTicks                  int // longest time that a link is clogged
 	laneTicks                  int // longest usual time until the disk serves a lane
 	doneTicks                  int // longest time until a completion reaches its host
 	restartTicks               int // longest time that a process is down
@@ -166,6 +168,8 @@ func planFor(o Options, chances *chances) plan {
 		checkpointOps: pick(8, 16, 64, -1), chunkBytes: pick(100, 1000, 1<<20),
 		stateEvery: 8, logFiles: pick(16, 24, 64), logFileBytes: pick(32<<10, 64<<10),
 	}}
+	p.shape.unpartition = chances.weather.pick(1, 1, 2, 5, 10)
+	p.shape.clogTicks = chances.weather.pick(50, 200, 200, 400)
 	p.shape.reads = pick(0, 2, 5)
 	if o.Writes {
 		p.shape.reads = 0
@@ -237,6 +241,9 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	if p.season != SeasonStorm { // What was asked for counts more than what the season likes.
 		set(&p.shape.clients, o.Clients)
 		p.keepOnly(o.Only)
+	}
+	if !o.Calm && len(p.on()) == 0 { // The seed has chosen none of those that were asked for.
+		p.switchOn(o.Only)
 	}
 }
 
@@ -314,11 +321,13 @@ func (p *plan) calm() {
 
 func (s *shape) words(groups, replicated int) string {
 	return fmt.Sprintf("replicas=%d groups=%d replicated=%d clients=%d keys=%d reads=%d/10 "+
-		"packet=%d+%d capacity=%d partition=%s symmetric=%t lane<=%d done<=%d restart<=%d "+
+		"packet=%d+%d capacity=%d partition=%s symmetric=%t stable>=%d/%d unpartition=%d/100 "+
+		"clog<=%d lane<=%d done<=%d restart<=%d "+
 		"think<=%d patience=%d table=%d preflight=%t checkpoint=%d chunk=%d files=%dx%d %v",
 		s.replicas, groups,
 		replicated, s.clients, s.keys, s.reads,
 		s.packetMin, s.packetMean, s.linkCapacity, s.mode, s.symmetric,
+		s.partitionTicks, s.wholeTicks, s.unpartition, s.clogTicks,
 		s.laneTicks, s.doneTicks, s.restartTicks,
 		s.thinkTicks, s.patience, s.capacity, !s.noPreflight, s.checkpointOps,
 		s.chunkBytes, s.logFiles, s.logFileBytes, s.workloads)

@@ -42,7 +42,10 @@ func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 // ignores demands that a message moves nothing at a host, and answers no client.
 func (p *process) ignores(h *replica.Host, forged wire.Message) {
 	s, before, replies := p.s, h.Standing(), h.Counters().Replies
+	lawless := s.lawless
+	s.lawless = true
 	p.run(h, func() { h.Receive(forged) })
+	s.lawless = lawless
 	if after := h.Standing(); p.up && (after != before || h.Counters().Replies != replies) {
 		s.fail(FailCorruption, "process %d, group %d: acts on a %s of another history", p.id, h.Group(),
 			forged.Command())

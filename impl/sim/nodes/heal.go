@@ -79,6 +79,10 @@ func (s *simulation) owed() string {
 		if !p.up {
 			return fmt.Sprintf("process %d is down", p.id)
 		}
+		if p.awaitsGroup() {
+			return fmt.Sprintf("process %d, group %d: it was created, and is not hosted", p.id,
+				s.lastGroup())
+		}
 		for _, group := range p.groups() {
 			if s.gone(group) {
 				return fmt.Sprintf("process %d, group %d: it is gone, and hosted", p.id, group)

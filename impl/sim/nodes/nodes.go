@@ -26,7 +26,9 @@ type simulation struct {
 	history   history
 	check     checker
 	healed    bool
-	script    *script // nil in most runs
+	// lawless says that a forgery or a ruin is at work: a replica may meet a log that is not the one.
+	lawless bool
+	script  *script // nil in most runs
 	// pollBodies are requests for messages, by where they begin.
 	pollBodies [pollFrom][]byte
 	// healedChunks counts the parts of checkpoints that came after the faults.

@@ -64,7 +64,7 @@ func (o *Options) Break(name string) error {
 	}
 	defect, err := replica.ParseDefect(name)
 	if err != nil {
-		return fmt.Errorf("%w; or one of the core's", err)
+		return fmt.Errorf("%w; or one of the core's: %s", err, strings.Join(vsr.DefectNames(), ", "))
 	}
 	o.Defects |= defect
 	return nil

@@ -2,16 +2,11 @@ package nodes
 
 import (
 	"errors"
-	"fmt"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
 // process is one process with its disk, its storage and a host for each group.
@@ -20,6 +15,8 @@ type process struct {
 	id    int
 	disk  *memdisk.Disk
 	disks uint64 // how many it has had
+	// formattedAt is how far anybody had executed the catalogue when the disk was new.
+	formattedAt wire.Op
 	// joined says that the disk has been run on: a process whose disk is new after that is one
 	// that lost it.
 	joined bool
@@ -90,7 +87,7 @@ func newProcess(s *simulation, id int) *process {
 // newDisk gives the process an empty disk, formatted.
 func (p *process) newDisk() {
 	p.disks++
-	p.marked = p.disks > 1
+	p.marked, p.formattedAt = p.disks > 1, wire.Op(len(p.s.check.groups[keeper].log))
 	p.fullUntil, p.owedUntil, p.hurt, p.suspect = 0, 0, hurt{}, false
 	p.rotten = false
 	p.tape = tape{}
@@ -126,132 +123,6 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 func (p *process) Reply(m *wire.Reply) {
 	p.s.check.replied(p, m)
 	p.s.sendReply(p, m)
-}
-
-// start boots the process from its disk. It may die in the middle of that, too.
-func (p *process) start() {
-	s := p.s
-	p.withoutSuperblock()
-	if s.result.Failure != nil {
-		return
-	}
-	f := foresee(p.disk)
-	dies := s.possible(s.plan.rates.crashInBoot) && p.mayDoubt() &&
-		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.crashInBoot, 100)
-	if dies {
-		p.disk.Inject(p.strike(true, bootOperations, nil))
-	} else if dies = p.diesInRepair(f); dies {
-		p.disk.Inject(p.strikeRepair(f))
-	}
-	var err error
-	s.guard(p, func() { err = p.open(f) })
-	p.disk.Inject(nil)
-	switch {
-	case dies && s.result.Failure == nil:
-		p.up = true
-		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
-	case err != nil && (p.suspect || p.hurt.segments) && s.result.Failure == nil:
-		s.result.Injected["disk_replaced"]++
-		p.storage, p.hosts = nil, nil
-		p.newDisk()
-		p.replaced = true
-		s.schedule.after(1, event{kind: eventRestart, process: p.id})
-	case errors.Is(err, storage.ErrFull): // it ends, and is started again
-		p.up = true
-		p.crash(false)
-	case err != nil:
-		s.fail(FailBoot, "process %d: %v", p.id, err)
-	}
-}
-
-// bootOperations and workOperations are about how many operations of the disk a boot has, and
-// a piece of work; a host has a few when a partition flushes its files or a part of a checkpoint
-// comes.
-const (
-	bootOperations = 40
-	workOperations = 6
-	hostOperations = 3
-)
-
-// storageOptions are those of this boot.
-func (p *process) storageOptions() replica.Options {
-	s := p.s
-	return replica.Options{
-		Cluster:     ClusterID,
-		Incarnation: wire.Incarnation{Hi: uint64(p.id) + 1, Lo: uint64(p.boot) + 1},
-		Kernel:      wire.Uint128{Lo: p.kernel},
-		Log: wal.Config{
-			FileBytes: int64(s.plan.shape.logFileBytes), FilesMax: s.plan.shape.logFiles,
-			RecordsMax: s.plan.space.records,
-		},
-		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
-	}
-}
-
-// host opens the storage, and a host for each group that the catalogue has.
-func (p *process) host() error {
-	s := p.s
-	var err error
-	p.storage, err = replica.Open(p.disk, p.storageOptions())
-	if err != nil {
-		return fmt.Errorf("boot storage: %w", err)
-	}
-	p.hosts = nil
-	for group := range s.lastGroup() + 1 {
-		if group == s.lastGroup() && p.knowsRemoval() {
-			p.storage.Forget(group, keeper, s.plan.space.removal)
-			break
-		}
-		s.check.stillKnown(p, group)
-		host, err := replica.NewHost(p.config(group), p.storage, s.newMachine(p, group), s, p)
-		if err != nil {
-			return fmt.Errorf("boot group %d: %w", group, err)
-		}
-		p.hosts = append(p.hosts, host)
-	}
-	return nil
-}
-
-// open boots, and compares what comes of it with what was there.
-func (p *process) open(f forecast) error {
-	if err := p.host(); err != nil {
-		return err
-	}
-	s := p.s
-	s.check.foreseen(p, f)
-	p.up, p.joined, p.suspect, p.latent = true, true, false, false
-	s.check.recovered(p)
-	p.hurt.copies, p.bootedAt = 0, s.Now()
-	p.keepsMark()
-	if p.hurt.segments {
-		s.readAll(p, p.reader(), lin.LevelSerializable)
-	}
-	p.followBoot()
-	return nil
-}
-
-func (p *process) config(group wire.GroupID) replica.Config {
-	s := p.s
-	s.check.booting(p, group)
-	return replica.Config{
-		GroupConfig: replica.GroupConfig{
-			Group: group, Replica: wire.ReplicaID(p.id), ReplicaCount: s.plan.shape.replicas,
-			Policy: s.plan.shape.policies[group], Fresh: !p.joined,
-		},
-		Timers: s.plan.timers, Seed: s.options.Seed*processesMax + uint64(p.id),
-		Sessions: clienttable.Config{
-			Shape: clienttable.Numbered, Capacity: s.plan.shape.capacity, Ring: 4, ReplyBytes: 512,
-		},
-		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
-		Limits:        s.plan.limits,
-		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
-		Suffix:    s.plan.shape.suffix,
-		OnEvent:   s.recorder(p, group),
-		OnRestore: func(id wire.PrepareID) { s.check.restored(p, group, id) },
-		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
-			s.check.executed(p, group, h, answers)
-		},
-	}
 }
 
 // paused says that the process stands still.
@@ -315,6 +186,7 @@ func (p *process) run(h *replica.Host, do func()) {
 		s.due(s.chances.faults, "crash_in_host", p.site(), s.plan.rates.crashInHost, 10_000) {
 		p.strikeHost()
 	}
+	diverged := h.Refused(vsr.RefuseDivergence)
 	s.guard(p, func() {
 		do()
 		for h.Busy() && s.result.Failure == nil {
@@ -322,6 +194,10 @@ func (p *process) run(h *replica.Host, do func()) {
 		}
 	})
 	s.check.inStep(p, h)
+	if h.Refused(vsr.RefuseDivergence) > diverged && !s.lawless {
+		s.fail(FailAgreement, "process %d, group %d: meets a log that lacks what is committed", p.id,
+			h.Group())
+	}
 	if p.dying {
 		p.dying = false
 		p.disk.Inject(nil)
@@ -437,6 +313,9 @@ func (p *process) crash(powerLoss bool) {
 	s := p.s
 	s.result.Crashes++
 	s.check.dies(p)
+	for _, h := range p.hosts {
+		s.result.Injected[diedIn(h.Standing().Status)]++
+	}
 	p.collect()
 	p.up, p.storage, p.hosts = false, nil, nil
 	p.boot++
@@ -452,6 +331,9 @@ func (p *process) crash(powerLoss bool) {
 	s.schedule.after(s.chances.faults.skewed(s.plan.shape.restartTicks),
 		event{kind: eventRestart, process: p.id})
 }
+
+// diedIn is what the death of a replica in a status is counted as.
+func diedIn(status vsr.Status) string { return "died_in_" + status.String() }
 
 // state returns where the replica of a group stands.
 func (p *process) state(group wire.GroupID) vsr.Standing { return p.hosts[group].Standing() }

@@ -41,6 +41,7 @@ var ruins = []ruin{
 		},
 	},
 	{name: "forked_base", do: (*process).appendForkedBase},
+	{name: "gap_in_state", do: (*process).appendGap},
 	{name: "forked_record", do: (*process).appendForked, noticed: (*process).distrusts, boots: true},
 	{name: "lost_log_view", do: (*process).loseLogView, noticed: (*process).distrusts, boots: true},
 	{name: "lost_batches", do: (*process).loseBatches, noticed: (*process).distrusts, boots: true},
@@ -54,18 +55,20 @@ var ruins = []ruin{
 // soloRuins is how many of them, the last, are such only for a process that has no peers.
 const soloRuins = 2
 
-// ruin ends the processes, and lets each meet a ruin that its disk can have.
+// ruin ends the processes, and lets each meet a ruin that its disk can have, or a misuse.
 func (s *simulation) ruin() {
 	choice := ruins[:len(ruins)-soloRuins]
 	if len(s.processes) == 1 {
 		choice = ruins[len(choice):]
 	}
 	s.options.Trace, s.judge = nil, nil
+	s.guard(s.processes[0], s.processes[0].flipCatalogue)
 	if s.ruinCluster() {
 		return
 	}
 	for _, p := range s.processes {
 		if s.plan.atlas.mayLose(p) || p.hurt.elsewhere { // It may refuse for another reason.
+			s.guard(p, p.misuseLog)
 			continue
 		}
 		p.disk.Kill()

@@ -8,12 +8,12 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// The ruin of a whole cluster: rot of one op at more processes than an atlas allows. It strikes the
-// first group, if that has the policy persisted, in ops that are made for it when a run has passed.
+// Ruins of a whole cluster: rot of one op, or of the state records, at more processes than an atlas
+// allows. They strike the first group, if that has the policy persisted, when a run has passed.
 
 const (
-	lostQuorum = "lost_quorum"
-	// clusterRuinOdds is of how many such runs one ends with it.
+	lostQuorum, lostLogView = "lost_quorum", "lost_log_view_everywhere"
+	// clusterRuinOdds is of how many such runs one ends with each.
 	clusterRuinOdds = 8
 	// lostQuorumTicks is how long replicas have to do wrong: several view changes.
 	lostQuorumTicks = 400
@@ -21,14 +21,21 @@ const (
 
 // ruinCluster reports whether the run has had such an end.
 func (s *simulation) ruinCluster() bool {
-	if s.chances.decay.IntN(clusterRuinOdds) != 1 || len(s.processes) == 1 || s.replicated(0) ||
-		s.plan.season == SeasonScattered {
+	var ruin func()
+	switch i := s.chances.decay.IntN(clusterRuinOdds); {
+	case len(s.processes) == 1 || s.replicated(0) || s.plan.season == SeasonScattered:
+		return false
+	case i == 0 && len(s.check.groups) == 1: // A batch takes the records of others along.
+		ruin = s.loseLogViews
+	case i == 1:
+		ruin = s.loseQuorum
+	default:
 		return false
 	}
-	s.plan.space.idleAt, s.plan.space.cutOff = 0, false
+	s.plan.space.idleAt, s.plan.space.cutOff, s.lawless = 0, false, true
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
 	s.result = newResult(s.options) // The figures of the run stay as they are.
-	s.loseQuorum()
+	ruin()
 	for _, p := range s.processes {
 		p.collect()
 	}
@@ -55,7 +62,7 @@ func (s *simulation) loseQuorum() {
 	// The victims are one fewer than the holders, and may have lost more than is done to them here.
 	witness := slices.IndexFunc(holders, func(p *process) bool { return !s.plan.atlas.mayLose(p) })
 	for i, p := range holders {
-		p.rotPrepares(func(b *rawBatch, x rawRecord) {
+		p.rotRecords(wal.KindPrepare, func(b *rawBatch, x rawRecord) {
 			if i == witness && x.op == lost {
 				p.rotAt(b.at.path, x.offset+x.bytes-1)
 			} else if i != witness && x.op >= lost {
@@ -64,10 +71,39 @@ func (s *simulation) loseQuorum() {
 		})
 	}
 	s.network.healPartition()
+	s.watchPrimaries(lost)
+}
+
+// watchPrimaries gives the replicas time to begin a view without an op.
+func (s *simulation) watchPrimaries(op wire.Op) {
 	s.tickUntil(func() bool {
-		s.check.ledWith(lost)
+		s.check.ledWith(op)
 		return false
 	})
+}
+
+// loseLogViews takes the state records from all processes, and leaves them the prepares. Nobody
+// owes progress then, but no view may begin without what the last prepare calls committed (R14).
+func (s *simulation) loseLogViews() {
+	w := s.check.groups[0]
+	last := wire.PrepareID{Op: wire.Op(len(w.log)), Checksum: w.log[len(w.log)-1].checksum}
+	for _, p := range s.processes {
+		p.rotRecords(wal.KindState, func(b *rawBatch, _ rawRecord) { p.rotIndexes(b.at) })
+	}
+	s.tick()
+	var committed wire.Op
+	for _, p := range s.processes {
+		if !p.up {
+			return
+		}
+		if prepare, err := p.storage.Read(0, last); err == nil {
+			committed = prepare.Header.Commit
+		}
+	}
+	s.result.Ruins[lostLogView]++
+	for range 3 { // All have booted, so that they ask for a view in vain first.
+		s.watchPrimaries(committed)
+	}
 }
 
 // cutToQuorum lets the primary of the first group reach a replication quorum and no more, and
@@ -94,15 +130,15 @@ func (s *simulation) tickUntil(done func() bool) bool {
 	return false
 }
 
-// rotPrepares makes a victim of a process and ends it; rot sees each prepare of the first group in
-// its log. It boots in the next tick.
-func (p *process) rotPrepares(rot func(*rawBatch, rawRecord)) {
+// rotRecords makes a victim of a process and ends it; rot sees each record of a kind that the first
+// group has in its log. It boots in the next tick.
+func (p *process) rotRecords(kind wal.Kind, rot func(*rawBatch, rawRecord)) {
 	p.s.plan.atlas.victims[p.id] = true
 	p.crash(false)
 	p.rot()
 	for i := range p.tape.live {
 		for _, x := range p.tape.live[i].records {
-			if x.kind == wal.KindPrepare && x.group == 0 {
+			if x.kind == kind && x.group == 0 {
 				rot(&p.tape.live[i], x)
 			}
 		}

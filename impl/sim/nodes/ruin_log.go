@@ -48,16 +48,22 @@ func (p *process) overwrite(name string, offset int64, content []byte) bool {
 	return errors.Join(err, f.Sync(), f.Close()) == nil
 }
 
-// appendForked lets the log end with a prepare of the next op whose parent is not the head.
-func (p *process) appendForked() bool {
-	now := p.state(0)
+// forked is a prepare of the first group whose parent is of another history.
+func (p *process) forked(op wire.Op) *wire.Prepare {
 	forked := &wire.Prepare{Header: wire.PrepareHeader{
-		Cluster: ClusterID, View: now.LogView, Op: now.Head + 1, Parent: otherHistory,
+		Cluster: ClusterID, View: p.state(0).LogView, Op: op, Parent: otherHistory,
 		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationRegister,
 	}}
 	forked.Seal()
+	return forked
+}
+
+// appendForked lets the log end with a prepare of the next op whose parent is not the head.
+func (p *process) appendForked() bool {
+	forked := p.forked(p.state(0).Head + 1)
+	h := &forked.Header
 	return p.appendRecord(wal.Record{Body: wire.Encode(forked), Head: wal.Head{
-		Kind: wal.KindPrepare, Op: now.Head + 1, Checksum: forked.Header.Checksum, LogView: now.LogView,
+		Kind: wal.KindPrepare, Op: h.Op, Checksum: h.Checksum, LogView: h.View,
 	}})
 }
 
@@ -65,23 +71,44 @@ func (p *process) appendForked() bool {
 // the one that the snapshot covers.
 func (p *process) appendForkedBase() bool {
 	snapshot, _, ok := p.onlySnapshot(0)
-	op := snapshot.Prepare.Op
-	body := make([]byte, 32) // op and checksum of the base, and two counts
-	binary.LittleEndian.PutUint64(body, uint64(op))
-	binary.LittleEndian.PutUint64(body[8:], otherHistory.Lo)
-	return ok && p.appendRecord(wal.Record{
-		Body: body, Head: wal.Head{Kind: wal.KindState, Op: op, LogView: p.state(0).LogView},
-	})
+	return ok && p.appendState(wire.PrepareID{Op: snapshot.Prepare.Op, Checksum: otherHistory})
 }
 
-// appendRecord writes a record as a boot of its own would.
-func (p *process) appendRecord(r wal.Record) bool {
+// appendGap lets the log end with a state record that leaves out the op above its base.
+func (p *process) appendGap() bool {
+	snapshot, _, ok := p.onlySnapshot(0)
+	return ok && p.appendState(snapshot.Prepare, p.forked(snapshot.Prepare.Op+2).Header)
+}
+
+// appendState writes a state record of the first group, by the format that package replica
+// documents.
+func (p *process) appendState(base wire.PrepareID, headers ...wire.PrepareHeader) bool {
+	var body []byte
+	for _, word := range []uint64{
+		uint64(base.Op), base.Checksum.Lo, base.Checksum.Hi, uint64(len(headers)),
+	} {
+		body = binary.LittleEndian.AppendUint64(body, word)
+	}
+	head := wal.Head{Kind: wal.KindState, Op: base.Op, LogView: p.state(0).LogView}
+	for i := range headers {
+		body, head.Op = wire.AppendPrepareHeader(body, &headers[i]), headers[i].Op
+	}
+	return p.appendRecord(wal.Record{Body: body, Head: head})
+}
+
+// openLog opens the log as a boot of its own would, without hosts and with room to spare.
+func (p *process) openLog() (*wal.Log, wal.Report, error) {
 	p.boot++
 	options := p.storageOptions()
 	config := wal.DefaultConfig(datadir.Log)
 	config.Incarnation = wire.Uint128(options.Incarnation)
 	config.Kernel, config.FileBytes = options.Kernel, options.Log.FileBytes
-	log, _, err := wal.Open(p.disk, config)
+	return wal.Open(p.disk, config) //nolint:wrapcheck // It says what and where.
+}
+
+// appendRecord writes a record behind the others.
+func (p *process) appendRecord(r wal.Record) bool {
+	log, _, err := p.openLog()
 	if err != nil {
 		return false
 	}

@@ -1,6 +1,7 @@
 package nodes_test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"testing"
@@ -8,9 +9,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // run runs options that are valid.
@@ -38,7 +41,32 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "ab434723ad6517b0 5d62ae8597ecdda6 9bf86f93a6d6b916 361c6fa1fa5cd733 ", digests)
+	assert.Equal(t, "ab434723ad6517b0 8835d03d38be2a36 f70e818f8c4d7b17 764ec56b38d9a7ef ", digests)
+}
+
+// As the digests, for the bytes of a trace. To record a run changes nothing of it.
+func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
+	t.Parallel()
+	options, hash := nodes.Options{Seed: 7, Ticks: 600}, sha256.New()
+	unrecorded := run(t, options)
+	header, err := nodes.TraceHeader(options, "")
+	require.NoError(t, err)
+	w, err := traces.NewWriter(hash, header)
+	require.NoError(t, err)
+	options.Trace = record.New(w, record.Options{})
+	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
+	require.NoError(t, w.Close())
+	assert.Equal(t, "089856967508f5147741506e1b3ac4a4ba9e2c2ce0ca98efcdab77434215c33d",
+		fmt.Sprintf("%x", hash.Sum(nil)))
+}
+
+func TestAKindOfFaultThatIsAskedForHappens(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(20) {
+		result := run(t, nodes.Options{Seed: seed, Ticks: 200, Only: []string{"kill"}})
+		assert.True(t, result.Passed, result.String())
+		assert.Positive(t, result.Injected["kill"], "seed %d", seed)
+	}
 }
 
 // What the clients ask for, and how many they are, moves no other source of chance: links are
@@ -50,6 +78,8 @@ func TestTheWeatherIsTheSameWhateverTheClientsDo(t *testing.T) {
 	for seed := range uint64(10) {
 		one := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1})
 		many := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 9, Groups: 4})
+		writes := run(t, nodes.Options{Seed: seed, Replicas: 3, Only: only, Clients: 1, Writes: true})
+		assert.Equal(t, one.Weather, writes.Weather, "seed %d", seed)
 		require.NotEqual(t, one.Digest, many.Digest)
 		assert.Equal(t, one.Weather, many.Weather, "seed %d", seed)
 		weather[one.Weather] = true

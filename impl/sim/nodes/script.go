@@ -97,10 +97,16 @@ func (s *simulation) scripted(o occasion, hit bool) bool {
 
 // allow switches on the kinds of fault that a scenario lists, whatever its seed has chosen.
 func (p *plan) allow(faults []Fault) {
+	for _, f := range faults {
+		p.switchOn([]string{f.Kind})
+	}
+}
+
+// switchOn gives kinds of fault that are off their lowest rate.
+func (p *plan) switchOn(names []string) {
 	for i := range features {
 		f := &features[i]
-		listed := slices.ContainsFunc(faults, func(x Fault) bool { return x.Kind == f.name })
-		if rate := f.rate(&p.rates); listed && *rate == 0 {
+		if rate := f.rate(&p.rates); *rate == 0 && slices.Contains(names, f.name) {
 			*rate, p.modelled = f.base, p.modelled && slices.Contains(modelled, f.name)
 		}
 	}

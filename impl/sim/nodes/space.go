@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -30,8 +29,9 @@ type space struct {
 	// cutOff says that their replicas hear nothing of one another for as long: what they have stored
 	// does not commit, and must not hold up the other groups.
 	cutOff bool
-	// removal is the op of the catalogue with which the last group is gone; 0: none.
-	removal wire.Op
+	// creation is the op of the catalogue with which the last group begins, removal that with which
+	// it is gone; 0: none. A run has one of them at most.
+	creation, removal wire.Op
 }
 
 // keeper is the group of the catalogue, where there are several.
@@ -63,6 +63,8 @@ func (p *plan) drawSpace(random random) {
 			random.chance(2, 3)
 	case fate == 1:
 		s.removal = wire.Op(random.between(2, 40))
+	case p.season == SeasonStorm:
+		s.creation = wire.Op(random.between(2, 20))
 	}
 	if p.season != SeasonRush {
 		s.padding = random.pick(0, 0, 0, p.shape.logFileBytes/64)
@@ -74,8 +76,9 @@ func (p *plan) drawSpace(random random) {
 
 func (s *space) words(repairBytes int) string {
 	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
-		"idle_at=%d stagger=%d cut_off=%t removal=%d", s.records, s.bounds.UnflushedBytes, repairBytes,
-		s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger, s.cutOff, s.removal)
+		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d", s.records, s.bounds.UnflushedBytes,
+		repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger, s.cutOff, s.creation,
+		s.removal)
 }
 
 // lastGroup is the one that may go.
@@ -118,43 +121,4 @@ func (p *process) tooSmall() bool {
 	bytes := ops*(opBytes+plan.space.padding) + len(p.hosts)*stateBytes
 	return plan.space.records > 0 && 2*(ops+len(p.hosts)) > plan.space.records ||
 		4*bytes > 3*(plan.shape.logFiles-1)*plan.shape.logFileBytes
-}
-
-// gone says that some replica of the catalogue has executed the removal of a group.
-func (s *simulation) gone(group wire.GroupID) bool {
-	removal := s.plan.space.removal
-	return removal > 0 && group == s.lastGroup() && len(s.check.groups[keeper].log) >= int(removal)
-}
-
-// knowsRemoval says that the catalogue of this process has come as far as the removal.
-func (p *process) knowsRemoval() bool {
-	removal := p.s.plan.space.removal
-	return removal > 0 && p.s.check.groups[keeper].done[p.id] >= removal
-}
-
-// reconcile gives up the group that is gone, as a server does.
-func (p *process) reconcile() {
-	last := p.s.lastGroup()
-	if !p.knowsRemoval() || !p.has(last) {
-		return
-	}
-	if err := p.hosts[last].Close(); err != nil {
-		p.s.fail(FailStorage, "process %d: %v", p.id, err)
-	}
-	p.hosts = p.hosts[:last]
-	p.storage.Forget(last, keeper, p.s.plan.space.removal)
-	p.s.result.Hosts["group_removed"]++
-}
-
-// has says whether a process hosts a group now.
-func (p *process) has(group wire.GroupID) bool { return int(group) < len(p.hosts) }
-
-// stillKnown demands that a group is in the superblock, if it was there before: nothing of it goes
-// while a boot may ask for it (R17).
-func (c *checker) stillKnown(p *process, group wire.GroupID) {
-	same := func(g superblock.GroupState) bool { return g.Group == group }
-	if c.groups[group].durable[p.id].ReplicaCount > 0 &&
-		!slices.ContainsFunc(p.storage.Groups(), same) {
-		c.s.fail(FailMonotone, "process %d, group %d: its superblock has forgotten it", p.id, group)
-	}
 }

@@ -59,7 +59,7 @@ func (s *simulation) changeWeather() {
 	n, r, now := &s.network, &s.plan.rates, s.schedule.now
 	chance, last := s.chances.weather, s.plan.shape.replicas-1
 	if n.partitioned {
-		if ends := chance.chance(1, 60); ends && now >= n.stableUntil {
+		if ends := chance.chance(s.plan.shape.unpartition, 100); ends && now >= n.stableUntil {
 			n.healPartition()
 			n.stableUntil = now + s.plan.shape.wholeTicks
 		}
@@ -69,7 +69,7 @@ func (s *simulation) changeWeather() {
 	}
 	if s.inject(chance, "clog", site{}, r.clog, outOf) {
 		from, to := chance.between(0, last), chance.between(0, last)
-		n.clogged[from][to] = now + 10 + chance.skewed(200)
+		n.clogged[from][to] = now + 10 + chance.skewed(s.plan.shape.clogTicks-10)
 		s.weather("clog", from, to)
 	}
 	if s.inject(chance, "filter", site{}, r.filter, outOf) {

@@ -57,24 +57,29 @@ func (c *checker) served(p *process, group wire.GroupID, m *wire.Prepare) {
 func (c *checker) booted(p *process) {
 	c.stateFlushed(p)
 	for _, group := range p.groups() {
-		made, now := &c.groups[group].promises[p.id], p.state(group)
-		switch {
-		case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].LogView > 0):
-			c.s.fail(FailBoot, "process %d, group %d: boots as if its disk were new", p.id, group)
-		case now.Untrusted || now.Wiped:
-			*made = promises{}
-			continue
-		case now.LogView < c.groups[group].durable[p.id].LogView:
-			c.s.fail(FailMonotone, "process %d, group %d: boots, without a doubt, in log view %d; its "+
-				"superblock says %d", p.id, group, now.LogView, c.groups[group].durable[p.id].LogView)
-		case made.view != now.LogView:
-			continue // of a log that another one has replaced
-		}
-		for _, op := range slices.Sorted(maps.Keys(made.ids)) {
-			if op > max(now.Head, now.Checkpoint) {
-				c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, with a log up to op "+
-					"%d and without op %d, promised in view %d", p.id, group, now.Head, op, made.view)
-			}
+		c.promisesKept(p, group)
+	}
+}
+
+// promisesKept is booted for one group.
+func (c *checker) promisesKept(p *process, group wire.GroupID) {
+	made, now := &c.groups[group].promises[p.id], p.state(group)
+	switch {
+	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].LogView > 0):
+		c.s.fail(FailBoot, "process %d, group %d: boots as if its disk were new", p.id, group)
+	case now.Untrusted || now.Wiped:
+		*made = promises{}
+		return
+	case now.LogView < c.groups[group].durable[p.id].LogView:
+		c.s.fail(FailMonotone, "process %d, group %d: boots, without a doubt, in log view %d; its "+
+			"superblock says %d", p.id, group, now.LogView, c.groups[group].durable[p.id].LogView)
+	case made.view != now.LogView:
+		return // of a log that another one has replaced
+	}
+	for _, op := range slices.Sorted(maps.Keys(made.ids)) {
+		if op > max(now.Head, now.Checkpoint) {
+			c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, with a log up to op "+
+				"%d and without op %d, promised in view %d", p.id, group, now.Head, op, made.view)
 		}
 	}
 }

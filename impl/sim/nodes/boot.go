@@ -1,0 +1,160 @@
+package nodes
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	lin "github.com/viewstamp/viewstamp/linearizability"
+)
+
+// start boots the process from its disk. It may die in the middle of that, too.
+func (p *process) start() {
+	s := p.s
+	p.withoutSuperblock()
+	if s.result.Failure != nil {
+		return
+	}
+	f := foresee(p.disk)
+	dies := s.possible(s.plan.rates.crashInBoot) && p.mayDoubt() &&
+		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.crashInBoot, 100)
+	if dies {
+		p.disk.Inject(p.strike(true, bootOperations, nil))
+	} else if dies = p.diesInRepair(f); dies {
+		p.disk.Inject(p.strikeRepair(f))
+	}
+	var err error
+	s.guard(p, func() { err = p.open(f) })
+	p.disk.Inject(nil)
+	switch {
+	case dies && s.result.Failure == nil:
+		p.up = true
+		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
+	case err != nil:
+		p.refuses(err)
+	}
+}
+
+// refuses ends a process that cannot boot its storage, or one of its groups.
+func (p *process) refuses(err error) {
+	switch s := p.s; {
+	case (p.suspect || p.hurt.segments) && s.result.Failure == nil:
+		s.result.Injected["disk_replaced"]++
+		p.crash(false) // if its other groups are running
+		p.storage, p.hosts = nil, nil
+		p.newDisk()
+		p.replaced = true
+		s.schedule.after(1, event{kind: eventRestart, process: p.id})
+	case errors.Is(err, storage.ErrFull): // it ends, and is started again
+		p.up = true
+		p.crash(false)
+	default:
+		s.fail(FailBoot, "process %d: %v", p.id, err)
+	}
+}
+
+// bootOperations and workOperations are about how many operations of the disk a boot has, and
+// a piece of work; a host has a few when a partition flushes its files or a part of a checkpoint
+// comes.
+const (
+	bootOperations = 40
+	workOperations = 6
+	hostOperations = 3
+)
+
+// storageOptions are those of this boot.
+func (p *process) storageOptions() replica.Options {
+	s := p.s
+	return replica.Options{
+		Cluster:     ClusterID,
+		Incarnation: wire.Incarnation{Hi: uint64(p.id) + 1, Lo: uint64(p.boot) + 1},
+		Kernel:      wire.Uint128{Lo: p.kernel},
+		Log: wal.Config{
+			FileBytes: int64(s.plan.shape.logFileBytes), FilesMax: s.plan.shape.logFiles,
+			RecordsMax: s.plan.space.records,
+		},
+		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
+	}
+}
+
+// host opens the storage, and a host for each group that the catalogue has.
+func (p *process) host() error {
+	s := p.s
+	var err error
+	p.storage, err = replica.Open(p.disk, p.storageOptions())
+	if err != nil {
+		return fmt.Errorf("boot storage: %w", err)
+	}
+	p.hosts = nil
+	for group := range s.lastGroup() + 1 {
+		if group == s.lastGroup() && p.knowsRemoval() {
+			p.storage.Forget(group, keeper, s.plan.space.removal)
+			break
+		}
+		if group == s.lastGroup() && !p.knowsCreation() && !p.ruined {
+			break
+		}
+		if err := p.hostGroup(group); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hostGroup boots the replica of the next group.
+func (p *process) hostGroup(group wire.GroupID) error {
+	s := p.s
+	s.check.stillKnown(p, group)
+	host, err := replica.NewHost(p.config(group), p.storage, s.newMachine(p, group), s, p)
+	if err != nil {
+		return fmt.Errorf("boot group %d: %w", group, err)
+	}
+	p.hosts = append(p.hosts, host)
+	return nil
+}
+
+// open boots, and compares what comes of it with what was there.
+func (p *process) open(f forecast) error {
+	if err := p.host(); err != nil {
+		return err
+	}
+	s := p.s
+	s.check.foreseen(p, f)
+	p.up, p.joined, p.suspect, p.latent = true, true, p.suspect && p.awaitsGroup(), false
+	s.check.recovered(p)
+	p.hurt.copies, p.bootedAt = 0, s.Now()
+	p.keepsMark()
+	if p.hurt.segments {
+		s.readAll(p, p.reader(), lin.LevelSerializable)
+	}
+	p.followBoot()
+	return nil
+}
+
+func (p *process) config(group wire.GroupID) replica.Config {
+	s := p.s
+	s.check.booting(p, group)
+	return replica.Config{
+		GroupConfig: replica.GroupConfig{
+			Group: group, Replica: wire.ReplicaID(p.id), ReplicaCount: s.plan.shape.replicas,
+			Policy: s.plan.shape.policies[group], Fresh: p.fresh(group),
+		},
+		Timers: s.plan.timers, Seed: s.options.Seed*processesMax + uint64(p.id),
+		Sessions: clienttable.Config{
+			Shape: clienttable.Numbered, Capacity: s.plan.shape.capacity, Ring: 4, ReplyBytes: 512,
+		},
+		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
+		Limits:        s.plan.limits,
+		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
+		Suffix:    s.plan.shape.suffix,
+		OnEvent:   s.recorder(p, group),
+		OnRestore: func(id wire.PrepareID) { s.check.restored(p, group, id) },
+		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
+			s.check.executed(p, group, h, answers)
+		},
+	}
+}

@@ -1,0 +1,146 @@
+package nodes
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// hastyCalls is the most calls that a hasty user makes of a log.
+const hastyCalls = 16
+
+// hastyUser has the write-ahead log that a run has left. It calls in any order, where a host
+// flushes before it releases and stops at the first failure. It names no checkpoint to a release,
+// so that whatever the log held must outlive a power loss (R2, R14, R17).
+type hastyUser struct {
+	p   *process
+	log *wal.Log
+	// held is what the boot found; states has a state record for each group in it.
+	held   []wal.Recovered
+	states []wal.Record
+	// failed says that a flush has.
+	failed bool
+}
+
+// misuseLog lets one loose on the log of a process that has ended.
+func (p *process) misuseLog() {
+	u, chance := hastyUser{p: p}, p.s.chances.space
+	p.disk.Limit(0)
+	p.kernel++
+	p.disk.PowerLoss(nil) // What went astray shows now.
+	log, report, err := p.openLog()
+	if err != nil {
+		return // Its disk may lose anything.
+	}
+	u.log, u.held = log, report.Records
+	for i := range u.held {
+		state := wal.Record{Head: wal.Head{Kind: wal.KindState, Group: u.held[i].Group}, Body: []byte{0}}
+		if !slices.ContainsFunc(u.states, func(r wal.Record) bool { return r.Head == state.Head }) {
+			u.states = append(u.states, state)
+		}
+	}
+	calls := []func() error{
+		u.repeatStates, u.repeatStates, u.copyOldest, u.move, u.move, u.release, u.release, u.flush,
+	}
+	for range chance.between(1, hastyCalls) {
+		failed := u.failed
+		if err := calls[chance.IntN(len(calls))](); failed && err == nil {
+			p.s.fail(FailStorage, "process %d: its log goes on after a flush that failed", p.id)
+		}
+	}
+	_ = u.release() // It may be refused like any other.
+	p.kernel++
+	p.disk.PowerLoss(memdisk.Nothing)
+	p.stillHolds(u.held)
+}
+
+func (u *hastyUser) repeatStates() error {
+	_, err := u.log.Append(u.states...)
+	return err //nolint:wrapcheck // Nobody reads it.
+}
+
+// copyOldest stores the prepares of the oldest file again, as repair may.
+func (u *hastyUser) copyOldest() error {
+	err := u.repeatStates()
+	if err == nil {
+		err = u.log.Sync()
+	}
+	names := liveFiles(u.p.disk)
+	if len(names) < 2 {
+		return err //nolint:wrapcheck // Nobody reads it.
+	}
+	second, _ := fileNumber(names[1])
+	for i := 0; err == nil && i < len(u.held) && uint64(u.held[i].Sequence) < second; i++ {
+		head := u.held[i].Head
+		if body, unread := u.log.Read(head.Group, head.ID()); unread == nil {
+			head.Fill = true
+			_, err = u.log.Append(wal.Record{Head: head, Body: body})
+		}
+	}
+	return err //nolint:wrapcheck // Nobody reads it.
+}
+
+// move moves all of the oldest file, or believes in checkpoints that are not paired yet.
+func (u *hastyUser) move() error {
+	hoped, sure := map[wire.GroupID]wire.Op{}, u.p.s.chances.space.chance(1, 2)
+	for i := range u.held {
+		if r := &u.held[i]; !sure {
+			hoped[r.Group] = max(hoped[r.Group], r.Op)
+		}
+	}
+	_, err := u.log.Move(hoped)
+	return err //nolint:wrapcheck // Nobody reads it.
+}
+
+func (u *hastyUser) release() error {
+	files, err := u.log.Release(nil)
+	u.p.s.result.Misuses[misuseRelease] += files
+	return err //nolint:wrapcheck // Nobody reads it.
+}
+
+// flush fails in every other case, if there is anything to flush.
+func (u *hastyUser) flush() error {
+	if u.failed {
+		u.p.s.result.Misuses[misuseFailedFlush]++
+	} else if u.p.s.chances.space.chance(1, 2) {
+		u.p.disk.Inject(func(memdisk.Operation) *memdisk.Fault {
+			u.failed = true
+			return &memdisk.Fault{Err: errStruck}
+		})
+		defer u.p.disk.Inject(nil)
+	}
+	return u.log.Sync() //nolint:wrapcheck // Nobody reads it.
+}
+
+// stillHolds demands that a boot finds each of the prepares, and a state record of each group that
+// had one.
+func (p *process) stillHolds(held []wal.Recovered) {
+	type content struct {
+		group   wire.GroupID
+		prepare wire.PrepareID // zero for a state record
+	}
+	contentOf := func(r *wal.Recovered) content {
+		if r.Kind == wal.KindState {
+			return content{group: r.Group}
+		}
+		return content{r.Group, r.ID()}
+	}
+	_, report, err := p.openLog()
+	if err != nil {
+		p.s.fail(FailBoot, "process %d: after a hasty user: %v", p.id, err)
+	}
+	found := map[content]bool{}
+	for i := range report.Records {
+		if r := &report.Records[i]; r.Present {
+			found[contentOf(r)] = true
+		}
+	}
+	for i := range held {
+		if r := &held[i]; r.Present && !found[contentOf(r)] {
+			p.s.fail(FailPromise, "process %d, group %d: a hasty user has cost its log the %s record of "+
+				"op %d", p.id, r.Group, r.Kind, r.Op)
+		}
+	}
+}

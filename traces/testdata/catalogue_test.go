@@ -1,7 +1,6 @@
 package testdata_test
 
 import (
-	"context"
 	"io/fs"
 	"os"
 	"path"
@@ -65,21 +64,18 @@ func readCatalogue(text string) []entry {
 
 // evidence knows everything that a row may name.
 type evidence struct {
-	root  fs.FS
-	swarm []string
-	spec  *spec.Manifest
+	root fs.FS
+	// swarm and nodes are the rows that the two simulators must have seen.
+	swarm, nodes []string
+	spec         *spec.Manifest
 }
 
 func newEvidence(t *testing.T) evidence {
 	t.Helper()
 	e := evidence{root: os.DirFS("../..")}
-	swarm, err := sim.Swarm(context.Background(), 0, 0, sim.Options{Ticks: 1}, nil)
-	require.NoError(t, err)
-	for _, row := range swarm.Coverage {
-		if row.Expected {
-			e.swarm = append(e.swarm, row.Group+"/"+row.Name)
-		}
-	}
+	e.swarm = sim.NewCoverage().Missing()
+	e.nodes = nodes.NewCoverage(true, nodes.SeldomSeeds).Missing()
+	var err error
 	e.spec, err = spec.Read()
 	require.NoError(t, err)
 	return e
@@ -100,8 +96,8 @@ func (e evidence) missing(shown string) string {
 			return "not expected of a swarm"
 		}
 	case "nodes":
-		if !slices.Contains(nodes.FeatureNames(), rest) {
-			return "no such fault"
+		if !slices.Contains(e.nodes, rest) && !slices.Contains(e.nodes, "fault/"+rest) {
+			return "not expected of whole processes"
 		}
 	case "code":
 		if _, err := os.Stat(path.Join("mutants", rest+".patch")); err != nil {
@@ -144,8 +140,13 @@ func (e evidence) problems(row entry) []string {
 			out = append(out, row.id+": a column says nothing")
 		}
 	}
-	if len(row.shown) == 0 && !strings.Contains(row.why, "cannot occur here") {
-		out = append(out, row.id+": nothing shows it, and it does not say: cannot occur here")
+	ofChecker := slices.Contains([]string{"PC", "TL", "SM"}, row.id[:2])
+	shows := func(shown string) bool {
+		kind, _, _ := strings.Cut(shown, " ")
+		return ofChecker || kind == "scenario" || kind == "swarm" || kind == "nodes"
+	}
+	if !slices.ContainsFunc(row.shown, shows) && !strings.Contains(row.why, "cannot occur here") {
+		out = append(out, row.id+": no run shows it, and it does not say: cannot occur here")
 	}
 	for _, shown := range row.shown {
 		if why := e.missing(shown); why != "" {
@@ -188,14 +189,15 @@ func TestCatalogueWithAMistakeIsRefused(t *testing.T) {
 	e := newEvidence(t)
 	for name, row := range map[string]string{
 		"a scenario that is not there": "`scenario normal/nobody.txt`",
-		"a test that is not there":     "`test ./impl/vsr -run '^TestNothingOfTheKind$'`",
-		"a package that is not there":  "`test ./impl/nothing -run '^TestQuorums$'`",
-		"a command of another form":    "`test ./impl/vsr TestQuorums`",
+		"a test that is not there":     "`nodes kill` `test ./impl/vsr -run '^TestNothingOfTheKind$'`",
+		"a package that is not there":  "`nodes kill` `test ./impl/nothing -run '^TestQuorums$'`",
+		"a command of another form":    "`nodes kill` `test ./impl/vsr TestQuorums`",
 		"a row that no swarm shows":    "`swarm fault/earthquake`",
 		"a fault of no process":        "`nodes earthquake`",
-		"a mutant of no patch":         "`code vsr_is_right`",
-		"a cfg of no mutant":           "`spec ci-110`",
-		"an unknown kind":              "`video 7`",
+		"a mutant of no patch":         "`nodes kill` `code vsr_is_right`",
+		"a cfg of no mutant":           "`nodes kill` `spec ci-110`",
+		"an unknown kind":              "`nodes kill` `video 7`",
+		"a test alone":                 "`test ./impl/vsr -run '^TestQuorums$'`",
 		"nothing at all":               "-",
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -105,7 +105,8 @@ func (f *checkFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "name", "",
 		"only these, for --code-mutants: names, or patterns such as wal_*, with commas")
 	flags.BoolVar(&f.bySwarm, "by-swarm", false,
-		"with --code-mutants: seeds of the simulator must find them, by themselves")
+		"with --code-mutants: seeds of the simulator must find them, by themselves; without --name "+
+			"those that concern liveness, storage or recovery")
 	flags.BoolVar(&f.rate, "rate", false,
 		"with --by-swarm: all seeds run, and it says how many fail")
 	flags.Uint64Var(&f.seeds, "seeds", huntSeeds, "the seeds that have to, from 1, for --by-swarm")

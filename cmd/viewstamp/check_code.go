@@ -30,7 +30,7 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 		return err
 	}
 	found := verify.FindCodeMutants()
-	keep := func(mutants.Patch) bool { return true }
+	keep := func(p mutants.Patch) bool { return !f.bySwarm || len(p.Concerns()) > 0 }
 	if f.name != "" && len(found.Patches) > 0 {
 		var err error
 		if keep, err = found.Match(f.name); err != nil {

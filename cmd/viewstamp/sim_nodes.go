@@ -112,14 +112,14 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 		"chooses")
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
 		"none, or swarm: the seed chooses the kinds of fault")
-	flags.StringVar(&f.season, "season", "", "storm, rush, cramped or scattered; "+
-		"without it the seed decides, "+
-		"and --groups, --clients and --only mean storm")
+	flags.StringVar(&f.season, "season", "", "storm, rush, cramped or scattered; without it the "+
+		"seed decides, and --groups, --clients and --only mean storm")
 	flags.StringVar(&f.workload, "workload", "", "register or partition, for all groups; without it "+
 		"the seed chooses")
 	flags.BoolVar(&f.writes, "writes", false, "no client reads: all that they ask for goes through "+
 		"the log")
-	flags.StringSliceVar(&f.only, "only", nil, "kinds of fault that the seed may choose")
+	flags.StringSliceVar(&f.only, "only", nil, "kinds of fault that the seed may choose; all of them "+
+		"if it chooses none")
 	flags.StringSliceVar(&f.defects, "defect", nil,
 		"break a rule on purpose: of the host, such as report_before_flush, or of the core")
 }

@@ -22,7 +22,7 @@ func (t *tool) simRun() *cobra.Command {
 		Long: long("Run one seed. Equal seeds and flags give equal runs.",
 			"viewstamp sim run --seed 7",
 			"viewstamp sim run --seed 7 --trace run.jsonl --history run.history.jsonl",
-			"viewstamp sim run --seed 2 --faults heavy --defect no_nonce"),
+			"viewstamp sim run --seed 5 --defect no_nonce"),
 		Args: none,
 	}
 	flags := command.Flags()

@@ -18,7 +18,8 @@ func (t *tool) simShrink() *cobra.Command {
 		Long: long(`Leave out kinds of fault, groups, clients, processes and ticks, and then single
 faults, as long as the run fails in the same way. What is left is a scenario, a line
 for each fault, which "sim scenario" runs; it is printed unless --out names a file.
-The flags are those of "sim nodes", with which the seed fails.`,
+The flags are those of "sim nodes", with which the seed fails. Runs of cores alone
+("sim run") are not shrunk.`,
 			"viewstamp sim shrink --seed 3 --defect send_first --out small.txt",
 			"viewstamp sim scenario small.txt --trace small.jsonl"),
 		Args: none,

@@ -60,13 +60,13 @@ func (p Patch) Concerns() []Concern {
 const swarmSeedsMax = 2000
 
 // Open returns the names of the mutants that concern liveness, storage or recovery and that no
-// seed was found for within 2,000, without a word in the patch that says why none can be.
+// seed was found for within 2,000.
 func Open(patches []Patch, hunted map[string]Seeds) []string {
 	var open []string
 	for _, p := range Hunted(patches) {
 		s := hunted[p.Name]
 		found := s.Failure != "" && s.Seed <= swarmSeedsMax
-		if len(p.Concerns()) > 0 && !found && p.Unseen == "" {
+		if len(p.Concerns()) > 0 && !found {
 			open = append(open, p.Name)
 		}
 	}

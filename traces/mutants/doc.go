@@ -34,7 +34,6 @@
 //	         a command of the tool, which must find a failed check
 //	expect   what the output must hold beside the failure; optional for a test, whose name
 //	         is demanded anyway
-//	unseen   why no seed of a simulator fails on it; absent if one should ([Runner.Hunt])
 //
 // The numbers of a hunk mean nothing. It is placed by its lines; where these occur more than
 // once, by the declaration that its heading names, as git writes it.

@@ -51,9 +51,6 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 		default:
 			survived++
 			seeds, how = noneOf+strconv.FormatUint(s.Ran, 10), "not looked into so far"
-			if p.Unseen != "" {
-				how = p.Unseen
-			}
 		}
 		row([]string{
 			fmt.Sprintf("[%s](%s%s)", p.Name, p.Name, suffix), strings.Join(p.Rules, " "),
@@ -68,7 +65,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 		concerned += min(1, len(p.Concerns()))
 	}
 	fmt.Fprintf(&b, "%d of them concern liveness, storage or recovery; %d of these are open: not "+
-		"found within %d seeds, and\nnothing says why none can find them.\n\n", concerned,
+		"found within %d seeds.\n\n", concerned,
 		len(Open(patches, hunted)), swarmSeedsMax)
 	b.WriteString(rows.String())
 	return b.String()

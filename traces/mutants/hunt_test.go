@@ -104,7 +104,6 @@ func patchesOfCores(t *testing.T) []Patch {
 		p.Name, p.Changes[0].File = name, "impl/vsr/x.go"
 		patches = append(patches, p)
 	}
-	patches[2].Unseen = "nobody asks"
 	patches[4].Changes[0].File = "impl/x/x.go"
 	return patches
 }
@@ -122,7 +121,7 @@ func TestTheTableOfTheSwarmKeepsWhatWasHunted(t *testing.T) {
 	require.Contains(t, table, `what \| is wrong`)
 	require.Contains(t, table, `| nodes | 12 | state \| of two |`)
 	require.Contains(t, table, "| cores rare nodes | none of 300 | not looked into so far |")
-	require.Contains(t, table, "| cores rare nodes | none of 2000 | nobody asks |")
+	require.Contains(t, table, "| cores rare nodes | none of 2000 |")
 	require.Contains(t, table, "| cores rare nodes | - | not hunted so far |")
 	require.NotContains(t, table, "[e]")
 	read, err := ReadSwarm(table)
@@ -148,14 +147,14 @@ func TestAMutantConcernsWhatItsRulesAreAbout(t *testing.T) {
 	require.Equal(t, []Concern{Storage}, p.Concerns())
 }
 
-// A mutant is open until a seed among the first 2,000 finds it, or its patch says why none can.
+// A mutant is open until a seed among the first 2,000 finds it.
 func TestWhatIsNotFoundIsOpen(t *testing.T) {
 	t.Parallel()
 	patches := patchesOfCores(t)
 	for i := range patches {
 		patches[i].Rules = []string{"R14"}
 	}
-	patches[3].Rules = []string{"R18"}
+	patches[2].Rules, patches[3].Rules = []string{"R5"}, []string{"R18"}
 	require.Equal(t, []string{"a", "b"}, Open(patches, map[string]Seeds{"b": {Ran: 2000}}))
 	found := Seeds{Seed: 2000, Failure: "it is wrong"}
 	require.Equal(t, []string{"b"}, Open(patches, map[string]Seeds{"a": found}))
@@ -173,8 +172,4 @@ func TestTheTableOfTheSwarmIsThatOfThePatches(t *testing.T) {
 	require.Equal(t, SwarmTable(patches, hunted), string(text),
 		"write it anew: go run ./cmd/viewstamp check --code-mutants --by-swarm --write-table")
 	require.Empty(t, Open(patches, hunted), "hunt what is new with 2,000 seeds")
-	for _, p := range patches {
-		require.False(t, hunted[p.Name].Failure != "" && p.Unseen != "",
-			"%s is found, its patch says %q", p.Name, p.Unseen)
-	}
 }

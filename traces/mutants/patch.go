@@ -17,9 +17,7 @@ type Patch struct {
 	Layer        Layer
 	Catch        Catch
 	// Expect is what the output of the failing command must hold; it may be empty for a test.
-	Expect string
-	// Unseen says why no seed of a simulator fails on it; empty if one should.
-	Unseen  string
+	Expect  string
 	Changes []Change
 }
 
@@ -58,7 +56,6 @@ var fields = []struct {
 	{"layer", true},
 	{"catch", true},
 	{"expect", false},
-	{"unseen", false},
 }
 
 // Parse reads the patch of a mutant.
@@ -131,7 +128,7 @@ func (p *parser) head() (map[string]string, error) {
 		})
 		if _, twice := values[key]; !found || !known || twice {
 			return nil, fmt.Errorf("%q, expected one of rule, breaks, like, layer, catch, expect, "+
-				"unseen, each once, or a diff", line)
+				"each once, or a diff", line)
 		}
 		values[key], last = strings.TrimSpace(value), key
 	}
@@ -151,7 +148,7 @@ func (p *Patch) set(values map[string]string) error {
 		}
 	}
 	p.Breaks, p.Like = values["breaks"], values["like"]
-	p.Expect, p.Unseen = values["expect"], values["unseen"]
+	p.Expect = values["expect"]
 	var err error
 	if p.Layer, err = parseLayer(values["layer"]); err != nil {
 		return err

@@ -13,8 +13,7 @@ const codeSwarm = "mutants/swarm"
 type Hunted func(name string, by mutants.Seeds, outcome mutants.Outcome)
 
 // SwarmSection hunts each mutant that keep accepts, and that simulators run, with the seeds
-// from 1 to seeds, and sums up what became of them. One whose patch says that no seed finds it
-// is skipped with that reason, and fails if one does. It can be used once. hunted is called with
+// from 1 to seeds, and sums up what became of them. It can be used once. hunted is called with
 // what became of each mutant, by one job at a time if one runs at a time.
 func (m *CodeMutants) SwarmSection(
 	keep func(mutants.Patch) bool, seeds uint64, hunted Hunted,
@@ -53,18 +52,13 @@ func (m *CodeMutants) hunt(p mutants.Patch, seeds uint64, hunted Hunted) Job {
 		c := job.empty()
 		c.Figures[FigureSeeds] = float64(by.Ran)
 		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
-		switch {
-		case v.Outcome == mutants.Caught && p.Unseen != "":
-			c.fail("seed %d of %s finds it, expected none: %s; the patch says %q", by.Seed,
-				by.Simulator, by.Failure, p.Unseen)
-		case v.Outcome == mutants.Caught:
+		switch v.Outcome {
+		case mutants.Caught:
 			c.Status = Passed
 			c.Detail = fmt.Sprintf("seed %d of %s: %s\n", by.Seed, by.Simulator, by.Failure)
-		case v.Outcome == mutants.Survived && p.Unseen != "":
-			c.Status, c.Reason = Skipped, OneLine("no seed finds it: "+p.Unseen)
-		case v.Outcome == mutants.Ended:
+		case mutants.Ended:
 			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
-		default:
+		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
 			c.fail("%s", v.Reason)
 			c.Detail = v.Output
 		}

@@ -28,35 +28,29 @@ func TestARateCountsTheSeedsThatFail(t *testing.T) {
 	require.Equal(t, Failed, checks[1].Status)
 }
 
-// Of three mutants seeds find one, find none of another as its patch says, and find the third
-// though its patch says that none does.
-func TestSeedsFindWhatAPatchDoesNotExcuse(t *testing.T) {
+// Of three mutants seeds find one and miss another; no simulator runs the code of the third.
+func TestAMutantThatNoSeedFindsFails(t *testing.T) {
 	t.Parallel()
 	found := FindCodeMutants()
 	p, err := found.Lookup("vsr_sends_before_durable")
 	require.NoError(t, err)
-	excused, err := found.Lookup("vsr_reads_unbounded")
+	missed, err := found.Lookup("vsr_reads_unbounded")
 	require.NoError(t, err)
-	wrong, other := p, p
-	excused.Name, excused.Unseen = "excused", "so many never wait"
-	wrong.Name, wrong.Unseen = "wrong", "it is hard to see"
+	other := p
 	other.Name, other.Changes = "other", nil
-	found.Patches = []mutants.Patch{p, excused, wrong, other}
+	found.Patches = []mutants.Patch{p, missed, other}
 	got := map[string]mutants.Outcome{}
 	section := found.SwarmSection(func(mutants.Patch) bool { return true }, 3,
 		func(name string, _ mutants.Seeds, outcome mutants.Outcome) { got[name] = outcome })
 	checks := Run(t.Context(), []Section{section}, 1, Observer{})
 	require.Equal(t, []string{
-		"mutants/swarm", "mutants/swarm/vsr_sends_before_durable", "mutants/swarm/excused",
-		"mutants/swarm/wrong",
+		"mutants/swarm", "mutants/swarm/" + p.Name, "mutants/swarm/" + missed.Name,
 	}, names(checks))
 	require.Equal(t, Failed, checks[0].Status)
 	require.Equal(t, Passed, checks[1].Status, checks[1].Reason)
-	require.Equal(t, Skipped, checks[2].Status, checks[2].Reason)
-	require.Contains(t, checks[2].Reason, "so many never wait")
-	require.Contains(t, checks[3].Reason, "finds it, expected none")
+	require.Equal(t, Failed, checks[2].Status)
 	require.Equal(t, map[string]mutants.Outcome{
-		p.Name: mutants.Caught, "excused": mutants.Survived, "wrong": mutants.Caught,
+		p.Name: mutants.Caught, missed.Name: mutants.Survived,
 	}, got)
 }
 

@@ -44,7 +44,7 @@ func JudgeNodes(h traces.Header) (nodes.Judge, error) {
 func NodesRun(r *nodes.Result) Check {
 	c := Check{
 		Name: fmt.Sprintf("sim/nodes-%d", r.Seed), Engine: EngineSim, Status: Passed,
-		Reproduce: r.Reproduce(),
+		Reproduce: r.Reproduce(), Chosen: r.Features,
 		Figures: Figures{
 			FigureSeeds: 1, FigureTicks: float64(r.Ticks), FigureOperations: float64(r.Operations),
 			"committed": float64(r.Committed), "crashes": float64(r.Crashes),

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/model/check"
 )
 
@@ -67,6 +68,10 @@ type Check struct {
 	Reproduce string `json:"reproduce"`
 	// Coverage says what of the code the check has seen; nil if it does not look at that.
 	Coverage *Coverage `json:"coverage,omitempty"`
+	// Seen is the table of a swarm: how often each thing happened, by group and name. Chosen is what
+	// its seed chose, if it has only one.
+	Seen   coverage.Counts `json:"seen,omitempty"`
+	Chosen []string        `json:"chosen,omitempty"`
 
 	// Seconds is how long it took. No verdict depends on it.
 	Seconds float64 `json:"-"`

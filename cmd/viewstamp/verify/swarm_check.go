@@ -31,6 +31,7 @@ func swarmJob(
 func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 	c := job.empty()
 	c.Status, c.Detail = Passed, s.Coverage.String()
+	c.Seen, c.Chosen = s.Coverage.Counts(), s.Chosen
 	if s.Chosen != nil {
 		c.Detail += fmt.Sprintf("chosen: %s\n", strings.Join(s.Chosen, " "))
 	}

@@ -20,7 +20,7 @@ faults, as long as the run fails in the same way. What is left is a scenario, a 
 for each fault, which "sim scenario" runs; it is printed unless --out names a file.
 The flags are those of "sim nodes", with which the seed fails. Runs of cores alone
 ("sim run") are not shrunk.`,
-			"viewstamp sim shrink --seed 3 --defect send_first --out small.txt",
+			"viewstamp sim shrink --seed 1 --defect send_first --out small.txt",
 			"viewstamp sim scenario small.txt --trace small.jsonl"),
 		Args: none,
 	}

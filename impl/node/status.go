@@ -44,6 +44,8 @@ type GroupStatus struct {
 	Stop string `json:"stop"`
 	// Lacks is an op without which this new primary cannot start its view (R13).
 	Lacks wire.Op `json:"lacks_op,omitempty"`
+	// Diverged counts logs and merges that this replica has refused, as they lack what is committed.
+	Diverged uint64 `json:"diverged,omitempty"`
 	// Untrusted says that the log may lack what this replica acknowledged (R15).
 	Untrusted bool `json:"untrusted"`
 	// Wiped says that the replica has lost its disk and takes no part in any quorum yet; it has
@@ -128,7 +130,7 @@ func (g *group) status() GroupStatus {
 		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: len(g.waiting),
 		Wiped: standing.Wiped, Withheld: g.host.Refused(vsr.RefuseWiped),
 		Executed: counters.Executed, Discarded: g.host.Discarded(), Lacks: g.host.Lacks(),
-		refused: make(map[replica.Refusal]uint64),
+		Diverged: g.host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),
 	}
 	for _, r := range replica.Refusals() {
 		s.refused[r] = counters.Refused[r]

@@ -91,6 +91,7 @@ func ParseSessionBody(b []byte) (session, born wire.SessionNumber, watermark wir
 // Request takes a request of a client, whose user has been authenticated and stands in it. The
 // reply goes out through [Network], now or once the request has executed; there is none if the
 // same request is under way, or another replica or time has to answer. The client sends again.
+// The host keeps the body: nobody may change it.
 func (h *Host) Request(m *wire.Request) {
 	standing := h.core.Standing()
 	h.noteView(standing.View)

@@ -34,7 +34,8 @@ func (k Kind) String() string {
 // Record is what a group stores. Its head is in both indexes of its batch, its body once.
 type Record struct {
 	Head
-	// Body and Rest are stored, and read, as one body: whoever has it in two parts need not join them.
+	// Body and Rest are stored as one body, and read as one: whoever has it in two parts need not join
+	// them.
 	Body, Rest []byte
 	// ChecksumBody is wire.ChecksumOf of that if the caller knows it. Zero: Append computes it. A
 	// wrong one makes the body count as damaged.

@@ -188,7 +188,9 @@ func (s *simulation) finish() error {
 	}
 	s.checkVacuity()
 	if r.Failure == nil && !s.options.Calm {
-		s.ruin()
+		if s.ruin(); r.Failure != nil {
+			r.Failure.AfterRun = true
+		}
 	}
 	r.Passed = r.Failure == nil
 	return nil

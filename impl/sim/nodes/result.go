@@ -39,10 +39,18 @@ type Failure struct {
 	Tick int
 	// Text is one line.
 	Text string
+	// AfterRun says that the run had passed: it is of a ruin or a misuse, which no scenario lists and
+	// no trace has.
+	AfterRun bool
 }
 
 // String returns one line.
-func (f Failure) String() string { return fmt.Sprintf("%s at tick %d: %s", f.Kind, f.Tick, f.Text) }
+func (f Failure) String() string {
+	if f.AfterRun {
+		return fmt.Sprintf("%s after the run, at tick %d: %s", f.Kind, f.Tick, f.Text)
+	}
+	return fmt.Sprintf("%s at tick %d: %s", f.Kind, f.Tick, f.Text)
+}
 
 // Result is what a run found and what it had to do with. Equal seeds and options give equal
 // results.

@@ -100,6 +100,9 @@ func (s *simulation) loseLogViews() {
 			committed = prepare.Header.Commit
 		}
 	}
+	if committed == 0 {
+		return
+	}
 	s.result.Ruins[lostLogView]++
 	for range 3 { // All have booted, so that they ask for a view in vain first.
 		s.watchPrimaries(committed)

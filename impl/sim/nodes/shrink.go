@@ -11,7 +11,8 @@ var ErrPasses = errors.New("the run of whole processes passes, expected one that
 
 // Shrink looks for the smallest run that fails like the given one: fewer kinds of fault, groups,
 // clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs
-// it again. Each step keeps the kind of failure, though not its text.
+// it again. Each step keeps the kind of failure and whether it comes after the run, though not its
+// text.
 //
 // tried is called after each run, if it is not nil. If ctx ends the smallest so far is returned.
 //
@@ -28,7 +29,7 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 	if first.Chosen.Season != SeasonStorm { // Fewer groups, clients or faults would make it one.
 		options.Season = first.Chosen.Season
 	}
-	s := &shrinker{ctx: ctx, best: first, options: options, kind: first.Failure.Kind, tried: tried}
+	s := &shrinker{ctx: ctx, best: first, options: options, tried: tried}
 	for changed := true; changed && s.err == nil; {
 		changed = s.dropFaults()
 		changed = s.lower(func(o *Options) *int { return &o.Groups }, s.best.Chosen.Groups) || changed
@@ -80,7 +81,6 @@ type shrinker struct {
 	ctx     context.Context //nolint:containedctx // of one search
 	best    *Result
 	options Options
-	kind    string
 	tried   func(int)
 	runs    int
 	err     error
@@ -100,7 +100,8 @@ func (s *shrinker) try(o Options) bool {
 	if s.tried != nil {
 		s.tried(s.runs)
 	}
-	if r.Failure == nil || r.Failure.Kind != s.kind {
+	if r.Failure == nil || r.Failure.Kind != s.best.Failure.Kind ||
+		r.Failure.AfterRun != s.best.Failure.AfterRun {
 		return false
 	}
 	s.best, s.options = r, o

@@ -21,10 +21,14 @@
 (*    latest before the file of the state records is full;                      *)
 (*  - if too much is of use for that, all groups are asked for a checkpoint;    *)
 (*  - a group that is gone keeps no file once the checkpoint of its keeper,     *)
-(*    group 1, covers the removal; until then the keeper is asked for it.       *)
+(*    group 1, covers the removal; until then the keeper is asked for it;       *)
+(*  - after a boot a group has a host only when the keeper has executed its     *)
+(*    creation again, for which the keeper needs a state record: so the keeper  *)
+(*    is asked for what such a group keeps, too.                                *)
 (* Abstractions, each of which a finer system refines:                          *)
 (*  - what is appended is flushed at once, ops and state records have one size; *)
-(*    there is no crash, no rot, no view change: Journal and JournalGroups;     *)
+(*    no rot, and a boot loses nothing: Journal and JournalGroups; the only     *)
+(*    view change is that of the keeper after a boot;                           *)
 (*  - each op in the log can commit, but those that Cut counts;                 *)
 (*  - Files stands for whichever bound the log comes to first: that of its      *)
 (*    files, of its index, of its disk;                                         *)
@@ -41,6 +45,7 @@ CONSTANTS Groups,   \* Number of groups; group 1 is the keeper.
           MaxOp,    \* Requests that are offered to group 1,
           OtherOp,  \* ... and to each other group.
           Cut,      \* The last ops of group 2 that never commit, as after a view change.
+          Creation, \* Op of group 1 that creates group 2; 0: it is there from the start.
           Removal,  \* Op of group 1 that removes group 2; 0: none.
           Room,     \* Records that a file has room for.
           Files,    \* Files that ops may take.
@@ -48,6 +53,7 @@ CONSTANTS Groups,   \* Number of groups; group 1 is the keeper.
           Half,     \* Ops above a checkpoint beyond which none is taken.
           Queue,    \* Requests of a group that may wait until they become ops.
           MaxFail,  \* Checkpoints that come to nothing.
+          MaxBoot,  \* Boots of the node.
           Bugs      \* Deliberate defects.
 BugNames ==
     { "due_only_when_executed",     \* R17: a tick begins no checkpoint that is due
@@ -62,13 +68,15 @@ BugNames ==
       "awaited_state_refused",      \* R17: the record that lets a file go finds the log full
       "wait_counts_ops",            \* R17: a failed checkpoint waits for the next op
       "released_before_state_record", \* R17: ... above the new base
+      "unhosted_asks_nobody",       \* R17: nobody is asked for a group without a host
       "gone_group_kept",            \* R17: a group that is gone keeps its files for ever
       "gone_asks_nobody",           \* R17: its keeper is not asked for a checkpoint
       "gone_too_early" }            \* R17: its files go before that checkpoint
-ASSUME /\ {MaxOp, OtherOp, Removal, MaxFail} \subseteq Nat
+ASSUME /\ {MaxOp, OtherOp, Creation, Removal, MaxFail, MaxBoot} \subseteq Nat
        /\ {Groups, Room, Every, Half, Queue} \subseteq Nat \ {0} /\ Files \in Nat \ {0, 1}
        /\ Cut \in 0..OtherOp
-       /\ Removal > 0 => Groups > 1
+       /\ Creation + Removal > 0 => Groups > 1
+       /\ Removal > 0 => Creation + MaxBoot = 0
        /\ Every <= Half \* Else it is full before one is due.
        /\ Bugs \subseteq BugNames
 
@@ -85,9 +93,12 @@ VARIABLES
   asked,    \* [Group -> SUBSET Asks]: what the log asks the group for.
   files,    \* Seq(Seq(record)): the log, oldest first.
   moved,    \* What no checkpoint covers was moved out of the oldest file.
-  fails     \* Counts towards MaxFail.
+  booting,  \* The keeper has booted, and has no state record of a new view yet.
+  fails,    \* Counts towards MaxFail,
+  boots     \* ... and towards MaxBoot.
 vars == <<head, stored, commit, base, running, waits, owes, released, gone, asked,
-          files, moved, fails>>
+          files, moved, booting, fails, boots>>
+bootVars == <<booting, boots>>
 
 Group == 1..Groups
 Keeper == 1
@@ -95,6 +106,8 @@ Asks == {"checkpoint", "state"}
 Bug(b) == b \in Bugs
 Offered(g) == IF g = Keeper THEN MaxOp ELSE OtherOp
 Commits(g) == IF g = 2 THEN OtherOp - Cut ELSE Offered(g)
+Hosted(g) == g = 2 => commit[Keeper] >= Creation
+Serves(g) == Hosted(g) /\ ~gone[g] /\ ~(g = Keeper /\ booting)
 
 -----------------------------------------------------------------------------
 \* The files.
@@ -151,13 +164,14 @@ Move(fs, known, i) ==
     ELSE IF Uncovered(fs, known, fs[1][i])
          THEN Move(Put(fs, fs[1][i]), known, i + 1) ELSE Move(fs, known, i + 1)
 
-\* What the log asks group g for: it is more than half full.  Where a group is gone, its keeper
-\* must move on.
+\* What the log asks group g for: it is more than half full.  Where a group is gone or has
+\* no host, the keeper must move on.
+Kept(known, h) == \/ known.gone[h] /\ ~Bug("gone_asks_nobody")
+                  \/ ~Hosted(h) /\ ~Bug("unhosted_asks_nobody")
 AsksOf(fs, known, g) ==
     IF Len(fs) = 1 \/ 2 * Len(fs) <= Files \/ known.gone[g] THEN {}
     ELSE Needs(fs, known, g) \cup
-         IF g = Keeper /\ ~Bug("gone_asks_nobody")
-            /\ \E h \in Group : known.gone[h] /\ Needs(fs, known, h) # {}
+         IF g = Keeper /\ \E h \in Group : Kept(known, h) /\ Needs(fs, known, h) # {}
          THEN {"checkpoint"} ELSE {}
 
 \* What keeps the oldest file may never commit, and is moved only if the others make room.
@@ -207,7 +221,7 @@ Init ==
     /\ commit = head /\ base = head /\ running = head /\ released = head
     /\ waits = [g \in Group |-> FALSE] /\ owes = waits /\ gone = waits
     /\ asked = [g \in Group |-> {}]
-    /\ files = << <<>> >> /\ moved = FALSE /\ fails = 0
+    /\ files = << <<>> >> /\ moved = FALSE /\ booting = FALSE /\ fails = 0 /\ boots = 0
 
 \* Prepare(g): a request becomes the next op of g.  A full node takes none, but some may have
 \* waited.  The op is appended; if there is no room, or older records are held, it is held.
@@ -215,10 +229,10 @@ Init ==
 Waited(g) == /\ head[g] < base[g] + Half + Queue
              /\ Held => head[g] < stored[g] + Queue
 Prepare(g) ==
-    /\ ~gone[g] /\ head[g] < Offered(g)
+    /\ Serves(g) /\ head[g] < Offered(g)
     /\ ~Full(g) \/ Waited(g)
     /\ head' = [head EXCEPT ![g] = @ + 1]
-    /\ UNCHANGED <<commit, base, running, waits, owes, released, gone, fails>>
+    /\ UNCHANGED <<commit, base, running, waits, owes, released, gone, fails, bootVars>>
     /\ IF ~Held /\ OpFits
        THEN stored' = [stored EXCEPT ![g] = @ + 1] /\ AppendOp(Op(g, head[g] + 1))
        ELSE stored' = stored /\ Refuses
@@ -228,7 +242,7 @@ Prepare(g) ==
 StoreHeld(g) ==
     /\ stored[g] < head[g] /\ OpFits
     /\ stored' = [stored EXCEPT ![g] = @ + 1]
-    /\ UNCHANGED <<head, commit, base, running, waits, owes, released, gone, fails>>
+    /\ UNCHANGED <<head, commit, base, running, waits, owes, released, gone, fails, bootVars>>
     /\ AppendOp(Op(g, stored[g] + 1))
 
 \* Refuse: what is held is tried again in time, and refused: what the log asked for counted at
@@ -237,7 +251,8 @@ StoreHeld(g) ==
 Refuse ==
     /\ \E g \in Group : \/ stored[g] < head[g] /\ ~OpFits
                         \/ owes[g] /\ ~StateFits(g)
-    /\ UNCHANGED <<head, stored, commit, base, running, waits, owes, released, gone, fails>>
+    /\ UNCHANGED <<head, stored, commit, base, running, waits, owes, released, gone, fails,
+                   bootVars>>
     /\ Refuses
     /\ <<files, moved, asked>>' # <<files, moved, asked>>
 
@@ -246,7 +261,7 @@ Refuse ==
 \* Go: model/logspace execute; impl/replica Host.executed, Storage.Forget.
 Due(g, k) == running[g] = 0 /\ ~waits[g] /\ k >= base[g] + Every
 Execute(g) ==
-    /\ ~gone[g] /\ commit[g] < stored[g] /\ commit[g] < Commits(g)
+    /\ Serves(g) /\ commit[g] < stored[g] /\ commit[g] < Commits(g)
     /\ commit' = [commit EXCEPT ![g] = @ + 1]
     /\ LET op == commit[g] + 1
            removes == g = Keeper /\ op = Removal
@@ -257,7 +272,7 @@ Execute(g) ==
           /\ gone' = [h \in Group |-> gone[h] \/ left(h)]
           /\ waits' = [h \in Group |-> waits[h] /\ ~left(h)
                                        /\ ~(h = g /\ Bug("wait_counts_ops"))]
-          /\ UNCHANGED <<head, stored, base, owes, released, fails>>
+          /\ UNCHANGED <<head, stored, base, owes, released, fails, bootVars>>
           /\ IF removes THEN LookAt(files, [Known EXCEPT !.gone[2] = TRUE])
              ELSE UNCHANGED <<files, moved, asked>>
 
@@ -267,12 +282,13 @@ Execute(g) ==
 DueAtTick(g) == Due(g, commit[g]) /\ ~Bug("due_only_when_executed")
 Repeats(g) == "state" \in asked[g] /\ commit[g] = base[g] /\ ~Bug("state_not_repeated")
 Tick(g) ==
-    /\ ~gone[g] /\ running[g] = 0
+    /\ Hosted(g) /\ ~gone[g] /\ running[g] = 0
     /\ DueAtTick(g) \/ asked[g] # {}
     /\ running' = [running EXCEPT ![g] = IF commit[g] > base[g] THEN commit[g] ELSE 0]
     /\ owes' = [owes EXCEPT ![g] = @ \/ (~DueAtTick(g) /\ Repeats(g))]
     /\ asked' = [asked EXCEPT ![g] = IF DueAtTick(g) THEN @ ELSE {}]
-    /\ UNCHANGED <<head, stored, commit, base, waits, released, gone, files, moved, fails>>
+    /\ UNCHANGED <<head, stored, commit, base, waits, released, gone, files, moved, fails,
+                   bootVars>>
 
 \* EndCheckpoint(g): the superblock names the checkpoint.  A state record above it is due.
 \* Go: model/logspace endCheckpoint; impl/replica Host.onCheckpoint.
@@ -281,7 +297,7 @@ EndCheckpoint(g) ==
     /\ base' = [base EXCEPT ![g] = running[g]]
     /\ running' = [running EXCEPT ![g] = 0]
     /\ owes' = [owes EXCEPT ![g] = TRUE]
-    /\ UNCHANGED <<head, stored, commit, waits, gone, fails>>
+    /\ UNCHANGED <<head, stored, commit, waits, gone, fails, bootVars>>
     /\ IF Bug("released_before_state_record")
        THEN /\ released' = [released EXCEPT ![g] = running[g]]
             /\ LookAt(files, [Known EXCEPT !.released[g] = running[g]])
@@ -294,7 +310,8 @@ FailCheckpoint(g) ==
     /\ fails' = fails + 1
     /\ running' = [running EXCEPT ![g] = 0]
     /\ waits' = [waits EXCEPT ![g] = TRUE]
-    /\ UNCHANGED <<head, stored, commit, base, owes, released, gone, asked, files, moved>>
+    /\ UNCHANGED <<head, stored, commit, base, owes, released, gone, asked, files, moved,
+                   bootVars>>
 
 \* EndWait(g): that while is over.
 \* Go: model/logspace endWait; impl/replica Host.tickCheckpoints.
@@ -302,17 +319,27 @@ EndWait(g) ==
     /\ waits[g] /\ ~Bug("wait_counts_ops")
     /\ waits' = [waits EXCEPT ![g] = FALSE]
     /\ UNCHANGED <<head, stored, commit, base, running, owes, released, gone, asked, files,
-                   moved, fails>>
+                   moved, fails, bootVars>>
 
 \* WriteState(g): the state record of g is appended, where no op may go, too.  From now on
 \* the log may go up to the checkpoint.
 \* Go: model/logspace writeState; impl/replica Storage.storeState, Storage.release.
 WriteState(g) ==
-    /\ owes[g] /\ StateFits(g)
+    /\ Hosted(g) /\ owes[g] /\ StateFits(g)
+    /\ booting' = (booting /\ g # Keeper)
     /\ owes' = [owes EXCEPT ![g] = FALSE]
     /\ released' = [released EXCEPT ![g] = base[g]]
-    /\ UNCHANGED <<head, stored, commit, base, running, waits, gone, fails>>
+    /\ UNCHANGED <<head, stored, commit, base, running, waits, gone, fails, boots>>
     /\ LookAt(Put(files, State(g)), [Known EXCEPT !.released[g] = base[g]])
+
+\* Boot: the node begins again at its checkpoints, with what its log has.
+\* Go: model/logspace boot; impl/replica Open, NewHost; impl/node Node.reconcile.
+Boot ==
+    /\ boots < MaxBoot /\ boots' = boots + 1 /\ booting' = TRUE
+    /\ head' = stored /\ commit' = base /\ owes' = [owes EXCEPT ![Keeper] = TRUE]
+    /\ running' = [g \in Group |-> 0] /\ waits' = [g \in Group |-> FALSE]
+    /\ asked' = [g \in Group |-> {}]
+    /\ UNCHANGED <<stored, base, released, gone, files, moved, fails>>
 
 Next ==
     \/ \E g \in Group : Prepare(g)
@@ -324,10 +351,11 @@ Next ==
     \/ \E g \in Group : FailCheckpoint(g)
     \/ \E g \in Group : EndWait(g)
     \/ \E g \in Group : WriteState(g)
+    \/ Boot
 Spec == Init /\ [][Next]_vars
 
 \* What a live node keeps doing.  That requests wait when it is full is owed to nobody, nor is
-\* a failure, nor a tick at which nothing can be done for what the log has asked for.
+\* a failure or a boot, nor a tick at which nothing can be done for what the log has asked for.
 LivePrepare(g) == ~Full(g) /\ Prepare(g)
 LiveTick(g) == /\ DueAtTick(g) \/ commit[g] > base[g] \/ (Repeats(g) /\ ~owes[g])
                /\ Tick(g)
@@ -360,8 +388,8 @@ ReserveKept == NeededOps(files, Known) <= Files * Room
 \* Progress, R17: every request that is offered is executed, for the log has room again.
 \* Mutants due_only_when_executed, asks_at_flushes_only, asks_at_files_only,
 \* state_not_repeated, no_reserve_for_state, nothing_moved, moves_only_in_reserve,
-\* asks_oldest_only, awaited_state_refused, wait_counts_ops, gone_group_kept and
-\* gone_asks_nobody break it.
+\* asks_oldest_only, awaited_state_refused, wait_counts_ops, unhosted_asks_nobody,
+\* gone_group_kept and gone_asks_nobody break it.
 Done(g) == gone[g] \/ commit[g] = Commits(g)
 Progress == \A g \in Group : ~Done(g) ~> Done(g)
 =============================================================================

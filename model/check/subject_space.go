@@ -37,7 +37,8 @@ func LogSpaceConfig(cfg spec.Cfg) (logspace.Config, error) {
 		Groups: r.number("Groups"), MaxOp: r.number("MaxOp"), OtherOp: r.number("OtherOp"),
 		Removal: r.number("Removal"), Room: r.number("Room"), Files: r.number("Files"),
 		Every: r.number("Every"), Half: r.number("Half"), Queue: r.number("Queue"),
-		MaxFail: r.number("MaxFail"), Cut: r.number("Cut"),
+		MaxFail: r.number("MaxFail"), Cut: r.number("Cut"), Creation: r.number("Creation"),
+		MaxBoot: r.number("MaxBoot"),
 	}
 	for _, name := range r.bugs() {
 		bug, err := logspace.ParseBug(name)

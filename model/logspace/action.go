@@ -19,31 +19,32 @@ const (
 	FailCheckpoint
 	EndWait
 	WriteState
+	Boot
 )
 
 // ActionKinds returns all actions, in the order of LogSpace!Next.
 func ActionKinds() []ActionKind {
 	return []ActionKind{
 		Prepare, StoreHeld, Refuse, Execute, Tick, EndCheckpoint,
-		FailCheckpoint, EndWait, WriteState,
+		FailCheckpoint, EndWait, WriteState, Boot,
 	}
 }
 
 var actionNames = [...]string{
 	Prepare: "Prepare", StoreHeld: "StoreHeld", Refuse: "Refuse",
 	Execute: "Execute", Tick: "Tick", EndCheckpoint: "EndCheckpoint",
-	FailCheckpoint: "FailCheckpoint", EndWait: "EndWait", WriteState: "WriteState",
+	FailCheckpoint: "FailCheckpoint", EndWait: "EndWait", WriteState: "WriteState", Boot: "Boot",
 }
 
 // String returns the action's name in the module.
 func (k ActionKind) String() string {
-	if k < Prepare || k > WriteState {
+	if k < Prepare || k > Boot {
 		return fmt.Sprintf("ActionKind(%d)", uint8(k))
 	}
 	return actionNames[k]
 }
 
-// Action is one labelled step: an action with its group, which is zero for Refuse,
+// Action is one labelled step: an action with its group, which is zero for Refuse and Boot,
 // so that equal steps are equal values.
 type Action struct {
 	Kind  ActionKind
@@ -92,7 +93,7 @@ func ActionCalls(c Config) []ActionCall {
 	m := newMachine(c)
 	var calls []ActionCall
 	for _, kind := range ActionKinds() {
-		if kind == Refuse {
+		if kind == Refuse || kind == Boot {
 			calls = append(calls, Action{Kind: kind}.call())
 			continue
 		}

@@ -22,6 +22,8 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	for _, f := range []struct{ name, value string }{
 		{`["asked":`, each(func(x *Standing) string { return x.Asked.canonical() })},
 		{`,"base":`, numbers(func(x *Standing) uint8 { return x.Base })},
+		{`,"booting":`, truth(s.Booting)},
+		{`,"boots":`, number(s.Boots)},
 		{`,"commit":`, numbers(func(x *Standing) uint8 { return x.Commit })},
 		{`,"fails":`, number(s.Fails)},
 		{`,"files":`, s.Files.canonical()},

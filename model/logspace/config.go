@@ -11,6 +11,8 @@ const (
 	RoomMax, FilesMax = 3, 4
 	// FailMax is the most checkpoints that fail.
 	FailMax = 9
+	// BootMax is the most boots: the state record of each may go beyond the bound.
+	BootMax = 2
 
 	// moveFiles are those that only state records and what is moved may take.
 	moveFiles = 4
@@ -24,16 +26,17 @@ type Config struct {
 	MaxOp, OtherOp int
 	// Cut is how many ops of the second group, its last, never commit.
 	Cut int
-	// Removal is the keeper's op that removes the second group; 0 if none does.
-	Removal int
+	// Creation is the keeper's op that creates the second group, Removal that which removes it; 0 if
+	// none does.
+	Creation, Removal int
 	// Room is how many records a file has room for, Files how many files ops may take.
 	Room, Files int
 	// Every is how many ops lie between checkpoints, Half how many may lie above one.
 	Every, Half int
 	// Queue is how many requests of a group may wait until they become ops.
 	Queue int
-	// MaxFail is how many checkpoints come to nothing.
-	MaxFail int
+	// MaxFail is how many checkpoints come to nothing, MaxBoot how often the node boots.
+	MaxFail, MaxBoot int
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
 }
@@ -48,6 +51,7 @@ func (c Config) Validate() error {
 		{"MaxOp", c.MaxOp, 0, OpMax},
 		{"OtherOp", c.OtherOp, 0, OpMax},
 		{"Cut", c.Cut, 0, c.OtherOp},
+		{"Creation", c.Creation, 0, OpMax * (c.Groups - 1)},
 		{"Removal", c.Removal, 0, OpMax},
 		{"Room", c.Room, 1, RoomMax},
 		{"Files", c.Files, 2, FilesMax},
@@ -55,6 +59,7 @@ func (c Config) Validate() error {
 		{"Every", c.Every, 1, c.Half},
 		{"Queue", c.Queue, 1, OpMax},
 		{"MaxFail", c.MaxFail, 0, FailMax},
+		{"MaxBoot", c.MaxBoot, 0, BootMax},
 	} {
 		if bound.value < bound.from || bound.value > bound.to {
 			return fmt.Errorf("LogSpace: %s is %d, expected %d to %d",
@@ -63,6 +68,9 @@ func (c Config) Validate() error {
 	}
 	if c.Removal > 0 && c.Groups == 1 {
 		return fmt.Errorf("LogSpace: Removal is %d with one group, expected 0", c.Removal)
+	}
+	if c.Removal > 0 && c.Creation+c.MaxBoot > 0 {
+		return fmt.Errorf("LogSpace: Removal is %d with a creation or boots, expected 0", c.Removal)
 	}
 	for _, b := range c.Bugs {
 		if b < 1 || b > bugMax {

@@ -14,8 +14,8 @@
 //
 // # What it never does
 //
-// It knows no crash, no flush and no view: what is appended is there. Every op in the log can
-// commit, but those of [Config].Cut. It imports no package under impl.
+// It knows no flush and no view: what is appended is there, after a boot too. Every op in the log
+// can commit, but those of [Config].Cut. It imports no package under impl.
 //
 // # Invariants
 //

@@ -152,11 +152,17 @@ func (m *machine) ask(s *State) {
 	}
 	for g := uint8(1); int(g) <= m.Groups; g++ {
 		needs, asked := m.needs(s, g), &s.Group[g].Asked
-		switch {
-		case !s.Group[g].Gone:
+		if !s.Group[g].Gone {
 			*asked = needs
-		case needs != Asks{} && !m.bugs.has(GoneAsksNobody):
+		}
+		if needs != (Asks{}) && m.kept(s, g) {
 			s.Group[keeper].Asked.Checkpoint = true
 		}
 	}
+}
+
+// kept is LogSpace!Kept: the keeper answers for what group g keeps.
+func (m *machine) kept(s *State, g uint8) bool {
+	return s.Group[g].Gone && !m.bugs.has(GoneAsksNobody) ||
+		!m.hosted(s, g) && !m.bugs.has(UnhostedAsksNobody)
 }

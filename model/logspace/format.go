@@ -24,6 +24,9 @@ func (m *machine) format(s *State) []string {
 	if s.Moved {
 		line += " moved"
 	}
+	if s.Booting {
+		lines = append(lines, "booting = TRUE")
+	}
 	return append(lines, line)
 }
 

@@ -31,5 +31,8 @@ func (m *machine) goals() []explore.Goal[State] {
 			return s.Group[2].Gone && s.Group[2].Stored > 0 &&
 				!s.Files.has(0, Record{Group: 2, Op: 1})
 		})
+	add(m.Creation > 0 && m.MaxBoot > 0 && m.OtherOp > 0, "RecordsWithoutAHost", func(s *State) bool {
+		return !m.hosted(s, 2) && s.Group[2].Stored > 0
+	})
 	return goals
 }

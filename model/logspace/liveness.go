@@ -7,7 +7,7 @@ import (
 )
 
 // Fairness is the fairness of LogSpace!LiveSpec: a class for each group and action. Nobody owes
-// a failure, nor a tick at which nothing can be done for what the log has asked for.
+// a failure or a boot, nor a tick at which nothing can be done for what the log has asked for.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func Fairness(c Config) explore.Fairness[State, Action] {
@@ -31,7 +31,7 @@ func Fairness(c Config) explore.Fairness[State, Action] {
 func (m *machine) owed(s *State, a Action) bool {
 	x := &s.Group[a.Group]
 	switch a.Kind {
-	case FailCheckpoint:
+	case FailCheckpoint, Boot:
 		return false
 	case Prepare:
 		return !m.full(s, a.Group)
@@ -45,7 +45,8 @@ func (m *machine) owed(s *State, a Action) bool {
 // Progress is LogSpace!Progress: every request that is offered is executed. Mutants
 // due_only_when_executed, asks_at_flushes_only, asks_at_files_only, state_not_repeated,
 // no_reserve_for_state, nothing_moved, moves_only_in_reserve, asks_oldest_only,
-// awaited_state_refused, wait_counts_ops, gone_group_kept and gone_asks_nobody break it.
+// awaited_state_refused, wait_counts_ops, unhosted_asks_nobody, gone_group_kept and
+// gone_asks_nobody break it.
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func Progress(c Config) (properties []explore.LeadsTo[State]) {

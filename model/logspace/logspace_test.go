@@ -27,6 +27,10 @@ var bounds = map[string]config{
 	"awaited": {
 		Groups: 2, MaxOp: 3, OtherOp: 1, Room: 2, Files: 2, Every: 2, Half: 3, Queue: 1,
 	},
+	"graph-late": {
+		Groups: 2, MaxOp: 1, OtherOp: 1, Creation: 1, Room: 1, Files: 2, Every: 1, Half: 3, Queue: 1,
+		MaxBoot: 2,
+	},
 	"gone": {
 		Groups: 2, MaxOp: 3, OtherOp: 1, Removal: 1, Room: 3, Files: 2, Every: 1, Half: 1, Queue: 1,
 	},
@@ -104,6 +108,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{logspace.AwaitedStateRefused, bounds["awaited"], "Progress", 13},
 		{logspace.WaitCountsOps, fails, "Progress", 6},
 		{logspace.ReleasedBeforeStateRecord, early, "LogKnown", 6},
+		{logspace.UnhostedAsksNobody, bounds["graph-late"], "Progress", 8},
 		{logspace.GoneGroupKept, bounds["gone"], "Progress", 13},
 		{logspace.GoneAsksNobody, keeper, "Progress", 20},
 		{logspace.GoneTooEarly, leaves, "BodiesStay", 8},
@@ -143,6 +148,7 @@ func TestALogCanBeTooSmallForWhatNeverCommits(t *testing.T) {
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
 	c := bounds[""]
+	c.MaxOp, c.MaxBoot = 5, 1
 	listed, operators := map[string]bool{}, map[string]bool{}
 	for _, call := range logspace.ActionCalls(c) {
 		assert.False(t, listed[call.Label], "label %s occurs twice", call.Label)
@@ -181,7 +187,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 15"},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 16"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -39,6 +39,16 @@ func (m *machine) commits(g uint8) int {
 	return m.OtherOp - m.Cut
 }
 
+// hosted is LogSpace!Hosted: the keeper has executed the creation of group g, in this boot.
+func (m *machine) hosted(s *State, g uint8) bool {
+	return g == keeper || int(s.Group[keeper].Commit) >= m.Creation
+}
+
+// serves is LogSpace!Serves: group g prepares and executes.
+func (m *machine) serves(s *State, g uint8) bool {
+	return m.hosted(s, g) && !s.Group[g].Gone && (g != keeper || !s.Booting)
+}
+
 // Model returns the model of LogSpace.tla under c: who sees to it that the log has room again.
 // With c.Bugs empty all invariants hold; each mutant breaks those that its comment names.
 //
@@ -73,4 +83,5 @@ func (m *machine) next(s State, yield func(Action, State)) {
 	each(m.failCheckpoint)
 	each(m.endWait)
 	each(m.writeState)
+	m.boot(&s, yield)
 }

@@ -38,6 +38,8 @@ const (
 	// ReleasedBeforeStateRecord (R17): the log goes before a state record above the new base.
 	// Breaks LogKnown.
 	ReleasedBeforeStateRecord
+	// UnhostedAsksNobody (R17): nobody is asked for a group without a host. Breaks Progress.
+	UnhostedAsksNobody
 	// GoneGroupKept (R17): a group that is gone keeps its files for ever. Breaks Progress.
 	GoneGroupKept
 	// GoneAsksNobody (R17): its keeper is not asked for a checkpoint. Breaks Progress.
@@ -53,7 +55,7 @@ var bugNames = [bugMax]string{
 	"due_only_when_executed", "asks_at_flushes_only", "asks_at_files_only", "state_not_repeated",
 	"no_reserve_for_state", "ops_in_reserve", "nothing_moved", "moves_only_in_reserve",
 	"asks_oldest_only", "awaited_state_refused", "wait_counts_ops", "released_before_state_record",
-	"gone_group_kept", "gone_asks_nobody", "gone_too_early",
+	"unhosted_asks_nobody", "gone_group_kept", "gone_asks_nobody", "gone_too_early",
 }
 
 // String is the mutant's name in the module.

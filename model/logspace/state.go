@@ -69,7 +69,9 @@ type State struct {
 	Files Files
 	// Moved says that what no checkpoint covers was moved out of the oldest file.
 	Moved bool
-	Fails uint8
+	// Booting says that the keeper has booted, and has no state record of a new view yet.
+	Booting      bool
+	Fails, Boots uint8
 }
 
 // appendKey appends a compact injective encoding of the state.
@@ -79,7 +81,7 @@ func (m *machine) appendKey(dst []byte, s *State) []byte {
 		dst = append(dst, x.Head, x.Stored, x.Commit, x.Base, x.Running, x.Released,
 			bits(x.Waits, x.Owes, x.Gone, x.Asked.Checkpoint, x.Asked.State))
 	}
-	dst = append(dst, bits(s.Moved), s.Fails, s.Files.Count)
+	dst = append(dst, bits(s.Moved, s.Booting), s.Fails, s.Boots, s.Files.Count)
 	for _, f := range s.Files.Each[:s.Files.Count] {
 		for _, x := range f[:m.Room] {
 			dst = append(dst, x.Group<<5|x.Op<<1|bits(x.IsState))

@@ -41,7 +41,7 @@ func (m *machine) waited(s *State, g uint8) bool {
 
 // prepare is LogSpace!Prepare: a request becomes the next op of its group.
 func (m *machine) prepare(s *State, g uint8, yield func(Action, State)) {
-	if s.Group[g].Gone || int(s.Group[g].Head) >= m.offered(g) ||
+	if !m.serves(s, g) || int(s.Group[g].Head) >= m.offered(g) ||
 		m.full(s, g) && !m.waited(s, g) {
 		return
 	}
@@ -91,7 +91,7 @@ func (m *machine) due(x *Standing, op uint8) bool {
 // execute is LogSpace!Execute: a group executes its next op, and begins a checkpoint if one is
 // due.
 func (m *machine) execute(s *State, g uint8, yield func(Action, State)) {
-	if m.done(s, g) || s.Group[g].Commit >= s.Group[g].Stored {
+	if !m.serves(s, g) || m.done(s, g) || s.Group[g].Commit >= s.Group[g].Stored {
 		return
 	}
 	next := *s
@@ -122,7 +122,7 @@ func (m *machine) repeats(x *Standing) bool {
 // tick is LogSpace!Tick: a host begins a checkpoint that is due, or does what the log asks for.
 func (m *machine) tick(s *State, g uint8, yield func(Action, State)) {
 	x := s.Group[g]
-	if x.Gone || x.Running > 0 || !m.dueAtTick(&x) && x.Asked == (Asks{}) {
+	if !m.hosted(s, g) || x.Gone || x.Running > 0 || !m.dueAtTick(&x) && x.Asked == (Asks{}) {
 		return
 	}
 	if x.Commit > x.Base {
@@ -175,12 +175,28 @@ func (m *machine) endWait(s *State, g uint8, yield func(Action, State)) {
 
 // writeState is LogSpace!WriteState: a state record is appended, where no op may go, too.
 func (m *machine) writeState(s *State, g uint8, yield func(Action, State)) {
-	if !s.Group[g].Owes || !m.stateFits(s, g) {
+	if !m.hosted(s, g) || !s.Group[g].Owes || !m.stateFits(s, g) {
 		return
 	}
 	next := *s
 	x := &next.Group[g]
 	x.Owes, x.Released = false, x.Base
+	next.Booting = s.Booting && g != keeper
 	m.append(&next, stateOf(g))
 	yield(Action{WriteState, g}, next)
+}
+
+// boot is LogSpace!Boot: the node begins again at its checkpoints.
+func (m *machine) boot(s *State, yield func(Action, State)) {
+	if int(s.Boots) >= m.MaxBoot {
+		return
+	}
+	next := *s
+	next.Boots++
+	next.Booting, next.Group[keeper].Owes = true, true
+	for g := range next.Group {
+		x := &next.Group[g]
+		x.Head, x.Commit, x.Running, x.Waits, x.Asked = x.Stored, x.Base, 0, false, Asks{}
+	}
+	yield(Action{Kind: Boot}, next)
 }

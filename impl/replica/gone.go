@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -102,13 +103,20 @@ func (s *Storage) departed(bases map[wire.GroupID]wire.Op) (sweep []wire.GroupID
 	return sweep
 }
 
+// firstGroup has a host from the boot on. Others may get theirs only when it has executed their
+// creation again.
+const firstGroup wire.GroupID = 0
+
 // holder is the group that must move on for the log to let go of what id keeps: its keeper's
-// checkpoint, where it is gone. The caller holds the lock.
+// checkpoint, where it is gone; the first group, where it has no host yet. The caller holds the
+// lock.
+//
+// Source: R17; spec/LogSpace.tla Kept.
 func (s *Storage) holder(id wire.GroupID) *group {
 	if d, gone := s.gone[id]; gone {
 		return s.groups[d.keeper]
 	}
-	return s.groups[id]
+	return cmp.Or(s.groups[id], s.groups[firstGroup])
 }
 
 // isGone says that nothing is to be written for a group any more.

@@ -103,6 +103,30 @@ func TestAMarkOfDoubtWaitsForGroupsWithoutAHost(t *testing.T) {
 	assert.True(t, p.hosts[1].Standing().Untrusted)
 }
 
+// R17: group 1 keeps the oldest file, and gets a host only when group 0 is in a view again. The
+// state records of boots go beyond the log's bound for that. Spec mutant unhosted_asks_nobody.
+func TestTheFirstGroupFindsRoomWhileAnotherHasNoHost(t *testing.T) {
+	t.Parallel()
+	c := checkpointing(t, 2)
+	c.processes = c.processes[:1]
+	c.config = func(config *replica.Config) { config.ReplicaCount = 1 }
+	c.boot()
+	c.register(0)
+	c.register(1)
+	c.groups = 1
+	for range ringFiles * ringFileBytes / (2 * memdisk.SectorBytes) {
+		c.reboot()
+		c.primary(0)
+		c.ticks(2)
+	}
+	p := c.processes[0]
+	require.Zero(t, p.storage.Released())
+	c.groups = 2
+	c.reboot()
+	c.ticks(200)
+	assert.Positive(t, p.storage.Released())
+}
+
 // Until the keeper's checkpoint covers the removal a boot begins where the group still exists: all
 // of it is there then. What such a boot finds and nobody asks for is a stranger, and may go.
 func TestAGroupThatIsGoneIsBackAfterABootBelowItsRemoval(t *testing.T) {

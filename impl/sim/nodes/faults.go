@@ -39,8 +39,12 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
 	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.now
+	kill := r.kill
+	if kill > 0 && now == s.plan.space.keeperCutAt { // before a checkpoint covers the creation
+		kill = outOf / 2
+	}
 	for _, p := range s.processes {
-		if p.up && s.inject(chance, "kill", p.site(), r.kill, outOf) {
+		if p.up && s.inject(chance, "kill", p.site(), kill, outOf) {
 			p.crash(false)
 		}
 		if s.possible(r.powerLoss) && p.up && s.plan.atlas.mayLosePower(p) &&

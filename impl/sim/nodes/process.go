@@ -113,7 +113,7 @@ func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
 		p.rotInherited(m)
 	}
 	p.lastRun = p.runs
-	if space := &p.s.plan.space; space.cutOff && group >= space.idleFrom && p.s.idles(group) {
+	if p.s.isCutOff(group) {
 		return
 	}
 	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), parcel: parcel{frame: p.lastFrame}})

@@ -90,7 +90,7 @@ func (p *plan) cramp(random random) {
 	shape.clients, shape.capacity, shape.reads = groups, 16, min(shape.reads, 2)
 	p.limits.Pipeline = min(p.limits.Pipeline, 2)
 	s.idleFrom, s.cutOff, s.records, s.removal = 2, true, 0, 0
-	switch random.pick(0, 1, 1, 1, 2, 3, 3, 3) {
+	switch random.pick(0, 1, 1, 1, 2, 3, 3, 3, 4) {
 	case 0: // They have never had a record.
 		s.idleAt = 1
 	case 1: // They have filled the oldest file before the two begin; the index is full first.
@@ -99,6 +99,9 @@ func (p *plan) cramp(random random) {
 	case 2: // No group is busy: the state records of boots fill the index.
 		s.idleFrom, s.idleAt, s.cutOff, s.records = 0, 1, false, max(48, 6*groups)
 		shape.logFileBytes, p.rates.kill = 256<<10, 80
+	case 4: // All are busy, and the last one keeps the oldest file while it has no host.
+		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.between(30, 60)
+		shape.checkpointOps, p.rates.leaveView = -1, 400
 	default: // Their state records are more than the reserve holds.
 		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.chance(1, 2), random.pick(0, 12)
 	}

@@ -32,6 +32,9 @@ type space struct {
 	// creation is the op of the catalogue with which the last group begins, removal that with which
 	// it is gone; 0: none. A run has one of them at most.
 	creation, removal wire.Op
+	// keeperCutAt is the tick from which the replicas of the catalogue hear nothing of one another,
+	// until the faults end; 0: never.
+	keeperCutAt int
 }
 
 // keeper is the group of the catalogue, where there are several.
@@ -76,9 +79,9 @@ func (p *plan) drawSpace(random random) {
 
 func (s *space) words(repairBytes int) string {
 	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
-		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d", s.records, s.bounds.UnflushedBytes,
-		repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger, s.cutOff, s.creation,
-		s.removal)
+		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d keeper_cut_at=%d", s.records,
+		s.bounds.UnflushedBytes, repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger,
+		s.cutOff, s.creation, s.removal, s.keeperCutAt)
 }
 
 // lastGroup is the one that may go.
@@ -100,6 +103,15 @@ func (s *simulation) idles(group wire.GroupID) bool {
 	return !s.healed || slices.ContainsFunc(s.clients, func(other *client) bool {
 		return other.group < from && other.isOwed()
 	})
+}
+
+// isCutOff says that the replicas of a group hear nothing of one another for now.
+func (s *simulation) isCutOff(group wire.GroupID) bool {
+	space := &s.plan.space
+	if group == keeper && space.keeperCutAt > 0 {
+		return !s.healed && s.schedule.now >= space.keeperCutAt
+	}
+	return space.cutOff && group >= space.idleFrom && s.idles(group)
 }
 
 // tooSmall says that the groups which are cut off may take more of a log than it promises to get

@@ -101,6 +101,14 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		"meets a log that lacks": func(_ *simulation, p *process) {
 			p.run(p.hosts[0], func() { p.hosts[0].Receive(&wire.StartView{Cluster: ClusterID, View: 3}) })
 		},
+		"its log ends at op": func(s *simulation, p *process) {
+			p.hurt.elsewhere, s.plan.shape.policies[0] = true, vsr.PolicyPersisted
+			s.tickUntil(func() bool { // A core hears later of a prepare than its disk has it.
+				p.tape.live, _ = rawLog(p.disk)
+				s.check.behindRot(p)
+				return false
+			})
+		},
 		"does not refuse to go back": func(s *simulation, p *process) {
 			s.options.Calm = false
 			p.staleUpdate(p.storage.Groups()[0])

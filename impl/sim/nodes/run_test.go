@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "089856967508f5147741506e1b3ac4a4ba9e2c2ce0ca98efcdab77434215c33d",
+	assert.Equal(t, "af90e8890f8ce40ca4d0b98a19472729676cfab7291c2f8d8188fff3102df0be",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

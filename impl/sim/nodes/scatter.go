@@ -22,6 +22,8 @@ func (p *plan) scatter(random random) {
 	p.shape.thinkTicks, p.shape.restartTicks = 4*think, 20
 	p.shape.clients, p.limits.Pipeline = max(p.shape.clients, 6), max(p.limits.Pipeline, 4)
 	p.atlas.victims, p.atlas.faulty = [processesMax]bool{}, map[groupOp][]int{}
+	p.shape.checkpointOps = random.pick(4, 8, p.shape.checkpointOps)
+	p.rates.leaveView = max(p.rates.leaveView, 20) // A log view must be there to be lost.
 	p.rates.rotScattered = 10 << random.between(0, 2)
 }
 
@@ -40,7 +42,7 @@ func (s *simulation) scatterRot() {
 	// Who has a checkpoint of such an op may be the last to know of it, and loses its log view.
 	knows := func(p *process) bool { return w.durable[p.id].Checkpoint.Op > w.said }
 	if slices.ContainsFunc(s.processes, knows) {
-		rate *= 8
+		rate *= 64
 	}
 	if committed == w.scattered ||
 		!s.due(chance, rotScattered, site{}, rate*(1+4*min(unsaid, 4)), 10_000) {

@@ -178,6 +178,7 @@ func (c *checker) recovered(p *process) {
 	c.snapshots(p)
 	c.segmentsCut(p)
 	c.withinView(p)
+	c.behindRot(p)
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
 		b := &broken[0]
 		c.s.fail(FailBoot, "process %d: its log goes on with batch %d at offset %d of %s, which does "+

@@ -1,6 +1,10 @@
 package nodes
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // heads are how far the log of each view goes: as its primary has handed it out, and what it has
 // prepared since. View 0 begins without a log.
@@ -77,4 +81,47 @@ func (c *checker) withinView(p *process) {
 				"whose primary has prepared op %d last", p.id, group, now.Head, now.LogView, top.op)
 		}
 	}
+}
+
+// behindRot demands that a log which has rotted goes on to its last prepare, if that says that all
+// is committed which cannot be read below it (R14).
+func (c *checker) behindRot(p *process) {
+	for _, group := range p.groups() {
+		if !p.hurt.elsewhere || c.s.replicated(group) || len(c.s.processes) == 1 {
+			continue
+		}
+		now := p.state(group)
+		tail := p.legibleTail(group, now.LogView)
+		if n := len(tail); n > 0 && tail[n-1].Op <= tail[0].Commit+1 && now.Head < tail[0].Op {
+			c.s.fail(FailBoot, "process %d, group %d: its log ends at op %d, and it holds the ops from %d "+
+				"to %d, which call op %d committed", p.id, group, now.Head, tail[n-1].Op, tail[0].Op,
+				tail[0].Commit)
+		}
+	}
+}
+
+// legibleTail are the headers of the prepares that a log ends with, the newest first, as far as
+// they follow one another in a log view and can be read.
+func (p *process) legibleTail(group wire.GroupID, view wire.View) (tail []wire.PrepareHeader) {
+	for _, b := range slices.Backward(p.tape.live) {
+		if b.hasState(group, 0, false) {
+			return tail
+		}
+		for _, x := range slices.Backward(b.records) {
+			if x.group != group || x.fill {
+				continue
+			}
+			content, header := p.disk.Contents(b.at.path, false), make([]byte, wire.HeaderBytes)
+			copy(header, content[min(x.offset, int64(len(content))):]) // It may be torn.
+			h, err := wire.DecodePrepareHeader(header)
+			if err == nil {
+				_, err = p.storage.Read(group, h.ID())
+			}
+			if n := len(tail); err != nil || x.view != view || n > 0 && tail[n-1].Parent != h.Checksum {
+				return tail
+			}
+			tail = append(tail, h)
+		}
+	}
+	return tail
 }

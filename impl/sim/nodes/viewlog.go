@@ -108,8 +108,11 @@ func (p *process) legibleTail(group wire.GroupID, view wire.View) (tail []wire.P
 			return tail
 		}
 		for _, x := range slices.Backward(b.records) {
-			if x.group != group || x.fill {
+			if x.group != group {
 				continue
+			}
+			if x.fill { // It can be read in place of a record that is lost, and places nothing.
+				return tail
 			}
 			content, header := p.disk.Contents(b.at.path, false), make([]byte, wire.HeaderBytes)
 			copy(header, content[min(x.offset, int64(len(content))):]) // It may be torn.

@@ -283,6 +283,8 @@ func TestASwarmNamesTheSeedThatFailed(t *testing.T) {
 	c := swarmCheck(t.Context(), Job{}, result)
 	require.Equal(t, Failed, c.Status)
 	require.Equal(t, "1 of 3 seeds failed; seed 2: agreement at tick 0: two", c.Reason)
+	require.Equal(t, []uint64{2}, c.FailedSeeds)
+	require.Positive(t, c.Seen["message"]["prepare"])
 }
 
 func TestScenariosAndTheirTwins(t *testing.T) {

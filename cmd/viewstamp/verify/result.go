@@ -72,6 +72,8 @@ type Check struct {
 	// its seed chose, if it has only one.
 	Seen   coverage.Counts `json:"seen,omitempty"`
 	Chosen []string        `json:"chosen,omitempty"`
+	// FailedSeeds are all seeds of a swarm that have failed, rising.
+	FailedSeeds []uint64 `json:"failed_seeds,omitempty"`
 
 	// Seconds is how long it took. No verdict depends on it.
 	Seconds float64 `json:"-"`

@@ -46,6 +46,7 @@ func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 			first.Failure)
 		c.Reproduce, c.Detail = first.Reproduce, ""
 		for _, failed := range s.Failures {
+			c.FailedSeeds = append(c.FailedSeeds, failed.Seed)
 			c.Detail += fmt.Sprintf("seed %d: %s\n  %s\n  chosen: %s\n", failed.Seed,
 				failed.Failure, failed.Reproduce, strings.Join(failed.Chosen, " "))
 		}

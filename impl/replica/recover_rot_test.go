@@ -76,6 +76,7 @@ func TestRotOfAnotherOpAtEachReplicaLosesNothing(t *testing.T) {
 			c := rebootedOverRot(t, offsets, func(request, process int) bool { return request == process })
 			for _, p := range c.processes {
 				assert.Equal(t, name != "body", p.hosts[0].Standing().Untrusted)
+				assert.EqualValues(t, 6, p.hosts[0].Standing().Head, "its log goes on behind the rot")
 			}
 			c.hasSeven()
 		})

@@ -154,3 +154,12 @@ func TestALogIsTooSmallForMoreThanHalfItsIndexOrThreeQuartersOfItsFilesButOne(t 
 		require.Equal(t, tc.want, p.tooSmall(), "%+v", tc)
 	}
 }
+
+func TestAFailureInTheRunDoesNotShrinkOneAfterIt(t *testing.T) {
+	t.Parallel()
+	for _, afterRun := range []bool{false, true} {
+		failure := &Failure{Kind: FailDurableFirst, AfterRun: afterRun}
+		s := shrinker{ctx: t.Context(), best: &Result{Failure: failure}}
+		require.Equal(t, !afterRun, s.try(Options{Seed: 1, Core: vsr.DefectSendFirst}))
+	}
+}

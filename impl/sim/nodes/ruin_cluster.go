@@ -25,6 +25,8 @@ func (s *simulation) ruinCluster() bool {
 	switch i := s.chances.decay.IntN(clusterRuinOdds); {
 	case len(s.processes) == 1 || s.replicated(0) || s.plan.season == SeasonScattered:
 		return false
+	case s.options.Core != 0: // Any defect turns off the refusal of a log that lacks an op.
+		return false
 	case i == 0 && len(s.check.groups) == 1: // A batch takes the records of others along.
 		ruin = s.loseLogViews
 	case i == 1:

@@ -9,7 +9,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
 // A failing seed is shrunk to a run that fails in the same way with hardly anything in it, and
@@ -34,12 +33,4 @@ func TestAFailureIsShrunk(t *testing.T) {
 
 	_, err = nodes.Shrink(t.Context(), nodes.Options{Seed: 3, Ticks: 100, Calm: true}, nil)
 	require.ErrorIs(t, err, nodes.ErrPasses)
-}
-
-// A run of this seed without faults fails in the same way, but in a ruin, which no trace shows.
-func TestAFailureStaysInTheRunWhenItIsShrunk(t *testing.T) {
-	t.Parallel()
-	smallest, err := nodes.Shrink(t.Context(), nodes.Options{Seed: 2, Core: vsr.DefectSendFirst}, nil)
-	require.NoError(t, err)
-	assert.False(t, smallest.Failure.AfterRun, smallest.String())
 }

@@ -333,7 +333,7 @@ WriteState(g) ==
     /\ LookAt(Put(files, State(g)), [Known EXCEPT !.released[g] = base[g]])
 
 \* Boot: the node begins again at its checkpoints, with what its log has.
-\* Go: model/logspace boot; impl/replica Open, NewHost; impl/node Node.reconcile.
+\* Go: model/logspace boot; impl/replica Open, NewHost; impl/broker Broker.reconcile.
 Boot ==
     /\ boots < MaxBoot /\ boots' = boots + 1 /\ booting' = TRUE
     /\ head' = stored /\ commit' = base /\ owes' = [owes EXCEPT ![Keeper] = TRUE]

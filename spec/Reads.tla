@@ -311,7 +311,7 @@ ReceiveRead(p) ==
   /\ UNCHANGED <<replicaVars, viewNetwork, clock, ghosts>>
 
 \* AskIndex(r, p): backup r, of whatever view and status, asks p for the index of a read.
-\* Go: model/reads askIndex; impl/node catalogue.reach (after readStrictly of CodePing).
+\* Go: model/reads askIndex; impl/broker catalogue.reach (after readStrictly of CodePing).
 Indexed(r, v, index) ==
   [GivenUp EXCEPT !.label = "indexed", !.at = r, !.view = v, !.index = index,
                   !.floor = acknowledged, !.seen = Seen]
@@ -372,7 +372,7 @@ AnswerRead(i) ==
 
 \* AnswerIndex(i): the round is complete, and the primary tells the asker how far it has
 \* executed, once that is the index.  It waits there from then on, in whatever view.
-\* Go: model/reads answerIndex; impl/node group.read.
+\* Go: model/reads answerIndex; impl/broker Group.read.
 CanAnswerIndex(i) ==
   LET x == reads[i]
   IN Waiting(x) /\ Confirmed(i) /\ x.asker # x.at /\ commit_min[x.at] >= x.index

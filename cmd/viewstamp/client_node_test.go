@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 )
@@ -28,7 +29,7 @@ func newNodeIn(t *testing.T, directory string, log io.Writer) *asked {
 	t.Helper()
 	free, err := dev.FreeAddresses(2)
 	require.NoError(t, err)
-	require.NoError(t, node.Format(directory, node.Identity{Cluster: "c", Replicas: 1}))
+	require.NoError(t, node.Format(directory, broker.Identity{Cluster: "c", Replicas: 1}))
 	config, err := node.LoadConfig(write(t, "node.toml", fmt.Sprintf("data_dir = %q\n[cluster]\n"+
 		"name = \"c\"\nreplica = 0\n[[replicas]]\nmesh = %q\nclient = %q\n"+
 		"[users]\nroot_password = \"secret\"\n[run]\ntick = \"2ms\"\nshards = 1\n"+

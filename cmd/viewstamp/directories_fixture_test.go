@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 	"github.com/viewstamp/viewstamp/impl/storage/disktest"
@@ -37,7 +38,7 @@ var served = sync.OnceValues(func() (content fstest.MapFS, err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(directory)) }()
 	data := filepath.Join(directory, "data")
-	if err := node.Format(data, node.Identity{Cluster: "c", Replicas: 1}); err != nil {
+	if err := node.Format(data, broker.Identity{Cluster: "c", Replicas: 1}); err != nil {
 		return nil, err
 	}
 	if err := boot(directory, data); err != nil {
@@ -209,6 +210,6 @@ func ofVersion(version byte) func(*testing.T) string {
 	})
 }
 
-func formatted(id node.Identity) func(*testing.T) string {
+func formatted(id broker.Identity) func(*testing.T) string {
 	return alone("data", func(path string) error { return node.Format(path, id) })
 }

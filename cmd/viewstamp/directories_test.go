@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/impl/node"
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/storage/disktest"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 )
@@ -63,11 +63,11 @@ func badDirectories() map[string]badDirectory {
 			formats("no file of a log", "no file of a log", there),
 		},
 		"another cluster's": {
-			formatted(node.Identity{Cluster: "d", Replicas: 1}),
+			formatted(broker.Identity{Cluster: "d", Replicas: 1}),
 			map[string]string{"serve": `cluster.name "c"`, "format": there, "format --replace": there},
 		},
 		"another replica's": {
-			formatted(node.Identity{Cluster: "c", Replica: 1, Replicas: 3}),
+			formatted(broker.Identity{Cluster: "c", Replica: 1, Replicas: 3}),
 			map[string]string{"serve": "replica 1 of 3", "format": there, "format --replace": there},
 		},
 		"a newer superblock": {superblocks(func(b []byte) []byte {

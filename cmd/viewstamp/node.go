@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -37,7 +38,7 @@ could be lost.`,
 			"viewstamp format --cluster example --replica 0 --replicas 3 --replace /mnt/new-disk"),
 		Args: one("a data directory"),
 	}
-	var id node.Identity
+	var id broker.Identity
 	flags := command.Flags()
 	flags.StringVar(&id.Cluster, "cluster", "", "the name that all processes of the cluster share")
 	flags.IntVar(&id.Replica, "replica", -1, "which of the replicas this is, from 0")

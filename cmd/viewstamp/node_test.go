@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 )
@@ -68,7 +69,7 @@ func without(t *testing.T, names ...string) string {
 	config.DataDir = filepath.Join(t.TempDir(), "data")
 	config.Cluster.Name = "c"
 	config.Replicas = []node.ReplicaConfig{{Mesh: free[0], Client: free[1]}}
-	require.NoError(t, node.Format(config.DataDir, node.Identity{Cluster: "c", Replicas: 1}))
+	require.NoError(t, node.Format(config.DataDir, broker.Identity{Cluster: "c", Replicas: 1}))
 	served, err := node.Start(config, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
@@ -87,7 +88,7 @@ func TestServeMisuse(t *testing.T) {
 	free, err := dev.FreeAddresses(4)
 	require.NoError(t, err)
 	directory := filepath.Join(t.TempDir(), "data")
-	require.NoError(t, node.Format(directory, node.Identity{
+	require.NoError(t, node.Format(directory, broker.Identity{
 		Cluster: "c", Replica: 0, Replicas: 1,
 	}))
 	text := func(dir, mesh, client, more string) string {
@@ -104,9 +105,9 @@ func TestServeMisuse(t *testing.T) {
 	go func() { ended <- running.Run(ctx) }()
 	defer func() { stop(); assert.NoError(t, <-ended) }()
 	other := filepath.Join(t.TempDir(), "other")
-	require.NoError(t, node.Format(other, node.Identity{Cluster: "c", Replica: 0, Replicas: 1}))
+	require.NoError(t, node.Format(other, broker.Identity{Cluster: "c", Replica: 0, Replicas: 1}))
 	foreign := filepath.Join(t.TempDir(), "foreign")
-	require.NoError(t, node.Format(foreign, node.Identity{
+	require.NoError(t, node.Format(foreign, broker.Identity{
 		Cluster: "d", Replica: 0, Replicas: 1,
 	}))
 	for name, tc := range map[string]struct {

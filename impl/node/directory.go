@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/storage"
@@ -17,7 +18,7 @@ import (
 // checkDirectory refuses a data directory that this process cannot serve, before anything in it
 // is changed: a boot writes superblock and log anew (R14, R16), which nobody wants to be done to
 // the directory of another replica.
-func checkDirectory(disk storage.Disk, name string, id Identity) error {
+func checkDirectory(disk storage.Disk, name string, id broker.Identity) error {
 	if err := datadir.Check(name, os.O_RDWR); err != nil {
 		return err
 	}
@@ -61,8 +62,8 @@ func checkFiles(disk storage.Disk, record superblock.Record) error {
 }
 
 // checkIdentity refuses the directory of another replica.
-func checkIdentity(groups []superblock.GroupState, id Identity) error {
-	want := id.state().VsrState
+func checkIdentity(groups []superblock.GroupState, id broker.Identity) error {
+	want := id.State().VsrState
 	for _, g := range groups {
 		if g.Replica != want.Replica || g.ReplicaCount != want.ReplicaCount {
 			return fmt.Errorf("it is of replica %d of %d, expected replica %d of %d "+

@@ -8,53 +8,14 @@ import (
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
-	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // ErrBusy refuses a data directory that another process uses.
 var ErrBusy = errors.New("another process uses it: expected a directory of its own")
-
-// Identity is what format gives a data directory.
-type Identity struct {
-	// Cluster is the name that all processes of the cluster share.
-	Cluster string
-	// Replica is this one's place among Replicas, from 0.
-	Replica, Replicas int
-	// Replaces says that the replica has had another directory before, which is lost: it takes no
-	// part in any quorum until it has the data from the others (R16).
-	Replaces bool
-}
-
-// Check says in one line what no replica can be.
-func (id Identity) Check() error {
-	switch {
-	case id.Cluster == "":
-		return errors.New("no name of a cluster, expected one")
-	case id.Replicas < 1 || id.Replicas > vsr.ReplicaCountMax:
-		return fmt.Errorf("%d replicas, expected 1 to %d", id.Replicas, vsr.ReplicaCountMax)
-	case id.Replica < 0 || id.Replica >= id.Replicas:
-		return fmt.Errorf("replica %d, expected 0 to %d", id.Replica, id.Replicas-1)
-	case id.Replaces && id.Replicas == 1:
-		return errors.New("a replacement of the only replica, expected others that have its data: " +
-			"restore a backup")
-	}
-	return nil
-}
-
-func (id Identity) state() superblock.GroupState {
-	state := superblock.GroupState{Group: datadir.Identity, VsrState: superblock.VsrState{
-		Cluster: wire.ClusterIDOf(id.Cluster), Replica: wire.ReplicaID(id.Replica),
-		ReplicaCount: uint8(id.Replicas),
-	}}
-	if id.Replaces {
-		state.CommitMax = wire.Op(foreignToAll)
-	}
-	return state
-}
 
 // Format gives a directory its identity. It is made if it does not exist; if it does, it must be
 // empty. A directory that has an identity, has lost it, or holds something else is refused with
@@ -63,7 +24,7 @@ func (id Identity) state() superblock.GroupState {
 //
 // Errors: superblock.ErrFormatted, superblock.Unreadable, [ErrBusy], a file that does not
 // belong there; what the disk says.
-func Format(directory string, id Identity) (err error) {
+func Format(directory string, id broker.Identity) (err error) {
 	if err := id.Check(); err != nil {
 		return fmt.Errorf("format: %w", err)
 	}
@@ -83,7 +44,7 @@ func Format(directory string, id Identity) (err error) {
 	if err := foreign(directory); err != nil {
 		return err
 	}
-	state := id.state()
+	state := id.State()
 	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
 	if errors.Is(err, superblock.ErrFormatted) {
 		store, err = unfinished(disk, state, err)

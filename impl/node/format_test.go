@@ -8,13 +8,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-var first = node.Identity{Cluster: "c", Replica: 1, Replicas: 3}
+var first = broker.Identity{Cluster: "c", Replica: 1, Replicas: 3}
 
 func TestFormatGivesAnIdentity(t *testing.T) {
 	t.Parallel()
@@ -26,7 +27,7 @@ func TestFormatGivesAnIdentity(t *testing.T) {
 	assert.Equal(t, &inspect.Identity{Replica: 1, Replicas: 3}, report.Identity)
 	assert.False(t, report.Refused())
 	other := filepath.Join(t.TempDir(), "other")
-	require.NoError(t, node.Format(other, node.Identity{
+	require.NoError(t, node.Format(other, broker.Identity{
 		Cluster: "c", Replica: 1, Replicas: 3, Replaces: true,
 	}))
 	report, err = inspect.Directory(other, wire.ClusterIDOf("c"))
@@ -92,7 +93,7 @@ func TestFormatRefuses(t *testing.T) {
 
 func TestFormatRefusesWhatIsNoReplica(t *testing.T) {
 	t.Parallel()
-	for _, id := range []node.Identity{
+	for _, id := range []broker.Identity{
 		{Replica: 0, Replicas: 1},
 		{Cluster: "c", Replica: 3, Replicas: 3},
 		{Cluster: "c", Replica: -1, Replicas: 3},

@@ -107,7 +107,7 @@ func newAppending(t *testing.T, shards, groups int) *appending {
 // append has a group append in a turn of its shard.
 func (b *appending) append(t *testing.T, g int) {
 	t.Helper()
-	assert.NoError(t, b.shardOf(wire.GroupID(g)).do(b.ctx, func() { b.ask(g) }))
+	assert.NoError(t, b.shardOf(wire.GroupID(g)).Do(b.ctx, func() { b.ask(g) }))
 }
 
 // ask appends what comes next in a group.
@@ -136,7 +136,9 @@ type loggedOp struct {
 
 // hostedGroup is a group with its client, who asks one thing after the other.
 type hostedGroup struct {
-	*group
+	id      wire.GroupID
+	shard   *shard
+	host    *replica.Host
 	replies chan *wire.Reply
 	clients uint64 // by turn
 }
@@ -155,8 +157,7 @@ func newHosting(
 	t.Helper()
 	b := &hosting{laneBench: newLaneBench(t, shards), heard: make([][]loggedOp, shards)}
 	for id := range wire.GroupID(groups) {
-		g := &hostedGroup{replies: make(chan *wire.Reply, inboxEvents)}
-		g.group = &group{id: id, shard: b.shardOf(id)}
+		g := &hostedGroup{id: id, shard: b.shardOf(id), replies: make(chan *wire.Reply, inboxEvents)}
 		var err error
 		g.host, err = replica.NewHost(replica.Config{
 			GroupConfig:   replica.GroupConfig{Group: id, ReplicaCount: 1, Fresh: true},
@@ -171,7 +172,7 @@ func newHosting(
 			},
 		}, b.storage, machine(id, b.disk), systemClock{}, g)
 		require.NoError(t, err)
-		g.shard.groups[id] = g.group
+		g.shard.groups[id] = hosted{host: g.host}
 		b.hosted = append(b.hosted, g)
 	}
 	b.startShards()
@@ -186,7 +187,7 @@ func registers(wire.GroupID, storage.Disk) statemachine.Machine {
 func (b *hosting) ask(t *testing.T, id int) {
 	t.Helper()
 	g := b.hosted[id]
-	assert.NoError(t, g.shard.do(b.ctx, func() {
+	assert.NoError(t, g.shard.Do(b.ctx, func() {
 		g.clients++
 		g.host.Request(&wire.Request{
 			Cluster: laneCluster, Group: g.id, Client: wire.ClientID{Lo: g.clients}, Number: 1,

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 )
@@ -91,7 +92,7 @@ func inOneProcess(t *testing.T, clients int) func() {
 	config.Users.RootPassword = rootPassword
 	config.Run.Shards = 4
 	config.Storage.WALFile, config.Storage.WALMax = 4<<20, 64<<20
-	require.NoError(t, node.Format(config.DataDir, node.Identity{Cluster: "one", Replicas: 1}))
+	require.NoError(t, node.Format(config.DataDir, broker.Identity{Cluster: "one", Replicas: 1}))
 	n, err := node.Start(config, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(context.Background())

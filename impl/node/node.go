@@ -7,31 +7,22 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"maps"
 	"net"
 	"runtime"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
-	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/transport"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
-
-// metadataGroup is the group that knows of all others.
-const metadataGroup wire.GroupID = 0
 
 // Node is a running process of a cluster.
 type Node struct {
@@ -45,33 +36,19 @@ type Node struct {
 	storage *replica.Storage
 	shards  []*shard
 	logLane sync.Mutex // of the worker that writes the log; see serveLog
-	// groups is replaced, never changed: the way of a message takes no lock.
-	groups  atomic.Pointer[map[wire.GroupID]*group]
-	hosting sync.Mutex // of who replaces groups
+	broker  *broker.Broker
 
-	trace  *recorder
-	mesh   *transport.Mesh
-	server *transport.Server
-	admin  *admin
-	// catalogue is what there is, of all streams and users.
-	catalogue *catalogue
-	connected connected
-	started   time.Time
-	// replaced is that of whoever starts groups: Start, then reconcile.
-	replaced replaced
-	seed     uint64
+	trace   *recorder
+	mesh    *transport.Mesh
+	server  *transport.Server
+	admin   *admin
+	started time.Time
+	seed    uint64
 	// work runs lanes and shards; its context ends with the first failure, or with stop.
 	work *errgroup.Group
 	ctx  context.Context
 	stop context.CancelFunc
 }
-
-// systemClock is the time of the machine, in microseconds since 1970: the unit of timestamps in
-// the client protocol, and so in prepares.
-type systemClock struct{}
-
-// Now implements replica.Clock.
-func (systemClock) Now() uint64 { return uint64(time.Now().UnixMicro()) }
 
 // Start boots a process from its data directory: it listens, and takes part in its groups, when
 // Start returns. Run it until its end with [Node.Run].
@@ -97,12 +74,9 @@ func start(
 	ctx, stop := context.WithCancel(context.Background())
 	n := &Node{
 		config: config, log: log, stop: stop, replica: wire.ReplicaID(config.Cluster.Replica),
-		cluster: wire.ClusterIDOf(config.Cluster.Name), catalogue: newCatalogue(),
-		started: time.Now(),
+		cluster: wire.ClusterIDOf(config.Cluster.Name), started: time.Now(),
 	}
 	n.work, n.ctx = errgroup.WithContext(ctx)
-	n.groups.Store(&map[wire.GroupID]*group{})
-	n.connected.clients = make(map[wire.ClientID]int)
 	defer func() {
 		if err != nil {
 			err = multierr.Append(err, n.close())
@@ -126,6 +100,7 @@ func start(
 	for range count {
 		n.shards = append(n.shards, newShard(time.Duration(config.Run.Tick)))
 	}
+	n.broker = n.newBroker(password)
 	listeners, err := n.listen()
 	if err != nil {
 		return nil, err
@@ -133,7 +108,7 @@ func start(
 	if err := n.openSockets(listeners); err != nil {
 		return nil, err
 	}
-	if err := n.hostMetadata(); err != nil {
+	if err := n.broker.Start(); err != nil {
 		return nil, multierr.Append(err, multierr.Append(listeners.client.Close(),
 			closeIf(listeners.admin)))
 	}
@@ -142,10 +117,8 @@ func start(
 	}
 	n.startShards()
 	n.work.Go(func() error { n.tickStorage(n.ctx); return nil })
-	n.work.Go(func() error { return n.reconcile(n.ctx) })
-	n.work.Go(func() error { return n.vouch(n.ctx) })
-	if password != "" {
-		n.work.Go(func() error { return n.giveRootPassword(n.ctx, password) })
+	for _, task := range n.broker.Tasks() {
+		n.work.Go(func() error { return task(n.ctx) })
 	}
 	log.Info("serving", "cluster", config.Cluster.Name, "replica", n.replica,
 		"replicas", len(config.Replicas), "data_dir", config.DataDir, "mesh",
@@ -192,13 +165,12 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 		n.log.Warn("recovery discarded bytes", "file", datadir.Log+"/"+d.File, "offset", d.Offset,
 			"bytes", d.Bytes, "records", d.Records, "reason", d.Reason.String())
 	}
-	n.replaced.upTo = groupsBefore(n.storage.Groups())
 	return nil
 }
 
 // identity is what the configuration says of this process.
-func (n *Node) identity() Identity {
-	return Identity{
+func (n *Node) identity() broker.Identity {
+	return broker.Identity{
 		Cluster: n.config.Cluster.Name, Replica: n.config.Cluster.Replica,
 		Replicas: len(n.config.Replicas),
 	}
@@ -270,7 +242,7 @@ func (n *Node) openSockets(l listeners) error {
 	}
 	n.mesh, err = transport.OpenMesh(transport.MeshConfig{
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
-		ServerTLS: meshServer, ClientTLS: meshClient, Receive: n.receive, Log: n.log,
+		ServerTLS: meshServer, ClientTLS: meshClient, Receive: n.broker.Receive, Log: n.log,
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: int64(n.config.Mesh.QueueBytes),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),
@@ -291,7 +263,9 @@ func (n *Node) openClients(l listeners) error {
 	}
 	n.server, err = transport.OpenServer(transport.ServerConfig{
 		Listener: l.client, TLS: clientsTLS, Log: n.log,
-		Open: func(remote net.Addr) transport.Session { return &session{node: n, remote: remote} },
+		Open: func(remote net.Addr) transport.Session {
+			return session{n.broker.Open(remote.String())}
+		},
 		Limits: transport.ServerLimits{
 			Connections: n.config.Clients.ConnectionsMax,
 			FrameBytes:  int(n.config.Clients.RequestMax) + wire.HeaderBytes,
@@ -311,121 +285,4 @@ func closeIf(l net.Listener) error {
 		return nil
 	}
 	return l.Close()
-}
-
-// receive takes a message of another replica to its group's shard.
-func (n *Node) receive(from wire.ReplicaID, m wire.Message) {
-	g := n.group(m.GroupID())
-	if g == nil {
-		return // It does not exist here, or not yet: its sender sends again (R10).
-	}
-	e := event{group: g}
-	if request, ok := m.(*wire.Request); ok {
-		e.asked = &asked{request: request, from: from}
-	} else if reply, ok := m.(*wire.Reply); ok {
-		e.reply = reply
-	} else {
-		e.message = m
-	}
-	g.shard.offer(e)
-}
-
-func (n *Node) group(id wire.GroupID) *group { return (*n.groups.Load())[id] }
-
-// hostMetadata starts the group that knows of the others.
-func (n *Node) hostMetadata() error {
-	c := n.catalogue
-	c.machine.SetFigures(n.figures)
-	err := n.host(metadataGroup, vsr.PolicyPersisted, c.machine, func(
-		header *wire.PrepareHeader, _ []clienttable.Answer,
-	) {
-		c.executed(header.Op)
-	})
-	if err != nil {
-		return err
-	}
-	c.group = n.group(metadataGroup)
-	c.executed(c.group.host.Sessions().Op())
-	return nil
-}
-
-// host starts a group's replica.
-func (n *Node) host(
-	id wire.GroupID, policy vsr.Policy, machine statemachine.Machine,
-	onExecute func(*wire.PrepareHeader, []clienttable.Answer),
-) error {
-	n.hosting.Lock()
-	defer n.hosting.Unlock()
-	s := n.shardOf(id)
-	g := &group{
-		id: id, shard: s, mesh: n.mesh, replica: n.replica, replicas: len(n.config.Replicas),
-		waiting: make(map[question]*asked),
-		expiry:  uint64(n.config.Clients.Deadline / n.config.Run.Tick), query: queryOf(machine),
-	}
-	if m, ok := machine.(*metadata.Machine); ok {
-		g.attendance = newAttendance(m, time.Duration(n.config.Clients.MemberAbsence),
-			time.Duration(n.config.Run.Tick))
-	}
-	if p, ok := machine.(*partition.Machine); ok {
-		g.keeping = keeping{machine: p, every: n.keepTicks()}
-		onExecute = g.keeping.executed
-	}
-	var err error
-	g.host, err = replica.NewHost(replica.Config{
-		GroupConfig: replica.GroupConfig{
-			Group: id, Replica: n.replica, ReplicaCount: len(n.config.Replicas), Policy: policy,
-			Fresh: n.replaced.fresh(id),
-		},
-		Limits: n.config.Batches.limits(),
-		Timers: timers(), Seed: n.seed ^ uint64(id), Sessions: clienttable.Config{
-			Shape: clienttable.Numbered, Capacity: n.config.Clients.SessionsMax, Ring: 5,
-			ReplyBytes: 4096,
-		},
-		OnExecute: onExecute, OnEvent: n.trace.of(id),
-		OnRestore: func(id wire.PrepareID) {
-			if g.id == metadataGroup {
-				n.catalogue.executed(id.Op) // partitions may have come or gone
-			} else {
-				g.keeping.note()
-			}
-		},
-	}, n.storage, machine, systemClock{}, g)
-	if err != nil {
-		return err
-	}
-	s.adopt(g)
-	next := maps.Clone(*n.groups.Load())
-	next[id] = g
-	n.groups.Store(&next)
-	return nil
-}
-
-// remove stops a group's replica, if it has one here, and gives up what is on the disk of it: the
-// metadata knows from op on that it is gone. Nobody is told of it any more.
-func (n *Node) remove(ctx context.Context, id wire.GroupID, op wire.Op) error {
-	n.hosting.Lock()
-	defer n.hosting.Unlock()
-	if g := n.group(id); g != nil {
-		next := maps.Clone(*n.groups.Load())
-		delete(next, id)
-		n.groups.Store(&next)
-		var closed error
-		if g.shard.do(ctx, func() { closed = g.leave() }) != nil {
-			return nil // The context has ended, and with it everything.
-		}
-		if closed != nil {
-			return closed
-		}
-	}
-	n.storage.Forget(id, metadataGroup, op)
-	return nil
-}
-
-// timers are the protocol's, in ticks of 10 ms: a primary that says nothing for 1.5 s is
-// replaced.
-func timers() vsr.Timers {
-	return vsr.Timers{
-		PrepareTicks: 20, CommitTicks: 20, HeartbeatTicks: 150, ViewChangeTicks: 20,
-		ViewChangeStatusTicks: 150, ProbeTicks: 5, RepairTicks: 20,
-	}
 }

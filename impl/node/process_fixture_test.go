@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -107,7 +108,7 @@ func newProcessesAs(t *testing.T, n int, as layout) *processes {
 		if as.directory != nil {
 			dir = as.directory(i)
 		}
-		require.NoError(t, node.Format(dir, node.Identity{
+		require.NoError(t, node.Format(dir, broker.Identity{
 			Cluster: "processes", Replica: i, Replicas: n,
 		}))
 		file := filepath.Join(base, fmt.Sprintf("node%d.toml", i))

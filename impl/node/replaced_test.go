@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 )
 
@@ -17,7 +18,7 @@ func (p *processes) replace(i int) {
 	p.t.Helper()
 	p.kill(i)
 	require.NoError(p.t, os.RemoveAll(p.dirs[i]))
-	require.NoError(p.t, node.Format(p.dirs[i], node.Identity{
+	require.NoError(p.t, node.Format(p.dirs[i], broker.Identity{
 		Cluster: "processes", Replica: i, Replicas: len(p.dirs), Replaces: true,
 	}))
 }

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -18,13 +19,16 @@ const (
 	turnEvents = 256
 )
 
-// event is one thing that happens to a group: exactly one field beside the group is set.
+// event is one thing for a turn: a call, or else what happens to a group.
 type event struct {
-	group   *group
-	message wire.Message // of another replica
-	asked   *asked       // by a client
-	reply   *wire.Reply  // of another replica, for a client here
-	call    func()       // in a turn of the shard; the group may be nil
+	broker.Event
+	call func()
+}
+
+// hosted is a group of a shard, with its host.
+type hosted struct {
+	group *broker.Group
+	host  *replica.Host
 }
 
 // workers is how many goroutines a shard has. They are interchangeable: while one waits for the
@@ -49,7 +53,7 @@ type shard struct {
 	tick   time.Duration
 	ticked time.Time // the last tick that counted; by turn
 	// groups are those of this shard; by turn.
-	groups map[wire.GroupID]*group
+	groups map[wire.GroupID]hosted
 
 	dropped atomic.Uint64
 }
@@ -57,9 +61,12 @@ type shard struct {
 func newShard(tick time.Duration) *shard {
 	return &shard{
 		inbox: make(chan event, inboxEvents), wake: make(chan struct{}, 1),
-		tick: tick, groups: make(map[wire.GroupID]*group),
+		tick: tick, groups: make(map[wire.GroupID]hosted),
 	}
 }
+
+// Offer implements [broker.Shard].
+func (s *shard) Offer(e broker.Event) bool { return s.offer(event{Event: e}) }
 
 // offer hands in an event if there is room.
 func (s *shard) offer(e event) bool {
@@ -88,8 +95,8 @@ func (s *shard) rouse() {
 	}
 }
 
-// do runs f in a turn of the shard and waits for it.
-func (s *shard) do(ctx context.Context, f func()) error {
+// Do implements [broker.Shard].
+func (s *shard) Do(ctx context.Context, f func()) error {
 	finished := make(chan struct{})
 	call := event{call: func() { f(); close(finished) }}
 	select {
@@ -106,11 +113,14 @@ func (s *shard) do(ctx context.Context, f func()) error {
 	}
 }
 
-// adopt makes a group the shard's. It is before all that is handed in later.
-func (s *shard) adopt(g *group) {
-	s.inbox <- event{call: func() { s.groups[g.id] = g }}
+// Adopt implements [broker.Shard].
+func (s *shard) Adopt(g *broker.Group) {
+	s.inbox <- event{call: func() { s.groups[g.ID()] = hosted{g, g.Host()} }}
 	s.handedIn()
 }
+
+// Drop implements [broker.Shard].
+func (s *shard) Drop(g *broker.Group) { delete(s.groups, g.ID()) }
 
 // run is a worker: it goes on until the context is done, or until serve, which works for the log's
 // lane outside of the turn, fails. Ticks and what wakes the lane are for whichever worker is free.
@@ -164,7 +174,7 @@ func (s *shard) tickGroups() {
 	}
 	s.ticked = now
 	for _, g := range s.groups {
-		g.tick()
+		g.group.Tick()
 	}
 }
 
@@ -189,23 +199,16 @@ func (s *shard) deliver(done []replica.Completion) {
 }
 
 func (e *event) handle() {
-	switch {
-	case e.call != nil:
+	if e.call != nil {
 		e.call()
-	case e.group.host == nil: // It has gone meanwhile.
-		e.group.refuse(e.asked)
-	case e.message != nil:
-		e.group.host.Receive(e.message)
-	case e.asked != nil:
-		e.group.ask(e.asked)
-	case e.reply != nil:
-		e.group.answer(e.reply)
+	} else {
+		e.Handle()
 	}
 }
 
 func (s *shard) complete(done []replica.Completion) {
 	for _, c := range done {
-		if g := s.groups[c.Group]; g != nil {
+		if g, here := s.groups[c.Group]; here {
 			g.host.Complete(c)
 		}
 	}

@@ -36,12 +36,12 @@ func TestTwoWorkersKeepTheOrderOfEvents(t *testing.T) {
 	wait := startWorkers(ctx, s, make(chan time.Time), func() error { served.Add(1); return nil })
 	var seen []int // by turn
 	for i := range events {
-		require.NoError(t, s.do(ctx, func() { seen = append(seen, -1) }))
+		require.NoError(t, s.Do(ctx, func() { seen = append(seen, -1) }))
 		for !s.offer(event{call: func() { seen = append(seen, i) }}) {
 			t.Fatal("there is room")
 		}
 	}
-	require.NoError(t, s.do(ctx, func() {}))
+	require.NoError(t, s.Do(ctx, func() {}))
 	stop()
 	assert.Equal(t, make([]error, workers), wait())
 	require.Len(t, seen, 2*events)
@@ -62,7 +62,7 @@ func TestNoEventWaitsForAnother(t *testing.T) {
 	for range 8 {
 		clients.Go(func() {
 			for range 2000 {
-				assert.NoError(t, s.do(ctx, func() { handled++ }))
+				assert.NoError(t, s.Do(ctx, func() { handled++ }))
 			}
 		})
 	}
@@ -102,7 +102,7 @@ func TestEventsAndTicksGoOnWhileAWorkerWaitsForTheDisk(t *testing.T) {
 			<-waiting
 			if c.lane {
 				for range 100 {
-					require.NoError(t, s.do(ctx, func() {}))
+					require.NoError(t, s.Do(ctx, func() {}))
 					ticks <- time.Time{}
 				}
 			} else {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -90,7 +91,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 		}
 	}
 	for _, shard := range n.shards {
-		err := shard.do(ctx, func() {
+		err := shard.Do(ctx, func() {
 			for _, g := range shard.groups { //nolint:maporder // Sorted below.
 				s.Groups = append(s.Groups, g.status())
 			}
@@ -114,20 +115,20 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // ready says whether the metadata has a primary that can be reached.
 func (n *Node) ready(groups []GroupStatus) bool {
 	for _, g := range groups {
-		if g.Group == metadataGroup {
+		if g.Group == metadata.MetadataGroup {
 			return g.Status == vsr.StatusNormal.String() && n.mesh.Connected(g.Primary)
 		}
 	}
 	return false
 }
 
-func (g *group) status() GroupStatus {
+func (g hosted) status() GroupStatus {
 	standing, counters := g.host.Standing(), g.host.Counters()
 	s := GroupStatus{
-		Group: g.id, Status: standing.Status.String(), View: standing.View,
+		Group: g.group.ID(), Status: standing.Status.String(), View: standing.View,
 		LogView: standing.LogView, Primary: standing.Primary, Head: standing.Head,
 		CommitMin: standing.CommitMin, CommitMax: standing.CommitMax,
-		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: len(g.waiting),
+		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: g.group.Waiting(),
 		Wiped: standing.Wiped, Withheld: g.host.Refused(vsr.RefuseWiped),
 		Executed: counters.Executed, Discarded: g.host.Discarded(), Lacks: g.host.Lacks(),
 		Diverged: g.host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),

@@ -99,7 +99,7 @@ func (n *Node) checkpoint(ctx context.Context) {
 	for {
 		covered := true
 		for _, s := range n.shards {
-			err := s.do(ctx, func() {
+			err := s.Do(ctx, func() {
 				for _, g := range s.groups {
 					covered = g.host.Cover() && covered
 				}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/node/dev"
@@ -56,7 +57,7 @@ func newInside(t *testing.T, shutdown string) *inside {
 	require.NoError(t, err)
 	base := t.TempDir()
 	directory, file := filepath.Join(base, "data"), filepath.Join(base, "node.toml")
-	identity := node.Identity{Cluster: "processes", Replicas: 1}
+	identity := broker.Identity{Cluster: "processes", Replicas: 1}
 	require.NoError(t, node.Format(directory, identity))
 	text := layout{}.config(0, 1, directory, addresses)
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))

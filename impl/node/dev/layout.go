@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 )
 
@@ -91,7 +92,7 @@ func create(dir string, replicas int) (layout, error) {
 	for i := range replicas {
 		home := filepath.Join(dir, fmt.Sprint(i))
 		data := filepath.Join(home, "data")
-		err := node.Format(data, node.Identity{Cluster: clusterName, Replica: i, Replicas: replicas})
+		err := node.Format(data, broker.Identity{Cluster: clusterName, Replica: i, Replicas: replicas})
 		if err != nil {
 			return layout{}, err
 		}

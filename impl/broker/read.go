@@ -1,12 +1,10 @@
-package node
+package broker
 
 import (
 	"context"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
-	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -22,12 +20,17 @@ type reader struct {
 	last   wire.RequestNumber
 }
 
+// authorizer is a machine that knows users, as that of the metadata does.
+type authorizer interface {
+	QueryAs(user, code uint32, body []byte) ([]byte, protocol.Status)
+}
+
 // queryOf is how a group's machine is asked by a user. That the user may ask a partition is
 // known before.
 func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) (
 	[]byte, protocol.Status,
 ) {
-	if catalogue, ok := machine.(*metadata.Machine); ok {
+	if catalogue, ok := machine.(authorizer); ok {
 		return func(user, code uint32, body []byte) ([]byte, protocol.Status) {
 			switch protocol.Code(code) { //nolint:exhaustive // The others are users'.
 			case protocol.CodePing, codeMembers: // How far is it? Or a message of a process.
@@ -37,7 +40,7 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 		}
 	}
 	return func(_, code uint32, body []byte) ([]byte, protocol.Status) {
-		if p, ok := machine.(*partition.Machine); ok && protocol.Code(code) == codeSegmentsEnd {
+		if p, ok := machine.(retainer); ok && protocol.Code(code) == codeSegmentsEnd {
 			return segmentsEnd(p, body)
 		}
 		if q, ok := machine.(statemachine.Querier); ok {
@@ -52,7 +55,7 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 }
 
 // read answers a strict read of the group, now or when a round has ended.
-func (g *group) read(m *wire.Request) {
+func (g *Group) read(m *wire.Request) {
 	g.host.Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
 		if g.attendance != nil && protocol.Code(m.Code) == codeMembers {
 			g.attendance.note(m.Body, g.ticks)
@@ -64,13 +67,13 @@ func (g *group) read(m *wire.Request) {
 
 // readStrictly asks a group's primary. A read without an answer has no effect: it may be sent
 // again, whatever became of it.
-func (s *session) readStrictly(ctx context.Context, g *group, code protocol.Code, body []byte,
+func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code, body []byte,
 ) *wire.Reply {
 	if s.reader.client.IsZero() {
-		s.reader.client = drawClient()
+		s.reader.client = s.broker.drawClient()
 	}
 	s.reader.last++
-	reply := s.node.ask(ctx, g, &wire.Request{
+	reply := s.broker.ask(ctx, g, &wire.Request{
 		Client: s.reader.client, Number: s.reader.last, UserID: s.user, Code: uint32(code),
 		Operation: wire.OperationNonReplicated, Body: body,
 	})
@@ -81,7 +84,7 @@ func (s *session) readStrictly(ctx context.Context, g *group, code protocol.Code
 }
 
 // read answers a poll, or a question about an offset.
-func (s *session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
+func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
 	[]byte, error,
 ) {
 	t, status, err := s.locate(ctx, m.Operation, code, m.Body, strict)
@@ -99,7 +102,7 @@ func (s *session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 		reply := s.readStrictly(ctx, t.group, code, t.body)
 		answer, status = reply.Body, protocol.Status(reply.Status)
 	default:
-		err := t.group.shard.do(ctx, func() {
+		err := t.group.shard.Do(ctx, func() {
 			if t.group.host == nil {
 				status = protocol.StatusNotAccepted
 				return

@@ -1,8 +1,7 @@
-package node
+package broker
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -38,7 +37,7 @@ func TestWhoIsAbsent(t *testing.T) {
 	execute(two, protocol.OperationJoinGroup, group)
 	require.Len(t, m.MayBeMembers(), 2)
 
-	a := newAttendance(m, 400*time.Millisecond, 10*time.Millisecond)
+	a := newAttendance(m, 40)
 	spoken := []byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9}
 	absent := map[uint64][]wire.ClientID{}
 	for now := uint64(1); now <= 100; now++ {

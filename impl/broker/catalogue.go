@@ -1,9 +1,9 @@
-package node
+package broker
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
+	"io"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -19,10 +19,12 @@ import (
 // errBehind says that this replica may not know yet what others know.
 var errBehind = errors.New("this replica has not caught up")
 
-// catalogue is the metadata's machine as the rest of the process uses it. The machine is its
-// shard's goroutine's alone: others ask through do.
+// catalogue is the metadata's machine as the rest of the process uses it. The machine is
+// used in turns of its shard alone: others ask through do.
 type catalogue struct {
-	group   *group
+	clock   Clock
+	random  io.Reader
+	group   *Group
 	machine *metadata.Machine
 	// op is the last that was executed here: what was read at another one may be stale. more is
 	// closed and replaced with each.
@@ -43,13 +45,13 @@ const (
 	passwordsKept = 5 * time.Minute
 )
 
-func newCatalogue() *catalogue {
-	passwords, err := credentials.NewMemory(rand.Reader, passwordsMax, passwordsKept)
+func newCatalogue(around Surroundings) *catalogue {
+	passwords, err := credentials.NewMemory(around.Random, passwordsMax, passwordsKept)
 	if err != nil {
 		panic(err) // Documented never to happen.
 	}
 	return &catalogue{
-		passwords: passwords,
+		clock: around.Clock, random: around.Random, passwords: passwords,
 
 		machine: metadata.New(metadata.DefaultLimits()), changed: make(chan struct{}, 1),
 		more:    make(chan struct{}),
@@ -57,8 +59,8 @@ func newCatalogue() *catalogue {
 	}
 }
 
-// do runs f on the goroutine of the metadata's shard.
-func (c *catalogue) do(ctx context.Context, f func()) error { return c.group.shard.do(ctx, f) }
+// do runs f in a turn of the metadata's shard.
+func (c *catalogue) do(ctx context.Context, f func()) error { return c.group.shard.Do(ctx, f) }
 
 // executed notes that an op of the metadata was executed here.
 func (c *catalogue) executed(op wire.Op) {
@@ -86,9 +88,7 @@ func (c *catalogue) reach(ctx context.Context, op wire.Op) error {
 		if c.op.Load() >= uint64(op) {
 			return nil
 		}
-		select {
-		case <-more:
-		case <-ctx.Done():
+		if !c.clock.Wait(ctx, more, 0) {
 			return ctx.Err()
 		}
 	}
@@ -115,10 +115,8 @@ func (c *catalogue) admit(ctx context.Context, m *wire.Request) ([]byte, string,
 			return nil, "", ctx.Err()
 		}
 	}
-	return admission.Body(rand.Reader)
+	return admission.Body(c.random)
 }
-
-func tokenReply(body []byte, token string) []byte { return metadata.TokenReply(body, token) }
 
 // query asks the machine as a user.
 func (c *catalogue) query(ctx context.Context, user uint32, code protocol.Code, body []byte) (

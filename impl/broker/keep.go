@@ -1,24 +1,31 @@
-package node
+package broker
 
 import (
 	"context"
 	"encoding/binary"
 	"sync/atomic"
-	"time"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
+// retainer is what is asked of a [partition.Machine] beside its log.
+type retainer interface {
+	Stats() partition.Stats
+	Generation() uint64
+	WouldTruncate(below uint64) bool
+	WouldRetain(now, age, bytes uint64, holdBack bool) bool
+	EndOfOldest(segments uint32) uint64
+}
+
 // keeping is what drops messages of a partition: its primary proposes ops for what the metadata
 // has decided, and for what is too old or too much. Each says the same however often it is
-// executed, so that a proposal that is lost, or made twice, does no harm. All but figures are the
-// shard's goroutine's alone; machine is nil for the metadata.
+// executed, so that a proposal that is lost, or made twice, does no harm. All but figures are used
+// in turns of the shard alone; machine is nil for the metadata.
 type keeping struct {
-	machine *partition.Machine
+	machine retainer
 	// as is how the metadata describes the partition now.
 	as metadata.Group
 	// every is how many ticks lie between two looks; soon says that the next one comes now.
@@ -30,15 +37,17 @@ type keeping struct {
 // figures are what the partition has here, for those who describe topics.
 type figures struct{ segments, current, bytes, messages atomic.Uint64 }
 
-// executed notes what an op has made of the partition.
-func (k *keeping) executed(h *wire.PrepareHeader, _ []clienttable.Answer) {
+// executed has the next look come soon after an op of the cluster's own: there may be more.
+func (k *keeping) executed(h *wire.PrepareHeader) {
 	own := h.Client.IsZero() && h.Operation != wire.OperationBatch
-	k.soon = k.soon || own // There may be more of that.
-	k.note()
+	k.soon = k.soon || own
 }
 
 // note takes the figures of the partition as it is.
 func (k *keeping) note() {
+	if k.machine == nil {
+		return
+	}
 	s := k.machine.Stats()
 	k.figures.segments.Store(uint64(s.Segments))
 	k.figures.current.Store(max(s.Next, 1) - 1)
@@ -47,8 +56,8 @@ func (k *keeping) note() {
 }
 
 // figures implements [metadata.Figures], with what this process has executed.
-func (n *Node) figures(id wire.GroupID) metadata.PartitionFigures {
-	g := n.group(id)
+func (b *Broker) figures(id wire.GroupID) metadata.PartitionFigures {
+	g := b.Group(id)
 	if g == nil {
 		return metadata.PartitionFigures{}
 	}
@@ -59,27 +68,19 @@ func (n *Node) figures(id wire.GroupID) metadata.PartitionFigures {
 	}
 }
 
-func (n *Node) keepTicks() uint64 {
-	return max(uint64(n.config.Run.Retention/n.config.Run.Tick), 1)
-}
-
 // keepAs says how the metadata describes a partition now.
-func (n *Node) keepAs(ctx context.Context, as metadata.Group) error {
-	g := n.group(as.ID)
-	if g == nil {
-		return nil
-	}
-	_ = g.shard.do(ctx, func() { // If the context ends so does everything.
+func (b *Broker) keepAs(ctx context.Context, as metadata.Group) {
+	g := b.Group(as.ID)
+	_ = g.shard.Do(ctx, func() { // If the context ends so does everything.
 		g.keeping.as, g.keeping.soon = as, true
 	})
-	return nil
 }
 
 // keep proposes what is due when it is time to look, if this replica is the primary and has
 // executed all that it knows of.
-func (g *group) keep() {
+func (g *Group) keep() {
 	k := &g.keeping
-	k.soon = k.soon || (g.ticks+uint64(g.id))%max(k.every, 1) == 0
+	k.soon = k.soon || (g.ticks+uint64(g.id))%k.every == 0
 	if k.machine == nil || !k.soon {
 		return
 	}
@@ -91,7 +92,7 @@ func (g *group) keep() {
 	if !standing.Leads {
 		return
 	}
-	operation, body := k.due(uint64(time.Now().UnixMicro()))
+	operation, body := k.due(g.broker.around.Clock.Now())
 	if operation != 0 {
 		g.host.Request(&wire.Request{Operation: operation, Body: body})
 	}
@@ -128,7 +129,7 @@ const codeSegmentsEnd protocol.Code = 0x4000_0100
 // cannot be read, or is not there, is refused by that log.
 //
 // Errors: the partition does not answer in time.
-func (s *session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
+func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	var ask protocol.DeleteSegments
 	if protocol.Decode(body, &ask) != nil {
 		return metadata.WithOffset(body, 0), nil
@@ -143,7 +144,7 @@ func (s *session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	if status != protocol.StatusOK {
 		return metadata.WithOffset(body, 0), nil
 	}
-	g := s.node.group(where.ID)
+	g := s.broker.Group(where.ID)
 	if g == nil {
 		return nil, errBehind
 	}
@@ -156,7 +157,7 @@ func (s *session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 }
 
 // segmentsEnd answers [codeSegmentsEnd].
-func segmentsEnd(m *partition.Machine, body []byte) ([]byte, protocol.Status) {
+func segmentsEnd(m retainer, body []byte) ([]byte, protocol.Status) {
 	if len(body) != 4 {
 		return nil, protocol.StatusInvalidFormat
 	}

@@ -1,4 +1,4 @@
-package node
+package broker
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 const resync = math.MaxUint32
 
 // syncGroup answers which partitions the client may read as a member.
-func (s *session) syncGroup(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
+func (s *Session) syncGroup(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
 	var who protocol.GroupRef
 	if protocol.Decode(m.Body, &who) != nil {
 		return s.refuse(m, protocol.StatusInvalidFormat), nil
@@ -35,10 +35,10 @@ func (s *session) syncGroup(ctx context.Context, m *wire.Request, strict bool) (
 }
 
 // share is the client's part of a group, as this process knows it.
-func (s *session) share(ctx context.Context, who protocol.GroupRef) (
+func (s *Session) share(ctx context.Context, who protocol.GroupRef) (
 	share protocol.Assignment, status protocol.Status,
 ) {
-	c := s.node.catalogue
+	c := s.broker.catalogue
 	if c.reach(ctx, s.seen) != nil {
 		return share, protocol.StatusNotAccepted
 	}
@@ -50,7 +50,7 @@ func (s *session) share(ctx context.Context, who protocol.GroupRef) (
 
 // mayRead is the partition that a poll of a group's member is about: the one that it names, if
 // that is its own, else its next one; or [resync].
-func (s *session) mayRead(ctx context.Context, r *route, who protocol.GroupRef,
+func (s *Session) mayRead(ctx context.Context, r *route, who protocol.GroupRef,
 	asked protocol.Selector,
 ) (uint32, protocol.Status) {
 	share, known := r.shares[who.Group]

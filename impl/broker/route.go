@@ -1,9 +1,9 @@
-package node
+package broker
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/binary"
+	"io"
 
 	"github.com/zeebo/xxh3"
 
@@ -26,8 +26,8 @@ type route struct {
 }
 
 // find returns the route to a topic.
-func (s *session) find(ctx context.Context, ref protocol.TopicRef) (*route, error) {
-	c := s.node.catalogue
+func (s *Session) find(ctx context.Context, ref protocol.TopicRef) (*route, error) {
+	c := s.broker.catalogue
 	if err := c.reach(ctx, s.seen); err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (r *route) partition(p uint32) (metadata.Group, protocol.Status) {
 }
 
 // choose picks the partition of a batch.
-func (s *session) choose(r *route, to protocol.Partitioning) uint32 {
+func (s *Session) choose(r *route, to protocol.Partitioning) uint32 {
 	count := uint64(max(len(r.groups), 1))
 	switch to.Kind {
 	case protocol.ToPartition:
@@ -90,7 +90,7 @@ func (s *session) choose(r *route, to protocol.Partitioning) uint32 {
 
 // consumer gives a group of consumers, which may be named, the id that its offsets are stored
 // under.
-func (s *session) consumer(ctx context.Context, r *route, ref protocol.TopicRef,
+func (s *Session) consumer(ctx context.Context, r *route, ref protocol.TopicRef,
 	who *protocol.Consumer,
 ) (protocol.Status, error) {
 	if id, known := r.consumerGroups[who.ID]; known {
@@ -102,8 +102,8 @@ func (s *session) consumer(ctx context.Context, r *route, ref protocol.TopicRef,
 	}
 	var id uint32
 	var status protocol.Status
-	err := s.node.catalogue.do(ctx, func() {
-		id, status = s.node.catalogue.machine.FindGroup(protocol.GroupRef{
+	err := s.broker.catalogue.do(ctx, func() {
+		id, status = s.broker.catalogue.machine.FindGroup(protocol.GroupRef{
 			Stream: ref.Stream, Topic: ref.Topic, Group: who.ID,
 		})
 	})
@@ -122,7 +122,7 @@ func (s *session) consumer(ctx context.Context, r *route, ref protocol.TopicRef,
 // target is where a request about a partition goes: to a group, with a body that names the
 // consumer as it is stored. Without a group it is a member's poll of what is not its own.
 type target struct {
-	group *group
+	group *Group
 	body  []byte
 }
 
@@ -191,7 +191,7 @@ func readAbout(operation wire.Operation, code protocol.Code, body []byte) (about
 // says how far the catalogue has come.
 //
 // Errors: the catalogue does not answer in time.
-func (s *session) locate(ctx context.Context, operation wire.Operation, code protocol.Code,
+func (s *Session) locate(ctx context.Context, operation wire.Operation, code protocol.Code,
 	body []byte, strict bool,
 ) (target, protocol.Status, error) {
 	t, status, err := s.locateHere(ctx, operation, code, body)
@@ -206,7 +206,7 @@ func (s *session) locate(ctx context.Context, operation wire.Operation, code pro
 }
 
 // locateHere is locate by what this process knows of the catalogue.
-func (s *session) locateHere(ctx context.Context, operation wire.Operation, code protocol.Code,
+func (s *Session) locateHere(ctx context.Context, operation wire.Operation, code protocol.Code,
 	body []byte,
 ) (target, protocol.Status, error) {
 	a, ok := readAbout(operation, code, body)
@@ -244,7 +244,7 @@ func (s *session) locateHere(ctx context.Context, operation wire.Operation, code
 		}
 		body = protocol.MustAppend(nil, a.body)
 	}
-	t := target{group: s.node.group(where.ID), body: body}
+	t := target{group: s.broker.Group(where.ID), body: body}
 	if t.group == nil {
 		return t, protocol.StatusNotAccepted, nil // It is being started.
 	}
@@ -255,12 +255,12 @@ func (s *session) locateHere(ctx context.Context, operation wire.Operation, code
 // sends again on its behalf once (R18), although the client's protocol has no such numbers.
 type writer struct {
 	client  wire.ClientID
-	session wire.SessionNumber
+	session wire.SessionNumber // 0 until its Register is answered
 	last    wire.RequestNumber
 }
 
 // partition puts an operation into the log of a partition.
-func (s *session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
+func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
 	t, status, err := s.locate(ctx, m.Operation, 0, m.Body, true)
 	if err != nil {
 		status = protocol.StatusNotAccepted
@@ -275,31 +275,33 @@ func (s *session) partition(ctx context.Context, m *wire.Request) ([]byte, error
 }
 
 // write executes an operation once in a partition's group.
-func (s *session) write(ctx context.Context, g *group, operation wire.Operation, body []byte,
+func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation, body []byte,
 ) *wire.Reply {
 	w := s.writers[g.id]
 	if w == nil {
-		w = &writer{client: drawClient()}
-		reply := s.node.ask(ctx, g, &wire.Request{
+		w = &writer{client: s.broker.drawClient()}
+		s.writers[g.id] = w
+	}
+	if w.session == 0 { // A Register that had no answer in time is asked again, not another one.
+		reply := s.broker.ask(ctx, g, &wire.Request{
 			Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
 		})
 		session, _, _, ok := replica.ParseSessionBody(reply.Body)
 		if reply.Status != 0 || !ok { // The request itself has not gone anywhere.
-			refused := g.notAccepted(&wire.Request{Operation: operation})
+			refused := g.refusal(&wire.Request{Operation: operation}, protocol.StatusNotAccepted)
 			if reply.Status == replica.StatusDiskFull {
 				refused.Status = reply.Status
 			}
 			return refused
 		}
 		w.session = session
-		s.writers[g.id] = w
 	}
 	request := &wire.Request{
 		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
 		UserID: s.user, Body: body,
 	}
 	request.RequestChecksum = wire.ChecksumOf(body)
-	reply := s.node.ask(ctx, g, request)
+	reply := s.broker.ask(ctx, g, request)
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
 	case protocol.StatusOK:
 		w.last++
@@ -317,17 +319,17 @@ func (s *session) write(ctx context.Context, g *group, operation wire.Operation,
 }
 
 // drawClient draws the name of a client.
-func drawClient() wire.ClientID {
-	var b [16]byte
-	_, _ = rand.Read(b[:]) // It never fails; the program ends if it does.
+func (b *Broker) drawClient() wire.ClientID {
+	var name [clientBytes]byte
+	_, _ = io.ReadFull(b.around.Random, name[:]) // It never fails.
 	return wire.ClientID{
-		Lo: binary.LittleEndian.Uint64(b[:]) | 1, Hi: binary.LittleEndian.Uint64(b[8:]),
+		Lo: binary.LittleEndian.Uint64(name[:]) | 1, Hi: binary.LittleEndian.Uint64(name[8:]),
 	}
 }
 
 // advance stores how far a consumer has read that wants this done for it. If it cannot be done
 // now, the consumer reads some messages again.
-func (s *session) advance(ctx context.Context, t target, answer []byte) {
+func (s *Session) advance(ctx context.Context, t target, answer []byte) {
 	var ask protocol.Poll
 	if protocol.Decode(t.body, &ask) != nil || !ask.AutoCommit {
 		return
@@ -344,6 +346,6 @@ func (s *session) advance(ctx context.Context, t target, answer []byte) {
 	})
 	reply := s.write(ctx, t.group, partition.OperationAdvanceOffset, body)
 	if reply.Status != 0 {
-		s.node.log.Debug("offset not stored", "group", t.group.id, "status", reply.Status)
+		s.broker.config.Log.Debug("offset not stored", "group", t.group.id, "status", reply.Status)
 	}
 }

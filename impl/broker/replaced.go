@@ -1,4 +1,4 @@
-package node
+package broker
 
 import (
 	"errors"
@@ -27,7 +27,7 @@ const rejoinPause = 50 * time.Millisecond
 // loss: what is numbered above all groups, once that log is executed, came later. Groups never
 // get a number twice.
 //
-// Mutants node_replaced_is_fresh, node_replaced_back_too_early.
+// Mutants broker_replaced_is_fresh, broker_replaced_back_too_early.
 type replaced struct {
 	// upTo is the last group that may have had a log here: 0 none, foreignToAll not known yet.
 	upTo wire.GroupID
@@ -66,17 +66,19 @@ func groupsBefore(groups []superblock.GroupState) wire.GroupID {
 
 // rejoin notes, once the metadata is back, which groups there may have been: durably, before a
 // later one counts as new. last is the last group of the metadata as it is executed here.
-func (n *Node) rejoin(last wire.GroupID) error {
-	state := n.identity().state()
+func (b *Broker) rejoin(last wire.GroupID) error {
+	state := Identity{
+		Cluster: b.config.Cluster, Replica: int(b.config.Replica), Replicas: len(b.config.Addresses),
+	}.State()
 	state.CommitMax = wire.Op(last)
-	err := n.storage.Identify(state)
+	err := b.storage.Identify(state)
 	switch {
 	case errors.Is(err, storage.ErrFull) && !errors.Is(err, superblock.ErrPoisoned):
 		return nil // It is tried again.
 	case err != nil:
-		return fmt.Errorf("data directory %s: %w", n.config.DataDir, err)
+		return fmt.Errorf("note that the metadata is back: %w", err)
 	}
-	n.replaced.upTo = last
-	n.log.Info("the metadata is back on a replaced disk", "groups", last)
+	b.replaced.upTo = last
+	b.config.Log.Info("the metadata is back on a replaced disk", "groups", last)
 	return nil
 }

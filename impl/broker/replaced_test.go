@@ -1,4 +1,4 @@
-package node
+package broker
 
 import (
 	"testing"
@@ -16,15 +16,15 @@ func TestGroupsThatAreNewToADirectory(t *testing.T) {
 	id := Identity{Cluster: "c", Replicas: 3}
 	instead := id
 	instead.Replaces = true
-	back := id.state()
+	back := id.State()
 	back.CommitMax = 7
 	for name, tc := range map[string]struct {
 		state superblock.GroupState
 		fresh map[wire.GroupID]bool
 	}{
-		"all are, in that of a new cluster": {id.state(), map[wire.GroupID]bool{0: true, 1: true}},
+		"all are, in that of a new cluster": {id.State(), map[wire.GroupID]bool{0: true, 1: true}},
 		"none is, before the metadata is back": {
-			instead.state(), map[wire.GroupID]bool{0: false, 1: false, 1 << 40: false},
+			instead.State(), map[wire.GroupID]bool{0: false, 1: false, 1 << 40: false},
 		},
 		"those created later are, when it is": {
 			back, map[wire.GroupID]bool{0: false, 1: false, 7: false, 8: true},

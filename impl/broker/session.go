@@ -1,24 +1,22 @@
-package node
+package broker
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // errEnded ends a connection whose client has been told why.
 var errEnded = errors.New("the session has ended")
 
-// session is one client's connection: who it is, and what it has open.
-type session struct {
-	node   *Node
-	remote net.Addr
+// Session is one client's connection: who it is, and what it has open. Use it from one goroutine
+// at a time.
+type Session struct {
+	broker *Broker
+	remote string
 
 	// client, user and number are those of the login; number is 0 before it.
 	client wire.ClientID
@@ -34,10 +32,13 @@ type session struct {
 	roundRobin uint32
 }
 
-var _ transport.Session = (*session)(nil)
+// Open begins the session of a connection; remote is its address, for the log.
+func (b *Broker) Open(remote string) *Session { return &Session{broker: b, remote: remote} }
 
-// Serve answers one request.
-func (s *session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
+// Serve answers one frame with one, within Config.Deadline.
+//
+// Errors: the connection is to be closed, after the frame if there is one.
+func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	message, err := wire.Decode(frame)
 	if err != nil {
 		return nil, fmt.Errorf("request refused: %w", err)
@@ -46,7 +47,7 @@ func (s *session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	if !ok {
 		return nil, fmt.Errorf("request refused: a %s, expected a request", message.Command())
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Duration(s.node.config.Clients.Deadline))
+	ctx, cancel := s.broker.around.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	defer cancel()
 	switch {
 	case request.Operation == wire.OperationRegister:
@@ -63,8 +64,9 @@ func (s *session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	return s.evict(request.Client, wire.EvictedInvalidOperation)
 }
 
-// Refuse answers a frame of which only the header was taken.
-func (s *session) Refuse(header []byte, why transport.Refusal) []byte {
+// Refuse answers a frame of which only the header was taken, as it is too large or as there is no
+// room for it now; nil if the header is not that of a request.
+func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 	bare := append([]byte(nil), header...)
 	bare[48], bare[49], bare[50], bare[51] = 0, 1, 0, 0 // A header alone.
 	clear(bare[:32])
@@ -73,7 +75,7 @@ func (s *session) Refuse(header []byte, why transport.Refusal) []byte {
 	if err != nil || !ok {
 		return nil
 	}
-	if why == transport.RefusedSize {
+	if tooLarge {
 		return wire.AppendEviction(nil, &wire.Eviction{
 			Client: request.Client, Reason: wire.EvictedInvalidBodySize,
 		})
@@ -83,33 +85,33 @@ func (s *session) Refuse(header []byte, why transport.Refusal) []byte {
 
 // Close says that the client is not connected any more. All else that a connection holds, it holds
 // alone, and the log forgets clients by itself.
-func (s *session) Close() {
+func (s *Session) Close() {
 	if s.number != 0 {
-		s.node.connected.add(s.client, -1)
+		s.broker.connected.add(s.client, -1)
 	}
 }
 
 // answer is the reply to a request that entered no log.
-func (s *session) answer(m *wire.Request, status protocol.Status, body []byte) []byte {
+func (s *Session) answer(m *wire.Request, status protocol.Status, body []byte) []byte {
 	return wire.AppendClientReply(nil, &wire.Reply{
-		Replica: s.node.replica, Client: m.Client, Number: m.Number, Operation: m.Operation,
+		Replica: s.broker.config.Replica, Client: m.Client, Number: m.Number, Operation: m.Operation,
 		RequestChecksum: m.RequestChecksum, Status: uint32(status), Body: body,
 	})
 }
 
-func (s *session) refuse(m *wire.Request, status protocol.Status) []byte {
+func (s *Session) refuse(m *wire.Request, status protocol.Status) []byte {
 	return s.answer(m, status, nil)
 }
 
 // evict ends the connection with a reason.
-func (s *session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, error) {
+func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, error) {
 	return wire.AppendEviction(nil, &wire.Eviction{Client: client, Reason: why}),
 		fmt.Errorf("%w: %s", errEnded, why)
 }
 
 // metadata puts an operation into the log of the metadata, in the client's own session.
-func (s *session) metadata(ctx context.Context, m *wire.Request) ([]byte, error) {
-	n := s.node
+func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error) {
+	b := s.broker
 	admitted := *m
 	admitted.UserID = s.user
 	token := ""
@@ -120,13 +122,13 @@ func (s *session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 		}
 		admitted.Body = body
 	} else if m.Operation != wire.OperationLogout {
-		body, made, err := n.catalogue.admit(ctx, m)
+		body, made, err := b.catalogue.admit(ctx, m)
 		if err != nil {
 			return s.refuse(m, protocol.StatusNotAccepted), nil
 		}
 		admitted.Body, token = body, made
 	}
-	reply := n.ask(ctx, n.catalogue.group, &admitted)
+	reply := b.ask(ctx, b.catalogue.group, &admitted)
 	s.seen = max(s.seen, reply.Op)
 	if m.Operation == protocol.OperationCreateToken && reply.Status == 0 {
 		reply = withToken(reply, token)

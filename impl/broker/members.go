@@ -1,11 +1,12 @@
-package node
+package broker
 
 import (
 	"context"
 	"encoding/binary"
+	"maps"
 	"math"
+	"slices"
 	"sync"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -44,66 +45,53 @@ func (c *connected) add(client wire.ClientID, n int) {
 	}
 }
 
-// members lists those of a set.
+// members lists those of a set, in order.
 func (c *connected) members(of map[wire.ClientID]struct{}) []wire.ClientID {
+	all := slices.SortedFunc(maps.Keys(of), compareClients)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var found []wire.ClientID
-	for client := range of {
-		if c.clients[client] > 0 {
-			found = append(found, client)
-		}
-	}
-	return found
+	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return c.clients[client] == 0 })
 }
 
-// vouch speaks for the members that are connected here, until the context is done.
-func (n *Node) vouch(ctx context.Context) error {
-	every := time.Duration(n.config.Clients.MemberAbsence) / vouchesPerAbsence
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
-	reader := reader{client: drawClient()}
+// vouch speaks for the members that are connected here, until the context is done. What has no
+// answer in a round is not said again: the next one is near.
+func (b *Broker) vouch(ctx context.Context) error {
+	as := reader{client: b.drawClient()}
 	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
 		var here []wire.ClientID
-		err := n.catalogue.do(ctx, func() {
-			here = n.connected.members(n.catalogue.machine.MayBeMembers())
+		err := b.catalogue.do(ctx, func() {
+			here = b.connected.members(b.catalogue.machine.MayBeMembers())
 		})
 		if err != nil {
 			return nil
 		}
-		for len(here) > 0 {
-			some := here[:min(len(here), membersPerVouch)]
-			here = here[len(some):]
-			n.tellMembers(ctx, &reader, some, every)
+		round, end := b.around.Clock.WithTimeout(ctx, b.config.MemberAbsence/vouchesPerAbsence)
+		for some := range slices.Chunk(here, membersPerVouch) {
+			b.tellMembers(round, &as, some)
+		}
+		b.around.Clock.Wait(round, nil, 0)
+		if end(); ctx.Err() != nil {
+			return nil
 		}
 	}
 }
 
-// tellMembers speaks for some members, once: the next time is near.
-func (n *Node) tellMembers(
-	ctx context.Context, as *reader, members []wire.ClientID, limit time.Duration,
-) {
+// tellMembers speaks for some members.
+func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.ClientID) {
 	body := make([]byte, 0, len(members)*clientBytes)
 	for _, m := range members {
 		body = binary.LittleEndian.AppendUint64(body, m.Lo)
 		body = binary.LittleEndian.AppendUint64(body, m.Hi)
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
 	as.last++
-	n.ask(ctx, n.catalogue.group, &wire.Request{
+	b.ask(ctx, b.catalogue.group, &wire.Request{
 		Client: as.client, Number: as.last, Code: uint32(codeMembers),
 		Operation: wire.OperationNonReplicated, Body: body,
 	})
 }
 
-// attendance is what the primary of the metadata knows of the members. It is its shard's
-// goroutine's alone.
+// attendance is what the primary of the metadata knows of the members. It is used in turns of its
+// shard alone.
 type attendance struct {
 	machine *metadata.Machine
 	// absence is how many ticks a member may be absent; looks are so far apart.
@@ -112,15 +100,15 @@ type attendance struct {
 	heard map[wire.ClientID]uint64
 }
 
-func newAttendance(machine *metadata.Machine, absence, tick time.Duration) *attendance {
-	ticks := max(uint64(absence/tick), vouchesPerAbsence)
+func newAttendance(machine *metadata.Machine, absence uint64) *attendance {
+	ticks := max(absence, vouchesPerAbsence)
 	return &attendance{
 		machine: machine, absence: ticks, every: ticks / vouchesPerAbsence,
 		heard: make(map[wire.ClientID]uint64),
 	}
 }
 
-// note takes a message of [Node.vouch]. A part at the end that is no client is passed over.
+// note takes a message of [Broker.vouch]. A part at the end that is no client is passed over.
 func (a *attendance) note(body []byte, now uint64) {
 	for ; len(body) >= clientBytes; body = body[clientBytes:] {
 		client := wire.ClientID{
@@ -141,12 +129,11 @@ func (a *attendance) absent(leads bool, now uint64) (gone []wire.ClientID) {
 		return nil
 	}
 	members := a.machine.MayBeMembers()
-	for client := range a.heard {
-		if _, still := members[client]; !still {
-			delete(a.heard, client)
-		}
-	}
-	for client := range members { //nolint:maporder // Each by itself.
+	maps.DeleteFunc(a.heard, func(client wire.ClientID, _ uint64) bool {
+		_, still := members[client]
+		return !still
+	})
+	for _, client := range slices.SortedFunc(maps.Keys(members), compareClients) {
 		heard, known := a.heard[client]
 		switch {
 		case !known:
@@ -160,8 +147,8 @@ func (a *attendance) absent(leads bool, now uint64) (gone []wire.ClientID) {
 }
 
 // endAbsent ends the sessions of absent members.
-func (g *group) endAbsent() {
-	if g.attendance == nil {
+func (g *Group) endAbsent() {
+	if a := g.attendance; a == nil || len(a.heard)+len(a.machine.MayBeMembers()) == 0 {
 		return
 	}
 	for _, client := range g.attendance.absent(g.host.Standing().Leads, g.ticks) {

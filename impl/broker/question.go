@@ -1,8 +1,7 @@
-package node
+package broker
 
 import (
 	"context"
-	"net"
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -11,7 +10,7 @@ import (
 )
 
 // question answers what does not enter a log.
-func (s *session) question(ctx context.Context, m *wire.Request) ([]byte, error) {
+func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error) {
 	code := protocol.Code(m.Code).Query()
 	if code == protocol.CodePing {
 		return s.answer(m, protocol.StatusOK, nil), nil
@@ -44,10 +43,10 @@ func (s *session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 
 // describe answers a question about the catalogue: a strict one at its primary, another from
 // what this replica has executed, which is at least what the client was told has happened.
-func (s *session) describe(ctx context.Context, code protocol.Code, body []byte, strict bool) (
+func (s *Session) describe(ctx context.Context, code protocol.Code, body []byte, strict bool) (
 	[]byte, protocol.Status,
 ) {
-	c := s.node.catalogue
+	c := s.broker.catalogue
 	if strict {
 		reply := s.readStrictly(ctx, c.group, code, body)
 		s.seen = max(s.seen, reply.Op)
@@ -64,24 +63,23 @@ func (s *session) describe(ctx context.Context, code protocol.Code, body []byte,
 }
 
 // roster says which processes there are, and which one is the primary of the metadata.
-func (s *session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
-	n := s.node
-	standing, err := n.standing(ctx, n.catalogue.group)
+func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
+	b := s.broker
+	standing, err := b.standing(ctx, b.catalogue.group)
 	if err != nil {
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	}
-	roster := protocol.Roster{Name: n.config.Cluster.Name}
-	for i, r := range n.config.Replicas {
-		host, port := splitAddress(r.Client)
+	roster := protocol.Roster{Name: b.config.Cluster}
+	for i, at := range b.config.Addresses {
 		member := protocol.Member{
-			Name: "replica-" + strconv.Itoa(i), Address: host, TCP: port,
+			Name: "replica-" + strconv.Itoa(i), Address: at.Host, TCP: at.Port,
 			Role: protocol.RoleBackup, Health: protocol.Healthy,
 		}
 		id := wire.ReplicaID(i)
-		if standing.Primary == id && n.serves(standing) {
+		if standing.Primary == id && b.serves(standing) {
 			member.Role = protocol.RolePrimary
 		}
-		if !n.mesh.Connected(id) {
+		if !b.around.Network.Connected(id) {
 			member.Health = protocol.Unreachable
 		}
 		roster.Members = append(roster.Members, member)
@@ -91,7 +89,7 @@ func (s *session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 
 // findPrimary says where the primary of a partition is. It is a hint: each process hands on
 // what is another one's.
-func (s *session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, error) {
+func (s *Session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, error) {
 	var ask protocol.FindPrimary
 	if protocol.Decode(m.Body, &ask) != nil {
 		return s.refuse(m, protocol.StatusInvalidFormat), nil
@@ -105,15 +103,15 @@ func (s *session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, err
 		return s.refuse(m, status), nil
 	}
 	var found protocol.PrimaryFound
-	if g := s.node.group(where.ID); g != nil {
-		standing, err := s.node.standing(ctx, g)
+	if g := s.broker.Group(where.ID); g != nil {
+		standing, err := s.broker.standing(ctx, g)
 		if err != nil {
 			return s.refuse(m, protocol.StatusNotAccepted), nil
 		}
 		found.View = standing.View
-		if s.node.serves(standing) {
-			address := s.node.config.Replicas[standing.Primary].Client
-			found.Address, found.TCP = splitAddress(address)
+		if s.broker.serves(standing) {
+			at := s.broker.config.Addresses[standing.Primary]
+			found.Address, found.TCP = at.Host, at.Port
 		}
 	}
 	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &found)), nil
@@ -122,14 +120,14 @@ func (s *session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, err
 // serves says whether the primary of a group can be expected to answer: it can be reached from
 // here, and where that is this process, it reaches enough others. One that is cut off goes on to
 // be the primary of its view for itself, and would send its clients to itself for ever.
-func (n *Node) serves(at vsr.Standing) bool {
-	return at.Status == vsr.StatusNormal && n.mesh.Connected(at.Primary) &&
-		(at.Primary != n.replica || inTouch(n.mesh, len(n.config.Replicas)))
+func (b *Broker) serves(at vsr.Standing) bool {
+	return at.Status == vsr.StatusNormal && b.around.Network.Connected(at.Primary) &&
+		(at.Primary != b.config.Replica || b.inTouch())
 }
 
 // standing asks a group's shard where its replica stands.
-func (n *Node) standing(ctx context.Context, g *group) (standing vsr.Standing, err error) {
-	err = g.shard.do(ctx, func() {
+func (b *Broker) standing(ctx context.Context, g *Group) (standing vsr.Standing, err error) {
+	err = g.shard.Do(ctx, func() {
 		if g.host != nil {
 			standing = g.host.Standing()
 		}
@@ -137,14 +135,26 @@ func (n *Node) standing(ctx context.Context, g *group) (standing vsr.Standing, e
 	return standing, err
 }
 
-func splitAddress(address string) (string, uint16) {
-	host, text, err := net.SplitHostPort(address)
-	if err != nil {
-		return address, 0
+// stats answers what this process says of itself, with the figures that it has of the partitions:
+// what it has executed.
+func (s *Session) stats(ctx context.Context, m *wire.Request) ([]byte, error) {
+	if len(m.Body) > 0 {
+		return s.refuse(m, protocol.StatusInvalidFormat), nil
 	}
-	port, err := strconv.ParseUint(text, 10, 16)
-	if err != nil {
-		return host, 0
+	c, stats := s.broker.catalogue, protocol.Stats{Version: Version}
+	if describe := s.broker.config.Describe; describe != nil {
+		describe(&stats)
 	}
-	return host, uint16(port)
+	status := protocol.StatusNotAccepted
+	err := c.reach(ctx, s.seen)
+	if err == nil {
+		err = c.do(ctx, func() { status = c.machine.Describe(s.user, &stats) })
+	}
+	switch {
+	case err != nil:
+		return s.refuse(m, protocol.StatusNotAccepted), nil
+	case status != protocol.StatusOK:
+		return s.refuse(m, status), nil
+	}
+	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &stats)), nil
 }

@@ -1,4 +1,4 @@
-package node
+package broker
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -20,8 +21,8 @@ const protocolMin = protocol.ProtocolVersion
 
 // login checks who the client is, by what this replica has executed, and binds a session at
 // the primary of the metadata, wherever that is.
-func (s *session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
-	n := s.node
+func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
+	b := s.broker
 	given, err := protocol.DecodeLogin(m.Body)
 	if err != nil {
 		return s.evict(m.Client, wire.EvictedMalformedLogin)
@@ -35,17 +36,17 @@ func (s *session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if s.number != 0 && m.Client != s.client {
 		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
 	}
-	user, why, err := n.catalogue.authenticate(ctx, given)
+	user, why, err := b.catalogue.authenticate(ctx, given)
 	switch {
 	case err != nil:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	case why != 0:
-		n.log.Info("login refused", "address", s.remote.String(), "reason", why.String())
+		b.config.Log.Info("login refused", "address", s.remote, "reason", why.String())
 		return s.evict(m.Client, why)
 	}
 	register := *m
 	register.UserID, register.Body = user, nil // The log has no passwords.
-	reply := n.ask(ctx, n.catalogue.group, &register)
+	reply := b.ask(ctx, b.catalogue.group, &register)
 	if reply.Status != 0 {
 		return wire.AppendClientReply(nil, reply), nil
 	}
@@ -54,7 +55,7 @@ func (s *session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return s.evict(m.Client, wire.EvictedSessionError)
 	}
 	if s.number == 0 {
-		n.connected.add(m.Client, 1)
+		b.connected.add(m.Client, 1)
 	}
 	s.client, s.user, s.number, s.seen = m.Client, user, number, wire.Op(number)
 	s.writers = make(map[wire.GroupID]*writer)
@@ -111,7 +112,7 @@ func (c *catalogue) authenticate(ctx context.Context, given protocol.Credentials
 //
 // Errors: the context ends.
 func (c *catalogue) verify(ctx context.Context, hash, password string) (bool, error) {
-	now := time.Now()
+	now := time.UnixMicro(int64(c.clock.Now()))
 	if c.passwords.Knows(hash, password, now) {
 		return true, nil
 	}
@@ -131,7 +132,7 @@ func (c *catalogue) authenticateToken(ctx context.Context, token string) (
 	var status protocol.Status
 	var current bool
 	err = c.do(ctx, func() {
-		user, status = c.machine.TokenLogin(digest, uint64(time.Now().UnixMicro()))
+		user, status = c.machine.TokenLogin(digest, c.clock.Now())
 		current = c.current()
 	})
 	switch {
@@ -150,6 +151,40 @@ func (c *catalogue) authenticateToken(ctx context.Context, token string) (
 // withToken is a reply with the secret that this process has made; the log does not have it.
 func withToken(reply *wire.Reply, token string) *wire.Reply {
 	told := *reply
-	told.Body = tokenReply(reply.Body, token)
+	told.Body = metadata.TokenReply(reply.Body, token)
 	return &told
+}
+
+// rootPause is how often the root's first password is looked after.
+const rootPause = 200 * time.Millisecond
+
+// giveRootPassword gives the root the configured password where it has none, once this replica
+// is the primary of the metadata. It ends when the root has one.
+func (b *Broker) giveRootPassword(ctx context.Context) error {
+	password := b.config.RootPassword
+	var body []byte
+	for password != "" && ctx.Err() == nil {
+		var has, leads bool
+		err := b.catalogue.do(ctx, func() {
+			has = b.catalogue.machine.Login(metadata.RootName).Hash != ""
+			leads = b.catalogue.group.host.Standing().Leads
+		})
+		if err != nil || has {
+			return nil
+		}
+		if leads && body == nil {
+			if body, err = metadata.RootPassword(b.around.Random, password); err != nil {
+				return err
+			}
+		}
+		if leads {
+			_ = b.catalogue.do(ctx, func() { // Asked again where it did not work.
+				b.catalogue.group.host.Request(&wire.Request{
+					Operation: protocol.OperationChangePassword, UserID: metadata.RootID, Body: body,
+				})
+			})
+		}
+		b.around.Clock.Wait(ctx, nil, rootPause)
+	}
+	return nil
 }

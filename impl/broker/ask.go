@@ -1,0 +1,48 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// retryPause is how often a request is asked again where no reply comes: the log executes it
+// once (R18).
+const retryPause = 500 * time.Millisecond
+
+// waiter is who waits for one attempt. The reply may be read once answered is closed.
+type waiter struct {
+	reply    *wire.Reply
+	answered chan struct{}
+}
+
+// Answer implements [Asker].
+func (w *waiter) Answer(m *wire.Reply) {
+	w.reply = m
+	close(w.answered)
+}
+
+// ask puts a request to its group and waits for the reply. It asks again until the context's
+// deadline where nobody answers. As long as nobody has taken the request the answer may be that
+// it was not accepted; after that only a definite answer counts, and at the deadline the outcome
+// is not known.
+func (b *Broker) ask(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
+	request.Cluster, request.Group = b.cluster, g.id
+	for attempt := 0; ; attempt++ {
+		w := &waiter{answered: make(chan struct{})}
+		if !g.Ask(request, w) && attempt == 0 {
+			return g.refusal(request, protocol.StatusNotAccepted)
+		}
+		if b.around.Clock.Wait(ctx, w.answered, retryPause) {
+			if !protocol.Status(w.reply.Status).Open() || attempt == 0 {
+				return w.reply
+			}
+			b.around.Clock.Wait(ctx, nil, retryPause) // Somebody may have it in a log: only time tells.
+		}
+		if ctx.Err() != nil {
+			return g.refusal(request, protocol.StatusNotCommitted)
+		}
+	}
+}

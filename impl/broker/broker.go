@@ -1,0 +1,143 @@
+package broker
+
+import (
+	"context"
+	"maps"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Broker is one boot of a process: a replica of each group, and the way of clients to them. Its
+// methods may be called from any goroutine.
+type Broker struct {
+	config  Config
+	around  Surroundings
+	cluster wire.ClusterID
+	storage *replica.Storage
+
+	// groups is replaced, never changed: the way of a message takes no lock. Start replaces it, and
+	// then reconcile alone; replaced is theirs too.
+	groups   atomic.Pointer[map[wire.GroupID]*Group]
+	replaced replaced
+	// catalogue is what there is, of all streams and users.
+	catalogue *catalogue
+	connected connected
+}
+
+// New returns a broker without groups, which takes messages and drops them. The storage is that of
+// a directory with an [Identity].
+func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
+	if config.Machines == nil {
+		config.Machines = plain{}
+	}
+	b := &Broker{
+		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
+		replaced: replaced{upTo: groupsBefore(storage.Groups())}, catalogue: newCatalogue(around),
+	}
+	b.groups.Store(&map[wire.GroupID]*Group{})
+	b.connected.clients = make(map[wire.ClientID]int)
+	return b
+}
+
+// Start hosts the group that knows of the others. Call it once, before tasks and sessions.
+//
+// Errors: those of [replica.NewHost]; the process must end.
+func (b *Broker) Start() error {
+	c := b.catalogue
+	c.machine.SetFigures(b.figures)
+	c.group = b.newGroup(metadata.MetadataGroup)
+	c.group.attendance = newAttendance(c.machine, b.config.ticks(b.config.MemberAbsence))
+	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
+		return err
+	}
+	c.executed(c.group.host.Sessions().Op())
+	return nil
+}
+
+// Tasks are what a broker does that nobody asks for. Each returns nil when its context ends, or
+// when it is done for good; after an error the process must end.
+func (b *Broker) Tasks() []func(context.Context) error {
+	return []func(context.Context) error{b.reconcile, b.vouch, b.giveRootPassword}
+}
+
+// Receive takes a message of another process to its group's shard. Whoever owns the connection has
+// verified the frame and its sender (R20).
+func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) {
+	g := b.Group(m.GroupID())
+	if g == nil {
+		return // It does not exist here, or not yet: its sender sends again (R10).
+	}
+	e := Event{group: g}
+	if request, ok := m.(*wire.Request); ok {
+		e.asked = asked{request: request, from: from}
+	} else {
+		e.message = m
+	}
+	g.shard.Offer(e)
+}
+
+// Group returns a group that is hosted here, else nil.
+func (b *Broker) Group(id wire.GroupID) *Group { return (*b.groups.Load())[id] }
+
+func (b *Broker) newGroup(id wire.GroupID) *Group {
+	return &Group{broker: b, id: id, shard: b.around.Shard(id), waiting: make(map[question]asked)}
+}
+
+// host starts a group's replica.
+func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) (err error) {
+	config := b.config.Host(g.id)
+	config.GroupConfig = replica.GroupConfig{
+		Group: g.id, Replica: b.config.Replica, ReplicaCount: len(b.config.Addresses), Policy: policy,
+		Fresh: b.replaced.fresh(g.id),
+	}
+	onExecute, onRestore := config.OnExecute, config.OnRestore
+	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {
+		if onExecute != nil {
+			onExecute(h, answers)
+		}
+		g.keeping.executed(h)
+		g.moved(h.Op)
+	}
+	config.OnRestore = func(id wire.PrepareID) {
+		if onRestore != nil {
+			onRestore(id)
+		}
+		g.moved(id.Op)
+	}
+	g.query = queryOf(machine)
+	g.keeping.machine, _ = machine.(retainer)
+	g.keeping.every = max(b.config.ticks(b.config.Retention), 1)
+	if g.host, err = replica.NewHost(config, b.storage, machine, b.around.Clock, g); err != nil {
+		return err
+	}
+	g.shard.Adopt(g)
+	next := maps.Clone(*b.groups.Load())
+	next[g.id] = g
+	b.groups.Store(&next)
+	return nil
+}
+
+// remove stops a group's replica, if it has one here, and gives up what is on the disk of it: the
+// metadata knows from op on that it is gone. Nobody is told of it any more.
+func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error {
+	if g := b.Group(id); g != nil {
+		next := maps.Clone(*b.groups.Load())
+		delete(next, id)
+		b.groups.Store(&next)
+		var closed error
+		if g.shard.Do(ctx, func() { closed = g.leave() }) != nil {
+			return nil // The context has ended, and with it everything.
+		}
+		if closed != nil {
+			return closed
+		}
+	}
+	b.storage.Forget(id, metadata.MetadataGroup, op)
+	return nil
+}

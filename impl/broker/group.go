@@ -1,0 +1,236 @@
+package broker
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+const (
+	// waitingMax bounds the requests of one group that wait for their replies.
+	waitingMax = 1 << 16
+	// sweepTicks is how often requests whose client has given up are forgotten.
+	sweepTicks = 128
+)
+
+// Asker waits at this process for the reply to a request.
+type Asker interface {
+	// Answer is called at most once for a request, in a turn of its group's shard. It must not block.
+	Answer(*wire.Reply)
+}
+
+// asked is a request and who waits for its reply.
+type asked struct {
+	request *wire.Request
+	// asker is nil if the replica from has handed the request on.
+	asker Asker
+	from  wire.ReplicaID
+	// since is the group's tick at which the request came.
+	since uint64
+}
+
+// question tells one request of a group from others that are under way.
+type question struct {
+	client    wire.ClientID
+	number    wire.RequestNumber
+	operation wire.Operation
+}
+
+func (q question) compare(other question) int {
+	return cmp.Or(compareClients(q.client, other.client), cmp.Compare(q.number, other.number),
+		cmp.Compare(q.operation, other.operation))
+}
+
+func compareClients(a, b wire.ClientID) int {
+	return cmp.Or(cmp.Compare(a.Hi, b.Hi), cmp.Compare(a.Lo, b.Lo))
+}
+
+// Event is one thing that happens to a group: a message of another process, or a request.
+type Event struct {
+	group   *Group
+	message wire.Message
+	asked   asked
+}
+
+// Group returns the one that it happens to.
+func (e *Event) Group() *Group { return e.group }
+
+// Handle lets it happen, in a turn of the group's shard.
+func (e *Event) Handle() {
+	g := e.group
+	switch reply, isReply := e.message.(*wire.Reply); {
+	case g.host == nil: // It has gone meanwhile.
+		if e.message == nil {
+			g.refuse(e.asked)
+		}
+	case e.message == nil:
+		g.ask(e.asked)
+	case isReply:
+		g.answer(reply)
+	default:
+		g.host.Receive(e.message)
+	}
+}
+
+// Group is one group's host with what surrounds it here. But for [Group.ID] and [Group.Ask] it is
+// used in turns of its shard alone.
+type Group struct {
+	broker *Broker
+	id     wire.GroupID
+	shard  Shard
+
+	host *replica.Host
+	// query answers a question of a user from the machine's state.
+	query   func(user, code uint32, body []byte) ([]byte, protocol.Status)
+	waiting map[question]asked
+	ticks   uint64
+
+	keeping keeping
+	// attendance is the metadata's; nil elsewhere.
+	attendance *attendance
+
+	// last is the message that was encoded last: most go to several replicas.
+	last      wire.Message
+	lastFrame []byte
+}
+
+// ID returns the group's number.
+func (g *Group) ID() wire.GroupID { return g.id }
+
+// Host returns its replica; nil once the group is gone.
+func (g *Group) Host() *replica.Host { return g.host }
+
+// Waiting returns how many requests have no reply yet.
+func (g *Group) Waiting() int { return len(g.waiting) }
+
+// Ask hands in a request that names its cluster, this group and its user, and reports whether
+// there was room. Its reply may never come; of equal requests it goes to who has asked last.
+func (g *Group) Ask(request *wire.Request, asker Asker) bool {
+	return g.shard.Offer(Event{group: g, asked: asked{request: request, asker: asker}})
+}
+
+// Send implements replica.Network.
+func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) { g.send(to, m) }
+
+func (g *Group) send(to wire.ReplicaID, m wire.Message) bool {
+	if m != g.last {
+		g.last, g.lastFrame = m, wire.Encode(m)
+	}
+	return g.broker.around.Network.Send(to, m, g.lastFrame)
+}
+
+// Reply implements replica.Network: the reply goes to who has asked last.
+func (g *Group) Reply(m *wire.Reply) {
+	if observe := g.broker.config.OnReply; observe != nil {
+		observe(m)
+	}
+	q := question{m.Client, m.Number, m.Operation}
+	// Else its client has given up, or is connected elsewhere and asks there.
+	if a, waits := g.waiting[q]; waits {
+		delete(g.waiting, q)
+		g.hand(a, m)
+	}
+}
+
+func (g *Group) hand(a asked, m *wire.Reply) {
+	if a.asker == nil {
+		g.send(a.from, m)
+		return
+	}
+	a.asker.Answer(m)
+}
+
+// ask gives a request to the host if this replica is the primary; if not it goes to the
+// primary, at most once: who gets it from another replica passes it no further.
+func (g *Group) ask(a asked) {
+	b, standing := g.broker, g.host.Standing()
+	here := standing.Leads || a.asker == nil || standing.Primary == b.config.Replica ||
+		!b.around.Network.Connected(standing.Primary)
+	// A primary that is cut off finds out only when its clients have waited in vain: they should go
+	// elsewhere.
+	if len(g.waiting) >= waitingMax || a.asker != nil && here && !b.inTouch() ||
+		!here && !g.send(standing.Primary, a.request) {
+		g.refuse(a)
+		return
+	}
+	a.since = g.ticks
+	g.waiting[question{a.request.Client, a.request.Number, a.request.Operation}] = a
+	switch {
+	case here && a.request.Operation == wire.OperationNonReplicated:
+		g.read(a.request)
+	case here:
+		g.host.Request(a.request)
+	}
+}
+
+// inTouch says that this process reaches so many, itself included, that they can commit.
+func (b *Broker) inTouch() bool {
+	reached := 0
+	for r := range b.config.Addresses {
+		if b.around.Network.Connected(wire.ReplicaID(r)) {
+			reached++
+		}
+	}
+	return reached >= vsr.QuorumsOf(len(b.config.Addresses)).Replication
+}
+
+// answer takes the reply to a request that was handed on.
+func (g *Group) answer(m *wire.Reply) {
+	q := question{m.Client, m.Number, m.Operation}
+	if a := g.waiting[q]; a.asker != nil {
+		delete(g.waiting, q)
+		g.hand(a, m)
+	}
+}
+
+// refuse answers a request that went nowhere.
+func (g *Group) refuse(a asked) { g.hand(a, g.refusal(a.request, protocol.StatusNotAccepted)) }
+
+func (g *Group) refusal(m *wire.Request, status protocol.Status) *wire.Reply {
+	return &wire.Reply{
+		Cluster: g.broker.cluster, Group: g.id, Replica: g.broker.config.Replica, Client: m.Client,
+		Number: m.Number, Operation: m.Operation, RequestChecksum: m.RequestChecksum,
+		Status: uint32(status),
+	}
+}
+
+// leave ends the group here: who waits is told that nobody knows what has come of it.
+//
+// Errors: a file cannot be closed, so that nobody knows what the disk holds.
+func (g *Group) leave() error {
+	g.shard.Drop(g)
+	err := g.host.Close()
+	g.host = nil
+	for _, q := range slices.SortedFunc(maps.Keys(g.waiting), question.compare) {
+		a := g.waiting[q]
+		g.hand(a, g.refusal(a.request, protocol.StatusNotCommitted))
+	}
+	clear(g.waiting)
+	return err
+}
+
+// moved takes note that the machine has come to an op, by executing it or by a checkpoint.
+func (g *Group) moved(op wire.Op) {
+	if g.id == metadata.MetadataGroup {
+		g.broker.catalogue.executed(op) // Partitions may have come or gone.
+	}
+	g.keeping.note()
+}
+
+// Tick lets one tick of time pass, for the host too.
+func (g *Group) Tick() {
+	g.ticks++
+	g.host.Tick()
+	g.keep()
+	g.endAbsent()
+	if g.ticks%sweepTicks == 0 {
+		expiry := g.broker.config.ticks(g.broker.config.Deadline)
+		maps.DeleteFunc(g.waiting, func(_ question, a asked) bool { return g.ticks-a.since > expiry })
+	}
+}

@@ -1,0 +1,130 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/segment"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// pollBytes is how much a poll returns, unless a single batch is larger.
+const pollBytes = 4 << 20
+
+// reconcile starts and stops the replicas of partitions as the executed metadata has it, until
+// the context is done. An error means that a group cannot be hosted here: the process ends,
+// since it would be missing in that group's quorums without anybody noticing.
+func (b *Broker) reconcile(ctx context.Context) error {
+	for {
+		var again time.Duration
+		if b.replaced.pending() {
+			again = rejoinPause
+		}
+		if b.around.Clock.Wait(ctx, b.catalogue.changed, again); ctx.Err() != nil {
+			return nil
+		}
+		if err := b.follow(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// follow catches up with the metadata, once.
+func (b *Broker) follow(ctx context.Context) error {
+	now, err := b.look(ctx)
+	if err != nil {
+		return nil // The context has ended, and with it everything.
+	}
+	if now.back {
+		if err := b.rejoin(now.last); err != nil {
+			return err
+		}
+	}
+	for _, change := range now.changes {
+		if err := b.carryOut(ctx, change, now.op); err != nil {
+			return err
+		}
+	}
+	for _, id := range now.gone {
+		if err := b.remove(ctx, id, now.op); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// outlook is what the metadata as it is executed here says of the groups.
+type outlook struct {
+	changes []metadata.Change
+	// op is the last that was executed, last the highest group that there ever was.
+	op   wire.Op
+	last wire.GroupID
+	// back says that a replaced disk has the metadata again.
+	back bool
+	// gone are groups that the disk has something of, and that exist no more.
+	gone []wire.GroupID
+}
+
+// look asks the metadata. Groups that are gone but still on the disk were removed in an earlier
+// boot. A number above the last is of a group that the metadata is yet to execute.
+//
+// Errors: the context ends.
+func (b *Broker) look(ctx context.Context) (now outlook, err error) {
+	strangers := b.storage.Strangers()
+	err = b.catalogue.do(ctx, func() {
+		machine, host := b.catalogue.machine, b.catalogue.group.host
+		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
+		now.last = machine.LastGroup()
+		now.back = b.replaced.pending() && b.replaced.back(host.Standing())
+		for _, id := range strangers {
+			if _, exists := machine.Group(id); !exists && id <= now.last {
+				now.gone = append(now.gone, id)
+			}
+		}
+	})
+	return now, err
+}
+
+func (b *Broker) carryOut(ctx context.Context, change metadata.Change, op wire.Op) error {
+	id := change.Group.ID
+	switch change.Kind {
+	case metadata.GroupCreated:
+		b.config.Log.Debug("partition created", "group", id, "stream", change.Group.Stream,
+			"topic", change.Group.Topic, "partition", change.Group.Partition)
+		err := b.host(b.newGroup(id), policyOf(change.Group.Options), b.newPartition(change.Group))
+		if err != nil {
+			return err
+		}
+		b.keepAs(ctx, change.Group)
+	case metadata.GroupRemoved:
+		b.config.Log.Debug("partition removed", "group", id)
+		return b.remove(ctx, id, op)
+	case metadata.GroupChanged:
+		b.keepAs(ctx, change.Group)
+	}
+	return nil
+}
+
+// policyOf is what acknowledgements of a partition promise. It is that of its creation.
+func policyOf(options metadata.TopicOptions) vsr.Policy {
+	if options.Durability == metadata.Persisted {
+		return vsr.PolicyPersisted
+	}
+	return vsr.PolicyReplicated
+}
+
+func (b *Broker) newPartition(g metadata.Group) statemachine.Machine {
+	return b.config.Machines.Partition(partition.Config{
+		Stream: g.Stream, Topic: g.Topic, Partition: g.Partition, PollBytes: pollBytes,
+		Disk: b.around.Disk,
+		Segments: segment.Config{
+			Directory: datadir.Segments(g.ID), Group: g.ID,
+			SegmentBytes: int64(g.Options.SegmentBytes), IndexBytes: 64 << 10,
+		},
+	})
+}

@@ -1,0 +1,48 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+func TestAPurgeOfTheMetadataBecomesAnOpOfThePartition(t *testing.T) {
+	t.Parallel()
+	w, c := withTopic(t)
+	require.Zero(t, c.do(protocol.OperationPurgeTopic, topic))
+	w.pass(100)
+	for _, p := range w.processes {
+		assert.Zero(t, p.messages(), "process %d", p.id)
+	}
+}
+
+// R17: a boot begins below the creation, and the partition's records are not rubbish meanwhile.
+func TestAGroupThatTheMetadataIsYetToCreateIsKept(t *testing.T) {
+	t.Parallel()
+	w, _ := withTopic(t)
+	p := w.processes[2]
+	p.boot()
+	require.NoError(t, p.follow(t.Context()))
+	require.Nil(t, p.Group(firstPartition))
+	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
+	w.pass(200)
+	assert.Equal(t, 1, p.messages())
+}
+
+// The metadata executes creation and removal at once, so that no change tells of the group.
+func TestWhatIsLeftOfARemovedGroupIsGivenUpAfterABoot(t *testing.T) {
+	t.Parallel()
+	w, c := withTopic(t)
+	require.Zero(t, c.do(protocol.OperationDeleteTopic, topic))
+	w.pass(60)
+	p := w.processes[2]
+	require.Nil(t, p.Group(firstPartition))
+	p.boot()
+	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
+	w.pass(200)
+	assert.Empty(t, p.storage.Strangers())
+}

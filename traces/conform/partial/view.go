@@ -37,7 +37,7 @@ func (s *step) views() {
 }
 
 func (s *step) role() {
-	if !s.e.Says("view") || !s.e.Says("args.role") {
+	if !s.e.Says("view") || s.e.Args.Role == "" { // Only logs of others name a role.
 		s.leave(OnePrimary)
 		return
 	}

@@ -51,6 +51,7 @@
 //	                         different replicas have no order
 //	files           list     optional: the files that an imported trace was made from
 //	checkpoints     boolean  optional: replicas take checkpoints; see the events below
+//	lossy_disks     boolean  optional: disks may have lost what they stored; the model has none such
 //	continues       integer  optional: how many events were before the first one
 //
 // Event fields:

@@ -60,6 +60,9 @@ type Header struct {
 	// Checkpoints says that replicas take checkpoints and release what these cover, so that what
 	// they send of their logs may begin above a commit point (R11, R17).
 	Checkpoints bool `json:"checkpoints,omitempty"`
+	// LossyDisks says that disks may have lost what they had stored, which the model does not know of
+	// (R15, R16): an event that it does not explain proves nothing.
+	LossyDisks bool `json:"lossy_disks,omitempty"`
 	// Continues is how many events the recorder had written before the first one here, 1 where
 	// nobody has counted: the trace begins in the middle.
 	Continues int `json:"continues,omitempty"`

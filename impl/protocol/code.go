@@ -200,19 +200,22 @@ func (c Code) String() string {
 
 // OperationName returns the name of an operation in snake_case.
 func OperationName(o wire.Operation) string {
-	if name, known := operationNames[o]; known {
-		return name
+	if code := CodeOf(o); code != 0 {
+		return code.String()
 	}
 	return o.String()
 }
 
-// operationNames has those of the state machines; the protocol's own name themselves.
-var operationNames = func() map[wire.Operation]string {
-	names := make(map[wire.Operation]string)
-	for _, row := range codeRows {
+// CodeOf returns the code of an operation of the state machines; 0 for any other, such as the
+// protocol's own, which name themselves.
+func CodeOf(o wire.Operation) Code { return operationCodes[o] }
+
+var operationCodes = func() map[wire.Operation]Code {
+	codes := make(map[wire.Operation]Code)
+	for code, row := range codeRows {
 		if row.operation > wire.OperationLogout {
-			names[row.operation] = row.name
+			codes[row.operation] = code
 		}
 	}
-	return names
+	return codes
 }()

@@ -170,7 +170,7 @@ func (p *process) rejoin() {
 		})
 	}
 	if p.replaced && len(p.hosts) > 0 {
-		p.replaced = p.wiped() || p.hurt.segments || p.awaitsGroup()
+		p.replaced = p.returning || p.wiped() || p.hurt.segments || p.awaitsGroup()
 	}
 }
 

@@ -86,7 +86,7 @@ func (c *checker) executedBatch(
 
 // latestView is the view that a process is in; 0 while its hosts are being made.
 func (p *process) latestView(group wire.GroupID) wire.View {
-	if int(group) >= len(p.hosts) {
+	if !p.has(group) {
 		return 0
 	}
 	return p.state(group).View
@@ -94,11 +94,8 @@ func (p *process) latestView(group wire.GroupID) wire.View {
 
 // dies takes note of a process that ends in the middle of batches.
 func (c *checker) dies(p *process) {
-	for group, w := range c.groups {
-		if group >= len(p.hosts) {
-			return // it dies while it boots
-		}
-		standing := p.hosts[group].Standing()
+	for _, h := range p.hosts {
+		w, standing := c.groups[h.Group()], h.Standing()
 		if standing.Leads && int(w.batches.newest[standing.View]) > len(w.log) {
 			c.s.result.Batches[batchBereaved]++
 		}

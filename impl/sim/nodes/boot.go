@@ -45,7 +45,7 @@ func (p *process) refuses(err error) {
 	case (p.suspect || p.hurt.segments) && s.result.Failure == nil:
 		s.result.Injected["disk_replaced"]++
 		p.crash(false) // if its other groups are running
-		p.storage, p.hosts = nil, nil
+		p.forget()
 		p.newDisk()
 		p.replaced = true
 		s.schedule.after(1, event{kind: eventRestart, process: p.id})
@@ -81,40 +81,23 @@ func (p *process) storageOptions() replica.Options {
 	}
 }
 
-// host opens the storage, and a host for each group that the catalogue has.
+// host opens the storage and starts the broker, which hosts the groups that its catalogue has.
 func (p *process) host() error {
-	s := p.s
+	p.forget()
 	var err error
-	p.storage, err = replica.Open(p.disk, p.storageOptions())
-	if err != nil {
+	if p.storage, err = replica.Open(p.disk, p.storageOptions()); err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
-	p.hosts = nil
-	for group := range s.lastGroup() + 1 {
-		if group == s.lastGroup() && p.knowsRemoval() {
-			p.storage.Forget(group, keeper, s.plan.space.removal)
-			break
-		}
-		if group == s.lastGroup() && !p.knowsCreation() && !p.ruined {
-			break
-		}
-		if err := p.hostGroup(group); err != nil {
-			return err
-		}
+	p.life = &life{p: p}
+	p.broker = p.newBroker()
+	if err := p.broker.Start(); err != nil {
+		return fmt.Errorf("boot broker: %w", err)
 	}
-	return nil
-}
-
-// hostGroup boots the replica of the next group.
-func (p *process) hostGroup(group wire.GroupID) error {
-	s := p.s
-	s.check.stillKnown(p, group)
-	host, err := replica.NewHost(p.config(group), p.storage, s.newMachine(p, group), s, p)
-	if err != nil {
-		return fmt.Errorf("boot group %d: %w", group, err)
+	for _, task := range p.broker.Tasks() {
+		p.life.spawn(task)
 	}
-	p.hosts = append(p.hosts, host)
-	return nil
+	p.life.booted = true
+	return p.life.err
 }
 
 // open boots, and compares what comes of it with what was there.
@@ -135,14 +118,12 @@ func (p *process) open(f forecast) error {
 	return nil
 }
 
+// config is that of a host which is about to boot.
 func (p *process) config(group wire.GroupID) replica.Config {
 	s := p.s
+	s.check.stillKnown(p, group)
 	s.check.booting(p, group)
 	return replica.Config{
-		GroupConfig: replica.GroupConfig{
-			Group: group, Replica: wire.ReplicaID(p.id), ReplicaCount: s.plan.shape.replicas,
-			Policy: s.plan.shape.policies[group], Fresh: p.fresh(group),
-		},
 		Timers: s.plan.timers, Seed: s.options.Seed*processesMax + uint64(p.id),
 		Sessions: clienttable.Config{
 			Shape: clienttable.Numbered, Capacity: s.plan.shape.capacity, Ring: 4, ReplyBytes: 512,

@@ -1,6 +1,8 @@
 package nodes
 
 import (
+	"math"
+
 	"github.com/zeebo/xxh3"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -26,6 +28,13 @@ type checker struct {
 
 // watched is what is known of a group.
 type watched struct {
+	// exists, removed and purges are what the catalogue says of it, as far as anybody has executed
+	// that; removed is the op with which it is gone.
+	exists  bool
+	removed wire.Op
+	purges  uint64
+	// hostedOn is the last disk of each process that has had a host of it.
+	hostedOn [processesMax]uint64
 	// log is the one log: what was executed at each op, op 1 first.
 	log []executed
 	// done is the highest op that each process has executed since its boot.
@@ -43,7 +52,7 @@ type watched struct {
 	said, scattered wire.Op
 	// newest is the last request of each client that has reached a machine, places the requests of
 	// each op in the order in which they did, by op.
-	newest [clientsMax]request
+	newest map[wire.ClientID]request
 	places [][]request
 	// batches are the ops that several requests share.
 	batches batches
@@ -80,18 +89,23 @@ const needleBytes = 32
 
 func newChecker(s *simulation) checker {
 	c := checker{s: s}
-	for range s.plan.shape.policies {
-		w := &watched{
-			prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
-			checkpoints: map[wire.Op]wire.Checksum{},
-			heads:       heads{}, messages: map[uint64]string{},
-		}
-		for i := range w.found {
-			w.found[i] = map[wire.PrepareID]memdisk.Found{}
-		}
-		c.groups = append(c.groups, w)
+	for group := range wire.GroupID(len(s.plan.shape.policies)) {
+		c.groups = append(c.groups, newWatched())
+		c.groups[group].exists = group < s.plan.founded()
 	}
 	return c
+}
+
+func newWatched() *watched {
+	w := &watched{
+		prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
+		checkpoints: map[wire.Op]wire.Checksum{}, newest: map[wire.ClientID]request{},
+		heads: heads{}, messages: map[uint64]string{},
+	}
+	for i := range w.found {
+		w.found[i] = map[wire.PrepareID]memdisk.Found{}
+	}
+	return w
 }
 
 // booting takes note that a process executes from its checkpoint on again.
@@ -135,6 +149,7 @@ func (c *checker) executed(
 	}
 	if int(h.Op) > len(w.log) {
 		w.log = append(w.log, got)
+		c.executedFirst(p, h)
 		return
 	}
 	first := &w.log[h.Op-1]
@@ -153,6 +168,19 @@ func (c *checker) executed(
 	}
 }
 
+// executedFirst takes note of what an op has done that nobody had executed before.
+func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
+	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
+		c.catalogued(m.Machine, h.Op)
+	}
+	switch {
+	case h.Operation == wire.OperationLogout && h.Request == math.MaxUint64:
+		c.s.result.Brokers[brokerAbsent]++
+	case h.Client.IsZero() && h.Operation != wire.OperationBatch:
+		c.s.result.Brokers[brokerProposed]++
+	}
+}
+
 // inStep demands that the client table of a host stands at the op of its machine, also when a
 // checkpoint could not be put in place: else it would answer for what is not executed (R18, R21).
 func (c *checker) inStep(p *process, h *replica.Host) {
@@ -165,13 +193,16 @@ func (c *checker) inStep(p *process, h *replica.Host) {
 // sessions is the machine of a group behind its client table. A host that is being made has
 // none yet, and executes nothing.
 func (p *process) sessions(group wire.GroupID) *statemachine.Sessions {
-	return p.hosts[group].Sessions()
+	return p.hostOf(group).Sessions()
 }
 
 // written compares the superblock of a process with what it said before: view, log view, commit
 // point and checkpoint only rise (R1, R2, R17), but on a new disk.
 func (c *checker) written(p *process) {
 	for _, now := range p.storage.Groups() {
+		if now.Group == datadir.Identity {
+			continue
+		}
 		w := c.groups[now.Group]
 		was := w.durable[p.id]
 		if now.View < was.View || now.LogView < was.LogView || now.CommitMax < was.CommitMax ||
@@ -188,8 +219,10 @@ func (c *checker) written(p *process) {
 		}
 		c.paired(p, now.Group, now.Checkpoint)
 	}
-	if c.groups[keeper].durable[p.id].Checkpoint.Op < c.s.plan.space.removal {
-		c.stillKnown(p, c.s.lastGroup())
+	for group, w := range c.groups {
+		if c.groups[keeper].durable[p.id].Checkpoint.Op < w.removed {
+			c.stillKnown(p, wire.GroupID(group))
+		}
 	}
 }
 

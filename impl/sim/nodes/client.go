@@ -5,6 +5,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -58,15 +59,22 @@ type client struct {
 	// answered counts requests that were begun and answered in the healed phase.
 	answered    int
 	begunHealed bool
+	// connected is nil if it has no connection, and hands its requests to a group.
+	connected *connected
 }
 
 func newClient(s *simulation, place int) *client {
 	group := wire.GroupID(place % len(s.plan.shape.policies))
-	return &client{
+	c := &client{
 		s: s, place: place, group: group, key: groupKey(group),
 		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), known: -1,
 		sendAt: s.chances.clients.between(1, s.plan.shape.thinkTicks),
 	}
+	// The first has none: a ruin drives it.
+	if place > 0 && place <= s.plan.front.connections && s.workloadOf(group) != (register{}) {
+		c.connected = newConnected(place)
+	}
+	return c
 }
 
 // clientOf returns the place of the client that an id belongs to.
@@ -82,6 +90,9 @@ func (c *client) tick() {
 			return
 		}
 		switch {
+		case c.connected != nil:
+			c.submit()
+			return
 		case c.session == 0:
 			c.register()
 		case !c.s.options.Calm && !c.s.healed && c.s.chances.clients.chance(1, logoutOdds):
@@ -93,6 +104,9 @@ func (c *client) tick() {
 			c.begin()
 		}
 		c.parcel = c.parcelOf(new(c.request))
+	} else if c.connected != nil {
+		c.persist()
+		return
 	} else {
 		c.s.result.Resent++
 		c.target = (c.target + 1) % c.s.plan.shape.replicas
@@ -206,6 +220,10 @@ func (c *client) rest() {
 	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, c.s.plan.shape.thinkTicks)
 }
 
+// stubbornClients is of how many clients one stays with a process that passes its requests on,
+// where there are faults. The others turn to who has answered.
+const stubbornClients = 4
+
 // onReply takes an answer to the outstanding request; others are of the past.
 func (c *client) onReply(m *wire.Reply) {
 	if !c.registering && !c.reading && m.Status == 0 && wire.SessionNumber(m.Op) < c.born {
@@ -215,6 +233,12 @@ func (c *client) onReply(m *wire.Reply) {
 		m.Client != c.request.Client || m.Group != c.group ||
 		m.RequestChecksum != c.request.RequestChecksum {
 		return
+	}
+	if m.Status == uint32(protocol.StatusNotCommitted) && c.s.gone(c.group) {
+		return
+	}
+	if m.Status == 0 && (c.s.options.Calm || c.place%stubbornClients != 1) {
+		c.target = int(m.Replica)
 	}
 	if c.reading {
 		c.onReadReply(m)

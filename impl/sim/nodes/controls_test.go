@@ -109,6 +109,28 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 				return false
 			})
 		},
+		"takes part as if it were new": func(s *simulation, p *process) {
+			p.disks++
+			s.check.adopted(p, 0)
+		},
+		"calls the catalogue back": func(s *simulation, p *process) {
+			p.disks, p.returning, p.formattedAt = 2, true, 1<<20
+			s.check.returned(p)
+		},
+		"a purge of the catalogue is not done": func(s *simulation, _ *process) {
+			s.check.groups[0].purges = 1
+			for s.heal(); s.result.Failure == nil && !s.settled(); {
+				s.tick()
+			}
+		},
+		"and not given up": func(s *simulation, p *process) {
+			stranger := p.storage.Groups()[0]
+			stranger.Group, s.check.groups = 1, append(s.check.groups, newWatched())
+			require.NoError(t, p.storage.Identify(stranger))
+			for s.heal(); s.result.Failure == nil && !s.settled(); {
+				s.tick()
+			}
+		},
 		"does not refuse to go back": func(s *simulation, p *process) {
 			s.options.Calm = false
 			p.staleUpdate(p.storage.Groups()[0])

@@ -23,6 +23,7 @@ var seldom = []string{
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
 	"solo_wipe", "solo_rot", lostLogView, statusName(replica.StatusApplied),
+	forgedOverrun, brokerEvicted, "delete_segments",
 }
 
 // NewCoverage returns the table of so many seeds with all counts at zero: everything that can
@@ -48,8 +49,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
 		"body_moved", "group_hosted_late", "group_removed",
 	})
+	c.Expect("broker", brokerNames)
 	c.Expect("season", coverage.Names(seasons))
-	c.Expect("forgery", coverage.Names(forgedCommands))
+	c.Expect("forgery", append(coverage.Names(forgedCommands), forgedOverrun))
 	c.Expect("batch", batchNames)
 	c.Expect("read", kindNames())
 	c.Expect("discard", coverage.Names([]wal.Reason{
@@ -78,6 +80,24 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 		}
 	}
 	return c
+}
+
+// What brokers do.
+const (
+	brokerPassedOn     = "passed_on" // a request to the primary, or its reply back
+	brokerLogin        = "login"
+	brokerRouted       = "routed"        // a request of a connection has its answer
+	brokerNotCommitted = "not_committed" // it has none at the deadline
+	brokerUnknown      = "outcome_unknown"
+	brokerEvicted      = "evicted"
+	brokerProposed     = "proposed" // an op that drops messages
+	brokerAbsent       = "member_absent"
+	brokerReturned     = "catalogue_back" // on a new disk
+)
+
+var brokerNames = []string{
+	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
+	brokerProposed, brokerAbsent, brokerReturned,
 }
 
 // kindNames are the kinds of reads at level linearizable.
@@ -121,7 +141,7 @@ func (r *Result) Outcome() seeds.Outcome {
 			"stop": r.Stops, "merge": r.Merges, "refusal": r.Refusals, "host": r.Hosts,
 			"batch": r.Batches, "read": r.Reads, "action": r.Actions, "discard": r.Discards,
 			"ruin": r.Ruins, "operation": r.Chores, "forgery": r.Forgeries, "misuse": r.Misuses,
-			"season": {r.Chosen.Season.String(): 1},
+			"broker": r.Brokers, "season": {r.Chosen.Season.String(): 1},
 		},
 	}
 	if r.Failure != nil {

@@ -1,5 +1,6 @@
-// Package nodes simulates whole processes: production hosts with their storage, on disks in
-// memory, virtual time and a virtual network. Package sim does the same with cores alone.
+// Package nodes simulates whole processes: the server's broker with its hosts and their storage, on
+// disks in memory, virtual time and a virtual network.
+// Package sim does the same with cores alone.
 //
 // # What it owns
 //
@@ -21,17 +22,21 @@
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
 //	           batch or state record rots as its process ends, a body before it is executed
 //	room       logs of few files or with a small index; a group that is idle or cut off (space.go),
-//	           created or removed (reconcile.go) while the others go on
+//	           created or removed (groups.go) while the others go on
 //
 // Most seeds are storms of such faults. One in 8 is cramped, with up to 16 groups in a small log,
 // one in 8 has rot scattered over all logs, and one in 32 is a rush of 256 clients ([Season]).
 //
 // Clients send requests with every operation of the machines, and read at level linearizable, at
-// any process; they follow the view that a refusal names, and back off. What one replica has
-// executed is read beside them. In the second phase all is healed, and each group must answer its
-// clients, become one view and agree on one state. At the end what the clients saw must be
-// linearizable: values, messages and their offsets, stored offsets, names. [Swarm] runs many
-// seeds and says what they have seen together (seeds.Swarm).
+// any process, which passes them on to the primary; they follow the view that a refusal names, and
+// back off. Most hand their requests to a group. Some are sessions of the client library on a
+// connection: they log in, and the broker routes and sends again for them (client_connected.go).
+// What one replica has executed is read beside them.
+//
+// In the second phase all is healed, and each group must answer its clients, become one view and
+// agree on one state. At the end what the clients saw must be linearizable: values, messages and
+// their offsets, stored offsets, names. [Swarm] runs many seeds and says what they have seen
+// together (seeds.Swarm).
 //
 // Each boot is compared with the bytes of its log, which a reader of this package finds
 // (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
@@ -63,12 +68,12 @@
 //
 // # What it never does
 //
-// It does not run package node: sockets, shards, routing and logins. Which groups a process hosts
-// it decides by itself, after the node's rules.
+// It stands in for package node (surroundings.go, life.go), and so tests neither sockets nor what
+// goroutines do side by side. It hashes no password: clients log in with a token (genesis.go).
 //
-// It reads no clock, starts no goroutine within a run, and takes no chance but the seed's, from
-// one source for each purpose (random.go). It believes disks, frames, executions and replies; of
-// what a host says about itself it takes claims, which must fit the rest.
+// It reads no clock, runs nothing side by side within a run, and takes no chance but the seed's,
+// from one source for each purpose (random.go). It believes disks, frames, executions and replies;
+// of what a host says about itself it takes claims, which must fit the rest.
 //
 // # Invariants
 //

@@ -143,6 +143,7 @@ type plan struct {
 	limits vsr.Limits
 	atlas  atlas
 	space  space
+	front  front
 	season Season
 	// modelled says that the model of traces has all that happens in the run.
 	modelled bool
@@ -206,6 +207,7 @@ func planFor(o Options, chances *chances) plan {
 	}
 	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
 	p.drawTrouble(&o, chances)
+	p.drawFront(chances.names, o.Calm)
 	return p
 }
 
@@ -282,7 +284,7 @@ func (p *plan) words(scripted bool) []string {
 	}
 	return append(words, p.shape.words(len(p.shape.policies), p.replicated()),
 		fmt.Sprintf("heartbeat=%d repair=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks),
-		p.limitWords(), p.atlas.words())
+		p.limitWords(), p.front.words(), p.atlas.words())
 }
 
 // keepToModel leaves out what the model of traces lacks, if anything remains.

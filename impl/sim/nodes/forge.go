@@ -19,6 +19,8 @@ var forgedCommands = []wire.Command{
 	wire.CommandConfirmViewOK, wire.CommandCheckpointChunk,
 }
 
+const forgedOverrun = "chunk_beyond_total"
+
 // forge may give a host the forgery of a frame that is about to arrive.
 func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 	s := p.s
@@ -30,6 +32,9 @@ func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 		!s.due(s.chances.moments, "forge", of.site(), s.plan.rates.forge, 1000) {
 		return
 	}
+	if chunk, ok := m.(*wire.CheckpointChunk); ok && !chunk.IsOffer() {
+		s.overrun(*chunk)
+	}
 	forged := s.forgeryOf(m, &before)
 	if forged == nil {
 		return
@@ -37,6 +42,17 @@ func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 	s.result.Injected["forge"]++
 	s.result.Forgeries[forged.Command().String()]++
 	p.ignores(h, forged)
+}
+
+// overrun demands that the codec refuses a part of a checkpoint that ends one byte behind it,
+// sealed as it is: a host would write there (R20, R21).
+func (s *simulation) overrun(m wire.CheckpointChunk) {
+	m.Offset = m.Total - uint64(len(m.Data)) + 1
+	s.result.Forgeries[forgedOverrun]++
+	if _, err := frameOf(&m).decode(); err == nil {
+		s.fail(FailCorruption, "a part of a checkpoint of %d bytes is taken, with %d at offset %d",
+			m.Total, len(m.Data), m.Offset)
+	}
 }
 
 // ignores demands that a message moves nothing at a host, and answers no client.

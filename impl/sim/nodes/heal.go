@@ -80,8 +80,10 @@ func (s *simulation) owed() string {
 			return fmt.Sprintf("process %d is down", p.id)
 		}
 		if p.awaitsGroup() {
-			return fmt.Sprintf("process %d, group %d: it was created, and is not hosted", p.id,
-				s.lastGroup())
+			return fmt.Sprintf("process %d: a group was created, and is not hosted", p.id)
+		}
+		if p.returning {
+			return fmt.Sprintf("process %d: its new disk does not say that the catalogue is back", p.id)
 		}
 		for _, group := range p.groups() {
 			if s.gone(group) {
@@ -90,6 +92,9 @@ func (s *simulation) owed() string {
 			if how := p.lags(group); how != "" {
 				return fmt.Sprintf("process %d, group %d: %s", p.id, group, how)
 			}
+		}
+		if left := p.storage.Strangers(); len(left) > 0 {
+			return fmt.Sprintf("process %d, group %d: it is gone, and not given up", p.id, left[0])
 		}
 	}
 	return ""
@@ -110,6 +115,10 @@ func (p *process) lags(group wire.GroupID) string {
 		return "not in one view with process 0"
 	case state.CommitMin != state.Head || state.Head != first.Head:
 		return "not all is executed"
+	}
+	if m, ok := p.sessions(group).Machine().(*partitionMachine); ok &&
+		m.Generation() < p.s.check.groups[group].purges {
+		return "a purge of the catalogue is not done"
 	}
 	return ""
 }

@@ -88,10 +88,6 @@ func (m *metadataMachine) Execute(p *wire.Prepare) []byte {
 	return m.Machine.Execute(p)
 }
 
-func (s *simulation) newMachine(p *process, group wire.GroupID) statemachine.Machine {
-	return s.workloadOf(group).machine(p, watching{check: &s.check, process: p.id, group: group})
-}
-
 // request identifies what a client has asked for.
 type request struct {
 	client  wire.ClientID
@@ -126,8 +122,9 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 		}
 		return
 	}
-	newest := &of.newest[clientOf(h.Client)]
-	if cmp.Or(cmp.Compare(h.Session, newest.session), cmp.Compare(h.Request, newest.number)) <= 0 {
+	newest := of.newest[h.Client]
+	if !h.Client.IsZero() && // The cluster's own ops have no numbers.
+		cmp.Or(cmp.Compare(h.Session, newest.session), cmp.Compare(h.Request, newest.number)) <= 0 {
 		s.fail(FailExecution, "process %d, group %d: op %d executes request %d of session %d of client "+
 			"%d, after %d of %d", w.process, w.group, h.Op, h.Request, h.Session, h.Client.Lo,
 			newest.number, newest.session)
@@ -135,5 +132,5 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 	if *places == nil { // Batches that follow one another are alike.
 		*places = make([]request, 0, len(of.places[h.Op-1]))
 	}
-	*places, *newest = append(*places, asked), asked
+	*places, of.newest[h.Client] = append(*places, asked), asked
 }

@@ -83,7 +83,7 @@ func (s *simulation) rotAdoption(p *process) {
 		!s.inject(chance, "rot_adoption", p.site(), rate, outOf) {
 		return
 	}
-	group := wire.GroupID(chance.IntN(len(p.hosts)))
+	group := p.hosts[chance.IntN(len(p.hosts))].Group()
 	all, _ := rawLog(p.disk)
 	for _, b := range slices.Backward(all) {
 		for _, x := range b.records {
@@ -281,7 +281,7 @@ func (p *process) strikeSnapshot() func(memdisk.Operation) *memdisk.Fault {
 
 // waits says that a replica has an op in its log that it has not executed since its boot.
 func (p *process) waits(group wire.GroupID, op wire.Op) bool {
-	if uint64(group) >= uint64(len(p.hosts)) {
+	if !p.has(group) {
 		return false
 	}
 	now := p.state(group)

@@ -32,10 +32,14 @@ func (s *simulation) send(p packet) {
 	s.carry(eventPacket, p, p.to)
 }
 
-// carry schedules the arrival of a frame, or of two.
+// carry schedules the arrival of a frame, or of two: but not of what a process has passed on for a
+// client, which no connection doubles (broker.Network).
 func (s *simulation) carry(kind eventKind, p packet, to int) {
 	s.transmit(kind, p, to)
-	if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.duplicate, 1000) {
+	ofClient := p.command == wire.CommandRequest || p.command == wire.CommandReply
+	if ofClient && p.from >= 0 && p.to >= 0 {
+		s.result.Brokers[brokerPassedOn]++
+	} else if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.duplicate, 1000) {
 		s.transmit(kind, p, to)
 	}
 }
@@ -56,13 +60,7 @@ func (s *simulation) lost(p *packet) bool {
 // transmit schedules the arrival of a frame at a process or at a client.
 func (s *simulation) transmit(kind eventKind, p packet, to int) {
 	chance, now := s.chances.packets, s.schedule.now
-	delay := s.plan.shape.packetMin
-	if mean := s.plan.shape.packetMean; mean > 0 {
-		delay += chance.geometric(mean)
-	}
-	if s.inject(chance, "delay", p.site(), s.plan.rates.delay, 1000) {
-		delay = chance.skewed(delayMaxTicks)
-	}
+	delay := s.delay(&p)
 	if s.inject(chance, "corrupt", p.site(), s.plan.rates.corrupt, 1000) {
 		p.frame, p.damaged = &frame{bytes: p.encode()}, true
 		bit := chance.IntN(8 * len(p.frame.bytes))
@@ -76,6 +74,19 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 		p.flight = s.board(p.from, to)
 	}
 	s.schedule.after(delay, event{kind: kind, process: to, packet: p})
+}
+
+// delay is how many ticks a frame takes.
+func (s *simulation) delay(p *packet) int {
+	chance := s.chances.packets
+	delay := s.plan.shape.packetMin
+	if mean := s.plan.shape.packetMean; mean > 0 {
+		delay += chance.geometric(mean)
+	}
+	if s.inject(chance, "delay", p.site(), s.plan.rates.delay, 1000) {
+		delay = chance.skewed(delayMaxTicks)
+	}
+	return delay
 }
 
 // board takes a frame onto a link. If the link is full one of its frames is dropped, any.
@@ -143,19 +154,15 @@ func (s *simulation) arrive(p *process, e *event) {
 	if m == nil || !p.has(m.GroupID()) {
 		return
 	}
-	h := p.hosts[m.GroupID()]
-	request, ok := m.(*wire.Request)
-	switch {
-	case ok && request.Operation == wire.OperationNonReplicated:
-		p.run(h, func() { s.ask(h, request) })
-		return
-	case ok:
-		p.run(h, func() { h.Request(request) })
+	if request, ok := m.(*wire.Request); ok && from < 0 {
+		p.hosted[m.GroupID()].Ask(request, p)
 		return
 	}
-	p.forge(h, &e.packet, m)
+	if p.forge(p.hostOf(m.GroupID()), &e.packet, m); !p.up {
+		return
+	}
 	p.serving = serving{asked: m.Command() == wire.CommandRequestPrepares}
-	p.run(h, func() { h.Receive(m) })
+	p.broker.Receive(wire.ReplicaID(from), m)
 	p.serving.asked = false
 }
 

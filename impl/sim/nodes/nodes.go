@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/zeebo/xxh3"
 
@@ -12,7 +13,9 @@ import (
 )
 
 // ClusterID is the identity of every simulated cluster.
-var ClusterID = wire.ClusterIDOf("simulated processes")
+var ClusterID = wire.ClusterIDOf(clusterName)
+
+const clusterName = "simulated processes"
 
 // simulation is one run: processes, what is between them, and what is known of both.
 type simulation struct {
@@ -103,6 +106,7 @@ func (s *simulation) giveBack() {
 	s.schedule.giveBack()
 	s.history.giveBack()
 	for _, p := range s.processes {
+		p.life.end()
 		p.disk.Discard()
 	}
 }
@@ -116,8 +120,9 @@ func (s *simulation) start() error {
 		}
 	}
 	for i := range s.plan.shape.replicas {
-		p := newProcess(s, i)
-		s.processes = append(s.processes, p)
+		s.processes = append(s.processes, newProcess(s, i))
+	}
+	for _, p := range s.processes {
 		p.start()
 	}
 	for i := range s.plan.shape.clients {
@@ -178,6 +183,10 @@ func (s *simulation) tick() {
 }
 
 func (s *simulation) happen(e *event) {
+	if e.connection != nil {
+		e.connection.arrive(e.kind)
+		return
+	}
 	if e.kind == eventReply {
 		s.arriveReply(e)
 		return
@@ -199,19 +208,13 @@ func (s *simulation) happen(e *event) {
 	}
 }
 
-// Timestamp of virtual time: a tick is 10 ms.
-func (s *simulation) Now() uint64 { return uint64(s.schedule.now) * 10_000 }
-
-// groups lists the groups that a process hosts, in order.
-func (p *process) groups() []wire.GroupID {
-	all := make([]wire.GroupID, len(p.hosts))
-	for i := range all {
-		all[i] = wire.GroupID(i)
-	}
-	return all
+// Now is the virtual time in microseconds.
+func (s *simulation) Now() uint64 {
+	return uint64(s.schedule.now) * uint64(tickTime/time.Microsecond)
 }
 
 // replicated says whether a group's acknowledgements may die with the power of its quorum.
 func (s *simulation) replicated(group wire.GroupID) bool {
-	return s.plan.shape.policies[group] == vsr.PolicyReplicated
+	policies := s.plan.shape.policies
+	return int(group) < len(policies) && policies[group] == vsr.PolicyReplicated
 }

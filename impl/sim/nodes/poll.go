@@ -119,7 +119,7 @@ func (p *process) reader() int { return (p.id+1)*readersEach + p.boot }
 func (s *simulation) poll(
 	p *process, group wire.GroupID, from uint64, most, reader int, level lin.Level,
 ) int {
-	answer, err := p.hosts[group].Query(uint32(protocol.CodePoll), s.pollBody(from, most))
+	answer, err := p.hostOf(group).Query(uint32(protocol.CodePoll), s.pollBody(from, most))
 	if err != nil {
 		if !p.hurt.segments {
 			s.fail(FailReply, "process %d, group %d: %v", p.id, group, err)

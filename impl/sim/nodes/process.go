@@ -3,13 +3,16 @@ package nodes
 import (
 	"errors"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// process is one process with its disk, its storage and a host for each group.
+// process is one process with its disk, its storage and its broker.
 type process struct {
 	s     *simulation
 	id    int
@@ -17,8 +20,9 @@ type process struct {
 	disks uint64 // how many it has had
 	// formattedAt is how far anybody had executed the catalogue when the disk was new.
 	formattedAt wire.Op
-	// joined says that the disk has been run on: a process whose disk is new after that is one
-	// that lost it.
+	// returning says that the disk has not said since that the catalogue is back on it.
+	returning bool
+	// joined says that the disk has been run on.
 	joined bool
 	// replaced says that its disk is new, and that some of its replicas have not rejoined yet.
 	replaced bool
@@ -37,7 +41,12 @@ type process struct {
 	boot    int
 	kernel  uint64 // changes when power is lost
 	storage *replica.Storage
-	hosts   []*replica.Host
+	life    *life
+	broker  *broker.Broker
+	// hosted are the broker's groups by their numbers, nil where it has none; hosts are theirs, in
+	// order.
+	hosted []*broker.Group
+	hosts  []*replica.Host
 	// busy says that the disk is about to serve a lane.
 	busy [3]bool
 	// pausedUntil holds everything back: the process stands still and does not notice.
@@ -48,8 +57,8 @@ type process struct {
 	bootedAt uint64
 	// deafUntil is when frames reach it again.
 	deafUntil int
-	// partitionNumber is what it believes each of its partitions to be.
-	partitionNumber uint32
+	// renumbered is added to the number of each of its partitions.
+	renumbered uint32
 	// fullUntil is when its disk has room again; 0 if it has.
 	fullUntil int
 	// dying says that an operation of its disk may fail now, and kill it: nobody else reads it.
@@ -77,9 +86,7 @@ type process struct {
 }
 
 func newProcess(s *simulation, id int) *process {
-	p := &process{
-		s: s, id: id, kernel: 1, fast: s.chances.shape.chance(1, 2), partitionNumber: partitionOfLog,
-	}
+	p := &process{s: s, id: id, kernel: 1, fast: s.chances.shape.chance(1, 2)}
 	p.newDisk()
 	return p
 }
@@ -97,32 +104,14 @@ func (p *process) newDisk() {
 	}
 	p.disk = memdisk.New(p.s.options.Seed*31 + uint64(p.id)*7 + p.disks)
 	p.disk.KeepNoLog()
-	if err := replica.Format(p.disk, ClusterID); err != nil {
+	p.returning = p.disks > 1
+	store, err := superblock.Format(p.disk, datadir.Superblock, ClusterID, datadir.Log)
+	if err == nil {
+		err = store.Write(p.identity().State())
+	}
+	if err != nil {
 		p.s.fail(FailInternal, "format the disk of process %d: %v", p.id, err)
 	}
-}
-
-// Send implements replica.Network.
-func (p *process) Send(group wire.GroupID, to wire.ReplicaID, m wire.Message) {
-	again := m == p.last // most go to several processes, as they are
-	if !again || p.lastRun != p.runs {
-		p.s.check.sent(p, group, m)
-	}
-	if !again {
-		p.last, p.lastFrame = m, frameOf(m)
-		p.rotInherited(m)
-	}
-	p.lastRun = p.runs
-	if p.s.isCutOff(group) {
-		return
-	}
-	p.s.send(packet{from: p.id, to: int(to), command: m.Command(), parcel: parcel{frame: p.lastFrame}})
-}
-
-// Reply implements replica.Network.
-func (p *process) Reply(m *wire.Reply) {
-	p.s.check.replied(p, m)
-	p.s.sendReply(p, m)
 }
 
 // paused says that the process stands still.
@@ -149,8 +138,10 @@ func (p *process) tick() {
 	for range p.ticks() {
 		p.storage.Tick()
 		p.s.check.rests(p)
-		for _, h := range p.hosts {
-			p.run(h, h.Tick)
+		for _, g := range p.hosted {
+			if g != nil {
+				p.run(g.Host(), g.Tick)
+			}
 		}
 		if !p.up {
 			return
@@ -159,8 +150,10 @@ func (p *process) tick() {
 	for _, h := range p.hosts {
 		p.s.stops[h.Stop()]++
 	}
-	p.reconcile()
-	p.rejoin()
+	if p.wake(); p.up {
+		p.s.check.returned(p)
+		p.rejoin()
+	}
 }
 
 // ticks is how many ticks pass for the process in one: none or two at times, if its clock is
@@ -300,7 +293,7 @@ func (p *process) complete(e *event) {
 	if e.boot != p.boot || !p.has(e.done.Group) || p.later(e) {
 		return
 	}
-	h := p.hosts[e.done.Group]
+	h := p.hostOf(e.done.Group)
 	p.run(h, func() { h.Complete(e.done) })
 }
 
@@ -317,7 +310,8 @@ func (p *process) crash(powerLoss bool) {
 		s.result.Injected[diedIn(h.Standing().Status)]++
 	}
 	p.collect()
-	p.up, p.storage, p.hosts = false, nil, nil
+	p.up = false
+	p.forget()
 	p.boot++
 	p.busy, p.deafUntil = [3]bool{}, 0
 	if powerLoss {
@@ -332,11 +326,17 @@ func (p *process) crash(powerLoss bool) {
 		event{kind: eventRestart, process: p.id})
 }
 
+// forget takes the memory from a process.
+func (p *process) forget() {
+	p.life.end()
+	p.storage, p.broker, p.hosted, p.hosts = nil, nil, nil, nil
+}
+
 // diedIn is what the death of a replica in a status is counted as.
 func diedIn(status vsr.Status) string { return "died_in_" + status.String() }
 
 // state returns where the replica of a group stands.
-func (p *process) state(group wire.GroupID) vsr.Standing { return p.hosts[group].Standing() }
+func (p *process) state(group wire.GroupID) vsr.Standing { return p.hostOf(group).Standing() }
 
 // collect takes over what the hosts have counted, before they are gone.
 func (p *process) collect() {

@@ -26,6 +26,7 @@ type chances struct {
 	moments random // faults that follow one another closely
 	space   random // what makes room scarce
 	season  random // what a rush and a cramped log are like
+	names   random // who has a connection, and what brokers draw
 
 	seed    uint64
 	sources []*rand.PCG
@@ -40,7 +41,7 @@ func newChances(seed uint64) chances {
 	}
 	for _, r := range []*random{
 		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,
-		&c.moments, &c.space, &c.season,
+		&c.moments, &c.space, &c.season, &c.names,
 	} {
 		*r = random{next(), next()}
 	}
@@ -55,6 +56,14 @@ func (c *chances) begin(tick int) {
 	for i, source := range c.sources {
 		source.Seed((c.seed+1)*odd, uint64(tick<<8+i+1)*odd)
 	}
+}
+
+// Read implements io.Reader.
+func (r random) Read(b []byte) (int, error) {
+	for i := range b {
+		b[i] = byte(r.Uint32())
+	}
+	return len(b), nil
 }
 
 // between returns a number from low to high, both included.

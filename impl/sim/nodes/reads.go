@@ -1,9 +1,7 @@
 package nodes
 
 import (
-	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -23,19 +21,7 @@ func (c *client) beginRead() {
 	c.request = c.envelope()
 	c.request.Client, c.request.Number = readerOf(c.place), c.reads
 	c.request.Operation = wire.OperationNonReplicated
-	code := c.s.workloadOf(c.group).ask(c)
-	c.request.Code = uint32(protocol.Code(code).Linearizable())
-}
-
-// ask hands a client's read to a host, as a server does.
-func (s *simulation) ask(h *replica.Host, m *wire.Request) {
-	h.Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
-		answer, err := h.Query(uint32(protocol.Code(m.Code).Query()), m.Body)
-		if err != nil {
-			return nil, replica.StatusNotAccepted
-		}
-		return answer, 0
-	})
+	c.request.Code = c.s.workloadOf(c.group).ask(c)
 }
 
 // onReadReply takes the answer to the outstanding read: it shows every op that a client was told
@@ -53,12 +39,17 @@ func (c *client) onReadReply(m *wire.Reply) {
 			"before the read began", c.place, c.group, m.Replica, m.Op, c.floor)
 		return
 	}
-	if wrong := c.s.workloadOf(c.group).told(c, m.Body); wrong != "" {
+	w := c.s.check.groups[c.group]
+	w.acknowledged = max(w.acknowledged, m.Op)
+	c.told(m.Body)
+}
+
+// told puts the answer to the outstanding read into the history.
+func (c *client) told(answer []byte) {
+	if wrong := c.s.workloadOf(c.group).told(c, answer); wrong != "" {
 		c.s.fail(FailReply, "client %d, group %d: %s", c.place, c.group, wrong)
 		return
 	}
-	w := c.s.check.groups[c.group]
-	w.acknowledged = max(w.acknowledged, m.Op)
 	c.s.result.Reads[string(c.operation.Kind)]++
 	c.answer()
 }

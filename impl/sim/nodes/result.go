@@ -90,8 +90,8 @@ type Result struct {
 	Reads, Actions map[string]int
 	// Discards counts what boots did not adopt, by reason, Ruins what a last boot had to refuse,
 	// Chores the operations outside of the histories that succeeded, Forgeries the frames of another
-	// history, Misuses what a layer had to bear of a caller that errs.
-	Discards, Ruins, Chores, Forgeries, Misuses map[string]int
+	// history, Misuses what a layer had to bear of a caller that errs, Brokers what those have done.
+	Discards, Ruins, Chores, Forgeries, Misuses, Brokers map[string]int
 	// Faults are those that happened, in order; only of scenarios and of what [Shrink] returns.
 	Faults []Fault
 
@@ -106,7 +106,7 @@ func newResult(options Options) *Result {
 		Hosts: map[string]int{}, Batches: map[string]int{}, Reads: map[string]int{},
 		Actions: map[string]int{}, Discards: map[string]int{}, Ruins: map[string]int{},
 		Chores: map[string]int{}, Forgeries: map[string]int{}, Misuses: map[string]int{},
-		options: options,
+		Brokers: map[string]int{}, options: options,
 	}
 }
 

@@ -117,6 +117,7 @@ func (s *simulation) cutToQuorum() []*process {
 	primary := int(s.processes[0].state(0).Primary)
 	ring := slices.Concat(s.processes[primary:], s.processes[:primary])
 	quorum := vsr.QuorumsOf(len(ring)).Replication
+	s.network.noticedAt = never
 	for _, p := range ring[:quorum] {
 		for _, other := range ring[quorum:] {
 			s.network.blocked[p.id][other.id], s.network.blocked[other.id][p.id] = true, true

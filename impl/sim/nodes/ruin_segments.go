@@ -53,10 +53,10 @@ func (p *process) twin(foreign bool) (other *memdisk.Disk, names []string) {
 	return other, segmentFiles(other, group)
 }
 
-// partition returns a group that keeps all its messages.
+// partition returns a group that keeps all its messages, and that each boot hosts.
 func (p *process) partition() (wire.GroupID, bool) {
-	i := slices.Index(p.s.plan.shape.workloads[:len(p.hosts)], workload(partitionLog{}))
-	return wire.GroupID(max(i, 0)), i >= 0
+	i := slices.Index(p.s.plan.shape.workloads[:p.s.plan.founded()], workload(partitionLog{}))
+	return wire.GroupID(max(i, 0)), i >= 0 && !p.s.gone(wire.GroupID(i))
 }
 
 // segmentFiles are the paths of a partition's files of messages, oldest first.
@@ -98,7 +98,7 @@ func (p *process) misdirectSegment() bool {
 // hidesFirstMessage says that a poll for it fails.
 func (p *process) hidesFirstMessage() bool {
 	group, _ := p.partition()
-	_, err := p.hosts[group].Query(uint32(protocol.CodePoll), pollBody(0, 1))
+	_, err := p.hostOf(group).Query(uint32(protocol.CodePoll), pollBody(0, 1))
 	return err != nil
 }
 
@@ -108,6 +108,6 @@ func (p *process) renumberPartition() bool {
 	if _, _, has := p.onlySnapshot(group); !ok || !has {
 		return false
 	}
-	p.partitionNumber++
+	p.renumbered++
 	return true
 }

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "ab434723ad6517b0 8835d03d38be2a36 f70e818f8c4d7b17 764ec56b38d9a7ef ", digests)
+	assert.Equal(t, "5881a0e6ae9d2b68 82b97d502392e129 631e68059b8c0b9b 4a5497f99ed9a2e3 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "af90e8890f8ce40ca4d0b98a19472729676cfab7291c2f8d8188fff3102df0be",
+	assert.Equal(t, "1085f58d027b49995074d01334fd301bf9e73f60411bb44c04e08c76d57a3423",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

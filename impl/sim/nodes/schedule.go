@@ -12,8 +12,10 @@ type event struct {
 	// process it happens to; boot is the one that it belongs to: a crash takes it along.
 	process, boot int
 	packet        packet
-	lane          replica.Lane
-	done          replica.Completion
+	// connection has the frame, if that is no packet.
+	connection *connection
+	lane       replica.Lane
+	done       replica.Completion
 }
 
 // eventKind says what comes due.

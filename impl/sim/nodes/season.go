@@ -102,6 +102,9 @@ func (p *plan) cramp(random random) {
 	case 4: // All are busy, and the last one keeps the oldest file while it has no host.
 		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.between(30, 60)
 		shape.checkpointOps, p.rates.leaveView = -1, 400
+		if !p.hasCatalogue() {
+			s.creation = 0
+		}
 	default: // Their state records are more than the reserve holds.
 		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.chance(1, 2), random.pick(0, 12)
 	}

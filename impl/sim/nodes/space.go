@@ -29,9 +29,11 @@ type space struct {
 	// cutOff says that their replicas hear nothing of one another for as long: what they have stored
 	// does not commit, and must not hold up the other groups.
 	cutOff bool
-	// creation is the op of the catalogue with which the last group begins, removal that with which
-	// it is gone; 0: none. A run has one of them at most.
+	// creation is the op of the catalogue from which its clients create the last group, removal that
+	// from which they remove it; 0: none. churn says that their chores create and remove further
+	// groups. A run with a creation has neither of the others.
 	creation, removal wire.Op
+	churn             bool
 	// keeperCutAt is the tick from which the replicas of the catalogue hear nothing of one another,
 	// until the faults end; 0: never.
 	keeperCutAt int
@@ -64,10 +66,15 @@ func (p *plan) drawSpace(random random) {
 		s.idleFrom = wire.GroupID(groups - 1)
 		s.idleAt, s.cutOff = random.pick(1, random.skewed(DefaultTicks), random.skewed(DefaultTicks)),
 			random.chance(2, 3)
+	case !p.hasCatalogue():
 	case fate == 1:
 		s.removal = wire.Op(random.between(2, 40))
 	case p.season == SeasonStorm:
 		s.creation = wire.Op(random.between(2, 20))
+	}
+	if p.season == SeasonStorm && s.idleAt == 0 && p.hasCatalogue() && random.chance(1, 3) {
+		s.churn, s.creation, s.records = true, 0, 0 // Further groups need further room.
+		p.shape.logFiles = max(p.shape.logFiles, 16)
 	}
 	if p.season != SeasonRush {
 		s.padding = random.pick(0, 0, 0, p.shape.logFileBytes/64)
@@ -79,13 +86,15 @@ func (p *plan) drawSpace(random random) {
 
 func (s *space) words(repairBytes int) string {
 	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
-		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d keeper_cut_at=%d", s.records,
-		s.bounds.UnflushedBytes, repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt, s.stagger,
-		s.cutOff, s.creation, s.removal, s.keeperCutAt)
+		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d churn=%t keeper_cut_at=%d",
+		s.records, s.bounds.UnflushedBytes, repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt,
+		s.stagger, s.cutOff, s.creation, s.removal, s.churn, s.keeperCutAt)
 }
 
-// lastGroup is the one that may go.
-func (s *simulation) lastGroup() wire.GroupID { return wire.GroupID(len(s.check.groups) - 1) }
+// lastGroup is the last one with clients: it may come late, or go.
+func (s *simulation) lastGroup() wire.GroupID {
+	return wire.GroupID(len(s.plan.shape.policies) - 1)
+}
 
 // idles says that a group has no requests for now.
 func (s *simulation) idles(group wire.GroupID) bool {
@@ -123,8 +132,8 @@ func (p *process) tooSmall() bool {
 		stateBytes = 1024
 	)
 	plan, ops := &p.s.plan, 0
-	for group, h := range p.hosts {
-		if now := h.Standing(); wire.GroupID(group) < plan.space.idleFrom {
+	for _, h := range p.hosts {
+		if now := h.Standing(); h.Group() < plan.space.idleFrom {
 			ops += plan.limits.Pipeline
 		} else {
 			ops += int(now.Head - now.CommitMin)

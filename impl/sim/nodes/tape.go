@@ -36,7 +36,7 @@ type tape struct {
 	doubted map[wire.GroupID]uint64
 	// bootedAt is the newest batch of the last boot, stated the groups with a state record since.
 	bootedAt uint64
-	stated   [groupsMax]bool
+	stated   []wire.GroupID
 }
 
 // follow reads on to the newest batch. Where the log goes on in another file it demands that the
@@ -78,7 +78,9 @@ func (c *checker) appended(p *process, b *rawBatch) {
 	}
 	for _, x := range b.records {
 		t.unflushed += x.bytes
-		t.stated[x.group] = t.stated[x.group] || x.kind == wal.KindState
+		if x.kind == wal.KindState && !slices.Contains(t.stated, x.group) {
+			t.stated = append(t.stated, x.group)
+		}
 		if x.kind == wal.KindPrepare && x.bytes == 0 && b.vouches {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d vouches for all its bodies, and that of "+
 				"op %d is lost", p.id, x.group, b.sequence, x.op)
@@ -146,7 +148,7 @@ func (c *checker) doubtRecorded(p *process) {
 		return
 	}
 	for _, group := range p.groups() {
-		if _, doubted := t.doubted[group]; doubted && !t.stated[group] {
+		if _, doubted := t.doubted[group]; doubted && !slices.Contains(t.stated, group) {
 			c.s.fail(FailPromise, "process %d, group %d: has booted in doubt, and nothing in its log "+
 				"says so any more", p.id, group)
 		}
@@ -222,7 +224,7 @@ func (c *checker) mirrored(p *process) {
 func (c *checker) snapshots(p *process) {
 	for _, group := range p.groups() {
 		paired := c.groups[group].durable[p.id].Checkpoint.Op
-		for _, op := range []wire.Op{paired, p.hosts[group].Checkpoint().Op} {
+		for _, op := range []wire.Op{paired, p.hostOf(group).Checkpoint().Op} {
 			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
 			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) {
 				c.s.fail(FailDurableFirst, "process %d: boots, and its disk has not %s", p.id, name)

@@ -39,7 +39,7 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
-	h.Groups = nil
+	h.Groups, h.Checkpoints, h.LossyDisks = nil, !p.modelled, !p.modelled && !o.Calm
 	for i, policy := range p.shape.policies {
 		g := traces.Group{ID: strconv.Itoa(i), Plane: "partition", Durability: "persisted"}
 		if policy == vsr.PolicyReplicated {

@@ -39,6 +39,8 @@ type network struct {
 	// stableUntil.
 	partitioned bool
 	stableUntil int
+	// noticedAt is when processes know whom the partition keeps from them.
+	noticedAt int
 	// clogged[from][to] is when the link goes on: what is under way waits until then.
 	clogged [processesMax][processesMax]int
 	// filtered loses all frames of one command on one link, until a tick.
@@ -65,6 +67,7 @@ func (s *simulation) changeWeather() {
 		}
 	} else if now >= n.stableUntil && s.inject(chance, "partition", site{}, r.partition, outOf) {
 		s.partition()
+		n.noticedAt = now + s.plan.front.keepaliveTicks
 		n.partitioned, n.stableUntil = true, now+s.plan.shape.partitionTicks
 	}
 	if s.inject(chance, "clog", site{}, r.clog, outOf) {

@@ -10,8 +10,6 @@ import (
 
 // workload is what the clients of a group ask of its machine.
 type workload interface {
-	// machine returns a new one, for a process that boots.
-	machine(p *process, w watching) statemachine.Machine
 	// begin chooses what a client asks for: the request and its place in the history.
 	begin(c *client)
 	// end takes the result of what the client asked for, and returns what is wrong with it.
@@ -38,8 +36,11 @@ func workloadNamed(name string) workload {
 	return nil
 }
 
-// workloadOf returns that of a group.
+// workloadOf returns that of a group. One that a chore has created has no clients, and is purged.
 func (s *simulation) workloadOf(group wire.GroupID) workload {
+	if int(group) >= len(s.plan.shape.workloads) {
+		return trimmedLog{}
+	}
 	return s.plan.shape.workloads[group]
 }
 
@@ -48,13 +49,6 @@ type register struct{}
 
 // String returns the name.
 func (register) String() string { return "register" }
-
-func (register) machine(_ *process, w watching) statemachine.Machine {
-	return &registerMachine{
-		Register: statemachine.NewRegister().(*statemachine.Register), //nolint:forcetypeassert // it is
-		watching: w,
-	}
-}
 
 // begin draws an operation. Values are unique, so that a read shows who wrote.
 func (register) begin(c *client) {

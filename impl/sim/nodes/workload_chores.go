@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
@@ -43,8 +44,11 @@ var unknownChore = chore{"unknown", 200, func(*client) []byte { return []byte("a
 // client goes through them, and they get in one another's way.
 var catalogueChores = []chore{
 	plain(protocol.OperationCreateStream, &protocol.CreateStream{Name: choreName}),
-	plain(protocol.OperationCreateTopic,
-		&protocol.CreateTopic{Stream: it, Partitions: 1, Name: choreName}),
+	{"create_topic", protocol.OperationCreateTopic, func(c *client) []byte {
+		return protocol.MustAppend(nil, &protocol.CreateTopic{
+			Stream: it, Partitions: c.s.churn(), Name: choreName, Options: []protocol.Option{persisted},
+		})
+	}},
 	plain(protocol.OperationCreateGroup,
 		&protocol.CreateGroup{Stream: it, Topic: it, Name: choreName}),
 	plain(protocol.OperationJoinGroup, choreGroup),
@@ -52,10 +56,18 @@ var catalogueChores = []chore{
 	plain(protocol.OperationCreateUser,
 		&protocol.CreateUser{Name: choreName, Password: choreHash, Status: protocol.UserActive}),
 	{"create_token", protocol.OperationCreateToken, func(c *client) []byte {
+		body := protocol.MustAppend(nil, &protocol.CreateToken{Name: choreName})
+		if c.connected != nil { // The broker makes the rest.
+			return body
+		}
 		digest := credentials.DigestOf(strconv.FormatInt(c.operation.Call, 10))
-		return append(protocol.MustAppend(nil, &protocol.CreateToken{Name: choreName}), digest[:]...)
+		return append(body, digest[:]...)
 	}},
-	plain(protocol.OperationCreatePartitions, chorePartition),
+	{"create_partitions", protocol.OperationCreatePartitions, func(c *client) []byte {
+		return protocol.MustAppend(nil, &protocol.ChangePartitions{
+			Stream: it, Topic: it, Count: c.s.churn(),
+		})
+	}},
 	plain(protocol.OperationUpdateStream, &protocol.UpdateStream{Stream: it, Name: choreName}),
 	plain(protocol.OperationUpdateTopic,
 		&protocol.UpdateTopic{Stream: it, Topic: it, Name: choreName}),
@@ -67,6 +79,9 @@ var catalogueChores = []chore{
 		&protocol.UpdateUser{User: it, Status: new(protocol.UserInactive)}),
 	{"delete_segments", protocol.OperationDeleteSegments, func(c *client) []byte {
 		body := protocol.MustAppend(nil, &protocol.DeleteSegments{Stream: it, Topic: it, Segments: 1})
+		if c.connected != nil {
+			return body
+		}
 		return metadata.WithOffset(body, uint64(c.operation.Call))
 	}},
 	plain(protocol.OperationPurgeTopic, choreTopic),
@@ -113,10 +128,57 @@ func (c *client) beginChore(chores []chore, n int) bool {
 	if c.s.options.Calm || !c.s.chances.clients.chance(n, 8) {
 		return false
 	}
-	c.chore, c.model = &chores[c.chores%len(chores)], unrecorded
+	next := &chores[c.chores%len(chores)]
 	c.chores++
-	c.request.Operation, c.request.Body = c.chore.operation, c.chore.body(c)
+	if c.connected != nil && slices.Contains(unconnected, next.operation) {
+		return false
+	}
+	c.take(next)
 	return true
+}
+
+// unconnected are the chores that no connection has: a broker would hash passwords, or evict.
+var unconnected = []wire.Operation{
+	protocol.OperationCreateUser, protocol.OperationChangePassword, unknownChore.operation,
+}
+
+func (c *client) take(next *chore) {
+	c.chore, c.model = next, unrecorded
+	c.request.Operation, c.request.Body = next.operation, next.body(c)
+}
+
+// beginFate makes the creation or the removal of the last group the client's request, if that is
+// due, and reports whether it did.
+func (c *client) beginFate() bool {
+	s := c.s
+	space, last, next := &s.plan.space, s.lastGroup(), wire.Op(len(s.check.groups[keeper].log)+1)
+	switch {
+	case space.creation > 0 && next >= space.creation && s.gone(last):
+		c.take(new(plain(protocol.OperationCreateTopic, s.plan.topicOf(last))))
+	case space.removal > 0 && next >= space.removal && !s.gone(last):
+		c.take(new(plain(protocol.OperationDeleteTopic,
+			&protocol.TopicRef{Stream: groupsStream, Topic: protocol.Named(groupKey(last))})))
+	default:
+		return false
+	}
+	return true
+}
+
+// churnMax is at how many further groups chores stop to ask for more.
+const churnMax = 3
+
+// churn is how many partitions a chore creates now.
+func (s *simulation) churn() uint32 {
+	further := 0
+	for _, w := range s.check.groups[s.lastGroup()+1:] {
+		if w.exists {
+			further++
+		}
+	}
+	if s.plan.space.churn && !s.healed && further < churnMax {
+		return 1
+	}
+	return 0
 }
 
 // endChore counts a chore that came to what it is for, and returns what is wrong with its result.

@@ -5,8 +5,6 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
-	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -16,12 +14,8 @@ type catalogue struct{}
 // String returns the name.
 func (catalogue) String() string { return "metadata" }
 
-func (catalogue) machine(_ *process, w watching) statemachine.Machine {
-	return &metadataMachine{Machine: metadata.New(metadata.DefaultLimits()), watching: w}
-}
-
 func (catalogue) begin(c *client) {
-	if c.beginChore(catalogueChores, 4) {
+	if c.beginFate() || c.beginChore(catalogueChores, 4) {
 		return
 	}
 	chance, o := c.s.chances.clients, &c.operation

@@ -9,8 +9,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/segment"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
-	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -18,7 +16,7 @@ import (
 // partitionLog is the log of one partition: sends, and offsets that consumers store.
 type partitionLog struct{}
 
-// The numbers of the partition, which its answers carry.
+// The numbers of the partition in a request, which a broker alone looks at ([client.addressed]).
 const (
 	streamOfLog    = 1
 	topicOfLog     = 1
@@ -30,16 +28,6 @@ const segmentBytes = 4096
 
 // String returns the name.
 func (partitionLog) String() string { return "partition" }
-
-func (partitionLog) machine(p *process, w watching) statemachine.Machine {
-	return &partitionMachine{
-		Machine: partition.New(partition.Config{
-			Stream: streamOfLog, Topic: topicOfLog, Partition: p.partitionNumber, PollBytes: 4 << 20,
-			Disk: p.disk, Segments: segmentConfig(w.group),
-		}),
-		watching: w, damaged: p.hurt.segments,
-	}
-}
 
 func segmentConfig(group wire.GroupID) segment.Config {
 	return segment.Config{

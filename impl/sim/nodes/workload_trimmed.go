@@ -17,7 +17,7 @@ type trimmedLog struct{ partitionLog }
 func (trimmedLog) String() string { return "trimmed" }
 
 func (trimmedLog) begin(c *client) {
-	if !c.beginChore(partitionChores, 1) {
+	if c.connected != nil || !c.beginChore(partitionChores, 1) {
 		c.beginSend()
 	}
 }

@@ -1,0 +1,103 @@
+package nodes
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// front is how the clients of a run come to the brokers.
+type front struct {
+	// connections is how many clients after the first have one, if their group is one that the client
+	// protocol knows. The others hand their requests to a group, as a session does.
+	connections int
+	// keepaliveTicks is how long a partition goes unnoticed, absenceTicks how long a member of a
+	// consumer group may be without a connection.
+	keepaliveTicks, absenceTicks int
+}
+
+// drawFront lets the seed choose. Connections take rows of the client tables: two each, and more
+// when they break.
+func (p *plan) drawFront(random random, calm bool) {
+	f := &p.front
+	f.keepaliveTicks, f.absenceTicks = random.pick(0, 30, 1000, 1000), random.pick(40, 400)
+	if p.hasCatalogue() && !calm && p.season != SeasonCramped && random.chance(1, 2) {
+		f.connections = min(p.shape.clients-1, random.pick(2, 6, 12))
+		p.shape.capacity += 2 * f.connections
+	}
+}
+
+func (f *front) words() string {
+	return fmt.Sprintf("connections=%d keepalive=%d absence=%d", f.connections, f.keepaliveTicks,
+		f.absenceTicks)
+}
+
+// connection is one of a client with a boot of a process. One frame is under way on it at a time.
+// It neither doubles nor damages any; one that it loses is its last.
+type connection struct {
+	client *client
+	life   *life
+	// frame is under way, or waits for the process; arrived says so, or that the client has left.
+	frame   []byte
+	arrived chan struct{}
+	// left says that the client has closed it, ended that the process has.
+	left, ended bool
+}
+
+// accept opens a connection and serves it, as the server of a process does.
+func (p *process) accept(c *client) *connection {
+	k := &connection{client: c, life: p.life, arrived: make(chan struct{}, 1)}
+	session := p.broker.Open(fmt.Sprint("client ", c.place))
+	p.life.spawn(func(ctx context.Context) error {
+		defer session.Close()
+		for !k.ended && k.life.Wait(ctx, k.arrived, 0) && !k.left {
+			frame, err := session.Serve(ctx, k.frame)
+			k.ended = err != nil
+			if !k.life.over && !k.left {
+				k.carry(eventReply, frame)
+			}
+		}
+		return nil
+	})
+	return k
+}
+
+// carry puts a frame on its way: to the process as an eventPacket, else to the client.
+func (k *connection) carry(kind eventKind, frame []byte) {
+	s, p := k.client.s, k.life.p
+	s.result.Frames++
+	_, _ = s.digest.Write(frame) // it never fails
+	k.frame = frame
+	way := packet{from: -1 - k.client.place, to: p.id, command: wire.CommandRequest}
+	if kind == eventReply {
+		way = packet{from: p.id, to: way.from, command: wire.CommandReply}
+	}
+	if !s.network.cut[p.id] && !s.lost(&way) {
+		s.schedule.after(s.delay(&way), event{kind: kind, connection: k})
+	}
+}
+
+// arrive hands the frame to who it is for.
+func (k *connection) arrive(kind eventKind) {
+	switch {
+	case k.left:
+	case kind == eventReply:
+		k.client.onFrame(k.frame, k.ended)
+	default:
+		k.signal()
+	}
+}
+
+// leave closes it for the client. What the process is busy with goes on.
+func (k *connection) leave() {
+	k.left = true
+	k.signal()
+}
+
+func (k *connection) signal() {
+	select {
+	case k.arrived <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,102 @@
+package nodes
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Groups begin and end with ops of the catalogue, and each broker follows its own replica of that:
+// after a boot it hosts a group only when that has come as far again, and meanwhile the log has
+// records that no host answers for. The checker follows whoever executes an op first.
+
+// catalogued takes note of the groups that a catalogue has after an op.
+func (c *checker) catalogued(m *metadata.Machine, op wire.Op) {
+	for wire.GroupID(len(c.groups)) <= m.LastGroup() {
+		c.groups = append(c.groups, newWatched())
+	}
+	for id := keeper + 1; id <= m.LastGroup(); id++ {
+		if w := c.groups[id]; w.removed == 0 {
+			as, exists := m.Group(id)
+			if w.exists, w.purges = exists, as.Purges; !exists {
+				w.removed = op
+			}
+		}
+	}
+}
+
+// gone says that a group does not exist: some replica of the catalogue has executed its removal, or
+// none its creation.
+func (s *simulation) gone(group wire.GroupID) bool { return !s.check.groups[group].exists }
+
+// awaitsGroup says that a group was created which this process does not host yet.
+func (p *process) awaitsGroup() bool {
+	for group := p.s.plan.founded(); int(group) < len(p.s.check.groups); group++ {
+		if !p.s.gone(group) && !p.has(group) {
+			return true
+		}
+	}
+	return false
+}
+
+// has says whether a process hosts a group now.
+func (p *process) has(group wire.GroupID) bool {
+	return uint64(group) < uint64(len(p.hosted)) && p.hosted[group] != nil
+}
+
+// hostOf returns the host of a group that the process has.
+func (p *process) hostOf(group wire.GroupID) *replica.Host { return p.hosted[group].Host() }
+
+// groups lists the groups that a process hosts, in order.
+func (p *process) groups() []wire.GroupID {
+	all := make([]wire.GroupID, len(p.hosts))
+	for i, h := range p.hosts {
+		all[i] = h.Group()
+	}
+	return all
+}
+
+// identity is what the disk of a process is formatted with.
+func (p *process) identity() broker.Identity {
+	return broker.Identity{
+		Cluster: clusterName, Replica: p.id, Replicas: p.s.plan.shape.replicas, Replaces: p.disks > 1,
+	}
+}
+
+// adopted demands that a replica takes no part on a new disk, if it had one on an earlier (R16).
+func (c *checker) adopted(p *process, group wire.GroupID) {
+	last := &c.groups[group].hostedOn[p.id]
+	if *last > 0 && *last < p.disks && !p.hostOf(group).Wiped() && !p.ruined {
+		c.s.fail(FailBoot, "process %d, group %d: has lost the disk that it ran on, and takes part "+
+			"as if it were new", p.id, group)
+	}
+	*last = p.disks
+}
+
+// returned demands that a new disk says that the catalogue is back no sooner than that is where any
+// replica was at the loss: else a group of the old disk could count as new (R16).
+func (c *checker) returned(p *process) {
+	if !p.returning || slices.Contains(p.storage.Groups(), p.identity().State()) {
+		return
+	}
+	p.returning = false
+	c.s.result.Brokers[brokerReturned]++
+	if done := c.groups[keeper].done[p.id]; done < p.formattedAt {
+		c.s.fail(FailBoot, "process %d: calls the catalogue back at op %d, and op %d was executed "+
+			"before its disk was lost", p.id, done, p.formattedAt)
+	}
+}
+
+// stillKnown demands that a group is in the superblock, if it was there before: nothing of it goes
+// while a boot may ask for it (R17).
+func (c *checker) stillKnown(p *process, group wire.GroupID) {
+	same := func(g superblock.GroupState) bool { return g.Group == group }
+	if c.groups[group].durable[p.id].ReplicaCount > 0 &&
+		!slices.ContainsFunc(p.storage.Groups(), same) {
+		c.s.fail(FailMonotone, "process %d, group %d: its superblock has forgotten it", p.id, group)
+	}
+}

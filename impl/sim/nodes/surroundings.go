@@ -1,0 +1,121 @@
+package nodes
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// deadlineTicks is how long a process lets the client of a connection wait: it asks three times.
+const deadlineTicks = 120
+
+var silent = slog.New(slog.DiscardHandler)
+
+// newBroker gives the broker of a server virtual surroundings. The life is its clock and its only
+// shard, the process its network.
+func (p *process) newBroker() *broker.Broker {
+	s, l := p.s, p.life
+	return broker.New(broker.Config{
+		Cluster: clusterName, Replica: wire.ReplicaID(p.id), Tick: tickTime,
+		Addresses: make([]broker.Address, s.plan.shape.replicas),
+		Deadline:  deadlineTicks * tickTime, Retention: time.Second,
+		MemberAbsence: time.Duration(s.plan.front.absenceTicks) * tickTime,
+		Host:          p.config, Machines: p, Log: silent,
+		OnReply: func(m *wire.Reply) { s.check.replied(p, m) },
+	}, p.storage, broker.Surroundings{
+		Clock: l, Network: p, Disk: p.disk, Random: s.chances.names,
+		Shard: func(wire.GroupID) broker.Shard { return l },
+	})
+}
+
+// Adopt implements broker.Shard.
+func (l *life) Adopt(g *broker.Group) {
+	p := l.p
+	for int(g.ID()) >= len(p.hosted) {
+		p.hosted = append(p.hosted, nil)
+	}
+	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
+	p.s.check.adopted(p, g.ID())
+	if l.booted {
+		p.s.result.Hosts["group_hosted_late"]++
+		p.suspect = p.suspect && p.awaitsGroup()
+		p.s.check.promisesKept(p, g.ID())
+	}
+}
+
+// Drop implements broker.Shard.
+func (l *life) Drop(g *broker.Group) {
+	p := l.p
+	p.hosted[g.ID()] = nil
+	p.hosts = slices.DeleteFunc(p.hosts, func(h *replica.Host) bool { return h == g.Host() })
+	p.s.result.Hosts["group_removed"]++
+}
+
+// Offer implements broker.Shard. The turn is now: the network has made it wait.
+func (l *life) Offer(e broker.Event) bool {
+	switch h := e.Group().Host(); {
+	case l.over:
+	case h == nil:
+		e.Handle()
+	default:
+		l.p.run(h, e.Handle)
+	}
+	return true
+}
+
+// Do implements broker.Shard.
+func (l *life) Do(ctx context.Context, f func()) error {
+	if err := ctx.Err(); err != nil {
+		return err //nolint:wrapcheck // It is that of a context.
+	}
+	f()
+	return nil
+}
+
+// Send implements broker.Network.
+func (p *process) Send(to wire.ReplicaID, m wire.Message, bytes []byte) bool {
+	group := m.GroupID()
+	again := m == p.last // most go to several processes, as they are
+	if !again || p.lastRun != p.runs {
+		p.s.check.sent(p, group, m)
+	}
+	if !again {
+		p.last, p.lastFrame = m, &frame{bytes: bytes}
+		p.rotInherited(m)
+	}
+	p.lastRun = p.runs
+	if !p.s.isCutOff(group) {
+		p.s.send(packet{
+			from: p.id, to: int(to), command: m.Command(), parcel: parcel{frame: p.lastFrame},
+		})
+	}
+	return true
+}
+
+// Connected implements broker.Network. A death is known at once, a partition after a while.
+func (p *process) Connected(to wire.ReplicaID) bool {
+	s, n := p.s, &p.s.network
+	return s.processes[to].up &&
+		(s.schedule.now < n.noticedAt || !n.blocked[p.id][to] && !n.blocked[to][p.id])
+}
+
+// Answer implements broker.Asker, for all clients without a connection.
+func (p *process) Answer(m *wire.Reply) { p.s.sendReply(p, m) }
+
+// wake lets the tasks of the broker go on.
+func (p *process) wake() {
+	l, woken := p.life, false
+	p.s.guard(p, func() { woken = l.wake() })
+	switch {
+	case l.over:
+	case l.err != nil:
+		p.refuses(l.err)
+	case woken:
+		p.serve()
+	}
+}

@@ -43,6 +43,7 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 // leaves fields of the state open, begins in the middle, or is of one replica among several,
 // whether it keeps the invariants that it can show. It reads
 // one event at a time. A trace whose end is missing is undecided: what is there was checked.
+// So is one of lossy disks from the first event on that the model does not explain.
 //
 // Errors: a trace that cannot be read or checked at all.
 func ConformFile(path string) (_ Check, err error) {
@@ -71,6 +72,10 @@ func ConformFile(path string) (_ Check, err error) {
 		return Check{}, nothing(path, cut)
 	}
 	c.explained(report)
+	if report.Mismatch != nil && reader.Header().LossyDisks {
+		c.Status = Undecided
+		c.Reason = OneLine("the model has no disks that lose what they stored, as these may: " + c.Reason)
+	}
 	c.cut(report.Events, cut)
 	return c, nil
 }

@@ -1,12 +1,16 @@
 package verify
 
 import (
+	"errors"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // A recovering replica that takes an answer to an earlier probe does no harm that disks, clients
@@ -39,4 +43,38 @@ func TestWholeProcessesConformToTheModel(t *testing.T) {
 	require.Contains(t, checks[0].Detail, "WalkExecute=")
 	require.NotContains(t, checks[0].Detail, "WalkExecute=0")
 	require.Equal(t, "viewstamp sim nodes --seeds 1..40 --ticks 600", checks[0].Reproduce)
+}
+
+// A sound run is never called wrong: not for its checkpoints, not for what the model lacks, and not
+// for a role, which only the logs of other systems name.
+func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
+	t.Parallel()
+	calm := nodes.Options{Replicas: 3, Groups: 2, Calm: true, Ticks: 100}
+	for name, tc := range map[string]struct {
+		options   nodes.Options
+		continues int
+		want      Status
+	}{
+		"without faults it is explained": {calm, 0, Passed},
+		"from its middle it is held":     {calm, 1, Passed},
+		"with a lost disk it is undecided": {
+			nodes.Options{Seed: 1, Replicas: 3, Only: []string{"wipe"}, Ticks: 400}, 0, Undecided,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			header, err := nodes.TraceHeader(tc.options, "")
+			require.NoError(t, err)
+			header.Continues = tc.continues
+			path := filepath.Join(t.TempDir(), "run.jsonl")
+			w, err := traces.Create(path, header)
+			require.NoError(t, err)
+			tc.options.Trace = record.New(w, record.Options{})
+			_, err = nodes.Run(tc.options)
+			require.NoError(t, errors.Join(err, w.Close()))
+			check, err := ConformFile(path)
+			require.NoError(t, err)
+			require.Equal(t, tc.want, check.Status, check.Reason)
+		})
+	}
 }

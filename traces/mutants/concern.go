@@ -60,10 +60,10 @@ func (p Patch) Concerns() []Concern {
 const swarmSeedsMax = 2000
 
 // Open returns the names of the mutants that concern liveness, storage or recovery and that no
-// seed was found for within 2,000.
+// seed was found for within 2,000. One whose code no simulator runs is among them.
 func Open(patches []Patch, hunted map[string]Seeds) []string {
 	var open []string
-	for _, p := range Hunted(patches) {
+	for _, p := range patches {
 		s := hunted[p.Name]
 		found := s.Failure != "" && s.Seed <= swarmSeedsMax
 		if len(p.Concerns()) > 0 && !found {

@@ -34,6 +34,9 @@ var simulators = []struct{ folder, names string }{
 	{"impl/checkpoint/", SimulatorNodes},
 	{"impl/segment/", SimulatorNodes},
 	{"impl/statemachine/", SimulatorNodes},
+	{"impl/broker/", SimulatorNodes},
+	{"impl/client/session", SimulatorNodes},
+	{"impl/wire/", SimulatorNodes},
 }
 
 // rulesOfLostDisks are about replicas whose disk is new (R16), or whose log is in doubt (R15).

@@ -160,6 +160,9 @@ func TestWhatIsNotFoundIsOpen(t *testing.T) {
 	require.Equal(t, []string{"b"}, Open(patches, map[string]Seeds{"a": found}))
 	found.Seed++
 	require.Equal(t, []string{"a", "b"}, Open(patches, map[string]Seeds{"a": found}))
+	patches[0].Changes = []Change{{File: "impl/transport/x.go"}}
+	require.Empty(t, patches[0].Simulators())
+	require.Equal(t, []string{"a", "b"}, Open(patches, nil), "it is not excused for that")
 }
 
 func TestTheTableOfTheSwarmIsThatOfThePatches(t *testing.T) {

@@ -33,3 +33,19 @@ func TestAFileIsFlushedOnceNameAndContentAre(t *testing.T) {
 	require.NoError(t, d.SyncDir("a"))
 	require.True(t, d.Flushed("a/y"))
 }
+
+func TestTheDiskHasWhatWasSyncedWhileItIsWrittenOver(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	f := create(t, disk, "f")
+	require.NoError(t, disk.SyncDir("."))
+	write(t, f, 0, []byte("aaaaaaaa"))
+	require.NoError(t, f.Sync())
+	write(t, f, 0, []byte("bb"))
+	require.NoError(t, f.Sync())
+	write(t, f, 1, []byte("ccc"))
+	write(t, f, 2, []byte("ddd"))
+	write(t, f, 7, []byte("ee"))
+	require.Equal(t, "bbaaaaaa", string(disk.Contents("f", true)))
+	require.Equal(t, "bcdddaaee", string(disk.Contents("f", false)))
+}

@@ -15,6 +15,8 @@ type inode struct {
 	cached, stable content
 	// parted says that the two no longer share their memory (share.go).
 	parted bool
+	// replaced is what stable has where cached was written over, as long as they share it.
+	replaced replaced
 	// dirty are the sectors of cached that a sync has to write.
 	dirty sectors
 	// sizes are the sizes that the file has taken since the last sync, in order.
@@ -74,8 +76,11 @@ func (n *inode) write(p []byte, offset int64) {
 	if end > n.cached.size {
 		n.resize(end)
 	}
-	if offset < int64(len(n.stable.written)) {
+	if len(n.replaced.bytes) > len(n.stable.written) { // A copy of it all takes less.
 		n.part()
+	}
+	if !n.parted {
+		n.replaced.add(n.stable.slice(offset, end), offset)
 	}
 	n.cached.write(p, offset)
 	if !n.parted { // The memory may have moved.
@@ -91,6 +96,7 @@ func (n *inode) land(path string, survives Survival) {
 	case len(n.dirty) == 0 && len(n.sizes) == 0:
 	case !n.parted && survives == nil && len(n.astray) == 0:
 		n.stable = n.cached
+		n.replaced.reset()
 	default:
 		n.part()
 		n.landEach(path, survives)

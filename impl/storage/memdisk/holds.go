@@ -52,8 +52,11 @@ func (d *Disk) Holds(directory string, p []byte, stable bool, near *Found) bool 
 
 // holds is what the disk has of a file, or what the operating system shows.
 func (n *inode) holds(stable bool) *content {
-	if stable {
-		return &n.stable
+	if !stable {
+		return &n.cached
 	}
-	return &n.cached
+	if len(n.replaced.places) > 0 {
+		n.part()
+	}
+	return &n.stable
 }

@@ -142,7 +142,7 @@ func (t *Table) over(m *Message) Answer {
 
 // answerRequest is Sessions!AnswerRequest, for a request of the row's session.
 func (t *Table) answerRequest(w *row, m *Message) Answer {
-	if t.executes(m) {
+	if t.executes(w, m) {
 		return Answer{Kind: Prepare}
 	}
 	if m.Number > w.Watermark {

@@ -67,8 +67,7 @@ func BenchmarkJudge(b *testing.B) {
 	}
 }
 
-// BenchmarkExecuteRequest executes requests of all clients in turn; the one allocation is the
-// copy of the body.
+// BenchmarkExecuteRequest executes requests of all clients in turn.
 func BenchmarkExecuteRequest(b *testing.B) {
 	made := fullTable()
 	body := make([]byte, benchConfig.ReplyBytes)

@@ -32,17 +32,18 @@ func TestARequestUnderWayChangesNothingYet(t *testing.T) {
 	assert.False(t, ok)
 }
 
-func TestTheTableKeepsItsOwnBytes(t *testing.T) {
+// The table takes a body over, but not more memory than it counts on.
+func TestABodyInALargeBufferIsCopied(t *testing.T) {
 	t.Parallel()
 	made := tableAfter(t, small, register(1, 1))
 	made.Execute(2, request(1, 1, 1))
-	body := []byte("result of 2")
+	body := append(make([]byte, 0, small.ReplyBytes+1), "result of 2"...)
 	made.Complete(2, body)
 	body[0] = '!'
 	assert.Equal(t, reply(1, 1, 2), made.Answer(request(1, 1, 1)))
 }
 
-// A full ring is shifted in place: the copy's must not be.
+// A full ring is written over in place: the copy's must not be.
 func TestACopyGoesItsOwnWay(t *testing.T) {
 	t.Parallel()
 	made := tableAfter(t, small, register(1, 1), request(1, 1, 1), request(1, 1, 2))

@@ -75,7 +75,7 @@
 //	AnswerReplay       800 ns    0 allocations   each time of another client
 //	AnswerOver          65 ns    0
 //	Judge              136 ns    0               behind 8 messages under way
-//	ExecuteRequest     720 ns    1               the copy of the body, 256 B
+//	ExecuteRequest     120 ns    0               the body is not copied
 //	RegisterEvicts    6500 ns    2               the row, and the session that ended
 //	Snapshot            13 ms    0               12.9 MB
 //	Restore             33 ms    57,457          16.0 MB, 1.2 bytes for each of the snapshot

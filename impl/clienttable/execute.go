@@ -132,8 +132,8 @@ func (t *Table) execute(at moment, m Message) Result {
 	case Register:
 		done = t.register(op, &m)
 	case Request:
-		if t.executes(&m) {
-			t.executing = m
+		if w := t.rows[m.Client]; t.executes(w, &m) {
+			t.executing, t.executingRow = m, w
 			return Result{Outcome: Execute}
 		}
 		done.Outcome = Ignored
@@ -158,24 +158,23 @@ func (t *Table) execute(at moment, m Message) Result {
 }
 
 // Complete takes the machine's result of the request that is under way, and returns the reply:
-// with this body, even where it is too large to be kept. The table keeps a copy of the body.
+// with this body, even where it is too large to be kept. The table keeps the body as it is: nobody
+// changes it from then on.
 //
 // That no request is under way at op is the caller's bug and panics.
 func (t *Table) Complete(op wire.Op, body []byte) Answer {
-	m := t.executing
+	m := &t.executing
 	if m.Kind == 0 || op != t.next.op {
 		t.violated("a result belongs to the request under way", "result of op %d comes", op)
 	}
-	w := t.rows[m.Client]
-	reply := Reply{
-		Session: m.Session, Number: m.Number, Checksum: m.Checksum, Op: op, Body: body,
-	}
-	kept := reply.kept(t.config.ReplyBytes)
-	w.push(kept, t.config.Ring)
+	w := t.executingRow
+	kept := w.push(t.config.Ring)
+	kept.Session, kept.Number, kept.Checksum, kept.Op = m.Session, m.Number, m.Checksum, op
+	kept.keep(body, t.config.ReplyBytes)
 	w.Watermark, w.Newest, w.Place = m.Number, op, t.next.place
 	t.order.touch(w)
-	t.op, t.inOp, t.executing = op, t.next.place, Message{}
-	answer := replied(&kept)
+	t.op, t.inOp, t.executing, t.executingRow = op, t.next.place, Message{}, nil
+	answer := replied(kept)
 	if kept.Omitted {
 		answer.Body = body
 	}
@@ -213,9 +212,8 @@ func (t *Table) register(op wire.Op, m *Message) Result {
 }
 
 // executes is Sessions!ExecuteRequest: a request executes if and only if its session is the
-// row's and its number is the next. Upstream's clients leave gaps.
-func (t *Table) executes(m *Message) bool {
-	w := t.rows[m.Client]
+// row's, if there is one, and its number is the next. Upstream's clients leave gaps.
+func (t *Table) executes(w *row, m *Message) bool {
 	if w == nil || w.Session != m.Session || m.Number <= w.Watermark {
 		return false
 	}

@@ -21,7 +21,7 @@ func (t *Table) CheckInvariants() error {
 		if w.slot != slot || t.rows[w.Client] != w {
 			return fmt.Errorf("slot %d: its row is indexed at slot %d", slot, w.slot)
 		}
-		if err := t.checkRow(&w.Row); err != nil {
+		if err := t.checkRow(new(w.exported())); err != nil {
 			return fmt.Errorf("slot %d: %w", slot, err)
 		}
 	}

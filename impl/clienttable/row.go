@@ -2,6 +2,7 @@ package clienttable
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -43,7 +44,8 @@ type Row struct {
 	// Place is that of the request in its batch: of two rows with one newest op the one with the
 	// lower place is older. It is 0 where the op was of one request.
 	Place uint16
-	// Replies are the newest of them, at most Config.Ring, oldest first.
+	// Replies are the newest of them, at most Config.Ring, oldest first in what the table gives
+	// out.
 	Replies []Reply
 }
 
@@ -57,46 +59,66 @@ type row struct {
 	Row
 	slot         int
 	older, newer *row
+	// first is where Replies has the oldest: a full ring goes round, and nothing is moved.
+	first int
 }
 
-// push keeps a reply and drops the oldest if the ring has no room.
-func (w *row) push(reply Reply, ring int) {
+// reply returns one of the replies, the oldest at 0.
+func (w *row) reply(i int) *Reply {
+	if i += w.first; i >= len(w.Replies) {
+		i -= len(w.Replies)
+	}
+	return &w.Replies[i]
+}
+
+// exported copies the row with its replies in order, but not their bodies, which nobody changes.
+func (w *row) exported() Row {
+	c := w.Row
+	c.Replies = slices.Concat(w.Replies[w.first:], w.Replies[:w.first])
+	return c
+}
+
+// push returns the place of a new reply: that of the oldest if the ring has no room.
+func (w *row) push(ring int) *Reply {
 	if len(w.Replies) == ring {
-		copy(w.Replies, w.Replies[1:])
-		w.Replies[ring-1] = reply
-		return
+		oldest := w.reply(0)
+		if w.first++; w.first == ring {
+			w.first = 0
+		}
+		return oldest
 	}
 	if len(w.Replies) == cap(w.Replies) { // No more than the ring: append would take it.
 		grown := make([]Reply, len(w.Replies), min(max(1, 2*len(w.Replies)), ring))
 		copy(grown, w.Replies)
 		w.Replies = grown
 	}
-	w.Replies = append(w.Replies, reply)
+	w.Replies = append(w.Replies, Reply{})
+	return &w.Replies[len(w.Replies)-1]
 }
 
 // cached returns the reply with that number, nil if the ring has none.
 func (w *row) cached(number wire.RequestNumber) *Reply {
 	for i := len(w.Replies) - 1; i >= 0; i-- {
-		if w.Replies[i].Number == number {
-			return &w.Replies[i]
+		if r := w.reply(i); r.Number == number {
+			return r
 		}
 	}
 	return nil
 }
 
 // clone copies the row, but not the bodies of its replies, which nobody changes.
-func (w *row) clone() *row {
-	c := &row{Row: w.Row, slot: w.slot}
-	c.Replies = append([]Reply(nil), w.Replies...)
-	return c
-}
+func (w *row) clone() *row { return &row{Row: w.exported(), slot: w.slot} }
 
-// kept is the reply as a row keeps it: its own copy of the body, or none of one too large.
-func (r Reply) kept(bytesMax int) Reply {
-	if len(r.Body) > bytesMax {
-		r.Omitted, r.Body = true, nil
-		return r
+// keep gives the reply its body: none that is too large, and a copy of one that has more memory
+// than [Config.MemoryBytes] counts on.
+func (r *Reply) keep(body []byte, bytesMax int) {
+	r.Omitted = len(body) > bytesMax
+	switch {
+	case r.Omitted || len(body) == 0:
+		r.Body = nil
+	case cap(body) > bytesMax:
+		r.Body = slices.Clone(body)
+	default:
+		r.Body = body
 	}
-	r.Body = append([]byte(nil), r.Body...)
-	return r
 }

@@ -79,7 +79,7 @@ func appendRow(dst []byte, w *row) []byte {
 	dst = appendU64(dst, uint64(w.BoundWatermark))
 	dst = appendU64(dst, uint64(w.Newest))
 	for i := range w.Replies {
-		r := &w.Replies[i]
+		r := w.reply(i)
 		dst = appendU64(dst, uint64(r.Session))
 		dst = appendU64(dst, uint64(r.Number))
 		dst = appendChecksum(dst, r.Checksum)

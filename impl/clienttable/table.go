@@ -3,7 +3,6 @@ package clienttable
 import (
 	"fmt"
 	"iter"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -23,6 +22,8 @@ type Table struct {
 	// executing is the request whose result is awaited; kind 0 if there is none. It is not
 	// part of the table's state, which is still that of op.
 	executing Message
+	// executingRow is its client's.
+	executingRow *row
 
 	// slots are the rows by their slots, nil where empty. It grows with use: slots beyond its
 	// end are empty too.
@@ -80,9 +81,7 @@ func (t *Table) Rows() iter.Seq2[int, Row] {
 			if w == nil {
 				continue
 			}
-			c := w.Row
-			c.Replies = slices.Clone(w.Replies)
-			if !yield(slot, c) {
+			if !yield(slot, w.exported()) {
 				return
 			}
 		}
@@ -98,6 +97,7 @@ func (t *Table) Clone() *Table {
 	for w := t.order.oldest; w != nil; w = w.newer {
 		c.place(w.clone(), w.slot)
 	}
+	c.executingRow = c.rows[c.executing.Client]
 	return c
 }
 

@@ -6,6 +6,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 type Machine interface {
 	// Execute applies a prepare and returns the body of the client's reply. A request that the
 	// machine cannot read has a result too: never an error, since every replica must agree.
+	// The caller may keep the result: it is no part of the prepare, and nobody changes it.
 	Execute(p *wire.Prepare) []byte
 	// Checksum identifies the state: equal states have equal checksums.
 	Checksum() wire.Checksum

@@ -149,7 +149,7 @@ func eachBatched(b []byte, yield func(*Request)) *FrameError {
 	for i := range count {
 		size, refused := batchedSize(b)
 		if refused == nil {
-			m = getBatched(b[:size:size])
+			getBatched(b[:size:size], &m)
 			refused = checkBatched(b, &m)
 		}
 		if refused != nil {
@@ -178,19 +178,16 @@ func batchedSize(b []byte) (int, *FrameError) {
 	return BatchRequestBytes + int(body), nil
 }
 
-func getBatched(b []byte) Request {
-	m := Request{
-		Client:          ClientID(getU128(b, batchClient)),
-		RequestChecksum: Checksum(getU128(b, batchChecksum)),
-		Number:          RequestNumber(getU64(b, batchNumber)),
-		Session:         SessionNumber(getU64(b, batchSession)),
-		UserID:          getU32(b, batchUserID),
-		Operation:       Operation(b[batchOperation]),
-	}
+// getBatched sets the fields that a batch has of a request, in place: each is read many times.
+func getBatched(b []byte, m *Request) {
+	m.Client = ClientID(getU128(b, batchClient))
+	m.RequestChecksum = Checksum(getU128(b, batchChecksum))
+	m.Number = RequestNumber(getU64(b, batchNumber))
+	m.Session = SessionNumber(getU64(b, batchSession))
+	m.UserID, m.Operation, m.Body = getU32(b, batchUserID), Operation(b[batchOperation]), nil
 	if len(b) > BatchRequestBytes {
 		m.Body = b[BatchRequestBytes:]
 	}
-	return m
 }
 
 func checkBatched(b []byte, m *Request) *FrameError {

@@ -1,9 +1,11 @@
 package batch
 
 import (
+	"bytes"
 	"encoding/binary"
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -64,12 +66,14 @@ func sizeOf(p []byte) (uint64, *Error) {
 	return size, nil
 }
 
+// blank is the reserved part of a header, which is most of it: too much to look at byte by byte.
+var blank [HeaderBytes - atReserved]byte
+
 // check verifies exactly one batch.
 func check(p []byte) *Error {
-	for at, x := range p[atReserved:HeaderBytes] {
-		if x != 0 {
-			return refuse(Reserved, atReserved+at, uint64(x), 0)
-		}
+	if reserved := p[atReserved:HeaderBytes]; !bytes.Equal(reserved, blank[:]) {
+		at := slices.IndexFunc(reserved, func(x byte) bool { return x != 0 })
+		return refuse(Reserved, atReserved+at, uint64(reserved[at]), 0)
 	}
 	h := headerOf(p)
 	count, at, delta := uint64(0), HeaderBytes, uint32(0)

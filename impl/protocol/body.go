@@ -10,7 +10,7 @@ type Body interface {
 }
 
 // bodyFirstBytes is the room that a body begins with: most need no more.
-const bodyFirstBytes = 48
+const bodyFirstBytes = 64
 
 // Encode returns the bytes of a body.
 //

@@ -88,6 +88,9 @@ func (o Option) String() string {
 
 // options are those up to the end of the body, or of the part that they stand in.
 func (c *coder) options(all *[]Option) {
+	if c.decoding && c.left() == 0 || !c.decoding && len(*all) == 0 {
+		return // Most have none, and need no map.
+	}
 	start := c.offset()
 	seen := map[string]bool{}
 	toEnd(c, all, func(c *coder, o *Option) {

@@ -3,6 +3,7 @@ package metadata
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -14,19 +15,35 @@ import (
 // body that cannot be read is [protocol.StatusInvalidFormat], an operation that is none of the
 // catalogue's [protocol.StatusInvalidCommand].
 //
-// The machine keeps nothing of the prepare.
+// The machine keeps nothing of the prepare. Equal results may be the same bytes: nobody changes
+// them.
 func (m *Machine) Execute(p *wire.Prepare) []byte {
 	h := &p.Header
 	e := execution{Machine: m, now: h.Timestamp, user: h.UserID, client: h.Client}
 	payload, status := e.execute(p.Header.Operation, p.Body)
-	if status != protocol.StatusOK {
-		return protocol.Reject(nil, status)
+	if status != protocol.StatusOK || payload == nil {
+		return m.bare(status)
 	}
 	result, err := protocol.Success(nil, payload)
 	if err != nil {
 		panic(fmt.Sprintf("execute op %d: the reply has no form: %v", p.Header.Op, err))
 	}
 	return result
+}
+
+// bare returns a result that says nothing but its status. Most do, and one of each is enough.
+func (m *Machine) bare(status protocol.Status) []byte {
+	result := m.results[status]
+	switch {
+	case result != nil:
+		return result
+	case status == protocol.StatusOK:
+		result, _ = protocol.Success(nil, nil) // Only a payload can have no form.
+	default:
+		result = protocol.Reject(nil, status)
+	}
+	m.results[status] = slices.Clip(result)
+	return m.results[status]
 }
 
 // execution is one op under way: when, and who asks for it. Its methods find what the request
@@ -47,7 +64,7 @@ func (e *execution) execute(
 	}
 	switch op { //nolint:exhaustive // the others are refused, or not the catalogue's
 	case protocol.OperationCreateStream:
-		return answered(body, e.onCreateStream)
+		return answeredIn(&e.requests.create, body, e.onCreateStream)
 	case protocol.OperationCreateTopic:
 		return answered(body, e.onCreateTopic)
 	case protocol.OperationCreateGroup:
@@ -64,7 +81,7 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 	case protocol.OperationUpdateStream:
 		return done(body, e.onUpdateStream)
 	case protocol.OperationDeleteStream:
-		return done(body, e.onStream(e.deleteStream))
+		return doneIn(&e.requests.stream, body, e.onStream(e.deleteStream))
 	case protocol.OperationPurgeStream:
 		return done(body, e.onStream(e.purgeStream))
 	case protocol.OperationUpdateTopic:
@@ -111,20 +128,34 @@ type bodyOf[T any] interface {
 func answered[T any, P bodyOf[T]](
 	body []byte, do func(*T) (protocol.Body, protocol.Status),
 ) (protocol.Body, protocol.Status) {
-	var request T
-	if protocol.Decode(body, P(&request)) != nil {
+	return answeredIn[T, P](new(T), body, do)
+}
+
+// answeredIn is answered in the memory of an earlier request.
+func answeredIn[T any, P bodyOf[T]](
+	request *T, body []byte, do func(*T) (protocol.Body, protocol.Status),
+) (protocol.Body, protocol.Status) {
+	*request = *new(T)
+	if protocol.Decode(body, P(request)) != nil {
 		return nil, protocol.StatusInvalidFormat
 	}
-	return do(&request)
+	return do(request)
 }
 
 // done reads a request and lets do carry it out.
 func done[T any, P bodyOf[T]](body []byte, do func(*T) protocol.Status) protocol.Status {
-	var request T
-	if protocol.Decode(body, P(&request)) != nil {
+	return doneIn[T, P](new(T), body, do)
+}
+
+// doneIn is done in the memory of an earlier request.
+func doneIn[T any, P bodyOf[T]](
+	request *T, body []byte, do func(*T) protocol.Status,
+) protocol.Status {
+	*request = *new(T)
+	if protocol.Decode(body, P(request)) != nil {
 		return protocol.StatusInvalidFormat
 	}
-	return do(&request)
+	return do(request)
 }
 
 func (e *execution) may(act action, s *stream, t *topic) protocol.Status {

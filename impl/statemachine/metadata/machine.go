@@ -12,7 +12,7 @@ import (
 const MetadataGroup wire.GroupID = 0
 
 // Machine is the catalogue of a cluster. It is not safe for concurrent use; what it returns shares
-// no memory with it.
+// no memory with its state.
 type Machine struct {
 	limits  Limits
 	streams named[*stream]
@@ -29,6 +29,14 @@ type Machine struct {
 
 	feed    feed
 	figures Figures
+
+	// results are those without a payload that Execute has returned, requests memory of what it
+	// reads. Neither is a part of the state.
+	results  map[protocol.Status][]byte
+	requests struct {
+		create protocol.CreateStream
+		stream protocol.StreamRef
+	}
 }
 
 // New returns the catalogue of a new cluster: the root, nobody and nothing else. It panics on
@@ -41,6 +49,7 @@ func New(limits Limits) *Machine {
 		limits: limits, streams: newNamed[*stream](firstID), users: newNamed[*user](RootID),
 		tokens: map[credentials.Digest]*token{}, nextGroup: MetadataGroup + 1,
 		homes: map[wire.GroupID]home{}, feed: newFeed(), joined: map[wire.ClientID]struct{}{},
+		results: make(map[protocol.Status][]byte),
 	}
 	m.users.add(newRoot())
 	return m

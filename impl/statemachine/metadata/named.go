@@ -22,11 +22,12 @@ type labelled interface{ labelled() *label }
 type named[T labelled] struct {
 	next  uint32 // the id that the next one gets
 	items []T    // by id
+	// names is nil before the first: many sets stay empty.
 	names map[string]T
 }
 
 func newNamed[T labelled](first uint32) named[T] {
-	return named[T]{next: first, names: map[string]T{}}
+	return named[T]{next: first}
 }
 
 func (s *named[T]) place(id uint32) (int, bool) {
@@ -55,11 +56,18 @@ func (s *named[T]) full(limit uint32) bool {
 
 // add gives item the next id. Its name must be free and the set not full.
 func (s *named[T]) add(item T) {
-	l := item.labelled()
-	l.id = s.next
+	item.labelled().id = s.next
 	s.next++
+	s.put(item)
+}
+
+// put takes in an item whose id lies above all others.
+func (s *named[T]) put(item T) {
+	if s.names == nil {
+		s.names = map[string]T{}
+	}
 	s.items = append(s.items, item)
-	s.names[l.name] = item
+	s.names[item.labelled().name] = item
 }
 
 func (s *named[T]) rename(item T, name string) {

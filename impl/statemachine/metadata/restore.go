@@ -249,8 +249,7 @@ func restoreLabel[T labelled](r *reader, set *named[T], item T, what string) err
 	case taken:
 		return damaged("%s %d: name %q comes twice", what, l.id, l.name)
 	}
-	set.items = append(set.items, item)
-	set.names[l.name] = item
+	set.put(item)
 	return nil
 }
 

@@ -42,7 +42,8 @@ type extent struct {
 // send appends a batch and confirms where. The empty result refuses: its operation has no
 // frame that could say why, and clients take it for an error.
 func (m *Machine) send(p *wire.Prepare) []byte {
-	content, count, status := Sent(p.Body)
+	content, count, status := sent(p.Body, &m.scratch.send)
+	m.scratch.send = protocol.Send{} // It is a part of the prepare.
 	if status != protocol.StatusOK || m.next > math.MaxUint64-uint64(count) {
 		return nil
 	}
@@ -50,15 +51,21 @@ func (m *Machine) send(p *wire.Prepare) []byte {
 	r := record{p.Header.Op, m.next, m.next + uint64(count), m.timestamp, m.keep(content)}
 	batch.Stamp(r.bytes, uint64(m.config.Partition), r.offset, r.timestamp)
 	m.add(r)
-	return confirmation(m.config, r.offset)
+	return m.confirmation(r.offset)
 }
 
 // Sent returns the batch that the body of a send carries, in the body's memory, and how many
 // messages it has; or why a partition would refuse it. A primary asks before it prepares, so
 // that the client hears a reason; Execute asks again, and decides.
 func Sent(body []byte) (content []byte, messages uint32, refused protocol.Status) {
-	var send protocol.Send
-	if protocol.Decode(body, &send) != nil {
+	return sent(body, &protocol.Send{})
+}
+
+// sent is [Sent] in the memory of a send that is zero.
+func sent(
+	body []byte, send *protocol.Send,
+) (content []byte, messages uint32, refused protocol.Status) {
+	if protocol.Decode(body, send) != nil {
 		return nil, 0, protocol.StatusInvalidFormat
 	}
 	b, err := batch.Decode(send.Batch)
@@ -109,9 +116,15 @@ func follow(extents []extent, config segment.Config, r record) []extent {
 	return extents
 }
 
+// confirmationBytes is the size of a count and one confirmation.
+const confirmationBytes = 24
+
 // confirmation is the body of the answer to a send.
-func confirmation(c Config, offset uint64) []byte {
-	return protocol.MustAppend(nil, &protocol.SendReply{Confirmations: []protocol.Confirmation{{
+func (m *Machine) confirmation(offset uint64) []byte {
+	c, s := &m.config, &m.scratch
+	s.confirmations[0] = protocol.Confirmation{
 		Stream: c.Stream, Topic: c.Topic, Partition: c.Partition, BaseOffset: offset,
-	}}})
+	}
+	s.reply.Confirmations = s.confirmations[:]
+	return protocol.MustAppend(make([]byte, 0, confirmationBytes), &s.reply)
 }

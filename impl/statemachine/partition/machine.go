@@ -36,6 +36,15 @@ type Machine struct {
 	persisted uint64
 	// unreadable is what the last question met that could not be read.
 	unreadable error
+	scratch    scratch
+}
+
+// scratch is memory for what each send needs for a moment, and what would else come from the heap,
+// as the codec takes interfaces. It is no part of the state.
+type scratch struct {
+	send          protocol.Send
+	reply         protocol.SendReply
+	confirmations [1]protocol.Confirmation
 }
 
 var (

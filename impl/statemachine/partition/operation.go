@@ -28,11 +28,10 @@ const (
 // framed is the body of a result: done, or one rejection.
 func framed(status protocol.Status) []byte {
 	if status == protocol.StatusOK {
-		return protocol.MustAppend(nil, &protocol.Result{})
+		done, _ := protocol.Success(nil, nil) // Only a payload can have no form.
+		return done
 	}
-	return protocol.MustAppend(nil, &protocol.Result{
-		Rejections: []protocol.Rejection{{Status: status}},
-	})
+	return protocol.Reject(nil, status)
 }
 
 // TruncateBody returns the body of [OperationTruncate].

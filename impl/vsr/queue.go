@@ -196,25 +196,28 @@ func (r *Replica) deny(m *wire.Request, status uint32) {
 // reply answers the clients of an executed op: one, or each of a batch.
 func (r *Replica) reply(h *wire.PrepareHeader, in *Executed) {
 	if h.Operation != wire.OperationBatch {
-		r.replyTo(h, RequestResult{
+		r.replyTo(new(wire.Reply), h, RequestResult{
 			Client: h.Client, Number: h.Request, Operation: h.Operation,
 			RequestChecksum: h.RequestChecksum, Body: in.Result,
 		})
 		return
 	}
-	for _, result := range in.Results {
-		r.replyTo(h, result)
+	replies := make([]wire.Reply, len(in.Results)) // all at once
+	for i, result := range in.Results {
+		r.replyTo(&replies[i], h, result)
 	}
 }
 
-func (r *Replica) replyTo(h *wire.PrepareHeader, result RequestResult) {
+// replyTo makes a reply in the memory given, if somebody waits for it.
+func (r *Replica) replyTo(reply *wire.Reply, h *wire.PrepareHeader, result RequestResult) {
 	if result.Client.IsZero() {
 		return
 	}
-	r.out.Replies = append(r.out.Replies, &wire.Reply{
+	*reply = wire.Reply{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 		Replica: r.config.Replica, Client: result.Client, Op: h.Op, Commit: r.commitMin,
 		Timestamp: h.Timestamp, Number: result.Number, Operation: result.Operation,
 		RequestChecksum: result.RequestChecksum, Body: result.Body,
-	})
+	}
+	r.out.Replies = append(r.out.Replies, reply)
 }

@@ -58,15 +58,23 @@ func (h *Host) execute() {
 	h.answers = h.answers[:0]
 	bytes := h.encoded[:0] // The answers to a batch, one behind the other.
 	batch := p.Header.Operation == wire.OperationBatch
-	if n := wire.RequestsOf(p); batch {
+	// A backup answers nobody, and the core hears of this op before it can become anything else.
+	standing := h.core.Standing()
+	unheard := batch && standing.Status == vsr.StatusNormal && !standing.Leads
+	if n := wire.RequestsOf(p); batch && !unheard {
 		h.results = slices.Grow(h.results[:0], n) // The core is done with those of the op before.
 		h.encoded = slices.Grow(bytes, n*answerBytes)
 		done.Results, bytes = h.results, h.encoded
 	}
 	h.sessions.Decide(p, func(q *wire.Prepare, answer clienttable.Answer) {
 		h.breakRules(q, answer)
-		h.preflight.Executed(id.Op, statemachine.MessageOf(&q.Header))
+		if h.preflight.Len() > 0 {
+			h.preflight.Executed(id.Op, statemachine.MessageOf(&q.Header))
+		}
 		h.answers = append(h.answers, answer)
+		if unheard {
+			return
+		}
 		if batch {
 			start := len(bytes)
 			bytes = statemachine.AppendAnswer(bytes, answer)

@@ -209,7 +209,7 @@ func (h *Host) Receive(m wire.Message) {
 			return
 		}
 	}
-	h.step(vsr.Receive{Message: m})
+	h.receive(m)
 }
 
 // Complete takes note of what the storage has done for this group.
@@ -288,6 +288,16 @@ func (h *Host) step(in vsr.Input) {
 	} else {
 		h.inputs = append(h.inputs, in)
 	}
+	h.run()
+}
+
+// receive is step for a message, whose input takes no memory unless it has to wait.
+func (h *Host) receive(m wire.Message) {
+	if len(h.inputs) > 0 {
+		h.step(vsr.Receive{Message: m})
+		return
+	}
+	h.apply(vsr.Receive{Message: m})
 	h.run()
 }
 

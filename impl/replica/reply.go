@@ -130,7 +130,7 @@ func (h *Host) Request(m *wire.Request) {
 		stamped.Timestamp = h.clock.Now()
 		stamped.Cluster, stamped.Group = h.storage.options.Cluster, h.config.Group
 		h.preflight.Waits(statemachine.MessageOfRequest(&stamped)) // for an op, if not for long
-		h.step(vsr.Receive{Message: &stamped})
+		h.receive(&stamped)
 	}
 }
 

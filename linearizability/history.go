@@ -217,11 +217,10 @@ func (h *History) Sort() {
 func compareOperations(a, b Operation) int { return byCall(&a, &b) }
 
 func byCall(a, b *Operation) int {
-	return cmp.Or(
-		cmp.Compare(a.Call, b.Call),
-		cmp.Compare(a.Client, b.Client),
-		cmp.Compare(a.ID, b.ID),
-	)
+	if a.Call != b.Call { // Most differ, and the rest lies in another line of the cache.
+		return cmp.Compare(a.Call, b.Call)
+	}
+	return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.ID, b.ID))
 }
 
 // partition is the part of a history that concerns one key.

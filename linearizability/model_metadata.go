@@ -42,7 +42,8 @@ var metadataSpecification = specification{
 }
 
 func stepMetadata(state Value, o *Operation) (bool, Value) {
-	n := decodeNames(state.Text)
+	var few [2]named
+	n := decodeNames(state.Text, few[:])
 	name := o.Input.Value.Text
 	at, exists := n.find(name)
 	possible := true

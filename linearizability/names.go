@@ -28,15 +28,16 @@ type ids string
 // givenPrefix begins the line of the ids given so far, the last one of a text.
 const givenPrefix = "given = "
 
-func decodeNames(text string) names {
-	var n names
+// decodeNames reads a state into the memory given, as far as it is enough.
+func decodeNames(text string, memory []named) names {
+	n := names{of: memory[:0]}
 	for text != "" {
+		if given, is := strings.CutPrefix(text, givenPrefix); is {
+			n.given = ids(given)
+			break
+		}
 		line, rest, _ := strings.Cut(text, "\n")
 		text = rest
-		if given, is := strings.CutPrefix(line, givenPrefix); is {
-			n.given = ids(given)
-			continue
-		}
 		end := strings.LastIndex(line, " = ")
 		one := named{name: unquote(line[:end])}
 		if not, unknown := strings.CutPrefix(line[end+len(" = "):], "?"); unknown {
@@ -145,13 +146,14 @@ func (s ids) has(id int64) bool {
 
 // add puts in an id that is not there; false if it is.
 func (s *ids) add(id int64) bool {
-	if s.has(id) {
-		return false
-	}
 	behind := len(*s) // of the first that is larger: most are larger than all
 	for behind > 0 {
 		before := strings.LastIndexByte(string((*s)[:behind-1]), ' ') + 1
-		if idOf(string((*s)[before:behind-1])) < id {
+		other := idOf(string((*s)[before : behind-1]))
+		if other == id {
+			return false
+		}
+		if other < id {
 			break
 		}
 		behind = before

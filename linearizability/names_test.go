@@ -23,6 +23,6 @@ func TestNamesAreReadAsTheyWereWritten(t *testing.T) {
 		"given = ",
 		"\"a\" = 7\n\"b = c\" = ? 3 7\n\"given\" = ?\n\"x\\ny\" = 9\ngiven = 7 9 ",
 	} {
-		assert.Equal(t, Text(text), decodeNames(text).encode())
+		assert.Equal(t, Text(text), decodeNames(text, nil).encode())
 	}
 }

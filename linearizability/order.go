@@ -127,6 +127,7 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 		expected: make(map[Value]bool),
 		refused:  make(map[Value]bool),
 	}
+	spoilable := slices.ContainsFunc(candidates, func(c candidate) bool { return c.operation.Open })
 	for _, c := range candidates {
 		o := c.operation
 		v, shows := o.shows()
@@ -135,7 +136,7 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 			s.answers[v]++
 		case o.Kind == CAS && o.Open:
 			s.expected[o.Input.From] = true
-		case o.Kind == CAS:
+		case o.Kind == CAS && spoilable: // Else nobody asks.
 			s.refused[o.Input.From] = true
 		}
 		if !o.Open {
@@ -150,10 +151,10 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 
 // owed returns how many answers must follow once an object holds the value.
 func (s *survey) owed(v Value) int32 {
-	if !s.writers.once(v) {
-		return 0
+	if answers := s.answers[v]; answers > 0 && s.writers.once(v) {
+		return answers
 	}
-	return s.answers[v]
+	return 0
 }
 
 func (s *survey) move(o *Operation) move {
@@ -194,10 +195,10 @@ func moves(spec *specification, candidates []candidate) ([]move, *order) {
 
 // extend puts the move's operation behind the order, if it is possible there and if
 // the search has to try it.
-func (o *order) extend(spec *specification, m *move) (*order, bool) {
+func (o *order) extend(spec *specification, m *move) (order, bool) {
 	possible, holds := spec.step(o.holds, m.operation)
 	if !possible || o.spoiler && !m.operation.failedExpecting(o.spoiled) {
-		return nil, false
+		return order{}, false
 	}
 	next := order{
 		holds: holds, last: m.operation, before: o, length: o.length + 1,
@@ -211,10 +212,10 @@ func (o *order) extend(spec *specification, m *move) (*order, bool) {
 	}
 	atEnd := o.answered == m.answered
 	if replaces := m.mutates && m.operation.takesEffect(o.holds); !replaces {
-		return &next, !m.atEnd || atEnd
+		return next, !m.atEnd || atEnd
 	}
 	if next.owed > 0 || m.inTurn && m.turn != o.turns {
-		return nil, false
+		return order{}, false
 	}
 	next.owed = m.leaves
 	if m.inTurn {
@@ -223,7 +224,7 @@ func (o *order) extend(spec *specification, m *move) (*order, bool) {
 	if m.spoils && !atEnd {
 		next.spoiler, next.spoiled = true, o.holds
 	}
-	return &next, true
+	return next, true
 }
 
 // takesEffect says whether the mutator, which is possible, changes an object that

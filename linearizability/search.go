@@ -2,6 +2,8 @@ package linearizability
 
 import (
 	"context"
+	"slices"
+	"sync"
 
 	"github.com/anishathalye/porcupine"
 	"github.com/zeebo/xxh3"
@@ -57,7 +59,25 @@ type searcher struct {
 	steps   uint64
 	memory  uint64
 	deepest *order
+	// room is memory for the next orders.
+	room []order
 }
+
+// ordersAtOnce is for how many orders a search takes memory at a time.
+const ordersAtOnce = 32
+
+// keep returns an order in memory that lasts.
+func (s *searcher) keep(o order) *order {
+	if len(s.room) == 0 {
+		s.room = make([]order, ordersAtOnce)
+	}
+	kept := &s.room[0]
+	*kept, s.room = o, s.room[1:]
+	return kept
+}
+
+// inputs is memory of what searches that are over gave to Porcupine, which makes its own of it.
+var inputs = sync.Pool{New: func() any { return new([]porcupine.Operation) }}
 
 // search decides whether the candidates, all of one partition, can be ordered. It
 // asks ended now and then whether to go on: StopNone means yes.
@@ -71,7 +91,8 @@ func search(
 		stop:      StopNone,
 		deepest:   empty,
 	}
-	history := make([]porcupine.Operation, len(candidates))
+	memory := inputs.Get().(*[]porcupine.Operation)
+	history := slices.Grow(*memory, len(candidates))[:len(candidates)]
 	for i, c := range candidates {
 		history[i] = porcupine.Operation{
 			ClientId: c.operation.Client, Input: &prepared[i],
@@ -79,6 +100,9 @@ func search(
 		}
 	}
 	result := porcupine.CheckOperationsTimeout(s.model(empty), history, 0)
+	clear(history)
+	*memory = history[:0]
+	inputs.Put(memory)
 	if result == porcupine.Ok {
 		return outcome{verdict: Linearizable, stop: StopNone, steps: s.steps, deepest: s.deepest}
 	}
@@ -108,10 +132,11 @@ func (s *searcher) step(state *order, m *move) (bool, any) {
 		return false, state
 	}
 	s.steps++
-	next, possible := state.extend(s.spec, m)
+	extended, possible := state.extend(s.spec, m)
 	if !possible {
 		return false, state
 	}
+	next := s.keep(extended)
 	s.memory += s.stepBytes
 	if len(next.holds.Text) != len(state.holds.Text) {
 		s.memory += uint64(len(next.holds.Text))

@@ -21,7 +21,10 @@ type history struct {
 	operations map[lin.Model][]lin.Operation
 	clock      int64
 	// named are the ids that answers showed.
-	named map[shownID]*shownName
+	named map[shownID]shownName
+	// subjects are what the operations are about.
+	subjects subjects
+	scratch  scratch
 }
 
 // shownID is an id of a stream in the catalogue of a group.
@@ -44,7 +47,7 @@ func newHistory() history {
 	if !ok {
 		operations = make(map[lin.Model][]lin.Operation)
 	}
-	return history{operations: operations, named: make(map[shownID]*shownName)}
+	return history{operations: operations, named: make(map[shownID]shownName)}
 }
 
 // giveBack ends the use of a history.
@@ -68,10 +71,9 @@ func (h *history) moment() int64 {
 // history of its own, and together they are linearizable if each is.
 func (h *history) shows(group wire.GroupID, id uint32, name string, creation bool) string {
 	at := shownID{group, id}
-	of := h.named[at]
-	if of == nil {
-		of = &shownName{name: name}
-		h.named[at] = of
+	of, known := h.named[at]
+	if !known {
+		of.name = name
 	}
 	switch {
 	case of.name != name:
@@ -80,6 +82,7 @@ func (h *history) shows(group wire.GroupID, id uint32, name string, creation boo
 		return fmt.Sprintf("a second creation was given the id %d", id)
 	}
 	of.created = of.created || creation
+	h.named[at] = of
 	return ""
 }
 
@@ -90,6 +93,8 @@ func (h *history) add(model lin.Model, o lin.Operation) {
 	of := h.operations[model]
 	if len(of) == cap(of) { // Each is large, and there are many: twice the room at once.
 		of = slices.Grow(of, max(64, len(of)))
+		// The collector reads all of it, and a fresh page that is read first faults twice.
+		clear(of[len(of):cap(of)])
 	}
 	h.operations[model] = append(of, o)
 }

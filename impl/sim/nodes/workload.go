@@ -55,7 +55,7 @@ func (register) begin(c *client) {
 	chance, o := c.s.chances.clients, &c.operation
 	key := uint64(chance.IntN(c.s.plan.shape.keys))
 	fresh := uint64(o.Call)
-	o.Key, c.model = o.Key+"."+strconv.FormatUint(key, 10), lin.Register
+	o.Key, c.model = c.numbered("", int(key)), lin.Register
 	switch chance.IntN(5) {
 	case 0:
 		o.Kind = lin.Read
@@ -90,7 +90,7 @@ func (register) end(c *client, result []byte) string {
 
 func (register) ask(c *client) uint32 {
 	o, key := &c.operation, uint64(c.s.chances.clients.IntN(c.s.plan.shape.keys))
-	o.Key, c.model, o.Kind = o.Key+"."+strconv.FormatUint(key, 10), lin.Register, lin.Read
+	o.Key, c.model, o.Kind = c.numbered("", int(key)), lin.Register, lin.Read
 	c.request.Body = statemachine.RegisterBody(key)
 	return statemachine.QueryRegister
 }

@@ -19,24 +19,21 @@ func (catalogue) begin(c *client) {
 		return
 	}
 	chance, o := c.s.chances.clients, &c.operation
-	name := "stream-" + strconv.Itoa(chance.IntN(c.s.plan.shape.keys+1))
-	c.model, o.Input.Value = lin.Metadata, lin.Text(name)
-	o.Key += "." + name
+	stream := c.anyStream()
+	c.model, o.Key, o.Input.Value = lin.Metadata, stream.key, lin.Text(stream.name)
 	if chance.IntN(3) > 0 {
 		o.Kind, c.request.Operation = lin.Create, protocol.OperationCreateStream
-		c.request.Body = protocol.MustAppend(nil, &protocol.CreateStream{Name: name})
+		c.request.Body = stream.create
 		return
 	}
 	o.Kind, c.request.Operation = lin.Delete, protocol.OperationDeleteStream
-	c.request.Body = protocol.MustAppend(nil, &protocol.StreamRef{
-		Stream: protocol.Named(name),
-	})
+	c.request.Body = stream.refer
 }
 
 func (catalogue) end(c *client, result []byte) string {
 	o := &c.operation
-	var r protocol.Result
-	if err := protocol.Decode(result, &r); err != nil {
+	r, err := c.s.history.scratch.decodeResult(result)
+	if err != nil {
 		return err.Error()
 	}
 	if o.Kind == lin.Delete {
@@ -46,8 +43,9 @@ func (catalogue) end(c *client, result []byte) string {
 	if len(r.Rejections) > 0 {
 		return "" // the name exists
 	}
-	var stream protocol.StreamDetails
-	if err := protocol.Decode(r.Payload, &stream); err != nil {
+	stream := &c.s.history.scratch.stream
+	*stream = protocol.StreamDetails{}
+	if err := protocol.Decode(r.Payload, stream); err != nil {
 		return fmt.Sprintf("no stream in the answer to its creation: %v", err)
 	}
 	o.Output.Number = lin.Int(int64(stream.ID))

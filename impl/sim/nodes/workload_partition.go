@@ -37,7 +37,7 @@ func segmentConfig(group wire.GroupID) segment.Config {
 
 func (partitionLog) begin(c *client) {
 	chance, o := c.s.chances.clients, &c.operation
-	o.Key += "." + consumerOf(chance.IntN(c.s.plan.shape.keys))
+	o.Key = c.numbered(consumerPrefix, chance.IntN(c.s.plan.shape.keys))
 	c.model = lin.Offsets
 	switch kind := chance.IntN(8); {
 	case kind < 6 || c.known < 0:
@@ -67,7 +67,7 @@ func (c *client) beginSend() {
 	}
 	o.Key, o.Kind, o.Input.Value = c.key, lin.Append, lin.Text(payload)
 	c.model = lin.Partition
-	c.request.Operation, c.request.Body = protocol.OperationSend, sendBody(payload)
+	c.request.Operation, c.request.Body = protocol.OperationSend, c.s.history.scratch.sendBody(payload)
 }
 
 func (partitionLog) end(c *client, result []byte) string {
@@ -81,8 +81,8 @@ func (partitionLog) end(c *client, result []byte) string {
 		c.known = max(c.known, int64(offset))
 		return ""
 	}
-	var r protocol.Result
-	if err := protocol.Decode(result, &r); err != nil {
+	r, err := c.s.history.scratch.decodeResult(result)
+	if err != nil {
 		return err.Error()
 	}
 	o.Output.OK = o.Kind == lin.DeleteOffset && len(r.Rejections) == 0
@@ -101,7 +101,9 @@ func confirmedOffset(result []byte) (offset uint64, ok bool) {
 	return r.Confirmations[0].BaseOffset, true
 }
 
-func consumerOf(key int) string { return "consumer-" + strconv.Itoa(key) }
+const consumerPrefix = "consumer-"
+
+func consumerOf(key int) string { return consumerPrefix + strconv.Itoa(key) }
 
 // consumer is whose offset a request is about.
 func consumer(name string) protocol.GetOffset {
@@ -113,12 +115,14 @@ func consumer(name string) protocol.GetOffset {
 }
 
 // sendBody is the body of a send of one message.
-func sendBody(payload string) []byte {
-	var b batch.Builder
+func (s *scratch) sendBody(payload string) []byte {
+	b := &s.builder
+	b.Reset()
 	if err := b.Append(batch.Message{Timestamp: 1, Payload: []byte(payload)}); err != nil {
 		panic(fmt.Sprintf("nodes: a message of %d bytes: %v", len(payload), err))
 	}
-	return protocol.MustAppend(nil, &protocol.Send{
+	const metadataBytes = 32 // What stands before the batch has no more.
+	return protocol.MustAppend(make([]byte, 0, metadataBytes+b.Size()), &protocol.Send{
 		Stream: protocol.ID(streamOfLog), Topic: protocol.ID(topicOfLog),
 		Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: partitionOfLog},
 		Messages:     1, Batch: b.Bytes(),

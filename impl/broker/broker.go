@@ -22,9 +22,12 @@ type Broker struct {
 	storage *replica.Storage
 
 	// groups is replaced, never changed: the way of a message takes no lock. Start replaces it, and
-	// then reconcile alone; replaced is theirs too.
+	// then reconcile alone; replaced and strangers are theirs too.
 	groups   atomic.Pointer[map[wire.GroupID]*Group]
 	replaced replaced
+	// strangers are the groups that the boot found on the disk, as long as the metadata has not come
+	// as far as their creation.
+	strangers []wire.GroupID
 	// catalogue is what there is, of all streams and users.
 	catalogue *catalogue
 	connected connected
@@ -56,6 +59,7 @@ func (b *Broker) Start() error {
 	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
 		return err
 	}
+	b.strangers = b.storage.Strangers()
 	c.executed(c.group.host.Sessions().Op())
 	return nil
 }

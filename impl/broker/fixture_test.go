@@ -161,9 +161,9 @@ func (w *world) Wait(ctx context.Context, signal <-chan struct{}, limit time.Dur
 	return false
 }
 
-func (p *process) Send(to wire.ReplicaID, m wire.Message, frame []byte) bool {
+func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 	if w := p.world; w.loses == nil || !w.loses(p.id, to, m) {
-		w.underWay = append(w.underWay, flight{p.id, to, frame})
+		w.underWay = append(w.underWay, flight{p.id, to, wire.Encode(m)})
 	}
 	return true
 }

@@ -94,10 +94,6 @@ type Group struct {
 	keeping keeping
 	// attendance is the metadata's; nil elsewhere.
 	attendance *attendance
-
-	// last is the message that was encoded last: most go to several replicas.
-	last      wire.Message
-	lastFrame []byte
 }
 
 // ID returns the group's number.
@@ -119,10 +115,7 @@ func (g *Group) Ask(request *wire.Request, asker Asker) bool {
 func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) { g.send(to, m) }
 
 func (g *Group) send(to wire.ReplicaID, m wire.Message) bool {
-	if m != g.last {
-		g.last, g.lastFrame = m, wire.Encode(m)
-	}
-	return g.broker.around.Network.Send(to, m, g.lastFrame)
+	return g.broker.around.Network.Send(to, m)
 }
 
 // Reply implements replica.Network: the reply goes to who has asked last.

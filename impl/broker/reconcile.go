@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -40,6 +41,7 @@ func (b *Broker) follow(ctx context.Context) error {
 	if err != nil {
 		return nil // The context has ended, and with it everything.
 	}
+	b.strangers = slices.DeleteFunc(b.strangers, func(id wire.GroupID) bool { return id <= now.last })
 	if now.back {
 		if err := b.rejoin(now.last); err != nil {
 			return err
@@ -75,13 +77,12 @@ type outlook struct {
 //
 // Errors: the context ends.
 func (b *Broker) look(ctx context.Context) (now outlook, err error) {
-	strangers := b.storage.Strangers()
 	err = b.catalogue.do(ctx, func() {
 		machine, host := b.catalogue.machine, b.catalogue.group.host
 		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
 		now.last = machine.LastGroup()
 		now.back = b.replaced.pending() && b.replaced.back(host.Standing())
-		for _, id := range strangers {
+		for _, id := range b.strangers {
 			if _, exists := machine.Group(id); !exists && id <= now.last {
 				now.gone = append(now.gone, id)
 			}

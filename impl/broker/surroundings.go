@@ -35,9 +35,10 @@ type Clock interface {
 
 // Network leads to the other processes. Its methods never block.
 type Network interface {
-	// Send queues the frame of a message, and reports whether it did. Nobody changes either. It may be
-	// lost or overtaken; a request or a reply must not arrive twice, as a refusal speaks of one copy.
-	Send(to wire.ReplicaID, m wire.Message, frame []byte) bool
+	// Send queues a message, which nobody changes, and reports whether it did. It is called in a turn
+	// of the shard of the message's group. What is queued may be lost or overtaken; a request or a
+	// reply must not arrive twice, as a refusal speaks of one copy.
+	Send(to wire.ReplicaID, m wire.Message) bool
 	// Connected says whether a process seems to be reached now. The own one is.
 	Connected(to wire.ReplicaID) bool
 }

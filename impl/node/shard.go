@@ -54,6 +54,9 @@ type shard struct {
 	ticked time.Time // the last tick that counted; by turn
 	// groups are those of this shard; by turn.
 	groups map[wire.GroupID]hosted
+	// last is the message that was encoded last: most go to several replicas; by turn.
+	last      wire.Message
+	lastFrame []byte
 
 	dropped atomic.Uint64
 }

@@ -96,8 +96,12 @@ func (systemClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.
 type network struct{ node *Node }
 
 // Send implements [broker.Network].
-func (w network) Send(to wire.ReplicaID, _ wire.Message, frame []byte) bool {
-	return w.node.mesh.Send(to, frame)
+func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
+	s := w.node.shardOf(m.GroupID())
+	if m != s.last {
+		s.last, s.lastFrame = m, wire.Encode(m)
+	}
+	return w.node.mesh.Send(to, s.lastFrame)
 }
 
 // Connected implements [broker.Network].

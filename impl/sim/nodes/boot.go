@@ -109,6 +109,7 @@ func (p *process) open(f forecast) error {
 	s.check.foreseen(p, f)
 	p.up, p.joined, p.suspect, p.latent = true, true, p.suspect && p.awaitsGroup(), false
 	s.check.recovered(p)
+	s.check.returned(p)
 	p.hurt.copies, p.bootedAt = 0, s.Now()
 	p.keepsMark()
 	if p.hurt.segments {

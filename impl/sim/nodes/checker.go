@@ -37,8 +37,9 @@ type watched struct {
 	hostedOn [processesMax]uint64
 	// log is the one log: what was executed at each op, op 1 first.
 	log []executed
-	// done is the highest op that each process has executed since its boot.
-	done [processesMax]wire.Op
+	// done is the highest op that each process has executed since its boot, polled where that was
+	// at its last poll.
+	done, polled [processesMax]wire.Op
 	// prepared is which prepare a view has at an op (one primary per view).
 	prepared map[viewOp]wire.Checksum
 	// needles are the first bytes of the frames of prepares: what a disk is searched for.
@@ -52,7 +53,7 @@ type watched struct {
 	said, scattered wire.Op
 	// newest is the last request of each client that has reached a machine, places the requests of
 	// each op in the order in which they did, by op.
-	newest map[wire.ClientID]request
+	newest map[wire.ClientID]*request
 	places [][]request
 	// batches are the ops that several requests share.
 	batches batches
@@ -99,7 +100,7 @@ func newChecker(s *simulation) checker {
 func newWatched() *watched {
 	w := &watched{
 		prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
-		checkpoints: map[wire.Op]wire.Checksum{}, newest: map[wire.ClientID]request{},
+		checkpoints: map[wire.Op]wire.Checksum{}, newest: map[wire.ClientID]*request{},
 		heads: heads{}, messages: map[uint64]string{},
 	}
 	for i := range w.found {

@@ -103,7 +103,7 @@ func (c *client) tick() {
 		default:
 			c.begin()
 		}
-		c.parcel = c.parcelOf(new(c.request))
+		c.parcel = parcelOf(c.request.Client, new(c.request))
 	} else if c.connected != nil {
 		c.persist()
 		return
@@ -171,7 +171,7 @@ const logoutOdds = 100
 func (c *client) logout() {
 	m := c.envelope()
 	m.Operation, m.Session, m.Number = wire.OperationLogout, c.session, c.number+1
-	c.s.request(c.place, c.target, c.parcelOf(&m))
+	c.s.request(c.place, c.target, parcelOf(m.Client, &m))
 	c.session = 0
 	c.rest()
 }
@@ -220,10 +220,6 @@ func (c *client) rest() {
 	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, c.s.plan.shape.thinkTicks)
 }
 
-// stubbornClients is of how many clients one stays with a process that passes its requests on,
-// where there are faults. The others turn to who has answered.
-const stubbornClients = 4
-
 // onReply takes an answer to the outstanding request; others are of the past.
 func (c *client) onReply(m *wire.Reply) {
 	if !c.registering && !c.reading && m.Status == 0 && wire.SessionNumber(m.Op) < c.born {
@@ -237,7 +233,7 @@ func (c *client) onReply(m *wire.Reply) {
 	if m.Status == uint32(protocol.StatusNotCommitted) && c.s.gone(c.group) {
 		return
 	}
-	if m.Status == 0 && (c.s.options.Calm || c.place%stubbornClients != 1) {
+	if m.Status == 0 && c.place >= c.s.plan.front.stubborn {
 		c.target = int(m.Replica)
 	}
 	if c.reading {

@@ -12,6 +12,9 @@ type front struct {
 	// connections is how many clients after the first have one, if their group is one that the client
 	// protocol knows. The others hand their requests to a group, as a session does.
 	connections int
+	// stubborn is how many of the first stay with a process that passes their requests on. The others
+	// turn to who has answered.
+	stubborn int
 	// keepaliveTicks is how long a partition goes unnoticed, absenceTicks how long a member of a
 	// consumer group may be without a connection.
 	keepaliveTicks, absenceTicks int
@@ -22,6 +25,9 @@ type front struct {
 func (p *plan) drawFront(random random, calm bool) {
 	f := &p.front
 	f.keepaliveTicks, f.absenceTicks = random.pick(0, 30, 1000, 1000), random.pick(40, 400)
+	if !calm {
+		f.stubborn = random.pick(0, 2, 16)
+	}
 	if p.hasCatalogue() && !calm && p.season != SeasonCramped && random.chance(1, 2) {
 		f.connections = min(p.shape.clients-1, random.pick(2, 6, 12))
 		p.shape.capacity += 2 * f.connections
@@ -29,8 +35,8 @@ func (p *plan) drawFront(random random, calm bool) {
 }
 
 func (f *front) words() string {
-	return fmt.Sprintf("connections=%d keepalive=%d absence=%d", f.connections, f.keepaliveTicks,
-		f.absenceTicks)
+	return fmt.Sprintf("connections=%d stubborn=%d keepalive=%d absence=%d", f.connections,
+		f.stubborn, f.keepaliveTicks, f.absenceTicks)
 }
 
 // connection is one of a client with a boot of a process. One frame is under way on it at a time.

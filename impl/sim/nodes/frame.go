@@ -52,7 +52,7 @@ func (f *frame) decode() (wire.Message, error) {
 
 // sealedClients is of how many clients one has its requests and replies in sealed frames, as they
 // are when a server passes them on to another. Those of the others are values, as between a
-// connection and its host.
+// connection and its host, on all their ways.
 const sealedClients = 16
 
 // parcel is what a packet carries: a frame, or else a message that nobody changes.
@@ -61,9 +61,9 @@ type parcel struct {
 	plain wire.Message
 }
 
-// parcelOf packs a request of the client, or a reply to it.
-func (c *client) parcelOf(m wire.Message) parcel {
-	if c.place%sealedClients == 0 {
+// parcelOf packs a request of a client, or a reply to it.
+func parcelOf(client wire.ClientID, m wire.Message) parcel {
+	if clientOf(client)%sealedClients == 0 {
 		return parcel{frame: frameOf(m)}
 	}
 	return parcel{plain: m}

@@ -34,7 +34,7 @@ func TestAParcelSaysTheSameSealedOrNot(t *testing.T) {
 	t.Parallel()
 	sent := &wire.Request{Client: wire.ClientID{Lo: 1}, Operation: wire.OperationRegister}
 	for place, sealed := range []bool{true, false} {
-		p := (&client{place: place}).parcelOf(sent)
+		p := parcelOf(wire.ClientID{Lo: uint64(place) + 1}, sent)
 		require.Equal(t, sealed, p.frame != nil)
 		p.encode()[0]++
 		got, err := p.open()

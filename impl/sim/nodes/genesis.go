@@ -63,8 +63,10 @@ func (p *plan) found(m *metadata.Machine) {
 		execute(protocol.OperationCreateToken,
 			append(protocol.MustAppend(nil, &protocol.CreateToken{Name: "login"}), digest[:]...))
 	}
-	execute(protocol.OperationCreateStream,
-		protocol.MustAppend(nil, &protocol.CreateStream{Name: "groups"}))
+	if len(p.shape.policies) > 1 {
+		execute(protocol.OperationCreateStream,
+			protocol.MustAppend(nil, &protocol.CreateStream{Name: "groups"}))
+	}
 	for group := keeper + 1; group < p.founded(); group++ {
 		execute(protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
 	}

@@ -123,6 +123,10 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 		return
 	}
 	newest := of.newest[h.Client]
+	if newest == nil {
+		newest = new(request)
+		of.newest[h.Client] = newest
+	}
 	if !h.Client.IsZero() && // The cluster's own ops have no numbers.
 		cmp.Or(cmp.Compare(h.Session, newest.session), cmp.Compare(h.Request, newest.number)) <= 0 {
 		s.fail(FailExecution, "process %d, group %d: op %d executes request %d of session %d of client "+
@@ -132,5 +136,5 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 	if *places == nil { // Batches that follow one another are alike.
 		*places = make([]request, 0, len(of.places[h.Op-1]))
 	}
-	*places, of.newest[h.Client] = append(*places, asked), asked
+	*places, *newest = append(*places, asked), asked
 }

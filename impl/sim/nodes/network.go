@@ -19,13 +19,20 @@ type packet struct {
 	flight  *flight
 }
 
+// ofClient says that it is a request or a reply, on whatever part of its way.
+func (p *packet) ofClient() bool {
+	return p.command == wire.CommandRequest || p.command == wire.CommandReply
+}
+
 // delayMaxTicks is how long a frame takes that an injected fault slows down.
 const delayMaxTicks = 300
 
 // send puts a frame of a process on its way.
 func (s *simulation) send(p packet) {
 	s.result.Frames++
-	_, _ = s.digest.Write(p.frame.bytes[:needleBytes]) // Its checksums stand for the rest.
+	if p.frame != nil {
+		_, _ = s.digest.Write(p.frame.bytes[:needleBytes]) // Its checksums stand for the rest.
+	}
 	if s.lost(&p) {
 		return
 	}
@@ -36,8 +43,7 @@ func (s *simulation) send(p packet) {
 // client, which no connection doubles (broker.Network).
 func (s *simulation) carry(kind eventKind, p packet, to int) {
 	s.transmit(kind, p, to)
-	ofClient := p.command == wire.CommandRequest || p.command == wire.CommandReply
-	if ofClient && p.from >= 0 && p.to >= 0 {
+	if p.ofClient() && p.from >= 0 && p.to >= 0 {
 		s.result.Brokers[brokerPassedOn]++
 	} else if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.duplicate, 1000) {
 		s.transmit(kind, p, to)
@@ -71,7 +77,9 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 			delay = clog - now + chance.between(0, 5)
 			s.result.Injected["clogged"]++
 		}
-		p.flight = s.board(p.from, to)
+		if !p.ofClient() { // Else a crowd would leave no room for the protocol.
+			p.flight = s.board(p.from, to)
+		}
 	}
 	s.schedule.after(delay, event{kind: kind, process: to, packet: p})
 }
@@ -170,7 +178,7 @@ func (s *simulation) arrive(p *process, e *event) {
 func (s *simulation) sendReply(p *process, m *wire.Reply) {
 	s.fold(m)
 	c := s.clients[clientOf(m.Client)]
-	reply := packet{from: p.id, to: -1 - c.place, command: m.Command(), parcel: c.parcelOf(m)}
+	reply := packet{from: p.id, to: -1 - c.place, command: m.Command(), parcel: parcelOf(m.Client, m)}
 	if s.network.cut[p.id] || s.lost(&reply) {
 		return
 	}

@@ -86,13 +86,21 @@ const (
 	pollFrom = 32
 )
 
+// pollAgainOdds is of how many occasions one is taken to poll a replica that has executed nothing
+// since its last poll.
+const pollAgainOdds = 8
+
 // pollSomewhere reads from one replica of a partition what it has executed, which may be old: it
 // is some beginning of the log, and never one shorter than what this boot has shown before.
 func (s *simulation) pollSomewhere() {
 	chance := s.chances.clients
 	p, group := s.processes[chance.IntN(len(s.processes))], chance.IntN(len(s.plan.shape.workloads))
 	from := chance.IntN(pollFrom)
-	if p.has(wire.GroupID(group)) && s.workloadOf(wire.GroupID(group)) == (partitionLog{}) {
+	if !p.has(wire.GroupID(group)) || s.workloadOf(wire.GroupID(group)) != (partitionLog{}) {
+		return
+	}
+	if w := s.check.groups[group]; w.polled[p.id] != w.done[p.id] || chance.chance(1, pollAgainOdds) {
+		w.polled[p.id] = w.done[p.id]
 		s.poll(p, wire.GroupID(group), uint64(from), pollMax, p.reader(), lin.LevelSerializable)
 	}
 }

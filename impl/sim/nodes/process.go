@@ -151,7 +151,6 @@ func (p *process) tick() {
 		p.s.stops[h.Stop()]++
 	}
 	if p.wake(); p.up {
-		p.s.check.returned(p)
 		p.rejoin()
 	}
 }

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "5881a0e6ae9d2b68 82b97d502392e129 631e68059b8c0b9b 4a5497f99ed9a2e3 ", digests)
+	assert.Equal(t, "fd9c1bb73215c0b7 bd8b4eafca71c9e6 0f1f845121ebd5f7 d0f72ab4262bd198 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "1085f58d027b49995074d01334fd301bf9e73f60411bb44c04e08c76d57a3423",
+	assert.Equal(t, "82a4e7831f998cfb5b01bb955658d336cca6352789c5073d01d892fe816b2a3e",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -78,23 +78,35 @@ func (l *life) Do(ctx context.Context, f func()) error {
 }
 
 // Send implements broker.Network.
-func (p *process) Send(to wire.ReplicaID, m wire.Message, bytes []byte) bool {
-	group := m.GroupID()
+func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
+	s, group := p.s, m.GroupID()
+	way := packet{from: p.id, to: int(to), command: m.Command()}
+	switch m := m.(type) { //nolint:gochecksumtype // All others are of the protocol.
+	case *wire.Request:
+		way.parcel = parcelOf(m.Client, m)
+	case *wire.Reply:
+		way.parcel = parcelOf(m.Client, m)
+	default:
+		way.frame = p.checked(m)
+	}
+	if !s.isCutOff(group) {
+		s.send(way)
+	}
+	return true
+}
+
+// checked returns the frame of a message of the protocol that the checker has seen.
+func (p *process) checked(m wire.Message) *frame {
 	again := m == p.last // most go to several processes, as they are
 	if !again || p.lastRun != p.runs {
-		p.s.check.sent(p, group, m)
+		p.s.check.sent(p, m.GroupID(), m)
 	}
 	if !again {
-		p.last, p.lastFrame = m, &frame{bytes: bytes}
+		p.last, p.lastFrame = m, frameOf(m)
 		p.rotInherited(m)
 	}
 	p.lastRun = p.runs
-	if !p.s.isCutOff(group) {
-		p.s.send(packet{
-			from: p.id, to: int(to), command: m.Command(), parcel: parcel{frame: p.lastFrame},
-		})
-	}
-	return true
+	return p.lastFrame
 }
 
 // Connected implements broker.Network. A death is known at once, a partition after a while.
@@ -116,6 +128,7 @@ func (p *process) wake() {
 	case l.err != nil:
 		p.refuses(l.err)
 	case woken:
+		p.s.check.returned(p)
 		p.serve()
 	}
 }

@@ -2,7 +2,6 @@ package memdisk
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"path"
@@ -252,7 +251,7 @@ func (d *Disk) handle(name string, node *inode) *file {
 // done notes a finished operation and wraps its error.
 func (d *Disk) done(op Operation, err error) error {
 	if err != nil {
-		err = fmt.Errorf("%s %s: %w", op.Kind, op.Path, err)
+		err = &fs.PathError{Op: op.Kind.String(), Path: op.Path, Err: err}
 	}
 	op.Err = err
 	d.note(op)

@@ -30,16 +30,19 @@ func (w *waiter) Answer(m *wire.Reply) {
 // is not known.
 func (b *Broker) ask(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
 	request.Cluster, request.Group = b.cluster, g.id
+	clock := b.around.Clock
 	for attempt := 0; ; attempt++ {
-		w := &waiter{answered: make(chan struct{})}
+		w, began := &waiter{answered: make(chan struct{})}, clock.Now()
 		if !g.Ask(request, w) && attempt == 0 {
 			return g.refusal(request, protocol.StatusNotAccepted)
 		}
-		if b.around.Clock.Wait(ctx, w.answered, retryPause) {
+		if clock.Wait(ctx, w.answered, retryPause) {
 			if !protocol.Status(w.reply.Status).Open() || attempt == 0 {
 				return w.reply
 			}
-			b.around.Clock.Wait(ctx, nil, retryPause) // Somebody may have it in a log: only time tells.
+			// Somebody may have it in a log: only time tells.
+			waited := time.Duration(clock.Now()-began) * time.Microsecond
+			clock.Wait(ctx, nil, min(max(retryPause-waited, b.config.Tick), retryPause))
 		}
 		if ctx.Err() != nil {
 			return g.refusal(request, protocol.StatusNotCommitted)

@@ -68,7 +68,8 @@ func (b *Broker) figures(id wire.GroupID) metadata.PartitionFigures {
 	}
 }
 
-// keepAs says how the metadata describes a partition now.
+// keepAs says how the metadata describes a partition now. It is hosted: no change comes before
+// its creation or after its removal.
 func (b *Broker) keepAs(ctx context.Context, as metadata.Group) {
 	g := b.Group(as.ID)
 	_ = g.shard.Do(ctx, func() { // If the context ends so does everything.

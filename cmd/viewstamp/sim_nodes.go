@@ -22,13 +22,14 @@ func (t *tool) simNodes() *cobra.Command {
 		Use:   "nodes --seeds A..B",
 		Short: "whole processes on disks that fail: many runs",
 		Long: long(fmt.Sprintf(`Run all seeds from A to B of the simulator of whole processes:
-production hosts with their write-ahead log and superblock on disks in memory, several
+the server's broker and hosts, with write-ahead log and superblock on disks in memory, several
 groups in each process. With at least %d seeds, and all but --ticks left to the seeds,
 something that no seed has seen is a failure: a fault, a message, a stop of the commit
 walk, an outcome of a merge; what is seldom, from %d seeds on. One seed prints its choice.
 
 A seed whose choice says "modelled" has no checkpoint and no log in doubt: each event of
-its replicas is held against the model, and its trace is one for 'trace conform'.`,
+its replicas is held against the model. Of the trace of a run whose disks may lose what they
+stored, 'trace conform' is undecided from the first event on that the model does not explain.`,
 			coverageSeeds, nodes.SeldomSeeds),
 			"viewstamp sim nodes --seeds 1..500",
 			"viewstamp sim nodes --seeds 7..7 --only kill,power_loss --ticks 400",

@@ -150,7 +150,7 @@ func TestAMutantConcernsWhatItsRulesAreAbout(t *testing.T) {
 // A mutant is open until a seed among the first 2,000 finds it.
 func TestWhatIsNotFoundIsOpen(t *testing.T) {
 	t.Parallel()
-	patches := patchesOfCores(t)
+	patches := Hunted(patchesOfCores(t))
 	for i := range patches {
 		patches[i].Rules = []string{"R14"}
 	}

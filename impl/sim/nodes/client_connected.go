@@ -122,6 +122,7 @@ func (c *client) onFrame(frame []byte, last bool) {
 		c.s.result.Brokers[brokerEvicted]++
 	} else if protocol.Status(from.Reply.Status) == protocol.StatusNotCommitted {
 		c.s.result.Brokers[brokerNotCommitted]++
+		c.connected.connection.open++
 	}
 	c.follow(c.connected.session.Receive(frame), from.Reply)
 	if last && c.connected.connection != nil {

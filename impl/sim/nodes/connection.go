@@ -15,6 +15,9 @@ type front struct {
 	// stubborn is how many of the first stay with a process that passes their requests on. The others
 	// turn to who has answered.
 	stubborn int
+	// crowding says that what is passed on takes room on a link, as the frames of the protocol do: in
+	// a server they share a queue, which is longer.
+	crowding bool
 	// keepaliveTicks is how long a partition goes unnoticed, absenceTicks how long a member of a
 	// consumer group may be without a connection.
 	keepaliveTicks, absenceTicks int
@@ -26,7 +29,7 @@ func (p *plan) drawFront(random random, calm bool) {
 	f := &p.front
 	f.keepaliveTicks, f.absenceTicks = random.pick(0, 30, 1000, 1000), random.pick(40, 400)
 	if !calm {
-		f.stubborn = random.pick(0, 2, 16)
+		f.stubborn, f.crowding = random.pick(0, 2, 16), random.chance(1, 4)
 	}
 	if p.hasCatalogue() && !calm && p.season != SeasonCramped && random.chance(1, 2) {
 		f.connections = min(p.shape.clients-1, random.pick(2, 6, 12))
@@ -35,8 +38,8 @@ func (p *plan) drawFront(random random, calm bool) {
 }
 
 func (f *front) words() string {
-	return fmt.Sprintf("connections=%d stubborn=%d keepalive=%d absence=%d", f.connections,
-		f.stubborn, f.keepaliveTicks, f.absenceTicks)
+	return fmt.Sprintf("connections=%d stubborn=%d crowding=%t keepalive=%d absence=%d",
+		f.connections, f.stubborn, f.crowding, f.keepaliveTicks, f.absenceTicks)
 }
 
 // connection is one of a client with a boot of a process. One frame is under way on it at a time.
@@ -49,6 +52,8 @@ type connection struct {
 	arrived chan struct{}
 	// left says that the client has closed it, ended that the process has.
 	left, ended bool
+	// open counts the requests on it whose outcome the process has called unknown.
+	open int
 }
 
 // accept opens a connection and serves it, as the server of a process does.
@@ -58,6 +63,7 @@ func (p *process) accept(c *client) *connection {
 	p.life.spawn(func(ctx context.Context) error {
 		defer session.Close()
 		for !k.ended && k.life.Wait(ctx, k.arrived, 0) && !k.left {
+			k.bounded(k.life.running.draws)
 			frame, err := session.Serve(ctx, k.frame)
 			k.ended = err != nil
 			if !k.life.over && !k.left {
@@ -67,6 +73,16 @@ func (p *process) accept(c *client) *connection {
 		return nil
 	})
 	return k
+}
+
+// bounded demands that the session of a partition's client has drawn one name to read with, one to
+// write with, and another only after an unknown outcome. Each name costs the log an op of its own:
+// with one for each try, those that come too late keep the next ones waiting for good (R10).
+func (k *connection) bounded(names int) {
+	if c := k.client; c.group != keeper && names > 2+k.open {
+		c.s.fail(FailBound, "client %d: its session has drawn %d names, after %d unknown outcomes",
+			c.place, names, k.open)
+	}
 }
 
 // carry puts a frame on its way: to the process as an eventPacket, else to the client.

@@ -113,6 +113,9 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			p.disks++
 			s.check.adopted(p, 0)
 		},
+		"has drawn 4 names": func(s *simulation, _ *process) {
+			(&connection{client: &client{s: s, group: 1}, open: 1}).bounded(4)
+		},
 		"calls the catalogue back": func(s *simulation, p *process) {
 			p.disks, p.returning, p.formattedAt = 2, true, 1<<20
 			s.check.returned(p)

@@ -14,9 +14,10 @@
 //	           history that their receiver can tell from the truth (forge.go)
 //	processes  killed or without power, between two operations of the disk, in the middle of a
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
-//	           fast or slow; a primary that leaves its view; a second death soon after a boot, or
-//	           while it repairs its log; a death in a move, in a release, with a full log, while
-//	           a snapshot is written or a fetched one is put in place
+//	           fast or slow; queues that are full or long; a primary that leaves its view;
+//	           a second death soon after a boot, or while it repairs its log; a death in a move, in
+//	           a release, with a full log, while a snapshot is written or a fetched one is put in
+//	           place
 //	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last

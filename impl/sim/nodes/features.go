@@ -40,6 +40,7 @@ type rates struct {
 	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
 	crashInRestore                  int // per 100 checkpoints that a partition has fetched
 	crashInSnapshot                 int // per 1,000 snapshots
+	overload                        int // per 1,000 turns, and requests that are passed on
 	rotScattered                    int // per 10,000 ticks
 }
 
@@ -99,6 +100,7 @@ var features = []feature{
 	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
 	{"crash_in_restore", func(r *rates) *int { return &r.crashInRestore }, 10, 2, true},
 	{"crash_in_snapshot", func(r *rates) *int { return &r.crashInSnapshot }, 5, 2, true},
+	{"overload", func(r *rates) *int { return &r.overload }, 2, 4, true},
 	{rotScattered, func(r *rates) *int { return &r.rotScattered }, 0, 0, true}, // by its season
 }
 

@@ -33,6 +33,8 @@ type task struct {
 	stop   func()
 	yield  func(struct{}) bool
 	done   bool
+	// draws counts how often it has taken chance.
+	draws int
 
 	ctx       context.Context
 	signal    <-chan struct{}
@@ -103,6 +105,17 @@ func (l *life) end() {
 
 // Now implements replica.Clock.
 func (l *life) Now() uint64 { return l.p.s.Now() }
+
+// Read implements io.Reader, with the chance of the run.
+func (l *life) Read(b []byte) (int, error) {
+	if l.running != nil {
+		l.running.draws++
+	}
+	for i := range b {
+		b[i] = byte(l.p.s.chances.names.Uint32())
+	}
+	return len(b), nil
+}
 
 // Wait implements broker.Clock.
 func (l *life) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {

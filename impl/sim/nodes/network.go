@@ -77,7 +77,7 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 			delay = clog - now + chance.between(0, 5)
 			s.result.Injected["clogged"]++
 		}
-		if !p.ofClient() { // Else a crowd would leave no room for the protocol.
+		if !p.ofClient() || s.plan.front.crowding {
 			p.flight = s.board(p.from, to)
 		}
 	}

@@ -26,7 +26,7 @@ type chances struct {
 	moments random // faults that follow one another closely
 	space   random // what makes room scarce
 	season  random // what a rush and a cramped log are like
-	names   random // who has a connection, and what brokers draw
+	names   random // who has a connection, what brokers draw, and when they are overloaded
 
 	seed    uint64
 	sources []*rand.PCG
@@ -56,14 +56,6 @@ func (c *chances) begin(tick int) {
 	for i, source := range c.sources {
 		source.Seed((c.seed+1)*odd, uint64(tick<<8+i+1)*odd)
 	}
-}
-
-// Read implements io.Reader.
-func (r random) Read(b []byte) (int, error) {
-	for i := range b {
-		b[i] = byte(r.Uint32())
-	}
-	return len(b), nil
 }
 
 // between returns a number from low to high, both included.

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "fd9c1bb73215c0b7 bd8b4eafca71c9e6 0f1f845121ebd5f7 d0f72ab4262bd198 ", digests)
+	assert.Equal(t, "fd9c1bb73215c0b7 9e9453fe742d9797 e8ac292102bef0f7 cbba034944ae24e8 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "82a4e7831f998cfb5b01bb955658d336cca6352789c5073d01d892fe816b2a3e",
+	assert.Equal(t, "757c4551377e722bfb824b54ca1d0124a435443170270dc786e2f217319083bd",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -28,7 +28,7 @@ func (p *process) newBroker() *broker.Broker {
 		Host:          p.config, Machines: p, Log: silent,
 		OnReply: func(m *wire.Reply) { s.check.replied(p, m) },
 	}, p.storage, broker.Surroundings{
-		Clock: l, Network: p, Disk: p.disk, Random: s.chances.names,
+		Clock: l, Network: p, Disk: p.disk, Random: l,
 		Shard: func(wire.GroupID) broker.Shard { return l },
 	})
 }
@@ -56,10 +56,13 @@ func (l *life) Drop(g *broker.Group) {
 	p.s.result.Hosts["group_removed"]++
 }
 
-// Offer implements broker.Shard. The turn is now: the network has made it wait.
+// Offer implements broker.Shard. The turn is now, as the network has made it wait; or there is no
+// room.
 func (l *life) Offer(e broker.Event) bool {
 	switch h := e.Group().Host(); {
 	case l.over:
+	case l.p.overloaded():
+		return false
 	case h == nil:
 		e.Handle()
 	default:
@@ -68,8 +71,16 @@ func (l *life) Offer(e broker.Event) bool {
 	return true
 }
 
-// Do implements broker.Shard.
+// overloaded says that a queue of the process is full, or long.
+func (p *process) overloaded() bool {
+	return p.s.inject(p.s.chances.names, "overload", p.site(), p.s.plan.rates.overload, 1000)
+}
+
+// Do implements broker.Shard. The checks of a boot want it done at once.
 func (l *life) Do(ctx context.Context, f func()) error {
+	if l.booted && !l.over && l.p.overloaded() {
+		l.Wait(ctx, nil, time.Duration(l.p.s.chances.names.skewed(2*deadlineTicks))*tickTime)
+	}
 	if err := ctx.Err(); err != nil {
 		return err //nolint:wrapcheck // It is that of a context.
 	}
@@ -88,6 +99,9 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 		way.parcel = parcelOf(m.Client, m)
 	default:
 		way.frame = p.checked(m)
+	}
+	if way.ofClient() && p.overloaded() {
+		return false
 	}
 	if !s.isCutOff(group) {
 		s.send(way)

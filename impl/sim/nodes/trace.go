@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/record"
@@ -17,7 +18,7 @@ type Judge func(e traces.Event) string
 // no checkpoint, and no log that may lack what was acknowledged (R15).
 var modelled = []string{
 	"lose", "duplicate", "delay", "corrupt", "partition", "clog", "filter", "skew", "kill",
-	"kill_all", "slow_disk", "full_disk", "pause", "leave_view",
+	"kill_all", "slow_disk", "full_disk", "pause", "leave_view", "overload",
 }
 
 // modelledClientsMax bounds how much a run does that is held against the model.
@@ -39,7 +40,10 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
-	h.Groups, h.Checkpoints, h.LossyDisks = nil, !p.modelled, !p.modelled && !o.Calm
+	h.Groups, h.Checkpoints = nil, !p.modelled
+	h.LossyDisks = slices.ContainsFunc(p.on(), func(name string) bool {
+		return !slices.Contains(modelled, name)
+	})
 	for i, policy := range p.shape.policies {
 		g := traces.Group{ID: strconv.Itoa(i), Plane: "partition", Durability: "persisted"}
 		if policy == vsr.PolicyReplicated {

@@ -48,7 +48,8 @@
 //
 // No fault gets a sound host as far as the guards of the layers below it, so the simulator plays a
 // caller that errs: an update of the superblock comes again, a catalogue is sealed with a flipped
-// bit (misuse.go), the log is used in any order and after a failed flush (misuse_log.go).
+// bit (misuse.go), the log is used in any order, after a failed flush, and flooded with copies
+// (misuse_log.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //

@@ -19,9 +19,12 @@ const (
 	misuseFlippedBit  = "flipped_before_seal"
 	misuseRelease     = "hasty_release"
 	misuseFailedFlush = "use_after_failed_flush"
+	misuseFlood       = "flood_of_copies"
 )
 
-var misuseNames = []string{misuseStaleUpdate, misuseFlippedBit, misuseRelease, misuseFailedFlush}
+var misuseNames = []string{
+	misuseStaleUpdate, misuseFlippedBit, misuseRelease, misuseFailedFlush, misuseFlood,
+}
 
 // staleUpdate lets an update of the superblock come again after the next one. It must be refused;
 // the run goes on, and shows that it has changed nothing (R1, R2, R17).

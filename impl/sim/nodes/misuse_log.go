@@ -54,6 +54,7 @@ func (p *process) misuseLog() {
 	p.kernel++
 	p.disk.PowerLoss(memdisk.Nothing)
 	p.stillHolds(u.held)
+	u.flood()
 }
 
 func (u *hastyUser) repeatStates() error {
@@ -112,6 +113,54 @@ func (u *hastyUser) flush() error {
 		defer u.p.disk.Inject(nil)
 	}
 	return u.log.Sync() //nolint:wrapcheck // Nobody reads it.
+}
+
+// floodRecords is the size of the index of a log that is flooded: one with few records.
+const floodRecords = 128
+
+// flood fills the index with copies of the last prepare, as deaths in the middle of moves do with
+// more. It is needed once: a boot must see that a move makes room, or the log is full for good
+// (R17; spec/LogSpace.tla Tight).
+func (u *hastyUser) flood() {
+	p := u.p
+	if 3*len(u.held) > floodRecords || p.s.result.Failure != nil || !p.s.chances.names.chance(1, 4) {
+		return
+	}
+	covered, last := map[wire.GroupID]wire.Op{}, wal.Record{}
+	for i := range u.held {
+		if r := &u.held[i]; r.Kind == wal.KindPrepare {
+			covered[r.Group] = max(covered[r.Group], r.Op)
+			if r.Op == covered[r.Group] {
+				last.Head = r.Head
+			}
+		}
+	}
+	covered[last.Group]--
+	log, _, err := p.openLogOf(floodRecords)
+	if err == nil {
+		last.Body, err = log.Read(last.Group, last.ID())
+	}
+	if err == nil {
+		_, err = log.Append(u.states...)
+	}
+	if err != nil {
+		return // It has no prepare that can be read, or no room.
+	}
+	for last.Fill = true; err == nil; {
+		_, err = log.Append(last, last, last, last)
+	}
+	if log.Sync() != nil {
+		return
+	}
+	// The few records that are needed fit into a file.
+	if log, _, err = p.openLogOf(floodRecords); err != nil || !log.Brimming() ||
+		len(liveFiles(p.disk)) < 3 {
+		return
+	}
+	if p.s.result.Misuses[misuseFlood]++; !log.Tight(covered) {
+		p.s.fail(FailStalled, "process %d: its log is full of copies of op %d of group %d, and sees "+
+			"nothing that a move could free", p.id, last.Op, last.Group)
+	}
 }
 
 // stillHolds demands that a boot finds each of the prepares, and a state record of each group that

@@ -98,11 +98,17 @@ func (p *process) appendState(base wire.PrepareID, headers ...wire.PrepareHeader
 
 // openLog opens the log as a boot of its own would, without hosts and with room to spare.
 func (p *process) openLog() (*wal.Log, wal.Report, error) {
+	return p.openLogOf(wal.DefaultConfig(datadir.Log).RecordsMax)
+}
+
+// openLogOf is openLog with an index of so many records.
+func (p *process) openLogOf(records int) (*wal.Log, wal.Report, error) {
 	p.boot++
 	options := p.storageOptions()
 	config := wal.DefaultConfig(datadir.Log)
 	config.Incarnation = wire.Uint128(options.Incarnation)
 	config.Kernel, config.FileBytes = options.Kernel, options.Log.FileBytes
+	config.RecordsMax = records
 	return wal.Open(p.disk, config) //nolint:wrapcheck // It says what and where.
 }
 

@@ -54,7 +54,7 @@ func (c *connected) members(of map[wire.ClientID]struct{}) []wire.ClientID {
 }
 
 // vouch speaks for the members that are connected here, until the context is done. What has no
-// answer in a round is not said again: the next one is near.
+// answer by the end of its round is given up: the next one is near.
 func (b *Broker) vouch(ctx context.Context) error {
 	as := reader{client: b.drawClient()}
 	for {

@@ -1,12 +1,15 @@
 package broker
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -45,4 +48,24 @@ func TestWhatIsLeftOfARemovedGroupIsGivenUpAfterABoot(t *testing.T) {
 	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
 	w.pass(200)
 	assert.Empty(t, p.storage.Strangers())
+}
+
+// R15: damage says nothing of a group that began after it. Its doubt, beside a replica that has
+// lost its disk, would stop the group.
+func TestAGroupIsNotInDoubtOfDamageFromBeforeItsCreation(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	c, p := w.processes[0].connect(), w.processes[2]
+	w.pass(50)
+	const file = datadir.Log + "/0000000000000001.wal"
+	sectors := (len(bytes.TrimRight(p.disk.Contents(file, false), "\x00"))-1)/wal.SectorBytes + 1
+	require.NoError(t, p.disk.Rot(file, int64(sectors*wal.SectorBytes), 1))
+	p.boot()
+	require.True(t, p.catalogue.group.host.Doubts())
+	c.createTopic()
+	w.pass(200)
+	p.boot()
+	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool { return m.GroupID() == firstPartition }
+	w.pass(200)
+	assert.False(t, p.Group(firstPartition).host.Doubts())
 }

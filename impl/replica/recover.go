@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -127,7 +128,26 @@ func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	g.state = superblock.VsrState{
 		Cluster: s.options.Cluster, Replica: c.Replica, ReplicaCount: uint8(c.ReplicaCount),
 	}
-	return fresh, !fresh, s.super.Write(superblock.GroupState{Group: c.Group, VsrState: g.state})
+	err = s.super.Write(superblock.GroupState{Group: c.Group, VsrState: g.state})
+	if err == nil && fresh && s.report.InDoubt(c.Group, true) {
+		err = s.markTrust(c.Group)
+	}
+	return fresh, !fresh, err
+}
+
+// markTrust writes the first state record of a fresh group behind damage: without one the next boot
+// would count the group among those that the damage may have taken from (R15). It can do without.
+func (s *Storage) markTrust(group wire.GroupID) error {
+	s.logMu.Lock()
+	defer s.logMu.Unlock()
+	_, err := s.log.Append(stateRecord(group, &vsr.StateRecord{}))
+	switch {
+	case errors.Is(err, wal.ErrFull), errors.Is(err, storage.ErrFull):
+		return nil
+	case err != nil:
+		return err
+	}
+	return s.log.Sync()
 }
 
 // markDoubt writes a state record that says: this replica may have forgotten what it

@@ -33,8 +33,10 @@ type watched struct {
 	exists  bool
 	removed wire.Op
 	purges  uint64
-	// hostedOn is the last disk of each process that has had a host of it.
-	hostedOn [processesMax]uint64
+	// hostedOn is the last disk of each process that has had a host of it, firstBoot the boot with
+	// the first one on that disk.
+	hostedOn  [processesMax]uint64
+	firstBoot [processesMax]int
 	// log is the one log: what was executed at each op, op 1 first.
 	log []executed
 	// done is the highest op that each process has executed since its boot, polled where that was

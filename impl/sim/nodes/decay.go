@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"bytes"
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -79,7 +80,9 @@ func (p *process) rotEnd(chance random) {
 		return
 	}
 	at := recent[chance.IntN(len(recent))]
-	if p.hurt.ends[at] {
+	// One that a power loss has torn may have been adopted by its other end.
+	content := p.disk.Contents(at.path, false)
+	if p.hurt.ends[at] || !bytes.HasPrefix(content[at.offset:], []byte(rawMagic)) {
 		return
 	}
 	if p.hurt.ends == nil {

@@ -74,6 +74,9 @@ func (c *checker) adopted(p *process, group wire.GroupID) {
 		c.s.fail(FailBoot, "process %d, group %d: has lost the disk that it ran on, and takes part "+
 			"as if it were new", p.id, group)
 	}
+	if *last < p.disks {
+		c.groups[group].firstBoot[p.id] = p.boot
+	}
 	*last = p.disks
 }
 

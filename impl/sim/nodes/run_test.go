@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "757c4551377e722bfb824b54ca1d0124a435443170270dc786e2f217319083bd",
+	assert.Equal(t, "987df74cb5584bfbf04f7992dc80a753e239f58e6b652b908ac6af9bc0ce0d69",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -272,7 +272,8 @@ func (c *checker) kept(p *process) {
 		return
 	}
 	for _, group := range p.groups() {
-		if now := p.state(group); !now.Untrusted && !now.Wiped {
+		fresh := p.boot > 0 && c.groups[group].firstBoot[p.id] == p.boot // It had nothing to lose.
+		if now := p.state(group); !now.Untrusted && !now.Wiped && !fresh {
 			c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, and the batch that it "+
 				"flushed last is gone", p.id, group)
 		}

@@ -19,8 +19,8 @@
 //   - A clean cfg has no bug switched on and states its distinct states and depth; a
 //     mutant's cfg switches exactly that mutant on and states the properties that may
 //     fail and the length of the shortest counterexample.
-//   - A golden file belongs to one text of the modules: another hash makes it stale,
-//     never silently wrong.
+//   - A golden file belongs to one [MeaningSHA256] of the modules. A change outside
+//     comments makes it stale, never silently wrong.
 //   - Whatever is wrong in a file is one error that names the file, the line and what
 //     was expected there; no file content panics.
 //

@@ -12,7 +12,7 @@ import (
 // the golden file was written.
 type Golden struct {
 	Module string `json:"module"`
-	// SpecSHA256 is [SHA256] of the module at that time.
+	// SpecSHA256 is [MeaningSHA256] of the module at that time.
 	SpecSHA256 string `json:"spec_sha256"`
 	// Constants are those of the cfg, as one JSON object.
 	Constants json.RawMessage `json:"constants"`
@@ -44,7 +44,7 @@ func readGolden(files map[string][]byte, cfg Cfg) (Golden, error) {
 	if err != nil {
 		return Golden{}, err
 	}
-	return golden, golden.checkCurrent(cfg, sha256In(files, cfg.Module))
+	return golden, golden.checkCurrent(cfg, meaningIn(files, cfg.Module))
 }
 
 // parseGoldenOf reads the golden file of a cfg, stale or not.
@@ -75,7 +75,12 @@ func ParseGolden(file string, text []byte) (Golden, error) {
 // CheckCurrent returns an error that wraps [ErrStale] and says what differs, unless
 // the golden file was made for the present text of cfg's module and for cfg's
 // constants.
-func (g Golden) CheckCurrent(cfg Cfg) error { return g.checkCurrent(cfg, SHA256(cfg.Module)) }
+func (g Golden) CheckCurrent(cfg Cfg) error {
+	if g.SpecSHA256 == SHA256(cfg.Module) { // The hash of the whole text implies the meaning.
+		return g.checkCurrent(cfg, g.SpecSHA256)
+	}
+	return g.checkCurrent(cfg, MeaningSHA256(cfg.Module))
+}
 
 // checkCurrent is CheckCurrent for a module whose text has the given hash.
 func (g Golden) checkCurrent(cfg Cfg, hash string) error {

@@ -29,7 +29,7 @@ func changedSince(files map[string][]byte, m *Manifest, cfgs []Cfg) []Changed {
 	hashes := map[string]string{} // By module.
 	hash := func(module string) string {
 		if hashes[module] == "" {
-			hashes[module] = sha256In(files, module)
+			hashes[module] = meaningIn(files, module)
 		}
 		return hashes[module]
 	}

@@ -43,7 +43,7 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 	require.Empty(t, changedSince(Files(), manifest, manifest.Cfgs), "run make golden first")
 	disk := copyOnDisk(t)
 	for _, module := range Modules() {
-		files := disk.altered(t, module+moduleSuffix, " the ", " that ")
+		files := disk.altered(t, module+moduleSuffix, " == ", " == TRUE /\\ ")
 		var stale []string // Golden cfgs of modules that have the word.
 		for _, cfg := range manifest.GoldenCfgs() {
 			parts, err := moduleFiles(files, cfg.Module)

@@ -56,7 +56,7 @@ func TestGoldenIsStale(t *testing.T) {
 		err := stale.CheckCurrent(cfg)
 		require.ErrorIs(t, err, ErrStale)
 		require.ErrorContains(t, err, "golden/ci-110.json: made for VSR of hash 000000000000, "+
-			"which is now "+short(SHA256("VSR"))+": spec changed, golden stale: run make golden")
+			"which is now "+short(MeaningSHA256("VSR"))+": spec changed, golden stale: run make golden")
 	})
 	t.Run("when the constants have changed", func(t *testing.T) {
 		t.Parallel()

@@ -114,7 +114,7 @@ func writeGolden(dir string, cfg spec.Cfg, outcome GraphOutcome) (err error) {
 		return fmt.Errorf("write golden file of %s: %w", cfg.Name, err)
 	}
 	golden := spec.Golden{
-		Module: cfg.Module, SpecSHA256: spec.SHA256(cfg.Module), Constants: constants,
+		Module: cfg.Module, SpecSHA256: spec.MeaningSHA256(cfg.Module), Constants: constants,
 		Graph: outcome.TLC,
 	}
 	text, err := golden.Text()

@@ -68,6 +68,7 @@ func (o Options) explore(cfg spec.Cfg) explore.Options {
 	options := explore.Options{
 		Workers: o.Workers, MaxStates: o.MaxStates, MemoryMax: o.MemoryMax,
 		SaveTo: o.SaveTo, ResumeFrom: o.ResumeFrom, Identity: identity(cfg, o.Bug),
+		AcceptIdentity: func(saved string) bool { return isReleasedIdentity(saved, cfg, o.Bug) },
 	}
 	if o.Progress != nil {
 		options.Progress = func(p explore.Progress) {
@@ -78,18 +79,6 @@ func (o Options) explore(cfg spec.Cfg) explore.Options {
 		}
 	}
 	return options
-}
-
-// identity says what a saved search belongs to: the cfg with its constants and bounds and
-// the text of its module.
-func identity(cfg spec.Cfg, bug string) string {
-	bugs := cfg.Bugs()
-	if bug != "" {
-		bugs = []string{bug}
-	}
-	return fmt.Sprintf("cfg %s of module %s, bugs {%s}, spec sha256 %s, constants %s", cfg.Name,
-		cfg.Module, strings.Join(bugs, ", "), spec.SHA256(cfg.Module),
-		strings.Join(strings.Fields(cfg.Config.Constants.String()), " "))
 }
 
 // Go explores the Go model of cfg and judges it by the manifest.

@@ -1,0 +1,98 @@
+package compat
+
+import (
+	"bytes"
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	binary = flag.String("binary", "", "test this program instead of building the tree")
+	record = flag.String("record", "", "write the surface of -binary for this release")
+)
+
+func TestMain(m *testing.M) {
+	flag.Parse()
+	dir, err := os.MkdirTemp("", "compat")
+	if err == nil && *binary == "" {
+		*binary = filepath.Join(dir, "viewstamp")
+		build := exec.Command("go", "build", "-o", *binary, root+"/cmd/viewstamp")
+		build.Stderr = os.Stderr
+		err = build.Run()
+	}
+	status := 1
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "build viewstamp:", err)
+	} else {
+		status = m.Run()
+	}
+	_ = os.RemoveAll(dir) // A leftover folder does not change the verdict.
+	os.Exit(status)
+}
+
+// program runs viewstamp in a folder, without the caller's VIEWSTAMP variables.
+type program struct {
+	t     *testing.T
+	dir   string
+	env   []string
+	stdin string
+}
+
+// result is what one run printed and returned.
+type result struct {
+	stdout, stderr string
+	status         int
+}
+
+func newProgram(t *testing.T) program {
+	t.Helper()
+	return program{t: t, dir: t.TempDir(), env: slices.DeleteFunc(os.Environ(),
+		func(v string) bool { return strings.HasPrefix(v, "VIEWSTAMP_") })}
+}
+
+// with returns the program with more environment variables.
+func (p program) with(env ...string) program {
+	p.env = slices.Concat(p.env, env)
+	return p
+}
+
+func (p program) command(ctx context.Context, args ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, *binary, args...)
+	command.Dir, command.Env, command.Stdin = p.dir, p.env, strings.NewReader(p.stdin)
+	return command
+}
+
+func (p program) run(args ...string) result {
+	p.t.Helper()
+	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
+	defer cancel()
+	var stdout, stderr bytes.Buffer
+	command := p.command(ctx, args...)
+	command.Stdout, command.Stderr = &stdout, &stderr
+	err := command.Run()
+	require.NotNil(p.t, command.ProcessState, "viewstamp %v: %v", args, err)
+	return result{stdout.String(), stderr.String(), command.ProcessState.ExitCode()}
+}
+
+// copyIn copies a file into the program's folder, changed by edit if that is not nil.
+func (p program) copyIn(file string, edit func([]byte) []byte) string {
+	p.t.Helper()
+	content, err := os.ReadFile(file)
+	require.NoError(p.t, err)
+	if edit != nil {
+		content = edit(content)
+	}
+	name := filepath.Base(file)
+	require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, name), content, 0o600))
+	return name
+}

@@ -1,0 +1,141 @@
+package compat
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+func TestTheStoredClusterOfEachReleaseOpensWhole(t *testing.T) {
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, release string) {
+		c := startCluster(t, release)
+		require.Empty(t, c.lostData())
+
+		group, topic, user := c.ledger.Group, c.ledger.Topics[0], c.ledger.User
+		var unread, read []string
+		for partition, stored := range group.Stored {
+			for offset := stored + 1; offset < topic.Messages[partition]; offset++ {
+				unread = append(unread, fmt.Sprint(partition, offset))
+			}
+		}
+		for _, m := range client[message](c.program, "group", "join", group.Stream, group.Topic,
+			group.Name, "--limit", fmt.Sprint(len(unread))) {
+			read = append(read, fmt.Sprint(m.Partition, m.Offset))
+		}
+		assert.ElementsMatch(t, unread, read, "the consumer group continues at its offsets")
+
+		c.stdin = "new\n"
+		send := []string{"client", "send", topic.Stream, topic.Name, "--partition", "0", "--json"}
+		for _, reader := range []program{
+			c.with("VIEWSTAMP_USER="+user.Name, "VIEWSTAMP_PASSWORD="+user.Password),
+			c.with("VIEWSTAMP_PASSWORD=", "VIEWSTAMP_TOKEN="+user.Token),
+		} {
+			assert.Zero(t, reader.run("client", "poll", topic.Stream, topic.Name).status)
+			assert.Equal(t, 1, reader.run(send...).status, "the stored user may not send")
+		}
+		assert.Contains(t, c.run(send...).stdout, fmt.Sprintf(`"first":%d`, topic.Messages[0]))
+
+		// The negative control: the comparison notices an extra message and a lost topic.
+		other := c.ledger.Topics[1]
+		require.Zero(t, c.run("client", "topic", "delete", other.Stream, other.Name).status)
+		assert.Equal(t, []string{
+			"messages of " + topic.Name, "messages of " + other.Name, "options of " + other.Name,
+			"offsets of " + c.ledger.Offsets[1].Consumer,
+		}, c.lostData())
+	})
+}
+
+// figure returns a counter of the only check in a JSON report.
+func figure(t *testing.T, r result, name string) int {
+	t.Helper()
+	require.Zero(t, r.status, "%s%s", r.stdout, r.stderr)
+	var report struct {
+		Checks []struct{ Figures map[string]float64 }
+	}
+	require.NoError(t, json.Unmarshal([]byte(r.stdout), &report))
+	require.Len(t, report.Checks, 1)
+	return int(report.Checks[0].Figures[name])
+}
+
+// cutShort is the damage of the negative controls: the file ends within its last record.
+func cutShort(content []byte) []byte { return content[:len(content)-10] }
+
+func TestTheStoredTraceAndHistoryOfEachReleaseOpenWhole(t *testing.T) {
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, release string) {
+		p := newProgram(t)
+		trace := filepath.Join("testdata", release, "run.trace.jsonl.zst")
+		events := bytes.Count(decompress(t, trace), []byte("\n")) - 1
+		assert.Equal(t, events,
+			figure(t, p.run("trace", "conform", "--json", p.copyIn(trace, nil)), "events"))
+		assert.NotZero(t, p.run("trace", "conform", p.copyIn(trace, cutShort)).status)
+
+		history := filepath.Join("testdata", release, "run.history.jsonl")
+		assert.Equal(t, len(lines(t, history))-1,
+			figure(t, p.run("lin", "check", "--json", p.copyIn(history, nil)), "operations"))
+		assert.NotZero(t, p.run("lin", "check", p.copyIn(history, cutShort)).status)
+	})
+}
+
+func TestTheSavedSearchesOfEachReleaseResume(t *testing.T) {
+	t.Parallel()
+	manifest, err := spec.Read()
+	require.NoError(t, err)
+	forEachRelease(t, func(t *testing.T, release string) {
+		p := newProgram(t)
+		files, err := filepath.Glob(filepath.Join("testdata", release, "searches", "*.search"))
+		require.NoError(t, err)
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			cfg, err := manifest.Lookup(strings.TrimSuffix(filepath.Base(file), ".search"))
+			require.NoError(t, err)
+			assert.Equal(t, cfg.Distinct, figure(t, p.run("check", "--json", "--cfg", cfg.Name,
+				"--resume", p.copyIn(file, nil)), "distinct"), cfg.Name)
+			assert.NotZero(t, p.run("check", "--cfg", "ci-110", "--resume",
+				p.copyIn(file, nil)).status, "the search of another cfg")
+		}
+	})
+}
+
+// graphs describes the state graph of each cfg without mutants by its size.
+func graphs(t *testing.T) []string {
+	t.Helper()
+	manifest, err := spec.Read()
+	require.NoError(t, err)
+	var facts []string
+	for _, cfg := range manifest.Select(spec.Cfg.IsClean) {
+		facts = append(facts, fmt.Sprintf("graph %s %d %d", cfg.Name, cfg.Distinct, cfg.Depth))
+	}
+	return facts
+}
+
+// A released search may be resumed only because its cfg still has the same states. `verify`
+// compares the manifest with the models, and this test compares it with the release.
+func TestTheCfgsOfEachReleaseKeepTheirStateGraphs(t *testing.T) {
+	t.Parallel()
+	now := graphs(t)
+	if *record != "" {
+		writeFacts(t, "graphs.txt", now)
+	}
+	forEachRelease(t, func(t *testing.T, release string) {
+		released := lines(t, filepath.Join("testdata", release, "graphs.txt"))
+		requireNoBreak(t, missing(released, now))
+		assert.Contains(t, missing(released, now[1:]), now[0], "the negative control")
+	})
+}
+
+func writeFacts(t *testing.T, name string, facts []string) {
+	t.Helper()
+	require.NoError(t, os.WriteFile(filepath.Join("testdata", *record, name),
+		[]byte(strings.Join(facts, "\n")+"\n"), 0o600))
+}

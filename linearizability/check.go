@@ -55,10 +55,10 @@ func Check(ctx context.Context, h *History, options CheckOptions) (Report, error
 	if err := h.Validate(); err != nil {
 		return Report{}, err
 	}
-	spec, _ := h.Model.specification()
+	spec, _ := specificationOf(h.Model)
 	options = options.withDefaults(spec)
 	ended := func() StopReason { return endedBy(ctx) }
-	searched := searchPartitions(ended, spec, h.partitions(), options)
+	searched := searchPartitions(ended, spec, partitionsOf(h), options)
 	report := Report{Operations: len(h.Operations), Partitions: searched.reports}
 	report.decide()
 	if report.Verdict == Violation && !options.SkipWitness {
@@ -85,7 +85,7 @@ func (o CheckOptions) withDefaults(spec *specification) CheckOptions {
 	}
 	if o.ShrinkStepsMax == 0 {
 		o.ShrinkStepsMax = DefaultShrinkStepsMax
-		if spec.shapes != nil {
+		if spec.opaque {
 			o.ShrinkStepsMax /= shapedStepCost
 		}
 	}

@@ -200,7 +200,7 @@ func TestReportsAreReproducible(t *testing.T) {
 		Plant: PlantNone,
 	})
 	for i := range h.Operations {
-		if o := &h.Operations[i]; o.Kind == Read && o.constrains() && i%50 == 0 {
+		if o := &h.Operations[i]; o.Kind == Read && constrains(o) && i%50 == 0 {
 			o.Output.Value = Text("nowhere")
 		}
 	}

@@ -44,14 +44,14 @@ type Conflict struct {
 func (c *Conflict) String() string {
 	if c.Kind == ConflictImpossible {
 		return fmt.Sprintf("no order of the other operations gives the answer of %s",
-			c.Second.label())
+			label(c.Second))
 	}
 	if c.Kind == ConflictIncompatible {
 		return fmt.Sprintf("no order gives both the answer of %s and that of %s",
-			c.First.label(), c.Second.label())
+			label(c.First), label(c.Second))
 	}
 	return fmt.Sprintf("%s had returned before %s was called, %s",
-		c.First.label(), c.Second.label(), c.Kind.reason())
+		label(c.First), label(c.Second), c.Kind.reason())
 }
 
 func (k ConflictKind) reason() string {
@@ -114,7 +114,7 @@ func precedences(operations []*Operation) []precedence {
 	}
 	slices.SortStableFunc(pairs, func(x, y precedence) int {
 		return cmp.Or(
-			compareBool(y.second.constrains(), x.second.constrains()),
+			compareBool(constrains(y.second), constrains(x.second)),
 			cmp.Compare(x.gap(), y.gap()),
 		)
 	})
@@ -146,14 +146,14 @@ func overlapping(operations []*Operation, pair precedence) []candidate {
 }
 
 func conflictKind(first, second *Operation) ConflictKind {
-	_, changes := first.written()
-	_, changed := second.written()
+	_, changes := writtenBy(first)
+	_, changed := writtenBy(second)
 	switch {
-	case changes && second.constrains():
+	case changes && constrains(second):
 		return ConflictStale
-	case changed && first.constrains():
+	case changed && constrains(first):
 		return ConflictEarly
-	case first.constrains() && second.constrains():
+	case constrains(first) && constrains(second):
 		return ConflictAnswers
 	}
 	return ConflictOrder
@@ -167,7 +167,7 @@ func (s *shrinker) timeless(operations []*Operation) *Conflict {
 		anytime, unchanged := *o, *o
 		anytime.Call = operations[0].Call
 		result[i] = candidate{operation: &anytime, until: never}
-		if o.constrains() {
+		if constrains(o) {
 			answers = append(answers, &unchanged)
 		}
 	}

@@ -22,8 +22,8 @@ import (
 // an open operation or a plain change, both possible in whatever state.
 func (s *shrinker) endsAt(operations []*Operation, t int64) []*Operation {
 	cut := func(o *Operation) bool {
-		_, mutates := o.written()
-		return o.Call <= t && (mutates || o.end() <= t)
+		_, mutates := writtenBy(o)
+		return o.Call <= t && (mutates || endOf(o) <= t)
 	}
 	kept := filter(operations, cut)
 	// Who wrote what was shown before t is usually before t, too.
@@ -40,10 +40,10 @@ func (s *shrinker) endsAt(operations []*Operation, t int64) []*Operation {
 func endsOpenAt(operations []*Operation, t int64) []*Operation {
 	var kept []*Operation
 	for _, o := range operations {
-		_, mutates := o.written()
+		_, mutates := writtenBy(o)
 		switch {
-		case o.Call > t, o.end() > t && !mutates:
-		case o.end() <= t || o.Open:
+		case o.Call > t, endOf(o) > t && !mutates:
+		case endOf(o) <= t || o.Open:
 			kept = append(kept, o)
 		default:
 			open := *o
@@ -63,11 +63,11 @@ func endsOpenAt(operations []*Operation, t int64) []*Operation {
 // possible in whatever state; and w sets the object whatever it held.
 func (s *shrinker) beginsWith(operations []*Operation, w *Operation) []*Operation {
 	cut := func(o *Operation) bool {
-		_, mutates := o.written()
+		_, mutates := writtenBy(o)
 		return o.Open || o.Call > w.Return || o.Return >= w.Call && mutates
 	}
 	kept := filter(operations, cut)
-	earlier := filter(operations, func(o *Operation) bool { return o.end() < w.Call })
+	earlier := filter(operations, func(o *Operation) bool { return endOf(o) < w.Call })
 	slices.Reverse(earlier)
 	// An open operation may have written what was shown, but whoever did so for
 	// certain explains more.
@@ -83,9 +83,9 @@ func (s *shrinker) origins(
 	var shown []Value
 	want := func(o *Operation) {
 		switch {
-		case o.Kind == CAS && o.constrains() && o.Output.OK:
+		case o.Kind == CAS && constrains(o) && o.Output.OK:
 			shown = append(shown, o.Input.From)
-		case o.Kind != CAS && o.constrains():
+		case o.Kind != CAS && constrains(o):
 			shown = append(shown, o.Output.Value)
 		}
 	}
@@ -93,7 +93,7 @@ func (s *shrinker) origins(
 		want(o)
 	}
 	explain := func(o *Operation) bool {
-		v, mutates := o.written()
+		v, mutates := writtenBy(o)
 		matches := func(answer Value) bool { return s.spec.explains(answer, v) }
 		if !mutates || !slices.ContainsFunc(shown, matches) {
 			return false
@@ -121,7 +121,7 @@ func (s *shrinker) origins(
 // cut takes away as much of the end, and then of the beginning, as it can.
 func (s *shrinker) cut(operations []*Operation) []*Operation {
 	times := cutTimes(operations)
-	if s.spec.shapes != nil { // A beginning there explains too much of what follows.
+	if s.spec.opaque { // A beginning there explains too much of what follows.
 		return s.longest(operations, len(times), func(i int) []*Operation {
 			return endsOpenAt(operations, times[i])
 		})
@@ -141,7 +141,7 @@ func cutTimes(operations []*Operation) []int64 {
 	running := swapsOf(operations)
 	var times []int64
 	for _, o := range operations {
-		if o.constrains() && !running.any(o.Return+1, o.Return) {
+		if constrains(o) && !running.any(o.Return+1, o.Return) {
 			times = append(times, o.Return)
 		}
 	}

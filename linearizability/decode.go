@@ -17,7 +17,7 @@ func decodeHeader(line []byte) (header Header, endMarked bool, _ *fault) {
 	if err := json.Unmarshal(line, &wire); err != nil {
 		return Header{}, false, jsonFault(err, expected)
 	}
-	_, known := wire.Model.specification()
+	_, known := specificationOf(wire.Model)
 	switch {
 	case wire.Format != FormatName:
 		return Header{}, false, &fault{expected: expected, got: fmt.Sprintf("format %q", wire.Format)}
@@ -81,7 +81,7 @@ func decodeSlowly(spec *specification, line []byte) (Operation, *fault) {
 	}
 	if !slices.Contains(spec.kinds, o.Kind) {
 		// Before the input, whose shape depends on it.
-		return Operation{}, validateOperation(spec, &o, new(Operation))
+		return Operation{}, validate(spec.model, o)
 	}
 	if wire.Return != nil {
 		o.Return = *wire.Return
@@ -90,7 +90,7 @@ func decodeSlowly(spec *specification, line []byte) (Operation, *fault) {
 		if f := shape.decode(&o, wire); f != nil {
 			return Operation{}, f
 		}
-		return o, validateOperation(spec, &o, new(Operation))
+		return o, validate(spec.model, o)
 	}
 	if f := decodeInput(&o, wire.Input); f != nil {
 		return Operation{}, f
@@ -98,11 +98,11 @@ func decodeSlowly(spec *specification, line []byte) (Operation, *fault) {
 	if f := decodeOutput(&o, wire.Output); f != nil {
 		return Operation{}, f
 	}
-	return o, validateOperation(spec, &o, new(Operation))
+	return o, validate(spec.model, o)
 }
 
 func decodeInput(o *Operation, raw json.RawMessage) *fault {
-	fields := o.Kind.fields()
+	fields := fieldsOf(o.Kind)
 	shape := "no input of a " + string(o.Kind)
 	switch {
 	case fields.inputValue:
@@ -132,7 +132,7 @@ func decodeInput(o *Operation, raw json.RawMessage) *fault {
 }
 
 func decodeOutput(o *Operation, raw json.RawMessage) *fault {
-	fields := o.Kind.fields()
+	fields := fieldsOf(o.Kind)
 	if isNull(raw) {
 		o.Output.Unknown = !o.Open && len(raw) > 0 && fields.outputValue
 		if !o.Open && !o.Output.Unknown {

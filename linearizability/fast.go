@@ -54,7 +54,7 @@ func decodeFast(spec *specification, line []byte) (o Operation, ok bool) {
 	if !fastBodies(spec, &o, input, output) {
 		return o, false
 	}
-	return o, validateOperation(spec, &o, new(Operation)) == nil
+	return o, validate(spec.model, o) == nil
 }
 
 // fastBodies reads input and output.
@@ -85,7 +85,7 @@ var (
 
 // plainSlots are the fields of a kind of Register or KV.
 func plainSlots(k Kind) (input, output []slot) {
-	switch fields := k.fields(); {
+	switch fields := fieldsOf(k); {
 	case fields.fromTo:
 		return []slot{slotFrom, slotTo}, []slot{slotOK}
 	case fields.inputValue:

@@ -27,7 +27,7 @@ func plainLines(t require.TestingT, model Model, seed uint64) []string {
 func TestPlainLinesAreReadByHandAsTheDecoderReadsThem(t *testing.T) {
 	t.Parallel()
 	for _, model := range Models() {
-		spec, _ := model.specification()
+		spec, _ := specificationOf(model)
 		fast := 0
 		lines := plainLines(t, model, 5)
 		for _, line := range lines {
@@ -49,7 +49,7 @@ func TestNoLineIsReadOtherwiseByHand(t *testing.T) {
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := model.specification()
+			spec, _ := specificationOf(model)
 			lines := plainLines(t, model, 6)
 			rapid.Check(t, func(t *rapid.T) {
 				line := []byte(rapid.SampledFrom(lines).Draw(t, "line"))

@@ -103,7 +103,7 @@ func mustGenerate(t *testing.T, options GenerateOptions) *History {
 func plainVerdict(spec *specification, operations []*Operation) Verdict {
 	history := make([]porcupine.Operation, len(operations))
 	for i, o := range operations {
-		history[i] = porcupine.Operation{Input: o, Call: o.Call, Return: o.end()}
+		history[i] = porcupine.Operation{Input: o, Call: o.Call, Return: endOf(o)}
 	}
 	model := porcupine.Model{
 		Init: func() any { return spec.initial },
@@ -124,7 +124,7 @@ func unlimited() StopReason { return StopNone }
 func randomPartition(seed uint64, model Model) *builder {
 	random := newSource(seed)
 	b := &builder{history: History{Model: model, Unit: Steps}}
-	if spec, _ := model.specification(); spec.shapes != nil {
+	if spec, _ := specificationOf(model); spec.opaque {
 		return randomShaped(random, b, spec)
 	}
 	domain := 1 + random.below(4)
@@ -132,9 +132,9 @@ func randomPartition(seed uint64, model Model) *builder {
 	openOneIn := 2 + 2*random.below(2)
 	for range 2 + random.below(8) {
 		value := func() Value { return Text(values[random.below(domain)]) }
-		spec, _ := model.specification()
+		spec, _ := specificationOf(model)
 		o := Operation{Kind: spec.kinds[random.below(len(spec.kinds))]}
-		fields := o.Kind.fields()
+		fields := fieldsOf(o.Kind)
 		if fields.inputValue {
 			o.Input.Value = value()
 		}
@@ -233,7 +233,7 @@ func randomShaped(random source, b *builder, spec *specification) *builder {
 func describe(operations []*Operation) string {
 	text := ""
 	for _, o := range operations {
-		text += fmt.Sprintf("%s, %s\n", o, o.times(Steps))
+		text += fmt.Sprintf("%s, %s\n", o, times(o, Steps))
 	}
 	return text
 }

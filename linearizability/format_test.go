@@ -137,10 +137,10 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 			with(`"call":5`, `"call":5.5`), `h:2: expected "call" to be a whole number, got number 5.5`,
 		},
 		"an unknown kind": {
-			with(`"write"`, `"delete"`), `h:2: expected a kind of "read", "write", "cas", got "delete"`,
+			with(`"write"`, `"delete"`), `h:2: expected kind "read", "write" or "cas", got "delete"`,
 		},
 		"a kind of another model": {
-			kv + w, `h:2: expected a kind of "get", "put", "append", got "write"`,
+			kv + w, `h:2: expected kind "get", "put" or "append", got "write"`,
 		},
 		"a return before the call": {
 			with(`"return":9`, `"return":4`), `h:2: expected a return at or after the call at 5, got 4`,
@@ -178,7 +178,7 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 		},
 		"a null in the key-value model": {
 			kv + strings.Replace(strings.Replace(w, "write", "put", 1), `"1"`, `null`, 1),
-			`h:2: expected a text as input value, got null`,
+			`h:2: expected "value" to have a value, got null`,
 		},
 		"an id used twice by one client": {
 			header + w + strings.Replace(w, `"call":5,"return":9`, `"call":15,"return":19`, 1),
@@ -195,7 +195,7 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 		"a client that goes on after an unanswered request": {
 			header + strings.Replace(w, `"output":{},"call":5,"return":9`, `"call":5`, 1) +
 				strings.NewReplacer(`"id":1`, `"id":2`, `:5,"return":9`, `:20,"return":29`).Replace(w),
-			`h:3: expected nothing more of client 1, whose id 1 is unanswered, got a call at 20`,
+			`h:3: expected a new client number after client 1 left id 1 pending, got a call at 20`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -302,15 +302,15 @@ func TestWhatIsNotValidIsNotWritten(t *testing.T) {
 		},
 		"a kind of another model": {
 			func(h *History) { h.Operations[1].Kind = Put },
-			`check history: operation 1: expected a kind of "read", "write", "cas", got "put"`,
+			`check history: operation 1: expected kind "read", "write" or "cas", got "put"`,
 		},
 		"a return of an open operation": {
 			func(h *History) { h.Operations[0].Open = true },
-			`check history: operation 0: expected no return of an open operation, got 5`,
+			`check history: operation 0: expected no return time on a pending operation, got 5`,
 		},
 		"an output of an open operation": {
 			func(h *History) { h.Operations[1].Return, h.Operations[1].Open = 0, true },
-			`check history: operation 1: expected no output of an open operation, got one`,
+			`check history: operation 1: expected no output on a pending operation, got one`,
 		},
 		"a write of unknown outcome that returned": {
 			func(h *History) { h.Operations[0].Output.Unknown = true },
@@ -319,11 +319,11 @@ func TestWhatIsNotValidIsNotWritten(t *testing.T) {
 		},
 		"a read with an input": {
 			func(h *History) { h.Operations[1].Input.From = Text("a") },
-			`check history: operation 1: expected no from of this read, got "a"`,
+			`check history: operation 1: expected an input {} of this read, got other fields`,
 		},
 		"a write that says ok": {
 			func(h *History) { h.Operations[0].Output.OK = true },
-			`check history: operation 0: expected no ok of this write, got true`,
+			`check history: operation 0: expected an output {} of this write, got other fields`,
 		},
 		"a null with a text": {
 			func(h *History) { h.Operations[0].Input.Value.Present = false },
@@ -335,7 +335,7 @@ func TestWhatIsNotValidIsNotWritten(t *testing.T) {
 		},
 		"a value that is not UTF-8": {
 			func(h *History) { h.Operations[0].Input.Value.Text = "\xff" },
-			`check history: operation 0: expected input value in UTF-8, got "\xff"`,
+			`check history: operation 0: expected "value" in UTF-8, got "\xff"`,
 		},
 		"an id used twice": {
 			func(h *History) { h.Operations[1].Client = 0 },
@@ -369,7 +369,7 @@ func TestWriterKeepsTheOrderOfItsCaller(t *testing.T) {
 	for _, o := range h.Operations {
 		require.NoError(t, w.Append(o))
 	}
-	require.ErrorContains(t, w.Append(Operation{Kind: Put}), "expected a kind of")
+	require.ErrorContains(t, w.Append(Operation{Kind: Put}), "expected kind")
 	require.NoError(t, w.Close())
 	got, err := ReadHistory(&text, "h")
 	require.NoError(t, err)
@@ -399,7 +399,7 @@ func TestRoundTrip(t *testing.T) {
 				Kind: rapid.SampledFrom(registerSpecification.kinds).Draw(t, "kind"),
 				Call: rapid.Int64().Draw(t, "call"), Open: rapid.Bool().Draw(t, "open"),
 			}
-			fields := o.Kind.fields()
+			fields := fieldsOf(o.Kind)
 			if fields.inputValue {
 				o.Input.Value = value.Draw(t, "value")
 			}

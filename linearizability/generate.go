@@ -64,7 +64,7 @@ func Generate(options GenerateOptions) (*History, error) {
 }
 
 func (o GenerateOptions) validate() error {
-	if _, known := o.Model.specification(); !known {
+	if _, known := specificationOf(o.Model); !known {
 		return fmt.Errorf("expected model %s, got %q", modelNames(), o.Model)
 	}
 	if plants := append([]Plant{PlantNone}, PlantsOf(o.Model)...); !slices.Contains(plants, o.Plant) {
@@ -107,7 +107,7 @@ type generator struct {
 }
 
 func newGenerator(options GenerateOptions) *generator {
-	spec, _ := options.Model.specification()
+	spec, _ := specificationOf(options.Model)
 	g := &generator{
 		options:    options,
 		spec:       spec,
@@ -119,7 +119,7 @@ func newGenerator(options GenerateOptions) *generator {
 	}
 	for key := range g.states {
 		g.states[key] = spec.initial
-		if spec.shapes != nil {
+		if spec.opaque {
 			g.worlds = append(g.worlds, newWorld(options.Model))
 		}
 	}
@@ -232,7 +232,7 @@ func (g *generator) effect(o *Operation) {
 		return // Abandoned: the client never learns of it.
 	}
 	o.Open = false
-	if o.Kind.fields().outputValue {
+	if fieldsOf(o.Kind).outputValue {
 		o.Output.Value = g.plant.answer(o, before)
 	}
 	o.Output.OK = o.Kind == CAS && before == o.Input.From

@@ -64,7 +64,7 @@ func TestPlantedViolationsAreFound(t *testing.T) {
 				require.Equal(t, Violation, report.Verdict, report.Summary())
 				w := report.Witness
 				require.True(t, w.Minimal, report.Summary())
-				spec, _ := h.Model.specification()
+				spec, _ := specificationOf(h.Model)
 				require.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 				require.Len(t, w.Operations, tc.left, report.Summary())
 				require.NotNil(t, w.Conflict)
@@ -85,9 +85,9 @@ func TestOnlyThePlantIsWrong(t *testing.T) {
 			})
 			report := mustCheck(t, h, CheckOptions{})
 			require.Equal(t, Violation, report.Verdict)
-			liar := report.Witness.Conflict.Second.identity()
+			liar := identityOf(report.Witness.Conflict.Second)
 			for i := range h.Operations {
-				if h.Operations[i].identity() == liar {
+				if identityOf(&h.Operations[i]) == liar {
 					h.Operations[i].Output = Output{Unknown: true}
 				}
 			}
@@ -132,9 +132,9 @@ func TestGeneratedHistoriesAreVaried(t *testing.T) {
 		if model == Register {
 			assert.Greater(t, failed, 50)
 		}
-		spec, _ := model.specification()
+		spec, _ := specificationOf(model)
 		seen := 0 // Open changes that took effect and were noticed.
-		for _, p := range h.partitions() {
+		for _, p := range partitionsOf(h) {
 			for _, c := range reduce(spec, p.operations) {
 				if c.operation.Open && c.until < never {
 					seen++

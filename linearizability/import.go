@@ -135,8 +135,8 @@ func matches(o *Operation, e event) *fault {
 		called := Operation{Key: o.Key, Kind: o.Kind, Input: o.Input}
 		answered := Operation{Key: e.key, Kind: e.kind, Input: e.input}
 		return &fault{
-			expected: fmt.Sprintf("the answer of %s of line %d", called.request(), o.Call),
-			got:      "that of " + answered.request(),
+			expected: fmt.Sprintf("the answer of %s of line %d", request(called), o.Call),
+			got:      "that of " + request(answered),
 		}
 	}
 	return nil

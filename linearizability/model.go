@@ -9,10 +9,9 @@ import (
 // specification is what the checker has to know about a model: how one object
 // steps, and which operations can tell that another one took effect.
 type specification struct {
+	model Model
 	// kinds lists what the model offers, mutators after observers.
 	kinds []Kind
-	// null says that values may be null.
-	null bool
 	// initial is what an object holds before the first operation.
 	initial Value
 	// step says whether the object, holding state, can do o with the answer o has,
@@ -23,9 +22,9 @@ type specification struct {
 	// hold what an answer shows. once says that the last such change is enough.
 	explains func(answer, v Value) bool
 	once     bool
-	// shapes, of the models that have it, says what the fields of each kind are, and
-	// what is left of this list does not apply: values are texts that only step knows
-	// how to read, and who made them cannot be told from an answer.
+	// opaque is set if only step can read the state, so that a result does not identify the
+	// write that produced it. explains and once do not apply then.
+	opaque bool
 	shapes map[Kind]shape
 	// long, where there is one, decides a partition of at least longFrom operations
 	// without a search, or says that it cannot.
@@ -48,24 +47,25 @@ type observers interface {
 	sees(v Value) bool
 }
 
-func (m Model) specification() (*specification, bool) {
-	switch m {
-	case Register:
-		return &registerSpecification, true
-	case KV:
-		return &kvSpecification, true
-	case Partition:
-		return &partitionSpecification, true
-	case Offsets:
-		return &offsetsSpecification, true
-	case Metadata:
-		return &metadataSpecification, true
-	case Set:
-		return &setSpecification, true
-	case Sessions:
-		return &sessionsSpecification, true
+// specifications has the specification of each model.
+var specifications = func() map[Model]*specification {
+	all := map[Model]*specification{}
+	for _, s := range []*specification{
+		&registerSpecification, &kvSpecification, &partitionSpecification, &offsetsSpecification,
+		&metadataSpecification, &sessionsSpecification, &setSpecification,
+	} {
+		kinds, shapes := shapesOf(s.model)
+		if s.kinds = kinds; s.opaque {
+			s.shapes = shapes
+		}
+		all[s.model] = s
 	}
-	return nil, false
+	return all
+}()
+
+func specificationOf(m Model) (*specification, bool) {
+	spec, known := specifications[m]
+	return spec, known
 }
 
 // Models lists the models that this package decides.
@@ -92,21 +92,13 @@ func unitNames() string {
 	return `"` + string(Nanoseconds) + `" or "` + string(Steps) + `"`
 }
 
-func (s *specification) kindNames() string {
-	names := make([]string, 0, len(s.kinds))
-	for _, k := range s.kinds {
-		names = append(names, `"`+string(k)+`"`)
-	}
-	return strings.Join(names, ", ")
-}
-
 // fields says which fields of input and output a kind of Register or KV has.
 type fields struct {
 	inputValue, fromTo    bool
 	outputValue, outputOK bool
 }
 
-func (k Kind) fields() fields {
+func fieldsOf(k Kind) fields {
 	return fields{
 		inputValue:  k == Write || k == Put || k == Append,
 		fromTo:      k == CAS,
@@ -118,17 +110,17 @@ func (k Kind) fields() fields {
 // never is the end of an operation that stays open.
 const never = math.MaxInt64
 
-// end is the moment after which the operation cannot take effect any more.
-func (o *Operation) end() int64 {
+// endOf is the moment after which the operation cannot take effect any more.
+func endOf(o *Operation) int64 {
 	if o.Open {
 		return never
 	}
 	return o.Return
 }
 
-// written returns the value that the operation brings, if it can change its
+// writtenBy returns the value that the operation brings, if it can change its
 // object at all: what the contract of observers.sees is about.
-func (o *Operation) written() (v Value, mutates bool) {
+func writtenBy(o *Operation) (v Value, mutates bool) {
 	switch o.Kind { //nolint:exhaustive // the others only read
 	case Write, Put, Append, Create, Delete, Execute, Add:
 		return o.Input.Value, true
@@ -143,7 +135,7 @@ func (o *Operation) written() (v Value, mutates bool) {
 }
 
 // constrains says whether the answer of the operation rules out any state.
-func (o *Operation) constrains() bool {
+func constrains(o *Operation) bool {
 	switch {
 	case o.Open || o.Output.Unknown:
 		return false

@@ -4,7 +4,7 @@ import "strings"
 
 // kvSpecification: one text that grows by append and starts anew by put.
 var kvSpecification = specification{
-	kinds:     []Kind{Get, Put, Append},
+	model:     KV,
 	initial:   Text(""),
 	step:      stepKV,
 	explains:  func(answer, v Value) bool { return strings.Contains(answer.Text, v.Text) },
@@ -13,7 +13,7 @@ var kvSpecification = specification{
 
 func stepKV(state Value, o *Operation) (bool, Value) {
 	if o.Kind == Get {
-		return !o.constrains() || state == o.Output.Value, state
+		return !constrains(o) || state == o.Output.Value, state
 	}
 	if o.Kind == Put {
 		return true, o.Input.Value
@@ -35,7 +35,7 @@ func (s *kvObservers) add(o *Operation)    { s.count(o, 1) }
 func (s *kvObservers) remove(o *Operation) { s.count(o, -1) }
 
 func (s *kvObservers) count(o *Operation, by int) {
-	if !o.constrains() {
+	if !constrains(o) {
 		return
 	}
 	s.texts[o.Output.Value.Text] += by

@@ -9,35 +9,10 @@ import "slices"
 // told, so its id stays unknown until an answer shows it; until then it is none that was
 // shown to be another's or nobody's while the name existed.
 var metadataSpecification = specification{
-	kinds:   []Kind{Lookup, NameOf, Create, Delete},
-	initial: Text(""),
-	step:    stepMetadata,
-	shapes: shapesOf(
-		shape{
-			kind:    Create,
-			mutates: true,
-			input:   []slot{{name: "name", of: inputValue}},
-			output:  []slot{{name: "id", null: true, of: outputNumber}},
-		},
-		shape{
-			kind:    Delete,
-			mutates: true,
-			input:   []slot{{name: "name", of: inputValue}},
-			output:  []slot{{name: "ok", of: outputOK}},
-		},
-		shape{
-			kind:   Lookup,
-			input:  []slot{{name: "name", of: inputValue}},
-			output: []slot{{name: "id", null: true, of: outputNumber}},
-		},
-		shape{
-			kind:  NameOf,
-			input: []slot{{name: "id", of: inputNumber}},
-			output: []slot{{name: "name", null: true, of: func(o *Operation) any {
-				return &o.Output.Value
-			}}},
-		},
-	),
+	model:     Metadata,
+	initial:   Text(""),
+	step:      stepMetadata,
+	opaque:    true,
 	observers: func() observers { return &nameObservers{names: map[string]int{}} },
 }
 
@@ -61,7 +36,7 @@ func stepMetadata(state Value, o *Operation) (bool, Value) {
 		if exists {
 			n.of = slices.Delete(n.of, at, at+1)
 		}
-	case !o.constrains():
+	case !constrains(o):
 		return o.Kind == Lookup || o.Kind == NameOf, state
 	case o.Kind == Lookup && exists && !n.of[at].id.Present:
 		possible = o.Output.Number.Present && n.bind(at, o.Output.Number.Value)
@@ -91,7 +66,7 @@ func (s *nameObservers) remove(o *Operation) { s.count(o, -1) }
 
 func (s *nameObservers) count(o *Operation, by int) {
 	switch {
-	case !o.constrains():
+	case !constrains(o):
 	case o.Kind == NameOf:
 		s.names[o.Output.Value.Text] += by
 	default:

@@ -3,22 +3,15 @@ package linearizability
 // offsetsSpecification: the offset that one consumer has stored, or none. To store says
 // nothing of what was there: an offset may go back. A deletion fails where there is none.
 var offsetsSpecification = specification{
-	kinds: []Kind{GetOffset, StoreOffset, DeleteOffset},
-	step:  stepOffsets,
-	shapes: shapesOf(
-		shape{kind: GetOffset, output: []slot{{name: "offset", null: true, of: outputNumber}}},
-		shape{
-			kind:    StoreOffset,
-			mutates: true, input: []slot{{name: "offset", of: inputNumber}},
-		},
-		shape{kind: DeleteOffset, mutates: true, output: []slot{{name: "ok", of: outputOK}}},
-	),
+	model:     Offsets,
+	step:      stepOffsets,
+	opaque:    true,
 	observers: func() observers { return &offsetObservers{values: map[Value]int{}} },
 }
 
 func stepOffsets(state Value, o *Operation) (bool, Value) {
 	if o.Kind == GetOffset {
-		return !o.constrains() || state == heldOffset(o.Output.Number), state
+		return !constrains(o) || state == heldOffset(o.Output.Number), state
 	}
 	if o.Kind == StoreOffset {
 		return true, heldOffset(o.Input.Number)
@@ -49,7 +42,7 @@ func (s *offsetObservers) remove(o *Operation) { s.count(o, -1) }
 
 func (s *offsetObservers) count(o *Operation, by int) {
 	switch {
-	case !o.constrains():
+	case !constrains(o):
 	case o.Kind == GetOffset:
 		s.values[heldOffset(o.Output.Number)] += by
 	case o.Kind == DeleteOffset && o.Output.OK:

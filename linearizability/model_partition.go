@@ -15,37 +15,14 @@ import (
 // their order, which no order of all can change, so it is no part of step: sweepPartition
 // has looked before anybody searches.
 var partitionSpecification = specification{
-	kinds:   []Kind{Poll, Append},
-	initial: Text(""),
-	step:    stepPartition,
-	shapes: shapesOf(
-		shape{
-			kind:    Append,
-			mutates: true,
-			input:   []slot{{name: "value", of: inputValue}},
-			output:  []slot{{name: "offset", of: outputNumber}},
-		},
-		shape{
-			kind: Poll,
-			input: []slot{
-				{name: "offset", of: inputNumber},
-				{name: "max", of: func(o *Operation) any { return &o.Input.Max }},
-				{name: "level", optional: true, of: func(o *Operation) any {
-					return &o.Input.Level
-				}},
-			},
-			output: []slot{{name: "values", of: outputValues}},
-		},
-	),
+	model:     Partition,
+	initial:   Text(""),
+	step:      stepPartition,
+	opaque:    true,
 	long:      sweepPartition,
 	longFrom:  1,
 	observers: func() observers { return &anyAnswer{} },
 }
-
-func inputValue(o *Operation) any   { return &o.Input.Value }
-func inputNumber(o *Operation) any  { return &o.Input.Number }
-func outputNumber(o *Operation) any { return &o.Output.Number }
-func outputOK(o *Operation) any     { return &o.Output.OK }
 
 func stepPartition(state Value, o *Operation) (bool, Value) {
 	records := strings.SplitAfter(state.Text, "\n")
@@ -56,7 +33,7 @@ func stepPartition(state Value, o *Operation) (bool, Value) {
 		return o.Open || o.Output.Number == Int(int64(len(records))), next
 	case o.Kind != Poll:
 		return false, state
-	case !o.constrains():
+	case !constrains(o):
 		return true, state
 	}
 	from := min(o.Input.Number.Value, int64(len(records)))
@@ -84,13 +61,13 @@ type anyAnswer struct {
 }
 
 func (s *anyAnswer) add(o *Operation) {
-	if o.constrains() {
+	if constrains(o) {
 		s.answers++
 	}
 }
 
 func (s *anyAnswer) remove(o *Operation) {
-	if o.constrains() {
+	if constrains(o) {
 		s.answers--
 	}
 }

@@ -3,8 +3,7 @@ package linearizability
 // registerSpecification: one value, read, written, or replaced if it is the one
 // expected. A compare and set of unknown outcome takes effect if it can.
 var registerSpecification = specification{
-	kinds:     []Kind{Read, Write, CAS},
-	null:      true,
+	model:     Register,
 	step:      stepRegister,
 	explains:  func(answer, v Value) bool { return answer == v },
 	once:      true,
@@ -15,7 +14,7 @@ var registerSpecification = specification{
 
 func stepRegister(state Value, o *Operation) (bool, Value) {
 	if o.Kind == Read {
-		return !o.constrains() || state == o.Output.Value, state
+		return !constrains(o) || state == o.Output.Value, state
 	}
 	if o.Kind == Write {
 		return true, o.Input.Value
@@ -50,7 +49,7 @@ func (s *registerObservers) count(o *Operation, by int) {
 		if !o.Open && !o.Output.OK {
 			s.failed += by
 		}
-	case o.constrains():
+	case constrains(o):
 		s.values[o.Output.Value] += by
 	}
 }

@@ -13,20 +13,10 @@ import (
 // executed; the newest one sent again is answered as it was; an older one is refused,
 // with a position of null. An unanswered request is executed at any moment, or never.
 var sessionsSpecification = specification{
-	kinds:   []Kind{Count, Execute},
-	initial: Text(""),
-	step:    stepSessions,
-	shapes: shapesOf(
-		shape{
-			kind:    Execute,
-			mutates: true,
-			input: []slot{
-				{name: "session", of: inputValue}, {name: "request", of: inputNumber},
-			},
-			output: []slot{{name: "position", null: true, of: outputNumber}},
-		},
-		shape{kind: Count, output: []slot{{name: "count", of: outputNumber}}},
-	),
+	model:     Sessions,
+	initial:   Text(""),
+	step:      stepSessions,
+	opaque:    true,
 	observers: func() observers { return &anyAnswer{} },
 }
 
@@ -71,7 +61,7 @@ func (t sessionTable) encode() Value {
 func stepSessions(state Value, o *Operation) (bool, Value) {
 	t := decodeSessions(state.Text)
 	if o.Kind == Count {
-		return !o.constrains() || o.Output.Number == Int(t.count), state
+		return !constrains(o) || o.Output.Number == Int(t.count), state
 	}
 	if o.Kind != Execute {
 		return false, state

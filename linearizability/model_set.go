@@ -9,21 +9,16 @@ import (
 // setSpecification: a set that grows. What an object holds is its members as a text, in
 // order, each quoted on a line of its own.
 var setSpecification = specification{
-	kinds:   []Kind{Members, Add},
-	initial: Text(""),
-	step:    stepSet,
-	shapes: shapesOf(
-		shape{kind: Add, mutates: true, input: []slot{{name: "value", of: inputValue}}},
-		shape{kind: Members, output: []slot{{name: "values", of: outputValues}}},
-	),
+	model:     Set,
+	initial:   Text(""),
+	step:      stepSet,
+	opaque:    true,
 	observers: func() observers { return &memberObservers{members: map[string]int{}} },
 }
 
-func outputValues(o *Operation) any { return &o.Output.Values }
-
 func stepSet(state Value, o *Operation) (bool, Value) {
 	if o.Kind == Members {
-		return !o.constrains() || state == heldMembers(o.Output.Values), state
+		return !constrains(o) || state == heldMembers(o.Output.Values), state
 	}
 	if o.Kind != Add {
 		return false, state

@@ -284,7 +284,7 @@ func TestBadShapedLinesAreRefused(t *testing.T) {
 		},
 		"a kind of another model": {
 			Sessions, `"kind":"write","input":{"value":"a"}`,
-			`expected a kind of "count", "execute", got "write"`,
+			`expected kind "count" or "execute", got "write"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -49,7 +49,7 @@ func TestModelsStep(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, known := tc.model.specification()
+			spec, known := specificationOf(tc.model)
 			require.True(t, known)
 			possible, after := spec.step(tc.holds, &tc.do)
 			assert.Equal(t, tc.possible, possible)
@@ -84,7 +84,7 @@ func TestObserversSeeWhatCouldMatter(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, _ := tc.model.specification()
+			spec, _ := specificationOf(tc.model)
 			seen := spec.observers()
 			for i := range tc.of {
 				seen.add(&tc.of[i])

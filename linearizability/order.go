@@ -62,7 +62,7 @@ func (o *order) equal(other *order) bool {
 func (o *order) identities() []identity {
 	result := make([]identity, o.length)
 	for ; o.last != nil; o = o.before {
-		result[o.length-1] = o.last.identity()
+		result[o.length-1] = identityOf(o.last)
 	}
 	return result
 }
@@ -81,11 +81,11 @@ func (o *order) stuck(candidates []candidate) []int64 {
 	first := int64(never)
 	var owed []int64
 	for _, c := range candidates {
-		if placed[c.operation.identity()] {
+		if placed[identityOf(c.operation)] {
 			continue
 		}
 		first = min(first, c.until)
-		if v, shows := c.operation.shows(); shows && v == o.holds {
+		if v, shows := shownBy(c.operation); shows && v == o.holds {
 			owed = append(owed, c.operation.Return)
 		}
 	}
@@ -130,7 +130,7 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 	spoilable := slices.ContainsFunc(candidates, func(c candidate) bool { return c.operation.Open })
 	for _, c := range candidates {
 		o := c.operation
-		v, shows := o.shows()
+		v, shows := shownBy(o)
 		switch {
 		case shows:
 			s.answers[v]++
@@ -159,11 +159,11 @@ func (s *survey) owed(v Value) int32 {
 
 func (s *survey) move(o *Operation) move {
 	m := move{operation: o, answered: s.answered}
-	if v, shows := o.shows(); shows {
+	if v, shows := shownBy(o); shows {
 		m.pays = s.writers.once(v)
 	}
 	var v Value
-	if v, m.mutates = o.written(); m.mutates {
+	if v, m.mutates = writtenBy(o); m.mutates {
 		m.leaves = s.owed(v)
 	}
 	registers := o.Kind == Write || o.Kind == CAS
@@ -197,7 +197,7 @@ func moves(spec *specification, candidates []candidate) ([]move, *order) {
 // the search has to try it.
 func (o *order) extend(spec *specification, m *move) (order, bool) {
 	possible, holds := spec.step(o.holds, m.operation)
-	if !possible || o.spoiler && !m.operation.failedExpecting(o.spoiled) {
+	if !possible || o.spoiler && !failedExpecting(m.operation, o.spoiled) {
 		return order{}, false
 	}
 	next := order{
@@ -211,7 +211,7 @@ func (o *order) extend(spec *specification, m *move) (order, bool) {
 		next.owed--
 	}
 	atEnd := o.answered == m.answered
-	if replaces := m.mutates && m.operation.takesEffect(o.holds); !replaces {
+	if replaces := m.mutates && takesEffect(m.operation, o.holds); !replaces {
 		return next, !m.atEnd || atEnd
 	}
 	if next.owed > 0 || m.inTurn && m.turn != o.turns {
@@ -229,12 +229,12 @@ func (o *order) extend(spec *specification, m *move) (order, bool) {
 
 // takesEffect says whether the mutator, which is possible, changes an object that
 // holds the value.
-func (o *Operation) takesEffect(holds Value) bool {
+func takesEffect(o *Operation, holds Value) bool {
 	return o.Kind != CAS || holds == o.Input.From
 }
 
 // failedExpecting says whether the operation is a failed compare and set that
 // expects the value.
-func (o *Operation) failedExpecting(v Value) bool {
+func failedExpecting(o *Operation, v Value) bool {
 	return o.Kind == CAS && !o.Open && !o.Output.OK && o.Input.From == v
 }

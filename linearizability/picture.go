@@ -81,9 +81,9 @@ type drawn struct {
 }
 
 func newPicture(h *History, report Report, room int) *picture {
-	spec, _ := h.Model.specification()
+	spec, _ := specificationOf(h.Model)
 	p := &picture{history: h, spec: spec, report: report, room: room, rows: map[int]int{}}
-	for i, part := range h.partitions() {
+	for i, part := range partitionsOf(h) {
 		if i >= len(report.Partitions) || p.room == 0 {
 			break
 		}
@@ -110,7 +110,7 @@ func (p *picture) addPartition(part partition, found PartitionReport) {
 			whole = pointersTo(witness.parts)
 			p.whole = map[identity]*Operation{}
 			for i := range witness.Operations {
-				p.whole[whole[i].identity()] = &witness.Operations[i]
+				p.whole[identityOf(whole[i])] = &witness.Operations[i]
 			}
 		}
 		p.add(panel{initial: p.spec.initial, candidates: reduce(p.spec, whole)})
@@ -135,7 +135,7 @@ func (p *picture) window(candidates []candidate, found PartitionReport) panel {
 	result := panel{initial: p.spec.initial}
 	room := p.room - min(len(found.prefix)-skipped, p.room)
 	for _, c := range candidates {
-		place, placed := places[c.operation.identity()]
+		place, placed := places[identityOf(c.operation)]
 		switch {
 		case placed && place < skipped:
 			before[place] = c.operation
@@ -238,7 +238,7 @@ func (p *picture) model() porcupine.Model {
 		},
 		DescribeOperation: func(input, _ any) string {
 			o := input.(drawn).operation
-			if whole := p.whole[o.identity()]; whole != nil {
+			if whole := p.whole[identityOf(o)]; whole != nil {
 				o = whole
 			}
 			return o.String()
@@ -249,7 +249,7 @@ func (p *picture) model() porcupine.Model {
 		},
 		DescribeOperationMetadata: func(metadata any) string {
 			o := metadata.(*Operation)
-			return fmt.Sprintf("client %d, id %d, %s", o.Client, o.ID, o.times(p.history.Unit))
+			return fmt.Sprintf("client %d, id %d, %s", o.Client, o.ID, times(o, p.history.Unit))
 		},
 	}
 }
@@ -272,7 +272,7 @@ func (p *picture) annotations(drawn int) []porcupine.Annotation {
 			continue
 		}
 		notes = append(notes, porcupine.Annotation{
-			Tag: "conflict", Start: o.Call, End: min(o.end(), p.end),
+			Tag: "conflict", Start: o.Call, End: min(endOf(o), p.end),
 			Description: o.String(), Details: conflict.String(),
 			BackgroundColor: conflictColour,
 		})

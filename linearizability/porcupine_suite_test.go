@@ -77,7 +77,7 @@ func TestWitnessesOfShippedViolationsAreSmall(t *testing.T) {
 			w := report.Witness
 			assert.True(t, w.Minimal)
 			assert.Len(t, w.Operations, left)
-			spec, _ := h.Model.specification()
+			spec, _ := specificationOf(h.Model)
 			assert.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 			require.NotNil(t, w.Conflict)
 			assert.Equal(t, ConflictStale, w.Conflict.Kind)

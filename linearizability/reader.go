@@ -46,7 +46,7 @@ func ReadHistory(from io.Reader, name string) (*History, error) {
 		}
 		h.Operations = append(h.Operations, o)
 	}
-	if f := validateClients(h.Operations); f != nil {
+	if f := validate(h.Model, h.Operations...); f != nil {
 		const firstLine = 2 // Behind the header.
 		return nil, &FormatError{
 			Path: name, Line: f.at + firstLine, Expected: f.expected, Got: f.got,
@@ -96,7 +96,7 @@ func (r *Reader) readHeader() error {
 		return r.lines.fail(f)
 	}
 	r.header, r.endMarked = header, endMarked
-	r.spec, _ = header.Model.specification()
+	r.spec, _ = specificationOf(header.Model)
 	return nil
 }
 

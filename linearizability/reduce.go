@@ -37,7 +37,7 @@ func reduce(spec *specification, operations []*Operation) []candidate {
 	if !slices.ContainsFunc(operations, isOpen) {
 		return recorded(operations)
 	}
-	if spec.shapes != nil {
+	if spec.opaque {
 		operations = withoutLate(operations)
 	}
 	result := recorded(dropUnseen(spec, operations, isOpen))
@@ -59,10 +59,10 @@ func withoutLate(operations []*Operation) []*Operation {
 
 func withoutSilent(operations []*Operation) []*Operation {
 	return filter(operations, func(o *Operation) bool {
-		if o.constrains() {
+		if constrains(o) {
 			return true
 		}
-		_, mutates := o.written()
+		_, mutates := writtenBy(o)
 		return mutates
 	})
 }
@@ -82,7 +82,7 @@ func dropUnseen(
 	for _, o := range operations {
 		if !droppable(o) {
 			keep(o)
-		} else if _, mutates := o.written(); mutates {
+		} else if _, mutates := writtenBy(o); mutates {
 			doubtful = append(doubtful, o)
 		}
 	}
@@ -91,7 +91,7 @@ func dropUnseen(
 	for size := -1; size != len(doubtful); {
 		size = len(doubtful)
 		doubtful = slices.DeleteFunc(doubtful, func(o *Operation) bool {
-			v, _ := o.written()
+			v, _ := writtenBy(o)
 			if !seen.sees(v) {
 				return false
 			}
@@ -117,7 +117,7 @@ func lowerEnds(spec *specification, candidates []candidate) {
 	w := writersOf(spec, candidates)
 	shown := make(map[Value]int64)
 	for _, c := range candidates {
-		if v, shows := c.operation.shows(); shows {
+		if v, shows := shownBy(c.operation); shows {
 			earliest, known := shown[v]
 			if !known || c.operation.Return < earliest {
 				shown[v] = c.operation.Return
@@ -126,7 +126,7 @@ func lowerEnds(spec *specification, candidates []candidate) {
 	}
 	for i := range candidates {
 		c := &candidates[i]
-		v, mutates := c.operation.written()
+		v, mutates := writtenBy(c.operation)
 		until, known := shown[v]
 		if c.operation.Open && mutates && known && w.once(v) && v != spec.initial {
 			c.until = max(until, c.operation.Call)
@@ -142,7 +142,7 @@ func writersOf(spec *specification, candidates []candidate) writers {
 	w := make(writers, len(candidates)/2)
 	w[spec.initial] = 1
 	for _, c := range candidates {
-		if v, mutates := c.operation.written(); mutates {
+		if v, mutates := writtenBy(c.operation); mutates {
 			w[v]++
 		}
 	}
@@ -152,17 +152,17 @@ func writersOf(spec *specification, candidates []candidate) writers {
 // once says that an object comes to hold the value at most once.
 func (w writers) once(v Value) bool { return w[v] <= 1 }
 
-// shows returns the value that the operation's answer proves to have been there.
-func (o *Operation) shows() (Value, bool) {
+// shownBy returns the value that the operation's answer proves to have been there.
+func shownBy(o *Operation) (Value, bool) {
 	switch {
 	case o.Open:
 	case o.Kind == CAS && o.Output.OK:
 		return o.Input.From, true
-	case o.Kind == Read && o.constrains():
+	case o.Kind == Read && constrains(o):
 		return o.Output.Value, true
-	case o.Kind == GetOffset && o.constrains():
+	case o.Kind == GetOffset && constrains(o):
 		return heldOffset(o.Output.Number), true
-	case o.Kind == DeleteOffset && o.constrains() && !o.Output.OK:
+	case o.Kind == DeleteOffset && constrains(o) && !o.Output.OK:
 		return Value{}, true
 	}
 	return Value{}, false

@@ -9,7 +9,7 @@ import (
 
 // randomPartitions is how many small histories the properties are tried on.
 func randomPartitions(model Model) uint64 {
-	if spec, _ := model.specification(); spec.shapes != nil {
+	if spec, _ := specificationOf(model); spec.opaque {
 		return 1_200
 	}
 	if testing.Short() || raceEnabled {
@@ -26,7 +26,7 @@ func TestReductionAndSearchChangeNoVerdict(t *testing.T) {
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := model.specification()
+			spec, _ := specificationOf(model)
 			counts := map[Verdict]int{}
 			dropped, lowered := 0, 0
 			for seed := range randomPartitions(model) {
@@ -38,7 +38,7 @@ func TestReductionAndSearchChangeNoVerdict(t *testing.T) {
 				var kept []*Operation
 				for _, c := range reduced {
 					kept = append(kept, c.operation)
-					if c.until != c.operation.end() {
+					if c.until != endOf(c.operation) {
 						lowered++
 					}
 				}
@@ -66,7 +66,7 @@ func requireLegal(t *testing.T, spec *specification, found outcome, candidates [
 	t.Helper()
 	byIdentity := map[identity]candidate{}
 	for _, c := range candidates {
-		byIdentity[c.operation.identity()] = c
+		byIdentity[identityOf(c.operation)] = c
 	}
 	order := found.deepest.identities()
 	if found.verdict == Linearizable {
@@ -97,7 +97,7 @@ func (blind) sees(Value) bool   { return false }
 func TestAWrongReductionChangesVerdicts(t *testing.T) {
 	t.Parallel()
 	for _, model := range Models() {
-		spec, _ := model.specification()
+		spec, _ := specificationOf(model)
 		wrong := *spec
 		wrong.observers = func() observers { return blind{} }
 		differ := 0
@@ -166,7 +166,7 @@ func TestReduction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, _ := tc.history.history.Model.specification()
+			spec, _ := specificationOf(tc.history.history.Model)
 			var kept []int
 			for _, c := range reduce(spec, tc.history.pointers()) {
 				kept = append(kept, c.operation.Client)

@@ -124,7 +124,7 @@ func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
 	found := search(ended, r.spec, r.candidates[i], bounds)
 	operations := r.partitions[i].operations
 	limited := found.stop == StopSteps || found.stop == StopMemory
-	if r.spec.shapes == nil && found.verdict == Undecided && limited {
+	if !r.spec.opaque && found.verdict == Undecided && limited {
 		s := &shrinker{
 			ended: ended, spec: r.spec, memory: bounds.memoryBytes,
 			stepsLeft: bounds.steps, stepsEach: stepsEach,

@@ -26,7 +26,7 @@ type candidate struct {
 func recorded(operations []*Operation) []candidate {
 	result := make([]candidate, len(operations))
 	for i, o := range operations {
-		result[i] = candidate{operation: o, until: o.end()}
+		result[i] = candidate{operation: o, until: endOf(o)}
 	}
 	return result
 }

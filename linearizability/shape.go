@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"math"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
 // shape says what the fields of one kind of operation are, in files and in memory, for
@@ -19,12 +19,37 @@ type shape struct {
 	mutates bool
 }
 
-func shapesOf(shapes ...shape) map[Kind]shape {
-	result := make(map[Kind]shape, len(shapes))
-	for _, s := range shapes {
-		result[s.kind] = s
+// shapesOf returns the kinds of a model and their fields.
+func shapesOf(model Model) ([]Kind, map[Kind]shape) {
+	slots := func(all []schema.Slot) (result []slot) {
+		for _, s := range all {
+			result = append(result, slot{
+				name: s.Name, null: s.Null, optional: s.Optional,
+				of: func(o *Operation) any { return fieldOf(o, s.Field) },
+			})
+		}
+		return result
 	}
-	return result
+	var kinds []Kind
+	shapes := map[Kind]shape{}
+	for _, s := range schema.Find(string(model)).Shapes {
+		kinds = append(kinds, Kind(s.Kind))
+		shapes[Kind(s.Kind)] = shape{
+			kind: Kind(s.Kind), input: slots(s.Input), output: slots(s.Output), mutates: s.Mutates,
+		}
+	}
+	return kinds, shapes
+}
+
+// fieldOf returns a pointer to a field: a *Value, *Number, *bool, *[]string or *Level.
+func fieldOf(o *Operation, field schema.Field) any {
+	return [...]any{
+		schema.InputValue: &o.Input.Value, schema.InputFrom: &o.Input.From,
+		schema.InputTo: &o.Input.To, schema.InputNumber: &o.Input.Number,
+		schema.InputMax: &o.Input.Max, schema.InputLevel: &o.Input.Level,
+		schema.OutputValue: &o.Output.Value, schema.OutputValues: &o.Output.Values,
+		schema.OutputNumber: &o.Output.Number, schema.OutputOK: &o.Output.OK,
+	}[field]
 }
 
 // slot is one field.
@@ -35,13 +60,6 @@ type slot struct {
 	// of returns where the field is: a *Value, *Number, *bool, *[]string or *Level.
 	of func(o *Operation) any
 }
-
-const (
-	// numberMax keeps sums of an offset and a count within bounds.
-	numberMax = math.MaxInt64 / 4
-	// pollMax bounds what one poll asks for.
-	pollMax = math.MaxInt32
-)
 
 func (s shape) decode(o *Operation, wire wireOperation) *fault {
 	if f := decodeSlots(s.input, o, wire.Input, "input"); f != nil {
@@ -178,96 +196,4 @@ func encodeSlots(slots []slot, o *Operation) json.RawMessage {
 	}
 	text.WriteByte('}')
 	return text.Bytes()
-}
-
-// validateShape refuses values in fields that the kind does not have, and fields out of
-// their bounds. rest is scratch: a copy for each of a million operations would be garbage.
-func validateShape(s shape, o, rest *Operation) *fault {
-	*rest = *o
-	for _, field := range s.input {
-		if f := field.validate(rest); f != nil {
-			return f
-		}
-	}
-	if rest.Input != (Input{}) {
-		return &fault{
-			expected: fmt.Sprintf("an input %s of this %s", outline(s.input), o.Kind),
-			got:      "other fields",
-		}
-	}
-	if o.Open {
-		return nil // It has no output.
-	}
-	if o.Output.Unknown {
-		rest.Output.Unknown = false
-		if s.mutates {
-			return &fault{
-				expected: fmt.Sprintf("a %s of unknown outcome to stay open", o.Kind),
-				got:      "a return",
-			}
-		}
-	} else {
-		for _, field := range s.output {
-			if f := field.validate(rest); f != nil {
-				return f
-			}
-		}
-	}
-	if !rest.Output.isZero() {
-		return &fault{
-			expected: fmt.Sprintf("an output %s of this %s", outline(s.output), o.Kind),
-			got:      "other fields",
-		}
-	}
-	return nil
-}
-
-// validate looks at one field and clears it.
-func (s slot) validate(o *Operation) *fault {
-	bad := func(got string) *fault {
-		return &fault{expected: fmt.Sprintf("%q to be %s", s.name, s.wants(o)), got: got}
-	}
-	switch field := s.of(o).(type) {
-	case *Value:
-		if !field.Present && (!s.null || field.Text != "") || !utf8.ValidString(field.Text) {
-			return bad(field.String())
-		}
-		*field = Value{}
-	case *Number:
-		if f := s.validateNumber(*field); f != nil {
-			return f
-		}
-		*field = Number{}
-	case *bool:
-		*field = false
-	case *[]string:
-		for _, text := range *field {
-			if !utf8.ValidString(text) {
-				return bad(fmt.Sprintf("%q", text))
-			}
-		}
-		*field = nil
-	case *Level:
-		if *field != LevelLinearizable && *field != LevelSerializable {
-			return bad(fmt.Sprintf("%q", *field))
-		}
-		*field = LevelLinearizable
-	}
-	return nil
-}
-
-func (s slot) validateNumber(n Number) *fault {
-	from, to := int64(0), int64(numberMax)
-	if s.name == "max" {
-		from, to = 1, pollMax
-	}
-	switch {
-	case !n.Present && s.null && n.Value == 0:
-	case !n.Present || n.Value < from || n.Value > to:
-		return &fault{
-			expected: fmt.Sprintf("%q to be a whole number from %d to %d", s.name, from, to),
-			got:      n.String(),
-		}
-	}
-	return nil
 }

@@ -54,7 +54,7 @@ func witness(
 // the dropped being open in this direction).
 func (s *shrinker) shrink(operations []*Operation, stuck []int64) []*Operation {
 	s.stepsEach = firstRoundSteps
-	if s.spec.shapes != nil {
+	if s.spec.opaque {
 		return s.weaken(operations)
 	}
 	if window, found := s.window(operations, stuck); found {
@@ -107,7 +107,7 @@ func (s *shrinker) weaken(operations []*Operation) []*Operation {
 func (s *shrinker) answers(operations []*Operation) int {
 	count := len(operations)
 	for _, o := range operations {
-		if o.constrains() {
+		if constrains(o) {
 			count++
 		}
 	}
@@ -121,7 +121,7 @@ func (s *shrinker) forget(operations []*Operation, size int) []*Operation {
 		weaker, changed := slices.Clone(operations), false
 		for i := max(end-size, 0); i < end; i++ {
 			o := weaker[i]
-			if _, mutates := o.written(); !mutates || o.Open {
+			if _, mutates := writtenBy(o); !mutates || o.Open {
 				continue
 			}
 			open := *o

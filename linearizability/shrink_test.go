@@ -14,7 +14,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := model.specification()
+			spec, _ := specificationOf(model)
 			s := &shrinker{spec: spec}
 			ends, beginnings, chunks := 0, 0, 0
 			for seed := range randomPartitions(model) {
@@ -28,19 +28,19 @@ func TestNoDropMakesAViolation(t *testing.T) {
 					return len(operations) - len(rest)
 				}
 				for to := range len(operations) {
-					if spec.shapes != nil {
+					if spec.opaque {
 						s.stepsLeft, s.stepsEach, s.ended = 1_000, 1_000, unlimited
 						require.Equal(t, operations, s.forget(operations, to+1), "seed %d", seed)
 					}
 				}
 				for _, at := range cutTimes(operations) {
-					if spec.shapes != nil {
+					if spec.opaque {
 						break
 					}
 					ends += still(s.endsAt(operations, at), "cut of the end")
 				}
 				for _, w := range cutWrites(operations) {
-					if spec.shapes != nil {
+					if spec.opaque {
 						break
 					}
 					beginnings += still(s.beginsWith(operations, w), "cut of the beginning")
@@ -51,7 +51,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 					}
 				}
 			}
-			if spec.shapes == nil {
+			if !spec.opaque {
 				assert.Greater(t, ends, 100)
 				assert.Greater(t, beginnings, 100)
 			}
@@ -65,8 +65,8 @@ func TestNoDropMakesAViolation(t *testing.T) {
 func TestWitnessesAreMinimal(t *testing.T) {
 	t.Parallel()
 	for _, model := range Models() {
-		spec, _ := model.specification()
-		if spec.shapes != nil {
+		spec, _ := specificationOf(model)
+		if spec.opaque {
 			continue // TestWeakenedWitnessesAreViolations has these
 		}
 		t.Run(string(model), func(t *testing.T) {
@@ -236,7 +236,7 @@ func TestShrinkingStopsAtItsBound(t *testing.T) {
 	report := mustCheck(t, h, CheckOptions{ShrinkStepsMax: 1})
 	require.Equal(t, Violation, report.Verdict)
 	assert.False(t, report.Witness.Minimal)
-	spec, _ := h.Model.specification()
+	spec, _ := specificationOf(h.Model)
 	assert.Equal(t, Violation, plainVerdict(spec, report.Witness.pointers()))
 	assert.Nil(t, report.Witness.Conflict)
 	assert.Contains(t, report.Summary(), `violation of key "k0" by `)

@@ -77,7 +77,7 @@ func NewWriter(to io.Writer, header Header) (*Writer, error) {
 		return nil, err
 	}
 	w := &Writer{to: bufio.NewWriter(to)}
-	w.spec, _ = header.Model.specification()
+	w.spec, _ = specificationOf(header.Model)
 	return w, w.writeLine(wireHeader{
 		Format: FormatName, Version: FormatVersion, Model: header.Model, Unit: header.Unit,
 	})
@@ -90,7 +90,7 @@ func NewWriter(to io.Writer, header Header) (*Writer, error) {
 // the destination. What concerns several operations is the caller's duty, see
 // [History.Validate].
 func (w *Writer) Append(o Operation) error {
-	if f := validateOperation(w.spec, &o, new(Operation)); f != nil {
+	if f := validate(w.spec.model, o); f != nil {
 		return fmt.Errorf("write operation: expected %s, got %s", f.expected, f.got)
 	}
 	wire := wireOperation{
@@ -134,7 +134,7 @@ func (w *Writer) writeLine(wire any) error {
 }
 
 func encodeInput(o *Operation) json.RawMessage {
-	fields := o.Kind.fields()
+	fields := fieldsOf(o.Kind)
 	switch {
 	case fields.inputValue:
 		return encode(wireInput{Value: encodeValue(o.Input.Value)})
@@ -145,7 +145,7 @@ func encodeInput(o *Operation) json.RawMessage {
 }
 
 func encodeOutput(o *Operation) json.RawMessage {
-	fields := o.Kind.fields()
+	fields := fieldsOf(o.Kind)
 	switch {
 	case o.Open:
 		return nil

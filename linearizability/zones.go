@@ -40,7 +40,7 @@ func zones(operations []*Operation) (witness []*Operation, violated, applies boo
 		return nil, false, false
 	}
 	for _, o := range operations {
-		if o.Kind != Read || !o.constrains() {
+		if o.Kind != Read || !constrains(o) {
 			continue
 		}
 		at := 0
@@ -78,7 +78,7 @@ func writtenZones(operations []*Operation) ([]zone, map[string]int32, bool) {
 			return nil, nil, false
 		}
 		byValue[o.Input.Value.Text] = int32(len(all))
-		all = append(all, zone{write: o, early: o, late: o, first: o.end(), last: o.Call})
+		all = append(all, zone{write: o, early: o, late: o, first: endOf(o), last: o.Call})
 	}
 	return all, byValue, true
 }

@@ -111,7 +111,7 @@ func TestLongHistoriesAreDecidedByTheirZones(t *testing.T) {
 	require.Equal(t, Linearizable, report.Verdict)
 	assert.Zero(t, report.Partitions[0].Steps, "nothing is searched")
 	for i := 15_000; ; i++ {
-		if o := &h.Operations[i]; o.Kind == Read && o.constrains() {
+		if o := &h.Operations[i]; o.Kind == Read && constrains(o) {
 			o.Output.Value = Text("101") // Overwritten long ago.
 			break
 		}
@@ -137,7 +137,7 @@ func BenchmarkRegisterOfAMillionOperations(b *testing.B) {
 
 // BenchmarkRegisterAgainstPorcupine has a history that Porcupine can bear.
 func BenchmarkRegisterAgainstPorcupine(b *testing.B) {
-	small := wide(1_000, 8).partitions()[0].operations
+	small := partitionsOf(wide(1_000, 8))[0].operations
 	each := func(b *testing.B) float64 { return b.Elapsed().Seconds() / float64(b.N) }
 	var porcupine float64
 	b.Run("porcupine", func(b *testing.B) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	lin "github.com/viewstamp/viewstamp/linearizability"
+	lin "github.com/viewstamp/viewstamp/linearizability/history"
 )
 
 // Partition names one partition of a topic.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	lin "github.com/viewstamp/viewstamp/linearizability"
+	lin "github.com/viewstamp/viewstamp/linearizability/history"
 )
 
 // Recorder notes what clients saw, as histories that "viewstamp lin check" reads: one of model

@@ -5,7 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	lin "github.com/viewstamp/viewstamp/linearizability"
+	lin "github.com/viewstamp/viewstamp/linearizability/history"
 )
 
 // appends notes a batch: an append for each of its messages, all at the same time.

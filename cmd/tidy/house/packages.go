@@ -59,6 +59,10 @@ var importRules = []importRule{
 	{dir: "traces", exact: true, denied: []string{"."}},
 	{dir: "spec", denied: []string{"."}},
 	{dir: "linearizability", denied: []string{"model", "impl"}},
+	{dir: "linearizability/history", allowed: []string{
+		"cmp", "fmt", "math", "slices", "strconv", "strings", "unicode/utf8",
+		"./linearizability/internal/schema",
+	}},
 	{dir: "impl/vsr", exact: true, allowed: []string{
 		"cmp", "errors", "fmt", "math/bits", "slices", "./impl/wire", "./impl/clienttable",
 	}},

@@ -1,4 +1,4 @@
-package linearizability
+package history
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// String describes the operation and its answer as one would say it, without
-// times: `cas(x, "1" -> "2") -> failed`. An unanswered request ends in "?".
+// String describes the operation and its result without times, as in
+// `cas(x, "1" -> "2") -> failed`. An unknown result is shown as "?".
 func (o Operation) String() string {
 	return o.request() + o.answer()
 }
@@ -52,17 +52,4 @@ func (o Operation) answer() string {
 		return " -> failed"
 	}
 	return ""
-}
-
-// label names the operation for people: who, which, what.
-func (o Operation) label() string {
-	return fmt.Sprintf("client %d's %s (id %d)", o.Client, o, o.ID)
-}
-
-// times says when the operation ran.
-func (o Operation) times(unit Unit) string {
-	if o.Open {
-		return fmt.Sprintf("called at %d %s, never answered", o.Call, unit)
-	}
-	return fmt.Sprintf("called at %d, returned at %d %s", o.Call, o.Return, unit)
 }

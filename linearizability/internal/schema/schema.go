@@ -1,0 +1,138 @@
+package schema
+
+// Field names one field of history.Input or history.Output.
+type Field uint8
+
+// The fields of an operation.
+const (
+	InputValue Field = iota + 1
+	InputFrom
+	InputTo
+	InputNumber
+	InputMax
+	InputLevel
+	OutputValue
+	OutputValues
+	OutputNumber
+	OutputOK
+)
+
+// Slot is one field of an operation's input or output, under its name in files.
+type Slot struct {
+	Name  string
+	Field Field
+	// Null allows null, Optional allows a file to omit the field, Signed allows a negative number.
+	Null, Optional, Signed bool
+}
+
+// Shape describes one kind of operation.
+type Shape struct {
+	Kind          string
+	Input, Output []Slot
+	// Mutates is set if the operation can change the object. Such an operation cannot complete
+	// with an unknown result; it must stay pending.
+	Mutates bool
+}
+
+// Model describes the operations of one model.
+type Model struct {
+	Name   string
+	Shapes []Shape
+	// Ignored fields may hold anything.
+	Ignored []Field
+}
+
+var (
+	valueIn   = []Slot{{Name: "value", Field: InputValue}}
+	nameIn    = []Slot{{Name: "name", Field: InputValue}}
+	idOut     = []Slot{{Name: "id", Field: OutputNumber, Null: true}}
+	okOut     = []Slot{{Name: "ok", Field: OutputOK}}
+	valuesOut = []Slot{{Name: "values", Field: OutputValues}}
+	nullOut   = []Slot{{Name: "value", Field: OutputValue, Null: true}}
+	numeric   = []Field{InputNumber, InputMax, InputLevel, OutputValues, OutputNumber}
+)
+
+// Models is the table of all models.
+var Models = []Model{
+	{Name: "register", Ignored: numeric, Shapes: []Shape{
+		{Kind: "read", Output: nullOut},
+		{Kind: "write", Mutates: true, Input: []Slot{{Name: "value", Field: InputValue, Null: true}}},
+		{Kind: "cas", Mutates: true, Output: okOut, Input: []Slot{
+			{Name: "from", Field: InputFrom, Null: true}, {Name: "to", Field: InputTo, Null: true},
+		}},
+	}},
+	{Name: "kv", Ignored: numeric, Shapes: []Shape{
+		{Kind: "get", Output: []Slot{{Name: "value", Field: OutputValue}}},
+		{Kind: "put", Mutates: true, Input: valueIn},
+		{Kind: "append", Mutates: true, Input: valueIn},
+	}},
+	{Name: "partition", Shapes: []Shape{
+		{Kind: "poll", Output: valuesOut, Input: []Slot{
+			{Name: "offset", Field: InputNumber},
+			{Name: "max", Field: InputMax},
+			{Name: "level", Field: InputLevel, Optional: true},
+		}},
+		{
+			Kind: "append", Mutates: true, Input: valueIn,
+			Output: []Slot{{Name: "offset", Field: OutputNumber}},
+		},
+	}},
+	{Name: "offsets", Shapes: []Shape{
+		{Kind: "get_offset", Output: []Slot{{Name: "offset", Field: OutputNumber, Null: true}}},
+		{Kind: "store_offset", Mutates: true, Input: []Slot{{Name: "offset", Field: InputNumber}}},
+		{Kind: "delete_offset", Mutates: true, Output: okOut},
+	}},
+	{Name: "metadata", Shapes: []Shape{
+		{Kind: "lookup", Input: nameIn, Output: idOut},
+		{
+			Kind: "name_of", Input: []Slot{{Name: "id", Field: InputNumber}},
+			Output: []Slot{{Name: "name", Field: OutputValue, Null: true}},
+		},
+		{Kind: "create", Mutates: true, Input: nameIn, Output: idOut},
+		{Kind: "delete", Mutates: true, Input: nameIn, Output: okOut},
+	}},
+	{Name: "sessions", Shapes: []Shape{
+		{Kind: "count", Output: []Slot{{Name: "count", Field: OutputNumber}}},
+		{
+			Kind: "execute", Mutates: true,
+			Input:  []Slot{{Name: "session", Field: InputValue}, {Name: "request", Field: InputNumber}},
+			Output: []Slot{{Name: "position", Field: OutputNumber, Null: true}},
+		},
+	}},
+	{Name: "set", Shapes: []Shape{
+		{Kind: "members", Output: valuesOut},
+		{Kind: "add", Mutates: true, Input: valueIn},
+	}},
+}
+
+// Find returns the model of that name, or nil.
+func Find(name string) *Model {
+	for i := range Models {
+		if Models[i].Name == name {
+			return &Models[i]
+		}
+	}
+	return nil
+}
+
+// Shape returns the model's operation of that kind, or nil.
+func (m *Model) Shape(kind string) *Shape {
+	for i := range m.Shapes {
+		if m.Shapes[i].Kind == kind {
+			return &m.Shapes[i]
+		}
+	}
+	return nil
+}
+
+// Outline shows the JSON object that has these slots, for error messages.
+func Outline(slots []Slot) string {
+	text := "{"
+	for i, s := range slots {
+		if i > 0 {
+			text += ","
+		}
+		text += `"` + s.Name + `":...`
+	}
+	return text + "}"
+}

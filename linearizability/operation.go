@@ -1,0 +1,87 @@
+package linearizability
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/history"
+)
+
+// identity distinguishes an operation of a valid history from all others.
+type identity struct {
+	client int
+	id     uint64
+}
+
+func identityOf(o *Operation) identity { return identity{client: o.Client, id: o.ID} }
+
+// label names the operation in a sentence.
+func label(o *Operation) string {
+	return fmt.Sprintf("client %d's %s (id %d)", o.Client, o, o.ID)
+}
+
+// times describes when the operation ran.
+func times(o *Operation, unit Unit) string {
+	if o.Open {
+		return fmt.Sprintf("called at %d %s, never answered", o.Call, unit)
+	}
+	return fmt.Sprintf("called at %d, returned at %d %s", o.Call, o.Return, unit)
+}
+
+func request(o Operation) string {
+	o.Open = true
+	return strings.TrimSuffix(o.String(), " -> ?")
+}
+
+// fault is a defect of the input. A reader adds the place and returns it as a [FormatError].
+type fault struct {
+	at            int // Position of the operation in the history.
+	expected, got string
+}
+
+// validate returns the first defect of operations of a model, or nil.
+func validate(model Model, operations ...Operation) *fault {
+	err := (&History{Model: model, Unit: Steps, Operations: operations}).Validate()
+	if invalid, ok := errors.AsType[*history.InvalidError](err); ok {
+		return &fault{at: invalid.Index, expected: invalid.Expected, got: invalid.Got}
+	}
+	return nil
+}
+
+func compareOperations(a, b Operation) int { return byCall(&a, &b) }
+
+func byCall(a, b *Operation) int {
+	if a.Call != b.Call { // Most differ, and the rest lies in another line of the cache.
+		return cmp.Compare(a.Call, b.Call)
+	}
+	return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.ID, b.ID))
+}
+
+// partition is the part of a history that concerns one key.
+type partition struct {
+	key        string
+	operations []*Operation // By call.
+}
+
+// partitionsOf splits a history by key, in the order of the keys. A history is
+// linearizable if and only if each of its partitions is (Herlihy and Wing,
+// locality).
+func partitionsOf(h *History) []partition {
+	byKey := map[string][]*Operation{}
+	for i := range h.Operations {
+		o := &h.Operations[i]
+		byKey[o.Key] = append(byKey[o.Key], o)
+	}
+	result := make([]partition, 0, len(byKey))
+	for key, operations := range byKey {
+		if !slices.IsSortedFunc(operations, byCall) { // Files are.
+			slices.SortStableFunc(operations, byCall)
+		}
+		result = append(result, partition{key: key, operations: operations})
+	}
+	slices.SortFunc(result, func(a, b partition) int { return cmp.Compare(a.key, b.key) })
+	return result
+}

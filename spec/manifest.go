@@ -31,7 +31,7 @@ type Manifest struct {
 
 // Cfg is one cfg of the manifest together with its file.
 type Cfg struct {
-	// Name is the cfg's name: cfg/<Name>.cfg is its file.
+	// Name is the cfg's name: cfg/<Module>/<Name>.cfg is its file.
 	Name string
 	// Module is the module that it configures, "VSR".
 	Module string
@@ -84,7 +84,7 @@ func (c Cfg) Bugs() []string {
 // Errors are one line: file, line, what is wrong and what was expected.
 func Read() (*Manifest, error) { return readOnce() }
 
-var readOnce = sync.OnceValues(func() (*Manifest, error) { return parseManifest(Files()) })
+var readOnce = sync.OnceValues(func() (*Manifest, error) { return parseManifest(storedFiles()) })
 
 // Lookup returns the cfg of that name. The error of an unknown name lists the names
 // that are near to it, or all.

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,36 +29,20 @@ type manifestCfg struct {
 	Golden         bool     `json:"golden"`
 }
 
-// manifestText is the manifest as it is written. Entries are decoded one by one, so
-// that an error can name the entry's line.
+// manifestText is one file of the manifest. Entries are decoded one by one, so that an error can
+// name the entry's line.
 type manifestText struct {
+	// Include lists the files of the modules, in order. Only manifest.json may have it.
+	Include  []string          `json:"include,omitempty"`
 	Cfgs     []json.RawMessage `json:"cfgs"`
 	Unbroken map[string]string `json:"unbroken"`
 }
 
-// parseManifest reads manifest.json among files and checks each of its cfgs.
+// parseManifest reads manifest.json and the files that it includes, and checks each cfg.
 func parseManifest(files map[string][]byte) (*Manifest, error) {
-	text, ok := files[manifestFile]
-	if !ok {
-		return nil, fmt.Errorf("%s: no such file, expected the manifest", manifestFile)
-	}
-	var raw manifestText
-	if err := decodeStrict(text, &raw); err != nil {
-		return nil, located(manifestFile, text, 0, err)
-	}
-	manifest := &Manifest{Unbroken: raw.Unbroken}
-	at := 0
-	for _, cfgText := range raw.Cfgs {
-		at += bytes.Index(text[at:], cfgText) // Raw messages are copies of the text, in order.
-		cfg, err := parseCfg(files, cfgText)
-		if err == nil {
-			err = manifest.checkUnique(cfg)
-		}
-		if err != nil {
-			return nil, located(manifestFile, text, at, err)
-		}
-		manifest.Cfgs = append(manifest.Cfgs, cfg)
-		at += len(cfgText)
+	manifest := &Manifest{Unbroken: map[string]string{}}
+	if err := manifest.add(files, manifestFile); err != nil {
+		return nil, err
 	}
 	for _, name := range sortedNames(files) {
 		cfg, isConfig := strings.CutPrefix(strings.TrimSuffix(name, ".cfg"), "cfg/")
@@ -65,6 +51,41 @@ func parseManifest(files map[string][]byte) (*Manifest, error) {
 		}
 	}
 	return manifest, nil
+}
+
+// add appends the cfgs of one file of the manifest, and of the files that it includes.
+func (m *Manifest) add(files map[string][]byte, file string) error {
+	text, ok := files[file]
+	if !ok {
+		return fmt.Errorf("%s: no such file, expected the manifest", file)
+	}
+	var raw manifestText
+	if err := decodeStrict(text, &raw); err != nil {
+		return located(file, text, 0, err)
+	}
+	if file != manifestFile && raw.Include != nil || slices.Contains(raw.Include, file) {
+		return fmt.Errorf("%s: nested include; list each module's file in %s", file, manifestFile)
+	}
+	maps.Copy(m.Unbroken, raw.Unbroken)
+	at := 0
+	for _, cfgText := range raw.Cfgs {
+		at += bytes.Index(text[at:], cfgText) // Raw messages are copies of the text, in order.
+		cfg, err := parseCfg(files, cfgText)
+		if err == nil {
+			err = m.checkUnique(cfg)
+		}
+		if err != nil {
+			return located(file, text, at, err)
+		}
+		m.Cfgs = append(m.Cfgs, cfg)
+		at += len(cfgText)
+	}
+	for _, included := range raw.Include {
+		if err := m.add(files, included); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (m *Manifest) checkUnique(cfg Cfg) error {
@@ -89,8 +110,8 @@ func parseCfg(files map[string][]byte, text []byte) (Cfg, error) {
 		Distinct: written.Distinct, Depth: written.Depth, Counterexample: written.Counterexample,
 		Mutant: written.Mutant, Seed: written.Seed, Golden: written.Golden,
 	}
-	file := configFile(cfg.Name)
-	configText, ok := files[file]
+	file := path.Join("cfg", cfg.Module, cfg.Name+".cfg")
+	configText, ok := files[configFile(cfg.Name)]
 	if !ok {
 		return Cfg{}, fmt.Errorf("cfg %q: no file %s, expected one", cfg.Name, file)
 	}

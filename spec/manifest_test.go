@@ -110,7 +110,7 @@ func TestParseManifestRefuses(t *testing.T) {
 		},
 		"a cfg without file": {
 			"", `"clean", "module"`, `"cleam", "module"`,
-			`manifest.json:3: cfg "cleam": no file cfg/cleam.cfg, expected one`,
+			`manifest.json:3: cfg "cleam": no file cfg/M/cleam.cfg, expected one`,
 		},
 		"an unknown module": {
 			"", `"module": "M", "tier": "ci"`, `"module": "L", "tier": "ci"`,
@@ -159,7 +159,7 @@ func TestParseManifestRefuses(t *testing.T) {
 		},
 		"a broken cfg file, by its own line": {
 			"cfg/clean.cfg", "INVARIANT Safe", "INVARIANT Safe Safe",
-			`cfg/clean.cfg:3: Safe is listed twice, expected it once`,
+			`cfg/M/clean.cfg:3: Safe is listed twice, expected it once`,
 		},
 		"a cfg that checks nothing": {
 			"cfg/clean.cfg", "INVARIANT Safe", "",

@@ -2,45 +2,15 @@ package spec
 
 import (
 	"crypto/sha256"
-	"embed"
 	"encoding/hex"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
 )
 
-//go:embed *.tla cfg/*.cfg manifest.json golden/*.json
-var embedded embed.FS
-
 // moduleSuffix ends the name of a module file.
 const moduleSuffix = ".tla"
-
-// Files returns every embedded file by its slash-separated path in spec/:
-// "VSR.tla", "cfg/ci-110.cfg", "manifest.json", "golden/ci-110.json". The caller
-// owns the map and its bytes.
-func Files() map[string][]byte {
-	files, err := filesOf(embedded)
-	if err != nil {
-		panic(fmt.Sprintf("spec: embedded files: %v", err)) // Part of the binary: cannot fail.
-	}
-	return files
-}
-
-// filesOf returns every file of a folder, by its path there.
-func filesOf(folder fs.FS) (map[string][]byte, error) {
-	files := map[string][]byte{}
-	err := fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		text, err := fs.ReadFile(folder, name)
-		files[name] = text
-		return err
-	})
-	return files, err
-}
 
 // Modules returns the names of all modules, without ".tla", sorted.
 func Modules() []string {
@@ -107,6 +77,6 @@ func hashFiles(files map[string][]byte) string {
 	return hex.EncodeToString(whole.Sum(nil))
 }
 
-// configFile is the path of a cfg's file, goldenFile of its golden file.
+// configFile is the key of a cfg's file in [Files], goldenFile of its golden file.
 func configFile(cfg string) string { return path.Join("cfg", cfg+".cfg") }
 func goldenFile(cfg string) string { return path.Join("golden", cfg+".json") }

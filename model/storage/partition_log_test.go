@@ -20,17 +20,17 @@ type (
 // both are a group of each policy, which share the WALs.
 func both() []storage.Policy { return []storage.Policy{storage.Persisted, storage.Replicated} }
 
-// small is the bound of spec/cfg/partition-clean.cfg: three replicas, one prepare.
+// small is the bound of spec/cfg/PartitionLog/partition-clean.cfg: three replicas, one prepare.
 func small(bugs ...storage.Bug) storage.Config {
 	return storage.Config{N: 3, MaxOp: 1, MaxCrash: 1, Policies: both(), Bugs: bugs}
 }
 
-// pair is the bound of spec/cfg/partition-pair.cfg: two replicas, two prepares.
+// pair is the bound of spec/cfg/PartitionLog/partition-pair.cfg: two replicas, two prepares.
 func pair(bugs ...storage.Bug) storage.Config {
 	return storage.Config{N: 2, MaxOp: 2, MaxCrash: 1, Policies: both(), Bugs: bugs}
 }
 
-// twice is the bound of spec/cfg/partition-twice.cfg.
+// twice is the bound of spec/cfg/PartitionLog/partition-twice.cfg.
 func twice(bugs ...storage.Bug) storage.Config {
 	c := small(bugs...)
 	c.MaxCrash = 2

@@ -8,86 +8,35 @@ import (
 	"strings"
 )
 
-// specModules are the modules whose invariants and mutants are held to account.
-var specModules = []string{
-	"VSR",
-	"Refinement",
-	"AtomicViewChange",
-	"PartitionLog",
-	"Sessions",
-	"Journal",
-	"JournalGroups",
-	"Reads",
-	"Merge",
-	"Transfer",
-	"Retention",
-	"ConsumerGroups",
-	"LogSpace",
+// cfgs returns the cfg files of each module, by the name of their folder in spec/cfg.
+func (t *Tree) cfgs() map[string][]*File {
+	cfgs := map[string][]*File{}
+	for _, f := range t.Files {
+		if ok, _ := path.Match("spec/cfg/*/*.cfg", f.Path); ok {
+			module := path.Base(path.Dir(f.Path))
+			cfgs[module] = append(cfgs[module], f)
+		}
+	}
+	return cfgs
 }
 
 // borrowsMutants reports whether a module's mutants are those of another one, which has
 // a cfg for each.
 func borrowsMutants(module string) bool { return module == "Refinement" }
 
-// lacks reports whether the tree does without a module that it may lack: those of the
-// rules' own tests do. In the real one spec refuses a cfg without its module.
-func (t *Tree) lacks(module string) bool {
-	return module != "VSR" && module != "PartitionLog" && len(t.closure(module)) == 0
-}
-
-// mutantPrefix begins the names of the cfgs of a module's mutants.
-func mutantPrefix(module string) string {
-	switch module {
-	case "PartitionLog":
-		return "partition-bug-"
-	case "AtomicViewChange":
-		return "atomic-bug-"
-	case "Sessions":
-		return "sessions-bug-"
-	case "Reads":
-		return "reads-bug-"
-	case "Journal":
-		return "journal-bug-"
-	case "JournalGroups":
-		return "groups-bug-"
-	case "Merge":
-		return "merge-bug-"
-	case "Transfer":
-		return "transfer-bug-"
-	case "Retention":
-		return "retention-bug-"
-	case "ConsumerGroups":
-		return "members-bug-"
-	case "LogSpace":
-		return "space-bug-"
+// unbroken returns the manifest's reasons why no mutant breaks an invariant of the module, by
+// "Module.Name". A missing or malformed manifest file is reported.
+func (t *Tree) unbroken(module string, report report) map[string]string {
+	var manifest struct {
+		Unbroken map[string]string `json:"unbroken"`
 	}
-	return "bug-"
-}
-
-const manifestPath = "spec/manifest.json"
-
-// manifest is the part of spec/manifest.json that the rules need.
-type manifest struct {
-	Cfgs []struct {
-		Name   string `json:"name"`
-		Module string `json:"module"`
-	} `json:"cfgs"`
-	// Unbroken gives the reason why no mutant breaks an invariant, by "Module.Name".
-	Unbroken map[string]string `json:"unbroken"`
-}
-
-// readManifest returns the manifest; what is wrong with it is reported.
-func (t *Tree) readManifest(report report) manifest {
-	var m manifest
-	f := t.file(manifestPath)
-	if f == nil {
-		report(manifestPath, 1, "does not exist, expected the list of cfgs")
-		return m
+	name := "spec/manifest/" + module + ".json"
+	if f := t.file(name); f == nil {
+		report(name, 1, "does not exist, expected the list of the module's cfgs")
+	} else if err := json.Unmarshal(f.text, &manifest); err != nil {
+		report(name, 1, "%v", err)
 	}
-	if err := json.Unmarshal(f.text, &m); err != nil {
-		report(manifestPath, 1, "%v", err)
-	}
-	return m
+	return manifest.Unbroken
 }
 
 var (
@@ -100,11 +49,8 @@ var (
 // property: the paragraph above it names a mutant of its module, or says "No mutant:"
 // and why; the reason may also stand in the manifest, under "unbroken".
 func checkInvariants(t *Tree, report report) {
-	m := t.readManifest(report)
-	for _, module := range specModules {
-		if t.lacks(module) {
-			continue
-		}
+	for module, cfgs := range t.cfgs() {
+		unbroken := t.unbroken(module, report)
 		closure := t.closure(module)
 		if len(closure) == 0 {
 			report("spec/"+module+".tla", 1, "does not exist, expected a module with invariants")
@@ -116,9 +62,9 @@ func checkInvariants(t *Tree, report report) {
 				mutants = append(mutants, name)
 			}
 		}
-		checked := t.checkedNames(m, module)
+		checked := checkedNames(cfgs)
 		if len(checked) == 0 {
-			report("spec/"+module+".tla", 1, "no cfg in the manifest lists an invariant of it")
+			report("spec/"+module+".tla", 1, "no cfg lists an invariant of it")
 		}
 		for _, name := range checked {
 			d, ok := find(closure, name)
@@ -128,7 +74,7 @@ func checkInvariants(t *Tree, report report) {
 			}
 			comment := d.comment()
 			named := namesOne(comment, mutants)
-			excused := noMutant.MatchString(comment) || m.Unbroken[module+"."+name] != ""
+			excused := noMutant.MatchString(comment) || unbroken[module+"."+name] != ""
 			switch {
 			case named && excused:
 				report(d.module.Path, d.line, "%s names a mutant and says why there is none", name)
@@ -146,12 +92,10 @@ func namesOne(comment string, known []string) bool {
 }
 
 // checkedNames returns what the cfgs of a module check, sorted.
-func (t *Tree) checkedNames(m manifest, module string) []string {
+func checkedNames(cfgs []*File) []string {
 	var found []string
-	for _, cfg := range m.Cfgs {
-		if f := t.file("spec/cfg/" + cfg.Name + ".cfg"); f != nil && cfg.Module == module {
-			found = append(found, checkedIn(f.lines())...)
-		}
+	for _, f := range cfgs {
+		found = append(found, checkedIn(f.lines())...)
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
@@ -183,19 +127,21 @@ var cfgBugs = regexp.MustCompile(`(?m)^\s*Bugs\s*=\s*\{([^}]*)\}`)
 // cfg may add "-words" to the mutant's name.
 func checkMutants(t *Tree, report report) {
 	known := map[string]bool{}
-	for _, module := range specModules {
-		if t.lacks(module) || borrowsMutants(module) {
+	for module, cfgs := range t.cfgs() {
+		if borrowsMutants(module) {
 			continue
 		}
-		prefix := mutantPrefix(module)
 		total := 0
 		for _, part := range t.closure(module) {
 			for name, line := range part.mutants() {
 				total++
 				known[name] = true
-				if t.file("spec/cfg/"+prefix+name+".cfg") == nil {
-					report(part.Path, line, "mutant %s has no cfg, expected spec/cfg/%s%s.cfg",
-						name, prefix, name)
+				suffix := "bug-" + name + ".cfg"
+				if !slices.ContainsFunc(cfgs, func(f *File) bool {
+					return strings.HasSuffix(f.Path, suffix)
+				}) {
+					report(part.Path, line, "mutant %s has no cfg, expected spec/cfg/%s/*%s",
+						name, module, suffix)
 				}
 			}
 		}
@@ -206,7 +152,7 @@ func checkMutants(t *Tree, report report) {
 	for _, f := range t.Files {
 		base := strings.TrimSuffix(path.Base(f.Path), ".cfg")
 		_, name, isMutant := strings.Cut(base, "bug-")
-		if path.Dir(f.Path) != "spec/cfg" || path.Ext(f.Path) != ".cfg" || !isMutant {
+		if !strings.HasPrefix(f.Path, "spec/cfg/") || path.Ext(f.Path) != ".cfg" || !isMutant {
 			continue
 		}
 		name, _, _ = strings.Cut(name, "-")

@@ -52,28 +52,28 @@ func specCases(t *testing.T) map[string]ruleCase {
 			"spec/VSR.tla:16: invariants: the comment of TypeOK names no mutant",
 		},
 		"a mutant and an excuse": {
-			edit(t, "spec/manifest.json", `"VSR.Order"`, `"VSR.Agreement": "well", "VSR.Order"`),
+			edit(t, "spec/manifest/VSR.json", `"VSR.Order"`, `"VSR.Agreement": "well", "VSR.Order"`),
 			"spec/VSR.tla:13: invariants: Agreement names a mutant and says why there is none",
 		},
 		"an invariant that is not defined": {
-			edit(t, "spec/cfg/ci.cfg", "  Order", "  Order Lost"),
+			edit(t, "spec/cfg/VSR/ci.cfg", "  Order", "  Order Lost"),
 			"spec/VSR.tla:1: invariants: a cfg lists Lost, which is not defined",
 		},
 		"no manifest": {
-			without(t, "spec/manifest.json"),
-			"spec/PartitionLog.tla:1: invariants: no cfg in the manifest lists an invariant",
+			without(t, "spec/manifest/VSR.json"),
+			"spec/manifest/VSR.json:1: invariants: does not exist",
 		},
 		"a mutant without a cfg": {
-			without(t, "spec/cfg/bug-ack_early.cfg"),
-			"spec/VSR.tla:5: mutants: mutant ack_early has no cfg, expected spec/cfg/bug-ack",
+			without(t, "spec/cfg/VSR/bug-ack_early.cfg"),
+			"spec/VSR.tla:5: mutants: mutant ack_early has no cfg, expected spec/cfg/VSR/*bug-ack",
 		},
 		"a cfg of no mutant": {
-			with(t, "spec/cfg/bug-broad-synced.cfg", "Bugs = {\"broad\"}\n"),
-			"spec/cfg/bug-broad-synced.cfg:1: mutants: broad is no member of BugNames",
+			with(t, "spec/cfg/VSR/bug-broad-synced.cfg", "Bugs = {\"broad\"}\n"),
+			"spec/cfg/VSR/bug-broad-synced.cfg:1: mutants: broad is no member of BugNames",
 		},
 		"a cfg that does not switch its mutant on": {
-			edit(t, "spec/cfg/bug-narrow.cfg", `{"narrow"}`, `{}`),
-			"spec/cfg/bug-narrow.cfg:1: mutants: does not switch on narrow",
+			edit(t, "spec/cfg/VSR/bug-narrow.cfg", `{"narrow"}`, `{}`),
+			"spec/cfg/VSR/bug-narrow.cfg:1: mutants: does not switch on narrow",
 		},
 	}
 }

@@ -53,7 +53,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 			seeds, how = noneOf+strconv.FormatUint(s.Ran, 10), "not looked into so far"
 		}
 		row([]string{
-			fmt.Sprintf("[%s](%s%s)", p.Name, p.Name, suffix), strings.Join(p.Rules, " "),
+			p.link(), strings.Join(p.Rules, " "),
 			concernsCell(p), escape(p.Breaks), simulator, seeds, escape(how),
 		})
 	}

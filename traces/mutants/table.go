@@ -3,6 +3,7 @@ package mutants
 import (
 	_ "embed" // For the text above the table.
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,12 +39,22 @@ func Table(patches []Patch, seconds map[string]float64) string {
 			took = strconv.FormatFloat(s, 'f', 1, 64)
 		}
 		row([]string{
-			fmt.Sprintf("[%s](%s%s)", p.Name, p.Name, suffix), strings.Join(p.Rules, " "),
+			p.link(), strings.Join(p.Rules, " "),
 			strings.Join(p.files(), " "), escape(p.Breaks), escape(p.Like), p.Layer.String(),
 			"`" + strings.TrimPrefix(p.Catch.String(), "go ") + "`", took,
 		})
 	}
 	return b.String()
+}
+
+// link is the Markdown link from a table to the patch, which lies in a folder named for the
+// package that it changes.
+func (p Patch) link() string {
+	folder := ""
+	if len(p.Changes) > 0 {
+		folder = path.Base(path.Dir(p.Changes[0].File))
+	}
+	return fmt.Sprintf("[%s](%s)", p.Name, path.Join(folder, p.Name+suffix))
 }
 
 // escape keeps a text within its cell.

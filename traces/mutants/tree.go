@@ -1,10 +1,14 @@
 package mutants
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -45,22 +49,22 @@ func FindTree(from string) (string, error) {
 	}
 }
 
-// Read returns the patches of a tree, by name.
+// Read returns the patches in [Folder] and its subfolders, sorted by name.
 //
-// Errors: a file that is no patch; a folder without any; the file system's.
+// Errors: a file that is no patch; two patches of one name; no patch at all; the file system's.
 func Read(root string) ([]Patch, error) {
-	folder := filepath.Join(root, filepath.FromSlash(Folder))
-	entries, err := os.ReadDir(folder)
-	if err != nil {
-		return nil, fmt.Errorf("read mutants: %w", err)
-	}
+	folder := os.DirFS(filepath.Join(root, filepath.FromSlash(Folder)))
+	files, _ := fs.Glob(folder, "*"+suffix) // Glob fails only on a malformed pattern.
+	nested, _ := fs.Glob(folder, "*/*"+suffix)
+	files = append(files, nested...)
+	slices.SortFunc(files, func(a, b string) int { return cmp.Compare(path.Base(a), path.Base(b)) })
 	var patches []Patch
-	for _, entry := range entries {
-		name, found := strings.CutSuffix(entry.Name(), suffix)
-		if !found {
-			continue
+	for i, file := range files {
+		if i > 0 && path.Base(files[i-1]) == path.Base(file) {
+			return nil, fmt.Errorf("read mutants: %s and %s have one name; rename one", files[i-1], file)
 		}
-		text, err := os.ReadFile(filepath.Join(folder, entry.Name()))
+		name := strings.TrimSuffix(path.Base(file), suffix)
+		text, err := fs.ReadFile(folder, file)
 		if err != nil {
 			return nil, fmt.Errorf("read mutants: %w", err)
 		}

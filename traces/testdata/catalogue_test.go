@@ -100,7 +100,7 @@ func (e evidence) missing(shown string) string {
 			return "not expected of whole processes"
 		}
 	case "code":
-		if _, err := os.Stat(path.Join("mutants", rest+".patch")); err != nil {
+		if found, _ := fs.Glob(os.DirFS("mutants"), path.Join("*", rest+".patch")); len(found) != 1 {
 			return "no such mutant"
 		}
 	case "spec":

@@ -34,8 +34,8 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 
 func checkActions(t *Tree, report report) {
 	for _, kind := range actionKinds {
-		if t.lacks(kind.module) {
-			continue
+		if kind.module != "VSR" && len(t.closure(kind.module)) == 0 {
+			continue // Only test trees lack a module: package spec refuses a cfg without one.
 		}
 		actions := t.nextActions(kind.module)
 		file := "spec/" + kind.module + ".tla"

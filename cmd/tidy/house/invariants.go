@@ -20,10 +20,6 @@ func (t *Tree) cfgs() map[string][]*File {
 	return cfgs
 }
 
-// borrowsMutants reports whether a module's mutants are those of another one, which has
-// a cfg for each.
-func borrowsMutants(module string) bool { return module == "Refinement" }
-
 // unbroken returns the manifest's reasons why no mutant breaks an invariant of the module, by
 // "Module.Name". A missing or malformed manifest file is reported.
 func (t *Tree) unbroken(module string, report report) map[string]string {
@@ -127,10 +123,10 @@ var cfgBugs = regexp.MustCompile(`(?m)^\s*Bugs\s*=\s*\{([^}]*)\}`)
 // cfg may add "-words" to the mutant's name.
 func checkMutants(t *Tree, report report) {
 	known := map[string]bool{}
-	for module, cfgs := range t.cfgs() {
-		if borrowsMutants(module) {
-			continue
-		}
+	all := t.cfgs()
+	all["VSR"] = append(all["VSR"], all["Refinement"]...) // Refinement has the mutants of VSR.
+	delete(all, "Refinement")
+	for module, cfgs := range all {
 		total := 0
 		for _, part := range t.closure(module) {
 			for name, line := range part.mutants() {

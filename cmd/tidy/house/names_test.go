@@ -60,8 +60,8 @@ func specCases(t *testing.T) map[string]ruleCase {
 			"spec/VSR.tla:1: invariants: a cfg lists Lost, which is not defined",
 		},
 		"no manifest": {
-			without(t, "spec/manifest/VSR.json"),
-			"spec/manifest/VSR.json:1: invariants: does not exist",
+			without(t, "spec/manifest/PartitionLog.json"),
+			"spec/manifest/PartitionLog.json:1: invariants: does not exist",
 		},
 		"a mutant without a cfg": {
 			without(t, "spec/cfg/VSR/bug-ack_early.cfg"),

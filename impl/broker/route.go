@@ -2,15 +2,11 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
-	"io"
 
 	"github.com/zeebo/xxh3"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
-	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -249,103 +245,4 @@ func (s *Session) locateHere(ctx context.Context, operation wire.Operation, code
 		return t, protocol.StatusNotAccepted, nil // It is being started.
 	}
 	return t, protocol.StatusOK, nil
-}
-
-// writer is a session's own session in a partition's group: the log executes what the process
-// sends again on its behalf once (R18), although the client's protocol has no such numbers.
-type writer struct {
-	client  wire.ClientID
-	session wire.SessionNumber // 0 until its Register is answered
-	last    wire.RequestNumber
-}
-
-// partition puts an operation into the log of a partition.
-func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
-	t, status, err := s.locate(ctx, m.Operation, 0, m.Body, true)
-	if err != nil {
-		status = protocol.StatusNotAccepted
-	}
-	if status != protocol.StatusOK {
-		return s.refuse(m, status), nil
-	}
-	reply := s.write(ctx, t.group, m.Operation, t.body)
-	told := *reply
-	told.Client, told.Number, told.RequestChecksum = m.Client, m.Number, m.RequestChecksum
-	return wire.AppendClientReply(nil, &told), nil
-}
-
-// write executes an operation once in a partition's group.
-func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation, body []byte,
-) *wire.Reply {
-	w := s.writers[g.id]
-	if w == nil {
-		w = &writer{client: s.broker.drawClient()}
-		s.writers[g.id] = w
-	}
-	if w.session == 0 { // A Register that had no answer in time is asked again, not another one.
-		reply := s.broker.ask(ctx, g, &wire.Request{
-			Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
-		})
-		session, _, _, ok := replica.ParseSessionBody(reply.Body)
-		if reply.Status != 0 || !ok { // The request itself has not gone anywhere.
-			refused := g.refusal(&wire.Request{Operation: operation}, protocol.StatusNotAccepted)
-			if reply.Status == replica.StatusDiskFull {
-				refused.Status = reply.Status
-			}
-			return refused
-		}
-		w.session = session
-	}
-	request := &wire.Request{
-		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
-		UserID: s.user, Body: body,
-	}
-	request.RequestChecksum = wire.ChecksumOf(body)
-	reply := s.broker.ask(ctx, g, request)
-	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
-	case protocol.StatusOK:
-		w.last++
-	case protocol.StatusNotAccepted, protocol.StatusDiskFull,
-		protocol.StatusMessagesTooLarge: // The number is still free.
-	case protocol.StatusInvalidSession: // Forgotten by the table: so is what it had executed.
-		delete(s.writers, g.id)
-		unknown := *reply
-		unknown.Status = uint32(protocol.StatusNotCommitted)
-		return &unknown
-	default:
-		delete(s.writers, g.id)
-	}
-	return reply
-}
-
-// drawClient draws the name of a client.
-func (b *Broker) drawClient() wire.ClientID {
-	var name [clientBytes]byte
-	_, _ = io.ReadFull(b.around.Random, name[:]) // It never fails.
-	return wire.ClientID{
-		Lo: binary.LittleEndian.Uint64(name[:]) | 1, Hi: binary.LittleEndian.Uint64(name[8:]),
-	}
-}
-
-// advance stores how far a consumer has read that wants this done for it. If it cannot be done
-// now, the consumer reads some messages again.
-func (s *Session) advance(ctx context.Context, t target, answer []byte) {
-	var ask protocol.Poll
-	if protocol.Decode(t.body, &ask) != nil || !ask.AutoCommit {
-		return
-	}
-	offset, found := partition.Reached(answer)
-	if !found {
-		return
-	}
-	body := protocol.MustAppend(nil, &protocol.StoreOffset{
-		GetOffset: protocol.GetOffset{
-			Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic, Partition: ask.Partition,
-		},
-		Offset: offset, Quorum: true,
-	})
-	reply := s.write(ctx, t.group, partition.OperationAdvanceOffset, body)
-	if reply.Status != 0 {
-		s.broker.config.Log.Debug("offset not stored", "group", t.group.id, "status", reply.Status)
-	}
 }

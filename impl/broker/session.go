@@ -67,12 +67,8 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 // Refuse answers a frame of which only the header was taken, as it is too large or as there is no
 // room for it now; nil if the header is not that of a request.
 func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
-	bare := append([]byte(nil), header...)
-	bare[48], bare[49], bare[50], bare[51] = 0, 1, 0, 0 // A header alone.
-	clear(bare[:32])
-	message, err := wire.Decode(bare)
-	request, ok := message.(*wire.Request)
-	if err != nil || !ok {
+	request, ok := wire.RequestOfHeader(header)
+	if !ok {
 		return nil
 	}
 	if tooLarge {

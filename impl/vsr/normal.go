@@ -24,6 +24,73 @@ type inFlight struct {
 	requests []*wire.Request
 }
 
+// onRequest gives a client's request the next op and stores the prepare; while the pipeline is
+// full it waits. Its timestamp is the host's. VRR 4.1, steps 1 to 3; spec ClientRequest (which
+// happens when the prepare is stored).
+func (r *Replica) onRequest(m *wire.Request) {
+	switch reason, status := r.refusesRequest(m); {
+	case status != 0:
+		r.refuse(reason, m)
+		r.deny(m, status)
+	case reason != 0:
+		r.refuse(reason, m) // the reply to the one under way answers it
+	case r.pipelineFull():
+		r.queue.push(m)
+	default:
+		r.prepare(m)
+	}
+}
+
+// refusesRequest returns why a request is not taken, and what its client is told; both are zero
+// if it is, the status alone if the client hears of it by itself.
+func (r *Replica) refusesRequest(m *wire.Request) (Refusal, uint32) {
+	limits := &r.config.Limits
+	switch {
+	case !r.isPrimary():
+		return RefuseNotPrimary, wire.ReplyNotPrimary
+	case m.Operation == wire.OperationNonReplicated || m.Operation == wire.OperationBatch:
+		return RefuseOperation, wire.ReplyInvalid
+	case len(m.Body) > limits.RequestBytes:
+		return RefuseTooLarge, wire.ReplyTooLarge
+	case r.isUnderWay(m):
+		return RefuseUnderWay, 0
+	case !r.pipelineFull():
+		return 0, 0
+	case len(r.queue.requests) >= limits.Queue || r.queue.bytes+len(m.Body) > limits.QueueBytes:
+		return RefuseQueueFull, wire.ReplyQueueFull
+	}
+	return 0, 0
+}
+
+// prepare gives one request a prepare of its own and stores it.
+func (r *Replica) prepare(m *wire.Request) {
+	p := r.newPrepare(m.Timestamp)
+	h := &p.Header
+	h.Client, h.Session, h.Request = m.Client, m.Session, m.Number
+	h.RequestChecksum, h.Operation, h.UserID = m.RequestChecksum, m.Operation, m.UserID
+	p.Body = m.Body
+	p.Seal()
+	r.appendPrepare(p)
+}
+
+// newPrepare returns the next prepare of the log, without what is asked in it. Its time is the
+// one given, or just above that of the op before: timestamps rise strictly along the log,
+// whatever the clocks of its primaries say.
+func (r *Replica) newPrepare(timestamp uint64) *wire.Prepare {
+	op, parent := r.next()
+	last := r.appliedAt // a primary has executed the base of its log
+	if n := len(r.appending); n > 0 {
+		last = r.appending[n-1].prepare.Header.Timestamp
+	} else if r.log.has(op - 1) {
+		last = r.log.at(op - 1).Timestamp
+	}
+	return &wire.Prepare{Header: wire.PrepareHeader{
+		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
+		Replica: r.config.Replica, Parent: parent, Op: op, Commit: r.commitMax,
+		Timestamp: max(last+1, timestamp),
+	}}
+}
+
 // next returns the op and the parent that the next prepare of the log must have, counting
 // those that are being stored.
 func (r *Replica) next() (wire.Op, wire.Checksum) {

@@ -43,44 +43,6 @@ func batchable(m *wire.Request) bool {
 	return wire.MayShareOp(m.Operation) && !m.Client.IsZero()
 }
 
-// onRequest gives a client's request the next op and stores the prepare; while the pipeline is
-// full it waits. Its timestamp is the host's. VRR 4.1, steps 1 to 3; spec ClientRequest (which
-// happens when the prepare is stored).
-func (r *Replica) onRequest(m *wire.Request) {
-	switch reason, status := r.refusesRequest(m); {
-	case status != 0:
-		r.refuse(reason, m)
-		r.deny(m, status)
-	case reason != 0:
-		r.refuse(reason, m) // the reply to the one under way answers it
-	case r.pipelineFull():
-		r.queue.push(m)
-	default:
-		r.prepare(m)
-	}
-}
-
-// refusesRequest returns why a request is not taken, and what its client is told; both are zero
-// if it is, the status alone if the client hears of it by itself.
-func (r *Replica) refusesRequest(m *wire.Request) (Refusal, uint32) {
-	limits := &r.config.Limits
-	switch {
-	case !r.isPrimary():
-		return RefuseNotPrimary, wire.ReplyNotPrimary
-	case m.Operation == wire.OperationNonReplicated || m.Operation == wire.OperationBatch:
-		return RefuseOperation, wire.ReplyInvalid
-	case len(m.Body) > limits.RequestBytes:
-		return RefuseTooLarge, wire.ReplyTooLarge
-	case r.isUnderWay(m):
-		return RefuseUnderWay, 0
-	case !r.pipelineFull():
-		return 0, 0
-	case len(r.queue.requests) >= limits.Queue || r.queue.bytes+len(m.Body) > limits.QueueBytes:
-		return RefuseQueueFull, wire.ReplyQueueFull
-	}
-	return 0, 0
-}
-
 func (r *Replica) pipelineFull() bool {
 	return len(r.pipeline)+len(r.appending) >= r.config.Limits.Pipeline
 }
@@ -122,17 +84,6 @@ func sameRequest(a, b *wire.Request) bool {
 		a.RequestChecksum == b.RequestChecksum && a.Operation == b.Operation
 }
 
-// prepare gives one request a prepare of its own and stores it.
-func (r *Replica) prepare(m *wire.Request) {
-	p := r.newPrepare(m.Timestamp)
-	h := &p.Header
-	h.Client, h.Session, h.Request = m.Client, m.Session, m.Number
-	h.RequestChecksum, h.Operation, h.UserID = m.RequestChecksum, m.Operation, m.UserID
-	p.Body = m.Body
-	p.Seal()
-	r.appendPrepare(p)
-}
-
 // prepareBatch puts requests into one prepare and stores it.
 func (r *Replica) prepareBatch(requests []*wire.Request) {
 	newest := uint64(0)
@@ -144,24 +95,6 @@ func (r *Replica) prepareBatch(requests []*wire.Request) {
 	p.Seal()
 	r.appendPrepare(p)
 	r.appending[len(r.appending)-1].requests = requests
-}
-
-// newPrepare returns the next prepare of the log, without what is asked in it. Its time is the
-// one given, or just above that of the op before: timestamps rise strictly along the log,
-// whatever the clocks of its primaries say.
-func (r *Replica) newPrepare(timestamp uint64) *wire.Prepare {
-	op, parent := r.next()
-	last := r.appliedAt // a primary has executed the base of its log
-	if n := len(r.appending); n > 0 {
-		last = r.appending[n-1].prepare.Header.Timestamp
-	} else if r.log.has(op - 1) {
-		last = r.log.at(op - 1).Timestamp
-	}
-	return &wire.Prepare{Header: wire.PrepareHeader{
-		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
-		Replica: r.config.Replica, Parent: parent, Op: op, Commit: r.commitMax,
-		Timestamp: max(last+1, timestamp),
-	}}
 }
 
 // drainQueue prepares what waits once the pipeline has room, several requests in one prepare as

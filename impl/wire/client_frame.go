@@ -98,6 +98,21 @@ func AppendClientRequest(dst []byte, m *Request) []byte {
 	})
 }
 
+// RequestOfHeader decodes the header of a client's request whose body was not read, so that a
+// node can address its refusal. It ignores the declared size and the checksums, and does not
+// change header. It returns false if the bytes are not the header of a request.
+func RequestOfHeader(header []byte) (*Request, bool) {
+	if len(header) != HeaderBytes {
+		return nil, false
+	}
+	bare := slices.Clone(header)
+	clear(bare[offsetChecksum:offsetCluster])
+	putU32(bare, offsetSize, HeaderBytes)
+	message, err := Decode(bare)
+	request, ok := message.(*Request)
+	return request, ok && err == nil
+}
+
 // AppendClientReply appends the frame of a reply as a client gets it. Cluster and group are
 // left out.
 func AppendClientReply(dst []byte, m *Reply) []byte {

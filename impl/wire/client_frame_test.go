@@ -189,3 +189,18 @@ func FuzzDecodeFromNode(f *testing.F) {
 		assert.NotEqual(t, from.Reply == nil, from.Eviction == nil)
 	})
 }
+
+func TestRequestOfHeaderNeedsNoBody(t *testing.T) {
+	t.Parallel()
+	sent := &Request{Client: ClientID{Lo: 7}, Operation: OperationRegister, Body: []byte("unread")}
+	frame := AppendClientRequest(nil, sent)
+	got, ok := RequestOfHeader(frame[:HeaderBytes])
+	require.True(t, ok)
+	require.Equal(t, sent.Client, got.Client)
+	require.Empty(t, got.Body)
+	require.Equal(t, AppendClientRequest(nil, sent), frame)
+	for _, other := range [][]byte{nil, frame[:40], AppendEviction(nil, &Eviction{})} {
+		_, ok = RequestOfHeader(other)
+		require.False(t, ok)
+	}
+}

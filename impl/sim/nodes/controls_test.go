@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -54,16 +55,18 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			w.reached(&wire.PrepareHeader{Op: 999, Client: wire.ClientID{Lo: 1}, Session: 1, Request: 1})
 		},
 		"nothing in its log says so": func(s *simulation, p *process) {
-			p.tape = tape{oldest: fileName(9), bootedAt: 8, doubted: map[wire.GroupID]uint64{0: 8}}
+			p.tape = tape{oldest: walread.FileName(9), bootedAt: 8, doubted: map[wire.GroupID]uint64{0: 8}}
 			s.check.doubtRecorded(p)
 		},
 		"which its disk still has": func(s *simulation, p *process) {
-			p.tape.oldest = fileName(1)
-			_ = p.disk.Rename(fileName(1), fileName(9))
+			p.tape.oldest = walread.FileName(1)
+			_ = p.disk.Rename(walread.FileName(1), walread.FileName(9))
 			s.check.retired(p)
 		},
 		"vouches for all its bodies": func(s *simulation, p *process) {
-			s.check.appended(p, &rawBatch{vouches: true, records: []rawRecord{{kind: wal.KindPrepare}}})
+			s.check.appended(p, &walread.Batch{
+				Vouches: true, Records: []walread.Record{{Kind: wal.KindPrepare}},
+			})
 		},
 		"a copy of its superblock says 7": func(s *simulation, p *process) {
 			newer := []superblock.GroupState{{VsrState: superblock.VsrState{View: 7}}}
@@ -75,11 +78,11 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			}
 		},
 		"has no copy of op 999": func(s *simulation, p *process) {
-			p.tape.live = []rawBatch{{records: []rawRecord{{kind: wal.KindPrepare, op: 999}}}}
+			p.tape.live = []walread.Batch{{Records: []walread.Record{{Kind: wal.KindPrepare, Op: 999}}}}
 			s.check.released(p)
 		},
 		"writes a damaged copy": func(s *simulation, p *process) {
-			s.check.copied(p, &p.tape.newest, rawRecord{bytes: wire.HeaderBytes})
+			s.check.copied(p, &p.tape.newest, walread.Record{Bytes: wire.HeaderBytes})
 		},
 		"its machine at op 0": func(s *simulation, p *process) {
 			s.check.booting(p, 0)
@@ -87,7 +90,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		},
 		"its log rests": func(s *simulation, p *process) {
 			s.healed, p.tape.rested = true, -replica.RestTicks/2 // A calm tape stands still.
-			p.tape.newest.records = []rawRecord{{kind: wal.KindPrepare}}
+			p.tape.newest.Records = []walread.Record{{Kind: wal.KindPrepare}}
 			s.tickUntil(func() bool { return false })
 		},
 		"without op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
@@ -104,7 +107,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		"its log ends at op": func(s *simulation, p *process) {
 			p.hurt.elsewhere, s.plan.shape.policies[0] = true, vsr.PolicyPersisted
 			s.tickUntil(func() bool { // A core hears later of a prepare than its disk has it.
-				p.tape.live, _ = rawLog(p.disk)
+				p.tape.live, _ = walread.Log(p.disk)
 				s.check.behindRot(p)
 				return false
 			})

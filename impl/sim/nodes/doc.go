@@ -7,11 +7,11 @@
 // [Run] lets one seed choose everything: 1 to 6 processes, each with replicas of several groups
 // that share its write-ahead log and superblock: a catalogue of streams, logs of partitions and
 // registers, which clients with sessions use. In the first phase
-// there are faults, of which the seed switches some on (features.go):
+// there are faults, of which the seed switches some on (plan.go):
 //
 //	frames     lost, doubled, delayed, reordered, damaged; links full, clogged, or without one
 //	           command; partitions of three modes, in both directions or in one; frames of another
-//	           history that their receiver can tell from the truth (forge.go)
+//	           history that their receiver can tell from the truth (fault_forge.go)
 //	processes  killed or without power, between two operations of the disk, in the middle of a
 //	           batch or of a boot, one by one or all at once; standing still; clocks that are
 //	           fast or slow; queues that are full or long; a primary that leaves its view;
@@ -22,8 +22,8 @@
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last
 //	           batch or state record rots as its process ends, a body before it is executed
-//	room       logs of few files or with a small index; a group that is idle or cut off (space.go),
-//	           created or removed (groups.go) while the others go on
+//	room       logs of few files or with a small index; a group that is idle or cut off
+//	           (fault_space.go), created or removed (groups.go) while the others go on
 //
 // Most seeds are storms of such faults. One in 8 is cramped, with up to 16 groups in a small log,
 // one in 8 has rot scattered over all logs, and one in 32 is a rush of 256 clients ([Season]).
@@ -40,16 +40,17 @@
 // together (seeds.Swarm).
 //
 // Each boot is compared with the bytes of its log, which a reader of this package finds
-// (rawlog.go), and with what was flushed before: nothing of that goes without a doubt, no doubt
-// without a state record, and the superblock has both its copies (tape.go). It adopts what R14
-// says of those bytes (recovery.go). After a run that has passed, disks are ruined beyond what the
-// atlas allows, and their boots must refuse, or know of it (ruin.go). Or all copies of an op
-// rot, or all state records, and no view may begin without what is committed (ruin_cluster.go).
+// (internal/walread), and with what was flushed before: nothing of that goes without a doubt, no
+// doubt without a state record, and the superblock has both its copies (check_wal.go). It adopts
+// what R14 says of those bytes (check_recovery.go). After a run that has passed, disks are ruined
+// beyond what the atlas allows, and their boots must refuse, or know of it (fault_ruin.go). Or all
+// copies of an op rot, or all state records, and no view may begin without what is committed
+// (fault_ruin_cluster.go).
 //
 // No fault gets a sound host as far as the guards of the layers below it, so the simulator plays a
 // caller that errs: an update of the superblock comes again, a catalogue is sealed with a flipped
-// bit (misuse.go), the log is used in any order, after a failed flush, and flooded with copies
-// (misuse_log.go).
+// bit (fault_misuse.go), the log is used in any order, after a failed flush, and flooded with
+// copies (fault_misuse_log.go).
 //
 // [Shrink] makes a list of few faults of a seed that fails: a scenario ([ParseScenario]).
 //
@@ -60,13 +61,13 @@
 // # Where faults may go
 //
 // The protocol promises nothing to clients if all of a replication quorum lose what they
-// acknowledged. The atlas of a run (atlas.go) names the victims, one process fewer than that:
+// acknowledged. The atlas of a run (fault_atlas.go) names the victims, one process fewer than that:
 // they may lose anything. Everything else, what was never flushed included, happens to all; but
 // where a group has the policy replicated only the victims lose power. And while the replicas on
 // a new disk have not rejoined, as many others as a view change needs keep logs that they trust.
 //
 // Where rot is scattered there are no victims: the atlas counts op by op who has lost a record, and
-// grants it to as many. The checks of a disk leave out those ops alone (scatter.go).
+// grants it to as many. The checks of a disk leave out those ops alone (fault_scatter.go).
 //
 // # What it never does
 //

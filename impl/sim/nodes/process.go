@@ -51,7 +51,7 @@ type process struct {
 	busy [3]bool
 	// pausedUntil holds everything back: the process stands still and does not notice.
 	pausedUntil int
-	// ruined says that the run is over, and its disk is not what the run has left (ruin.go).
+	// ruined says that the run is over, and its disk is not what the run has left (fault_ruin.go).
 	ruined bool
 	// bootedAt is the time of its last boot: what was prepared since it may have in memory.
 	bootedAt uint64

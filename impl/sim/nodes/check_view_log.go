@@ -104,23 +104,23 @@ func (c *checker) behindRot(p *process) {
 // they follow one another in a log view and can be read.
 func (p *process) legibleTail(group wire.GroupID, view wire.View) (tail []wire.PrepareHeader) {
 	for _, b := range slices.Backward(p.tape.live) {
-		if b.hasState(group, 0, false) {
+		if b.HasState(group, 0, false) {
 			return tail
 		}
-		for _, x := range slices.Backward(b.records) {
-			if x.group != group {
+		for _, x := range slices.Backward(b.Records) {
+			if x.Group != group {
 				continue
 			}
-			if x.fill { // It can be read in place of a record that is lost, and places nothing.
+			if x.Fill { // It can be read in place of a record that is lost, and places nothing.
 				return tail
 			}
-			content, header := p.disk.Contents(b.at.path, false), make([]byte, wire.HeaderBytes)
-			copy(header, content[min(x.offset, int64(len(content))):]) // It may be torn.
+			content, header := p.disk.Contents(b.At.Path, false), make([]byte, wire.HeaderBytes)
+			copy(header, content[min(x.Offset, int64(len(content))):]) // It may be torn.
 			h, err := wire.DecodePrepareHeader(header)
 			if err == nil {
 				_, err = p.storage.Read(group, h.ID())
 			}
-			if n := len(tail); err != nil || x.view != view || n > 0 && tail[n-1].Parent != h.Checksum {
+			if n := len(tail); err != nil || x.View != view || n > 0 && tail[n-1].Parent != h.Checksum {
 				return tail
 			}
 			tail = append(tail, h)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -35,11 +36,11 @@ type groupOp struct {
 const logViewOp = 0
 
 // at is the op at which a process is faulty that loses the record.
-func (x rawRecord) at() groupOp {
-	if x.kind == wal.KindState {
-		return groupOp{x.group, logViewOp}
+func groupOpOf(x walread.Record) groupOp {
+	if x.Kind == wal.KindState {
+		return groupOp{x.Group, logViewOp}
 	}
-	return groupOp{x.group, x.op}
+	return groupOp{x.Group, x.Op}
 }
 
 // drawAtlas lets the seed choose the victims.
@@ -63,14 +64,14 @@ func (a *atlas) excuses(p *process, group wire.GroupID, op wire.Op) bool {
 
 // grant makes a process faulty at the ops of some records, if it may be at all of them, and reports
 // whether. An op that is not committed may have no other copy, and a person would have to help.
-func (a *atlas) grant(p *process, records []rawRecord) bool {
+func (a *atlas) grant(p *process, records []walread.Record) bool {
 	tolerated := vsr.QuorumsOf(len(p.s.processes)).Replication - 1
 	if a.faulty == nil || tolerated == 0 {
 		return false
 	}
 	var more []groupOp
 	for _, x := range records {
-		switch at := x.at(); {
+		switch at := groupOpOf(x); {
 		case a.excuses(p, at.group, at.op), slices.Contains(more, at):
 		case len(a.faulty[at]) >= tolerated, int(at.op) > len(p.s.check.groups[at.group].log):
 			return false
@@ -140,7 +141,7 @@ func (p *process) mayMissVote(replaced int) bool {
 // keepsMark takes note, after a boot, whether the log has still the mark of a new disk, which is in
 // its first file.
 func (p *process) keepsMark() {
-	p.marked = p.marked && slices.Contains(liveFiles(p.disk), fileName(1))
+	p.marked = p.marked && slices.Contains(walread.LiveFiles(p.disk), walread.FileName(1))
 }
 
 // doubts says that a process may vote in doubt, or be in doubt about an op: nobody knows of one

@@ -208,7 +208,7 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,
 		}
 		if chance.chance(1, 2) { // Mostly it is not far.
-			fault.Elsewhere.Path = p.tape.next.path
+			fault.Elsewhere.Path = p.tape.next.Path
 		}
 	default:
 		return nil
@@ -221,7 +221,7 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			return nil
 		}
 		struck = true
-		p.owedUntil = p.tape.newest.sequence + 2 // The one behind that which is being written.
+		p.owedUntil = p.tape.newest.Sequence + 2 // The one behind that which is being written.
 		return &fault
 	}
 }

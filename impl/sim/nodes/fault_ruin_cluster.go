@@ -3,6 +3,7 @@ package nodes
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -64,11 +65,11 @@ func (s *simulation) loseQuorum() {
 	// The victims are one fewer than the holders, and may have lost more than is done to them here.
 	witness := slices.IndexFunc(holders, func(p *process) bool { return !s.plan.atlas.mayLose(p) })
 	for i, p := range holders {
-		p.rotRecords(wal.KindPrepare, func(b *rawBatch, x rawRecord) {
-			if i == witness && x.op == lost {
-				p.rotAt(b.at.path, x.offset+x.bytes-1)
-			} else if i != witness && x.op >= lost {
-				p.rotIndexes(b.at)
+		p.rotRecords(wal.KindPrepare, func(b *walread.Batch, x walread.Record) {
+			if i == witness && x.Op == lost {
+				p.rotAt(b.At.Path, x.Offset+x.Bytes-1)
+			} else if i != witness && x.Op >= lost {
+				p.rotIndexes(b.At)
 			}
 		})
 	}
@@ -90,7 +91,7 @@ func (s *simulation) loseLogViews() {
 	w := s.check.groups[0]
 	last := wire.PrepareID{Op: wire.Op(len(w.log)), Checksum: w.log[len(w.log)-1].checksum}
 	for _, p := range s.processes {
-		p.rotRecords(wal.KindState, func(b *rawBatch, _ rawRecord) { p.rotIndexes(b.at) })
+		p.rotRecords(wal.KindState, func(b *walread.Batch, _ walread.Record) { p.rotIndexes(b.At) })
 	}
 	s.tick()
 	var committed wire.Op
@@ -138,13 +139,13 @@ func (s *simulation) tickUntil(done func() bool) bool {
 
 // rotRecords makes a victim of a process and ends it; rot sees each record of a kind that the first
 // group has in its log. It boots in the next tick.
-func (p *process) rotRecords(kind wal.Kind, rot func(*rawBatch, rawRecord)) {
+func (p *process) rotRecords(kind wal.Kind, rot func(*walread.Batch, walread.Record)) {
 	p.s.plan.atlas.victims[p.id] = true
 	p.crash(false)
 	p.rot()
 	for i := range p.tape.live {
-		for _, x := range p.tape.live[i].records {
-			if x.kind == kind && x.group == 0 {
+		for _, x := range p.tape.live[i].Records {
+			if x.Kind == kind && x.Group == 0 {
 				rot(&p.tape.live[i], x)
 			}
 		}

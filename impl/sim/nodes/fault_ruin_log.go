@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -16,26 +17,26 @@ import (
 // loseLogView takes all from the log since the log view in the superblock began, without a trace.
 func (p *process) loseLogView() bool {
 	view := p.s.check.groups[0].durable[p.id].LogView
-	all, _ := rawLog(p.disk)
-	i := slices.IndexFunc(all, func(b rawBatch) bool { return b.hasState(0, view, false) })
-	return view > 0 && i > 0 && p.loseFrom(all[i].at)
+	all, _ := walread.Log(p.disk)
+	i := slices.IndexFunc(all, func(b walread.Batch) bool { return b.HasState(0, view, false) })
+	return view > 0 && i > 0 && p.loseFrom(all[i].At)
 }
 
 // loseBatches leaves nothing in a log whose first files have been released.
 func (p *process) loseBatches() bool {
-	oldest := oldestFile(p.disk)
-	return oldest != fileName(1) && p.loseFrom(batchPlace{path: oldest})
+	oldest := walread.OldestFile(p.disk)
+	return oldest != walread.FileName(1) && p.loseFrom(walread.Place{Path: oldest})
 }
 
 // loseFrom makes the log as if nothing had been written from a place on.
-func (p *process) loseFrom(at batchPlace) bool {
-	for _, name := range liveFiles(p.disk) {
-		if name > at.path && p.disk.Remove(name) != nil {
+func (p *process) loseFrom(at walread.Place) bool {
+	for _, name := range walread.LiveFiles(p.disk) {
+		if name > at.Path && p.disk.Remove(name) != nil {
 			return false
 		}
 	}
-	zeros := make([]byte, len(p.disk.Contents(at.path, false)))
-	return p.overwrite(at.path, at.offset, zeros[at.offset:])
+	zeros := make([]byte, len(p.disk.Contents(at.Path, false)))
+	return p.overwrite(at.Path, at.Offset, zeros[at.Offset:])
 }
 
 // overwrite changes a file behind the back of its process.

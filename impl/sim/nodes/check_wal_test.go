@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -24,15 +25,15 @@ func write(t *testing.T, p *process, name string, offset int64, content []byte) 
 }
 
 // unchain gives a batch another one before it, in both of its headers.
-func unchain(t *testing.T, p *process, b rawBatch) {
+func unchain(t *testing.T, p *process, b walread.Batch) {
 	t.Helper()
-	h := append([]byte(nil), p.disk.Contents(b.at.path, false)[b.at.offset:][:rawHeaderBytes]...)
+	h := append([]byte(nil), p.disk.Contents(b.At.Path, false)[b.At.Offset:][:walread.HeaderBytes]...)
 	h[32] ^= 1
-	sum := wire.ChecksumOf(h[:rawChecked])
-	binary.LittleEndian.PutUint64(h[rawChecked:], sum.Lo)
-	binary.LittleEndian.PutUint64(h[rawChecked+8:], sum.Hi)
-	write(t, p, b.at.path, b.at.offset, h)
-	write(t, p, b.at.path, b.at.offset+b.at.bytes-rawHeaderBytes, h)
+	sum := wire.ChecksumOf(h[:walread.CheckedBytes])
+	binary.LittleEndian.PutUint64(h[walread.CheckedBytes:], sum.Lo)
+	binary.LittleEndian.PutUint64(h[walread.CheckedBytes+8:], sum.Hi)
+	write(t, p, b.At.Path, b.At.Offset, h)
+	write(t, p, b.At.Path, b.At.Offset+b.At.Bytes-walread.HeaderBytes, h)
 }
 
 // Every check of a log and of its superblock must be able to fail: each case spoils one thing of a
@@ -60,7 +61,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 		"a doubt ends with a boot": {
 			want: FailPromise,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
-				p.tape.doubted = map[wire.GroupID]uint64{0: p.tape.newest.sequence}
+				p.tape.doubted = map[wire.GroupID]uint64{0: p.tape.newest.Sequence}
 				s.check.recovered(p)
 			},
 		},
@@ -68,9 +69,9 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			want: FailBoot,
 			spoil: func(t *testing.T, s *simulation, p *process) {
 				at := p.tape.next
-				write(t, p, at.path, at.offset+1024, []byte("left over"))
+				write(t, p, at.Path, at.Offset+1024, []byte("left over"))
 				s.check.cleared(p, []wal.Discard{
-					{File: path.Base(at.path), Offset: at.offset, Bytes: 9, Reason: wal.Orphaned},
+					{File: path.Base(at.Path), Offset: at.Offset, Bytes: 9, Reason: wal.Orphaned},
 				})
 			},
 		},
@@ -93,8 +94,8 @@ func TestEachCheckOfALogFails(t *testing.T) {
 		"the log goes on, and is not flushed": {
 			want: FailPromise,
 			spoil: func(t *testing.T, s *simulation, p *process) {
-				write(t, p, p.tape.next.path, p.tape.next.offset+1024, []byte("more"))
-				f, err := p.disk.Create(fileName(p.tape.newest.sequence + 1))
+				write(t, p, p.tape.next.Path, p.tape.next.Offset+1024, []byte("more"))
+				f, err := p.disk.Create(walread.FileName(p.tape.newest.Sequence + 1))
 				require.NoError(t, err)
 				require.NoError(t, f.Allocate(1024))
 				s.check.follow(p)
@@ -142,11 +143,11 @@ func TestEachCheckOfALogFails(t *testing.T) {
 func TestABatchIsReadByEitherIndex(t *testing.T) {
 	t.Parallel()
 	_, p := warmedUp(t)
-	before, broken := rawLog(p.disk)
+	before, broken := walread.Log(p.disk)
 	require.Empty(t, broken)
 	require.Greater(t, len(before), 3)
-	require.NoError(t, p.disk.Rot(before[1].at.path, before[1].at.offset+40, 1))
-	after, broken := rawLog(p.disk)
+	require.NoError(t, p.disk.Rot(before[1].At.Path, before[1].At.Offset+40, 1))
+	after, broken := walread.Log(p.disk)
 	require.Empty(t, broken)
 	require.Equal(t, before, after)
 }

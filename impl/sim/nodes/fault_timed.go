@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -22,7 +23,7 @@ func (s *simulation) rotTail(p *process) {
 		!s.inject(chance, "rot_tail", p.site(), s.plan.rates.rotTail, outOf) {
 		return
 	}
-	at := p.tape.newest.at
+	at := p.tape.newest.At
 	p.crash(false)
 	p.rot()
 	p.hurt.batches++
@@ -30,32 +31,32 @@ func (s *simulation) rotTail(p *process) {
 }
 
 // rotIndexes flips a bit at both ends of a batch: nothing says any more what it held.
-func (p *process) rotIndexes(at batchPlace) {
+func (p *process) rotIndexes(at walread.Place) {
 	chance := p.s.chances.moments
-	p.rotAt(at.path, at.offset+int64(chance.IntN(endBytes)))
-	p.rotAt(at.path, at.offset+at.bytes-1-int64(chance.IntN(endBytes)))
+	p.rotAt(at.Path, at.Offset+int64(chance.IntN(endBytes)))
+	p.rotAt(at.Path, at.Offset+at.Bytes-1-int64(chance.IntN(endBytes)))
 }
 
 // rotState ends a victim that has just flushed a state record, and the record rots: there is no
 // other copy of it. It reports whether it did.
 func (p *process) rotState() bool {
 	s, t, chance := p.s, &p.tape, p.s.chances.moments
-	if !s.plan.atlas.mayLose(p) || t.flushed != t.newest.checksum || p.hurt.batches >= rotMax ||
+	if !s.plan.atlas.mayLose(p) || t.flushed != t.newest.Checksum || p.hurt.batches >= rotMax ||
 		!p.mayRot() {
 		return false
 	}
-	for _, x := range t.newest.records {
-		if x.kind != wal.KindState || x.bytes == 0 {
+	for _, x := range t.newest.Records {
+		if x.Kind != wal.KindState || x.Bytes == 0 {
 			continue
 		}
 		if !s.inject(chance, "rot_state", p.site(), s.plan.rates.rotState, 100) {
 			return false
 		}
-		at := t.newest.at
+		at := t.newest.At
 		p.crash(false)
 		p.rot()
 		p.hurt.batches++
-		p.rotAt(at.path, x.offset+int64(chance.IntN(int(x.bytes))))
+		p.rotAt(at.Path, x.Offset+int64(chance.IntN(int(x.Bytes))))
 		return true
 	}
 	return false
@@ -65,7 +66,7 @@ func (p *process) rotState() bool {
 // later one may land without an earlier one. It reports whether it did.
 func (p *process) losesUnflushed() bool {
 	s, b, rate := p.s, &p.tape.newest, p.s.plan.rates.powerLossUnflushed
-	if !s.possible(rate) || b.sequence < b.synced+2 || p.tape.flushed == b.checksum ||
+	if !s.possible(rate) || b.Sequence < b.Synced+2 || p.tape.flushed == b.Checksum ||
 		!s.plan.atlas.mayLosePower(p) ||
 		!s.inject(s.chances.moments, "power_loss_unflushed", p.site(), rate, 100) {
 		return false
@@ -84,14 +85,14 @@ func (s *simulation) rotAdoption(p *process) {
 		return
 	}
 	group := p.hosts[chance.IntN(len(p.hosts))].Group()
-	all, _ := rawLog(p.disk)
+	all, _ := walread.Log(p.disk)
 	for _, b := range slices.Backward(all) {
-		for _, x := range b.records {
-			if x.kind == wal.KindState && x.group == group {
+		for _, x := range b.Records {
+			if x.Kind == wal.KindState && x.Group == group {
 				p.crash(false)
 				p.rot()
 				p.hurt.batches++
-				p.rotAt(b.at.path, x.offset)
+				p.rotAt(b.At.Path, x.Offset)
 				return
 			}
 		}
@@ -163,20 +164,22 @@ func (p *process) dieAgain() {
 
 // rotWaiting lets a body rot that a boot has found whole and that is yet to be executed (R6).
 func (p *process) rotWaiting() {
-	p.rotBody("rot_waiting", func(_ *rawBatch, x rawRecord) bool { return p.waits(x.group, x.op) })
+	p.rotBody("rot_waiting", func(_ *walread.Batch, x walread.Record) bool {
+		return p.waits(x.Group, x.Op)
+	})
 }
 
 // rotOldest lets a body rot that keeps the oldest file of the log, and may have to be moved (R17).
 func (s *simulation) rotOldest(p *process) {
 	const outOf, every = 10_000, 64 // The whole log is read, and mostly there is no such body.
 	rate := s.plan.rates.rotOldest
-	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || p.tape.oldest == p.tape.next.path ||
+	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || p.tape.oldest == p.tape.next.Path ||
 		s.schedule.now%every != 0 || !p.mayRot() ||
 		!s.due(s.chances.moments, "rot_oldest", p.site(), rate*every, outOf) {
 		return
 	}
-	p.rotBody("rot_oldest", func(b *rawBatch, x rawRecord) bool {
-		return b.at.path == p.tape.oldest && p.waits(x.group, x.op)
+	p.rotBody("rot_oldest", func(b *walread.Batch, x walread.Record) bool {
+		return b.At.Path == p.tape.oldest && p.waits(x.Group, x.Op)
 	})
 }
 
@@ -195,19 +198,21 @@ func (p *process) rotInherited(m wire.Message) {
 		return
 	}
 	p.deafUntil = s.schedule.now + deafTimeouts*s.plan.timers.RepairTicks
-	p.rotBody("rot_inherited", func(_ *rawBatch, x rawRecord) bool {
-		return x.group == view.Group && x.op == last.Op
+	p.rotBody("rot_inherited", func(_ *walread.Batch, x walread.Record) bool {
+		return x.Group == view.Group && x.Op == last.Op
 	})
 }
 
 // rotBody flips a bit in one of the bodies that fit, and counts it, if there is any.
-func (p *process) rotBody(kind string, fits func(*rawBatch, rawRecord) bool) {
-	batches, _ := rawLog(p.disk)
-	var bodies []batchPlace
+func (p *process) rotBody(kind string, fits func(*walread.Batch, walread.Record) bool) {
+	batches, _ := walread.Log(p.disk)
+	var bodies []walread.Place
 	for i := range batches {
-		for _, x := range batches[i].records {
-			if x.kind == wal.KindPrepare && x.bytes > 0 && fits(&batches[i], x) {
-				bodies = append(bodies, batchPlace{batches[i].at.path, x.offset, x.bytes})
+		for _, x := range batches[i].Records {
+			if x.Kind == wal.KindPrepare && x.Bytes > 0 && fits(&batches[i], x) {
+				bodies = append(bodies, walread.Place{
+					Path: batches[i].At.Path, Offset: x.Offset, Bytes: x.Bytes,
+				})
 			}
 		}
 	}
@@ -219,7 +224,7 @@ func (p *process) rotBody(kind string, fits func(*rawBatch, rawRecord) bool) {
 	p.hurt.batches++
 	chance := p.s.chances.moments
 	at := bodies[chance.IntN(len(bodies))]
-	p.rotAt(at.path, at.offset+int64(chance.IntN(int(at.bytes))))
+	p.rotAt(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
 }
 
 // diesFull ends a process whose log has no room, after a state record: that names prepares which
@@ -227,15 +232,15 @@ func (p *process) rotBody(kind string, fits func(*rawBatch, rawRecord) bool) {
 // did.
 func (p *process) diesFull() bool {
 	s, t, rate := p.s, &p.tape, p.s.plan.rates.crashWhenFull
-	isState := func(x rawRecord) bool { return x.kind == wal.KindState }
-	if !s.possible(rate) || !p.storage.Full() || t.flushed != t.newest.checksum ||
-		!slices.ContainsFunc(t.newest.records, isState) || !p.mayDoubt() ||
+	isState := func(x walread.Record) bool { return x.Kind == wal.KindState }
+	if !s.possible(rate) || !p.storage.Full() || t.flushed != t.newest.Checksum ||
+		!slices.ContainsFunc(t.newest.Records, isState) || !p.mayDoubt() ||
 		!s.inject(s.chances.moments, "crash_when_full", p.site(), rate, 100) {
 		return false
 	}
 	p.crash(false)
-	if t.next.offset < int64(s.plan.shape.logFileBytes) {
-		p.overwrite(t.next.path, t.next.offset, []byte(rawMagic))
+	if t.next.Offset < int64(s.plan.shape.logFileBytes) {
+		p.overwrite(t.next.Path, t.next.Offset, []byte(walread.Magic))
 	}
 	return true
 }
@@ -251,7 +256,7 @@ func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 	var last memdisk.Operation
 	return func(op memdisk.Operation) *memdisk.Fault {
 		moves := last.Kind == memdisk.OperationRead && op.Kind == memdisk.OperationWrite
-		releases := last.Kind == memdisk.OperationRename && path.Ext(last.Path) == rawSuffix
+		releases := last.Kind == memdisk.OperationRename && path.Ext(last.Path) == walread.Suffix
 		last = op
 		switch {
 		case moves && p.mayDoubt() && s.inject(chance, "crash_in_move", p.site(), r.crashInMove, 100):

@@ -3,6 +3,7 @@ package nodes
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -68,11 +69,11 @@ func (u *hastyUser) copyOldest() error {
 	if err == nil {
 		err = u.log.Sync()
 	}
-	names := liveFiles(u.p.disk)
+	names := walread.LiveFiles(u.p.disk)
 	if len(names) < 2 {
 		return err //nolint:wrapcheck // Nobody reads it.
 	}
-	second, _ := fileNumber(names[1])
+	second, _ := walread.FileNumber(names[1])
 	for i := 0; err == nil && i < len(u.held) && uint64(u.held[i].Sequence) < second; i++ {
 		head := u.held[i].Head
 		if body, unread := u.log.Read(head.Group, head.ID()); unread == nil {
@@ -154,7 +155,7 @@ func (u *hastyUser) flood() {
 	}
 	// The few records that are needed fit into a file.
 	if log, _, err = p.openLogOf(floodRecords); err != nil || !log.Brimming() ||
-		len(liveFiles(p.disk)) < 3 {
+		len(walread.LiveFiles(p.disk)) < 3 {
 		return
 	}
 	if p.s.result.Misuses[misuseFlood]++; !log.Tight(covered) {

@@ -5,6 +5,7 @@ import (
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 )
@@ -12,7 +13,7 @@ import (
 // hurt says what the log of a disk has lost, of which a boot may speak.
 type hurt struct {
 	// ends are the batches that have lost one of their ends.
-	ends map[batchPlace]bool
+	ends map[walread.Place]bool
 	// batches is how many were hit anywhere.
 	batches int
 	// elsewhere says that the log has lost anything else than ends.
@@ -24,12 +25,6 @@ type hurt struct {
 	gone   bool
 	// segments says that a file of a partition has rotted.
 	segments bool
-}
-
-// batchPlace is where a batch lies.
-type batchPlace struct {
-	path          string
-	offset, bytes int64
 }
 
 // recentMax is how many of the newest batches may rot.
@@ -64,11 +59,11 @@ func (s *simulation) decay(p *process) {
 }
 
 // recent are the places of the newest batches of a log, oldest first.
-func (p *process) recent() []batchPlace {
-	all, _ := rawLog(p.disk)
-	var places []batchPlace
+func (p *process) recent() []walread.Place {
+	all, _ := walread.Log(p.disk)
+	var places []walread.Place
 	for _, b := range all[max(0, len(all)-recentMax):] {
-		places = append(places, b.at)
+		places = append(places, b.At)
 	}
 	return places
 }
@@ -81,19 +76,19 @@ func (p *process) rotEnd(chance random) {
 	}
 	at := recent[chance.IntN(len(recent))]
 	// One that a power loss has torn may have been adopted by its other end.
-	content := p.disk.Contents(at.path, false)
-	if p.hurt.ends[at] || !bytes.HasPrefix(content[at.offset:], []byte(rawMagic)) {
+	content := p.disk.Contents(at.Path, false)
+	if p.hurt.ends[at] || !bytes.HasPrefix(content[at.Offset:], []byte(walread.Magic)) {
 		return
 	}
 	if p.hurt.ends == nil {
-		p.hurt.ends = map[batchPlace]bool{}
+		p.hurt.ends = map[walread.Place]bool{}
 	}
 	p.hurt.ends[at] = true
-	offset := at.offset + int64(chance.IntN(endBytes))
+	offset := at.Offset + int64(chance.IntN(endBytes))
 	if chance.chance(1, 2) {
-		offset = at.offset + at.bytes - 1 - int64(chance.IntN(endBytes))
+		offset = at.Offset + at.Bytes - 1 - int64(chance.IntN(endBytes))
 	}
-	p.rotAt(at.path, offset)
+	p.rotAt(at.Path, offset)
 }
 
 // rotBatch flips a bit anywhere in one of the two newest batches, or one in each of its sectors:
@@ -107,12 +102,12 @@ func (p *process) rotBatch(chance random) {
 	p.rot()
 	p.hurt.batches++
 	if chance.chance(1, 2) {
-		p.rotAt(at.path, at.offset+int64(chance.IntN(int(at.bytes))))
+		p.rotAt(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
 		return
 	}
-	for sector := int64(0); sector < at.bytes; sector += memdisk.SectorBytes {
-		within := min(memdisk.SectorBytes, at.bytes-sector)
-		p.rotAt(at.path, at.offset+sector+int64(chance.IntN(int(within))))
+	for sector := int64(0); sector < at.Bytes; sector += memdisk.SectorBytes {
+		within := min(memdisk.SectorBytes, at.Bytes-sector)
+		p.rotAt(at.Path, at.Offset+sector+int64(chance.IntN(int(within))))
 	}
 }
 

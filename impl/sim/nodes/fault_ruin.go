@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -151,15 +152,15 @@ func (p *process) rotAcknowledged() bool {
 		return false
 	}
 	op = wire.Op(p.s.chances.moments.pick(int(op), len(w.log)))
-	all, _ := rawLog(p.disk)
+	all, _ := walread.Log(p.disk)
 	known := false
 	for i := range all {
 		b := &all[i]
-		for _, x := range b.records {
-			if x.kind == wal.KindPrepare && x.group == 0 && x.op == op && x.bytes > 0 {
-				p.rotAt(b.at.path, x.offset)
-				known = slices.ContainsFunc(all[i:], func(later rawBatch) bool {
-					return later.boot == b.boot && later.synced >= b.sequence
+		for _, x := range b.Records {
+			if x.Kind == wal.KindPrepare && x.Group == 0 && x.Op == op && x.Bytes > 0 {
+				p.rotAt(b.At.Path, x.Offset)
+				known = slices.ContainsFunc(all[i:], func(later walread.Batch) bool {
+					return later.Boot == b.Boot && later.Synced >= b.Sequence
 				})
 			}
 		}

@@ -3,6 +3,7 @@ package nodes
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -70,8 +71,8 @@ func (s *simulation) scatterRot() {
 func (p *process) rotOp(chance random, at groupOp) (struck bool) {
 	view := p.s.check.groups[at.group].durable[p.id].LogView
 	for i := range p.tape.live {
-		for _, x := range p.tape.live[i].records {
-			if x.at() == at && x.bytes > 0 && (x.kind != wal.KindState || x.view >= view) {
+		for _, x := range p.tape.live[i].Records {
+			if groupOpOf(x) == at && x.Bytes > 0 && (x.Kind != wal.KindState || x.View >= view) {
 				struck = p.rotRecord(chance, p.tape.live[i:], x) || struck
 			}
 		}
@@ -81,10 +82,10 @@ func (p *process) rotOp(chance random, at groupOp) (struck bool) {
 
 // rotRecord flips a bit in a record of the first of the batches, or in both its indexes, if the
 // atlas grants it, and reports whether.
-func (p *process) rotRecord(chance random, batches []rawBatch, x rawRecord) bool {
-	lost, resumes, kind := []rawRecord{x}, true, "scattered_prepare"
+func (p *process) rotRecord(chance random, batches []walread.Batch, x walread.Record) bool {
+	lost, resumes, kind := []walread.Record{x}, true, "scattered_prepare"
 	indexes := chance.chance(1, 4)
-	if indexes || x.kind == wal.KindState {
+	if indexes || x.Kind == wal.KindState {
 		lost, resumes = lostWith(batches)
 		kind = "scattered_state"
 	}
@@ -94,11 +95,11 @@ func (p *process) rotRecord(chance random, batches []rawBatch, x rawRecord) bool
 	if !resumes { // What it wrote next might be cut too.
 		p.crash(false)
 	}
-	if at := batches[0].at; indexes {
+	if at := batches[0].At; indexes {
 		kind = "scattered_batch"
 		p.rotIndexes(at)
 	} else {
-		p.rotAt(at.path, x.offset+int64(chance.IntN(int(x.bytes))))
+		p.rotAt(at.Path, x.Offset+int64(chance.IntN(int(x.Bytes))))
 	}
 	p.hurt.elsewhere = true
 	p.s.result.Injected[kind]++
@@ -108,12 +109,12 @@ func (p *process) rotRecord(chance random, batches []rawBatch, x rawRecord) bool
 
 // lostWith are the records that a boot may not find if the first of the batches is illegible: up to
 // one that calls all before it flushed (R14). It reports whether there is such a batch.
-func lostWith(batches []rawBatch) (lost []rawRecord, resumes bool) {
+func lostWith(batches []walread.Batch) (lost []walread.Record, resumes bool) {
 	for i := range batches {
-		if i > 0 && batches[i].synced+1 == batches[i].sequence {
+		if i > 0 && batches[i].Synced+1 == batches[i].Sequence {
 			return lost, true
 		}
-		lost = slices.Concat(lost, batches[i].records)
+		lost = slices.Concat(lost, batches[i].Records)
 	}
 	return lost, false
 }

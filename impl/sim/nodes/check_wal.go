@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -17,10 +18,10 @@ import (
 // must have, whatever the next boot finds.
 type tape struct {
 	// next is where the batch behind the newest will lie; newest is that one.
-	next   batchPlace
-	newest rawBatch
+	next   walread.Place
+	newest walread.Batch
 	// live are the batches in the files that the log has, as they were written or a boot found them.
-	live []rawBatch
+	live []walread.Batch
 	// oldest is the path of the oldest file.
 	oldest string
 	// flushed is the checksum of the newest batch that a flush covered; empty if none did.
@@ -44,54 +45,54 @@ type tape struct {
 func (c *checker) follow(p *process) {
 	t := &p.tape
 	for {
-		b, ok := readBatch(t.next.path, p.disk.Contents(t.next.path, false), t.next.offset)
+		b, ok := walread.ReadBatch(t.next.Path, p.disk.Contents(t.next.Path, false), t.next.Offset)
 		if !ok {
-			name := fileName(t.newest.sequence + 1)
-			if name == t.next.path || p.disk.Contents(name, false) == nil {
+			name := walread.FileName(t.newest.Sequence + 1)
+			if name == t.next.Path || p.disk.Contents(name, false) == nil {
 				return
 			}
-			if !p.disk.Flushed(t.next.path) {
+			if !p.disk.Flushed(t.next.Path) {
 				c.s.fail(FailPromise, "process %d: its log goes on in file %s, and file %s is not "+
-					"flushed", p.id, name, t.next.path)
+					"flushed", p.id, name, t.next.Path)
 			}
-			t.next = batchPlace{path: name}
+			t.next = walread.Place{Path: name}
 			continue
 		}
 		c.appended(p, &b)
 		t.live = append(t.live, b)
-		t.newest, t.next = b, batchPlace{path: b.at.path, offset: b.at.offset + b.at.bytes}
+		t.newest, t.next = b, walread.Place{Path: b.At.Path, Offset: b.At.Offset + b.At.Bytes}
 	}
 }
 
 // appended demands that a batch calls the one before it flushed only if the disk has that, and
 // counts what the disk has not got (R14).
-func (c *checker) appended(p *process, b *rawBatch) {
+func (c *checker) appended(p *process, b *walread.Batch) {
 	t := &p.tape
-	if b.synced == t.newest.sequence {
+	if b.Synced == t.newest.Sequence {
 		t.unflushed = 0
-		stable, at := p.disk.Contents(t.newest.at.path, true), t.newest.at.offset+rawChecked
-		if b.at.offset > 0 && !c.s.plan.atlas.mayLose(p) &&
-			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.checksum)) {
+		stable, at := p.disk.Contents(t.newest.At.Path, true), t.newest.At.Offset+walread.CheckedBytes
+		if b.At.Offset > 0 && !c.s.plan.atlas.mayLose(p) &&
+			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.Checksum)) {
 			c.s.fail(FailPromise, "process %d: batch %d says that the one before is flushed, which its "+
-				"disk has not", p.id, b.sequence)
+				"disk has not", p.id, b.Sequence)
 		}
 	}
-	for _, x := range b.records {
-		t.unflushed += x.bytes
-		if x.kind == wal.KindState && !slices.Contains(t.stated, x.group) {
-			t.stated = append(t.stated, x.group)
+	for _, x := range b.Records {
+		t.unflushed += x.Bytes
+		if x.Kind == wal.KindState && !slices.Contains(t.stated, x.Group) {
+			t.stated = append(t.stated, x.Group)
 		}
-		if x.kind == wal.KindPrepare && x.bytes == 0 && b.vouches {
+		if x.Kind == wal.KindPrepare && x.Bytes == 0 && b.Vouches {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d vouches for all its bodies, and that of "+
-				"op %d is lost", p.id, x.group, b.sequence, x.op)
+				"op %d is lost", p.id, x.Group, b.Sequence, x.Op)
 		}
-		if x.fill && x.bytes > 0 && p.hurt.elsewhere {
+		if x.Fill && x.Bytes > 0 && p.hurt.elsewhere {
 			c.copied(p, b, x)
 		}
 		// A quarter of a file of headers, and which of them are in doubt.
-		if most := int64(c.s.plan.shape.logFileBytes / 3); x.kind == wal.KindState && x.bytes > most {
+		if most := int64(c.s.plan.shape.logFileBytes / 3); x.Kind == wal.KindState && x.Bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
-				p.id, x.group, x.bytes, most)
+				p.id, x.Group, x.Bytes, most)
 		}
 	}
 }
@@ -104,18 +105,18 @@ func (c *checker) logged(p *process) {
 	t := &p.tape
 	t.rested = 0
 	most := int64(c.s.plan.space.bounds.UnflushedBytes)
-	if most > 0 && t.unflushed > most && !p.disk.Flushed(t.newest.at.path) {
+	if most > 0 && t.unflushed > most && !p.disk.Flushed(t.newest.At.Path) {
 		c.s.fail(FailBound, "process %d: goes on with %d bytes that are not flushed, expected at most "+
 			"%d", p.id, t.unflushed, most)
 	}
 	c.follow(p)
-	if t.unflushed > most && p.disk.Flushed(t.newest.at.path) {
+	if t.unflushed > most && p.disk.Flushed(t.newest.At.Path) {
 		t.unflushed = 0
 	}
 	if _, flushes := p.storage.Counts(); flushes > t.flushes {
-		t.flushes, t.flushed, t.flushedAt = flushes, t.newest.checksum, t.newest.sequence
+		t.flushes, t.flushed, t.flushedAt = flushes, t.newest.Checksum, t.newest.Sequence
 	}
-	if oldest := oldestFile(p.disk); oldest != "" && oldest != t.oldest {
+	if oldest := walread.OldestFile(p.disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
 		c.released(p)
 		c.doubtRecorded(p)
@@ -132,11 +133,11 @@ func (c *checker) rests(p *process) {
 	if t.rested++; t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
 		return
 	}
-	extends := func(x rawRecord) bool { return x.kind == wal.KindPrepare && !x.fill }
-	if slices.ContainsFunc(t.newest.records, extends) &&
-		t.next.offset+2*wal.SectorBytes <= int64(shape.logFileBytes) {
+	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }
+	if slices.ContainsFunc(t.newest.Records, extends) &&
+		t.next.Offset+2*wal.SectorBytes <= int64(shape.logFileBytes) {
 		c.s.fail(FailPromise, "process %d: its log rests, and nothing says that batch %d is flushed",
-			p.id, t.newest.sequence)
+			p.id, t.newest.Sequence)
 	}
 }
 
@@ -144,7 +145,7 @@ func (c *checker) rests(p *process) {
 // each group in doubt has a newer state record, which goes on with it or ends it (R15, R17).
 func (c *checker) doubtRecorded(p *process) {
 	t := &p.tape
-	if first, _ := fileNumber(t.oldest); first <= t.bootedAt {
+	if first, _ := walread.FileNumber(t.oldest); first <= t.bootedAt {
 		return
 	}
 	for _, group := range p.groups() {
@@ -163,7 +164,7 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 		c.s.plan.atlas.excuses(p, group, logViewOp) {
 		return
 	}
-	if !p.onDisk(func(b *rawBatch) bool { return b.hasState(group, view, false) }) {
+	if !p.onDisk(func(b *walread.Batch) bool { return b.HasState(group, view, false) }) {
 		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock says log view %d, of which "+
 			"its disk has no state record", p.id, group, view)
 	}
@@ -172,7 +173,7 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 // recovered compares what a boot has made of its disk with the bytes there, and with what was
 // there before.
 func (c *checker) recovered(p *process) {
-	all, broken := rawLog(p.disk)
+	all, broken := walread.Log(p.disk)
 	p.tape.live = all
 	c.written(p)
 	c.booted(p)
@@ -184,7 +185,7 @@ func (c *checker) recovered(p *process) {
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
 		b := &broken[0]
 		c.s.fail(FailBoot, "process %d: its log goes on with batch %d at offset %d of %s, which does "+
-			"not follow the one before", p.id, b.sequence, b.at.offset, b.at.path)
+			"not follow the one before", p.id, b.Sequence, b.At.Offset, b.At.Path)
 	}
 	if len(all) == 0 {
 		c.s.fail(FailBoot, "process %d: boots, and its log is empty", p.id)
@@ -195,9 +196,9 @@ func (c *checker) recovered(p *process) {
 	c.doubtKept(p, all)
 	newest := all[len(all)-1]
 	p.tape = tape{
-		newest: newest, oldest: all[0].at.path, doubted: p.tape.doubted, flushed: newest.checksum,
-		flushedAt: newest.sequence, bootedAt: newest.sequence, live: all,
-		next: batchPlace{path: newest.at.path, offset: newest.at.offset + newest.at.bytes},
+		newest: newest, oldest: all[0].At.Path, doubted: p.tape.doubted, flushed: newest.Checksum,
+		flushedAt: newest.Sequence, bootedAt: newest.Sequence, live: all,
+		next: walread.Place{Path: newest.At.Path, Offset: newest.At.Offset + newest.At.Bytes},
 	}
 	c.cleared(p, p.storage.Report().Discarded)
 }
@@ -256,10 +257,11 @@ func (c *checker) segmentsCut(p *process) {
 // would bring it back. Rot may hide from a boot which file it was.
 func (c *checker) retired(p *process) {
 	was := p.tape.oldest
-	if was == "" || was >= oldestFile(p.disk) {
+	if was == "" || was >= walread.OldestFile(p.disk) {
 		return
 	}
-	if _, legible := readBatch(was, p.disk.Contents(was, true), 0); legible && !p.hurt.elsewhere {
+	_, legible := walread.ReadBatch(was, p.disk.Contents(was, true), 0)
+	if legible && !p.hurt.elsewhere {
 		c.s.fail(FailDurableFirst, "process %d: boots without %s, which its disk still has", p.id, was)
 	}
 }
@@ -282,14 +284,14 @@ func (c *checker) kept(p *process) {
 
 // doubtKept demands that a group which was in doubt at the last boot is in doubt still, unless its
 // log has got a state record since (R15).
-func (c *checker) doubtKept(p *process, all []rawBatch) {
+func (c *checker) doubtKept(p *process, all []walread.Batch) {
 	report, doubted := p.storage.Report(), map[wire.GroupID]uint64{}
-	newest := all[len(all)-1].sequence
+	newest := all[len(all)-1].Sequence
 	for _, group := range p.groups() {
 		since, was := p.tape.doubted[group]
 		if !report.InDoubt(group, !c.s.replicated(group)) {
-			if was && !slices.ContainsFunc(all, func(b rawBatch) bool {
-				return b.sequence > since && b.hasState(group, 0, true)
+			if was && !slices.ContainsFunc(all, func(b walread.Batch) bool {
+				return b.Sequence > since && b.HasState(group, 0, true)
 			}) {
 				c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, after a boot in "+
 					"doubt, and no state record has ended it", p.id, group)
@@ -310,12 +312,12 @@ func (c *checker) doubtKept(p *process, all []rawBatch) {
 func (c *checker) cleared(p *process, discarded []wal.Discard) {
 	newest := &p.tape.newest
 	cut := slices.ContainsFunc(discarded, func(d wal.Discard) bool {
-		return d.File == path.Base(newest.at.path) && d.Offset >= newest.at.offset &&
+		return d.File == path.Base(newest.At.Path) && d.Offset >= newest.At.Offset &&
 			d.Reason != wal.Rot && d.Reason != wal.StaleRecycled
 	})
-	rest := p.disk.Contents(newest.at.path, false)[p.tape.next.offset:]
+	rest := p.disk.Contents(newest.At.Path, false)[p.tape.next.Offset:]
 	if cut && len(bytes.Trim(rest, "\x00")) > 0 {
 		c.s.fail(FailBoot, "process %d: what its boot has cut off is still behind batch %d in %s", p.id,
-			newest.sequence, newest.at.path)
+			newest.Sequence, newest.At.Path)
 	}
 }

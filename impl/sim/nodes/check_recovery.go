@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -28,12 +29,12 @@ type forecast struct {
 // that what is missing before it was flushed.
 func foresee(d *memdisk.Disk) forecast {
 	f := forecast{superblock: newerCopy(d)}
-	var legible []rawBatch
-	names := liveFiles(d)
+	var legible []walread.Batch
+	names := walread.LiveFiles(d)
 	for _, name := range names {
 		content := d.Contents(name, false)
 		for _, b := range batchesIn(name, content) {
-			if f.left++; b.statesVerify(content) {
+			if f.left++; statesVerify(&b, content) {
 				legible = append(legible, b)
 			}
 		}
@@ -41,16 +42,16 @@ func foresee(d *memdisk.Disk) forecast {
 	if len(legible) == 0 {
 		return f
 	}
-	slices.SortStableFunc(legible, func(a, b rawBatch) int {
-		return cmp.Compare(a.sequence, b.sequence)
+	slices.SortStableFunc(legible, func(a, b walread.Batch) int {
+		return cmp.Compare(a.Sequence, b.Sequence)
 	})
-	next, _ := fileNumber(names[0])
+	next, _ := walread.FileNumber(names[0])
 	before := ""
 	for i := range legible {
 		b := &legible[i]
-		if b.sequence == next && (before == "" || b.chain == before) ||
-			b.sequence > next && vouches(legible[i:]) {
-			next, before = b.sequence+1, b.checksum
+		if b.Sequence == next && (before == "" || b.Chain == before) ||
+			b.Sequence > next && vouches(legible[i:]) {
+			next, before = b.Sequence+1, b.Checksum
 			f.adopted++
 			f.left--
 		}
@@ -89,44 +90,45 @@ func (d without) Open(name string) (storage.File, error) {
 }
 
 // batchesIn are the batches of a file of which one index at least lies where it belongs.
-func batchesIn(name string, content []byte) (all []rawBatch) {
+func batchesIn(name string, content []byte) (all []walread.Batch) {
 	const sector = memdisk.SectorBytes
 	for at := int64(0); at+sector <= int64(len(content)); at += sector {
-		b, ok := readBatch(name, content, at)
-		if h := content[at+sector-rawHeaderBytes:]; !ok && string(h[:len(rawMagic)]) == rawMagic {
+		b, ok := walread.ReadBatch(name, content, at)
+		h := content[at+sector-walread.HeaderBytes:]
+		if !ok && string(h[:len(walread.Magic)]) == walread.Magic {
 			if begin := at + sector - int64(binary.LittleEndian.Uint32(h[24:])); begin >= 0 {
-				b, ok = readEnd(name, content, begin, at+sector)
+				b, ok = walread.ReadEnd(name, content, begin, at+sector)
 			}
 		}
 		if ok {
-			all, at = append(all, b), b.at.offset+b.at.bytes-sector
+			all, at = append(all, b), b.At.Offset+b.At.Bytes-sector
 		}
 	}
 	return all
 }
 
 // statesVerify says that no state record of the batch is damaged, which makes it illegible.
-func (b *rawBatch) statesVerify(content []byte) bool {
-	return !slices.ContainsFunc(b.records, func(x rawRecord) bool {
-		if x.kind != wal.KindState {
+func statesVerify(b *walread.Batch, content []byte) bool {
+	return !slices.ContainsFunc(b.Records, func(x walread.Record) bool {
+		if x.Kind != wal.KindState {
 			return false
 		}
-		if unwritten := x.offset + x.bytes - int64(len(content)); unwritten > 0 {
+		if unwritten := x.Offset + x.Bytes - int64(len(content)); unwritten > 0 {
 			content = slices.Concat(content, make([]byte, unwritten))
 		}
-		return wire.ChecksumOf(content[x.offset:][:x.bytes]).Lo != x.sum
+		return wire.ChecksumOf(content[x.Offset:][:x.Bytes]).Lo != x.Sum
 	})
 }
 
 // vouches says that a chain from the first batch on knows the one before it to be flushed.
-func vouches(batches []rawBatch) bool {
+func vouches(batches []walread.Batch) bool {
 	last := &batches[0]
 	for i := range batches {
-		if batches[i].chain == last.checksum {
+		if batches[i].Chain == last.Checksum {
 			last = &batches[i]
 		}
 	}
-	return last.synced+1 >= batches[0].sequence
+	return last.Synced+1 >= batches[0].Sequence
 }
 
 // foreseen demands that a boot has adopted no more and no less than R14 says, and that it calls

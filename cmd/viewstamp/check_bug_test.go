@@ -1,14 +1,9 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/viewstamp/viewstamp/spec"
 )
 
 func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
@@ -35,37 +30,8 @@ func TestADefectThatShowsNothingSaysSo(t *testing.T) {
 	require.Contains(t, stdout, "mutant narrow_repair ")
 }
 
-// What is looked at before the search is not changed by the look.
-func TestFilesToWriteAreTriedAndLeftAlone(t *testing.T) {
-	t.Parallel()
-	folder := t.TempDir()
-	fresh := filepath.Join(folder, "fresh")
-	require.NoError(t, writable(fresh))
-	require.NoError(t, replaceable(fresh))
-	require.NoFileExists(t, fresh)
-	old := write(t, "old", "text")
-	require.NoError(t, writable(old))
-	require.NoError(t, replaceable(old))
-	text, err := os.ReadFile(old)
-	require.NoError(t, err)
-	require.Equal(t, "text", string(text))
-	entries, err := os.ReadDir(folder)
-	require.NoError(t, err)
-	require.Empty(t, entries)
-	require.NoError(t, writable(os.DevNull), "a device is written, not replaced")
-	require.Error(t, replaceable(os.DevNull))
-	require.EqualError(t, writable(filepath.Join(fresh, "x")),
-		"cannot be written: no such file or directory")
-}
-
-func TestAChangedModuleIsNamedOnce(t *testing.T) {
+func TestAnUnchangedModuleGetsNoWarning(t *testing.T) {
 	t.Parallel()
 	_, _, stderr := do(t, "check", "--cfg", "ci-110")
 	require.Empty(t, stderr, "nothing has changed")
-	var text strings.Builder
-	writeChanges(&text, []spec.Changed{{Module: "Reads", Golden: []string{"reads-a", "reads-b"}}})
-	require.True(t, strings.HasPrefix(text.String(),
-		"viewstamp: module Reads changed since its golden files: "), text.String())
-	require.Contains(t, text.String(), "'viewstamp check --graphs --cfg reads-a'")
-	require.Equal(t, 1, strings.Count(text.String(), "\n"))
 }

@@ -147,8 +147,8 @@ func TestClientFailuresAreOneLine(t *testing.T) {
 			"expected one of them", 2,
 		},
 		"an authority without a key": {
-			"ping --tls-authority client.go",
-			"client.go has no certificate", 2,
+			"ping --tls-authority main.go",
+			"main.go has no certificate", 2,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -2,9 +2,8 @@
 // built by it: the models, the production core, recorded traces, the simulator and the
 // histories of clients.
 //
-// It owns the verbs, their flags and what people and programs read of the results. What
-// is checked, and how, is in the packages below; what of it is more than a call is in
-// cmd/viewstamp/verify.
+// This package holds only main and the end-to-end tests. The commands, their flags and their
+// output are in cmd/internal/cli.
 //
 // # Invariants
 //

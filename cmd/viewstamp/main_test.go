@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,8 +16,29 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 )
+
+const (
+	statusPassed    = cli.StatusPassed
+	statusFailed    = cli.StatusFailed
+	statusUsage     = cli.StatusUsage
+	statusUndecided = cli.StatusUndecided
+)
+
+// jsonReport is what --json prints.
+type jsonReport struct {
+	Verb   string
+	Passed bool
+	Checks []verify.Check
+}
+
+// run runs one command line and returns its exit status.
+func run(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
+	return root.Run(ctx, arguments, &cli.Env{Stdout: stdout, Stderr: stderr})
+}
 
 // do runs one command line inside of the test.
 func do(t *testing.T, arguments ...string) (status int, stdout, stderr string) {
@@ -272,24 +294,13 @@ func TestReproduceCommandsAreCommands(t *testing.T) {
 		for part := range strings.SplitSeq(line, " && ") {
 			words := strings.Fields(part)
 			require.Equal(t, "viewstamp", words[0])
-			command, rest, err := (&tool{}).root().Find(words[1:])
+			command, rest, err := root.New(&cli.Env{}).Find(words[1:])
 			require.NoError(t, err, part)
 			require.NoError(t, command.ParseFlags(rest), part)
 			require.NoError(t, command.ValidateArgs(command.Flags().Args()), part)
 			require.NotContains(t, []string{"viewstamp", "trace", "sim", "lin"}, command.Name(), part)
 		}
 	}
-}
-
-// No t.Parallel: the environment is the process's.
-func TestAPanicIsOneLine(t *testing.T) {
-	var out bytes.Buffer
-	status := guarded(&out, func() int { panic("op 3\nis gone") })
-	require.Equal(t, statusFailed, status)
-	require.Equal(t, "viewstamp: panic, a defect of this program: op 3 is gone\n", out.String())
-	t.Setenv(verify.EnvDebug, "1")
-	guarded(&out, func() int { panic("again") })
-	require.Contains(t, out.String(), "goroutine")
 }
 
 // The program itself, for what only a process has: its exit status and its two outputs.
@@ -357,7 +368,7 @@ func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 	} {
 		status, text, _ := do(t, strings.Fields(line)...)
 		require.Equal(t, statusPassed, status, line)
-		var o object
+		var o jsonReport
 		require.NoError(t, json.Unmarshal([]byte(text), &o), line)
 		require.True(t, o.Passed, line)
 		require.Positive(t, o.Checks[0].Figures[verify.FigureEvents], line)
@@ -371,7 +382,7 @@ func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 	} {
 		status, text, _ := do(t, strings.Fields(line)...)
 		require.Equal(t, statusPassed, status, line)
-		var o object
+		var o jsonReport
 		require.NoError(t, json.Unmarshal([]byte(text), &o), line)
 		require.True(t, slices.ContainsFunc(o.Checks, func(c verify.Check) bool {
 			return strings.HasSuffix(c.Name, "/a nack drops an op")

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -168,33 +166,4 @@ func TestServeMisuse(t *testing.T) {
 			assert.Equal(t, 1, strings.Count(strings.TrimSpace(stderr), "\n")+1, stderr)
 		})
 	}
-}
-
-// What 'viewstamp dev' prints can be copied: the program is called as it was called itself, and
-// every command that it names exists.
-func TestWhatDevPrintsCanBeCalled(t *testing.T) {
-	t.Parallel()
-	var out, none bytes.Buffer
-	prints := &tool{stdout: &out, stderr: &none}
-	prints.explain(&dev.Cluster{
-		PIDs: []int{7}, ClientAddresses: []string{"127.0.0.1:1"}, Dirs: []string{"d"},
-		MetricsAddresses: []string{"127.0.0.1:2"}, Configs: []string{"d/node.toml"},
-	})
-	called := 0
-	for line := range strings.Lines(out.String()) {
-		_, arguments, found := strings.Cut(line, os.Args[0]+" ")
-		if !found {
-			assert.NotContains(t, line, "  viewstamp ")
-			continue
-		}
-		called++
-		arguments, _, _ = strings.Cut(arguments, "#")
-		command, rest, err := prints.root().Find(strings.Fields(arguments))
-		require.NoError(t, err, line)
-		require.NotNil(t, command.RunE, line)
-		assert.NoError(t, command.ValidateArgs(slices.DeleteFunc(rest, func(arg string) bool {
-			return strings.HasPrefix(arg, "--") || command.Name() == "serve"
-		})), line)
-	}
-	assert.Equal(t, 6, called)
 }

@@ -1,0 +1,2 @@
+// Package bench implements "viewstamp bench": benchmarks.
+package bench

@@ -1,0 +1,2 @@
+// Package check implements "viewstamp check": model checking of the specs and mutation testing.
+package check

@@ -1,0 +1,2 @@
+// Package client implements "viewstamp client": requests to a running cluster.
+package client

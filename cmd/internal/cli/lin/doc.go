@@ -1,0 +1,2 @@
+// Package lin implements "viewstamp lin": linearizability checking of histories.
+package lin

@@ -1,0 +1,187 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+)
+
+// Report prints the checks of one command, as a table while they come or as one JSON
+// object at the end.
+type Report struct {
+	// JSON selects one JSON object instead of the table.
+	JSON bool
+	// Details shows the detail of passed checks too. Minor shows the rows of minor checks.
+	Details, Minor bool
+	// Begin is when the command started.
+	Begin time.Time
+	// Checks are the results so far.
+	Checks []verify.Check
+	// Bar is the progress bar, which is nil unless stderr is a terminal.
+	Bar *Progress
+
+	env  *Env
+	verb string
+	// notBegun says why some checks have not begun, empty if all have.
+	notBegun string
+}
+
+// NewReport starts the report of a command; verb is its name in the JSON output.
+func (e *Env) NewReport(verb string, asJSON bool) *Report {
+	return &Report{
+		env: e, verb: verb, JSON: asJSON, Begin: time.Now(), Bar: NewProgress(e.Stderr),
+	}
+}
+
+// Run does the sections' jobs on all cores and ends the report.
+func (r *Report) Run(ctx context.Context, sections []verify.Section) error {
+	return r.RunOn(ctx, sections, runtime.GOMAXPROCS(0))
+}
+
+// RunOn is run with at most so many jobs at a time.
+func (r *Report) RunOn(ctx context.Context, sections []verify.Section, jobs int) error {
+	r.Do(ctx, sections, jobs)
+	return r.End()
+}
+
+// Do does the sections' jobs and reports their checks, without a verdict.
+func (r *Report) Do(ctx context.Context, sections []verify.Section, jobs int) {
+	verify.Run(ctx, sections, jobs, verify.Observer{
+		Begun: r.Bar.Jobs, Reported: r.Add,
+	})
+}
+
+// Add takes up a check and prints its row.
+func (r *Report) Add(c verify.Check) {
+	if c.Figures == nil {
+		c.Figures = verify.Figures{}
+	}
+	r.Checks = append(r.Checks, c)
+	switch {
+	case c.NotBegun: // There may be many, and they have nothing to say.
+		r.notBegun = c.Reason
+		return
+	case r.JSON, c.Minor && !r.Minor && c.Status == verify.Passed:
+		return
+	}
+	r.Bar.Clear()
+	fmt.Fprint(r.env.Stdout, Row(c))
+	if r.Details || c.Status != verify.Passed {
+		fmt.Fprint(r.env.Stdout, Indent(c.Detail))
+	}
+}
+
+// End prints the verdict and returns it as the command's error.
+func (r *Report) End() error {
+	r.Bar.Clear()
+	if r.notBegun != "" && !r.JSON {
+		fmt.Fprintf(r.env.Stdout, "the other checks: %s\n", r.notBegun)
+	}
+	verdict := verify.Judge(r.Checks)
+	seconds := time.Since(r.Begin).Seconds()
+	var err error
+	if r.JSON {
+		err = writeJSON(r.env.Stdout, r.object(verdict, seconds))
+	} else {
+		_, err = fmt.Fprintln(r.env.Stdout, summary(r.Checks, verdict, seconds))
+	}
+	if err != nil {
+		return fmt.Errorf("write report: %w", err)
+	}
+	return VerdictError{Status: verdict}
+}
+
+// object is what --json prints; the form is in design.md, section 10.
+type object struct {
+	Tool    string         `json:"tool"`
+	Version string         `json:"version"`
+	Verb    string         `json:"verb"`
+	Passed  bool           `json:"passed"`
+	Seconds float64        `json:"seconds"`
+	Checks  []verify.Check `json:"checks"`
+}
+
+func (r *Report) object(verdict verify.Status, seconds float64) object {
+	checks := r.Checks
+	if checks == nil {
+		checks = []verify.Check{}
+	}
+	return object{
+		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb,
+		Passed: verdict == verify.Passed, Seconds: float64(int(seconds*1000)) / 1000,
+		Checks: checks,
+	}
+}
+
+func writeJSON(to io.Writer, o object) error {
+	encoder := json.NewEncoder(to)
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(o)
+}
+
+// Row is a check as one line of the table, with the reason and the command that
+// reproduces it below where it is not passed.
+func Row(c verify.Check) string {
+	line := fmt.Sprintf("%-9s  %-34s  %-7s  %s", c.Status, c.Name, c.Engine, Figures(c.Figures))
+	text := fmt.Sprintf("%-110s %7.1f s\n", line, c.Seconds)
+	if c.Status == verify.Passed {
+		return text
+	}
+	text += "           " + c.Reason + "\n"
+	if c.Status != verify.Skipped {
+		text += "           reproduce: " + c.Reproduce + "\n"
+	}
+	return text
+}
+
+// detailLinesMax bounds what a table shows of one check's detail.
+const detailLinesMax = 400
+
+// Indent formats the detail of a check to stand below its row.
+func Indent(text string) string {
+	if text == "" {
+		return ""
+	}
+	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
+	if more := len(lines) - detailLinesMax; more > 0 {
+		lines = append(lines[:detailLinesMax], fmt.Sprintf("... %d more lines", more))
+	}
+	return "           " + strings.Join(lines, "\n           ") + "\n"
+}
+
+// summary is the line below the table.
+func summary(checks []verify.Check, verdict verify.Status, seconds float64) string {
+	count := verify.Count(checks)
+	text := fmt.Sprintf("%s: %d of %d checks passed", strings.ToUpper(string(verdict)),
+		count[verify.Passed], len(checks))
+	for _, status := range []verify.Status{verify.Failed, verify.Undecided, verify.Skipped} {
+		if count[status] > 0 {
+			text += fmt.Sprintf(", %d %s", count[status], status)
+		}
+	}
+	if count[verify.Skipped] > 0 {
+		text += " (not counted as passed)"
+	}
+	return text + fmt.Sprintf("; %.1f s", seconds)
+}
+
+// Total prints what all checks counted together, where there are several.
+func (r *Report) Total() {
+	if r.JSON || len(r.Checks) < 2 {
+		return
+	}
+	sum := verify.Figures{}
+	for _, c := range r.Checks {
+		for key, value := range c.Figures {
+			sum[key] += value
+		}
+	}
+	r.Bar.Clear()
+	fmt.Fprintf(r.env.Stdout, "together: %s\n", Figures(sum))
+}

@@ -1,0 +1,52 @@
+package root
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+)
+
+// Run does one command and returns the exit status.
+func Run(ctx context.Context, arguments []string, env *cli.Env) int {
+	return guarded(env.Stderr, func() int {
+		root := New(env)
+		root.SetArgs(twoDashes(arguments))
+		root.SetOut(env.Stdout)
+		root.SetErr(env.Stderr)
+		return env.Status(root.ExecuteContext(ctx))
+	})
+}
+
+// guarded turns a panic into one line and the status of a failed check.
+func guarded(stderr io.Writer, do func() int) (status int) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			fmt.Fprintf(stderr, "viewstamp: panic, a defect of this program: %s\n%s",
+				verify.OneLine(fmt.Sprint(reason)), verify.Stack())
+			status = cli.StatusFailed
+		}
+	}()
+	return do()
+}
+
+// longFlag matches a flag of several letters with one dash, as Go's own tools take it.
+var longFlag = regexp.MustCompile(`^-[a-z][a-z-]+(=.*)?$`)
+
+// twoDashes lets flags be written with one dash, too: there are no short ones but -h.
+func twoDashes(arguments []string) []string {
+	out := make([]string, len(arguments))
+	over := false
+	for i, argument := range arguments {
+		over = over || argument == "--"
+		if !over && longFlag.MatchString(argument) && !strings.HasPrefix(argument, "--") {
+			argument = "-" + argument
+		}
+		out[i] = argument
+	}
+	return out
+}

@@ -1,0 +1,22 @@
+package root
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+)
+
+// No t.Parallel: the environment is the process's.
+func TestAPanicIsOneLine(t *testing.T) {
+	var out bytes.Buffer
+	status := guarded(&out, func() int { panic("op 3\nis gone") })
+	require.Equal(t, cli.StatusFailed, status)
+	require.Equal(t, "viewstamp: panic, a defect of this program: op 3 is gone\n", out.String())
+	t.Setenv(verify.EnvDebug, "1")
+	guarded(&out, func() int { panic("again") })
+	require.Contains(t, out.String(), "goroutine")
+}

@@ -1,0 +1,2 @@
+// Package sim implements "viewstamp sim": the deterministic simulators and scenarios.
+package sim

@@ -1,0 +1,2 @@
+// Package trace implements "viewstamp trace": generating, validating and showing traces.
+package trace

@@ -58,6 +58,7 @@ var importRules = []importRule{
 	{dir: "impl", denied: []string{"model"}},
 	{dir: "traces", exact: true, denied: []string{"."}},
 	{dir: "spec", denied: []string{"."}},
+	{dir: "internal", denied: []string{"."}},
 	{dir: "linearizability", denied: []string{"model", "impl"}},
 	{dir: "linearizability/history", allowed: []string{
 		"cmp", "fmt", "math", "slices", "strconv", "strings", "unicode/utf8",
@@ -107,8 +108,9 @@ func (r importRule) refuse(module string, f *goFile, imported string) string {
 		local = path.Join(".", strings.TrimPrefix(strings.TrimPrefix(imported, module), "/"))
 	}
 	ownTest := f.isTest && local == r.dir // A test of the package from outside.
+	leaf := within(local, "internal")     // Helpers that import nothing else of this module.
 	for _, denied := range r.denied {
-		if local != "" && !ownTest && (denied == "." || within(local, denied)) {
+		if local != "" && !ownTest && !leaf && (denied == "." || within(local, denied)) {
 			if denied == "." {
 				return r.dir + " imports nothing of this module"
 			}

@@ -5,7 +5,7 @@
 // It owns the reading of these files: [Modules] and [SHA256] for the modules,
 // [ParseConfig] for a cfg, [Read] and [Lookup] for the manifest, [ReadGolden] for a
 // golden file, [Mutants] and [Invariants] for what the modules say about
-// themselves. It imports nothing else of ours.
+// themselves. It imports no other public package of ours.
 //
 // It never runs anything and never evaluates TLA+: of a module it reads the
 // EXTENDS line, the members of BugNames and the comments above definitions, no

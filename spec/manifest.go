@@ -1,10 +1,10 @@
 package spec
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
 // manifestFile is the manifest's path in this folder.
@@ -86,8 +86,8 @@ func Read() (*Manifest, error) { return readOnce() }
 
 var readOnce = sync.OnceValues(func() (*Manifest, error) { return parseManifest(storedFiles()) })
 
-// Lookup returns the cfg of that name. The error of an unknown name lists the names
-// that are near to it, or all.
+// Lookup returns the cfg of that name. Letter case does not matter. The error of an unknown
+// name lists the three nearest names.
 func Lookup(name string) (Cfg, error) {
 	manifest, err := Read()
 	if err != nil {
@@ -105,12 +105,11 @@ func (m *Manifest) Lookup(name string) (Cfg, error) {
 		}
 		names = append(names, cfg.Name)
 	}
-	if nearest := near(name, names); len(nearest) > 0 {
-		return Cfg{}, fmt.Errorf("cfg %q: not in the manifest, did you mean %s?",
-			name, strings.Join(nearest, ", "))
+	known, err := suggest.Pick("cfg", name, names)
+	if err != nil {
+		return Cfg{}, err
 	}
-	return Cfg{}, fmt.Errorf("cfg %q: not in the manifest, expected one of %s",
-		name, strings.Join(names, ", "))
+	return m.Cfgs[slices.Index(names, known)], nil
 }
 
 // GoldenCfgs returns the cfgs that have a golden file, in the manifest's order.

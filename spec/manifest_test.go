@@ -30,21 +30,14 @@ func TestLookup(t *testing.T) {
 	assert.False(t, cfg.Accepts(Clean))
 
 	_, err = Lookup("bug-nonce")
-	require.EqualError(t, err, `cfg "bug-nonce": not in the manifest, did you mean bug-no_nonce?`)
+	require.ErrorContains(t, err, `unknown cfg "bug-nonce", did you mean bug-no_nonce, `)
 	_, err = Lookup("ci-11")
 	require.ErrorContains(t, err, "did you mean ci-110, ci-111")
 	_, err = Lookup("entirely different")
-	require.ErrorContains(t, err, "expected one of ci-110, ")
-	_, err = Lookup("")
-	require.ErrorContains(t, err, "expected one of ci-110, ")
-}
-
-func TestEditDistance(t *testing.T) {
-	t.Parallel()
-	assert.Equal(t, 0, editDistance("ci-110", "ci-110"))
-	assert.Equal(t, 1, editDistance("ci-110", "ci-111"))
-	assert.Equal(t, 3, editDistance("kitten", "sitting"))
-	assert.Equal(t, 4, editDistance("", "walk"))
+	require.Less(t, len(err.Error()), 200)
+	cfg, err = Lookup("CI-110")
+	require.NoError(t, err)
+	assert.Equal(t, "ci-110", cfg.Name)
 }
 
 // exampleFiles is a small folder in order; each case below spoils it.

@@ -29,12 +29,12 @@ func Append(path string, h Header) (*Writer, error) {
 // resume finds the end of what is there.
 func (t *Writer) resume(file *os.File, h Header) error {
 	h.Format, h.Version = Format, Version
-	reader, err := NewReader(file, t.name)
+	reader, err := newReader(file, t.name) // Not decoded: only plain text can be extended.
 	var bad *FormatError
 	switch size, statErr := file.Seek(0, io.SeekEnd); {
 	case statErr != nil:
 		return fmt.Errorf("append to trace: %w", statErr)
-	case size == 0 || errors.As(err, &bad) && bad.Truncated:
+	case size == 0, errors.As(err, &bad) && bad.Truncated, err == nil && !reader.lines.Terminated():
 		if err := file.Truncate(0); err != nil {
 			return fmt.Errorf("append to trace: %w", err)
 		}
@@ -62,17 +62,22 @@ func (t *Writer) resume(file *os.File, h Header) error {
 	return err
 }
 
-// endOf returns where the last whole line ends, and counts the lines.
+// endOf returns where the last whole line ends, and counts the lines that are not blank.
 func endOf(file io.ReaderAt, lines *int) (int64, error) {
 	*lines = 0
 	end, block := int64(0), make([]byte, 64<<10)
-	for at := int64(0); ; {
+	for at, blank := int64(0), true; ; {
 		n, err := file.ReadAt(block, at)
-		*lines += bytes.Count(block[:n], []byte{'\n'})
-		if last := bytes.LastIndexByte(block[:n], '\n'); last >= 0 {
-			end = at + int64(last) + 1
+		for part := range bytes.Lines(block[:n]) {
+			at += int64(len(part))
+			blank = blank && len(bytes.TrimSpace(part)) == 0
+			if part[len(part)-1] == '\n' {
+				if !blank {
+					*lines++
+				}
+				end, blank = at, true
+			}
 		}
-		at += int64(n)
 		if errors.Is(err, io.EOF) {
 			return end, nil
 		}

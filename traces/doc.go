@@ -12,9 +12,10 @@
 // # Format, version 1
 //
 // A trace is UTF-8 text, one JSON object a line: the header, then one event a line
-// in the order in which the steps were taken. Every line, the last one too, ends in
-// a newline and has at most [LineMax] bytes before it. A file whose name ends in
-// .zst is the same text, compressed with Zstandard. Below, lines are folded.
+// in the order in which the steps were taken. A line has at most [LineMax] bytes. The
+// writer ends every line in a newline, and compresses a file whose name ends in .zst.
+// The reader also accepts gzip, a byte order mark, CRLF, blank lines and a missing
+// final newline. Below, lines are folded.
 //
 //	{"format":"viewstamp.trace","version":1,"source":"model","replicas":3,
 //	 "quorum":{"replication":2,"view_change":2,"nack":2},"seed":7,
@@ -126,9 +127,9 @@
 //   - Unknown fields are ignored, so that version 1 can grow; a field that is absent
 //     and not required reads as zero or empty, and so does an empty list.
 //   - Whatever breaks the format is one [FormatError] with its line; no input panics.
-//   - Event n is on line n+1. A dropped, doubled or swapped event breaks the steps.
+//   - Event n has step n. A dropped, doubled or swapped event breaks the steps.
 //   - A file that was cut inside a line is refused as truncated. A cut between two
-//     lines cannot be seen in plain text; in a .zst file it can.
+//     lines cannot be seen in plain text; in a compressed file it can.
 //   - What [Writer] accepts, [Reader] accepts and returns unchanged.
 //   - Equal traces are written as equal bytes: fields in the order above.
 package traces

@@ -45,6 +45,8 @@ type Event struct {
 	// At is when the step was taken, in nanoseconds since 1970 by the recorder's clock; 0 if it
 	// does not say. [Merge] orders the events of several recorders by it.
 	At int64 `json:"at,omitempty"`
+
+	blankLines int // Before the event, in the file that it was read from.
 }
 
 // Origin is a place in one of the files of Header.Files.
@@ -61,7 +63,7 @@ func (e Event) Says(field string) bool {
 
 // Line is the 1-based line of the event in a file: the header is line 1.
 func (e Event) Line() int {
-	return e.Step + 1
+	return e.Step + 1 + e.blankLines
 }
 
 // Args are the optional parameters of an event. Zero values are not written, so

@@ -5,78 +5,35 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 // zstdSuffix marks a compressed trace.
 const zstdSuffix = ".zst"
 
-// windowMax bounds, in bytes, the memory that a compressed trace can claim.
-const windowMax = 64 << 20
-
-// damagedError says that compressed data does not decompress.
-type damagedError struct{ err error }
-
-func (e *damagedError) Error() string { return e.err.Error() }
-func (e *damagedError) Unwrap() error { return e.err }
-
-// errHalfFrame explains an end inside of compressed data. How many whole lines the
-// rest holds cannot be said: they come out of the decoder block by block.
-var errHalfFrame = errors.New("half a frame: the trace is truncated")
-
-// zstdSource tells damage in the data from failures of the file.
-type zstdSource struct{ decoder *zstd.Decoder }
-
-func (s zstdSource) Read(p []byte) (int, error) {
-	n, err := s.decoder.Read(p)
-	var file *fs.PathError
-	switch {
-	case err == nil, errors.Is(err, io.EOF), errors.As(err, &file):
-		return n, err
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, &damagedError{errHalfFrame}
-	default:
-		return n, &damagedError{err}
-	}
-}
-
-// Open opens a trace for reading one event at a time, decompressed if its name ends
-// in .zst, and checks its header. The caller closes the reader.
+// Open opens a trace for reading one event at a time and checks its header. The path may be a
+// pipe, or "-" for standard input. The caller closes the reader.
 func Open(path string) (*Reader, error) {
-	file, err := os.Open(path)
+	text, err := input.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open trace: %w", err)
 	}
-	var source io.Reader = file
-	closeAll := file.Close
-	if strings.HasSuffix(path, zstdSuffix) {
-		// One goroutine and little memory: verification reads thousands of small files.
-		decoder, err := zstd.NewReader(file, zstd.WithDecoderConcurrency(1),
-			zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(windowMax))
-		if err != nil {
-			return nil, errors.Join(fmt.Errorf("open trace %s: %w", path, err), file.Close())
-		}
-		source = zstdSource{decoder}
-		closeAll = func() error {
-			decoder.Close()
-			return file.Close()
-		}
-	}
-	reader, err := NewReader(source, path)
+	reader, err := newReader(text, path)
 	if err != nil {
-		return nil, errors.Join(err, closeAll())
+		return nil, errors.Join(err, text.Close())
 	}
-	reader.close = closeAll
+	reader.close = text.Close
 	return reader, nil
 }
 
-// ReadFile reads and checks a whole trace, decompressed if its name ends in .zst, until the context
-// ends. There is no trace with an error: what stands before a bad line is not returned.
+// ReadFile reads and checks a whole trace that [Open] accepts, until the context ends.
+// There is no trace with an error: what stands before a bad line is not returned.
 func ReadFile(ctx context.Context, path string) (_ *Trace, err error) {
 	reader, err := Open(path)
 	if err != nil {

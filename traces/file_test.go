@@ -73,23 +73,20 @@ func TestCompressedFilesShowDamage(t *testing.T) {
 		want string
 	}{
 		"an empty file": {nil, 1, "expected a header line, got an empty trace"},
-		"plain text under a compressed name": {
-			plain, 1, "expected Zstandard data, got invalid input: magic number mismatch",
-		},
 		"a cut at the very start": {
-			good[:3], 1, "expected Zstandard data, got half a frame: the trace is truncated",
+			good[:3], 1, "expected more data, got the end: the trace is truncated",
 		},
 		"a cut of the checksum after the last line": {
 			good[:len(good)-1], 1,
-			"expected Zstandard data, got half a frame: the trace is truncated",
+			"expected more data, got the end: the trace is truncated",
 		},
 		"a flipped bit": {
-			flipped(good, len(good)-2), 1, "expected Zstandard data, got CRC check failed",
+			flipped(good, len(good)-2), 1, "expected zstd data, got CRC check failed",
 		},
 		"compressed text that was cut before": {
-			encoder.EncodeAll(plain[:len(plain)-1], nil), 4,
-			"expected a line that ends in a newline, " +
-				"got the end after 354 bytes: the trace is truncated",
+			encoder.EncodeAll(plain[:len(plain)-2], nil), 4,
+			"expected a complete JSON object, " +
+				"got the end after 353 bytes: the trace is truncated",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -217,4 +214,23 @@ func assertOnly(t *testing.T, path string) {
 	entries, err := os.ReadDir(filepath.Dir(path))
 	require.NoError(t, err)
 	require.Len(t, entries, 1)
+}
+
+func TestAppendContinuesAfterWhatTheReaderAccepts(t *testing.T) {
+	t.Parallel()
+	for text, events := range map[string]int{
+		headerLine: 1,
+		headerLine + "\n\n" + eventLine + "\r\n \n": 2,
+		headerLine + "\n" + eventLine[:30]:          1,
+	} {
+		path := filepath.Join(t.TempDir(), "run.jsonl")
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		writer, err := traces.Append(path, exampleHeader())
+		require.NoError(t, err)
+		require.NoError(t, writer.Write(exampleEvent()))
+		require.NoError(t, writer.Close())
+		trace, err := traces.ReadFile(t.Context(), path)
+		require.NoError(t, err)
+		require.Len(t, trace.Events, events)
+	}
 }

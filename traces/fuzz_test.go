@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 
@@ -30,7 +31,9 @@ func FuzzReader(f *testing.F) {
 			var bad *traces.FormatError
 			require.ErrorAs(t, err, &bad)
 			require.Positive(t, bad.Line)
-			require.LessOrEqual(t, bad.Line, bytes.Count(raw, []byte("\n"))+1)
+			if utf8.Valid(raw) { // Compressed data is not, and has more lines than newlines.
+				require.LessOrEqual(t, bad.Line, bytes.Count(raw, []byte("\n"))+1)
+			}
 			require.NotContains(t, err.Error(), "\n")
 			require.True(t, strings.HasPrefix(err.Error(), "run.jsonl:"))
 		}
@@ -43,7 +46,10 @@ func FuzzReader(f *testing.F) {
 		header2, read2, err := readAll(bytes.NewReader(text), "again")
 		require.NoError(t, err)
 		require.Equal(t, header, header2)
-		require.Equal(t, read, read2)
+		require.Equal(t, text, written(t, header2, read2))
+		if len(read) > 0 && read[len(read)-1].Line() == len(read)+1 { // No blank line moved them.
+			require.Equal(t, read, read2)
+		}
 		trace := &traces.Trace{Header: header, Events: read}
 		for _, filter := range []traces.Filter{
 			{Replica: traces.AllReplicas}, {Op: 1, Replica: traces.AllReplicas}, {},

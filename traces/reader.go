@@ -1,11 +1,13 @@
 package traces
 
 import (
-	"bufio"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"unicode/utf8"
+
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 // LineMax is the size of the longest line, in bytes, without its newline.
@@ -13,26 +15,28 @@ const LineMax = 16 << 20
 
 // Reader reads a trace one event at a time. It is not safe for concurrent use.
 type Reader struct {
-	in     *bufio.Reader
+	lines  *input.Lines
 	name   string
 	header Header
-	line   int    // Number of the line read last.
-	buf    []byte // Holds a line that does not fit the buffer of in.
-	err    error  // Sticky: what ended the reading, io.EOF included.
+	step   int   // Of the event read last.
+	err    error // Sticky: what ended the reading, io.EOF included.
 	close  func() error
 }
 
 // NewReader reads and checks the header line of a trace. name stands for the trace
 // in errors, usually its path. The reader reads ahead of what it returns; it does
-// not close r.
+// not close r. The text may be compressed with gzip or zstd.
 //
 // Errors: a [FormatError] if the header breaks the format, else r's own.
 func NewReader(r io.Reader, name string) (*Reader, error) {
-	t := &Reader{in: bufio.NewReaderSize(r, 64<<10), name: name}
+	return newReader(input.Decode(r), name)
+}
+
+func newReader(text io.Reader, name string) (*Reader, error) {
+	t := &Reader{lines: input.NewLines(text, LineMax), name: name}
 	line, err := t.readLine()
 	if err != nil {
 		if errors.Is(err, io.EOF) {
-			t.line = 1
 			return nil, t.at(wrong("a header line", "an empty trace"))
 		}
 		return nil, err
@@ -81,8 +85,9 @@ func (t *Reader) next() (Event, error) {
 	var event Event
 	bad := parseEvent(line, &event)
 	if bad == nil {
-		// Line 1 is the header, so event n stands on line n+1.
-		bad = checkEvent(&event, t.line-1, t.header.Replicas)
+		t.step++
+		event.blankLines = t.lines.Number() - t.step - 1
+		bad = checkEvent(&event, t.step, t.header.Replicas)
 	}
 	if bad != nil {
 		return Event{}, t.at(bad)
@@ -90,53 +95,27 @@ func (t *Reader) next() (Event, error) {
 	return event, nil
 }
 
-// readLine returns the next line without its newline, valid until the next call.
+// readLine returns the next line that is not blank, valid until the next call.
 // io.EOF means that there is no further line at all.
 func (t *Reader) readLine() ([]byte, error) {
-	t.buf = t.buf[:0]
-	for {
-		part, err := t.in.ReadSlice('\n')
-		if len(t.buf) == 0 && len(part) == 0 && errors.Is(err, io.EOF) {
-			return nil, io.EOF
-		}
-		whole := err == nil
-		if whole {
-			part = part[:len(part)-1]
-		}
-		if len(t.buf)+len(part) > LineMax {
-			t.line++
-			return nil, t.at(wrong(fmt.Sprintf("at most %d bytes in a line", LineMax), "more"))
-		}
-		if whole && len(t.buf) == 0 {
-			t.line++
-			return part, t.checkText(part)
-		}
-		t.buf = append(t.buf, part...)
-		if whole {
-			t.line++
-			return t.buf, t.checkText(t.buf)
-		}
-		if !errors.Is(err, bufio.ErrBufferFull) {
-			t.line++
-			return nil, t.readError(err)
-		}
-	}
-}
-
-// readError explains why a line could not be read to its newline.
-func (t *Reader) readError(err error) error {
-	var damaged *damagedError
+	line, err := t.lines.Next()
+	var corrupt *input.CorruptError
 	switch {
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return t.truncated(wrong("a line that ends in a newline",
-			fmt.Sprintf("the end after %d bytes: the trace is truncated", len(t.buf))))
-	case errors.Is(err, errHalfFrame):
-		return t.truncated(wrong("Zstandard data", errHalfFrame.Error()))
-	case errors.As(err, &damaged):
-		return t.at(wrong("Zstandard data", damaged.Error()))
-	default:
-		return fmt.Errorf("read trace %s:%d: %w", t.name, t.line, err)
+	case errors.Is(err, io.EOF):
+		return nil, io.EOF
+	case errors.Is(err, input.ErrLineTooLong):
+		return nil, t.at(wrong(fmt.Sprintf("at most %d bytes in a line", LineMax), "more"))
+	case errors.Is(err, input.ErrTruncated), errors.Is(err, io.ErrUnexpectedEOF):
+		return nil, t.truncated(wrong("more data", "the end: the trace is truncated"))
+	case errors.As(err, &corrupt):
+		return nil, t.at(wrong(corrupt.Format+" data", corrupt.Err.Error()))
+	case err != nil:
+		return nil, fmt.Errorf("read trace %s:%d: %w", t.name, t.lines.Number(), err)
+	case !t.lines.Terminated() && !json.Valid(line): // No proper prefix of an object is valid.
+		return nil, t.truncated(wrong("a complete JSON object",
+			fmt.Sprintf("the end after %d bytes: the trace is truncated", len(line))))
 	}
+	return line, t.checkText(line)
 }
 
 func (t *Reader) checkText(line []byte) error {
@@ -162,6 +141,6 @@ func (t *Reader) truncated(bad *FormatError) error {
 
 // at completes a FormatError with the place of the line read last.
 func (t *Reader) at(bad *FormatError) error {
-	bad.Path, bad.Line = t.name, t.line
+	bad.Path, bad.Line = t.name, max(t.lines.Number(), 1)
 	return bad
 }

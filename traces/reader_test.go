@@ -130,9 +130,6 @@ func TestReaderRefusesBadHeaders(t *testing.T) {
 		},
 		"a list": {"", "[1]", "expected a header as one JSON object, got array"},
 		"null":   {"", "null", `expected "format":"viewstamp.trace", got no format`},
-		"an empty line": {
-			"", " ", "expected a header as one JSON object, got an empty line",
-		},
 		"an event instead": {
 			"", eventLine, `expected "format":"viewstamp.trace", got no format`,
 		},
@@ -263,9 +260,8 @@ func TestReaderRefusesBadEvents(t *testing.T) {
 			"expected an event as one JSON object, got bad JSON in column 355: " +
 				"invalid character '{' after top-level value",
 		},
-		"an empty line": {"", "", "expected an event as one JSON object, got an empty line"},
-		"null":          {"", "null", `expected the required field "replica", got none`},
-		"a number":      {"", "12", "expected an event as one JSON object, got number"},
+		"null":     {"", "null", `expected the required field "replica", got none`},
+		"a number": {"", "12", "expected an event as one JSON object, got number"},
 		"bytes that are not UTF-8": {
 			`"step"`, "\"st\xc3ep\"", "expected UTF-8 text, got byte 0xc3 in column 5",
 		},
@@ -295,17 +291,9 @@ func TestReaderSeesWhatIsMissing(t *testing.T) {
 		want string
 	}{
 		"an empty trace": {"", 0, 1, "run.jsonl:1: expected a header line, got an empty trace"},
-		"a header without newline": {
-			headerLine, 0, 1, "run.jsonl:1: expected a line that ends in a newline, " +
-				"got the end after 221 bytes: the trace is truncated",
-		},
 		"a cut in the middle of the last line": {
-			three[:len(three)-100], 2, 4, "run.jsonl:4: expected a line that ends in a newline, " +
+			three[:len(three)-100], 2, 4, "run.jsonl:4: expected a complete JSON object, " +
 				"got the end after 255 bytes: the trace is truncated",
-		},
-		"only the last newline is missing": {
-			three[:len(three)-1], 2, 4, "run.jsonl:4: expected a line that ends in a newline, " +
-				"got the end after 354 bytes: the trace is truncated",
 		},
 		"an event was dropped": {
 			headerLine + "\n" + step("1") + step("3"), 1, 3,
@@ -319,9 +307,8 @@ func TestReaderSeesWhatIsMissing(t *testing.T) {
 			headerLine + "\n" + step("1") + step("3") + step("2"), 1, 3,
 			"run.jsonl:3: expected step 2, got step 3",
 		},
-		"an empty line at the end": {
-			three + "\n", 3, 5,
-			"run.jsonl:5: expected an event as one JSON object, got an empty line",
+		"an error after blank lines": {
+			three + "\n \r\n" + step("5"), 3, 7, "run.jsonl:7: expected step 4, got step 5",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -378,4 +365,13 @@ func requireFormatError(t *testing.T, err error, line int, text string) {
 	require.Equal(t, text, err.Error())
 	require.Equal(t, line, bad.Line)
 	require.NotContains(t, text, "\n")
+}
+
+func TestReaderAcceptsATraceAsEditorsSaveIt(t *testing.T) {
+	t.Parallel()
+	text := "\ufeff" + headerLine + " \r\n\r\n\n" + eventLine
+	header, events, err := readAll(strings.NewReader(text), "run.jsonl")
+	require.NoError(t, err)
+	assert.Equal(t, headerLine+"\n"+eventLine+"\n", string(written(t, header, events)))
+	assert.Equal(t, 4, events[0].Line())
 }

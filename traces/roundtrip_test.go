@@ -168,7 +168,10 @@ func TestEveryCutInsideALineIsSeen(t *testing.T) {
 		cut := rapid.IntRange(0, len(text)-1).Draw(t, "cut")
 		_, got, err := readAll(bytes.NewReader(text[:cut]), "run.jsonl")
 		whole := bytes.Count(text[:cut], []byte("\n"))
-		if cut > 0 && text[cut-1] == '\n' {
+		if text[cut] == '\n' {
+			require.NoError(t, err, "the last line is complete without its newline")
+			whole++
+		} else if cut > 0 && text[cut-1] == '\n' {
 			require.NoError(t, err, "a cut between two lines cannot be seen")
 		} else {
 			var bad *traces.FormatError

@@ -69,7 +69,7 @@ func TestBadUsageAndBadInputGetOneLineAndStatusTwo(t *testing.T) {
 		"bug without cfg":      {"check --graphs --bug no_nonce", "--cfg"},
 		"two forms, one file":  {"check --bug no_nonce --tla x --mermaid x", "--tla and --mermaid"},
 		"picture of TLC's":     {"check --bug no_nonce --mermaid x --engine tlc", "--engine go"},
-		"bench of nothing":     {"bench check --cfg ant", "ant|expected one of"},
+		"bench of nothing":     {"bench check --cfg ant", "ant|did you mean"},
 		"bench of a mutant":    {"bench check --cfg bug-no_nonce", "clean cfg"},
 		"picture of a graph":   {"check --graphs --cfg ci-110 --mermaid x", "--mermaid|--engine"},
 		"golden to nowhere":    {"check --write-golden nowhere", "nowhere"},

@@ -2,10 +2,9 @@ package node
 
 import (
 	"fmt"
-	"math"
-	"strconv"
-	"strings"
 	"time"
+
+	"github.com/viewstamp/viewstamp/internal/units"
 )
 
 // Config is everything that a process can be told, as in example.toml. Each field's key is its
@@ -153,7 +152,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 
 // UnmarshalText reads "10s", "1m30s", "500ms".
 func (d *Duration) UnmarshalText(text []byte) error {
-	read, err := time.ParseDuration(string(text))
+	read, err := units.ParseDuration(string(text))
 	if err != nil || read < 0 {
 		return fmt.Errorf("%q, expected a time such as \"500ms\" or \"1m30s\"", text)
 	}
@@ -182,20 +181,12 @@ func (s Size) String() string {
 // MarshalText returns the size as it is written in a file.
 func (s Size) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads "64 MiB", "1GiB", "4096 B", "4096".
+// UnmarshalText reads "64 MiB", "1.5GB", "4096 B", "4096".
 func (s *Size) UnmarshalText(text []byte) error {
-	expected := fmt.Errorf("%q, expected a size such as \"64 MiB\" or \"4096 B\"", text)
-	number, unit := strings.TrimSpace(string(text)), int64(1)
-	for _, u := range sizeUnits {
-		if rest, found := strings.CutSuffix(number, u.name); found {
-			number, unit = strings.TrimSpace(rest), u.bytes
-			break
-		}
+	n, err := units.ParseSize(string(text))
+	if err != nil {
+		return fmt.Errorf("%q, %w", text, err)
 	}
-	n, err := strconv.ParseInt(number, 10, 64)
-	if err != nil || n < 0 || n > math.MaxInt64/unit {
-		return expected
-	}
-	*s = Size(n * unit)
+	*s = Size(n)
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
-	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -12,6 +11,9 @@ import (
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
 // Example is a configuration that says what each key means.
@@ -30,11 +32,11 @@ const EnvironmentPrefix = "VIEWSTAMP_"
 func LoadConfig(file string, environment, settings []string) (Config, error) {
 	config := DefaultConfig()
 	if file != "" {
-		content, err := os.ReadFile(file)
+		content, err := input.ReadFile(file)
 		if err != nil {
 			return Config{}, fmt.Errorf("read configuration: %w", err)
 		}
-		if err := decode(string(content), &config); err != nil {
+		if err := decode(content, &config); err != nil {
 			return Config{}, fmt.Errorf("read configuration: %s: %w", file, err)
 		}
 	}
@@ -55,6 +57,8 @@ func LoadConfig(file string, environment, settings []string) (Config, error) {
 			return Config{}, fmt.Errorf("read configuration: %w", err)
 		}
 	}
+	config.Log.Level = strings.ToLower(config.Log.Level)
+	config.Log.Format = strings.ToLower(config.Log.Format)
 	if err := config.Check(); err != nil {
 		return Config{}, fmt.Errorf("check configuration: %w", err)
 	}
@@ -163,7 +167,7 @@ func nearest(key string) string {
 		}
 	}
 	if len(alike) == 0 {
-		return "; 'viewstamp serve --example' prints all keys"
+		return ", " + suggest.Hint(key, keys()) + " 'viewstamp serve --example' prints all keys"
 	}
 	slices.Sort(alike)
 	return ", expected " + strings.Join(alike, " or ")

@@ -45,8 +45,18 @@ func Import(
 	sources []Source, replicas int,
 	begin func(traces.Header) error, write func(traces.Event) error,
 ) (Summary, error) {
+	sources = slices.Clone(sources)
+	for i, s := range sources {
+		spooled, remove, err := s.spooled()
+		if err != nil {
+			return Summary{}, fmt.Errorf("read log %s: %w", s.Path, err)
+		}
+		defer remove()
+		sources[i] = spooled
+	}
 	found := newSurvey()
-	if _, err := pass(sources, found.see); err != nil {
+	first, err := pass(sources, found.see)
+	if err != nil {
 		return Summary{}, err
 	}
 	header, err := found.header(sources, replicas)
@@ -69,6 +79,10 @@ func Import(
 		return write(p.event)
 	})
 	summary.Header = header
+	if err == nil && summary.Events < first.Events {
+		err = fmt.Errorf("import logs: found %d events on the second reading and %d on the first; "+
+			"copy the logs and import the copies", summary.Events, first.Events)
+	}
 	return summary, err
 }
 

@@ -3,6 +3,7 @@ package iggysim_test
 import (
 	"bytes"
 	"compress/gzip"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -79,7 +80,7 @@ func TestColoursForeignLinesAndPackingChangeNothing(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "packed")
 	require.NoError(t, os.WriteFile(path, packed.Bytes(), 0o600))
 	got, summary := imported(t, iggysim.Source{Path: path, Replica: iggysim.AnyReplica})
-	require.Equal(t, 2*len(lines), summary.Foreign)
+	require.Equal(t, len(lines), summary.Foreign, "blank lines are not counted")
 	require.Len(t, got.Events, len(want.Events))
 	for i := range want.Events {
 		a, b := want.Events[i], got.Events[i]
@@ -223,4 +224,14 @@ func TestNoLineStopsAnImport(t *testing.T) {
 		require.NoError(r, err)
 		require.Equal(r, summary.Lines, summary.Events+summary.Foreign+summary.Missed)
 	})
+}
+
+func TestALogThatIsEmptyOnTheSecondReadingIsAnError(t *testing.T) {
+	t.Parallel()
+	once := strings.NewReader(strings.Join(sample.Standard(3), "\n"))
+	source := iggysim.Source{Path: "pipe", Replica: iggysim.AnyReplica}
+	source.Open = func() (io.ReadCloser, error) { return io.NopCloser(once), nil }
+	_, err := iggysim.Import([]iggysim.Source{source}, 0,
+		func(traces.Header) error { return nil }, func(traces.Event) error { return nil })
+	require.ErrorContains(t, err, "found 0 events on the second reading")
 }

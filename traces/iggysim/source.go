@@ -1,15 +1,13 @@
 package iggysim
 
 import (
-	"bufio"
-	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -19,15 +17,18 @@ type Source struct {
 	// Replica is who wrote the lines that do not name a replica, or [AnyReplica]. Lines that
 	// name another one are lost: they do not belong here.
 	Replica int
-	// Open opens the log, for each of two passes; nil means the file at Path.
+	// Open opens the log, for each of two passes; nil means the file, pipe or "-" at Path.
 	Open func() (io.ReadCloser, error)
 }
 
-func (s Source) open() (io.ReadCloser, error) {
-	if s.Open == nil {
-		return os.Open(s.Path)
+// spooled returns the source in a form that can be opened twice, which a pipe cannot.
+func (s Source) spooled() (_ Source, remove func(), err error) {
+	if s.Open != nil {
+		return s, func() {}, nil
 	}
-	return s.Open()
+	path, remove, err := input.Spool(s.Path)
+	s.Open = func() (io.ReadCloser, error) { return os.Open(path) }
+	return s, remove, err
 }
 
 // AnyReplica is the replica of a log that holds the lines of all.
@@ -44,8 +45,7 @@ type cursor struct {
 	source Source
 	index  int // Its place in Header.Files.
 	file   io.Closer
-	in     *bufio.Reader
-	line   int
+	in     *input.Lines
 	counts *counts
 	lost   func(Lost)
 
@@ -56,35 +56,28 @@ type cursor struct {
 }
 
 func openCursor(s Source, index int, c *counts, lost func(Lost)) (*cursor, error) {
-	file, err := s.open()
+	file, err := s.Open()
 	if err != nil {
 		return nil, fmt.Errorf("open log: %w", err)
 	}
-	in := bufio.NewReaderSize(file, lineMax)
-	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
-		unpacked, err := gzip.NewReader(in)
-		if err != nil {
-			return nil, errors.Join(fmt.Errorf("open log %s: %w", s.Path, err), file.Close())
-		}
-		in = bufio.NewReaderSize(unpacked, lineMax)
-	}
+	in := input.NewLines(input.Decode(file), lineMax)
 	return &cursor{source: s, index: index, file: file, in: in, counts: c, lost: lost}, nil
 }
 
 // advance puts the next event in hand.
 func (c *cursor) advance() error {
 	for {
-		line, fits, err := c.readLine()
+		line, err := c.in.Next()
+		fits := !errors.Is(err, input.ErrLineTooLong)
 		if errors.Is(err, io.EOF) {
 			c.done = true
 			return nil
 		}
-		if err != nil {
-			return fmt.Errorf("read log %s:%d: %w", c.source.Path, c.line+1, err)
+		if err != nil && fits {
+			return fmt.Errorf("read log %s:%d: %w", c.source.Path, c.in.Number(), err)
 		}
-		c.line++
 		c.counts.lines++
-		if c.take(clean(line), fits) {
+		if c.take(clean(string(line)), fits) {
 			return nil
 		}
 	}
@@ -109,7 +102,7 @@ func (c *cursor) take(line string, fits bool) bool {
 	}
 	if err != nil {
 		c.counts.lost++
-		c.lost(Lost{Path: c.source.Path, Line: c.line, Reason: err.Error()})
+		c.lost(Lost{Path: c.source.Path, Line: c.in.Number(), Reason: err.Error()})
 		next = gap(err.Error())
 	} else {
 		c.counts.events++
@@ -119,7 +112,7 @@ func (c *cursor) take(line string, fits bool) bool {
 }
 
 func (c *cursor) hold(next placed) {
-	next.event.Origin = &traces.Origin{File: c.index, Line: c.line}
+	next.event.Origin = &traces.Origin{File: c.index, Line: c.in.Number()}
 	c.next = next
 }
 
@@ -158,23 +151,4 @@ func gap(reason string) placed {
 		Action: ActionGap, Stutter: true, Args: traces.Args{Reason: reason},
 		Open: []string{"status", "view", "log_view", "commit_max"},
 	}}
-}
-
-// readLine returns the next line, at most lineMax bytes of it, and whether it fits.
-func (c *cursor) readLine() (line string, fits bool, err error) {
-	part, err := c.in.ReadSlice('\n')
-	line = string(bytes.TrimSuffix(part, []byte("\n")))
-	if !errors.Is(err, bufio.ErrBufferFull) {
-		if errors.Is(err, io.EOF) && line != "" {
-			err = nil
-		}
-		return line, true, err
-	}
-	for errors.Is(err, bufio.ErrBufferFull) {
-		_, err = c.in.ReadSlice('\n')
-	}
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return line, false, err
 }

@@ -3,6 +3,8 @@ package refine
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
 // Cfg is a search with a name and a place in the tiers of spec/manifest.json.
@@ -57,14 +59,14 @@ func vsrCfgs() []Cfg {
 }
 
 // Lookup returns the search of a name.
-// Errors: a name that no search has; it lists those that there are.
+// Errors: a name that no search has; it lists the nearest ones.
 func Lookup(name string) (Cfg, error) {
 	var names []string
 	for _, c := range Cfgs() {
-		if c.Name == name {
+		if strings.EqualFold(c.Name, name) {
 			return c, nil
 		}
 		names = append(names, c.Name)
 	}
-	return Cfg{}, fmt.Errorf("cfg %q: expected one of %s", name, strings.Join(names, ", "))
+	return Cfg{}, fmt.Errorf("unknown cfg %q, %s", name, suggest.Hint(name, names))
 }

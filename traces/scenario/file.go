@@ -2,8 +2,9 @@ package scenario
 
 import (
 	"fmt"
-	"os"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 // separator stands between a block's commands and its expected output.
@@ -111,11 +112,11 @@ func (r Result) Passed() bool { return len(r.Differences) == 0 }
 
 // RunFile runs the scenario in a file. The error says why it cannot be run.
 func RunFile(path string) (Result, error) {
-	text, err := os.ReadFile(path)
+	text, err := input.ReadFile(path)
 	if err != nil {
 		return Result{}, fmt.Errorf("read scenario: %w", err)
 	}
-	return Run(path, string(text))
+	return Run(path, text)
 }
 
 // Run runs a scenario; path names it in messages.

@@ -62,6 +62,8 @@ func (s *typed[S, A]) temporal(
 		}
 	}
 	if slices.Contains(cfg.Config.Properties, s.refinement.name) {
+		// The saved file belongs to the search for invariants. This second search starts afresh.
+		o.SaveTo, o.ResumeFrom = "", ""
 		counterexample, path, vacuous, err := s.refinement.check(ctx, o)
 		if err != nil || counterexample != nil || vacuous != "" {
 			if counterexample != nil {

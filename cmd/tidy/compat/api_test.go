@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"maps"
 	"os"
 	"os/exec"
@@ -94,11 +95,33 @@ func records(file *ast.File) [][]string {
 	return all
 }
 
+// undoMoves gives each type that moved behind an alias its released package and name again.
+// apidiff would report the move itself; this way it compares the fields and methods.
+func undoMoves(released, now source) {
+	for path, old := range released.packages {
+		current := now.packages[path]
+		if current == nil {
+			continue
+		}
+		for _, name := range old.Types.Scope().Names() {
+			was, _ := old.Types.Scope().Lookup(name).(*types.TypeName)
+			is, _ := current.Types.Scope().Lookup(name).(*types.TypeName)
+			if was == nil || is == nil || was.IsAlias() || !is.IsAlias() {
+				continue
+			}
+			if moved, ok := types.Unalias(is.Type()).(*types.Named); ok {
+				*moved.Obj() = *types.NewTypeName(is.Pos(), current.Types, name, moved.Origin())
+			}
+		}
+	}
+}
+
 // breaks lists what a program written against the released source can no longer use.
 // Structs move and change their names, so a released struct only needs some successor that
 // has all its field names.
 func breaks(released, now source) []string {
 	var findings []string
+	undoMoves(released, now)
 	for _, path := range slices.Sorted(maps.Keys(released.packages)) {
 		name := strings.TrimPrefix(path, "github.com/viewstamp/viewstamp/")
 		if now.packages[path] == nil {
@@ -142,7 +165,7 @@ func TestABrokenGoAPIIsFound(t *testing.T) {
 		return load(t, dir)
 	}
 	released := module(map[string]string{
-		"a": "const C = 1; func F(int) {}; func G() {}; type Moved struct{ N int }\n" +
+		"a": "const C = 1; func F(int) {}; func G() {}; type Moved struct{ M, N int }\n" +
 			"type r struct{ N int `json:\"n\"` }",
 		"b": "",
 	})
@@ -155,6 +178,7 @@ func TestABrokenGoAPIIsFound(t *testing.T) {
 		"api m/a C: value changed from 1 to 2",
 		"api m/a F: changed from func(int) to func(string)",
 		"api m/a G: removed",
+		"api m/a Moved.M: removed",
 		"package m/b: removed",
 		"fields json:n",
 	}, breaks(released, now))

@@ -81,7 +81,7 @@ func TestTheStoredTraceAndHistoryOfEachReleaseOpenWhole(t *testing.T) {
 		assert.NotZero(t, p.run("trace", "conform", p.copyIn(trace, cutShort)).status)
 
 		history := filepath.Join("testdata", release, "run.history.jsonl")
-		assert.Equal(t, len(lines(t, history))-1,
+		assert.Equal(t, len(lines(t, history))-2, // Without the header and the end mark.
 			figure(t, p.run("lin", "check", "--json", p.copyIn(history, nil)), "operations"))
 		assert.NotZero(t, p.run("lin", "check", p.copyIn(history, cutShort)).status)
 	})
@@ -101,9 +101,9 @@ func TestTheSavedSearchesOfEachReleaseResume(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, cfg.Distinct, figure(t, p.run("check", "--json", "--cfg", cfg.Name,
 				"--resume", p.copyIn(file, nil)), "distinct"), cfg.Name)
-			assert.NotZero(t, p.run("check", "--cfg", "ci-110", "--resume",
-				p.copyIn(file, nil)).status, "the search of another cfg")
 		}
+		assert.NotZero(t, p.run("check", "--cfg", "ci-110", "--resume", "ci-111.search").status,
+			"the negative control: the search of another cfg")
 	})
 }
 

@@ -67,6 +67,9 @@ golden: ## Rewrite expected output; read the diff before you commit it.
 	$(GO) test $(GOLDEN) -update
 	$(VIEWSTAMP) check --write-golden spec/golden
 
+docs: ## Regenerate the command and configuration reference.
+	$(GO) test ./docs -run GeneratedReference -update
+
 soak: ## Real processes killed, stopped and cut off, for ten minutes: make soak SOAK=1h
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
 
@@ -82,4 +85,4 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 # The packages whose tests try more where VIEWSTAMP_FAULT_MATRIX is set.
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
-.PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden soak sim ci
+.PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// ruleRow is a row of the table of rules: the rule, what it demands, what breaks it.
-var ruleRow = regexp.MustCompile(`(?m)^\| R(\d+) \|[^|]+\| ([^|]+) \|`)
+// ruleSection matches a section of the page of rules: its number, and its list of mutants.
+var ruleSection = regexp.MustCompile(`(?m)^## R(\d+): .+\n(?:(?:[^#\n].*)?\n)*?- Mutants: (.+)`)
 
 var (
 	ruleName  = regexp.MustCompile(`\bR\d+\b`)
@@ -20,25 +21,21 @@ var (
 	wholeTLA  = regexp.MustCompile("those of `(\\w+)\\.tla`")
 )
 
-// Rules are numbered in ARCHITECTURE.md; R20 is about frames, which no module has.
-const (
-	rulesCount     = 21
-	ruleWithoutOne = "R20"
-)
+// R20 is about frames, which no module has.
+const ruleWithoutOne = "R20"
 
-// ruleTable returns, by rule, what the table of rules says that breaks it.
+// ruleTable returns, by rule, the mutants that docs/reference/rules.md lists for it.
 func ruleTable(t *testing.T) map[string]string {
 	t.Helper()
-	text, err := os.ReadFile("../ARCHITECTURE.md")
+	text, err := os.ReadFile("../docs/reference/rules.md")
 	require.NoError(t, err)
-	_, table, found := strings.Cut(string(text), "\n## The rules\n")
-	require.True(t, found, "ARCHITECTURE.md has no section of that name")
-	table, _, _ = strings.Cut(table, "\n## ")
 	rows := map[string]string{}
-	for _, row := range ruleRow.FindAllStringSubmatch(table, -1) {
+	for i, row := range ruleSection.FindAllStringSubmatch(string(text), -1) {
+		require.Equal(t, strconv.Itoa(i+1), row[1], "rules are numbered in order")
 		rows["R"+row[1]] = row[2]
 	}
-	require.Len(t, rows, rulesCount, "rules in the table")
+	require.Len(t, rows, strings.Count(string(text), "\n## R"), "each rule lists its mutants")
+	require.Contains(t, rows, ruleWithoutOne)
 	return rows
 }
 

@@ -20,7 +20,7 @@ type Coverage struct {
 	Goals map[string]int
 }
 
-// rules are those that each action is about, as in ARCHITECTURE.md.
+// rules are those that each action is about, as in docs/reference/messages.md.
 var rules = map[string][]string{
 	traces.ActionClientRequest:          {"R1", "R3"},
 	traces.ActionReceivePrepare:         {"R3", "R8"},

@@ -74,10 +74,10 @@ func TestAWalkTowardsAGoalEndsThere(t *testing.T) {
 	require.ErrorContains(t, err, "no walk of 5000 seeds")
 }
 
-// The rules of an action are those of the table in ARCHITECTURE.md.
+// The rules of an action are those of the table in docs/reference/messages.md.
 func TestRulesOfActionsAreThoseOfTheTable(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../ARCHITECTURE.md")
+	text, err := os.ReadFile("../../docs/reference/messages.md")
 	require.NoError(t, err)
 	row := regexp.MustCompile("(?m)^\\|[^|]*\\|[^|]*\\| (R[^|]*) \\| `(\\w+)` \\|")
 	listed := map[string][]string{}

@@ -83,56 +83,56 @@ func tableCases(t *testing.T) map[string]ruleCase {
 	row := "| ask | 4.1 | R1 | `ClientRequest` | `vsr.ClientRequest` | `Replica.onRequest` " +
 		"| `ClientRequest` | `normal/ask.txt` |\n"
 	change := func(old, replacement string) map[string]string {
-		return edit(t, "ARCHITECTURE.md", old, replacement)
+		return edit(t, tablePath, old, replacement)
 	}
 	return map[string]ruleCase{
 		"no table": {
 			change("TLA+ action", "action"),
-			"ARCHITECTURE.md:1: trace-table: has no table with the columns step | VRR",
+			tablePath + ":1: trace-table: has no table with the columns step | VRR",
 		},
 		"a column is missing": {
 			change("| VRR |", "| paper |"),
-			`ARCHITECTURE.md:5: trace-table: the table has no column "VRR"`,
+			tablePath + `:5: trace-table: the table has no column "VRR"`,
 		},
 		"an action without a row": {
 			change(row, ""),
-			"ARCHITECTURE.md:5: trace-table: ClientRequest has no row",
+			tablePath + ":5: trace-table: ClientRequest has no row",
 		},
 		"an action with two rows": {
 			change(row, row+row),
-			"ARCHITECTURE.md:8: trace-table: ClientRequest has a second row",
+			tablePath + ":8: trace-table: ClientRequest has a second row",
 		},
 		"a row of no action": {
 			change(row, row+"| x | 1 | R1 | Gone | - (none) | - (none) | - (none) | - (none) |\n"),
-			"ARCHITECTURE.md:8: trace-table: Gone is no action of Next",
+			tablePath + ":8: trace-table: Gone is no action of Next",
 		},
 		"a row of too few cells": {
 			change(row, row+"| x | 1 |\n"),
-			"ARCHITECTURE.md:8: trace-table: the row has 2 cells, expected 8",
+			tablePath + ":8: trace-table: the row has 2 cells, expected 8",
 		},
 		"a model function that does not exist": {
 			change("`vsr.ClientRequest`", "`vsr.Ask`"),
-			`ARCHITECTURE.md:7: trace-table: Ask in the column "model function" does not exist`,
+			tablePath + `:7: trace-table: Ask in the column "model function" does not exist`,
 		},
 		"a core handler that does not exist": {
 			change("`Replica.onRequest`", "`Replica.onRequest`, `Replica.onAsk`"),
-			`ARCHITECTURE.md:7: trace-table: Replica.onAsk in the column "core handler" does`,
+			tablePath + `:7: trace-table: Replica.onAsk in the column "core handler" does`,
 		},
 		"a trace action of another row": {
 			change("| `ClientRequest` | `normal", "| `StallTruncate` | `normal"),
-			`ARCHITECTURE.md:7: trace-table: StallTruncate in the column "trace action" does`,
+			tablePath + `:7: trace-table: StallTruncate in the column "trace action" does`,
 		},
 		"a scenario that does not exist": {
 			change("`normal/ask.txt`", "`normal/asks.txt`"),
-			`ARCHITECTURE.md:7: trace-table: normal/asks.txt in the column "scenario" does`,
+			tablePath + `:7: trace-table: normal/asks.txt in the column "scenario" does`,
 		},
 		"a dash without a reason": {
 			change("- (mutants only)", "-"),
-			`ARCHITECTURE.md:8: trace-table: the column "core handler" names nothing`,
+			tablePath + `:8: trace-table: the column "core handler" names nothing`,
 		},
 		"an empty cell": {
 			change("| R6 |", "| |"),
-			`ARCHITECTURE.md:8: trace-table: the column "rule" of StallTruncate is empty`,
+			tablePath + `:8: trace-table: the column "rule" of StallTruncate is empty`,
 		},
 	}
 }

@@ -75,7 +75,7 @@ func Rules() []Rule {
 		},
 		{
 			Name: "words", check: checkWords,
-			Expects: "identifiers use the words of GLOSSARY.md",
+			Expects: "identifiers use the words of docs/reference/glossary.md",
 		},
 		{
 			Name: "map-order", check: checkMapOrder,
@@ -99,7 +99,7 @@ func Rules() []Rule {
 		},
 		{
 			Name: "trace-table", check: checkTraceTable,
-			Expects: "ARCHITECTURE.md has one row of existing names for every action",
+			Expects: tablePath + " has one row of existing names for every action",
 		},
 		{
 			Name: "links", check: checkLinks,

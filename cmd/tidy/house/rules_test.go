@@ -211,8 +211,8 @@ func documentCases(t *testing.T) map[string]ruleCase {
 			"README.md:3: links: the link spec/GONE.md leads to spec/GONE.md, which does not exist",
 		},
 		"a link to a heading that is not there": {
-			with(t, "README.md", "# Tiny\n\n[gone](ARCHITECTURE.md#why)\n"),
-			"README.md:3: links: the link ARCHITECTURE.md#why names a heading",
+			with(t, "README.md", "# Tiny\n\n[gone](docs/reference/messages.md#why)\n"),
+			"README.md:3: links: the link docs/reference/messages.md#why names",
 		},
 		"a reference to nothing": {
 			with(t, "spec/README.md", "# Spec\n\n[it][it]\n\n[it]: ../model/gone/\n"),

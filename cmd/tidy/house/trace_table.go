@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	tablePath   = "ARCHITECTURE.md"
+	tablePath   = "docs/reference/messages.md"
 	scenarioDir = "traces/testdata"
 )
 
@@ -130,7 +130,8 @@ func (t *Tree) checkRow(report report, row tableRow, action string, inVSR bool) 
 		return inVSR && name == action // That the format has it is the matter of checkActions.
 	})
 	t.checkCell(report, row, "scenario", func(name string) bool {
-		return t.exists(name) || t.exists(path.Join(scenarioDir, name))
+		return t.exists(path.Join(path.Dir(tablePath), name)) ||
+			t.exists(path.Join(scenarioDir, name))
 	})
 	for _, column := range []string{"step", "VRR", "rule"} {
 		if row.cells[column] == "" {

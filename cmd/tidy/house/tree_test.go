@@ -140,9 +140,9 @@ func TestRulesLeaveTheRestAlone(t *testing.T) {
 		"a test of a package from outside": with(t, "traces/action_test.go",
 			"package traces_test\n\nimport _ \"example.test/vsr/traces\"\n"),
 		"broken Go in testdata": with(t, "cmd/tool/testdata/broken.go", "package\n"),
-		"a cell with a file of the core": edit(t, "ARCHITECTURE.md", "- (mutants only)",
+		"a cell with a file of the core": edit(t, tablePath, "- (mutants only)",
 			"`replica.go`"),
-		"a row of another module": edit(t, "ARCHITECTURE.md", "| stall |",
+		"a row of another module": edit(t, tablePath, "| stall |",
 			"| write | - | R14 | `AppendPrepare` | `storage.appendPrepare` | - (below the core) "+
 				"| - (no traces) | - (none) |\n| stall |"),
 	} {

@@ -1,0 +1,161 @@
+//go:build unix
+
+package docs
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// pageLimit bounds the commands of one page together.
+const pageLimit = 4 * time.Minute
+
+// Each page is one session of a reader at the root of a checkout. To run one page:
+// go test ./docs -run Commands/first-check.
+func TestCommands(t *testing.T) {
+	t.Parallel()
+	for path, text := range pages(t) {
+		t.Run(strings.ReplaceAll(path, "/", "_"), func(t *testing.T) {
+			t.Parallel()
+			strict := path == "README.md" || strings.HasPrefix(path, "docs/tutorial/") ||
+				strings.HasPrefix(path, "docs/how-to/")
+			var session *shell
+			for _, b := range blocksOf(text) {
+				if strict || b.language == "console" {
+					require.NoError(t, b.markingError(), path)
+				}
+				if b.language != "console" && b.options["file"] == "" {
+					continue
+				}
+				if session == nil {
+					session = newShell(t)
+				}
+				if !t.Run(fmt.Sprint("line_", b.line), func(t *testing.T) { session.follow(t, b) }) {
+					return // Later blocks depend on this one.
+				}
+			}
+		})
+	}
+}
+
+func TestAWrongStatusOrOutputFailsACommand(t *testing.T) {
+	t.Parallel()
+	s := newShell(t)
+	require.NoError(t, s.run(command{text: "word=kept; false", status: 1}))
+	require.NoError(t, s.run(command{text: "echo $word &", output: []string{"kept"}}))
+	require.ErrorContains(t, s.run(command{text: "false | cat"}), "exit status 1")
+	assert.ErrorContains(t, s.run(command{text: "echo a", output: []string{"b"}}), `lacks "b"`)
+}
+
+// shell is one bash process. Its directory links to everything at the root of the repository,
+// so that relative paths work and new files stay out of the checkout.
+type shell struct {
+	dir, logs string
+	deadline  time.Time
+	input     io.Writer
+	statuses  *bufio.Scanner
+	count     int
+}
+
+func newShell(t *testing.T) *shell {
+	t.Helper()
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("the commands of the manual need bash")
+	}
+	env := environment(t)
+	s := &shell{dir: t.TempDir(), logs: t.TempDir(), deadline: time.Now().Add(pageLimit)}
+	root, err := filepath.Abs("..")
+	require.NoError(t, err)
+	entries, err := os.ReadDir(root)
+	require.NoError(t, err)
+	for _, e := range entries {
+		if partOfCheckout(root, e) {
+			require.NoError(t, os.Symlink(filepath.Join(root, e.Name()), filepath.Join(s.dir, e.Name())))
+		}
+	}
+	ctx, cancel := context.WithDeadline(t.Context(), s.deadline)
+	bash := exec.CommandContext(ctx, "bash", "--noprofile", "--norc", "-o", "pipefail")
+	bash.Dir, bash.Env = s.dir, env
+	bash.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	bash.Cancel = func() error { return syscall.Kill(-bash.Process.Pid, syscall.SIGKILL) }
+	s.input, err = bash.StdinPipe()
+	require.NoError(t, err)
+	output, err := bash.StdoutPipe()
+	require.NoError(t, err)
+	s.statuses = bufio.NewScanner(output)
+	require.NoError(t, bash.Start())
+	t.Cleanup(func() {
+		cancel()
+		_ = bash.Wait() // It reports the kill.
+	})
+	return s
+}
+
+// partOfCheckout leaves out what a reader has made by following the manual in the checkout.
+// A page would otherwise write to those files through the links.
+func partOfCheckout(root string, e os.DirEntry) bool {
+	if !e.IsDir() {
+		return e.Name() == "go.mod" || e.Name() == "go.sum" || e.Name() == "Makefile"
+	}
+	_, err := os.Stat(filepath.Join(root, e.Name(), "README.md"))
+	return err == nil || e.Name() == "internal" || e.Name() == "examples"
+}
+
+// follow does what a block asks of the reader: it saves the file or runs the commands.
+func (s *shell) follow(t *testing.T, b block) {
+	t.Helper()
+	if name := b.options["file"]; name != "" {
+		path := filepath.Join(s.dir, name)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o750))
+		require.NoError(t, os.WriteFile(path, []byte(strings.Join(b.lines, "\n")+"\n"), 0o600))
+		return
+	}
+	if program := b.options["needs"]; program != "" {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("these commands need %s", program)
+		}
+	}
+	for _, c := range b.commands() {
+		require.NoError(t, s.run(c), "line %d: %s", c.line, c.text)
+	}
+}
+
+// run compares a command's status and output with the page. For a command that ends in "&" it
+// waits until the shown output has appeared, as a reader would.
+func (s *shell) run(c command) error {
+	s.count++
+	log := filepath.Join(s.logs, strconv.Itoa(s.count))
+	_, err := fmt.Fprintf(s.input, "{ %s\n} >'%s' 2>&1 </dev/null; echo $?\n", c.text, log)
+	answered := err == nil && s.statuses.Scan()
+	text, _, _ := strings.Cut(c.text, " #")
+	background := strings.HasSuffix(strings.TrimSpace(text), "&")
+	for {
+		output, _ := os.ReadFile(log) // A syntax error leaves no file.
+		missing := c.missing(string(output))
+		switch {
+		case !answered:
+			return fmt.Errorf("the shell ended or exceeded %s; output:\n%s", pageLimit, output)
+		case s.statuses.Text() != strconv.Itoa(c.status):
+			return fmt.Errorf("exit status %s, expected %d; output:\n%s",
+				s.statuses.Text(), c.status, output)
+		case missing == "":
+			return nil
+		case !background || time.Now().After(s.deadline):
+			return fmt.Errorf("the output lacks %q:\n%s", missing, output)
+		}
+		<-time.After(20 * time.Millisecond)
+	}
+}

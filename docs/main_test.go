@@ -92,3 +92,16 @@ func TestLinksAndAnchorsExist(t *testing.T) {
 		assert.NotEqual(t, "links", finding.Rule, "%v", finding)
 	}
 }
+
+// A block marked from=FILE quotes that file, with "..." for what it leaves out.
+func TestQuotedCodeIsInItsFile(t *testing.T) {
+	t.Parallel()
+	for path, text := range pages(t) {
+		for _, b := range blocksOf(text) {
+			if source := b.options["from"]; source != "" {
+				missing := command{output: b.lines}.missing(read(t, "../"+source))
+				assert.Empty(t, missing, "%s:%d quotes %s", path, b.line, source)
+			}
+		}
+	}
+}

@@ -91,25 +91,25 @@ func TestEveryMutantHasACfg(t *testing.T) {
 				prefix, rest, _ := strings.Cut(cfg.Name, "bug-"+m.Name)
 				assert.True(t, rest == "" || rest[0] == '-', "cfg %s of mutant %s", cfg.Name, m.Name)
 				assert.Contains(t, prefixes[cfg.Module], prefix+"bug-",
-					"%s: README.md has no such prefix for module %s", cfg.Name, cfg.Module)
+					"%s: specs.md has no such prefix for module %s", cfg.Name, cfg.Module)
 			}
 		}
 	}
 }
 
 // documentedPrefixes are those of the cfgs of each module's mutants, as the table in
-// README.md has them: what people read is what holds.
+// docs/reference/specs.md has them: what people read is what holds.
 func documentedPrefixes(t *testing.T) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile("../docs/reference/specs.md")
 	require.NoError(t, err)
-	_, section, found := strings.Cut(string(text), "\n### A mutant, step by step\n")
+	_, section, found := strings.Cut(string(text), "\n## Mutants\n")
 	require.True(t, found)
-	section, _, _ = strings.Cut(section, "\n### ")
+	section, _, _ = strings.Cut(section, "\n## ")
 	prefixes := map[string][]string{}
 	for _, line := range strings.Split(section, "\n") {
 		cells := strings.Split(line, "|")
-		if len(cells) != 7 {
+		if len(cells) != 5 {
 			continue
 		}
 		for i, name := range strings.Split(cells[3], "`") {

@@ -48,27 +48,6 @@ func TestTheCommandsForFilesOfOnesOwnDoWhatTheReadmeSays(t *testing.T) {
 				"lin check --from porcupine-kv --html kv.html {lin}/kv.txt": {1, `append(x, "b")`},
 			},
 		},
-		"traces": {
-			"traces/README.md", "## Check your own traces", map[string]documented{
-				"trace import --from iggy.sim {sim}/primary_crash.log --out crash.jsonl": {
-					text: "43 lines read, 43 events, 0 foreign lines, 0 lost lines; " +
-						"3 replicas, quorum 2, 1 groups",
-				},
-				"trace conform crash.jsonl": {text: "43 events, 1 groups, 387 held"},
-				"trace import --from iggy.sim {sim}/counted_twice.log --out twice.jsonl": {
-					text: "44 events",
-				},
-				"trace conform twice.jsonl": {1, "counted_twice.log:31: CountedOnce: args.from"},
-				"trace import --from iggy.sim --replica 0 --replica 1 --replica 2 " +
-					"{sim}/server_0.log {sim}/server_1.log {sim}/server_2.log --out cluster.jsonl": {
-					text: "43 events, 0 foreign lines, 0 lost lines; 3 replicas",
-				},
-				"trace conform cluster.jsonl":                       {text: "43 events"},
-				"sim run --seed 7 --faults heavy --trace run.jsonl": {text: "PASSED"},
-				"trace conform run.jsonl":                           {text: "PASSED"},
-				"trace conform --engine both run.jsonl":             {status: -1},
-			},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

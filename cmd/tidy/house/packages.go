@@ -52,7 +52,7 @@ type importRule struct {
 	allowed []string
 }
 
-// importRules is the layering of ARCHITECTURE.md.
+// importRules is the layering of docs/explain/architecture.md.
 var importRules = []importRule{
 	{dir: "model", denied: []string{"impl"}},
 	{dir: "impl", denied: []string{"model"}},

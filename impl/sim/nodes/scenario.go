@@ -16,7 +16,7 @@ const scenarioHead = "nodes"
 var where = regexp.MustCompile(`^((p\d+|[a-z_]+ [pc]\d+>[pc]\d+)( @\d+)?)?$`)
 
 // Scenario returns a run that [Shrink] has made, or that of a scenario, as the text that
-// [ParseScenario] reads. The format is in traces/README.md.
+// [ParseScenario] reads. The format is in docs/how-to/debug-a-seed.md.
 func (r *Result) Scenario() string {
 	var b strings.Builder
 	if r.Failure != nil {

@@ -16,7 +16,7 @@ Normal == view = log_view /\ ~log_lost
 \* AppendPrepare: the next op of the view, made as primary or taken as backup.  VRR
 \* 4.1 steps 2 and 4.  A body stored before, outside this log, is no reason for a
 \* prepare_ok: this record is (R3).
-\* Go: model/storage journal.appendPrepare; impl/vsr Replica.onPrepare.
+\* Go: model/journal journal.appendPrepare; impl/vsr Replica.onPrepare.
 AppendPrepare ==
   /\ Run /\ Room /\ Normal
   /\ Len(headers) < MaxOp
@@ -30,7 +30,7 @@ AppendPrepare ==
   /\ Speak
 
 \* RepairPrepare(op): a hollow or faulty op gets its body from a peer (R9).
-\* Go: model/storage journal.repairPrepare; impl/vsr Replica.onRepairPrepare.
+\* Go: model/journal journal.repairPrepare; impl/vsr Replica.onRepairPrepare.
 RepairPrepare(op) ==
   /\ Run /\ Room /\ Normal
   /\ op \in snapshot_cache+1..Len(headers) /\ op <= Len(history[log_view])
@@ -43,7 +43,7 @@ RepairPrepare(op) ==
   /\ Speak
 
 \* AppendOther: another group of the node has something to write.
-\* Go: model/storage journal.appendOther.
+\* Go: model/journal journal.appendOther.
 AppendOther ==
   /\ OtherGroups
   /\ Run
@@ -53,7 +53,7 @@ AppendOther ==
   /\ Speak
 
 \* EnterView: a view change begins; a vote for it may leave once it is durable (R1).
-\* VRR 4.2 step 1.  Go: model/storage journal.enterView; impl/vsr Replica.startViewChange.
+\* VRR 4.2 step 1.  Go: model/journal journal.enterView; impl/vsr Replica.startViewChange.
 EnterView ==
   /\ Run
   /\ view < MaxView
@@ -65,7 +65,7 @@ EnterView ==
 \* Adopt(v, log): a StartView, or the merge of a new primary.  VRR 4.2 steps 3 and 5.
 \* One of the view whose log the replica has is adopted only in answer to its probe,
 \* and can but extend that log (R4, R7).  Adoption ends doubt (R15).
-\* Go: model/storage journal.adopt; impl/vsr Replica.adopt.
+\* Go: model/journal journal.adopt; impl/vsr Replica.adopt.
 Adopt(v, log) ==
   /\ Run /\ Room
   /\ v >= view
@@ -87,7 +87,7 @@ Adopt(v, log) ==
 \* WAL and superblock.
 
 \* WriteBatch: the queue becomes a batch in the page cache.
-\* Go: model/storage journal.writeBatch; impl/wal Log.Append.
+\* Go: model/journal journal.writeBatch; impl/wal Log.Append.
 WriteBatch ==
   /\ Run
   /\ CanWrite
@@ -102,7 +102,7 @@ WriteBatch ==
 
 \* SyncWAL: one flush covers all that was written: group commit.  A state record that
 \* still waits in the queue is not covered.
-\* Go: model/storage journal.syncWAL; impl/wal Log.Sync.
+\* Go: model/journal journal.syncWAL; impl/wal Log.Sync.
 SyncWAL ==
   /\ Run
   /\ synced < written
@@ -116,7 +116,7 @@ SyncWAL ==
 
 \* WriteSuperblock: temporary file, fsync and rename.  R2: only after the state record
 \* of log_view is synced.  A file overwritten in place (mutant) is broken meanwhile.
-\* Go: model/storage journal.writeSuperblock.
+\* Go: model/journal journal.writeSuperblock.
 WriteSuperblock ==
   /\ Run
   /\ superblock_next = NoSuperblock
@@ -139,7 +139,7 @@ WriteSuperblock ==
   /\ Speak
 
 \* MirrorSuperblock: with copies, the second file too (R16).
-\* Go: model/storage journal.mirrorSuperblock.
+\* Go: model/journal journal.mirrorSuperblock.
 MirrorSuperblock ==
   /\ Run
   /\ Mirror /\ superblock_next # NoSuperblock /\ superblock_cache[2] # superblock_next
@@ -149,7 +149,7 @@ MirrorSuperblock ==
   /\ Speak
 
 \* SyncSuperblock: the directory's fsync.  The update is complete and known durable.
-\* Go: model/storage journal.syncSuperblock; impl/vsr Replica.onSuperblockStored.
+\* Go: model/journal journal.syncSuperblock; impl/vsr Replica.onSuperblockStored.
 SyncSuperblock ==
   /\ Run
   /\ superblock_next # NoSuperblock
@@ -168,7 +168,7 @@ SyncSuperblock ==
 
 \* TakeSnapshot(op): the state machine's state at op, which is committed.  It covers
 \* synced ops of a log whose log view is durable, else a crash could bring back
-\* another log below it.  Go: model/storage journal.takeSnapshot.
+\* another log below it.  Go: model/journal journal.takeSnapshot.
 TakeSnapshot(op) ==
   /\ Checkpoints
   /\ Run /\ Normal
@@ -185,7 +185,7 @@ TakeSnapshot(op) ==
   /\ Speak
 
 \* SyncSnapshot: it is durable.  The superblock may name it from here: the pairing.
-\* Go: model/storage journal.syncSnapshot.
+\* Go: model/journal journal.syncSnapshot.
 SyncSnapshot ==
   /\ Run
   /\ snapshot_cache # snapshot_disk
@@ -198,7 +198,7 @@ SyncSnapshot ==
 Paired == IF Bug("release_before_pairing") THEN snapshot_disk ELSE superblock.checkpoint
 
 \* RepeatState: the newest state record must stay, so it is written again, above the
-\* new checkpoint, before its batch goes.  Go: model/storage journal.repeatState.
+\* new checkpoint, before its batch goes.  Go: model/journal journal.repeatState.
 RepeatState ==
   /\ Checkpoints
   /\ Run /\ Room
@@ -212,7 +212,7 @@ RepeatState ==
 \* Release(to): the batches below sequence to go; the bodies in them are stored no
 \* more (R3).  By a synced log only: a crash may bring back the one before.  What
 \* goes, as far as it is of this log, the checkpoint covers.
-\* Go: model/storage journal.release.
+\* Go: model/journal journal.release.
 Release(to) ==
   /\ Checkpoints
   /\ Run

@@ -111,7 +111,7 @@ Stored(r) ==
              /\ k <= Depth(r, made[log[r][k]].group) } }
 
 \* Speak ends every step: in the state after it, each replica acknowledges what it may.
-\* Go: model/storage speak.
+\* Go: model/partitionlog speak.
 Speak == prepare_oks' = [r \in Replicas |-> prepare_oks[r] \cup Stored(r)']
 
 \* What clients were told: a quorum acknowledged it, the primary among them or not.
@@ -125,7 +125,7 @@ Run == crashes < MaxCrash /\ UNCHANGED <<up, primary, log_view, in_doubt, crashe
                                          power_failed, excused>>
 
 \* AppendPrepare(g): the primary makes a prepare of the next request.  VRR 4.1 step 2.
-\* Go: model/storage appendPrepare; impl/wal Log.Append starts here.
+\* Go: model/partitionlog appendPrepare; impl/wal Log.Append starts here.
 AppendPrepare(g) ==
     /\ Run
     /\ primary[g] # Down
@@ -139,7 +139,7 @@ AppendPrepare(g) ==
 
 \* Replicate(g, r): backup r takes the next prepare of g's primary.  VRR 4.1 step 4.
 \* The log of each replica that runs is a prefix of the primary's while there is one.
-\* Go: model/storage replicate.
+\* Go: model/partitionlog replicate.
 Replicate(g, r) ==
     /\ Run
     /\ primary[g] # Down /\ r \in up
@@ -151,7 +151,7 @@ Replicate(g, r) ==
     /\ Speak
 
 \* WriteLog(r): r hands one more record to its OS.  From here SIGKILL spares it.
-\* Go: model/storage writeLog; impl/wal Log.Append ends here.
+\* Go: model/partitionlog writeLog; impl/wal Log.Append ends here.
 WriteLog(r) ==
     /\ Run
     /\ r \in up /\ written[r] < Len(log[r])
@@ -162,7 +162,7 @@ WriteLog(r) ==
 \* PublishFrontier(r): r flushes what it has written, of all groups, and says so
 \* durably.  From here power loss spares it.  A record under "persisted" waits for
 \* this; one under "replicated" does not, so the frontier may be far behind.
-\* Go: model/storage publishFrontier; impl/wal Log.Sync;
+\* Go: model/partitionlog publishFrontier; impl/wal Log.Sync;
 \*     traces/scenario PartitionCluster.PublishFrontier.
 PublishFrontier(r) ==
     /\ Run
@@ -185,7 +185,7 @@ Crash(S) ==
 
 \* Kill(S): SIGKILL, or an OOM kill.  The page cache outlives the process: memory is
 \* lost, what was written is not.
-\* Go: model/storage kill; impl/storage/memdisk Disk.Kill.
+\* Go: model/partitionlog kill; impl/storage/memdisk Disk.Kill.
 Kill(S) ==
     /\ Crash(S)
     /\ log' = [r \in Replicas |-> IF r \in S THEN SubSeq(log[r], 1, written[r]) ELSE log[r]]
@@ -196,7 +196,7 @@ Kill(S) ==
 \* is there in part, and those behind it are whole.  A flush that left a record out
 \* (mutant) has kept what lies behind it.  When the logs of a quorum are in doubt,
 \* nothing is owed under "replicated".
-\* Go: model/storage powerLoss; impl/storage/memdisk Disk.PowerLoss.
+\* Go: model/partitionlog powerLoss; impl/storage/memdisk Disk.PowerLoss.
 LeftOut(r, i) == /\ Bug("flush_skips_replicated")
                  /\ i <= written[r] /\ log[r][i] # Torn
                  /\ made[log[r][i]].group = "replicated"
@@ -237,7 +237,7 @@ Adopt(l, g, from) ==
 
 \* Restart: the replicas that are down boot, and adopt the log of each group that has a
 \* primary.  That ends doubt (R15).
-\* Go: model/storage restart; impl/wal Open; traces/scenario PartitionCluster.Recover.
+\* Go: model/partitionlog restart; impl/wal Open; traces/scenario PartitionCluster.Recover.
 Restart ==
     LET led == { g \in Policies : primary[g] # Down }
         follow(l, g) == IF g \in led THEN Adopt(l, g, log[primary[g]]) ELSE l
@@ -257,7 +257,7 @@ Restart ==
 \* ElectPrimary(g, S, w): the voters S take the longest log of g of the newest log view,
 \* w's, and all replicas that run adopt it.  R15: a log in doubt may be taken, but its
 \* vote counts towards the quorum only where all have voted.
-\* Go: model/storage electPrimary; traces/scenario PartitionCluster.Elect.
+\* Go: model/partitionlog electPrimary; traces/scenario PartitionCluster.Elect.
 Trusted(g) == IF g = "replicated" /\ ~Bug("nack_after_restart") THEN Replicas \ in_doubt
               ELSE Replicas
 AsGood(w, s, g) ==

@@ -1,10 +1,10 @@
 package atomic
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -28,34 +28,14 @@ const (
 	actionEnd // One past the last.
 )
 
-// String returns the action's name in the module.
-func (k ActionKind) String() string {
-	switch k {
-	case Prepare:
-		return "Prepare"
-	case Accept:
-		return "Accept"
-	case Fill:
-		return "Fill"
-	case AcknowledgeLate:
-		return "AcknowledgeLate"
-	case Commit:
-		return "Commit"
-	case Execute:
-		return "Execute"
-	case Leave:
-		return "Leave"
-	case StartView:
-		return "StartView"
-	case StartAgain:
-		return "StartAgain"
-	case Adopt:
-		return "Adopt"
-	case Crash:
-		return "Crash"
-	}
-	return fmt.Sprintf("ActionKind(%d)", uint8(k))
+var actionNames = scaffold.Names[ActionKind]{
+	Prepare: "Prepare", Accept: "Accept", Fill: "Fill", AcknowledgeLate: "AcknowledgeLate",
+	Commit: "Commit", Execute: "Execute", Leave: "Leave", StartView: "StartView",
+	StartAgain: "StartAgain", Adopt: "Adopt", Crash: "Crash",
 }
+
+// String returns the action's name in the module.
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // Action is an action with its parameters. Arg is the view of Leave and Adopt, the quorum
 // of StartView as a vsr.ReplicaSet, else 0.
@@ -83,25 +63,8 @@ func (a Action) text(separator string) string {
 	return text + ")"
 }
 
-// operator is a name for the call that TLA+ accepts: "StartView_1_01".
-func (a Action) operator() string {
-	return strings.Map(func(r rune) rune {
-		switch r {
-		case '(', ',':
-			return '_'
-		case ')', '{', '}', ' ':
-			return -1
-		}
-		return r
-	}, a.text(","))
-}
-
-// ActionCall is one disjunct of the module's Next with its parameters filled in.
-type ActionCall struct {
-	// Operator names the call in a module that wraps this one, Call is the call in TLA+,
-	// Label is the label of its edges in this model.
-	Operator, Call, Label string
-}
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // quorums are the sets of two replicas.
 var quorums = []vsr.ReplicaSet{0b011, 0b101, 0b110}
@@ -127,7 +90,9 @@ func ActionCalls(c Config) []ActionCall {
 		for r := range N {
 			for _, argument := range arguments {
 				a := Action{Kind: kind, Replica: r, Arg: argument}
-				calls = append(calls, ActionCall{a.operator(), a.text(", "), a.String()})
+				call := scaffold.Call(a.String())
+				call.Call = a.text(", ")
+				calls = append(calls, call)
 			}
 		}
 	}

@@ -193,8 +193,11 @@ func TestCallsNameEveryAction(t *testing.T) {
 	t.Parallel()
 	calls := ActionCalls(Config{MaxRequest: 1, MaxView: 1})
 	assert.Len(t, calls, 3*(8+2*2+3))
-	assert.Contains(t, calls,
-		ActionCall{"StartView_1_0_1", "StartView(1, {0, 1})", "StartView(1,{0,1})"})
-	assert.Contains(t, calls, ActionCall{"Leave_2_1", "Leave(2, 1)", "Leave(2,1)"})
-	assert.Contains(t, calls, ActionCall{"Crash_0", "Crash(0)", "Crash(0)"})
+	assert.Contains(t, calls, ActionCall{
+		Operator: "StartView_1_0_1", Call: "StartView(1, {0, 1})", Label: "StartView(1,{0,1})",
+	})
+	assert.Contains(t, calls, ActionCall{
+		Operator: "Leave_2_1", Call: "Leave(2, 1)", Label: "Leave(2,1)",
+	})
+	assert.Contains(t, calls, ActionCall{Operator: "Crash_0", Call: "Crash(0)", Label: "Crash(0)"})
 }

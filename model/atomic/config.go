@@ -1,9 +1,10 @@
 package atomic
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -56,18 +57,11 @@ const (
 
 // Validate returns an error that names the first field with a value out of range.
 func (c Config) Validate() error {
-	if c.MaxRequest < 0 || c.MaxRequest > requestMax {
-		return fmt.Errorf("MaxRequest is %d, expected 0 to %d", c.MaxRequest, requestMax)
-	}
-	if c.MaxView < 0 || c.MaxView > viewMax {
-		return fmt.Errorf("MaxView is %d, expected 0 to %d", c.MaxView, viewMax)
-	}
-	for _, bug := range c.Bugs {
-		if !slices.Contains(Bugs(), bug) {
-			return fmt.Errorf("bug %q, expected one of %v", bug, Bugs())
-		}
-	}
-	return nil
+	return cmp.Or(
+		scaffold.In("MaxRequest", c.MaxRequest, 0, requestMax),
+		scaffold.In("MaxView", c.MaxView, 0, viewMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
 }
 
 func (c *Config) bug(b Bug) bool { return slices.Contains(c.Bugs, b) }

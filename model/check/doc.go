@@ -15,7 +15,7 @@
 //
 // The way from a cfg's constants to a Go model, the comparison with the manifest,
 // and the wording of verdicts. It owns no protocol: models are in model/vsr and
-// model/storage, the search is in model/explore, TLC in model/tlc.
+// its siblings, the search is in model/explore, TLC in model/tlc.
 //
 // # What it never does
 //

@@ -9,12 +9,13 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/reads"
 	"github.com/viewstamp/viewstamp/model/retention"
 	"github.com/viewstamp/viewstamp/model/sessions"
-	"github.com/viewstamp/viewstamp/model/storage"
 	"github.com/viewstamp/viewstamp/model/transfer"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/spec"
@@ -36,10 +37,10 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"VSR":              namesOf(vsr.AllMutants().Members()),
 		"Refinement":       namesOf(vsr.AllMutants().Members()),
 		"AtomicViewChange": namesOf(atomic.Bugs()),
-		"PartitionLog":     namesOf(storage.Bugs()),
+		"PartitionLog":     namesOf(partitionlog.Bugs()),
 		"Sessions":         namesOf(sessions.Bugs()),
-		"Journal":          namesOf(storage.JournalBugs()),
-		"JournalGroups":    namesOf(storage.GroupsBugs()),
+		"Journal":          namesOf(journal.JournalBugs()),
+		"JournalGroups":    namesOf(journal.GroupsBugs()),
 		"Reads":            namesOf(reads.Bugs()),
 		"Merge":            namesOf(merge.Bugs()),
 		"Transfer":         namesOf(transfer.Bugs()),

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/storage"
+	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -107,5 +107,5 @@ type Counterexample struct {
 	// of a cfg of module PartitionLog. Nil for the other module and for TLC.
 	VSR       []explore.Step[vsr.State, vsr.Action]
 	VSRConfig vsr.Config
-	Partition []explore.Step[storage.PartitionState, storage.PartitionAction]
+	Partition []explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
 }

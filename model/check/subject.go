@@ -7,9 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/storage"
 	"github.com/viewstamp/viewstamp/model/tlc"
-	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -48,23 +46,6 @@ type found struct {
 	account                      string // How the search went; empty for TLC.
 }
 
-// modelled are the modules that have a Go model.
-var modelled = []string{
-	"VSR",
-	"Refinement",
-	"AtomicViewChange",
-	"PartitionLog",
-	"Sessions",
-	"Journal",
-	"JournalGroups",
-	"Reads",
-	"Merge",
-	"Transfer",
-	"Retention",
-	"ConsumerGroups",
-	"LogSpace",
-}
-
 // newSubject returns the Go model of cfg with the given bugs in place of its own.
 // It checks the invariants that the cfg lists, in the cfg's order.
 //
@@ -76,129 +57,12 @@ func newSubject(cfg spec.Cfg, bugs []string) (subject, error) {
 		return nil, fmt.Errorf("cfg %s: %w", cfg.Name, err)
 	}
 	cfg.Config.Constants = constants
-	switch cfg.Module {
-	case "VSR", "Refinement":
-		return vsrSubject(cfg)
-	case "AtomicViewChange":
-		return atomicSubject(cfg)
-	case "PartitionLog":
-		config, err := PartitionConfig(cfg)
-		if err != nil {
-			return nil, err
-		}
-		s := &typed[storage.PartitionState, storage.PartitionAction]{
-			model: storage.PartitionLog(config),
-		}
-		s.keep = func(
-			c *Counterexample, path []explore.Step[storage.PartitionState, storage.PartitionAction],
-		) {
-			c.Partition = path
-		}
-		for _, call := range storage.PartitionLogActions(config) {
-			s.actions = append(s.actions, tlc.WrappedAction(call))
-		}
-		return s, s.restrict(cfg)
-	case "Sessions":
-		return sessionsSubject(cfg)
-	case "Reads":
-		return readsSubject(cfg)
-	case "Merge":
-		return mergeSubject(cfg)
-	case "Journal":
-		return journalSubject(cfg)
-	case "JournalGroups":
-		return groupsSubject(cfg)
-	case "Transfer":
-		return transferSubject(cfg)
-	case "Retention":
-		return retentionSubject(cfg)
-	case "ConsumerGroups":
-		return membersSubject(cfg)
-	case "LogSpace":
-		return spaceSubject(cfg)
+	build, ok := subjects[cfg.Module]
+	if !ok {
+		return nil, fmt.Errorf("cfg %s: module %s has no Go model, expected %s",
+			cfg.Name, cfg.Module, strings.Join(modelled, ", "))
 	}
-	return nil, fmt.Errorf("cfg %s: module %s has no Go model, expected %s",
-		cfg.Name, cfg.Module, strings.Join(modelled, ", "))
-}
-
-// VSRConfig returns the constants of a cfg of module VSR as the Go model takes them.
-func VSRConfig(cfg spec.Cfg) (vsr.Config, error) {
-	r := reader{constants: cfg.Config.Constants}
-	config := vsr.Config{
-		N:           r.number("N"),
-		MaxRequest:  r.number("MaxRequest"),
-		MaxView:     r.number("MaxView"),
-		MaxCrash:    r.number("MaxCrash"),
-		LazyLogView: r.truth("LazyLogView"),
-		MergeAgain:  r.truth("MergeAgain"),
-	}
-	drivers, bugs := r.text("CommitDrivers"), r.bugs()
-	if r.err != nil {
-		return vsr.Config{}, fmt.Errorf("cfg %s: %w", cfg.Name, r.err)
-	}
-	var err error
-	if config.Drivers, err = vsr.ParseDrivers(drivers); err != nil {
-		return vsr.Config{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
-	}
-	var mutants []vsr.Mutant
-	for _, bug := range bugs {
-		mutant, err := vsr.ParseMutant(bug)
-		if err != nil {
-			return vsr.Config{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
-		}
-		mutants = append(mutants, mutant)
-	}
-	config.Bugs = vsr.MutantSet(mutants...)
-	if err := config.Validate(); err != nil {
-		return vsr.Config{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
-	}
-	return config, nil
-}
-
-// PartitionConfig returns the constants of a cfg of module PartitionLog as the Go
-// model takes them.
-func PartitionConfig(cfg spec.Cfg) (storage.Config, error) {
-	r := reader{constants: cfg.Config.Constants}
-	config := storage.Config{
-		N: r.number("N"), MaxOp: r.number("MaxOp"), MaxCrash: r.number("MaxCrash"),
-	}
-	for _, name := range read(&r, "Policies", r.constants.Set) {
-		policy, err := storage.ParsePolicy(name)
-		if r.err == nil {
-			r.err = err
-		}
-		config.Policies = append(config.Policies, policy)
-	}
-	slices.Sort(config.Policies)
-	for _, bug := range r.bugs() {
-		config.Bugs = append(config.Bugs, storage.Bug(bug))
-	}
-	if r.err == nil {
-		r.err = config.Validate()
-	}
-	if r.err != nil {
-		return storage.Config{}, fmt.Errorf("cfg %s: %w", cfg.Name, r.err)
-	}
-	return config, nil
-}
-
-// reader reads constants and keeps the first error.
-type reader struct {
-	constants spec.Constants
-	err       error
-}
-
-func (r *reader) number(name string) int  { return read(r, name, r.constants.Int) }
-func (r *reader) truth(name string) bool  { return read(r, name, r.constants.Bool) }
-func (r *reader) text(name string) string { return read(r, name, r.constants.Text) }
-func (r *reader) bugs() []string          { return read(r, "Bugs", r.constants.Set) }
-
-func read[T any](r *reader, name string, get func(name string) (T, error)) T {
-	value, err := get(name)
-	if r.err == nil {
-		r.err = err
-	}
-	return value
+	return build(cfg)
 }
 
 // typed is the subject of one type of model.
@@ -209,7 +73,7 @@ type typed[S any, A explore.Action] struct {
 	// liveness and refinement are the temporal properties; empty if there are none.
 	liveness   liveness[S, A]
 	refinement refinement[S, A]
-	// keep stores a path in the field of Counterexample that has its type.
+	// keep stores a path in the field of Counterexample that has its type, if there is one.
 	keep func(c *Counterexample, path []explore.Step[S, A])
 }
 

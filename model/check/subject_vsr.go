@@ -5,7 +5,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -22,12 +21,8 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 		return nil, err
 	}
 	model := vsr.Model(config)
-	s := &typed[vsr.State, vsr.Action]{
-		model: model,
-		liveness: liveness[vsr.State, vsr.Action]{
-			fairness: vsr.Fairness(config), properties: vsr.Liveness(config),
-		},
-	}
+	s := newTyped(model, vsr.ActionCalls(config))
+	s.liveness.fairness, s.liveness.properties = vsr.Fairness(config), vsr.Liveness(config)
 	if cfg.Module == "Refinement" {
 		if config.N != atomic.N {
 			return nil, fmt.Errorf("cfg %s: constant N is %d, expected %d: module "+
@@ -39,37 +34,16 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 	s.keep = func(c *Counterexample, path []explore.Step[vsr.State, vsr.Action]) {
 		c.VSR, c.VSRConfig = path, config
 	}
-	for _, call := range vsr.ActionCalls(config) {
-		s.actions = append(s.actions, tlc.WrappedAction(call))
-	}
 	return s, s.restrict(cfg)
 }
 
-// atomicSubject is the subject of a cfg of module AtomicViewChange.
-func atomicSubject(cfg spec.Cfg) (subject, error) {
-	r := reader{constants: cfg.Config.Constants}
-	config := atomic.Config{
-		MaxRequest: r.number("MaxRequest"), MaxView: r.number("MaxView"),
-		LazyLogView: r.truth("LazyLogView"),
-	}
-	if n := r.number("N"); r.err == nil && n != atomic.N {
-		r.err = fmt.Errorf("constant N is %d, expected %d: the Go model has no other group",
-			n, atomic.N)
-	}
-	for _, bug := range r.bugs() {
-		config.Bugs = append(config.Bugs, atomic.Bug(bug))
-	}
-	if r.err == nil {
-		r.err = config.Validate()
-	}
-	if r.err != nil {
-		return nil, fmt.Errorf("cfg %s: %w", cfg.Name, r.err)
-	}
-	s := &typed[atomic.State, atomic.Action]{model: atomic.Model(config)}
-	// Its behaviours have no trace format: the text is all there is to keep.
-	s.keep = func(*Counterexample, []explore.Step[atomic.State, atomic.Action]) {}
-	for _, call := range atomic.ActionCalls(config) {
-		s.actions = append(s.actions, tlc.WrappedAction(call))
-	}
-	return s, s.restrict(cfg)
+// atomicConfig returns the Go model's configuration for a cfg of module AtomicViewChange.
+func atomicConfig(cfg spec.Cfg) (atomic.Config, error) {
+	return configOf(cfg, func(r *reader, c *atomic.Config) {
+		if n := r.number("N"); r.err == nil && n != atomic.N {
+			r.err = fmt.Errorf("constant N is %d, expected %d: the Go model has no other group",
+				n, atomic.N)
+		}
+		c.Bugs = bugsOf[atomic.Bug](r)
+	})
 }

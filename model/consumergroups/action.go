@@ -2,7 +2,8 @@ package consumergroups
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of ConsumerGroups.tla.
@@ -17,22 +18,15 @@ const (
 )
 
 // ActionKinds returns all actions, in the order of ConsumerGroups!Next.
-func ActionKinds() []ActionKind {
-	return []ActionKind{CommitMessage, Execute, CheckpointGroup, RestartReplica}
-}
+func ActionKinds() []ActionKind { return actionNames.All() }
 
-var actionNames = [...]string{
+var actionNames = scaffold.Names[ActionKind]{
 	CommitMessage: "CommitMessage", Execute: "Execute", CheckpointGroup: "CheckpointGroup",
 	RestartReplica: "RestartReplica",
 }
 
 // String returns the action's name in the module.
-func (k ActionKind) String() string {
-	if k < CommitMessage || k > RestartReplica {
-		return fmt.Sprintf("ActionKind(%d)", uint8(k))
-	}
-	return actionNames[k]
-}
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // Action is one labelled step: an action with its parameters. Fields that an action
 // has no use for are zero, so that equal steps are equal values.
@@ -60,30 +54,14 @@ func (a Action) String() string {
 	return a.Name()
 }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "Execute_1".
-	Operator string
-	// Call is an expression of the module, without free names: "Execute(1)".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
-
-var operatorText = strings.NewReplacer("(", "_", ",", "_", ")", "")
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // call returns the TLA+ text of the action.
 func (a Action) call() ActionCall {
-	c := ActionCall{Operator: operatorText.Replace(a.String()), Call: a.String(), Label: a.String()}
-	switch a.Kind {
-	case CommitMessage:
-		c.Call = fmt.Sprintf(`CommitMessage(Message("%s",%d,%d))`, a.Message.Kind,
-			a.Message.Client, a.Message.Number)
-	case CheckpointGroup, RestartReplica:
-		c.Operator += "_" // Not the name that the module itself defines.
-	case Execute:
+	c := scaffold.Call(a.String())
+	if x := a.Message; a.Kind == CommitMessage {
+		c.Call = fmt.Sprintf(`CommitMessage(Message("%s",%d,%d))`, x.Kind, x.Client, x.Number)
 	}
 	return c
 }

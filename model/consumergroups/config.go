@@ -1,6 +1,6 @@
 package consumergroups
 
-import "fmt"
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -33,27 +33,14 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"Clients", c.Clients, 1, ClientsMax},
-		{"Capacity", c.Capacity, 1, ClientsMax},
-		{"Partitions", c.Partitions, 0, PartitionsMax},
-		{"MaxPartitions", c.MaxPartitions, 0, PartitionsMax},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"MaxRestart", c.MaxRestart, 0, RestartMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("ConsumerGroups: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
-	}
-	for _, b := range c.Bugs {
-		if b < 1 || b > bugMax {
-			return fmt.Errorf("ConsumerGroups: bug %d, expected 1 to %d", b, bugMax)
-		}
-	}
-	return nil
+	return scaffold.First("ConsumerGroups",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("Clients", c.Clients, 1, ClientsMax),
+		scaffold.In("Capacity", c.Capacity, 1, ClientsMax),
+		scaffold.In("Partitions", c.Partitions, 0, PartitionsMax),
+		scaffold.In("MaxPartitions", c.MaxPartitions, 0, PartitionsMax),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxRestart", c.MaxRestart, 0, RestartMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
 }

@@ -1,8 +1,6 @@
 package consumergroups_test
 
 import (
-	"context"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 )
 
 type (
@@ -30,13 +29,6 @@ var bounds = map[string]config{
 	"change": {N: 2, Clients: 2, Capacity: 2, Partitions: 1, MaxPartitions: 3, MaxOp: 4},
 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, depth int }{
@@ -46,15 +38,7 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run("members-"+bound, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, consumergroups.Model(bounds[bound]))
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, want.distinct, result.Distinct)
-			assert.Equal(t, want.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			for name, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", name)
-			}
+			modeltest.Clean(t, consumergroups.Model(bounds[bound]), want.distinct, want.depth)
 		})
 	}
 }
@@ -105,17 +89,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 		caught[tc.bug] = true
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
-			require.Nil(t, check(t, consumergroups.Model(tc.bound)).Violation, "without the mutant")
+			require.Nil(t, modeltest.Check(t, consumergroups.Model(tc.bound)).Violation, "without the mutant")
 			tc.bound.Bugs = []consumergroups.Bug{tc.bug}
 			m := consumergroups.Model(tc.bound)
-			at := slices.IndexFunc(m.Always, func(p explore.Property[state]) bool {
-				return p.Name == tc.property
-			})
-			m.Always = m.Always[at : at+1]
-			v := check(t, m).Violation
-			require.NotNil(t, v, "the mutant survived")
-			assert.Len(t, v.Path, tc.states)
-			assert.NotEmpty(t, v.Reason)
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(consumergroups.Bugs()))
@@ -141,28 +118,9 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		N: 2, Clients: 2, Capacity: 1, Partitions: 1, MaxPartitions: 2, MaxOp: 3, MaxRestart: 1,
 		Logouts: true,
 	}
-	listed, operators := map[string]bool{}, map[string]bool{}
-	for _, call := range consumergroups.ActionCalls(c) {
-		assert.False(t, listed[call.Label], "label %s occurs twice", call.Label)
-		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-		listed[call.Label], operators[call.Operator] = true, true
-	}
 	m := consumergroups.Model(c)
-	taken := map[string]bool{}
-	texts, keys := map[string]bool{}, map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		require.False(t, keys[key])
-		texts[text], keys[key] = true, true
-		m.Next(s, func(a action, _ state) {
-			taken[a.Name()] = true
-			require.True(t, listed[a.String()], "step %s is not listed", a)
-		})
-	})
-	for _, kind := range consumergroups.ActionKinds() {
-		assert.True(t, taken[kind.String()], "%s is never taken", kind)
-	}
+	modeltest.AllTaken(t, modeltest.Labels(t, m, consumergroups.ActionCalls(c)), consumergroups.ActionKinds())
+	modeltest.Texts(t, m)
 	assert.Contains(t, consumergroups.ActionCalls(c), consumergroups.ActionCall{
 		Operator: "CommitMessage_join_1_2", Call: `CommitMessage(Message("join",1,2))`,
 		Label: "CommitMessage(join,1,2)",
@@ -180,7 +138,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no row":          {func(c *config) { c.Capacity = 0 }, "Capacity is 0, expected 1 to 3"},
 		"many partitions": {func(c *config) { c.Partitions = 5 }, "Partitions is 5, expected 0 to 4"},
 		"a wrong bug": {
-			func(c *config) { c.Bugs = []consumergroups.Bug{99} }, "bug 99, expected 1 to 16",
+			func(c *config) { c.Bugs = []consumergroups.Bug{99} }, `unknown bug "Bug(99)", expected one of [`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

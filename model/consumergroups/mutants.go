@@ -1,9 +1,6 @@
 package consumergroups
 
-import (
-	"fmt"
-	"slices"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch.
 type Bug uint8
@@ -50,12 +47,11 @@ const (
 	// OrderNotInCheckpoint (R17): after a restart members are in the order of their clients.
 	// Breaks GroupsEqual.
 	OrderNotInCheckpoint
-
-	bugMax = OrderNotInCheckpoint
 )
 
-// bugNames are the names in the module; element i is that of bug i+1.
-var bugNames = [bugMax]string{
+// bugNames are the names in the module, in the order of the constants.
+var bugNames = scaffold.Names[Bug]{
+	"",
 	"share_counts_departed", "joins_twice", "id_is_place", "join_keeps_generation",
 	"leave_keeps_generation", "end_keeps_generation", "change_keeps_generation",
 	"generation_is_size", "eviction_keeps_member", "logout_keeps_member",
@@ -64,30 +60,13 @@ var bugNames = [bugMax]string{
 }
 
 // String is the mutant's name in the module.
-func (b Bug) String() string {
-	if b < 1 || b > bugMax {
-		return fmt.Sprintf("Bug(%d)", uint8(b))
-	}
-	return bugNames[b-1]
-}
+func (b Bug) String() string { return bugNames.Of(b) }
 
 // ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) {
-	at := slices.Index(bugNames[:], name)
-	if at < 0 {
-		return 0, fmt.Errorf("ConsumerGroups: unknown bug %q, expected one of %v", name, bugNames)
-	}
-	return Bug(at + 1), nil
-}
+func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("ConsumerGroups", name) }
 
 // Bugs returns all mutants, in the order of ConsumerGroups!BugNames.
-func Bugs() []Bug {
-	var all []Bug
-	for b := Bug(1); b <= bugMax; b++ {
-		all = append(all, b)
-	}
-	return all
-}
+func Bugs() []Bug { return bugNames.All() }
 
 // bugSet is a set of mutants: bit b is mutant b.
 type bugSet uint32

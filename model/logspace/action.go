@@ -2,7 +2,8 @@ package logspace
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of LogSpace.tla.
@@ -23,26 +24,16 @@ const (
 )
 
 // ActionKinds returns all actions, in the order of LogSpace!Next.
-func ActionKinds() []ActionKind {
-	return []ActionKind{
-		Prepare, StoreHeld, Refuse, Execute, Tick, EndCheckpoint,
-		FailCheckpoint, EndWait, WriteState, Boot,
-	}
-}
+func ActionKinds() []ActionKind { return actionNames.All() }
 
-var actionNames = [...]string{
+var actionNames = scaffold.Names[ActionKind]{
 	Prepare: "Prepare", StoreHeld: "StoreHeld", Refuse: "Refuse",
 	Execute: "Execute", Tick: "Tick", EndCheckpoint: "EndCheckpoint",
 	FailCheckpoint: "FailCheckpoint", EndWait: "EndWait", WriteState: "WriteState", Boot: "Boot",
 }
 
 // String returns the action's name in the module.
-func (k ActionKind) String() string {
-	if k < Prepare || k > Boot {
-		return fmt.Sprintf("ActionKind(%d)", uint8(k))
-	}
-	return actionNames[k]
-}
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // Action is one labelled step: an action with its group, which is zero for Refuse and Boot,
 // so that equal steps are equal values.
@@ -62,28 +53,11 @@ func (a Action) String() string {
 	return fmt.Sprintf("%s(%d)", a.Name(), a.Group)
 }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "Execute_1".
-	Operator string
-	// Call is an expression of the module, without free names: "Execute(1)".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
-
-var operatorText = strings.NewReplacer("(", "_", ")", "")
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // call returns the TLA+ text of the action.
-func (a Action) call() ActionCall {
-	c := ActionCall{Operator: operatorText.Replace(a.String()), Call: a.String(), Label: a.String()}
-	if a.Group == 0 {
-		c.Operator += "_" // Not the name that the module itself defines.
-	}
-	return c
-}
+func (a Action) call() ActionCall { return scaffold.Call(a.String()) }
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters, in the order of LogSpace!Next.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
@@ -17,19 +18,19 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		return each(func(x *Standing) string { return number(value(x)) })
 	}
 	truths := func(value func(x *Standing) bool) string {
-		return each(func(x *Standing) string { return truth(value(x)) })
+		return each(func(x *Standing) string { return scaffold.Bool(value(x)) })
 	}
 	for _, f := range []struct{ name, value string }{
 		{`["asked":`, each(func(x *Standing) string { return x.Asked.canonical() })},
 		{`,"base":`, numbers(func(x *Standing) uint8 { return x.Base })},
-		{`,"booting":`, truth(s.Booting)},
+		{`,"booting":`, scaffold.Bool(s.Booting)},
 		{`,"boots":`, number(s.Boots)},
 		{`,"commit":`, numbers(func(x *Standing) uint8 { return x.Commit })},
 		{`,"fails":`, number(s.Fails)},
 		{`,"files":`, s.Files.canonical()},
 		{`,"gone":`, truths(func(x *Standing) bool { return x.Gone })},
 		{`,"head":`, numbers(func(x *Standing) uint8 { return x.Head })},
-		{`,"moved":`, truth(s.Moved)},
+		{`,"moved":`, scaffold.Bool(s.Moved)},
 		{`,"owes":`, truths(func(x *Standing) bool { return x.Owes })},
 		{`,"released":`, numbers(func(x *Standing) uint8 { return x.Released })},
 		{`,"running":`, numbers(func(x *Standing) uint8 { return x.Running })},
@@ -43,13 +44,6 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 }
 
 func number(n uint8) string { return strconv.Itoa(int(n)) }
-
-func truth(is bool) string {
-	if is {
-		return "T"
-	}
-	return "F"
-}
 
 func (a Asks) canonical() string {
 	var all []string

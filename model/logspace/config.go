@@ -1,6 +1,10 @@
 package logspace
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -43,39 +47,30 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"Groups", c.Groups, 1, GroupsMax},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"OtherOp", c.OtherOp, 0, OpMax},
-		{"Cut", c.Cut, 0, c.OtherOp},
-		{"Creation", c.Creation, 0, OpMax * (c.Groups - 1)},
-		{"Removal", c.Removal, 0, OpMax},
-		{"Room", c.Room, 1, RoomMax},
-		{"Files", c.Files, 2, FilesMax},
-		{"Half", c.Half, 1, OpMax},
-		{"Every", c.Every, 1, c.Half},
-		{"Queue", c.Queue, 1, OpMax},
-		{"MaxFail", c.MaxFail, 0, FailMax},
-		{"MaxBoot", c.MaxBoot, 0, BootMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("LogSpace: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
+	err := scaffold.First("LogSpace",
+		scaffold.In("Groups", c.Groups, 1, GroupsMax),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("OtherOp", c.OtherOp, 0, OpMax),
+		scaffold.In("Cut", c.Cut, 0, c.OtherOp),
+		scaffold.In("Creation", c.Creation, 0, OpMax*(c.Groups-1)),
+		scaffold.In("Removal", c.Removal, 0, OpMax),
+		scaffold.In("Room", c.Room, 1, RoomMax),
+		scaffold.In("Files", c.Files, 2, FilesMax),
+		scaffold.In("Half", c.Half, 1, OpMax),
+		scaffold.In("Every", c.Every, 1, c.Half),
+		scaffold.In("Queue", c.Queue, 1, OpMax),
+		scaffold.In("MaxFail", c.MaxFail, 0, FailMax),
+		scaffold.In("MaxBoot", c.MaxBoot, 0, BootMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+	if err != nil {
+		return err
 	}
 	if c.Removal > 0 && c.Groups == 1 {
 		return fmt.Errorf("LogSpace: Removal is %d with one group, expected 0", c.Removal)
 	}
 	if c.Removal > 0 && c.Creation+c.MaxBoot > 0 {
 		return fmt.Errorf("LogSpace: Removal is %d with a creation or boots, expected 0", c.Removal)
-	}
-	for _, b := range c.Bugs {
-		if b < 1 || b > bugMax {
-			return fmt.Errorf("LogSpace: bug %d, expected 1 to %d", b, bugMax)
-		}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/logspace"
 )
 
@@ -58,15 +58,12 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 		t.Run("space-"+bound, func(t *testing.T) {
 			t.Parallel()
 			m := logspace.Model(bounds[bound])
-			result, err := explore.Check(context.Background(), m, explore.Options{})
-			require.NoError(t, err)
+			result := modeltest.Check(t, m) // Not Clean: some of these bounds have no goals.
 			require.Nil(t, result.Violation)
 			assert.True(t, result.Complete)
 			assert.Equal(t, want.distinct, result.Distinct)
 			assert.Equal(t, want.depth, result.Depth)
-			for name, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", name)
-			}
+			assert.Empty(t, result.Unreached())
 			found := live(t, bounds[bound])
 			assert.Nil(t, found.Violation)
 			assert.Positive(t, found.Pending)
@@ -125,12 +122,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 				return
 			}
 			m := logspace.Model(tc.bound)
-			m.Always = exploretest.Pick(t, m, tc.property)
-			result, err := explore.Check(context.Background(), m, explore.Options{})
-			require.NoError(t, err)
-			require.NotNil(t, result.Violation, "the mutant survived")
-			assert.Len(t, result.Violation.Path, tc.states)
-			assert.NotEmpty(t, result.Violation.Reason)
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(logspace.Bugs()))
@@ -149,28 +141,9 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
 	c := bounds[""]
 	c.MaxOp, c.MaxBoot = 5, 1
-	listed, operators := map[string]bool{}, map[string]bool{}
-	for _, call := range logspace.ActionCalls(c) {
-		assert.False(t, listed[call.Label], "label %s occurs twice", call.Label)
-		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-		listed[call.Label], operators[call.Operator] = true, true
-	}
 	m := logspace.Model(c)
-	taken := map[string]bool{}
-	texts, keys := map[string]bool{}, map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		require.False(t, keys[key])
-		texts[text], keys[key] = true, true
-		m.Next(s, func(a action, _ state) {
-			taken[a.Name()] = true
-			require.True(t, listed[a.String()], "step %s is not listed", a)
-		})
-	})
-	for _, kind := range logspace.ActionKinds() {
-		assert.True(t, taken[kind.String()], "%s is never taken", kind)
-	}
+	modeltest.AllTaken(t, modeltest.Labels(t, m, logspace.ActionCalls(c)), logspace.ActionKinds())
+	modeltest.Texts(t, m)
 	assert.Contains(t, logspace.ActionCalls(c), logspace.ActionCall{
 		Operator: "Execute_1", Call: "Execute(1)", Label: "Execute(1)",
 	})
@@ -187,7 +160,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, "bug 99, expected 1 to 16"},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, `unknown bug "Bug(99)", expected one of [`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,9 +1,6 @@
 package logspace
 
-import (
-	"fmt"
-	"slices"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bug is a deliberate defect of a node: a mutant, which a property must catch.
 type Bug uint8
@@ -46,12 +43,11 @@ const (
 	GoneAsksNobody
 	// GoneTooEarly (R17): its files go before that checkpoint. Breaks BodiesStay.
 	GoneTooEarly
-
-	bugMax = GoneTooEarly
 )
 
-// bugNames are the names in the module; element i is that of bug i+1.
-var bugNames = [bugMax]string{
+// bugNames are the names in the module, in the order of the constants.
+var bugNames = scaffold.Names[Bug]{
+	"",
 	"due_only_when_executed", "asks_at_flushes_only", "asks_at_files_only", "state_not_repeated",
 	"no_reserve_for_state", "ops_in_reserve", "nothing_moved", "moves_only_in_reserve",
 	"asks_oldest_only", "awaited_state_refused", "wait_counts_ops", "released_before_state_record",
@@ -59,30 +55,13 @@ var bugNames = [bugMax]string{
 }
 
 // String is the mutant's name in the module.
-func (b Bug) String() string {
-	if b < 1 || b > bugMax {
-		return fmt.Sprintf("Bug(%d)", uint8(b))
-	}
-	return bugNames[b-1]
-}
+func (b Bug) String() string { return bugNames.Of(b) }
 
 // ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) {
-	at := slices.Index(bugNames[:], name)
-	if at < 0 {
-		return 0, fmt.Errorf("LogSpace: unknown bug %q, expected one of %v", name, bugNames)
-	}
-	return Bug(at + 1), nil
-}
+func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("LogSpace", name) }
 
 // Bugs returns all mutants, in the order of LogSpace!BugNames.
-func Bugs() []Bug {
-	var all []Bug
-	for b := Bug(1); b <= bugMax; b++ {
-		all = append(all, b)
-	}
-	return all
-}
+func Bugs() []Bug { return bugNames.All() }
 
 // bugSet is a set of mutants: bit b is mutant b.
 type bugSet uint32

@@ -1,10 +1,11 @@
 package merge
 
 import (
-	"fmt"
 	"math/bits"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of Merge.tla.
@@ -30,50 +31,19 @@ const (
 )
 
 // ActionKinds returns all actions, in the order of Merge!Next.
-func ActionKinds() []ActionKind {
-	return []ActionKind{
-		ClientRequest, ReceivePrepare, PrimaryCommit, ReceiveCommit, BecomePrimary, Restart,
-		Wipe, RepairPrepare, RepairMerged, Rot, PowerLoss, LoseRecord, ReceiveStartView,
-		SendDoViewChange, MergeVotes,
-	}
+func ActionKinds() []ActionKind { return actionNames.All() }
+
+var actionNames = scaffold.Names[ActionKind]{
+	ClientRequest: "ClientRequest", ReceivePrepare: "ReceivePrepare",
+	PrimaryCommit: "PrimaryCommit", ReceiveCommit: "ReceiveCommit", BecomePrimary: "BecomePrimary",
+	Restart: "Restart", Wipe: "Wipe", RepairPrepare: "RepairPrepare", RepairMerged: "RepairMerged",
+	Rot: "Rot", PowerLoss: "PowerLoss", LoseRecord: "LoseRecord",
+	ReceiveStartView: "ReceiveStartView", SendDoViewChange: "SendDoViewChange",
+	MergeVotes: "MergeVotes",
 }
 
 // String returns the action's name in the module.
-func (k ActionKind) String() string {
-	switch k {
-	case ClientRequest:
-		return "ClientRequest"
-	case ReceivePrepare:
-		return "ReceivePrepare"
-	case PrimaryCommit:
-		return "PrimaryCommit"
-	case ReceiveCommit:
-		return "ReceiveCommit"
-	case BecomePrimary:
-		return "BecomePrimary"
-	case Restart:
-		return "Restart"
-	case Wipe:
-		return "Wipe"
-	case RepairPrepare:
-		return "RepairPrepare"
-	case RepairMerged:
-		return "RepairMerged"
-	case Rot:
-		return "Rot"
-	case PowerLoss:
-		return "PowerLoss"
-	case LoseRecord:
-		return "LoseRecord"
-	case ReceiveStartView:
-		return "ReceiveStartView"
-	case SendDoViewChange:
-		return "SendDoViewChange"
-	case MergeVotes:
-		return "MergeVotes"
-	}
-	return fmt.Sprintf("ActionKind(%d)", uint8(k))
-}
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // ReplicaSet is a set of replicas: bit r is replica r.
 type ReplicaSet uint8
@@ -128,21 +98,10 @@ func (a Action) arguments() []string {
 }
 
 // String returns the label: the action as the module calls it, without spaces.
-func (a Action) String() string {
-	return a.Name() + "(" + strings.Join(a.arguments(), ",") + ")"
-}
+func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "MergeVotes_1_01".
-	Operator string
-	// Call is an expression of the module, without free names: "MergeVotes(1,{0,1})".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 var operatorText = strings.NewReplacer("{", "", "}", "", ",", "")
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
@@ -33,7 +34,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{`,"status":`, replicas(func(_ int, x *Replica) string {
 			return strconv.Quote(x.Status.String())
 		})},
-		{`,"trusted":`, replicas(func(_ int, x *Replica) string { return truth(x.Trusted) })},
+		{`,"trusted":`, replicas(func(_ int, x *Replica) string { return scaffold.Bool(x.Trusted) })},
 		{`,"view":`, replicas(func(_ int, x *Replica) string { return number(x.View) })},
 		{`,"view_log":`, views(func(v int) string { return s.ViewLog[v].headers() })},
 		{`,"votes":`, views(func(v int) string { return s.Votes[v].canonical() })},
@@ -42,13 +43,6 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		dst = append(dst, f.value...)
 	}
 	return append(dst, ']')
-}
-
-func truth(b bool) string {
-	if b {
-		return "T"
-	}
-	return "F"
 }
 
 func (l *Log) headers() string {
@@ -86,7 +80,7 @@ func (l *Votes) canonical() string {
 		v := &l.Votes[i]
 		all = append(all, fmt.Sprintf(`["bodies":%s,"commit":%d,"headers":%s,"log_view":%d,`+
 			`"replica":%d,"trusted":%s]`,
-			v.Log.bodies(), v.Commit, v.Log.headers(), v.LogView, v.Replica, truth(v.Trusted)))
+			v.Log.bodies(), v.Commit, v.Log.headers(), v.LogView, v.Replica, scaffold.Bool(v.Trusted)))
 	}
 	return canonical.Set(all)
 }

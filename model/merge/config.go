@@ -2,7 +2,8 @@ package merge
 
 import (
 	"fmt"
-	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
@@ -56,34 +57,25 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"Policy", int(c.Policy), int(Persisted), int(Replicated)},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"MaxView", c.MaxView, 0, ViewMax},
-		{"MaxRequest", c.MaxRequest, 0, countMax},
-		{"MaxRot", c.MaxRot, 0, countMax},
-		{"MaxRestart", c.MaxRestart, 0, countMax},
-		{"MaxPower", c.MaxPower, 0, countMax},
-		{"MaxLoss", c.MaxLoss, 0, countMax},
-		{"MaxWipe", c.MaxWipe, 0, WipeMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("Merge: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
+	err := scaffold.First("Merge",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("Policy", int(c.Policy), int(Persisted), int(Replicated)),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxView", c.MaxView, 0, ViewMax),
+		scaffold.In("MaxRequest", c.MaxRequest, 0, countMax),
+		scaffold.In("MaxRot", c.MaxRot, 0, countMax),
+		scaffold.In("MaxRestart", c.MaxRestart, 0, countMax),
+		scaffold.In("MaxPower", c.MaxPower, 0, countMax),
+		scaffold.In("MaxLoss", c.MaxLoss, 0, countMax),
+		scaffold.In("MaxWipe", c.MaxWipe, 0, WipeMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+	if err != nil {
+		return err
 	}
 	if c.MaxWipe > 0 && !c.Together {
 		return fmt.Errorf("Merge: MaxWipe is %d without Together, expected 0: "+
 			"what a wiped replica may adopt rests on it", c.MaxWipe)
-	}
-	for _, b := range c.Bugs {
-		if !slices.Contains(Bugs(), b) {
-			return fmt.Errorf("Merge: unknown bug %q, expected one of %v", b, Bugs())
-		}
 	}
 	return nil
 }

@@ -3,6 +3,8 @@ package merge
 import (
 	"fmt"
 	"math/bits"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Policy is what an acknowledgement promises.
@@ -39,7 +41,7 @@ type Rules struct {
 // NewRules returns the rules for a group of that many replicas, from 1.
 func NewRules(replicas int, policy Policy, bugs ...Bug) Rules {
 	return Rules{
-		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy, bug: switches(bugs),
+		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy, bug: scaffold.Switches[bugSwitches](bugs),
 	}
 }
 
@@ -83,19 +85,19 @@ type Evidence struct {
 // Fate decides one op. R12; MergeVote!Fate.
 func (r Rules) Fate(e Evidence) Fate {
 	enough := r.Quorums.Nack
-	if r.bug.nackQuorumMinusOne {
+	if r.bug.NackQuorumMinusOne {
 		enough--
 	}
 	switch {
-	case e.Committed && !r.bug.dropBelowCommit:
+	case e.Committed && !r.bug.DropBelowCommit:
 		return Keep
-	case e.Proofs > 0 || e.Held && !r.bug.redoForgetsFetched:
+	case e.Proofs > 0 || e.Held && !r.bug.RedoForgetsFetched:
 		return Keep
 	case e.Nacks >= enough:
 		return Drop
 	case e.Votes == r.Replicas && r.lastResort(e.Rotten):
 		return Drop
-	case r.bug.dropWithoutNacks:
+	case r.bug.DropWithoutNacks:
 		return Drop
 	}
 	return Open
@@ -104,8 +106,8 @@ func (r Rules) Fate(e Evidence) Fate {
 // lastResort reports whether an op that nobody can prove may be dropped once all have
 // voted: MergeVote!LastResort.
 func (r Rules) lastResort(rotten int) bool {
-	allowed := r.Policy == Replicated && !r.bug.noLastResort || r.bug.lastResortWhenPersisted
-	return allowed && (rotten < r.Quorums.Replication || r.bug.lastResortIgnoresFaulty)
+	allowed := r.Policy == Replicated && !r.bug.NoLastResort || r.bug.LastResortWhenPersisted
+	return allowed && (rotten < r.Quorums.Replication || r.bug.LastResortIgnoresFaulty)
 }
 
 // Outcome is what a set of votes comes to.
@@ -211,7 +213,7 @@ func (r Rules) Decide(votes []Vote, held func(op, view uint8) bool) Decision {
 func (r Rules) HasQuorum(votes []Vote) bool {
 	trusted := 0
 	for i := range votes {
-		if votes[i].Trusted || r.bug.untrustedCounts {
+		if votes[i].Trusted || r.bug.UntrustedCounts {
 			trusted++
 		}
 	}
@@ -227,7 +229,7 @@ func (r Rules) gather(votes []Vote, op, view uint8) Evidence {
 	}
 	for i := range votes {
 		says := r.WhatVoteSays(&votes[i], op, view)
-		if says.Proves && (votes[i].LogView == top || !r.bug.presentTopOnly) {
+		if says.Proves && (votes[i].LogView == top || !r.bug.PresentTopOnly) {
 			e.Proofs++
 		}
 		if says.Nacks {
@@ -244,7 +246,7 @@ func (r Rules) gather(votes []Vote, op, view uint8) Evidence {
 // its bodies: MergeVote!Canonical.
 func (r Rules) canonical(votes []Vote) Log {
 	trustedOnly := false
-	if r.bug.canonicalOfTrustedOnly {
+	if r.bug.CanonicalOfTrustedOnly {
 		for i := range votes {
 			trustedOnly = trustedOnly || votes[i].Trusted
 		}
@@ -262,10 +264,10 @@ func (r Rules) canonical(votes []Vote) Log {
 		}
 	}
 	log := r.continued(votes, best)
-	if r.bug.longestIgnoresLogView {
+	if r.bug.LongestIgnoresLogView {
 		log = long.Log
 	}
-	if r.bug.keepSuperseded && long.Log.Length > log.Length {
+	if r.bug.KeepSuperseded && long.Log.Length > log.Length {
 		copy(log.Headers[log.Length:], long.Log.Headers[log.Length:])
 		log.Length = long.Log.Length
 	}

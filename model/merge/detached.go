@@ -10,17 +10,17 @@ func (r Rules) continued(votes []Vote, top *Vote) Log {
 		v := &votes[i]
 		ahead := v.Commit > log.Length && v.Commit <= v.Log.Length &&
 			(log.Length == 0 || v.Log.has(log.Length, log.Headers[log.Length-1]))
-		if ahead && !v.Trusted && v.LogView < top.LogView && !r.bug.canonicalBelowCommit {
+		if ahead && !v.Trusted && v.LogView < top.LogView && !r.bug.CanonicalBelowCommit {
 			log = v.Log
 			log.cut(v.Commit)
 		}
 	}
-	for !r.bug.detachedIgnored {
+	for !r.bug.DetachedIgnored {
 		var next []uint8
 		for i := range votes {
 			l, at := &votes[i].Log, log.Length
 			if at < l.Length && l.Bodies[at] == Detached &&
-				(l.Headers[at] == top.LogView || r.bug.detachedOfAnyView) {
+				(l.Headers[at] == top.LogView || r.bug.DetachedOfAnyView) {
 				next = append(next, l.Headers[at])
 			}
 		}

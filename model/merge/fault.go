@@ -55,16 +55,16 @@ func (m *machine) restart(s *State, r uint8, yield yielder) {
 	next := *s
 	next.Count.Restart++
 	x := &next.Replicas[r]
-	if n := x.Log.Length; m.bug.cutRottenTail && n > x.Adopted && x.Log.Bodies[n-1] == Faulty {
+	if n := x.Log.Length; m.bug.CutRottenTail && n > x.Adopted && x.Log.Bodies[n-1] == Faulty {
 		x.Log.cut(n - 1)
 	}
-	for i := x.Adopted; m.bug.logEndsBelowRot && i < x.Log.Length; i++ {
+	for i := x.Adopted; m.bug.LogEndsBelowRot && i < x.Log.Length; i++ {
 		if x.Log.Bodies[i] == Faulty {
 			x.Log.cut(i)
 			x.Trusted = false
 		}
 	}
-	x.Trusted = x.Trusted || m.bug.restartClearsDoubt
+	x.Trusted = x.Trusted || m.bug.RestartClearsDoubt
 	m.boot(&next, r)
 	yield(Action{Kind: Restart, Replica: r}, next)
 }
@@ -77,7 +77,7 @@ func (m *machine) powerLoss(s *State, r uint8, yield yielder) {
 		return
 	}
 	missing := Doubtful
-	if m.bug.lostIsHollow {
+	if m.bug.LostIsHollow {
 		missing = Hollow
 	}
 	for c := range x.Log.Length + 1 {
@@ -100,7 +100,7 @@ func (m *machine) powerLoss(s *State, r uint8, yield yielder) {
 		y.Log.cut(max(c, x.Adopted))
 		for i := range y.Log.Length {
 			body := &y.Log.Bodies[i]
-			lost := i >= c || *body == Hollow && !m.bug.hollowOutlivesRestart
+			lost := i >= c || *body == Hollow && !m.bug.HollowOutlivesRestart
 			if lost && *body != Below {
 				*body = missing
 			}
@@ -124,6 +124,6 @@ func (m *machine) wipe(s *State, r uint8, yield yielder) {
 	}
 	next := *s
 	next.Count.Wipe++
-	next.Replicas[r] = Replica{Status: Wiped, Trusted: m.bug.wipedVotes || m.bug.wipedIsTrusted}
+	next.Replicas[r] = Replica{Status: Wiped, Trusted: m.bug.WipedVotes || m.bug.WipedIsTrusted}
 	yield(Action{Kind: Wipe, Replica: r}, next)
 }

@@ -1,7 +1,7 @@
 package merge_test
 
 import (
-	"context"
+	"maps"
 	"strings"
 	"testing"
 
@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/merge"
 )
 
@@ -32,13 +33,6 @@ func with(change func(c *config)) config {
 	return c
 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -52,16 +46,8 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, merge.Model(tc.config))
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, tc.distinct, result.Distinct)
+			result := modeltest.Clean(t, merge.Model(tc.config), tc.distinct, tc.depth)
 			assert.Equal(t, tc.transitions, result.Transitions)
-			assert.Equal(t, tc.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			for goal, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", goal)
-			}
 		})
 	}
 }
@@ -131,7 +117,7 @@ func TestAWipedReplicaStaysOutWhileItsOldVoteMayCount(t *testing.T) {
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
-	taken := map[merge.ActionKind]int{}
+	taken := map[string]int{}
 	for name, c := range map[string]config{
 		"rot and wiped disks": with(func(c *config) { c.MaxRot, c.MaxWipe = 1, 1 }),
 		"restarts": with(func(c *config) {
@@ -140,23 +126,10 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		"two views": with(func(c *config) { c.MaxView, c.MaxRequest = 2, 2 }),
 		"gaps":      with(func(c *config) { c.N, c.Gaps, c.MaxRot = 2, true, 1 }),
 	} {
-		labels, operators := map[string]bool{}, map[string]bool{}
-		for _, call := range merge.ActionCalls(c) {
-			assert.False(t, labels[call.Label], "%s: label %s occurs twice", name, call.Label)
-			assert.False(t, operators[call.Operator], "%s: operator %s twice", name, call.Operator)
-			labels[call.Label], operators[call.Operator] = true, true
-		}
-		m := merge.Model(c)
-		exploretest.Each(m, func(s state) {
-			m.Next(s, func(a action, _ state) {
-				taken[a.Kind]++
-				require.True(t, labels[a.String()], "%s: step %s is not listed", name, a)
-			})
-		})
+		t.Log(name)
+		maps.Copy(taken, modeltest.Labels(t, merge.Model(c), merge.ActionCalls(c)))
 	}
-	for _, kind := range merge.ActionKinds() {
-		assert.Positive(t, taken[kind], "%s is never taken", kind)
-	}
+	modeltest.AllTaken(t, taken, merge.ActionKinds())
 	assert.Contains(t, merge.ActionCalls(small), merge.ActionCall{
 		Operator: "MergeVotes_1_01", Call: "MergeVotes(1,{0,1})", Label: "MergeVotes(1,{0,1})",
 	})
@@ -165,13 +138,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	t.Parallel()
 	m := merge.Model(with(func(c *config) { c.MaxPower, c.MaxLoss = 1, 1 }))
-	texts := map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		text := string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		texts[text] = true
-	})
-	assert.Len(t, texts, 4774)
+	assert.Equal(t, 4774, modeltest.Texts(t, m))
 }
 
 func TestCanonicalTextIsThatOfTLC(t *testing.T) {

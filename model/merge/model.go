@@ -1,6 +1,9 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
@@ -16,7 +19,7 @@ func newMachine(c Config) *machine {
 	if err := c.Validate(); err != nil {
 		panic(err)
 	}
-	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...), bug: switches(c.Bugs)}
+	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...), bug: scaffold.Switches[bugSwitches](c.Bugs)}
 	for set := ReplicaSet(1); set < 1<<c.N; set++ {
 		if set.size() == 1 || m.together() && set.size() == m.rules.Quorums.ViewChange {
 			m.voting = append(m.voting, set)
@@ -45,7 +48,7 @@ func Model(c Config) explore.Model[State, Action] {
 }
 
 // together reports whether the first votes of a view are those of a quorum, in one step.
-func (m *machine) together() bool { return m.Together && !m.bug.voteBeforeQuorum }
+func (m *machine) together() bool { return m.Together && !m.bug.VoteBeforeQuorum }
 
 // yielder takes the steps out of a state.
 type yielder = func(Action, State)

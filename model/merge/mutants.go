@@ -121,95 +121,13 @@ func Bugs() []Bug {
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.
 type bugSwitches struct {
-	voteForgetsHollow       bool
-	nackFaulty              bool
-	nackInDoubt             bool
-	adoptedNeverNacks       bool
-	presentByOp             bool
-	presentTopOnly          bool
-	longestIgnoresLogView   bool
-	keepSuperseded          bool
-	canonicalOfTrustedOnly  bool
-	dropBelowCommit         bool
-	dropWithoutNacks        bool
-	nackQuorumMinusOne      bool
-	noLastResort            bool
-	lastResortWhenPersisted bool
-	lastResortIgnoresFaulty bool
-	redoForgetsFetched      bool
-	mergeNotRedone          bool
-	mergeKeptOverViews      bool
-	prepareOKOfAnyView      bool
-	startBeforeRepair       bool
-	startWithRottenBody     bool
-	displacedIsStored       bool
-	logEndsBelowRot         bool
-	cutRottenTail           bool
-	detachedIgnored         bool
-	detachedOfAnyView       bool
-	canonicalBelowCommit    bool
-	untrustedNacks          bool
-	untrustedCounts         bool
-	lostIsHollow            bool
-	adoptionClearsDoubt     bool
-	restartClearsDoubt      bool
-	doubtEndsBelowBase      bool
-	hollowOutlivesRestart   bool
-	adoptionKeepsDoubt      bool
-	doubtfulNotRepaired     bool
-	voteBeforeQuorum        bool
-	wipedVotes              bool
-	wipedAnyView            bool
-	wipedIsTrusted          bool
-}
-
-// switches sets the fields of the given mutants.
-func switches(bugs []Bug) bugSwitches {
-	var s bugSwitches
-	on := map[Bug]*bool{
-		VoteForgetsHollow:       &s.voteForgetsHollow,
-		NackFaulty:              &s.nackFaulty,
-		NackInDoubt:             &s.nackInDoubt,
-		AdoptedNeverNacks:       &s.adoptedNeverNacks,
-		PresentByOp:             &s.presentByOp,
-		PresentTopOnly:          &s.presentTopOnly,
-		LongestIgnoresLogView:   &s.longestIgnoresLogView,
-		KeepSuperseded:          &s.keepSuperseded,
-		CanonicalOfTrustedOnly:  &s.canonicalOfTrustedOnly,
-		DropBelowCommit:         &s.dropBelowCommit,
-		DropWithoutNacks:        &s.dropWithoutNacks,
-		NackQuorumMinusOne:      &s.nackQuorumMinusOne,
-		NoLastResort:            &s.noLastResort,
-		LastResortWhenPersisted: &s.lastResortWhenPersisted,
-		LastResortIgnoresFaulty: &s.lastResortIgnoresFaulty,
-		RedoForgetsFetched:      &s.redoForgetsFetched,
-		MergeNotRedone:          &s.mergeNotRedone,
-		MergeKeptOverViews:      &s.mergeKeptOverViews,
-		PrepareOKOfAnyView:      &s.prepareOKOfAnyView,
-		StartBeforeRepair:       &s.startBeforeRepair,
-		StartWithRottenBody:     &s.startWithRottenBody,
-		DisplacedIsStored:       &s.displacedIsStored,
-		CutRottenTail:           &s.cutRottenTail,
-		LogEndsBelowRot:         &s.logEndsBelowRot,
-		DetachedIgnored:         &s.detachedIgnored,
-		DetachedOfAnyView:       &s.detachedOfAnyView,
-		CanonicalBelowCommit:    &s.canonicalBelowCommit,
-		UntrustedNacks:          &s.untrustedNacks,
-		UntrustedCounts:         &s.untrustedCounts,
-		LostIsHollow:            &s.lostIsHollow,
-		AdoptionClearsDoubt:     &s.adoptionClearsDoubt,
-		RestartClearsDoubt:      &s.restartClearsDoubt,
-		DoubtEndsBelowBase:      &s.doubtEndsBelowBase,
-		HollowOutlivesRestart:   &s.hollowOutlivesRestart,
-		AdoptionKeepsDoubt:      &s.adoptionKeepsDoubt,
-		DoubtfulNotRepaired:     &s.doubtfulNotRepaired,
-		VoteBeforeQuorum:        &s.voteBeforeQuorum,
-		WipedVotes:              &s.wipedVotes,
-		WipedAnyView:            &s.wipedAnyView,
-		WipedIsTrusted:          &s.wipedIsTrusted,
-	}
-	for _, b := range bugs {
-		*on[b] = true
-	}
-	return s
+	VoteForgetsHollow, NackFaulty, NackInDoubt, AdoptedNeverNacks, PresentByOp, PresentTopOnly,
+	LongestIgnoresLogView, KeepSuperseded, CanonicalOfTrustedOnly, DropBelowCommit,
+	DropWithoutNacks, NackQuorumMinusOne, NoLastResort, LastResortWhenPersisted,
+	LastResortIgnoresFaulty, RedoForgetsFetched, MergeNotRedone, MergeKeptOverViews,
+	PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody, DisplacedIsStored, LogEndsBelowRot,
+	CutRottenTail, DetachedIgnored, DetachedOfAnyView, CanonicalBelowCommit, UntrustedNacks,
+	UntrustedCounts, LostIsHollow, AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase,
+	HollowOutlivesRestart, AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes,
+	WipedAnyView, WipedIsTrusted bool
 }

@@ -62,7 +62,7 @@ func (m *machine) mayCommit(s *State, op, v, w uint8) bool {
 // counts reports whether a commit in view w of an entry counts r's acknowledgement:
 // Merge!Counted.
 func (m *machine) counts(s *State, r, op, v, w uint8) bool {
-	if m.bug.prepareOKOfAnyView {
+	if m.bug.PrepareOKOfAnyView {
 		return s.PrepareOKs[r][op-1]&rowBits(v) != 0
 	}
 	return s.PrepareOKs[r][op-1]&pairBit(v, w) != 0
@@ -88,7 +88,7 @@ func (m *machine) receiveCommit(s *State, r uint8, yield yielder) {
 func (m *machine) repairPrepare(s *State, r, op uint8, yield yielder) {
 	x := &s.Replicas[r]
 	if x.Status != Normal || x.Log.Bodies[op-1] == Stored ||
-		m.bug.doubtfulNotRepaired && x.Log.Bodies[op-1] == Doubtful {
+		m.bug.DoubtfulNotRepaired && x.Log.Bodies[op-1] == Doubtful {
 		return
 	}
 	for _, body := range x.Log.Bodies[:op-1] {

@@ -8,7 +8,7 @@ func (m *machine) voteOf(s *State, r uint8) Vote {
 	v := Vote{
 		Replica: r, LogView: x.LogView, Commit: x.Commit, Trusted: x.Trusted, Log: x.Log,
 	}
-	if m.bug.voteForgetsHollow {
+	if m.bug.VoteForgetsHollow {
 		for i, body := range v.Log.Bodies[:v.Log.Length] {
 			if body == Hollow || body == Doubtful {
 				v.Log.cut(uint8(i))
@@ -84,7 +84,7 @@ func (m *machine) sendDoViewChange(s *State, v uint8, yield yielder) {
 			next.Votes[v].add(m.voteOf(s, r))
 			x := &next.Replicas[r]
 			x.View, x.Status = v, ViewChange
-			if !m.bug.mergeKeptOverViews {
+			if !m.bug.MergeKeptOverViews {
 				x.Parked, x.Merged = false, Merged{}
 			}
 		}
@@ -96,7 +96,7 @@ func (m *machine) sendDoViewChange(s *State, v uint8, yield yielder) {
 func (m *machine) mayVote(s *State, set ReplicaSet, v uint8) bool {
 	for r := range uint8(m.N) {
 		x := &s.Replicas[r]
-		if set.has(r) && (x.View >= v || x.Status == Wiped && !m.bug.wipedVotes) {
+		if set.has(r) && (x.View >= v || x.Status == Wiped && !m.bug.WipedVotes) {
 			return false
 		}
 	}
@@ -162,7 +162,7 @@ func (m *machine) mayMerge(x *Replica, set ReplicaSet, votes []Vote) (Merged, bo
 		return Merged{}, false
 	}
 	merged := m.merge(x, set, votes)
-	redo := x.Merged.Voters&^set == 0 && merged != x.Merged && !m.bug.mergeNotRedone
+	redo := x.Merged.Voters&^set == 0 && merged != x.Merged && !m.bug.MergeNotRedone
 	return merged, !x.Parked || redo
 }
 
@@ -194,7 +194,7 @@ func (m *machine) mergeVotes(s *State, p uint8, yield yielder) {
 func (m *machine) fetchesOther(s *State, p, op, view uint8) bool {
 	for r := range m.N {
 		l := &s.Replicas[r].Log
-		if m.bug.presentByOp && r != int(p) && op <= l.Length &&
+		if m.bug.PresentByOp && r != int(p) && op <= l.Length &&
 			l.Headers[op-1] != view && l.Bodies[op-1] == Stored {
 			return true
 		}
@@ -241,7 +241,7 @@ func (m *machine) fetched(s *State, p, op uint8, got Body) State {
 // displaced is what becomes of a body that gives way to a fetched one.
 func (m *machine) displaced(x *Replica) Body {
 	switch {
-	case m.bug.displacedIsStored:
+	case m.bug.DisplacedIsStored:
 		return Stored
 	case x.Trusted:
 		return Hollow
@@ -267,14 +267,14 @@ func (m *machine) becomePrimary(s *State, p uint8, yield yielder) {
 			log.Bodies[i] = body
 			continue
 		}
-		if !m.bug.startBeforeRepair && (body != Faulty || !m.bug.startWithRottenBody) {
+		if !m.bug.StartBeforeRepair && (body != Faulty || !m.bug.StartWithRottenBody) {
 			return
 		}
 		log.Bodies[i] = Hollow
 	}
 	next.Replicas[p] = Replica{
 		Status: Normal, View: x.View, LogView: x.View, Log: log, Adopted: log.Length,
-		Commit: max(x.Commit, x.Merged.Commit), Trusted: x.Trusted || !m.bug.adoptionKeepsDoubt,
+		Commit: max(x.Commit, x.Merged.Commit), Trusted: x.Trusted || !m.bug.AdoptionKeepsDoubt,
 	}
 	next.StartHead[x.View] = log.Length
 	next.Started |= 1 << x.View
@@ -327,7 +327,7 @@ func (m *machine) mayAdopt(s *State, r, v uint8) bool {
 	if v < x.View || !m.isPrimary(s, p) || s.Replicas[p].View != v {
 		return false
 	}
-	if x.Status == Recovering || m.bug.wipedAnyView {
+	if x.Status == Recovering || m.bug.WipedAnyView {
 		return true
 	}
 	within := 0
@@ -354,7 +354,7 @@ func (m *machine) adopt(s *State, r, v, base, length uint8) State {
 	next.Replicas[r] = Replica{
 		Status: Normal, View: v, LogView: v, Log: log, Adopted: length,
 		Commit:  max(base, min(x.Commit, length)),
-		Trusted: x.Trusted || !m.bug.adoptionKeepsDoubt,
+		Trusted: x.Trusted || !m.bug.AdoptionKeepsDoubt,
 	}
 	m.forget(&next)
 	return next
@@ -368,8 +368,8 @@ func (m *machine) adoptedBody(x *Replica, op, view, base uint8) Body {
 	if x.Log.has(op, view) && x.Log.Bodies[op-1] != Below {
 		body = x.Log.Bodies[op-1]
 	}
-	doubt := !x.Trusted && !m.bug.adoptionClearsDoubt ||
-		m.Bases && op <= x.Commit && !m.bug.doubtEndsBelowBase
+	doubt := !x.Trusted && !m.bug.AdoptionClearsDoubt ||
+		m.Bases && op <= x.Commit && !m.bug.DoubtEndsBelowBase
 	switch {
 	case body.there():
 		return Stored

@@ -132,11 +132,11 @@ func (r Rules) WhatVoteSays(vote *Vote, op, view uint8) Saying {
 	if op <= vote.Log.Length {
 		body = vote.Log.Bodies[op-1]
 	}
-	s.Proves = (body.there() || body == Other) && (same || r.bug.presentByOp)
+	s.Proves = (body.there() || body == Other) && (same || r.bug.PresentByOp)
 	s.KnowsLoss = same && body == Faulty
-	if vote.Trusted || r.bug.untrustedNacks {
-		s.Nacks = !same || body == Hollow && !r.bug.adoptedNeverNacks ||
-			body == Doubtful && r.bug.nackInDoubt || body == Faulty && r.bug.nackFaulty
+	if vote.Trusted || r.bug.UntrustedNacks {
+		s.Nacks = !same || body == Hollow && !r.bug.AdoptedNeverNacks ||
+			body == Doubtful && r.bug.NackInDoubt || body == Faulty && r.bug.NackFaulty
 	}
 	return s
 }

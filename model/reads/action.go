@@ -3,7 +3,8 @@ package reads
 import (
 	"fmt"
 	"strconv"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of Reads.tla.
@@ -29,50 +30,19 @@ const (
 )
 
 // ActionKinds returns all actions, in the order of Reads!Next.
-func ActionKinds() []ActionKind {
-	return []ActionKind{
-		ClientRequest, ReceivePrepare, PrimaryCommit, ReceiveCommit, WalkExecute,
-		SendDoViewChange, BecomePrimary, ReceiveStartView, ReceiveRead, AskIndex,
-		ConfirmView, AnswerIndex, AnswerRead, ReadLocally, Tick,
-	}
+func ActionKinds() []ActionKind { return actionNames.All() }
+
+var actionNames = scaffold.Names[ActionKind]{
+	ClientRequest: "ClientRequest", ReceivePrepare: "ReceivePrepare",
+	PrimaryCommit: "PrimaryCommit", ReceiveCommit: "ReceiveCommit", WalkExecute: "WalkExecute",
+	SendDoViewChange: "SendDoViewChange", BecomePrimary: "BecomePrimary",
+	ReceiveStartView: "ReceiveStartView", ReceiveRead: "ReceiveRead", AskIndex: "AskIndex",
+	ConfirmView: "ConfirmView", AnswerIndex: "AnswerIndex", AnswerRead: "AnswerRead",
+	ReadLocally: "ReadLocally", Tick: "Tick",
 }
 
 // String returns the action's name in the module.
-func (k ActionKind) String() string {
-	switch k {
-	case ClientRequest:
-		return "ClientRequest"
-	case ReceivePrepare:
-		return "ReceivePrepare"
-	case PrimaryCommit:
-		return "PrimaryCommit"
-	case ReceiveCommit:
-		return "ReceiveCommit"
-	case WalkExecute:
-		return "WalkExecute"
-	case SendDoViewChange:
-		return "SendDoViewChange"
-	case BecomePrimary:
-		return "BecomePrimary"
-	case ReceiveStartView:
-		return "ReceiveStartView"
-	case ReceiveRead:
-		return "ReceiveRead"
-	case AskIndex:
-		return "AskIndex"
-	case ConfirmView:
-		return "ConfirmView"
-	case AnswerIndex:
-		return "AnswerIndex"
-	case AnswerRead:
-		return "AnswerRead"
-	case ReadLocally:
-		return "ReadLocally"
-	case Tick:
-		return "Tick"
-	}
-	return fmt.Sprintf("ActionKind(%d)", uint8(k))
-}
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // Action is one labelled step: an action with its parameters. Fields that an action
 // has no use for are zero, so that equal steps are equal values.
@@ -105,35 +75,19 @@ func (a Action) arguments() []string {
 
 // String returns the label: the action as the module calls it, without spaces, as in
 // ConfirmView(2,1).
-func (a Action) String() string {
-	return a.Name() + "(" + strings.Join(a.arguments(), ",") + ")"
-}
+func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "ConfirmView_2_1".
-	Operator string
-	// Call is an expression of the module, without free names: "ConfirmView(2,1)".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // call returns the TLA+ text of the action. A wrapper calls reads that have not arrived
 // too, of which the module's sequence of reads knows nothing.
 func (a Action) call() ActionCall {
-	call := a.String()
-	switch a.Kind { //nolint:exhaustive // The others name no read.
-	case ConfirmView, AnswerIndex, AnswerRead:
-		call = fmt.Sprintf("%d <= Len(reads) /\\ %s", a.Number, call)
+	c := scaffold.Call(a.String())
+	if a.Kind == ConfirmView || a.Kind == AnswerIndex || a.Kind == AnswerRead {
+		c.Call = fmt.Sprintf("%d <= Len(reads) /\\ %s", a.Number, c.Call)
 	}
-	return ActionCall{
-		Operator: a.Name() + "_" + strings.Join(a.arguments(), "_"),
-		Call:     call,
-		Label:    a.String(),
-	}
+	return c
 }
 
 // ActionCalls returns every action that the module can take under c, each with all its

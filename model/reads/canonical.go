@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
@@ -33,7 +34,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{`,"reads":`, canonical.Function(1, int(s.ReadCount), func(i int) string {
 			return s.Reads[i-1].canonical()
 		})},
-		{`,"started":`, canonicalNumbers(s.Started)},
+		{`,"started":`, scaffold.Bits(s.Started)},
 		{`,"status":`, canonical.Function(0, m.N, func(r int) string {
 			return strconv.Quote(s.Status[r].String())
 		})},
@@ -54,7 +55,7 @@ func (l Log) canonical() string {
 
 func (x *Read) canonical() string {
 	return fmt.Sprintf(`["asker":%d,"at":%d,"confirmed":%s,"floor":%d,"index":%d,"label":"%s",`+
-		`"seen":%d,"shown":%s,"view":%d]`, x.Asker, x.At, canonicalNumbers(x.Confirmed),
+		`"seen":%d,"shown":%s,"view":%d]`, x.Asker, x.At, scaffold.Bits(x.Confirmed),
 		x.Floor, x.Index, x.Label, x.Seen, x.Shown.canonical(), x.View)
 }
 
@@ -64,17 +65,6 @@ func (m *machine) canonicalVotes(votes *[ReplicasMax]Vote) string {
 		if x := &votes[r]; x.Sent {
 			all = append(all, fmt.Sprintf(`["commit":%d,"log":%s,"log_view":%d,"replica":%d]`,
 				x.Commit, x.Log.canonical(), x.LogView, r))
-		}
-	}
-	return canonical.Set(all)
-}
-
-// canonicalNumbers is the canonical text of the set of the bits that are 1.
-func canonicalNumbers(set uint8) string {
-	var all []string
-	for i := range uint8(8) {
-		if set&(1<<i) != 0 {
-			all = append(all, number(i))
 		}
 	}
 	return canonical.Set(all)

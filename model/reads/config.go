@@ -1,6 +1,6 @@
 package reads
 
-import "fmt"
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -32,27 +32,14 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"MaxView", c.MaxView, 0, ViewMax},
-		{"MaxRead", c.MaxRead, 0, ReadMax},
-		{"MaxTick", c.MaxTick, 0, TickMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("Reads: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
-	}
-	for _, b := range c.Bugs {
-		if b < 1 || b > bugMax {
-			return fmt.Errorf("Reads: bug %d, expected 1 to %d", b, bugMax)
-		}
-	}
-	return nil
+	return scaffold.First("Reads",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxView", c.MaxView, 0, ViewMax),
+		scaffold.In("MaxRead", c.MaxRead, 0, ReadMax),
+		scaffold.In("MaxTick", c.MaxTick, 0, TickMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
 }
 
 // replication is Reads!Replication: how many must hold an op before it is committed,

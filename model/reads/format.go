@@ -3,6 +3,8 @@ package reads
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people. A log is the views of
@@ -47,7 +49,7 @@ func (x *Read) format() string {
 	switch x.Label {
 	case Waiting:
 		line := fmt.Sprintf("waiting at r%d view=%d index=%d confirmed=%s floor=%d seen=%d",
-			x.At, x.View, x.Index, canonicalNumbers(x.Confirmed), x.Floor, x.Seen)
+			x.At, x.View, x.Index, scaffold.Bits(x.Confirmed), x.Floor, x.Seen)
 		if x.Asker != x.At {
 			line += fmt.Sprintf(" for r%d", x.Asker)
 		}

@@ -1,9 +1,6 @@
 package reads
 
-import (
-	"fmt"
-	"slices"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch.
 type Bug uint8
@@ -54,12 +51,11 @@ const (
 	// NewestRoundOnly (R10): a new read takes the place of the one that waits. Breaks
 	// NoStall.
 	NewestRoundOnly
-
-	bugMax = NewestRoundOnly
 )
 
-// bugNames are the names in the module; element i is that of bug i+1.
-var bugNames = [bugMax]string{
+// bugNames are the names in the module, in the order of the constants.
+var bugNames = scaffold.Names[Bug]{
+	"",
 	"read_without_round", "round_before_arrival", "prepare_ok_confirms", "confirm_any_view",
 	"confirm_by_log_view", "primary_counts_twice", "lease_by_clock",
 	"inherited_not_committed", "answer_before_execute", "read_prepared",
@@ -68,30 +64,13 @@ var bugNames = [bugMax]string{
 }
 
 // String is the mutant's name in the module.
-func (b Bug) String() string {
-	if b < 1 || b > bugMax {
-		return fmt.Sprintf("Bug(%d)", uint8(b))
-	}
-	return bugNames[b-1]
-}
+func (b Bug) String() string { return bugNames.Of(b) }
 
 // ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) {
-	at := slices.Index(bugNames[:], name)
-	if at < 0 {
-		return 0, fmt.Errorf("Reads: unknown bug %q, expected one of %v", name, bugNames)
-	}
-	return Bug(at + 1), nil
-}
+func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("Reads", name) }
 
 // Bugs returns all mutants, in the order of Reads!BugNames.
-func Bugs() []Bug {
-	var all []Bug
-	for b := Bug(1); b <= bugMax; b++ {
-		all = append(all, b)
-	}
-	return all
-}
+func Bugs() []Bug { return bugNames.All() }
 
 // bugSet is a set of mutants: bit b is mutant b.
 type bugSet uint32

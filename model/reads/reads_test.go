@@ -1,7 +1,6 @@
 package reads_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/reads"
 )
 
@@ -43,13 +43,6 @@ func at(bound string, bugs ...reads.Bug) config {
 	return c
 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, transitions, depth int }{
@@ -63,16 +56,8 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run("reads-"+bound, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, reads.Model(at(bound)))
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, want.distinct, result.Distinct)
+			result := modeltest.Clean(t, reads.Model(at(bound)), want.distinct, want.depth)
 			assert.Equal(t, want.transitions, result.Transitions)
-			assert.Equal(t, want.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			for name, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", name)
-			}
 		})
 	}
 }
@@ -114,12 +99,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := reads.Model(at(tc.bound, tc.bug))
-			m.Always = exploretest.Pick(t, m, tc.property)
-			v := check(t, m).Violation
-			require.NotNil(t, v, "the mutant survived")
-			assert.Len(t, v.Path, tc.states)
-			assert.NotEmpty(t, v.Reason)
-			require.Error(t, m.Always[0].Check(v.Path[len(v.Path)-1].State))
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(reads.Bugs()))
@@ -133,7 +113,7 @@ func TestConfirmingByLogViewIsHarmlessWhereReplicationQuorumsMeet(t *testing.T) 
 	for _, bound := range []string{"", "views", "two"} {
 		t.Run("reads-"+bound, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, reads.Model(at(bound, reads.ConfirmByLogView)))
+			result := modeltest.Check(t, reads.Model(at(bound, reads.ConfirmByLogView)))
 			assert.Nil(t, result.Violation)
 			assert.True(t, result.Complete)
 		})
@@ -210,23 +190,8 @@ func TestABackupWaitsForTheIndexThatItWasTold(t *testing.T) {
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
-	listed, operators := map[string]bool{}, map[string]bool{}
-	for _, call := range reads.ActionCalls(at("small")) {
-		assert.False(t, listed[call.Label], "label %s occurs twice", call.Label)
-		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-		listed[call.Label], operators[call.Operator] = true, true
-	}
 	m := reads.Model(at("small"))
-	taken := map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		m.Next(s, func(a action, _ state) {
-			taken[a.Name()] = true
-			require.True(t, listed[a.String()], "step %s is not listed", a)
-		})
-	})
-	for _, kind := range reads.ActionKinds() {
-		assert.True(t, taken[kind.String()], "%s is never taken", kind)
-	}
+	modeltest.AllTaken(t, modeltest.Labels(t, m, reads.ActionCalls(at("small"))), reads.ActionKinds())
 	assert.Contains(t, reads.ActionCalls(at("small")), reads.ActionCall{
 		Operator: "ConfirmView_2_1", Call: "1 <= Len(reads) /\\ ConfirmView(2,1)",
 		Label: "ConfirmView(2,1)",
@@ -239,14 +204,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	t.Parallel()
 	m := reads.Model(at("local"))
-	texts, keys := map[string]bool{}, map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		require.False(t, keys[key])
-		texts[text], keys[key] = true, true
-	})
-	assert.Len(t, texts, 9078)
+	assert.Equal(t, 9078, modeltest.Texts(t, m))
 }
 
 func TestCanonicalTextIsThatOfATLAValue(t *testing.T) {
@@ -282,7 +240,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"too many views":      {func(c *config) { c.MaxView = 4 }, "MaxView is 4, expected 0 to 3"},
 		"too many reads":      {func(c *config) { c.MaxRead = 4 }, "MaxRead is 4, expected 0 to 3"},
 		"an unknown mutant": {
-			func(c *config) { c.Bugs = []reads.Bug{99} }, "bug 99, expected 1 to 16",
+			func(c *config) { c.Bugs = []reads.Bug{99} }, `unknown bug "Bug(99)", expected one of [`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

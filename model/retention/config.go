@@ -1,6 +1,10 @@
 package retention
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -41,32 +45,23 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"Segment", c.Segment, 1, SegmentMax},
-		{"Age", c.Age, 0, KeepMax},
-		{"Size", c.Size, 0, KeepMax},
-		{"Consumers", c.Consumers, 0, ConsumersMax},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"MaxPurge", c.MaxPurge, 0, PurgeMax},
-		{"MaxRestart", c.MaxRestart, 0, RestartMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("Retention: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
+	err := scaffold.First("Retention",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("Segment", c.Segment, 1, SegmentMax),
+		scaffold.In("Age", c.Age, 0, KeepMax),
+		scaffold.In("Size", c.Size, 0, KeepMax),
+		scaffold.In("Consumers", c.Consumers, 0, ConsumersMax),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxPurge", c.MaxPurge, 0, PurgeMax),
+		scaffold.In("MaxRestart", c.MaxRestart, 0, RestartMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+	if err != nil {
+		return err
 	}
 	for _, k := range c.Kinds {
 		if k <= Send || k > Advance {
 			return fmt.Errorf("Retention: op of kind %d, expected %d to %d", k, Retain, Advance)
-		}
-	}
-	for _, b := range c.Bugs {
-		if b < 1 || b > bugMax {
-			return fmt.Errorf("Retention: bug %d, expected 1 to %d", b, bugMax)
 		}
 	}
 	return nil

@@ -1,9 +1,6 @@
 package retention
 
-import (
-	"fmt"
-	"slices"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch.
 type Bug uint8
@@ -49,12 +46,11 @@ const (
 	PollBelowStart
 	// PollWaitsBelowStart (R19): a poll below the start returns nothing. Breaks PollRight.
 	PollWaitsBelowStart
-
-	bugMax = PollWaitsBelowStart
 )
 
-// bugNames are the names in the module; element i is that of bug i+1.
-var bugNames = [bugMax]string{
+// bugNames are the names in the module, in the order of the constants.
+var bugNames = scaffold.Names[Bug]{
+	"",
 	"age_by_own_clock", "retains_by_files", "retain_drops_last", "hold_ignored",
 	"truncate_drops_oldest", "purge_each_time", "purge_restarts_offsets",
 	"purge_forgets_stored", "store_unchecked", "advance_lowers",
@@ -63,30 +59,13 @@ var bugNames = [bugMax]string{
 }
 
 // String is the mutant's name in the module.
-func (b Bug) String() string {
-	if b < 1 || b > bugMax {
-		return fmt.Sprintf("Bug(%d)", uint8(b))
-	}
-	return bugNames[b-1]
-}
+func (b Bug) String() string { return bugNames.Of(b) }
 
 // ParseBug reads what [Bug.String] writes.
-func ParseBug(name string) (Bug, error) {
-	at := slices.Index(bugNames[:], name)
-	if at < 0 {
-		return 0, fmt.Errorf("Retention: unknown bug %q, expected one of %v", name, bugNames)
-	}
-	return Bug(at + 1), nil
-}
+func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("Retention", name) }
 
 // Bugs returns all mutants, in the order of Retention!BugNames.
-func Bugs() []Bug {
-	var all []Bug
-	for b := Bug(1); b <= bugMax; b++ {
-		all = append(all, b)
-	}
-	return all
-}
+func Bugs() []Bug { return bugNames.All() }
 
 // bugSet is a set of mutants: bit b is mutant b.
 type bugSet uint32

@@ -1,7 +1,6 @@
 package retention_test
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/retention"
 )
 
@@ -54,13 +54,6 @@ var bounds = map[string]config{
 	},
 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, transitions, depth int }{
@@ -71,16 +64,8 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run("retention-"+bound, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, retention.Model(bounds[bound]))
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, want.distinct, result.Distinct)
+			result := modeltest.Clean(t, retention.Model(bounds[bound]), want.distinct, want.depth)
 			assert.Equal(t, want.transitions, result.Transitions)
-			assert.Equal(t, want.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			for name, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", name)
-			}
 		})
 	}
 }
@@ -164,17 +149,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
 			tc.bound.N, tc.bound.Segment = max(tc.bound.N, 1), max(tc.bound.Segment, 1)
-			require.Nil(t, check(t, retention.Model(tc.bound)).Violation, "without the mutant")
+			require.Nil(t, modeltest.Check(t, retention.Model(tc.bound)).Violation, "without the mutant")
 			tc.bound.Bugs = []retention.Bug{tc.bug}
 			m := retention.Model(tc.bound)
-			at := slices.IndexFunc(m.Always, func(p explore.Property[state]) bool {
-				return p.Name == tc.property
-			})
-			m.Always = m.Always[at : at+1]
-			v := check(t, m).Violation
-			require.NotNil(t, v, "the mutant survived")
-			assert.Len(t, v.Path, tc.states)
-			assert.NotEmpty(t, v.Reason)
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(retention.Bugs()))
@@ -201,28 +179,9 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		N: 2, Segment: 1, Age: 1, Consumers: 1, MaxOp: 3, MaxPurge: 1, MaxRestart: 1, Polls: true,
 		Kinds: slices.Concat(retain, truncate, purge, store, advance),
 	}
-	listed, operators := map[string]bool{}, map[string]bool{}
-	for _, call := range retention.ActionCalls(c) {
-		assert.False(t, listed[call.Label], "label %s occurs twice", call.Label)
-		assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-		listed[call.Label], operators[call.Operator] = true, true
-	}
 	m := retention.Model(c)
-	taken := map[string]bool{}
-	texts, keys := map[string]bool{}, map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		require.False(t, keys[key])
-		texts[text], keys[key] = true, true
-		m.Next(s, func(a action, _ state) {
-			taken[a.Name()] = true
-			require.True(t, listed[a.String()], "step %s is not listed", a)
-		})
-	})
-	for _, kind := range retention.ActionKinds() {
-		assert.True(t, taken[kind.String()], "%s is never taken", kind)
-	}
+	modeltest.AllTaken(t, modeltest.Labels(t, m, retention.ActionCalls(c)), retention.ActionKinds())
+	modeltest.Texts(t, m)
 	assert.Contains(t, retention.ActionCalls(c), retention.ActionCall{
 		Operator: "CommitOp_purge_0_1", Call: `CommitOp(Op("purge",0,1))`,
 		Label: "CommitOp(purge,0,1)",
@@ -238,7 +197,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no replica":   {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 3"},
 		"a long log":   {func(c *config) { c.MaxOp = 8 }, "MaxOp is 8, expected 0 to 7"},
 		"a sent kind":  {func(c *config) { c.Kinds = []retention.Kind{retention.Send} }, "op of kind 1"},
-		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{99} }, "bug 99, expected 1 to 16"},
+		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{99} }, `unknown bug "Bug(99)", expected one of [`},
 		"no segment":   {func(c *config) { c.Segment = 0 }, "Segment is 0, expected 1 to 3"},
 		"many readers": {func(c *config) { c.Consumers = 3 }, "Consumers is 3, expected 0 to 2"},
 	} {

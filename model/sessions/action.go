@@ -1,9 +1,10 @@
 package sessions
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of Sessions.tla.
@@ -29,50 +30,19 @@ const (
 )
 
 // ActionKinds returns all actions, in the order of Sessions!Next.
-func ActionKinds() []ActionKind {
-	return []ActionKind{
-		CommitMessage, Execute, CheckpointTable, RestartReplica, InstallTable,
-		ProposeCapacity, Register, TakeSession, LearnTaken, IntruderRegister, SendRequest,
-		ForeignRequest, TakeAnswer, LearnOver, Logout,
-	}
+func ActionKinds() []ActionKind { return actionNames.All() }
+
+var actionNames = scaffold.Names[ActionKind]{
+	CommitMessage: "CommitMessage", Execute: "Execute", CheckpointTable: "CheckpointTable",
+	RestartReplica: "RestartReplica", InstallTable: "InstallTable",
+	ProposeCapacity: "ProposeCapacity", Register: "Register", TakeSession: "TakeSession",
+	LearnTaken: "LearnTaken", IntruderRegister: "IntruderRegister", SendRequest: "SendRequest",
+	ForeignRequest: "ForeignRequest", TakeAnswer: "TakeAnswer", LearnOver: "LearnOver",
+	Logout: "Logout",
 }
 
 // String returns the action's name in the module.
-func (k ActionKind) String() string {
-	switch k {
-	case CommitMessage:
-		return "CommitMessage"
-	case Execute:
-		return "Execute"
-	case CheckpointTable:
-		return "CheckpointTable"
-	case RestartReplica:
-		return "RestartReplica"
-	case InstallTable:
-		return "InstallTable"
-	case ProposeCapacity:
-		return "ProposeCapacity"
-	case Register:
-		return "Register"
-	case TakeSession:
-		return "TakeSession"
-	case LearnTaken:
-		return "LearnTaken"
-	case IntruderRegister:
-		return "IntruderRegister"
-	case SendRequest:
-		return "SendRequest"
-	case ForeignRequest:
-		return "ForeignRequest"
-	case TakeAnswer:
-		return "TakeAnswer"
-	case LearnOver:
-		return "LearnOver"
-	case Logout:
-		return "Logout"
-	}
-	return fmt.Sprintf("ActionKind(%d)", uint8(k))
-}
+func (k ActionKind) String() string { return actionNames.Of(k) }
 
 // Action is one labelled step: an action with its parameters. Fields that an action
 // has no use for are zero, so that equal steps are equal values.
@@ -129,25 +99,10 @@ func (a Action) arguments() []string {
 
 // String returns the label: the action as the module calls it, without spaces, as in
 // TakeAnswer(1,0,1,RequestMessage(1,2,1,1)).
-func (a Action) String() string {
-	arguments := a.arguments()
-	if arguments == nil {
-		return a.Name()
-	}
-	return a.Name() + "(" + strings.Join(arguments, ",") + ")"
-}
+func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "LearnOver_1_0".
-	Operator string
-	// Call is an expression of the module, without free names: "LearnOver(1,0)".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 var operatorText = strings.NewReplacer("(", "_", ",", "_", ")", "", "Message", "")
 

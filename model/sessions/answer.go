@@ -36,7 +36,7 @@ func (m *machine) answerFrom(t *Table, k uint8, msg *Message) answer {
 		switch {
 		case w == nil:
 			return answer{kind: prepare}
-		case w.Owner != msg.User && !m.bug.sessionToldToAnyone:
+		case w.Owner != msg.User && !m.bug.SessionToldToAnyone:
 			return answer{kind: taken}
 		case msg.Registration > w.Registration:
 			return answer{kind: prepare}
@@ -62,7 +62,7 @@ func (m *machine) answerFrom(t *Table, k uint8, msg *Message) answer {
 // saysOver is the condition of Sessions!Over: a replica that has executed op k may
 // call a session over that it has heard of.
 func (m *machine) saysOver(k, session uint8) bool {
-	return !m.bug.deadSessionUnanswered && (session <= k || m.bug.preflightOnStalePrimary)
+	return !m.bug.DeadSessionUnanswered && (session <= k || m.bug.PreflightOnStalePrimary)
 }
 
 // answerRequest is Sessions!AnswerRequest: the answer to a request of the row's
@@ -76,12 +76,12 @@ func (m *machine) answerRequest(w *Row, k uint8, msg *Message) answer {
 		return answer{kind: silent}
 	case msg.Number > w.Watermark:
 		switch {
-		case m.bug.replyCachedBeforeCommit:
+		case m.bug.ReplyCachedBeforeCommit:
 			return answer{
 				kind: replied, session: msg.Session, number: msg.Number,
 				payload: msg.Payload, op: k + 1,
 			}
-		case m.bug.refusalWhileInFlight:
+		case m.bug.RefusalWhileInFlight:
 			return refused
 		}
 		return answer{kind: prepare}
@@ -90,7 +90,7 @@ func (m *machine) answerRequest(w *Row, k uint8, msg *Message) answer {
 	switch {
 	case !ok:
 		return answer{kind: gone, session: msg.Session, number: msg.Number}
-	case checksum(reply.Payload) == checksum(msg.Payload) || m.bug.checksumIgnored:
+	case checksum(reply.Payload) == checksum(msg.Payload) || m.bug.ChecksumIgnored:
 		return answer{
 			kind: replied, session: reply.Session, number: reply.Number,
 			payload: reply.Payload, op: reply.Op,
@@ -119,8 +119,8 @@ func (m *machine) fits(x *Client, a answer, number, payload uint8) bool {
 	switch a.kind {
 	case replied:
 		return a.number == number &&
-			(checksum(a.payload) == checksum(payload) || m.bug.replyWithoutChecksum) &&
-			(a.session >= x.Born || m.bug.replyMatchedByNumber)
+			(checksum(a.payload) == checksum(payload) || m.bug.ReplyWithoutChecksum) &&
+			(a.session >= x.Born || m.bug.ReplyMatchedByNumber)
 	case gone:
 		return a.number == number && a.session == x.Session
 	case refusal:

@@ -60,12 +60,12 @@ func (m *machine) settle(t *State, c uint8, a answer, refuse bool) {
 	if m.Shape == Upstream { // It is told the session only.
 		x.Phase, x.Session = On, a.session
 		clear(x.Open[:])
-		if m.bug.numbersStartAgain {
+		if m.bug.NumbersStartAgain {
 			x.Number = 0
 		}
 		return
 	}
-	known := x.Session > 0 && (a.born <= x.Session || m.bug.birthIgnored)
+	known := x.Session > 0 && (a.born <= x.Session || m.bug.BirthIgnored)
 	x.Phase, x.Session, x.Born, x.Number = On, a.session, a.born, a.watermark
 	for i, number := range x.Open {
 		payload := uint8(i + 1)
@@ -126,7 +126,7 @@ func (m *machine) sendRequest(s *State, c uint8, yield func(Action, State)) {
 	x := &t.Client[c]
 	x.Number++
 	x.Payload++
-	if m.bug.clientSkipsNumber {
+	if m.bug.ClientSkipsNumber {
 		clear(x.Open[:])
 	}
 	count := 0
@@ -135,11 +135,11 @@ func (m *machine) sendRequest(s *State, c uint8, yield func(Action, State)) {
 			continue
 		}
 		count++
-		if !m.bug.windowCountsOpen && int(x.Number)-int(number) >= m.Window {
+		if !m.bug.WindowCountsOpen && int(x.Number)-int(number) >= m.Window {
 			return
 		}
 	}
-	if m.bug.windowCountsOpen && count >= m.Window {
+	if m.bug.WindowCountsOpen && count >= m.Window {
 		return
 	}
 	x.Open[x.Payload-1] = x.Number
@@ -188,7 +188,7 @@ func (m *machine) takeAnswer(s *State, c uint8, yield func(Action, State)) {
 					t.Confirmed[c] |= confirmedBit(payload, a.op)
 				case a.kind == refusal:
 					t.Refused[c] |= 1 << payload
-				case m.bug.goneIsSuccess:
+				case m.bug.GoneIsSuccess:
 					t.Confirmed[c] |= confirmedBit(payload, 0)
 				}
 				yield(Action{
@@ -212,7 +212,7 @@ func (m *machine) learnOver(s *State, c uint8, yield func(Action, State)) {
 		}
 		t := *s
 		t.Client[c].Phase = SessionOver
-		if m.bug.overIsRefusal {
+		if m.bug.OverIsRefusal {
 			for i, number := range x.Open {
 				if number != 0 {
 					t.Refused[c] |= 1 << (i + 1)

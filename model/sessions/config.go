@@ -2,7 +2,8 @@ package sessions
 
 import (
 	"fmt"
-	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
@@ -83,31 +84,22 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"Clients", c.Clients, 1, ClientsMax},
-		{"Shape", int(c.Shape), int(Numbered), int(Upstream)},
-		{"Capacity", c.Capacity, 1, CapacityMax},
-		{"MaxCapacity", c.MaxCapacity, 0, CapacityMax},
-		{"Ring", c.Ring, 1, RingMax},
-		{"Window", c.Window, 1, c.Ring},
-		{"MaxOp", c.MaxOp, 0, OpMax},
-		{"MaxRegister", c.MaxRegister, 0, RegisterMax},
-		{"MaxRequest", c.MaxRequest, 0, RequestMax},
-		{"MaxRestart", c.MaxRestart, 0, RestartMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("Sessions: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
-	}
-	for _, b := range c.Bugs {
-		if !slices.Contains(Bugs(), b) {
-			return fmt.Errorf("Sessions: unknown bug %q, expected one of %v", b, Bugs())
-		}
+	err := scaffold.First("Sessions",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("Clients", c.Clients, 1, ClientsMax),
+		scaffold.In("Shape", int(c.Shape), int(Numbered), int(Upstream)),
+		scaffold.In("Capacity", c.Capacity, 1, CapacityMax),
+		scaffold.In("MaxCapacity", c.MaxCapacity, 0, CapacityMax),
+		scaffold.In("Ring", c.Ring, 1, RingMax),
+		scaffold.In("Window", c.Window, 1, c.Ring),
+		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
+		scaffold.In("MaxRegister", c.MaxRegister, 0, RegisterMax),
+		scaffold.In("MaxRequest", c.MaxRequest, 0, RequestMax),
+		scaffold.In("MaxRestart", c.MaxRestart, 0, RestartMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+	if err != nil {
+		return err
 	}
 	if n := len(c.messages()); n > messagesMax {
 		return fmt.Errorf("Sessions: clients could send %d different messages at these bounds, "+
@@ -118,11 +110,11 @@ func (c Config) Validate() error {
 
 // slots is the size of replica r's table at the start: Sessions!CapacityOf.
 func (m *machine) slots(r int) uint8 {
-	if r > 0 && m.bug.capacityOfOwnConfig {
+	if r > 0 && m.bug.CapacityOfOwnConfig {
 		return uint8(m.Capacity + 1)
 	}
 	return uint8(m.Capacity)
 }
 
 // gaps reports whether a number may be skipped: Sessions!Gaps.
-func (m *machine) gaps() bool { return m.Shape == Upstream || m.bug.gapsAllowed }
+func (m *machine) gaps() bool { return m.Shape == Upstream || m.bug.GapsAllowed }

@@ -1,6 +1,9 @@
 package sessions
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
@@ -14,7 +17,7 @@ func newMachine(c Config) *machine {
 	if err := c.Validate(); err != nil {
 		panic(err)
 	}
-	return &machine{Config: c, bug: switches(c.Bugs), catalogue: newCatalogue(c.messages())}
+	return &machine{Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), catalogue: newCatalogue(c.messages())}
 }
 
 // Model returns the model of Sessions.tla under c: the client table as a function of

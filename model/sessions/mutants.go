@@ -110,79 +110,12 @@ func Bugs() []Bug {
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.
 type bugSwitches struct {
-	dedupOnlyInMemory             bool
-	tableNotInCheckpoint          bool
-	snapshotLosesSlots            bool
-	snapshotLosesRing             bool
-	evictionOrderByLocalTime      bool
-	capacityOfOwnConfig           bool
-	sessionFromCounterNotOp       bool
-	oldRegisterAccepted           bool
-	registerNotIdempotent         bool
-	logoutReplayed                bool
-	requestOfOldSessionExecutes   bool
-	requestWithoutSessionExecutes bool
-	duplicateInPipeline           bool
-	ringTooSmallReexecutes        bool
-	gapsAllowed                   bool
-	goneIsSuccess                 bool
-	windowCountsOpen              bool
-	replyCachedBeforeCommit       bool
-	preflightOnStalePrimary       bool
-	refusalWhileInFlight          bool
-	overIsRefusal                 bool
-	birthIgnored                  bool
-	checksumIgnored               bool
-	replyWithoutChecksum          bool
-	replyMatchedByNumber          bool
-	clientSkipsNumber             bool
-	deadSessionUnanswered         bool
-	ownerInPreflightOnly          bool
-	sessionToldToAnyone           bool
-	capacityNotInCheckpoint       bool
-	transferPacksSlots            bool
-	numbersStartAgain             bool
-}
-
-// switches sets the fields of the given mutants.
-func switches(bugs []Bug) bugSwitches {
-	var s bugSwitches
-	on := map[Bug]*bool{
-		DedupOnlyInMemory:             &s.dedupOnlyInMemory,
-		TableNotInCheckpoint:          &s.tableNotInCheckpoint,
-		SnapshotLosesSlots:            &s.snapshotLosesSlots,
-		SnapshotLosesRing:             &s.snapshotLosesRing,
-		EvictionOrderByLocalTime:      &s.evictionOrderByLocalTime,
-		CapacityOfOwnConfig:           &s.capacityOfOwnConfig,
-		SessionFromCounterNotOp:       &s.sessionFromCounterNotOp,
-		OldRegisterAccepted:           &s.oldRegisterAccepted,
-		RegisterNotIdempotent:         &s.registerNotIdempotent,
-		LogoutReplayed:                &s.logoutReplayed,
-		RequestOfOldSessionExecutes:   &s.requestOfOldSessionExecutes,
-		RequestWithoutSessionExecutes: &s.requestWithoutSessionExecutes,
-		DuplicateInPipeline:           &s.duplicateInPipeline,
-		RingTooSmallReexecutes:        &s.ringTooSmallReexecutes,
-		GapsAllowed:                   &s.gapsAllowed,
-		GoneIsSuccess:                 &s.goneIsSuccess,
-		WindowCountsOpen:              &s.windowCountsOpen,
-		ReplyCachedBeforeCommit:       &s.replyCachedBeforeCommit,
-		PreflightOnStalePrimary:       &s.preflightOnStalePrimary,
-		RefusalWhileInFlight:          &s.refusalWhileInFlight,
-		OverIsRefusal:                 &s.overIsRefusal,
-		BirthIgnored:                  &s.birthIgnored,
-		ChecksumIgnored:               &s.checksumIgnored,
-		ReplyWithoutChecksum:          &s.replyWithoutChecksum,
-		ReplyMatchedByNumber:          &s.replyMatchedByNumber,
-		ClientSkipsNumber:             &s.clientSkipsNumber,
-		DeadSessionUnanswered:         &s.deadSessionUnanswered,
-		OwnerInPreflightOnly:          &s.ownerInPreflightOnly,
-		SessionToldToAnyone:           &s.sessionToldToAnyone,
-		CapacityNotInCheckpoint:       &s.capacityNotInCheckpoint,
-		TransferPacksSlots:            &s.transferPacksSlots,
-		NumbersStartAgain:             &s.numbersStartAgain,
-	}
-	for _, b := range bugs {
-		*on[b] = true
-	}
-	return s
+	DedupOnlyInMemory, TableNotInCheckpoint, SnapshotLosesSlots, SnapshotLosesRing,
+	EvictionOrderByLocalTime, CapacityOfOwnConfig, SessionFromCounterNotOp, OldRegisterAccepted,
+	RegisterNotIdempotent, LogoutReplayed, RequestOfOldSessionExecutes,
+	RequestWithoutSessionExecutes, DuplicateInPipeline, RingTooSmallReexecutes, GapsAllowed,
+	GoneIsSuccess, WindowCountsOpen, ReplyCachedBeforeCommit, PreflightOnStalePrimary,
+	RefusalWhileInFlight, OverIsRefusal, BirthIgnored, ChecksumIgnored, ReplyWithoutChecksum,
+	ReplyMatchedByNumber, ClientSkipsNumber, DeadSessionUnanswered, OwnerInPreflightOnly,
+	SessionToldToAnyone, CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain bool
 }

@@ -63,20 +63,20 @@ func (m *machine) restartReplica(s *State, yield func(Action, State)) {
 // restored is Sessions!Restored: the table as a restart finds it, all of it.
 func (m *machine) restored(t Table) Table {
 	switch {
-	case m.bug.tableNotInCheckpoint:
+	case m.bug.TableNotInCheckpoint:
 		return Table{Slots: m.slots(0)}
-	case m.bug.dedupOnlyInMemory:
+	case m.bug.DedupOnlyInMemory:
 		for i := range t.Rows {
 			t.Rows[i].Watermark, t.Rows[i].BoundWatermark = 0, 0
 			t.Rows[i].keepLast(0)
 		}
-	case m.bug.snapshotLosesRing:
+	case m.bug.SnapshotLosesRing:
 		for i := range t.Rows {
 			t.Rows[i].keepLast(1)
 		}
-	case m.bug.snapshotLosesSlots:
+	case m.bug.SnapshotLosesSlots:
 		return t.packed()
-	case m.bug.capacityNotInCheckpoint:
+	case m.bug.CapacityNotInCheckpoint:
 		t.Slots = m.slots(0)
 		clear(t.Rows[t.Slots:])
 	}
@@ -92,7 +92,7 @@ func (m *machine) installTable(s *State, yield func(Action, State)) {
 		}
 		t := *s
 		t.CommitMin[r], t.Table[r] = s.CheckpointOp, s.CheckpointTable
-		if m.bug.transferPacksSlots {
+		if m.bug.TransferPacksSlots {
 			t.Table[r] = s.CheckpointTable.packed()
 		}
 		yield(Action{Kind: InstallTable, Replica: uint8(r)}, t)

@@ -1,7 +1,6 @@
 package sessions_test
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/sessions"
 )
 
@@ -101,13 +101,6 @@ func at(bound string, bugs ...sessions.Bug) config {
 	return c
 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
 	for bound, want := range map[string]struct{ distinct, transitions, depth int }{
@@ -128,16 +121,8 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 					return p.Name == "OnlyEviction"
 				})
 			}
-			result := check(t, m)
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, want.distinct, result.Distinct)
+			result := modeltest.Clean(t, m, want.distinct, want.depth)
 			assert.Equal(t, want.transitions, result.Transitions)
-			assert.Equal(t, want.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			for name, reached := range result.Goals {
-				assert.True(t, reached, "%s is never reached", name)
-			}
 		})
 	}
 }
@@ -190,12 +175,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
 			m := sessions.Model(at(tc.bound, tc.bug))
-			m.Always = exploretest.Pick(t, m, tc.property)
-			v := check(t, m).Violation
-			require.NotNil(t, v, "the mutant survived")
-			assert.Len(t, v.Path, tc.states)
-			assert.NotEmpty(t, v.Reason)
-			require.Error(t, m.Always[0].Check(v.Path[len(v.Path)-1].State))
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(sessions.Bugs()))
@@ -207,7 +187,7 @@ func TestGapsWithGoneAsSuccessLie(t *testing.T) {
 	t.Parallel()
 	m := sessions.Model(at("window", sessions.GapsAllowed, sessions.GoneIsSuccess))
 	m.Always = exploretest.Pick(t, m, "PositiveExecuted")
-	v := check(t, m).Violation
+	v := modeltest.Check(t, m).Violation
 	require.NotNil(t, v)
 	assert.Len(t, v.Path, 10)
 }
@@ -236,7 +216,7 @@ func TestUpstreamsShapeHasAWeakerGuarantee(t *testing.T) {
 			tc.change(&c)
 			m := sessions.Model(c)
 			m.Always = exploretest.Pick(t, m, tc.property)
-			v := check(t, m).Violation
+			v := modeltest.Check(t, m).Violation
 			require.NotNil(t, v)
 			assert.Len(t, v.Path, tc.states)
 		})
@@ -261,7 +241,7 @@ func TestADeadSessionWithoutAnswerIsAStory(t *testing.T) {
 	t.Parallel()
 	m := sessions.Model(at("evict", sessions.DeadSessionUnanswered))
 	m.Always = exploretest.Pick(t, m, "NoStuck")
-	v := check(t, m).Violation
+	v := modeltest.Check(t, m).Violation
 	require.NotNil(t, v)
 	var names []string
 	for _, step := range v.Path[1:] {
@@ -288,21 +268,8 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			labels, operators := map[string]bool{}, map[string]bool{}
-			for _, call := range sessions.ActionCalls(c) {
-				assert.False(t, labels[call.Label], "label %s occurs twice", call.Label)
-				assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-				labels[call.Label], operators[call.Operator] = true, true
-			}
-			m := sessions.Model(c)
-			steps := 0
-			exploretest.Each(m, func(s state) {
-				m.Next(s, func(a action, _ state) {
-					steps++
-					require.True(t, labels[a.String()], "step %s is not listed", a)
-				})
-			})
-			assert.Greater(t, steps, 100)
+			taken := modeltest.Labels(t, sessions.Model(c), sessions.ActionCalls(c))
+			assert.Greater(t, taken["Execute"], 10)
 		})
 	}
 	assert.Contains(t, sessions.ActionCalls(small), sessions.ActionCall{
@@ -319,7 +286,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 	t.Parallel()
 	taken := map[string]int{}
 	for _, c := range []config{small, eviction, foreign, at("owner"), at("transfer"), at("resize")} {
-		for name, n := range check(t, sessions.Model(c)).Actions {
+		for name, n := range modeltest.Check(t, sessions.Model(c)).Actions {
 			taken[name] += n
 		}
 	}
@@ -333,14 +300,7 @@ func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	c := small
 	c.Bugs = []sessions.Bug{sessions.CapacityOfOwnConfig, sessions.LogoutReplayed}
 	m := sessions.Model(c)
-	texts, keys := map[string]bool{}, map[string]bool{}
-	exploretest.Each(m, func(s state) {
-		key, text := string(m.Key(nil, s)), string(m.Canonical(nil, s))
-		require.False(t, texts[text], "one text, two states: %s", text)
-		require.False(t, keys[key])
-		texts[text], keys[key] = true, true
-	})
-	assert.Greater(t, len(texts), 1000)
+	assert.Greater(t, modeltest.Texts(t, m), 1000)
 }
 
 func TestCanonicalTextIsThatOfAppendixB(t *testing.T) {

@@ -117,7 +117,7 @@ func (m *machine) victims(t *Table) slotSet {
 			oldest |= bit
 		}
 	}
-	if m.bug.evictionOrderByLocalTime {
+	if m.bug.EvictionOrderByLocalTime {
 		return all
 	}
 	return oldest
@@ -164,15 +164,15 @@ func (w *Row) ending(why Why) uint64 {
 func (m *machine) executeRegister(t *Table, op uint8, msg *Message, victim int) effect {
 	if w := t.row(msg.Client); w != nil {
 		old := m.Shape == Numbered &&
-			(msg.Registration < w.Registration && !m.bug.oldRegisterAccepted ||
-				msg.Registration == w.Registration && !m.bug.registerNotIdempotent)
-		if old || w.Owner != msg.User && !m.bug.ownerInPreflightOnly {
+			(msg.Registration < w.Registration && !m.bug.OldRegisterAccepted ||
+				msg.Registration == w.Registration && !m.bug.RegisterNotIdempotent)
+		if old || w.Owner != msg.User && !m.bug.OwnerInPreflightOnly {
 			return effect{}
 		}
 		ended := w.ending(Rebound)
 		w.Registration, w.BoundWatermark, w.Newest = msg.Registration, w.Watermark, op
 		w.Session++ // The mutant's; else it is the op.
-		if !m.bug.sessionFromCounterNotOp {
+		if !m.bug.SessionFromCounterNotOp {
 			w.Session = op
 		}
 		return effect{ended: ended}
@@ -187,7 +187,7 @@ func (m *machine) executeRegister(t *Table, op uint8, msg *Message, victim int) 
 		done.ended = w.ending(Evicted)
 	}
 	session := op
-	if m.bug.sessionFromCounterNotOp {
+	if m.bug.SessionFromCounterNotOp {
 		session = 1
 	}
 	*w = Row{
@@ -202,9 +202,9 @@ func (m *machine) executeRegister(t *Table, op uint8, msg *Message, victim int) 
 func (m *machine) executeRequest(t *Table, op uint8, msg *Message) effect {
 	w := t.row(msg.Client)
 	if w == nil {
-		return effect{executed: m.bug.requestWithoutSessionExecutes}
+		return effect{executed: m.bug.RequestWithoutSessionExecutes}
 	}
-	if w.Session != msg.Session && !m.bug.requestOfOldSessionExecutes {
+	if w.Session != msg.Session && !m.bug.RequestOfOldSessionExecutes {
 		return effect{}
 	}
 	next := msg.Number == w.Watermark+1
@@ -212,9 +212,9 @@ func (m *machine) executeRequest(t *Table, op uint8, msg *Message) effect {
 	case next:
 	case msg.Number > w.Watermark:
 		next = m.gaps()
-	case m.bug.duplicateInPipeline:
+	case m.bug.DuplicateInPipeline:
 		next = true
-	case m.bug.ringTooSmallReexecutes:
+	case m.bug.RingTooSmallReexecutes:
 		_, cached := w.cached(msg.Number)
 		next = !cached
 	}
@@ -231,7 +231,7 @@ func (m *machine) executeRequest(t *Table, op uint8, msg *Message) effect {
 // executeLogout is Sessions!ExecuteLogout: the row goes if its session is named.
 func (m *machine) executeLogout(t *Table, msg *Message) effect {
 	w := t.row(msg.Client)
-	if w == nil || w.Session != msg.Session && !m.bug.logoutReplayed {
+	if w == nil || w.Session != msg.Session && !m.bug.LogoutReplayed {
 		return effect{}
 	}
 	ended := w.ending(LoggedOut)

@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"math/bits"
 	"strconv"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // ActionKind names an action of Transfer.tla.
@@ -105,18 +106,7 @@ func (k ActionKind) Fair() bool { return actionKinds[k].fair }
 type ReplicaSet uint8
 
 // String is the set as the module writes it, such as "{0,2}".
-func (s ReplicaSet) String() string {
-	text := "{"
-	for r := range ReplicasMax {
-		if s.has(r) {
-			if len(text) > 1 {
-				text += ","
-			}
-			text += strconv.Itoa(r)
-		}
-	}
-	return text + "}"
-}
+func (s ReplicaSet) String() string { return scaffold.Bits(s) }
 
 func (s ReplicaSet) has(r int) bool { return s>>r&1 != 0 }
 
@@ -158,19 +148,8 @@ func (a Action) String() string {
 	return text + ")"
 }
 
-// ActionCall ties a label to TLA+ text. TLC writes no arguments on the edges of the
-// graph that it dumps; a wrapper module that defines Operator == TRUE /\ Call for each
-// action makes it write the operator instead, which is then read as Label.
-type ActionCall struct {
-	// Operator is an identifier, unique among the calls: "MergeVotes_1_1_2".
-	Operator string
-	// Call is an expression of the module, without free names: "MergeVotes(1,{1,2})".
-	Call string
-	// Label is the action's text, see [Action.String].
-	Label string
-}
-
-var operatorText = strings.NewReplacer("(", "_", ",", "_", "{", "", "}", "", ")", "")
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters.
@@ -183,9 +162,7 @@ func ActionCalls(c Config) []ActionCall {
 		for r := range c.N {
 			for _, argument := range m.arguments(kind) {
 				a := Action{Kind: kind, Replica: uint8(r), Argument: argument}
-				calls = append(calls, ActionCall{
-					Operator: operatorText.Replace(a.String()), Call: a.String(), Label: a.String(),
-				})
+				calls = append(calls, scaffold.Call(a.String()))
 			}
 		}
 	}

@@ -5,11 +5,11 @@ package transfer
 func (m *machine) adopt(s *State, r int, v uint8, w *StartView) {
 	y := &s.Replicas[r]
 	primary := &s.Replicas[m.primary(v)]
-	keepsDead := m.bug.transferKeepsDeadSuffix && int(primary.Base) > m.commitMin(y)
+	keepsDead := m.bug.TransferKeepsDeadSuffix && int(primary.Base) > m.commitMin(y)
 	y.Headers = m.adopted(y, w, keepsDead)
 	y.View, y.LogView, y.Status = v, v, Normal
 	y.CommitMax = max(y.CommitMax, w.CommitMax)
-	if !m.bug.barrierNeverLowered {
+	if !m.bug.BarrierNeverLowered {
 		y.Barrier = min(y.Barrier, w.Headers.Length)
 	}
 	switch {
@@ -32,15 +32,15 @@ func (m *machine) adopted(x *Replica, w *StartView, keepsDead bool) Log {
 	}
 	if low > m.commitMin(x)+1 {
 		switch {
-		case m.bug.transferJumpsViewBeforeLog:
+		case m.bug.TransferJumpsViewBeforeLog:
 			log := x.Headers
 			log.resize(uint8(m.commitMin(x)))
 			return log
-		case m.bug.voteWhileTransferringWithOldLog:
+		case m.bug.VoteWhileTransferringWithOldLog:
 			return x.Headers
 		}
 	}
-	all := m.bug.suffixlessAdoptionTrustsOldEntries || keepsDead
+	all := m.bug.SuffixlessAdoptionTrustsOldEntries || keepsDead
 	log := Log{Length: w.Headers.Length}
 	chained := true // All from here up to the suffix chain to it.
 	for op := length; op >= 1; op-- {
@@ -53,7 +53,7 @@ func (m *machine) adopted(x *Replica, w *StartView, keepsDead bool) Log {
 			log.Entries[op-1] = old
 		case w.Headers.at(op) != 0:
 			log.Entries[op-1] = w.Headers.at(op)
-		case op <= m.commitMin(x) || chained || m.bug.noChainCheckBelowSuffix:
+		case op <= m.commitMin(x) || chained || m.bug.NoChainCheckBelowSuffix:
 			log.Entries[op-1] = old
 		}
 	}
@@ -110,8 +110,8 @@ func (m *machine) lateStartView(s *State, yield func(Action, State)) {
 	for r := range m.N {
 		for v := range uint8(m.MaxView + 1) {
 			x := &s.Replicas[r]
-			wrong := m.bug.lateAnswerToProbe && x.Status == Recovering && v >= x.View ||
-				m.bug.startviewLowersHead && x.Status == Normal && v == x.View
+			wrong := m.bug.LateAnswerToProbe && x.Status == Recovering && v >= x.View ||
+				m.bug.StartviewLowersHead && x.Status == Normal && v == x.View
 			if !s.StartViews[v].Sent || r == m.primary(v) || !x.joins(v) && !wrong {
 				continue
 			}
@@ -127,7 +127,7 @@ func (m *machine) raiseHead(s *State, yield func(Action, State)) {
 	for r := range m.N {
 		x := &s.Replicas[r]
 		primary, ok := m.primaryOf(s, r)
-		if !m.isBackup(s, r) || !ok || m.bug.startviewNeverRaisesHead ||
+		if !m.isBackup(s, r) || !ok || m.bug.StartviewNeverRaisesHead ||
 			primary.Headers.Length <= x.Headers.Length ||
 			primary.Bodies.has(primary.Headers.at(int(x.Headers.Length)+1)) {
 			continue

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
@@ -24,12 +25,12 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{"pairing", m.perReplica(s, func(x *Replica) string { return m.texts[x.Pairing] })},
 		{"prepare_oks", m.perReplica(s, func(x *Replica) string { return m.canonicalOKs(x) })},
 		{"requests", number(s.Requests)},
-		{"rewound", truth(s.Rewound)},
+		{"rewound", scaffold.Bool(s.Rewound)},
 		{"snapshot", m.perReplica(s, func(x *Replica) string { return m.texts[x.Snapshot] })},
 		{"start_views", canonical.Function(0, m.MaxView+1, func(v int) string {
 			w := &s.StartViews[v]
 			return fmt.Sprintf(`["commit_max":%d,"headers":%s,"sent":%s]`,
-				w.CommitMax, m.canonicalLog(&w.Headers), truth(w.Sent))
+				w.CommitMax, m.canonicalLog(&w.Headers), scaffold.Bool(w.Sent))
 		})},
 		{"status", m.perReplica(s, func(x *Replica) string { return `"` + x.Status.String() + `"` })},
 		{"transfer", m.perReplica(s, func(x *Replica) string { return m.canonicalTransfer(x) })},
@@ -89,11 +90,3 @@ func (m *machine) canonicalTransfer(x *Replica) string {
 }
 
 func number(n uint8) string { return strconv.Itoa(int(n)) }
-
-// truth is the text of a BOOLEAN, as package tlc writes it.
-func truth(b bool) string {
-	if b {
-		return "T"
-	}
-	return "F"
-}

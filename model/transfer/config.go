@@ -2,7 +2,8 @@ package transfer
 
 import (
 	"fmt"
-	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
@@ -43,29 +44,20 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	for _, bound := range []struct {
-		name            string
-		value, from, to int
-	}{
-		{"N", c.N, 1, ReplicasMax},
-		{"MaxRequest", c.MaxRequest, 0, OpMax},
-		{"MaxView", c.MaxView, 0, ViewMax},
-		{"MaxCrash", c.MaxCrash, 0, CountMax},
-		{"MaxCheckpoint", c.MaxCheckpoint, 0, CountMax},
-		{"MaxPipeline", c.MaxPipeline, 1, CountMax},
-		{"MaxSuffix", c.MaxSuffix, 1, CountMax},
-		{"MaxWindow", c.MaxWindow, 1, CountMax},
-		{"Chunks", c.Chunks, 1, ChunksMax},
-	} {
-		if bound.value < bound.from || bound.value > bound.to {
-			return fmt.Errorf("Transfer: %s is %d, expected %d to %d",
-				bound.name, bound.value, bound.from, bound.to)
-		}
-	}
-	for _, b := range c.Bugs {
-		if !slices.Contains(Bugs(), b) {
-			return fmt.Errorf("Transfer: unknown bug %q, expected one of %v", b, Bugs())
-		}
+	err := scaffold.First("Transfer",
+		scaffold.In("N", c.N, 1, ReplicasMax),
+		scaffold.In("MaxRequest", c.MaxRequest, 0, OpMax),
+		scaffold.In("MaxView", c.MaxView, 0, ViewMax),
+		scaffold.In("MaxCrash", c.MaxCrash, 0, CountMax),
+		scaffold.In("MaxCheckpoint", c.MaxCheckpoint, 0, CountMax),
+		scaffold.In("MaxPipeline", c.MaxPipeline, 1, CountMax),
+		scaffold.In("MaxSuffix", c.MaxSuffix, 1, CountMax),
+		scaffold.In("MaxWindow", c.MaxWindow, 1, CountMax),
+		scaffold.In("Chunks", c.Chunks, 1, ChunksMax),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+	if err != nil {
+		return err
 	}
 	if n := countEntries(c.MaxRequest, c.MaxView); n > entriesMax {
 		return fmt.Errorf("Transfer: %d requests in views 0 to %d make %d entries, "+

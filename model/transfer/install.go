@@ -34,7 +34,7 @@ func (m *machine) takeCheckpoint(s *State, yield func(Action, State)) {
 
 // offer is Transfer!Offer: the checkpoint that a sender offers.
 func (m *machine) offer(x *Replica) Entry {
-	if m.WrongSender || m.bug.serveCheckpointAheadOfCommit {
+	if m.WrongSender || m.bug.ServeCheckpointAheadOfCommit {
 		return x.Headers.tip()
 	}
 	return x.Pairing
@@ -47,12 +47,12 @@ func (m *machine) acceptable(x *Replica, e Entry) bool {
 	if length <= m.commitMin(x) {
 		return false
 	}
-	if m.bug.loose {
+	if m.bug.Loose {
 		return true
 	}
 	above := x.Headers.at(length + 1)
 	inChain := x.Headers.at(length) == e || above != 0 && m.cut[above][length] == e
-	return inChain && (length <= int(x.CommitMax) || m.bug.serveCheckpointAheadOfCommit)
+	return inChain && (length <= int(x.CommitMax) || m.bug.ServeCheckpointAheadOfCommit)
 }
 
 // needsReleased reports whether x lacks a body that y has released.
@@ -69,8 +69,8 @@ func (m *machine) needsReleased(x, y *Replica) bool {
 func (m *machine) startTransfer(s *State, yield func(Action, State)) {
 	for r := range m.N {
 		x := &s.Replicas[r]
-		elect := m.isMerged(s, r) && !m.bug.electNeverTransfers
-		if !m.isBackup(s, r) && !elect || x.Transfer.Stage != stageNone || m.bug.noTransfer {
+		elect := m.isMerged(s, r) && !m.bug.ElectNeverTransfers
+		if !m.isBackup(s, r) && !elect || x.Transfer.Stage != stageNone || m.bug.NoTransfer {
 			continue
 		}
 		for from := range m.N {
@@ -126,13 +126,13 @@ func (m *machine) assembled(x *Transfer) Entry {
 func (m *machine) resumeTransfer(s *State, yield func(Action, State)) {
 	for r := range m.N {
 		x := &s.Replicas[r]
-		if x.Transfer.Stage != stageFetch || m.serving(s, x) || m.bug.stickyRepairPeer {
+		if x.Transfer.Stage != stageFetch || m.serving(s, x) || m.bug.StickyRepairPeer {
 			continue
 		}
 		for from := range m.N {
 			y := &s.Replicas[from]
 			target := m.offer(y)
-			mixes := m.bug.chunksOfTwoCheckpoints && m.acceptable(x, target)
+			mixes := m.bug.ChunksOfTwoCheckpoints && m.acceptable(x, target)
 			if from == r || !y.live() || target != x.Transfer.Target && !mixes {
 				continue
 			}
@@ -149,12 +149,12 @@ func (m *machine) resumeTransfer(s *State, yield func(Action, State)) {
 func (m *machine) abandonTransfer(s *State, yield func(Action, State)) {
 	for r := range m.N {
 		x := &s.Replicas[r]
-		if x.Transfer.Stage != stageFetch || m.serving(s, x) || m.bug.stickyRepairPeer {
+		if x.Transfer.Stage != stageFetch || m.serving(s, x) || m.bug.StickyRepairPeer {
 			continue
 		}
 		t := *s
 		t.Replicas[r].Transfer = Transfer{}
-		if !m.bug.acksWithheldStayWithheld {
+		if !m.bug.AcksWithheldStayWithheld {
 			m.sendPrepareOKs(&t, r)
 		}
 		yield(Action{Kind: AbandonTransfer, Replica: uint8(r)}, t)
@@ -166,8 +166,8 @@ func (m *machine) abandonTransfer(s *State, yield func(Action, State)) {
 func (m *machine) fit(log Log, e Entry) Log {
 	length := int(m.length[e])
 	above := log.at(length + 1)
-	chains := above == 0 || m.cut[above][length] == e || m.bug.transferKeepsDeadSuffix
-	truncates := m.bug.installTruncates || m.bug.ackWhileTransferring
+	chains := above == 0 || m.cut[above][length] == e || m.bug.TransferKeepsDeadSuffix
+	truncates := m.bug.InstallTruncates || m.bug.AckWhileTransferring
 	if int(log.Length) > length && chains && !truncates {
 		return m.released(log, e)
 	}
@@ -190,9 +190,9 @@ const (
 // order is Transfer!Order: snapshot, pairing, state record with the release (R21).
 func (m *machine) order() [3]part {
 	switch {
-	case m.bug.installNotAtomic:
+	case m.bug.InstallNotAtomic:
 		return [3]part{partLog, partSnapshot, partPairing}
-	case m.bug.pairingBeforeSnapshot:
+	case m.bug.PairingBeforeSnapshot:
 		return [3]part{partPairing, partSnapshot, partLog}
 	}
 	return [3]part{partSnapshot, partPairing, partLog}

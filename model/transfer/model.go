@@ -1,6 +1,9 @@
 package transfer
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
@@ -16,7 +19,7 @@ func newMachine(c Config) *machine {
 		panic(err)
 	}
 	return &machine{
-		Config: c, bug: switches(c.Bugs), quorums: quorumsOf(c.N, c.viewChangeQuorum()),
+		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), quorums: quorumsOf(c.N, c.viewChangeQuorum()),
 		catalogue: newCatalogue(c.MaxRequest, c.MaxView),
 	}
 }

@@ -100,75 +100,12 @@ func Bugs() []Bug {
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.
 type bugSwitches struct {
-	suffixlessAdoptionTrustsOldEntries bool
-	noChainCheckBelowSuffix            bool
-	walkByOpNotChecksum                bool
-	startviewNeverRaisesHead           bool
-	startviewLowersHead                bool
-	lateAnswerToProbe                  bool
-	repairStopsAtCommit                bool
-	serveStopsAtCommit                 bool
-	windowStandsStill                  bool
-	acksCarryNoCommit                  bool
-	barrierNeverLowered                bool
-	noBarrier                          bool
-	holeDisowns                        bool
-	viewChangeKeepsTransfer            bool
-	viewChangeDropsInstall             bool
-	transferKeepsDeadSuffix            bool
-	transferJumpsViewBeforeLog         bool
-	voteWhileTransferringWithOldLog    bool
-	transferRewinds                    bool
-	installTruncates                   bool
-	ackWhileTransferring               bool
-	acksWithheldStayWithheld           bool
-	installNotAtomic                   bool
-	pairingBeforeSnapshot              bool
-	serveCheckpointAheadOfCommit       bool
-	stickyRepairPeer                   bool
-	chunksOfTwoCheckpoints             bool
-	electNeverTransfers                bool
-	noTransfer                         bool
-	loose                              bool
-}
-
-// switches sets the fields of the given mutants.
-func switches(bugs []Bug) bugSwitches {
-	var s bugSwitches
-	on := map[Bug]*bool{
-		SuffixlessAdoptionTrustsOldEntries: &s.suffixlessAdoptionTrustsOldEntries,
-		NoChainCheckBelowSuffix:            &s.noChainCheckBelowSuffix,
-		WalkByOpNotChecksum:                &s.walkByOpNotChecksum,
-		StartviewNeverRaisesHead:           &s.startviewNeverRaisesHead,
-		StartviewLowersHead:                &s.startviewLowersHead,
-		LateAnswerToProbe:                  &s.lateAnswerToProbe,
-		RepairStopsAtCommit:                &s.repairStopsAtCommit,
-		ServeStopsAtCommit:                 &s.serveStopsAtCommit,
-		WindowStandsStill:                  &s.windowStandsStill,
-		AcksCarryNoCommit:                  &s.acksCarryNoCommit,
-		BarrierNeverLowered:                &s.barrierNeverLowered,
-		NoBarrier:                          &s.noBarrier,
-		HoleDisowns:                        &s.holeDisowns,
-		ViewChangeKeepsTransfer:            &s.viewChangeKeepsTransfer,
-		ViewChangeDropsInstall:             &s.viewChangeDropsInstall,
-		TransferKeepsDeadSuffix:            &s.transferKeepsDeadSuffix,
-		TransferJumpsViewBeforeLog:         &s.transferJumpsViewBeforeLog,
-		VoteWhileTransferringWithOldLog:    &s.voteWhileTransferringWithOldLog,
-		TransferRewinds:                    &s.transferRewinds,
-		InstallTruncates:                   &s.installTruncates,
-		AckWhileTransferring:               &s.ackWhileTransferring,
-		AcksWithheldStayWithheld:           &s.acksWithheldStayWithheld,
-		InstallNotAtomic:                   &s.installNotAtomic,
-		PairingBeforeSnapshot:              &s.pairingBeforeSnapshot,
-		ServeCheckpointAheadOfCommit:       &s.serveCheckpointAheadOfCommit,
-		StickyRepairPeer:                   &s.stickyRepairPeer,
-		ChunksOfTwoCheckpoints:             &s.chunksOfTwoCheckpoints,
-		ElectNeverTransfers:                &s.electNeverTransfers,
-		NoTransfer:                         &s.noTransfer,
-		Loose:                              &s.loose,
-	}
-	for _, b := range bugs {
-		*on[b] = true
-	}
-	return s
+	SuffixlessAdoptionTrustsOldEntries, NoChainCheckBelowSuffix, WalkByOpNotChecksum,
+	StartviewNeverRaisesHead, StartviewLowersHead, LateAnswerToProbe, RepairStopsAtCommit,
+	ServeStopsAtCommit, WindowStandsStill, AcksCarryNoCommit, BarrierNeverLowered, NoBarrier,
+	HoleDisowns, ViewChangeKeepsTransfer, ViewChangeDropsInstall, TransferKeepsDeadSuffix,
+	TransferJumpsViewBeforeLog, VoteWhileTransferringWithOldLog, TransferRewinds, InstallTruncates,
+	AckWhileTransferring, AcksWithheldStayWithheld, InstallNotAtomic, PairingBeforeSnapshot,
+	ServeCheckpointAheadOfCommit, StickyRepairPeer, ChunksOfTwoCheckpoints, ElectNeverTransfers,
+	NoTransfer, Loose bool
 }

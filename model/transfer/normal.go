@@ -22,7 +22,7 @@ func (m *machine) sendPrepareOKs(s *State, r int) {
 
 // acknowledges reports whether a replica sends prepare_oks, which a transfer may stop.
 func (m *machine) acknowledges(x *Replica) bool {
-	return x.Transfer.Stage == stageNone || m.PrepareDuring || m.bug.ackWhileTransferring
+	return x.Transfer.Stage == stageNone || m.PrepareDuring || m.bug.AckWhileTransferring
 }
 
 // forgetPrepareOKs drops what is known as committed: Transfer!Above.
@@ -38,7 +38,7 @@ func (m *machine) clientRequest(s *State, yield func(Action, State)) {
 		x := &s.Replicas[p]
 		if !m.isPrimary(s, p) || int(s.Requests) == m.MaxRequest ||
 			int(x.Headers.Length) >= int(x.CommitMax)+m.MaxPipeline ||
-			int(x.Barrier) > m.commitMin(x) && !m.bug.noBarrier {
+			int(x.Barrier) > m.commitMin(x) && !m.bug.NoBarrier {
 			continue
 		}
 		e := m.child[x.Headers.tip()][x.View]
@@ -119,7 +119,7 @@ func (m *machine) receiveCommit(s *State, yield func(Action, State)) {
 			case from:
 				commit = int(y.CommitMax)
 			case r:
-				if !m.bug.acksCarryNoCommit {
+				if !m.bug.AcksCarryNoCommit {
 					commit = m.commitMin(y)
 				}
 			default:
@@ -142,7 +142,7 @@ func (m *machine) walkExecute(s *State, yield func(Action, State)) {
 		x := &s.Replicas[r]
 		op := m.commitMin(x) + 1
 		e := x.Headers.at(op)
-		if x.Status != Normal || x.Transfer.Stage != stageNone && !m.bug.transferRewinds ||
+		if x.Status != Normal || x.Transfer.Stage != stageNone && !m.bug.TransferRewinds ||
 			op > int(x.CommitMax) || e == 0 {
 			continue
 		}
@@ -151,7 +151,7 @@ func (m *machine) walkExecute(s *State, yield func(Action, State)) {
 			if !ok {
 				break
 			}
-			if int(m.length[body]) != op || body != e && !m.bug.walkByOpNotChecksum ||
+			if int(m.length[body]) != op || body != e && !m.bug.WalkByOpNotChecksum ||
 				m.cut[body][op-1] != x.Executed {
 				continue
 			}

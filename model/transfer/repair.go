@@ -48,11 +48,11 @@ func (m *machine) asks(x *Replica) (ops []int) {
 		if e == 0 || x.Bodies.has(e) {
 			continue
 		}
-		if m.bug.windowStandsStill && op > low+m.MaxWindow ||
-			!m.bug.windowStandsStill && len(ops) == m.MaxWindow {
+		if m.bug.WindowStandsStill && op > low+m.MaxWindow ||
+			!m.bug.WindowStandsStill && len(ops) == m.MaxWindow {
 			break
 		}
-		if m.bug.repairStopsAtCommit && op > int(x.CommitMax) {
+		if m.bug.RepairStopsAtCommit && op > int(x.CommitMax) {
 			break
 		}
 		ops = append(ops, op)
@@ -63,7 +63,7 @@ func (m *machine) asks(x *Replica) (ops []int) {
 // serves is Transfer!Serves: whether a replica hands out a body, up to its head.
 func (m *machine) serves(y *Replica, e Entry) bool {
 	ceiling := y.Headers.Length
-	if m.bug.serveStopsAtCommit {
+	if m.bug.ServeStopsAtCommit {
 		ceiling = y.CommitMax
 	}
 	return y.live() && y.Bodies.has(e) && m.length[e] <= ceiling

@@ -1,7 +1,6 @@
 package transfer_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/transfer"
 )
 
@@ -42,13 +42,6 @@ func deep(c *config)   { c.MaxPipeline, c.MaxSuffix = 2, 2 }
 func four(c *config)   { c.N = 4 }
 func three(c *config)  { c.MaxPipeline = 3 }
 
-func check(t *testing.T, m model) *explore.Result[state, action] {
-	t.Helper()
-	result, err := explore.Check(context.Background(), m, explore.Options{})
-	require.NoError(t, err)
-	return result
-}
-
 // At these bounds nothing fails and each goal is reached. The figures are TLC's.
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	t.Parallel()
@@ -69,13 +62,7 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			result := check(t, transfer.Model(tc.config))
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, tc.distinct, result.Distinct)
-			assert.Equal(t, tc.depth, result.Depth)
-			require.NotEmpty(t, result.Goals)
-			assert.Empty(t, result.Unreached())
+			modeltest.Clean(t, transfer.Model(tc.config), tc.distinct, tc.depth)
 		})
 	}
 }
@@ -130,12 +117,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 			c := tc.config
 			c.Bugs = []transfer.Bug{tc.bug}
 			m := transfer.Model(c)
-			m.Always = exploretest.Pick(t, m, tc.property)
-			v := check(t, m).Violation
-			require.NotNil(t, v, "the mutant survived")
-			assert.Len(t, v.Path, tc.states)
-			assert.NotEmpty(t, v.Reason)
-			require.Error(t, m.Always[0].Check(v.Path[len(v.Path)-1].State))
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 	assert.Len(t, caught, len(transfer.Bugs()))
@@ -150,7 +132,7 @@ func TestTheRejectedVariantLosesNothing(t *testing.T) {
 	m := transfer.Model(c)
 	m.Always = exploretest.Pick(t, m,
 		"Agreement", "NoRewind", "AckedDurable", "Bootable", "CommitKnown")
-	result := check(t, m)
+	result := modeltest.Check(t, m)
 	assert.Nil(t, result.Violation)
 	assert.True(t, result.Complete)
 }
@@ -312,18 +294,7 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			labels, operators := map[string]bool{}, map[string]bool{}
-			for _, call := range transfer.ActionCalls(c) {
-				assert.False(t, labels[call.Label], "label %s occurs twice", call.Label)
-				assert.False(t, operators[call.Operator], "operator %s occurs twice", call.Operator)
-				labels[call.Label], operators[call.Operator] = true, true
-			}
-			m := transfer.Model(c)
-			exploretest.Each(m, func(s state) {
-				m.Next(s, func(a action, _ state) {
-					require.True(t, labels[a.String()], "step %s is not listed", a)
-				})
-			})
+			modeltest.Labels(t, transfer.Model(c), transfer.ActionCalls(c))
 		})
 	}
 	assert.Contains(t, transfer.ActionCalls(bounds(1, 1, 0, 0)), transfer.ActionCall{
@@ -337,7 +308,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 	for _, c := range []config{
 		bounds(1, 1, 1, 2), bounds(1, 1, 1, 0, late), bounds(2, 1, 0, 0),
 	} {
-		for name, n := range check(t, transfer.Model(c)).Actions {
+		for name, n := range modeltest.Check(t, transfer.Model(c)).Actions {
 			taken[name] += n
 		}
 	}
@@ -350,14 +321,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 func TestKeyAndCanonicalTextTellTheSameStatesApart(t *testing.T) {
 	t.Parallel()
 	for _, c := range []config{bounds(1, 1, 1, 0, late), bounds(2, 0, 0, 1)} {
-		m := transfer.Model(c)
-		texts := map[string]bool{}
-		states := 0
-		exploretest.Each(m, func(s state) {
-			states++
-			texts[string(m.Canonical(nil, s))] = true
-		})
-		assert.Len(t, texts, states)
+		modeltest.Texts(t, transfer.Model(c))
 	}
 }
 

@@ -8,9 +8,9 @@ func (m *machine) startViewChange(s *State, yield func(Action, State)) {
 			t := *s
 			y := &t.Replicas[r]
 			y.View, y.Status = uint8(v), ViewChange
-			stays := m.bug.viewChangeKeepsTransfer
+			stays := m.bug.ViewChangeKeepsTransfer
 			if y.installing() {
-				stays = !m.bug.viewChangeDropsInstall
+				stays = !m.bug.ViewChangeDropsInstall
 			}
 			if !stays {
 				y.Transfer = Transfer{}
@@ -119,7 +119,7 @@ func (m *machine) allDisown(s *State, quorum ReplicaSet, op int) bool {
 	for r := range m.N {
 		x := &s.Replicas[r]
 		hole := op <= int(x.Headers.Length) && x.Headers.at(op) == 0
-		if quorum.has(r) && hole && !m.bug.holeDisowns {
+		if quorum.has(r) && hole && !m.bug.HoleDisowns {
 			return false
 		}
 	}
@@ -140,7 +140,7 @@ func (m *machine) takeMerged(s *State, p int, v merged) {
 	if v.keep > 0 {
 		s.ViewLogs[y.View] = v.log[v.keep-1]
 	}
-	if !m.bug.barrierNeverLowered {
+	if !m.bug.BarrierNeverLowered {
 		y.Barrier = min(y.Barrier, uint8(v.keep))
 	}
 	y.LogView = y.View

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -152,15 +153,8 @@ func (a Action) operator() string {
 	return name
 }
 
-// ActionCall is one disjunct of the spec's Next with its parameters filled in.
-type ActionCall struct {
-	// Operator names the call in a module that wraps the spec: "MergeVotes_1_01".
-	Operator string
-	// Call is the call in TLA+: "MergeVotes(1, {0, 1})".
-	Call string
-	// Label is the label of the call's edges in this model: "MergeVotes(1,{0,1})".
-	Label string
-}
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
+type ActionCall = scaffold.ActionCall
 
 // ActionCalls returns the whole of Next: every action with every parameter that Next
 // quantifies over, so that the disjunction of the calls is Next. Some of them are

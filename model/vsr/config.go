@@ -1,11 +1,13 @@
 package vsr
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -69,18 +71,14 @@ type Config struct {
 // Validate returns an error that names the first field with a value that the spec
 // does not allow.
 func (c Config) Validate() error {
-	if c.N < 1 || c.N > NMax {
-		return fmt.Errorf("N is %d, expected 1 to %d", c.N, NMax)
-	}
-	for _, bound := range []struct {
-		name  string
-		value int
-	}{
-		{"MaxRequest", c.MaxRequest}, {"MaxView", c.MaxView}, {"MaxCrash", c.MaxCrash},
-	} {
-		if bound.value < 0 || bound.value > Unbounded {
-			return fmt.Errorf("%s is %d, expected 0 to %d", bound.name, bound.value, Unbounded)
-		}
+	err := cmp.Or(
+		scaffold.In("N", c.N, 1, NMax),
+		scaffold.In("MaxRequest", c.MaxRequest, 0, Unbounded),
+		scaffold.In("MaxView", c.MaxView, 0, Unbounded),
+		scaffold.In("MaxCrash", c.MaxCrash, 0, Unbounded),
+	)
+	if err != nil {
+		return err
 	}
 	if c.Drivers != Walk && c.Drivers != WalkAndPipeline {
 		return fmt.Errorf("Drivers is %v, expected %v or %v", c.Drivers, Walk, WalkAndPipeline)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/model/explore"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/partitionlog"
 )
 
 // Bound is a configuration of the model by name.

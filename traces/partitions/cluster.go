@@ -8,7 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/partitionlog"
 )
 
 // Counts says how much was compared. A comparison that counted nothing showed nothing.

@@ -1,5 +1,5 @@
 // Package partitions drives write-ahead logs that run, impl/wal on disks in memory, along
-// walks of the model of spec/PartitionLog.tla, model/storage.PartitionLog: what the logs of a
+// walks of the model of spec/PartitionLog.tla, model/partitionlog.PartitionLog: what the logs of a
 // cluster keep of its groups when processes are killed or power fails, at one replica, a quorum
 // or all.
 //

@@ -1,5 +1,5 @@
 // Package storage drives the storage that runs, impl/wal and impl/superblock on a disk in
-// memory, along paths of spec/Journal.tla as model/storage has it, and compares the two after
+// memory, along paths of spec/Journal.tla as model/journal has it, and compares the two after
 // every recovery.
 //
 // # What is compared

@@ -1,7 +1,7 @@
 package storage
 
 import (
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // expected is what a boot of the code must find.

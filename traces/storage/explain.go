@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // Unexplained says which line of a recording no state of the model explains.

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // Bound is a configuration of the model by name.

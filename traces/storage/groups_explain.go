@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // ExplainGroups looks for behaviours of JournalGroups.tla that a recording is of. The error is a

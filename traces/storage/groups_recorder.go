@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // groupsRecorder is a node that does whatever it may to the storage of its groups, by chance, and

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/traces/storage"
 )
 

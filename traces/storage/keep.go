@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/viewstamp/viewstamp/model/explore"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // Keepable returns the model of Journal.tla with checkpoints, without the steps that a [Keeper]

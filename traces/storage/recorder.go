@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // recorder is a replica that does whatever a replica may to its storage, by chance, and dies by

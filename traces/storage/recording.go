@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // Recording is what a process did to its storage and what it found there, line by line.

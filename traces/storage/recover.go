@@ -3,7 +3,7 @@ package storage
 import (
 	"fmt"
 
-	model "github.com/viewstamp/viewstamp/model/storage"
+	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
 // past is what the code's own boots have left behind that the model has no variable for.

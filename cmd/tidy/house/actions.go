@@ -20,10 +20,10 @@ type place struct {
 var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"VSR", "model/vsr", "ActionKind", "Action"},
 	{"AtomicViewChange", "model/atomic", "ActionKind", ""},
-	{"PartitionLog", "model/storage", "PartitionActionKind", ""},
+	{"PartitionLog", "model/partitionlog", "PartitionActionKind", ""},
 	{"Sessions", "model/sessions", "ActionKind", ""},
-	{"Journal", "model/storage", "JournalActionKind", "Journal"},
-	{"JournalGroups", "model/storage", "GroupsActionKind", "Groups"},
+	{"Journal", "model/journal", "JournalActionKind", "Journal"},
+	{"JournalGroups", "model/journal", "GroupsActionKind", "Groups"},
 	{"Reads", "model/reads", "ActionKind", ""},
 	{"Merge", "model/merge", "ActionKind", ""},
 	{"Transfer", "model/transfer", "ActionKind", ""},

@@ -16,8 +16,8 @@ func specCases(t *testing.T) map[string]ruleCase {
 			"model/vsr/action.go:9: actions: Extra is no action of Next in spec/VSR.tla",
 		},
 		"the partition model lacks an action": {
-			edit(t, "model/storage/log.go", "const AppendPrepare", "const Another"),
-			"model/storage/log.go:5: actions: Another is no action of Next in spec/Partition",
+			edit(t, "model/partitionlog/log.go", "const AppendPrepare", "const Another"),
+			"model/partitionlog/log.go:5: actions: Another is no action of Next in spec/Partition",
 		},
 		"the trace format lacks an action in its list": {
 			edit(t, "traces/action.go", "Request, ActionStallTruncate}", "Request}"),
@@ -40,7 +40,7 @@ func specCases(t *testing.T) map[string]ruleCase {
 			"spec/Normal.tla:9: spec-pointers: StallTruncate names the package impl/core",
 		},
 		"an action names no Go code": {
-			edit(t, "spec/PartitionLog.tla", "Go: model/storage appendPrepare.", "It appends."),
+			edit(t, "spec/PartitionLog.tla", "Go: model/partitionlog appendPrepare.", "It appends."),
 			"spec/PartitionLog.tla:4: spec-pointers: AppendPrepare names no Go code",
 		},
 		"an invariant without a mutant": {

@@ -1,6 +1,6 @@
 ---- MODULE PartitionLog ----
 BugNames == { "torn" }
-\* Go: model/storage appendPrepare.
+\* Go: model/partitionlog appendPrepare.
 AppendPrepare == x' = 1
 Next ==
     \/ AppendPrepare

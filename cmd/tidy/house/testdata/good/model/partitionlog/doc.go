@@ -1,0 +1,2 @@
+// Package partitionlog is the log's model.
+package partitionlog

@@ -1,0 +1,7 @@
+package partitionlog
+
+type PartitionActionKind int
+
+const AppendPrepare PartitionActionKind = 1
+
+func appendPrepare() {}

@@ -1,2 +1,0 @@
-// Package storage is the log's model.
-package storage

@@ -1,7 +1,0 @@
-package storage
-
-type PartitionActionKind int
-
-const AppendPrepare PartitionActionKind = 1
-
-func appendPrepare() {}

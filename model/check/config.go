@@ -1,0 +1,161 @@
+package check
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/journal"
+	"github.com/viewstamp/viewstamp/model/logspace"
+	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/reads"
+	"github.com/viewstamp/viewstamp/model/retention"
+	"github.com/viewstamp/viewstamp/model/sessions"
+	"github.com/viewstamp/viewstamp/model/transfer"
+	"github.com/viewstamp/viewstamp/model/vsr"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// configOf returns a model's validated configuration. Each field of type int or bool gets the
+// cfg's constant of the same name; rest reads the other fields.
+func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, *C)) (C, error) {
+	var config, none C
+	r := &reader{constants: cfg.Config.Constants}
+	fields := reflect.ValueOf(&config).Elem()
+	for i := range fields.NumField() {
+		switch name := fields.Type().Field(i).Name; field := fields.Field(i).Addr().Interface().(type) {
+		case *int:
+			*field = r.number(name)
+		case *bool:
+			*field = r.truth(name)
+		}
+	}
+	rest(r, &config)
+	if r.err == nil {
+		r.err = config.Validate()
+	}
+	if r.err != nil {
+		return none, fmt.Errorf("cfg %s: %w", cfg.Name, r.err)
+	}
+	return config, nil
+}
+
+// reader reads constants and keeps the first error.
+type reader struct {
+	constants spec.Constants
+	err       error
+}
+
+func (r *reader) number(name string) int  { return read(r, name, r.constants.Int) }
+func (r *reader) truth(name string) bool  { return read(r, name, r.constants.Bool) }
+func (r *reader) text(name string) string { return read(r, name, r.constants.Text) }
+func (r *reader) bugs() []string          { return read(r, "Bugs", r.constants.Set) }
+
+func read[T any](r *reader, name string, get func(name string) (T, error)) T {
+	value, err := get(name)
+	if r.err == nil {
+		r.err = err
+	}
+	return value
+}
+
+// parseSet reads a constant that is a set of strings and parses each member.
+func parseSet[T any](r *reader, name string, parse func(string) (T, error)) []T {
+	var members []T
+	for _, text := range read(r, name, r.constants.Set) {
+		members = append(members, read(r, text, parse))
+	}
+	return members
+}
+
+// bugsOf reads the mutants of a model whose mutants are strings, which its Validate checks.
+func bugsOf[B ~string](r *reader) []B {
+	return parseSet(r, "Bugs", func(name string) (B, error) { return B(name), nil })
+}
+
+// VSRConfig returns the Go model's configuration for a cfg of module VSR.
+func VSRConfig(cfg spec.Cfg) (vsr.Config, error) {
+	return configOf(cfg, func(r *reader, c *vsr.Config) {
+		c.Drivers = read(r, r.text("CommitDrivers"), vsr.ParseDrivers)
+		c.Bugs = vsr.MutantSet(parseSet(r, "Bugs", vsr.ParseMutant)...)
+	})
+}
+
+// PartitionConfig returns the Go model's configuration for a cfg of module PartitionLog.
+func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
+	return configOf(cfg, func(r *reader, c *partitionlog.Config) {
+		c.Policies = parseSet(r, "Policies", journal.ParsePolicy)
+		slices.Sort(c.Policies)
+		c.Bugs = bugsOf[partitionlog.Bug](r)
+	})
+}
+
+// JournalConfig returns the Go model's configuration for a cfg of module Journal.
+func JournalConfig(cfg spec.Cfg) (journal.JournalConfig, error) {
+	return configOf(cfg, func(r *reader, c *journal.JournalConfig) {
+		c.Policy = read(r, r.text("Policy"), journal.ParsePolicy)
+		c.Bugs = bugsOf[journal.Bug](r)
+	})
+}
+
+// GroupsConfig returns the Go model's configuration for a cfg of module JournalGroups.
+func GroupsConfig(cfg spec.Cfg) (journal.GroupsConfig, error) {
+	return configOf(cfg, func(r *reader, c *journal.GroupsConfig) {
+		c.Bugs = bugsOf[journal.Bug](r)
+	})
+}
+
+// MembersConfig returns the Go model's configuration for a cfg of module ConsumerGroups.
+func MembersConfig(cfg spec.Cfg) (consumergroups.Config, error) {
+	return configOf(cfg, func(r *reader, c *consumergroups.Config) {
+		c.Bugs = parseSet(r, "Bugs", consumergroups.ParseBug)
+	})
+}
+
+// MergeConfig returns the Go model's configuration for a cfg of module Merge.
+func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
+	return configOf(cfg, func(r *reader, c *merge.Config) {
+		c.Policy = read(r, r.text("Policy"), merge.ParsePolicy)
+		c.Bugs = bugsOf[merge.Bug](r)
+	})
+}
+
+// ReadsConfig returns the Go model's configuration for a cfg of module Reads.
+func ReadsConfig(cfg spec.Cfg) (reads.Config, error) {
+	return configOf(cfg, func(r *reader, c *reads.Config) {
+		c.Bugs = parseSet(r, "Bugs", reads.ParseBug)
+	})
+}
+
+// RetentionConfig returns the Go model's configuration for a cfg of module Retention.
+func RetentionConfig(cfg spec.Cfg) (retention.Config, error) {
+	return configOf(cfg, func(r *reader, c *retention.Config) {
+		c.Kinds = parseSet(r, "Kinds", retention.ParseKind)
+		slices.Sort(c.Kinds)
+		c.Bugs = parseSet(r, "Bugs", retention.ParseBug)
+	})
+}
+
+// SessionsConfig returns the Go model's configuration for a cfg of module Sessions.
+func SessionsConfig(cfg spec.Cfg) (sessions.Config, error) {
+	return configOf(cfg, func(r *reader, c *sessions.Config) {
+		c.Shape = read(r, r.text("Shape"), sessions.ParseShape)
+		c.Bugs = bugsOf[sessions.Bug](r)
+	})
+}
+
+// LogSpaceConfig returns the Go model's configuration for a cfg of module LogSpace.
+func LogSpaceConfig(cfg spec.Cfg) (logspace.Config, error) {
+	return configOf(cfg, func(r *reader, c *logspace.Config) {
+		c.Bugs = parseSet(r, "Bugs", logspace.ParseBug)
+	})
+}
+
+// TransferConfig returns the Go model's configuration for a cfg of module Transfer.
+func TransferConfig(cfg spec.Cfg) (transfer.Config, error) {
+	return configOf(cfg, func(r *reader, c *transfer.Config) {
+		c.Bugs = bugsOf[transfer.Bug](r)
+	})
+}

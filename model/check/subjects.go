@@ -1,0 +1,89 @@
+package check
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/atomic"
+	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/model/journal"
+	"github.com/viewstamp/viewstamp/model/logspace"
+	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/reads"
+	"github.com/viewstamp/viewstamp/model/retention"
+	"github.com/viewstamp/viewstamp/model/sessions"
+	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/model/transfer"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// subjects builds the Go model of a cfg, by module. A new model adds its line here and its
+// configuration in config.go.
+var subjects = map[string]func(spec.Cfg) (subject, error){
+	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
+	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
+	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
+	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
+	"LogSpace":         spaceSubject,
+	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
+	"PartitionLog":     partitionSubject,
+	"Reads":            plain(ReadsConfig, reads.Model, reads.ActionCalls),
+	"Refinement":       vsrSubject,
+	"Retention":        plain(RetentionConfig, retention.Model, retention.ActionCalls),
+	"Sessions":         plain(SessionsConfig, sessions.Model, sessions.ActionCalls),
+	"Transfer":         plain(TransferConfig, transfer.Model, transfer.ActionCalls),
+	"VSR":              vsrSubject,
+}
+
+// modelled are the modules that have a Go model.
+var modelled = slices.Sorted(maps.Keys(subjects))
+
+// plain builds the subjects of a model that has invariants only, and whose counterexamples are
+// kept as text only.
+func plain[C, S any, A explore.Action](
+	configure func(spec.Cfg) (C, error), model func(C) explore.Model[S, A],
+	calls func(C) []scaffold.ActionCall,
+) func(spec.Cfg) (subject, error) {
+	return func(cfg spec.Cfg) (subject, error) {
+		config, err := configure(cfg)
+		if err != nil {
+			return nil, err
+		}
+		s := newTyped(model(config), calls(config))
+		return s, s.restrict(cfg)
+	}
+}
+
+func newTyped[S any, A explore.Action](m explore.Model[S, A], calls []scaffold.ActionCall,
+) *typed[S, A] {
+	s := &typed[S, A]{model: m, keep: func(*Counterexample, []explore.Step[S, A]) {}}
+	for _, call := range calls {
+		s.actions = append(s.actions, tlc.WrappedAction(call))
+	}
+	return s
+}
+
+func partitionSubject(cfg spec.Cfg) (subject, error) {
+	config, err := PartitionConfig(cfg)
+	if err != nil {
+		return nil, err
+	}
+	type step = explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
+	s := newTyped(partitionlog.PartitionLog(config), partitionlog.PartitionLogActions(config))
+	s.keep = func(c *Counterexample, path []step) { c.Partition = path }
+	return s, s.restrict(cfg)
+}
+
+func spaceSubject(cfg spec.Cfg) (subject, error) {
+	config, err := LogSpaceConfig(cfg)
+	if err != nil {
+		return nil, err
+	}
+	s := newTyped(logspace.Model(config), logspace.ActionCalls(config))
+	s.liveness.fairness, s.liveness.properties = logspace.Fairness(config), logspace.Progress(config)
+	s.liveness.rounds = true // Before any op commits, state records alone may cycle through the log.
+	return s, s.restrict(cfg)
+}

@@ -1,0 +1,52 @@
+package scaffold
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Names holds the names of an enum's members, indexed by value. Members start at 1.
+type Names[E ~uint8] []string
+
+// Of returns the name of a member, or the type and number, as in "Bug(99)", if e is no member.
+func (n Names[E]) Of(e E) string {
+	if e == 0 || int(e) >= len(n) {
+		return fmt.Sprintf("%s(%d)", reflect.TypeFor[E]().Name(), uint8(e))
+	}
+	return n[e]
+}
+
+// All returns the members in ascending order.
+func (n Names[E]) All() []E {
+	all := make([]E, len(n)-1)
+	for i := range all {
+		all[i] = E(i + 1)
+	}
+	return all
+}
+
+// ParseBug returns the mutant of that name. The error names the module and all its mutants.
+func (n Names[E]) ParseBug(module, name string) (E, error) {
+	err := First(module, Known([]string{name}, n[1:]))
+	return E(slices.Index(n[1:], name) + 1), err
+}
+
+// Switches returns a struct of bools in which the field of each given mutant is true. A search
+// tests mutants millions of times, so it reads fields instead of comparing strings. The field of
+// "ack_over_hole" is AckOverHole, ignoring case. A mutant without a field panics.
+func Switches[S any, B ~string](bugs []B) S {
+	var switches S
+	for _, bug := range bugs {
+		name := strings.ReplaceAll(string(bug), "_", "")
+		field := reflect.ValueOf(&switches).Elem().FieldByNameFunc(func(field string) bool {
+			return strings.EqualFold(field, name)
+		})
+		if !field.CanSet() {
+			panic(fmt.Sprintf("mutant %q has no exported field in %T", bug, switches))
+		}
+		field.SetBool(true)
+	}
+	return switches
+}

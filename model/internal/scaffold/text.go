@@ -1,0 +1,71 @@
+package scaffold
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/model/canonical"
+)
+
+// Bool returns the canonical text of a boolean.
+func Bool(b bool) string {
+	if b {
+		return "T"
+	}
+	return "F"
+}
+
+// Bits returns the canonical text of a set of numbers below 10, given as a bit mask.
+func Bits[M ~uint8 | ~uint16](set M) string {
+	var members []string
+	for i := 0; set>>i != 0; i++ {
+		if set>>i&1 != 0 {
+			members = append(members, strconv.Itoa(i))
+		}
+	}
+	return "{" + strings.Join(members, ",") + "}"
+}
+
+// Indexed is [canonical.Function] for values held in an array: value gets indexes from 0.
+func Indexed(from, n int, value func(index int) string) string {
+	return canonical.Function(from, n, func(i int) string { return value(i - from) })
+}
+
+// Field is a field of a record, or a variable of a state, with its canonical text.
+type Field = struct{ Name, Value string }
+
+// AppendRecord appends the canonical text of a record. The fields must be sorted by name.
+func AppendRecord(dst []byte, fields []Field) []byte {
+	dst = append(dst, '[')
+	for i, f := range fields {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = append(append(append(append(dst, '"'), f.Name...), '"', ':'), f.Value...)
+	}
+	return append(dst, ']')
+}
+
+// Words takes pairs of a bool and a word. It returns the words whose bool is true, each after a
+// space.
+func Words(pairs ...any) string {
+	var text strings.Builder
+	for i := 0; i < len(pairs); i += 2 {
+		if pairs[i] == true {
+			fmt.Fprintf(&text, " %s", pairs[i+1])
+		}
+	}
+	return text.String()
+}
+
+// Flags packs booleans into the bits of one byte of a state's key.
+func Flags(all ...bool) byte {
+	var packed byte
+	for i, set := range all {
+		if set {
+			packed |= 1 << i
+		}
+	}
+	return packed
+}

@@ -38,7 +38,7 @@ func (r *Replica) walkStop() StopReason {
 	switch {
 	case r.status != StatusNormal:
 		return StopNotNormal
-	case r.transferring() && !r.config.Defects.Has(DefectTransferRewinds):
+	case r.transferring() && !r.mutantWalksDuringTransfer():
 		return StopTransferring
 	case r.commitMin == r.commitMax:
 		return StopCaughtUp
@@ -62,7 +62,7 @@ func (r *Replica) commitWalk() {
 	if r.executing || r.transition != nil || r.walkStop() != StopAwaitingExecution {
 		return
 	}
-	if r.config.Defects.Has(DefectStallIsPipeline) && r.atPipelineHead() {
+	if r.mutantHasSecondDriver() && r.atPipelineHead() {
 		return // upstream's shape: the pipeline owns it
 	}
 	h := r.log.at(r.commitMin + 1)

@@ -4,22 +4,22 @@ import "fmt"
 
 // Defects are rules broken on purpose, each the counterpart of a mutant in spec/Replica.tla,
 // spec/MergeVote.tla, spec/Merge.tla or spec/Transfer.tla.
-// They exist so that every check can be seen to fail: the twin of a scenario runs with one.
+// They exist so that every check can be seen to fail: a negative control runs with one.
 type Defects uint16
 
 // The defects that a core can have.
 const (
-	// DefectStallIsPipeline gives the core upstream's second commit driver and the detector
-	// that takes the pipeline's head for a stall (R5, R6, R7; seed 000).
+	// DefectStallIsPipeline gives the core Apache Iggy's second commit driver and the detector
+	// that takes the pipeline's head for a stall (R5, R6, R7; iggy#4294).
 	DefectStallIsPipeline Defects = 1 << iota
 	// DefectNarrowRepair ends repair at commit max instead of the head, and drops what comes
-	// unasked above it as a gap (R8, R9; seed 001).
+	// unasked above it as a gap (R8, R9; iggy#4075).
 	DefectNarrowRepair
-	// DefectVolatileView forgets view and log view in a restart (R1, R2; seed 004).
+	// DefectVolatileView forgets view and log view in a restart (R1, R2; iggy#3767).
 	DefectVolatileView
-	// DefectSendFirst sends StartViewChange before its view is durable (R1; seed 004).
+	// DefectSendFirst sends StartViewChange before its view is durable (R1; iggy#3767).
 	DefectSendFirst
-	// DefectNoNonce adopts a StartView that answers no probe while recovering (R4; seed 004).
+	// DefectNoNonce adopts a StartView that answers no probe while recovering (R4; iggy#3767).
 	DefectNoNonce
 	// DefectStartHollow starts a view before the bodies of its log are stored (R13).
 	DefectStartHollow
@@ -71,29 +71,68 @@ func ParseDefect(name string) (Defects, error) {
 // Has reports whether a defect is switched on.
 func (d Defects) Has(defect Defects) bool { return d&defect != 0 }
 
+// The protocol code asks for a defect only through the predicates below. All are false in a server,
+// so a reader can skip each branch that calls a function named mutant*.
+
+// mutantHasSecondDriver: the pipeline executes ops too, and a stall truncates the log.
+func (r *Replica) mutantHasSecondDriver() bool { return r.has(DefectStallIsPipeline) }
+
+// mutantRepairsOnlyCommitted: repair ignores ops above commit max.
+func (r *Replica) mutantRepairsOnlyCommitted() bool { return r.has(DefectNarrowRepair) }
+
+// mutantForgetsView: a restart infers the view from the last prepare.
+func (r *Replica) mutantForgetsView() bool { return r.has(DefectVolatileView) }
+
+// mutantSendsBeforeDurable: a view change takes effect before its superblock is durable.
+func (r *Replica) mutantSendsBeforeDurable() bool { return r.has(DefectSendFirst) }
+
+// mutantIgnoresIncarnation: a recovering replica adopts a StartView that it did not ask for.
+func (r *Replica) mutantIgnoresIncarnation() bool { return r.has(DefectNoNonce) }
+
+// mutantStartsWithoutBodies: a new primary starts its view without repairing first.
+func (r *Replica) mutantStartsWithoutBodies() bool { return r.has(DefectStartHollow) }
+
+// mutantPrefersLongestLog: the merge compares lengths before log views.
+func (r *Replica) mutantPrefersLongestLog() bool { return r.has(DefectLongestLog) }
+
+// mutantTrustsWipedDisk: a replica that lost its disk votes with an empty log.
+func (r *Replica) mutantTrustsWipedDisk() bool { return r.has(DefectWipedVotes) }
+
+// mutantRejoinsAnyView: a replica that lost its disk adopts the first view offered.
+func (r *Replica) mutantRejoinsAnyView() bool { return r.has(DefectWipedAnyView) }
+
+// mutantWalksDuringTransfer: the commit walk continues during a state transfer.
+func (r *Replica) mutantWalksDuringTransfer() bool { return r.has(DefectTransferRewinds) }
+
+// mutantKeepsFetch: a state transfer survives a view change.
+func (r *Replica) mutantKeepsFetch() bool { return r.has(DefectFetchOutlivesView) }
+
+// mutantAcceptsAnyCheckpoint: a checkpoint need not be committed or in the hash chain.
+func (r *Replica) mutantAcceptsAnyCheckpoint() bool { return r.has(DefectLoose) }
+
+func (r *Replica) has(defect Defects) bool { return r.config.Defects.Has(defect) }
+
 // atPipelineHead reports whether the next op to execute heads the pipeline.
 func (r *Replica) atPipelineHead() bool {
 	return len(r.pipeline) > 0 && r.pipeline[0].id.Op == r.commitMin+1
 }
 
-// detectStall is the detector of seed 000: a walk that moved nothing although the header stands
-// is taken for a missing body, and the log is truncated there.
-func (r *Replica) detectStall() {
+// mutantTruncateOnStall is the stall detector of iggy#4294. It mistakes an op that the walk leaves
+// to the pipeline for a missing body, and truncates the log there.
+func (r *Replica) mutantTruncateOnStall() {
 	op := r.commitMin + 1
 	if r.status != StatusNormal || op > r.commitMax || !r.log.has(op) || !r.atPipelineHead() {
 		return
 	}
 	r.log.headers = r.log.headers[:op-1-r.log.base.Op]
 	r.emit(Event{Action: ActionStallTruncate, Op: op})
-	r.commitPipelineHead()
+	r.mutantCheckPipelineHead()
 }
 
-// commitPipelineHead is upstream's second driver: it executes the head of the pipeline, which
-// must be in the journal. It reports whether it was.
-func (r *Replica) commitPipelineHead() bool {
+// mutantCheckPipelineHead is the assertion of the second commit driver that fails in iggy#4294.
+func (r *Replica) mutantCheckPipelineHead() {
 	id := r.pipeline[0].id
 	if !r.log.contains(id) {
 		r.violated("committed prepare must be in journal", "op=%d checksum=%v", id.Op, id.Checksum)
 	}
-	return true
 }

@@ -50,7 +50,7 @@ func (r *Replica) considerView(m *wire.StartView) bool {
 // this replica, are too few for a vote of a later view. Spec Merge ReceiveStartView.
 func (r *Replica) viewIsSafe() bool {
 	enough := r.config.ReplicaCount - r.quorums.ViewChange + 1
-	return r.lost.confirmed.count() >= enough || r.config.Defects.Has(DefectWipedAnyView)
+	return r.lost.confirmed.count() >= enough || r.mutantRejoinsAnyView()
 }
 
 // askWhoIsInView asks those who have not said that they are in the view offered.

@@ -244,8 +244,8 @@ func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 // Spec PrimaryCommit.
 func (r *Replica) commitPipeline() {
 	for len(r.pipeline) > 0 && r.pipeline[0].oks.count() >= r.quorums.Replication {
-		if r.config.Defects.Has(DefectStallIsPipeline) && !r.commitPipelineHead() {
-			break
+		if r.mutantHasSecondDriver() {
+			r.mutantCheckPipelineHead()
 		}
 		id := r.pipeline[0].id
 		r.commitMax = max(r.commitMax, id.Op)

@@ -23,7 +23,7 @@ func (r *Replica) recover(stored Recovered) error {
 	for _, id := range stored.Stored {
 		r.journal.add(id)
 	}
-	if r.config.Defects.Has(DefectVolatileView) {
+	if r.mutantForgetsView() {
 		r.view, r.logView = 0, 0 // seed 004: inferred from the last prepare
 		if h := r.log.head(); r.log.has(h) {
 			r.view, r.logView = r.log.at(h).View, r.log.at(h).View
@@ -42,7 +42,7 @@ func (r *Replica) recover(stored Recovered) error {
 		return fmt.Errorf("body of op %d: unreadable, and a solo replica has no peer to repair "+
 			"it from: restore its data from a backup", r.missing.faulty[0].Op)
 	}
-	if stored.Wiped && !r.config.Defects.Has(DefectWipedVotes) {
+	if stored.Wiped && !r.mutantTrustsWipedDisk() {
 		r.lost.wiped, r.untrusted = true, true
 	}
 	r.status = StatusRecovering

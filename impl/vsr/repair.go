@@ -37,7 +37,7 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 			return op, true
 		}
 	}
-	if next, _ := r.next(); next <= r.commitMax && !r.config.Defects.Has(DefectNarrowRepair) {
+	if next, _ := r.next(); next <= r.commitMax && !r.mutantRepairsOnlyCommitted() {
 		return next, true
 	}
 	return r.lowestFaulty()
@@ -66,7 +66,7 @@ func (r *Replica) starves() bool {
 
 // repairHead is the highest op of the log whose body repair asks for: the head (R9).
 func (r *Replica) repairHead() wire.Op {
-	if r.config.Defects.Has(DefectNarrowRepair) {
+	if r.mutantRepairsOnlyCommitted() {
 		return min(r.commitMax, r.log.head()) // seed 001: what is uncommitted is never asked for
 	}
 	return r.log.head()

@@ -116,8 +116,8 @@ func (r *Replica) onTick() {
 	if r.transition != nil {
 		return
 	}
-	if r.config.Defects.Has(DefectStallIsPipeline) {
-		r.detectStall()
+	if r.mutantHasSecondDriver() {
+		r.mutantTruncateOnStall()
 	}
 	if t.reads.fired() {
 		r.repeatRound()

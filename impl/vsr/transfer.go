@@ -126,7 +126,7 @@ func (r *Replica) acceptable(checkpoint wire.PrepareID) bool {
 	if r.merged != nil {
 		known = max(known, r.merged.commit)
 	}
-	if r.config.Defects.Has(DefectLoose) {
+	if r.mutantAcceptsAnyCheckpoint() {
 		return l != nil && checkpoint.Op > r.commitMin
 	}
 	return l != nil && checkpoint.Op > r.commitMin && checkpoint.Op <= known &&

@@ -67,7 +67,7 @@ func (r *Replica) storeSuperblock() {
 	t.phase = phaseStoringSuperblock
 	superblock := t.superblock(r)
 	r.out.StoreSuperblock = &superblock
-	if r.config.Defects.Has(DefectSendFirst) && !t.hasLog {
+	if r.mutantSendsBeforeDurable() && !t.hasLog {
 		r.takeEffect() // R1 broken: in effect, and sent, before it is durable
 	}
 }
@@ -99,7 +99,7 @@ func (r *Replica) onStateStored(logView wire.View) {
 // onSuperblockStored lets the change take effect.
 func (r *Replica) onSuperblockStored(stored Superblock) {
 	t := r.transition
-	if r.config.Defects.Has(DefectSendFirst) && stored.View <= r.view {
+	if r.mutantSendsBeforeDurable() && stored.View <= r.view {
 		return
 	}
 	if t == nil || t.phase != phaseStoringSuperblock || t.superblock(r) != stored {
@@ -127,7 +127,7 @@ func (r *Replica) takeEffect() {
 	clear(r.votes)
 	r.vote = nil
 	r.below = nil
-	if !r.config.Defects.Has(DefectFetchOutlivesView) {
+	if !r.mutantKeepsFetch() {
 		r.dropTransfer()
 	}
 	t.apply(r)

@@ -77,7 +77,7 @@ func TestOneFunctionShrinksTheLog(t *testing.T) {
 	}, all)
 	all, appendOnly := assignments(t, "headers")
 	require.Equal(t, []string{
-		"detectStall",     // seed 000's defect
+		"mutantTruncateOnStall",     // seed 000's defect
 		"onPrepareStored", // appends
 	}, all)
 	require.Equal(t, []string{"onPrepareStored"}, appendOnly)

@@ -191,7 +191,7 @@ func (r *Replica) decide(votes []*wire.DoViewChange) Merge {
 	return Votes{
 		Votes: votes, Quorums: r.quorums, Replicas: r.config.ReplicaCount,
 		Policy: r.config.Policy, Held: r.heldForMerge,
-		longest: r.config.Defects.Has(DefectLongestLog),
+		longest: r.mutantPrefersLongestLog(),
 	}.Decide()
 }
 
@@ -277,7 +277,7 @@ func (r *Replica) Lacks() wire.Op {
 // startMergedView starts the view once every body of the merged log is stored (R13).
 // VRR 4.2, step 4; spec BecomePrimary.
 func (r *Replica) startMergedView() {
-	if r.lacksPrepares() && !r.config.Defects.Has(DefectStartHollow) || r.installing() {
+	if r.lacksPrepares() && !r.mutantStartsWithoutBodies() || r.installing() {
 		return
 	}
 	r.dropTransfer() // repair was faster
@@ -290,7 +290,7 @@ func (r *Replica) becomePrimary(m *merged) {
 	r.commitMax = max(r.commitMax, m.commit)
 	r.commitMax = max(r.commitMax, r.suffix(r.log, r.commitMax).base.Op)
 	base := r.commitMax
-	if r.config.Defects.Has(DefectStallIsPipeline) {
+	if r.mutantHasSecondDriver() {
 		base = m.commit // upstream's shape: below what this replica may know (seed 000)
 	}
 	for op := base + 1; op <= r.log.head(); op++ {
@@ -321,7 +321,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 	case StatusRecovering:
 		action = ActionRecover
 		switch {
-		case r.config.Defects.Has(DefectNoNonce) && m.Incarnation.IsZero():
+		case r.mutantIgnoresIncarnation() && m.Incarnation.IsZero():
 			action = ActionReceiveStartView
 		case m.Incarnation != r.config.Incarnation:
 			r.refuse(RefuseUnsolicited, m)

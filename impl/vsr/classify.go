@@ -2,8 +2,8 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// Admission is what an incoming prepare is to a replica (R8): a duplicate and a hole look
-// alike to a comparison of op numbers, and only one of them may be dropped (seed 001).
+// Admission classifies an incoming prepare (R8). A duplicate and a missing body look alike if only
+// op numbers are compared, but only the duplicate may be dropped (iggy#4075).
 type Admission uint8
 
 // The classes.

@@ -2,16 +2,16 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// StopReason says why the commit walk stopped (R5). A walk that moved nothing tells nobody
-// anything; its reason does (seed 000).
+// StopReason is the reason why the commit walk stopped (R5). A caller must act on the reason, never
+// on the lack of progress alone: iggy#4294 mistook an idle walk for a missing body.
 type StopReason uint8
 
 // The reasons.
 const (
 	StopCaughtUp          StopReason = iota + 1 // everything known to be committed is executed
 	StopMissingHeader                           // committed beyond the head: repair the gap
-	StopMissingBody                             // a hollow op: repair its body in place (R6)
-	StopChecksumMismatch                        // the op's body is another prepare's: the same
+	StopMissingBody                             // a header without its body: repair it (R6)
+	StopChecksumMismatch                        // the stored body is of another prepare: repair it
 	StopAwaitingExecution                       // the next op is executable or being executed
 	StopNotNormal                               // in a view change or recovering
 	StopTransferring                            // a checkpoint is being installed (R21)
@@ -32,7 +32,8 @@ func (s StopReason) String() string {
 	return "invalid"
 }
 
-// walkStop says why the walk stands where it does.
+// walkStop returns the reason why the walk cannot execute the next op, or StopAwaitingExecution if
+// it can.
 func (r *Replica) walkStop() StopReason {
 	op := r.commitMin + 1
 	switch {
@@ -52,9 +53,11 @@ func (r *Replica) walkStop() StopReason {
 	return StopMissingBody
 }
 
-// commitWalk is the one driver that executes ops, primary and backup alike: in op order, each
-// once, up to commit max (R5). It hands the next op to the state machine, one at a time, and
-// goes on when that is executed. VRR 4.1, steps 5 and 7; spec WalkExecute.
+// commitWalk executes committed ops in order, each once, from commit min up to commit max. It is
+// the only code that executes ops, on the primary and on backups (R5). It hands one op to the state
+// machine and continues when the host reports [Executed].
+//
+// VRR 4.1, steps 5 and 7; spec WalkExecute.
 func (r *Replica) commitWalk() {
 	if r.executed != nil && r.status == StatusNormal {
 		r.finishExecute()
@@ -63,16 +66,16 @@ func (r *Replica) commitWalk() {
 		return
 	}
 	if r.mutantHasSecondDriver() && r.atPipelineHead() {
-		return // upstream's shape: the pipeline owns it
+		return // the second driver owns this op
 	}
 	h := r.log.at(r.commitMin + 1)
 	r.executing, r.handed, r.handedAt = true, h.ID(), h.Timestamp
 	r.out.Executes = append(r.out.Executes, r.handed)
 }
 
-// onExecuted takes the result of the op that is with the state machine. If a view change has
-// begun meanwhile it counts once the replica is normal again: the op is committed, so that the
-// log of the new view has it at the same place.
+// onExecuted records the result of the op that the state machine was given. If a view change began
+// meanwhile, the result takes effect when the replica is normal again. That is safe because the op
+// is committed, so the new view's log has it at the same position.
 func (r *Replica) onExecuted(in Executed) {
 	if !r.executing || in.ID != r.handed {
 		r.violated("an op executed was asked for", "id=%v", in.ID)
@@ -81,8 +84,8 @@ func (r *Replica) onExecuted(in Executed) {
 	r.commitWalk()
 }
 
-// onNotExecuted takes the op back from the state machine: its body is lost, and the walk waits
-// for its repair (R6).
+// onNotExecuted handles an op whose body the host could not read. The walk waits until repair has
+// replaced the body (R6).
 func (r *Replica) onNotExecuted(id wire.PrepareID) {
 	if !r.executing || r.executed != nil || id != r.handed {
 		r.violated("an op not executed was asked for", "id=%v", id)
@@ -91,13 +94,13 @@ func (r *Replica) onNotExecuted(id wire.PrepareID) {
 	r.onPrepareLost(id)
 }
 
-// finishExecute moves commit min and answers the client.
+// finishExecute advances commit min. The primary also replies to the client.
 func (r *Replica) finishExecute() {
 	in := *r.executed
 	r.executing, r.executed, r.handed = false, nil, wire.PrepareID{}
 	r.commitMin, r.applied, r.appliedAt = in.ID.Op, in.ID, r.handedAt
 	r.emit(Event{Action: ActionWalkExecute, Op: in.ID.Op, Checksum: in.ID.Checksum})
-	if r.isPrimary() && r.log.has(r.commitMin) { // or a log with a hole was adopted meanwhile
+	if r.isPrimary() && r.log.has(r.commitMin) { // an adopted log may begin above this op
 		r.reply(r.log.at(r.commitMin), &in)
 	}
 }

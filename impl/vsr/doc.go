@@ -1,90 +1,105 @@
-// Package vsr is the core of one replica of one group: Viewstamped Replication as a
-// deterministic object. [Replica.Step] applies one [Input] and returns the effects that the
-// host must carry out; the core does no I/O, reads no clock, draws no randomness but from
-// its seed, starts no goroutine and takes no lock.
+// Package vsr implements Viewstamped Replication (VSR) for one replica of one group, as a
+// deterministic state machine. This core does no I/O, reads no clock, starts no goroutine and takes
+// no lock; its only randomness comes from its seed. The caller, called the host, owns the disk, the
+// network and the replicated state machine. Package impl/replica is the production host, and the
+// package example is a small one.
 //
-// # What it owns
+// "VRR" in comments is the paper Viewstamped Replication Revisited (Liskov and Cowling, 2012). R1
+// to R21 are the project's numbered protocol rules.
 //
-// Status and view, the headers of the log, which bodies are stored, the commit numbers, the
-// pipeline, the votes of a view change, timers in ticks. It does not own bodies (they pass
-// through it), files, connections or the state machine.
+// # Using the core
+//
+// Create a replica with [New]. Pass each event to [Replica.Step] as an [Input]: a [Tick] at a fixed
+// period, and a [Receive] for each message or client request. Then carry out the [Output]:
+//
+//  1. Send Messages to other replicas and Replies to clients.
+//  2. Append StorePrepares and StoreState to the write-ahead log (WAL), in the order of the steps.
+//     Report [PrepareStored] and [StateStored].
+//  3. Write StoreSuperblock, and report [SuperblockStored].
+//  4. Read the prepares named in Reads, and report [PreparesRead].
+//  5. Apply Executes to the state machine, and report [Executed].
+//
+// The core holds the status, the view, the headers of the log, the set of stored bodies (the
+// journal), the commit numbers, the votes and the timers. Request bodies only pass through it.
 //
 // # Durable before visible
 //
-// A change of view or log takes effect in memory only when it is durable ([transition]):
+// A replica that announces a view and forgets it in a crash can break a promise to its peers. The
+// core therefore applies a change of view or log only after the host has stored it (transition.go):
 //
-//	wanted -> draining -> state record stored -> superblock stored -> in effect
+//	wanted -> pending writes drained -> state record stored -> superblock stored -> in effect
 //
-// Until it is in effect the replica acts as before and takes nothing new. Hence view and log
-// view are at every moment their own durable copies, a message that speaks for a view cannot
-// leave too early (R1), and a log view becomes durable only after the log it speaks for (R2).
-// Likewise an op enters the log when its prepare is stored, not when it arrives (R3), and a
-// primary sends a Prepare after its own copy is stored.
+// Until then the replica keeps its old state and refuses messages that could change it. No message
+// of a view leaves before that view is durable (R1), and a log view becomes durable only after its
+// log (R2). Likewise an op enters the log when its prepare is stored, not when it arrives (R3). The
+// primary sends a Prepare only after storing its own copy. The host needs no ordering logic of its
+// own for any of this.
 //
-// # Batches
+// # Request batches
 //
-// Requests that waited for a place in the pipeline share a prepare when there is one ([Limits],
-// queue.go). To the protocol a batch is one op with one body: the model's ClientRequest is the
-// storing of its prepare, and nothing of what the spec says of an op depends on how many requests
-// it answers. What differs is refinement: the host executes the requests one by one ([Executed]
-// has a result for each), and to the client table each is what an op of its own would be
-// (Sessions!ExecuteOn; the pair of op and place stands for the spec's op, impl/clienttable). A
-// Register and a Logout never share an op, as a session is named by one (R18).
+// Requests that wait for a place in the pipeline share one prepare ([Limits], queue.go). The
+// protocol treats such a batch as one op with one body. The host executes its requests one by one
+// and returns a result for each in [Executed]. The client table treats each request like an op of
+// its own, identified by op and position (Sessions!ExecuteOn, impl/clienttable). A Register or a
+// Logout never shares an op, because a session is named by its op (R18).
 //
 // # Checkpoints
 //
-// The log is held above a base ([Recovered].Base, [StateRecord].Base). The host decides when a
-// snapshot is due. When one at an executed op is durable and the superblock names it, it says so
-// ([Checkpointed]); the core moves the base with a state record, and says in Output.Release up
-// to where the WAL may let go (R17). Below a base everything is committed. What a host does:
+// The core holds the log only above a base ([Recovered].Base, [StateRecord].Base). Every op up to
+// the base is committed. The host decides when to take a snapshot, and the core then moves the base
+// (R17):
 //
-//	snapshot at an executed op durable, pairing in the superblock -> Checkpointed{ID}
-//	Output.StoreState (it has the new base)                       -> StateStored
-//	Output.Release = op                                           -> the WAL may drop ops <= op
+//	snapshot of an executed op durable, superblock refers to it -> Checkpointed{ID}
+//	Output.StoreState, with the new base                        -> StateStored
+//	Output.Release = op                                         -> the WAL may drop ops <= op
 //
-// ID names the prepare at that op (op and checksum), not the snapshot. Ops above the checkpoint
-// stay in the WAL, and so does the newest state record of the group. At a restart the host
-// gives Recovered.Base and Timestamp (of the newest durable snapshot), and the log of the WAL,
-// made by Recovered.Place for each state record and Recovered.Extend for each prepare: it may
-// begin below the snapshot (a crash before the record) or, above a hole, beyond it.
+// ID identifies the prepare at that op, not the snapshot. The WAL keeps the later ops and the
+// group's newest state record. At a restart the host takes Recovered.Base and Timestamp from the
+// newest durable snapshot. It rebuilds the log with [Recovered.Place] for each state record and
+// [Recovered.Extend] for each prepare. That log may begin below the snapshot, after a crash before
+// the state record, or above it, if it has a hole.
 //
-// StartView and DoViewChange carry a suffix of the log: all that may be uncommitted, and some
-// more ([Config].Suffix). Adoption keeps of the old log what chains to it; what is left open
-// below is a hole, repaired downward (hole.go). Nothing is executed above a hole (R11).
+// StartView and DoViewChange carry only a suffix of the log: every op that may be uncommitted, and
+// some more ([Config].Suffix). A replica that adopts a suffix keeps the part of its old log that
+// the hash chain connects to it. Headers still missing below the suffix are a hole. Repair fills a
+// hole downwards (hole.go), and no op above it is executed meanwhile (R11).
 //
-// A replica that needs what its peers have released fetches a checkpoint (transfer.go, R21). The
-// core decides which and from whom; bytes, their verification and the install are the host's:
+// # State transfer
 //
-//	Output.ReadChunks         bytes of a snapshot here, none if it is gone -> ChunkRead
-//	Output.StoreChunk         kept where no boot takes them for a snapshot -> ChunkStored
-//	Output.InstallCheckpoint  verified: is it whole, of that op, legible?  -> CheckpointRefused
-//	                          snapshot durable, then the pairing, then the
-//	                          state machine is put there                   -> CheckpointInstalled
-//	Output.StoreState, Output.Release follow, as for an own checkpoint
+// A replica that needs ops which its peers have released fetches a checkpoint instead (transfer.go,
+// R21). The core chooses the checkpoint and the sender. The host moves and verifies the bytes:
 //
-// A host that keeps the snapshot before the newest one, too, serves it to who has begun with it.
+//	Output.ReadChunks         read part of a snapshot; no bytes if it is gone -> ChunkRead
+//	Output.StoreChunk         store a part where recovery will ignore it      -> ChunkStored
+//	Output.InstallCheckpoint  verify the snapshot; if that fails              -> CheckpointRefused
+//	                          sync it, refer to it in the superblock, then
+//	                          load it into the state machine                  -> CheckpointInstalled
+//	Output.StoreState and Output.Release follow, as for a local checkpoint
 //
-// # Invariants, checked at the end of each Step
+// A host that also keeps its previous snapshot can finish serving a transfer that began with it.
 //
-//   - log view <= view; status normal implies log view = view
+// # Invariants
+//
+// Each Step ends by checking the following. A violation is an internal contradiction, not an
+// operating failure, so it panics with the replica's state.
+//
+//   - log view <= view; in status normal, log view = view
 //   - commit min <= commit max; commit min <= head
 //   - checkpoint <= base of the log; checkpoint <= commit min; base of the log <= commit max
-//   - a primary's pipeline is exactly the log above commit max, with every body stored (R13), or
-//     known to be lost since
-//   - only a normal primary has a pipeline; only a new primary has a merged log
-//
-// A violation panics with the replica's state: it is a contradiction inside, not an operating
-// failure.
+//   - only a normal primary has a pipeline or queued requests
+//   - a primary's pipeline is exactly its log above commit max, and each of its bodies is stored or
+//     known to be corrupt (R13)
 //
 // # Allocations
 //
-// From request to reply an op costs the primary 5 allocations, and from prepare to prepare_ok
-// it costs a backup 2; boxing by the caller counts. allocation_test.go holds these bounds, and
-// go test ./impl/vsr -run '^$' -bench 'PrimaryOp|BackupOp' -benchmem prints the figures.
+// An op costs the primary 5 allocations from request to reply, and a backup 2 from Prepare to
+// PrepareOK, including the caller's boxing of inputs. allocation_test.go checks these bounds.
 //
 // # Reading order
 //
-// replica.go, transition.go, normal.go with classify.go, stash.go and queue.go, commit_walk.go,
-// repair.go, view_change.go, recovery.go, identity.go, reads.go, checkpoint.go, suffix.go, hole.go,
-// transfer.go. Each handler names its action in spec/ and its section of VRR.
+// Read replica.go and transition.go first. Then follow the protocol: normal.go with classify.go,
+// commit_walk.go, repair.go, view_change.go with merge.go, and recovery.go. The other files extend
+// it: stash.go, queue.go, identity.go, reads.go, checkpoint.go, suffix.go, hole.go, transfer.go.
+// Each handler names its action in spec/ and its section of VRR. Branches on functions named
+// mutant* break a rule on purpose, for negative controls (defects.go); skip them.
 package vsr

@@ -16,7 +16,7 @@ const (
 	PolicyReplicated
 )
 
-// Outcome is what a set of votes comes to (R12; spec MergeVote Outcome).
+// Outcome is the result of merging a set of votes (R12; spec MergeVote Outcome).
 type Outcome uint8
 
 // The outcomes.
@@ -28,7 +28,7 @@ const (
 	OutcomeAwaitingRepair
 	// OutcomeReady: each op of the log is decided.
 	OutcomeReady
-	// OutcomeBlocked: all have voted and an op is still open. A person must decide.
+	// OutcomeBlocked: all have voted and an op is still open. An operator must decide.
 	OutcomeBlocked
 )
 
@@ -72,16 +72,22 @@ type Merge struct {
 	Open []wire.Op
 }
 
-// Decide is the merge of a view change (R12, R15). The canonical log is the longest of the
-// highest log view among all votes, trusted or not, and goes on with the voters' detached
-// prepares of that view (R14). Upwards from the merged commit an op is kept if a vote, or the new
-// primary, has the body; dropped with all above it by a nack quorum, or as the last resort; else it
-// is open.
+// Decide merges the votes of a view change into the log of the new view (R12, R15).
 //
-// Each vote may be a suffix of its log: what lies below is committed, so that the merged commit
-// is at or above each vote's base, and only ops of which each vote speaks are decided.
+// It starts from the canonical log: the longest log of the highest log view among all votes,
+// trusted or not, extended by the voters' detached prepares of that view (R14). It then decides
+// each op above the highest commit number, in ascending order. The op is kept if a voter or the
+// primary-elect has its body. It is dropped, with all later ops, if a nack quorum shows that it
+// never committed. Otherwise it is open, and the view cannot start yet.
 //
-// It is a pure function. VRR 4.2, step 3; spec MergeVote; model/merge Decide.
+// One last resort applies under [PolicyReplicated], where a power loss may erase an op everywhere.
+// If every replica has voted, none has the body, and fewer than a replication quorum report it as
+// corrupt, the op is dropped.
+//
+// A vote may hold only a suffix of its log. All ops below that suffix are committed, so every vote
+// covers the ops that need a decision.
+//
+// Decide is a pure function. VRR 4.2, step 3; spec MergeVote; model/merge Decide.
 func (v Votes) Decide() Merge {
 	if !v.haveQuorum() {
 		return Merge{Outcome: OutcomeAwaitingQuorum}
@@ -122,8 +128,8 @@ func (v Votes) haveQuorum() bool {
 	return trusted >= v.Quorums.ViewChange || len(v.Votes) == v.Replicas
 }
 
-// canonical is the longest log of the highest log view. What two logs of one log view have in
-// common is equal, so there is no tie to break.
+// canonical returns the longest log of the highest log view. Two logs of one log view agree on
+// their common ops, so ties need no rule.
 func (v Votes) canonical() log {
 	best := v.Votes[0]
 	for _, vote := range v.Votes[1:] {
@@ -174,11 +180,12 @@ func (v Votes) fate(h *wire.PrepareHeader, commit wire.Op) fate {
 	return fateOpen
 }
 
-// saying is what one vote says about one prepare; at most one holds.
+// saying is one vote's evidence about one prepare. At most one field is true.
 type saying struct{ proves, nacks, faulty bool }
 
-// whatVoteSays reads a vote. A trusted log nacks what it does not have: no commit can have
-// counted its acknowledgement. Spec MergeVote Proves, Nacks, KnowsLoss.
+// whatVoteSays returns a vote's evidence about a prepare. A trusted log nacks a prepare that it
+// lacks, because no commit can have counted that replica's acknowledgement. Spec MergeVote Proves,
+// Nacks, KnowsLoss.
 func whatVoteSays(vote *wire.DoViewChange, id wire.PrepareID) saying {
 	l := logOfVote(vote)
 	if !l.contains(id) {

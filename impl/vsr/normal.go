@@ -19,21 +19,23 @@ type inFlight struct {
 	id wire.PrepareID
 	// prepare is nil if the op was inherited from an earlier view: then the journal has it.
 	prepare *wire.Prepare
-	oks     replicaSet // replicas that promised it, this one included
+	oks     replicaSet // replicas that acknowledged it, this one included
 	// requests are those of a batch that this primary prepared.
 	requests []*wire.Request
 }
 
-// onRequest gives a client's request the next op and stores the prepare; while the pipeline is
-// full it waits. Its timestamp is the host's. VRR 4.1, steps 1 to 3; spec ClientRequest (which
-// happens when the prepare is stored).
+// onRequest is the first step of the protocol. The primary assigns the next op to a client's
+// request and asks the host to store the prepare. If the pipeline is full, the request waits in the
+// queue. The host has already set its timestamp.
+//
+// VRR 4.1, steps 1 to 3. The spec's ClientRequest happens later, when the prepare is stored.
 func (r *Replica) onRequest(m *wire.Request) {
 	switch reason, status := r.refusesRequest(m); {
 	case status != 0:
 		r.refuse(reason, m)
 		r.deny(m, status)
 	case reason != 0:
-		r.refuse(reason, m) // the reply to the one under way answers it
+		r.refuse(reason, m) // the reply to the request in flight answers this duplicate
 	case r.pipelineFull():
 		r.queue.push(m)
 	default:
@@ -41,8 +43,9 @@ func (r *Replica) onRequest(m *wire.Request) {
 	}
 }
 
-// refusesRequest returns why a request is not taken, and what its client is told; both are zero
-// if it is, the status alone if the client hears of it by itself.
+// refusesRequest returns the reason for refusing a request and the status to send to its client.
+// Both are zero if the request is accepted. Only the status is zero if the same request is already
+// in flight, because its reply will answer both.
 func (r *Replica) refusesRequest(m *wire.Request) (Refusal, uint32) {
 	limits := &r.config.Limits
 	switch {
@@ -73,9 +76,9 @@ func (r *Replica) prepare(m *wire.Request) {
 	r.appendPrepare(p)
 }
 
-// newPrepare returns the next prepare of the log, without what is asked in it. Its time is the
-// one given, or just above that of the op before: timestamps rise strictly along the log,
-// whatever the clocks of its primaries say.
+// newPrepare returns the next prepare of the log, without the request's fields. Its timestamp is
+// the given one, raised if necessary to exceed that of the previous op. Timestamps therefore
+// increase strictly along the log, even if the clocks of successive primaries disagree.
 func (r *Replica) newPrepare(timestamp uint64) *wire.Prepare {
 	op, parent := r.next()
 	last := r.appliedAt // a primary has executed the base of its log
@@ -107,8 +110,10 @@ func (r *Replica) appendPrepare(p *wire.Prepare) {
 		StorePrepare{LogView: r.logView, Prepare: p})
 }
 
-// onPrepare takes a prepare from the primary, which is a sign of its life if it is new.
-// VRR 4.1, step 4; spec ReceivePrepare (which happens when it is stored).
+// onPrepare handles a Prepare at a backup. A Prepare of the current view also counts as a
+// heartbeat.
+//
+// VRR 4.1, step 4. The spec's ReceivePrepare happens later, when the prepare is stored.
 func (r *Replica) onPrepare(m *wire.Prepare) {
 	if m.Header.View == r.view && r.isBackup() {
 		r.heardFromPrimary()
@@ -116,11 +121,13 @@ func (r *Replica) onPrepare(m *wire.Prepare) {
 	r.admit(m)
 }
 
-// admit classifies a prepare, whoever sent it, before anything else (R8).
+// admit classifies a prepare, from the primary or from repair, and acts on its class (R8). The op
+// number alone cannot tell a duplicate from a missing body, so nothing is dropped before classify
+// has run.
 func (r *Replica) admit(m *wire.Prepare) {
 	class := r.classify(&m.Header)
 	if class == AdmitFill && m.Header.Op > r.repairHead() {
-		class = RefuseGap // seed 001: one comparison for hole and gap (DefectNarrowRepair)
+		class = RefuseGap // only with mutantRepairsOnlyCommitted
 	}
 	r.emit(Event{
 		Action: EventAdmit, Stutter: true, Op: m.Header.Op, Checksum: m.Header.Checksum,
@@ -155,8 +162,10 @@ func (r *Replica) admit(m *wire.Prepare) {
 	}
 }
 
-// onPrepareStored takes note of a stored body. A prepare at the head enters the log, in op
-// order; a fill completes an op whose header stands.
+// onPrepareStored handles the host's report that a prepare is stored. Only now does a new op enter
+// the log, so a replica never acknowledges an op that it has not stored (R3). Writes may complete
+// in any order; ops enter the log in op order. A fill adds the body of an op whose header is
+// already in the log.
 func (r *Replica) onPrepareStored(id wire.PrepareID) {
 	for i := range r.filling {
 		if r.filling[i] == id {
@@ -177,7 +186,7 @@ func (r *Replica) onPrepareStored(id wire.PrepareID) {
 		r.missing.found(p.Header.ID())
 		r.log.headers = append(r.log.headers, p.Header)
 		if p.Header.Op <= r.asked {
-			r.timers.repair.progress() // a new prepare is no answer: its op was not asked for
+			r.timers.repair.progress() // only an op that repair asked for is progress
 		}
 		r.windowDone(p.Header.Op)
 		if r.isPrimary() {
@@ -204,14 +213,14 @@ func (r *Replica) onOwnPrepareStored(p *wire.Prepare, requests []*wire.Request) 
 		View: p.Header.View, Request: p.Header.Request,
 	})
 	r.broadcast(p)
-	r.commitPipeline() // a replica that is alone has its quorum
+	r.commitPipeline() // in a group of one, the primary is a quorum
 }
 
-// sendPrepareOK promises the primary of the view that the prepare is stored and in the log
-// (R3). The caller has seen both.
+// sendPrepareOK acknowledges a prepare to the primary. It sends nothing unless this replica is a
+// backup, has the header in its log and has stored the body (R3).
 func (r *Replica) sendPrepareOK(id wire.PrepareID) {
 	if r.installing() {
-		return // owed, and sent at its end (R21)
+		return // sendOwed acknowledges after the install (R21)
 	}
 	if !r.isBackup() || !r.log.contains(id) || !r.journal.has(id) {
 		return
@@ -223,8 +232,8 @@ func (r *Replica) sendPrepareOK(id wire.PrepareID) {
 	})
 }
 
-// onPrepareOK counts a promise and commits what a replication quorum holds, in op order.
-// VRR 4.1, step 5; spec PrimaryCommit.
+// onPrepareOK counts a backup's acknowledgement, and commits each op that a replication quorum has
+// acknowledged. VRR 4.1, step 5; spec PrimaryCommit.
 func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 	if m.View != r.view || !r.isPrimary() {
 		r.refuse(RefuseNotPrimary, m)
@@ -240,8 +249,8 @@ func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 	r.commitWalk()
 }
 
-// commitPipeline commits what a replication quorum has promised, in op order.
-// Spec PrimaryCommit.
+// commitPipeline commits ops from the front of the pipeline while a replication quorum has
+// acknowledged them. It only raises commit max; commitWalk executes the ops. Spec PrimaryCommit.
 func (r *Replica) commitPipeline() {
 	for len(r.pipeline) > 0 && r.pipeline[0].oks.count() >= r.quorums.Replication {
 		if r.mutantHasSecondDriver() {
@@ -268,8 +277,9 @@ func (r *Replica) pipelineEntry(id wire.PrepareID) *inFlight {
 	return &r.pipeline[i]
 }
 
-// onCommit is the primary's heartbeat with its commit number.
-// VRR 4.1, steps 6 and 7; spec ReceiveCommit.
+// onCommit handles the primary's heartbeat, which carries its commit number. A heartbeat of a view
+// that this replica has not joined makes it ask for that view's StartView. VRR 4.1, steps 6 and 7;
+// spec ReceiveCommit.
 func (r *Replica) onCommit(m *wire.Commit) {
 	switch {
 	case m.View > r.view:
@@ -280,7 +290,7 @@ func (r *Replica) onCommit(m *wire.Commit) {
 		r.refuse(RefuseStale, m)
 		return
 	case r.status == StatusViewChange && m.From() == r.primaryOf(r.view):
-		r.askStartView(m.From()) // the view has started without us
+		r.askStartView(m.From()) // the view started without this replica
 		r.refuse(RefuseStatus, m)
 		return
 	case r.isPrimary():
@@ -301,5 +311,5 @@ func (r *Replica) onCommit(m *wire.Commit) {
 	}
 }
 
-// heardFromPrimary puts the election off.
+// heardFromPrimary restarts the timer that would start a view change.
 func (r *Replica) heardFromPrimary() { r.timers.heartbeat.restart(r) }

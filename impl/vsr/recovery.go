@@ -7,8 +7,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// recover takes over what storage holds (R1, R2, R3). Commit numbers are found out again.
-// Spec Restart.
+// recover restores view, log view, log and bodies from storage (R1, R2, R3). Commit numbers are not
+// stored; the replica restarts from its checkpoint and learns the rest from the primary. Unless the
+// storage is newly formatted, the replica starts in status recovering. Spec Restart.
 func (r *Replica) recover(stored Recovered) error {
 	l, err := stored.log()
 	if err != nil {
@@ -24,7 +25,7 @@ func (r *Replica) recover(stored Recovered) error {
 		r.journal.add(id)
 	}
 	if r.mutantForgetsView() {
-		r.view, r.logView = 0, 0 // seed 004: inferred from the last prepare
+		r.view, r.logView = 0, 0 // inferred from the last prepare, as in iggy#3767
 		if h := r.log.head(); r.log.has(h) {
 			r.view, r.logView = r.log.at(h).View, r.log.at(h).View
 		}
@@ -50,8 +51,9 @@ func (r *Replica) recover(stored Recovered) error {
 	return nil
 }
 
-// log is the log that storage holds, over the newest snapshot. A crash between a snapshot and
-// the state record above it leaves a log that begins below: it is cut there (R17).
+// log returns the stored log above the newest snapshot, after checking its hash chain. A crash
+// between a snapshot and its state record leaves a log that begins below the snapshot; that prefix
+// is cut (R17).
 func (s *Recovered) log() (log, error) {
 	l := log{base: s.LogBase, headers: s.Headers}
 	if l.base.IsZero() {
@@ -84,10 +86,11 @@ func (s *Recovered) log() (log, error) {
 // BootEvents returns the events of [New], which has no Output.
 func (r *Replica) BootEvents() []Event { return r.out.Events }
 
-// probe asks every replica for the log of its view (R4, R11). After Timers.ProbeAttempts probes
-// without an answer the replica starts a view change with its own durable log: a cluster that
-// lost power as a whole has nobody to ask, and neither has a replica that is alone. One that has
-// lost its disk has no log to do so with, and goes on asking (R16).
+// probe asks every replica for the log of its view; only a primary answers (R4, R11).
+//
+// After Timers.ProbeAttempts unanswered probes the replica starts a view change with its own
+// durable log. Without that, a cluster that lost power as a whole, or a group of one, would wait
+// forever. A replica that lost its disk has no log to vote with, so it keeps probing (R16).
 func (r *Replica) probe() {
 	exhausted := r.timers.probe.attempts > r.config.Timers.ProbeAttempts || r.config.ReplicaCount == 1
 	if exhausted && !r.lost.wiped {
@@ -101,7 +104,8 @@ func (r *Replica) probe() {
 	r.askWhoIsInView()
 }
 
-// askStartView asks a replica that is in a newer view for its StartView. It promises nothing.
+// askStartView requests the StartView of a newer view from a replica that is in it. The request
+// commits this replica to nothing, so it needs no write.
 func (r *Replica) askStartView(of wire.ReplicaID) {
 	if r.status == StatusRecovering || !r.timers.ask.due() {
 		return
@@ -113,10 +117,11 @@ func (r *Replica) askStartView(of wire.ReplicaID) {
 	})
 }
 
-// onRequestStartView answers with the log of this primary's view. A recovering replica gets
-// the log as it is now, with its incarnation: it may have acknowledged ops of this very view
-// before it crashed. Others have not been in the view, so the StartView that began it will do.
-// Spec AnswerProbe; R4, R11.
+// onRequestStartView answers with the log of this primary's view.
+//
+// A recovering replica may have acknowledged ops of this view before it crashed. It therefore gets
+// the current log, marked with the incarnation of its probe. A replica that was never in the view
+// gets the StartView that began it. Spec AnswerProbe; R4, R11.
 func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	switch {
 	case !r.isPrimary():
@@ -132,7 +137,7 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 			Op: r.log.head(), Commit: r.commitMax, Incarnation: m.Incarnation,
 		})
 	case m.Head > 0 && m.View == r.view:
-		r.send(m.From(), r.newStartView(r.commitMax)) // it is in the view and lacks what is above
+		r.send(m.From(), r.newStartView(r.commitMax)) // a backup that needs newer headers
 	case r.startView != nil:
 		r.send(m.From(), r.startView)
 	default:

@@ -6,16 +6,16 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// lacksPrepares reports whether the replica should have a prepare that it has not: a body at or
-// below the head or a header at or below commit max (R9), or, as a new primary, a body of the
-// merged log (R13).
+// lacksPrepares reports whether repair has work to do. A replica needs every body up to its head
+// and every header up to commit max (R9). A primary-elect needs every body of the merged log (R13).
 func (r *Replica) lacksPrepares() bool {
 	_, ok := r.firstMissing()
 	return ok || r.hasHole()
 }
 
-// firstMissing returns the op that repair should ask for. What the commit walk needs next comes
-// first: a host short of room refuses the rest, and peers may have released what is executed (R9).
+// firstMissing returns the op that repair should request next. Ops that the commit walk needs come
+// before executed ops whose bodies were corrupted: a host with little free space refuses the
+// latter, and peers may have released them (R9).
 func (r *Replica) firstMissing() (wire.Op, bool) {
 	if r.merged != nil {
 		for i := range r.merged.log.headers {
@@ -43,8 +43,8 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 	return r.lowestFaulty()
 }
 
-// lowestFaulty returns the lowest op of the log whose body was lost. It may have been executed:
-// what is acknowledged is to stay in the journals of a quorum.
+// lowestFaulty returns the lowest op of the log whose stored body was lost. The op may already be
+// executed; it is still repaired, so that a quorum keeps each acknowledged op.
 func (r *Replica) lowestFaulty() (wire.Op, bool) {
 	lowest := wire.Op(0)
 	for _, id := range r.missing.faulty {
@@ -55,33 +55,36 @@ func (r *Replica) lowestFaulty() (wire.Op, bool) {
 	return lowest, lowest > 0
 }
 
-// starves reports whether this primary has lost the body of an uncommitted op and has asked each
-// peer in vain, one of them twice. Only a merge can drop that op, and while the backups hear their
-// primary they begin none: it has to leave its view itself (R10, R12).
+// starves reports whether this primary has lost the body of an uncommitted op, and has asked every
+// peer without success (one of them twice).
+//
+// Only a view change can discard that op, and backups start none while they hear heartbeats. The
+// primary must therefore leave its view itself (R10, R12).
 func (r *Replica) starves() bool {
 	uncommitted := func(id wire.PrepareID) bool { return id.Op > r.commitMax }
 	return r.isPrimary() && r.timers.repair.attempts >= r.config.ReplicaCount &&
 		slices.ContainsFunc(r.missing.faulty, uncommitted)
 }
 
-// repairHead is the highest op of the log whose body repair asks for: the head (R9).
+// repairHead returns the highest op whose body repair requests. That is the head, not commit max:
+// an uncommitted op may need this replica's acknowledgement to commit (R9).
 func (r *Replica) repairHead() wire.Op {
 	if r.mutantRepairsOnlyCommitted() {
-		return min(r.commitMax, r.log.head()) // seed 001: what is uncommitted is never asked for
+		return min(r.commitMax, r.log.head()) // as in iggy#4075
 	}
 	return r.log.head()
 }
 
-// requestPrepares asks one peer for what is missing, from the first missing op up to the head
-// or commit max, within the limits of repair. It needs no event to start, and of earlier requests
-// it remembers only whose turn it is: it looks at what is there (R9).
+// requestPrepares asks one peer for missing prepares, from the first missing op up to the head or
+// commit max, within the repair window. It works from the current state and remembers only which
+// peer is next, so a lost request or answer cannot stop repair (R9).
 func (r *Replica) requestPrepares() {
 	if r.config.ReplicaCount == 1 {
 		return
 	}
 	hole := r.hasHole()
 	if hole && r.readBelow() {
-		hole = false // no peer is asked for it
+		hole = false // this replica's own journal has the next header
 	}
 	from, ok := r.firstMissing()
 	switch {
@@ -99,7 +102,7 @@ func (r *Replica) requestPrepares() {
 	r.turn.asked++
 }
 
-// requestFrom asks for a window of what is missing, from an op on.
+// requestFrom requests one window of missing prepares, starting at an op.
 func (r *Replica) requestFrom(from wire.Op) {
 	m := &wire.RequestPrepares{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
@@ -123,8 +126,8 @@ func (r *Replica) requestFrom(from wire.Op) {
 	r.send(r.repairPeer(), m)
 }
 
-// wantedAt is what to ask for at op: the log's prepare if its body is missing; beyond the log,
-// whatever the peer's log holds.
+// wantedAt returns the checksum to request at an op: that of the log's header if its body is
+// missing, NoPrepare if the body is stored, and AnyPrepare beyond the log.
 func (r *Replica) wantedAt(wanted log, op wire.Op) wire.Checksum {
 	switch {
 	case !wanted.has(op):
@@ -135,10 +138,13 @@ func (r *Replica) wantedAt(wanted log, op wire.Op) wire.Checksum {
 	return wanted.at(op).Checksum
 }
 
-// onRequestPrepares has the asked prepares read, those of them that are stored. It answers in
-// any status: a body is the same whoever serves it. The ceiling is the window, in ops and bytes,
-// and the head: also what is uncommitted is served (R9). A question about a hole names its last op
-// alone, and is served from there downward: without that one the others are of no use (R11).
+// onRequestPrepares asks the host to read the requested prepares that this replica stores, up to
+// one window of ops and bytes. It answers in any status, because a checksum identifies a body
+// whichever replica sends it. It also serves uncommitted ops (R9). If the first requested op was
+// released, it offers its checkpoint.
+//
+// A request for a range of missing headers (a hole) knows only the checksum of its last op. It is
+// served from that op downwards, because each header gives the checksum of the one below (R11).
 func (r *Replica) onRequestPrepares(m *wire.RequestPrepares) {
 	var ids []wire.PrepareID
 	window := r.newRepairWindow()
@@ -172,7 +178,7 @@ func (r *Replica) onRequestPrepares(m *wire.RequestPrepares) {
 	}
 }
 
-// onPreparesRead sends what was read.
+// onPreparesRead sends the prepares that the host has read to the replica that needs them.
 func (r *Replica) onPreparesRead(in PreparesRead) {
 	if in.To == r.config.Replica {
 		r.takeOwn(in.Prepares)
@@ -186,9 +192,8 @@ func (r *Replica) onPreparesRead(in PreparesRead) {
 	}
 }
 
-// onRepairPrepare takes a prepare that was asked for, or that the primary sends again because
-// this replica has not acknowledged it. Spec RepairPrepare, or ReceivePrepare if it extends the
-// log.
+// onRepairPrepare handles a prepare that this replica requested, or that the primary retransmits.
+// Spec RepairPrepare, or ReceivePrepare if the prepare extends the log.
 func (r *Replica) onRepairPrepare(m *wire.RepairPrepare) {
 	p := &m.Prepare
 	if r.takeBelow(p) {
@@ -205,11 +210,11 @@ func (r *Replica) onRepairPrepare(m *wire.RepairPrepare) {
 		return
 	}
 	if id := p.Header.ID(); r.isPrimary() && r.missing.isFaulty(id) && !r.isFilling(id) {
-		r.fill(p) // a primary prepares itself, but may lose what it prepared
+		r.fill(p) // a primary repairs only bodies that it has lost
 		return
 	}
 	if m.View > r.view {
-		r.askStartView(m.From()) // but a body is the same whatever view its sender is in
+		r.askStartView(m.From()) // the body is valid whatever the sender's view
 	}
 	r.admit(p)
 }
@@ -223,22 +228,25 @@ func (r *Replica) isFilling(id wire.PrepareID) bool {
 	return false
 }
 
-// fill stores the body of an op whose header stands.
+// fill stores the body of an op whose header is already known.
 func (r *Replica) fill(p *wire.Prepare) {
 	r.filling = append(r.filling, p.Header.ID())
 	r.out.StorePrepares = append(r.out.StorePrepares,
 		StorePrepare{LogView: r.logView, Fill: true, Prepare: p})
 }
 
-// FillRefused answers a fill of Output.StorePrepares for which the host has no room. It is asked
-// for again (R9). If it waited instead, no change of view or head could begin, and so no transfer,
-// which may be the only way to room (R17, R21). Spec TransferLog RepairHeader, without the body.
+// FillRefused reports that the host has no free space for a fill of Output.StorePrepares. Repair
+// requests the body again later (R9).
+//
+// The host must refuse such a fill instead of holding it. A pending write delays every change of
+// view or head, and so also a state transfer, which may be the only way to free space (R17, R21).
+// Spec TransferLog RepairHeader, without the body.
 type FillRefused struct{ ID wire.PrepareID }
 
 func (FillRefused) isInput() {}
 
-// onFillRefused does without a body for now. The header may have come with it, out of a hole: then
-// the op is committed, and no vote may nack it (R12).
+// onFillRefused gives up a body until the next repair. If the op is committed, it is marked as
+// possibly acknowledged, so that this replica's vote does not nack it (R12).
 func (r *Replica) onFillRefused(id wire.PrepareID) {
 	r.filling = slices.DeleteFunc(r.filling, func(x wire.PrepareID) bool { return x == id })
 	known := r.journal.has(id) || r.missing.isFaulty(id) || r.missing.isDoubtful(id)
@@ -247,7 +255,8 @@ func (r *Replica) onFillRefused(id wire.PrepareID) {
 	}
 }
 
-// onFilled acknowledges the op. A new primary looks at each tick whether it was the last.
+// onFilled acknowledges a repaired op and resumes the walk. A primary-elect checks on its next tick
+// whether this was the last missing body.
 func (r *Replica) onFilled(id wire.PrepareID) {
 	r.journal.add(id)
 	r.missing.found(id)
@@ -258,9 +267,9 @@ func (r *Replica) onFilled(id wire.PrepareID) {
 	r.commitWalk()
 }
 
-// retransmit sends each prepare of the pipeline that has no quorum again to each replica that has
-// not promised it (R10). One of an earlier view goes as RepairPrepare, from the journal, as many
-// as fit into an answer of repair: once they are promised the others follow.
+// retransmit resends each prepare that lacks a quorum to each backup that has not acknowledged it
+// (R10). A prepare inherited from an earlier view is read from the journal and sent as
+// RepairPrepare, one repair window at a time.
 func (r *Replica) retransmit() {
 	var inherited []wire.PrepareID
 	for to := range r.config.ReplicaCount {

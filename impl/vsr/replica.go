@@ -152,9 +152,9 @@ func (r *Replica) Step(in Input) Output {
 	return r.out
 }
 
-// onReceive checks the sender (R20) and hands the message to its handler. While a transition
-// is under way nothing is taken that could change the state which it starts from: whoever is
-// owed an answer sends again.
+// onReceive checks the sender (R20) and passes the message to its handler. While a change of view
+// or log is being stored, it refuses every message that could change the state; the senders
+// retransmit.
 func (r *Replica) onReceive(m wire.Message) {
 	if reason := r.checkSender(m); reason != 0 {
 		r.refuse(reason, m)
@@ -200,7 +200,7 @@ func (r *Replica) onReceive(m wire.Message) {
 	}
 }
 
-// serve answers the questions that are answered in any status, from the disk.
+// serve answers the requests that read only the disk, which a replica does in any status.
 func (r *Replica) serve(m wire.Message) bool {
 	switch m := m.(type) { //nolint:gochecksumtype // all others may change the state
 	case *wire.RequestPrepares:

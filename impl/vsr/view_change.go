@@ -6,20 +6,22 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// merged is the log that a new primary starts its view with, once it holds every body (R13).
+// merged is the log that a primary-elect has chosen from the votes. It starts its view with this
+// log once it has stored every body (R13).
 type merged struct {
 	log     log
 	commit  wire.Op
-	open    []wire.Op // no vote has their bodies, too few nack (merge.go)
-	blocked bool      // and no vote is missing
+	open    []wire.Op // ops with no known body and too few nacks (merge.go)
+	blocked bool      // ops are open although every replica has voted
 	voters  []int
 }
 
-// startViewChange moves to the next view: the primary is silent, the view change takes too
-// long, nobody answers the probe, or the host says so. VRR 4.2, step 1; spec StartViewChange.
+// startViewChange moves the replica to the next view. It runs when the primary is silent, a view
+// change times out, no primary answers a recovery probe, or the host sends LeaveView. The new view
+// is durable before StartViewChange is sent (R1). VRR 4.2, step 1; spec StartViewChange.
 func (r *Replica) startViewChange() {
 	if r.transition != nil {
-		return // on the way to some view already
+		return // a change of view or log is already being stored
 	}
 	if r.lost.wiped {
 		r.refuseOwn(RefuseWiped)
@@ -31,15 +33,15 @@ func (r *Replica) startViewChange() {
 	})
 }
 
-// onStartViewChange joins a view change, or counts who else is in it.
-// VRR 4.2, step 1; spec ReceiveStartViewChange.
+// onStartViewChange joins the sender's view change and counts the sender. VRR 4.2, step 1; spec
+// ReceiveStartViewChange.
 func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
 	r.joinViewChange(m, func(r *Replica) { r.svcFrom.add(uint8(m.From())) })
 }
 
-// advanceViewChange takes the next step of a view change whose condition holds: vote, merge,
-// start. It runs each tick and looks at what is there, like repair: no message has to come at
-// the right moment.
+// advanceViewChange takes the next enabled step of a view change: vote, merge the votes, or start
+// the view. It runs on each tick and reads only the current state, so progress does not depend on
+// the order in which messages arrived.
 func (r *Replica) advanceViewChange() {
 	switch {
 	case r.vote == nil:
@@ -53,8 +55,9 @@ func (r *Replica) advanceViewChange() {
 	}
 }
 
-// joinViewChange enters the view of m, if it is newer, and then runs join; if the replica is in
-// that view's change already it runs join at once.
+// joinViewChange runs join once the replica is changing to the view of m. If that view is newer,
+// the replica enters it first. If this replica has already started that view as its primary, it
+// answers with the StartView instead.
 func (r *Replica) joinViewChange(m wire.Message, join func(*Replica)) {
 	v := m.InView()
 	switch {
@@ -70,7 +73,7 @@ func (r *Replica) joinViewChange(m wire.Message, join func(*Replica)) {
 	case r.status == StatusViewChange:
 		join(r)
 	case r.isPrimary() && r.startView != nil:
-		r.send(m.From(), r.startView) // it has missed the start of the view
+		r.send(m.From(), r.startView) // the sender missed the start of the view
 	default:
 		r.refuse(RefuseStatus, m)
 	}
@@ -90,8 +93,8 @@ func (r *Replica) broadcastStartViewChange() {
 	})
 }
 
-// sendDoViewChange hands the log to the new primary once a quorum wants to leave the old view.
-// VRR 4.2, step 2; R12; spec SendDoViewChange.
+// sendDoViewChange sends this replica's vote to the primary-elect once a view-change quorum has
+// left the old view. VRR 4.2, step 2; R12; spec SendDoViewChange.
 func (r *Replica) sendDoViewChange() {
 	if r.svcFrom.count() < r.quorums.ViewChange {
 		return
@@ -105,7 +108,12 @@ func (r *Replica) sendDoViewChange() {
 	r.votes[r.config.Replica] = r.vote
 }
 
-// newVote is this replica's DoViewChange. There is one a view: it is repeated as it is.
+// newVote builds this replica's DoViewChange: its log view, its commit number and a suffix of its
+// log. A replica votes once in a view, and retransmits the same vote.
+//
+// For each op the vote reports the body as present, as faulty (stored once, now corrupt), or
+// nacked. A nack states that this replica never acknowledged the op. A replica with an untrusted
+// log cannot know that, so it nacks nothing (R15).
 func (r *Replica) newVote() *wire.DoViewChange {
 	l := r.suffix(r.log, r.commitMin)
 	n := len(l.headers)
@@ -131,7 +139,7 @@ func (r *Replica) newVote() *wire.DoViewChange {
 	return vote
 }
 
-// onDoViewChange collects the votes at the new primary. VRR 4.2, step 3.
+// onDoViewChange collects the votes at the primary-elect. VRR 4.2, step 3.
 func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 	if r.primaryOf(m.View) != r.config.Replica {
 		r.refuse(RefuseNotPrimary, m)
@@ -147,19 +155,21 @@ func (r *Replica) onDoViewChange(m *wire.DoViewChange) {
 			return
 		}
 		r.votes[m.Replica] = m
-		r.svcFrom.add(uint8(m.Replica)) // it has entered the view, says its vote
+		r.svcFrom.add(uint8(m.Replica)) // a vote implies StartViewChange
 	})
 }
 
-// mergeVotes decides the log of the view from a quorum of votes, its own among them, and parks
-// with it until it holds every body. While an op is open it is done again with each further
-// vote. VRR 4.2, step 3; R12; spec MergeVotes.
+// mergeVotes chooses the log of the new view from a quorum of votes that includes this replica's
+// own. The primary-elect then waits until repair has fetched every body of that log.
+//
+// An op is open if no vote has its body and too few votes nack it. While an op is open, each
+// further vote repeats the merge. VRR 4.2, step 3; R12; spec MergeVotes.
 func (r *Replica) mergeVotes() {
 	held := r.heldVotes()
 	if r.merged != nil && (len(r.merged.open) == 0 || len(held) == len(r.merged.voters)) {
 		return
 	}
-	// The first quorum decides, if it decides everything: no vote is waited for (R13).
+	// If the first quorum of votes leaves no op open, use it and ignore later votes (R13).
 	if r.merged == nil && len(held) > r.quorums.ViewChange {
 		if first := held[:r.quorums.ViewChange]; r.park(first, r.decide(first), true) {
 			return
@@ -168,7 +178,7 @@ func (r *Replica) mergeVotes() {
 	r.park(held, r.decide(held), false)
 }
 
-// heldVotes are the votes of this view so far, the own one first.
+// heldVotes returns the votes received in this view, this replica's own first.
 func (r *Replica) heldVotes() []*wire.DoViewChange {
 	held := []*wire.DoViewChange{r.vote}
 	for _, vote := range r.votes {
@@ -179,9 +189,9 @@ func (r *Replica) heldVotes() []*wire.DoViewChange {
 	return held
 }
 
-// heldForMerge reports whether this new primary holds a body that its vote may not have shown:
-// one of its own log, or one fetched for the log that it is parked with. A body that an earlier
-// view change left behind in the journal is none: its vote nacks that op. Merge!HeldOf.
+// heldForMerge reports whether the primary-elect stores a body, which its vote may not have shown.
+// Only bodies of its own log or of the merged log count. A body that an earlier view change left in
+// the journal does not, because this replica's vote nacks that op. Spec Merge!HeldOf.
 func (r *Replica) heldForMerge(id wire.PrepareID) bool {
 	ofLog := r.log.contains(id) || r.merged != nil && r.merged.log.contains(id)
 	return ofLog && r.journal.has(id)
@@ -195,9 +205,9 @@ func (r *Replica) decide(votes []*wire.DoViewChange) Merge {
 	}.Decide()
 }
 
-// park takes over what votes decided and has the bodies repaired that are missing. It reports
-// whether it did: a decision that awaits a quorum, or, if all must be decided, one that leaves
-// an op open, is none.
+// park makes the result of a merge the merged log, and starts the repair of its missing bodies. It
+// returns false and keeps the previous merged log if the votes are no quorum, if the result lacks a
+// committed op, or if allDecided is set and an op is open.
 func (r *Replica) park(votes []*wire.DoViewChange, m Merge, allDecided bool) bool {
 	r.outcomes[m.Outcome]++
 	if m.Outcome == OutcomeAwaitingQuorum || allDecided && m.Outcome != OutcomeReady {
@@ -206,7 +216,7 @@ func (r *Replica) park(votes []*wire.DoViewChange, m Merge, allDecided bool) boo
 	l := r.completed(log{base: m.Base, headers: m.Headers}, votes)
 	reason := r.refusesLog(l)
 	if l.head() < max(r.commitMax, m.Commit, r.detachedCommit(votes)) {
-		reason = RefuseDivergence // what is known to be committed is in each later view's log
+		reason = RefuseDivergence // every later view must keep each committed op
 	}
 	if reason != 0 && r.config.Defects == 0 {
 		r.refuseVotes(reason)
@@ -229,11 +239,11 @@ func (r *Replica) park(votes []*wire.DoViewChange, m Merge, allDecided bool) boo
 	return true
 }
 
-// completed returns a merged log with what this replica and the voters have below it. Spec
-// TransferLog MergeVotes.
+// completed extends a merged log downwards with the headers that this replica and the voters hold
+// below its base. Spec TransferLog MergeVotes.
 func (r *Replica) completed(l log, votes []*wire.DoViewChange) log {
 	l = r.fitted(l)
-	for range votes { // what one of them adds another may go on from
+	for range votes { // one vote's headers may connect to those of another
 		for _, vote := range votes {
 			l = r.fitted(l.over(logOfVote(vote)))
 		}
@@ -241,7 +251,8 @@ func (r *Replica) completed(l log, votes []*wire.DoViewChange) log {
 	return l
 }
 
-// refuseVotes forgets votes that decide a log which cannot be: others may come.
+// refuseVotes discards the other replicas' votes after they produced an impossible log. Later votes
+// may produce a valid one.
 func (r *Replica) refuseVotes(reason Refusal) {
 	for i, vote := range r.votes {
 		if vote != nil && vote != r.vote {
@@ -251,8 +262,9 @@ func (r *Replica) refuseVotes(reason Refusal) {
 	}
 }
 
-// Blocked returns the ops of which all replicas have voted and nobody has the body, ascending:
-// this view starts only if a person finds one (R12). It is nil unless the merge is blocked.
+// Blocked returns, in ascending order, the open ops of a merge in which every replica has voted and
+// none has the body. The view cannot start until an operator restores such a body (R12). The result
+// is nil unless the merge is blocked.
 func (r *Replica) Blocked() []wire.Op {
 	if r.merged == nil || !r.merged.blocked {
 		return nil
@@ -260,9 +272,9 @@ func (r *Replica) Blocked() []wire.Op {
 	return slices.Clone(r.merged.open)
 }
 
-// Lacks returns an op without which this new primary cannot start its view, 0 if there is none. If
-// each view's primary stops at the same one, nobody has it: also where that is a committed op, of
-// which no merge speaks (R12, R13).
+// Lacks returns an op whose body this primary-elect needs before it can start its view, or 0. If
+// the primary-elect of every view stops at the same op, no replica has that body. Unlike Blocked,
+// Lacks also reports committed ops, which a merge never leaves open (R12, R13).
 func (r *Replica) Lacks() wire.Op {
 	if r.merged == nil {
 		return 0
@@ -274,24 +286,26 @@ func (r *Replica) Lacks() wire.Op {
 	return op
 }
 
-// startMergedView starts the view once every body of the merged log is stored (R13).
-// VRR 4.2, step 4; spec BecomePrimary.
+// startMergedView starts the view once every body of the merged log is stored (R13). The log and
+// the log view become durable first, then becomePrimary runs. VRR 4.2, step 4; spec BecomePrimary.
 func (r *Replica) startMergedView() {
 	if r.lacksPrepares() && !r.mutantStartsWithoutBodies() || r.installing() {
 		return
 	}
-	r.dropTransfer() // repair was faster
+	r.dropTransfer() // repair finished first
 	m := r.merged
 	r.enterViewWithLog(r.view, m.log, func(r *Replica) { r.becomePrimary(m) })
 }
 
+// becomePrimary puts the uncommitted ops of the new log into the pipeline and broadcasts StartView.
+// The backups acknowledge those ops again in the new view.
 func (r *Replica) becomePrimary(m *merged) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.commit)
 	r.commitMax = max(r.commitMax, r.suffix(r.log, r.commitMax).base.Op)
 	base := r.commitMax
 	if r.mutantHasSecondDriver() {
-		base = m.commit // upstream's shape: below what this replica may know (seed 000)
+		base = m.commit // possibly below commit max, as in iggy#4294
 	}
 	for op := base + 1; op <= r.log.head(); op++ {
 		entry := inFlight{id: r.log.at(op).ID()}
@@ -308,9 +322,13 @@ func (r *Replica) becomePrimary(m *merged) {
 	r.commitWalk()
 }
 
-// onStartView adopts the log of a view that has started: of a newer one, or of the one whose
-// change this replica is in; a recovering replica takes only the answer to its own probe (R4).
-// VRR 4.2, step 5; R7, R11; spec ReceiveStartView, Recover.
+// onStartView adopts the log of a view that has started: a newer view, or the view that this
+// replica is changing to. A StartView of the replica's current view can only extend its log (R7).
+//
+// A recovering replica accepts only the answer to its own probe (R4). A delayed StartView from
+// before its crash could lack ops that it has acknowledged since.
+//
+// VRR 4.2, step 5; R11; spec ReceiveStartView and Recover.
 func (r *Replica) onStartView(m *wire.StartView) {
 	if m.From() != r.primaryOf(m.View) {
 		r.refuse(RefuseSender, m)
@@ -336,7 +354,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 		}
 	case StatusViewChange, StatusNormal:
 		if !m.Incarnation.IsZero() {
-			r.refuse(RefuseUnsolicited, m) // an answer that came after another way back
+			r.refuse(RefuseUnsolicited, m) // a late answer to a probe
 			return
 		}
 		if m.View < r.view || m.View == r.view && r.isPrimary() {
@@ -346,7 +364,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 	}
 	follows := r.status == StatusNormal && m.View == r.view
 	if follows && logOfView(m).head() <= r.log.head() {
-		r.refuse(RefuseStale, m) // it is the view's log of an earlier moment (R7)
+		r.refuse(RefuseStale, m) // an earlier state of this view's log (R7)
 		return
 	}
 	l := r.fitted(logOfView(m))
@@ -361,8 +379,8 @@ func (r *Replica) onStartView(m *wire.StartView) {
 	r.enterViewWithLog(m.View, l, func(r *Replica) { r.adopt(action, m) })
 }
 
-// adopt follows the primary of m: what is uncommitted and stored is acknowledged, what is not
-// stored is repaired.
+// adopt makes the replica a backup of the view of m, after the new log is durable. It acknowledges
+// each uncommitted op whose body it has, and requests the missing bodies.
 func (r *Replica) adopt(action Action, m *wire.StartView) {
 	r.status = StatusNormal
 	r.commitMax = max(r.commitMax, m.Commit)

@@ -8,8 +8,8 @@ func (s *State) pending(r int) bool {
 		s.commitMin[r] < s.commitMax[r] && s.commitMin[r] < s.headers[r].Head()
 }
 
-// atPipelineHead is the spec's AtPipelineHead: the next op to execute heads the
-// pipeline, so that in upstream's shape it belongs to the pipeline's driver.
+// atPipelineHead is the spec's AtPipelineHead: the next op to execute heads the pipeline. With
+// [WalkAndPipeline] the pipeline's driver, not the walk, executes that op.
 func (s *State) atPipelineHead(r int) bool {
 	return len(s.pipeline[r]) > 0 && s.pipeline[r][0].Op == s.commitMin[r]+1
 }
@@ -57,8 +57,8 @@ func pendingGuard(s *State, r int) refusal {
 		uint32(r), uint32(s.headers[r].Head()))
 }
 
-// PipelineExecute is PipelineExecute(p): upstream's second driver executes the head of
-// the pipeline. Only with [WalkAndPipeline].
+// PipelineExecute is PipelineExecute(p): Apache Iggy's second commit driver executes the head of
+// the pipeline. It is enabled only with [WalkAndPipeline].
 func PipelineExecute(c *Config, s *State, p int, yield Yield) {
 	if !pipelineExecuteGuard(c, s, p).ok() {
 		return
@@ -87,8 +87,8 @@ func pipelineExecuteGuard(c *Config, s *State, p int) refusal {
 	return enabled
 }
 
-// StallTruncate is StallTruncate(r), which only mutants take: a detector takes a walk
-// that moved nothing for a missing body and truncates the log there. R6, R7.
+// StallTruncate is StallTruncate(r), which only mutants enable: a stall detector mistakes an idle
+// walk for a missing body and truncates the log there. R6, R7.
 func StallTruncate(c *Config, s *State, r int, yield Yield) {
 	if !stallTruncateGuard(c, s, r).ok() {
 		return

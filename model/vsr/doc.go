@@ -1,38 +1,31 @@
-// Package vsr is spec/VSR.tla in Go: the same variables, the same actions with the
-// same names, the same invariants, the same mutants. One file has one sub-protocol,
-// as one module of the spec has.
+// Package vsr is the Go model of spec/VSR.tla: Viewstamped Replication with the same variables,
+// actions, invariants and mutants as the specification. Each file holds one sub-protocol, like each
+// TLA+ module.
 //
-// It serves three purposes. [Model] gives package explore what it needs to visit
-// every state within bounds, far faster than TLC. [Step] and [Refuse] let a recorded
-// trace be explained action by action, and [Project] says what of a state a trace
-// can see. Package generate turns paths of the model into traces.
+// # Uses
 //
-// # What it owns
+//   - Model checking: package explore visits every state of [Model] within the bounds of a
+//     [Config], much faster than TLC.
+//   - Trace validation: [Step] applies one recorded action, [Refuse] explains why an action is not
+//     enabled, and [Project] returns the part of a state that a trace records. For long traces each
+//     bound may be [Unbounded].
+//   - Model-based testing: package generate turns paths of the model into traces.
 //
-// The state of the spec ([State]), its actions ([ActionKind], [Action], one exported
-// function each, in Normal, Repair, CommitWalk, ViewChange and Recovery order), the
-// invariants, the mutants, the goals, the canonical text of a state that equals
-// TLC's, and the projection to a trace's state.
+// # Reading order
 //
-// # What it never does
-//
-// It never decides anything the spec leaves open: where the spec has several
-// successors, it yields each. It never imports the production code. It has no clock,
-// no randomness, and no order taken from a map.
+// Start with [State] in state.go. Then read normal.go, commit_walk.go, repair.go, view_change.go
+// with merge.go, recovery.go and invariants.go. Each action is an exported function with the name
+// that it has in the spec. It checks its guard, copies the state, changes the copy and yields it.
+// A branch on c.bug(...) is a mutant, which a first reading can skip.
 //
 // # Invariants
 //
-//   - At equal bounds the labelled state graphs of this package and of TLC are equal.
-//   - States are immutable once yielded. They share slices; nobody writes to a slice
-//     that a state holds, and everything that adds copies first.
-//   - Sets are sorted slices without duplicates, and a view without messages is not
-//     kept, so that equal states have one representation and one key.
-//   - An action is yielded if and only if [Refuse] finds no reason against it: both
-//     ask the same guard.
-//   - Invariants return nil or the reason; they never panic, whatever a mutant did.
-//
-// # Bounds
-//
-// Each bound of a [Config] may be [Unbounded]: a trace of the production system has
-// hundreds of ops and tens of views. Logs, sets and the network grow as needed.
+//   - At equal bounds this package and TLC produce the same labelled state graph. Where the spec
+//     allows several successors, the model yields each.
+//   - A yielded state is immutable. States share slices, so every change copies first.
+//   - Equal states have one representation and one key: sets are sorted slices without duplicates,
+//     and a view without messages is omitted.
+//   - An action is yielded if and only if [Refuse] accepts it, because both call the same guard.
+//   - An invariant returns nil or the reason for its violation. It never panics, even in a mutant.
+//   - The package imports no production code, and uses no clock, randomness or map order.
 package vsr

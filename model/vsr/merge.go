@@ -2,9 +2,9 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/model/merge"
 
-// decide is the spec's Decided: the log of a view from a quorum of votes, by the rules of
-// module MergeVote (R12). The bodies of held count as proved. It also returns the canonical
-// log before the cut.
+// decide is the spec's Decided: it merges a quorum of votes into the log of a view, by the rules of
+// module MergeVote (R12). Bodies in held count as present. It also returns the canonical log, from
+// before nacked ops were dropped.
 func decide(c *Config, votes []*Vote, held EntrySet) (merged *Merged, canonical Log) {
 	canonical = canonicalLog(c, votes)
 	commit := Op(0)
@@ -23,7 +23,7 @@ func decide(c *Config, votes []*Vote, held EntrySet) (merged *Merged, canonical 
 	return &Merged{Log: canonical.upTo(kept), Commit: commit}, canonical
 }
 
-// gather counts what the votes say about an entry of the canonical log.
+// gather counts the votes that have the body of an entry, and the votes that nack it.
 func gather(c *Config, votes []*Vote, e Entry) merge.Evidence {
 	evidence := merge.Evidence{Votes: len(votes)}
 	for _, vote := range votes {
@@ -38,8 +38,8 @@ func gather(c *Config, votes []*Vote, e Entry) merge.Evidence {
 	return evidence
 }
 
-// said is what a vote says about entry e. The rule looks at one op of the vote alone, so
-// it is asked about a log of that op: its header is 1 if it is e, else 2.
+// said returns one vote's evidence about entry e. The rule of model/merge reads only one op of the
+// vote, so it gets a log of one op, whose header is 1 if it equals e and 2 otherwise.
 func said(c *Config, vote *Vote, e Entry) merge.Saying {
 	const same, another = 1, 2
 	one := merge.Vote{Trusted: true}
@@ -56,9 +56,9 @@ func said(c *Config, vote *Vote, e Entry) merge.Saying {
 	return rulesOf[c.N].WhatVoteSays(&one, 1, same)
 }
 
-// canonicalLog is MergeVote!Canonical: the longest log of the highest log view. Equal
-// ranks mean equal logs, since a view has one primary. Mutant longest_log takes the
-// longest of all, merge_resurrects appends what that one has beyond.
+// canonicalLog is MergeVote!Canonical: the longest log of the highest log view. Logs of equal view
+// and length are equal, because a view has one primary. Mutant longest_log ignores the log view.
+// Mutant merge_resurrects appends the extra ops of the longest log.
 func canonicalLog(c *Config, votes []*Vote) Log {
 	best, long := votes[0], votes[0]
 	for _, vote := range votes[1:] {

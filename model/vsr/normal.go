@@ -33,9 +33,9 @@ func clientRequestGuard(c *Config, s *State, p int) refusal {
 	return enabled
 }
 
-// ReceivePrepare is ReceivePrepare(r): backup r takes the next op of its view, stores
-// it and acknowledges it. One successor per prepare of that op, of which a mutant can
-// have sent several. VRR 4.1, step 4; R8, class "next".
+// ReceivePrepare is ReceivePrepare(r): backup r stores the next op of its view and acknowledges it.
+// There is one successor for each prepare of that op; only a mutant can send more than one. VRR
+// 4.1, step 4; R8, class "next".
 func ReceivePrepare(c *Config, s *State, r int, yield Yield) {
 	if !receivePrepareGuard(c, s, r).ok() {
 		return
@@ -68,9 +68,9 @@ func receivePrepareGuard(c *Config, s *State, r int) refusal {
 	return enabled
 }
 
-// PrimaryCommit is PrimaryCommit(p): a replication quorum holds the op above
-// commit_max, so it is committed and the client may be told. In upstream's shape the
-// primary also executes it here if it heads the pipeline. VRR 4.1, step 5; R3, R5.
+// PrimaryCommit is PrimaryCommit(p): a replication quorum has acknowledged the op above commit_max,
+// so the op is committed and the primary may reply. With [WalkAndPipeline], Apache Iggy's design,
+// the primary also executes the op here if it heads the pipeline. VRR 4.1, step 5; R3, R5.
 func PrimaryCommit(c *Config, s *State, p int, yield Yield) {
 	if !primaryCommitGuard(c, s, p).ok() {
 		return
@@ -111,7 +111,7 @@ func primaryCommitGuard(c *Config, s *State, p int) refusal {
 	return enabled
 }
 
-// preparedBy is who holds entry e as far as primary p of e's present view knows.
+// preparedBy returns primary p and the backups that have acknowledged entry e in p's view.
 func preparedBy(s *State, p int, e Entry) ReplicaSet {
 	by := ReplicaSet(1) << p
 	for r, entries := range s.messages(s.view[p]).prepareOKs {
@@ -122,8 +122,8 @@ func preparedBy(s *State, p int, e Entry) ReplicaSet {
 	return by
 }
 
-// ReceiveCommit is ReceiveCommit(r, k): backup r hears commit number k of its view,
-// the newest or an older one that was delayed. VRR 4.1, steps 6 and 7.
+// ReceiveCommit is ReceiveCommit(r, k): backup r receives commit number k of its view. The message
+// may be delayed, so k need not be the newest. VRR 4.1, steps 6 and 7.
 func ReceiveCommit(c *Config, s *State, r int, k Op, yield Yield) {
 	if !receiveCommitGuard(c, s, r, k).ok() {
 		return

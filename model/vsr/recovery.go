@@ -1,11 +1,11 @@
 package vsr
 
-// Restart from disk and the way back into a view: module Recovery of the spec; R1, R2,
+// Restarting from disk and rejoining a view: module Recovery of the spec; R1, R2,
 // R4, R11. VRR 4.3 recovers a replica without a disk; this protocol restarts from its
 // own log and asks the primary for the view's.
 
-// Restart is Restart(r): r crashes and comes back with what was durable: view and log
-// view, the headers, the bodies. Commit numbers are found out again. R2, R3.
+// Restart is Restart(r): r crashes and restarts with its durable state: view, log view, headers and
+// bodies. It learns the commit numbers again from the primary. R2, R3.
 func Restart(c *Config, s *State, r int, yield Yield) {
 	if !restartGuard(c, s, r).ok() {
 		return
@@ -49,9 +49,9 @@ func restartGuard(c *Config, s *State, _ int) refusal {
 	return enabled
 }
 
-// AnswerProbe is AnswerProbe(p, r): primary p answers the probe of recovering replica
-// r with its log and commit number as they are now. The answer carries the probe's
-// incarnation, so it is younger than the restart. R4, R11.
+// AnswerProbe is AnswerProbe(p, r): primary p answers the probe of recovering replica r with its
+// current log and commit number. The answer carries the probe's incarnation, which proves that it
+// was sent after the restart. R4, R11.
 func AnswerProbe(c *Config, s *State, p, r int, yield Yield) {
 	if !answerProbeGuard(c, s, p, r).ok() {
 		return

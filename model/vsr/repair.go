@@ -2,8 +2,8 @@ package vsr
 
 // Repair of bodies: module Repair of the spec; R6, R9, R10, R13.
 
-// wanted is the spec's Wanted: the entry at op of r's log, if r is a backup, or of the
-// merged log, if r is a new primary that repairs before it starts.
+// wanted is the spec's Wanted: the entry whose body r needs at op. A backup takes it from its log,
+// a primary-elect from the merged log.
 func (s *State) wanted(c *Config, r int, op Op) (Entry, bool) {
 	if s.isBackup(r) {
 		if e, found := s.headers[r].At(op); found {
@@ -16,7 +16,7 @@ func (s *State) wanted(c *Config, r int, op Op) (Entry, bool) {
 	return Entry{}, false
 }
 
-// wantedHead is the highest op that r can want.
+// wantedHead returns the highest op whose body r can need.
 func (s *State) wantedHead(r int) Op {
 	head := Op(0)
 	if s.isBackup(r) {
@@ -46,8 +46,8 @@ func RepairPrepare(c *Config, s *State, r int, op Op, yield Yield) {
 	yield(Action{Kind: ActionRepairPrepare, Replica: r, Arg: int(op)}, t)
 }
 
-// repairPrepareGuard asks all other replicas for the body, or, for liveness, only
-// those that are up: the spec's RepairPrepare and LiveRepair.
+// repairPrepareGuard is the guard of the spec's RepairPrepare: another replica stores the body.
+// With onlyUp it is that of LiveRepair, which ignores recovering replicas.
 func repairPrepareGuard(c *Config, s *State, r int, op Op, onlyUp bool) refusal {
 	if s.isBackup(r) {
 		if because := repairOrderGuard(c, s, r, op); !because.ok() {
@@ -71,8 +71,8 @@ func repairPrepareGuard(c *Config, s *State, r int, op Op, onlyUp bool) refusal 
 	return refuse("no other replica stores the body of op %d", "a source", uint32(op))
 }
 
-// repairOrderGuard is what repair's order asks of a backup. Under LazyLogView it fills
-// its holes upwards, since what lies above a hole is lost in a restart.
+// repairOrderGuard restricts which body a backup repairs next. With LazyLogView it repairs in
+// ascending order, because a restart loses every op above a missing body.
 func repairOrderGuard(c *Config, s *State, r int, op Op) refusal {
 	if c.bug(NarrowRepair) && op > s.commitMax[r] {
 		return refuse("op %d is above commit_max of r%d", "an op at or below it (narrow_repair)",

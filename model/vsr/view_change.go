@@ -2,8 +2,8 @@ package vsr
 
 // View change: module ViewChange of the spec; VRR section 4.2; R1, R2, R7, R12, R13.
 
-// enterView is the spec's EnterView: r enters the change to view v, and says so unless it
-// is silent. The pipeline dies with the view; the log stays.
+// enterView is the spec's EnterView: r enters the change to view v and, unless silent, sends
+// StartViewChange. It discards its pipeline and keeps its log.
 func enterView(s *State, r int, v View, silent bool) State {
 	t := *s
 	t.view[r] = v
@@ -19,8 +19,8 @@ func enterView(s *State, r int, v View, silent bool) State {
 	return t
 }
 
-// StartViewChange is StartViewChange(r): r has waited long enough for its primary, for
-// the end of a view change or for an answer to its probe. VRR 4.2, step 1.
+// StartViewChange is StartViewChange(r): r times out while waiting for its primary, for the end of
+// a view change or for an answer to its probe. VRR 4.2, step 1.
 func StartViewChange(c *Config, s *State, r int, yield Yield) {
 	if startViewChangeGuard(c, s, r).ok() {
 		yield(Action{Kind: ActionStartViewChange, Replica: r}, enterView(s, r, s.view[r]+1, false))
@@ -34,8 +34,8 @@ func startViewChangeGuard(c *Config, s *State, r int) refusal {
 	return enabled
 }
 
-// ReceiveStartViewChange is ReceiveStartViewChange(r, v): r hears of a view change
-// above its view and joins. VRR 4.2, step 1.
+// ReceiveStartViewChange is ReceiveStartViewChange(r, v): r receives StartViewChange for a newer
+// view and joins that view change. VRR 4.2, step 1.
 func ReceiveStartViewChange(c *Config, s *State, r int, v View, yield Yield) {
 	if receiveStartViewChangeGuard(c, s, r, v).ok() {
 		yield(Action{Kind: ActionReceiveStartViewChange, Replica: r, Arg: int(v)},
@@ -54,9 +54,8 @@ func receiveStartViewChangeGuard(_ *Config, s *State, r int, v View) refusal {
 	return enabled
 }
 
-// SendDoViewChange is SendDoViewChange(r): a quorum wants to leave the old view, so r
-// hands its log to the new primary, with the log view that it speaks for and which
-// bodies it holds. VRR 4.2, step 2; R12.
+// SendDoViewChange is SendDoViewChange(r): a quorum has left the old view, so r votes. The vote
+// holds its log, its log view and the set of bodies that it stores. VRR 4.2, step 2; R12.
 func SendDoViewChange(c *Config, s *State, r int, yield Yield) {
 	if !sendDoViewChangeGuard(c, s, r).ok() {
 		return
@@ -92,7 +91,8 @@ func sendDoViewChangeGuard(c *Config, s *State, r int) refusal {
 	return enabled
 }
 
-// voteWantedGuard is what makes r vote, whether or not anybody counts the vote.
+// voteWantedGuard is the condition for r to vote, whether or not the primary-elect still collects
+// votes.
 func voteWantedGuard(c *Config, s *State, r int) refusal {
 	if because := s.wantStatus(r, StatusViewChange, "status view_change"); !because.ok() {
 		return because
@@ -104,8 +104,7 @@ func voteWantedGuard(c *Config, s *State, r int) refusal {
 	return enabled
 }
 
-// votesOf returns the votes for view v of the replicas of a quorum, as many as there
-// are.
+// votesOf returns the votes for view v that the members of a quorum have sent.
 func votesOf(s *State, v View, quorum ReplicaSet) []*Vote {
 	votes := make([]*Vote, 0, s.n)
 	for r, vote := range s.messages(v).votes {
@@ -116,9 +115,9 @@ func votesOf(s *State, v View, quorum ReplicaSet) []*Vote {
 	return votes
 }
 
-// MergeVotes is MergeVotes(p, S): the new primary has the votes of quorum S, its own
-// among them, and decides the log of its view. It parks with it. Under MergeAgain a parked
-// primary may decide anew by all the votes that it has by then. VRR 4.2, step 3; R12.
+// MergeVotes is MergeVotes(p, S): primary-elect p has the votes of quorum S, including its own, and
+// chooses the log of its view. It then waits for the repair of missing bodies. With MergeAgain it
+// may merge again from all votes received by then. VRR 4.2, step 3; R12.
 func MergeVotes(c *Config, s *State, p int, quorum ReplicaSet, yield Yield) {
 	if !mergeVotesGuard(c, s, p, quorum).ok() {
 		return
@@ -152,8 +151,8 @@ func mergeVotesGuard(c *Config, s *State, p int, quorum ReplicaSet) refusal {
 	return enabled
 }
 
-// mergeAgainGuard is what a merge by a parked primary asks beside: all votes that there
-// are, more than a quorum, and that they decide something else.
+// mergeAgainGuard is the extra condition of a repeated merge: it uses all votes, they exceed a
+// quorum, and they change the result.
 func mergeAgainGuard(c *Config, s *State, p int, voters ReplicaSet) refusal {
 	v := s.view[p]
 	if all := s.votersOf(v); voters != all || all.Len() <= c.Quorums().ViewChange {
@@ -168,7 +167,7 @@ func mergeAgainGuard(c *Config, s *State, p int, voters ReplicaSet) refusal {
 	return enabled
 }
 
-// votersOf is who has voted for view v.
+// votersOf returns the replicas that have voted for view v.
 func (s *State) votersOf(v View) ReplicaSet {
 	var voters ReplicaSet
 	for r, vote := range s.messages(v).votes {
@@ -179,8 +178,8 @@ func (s *State) votersOf(v View) ReplicaSet {
 	return voters
 }
 
-// heldForMerge are the bodies that count as proved in a merge of p, whatever its vote
-// said: none in the first, what it holds by now in a later one.
+// heldForMerge returns the bodies that count as present in p's merge, whatever its vote reported:
+// none in the first merge, and all that p stores in a repeated one.
 func (s *State) heldForMerge(p int) EntrySet {
 	if s.merged[p] == nil {
 		return nil
@@ -213,10 +212,9 @@ func mergeGuard(c *Config, s *State, p int) refusal {
 	return enabled
 }
 
-// BecomePrimary is BecomePrimary(p): the new primary holds every body of the merged
-// log: it adopts the log, rebuilds its pipeline and starts the view. VRR 4.2, step 4;
-// R13. Upstream's shape rebuilds the pipeline from the merged commit, which may be
-// below what the new primary itself knows to be committed.
+// BecomePrimary is BecomePrimary(p): the primary-elect stores every body of the merged log. It
+// adopts the log, rebuilds its pipeline and starts the view. With [WalkAndPipeline] the pipeline
+// starts at the merged commit number, which may be below p's own. VRR 4.2, step 4; R13.
 func BecomePrimary(c *Config, s *State, p int, yield Yield) {
 	if !becomePrimaryGuard(c, s, p).ok() {
 		return
@@ -261,10 +259,9 @@ func becomePrimaryGuard(c *Config, s *State, p int) refusal {
 	return enabled
 }
 
-// adopt is the spec's Adopt: r adopts a primary's log of view v, from a StartView or
-// an answer to its probe, and acknowledges what of it is uncommitted and stored.
-// VRR 4.2, step 5; R2, R11. Under LazyLogView its journal is written anew from the
-// first hole on.
+// adopt is the spec's Adopt: r takes the log of view v from a StartView or from the answer to its
+// probe. It acknowledges each uncommitted op whose body it stores. With LazyLogView it discards the
+// bodies above the first missing one. VRR 4.2, step 5; R2, R11.
 func adopt(c *Config, s *State, r int, v View, log Log, commit Op) State {
 	t := *s
 	t.view[r] = v
@@ -278,7 +275,7 @@ func adopt(c *Config, s *State, r int, v View, log Log, commit Op) State {
 	t.pipeline[r] = nil
 	t.merged[r] = nil
 	t.answers[r] = nil
-	counts := log // What of the log a PrepareOK can speak for.
+	counts := log // The part of the log that r may acknowledge.
 	if c.LazyLogView {
 		prefix := s.storedPrefix(c, r, log)
 		counts = log.upTo(prefix)
@@ -300,9 +297,9 @@ func adopt(c *Config, s *State, r int, v View, log Log, commit Op) State {
 	return t
 }
 
-// ReceiveStartView is ReceiveStartView(r, v): r learns that view v has started. One
-// successor per StartView of v, of which a mutant can have sent several. A recovering
-// replica takes none that it did not ask for. VRR 4.2, step 5; R4, R7.
+// ReceiveStartView is ReceiveStartView(r, v): r learns that view v has started. There is one
+// successor for each StartView of v; only a mutant can send more than one. A recovering replica
+// ignores StartView and waits for the answer to its probe. VRR 4.2, step 5; R4, R7.
 func ReceiveStartView(c *Config, s *State, r int, v View, yield Yield) {
 	if !receiveStartViewGuard(c, s, r, v).ok() {
 		return

@@ -95,6 +95,12 @@ func (r *Replica) mutantStartsWithoutBodies() bool { return r.has(DefectStartHol
 // mutantPrefersLongestLog: the merge compares lengths before log views.
 func (r *Replica) mutantPrefersLongestLog() bool { return r.has(DefectLongestLog) }
 
+// mutantAdopts: a log that lacks a committed op is adopted instead of refused. Only the merge by
+// length needs this exception, because the refusal would hide the loss that it causes.
+func (r *Replica) mutantAdopts(reason Refusal) bool {
+	return reason == RefuseDivergence && r.mutantPrefersLongestLog()
+}
+
 // mutantTrustsWipedDisk: a replica that lost its disk votes with an empty log.
 func (r *Replica) mutantTrustsWipedDisk() bool { return r.has(DefectWipedVotes) }
 

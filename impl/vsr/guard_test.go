@@ -70,3 +70,18 @@ func TestAnswerToAProbeIsRefusedOnceRecovered(t *testing.T) {
 		require.Equal(t, uint64(1), r.Refused(RefuseUnsolicited), "%v", status)
 	}
 }
+
+// A negative control breaks one rule. The core's other defences must stay on.
+func TestADefectLeavesOtherDefencesOn(t *testing.T) {
+	t.Parallel()
+	for _, d := range defectNames {
+		r, _ := behind(t)
+		r.config.Defects = d.defect
+		out := r.Step(Receive{Message: &wire.StartView{Replica: 2, View: 5}}) // lacks executed op 1
+		require.Equal(t, d.defect == DefectLongestLog, out.StoreState != nil, d.name)
+
+		r = running(t, 1)
+		r.config.Defects, r.pipeline = d.defect, []inFlight{{}}
+		require.Panics(t, r.checkInvariants, "%s: a backup with a pipeline", d.name)
+	}
+}

@@ -303,22 +303,21 @@ func (r *Replica) checkInvariants() {
 		r.violated("commit_min <= commit_max, head", "commit_min=%d commit_max=%d head=%d",
 			r.commitMin, r.commitMax, r.log.head())
 	}
-	if r.config.Defects != 0 {
-		return // a broken rule may well break what follows; the scenario tells it better
-	}
 	if !r.isPrimary() && len(r.pipeline) > 0 {
 		r.violated("only a primary has a pipeline", "pipeline=%d", len(r.pipeline))
 	}
 	if !r.isPrimary() && len(r.queue.requests) > 0 {
 		r.violated("only a primary has a queue", "queue=%d", len(r.queue.requests))
 	}
-	if r.isPrimary() && wire.Op(len(r.pipeline))+r.commitMax != r.log.head() {
+	if r.isPrimary() && wire.Op(len(r.pipeline))+r.commitMax != r.log.head() &&
+		!r.mutantHasSecondDriver() {
 		r.violated("the pipeline is the log above commit_max", "pipeline=%d commit_max=%d head=%d",
 			len(r.pipeline), r.commitMax, r.log.head())
 	}
 	for i := range r.pipeline {
 		id := r.pipeline[i].id
-		if !r.log.contains(id) || !r.journal.has(id) && !r.missing.isFaulty(id) {
+		backed := r.journal.has(id) || r.missing.isFaulty(id) || r.mutantStartsWithoutBodies()
+		if !r.log.contains(id) || !backed {
 			r.violated("the pipeline is backed by the log and the journal", "id=%v", id)
 		}
 	}

@@ -218,7 +218,7 @@ func (r *Replica) park(votes []*wire.DoViewChange, m Merge, allDecided bool) boo
 	if l.head() < max(r.commitMax, m.Commit, r.detachedCommit(votes)) {
 		reason = RefuseDivergence // every later view must keep each committed op
 	}
-	if reason != 0 && r.config.Defects == 0 {
+	if reason != 0 && !r.mutantAdopts(reason) {
 		r.refuseVotes(reason)
 		return false
 	}
@@ -368,7 +368,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 		return
 	}
 	l := r.fitted(logOfView(m))
-	if reason := r.refusesLog(l); reason != 0 && r.config.Defects == 0 {
+	if reason := r.refusesLog(l); reason != 0 && !r.mutantAdopts(reason) {
 		r.refuse(reason, m)
 		return
 	}

@@ -18,6 +18,7 @@ linters:
     - godot
     - govet
     - ineffassign
+    - lll
     - misspell
     - nolintlint
     - revive
@@ -61,6 +62,49 @@ linters:
           files: ["**/impl/**"]
           deny:
             - {pkg: github.com/viewstamp/viewstamp/model, desc: model and impl meet in traces only}
+        traces:
+          list-mode: lax
+          files: ["**/traces/*.go"]
+          allow:
+            - github.com/viewstamp/viewstamp/internal
+            - github.com/viewstamp/viewstamp/traces$
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/, desc: the trace format is a leaf}
+        spec:
+          list-mode: lax
+          files: ["**/spec/*.go"]
+          allow:
+            - github.com/viewstamp/viewstamp/internal
+            - github.com/viewstamp/viewstamp/spec$
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/, desc: spec is a leaf}
+        internal:
+          list-mode: lax
+          files: ["${config-path}/internal/**"]
+          allow:
+            - github.com/viewstamp/viewstamp/internal
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/, desc: the shared helpers are leaves}
+        linearizability:
+          files: ["**/linearizability/**"]
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/impl, desc: the checker judges any system}
+            - {pkg: github.com/viewstamp/viewstamp/model, desc: the checker judges any system}
+        history:
+          list-mode: strict
+          files: ["**/linearizability/history/*.go", "!$test"]
+          allow:
+            - $gostd
+            - github.com/viewstamp/viewstamp/linearizability/internal/schema
+        client:
+          files: ["**/impl/client/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/viewstamp/viewstamp/linearizability$, desc: import its package history}
+        tests-only:
+          files: ["!$test"]
+          deny:
+            - {pkg: github.com/stretchr/testify, desc: import it in _test.go files only}
+            - {pkg: pgregory.net/rapid, desc: import it in _test.go files only}
     # Sealed interfaces, such as the inputs of the core: a forgotten case is a finding,
     # so there is no default.
     gochecksumtype: {default-signifies-exhaustive: false}
@@ -77,6 +121,7 @@ linters:
       rules:
         # Members of an enum say what they mean, without their name in front.
         - {name: exported, arguments: [disableChecksOnConstants]}
+        - {name: file-length-limit, arguments: [{max: 800}]}
     testifylint:
       # The last assertion of a test may be about an error; the text of JSON is a contract.
       disable: [require-error, encoded-compare]
@@ -93,6 +138,7 @@ linters:
           pkg: '^math/rand'
           msg: draw from the seeded source that you were given
     funlen: {lines: 70, statements: 50, ignore-comments: true}
+    lll: {line-length: 100, tab-width: 1}
     nolintlint: {require-explanation: true, require-specific: true}
   exclusions:
     rules:
@@ -100,6 +146,8 @@ linters:
       # Elsewhere each use of it gives its reason in a nolint comment.
       - path: '^(cmd|impl/node|impl/transport|impl/client)/'
         linters: [forbidigo]
+      # These names are released as aliases in model/storage, and apidiff matches types by name.
+      - {path: '^model/journal/', linters: [revive], text: stutters}
       - path: '_test\.go$'
         linters: [funlen, exhaustive] # Tables of cases name what they are about.
 

@@ -7,7 +7,7 @@
 //
 // # What it owns
 //
-// The rules that no linter has: sizes, folder documentation, who may import whom,
+// The rules that no stock linter has: file sizes, TLA+ line length, folder documentation,
 // words, map order, the names that spec, model, trace format and the manual have
 // in common, and the links and places that documents mention. It reads Go with
 // go/parser, TLA+ and Markdown line by line.

@@ -31,7 +31,7 @@ func (f Finding) String() string {
 
 // Rule is one house rule.
 type Rule struct {
-	// Name stands in findings: "file-lines".
+	// Name stands in findings: "map-order".
 	Name string
 	// Expects is the rule in one sentence.
 	Expects string
@@ -50,16 +50,8 @@ func Rules() []Rule {
 			Expects: "every Go file parses",
 		},
 		{
-			Name: "file-lines", check: checkFileLines,
-			Expects: "a Go file has at most 800 lines",
-		},
-		{
-			Name: "function-lines", check: checkFunctionLines,
-			Expects: "a function has at most 70 lines, tests excepted",
-		},
-		{
 			Name: "columns", check: checkColumns,
-			Expects: "a line of Go or TLA+ has at most 100 characters",
+			Expects: "a line of TLA+ has at most 100 characters",
 		},
 		{
 			Name: "file-size", check: checkFileSize,
@@ -68,10 +60,6 @@ func Rules() []Rule {
 		{
 			Name: "package-doc", check: checkPackageDoc,
 			Expects: "every package says what it is, in doc.go unless it is a command",
-		},
-		{
-			Name: "imports", check: checkImports,
-			Expects: "imports go downwards; model and impl meet in traces only",
 		},
 		{
 			Name: "words", check: checkWords,
@@ -123,7 +111,6 @@ func Run(t *Tree, rules []Rule) []Finding {
 			})
 		})
 	}
-	findings = append(findings, longFiles(t)...)
 	slices.SortStableFunc(findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Line, b.Line),
 			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Text, b.Text))

@@ -66,19 +66,6 @@ func sizeCases(t *testing.T) map[string]ruleCase {
 			with(t, "model/vsr/broken.go", modelHeader+"func {\n"),
 			"model/vsr/broken.go:3: syntax: expected 'IDENT'",
 		},
-		"a file of 801 lines": {
-			with(t, "model/vsr/long.go", modelHeader+strings.Repeat("// Line.\n", 799)),
-			"model/vsr/long.go:1: file-lines: has 801 lines, expected at most 800",
-		},
-		"a function of 71 lines, comments not counted": {
-			with(t, "model/vsr/long.go", modelHeader+"func long() {\n\t// Comment.\n"+
-				strings.Repeat("\tprintln()\n", 71)+"}\n"),
-			"model/vsr/long.go:3: function-lines: long has 71 lines, expected at most 70",
-		},
-		"a line of 101 characters": {
-			with(t, "model/vsr/wide.go", modelHeader+"func wide() {\n\t//x"+wide+"\n}\n"),
-			"model/vsr/wide.go:4: columns: 101 columns, expected at most 100",
-		},
 		"a wide line of TLA+": {
 			with(t, "spec/Wide.tla", "---- MODULE Wide ----\n\\* é"+wide+"\n====\n"),
 			"spec/Wide.tla:2: columns: 101 columns",
@@ -104,37 +91,6 @@ func packageCases(t *testing.T) map[string]ruleCase {
 		"a command without a package comment": {
 			with(t, "cmd/tool/main.go", "package main\n"),
 			"cmd/tool/main.go:1: package-doc: the command has no package comment",
-		},
-		"the model imports the product": {
-			with(t, "model/vsr/up.go", modelHeader+"import _ \"example.test/vsr/impl/vsr\"\n"),
-			"model/vsr/up.go:3: imports: imports example.test/vsr/impl/vsr: model never imports",
-		},
-		"the product imports the model, in a test": {
-			with(t, "impl/wal/wal_test.go", "package wal\n\n"+
-				"import _ \"example.test/vsr/model/vsr\"\n"),
-			"impl/wal/wal_test.go:3: imports: imports example.test/vsr/model/vsr: impl never",
-		},
-		"the trace format imports something of ours": {
-			with(t, "traces/up.go", "package traces\n\nimport _ \"example.test/vsr/spec\"\n"),
-			"traces/up.go:3: imports: imports example.test/vsr/spec: traces imports nothing of",
-		},
-		"the spec imports something of ours": {
-			with(t, "spec/doc.go", "// Package spec is text.\npackage spec\n\n"+
-				"import _ \"example.test/vsr/traces\"\n"),
-			"spec/doc.go:4: imports: imports example.test/vsr/traces: spec imports nothing of",
-		},
-		"the history checker imports the product": {
-			with(t, "linearizability/doc.go", "// Package linearizability checks.\n"+
-				"package linearizability\n\nimport _ \"example.test/vsr/impl/vsr\"\n"),
-			"linearizability/doc.go:4: imports: imports example.test/vsr/impl/vsr: linearizability",
-		},
-		"the core imports the clock": {
-			with(t, "impl/vsr/clock.go", modelHeader+"import _ \"time\"\n"),
-			"impl/vsr/clock.go:3: imports: imports time: impl/vsr imports only cmp, errors",
-		},
-		"the product uses a library for tests": {
-			with(t, "impl/vsr/assert.go", modelHeader+"import _ \"pgregory.net/rapid\"\n"),
-			"impl/vsr/assert.go:3: imports: imports pgregory.net/rapid",
 		},
 	}
 }

@@ -1,82 +1,22 @@
 package house
 
 import (
-	"fmt"
-	"go/ast"
 	"path"
-	"strings"
 	"unicode/utf8"
 )
 
-// The limits of sizes. A reader should see one idea at a time.
+// The size limits that no Go linter checks. Those of Go code are in .golangci.yml.
 const (
-	fileLinesMax     = 800
-	fileLinesAim     = 500 // A note above it, no finding.
-	functionLinesMax = 70
-	columnsMax       = 100
-	fileBytesMax     = 100_000
+	columnsMax   = 100
+	fileBytesMax = 100_000
 )
-
-func checkFileLines(t *Tree, report report) {
-	for _, f := range t.golang.files {
-		if n := len(f.lines()); n > fileLinesMax {
-			report(f.Path, 1, "has %d lines, expected at most %d", n, fileLinesMax)
-		}
-	}
-}
-
-// longFiles notes the files that may have but should not have so many lines.
-func longFiles(t *Tree) []Finding {
-	var notes []Finding
-	for _, f := range t.golang.files {
-		if n := len(f.lines()); n > fileLinesAim && n <= fileLinesMax {
-			notes = append(notes, Finding{
-				Path: f.Path, Line: 1, Rule: "file-lines", Note: true,
-				Text: fmt.Sprintf("has %d lines, aim for at most %d", n, fileLinesAim),
-			})
-		}
-	}
-	return notes
-}
-
-// checkFunctionLines counts as the linter funlen does: the lines between the braces
-// without those that are comments.
-func checkFunctionLines(t *Tree, report report) {
-	for _, f := range t.golang.files {
-		if f.isTest {
-			continue
-		}
-		lines := f.lines()
-		for _, decl := range f.syntax.Decls {
-			function, ok := decl.(*ast.FuncDecl)
-			if !ok || function.Body == nil {
-				continue
-			}
-			first := t.golang.fileSet.Position(function.Body.Lbrace).Line
-			last := t.golang.fileSet.Position(function.Body.Rbrace).Line
-			count := 0
-			for i := first; i < last-1; i++ {
-				if !strings.HasPrefix(strings.TrimSpace(lines[i]), "//") {
-					count++
-				}
-			}
-			if count > functionLinesMax {
-				report(f.Path, t.golang.line(function), "%s has %d lines, expected at most %d",
-					function.Name.Name, count, functionLinesMax)
-			}
-		}
-	}
-}
 
 func checkColumns(t *Tree, report report) {
 	for _, f := range t.Files {
-		if ext := path.Ext(f.Path); ext != ".tla" && ext != ".go" || f.inTestdata() {
+		if path.Ext(f.Path) != ".tla" || f.inTestdata() {
 			continue
 		}
 		for i, line := range f.lines() {
-			if strings.HasPrefix(line, "//go:") {
-				continue // A directive cannot be broken.
-			}
 			if n := utf8.RuneCountInString(line); n > columnsMax {
 				report(f.Path, i+1, "%d columns, expected at most %d", n, columnsMax)
 			}

@@ -104,13 +104,9 @@ func TestLoadSkipsWhatGitIgnores(t *testing.T) {
 
 func TestNotesAreNoFailures(t *testing.T) {
 	t.Parallel()
-	files := with(t, "model/vsr/long.go", modelHeader+strings.Repeat("// Line.\n", 600))
-	findings := Run(plant(t, files), Rules())
-	require.Len(t, findings, 1)
-	assert.Equal(t, "model/vsr/long.go:1: file-lines: note: has 602 lines, aim for at most 500",
-		findings[0].String())
-	assert.Zero(t, Failures(findings))
-	assert.Equal(t, 1, Failures([]Finding{{Rule: "links"}, findings[0]}))
+	note := Finding{Path: "a.go", Line: 1, Rule: "words", Text: "advice", Note: true}
+	assert.Equal(t, "a.go:1: words: note: advice", note.String())
+	assert.Equal(t, 1, Failures([]Finding{note, {}}))
 }
 
 // What looks like a breach of a rule and is none.

@@ -63,8 +63,9 @@ func (a Action) text(separator string) string {
 	return text + ")"
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 // quorums are the sets of two replicas.
 var quorums = []vsr.ReplicaSet{0b011, 0b101, 0b110}

@@ -43,9 +43,9 @@ var modelled = slices.Sorted(maps.Keys(subjects))
 
 // plain builds the subjects of a model that has invariants only, and whose counterexamples are
 // kept as text only.
-func plain[C, S any, A explore.Action](
+func plain[C, S any, A explore.Action, K ~scaffold.ActionCall](
 	configure func(spec.Cfg) (C, error), model func(C) explore.Model[S, A],
-	calls func(C) []scaffold.ActionCall,
+	calls func(C) []K,
 ) func(spec.Cfg) (subject, error) {
 	return func(cfg spec.Cfg) (subject, error) {
 		config, err := configure(cfg)
@@ -57,7 +57,7 @@ func plain[C, S any, A explore.Action](
 	}
 }
 
-func newTyped[S any, A explore.Action](m explore.Model[S, A], calls []scaffold.ActionCall,
+func newTyped[S any, A explore.Action, K ~scaffold.ActionCall](m explore.Model[S, A], calls []K,
 ) *typed[S, A] {
 	s := &typed[S, A]{model: m, keep: func(*Counterexample, []explore.Step[S, A]) {}}
 	for _, call := range calls {

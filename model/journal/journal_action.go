@@ -179,8 +179,9 @@ func (a JournalAction) String() string {
 	return scaffold.Label(a.Name(), canonical...)
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 // call returns the TLA+ text of the action.
 func (a JournalAction) call() ActionCall {

@@ -100,8 +100,9 @@ func (a Action) arguments() []string {
 // String returns the label: the action as the module calls it, without spaces.
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 var operatorText = strings.NewReplacer("{", "", "}", "", ",", "")
 

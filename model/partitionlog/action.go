@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/model/journal"
 )
 
 // PartitionActionKind names an action of PartitionLog.tla.
@@ -114,8 +115,9 @@ func (a PartitionAction) String() string {
 	return scaffold.Label(a.Name(), canonical...)
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall = journal.ActionCall
 
 // call returns the TLA+ text of the action.
 func (a PartitionAction) call() ActionCall {

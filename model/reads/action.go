@@ -77,8 +77,9 @@ func (a Action) arguments() []string {
 // ConfirmView(2,1).
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 // call returns the TLA+ text of the action. A wrapper calls reads that have not arrived
 // too, of which the module's sequence of reads knows nothing.

@@ -101,8 +101,9 @@ func (a Action) arguments() []string {
 // TakeAnswer(1,0,1,RequestMessage(1,2,1,1)).
 func (a Action) String() string { return scaffold.Label(a.Name(), a.arguments()...) }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 var operatorText = strings.NewReplacer("(", "_", ",", "_", ")", "", "Message", "")
 

@@ -148,8 +148,9 @@ func (a Action) String() string {
 	return text + ")"
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 // ActionCalls returns every action that the module can take under c, each with all its
 // parameters.

@@ -153,8 +153,9 @@ func (a Action) operator() string {
 	return name
 }
 
-// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC.
-type ActionCall = scaffold.ActionCall
+// ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
+// fields are Operator (a unique identifier), Call (a TLA+ expression) and Label.
+type ActionCall scaffold.ActionCall
 
 // ActionCalls returns the whole of Next: every action with every parameter that Next
 // quantifies over, so that the disjunction of the calls is Next. Some of them are

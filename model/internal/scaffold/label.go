@@ -5,7 +5,9 @@ import "strings"
 // ActionCall ties an action's label to TLA+ text. TLC omits the arguments on the edges of the
 // graph that it dumps. A wrapper module therefore defines Operator == TRUE /\ Call for each action;
 // TLC then writes the operator, which is read back as Label.
-type ActionCall struct {
+//
+// It names a plain struct, so that its values are assignable to each model's own exported type.
+type ActionCall = struct {
 	// Operator is an identifier, unique among the calls: "ConfirmView_2_1".
 	Operator string
 	// Call is an expression of the module, without free names: "ConfirmView(2,1)".

@@ -13,8 +13,8 @@ func TestAMutantOfSeveralModulesIsToldOfEach(t *testing.T) {
 	require.Contains(t, stdout, "Mutant adopt_torn of PartitionLog: ")
 	require.Contains(t, stdout, "Mutant adopt_torn of Journal: ")
 	require.Contains(t, stdout, "2 of 2 checks passed")
-	require.Equal(t, "viewstamp: told of cfg partition-bug-adopt_torn, journal-bug-adopt_torn; "+
-		"--cfg has it of partition-bug-adopt_torn-synced too\n", stderr)
+	require.Equal(t, "viewstamp: showing cfg partition-bug-adopt_torn, journal-bug-adopt_torn; "+
+		"use --cfg to see this mutant in partition-bug-adopt_torn-synced\n", stderr)
 	require.NotContains(t, stdout, "acknowledged = {}")
 	_, stdout, _ = do(t, "check", "--bug", "adopt_torn", "--full")
 	require.Contains(t, stdout, "acknowledged = {}")

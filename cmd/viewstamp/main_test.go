@@ -56,25 +56,29 @@ func write(t *testing.T, name, text string) string {
 	return path
 }
 
-func TestHelpListsEveryVerb(t *testing.T) {
+func TestHelpListsEveryCommand(t *testing.T) {
 	t.Parallel()
 	status, help, _ := do(t, "--help")
 	require.Equal(t, statusPassed, status)
-	for _, verb := range []string{
-		"verify", "check", "trace gen", "trace replay", "trace conform", "trace import",
-		"trace show", "trace export", "sim run", "sim swarm", "sim scenario", "lin check",
-		"bench check", "bench wal", "inspect", "version",
+	require.Regexp(t, `(?m)^  completion +\S`, help)
+	for verb, zero := range map[string]string{
+		"verify": "", "check": "passed", "trace": "passed", "sim": "passed", "lin": "",
+		"client": "", "format": "formatted", "serve": "stopped", "dev": "stopped",
+		"inspect": "a server would start", "version": "done",
 	} {
 		require.Regexp(t, `(?m)^  `+verb+` +\S`, help)
-		status, stdout, _ := do(t, append([]string{"help"}, strings.Fields(verb)...)...)
+		status, stdout, _ := do(t, "help", verb)
 		require.Equal(t, statusPassed, status, verb)
-		require.Contains(t, stdout, "Exit status: 0 passed", verb)
+		require.Contains(t, stdout, "Exit status: 0 "+zero, verb)
 	}
-	require.Contains(t, help, "Start here:")
 	status, stdout, stderr := do(t)
 	require.Equal(t, statusUsage, status, "asked for nothing")
 	require.Empty(t, stdout)
 	require.Equal(t, help, stderr)
+	_, short, _ := do(t, "--version")
+	_, whole, _ := do(t, "version")
+	require.Contains(t, short, "\ncommit ")
+	require.True(t, strings.HasPrefix(whole, short))
 }
 
 func TestStatusesOfVerdicts(t *testing.T) {
@@ -164,7 +168,7 @@ func TestATraceGoesRoundTheTool(t *testing.T) {
 		"trace gen --cfg ci-110 --cover edges --count 30 --out {}/edges")
 	require.Contains(t, stdout, "30 traces")
 	stdout, _ = line(statusPassed, "trace replay {}/edges")
-	require.Contains(t, stdout, "together: 30 traces")
+	require.Contains(t, stdout, "total: 30 traces")
 	_, stderr := line(statusUsage, "trace gen --cfg ci-110 --cover walks --out {}/edges")
 	require.Contains(t, stderr, "30 traces already", "old and new ones would mix")
 

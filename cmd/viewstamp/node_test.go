@@ -24,13 +24,13 @@ func TestFormatMisuse(t *testing.T) {
 	status, stdout, stderr := do(t, "format", "--cluster", "c", "--replica", "0", "--replicas", "3",
 		"--replace", formatted)
 	require.Equal(t, statusPassed, status, stderr)
-	require.Contains(t, stdout, "in place of a lost one")
+	require.Contains(t, stdout, "replacing a lost directory")
 	require.NoError(t, os.WriteFile(filepath.Join(busy, "diary"), nil, 0o600))
 	for name, tc := range map[string]struct {
 		line, want string
 		status     int
 	}{
-		"no cluster": {"--replica 0 --replicas 3 " + busy, "no --cluster", statusUsage},
+		"no cluster": {"--replica 0 --replicas 3 " + busy, "missing --cluster", statusUsage},
 		"a replica that there is not": {
 			"--cluster c --replica 3 --replicas 3 " + busy, "expected 0 to 2", statusUsage,
 		},

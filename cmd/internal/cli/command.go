@@ -6,21 +6,25 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
 // Env is the environment of one run of the program.
 type Env struct {
 	Stdout, Stderr io.Writer
+
+	data io.Writer // The real standard output, once Outputs has given it to a flag.
 }
 
 // EngineBoth is the value of --engine that runs both model checkers.
 const EngineBoth = "both"
 
 // ExitStatusHelp ends the help of every command that checks something.
-const ExitStatusHelp = `Exit status: 0 passed; 1 a check failed (the command that reproduces it is
-printed); 2 wrong usage or bad input; 3 undecided within its limit, or nothing could run.`
+const ExitStatusHelp = `Exit status: 0 passed; 1 a check failed; 2 wrong usage or bad input;
+3 undecided (a limit was reached, the run was interrupted, or nothing could be checked).`
 
-// Group is what a command does that only has commands below it.
+// Group is the RunE of a command that only has subcommands.
 func Group(command *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return helpError{command}
@@ -31,12 +35,16 @@ func Group(command *cobra.Command, args []string) error {
 			names = append(names, below.Name())
 		}
 	}
-	return Usage(command, "unknown command %q, expected one of %s", args[0],
-		strings.Join(names, ", "))
+	return Usage(command, "unknown command %q, %s", args[0], suggest.Hint(args[0], names))
 }
 
 // Long is the text of a command's help: what it does, and examples.
 func Long(what string, examples ...string) string {
+	return LongWithStatus(what, ExitStatusHelp, examples...)
+}
+
+// LongWithStatus is Long for a command whose exit statuses are not those of a check.
+func LongWithStatus(what, status string, examples ...string) string {
 	var b strings.Builder
 	b.WriteString(what)
 	if len(examples) > 0 {
@@ -45,7 +53,7 @@ func Long(what string, examples ...string) string {
 			b.WriteString("  " + example + "\n")
 		}
 	}
-	return strings.TrimRight(b.String(), "\n") + "\n\n" + ExitStatusHelp
+	return strings.TrimRight(b.String(), "\n") + "\n\n" + status
 }
 
 // JSONFlag adds --json.
@@ -56,7 +64,7 @@ func JSONFlag(flags *pflag.FlagSet) *bool {
 // None refuses arguments that are no flags.
 func None(command *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return Usage(command, "%s: argument %q, expected none", command.CommandPath(), args[0])
+		return Usage(command, "found argument %q, expected none", args[0])
 	}
 	return nil
 }
@@ -65,7 +73,7 @@ func None(command *cobra.Command, args []string) error {
 func Some(kind string) cobra.PositionalArgs {
 	return func(command *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			return Usage(command, "%s: no argument, expected %s", command.CommandPath(), kind)
+			return Usage(command, "missing argument, expected %s", kind)
 		}
 		return nil
 	}
@@ -75,8 +83,7 @@ func Some(kind string) cobra.PositionalArgs {
 func One(kind string) cobra.PositionalArgs {
 	return func(command *cobra.Command, args []string) error {
 		if len(args) != 1 {
-			return Usage(command, "%s: %d arguments, expected one: %s", command.CommandPath(),
-				len(args), kind)
+			return Usage(command, "found %d arguments, expected one: %s", len(args), kind)
 		}
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -58,7 +59,8 @@ func (e *Env) Status(err error) int {
 
 // Usage makes an error of a command line, which points to the command's help.
 func Usage(command *cobra.Command, format string, args ...any) error {
-	return fmt.Errorf("%s; see '%s --help'", fmt.Sprintf(format, args...), command.CommandPath())
+	text := strings.Replace(fmt.Sprintf(format, args...)+"; see", "?; see", "? See", 1)
+	return fmt.Errorf("%s '%s --help'", text, command.CommandPath())
 }
 
 // Fail prints one line and ends with the status of something that did not work, as against

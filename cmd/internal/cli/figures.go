@@ -51,6 +51,8 @@ func Figures(f verify.Figures) string {
 			words = append(words, key+" "+Number(value))
 		case key == check.FigureDistinct:
 			words = append(words, Number(value)+" states")
+		case key == verify.FigureTwins:
+			words = append(words, Number(value)+" negative controls")
 		case key == check.FigureRatio:
 			words = append(words, fmt.Sprintf("ratio %.1f", value))
 		case key == check.FigureGoPerCPUSecond:

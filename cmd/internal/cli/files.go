@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 // SameFile reports whether two paths are one file, so that writing one would destroy the
@@ -47,7 +49,7 @@ func Writable(path string) error {
 // if it can.
 func Replaceable(path string) error {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return errors.New("no file but a device or pipe, expected a file")
+		return errors.New("found a device or pipe, expected a file")
 	}
 	file, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
 	if err != nil {
@@ -69,6 +71,10 @@ func bare(err error) error {
 func Expand(arguments []string, kind string, suffixes []string) ([]string, error) {
 	var files []string
 	for _, argument := range arguments {
+		if argument == input.Stdin {
+			files = append(files, argument)
+			continue
+		}
 		info, err := os.Stat(argument)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", kind, err)
@@ -82,8 +88,8 @@ func Expand(arguments []string, kind string, suffixes []string) ([]string, error
 			return nil, fmt.Errorf("read %s: %w", kind, err)
 		}
 		if len(found) == 0 {
-			return nil, fmt.Errorf("read %s: folder %s has none, expected files *%s", kind, argument,
-				strings.Join(suffixes, " or *"))
+			return nil, fmt.Errorf("read %s: found none in folder %s, expected files named *%s", kind,
+				argument, strings.Join(suffixes, " or *"))
 		}
 		files = append(files, found...)
 	}

@@ -25,6 +25,8 @@ type Report struct {
 	Checks []verify.Check
 	// Bar is the progress bar, which is nil unless stderr is a terminal.
 	Bar *Progress
+	// Spec names the specification that was checked, or is nil.
+	Spec *Spec
 
 	env  *Env
 	verb string
@@ -81,7 +83,10 @@ func (r *Report) Add(c verify.Check) {
 func (r *Report) End() error {
 	r.Bar.Clear()
 	if r.notBegun != "" && !r.JSON {
-		fmt.Fprintf(r.env.Stdout, "the other checks: %s\n", r.notBegun)
+		fmt.Fprintf(r.env.Stdout, "the other checks did not start: %s\n", r.notBegun)
+	}
+	if r.Spec != nil && !r.JSON {
+		fmt.Fprintf(r.env.Stdout, "spec: %s\n", r.Spec)
 	}
 	verdict := verify.Judge(r.Checks)
 	seconds := time.Since(r.Begin).Seconds()
@@ -97,7 +102,7 @@ func (r *Report) End() error {
 	return VerdictError{Status: verdict}
 }
 
-// object is what --json prints; the form is in design.md, section 10.
+// object is what --json prints.
 type object struct {
 	Tool    string         `json:"tool"`
 	Version string         `json:"version"`
@@ -105,6 +110,7 @@ type object struct {
 	Passed  bool           `json:"passed"`
 	Seconds float64        `json:"seconds"`
 	Checks  []verify.Check `json:"checks"`
+	Spec    *Spec          `json:"spec,omitempty"`
 }
 
 func (r *Report) object(verdict verify.Status, seconds float64) object {
@@ -115,7 +121,7 @@ func (r *Report) object(verdict verify.Status, seconds float64) object {
 	return object{
 		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb,
 		Passed: verdict == verify.Passed, Seconds: float64(int(seconds*1000)) / 1000,
-		Checks: checks,
+		Checks: checks, Spec: r.Spec,
 	}
 }
 
@@ -183,5 +189,5 @@ func (r *Report) Total() {
 		}
 	}
 	r.Bar.Clear()
-	fmt.Fprintf(r.env.Stdout, "together: %s\n", Figures(sum))
+	fmt.Fprintf(r.env.Stdout, "total: %s\n", Figures(sum))
 }

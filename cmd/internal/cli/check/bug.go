@@ -8,38 +8,56 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
-// cfgsOfMutant returns the cfgs whose counterexamples tell of a mutant: of each module
-// that has a mutant of that name, the first of the manifest; others are those left over.
-func cfgsOfMutant(
-	command *cobra.Command, manifest *spec.Manifest, bug string,
-) (told, others []string, err error) {
-	var modules, mutants []string
-	for _, cfg := range manifest.Cfgs {
-		module := spec.ModuleOfMutants(cfg.Module)
-		switch {
-		case cfg.Mutant == bug && slices.Contains(modules, module):
-			others = append(others, cfg.Name)
-		case cfg.Mutant == bug:
-			told, modules = append(told, cfg.Name), append(modules, module)
-		case cfg.Mutant != "" && !slices.Contains(mutants, cfg.Mutant):
-			mutants = append(mutants, cfg.Mutant)
+// resolveNames replaces --cfg and --bug by their spelling in the manifest.
+func (f *checkFlags) resolveNames(manifest *spec.Manifest) (err error) {
+	kind, names := "mutant", []string(nil)
+	if f.cfg == "" {
+		for _, cfg := range manifest.Cfgs {
+			if cfg.Mutant != "" && !slices.Contains(names, cfg.Mutant) {
+				names = append(names, cfg.Mutant)
+			}
+		}
+	} else {
+		cfg, err := manifest.Lookup(f.cfg)
+		if err != nil {
+			return err
+		}
+		mutants, err := spec.Mutants(cfg.Module)
+		if err != nil {
+			return err
+		}
+		f.cfg, kind = cfg.Name, cfg.Module+" mutant"
+		for _, m := range mutants {
+			names = append(names, m.Name)
 		}
 	}
-	if len(told) == 0 {
-		return nil, nil, cli.Usage(command,
-			"--bug %q: no such mutant, expected one of the manifest's, such "+
-				"as %s", bug, strings.Join(nearest(bug, mutants), ", "))
+	if f.bug != "" {
+		f.bug, err = suggest.Pick(kind, f.bug, names)
 	}
-	return told, others, nil
+	return err
 }
 
-// sayOthers names on stderr the cfgs of a mutant that no story is told of.
+// cfgsOfMutant splits the cfgs of a mutant into the first of each module and the others.
+func cfgsOfMutant(manifest *spec.Manifest, bug string) (told, others []string) {
+	var modules []string
+	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Mutant == bug }) {
+		if module := spec.ModuleOfMutants(cfg.Module); slices.Contains(modules, module) {
+			others = append(others, cfg.Name)
+		} else {
+			told, modules = append(told, cfg.Name), append(modules, module)
+		}
+	}
+	return told, others
+}
+
+// sayOthers names on stderr the cfgs of a mutant whose counterexamples are not shown.
 func (t *tool) sayOthers(f checkFlags) {
 	if len(f.others) > 0 && !f.json {
-		fmt.Fprintf(t.Stderr, "viewstamp: told of cfg %s; --cfg has it of %s too\n",
+		fmt.Fprintf(t.Stderr, "viewstamp: showing cfg %s; use --cfg to see this mutant in %s\n",
 			strings.Join(f.told, ", "), strings.Join(f.others, ", "))
 	}
 }
@@ -48,34 +66,12 @@ func (t *tool) sayOthers(f checkFlags) {
 // one story only.
 func (f checkFlags) validateTold(command *cobra.Command) error {
 	if f.full && len(f.told) == 0 {
-		return cli.Usage(command, "--full is for a story, expected --bug NAME with it and no --cfg")
+		return cli.Usage(command, "--full needs --bug NAME without --cfg")
 	}
 	if len(f.told) > 1 && (f.exports.any() || f.limits.save != "" || f.limits.resume != "") {
-		return cli.Usage(command, "--bug %s is a mutant of several modules: a file is of one, "+
-			"expected --cfg with one of %s in place of --bug", f.bug, strings.Join(f.told, ", "))
+		return cli.Usage(command,
+			"--bug %s names a mutant of several modules, but a file holds one search; replace --bug "+
+				"by --cfg with one of %s", f.bug, strings.Join(f.told, ", "))
 	}
 	return nil
-}
-
-// nearestMax is how many names a message suggests.
-const nearestMax = 3
-
-// nearest returns the names that share the most words with name, sorted by that and
-// then as they stand.
-func nearest(name string, names []string) []string {
-	words := strings.Split(name, "_")
-	shared := func(other string) int {
-		count := 0
-		for _, word := range strings.Split(other, "_") {
-			if slices.ContainsFunc(words, func(w string) bool {
-				return w != "" && (strings.HasPrefix(word, w) || strings.HasPrefix(w, word))
-			}) {
-				count++
-			}
-		}
-		return count
-	}
-	sorted := slices.Clone(names)
-	slices.SortStableFunc(sorted, func(a, b string) int { return shared(b) - shared(a) })
-	return sorted[:min(nearestMax, len(sorted))]
 }

@@ -27,8 +27,9 @@ func (t *tool) warnOfChanges(f checkFlags, manifest *spec.Manifest) error {
 
 func writeChanges(to io.Writer, changed []spec.Changed) {
 	for _, c := range changed {
-		fmt.Fprintf(to, "viewstamp: module %s changed since its golden files: the Go model is "+
-			"checked, and may differ from it; 'viewstamp check --graphs --cfg %s' compares them, "+
-			"'make golden' renews the files\n", c.Module, c.Golden[0])
+		fmt.Fprintf(to,
+			"viewstamp: module %s changed since its golden files were written, so the Go model may no "+
+				"longer match it; compare them with 'viewstamp check --graphs --cfg %s', then run 'make "+
+				"golden'\n", c.Module, c.Golden[0])
 	}
 }

@@ -14,7 +14,7 @@ func TestAChangedModuleIsNamedOnce(t *testing.T) {
 	var text strings.Builder
 	writeChanges(&text, []spec.Changed{{Module: "Reads", Golden: []string{"reads-a", "reads-b"}}})
 	require.True(t, strings.HasPrefix(text.String(),
-		"viewstamp: module Reads changed since its golden files: "), text.String())
+		"viewstamp: module Reads changed since its golden files "), text.String())
 	require.Contains(t, text.String(), "'viewstamp check --graphs --cfg reads-a'")
 	require.Equal(t, 1, strings.Count(text.String(), "\n"))
 }

@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -28,7 +29,7 @@ type checkFlags struct {
 	seeds                               uint64
 	name                                string
 	limits                              limits
-	// told are the cfgs whose counterexamples are told as stories, others those that show
+	// told are the cfgs whose counterexamples are explained, others those that show
 	// the same mutants of the same modules.
 	told, others []string
 }
@@ -42,18 +43,20 @@ func Command(env *cli.Env) *cobra.Command {
 	var f checkFlags
 	command := &cobra.Command{
 		Use:   "check --cfg NAME | --bug NAME | --mutants | --all | --graphs | --golden",
-		Short: "explore the models: cfgs, mutants, state graphs",
+		Short: "model check the specifications; test the checks with mutants",
 		Long:  checkHelp,
 		Args:  cli.None,
 	}
 	f.flags(command.Flags())
+	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
+	cli.Choices(command, "tier", spec.TierCI, spec.TierNightly)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		switch {
 		case f.codeMutants:
 			return t.checkCode(command, f)
 		case f.name != "" || f.writeTable || f.bySwarm || f.rate || command.Flags().Changed("seeds"):
-			return cli.Usage(command, "--name, --write-table, --by-swarm and --seeds: expected "+
-				"--code-mutants with them")
+			return cli.Usage(command,
+				"--name, --write-table, --by-swarm, --rate and --seeds need --code-mutants")
 		case f.core:
 			return t.checkCore(command, f)
 		}
@@ -61,11 +64,11 @@ func Command(env *cli.Env) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := f.resolveNames(manifest); err != nil {
+			return cli.Usage(command, "%v", err)
+		}
 		if f.bug != "" && f.cfg == "" && len(f.modes()) == 0 {
-			f.told, f.others, err = cfgsOfMutant(command, manifest, f.bug)
-			if err != nil {
-				return err
-			}
+			f.told, f.others = cfgsOfMutant(manifest, f.bug)
 			f.cfg = f.told[0]
 		}
 		if err := f.validate(command, manifest); err != nil {
@@ -77,8 +80,11 @@ func Command(env *cli.Env) *cobra.Command {
 		if err := f.validateLimits(command); err != nil {
 			return err
 		}
+		if err := t.Outputs(command, nil, "trace", "tla", "itf", "mermaid", "save"); err != nil {
+			return err
+		}
 		if f.writeGolden != "" {
-			return t.writeGoldenFiles(command.Context(), f)
+			return t.writeGoldenFiles(command.Context(), f, manifest)
 		}
 		t.sayOthers(f)
 		if err := t.warnOfChanges(f, manifest); err != nil {
@@ -91,36 +97,36 @@ func Command(env *cli.Env) *cobra.Command {
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.cfg, "cfg", "", "cfg of spec/manifest.json, such as ci-111")
-	flags.StringVar(&f.engine, "engine", verify.EngineGo, "go, tlc or both")
-	flags.StringVar(&f.bug, "bug", "", "tell the counterexample of this mutant, of its own cfg; "+
-		"with --cfg, switch it on there in place of the cfg's own")
-	flags.BoolVar(&f.full, "full", false, "show the whole initial state in a story of --bug")
+	flags.StringVar(&f.cfg, "cfg", "", "check this configuration, such as ci-111")
+	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")
+	flags.StringVar(&f.bug, "bug", "",
+		"explain the counterexample of this spec mutant; with --cfg, enable it in that cfg")
+	flags.BoolVar(&f.full, "full", false, "with --bug, also print the whole initial state")
 	f.exports.flags(flags)
 	f.limits.flags(flags)
-	flags.BoolVar(&f.mutants, "mutants", false, "check that each mutant is caught")
-	flags.BoolVar(&f.all, "all", false, "check all cfgs of the tier, mutants among them")
-	flags.StringVar(&f.tier, "tier", spec.TierCI, "ci or nightly (which contains ci), for --all")
+	flags.BoolVar(&f.mutants, "mutants", false, "check that every spec mutant is caught")
+	flags.BoolVar(&f.all, "all", false, "check every cfg of --tier, with mutants")
+	flags.StringVar(&f.tier, "tier", spec.TierCI, "with --all: ci, or nightly, which includes ci")
 	flags.BoolVar(&f.core, "core", false,
-		"drive real cores through all interleavings, of --cfg or of --all")
+		"run the production protocol code through all interleavings of --cfg or --all")
 	flags.BoolVar(&f.codeMutants, "code-mutants", false,
-		"check that each mutant of the production code is caught")
+		"check that every mutant of the production code is caught")
 	flags.StringVar(&f.name, "name", "",
-		"only these, for --code-mutants: names, or patterns such as wal_*, with commas")
+		"with --code-mutants: only these names or patterns, such as wal_*,vsr_no_nonce")
 	flags.BoolVar(&f.bySwarm, "by-swarm", false,
-		"with --code-mutants: seeds of the simulator must find them, by themselves; without --name "+
-			"those that concern liveness, storage or recovery")
-	flags.BoolVar(&f.rate, "rate", false,
-		"with --by-swarm: all seeds run, and it says how many fail")
-	flags.Uint64Var(&f.seeds, "seeds", huntSeeds, "the seeds that have to, from 1, for --by-swarm")
+		"with --code-mutants: the simulator alone must catch them; without --name, this takes the "+
+			"mutants of liveness, storage and recovery")
+	flags.BoolVar(&f.rate, "rate", false, "with --by-swarm: run all seeds and count those that fail")
+	f.seeds = huntSeeds
+	flags.Var((*seedCount)(&f.seeds), "seeds", "with --by-swarm: run seeds 1..N, given as 1..N or N")
 	flags.BoolVar(&f.writeTable, "write-table", false,
-		"write the table of --code-mutants into the source tree, with the seconds of this run")
+		"with --code-mutants: rewrite the table of results in the source tree")
 	flags.BoolVar(&f.graphs, "graphs", false,
-		"compare the labelled state graphs of Go and TLC, of --cfg or of all golden cfgs")
+		"compare the state graphs of Go and TLC, for --cfg or all cfgs with golden files")
 	flags.BoolVar(&f.golden, "golden", false,
-		"compare the Go model's state graphs with the golden files, of --cfg or of all")
+		"compare the state graphs of Go with the golden files, for --cfg or all")
 	flags.StringVar(&f.writeGolden, "write-golden", "",
-		"write golden files into this folder, where Go and TLC agree")
+		"write golden files to this folder where Go and TLC agree")
 	flags.BoolVar(&f.json, "json", false, "print one JSON object on stdout and nothing else")
 }
 
@@ -150,24 +156,24 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 	narrow := f.cfg != "" || f.bug != "" || f.exports.any()
 	switch {
 	case len(modes) == 0 && f.cfg == "":
-		return cli.Usage(command, "nothing to check, expected --cfg NAME, --mutants, --all, "+
-			"--graphs, --golden or --write-golden DIR")
+		return cli.Usage(command,
+			"nothing to check, expected --cfg NAME, --bug NAME, --mutants, --all, --graphs, --golden, "+
+				"--write-golden DIR, --core or --code-mutants")
 	case len(modes) > 1:
-		return cli.Usage(command, "%s: expected one of them", strings.Join(modes, " and "))
+		return cli.Usage(command, "%s cannot be combined; choose one", strings.Join(modes, " and "))
 	case narrow && (f.mutants || f.all):
-		return cli.Usage(command, "--cfg, --bug, --trace, --tla, --itf and --mermaid do not go "+
-			"with %s", modes[0])
+		return cli.Usage(command,
+			"--cfg, --bug, --trace, --tla, --itf and --mermaid apply to one cfg and cannot be "+
+				"combined with %s", modes[0])
 	case f.bug != "" && f.cfg == "":
-		return cli.Usage(command, "--bug %s: expected --cfg NAME with it and %s", f.bug, modes[0])
+		return cli.Usage(command, "--bug %s with %s also needs --cfg NAME", f.bug, modes[0])
 	case f.bug != "" && f.writeGolden != "":
-		return cli.Usage(command, "--bug does not go with --write-golden: golden files are clean")
+		return cli.Usage(command,
+			"--bug cannot be combined with --write-golden: golden files record clean models, without "+
+				"mutants")
 	case f.golden && (f.bug != "" || f.engine != verify.EngineGo):
-		return cli.Usage(command, "--golden compares the clean Go model with the golden files: "+
-			"--bug and --engine do not go with it")
-	case !slices.Contains([]string{verify.EngineGo, verify.EngineTLC, cli.EngineBoth}, f.engine):
-		return cli.Usage(command, "--engine %q: expected go, tlc or both", f.engine)
-	case f.tier != spec.TierCI && f.tier != spec.TierNightly:
-		return cli.Usage(command, "--tier %q: expected ci or nightly", f.tier)
+		return cli.Usage(command,
+			"--golden checks only the Go model without mutants; remove --bug and --engine")
 	}
 	if err := f.exports.validate(command); err != nil {
 		return err
@@ -183,29 +189,21 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 }
 
 func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool) error {
-	mutants, err := spec.Mutants(cfg.Module)
-	if err != nil {
-		return err
-	}
-	var names []string
-	for _, m := range mutants {
-		names = append(names, m.Name)
-	}
 	switch {
-	case f.bug != "" && !slices.Contains(names, f.bug):
-		return cli.Usage(command, "--bug %q: not a mutant of %s, expected one of %s", f.bug, cfg.Module,
-			strings.Join(names, ", "))
 	case f.exports.any() && (graph || f.engine == verify.EngineTLC):
-		return cli.Usage(command, "--trace, --tla, --itf and --mermaid: only the Go model's "+
-			"counterexamples are written, expected --engine go or both")
+		return cli.Usage(command,
+			"--trace, --tla, --itf and --mermaid write counterexamples of the Go model; use --engine "+
+				"go or both, without --graphs or --golden")
 	case f.exports.trace != "" && !check.HasTraces(cfg):
-		return cli.Usage(command, "--trace: cfg %s is of module %s, whose actions no trace has; "+
-			"expected one of VSR", cfg.Name, cfg.Module)
+		return cli.Usage(command,
+			"--trace supports only module VSR, but cfg %s is of module %s; use --itf or --tla",
+			cfg.Name, cfg.Module)
 	case graph && !cfg.IsClean():
-		return cli.Usage(command, "cfg %s is a mutant's: its state graph is not compared, "+
-			"expected a clean cfg", cfg.Name)
+		return cli.Usage(command,
+			"cfg %s enables a mutant; state graphs are compared only for clean cfgs", cfg.Name)
 	case (f.golden || f.writeGolden != "") && !cfg.Golden:
-		return cli.Usage(command, "cfg %s has no golden file; the manifest says which have", cfg.Name)
+		return cli.Usage(command,
+			"cfg %s has no golden file; use --graphs to compare it with TLC", cfg.Name)
 	}
 	return nil
 }
@@ -217,7 +215,11 @@ func (f checkFlags) needsTLC() bool {
 
 // runCheck checks what the flags ask for.
 func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manifest) error {
-	report := t.NewReport("check", f.json)
+	finish, err := f.limits.throughFiles(t.Data())
+	if err != nil {
+		return err
+	}
+	report := t.newReport(f, f.modules(manifest)...)
 	models := &verify.Models{TLC: verify.NoTLC("not asked for")}
 	models.Options.Bug = f.bug
 	models.Options.MemoryMax = int64(f.limits.memory)
@@ -240,7 +242,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 		models.Tell, models.TellAll = true, f.full
 	}
 	report.Do(ctx, f.sections(models, manifest), runtime.GOMAXPROCS(0))
-	if err := models.Refused(); err != nil {
+	if err := errors.Join(models.Refused(), finish()); err != nil {
 		return err
 	}
 	verdict := report.End()
@@ -343,11 +345,11 @@ func (s selection) all(tier string) []verify.Section {
 }
 
 // writeGoldenFiles is --write-golden.
-func (t *tool) writeGoldenFiles(ctx context.Context, f checkFlags) error {
+func (t *tool) writeGoldenFiles(ctx context.Context, f checkFlags, manifest *spec.Manifest) error {
 	if info, err := os.Stat(f.writeGolden); err != nil || !info.IsDir() {
-		return fmt.Errorf("--write-golden %s: no such folder, expected one", f.writeGolden)
+		return fmt.Errorf("--write-golden %s: no such folder; create it first", f.writeGolden)
 	}
-	report := t.NewReport("check", f.json)
+	report := t.newReport(f, f.modules(manifest)...)
 	written := 0
 	for _, c := range verify.WriteGolden(ctx, verify.FindTLC(ctx), f.writeGolden, f.cfg) {
 		report.Add(c)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -16,6 +17,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/units"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
 
@@ -33,12 +36,27 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 	found := verify.FindCodeMutants()
 	keep := func(p mutants.Patch) bool { return !f.bySwarm || len(p.Concerns()) > 0 }
 	if f.name != "" && len(found.Patches) > 0 {
+		var names []string
+		for _, p := range found.Patches {
+			names = append(names, p.Name)
+		}
+		patterns := strings.Split(strings.ToLower(f.name), ",")
 		var err error
-		if keep, err = found.Match(f.name); err != nil {
+		for i, pattern := range patterns {
+			if !strings.ContainsAny(pattern, `*?[\`) {
+				if patterns[i], err = suggest.Pick("code mutant", pattern, names); err != nil {
+					return err
+				}
+			}
+		}
+		if keep, err = found.Match(strings.Join(patterns, ",")); err != nil {
 			return err
 		}
 	}
 	report := t.NewReport("check", f.json)
+	if found.Root != "" { // Mutants are built from the source tree, with its spec.
+		report.Spec = &cli.Spec{Source: filepath.Join(found.Root, "spec")}
+	}
 	report.Minor, report.Details = true, f.name != ""
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()
@@ -75,14 +93,16 @@ func (f *checkFlags) validateCode(command *cobra.Command) error {
 	})
 	switch {
 	case other != "":
-		return cli.Usage(command, "--%s: expected only --%s with --code-mutants", other,
+		return cli.Usage(command,
+			"--%s cannot be combined with --code-mutants, which takes only --%s", other,
 			strings.Join(with[1:], ", --"))
 	case f.writeTable && f.name != "" && !f.bySwarm:
-		return cli.Usage(command, "--write-table: expected all mutants, without --name")
+		return cli.Usage(command, "--write-table needs the results of all mutants; run it without --name")
 	case command.Flags().Changed("seeds") && !f.bySwarm:
-		return cli.Usage(command, "--seeds: expected --by-swarm with it")
+		return cli.Usage(command, "--seeds needs --by-swarm")
 	case f.rate && (!f.bySwarm || f.name == "" || f.writeTable):
-		return cli.Usage(command, "--rate: expected --by-swarm and --name with it, no --write-table")
+		return cli.Usage(command,
+			"--rate needs --by-swarm and --name, and cannot be combined with --write-table")
 	case f.seeds == 0 || f.seeds > huntSeedsMax:
 		return cli.Usage(command, "--seeds %d: expected 1 to %d", f.seeds, huntSeedsMax)
 	}
@@ -128,3 +148,23 @@ func writeTable(root, name, table string) error {
 	}
 	return nil
 }
+
+// seedCount is the value of --seeds. The seeds always start at 1, so a single number is the last.
+type seedCount uint64
+
+func (c *seedCount) Set(text string) error {
+	if n, err := strconv.ParseUint(text, 0, 64); err == nil {
+		*c = seedCount(n)
+		return nil
+	}
+	first, last, err := units.ParseSeeds(text)
+	if err == nil && first != 1 {
+		return errors.New("expected a range that starts at 1, such as 1..2000")
+	}
+	*c = seedCount(last)
+	return err
+}
+
+func (c *seedCount) String() string { return strconv.FormatUint(uint64(*c), 10) }
+
+func (c *seedCount) Type() string { return "seeds" }

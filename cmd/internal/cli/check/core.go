@@ -19,14 +19,11 @@ func (t *tool) checkCore(command *cobra.Command, f checkFlags) error {
 		f.exports.any() || f.engine != verify.EngineGo
 	switch {
 	case other || f.limits.memory != 0 || f.limits.save != "" || f.limits.resume != "":
-		return cli.Usage(command, "--core: expected --cfg NAME, or --all with or without --tier, "+
-			"and no other flag but --json and --time")
+		return cli.Usage(command, "--core takes only --cfg, --all, --tier, --json and --time")
 	case f.all == (f.cfg != ""):
-		return cli.Usage(command, "--core: expected either --cfg NAME or --all")
-	case f.tier != spec.TierCI && f.tier != spec.TierNightly:
-		return cli.Usage(command, "--tier %q: expected ci or nightly", f.tier)
+		return cli.Usage(command, "--core needs either --cfg NAME or --all")
 	}
-	report := t.NewReport("check", f.json)
+	report := t.newReport(f, "VSR")
 	report.Details = true
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()

@@ -11,7 +11,6 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 // exports are the files that a counterexample is written to; empty names ask for none.
@@ -20,10 +19,13 @@ type exports struct {
 }
 
 func (e *exports) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&e.trace, "trace", "", "write the counterexample as a trace (module VSR)")
-	flags.StringVar(&e.tla, "tla", "", "write the counterexample as a TLA+ module")
-	flags.StringVar(&e.itf, "itf", "", "write the counterexample in the Informal Trace Format")
-	flags.StringVar(&e.mermaid, "mermaid", "", "write the counterexample as a Mermaid diagram")
+	flags.StringVar(&e.trace, "trace", "",
+		"write the counterexample to this file as a trace (module VSR only)")
+	flags.StringVar(&e.tla, "tla", "", "write the counterexample to this file as a TLA+ module")
+	flags.StringVar(&e.itf, "itf", "",
+		"write the counterexample to this file in the Informal Trace Format")
+	flags.StringVar(&e.mermaid, "mermaid", "",
+		"write the counterexample to this file as a Mermaid diagram")
 }
 
 func (e exports) any() bool {
@@ -31,19 +33,16 @@ func (e exports) any() bool {
 }
 
 func (e exports) validate(command *cobra.Command) error {
-	flagOf := map[string]string{}
 	for _, flag := range []struct{ name, file string }{
 		{"--trace", e.trace}, {"--tla", e.tla}, {"--itf", e.itf}, {"--mermaid", e.mermaid},
 	} {
-		if other, ok := flagOf[flag.file]; ok && flag.file != "" {
-			return cli.Usage(command, "%s and %s: the same file %s, expected two", other, flag.name,
-				flag.file)
+		if flag.file == "" || flag.file == cli.Dash {
+			continue
 		}
-		flagOf[flag.file] = flag.name
-		if info, err := os.Stat(flag.file); flag.file != "" && err == nil && info.IsDir() {
-			return cli.Usage(command, "%s %s: a folder, expected a file", flag.name, flag.file)
+		if info, err := os.Stat(flag.file); err == nil && info.IsDir() {
+			return cli.Usage(command, "%s %s is a folder, expected a file", flag.name, flag.file)
 		}
-		if err := cli.Writable(flag.file); flag.file != "" && err != nil {
+		if err := cli.Writable(flag.file); err != nil {
 			return fmt.Errorf("%s %s: %w", flag.name, flag.file, err)
 		}
 	}
@@ -53,7 +52,7 @@ func (e exports) validate(command *cobra.Command) error {
 // export writes a counterexample in each form that is asked for.
 func (t *tool) export(e exports, found *check.Counterexample) error {
 	if found == nil {
-		fmt.Fprintln(t.Stderr, "viewstamp: no counterexample, so none is written")
+		fmt.Fprintln(t.Stderr, "viewstamp: found no counterexample, so no file was written")
 		return nil
 	}
 	for _, form := range []struct {
@@ -65,12 +64,12 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 			if err != nil {
 				return err
 			}
-			return traces.WriteFile(file, trace)
+			return t.WriteTrace(file, trace)
 		}},
-		{e.tla, func(file string) error { return writeFormat(file, found, check.FormatTLA) }},
-		{e.itf, func(file string) error { return writeFormat(file, found, check.FormatITF) }},
+		{e.tla, func(file string) error { return t.writeFormat(file, found, check.FormatTLA) }},
+		{e.itf, func(file string) error { return t.writeFormat(file, found, check.FormatITF) }},
 		{e.mermaid, func(file string) error {
-			return writeFormat(file, found, check.FormatMermaid)
+			return t.writeFormat(file, found, check.FormatMermaid)
 		}},
 	} {
 		if form.file == "" {
@@ -85,12 +84,12 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 	return nil
 }
 
-func writeFormat(file string, found *check.Counterexample, format check.Format) error {
+func (t *tool) writeFormat(file string, found *check.Counterexample, format check.Format) error {
 	var text bytes.Buffer
 	if err := found.Write(&text, format); err != nil {
 		return err
 	}
-	if err := os.WriteFile(file, text.Bytes(), 0o644); err != nil {
+	if err := t.WriteFile(file, text.Bytes()); err != nil {
 		return fmt.Errorf("write counterexample: %w", err)
 	}
 	return nil

@@ -3,32 +3,40 @@ package check
 import "github.com/viewstamp/viewstamp/cmd/internal/cli"
 
 // checkHelp is the text of "viewstamp check --help" above the flags.
-var checkHelp = cli.Long(`Explore the states of spec/'s modules, with the Go model or with TLC,
-and compare what is found with spec/manifest.json: distinct states and depth of a clean cfg,
-property and length of a mutant's counterexample.
+var checkHelp = cli.Long(
+	`Model check the TLA+ specifications with the Go models, with TLC, or with both.
 
-A counterexample is printed step by step, with --bug as a story, one of each module
-that has a mutant of that name; --trace, --tla, --itf and --mermaid also write it to a file.
+A cfg is a named configuration: a module, its bounds and its properties. A mutant is a
+deliberate defect that a property must catch. A check passes if it finds what the manifest
+records: the number of states and the depth for a cfg without a mutant, or the violated
+property and the length of the counterexample for a cfg with one. A "goal" in the report is
+a reachability property: a situation that the search must reach at least once.
 
-A long search can be bounded by --memory and --time. --save keeps one that ends undecided,
-and --resume goes on with it, under the same cfg and modules: the figures at its end are
-those of a search that was never interrupted.`,
-	"viewstamp check --cfg ci-111                      one cfg, with the Go model",
-	"viewstamp check --cfg ci-110 --engine both        and with TLC",
-	"viewstamp check --cfg bug-no_nonce --trace x.jsonl",
-	"viewstamp check --bug no_nonce                    what a defect leads to, as a story",
-	"viewstamp check --bug no_nonce --mermaid x.mmd    and as a sequence diagram",
-	"viewstamp check --bug no_nonce --itf x.itf.json   and for the TLA+ tools",
-	"viewstamp check --cfg ci-111 --bug no_nonce       a defect where none belongs: fails",
+Choose what to check:
+  --cfg NAME       one cfg
+  --bug NAME       one spec mutant, with its counterexample explained step by step
+  --mutants        every spec mutant
+  --all            every cfg of --tier
+  --graphs         that Go and TLC produce the same state graph
+  --golden         that Go produces the state graphs recorded in the golden files
+  --core           the production protocol code, through all interleavings
+  --code-mutants   mutation testing of the production code (needs the source tree)
+
+The specifications are embedded in the program, and the report names them. If ./spec holds
+different files, check warns that it does not read them.
+
+--memory and --time bound a search. --save stores an unfinished search and --resume continues
+it, with the same final counts as an uninterrupted one. A file name of - means standard
+output (input for --resume); the report then goes to standard error.`,
+	"viewstamp check --cfg ci-111",
+	"viewstamp check --cfg ci-110 --engine both",
+	"viewstamp check --bug no_nonce",
+	"viewstamp check --bug no_nonce --itf - > counterexample.itf.json",
+	"viewstamp check --cfg ci-111 --bug no_nonce       # fails: this cfg expects no violation",
 	"viewstamp check --cfg journal-views --memory 2GiB --time 8h --save x.search",
 	"viewstamp check --cfg journal-views --resume x.search --save x.search",
-	"viewstamp check --mutants                         each must be caught",
 	"viewstamp check --all --tier nightly --engine both",
-	"viewstamp check --core --cfg core-111             real cores, all interleavings",
-	"viewstamp check --core --all --tier nightly",
-	"viewstamp check --code-mutants                    the code, broken on purpose",
+	"viewstamp check --core --cfg core-111",
 	"viewstamp check --code-mutants --name wal_sync_skipped",
-	"viewstamp check --code-mutants --by-swarm         do seeds of the simulator find them?",
 	"viewstamp check --code-mutants --by-swarm --rate --name vsr_stall_is_pipeline",
-	"viewstamp check --graphs --cfg ci-110             Go and TLC: the same state graph?",
-	"viewstamp check --golden                          the graphs of the golden files?")
+	"viewstamp check --graphs --cfg ci-110")

@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
+	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,8 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/units"
 )
 
 // limits are the flags of "viewstamp check" that bound a search and keep what it has done.
@@ -25,12 +28,11 @@ type limits struct {
 }
 
 func (l *limits) flags(flags *pflag.FlagSet) {
-	flags.Var(&l.memory, "memory", "end the search, undecided, at this much memory: 2GiB, 500MiB")
+	flags.Var(&l.memory, "memory", "stop as undecided at this much memory, such as 2GiB")
 	flags.DurationVar(&l.time, "time", 0,
-		"end the search, undecided, after this time: 30s, 8h; 0: no limit")
-	flags.StringVar(&l.save, "save", "",
-		"write a search that ends undecided, also by Ctrl-C, to this file")
-	flags.StringVar(&l.resume, "resume", "", "go on with the search in this file")
+		"stop as undecided after this time, such as 30s or 8h; 0 is no limit")
+	flags.StringVar(&l.save, "save", "", "save an unfinished search to this file, also on Ctrl-C")
+	flags.StringVar(&l.resume, "resume", "", "continue the search saved in this file")
 }
 
 // validateLimits refuses limits where they mean nothing.
@@ -54,26 +56,56 @@ func (f *checkFlags) validateLimits(command *cobra.Command) error {
 	modes := f.modes()
 	switch {
 	case len(modes) > 0:
-		return cli.Usage(command, "%s does not go with %s: expected --cfg or --bug", flag, modes[0])
+		return cli.Usage(command,
+			"%s cannot be combined with %s; use it with --cfg or --bug", flag, modes[0])
 	case f.engine != verify.EngineGo:
-		return cli.Usage(command, "%s is for the Go model alone, expected --engine go", flag)
+		return cli.Usage(command, "%s works only with --engine go", flag)
 	}
-	if info, err := os.Stat(l.save); l.save != "" && err == nil && info.IsDir() {
-		return cli.Usage(command, "--save %s: a folder, expected a file", l.save)
+	if info, err := os.Stat(l.save); l.save != "" && l.save != cli.Dash && err == nil && info.IsDir() {
+		return cli.Usage(command, "--save %s is a folder, expected a file", l.save)
 	}
-	if err := cli.Replaceable(l.save); l.save != "" && err != nil {
+	if err := cli.Replaceable(l.save); l.save != "" && l.save != cli.Dash && err != nil {
 		return fmt.Errorf("--save %s: %w", l.save, err)
 	}
-	if l.resume == "" {
+	if l.resume == "" || l.resume == input.Stdin {
 		return nil
 	}
 	switch info, err := os.Stat(l.resume); {
 	case err != nil:
 		return fmt.Errorf("--resume %s: %w", l.resume, errors.Unwrap(err))
 	case info.IsDir():
-		return cli.Usage(command, "--resume %s: a folder, expected a file", l.resume)
+		return cli.Usage(command, "--resume %s is a folder, expected a file", l.resume)
 	}
 	return nil
+}
+
+// throughFiles replaces a pipe or "-" in --resume and --save by a temporary file, because the
+// search seeks and renames. finish copies a saved search to stdout and removes those files.
+func (l *limits) throughFiles(stdout io.Writer) (finish func() error, err error) {
+	var remove func()
+	if l.resume, remove, err = input.Spool(l.resume); err != nil {
+		return nil, fmt.Errorf("--resume: %w", err)
+	}
+	if l.save != cli.Dash {
+		return func() error { remove(); return nil }, nil
+	}
+	folder, err := os.MkdirTemp("", "viewstamp-search-*")
+	if err != nil {
+		remove()
+		return nil, fmt.Errorf("--save: %w", err)
+	}
+	l.save = filepath.Join(folder, "search")
+	return func() error {
+		remove()
+		file, err := os.Open(l.save)
+		if errors.Is(err, fs.ErrNotExist) { // The search finished.
+			err = nil
+		} else if err == nil {
+			_, err = io.Copy(stdout, file)
+			err = errors.Join(err, file.Close())
+		}
+		return errors.Join(err, os.RemoveAll(folder))
+	}, nil
 }
 
 // within ends the context at the time limit.
@@ -87,37 +119,14 @@ func (l limits) within(ctx context.Context) (context.Context, context.CancelFunc
 // size is a number of bytes, written with or without a unit.
 type size int64
 
-var sizeUnits = []struct {
-	name  string
-	bytes float64
-}{
-	{"KiB", 1 << 10},
-	{"MiB", 1 << 20},
-	{"GiB", 1 << 30},
-	{"TiB", 1 << 40},
-	{"KB", 1e3},
-	{"MB", 1e6},
-	{"GB", 1e9},
-	{"TB", 1e12},
-	{"B", 1},
-}
-
-// Set reads what a person writes: "2GiB", "1.5GB", "1000000".
+// Set reads "2GiB", "1.5GB" or "1000000".
 func (s *size) Set(text string) error {
-	number, unit := strings.TrimSpace(text), 1.0
-	for _, u := range sizeUnits {
-		if rest, ok := strings.CutSuffix(number, u.name); ok {
-			number, unit = strings.TrimSpace(rest), u.bytes
-			break
-		}
+	n, err := units.ParseSize(text)
+	if err == nil && n == 0 {
+		return errors.New("expected a size above 0, such as 2GiB")
 	}
-	n, err := strconv.ParseFloat(number, 64)
-	bytes := n * unit
-	if err != nil || !(bytes >= 1) || bytes >= math.MaxInt64 {
-		return errors.New("expected a size such as 2GiB or 500MiB")
-	}
-	*s = size(bytes)
-	return nil
+	*s = size(n)
+	return err
 }
 
 // String is the size in bytes, empty for none.

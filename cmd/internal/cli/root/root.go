@@ -1,9 +1,6 @@
 package root
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -17,75 +14,51 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/verify"
 )
 
+var rootHelp = cli.Long(
+	`viewstamp is an implementation of Viewstamped Replication (VSR) with the tools to check it:
+TLA+ specifications and a model checker, a deterministic simulator, trace validation, a
+linearizability checker, and a replicated message broker.`,
+	"viewstamp verify --quick                       # a quick check of every layer",
+	"viewstamp check --cfg ci-111                   # model check a small configuration",
+	"viewstamp check --bug no_nonce                 # see how a protocol mutant fails",
+	"viewstamp sim run --seed 7 --trace run.jsonl   # simulate a cluster with faults",
+	"viewstamp trace conform run.jsonl              # validate its trace against the model",
+	"viewstamp dev                                  # start a local cluster")
+
 // New returns the whole command tree.
 func New(env *cli.Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "viewstamp",
-		Short:         "Check a Viewstamped Replication protocol, its model, its code and its traces.",
+		Short:         "run and check Viewstamped Replication",
+		Long:          rootHelp,
+		Version:       buildText(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		RunE:          cli.Group,
 		Args:          cobra.ArbitraryArgs,
 	}
-	root.CompletionOptions.HiddenDefaultCmd = true
-	root.SetFlagErrorFunc(func(command *cobra.Command, err error) error {
-		return cli.Usage(command, "%v", err)
-	})
-	root.AddCommand(
+	root.SetVersionTemplate("{{.Version}}")
+	root.SetFlagErrorFunc(cli.FlagError)
+	group := func(id, title string, commands ...*cobra.Command) {
+		root.AddGroup(&cobra.Group{ID: id, Title: title})
+		for _, command := range commands {
+			command.GroupID = id
+		}
+		root.AddCommand(commands...)
+	}
+	group("protocol", "Check the protocol and this implementation:",
 		verify.Command(env),
 		check.Command(env),
-		trace.Command(env),
 		sim.Command(env),
-		lin.Command(env),
 		bench.Command(env),
-		client.Command(env),
-		version(env),
 	)
-	root.AddCommand(server.Commands(env)...)
-	helpOfOthers := root.HelpFunc()
-	root.SetHelpFunc(func(command *cobra.Command, args []string) {
-		if command != root {
-			helpOfOthers(command, args)
-			return
-		}
-		fmt.Fprint(command.OutOrStdout(), rootHelp(root))
-	})
+	group("systems", "Check a system from its traces or histories:",
+		trace.Command(env),
+		lin.Command(env),
+	)
+	group("broker", "Run and use the message broker:",
+		append(server.Commands(env), client.Command(env))...)
+	root.AddCommand(version(env))
+	cli.UnifyDurations(root)
 	return root
-}
-
-// rootHelp is the first page that a newcomer reads.
-func rootHelp(root *cobra.Command) string {
-	var b strings.Builder
-	b.WriteString(`Usage: viewstamp <command> [flags]
-
-Check a Viewstamped Replication protocol and what was built by it: the TLA+ modules, the
-reference model, the production core, recorded traces and the histories of clients.
-
-`)
-	for _, command := range root.Commands() {
-		if !command.IsAvailableCommand() || command.Name() == "help" {
-			continue
-		}
-		if !command.HasAvailableSubCommands() {
-			fmt.Fprintf(&b, "  %-15s %s\n", command.Name(), command.Short)
-			continue
-		}
-		for _, below := range command.Commands() {
-			fmt.Fprintf(&b, "  %-15s %s\n", command.Name()+" "+below.Name(), below.Short)
-		}
-	}
-	b.WriteString(`
-Start here:
-  viewstamp verify --quick                       a slice of everything, in a minute
-  viewstamp check --cfg ci-111                   all states of one small configuration
-  viewstamp check --bug no_nonce                 a deliberate defect, and how it shows
-  viewstamp sim run --seed 7 --trace run.jsonl   one run; the same seed gives the same run
-  viewstamp trace show --op 21 run.jsonl         what happened to op 21
-  viewstamp trace conform run.jsonl              is each step one that the model allows?
-
-` + cli.ExitStatusHelp + `
-
-'viewstamp help <command>' lists flags with units and defaults.
-`)
-	return b.String()
 }

@@ -26,7 +26,7 @@ func Run(ctx context.Context, arguments []string, env *cli.Env) int {
 func guarded(stderr io.Writer, do func() int) (status int) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			fmt.Fprintf(stderr, "viewstamp: panic, a defect of this program: %s\n%s",
+			fmt.Fprintf(stderr, "viewstamp: internal error (panic), please report it: %s\n%s",
 				verify.OneLine(fmt.Sprint(reason)), verify.Stack())
 			status = cli.StatusFailed
 		}

@@ -15,7 +15,8 @@ func TestAPanicIsOneLine(t *testing.T) {
 	var out bytes.Buffer
 	status := guarded(&out, func() int { panic("op 3\nis gone") })
 	require.Equal(t, cli.StatusFailed, status)
-	require.Equal(t, "viewstamp: panic, a defect of this program: op 3 is gone\n", out.String())
+	require.Equal(t, "viewstamp: internal error (panic), please report it: op 3 is gone\n",
+		out.String())
 	t.Setenv(verify.EnvDebug, "1")
 	guarded(&out, func() int { panic("again") })
 	require.Contains(t, out.String(), "goroutine")

@@ -1,6 +1,7 @@
 package root
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 
@@ -14,16 +15,14 @@ import (
 func version(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "what this program is, and which modules it carries",
-		Long:  cli.Long("Print the version, the commit and the hashes of the TLA+ modules."),
-		Args:  cli.None,
+		Short: "print the version, commit and specification hashes",
+		Long: cli.LongWithStatus(
+			`Print the version, the commit and the SHA-256 of each embedded TLA+ module.`,
+			"Exit status: 0 done; 2 wrong usage.",
+			"viewstamp version"),
+		Args: cli.None,
 		RunE: func(*cobra.Command, []string) error {
-			commit := verify.Revision()
-			if commit == "" {
-				commit = "unknown"
-			}
-			fmt.Fprintf(env.Stdout, "viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\n",
-				verify.Version(), commit, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			fmt.Fprint(env.Stdout, buildText())
 			manifest, err := spec.Read()
 			if err != nil {
 				return err
@@ -38,4 +37,10 @@ func version(env *cli.Env) *cobra.Command {
 			return nil
 		},
 	}
+}
+
+// buildText describes this build. It is all that --version prints.
+func buildText() string {
+	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\n", verify.Version(),
+		cmp.Or(verify.Revision(), "unknown"), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

@@ -16,19 +16,22 @@ import (
 func (t *tool) dev() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "dev [--dir DIR] [--nodes N]",
-		Short: "run a whole cluster on this machine, to try it",
-		Long: cli.Long(
-			`Start the processes of a cluster on loopback addresses, and stop them on SIGTERM or
-Ctrl-C. With --dir the data stays there, and the next 'viewstamp dev --dir' goes on with it;
-without, it is removed at the end. Each process has its configuration beside its data, so that
-one that was killed can be started again by hand. A shell that reads DIR/env reaches the cluster.`,
+		Short: "run a local cluster for trying things out",
+		Long: cli.LongWithStatus(
+			`Start a cluster on loopback addresses, and stop it on SIGTERM or Ctrl-C.
+With --dir the data is kept, and the next run with that directory continues from it. Without
+--dir the data is deleted at the end.
+
+Each server's configuration is stored beside its data, so you can kill a server and restart
+it by hand. Source DIR/env in a shell to point 'viewstamp client' at the cluster.`,
+			"Exit status: 0 stopped by a signal; 1 the cluster failed to start or run; 2 wrong usage.",
 			"viewstamp dev",
-			"viewstamp dev --dir /tmp/try --nodes 3"),
+			"viewstamp dev --dir try --nodes 3"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	dir := flags.String("dir", "", "where the data is, or a temporary directory")
-	nodes := flags.Int("nodes", 3, "number of processes, 1 to 7")
+	dir := flags.String("dir", "", "keep the data in this directory instead of a temporary one")
+	nodes := flags.Int("nodes", 3, "number of servers, 1 to 7")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if *nodes < 1 || *nodes > vsr.ReplicaCountMax {
@@ -36,7 +39,7 @@ one that was killed can be started again by hand. A shell that reads DIR/env rea
 		}
 		program, err := os.Executable()
 		if err != nil {
-			return t.Fail(fmt.Errorf("find the own program: %w", err))
+			return t.Fail(fmt.Errorf("locate the viewstamp executable: %w", err))
 		}
 		cluster, err := dev.Start(command.Context(), dev.Options{
 			Dir: *dir, Replicas: *nodes, Log: t.Stderr,
@@ -74,8 +77,8 @@ func (t *tool) explain(c *dev.Cluster) {
 	line("  echo hello | %s client send orders eu", tool)
 	line("  %s client tail orders eu --follow", tool)
 	line("  curl http://%s/status", c.MetricsAddresses[0])
-	line("  kill -9 %d     # and see who takes over", c.PIDs[0])
-	line("  %s serve --config %s     # and start it again", tool, c.Configs[0])
+	line("  kill -9 %d     # another replica becomes primary", c.PIDs[0])
+	line("  %s serve --config %s     # restart the killed server", tool, c.Configs[0])
 	line("  %s inspect %s", tool, c.Dirs[0])
-	line("\nCtrl-C stops them all.")
+	line("\nCtrl-C stops the cluster.")
 }

@@ -15,17 +15,18 @@ import (
 func (t *tool) inspect() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "inspect DIR",
-		Short: "explain a data directory; nothing in it is changed",
-		Long: cli.Long(
-			`Read superblock, write-ahead log, snapshots and segments of a data directory, and say
-what recovery would adopt and discard, and why. It writes nothing. It fails where recovery
-would refuse to boot, and where DIR is no data directory.`,
+		Short: "show what recovery would do with a data directory",
+		Long: cli.LongWithStatus(
+			`Read the superblock, write-ahead log, snapshots and segments of a data directory, and report
+what recovery would keep and discard, and why. Inspect never writes to the directory.`,
+			`Exit status: 0 a server would start from DIR; 1 recovery would refuse DIR, or it is not a
+data directory; 2 wrong usage.`,
 			"viewstamp inspect /var/lib/viewstamp",
 			"viewstamp inspect --json /var/lib/viewstamp"),
 		Args: cli.One("a data directory"),
 	}
 	cluster := command.Flags().String("cluster", "",
-		"the cluster expected, in hexadecimal; another one's directory is refused")
+		"refuse the directory unless it has this cluster ID, in hexadecimal")
 	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(command *cobra.Command, args []string) error {
 		var expected wire.Uint128
@@ -68,13 +69,14 @@ func (t *tool) show(r inspect.Report) {
 	if id := r.Identity; id != nil {
 		line("identity    replica %d of %d%s", id.Replica, id.Replicas, id.Replaced())
 	}
-	line("wal         %d batches with %d records adopted, damaged %t",
+	line("wal         %d batches with %d valid records, corrupt: %t",
 		r.Log.Batches, r.Log.Records, r.Log.Damaged)
 	lines("discard", r.Log.Discarded)
 	for _, g := range r.Groups {
-		line("group %d: replica %d, view %d, log view %d, known to be committed up to op %d", g.Group,
+		line("group %d: replica %d, view %d, log view %d, committed up to op %d", g.Group,
 			g.Replica, g.View, g.LogView, g.CommitMax)
-		line("  checkpoint at op %d, paired at %d; log up to op %d", g.Adopted, g.Paired, g.Highest)
+		line("  checkpoint at op %d (the superblock refers to op %d); log up to op %d",
+			g.Adopted, g.Paired, g.Highest)
 		if g.Segments > 0 || g.Next > 0 {
 			line("  segments   %d with %d bytes, offsets %d to %d", g.Segments, g.Bytes, g.Start, g.Next)
 		}

@@ -15,31 +15,32 @@ import (
 func (t *tool) format() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "format --cluster NAME --replica I --replicas N DIR",
-		Short: "give a data directory its identity, once, before it is served",
-		Long: cli.Long(
-			`Make DIR the data directory of one replica of a cluster. It is created if it does not
-exist, and refused if it is not empty: a directory that lost its identity cannot be told from
-one that lost what it promised.
+		Short: "initialize the data directory of a replica",
+		Long: cli.LongWithStatus(
+			`Initialize DIR as the data directory of one replica. Run this once, before 'serve'.
+DIR is created if it is missing and must otherwise be empty. The server never formats a
+directory itself, because it cannot tell a new directory from one that lost its data.
 
-A replica that has served before, and whose directory is lost, gets an empty one with --replace.
-It then acknowledges nothing and votes for nobody until it has the data from the others. Without
---replace it would count as one that has never promised anything, and what it had acknowledged
-could be lost.`,
+Use --replace for a replica that has served before and lost its directory. The replica then
+neither acknowledges nor votes until it has copied the data from the others. Without
+--replace it would vote as if it had never acknowledged anything, and the cluster could lose
+acknowledged writes.`,
+			"Exit status: 0 formatted; 1 DIR is not empty or cannot be written; 2 wrong usage.",
 			"viewstamp format --cluster example --replica 0 --replicas 3 /var/lib/viewstamp",
 			"viewstamp format --cluster example --replica 0 --replicas 3 --replace /mnt/new-disk"),
 		Args: cli.One("a data directory"),
 	}
 	var id broker.Identity
 	flags := command.Flags()
-	flags.StringVar(&id.Cluster, "cluster", "", "the name that all processes of the cluster share")
-	flags.IntVar(&id.Replica, "replica", -1, "which of the replicas this is, from 0")
-	flags.IntVar(&id.Replicas, "replicas", 0, "how many replicas the cluster has, 1 to 7")
+	flags.StringVar(&id.Cluster, "cluster", "", "name of the cluster, the same on all servers")
+	flags.IntVar(&id.Replica, "replica", -1, "index of this replica, starting at 0")
+	flags.IntVar(&id.Replicas, "replicas", 0, "number of replicas in the cluster, 1 to 7")
 	flags.BoolVar(&id.Replaces, "replace", false,
-		"the replica has lost an earlier directory: it rejoins before it counts")
+		"replace a lost directory: recover from the other replicas before voting")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		for _, name := range []string{"cluster", "replica", "replicas"} {
 			if !command.Flags().Changed(name) {
-				return cli.Usage(command, "no --%s, expected one", name)
+				return cli.Usage(command, "missing --%s, which is required", name)
 			}
 		}
 		if err := id.Check(); err != nil {
@@ -49,7 +50,7 @@ could be lost.`,
 			return t.Fail(err)
 		}
 		fmt.Fprintf(t.Stdout, "formatted %s: replica %d of %d of cluster %q%s\n", args[0], id.Replica,
-			id.Replicas, id.Cluster, map[bool]string{true: ", in place of a lost one"}[id.Replaces])
+			id.Replicas, id.Cluster, map[bool]string{true: ", replacing a lost directory"}[id.Replaces])
 		return nil
 	}
 	return command
@@ -58,11 +59,16 @@ could be lost.`,
 func (t *tool) serve() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "serve --config FILE",
-		Short: "run one process of a cluster, until SIGTERM",
-		Long: cli.Long(
-			`Serve a data directory that 'viewstamp format' has made. SIGTERM ends it gracefully:
-requests under way are answered first. Any other end is safe, too: what was acknowledged is on
-the disks of a quorum.`,
+		Short: "run one server of a cluster",
+		Long: cli.LongWithStatus(
+			`Run one server of the replicated message broker, on a directory from 'viewstamp format'.
+SIGTERM or Ctrl-C stops it after it has answered the requests in flight. Killing it is safe
+too: it recovers from its write-ahead log at the next start.
+
+Environment variables such as VIEWSTAMP_LOG_LEVEL override the configuration file, and --set
+overrides both.`,
+			`Exit status: 0 stopped cleanly by a signal; 1 the server could not start, or stopped on an
+error; 2 wrong usage or an invalid configuration.`,
 			"viewstamp serve --example > node.toml",
 			"viewstamp serve --config node.toml",
 			"viewstamp serve --config node.toml --trace steps.jsonl",
@@ -70,18 +76,21 @@ the disks of a quorum.`,
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	file := flags.String("config", "", "the configuration, TOML")
-	settings := flags.StringArray("set", nil, "key=value that overrides the configuration")
-	trace := flags.String("trace", "",
-		"record each step of the protocol there, from the first start on: trace.file")
-	example := flags.Bool("example", false, "print a configuration that explains each key")
+	file := flags.String("config", "", "TOML configuration file; - is standard input")
+	settings := flags.StringArray("set", nil, "override one key, as key=value; may be repeated")
+	trace := flags.String("trace", "", "append each protocol step to this file (sets trace.file)")
+	example := flags.Bool("example", false, "print a commented example configuration")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if *example {
 			fmt.Fprint(t.Stdout, node.Example)
 			return nil
 		}
 		if *file == "" {
-			return cli.Usage(command, "no --config, expected a file; --example prints one")
+			return cli.Usage(command, "missing --config, expected a TOML file; --example prints one")
+		}
+		if *trace == cli.Dash {
+			return cli.Usage(command, "--trace - is not possible, because the server rotates its trace "+
+				"and continues it after a restart; name a file")
 		}
 		config, err := node.LoadConfig(*file, os.Environ(), *settings)
 		if err != nil {

@@ -3,6 +3,8 @@ package sim
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -11,39 +13,46 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/spec"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 func (t *tool) simNodes() *cobra.Command {
 	var f nodesFlags
 	command := &cobra.Command{
 		Use:   "nodes --seeds A..B",
-		Short: "whole processes on disks that fail: many runs",
-		Long: cli.Long(fmt.Sprintf(`Run all seeds from A to B of the simulator of whole processes:
-the server's broker and hosts, with write-ahead log and superblock on disks in memory, several
-groups in each process. With at least %d seeds, and all but --ticks left to the seeds,
-something that no seed has seen is a failure: a fault, a message, a stop of the commit
-walk, an outcome of a merge; what is seldom, from %d seeds on. One seed prints its choice.
+		Short: "simulate whole servers with crashes and disk faults",
+		Long: cli.Long(
+			fmt.Sprintf(`Simulate whole servers: the broker, the write-ahead log and the superblock run on
+faulty in-memory disks, with several replica groups in each server. A single seed prints the
+settings that it chose.
 
-A seed whose choice says "modelled" has no checkpoint and no log in doubt: each event of
-its replicas is held against the model. Of the trace of a run whose disks may lose what they
-stored, 'trace conform' is undecided from the first event on that the model does not explain.`,
-			coverageSeeds, nodes.SeldomSeeds),
+With at least %d seeds and no flag but --ticks, missing coverage is a failure too: every kind
+of fault, message, commit stall and log merge outcome must occur in some run. Rare events are
+required from %d seeds on.
+
+A seed marked "modelled" has no checkpoint and no untrusted log, so each of its events is
+validated against the model. The model has no disks that lose data. For a trace with such
+disks, 'trace conform' is undecided from the first event that the model rejects.
+
+--season selects a workload profile: storm (frequent mixed faults), rush (high load),
+cramped (small write-ahead log) or scattered (corruption on every server, at different ops).`,
+				coverageSeeds, nodes.SeldomSeeds),
 			"viewstamp sim nodes --seeds 1..500",
-			"viewstamp sim nodes --seeds 7..7 --only kill,power_loss --ticks 400",
-			"viewstamp sim nodes --seeds 7..7 --trace run.jsonl && "+
-				"viewstamp trace show --group 0 --op 3 run.jsonl",
+			"viewstamp sim nodes --seeds 7 --only kill,power_loss --ticks 400",
+			"viewstamp sim nodes --seeds 7 --trace run.jsonl",
 			"viewstamp sim nodes --seeds 1..50 --defect report_before_flush"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	seeds := flags.String("seeds", "", "first and last seed, such as 1..500")
+	seeds := flags.String("seeds", "", "one seed or a range, such as 7 or 1..500")
 	f.add(flags)
 	trace := flags.String("trace", "",
-		"write what the replicas of one seed did to this file, as a trace of all groups")
+		"write the trace of a single seed to this file; - is standard output")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		from, to, err := parseSeeds(*seeds)
@@ -54,15 +63,18 @@ stored, 'trace conform' is undecided from the first event on that the model does
 		if err != nil {
 			return err
 		}
+		if err := t.Outputs(command, nil, "trace"); err != nil {
+			return err
+		}
 		report := t.NewReport("sim nodes", *asJSON)
 		report.Details = true
 		if *trace != "" {
 			if from != to {
-				return cli.Usage(command, "--trace with %d seeds: expected one, such as --seeds %d..%d",
-					to-from+1, from, from)
+				return cli.Usage(command, "--trace records one run, but found %d seeds; use --seeds %d",
+					to-from+1, from)
 			}
 			options.Seed = from
-			result, err := traceNodes(options, *trace)
+			result, err := t.traceNodes(options, *trace)
 			if err != nil {
 				return err
 			}
@@ -79,13 +91,13 @@ stored, 'trace conform' is undecided from the first event on that the model does
 }
 
 // traceNodes runs a seed and writes its trace, also if the run fails: then it is wanted most.
-func traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
+func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
 	header, err := nodes.TraceHeader(options, spec.SHA256("VSR"))
 	if err != nil {
 		return nil, err
 	}
 	header.Commit = verify.Revision()
-	writer, err := traces.Create(file, header)
+	writer, err := t.CreateTrace(file, header)
 	if err != nil {
 		return nil, err
 	}
@@ -106,24 +118,24 @@ type nodesFlags struct {
 }
 
 func (f *nodesFlags) add(flags *pflag.FlagSet) {
-	flags.IntVar(&f.ticks, "ticks", nodes.DefaultTicks, "length of the phase with faults, in ticks")
-	flags.IntVar(&f.replicas, "replicas", 0, "processes, each with a replica of each group; "+
-		"0: the seed chooses")
-	flags.IntVar(&f.groups, "groups", 0, "groups; 0: the seed chooses")
-	flags.IntVar(&f.clients, "clients", 0, "clients, each with one request at a time; 0: the seed "+
-		"chooses")
+	flags.IntVar(&f.ticks, "ticks", nodes.DefaultTicks, "length of the fault phase, in ticks")
+	flags.IntVar(&f.replicas, "replicas", 0, "number of servers; 0 lets the seed choose")
+	flags.IntVar(&f.groups, "groups", 0, "number of replica groups; 0 lets the seed choose")
+	flags.IntVar(&f.clients, "clients", 0,
+		"number of clients, each with one request in flight; 0 lets the seed choose")
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
-		"none, or swarm: the seed chooses the kinds of fault")
-	flags.StringVar(&f.season, "season", "", "storm, rush, cramped or scattered; without it the "+
-		"seed decides, and --groups, --clients and --only mean storm")
-	flags.StringVar(&f.workload, "workload", "", "register or partition, for all groups; without it "+
-		"the seed chooses")
-	flags.BoolVar(&f.writes, "writes", false, "no client reads: all that they ask for goes through "+
-		"the log")
-	flags.StringSliceVar(&f.only, "only", nil, "kinds of fault that the seed may choose; all of them "+
-		"if it chooses none")
+		"none, or swarm, where the seed chooses the kinds of fault")
+	flags.StringVar(&f.season, "season", "",
+		"profile: storm, rush, cramped or scattered; by default the seed chooses, but --groups, "+
+			"--clients and --only imply storm")
+	flags.StringVar(&f.workload, "workload", "",
+		"register or partition, for all groups; by default the seed chooses")
+	flags.BoolVar(&f.writes, "writes", false,
+		"send no reads, so that every request goes through the log")
+	flags.StringSliceVar(&f.only, "only", nil,
+		"kinds of fault that the seed may choose from; all of these if it chooses none")
 	flags.StringSliceVar(&f.defects, "defect", nil,
-		"break a rule on purpose: of the host, such as report_before_flush, or of the core")
+		"enable a built-in mutant of the server or protocol, such as report_before_flush")
 }
 
 // whole says that a range of seeds should see everything that there is to see.
@@ -135,6 +147,9 @@ func (f *nodesFlags) whole() bool {
 
 // options returns the options of a run, or which flag is out of range.
 func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
+	for _, name := range []*string{&f.faults, &f.season, &f.workload} {
+		*name = strings.ToLower(*name)
+	}
 	o := nodes.Options{
 		Ticks: f.ticks, Replicas: f.replicas, Groups: f.groups, Clients: f.clients, Only: f.only,
 		Calm: f.faults == string(sim.FaultsNone), Writes: f.writes, Season: nodes.Season(f.season),
@@ -146,8 +161,19 @@ func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
 	case f.ticks < 1 || f.ticks > ticksMax:
 		return o, cli.Usage(command, "--ticks %d: expected 1 to %d", f.ticks, ticksMax)
 	}
+	for i, name := range o.Only {
+		var err error
+		if o.Only[i], err = suggest.Pick("fault", name, nodes.FeatureNames()); err != nil {
+			return o, cli.Usage(command, "--only: %v", err)
+		}
+	}
+	mutants := slices.Concat(vsr.DefectNames(), replica.DefectNames())
 	for _, name := range f.defects {
-		if err := o.Break(name); err != nil {
+		name, err := suggest.Pick("mutant", name, mutants)
+		if err == nil {
+			err = o.Break(name)
+		}
+		if err != nil {
 			return o, cli.Usage(command, "--defect: %v", err)
 		}
 	}

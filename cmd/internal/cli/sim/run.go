@@ -12,33 +12,36 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
-	"github.com/viewstamp/viewstamp/traces"
 )
 
 func (t *tool) simRun() *cobra.Command {
 	var f simFlags
 	command := &cobra.Command{
 		Use:   "run --seed N",
-		Short: "one run of the simulator",
-		Long: cli.Long("Run one seed. Equal seeds and flags give equal runs.",
+		Short: "simulate the protocol code with one seed",
+		Long: cli.Long(
+			`Simulate one replica group with one seed. The same seed and flags give the same run.
+--trace and --history are written even if the run fails. A file name of - means standard
+output; the report then goes to standard error.`,
 			"viewstamp sim run --seed 7",
 			"viewstamp sim run --seed 7 --trace run.jsonl --history run.history.jsonl",
+			"viewstamp sim run --seed 7 --trace - | viewstamp trace conform -",
 			"viewstamp sim run --seed 5 --defect no_nonce"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	seed := flags.Uint64("seed", 1, "decides everything that is left to chance")
+	seed := flags.Uint64("seed", 1, "seed of all random choices")
 	f.add(flags)
-	trace := flags.String("trace", "", "write what happened to this file, as a trace")
-	history := flags.String("history", "", "write what the clients saw to this file")
+	trace := flags.String("trace", "", "write the replicas' steps to this file as a trace")
+	history := flags.String("history", "", "write the clients' operations to this file as a history")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		options, err := f.options(command)
 		if err != nil {
 			return err
 		}
-		if *trace != "" && *history != "" && cli.SameFile(*trace, *history) {
-			return cli.Usage(command, "--trace and --history are both %s: expected two files", *trace)
+		if err := t.Outputs(command, nil, "trace", "history"); err != nil {
+			return err
 		}
 		options.Seed = *seed
 		report := t.NewReport("sim run", *asJSON)
@@ -46,7 +49,7 @@ func (t *tool) simRun() *cobra.Command {
 		report.Bar.Show(fmt.Sprintf("seed %d", *seed), 0, -1)
 		var result *sim.Result
 		ctx := command.Context()
-		if !verify.Within(ctx, func() { result, err = runOnce(options, *trace, *history) }) {
+		if !verify.Within(ctx, func() { result, err = t.runOnce(options, *trace, *history) }) {
 			name := fmt.Sprintf("sim/seed-%d", *seed)
 			report.Add(verify.Interrupted(ctx, name, verify.EngineSim,
 				verify.ReproduceRun(options)))
@@ -66,8 +69,10 @@ func (t *tool) simRun() *cobra.Command {
 
 // runOnce runs a seed and writes its trace and history, where a path is given. A file
 // is written also if the run fails: then it is wanted most.
-func runOnce(options sim.Options, trace, history string) (result *sim.Result, err error) {
-	if history != "" {
+func (t *tool) runOnce(options sim.Options, trace, history string) (result *sim.Result, err error) {
+	if history == cli.Dash {
+		options.History = t.Data()
+	} else if history != "" {
 		file, err := os.Create(history)
 		if err != nil {
 			return nil, fmt.Errorf("write history: %w", err)
@@ -79,7 +84,7 @@ func runOnce(options sim.Options, trace, history string) (result *sim.Result, er
 	if trace == "" {
 		return sim.Run(options)
 	}
-	writer, err := traces.Create(trace, verify.TraceHeader(options))
+	writer, err := t.CreateTrace(trace, verify.TraceHeader(options))
 	if err != nil {
 		return nil, err
 	}

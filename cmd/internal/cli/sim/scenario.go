@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,37 +15,43 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 func (t *tool) simScenario() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "scenario [--update] FILE|FOLDER...",
-		Short: "scenarios: written by hand with expected output, or by shrink",
+		Short: "run scripted scenarios and compare their output",
 		Long: cli.Long(
-			`Run scenarios and compare their output with what they expect. The checks in a scenario
-must hold; those of a twin (twin_*.txt), which breaks a rule on purpose, must not. One of whole
-processes, as "sim shrink" writes it, lists faults and expects no output.
+			`Run scenarios: scripts of commands, each followed by its expected output. The output must
+match and the safety checks must hold. A negative control (twin_*.txt) enables a mutant, so
+its checks must fail. A scenario from 'sim shrink' lists faults and has no expected output.
 
-The scenarios of this repository are in the program: "regress/4294" needs no file.`,
+A folder stands for its *.txt files, and - for standard input. The project's own scenarios
+are embedded in the program, so a name such as regress/4294 needs no file.`,
 			"viewstamp sim scenario regress/4294",
 			"viewstamp sim scenario traces/testdata/view_change",
-			"viewstamp sim scenario --update mine.txt      write the output into the file"),
+			"viewstamp sim scenario --update mine.txt"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
-	update := command.Flags().Bool("update", false, "rewrite the expected output in the files")
+	update := command.Flags().Bool("update", false,
+		"replace the expected output in the files by the actual output")
 	trace := command.Flags().String("trace", "",
-		"write what the replicas did to this file, of one scenario of whole processes")
+		"write the trace of one scenario from 'sim shrink' to this file; - is standard output")
 	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(command *cobra.Command, args []string) error {
 		scenarios, err := findScenarios(args, *update)
 		if err != nil {
 			return err
 		}
+		if err := t.Outputs(command, args, "trace"); err != nil {
+			return err
+		}
 		if *trace != "" {
 			if len(scenarios) != 1 || !nodes.IsScenario(scenarios[0].text) {
-				return cli.Usage(command, "--trace: expected one scenario, of whole processes")
+				return cli.Usage(command, "--trace needs exactly one scenario, in the format of 'sim shrink'")
 			}
-			if err := traceScenario(scenarios[0], *trace); err != nil {
+			if err := t.traceScenario(scenarios[0], *trace); err != nil {
 				return err
 			}
 		}
@@ -59,7 +66,7 @@ The scenarios of this repository are in the program: "regress/4294" needs no fil
 				if err := os.WriteFile(s.name, []byte(result.Output), 0o644); err != nil {
 					return fmt.Errorf("rewrite scenario: %w", err)
 				}
-				fmt.Fprintf(t.Stderr, "viewstamp: %s rewritten; read the difference\n", s.name)
+				fmt.Fprintf(t.Stderr, "viewstamp: %s rewritten; review the changes\n", s.name)
 				if c, _, err = verify.RunScenario(s.name, result.Output); err != nil {
 					return err
 				}
@@ -74,10 +81,10 @@ The scenarios of this repository are in the program: "regress/4294" needs no fil
 }
 
 // traceScenario writes the trace of a scenario of whole processes.
-func traceScenario(s namedText, file string) error {
+func (t *tool) traceScenario(s namedText, file string) error {
 	options, err := nodes.ParseScenario(s.name, s.text)
 	if err == nil {
-		_, err = traceNodes(options, file)
+		_, err = t.traceNodes(options, file)
 	}
 	return err
 }
@@ -107,12 +114,22 @@ func findScenarios(arguments []string, update bool) ([]namedText, error) {
 			return nil, err
 		}
 		for _, file := range files {
-			text, err := os.ReadFile(file)
+			text, err := input.ReadFile(file)
 			if err != nil {
 				return nil, fmt.Errorf("read scenario: %w", err)
 			}
-			found = append(found, namedText{file, string(text)})
+			if update && !rewritable(file) {
+				return nil, fmt.Errorf("--update cannot rewrite %s, which is a pipe or compressed; "+
+					"save it as a plain file first", file)
+			}
+			found = append(found, namedText{file, text})
 		}
 	}
 	return found, nil
+}
+
+func rewritable(file string) bool {
+	info, err := os.Stat(file)
+	return file != input.Stdin && err == nil && info.Mode().IsRegular() &&
+		!slices.Contains([]string{".gz", ".zst"}, filepath.Ext(file))
 }

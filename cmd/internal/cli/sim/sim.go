@@ -1,12 +1,15 @@
 package sim
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
 // tool gives the commands of this package their environment.
@@ -17,10 +20,16 @@ func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
 	command := &cobra.Command{
 		Use:   "sim",
-		Short: "run, swarm, scenario, nodes, shrink",
-		Long: cli.Long(`The simulator runs the production core on virtual time, network and disks: one
-seed, one run, to the byte. A run has a phase with faults, in which safety is checked at
-every step, and a healed phase, in which the cluster must make progress.`),
+		Short: "test the production code in a deterministic simulation",
+		Long: cli.Long(
+			`Simulation testing: run the production code on a virtual clock, network and disks.
+The same seed and flags always give the same run. A run first injects faults and checks
+safety at every step. Then the faults stop, and the cluster must make progress.
+
+There are two simulators. 'sim nodes' runs whole servers, with their broker and storage.
+'sim run' runs only the protocol state machines of one replica group.`,
+			"viewstamp sim run --seed 7",
+			"viewstamp sim swarm --seeds 1..100"),
 		RunE: cli.Group,
 		Args: cobra.ArbitraryArgs,
 	}
@@ -41,21 +50,20 @@ type simFlags struct {
 }
 
 func (f *simFlags) add(flags *pflag.FlagSet) {
-	flags.IntVar(&f.ticks, "ticks", sim.DefaultTicks, "length of the phase with faults, in ticks")
-	flags.IntVar(&f.replicas, "replicas", 3, "replicas of the group, 1 to 7")
+	flags.IntVar(&f.ticks, "ticks", sim.DefaultTicks, "length of the fault phase, in ticks")
+	flags.IntVar(&f.replicas, "replicas", 3, "number of replicas, 1 to 7")
 	flags.IntVar(&f.clients, "clients", 0,
-		"clients, each with one request at a time; 0: the seed or the level decides")
-	flags.IntVar(&f.requests, "requests", 0, "requests of the phase with faults; 0: no bound")
+		"number of clients, each with one request in flight; 0 lets the seed or --faults decide")
+	flags.IntVar(&f.requests, "requests", 0, "limit on requests in the fault phase; 0 is no limit")
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
-		"none, light, heavy, or swarm: the seed chooses the kinds of fault")
+		"none, light, heavy, or swarm, where the seed chooses the kinds of fault")
 	flags.BoolVar(&f.checkpoints, "checkpoints", true,
-		"with faults swarm: let the seed have checkpoints taken and transferred")
+		"with --faults swarm, allow checkpoints and state transfer")
 	flags.StringSliceVar(&f.defects, "defect", nil,
-		"break a rule of the core on purpose, by the name of its mutant, such as no_nonce")
-	flags.BoolVar(&f.wipe, "wipe", false,
-		"one of three or more replicas loses its disk in the phase with faults")
+		"enable a built-in mutant of the protocol code, such as no_nonce")
+	flags.BoolVar(&f.wipe, "wipe", false, "erase the disk of one replica (needs 3 or more replicas)")
 	flags.BoolVar(&f.rare, "rare", false,
-		"one of three or more replicas may lose a part of its disk, and more that is seldom")
+		"add rare faults, such as the loss of part of one disk (needs 3 or more replicas)")
 	// --bug is the word that check has for the same thing.
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "bug" {
@@ -67,7 +75,7 @@ func (f *simFlags) add(flags *pflag.FlagSet) {
 
 // options returns the options of a run, or which flag is out of range.
 func (f *simFlags) options(command *cobra.Command) (sim.Options, error) {
-	level, err := sim.ParseFaults(f.faults)
+	level, err := sim.ParseFaults(strings.ToLower(f.faults))
 	switch {
 	case err != nil:
 		return sim.Options{}, cli.Usage(command, "--%v", err)
@@ -86,9 +94,13 @@ func (f *simFlags) options(command *cobra.Command) (sim.Options, error) {
 		Faults: level, NoCheckpoints: !f.checkpoints, Wipe: f.wipe, Rare: f.rare,
 	}
 	for _, name := range f.defects {
-		defect, err := vsr.ParseDefect(name)
+		name, err := suggest.Pick("mutant", name, vsr.DefectNames())
 		if err != nil {
 			return sim.Options{}, cli.Usage(command, "--defect: %v", err)
+		}
+		defect, err := vsr.ParseDefect(name)
+		if err != nil {
+			return sim.Options{}, err
 		}
 		options.Defects |= defect
 	}

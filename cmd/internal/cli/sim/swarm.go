@@ -2,8 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -12,32 +10,31 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/units"
 )
 
 // coverageSeeds is how many seeds a swarm must have before something that it has never
 // seen is a failure.
 const coverageSeeds = 100
 
-// seedsMax bounds a swarm.
-const seedsMax = 1 << 32
-
 func (t *tool) simSwarm() *cobra.Command {
 	var f simFlags
 	command := &cobra.Command{
 		Use:   "swarm --seeds A..B",
-		Short: "many runs, and what they have seen together",
-		Long: cli.Long(fmt.Sprintf(`Run all seeds from A to B on all CPUs, and print what they have seen
-together. With at least %d seeds, and the kinds of fault left to the seeds, something that
-no seed has seen is a failure: a message, a fault, a refusal.
+		Short: "run many seeds in both simulators and report their coverage",
+		Long: cli.Long(
+			fmt.Sprintf(`Run a range of seeds on all CPUs and report what they covered together.
+Each seed runs in both simulators: the protocol code alone, and whole servers. Any flag other
+than --seeds and --json selects only the first; 'sim nodes' has the flags of the second.
 
-Each seed runs twice: cores alone, and whole processes with their storage. With any flag but
---seeds and --json only the cores run; whole processes have their flags at 'sim nodes'.`,
-			coverageSeeds),
+With at least %d seeds and --faults swarm, missing coverage is a failure too: every kind of
+message, fault and refusal must occur in some run.`,
+				coverageSeeds),
 			"viewstamp sim swarm --seeds 1..500"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	seeds := flags.String("seeds", "", "first and last seed, such as 1..500")
+	seeds := flags.String("seeds", "", "one seed or a range, such as 7 or 1..500")
 	f.add(flags)
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
@@ -66,33 +63,10 @@ Each seed runs twice: cores alone, and whole processes with their storage. With 
 	return command
 }
 
-// parseSeeds reads "A..B".
+// parseSeeds reads the value of --seeds.
 func parseSeeds(text string) (from, to uint64, err error) {
-	first, last, found := strings.Cut(text, "..")
-	if !found {
-		return 0, 0, fmt.Errorf("seeds %q: expected A..B, such as 1..500", text)
-	}
-	from, err = parseSeed(first, text)
-	if err != nil {
-		return 0, 0, err
-	}
-	if to, err = parseSeed(last, text); err != nil {
-		return 0, 0, err
-	}
-	if from > to {
-		return 0, 0, fmt.Errorf("seeds %q: %d is above %d, expected A..B with A at most B", text, from,
-			to)
-	}
-	if to-from >= seedsMax {
-		return 0, 0, fmt.Errorf("seeds %q: expected at most %d of them", text, seedsMax)
+	if from, to, err = units.ParseSeeds(text); err != nil {
+		return 0, 0, fmt.Errorf("seeds %q: %w", text, err)
 	}
 	return from, to, nil
-}
-
-func parseSeed(text, whole string) (uint64, error) {
-	seed, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return 0, fmt.Errorf("seeds %q: %q is no seed, expected A..B, such as 1..500", whole, text)
-	}
-	return seed, nil
 }

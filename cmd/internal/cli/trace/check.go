@@ -16,13 +16,13 @@ const rowsMax = 25
 func (t *tool) traceReplay() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "replay FILE|FOLDER...",
-		Short: "model to code: do real cores follow a trace?",
+		Short: "check that the production code follows traces of the model",
 		Long: cli.Long(
-			`Drive real cores through traces of the model, step by step, and compare every replica
-after each step. A clean trace must be followed to its end; a mutant's counterexample
-must be refused at the step that breaks the rule.
+			`Model-based testing: drive the production protocol code through traces from 'trace gen',
+and compare the state of every replica after each step. The code must follow a trace of the
+correct model to its end. It must refuse a mutant's counterexample at the faulty step.
 
-A folder stands for the *.jsonl and *.jsonl.zst files in it.`,
+A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace gen --cfg ci-111 --cover walks --out walks",
 			"viewstamp trace replay walks"),
 		Args: cli.Some("FILE or FOLDER"),

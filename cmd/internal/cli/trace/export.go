@@ -2,12 +2,11 @@ package trace
 
 import (
 	"io"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/export"
 )
@@ -18,27 +17,29 @@ var exportFormats = []string{"itf", "shiviz", "perfetto", "mermaid"}
 func (t *tool) traceExport() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "export --to itf|shiviz|perfetto|mermaid FILE",
-		Short: "write a trace in a format that other tools read",
-		Long: cli.Long(`Write a trace in a format that other tools read.
+		Short: "convert a trace for other tools",
+		Long: cli.LongWithStatus(
+			`Convert a trace to a format that other tools read.
 
   itf       Informal Trace Format of the TLA+ tools (Apalache, Quint, ITF viewers)
   shiviz    log with vector clocks for ShiViz; its first line is the parser expression
   perfetto  trace-event JSON for ui.perfetto.dev and chrome://tracing
   mermaid   sequence diagram`,
+			doneStatusHelp,
 			"viewstamp trace export --to itf run.jsonl --out run.itf.json",
-			"viewstamp trace export --to shiviz run.jsonl --out run.log",
 			"viewstamp trace export --to perfetto run.jsonl --out run.json",
 			"viewstamp trace export --to mermaid run.jsonl"),
 		Args: cli.One("FILE"),
 	}
-	format := command.Flags().String("to", "", "itf, shiviz, perfetto or mermaid")
-	file := command.Flags().String("out", "", "file to write; without it stdout")
+	format := command.Flags().String("to", "", "output format: itf, shiviz, perfetto or mermaid")
+	file := command.Flags().String("out", "", "write to this file instead of standard output")
+	cli.Choices(command, "to", exportFormats...)
 	command.RunE = func(command *cobra.Command, args []string) error {
-		switch {
-		case !slices.Contains(exportFormats, *format):
-			return cli.Usage(command, "--to %q: expected %s", *format, strings.Join(exportFormats, ", "))
-		case *file != "" && cli.SameFile(*file, args[0]):
-			return cli.Usage(command, "--out %s: the trace itself, expected another file", *file)
+		if *format == "" {
+			return cli.Usage(command, "missing --to, %s", suggest.Hint("", exportFormats))
+		}
+		if err := t.Outputs(command, args, "out"); err != nil {
+			return err
 		}
 		ctx := command.Context()
 		trace, err := traces.ReadFile(ctx, args[0])

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -24,32 +25,44 @@ type importFlags struct {
 func (t *tool) traceImport() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "import --from iggy.sim LOG... [--out FILE]",
-		Short: "make a trace of another system's log",
-		Long: cli.Long(
-			`Turn logs of Apache Iggy's consensus (events of the target iggy.sim at level DEBUG)
-into a trace that 'viewstamp trace conform' checks. A log is plain text or gzip, of a simulator (all
-replicas in one stream) or of one server each: then give its replica with --replica, once
-for each LOG and in their order. Other lines are counted as foreign. What a line does
-not say is left open in the trace.
+		Short: "convert another system's logs to a trace",
+		Long: cli.LongWithStatus(
+			`Convert consensus logs of Apache Iggy (target iggy.sim, level DEBUG) to a trace that
+'viewstamp trace conform' can check. A log may be plain, gzip or zstd, a pipe, or - for
+standard input.
 
-Without --out the trace goes to standard output and the summary to standard error.`,
+A simulator's log holds all replicas. For one log per server, give --replica once for each
+LOG, in the same order. Lines of other targets are counted as foreign. Lines of iggy.sim that
+cannot be parsed are counted as lost. Fields that the log omits stay unknown in the trace.
+
+Without --out, the trace goes to standard output and the summary to standard error.`,
+			"Exit status: 0 done; 2 wrong usage, bad input or logs without events; 3 interrupted.",
 			"viewstamp trace import --from iggy.sim cluster.log.gz --out cluster.jsonl",
-			"viewstamp trace import --from iggy.sim --replica 0 --replica 1 a.log b.log"),
+			"viewstamp trace import --from iggy.sim --replica 0 --replica 1 a.log b.log",
+			"cat cluster.log | viewstamp trace import --from iggy.sim - | viewstamp trace conform -"),
 		Args: cli.Some("LOG"),
 	}
 	var f importFlags
 	flags := command.Flags()
-	flags.StringVar(&f.from, "from", "", "what wrote the logs: iggy.sim")
-	flags.StringVar(&f.out, "out", "", "write the trace to this file (.zst compresses)")
-	flags.IntSliceVar(&f.writers, "replica", nil, "replica that wrote the LOG, one for each LOG")
+	flags.StringVar(&f.from, "from", "", "format of the logs: iggy.sim")
+	flags.StringVar(&f.out, "out", "",
+		"write the trace to this file; a name ending in .zst is compressed")
+	flags.IntSliceVar(&f.writers, "replica", nil, "the replica that wrote a LOG; repeat for each LOG")
 	flags.IntVar(&f.replicas, "replicas", 0,
-		"replicas of each group (0: the fewest that explain the logs)")
+		"number of replicas in a group; 0 infers the smallest that fits the logs")
 	asJSON := cli.JSONFlag(flags)
+	cli.Choices(command, "from", traces.SourceIggySim)
 	command.RunE = func(command *cobra.Command, args []string) error {
 		f.asJSON = *asJSON
 		sources, err := f.sources(command, args)
 		if err != nil {
 			return err
+		}
+		if err := t.Outputs(command, args, "out"); err != nil {
+			return err
+		}
+		if f.out == cli.Dash {
+			f.out = ""
 		}
 		return t.importLogs(command.Context(), f, sources)
 	}
@@ -60,14 +73,15 @@ Without --out the trace goes to standard output and the summary to standard erro
 func (f *importFlags) sources(command *cobra.Command, logs []string) ([]iggysim.Source, error) {
 	switch {
 	case f.from != traces.SourceIggySim:
-		return nil, cli.Usage(command, "--from %q: expected %s", f.from, traces.SourceIggySim)
+		return nil, cli.Usage(command, "missing --from, expected %s", traces.SourceIggySim)
 	case len(f.writers) > 0 && len(f.writers) != len(logs):
 		return nil, cli.Usage(command, "--replica given %d times for %d logs: expected one for each",
 			len(f.writers), len(logs))
 	case f.replicas < 0:
 		return nil, cli.Usage(command, "--replicas %d: expected 0 or more", f.replicas)
 	case f.asJSON && f.out == "":
-		return nil, cli.Usage(command, "--json without --out: the trace would be on the same output")
+		return nil, cli.Usage(command,
+			"--json needs --out, because the trace would also go to standard output")
 	}
 	sources := make([]iggysim.Source, len(logs))
 	for i, log := range logs {
@@ -77,9 +91,6 @@ func (f *importFlags) sources(command *cobra.Command, logs []string) ([]iggysim.
 				return nil, cli.Usage(command, "--replica %d: expected 0 to 255", f.writers[i])
 			}
 			sources[i].Replica = f.writers[i]
-		}
-		if f.out != "" && cli.SameFile(log, f.out) {
-			return nil, cli.Usage(command, "--out %s is one of the logs", f.out)
 		}
 	}
 	return sources, nil
@@ -97,11 +108,7 @@ func (t *tool) importLogs(
 		}
 	}()
 	summary, err := iggysim.Import(sources, f.replicas, func(h traces.Header) (err error) {
-		if f.out == "" {
-			writer, err = traces.NewWriter(t.Stdout, h)
-		} else {
-			writer, err = traces.Create(f.out, h)
-		}
+		writer, err = t.CreateTrace(cmp.Or(f.out, cli.Dash), h)
 		return err
 	}, func(e traces.Event) error {
 		if err := ctx.Err(); err != nil {
@@ -147,7 +154,7 @@ func importText(out string, s iggysim.Summary) string {
 		text += fmt.Sprintf("  and %d more lost lines\n", more)
 	}
 	if out != "" {
-		text += "check it: viewstamp trace conform " + out + "\n"
+		text += "next: viewstamp trace conform " + out + "\n"
 	}
 	return text
 }

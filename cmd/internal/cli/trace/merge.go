@@ -12,25 +12,30 @@ import (
 func (t *tool) traceMerge() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "merge --out FILE FILE...",
-		Short: "make one trace of what the nodes of a cluster recorded",
-		Long: cli.Long(`Make one trace of what 'viewstamp serve --trace' has written at each node of a
-cluster, in the order of the events' times: what one node alone has recorded says too little to
-be held against the model. The nodes need one clock, as they have on one machine; by clocks that
-differ the order is wrong, and 'viewstamp trace conform' then rejects what was right.`,
+		Short: "merge the traces of a cluster's servers into one",
+		Long: cli.LongWithStatus(
+			`Merge the traces that 'viewstamp serve --trace' wrote on each server, ordered by event
+time. The trace of a single server is not enough for validation against the model.
+
+The servers must share one clock, as they do on one machine. With clock skew the order can be
+wrong, and 'viewstamp trace conform' may then reject a correct run.`,
+			`Exit status: 0 done; 1 the traces do not belong together, or the output cannot be written;
+2 wrong usage or bad input; 3 interrupted.`,
 			"viewstamp trace merge --out run.jsonl node0.jsonl node1.jsonl node2.jsonl",
 			"viewstamp trace conform run.jsonl"),
 		Args: cli.Some("FILE"),
 	}
-	out := command.Flags().String("out", "", "file to write")
+	out := command.Flags().String("out", "",
+		"write the merged trace to this file; - is standard output")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		if *out == "" {
-			return cli.Usage(command, "no --out, expected a file")
+			return cli.Usage(command, "missing --out, expected a file or -")
+		}
+		if err := t.Outputs(command, args, "out"); err != nil {
+			return err
 		}
 		var recorded []*traces.Trace
 		for _, file := range args {
-			if cli.SameFile(*out, file) {
-				return cli.Usage(command, "--out %s: one of the traces itself, expected another file", *out)
-			}
 			trace, err := traces.ReadFile(command.Context(), file)
 			if err != nil {
 				return err
@@ -41,10 +46,10 @@ differ the order is wrong, and 'viewstamp trace conform' then rejects what was r
 		if err != nil {
 			return t.Fail(err)
 		}
-		if err := traces.WriteFile(*out, merged); err != nil {
+		if err := t.WriteTrace(*out, merged); err != nil {
 			return t.Fail(err)
 		}
-		fmt.Fprintf(t.Stdout, "%d events of %d traces\n", len(merged.Events), len(recorded))
+		fmt.Fprintf(t.Stdout, "merged %d events of %d traces\n", len(merged.Events), len(recorded))
 		return nil
 	}
 	return command

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/export"
 )
@@ -28,27 +28,27 @@ func (t *tool) traceShow() *cobra.Command {
 	var f showFlags
 	command := &cobra.Command{
 		Use:   "show FILE",
-		Short: "print a trace: what each step changed; or a page of it",
-		Long: cli.Long(`Print a trace for reading: for each event, what it changed in its replica.
+		Short: "print a trace as text, a diagram or a web page",
+		Long: cli.LongWithStatus(
+			`Print each event of a trace with the changes that it made to its replica.
 
---html writes one page that needs no network: a lane for each replica, messages as arrows,
-views coloured, the states of all replicas at the step that is clicked, and search.
---mermaid writes a sequence diagram of the events that are shown; - is stdout.`,
+--html writes a self-contained page with a timeline for each replica, messages as arrows,
+the state of all replicas at the selected step, and search. --mermaid writes the selected
+events as a sequence diagram. For both, - means standard output.`,
+			doneStatusHelp,
 			"viewstamp trace show run.jsonl",
-			"viewstamp trace show --op 21 run.jsonl         what happened to op 21",
-			"viewstamp trace show --replica 1 run.jsonl     what replica 1 did",
-			"viewstamp trace show --view 2 run.jsonl        what happened in view 2",
+			"viewstamp trace show --op 21 run.jsonl",
 			"viewstamp trace show --view 2 --mermaid - run.jsonl",
 			"viewstamp trace show --html run.html run.jsonl"),
 		Args: cli.One("FILE"),
 	}
 	flags := command.Flags()
-	flags.Uint64Var(&f.filter.Op, "op", 0, "only events that concern this op, from 1 on")
-	flags.IntVar(&f.filter.Replica, "replica", traces.AllReplicas, "only events of this replica")
-	flags.Uint32Var(&f.view, "view", 0, "only events of this view, or that enter or leave it")
-	flags.StringVar(&f.group, "group", "", "only events of this group")
+	flags.Uint64Var(&f.filter.Op, "op", 0, "show only events about this op; ops start at 1")
+	flags.IntVar(&f.filter.Replica, "replica", traces.AllReplicas, "show only events of this replica")
+	flags.Uint32Var(&f.view, "view", 0, "show only events in this view, or that enter or leave it")
+	flags.StringVar(&f.group, "group", "", "show only events of this replica group")
 	flags.StringVar(&f.mermaid, "mermaid", "", "write a sequence diagram to this file")
-	flags.StringVar(&f.html, "html", "", "write a page to this file, of all events")
+	flags.StringVar(&f.html, "html", "", "write a web page with all events to this file")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
 		f.json = *asJSON
@@ -81,16 +81,17 @@ func (f showFlags) validate(command *cobra.Command, file string) error {
 	}
 	switch {
 	case command.Flags().Changed("op") && f.filter.Op == 0:
-		return cli.Usage(command, "--op 0: expected an op from 1 on")
+		return cli.Usage(command, "--op 0 does not exist: ops start at 1")
 	case f.html != "" && filtered:
-		return cli.Usage(command, "--html: a page has all events and a search; expected no --op, "+
-			"--replica, --view or --group with it")
+		return cli.Usage(command,
+			"--html always shows all events; remove --op, --replica, --view and --group, and use the "+
+				"search on the page")
 	case f.html != "" && f.mermaid != "":
-		return cli.Usage(command, "--html and --mermaid: expected one of them")
+		return cli.Usage(command, "--html and --mermaid cannot be combined; choose one")
 	}
 	for _, out := range []string{f.html, f.mermaid} {
-		if out != "" && cli.SameFile(out, file) {
-			return cli.Usage(command, "%s is the trace itself, expected another file", out)
+		if out != "" && out != cli.Dash && cli.SameFile(out, file) {
+			return cli.Usage(command, "%s would overwrite the input, expected another file", out)
 		}
 	}
 	return nil
@@ -115,7 +116,8 @@ func (f showFlags) fits(command *cobra.Command, trace *traces.Trace) error {
 			groups = append(groups, e.Group)
 		}
 	}
-	return cli.Usage(command, "--group %q: the trace has %s", f.group, strings.Join(groups, ", "))
+	return cli.Usage(command, "--group %q is not in the trace, %s", f.group,
+		suggest.Hint(f.group, groups))
 }
 
 func (t *tool) showTrace(ctx context.Context, f showFlags, trace *traces.Trace) error {

@@ -19,11 +19,17 @@ func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
 	command := &cobra.Command{
 		Use:   "trace",
-		Short: "generate, replay, import, merge, conform, show, export",
+		Short: "validate, generate, replay, convert and view traces",
 		Long: cli.Long(
-			`Traces are what a replica did, step by step, and its state after each step. The model
-writes traces that the production code must follow (gen, replay); what the simulator or
-another system has recorded must be explained by the model (conform).`),
+			`A trace lists the steps that replicas took and their state after each step.
+
+Trace validation checks code against the model: 'conform' decides whether the model accepts
+a recorded trace. Model-based testing goes the other way: 'gen' writes traces of the model,
+and 'replay' checks that the production code follows them.
+
+An input may be plain, gzip or zstd, and may be a pipe or - for standard input.`,
+			"viewstamp sim run --seed 7 --trace run.jsonl",
+			"viewstamp trace conform run.jsonl"),
 		RunE: cli.Group,
 		Args: cobra.ArbitraryArgs,
 	}
@@ -33,7 +39,7 @@ another system has recorded must be explained by the model (conform).`),
 }
 
 // traceSuffixes end the names of trace files in a folder.
-var traceSuffixes = []string{".jsonl", ".jsonl.zst"}
+var traceSuffixes = []string{".jsonl", ".jsonl.zst", ".jsonl.gz"}
 
 // traceFiles returns the files that the arguments name: a file is itself, a folder is
 // the trace files in it, sorted by name. A folder without any is an error.
@@ -44,6 +50,9 @@ func traceFiles(arguments []string) ([]string, error) {
 // emptyFolder makes a folder for new traces. One that has traces already is refused:
 // old and new ones would mix.
 func emptyFolder(folder string) error {
+	if folder == cli.Dash {
+		return errors.New("--out -: several files cannot go to standard output; name a folder")
+	}
 	found, err := cli.FilesIn(folder, traceSuffixes)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -59,3 +68,6 @@ func emptyFolder(folder string) error {
 	}
 	return nil
 }
+
+// doneStatusHelp ends the help of the commands that convert a trace and check nothing.
+const doneStatusHelp = "Exit status: 0 done; 2 wrong usage or bad input; 3 interrupted."

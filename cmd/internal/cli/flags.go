@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/units"
+)
+
+// converted is a flag value that normalises its text before the flag's own parser sees it.
+type converted struct {
+	pflag.Value
+	convert func(text string) (string, error)
+}
+
+func (c converted) Set(text string) error {
+	text, err := c.convert(text)
+	if err != nil {
+		return err
+	}
+	return c.Value.Set(text)
+}
+
+// Choices limits a declared string flag to names, in any letter case, and completes them.
+func Choices(command *cobra.Command, name string, names ...string) {
+	flag := command.Flags().Lookup(name)
+	flag.Value = converted{flag.Value, func(text string) (string, error) {
+		if text == flag.DefValue {
+			return text, nil
+		}
+		return suggest.Pick("value", text, names)
+	}}
+	// The flag exists, and a second registration would change nothing.
+	_ = command.RegisterFlagCompletionFunc(name,
+		cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// UnifyDurations makes every duration flag of a command tree parse like the configuration.
+func UnifyDurations(command *cobra.Command) {
+	unify := func(flag *pflag.Flag) {
+		if flag.Value.Type() == "duration" {
+			flag.Value = converted{flag.Value, func(text string) (string, error) {
+				d, err := units.ParseDuration(text)
+				return d.String(), err
+			}}
+		}
+	}
+	command.Flags().VisitAll(unify)
+	command.PersistentFlags().VisitAll(unify)
+	for _, below := range command.Commands() {
+		UnifyDurations(below)
+	}
+}
+
+// FlagError explains an error of the flag parser. An unknown flag gets the nearest known ones.
+func FlagError(command *cobra.Command, err error) error {
+	var unknown *pflag.NotExistError
+	if !errors.As(err, &unknown) {
+		return Usage(command, "%v", err)
+	}
+	var names []string
+	command.Flags().VisitAll(func(flag *pflag.Flag) { names = append(names, "--"+flag.Name) })
+	return Usage(command, "%v, %s", err, suggest.Hint(unknown.GetSpecifiedName(), names))
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+)
+
+// SpecEmbedded is the Source of the specification that is compiled into the program.
+const SpecEmbedded = "embedded"
+
+// Spec names the specification that a report is about.
+type Spec struct {
+	// Source is SpecEmbedded or a folder.
+	Source string `json:"source"`
+	// Modules has the SHA-256 of each checked module, as "viewstamp version" prints it.
+	Modules map[string]string `json:"modules,omitempty"`
+	// Differs lists the files of ./spec that differ from the checked ones.
+	Differs []string `json:"differs,omitempty"`
+}
+
+// String is the specification's line in a text report.
+func (s *Spec) String() string {
+	text := s.Source
+	if s.Source == SpecEmbedded {
+		text = "embedded in viewstamp " + verify.Version()
+	}
+	if len(s.Modules) > 2 {
+		text += fmt.Sprintf(", %d modules ('viewstamp version' prints their hashes)", len(s.Modules))
+	} else {
+		for _, module := range slices.Sorted(maps.Keys(s.Modules)) {
+			text += fmt.Sprintf(", module %s sha256 %.12s", module, s.Modules[module])
+		}
+	}
+	if len(s.Differs) > 0 {
+		text += "; NOT the files in ./spec"
+	}
+	return text
+}

@@ -23,7 +23,7 @@ func (m *Models) Bench(cfg spec.Cfg) Job {
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{job.check(o)}
+		return []Check{jobCheck(job, o)}
 	}
 	return job
 }

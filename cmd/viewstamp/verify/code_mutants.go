@@ -42,7 +42,7 @@ func FindCodeMutants() *CodeMutants {
 	case errors.As(err, &unavailable):
 		m.without.Reason = OneLine(unavailable.Reason)
 	case err != nil:
-		m.without.fail("%v", err)
+		m.without.Fail("%v", err)
 	}
 	return m
 }
@@ -133,13 +133,13 @@ func (m *CodeMutants) job(p mutants.Patch) Job {
 	}
 	job.Run = func(ctx context.Context) []Check {
 		v := m.runner.Try(ctx, p)
-		c := job.empty()
+		c := job.Empty()
 		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
 		switch v.Outcome {
 		case mutants.Caught:
 			c.Status = Passed
 		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
-			c.fail("%s", v.Reason)
+			c.Fail("%s", v.Reason)
 			c.Detail = v.Output
 		case mutants.Ended:
 			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
@@ -153,15 +153,15 @@ func (m *CodeMutants) job(p mutants.Patch) Job {
 func (m *CodeMutants) sumUp(sum *Check, checks []Check) {
 	caught := map[string]bool{}
 	for i := range checks {
-		sum.takeUp(&checks[i])
+		takeUp(sum, &checks[i])
 		caught[checks[i].Name] = checks[i].Status == Passed
 	}
 	delete(sum.Figures, check.FigureDistinct)
 	delete(sum.Figures, check.FigureTransitions)
 	sum.Figures[FigureCPUSeconds] = float64(m.runner.CPU().Milliseconds()) / 1000
-	sum.judgeMutants(caught, slices.Clone(checks))
+	judgeMutants(sum, caught, slices.Clone(checks))
 	if err := m.runner.Close(); err != nil {
-		sum.fail("%v", err)
+		sum.Fail("%v", err)
 	}
 }
 

@@ -24,7 +24,7 @@ func (m *CodeMutants) RateSection(keep func(mutants.Patch) bool, seeds uint64) S
 	}
 	s.Finish = func(_ context.Context, checks []Check) []Check {
 		if err := m.runner.Close(); err != nil && len(checks) > 0 {
-			checks[0].fail("%v", err)
+			checks[0].Fail("%v", err)
 		}
 		return checks
 	}
@@ -40,7 +40,7 @@ func (m *CodeMutants) rate(p mutants.Patch, seeds uint64) Job {
 	}
 	job.Run = func(ctx context.Context) []Check {
 		v, by := m.runner.Rate(ctx, p, seeds)
-		c := job.empty()
+		c := job.Empty()
 		c.Figures[FigureSeeds] = float64(by.Ran)
 		c.Figures[FigureFailed] = float64(by.Failed)
 		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
@@ -52,7 +52,7 @@ func (m *CodeMutants) rate(p mutants.Patch, seeds uint64) Job {
 		case mutants.Ended:
 			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
 		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
-			c.fail("%s", v.Reason)
+			c.Fail("%s", v.Reason)
 			c.Detail = v.Output
 		}
 		return []Check{c}

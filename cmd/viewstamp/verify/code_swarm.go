@@ -49,7 +49,7 @@ func (m *CodeMutants) hunt(p mutants.Patch, seeds uint64, hunted Hunted) Job {
 	job.Run = func(ctx context.Context) []Check {
 		v, by := m.runner.Hunt(ctx, p, seeds)
 		hunted(p.Name, by, v.Outcome)
-		c := job.empty()
+		c := job.Empty()
 		c.Figures[FigureSeeds] = float64(by.Ran)
 		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
 		switch v.Outcome {
@@ -59,7 +59,7 @@ func (m *CodeMutants) hunt(p mutants.Patch, seeds uint64, hunted Hunted) Job {
 		case mutants.Ended:
 			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
 		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
-			c.fail("%s", v.Reason)
+			c.Fail("%s", v.Reason)
 			c.Detail = v.Output
 		}
 		return []Check{c}

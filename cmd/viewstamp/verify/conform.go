@@ -35,7 +35,7 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 	if err != nil {
 		return Check{}, err
 	}
-	c.explained(report)
+	noteExplained(&c, report)
 	return c, nil
 }
 
@@ -56,7 +56,7 @@ func ConformFile(path string) (_ Check, err error) {
 		return conformPartial(reader, path)
 	}
 	c := conformCheck(path)
-	if c.otherQuorums(reader.Header(), path) {
+	if otherQuorums(&c, reader.Header(), path) {
 		return c, nil
 	}
 	checker, err := conform.New(reader.Header(), path)
@@ -71,26 +71,26 @@ func ConformFile(path string) (_ Check, err error) {
 	if report.Events == 0 && report.Mismatch == nil {
 		return Check{}, nothing(path, cut)
 	}
-	c.explained(report)
+	noteExplained(&c, report)
 	if report.Mismatch != nil && reader.Header().LossyDisks {
 		c.Status = Undecided
 		c.Reason = OneLine("the model has no disks that lose what they stored, as these may: " + c.Reason)
 	}
-	c.cut(report.Events, cut)
+	markCut(&c, report.Events, cut)
 	return c, nil
 }
 
 // otherQuorums fails the check of a trace whose header has quorums that the model does not have,
 // such as the counterexample of a mutant of them: that is a verdict, and no reason to leave the
 // other files of a folder unjudged.
-func (c *Check) otherQuorums(header traces.Header, path string) bool {
+func otherQuorums(c *Check, header traces.Header, path string) bool {
 	if n := header.Replicas; n < 1 || n > vsr.NMax {
 		return false
 	}
 	err := conform.Quorums(header, path)
 	if err != nil {
 		c.Figures = Figures{FigureTraces: 1}
-		c.fail("%v", err)
+		c.Fail("%v", err)
 	}
 	return err != nil
 }
@@ -123,8 +123,8 @@ func conformCheck(path string) Check {
 	}
 }
 
-// explained takes up what the model says.
-func (c *Check) explained(report conform.Report) {
+// noteExplained takes up what the model says.
+func noteExplained(c *Check, report conform.Report) {
 	c.Figures = Figures{
 		FigureTraces: 1, FigureEvents: float64(report.Events),
 		FigureStutters: float64(report.Stutters), FigureGroups: float64(report.Groups),
@@ -140,7 +140,7 @@ func (c *Check) explained(report conform.Report) {
 	}
 	if report.Mismatch != nil {
 		reason, detail, _ := strings.Cut(report.Mismatch.String(), "\n")
-		c.fail("%s", reason)
+		c.Fail("%s", reason)
 		c.Detail = detail
 	}
 }
@@ -165,12 +165,12 @@ func conformPartial(reader *traces.Reader, path string) (Check, error) {
 	switch {
 	case v.Rejection != nil:
 		reason, detail, _ := strings.Cut(v.Rejection.String(), "\n")
-		c.fail("%s", reason)
+		c.Fail("%s", reason)
 		c.Detail = detail + "\n" + c.Detail
 	case v.Held() == 0:
 		c.Status, c.Reason = Undecided, "the trace says nothing that could be checked"
 	default:
-		c.cut(v.Events, cut)
+		markCut(&c, v.Events, cut)
 	}
 	return c, nil
 }
@@ -195,8 +195,8 @@ func eachEvent(
 	}
 }
 
-// cut makes a check of a trace whose end is missing undecided, if what is there was explained.
-func (c *Check) cut(events int, why *traces.FormatError) {
+// markCut makes a check of a trace whose end is missing undecided, if what is there was explained.
+func markCut(c *Check, events int, why *traces.FormatError) {
 	if why != nil && c.Status == Passed {
 		c.Status = Undecided
 		c.Reason = OneLine(fmt.Sprintf("explained up to line %d; then %s", events+1, why.Error()))

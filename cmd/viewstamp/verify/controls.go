@@ -3,6 +3,8 @@ package verify
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"math/rand/v2"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -14,23 +16,15 @@ import (
 	"github.com/viewstamp/viewstamp/traces/replay"
 )
 
-// The kinds of mutation of a recorded trace.
-var mutators = []struct {
-	name   string
-	mutate mutator
-}{
-	{"field", changeField}, {"argument", changeArgument}, {"drop", dropEvent}, {"swap", swapEvents},
-}
-
 // Controls are the jobs that show that the checks can fail: recorded traces, traces of
 // the model and histories are made wrong on purpose, and cores get defects.
 func Controls(recorded, mutationsEach int, defectSeeds uint64) []Job {
 	var jobs []Job
-	for _, m := range mutators {
-		jobs = append(jobs, controlRecorded(m.name, m.mutate, recorded, mutationsEach))
+	for _, m := range tamper.Kinds {
+		jobs = append(jobs, controlRecorded(m.Name, m.Mutate, recorded, mutationsEach))
 	}
 	return append(jobs,
-		controlCheckpoints(checkpointChanges, mutationsEach), controlReplay(), controlHistories(),
+		controlCheckpoints(tamper.CheckpointChanges, mutationsEach), controlReplay(), controlHistories(),
 		controlDefects(defectSeeds))
 }
 
@@ -40,15 +34,15 @@ func controlJob(name, engine string) Job {
 
 // controlRecorded makes one kind of mutation at several places of each of some recorded
 // traces. Each must be rejected, at the right line.
-func controlRecorded(name string, mutate mutator, recorded, each int) Job {
+func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) Job {
 	job := controlJob(name, EngineConform)
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		var err error
 		for seed := uint64(1); seed <= uint64(recorded) && c.Status == "" && err == nil; seed++ {
 			t, _, recordErr := Record(recordOptions(seed))
 			if recordErr != nil {
-				c.fail("record a run of seed %d: %v", seed, recordErr)
+				c.Fail("record a run of seed %d: %v", seed, recordErr)
 				break
 			}
 			c.Figures[FigureTraces]++
@@ -58,18 +52,18 @@ func controlRecorded(name string, mutate mutator, recorded, each int) Job {
 		switch {
 		case c.Status == Failed:
 		case c.Figures[FigureRejected] == 0:
-			c.failVacuous("trace that could be made wrong")
+			c.FailVacuous("trace that could be made wrong")
 		default:
 			c.Status = Passed
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
 
 // controlTrace mutates one trace at random places, until each mutations were made or
 // no place was found ten times as often.
-func controlTrace(c *Check, t *traces.Trace, mutate mutator, random *rand.Rand, each int) {
+func controlTrace(c *Check, t *traces.Trace, mutate tamper.Mutator, random *rand.Rand, each int) {
 	if report, err := conform.Trace(t); err != nil || !report.Passed() {
 		return // That is for the check of recorded traces to say.
 	}
@@ -81,8 +75,8 @@ func controlTrace(c *Check, t *traces.Trace, mutate mutator, random *rand.Rand, 
 			continue
 		}
 		made++
-		if reason := rejected(m); reason != "" {
-			c.fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.first, m.what, reason)
+		if reason := tamper.Rejected(m); reason != "" {
+			c.Fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.First, m.What, reason)
 			c.Detail = c.Reason + "\n"
 			return
 		}
@@ -90,31 +84,15 @@ func controlTrace(c *Check, t *traces.Trace, mutate mutator, random *rand.Rand, 
 	}
 }
 
-// rejected returns nothing if the model rejects a mutation at the right line, else what
-// it did.
-func rejected(m mutation) string {
-	report, err := conform.Trace(m.trace)
-	switch {
-	case err != nil:
-		return err.Error()
-	case report.Mismatch == nil:
-		return "accepted, expected a rejection"
-	case report.Mismatch.Line < m.first || report.Mismatch.Line > m.last:
-		return fmt.Sprintf("rejected at line %d, expected %d to %d",
-			report.Mismatch.Line, m.first, m.last)
-	}
-	return ""
-}
-
 // controlReplay changes one field in each of some traces of the model: real cores must
 // refuse that very step.
 func controlReplay() Job {
 	job := controlJob("replay", EngineReplay)
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		cfg, err := spec.Lookup("ci-111")
 		if err == nil {
-			err = EachWalk(cfg, 1, 2*len(fields), func(t *traces.Trace) error {
+			err = EachWalk(cfg, 1, 2*tamper.FieldCount(), func(t *traces.Trace) error {
 				controlWalk(&c, t)
 				return ctx.Err()
 			})
@@ -122,11 +100,11 @@ func controlReplay() Job {
 		switch {
 		case c.Status == Failed:
 		case c.Figures[FigureRefused] == 0:
-			c.failVacuous("trace that could be made wrong")
+			c.FailVacuous("trace that could be made wrong")
 		default:
 			c.Status = Passed
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -137,17 +115,17 @@ func controlWalk(c *Check, t *traces.Trace) {
 	if err != nil || !report.Passed {
 		return // That is for the replay of walks to say.
 	}
-	m, _ := changeField(t, random.IntN(len(t.Events)), random)
-	if m.trace == nil {
+	m, _ := tamper.ChangeField(t, random.IntN(len(t.Events)), random)
+	if m.Trace == nil {
 		return
 	}
 	c.Figures[FigureTraces]++
-	report, err = replay.Trace(m.trace)
+	report, err = replay.Trace(m.Trace)
 	switch {
 	case err != nil:
-		c.fail("walk of seed %d: %v", t.Header.Seed, err)
-	case report.Refusal == nil || report.Refusal.Line != m.first:
-		c.fail("walk of seed %d, line %d, %s: not refused there", t.Header.Seed, m.first, m.what)
+		c.Fail("walk of seed %d: %v", t.Header.Seed, err)
+	case report.Refusal == nil || report.Refusal.Line != m.First:
+		c.Fail("walk of seed %d, line %d, %s: not refused there", t.Header.Seed, m.First, m.What)
 	default:
 		c.Figures[FigureRefused]++
 	}
@@ -157,7 +135,7 @@ func controlWalk(c *Check, t *traces.Trace) {
 func controlHistories() Job {
 	job := controlJob("histories", EngineLin)
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		for _, plant := range lin.Plants() {
 			if plant == lin.PlantNone {
 				continue
@@ -167,7 +145,7 @@ func controlHistories() Job {
 			}
 		}
 		c.Figures[FigureRejected] = c.Figures[FigureHistories]
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}
 	return job
 }
@@ -180,11 +158,11 @@ const plantedEach = 20
 func controlDefects(seedsMax uint64) Job {
 	job := controlJob("defects", EngineSim)
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		c.Status = Passed
 		names, err := DefectNames()
 		if err != nil || len(names) == 0 {
-			c.fail("no defects of the core to try, expected some: %v", err)
+			c.Fail("no defects of the core to try, expected some: %v", err)
 			return []Check{c}
 		}
 		c.Figures[check.FigureMutants] = float64(len(names))
@@ -195,15 +173,15 @@ func controlDefects(seedsMax uint64) Job {
 			by, err := catchDefect(&c, name, seedsMax)
 			switch {
 			case err != nil:
-				c.fail("core with defect %s: %v", name, err)
+				c.Fail("core with defect %s: %v", name, err)
 			case by == "":
-				c.fail("core with defect %s: not noticed in %d seeds", name, seedsMax)
+				c.Fail("core with defect %s: not noticed in %d seeds", name, seedsMax)
 			default:
 				c.Figures[check.FigureMutantsCaught]++
 				c.Detail += fmt.Sprintf("%-20s %s\n", name, by)
 			}
 		}
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}
 	return job
 }

@@ -22,7 +22,7 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 		Reproduce: "viewstamp check --core --cfg " + cfg.Name,
 	}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		if err := refine.Supported(cfg.Bounds); err != nil {
 			c.Status, c.Reason = Skipped, OneLine(err.Error())
 			return []Check{c}
@@ -42,17 +42,17 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 			"depth": float64(r.Depth), "replica_states": float64(r.Replicas),
 			"messages": float64(r.Messages),
 		}
-		c.cover(r.Actions, r.Missing, r.Covered, r.Untaken)
+		noteCoverage(&c, r.Actions, r.Missing, r.Covered, r.Untaken)
 		switch {
 		case r.Violation != nil:
 			c.Figures[FigureCounterexample] = float64(len(r.Violation.Path))
 			c.Detail = r.Story
-			c.fail("%s", r.Violation.Reason)
+			c.Fail("%s", r.Violation.Reason)
 		case !r.Complete:
 			c.Status = Undecided
 			c.Reason = fmt.Sprintf("ended by %v with %d states waiting", r.Stop, r.Waiting)
 		case len(r.Missing) > 0:
-			c.fail("no core took %s", strings.Join(r.Missing, ", "))
+			c.Fail("no core took %s", strings.Join(r.Missing, ", "))
 		default:
 			failUnexplained(&c, r.Untaken)
 		}
@@ -69,24 +69,24 @@ func coreWalks(ctx context.Context, c Check, cfg refine.Cfg) Check {
 	}
 	c.Status = Passed
 	c.Figures = Figures{FigureWalks: float64(r.Walks), "steps": float64(r.Steps)}
-	c.cover(r.Actions, r.Missing, r.Covered, r.Untaken)
+	noteCoverage(&c, r.Actions, r.Missing, r.Covered, r.Untaken)
 	switch {
 	case r.Reason != "":
 		c.Detail = r.Story
-		c.fail("seed %d: %s", r.Seed, r.Reason)
+		c.Fail("seed %d: %s", r.Seed, r.Reason)
 	case r.Walks < cfg.Walks:
 		c.Status = Undecided
 		c.Reason = fmt.Sprintf("ended after %d of %d walks", r.Walks, cfg.Walks)
 	case len(r.Missing) > 0:
-		c.fail("no core took %s", strings.Join(r.Missing, ", "))
+		c.Fail("no core took %s", strings.Join(r.Missing, ", "))
 	default:
 		failUnexplained(&c, r.Untaken)
 	}
 	return c
 }
 
-// cover says what the cores have done, in figures, for programs and for people.
-func (c *Check) cover(actions int, missing, covered []string, untaken []refine.Untaken) {
+// noteCoverage says what the cores have done, in figures, for programs and for people.
+func noteCoverage(c *Check, actions int, missing, covered []string, untaken []refine.Untaken) {
 	c.Figures[check.FigureActionsTotal] = float64(actions)
 	c.Figures[check.FigureActionsCovered] = float64(actions - len(missing))
 	c.Coverage = &Coverage{Taken: covered, NotTaken: []NotTaken{}}
@@ -121,7 +121,7 @@ func coreDetail(covered []string, untaken []refine.Untaken) string {
 func failUnexplained(c *Check, untaken []refine.Untaken) {
 	for _, u := range untaken {
 		if u.Why == "" {
-			c.fail("no core took %s, and nobody knows why", u.Branch)
+			c.Fail("no core took %s, and nobody knows why", u.Branch)
 			return
 		}
 	}

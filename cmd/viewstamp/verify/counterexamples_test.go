@@ -48,7 +48,7 @@ func TestTLCAgreesAboutEachMutantsCounterexample(t *testing.T) {
 		report, err := conform.Trace(trace)
 		require.NoError(t, err)
 		var byTLC Check
-		byTLC.compare(report, result.Verdicts[i])
+		compareVerdicts(&byTLC, report, result.Verdicts[i])
 		assert.Empty(t, byTLC.Reason, "%s", trace.Header.Mutant)
 		if !report.Passed() {
 			refused++

@@ -64,15 +64,15 @@ func FaultMatrix(stride int) Section {
 func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) Job {
 	job := Job{Name: "faults/" + subject.Name, Engine: EngineSim, Reproduce: "viewstamp verify"}
 	job.Run = func(context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		r := faultmatrix.Run(subject, seeds, stride)
 		c.Figures[FigureCases] = float64(r.Cases)
 		switch {
 		case len(r.Wrong) > 0:
-			c.fail("%d of %d cases are wrong, the first %s: %v",
+			c.Fail("%d of %d cases are wrong, the first %s: %v",
 				len(r.Wrong), r.Cases, r.Wrong[0].Case, r.Wrong[0].Err)
 		case r.Cases == 0:
-			c.fail("no cases, expected some: nothing was struck")
+			c.Fail("no cases, expected some: nothing was struck")
 		default:
 			c.Status = Passed
 		}

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ func GeneratedHistories(count uint64) Job {
 		Name: "lin/generated", Engine: EngineLin, Reproduce: "viewstamp verify",
 	}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		planted := plantedKinds()
 		for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
 			plant := lin.PlantNone
@@ -35,9 +36,9 @@ func GeneratedHistories(count uint64) Job {
 			checkGenerated(ctx, &c, generatedOptions(seed, plant))
 		}
 		if c.Status == "" {
-			c.failVacuous("histories")
+			c.FailVacuous("histories")
 		}
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}
 	return job
 }
@@ -51,7 +52,7 @@ const modelOperations = 40
 func ModelHistories(count uint64) Job {
 	job := Job{Name: "lin/models", Engine: EngineLin, Reproduce: "viewstamp verify"}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		for _, model := range lin.Models() {
 			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
 				for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
@@ -66,9 +67,9 @@ func ModelHistories(count uint64) Job {
 			}
 		}
 		if c.Status == "" {
-			c.failVacuous("histories")
+			c.FailVacuous("histories")
 		}
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}
 	return job
 }
@@ -117,13 +118,13 @@ func checkGenerated(ctx context.Context, c *Check, o lin.GenerateOptions) {
 	case c.Status == Failed || err == nil && ctx.Err() != nil:
 		return
 	case err != nil:
-		c.fail("history of seed %d: %v", o.Seed, err)
+		c.Fail("history of seed %d: %v", o.Seed, err)
 		return
 	case report.Verdict == lin.Undecided:
 		c.Status = Undecided
 		c.Reason = fmt.Sprintf("history of seed %d: %s", o.Seed, report.Summary())
 	case report.Verdict != want:
-		c.fail("history of seed %d with plant %s: verdict %v, expected %v",
+		c.Fail("history of seed %d with plant %s: verdict %v, expected %v",
 			o.Seed, o.Plant, report.Verdict, want)
 		return
 	case c.Status == "":
@@ -144,7 +145,7 @@ func PorcupineHistories() Job {
 		Name: "lin/porcupine", Engine: EngineLin, Reproduce: "viewstamp verify",
 	}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		dir, found := lin.PorcupineTestData()
 		if !found {
 			c.Status = Skipped
@@ -153,7 +154,7 @@ func PorcupineHistories() Job {
 		}
 		results, err := lin.CheckPorcupineSuite(ctx, dir, shippedLimit)
 		if err == nil && len(results) == 0 {
-			c.failVacuous("histories")
+			c.FailVacuous("histories")
 			return []Check{c}
 		}
 		c.Status = Passed
@@ -165,10 +166,10 @@ func PorcupineHistories() Job {
 			case r.Report.Verdict == lin.Undecided:
 				c.Status, c.Reason = Undecided, r.File+": "+r.Report.Summary()
 			default:
-				c.fail("%s: verdict %v, expected %v", r.File, r.Report.Verdict, r.Expected)
+				c.Fail("%s: verdict %v, expected %v", r.File, r.Report.Verdict, r.Expected)
 			}
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -186,7 +187,7 @@ func HistoryCheck(file string, report lin.Report) Check {
 	switch report.Verdict {
 	case lin.Linearizable:
 	case lin.Violation:
-		c.fail("%s", report.Summary())
+		c.Fail("%s", report.Summary())
 		if report.Witness != nil {
 			c.Detail = witnessText(report.Witness)
 		}

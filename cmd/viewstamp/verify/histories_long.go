@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -15,7 +16,7 @@ const longOperations = 100_000
 func LongHistories() Job {
 	job := Job{Name: "lin/long", Engine: EngineLin, Reproduce: "viewstamp verify"}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		for seed, model := range []lin.Model{lin.Register, lin.Partition} {
 			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
 				if ctx.Err() != nil {
@@ -31,9 +32,9 @@ func LongHistories() Job {
 			}
 		}
 		if c.Status == "" {
-			c.failVacuous("histories")
+			c.FailVacuous("histories")
 		}
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}
 	return job
 }

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"io"
 	"strings"
 
@@ -24,7 +25,7 @@ const (
 func ConformImported() Job {
 	job := Job{Name: "conform/imported", Engine: EngineConform, Reproduce: "viewstamp verify"}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		var err error
 		for n := sampleLeast; n <= sampleMost && err == nil && c.Status == ""; n++ {
 			err = conformSample(ctx, &c, sample.Standard(n), fmt.Sprintf("%d replicas", n))
@@ -32,11 +33,11 @@ func ConformImported() Job {
 		switch {
 		case c.Status == Failed:
 		case c.Figures[FigureRejected] == 0:
-			c.failVacuous("defect in a log")
+			c.FailVacuous("defect in a log")
 		default:
 			c.Status = Passed
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -45,7 +46,7 @@ func ConformImported() Job {
 func conformSample(ctx context.Context, c *Check, lines []string, name string) error {
 	v, err := judge(lines)
 	if err != nil || v.Rejection != nil {
-		c.fail("sample log of %s: %v %v", name, err, v.Rejection)
+		c.Fail("sample log of %s: %v %v", name, err, v.Rejection)
 		return nil
 	}
 	c.Figures[FigureTraces]++
@@ -59,10 +60,10 @@ func conformSample(ctx context.Context, c *Check, lines []string, name string) e
 			v, err := judge(place.Lines)
 			switch want := fmt.Sprintf("log:%d", place.Line); {
 			case err != nil || v.Rejection == nil:
-				c.fail("sample log of %s with %s at line %d: accepted (%v)", name, defect, place.Line, err)
+				c.Fail("sample log of %s with %s at line %d: accepted (%v)", name, defect, place.Line, err)
 				return nil
 			case v.Rejection.Place != want:
-				c.fail("sample log of %s with %s: expected a rejection at %s, got %v", name, defect, want,
+				c.Fail("sample log of %s with %s: expected a rejection at %s, got %v", name, defect, want,
 					v.Rejection)
 				return nil
 			}

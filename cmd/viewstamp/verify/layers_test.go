@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"slices"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ import (
 // do runs one job by itself.
 func do(t *testing.T, job Job) []Check {
 	t.Helper()
-	checks := job.do(t.Context())
+	checks := Run(t.Context(), []Section{{Jobs: []Job{job}}}, 1, Observer{})
 	require.NotEmpty(t, checks)
 	return checks
 }
@@ -57,10 +58,10 @@ func TestMutantsAreSummedUp(t *testing.T) {
 	job := func(cfg spec.Cfg) Job {
 		job := Job{Name: "check/" + cfg.Name, Engine: EngineGo}
 		job.Run = func(context.Context) []Check {
-			c := job.empty()
+			c := job.Empty()
 			c.Status, c.Figures[check.FigureDistinct] = Passed, 10
 			if strings.HasPrefix(cfg.Name, "missed") {
-				c.fail("not caught")
+				c.Fail("not caught")
 			}
 			return []Check{c}
 		}
@@ -210,8 +211,8 @@ func TestADefectFailsTheRunOrItsTrace(t *testing.T) {
 func TestControlsPass(t *testing.T) {
 	t.Parallel()
 	for _, job := range []Job{
-		controlReplay(), controlRecorded("drop", dropEvent, 4, 2),
-		controlRecorded("swap", swapEvents, 4, 2),
+		controlReplay(), controlRecorded("drop", tamper.DropEvent, 4, 2),
+		controlRecorded("swap", tamper.SwapEvents, 4, 2),
 	} {
 		c := do(t, job)[0]
 		require.Equal(t, Passed, c.Status, c.Reason)

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"errors"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/model/check"
@@ -107,7 +108,7 @@ func (m *Models) Go(cfg spec.Cfg) Job {
 		}
 		hit, total := c.Figures[check.FigureSometimesHit], c.Figures[check.FigureSometimesTotal]
 		if c.Status == Passed && cfg.IsClean() && hit < total {
-			c.fail("%.0f of %.0f goals reached: what is never reached is not checked", hit, total)
+			c.Fail("%.0f of %.0f goals reached: what is never reached is not checked", hit, total)
 		}
 		return []Check{c}
 	}
@@ -165,7 +166,7 @@ func (m *Models) Graphs(cfg spec.Cfg) Job {
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{job.check(o.Outcome)}
+		return []Check{jobCheck(job, o.Outcome)}
 	}
 	return job
 }
@@ -180,7 +181,7 @@ func (m *Models) Golden(cfg spec.Cfg) Job {
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{job.check(o)}
+		return []Check{jobCheck(job, o)}
 	}
 	return job
 }
@@ -193,7 +194,7 @@ func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{job.check(o.Outcome)}
+		return []Check{jobCheck(job, o.Outcome)}
 	}
 	return job
 }
@@ -218,7 +219,7 @@ func (m *Models) Claims(module string) Job {
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{job.check(o)}
+		return []Check{jobCheck(job, o)}
 	}
 	return job
 }
@@ -231,8 +232,8 @@ func (m *Models) Coverage() Section {
 		defer m.mutex.Unlock()
 		c := FromOutcome(check.Coverage(m.outcomes))
 		c.Reproduce = "viewstamp check --all"
-		c.vacuous = true // What is missing may have been interrupted.
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		c.MarkVacuous() // What is missing may have been interrupted.
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}}
 }
 
@@ -251,8 +252,8 @@ func (m *Models) bugFlag() string {
 	return " --bug " + m.Options.Bug
 }
 
-// check is an outcome under the job's name and command.
-func (j Job) check(o check.Outcome) Check {
+// jobCheck is an outcome under the job's name and command.
+func jobCheck(j Job, o check.Outcome) Check {
 	c := FromOutcome(o)
 	c.Name, c.Engine, c.Reproduce = j.Name, j.Engine, j.Reproduce
 	return c

@@ -27,19 +27,19 @@ func MutantSection(name, engine string, cfgs []spec.Cfg, job func(spec.Cfg) Job)
 		caught := map[string]bool{}
 		for i := range checks {
 			c := &checks[i]
-			sum.takeUp(c)
+			takeUp(&sum, c)
 			mutant := mutantOf[c.Name]
 			before, known := caught[mutant]
 			caught[mutant] = c.Status == Passed && (before || !known)
 		}
-		sum.judgeMutants(caught, checks)
+		judgeMutants(&sum, caught, checks)
 		return append([]Check{sum}, checks...)
 	}
 	return section
 }
 
 // takeUp adds the figures of one of the checks that the receiver sums up.
-func (c *Check) takeUp(one *Check) {
+func takeUp(c *Check, one *Check) {
 	one.Minor = true
 	c.Seconds += one.Seconds
 	for _, key := range []string{check.FigureDistinct, check.FigureTransitions} {
@@ -51,7 +51,7 @@ func (c *Check) takeUp(one *Check) {
 }
 
 // judgeMutants gives the verdict on mutants, each of which was caught or not.
-func (c *Check) judgeMutants(caught map[string]bool, checks []Check) {
+func judgeMutants(c *Check, caught map[string]bool, checks []Check) {
 	count := 0
 	for _, yes := range caught { // A count: the order leaves no mark.
 		if yes {
@@ -63,7 +63,7 @@ func (c *Check) judgeMutants(caught map[string]bool, checks []Check) {
 	c.Status = Judge(checks)
 	switch {
 	case len(checks) == 0:
-		c.failVacuous("mutants")
+		c.FailVacuous("mutants")
 	case c.Status != Passed:
 		c.Reason = fmt.Sprintf("%d of %d mutants caught as the manifest says; %s",
 			count, len(caught), firstReason(checks))

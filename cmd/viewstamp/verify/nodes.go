@@ -52,7 +52,7 @@ func NodesRun(r *nodes.Result) Check {
 		Detail: fmt.Sprintf("chosen: %s\n", strings.Join(r.Features, " ")),
 	}
 	if r.Failure != nil {
-		c.fail("%s", r.Failure)
+		c.Fail("%s", r.Failure)
 	}
 	return c
 }

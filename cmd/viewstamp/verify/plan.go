@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"hash/fnv"
 	"slices"
 
@@ -159,7 +160,8 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 		}},
 		planScenarios(), planHistories(sizes), FaultMatrix(sizes.FaultStride),
 		Section{Jobs: append(Storage(sizes.Storage),
-			storageCosts(costBodyBytes), Partitions(sizes.Partitions), Sessions(sizes.Sessions))},
+			bench.StorageCosts(bench.CostBodyBytes),
+			Partitions(sizes.Partitions), Sessions(sizes.Sessions))},
 		FindCodeMutants().Section(sizes.CodeMutants),
 	)
 	return append(sections, planTLC(sizes, models, manifest)...), nil

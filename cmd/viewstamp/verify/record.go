@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"io"
 
 	"github.com/viewstamp/viewstamp/impl/record"
@@ -91,7 +92,7 @@ func Conform(from, to uint64) Job {
 		Reproduce: reproduceConform(from),
 	}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		sum := newTally()
 		var err error
 		for seed := from; seed <= to && err == nil; seed++ {
@@ -103,7 +104,7 @@ func Conform(from, to uint64) Job {
 			err = ctx.Err()
 		}
 		sum.into(&c, "recorded traces")
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -123,7 +124,7 @@ func conformSeed(seed uint64) Check {
 	c.Figures[FigureOperations] = float64(result.Operations)
 	c.Figures[FigureTicks] = float64(result.Ticks)
 	if c.Status == Passed && !result.Passed {
-		c.fail("the run itself failed: %s", result.Failure)
+		c.Fail("the run itself failed: %s", result.Failure)
 	}
 	return c
 }

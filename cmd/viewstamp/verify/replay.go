@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
@@ -32,11 +33,11 @@ func ReplayTrace(t *traces.Trace) (Check, error) {
 	refusedAt := t.Header.RefusedAt
 	switch {
 	case !report.Passed:
-		c.fail("%s", report.Reason)
+		c.Fail("%s", report.Reason)
 	case report.Refusal == nil:
 		c.Figures[FigureFollowed] = 1
 	case report.Refusal.Step != refusedAt:
-		c.fail("refused before the step %d that breaks the rule: %s", refusedAt, report.Refusal.Text)
+		c.Fail("refused before the step %d that breaks the rule: %s", refusedAt, report.Refusal.Text)
 	default:
 		c.Figures[FigureRefused] = 1
 	}
@@ -103,12 +104,12 @@ func (t *tally) into(c *Check, kind string) {
 	passed, failed := t.statuses[Passed], t.statuses[Failed]
 	switch {
 	case failed > 0:
-		c.fail("%d of %d %s failed; %s", failed, failed+passed, kind, t.bad[0])
+		c.Fail("%d of %d %s failed; %s", failed, failed+passed, kind, t.bad[0])
 		for _, bad := range t.bad {
 			c.Detail += bad + "\n"
 		}
 	case passed == 0:
-		c.failVacuous(kind)
+		c.FailVacuous(kind)
 	default:
 		c.Status = Passed
 	}
@@ -133,7 +134,7 @@ func replayJob(name, reproduce string) Job {
 func ReplayEdges(cfg spec.Cfg, stride int) Job {
 	job := replayJob("edges-"+cfg.Name, genAndReplay(cfg.Name, "edges"))
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		sum, number := newTally(), 0
 		err := EachEdgeTrace(ctx, cfg, func(t *traces.Trace) error {
 			if number%stride == 0 {
@@ -143,7 +144,7 @@ func ReplayEdges(cfg spec.Cfg, stride int) Job {
 			return ctx.Err()
 		})
 		sum.into(&c, "traces")
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -152,14 +153,14 @@ func ReplayEdges(cfg spec.Cfg, stride int) Job {
 func ReplayWalks(cfg spec.Cfg, count int) Job {
 	job := replayJob("walks", genAndReplay(cfg.Name, fmt.Sprintf("walks --count %d", count)))
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		sum := newTally()
 		err := EachWalk(cfg, 1, count, func(t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("walk of seed %d", t.Header.Seed))
 			return ctx.Err()
 		})
 		sum.into(&c, "traces")
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -169,14 +170,14 @@ func ReplayWalks(cfg spec.Cfg, count int) Job {
 func ReplayGoals(cfg spec.Cfg, each int) Job {
 	job := replayJob("goals", genAndReplay(cfg.Name, fmt.Sprintf("goals --count %d", each)))
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		sum := newTally()
 		err := EachGoalWalk(cfg, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
 			return ctx.Err()
 		})
 		sum.into(&c, "traces")
-		return []Check{interrupted(ctx, c, err)}
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
@@ -186,7 +187,7 @@ func ReplayGoals(cfg spec.Cfg, each int) Job {
 // must come after those jobs.
 func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
 	return Section{Finish: func(ctx context.Context, _ []Check) []Check {
-		c := replayJob("mutants", genAndReplay("ci-111", "mutants")).empty()
+		c := replayJob("mutants", genAndReplay("ci-111", "mutants")).Empty()
 		sum := newTally()
 		for _, cfg := range cfgs {
 			found := models.Counterexample(cfg.Name)
@@ -204,7 +205,7 @@ func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
 			}
 		}
 		sum.into(&c, "counterexamples")
-		return []Check{interrupted(ctx, c, ctx.Err())}
+		return []Check{runner.Conclude(ctx, c, ctx.Err())}
 	}}
 }
 
@@ -212,18 +213,4 @@ func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
 func genAndReplay(cfg, cover string) string {
 	return fmt.Sprintf("viewstamp trace gen --cfg %s --cover %s --out out && "+
 		"viewstamp trace replay out", cfg, cover)
-}
-
-// interrupted is the check as it stands, or undecided if the context ended it before
-// anything had failed, or failed if an error did.
-func interrupted(ctx context.Context, c Check, err error) Check {
-	switch {
-	case err == nil || c.Status == Failed && !c.vacuous:
-	case ctx.Err() != nil:
-		c.Status = Undecided
-		c.Reason = OneLine(fmt.Sprintf("ended before the end: %v", context.Cause(ctx)))
-	default:
-		c.fail("%v", err)
-	}
-	return c
 }

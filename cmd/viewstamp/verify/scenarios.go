@@ -42,12 +42,12 @@ func RunScenario(name, text string) (Check, scenario.Result, error) {
 	broken := strings.Contains(result.Output, "FAILED: ") || strings.Contains(result.Output, "panic: ")
 	switch {
 	case !result.Passed():
-		c.fail("%s", result.Differences[0])
+		c.Fail("%s", result.Differences[0])
 		c.Detail = strings.Join(result.Differences, "\n")
 	case twin && !broken:
-		c.fail("%s: every check holds, expected the twin to fail one", name)
+		c.Fail("%s: every check holds, expected the twin to fail one", name)
 	case !twin && broken:
-		c.fail("%s: a check fails, as the expected output has it; only a twin's may", name)
+		c.Fail("%s: a check fails, as the expected output has it; only a twin's may", name)
 	}
 	return c, result, nil
 }
@@ -120,7 +120,7 @@ func Scenarios(folder string) Job {
 		Reproduce: "viewstamp sim scenario " + folder,
 	}
 	job.Run = func(context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		sum := newTally()
 		for _, name := range EmbeddedScenarios(folder) {
 			one, err := runEmbedded(name)
@@ -134,7 +134,7 @@ func Scenarios(folder string) Job {
 		}
 		sum.into(&c, "scenarios")
 		if c.Status == Passed && c.Figures[FigureTwins] == 0 {
-			c.fail("no twin, expected one: nothing shows that the defect would be seen")
+			c.Fail("no twin, expected one: nothing shows that the defect would be seen")
 		}
 		return []Check{c}
 	}

@@ -24,8 +24,8 @@ func ConformByTLC(ctx context.Context, box Toolbox, paths []string, both bool) (
 			return nil, err
 		}
 		f.byGo, f.byTLC = conformCheck(path), opinionCheck(path, both)
-		if f.byGo.otherQuorums(f.trace.Header, path) {
-			f.judged = f.byTLC.otherQuorums(f.trace.Header, path)
+		if otherQuorums(&f.byGo, f.trace.Header, path) {
+			f.judged = otherQuorums(&f.byTLC, f.trace.Header, path)
 			continue // No engine has to look at its events.
 		}
 		if err := tlcbatch.Fits(f.trace); err != nil {
@@ -80,20 +80,20 @@ func (f *opinionFile) judge(
 	case verdict == nil:
 		f.byTLC = Interrupted(ctx, f.byTLC.Name, f.byTLC.Engine, f.byTLC.Reproduce)
 	default:
-		f.byTLC.followed(f.trace, *verdict)
+		noteFollowed(&f.byTLC, f.trace, *verdict)
 	}
 	if both {
 		report, err := conform.Trace(f.trace)
 		if err != nil {
 			return err
 		}
-		f.byGo.explained(report)
-		f.byGo.cut(report.Events, f.cut)
+		noteExplained(&f.byGo, report)
+		markCut(&f.byGo, report.Events, f.cut)
 		if verdict != nil {
-			f.byTLC.compare(report, *verdict)
+			compareVerdicts(&f.byTLC, report, *verdict)
 		}
 	}
-	f.byTLC.cut(len(f.trace.Events), f.cut)
+	markCut(&f.byTLC, len(f.trace.Events), f.cut)
 	return nil
 }
 
@@ -108,19 +108,19 @@ func opinionCheck(path string, both bool) Check {
 	}
 }
 
-// followed takes up what TLC says of a trace.
-func (c *Check) followed(t *traces.Trace, v tlcbatch.Verdict) {
+// noteFollowed takes up what TLC says of a trace.
+func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
 	c.Figures = Figures{FigureTraces: 1, FigureEvents: float64(v.Events)}
 	if !v.Accepted() {
-		c.fail("%s:%d: no step of the module explains event %d: %s", t.Path, v.Line,
+		c.Fail("%s:%d: no step of the module explains event %d: %s", t.Path, v.Line,
 			v.Events+1, traces.Describe(t.Events[v.Events]))
 	}
 }
 
-// compare fails the check if the two verdicts on a trace differ.
-func (c *Check) compare(byGo conform.Report, byTLC tlcbatch.Verdict) {
+// compareVerdicts fails the check if the two verdicts on a trace differ.
+func compareVerdicts(c *Check, byGo conform.Report, byTLC tlcbatch.Verdict) {
 	if reason := differ(byGo, byTLC); reason != "" {
-		c.fail("the verdicts differ: %s", reason)
+		c.Fail("the verdicts differ: %s", reason)
 	}
 }
 

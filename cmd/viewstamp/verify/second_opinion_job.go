@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"math/rand/v2"
 
 	"github.com/viewstamp/viewstamp/spec"
@@ -49,7 +50,7 @@ func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
 		Name: "conform/tlc", Engine: EngineTLC, Reproduce: "viewstamp verify", Cost: 10,
 	}
 	job.Run = func(ctx context.Context) []Check {
-		made, controls := job.empty(), job.empty()
+		made, controls := job.Empty(), job.Empty()
 		controls.Name = "controls/tlc"
 		if box.tools == nil {
 			for _, c := range []*Check{&made, &controls} {
@@ -90,9 +91,9 @@ func gatherOpinions(sizes OpinionSizes) (*opinions, error) {
 		if err := o.add(name, "", t); err != nil {
 			return nil, err
 		}
-		for _, m := range mutators {
-			random := rand.New(rand.NewPCG(seed, uint64(len(m.name))))
-			if err := o.addControls(name, m.name, t, m.mutate, random, sizes.ControlsEach); err != nil {
+		for _, m := range tamper.Kinds {
+			random := rand.New(rand.NewPCG(seed, uint64(len(m.Name))))
+			if err := o.addControls(name, m.Name, t, m.Mutate, random, sizes.ControlsEach); err != nil {
 				return nil, err
 			}
 		}
@@ -109,7 +110,7 @@ func gatherOpinions(sizes OpinionSizes) (*opinions, error) {
 
 // addControls makes a trace wrong in one way, at random places.
 func (o *opinions) addControls(
-	name, kind string, t *traces.Trace, mutate mutator, random *rand.Rand, each int,
+	name, kind string, t *traces.Trace, mutate tamper.Mutator, random *rand.Rand, each int,
 ) error {
 	made := 0
 	for tries := 0; made < each && tries < 10*each; tries++ {
@@ -118,8 +119,8 @@ func (o *opinions) addControls(
 			continue
 		}
 		made++
-		what := fmt.Sprintf("%s, line %d, %s", name, m.first, m.what)
-		if err := o.add(what, kind, m.trace); err != nil {
+		what := fmt.Sprintf("%s, line %d, %s", name, m.First, m.What)
+		if err := o.add(what, kind, m.Trace); err != nil {
 			return err
 		}
 	}
@@ -140,22 +141,22 @@ func (o *opinions) compare(verdicts []tlcbatch.Verdict, made, controls *Check) {
 		c.Figures[FigureEvents] += float64(v.Events)
 		switch reason := differ(o.reports[i], v); {
 		case reason != "":
-			c.fail("%s: the verdicts differ: %s", o.names[i], reason)
+			c.Fail("%s: the verdicts differ: %s", o.names[i], reason)
 		case !control && !v.Accepted():
-			c.fail("%s: rejected at line %d, expected to be accepted", o.names[i], v.Line)
+			c.Fail("%s: rejected at line %d, expected to be accepted", o.names[i], v.Line)
 		case control && v.Accepted():
-			c.fail("%s: accepted, expected a rejection", o.names[i])
+			c.Fail("%s: accepted, expected a rejection", o.names[i])
 		case control:
 			rejected[o.kinds[i]]++
 			c.Figures[FigureRejected]++
 		}
 	}
 	if made.Figures[FigureTraces] == 0 {
-		made.failVacuous("trace")
+		made.FailVacuous("trace")
 	}
-	for _, m := range mutators {
-		if rejected[m.name] == 0 && controls.Status == Passed {
-			controls.failVacuous(m.name + " control")
+	for _, m := range tamper.Kinds {
+		if rejected[m.Name] == 0 && controls.Status == Passed {
+			controls.FailVacuous(m.Name + " control")
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"path/filepath"
 	"testing"
 
@@ -47,8 +48,8 @@ func TestOpinionsAreHeldAgainstEachOther(t *testing.T) {
 	gathered := func() (*opinions, []tlcbatch.Verdict) {
 		o := &opinions{names: []string{"made"}, kinds: []string{""}, reports: []conform.Report{{}}}
 		verdicts := []tlcbatch.Verdict{{Events: 9}}
-		for _, m := range mutators {
-			o.names, o.kinds = append(o.names, m.name), append(o.kinds, m.name)
+		for _, m := range tamper.Kinds {
+			o.names, o.kinds = append(o.names, m.Name), append(o.kinds, m.Name)
 			o.reports = append(o.reports, reportAt(5))
 			verdicts = append(verdicts, tlcbatch.Verdict{Events: 3, Line: 5})
 		}

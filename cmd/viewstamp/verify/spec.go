@@ -20,7 +20,7 @@ func Manifest() Job {
 		}
 		manifest, err := spec.Read()
 		if err != nil {
-			c.fail("%v", err)
+			c.Fail("%v", err)
 			return []Check{c}
 		}
 		c.Figures["cfgs"] = float64(len(manifest.Cfgs))
@@ -40,7 +40,7 @@ func Manifest() Job {
 				err = hasMutantCfgs(manifest, module, mutants)
 			}
 			if err != nil {
-				c.fail("%v", err)
+				c.Fail("%v", err)
 			}
 		}
 		return []Check{c}
@@ -88,7 +88,7 @@ func GoldenFiles() Job {
 		}
 		manifest, err := spec.Read()
 		if err != nil {
-			c.fail("%v", err)
+			c.Fail("%v", err)
 			return []Check{c}
 		}
 		var wrong []string
@@ -101,9 +101,9 @@ func GoldenFiles() Job {
 		c.Figures["golden"] = float64(len(cfgs) - len(wrong))
 		switch {
 		case len(cfgs) == 0:
-			c.fail("no cfg has a golden file, expected some")
+			c.Fail("no cfg has a golden file, expected some")
 		case len(wrong) > 0:
-			c.fail("%d of %d golden files are of no use: %s", len(wrong), len(cfgs), wrong[0])
+			c.Fail("%d of %d golden files are of no use: %s", len(wrong), len(cfgs), wrong[0])
 			c.Detail = strings.Join(wrong, "\n")
 		}
 		return []Check{c}

@@ -100,7 +100,7 @@ func storageControl() Job {
 	}
 	job := Job{Name: "control/storage", Engine: EngineConform, Reproduce: "viewstamp verify"}
 	job.Run = func(context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		c.Status = Passed
 		for _, name := range slices.Sorted(maps.Keys(ways)) {
 			rejected := 0.0
@@ -110,7 +110,7 @@ func storageControl() Job {
 				}
 			}
 			if rejected == 0 {
-				c.fail("a log that flushes nothing was found by no %s of %d", name, seeds)
+				c.Fail("a log that flushes nothing was found by no %s of %d", name, seeds)
 			}
 			c.Figures[FigureRejected] += rejected
 		}
@@ -125,23 +125,23 @@ func storageJob(
 ) Job {
 	job := Job{Name: name, Engine: engine, Reproduce: "viewstamp verify"}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		c.Status = Passed
 		err := run(ctx, &c, sizes)
 		switch {
 		case ctx.Err() != nil:
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, ctx.Err())}
 		case err != nil:
-			c.fail("%v", err)
+			c.Fail("%v", err)
 		case c.Figures[FigureRecoveries] == 0:
-			c.failVacuous("recoveries")
+			c.FailVacuous("recoveries")
 		}
 		return []Check{c}
 	}
 	return job
 }
 
-func (c *Check) addStorage(counts storage.Counts) {
+func addStorage(c *Check, counts storage.Counts) {
 	c.Figures[FigureEdges] += float64(counts.Edges)
 	c.Figures[FigureSteps] += float64(counts.Steps)
 	c.Figures[FigureRecoveries] += float64(counts.Recoveries)
@@ -152,7 +152,7 @@ func followEdges(ctx context.Context, c *Check, sizes StorageSizes) error {
 	follow := func(bounds []storage.Bound, stride int) error {
 		for _, b := range bounds {
 			counts, err := storage.FollowEdges(ctx, b, storage.Production(), stride)
-			c.addStorage(counts)
+			addStorage(c, counts)
 			if err != nil {
 				return err
 			}
@@ -169,7 +169,7 @@ func followWalks(ctx context.Context, c *Check, sizes StorageSizes) error {
 	for _, b := range storage.Large() {
 		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
 			counts, err := storage.FollowWalk(b, storage.Production(), seed)
-			c.addStorage(counts)
+			addStorage(c, counts)
 			if err != nil {
 				return err
 			}
@@ -185,7 +185,7 @@ func followKept(ctx context.Context, c *Check, sizes StorageSizes) error {
 	for _, b := range storage.Kept() {
 		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
 			counts, err := storage.FollowKept(b, storage.Production(), seed)
-			c.addStorage(counts)
+			addStorage(c, counts)
 			c.Figures[FigureSnapshots] += float64(counts.Snapshots)
 			c.Figures[FigureReleases] += float64(counts.Releases)
 			if err != nil {
@@ -203,7 +203,7 @@ func followGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
 	for _, b := range storage.GroupsBounds() {
 		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
 			counts, err := storage.FollowGroups(b, storage.ProductionGroups, seed)
-			c.addStorage(counts)
+			addStorage(c, counts)
 			c.Figures[FigureReleases] += float64(counts.Releases)
 			c.Figures[FigureMoves] += float64(counts.Moves)
 			if err != nil {
@@ -215,7 +215,7 @@ func followGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
 	delete(c.Figures, FigureEdges)
 	delete(c.Figures, FigureTrusting)
 	if c.Figures[FigureMoves] == 0 {
-		c.failVacuous(FigureMoves)
+		c.FailVacuous(FigureMoves)
 	}
 	return nil
 }
@@ -261,7 +261,7 @@ func explainGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
 	}
 	for _, needed := range []string{FigureSnapshots, FigureReleases, FigureMoves} {
 		if c.Figures[needed] == 0 {
-			c.failVacuous(needed)
+			c.FailVacuous(needed)
 		}
 	}
 	return nil

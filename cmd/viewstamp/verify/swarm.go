@@ -81,7 +81,7 @@ func RunCheck(r *sim.Result) Check {
 	}
 	switch {
 	case !r.Passed:
-		c.fail("%s", r.Failure)
+		c.Fail("%s", r.Failure)
 	case r.Undecided != "":
 		c.Status, c.Reason = Undecided, OneLine(r.Undecided)
 	}

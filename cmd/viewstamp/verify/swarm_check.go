@@ -29,7 +29,7 @@ func swarmJob(
 
 // swarmCheck says whether all seeds passed. The detail is what they have seen, or which failed.
 func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
-	c := job.empty()
+	c := job.Empty()
 	c.Status, c.Detail = Passed, s.Coverage.String()
 	c.Seen, c.Chosen = s.Coverage.Counts(), s.Chosen
 	if s.Chosen != nil {
@@ -42,7 +42,7 @@ func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 	switch {
 	case !s.Passed():
 		first := s.Failures[0]
-		c.fail("%d of %d seeds failed; seed %d: %s", len(s.Failures), s.Seeds, first.Seed,
+		c.Fail("%d of %d seeds failed; seed %d: %s", len(s.Failures), s.Seeds, first.Seed,
 			first.Failure)
 		c.Reproduce, c.Detail = first.Reproduce, ""
 		for _, failed := range s.Failures {
@@ -64,7 +64,7 @@ func swarmCheck(ctx context.Context, job Job, s *seeds.Swarm) Check {
 
 // coverageCheck says whether the seeds have seen all that they should.
 func coverageCheck(job Job, name string, s *seeds.Swarm) Check {
-	c := job.empty()
+	c := job.Empty()
 	c.Name, c.Status = name, Passed
 	missing, expected := s.Coverage.Missing(), s.Coverage.Expected()
 	c.Figures["covered"], c.Figures["expected"] = float64(expected-len(missing)), float64(expected)
@@ -74,7 +74,7 @@ func coverageCheck(job Job, name string, s *seeds.Swarm) Check {
 		c.Reason = fmt.Sprintf("%d of %d seeds ran, which have not seen: %s", s.Seeds,
 			s.To-s.From+1, strings.Join(missing, ", "))
 	case len(missing) > 0:
-		c.fail("never seen in %d seeds: %s", s.Seeds, strings.Join(missing, ", "))
+		c.Fail("never seen in %d seeds: %s", s.Seeds, strings.Join(missing, ", "))
 	}
 	return c
 }

@@ -1,6 +1,9 @@
 package verify
 
-import "context"
+import (
+	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+)
 
 // comparison drives production code along random walks of its model, at bounds that no search
 // reaches, and compares the two after every step. The negative control is the same code with a
@@ -19,16 +22,16 @@ type comparison struct {
 func walksJob(name string, walks uint64, begin func() comparison) Job {
 	job := Job{Name: name, Engine: EngineReplay, Reproduce: "viewstamp verify"}
 	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
+		c := job.Empty()
 		c.Status = Passed
 		of := begin()
-		err := c.followWalks(ctx, walks, &of)
-		return []Check{interrupted(ctx, c, err)}
+		err := compareWalks(ctx, &c, walks, &of)
+		return []Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
 
-func (c *Check) followWalks(ctx context.Context, walks uint64, of *comparison) error {
+func compareWalks(ctx context.Context, c *Check, walks uint64, of *comparison) error {
 	found := 0
 	for bound := range of.bounds {
 		for seed := range walks {
@@ -51,9 +54,9 @@ func (c *Check) followWalks(ctx context.Context, walks uint64, of *comparison) e
 	c.Figures[FigureRejected] = float64(found)
 	switch {
 	case missing != "":
-		c.failVacuous(missing)
+		c.FailVacuous(missing)
 	case found == 0:
-		c.fail("%s was found by no walk", of.defect)
+		c.Fail("%s was found by no walk", of.defect)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/check"
@@ -36,7 +37,7 @@ func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Che
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:
-		checks = append(checks, interrupted(ctx, Check{
+		checks = append(checks, runner.Conclude(ctx, Check{
 			Name: "golden/write", Engine: EngineTLC, Reproduce: reproduce, Figures: Figures{},
 		}, err))
 	case err != nil:

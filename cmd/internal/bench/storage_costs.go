@@ -1,8 +1,9 @@
-package verify
+package bench
 
 import (
 	"context"
 	"errors"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"time"
 
 	"go.uber.org/multierr"
@@ -11,34 +12,34 @@ import (
 )
 
 const (
-	// costAppends is how many prepares are counted, costBodyBytes the body for which the bound is.
-	costAppends, costBodyBytes = 100, 4096
+	// costAppends is how many prepares are counted, CostBodyBytes the body for which the bound is.
+	costAppends, CostBodyBytes = 100, 4096
 	// writtenPerByteMax bounds the bytes that the log writes for each byte of a prepare.
 	writtenPerByteMax = 1.3
 )
 
-// storageCosts is the job that judges those figures of [BenchWAL] which no clock decides, and so
+// StorageCosts is the job that judges those figures of [WAL] which no clock decides, and so
 // no busy machine: flushes per batch and bytes written. One appender is the worst case.
-func storageCosts(bytes int) Job {
-	job := Job{Name: "storage/costs", Engine: EngineGo, Reproduce: "viewstamp bench wal"}
-	job.Run = func(ctx context.Context) []Check {
+func StorageCosts(bytes int) runner.Job {
+	job := runner.Job{Name: "storage/costs", Engine: runner.EngineGo, Reproduce: "viewstamp bench wal"}
+	job.Run = func(ctx context.Context) []runner.Check {
 		figures, err := countCosts(ctx, bytes)
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return []runner.Check{runner.Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		c := Done(job.Name, job.Engine, figures, job.Reproduce)
+		c := runner.Done(job.Name, job.Engine, figures, job.Reproduce)
 		switch flushes, written := figures["flushes_per_batch"], figures["written_per_byte"]; {
 		case flushes != 1:
-			c.fail("%.2f flushes per batch, expected 1", flushes)
+			c.Fail("%.2f flushes per batch, expected 1", flushes)
 		case written < 1 || written > writtenPerByteMax:
-			c.fail("%.2f bytes written per byte, expected 1 to %.1f", written, writtenPerByteMax)
+			c.Fail("%.2f bytes written per byte, expected 1 to %.1f", written, writtenPerByteMax)
 		}
-		return []Check{c}
+		return []runner.Check{c}
 	}
 	return job
 }
 
-func countCosts(ctx context.Context, bytes int) (_ Figures, err error) {
+func countCosts(ctx context.Context, bytes int) (_ runner.Figures, err error) {
 	b, err := newWALBench("", 1, bytes)
 	if err != nil {
 		return nil, err

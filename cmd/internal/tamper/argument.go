@@ -1,4 +1,4 @@
-package verify
+package tamper
 
 import (
 	"math/rand/v2"
@@ -55,16 +55,16 @@ func allVoted(t *traces.Trace, at int) bool {
 	return len(voted) == t.Header.Replicas
 }
 
-// changeArgument changes one parameter of an event. No step with that parameter leads to the
+// ChangeArgument changes one parameter of an event. No step with that parameter leads to the
 // state after the event: the trace must be rejected at that line.
-func changeArgument(t *traces.Trace, at int, random *rand.Rand) (mutation, bool) {
+func ChangeArgument(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool) {
 	of := arguments[t.Events[at].Action]
 	if len(of) == 0 || t.Events[at].Action == traces.ActionMergeVotes && allVoted(t, at) {
-		return mutation{}, false
+		return Mutation{}, false
 	}
 	changed := *t
 	changed.Events = slices.Clone(t.Events)
 	e := &changed.Events[at]
 	of[random.IntN(len(of))](e)
-	return mutation{&changed, e.Line(), e.Line(), e.Action + " with a changed argument"}, true
+	return Mutation{&changed, e.Line(), e.Line(), e.Action + " with a changed argument"}, true
 }

@@ -1,9 +1,11 @@
-package verify
+package bench
 
 import (
 	"bytes"
 	"context"
 	"errors"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/spec"
 	"io"
 	"runtime"
 
@@ -23,12 +25,12 @@ const (
 	eventsPerCPUSecondMin = 50_000
 )
 
-// BenchConform are the jobs that measure conformance of recorded runs: without faults, with
+// Conform are the jobs that measure conformance of recorded runs: without faults, with
 // heavy ones, and each at ten times the length. One below the goal of 50,000 events a second
 // of CPU time fails. They need the machine to themselves.
-func BenchConform() []Job {
+func Conform() []runner.Job {
 	const ticks, long = 4_000, 40_000
-	return []Job{
+	return []runner.Job{
 		benchConform("none", sim.Options{Seed: 7, Ticks: ticks, Faults: sim.FaultsNone}),
 		benchConform("none-long", sim.Options{Seed: 7, Ticks: long, Faults: sim.FaultsNone}),
 		benchConform("heavy", sim.Options{Seed: 7, Ticks: ticks, Faults: sim.FaultsHeavy}),
@@ -36,26 +38,27 @@ func BenchConform() []Job {
 	}
 }
 
-func benchConform(what string, options sim.Options) Job {
-	job := Job{
-		Name: "bench/conform-" + what, Engine: EngineConform, Reproduce: "viewstamp bench conform",
+func benchConform(what string, options sim.Options) runner.Job {
+	job := runner.Job{
+		Name: "bench/conform-" + what, Engine: runner.EngineConform, Reproduce: "viewstamp bench conform",
 	}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
-		c.Status = Passed
+	job.Run = func(ctx context.Context) []runner.Check {
+		c := job.Empty()
+		c.Status = runner.Passed
 		text, err := recordText(options)
 		if err == nil {
-			err = c.measureConform(ctx, text)
+			err = measureConform(ctx, &c, text)
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []runner.Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
 
 // recordText is a recorded run as a file holds it.
 func recordText(options sim.Options) ([]byte, error) {
+	const replicas = 3
 	var text bytes.Buffer
-	writer, err := traces.NewWriter(&text, TraceHeader(options))
+	writer, err := traces.NewWriter(&text, record.Header(options.Seed, replicas, spec.SHA256("VSR")))
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +73,7 @@ func recordText(options sim.Options) ([]byte, error) {
 }
 
 // measureConform checks a trace some times and takes the best.
-func (c *Check) measureConform(ctx context.Context, text []byte) error {
+func measureConform(ctx context.Context, c *runner.Check, text []byte) error {
 	const rounds = 3
 	best := 0.0
 	for range rounds {
@@ -86,17 +89,17 @@ func (c *Check) measureConform(ctx context.Context, text []byte) error {
 		}
 		report := checker.Report()
 		if !report.Passed() {
-			c.fail("%s", report.Mismatch)
+			c.Fail("%s", report.Mismatch)
 			return nil
 		}
 		best = max(best, perSecond(report.Events, took))
-		c.Figures[FigureEvents] = float64(report.Events)
+		c.Figures[runner.FigureEvents] = float64(report.Events)
 		c.Figures[FigureCheckerKiB] = float64(max(heapBytes()-held, 0) / 1024)
 		runtime.KeepAlive(checker)
 	}
 	c.Figures[FigureEventsPerCPUSecond] = best
 	if best < eventsPerCPUSecondMin {
-		c.fail("%.0f events a second of CPU time, expected at least %d", best, eventsPerCPUSecondMin)
+		c.Fail("%.0f events a second of CPU time, expected at least %d", best, eventsPerCPUSecondMin)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package verify
+package runner
 
 import (
 	"errors"
@@ -39,27 +39,4 @@ func TestAReasonIsOneLine(t *testing.T) {
 	require.Equal(t, Failed, c.Status)
 	require.Equal(t, "line one line two", c.Reason)
 	require.NotNil(t, c.Figures)
-}
-
-func TestATallyWithoutAnythingFails(t *testing.T) {
-	t.Parallel()
-	c := Check{Figures: Figures{}}
-	sum := newTally()
-	sum.add(Check{Status: Skipped, Figures: Figures{FigureTraces: 1}})
-	sum.into(&c, "traces")
-	require.Equal(t, Failed, c.Status)
-	require.Equal(t, "no traces, expected some", c.Reason)
-	require.Empty(t, c.Figures, "what was skipped counts for nothing")
-}
-
-func TestATallyNamesTheFirstFailure(t *testing.T) {
-	t.Parallel()
-	c := Check{Figures: Figures{}}
-	sum := newTally()
-	sum.add(Check{Name: "a", Status: Passed, Figures: Figures{FigureTraces: 1}})
-	sum.add(Check{Name: "b", Status: Failed, Reason: "broken", Figures: Figures{FigureTraces: 1}})
-	sum.into(&c, "traces")
-	require.Equal(t, Failed, c.Status)
-	require.Equal(t, "1 of 2 traces failed; b: broken", c.Reason)
-	require.InDelta(t, 2, c.Figures[FigureTraces], 0)
 }

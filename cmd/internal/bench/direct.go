@@ -1,28 +1,29 @@
-package verify
+package bench
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"time"
 
 	"go.uber.org/multierr"
 )
 
-// BenchDirect is the job that asks what writing past the page cache gains, as the log does with
+// Direct is the job that asks what writing past the page cache gains, as the log does with
 // batches that are flushed next (storage.WriteAround): a bare loop
 // that does (O_DIRECT) alternates with one through the cache, both with so many bytes a write,
 // aligned alike, and a flush behind each. It judges nothing, and measures nothing where the file
 // system knows no such writes (figure known: 0).
-func BenchDirect(below string, bytes int) Job {
+func Direct(below string, bytes int) runner.Job {
 	return benchJob(fmt.Sprintf("bench/direct-%d", bytes), func(
 		ctx context.Context,
-	) (Figures, error) {
+	) (runner.Figures, error) {
 		return benchDirect(ctx, below, bytes)
 	})
 }
 
-func benchDirect(ctx context.Context, below string, bytes int) (_ Figures, err error) {
+func benchDirect(ctx context.Context, below string, bytes int) (_ runner.Figures, err error) {
 	disk, root, remove, err := benchDirectory(below)
 	if err != nil {
 		return nil, err
@@ -33,7 +34,7 @@ func benchDirect(ctx context.Context, below string, bytes int) (_ Figures, err e
 		return nil, err
 	}
 	if direct == nil {
-		return Figures{"known": 0}, nil
+		return runner.Figures{"known": 0}, nil
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(direct))
 	bare, err := newBareLoop(disk, bytes)
@@ -55,7 +56,7 @@ func benchDirect(ctx context.Context, below string, bytes int) (_ Figures, err e
 				float64(median(past[len(past)-round:])))
 		}
 	}
-	return Figures{
+	return runner.Figures{
 		"known": 1, "direct_us_p50": micros(median(past)), "bare_us_p50": micros(median(cached)),
 		"speed_of_bare": middle(gains),
 	}, nil

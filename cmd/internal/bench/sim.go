@@ -1,8 +1,9 @@
-package verify
+package bench
 
 import (
 	"context"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
@@ -35,12 +36,12 @@ const (
 	reproduceBenchSim             = "viewstamp bench sim"
 )
 
-// BenchSim are the jobs that measure the simulators, of cores alone and of whole nodes: at three
+// Sim are the jobs that measure the simulators, of cores alone and of whole nodes: at three
 // replicas without faults, nodes without reads too and once with the cheapest machine, and in swarm
 // mode. The seeds are always the same. A run that fails, fails the job; the figures say whether the
 // goal is met. They need the machine to themselves.
-func BenchSim() []Job {
-	return []Job{
+func Sim() []runner.Job {
+	return []runner.Job{
 		benchSimJob("sim-cores", benchCalmGoal, benchCores(sim.Options{
 			Replicas: 3, Clients: 64, Faults: sim.FaultsNone, Ticks: benchCalmTicks,
 		}, benchCalmSeeds)),
@@ -65,19 +66,19 @@ type simulated struct {
 
 func benchSimJob(
 	name string, goal float64, run func(context.Context) (simulated, error),
-) Job {
-	job := Job{Name: "bench/" + name, Engine: EngineSim, Reproduce: reproduceBenchSim}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
-		c.Status = Passed
+) runner.Job {
+	job := runner.Job{Name: "bench/" + name, Engine: runner.EngineSim, Reproduce: reproduceBenchSim}
+	job.Run = func(ctx context.Context) []runner.Check {
+		c := job.Empty()
+		c.Status = runner.Passed
 		before := cpuSeconds()
 		done, err := run(ctx)
 		cpu := cpuSeconds() - before
 		if err == nil && done.failure != "" {
-			c.fail("%s", done.failure)
+			c.Fail("%s", done.failure)
 		}
 		speed := perSecond(done.requests, cpu)
-		c.Figures[FigureTicks], c.Figures[FigureOperations] = float64(done.ticks),
+		c.Figures[runner.FigureTicks], c.Figures[runner.FigureOperations] = float64(done.ticks),
 			float64(done.requests)
 		c.Figures[FigureTicksPerCPUSecond] = perSecond(done.ticks, cpu)
 		c.Figures[FigureCommittedPerCPUSecond] = speed
@@ -87,7 +88,7 @@ func benchSimJob(
 		if speed >= goal {
 			c.Figures["goal_met"] = 1
 		}
-		return []Check{interrupted(ctx, c, err)}
+		return []runner.Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }

@@ -1,6 +1,6 @@
 //go:build !unix
 
-package verify
+package bench
 
 // cpuSeconds is 0: this system does not tell.
 func cpuSeconds() float64 { return 0 }

@@ -1,4 +1,4 @@
-package verify
+package tamper
 
 import (
 	"math/rand/v2"
@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/conform"
 )
 
 // event is an event of a short hand-made trace: replica 0 is a primary, 1 a backup.
@@ -41,13 +40,13 @@ func TestWhichDroppedEventsAreMissedForCertain(t *testing.T) {
 			t.Parallel()
 			trace := handMade(event(1, traces.ActionReceivePrepare, 1, 0),
 				event(1, traces.ActionReceivePrepare, 2, 0), tc.next)
-			m, certain := dropEvent(trace, 1, nil)
+			m, certain := DropEvent(trace, 1, nil)
 			require.Equal(t, tc.want, certain)
 			if certain {
-				require.Len(t, m.trace.Events, 2)
-				require.Equal(t, 2, m.trace.Events[1].Step)
-				require.Equal(t, 3, m.first)
-				require.Equal(t, 3, m.last)
+				require.Len(t, m.Trace.Events, 2)
+				require.Equal(t, 2, m.Trace.Events[1].Step)
+				require.Equal(t, 3, m.First)
+				require.Equal(t, 3, m.Last)
 				require.Len(t, trace.Events, 3, "the original stays")
 			}
 		})
@@ -60,7 +59,7 @@ func TestADroppedStutterIsNotMissed(t *testing.T) {
 	stutter.Stutter = true
 	for _, action := range []string{"Admit", traces.ActionReceivePrepare} {
 		stutter.Action = action
-		_, certain := dropEvent(handMade(event(1, traces.ActionReceivePrepare, 1, 0), stutter,
+		_, certain := DropEvent(handMade(event(1, traces.ActionReceivePrepare, 1, 0), stutter,
 			event(1, traces.ActionReceivePrepare, 2, 0)), 1, nil)
 		require.False(t, certain)
 	}
@@ -91,62 +90,18 @@ func TestWhichSwapsAreWrongForCertain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m, certain := swapEvents(handMade(before, tc.first, tc.second), 1, nil)
+			m, certain := SwapEvents(handMade(before, tc.first, tc.second), 1, nil)
 			require.Equal(t, tc.want, certain)
 			if certain {
-				require.Equal(t, tc.second.Action, m.trace.Events[1].Action)
-				require.Equal(t, 2, m.trace.Events[1].Step)
-				require.Equal(t, []int{3, 4}, []int{m.first, m.last})
+				require.Equal(t, tc.second.Action, m.Trace.Events[1].Action)
+				require.Equal(t, 2, m.Trace.Events[1].Step)
+				require.Equal(t, []int{3, 4}, []int{m.First, m.Last})
 			}
 		})
 	}
 }
 
 // Each field by itself, at every event of a recorded run: the model must see it there.
-func TestEveryChangedFieldIsSeenAtItsLine(t *testing.T) {
-	t.Parallel()
-	trace, result, err := Record(recordOptions(2))
-	require.NoError(t, err)
-	require.True(t, result.Passed)
-	trace.Events = trace.Events[:min(len(trace.Events), 60)]
-	changed := 0
-	for at := range trace.Events {
-		for seed := range uint64(3) {
-			m, certain := changeField(trace, at, rand.New(rand.NewPCG(seed, uint64(at))))
-			if !certain {
-				continue
-			}
-			require.Empty(t, rejected(m), "line %d: %s", m.first, m.what)
-			changed++
-		}
-	}
-	require.Positive(t, changed)
-	report, err := conform.Trace(trace)
-	require.NoError(t, err)
-	require.True(t, report.Passed(), "the original stays as it was")
-}
-
-// The controls have a control of their own: a mutation that changes nothing must be
-// reported, and so must one that is seen at another line than expected.
-func TestAnAcceptedMutationIsReported(t *testing.T) {
-	t.Parallel()
-	trace, _, err := Record(recordOptions(2))
-	require.NoError(t, err)
-	require.Equal(t, "accepted, expected a rejection",
-		rejected(mutation{trace: trace, first: 2, last: 2}))
-	m, certain := changeField(trace, len(trace.Events)/2, rand.New(rand.NewPCG(1, 1)))
-	require.True(t, certain)
-	m.first, m.last = m.first-1, m.last-1
-	require.Contains(t, rejected(m), "expected")
-	c := Check{Figures: Figures{}}
-	nothing := func(t *traces.Trace, at int, _ *rand.Rand) (mutation, bool) {
-		return mutation{t, at + 2, at + 2, "nothing changed"}, true
-	}
-	controlTrace(&c, trace, nothing, rand.New(rand.NewPCG(1, 1)), 2)
-	require.Equal(t, Failed, c.Status)
-	require.Contains(t, c.Reason, "nothing changed")
-}
-
 // Where all have voted, another quorum may have decided the same.
 func TestAnotherQuorumIsWrongForCertainOnlyWhileAVoteIsMissing(t *testing.T) {
 	t.Parallel()
@@ -176,8 +131,19 @@ func TestAnotherQuorumIsWrongForCertainOnlyWhileAVoteIsMissing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			trace := of(tc.voters...)
-			_, certain := changeArgument(trace, len(trace.Events)-1, rand.New(rand.NewPCG(1, 1)))
+			_, certain := ChangeArgument(trace, len(trace.Events)-1, rand.New(rand.NewPCG(1, 1)))
 			require.Equal(t, tc.certain, certain)
 		})
 	}
+}
+
+func TestAChangedCheckpointLeavesTheTraceAsItWas(t *testing.T) {
+	t.Parallel()
+	taken := event(1, traces.EventTakeCheckpoint, 3, 3)
+	taken.Stutter = true
+	trace := handMade(event(1, traces.ActionReceivePrepare, 3, 3), taken)
+	m := ChangeEvent(trace, 1, CheckpointChanges[1])
+	require.Equal(t, "cf", m.Trace.Events[1].Args.Checksum)
+	require.Equal(t, "c", trace.Events[1].Args.Checksum)
+	require.Equal(t, []int{3, 3}, []int{m.First, m.Last})
 }

@@ -1,8 +1,9 @@
-package verify
+package bench
 
 import (
 	"bytes"
 	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -17,7 +18,7 @@ func TestSmallHistoriesAreMeasuredBothWays(t *testing.T) {
 	t.Parallel()
 	for _, model := range []lin.Model{lin.Register, lin.Partition} {
 		c := benchShared(model).Run(context.Background())[0]
-		require.Equal(t, Passed, c.Status, c.Reason)
+		require.Equal(t, runner.Passed, c.Status, c.Reason)
 		assert.Positive(t, c.Figures[FigureOperationsPerCPUSecond])
 		assert.Positive(t, c.Figures[FigurePorcupinePerCPUSecond])
 		assert.Positive(t, c.Figures[check.FigureRatio])
@@ -26,14 +27,14 @@ func TestSmallHistoriesAreMeasuredBothWays(t *testing.T) {
 
 func TestWritesPastThePageCacheAreMeasuredWhereThereAreSome(t *testing.T) {
 	t.Parallel()
-	c := BenchDirect(t.TempDir(), 4096).Run(context.Background())[0]
-	require.Equal(t, Passed, c.Status, c.Reason)
+	c := Direct(t.TempDir(), 4096).Run(context.Background())[0]
+	require.Equal(t, runner.Passed, c.Status, c.Reason)
 	if c.Figures["known"] == 1 {
 		assert.Positive(t, c.Figures["direct_us_p50"])
 		assert.Positive(t, c.Figures["speed_of_bare"])
 	}
-	missing := BenchDirect(t.TempDir()+"/none", 4096).Run(context.Background())[0]
-	assert.NotEqual(t, Passed, missing.Status)
+	missing := Direct(t.TempDir()+"/none", 4096).Run(context.Background())[0]
+	assert.NotEqual(t, runner.Passed, missing.Status)
 }
 
 func TestAWrongVerdictIsNotMeasured(t *testing.T) {
@@ -43,10 +44,10 @@ func TestAWrongVerdictIsNotMeasured(t *testing.T) {
 		Plant: lin.PlantLostAppend,
 	})
 	require.NoError(t, err)
-	c := Check{Status: Passed}
-	_, err = c.decides(context.Background(), h, lin.CheckOptions{})
+	c := runner.Check{Status: runner.Passed}
+	_, err = decides(context.Background(), &c, h, lin.CheckOptions{})
 	require.NoError(t, err)
-	assert.Equal(t, Failed, c.Status)
+	assert.Equal(t, runner.Failed, c.Status)
 	assert.Equal(t, "verdict violation, expected linearizable", c.Reason)
 }
 
@@ -54,14 +55,14 @@ func TestATraceThatIsNotExplainedIsNotMeasured(t *testing.T) {
 	t.Parallel()
 	text, err := recordText(sim.Options{Seed: 7, Ticks: 100, Faults: sim.FaultsNone})
 	require.NoError(t, err)
-	c := Check{Status: Passed, Figures: Figures{}}
-	require.NoError(t, c.measureConform(context.Background(), text))
-	assert.Positive(t, c.Figures[FigureEvents])
+	c := runner.Check{Status: runner.Passed, Figures: runner.Figures{}}
+	require.NoError(t, measureConform(context.Background(), &c, text))
+	assert.Positive(t, c.Figures[runner.FigureEvents])
 	assert.Positive(t, c.Figures[FigureEventsPerCPUSecond])
 
-	c = Check{Status: Passed, Figures: Figures{}}
+	c = runner.Check{Status: runner.Passed, Figures: runner.Figures{}}
 	wrong := bytes.Replace(text, []byte(`"commit_min":1,`), []byte(`"commit_min":3,`), 1)
-	require.NoError(t, c.measureConform(context.Background(), wrong))
-	assert.Equal(t, Failed, c.Status)
+	require.NoError(t, measureConform(context.Background(), &c, wrong))
+	assert.Equal(t, runner.Failed, c.Status)
 	assert.Contains(t, c.Reason, "no step of the model explains event")
 }

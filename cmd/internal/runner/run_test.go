@@ -1,4 +1,4 @@
-package verify
+package runner
 
 import (
 	"context"
@@ -118,12 +118,12 @@ func TestAnInterruptionHidesNoFailure(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	failed, vacuous := Check{}, Check{}
-	failed.fail("seed 3 failed")
-	vacuous.failVacuous("traces")
-	require.Equal(t, Failed, interrupted(ctx, failed, ctx.Err()).Status)
-	require.Equal(t, Undecided, interrupted(ctx, vacuous, ctx.Err()).Status)
-	require.Equal(t, Undecided, interrupted(ctx, Check{Status: Passed}, ctx.Err()).Status)
-	require.Equal(t, Failed, interrupted(t.Context(), Check{}, errors.New("disk full")).Status)
+	failed.Fail("seed 3 failed")
+	vacuous.FailVacuous("traces")
+	require.Equal(t, Failed, Conclude(ctx, failed, ctx.Err()).Status)
+	require.Equal(t, Undecided, Conclude(ctx, vacuous, ctx.Err()).Status)
+	require.Equal(t, Undecided, Conclude(ctx, Check{Status: Passed}, ctx.Err()).Status)
+	require.Equal(t, Failed, Conclude(t.Context(), Check{}, errors.New("disk full")).Status)
 }
 
 func TestWorkWithoutAContextCanBeLeftBehind(t *testing.T) {

@@ -1,7 +1,8 @@
-package verify
+package bench
 
 import (
 	"context"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"runtime"
 	"runtime/debug"
 
@@ -32,12 +33,12 @@ const (
 	benchSeed                       uint64 = 1
 )
 
-// BenchLin are the jobs that measure checks of histories: a million operations of 64
+// Lin are the jobs that measure checks of histories: a million operations of 64
 // clients, one in a hundred unanswered, decided without a search; and smaller ones that
 // Porcupine can decide, both ways. A long one fails beyond two seconds of CPU time or 1 GiB,
 // any one with a wrong verdict. They need the machine to themselves.
-func BenchLin() []Job {
-	var jobs []Job
+func Lin() []runner.Job {
+	var jobs []runner.Job
 	for _, model := range []lin.Model{lin.Register, lin.Partition} {
 		jobs = append(jobs, benchLong(model))
 	}
@@ -47,46 +48,46 @@ func BenchLin() []Job {
 	return jobs
 }
 
-func benchLinJob(name string, measure func(context.Context, *Check) error) Job {
-	job := Job{Name: "bench/" + name, Engine: EngineLin, Reproduce: reproduceBenchLin}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.empty()
-		c.Status = Passed
+func benchLinJob(name string, measure func(context.Context, *runner.Check) error) runner.Job {
+	job := runner.Job{Name: "bench/" + name, Engine: runner.EngineLin, Reproduce: reproduceBenchLin}
+	job.Run = func(ctx context.Context) []runner.Check {
+		c := job.Empty()
+		c.Status = runner.Passed
 		err := measure(ctx, &c)
-		return []Check{interrupted(ctx, c, err)}
+		return []runner.Check{runner.Conclude(ctx, c, err)}
 	}
 	return job
 }
 
-func benchLong(model lin.Model) Job {
-	return benchLinJob("lin-"+string(model), func(ctx context.Context, c *Check) error {
+func benchLong(model lin.Model) runner.Job {
+	return benchLinJob("lin-"+string(model), func(ctx context.Context, c *runner.Check) error {
 		h, err := benchHistory(model, longLin, longLinClients)
 		if err != nil {
 			return err
 		}
 		debug.FreeOSMemory() // What it took to make the history is not the check's.
-		cpu, err := c.decides(ctx, h, lin.CheckOptions{SkipWitness: true})
-		if err != nil || c.Status != Passed {
+		cpu, err := decides(ctx, c, h, lin.CheckOptions{SkipWitness: true})
+		if err != nil || c.Status != runner.Passed {
 			return err
 		}
 		var memory runtime.MemStats
 		runtime.ReadMemStats(&memory)
 		taken := (memory.Sys - memory.HeapReleased) / bytesMiB
-		c.Figures[FigureOperations] = longLin
+		c.Figures[runner.FigureOperations] = longLin
 		c.Figures[FigureOperationsPerCPUSecond] = perSecond(longLin, cpu)
 		c.Figures[FigureMemoryMiB] = float64(taken)
 		switch {
 		case cpu > longLinCPUMax:
-			c.fail("took %.2f s of CPU time, expected at most %v", cpu, longLinCPUMax)
+			c.Fail("took %.2f s of CPU time, expected at most %v", cpu, longLinCPUMax)
 		case taken > longLinMemoryMiB:
-			c.fail("took %d MiB, expected at most %d", taken, longLinMemoryMiB)
+			c.Fail("took %d MiB, expected at most %d", taken, longLinMemoryMiB)
 		}
 		return nil
 	})
 }
 
-func benchShared(model lin.Model) Job {
-	return benchLinJob("lin-"+string(model)+"-ratio", func(ctx context.Context, c *Check) error {
+func benchShared(model lin.Model) runner.Job {
+	return benchLinJob("lin-"+string(model)+"-ratio", func(ctx context.Context, c *runner.Check) error {
 		size, clients := sharedLin, sharedLinClients
 		if model == lin.Partition {
 			size, clients = sharedPolls, sharedPollsClients
@@ -95,15 +96,15 @@ func benchShared(model lin.Model) Job {
 		if err != nil {
 			return err
 		}
-		ours, err := c.decides(ctx, h, lin.CheckOptions{SkipWitness: true})
-		if err != nil || c.Status != Passed {
+		ours, err := decides(ctx, c, h, lin.CheckOptions{SkipWitness: true})
+		if err != nil || c.Status != runner.Passed {
 			return err
 		}
-		searched, err := c.decides(ctx, h, lin.CheckOptions{SkipWitness: true, SearchAlways: true})
-		if err != nil || c.Status != Passed {
+		searched, err := decides(ctx, c, h, lin.CheckOptions{SkipWitness: true, SearchAlways: true})
+		if err != nil || c.Status != runner.Passed {
 			return err
 		}
-		c.Figures[FigureOperations] = float64(size)
+		c.Figures[runner.FigureOperations] = float64(size)
 		c.Figures[FigureOperationsPerCPUSecond] = perSecond(size, ours)
 		c.Figures[FigurePorcupinePerCPUSecond] = perSecond(size, searched)
 		if ours > 0 {
@@ -122,8 +123,8 @@ func benchHistory(model lin.Model, operations, clients int) (*lin.History, error
 
 // decides returns the CPU time of a check, the best of some, and makes c one that has not
 // passed unless the history is found linearizable, as it is.
-func (c *Check) decides(
-	ctx context.Context, h *lin.History, options lin.CheckOptions,
+func decides(
+	ctx context.Context, c *runner.Check, h *lin.History, options lin.CheckOptions,
 ) (seconds float64, err error) {
 	const rounds = 3
 	for round := range rounds {
@@ -135,10 +136,10 @@ func (c *Check) decides(
 		case err != nil:
 			return 0, err
 		case report.Verdict == lin.Undecided:
-			c.Status, c.Reason = Undecided, OneLine(report.Summary())
+			c.Status, c.Reason = runner.Undecided, runner.OneLine(report.Summary())
 			return 0, nil
 		case report.Verdict != lin.Linearizable:
-			c.fail("verdict %v, expected %v", report.Verdict, lin.Linearizable)
+			c.Fail("verdict %v, expected %v", report.Verdict, lin.Linearizable)
 			return 0, nil
 		}
 		if round == 0 || took < seconds {

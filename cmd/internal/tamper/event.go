@@ -1,24 +1,53 @@
-package verify
+package tamper
 
 import (
+	"fmt"
+	"github.com/viewstamp/viewstamp/traces/conform"
 	"math/rand/v2"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// mutation is a trace with one thing made wrong.
-type mutation struct {
-	trace *traces.Trace
-	// first and last are the lines, both included, at one of which the trace must be
+// Mutation is a trace with one thing made wrong.
+type Mutation struct {
+	Trace *traces.Trace
+	// First and Last are the lines, both included, at one of which the trace must be
 	// rejected; equal if there is no doubt.
-	first, last int
-	what        string
+	First, Last int
+	What        string
 }
 
-// mutator makes one kind of mutation at an event, by its index. It returns false where
+// Mutator makes one kind of mutation at an event, by its index. It returns false where
 // the result may be a valid trace, so that nothing can be said.
-type mutator func(t *traces.Trace, at int, random *rand.Rand) (mutation, bool)
+type Mutator func(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool)
+
+// Kinds are the kinds of mutation of a recorded trace.
+var Kinds = []struct {
+	Name   string
+	Mutate Mutator
+}{
+	{"field", ChangeField}, {"argument", ChangeArgument}, {"drop", DropEvent}, {"swap", SwapEvents},
+}
+
+// Rejected returns nothing if the model rejects a mutation at the right line, else what
+// it did.
+func Rejected(m Mutation) string {
+	report, err := conform.Trace(m.Trace)
+	switch {
+	case err != nil:
+		return err.Error()
+	case report.Mismatch == nil:
+		return "accepted, expected a rejection"
+	case report.Mismatch.Line < m.First || report.Mismatch.Line > m.Last:
+		return fmt.Sprintf("rejected at line %d, expected %d to %d",
+			report.Mismatch.Line, m.First, m.Last)
+	}
+	return ""
+}
+
+// FieldCount is the number of fields that [ChangeField] chooses from.
+func FieldCount() int { return len(fields) }
 
 // fields are the changes that mutate a state into another one. What a trace may leave
 // open (stop, in_doubt, incarnation) is not among them.
@@ -54,34 +83,34 @@ var fields = []struct {
 	}},
 }
 
-// changeField changes one field of the state after an event. The model then has
+// ChangeField changes one field of the state after an event. The model then has
 // another state there, whatever came before: the trace must be rejected at that line.
-func changeField(t *traces.Trace, at int, random *rand.Rand) (mutation, bool) {
+func ChangeField(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool) {
 	field := fields[random.IntN(len(fields))]
 	changed := *t
 	changed.Events = slices.Clone(t.Events)
 	e := &changed.Events[at]
 	if field.name == "head_checksum" && e.After.OpHead == 0 {
-		return mutation{}, false // An empty log has no head whose name could be wrong.
+		return Mutation{}, false // An empty log has no head whose name could be wrong.
 	}
 	field.change(&e.After)
-	return mutation{&changed, e.Line(), e.Line(), field.name + " changed"}, true
+	return Mutation{&changed, e.Line(), e.Line(), field.name + " changed"}, true
 }
 
-// dropEvent leaves an event out and numbers the rest anew. The next event of its
+// DropEvent leaves an event out and numbers the rest anew. The next event of its
 // replica must then be rejected at the latest, if it is one that cannot have made up
 // for what the dropped one did.
-func dropEvent(t *traces.Trace, at int, _ *rand.Rand) (mutation, bool) {
+func DropEvent(t *traces.Trace, at int, _ *rand.Rand) (Mutation, bool) {
 	e := t.Events[at]
 	before, known := stateBefore(t.Events, at)
 	next := nextOf(t.Events, at)
 	if !known || next < 0 || !cannotMakeUp(before, e, t.Events[next]) {
-		return mutation{}, false
+		return Mutation{}, false
 	}
 	dropped := *t
 	dropped.Events = slices.Delete(slices.Clone(t.Events), at, at+1)
 	renumber(dropped.Events)
-	return mutation{
+	return Mutation{
 		&dropped, e.Line(), dropped.Events[next-1].Line(), e.Action + " dropped",
 	}, true
 }
@@ -136,29 +165,29 @@ var changes = map[string][]string{
 	traces.ActionAnswerProbe:    {"stop"},
 }
 
-// swapEvents swaps an event with its right neighbour. The trace must be rejected at one
+// SwapEvents swaps an event with its right neighbour. The trace must be rejected at one
 // of the two lines if they are of one replica and change its state, or if the second
 // is an effect of the first. Other neighbours may well have happened the other way
 // round.
-func swapEvents(t *traces.Trace, at int, _ *rand.Rand) (mutation, bool) {
+func SwapEvents(t *traces.Trace, at int, _ *rand.Rand) (Mutation, bool) {
 	if at+1 >= len(t.Events) {
-		return mutation{}, false
+		return Mutation{}, false
 	}
 	first, second := t.Events[at], t.Events[at+1]
 	if first.Replica == second.Replica {
 		before, known := stateBefore(t.Events, at)
 		same := before.Equal(first.After) && first.After.Equal(second.After)
 		if !known || same || sameStep(first, second) {
-			return mutation{}, false
+			return Mutation{}, false
 		}
 	} else if !causes(first, second) {
-		return mutation{}, false
+		return Mutation{}, false
 	}
 	swapped := *t
 	swapped.Events = slices.Clone(t.Events)
 	swapped.Events[at], swapped.Events[at+1] = second, first
 	renumber(swapped.Events)
-	return mutation{
+	return Mutation{
 		&swapped, first.Line(), second.Line(), first.Action + " swapped with " + second.Action,
 	}, true
 }

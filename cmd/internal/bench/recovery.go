@@ -1,8 +1,9 @@
-package verify
+package bench
 
 import (
 	"context"
 	"errors"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"io"
 	"path"
 	"path/filepath"
@@ -25,18 +26,18 @@ const (
 	recoveryShare = 0.5
 )
 
-// BenchRecovery is the job that measures how fast a log of 128 MiB in bodies of so many bytes
+// Recovery is the job that measures how fast a log of 128 MiB in bodies of so many bytes
 // is recovered, against reading the same files. The two alternate, and both find the page cache
 // empty of them, where the system can do that (figure cold: 1). It judges nothing.
-func BenchRecovery(below string, bytes int) Job {
+func Recovery(below string, bytes int) runner.Job {
 	return benchJob("bench/recovery-"+strconv.Itoa(bytes), func(
 		ctx context.Context,
-	) (Figures, error) {
+	) (runner.Figures, error) {
 		return benchRecovery(ctx, below, bytes)
 	})
 }
 
-func benchRecovery(ctx context.Context, below string, bytes int) (f Figures, err error) {
+func benchRecovery(ctx context.Context, below string, bytes int) (f runner.Figures, err error) {
 	disk, root, remove, err := benchDirectory(below)
 	if err != nil {
 		return nil, err
@@ -48,7 +49,7 @@ func benchRecovery(ctx context.Context, below string, bytes int) (f Figures, err
 		return nil, err
 	}
 	var ratios, rates, readingRates []float64
-	figures := Figures{"cold": 0}
+	figures := runner.Figures{"cold": 0}
 	for range recoveryRounds {
 		config.Incarnation.Lo++
 		round, err := recoverOnce(disk, filepath.Join(root, config.Directory), config)
@@ -66,7 +67,7 @@ func benchRecovery(ctx context.Context, below string, bytes int) (f Figures, err
 	}
 	figures["mib_per_second"] = middle(rates)
 	figures["reading_mib_per_second"] = middle(readingRates)
-	figures.share(ratios, recoveryShare)
+	addShare(figures, ratios, recoveryShare)
 	return figures, nil
 }
 

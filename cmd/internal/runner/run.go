@@ -1,4 +1,4 @@
-package verify
+package runner
 
 import (
 	"cmp"
@@ -185,7 +185,7 @@ func (r *run) finish(s Section, at int, results [][]Check) []Check {
 // do runs the job. A panic in it is one failed check; how long it took is noted in
 // its first check, if that has not done so itself.
 func (j Job) do(ctx context.Context) (checks []Check) {
-	one := j.empty()
+	one := j.Empty()
 	if ctx.Err() != nil {
 		one.Status, one.NotBegun = Undecided, true
 		one.Reason = OneLine(fmt.Sprintf("not begun: %v", context.Cause(ctx)))
@@ -194,7 +194,7 @@ func (j Job) do(ctx context.Context) (checks []Check) {
 	begin := time.Now()
 	defer func() {
 		if reason := recover(); reason != nil {
-			one.fail("panic: %v", reason)
+			one.Fail("panic: %v", reason)
 			one.Detail = Stack()
 			checks = []Check{one}
 		}
@@ -205,8 +205,8 @@ func (j Job) do(ctx context.Context) (checks []Check) {
 	return j.Run(ctx)
 }
 
-// empty is a check of the job that has found nothing yet.
-func (j Job) empty() Check {
+// Empty is a check of the job that has found nothing yet.
+func (j Job) Empty() Check {
 	return Check{Name: j.Name, Engine: j.Engine, Reproduce: j.Reproduce, Figures: Figures{}}
 }
 
@@ -249,4 +249,18 @@ func Stack() string {
 		return ""
 	}
 	return string(debug.Stack())
+}
+
+// Conclude returns the check as it stands, or undecided if the context ended it before
+// anything had failed, or failed if an error did.
+func Conclude(ctx context.Context, c Check, err error) Check {
+	switch {
+	case err == nil || c.Status == Failed && !c.vacuous:
+	case ctx.Err() != nil:
+		c.Status = Undecided
+		c.Reason = OneLine(fmt.Sprintf("ended before the end: %v", context.Cause(ctx)))
+	default:
+		c.Fail("%v", err)
+	}
+	return c
 }

@@ -1,9 +1,10 @@
-package verify
+package bench
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"os"
 	"slices"
 	"sync"
@@ -28,7 +29,7 @@ const (
 	walShare = 0.9
 )
 
-// BenchWAL is the job that measures appends of prepares with bodies of so many bytes by so many
+// WAL is the job that measures appends of prepares with bodies of so many bytes by so many
 // appenders, each of a group of its own, in directories made below the one given: through the lane
 // that hosts use, from the append to the completion. One appender is compared with a bare loop,
 // which overwrites a pre-zeroed file with as many bytes as a prepare has and flushes; a disk's
@@ -36,24 +37,24 @@ const (
 // one appender is what a worker of a shard is in a process: it works for the lane itself, and
 // another worker stands by. Several are like clients, who hand over to a worker. It judges nothing;
 // the figures say whether the goal is met. It needs the machine to itself.
-func BenchWAL(below string, appenders, bytes int) Job {
+func WAL(below string, appenders, bytes int) runner.Job {
 	return benchJob(fmt.Sprintf("bench/wal-%d-%d", bytes, appenders), func(
 		ctx context.Context,
-	) (Figures, error) {
+	) (runner.Figures, error) {
 		return benchWAL(ctx, below, appenders, bytes)
 	})
 }
 
-func benchJob(name string, measure func(context.Context) (Figures, error)) Job {
+func benchJob(name string, measure func(context.Context) (runner.Figures, error)) runner.Job {
 	const reproduce = "viewstamp bench wal"
-	return Job{Name: name, Engine: EngineGo, Reproduce: reproduce, Run: func(
+	return runner.Job{Name: name, Engine: runner.EngineGo, Reproduce: reproduce, Run: func(
 		ctx context.Context,
-	) []Check {
+	) []runner.Check {
 		figures, err := measure(ctx)
 		if err != nil {
-			return []Check{Errored(name, EngineGo, reproduce, err)}
+			return []runner.Check{runner.Errored(name, runner.EngineGo, reproduce, err)}
 		}
-		return []Check{Done(name, EngineGo, figures, reproduce)}
+		return []runner.Check{runner.Done(name, runner.EngineGo, figures, reproduce)}
 	}}
 }
 
@@ -63,8 +64,8 @@ func middle(all []float64) float64 {
 	return sorted[len(sorted)/2]
 }
 
-// share adds a share of a bare operation's speed and whether it reaches the goal.
-func (f Figures) share(ratios []float64, goal float64) {
+// addShare adds a share of a bare operation's speed and whether it reaches the goal.
+func addShare(f runner.Figures, ratios []float64, goal float64) {
 	slices.Sort(ratios)
 	f["share_of_bare"] = middle(ratios)
 	f["share_low"], f["share_high"] = ratios[len(ratios)/10], ratios[len(ratios)-1-len(ratios)/10]
@@ -75,7 +76,7 @@ func (f Figures) share(ratios []float64, goal float64) {
 	}
 }
 
-func benchWAL(ctx context.Context, below string, appenders, bytes int) (f Figures, err error) {
+func benchWAL(ctx context.Context, below string, appenders, bytes int) (f runner.Figures, err error) {
 	b, err := newWALBench(below, appenders, bytes)
 	if err != nil {
 		return nil, err
@@ -230,7 +231,7 @@ func (b *walBench) append(group int, op wire.Op) (time.Duration, error) {
 }
 
 // alternate compares the log with a bare loop.
-func (b *walBench) alternate(ctx context.Context) (_ Figures, err error) {
+func (b *walBench) alternate(ctx context.Context) (_ runner.Figures, err error) {
 	bare, err := newBareLoop(b.directory, wire.HeaderBytes+len(b.body))
 	if err != nil {
 		return nil, err
@@ -258,7 +259,7 @@ func (b *walBench) alternate(ctx context.Context) (_ Figures, err error) {
 		}
 	}
 	figures := b.figures(took[log])
-	figures.share(shares, walShare)
+	addShare(figures, shares, walShare)
 	var busy time.Duration // Without the turns of the bare loop.
 	for _, d := range took[log] {
 		busy += d
@@ -307,7 +308,7 @@ func median(all []time.Duration) time.Duration {
 	return sorted[len(sorted)/2]
 }
 
-func (b *walBench) together(ctx context.Context) (Figures, error) {
+func (b *walBench) together(ctx context.Context) (runner.Figures, error) {
 	appenders := len(b.appenders)
 	b.disk.written.Store(0)
 	all, failed := make([][]time.Duration, appenders), make([]error, appenders)
@@ -336,10 +337,10 @@ func (b *walBench) together(ctx context.Context) (Figures, error) {
 }
 
 // figures sums up appends that took so long.
-func (b *walBench) figures(took []time.Duration) Figures {
+func (b *walBench) figures(took []time.Duration) runner.Figures {
 	slices.Sort(took)
 	batches, flushes := b.storage.Counts()
-	return Figures{
+	return runner.Figures{
 		"us_p50":            micros(took[len(took)/2]),
 		"us_p99":            micros(took[len(took)*99/100]),
 		"batches":           float64(batches),
@@ -374,6 +375,13 @@ type countingFile struct {
 // WriteAt implements [storage.File].
 func (f countingFile) WriteAt(p []byte, offset int64) (int, error) {
 	n, err := f.File.WriteAt(p, offset)
+	f.written.Add(int64(n))
+	return n, err
+}
+
+// WriteAround implements [storage.AroundWriter].
+func (f countingFile) WriteAround(p []byte, offset int64) (int, error) {
+	n, err := storage.WriteAround(f.File, p, offset)
 	f.written.Add(int64(n))
 	return n, err
 }

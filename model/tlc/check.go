@@ -21,10 +21,10 @@ func (t *Tools) Check(ctx context.Context, job Job) (*Outcome, error) {
 	return t.check(ctx, job, nil)
 }
 
-// check is Check with further options of TLC; then, if set, may read the run's
-// files before they are removed. It is called for a verdict only.
+// check is Check. If dump is set, TLC also writes its state graph, and dump reads it before
+// the run's files are removed. It is called only after a verdict.
 func (t *Tools) check(
-	ctx context.Context, job Job, then func(f folder, o *Outcome) error, options ...string,
+	ctx context.Context, job Job, dump func(f folder, o *Outcome) error,
 ) (outcome *Outcome, err error) {
 	if err := job.validate(); err != nil {
 		return nil, fmt.Errorf("prepare TLC: %w", err)
@@ -37,7 +37,13 @@ func (t *Tools) check(
 
 	v := &verdict{config: readConfig(job.Config), printed: job.Printed}
 	read := func(stdout io.Reader) { readMessages(stdout, v) }
-	ended, err := t.java(ctx, f, job.tuning(), read, "tlc2.TLC", job.arguments(options)...)
+	arguments := job.arguments(f, dump != nil)
+	var ended exit
+	if w := t.pool.take(ctx, t, job); w != nil {
+		ended, err = t.pool.run(ctx, w, f, read, arguments)
+	} else {
+		ended, err = t.java(ctx, f, job.tuning(), read, "tlc2.TLC", arguments...)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("check module %s: %w", job.Module, err)
 	}
@@ -55,8 +61,8 @@ func (t *Tools) check(
 		outcome.Status = Failed
 		return outcome, fmt.Errorf("check module %s: %w", job.Module, v.badStep)
 	}
-	if then != nil {
-		if err := then(f, outcome); err != nil {
+	if dump != nil {
+		if err := dump(f, outcome); err != nil {
 			return outcome, err
 		}
 	}
@@ -77,14 +83,16 @@ func (j Job) tuning() []string {
 
 // arguments returns TLC's command line. The fingerprint polynomial and the seed
 // are fixed so that a run can be repeated exactly.
-func (j Job) arguments(options []string) []string {
+func (j Job) arguments(f folder, dump bool) []string {
 	arguments := []string{
-		"-tool", "-workers", strconv.Itoa(max(j.Workers, 1)), "-metadir", metaName,
-		"-fp", "0", "-seed", "1", "-config", configName,
+		"-tool", "-workers", strconv.Itoa(max(j.Workers, 1)), "-metadir", f.join(metaName),
+		"-fp", "0", "-seed", "1", "-config", f.join(configName),
 	}
 	if j.Coverage {
 		arguments = append(arguments, "-coverage", "1")
 	}
-	arguments = append(arguments, options...)
-	return append(arguments, j.Module+".tla")
+	if dump {
+		arguments = append(arguments, "-dump", "dot,actionlabels", f.join(dumpName))
+	}
+	return append(arguments, f.join(j.Module+".tla"))
 }

@@ -89,6 +89,9 @@ func (t *Tools) newFolder(files map[string][]byte, config string) (folder, error
 		return folder{}, fmt.Errorf("create a folder for TLC: %w", err)
 	}
 	f := folder{path: path}
+	if absolute, err := filepath.Abs(path); err == nil {
+		f.path = absolute // Java runs in another folder than the caller.
+	}
 	if err := f.fill(files, config); err != nil {
 		return folder{}, multierr.Append(err, f.remove())
 	}

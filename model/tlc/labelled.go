@@ -45,7 +45,7 @@ func (t *Tools) Graph(
 		graph = dump.graph
 		return nil
 	}
-	outcome, err := t.check(ctx, wrapped, then, "-dump", "dot,actionlabels", dumpName)
+	outcome, err := t.check(ctx, wrapped, then)
 	if err == nil {
 		err = outcome.relabel(byOperator)
 	}

@@ -54,6 +54,7 @@ type Tools struct {
 	Pinned    bool   // Whether SHA256 is ArtifactSHA256; always so without TLA_TOOLS.
 
 	scratch string // Where each run has its folder; empty for the system's place.
+	pool    *pool  // The JVMs that runs share; nil if each run starts its own.
 }
 
 // String says in one line what runs.

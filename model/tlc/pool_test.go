@@ -1,0 +1,49 @@
+package tlc
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Two modules use the same names in other roles, and one module runs with two constants. A run
+// that saw the previous one's definitions or constants would give another result.
+func TestRunsOnASharedJVMDoNotAffectEachOther(t *testing.T) {
+	t.Parallel()
+	pooled, release := realTools(t).Pooled()
+	t.Cleanup(func() { require.NoError(t, release()) })
+	module := func(body, config string) Job {
+		text := "---- MODULE M ----\nEXTENDS Naturals\nCONSTANT N\n" + body + "\n====\n"
+		return Job{
+			Files: map[string][]byte{"M.tla": []byte(text)}, Module: "M",
+			Config: "INIT Init NEXT Next INVARIANT Ok CHECK_DEADLOCK FALSE CONSTANT N = " + config,
+		}
+	}
+	const first = "VARIABLE x\ny == 3\nInit == x = 0\nNext == x < N /\\ x' = x + 1\nOk == x <= y"
+	const second = "VARIABLE y\nx == 2\nInit == y = 0\nNext == y < N /\\ y' = y + x\nOk == y < 99"
+	for _, tc := range []struct {
+		job      Job
+		status   Status
+		distinct int
+	}{
+		{module(first, "3"), Clean, 4},
+		{module(second, "10"), Clean, 6},
+		{module(first, "9"), Violated, 5},
+		{module(first, "2"), Clean, 3},
+	} {
+		outcome, err := pooled.Check(t.Context(), tc.job)
+		require.NoError(t, err)
+		require.Equal(t, tc.status, outcome.Status)
+		require.Equal(t, tc.distinct, outcome.Distinct)
+		if pooled.pool.disabled {
+			t.Skip("this Java cannot compile the worker, or the jar is not the pinned one")
+		}
+		require.Len(t, pooled.pool.idle, 1, "the JVM is kept")
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := pooled.Check(ctx, module(first, "3"))
+	require.ErrorIs(t, err, context.Canceled)
+}

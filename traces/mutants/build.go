@@ -64,7 +64,8 @@ type target struct {
 func (r *Runner) build(ctx context.Context, t target, program, overlay string) (result, error) {
 	arguments := []string{"build"}
 	if t.tests {
-		arguments = []string{"test", "-c", "-vet=off"}
+		// A test runs for milliseconds, so optimising its package would cost more than it saves.
+		arguments = []string{"test", "-c", "-vet=off", "-gcflags=-N -l -dwarf=false"}
 	}
 	// The symbols of a debugger are half of the time of the linker.
 	arguments = append(arguments, "-buildvcs=false", "-ldflags=-s -w", "-o", program)

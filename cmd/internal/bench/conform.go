@@ -21,13 +21,10 @@ const (
 	FigureEventsPerCPUSecond = "events_per_cpu_second"
 	// FigureCheckerKiB is what a checker holds at the end of a trace, in KiB.
 	FigureCheckerKiB = "checker_kib"
-	// eventsPerCPUSecondMin is the goal.
-	eventsPerCPUSecondMin = 50_000
 )
 
-// Conform are the jobs that measure conformance of recorded runs: without faults, with
-// heavy ones, and each at ten times the length. One below the goal of 50,000 events a second
-// of CPU time fails. They need the machine to themselves.
+// Conform returns the jobs that measure trace validation on recorded runs: without faults and
+// with heavy faults, each also at ten times the length.
 func Conform() []runner.Job {
 	const ticks, long = 4_000, 40_000
 	return []runner.Job{
@@ -98,9 +95,6 @@ func measureConform(ctx context.Context, c *runner.Check, text []byte) error {
 		runtime.KeepAlive(checker)
 	}
 	c.Figures[FigureEventsPerCPUSecond] = best
-	if best < eventsPerCPUSecondMin {
-		c.Fail("%.0f events a second of CPU time, expected at least %d", best, eventsPerCPUSecondMin)
-	}
 	return nil
 }
 

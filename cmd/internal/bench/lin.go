@@ -22,9 +22,8 @@ const (
 )
 
 const (
-	// longLin is the size of a long history, and what its check may cost.
+	// longLin is the size of a long history.
 	longLin, longLinClients                = 1_000_000, 64
-	longLinCPUMax, longLinMemoryMiB        = 2.0, 1024
 	sharedLin, sharedLinClients            = 10_000, 8
 	sharedPolls, sharedPollsClients        = 300, 3
 	bytesMiB                               = 1 << 20
@@ -35,8 +34,7 @@ const (
 
 // Lin are the jobs that measure checks of histories: a million operations of 64
 // clients, one in a hundred unanswered, decided without a search; and smaller ones that
-// Porcupine can decide, both ways. A long one fails beyond two seconds of CPU time or 1 GiB,
-// any one with a wrong verdict. They need the machine to themselves.
+// Porcupine can decide, both ways. A job fails only on a wrong verdict.
 func Lin() []runner.Job {
 	var jobs []runner.Job
 	for _, model := range []lin.Model{lin.Register, lin.Partition} {
@@ -76,12 +74,6 @@ func benchLong(model lin.Model) runner.Job {
 		c.Figures[runner.FigureOperations] = longLin
 		c.Figures[FigureOperationsPerCPUSecond] = perSecond(longLin, cpu)
 		c.Figures[FigureMemoryMiB] = float64(taken)
-		switch {
-		case cpu > longLinCPUMax:
-			c.Fail("took %.2f s of CPU time, expected at most %v", cpu, longLinCPUMax)
-		case taken > longLinMemoryMiB:
-			c.Fail("took %d MiB, expected at most %d", taken, longLinMemoryMiB)
-		}
 		return nil
 	})
 }

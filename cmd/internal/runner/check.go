@@ -45,6 +45,8 @@ type Figures map[string]float64
 type Check struct {
 	// Name says what was checked, from the general to the particular: "check/ci-111".
 	Name string `json:"name"`
+	// Section is the name of the section that reported the check, if it has one.
+	Section string `json:"section,omitempty"`
 	// Engine is one of the Engine constants.
 	Engine string `json:"engine"`
 	Status Status `json:"status"`

@@ -17,8 +17,8 @@ type Job struct {
 	Name, Engine string
 	// Reproduce is the command that does it alone.
 	Reproduce string
-	// Cost is about how many seconds it takes. Of the jobs of TLC the dearest begin
-	// first.
+	// Cost estimates the job's CPU seconds; 0 counts as 1. It orders the jobs of TLC, balances
+	// shards and weights the progress. No verdict depends on it.
 	Cost float64
 	// Run does the work. It gets a context that may end at any time.
 	Run func(ctx context.Context) []Check
@@ -26,7 +26,11 @@ type Job struct {
 
 // Section is jobs that are reported together.
 type Section struct {
-	Jobs []Job
+	// Name labels the section in a summary.
+	Name string
+	// Group, if not empty, names sections that share state, so [Shard] keeps them together.
+	Group string
+	Jobs  []Job
 	// Finish, if not nil, turns the checks of the section's jobs into those that are
 	// reported. It is called once all earlier sections are reported, so it may use
 	// what their jobs left behind.
@@ -40,6 +44,10 @@ type Observer struct {
 	Begun func(name string, done, total int)
 	// Reported is called for each check, in the order of the result.
 	Reported func(c Check)
+	// Finished is called after the last check of a section was reported.
+	Finished func(s Section, checks []Check)
+	// Progress is called when a job ends, with the share of the total cost that is done.
+	Progress func(share float64)
 }
 
 // Run does all jobs of all sections, at most workers at a time, and returns their
@@ -135,13 +143,18 @@ func (r *run) collect(sections []Section) []Check {
 	}
 	var all []Check
 	next, done := 0, 0
+	spent, total := 0.0, Cost(r.jobs)
 	report := func() {
 		for ; next < len(sections) && waiting[next] == 0; next++ {
-			for _, c := range r.finish(sections[next], next, results) {
+			checks := r.finish(sections[next], next, results)
+			for _, c := range checks {
 				all = append(all, c)
 				if r.observer.Reported != nil {
 					r.observer.Reported(c)
 				}
+			}
+			if r.observer.Finished != nil {
+				r.observer.Finished(sections[next], checks)
 			}
 		}
 	}
@@ -160,6 +173,9 @@ func (r *run) collect(sections []Section) []Check {
 			results[e.job] = e.checks
 			waiting[r.sections[e.job]]--
 			report()
+			if spent += r.jobs[e.job].cost(); r.observer.Progress != nil {
+				r.observer.Progress(spent / total)
+			}
 		}
 	}
 }
@@ -175,6 +191,7 @@ func (r *run) finish(s Section, at int, results [][]Check) []Check {
 		checks = s.Finish(r.ctx, checks)
 	}
 	for i := range checks {
+		checks[i].Section = s.Name
 		if checks[i].Figures == nil {
 			checks[i].Figures = Figures{}
 		}

@@ -130,6 +130,7 @@ func (m *CodeMutants) job(p mutants.Patch) Job {
 	job := Job{
 		Name: codeMutants + "/" + p.Name, Engine: EngineCore,
 		Reproduce: "viewstamp check --code-mutants --name " + p.Name,
+		Cost:      3,
 	}
 	job.Run = func(ctx context.Context) []Check {
 		v := m.runner.Try(ctx, p)

@@ -10,9 +10,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
+	"github.com/viewstamp/viewstamp/traces/refine"
 	"github.com/viewstamp/viewstamp/traces/replay"
 )
 
@@ -153,32 +155,25 @@ func controlHistories() Job {
 // plantedEach is how many histories the control makes for each kind of violation.
 const plantedEach = 20
 
-// controlDefects runs simulated cores with each defect, seed after seed, until the run
-// fails or its trace is rejected by the model.
+// controlDefects switches on each built-in defect of the core in turn. Some check must notice it.
 func controlDefects(seedsMax uint64) Job {
 	job := controlJob("defects", EngineSim)
 	job.Run = func(ctx context.Context) []Check {
 		c := job.Empty()
 		c.Status = Passed
-		names, err := DefectNames()
-		if err != nil || len(names) == 0 {
-			c.Fail("no defects of the core to try, expected some: %v", err)
-			return []Check{c}
-		}
+		names := vsr.DefectNames()
 		c.Figures[check.FigureMutants] = float64(len(names))
 		for _, name := range names {
-			if ctx.Err() != nil {
-				break
-			}
-			by, err := catchDefect(&c, name, seedsMax)
+			by, err := catchDefect(ctx, &c, name, seedsMax)
 			switch {
+			case ctx.Err() != nil:
 			case err != nil:
 				c.Fail("core with defect %s: %v", name, err)
 			case by == "":
-				c.Fail("core with defect %s: not noticed in %d seeds", name, seedsMax)
+				c.Fail("core with defect %s: no check noticed it", name)
 			default:
 				c.Figures[check.FigureMutantsCaught]++
-				c.Detail += fmt.Sprintf("%-20s %s\n", name, by)
+				c.Detail += fmt.Sprintf("%-27s %s\n", name, by)
 			}
 		}
 		return []Check{runner.Conclude(ctx, c, ctx.Err())}
@@ -186,7 +181,8 @@ func controlDefects(seedsMax uint64) Job {
 	return job
 }
 
-// DefectNames lists the mutants of the spec that a core can be run with.
+// DefectNames lists the mutants of module VSR that are also built-in defects of the core.
+// [vsr.DefectNames] lists all built-in defects.
 func DefectNames() ([]string, error) {
 	mutants, err := spec.Mutants("VSR")
 	if err != nil {
@@ -201,13 +197,34 @@ func DefectNames() ([]string, error) {
 	return names, nil
 }
 
-// catchDefect returns what noticed a defect first, empty if nothing did.
-func catchDefect(c *Check, name string, seedsMax uint64) (by string, err error) {
+// defectBounds gives the bounds of an exhaustive search for the defects that only show after a
+// disk loss or during a state transfer. The recorded runs of the simulator have neither.
+var defectBounds = map[vsr.Defects]refine.Bounds{
+	vsr.DefectWipedVotes:        {Replicas: 3, Views: 1, Wipes: 1},
+	vsr.DefectWipedAnyView:      {Replicas: 3, Views: 1, Wipes: 1},
+	vsr.DefectTransferRewinds:   {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1},
+	vsr.DefectLoose:             {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1},
+	vsr.DefectFetchOutlivesView: {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1, Views: 1},
+}
+
+// catchDefect returns what noticed a defect first, or an empty string. It searches within
+// defectBounds, or else simulates seeds until a run fails or the model rejects its trace.
+func catchDefect(
+	ctx context.Context, c *Check, name string, seedsMax uint64,
+) (by string, err error) {
 	defect, err := vsr.ParseDefect(name)
 	if err != nil {
 		return "", err
 	}
-	for seed := uint64(1); seed <= seedsMax; seed++ {
+	if bounds, ok := defectBounds[defect]; ok {
+		bounds.Defects = defect
+		r, err := refine.Check(ctx, bounds, explore.Options{Workers: 1})
+		if err != nil || r.Violation == nil {
+			return "", err
+		}
+		return "search of real cores: " + OneLine(r.Violation.Reason), nil
+	}
+	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
 		options := recordOptions(seed)
 		options.Defects = defect
 		t, result, err := Record(options)

@@ -18,7 +18,7 @@ const EngineCore = "core"
 // skipped. progress may be nil.
 func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 	job := Job{
-		Name: "core/" + strings.TrimPrefix(cfg.Name, "core-"), Engine: EngineCore,
+		Name: coreName(cfg), Engine: EngineCore,
 		Reproduce: "viewstamp check --core --cfg " + cfg.Name,
 	}
 	job.Run = func(ctx context.Context) []Check {
@@ -28,7 +28,7 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 			return []Check{c}
 		}
 		if cfg.Walks > 0 {
-			return []Check{coreWalks(ctx, c, cfg)}
+			return []Check{coreWalks(ctx, c, cfg, true)}
 		}
 		r, err := refine.Check(ctx, cfg.Bounds, explore.Options{
 			Workers: workers, Progress: progress,
@@ -61,8 +61,21 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 	return job
 }
 
-// coreWalks drives real cores along random interleavings beyond the bounds of the searches.
-func coreWalks(ctx context.Context, c Check, cfg refine.Cfg) Check {
+func coreName(cfg refine.Cfg) string { return "core/" + strings.TrimPrefix(cfg.Name, "core-") }
+
+// coreSample returns the job that runs only the first walks of a random search.
+func coreSample(cfg refine.Cfg, walks int) Job {
+	cfg.Walks = walks
+	job := Core(cfg, 1, nil)
+	job.Run = func(ctx context.Context) []Check {
+		return []Check{coreWalks(ctx, job.Empty(), cfg, false)}
+	}
+	return job
+}
+
+// coreWalks drives real cores along random interleavings beyond the bounds of the searches. With
+// coverage, the walks must also take every action and branch.
+func coreWalks(ctx context.Context, c Check, cfg refine.Cfg, coverage bool) Check {
 	r, err := refine.Walk(ctx, cfg.Bounds, cfg.Walks, cfg.Steps)
 	if err != nil {
 		return Errored(c.Name, c.Engine, c.Reproduce, err)
@@ -77,6 +90,7 @@ func coreWalks(ctx context.Context, c Check, cfg refine.Cfg) Check {
 	case r.Walks < cfg.Walks:
 		c.Status = Undecided
 		c.Reason = fmt.Sprintf("ended after %d of %d walks", r.Walks, cfg.Walks)
+	case !coverage:
 	case len(r.Missing) > 0:
 		c.Fail("no core took %s", strings.Join(r.Missing, ", "))
 	default:

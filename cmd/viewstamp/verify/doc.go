@@ -1,28 +1,16 @@
-// Package verify runs the project's checks and says what came of each: the models
-// in Go and in TLC, the mutants, the state graphs, traces in both directions, the
-// negative controls, the simulator, the scenarios and the histories.
+// Package verify defines the checks of "viewstamp verify" and the jobs that run them.
 //
-// # What it owns
+// [Plan] lists the sections at one of three sizes: [Quick], [Default] or [Full]. [Run] runs
+// them and returns one [Check] for each result. The other commands use single jobs, such as
+// [Swarm] or [Models.Go]. docs/reference/checks.md explains what each section shows.
 //
-// The form of a verdict ([Check], [Judge]), the order and the concurrency of checks
-// ([Run]), the plan of "viewstamp verify" ([Plan]), and whatever of a check is more
-// than a call of the package that does the work: the mutations of the negative
-// controls, the sizes of each layer.
-//
-// # What it never does
-//
-// It prints nothing and never ends the process: the commands do. It decides nothing
-// about the protocol: the packages below do.
+// To add a check, write a function that returns a [Job] and add it to a section in plan.go.
+// Cfgs need no entry: the plan selects them from the manifest in package spec.
 //
 // # Invariants
 //
-//   - The checks come out in the order of the plan, whatever ran first.
-//   - A check that is not passed has a reason of one line, and a command that does it
-//     alone.
-//   - A check that could not run is skipped or undecided, never passed. Nothing that
-//     was to run is missing from the result, also if the context ends.
-//   - A check that has counted nothing is not passed: a layer without traces, seeds
-//     or histories has failed.
-//   - A job that panics is one failed check; the others go on.
-//   - Every layer has a negative control here: something that must be rejected.
+//   - The package prints nothing and never ends the process.
+//   - A check that could not run is skipped or undecided, never passed.
+//   - A check that had no traces, seeds or histories to examine fails.
+//   - Every layer has a negative control: an input or a defect that it must reject.
 package verify

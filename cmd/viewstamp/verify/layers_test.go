@@ -198,11 +198,14 @@ func TestRecordedRunsAreExplained(t *testing.T) {
 func TestADefectFailsTheRunOrItsTrace(t *testing.T) {
 	t.Parallel()
 	c := Check{Figures: Figures{}}
-	by, err := catchDefect(&c, "volatile_view", 40)
+	by, err := catchDefect(t.Context(), &c, "volatile_view", 40)
 	require.NoError(t, err)
 	require.NotEmpty(t, by)
-	_, err = catchDefect(&c, "nobody", 1)
+	_, err = catchDefect(t.Context(), &c, "nobody", 1)
 	require.Error(t, err)
+	by, err = catchDefect(t.Context(), &c, "loose", 0)
+	require.NoError(t, err)
+	require.Contains(t, by, "search of real cores")
 	all, err := DefectNames()
 	require.NoError(t, err)
 	require.Contains(t, all, "no_nonce")
@@ -344,7 +347,7 @@ func TestTheClientTableFollowsItsModel(t *testing.T) {
 
 func TestThePlansAreWellFormed(t *testing.T) {
 	t.Parallel()
-	for name, sizes := range map[string]Sizes{"full": Full(), "quick": Quick()} {
+	for name, sizes := range map[string]Sizes{"full": Full(), "default": Default(), "quick": Quick()} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sections, err := Plan(sizes, NoTLC("not in this test"))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -23,6 +24,8 @@ type Models struct {
 	Tell bool
 	// TellAll has such a story show the whole initial state.
 	TellAll bool
+
+	pooled *tlc.Tools // Shares JVMs between jobs; nil outside of a [Plan].
 
 	mutex    sync.Mutex
 	outcomes []check.Outcome // Of the Go model, for the coverage.
@@ -62,25 +65,6 @@ func (m *Models) keep(cfg spec.Cfg, o check.Outcome) {
 		}
 		m.found[cfg.Name] = o.Counterexample
 	}
-}
-
-// What one core of TLC does at least; it only orders jobs.
-const (
-	statesPerSecondTLC = 6_000
-	secondsToStartTLC  = 3
-)
-
-// costOf estimates the seconds that TLC takes for a cfg. A mutant's size is not in the
-// manifest; the length of its counterexample tells the long ones apart.
-func costOf(cfg spec.Cfg) float64 {
-	states := float64(cfg.Distinct)
-	if !cfg.IsClean() {
-		states = 10
-		for range cfg.Counterexample {
-			states *= 1.75
-		}
-	}
-	return secondsToStartTLC + states/statesPerSecondTLC
 }
 
 // Go is the job that checks a cfg with the Go model, on one core.
@@ -140,13 +124,26 @@ func (m *Models) ByTLC(cfg spec.Cfg) Job {
 		if m.TLC.tools == nil {
 			return []Check{m.TLC.without(job.Name, cfg)}
 		}
-		o, err := check.TLC(ctx, m.TLC.tools, cfg, check.Options{Bug: m.Options.Bug})
+		o, err := m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
+			return check.TLC(ctx, tools, cfg, check.Options{Bug: m.Options.Bug})
+		})
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
 		return []Check{withCounterexample(FromOutcome(o), o)}
 	}
 	return job
+}
+
+// confirmed runs a check on a shared JVM if there is one. Unless the check passes there, it runs
+// again on a JVM of its own, as its reproduce command would.
+func (m *Models) confirmed(run func(*tlc.Tools) (check.Outcome, error)) (check.Outcome, error) {
+	if m.pooled != nil {
+		if o, err := run(m.pooled); err == nil && o.Status == check.Passed {
+			return o, nil
+		}
+	}
+	return run(m.TLC.tools)
 }
 
 // Graphs is the job that compares TLC's labelled state graph of a cfg with the Go
@@ -162,11 +159,14 @@ func (m *Models) Graphs(cfg spec.Cfg) Job {
 			c.Reproduce = job.Reproduce
 			return []Check{c}
 		}
-		o, err := check.Graphs(ctx, m.TLC.tools, cfg, check.Options{Bug: m.Options.Bug})
+		o, err := m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
+			o, err := check.Graphs(ctx, tools, cfg, check.Options{Bug: m.Options.Bug})
+			return o.Outcome, err
+		})
 		if err != nil {
 			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
 		}
-		return []Check{jobCheck(job, o.Outcome)}
+		return []Check{jobCheck(job, o)}
 	}
 	return job
 }
@@ -175,6 +175,7 @@ func (m *Models) Graphs(cfg spec.Cfg) Job {
 func (m *Models) Golden(cfg spec.Cfg) Job {
 	job := m.job(cfg, EngineGo)
 	job.Name = "golden/" + cfg.Name
+	job.Cost *= 2 // Every state is also written as text.
 	job.Reproduce = "viewstamp check --golden --cfg " + cfg.Name + m.bugFlag()
 	job.Run = func(ctx context.Context) []Check {
 		o, err := check.Golden(ctx, cfg, check.Options{Bug: m.Options.Bug})
@@ -241,7 +242,7 @@ func (m *Models) Coverage() Section {
 func (m *Models) job(cfg spec.Cfg, engine string) Job {
 	return Job{
 		Name: "check/" + cfg.Name, Engine: engine,
-		Reproduce: reproduceCfg(cfg, engine) + m.bugFlag(), Cost: costOf(cfg),
+		Reproduce: reproduceCfg(cfg, engine) + m.bugFlag(), Cost: costOf(cfg, engine),
 	}
 }
 

@@ -49,10 +49,8 @@ func flagsOf(o sim.Options) string {
 	if o.Rare {
 		text += " --rare"
 	}
-	names, err := DefectNames()
-	for _, name := range names {
-		if defect, parseErr := vsr.ParseDefect(name); err == nil && parseErr == nil &&
-			o.Defects.Has(defect) {
+	for _, name := range vsr.DefectNames() {
+		if defect, err := vsr.ParseDefect(name); err == nil && o.Defects.Has(defect) {
 			text += " --defect " + name
 		}
 	}

@@ -19,6 +19,11 @@ type Report struct {
 	JSON bool
 	// Details shows the detail of passed checks too. Minor shows the rows of minor checks.
 	Details, Minor bool
+	// Quiet collects the checks without printing rows, for a command that prints its own.
+	Quiet bool
+	// Set and Shard tell the reader of the JSON object which part of "verify" ran.
+	Set   string
+	Shard *Shard
 	// Begin is when the command started.
 	Begin time.Time
 	// Checks are the results so far.
@@ -32,6 +37,12 @@ type Report struct {
 	verb string
 	// notBegun says why some checks have not begun, empty if all have.
 	notBegun string
+}
+
+// Shard names part Index of Count parts, counted from 1.
+type Shard struct {
+	Index int `json:"index"`
+	Count int `json:"count"`
 }
 
 // NewReport starts the report of a command; verb is its name in the JSON output.
@@ -69,7 +80,7 @@ func (r *Report) Add(c verify.Check) {
 	case c.NotBegun: // There may be many, and they have nothing to say.
 		r.notBegun = c.Reason
 		return
-	case r.JSON, c.Minor && !r.Minor && c.Status == verify.Passed:
+	case r.JSON, r.Quiet, c.Minor && !r.Minor && c.Status == verify.Passed:
 		return
 	}
 	r.Bar.Clear()
@@ -107,6 +118,8 @@ type object struct {
 	Tool    string         `json:"tool"`
 	Version string         `json:"version"`
 	Verb    string         `json:"verb"`
+	Set     string         `json:"set,omitempty"`
+	Shard   *Shard         `json:"shard,omitempty"`
 	Passed  bool           `json:"passed"`
 	Seconds float64        `json:"seconds"`
 	Checks  []verify.Check `json:"checks"`
@@ -119,7 +132,7 @@ func (r *Report) object(verdict verify.Status, seconds float64) object {
 		checks = []verify.Check{}
 	}
 	return object{
-		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb,
+		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb, Set: r.Set, Shard: r.Shard,
 		Passed: verdict == verify.Passed, Seconds: float64(int(seconds*1000)) / 1000,
 		Checks: checks, Spec: r.Spec,
 	}

@@ -3,6 +3,7 @@ package bench
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/spec"
@@ -22,7 +23,7 @@ func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
 	command := &cobra.Command{
 		Use:   "bench",
-		Short: "measure",
+		Short: "measure the speed of the checkers, the simulators and the server",
 		RunE:  cli.Group,
 		Args:  cobra.ArbitraryArgs,
 	}
@@ -35,9 +36,9 @@ func (t *tool) benchCheck() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "check [--cfg NAME ...]",
 		Short: "compare the speed of the Go models with TLC's",
-		Long: cli.Long(`Explore the same cfgs with the Go model and with TLC, one after the other with two
-threads each, and compare distinct states per second of CPU time, user and system. TLC's
-is that of its process, with the start of Java. Less than ten times TLC's has failed.`,
+		Long: cli.Long(`Explore each cfg with the Go model and then with TLC, on two threads each. Report
+distinct states per CPU second. TLC's time includes the start of Java. The command fails
+if the engines disagree with the manifest, or if Go is less than ten times as fast as TLC.`,
 			"viewstamp bench check",
 			"viewstamp bench check --cfg ci-210 --cfg journal"),
 		Args: cli.None,
@@ -54,8 +55,8 @@ is that of its process, with the start of Java. Less than ten times TLC's has fa
 				return err
 			}
 			if !cfg.IsClean() {
-				return cli.Usage(command, "cfg %s is a mutant's, whose search ends early; "+
-					"expected a clean cfg", name)
+				return cli.Usage(command, "cfg %s enables a mutant, so its search ends early; "+
+					"choose a clean cfg", name)
 			}
 			section.Jobs = append(section.Jobs, models.Bench(cfg))
 		}
@@ -63,8 +64,7 @@ is that of its process, with the start of Java. Less than ten times TLC's has fa
 			return cli.Usage(command, "no cfg, expected --cfg NAME")
 		}
 		models.TLC = verify.FindTLC(command.Context())
-		report := t.NewReport("bench check", *asJSON)
-		return report.RunOn(command.Context(), []verify.Section{section}, 1)
+		return t.measure(command.Context(), "check", *asJSON, section.Jobs)
 	}
 	return command
 }
@@ -72,68 +72,66 @@ is that of its process, with the start of Java. Less than ten times TLC's has fa
 func (t *tool) benchWAL() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "wal [--dir DIR]",
-		Short: "compare appends with a bare flush, and recovery with reading",
+		Short: "measure WAL appends and recovery against the raw disk",
 		Long: cli.Long(
-			`Append prepares to a log on disk by 1, 16, 64 and 256 appenders, with bodies of 256 B
-and 4 KiB, through the lane that the hosts of a process use, and wait for the flush. One
-appender alternates with a bare loop, which overwrites a pre-zeroed file and flushes. As in a
-process, who has appended works for the lane unless another does. A bare
-loop whose writes go past the page cache alternates with one through it. Recovery of a log of
-128 MiB alternates with reading its files.
-The figures say whether the goals are met, 0.9 and 0.5 of the bare speed: the median of the
-ratios of alternating rounds, with the tenth and the ninetieth percentile beside it.`,
+			`Append prepares to a write-ahead log (WAL) and wait for fsync, with 1 to 256 writers
+and bodies of 256 B and 4 KiB. The single writer alternates with a baseline that only
+overwrites a preallocated file and syncs it. The command also compares O_DIRECT with
+buffered writes, and the recovery of a 128 MiB log with reading its files.
+
+share_of_bare is the median speed relative to the baseline. share_low and share_high are
+its 10th and 90th percentiles. goal and goal_met are for information only.`,
 			"viewstamp bench wal",
 			"viewstamp bench wal --dir /var/lib"),
 		Args: cli.None,
 	}
-	dir := command.Flags().String("dir", "", "directory on the disk to measure; the system's for "+
-		"temporary files if empty")
+	dir := command.Flags().String("dir", "", "directory on the disk to measure; "+
+		"empty selects the temporary directory")
 	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		var section verify.Section
 		for _, bytes := range []int{256, 4096} {
 			for _, appenders := range []int{1, 16, 64, 256} {
-				section.Jobs = append(section.Jobs, verify.BenchWAL(*dir, appenders, bytes))
+				section.Jobs = append(section.Jobs, bench.WAL(*dir, appenders, bytes))
 			}
 		}
 		for _, bytes := range []int{4096, 65536} {
-			section.Jobs = append(section.Jobs, verify.BenchDirect(*dir, bytes))
+			section.Jobs = append(section.Jobs, bench.Direct(*dir, bytes))
 		}
 		for _, bytes := range []int{256, 4096, 65536} {
-			section.Jobs = append(section.Jobs, verify.BenchRecovery(*dir, bytes))
+			section.Jobs = append(section.Jobs, bench.Recovery(*dir, bytes))
 		}
-		report := t.NewReport("bench wal", *asJSON)
-		return report.RunOn(command.Context(), []verify.Section{section}, 1)
+		return t.measure(command.Context(), "wal", *asJSON, section.Jobs)
 	}
 	return command
 }
 
 func (t *tool) benchConform() *cobra.Command {
-	return t.benchAlone("conform", "how fast recorded traces are held against the model",
-		cli.Long(`Record runs of the simulator and ask whether the model explains them, from the text of
-the trace to the verdict: events per second of CPU time, user and system, the best of three,
-and what the checker holds at the end. Less than 50,000 has failed.`,
-			"viewstamp bench conform"), verify.BenchConform)
+	return t.benchAlone("conform", "measure trace validation",
+		cli.Long(`Record runs of the simulator and validate their traces against the model. Report
+events per CPU second, including parsing, as the best of three runs. checker_kib is the
+validator's memory at the end of the trace.`,
+			"viewstamp bench conform"), bench.Conform)
 }
 
 func (t *tool) benchLin() *cobra.Command {
-	return t.benchAlone("lin", "how fast histories are decided, and Porcupine on the same ones",
+	return t.benchAlone("lin", "measure the linearizability checker against Porcupine",
 		cli.Long(`Decide histories of a million operations of 64 clients on one register, and on one
 partition's log, a hundredth of them unanswered: operations per second of CPU time, the best
-of three. More than 2 s or 1 GiB has failed. Then smaller ones that a search can decide, too,
+of three. Then smaller ones that a search can decide, too,
 both ways: the search is Porcupine's, of the operations that matter.`,
-			"viewstamp bench lin"), verify.BenchLin)
+			"viewstamp bench lin"), bench.Lin)
 }
 
 func (t *tool) benchSim() *cobra.Command {
-	return t.benchAlone("sim", "how fast the simulators are",
-		cli.Long(`Run fixed seeds of the simulators, of cores alone and of whole nodes, at three replicas
-without faults and in swarm mode: ticks and committed requests per second of CPU time, user
-and system. The figures say whether the goals are met, 100,000 requests without faults and
-10,000 in swarm mode. Without faults the clients of whole nodes do not read, which commits
-nothing, and three checks of the swarm are left out, which the figures say too: the disks are
-not searched for what a process promises or a client was told of.`,
-			"viewstamp bench sim"), verify.BenchSim)
+	return t.benchAlone("sim", "measure the simulators",
+		cli.Long(`Run fixed seeds of the core and node simulators, with three replicas and no faults,
+then with swarm faults. Report ticks and committed requests per CPU second. goal and
+goal_met are for information only.
+
+Without faults, the node simulator sends only writes and does not search the disks for
+acknowledged data. checks_left_out counts those omitted checks.`,
+			"viewstamp bench sim"), bench.Sim)
 }
 
 // benchAlone is a benchmark without flags but --json, whose jobs run one at a time.
@@ -143,8 +141,7 @@ func (t *tool) benchAlone(
 	command := &cobra.Command{Use: name, Short: short, Long: text, Args: cli.None}
 	asJSON := cli.JSONFlag(command.Flags())
 	command.RunE = func(command *cobra.Command, _ []string) error {
-		report := t.NewReport("bench "+name, *asJSON)
-		return report.RunOn(command.Context(), []verify.Section{{Jobs: jobs()}}, 1)
+		return t.measure(command.Context(), name, *asJSON, jobs())
 	}
 	return command
 }

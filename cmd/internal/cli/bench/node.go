@@ -22,13 +22,12 @@ var benchClients = []int{1, 16, 64}
 func (t *tool) benchNode() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "node [--peers DIR]",
-		Short: "compare three nodes with other replicated logs, and with a bare flush",
+		Short: "measure the write throughput and latency of a three-node cluster",
 		Long: cli.Long(
-			`Start three nodes on this machine and let clients send messages to one partition, each
-the next when the last is acknowledged by a quorum that has flushed it. In turns with that: one
-writer that overwrites a pre-zeroed file and flushes, and the peers in DIR that Go can build
-without the network. Shares are our speed by theirs, the median over the rounds. It judges
-nothing, and needs the machine to itself.`,
+			`Start three nodes on this machine. Each client sends messages to one partition and
+waits until a quorum has synced each one. The measurements alternate with a baseline that
+only overwrites a preallocated file and syncs it, and with the replicated logs in DIR.
+share is the cluster's median throughput relative to that column. Use an idle machine.`,
 			"viewstamp bench node",
 			"viewstamp bench node --peers ../shared/peers --clients 16",
 			"viewstamp bench node --alone --clients 64,256"),
@@ -37,14 +36,13 @@ nothing, and needs the machine to itself.`,
 	flags := command.Flags()
 	clients := flags.IntSlice("clients", benchClients, "how many clients at once; may be repeated")
 	var o benchnode.Options
-	flags.StringVar(&o.Dir, "dir", "", "directory on the disk to measure; the system's for "+
-		"temporary files if empty")
+	flags.StringVar(&o.Dir, "dir", "", "directory on the disk to measure; "+
+		"empty selects the temporary directory")
 	flags.StringVar(&o.Peers, "peers", "", "directory of the peers' sources; none if empty")
-	flags.BoolVar(&o.Alone, "alone", false, "compare with nodes that give each request an op of its "+
-		"own, too")
+	flags.BoolVar(&o.Alone, "alone", false, "also measure nodes without request batching")
 	flags.IntVar(&o.Bytes, "bytes", 256, "size of a message")
-	flags.IntVar(&o.Rounds, "rounds", 5, "turns that each has")
-	flags.DurationVar(&o.Counted, "turn", 2*time.Second, "how long a turn is")
+	flags.IntVar(&o.Rounds, "rounds", 5, "measurements of each system")
+	flags.DurationVar(&o.Counted, "turn", 2*time.Second, "length of one measurement")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		switch {
@@ -66,7 +64,7 @@ nothing, and needs the machine to itself.`,
 			return serve
 		}
 		o.Warm, o.Log = o.Counted/4, t.Stderr
-		report := t.NewReport("bench node", *asJSON)
+		report := t.newReport("node", *asJSON)
 		bench, err := benchnode.Start(command.Context(), o)
 		if err != nil {
 			return t.Fail(err)
@@ -76,7 +74,7 @@ nothing, and needs the machine to itself.`,
 				report.Add(c)
 			}
 		}
-		return multierr.Append(report.End(), bench.Close())
+		return multierr.Append(t.end(report), bench.Close())
 	}
 	return command
 }

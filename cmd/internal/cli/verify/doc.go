@@ -1,2 +1,3 @@
-// Package verify implements "viewstamp verify": all checks of the project in one run.
+// Package verify implements "viewstamp verify": its flags, its progress and its summary.
+// Package cmd/viewstamp/verify defines the checks.
 package verify

@@ -1,54 +1,119 @@
 package verify
 
 import (
+	"context"
+	"fmt"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 )
 
-// tool gives the commands of this package their environment.
-type tool struct{ *cli.Env }
+const (
+	// shardsMax bounds N in --shard I/N. The full set has about as many jobs.
+	shardsMax = 1000
+	// gcPercent trades memory for CPU time. The searches allocate quickly and are small.
+	gcPercent = 300
+)
+
+const help = `Run the project's checks and print one line for each section, followed by every
+check that did not pass.
+
+The sections cover model checking in Go and TLC, mutation testing, trace replay and
+validation, both simulators, storage faults and the linearizability checker. The default
+set takes a few minutes on two cores. --quick and --full select a smaller and a larger set.
+
+Checks that cannot run are reported as skipped and never count as passed. TLC needs Java
+and a jar that Maven fetches once; VIEWSTAMP_REQUIRE_TLC=1 makes their absence a failure.
+The code mutants need Go and a current directory inside the source tree.`
 
 // Command returns "viewstamp verify".
 func Command(env *cli.Env) *cobra.Command {
-	t := &tool{env}
 	command := &cobra.Command{
-		Use:   "verify [--quick] [--json]",
-		Short: "everything, one table",
-		Long: cli.Long(`Run every check of the project and print one table.
-
-The models of all cfgs in Go and in TLC; every mutant, which must be caught as the
-manifest says; the state graphs of both; generated traces replayed on real cores;
-recorded traces explained by the model; negative controls of all of these; the
-simulator's swarm; the scenarios; histories with known verdicts.
-
-TLC needs Java and its jar, which Maven fetches once. Where they are missing its checks
-are skipped and not counted as passed; VIEWSTAMP_REQUIRE_TLC=1 makes that a failure.
-
-Minutes on two cores; --quick takes a slice of each layer and less than one.`,
-			"viewstamp verify --quick        before a commit",
-			"viewstamp verify --json > v.json"),
+		Use:   "verify [--quick | --full] [--shard I/N]",
+		Short: "run the project's own checks on every layer",
+		Long: cli.Long(help,
+			"viewstamp verify --quick",
+			"viewstamp verify --full --shard 2/8 --json > shard-2.json"),
 		Args: cli.None,
 	}
-	quick := command.Flags().Bool("quick", false, "a slice of each layer, in less than a minute")
-	asJSON := cli.JSONFlag(command.Flags())
+	flags := command.Flags()
+	quick := flags.Bool("quick", false, "run a small sample of each layer")
+	full := flags.Bool("full", false, "run every cfg in TLC and all seeds")
+	shard := flags.String("shard", "", "run only part `I/N` of the set, counted from 1")
+	verbose := flags.Bool("verbose", false, "print a row for every check")
+	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
-		ctx := command.Context()
-		report := t.NewReport("verify", *asJSON)
-		report.Bar.Show("looking for TLC", 0, -1)
-		sizes := verify.Full()
-		if *quick {
-			sizes = verify.Quick()
+		report := env.NewReport("verify", *asJSON)
+		report.Minor, report.Quiet = *verbose, !*verbose
+		sizes := verify.Default
+		switch report.Set = "default"; {
+		case *quick && *full:
+			return cli.Usage(command, "both --quick and --full are given; choose one")
+		case *quick:
+			report.Set, sizes = "quick", verify.Quick
+		case *full:
+			report.Set, sizes = "full", verify.Full
 		}
-		sections, err := verify.Plan(sizes, verify.FindTLC(ctx))
-		report.Bar.Clear()
-		report.Bar = cli.NewProgress(t.Stderr)
-		if err != nil {
-			report.Add(verify.Errored("spec/manifest", verify.EngineGo, "viewstamp verify", err))
-			return report.End()
+		if flags.Changed("shard") {
+			var ok bool
+			if report.Shard, ok = parseShard(*shard); !ok {
+				return cli.Usage(command, "--shard %q: expected I/N with 1 <= I <= N <= %d, such as 2/8",
+					*shard, shardsMax)
+			}
 		}
-		return report.Run(ctx, sections)
+		return run(command.Context(), env, report, sizes())
 	}
 	return command
+}
+
+func parseShard(text string) (*cli.Shard, bool) {
+	var s cli.Shard
+	_, err := fmt.Sscanf(text, "%d/%d", &s.Index, &s.Count)
+	return &s, err == nil && text == fmt.Sprintf("%d/%d", s.Index, s.Count) &&
+		1 <= s.Index && s.Index <= s.Count && s.Count <= shardsMax
+}
+
+func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Sizes) error {
+	if os.Getenv("GOGC") == "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	}
+	report.Bar.Show("looking for TLC", 0, -1)
+	sections, err := verify.Plan(sizes, verify.FindTLC(ctx))
+	if err != nil {
+		report.Quiet = false
+		report.Add(verify.Errored("spec/manifest", verify.EngineGo, "viewstamp verify", err))
+		return report.End()
+	}
+	if s := report.Shard; s != nil {
+		sections = runner.Shard(sections, s.Index, s.Count)
+	}
+	begin := time.Now()
+	runner.Run(ctx, sections, runtime.GOMAXPROCS(0), runner.Observer{
+		Reported: report.Add,
+		Progress: func(share float64) { report.Bar.Show(remaining(share, time.Since(begin)), 0, -1) },
+		Finished: func(s runner.Section, checks []runner.Check) {
+			if report.Quiet && !report.JSON {
+				report.Bar.Clear()
+				fmt.Fprint(env.Stdout, summary(s.Name, checks))
+			}
+		},
+	})
+	return report.End()
+}
+
+// remaining describes the progress. It predicts the remaining time once the estimate is steady.
+func remaining(share float64, elapsed time.Duration) string {
+	text := fmt.Sprintf("%.0f%% done", 100*share)
+	if share < 0.05 {
+		return text
+	}
+	left := time.Duration(float64(elapsed) * max(1-share, 0) / share)
+	return fmt.Sprintf("%s, about %s left", text, left.Round(5*time.Second))
 }

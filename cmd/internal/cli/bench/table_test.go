@@ -1,0 +1,35 @@
+package bench
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+)
+
+func TestBenchmarksPrintFiguresAndNoVerdict(t *testing.T) {
+	t.Parallel()
+	checks := []runner.Check{
+		runner.Done("bench/wal-1", runner.EngineGo, runner.Figures{"rate": 12345, "share": 0.5}, ""),
+		runner.Done("bench/wal-16", runner.EngineGo, runner.Figures{"rate": 7}, ""),
+	}
+	jobs := []runner.Job{{Run: func(context.Context) []runner.Check { return checks }}}
+	var out bytes.Buffer
+	bench := &tool{&cli.Env{Stdout: &out}}
+	assert.Equal(t, cli.VerdictError{Status: runner.Passed},
+		bench.measure(t.Context(), "wal", false, jobs))
+	assert.Equal(t, ""+
+		"          wal-1  wal-16\n"+
+		"   rate  12,345       7\n"+
+		"  share    0.50       -\n\n", out.String())
+
+	checks = append(checks, runner.Errored("bench/wal-64", runner.EngineGo, "", errors.New("full")))
+	assert.Equal(t, cli.VerdictError{Status: runner.Failed},
+		bench.measure(t.Context(), "wal", false, jobs))
+	assert.Regexp(t, `failed +bench/wal-64.*\n +full`, out.String())
+}

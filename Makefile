@@ -16,20 +16,33 @@ export GOFLAGS ?= -buildvcs=false
 # Patterns skip what is named testdata, and one such folder has tests of its own.
 PACKAGES := ./... ./traces/testdata
 
-GOTEST := $(GO) run ./cmd/tidy/gotest
+RACE := ./impl/... ./linearizability/...
+
+# The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter
+# includes go vet.
+GOTEST := GOGC=300 $(GO) run ./cmd/tidy/gotest -vet=off
 VIEWSTAMP := $(GO) run ./cmd/viewstamp
 
 help: ## Show this list.
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-verify: ## Everything that the project claims, checked; one table.
+verify: ## Check every layer, with TLC if Java is present; a few minutes.
 	$(VIEWSTAMP) verify
 
-quick: ## The same with small figures.
+quick: ## A small sample of verify.
 	$(VIEWSTAMP) verify --quick
 
-test: ## Unit, table, property and scenario tests, shuffled.
-	@$(GOTEST) -shuffle=on $(PACKAGES)
+verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SHARD=2/8
+	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
+
+test: ## The tests, shuffled, without their long variants.
+	@$(GOTEST) -short -shuffle=on $(PACKAGES)
+
+test-full: ## The tests with their long variants.
+	@$(GOTEST) -timeout=30m -shuffle=on $(PACKAGES)
+
+compat: ## Only the tests that compare this tree with each release.
+	@$(GOTEST) ./cmd/tidy/compat
 
 nightly: ## Every fault, flipped bit and counterexample, of which test and verify try some.
 	@VIEWSTAMP_COUNTEREXAMPLES=1 $(GOTEST) -timeout=1h -run=EachMutantsCounterexample \
@@ -38,7 +51,7 @@ nightly: ## Every fault, flipped bit and counterexample, of which test and verif
 	@VIEWSTAMP_FAULT_MATRIX=1 $(GOTEST) -timeout=3h -run='Matrix|Flipped|NoFault|FormatIs' $(MATRIX)
 
 race: ## The product and the history checkers under the race detector.
-	@$(GOTEST) -race -shuffle=on ./impl/... ./linearizability/...
+	@$(GOTEST) -race -timeout=30m -shuffle=on $(RACE)
 
 lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	$(GO) tool -modfile=.ci/tools.mod golangci-lint run $(PACKAGES)
@@ -85,4 +98,5 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 # The packages whose tests try more where VIEWSTAMP_FAULT_MATRIX is set.
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
+.PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -19,6 +19,9 @@ func shippedDir(t *testing.T) string {
 }
 
 func TestShippedHistoriesHaveTheVerdictsOfPorcupinesTests(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	results, err := CheckPorcupineSuite(t.Context(), shippedDir(t), checkMax)
 	require.NoError(t, err)

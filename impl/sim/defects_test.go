@@ -38,6 +38,9 @@ func firstFailure(
 // there for it. Where one check sees the defect as such, those behind it must see what comes
 // of it, too.
 func TestEachDefectIsCaught(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	const seeds = 300
 	for _, tc := range []struct {

@@ -49,6 +49,9 @@ func manifest(t *testing.T) *spec.Manifest {
 // by the expected property in the expected number of states; together the runs take
 // every action and reach every goal.
 func TestGoAgreesWithTheManifest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	var outcomes []Outcome
 	for _, cfg := range manifest(t).Cfgs {

@@ -12,6 +12,9 @@ import (
 
 // The Go model has the state graphs that TLC wrote, state by state and edge by edge.
 func TestGoldenGraphs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	cfgs := manifest(t).GoldenCfgs()
 	require.NotEmpty(t, cfgs)
@@ -62,6 +65,9 @@ func TestACfgWithoutGoldenFileFails(t *testing.T) {
 // Graph equality at the golden cfgs would notice each mutant, even those that break
 // no invariant at these bounds.
 func TestGoldenCfgsAreAdequate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	done := 0
 	outcome, err := Adequacy(t.Context(), manifest(t).GoldenCfgs(), AdequacyOptions{
@@ -97,6 +103,9 @@ func mutantsOf(t *testing.T, cfgs []spec.Cfg) int {
 
 // A first different step and a different digest are the same thing.
 func TestFirstDifferenceAgreesWithDigests(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, name := range []string{
 		"ci-110", "ci-110-pipeline", "partition-clean", "sessions-graph-capacity",
@@ -141,6 +150,9 @@ func TestASetThatMissesAMutantIsInadequate(t *testing.T) {
 }
 
 func TestClaimsOfComments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	outcome, err := Claims(t.Context(), "PartitionLog", Options{})
 	require.NoError(t, err)

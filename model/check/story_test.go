@@ -148,6 +148,9 @@ func TestCounterexampleAsMermaid(t *testing.T) {
 
 // SANY must take what is written, for every kind of module.
 func TestCounterexampleAsTLA(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, name := range []string{
 		"bug-start_hollow", "journal-bug-adopt_torn", "sessions-bug-birth_ignored",

@@ -31,6 +31,9 @@ func tools(t *testing.T) *tlc.Tools {
 }
 
 func TestTLCAgreesWithTheManifest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	found := tools(t)
 	clean := lookup(t, "ci-110-pipeline")
@@ -64,6 +67,9 @@ func TestTLCNamesTheStepsOfACounterexample(t *testing.T) {
 }
 
 func TestTLCNamesTemporalProperties(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	found := tools(t)
 	for name, want := range map[string]string{
@@ -79,6 +85,9 @@ func TestTLCNamesTemporalProperties(t *testing.T) {
 }
 
 func TestGraphsAreEqual(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	found := tools(t)
 	cfg := lookup(t, "ci-110-pipeline")

@@ -13,6 +13,9 @@ import (
 // NoStall says that a quiet state has left nothing undone. That is all of liveness only if
 // every run of fair steps ends in one.
 func TestFairStepsMakeNoCycle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, c := range []Config{
 		bound(1, 1, 0, Walk), bound(1, 1, 0, WalkAndPipeline), bound(1, 1, 1, Walk),

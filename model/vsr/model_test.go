@@ -40,6 +40,9 @@ func with(c Config, m Mutant) Config {
 
 // The figures are TLC's for the same constants.
 func TestCleanProtocolHasTheGraphOfTheSpec(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, tc := range []struct {
 		name            string

@@ -16,6 +16,9 @@ import (
 // visits two million states, some 20 s of CPU, and is left to "viewstamp check"; the
 // test below follows its counterexample.
 func TestMutantsAreCaught(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, tc := range []struct {
 		mutant   Mutant

@@ -121,6 +121,9 @@ func settledWalk(c *Config, random *rand.Rand) (State, bool) {
 }
 
 func TestAStateWithoutItsHistoryTakesTheSameSteps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	told, tried := 0, 0
 	for seed := range uint64(100) {

@@ -18,6 +18,9 @@ import (
 )
 
 func TestCoresRefineTheModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, b := range []Bounds{
 		{Replicas: 3, Requests: 1, Views: 1},
@@ -108,6 +111,9 @@ func projections(t *testing.T, b Bounds) map[string]bool {
 
 // The reductions of doc.go lose nothing: without them the replicas show the same.
 func TestTheReducedSearchShowsWhatTheUnreducedShows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, b := range []Bounds{
 		{Replicas: 3, Requests: 1},

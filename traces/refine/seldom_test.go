@@ -10,6 +10,9 @@ import (
 
 // What is left to a search is taken there: it is no excuse for what nobody takes.
 func TestTheSearchesTakeWhatWalksMiss(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	bySearch := map[string][]string{}
 	for _, s := range seldomWalked() {

@@ -15,6 +15,9 @@ func beyond(defects vsr.Defects) Bounds {
 }
 
 func TestWalksGoBeyondTheSearchesAndTakeEveryAction(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	r, err := Walk(context.Background(), beyond(0), 30, 1000)
 	require.NoError(t, err)
@@ -28,6 +31,9 @@ func TestWalksGoBeyondTheSearchesAndTakeEveryAction(t *testing.T) {
 }
 
 func TestWalksFindDefectsOfTheCore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, defect := range []vsr.Defects{
 		vsr.DefectNarrowRepair, vsr.DefectVolatileView, vsr.DefectSendFirst, vsr.DefectStartHollow,

@@ -10,6 +10,9 @@ import (
 )
 
 func TestTheCodeFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for _, b := range storage.Graphs() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -10,6 +10,9 @@ import (
 
 // A rate counts all the seeds that fail, also behind the first; one that no seed sees has none.
 func TestARateCountsTheSeedsThatFail(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	found := FindCodeMutants()
 	p, err := found.Lookup("vsr_sends_before_durable")
@@ -30,6 +33,9 @@ func TestARateCountsTheSeedsThatFail(t *testing.T) {
 
 // Of three mutants seeds find one and miss another; no simulator runs the code of the third.
 func TestAMutantThatNoSeedFindsFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	found := FindCodeMutants()
 	p, err := found.Lookup("vsr_sends_before_durable")

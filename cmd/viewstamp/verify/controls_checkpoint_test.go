@@ -22,6 +22,9 @@ func TestEachWrongCheckpointIsMadeAndRejectedAtItsLine(t *testing.T) {
 
 // The control can fail: by a change that is none, and by an event that no run has.
 func TestAControlOfCheckpointsThatShowsNothingFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	nothing := func(*traces.Event) {}
 	for name, tc := range map[string]struct {

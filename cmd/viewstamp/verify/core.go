@@ -18,7 +18,7 @@ const EngineCore = "core"
 // skipped. progress may be nil.
 func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 	job := Job{
-		Name: coreName(cfg), Engine: EngineCore,
+		Name: "core/" + strings.TrimPrefix(cfg.Name, "core-"), Engine: EngineCore,
 		Reproduce: "viewstamp check --core --cfg " + cfg.Name,
 	}
 	job.Run = func(ctx context.Context) []Check {
@@ -60,8 +60,6 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 	}
 	return job
 }
-
-func coreName(cfg refine.Cfg) string { return "core/" + strings.TrimPrefix(cfg.Name, "core-") }
 
 // coreSample returns the job that runs only the first walks of a random search.
 func coreSample(cfg refine.Cfg, walks int) Job {

@@ -12,7 +12,15 @@ import (
 // fullCosts lists the CPU seconds of the expensive jobs at the sizes of [Full].
 var fullCosts = map[string]float64{
 	"adequacy/golden": 22, "claims/VSR": 21, "claims/Transfer": 5, "claims/Refinement": 4,
-	"core/111": 4, "core/210": 22,
+	"core/111": 4, "core/210": 22, "core/walks": 26, "core/transfer-200": 10,
+	"core/transfer-walks": 7, "core/wipe-walks": 7,
+	"replay/edges-ci-111": 5, "replay/walks": 10, "conform/recorded": 54,
+	"controls/field": 3, "controls/argument": 3, "controls/drop": 4, "controls/swap": 4,
+	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 28,
+	"lin/porcupine": 4, "lin/generated": 8, "lin/long": 4,
+	"storage/edges": 14, "storage/walks": 4, "storage/checkpoints": 5, "storage/groups": 5,
+	"storage/recorded": 14, "storage/recorded-groups": 14,
+	"partitions/walks": 5, "sessions/walks": 5,
 }
 
 // mutantStates lists the mutant cfgs that search many more states than statesOf would guess.
@@ -41,10 +49,10 @@ func costOf(cfg spec.Cfg, engine string) float64 {
 	return 0.01 + statesOf(cfg)/130_000
 }
 
-// estimate fills in the costs of the listed jobs. Smaller sizes scale them by the simulator's
-// share of seeds, which is close enough for a progress bar.
+// estimate fills in the costs of the listed jobs. Smaller sizes scale them by their share of
+// recorded runs, which is close enough for a progress bar.
 func estimate(sections []Section, sizes Sizes) {
-	share := float64(sizes.Seeds) / float64(Full().Seeds)
+	share := float64(sizes.Recorded) / float64(Full().Recorded)
 	for _, s := range sections {
 		for i, job := range s.Jobs {
 			if cost, ok := fullCosts[job.Name]; ok {

@@ -8,6 +8,9 @@ import (
 )
 
 func TestLongHistoriesAreDecided(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	checks := LongHistories().Run(t.Context())
 	require.Len(t, checks, 1)

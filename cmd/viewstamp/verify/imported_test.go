@@ -7,6 +7,9 @@ import (
 )
 
 func TestImportedLogsAreCheckedAndTheirDefectsRejected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	checks := ConformImported().Run(t.Context())
 	require.Len(t, checks, 1)

@@ -90,12 +90,14 @@ func Default() Sizes {
 	s.MutantsTLC = cheapest(2, s.MutantsTLC)
 	s.Graphs = cheapest(1, func(c spec.Cfg) bool { return c.Golden && c.Distinct <= 1500 })
 	s.Judges, s.ModelCoverage = false, true
-	s.Core = func(c refine.Cfg) bool { return c.Verify && (c.Walks > 0 || fullCosts[coreName(c)] < 5) }
-	s.CoreWalks = 10
-	s.EdgesOf, s.Walks, s.Goals, s.Recorded = "ci-110", 200, 2, 200
+	s.Core = func(c refine.Cfg) bool {
+		return c.Verify && c.Name != "core-210" && c.Name != "core-transfer-200" // The largest two.
+	}
+	s.CoreWalks = 20
+	s.EdgesOf, s.Walks, s.Goals, s.Recorded = "ci-110", 200, 2, 400
 	s.ControlTraces, s.ControlsEach = 10, 3
 	s.Opinion = Quick().Opinion
-	s.Seeds, s.NodesSeeds, s.Histories, s.OfModels, s.FaultStride = 100, 60, 500, 15, 6
+	s.Seeds, s.NodesSeeds, s.Histories, s.OfModels, s.FaultStride = 200, 80, 600, 20, 6
 	s.Storage = StorageSizes{EdgesStride: 2, Walks: 200, Recordings: 400}
 	s.Partitions, s.Sessions = 30, 150
 	s.CodeMutants = Quick().CodeMutants

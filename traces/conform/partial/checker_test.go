@@ -153,6 +153,9 @@ func rejected(t *testing.T, name string, defect sample.Defect, place sample.Plac
 }
 
 func TestEachDefectOfUpstreamsLogsIsRejectedAtItsLine(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	for name, lines := range upstream(t) {
 		for _, defect := range sample.Defects() {

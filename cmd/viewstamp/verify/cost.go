@@ -19,8 +19,7 @@ var fullCosts = map[string]float64{
 	"controls/checkpoint": 4, "controls/defects": 8, "sim/swarm": 7, "sim/nodes": 28,
 	"lin/porcupine": 4, "lin/generated": 8, "lin/long": 4,
 	"storage/edges": 14, "storage/walks": 4, "storage/checkpoints": 5, "storage/groups": 5,
-	"storage/recorded": 14, "storage/recorded-groups": 14,
-	"partitions/walks": 5, "sessions/walks": 5,
+	"storage/recorded": 14, "storage/recorded-groups": 9,
 }
 
 // mutantStates lists the mutant cfgs that search many more states than statesOf would guess.

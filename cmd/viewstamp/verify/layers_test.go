@@ -211,6 +211,21 @@ func TestADefectFailsTheRunOrItsTrace(t *testing.T) {
 	require.Contains(t, all, "no_nonce")
 }
 
+func TestTheDefaultSizesRunEveryModuleInTLC(t *testing.T) {
+	t.Parallel()
+	manifest, err := spec.Read()
+	require.NoError(t, err)
+	modules := func(keep func(spec.Cfg) bool) map[string]bool {
+		all := map[string]bool{}
+		for _, cfg := range manifest.Select(keep) {
+			all[cfg.Module] = true
+		}
+		return all
+	}
+	require.Equal(t, modules(Full().CleanTLC), modules(Default().CleanTLC))
+	require.Equal(t, modules(Full().MutantsTLC), modules(Default().MutantsTLC))
+}
+
 func TestControlsPass(t *testing.T) {
 	t.Parallel()
 	for _, job := range []Job{

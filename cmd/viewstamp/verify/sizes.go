@@ -85,10 +85,11 @@ func Full() Sizes {
 // Default returns the sizes of "viewstamp verify". The Go models check the same cfgs as in
 // [Full]. TLC checks the cheapest cfgs of every module, and the other layers run fewer seeds.
 func Default() Sizes {
-	s := Full()
-	s.CleanTLC = cheapest(1, s.CleanTLC)
-	s.MutantsTLC = cheapest(2, s.MutantsTLC)
-	s.Graphs = cheapest(1, func(c spec.Cfg) bool { return c.Golden && c.Distinct <= 1500 })
+	s, quick := Full(), Quick()
+	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
+	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
+	small := func(c spec.Cfg) bool { return c.Golden && c.Distinct <= 1500 }
+	s.Graphs = cheapest(1, small, quick.Graphs)
 	s.Judges, s.ModelCoverage = false, true
 	s.Core = func(c refine.Cfg) bool {
 		return c.Verify && c.Name != "core-210" && c.Name != "core-transfer-200" // The largest two.
@@ -96,16 +97,17 @@ func Default() Sizes {
 	s.CoreWalks = 20
 	s.EdgesOf, s.Walks, s.Goals, s.Recorded = "ci-110", 200, 2, 400
 	s.ControlTraces, s.ControlsEach = 10, 3
-	s.Opinion = Quick().Opinion
+	s.Opinion = quick.Opinion
 	s.Seeds, s.NodesSeeds, s.Histories, s.OfModels, s.FaultStride = 200, 80, 600, 20, 6
 	s.Storage = StorageSizes{EdgesStride: 2, Walks: 200, Recordings: 400}
 	s.Partitions, s.Sessions = 30, 150
-	s.CodeMutants = Quick().CodeMutants
+	s.CodeMutants = quick.CodeMutants
 	return s
 }
 
 // cheapest selects, for each module, the n cfgs accepted by keep that cost TLC the least.
-func cheapest(n int, keep func(spec.Cfg) bool) func(spec.Cfg) bool {
+// It always selects the cfgs that always accepts.
+func cheapest(n int, keep, always func(spec.Cfg) bool) func(spec.Cfg) bool {
 	chosen, count := map[string]bool{}, map[string]int{}
 	if manifest, err := spec.Read(); err == nil { // Plan reports the error.
 		cfgs := manifest.Select(keep)
@@ -117,7 +119,7 @@ func cheapest(n int, keep func(spec.Cfg) bool) func(spec.Cfg) bool {
 			chosen[cfg.Name] = count[cfg.Module] <= n
 		}
 	}
-	return func(c spec.Cfg) bool { return chosen[c.Name] }
+	return func(c spec.Cfg) bool { return chosen[c.Name] || always(c) }
 }
 
 // Quick returns the sizes of "viewstamp verify --quick": a sample of each layer.

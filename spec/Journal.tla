@@ -1,8 +1,11 @@
 ------------------------------- MODULE Journal -------------------------------
-(* The replica at work on its disk, and the composition: whatever is promised   *)
-(* holds across a crash at every step.  See JournalDisk for what is modelled.   *)
-(* Every known defect is a member of BugNames; the comment of each invariant    *)
-(* names those that break it.                                                   *)
+(* A running replica's writes to its disk, composed with JournalDisk and JournalBoot.   *)
+(* The invariants state that everything the replica has promised survives a crash at    *)
+(* any step. For example, a replica that nacks an op after a torn write may deny an op  *)
+(* that it had acknowledged (mutant nack_after_torn).                                   *)
+(*                                                                                      *)
+(* JournalDisk lists the abstractions. The comment of each invariant names the mutants  *)
+(* that break it.                                                                       *)
 EXTENDS JournalBoot
 
 -----------------------------------------------------------------------------

@@ -1,6 +1,11 @@
 ----------------------------- MODULE JournalBoot -----------------------------
-(* A crash at any step, decay while the replica is down, and the boot after it: *)
-(* R14, R15, R16.  VRR 4.3 has no counterpart: its replicas recover from others.*)
+(* A crash at any step, corruption while the replica is down, and the boot that         *)
+(* follows. VRR 4.3 has no counterpart, because its replicas recover from their peers   *)
+(* alone.                                                                               *)
+(*                                                                                      *)
+(* Boot recovers every record that verifies (R14). If records may be missing, boot      *)
+(* marks the log untrusted, and an untrusted log never nacks (R15). A lost disk is not  *)
+(* treated as a new disk (R16).                                                         *)
 EXTENDS JournalDisk
 
 -----------------------------------------------------------------------------

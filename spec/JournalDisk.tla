@@ -1,30 +1,31 @@
 ----------------------------- MODULE JournalDisk -----------------------------
-(* What one replica of one group keeps on its disk: the node's write-ahead log  *)
-(* (WAL), the superblock, the checkpoint.  This module has constants, variables,*)
-(* the records and what a replica may say; JournalBoot adds crash, decay and    *)
-(* boot; Journal the replica at work, and composes them.                        *)
-(* VRR has no disk (4.3 recovers from the other replicas); seed 004 is what a   *)
-(* replica without these rules did, seed 003 what a bad boot did.               *)
-(*                                                                              *)
-(* Abstractions, each an argument that a finer system refines this one:         *)
-(*  - the rest of the cluster is the environment: it hands out prepares, bodies *)
-(*    and, as StartView, any log that keeps what is committed;                  *)
-(*  - a checksum names its whole chain: the entry of op o is the sequence of    *)
-(*    the views in which ops 1..o were first prepared, and a log is the entry   *)
-(*    of its head; boot reads from an entry no more than its own header;        *)
-(*  - a batch fills one slot of a ring (recycled files); reading a slot tells a *)
-(*    batch, an old batch and no batch from damage.  Damage never looks like    *)
-(*    any of these: a last batch that rots to zeros cannot be found out;        *)
-(*  - wal_base, the first live sequence, stands for the names of the files;     *)
-(*  - a replica speaks (votes, prepare_oks) in the step that first allows it,   *)
-(*    which is the worst case, as speaking changes ghosts only;                 *)
-(*  - the chain holds the boot number: no batch of an older boot continues it;  *)
-(*  - nothing reads the disk while the replica runs, so it rots while it is     *)
-(*    down, and after the last boot, which no crash can follow, all is said;    *)
-(*  - a failed flush is fatal (a crash), a full ring makes the queue wait:       *)
-(*    JournalGroups has the slots that are reserved, so that it waits for a time;*)
-(*  - other groups of the node only write, JournalGroups has what they may do to *)
-(*    each other; commit_max is no promise (left out).                          *)
+(* The disk of one replica of one group: the write-ahead log (WAL), the superblock and  *)
+(* the checkpoint. This module defines the constants, variables and records, and what a *)
+(* replica may claim about its log. JournalBoot adds crash, corruption and boot.        *)
+(* Journal adds the running replica and composes the three.                             *)
+(*                                                                                      *)
+(* VRR has no disk. Without these rules a replica forgets its vote (iggy#3767), or      *)
+(* discards acknowledged records at boot (iggy#4632).                                   *)
+(*                                                                                      *)
+(* Abstractions:                                                                        *)
+(*  - The rest of the cluster is the environment. It sends prepares and bodies. Its     *)
+(*    StartView carries any log that keeps the committed ops.                           *)
+(*  - A checksum identifies its whole hash chain. The entry of op o is the sequence of  *)
+(*    the views that first prepared ops 1..o, and a log is the entry of its head. Boot  *)
+(*    reads only an entry's own header from it.                                         *)
+(*  - A WAL batch fills one slot of a ring of recycled files. A read distinguishes a    *)
+(*    batch, an old batch, an empty slot and damage. Damage never looks like the other  *)
+(*    three, so a last batch that is corrupted to zeros is not modelled.                *)
+(*  - wal_base, the first live sequence number, stands for the file names.              *)
+(*  - A replica sends its votes and PrepareOKs in the first step that allows them. This *)
+(*    is the worst case, since sending changes only ghost variables.                    *)
+(*  - The chain includes the boot number, so no batch of an older boot continues it.    *)
+(*  - A running replica does not read its disk, so corruption happens while it is down. *)
+(*    The behaviour ends after the last boot, because no crash can follow.              *)
+(*  - A failed sync is a crash. A full ring makes the write queue wait; JournalGroups   *)
+(*    reserves the slots that end the wait.                                             *)
+(*  - Other groups of the node only write. JournalGroups models their interference.     *)
+(*  - commit_max is left out, because a replica promises nothing about it.              *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS Policy,      \* "persisted": prepare_ok after the flush; "replicated": after the write
@@ -48,14 +49,14 @@ CONSTANTS Policy,      \* "persisted": prepare_ok after the flush; "replicated":
 BugNames ==
   { "ack_before_flush",           \* R3: "persisted" acknowledges what only the OS has
     "ack_by_old_body",            \* R3: a body stored outside this log is acknowledged at once
-    "view_sent_before_write",     \* R1: a vote leaves before the superblock is written: seed 004
+    "view_sent_before_write",     \* R1: a vote leaves before the superblock is written
     "speak_before_boot_flush",    \* R14: boot trusts what it read from the page cache
     "superblock_before_adoption", \* R2: log_view is durable before the log that it speaks for
     "log_view_without_headers",   \* R2: the state record has log_view and head, no headers
     "hollow_headers_only",        \* R2: ... and only the headers that lack a body
     "log_view_from_superblock",   \* R2: boot does not compare it with the WAL's
     "ignore_record_log_view",     \* R2: replay takes prepares of a log view it has no record of
-    "truncate_to_frontier",       \* R14: boot keeps only what a checkpoint published: seed 003
+    "truncate_to_frontier",       \* R14: boot keeps only what a checkpoint published
     "no_synced_through",          \* R14: what something valid follows is rot, else it is torn
     "rot_is_end",                 \* R14: the log ends at whatever cannot be read
     "adopt_past_hole",            \* R14: skips an unreadable batch as if it had never been

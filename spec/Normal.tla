@@ -1,11 +1,18 @@
 -------------------------------- MODULE Normal -------------------------------
-(* Normal operation: VRR section 4.1; R1, R3, R8.                              *)
+(* The normal case (VRR 4.1). The primary gives each request the next op number and     *)
+(* sends a Prepare. Each backup stores the prepare and replies with PrepareOK. The op   *)
+(* commits when a replication quorum has stored it.                                     *)
+(*                                                                                      *)
+(* A backup acknowledges only stored bytes (R3). If it acknowledged a different body    *)
+(* with the same op number, the primary could commit an op that no backup holds (mutant *)
+(* stale_body). The rules "durable before send" (R1) and "classify every prepare" (R8)  *)
+(* also apply here.                                                                     *)
 EXTENDS Replica
 
 \* ClientRequest(p): the primary assigns the next op to a request, stores the
 \* prepare and sends it to every backup.  VRR 4.1, steps 1 to 3.
 \* Go: model/vsr ClientRequest; impl/vsr Replica.onRequest.
-\* Not in VRR: the primary's own copy is durable before the Prepare leaves.
+\* Unlike in VRR, the primary's own copy is durable before it sends the Prepare.
 ClientRequest(p) ==
   /\ IsPrimary(p) /\ requests < MaxRequest
   /\ LET e == [op |-> Len(headers[p]) + 1, view |-> view[p], request |-> requests + 1]
@@ -21,9 +28,9 @@ ClientRequest(p) ==
 \* ReceivePrepare(r): a backup in the primary's view takes the next op, stores it
 \* and acknowledges it.  VRR 4.1, step 4; R8, class "next".
 \* Go: model/vsr ReceivePrepare; impl/vsr Replica.onPrepare, onPrepareStored.
-\* With durable headers a hollow op below the new one is no obstacle: it is
-\* acknowledged op by op.  Under LazyLogView it is, since a restart would fall
-\* back to the log below the hole (mutant ack_over_hole).
+\* With durable headers, a backup may accept an op above a hollow op, because it
+\* acknowledges each op separately. Under LazyLogView it may not: a restart would cut the
+\* log at the hollow op and lose the acknowledged one (mutant ack_over_hole).
 ReceivePrepare(r) ==
   /\ IsBackup(r)
   /\ LazyLogView => ~HasHole(r) \/ Bug("ack_over_hole")
@@ -39,8 +46,8 @@ ReceivePrepare(r) ==
 \* PrimaryCommit(p): a replication quorum holds the op above commit_max, so it is
 \* committed and the client may be told.  VRR 4.1, step 5; R3.
 \* Go: model/vsr PrimaryCommit; impl/vsr Replica.onPrepareOK.
-\* In upstream's shape the primary also executes it here if it heads the
-\* pipeline (on_ack); with one walk, execution is WalkExecute alone (R5).
+\* In Apache Iggy's design the primary also executes the op here if it is the head of the
+\* pipeline (on_ack). With one commit walk (R5), only WalkExecute executes ops.
 PrimaryCommit(p) ==
   /\ IsPrimary(p) /\ commit_max[p] < Len(headers[p])
   /\ LET op   == commit_max[p] + 1

@@ -1,12 +1,15 @@
 ------------------------------- MODULE Recovery ------------------------------
-(* Restart from disk, and the way back into a view: R1, R2, R4, R11.           *)
-(* VRR 4.3 recovers a replica without a disk; this protocol restarts from its  *)
-(* own log and asks the primary for the view's.                                *)
+(* Restart from disk. VRR 4.3 recovers a replica that has no disk. Here a replica       *)
+(* restarts with its durable view and log (R1, R2). It then sends a probe               *)
+(* (RequestStartView), and adopts the log in the primary's answer (R11).                *)
+(*                                                                                      *)
+(* The replica must recover from a fresh answer (R4). A delayed StartView from before   *)
+(* the crash would erase ops that the replica has acknowledged (mutant no_nonce,        *)
+(* iggy#3767).                                                                          *)
 EXTENDS ViewChange
 
-\* Restart(r): r crashes and comes back with what was durable: the superblock's
-\* view and log view, the headers, the bodies (R2, R3).  Commit numbers are found
-\* out again.
+\* Restart(r): r crashes and comes back with what was durable: its view, log view,
+\* headers and bodies (R2, R3).  It learns its commit numbers again from the primary.
 \* Go: model/vsr Restart; impl/vsr New(Config, Recovered).
 Restart(r) ==
   /\ restarts < MaxCrash
@@ -34,9 +37,9 @@ Restart(r) ==
   /\ Gc(Network)
   /\ UNCHANGED <<log_view_durable, requests, acknowledged>>
 
-\* AnswerProbe(p, r): a primary answers the probe (RequestStartView) of a
-\* recovering replica with its log and commit number as they are now.  The answer
-\* carries the probe's incarnation, so it is younger than the restart (R4, R11).
+\* AnswerProbe(p, r): a primary answers the probe (RequestStartView) of a recovering
+\* replica with its current log and commit number.  The answer repeats the incarnation
+\* number of the probe, which proves that it was sent after the restart (R4, R11).
 \* Go: model/vsr AnswerProbe; impl/vsr Replica.onRequestStartView.
 AnswerProbe(p, r) ==
   /\ status[r] = "recovering" /\ p # r /\ IsPrimary(p) /\ view[p] >= view[r]

@@ -1,8 +1,11 @@
 ------------------------------ MODULE Refinement -----------------------------
-(* VSR, whose view change takes many steps, implements AtomicViewChange, where *)
-(* it takes two.  Each state of VSR is seen as a state there: what is promised *)
-(* is computed before the vote is sent, and what a new primary repairs before  *)
-(* it starts is not seen before.                                               *)
+(* Shows that VSR refines AtomicViewChange: each step of VSR is one step of that module *)
+(* or changes nothing in it. The mapping counts a replica's log as promised before the  *)
+(* replica sends its vote. It hides the bodies that a new primary repairs until the     *)
+(* view starts.                                                                         *)
+(*                                                                                      *)
+(* A merge that brings back an op from an older log view has no atomic counterpart, so  *)
+(* the check fails (mutant merge_resurrects).                                           *)
 EXTENDS VSR
 ASSUME N = 3 \* AtomicViewChange has no other group.
 

@@ -1,19 +1,25 @@
 -------------------------------- MODULE Repair -------------------------------
-(* Repair of bodies: R6, R9, R10, R13.  VRR 5.2 (state transfer of log         *)
-(* entries) is the nearest relative; VRR has no log without bodies.            *)
+(* Repair fetches the missing bodies of hollow ops from other replicas. VRR has no      *)
+(* hollow ops; its closest mechanism is the state transfer of section 5.2.              *)
+(*                                                                                      *)
+(* A replica repairs until nothing is missing (R9), including uncommitted ops. In       *)
+(* iggy#4075 repair stopped at the commit number. The backups could then never          *)
+(* acknowledge the next op, and the group stalled forever (mutant narrow_repair). The   *)
+(* rules "a stall never truncates" (R6), "retransmit until the view ends" (R10) and     *)
+(* "repair before start" (R13) also apply here.                                         *)
 EXTENDS Replica
 
-\* The entry that r lacks at op: of its log, if it is a backup; of the merged
-\* log, if it is a new primary that repairs before it starts (R13).
+\* The entry that r needs at op. A backup takes it from its log. A new primary takes it
+\* from the merged log, which it repairs before it starts the view (R13).
 Wanted(r, op) ==
   IF IsBackup(r) /\ op <= Len(headers[r]) THEN {headers[r][op]}
   ELSE IF merged[r] # <<>> /\ op <= Len(merged[r][1].log) /\ ~Bug("repair_only_when_normal")
   THEN {merged[r][1].log[op]}
   ELSE {}
 
-\* Repair is level-triggered and reaches the head: any missing body, in any
-\* order, at any time (R9).  Under LazyLogView a backup fills its holes upwards,
-\* since what lies above a hole is lost in a restart.
+\* A replica may fetch any missing body up to its head, in any order and at any time
+\* (R9). Under LazyLogView a backup fetches them in op order, because a restart loses
+\* every op above a hollow one.
 RepairFrom(r, op, sources) ==
   /\ IsBackup(r) => /\ Bug("narrow_repair") => op <= commit_max[r]
                     /\ ~Bug("fill_is_duplicate")
@@ -31,13 +37,13 @@ RepairFrom(r, op, sources) ==
                  start_view_changes, do_view_changes, start_views, answers, bounds,
                  acknowledged>>
 
-\* RepairPrepare(r, op): the body of op arrives from any other replica, which may
-\* have crashed or moved on since it sent it: bodies are immutable, so when it was
-\* sent does not matter.  R8, class "fill".
+\* RepairPrepare(r, op): the body of op arrives from another replica.  The sender may
+\* have crashed or changed view since. That is harmless, because a body never changes.
+\* R8, class "fill".
 \* Go: model/vsr RepairPrepare; impl/vsr Replica.onRepairPrepare, onPrepareStored.
 RepairPrepare(r, op) == RepairFrom(r, op, Replicas \ {r})
 
-\* For liveness only replicas that are up count as sources.
+\* The liveness properties count only running replicas as sources of repair.
 LiveRepair(r) ==
   \E op \in Ops : RepairFrom(r, op, { s \in Replicas \ {r} : status[s] # "recovering" })
 =============================================================================

@@ -1,7 +1,10 @@
 --------------------------- MODULE TransferInstall ---------------------------
-(* Checkpoints, the release of what they cover, the transfer of one to a replica   *)
-(* that needs what is released, and a crash at any step of it: R17, R21.  VRR 5.1, *)
-(* 5.2: "state transfer" there is also what we call repair.                        *)
+(* Checkpoints, reclaiming the log that they cover (R17), and installing a peer's       *)
+(* checkpoint (R21). A replica can crash at any step. A replica that reclaimed its log  *)
+(* before the checkpoint was durable would restart with neither.                        *)
+(*                                                                                      *)
+(* See VRR 5.1 and 5.2. The paper's "state transfer" also includes what these modules   *)
+(* call repair.                                                                         *)
 EXTENDS TransferLog
 
 \* What is left of a log and of bodies above checkpoint t; its own header stays.

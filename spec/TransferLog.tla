@@ -1,8 +1,10 @@
 ----------------------------- MODULE TransferLog -----------------------------
-(* The log of a group whose replicas release what a checkpoint covers: constants, *)
-(* variables, and how an op is prepared, committed, repaired and taken over into  *)
-(* the next view (R5-R7, R9-R11, R13).  TransferInstall.tla has checkpoints and   *)
-(* the transfer of one, Transfer.tla the invariants and what is left out.         *)
+(* The log of a group whose replicas reclaim the ops below a checkpoint. This module    *)
+(* defines the constants and variables, and how an op is prepared, committed, repaired  *)
+(* and carried into the next view (R5-R7, R9-R11, R13).                                 *)
+(*                                                                                      *)
+(* TransferInstall adds checkpoints and their transfer. Transfer states the invariants  *)
+(* and lists the abstractions.                                                          *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS N,              \* replicas, 0..N-1

@@ -1,7 +1,10 @@
 --------------------------------- MODULE VSR ---------------------------------
-(* Viewstamped Replication: the composition of the sub-protocols, and what     *)
-(* must hold of it.  With Bugs = {} every property holds; with any single      *)
-(* member of BugNames the property that cfg/bug-*.cfg names is violated.       *)
+(* Viewstamped Replication: this module composes the sub-protocols and states their     *)
+(* invariants and liveness properties. Read Replica first, then Normal, CommitWalk,     *)
+(* ViewChange, Repair and Recovery.                                                     *)
+(*                                                                                      *)
+(* With Bugs = {} every property holds. Each member of BugNames is a mutant that breaks *)
+(* one rule. The cfg bug-NAME enables it and shows which property then fails.           *)
 EXTENDS Normal, Repair, CommitWalk, Recovery
 
 Init ==
@@ -30,8 +33,8 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-\* What a live system keeps doing.  Requests, timeouts, crashes and the comeback
-\* of a crashed replica are owed to nobody, nor is a second merge.
+\* The steps that a live system must keep taking. Nothing forces a request, a timeout, a
+\* crash, the return of a crashed replica, or a second merge.
 FirstMerge(r) == merged[r] = <<>> /\ \E S \in Quorums : MergeVotes(r, S)
 FairStep(r) ==
   \/ ReceivePrepare(r) \/ PrimaryCommit(r) \/ WalkExecute(r) \/ PipelineExecute(r)
@@ -39,9 +42,9 @@ FairStep(r) ==
   \/ \E k \in Ops : ReceiveCommit(r, k)
   \/ \E v \in Views : ReceiveStartViewChange(r, v) \/ ReceiveStartView(r, v)
   \/ FirstMerge(r)
-\* Each replica is fair to each kind of step: one that stays possible is taken.  That is
-\* less than fairness of FairStep(r) as a whole would be where one kind can go on for
-\* ever; a replica owes its steps to no other one.
+\* Weak fairness holds for each replica and each kind of step: a step that stays enabled
+\* is eventually taken. Fairness of FairStep(r) as a whole would let one kind of step
+\* repeat forever while another never happens.
 LiveSpec ==
   Spec /\ \A r \in Replicas :
     /\ WF_vars(ReceivePrepare(r)) /\ WF_vars(PrimaryCommit(r)) /\ WF_vars(WalkExecute(r))
@@ -55,8 +58,8 @@ LiveSpec ==
 \* Invariants.  Each names the mutant that breaks it.
 
 Entry == [op : Ops, view : Views, request : Ops]
-\* Shapes, and log_view <= view; entries lie at their op.
-\* No mutant breaks it: it guards the module itself against slips.
+\* The variables have their types, log_view <= view, and each entry is at its op number.
+\* No mutant breaks it: it catches mistakes in the module itself.
 TypeOK ==
   /\ status \in [Replicas -> {"normal", "view_change", "recovering"}]
   /\ view \in [Replicas -> Views] /\ log_view \in [Replicas -> Views]
@@ -66,51 +69,49 @@ TypeOK ==
        /\ \A i \in 1..Len(headers[r]) : headers[r][i].op = i
   /\ commit_min \in [Replicas -> 0..MaxRequest] /\ commit_max \in [Replicas -> 0..MaxRequest]
 
-\* What a replica executed is what was acknowledged, with the right body.
+\* Every op that a replica executed is the acknowledged op, with the right body.
 \* Mutants volatile_view, dvc_drops_hollow, headers_volatile, stall_truncates,
 \* half_is_quorum.
 Agreement ==
   \A r \in Replicas : \A i \in 1..commit_min[r] :
     i <= Len(headers[r]) /\ i <= Len(acknowledged) /\ Holds(r, acknowledged[i])
 
-\* Nothing else is ever known as committed at an acknowledged op.
+\* Every op that a replica knows as committed is the acknowledged op at that number.
 \* Mutant longest_log.
 CommitAgree ==
   \A r \in Replicas : \A i \in 1..commit_max[r] :
     i <= Len(acknowledged) /\ (i <= Len(headers[r]) => headers[r][i] = acknowledged[i])
 
-\* An acknowledged op is in the logs and journals of a replication quorum, whatever
-\* happens.
+\* An acknowledged op always stays in the logs and journals of a replication quorum.
 \* Mutants send_first, longest_log, half_is_quorum, one_quorum.
 AckedDurable ==
   \A i \in 1..Len(acknowledged) :
     Cardinality({ r \in Replicas : Holds(r, acknowledged[i]) })
       >= Rules!ReplicationQuorum(N)
 
-\* The pipeline is backed by the log: "committed prepare must be in journal".
+\* Every prepare in the primary's pipeline is in its log and its journal.
 \* Mutants stall_is_pipeline, start_hollow.
 PipelineBacked ==
   \A r \in Replicas : \A i \in 1..Len(pipeline[r]) :
     LET e == pipeline[r][i]
     IN e.op <= Len(headers[r]) /\ headers[r][e.op] = e /\ Stored(r, e)
 
-\* No op has two owners: the pipeline lies above what was executed.
+\* The pipeline contains no executed op, so no op is executed twice.
 \* Mutant walk_takes_pipeline.
 PipelineAhead == \A r \in Replicas : pipeline[r] # <<>> => pipeline[r][1].op > commit_min[r]
 
-\* A PrepareOK of the log's view vouches for that very body and its place (R3).
+\* A replica that sent PrepareOK in its log view still holds that body at that op (R3).
 \* Mutants no_nonce, stale_body, same_view_sv, ack_over_hole.
 PrepareOKBacked ==
   \A v \in Views : \A x \in prepare_oks[v] :
     log_view[x[1]] = v /\ status[x[1]] # "recovering" => Holds(x[1], x[2])
 
-\* A view starts once, with one log: its primary does not start it again, with another
-\* log, after it has forgotten that it did.
+\* A view starts with only one log, even if its primary restarts.
 \* Mutant volatile_view.
 OneStart == \A v \in Views : Cardinality(start_views[v]) <= 1
 
-\* Nothing is executed that is not known to be committed.
-\* No mutant breaks it: the guards of the two drivers state it.
+\* A replica executes only ops that it knows to be committed.
+\* No mutant breaks it: the guards of both commit drivers imply it.
 CommitOrder == \A r \in Replicas : commit_min[r] <= commit_max[r]
 
 -----------------------------------------------------------------------------
@@ -123,35 +124,35 @@ Stable(p) ==
        >= ReplicationQuorum
 CaughtUp(p) == \A r \in Replicas : status[r] = "normal" /\ view[r] = view[p]
                                    => commit_min[r] = Len(headers[p])
-\* A view change quorum and its primary p have entered a view's change, and it is not over.
+\* A view-change quorum and the new primary p are in the same unfinished view change.
 Changing(p) ==
   /\ status[p] = "view_change" /\ Primary(view[p]) = p
   /\ Cardinality({ r \in Replicas : status[r] = "view_change" /\ view[r] = view[p] })
        >= ViewChangeQuorum
-\* A new primary waits for a body of its merged log that only crashed replicas
-\* hold.  Its view cannot start; the next one takes its votes from the living.
+\* The new primary waits for a body that only crashed replicas hold. This view cannot
+\* start. A later view can, with the votes of the running replicas.
 Starved(p) ==
   /\ merged[p] # <<>>
   /\ \E e \in Entries(merged[p][1].log) :
        ~Stored(p, e) /\ \A s \in Replicas : e \in bodies[s] => status[s] = "recovering"
 
-\* Under a primary that a quorum follows, the whole log commits, and all who follow
-\* execute it (R9, R10).
+\* While a quorum follows one primary, its whole log eventually commits, and every
+\* follower executes it (R9, R10).
 \* Mutants narrow_repair, fill_is_duplicate, prepare_ok_once, commit_number_not_sent,
 \* same_view_sv.
 Progress == \A p \in Replicas : Stable(p) ~> (~Stable(p) \/ CaughtUp(p))
 
-\* A view change that a quorum and its primary have entered ends: the view starts, or
-\* somebody crashes or leaves for a higher view; unless the primary starves: then a
-\* timeout is the way on (R9, R13).
+\* A view change that a quorum and its primary have entered eventually ends. The view
+\* starts, or a replica crashes or moves to a higher view. The exception is a starved
+\* primary, which needs a timeout (R9, R13).
 \* Mutants repair_only_when_normal, join_is_silent.
 ViewChangeCompletes ==
   \A p \in Replicas : Changing(p) ~> (~Changing(p) \/ Starved(p))
 
-\* Both as an invariant.  Fair steps only consume, so every run of them ends in a quiet
-\* state (the Go model checks that: fair steps make no cycle); there nothing may be
-\* left undone.  It cannot see a run of fair steps that never ends, which one mutant
-\* has: that is what the properties above are for.
+\* Both liveness properties as one invariant, which is cheaper to check: when no fair
+\* step is enabled, no work is left undone. This suffices if fair steps form no cycle,
+\* which the Go model checks. One mutant has such a cycle, and only the properties above
+\* find it.
 \* Mutants narrow_repair, fill_is_duplicate, prepare_ok_once, commit_number_not_sent,
 \* repair_only_when_normal, join_is_silent.
 Quiet == \A r \in Replicas : ~ENABLED FairStep(r)

@@ -1,9 +1,21 @@
 ------------------------------ MODULE ViewChange -----------------------------
-(* View change: VRR section 4.2; R1, R2, R7, R12, R13.                         *)
+(* The view change (VRR 4.2) replaces a primary without losing a committed op.          *)
+(*                                                                                      *)
+(* 1. A replica times out, enters the next view and sends StartViewChange.              *)
+(* 2. When a view-change quorum has done so, each replica sends its vote                *)
+(*    (DoViewChange) to the new primary. A vote contains the voter's log headers.       *)
+(* 3. The new primary merges a quorum of votes into the log of the view (R12).          *)
+(* 4. It fetches the bodies that it lacks (R13), and then sends StartView.              *)
+(* 5. Each backup adopts that log and acknowledges its uncommitted ops again.           *)
+(*                                                                                      *)
+(* The merge prefers the highest log view, not the longest log. A longer log from an    *)
+(* older view can contain ops that a later view replaced (mutant longest_log). The      *)
+(* rules "durable before send" (R1), "log and log view change together" (R2) and "only  *)
+(* a new view shortens the log" (R7) also apply here.                                   *)
 EXTENDS Replica
 
-\* r enters view v's change and says so.  The pipeline dies with the view; the log
-\* stays.
+\* r enters the view change of view v, and the replicas in said send StartViewChange. r
+\* discards its pipeline and keeps its log.
 EnterView(r, v, said) ==
   /\ view' = [view EXCEPT ![r] = v]
   /\ status' = [status EXCEPT ![r] = "view_change"]
@@ -16,8 +28,8 @@ EnterView(r, v, said) ==
 \* StartViewChange(r): r has waited long enough for its primary, for the end of a
 \* view change or for an answer to its probe.  VRR 4.2, step 1.
 \* Go: model/vsr StartViewChange; impl/vsr Replica.startViewChange.
-\* Not in VRR: a recovering replica may do so too, with its durable log, so that
-\* a cluster that lost power as a whole elects a primary from disk.
+\* Unlike in VRR, a recovering replica may start a view change with its durable log.
+\* Otherwise a cluster that lost power on all replicas could never elect a primary.
 StartViewChange(r) == view[r] < MaxView /\ EnterView(r, view[r] + 1, {r})
 
 \* ReceiveStartViewChange(r, v): r hears of a view change above its view and joins.
@@ -27,9 +39,9 @@ ReceiveStartViewChange(r, v) ==
   /\ v > view[r] /\ start_view_changes[v] # {}
   /\ EnterView(r, v, IF Bug("join_is_silent") THEN {} ELSE {r})
 
-\* SendDoViewChange(r): a quorum wants to leave the old view, so r hands its log
-\* to the new primary: the headers with the log view that they speak for, and
-\* which of them it holds a body of.  VRR 4.2, step 2; R12.
+\* SendDoViewChange(r): a quorum wants to leave the old view, so r sends its vote to the
+\* new primary.  The vote contains the log view, the headers, and the set of entries
+\* whose body r stores. VRR 4.2, step 2; R12.
 \* Go: model/vsr SendDoViewChange; impl/vsr Replica.sendDoViewChange.
 SendDoViewChange(r) ==
   /\ status[r] = "view_change" /\ VoteUseful(view[r])
@@ -43,8 +55,9 @@ SendDoViewChange(r) ==
   /\ UNCHANGED <<replicaVars, prepares, prepare_oks, commits, start_view_changes,
                  start_views, answers, bounds, acknowledged>>
 
-\* The merge of a set D of votes, by the rules of MergeVote (R12).  The bodies of the
-\* entries in stored count as proved.
+\* Said converts a vote to the form that MergeVote uses. Decided merges the set D of
+\* votes (R12). The new primary already has the bodies of the entries in stored, so it
+\* keeps them.
 Said(m) == [replica |-> m.replica, log_view |-> m.log_view, commit |-> m.commit,
             trusted |-> TRUE, headers |-> m.log,
             bodies |-> [i \in 1..Len(m.log) |->
@@ -56,11 +69,12 @@ Decided(D, stored) ==
   IN [log |-> SubSeq(log, 1, Rules!KeptOps(votes, log, held)),
       commit |-> Rules!MergedCommit(votes)]
 
-\* MergeVotes(p, S): the new primary has the votes of quorum S, its own among
-\* them, and decides the log of its view.  It parks with it.  VRR 4.2, step 3; R12.
-\* Under MergeAgain a parked primary may decide anew by all the votes that it has by
-\* then, more than a quorum, if they say something else; what it has fetched since
-\* counts as proved.  Nothing forces it to: each quorum's decision is sound.
+\* MergeVotes(p, S): the new primary has the votes of quorum S, its own among them, and
+\* decides the log of its view.  It then waits for repair of the missing bodies. VRR 4.2,
+\* step 3; R12.
+\* Under MergeAgain a waiting primary may merge again when it has more votes than a
+\* quorum and the result differs. It keeps the entries whose bodies it has fetched. The
+\* second merge is optional, because the decision of any quorum is safe.
 \* Go: model/vsr MergeVotes; impl/vsr Replica.mergeVotes.
 MergeVotes(p, S) ==
   /\ status[p] = "view_change" /\ Primary(view[p]) = p
@@ -83,8 +97,8 @@ BecomePrimary(p) ==
   /\ merged[p] # <<>>
   /\ LET log  == merged[p][1].log
          known == Max({commit_max[p], merged[p][1].commit})
-         \* Upstream rebuilds its pipeline from the merged commit, below what the
-         \* new primary itself may know to be committed: seed 000.
+         \* Apache Iggy rebuilds its pipeline from the merged commit number, which can be
+         \* lower than the new primary's own (iggy#4294).
          base == IF Walk THEN known ELSE merged[p][1].commit
      IN /\ Bug("start_hollow") \/ \A e \in Entries(log) : Stored(p, e)
         /\ status' = [status EXCEPT ![p] = "normal"]
@@ -100,9 +114,10 @@ BecomePrimary(p) ==
                               !.commits[view[p]] = known])
   /\ UNCHANGED <<bodies, commit_min, answers, bounds, acknowledged>>
 
-\* r adopts a primary's log of view v, from a StartView or an answer to its probe,
-\* and acknowledges what of it is uncommitted and stored.  VRR 4.2, step 5; R2, R11.
-\* Under LazyLogView its journal is written anew from the first hole on.
+\* In Adopt, r takes the primary's log of view v, from a StartView or an answer to its
+\* probe. r acknowledges each uncommitted op whose body it stores. VRR 4.2, step 5; R2,
+\* R11.
+\* Under LazyLogView, r discards the bodies above its first hollow op.
 StoredPrefix(r, log) == Max({ i \in 0..Len(log) : \A j \in 1..i : Stored(r, log[j]) })
 Adopt(r, v, log, commit) ==
   LET kept == IF LazyLogView THEN { b \in bodies[r] : b.op <= StoredPrefix(r, log) }
@@ -127,8 +142,8 @@ Adopt(r, v, log, commit) ==
   /\ UNCHANGED <<commit_min, bounds, acknowledged>>
 
 \* ReceiveStartView(r, v): r learns that view v has started.  VRR 4.2, step 5; R7.
-\* A recovering replica takes no unsolicited one (R4): it may be older than what
-\* this replica acknowledged before it crashed.
+\* A recovering replica ignores a StartView that it did not ask for (R4). The message
+\* could be older than ops that the replica acknowledged before it crashed.
 \* Go: model/vsr ReceiveStartView; impl/vsr Replica.onStartView.
 ReceiveStartView(r, v) ==
   \E m \in start_views[v] :

@@ -27,6 +27,8 @@
 //     survives power loss.
 //   - Behind the last batch lies a sector of zeros, or the end of the file: a clean end can
 //     be told from damage, though files are used again as they are.
+//   - No adopted batch begins with a sector of zeros: Open restores the front index of one that
+//     does, so that later corruption of it cannot pass for a clean end.
 //   - The two indexes of a batch never share a sector.
 //   - A file is released only if of each group in it a newer state record is flushed, and
 //     all its ops lie at or below the group's checkpoint or have a flushed copy behind it.

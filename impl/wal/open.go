@@ -166,6 +166,9 @@ func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 		if err := l.rewrite(s); err != nil {
 			return err
 		}
+		if err := l.mend(s); err != nil {
+			return err
+		}
 		if err := l.removeSpares(live, spares); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"bytes"
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -75,9 +74,7 @@ func (p *process) rotEnd(chance random) {
 		return
 	}
 	at := recent[chance.IntN(len(recent))]
-	// One that a power loss has torn may have been adopted by its other end.
-	content := p.disk.Contents(at.Path, false)
-	if p.hurt.ends[at] || !bytes.HasPrefix(content[at.Offset:], []byte(walread.Magic)) {
+	if p.hurt.ends[at] {
 		return
 	}
 	if p.hurt.ends == nil {

@@ -28,6 +28,10 @@ type Broker struct {
 	// strangers are the groups that the boot found on the disk, as long as the metadata has not come
 	// as far as their creation.
 	strangers []wire.GroupID
+	// followed is the op of the metadata whose groups are all hosted; nil until there is one.
+	followed atomic.Pointer[wire.Op]
+	// current says that the groups which are being hosted were created just now, and are empty.
+	current bool
 	// catalogue is what there is, of all streams and users.
 	catalogue *catalogue
 	connected connected
@@ -100,6 +104,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		Group: g.id, Replica: b.config.Replica, ReplicaCount: len(b.config.Addresses), Policy: policy,
 		Fresh: b.replaced.fresh(g.id),
 	}
+	config.Confirm, config.Log = !b.current, b.config.Log
 	onExecute, onRestore := config.OnExecute, config.OnRestore
 	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {
 		if onExecute != nil {
@@ -114,7 +119,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		}
 		g.moved(id.Op)
 	}
-	g.query = queryOf(machine)
+	g.query = g.checkedQuery(queryOf(machine))
 	g.keeping.machine, _ = machine.(retainer)
 	g.keeping.every = max(b.config.ticks(b.config.Retention), 1)
 	if g.host, err = replica.NewHost(config, b.storage, machine, b.around.Clock, g); err != nil {

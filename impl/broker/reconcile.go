@@ -47,6 +47,7 @@ func (b *Broker) follow(ctx context.Context) error {
 			return err
 		}
 	}
+	b.current = !now.catchingUp
 	for _, change := range now.changes {
 		if err := b.carryOut(ctx, change, now.op); err != nil {
 			return err
@@ -56,6 +57,9 @@ func (b *Broker) follow(ctx context.Context) error {
 		if err := b.remove(ctx, id, now.op); err != nil {
 			return err
 		}
+	}
+	if !b.replaced.pending() {
+		b.followed.Store(&now.op)
 	}
 	return nil
 }
@@ -68,6 +72,8 @@ type outlook struct {
 	last wire.GroupID
 	// back says that a replaced disk has the metadata again.
 	back bool
+	// catchingUp says that the changes may be old ones.
+	catchingUp bool
 	// gone are groups that the disk has something of, and that exist no more.
 	gone []wire.GroupID
 }
@@ -80,7 +86,7 @@ func (b *Broker) look(ctx context.Context) (now outlook, err error) {
 	err = b.catalogue.do(ctx, func() {
 		machine, host := b.catalogue.machine, b.catalogue.group.host
 		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
-		now.last = machine.LastGroup()
+		now.last, now.catchingUp = machine.LastGroup(), b.catchingUp()
 		now.back = b.replaced.pending() && b.replaced.back(host.Standing())
 		for _, id := range b.strangers {
 			if _, exists := machine.Group(id); !exists && id <= now.last {

@@ -75,20 +75,6 @@ func (n *Node) serveLive(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintln(w, "live")
 }
 
-// serveReady says whether clients should come here.
-func (n *Node) serveReady(w http.ResponseWriter, r *http.Request) {
-	status, err := n.statusOf(r)
-	switch {
-	case err != nil:
-		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
-	case !status.Ready:
-		http.Error(w, "not ready: no primary of the metadata can be reached, or the disk is full",
-			http.StatusServiceUnavailable)
-	default:
-		fmt.Fprintln(w, "ready")
-	}
-}
-
 func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) {
 	status, err := n.statusOf(r)
 	if err != nil {

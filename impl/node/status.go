@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -16,13 +17,37 @@ type Status struct {
 	Cluster  string         `json:"cluster"`
 	Replica  wire.ReplicaID `json:"replica"`
 	Replicas int            `json:"replicas"`
-	// Ready says that a client's request has a good chance to commit.
+	// Ready reports that the node holds the data of all its groups, that each group has a primary,
+	// and that the disk is not full. The next node may be restarted or replaced.
 	Ready bool `json:"ready"`
+	// Serving reports that clients can use the node, even if it is still fetching data: the metadata
+	// has a primary, and the disk is not full.
+	Serving bool `json:"serving"`
+	// Remaining sums up what the groups still have to fetch.
+	Remaining RemainingStatus `json:"remaining"`
 	// StorageFull says that requests are refused until there is room again.
 	StorageFull bool           `json:"storage_full"`
 	Peers       []PeerStatus   `json:"peers"`
 	Groups      []GroupStatus  `json:"groups"`
 	Recovery    RecoveryStatus `json:"recovery"`
+}
+
+// RemainingStatus is what a node still has to fetch, as far as it knows.
+type RemainingStatus struct {
+	// Groups counts the groups that are not ready, Ops their missing ops.
+	Groups int    `json:"groups"`
+	Ops    uint64 `json:"ops"`
+	// TransferBytes remain of the checkpoints that are being fetched.
+	TransferBytes uint64 `json:"transfer_bytes"`
+}
+
+// TransferStatus is a state transfer in progress.
+type TransferStatus struct {
+	// Checkpoint is the last op that the transferred state covers.
+	Checkpoint   wire.Op `json:"checkpoint_op"`
+	FetchedBytes uint64  `json:"fetched_bytes"`
+	// TotalBytes is 0 until the first chunk has arrived.
+	TotalBytes uint64 `json:"total_bytes"`
 }
 
 // PeerStatus is the connection to another replica.
@@ -41,6 +66,12 @@ type GroupStatus struct {
 	Head      wire.Op        `json:"op_head"`
 	CommitMin wire.Op        `json:"commit_min"`
 	CommitMax wire.Op        `json:"commit_max"`
+	// Ready reports that the replica holds the group's data. If not, NotReady is a [broker.Unready].
+	Ready    bool   `json:"ready"`
+	NotReady string `json:"not_ready,omitempty"`
+	// MissingOps counts the ops that the replica knows of and does not hold.
+	MissingOps uint64          `json:"missing_ops"`
+	Transfer   *TransferStatus `json:"transfer,omitempty"`
 	// Stop is why the commit walk stands where it does (R5).
 	Stop string `json:"stop"`
 	// Lacks is an op without which this new primary cannot start its view (R13).
@@ -90,10 +121,14 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 			s.Peers = append(s.Peers, PeerStatus{id, n.mesh.Connected(id)})
 		}
 	}
+	readiness := n.broker.Readiness()
 	for _, shard := range n.shards {
 		err := shard.Do(ctx, func() {
 			for _, g := range shard.groups { //nolint:maporder // Sorted below.
-				s.Groups = append(s.Groups, g.status())
+				s.Groups = append(s.Groups, g.status(readiness(g.group)))
+				if g.group.ID() == metadata.MetadataGroup {
+					s.Serving = g.group.Serving() && !s.StorageFull
+				}
 			}
 		})
 		if err != nil {
@@ -108,21 +143,14 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 		})
 		s.Recovery.DiscardedBytes += d.Bytes
 	}
-	s.Ready = n.ready(s.Groups) && !s.StorageFull
+	for i := range s.Groups {
+		s.Remaining.add(&s.Groups[i])
+	}
+	s.Ready = s.Serving && s.Remaining.Groups == 0
 	return s, nil
 }
 
-// ready says whether the metadata has a primary that can be reached.
-func (n *Node) ready(groups []GroupStatus) bool {
-	for _, g := range groups {
-		if g.Group == metadata.MetadataGroup {
-			return g.Status == vsr.StatusNormal.String() && n.mesh.Connected(g.Primary)
-		}
-	}
-	return false
-}
-
-func (g hosted) status() GroupStatus {
+func (g hosted) status(unready broker.Unready) GroupStatus {
 	standing, counters := g.host.Standing(), g.host.Counters()
 	s := GroupStatus{
 		Group: g.group.ID(), Status: standing.Status.String(), View: standing.View,
@@ -132,6 +160,11 @@ func (g hosted) status() GroupStatus {
 		Wiped: standing.Wiped, Withheld: g.host.Refused(vsr.RefuseWiped),
 		Executed: counters.Executed, Discarded: g.host.Discarded(), Lacks: g.host.Lacks(),
 		Diverged: g.host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),
+	}
+	progress := g.host.Progress()
+	s.Ready, s.NotReady, s.MissingOps = unready == "", string(unready), progress.Missing
+	if progress.Transfer > 0 {
+		s.Transfer = &TransferStatus{progress.Transfer, progress.Fetched, progress.Total}
 	}
 	for _, r := range replica.Refusals() {
 		s.refused[r] = counters.Refused[r]

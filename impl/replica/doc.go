@@ -50,6 +50,8 @@
 //
 //   - Nothing is reported to a core as stored before the storage has it as the group's policy
 //     demands (R3). Mutant report_before_flush breaks it.
+//   - No PrepareOK leaves for an op above one that the replica lacks: it counts towards a
+//     replication quorum only for a log that it holds whole (R3). [Host.Progress] reports the rest.
 //   - A state record is durable before the superblock that names its log view; the core sees
 //     to the order, and the storage keeps that of a group's state records and of its prepares
 //     (R2). Prepares that find a full log wait, fills are refused; a state record passes those

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -47,6 +48,11 @@ type Config struct {
 	NoPreflight bool
 	// Core breaks rules of the core on purpose.
 	Core vsr.Defects
+	// Confirm is for a fresh group that the other replicas may have filled while this process was
+	// down. The replica then reports [Progress].Unconfirmed until it has heard from them.
+	Confirm bool
+	// Log receives what an operator must know; nil discards it.
+	Log *slog.Logger
 }
 
 // DefaultSessions is the table of a server.
@@ -110,6 +116,9 @@ type Host struct {
 	results []vsr.RequestResult
 	encoded []byte
 
+	progress progress
+	outage   outage
+
 	discarded int
 	counters  Counters
 }
@@ -153,6 +162,9 @@ func NewHost(
 	if config.ChunkBytes == 0 {
 		config.ChunkBytes = vsr.ChunkBytes
 	}
+	if config.Log == nil {
+		config.Log = slog.New(slog.DiscardHandler)
+	}
 	if err := config.Sessions.Validate(); err != nil {
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
@@ -179,6 +191,7 @@ func NewHost(
 		storage.forget(config.Group)
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
+	h.progress.unconfirmed = config.Confirm && boot.Recovered.Formatted && config.ReplicaCount > 1
 	h.report(h.core.BootEvents())
 	return h, nil
 }
@@ -187,6 +200,10 @@ func NewHost(
 func (h *Host) Tick() {
 	h.tickCheckpoints()
 	h.step(vsr.Tick{})
+	h.watchOutage()
+	if h.progress.unconfirmed {
+		h.askForConfirmation()
+	}
 }
 
 // Receive takes a message of another replica. The frame has been verified by wire.Decode, and
@@ -210,6 +227,9 @@ func (h *Host) Receive(m wire.Message) {
 		}
 	}
 	h.receive(m)
+	if h.progress.unconfirmed {
+		h.confirm(m)
+	}
 }
 
 // Complete takes note of what the storage has done for this group.
@@ -276,6 +296,7 @@ func (h *Host) Query(code uint32, body []byte) ([]byte, error) {
 	answer := h.sessions.Query(code, body)
 	if err := h.sessions.Unreadable(); err != nil {
 		h.counters.Unreadable++
+		h.checkRead(err)
 		return nil, fmt.Errorf("query group %d: %w", h.config.Group, err)
 	}
 	return answer, nil
@@ -321,6 +342,9 @@ func (h *Host) run() {
 // apply is one step of the core, with its effects.
 func (h *Host) apply(in vsr.Input) {
 	out := h.core.Step(in)
+	if _, changed := in.(vsr.SuperblockStored); changed {
+		h.adopted()
+	}
 	h.carryOut(&out)
 }
 
@@ -338,7 +362,9 @@ func (h *Host) carryOut(out *vsr.Output) {
 		h.storage.storeSuperblock(h.group, *out.StoreSuperblock, h.core.Standing().CommitMax)
 	}
 	for _, e := range out.Messages {
-		h.network.Send(h.config.Group, e.To, e.Message)
+		if !h.withholds(e.Message) {
+			h.network.Send(h.config.Group, e.To, e.Message)
+		}
 	}
 	for _, read := range out.Reads {
 		h.read(read)

@@ -80,6 +80,7 @@ func (h *Host) readChunk(asked vsr.ReadChunk) vsr.ChunkRead {
 	answer.Checkpoint, answer.Snapshot = c.prepare, c.pairing.Checksum
 	if err := h.serve(); err != nil {
 		h.counters.Unreadable++
+		h.checkRead(err)
 		return answer
 	}
 	size := uint64(len(h.serving.content))
@@ -154,6 +155,10 @@ func (h *Host) storeChunk(chunk vsr.StoreChunk) {
 func (h *Host) keep(chunk *vsr.StoreChunk) error {
 	in := &h.incoming
 	if chunk.Offset == 0 {
+		if in.file != nil {
+			h.logRestartedTransfer("the sender has another checkpoint now; if this repeats, " +
+				"reduce the write load until the replica has caught up")
+		}
 		if err := h.endIncoming(); err != nil {
 			return err
 		}
@@ -226,6 +231,7 @@ func (h *Host) install(asked *vsr.InstallCheckpoint) {
 	}
 	if err != nil {
 		h.counters.Refetched++
+		h.logRestartedTransfer("the fetched checkpoint could not be installed: " + err.Error())
 		if err := h.endIncoming(); err != nil {
 			h.storage.breakDown(fmt.Errorf("fetch checkpoint of group %d: %w", h.config.Group, err))
 			return
@@ -286,5 +292,8 @@ func (h *Host) installed(job *checkpointJob) {
 	}
 	h.checkpoints.applied, h.checkpoints.appliedAt = s.Prepare, s.Timestamp
 	h.counters.Installed++
+	h.progress.target, h.progress.corrupt = max(h.progress.target, s.Prepare.Op), false
+	h.config.Log.Info("installed a checkpoint from another replica", "group", h.config.Group,
+		"op", s.Prepare.Op)
 	h.step(vsr.CheckpointInstalled{ID: s.Prepare, Timestamp: s.Timestamp})
 }

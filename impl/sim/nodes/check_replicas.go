@@ -274,6 +274,7 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		c.stored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
 		c.promised(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
 		c.spoken(p, group, m.View, m.Command())
+		c.holdsPrefix(p, group, m.Op)
 	case *wire.StartViewChange:
 		c.durableFirst(p, group, m.View, m.Command())
 		c.spoken(p, group, m.View, m.Command())

@@ -93,6 +93,9 @@ func (s *simulation) owed() string {
 				return fmt.Sprintf("process %d, group %d: %s", p.id, group, how)
 			}
 		}
+		if group, why := p.unready(); why != "" {
+			return fmt.Sprintf("process %d, group %d: not ready: %s", p.id, group, why)
+		}
 		if left := p.storage.Strangers(); len(left) > 0 {
 			return fmt.Sprintf("process %d, group %d: it is gone, and not given up", p.id, left[0])
 		}

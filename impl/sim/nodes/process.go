@@ -20,6 +20,8 @@ type process struct {
 	disks uint64 // how many it has had
 	// formattedAt is how far anybody had executed the catalogue when the disk was new.
 	formattedAt wire.Op
+	// owes is how far each group was committed then; nil once the process has been ready since.
+	owes []wire.Op
 	// returning says that the disk has not said since that the catalogue is back on it.
 	returning bool
 	// joined says that the disk has been run on.
@@ -95,6 +97,7 @@ func newProcess(s *simulation, id int) *process {
 func (p *process) newDisk() {
 	p.disks++
 	p.marked, p.formattedAt = p.disks > 1, wire.Op(len(p.s.check.groups[keeper].log))
+	p.owes = p.s.check.committedOps()
 	p.fullUntil, p.owedUntil, p.hurt, p.suspect = 0, 0, hurt{}, false
 	p.rotten = false
 	p.tape = tape{}
@@ -152,6 +155,7 @@ func (p *process) tick() {
 	}
 	if p.wake(); p.up {
 		p.rejoin()
+		p.s.check.readyHolds(p)
 	}
 }
 

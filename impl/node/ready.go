@@ -1,0 +1,77 @@
+package node
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/impl/broker"
+)
+
+// reasonsMax is how many groups /readyz names.
+const reasonsMax = 10
+
+// unreadyText explains each reason to an operator.
+var unreadyText = map[broker.Unready]string{
+	broker.UnreadyCorrupt:   "a segment is corrupt; rebuild this node with 'format --replace'",
+	broker.UnreadyNoPrimary: "no primary with a quorum can be reached",
+	broker.UnreadyJoining:   "waiting to learn from the other replicas how long the log is",
+	broker.UnreadyFetching:  "fetching data from the other replicas",
+	broker.UnreadyReplaying: "executing the log",
+	broker.UnreadyStarting:  "starting the replicas of partitions",
+}
+
+// serveReady reports whether the node holds the data of all its groups, so that the next node may
+// be restarted or replaced. With check=serving it reports only whether clients can use the node.
+func (n *Node) serveReady(w http.ResponseWriter, r *http.Request) {
+	check := r.URL.Query().Get("check")
+	if check != "" && check != "serving" {
+		http.Error(w, fmt.Sprintf("unknown check %q: use check=serving, or no check", check),
+			http.StatusBadRequest)
+		return
+	}
+	status, err := n.statusOf(r)
+	switch {
+	case err != nil:
+		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
+	case status.Ready, check != "" && status.Serving:
+		fmt.Fprintln(w, "ready")
+	default:
+		http.Error(w, "not ready: "+strings.Join(status.reasons(), "\n"), http.StatusServiceUnavailable)
+	}
+}
+
+// reasons lists why the node is not ready, one line for each of the first groups.
+func (s *Status) reasons() (lines []string) {
+	if s.StorageFull {
+		lines = append(lines, "the write-ahead log or the disk is full")
+	}
+	named := 0
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		if g.Ready {
+			continue
+		}
+		if named++; named > reasonsMax {
+			return append(lines, fmt.Sprintf("and %d more groups: see /status",
+				s.Remaining.Groups-reasonsMax))
+		}
+		line := fmt.Sprintf("group %d: %s", g.Group, unreadyText[broker.Unready(g.NotReady)])
+		if g.MissingOps > 0 {
+			line += fmt.Sprintf(" (%d ops missing)", g.MissingOps)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// add counts what one group still needs.
+func (r *RemainingStatus) add(g *GroupStatus) {
+	if !g.Ready {
+		r.Groups++
+	}
+	r.Ops += g.MissingOps
+	if t := g.Transfer; t != nil {
+		r.TransferBytes += t.TotalBytes - min(t.FetchedBytes, t.TotalBytes)
+	}
+}

@@ -1,0 +1,126 @@
+package replica
+
+import (
+	"errors"
+	"math"
+	"math/bits"
+
+	"github.com/viewstamp/viewstamp/impl/segment"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Progress reports how far a replica is from holding all data of its group.
+type Progress struct {
+	vsr.Holdings
+	// Target is the op that the replica must execute before it has caught up: the head of the log
+	// that it adopted last. That log contains every committed op that the replica, or a lost disk in
+	// its place, has ever acknowledged.
+	Target wire.Op
+	// Unconfirmed reports that the replica has not learned yet how far its group has come: it has
+	// just adopted a log, or has started with an empty one (Config.Confirm).
+	Unconfirmed bool
+	// Corrupt reports that a read of the state machine's files found corruption. Repair does not
+	// cover these files.
+	Corrupt bool
+}
+
+// progress is what a host tracks for [Progress].
+type progress struct {
+	target      wire.Op
+	unconfirmed bool
+	// confirmedBy has one bit for each peer that has confirmed the view of a new primary.
+	confirmedBy uint8
+	corrupt     bool
+	// held caches [vsr.Replica.HeldThrough].
+	held  wire.Op
+	ticks int
+}
+
+// confirmRound marks the ConfirmView messages of a host. The core numbers its rounds from 1.
+const confirmRound = math.MaxUint64
+
+// Progress returns how far the replica is from holding all data of its group.
+func (h *Host) Progress() Progress {
+	p := &h.progress
+	return Progress{
+		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed, Corrupt: p.corrupt,
+	}
+}
+
+// adopted records the target once a change of view or log has taken effect. A backup may have been
+// sent the log with which the view began long ago, so it also waits for a commit number.
+func (h *Host) adopted() {
+	h.progress.held = 0
+	if now := h.core.Standing(); now.Status == vsr.StatusNormal {
+		h.progress.target, h.progress.unconfirmed = now.Head, !now.Leads
+	}
+}
+
+// withholds reports whether a message is a PrepareOK for an op above one that is missing here.
+//
+// An op is of use only with all ops before it. If a replica that is still fetching those counted
+// towards the replication quorum, the loss of one other disk could make an acknowledged op
+// unreadable. To the protocol a withheld message is a lost one: the primary sends the prepare again
+// (R3, R10).
+func (h *Host) withholds(m wire.Message) bool {
+	ok, is := m.(*wire.PrepareOK)
+	if !is {
+		return false
+	}
+	h.progress.held = h.core.HeldThrough(h.progress.held)
+	return ok.Op > h.progress.held
+}
+
+// askForConfirmation lets the primary of a new, empty log ask whether its view is still current.
+// The others may have elected a successor and filled the log while this process was down.
+func (h *Host) askForConfirmation() {
+	p, now := &h.progress, h.core.Standing()
+	due := p.ticks%h.config.Timers.CommitTicks == 0
+	if p.ticks++; !due || !now.Leads {
+		return
+	}
+	m := &wire.ConfirmView{
+		Cluster: h.storage.options.Cluster, Group: h.config.Group, View: now.View,
+		Replica: h.config.Replica, Incarnation: h.storage.options.Incarnation, Round: confirmRound,
+	}
+	for to := range wire.ReplicaID(h.config.ReplicaCount) {
+		if to != h.config.Replica {
+			h.network.Send(h.config.Group, to, m)
+		}
+	}
+}
+
+// confirm looks in a message for evidence of how far the group has come: the commit number of the
+// primary, or, at the primary, a quorum that is in its view.
+func (h *Host) confirm(m wire.Message) {
+	p, now := &h.progress, h.core.Standing()
+	if m.InView() != now.View || now.Status != vsr.StatusNormal {
+		return
+	}
+	switch m := m.(type) { //nolint:gochecksumtype // No other message is evidence.
+	case *wire.Commit:
+		if m.Replica == now.Primary {
+			p.target, p.unconfirmed = max(p.target, m.Commit), false
+		}
+	case *wire.ConfirmViewOK:
+		if now.Leads && m.Incarnation == h.storage.options.Incarnation {
+			p.confirmedBy |= 1 << m.Replica
+			p.unconfirmed = 1+bits.OnesCount8(p.confirmedBy) <
+				vsr.QuorumsOf(h.config.ReplicaCount).Replication
+		}
+	}
+}
+
+// CheckQuery takes note of corruption that the last query of the state machine has found. A caller
+// that queries the machine directly calls it after a query that failed.
+func (h *Host) CheckQuery() { h.checkRead(h.sessions.Unreadable()) }
+
+// checkRead reports corruption in the state machine's files, once.
+func (h *Host) checkRead(err error) {
+	if lost := (*segment.LostError)(nil); errors.As(err, &lost) && !h.progress.corrupt {
+		h.progress.corrupt = true
+		h.config.Log.Error("a segment is corrupt; this replica cannot serve its messages",
+			"group", h.config.Group, "reason", err)
+	}
+}

@@ -1,0 +1,60 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// outageViews is after how many view change timeouts a group without a primary is reported.
+const outageViews = 5
+
+// outage tracks a period in which the replica is not in status normal, so that each reason for it
+// is logged once.
+type outage struct {
+	ticks int
+	// lacks is the last op that this replica lacked as primary-elect, in view lacksIn.
+	lacks   wire.Op
+	lacksIn wire.View
+	// diverged is the core's count of refused logs and merges when the outage began.
+	diverged                    uint64
+	loggedLacks, loggedDiverged bool
+}
+
+// watchOutage logs a group that cannot start a view. Beyond the fault model that is permanent, and
+// only an operator can end it (R12, R13, R15, R16).
+func (h *Host) watchOutage() {
+	o, log, group := &h.outage, h.config.Log, h.config.Group
+	limit := outageViews * h.config.Timers.ViewChangeStatusTicks
+	if h.core.Stop() != vsr.StopNotNormal {
+		if o.ticks >= limit {
+			log.Info("the group has a primary again", "group", group, "view", h.core.View())
+		}
+		*o = outage{diverged: h.core.Refused(vsr.RefuseDivergence)}
+		return
+	}
+	if o.ticks++; o.ticks == limit {
+		now := h.core.Standing()
+		log.Warn("the group has no primary; start all replicas, since an untrusted or replaced "+
+			"log does not count towards a quorum", "group", group, "status", now.Status.String(),
+			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)
+	}
+	if op, view := h.core.Lacks(), h.core.View(); op != 0 {
+		if op == o.lacks && view != o.lacksIn && !o.loggedLacks {
+			o.loggedLacks = true
+			log.Error("the group cannot start a view: no replica has supplied an op that may be "+
+				"committed; start all replicas, or restore the files of one that held it",
+				"group", group, "op", op)
+		}
+		o.lacks, o.lacksIn = op, view
+	}
+	if h.core.Refused(vsr.RefuseDivergence) > o.diverged && !o.loggedDiverged {
+		o.loggedDiverged = true
+		log.Error("the group cannot start a view: the merged logs lack a committed op; start all "+
+			"replicas, or restore the files of one that held it", "group", group)
+	}
+}
+
+// logRestartedTransfer reports a state transfer that discards what it has fetched.
+func (h *Host) logRestartedTransfer(reason string) {
+	h.config.Log.Warn("state transfer starts over", "group", h.config.Group, "reason", reason)
+}

@@ -1,0 +1,56 @@
+package vsr
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// Holdings reports what a replica still has to fetch. A replica in status normal can lack data:
+// it adopts a view's log first, and fetches the bodies or a checkpoint afterwards (R9, R21).
+type Holdings struct {
+	// Missing counts the ops that the replica knows of and has not received or can no longer read.
+	Missing uint64
+	// Transfer is the op of the checkpoint that is being fetched, or 0.
+	Transfer wire.Op
+	// Fetched of Total bytes of that checkpoint are here. Total is 0 until the first chunk arrives.
+	Fetched, Total uint64
+}
+
+// Holdings returns what the replica still has to fetch. It scans the ops that are not executed.
+func (r *Replica) Holdings() Holdings {
+	var h Holdings
+	from := max(r.commitMin, r.log.base.Op)
+	h.Missing = uint64(from - r.commitMin)
+	for op := from + 1; op <= r.log.head(); op++ {
+		if !r.holds(op) {
+			h.Missing++
+		}
+	}
+	if next, _ := r.next(); next <= r.commitMax {
+		h.Missing += uint64(r.commitMax - next + 1)
+	}
+	for _, id := range r.missing.faulty {
+		if id.Op <= r.commitMin {
+			h.Missing++
+		}
+	}
+	if t := &r.transfer; r.transferring() {
+		h.Transfer, h.Fetched, h.Total = t.target.Op, t.stored, t.total
+	}
+	return h
+}
+
+// HeldThrough returns the highest op up to which every op is executed or stored here.
+//
+// earlier is a result that this method returned since the last [SuperblockStored], or 0. The scan
+// continues from there.
+func (r *Replica) HeldThrough(earlier wire.Op) wire.Op {
+	op := r.commitMin
+	if !r.log.has(op+1) || !r.holds(op+1) {
+		return op
+	}
+	if len(r.missing.faulty) == 0 {
+		op = max(op, min(earlier, r.log.head()))
+	}
+	for op < r.log.head() && r.holds(op+1) {
+		op++
+	}
+	return op
+}

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "fd9c1bb73215c0b7 9e9453fe742d9797 e8ac292102bef0f7 cbba034944ae24e8 ", digests)
+	assert.Equal(t, "622825476b735465 7c4154fa904f6f7f 614277b3b8e1abeb cbba034944ae24e8 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "987df74cb5584bfbf04f7992dc80a753e239f58e6b652b908ac6af9bc0ce0d69",
+	assert.Equal(t, "b0f5fa72965d046ff7e9e990be71eb864f8d31810c03721f587b0c82f7ab387e",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -21,7 +21,7 @@ import (
 )
 
 // pageLimit bounds the commands of one page together.
-const pageLimit = 4 * time.Minute
+const pageLimit = 3 * time.Minute
 
 // Each page is one session of a reader at the root of a checkout. To run one page:
 // go test ./docs -run Commands/first-check.

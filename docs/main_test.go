@@ -47,7 +47,8 @@ func environment(t *testing.T) []string {
 	kept := slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return strings.HasPrefix(variable, "VIEWSTAMP_")
 	})
-	return append(kept, "PATH="+binDir+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return append(kept, "no_proxy=127.0.0.1",
+		"PATH="+binDir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 // pages returns the text of README.md and of every page in docs, by path from the root.

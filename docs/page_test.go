@@ -122,7 +122,8 @@ func (b block) commands() []command {
 // in order. Line ends and "..." separate pieces, and any run of white space equals any other.
 func (c command) missing(got string) string {
 	got = strings.Join(strings.Fields(got), " ")
-	for piece := range strings.SplitSeq(strings.Join(c.output, "..."), "...") {
+	shown := strings.ReplaceAll(strings.Join(c.output, "\n"), "...", "\n")
+	for piece := range strings.Lines(shown) {
 		piece = strings.Join(strings.Fields(piece), " ")
 		_, rest, found := strings.Cut(got, piece)
 		if !found {
@@ -148,12 +149,12 @@ func TestACommandThatWouldNotBeRunIsReported(t *testing.T) {
 
 func TestShownOutputMustAppearInOrder(t *testing.T) {
 	t.Parallel()
-	commands := blocksOf("```console\n$ a \\\n  b # exit status 3\none  two ... four\nfive\n```")[0].
-		commands()
+	text := "```console\n$ a \\\n  b # exit status 3\none  two ... four.\nfive\n```"
+	commands := blocksOf(text)[0].commands()
 	require.Len(t, commands, 1)
 	c := commands[0]
 	assert.Equal(t, 3, c.status)
-	assert.Empty(t, c.missing("zero\none two three four\nfive\nsix"))
-	assert.Equal(t, "five", c.missing("five\none two three four"))
-	assert.Equal(t, "one two", c.missing("one three two four five"))
+	assert.Empty(t, c.missing("zero\none two three four.\nfive\nsix"))
+	assert.Equal(t, "five", c.missing("five\none two three four."))
+	assert.Equal(t, "one two", c.missing("one three two four. five"))
 }

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"regexp"
 	"runtime/debug"
 	"sync"
 )
@@ -13,6 +14,8 @@ func Version() string { return build().version }
 func Revision() string { return build().revision }
 
 type buildInfo struct{ version, revision string }
+
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
 
 var build = sync.OnceValue(func() buildInfo {
 	info, ok := debug.ReadBuildInfo()
@@ -30,6 +33,10 @@ var build = sync.OnceValue(func() buildInfo {
 		case setting.Key == "vcs.modified" && setting.Value == "true":
 			b.revision += "+changes"
 		}
+	}
+	// A module that Go downloaded has no git state, but a pseudo-version ends in the commit.
+	if found := pseudoVersion.FindStringSubmatch(b.version); found != nil && b.revision == "" {
+		b.revision = found[1]
 	}
 	return b
 })

@@ -79,9 +79,35 @@ func (d *decoder) start() (text io.Reader, err error) {
 	case string(mark) == "\ufeff":
 		_, err = in.Discard(len(mark))
 	case bytes.HasPrefix(mark, []byte{0xff, 0xfe}), bytes.HasPrefix(mark, []byte{0xfe, 0xff}):
-		return unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().Reader(in), nil
+		in = bufio.NewReader(unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).
+			NewDecoder().Reader(in))
+	}
+	if endsLinesInCR(in) {
+		return crToLF{in}, err
 	}
 	return in, err
+}
+
+// endsLinesInCR reports whether the first buffer of text has carriage returns and no newline.
+// It waits only for the first line, so that a slow pipe is read as it arrives.
+func endsLinesInCR(in *bufio.Reader) bool {
+	for size := 1; ; size = max(in.Buffered(), size+1) {
+		start, err := in.Peek(size)
+		if bytes.IndexByte(start, '\n') >= 0 {
+			return false
+		}
+		if err != nil {
+			return bytes.IndexByte(bytes.TrimRight(start, "\r"), '\r') >= 0
+		}
+	}
+}
+
+type crToLF struct{ r io.Reader }
+
+func (c crToLF) Read(p []byte) (int, error) {
+	n, err := c.r.Read(p)
+	copy(p, bytes.ReplaceAll(p[:n], []byte("\r"), []byte("\n")))
+	return n, err
 }
 
 // source remembers the first error of a reader and repeats it, since Peek consumes errors.

@@ -56,6 +56,7 @@ func TestEveryFormOfATextGivesTheSameLines(t *testing.T) {
 		"plain":            "a\né\n",
 		"no final newline": "a\né",
 		"CRLF":             "a\r\né\r\n",
+		"CR":               "a\ré\r",
 		"trailing spaces":  "a \t\né  \n \n\n",
 		"byte order marks": "\ufeffa\n\ufeffé\n",
 		"UTF-16LE":         "\xff\xfea\x00\r\x00\n\x00\xe9\x00",

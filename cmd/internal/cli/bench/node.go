@@ -29,7 +29,7 @@ waits until a quorum has synced each one. The measurements alternate with a base
 only overwrites a preallocated file and syncs it, and with the replicated logs in DIR.
 share is the cluster's median throughput relative to that column. Use an idle machine.`,
 			"viewstamp bench node",
-			"viewstamp bench node --peers ../shared/peers --clients 16",
+			"viewstamp bench node --peers DIR --clients 16",
 			"viewstamp bench node --alone --clients 64,256"),
 		Args: cli.None,
 	}

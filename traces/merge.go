@@ -23,7 +23,7 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 	for _, t := range recorded {
 		switch h := t.Header; {
 		case h.Replicas != first.Replicas || h.Quorum != first.Quorum || h.Source != first.Source:
-			return nil, fmt.Errorf("merge trace %s: it is of %q, %d replicas, expected %q, %d",
+			return nil, fmt.Errorf("merge trace %s: found source %q with %d replicas, expected %q with %d",
 				t.Path, h.Source, h.Replicas, first.Source, first.Replicas)
 		case h.Continues > 0:
 			return nil, fmt.Errorf("merge trace %s: it begins after %d events or more, "+

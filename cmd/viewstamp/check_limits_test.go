@@ -19,7 +19,7 @@ func TestASmallMemoryLimitLeavesTheCheckUndecided(t *testing.T) {
 	assert.Contains(t, stdout, "more --memory or a smaller cfg would help")
 	status, stdout, _ = do(t, "check", "--cfg", "ci-111", "--memory", "1KiB", "--save", file)
 	require.Equal(t, statusUndecided, status, stdout)
-	assert.Contains(t, stdout, "it goes on with --resume")
+	assert.Contains(t, stdout, "continue with --resume")
 	status, stdout, _ = do(t, "check", "--cfg", "ci-111", "--resume", file)
 	require.Equal(t, statusPassed, status, stdout)
 	assert.Contains(t, stdout, "13,503 states, 52,989 transitions, depth 20, 25/25 goals")

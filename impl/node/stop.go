@@ -11,7 +11,7 @@ import (
 
 // ErrStuck is what a process ends with whose disk does not answer: it must end now. Until then it
 // keeps the data directory to itself, as nobody knows what is still written there.
-var ErrStuck = errors.New("the disk does not answer")
+var ErrStuck = errors.New("disk I/O is still pending")
 
 // Run serves until the context is done or the process cannot go on. It ends gracefully: requests
 // under way are answered, what was acknowledged is flushed, and a checkpoint covers what was
@@ -68,7 +68,8 @@ func (n *Node) workers() (ended bool, err error) {
 	case err = <-done:
 		return true, err
 	case <-timer.C:
-		return false, fmt.Errorf("end: %w in %s: what was not acknowledged is lost or not", ErrStuck,
+		return false, fmt.Errorf("shutdown timed out: %w after %s; requests that were not "+
+			"acknowledged may or may not have been stored", ErrStuck,
 			limit)
 	}
 }

@@ -49,9 +49,9 @@ func (f found) unfinished() string {
 		strings.TrimPrefix(reason, "ended "), f.waiting)
 	switch {
 	case f.saved:
-		reason += "; it goes on with --resume"
+		reason += "; continue with --resume"
 	case f.stop == explore.StopMemory:
-		reason += "; more --memory or a smaller cfg would help, --save keeps what is done"
+		reason += "; more --memory or a smaller cfg would help, --save keeps the progress"
 	}
 	return reason
 }

@@ -33,7 +33,7 @@ func (l Lost) String() string { return fmt.Sprintf("%s:%d: %s", l.Path, l.Line, 
 const lostMax = 10
 
 // ErrNoEvent says that the logs have no line of iggy.sim.
-var ErrNoEvent = errors.New("no line of iggy.sim: expected events at level DEBUG of that target")
+var ErrNoEvent = errors.New("found no line of iggy.sim; log that target at level DEBUG")
 
 // Import reads logs twice, first for what the header must say, and gives the trace's events to
 // write, after its header to begin. replicas is the number of replicas of a group, or 0: then it

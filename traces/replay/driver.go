@@ -57,7 +57,7 @@ func (d *driver) drive(e traces.Event) error {
 	d.happened, d.inHand = d.happened[:0], ""
 	action, known := actions[e.Action]
 	if !known {
-		return fmt.Errorf("no core takes %s", e.Action)
+		return fmt.Errorf("the code has no step %s", e.Action)
 	}
 	if err := action(d, e.Replica, e.Args); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (d *driver) find(to int, want func(wire.Message) bool) (sim.Packet, bool) {
 func (d *driver) deliver(to int, what string, want func(wire.Message) bool) error {
 	p, ok := d.find(to, want)
 	if !ok {
-		return fmt.Errorf("no %s is under way to %s", what, replicaName(to))
+		return fmt.Errorf("no %s is in flight to %s", what, replicaName(to))
 	}
 	d.handOver(p)
 	d.finishWrites(to)

@@ -57,7 +57,7 @@ func Trace(t *traces.Trace) (Report, error) {
 		report.Reason = d.catchUp()
 		report.Passed = report.Reason == ""
 	case report.Refusal == nil:
-		report.Reason = fmt.Sprintf("the cores followed mutant %s to its violation of %s",
+		report.Reason = fmt.Sprintf("the code followed mutant %s to its violation of %s",
 			t.Header.Mutant, t.Header.Violates)
 	case t.Header.Mutant == "" || t.Header.RefusedAt == 0:
 		report.Reason = report.Refusal.Text

@@ -47,7 +47,7 @@ func parse(path, text string) ([]block, error) {
 		if len(b.commands) > 0 && !inOutput {
 			last := b.commands[len(b.commands)-1]
 			return &FormatError{path, last.line, "commands without " + separator +
-				": expected it and the output after them"}
+				": end the block with that line and its expected output"}
 		}
 		if len(b.text) > 0 || len(b.expected) > 0 {
 			blocks = append(blocks, b)
@@ -84,7 +84,7 @@ func parse(path, text string) ([]block, error) {
 			return blocks, nil
 		}
 	}
-	return nil, &FormatError{path, 1, "no command: expected a scenario"}
+	return nil, &FormatError{path, 1, "no command found; a scenario needs at least one"}
 }
 
 func parseCommand(line int, text string) command {

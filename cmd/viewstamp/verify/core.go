@@ -52,7 +52,7 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 			c.Status = Undecided
 			c.Reason = fmt.Sprintf("ended by %v with %d states waiting", r.Stop, r.Waiting)
 		case len(r.Missing) > 0:
-			c.Fail("no core took %s", strings.Join(r.Missing, ", "))
+			c.Fail("no replica took %s", strings.Join(r.Missing, ", "))
 		default:
 			failUnexplained(&c, r.Untaken)
 		}
@@ -90,7 +90,7 @@ func coreWalks(ctx context.Context, c Check, cfg refine.Cfg, coverage bool) Chec
 		c.Reason = fmt.Sprintf("ended after %d of %d walks", r.Walks, cfg.Walks)
 	case !coverage:
 	case len(r.Missing) > 0:
-		c.Fail("no core took %s", strings.Join(r.Missing, ", "))
+		c.Fail("no replica took %s", strings.Join(r.Missing, ", "))
 	default:
 		failUnexplained(&c, r.Untaken)
 	}
@@ -133,7 +133,7 @@ func coreDetail(covered []string, untaken []refine.Untaken) string {
 func failUnexplained(c *Check, untaken []refine.Untaken) {
 	for _, u := range untaken {
 		if u.Why == "" {
-			c.Fail("no core took %s, and nobody knows why", u.Branch)
+			c.Fail("no replica took %s, and no reason is recorded", u.Branch)
 			return
 		}
 	}

@@ -3,9 +3,9 @@ package verify
 import (
 	"context"
 	"errors"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -92,7 +92,7 @@ func (m *Models) Go(cfg spec.Cfg) Job {
 		}
 		hit, total := c.Figures[check.FigureSometimesHit], c.Figures[check.FigureSometimesTotal]
 		if c.Status == Passed && cfg.IsClean() && hit < total {
-			c.Fail("%.0f of %.0f goals reached: what is never reached is not checked", hit, total)
+			c.Fail("%.0f of %.0f goals reached: the unreached situations are not checked", hit, total)
 		}
 		return []Check{c}
 	}

@@ -3,8 +3,8 @@ package verify
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/replay"
@@ -50,12 +50,12 @@ func ReplayTrace(t *traces.Trace) (Check, error) {
 // notForCores says why no core can be asked to follow a trace, empty if one can.
 func notForCores(t *traces.Trace) string {
 	if t.Header.CommitDrivers == traces.CommitDriversWalkAndPipeline {
-		return "made with upstream's two commit drivers; a core has one commit walk (R5)"
+		return "the trace has Apache Iggy's two commit drivers; this code has one commit walk (R5)"
 	}
 	for _, e := range t.Events {
 		if e.After.LogViewDurable < e.After.LogView {
 			return fmt.Sprintf("made with a log view that becomes durable after its log "+
-				"(step %d); a core makes both durable together (R2)", e.Step)
+				"(step %d); this code makes both durable together (R2)", e.Step)
 		}
 	}
 	return ""

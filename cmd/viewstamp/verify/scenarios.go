@@ -45,9 +45,9 @@ func RunScenario(name, text string) (Check, scenario.Result, error) {
 		c.Fail("%s", result.Differences[0])
 		c.Detail = strings.Join(result.Differences, "\n")
 	case twin && !broken:
-		c.Fail("%s: every check holds, expected the twin to fail one", name)
+		c.Fail("%s: every check holds, but a negative control (twin_*) must fail one", name)
 	case !twin && broken:
-		c.Fail("%s: a check fails, as the expected output has it; only a twin's may", name)
+		c.Fail("%s: the expected output has a failed check; only twin_* files may have one", name)
 	}
 	return c, result, nil
 }
@@ -72,7 +72,7 @@ func runNodesScenario(name, text string) (Check, error) {
 	c.Figures[FigureScenarios], c.Figures[FigureFaults] = 1, float64(len(result.Faults))
 	for _, f := range options.Faults {
 		if c.Status == Passed && !slices.Contains(result.Faults, f) {
-			c.Status, c.Reason = Undecided, fmt.Sprintf("%s: there was no occasion for %q", name, f)
+			c.Status, c.Reason = Undecided, fmt.Sprintf("%s: fault %q could not be injected", name, f)
 		}
 	}
 	return c, nil

@@ -71,7 +71,7 @@ func coverageCheck(job Job, name string, s *seeds.Swarm) Check {
 	switch {
 	case !s.Complete() && len(missing) > 0:
 		c.Status = Undecided
-		c.Reason = fmt.Sprintf("%d of %d seeds ran, which have not seen: %s", s.Seeds,
+		c.Reason = fmt.Sprintf("%d of %d seeds ran; not covered yet: %s", s.Seeds,
 			s.To-s.From+1, strings.Join(missing, ", "))
 	case len(missing) > 0:
 		c.Fail("never seen in %d seeds: %s", s.Seeds, strings.Join(missing, ", "))

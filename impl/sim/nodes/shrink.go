@@ -7,7 +7,7 @@ import (
 )
 
 // ErrPasses says that a run does not fail, so that there is nothing to be shrunk.
-var ErrPasses = errors.New("the run of whole processes passes, expected one that fails")
+var ErrPasses = errors.New("the run passes; find a failing seed with 'viewstamp sim nodes'")
 
 // Shrink looks for the smallest run that fails like the given one: fewer kinds of fault, groups,
 // clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs

@@ -64,7 +64,7 @@ func TestAWrongStatusOrOutputFailsACommand(t *testing.T) {
 // so that relative paths work and new files stay out of the checkout.
 type shell struct {
 	dir, logs string
-	deadline  time.Time
+	expired   <-chan struct{}
 	input     io.Writer
 	statuses  *bufio.Scanner
 	count     int
@@ -76,7 +76,7 @@ func newShell(t *testing.T) *shell {
 		t.Skip("the commands of the manual need bash")
 	}
 	env := environment(t)
-	s := &shell{dir: t.TempDir(), logs: t.TempDir(), deadline: time.Now().Add(pageLimit)}
+	s := &shell{dir: t.TempDir(), logs: t.TempDir()}
 	root, err := filepath.Abs("..")
 	require.NoError(t, err)
 	entries, err := os.ReadDir(root)
@@ -86,7 +86,8 @@ func newShell(t *testing.T) *shell {
 			require.NoError(t, os.Symlink(filepath.Join(root, e.Name()), filepath.Join(s.dir, e.Name())))
 		}
 	}
-	ctx, cancel := context.WithDeadline(t.Context(), s.deadline)
+	ctx, cancel := context.WithTimeout(t.Context(), pageLimit)
+	s.expired = ctx.Done()
 	bash := exec.CommandContext(ctx, "bash", "--noprofile", "--norc", "-o", "pipefail")
 	bash.Dir, bash.Env = s.dir, env
 	bash.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -142,6 +143,8 @@ func (s *shell) run(c command) error {
 	answered := err == nil && s.statuses.Scan()
 	text, _, _ := strings.Cut(c.text, " #")
 	background := strings.HasSuffix(strings.TrimSpace(text), "&")
+	poll := time.NewTicker(20 * time.Millisecond)
+	defer poll.Stop()
 	for {
 		output, _ := os.ReadFile(log) // A syntax error leaves no file.
 		missing := c.missing(string(output))
@@ -153,9 +156,13 @@ func (s *shell) run(c command) error {
 				s.statuses.Text(), c.status, output)
 		case missing == "":
 			return nil
-		case !background || time.Now().After(s.deadline):
+		case !background:
 			return fmt.Errorf("the output lacks %q:\n%s", missing, output)
 		}
-		<-time.After(20 * time.Millisecond)
+		select {
+		case <-poll.C:
+		case <-s.expired:
+			background = false
+		}
 	}
 }

@@ -29,8 +29,8 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	defer os.RemoveAll(binDir)
 	m.Run()
+	_ = os.RemoveAll(binDir) // A leftover temporary directory fails no test.
 }
 
 var build = sync.OnceValues(func() ([]byte, error) {

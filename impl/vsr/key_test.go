@@ -123,3 +123,45 @@ func TestTheKeyTellsStatesApart(t *testing.T) {
 	r.Step(Expire{Timer: TimerNone})
 	note()
 }
+
+// An explorer takes two replicas with one key for the same, so a key that omits something makes an
+// exhaustive search skip states.
+func TestEachOptionalPartOfTheStateChangesTheKey(t *testing.T) {
+	t.Parallel()
+	chain := chainOf(2)
+	open := func() *merged { return &merged{open: []wire.Op{1}} }
+	seen := map[string]int{}
+	for i, change := range []func(*Replica){
+		func(*Replica) {},
+		func(r *Replica) { r.executed = &Executed{} },
+		func(r *Replica) { r.executed = &Executed{Result: []byte{1}} },
+		func(r *Replica) { r.pipeline = []inFlight{{}} },
+		func(r *Replica) { r.pipeline = []inFlight{{prepare: chain[0]}} },
+		func(r *Replica) { r.transition = &transition{view: 1} },
+		func(r *Replica) { r.transition = &transition{view: 2} },
+		func(r *Replica) { r.svcFrom = 1 },
+		func(r *Replica) { r.vote = emptyVote(1) },
+		func(r *Replica) { r.votes[0] = emptyVote(0) },
+		func(r *Replica) { r.merged = open() },
+		func(r *Replica) { r.merged, r.votes[0] = open(), emptyVote(0) },
+		func(r *Replica) { r.startView = &wire.StartView{View: 1} },
+		func(r *Replica) { r.startView = &wire.StartView{View: 2} },
+	} {
+		r := running(t, 1)
+		change(r)
+		key := string(r.AppendKey(nil))
+		require.NotContains(t, seen, key, "case %d has the key of case %d", i, seen[key])
+		require.Equal(t, r.transition != nil, r.InTransition())
+		seen[key] = i
+	}
+}
+
+func TestTheKeySortsChecksums(t *testing.T) {
+	t.Parallel()
+	sorted := []wire.Checksum{{Lo: 1}, {Lo: 2}, {Hi: 1}}
+	for i, a := range sorted {
+		for j, b := range sorted {
+			require.Equal(t, min(max(i-j, -1), 1), compareChecksums(a, b))
+		}
+	}
+}

@@ -146,8 +146,8 @@ linters:
       # Elsewhere each use of it gives its reason in a nolint comment.
       - path: '^(cmd|impl/node|impl/transport|impl/client)/'
         linters: [forbidigo]
-      # These names are released as aliases in model/storage, and apidiff matches types by name.
-      - {path: '^model/journal/', linters: [revive], text: stutters}
+      # These packages keep the names that model/storage released.
+      - {path: '^model/(journal|partitionlog)/', linters: [revive], text: stutters}
       - path: '_test\.go$'
         linters: [funlen, exhaustive] # Tables of cases name what they are about.
 

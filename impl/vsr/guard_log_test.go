@@ -218,3 +218,86 @@ func TestOnlyABackupAcknowledgesAndOnlyItsOwnLog(t *testing.T) {
 	}
 	require.Nil(t, primary.pipelineEntry(wire.PrepareID{Op: 2}), "just above the pipeline")
 }
+
+func TestAHoleTakesOnlyItsOwnOpsAndStoresEachOnce(t *testing.T) {
+	t.Parallel()
+	r, chain := lacking(t)
+	r.commitMin, r.applied = 1, chain[0].Header.ID()
+	assert.False(t, r.takeBelow(chain[0]), "op 1 is executed")
+	r.takeBelow(chain[1])
+	r.takeBelow(chain[1])
+	assert.Len(t, r.below, 1)
+	r.journal.add(chain[1].Header.ID())
+	r.takeBelow(chain[2])
+	assert.False(t, r.hasHole())
+	assert.Equal(t, idsOf(chain[2:3]), r.filling)
+}
+
+func TestACheckpointForgetsTheLostBodiesThatItCovers(t *testing.T) {
+	t.Parallel()
+	ids := idsOf(chainOf(3))
+	m := missing{faulty: idsOf(chainOf(3))}
+	m.release(2)
+	assert.Equal(t, ids[2:], m.faulty)
+}
+
+func TestANewBaseWaitsForTheStateRecordOfAView(t *testing.T) {
+	t.Parallel()
+	for phase, want := range map[transitionPhase]bool{phaseDraining: true, phaseStoringState: false} {
+		r, chain := behind(t)
+		r.transition = &transition{phase: phase, view: 4}
+		out := r.Step(Checkpointed{ID: chain[0].Header.ID()})
+		assert.Equal(t, want, out.StoreState != nil, phase)
+	}
+}
+
+func TestALogOfAnotherChainIsNotCutAtTheCheckpoint(t *testing.T) {
+	t.Parallel()
+	r := rebooted(t, Recovered{Base: chainOf(1)[0].Header.ID()})
+	other := log{headers: []wire.PrepareHeader{header(1, 2), header(2, 2)}}
+	assert.Equal(t, other, r.fitted(other))
+}
+
+func TestAStoredBodyIsNeverPossiblyLost(t *testing.T) {
+	t.Parallel()
+	r, chain := behind(t)
+	r.missing.lost(chain[1].Header.ID())
+	assert.Equal(t, idsOf(chain[2:4]), r.doubtfulIn(r.log))
+	stranger := wire.PrepareID{Op: 2}
+	r.journal.add(stranger)
+	r.Step(PrepareLost{ID: stranger})
+	assert.False(t, r.missing.isFaulty(stranger), "it is in no log")
+}
+
+func TestOnlyAnUntrustedVoteExtendsTheCanonicalLog(t *testing.T) {
+	t.Parallel()
+	chain := chainOf(2)
+	top := voteWith(0, chain[:1], wire.Bits{true})
+	older := voteWith(2, chain, wire.Bits{true, true})
+	top.LogView, older.Commit = 1, 2
+	votes := votesOf(3, PolicyPersisted, top, older)
+	assert.Equal(t, wire.Op(1), votes.canonical().head())
+	older.Untrusted = true
+	assert.Equal(t, wire.Op(2), votes.canonical().head())
+}
+
+func TestARequestOfTheLargestSizeIsTaken(t *testing.T) {
+	t.Parallel()
+	r, m := running(t, 0), aRequest()
+	m.Body = make([]byte, 8)
+	r.config.Limits.RequestBytes = 8
+	assert.Len(t, r.Step(Receive{Message: m}).StorePrepares, 1)
+}
+
+func TestOnlyMembersOfAnEnumHaveNames(t *testing.T) {
+	t.Parallel()
+	for _, first := range []fmt.Stringer{Admission(1), StopReason(1), Outcome(1), Refusal(1)} {
+		assert.NotEqual(t, "invalid", first.String())
+	}
+	for _, beyond := range []fmt.Stringer{
+		Admission(len(admissionNames)), StopReason(len(stopNames)), Outcome(len(outcomeNames)),
+		refusalCount,
+	} {
+		assert.Equal(t, "invalid", beyond.String())
+	}
+}

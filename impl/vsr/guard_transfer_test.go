@@ -167,7 +167,7 @@ func TestAPrimaryElectAdoptsItsLogBeforeItFetches(t *testing.T) {
 	chain := chainOf(2)
 	vote := voteWith(0, chain, wire.Bits{true, true})
 	vote.Commit = 2
-	r := electing(t, 3, vote)
+	r := electing(t, vote)
 	offer := Receive{Message: &wire.CheckpointChunk{View: 1, Checkpoint: chain[1].Header.ID()}}
 	out := r.Step(offer)
 	require.NotNil(t, out.StoreState)

@@ -22,13 +22,9 @@ func voteWith(from wire.ReplicaID, chain []*wire.Prepare, present wire.Bits) *wi
 }
 
 // electing returns replica 1, with an empty log, after it has merged these votes for view 1.
-func electing(t *testing.T, replicas int, votes ...*wire.DoViewChange) *Replica {
+func electing(t *testing.T, votes ...*wire.DoViewChange) *Replica {
 	t.Helper()
-	r, err := New(Config{
-		Replica: 1, ReplicaCount: replicas, Timers: DefaultTimers(),
-		Incarnation: wire.Incarnation{Lo: 1},
-	}, Recovered{Formatted: true})
-	require.NoError(t, err)
+	r := running(t, 1)
 	changing(r)
 	receiveVotes(r, votes...)
 	return r
@@ -56,7 +52,7 @@ func TestAMergeIsBlockedOnlyWhenAllHaveVotedAndAnOpIsOpen(t *testing.T) {
 		"the last has the body":    {voteWith(2, chain, wire.Bits{true}), nil, 1},
 		"the last nacks":           {emptyVote(2), nil, 0},
 	} {
-		r := electing(t, 3, voteWith(0, chain, wire.Bits{false}))
+		r := electing(t, voteWith(0, chain, wire.Bits{false}))
 		require.Equal(t, []wire.Op{1}, r.merged.open)
 		require.Nil(t, r.Blocked(), "a vote is still missing")
 		receiveVotes(r, tc.last)
@@ -71,11 +67,11 @@ func TestAMergeIsBlockedOnlyWhenAllHaveVotedAndAnOpIsOpen(t *testing.T) {
 func TestAMergeIsRepeatedOnlyForAnOpenOpAndANewVote(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(1)
-	r := electing(t, 3, voteWith(0, chain, wire.Bits{true}))
+	r := electing(t, voteWith(0, chain, wire.Bits{true}))
 	receiveVotes(r, emptyVote(2))
 	assert.Equal(t, []int{0, 1}, r.merged.voters, "nothing was open")
 
-	r = electing(t, 3, voteWith(0, chain, wire.Bits{false}))
+	r = electing(t, voteWith(0, chain, wire.Bits{false}))
 	first := r.merged
 	receiveVotes(r)
 	assert.Same(t, first, r.merged, "no vote has come")
@@ -85,7 +81,7 @@ func TestTheFirstQuorumDecidesUnlessItLeavesAnOpOpen(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(1)
 	for present, want := range map[bool][]int{true: {0, 1}, false: {0, 1, 2}} {
-		r := electing(t, 3, voteWith(0, chain, wire.Bits{present}), voteWith(2, chain, wire.Bits{true}))
+		r := electing(t, voteWith(0, chain, wire.Bits{present}), voteWith(2, chain, wire.Bits{true}))
 		assert.Equal(t, want, r.merged.voters)
 	}
 }
@@ -96,7 +92,7 @@ func TestAMergedLogMustHoldEachCommittedOp(t *testing.T) {
 	detached := emptyVote(0)
 	detached.Detached = []wire.PrepareHeader{chain[1].Header}
 	detached.Detached[0].Commit = 1
-	r := electing(t, 3, detached)
+	r := electing(t, detached)
 	assert.Nil(t, r.merged)
 	assert.Equal(t, uint64(1), r.Refused(RefuseDivergence))
 	assert.Nil(t, r.votes[0], "another vote may come")

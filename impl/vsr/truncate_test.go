@@ -77,8 +77,8 @@ func TestOneFunctionShrinksTheLog(t *testing.T) {
 	}, all)
 	all, appendOnly := assignments(t, "headers")
 	require.Equal(t, []string{
-		"mutantTruncateOnStall",     // seed 000's defect
-		"onPrepareStored", // appends
+		"mutantTruncateOnStall", // seed 000's defect
+		"onPrepareStored",       // appends
 	}, all)
 	require.Equal(t, []string{"onPrepareStored"}, appendOnly)
 }

@@ -71,8 +71,11 @@ func parseSet[T any](r *reader, name string, parse func(string) (T, error)) []T 
 }
 
 // bugsOf reads the mutants of a model whose mutants are strings, which its Validate checks.
-func bugsOf[B ~string](r *reader) []B {
-	return parseSet(r, "Bugs", func(name string) (B, error) { return B(name), nil })
+func bugsOf[B ~string](r *reader) (bugs []B) {
+	for _, name := range r.bugs() {
+		bugs = append(bugs, B(name))
+	}
+	return bugs
 }
 
 // VSRConfig returns the Go model's configuration for a cfg of module VSR.

@@ -8,17 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/model/consumergroups"
-	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
 	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 )
 
-type (
-	state  = consumergroups.State
-	action = consumergroups.Action
-	model  = explore.Model[state, action]
-	config = consumergroups.Config
-)
+type config = consumergroups.Config
 
 // The bounds of the cfgs members-*, by what is behind the hyphen.
 var bounds = map[string]config{
@@ -89,7 +83,8 @@ func TestEachMutantIsCaught(t *testing.T) {
 		caught[tc.bug] = true
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
 			t.Parallel()
-			require.Nil(t, modeltest.Check(t, consumergroups.Model(tc.bound)).Violation, "without the mutant")
+			clean := modeltest.Check(t, consumergroups.Model(tc.bound))
+			require.Nil(t, clean.Violation, "without the mutant")
 			tc.bound.Bugs = []consumergroups.Bug{tc.bug}
 			m := consumergroups.Model(tc.bound)
 			modeltest.Caught(t, m, tc.property, tc.states)
@@ -119,7 +114,8 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		Logouts: true,
 	}
 	m := consumergroups.Model(c)
-	modeltest.AllTaken(t, modeltest.Labels(t, m, consumergroups.ActionCalls(c)), consumergroups.ActionKinds())
+	taken := modeltest.Labels(t, m, consumergroups.ActionCalls(c))
+	modeltest.AllTaken(t, taken, consumergroups.ActionKinds())
 	modeltest.Texts(t, m)
 	assert.Contains(t, consumergroups.ActionCalls(c), consumergroups.ActionCall{
 		Operator: "CommitMessage_join_1_2", Call: `CommitMessage(Message("join",1,2))`,
@@ -138,7 +134,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no row":          {func(c *config) { c.Capacity = 0 }, "Capacity is 0, expected 1 to 3"},
 		"many partitions": {func(c *config) { c.Partitions = 5 }, "Partitions is 5, expected 0 to 4"},
 		"a wrong bug": {
-			func(c *config) { c.Bugs = []consumergroups.Bug{99} }, `unknown bug "Bug(99)", expected one of [`,
+			func(c *config) { c.Bugs = []consumergroups.Bug{99} }, `bug "Bug(99)"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,7 +17,6 @@ import (
 type (
 	groupsState  = journal.GroupsState
 	groupsAction = journal.GroupsAction
-	groupsModel  = explore.Model[groupsState, groupsAction]
 )
 
 // groupsCfg is a bound: the constants in the order of the module, but for Bugs.

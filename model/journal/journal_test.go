@@ -17,7 +17,6 @@ import (
 type (
 	journalState  = journal.JournalState
 	journalAction = journal.JournalAction
-	journalModel  = explore.Model[journalState, journalAction]
 )
 
 // journalCfg is the bound of spec/cfg/<name>.cfg.

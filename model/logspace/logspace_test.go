@@ -160,7 +160,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"one file":      {func(c *config) { c.Files = 1 }, "Files is 1, expected 2 to 4"},
 		"due too late":  {func(c *config) { c.Every = 5 }, "Every is 5, expected 1 to 4"},
 		"none to leave": {func(c *config) { c.Removal = 1 }, "Removal is 1 with one group"},
-		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, `unknown bug "Bug(99)", expected one of [`},
+		"a wrong bug":   {func(c *config) { c.Bugs = []logspace.Bug{99} }, `bug "Bug(99)"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

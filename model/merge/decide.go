@@ -41,7 +41,8 @@ type Rules struct {
 // NewRules returns the rules for a group of that many replicas, from 1.
 func NewRules(replicas int, policy Policy, bugs ...Bug) Rules {
 	return Rules{
-		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy, bug: scaffold.Switches[bugSwitches](bugs),
+		Replicas: replicas, Quorums: QuorumsOf(replicas), Policy: policy,
+		bug: scaffold.Switches[bugSwitches](bugs),
 	}
 }
 

@@ -1,9 +1,6 @@
 package merge
 
-import (
-	"github.com/viewstamp/viewstamp/model/explore"
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
-)
+import "github.com/viewstamp/viewstamp/model/explore"
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
@@ -19,7 +16,8 @@ func newMachine(c Config) *machine {
 	if err := c.Validate(); err != nil {
 		panic(err)
 	}
-	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...), bug: scaffold.Switches[bugSwitches](c.Bugs)}
+	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...)}
+	m.bug = m.rules.bug
 	for set := ReplicaSet(1); set < 1<<c.N; set++ {
 		if set.size() == 1 || m.together() && set.size() == m.rules.Quorums.ViewChange {
 			m.voting = append(m.voting, set)

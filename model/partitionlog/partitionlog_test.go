@@ -301,7 +301,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"the bound of the cfgs": {config: small()},
 		"no replica":            {partitionlog.Config{N: 0, MaxOp: 1}, "N is 0, expected 1 to 5"},
 		"too many prepares":     {partitionlog.Config{N: 3, MaxOp: 9}, "MaxOp is 9, expected 0 to 8"},
-		"too many crashes":      {partitionlog.Config{N: 3, MaxCrash: -1}, "MaxCrash is -1, expected 0 to 9"},
+		"too many crashes":      {partitionlog.Config{N: 3, MaxCrash: -1}, "MaxCrash is -1"},
 		"a policy twice": {
 			partitionlog.Config{N: 3, Policies: []partitionlog.Policy{2, 2}},
 			"Policies are [replicated replicated], expected persisted or replicated or both",

@@ -7,18 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
 	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/reads"
 )
 
-type (
-	state  = reads.State
-	action = reads.Action
-	model  = explore.Model[state, action]
-	config = reads.Config
-)
+type config = reads.Config
 
 // The bounds of the cfgs reads-*, by what is behind the hyphen.
 var bounds = map[string]config{

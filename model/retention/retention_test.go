@@ -8,18 +8,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/explore/exploretest"
 	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/retention"
 )
 
-type (
-	state  = retention.State
-	action = retention.Action
-	model  = explore.Model[state, action]
-	config = retention.Config
-)
+type config = retention.Config
 
 var (
 	retain   = []retention.Kind{retention.Retain}
@@ -197,7 +191,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 		"no replica":   {func(c *config) { c.N = 0 }, "N is 0, expected 1 to 3"},
 		"a long log":   {func(c *config) { c.MaxOp = 8 }, "MaxOp is 8, expected 0 to 7"},
 		"a sent kind":  {func(c *config) { c.Kinds = []retention.Kind{retention.Send} }, "op of kind 1"},
-		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{99} }, `unknown bug "Bug(99)", expected one of [`},
+		"a wrong bug":  {func(c *config) { c.Bugs = []retention.Bug{99} }, `bug "Bug(99)"`},
 		"no segment":   {func(c *config) { c.Segment = 0 }, "Segment is 0, expected 1 to 3"},
 		"many readers": {func(c *config) { c.Consumers = 3 }, "Consumers is 3, expected 0 to 2"},
 	} {

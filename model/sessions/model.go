@@ -17,7 +17,9 @@ func newMachine(c Config) *machine {
 	if err := c.Validate(); err != nil {
 		panic(err)
 	}
-	return &machine{Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), catalogue: newCatalogue(c.messages())}
+	return &machine{
+		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), catalogue: newCatalogue(c.messages()),
+	}
 }
 
 // Model returns the model of Sessions.tla under c: the client table as a function of

@@ -16,8 +16,6 @@ import (
 
 type (
 	state  = sessions.State
-	action = sessions.Action
-	model  = explore.Model[state, action]
 	config = sessions.Config
 )
 

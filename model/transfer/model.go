@@ -19,7 +19,8 @@ func newMachine(c Config) *machine {
 		panic(err)
 	}
 	return &machine{
-		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs), quorums: quorumsOf(c.N, c.viewChangeQuorum()),
+		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs),
+		quorums:   quorumsOf(c.N, c.viewChangeQuorum()),
 		catalogue: newCatalogue(c.MaxRequest, c.MaxView),
 	}
 }

@@ -168,6 +168,9 @@ func TestAPurgeIsOnceInItsGeneration(t *testing.T) {
 }
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
 	t.Parallel()
 	c := config{
 		N: 2, Segment: 1, Age: 1, Consumers: 1, MaxOp: 3, MaxPurge: 1, MaxRestart: 1, Polls: true,

@@ -3,12 +3,12 @@ package bench
 import (
 	"bytes"
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/spec"
 	"io"
 	"runtime"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )

@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"time"
 
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 )
 
 // Direct is the job that asks what writing past the page cache gains, as the log does with

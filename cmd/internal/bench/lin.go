@@ -2,10 +2,10 @@ package bench
 
 import (
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"runtime"
 	"runtime/debug"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 )

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"errors"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"io"
 	"path"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"

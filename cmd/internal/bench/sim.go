@@ -3,8 +3,8 @@ package bench
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"

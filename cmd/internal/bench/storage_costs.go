@@ -3,11 +3,11 @@ package bench
 import (
 	"context"
 	"errors"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"time"
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -30,7 +30,7 @@ func StorageCosts(bytes int) runner.Job {
 		c := runner.Done(job.Name, job.Engine, figures, job.Reproduce)
 		switch flushes, written := figures["flushes_per_batch"], figures["written_per_byte"]; {
 		case flushes != 1:
-			c.Fail("%.2f flushes per batch, expected 1", flushes)
+			c.Fail("%.2f syncs per batch, expected 1", flushes)
 		case written < 1 || written > writtenPerByteMax:
 			c.Fail("%.2f bytes written per byte, expected 1 to %.1f", written, writtenPerByteMax)
 		}

@@ -2,11 +2,12 @@ package bench
 
 import (
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 )
 
 func TestABatchCostsOneFlushAndLittleMoreThanItsBytes(t *testing.T) {

@@ -275,7 +275,7 @@ func Conclude(ctx context.Context, c Check, err error) Check {
 	case err == nil || c.Status == Failed && !c.vacuous:
 	case ctx.Err() != nil:
 		c.Status = Undecided
-		c.Reason = OneLine(fmt.Sprintf("ended before the end: %v", context.Cause(ctx)))
+		c.Reason = OneLine(fmt.Sprintf("interrupted: %v", context.Cause(ctx)))
 	default:
 		c.Fail("%v", err)
 	}

@@ -2,11 +2,11 @@ package tamper
 
 import (
 	"fmt"
-	"github.com/viewstamp/viewstamp/traces/conform"
 	"math/rand/v2"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/conform"
 )
 
 // Mutation is a trace with one thing made wrong.

@@ -3,10 +3,10 @@ package verify
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"math/rand/v2"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"

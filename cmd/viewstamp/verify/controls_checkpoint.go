@@ -2,10 +2,10 @@ package verify
 
 import (
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"

@@ -1,12 +1,12 @@
 package verify
 
 import (
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

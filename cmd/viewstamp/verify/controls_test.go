@@ -1,12 +1,12 @@
 package verify
 
 import (
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"math/rand/v2"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )

@@ -69,10 +69,10 @@ func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) Job {
 		c.Figures[FigureCases] = float64(r.Cases)
 		switch {
 		case len(r.Wrong) > 0:
-			c.Fail("%d of %d cases are wrong, the first %s: %v",
+			c.Fail("%d of %d cases failed; the first is %s: %v",
 				len(r.Wrong), r.Cases, r.Wrong[0].Case, r.Wrong[0].Err)
 		case r.Cases == 0:
-			c.Fail("no cases, expected some: nothing was struck")
+			c.Fail("no cases, expected some: no fault was injected")
 		default:
 			c.Status = Passed
 		}

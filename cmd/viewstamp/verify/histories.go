@@ -3,11 +3,11 @@ package verify
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"math/rand/v2"
 	"strings"
 	"time"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

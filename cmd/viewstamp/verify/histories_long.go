@@ -2,8 +2,8 @@ package verify
 
 import (
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

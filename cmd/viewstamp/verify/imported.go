@@ -3,10 +3,10 @@ package verify
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"io"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform/partial"
 	"github.com/viewstamp/viewstamp/traces/iggysim"

@@ -2,13 +2,13 @@ package verify
 
 import (
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 	lin "github.com/viewstamp/viewstamp/linearizability"

@@ -3,9 +3,9 @@ package verify
 import (
 	"context"
 	"fmt"
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"math/rand/v2"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"

@@ -1,13 +1,13 @@
 package verify
 
 import (
-	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"

@@ -103,7 +103,7 @@ func GoldenFiles() Job {
 		case len(cfgs) == 0:
 			c.Fail("no cfg has a golden file, expected some")
 		case len(wrong) > 0:
-			c.Fail("%d of %d golden files are of no use: %s", len(wrong), len(cfgs), wrong[0])
+			c.Fail("%d of %d golden files are stale or unreadable: %s", len(wrong), len(cfgs), wrong[0])
 			c.Detail = strings.Join(wrong, "\n")
 		}
 		return []Check{c}

@@ -110,7 +110,7 @@ func storageControl() Job {
 				}
 			}
 			if rejected == 0 {
-				c.Fail("a log that flushes nothing was found by no %s of %d", name, seeds)
+				c.Fail("a WAL that never syncs was not caught by any %s of %d", name, seeds)
 			}
 			c.Figures[FigureRejected] += rejected
 		}

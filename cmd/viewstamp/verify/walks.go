@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 )
 

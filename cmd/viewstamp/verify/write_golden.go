@@ -2,9 +2,9 @@ package verify
 
 import (
 	"context"
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )

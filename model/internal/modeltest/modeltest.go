@@ -20,10 +20,13 @@ func Check[S any, A explore.Action](t testing.TB, m explore.Model[S, A]) *explor
 }
 
 // Clean requires a complete search without a violation, with so many distinct states at that depth,
-// that reaches each of the model's goals.
+// that reaches each of the model's goals. It skips a large search under -short.
 func Clean[S any, A explore.Action](t testing.TB, m explore.Model[S, A], distinct, depth int,
 ) *explore.Result[S, A] {
 	t.Helper()
+	if testing.Short() && distinct > 20_000 {
+		t.Skip("long; make test-full runs it")
+	}
 	r := Check(t, m)
 	switch {
 	case r.Violation != nil:

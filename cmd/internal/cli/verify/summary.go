@@ -65,7 +65,7 @@ func summary(name string, checks []runner.Check) string {
 func headlineOf(sum runner.Figures) runner.Figures {
 	shown, groups := runner.Figures{}, 0
 	for _, keys := range headline {
-		if sum[keys[len(keys)-1]] > 0 && groups < headlineMax {
+		if sum[keys[0]] > 0 && groups < headlineMax {
 			groups++
 			for _, key := range keys {
 				shown[key] = sum[key]

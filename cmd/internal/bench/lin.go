@@ -79,7 +79,8 @@ func benchLong(model lin.Model) runner.Job {
 }
 
 func benchShared(model lin.Model) runner.Job {
-	return benchLinJob("lin-"+string(model)+"-ratio", func(ctx context.Context, c *runner.Check) error {
+	name := "lin-" + string(model) + "-ratio"
+	return benchLinJob(name, func(ctx context.Context, c *runner.Check) error {
 		size, clients := sharedLin, sharedLinClients
 		if model == lin.Partition {
 			size, clients = sharedPolls, sharedPollsClients

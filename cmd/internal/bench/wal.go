@@ -76,7 +76,9 @@ func addShare(f runner.Figures, ratios []float64, goal float64) {
 	}
 }
 
-func benchWAL(ctx context.Context, below string, appenders, bytes int) (f runner.Figures, err error) {
+func benchWAL(
+	ctx context.Context, below string, appenders, bytes int,
+) (f runner.Figures, err error) {
 	b, err := newWALBench(below, appenders, bytes)
 	if err != nil {
 		return nil, err

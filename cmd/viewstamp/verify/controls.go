@@ -199,6 +199,8 @@ func DefectNames() ([]string, error) {
 
 // defectBounds gives the bounds of an exhaustive search for the defects that only show after a
 // disk loss or during a state transfer. The recorded runs of the simulator have neither.
+//
+//nolint:exhaustive // The simulator finds the other defects.
 var defectBounds = map[vsr.Defects]refine.Bounds{
 	vsr.DefectWipedVotes:        {Replicas: 3, Views: 1, Wipes: 1},
 	vsr.DefectWipedAnyView:      {Replicas: 3, Views: 1, Wipes: 1},

@@ -36,7 +36,8 @@ func TestAControlOfCheckpointsThatShowsNothingFails(t *testing.T) {
 			"accepted, expected a rejection",
 		},
 		"what never happens is no evidence": {
-			tamper.CheckpointChange{What: "nothing", Action: "NoSuchEvent", Change: nothing}, "no NoSuchEvent in a recorded run",
+			tamper.CheckpointChange{What: "nothing", Action: "NoSuchEvent", Change: nothing},
+			"no NoSuchEvent in a recorded run",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -47,7 +47,8 @@ func (o *opinions) add(name, kind string, t *traces.Trace) error {
 // line. One run of TLC does both.
 func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
 	job := Job{
-		Name: "conform/tlc", Engine: EngineTLC, Reproduce: "viewstamp verify", Cost: 5 + float64(sizes.Recorded),
+		Name: "conform/tlc", Engine: EngineTLC, Reproduce: "viewstamp verify",
+		Cost: 5 + float64(sizes.Recorded),
 	}
 	job.Run = func(ctx context.Context) []Check {
 		made, controls := job.Empty(), job.Empty()

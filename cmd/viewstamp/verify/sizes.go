@@ -149,7 +149,8 @@ func Quick() Sizes {
 	}
 }
 
-// codeMutantShare makes [Full] try one in three patches. "viewstamp check --code-mutants" tries all.
+// codeMutantShare makes [Full] try one in three patches.
+// "viewstamp check --code-mutants" tries all.
 const codeMutantShare = 3
 
 // codeMutantOfVerify selects by name alone, so a new patch changes no other choice.

@@ -54,6 +54,10 @@ func summary(name string, checks []runner.Check) string {
 			}
 		}
 	}
+	if len(checks) > 1 { // The cfgs of a module share their actions and goals, so a sum misleads.
+		delete(sum, check.FigureActionsCovered)
+		delete(sum, check.FigureSometimesHit)
+	}
 	for _, reason := range reasons {
 		rows.WriteString(cli.Indent(fmt.Sprintf("%d skipped: %s", skipped[reason], reason)))
 	}

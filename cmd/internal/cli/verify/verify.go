@@ -16,6 +16,8 @@ import (
 )
 
 const (
+	// plain is the command that runs the default set.
+	plain = "viewstamp verify"
 	// shardsMax bounds N in --shard I/N. The full set has about as many jobs.
 	shardsMax = 1000
 	// gcPercent trades memory for CPU time. The searches allocate quickly and are small.
@@ -88,20 +90,33 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 	sections, err := verify.Plan(sizes, verify.FindTLC(ctx))
 	if err != nil {
 		report.Quiet = false
-		report.Add(verify.Errored("spec/manifest", verify.EngineGo, "viewstamp verify", err))
+		report.Add(verify.Errored("spec/manifest", verify.EngineGo, plain, err))
 		return report.End()
+	}
+	again := plain
+	if report.Set != "default" {
+		again += " --" + report.Set
 	}
 	if s := report.Shard; s != nil {
 		sections = runner.Shard(sections, s.Index, s.Count)
+		again += fmt.Sprintf(" --shard %d/%d", s.Index, s.Count)
+	}
+	// A check without a command of its own is reproduced by a run of the same size.
+	withCommand := func(c runner.Check) runner.Check {
+		if c.Reproduce == plain {
+			c.Reproduce = again
+		}
+		return c
 	}
 	begin := time.Now()
 	runner.Run(ctx, sections, runtime.GOMAXPROCS(0), runner.Observer{
-		Reported: report.Add,
+		Reported: func(c runner.Check) { report.Add(withCommand(c)) },
 		Progress: func(share float64) { report.Bar.Show(remaining(share, time.Since(begin)), 0, -1) },
 		Finished: func(s runner.Section, checks []runner.Check) {
 			if report.Quiet && !report.JSON {
 				report.Bar.Clear()
-				fmt.Fprint(env.Stdout, summary(s.Name, checks))
+				reported := report.Checks[len(report.Checks)-len(checks):]
+				fmt.Fprint(env.Stdout, summary(s.Name, reported))
 			}
 		},
 	})

@@ -51,6 +51,16 @@ func TestAShardIsRecordedInTheReport(t *testing.T) {
 	assert.Equal(t, "manifest", report.Checks[0].Section)
 }
 
+func TestAnInterruptedRunIsUndecidedAndNamesItsSet(t *testing.T) {
+	t.Setenv("PATH", "")
+	t.Setenv("JAVA_HOME", "")
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	out, err := execute(ctx, "--quick --shard 1/1 --json")
+	assert.Equal(t, cli.VerdictError{Status: runner.Undecided}, err)
+	assert.Contains(t, out, `"reproduce":"viewstamp verify --quick --shard 1/1"`)
+}
+
 func TestASummaryHidesPassedChecksOnly(t *testing.T) {
 	t.Parallel()
 	states := runner.Figures{"distinct": 1000}

@@ -343,9 +343,12 @@ func (s *search[S, A]) result(stop Stop) (*Result[S, A], error) {
 			return nil, fmt.Errorf("property %s failed (%w) and holds when evaluated again: %w",
 				p.Name, f.reason, ErrNondeterministic)
 		}
-		r.Violations = append(r.Violations, &Violation[S, A]{
-			Property: p.Name, Reason: f.reason.Error(), Path: path,
-		})
+		v := &Violation[S, A]{Property: p.Name, Reason: f.reason.Error(), Path: path}
+		if !s.model.concrete(v) {
+			return nil, fmt.Errorf("%s fails only after renaming processes, so the model is not "+
+				"symmetric; check that rename covers the whole state", p.Name)
+		}
+		r.Violations = append(r.Violations, v)
 	}
 	if len(r.Violations) > 0 {
 		r.Violation = r.Violations[0]

@@ -22,7 +22,8 @@ const itfAction = "action_taken"
 //
 // A canonical text does not tell a sequence from a function on 1..n, nor a record from a
 // function on strings: where both are possible the former is written. The empty one is a
-// sequence.
+// sequence. Apalache requires a type for each variable, so the types are inferred from the
+// values of the whole path. Values that have no common type are written as strings.
 //
 // Errors: no Canonical function, a text that breaks the grammar, or that of w.
 //
@@ -37,21 +38,9 @@ func WriteITF[S any, A Action](
 	var vars []string
 	states := make([]itfObject, len(path))
 	for i, step := range path {
-		r := textReader{text: m.Canonical(nil, step.State)}
-		state := itfObject{}
-		err := r.itfPairs(func(key any, value any) error {
-			name, ok := key.(string)
-			if !ok {
-				return r.fault("a variable in quotes")
-			}
-			if i == 0 {
-				vars = append(vars, name)
-			}
-			state[name] = value
-			return nil
-		})
-		if err == nil && r.at < len(r.text) {
-			err = r.fault("the end of the text")
+		state, names, err := itfState(m.Canonical(nil, step.State))
+		if i == 0 {
+			vars = names
 		}
 		if err != nil {
 			return fmt.Errorf("write model %q as ITF: state %d: %w", m.Name, i+1, err)
@@ -63,6 +52,7 @@ func WriteITF[S any, A Action](
 		state["#meta"] = itfObject{"index": i}
 		states[i] = state
 	}
+	vars = append(vars, itfAction)
 	document := struct {
 		Meta   itfObject   `json:"#meta"`
 		Vars   []string    `json:"vars"`
@@ -72,8 +62,9 @@ func WriteITF[S any, A Action](
 			"format":             "ITF",
 			"format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
 			"source":             source, "description": "A behaviour of " + oneLine(m.Name),
+			"varTypes": typeITF(vars, states),
 		},
-		append(vars, itfAction), states,
+		vars, states,
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -81,6 +72,41 @@ func WriteITF[S any, A Action](
 		return fmt.Errorf("write model %q as ITF: %w", m.Name, err)
 	}
 	return nil
+}
+
+// typeITF returns the type of each variable, and rewrites the values to agree with it.
+func typeITF(vars []string, states []itfObject) itfObject {
+	types := itfObject{}
+	for _, name := range vars {
+		var values []any
+		for _, state := range states {
+			values = append(values, state[name])
+		}
+		t, _ := inferITF(values)
+		types[name] = t.name
+		for _, state := range states {
+			state[name] = t.encode(state[name])
+		}
+	}
+	return types
+}
+
+// itfState reads the canonical text of a state. It also returns the variables in their order.
+func itfState(text []byte) (state itfObject, names []string, err error) {
+	r := textReader{text: text}
+	state = itfObject{}
+	err = r.itfPairs(func(key any, value any) error {
+		name, ok := key.(string)
+		if !ok {
+			return r.fault("a variable in quotes")
+		}
+		state[name], names = value, append(names, name)
+		return nil
+	})
+	if err == nil && r.at < len(r.text) {
+		err = r.fault("the end of the text")
+	}
+	return state, names, err
 }
 
 // itfValue reads one value and returns what stands for it in JSON.

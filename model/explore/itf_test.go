@@ -18,7 +18,7 @@ func TestITFSaysWhatTheCanonicalTextSays(t *testing.T) {
 		`["x":'m1]`:               `"m1"`,
 		`["x":[]]`:                `[]`,
 		`["x":{}]`:                `{"#set":[]}`,
-		`["x":{1,{F}}]`:           `{"#set":[{"#bigint":"1"},{"#set":[false]}]}`,
+		`["x":{1,{F}}]`:           `{"#set":["1","{FALSE}"]}`,
 		`["x":["op":1,"view":0]]`: `{"op":{"#bigint":"1"},"view":{"#bigint":"0"}}`,
 		`["x":[0:"a",1:"b"]]`:     `{"#map":[[{"#bigint":"0"},"a"],[{"#bigint":"1"},"b"]]}`,
 		`["x":["#set":1]]`:        `{"#map":[["#set",{"#bigint":"1"}]]}`,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode/utf8"
 )
 
 // Arrow is what one step of a path looks like in a sequence diagram.
@@ -77,6 +78,19 @@ func (d *diagram) add(state int, arrow Arrow) error {
 
 // mermaidText keeps a text from being read as Mermaid's own signs.
 func mermaidText(text string) string {
-	return strings.NewReplacer(";", "#59;", "#", "#35;", "<", "#lt;", ">", "#gt;").Replace(
-		oneLine(text))
+	return strings.NewReplacer(";", "#59;", "#", "#35;", "<", "#lt;", ">", "#gt;",
+		"%", "#37;").Replace(oneLine(text))
+}
+
+// mermaidTextMax is the default of Mermaid's setting maxTextSize.
+const mermaidTextMax = 50_000
+
+// MermaidWarning explains why Mermaid will refuse a diagram of that size, or returns "".
+func MermaidWarning(diagram []byte) string {
+	size := utf8.RuneCount(diagram)
+	if size <= mermaidTextMax {
+		return ""
+	}
+	return fmt.Sprintf("the diagram has %d characters, and Mermaid draws at most %d; draw fewer "+
+		"steps, or raise maxTextSize in Mermaid's configuration", size, mermaidTextMax)
 }

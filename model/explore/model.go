@@ -40,6 +40,10 @@ type Model[S any, A Action] struct {
 	// Format returns lines "name = value" that describe s to people, the same names
 	// in the same order for every state if possible. May be nil.
 	Format func(s S) []string
+
+	// Set by [Symmetric]: the original model, and the key of a state's representative.
+	unreduced      *Model[S, A]
+	representative func(s S) []byte
 }
 
 // Property is an invariant.

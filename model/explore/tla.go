@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strconv"
 	"strings"
 )
@@ -51,6 +52,20 @@ func WriteTLA[S any, A Action](
 	b.WriteString(" >>\n====\n")
 	_, err := w.Write(b.Bytes())
 	return err
+}
+
+// ModuleOfFile returns the name that a TLA+ module must have in a file: the parser SANY refuses a
+// module that is not named after its file. For "-", standard output, it returns Counterexample.
+func ModuleOfFile(file string) (string, error) {
+	if file == "-" || strings.HasPrefix(file, "/dev/") {
+		return "Counterexample", nil
+	}
+	stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+	if _, ok := fieldName(`"` + stem + `"`); !ok {
+		return "", fmt.Errorf("TLA+ names a module after its file, but %q is not an identifier; "+
+			"use only letters, digits and _, as in Counterexample.tla", stem)
+	}
+	return stem, nil
 }
 
 // binding is a variable and its value in TLA+.

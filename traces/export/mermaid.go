@@ -63,5 +63,5 @@ func WriteMermaid(w io.Writer, t *traces.Trace, filter traces.Filter) error {
 // mermaidText keeps a text from being read as Mermaid's own signs.
 func mermaidText(text string) string {
 	return strings.NewReplacer(";", "#59;", "#", "#35;", "<", "#lt;", ">", "#gt;",
-		":", "#58;").Replace(strings.Join(strings.Fields(text), " "))
+		":", "#58;", "%", "#37;").Replace(strings.Join(strings.Fields(text), " "))
 }

@@ -1,12 +1,15 @@
 package trace
 
 import (
+	"bytes"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/export"
 )
@@ -55,8 +58,22 @@ func (t *tool) traceExport() *cobra.Command {
 			case "perfetto":
 				return export.WritePerfetto(w, trace)
 			}
-			return export.WriteMermaid(w, trace, traces.Everything())
+			return t.writeMermaid(w, trace, traces.Everything())
 		})
 	}
 	return command
+}
+
+// writeMermaid writes a sequence diagram, and warns if it is too large for Mermaid.
+func (t *tool) writeMermaid(w io.Writer, trace *traces.Trace, filter traces.Filter) error {
+	var diagram bytes.Buffer
+	if err := export.WriteMermaid(&diagram, trace, filter); err != nil {
+		return err
+	}
+	if warning := explore.MermaidWarning(diagram.Bytes()); warning != "" {
+		fmt.Fprintf(t.Stderr, "viewstamp: warning: %s; 'trace show --mermaid' selects steps with "+
+			"--op or --view\n", warning)
+	}
+	_, err := diagram.WriteTo(w)
+	return err
 }

@@ -122,7 +122,7 @@ func (f showFlags) fits(command *cobra.Command, trace *traces.Trace) error {
 
 func (t *tool) showTrace(ctx context.Context, f showFlags, trace *traces.Trace) error {
 	pageOf := func(w io.Writer) error { return export.WriteHTML(w, trace) }
-	diagram := func(w io.Writer) error { return export.WriteMermaid(w, trace, f.filter) }
+	diagram := func(w io.Writer) error { return t.writeMermaid(w, trace, f.filter) }
 	switch {
 	case f.html != "":
 		return t.WriteOutput(ctx, f.html, pageOf)

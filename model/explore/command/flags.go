@@ -1,0 +1,78 @@
+package command
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/units"
+	"github.com/viewstamp/viewstamp/model/explore"
+)
+
+// errPrinted stands for an error that package flag has already printed.
+var errPrinted = errors.New("invalid flag")
+
+// settings are the values of the flags.
+type settings struct {
+	options           explore.Options
+	time, progress    time.Duration
+	tla, itf, mermaid string
+	replay            string
+	simulate          bool
+	walks, steps      int
+	seed              uint64
+}
+
+func parse(flags *flag.FlagSet, args []string) (*settings, error) {
+	var own []*flag.Flag // The program's flags configure the model, so they identify a search.
+	flags.VisitAll(func(f *flag.Flag) { own = append(own, f) })
+	s := &settings{progress: 5 * time.Second}
+	s.define(flags)
+	if err := flags.Parse(args); err != nil {
+		return nil, errors.Join(err, errPrinted)
+	}
+	for _, f := range own {
+		s.options.Identity += fmt.Sprintf("--%s=%s ", f.Name, f.Value)
+	}
+	o := s.options
+	switch {
+	case flags.NArg() > 0:
+		return nil, fmt.Errorf("found the argument %q, expected only flags; see --help", flags.Arg(0))
+	case s.simulate && s.replay != "":
+		return nil, errors.New("--simulate and --replay cannot be combined; choose one")
+	case (s.simulate || s.replay != "") && (o.SaveTo+o.ResumeFrom != "" || o.MemoryMax != 0):
+		return nil, errors.New("--save, --resume and --memory apply only to the exhaustive search")
+	case s.walks < 1 || s.steps < 1 || o.Workers < 0 || o.MaxStates < 0:
+		return nil, errors.New("--walks, --steps, --workers and --states need a positive number")
+	}
+	return s, nil
+}
+
+func (s *settings) define(flags *flag.FlagSet) {
+	duration := func(to *time.Duration) func(string) error {
+		return func(text string) (err error) { *to, err = units.ParseDuration(text); return err }
+	}
+	flags.Func("time", "stop as undecided after this `duration`, such as 8h", duration(&s.time))
+	flags.Func("progress", "print progress at this `interval`; 0 is never (default 5s)",
+		duration(&s.progress))
+	flags.Func("memory", "stop as undecided at this `size`, such as 2GiB", func(text string) error {
+		size, err := units.ParseSize(text)
+		s.options.MemoryMax = size
+		return err
+	})
+	flags.IntVar(&s.options.MaxStates, "states", 0, "stop as undecided after about so many states")
+	flags.IntVar(&s.options.Workers, "workers", 0, "number of threads; 0 uses all CPUs")
+	flags.StringVar(&s.options.SaveTo, "save", "", "save an unfinished search to this `file`")
+	flags.StringVar(&s.options.ResumeFrom, "resume", "", "continue the search saved in this `file`")
+	flags.StringVar(&s.tla, "tla", "", "write the counterexample to this `file` as a TLA+ module")
+	flags.StringVar(&s.itf, "itf", "", "write the counterexample to this `file` as ITF")
+	flags.StringVar(&s.mermaid, "mermaid", "", "write the counterexample to this `file` as Mermaid")
+	flags.StringVar(&s.replay, "replay", "", "follow the ITF trace in this `file` instead of searching")
+	flags.BoolVar(&s.simulate, "simulate", false, "walk randomly instead of visiting every state")
+	flags.IntVar(&s.walks, "walks", 10_000, "with --simulate: number of walks")
+	flags.IntVar(&s.steps, "steps", 100, "with --simulate: most steps in a walk")
+	flags.Uint64Var(&s.seed, "seed", 1, "with --simulate: the same seed gives the same walks")
+}
+
+func (s *settings) exportsToStdout() bool { return s.tla == "-" || s.itf == "-" || s.mermaid == "-" }

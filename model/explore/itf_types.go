@@ -1,0 +1,206 @@
+package explore
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// itfType is a type in Apalache's syntax, with the function that writes a value as that type.
+// Apalache reads each value of a trace by the type of its variable, so both must agree.
+type itfType struct {
+	name   string
+	encode func(value any) any
+}
+
+func itfScalar(name string) itfType { return itfType{name, func(v any) any { return v }} }
+
+// itfKind names the form of an ITF value.
+func itfKind(value any) string {
+	switch value := value.(type) {
+	case bool:
+		return "Bool"
+	case string:
+		return "Str"
+	case itfObject:
+		for _, tag := range []string{"#bigint", "#set"} {
+			if _, ok := value[tag]; ok {
+				return tag
+			}
+		}
+	case float64: // Older tools write small integers as JSON numbers.
+		return "#bigint"
+	}
+	return "function"
+}
+
+// itfEntries returns the pairs of a sequence, a tuple, a record or a map.
+func itfEntries(value any) [][2]any {
+	var pairs [][2]any
+	switch value := value.(type) {
+	case []any:
+		for i, element := range value {
+			pairs = append(pairs, [2]any{itfObject{"#bigint": strconv.Itoa(i + 1)}, element})
+		}
+	case itfObject:
+		if tuple, ok := value["#tup"].([]any); ok {
+			return itfEntries(tuple)
+		}
+		switch entries := value["#map"].(type) {
+		case [][2]any:
+			return entries
+		case []any: // As encoding/json reads it.
+			for _, entry := range entries {
+				if pair, _ := entry.([]any); len(pair) == 2 {
+					pairs = append(pairs, [2]any(pair))
+				}
+			}
+			return pairs
+		}
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			pairs = append(pairs, [2]any{name, value[name]})
+		}
+	}
+	return pairs
+}
+
+func itfMembers(set any) []any {
+	members, _ := set.(itfObject)["#set"].([]any)
+	return members
+}
+
+// itfText is a text that all ITF spellings of one TLA+ value share.
+func itfText(value any) string {
+	var parts []string
+	switch value := value.(type) {
+	case bool:
+		return strings.ToUpper(strconv.FormatBool(value))
+	case string:
+		return value
+	case float64:
+		return strconv.FormatFloat(value, 'f', -1, 64)
+	}
+	switch itfKind(value) {
+	case "#bigint":
+		return itfText(value.(itfObject)["#bigint"])
+	case "#set":
+		for _, member := range itfMembers(value) {
+			parts = append(parts, itfText(member))
+		}
+		return "{" + strings.Join(slices.Sorted(slices.Values(parts)), ",") + "}"
+	}
+	for _, pair := range itfEntries(value) {
+		parts = append(parts, itfText(pair[0])+":"+itfText(pair[1]))
+	}
+	return "[" + strings.Join(slices.Sorted(slices.Values(parts)), ",") + "]"
+}
+
+// inferITF returns one type for all the values that occur at one place of a trace. TLA+ is
+// untyped, so values may have no common type; these are written as strings, and exact is false.
+// A place without values, such as the members of a set that stays empty, has type Int.
+func inferITF(values []any) (t itfType, exact bool) {
+	if len(values) == 0 {
+		return itfScalar("Int"), true
+	}
+	kind := itfKind(values[0])
+	switch {
+	case slices.ContainsFunc(values, func(v any) bool { return itfKind(v) != kind }):
+		return itfType{"Str", func(v any) any { return itfText(v) }}, false
+	case kind == "#bigint":
+		return itfScalar("Int"), true
+	case kind == "#set":
+		var all []any
+		for _, set := range values {
+			all = append(all, itfMembers(set)...)
+		}
+		member, exact := inferITF(all)
+		return itfType{"Set(" + member.name + ")", func(v any) any {
+			return itfObject{"#set": encodeAll(member, itfMembers(v))}
+		}}, exact
+	case kind == "function":
+		return inferITFFunction(values)
+	}
+	return itfScalar(kind), true
+}
+
+func encodeAll(t itfType, values []any) []any {
+	encoded := make([]any, len(values))
+	for i, value := range values {
+		encoded[i] = t.encode(value)
+	}
+	return encoded
+}
+
+// inferITFFunction chooses among record, sequence, tuple and map, which TLA+ does not tell apart.
+func inferITFFunction(values []any) (itfType, bool) {
+	var keys, elements []any
+	lists, records, sameKeys := true, true, true
+	first := itfEntries(values[0])
+	for _, value := range values {
+		pairs := itfEntries(value)
+		for _, pair := range pairs {
+			keys, elements = append(keys, pair[0]), append(elements, pair[1])
+		}
+		object, isObject := value.(itfObject)
+		lists, records = lists && !isObject, records && isObject && object["#map"] == nil
+		sameKeys = sameKeys && slices.EqualFunc(first, pairs, func(a, b [2]any) bool {
+			return itfText(a[0]) == itfText(b[0])
+		})
+	}
+	if records && sameKeys {
+		return inferITFFields(values, false)
+	}
+	element, exact := inferITF(elements)
+	switch {
+	case lists && sameKeys && !exact:
+		return inferITFFields(values, true)
+	case lists:
+		return itfType{"Seq(" + element.name + ")", func(v any) any {
+			return encodeAll(element, v.([]any))
+		}}, exact
+	}
+	key, exactKey := inferITF(keys)
+	return itfType{"(" + key.name + " -> " + element.name + ")", func(v any) any {
+		pairs := [][2]any{}
+		for _, pair := range itfEntries(v) {
+			pairs = append(pairs, [2]any{key.encode(pair[0]), element.encode(pair[1])})
+		}
+		return itfObject{"#map": pairs}
+	}}, exact && exactKey
+}
+
+// inferITFFields types records or tuples that all have the same fields.
+func inferITFFields(values []any, tuple bool) (itfType, bool) {
+	var fields []itfType
+	var names []string
+	allExact := true
+	for i, pair := range itfEntries(values[0]) {
+		var column []any
+		for _, value := range values {
+			column = append(column, itfEntries(value)[i][1])
+		}
+		field, exact := inferITF(column)
+		name := field.name
+		if !tuple {
+			name = itfText(pair[0]) + ": " + name
+		}
+		fields, names, allExact = append(fields, field), append(names, name), allExact && exact
+	}
+	if tuple {
+		return itfType{"<<" + strings.Join(names, ", ") + ">>", func(v any) any {
+			elements := slices.Clone(v.([]any))
+			for i, element := range elements {
+				elements[i] = fields[i].encode(element)
+			}
+			return itfObject{"#tup": elements}
+		}}, allExact
+	}
+	return itfType{"{ " + strings.Join(names, ", ") + " }", func(v any) any {
+		record := itfObject{}
+		for i, pair := range itfEntries(v) {
+			record[itfText(pair[0])] = fields[i].encode(pair[1])
+		}
+		return record
+	}}, allExact
+}

@@ -1,0 +1,107 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+)
+
+// Simulation is what random walks found. Unlike a complete [Result], it proves nothing.
+type Simulation[S any, A Action] struct {
+	// Walks and Steps count what was run. Depth is the number of states of the longest walk.
+	Walks, Steps, Depth int
+	// Actions counts the steps by action name. Goals tells which goals a walk reached.
+	Actions map[string]int
+	Goals   map[string]bool
+	// Violation is nil if every invariant held. Its path has no cycle, but may not be a shortest.
+	Violation *Violation[S, A]
+}
+
+// Simulate checks the invariants along random walks of at most the given number of steps. It
+// needs no memory beyond one walk, so it suits models that are too large for [Check]. It stops
+// after that many walks, at the first violation, or when the context ends.
+//
+// Each walk gives every action name a weight of its own. With equal weights, the actions that
+// have many instances, such as timeouts, would crowd out the others in every walk.
+func Simulate[S any, A Action](
+	ctx context.Context, m Model[S, A], random Random, walks, steps int,
+) (*Simulation[S, A], error) {
+	if err := m.validate(); err != nil {
+		return nil, fmt.Errorf("simulate model %q: %w", m.Name, err)
+	}
+	if _, err := m.initial(); err != nil {
+		return nil, fmt.Errorf("simulate model %q: %w", m.Name, err)
+	}
+	s := &Simulation[S, A]{Actions: map[string]int{}, Goals: map[string]bool{}}
+	for ; s.Walks < walks && s.Violation == nil && ctx.Err() == nil; s.Walks++ {
+		weights := map[string]int{}
+		path := Walk(m, random, steps, func(a A) int {
+			name := a.Name()
+			if weights[name] == 0 {
+				weights[name] = 1 << random.IntN(7)
+			}
+			return weights[name]
+		})
+		s.Steps, s.Depth = s.Steps+len(path)-1, max(s.Depth, len(path))
+		for i, step := range path {
+			if i > 0 {
+				s.Actions[step.Action.Name()]++
+			}
+			for _, goal := range m.Sometimes {
+				s.Goals[goal.Name] = s.Goals[goal.Name] || goal.Reached(step.State)
+			}
+		}
+		if s.Violation = FirstViolation(m, path); s.Violation != nil {
+			s.Violation.Path = withoutCycles(m, s.Violation.Path)
+			s.Violation = shrink(m, s.Violation)
+		}
+	}
+	return s, nil
+}
+
+// FirstViolation returns the part of a path up to the first state that breaks an invariant of
+// the model, or nil if there is none.
+func FirstViolation[S any, A Action](m Model[S, A], path []Step[S, A]) *Violation[S, A] {
+	for i, step := range path {
+		for _, property := range m.Always {
+			if err := property.Check(step.State); err != nil {
+				return &Violation[S, A]{property.Name, err.Error(), path[:i+1]}
+			}
+		}
+	}
+	return nil
+}
+
+func withoutCycles[S any, A Action](m Model[S, A], path []Step[S, A]) []Step[S, A] {
+	var kept []Step[S, A]
+	var keys []string
+	for _, step := range path {
+		key := string(m.Key(nil, step.State))
+		if seen := slices.Index(keys, key); seen >= 0 {
+			kept, keys = kept[:seen+1], keys[:seen+1]
+		} else {
+			kept, keys = append(kept, step), append(keys, key)
+		}
+	}
+	return kept
+}
+
+// shrink drops each step, with the steps that then are no longer enabled, if the same
+// invariant still fails without them.
+func shrink[S any, A Action](m Model[S, A], v *Violation[S, A]) *Violation[S, A] {
+	for drop := len(v.Path) - 2; drop > 0; drop = min(drop, len(v.Path)-1) - 1 {
+		path := slices.Clone(v.Path[:drop])
+		for _, step := range v.Path[drop+1:] {
+			taken := false
+			m.Next(path[len(path)-1].State, func(a A, s S) {
+				if a == step.Action && !taken {
+					path, taken = append(path, Step[S, A]{a, s}), true
+				}
+			})
+		}
+		if shorter := FirstViolation(m, path); shorter != nil && shorter.Property == v.Property {
+			v = shorter
+		}
+	}
+	return v
+}

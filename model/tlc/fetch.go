@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -29,11 +30,11 @@ func (s surroundings) fetch(ctx context.Context, dir, jar string) (err error) {
 			"Maven (mvn) is missing and %s does not exist; %s can name a jar", jar, EnvTools)}
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("create the cache folder: %w", err)
+		return uncacheable(err)
 	}
 	fresh, err := os.MkdirTemp(dir, "fetch-")
 	if err != nil {
-		return fmt.Errorf("create a folder for the jar: %w", err)
+		return uncacheable(err)
 	}
 	defer func() { err = multierr.Append(err, os.RemoveAll(fresh)) }()
 
@@ -50,17 +51,34 @@ func (s surroundings) fetch(ctx context.Context, dir, jar string) (err error) {
 	}
 	if runErr != nil {
 		return &Unavailable{Reason: fmt.Sprintf(
-			"mvn could not fetch %s (%v): %s", Artifact, runErr, firstLine(string(output)))}
+			"mvn could not fetch %s (%v): %s", Artifact, runErr, mavenCause(string(output)))}
 	}
 	copied := filepath.Join(fresh, jarName)
 	if err := checkDigest(copied); err != nil {
 		return fmt.Errorf("check the fetched jar: %w", err)
 	}
 	if err := os.Rename(copied, jar); err != nil {
-		return fmt.Errorf("keep the fetched jar: %w", err)
+		return uncacheable(err)
 	}
 	return nil
 }
+
+// uncacheable makes a cache folder that cannot be used a reason to skip TLC.
+func uncacheable(err error) error {
+	return &Unavailable{Reason: fmt.Sprintf("cannot cache the TLC jar: %v; %s can name a jar",
+		err, EnvTools)}
+}
+
+// mavenCause returns Maven's first error. Warnings and notices of Java often come before it.
+func mavenCause(output string) string {
+	output = colour.ReplaceAllString(output, "")
+	if at := strings.Index(output, "[ERROR]"); at >= 0 {
+		output = output[at:]
+	}
+	return firstLine(output)
+}
+
+var colour = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
 // firstLine returns the first line of text that is not blank, or "no output".
 func firstLine(text string) string {

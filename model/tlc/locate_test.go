@@ -224,3 +224,14 @@ func TestJavaMajor(t *testing.T) {
 		}
 	}
 }
+
+func TestACacheThatCannotBeUsedIsAReasonToSkip(t *testing.T) {
+	t.Parallel()
+	place, cache := stage{java: "java-17", mvn: "mvn-offline"}.surroundings(t)
+	require.NoError(t, os.WriteFile(cache, nil, 0o600))
+	_, err := place.locate(t.Context())
+	var unavailable *Unavailable
+	require.ErrorAs(t, err, &unavailable)
+	assert.Contains(t, unavailable.Reason, "not a directory")
+	assert.Equal(t, "[ERROR] no route", mavenCause("WARNING: x\n[\x1b[1mERROR\x1b[m] no route\n"))
+}

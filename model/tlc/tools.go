@@ -125,7 +125,7 @@ func (s surroundings) cachedJar(ctx context.Context) (string, error) {
 			return "", err
 		}
 	case err != nil:
-		return "", fmt.Errorf("look up the cached jar: %w", err)
+		return "", uncacheable(err)
 	}
 	if err := checkDigest(jar); err != nil {
 		return "", fmt.Errorf("%w; remove the file to have it fetched again", err)

@@ -45,10 +45,15 @@ const TLAModule = "Counterexample"
 //
 // Errors: it is TLC's, which prints its own; or that of w.
 func (c *Counterexample) Write(w io.Writer, f Format) error {
+	return c.WriteNamed(w, f, TLAModule)
+}
+
+// WriteNamed is [Counterexample.Write] with another name for the module of [FormatTLA].
+func (c *Counterexample) WriteNamed(w io.Writer, f Format, module string) error {
 	if c.write == nil {
 		return errors.New("save counterexample: it is TLC's, expected one of the Go model")
 	}
-	if err := c.write(w, f); err != nil {
+	if err := c.write(w, f, module); err != nil {
 		return fmt.Errorf("save counterexample: %w", err)
 	}
 	return nil
@@ -57,11 +62,11 @@ func (c *Counterexample) Write(w io.Writer, f Format) error {
 // writerOf returns what saves a path of a module's model.
 func writerOf[S any, A explore.Action](
 	module string, m explore.Model[S, A], path []explore.Step[S, A],
-) func(w io.Writer, f Format) error {
-	return func(w io.Writer, f Format) error {
+) func(w io.Writer, f Format, name string) error {
+	return func(w io.Writer, f Format, name string) error {
 		switch f {
 		case FormatTLA:
-			return explore.WriteTLA(w, TLAModule, m, path)
+			return explore.WriteTLA(w, name, m, path)
 		case FormatITF:
 			return explore.WriteITF(w, module+".tla", m, path)
 		case FormatMermaid:

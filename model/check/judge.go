@@ -29,6 +29,8 @@ func judge(cfg spec.Cfg, f found, p precision) (Status, string) {
 	case !cfg.IsClean():
 		return Failed, fmt.Sprintf("mutant %s is not caught: %d states and no violation, "+
 			"expected one of %s", cfg.Mutant, f.distinct, strings.Join(cfg.Expect, ", "))
+	case cfg.Distinct == 0: // The user's own question, which the manifest does not answer.
+		return Passed, ""
 	case f.distinct != cfg.Distinct:
 		return Failed, fmt.Sprintf("%d distinct states, the manifest says %d",
 			f.distinct, cfg.Distinct)
@@ -67,6 +69,7 @@ func judgeViolation(cfg spec.Cfg, c *Counterexample, p precision) (Status, strin
 	case !cfg.Accepts(c.Property):
 		return Failed, fmt.Sprintf("%s, expected a violation of %s",
 			what, strings.Join(cfg.Expect, " or "))
+	case cfg.Counterexample == 0: // A changed module, for which the manifest has no length.
 	case c.States < cfg.Counterexample, c.States > cfg.Counterexample && p == exact:
 		return Failed, fmt.Sprintf("%s, the manifest says %d", what, cfg.Counterexample)
 	}

@@ -101,7 +101,7 @@ type Counterexample struct {
 	// Steps are its states as text, with the actions between them; TLC's have none.
 	Steps []explore.Described
 	// write saves it; nil for TLC's.
-	write func(w io.Writer, f Format) error
+	write func(w io.Writer, f Format, module string) error
 	// VSR is the path of a cfg of module VSR, as the Go model took it, from which a
 	// trace can be written, and VSRConfig the constants of the run; Partition is that
 	// of a cfg of module PartitionLog. Nil for the other module and for TLC.

@@ -29,6 +29,10 @@ type Options struct {
 	// SaveTo is the file that an undecided search of the Go model is saved to, ResumeFrom
 	// that of one to go on with; empty means none.
 	SaveTo, ResumeFrom string
+	// Files, if not nil, are the modules that TLC checks instead of the embedded ones, by file
+	// name. Config, if not empty, is the text that TLC gets instead of the cfg's own.
+	Files  map[string][]byte
+	Config string
 	// NoTLC is why the tools are nil, for the reason of a skipped check.
 	NoTLC string
 	// Progress, if not nil, is called now and then during a search of the Go model,
@@ -127,9 +131,23 @@ func Go(ctx context.Context, cfg spec.Cfg, o Options) (Outcome, error) {
 	outcome.Status, outcome.Reason = judge(cfg, f, exact)
 	if outcome.Status == Passed && f.counterexample == nil {
 		outcome.Status, outcome.Reason = judgeSilence(f, vacuous)
+		if cfg.Distinct == 0 { // The goals suit the manifest's bounds, not all that a user may choose.
+			outcome.Status, outcome.Reason = judgeOwn(cfg.Config.Checked(), vacuous)
+		}
 	}
 	outcome.tellSilentBug(cfg, o.Bug, f)
 	return outcome, nil
+}
+
+// judgeOwn judges a complete search without a violation at the user's own bounds.
+func judgeOwn(checked []string, vacuous string) (Status, string) {
+	switch {
+	case len(checked) == 0:
+		return Undecided, "the cfg lists no invariant or property, so nothing was checked"
+	case vacuous != "":
+		return Undecided, vacuous
+	}
+	return Passed, ""
 }
 
 // judgeSilence says whether a complete search without a violation means anything.

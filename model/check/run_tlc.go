@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,7 +37,7 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		outcome.skip(o)
 		return outcome, nil
 	}
-	run, err := runTLC(ctx, tools, cfg, bugs, o.Workers)
+	run, err := runTLC(ctx, tools, cfg, bugs, o)
 	if ctx.Err() != nil {
 		outcome.interrupt(ctx)
 		return outcome, nil
@@ -57,6 +58,12 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		p = loose
 	}
 	outcome.Status, outcome.Reason = judge(cfg, f, p)
+	if outcome.Status == Passed && !checksSomething.MatchString(o.Config) {
+		outcome.Status, outcome.Reason = judgeOwn(cfg.Config.Checked(), "")
+	}
+	if c := f.counterexample; c != nil && c.Property == tlc.Deadlock {
+		outcome.Reason += "; if the bounds end the behaviours, add CHECK_DEADLOCK FALSE to the cfg"
+	}
 	outcome.tellSilentBug(cfg, o.Bug, f)
 	return outcome, nil
 }
@@ -71,13 +78,16 @@ func (o *Outcome) interrupt(ctx context.Context) {
 }
 
 func runTLC(
-	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, bugs []string, workers int,
+	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, bugs []string, o Options,
 ) (*tlc.Outcome, error) {
+	if o.Files != nil || o.Config != "" || cfg.IsClean() && cfg.Distinct == 0 {
+		return runOwnTLC(ctx, tools, cfg, o)
+	}
 	job, err := newJob(cfg, bugs)
 	if err != nil {
 		return nil, err
 	}
-	job.Workers = workers
+	job.Workers = o.Workers
 	if len(bugs) == 0 || len(cfg.Config.Properties) > 0 {
 		config := cfg.Config
 		config.Constants, err = config.Constants.With("Bugs", bugs)
@@ -93,6 +103,26 @@ func runTLC(
 	}
 	return tools.CheckLabelled(ctx, job, s.calls(), cfg.Config.Invariants)
 }
+
+// runOwnTLC checks the user's modules, cfg or bounds as they are. The wrapper that labels steps
+// is derived from the Go model, which may not support them.
+func runOwnTLC(
+	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options,
+) (run *tlc.Outcome, err error) {
+	job := tlc.Job{
+		Files: o.Files, Module: cfg.Module, Config: cmp.Or(o.Config, cfg.Config.String()),
+		Workers: o.Workers, Short: cfg.Distinct > 0 && cfg.Distinct <= shortStatesMax,
+	}
+	if job.Files == nil {
+		if job.Files, err = spec.ModuleFiles(cfg.Module); err != nil {
+			return nil, err
+		}
+	}
+	return tools.Check(ctx, job)
+}
+
+// checksSomething matches the sections of a cfg that name a property.
+var checksSomething = regexp.MustCompile(`(?m)^[^\\\n]*\b(INVARIANTS?|PROPERTY|PROPERTIES)\s+\w`)
 
 // newJob returns a job for the module of cfg with constants only.
 func newJob(cfg spec.Cfg, bugs []string) (tlc.Job, error) {

@@ -2,7 +2,9 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -17,6 +19,9 @@ type subject interface {
 	search(ctx context.Context, o explore.Options) (found, error)
 	// temporal checks the temporal properties that cfg lists.
 	temporal(ctx context.Context, cfg spec.Cfg, o explore.Options) (temporal, error)
+	// simulate walks randomly and also returns the number of walks. replay follows an ITF trace.
+	simulate(ctx context.Context, w Walks) (found, int, error)
+	replay(trace io.Reader) (found, error)
 	// addGraph adds its labelled state graph to g.
 	addGraph(ctx context.Context, g *explore.Graph) error
 	// firstDifference looks for a step that only one of s and other can take, within about
@@ -91,6 +96,14 @@ func (s *typed[S, A]) restrict(cfg spec.Cfg) error {
 		}
 		always = append(always, s.model.Always[at])
 	}
+	if cfg.Config.CheckDeadlock {
+		always = append(always, explore.Property[S]{Name: tlc.Deadlock, Check: func(state S) error {
+			err := errors.New("no action is enabled; the bounds end every behaviour of these " +
+				"modules, so add CHECK_DEADLOCK FALSE to the cfg")
+			s.model.Next(state, func(A, S) { err = nil })
+			return err
+		}})
+	}
 	s.model.Always = always
 	return nil
 }
@@ -108,19 +121,8 @@ func (s *typed[S, A]) search(ctx context.Context, o explore.Options) (found, err
 		overhead: float64(int(result.OverheadPerState + 0.5)),
 		account:  accountOf(result, s.actionNames()),
 	}
-	if v := result.Violation; v != nil {
-		var text strings.Builder
-		if err := explore.Print(&text, s.model, v); err != nil {
-			return found{}, fmt.Errorf("print counterexample: %w", err)
-		}
-		f.counterexample = &Counterexample{
-			Property: v.Property, Reason: v.Reason, States: len(v.Path), Text: text.String(),
-			Steps: explore.Describe(s.model, v.Path),
-			write: writerOf(s.module, s.model, v.Path),
-		}
-		s.keep(f.counterexample, v.Path)
-	}
-	return f, nil
+	f.counterexample, err = s.counterexample(result.Violation)
+	return f, err
 }
 
 func (s *typed[S, A]) addGraph(ctx context.Context, g *explore.Graph) error {

@@ -26,12 +26,12 @@ type Way struct {
 	Steps int
 	// Actions counts the steps by action.
 	Actions map[string]int
-	write   func(w io.Writer, f Format) error
+	write   func(w io.Writer, f Format, module string) error
 }
 
 // Write saves the path in a format. Errors: those of w.
 func (w *Way) Write(to io.Writer, f Format) error {
-	if err := w.write(to, f); err != nil {
+	if err := w.write(to, f, TLAModule); err != nil {
 		return fmt.Errorf("save way to %q: %w", w.Goal, err)
 	}
 	return nil

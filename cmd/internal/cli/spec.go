@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 )
@@ -19,6 +20,8 @@ type Spec struct {
 	Modules map[string]string `json:"modules,omitempty"`
 	// Differs lists the files of ./spec that differ from the checked ones.
 	Differs []string `json:"differs,omitempty"`
+	// Changed lists the checked modules of a folder that differ from the embedded ones.
+	Changed []string `json:"changed,omitempty"`
 }
 
 // String is the specification's line in a text report.
@@ -28,7 +31,7 @@ func (s *Spec) String() string {
 		text = "embedded in viewstamp " + verify.Version()
 	}
 	if len(s.Modules) > 2 {
-		text += fmt.Sprintf(", %d modules ('viewstamp version' prints their hashes)", len(s.Modules))
+		text += fmt.Sprintf(", %d modules (--json has their hashes)", len(s.Modules))
 	} else {
 		for _, module := range slices.Sorted(maps.Keys(s.Modules)) {
 			text += fmt.Sprintf(", module %s sha256 %.12s", module, s.Modules[module])
@@ -36,6 +39,9 @@ func (s *Spec) String() string {
 	}
 	if len(s.Differs) > 0 {
 		text += "; NOT the files in ./spec"
+	}
+	if len(s.Changed) > 0 {
+		text += "; the Go model no longer corresponds to " + strings.Join(s.Changed, ", ")
 	}
 	return text
 }

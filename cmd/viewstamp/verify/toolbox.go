@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -43,6 +44,19 @@ func (t Toolbox) String() string {
 		return "none: " + t.reason
 	}
 	return t.tools.String()
+}
+
+// Check runs TLC on a cfg. If there is no TLC, or TLC cannot run the modules, the outcome says why.
+func (t Toolbox) Check(ctx context.Context, cfg spec.Cfg, o check.Options) check.Outcome {
+	o.NoTLC = t.reason
+	outcome, err := check.TLC(ctx, t.tools, cfg, o)
+	if err != nil {
+		outcome = check.Outcome{Name: "check/" + cfg.Name, Engine: EngineTLC, Reason: err.Error()}
+	}
+	if err != nil || t.status == Failed {
+		outcome.Status = check.Failed
+	}
+	return outcome
 }
 
 // without is the check that would need TLC where there is none.

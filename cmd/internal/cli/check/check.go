@@ -29,6 +29,8 @@ type checkFlags struct {
 	seeds                               uint64
 	name                                string
 	limits                              limits
+	own                                 ownFlags
+	list                                bool
 	// told are the cfgs whose counterexamples are explained, others those that show
 	// the same mutants of the same modules.
 	told, others []string
@@ -51,7 +53,14 @@ func Command(env *cli.Env) *cobra.Command {
 	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
 	cli.Choices(command, "tier", spec.TierCI, spec.TierNightly)
 	command.RunE = func(command *cobra.Command, _ []string) error {
+		manifest, err := spec.Read()
 		switch {
+		case err != nil:
+			return err
+		case f.list:
+			return t.list(manifest, f.own.module, f.json)
+		case f.isOwn(command):
+			return t.checkOwn(command, f, manifest)
 		case f.codeMutants:
 			return t.checkCode(command, f)
 		case f.name != "" || f.writeTable || f.bySwarm || f.rate || command.Flags().Changed("seeds"):
@@ -59,10 +68,6 @@ func Command(env *cli.Env) *cobra.Command {
 				"--name, --write-table, --by-swarm, --rate and --seeds need --code-mutants")
 		case f.core:
 			return t.checkCore(command, f)
-		}
-		manifest, err := spec.Read()
-		if err != nil {
-			return err
 		}
 		if err := f.resolveNames(manifest); err != nil {
 			return cli.Usage(command, "%v", err)
@@ -97,7 +102,9 @@ func Command(env *cli.Env) *cobra.Command {
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.cfg, "cfg", "", "check this configuration, such as ci-111")
+	flags.StringVar(&f.cfg, "cfg", "", "check this configuration, such as ci-111, or this TLC cfg file")
+	flags.BoolVar(&f.list, "list", false, "list the cfgs and mutants, of all modules or of --module")
+	f.own.flags(flags)
 	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")
 	flags.StringVar(&f.bug, "bug", "",
 		"explain the counterexample of this spec mutant; with --cfg, enable it in that cfg")
@@ -158,7 +165,7 @@ func (f checkFlags) validate(command *cobra.Command, manifest *spec.Manifest) er
 	case len(modes) == 0 && f.cfg == "":
 		return cli.Usage(command,
 			"nothing to check, expected --cfg NAME, --bug NAME, --mutants, --all, --graphs, --golden, "+
-				"--write-golden DIR, --core or --code-mutants")
+				"--write-golden DIR, --spec DIR, --core or --code-mutants; --list shows the names")
 	case len(modes) > 1:
 		return cli.Usage(command, "%s cannot be combined; choose one", strings.Join(modes, " and "))
 	case narrow && (f.mutants || f.all):

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // exports are the files that a counterexample is written to; empty names ask for none.
@@ -45,6 +46,10 @@ func (e exports) validate(command *cobra.Command) error {
 		if err := cli.Writable(flag.file); err != nil {
 			return fmt.Errorf("%s %s: %w", flag.name, flag.file, err)
 		}
+	}
+	if _, err := explore.ModuleOfFile(e.tla); e.tla != "" && err != nil {
+		// Released scripts may use such a name, so the file is still written.
+		fmt.Fprintf(command.ErrOrStderr(), "viewstamp: warning: --tla: %v\n", err)
 	}
 	return nil
 }
@@ -86,8 +91,15 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 
 func (t *tool) writeFormat(file string, found *check.Counterexample, format check.Format) error {
 	var text bytes.Buffer
-	if err := found.Write(&text, format); err != nil {
+	module, err := explore.ModuleOfFile(file)
+	if err != nil { // validate has warned.
+		module = check.TLAModule
+	}
+	if err := found.WriteNamed(&text, format, module); err != nil {
 		return err
+	}
+	if warning := explore.MermaidWarning(text.Bytes()); format == check.FormatMermaid && warning != "" {
+		fmt.Fprintln(t.Stderr, "viewstamp: warning:", warning)
 	}
 	if err := t.WriteFile(file, text.Bytes()); err != nil {
 		return fmt.Errorf("write counterexample: %w", err)

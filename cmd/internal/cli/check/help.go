@@ -13,7 +13,10 @@ property and the length of the counterexample for a cfg with one. A "goal" in th
 a reachability property: a situation that the search must reach at least once.
 
 Choose what to check:
-  --cfg NAME       one cfg
+  --list           show the names of all cfgs and mutants
+  --cfg NAME       one cfg; --set overrides its constants
+  --cfg FILE       a TLC cfg file of your own
+  --spec DIR       the modules in a folder, with TLC; 'viewstamp spec export DIR' writes one
   --bug NAME       one spec mutant, with its counterexample explained step by step
   --mutants        every spec mutant
   --all            every cfg of --tier
@@ -23,13 +26,20 @@ Choose what to check:
   --code-mutants   mutation testing of the production code (needs the source tree)
 
 The specifications are embedded in the program, and the report names them. If ./spec holds
-different files, check warns that it does not read them.
+different files, check warns that it does not read them without --spec.
+
+With your own bounds, cfg or modules, a check passes if every property holds. --simulate walks
+randomly where a complete search is too large; it is undecided unless it finds a violation.
+--replay follows a counterexample that --itf has written.
 
 --memory and --time bound a search. --save stores an unfinished search and --resume continues
 it, with the same final counts as an uninterrupted one. A file name of - means standard
 output (input for --resume); the report then goes to standard error.`,
 	"viewstamp check --cfg ci-111",
 	"viewstamp check --cfg ci-110 --engine both",
+	"viewstamp check --cfg ci-110 --set MaxCrash=1",
+	"viewstamp check --cfg ci-111 --set MaxRequest=5 --set MaxView=4 --simulate",
+	"viewstamp check --spec myspec --cfg ci-110",
 	"viewstamp check --bug no_nonce",
 	"viewstamp check --bug no_nonce --itf - > counterexample.itf.json",
 	"viewstamp check --cfg ci-111 --bug no_nonce       # fails: this cfg expects no violation",

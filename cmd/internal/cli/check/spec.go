@@ -28,8 +28,8 @@ func (t *tool) newReport(f checkFlags, modules ...string) *cli.Report {
 			more = fmt.Sprintf(" (and %d more)", len(files)-1)
 		}
 		fmt.Fprintf(t.Stderr, "viewstamp: warning: %q%s differs from the spec embedded in this "+
-			"program, and only the embedded spec is checked; to check your files, rebuild with "+
-			"'go run ./cmd/viewstamp check ...'\n", files[0], more)
+			"program, and only the embedded spec is checked; to check your files, add "+
+			"--spec spec\n", files[0], more)
 	}
 	return report
 }

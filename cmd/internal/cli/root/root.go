@@ -49,6 +49,7 @@ func New(env *cli.Env) *cobra.Command {
 	group("protocol", "Check the protocol and this implementation:",
 		verify.Command(env),
 		check.Command(env),
+		check.SpecCommand(env),
 		sim.Command(env),
 		bench.Command(env),
 	)

@@ -1,0 +1,263 @@
+package check
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// question is a cfg as the user asked for it: from a file or the manifest, with overrides.
+type question struct {
+	cfg spec.Cfg
+	// argument is what --cfg takes to ask it again.
+	argument string
+	// text is the user's cfg file if only TLC can read it, and unreadable is the reason.
+	text       string
+	unreadable error
+	// differs lists the modules of --spec that differ in meaning from the embedded ones.
+	differs []string
+}
+
+// folder is the modules and cfg files of --spec. The zero value stands for the embedded spec.
+type folder struct {
+	dir     string
+	modules map[string][]byte // By file name.
+	cfgs    map[string]string // The path of each cfg, by its name.
+}
+
+func readFolder(dir string) (folder, error) {
+	f := folder{dir: dir, modules: map[string][]byte{}, cfgs: map[string]string{}}
+	for _, pattern := range []string{"*.tla", "*.cfg", "cfg/*.cfg", "cfg/*/*.cfg"} {
+		names, _ := fs.Glob(os.DirFS(dir), pattern) // Only a malformed pattern is an error.
+		for _, name := range names {
+			path := filepath.Join(dir, name)
+			if filepath.Ext(name) == ".cfg" {
+				f.cfgs[stem(name)] = path
+				continue
+			}
+			text, err := input.ReadFile(path)
+			if err != nil {
+				return f, fmt.Errorf("--spec: %w", err)
+			}
+			if tlaName.MatchString(stem(name)) {
+				f.modules[name] = unixText([]byte(text))
+			}
+		}
+	}
+	if len(f.modules) == 0 {
+		return f, fmt.Errorf("--spec %s: found no .tla file, expected a folder of modules; "+
+			"'viewstamp spec export DIR' writes one", dir)
+	}
+	return f, nil
+}
+
+func stem(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
+
+// isFile tells a path from the name of a cfg.
+func isFile(argument string) bool {
+	return argument == input.Stdin || strings.ContainsAny(argument, `./\`)
+}
+
+var (
+	tlaName = regexp.MustCompile(`^\w*[A-Za-z]\w*$`)
+	// Spec is Init /\ [][Next]_vars in every module, so this common form means the same.
+	initNext = regexp.MustCompile(`(?m)^\s*INIT\s+Init\s+NEXT\s+Next\b`)
+)
+
+// ask resolves the value of --cfg. module may be empty.
+func (f folder) ask(manifest *spec.Manifest, argument, module string) (question, error) {
+	q, path := question{argument: argument}, argument
+	if !isFile(argument) {
+		var err error
+		if q.cfg, err = manifest.Lookup(argument); err != nil && f.cfgs[argument] == "" {
+			return q, err
+		}
+		if path = f.cfgs[argument]; path == "" {
+			path = f.cfgs[q.cfg.Name]
+		}
+	}
+	if path != "" {
+		if err := q.read(path); err != nil {
+			return q, err
+		}
+	}
+	var err error
+	if module != "" || q.cfg.Module == "" {
+		if q.cfg.Module, err = f.moduleOf(manifest, q, path, module); err != nil {
+			return q, err
+		}
+	}
+	if f.dir == "" {
+		return q, nil
+	}
+	if q.differs, err = spec.DiffersFromEmbedded(f.modules, q.cfg.Module); err != nil {
+		return q, fmt.Errorf("--spec %s has no file %s.tla, which cfg %s needs", f.dir, q.cfg.Module,
+			q.cfg.Name)
+	}
+	if len(q.differs) > 0 { // The manifest's figures are those of other modules.
+		q.cfg.Distinct, q.cfg.Depth, q.cfg.Counterexample = 0, 0, 0
+	}
+	return q, nil
+}
+
+// read takes the cfg from a file. It keeps the manifest's expectations if the file equals theirs.
+func (q *question) read(path string) error {
+	text, err := input.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("--cfg: %w", err)
+	}
+	text = string(unixText([]byte(text)))
+	if strings.TrimSpace(text) == "" {
+		return fmt.Errorf("--cfg %s: the file is empty, expected a TLC configuration", path)
+	}
+	config, err := spec.ParseConfig(path, initNext.ReplaceAllStringFunc(text, func(s string) string {
+		return "SPECIFICATION Spec" + strings.Repeat("\n", strings.Count(s, "\n"))
+	}))
+	if err != nil || config.String() != q.cfg.Config.String() {
+		q.cfg = spec.Cfg{Name: stem(path), Module: q.cfg.Module, Expect: []string{spec.Clean}}
+		q.cfg.Config, q.text, q.unreadable = config, text, err
+	}
+	return nil
+}
+
+// moduleOf finds the module of a cfg file: by --module, by the name of the file or of its
+// folder, or else as the embedded module that has exactly these constants.
+func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string) (string, error) {
+	modules := spec.Modules()
+	if f.dir != "" {
+		modules = nil
+		for _, name := range slices.Sorted(maps.Keys(f.modules)) {
+			modules = append(modules, stem(name))
+		}
+	}
+	if flag != "" {
+		return suggest.Pick("module", flag, modules)
+	}
+	for _, name := range []string{stem(path), filepath.Base(filepath.Dir(path))} {
+		if slices.Contains(modules, name) {
+			return name, nil
+		}
+	}
+	best, most := "", 0
+	for _, cfg := range manifest.Cfgs {
+		shared := 0
+		for _, name := range slices.Concat(constantNames(cfg.Config), cfg.Config.Checked()) {
+			if slices.Contains(words.FindAllString(q.text, -1), name) {
+				shared++
+			} else if slices.Contains(constantNames(cfg.Config), name) {
+				shared--
+			}
+		}
+		if shared > most && shared >= len(cfg.Config.Constants)-1 {
+			best, most = cfg.Module, shared
+		}
+	}
+	if best == "" {
+		return "", errors.Join(q.unreadable, fmt.Errorf("--cfg %s: no known module has its "+
+			"constants; name the module with --module, and your own folder of modules with --spec", path))
+	}
+	return best, nil
+}
+
+var words = regexp.MustCompile(`\w+`)
+
+func constantNames(config spec.Config) []string {
+	var names []string
+	for _, constant := range config.Constants {
+		names = append(names, constant.Name)
+	}
+	return names
+}
+
+// set overrides one constant, given as NAME=VALUE in the syntax of a cfg. The quotes of strings
+// and the braces of a set may be left out, since a shell would remove them.
+func (q *question) set(assignment string) error {
+	if q.unreadable != nil {
+		return fmt.Errorf("cannot change this cfg, so edit the file instead: %w", q.unreadable)
+	}
+	name, text, ok := strings.Cut(assignment, "=")
+	if !ok {
+		return errors.New("expected NAME=VALUE, such as MaxCrash=1")
+	}
+	constants := q.cfg.Config.Constants
+	name, err := suggest.Pick("constant", strings.TrimSpace(name), constantNames(q.cfg.Config))
+	if err != nil {
+		return err
+	}
+	text = strings.TrimSpace(text)
+	var value any
+	switch constants[slices.Index(constantNames(q.cfg.Config), name)].Value.(type) {
+	case string:
+		value = strings.Trim(text, `"`)
+	case []string:
+		value = slices.Compact(slices.Sorted(slices.Values(words.FindAllString(text, -1))))
+	case bool:
+		if value = strings.EqualFold(text, "true"); value == false && !strings.EqualFold(text, "false") {
+			return fmt.Errorf("found %q, expected TRUE or FALSE", text)
+		}
+	default:
+		if value, err = natural(text); err != nil {
+			return err
+		}
+	}
+	if q.cfg.Config.Constants, err = constants.With(name, value); err != nil {
+		return err
+	}
+	if q.text != "" && initNext.MatchString(q.text) { // The user's module may lack Spec.
+		q.text = strings.Replace(q.cfg.Config.String(), "SPECIFICATION Spec", "INIT Init NEXT Next", 1)
+	} else {
+		q.text = ""
+	}
+	q.cfg = spec.Cfg{
+		Name: q.cfg.Name, Module: q.cfg.Module, Expect: []string{spec.Clean}, Config: q.cfg.Config,
+	}
+	return nil
+}
+
+func natural(text string) (int, error) {
+	n, err := strconv.ParseUint(text, 10, 31)
+	if err != nil {
+		return 0, fmt.Errorf("found %q, expected a natural number below 2^31", text)
+	}
+	return int(n), nil
+}
+
+// questions selects the cfgs of a folder when --cfg is absent. With all, these are the cfgs of
+// the tier. Otherwise they are the smallest clean cfg of each module, the clean cfgs of the tier
+// whose modules were changed, and every changed or new cfg file.
+func (f folder) questions(manifest *spec.Manifest, all bool, tier string) ([]question, error) {
+	var selected []question
+	smallest := map[string]question{}
+	for _, name := range slices.Sorted(maps.Keys(f.cfgs)) {
+		q, err := f.ask(manifest, name, "")
+		if err != nil {
+			return nil, err
+		}
+		inTier := q.cfg.TierTLC == tier || q.cfg.TierTLC == spec.TierCI
+		least, seen := smallest[q.cfg.Module]
+		switch {
+		case q.text != "", inTier && (all || len(q.differs) > 0 && q.cfg.IsClean()):
+			selected = append(selected, q)
+		case !all && inTier && q.cfg.IsClean() && (!seen || q.cfg.Distinct < least.cfg.Distinct):
+			smallest[q.cfg.Module] = q
+		}
+	}
+	for _, module := range slices.Sorted(maps.Keys(smallest)) {
+		selected = append(selected, smallest[module])
+	}
+	if len(selected) == 0 {
+		return nil, fmt.Errorf("--spec %s: found no cfg file to check; name one with --cfg", f.dir)
+	}
+	return selected, nil
+}

@@ -1,0 +1,114 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// Walks are the bounds of [Simulate]. The same seed gives the same walks.
+type Walks struct {
+	Count, Steps int
+	Seed         uint64
+}
+
+// Simulate checks the invariants of cfg along random walks of its Go model. A violation fails.
+// Without one the outcome is Undecided, because the walks do not visit every state.
+func Simulate(ctx context.Context, cfg spec.Cfg, walks Walks) (Outcome, error) {
+	s, err := newSubject(cfg, cfg.Bugs())
+	if err != nil {
+		return Outcome{}, err
+	}
+	f, count, err := s.simulate(ctx, walks)
+	if err != nil {
+		return Outcome{}, err
+	}
+	o := sampled("simulate", cfg, f)
+	o.count("walks", count)
+	o.count(FigureActionsTotal, len(s.actionNames()))
+	o.count(FigureActionsCovered, covered(f.actions, s.actionNames()))
+	o.count(FigureSometimesTotal, len(f.goals))
+	o.count(FigureSometimesHit, reached(f.goals))
+	if f.counterexample == nil {
+		o.Status = Undecided
+		o.Reason = fmt.Sprintf("no invariant failed in %d random walks, which do not visit every state",
+			count)
+	}
+	return o, nil
+}
+
+// Replay follows a trace in the Informal Trace Format in the Go model of cfg. It fails if a
+// state breaks an invariant, or if the model cannot take a step. A text that is not ITF is an
+// error.
+func Replay(cfg spec.Cfg, trace io.Reader) (Outcome, error) {
+	s, err := newSubject(cfg, cfg.Bugs())
+	if err != nil {
+		return Outcome{}, err
+	}
+	f, err := s.replay(trace)
+	o := sampled("replay", cfg, f)
+	if errors.Is(err, explore.ErrNotABehaviour) {
+		o.Status, o.Reason, err = Failed, err.Error(), nil
+	}
+	return o, err
+}
+
+// sampled is the outcome of checking some paths of a model rather than all.
+func sampled(kind string, cfg spec.Cfg, f found) Outcome {
+	o := Outcome{
+		Name: kind + "/" + cfg.Name, Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
+		Counterexample: f.counterexample,
+	}
+	o.count(FigureTransitions, f.transitions)
+	o.count(FigureDepth, f.depth)
+	if c := f.counterexample; c != nil {
+		o.Status = Failed
+		o.Reason = fmt.Sprintf("%s is violated in %d states (%s)", c.Property, c.States, c.Reason)
+	}
+	return o
+}
+
+func (s *typed[S, A]) simulate(ctx context.Context, w Walks) (found, int, error) {
+	random := rand.New(rand.NewPCG(w.Seed, 0)) //nolint:forbidigo // Seeded by the user.
+	run, err := explore.Simulate(ctx, s.model, random, w.Count, w.Steps)
+	if err != nil {
+		return found{}, 0, err
+	}
+	f := found{transitions: run.Steps, depth: run.Depth, actions: run.Actions, goals: run.Goals}
+	f.counterexample, err = s.counterexample(run.Violation)
+	return f, run.Walks, err
+}
+
+func (s *typed[S, A]) replay(trace io.Reader) (found, error) {
+	path, err := explore.ReadITF(trace, s.model)
+	if err != nil {
+		return found{}, err
+	}
+	f := found{transitions: len(path) - 1, depth: len(path)}
+	f.counterexample, err = s.counterexample(explore.FirstViolation(s.model, path))
+	return f, err
+}
+
+// counterexample describes a violation, which may be nil.
+func (s *typed[S, A]) counterexample(v *explore.Violation[S, A]) (*Counterexample, error) {
+	if v == nil {
+		return nil, nil
+	}
+	var text strings.Builder
+	if err := explore.Print(&text, s.model, v); err != nil {
+		return nil, fmt.Errorf("print counterexample: %w", err)
+	}
+	c := &Counterexample{
+		Property: v.Property, Reason: v.Reason, States: len(v.Path), Text: text.String(),
+		Steps: explore.Describe(s.model, v.Path),
+		write: writerOf(s.module, s.model, v.Path),
+	}
+	s.keep(c, v.Path)
+	return c, nil
+}

@@ -29,23 +29,30 @@ func (w *waiter) Answer(m *wire.Reply) {
 // it was not accepted; after that only a definite answer counts, and at the deadline the outcome
 // is not known.
 func (b *Broker) ask(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
+	reply, _ := b.attempt(ctx, g, request)
+	return reply
+}
+
+// attempt is ask. It also reports whether a log may hold an earlier copy of the request than the
+// one that was answered.
+func (b *Broker) attempt(ctx context.Context, g *Group, request *wire.Request) (*wire.Reply, bool) {
 	request.Cluster, request.Group = b.cluster, g.id
 	clock := b.around.Clock
 	for attempt := 0; ; attempt++ {
 		w, began := &waiter{answered: make(chan struct{})}, clock.Now()
 		if !g.Ask(request, w) && attempt == 0 {
-			return g.refusal(request, protocol.StatusNotAccepted)
+			return g.refusal(request, protocol.StatusNotAccepted), false
 		}
 		if clock.Wait(ctx, w.answered, retryPause) {
 			if !protocol.Status(w.reply.Status).Open() || attempt == 0 {
-				return w.reply
+				return w.reply, attempt > 0
 			}
 			// Somebody may have it in a log: only time tells.
 			waited := time.Duration(clock.Now()-began) * time.Microsecond
 			clock.Wait(ctx, nil, min(max(retryPause-waited, b.config.Tick), retryPause))
 		}
 		if ctx.Err() != nil {
-			return g.refusal(request, protocol.StatusNotCommitted)
+			return g.refusal(request, protocol.StatusNotCommitted), true
 		}
 	}
 }

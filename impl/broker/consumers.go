@@ -48,18 +48,28 @@ func (s *Session) share(ctx context.Context, who protocol.GroupRef) (
 	return share, status
 }
 
+// cachedShare is share, asked once for each route.
+func (s *Session) cachedShare(ctx context.Context, r *route, who protocol.GroupRef) (
+	protocol.Assignment, protocol.Status,
+) {
+	if share, known := r.shares[who.Group]; known {
+		return share, protocol.StatusOK
+	}
+	share, status := s.share(ctx, who)
+	if status == protocol.StatusOK {
+		r.shares[who.Group] = share
+	}
+	return share, status
+}
+
 // mayRead is the partition that a poll of a group's member is about: the one that it names, if
 // that is its own, else its next one; or [resync].
 func (s *Session) mayRead(ctx context.Context, r *route, who protocol.GroupRef,
 	asked protocol.Selector,
 ) (uint32, protocol.Status) {
-	share, known := r.shares[who.Group]
-	if !known {
-		var status protocol.Status
-		if share, status = s.share(ctx, who); status != protocol.StatusOK {
-			return 0, status
-		}
-		r.shares[who.Group] = share
+	share, status := s.cachedShare(ctx, r, who)
+	if status != protocol.StatusOK {
+		return 0, status
 	}
 	switch own := share.Partitions; {
 	case asked.Given && slices.Contains(own, asked.Partition):

@@ -17,6 +17,8 @@ type retainer interface {
 	Generation() uint64
 	WouldTruncate(below uint64) bool
 	WouldRetain(now, age, bytes uint64, holdBack bool) bool
+	WouldExpire(now, age uint64) bool
+	HideExpired(now, age uint64)
 	EndOfOldest(segments uint32) uint64
 }
 
@@ -102,10 +104,7 @@ func (g *Group) keep() {
 // due is the op that the partition is due at a time, 0 if there is none. The rest has its turn
 // later.
 func (k *keeping) due(now uint64) (wire.Operation, []byte) {
-	age, bytes := k.as.Options.Expiry, k.as.Options.MaxBytes
-	if age == metadata.Unlimited {
-		age = 0
-	}
+	age, bytes := expiryOf(k.as.Options), k.as.Options.MaxBytes
 	if bytes == metadata.Unlimited {
 		bytes = 0
 	}
@@ -115,10 +114,20 @@ func (k *keeping) due(now uint64) (wire.Operation, []byte) {
 		return partition.OperationPurge, partition.PurgeBody(k.as.Purges)
 	case k.machine.WouldTruncate(k.as.Below):
 		return partition.OperationTruncate, partition.TruncateBody(k.as.Below)
+	case k.machine.WouldExpire(now, age):
+		return partition.OperationExpire, partition.ExpireBody(age)
 	case k.machine.WouldRetain(now, age, bytes, false):
 		return partition.OperationRetain, partition.RetainBody(age, bytes, false)
 	}
 	return 0, nil
+}
+
+// expiryOf returns the age at which messages expire, or 0 if they never do.
+func expiryOf(options metadata.TopicOptions) uint64 {
+	if options.Expiry == metadata.Unlimited {
+		return 0
+	}
+	return options.Expiry
 }
 
 // codeSegmentsEnd asks a partition's primary where its oldest segments end: a count, 4 bytes; the
@@ -133,7 +142,7 @@ const codeSegmentsEnd protocol.Code = 0x4000_0100
 func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	var ask protocol.DeleteSegments
 	if protocol.Decode(body, &ask) != nil {
-		return metadata.WithOffset(body, 0), nil
+		return metadata.WithGroup(metadata.WithOffset(body, 0), 0), nil
 	}
 	topic := protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic}
 	_, said := s.describe(ctx, protocol.CodePing, nil, true) // What is there is known here then.
@@ -143,7 +152,7 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	}
 	where, status := r.partition(ask.Partition)
 	if status != protocol.StatusOK {
-		return metadata.WithOffset(body, 0), nil
+		return metadata.WithGroup(metadata.WithOffset(body, 0), 0), nil
 	}
 	g := s.broker.Group(where.ID)
 	if g == nil {
@@ -154,7 +163,8 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	if reply.Status != 0 || len(reply.Body) != 8 {
 		return nil, errBehind
 	}
-	return metadata.WithOffset(body, binary.LittleEndian.Uint64(reply.Body)), nil
+	below := binary.LittleEndian.Uint64(reply.Body)
+	return metadata.WithGroup(metadata.WithOffset(body, below), where.ID), nil
 }
 
 // segmentsEnd answers [codeSegmentsEnd].

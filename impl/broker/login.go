@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -45,7 +46,8 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return s.evict(m.Client, why)
 	}
 	register := *m
-	register.UserID, register.Body = user, nil // The log has no passwords.
+	// The body is replaced, so that no password enters the log.
+	register.UserID, register.Body = user, []byte(statemachine.SparingRegister)
 	reply := b.ask(ctx, b.catalogue.group, &register)
 	if reply.Status != 0 {
 		return wire.AppendClientReply(nil, reply), nil
@@ -58,6 +60,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		b.connected.add(m.Client, 1)
 	}
 	s.client, s.user, s.number, s.seen = m.Client, user, number, wire.Op(number)
+	s.numbered = m.Number > 0
 	s.writers = make(map[wire.GroupID]*writer)
 	answer := protocol.LoginReply{
 		UserID: user, Session: number, ServerProtocol: protocol.ProtocolVersion,
@@ -146,13 +149,6 @@ func (c *catalogue) authenticateToken(ctx context.Context, token string) (
 		return 0, wire.EvictedUserInactive, nil
 	}
 	return 0, wire.EvictedInvalidToken, nil
-}
-
-// withToken is a reply with the secret that this process has made; the log does not have it.
-func withToken(reply *wire.Reply, token string) *wire.Reply {
-	told := *reply
-	told.Body = metadata.TokenReply(reply.Body, token)
-	return &told
 }
 
 // rootPause is how often the root's first password is looked after.

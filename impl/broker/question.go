@@ -27,6 +27,8 @@ func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 		return s.roster(ctx, m)
 	case protocol.CodeFindPrimary:
 		return s.findPrimary(ctx, m)
+	case protocol.CodeAttach:
+		return s.attach(ctx, m, strict)
 	case protocol.CodeStats:
 		return s.stats(ctx, m)
 	case protocol.CodeSyncGroup:

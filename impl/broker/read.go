@@ -54,13 +54,21 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 	}
 }
 
+// evaluate answers a query from the state machine. A poll does not return expired messages.
+func (g *Group) evaluate(user, code uint32, body []byte) ([]byte, protocol.Status) {
+	if k := &g.keeping; k.machine != nil {
+		k.machine.HideExpired(g.broker.around.Clock.Now(), expiryOf(k.as.Options))
+	}
+	return g.query(user, code, body)
+}
+
 // read answers a strict read of the group, now or when a round has ended.
 func (g *Group) read(m *wire.Request) {
 	g.host.Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
 		if g.attendance != nil && protocol.Code(m.Code) == codeMembers {
 			g.attendance.note(m.Body, g.ticks)
 		}
-		answer, status := g.query(m.UserID, m.Code, m.Body)
+		answer, status := g.evaluate(m.UserID, m.Code, m.Body)
 		return answer, uint32(status)
 	})
 }
@@ -87,7 +95,7 @@ func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code
 func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
 	[]byte, error,
 ) {
-	t, status, err := s.locate(ctx, m.Operation, code, m.Body, strict)
+	t, status, err := s.locate(ctx, m, strict)
 	if err != nil {
 		status = protocol.StatusNotAccepted
 	}
@@ -107,7 +115,7 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 				status = protocol.StatusNotAccepted
 				return
 			}
-			answer, status = t.group.query(s.user, uint32(code), t.body)
+			answer, status = t.group.evaluate(s.user, uint32(code), t.body)
 		})
 		if err != nil {
 			status = protocol.StatusNotAccepted

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -22,6 +23,8 @@ type Session struct {
 	client wire.ClientID
 	user   uint32
 	number wire.SessionNumber
+	// numbered says that the login had a number: the client logs in again when its session is gone.
+	numbered bool
 	// seen is the last op of the metadata that the client knows has happened.
 	seen wire.Op
 
@@ -108,29 +111,52 @@ func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, 
 // metadata puts an operation into the log of the metadata, in the client's own session.
 func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
+	if s.numbered && m.Operation != wire.OperationLogout && s.evicted(ctx) {
+		// An eviction frame would leave the outcome unknown. This copy has entered no log.
+		return s.refuse(m, protocol.StatusInvalidSession), nil
+	}
+	admitted, token, err := s.admit(ctx, m)
+	if err != nil {
+		return s.refuse(m, protocol.StatusNotAccepted), nil
+	}
+	reply := *b.ask(ctx, b.catalogue.group, admitted)
+	reply.Operation = m.Operation
+	s.seen = max(s.seen, reply.Op)
+	switch {
+	case reply.Status == uint32(protocol.StatusInvalidSession):
+		return s.evict(m.Client, wire.EvictedNoSession)
+	case m.Operation == protocol.OperationCreateToken && reply.Status == 0:
+		reply.Body = metadata.TokenReply(reply.Body, token)
+	}
+	return wire.AppendClientReply(nil, &reply), nil
+}
+
+// evicted reports whether this replica knows that the client table has dropped the session.
+func (s *Session) evicted(ctx context.Context) bool {
+	c, gone := s.broker.catalogue, false
+	err := c.do(ctx, func() {
+		table := c.group.host.Sessions().Table()
+		_, _, found := table.SessionOf(s.client)
+		gone = !found && table.Op() >= wire.Op(s.number)
+	})
+	return err == nil && gone
+}
+
+// admit returns a metadata request as it enters the log, and the secret of a new access token.
+func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, string, error) {
 	admitted := *m
 	admitted.UserID = s.user
-	token := ""
-	if m.Operation == protocol.OperationDeleteSegments {
-		body, err := s.withOffset(ctx, m.Body)
-		if err != nil {
-			return s.refuse(m, protocol.StatusNotAccepted), nil
-		}
-		admitted.Body = body
-	} else if m.Operation != wire.OperationLogout {
-		body, made, err := b.catalogue.admit(ctx, m)
-		if err != nil {
-			return s.refuse(m, protocol.StatusNotAccepted), nil
-		}
-		admitted.Body, token = body, made
+	var token string
+	var err error
+	switch m.Operation { //nolint:exhaustive // The catalogue admits the others.
+	case wire.OperationLogout:
+	case protocol.OperationDeletePartitions:
+		admitted.Operation = metadata.OperationDeleteExactPartitions
+	case protocol.OperationDeleteSegments:
+		admitted.Operation = metadata.OperationDeleteSegmentsOf
+		admitted.Body, err = s.withOffset(ctx, m.Body)
+	default:
+		admitted.Body, token, err = s.broker.catalogue.admit(ctx, m)
 	}
-	reply := b.ask(ctx, b.catalogue.group, &admitted)
-	s.seen = max(s.seen, reply.Op)
-	if m.Operation == protocol.OperationCreateToken && reply.Status == 0 {
-		reply = withToken(reply, token)
-	}
-	if reply.Status == uint32(protocol.StatusInvalidSession) {
-		return s.evict(m.Client, wire.EvictedNoSession)
-	}
-	return wire.AppendClientReply(nil, reply), nil
+	return &admitted, token, err
 }

@@ -21,15 +21,20 @@ type writer struct {
 
 // partition puts an operation into the log of a partition.
 func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
-	t, status, err := s.locate(ctx, m.Operation, 0, m.Body, true)
+	t, status, err := s.locate(ctx, m, true)
 	if err != nil {
 		status = protocol.StatusNotAccepted
 	}
 	if status != protocol.StatusOK {
 		return s.refuse(m, status), nil
 	}
-	reply := s.write(ctx, t.group, m.Operation, t.body)
-	told := *reply
+	var told wire.Reply
+	if m.Operation == protocol.OperationSendNumbered {
+		told = *s.sendNumbered(ctx, t)
+	} else {
+		told = *s.write(ctx, t.group, m.Operation, t.body)
+	}
+	told.Operation = m.Operation
 	told.Client, told.Number, told.RequestChecksum = m.Client, m.Number, m.RequestChecksum
 	return wire.AppendClientReply(nil, &told), nil
 }
@@ -43,24 +48,11 @@ func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation,
 		s.writers[g.id] = w
 	}
 	if w.session == 0 { // A Register that had no answer in time is asked again, not another one.
-		reply := s.broker.ask(ctx, g, &wire.Request{
-			Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
-		})
-		session, _, _, ok := replica.ParseSessionBody(reply.Body)
-		if reply.Status != 0 || !ok { // The request itself has not gone anywhere.
-			refused := g.refusal(&wire.Request{Operation: operation}, protocol.StatusNotAccepted)
-			if reply.Status == replica.StatusDiskFull {
-				refused.Status = reply.Status
-			}
-			return refused
+		if status := s.register(ctx, g, w); status != protocol.StatusOK {
+			return g.refusal(&wire.Request{Operation: operation}, status)
 		}
-		w.session = session
 	}
-	request := &wire.Request{
-		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
-		UserID: s.user, Body: body,
-	}
-	request.RequestChecksum = wire.ChecksumOf(body)
+	request := s.next(w, operation, body)
 	reply := s.broker.ask(ctx, g, request)
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
 	case protocol.StatusOK:
@@ -76,6 +68,30 @@ func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation,
 		delete(s.writers, g.id)
 	}
 	return reply
+}
+
+// register opens the session of a writer. If it fails, no request of the client went anywhere.
+func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.Status {
+	reply := s.broker.ask(ctx, g, &wire.Request{
+		Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
+	})
+	session, _, _, ok := replica.ParseSessionBody(reply.Body)
+	switch {
+	case reply.Status == replica.StatusDiskFull:
+		return protocol.StatusDiskFull
+	case reply.Status != 0 || !ok:
+		return protocol.StatusNotAccepted
+	}
+	w.session = session
+	return protocol.StatusOK
+}
+
+// next returns the next request of a writer.
+func (s *Session) next(w *writer, operation wire.Operation, body []byte) *wire.Request {
+	return &wire.Request{
+		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
+		UserID: s.user, Body: body, RequestChecksum: wire.ChecksumOf(body),
+	}
 }
 
 // drawClient draws the name of a client.

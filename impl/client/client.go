@@ -26,6 +26,8 @@ type Client struct {
 	links  map[string]*link
 	routes map[route]string
 	roster protocol.Roster
+	// senders are the producer sessions, one for each partition that the client has sent to.
+	senders map[route]*sender
 }
 
 // route names a partition as the caller does.
@@ -42,7 +44,10 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	if err := options.withDefaults(); err != nil {
 		return nil, err
 	}
-	c := &Client{options: options, links: map[string]*link{}, routes: map[route]string{}}
+	c := &Client{
+		options: options, links: map[string]*link{}, routes: map[route]string{},
+		senders: map[route]*sender{},
+	}
 	main, err := newLink(&c.options, append([]string(nil), options.Addresses...), false)
 	if err != nil {
 		return nil, err

@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // ConsumerOptions say how a consumer reads. Zero fields stand for the defaults.
@@ -18,20 +20,27 @@ type ConsumerOptions struct {
 	Interval time.Duration
 	// Level is that of polls, and of asking for the stored offset: Linearizable.
 	Level Level
+	// From is where reading begins, in place of the stored offset.
+	From PollFrom
 }
 
 // Consumer reads the messages of one partition in order, each once, from behind the stored
 // offset on. It may be used from one goroutine.
 //
-// What was read counts as done only after Commit: a consumer that starts again gets what was
-// not committed once more.
+// Delivery is at least once. A poll stores nothing: call Commit after the messages are processed.
+// A consumer that starts again gets what was not committed once more.
+//
+// If the partition is deleted and created again, Poll or Commit fails with
+// [protocol.StatusPartitionReplaced]. The next Poll then starts over in the new partition.
 type Consumer struct {
 	client  *Client
-	of      Partition
+	of      pinned
 	options ConsumerOptions
-	next    uint64
-	found   bool // next is known.
-	read    bool // There is something to commit.
+	// from is where the next poll begins; zero until the stored offset is known.
+	from PollFrom
+	// attached says that the incarnation was asked for.
+	attached bool
+	read     bool // There is something to commit.
 }
 
 // NewConsumer returns a consumer. It asks for the stored offset with the first poll.
@@ -45,49 +54,78 @@ func (c *Client) NewConsumer(of Partition, options ConsumerOptions) *Consumer {
 	if options.Level == 0 {
 		options.Level = Linearizable
 	}
-	return &Consumer{client: c, of: of, options: options}
+	return &Consumer{client: c, of: pinned{Partition: of}, options: options, from: options.From}
 }
 
 // stored says that the consumer has a name to store an offset under.
 func (c *Consumer) stored() bool { return c.options.ID.Kind != 0 }
 
 // Seek makes the next poll begin at an offset.
-func (c *Consumer) Seek(offset uint64) { c.next, c.found, c.read = offset, true, false }
+func (c *Consumer) Seek(offset uint64) {
+	c.from, c.read = PollFrom{Strategy: protocol.FromOffset, Value: offset}, false
+}
 
 // Poll returns the next messages, none if there are no new ones.
 func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
-	if !c.found {
-		if err := c.resume(ctx); err != nil {
-			return nil, err
-		}
-	}
-	polled, err := c.client.Poll(ctx, c.of, c.options.ID,
-		PollFrom{Strategy: protocol.FromOffset, Value: c.next}, c.options.Count, false,
-		c.options.Level)
-	if err != nil {
+	if err := c.resume(ctx); err != nil {
 		return nil, err
 	}
+	polled, err := c.client.poll(ctx, c.of, c.options.ID, c.from, c.options.Count, false,
+		c.options.Level)
+	if err != nil {
+		return nil, c.failed(err)
+	}
 	if n := len(polled.Messages); n > 0 {
-		c.next, c.read = polled.Messages[n-1].Offset+1, true
+		c.Seek(polled.Messages[n-1].Offset + 1)
+		c.read = true
+	} else if c.from.Strategy == protocol.FromLast {
+		c.Seek(0) // The partition is empty, so all that will come is new.
 	}
 	return polled.Messages, nil
 }
 
-// resume finds the message behind the stored offset.
+// resume pins the partition, and then finds the message behind the stored offset.
 func (c *Consumer) resume(ctx context.Context) error {
-	if !c.stored() {
-		c.found = true
+	if !c.attached && !c.client.options.Unnumbered {
+		attached, err := c.client.attach(ctx, c.of.Partition, wire.ClientID{}, c.options.Level)
+		if err != nil && !errors.Is(err, errNoAttach) {
+			return as(protocol.CodePoll, err)
+		}
+		c.of.incarnation, c.attached = attached.Incarnation, true
+	}
+	if c.from.Strategy != 0 {
 		return nil
 	}
-	stored, found, err := c.client.StoredOffset(ctx, c.of, c.options.ID, c.options.Level)
-	if err != nil {
-		return err
+	next := uint64(0)
+	if c.stored() {
+		stored, found, err := c.client.StoredOffset(ctx, c.of.Partition, c.options.ID, c.options.Level)
+		if err != nil {
+			return err
+		}
+		if found {
+			next = stored.Stored + 1
+		}
 	}
-	if found {
-		c.next = stored.Stored + 1
-	}
-	c.found = true
+	c.Seek(next)
 	return nil
+}
+
+// as reports the failure of a preparatory request as that of the caller's.
+func as(code protocol.Code, err error) error {
+	outcome := notSent(err)
+	outcome.Code = code
+	return outcome.Err()
+}
+
+// failed forgets the position if it belongs to a partition that no longer exists.
+func (c *Consumer) failed(err error) error {
+	if errors.Is(err, StatusError(protocol.StatusPartitionReplaced)) {
+		c.from, c.attached, c.read = PollFrom{}, false, false
+		if c.options.From.Strategy != 0 {
+			c.Seek(0)
+		}
+	}
+	return err
 }
 
 // Next polls until there are messages, or the context ends.
@@ -109,12 +147,21 @@ func (c *Consumer) Next(ctx context.Context) ([]Message, error) {
 
 // Commit stores the offset of the last message that was returned, if there is a new one.
 func (c *Consumer) Commit(ctx context.Context) error {
+	if !c.read {
+		return nil
+	}
+	return c.CommitThrough(ctx, c.from.Value-1)
+}
+
+// CommitThrough stores the offset of one of the messages that were returned, for an application
+// that has processed only some of them.
+func (c *Consumer) CommitThrough(ctx context.Context, offset uint64) error {
 	if !c.read || !c.stored() {
 		return nil
 	}
-	err := c.client.StoreOffset(ctx, c.of, c.options.ID, c.next-1)
-	if err == nil {
+	err := c.client.storeOffset(ctx, c.of, c.options.ID, offset)
+	if err == nil && offset == c.from.Value-1 {
 		c.read = false
 	}
-	return err
+	return c.failed(err)
 }

@@ -22,8 +22,9 @@
 //   - An operation of the metadata plane is executed at most once, however often it is sent and
 //     wherever (R18). Across connections this needs numbered logins; without them (upstream's
 //     nodes) what was in flight is unknown.
-//   - A batch of messages is executed at most once, unless its sender allows repeats: then at
-//     least once if it succeeded.
+//   - A batch of messages is appended once, however often the client resends it and wherever: sends
+//     are numbered in a producer session of the partition. [Client.Send] has the exceptions.
+//   - A poll with auto-commit is never repeated if it may have been executed.
 //   - One request is in flight on a connection.
 //
 // # Order of a request

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability/history"
 )
 
@@ -18,8 +19,12 @@ type Partition struct {
 func (p Partition) route() route { return route{p.Stream, p.Topic, p.ID} }
 
 // Send appends a batch, as [batch.Builder] makes it, to a partition, and returns the offset of
-// its first message. With repeat it is sent again where its outcome is unknown: then it may be
-// in the log more than once.
+// its first message. After a lost connection or a failover it resends the batch until the context
+// ends, and the partition appends it once.
+//
+// Repeat matters only where the cluster cannot deduplicate: it has no producer sessions, or the
+// session was evicted during the retry. With repeat the batch is then sent again and may be in the
+// log twice. Without, the outcome is unknown.
 //
 // Errors: see [Client]; an unknown outcome also if the reply cannot be read.
 func (c *Client) Send(
@@ -29,16 +34,12 @@ func (c *Client) Send(
 	if err != nil {
 		return 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
 	}
-	r, err := request(protocol.CodeSend, &protocol.Send{
+	m := &protocol.Send{
 		Stream: to.Stream, Topic: to.Topic, Messages: b.Header().Messages, Batch: messages,
 		Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: to.ID},
-	})
-	if err != nil {
-		return 0, err
 	}
-	r.Repeat = repeat
 	err = c.options.Recorder.appends(to, b, func() (uint64, error) {
-		offset, err = confirmed(c.partition(ctx, to.route(), r))
+		offset, err = confirmed(c.send(ctx, to, m, repeat))
 		return offset, err
 	})
 	return offset, err
@@ -80,8 +81,37 @@ type PollFrom struct {
 
 // Poll reads up to count messages. Consumer matters for the strategy next and for autoCommit,
 // which stores the offset of the last message. The messages have been verified.
+//
+// With autoCommit the node stores the offset before the application has the messages, so delivery
+// is at most once. If the reply is lost the poll is not repeated: the error matches [ErrUnknown],
+// and the stored offset may lie behind messages that nobody has seen. A [Consumer] delivers at
+// least once.
 func (c *Client) Poll(
 	ctx context.Context, of Partition, consumer protocol.Consumer, from PollFrom, count uint32,
+	autoCommit bool, level Level,
+) (Polled, error) {
+	return c.poll(ctx, pinned{Partition: of}, consumer, from, count, autoCommit, level)
+}
+
+// pinned is one incarnation of a partition, or any if incarnation is 0.
+type pinned struct {
+	Partition
+	incarnation wire.GroupID
+}
+
+// consume sends a consumer's request. A member of a group is the session of the main connection.
+func (c *Client) consume(ctx context.Context, of pinned, who protocol.Consumer, r Request) Outcome {
+	r.Incarnation = of.incarnation
+	if who.Kind != protocol.Group {
+		return c.partition(ctx, of.route(), r)
+	}
+	ctx, cancel := c.limited(ctx)
+	defer cancel()
+	return c.main.do(ctx, r)
+}
+
+func (c *Client) poll(
+	ctx context.Context, of pinned, consumer protocol.Consumer, from PollFrom, count uint32,
 	autoCommit bool, level Level,
 ) (Polled, error) {
 	if consumer.ID == (protocol.Identifier{}) {
@@ -95,13 +125,8 @@ func (c *Client) Poll(
 	if err != nil {
 		return Polled{}, err
 	}
-	return c.options.Recorder.poll(of, from, count, level, func() (Polled, error) {
-		if consumer.Kind == protocol.Group { // The member is the session of that connection.
-			ctx, cancel := c.limited(ctx)
-			defer cancel()
-			return readPoll(c.main.do(ctx, r))
-		}
-		return readPoll(c.partition(ctx, of.route(), r))
+	return c.options.Recorder.poll(of.Partition, from, count, level, func() (Polled, error) {
+		return readPoll(c.consume(ctx, of, consumer, r))
 	})
 }
 
@@ -129,19 +154,25 @@ func readPoll(outcome Outcome) (Polled, error) {
 }
 
 // StoreOffset stores a consumer's offset, also a lower one than before, and waits until a
-// quorum has it.
+// quorum has it. Only the member that the partition is assigned to may store a group's offset.
 func (c *Client) StoreOffset(
 	ctx context.Context, of Partition, consumer protocol.Consumer, offset uint64,
 ) error {
+	return c.storeOffset(ctx, pinned{Partition: of}, consumer, offset)
+}
+
+func (c *Client) storeOffset(
+	ctx context.Context, of pinned, consumer protocol.Consumer, offset uint64,
+) error {
 	r, err := request(protocol.CodeStoreOffset, &protocol.StoreOffset{
-		GetOffset: offsetOf(of, consumer), Offset: offset, Quorum: true,
+		GetOffset: offsetOf(of.Partition, consumer), Offset: offset, Quorum: true,
 	})
 	if err != nil {
 		return err
 	}
 	o := lin.Operation{Kind: lin.StoreOffset, Input: lin.Input{Number: number(offset)}}
-	return c.options.Recorder.offset(of, consumer, o, func(*lin.Output) error {
-		return c.partition(ctx, of.route(), r).Err()
+	return c.options.Recorder.offset(of.Partition, consumer, o, func(*lin.Output) error {
+		return c.consume(ctx, of, consumer, r).Err()
 	})
 }
 
@@ -181,7 +212,7 @@ func (c *Client) DeleteOffset(
 	}
 	o := lin.Operation{Kind: lin.DeleteOffset}
 	return c.options.Recorder.offset(of, consumer, o, func(out *lin.Output) error {
-		err := c.partition(ctx, of.route(), r).Err()
+		err := c.consume(ctx, pinned{Partition: of}, consumer, r).Err()
 		out.OK = err == nil
 		return err
 	})

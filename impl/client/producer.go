@@ -18,8 +18,8 @@ type ProducerOptions struct {
 	Messages, Bytes int
 	// Linger is how long a message may wait for others: 5 ms. Negative: not at all.
 	Linger time.Duration
-	// Repeat sends a batch again where its outcome is unknown: at least once. Without, at most
-	// once.
+	// Repeat is that of [Client.Send]. With or without it, a batch that is resent after a lost
+	// connection or a failover is appended once.
 	Repeat bool
 }
 

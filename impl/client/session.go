@@ -25,9 +25,13 @@ type Request struct {
 	// Body is encoded. It is not changed, nor kept beyond the outcome.
 	Body []byte
 	// Repeat says that the request may be executed more than once: it is sent again where it
-	// is not known whether it was executed. Questions need no such permission, and operations
-	// of the metadata plane are executed at most once however often they are sent.
+	// is not known whether it was executed. Questions need no such permission, except a poll
+	// with auto-commit. Operations of the metadata plane are executed at most once however often
+	// they are sent.
 	Repeat bool
+	// Incarnation, unless it is 0, pins a request to that incarnation of its partition; see
+	// [protocol.Attach].
+	Incarnation wire.GroupID
 }
 
 // Output is what the caller has to do after an input, in the order of the fields.
@@ -86,6 +90,8 @@ type open struct {
 	Request
 	operation wire.Operation
 	checksum  wire.Checksum
+	// commits says that the request is a poll that stores the consumer's offset.
+	commits bool
 	// number is that of the frame, session the one that it was last sent in; both are 0 before
 	// the first send.
 	number  wire.RequestNumber
@@ -105,8 +111,7 @@ func (o *open) counted() bool {
 // repeatable says that the request may be sent although a copy may have been executed, in
 // whatever session.
 func (o *open) repeatable() bool {
-	return o.operation == wire.OperationNonReplicated || o.operation == wire.OperationLogout ||
-		o.Repeat
+	return o.harmless() || o.operation == wire.OperationLogout || o.Repeat
 }
 
 // Session is one client as the cluster sees it: its logins, its numbers, and the request that
@@ -226,6 +231,10 @@ func (s *Session) newOpen(r Request) (*open, *Outcome) {
 		refused.Cause = errTooLarge
 		return nil, refused
 	}
+	if r.Code.Query() == protocol.CodePoll {
+		var poll protocol.Poll
+		o.commits = protocol.Decode(r.Body, &poll) == nil && poll.AutoCommit
+	}
 	o.checksum = wire.ChecksumOf(append([]byte{uint8(o.operation)}, r.Body...))
 	return o, nil
 }
@@ -320,7 +329,9 @@ func (s *Session) frame(o *open) []byte {
 	if o.operation == wire.OperationNonReplicated {
 		m.Code = uint32(o.Code)
 	}
-	return wire.AppendClientRequest(nil, &m)
+	frame := wire.AppendClientRequest(nil, &m)
+	wire.PinRequest(frame, o.Incarnation)
+	return frame
 }
 
 // end is the outcome of a request that got no reply to give.
@@ -338,4 +349,4 @@ func (o *open) refused() *Outcome {
 }
 
 // harmless says that the request changes nothing.
-func (o *open) harmless() bool { return o.operation == wire.OperationNonReplicated }
+func (o *open) harmless() bool { return o.operation == wire.OperationNonReplicated && !o.commits }

@@ -146,7 +146,7 @@ func (t *Table) execute(at moment, m Message) Result {
 	default:
 		t.violated("a message has a kind", "op %d is of kind %d", op, uint8(m.Kind))
 	}
-	t.op, t.inOp = at.op, at.place
+	t.op, t.inOp, t.spared = at.op, at.place, nil
 	if m.kind() == Register {
 		t.inOp = BatchMax - 1 // nothing shares its op
 	}
@@ -199,7 +199,7 @@ func (t *Table) register(op wire.Op, m *Message) Result {
 	done := Result{Outcome: Bound}
 	slot, free := t.firstFree()
 	if !free {
-		victim := t.order.oldest
+		victim := t.victim()
 		slot = victim.slot
 		done.Ended = []Ended{victim.ended(ByEviction)}
 		t.drop(victim)
@@ -209,6 +209,20 @@ func (t *Table) register(op wire.Op, m *Message) Result {
 		Session: session, Born: session, Newest: op,
 	}}, slot)
 	return done
+}
+
+// Spare names clients that the next op, a Register, evicts only if the table has no others. Every
+// replica must name the same clients before the same op.
+func (t *Table) Spare(clients map[wire.ClientID]struct{}) { t.spared = clients }
+
+// victim returns the least recently used row that is not spared, or else the least recently used.
+func (t *Table) victim() *row {
+	for w := t.order.oldest; w != nil; w = w.newer {
+		if _, spared := t.spared[w.Client]; !spared {
+			return w
+		}
+	}
+	return t.order.oldest
 }
 
 // executes is Sessions!ExecuteRequest: a request executes if and only if its session is the

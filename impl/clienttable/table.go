@@ -32,6 +32,8 @@ type Table struct {
 	free  int
 	rows  map[wire.ClientID]*row
 	order order
+	// spared are the clients that the next op should not evict. They are not part of the state.
+	spared map[wire.ClientID]struct{}
 }
 
 // moment is when a request executes: an op, and the place in it, from 0, if several share it.

@@ -91,5 +91,5 @@ func TestProcessPurgeAndRetentionReachPartitions(t *testing.T) {
 	require.NoError(t, c.createTopic("brief", 1, "replicated", small,
 		protocol.TextOption(protocol.OptionExpiry, "1000")))
 	c.fill(t, "brief", 2)
-	p.keeps(at, "brief", 1) // The last segment stays.
+	p.keeps(at, "brief", 0)
 }

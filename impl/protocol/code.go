@@ -59,6 +59,12 @@ const (
 	// CodeFindPrimary asks where the primary of a partition's group is: [FindPrimary],
 	// answered by [PrimaryFound]. It is ours; upstream's numbers stay below 10,000.
 	CodeFindPrimary Code = 0x4000_0001
+	// CodeAttach asks for the incarnation of a partition, and can open a producer session in it:
+	// [Attach], answered by [Attached]. Apache Iggy does not have it.
+	CodeAttach Code = 0x4000_0002
+	// CodeSendNumbered is a send that the partition deduplicates: [NumberedSend], answered by
+	// [SendReply]. Apache Iggy does not have it.
+	CodeSendNumbered Code = 0x4000_0003
 )
 
 // codeLinearizable is the bit that [Code.Linearizable] sets.
@@ -91,6 +97,9 @@ const (
 	OperationSend              wire.Operation = 160
 	OperationStoreOffset       wire.Operation = 161
 	OperationDeleteOffset      wire.Operation = 162
+
+	// OperationSendNumbered carries [CodeSendNumbered]. It enters the log as [OperationSend].
+	OperationSendNumbered wire.Operation = 208
 )
 
 // Plane says whose log an operation enters.
@@ -112,7 +121,7 @@ func PlaneOf(o wire.Operation) Plane {
 	case o == wire.OperationRegister, o == wire.OperationLogout,
 		o >= OperationCreateStream && o <= OperationLeaveGroup:
 		return PlaneMetadata
-	case o >= OperationSend && o <= OperationDeleteOffset:
+	case o >= OperationSend && o <= OperationDeleteOffset, o == OperationSendNumbered:
 		return PlanePartition
 	}
 	return PlaneNone
@@ -170,6 +179,8 @@ var codeRows = map[Code]codeRow{
 	CodeLeaveGroup:        {"leave_group", OperationLeaveGroup},
 	CodeSyncGroup:         {"sync_group", asked},
 	CodeFindPrimary:       {"find_primary", asked},
+	CodeAttach:            {"attach", asked},
+	CodeSendNumbered:      {"send_numbered", OperationSendNumbered},
 }
 
 // Operation returns the operation that carries the code: [wire.OperationNonReplicated] for a

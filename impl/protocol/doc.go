@@ -96,6 +96,10 @@
 //   - [Code.Linearizable]: a question with the highest bit of its code set is answered after a
 //     read-index round (R19); without it, from what the node has executed.
 //   - [CodeFindPrimary]: which node has the primary of a partition's group.
+//   - [CodeAttach]: the incarnation of a partition, and a producer session. Request: stream,
+//     topic, partition u32, producer u128. Reply: incarnation u64, session u64.
+//   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
+//   - A request to a partition may name an incarnation in the group field of its header.
 //   - A login whose request has a number (R18) is answered with two more fields: born u64 and
 //     watermark u64. A request of upstream's has none, and neither has its answer.
 package protocol

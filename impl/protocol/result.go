@@ -70,7 +70,7 @@ func Framed(o wire.Operation) bool {
 	case PlaneMetadata:
 		return o != wire.OperationLogout
 	case PlanePartition:
-		return o != OperationSend
+		return o != OperationSend && o != OperationSendNumbered
 	case PlaneNone:
 	}
 	return false

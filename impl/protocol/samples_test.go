@@ -1,6 +1,10 @@
 package protocol
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 func ptr[T any](v T) *T { return &v }
 
@@ -121,6 +125,14 @@ func samplesOfRest() []sample {
 		of("cache_stats", CacheStats{Stream: 1, Hits: 2, Ratio: 0.25}),
 		of("find_primary", FindPrimary{Stream: ID(7), Topic: ID(1), Partition: 3}),
 		of("primary_found", PrimaryFound{View: 8, Address: "10.0.0.1", TCP: 8090}),
+		of("attach", Attach{Stream: ID(7), Topic: ID(1), Partition: 3, Producer: wire.ClientID{Lo: 5}}),
+		of("attached", Attached{Incarnation: 9, Session: 4}),
+		of("send_numbered", NumberedSend{
+			Producer: wire.ClientID{Lo: 5}, Session: 4, Number: 2, Send: Send{
+				Stream: ID(7), Topic: ID(1), Partitioning: Partitioning{Kind: ToPartition}, Messages: 1,
+				Batch: []byte("batch"),
+			},
+		}),
 		of("send_balanced", Send{
 			Stream: ID(7), Topic: ID(1), Partitioning: Partitioning{Kind: Balanced}, Messages: 1,
 			Batch: []byte("batch"),

@@ -67,6 +67,13 @@ const (
 	// StatusDiskFull: the request entered no log, since the primary's has no room. It may be sent
 	// again, anywhere; it helps to make room. The number is ours; upstream's stay below 2^30.
 	StatusDiskFull Status = 0x4000_0001
+	// StatusPartitionReplaced: the request names an incarnation of the partition that was deleted.
+	// Another partition now has its place.
+	StatusPartitionReplaced Status = 0x4000_0002
+	// StatusProducerExpired: the partition's client table no longer has the producer's session.
+	StatusProducerExpired Status = 0x4000_0003
+	// StatusNotAssigned: the consumer group has assigned the partition to another member.
+	StatusNotAssigned Status = 0x4000_0004
 )
 
 // Open says that the request of such a reply entered no log here, and may be sent again: there
@@ -112,7 +119,7 @@ var statusTexts = map[Status]string{
 	StatusTopicExists:        "a topic of this name exists",
 	StatusInvalidTopicName:   "not a name for a topic",
 	StatusTooManyPartitions:  "too many partitions",
-	StatusInvalidPartitions:  "not a number of partitions",
+	StatusInvalidPartitions:  "the partition count is 0, or more than the topic has to delete",
 	StatusTooManyTopics:      "the stream has as many topics as there may be",
 	StatusPartitionNotFound:  "no such partition",
 	StatusOffsetNotFound:     "no offset is stored",
@@ -127,6 +134,9 @@ var statusTexts = map[Status]string{
 	StatusTooManyGroups:      "the topic has as many consumer groups as there may be",
 	StatusAlreadyLoggedIn:    "logged in already",
 	StatusInvalidSession:     "the session has ended",
+	StatusPartitionReplaced:  "the partition was deleted and created again",
+	StatusProducerExpired:    "the producer's session has expired",
+	StatusNotAssigned:        "the partition is assigned to another member of the consumer group",
 }
 
 // String returns the meaning for people, with the number of an unknown status.

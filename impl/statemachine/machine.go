@@ -31,6 +31,12 @@ type SessionEnder interface {
 	SessionEnded(client wire.ClientID)
 }
 
+// SessionHolder is a machine that wants the client table to keep the sessions of some clients.
+type SessionHolder interface {
+	// Holders returns those clients. The result must depend on the replicated state alone.
+	Holders() map[wire.ClientID]struct{}
+}
+
 // Querier is a machine that answers questions which are not in the log.
 type Querier interface {
 	// Query reads the state and changes nothing. code says what is asked, as in

@@ -58,11 +58,28 @@ func (s *Sessions) Execute(p *wire.Prepare) []byte {
 func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable.Answer)) {
 	execute, also := s.table.Execute, s.table.ExecuteAlso
 	err := wire.EachRequest(p, func(q *wire.Prepare) {
-		yield(q, s.decide(q, execute(q.Header.Op, MessageOf(&q.Header))))
+		m := MessageOf(&q.Header)
+		if m.Kind == clienttable.Register && string(q.Body) == SparingRegister {
+			s.spareHolders(m.Client)
+		}
+		yield(q, s.decide(q, execute(q.Header.Op, m)))
 		execute = also
 	})
 	if err != nil {
 		panic(fmt.Sprintf("statemachine: op %d of a log: %v", p.Header.Op, err))
+	}
+}
+
+// SparingRegister is the body of a Register that evicts the session of a [SessionHolder]'s client
+// only if the table has no other. A Register without a body, as in the logs of earlier releases,
+// evicts the least recently used session.
+const SparingRegister = "\x01"
+
+func (s *Sessions) spareHolders(client wire.ClientID) {
+	machine, holds := s.machine.(SessionHolder)
+	if _, _, known := s.table.SessionOf(client); holds && !known &&
+		s.table.Len() == s.table.Capacity() {
+		s.table.Spare(machine.Holders())
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	helloMagic = "vsmesh\x00\x02" // The last byte is the version: of the handshake, and of all ops.
+	helloMagic = "vsmesh\x00\x03" // The last byte is the version: of the handshake, and of all ops.
 	helloBytes = 64
 	nonceBytes = 32
 	proofBytes = sha256.Size

@@ -190,7 +190,8 @@ func TestMeshRefusesAnotherVersion(t *testing.T) {
 	peers := openPeers(t, 2, nil)
 	for magic, want := range map[string]transport.Verdict{
 		"vsmesh\x00\x01": transport.VerdictMagic,
-		"vsmesh\x00\x02": transport.VerdictCluster, // The control: it gets as far as its name.
+		"vsmesh\x00\x02": transport.VerdictMagic,
+		"vsmesh\x00\x03": transport.VerdictCluster, // The control: it gets as far as its name.
 	} {
 		conn := dial(t, peers[1].address)
 		_, err := conn.Write(append([]byte(magic), make([]byte, 56)...))

@@ -98,6 +98,10 @@ func AppendClientRequest(dst []byte, m *Request) []byte {
 	})
 }
 
+// PinRequest writes a group into a frame made by [AppendClientRequest]. A node then refuses the
+// request if its body names a partition of another group. Group 0 removes the pin.
+func PinRequest(frame []byte, group GroupID) { putGroup(frame, requestGroup, group) }
+
 // RequestOfHeader decodes the header of a client's request whose body was not read, so that a
 // node can address its refusal. It ignores the declared size and the checksums, and does not
 // change header. It returns false if the bytes are not the header of a request.

@@ -95,6 +95,9 @@ func (c *Cluster) question(i int, r *wire.Request, code protocol.Code) []byte {
 	if !c.loggedIn(r) {
 		return deny(r, protocol.StatusUnauthenticated)
 	}
+	if code == protocol.CodeAttach { // Like Apache Iggy, it has no producer sessions.
+		return deny(r, protocol.StatusInvalidCommand)
+	}
 	strict := protocol.Code(r.Code).IsLinearizable()
 	onPartition := code == protocol.CodePoll || code == protocol.CodeGetOffset
 	if strict && (onPartition && i != c.partitions || !onPartition && i != c.primary) {

@@ -55,7 +55,8 @@
 //   - CreatePersonalAccessToken is followed by the digest of the token, 32 bytes.
 //   - DeleteSegments is followed by the offset below which segments are dropped, 8 bytes: where
 //     the oldest segments end was asked of the partition. So nothing is dropped twice, whoever
-//     sends again.
+//     sends again. Nodes log it as [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
+//   - Nodes log DeletePartitions as [OperationDeleteExactPartitions].
 //
 // The reply of CreatePersonalAccessToken has no payload: the secret is not in the log. The node
 // that admitted it adds it, and nobody can again.

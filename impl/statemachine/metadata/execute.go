@@ -95,7 +95,11 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 	case protocol.OperationDeletePartitions:
 		return done(body, e.onPartitions(e.deletePartitions))
 	case protocol.OperationDeleteSegments:
-		return e.onDeleteSegments(body)
+		return e.onDeleteSegments(body, 0)
+	case OperationDeleteExactPartitions:
+		return done(body, e.onPartitions(e.deleteExactPartitions))
+	case OperationDeleteSegmentsOf:
+		return e.onDeleteSegmentsOf(body)
 	case protocol.OperationDeleteGroup:
 		return done(body, e.onGroup((*topic).deleteGroup))
 	case protocol.OperationJoinGroup:
@@ -259,8 +263,9 @@ func (e *execution) onPartitions(
 	}
 }
 
-// onDeleteSegments reads the offset behind the request.
-func (e *execution) onDeleteSegments(body []byte) protocol.Status {
+// onDeleteSegments reads the offset behind the request. Unless of is 0, the offset applies to that
+// group only.
+func (e *execution) onDeleteSegments(body []byte, of wire.GroupID) protocol.Status {
 	at := len(body) - offsetBytes
 	if at < 0 {
 		return protocol.StatusInvalidFormat
@@ -272,6 +277,8 @@ func (e *execution) onDeleteSegments(body []byte) protocol.Status {
 			return status
 		case uint64(r.Partition) >= uint64(len(t.partitions)):
 			return protocol.StatusPartitionNotFound
+		case of != 0 && of != t.partitions[r.Partition].group:
+			return protocol.StatusOK // The segments were deleted together with their partition.
 		}
 		return e.deleteSegments(t, r.Partition, binary.LittleEndian.Uint64(body[at:]))
 	})

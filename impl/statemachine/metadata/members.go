@@ -90,6 +90,24 @@ func (m *Machine) SessionEnded(client wire.ClientID) {
 	}
 }
 
+// Holders returns the members of all consumer groups. It implements statemachine.SessionHolder.
+func (m *Machine) Holders() map[wire.ClientID]struct{} {
+	if len(m.joined) == 0 {
+		return nil
+	}
+	members := make(map[wire.ClientID]struct{}, len(m.joined))
+	for _, s := range m.streams.items {
+		for _, t := range s.topics.items {
+			for _, g := range t.consumers.items {
+				for _, member := range g.members {
+					members[member.client] = struct{}{}
+				}
+			}
+		}
+	}
+	return members
+}
+
 // MayBeMembers are the clients that may be members of consumer groups: all that are, and maybe some
 // that have left. It is the machine's own, not to be changed.
 func (m *Machine) MayBeMembers() map[wire.ClientID]struct{} { return m.joined }

@@ -36,6 +36,8 @@ type Machine struct {
 	persisted uint64
 	// unreadable is what the last question met that could not be read.
 	unreadable error
+	// freshFrom is the timestamp below which polls skip batches. It is not part of the state.
+	freshFrom uint64
 	scratch    scratch
 }
 
@@ -78,6 +80,8 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 		return framed(m.retain(p))
 	case OperationPurge:
 		return framed(m.purge(p))
+	case OperationExpire:
+		return framed(m.expire(p))
 	}
 	return framed(protocol.StatusInvalidCommand)
 }

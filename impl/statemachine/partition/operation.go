@@ -23,6 +23,9 @@ const (
 	// OperationPurge drops everything, once in a generation. Body: generation u64. Offsets go
 	// on.
 	OperationPurge wire.Operation = 226
+	// OperationExpire drops all segments, including the newest, if the newest batch has reached an
+	// age at the time of the prepare. Body: age u64. Offsets go on.
+	OperationExpire wire.Operation = 227
 )
 
 // framed is the body of a result: done, or one rejection.
@@ -40,6 +43,9 @@ func TruncateBody(offset uint64) []byte { return words(offset) }
 // PurgeBody returns the body of [OperationPurge]. How often the metadata group has decided to
 // purge the partition makes a generation.
 func PurgeBody(generation uint64) []byte { return words(generation) }
+
+// ExpireBody returns the body of [OperationExpire].
+func ExpireBody(age uint64) []byte { return words(age) }
 
 // RetainBody returns the body of [OperationRetain].
 func RetainBody(age, bytes uint64, hold bool) []byte {

@@ -91,10 +91,13 @@ func (m *Machine) poll(body []byte) []byte {
 		return p.answer
 	}
 	from, err := m.seek(&ask)
-	p.next, p.left = from, ask.Count
-	if err == nil && from < m.next {
-		p.there = m.next - from
-		err = m.collect(&p)
+	if err == nil {
+		err = m.read(&p, from, ask.Count)
+	}
+	if err == nil && m.beginsExpired(p.answer) {
+		if from, err = m.seekTime(m.freshFrom); err == nil {
+			err = m.read(&p, from, ask.Count)
+		}
 	}
 	if err != nil {
 		// No answer could say which messages are missing, so there are none.
@@ -103,6 +106,16 @@ func (m *Machine) poll(body []byte) []byte {
 	}
 	binary.LittleEndian.PutUint32(p.answer[atPollCount:], uint32(p.next-from))
 	return p.answer
+}
+
+// read replaces the messages of an answer with up to count messages from an offset on.
+func (m *Machine) read(p *polling, from uint64, count uint32) error {
+	p.answer, p.next, p.left = p.answer[:pollHeaderBytes], from, count
+	if from >= m.next {
+		return nil
+	}
+	p.there = m.next - from
+	return m.collect(p)
 }
 
 // seek returns the offset from which a poll reads; next or above if there is nothing for it.

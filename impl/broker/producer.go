@@ -1,0 +1,56 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A connection's own writer deduplicates only what the broker resends. A client that resends on
+// another connection needs a session of its own in the partition: it opens one with an attach, and
+// numbers its sends. The partition's client table then executes each number once (R18).
+
+// attach answers [protocol.CodeAttach].
+func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
+	t, status, err := s.locate(ctx, m, strict)
+	if err != nil {
+		status = protocol.StatusNotAccepted
+	}
+	var w writer
+	if status == protocol.StatusOK && !t.producer.client.IsZero() {
+		w = s.producer(t)
+		status = s.register(ctx, t.group, &w)
+	}
+	if status != protocol.StatusOK {
+		return s.refuse(m, status), nil
+	}
+	attached := protocol.Attached{Incarnation: t.as.ID, Session: w.session}
+	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &attached)), nil
+}
+
+// producer returns the writer of a request's producer. Its name in the client table depends on the
+// user, so that no user can send in another's session.
+func (s *Session) producer(t target) writer {
+	w := t.producer
+	name := binary.LittleEndian.AppendUint64(make([]byte, 0, clientBytes+4), w.client.Lo)
+	name = binary.LittleEndian.AppendUint64(name, w.client.Hi)
+	sum := wire.ChecksumOf(binary.LittleEndian.AppendUint32(name, s.user))
+	w.client = wire.ClientID{Lo: sum.Lo | 1, Hi: sum.Hi}
+	return w
+}
+
+// sendNumbered appends a batch in its producer's session.
+func (s *Session) sendNumbered(ctx context.Context, t target) *wire.Reply {
+	w := s.producer(t)
+	request := s.next(&w, protocol.OperationSend, t.body[protocol.NumberedSendPrefixBytes:])
+	reply, resent := s.broker.attempt(ctx, t.group, request)
+	switch {
+	case reply.Status != uint32(protocol.StatusInvalidSession):
+		return reply
+	case resent: // An earlier copy may have been executed before the session ended.
+		return t.group.refusal(request, protocol.StatusNotCommitted)
+	}
+	return t.group.refusal(request, protocol.StatusProducerExpired)
+}

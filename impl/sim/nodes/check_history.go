@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -25,6 +26,8 @@ type history struct {
 	// subjects are what the operations are about.
 	subjects subjects
 	scratch  scratch
+	// planes is the history of the actors.
+	planes crossplane.History
 }
 
 // shownID is an id of a stream in the catalogue of a group.
@@ -105,6 +108,9 @@ const historySteps = 2_000_000
 // judge returns what is wrong with the histories, or why that could not be decided; both are
 // empty if all are linearizable.
 func (h *history) judge() (violation, undecided string, err error) {
+	if violation, undecided = h.judgePlanes(); violation != "" {
+		return violation, "", nil
+	}
 	for _, model := range models {
 		if len(h.operations[model]) == 0 {
 			continue

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -61,6 +62,8 @@ type client struct {
 	begunHealed bool
 	// connected is nil if it has no connection, and hands its requests to a group.
 	connected *connected
+	// actor, if not nil, chooses the requests and keeps their history.
+	actor *crossplane.Actor
 }
 
 func newClient(s *simulation, place int) *client {
@@ -72,7 +75,7 @@ func newClient(s *simulation, place int) *client {
 	}
 	// The first has none: a ruin drives it.
 	if place > 0 && place <= s.plan.front.connections && s.workloadOf(group) != (register{}) {
-		c.connected = newConnected(place)
+		c.connected = newConnected(place, token)
 	}
 	return c
 }

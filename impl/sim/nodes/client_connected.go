@@ -22,12 +22,11 @@ type connected struct {
 // connectedTicks is how long such a client waits for a frame: longer than a process lets it.
 const connectedTicks = deadlineTicks + 40
 
-var login = protocol.MustAppend(nil, &protocol.LoginWithToken{
-	Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "sim", Release: "1"},
-	Token:   token,
-})
-
-func newConnected(place int) *connected {
+func newConnected(place int, token string) *connected {
+	login := protocol.MustAppend(nil, &protocol.LoginWithToken{
+		Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "sim", Release: "1"},
+		Token:   token,
+	})
 	return &connected{session: library.NewSession(library.SessionConfig{
 		Client: wire.ClientID{Hi: 2, Lo: uint64(place) + 1}, Login: login,
 	})}
@@ -35,15 +34,20 @@ func newConnected(place int) *connected {
 
 // submit begins the next thing.
 func (c *client) submit() {
-	var code protocol.Code
-	if c.wantsRead() {
+	var r library.Request
+	switch {
+	case c.actor != nil:
+		r = c.act()
+	case c.wantsRead():
 		c.beginRead()
-		code = protocol.Code(c.request.Code).Linearizable()
-	} else {
+		r.Code = protocol.Code(c.request.Code).Linearizable()
+		r.Body = c.addressed(r.Code)
+	default:
 		c.begin()
-		code = protocol.CodeOf(c.request.Operation)
+		r.Code = protocol.CodeOf(c.request.Operation)
+		r.Body = c.addressed(r.Code)
 	}
-	c.follow(c.connected.session.Submit(library.Request{Code: code, Body: c.addressed(code)}), nil)
+	c.follow(c.connected.session.Submit(r), nil)
 	if c.busy && c.connected.connection == nil {
 		c.connect()
 	}
@@ -160,6 +164,8 @@ func (c *client) follow(out library.Output, reply *wire.Reply) {
 // others see what nobody has done.
 func (c *client) conclude(o *library.Outcome, reply *wire.Reply) {
 	switch {
+	case c.actor != nil:
+		c.acted(o)
 	case o.Verdict == library.Unknown:
 		c.s.result.Brokers[brokerUnknown]++
 		c.unknown()

@@ -12,6 +12,8 @@ type front struct {
 	// connections is how many clients after the first have one, if their group is one that the client
 	// protocol knows. The others hand their requests to a group, as a session does.
 	connections int
+	// actors is how many further clients run the workload of both planes.
+	actors int
 	// stubborn is how many of the first stay with a process that passes their requests on. The others
 	// turn to who has answered.
 	stubborn int
@@ -38,8 +40,8 @@ func (p *plan) drawFront(random random, calm bool) {
 }
 
 func (f *front) words() string {
-	return fmt.Sprintf("connections=%d stubborn=%d crowding=%t keepalive=%d absence=%d",
-		f.connections, f.stubborn, f.crowding, f.keepaliveTicks, f.absenceTicks)
+	return fmt.Sprintf("connections=%d actors=%d stubborn=%d crowding=%t keepalive=%d absence=%d",
+		f.connections, f.actors, f.stubborn, f.crowding, f.keepaliveTicks, f.absenceTicks)
 }
 
 // connection is one of a client with a boot of a process. One frame is under way on it at a time.

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/planes"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -63,6 +64,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
 		operations = append(operations, chore.name)
+	}
+	for _, kind := range planes.Kinds() {
+		operations = append(operations, planesPrefix+string(kind))
 	}
 	c.Expect("ruin", append(ruined, lostQuorum, lostLogView))
 	c.Expect("misuse", misuseNames)

@@ -3,7 +3,6 @@ package nodes
 import (
 	"fmt"
 
-	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -49,7 +48,7 @@ var persisted = protocol.TextOption(protocol.OptionDurability, metadata.Persiste
 
 // found puts a new catalogue where the run begins.
 func (p *plan) found(m *metadata.Machine) {
-	execute := func(operation wire.Operation, body []byte) {
+	execute := func(user uint32, operation wire.Operation, body []byte) {
 		var r protocol.Result
 		result := m.Execute(&wire.Prepare{
 			Header: wire.PrepareHeader{Operation: operation, UserID: user}, Body: body,
@@ -58,17 +57,18 @@ func (p *plan) found(m *metadata.Machine) {
 			panic(fmt.Sprintf("nodes: found a catalogue by %s: %v %v", operation, r.Rejections, err))
 		}
 	}
-	if p.front.connections > 0 {
-		digest := credentials.DigestOf(token)
-		execute(protocol.OperationCreateToken,
-			append(protocol.MustAppend(nil, &protocol.CreateToken{Name: "login"}), digest[:]...))
+	if p.front.connections+p.front.actors > 0 {
+		execute(user, protocol.OperationCreateToken, tokenBody(token))
 	}
 	if len(p.shape.policies) > 1 {
-		execute(protocol.OperationCreateStream,
+		execute(user, protocol.OperationCreateStream,
 			protocol.MustAppend(nil, &protocol.CreateStream{Name: "groups"}))
 	}
 	for group := keeper + 1; group < p.founded(); group++ {
-		execute(protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
+		execute(user, protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
+	}
+	if p.front.actors > 0 {
+		foundPlanes(execute)
 	}
 }
 

@@ -128,6 +128,9 @@ func (s *simulation) start() error {
 	for i := range s.plan.shape.clients {
 		s.clients = append(s.clients, newClient(s, i))
 	}
+	for i := range s.plan.front.actors {
+		s.clients = append(s.clients, newActor(s, i))
+	}
 	return nil
 }
 

@@ -32,7 +32,8 @@ type Options struct {
 	// storm. Calm has none.
 	Season Season
 	// Workload is "register" or "partition" for all groups; if empty the seed chooses, and the first
-	// of several groups is a catalogue.
+	// of several groups is a catalogue. With "planes" the seed chooses too, and further clients issue
+	// metadata operations and partition requests on one topic back to back.
 	Workload string
 	// Only names the kinds of fault that may be switched on ([FeatureNames]); all if empty.
 	Only []string
@@ -103,8 +104,8 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
 	case o.Season != "" && !slices.Contains(seasons, o.Season):
 		return o, fmt.Errorf("season %q: expected storm, rush, cramped or scattered", o.Season)
-	case o.Workload != "" && workloadNamed(o.Workload) == nil:
-		return o, fmt.Errorf("workload %q: expected register or partition", o.Workload)
+	case o.Workload != "" && o.Workload != workloadPlanes && workloadNamed(o.Workload) == nil:
+		return o, fmt.Errorf("workload %q: expected register, partition or planes", o.Workload)
 	}
 	for _, name := range o.Only {
 		if !slices.Contains(FeatureNames(), name) {

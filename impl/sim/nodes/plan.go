@@ -195,6 +195,9 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
 	set(&groups, o.Groups)
+	if o.Workload == workloadPlanes {
+		groups = max(groups, 2)
+	}
 	set(&p.shape.clients, o.Clients)
 	set(&p.shape.replicas, o.Replicas)
 	if groups <= 2 { // each group needs room for its state records
@@ -210,6 +213,7 @@ func planFor(o Options, chances *chances) plan {
 	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
 	p.drawTrouble(&o, chances)
 	p.drawFront(chances.names, o.Calm)
+	p.drawActors(chances.names, &o)
 	return p
 }
 
@@ -236,7 +240,7 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 		p.scatter(chances.season)
 	case SeasonStorm:
 	}
-	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm {
+	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm && o.Workload != workloadPlanes {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {

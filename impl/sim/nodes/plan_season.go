@@ -39,7 +39,7 @@ func seasonOf(o *Options) Season {
 		return o.Season
 	case slices.Contains(o.Only, rotScattered):
 		return SeasonScattered
-	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0:
+	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0 || o.Workload == workloadPlanes:
 	case o.Seed%32 == 26:
 		return SeasonRush
 	case o.Seed%8 == 5:

@@ -1,0 +1,159 @@
+package crossplane
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/planes"
+)
+
+var (
+	topic  = protocol.TopicRef{Stream: protocol.Named(Stream), Topic: protocol.Named("t")}
+	group  = protocol.GroupRef{Stream: topic.Stream, Topic: topic.Topic, Group: protocol.Named("g")}
+	one    = protocol.ChangePartitions{Stream: topic.Stream, Topic: topic.Topic, Count: 1}
+	offset = protocol.GetOffset{
+		Consumer: protocol.Consumer{Kind: protocol.Group, ID: group.Group},
+		Stream:   topic.Stream, Topic: topic.Topic, Partition: protocol.InPartition(0),
+	}
+)
+
+func requestOf(code protocol.Code, body protocol.Body) client.Request {
+	return client.Request{Code: code, Body: protocol.MustAppend(nil, body)}
+}
+
+func permit(may bool) client.Request {
+	return requestOf(protocol.CodeUpdatePermissions, &protocol.UpdatePermissions{
+		User: protocol.Named(Guest), Permissions: &protocol.Permissions{
+			GlobalPermissions: protocol.GlobalPermissions{Poll: may, Send: may},
+		},
+	})
+}
+
+// fixed are the requests that are always the same.
+var fixed = map[planes.Kind]client.Request{
+	planes.CreateTopic: requestOf(protocol.CodeCreateTopic, &protocol.CreateTopic{
+		Stream: topic.Stream, Name: topic.Topic.Name, Partitions: 1,
+		Options: []protocol.Option{protocol.TextOption(protocol.OptionDurability, "persisted")},
+	}),
+	planes.DeleteTopic:     requestOf(protocol.CodeDeleteTopic, &topic),
+	planes.Lookup:          requestOf(protocol.CodeGetTopic.Linearizable(), &topic),
+	planes.Purge:           requestOf(protocol.CodePurgeTopic, &topic),
+	planes.AddPartition:    requestOf(protocol.CodeCreatePartitions, &one),
+	planes.RemovePartition: requestOf(protocol.CodeDeletePartitions, &one),
+	planes.CreateGroup: requestOf(protocol.CodeCreateGroup,
+		&protocol.CreateGroup{Stream: topic.Stream, Topic: topic.Topic, Name: group.Group.Name}),
+	planes.DeleteGroup: requestOf(protocol.CodeDeleteGroup, &group),
+	planes.Join:        requestOf(protocol.CodeJoinGroup, &group),
+	planes.Leave:       requestOf(protocol.CodeLeaveGroup, &group),
+	planes.Grant:       permit(true),
+	planes.Revoke:      permit(false),
+	planes.Load:        requestOf(protocol.CodeGetOffset.Linearizable(), &offset),
+	planes.Poll: requestOf(protocol.CodePoll.Linearizable(), &protocol.Poll{
+		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(1)},
+		Stream:   topic.Stream, Topic: topic.Topic, Partition: offset.Partition,
+		Strategy: protocol.FromFirst, Count: 1 << 20,
+	}),
+}
+
+// request encodes the open operation.
+func (a *Actor) request() client.Request {
+	if r, known := fixed[a.open.Kind]; known {
+		return r
+	}
+	if a.open.Kind == planes.Store {
+		return requestOf(protocol.CodeStoreOffset,
+			&protocol.StoreOffset{GetOffset: offset, Offset: a.open.Offset, Quorum: true})
+	}
+	var b batch.Builder
+	if err := b.Append(batch.Message{Timestamp: 1, Payload: []byte(a.open.Messages[0])}); err != nil {
+		panic(err) // It is a few bytes.
+	}
+	send := protocol.Send{
+		Stream: topic.Stream, Topic: topic.Topic, Messages: 1, Batch: b.Bytes(),
+		Partitioning: protocol.Partitioning{Kind: protocol.ToPartition},
+	}
+	if a.attached.Session == 0 {
+		return requestOf(protocol.CodeSend, &send)
+	}
+	r := requestOf(protocol.CodeSendNumbered, &protocol.NumberedSend{
+		Producer: a.producer, Session: a.attached.Session, Number: a.last + 1, Send: send,
+	})
+	r.Repeat, r.Incarnation = true, a.attached.Incarnation
+	return r
+}
+
+// refusals are the statuses that the workload can meet.
+var refusals = map[protocol.Status]planes.Result{
+	protocol.StatusTopicExists:       planes.Exists,
+	protocol.StatusGroupExists:       planes.Exists,
+	protocol.StatusTopicNameNotFound: planes.NoTopic,
+	protocol.StatusPartitionNotFound: planes.NoPartition,
+	protocol.StatusInvalidPartitions: planes.NoPartition,
+	protocol.StatusGroupNameNotFound: planes.NoGroup,
+	protocol.StatusInvalidOffset:     planes.NoOffset,
+	protocol.StatusMemberNotFound:    planes.NotMember,
+	protocol.StatusNotAssigned:       planes.NotAssigned,
+	protocol.StatusUnauthorized:      planes.Denied,
+	protocol.StatusPartitionReplaced: failed,
+	protocol.StatusProducerExpired:   failed,
+}
+
+func resultOf(o *client.Outcome) (planes.Result, error) {
+	result, known := refusals[o.Status]
+	switch {
+	case o.Verdict == client.Succeeded:
+		return planes.OK, nil
+	case o.Verdict == client.Unknown:
+		return planes.Unknown, nil
+	case !known:
+		return failed, o.Err()
+	}
+	return result, nil
+}
+
+// read fills in the answer of the open operation.
+func (a *Actor) read(payload []byte) error {
+	switch o := &a.open; {
+	case o.Kind == planes.Lookup && len(payload) == 0:
+		o.Result = planes.NoTopic
+	case o.Kind == planes.Load && len(payload) == 0:
+		o.Result = planes.NoOffset
+	case o.Kind == planes.Load:
+		var reply protocol.OffsetReply
+		err := protocol.Decode(payload, &reply)
+		o.Offset = reply.Stored
+		return err
+	case o.Kind == planes.Poll:
+		return readPoll(o, payload)
+	case o.Kind == planes.Send:
+		var reply protocol.SendReply
+		if protocol.Decode(payload, &reply) != nil || len(reply.Confirmations) != 1 {
+			return fmt.Errorf("a send is answered with %x, expected one confirmation", payload)
+		}
+		o.Offset = reply.Confirmations[0].BaseOffset
+		a.offset, a.last = o.Offset, a.last+1
+	}
+	return nil
+}
+
+func readPoll(o *planes.Operation, payload []byte) error {
+	var reply protocol.PollReply
+	if err := protocol.Decode(payload, &reply); err != nil {
+		return err
+	}
+	for rest := reply.Batches; len(rest) > 0; {
+		b, behind, err := batch.DecodeFirst(rest)
+		if err != nil {
+			return err
+		}
+		if rest = behind; len(o.Messages) == 0 {
+			o.Offset = b.First()
+		}
+		for m := range b.Messages() {
+			o.Messages = append(o.Messages, string(m.Payload))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,108 @@
+package nodes
+
+import (
+	"errors"
+
+	library "github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/credentials"
+	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/planes"
+)
+
+// Actors are further clients with connections. They change one topic and use its partition back to
+// back (package crossplane), and their history must be linearizable across both planes (R22).
+
+const (
+	// workloadPlanes is the [Options].Workload that gives every run actors.
+	workloadPlanes = "planes"
+	// guestToken is the access token of the restricted user, whose id is guestID.
+	guestToken        = "a token of the guest"
+	guestID    uint32 = 1
+)
+
+// drawActors gives actors to the storms whose catalogue may create further groups.
+func (p *plan) drawActors(random random, o *Options) {
+	if o.Workload == workloadPlanes {
+		p.space.creation, p.space.idleAt, p.space.cutOff = 0, 0, false
+	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasCatalogue() ||
+		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.chance(1, 3) {
+		return
+	}
+	p.front.actors = random.pick(2, 3, 4, 6)
+	p.shape.capacity += 2 * p.front.actors
+	p.space.records, p.shape.logFiles = 0, max(p.shape.logFiles, 16) // Further groups need room.
+}
+
+// foundPlanes creates what the actors need, by executing operations as a user.
+func foundPlanes(execute func(user uint32, operation wire.Operation, body []byte)) {
+	execute(user, protocol.OperationCreateStream,
+		protocol.MustAppend(nil, &protocol.CreateStream{Name: crossplane.Stream}))
+	execute(user, protocol.OperationCreateUser, protocol.MustAppend(nil, &protocol.CreateUser{
+		Name: crossplane.Guest, Password: choreHash, Status: protocol.UserActive,
+	}))
+	execute(guestID, protocol.OperationCreateToken, tokenBody(guestToken))
+}
+
+// tokenBody is the logged body that creates an access token.
+func tokenBody(token string) []byte {
+	digest := credentials.DigestOf(token)
+	return append(protocol.MustAppend(nil, &protocol.CreateToken{Name: "login"}), digest[:]...)
+}
+
+// newActor returns one of the actors; every third is a guest.
+func newActor(s *simulation, number int) *client {
+	c := &client{
+		s: s, place: len(s.clients), group: keeper, target: number % s.plan.shape.replicas,
+		actor: &crossplane.Actor{History: &s.history.planes, ID: number, Guest: number%3 == 2},
+	}
+	secret := token
+	if c.actor.Guest {
+		secret = guestToken
+	}
+	c.connected = newConnected(c.place, secret)
+	return c
+}
+
+// act returns the next request of an actor.
+func (c *client) act() library.Request {
+	c.busy, c.begunHealed = true, c.s.healed
+	return c.actor.Next(c.s.chances.clients.IntN)
+}
+
+// acted takes the outcome of an actor's request. The next one follows at the next tick.
+func (c *client) acted(o *library.Outcome) {
+	kind, err := c.actor.Done(o)
+	switch {
+	case err != nil:
+		c.s.fail(FailReply, "client %d: %v", c.place, err)
+	case o.Verdict == library.Unknown:
+		c.s.result.Unknown++
+		c.rest()
+	default:
+		if kind != "" {
+			c.s.result.Chores[planesPrefix+string(kind)]++
+		}
+		c.answer()
+	}
+	c.sendAt = c.s.schedule.now + 1
+}
+
+// planesPrefix marks the operations of actors among those that the coverage counts.
+const planesPrefix = "planes_"
+
+// judgePlanes is [history.judge] for the actors.
+func (h *history) judgePlanes() (violation, undecided string) {
+	operations := h.planes.Operations()
+	if len(operations) == 0 {
+		return "", ""
+	}
+	switch err := planes.Check(operations, historySteps); {
+	case errors.Is(err, planes.ErrUndecided):
+		return "", err.Error()
+	case err != nil:
+		return err.Error(), ""
+	}
+	return "", ""
+}

@@ -2,9 +2,7 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -155,113 +153,4 @@ func groupRef(given []string) protocol.GroupRef {
 	return protocol.GroupRef{
 		Stream: ident(given[0]), Topic: ident(given[1]), Group: ident(given[2]),
 	}
-}
-
-func (t *tool) groupJoin(f *clientFlags) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "join STREAM TOPIC GROUP",
-		Short: "read as a member of a consumer group, until a signal",
-		Long: clientLong(`Join a consumer group and print the messages of the partitions that are this
-member's share, from where the group has come to, until a signal, or until --limit are printed. Its
-offsets are stored as they are printed. At the end the member leaves.`,
-			"viewstamp client group join shop orders billing --limit 100"),
-		Args: args("STREAM", "TOPIC", "GROUP"),
-	}
-	limit := command.Flags().Int("limit", 0, "end after so many messages; 0: never")
-	interval := command.Flags().Duration("interval", 200*time.Millisecond,
-		"how often to look for messages")
-	command.RunE = func(command *cobra.Command, given []string) error {
-		if *interval <= 0 {
-			return cli.Usage(command, "--interval %s, expected more than 0", *interval)
-		}
-		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			m := member{tool: t, flags: f, client: c, group: groupRef(given), limit: *limit}
-			return m.run(ctx, *interval)
-		})
-	}
-	return command
-}
-
-// member reads its share of a topic.
-type member struct {
-	tool    *tool
-	flags   *clientFlags
-	client  *client.Client
-	group   protocol.GroupRef
-	limit   int
-	printed int
-}
-
-// leaveLimit is how long a member takes to say that it leaves.
-const leaveLimit = 2 * time.Second
-
-func (m *member) run(ctx context.Context, interval time.Duration) error {
-	if err := m.client.JoinGroup(ctx, m.group); err != nil {
-		return err
-	}
-	defer func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveLimit)
-		defer cancel()
-		_ = m.client.LeaveGroup(ctx, m.group) // Else it loses its place by its absence.
-	}()
-	for {
-		some, err := m.round(ctx)
-		switch {
-		case ctx.Err() != nil:
-			return nil // A signal is how it ends.
-		case errors.Is(err, client.StatusError(protocol.StatusMemberNotFound)):
-			if err := m.client.JoinGroup(ctx, m.group); err != nil { // It was away for too long.
-				return err
-			}
-		case err != nil && !final(err):
-			fmt.Fprintf(m.tool.Stderr, "viewstamp: %v; trying again\n", err)
-		case err != nil:
-			return err
-		}
-		if m.limit > 0 && m.printed >= m.limit {
-			return nil
-		}
-		if some {
-			continue
-		}
-		timer := time.NewTimer(interval)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return nil
-		}
-	}
-}
-
-// round polls each partition of the share as it is now.
-func (m *member) round(ctx context.Context) (some bool, err error) {
-	share, err := m.client.SyncGroup(ctx, m.group)
-	if err != nil {
-		return false, err
-	}
-	who := protocol.Consumer{Kind: protocol.Group, ID: m.group.Group}
-	for _, p := range share.Partitions {
-		count := uint32(1000)
-		if m.limit > 0 {
-			count = uint32(min(m.limit-m.printed, int(count)))
-		}
-		if count == 0 {
-			return some, nil
-		}
-		of := client.Partition{Stream: m.group.Stream, Topic: m.group.Topic, ID: p}
-		polled, err := m.client.Poll(ctx, of, who, client.PollFrom{Strategy: protocol.FromNext},
-			count, true, client.Linearizable)
-		if err != nil {
-			return some, err
-		}
-		for _, message := range polled.Messages {
-			if err := m.tool.line(m.flags, messageOf(p, message)); err != nil {
-				return some, err
-			}
-			m.printed++
-		}
-		some = some || len(polled.Messages) > 0
-	}
-	return some, nil
 }

@@ -83,15 +83,16 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "send STREAM TOPIC [FILE]",
 		Short: "send the lines of a file, or of the input",
-		Long: clientLong(`Send each line as a message, in order, and say where they went. Without
---partition they take turns. A batch whose outcome is unknown is not sent again, unless
---repeat says that a message may be there twice.`,
+		Long: clientLong(`Send each line as a message, in order, and print the offsets. Without --partition
+the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
+appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
+--repeat allows a duplicate.`,
 			"echo hello | viewstamp client send shop orders",
 			"viewstamp client send shop orders lines.txt --partition 0"),
 		Args: args("STREAM", "TOPIC", "[FILE]"),
 	}
 	partition := partitionFlag(command.Flags(), "the partition; -1: all take turns")
-	repeat := command.Flags().Bool("repeat", false, "at least once instead of at most once")
+	repeat := command.Flags().Bool("repeat", false, "resend even where that may duplicate messages")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		if *partition > 1<<32-1 {
 			return cli.Usage(command, "--partition %d, expected at most %d", *partition, 1<<32-1)
@@ -257,7 +258,8 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 		Args: args("STREAM", "TOPIC"),
 	}
 	r.add(command.Flags(), "first")
-	commit := command.Flags().Bool("commit", false, "store the offset of the last message")
+	commit := command.Flags().Bool("commit", false,
+		"store the offset before the messages are printed (at most once)")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		from, level, err := r.start(command)
 		switch {
@@ -296,21 +298,28 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 // messages prints messages for people.
 func (t *tool) messages(lines []messageLine) {
 	for _, m := range lines {
-		payload := m.Base64
-		if m.Payload != nil {
-			payload = *m.Payload
-		}
-		fmt.Fprintf(t.Stdout, "%d/%d  %s\n", m.Partition, m.Offset, payload)
+		fmt.Fprint(t.Stdout, m.text())
 	}
+}
+
+// text returns the message as a line for people.
+func (m messageLine) text() string {
+	payload := m.Base64
+	if m.Payload != nil {
+		payload = *m.Payload
+	}
+	return fmt.Sprintf("%d/%d  %s\n", m.Partition, m.Offset, payload)
 }
 
 // line prints one message, as JSON on a line of its own if that is wanted.
 func (t *tool) line(f *clientFlags, m messageLine) error {
-	if !f.json {
-		t.messages([]messageLine{m})
-		return nil
+	var err error
+	if f.json {
+		err = json.NewEncoder(t.Stdout).Encode(m)
+	} else {
+		_, err = io.WriteString(t.Stdout, m.text())
 	}
-	if err := json.NewEncoder(t.Stdout).Encode(m); err != nil {
+	if err != nil {
 		return fmt.Errorf("write message: %w", err)
 	}
 	return nil

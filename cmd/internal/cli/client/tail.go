@@ -42,12 +42,13 @@ that come, until a signal, or until --limit are printed. It goes on when primari
 			if err != nil {
 				return err
 			}
-			tail := tail{
-				tool: t, flags: f, client: c, who: r.who(), count: r.count, level: level,
-				limit: *limit,
-			}
+			tail := tail{tool: t, flags: f, limit: *limit}
+			options := client.ConsumerOptions{ID: r.who(), Count: r.count, Level: level, From: from}
 			for _, p := range of {
-				tail.places = append(tail.places, place{of: p, from: from})
+				tail.places = append(tail.places, place{p.ID, c.NewConsumer(p, options)})
+			}
+			if r.count == 0 { // A consumer would take it for the default.
+				tail.places = nil
 			}
 			return tail.run(ctx, *follow, *interval)
 		})
@@ -59,10 +60,6 @@ that come, until a signal, or until --limit are printed. It goes on when primari
 type tail struct {
 	tool    *tool
 	flags   *clientFlags
-	client  *client.Client
-	who     protocol.Consumer
-	count   uint32
-	level   client.Level
 	limit   int
 	printed int
 	places  []place
@@ -70,8 +67,8 @@ type tail struct {
 
 // place is how far a partition was read.
 type place struct {
-	of   client.Partition
-	from client.PollFrom
+	partition uint32
+	consumer  *client.Consumer
 }
 
 func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) error {
@@ -82,7 +79,10 @@ func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) err
 			switch {
 			case ctx.Err() != nil:
 				return nil // A signal is how it ends.
-			case err != nil && follow && !final(err):
+			case follow && errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced)):
+				fmt.Fprintf(t.tool.Stderr, "viewstamp: partition %d was deleted and created again; "+
+					"reading it from the start\n", t.places[i].partition)
+			case follow && errors.As(err, new(*client.Error)) && !final(err):
 				fmt.Fprintf(t.tool.Stderr, "viewstamp: %v; trying again\n", err)
 			case err != nil:
 				return err
@@ -92,17 +92,7 @@ func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) err
 				return nil
 			}
 		}
-		if some {
-			continue
-		}
-		if !follow {
-			return nil
-		}
-		timer := time.NewTimer(interval)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if !some && (!follow || !sleep(ctx, interval)) {
 			return nil
 		}
 	}
@@ -117,24 +107,17 @@ func final(err error) bool {
 
 // step prints what there is behind a place, and moves it on.
 func (t *tail) step(ctx context.Context, p *place) (some bool, err error) {
-	polled, err := t.client.Poll(ctx, p.of, t.who, p.from, t.count, false, t.level)
-	if err != nil {
-		return false, err
-	}
-	if len(polled.Messages) == 0 && p.from.Strategy == protocol.FromLast {
-		p.from.Strategy = protocol.FromFirst // All that will come is new.
-	}
-	for _, m := range polled.Messages {
+	messages, err := p.consumer.Poll(ctx)
+	for _, m := range messages {
 		if t.limit > 0 && t.printed >= t.limit {
 			break
 		}
-		if err := t.tool.line(t.flags, messageOf(p.of.ID, m)); err != nil {
+		if err := t.tool.line(t.flags, messageOf(p.partition, m)); err != nil {
 			return false, err
 		}
 		t.printed++
-		p.from = client.PollFrom{Strategy: protocol.FromOffset, Value: m.Offset + 1}
 	}
-	return len(polled.Messages) > 0, nil
+	return len(messages) > 0, err
 }
 
 func (t *tool) clientOffset(f *clientFlags) *cobra.Command {

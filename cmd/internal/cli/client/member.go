@@ -1,0 +1,168 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+func (t *tool) groupJoin(f *clientFlags) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "join STREAM TOPIC GROUP",
+		Short: "consume a topic as a member of a consumer group",
+		Long: clientLong(`Join a consumer group and print the messages of the partitions assigned to this
+member, starting after the group's committed offsets. The command leaves the group and ends on a
+signal, after --limit messages, or when its output is closed.
+
+Delivery is at least once: an offset is committed only after its message was written out. After a
+failure or a reassignment, some messages may be printed again.`,
+			"viewstamp client group join shop orders billing --limit 100"),
+		Args: args("STREAM", "TOPIC", "GROUP"),
+	}
+	limit := command.Flags().Int("limit", 0, "stop after this many messages; 0: never")
+	interval := command.Flags().Duration("interval", 200*time.Millisecond,
+		"pause between polls that find no messages")
+	command.RunE = func(command *cobra.Command, given []string) error {
+		if *interval <= 0 {
+			return cli.Usage(command, "--interval %s, expected more than 0", *interval)
+		}
+		// SIGPIPE would end the process before it has left the group.
+		closed := make(chan os.Signal, 1)
+		signal.Notify(closed, syscall.SIGPIPE)
+		defer signal.Stop(closed)
+		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
+			m := member{tool: t, flags: f, client: c, group: groupRef(given), limit: *limit}
+			return m.run(ctx, *interval)
+		})
+	}
+	return command
+}
+
+// member reads its share of a topic.
+type member struct {
+	tool    *tool
+	flags   *clientFlags
+	client  *client.Client
+	group   protocol.GroupRef
+	limit   int
+	printed int
+	// consumers read the partitions that were assigned in this generation. Without one, a partition
+	// is read from the committed offset on.
+	generation uint64
+	consumers  map[uint32]*client.Consumer
+}
+
+// leaveLimit is how long a member that ends takes to commit, and then to leave.
+const leaveLimit = 2 * time.Second
+
+func (m *member) run(ctx context.Context, interval time.Duration) error {
+	if err := m.client.JoinGroup(ctx, m.group); err != nil {
+		return err
+	}
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveLimit)
+		defer cancel()
+		_ = m.client.LeaveGroup(ctx, m.group) // Else it loses its place by its absence.
+	}()
+	for {
+		some, err := m.round(ctx)
+		if err != nil {
+			m.consumers = nil
+		}
+		var asked *client.Error
+		switch {
+		case ctx.Err() != nil || errors.Is(err, syscall.EPIPE) && !errors.As(err, &asked):
+			return nil
+		case err == nil || reassigned(err):
+		case errors.Is(err, client.StatusError(protocol.StatusMemberNotFound)):
+			if err := m.client.JoinGroup(ctx, m.group); err != nil { // It was away for too long.
+				return err
+			}
+		case !errors.As(err, &asked) || final(err) || m.done():
+			return err
+		default:
+			fmt.Fprintf(m.tool.Stderr, "viewstamp: %v; trying again\n", err)
+		}
+		if m.done() || !some && !sleep(ctx, interval) {
+			return nil
+		}
+	}
+}
+
+// reassigned reports whether a request failed because the member's share has changed.
+func reassigned(err error) bool {
+	return errors.Is(err, client.StatusError(protocol.StatusNotAssigned)) ||
+		errors.Is(err, client.StatusError(protocol.StatusPartitionNotFound)) ||
+		errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced))
+}
+
+func (m *member) done() bool { return m.limit > 0 && m.printed >= m.limit }
+
+// sleep waits, and reports false if the context ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// round polls each partition of the share as it is now.
+func (m *member) round(ctx context.Context) (some bool, err error) {
+	share, err := m.client.SyncGroup(ctx, m.group)
+	if err != nil {
+		return false, err
+	}
+	if m.consumers == nil || m.generation != share.Generation {
+		m.generation, m.consumers = share.Generation, map[uint32]*client.Consumer{}
+	}
+	for _, p := range share.Partitions {
+		if m.consumers[p] == nil {
+			m.consumers[p] = m.client.NewConsumer(
+				client.Partition{Stream: m.group.Stream, Topic: m.group.Topic, ID: p},
+				client.ConsumerOptions{ID: protocol.Consumer{Kind: protocol.Group, ID: m.group.Group}})
+		}
+		messages, err := m.consumers[p].Poll(ctx)
+		if err == nil && len(messages) > 0 {
+			some, err = true, m.deliver(ctx, p, messages)
+		}
+		if err != nil || m.done() {
+			return some, err
+		}
+	}
+	return some, nil
+}
+
+// deliver prints messages up to the limit, and then commits them.
+func (m *member) deliver(ctx context.Context, partition uint32, messages []client.Message) error {
+	if m.limit > 0 {
+		messages = messages[:min(len(messages), m.limit-m.printed)]
+	}
+	for _, message := range messages {
+		if err := m.tool.line(m.flags, messageOf(partition, message)); err != nil {
+			return err
+		}
+		m.printed++
+	}
+	if err := awaitReader(ctx, m.tool.Stdout); err != nil {
+		return err
+	}
+	// A signal now should not cause these messages to be printed again.
+	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveLimit, cancel) })()
+	return m.consumers[partition].CommitThrough(lasting, messages[len(messages)-1].Offset)
+}

@@ -24,28 +24,39 @@ func (w *waiter) Answer(m *wire.Reply) {
 	close(w.answered)
 }
 
+func (w *waiter) done() bool {
+	select {
+	case <-w.answered:
+		return true
+	default:
+		return false
+	}
+}
+
 // ask puts a request to its group and waits for the reply. It asks again until the context's
 // deadline where nobody answers. As long as nobody has taken the request the answer may be that
 // it was not accepted; after that only a definite answer counts, and at the deadline the outcome
 // is not known.
 func (b *Broker) ask(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
-	reply, _ := b.attempt(ctx, g, request)
+	reply, _ := b.attempt(ctx, g, request, false)
 	return reply
 }
 
-// attempt is ask. It also reports whether a log may hold an earlier copy of the request than the
-// one that was answered.
-func (b *Broker) attempt(ctx context.Context, g *Group, request *wire.Request) (*wire.Reply, bool) {
+// attempt is ask for a request of which a log may hold an earlier copy already. It reports whether
+// a log may hold another copy than the one that was answered.
+func (b *Broker) attempt(ctx context.Context, g *Group, request *wire.Request, held bool) (
+	*wire.Reply, bool,
+) {
 	request.Cluster, request.Group = b.cluster, g.id
 	clock := b.around.Clock
-	for attempt := 0; ; attempt++ {
+	for ; ; held = true {
 		w, began := &waiter{answered: make(chan struct{})}, clock.Now()
-		if !g.Ask(request, w) && attempt == 0 {
+		if !g.Ask(request, w) && !held {
 			return g.refusal(request, protocol.StatusNotAccepted), false
 		}
 		if clock.Wait(ctx, w.answered, retryPause) {
-			if !protocol.Status(w.reply.Status).Open() || attempt == 0 {
-				return w.reply, attempt > 0
+			if !protocol.Status(w.reply.Status).Open() || !held {
+				return w.reply, held
 			}
 			// Somebody may have it in a log: only time tells.
 			waited := time.Duration(clock.Now()-began) * time.Microsecond

@@ -35,6 +35,8 @@ type Broker struct {
 	// catalogue is what there is, of all streams and users.
 	catalogue *catalogue
 	connected connected
+	// nonce tells this boot from others. It is below 2^32, and not 0.
+	nonce uint64
 }
 
 // New returns a broker without groups, which takes messages and drops them. The storage is that of
@@ -47,6 +49,7 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
 		replaced: replaced{upTo: groupsBefore(storage.Groups())}, catalogue: newCatalogue(around),
 	}
+	b.nonce = uint64(uint32(b.drawClient().Lo))
 	b.groups.Store(&map[wire.GroupID]*Group{})
 	b.connected.clients = make(map[wire.ClientID]int)
 	return b
@@ -58,11 +61,13 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 func (b *Broker) Start() error {
 	c := b.catalogue
 	c.machine.SetFigures(b.figures)
+	c.machine.OnRevise(c.revisions.note)
 	c.group = b.newGroup(metadata.MetadataGroup)
 	c.group.attendance = newAttendance(c.machine, b.config.ticks(b.config.MemberAbsence))
 	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
 		return err
 	}
+	c.revisions.pending = nil
 	b.strangers = b.storage.Strangers()
 	c.executed(c.group.host.Sessions().Op())
 	return nil
@@ -105,17 +110,24 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		Fresh: b.replaced.fresh(g.id),
 	}
 	config.Confirm, config.Log = !b.current, b.config.Log
+	_, describes := machine.(authorizer)
 	onExecute, onRestore := config.OnExecute, config.OnRestore
 	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {
 		if onExecute != nil {
 			onExecute(h, answers)
 		}
-		g.keeping.executed(h)
+		own := h.Client.IsZero() && h.Operation != wire.OperationBatch
+		g.keeping.soon = g.keeping.soon || own // There may be more to drop.
+		g.announces = g.announces || own || describes
+		g.gate.executedView = h.View
 		g.moved(h.Op)
 	}
 	config.OnRestore = func(id wire.PrepareID) {
 		if onRestore != nil {
 			onRestore(id)
+		}
+		if g.id == metadata.MetadataGroup {
+			b.catalogue.revisions.restored(id.Op)
 		}
 		g.moved(id.Op)
 	}
@@ -147,6 +159,7 @@ func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error 
 			return closed
 		}
 	}
+	b.catalogue.revisions.groups.Delete(id)
 	b.storage.Forget(id, metadata.MetadataGroup, op)
 	return nil
 }

@@ -31,6 +31,8 @@ type catalogue struct {
 	op   atomic.Uint64
 	mu   sync.Mutex
 	more chan struct{}
+	// revisions say which ops affect which partitions.
+	revisions revisions
 	// changed has a value when partitions may have come or gone.
 	changed chan struct{}
 	// hashing bounds how many passwords are hashed at once.

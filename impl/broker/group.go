@@ -31,6 +31,8 @@ type asked struct {
 	// asker is nil if the replica from has handed the request on.
 	asker Asker
 	from  wire.ReplicaID
+	// to is the node that a fence is for.
+	to wire.ReplicaID
 	// since is the group's tick at which the request came.
 	since uint64
 }
@@ -76,6 +78,15 @@ func (e *Event) Handle() {
 	default:
 		g.host.Receive(e.message)
 	}
+	g.announce()
+}
+
+// announce tells the backups at once of an op that their nodes wait for.
+func (g *Group) announce() {
+	if g.announces && g.host != nil {
+		g.announces = false
+		g.host.Announce()
+	}
 }
 
 // Group is one group's host with what surrounds it here. But for [Group.ID] and [Group.Ask] it is
@@ -91,6 +102,10 @@ type Group struct {
 	waiting map[question]asked
 	ticks   uint64
 
+	// announces says that an op of the metadata, or one of the broker's own, was executed.
+	announces bool
+
+	gate    gate
 	keeping keeping
 	// attendance is the metadata's; nil elsewhere.
 	attendance *attendance
@@ -123,6 +138,10 @@ func (g *Group) Reply(m *wire.Reply) {
 	if observe := g.broker.config.OnReply; observe != nil {
 		observe(m)
 	}
+	g.deliver(m)
+}
+
+func (g *Group) deliver(m *wire.Reply) {
 	q := question{m.Client, m.Number, m.Operation}
 	// Else its client has given up, or is connected elsewhere and asks there.
 	if a, waits := g.waiting[q]; waits {
@@ -142,6 +161,10 @@ func (g *Group) hand(a asked, m *wire.Reply) {
 // ask gives a request to the host if this replica is the primary; if not it goes to the
 // primary, at most once: who gets it from another replica passes it no further.
 func (g *Group) ask(a asked) {
+	if g.attendance != nil && protocol.Code(a.request.Code) == codeFence {
+		g.onFence(a)
+		return
+	}
 	b, standing := g.broker, g.host.Standing()
 	here := standing.Leads || a.asker == nil || standing.Primary == b.config.Replica ||
 		!b.around.Network.Connected(standing.Primary)
@@ -155,9 +178,10 @@ func (g *Group) ask(a asked) {
 	a.since = g.ticks
 	g.waiting[question{a.request.Client, a.request.Number, a.request.Operation}] = a
 	switch {
-	case here && a.request.Operation == wire.OperationNonReplicated:
+	case !here || !g.admits(a.request):
+	case a.request.Operation == wire.OperationNonReplicated:
 		g.read(a.request)
-	case here:
+	default:
 		g.host.Request(a.request)
 	}
 }
@@ -211,6 +235,7 @@ func (g *Group) leave() error {
 // moved takes note that the machine has come to an op, by executing it or by a checkpoint.
 func (g *Group) moved(op wire.Op) {
 	if g.id == metadata.MetadataGroup {
+		g.broker.revise(op)
 		g.broker.catalogue.executed(op) // Partitions may have come or gone.
 	}
 	g.keeping.note()
@@ -222,6 +247,7 @@ func (g *Group) Tick() {
 	g.host.Tick()
 	g.keep()
 	g.endAbsent()
+	g.announce()
 	if g.ticks%sweepTicks == 0 {
 		expiry := g.broker.config.ticks(g.broker.config.Deadline)
 		maps.DeleteFunc(g.waiting, func(_ question, a asked) bool { return g.ticks-a.since > expiry })

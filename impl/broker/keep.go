@@ -37,13 +37,7 @@ type keeping struct {
 }
 
 // figures are what the partition has here, for those who describe topics.
-type figures struct{ segments, current, bytes, messages atomic.Uint64 }
-
-// executed has the next look come soon after an op of the cluster's own: there may be more.
-func (k *keeping) executed(h *wire.PrepareHeader) {
-	own := h.Client.IsZero() && h.Operation != wire.OperationBatch
-	k.soon = k.soon || own
-}
+type figures struct{ segments, current, bytes, messages, purges atomic.Uint64 }
 
 // note takes the figures of the partition as it is.
 func (k *keeping) note() {
@@ -55,6 +49,7 @@ func (k *keeping) note() {
 	k.figures.current.Store(max(s.Next, 1) - 1)
 	k.figures.bytes.Store(uint64(s.Bytes))
 	k.figures.messages.Store(s.Messages)
+	k.figures.purges.Store(k.machine.Generation())
 }
 
 // figures implements [metadata.Figures], with what this process has executed.
@@ -64,6 +59,9 @@ func (b *Broker) figures(id wire.GroupID) metadata.PartitionFigures {
 		return metadata.PartitionFigures{}
 	}
 	f := &g.keeping.figures
+	if as, _ := b.catalogue.machine.Group(id); as.Purges > f.purges.Load() { // It is about to be empty.
+		return metadata.PartitionFigures{Current: f.current.Load()}
+	}
 	return metadata.PartitionFigures{
 		Segments: uint32(f.segments.Load()), Current: f.current.Load(), Bytes: f.bytes.Load(),
 		Messages: f.messages.Load(),
@@ -88,7 +86,7 @@ func (g *Group) keep() {
 		return
 	}
 	standing := g.host.Standing()
-	if standing.CommitMin != standing.CommitMax {
+	if standing.CommitMin != standing.CommitMax || standing.Leads && !g.passed(g.gate.proposed) {
 		return // The next tick is soon enough.
 	}
 	k.soon = false
@@ -97,7 +95,7 @@ func (g *Group) keep() {
 	}
 	operation, body := k.due(g.broker.around.Clock.Now())
 	if operation != 0 {
-		g.host.Request(&wire.Request{Operation: operation, Body: body})
+		g.propose(operation, body)
 	}
 }
 
@@ -109,15 +107,25 @@ func (k *keeping) due(now uint64) (wire.Operation, []byte) {
 		bytes = 0
 	}
 	bytes /= uint64(max(k.as.Partitions, 1))
-	switch {
-	case k.as.Purges > k.machine.Generation():
-		return partition.OperationPurge, partition.PurgeBody(k.as.Purges)
-	case k.machine.WouldTruncate(k.as.Below):
-		return partition.OperationTruncate, partition.TruncateBody(k.as.Below)
+	switch operation, body := k.owes(k.as.Purges, k.as.Below); {
+	case operation != 0:
+		return operation, body
 	case k.machine.WouldExpire(now, age):
 		return partition.OperationExpire, partition.ExpireBody(age)
 	case k.machine.WouldRetain(now, age, bytes, false):
 		return partition.OperationRetain, partition.RetainBody(age, bytes, false)
+	}
+	return 0, nil
+}
+
+// owes returns the op that carries out a purge or a deletion of segments, or 0 if both are done.
+func (k *keeping) owes(purges, below uint64) (wire.Operation, []byte) {
+	switch {
+	case k.machine == nil:
+	case purges > k.machine.Generation():
+		return partition.OperationPurge, partition.PurgeBody(purges)
+	case k.machine.WouldTruncate(below):
+		return partition.OperationTruncate, partition.TruncateBody(below)
 	}
 	return 0, nil
 }
@@ -155,7 +163,7 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 		return metadata.WithGroup(metadata.WithOffset(body, 0), 0), nil
 	}
 	g := s.broker.Group(where.ID)
-	if g == nil {
+	if g == nil || !s.prepare(ctx, target{group: g, as: where}) {
 		return nil, errBehind
 	}
 	reply := s.readStrictly(ctx, g, codeSegmentsEnd,

@@ -16,6 +16,8 @@ type target struct {
 	// as is the partition as the metadata described it when the request was routed.
 	as   metadata.Group
 	body []byte
+	// stamp is the partition's floor at that time.
+	stamp wire.Op
 	// producer is the session of a numbered send, or the one that an attach opens.
 	producer writer
 }
@@ -79,23 +81,105 @@ func readAbout(m *wire.Request) (a about, ok bool) {
 	return a, ok
 }
 
-// locate finds the partition that a request is about, and whether its client may. What this
-// process knows of the catalogue may be old: before a strict request is refused, the primary
-// says how far the catalogue has come.
-//
-// Errors: the catalogue does not answer in time.
+// dispatch routes a request to its partition and has send deliver it, again for as long as the
+// primary finds it stale. Send is told whether a log may hold an earlier copy, and reports whether
+// one may now. A request that is refused here has a reply with a status alone.
+func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
+	send func(t target, held bool) (*wire.Reply, bool),
+) (target, *wire.Reply) {
+	var holder *Group
+	for turn := s.roundRobin; ; s.roundRobin = turn { // A balanced send keeps its partition.
+		t, status := s.locate(ctx, m, strict)
+		if holder != nil && (status != protocol.StatusOK || t.group != holder) {
+			delete(s.writers, holder.id) // Its number stays open.
+			return t, &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
+		}
+		if status != protocol.StatusOK || t.group == nil {
+			return t, &wire.Reply{Status: uint32(status)}
+		}
+		reply, held := send(t, holder != nil)
+		if reply.Status != uint32(statusStale) {
+			return t, reply
+		}
+		if held {
+			holder = t.group
+		}
+		if challenge := s.catchUp(ctx, t.group, t.stamp, reply); challenge != 0 {
+			s.settle(ctx, t.group, demand{Challenge: challenge}) // If it fails, the next try says so.
+		}
+	}
+}
+
+// locate finds the partition that a request is about, and whether its client may use it. This
+// node's metadata may be old, so a refusal is checked against the primary's (R19). A request that is
+// not strict is refused without that check if the primary does not answer.
 func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
-	target, protocol.Status, error,
+	target, protocol.Status,
 ) {
-	t, status, err := s.locateHere(ctx, m)
-	if err != nil || status == protocol.StatusOK || status == protocol.StatusInvalidFormat ||
-		!strict {
-		return t, status, err
+	c, turn := s.broker.catalogue, s.roundRobin
+	for checked := false; ctx.Err() == nil; s.roundRobin = turn {
+		s.seen = max(s.seen, c.revisions.heard.get())
+		t, status, err := s.locateHere(ctx, m)
+		switch {
+		case err != nil:
+			return t, protocol.StatusNotAccepted
+		case status == protocol.StatusInvalidFormat:
+			return t, status
+		case t.group != nil:
+			if t.stamp = t.group.floor(); uint64(t.stamp) > s.version { // The route is too old.
+				s.seen = max(s.seen, t.stamp)
+				continue
+			}
+			if strict && !s.prepare(ctx, t) {
+				return t, protocol.StatusNotAccepted
+			}
+			return t, status
+		case !checked:
+			if checked = true; !s.synchronize(ctx, strict) && strict {
+				return t, protocol.StatusNotAccepted
+			}
+		case status == protocol.StatusNotAccepted: // The partition is being started.
+			s.pause(ctx)
+		case strict && !s.fenceRefusal(ctx, t.as.ID):
+			return t, protocol.StatusNotAccepted
+		default:
+			return t, status
+		}
 	}
-	if _, said := s.describe(ctx, protocol.CodePing, nil, true); said != protocol.StatusOK {
-		return t, protocol.StatusNotAccepted, nil
+	return target{}, protocol.StatusNotAccepted
+}
+
+// synchronize makes the session see what the metadata's primary has committed, and reports whether
+// the primary has answered. Unless strict, it does not wait long.
+func (s *Session) synchronize(ctx context.Context, strict bool) bool {
+	if !strict {
+		var cancel context.CancelFunc
+		ctx, cancel = s.broker.around.Clock.WithTimeout(ctx, retryPause)
+		defer cancel()
 	}
-	return s.locateHere(ctx, m)
+	_, status := s.describe(ctx, protocol.CodePing, nil, true)
+	return status == protocol.StatusOK
+}
+
+// prepare makes sure that a partition has carried out the purges and deletions of its route before
+// it gets a request, and that no deleted partition of the same name still takes any. It costs a
+// round only once after each such change.
+func (s *Session) prepare(ctx context.Context, t target) bool {
+	gate := &t.group.gate
+	if gate.opened.get() == 0 {
+		if !s.fence(ctx, nil) {
+			return false
+		}
+		gate.opened.raise(1)
+	}
+	if t.as.Purges > gate.purges.get() || t.as.Below > gate.below.get() {
+		if !s.settle(ctx, t.group, demand{Purges: t.as.Purges, Below: t.as.Below}) {
+			return false
+		}
+		gate.purges.raise(t.as.Purges)
+		gate.below.raise(t.as.Below)
+	}
+	return true
 }
 
 // locateHere is locate by what this process knows of the catalogue.
@@ -111,6 +195,7 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 		return target{}, 0, err
 	}
 	t := target{body: m.Body, producer: a.producer}
+	t.as, _ = r.partition(a.selector.Partition)
 	place, status := s.place(ctx, r, &a)
 	if status != protocol.StatusOK || place == resync && a.polls() {
 		return t, status, nil

@@ -14,10 +14,7 @@ import (
 
 // attach answers [protocol.CodeAttach].
 func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
-	t, status, err := s.locate(ctx, m, strict)
-	if err != nil {
-		status = protocol.StatusNotAccepted
-	}
+	t, status := s.locate(ctx, m, strict)
 	var w writer
 	if status == protocol.StatusOK && !t.producer.client.IsZero() {
 		w = s.producer(t)
@@ -42,15 +39,16 @@ func (s *Session) producer(t target) writer {
 }
 
 // sendNumbered appends a batch in its producer's session.
-func (s *Session) sendNumbered(ctx context.Context, t target) *wire.Reply {
+func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.Reply, bool) {
 	w := s.producer(t)
-	request := s.next(&w, protocol.OperationSend, t.body[protocol.NumberedSendPrefixBytes:])
-	reply, resent := s.broker.attempt(ctx, t.group, request)
+	request := s.next(&w, protocol.OperationSend, t.stamp, t.body[protocol.NumberedSendPrefixBytes:])
+	reply, held := s.broker.attempt(ctx, t.group, request, held)
 	switch {
 	case reply.Status != uint32(protocol.StatusInvalidSession):
-		return reply
-	case resent: // An earlier copy may have been executed before the session ended.
-		return t.group.refusal(request, protocol.StatusNotCommitted)
+	case held: // An earlier copy may have been executed before the session ended.
+		reply = t.group.refusal(request, protocol.StatusNotCommitted)
+	default:
+		reply = t.group.refusal(request, protocol.StatusProducerExpired)
 	}
-	return t.group.refusal(request, protocol.StatusProducerExpired)
+	return reply, held
 }

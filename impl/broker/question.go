@@ -19,7 +19,7 @@ func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 	switch {
 	case s.number == 0 || m.Client != s.client:
 		return s.refuse(m, protocol.StatusUnauthenticated), nil
-	case code.Operation() != wire.OperationNonReplicated:
+	case code.Operation() != wire.OperationNonReplicated: // Also the codes that only nodes send.
 		return s.refuse(m, protocol.StatusInvalidCommand), nil
 	}
 	switch code { //nolint:exhaustive // The others are the catalogue's.
@@ -37,6 +37,10 @@ func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 		return s.read(ctx, m, code, strict)
 	}
 	answer, status := s.describe(ctx, code, m.Body, strict)
+	if strict && status == protocol.StatusOK && // The answer may show a deletion.
+		(s.broker.catalogue.reach(ctx, s.seen) != nil || !s.fence(ctx, nil)) {
+		status = protocol.StatusNotAccepted
+	}
 	if status != protocol.StatusOK {
 		return s.refuse(m, status), nil
 	}

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"encoding/binary"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -68,25 +69,71 @@ func (g *Group) read(m *wire.Request) {
 		if g.attendance != nil && protocol.Code(m.Code) == codeMembers {
 			g.attendance.note(m.Body, g.ticks)
 		}
+		switch code := protocol.Code(m.Code); {
+		case g.outdated(m):
+			return nil, uint32(statusStale)
+		case code == codeSettle:
+			return nil, 0
+		case code == codeRevision:
+			latest := g.broker.catalogue.revisions.latest.get()
+			return binary.LittleEndian.AppendUint64(nil, uint64(latest)), 0
+		}
 		answer, status := g.evaluate(m.UserID, m.Code, m.Body)
 		return answer, uint32(status)
 	})
 }
 
-// readStrictly asks a group's primary. A read without an answer has no effect: it may be sent
-// again, whatever became of it.
-func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code, body []byte,
-) *wire.Reply {
+// query returns the next read of the session.
+func (s *Session) query(code protocol.Code, body []byte) *wire.Request {
 	if s.reader.client.IsZero() {
 		s.reader.client = s.broker.drawClient()
 	}
 	s.reader.last++
-	reply := s.broker.ask(ctx, g, &wire.Request{
+	return &wire.Request{
 		Client: s.reader.client, Number: s.reader.last, UserID: s.user, Code: uint32(code),
 		Operation: wire.OperationNonReplicated, Body: body,
-	})
+	}
+}
+
+// readStrictly asks a group's primary.
+func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code, body []byte,
+) *wire.Reply {
+	return s.askRead(ctx, g, s.query(code, body))
+}
+
+// readStamped asks a partition's primary, which may find the stamp stale.
+func (s *Session) readStamped(
+	ctx context.Context, g *Group, stamp wire.Op, code protocol.Code, body []byte,
+) *wire.Reply {
+	request := s.query(code, body)
+	request.Timestamp = stamped | uint64(stamp)
+	return s.askRead(ctx, g, request)
+}
+
+// askRead sends a read. One without an answer has no effect, so the client may send it again.
+func (s *Session) askRead(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
+	reply := s.broker.ask(ctx, g, request)
 	if reply.Status == uint32(protocol.StatusNotCommitted) {
 		reply.Status = uint32(protocol.StatusNotAccepted)
+	}
+	return reply
+}
+
+// readLocally asks this node's replica. It is stale until it has dropped what the route says.
+func (s *Session) readLocally(ctx context.Context, t target, code protocol.Code) *wire.Reply {
+	g, reply := t.group, &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
+	err := g.shard.Do(ctx, func() {
+		if g.host == nil {
+			return
+		}
+		status := statusStale
+		if owed, _ := g.keeping.owes(t.as.Purges, t.as.Below); owed == 0 {
+			reply.Body, status = g.evaluate(s.user, uint32(code), t.body)
+		}
+		reply.Status = uint32(status)
+	})
+	if err != nil {
+		return &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
 	}
 	return reply
 }
@@ -95,37 +142,19 @@ func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code
 func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
 	[]byte, error,
 ) {
-	t, status, err := s.locate(ctx, m, strict)
-	if err != nil {
-		status = protocol.StatusNotAccepted
-	}
-	var answer []byte
-	switch {
-	case status != protocol.StatusOK:
-	case t.group == nil:
-		return s.answer(m, status, protocol.MustAppend(nil, &protocol.PollReply{
-			Partition: resync,
-		})), nil
-	case strict:
-		reply := s.readStrictly(ctx, t.group, code, t.body)
-		answer, status = reply.Body, protocol.Status(reply.Status)
-	default:
-		err := t.group.shard.Do(ctx, func() {
-			if t.group.host == nil {
-				status = protocol.StatusNotAccepted
-				return
-			}
-			answer, status = t.group.evaluate(s.user, uint32(code), t.body)
-		})
-		if err != nil {
-			status = protocol.StatusNotAccepted
+	t, reply := s.dispatch(ctx, m, strict, func(t target, _ bool) (*wire.Reply, bool) {
+		if strict {
+			return s.readStamped(ctx, t.group, t.stamp, code, t.body), false
 		}
+		return s.readLocally(ctx, t, code), false
+	})
+	switch {
+	case reply.Status != 0:
+		return s.refuse(m, protocol.Status(reply.Status)), nil
+	case t.group == nil:
+		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: resync})
+	case code == protocol.CodePoll:
+		s.advance(ctx, t, reply.Body)
 	}
-	if status != protocol.StatusOK {
-		return s.refuse(m, status), nil
-	}
-	if code == protocol.CodePoll {
-		s.advance(ctx, t, answer)
-	}
-	return s.answer(m, protocol.StatusOK, answer), nil
+	return s.answer(m, protocol.StatusOK, reply.Body), nil
 }

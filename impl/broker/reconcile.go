@@ -61,6 +61,7 @@ func (b *Broker) follow(ctx context.Context) error {
 	if !b.replaced.pending() {
 		b.followed.Store(&now.op)
 	}
+	b.catalogue.revisions.followed.raise(now.op)
 	return nil
 }
 

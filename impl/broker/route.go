@@ -113,4 +113,3 @@ func (s *Session) consumer(ctx context.Context, r *route, ref protocol.TopicRef,
 	who.ID = protocol.ID(id)
 	return protocol.StatusOK, nil
 }
-

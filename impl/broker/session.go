@@ -125,8 +125,11 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 	switch {
 	case reply.Status == uint32(protocol.StatusInvalidSession):
 		return s.evict(m.Client, wire.EvictedNoSession)
-	case m.Operation == protocol.OperationCreateToken && reply.Status == 0:
+	case reply.Status != 0:
+	case m.Operation == protocol.OperationCreateToken:
 		reply.Body = metadata.TokenReply(reply.Body, token)
+	case !s.fenceOp(ctx, reply.Op): // It is committed. Asking again gets its reply from the table.
+		return s.refuse(m, protocol.StatusNotCommitted), nil
 	}
 	return wire.AppendClientReply(nil, &reply), nil
 }

@@ -21,27 +21,24 @@ type writer struct {
 
 // partition puts an operation into the log of a partition.
 func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
-	t, status, err := s.locate(ctx, m, true)
-	if err != nil {
-		status = protocol.StatusNotAccepted
-	}
-	if status != protocol.StatusOK {
-		return s.refuse(m, status), nil
-	}
-	var told wire.Reply
-	if m.Operation == protocol.OperationSendNumbered {
-		told = *s.sendNumbered(ctx, t)
-	} else {
-		told = *s.write(ctx, t.group, m.Operation, t.body)
-	}
+	_, reply := s.dispatch(ctx, m, true, func(t target, held bool) (*wire.Reply, bool) {
+		if m.Operation == protocol.OperationSendNumbered {
+			return s.sendNumbered(ctx, t, held)
+		}
+		return s.write(ctx, t, m.Operation, held)
+	})
+	told := *reply
 	told.Operation = m.Operation
 	told.Client, told.Number, told.RequestChecksum = m.Client, m.Number, m.RequestChecksum
 	return wire.AppendClientReply(nil, &told), nil
 }
 
-// write executes an operation once in a partition's group.
-func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation, body []byte,
-) *wire.Reply {
+// write executes an operation once in a partition's group. Held says that a log may hold an earlier
+// copy of it, before and after.
+func (s *Session) write(ctx context.Context, t target, operation wire.Operation, held bool) (
+	*wire.Reply, bool,
+) {
+	g := t.group
 	w := s.writers[g.id]
 	if w == nil {
 		w = &writer{client: s.broker.drawClient()}
@@ -49,25 +46,21 @@ func (s *Session) write(ctx context.Context, g *Group, operation wire.Operation,
 	}
 	if w.session == 0 { // A Register that had no answer in time is asked again, not another one.
 		if status := s.register(ctx, g, w); status != protocol.StatusOK {
-			return g.refusal(&wire.Request{Operation: operation}, status)
+			return g.refusal(&wire.Request{Operation: operation}, status), false
 		}
 	}
-	request := s.next(w, operation, body)
-	reply := s.broker.ask(ctx, g, request)
+	request := s.next(w, operation, t.stamp, t.body)
+	reply, held := s.broker.attempt(ctx, g, request, held)
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
 	case protocol.StatusOK:
 		w.last++
-	case protocol.StatusNotAccepted, protocol.StatusDiskFull,
-		protocol.StatusMessagesTooLarge: // The number is still free.
-	case protocol.StatusInvalidSession: // Forgotten by the table: so is what it had executed.
+	case statusStale, protocol.StatusNotAccepted, protocol.StatusDiskFull,
+		protocol.StatusMessagesTooLarge: // The number is still this request's, or free.
+	default: // The table may have forgotten the session, and with it what was executed.
 		delete(s.writers, g.id)
-		unknown := *reply
-		unknown.Status = uint32(protocol.StatusNotCommitted)
-		return &unknown
-	default:
-		delete(s.writers, g.id)
+		reply = g.refusal(request, protocol.StatusNotCommitted)
 	}
-	return reply
+	return reply, held
 }
 
 // register opens the session of a writer. If it fails, no request of the client went anywhere.
@@ -87,10 +80,12 @@ func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.St
 }
 
 // next returns the next request of a writer.
-func (s *Session) next(w *writer, operation wire.Operation, body []byte) *wire.Request {
+func (s *Session) next(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
+) *wire.Request {
 	return &wire.Request{
 		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
 		UserID: s.user, Body: body, RequestChecksum: wire.ChecksumOf(body),
+		Timestamp: stamped | uint64(stamp),
 	}
 }
 
@@ -114,13 +109,17 @@ func (s *Session) advance(ctx context.Context, t target, answer []byte) {
 	if !found {
 		return
 	}
-	body := protocol.MustAppend(nil, &protocol.StoreOffset{
+	store := &wire.Request{Group: t.as.ID, Operation: protocol.OperationStoreOffset}
+	store.Body = protocol.MustAppend(nil, &protocol.StoreOffset{
 		GetOffset: protocol.GetOffset{
-			Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic, Partition: ask.Partition,
+			Consumer: ask.Consumer, Stream: ask.Stream, Topic: ask.Topic,
+			Partition: protocol.InPartition(t.as.Partition),
 		},
 		Offset: offset, Quorum: true,
 	})
-	reply := s.write(ctx, t.group, partition.OperationAdvanceOffset, body)
+	_, reply := s.dispatch(ctx, store, true, func(t target, held bool) (*wire.Reply, bool) {
+		return s.write(ctx, t, partition.OperationAdvanceOffset, held)
+	})
 	if reply.Status != 0 {
 		s.broker.config.Log.Debug("offset not stored", "group", t.group.id, "status", reply.Status)
 	}

@@ -245,6 +245,12 @@ func (h *Host) Complete(done Completion) {
 // LeaveView makes the replica start a view change now: an operator's wish.
 func (h *Host) LeaveView() { h.step(vsr.LeaveView{}) }
 
+// Announce makes a primary tell its backups now what is committed.
+func (h *Host) Announce() { h.step(vsr.Announce{}) }
+
+// Unprepared is [vsr.Replica.Unprepared].
+func (h *Host) Unprepared() int { return h.core.Unprepared() }
+
 // Busy says whether executions are left over, for [Host.Work].
 func (h *Host) Busy() bool { return len(h.executes) > 0 }
 

@@ -81,6 +81,10 @@ type ReadRequest struct {
 // hands over a primary before maintenance, a test needs no patience.
 type LeaveView struct{}
 
+// Announce makes a primary send its commit number now, without waiting for the next heartbeat.
+// Other replicas ignore it.
+type Announce struct{}
+
 func (Tick) isInput()             {}
 func (Receive) isInput()          {}
 func (PrepareStored) isInput()    {}
@@ -92,3 +96,4 @@ func (Executed) isInput()         {}
 func (NotExecuted) isInput()      {}
 func (ReadRequest) isInput()      {}
 func (LeaveView) isInput()        {}
+func (Announce) isInput()         {}

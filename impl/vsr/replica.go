@@ -130,6 +130,10 @@ func (r *Replica) Step(in Input) Output {
 		r.onReadRequest(in)
 	case LeaveView:
 		r.startViewChange()
+	case Announce:
+		if r.isPrimary() && r.transition == nil {
+			r.sendCommit()
+		}
 	case RepeatState:
 		r.rebase.repeat = true
 	case Checkpointed:

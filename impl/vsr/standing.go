@@ -50,3 +50,7 @@ func (r *Replica) Standing() Standing {
 		Wiped: r.lost.wiped, Stop: r.walkStop(),
 	}
 }
+
+// Unprepared returns how many requests this primary has taken that are not in its log yet, counting
+// a batch that is being stored as one.
+func (r *Replica) Unprepared() int { return len(r.queue.requests) + len(r.appending) }

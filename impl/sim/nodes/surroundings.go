@@ -44,7 +44,9 @@ func (l *life) Adopt(g *broker.Group) {
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++
 		p.suspect = p.suspect && p.awaitsGroup()
-		p.s.check.follow(p) // The boot of a group may write a state record.
+		if !p.s.options.Calm {
+			p.s.check.follow(p) // The boot of a group may write a state record.
+		}
 		p.s.check.promisesKept(p, g.ID())
 	}
 }

@@ -60,6 +60,9 @@ func (m *Machine) updateStream(s *stream, name string) protocol.Status {
 		return protocol.StatusStreamExists
 	}
 	m.streams.rename(s, name)
+	for _, t := range s.topics.items {
+		m.reviseTopic(t)
+	}
 	return protocol.StatusOK
 }
 
@@ -137,6 +140,7 @@ func (m *Machine) purgeTopic(t *topic) protocol.Status {
 func (m *Machine) deleteSegments(t *topic, place uint32, below uint64) protocol.Status {
 	p := &t.partitions[place]
 	p.below = max(p.below, below)
+	m.revise(p.group, false)
 	m.touch(p.group)
 	return protocol.StatusOK
 }

@@ -101,11 +101,11 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 	case OperationDeleteSegmentsOf:
 		return e.onDeleteSegmentsOf(body)
 	case protocol.OperationDeleteGroup:
-		return done(body, e.onGroup((*topic).deleteGroup))
+		return done(body, e.changeGroup((*topic).deleteGroup))
 	case protocol.OperationJoinGroup:
-		return done(body, e.onGroup(e.join))
+		return done(body, e.changeGroup(e.join))
 	case protocol.OperationLeaveGroup:
-		return done(body, e.onGroup(e.leave))
+		return done(body, e.changeGroup(e.leave))
 	case protocol.OperationUpdateUser:
 		return done(body, e.onUpdateUser)
 	case protocol.OperationDeleteUser:
@@ -299,6 +299,20 @@ func (e *execution) onCreateGroup(r *protocol.CreateGroup) (protocol.Body, proto
 	return &protocol.GroupDetails{GroupHeader: t.groupHeader(g)}, status
 }
 
+// changeGroup is onGroup for an op. It reports a revision even if the op changes nothing, since its
+// answer may show an earlier change that has not reached the partitions yet.
+func (e *execution) changeGroup(
+	do func(*topic, *consumerGroup) protocol.Status,
+) func(*protocol.GroupRef) protocol.Status {
+	return func(r *protocol.GroupRef) protocol.Status {
+		t, status := e.findTopic(protocol.TopicRef{Stream: r.Stream, Topic: r.Topic})
+		if status == protocol.StatusOK && e.allowed(e.user, actReadTopic, t.stream, t) {
+			e.reviseTopic(t)
+		}
+		return e.onGroup(do)(r)
+	}
+}
+
 func (e *execution) onGroup(
 	do func(*topic, *consumerGroup) protocol.Status,
 ) func(*protocol.GroupRef) protocol.Status {
@@ -334,6 +348,9 @@ func (e *execution) changedUser(r protocol.Identifier) (*user, protocol.Status) 
 	u, status := e.findUser(r)
 	if status == protocol.StatusOK {
 		status = e.may(actChangeUsers, nil, nil)
+	}
+	if status == protocol.StatusOK {
+		e.revise(MetadataGroup, false)
 	}
 	return u, status
 }

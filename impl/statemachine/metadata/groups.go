@@ -150,6 +150,7 @@ func (m *Machine) touch(id wire.GroupID) {
 }
 
 func (m *Machine) touchTopic(t *topic) {
+	m.reviseTopic(t)
 	for _, p := range t.partitions {
 		m.touch(p.group)
 	}
@@ -182,6 +183,7 @@ func (m *Machine) dropPartitions(t *topic, count int) {
 	keep := len(t.partitions) - count
 	for _, p := range t.partitions[keep:] {
 		delete(m.homes, p.group)
+		m.revise(p.group, true)
 		m.touch(p.group)
 	}
 	t.partitions = t.partitions[:keep]

@@ -29,6 +29,7 @@ type Machine struct {
 
 	feed    feed
 	figures Figures
+	revised func(group wire.GroupID, removed bool)
 
 	// results are those without a payload that Execute has returned, requests memory of what it
 	// reads. Neither is a part of the state.

@@ -84,7 +84,9 @@ func (m *Machine) SessionEnded(client wire.ClientID) {
 	for _, s := range m.streams.items {
 		for _, t := range s.topics.items {
 			for _, g := range t.consumers.items {
-				g.drop(client)
+				if g.drop(client) {
+					m.reviseTopic(t)
+				}
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func (m *Machine) Restore(snapshot []byte) error {
 		return fmt.Errorf("restore catalogue at byte %d of %d: %w",
 			len(snapshot)-len(r.left), len(snapshot), err)
 	}
-	restored.feed, restored.figures = m.feed, m.figures
+	restored.feed, restored.figures, restored.revised = m.feed, m.figures, m.revised
 	*m = *restored
 	m.touchAll()
 	return nil

@@ -38,7 +38,7 @@ type Machine struct {
 	unreadable error
 	// freshFrom is the timestamp below which polls skip batches. It is not part of the state.
 	freshFrom uint64
-	scratch    scratch
+	scratch   scratch
 }
 
 // scratch is memory for what each send needs for a moment, and what would else come from the heap,

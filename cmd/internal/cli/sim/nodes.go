@@ -129,7 +129,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 		"profile: storm, rush, cramped or scattered; by default the seed chooses, but --groups, "+
 			"--clients and --only imply storm")
 	flags.StringVar(&f.workload, "workload", "",
-		"register or partition, for all groups; by default the seed chooses")
+		"register or partition for all groups, or planes for metadata changes between sends and "+
+			"polls; by default the seed chooses")
 	flags.BoolVar(&f.writes, "writes", false,
 		"send no reads, so that every request goes through the log")
 	flags.StringSliceVar(&f.only, "only", nil,

@@ -1,0 +1,217 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A client learns of a revision only after a fence: from then on no request with an older stamp
+// can be taken and succeed (R22). Usually every node confirms the revision, in one round. If a node
+// does not answer, it may still be the primary of a partition, so the fence goes group by group:
+//
+//   - A partition that exists has its present primary raise its floor and commit an op of its view.
+//   - A deleted partition must be stopped, also for later boots, on so many nodes that the others
+//     are no replication quorum.
+
+const (
+	// codeFence sends a [fence] to one node. The answer is one byte: 1 if the groups that were
+	// deleted up to its removal will never run there again.
+	codeFence protocol.Code = 0x4000_0103
+	// codeRevision asks the metadata's primary for its latest revision, 8 bytes.
+	codeRevision protocol.Code = 0x4000_0104
+	// fenceTicks is how long a fence waits for all nodes before it goes group by group.
+	fenceTicks = 10
+)
+
+// fence is the body of [codeFence].
+type fence struct {
+	Revision, Removal wire.Op
+	// Urgent asks for a checkpoint of the metadata that covers the removal.
+	Urgent bool
+}
+
+// fenceOp fences all that the answer to a metadata op can show: what the op has revised, and every
+// deletion before it. It reports false if the context ends first.
+func (s *Session) fenceOp(ctx context.Context, op wire.Op) bool {
+	c := s.broker.catalogue
+	if c.reach(ctx, op) != nil {
+		return false
+	}
+	if c.revisions.latest.get() < op {
+		return s.fence(ctx, nil)
+	}
+	return s.fence(ctx, func() ([]wire.GroupID, error) {
+		var ids []wire.GroupID
+		var groups []metadata.Group
+		if err := c.do(ctx, func() { groups = c.machine.Groups() }); err != nil {
+			return nil, err
+		}
+		for _, g := range groups {
+			if c.revisions.of(g.ID) >= op {
+				ids = append(ids, g.ID)
+			}
+		}
+		return ids, nil
+	})
+}
+
+// fenceRefusal fences all that the refusal of a request to a partition can show. The id is 0 if the
+// partition does not exist.
+func (s *Session) fenceRefusal(ctx context.Context, id wire.GroupID) bool {
+	g := s.broker.Group(id)
+	if id == 0 || g != nil && g.gate.fenced.get() >= s.broker.catalogue.revisions.of(id) {
+		return s.fence(ctx, nil)
+	}
+	return s.fence(ctx, func() ([]wire.GroupID, error) { return []wire.GroupID{id}, nil })
+}
+
+// fence fences the deletions that this node has executed, and the revisions of the groups that live
+// lists, if it is not nil. It reports false if the context ends first.
+func (s *Session) fence(ctx context.Context, live func() ([]wire.GroupID, error)) bool {
+	b, r := s.broker, &s.broker.catalogue.revisions
+	nodes := len(b.config.Addresses)
+	blocking := nodes - vsr.QuorumsOf(nodes).Replication + 1
+	latest := r.latest.get()
+	removal := r.removal.get()
+	for round := 0; ctx.Err() == nil; round++ {
+		if round > 0 {
+			s.pause(ctx)
+		}
+		if latest <= r.fenced.get() || live == nil && removal <= r.removalFenced.get() {
+			return true
+		}
+		answered, stopped := s.announceFence(ctx, latest, removal, round)
+		if answered == nodes {
+			r.fenced.raise(latest)
+			return true
+		}
+		if stopped >= blocking {
+			r.removalFenced.raise(removal)
+		}
+		if removal > r.removalFenced.get() {
+			continue
+		}
+		if live == nil {
+			return true
+		}
+		ids, err := live()
+		unfenced := func(id wire.GroupID) bool { return !s.anchor(ctx, id) }
+		if err == nil && !slices.ContainsFunc(ids, unfenced) && r.removal.get() == removal {
+			return true
+		}
+		latest, removal = r.latest.get(), r.removal.get() // One of them may have been deleted.
+	}
+	return false
+}
+
+// pause waits for one tick.
+func (s *Session) pause(ctx context.Context) {
+	s.broker.around.Clock.Wait(ctx, nil, s.broker.config.Tick)
+}
+
+// announceFence names a revision to all nodes. It returns how many have answered in time, and how
+// many of those have stopped the groups that were deleted up to removal.
+// Later rounds wait longer, for a slow network, and ask for the checkpoint that stopping needs.
+func (s *Session) announceFence(ctx context.Context, revision, removal wire.Op, round int) (
+	answered, stopped int,
+) {
+	b, g := s.broker, s.broker.catalogue.group
+	ctx, cancel := b.around.Clock.WithTimeout(ctx, fenceTicks*b.config.Tick<<min(round, 3))
+	defer cancel()
+	body, _ := binary.Append(nil, binary.LittleEndian, fence{revision, removal, round > 0})
+	var waiters []*waiter
+	for to := range b.config.Addresses {
+		if b.around.Network.Connected(wire.ReplicaID(to)) {
+			request := s.query(codeFence, body)
+			request.Cluster, request.Group = b.cluster, g.id
+			w := &waiter{answered: make(chan struct{})}
+			a := asked{request: request, asker: w, to: wire.ReplicaID(to)}
+			if g.shard.Offer(Event{group: g, asked: a}) {
+				waiters = append(waiters, w)
+			}
+		}
+	}
+	for _, w := range waiters {
+		if b.around.Clock.Wait(ctx, w.answered, 0); w.done() && len(w.reply.Body) == 1 {
+			answered, stopped = answered+1, stopped+int(w.reply.Body[0])
+		}
+	}
+	return answered, stopped
+}
+
+// onFence takes a [codeFence] to the node that it is for, or answers it there.
+func (g *Group) onFence(a asked) {
+	m, r := a.request, &g.broker.catalogue.revisions
+	var f fence
+	_, err := binary.Decode(m.Body, binary.LittleEndian, &f)
+	switch {
+	case a.asker != nil && a.to != g.broker.config.Replica && g.send(a.to, m):
+		a.since = g.ticks
+		g.waiting[question{m.Client, m.Number, m.Operation}] = a
+		return
+	case a.asker != nil && a.to != g.broker.config.Replica, err != nil:
+		g.refuse(a)
+		return
+	}
+	r.heard.raise(f.Revision)
+	// A boot begins at the metadata's checkpoint, and runs each group that the checkpoint has.
+	covered := g.host.Checkpoint().Op >= min(f.Removal, r.removal.get())
+	if !covered && f.Urgent {
+		g.host.Cover()
+	}
+	reply := g.refusal(m, protocol.StatusOK)
+	reply.Body = []byte{0}
+	if covered && r.followed.get() >= f.Removal {
+		reply.Body[0] = 1
+	}
+	g.hand(a, reply)
+}
+
+// anchor fences one partition through its present primary.
+func (s *Session) anchor(ctx context.Context, id wire.GroupID) bool {
+	g := s.broker.Group(id)
+	if g == nil {
+		return false // It is being started, or has been deleted.
+	}
+	revision := s.broker.catalogue.revisions.of(id)
+	if g.gate.fenced.get() < revision && s.settle(ctx, g, demand{Anchor: true}) {
+		g.gate.fenced.raise(revision)
+	}
+	return g.gate.fenced.get() >= revision
+}
+
+// settle has a partition's primary carry out a demand, and reports whether it has.
+func (s *Session) settle(ctx context.Context, g *Group, d demand) bool {
+	for ctx.Err() == nil {
+		stamp := g.floor()
+		reply := s.readStamped(ctx, g, stamp, codeSettle, d.encode())
+		if reply.Status != uint32(statusStale) {
+			return reply.Status == 0
+		}
+		d.Challenge = s.catchUp(ctx, g, stamp, reply)
+	}
+	return false
+}
+
+// catchUp takes note of why a stamp was stale, or waits if there is nothing new to learn. It returns
+// the primary's challenge once it can be answered, or 0.
+func (s *Session) catchUp(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) uint64 {
+	g.gate.raised.raise(stale.Commit)
+	if stale.Timestamp != 0 {
+		reply := s.readStrictly(ctx, s.broker.catalogue.group, codeRevision, nil)
+		if reply.Status == 0 && len(reply.Body) == 8 {
+			g.gate.raised.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
+			return stale.Timestamp
+		}
+	}
+	if g.floor() <= stamp {
+		s.pause(ctx)
+	}
+	return 0
+}

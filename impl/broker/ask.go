@@ -67,3 +67,17 @@ func (b *Broker) attempt(ctx context.Context, g *Group, request *wire.Request, h
 		}
 	}
 }
+
+// askRegister is ask for a Register. A primary queues only a few of them, so the others wait here
+// for a while, where one that is given up costs the log nothing.
+func (b *Broker) askRegister(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
+	for pause := b.config.Tick; ; pause *= 2 {
+		reply := b.ask(ctx, g, request)
+		if reply.Status != uint32(protocol.StatusNotAccepted) || 2*pause > retryPause || !b.inTouch() {
+			return reply
+		}
+		if b.around.Clock.Wait(ctx, nil, pause); ctx.Err() != nil {
+			return reply
+		}
+	}
+}

@@ -48,7 +48,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	register := *m
 	// The body is replaced, so that no password enters the log.
 	register.UserID, register.Body = user, []byte(statemachine.SparingRegister)
-	reply := b.ask(ctx, b.catalogue.group, &register)
+	reply := b.askRegister(ctx, b.catalogue.group, &register)
 	if reply.Status != 0 {
 		return wire.AppendClientReply(nil, reply), nil
 	}

@@ -65,7 +65,7 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 
 // register opens the session of a writer. If it fails, no request of the client went anywhere.
 func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.Status {
-	reply := s.broker.ask(ctx, g, &wire.Request{
+	reply := s.broker.askRegister(ctx, g, &wire.Request{
 		Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
 	})
 	session, _, _, ok := replica.ParseSessionBody(reply.Body)

@@ -11,11 +11,16 @@ import (
 type queue struct {
 	requests []*wire.Request
 	bytes    int // of their bodies
+	// registers counts the Registers among them.
+	registers int
 }
 
 func (q *queue) push(m *wire.Request) {
 	q.requests = append(q.requests, m)
 	q.bytes += len(m.Body)
+	if m.Operation == wire.OperationRegister {
+		q.registers++
+	}
 }
 
 // take removes the oldest requests, at least one: as many as one prepare may hold.
@@ -34,6 +39,9 @@ func (q *queue) take(l *Limits) []*wire.Request {
 	taken := slices.Clone(q.requests[:n])
 	q.requests = slices.Delete(q.requests, 0, n)
 	q.bytes -= bytes
+	if taken[0].Operation == wire.OperationRegister { // It shares its op with no other request.
+		q.registers--
+	}
 	return taken
 }
 

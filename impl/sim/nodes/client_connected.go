@@ -84,14 +84,13 @@ func (c *client) addressed(code protocol.Code) []byte {
 }
 
 // persist goes on with a request that has no outcome yet: after a pause mostly at the same process.
-// After the faults always: each new connection costs a slow log the op of another Register.
 func (c *client) persist() {
 	k := c.connected
 	c.s.result.Resent++
 	switch {
 	case k.connection == nil:
 		c.connect()
-	case k.paused && (c.s.chances.clients.chance(3, 4) || c.s.healed):
+	case k.paused && c.s.chances.clients.chance(3, 4):
 		c.follow(k.session.Retry(), nil)
 	default:
 		c.disconnect()

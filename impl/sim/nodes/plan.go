@@ -195,7 +195,7 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
 	set(&groups, o.Groups)
-	if o.Workload == workloadPlanes {
+	if o.focusesOnPlanes() {
 		groups = max(groups, 2)
 	}
 	set(&p.shape.clients, o.Clients)
@@ -240,7 +240,7 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 		p.scatter(chances.season)
 	case SeasonStorm:
 	}
-	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm && o.Workload != workloadPlanes {
+	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm && !o.focusesOnPlanes() {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {

@@ -22,10 +22,22 @@ const (
 	guestID    uint32 = 1
 )
 
-// drawActors gives actors to the storms whose catalogue may create further groups.
+// focusesOnPlanes reports whether a run is made for its actors: one seed in 16, unless the options
+// ask for something else.
+func (o *Options) focusesOnPlanes() bool {
+	return o.Workload == workloadPlanes || o.Seed%16 == 2 && !o.Calm && o.Workload == "" &&
+		o.Season == "" && o.Groups == 0 && o.Clients == 0 && len(o.Only) == 0
+}
+
+// drawActors gives actors to the storms whose catalogue may create further groups. A run that is
+// made for them is fast and has time between its faults, so that they finish many scripts.
 func (p *plan) drawActors(random random, o *Options) {
-	if o.Workload == workloadPlanes {
-		p.space.creation, p.space.idleAt, p.space.cutOff = 0, 0, false
+	if o.focusesOnPlanes() {
+		p.space.creation, p.space.idleAt, p.space.cutOff, p.space.stagger = 0, 0, false, 0
+		if !o.Calm && len(o.Only) == 0 {
+			p.hasten(random, 2)
+		}
+		p.shape.thinkTicks = max(p.shape.thinkTicks, p.shape.clients) // The other clients leave room.
 	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasCatalogue() ||
 		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.chance(1, 3) {
 		return

@@ -85,7 +85,7 @@ func summary(patches []Patch) string {
 			layers = append(layers, fmt.Sprintf("%s %d", l, count[l]))
 		}
 	}
-	for number := 1; number <= 21; number++ {
+	for number := 1; number <= 22; number++ {
 		if rule := fmt.Sprintf("R%d", number); rules[rule] {
 			broken = append(broken, rule)
 		}

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"sync/atomic"
@@ -110,6 +111,8 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		Fresh: b.replaced.fresh(g.id),
 	}
 	config.Confirm, config.Log = !b.current, b.config.Log
+	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
+		replica.DefaultLimits().Pipeline)
 	_, describes := machine.(authorizer)
 	onExecute, onRestore := config.OnExecute, config.OnRestore
 	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {

@@ -69,7 +69,9 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"Client": inKey, "Number": inKey, "Operation": inKey, "RequestChecksum": inKey,
 			"Body": inKey,
 		},
-		reflect.TypeFor[queue](): {"requests": inKey, "bytes": "that of the requests"},
+		reflect.TypeFor[queue](): {
+			"requests": inKey, "bytes": "that of the requests", "registers": "those of the requests",
+		},
 	} {
 		require.Len(t, fields, of.NumField(), "%v", of)
 		for i := range of.NumField() {

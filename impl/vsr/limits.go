@@ -30,6 +30,10 @@ type Limits struct {
 	// prepare is asked for and served whatever its size. [RepairWindow] and [RepairBytesMax] by
 	// default.
 	RepairOps, RepairBytes int
+	// Registers, if positive, bounds the Registers in the queue. Each takes a whole op. In a long
+	// queue its client gives up before its turn and sends another one, until a slow log executes
+	// little but abandoned Registers (R10).
+	Registers int
 }
 
 // Defaults of [Limits], and what bounds them.

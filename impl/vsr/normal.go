@@ -61,9 +61,8 @@ func (r *Replica) refusesRequest(m *wire.Request) (Refusal, uint32) {
 		return 0, 0
 	case len(r.queue.requests) >= limits.Queue || r.queue.bytes+len(m.Body) > limits.QueueBytes:
 		return RefuseQueueFull, wire.ReplyQueueFull
-	case m.Operation == wire.OperationRegister && r.queue.registers >= limits.Pipeline:
-		// Each Register takes a whole op. In a long queue its client gives up before its turn and
-		// sends another one, so that the log would execute nothing but abandoned Registers (R10).
+	case m.Operation == wire.OperationRegister && limits.Registers > 0 &&
+		r.queue.registers >= limits.Registers:
 		return RefuseQueueFull, wire.ReplyQueueFull
 	}
 	return 0, 0

@@ -29,11 +29,15 @@ type tester struct {
 }
 
 func newTester(addresses []string, password string) *tester {
+	return newTesterAs(addresses, "root", password)
+}
+
+func newTesterAs(addresses []string, user, password string) *tester {
 	login := protocol.MustAppend(nil, &protocol.Login{
 		Version: protocol.Version{
 			Protocol: protocol.ProtocolVersion, Library: "tester", Release: "1",
 		},
-		User: "root", Password: password,
+		User: user, Password: password,
 	})
 	return &tester{
 		addresses: addresses, at: rand.IntN(len(addresses)), limit: patience,

@@ -28,9 +28,10 @@ const soakVariable = "VIEWSTAMP_SOAK"
 // soakRoundVariable is the number of the first round, which the faults are drawn by.
 const soakRoundVariable = "VIEWSTAMP_SOAK_ROUND"
 
-// Clients of the library do all that a history can tell of, while processes are killed, stopped
-// and cut off: each answer is a success, a failure without effect, or unknown, and what the
-// answers say is linearizable, for messages, offsets and names.
+// Clients work while processes are killed, stopped, cut off and given new disks. Each answer is a
+// success, a failure without effect, or unknown. The histories are linearizable for messages,
+// offsets and names, and across both planes for a topic that is purged, deleted, created again and
+// consumed by a group.
 func TestProcessHistoriesOfClientsAreLinearizable(t *testing.T) {
 	t.Parallel()
 	soak, err := time.ParseDuration(os.Getenv(soakVariable))
@@ -69,6 +70,7 @@ func chaos(t *testing.T, round uint64, long bool) {
 	for i := range uint64(4) {
 		clients.Go(func() { w.run(rand.New(rand.NewPCG(round, i)), ended, long) })
 	}
+	actors := startActors(t, p, admin, round, ended, &clients)
 	faults := 4
 	if long {
 		faults = 30
@@ -89,6 +91,7 @@ func chaos(t *testing.T, round uint64, long bool) {
 		require.NoError(t, err)
 		assert.Equal(t, lin.Linearizable, report.Verdict, "%s: %s", model, report.Summary())
 	}
+	checkActors(t, actors, long)
 	t.Logf("round %d: %d succeeded, %d failed, %d unknown", round,
 		w.outcomes[client.Succeeded].Load(), w.outcomes[client.Failed].Load(),
 		w.outcomes[client.Unknown].Load())
@@ -115,7 +118,7 @@ func (w *workload) hurt(fault int, random *rand.Rand, links *proxies) {
 		victim = int(p.group(random.IntN(3), 1).Primary)
 	}
 	before := w.outcomes[client.Succeeded].Load()
-	heal, kind := func() {}, random.IntN(5)
+	heal, kind := func() {}, random.IntN(6)
 	switch kind {
 	case 0, 1:
 		p.kill(victim)
@@ -133,6 +136,9 @@ func (w *workload) hurt(fault int, random *rand.Rand, links *proxies) {
 		for i := range 3 {
 			p.start(i)
 		}
+	case 5:
+		p.replace(victim)
+		heal = func() { p.start(victim) }
 	}
 	began := time.Now()
 	p.eventually("clients go on", func() bool {

@@ -2,12 +2,18 @@ package node_test
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/planes"
 )
 
 // An acknowledged purge has happened, whichever node is asked next.
@@ -49,4 +55,85 @@ func TestProcessPurgeIsOrderedWithSendsAndPolls(t *testing.T) {
 			require.Empty(t, messages)
 		}
 	})
+}
+
+// startActors runs the workload of both planes until ended is closed.
+func startActors(t *testing.T, p *processes, admin *tester, round uint64, ended <-chan struct{},
+	running *sync.WaitGroup,
+) *crossplane.History {
+	t.Helper()
+	_, err := admin.do(protocol.CodeCreateStream, &protocol.CreateStream{Name: crossplane.Stream})
+	require.NoError(t, err)
+	_, err = admin.do(protocol.CodeCreateUser, &protocol.CreateUser{
+		Name: crossplane.Guest, Password: rootPassword, Status: protocol.UserActive,
+	})
+	require.NoError(t, err)
+	history := &crossplane.History{}
+	for id := range 4 {
+		actor, user := &crossplane.Actor{History: history, ID: id, Guest: id == 2}, "root"
+		if actor.Guest {
+			user = crossplane.Guest
+		}
+		c := newTesterAs(p.clients, user, rootPassword)
+		random := rand.New(rand.NewPCG(round, uint64(100+id)))
+		running.Go(func() {
+			defer c.leave()
+			for {
+				select {
+				case <-ended:
+					return
+				default:
+				}
+				if random.IntN(4) == 0 { // The other requests follow back to back.
+					pause(40 * time.Millisecond)
+				}
+				outcome := c.persist(actor.Next(random.IntN), random)
+				if !assert.NotNil(t, outcome, "actor %d has no answer", id) {
+					return
+				}
+				_, err := actor.Done(outcome)
+				assert.NoError(t, err, "actor %d", id)
+			}
+		})
+	}
+	return history
+}
+
+// persist runs a request to its outcome, and tries other nodes while one refuses. It returns nil if
+// there is no outcome in time.
+func (c *tester) persist(r client.Request, random *rand.Rand) *client.Outcome {
+	c.heard = nil
+	out := c.session.Submit(r)
+	for deadline := time.Now().Add(3 * patience); out.Done == nil && time.Now().Before(deadline); {
+		if out.Pause != 0 && random.IntN(4) == 0 {
+			c.leave()
+			out = c.session.Disconnected()
+		} else {
+			out = c.next(out)
+		}
+	}
+	if out.Drop {
+		c.leave()
+	}
+	return out.Done
+}
+
+// checkActors requires a linearizable history. In a soak, every kind of operation must be in it.
+func checkActors(t *testing.T, history *crossplane.History, soak bool) {
+	t.Helper()
+	operations := history.Operations()
+	require.NoError(t, planes.Check(operations, 50_000_000))
+	succeeded, unknown := map[planes.Kind]int{}, 0
+	for _, o := range operations {
+		if o.Result == planes.OK {
+			succeeded[o.Kind]++
+		} else if o.Result == planes.Unknown {
+			unknown++
+		}
+	}
+	t.Logf("both planes: %d operations, %d unknown, succeeded %v", len(operations), unknown, succeeded)
+	assert.Positive(t, succeeded[planes.CreateTopic])
+	if soak {
+		assert.Len(t, succeeded, len(planes.Kinds()))
+	}
 }

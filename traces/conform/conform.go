@@ -22,12 +22,15 @@ type Report struct {
 	// States is the largest number of model states that explained a prefix at once: 1 means
 	// that the trace left no choice.
 	States int
-	// Mismatch is the event that nothing explains, or nil: then the trace conforms.
+	// Mismatch is the event that nothing explains, or nil.
 	Mismatch *Mismatch
+	// Undecided says why a trace without a mismatch has not passed: a disk fault or an open field
+	// stopped the check of a group, or agreement was never checked. It is empty otherwise.
+	Undecided string
 }
 
 // Passed reports whether the model explains the whole trace.
-func (r Report) Passed() bool { return r.Mismatch == nil }
+func (r Report) Passed() bool { return r.Mismatch == nil && r.Undecided == "" }
 
 // Checker takes the events of one trace in their order, each group for itself. What an event
 // costs does not grow with the length of the trace, only with the ops that some replica of the
@@ -43,6 +46,11 @@ type Checker struct {
 	every  vsr.Op
 	groups map[string]*checker
 	report Report
+	// open and lossy are the header's Open and LossyDisks.
+	open  []string
+	lossy bool
+	// needsChecksum is set by a commit or an open field, hasChecksum by the checksum of an op.
+	needsChecksum, hasChecksum bool
 }
 
 // checker holds the explanations of one group's events so far.
@@ -58,6 +66,10 @@ type checker struct {
 	// past are the ops that now has no longer: see there, also for every.
 	past  history
 	every vsr.Op
+	// blind is an open field without which hidden steps could not be inferred. untrusted is set
+	// once a replica has reported in_doubt. An abandoned group is not checked any further.
+	blind                string
+	untrusted, abandoned bool
 }
 
 // New returns a checker for the trace of a header. path stands for it in errors.
@@ -79,10 +91,6 @@ func New(header traces.Header, path string) (*Checker, error) {
 	if err := Quorums(header, path); err != nil {
 		return nil, err
 	}
-	if len(header.Open) > 0 {
-		return nil, bad(fmt.Sprintf("a trace that never says %v", header.Open),
-			"all fields of the state: see traces/conform/partial")
-	}
 	if header.CommitDrivers != "" {
 		parsed, err := vsr.ParseDrivers(header.CommitDrivers)
 		if err != nil {
@@ -94,6 +102,7 @@ func New(header traces.Header, path string) (*Checker, error) {
 		config: config, path: path, compact: header.Checkpoints,
 		groups: map[string]*checker{}, every: settleEvery,
 		report: Report{Path: path, States: 1},
+		open:   header.Open, lossy: header.LossyDisks,
 	}, nil
 }
 
@@ -121,13 +130,31 @@ func (c *Checker) Add(e traces.Event) *Mismatch {
 		return c.report.Mismatch
 	}
 	g := c.group(e.Group)
+	if g.abandoned {
+		return nil
+	}
+	e = masked(e, c.open)
+	g.note(e)
 	next := g.take(e)
 	if boot := g.boot(e); len(next) == 0 || boot != "" {
 		g.bringBackAll()
-		c.report.Mismatch = g.mismatch(e, boot)
-		c.report.Mismatch.Path = c.path
-		return c.report.Mismatch
+		m := g.mismatch(e, boot)
+		m.Path = c.path
+		if why := g.excuse(e, c.lossy); why != "" && boot == "" {
+			line, _, _ := strings.Cut(m.String(), "\n")
+			c.giveUp(g, why+": "+line)
+			return nil
+		}
+		c.report.Mismatch = m
+		return m
 	}
+	if len(next) > explanationsMax {
+		c.giveUp(g, fmt.Sprintf("more than %d model states fit the trace at line %d; "+
+			"record more of its open fields", explanationsMax, e.Line()))
+		return nil
+	}
+	c.needsChecksum = c.needsChecksum || e.After.CommitMax > 0 || len(e.Open) > 0
+	c.hasChecksum = c.hasChecksum || namesOp(e)
 	g.now = next
 	g.seen.see(e)
 	g.settled()
@@ -150,7 +177,14 @@ func compared(e traces.Event) int {
 	if e.After.Stop == "" {
 		n--
 	}
-	return n
+	for _, field := range e.Open {
+		switch field {
+		case "status", "view", "log_view", "view_durable", "log_view_durable", "op_head",
+			"contiguous", "hollow", "commit_min", "commit_max", "pipeline":
+			n--
+		}
+	}
+	return max(n, 0)
 }
 
 // Judge is [Checker.Add] for whoever wants one line: what is wrong with the event, or nothing.
@@ -166,6 +200,10 @@ func (c *Checker) Judge(e traces.Event) string {
 func (c *Checker) Report() Report {
 	report := c.report
 	report.Groups = len(c.groups)
+	if report.Undecided == "" && c.needsChecksum && !c.hasChecksum {
+		report.Undecided = "agreement was never checked: no event gives the checksum of an op; " +
+			"record head_checksum or args.checksum"
+	}
 	for _, g := range c.groups {
 		report.Checkpoints += g.seen.taken
 		report.Installs += g.seen.installed

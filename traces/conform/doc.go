@@ -22,6 +22,16 @@
 // takes the place of the steps up to it; what a message's part of a log leaves out may be shown as
 // hollow until it is known (checkpoint.go, hole.go).
 //
+// # Open fields and lossy disks
+//
+// A field that the header or an event lists as open is left out of the comparison. Everything
+// else is still checked against the model. The result is undecided ([Report.Undecided]) if no
+// event gives a checksum, because agreement cannot be checked then.
+//
+// The model has no disk that loses data. In a trace with lossy_disks, a mismatch is therefore
+// undecided if it is at a restart, if it shows a stored op as corrupt, or if a replica of the group
+// has had an untrusted log. The other groups are still checked. Any other mismatch is a violation.
+//
 // # Length
 //
 // Ops that every replica has executed are put aside (history.go), so that an event costs what

@@ -31,7 +31,8 @@ func (x explanation) at(s vsr.State) *explanation {
 // of the replica is the event's.
 func (x explanation) matches(e traces.Event) (explanation, bool) {
 	log := x.state.Log(e.Replica)
-	if head, ok := log.At(log.Head()); ok && e.After.OpHead == uint64(log.Head()) {
+	if head, ok := log.At(log.Head()); ok &&
+		(e.After.OpHead == uint64(log.Head()) || !e.Says("op_head")) {
 		bound, ok := x.bound.with(e.After.HeadChecksum, head)
 		if !ok {
 			return x, false
@@ -52,7 +53,7 @@ func (x explanation) diff(e traces.Event) []traces.FieldDiff {
 	}
 	// What the model has no counterpart of, or the trace does not say.
 	want.Incarnation, want.InDoubt = got.Incarnation, got.InDoubt
-	if got.HeadChecksum == "" && got.OpHead > 0 {
+	if got.HeadChecksum == "" && (got.OpHead > 0 || len(e.Open) > 0) {
 		want.HeadChecksum = ""
 	}
 	if got.Stop == "" || got.Stop == traces.StopTransferring && x.transfers[e.Replica] {
@@ -62,7 +63,9 @@ func (x explanation) diff(e traces.Event) []traces.FieldDiff {
 		want.Stop = got.Stop // one reason in the model
 	}
 	overHole(&want, got, x.hole[e.Replica])
-	return traces.Diff(want, got)
+	return slices.DeleteFunc(traces.Diff(want, got), func(d traces.FieldDiff) bool {
+		return !e.Says(d.Field)
+	})
 }
 
 // agrees reports whether a step's parameters are the event's, binding the checksum of the op
@@ -94,7 +97,8 @@ func (x explanation) agrees(a vsr.Action, e traces.Event) (explanation, bool) {
 		m := after.Merged(a.Replica)
 		quorum := vsr.ReplicaSet(a.Arg).Members()
 		return x, args.Quorum == nil || slices.Equal(args.Quorum, quorum) &&
-			args.Op == uint64(m.Log.Head()) && args.Commit == uint64(m.Commit)
+			(args.Op == uint64(m.Log.Head()) || !e.Says("args.op")) &&
+			(args.Commit == uint64(m.Commit) || !e.Says("args.commit"))
 	}
 	return x, true
 }
@@ -135,6 +139,9 @@ func (c *checker) explain(e traces.Event) []explanation {
 		}
 		x = c.voted(c.wider(c.parked(x, e), e), e)
 		next = append(next, c.step(c.settle(x, kind, e), kind, e)...)
+		if kind == vsr.ActionMergeVotes && c.compact {
+			next = append(next, c.mergeOfMore(x, e)...)
+		}
 		if after, ok := c.late(x, e); ok {
 			next = append(next, c.filter([]explanation{after}, e)...)
 		}
@@ -143,6 +150,29 @@ func (c *checker) explain(e traces.Event) []explanation {
 		}
 	}
 	return c.distinct(next)
+}
+
+// mergeOfMore explains a first merge of more votes than a quorum, which traces with checkpoints
+// show when the first quorum leaves an op undecided. The model takes two steps for it: it merges a
+// quorum, and merges again if the further votes decide something else.
+func (c *checker) mergeOfMore(x explanation, e traces.Event) []explanation {
+	if x.state.Merged(e.Replica) != nil || len(e.Args.Quorum) <= c.config.Quorums().ViewChange {
+		return nil
+	}
+	all := argument(vsr.ActionMergeVotes, e.Args)
+	var next []explanation
+	vsr.Step(c.config, x.state, vsr.ActionMergeVotes, e.Replica, func(a vsr.Action, s vsr.State) {
+		if a.Arg&^all != 0 {
+			return
+		}
+		next = append(next, c.step(*x.at(s), vsr.ActionMergeVotes, e)...)
+		first := e
+		first.Args.Quorum = vsr.ReplicaSet(a.Arg).Members()
+		if after, ok := x.at(s).agrees(a, first); ok {
+			next = append(next, c.filter([]explanation{after}, e)...)
+		}
+	})
+	return next
 }
 
 // stutter returns the explanations after an event that is finer than the model's steps, or of

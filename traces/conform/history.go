@@ -189,10 +189,15 @@ func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 		ok = ok && *op >= n+lowest
 		*op -= n
 	}
-	lower(&e.After.OpHead, 1)
-	lower(&e.After.Contiguous, 0)
-	lower(&e.After.CommitMin, 0)
-	lower(&e.After.CommitMax, 0)
+	field := func(name string, op *uint64, lowest uint64) {
+		if e.Says(name) {
+			lower(op, lowest)
+		}
+	}
+	field("op_head", &e.After.OpHead, 1)
+	field("contiguous", &e.After.Contiguous, 0)
+	field("commit_min", &e.After.CommitMin, 0)
+	field("commit_max", &e.After.CommitMax, 0)
 	for _, op := range []*uint64{&e.Args.Op, &e.Args.Commit} {
 		if *op != 0 && (!e.Stutter || ofCheckpoints(e)) { // An absent one is free.
 			lower(op, 1)

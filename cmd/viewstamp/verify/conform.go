@@ -39,11 +39,11 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 	return c, nil
 }
 
-// ConformFile asks whether the model explains the recorded trace of a file, or, if the trace
-// leaves fields of the state open, begins in the middle, or is of one replica among several,
-// whether it keeps the invariants that it can show. It reads
-// one event at a time. A trace whose end is missing is undecided: what is there was checked.
-// So is one of lossy disks from the first event on that the model does not explain.
+// ConformFile validates the recorded trace of a file against the model, one event at a time.
+// Open fields are left out of the comparison. The model cannot follow a trace that was imported,
+// begins in the middle or has no total order; such a trace is checked against invariants. A trace
+// is undecided if its end is missing, if agreement was never checked, or if a disk fault may
+// explain its first mismatch.
 //
 // Errors: a trace that cannot be read or checked at all.
 func ConformFile(path string) (_ Check, err error) {
@@ -52,7 +52,13 @@ func ConformFile(path string) (_ Check, err error) {
 		return Check{}, err
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
-	if h := reader.Header(); len(h.Open) > 0 || h.Continues > 0 || h.Order == traces.OrderReplica {
+	return ConformReader(reader, path)
+}
+
+// ConformReader is [ConformFile] for a trace that is already open. path names it in the result.
+func ConformReader(reader *traces.Reader, path string) (Check, error) {
+	if h := reader.Header(); h.Source == traces.SourceIggySim || h.Continues > 0 ||
+		h.Order == traces.OrderReplica {
 		return conformPartial(reader, path)
 	}
 	c := conformCheck(path)
@@ -68,14 +74,10 @@ func ConformFile(path string) (_ Check, err error) {
 		return Check{}, err
 	}
 	report := checker.Report()
-	if report.Events == 0 && report.Mismatch == nil {
+	if report.Events == 0 && report.Passed() {
 		return Check{}, nothing(path, cut)
 	}
 	noteExplained(&c, report)
-	if report.Mismatch != nil && reader.Header().LossyDisks {
-		c.Status = Undecided
-		c.Reason = OneLine("the model has no disks that lose what they stored, as these may: " + c.Reason)
-	}
 	markCut(&c, report.Events, cut)
 	return c, nil
 }
@@ -142,10 +144,12 @@ func noteExplained(c *Check, report conform.Report) {
 		reason, detail, _ := strings.Cut(report.Mismatch.String(), "\n")
 		c.Fail("%s", reason)
 		c.Detail = detail
+	} else if report.Undecided != "" {
+		c.Status, c.Reason = Undecided, OneLine(report.Undecided)
 	}
 }
 
-// conformPartial checks a trace that leaves fields of the state open.
+// conformPartial checks a trace that the model cannot follow against invariants.
 func conformPartial(reader *traces.Reader, path string) (Check, error) {
 	c := conformCheck(path)
 	checker := partial.New(reader.Header(), path)
@@ -169,6 +173,9 @@ func conformPartial(reader *traces.Reader, path string) (Check, error) {
 		c.Detail = detail + "\n" + c.Detail
 	case v.Held() == 0:
 		c.Status, c.Reason = Undecided, "the trace says nothing that could be checked"
+	case !v.CheckedAgreement():
+		c.Status = Undecided
+		c.Reason = "agreement was never checked: the trace has no op that two replicas report"
 	default:
 		markCut(&c, v.Events, cut)
 	}

@@ -46,10 +46,15 @@ func EachEdgeCounted(
 // They have the shape of a cfg of module VSR (drivers, log view, bugs) and bounds far
 // beyond those that can be searched. An error of visit ends it and is returned as it is.
 func EachWalk(cfg spec.Cfg, seed uint64, count int, visit func(*traces.Trace) error) error {
-	return EachWalkCounted(cfg, seed, count, nil, visit)
+	shape, err := fullShape(cfg)
+	if err != nil {
+		return err
+	}
+	return eachWalk(shape, seed, count, nil, visit)
 }
 
-// EachWalkCounted is [EachWalk] that counts in coverage, unless that is nil.
+// EachWalkCounted is [EachWalk] that keeps to the actions of the cfg (see [WalkShape]) and
+// counts in coverage, unless that is nil.
 func EachWalkCounted(
 	cfg spec.Cfg, seed uint64, count int, coverage *generate.Coverage,
 	visit func(*traces.Trace) error,
@@ -58,6 +63,16 @@ func EachWalkCounted(
 	if err != nil {
 		return err
 	}
+	return eachWalk(shape, seed, count, coverage, visit)
+}
+
+// The bounds of walks.
+const walkRequests, walkViews, walkCrashes = 8, 6, 4
+
+func eachWalk(
+	shape vsr.Config, seed uint64, count int, coverage *generate.Coverage,
+	visit func(*traces.Trace) error,
+) error {
 	options := traceOptions()
 	options.Coverage = coverage
 	for i := range uint64(count) {
@@ -72,10 +87,20 @@ func EachWalkCounted(
 	return nil
 }
 
+// fullShape is a cfg of module VSR with the bounds of walks and every action switched on.
+func fullShape(cfg spec.Cfg) (vsr.Config, error) {
+	shape, err := check.VSRConfig(cfg)
+	shape.MaxRequest, shape.MaxView, shape.MaxCrash = walkRequests, walkViews, walkCrashes
+	return shape, err
+}
+
 // WalkShape is a cfg of module VSR with the bounds of walks.
 func WalkShape(cfg spec.Cfg) (vsr.Config, error) {
 	shape, err := check.VSRConfig(cfg)
-	shape.MaxRequest, shape.MaxView, shape.MaxCrash = 8, 6, 4
+	// A bound of 0 switches an action off, and it stays off.
+	shape.MaxRequest = walkRequests * min(shape.MaxRequest, 1)
+	shape.MaxView = walkViews * min(shape.MaxView, 1)
+	shape.MaxCrash = walkCrashes * min(shape.MaxCrash, 1)
 	return shape, err
 }
 
@@ -90,6 +115,13 @@ func EachGoalWalk(
 	if err != nil {
 		return err
 	}
+	return eachGoalWalk(shape, goals, seed, count, coverage, visit)
+}
+
+func eachGoalWalk(
+	shape vsr.Config, goals []string, seed uint64, count int, coverage *generate.Coverage,
+	visit func(goal string, t *traces.Trace) error,
+) error {
 	if len(goals) == 0 {
 		goals = generate.GoalNames(shape)
 	}

@@ -172,7 +172,11 @@ func ReplayGoals(cfg spec.Cfg, each int) Job {
 	job.Run = func(ctx context.Context) []Check {
 		c := job.Empty()
 		sum := newTally()
-		err := EachGoalWalk(cfg, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
+		shape, err := fullShape(cfg)
+		if err != nil {
+			return []Check{runner.Conclude(ctx, c, err)}
+		}
+		err = eachGoalWalk(shape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
 			return ctx.Err()
 		})

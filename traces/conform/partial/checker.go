@@ -2,6 +2,7 @@ package partial
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/iggysim"
@@ -35,6 +36,9 @@ func (c *Checker) Add(e traces.Event) *Rejection {
 		return c.rejection
 	}
 	s := &step{c: c, e: e}
+	if len(c.header.Open) > 0 {
+		s.e.Open = slices.Concat(c.header.Open, e.Open)
+	}
 	switch e.Action {
 	case iggysim.ActionGap:
 		c.gaps++
@@ -106,6 +110,8 @@ func (s *step) judge() {
 		s.acknowledged()
 	case iggysim.ActionCommitted:
 		s.committed()
+	case traces.ActionWalkExecute, traces.ActionPipelineExecute:
+		s.sameChecksum()
 	case iggysim.ActionReplyEmitted:
 		s.replied()
 	case iggysim.ActionViewChange:

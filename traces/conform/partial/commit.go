@@ -122,6 +122,23 @@ func (s *step) sameRequest(op uint64) {
 	}
 }
 
+// sameChecksum checks that replicas execute the same prepare as the same op.
+func (s *step) sameChecksum() {
+	args := s.e.Args
+	if !s.e.Says("args.op") || !s.e.Says("args.checksum") || args.Op == 0 || args.Checksum == "" {
+		s.leave(SameOutcome)
+		return
+	}
+	before, known := s.g.executed.get(args.Op)
+	switch {
+	case !known || before.checksum == "":
+		s.g.executed.put(args.Op, request{checksum: args.Checksum, by: s.e.Replica, place: s.place()})
+	case before.by != s.e.Replica || before.checksum != args.Checksum:
+		equal(s, SameOutcome, "args.checksum", args.Checksum, before.checksum,
+			fmt.Sprintf("replica %d executed that prepare as this op at %s", before.by, before.place))
+	}
+}
+
 func (s *step) same(want request, did string) {
 	because := fmt.Sprintf("this op was %s for it at %s", did, want.place)
 	if want.client != "" && s.e.Says("args.client") {

@@ -34,6 +34,9 @@ func (w *window[T]) get(op uint64) (value T, known bool) {
 
 // request is what an op executes.
 type request struct {
+	checksum string // Of the prepare, in a trace with the actions of the spec.
+	by       int    // The replica that executed that prepare first.
+
 	client    string
 	number    uint64
 	numbered  bool // The trace says the number.

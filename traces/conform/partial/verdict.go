@@ -2,6 +2,7 @@ package partial
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/traces"
@@ -121,6 +122,14 @@ func (v Verdict) Held() int {
 		sum += c.Held
 	}
 	return sum
+}
+
+// CheckedAgreement reports whether two records of one op were ever compared. Without that, a
+// trace that breaks no invariant is undecided.
+func (v Verdict) CheckedAgreement() bool {
+	return slices.ContainsFunc(v.Counts, func(c Count) bool {
+		return c.Held > 0 && (c.Invariant == SameOutcome || c.Invariant == SameChecksum)
+	})
 }
 
 // String is the verdict's table for people.

@@ -37,7 +37,7 @@ required from %d seeds on.
 
 A seed marked "modelled" has no checkpoint and no untrusted log, so each of its events is
 validated against the model. The model has no disks that lose data. For a trace with such
-disks, 'trace conform' is undecided from the first event that the model rejects.
+disks, 'trace conform' is undecided where a disk fault may explain a mismatch.
 
 --season selects a workload profile: storm (frequent mixed faults), rush (high load),
 cramped (small write-ahead log) or scattered (corruption on every server, at different ops).`,

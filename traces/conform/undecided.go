@@ -1,0 +1,115 @@
+package conform
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// explanationsMax bounds the model states that one group may leave possible. Only open fields
+// make the set grow that far.
+const explanationsMax = 4096
+
+// inferred are the fields from which the checker infers steps that a trace does not show: the
+// writes that a crash hid, and what checkpoints stand for.
+var inferred = []string{"view", "op_head", "hollow", "commit_min"}
+
+// masked returns the event with the header's open fields among its own. The value of an open
+// field means nothing, so it is cleared where an empty value already reads as "not given".
+func masked(e traces.Event, open []string) traces.Event {
+	if len(e.Open) == 0 {
+		e.Open = open
+	} else if len(open) > 0 {
+		e.Open = slices.Concat(open, e.Open)
+	}
+	for _, field := range e.Open {
+		switch field {
+		case "head_checksum":
+			e.After.HeadChecksum = ""
+		case "incarnation":
+			e.After.Incarnation = ""
+		case "stop":
+			e.After.Stop = ""
+		case "hollow":
+			e.After.Hollow = nil
+		case "pipeline":
+			e.After.Pipeline = nil
+		case "in_doubt":
+			e.After.InDoubt = false
+		case "args.op":
+			e.Args.Op = 0
+		case "args.checksum":
+			e.Args.Checksum = ""
+		case "args.view":
+			e.Args.View = 0
+		case "args.commit":
+			e.Args.Commit = 0
+		case "args.to":
+			e.Args.To = nil
+		case "args.quorum":
+			e.Args.Quorum = nil
+		}
+	}
+	return e
+}
+
+// note records what an event means for later mismatches of its group.
+func (c *checker) note(e traces.Event) {
+	c.untrusted = c.untrusted || e.After.InDoubt
+	if c.blind != "" || len(e.Open) == 0 || e.Action != traces.ActionRestart && !c.compact {
+		return
+	}
+	for _, field := range inferred {
+		if !e.Says(field) {
+			c.blind = field
+		}
+	}
+	if c.compact && !e.Says("log_view") {
+		c.blind = "log_view"
+	}
+}
+
+// excuse returns why a mismatch at an event proves nothing, or "" if it is a violation.
+func (c *checker) excuse(e traces.Event, lossy bool) string {
+	switch {
+	case c.blind != "":
+		return fmt.Sprintf("the checker needs the open field %s to follow restarts and checkpoints",
+			c.blind)
+	case !lossy:
+		return ""
+	case e.Action == traces.ActionRestart:
+		return "the replica restarted from a disk that may have lost data, which the model lacks"
+	case c.untrusted:
+		return "a replica of the group has had an untrusted log, which the model lacks"
+	case c.losesBody(e):
+		return "the replica found a stored op corrupt, which the model lacks"
+	}
+	return ""
+}
+
+// losesBody reports whether the event shows an op without its body that the replica had stored,
+// or the repair of such an op.
+func (c *checker) losesBody(e traces.Event) bool {
+	return slices.ContainsFunc(c.now, func(x explanation) bool {
+		log, held := x.state.Log(e.Replica), x.state.Bodies(e.Replica)
+		stored := func(op uint64) bool {
+			return op >= 1 && op <= uint64(len(log)) && held.Has(log[op-1])
+		}
+		return slices.ContainsFunc(e.After.Hollow, stored) ||
+			e.Action == traces.ActionRepairPrepare && stored(e.Args.Op)
+	})
+}
+
+// giveUp stops checking one group. The other groups are still checked.
+func (c *Checker) giveUp(g *checker, why string) {
+	g.abandoned, g.now = true, nil
+	if c.report.Undecided == "" {
+		c.report.Undecided = why
+	}
+}
+
+// namesOp reports whether an event gives the checksum of an op, which agreement is checked by.
+func namesOp(e traces.Event) bool {
+	return e.Args.Checksum != "" && !e.Stutter || e.After.HeadChecksum != "" && e.After.OpHead > 0
+}

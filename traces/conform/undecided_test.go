@@ -1,0 +1,83 @@
+package conform_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/conform"
+)
+
+func reportOf(t *testing.T, trace *traces.Trace) conform.Report {
+	t.Helper()
+	report, err := conform.Trace(trace)
+	require.NoError(t, err)
+	return report
+}
+
+func firstEvent(t *testing.T, trace *traces.Trace, action string) *traces.Event {
+	t.Helper()
+	at := slices.IndexFunc(trace.Events, func(e traces.Event) bool { return e.Action == action })
+	require.GreaterOrEqual(t, at, 0, action)
+	return &trace.Events[at]
+}
+
+func heavy(t *testing.T) []byte {
+	t.Helper()
+	return recorded(t, sim.Options{Seed: 3, Replicas: 3, Ticks: 600, Faults: sim.FaultsHeavy})
+}
+
+func TestAnOpenFieldIsMaskedAndTheRestIsChecked(t *testing.T) {
+	t.Parallel()
+	data := heavy(t)
+	for field, spoil := range map[string]func(*traces.ReplicaState){
+		"incarnation":   func(s *traces.ReplicaState) { s.Incarnation = "same" },
+		"pipeline":      func(s *traces.ReplicaState) { s.Pipeline = []uint64{7, 9} },
+		"contiguous":    func(s *traces.ReplicaState) { s.Contiguous = 99 },
+		"view_durable":  func(s *traces.ReplicaState) { s.ViewDurable = 99 },
+		"head_checksum": func(s *traces.ReplicaState) { s.HeadChecksum = "same" },
+	} {
+		trace := read(t, data)
+		trace.Header.Open = []string{field}
+		for i := range trace.Events {
+			spoil(&trace.Events[i].After)
+		}
+		report := reportOf(t, trace)
+		require.True(t, report.Passed(), "%s: %v %s", field, report.Mismatch, report.Undecided)
+
+		e := firstEvent(t, trace, traces.ActionWalkExecute)
+		e.Args.Checksum = "another op"
+		require.Equal(t, e.Step, reportOf(t, trace).Mismatch.Step, field)
+	}
+}
+
+func TestATraceWithoutChecksumsIsUndecided(t *testing.T) {
+	t.Parallel()
+	trace := read(t, heavy(t))
+	trace.Header.Open = []string{"head_checksum", "args.checksum"}
+	report := reportOf(t, trace)
+	require.Nil(t, report.Mismatch)
+	require.False(t, report.Passed())
+	require.Contains(t, report.Undecided, "agreement was never checked")
+}
+
+func TestLossyDisksExcuseOnlyWhatADiskFaultExplains(t *testing.T) {
+	t.Parallel()
+	data := heavy(t)
+	trace := read(t, data)
+	trace.Header.LossyDisks = true
+	e := firstEvent(t, trace, traces.ActionWalkExecute)
+	e.Args.Checksum = "another op"
+	require.Equal(t, e.Step, reportOf(t, trace).Mismatch.Step)
+
+	trace = read(t, data)
+	firstEvent(t, trace, traces.ActionRestart).After.Hollow = []uint64{999}
+	require.NotNil(t, reportOf(t, trace).Mismatch)
+	trace.Header.LossyDisks = true
+	report := reportOf(t, trace)
+	require.Nil(t, report.Mismatch)
+	require.Contains(t, report.Undecided, "restarted from a disk")
+}

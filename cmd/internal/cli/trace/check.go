@@ -1,12 +1,14 @@
 package trace
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -44,39 +46,43 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 func (t *tool) traceConform() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "conform FILE|FOLDER...",
-		Short: "code to model: is each step one that the model allows?",
-		Long: cli.Long(`Ask whether the model explains recorded traces: which of its states can explain
-the trace so far? Where there is none left the trace is rejected, with the event, the last
-explained state, the nearest steps of the model and why each was refused.
+		Short: "validate recorded traces or states against the specification",
+		Long: cli.Long(
+			`Trace validation: check that the specification allows every recorded step. The header of
+each file selects one of two formats ('viewstamp schema' prints both).
 
-A trace that says only part of the state, such as one that 'viewstamp trace import' made, is
-held against invariants instead; the verdict says how often each could be checked, and what
-no such trace can show. A trace whose end is missing is explained up to some line (status 3).
+viewstamp.states is for any implementation of the VSR paper. Each line is a replica's state
+after a handler, and the checker infers the steps. A rejection names the line, the rule and
+the paper's section. A safety violation is reported apart from a deviation from the paper's
+protocol; --safety-only ignores deviations. To generate the runs as well, see 'viewstamp test'.
 
-A trace is read one event at a time. With checkpoints it takes the same memory at any length,
-without them some 50 bytes more for each op: a replica that restarts executes it again.
+viewstamp.trace is for this project's production protocol. Each line names an action, which
+the model must allow. Fields listed as open are not compared. A trace that was imported, that
+begins in the middle or that has no total order is checked against invariants instead.
 
-By --engine tlc, TLC follows the traces by the spec's own text: a second opinion, for traces
-of at most 1,000 requests and 20,000 events that say the whole state. It says which event
-nothing explains, not why. By --engine both, verdicts that differ fail.
+The result is undecided if the file is truncated, if agreement could never be checked, or if
+the header has lossy_disks and a disk fault may explain the mismatch.
 
-A folder stands for the *.jsonl and *.jsonl.zst files in it.`,
+--engine tlc checks a viewstamp.trace with TLC instead of the Go model. It takes at most 1,000
+requests and 20,000 events without open fields. --engine both fails if the verdicts differ.
+
+A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
+			"viewstamp trace conform recorded.states.jsonl",
 			"viewstamp sim run --seed 7 --trace run.jsonl",
-			"viewstamp trace conform run.jsonl",
 			"viewstamp trace conform --engine both run.jsonl"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())
-	engine := command.Flags().String("engine", verify.EngineGo, "go, tlc or both")
+	engine := command.Flags().String("engine", verify.EngineGo, "checker: go, tlc or both")
+	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
+	safetyOnly := command.Flags().Bool("safety-only", false,
+		"for recorded states, ignore deviations from the paper's protocol")
 	command.RunE = func(command *cobra.Command, args []string) error {
-		switch *engine {
-		case verify.EngineGo:
-		case verify.EngineTLC, cli.EngineBoth:
+		if *engine != verify.EngineGo {
 			return t.conformByTLC(command, args, *asJSON, *engine == cli.EngineBoth)
-		default:
-			return cli.Usage(command, "--engine %q: expected go, tlc or both", *engine)
 		}
-		return t.checkTraces(command, args, *asJSON, verify.EngineConform, verify.ConformFile)
+		check := func(path string) (verify.Check, error) { return conformFile(path, *safetyOnly) }
+		return t.checkTraces(command, args, *asJSON, verify.EngineConform, check)
 	}
 	return command
 }
@@ -86,6 +92,14 @@ func (t *tool) conformByTLC(command *cobra.Command, args []string, asJSON, both 
 	files, err := traceFiles(args)
 	if err != nil {
 		return err
+	}
+	for i, file := range files { // With both engines, each file is read twice.
+		regular, remove, err := input.Spool(file)
+		if err != nil {
+			return fmt.Errorf("open trace: %w", err)
+		}
+		defer remove()
+		files[i] = regular
 	}
 	ctx := command.Context()
 	report := t.NewReport("trace "+command.Name(), asJSON)

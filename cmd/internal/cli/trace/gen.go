@@ -31,22 +31,23 @@ func (t *tool) traceGen() *cobra.Command {
 	g := generation{tool: t}
 	command := &cobra.Command{
 		Use:   "gen --cfg NAME --cover edges|walks|goals|mutants --out FOLDER",
-		Short: "write traces of the model",
-		Long: cli.Long(`Write traces of the model of a cfg into a folder, one file each.
+		Short: "generate traces from the model, for model-based testing",
+		Long: cli.Long(
+			`Generate traces from the model of a cfg, one file each. 'trace replay' runs them against
+the production code. --cover selects the traces:
 
   edges    paths that together take every edge of the cfg's state graph
-  walks    random walks in the shape of the cfg, far beyond its bounds
-  goals    random walks that end where they reach a goal, such as "a nack drops an op":
-           each goal in turn, or those of --goal; --goal list prints their names, and
-           without --cfg the goals of all modules with a cfg that has them
-  mutants  the counterexample of each mutant that shows within the cfg's bounds; of a
-           mutant's cfg, its own; of --cfg all, one for each mutant's cfg of module VSR
+  walks    random walks with more requests, views and crashes than the cfg's bounds allow;
+           an action that the cfg switches off with a bound of 0 stays off
+  goals    such walks that end at a reachability goal, such as "a nack drops an op": one
+           for each goal, or for those of --goal; '--goal list' prints the names
+  mutants  the counterexample of each mutant that shows within the cfg's bounds;
+           '--cfg all' gives one for each mutant cfg of module VSR
 
-A cfg of another module than VSR has goals only; what its walks show has no trace format of
-ours, so they are written in that of the TLA+ tools (ITF).
+Only module VSR has the trace format. For other modules only goals are available, and the
+traces are written in the Informal Trace Format (ITF) of the TLA+ tools.
 
-How often each action was taken, each rule was at stake and each goal was reached is
-printed for all but mutants.`,
+Except for mutants, the command prints how often each action, rule and goal was covered.`,
 			"viewstamp trace gen --cfg ci-110 --cover edges --out edges",
 			"viewstamp trace gen --cfg ci-111 --cover walks --count 500 --seed 7 --out walks",
 			"viewstamp trace gen --cfg ci-111 --cover goals --out goals",
@@ -58,14 +59,14 @@ printed for all but mutants.`,
 		Args: cli.None,
 	}
 	flags := command.Flags()
-	flags.StringVar(&g.cfg, "cfg", "", "cfg of spec/manifest.json; all, for mutants")
+	flags.StringVar(&g.cfg, "cfg", "", "name of a cfg, or all with --cover mutants")
 	flags.StringVar(&g.cover, "cover", "", "edges, walks, goals or mutants")
 	flags.StringArrayVar(&g.goals, "goal", nil,
-		"walk towards this goal, may be repeated; --cover is goals then; list: print their names")
+		"walk to this goal (repeatable, implies --cover goals); list prints the names")
 	flags.IntVar(&g.count, "count", 0,
-		"traces at most, of goals each; 0: all, 100 walks, 1 for each goal")
+		"number of traces, or of traces for each goal (default: all edges, 100 walks, 1 for a goal)")
 	flags.Uint64Var(&g.seed, "seed", 1, "seed of the first walk; the others follow")
-	flags.StringVar(&g.out, "out", "", "folder to write into, new or without traces")
+	flags.StringVar(&g.out, "out", "", "output folder; it must not contain traces")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error { return g.run(command, *asJSON) }
 	return command

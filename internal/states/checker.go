@@ -1,0 +1,198 @@
+package states
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Rule is a requirement that an implementation can break.
+type Rule struct {
+	// Name identifies the rule in reports.
+	Name string
+	// Section is where "Viewstamped Replication Revisited" states it.
+	Section string
+	// Text is the requirement in one sentence.
+	Text string
+}
+
+// Finding is a broken rule.
+type Finding struct {
+	Rule Rule
+	// At is the position that was passed to [Checker.Add].
+	At int
+	// Message says what the replica did.
+	Message string
+	// Before and After are the replica's states around the step.
+	Before, After State
+}
+
+// Counts says what the steps exercised.
+type Counts struct {
+	Steps, Committed, ViewChanges, CatchUps, Truncations, Restarts, Recoveries int
+	// Compared counts executions of an op that another replica had committed first.
+	Compared int
+}
+
+// Checker judges the steps of one run in their order. It is not safe for concurrent use.
+type Checker struct {
+	// Violation is the first broken safety rule, or nil. No later step is judged.
+	Violation *Finding
+	// Deviation is the first step that the spec does not allow, or nil. Later steps are still
+	// checked for safety.
+	Deviation *Finding
+	Counts    Counts
+	// InferRestarts takes a step that looks like a restart for one. It is for recordings, which
+	// need not mark restarts.
+	InferRestarts bool
+
+	quorum   int
+	root     op
+	replicas []replica
+	views    map[int]*view
+	started  []*view // In ascending order.
+
+	committed log
+	commits   []commit       // For each op of committed.
+	opOf      map[string]int // The op at which each request is committed.
+	// namesVotes is set once a message named DoViewChange has been sent.
+	namesVotes bool
+}
+
+// replica is what the checker knows about one replica.
+type replica struct {
+	state State
+	log   log
+	// promised is the highest view in which the replica voted or acknowledged.
+	promised int
+	// lastNormal is the highest view whose log the replica has certainly adopted.
+	lastNormal int
+	// owed is the part of the log of view owedIn on which other replicas may rely.
+	owed   log
+	owedIn int
+	// answers is non-nil from a restart until the replica is normal again. It maps the replicas
+	// that have sent a RecoveryResponse since then to the lowest view in which they did.
+	answers map[int]int
+}
+
+// view is the history of one view.
+type view struct {
+	number  int
+	started bool
+	// start and log are the primary's first and latest logs.
+	start, log log
+	// held is the length of the prefix of log that each replica has held in this view.
+	held  []int
+	votes []vote
+}
+
+// vote is a state of a replica during a view change.
+type vote struct {
+	replica, lastNormal int
+	log                 log
+	sent                bool // A DoViewChange may have carried it.
+}
+
+// commit says who first reported an op as committed.
+type commit struct{ replica, view int }
+
+// change is a step with the replica's state before it.
+type change struct {
+	*Step
+	at      int
+	r       *replica // Already has the new state and log.
+	before  State
+	oldLog  log
+	primary bool // The replica is normal and the primary of its view.
+}
+
+// New returns a checker for a group of 1 to [ReplicasMax] replicas that begin empty in view 0.
+func New(replicas int) *Checker {
+	c := &Checker{
+		quorum: replicas/2 + 1, replicas: make([]replica, replicas), views: map[int]*view{},
+		opOf: map[string]int{},
+	}
+	for i := range c.replicas {
+		c.replicas[i].state.Status = Normal
+	}
+	c.view(0).started = true
+	c.started = []*view{c.view(0)}
+	return c
+}
+
+func (c *Checker) view(number int) *view {
+	if c.views[number] == nil {
+		c.views[number] = &view{number: number, held: make([]int, len(c.replicas))}
+	}
+	return c.views[number]
+}
+
+// Committed returns the op at which a request is committed, or 0.
+func (c *Checker) Committed(entry string) int { return c.opOf[entry] }
+
+// Add judges the next step, whose replica and state must be valid. at is its position in reports.
+func (c *Checker) Add(at int, step Step) {
+	if c.Violation != nil {
+		return
+	}
+	r := &c.replicas[step.Replica]
+	x := &change{Step: &step, at: at, r: r, before: r.state, oldLog: r.log}
+	r.state, r.log = step.State, c.intern(r.log, step.State.Log, step.Replica)
+	x.primary = r.state.Status == Normal && r.state.View%len(c.replicas) == step.Replica
+	step.Restart = step.Restart || c.InferRestarts && x.looksRestarted()
+	c.count(x)
+	if c.Deviation == nil {
+		c.Deviation = c.conform(x)
+	}
+	if x.primary {
+		c.lead(x)
+	}
+	known := len(c.committed)
+	c.Violation = c.safety(x)
+	if c.Violation == nil && c.Deviation == nil && len(c.committed) > known {
+		c.Deviation = c.commitInOneView(x)
+	}
+}
+
+// looksRestarted reports whether only a crash explains the step: the replica began to recover, or
+// it went back in its view or execution without taking a log from another replica.
+func (x *change) looksRestarted() bool {
+	now, before := x.State, x.before
+	if now.Status == Recovering {
+		return before.Status != Recovering || now.Applied() < before.Applied()
+	}
+	entered := now.Status == Normal && now.View >= before.View &&
+		(before.Status != Normal || now.View > before.View)
+	return !entered && x.oldLog.has(x.r.log) && now.Applied() < before.Applied()
+}
+
+// lead records the log of a primary as the log of its view.
+func (c *Checker) lead(x *change) {
+	v := c.view(x.State.View)
+	if !v.started {
+		v.started, v.start, v.votes = true, x.r.log, nil
+		i, _ := slices.BinarySearchFunc(c.started, v.number,
+			func(w *view, number int) int { return w.number - number })
+		c.started = slices.Insert(c.started, i, v)
+		c.Counts.ViewChanges++
+	}
+	v.log, v.held[x.Replica] = x.r.log, len(x.r.log)
+}
+
+func (c *Checker) count(x *change) {
+	c.Counts.Steps++
+	switch normal := x.State.Status == Normal; {
+	case x.Restart:
+		c.Counts.Restarts++
+	case normal && x.before.Status == Recovering:
+		c.Counts.Recoveries++
+	case !x.r.log.has(x.oldLog):
+		c.Counts.Truncations++
+	case normal && !x.primary && len(x.r.log) > len(x.oldLog)+1:
+		c.Counts.CatchUps++
+	}
+}
+
+func (x *change) broke(rule Rule, format string, args ...any) *Finding {
+	message := fmt.Sprintf("replica %d ", x.Replica) + fmt.Sprintf(format, args...)
+	return &Finding{Rule: rule, At: x.at, Message: message, Before: x.before, After: x.State}
+}

@@ -1,0 +1,115 @@
+package states
+
+import "math/bits"
+
+// The safety rules.
+var (
+	Agreement = Rule{
+		"agreement", "8.1", "All replicas execute the same request as the same op.",
+	}
+	Quorum = Rule{
+		"commit-on-quorum", "4.1", "An op commits only after a majority of the replicas has logged it.",
+	}
+	Survival = Rule{
+		"committed-ops-survive", "8.1", "Every later view starts with every committed op.",
+	}
+	AtMostOnce = Rule{
+		"at-most-once", "4.1", "A request is executed at most once, however often a client sends it.",
+	}
+	ReplyAfterCommit = Rule{
+		"reply-after-commit", "4.1", "A client gets a reply only after its request has committed.",
+	}
+)
+
+func (c *Checker) safety(x *change) *Finding {
+	for _, check := range []func(*change) *Finding{c.execution, c.commit, c.survival} {
+		if f := check(x); f != nil {
+			return f
+		}
+	}
+	for _, entry := range x.Replies {
+		if c.opOf[entry] == 0 {
+			return x.broke(ReplyAfterCommit, "replied to request %s, which no replica has committed",
+				Word(entry))
+		}
+	}
+	return nil
+}
+
+// execution compares what the replica has executed with what is committed.
+func (c *Checker) execution(x *change) *Finding {
+	now, before, l := x.State.Applied(), x.before.Applied(), x.r.log
+	recovers := x.Restart || x.State.Status == Recovering || x.before.Status == Recovering
+	if now < before && x.State.Executed != nil && !recovers {
+		return x.broke(AtMostOnce, "went back from executed=%d to executed=%d without a restart, "+
+			"so it will execute op %d again", before, now, now+1)
+	}
+	if now > len(l) && x.State.Status == Normal {
+		return x.broke(Survival, "has executed op %d, but its log ends at op %d", now, len(l))
+	}
+	n := min(now, len(l), len(c.committed))
+	c.Counts.Compared += max(n-before, 0)
+	return c.agrees(x, l[:n], "executed")
+}
+
+// agrees checks a log that is no longer than the committed log.
+func (c *Checker) agrees(x *change, l log, did string) *Finding {
+	if c.committed.has(l) {
+		return nil
+	}
+	i := l.shared(c.committed)
+	return x.broke(Agreement, "%s %s as op %d, but replica %d committed %s as op %d in view %d",
+		did, Word(l[i].entry), i+1, c.commits[i].replica, Word(c.committed[i].entry), i+1,
+		c.commits[i].view)
+}
+
+// commit extends the committed log by the ops that the replica is the first to report.
+func (c *Checker) commit(x *change) *Finding {
+	top, l := max(x.State.Commit, x.State.Applied()), x.r.log
+	if top <= len(c.committed) {
+		return nil
+	}
+	if v := c.views[x.State.View]; top > len(l) && v != nil {
+		l = v.log // A backup may learn of a commit before it has the op.
+	}
+	if top > len(l) {
+		return x.broke(Quorum, "reports op %d as committed, but neither it nor its primary has "+
+			"such an op", top)
+	}
+	if f := c.agrees(x, l[:len(c.committed)], "committed"); f != nil {
+		return f
+	}
+	for i := len(c.committed); i < top; i++ {
+		entry := l[i].entry
+		if holders := bits.OnesCount64(l[i].holders); holders < c.quorum {
+			return x.broke(Quorum, "committed op %d (%s), which only %d of %d replicas have logged; "+
+				"a quorum is %d", i+1, Word(entry), holders, len(c.replicas), c.quorum)
+		}
+		if first := c.opOf[entry]; first > 0 && entry != NoOp {
+			return x.broke(AtMostOnce, "committed request %s as op %d, but it is already op %d",
+				Word(entry), i+1, first)
+		}
+		c.opOf[entry] = i + 1
+		c.committed = append(c.committed, l[i])
+		c.commits = append(c.commits, commit{x.Replica, x.State.View})
+		c.Counts.Committed++
+	}
+	return nil
+}
+
+// survival checks that the latest view has the ops that committed in earlier views.
+func (c *Checker) survival(x *change) *Finding {
+	v := c.started[len(c.started)-1]
+	i := v.log.shared(c.committed)
+	if i == len(c.committed) || c.commits[i].view >= v.number {
+		return nil
+	}
+	entry := Word(c.committed[i].entry)
+	if x.State.View < v.number {
+		return x.broke(Survival, "committed op %d (%s) in view %d, but view %d has already started "+
+			"without that op", i+1, entry, c.commits[i].view, v.number)
+	}
+	return x.broke(Survival, "is primary of view %d with the log %v, which lacks op %d (%s); "+
+		"replica %d committed that op in view %d", v.number, v.log, i+1, entry,
+		c.commits[i].replica, c.commits[i].view)
+}

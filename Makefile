@@ -44,6 +44,22 @@ test-full: ## The tests with their long variants.
 compat: ## Only the tests that compare this tree with each release.
 	@$(GOTEST) ./cmd/tidy/compat
 
+examples: ## Test the example replicas in Python and Go, and find their planted bugs.
+	@VIEWSTAMP_EXAMPLES=ci $(GOTEST) ./examples/go
+
+examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
+	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
+
+lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
+	out/python/bin/ruff check .
+	out/python/bin/ruff format --check examples
+	out/python/bin/mypy --strict --cache-dir=out/mypy examples/python
+
+out/python/installed: .ci/python-tools.txt
+	python3 -m venv out/python
+	out/python/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
+
 nightly: ## Every fault, flipped bit and counterexample, of which test and verify try some.
 	@VIEWSTAMP_COUNTEREXAMPLES=1 $(GOTEST) -timeout=1h -run=EachMutantsCounterexample \
 		./cmd/viewstamp/verify
@@ -98,5 +114,6 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 # The packages whose tests try more where VIEWSTAMP_FAULT_MATRIX is set.
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
+.PHONY: examples examples-full lint-python
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

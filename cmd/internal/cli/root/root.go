@@ -8,8 +8,10 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/check"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/lin"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/sim"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/test"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/trace"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/verify"
 )
@@ -23,6 +25,7 @@ linearizability checker, and a replicated message broker.`,
 	"viewstamp check --bug no_nonce                 # see how a protocol mutant fails",
 	"viewstamp sim run --seed 7 --trace run.jsonl   # simulate a cluster with faults",
 	"viewstamp trace conform run.jsonl              # validate its trace against the model",
+	`viewstamp test --exec "python3 node.py"        # test your own implementation of VSR`,
 	"viewstamp dev                                  # start a local cluster")
 
 // New returns the whole command tree.
@@ -53,9 +56,11 @@ func New(env *cli.Env) *cobra.Command {
 		sim.Command(env),
 		bench.Command(env),
 	)
-	group("systems", "Check a system from its traces or histories:",
+	group("systems", "Check your own system:",
+		test.Command(env),
 		trace.Command(env),
 		lin.Command(env),
+		schema.Command(env),
 	)
 	group("broker", "Run and use the message broker:",
 		append(server.Commands(env), client.Command(env))...)

@@ -1,0 +1,2 @@
+// Package test is the command "viewstamp test", which runs package vsrtest against a program.
+package test

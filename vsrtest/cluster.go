@@ -1,0 +1,298 @@
+package vsrtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/states"
+)
+
+// packet is a message that a replica has sent. It stays known after its delivery, so that the
+// network can deliver it again.
+type packet struct {
+	Message
+	from int
+	// step is the number of the step that sent it, 0 for init. index counts the earlier messages
+	// of that step with the same receiver and kind.
+	step, index int
+	deliveries  int
+}
+
+// client has one request outstanding at a time.
+type client struct {
+	name     string
+	number   int // Of the latest request; 0 before the first.
+	answered bool
+}
+
+// next is the highest number that the client may send.
+func (c *client) next() int {
+	if c.answered {
+		return c.number + 1
+	}
+	return c.number
+}
+
+// cluster is one run: the nodes, the network, the clients and the checker.
+type cluster struct {
+	ctx      context.Context
+	nodes    []Node
+	schedule Schedule // Its steps are those played so far.
+	events   []Event
+	checker  *states.Checker
+	states   []State
+	// down marks the replicas that have restarted and have not been normal since.
+	down     []bool
+	packets  []*packet // All that were sent.
+	inFlight []*packet
+	clients  []*client
+	replying bool // Some node has replied in this run.
+	// requested holds the entries of all requests that were sent.
+	requested map[string]bool
+
+	lost, duplicated, partitions int
+	// stuck is a failure of the fault-free phase, which began after step faultSteps.
+	stuck      *Finding
+	faultSteps int
+	undecided  string
+	err        error
+}
+
+func newCluster(ctx context.Context, nodes []Node, recovery Recovery, seed uint64) *cluster {
+	n := len(nodes)
+	c := &cluster{
+		ctx: ctx, nodes: nodes, checker: states.New(n), states: make([]State, n),
+		down: make([]bool, n), requested: map[string]bool{states.NoOp: true},
+		schedule: Schedule{
+			Format: scheduleFormat, Version: 1, Replicas: n, Recovery: recovery, Seed: seed,
+		},
+	}
+	for r := 0; r < n && !c.over(); r++ {
+		c.handle(Step{Type: Init, Replica: r}, Input{Type: Init, Replica: r, Replicas: n, Seed: seed})
+	}
+	return c
+}
+
+// over reports whether the run has ended early.
+func (c *cluster) over() bool { return c.err != nil || c.checker.Violation != nil }
+
+func (c *cluster) client(name string) *client {
+	i := slices.IndexFunc(c.clients, func(x *client) bool { return x.name == name })
+	if i < 0 {
+		i, c.clients = len(c.clients), append(c.clients, &client{name: name, answered: true})
+	}
+	return c.clients[i]
+}
+
+// mayRestart keeps to the failure model: without disks, at most f replicas recover at a time.
+func (c *cluster) mayRestart(replica int) bool {
+	if c.schedule.Recovery != Diskless {
+		return c.schedule.Recovery == Durable
+	}
+	down := 1
+	for r, s := range c.states {
+		if r != replica && (c.down[r] || s.Status == Recovering) {
+			down++
+		}
+	}
+	return down <= (len(c.nodes)-1)/2
+}
+
+// play takes a step. It adapts a step whose causes were removed from a schedule, and skips one
+// that is impossible, so that every schedule is a legal run.
+func (c *cluster) play(s Step) {
+	if c.over() {
+		return
+	}
+	switch s.Type {
+	case Request:
+		x := c.client(s.Client)
+		if s.Number = min(s.Number, x.next()); s.Number > x.number {
+			x.number, x.answered = s.Number, false
+			c.requested[Entry(x.name, x.number)] = true
+		}
+		c.handle(s, Input{Type: Request, Client: s.Client, Number: s.Number})
+	case Deliver:
+		if p := c.find(s); p != nil {
+			c.deliver(p, s.LoseReplies)
+		}
+	case Restart:
+		if c.mayRestart(s.Replica) {
+			c.down[s.Replica] = true
+			c.handle(s, Input{Type: Restart})
+		}
+	default:
+		c.handle(s, Input{Type: s.Type})
+	}
+}
+
+// find returns the message that a step names, or else the latest of its kind on the same link.
+func (c *cluster) find(s Step) *packet {
+	var latest *packet
+	for _, p := range slices.Backward(c.packets) {
+		if p.from != s.From || p.To != s.Replica || p.Kind != s.Kind {
+			continue
+		}
+		if p.step == s.SentAt && p.index == s.Index {
+			return p
+		}
+		if latest == nil {
+			latest = p
+		}
+	}
+	return latest
+}
+
+func (c *cluster) deliver(p *packet, loseReplies bool) {
+	if c.over() {
+		return
+	}
+	if p.deliveries++; p.deliveries > 1 {
+		c.duplicated++
+	}
+	c.remove(p)
+	c.handle(Step{
+		Type: Deliver, Replica: p.To, From: p.from, Kind: p.Kind, SentAt: p.step, Index: p.index,
+		LoseReplies: loseReplies,
+	}, Input{Type: Deliver, From: p.from, Message: p.Message.Message})
+}
+
+func (c *cluster) remove(p *packet) {
+	if i := slices.Index(c.inFlight, p); i >= 0 {
+		c.inFlight = slices.Delete(c.inFlight, i, i+1)
+	}
+}
+
+// loseAll loses the messages in flight. A message of a replica to itself crosses no network, so it
+// is only ever delayed.
+func (c *cluster) loseAll() {
+	c.lost += len(c.inFlight)
+	c.inFlight = slices.DeleteFunc(c.inFlight, func(p *packet) bool { return p.from != p.To })
+	c.lost -= len(c.inFlight)
+}
+
+// handle gives a node an input and takes up its output.
+func (c *cluster) handle(s Step, in Input) {
+	out, err := call(c.nodes[s.Replica], in)
+	s.LoseReplies = s.LoseReplies && len(out.Replies) > 0
+	if s.Type != Init {
+		c.schedule.Steps = append(c.schedule.Steps, s)
+	}
+	if c.err = c.ctx.Err(); c.err != nil {
+		return
+	}
+	if err == nil {
+		err = c.validate(in, out)
+	}
+	if err != nil {
+		c.err = &NodeError{Replica: s.Replica, Input: in, Err: err, Schedule: c.schedule}
+		return
+	}
+	// A node in this process may go on to change what it returned.
+	out.State.Log = slices.Clone(out.State.Log)
+	if out.State.Executed != nil {
+		out.State.Executed = new(*out.State.Executed)
+	}
+	c.states[s.Replica] = out.State
+	c.down[s.Replica] = c.down[s.Replica] && out.State.Status != Normal
+	event := Event{Step: s, State: out.State, Sent: c.send(s.Replica, out.Send)}
+	for _, reply := range out.Replies {
+		event.Replies = append(event.Replies, Entry(reply.Client, reply.Number))
+	}
+	if s.Type != Init {
+		c.events = append(c.events, event)
+	}
+	c.checker.Add(len(c.events), states.Step{
+		Replica: s.Replica, State: states.State(out.State), Sent: event.Sent,
+		Replies: event.Replies, Restart: s.Type == Restart,
+	})
+	c.answer(event)
+}
+
+func call(node Node, in Input) (out Output, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	return node.Handle(in)
+}
+
+func (c *cluster) validate(in Input, out Output) error {
+	if err := states.State(out.State).Validate(); err != nil {
+		return err
+	}
+	if s := out.State; in.Type == Init && (s.View != 0 || len(s.Log) > 0 || s.Commit != 0) {
+		return fmt.Errorf("the state after init is %v; init must forget everything, also what is "+
+			"durable", s)
+	}
+	for _, m := range out.Send {
+		if m.To < 0 || m.To >= len(c.nodes) {
+			return fmt.Errorf(`a message has "to":%d; the replicas are 0 to %d`, m.To, len(c.nodes)-1)
+		}
+	}
+	for _, reply := range out.Replies {
+		if reply.Client == "" {
+			return errors.New(`a reply has no "client"; expected {"client":"a","number":1}`)
+		}
+	}
+	for i, entry := range out.State.Log {
+		if !c.requested[entry] {
+			return fmt.Errorf(`op %d of the log is %.60q, which no client has sent in this run; `+
+				`report request 1 of client a as "a.1", and an op without a request as %q`,
+				i+1, entry, states.NoOp)
+		}
+	}
+	return nil
+}
+
+// send puts messages in flight and returns their kinds.
+func (c *cluster) send(from int, messages []Message) []string {
+	var kinds []string
+	for i, m := range messages {
+		m.Message = slices.Clone(m.Message)
+		p := &packet{Message: m, from: from, step: len(c.schedule.Steps)}
+		for _, earlier := range messages[:i] {
+			if earlier.To == m.To && earlier.Kind == m.Kind {
+				p.index++
+			}
+		}
+		c.packets, c.inFlight = append(c.packets, p), append(c.inFlight, p)
+		if !slices.Contains(kinds, m.Kind) {
+			kinds = append(kinds, m.Kind)
+		}
+	}
+	return kinds
+}
+
+// answer lets the clients go on whose requests are done.
+func (c *cluster) answer(e Event) {
+	c.replying = c.replying || len(e.Replies) > 0
+	for _, x := range c.clients {
+		switch entry := Entry(x.name, x.number); {
+		case x.answered:
+		case c.replying:
+			x.answered = !e.Step.LoseReplies && slices.Contains(e.Replies, entry)
+		default:
+			x.answered = c.executed(e.Step.Replica, entry)
+		}
+	}
+}
+
+func (c *cluster) executed(replica int, entry string) bool {
+	op := c.checker.Committed(entry)
+	return op > 0 && states.State(c.states[replica]).Applied() >= op
+}
+
+// describe lists the states of all replicas.
+func (c *cluster) describe() string {
+	var b strings.Builder
+	for r, s := range c.states {
+		fmt.Fprintf(&b, "\n  replica %d: %v", r, s)
+	}
+	return b.String()
+}

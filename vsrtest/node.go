@@ -1,0 +1,154 @@
+package vsrtest
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/viewstamp/viewstamp/internal/states"
+)
+
+// Node is one replica of the implementation under test. It has no clock and no network of its own.
+type Node interface {
+	// Handle processes one input completely. An error ends the test.
+	Handle(in Input) (Output, error)
+}
+
+// The types of [Input].
+const (
+	Init    = "init"    // Forget everything and begin in view 0. Every run starts with it.
+	Request = "request" // A client's request. It may come again, late, or to a backup.
+	Deliver = "deliver" // A message that a replica sent.
+	Tick    = "tick"    // The timers for heartbeats and retransmission fire.
+	Timeout = "timeout" // The timer that starts a view change fires. A primary may ignore it.
+	Restart = "restart" // Crash and come back with only what is durable.
+)
+
+// The values of [State.Status].
+const (
+	Normal     = states.Normal
+	ViewChange = states.ViewChange
+	Recovering = states.Recovering
+)
+
+// Input is one event for a replica. Type decides which other fields are set.
+type Input struct {
+	Type string `json:"type"`
+	// Replica, Replicas and Seed belong to [Init]: the node's index, the size of the group, and the
+	// seed for any random choice of the node.
+	Replica  int    `json:"replica"`
+	Replicas int    `json:"replicas"`
+	Seed     uint64 `json:"seed"`
+	// Client and Number belong to [Request].
+	Client string `json:"client"`
+	Number int    `json:"number"`
+	// From and Message belong to [Deliver].
+	From    int             `json:"from"`
+	Message json.RawMessage `json:"message"`
+}
+
+// MarshalJSON writes only the fields that belong to the input's type.
+func (in Input) MarshalJSON() ([]byte, error) { return in.appendJSON(nil), nil }
+
+func (in Input) appendJSON(b []byte) []byte {
+	b = fmt.Appendf(b, `{"type":%q`, in.Type)
+	switch in.Type {
+	case Init:
+		b = fmt.Appendf(b, `,"replica":%d,"replicas":%d,"seed":%d`, in.Replica, in.Replicas, in.Seed)
+	case Request:
+		client, _ := json.Marshal(in.Client) // A string always encodes.
+		b = fmt.Appendf(b, `,"client":%s,"number":%d`, client, in.Number)
+	case Deliver:
+		if len(in.Message) == 0 {
+			in.Message = json.RawMessage("null")
+		}
+		b = fmt.Appendf(b, `,"from":%d,"message":%s`, in.From, []byte(in.Message))
+	}
+	return append(b, '}')
+}
+
+// Output is what a replica did with one input.
+type Output struct {
+	Send []Message `json:"send,omitempty"`
+	// Replies is optional. Until a node replies, a client goes on once its request has been
+	// executed somewhere.
+	Replies []Reply `json:"replies,omitempty"`
+	State   State   `json:"state"`
+}
+
+// Message is a message to one replica, which may be the sender.
+type Message struct {
+	To int `json:"to"`
+	// Kind is the name in the paper, such as "PrepareOK". Other names carry no meaning.
+	Kind string `json:"kind"`
+	// Message is any JSON value. It is delivered unchanged.
+	Message json.RawMessage `json:"message"`
+}
+
+// Reply answers a client's request.
+type Reply struct {
+	Client string `json:"client"`
+	Number int    `json:"number"`
+}
+
+// State is a replica's state in the terms of the paper.
+type State struct {
+	// Status is [Normal], [ViewChange] or [Recovering].
+	Status string `json:"status"`
+	// View is the view number. The primary of view v is replica v mod replicas.
+	View int `json:"view"`
+	// Log holds the entries from op 1 on. See [Entry].
+	Log []string `json:"log"`
+	// Commit is the highest op known to be committed. It may be beyond the end of the log.
+	Commit int `json:"commit"`
+	// Executed is the highest executed op. Nil means the lower of Commit and the log's length.
+	Executed *int `json:"executed,omitempty"`
+}
+
+// String is the state in one line.
+func (s State) String() string { return states.State(s).String() }
+
+// Entry returns the log entry of a client's request, such as "a.1".
+func Entry(client string, number int) string { return states.Entry(client, number) }
+
+// Serve speaks the node protocol for a node until r ends: one JSON line in, one JSON line out.
+func Serve(node Node, r io.Reader, w io.Writer) error {
+	decoder, encoder := json.NewDecoder(bufio.NewReader(r)), json.NewEncoder(w)
+	for {
+		var in Input
+		if err := decoder.Decode(&in); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("read input: %w", err)
+		}
+		out, err := node.Handle(in)
+		if err != nil {
+			return fmt.Errorf("handle %s: %w", in.Type, err)
+		}
+		if err := encoder.Encode(out); err != nil {
+			return fmt.Errorf("write output: %w", err)
+		}
+	}
+}
+
+// NodeError reports a node that broke the node protocol: it failed, hung, or gave a malformed
+// answer. This is not a verdict about the replication protocol.
+type NodeError struct {
+	Replica int
+	// Input is the node's last input.
+	Input Input
+	Err   error
+	// Schedule leads to the error when it is replayed.
+	Schedule Schedule
+}
+
+// Error names the replica, its last input and the cause.
+func (e *NodeError) Error() string {
+	return fmt.Sprintf("replica %d, seed %d, step %d: %v\nlast input: %s", e.Replica, e.Schedule.Seed,
+		len(e.Schedule.Steps), e.Err, excerpt(e.Input.appendJSON(nil)))
+}
+
+// Unwrap returns the cause.
+func (e *NodeError) Unwrap() error { return e.Err }

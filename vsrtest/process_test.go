@@ -1,0 +1,50 @@
+//go:build unix
+
+package vsrtest_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/vsrtest"
+)
+
+func TestAProcessThatBreaksTheProtocolGetsAClearError(t *testing.T) {
+	t.Parallel()
+	const state = `"state":{"status":"normal","view":0,"log":[],"commit":0}`
+	after := func(answer string) string {
+		return `read l; echo {}; while read l; do printf '%s\n' '` + answer + `'; done`
+	}
+	for _, tc := range []struct{ command, want string }{
+		{"read l; echo {}; sleep 600", "no answer within"},
+		{"echo broken >&2; exit 7", "(exit status 7) without an answer"},
+		{`printf 'bad\033[2J\n' >&2; exit 1`, "standard error:\n  bad?[2J"},
+		{"read l; echo starting; cat", "answer: starting"},
+		{`read l; printf '{}\n{}\n'; cat`, "more than one line"},
+		{after(`{"send":[]}`), `no "state"`},
+		{after(`{"send":{},` + state + `}`), `"send" has a JSON object; expected a list`},
+		{after(`{"send":[{"kind":"Prepare"}],` + state + `}`), `no "to"`},
+		{after(`{"send":[{"to":1}],` + state + `}`), `"to":1; the replicas are 0 to 0`},
+		{after(`{"state":{"status":"up","view":0,"log":[],"commit":0}}`), `"status" is "up"`},
+		{after(`{"state":{"status":"normal","view":0,"log":["a:1"],"commit":0}}`), "no client has sent"},
+		{`read l; echo '{"state":{"status":"normal","view":1,"log":[],"commit":0}}'`, "must forget"},
+	} {
+		t.Run(tc.want, func(t *testing.T) {
+			t.Parallel()
+			limit := time.Minute
+			if tc.want == "no answer within" {
+				limit = time.Second
+			}
+			p, err := vsrtest.Command(t.Context(), tc.command, limit, nil)
+			require.NoError(t, err)
+			_, err = vsrtest.Run(t.Context(), func() vsrtest.Node { return p },
+				vsrtest.Options{Replicas: 1})
+			require.ErrorAs(t, err, new(*vsrtest.NodeError))
+			require.ErrorContains(t, err, tc.want)
+			require.ErrorContains(t, err, `last input: {"type":`)
+			require.NoError(t, p.Close())
+		})
+	}
+}

@@ -1,0 +1,110 @@
+package vsrtest
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/states"
+)
+
+const scheduleFormat = "viewstamp.schedule"
+
+// Schedule is a run in a form that can be saved and replayed. It names each message by the step
+// that sent it and holds no message bodies, so it also replays on a changed implementation.
+type Schedule struct {
+	Format  string `json:"format"`
+	Version int    `json:"version"`
+	// Exec is the command that the schedule was found with. It is only a note: a replay never
+	// runs a command from a file.
+	Exec     string   `json:"exec,omitempty"`
+	Replicas int      `json:"replicas"`
+	Recovery Recovery `json:"recovery"`
+	Seed     uint64   `json:"seed"`
+	// Settle says that the fault-free phase follows the steps.
+	Settle bool   `json:"settle"`
+	Steps  []Step `json:"steps"`
+}
+
+// Step is one input for one replica.
+type Step struct {
+	// Type is that of the [Input], and never [Init].
+	Type    string `json:"type"`
+	Replica int    `json:"replica"`
+	// Client and Number belong to a request.
+	Client string `json:"client,omitempty"`
+	Number int    `json:"number,omitempty"`
+	// A delivery names the message by its sender, its kind, the step that sent it (counted from 1),
+	// and its index among that step's messages of this kind to this replica. If there is no such
+	// message, the latest of that kind from that sender is delivered.
+	From   int    `json:"from,omitempty"`
+	Kind   string `json:"kind,omitempty"`
+	SentAt int    `json:"sent_at,omitempty"`
+	Index  int    `json:"index,omitempty"`
+	// LoseReplies says that the step's replies do not reach their clients.
+	LoseReplies bool `json:"lose_replies,omitempty"`
+}
+
+// String describes the input.
+func (s Step) String() string {
+	switch s.Type {
+	case Request:
+		return "request " + states.Word(Entry(s.Client, s.Number))
+	case Deliver:
+		return fmt.Sprintf("%s from %d (step %d)", states.Word(s.Kind), s.From, s.SentAt)
+	}
+	return s.Type
+}
+
+// Write writes the schedule as JSON, one step on a line.
+func (s Schedule) Write(w io.Writer) error {
+	steps := make([]string, len(s.Steps))
+	for i, step := range s.Steps {
+		line, _ := json.Marshal(step) // Strings and numbers always encode.
+		steps[i] = "\n" + string(line)
+	}
+	s.Steps = []Step{}
+	head, _ := json.Marshal(s)
+	_, err := fmt.Fprintf(w, "%s%s\n]}\n", head[:len(head)-len("]}")], strings.Join(steps, ","))
+	return err
+}
+
+// ReadSchedule reads what [Schedule.Write] wrote.
+func ReadSchedule(r io.Reader) (Schedule, error) {
+	var s Schedule
+	text, err := io.ReadAll(io.LimitReader(r, lineMax+1))
+	switch {
+	case err != nil:
+		return s, err
+	case len(text) > lineMax:
+		return s, fmt.Errorf("the file is larger than %d MiB, the limit for a schedule", lineMax>>20)
+	}
+	if err := states.Decode(text, &s); err != nil {
+		return s, fmt.Errorf("%w; expected a schedule that 'viewstamp test' saved", err)
+	}
+	return s, s.validate()
+}
+
+func (s Schedule) validate() error {
+	if s.Format != scheduleFormat || s.Version != 1 {
+		return fmt.Errorf("the format is %.40q, version %d; expected %q, version 1, as 'viewstamp "+
+			"test' saves it", s.Format, s.Version, scheduleFormat)
+	}
+	if err := validateGroup(s.Replicas, s.Recovery); err != nil {
+		return err
+	}
+	for i, step := range s.Steps {
+		known := step.Type == Tick || step.Type == Timeout || step.Type == Restart ||
+			step.Type == Deliver || step.Type == Request && step.Client != "" && step.Number > 0
+		if !known {
+			return fmt.Errorf("step %d has the type %.40q; expected tick, timeout, restart, deliver, "+
+				"or request with a client and a number", i+1, step.Type)
+		}
+		if step.Replica < 0 || step.Replica >= s.Replicas {
+			return fmt.Errorf("step %d is for replica %d; the replicas are 0 to %d", i+1, step.Replica,
+				s.Replicas-1)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package vsrtest
+
+import "slices"
+
+const (
+	// shrinkSteps bounds the steps that shrinking one failure may play.
+	shrinkSteps = 250_000
+	// shrinkPatience replaces patience while shrinking. The result is confirmed with patience.
+	shrinkPatience = 8
+)
+
+// shrinker removes steps from a failing schedule for as long as the same rule is broken.
+type shrinker struct {
+	*tester
+	schedule Schedule
+	rule     string
+	budget   int
+	patience int
+}
+
+// shrink returns the shortest failure that it finds. That is the given failure if the nodes do not
+// repeat it, or if one of them breaks down meanwhile.
+func (t *tester) shrink(f *Failure) *Failure {
+	for _, patience := range []int{shrinkPatience, patience} {
+		s := shrinker{t, f.Schedule, f.Rule, shrinkSteps, patience}
+		s.minimise()
+		if t.broken != nil {
+			f.ShrinkError = t.broken.Error()
+			break
+		}
+		if short := t.failure(t.replay(s.schedule, 0)); short != nil && short.Rule == f.Rule {
+			short.Script, short.StepsBefore = f.Script, len(f.Schedule.Steps)
+			return short
+		}
+		if f.Step > 0 {
+			break // The failure does not depend on patience.
+		}
+	}
+	f.StepsBefore = len(f.Schedule.Steps)
+	return f
+}
+
+func (s *shrinker) minimise() {
+	for before := -1; before != len(s.schedule.Steps) && s.budget > 0; {
+		before = len(s.schedule.Steps)
+		s.removeAlike()
+		for size := max(before/2, 1); size > 0; size = min(size-1, max(size/2, 3)) {
+			for end := len(s.schedule.Steps); end > 0; {
+				from := max(end-size, 0)
+				removed := s.without(func(i int, _ Step) bool { return i >= from && i < end })
+				if !removed && size <= 3 {
+					from = end - 1 // Small windows slide.
+				}
+				end = min(from, len(s.schedule.Steps))
+			}
+		}
+		if before == len(s.schedule.Steps) {
+			s.removePairs()
+		}
+	}
+}
+
+// removeAlike removes all steps of one type, kind, replica or client at once.
+func (s *shrinker) removeAlike() {
+	type group struct {
+		by    int
+		value any
+	}
+	groups := func(x Step) [4]group {
+		return [4]group{{0, x.Type}, {1, x.Kind}, {2, x.Replica}, {3, x.Client}}
+	}
+	tried := map[group]bool{}
+	for _, step := range s.schedule.Steps {
+		for _, g := range groups(step) {
+			if !tried[g] {
+				tried[g] = true
+				s.without(func(_ int, x Step) bool { return groups(x)[g.by] == g })
+			}
+		}
+	}
+}
+
+// removePairs removes two steps that are only needed together.
+func (s *shrinker) removePairs() {
+	if len(s.schedule.Steps) <= 12 {
+		return
+	}
+	for a := 0; a < len(s.schedule.Steps); a++ {
+		for b := a + 2; b < len(s.schedule.Steps); b++ {
+			s.without(func(i int, _ Step) bool { return i == a || i == b })
+		}
+	}
+}
+
+// without keeps the schedule without some steps if it still fails.
+func (s *shrinker) without(drop func(int, Step) bool) bool {
+	if s.budget <= 0 || s.broken != nil {
+		return false
+	}
+	candidate := s.schedule
+	candidate.Steps = nil
+	renumbered := make([]int, len(s.schedule.Steps)+1)
+	for i, step := range s.schedule.Steps {
+		renumbered[i+1] = -1
+		if !drop(i, step) {
+			step.SentAt = renumbered[step.SentAt]
+			candidate.Steps = append(candidate.Steps, step)
+			renumbered[i+1] = len(candidate.Steps)
+		}
+	}
+	if slices.Equal(candidate.Steps, s.schedule.Steps) {
+		return false
+	}
+	c := s.replay(candidate, s.patience)
+	s.budget -= len(c.events) + len(c.nodes)
+	f := s.failure(c)
+	if f == nil || f.Rule != s.rule || len(f.Schedule.Steps) >= len(s.schedule.Steps) {
+		return false
+	}
+	s.schedule = f.Schedule
+	return true
+}

@@ -143,7 +143,7 @@ func (s *shell) run(c command) error {
 	answered := err == nil && s.statuses.Scan()
 	text, _, _ := strings.Cut(c.text, " #")
 	background := strings.HasSuffix(strings.TrimSpace(text), "&")
-	poll := time.NewTicker(20 * time.Millisecond)
+	poll := time.NewTicker(20 * time.Millisecond) //nolint:forbidigo // It polls a real process.
 	defer poll.Stop()
 	for {
 		output, _ := os.ReadFile(log) // A syntax error leaves no file.

@@ -25,7 +25,7 @@ var fullCosts = map[string]float64{
 // mutantStates lists the mutant cfgs that search many more states than statesOf would guess.
 var mutantStates = map[string]float64{
 	"bug-longest_log": 733_000, "bug-headers_volatile": 170_000, "bug-ack_over_hole": 76_000,
-	"bug-merge_resurrects": 41_000, "refine-bug-volatile_view": 37_000,
+	"bug-merge_resurrects": 41_000,
 }
 
 // statesOf estimates the distinct states that a search of the cfg visits. The manifest has no

@@ -138,12 +138,17 @@ func (m *Models) ByTLC(cfg spec.Cfg) Job {
 // confirmed runs a check on a shared JVM if there is one. Unless the check passes there, it runs
 // again on a JVM of its own, as its reproduce command would.
 func (m *Models) confirmed(run func(*tlc.Tools) (check.Outcome, error)) (check.Outcome, error) {
-	if m.pooled != nil {
-		if o, err := run(m.pooled); err == nil && o.Status == check.Passed {
-			return o, nil
-		}
+	if m.pooled == nil {
+		return run(m.TLC.tools)
 	}
-	return run(m.TLC.tools)
+	if o, err := run(m.pooled); err == nil && o.Status == check.Passed {
+		return o, nil
+	}
+	o, err := run(m.TLC.tools)
+	if err == nil && o.Status == check.Passed {
+		o.Figures["reruns"] = 1
+	}
+	return o, err
 }
 
 // Graphs is the job that compares TLC's labelled state graph of a cfg with the Go

@@ -6,7 +6,6 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -86,7 +85,7 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 	if os.Getenv("GOGC") == "" {
 		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	}
-	report.Bar.Show("looking for TLC", 0, -1)
+	report.Bar.Show("looking for TLC", 0, 100)
 	sections, err := verify.Plan(sizes, verify.FindTLC(ctx))
 	if err != nil {
 		report.Quiet = false
@@ -108,10 +107,9 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 		}
 		return c
 	}
-	begin := time.Now()
 	runner.Run(ctx, sections, runtime.GOMAXPROCS(0), runner.Observer{
 		Reported: func(c runner.Check) { report.Add(withCommand(c)) },
-		Progress: func(share float64) { report.Bar.Show(remaining(share, time.Since(begin)), 0, -1) },
+		Progress: func(share float64) { report.Bar.Show("verify", int(100*share), 100) },
 		Finished: func(s runner.Section, checks []runner.Check) {
 			if report.Quiet && !report.JSON {
 				report.Bar.Clear()
@@ -121,14 +119,4 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 		},
 	})
 	return report.End()
-}
-
-// remaining describes the progress. It predicts the remaining time once the estimate is steady.
-func remaining(share float64, elapsed time.Duration) string {
-	text := fmt.Sprintf("%.0f%% done", 100*share)
-	if share < 0.05 {
-		return text
-	}
-	left := time.Duration(float64(elapsed) * max(1-share, 0) / share)
-	return fmt.Sprintf("%s, about %s left", text, left.Round(5*time.Second))
 }

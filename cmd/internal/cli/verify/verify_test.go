@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -77,10 +76,4 @@ func TestASummaryHidesPassedChecksOnly(t *testing.T) {
 		assert.Contains(t, text, want)
 	}
 	assert.NotContains(t, text, "check/good")
-}
-
-func TestTheRemainingTimeFollowsTheShareDone(t *testing.T) {
-	t.Parallel()
-	assert.Equal(t, "1% done", remaining(0.01, time.Second))
-	assert.Equal(t, "25% done, about 3m0s left", remaining(0.25, time.Minute))
 }

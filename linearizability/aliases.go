@@ -29,13 +29,18 @@ type (
 
 // The models. Package history describes each.
 const (
-	Register  = history.Register
-	KV        = history.KV
-	Partition = history.Partition
-	Offsets   = history.Offsets
-	Metadata  = history.Metadata
-	Sessions  = history.Sessions
-	Set       = history.Set
+	Register      = history.Register
+	KV            = history.KV
+	Partition     = history.Partition
+	Offsets       = history.Offsets
+	Metadata      = history.Metadata
+	Sessions      = history.Sessions
+	Set           = history.Set
+	Mutex         = history.Mutex
+	Queue         = history.Queue
+	Counter       = history.Counter
+	MultiRegister = history.MultiRegister
+	Kafka         = history.Kafka
 )
 
 // The kinds of operation. Package history describes each.
@@ -58,6 +63,12 @@ const (
 	Count        = history.Count
 	Add          = history.Add
 	Members      = history.Members
+	Acquire      = history.Acquire
+	Release      = history.Release
+	Enqueue      = history.Enqueue
+	Dequeue      = history.Dequeue
+	Txn          = history.Txn
+	Send         = history.Send
 )
 
 // The units of time. Package history describes each.

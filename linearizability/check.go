@@ -2,78 +2,108 @@ package linearizability
 
 import (
 	"context"
+	"fmt"
 	"runtime"
 	"slices"
 	"time"
 )
 
-// CheckOptions bound a check. The zero value is a sensible choice; the time limit
-// is the deadline of the context.
+// CheckOptions control a check. The zero value is a good default. The time limit is the deadline
+// of the context.
 type CheckOptions struct {
-	// Workers is how many partitions are searched at the same time. 0 means one a
-	// CPU.
+	// Workers is the number of keys that are searched at the same time. 0 means one for each CPU.
 	Workers int
-	// StepsMax bounds the steps of each search of a partition. 0 means no bound.
-	// Unlike time it gives the same verdict on every machine.
+	// StepsMax bounds the steps of each search of a key. 0 means no bound. Unlike a time limit it
+	// gives the same verdict on every machine.
 	StepsMax uint64
 	// MemoryMaxBytes bounds the estimated memory of all searches together. 0 means
 	// [DefaultMemoryMaxBytes].
 	MemoryMaxBytes uint64
-	// ShrinkStepsMax bounds the steps spent on making a witness smaller. 0 means
+	// ShrinkStepsMax bounds the steps spent on shrinking a witness. 0 means
 	// [DefaultShrinkStepsMax].
 	ShrinkStepsMax uint64
-	// SkipWitness leaves out the witness: the verdict alone is wanted.
+	// SkipWitness computes only the verdict.
 	SkipWitness bool
-	// SearchAlways searches also what could be decided without a search: to compare the two.
+	// SearchAlways uses the search even where a faster method applies, to compare the two.
 	SearchAlways bool
+	// Order fills PartitionReport.Order, for histories of up to [OrderOperationsMax] operations.
+	Order bool
+
+	// Initial is what each register, KV key or counter holds at first. For a multi-register it is
+	// the value of all registers, or a map from register to value. See [ParseValue].
+	Initial Value
+	// NilReadUnknown accepts a register's read of null in any state, as Knossos does. By default
+	// such a read must find the register empty.
+	NilReadUnknown bool
+
+	// explain finds Witness.First.
+	explain bool
 }
 
 const (
-	// DefaultMemoryMaxBytes is 1 GiB. The estimate is an upper bound, so the memory
-	// in use is smaller.
+	// DefaultMemoryMaxBytes is 1 GiB. The estimate is an upper bound on what a search keeps.
 	DefaultMemoryMaxBytes = 1 << 30
-	// DefaultShrinkStepsMax takes some seconds. For offsets, metadata, sessions and sets, whose
-	// steps read their state from a text, it is divided by 25.
+	// DefaultShrinkStepsMax takes a few seconds. It is divided by 25 for the models that parse
+	// their state at each step: partition, offsets, metadata, sessions and set.
 	DefaultShrinkStepsMax = 5_000_000
 	shapedStepCost        = 25
+	// OrderOperationsMax is the size of the largest history whose order is reported.
+	OrderOperationsMax = 100_000
 )
 
-// Check decides whether the history is linearizable. It partitions by key, reduces
-// each partition (reduce.go) and lets Porcupine search for an order (order.go), in
-// rounds of growing bounds (rounds.go), within the deadline of ctx and the bounds of
-// options. Where a search gets stuck it looks at short windows (cut.go), which
-// often show a violation that the search alone would take for ever to prove.
+// Check decides whether the history is linearizable. It checks each key by itself: with a direct
+// method where the model has one, and otherwise with Porcupine's search, within the deadline of
+// ctx and the bounds of options.
 //
-// A cancelled context is not an error: the verdict then is Undecided, or Violation
-// with a witness that is not minimal. Errors: a history that is not valid (see
-// [History.Validate]); nothing has been searched then.
+// A cancelled context is not an error. The verdict is then Undecided, or Violation with a witness
+// that may not be minimal. Check returns an error for a history that is not valid (see
+// [History.Validate]) and for options that do not fit the model.
 //
-// The result is the same on every run, up to Seconds, unless time or memory ended
+// The report is the same on every run, apart from Seconds, unless a time or memory limit ended
 // the search.
 func Check(ctx context.Context, h *History, options CheckOptions) (Report, error) {
-	started := now()
 	if err := h.Validate(); err != nil {
 		return Report{}, err
 	}
-	spec, _ := specificationOf(h.Model)
+	if f := specifications[h.Model].admitAll(h.Operations); f != nil {
+		return Report{}, fmt.Errorf("check history: operation %d: expected %s, got %s", f.at,
+			f.expected, f.got)
+	}
+	return checkValid(ctx, h, options)
+}
+
+func checkValid(ctx context.Context, h *History, options CheckOptions) (Report, error) {
+	spec, err := specifications[h.Model].configured(options)
+	if err != nil {
+		return Report{}, err
+	}
+	return check(ctx, h, spec, options), nil
+}
+
+func check(ctx context.Context, h *History, spec *specification, options CheckOptions) Report {
+	started := now()
 	options = options.withDefaults(spec)
-	ended := func() StopReason { return endedBy(ctx) }
-	searched := searchPartitions(ended, spec, partitionsOf(h), options)
-	report := Report{Operations: len(h.Operations), Partitions: searched.reports}
-	report.decide()
-	if report.Verdict == Violation && !options.SkipWitness {
-		first := slices.IndexFunc(report.Partitions, func(p PartitionReport) bool {
-			return p.Verdict == Violation
-		})
-		if long := searched.long[first]; long.exact {
-			report.Witness = long.report(report.Partitions[first].Key)
-		} else {
-			report.Witness = witness(
-				ended, spec, searched.violations[first], searched.stuck[first], options)
+	options.Order = options.Order && len(h.Operations) <= OrderOperationsMax
+	partitions := partitionsOf(h)
+	for i := range partitions {
+		if options.NilReadUnknown && h.Model == Register {
+			partitions[i].operations = slices.DeleteFunc(partitions[i].operations, func(o *Operation) bool {
+				return o.Kind == Read && !o.Output.Value.Present
+			})
 		}
 	}
+	searched := searchPartitions(func() StopReason { return endedBy(ctx) }, spec, partitions, options)
+	report := Report{Operations: len(h.Operations), Partitions: searched.reports, spec: spec}
+	report.decide()
+	if report.Verdict == Violation && !options.SkipWitness {
+		report.Witness = searched.witnessOf(slices.IndexFunc(report.Partitions,
+			func(p PartitionReport) bool { return p.Verdict == Violation }))
+	}
+	if report.Verdict == Linearizable && options.Order {
+		searched.findOrders()
+	}
 	report.Seconds = now().Sub(started).Seconds()
-	return report, nil
+	return report
 }
 
 func (o CheckOptions) withDefaults(spec *specification) CheckOptions {
@@ -85,7 +115,7 @@ func (o CheckOptions) withDefaults(spec *specification) CheckOptions {
 	}
 	if o.ShrinkStepsMax == 0 {
 		o.ShrinkStepsMax = DefaultShrinkStepsMax
-		if spec.opaque {
+		if spec.opaque && spec.machine == nil {
 			o.ShrinkStepsMax /= shapedStepCost
 		}
 	}

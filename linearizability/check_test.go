@@ -99,7 +99,7 @@ func many(key string) *builder {
 	for i := range 40 {
 		b.during(0, 1000, write(string(rune('a'+i%20))))
 	}
-	b.during(500, 2000, read("nowhere"))
+	b.during(500, 2000, cas("nowhere", "nowhere", true))
 	for i := range b.history.Operations {
 		b.history.Operations[i].Key = key
 	}

@@ -40,14 +40,15 @@ type Conflict struct {
 	Second *Operation
 }
 
-// String says the conflict in one sentence.
-func (c *Conflict) String() string {
+// String describes the conflict in one sentence.
+func (c *Conflict) String() string { return c.sentence(label) }
+
+func (c *Conflict) sentence(label func(*Operation) string) string {
 	if c.Kind == ConflictImpossible {
-		return fmt.Sprintf("no order of the other operations gives the answer of %s",
-			label(c.Second))
+		return "no order of the other operations gives the result of " + label(c.Second)
 	}
 	if c.Kind == ConflictIncompatible {
-		return fmt.Sprintf("no order gives both the answer of %s and that of %s",
+		return fmt.Sprintf("no order gives both the result of %s and that of %s",
 			label(c.First), label(c.Second))
 	}
 	return fmt.Sprintf("%s had returned before %s was called, %s",
@@ -57,13 +58,13 @@ func (c *Conflict) String() string {
 func (k ConflictKind) reason() string {
 	switch k {
 	case ConflictStale:
-		return "whose answer misses it"
+		return "but the later result misses the earlier effect"
 	case ConflictEarly:
-		return "but its answer shows the latter's effect"
+		return "but the earlier result shows the later effect"
 	case ConflictAnswers:
-		return "but their answers need the other order"
+		return "but their results need the other order"
 	case ConflictOrder:
-		return "but other answers show the other order"
+		return "but other results show the other order"
 	case ConflictImpossible, ConflictIncompatible:
 	}
 	return fmt.Sprintf("conflict_kind(%d)", uint8(k))

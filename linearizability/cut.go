@@ -46,9 +46,7 @@ func endsOpenAt(operations []*Operation, t int64) []*Operation {
 		case endOf(o) <= t || o.Open:
 			kept = append(kept, o)
 		default:
-			open := *o
-			open.Open, open.Return, open.Output = true, 0, Output{}
-			kept = append(kept, &open)
+			kept = append(kept, pendingCopy(o))
 		}
 	}
 	return kept
@@ -154,7 +152,7 @@ func cutTimes(operations []*Operation) []int64 {
 func cutWrites(operations []*Operation) []*Operation {
 	running := swapsOf(operations)
 	writes := filter(operations, func(o *Operation) bool {
-		plain := o.Kind == Write || o.Kind == Put
+		plain := o.Kind == Write || o.Kind == Put || o.Kind == Delete
 		return plain && !o.Open && !running.any(o.Call, o.Return)
 	})
 	slices.Reverse(writes)

@@ -1,203 +1,226 @@
 package linearizability
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"reflect"
-	"slices"
+	"math"
+	"math/big"
+	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
-// decodeHeader reads the first line of a history, and whether its version promises an end
-// mark. Fields that it does not know are for people.
-func decodeHeader(line []byte) (header Header, endMarked bool, _ *fault) {
-	const expected = `a header {"format":"` + FormatName + `","version":2,...}`
-	var wire wireHeader
-	if err := json.Unmarshal(line, &wire); err != nil {
-		return Header{}, false, jsonFault(err, expected)
-	}
-	_, known := specificationOf(wire.Model)
-	switch {
-	case wire.Format != FormatName:
-		return Header{}, false, &fault{expected: expected, got: fmt.Sprintf("format %q", wire.Format)}
-	case wire.Version != FormatVersion && wire.Version != formatVersionEndless:
-		return Header{}, false, &fault{
-			expected: fmt.Sprintf("version %d or %d", formatVersionEndless, FormatVersion),
-			got:      fmt.Sprint(wire.Version),
+// field returns a field of a JSON object. Like encoding/json it ignores the case of names.
+func field(object edn.Value, name string) (edn.Value, bool) {
+	for i := len(object.Items) - 2; object.Kind == edn.Map && i >= 0; i -= 2 {
+		if strings.EqualFold(object.Items[i].Text, name) {
+			return object.Items[i+1], true
 		}
-	case !known:
-		return Header{}, false, &fault{
-			expected: "model " + modelNames(), got: fmt.Sprintf("%q", wire.Model),
-		}
-	case wire.Unit != Nanoseconds && wire.Unit != Steps:
-		return Header{}, false, &fault{expected: "unit " + unitNames(), got: fmt.Sprintf("%q", wire.Unit)}
 	}
-	return Header{Model: wire.Model, Unit: wire.Unit}, wire.Version == FormatVersion, nil
+	return edn.Value{}, false
 }
 
-// decodeEnd reads an end mark, or says that the line is something else.
-func decodeEnd(line []byte) (operations int, isEnd bool) {
-	if !bytes.Contains(line, []byte(`"end"`)) {
-		return 0, false // Cheap, and true of nearly all lines.
-	}
-	var wire wireEnd
-	if err := decodeStrictly(line, &wire); err != nil || wire.End == nil {
-		return 0, false
-	}
-	return *wire.End, true
+// jsonMismatch is mismatch for a JSON file.
+func jsonMismatch(got edn.Value, expected string, args ...any) *fault {
+	return &fault{expected: fmt.Sprintf(expected, args...), got: shorten(string(got.AppendJSON(nil)))}
 }
 
-// decodeOperation reads one line behind the header and validates it by itself.
-func decodeOperation(spec *specification, line []byte) (Operation, *fault) {
-	if o, ok := decodeFast(spec, line); ok {
-		return o, nil
-	}
-	return decodeSlowly(spec, line)
+// wireOperation holds the fields of an operation. Those that the file lacks are nil.
+type wireOperation struct {
+	client, id, kind, key, input, output, call, returned *edn.Value
 }
 
-// decodeSlowly reads whatever form JSON may have.
-func decodeSlowly(spec *specification, line []byte) (Operation, *fault) {
-	var wire wireOperation
-	if err := decodeStrictly(line, &wire); err != nil {
-		return Operation{}, jsonFault(err, `an operation {"client":...,"id":...,"kind":...,...}`)
+// split refuses unknown fields, because a misspelt "return" would make an operation pending.
+func (w *wireOperation) split(v edn.Value) *fault {
+	const expected = `an operation {"client":...,"id":...,"kind":...,...}`
+	if v.Kind != edn.Map {
+		return jsonMismatch(v, expected)
 	}
-	for _, field := range []struct {
-		name    string
-		missing bool
-	}{
-		{"client", wire.Client == nil},
-		{"id", wire.ID == nil},
-		{"kind", wire.Kind == nil},
-		{"call", wire.Call == nil},
-	} {
-		if field.missing {
-			return Operation{}, &fault{expected: fmt.Sprintf("%q", field.name), got: "none"}
+	for i := 0; i < len(v.Items); i += 2 {
+		switch value := &v.Items[i+1]; strings.ToLower(v.Items[i].Text) {
+		case "client":
+			w.client = value
+		case "id":
+			w.id = value
+		case "kind":
+			w.kind = value
+		case "key":
+			w.key = value
+		case "input":
+			w.input = value
+		case "output":
+			w.output = value
+		case "call":
+			w.call = value
+		case "return":
+			w.returned = value
+		default:
+			return &fault{expected: expected, got: "unknown field " + shorten(v.Items[i].String())}
 		}
 	}
-	o := Operation{
-		Client: *wire.Client, ID: *wire.ID, Kind: *wire.Kind, Key: wire.Key,
-		Call: *wire.Call, Open: wire.Return == nil,
-	}
-	if !slices.Contains(spec.kinds, o.Kind) {
-		// Before the input, whose shape depends on it.
-		return Operation{}, validate(spec.model, o)
-	}
-	if wire.Return != nil {
-		o.Return = *wire.Return
-	}
-	if shape, shaped := spec.shapes[o.Kind]; shaped {
-		if f := shape.decode(&o, wire); f != nil {
-			return Operation{}, f
-		}
-		return o, validate(spec.model, o)
-	}
-	if f := decodeInput(&o, wire.Input); f != nil {
-		return Operation{}, f
-	}
-	if f := decodeOutput(&o, wire.Output); f != nil {
-		return Operation{}, f
-	}
-	return o, validate(spec.model, o)
-}
-
-func decodeInput(o *Operation, raw json.RawMessage) *fault {
-	fields := fieldsOf(o.Kind)
-	shape := "no input of a " + string(o.Kind)
-	switch {
-	case fields.inputValue:
-		shape = `an input {"value":...}`
-	case fields.fromTo:
-		shape = `an input {"from":...,"to":...}`
-	}
-	var wire wireInput
-	if !isNull(raw) {
-		if err := decodeStrictly(raw, &wire); err != nil {
-			return jsonFault(err, shape)
-		}
-	}
-	hasValue, hasFrom, hasTo := wire.Value != nil, wire.From != nil, wire.To != nil
-	if hasValue != fields.inputValue || hasFrom != fields.fromTo || hasTo != fields.fromTo {
-		return &fault{expected: shape, got: found(raw)}
-	}
-	for _, field := range []struct {
-		raw  json.RawMessage
-		into *Value
-	}{{wire.Value, &o.Input.Value}, {wire.From, &o.Input.From}, {wire.To, &o.Input.To}} {
-		if f := decodeValue(field.raw, field.into); f != nil {
-			return f
+	for i, required := range []*edn.Value{w.client, w.id, w.kind, w.call} {
+		if isNull(required) {
+			return &fault{expected: []string{`"client"`, `"id"`, `"kind"`, `"call"`}[i], got: "none"}
 		}
 	}
 	return nil
 }
 
-func decodeOutput(o *Operation, raw json.RawMessage) *fault {
-	fields := fieldsOf(o.Kind)
-	if isNull(raw) {
-		o.Output.Unknown = !o.Open && len(raw) > 0 && fields.outputValue
-		if !o.Open && !o.Output.Unknown {
-			return &fault{expected: "an output of an answered " + string(o.Kind), got: found(raw)}
+func isNull(v *edn.Value) bool { return v == nil || v.Kind == edn.Nil }
+
+func (r *Reader) decodeOperation(v edn.Value) (o Operation, f *fault) {
+	var w wireOperation
+	if f := w.split(v); f != nil {
+		return o, f
+	}
+	client, isClient := w.client.Int()
+	id, err := strconv.ParseUint(w.id.String(), 10, 64)
+	switch {
+	case !isClient || client < 0:
+		return o, jsonMismatch(*w.client, "a client from 0")
+	case err != nil:
+		return o, jsonMismatch(*w.id, `"id" to be a whole number from 0`)
+	}
+	o = Operation{
+		Client: int(client), ID: id, Kind: Kind(r.texts.intern(w.kind.Text)), Open: isNull(w.returned),
+	}
+	if !isNull(w.key) && w.key.Kind == edn.String {
+		o.Key = r.texts.intern(w.key.Text)
+	} else if !isNull(w.key) {
+		o.Key = r.texts.intern(w.key.String())
+	}
+	if o.Call, f = r.decodeTime("call", w.call); f == nil && !o.Open {
+		o.Return, f = r.decodeTime("return", w.returned)
+	}
+	if f == nil {
+		f = r.decodeBodies(&o, &w)
+	}
+	return o, f
+}
+
+// decodeTime reads a time. Only a unit above the nanosecond may have a fraction.
+func (r *Reader) decodeTime(name string, v *edn.Value) (int64, *fault) {
+	if n, ok := v.Int(); ok && math.MinInt64/r.scale <= n && n <= math.MaxInt64/r.scale {
+		return n * r.scale, nil
+	}
+	if v.Kind == edn.Decimal && r.scale > 1 {
+		// 128 bits keep every digit of seconds since 1970, where a float64 loses nanoseconds.
+		if t, _, err := big.ParseFloat(v.Text, 10, 128, big.AwayFromZero); err == nil {
+			if n, _ := t.Mul(t, big.NewFloat(float64(r.scale))).Int64(); n > math.MinInt64 &&
+				n < math.MaxInt64 {
+				return n, nil
+			}
+		}
+	}
+	f := jsonMismatch(*v, "%q to be a whole number of at most 64 bits", name)
+	f.remedy = `check the header's "unit": "us", "ms" and "s" allow fractions`
+	return 0, f
+}
+
+func (r *Reader) decodeBodies(o *Operation, w *wireOperation) *fault {
+	if r.schema == nil { // The caller's model gets both as they are.
+		if w.input != nil {
+			o.Input.Value = valueOf(*w.input)
+		}
+		if w.output != nil {
+			o.Output.Value = valueOf(*w.output)
 		}
 		return nil
 	}
-	shape := "an output {}"
+	shape := r.schema.Shape(string(o.Kind))
+	if shape == nil {
+		return nil // Validation names the kinds.
+	}
+	if f := r.decodeSlots(shape.Input, o, w.input, "input"); f != nil {
+		return f
+	}
 	switch {
+	case o.Open && !isNull(w.output):
+		return jsonMismatch(*w.output, "no output without a return")
 	case o.Open:
-		return &fault{expected: "no output without a return", got: found(raw)}
-	case fields.outputValue:
-		shape = `an output {"value":...}`
-	case fields.outputOK:
-		shape = `an output {"ok":true} or {"ok":false}`
+		return nil
+	case w.output == nil:
+		return &fault{expected: "an output of a completed " + string(o.Kind), got: "none"}
+	case isNull(w.output) && shape.Mutates:
+		return &fault{
+			expected: "an output of a completed " + string(o.Kind), got: "null",
+			remedy: `leave out "return" if the outcome is unknown`,
+		}
+	case isNull(w.output):
+		o.Output.Unknown = true
+		return nil
 	}
-	var wire wireOutput
-	if err := decodeStrictly(raw, &wire); err != nil {
-		return jsonFault(err, shape)
+	f := r.decodeSlots(shape.Output, o, w.output, "output")
+	if o.Kind == Get && !o.Output.Value.Present {
+		o.Output.Value = Text("") // Stores return null for a missing key.
 	}
-	if (wire.Value != nil) != fields.outputValue || (wire.OK != nil) != fields.outputOK {
-		return &fault{expected: shape, got: found(raw)}
-	}
-	o.Output.OK = wire.OK != nil && *wire.OK
-	return decodeValue(wire.Value, &o.Output.Value)
+	return f
 }
 
-func decodeValue(raw json.RawMessage, into *Value) *fault {
-	if isNull(raw) {
-		return nil // Whether the model has null is for validateFields.
+// decodeSlots fills the fields of an input or an output, and refuses other fields.
+func (r *Reader) decodeSlots(
+	slots []schema.Slot, o *Operation, body *edn.Value, what string,
+) *fault {
+	object := edn.Value{Kind: edn.Map}
+	if !isNull(body) {
+		object = *body
 	}
-	if err := json.Unmarshal(raw, &into.Text); err != nil {
-		return &fault{expected: "a value that is a text or null", got: found(raw)}
+	known, fits := 0, object.Kind == edn.Map
+	for _, s := range slots {
+		v, there := field(object, s.Name)
+		if fits = fits && (there || s.Optional); !there {
+			continue
+		}
+		known++
+		if wanted := r.decodeSlot(fieldOf(o, s.Field), v); wanted != "" {
+			return jsonMismatch(v, "%q to be %s", s.Name, wanted)
+		}
 	}
-	into.Present = true
+	if !fits || 2*known < len(object.Items) {
+		return jsonMismatch(object, "an %s %s", what, schema.Outline(slots))
+	}
 	return nil
 }
 
-// found quotes what stands in a file.
-func found(raw json.RawMessage) string {
-	if len(raw) == 0 {
-		return "none"
+// decodeSlot fills one field, or returns the type that it needs. Validation decides about null.
+func (r *Reader) decodeSlot(target any, v edn.Value) (wanted string) {
+	switch target := target.(type) {
+	case *Value:
+		*target = valueOf(v)
+	case *Number:
+		if target.Value, target.Present = v.Int(); !target.Present && v.Kind != edn.Nil {
+			return "a whole number"
+		}
+	case *bool:
+		if *target = v.Text == "true"; v.Kind != edn.Bool {
+			return "true or false"
+		}
+	case *Level:
+		if *target = Level(r.texts.intern(v.Text)); v.Kind != edn.String {
+			return fmt.Sprintf("%q or left out", LevelSerializable)
+		}
+	case *[]string:
+		if *target = r.texts.members(v); v.Kind != edn.Vector {
+			return "an array"
+		}
 	}
-	return shorten(string(raw))
+	return ""
 }
 
-// shorten cuts a text to a readable length.
-func shorten(text string) string {
-	const longest = 80
-	if len(text) <= longest {
-		return text
+// members returns the elements of a collection. Reads repeat elements, so each is stored once.
+func (in interner) members(collection edn.Value) []string {
+	members := make([]string, len(collection.Items))
+	for i, item := range collection.Items {
+		members[i] = in.intern(elementOf(item).Text)
 	}
-	return strings.ToValidUTF8(text[:longest], "") + "..."
+	return members
 }
 
-func typeName(kind reflect.Kind) string {
-	switch {
-	case kind == reflect.String:
-		return "a text"
-	case kind == reflect.Bool:
-		return "true or false"
-	case kind >= reflect.Int && kind <= reflect.Int64:
-		return "a whole number"
-	case kind >= reflect.Uint && kind <= reflect.Uint64:
-		return "a whole number from 0"
+// elementOf is valueOf for an element of a collection, where null is a value like any other.
+func elementOf(v edn.Value) Value {
+	if v.Kind == edn.Nil {
+		return literalOf("nil")
 	}
-	return "a JSON object"
+	return valueOf(v)
 }

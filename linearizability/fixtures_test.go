@@ -8,6 +8,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
 // builder makes histories in tests: each operation is of a client of its own
@@ -133,7 +135,7 @@ func randomPartition(seed uint64, model Model) *builder {
 	for range 2 + random.below(8) {
 		value := func() Value { return Text(values[random.below(domain)]) }
 		spec, _ := specificationOf(model)
-		o := Operation{Kind: spec.kinds[random.below(len(spec.kinds))]}
+		o := Operation{Kind: randomKind(random, spec.model)}
 		fields := fieldsOf(o.Kind)
 		if fields.inputValue {
 			o.Input.Value = value()
@@ -171,20 +173,20 @@ func randomPartition(seed uint64, model Model) *builder {
 // randomShaped is randomPartition for the models with shapes. Most answers are those of
 // an object that takes the operations one after the other.
 func randomShaped(random source, b *builder, spec *specification) *builder {
-	draw := func(slots []slot, o *Operation) {
+	draw := func(slots []schema.Slot, o *Operation) {
 		for _, s := range slots {
-			switch field := s.of(o).(type) {
+			switch field := fieldOf(o, s.Field).(type) {
 			case *Value:
 				*field = Value{}
-				if !s.null || random.below(3) > 0 {
+				if !s.Null || random.below(3) > 0 {
 					*field = Text([]string{"a", "b"}[random.below(2)])
 				}
 			case *Number:
 				*field = Number{}
-				if !s.null || random.below(3) > 0 {
+				if !s.Null || random.below(3) > 0 {
 					*field = Int(int64(random.below(3)))
 				}
-				if s.name == "max" {
+				if s.Name == "max" {
 					field.Value++
 				}
 			case *bool:
@@ -203,9 +205,9 @@ func randomShaped(random source, b *builder, spec *specification) *builder {
 	}
 	holds := spec.initial
 	for i := range 2 + random.below(7) {
-		o := Operation{Kind: spec.kinds[random.below(len(spec.kinds))]}
-		shape := spec.shapes[o.Kind]
-		draw(shape.input, &o)
+		o := Operation{Kind: randomKind(random, spec.model)}
+		shape := schema.Find(string(spec.model)).Shape(string(o.Kind))
+		draw(shape.Input, &o)
 		call := int64(4*i) - int64(random.below(12))
 		if random.below(4) == 0 {
 			open := o
@@ -218,7 +220,7 @@ func randomShaped(random source, b *builder, spec *specification) *builder {
 		}
 		honest := random.below(8) > 0
 		for range 30 {
-			draw(shape.output, &o)
+			draw(shape.Output, &o)
 			if possible, after := spec.step(holds, &o); possible || !honest {
 				holds = after
 				break
@@ -233,7 +235,22 @@ func randomShaped(random source, b *builder, spec *specification) *builder {
 func describe(operations []*Operation) string {
 	text := ""
 	for _, o := range operations {
-		text += fmt.Sprintf("%s, %s\n", o, times(o, Steps))
+		text += fmt.Sprintf("%s, %s\n", o, interval(o))
 	}
 	return text
+}
+
+func randomKind(random source, model Model) Kind {
+	shapes := schema.Find(string(model)).Shapes
+	return Kind(shapes[random.below(len(shapes))].Kind)
+}
+
+// fields says which fields a kind of Register or KV has.
+type fields struct{ inputValue, fromTo, outputValue, outputOK bool }
+
+func fieldsOf(k Kind) fields {
+	return fields{
+		inputValue: k == Write || k == Put || k == Append, fromTo: k == CAS,
+		outputValue: k == Read || k == Get, outputOK: k == CAS,
+	}
 }

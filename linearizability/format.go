@@ -1,29 +1,27 @@
 package linearizability
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
 const (
 	// FormatName is the "format" of a history's header.
 	FormatName = "viewstamp.history"
-	// FormatVersion is the version that this package writes: the last line is an end mark.
+	// FormatVersion is the version that this package writes. Its last line is an end mark.
 	FormatVersion = 2
-	// formatVersionEndless is an older version that is still read: it has no end mark, so
-	// that a file cut between two lines looks whole.
+	// formatVersionEndless has no end mark, so a file cut between two lines looks complete.
 	formatVersionEndless = 1
-	// lineBytesMax bounds one line, so that a file without newlines cannot fill the
-	// memory.
-	lineBytesMax = 16 << 20
+	// valueBytesMax bounds the text of one operation, so that a missing bracket or newline cannot
+	// fill the memory.
+	valueBytesMax = 64 << 20
 )
 
-// FormatError says where a file is not what its format demands, and what it should
-// be. Its text is one line: "path:line: expected ..., got ...".
+// FormatError describes malformed input in one line: "path:line: expected ..., got ...".
 type FormatError struct {
 	// Path is the name that the reader was given.
 	Path string
@@ -31,11 +29,55 @@ type FormatError struct {
 	Line int
 	// Expected and Got complete "expected ..., got ...".
 	Expected, Got string
+	// Remedy says what to do, where Expected does not. It may be empty.
+	Remedy string
 }
 
-// Error returns the one line.
+// Error returns the description in one line.
 func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s:%d: expected %s, got %s", e.Path, e.Line, e.Expected, e.Got)
+	text := fmt.Sprintf("%s:%d: expected %s, got %s", e.Path, e.Line, e.Expected, e.Got)
+	if e.Remedy != "" {
+		text += "; " + e.Remedy
+	}
+	return printable(text)
+}
+
+// fault is a defect of the input whose place the caller knows.
+type fault struct {
+	at                    int // Position of the operation in the history.
+	expected, got, remedy string
+}
+
+func (f *fault) in(path string, line int) error {
+	return &FormatError{Path: path, Line: line, Expected: f.expected, Got: f.got, Remedy: f.remedy}
+}
+
+// mismatch is the fault of a value that is not what was expected.
+func mismatch(got edn.Value, expected string, args ...any) *fault {
+	return &fault{expected: fmt.Sprintf(expected, args...), got: shorten(got.String())}
+}
+
+func isTooLarge(err error) bool {
+	return errors.Is(err, edn.ErrTooLarge) || errors.Is(err, input.ErrLineTooLong)
+}
+
+// incomplete is what a syntax error expects.
+const incomplete = "a well-formed operation"
+
+// readError distinguishes malformed input from a failure to read it.
+func readError(path string, line int, err error) error {
+	if syntax, ok := errors.AsType[*edn.SyntaxError](err); ok {
+		return (&fault{expected: incomplete, got: syntax.Problem}).in(path, line)
+	}
+	if corrupt, ok := errors.AsType[*input.CorruptError](err); ok {
+		f := &fault{expected: "intact " + corrupt.Format + " data", got: corrupt.Err.Error()}
+		return f.in(path, line)
+	}
+	if isTooLarge(err) {
+		f := &fault{expected: "an operation of at most 64 MiB", got: "more"}
+		return f.in(path, line)
+	}
+	return fmt.Errorf("read %s: %w", path, err)
 }
 
 // Header is the first line of a history.
@@ -44,75 +86,13 @@ type Header struct {
 	Unit  Unit
 }
 
-// wireEnd is the last line of a history: how many operations stand before it.
-type wireEnd struct {
-	End *int `json:"end"`
-}
-
-type wireHeader struct {
-	Format  string `json:"format"`
-	Version int    `json:"version"`
-	Model   Model  `json:"model"`
-	Unit    Unit   `json:"unit"`
-}
-
-// wireOperation has pointers and raw values where null or absence means something.
-type wireOperation struct {
-	Client *int            `json:"client"`
-	ID     *uint64         `json:"id"`
-	Kind   *Kind           `json:"kind"`
-	Key    string          `json:"key,omitempty"`
-	Input  json.RawMessage `json:"input,omitempty"`
-	Output json.RawMessage `json:"output,omitempty"`
-	Call   *int64          `json:"call"`
-	Return *int64          `json:"return,omitempty"`
-}
-
-type wireInput struct {
-	Value json.RawMessage `json:"value,omitempty"`
-	From  json.RawMessage `json:"from,omitempty"`
-	To    json.RawMessage `json:"to,omitempty"`
-}
-
-type wireOutput struct {
-	Value json.RawMessage `json:"value,omitempty"`
-	OK    *bool           `json:"ok,omitempty"`
-}
-
-// decodeStrictly decodes exactly one JSON value without unknown fields.
-func decodeStrictly(data []byte, into any) error {
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
-		return err
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return errTrailing
-	}
-	return nil
-}
-
-var errTrailing = errors.New("something behind it on the same line")
-
-// jsonFault puts an error of the decoder into the words of this format.
-func jsonFault(err error, expected string) *fault {
-	var wrongType *json.UnmarshalTypeError
-	switch {
-	case errors.As(err, &wrongType) && wrongType.Field != "":
-		return &fault{
-			expected: fmt.Sprintf("%q to be %s", wrongType.Field, typeName(wrongType.Type.Kind())),
-			got:      wrongType.Value,
-		}
-	case errors.As(err, &wrongType):
-		return &fault{expected: expected, got: wrongType.Value}
-	case errors.Is(err, io.EOF):
-		return &fault{expected: expected, got: "an empty line"}
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return &fault{expected: expected, got: "incomplete JSON"}
-	}
-	return &fault{expected: expected, got: strings.TrimPrefix(err.Error(), "json: ")}
-}
-
-func isNull(raw json.RawMessage) bool {
-	return len(raw) == 0 || string(bytes.TrimSpace(raw)) == "null"
+// fieldOf returns a pointer to a field: a *Value, *Number, *bool, *[]string or *Level.
+func fieldOf(o *Operation, field schema.Field) any {
+	return [...]any{
+		schema.InputValue: &o.Input.Value, schema.InputFrom: &o.Input.From,
+		schema.InputTo: &o.Input.To, schema.InputNumber: &o.Input.Number,
+		schema.InputMax: &o.Input.Max, schema.InputLevel: &o.Input.Level,
+		schema.OutputValue: &o.Output.Value, schema.OutputValues: &o.Output.Values,
+		schema.OutputNumber: &o.Output.Number, schema.OutputOK: &o.Output.OK,
+	}[field]
 }

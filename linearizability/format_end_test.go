@@ -50,7 +50,7 @@ func TestALineThatIsMissingOrTwiceIsNoticed(t *testing.T) {
 
 	_, err = ReadHistory(strings.NewReader(strings.Join(lines, "")+"\n"+last+"\n"), "h")
 	require.EqualError(t, err, fmt.Sprintf(
-		"h:%d: expected nothing behind the end mark, got a line", n+3))
+		"h:%d: expected nothing after the end mark, got a line", n+3))
 }
 
 func TestOlderHistoriesWithoutAnEndMarkAreRead(t *testing.T) {

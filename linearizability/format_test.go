@@ -69,53 +69,43 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 	}{
 		"an empty file": {"", `h:1: expected a header, got an empty file`},
 		"a file that is something else": {
-			"INFO jepsen\n", `h:1: expected a header {"format":"viewstamp.history","version":2,...}, ` +
-				`got invalid character 'I' looking for beginning of value`,
+			"INFO jepsen\n",
+			`h:1: expected a header such as {"format":"viewstamp.history","version":2,"m` +
+				`odel":"register","unit":"ns"}, got unexpected "INFO"`,
 		},
 		"a header of another format": {
-			`{"format":"viewstamp.trace","version":1}` + "\n",
-			`h:1: expected a header {"format":"viewstamp.history","version":2,...}, ` +
-				`got format "viewstamp.trace"`,
+			`{"format":"viewstamp.trace"}`,
+			`h:1: expected a header such as {"format":"viewstamp.history","version":2,"m` +
+				`odel":"register","unit":"ns"}, got {"format":"viewstamp.trace"}`,
 		},
 		"an unknown version": {
 			strings.Replace(header, `1`, `7`, 1), `h:1: expected version 1 or 2, got 7`,
 		},
 		"an unknown model": {
-			strings.Replace(header, `"register"`, `"queue"`, 1),
-			`h:1: expected model ` + modelNames() + `, got "queue"`,
+			strings.Replace(header, `"register"`, `"regster"`, 1),
+			`h:1: expected a known model, got "regster"; did you mean register, multi-register or counter?`,
 		},
 		"an unknown unit": {
-			strings.Replace(header, `"ns"`, `"ms"`, 1), `h:1: expected unit "ns" or "step", got "ms"`,
+			strings.Replace(header, `"ns"`, `"h"`, 1),
+			`h:1: expected unit "ns", "us", "ms", "s" or "step", got "h"`,
 		},
 		"a version that is a text": {
 			strings.Replace(header, `1`, `"1"`, 1),
-			`h:1: expected "version" to be a whole number, got string`,
+			`h:1: expected version 1 or 2, got "1"`,
 		},
 		"malformed JSON": {
-			with(`"id":1`, `"id":`), `h:2: expected an operation ` +
-				`{"client":...,"id":...,"kind":...,...}, ` +
-				`got invalid character ',' looking for beginning of value`,
+			with(`"id":1`, `"id":`),
+			`h:2: expected a well-formed operation, got unexpected ":"`,
 		},
 		"JSON that stops": {
-			with("}\n", "\n"), `h:2: expected an operation {"client":...,"id":...,"kind":...,...}, ` +
-				`got incomplete JSON`,
-		},
-		"an empty line": {
-			header + "\n" + w,
-			`h:2: expected an operation {"client":...,"id":...,"kind":...,...}, got an empty line`,
-		},
-		"two operations on a line": {
-			header + strings.TrimSpace(w) + w,
-			`h:2: expected an operation {"client":...,"id":...,"kind":...,...}, ` +
-				`got something behind it on the same line`,
+			with("}\n", "\n"),
+			`h:2: expected a well-formed operation, got the end of the file: it is cut o` +
+				`ff, or a bracket is missing`,
 		},
 		"a truncated last line": {
-			header + w + w[:20], `h:3: expected a newline at the end of the last line, ` +
-				`got the end of the file`,
-		},
-		"a last line without its newline": {
-			header + strings.TrimSpace(w), `h:2: expected a newline at the end of the last line, ` +
-				`got the end of the file`,
+			header + w + w[:20],
+			`h:3: expected a well-formed operation, got the end of the file: it is cut o` +
+				`ff, or a bracket is missing`,
 		},
 		"bytes that are not UTF-8": {
 			with(`"x"`, "\"\xff\""), `h:2: expected text in UTF-8, got other bytes`,
@@ -131,16 +121,18 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 		"no call":           {with(`"call":5,`, ``), `h:2: expected "call", got none`},
 		"a negative client": {with(`:1`, `:-1`), `h:2: expected a client from 0, got -1`},
 		"a negative id": {
-			with(`"id":1`, `"id":-1`), `h:2: expected "id" to be a whole number from 0, got number -1`,
+			with(`"id":1`, `"id":-1`), `h:2: expected "id" to be a whole number from 0, got -1`,
 		},
 		"a broken time": {
-			with(`"call":5`, `"call":5.5`), `h:2: expected "call" to be a whole number, got number 5.5`,
+			with(`"call":5`, `"call":5.5`),
+			`h:2: expected "call" to be a whole number of at most 64 bits, got 5.5; chec` +
+				`k the header's "unit": "us", "ms" and "s" allow fractions`,
 		},
 		"an unknown kind": {
 			with(`"write"`, `"delete"`), `h:2: expected kind "read", "write" or "cas", got "delete"`,
 		},
 		"a kind of another model": {
-			kv + w, `h:2: expected kind "get", "put" or "append", got "write"`,
+			kv + w, `h:2: expected kind "get", "put", "append" or "delete", got "write"`,
 		},
 		"a return before the call": {
 			with(`"return":9`, `"return":4`), `h:2: expected a return at or after the call at 5, got 4`,
@@ -149,20 +141,18 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 			with(`{"value":"1"}`, `{}`), `h:2: expected an input {"value":...}, got {}`,
 		},
 		"a write without an input": {
-			with(`"input":{"value":"1"},`, ``), `h:2: expected an input {"value":...}, got none`,
-		},
-		"a value that is a number": {
-			with(`{"value":"1"}`, `{"value":1}`), `h:2: expected a value that is a text or null, got 1`,
+			with(`"input":{"value":"1"},`, ``), `h:2: expected an input {"value":...}, got {}`,
 		},
 		"an input that is a text": {
-			with(`{"value":"1"}`, `"1"`), `h:2: expected an input {"value":...}, got string`,
+			with(`{"value":"1"}`, `"1"`), `h:2: expected an input {"value":...}, got "1"`,
 		},
 		"an answered write without an output": {
-			with(`"output":{},`, ``), `h:2: expected an output of an answered write, got none`,
+			with(`"output":{},`, ``), `h:2: expected an output of a completed write, got none`,
 		},
 		"an answered write of unknown outcome": {
 			with(`"output":{}`, `"output":null`),
-			`h:2: expected an output of an answered write, got null`,
+			`h:2: expected an output of a completed write, got null; leave out "return" ` +
+				`if the outcome is unknown`,
 		},
 		"an output without a return": {
 			with(`,"return":9`, ``), `h:2: expected no output without a return, got {}`,
@@ -174,7 +164,7 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 		"a compare and set that does not say whether it took effect": {
 			with(`"kind":"write","key":"x","input":{"value":"1"}`,
 				`"kind":"cas","key":"x","input":{"from":null,"to":"1"}`),
-			`h:2: expected an output {"ok":true} or {"ok":false}, got {}`,
+			`h:2: expected an output {"ok":...}, got {}`,
 		},
 		"a null in the key-value model": {
 			kv + strings.Replace(strings.Replace(w, "write", "put", 1), `"1"`, `null`, 1),
@@ -212,9 +202,9 @@ func TestBadLinesAreRefusedWithPlaceAndExpectation(t *testing.T) {
 
 func TestLinesThatAreTooLongAreRefused(t *testing.T) {
 	t.Parallel()
-	endless := strings.NewReader(strings.Repeat("x", lineBytesMax+1))
+	endless := strings.NewReader(strings.Repeat("x", valueBytesMax+2))
 	_, err := ReadHistory(endless, "h")
-	require.EqualError(t, err, "h:1: expected a line of at most 16777216 bytes, got more")
+	require.EqualError(t, err, "h:1: expected an operation of at most 64 MiB, got more")
 }
 
 func TestAdditionalHeaderFieldsAreIgnored(t *testing.T) {
@@ -272,7 +262,7 @@ func TestCompressedHistoriesAreReadTransparently(t *testing.T) {
 		t.Parallel()
 		encoder, err := zstd.NewWriter(nil)
 		require.NoError(t, err)
-		bad := encoder.EncodeAll([]byte(strings.Replace(string(large), "\n", "\n\n", 1)), nil)
+		bad := encoder.EncodeAll([]byte(strings.Replace(string(large), "\n", "\n7\n", 1)), nil)
 		_, err = ReadHistory(bytes.NewReader(bad), "h.zst")
 		require.ErrorContains(t, err, "h.zst:2: expected an operation")
 	})
@@ -293,8 +283,8 @@ func TestWhatIsNotValidIsNotWritten(t *testing.T) {
 		want  string
 	}{
 		"an unknown model": {
-			func(h *History) { h.Model = "queue" },
-			`check history: expected model ` + modelNames() + `, got "queue"`,
+			func(h *History) { h.Model = "stack" },
+			`check history: expected model ` + allModelNames() + `, got "stack"`,
 		},
 		"an unknown unit": {
 			func(h *History) { h.Unit = "" },
@@ -396,7 +386,7 @@ func TestRoundTrip(t *testing.T) {
 		for client := range rapid.IntRange(0, 5).Draw(t, "operations") {
 			o := Operation{
 				Client: client, ID: rapid.Uint64().Draw(t, "id"), Key: rapid.String().Draw(t, "key"),
-				Kind: rapid.SampledFrom(registerSpecification.kinds).Draw(t, "kind"),
+				Kind: rapid.SampledFrom([]Kind{Read, Write, CAS}).Draw(t, "kind"),
 				Call: rapid.Int64().Draw(t, "call"), Open: rapid.Bool().Draw(t, "open"),
 			}
 			fields := fieldsOf(o.Kind)
@@ -427,4 +417,12 @@ func TestRoundTrip(t *testing.T) {
 		require.NoError(t, WriteHistory(&again, got))
 		require.Equal(t, first, again.String())
 	})
+}
+
+func allModelNames() string {
+	var names []string
+	for _, m := range AllModels() {
+		names = append(names, `"`+string(m)+`"`)
+	}
+	return anyOf(names)
 }

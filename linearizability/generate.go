@@ -64,7 +64,7 @@ func Generate(options GenerateOptions) (*History, error) {
 }
 
 func (o GenerateOptions) validate() error {
-	if _, known := specificationOf(o.Model); !known {
+	if !slices.Contains(Models(), o.Model) {
 		return fmt.Errorf("expected model %s, got %q", modelNames(), o.Model)
 	}
 	if plants := append([]Plant{PlantNone}, PlantsOf(o.Model)...); !slices.Contains(plants, o.Plant) {
@@ -232,7 +232,7 @@ func (g *generator) effect(o *Operation) {
 		return // Abandoned: the client never learns of it.
 	}
 	o.Open = false
-	if fieldsOf(o.Kind).outputValue {
+	if o.Kind == Read || o.Kind == Get {
 		o.Output.Value = g.plant.answer(o, before)
 	}
 	o.Output.OK = o.Kind == CAS && before == o.Input.From

@@ -1,143 +1,74 @@
 package linearizability
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"io"
 	"slices"
 )
 
-// event is one line of a foreign log: a process calls, or learns what became of
-// its call. The line's number is the time and, at a call, the id.
-type event struct {
-	process int
-	outcome eventOutcome
-	kind    Kind
-	key     string
-	input   Input
-	output  Output // Of an answer.
+// JepsenEDNModels lists the models for which [ImportJepsenEDN] reads histories. [Load] reads more.
+func JepsenEDNModels() []Model { return []Model{Register, Set, KV} }
+
+// ImportJepsenEDN reads the history.edn of a Jepsen test, as [LoadFrom] does. An operation that
+// failed is left out. Numbers and keywords become strings, unless the history also has a string
+// of the same spelling. Times are line numbers.
+//
+// It returns an error for a model that is not in [JepsenEDNModels], and a [*FormatError] for
+// malformed input.
+func ImportJepsenEDN(from io.Reader, name string, model Model) (*History, error) {
+	if !slices.Contains(JepsenEDNModels(), model) {
+		return nil, fmt.Errorf("import %s: expected model register, set or kv, got %q", name, model)
+	}
+	return importAs(from, name, LoadOptions{Format: FormatJepsenEDN, Model: model})
 }
 
-type eventOutcome uint8
-
-const (
-	eventCall eventOutcome = iota + 1
-	// eventAnswer: the process has its answer, which may be a definite failure.
-	eventAnswer
-	// eventUnknown: nobody knows whether the call took or will take effect. The
-	// process must not go on.
-	eventUnknown
-	// eventNothing: the call failed for certain. It is as if it had not been made.
-	eventNothing
-	// eventForeign: the line is none of a client.
-	eventForeign
-)
-
-// importer pairs calls with answers.
-type importer struct {
-	history History
-	pending map[int]int     // Position of each process's operation without an answer.
-	lost    map[int]bool    // Processes with an operation of unknown outcome.
-	nothing map[uint64]bool // Operations that failed for certain, by id.
+// ImportJepsenEtcd reads the log of a Jepsen run against etcd's register:
+//
+//	INFO  jepsen.util - 3	:invoke	:cas	[1 2]
+//	INFO  jepsen.util - 3	:fail	:cas	[1 2]
+//
+// A failed compare-and-set means that the register held another value. The rest is as in
+// [ImportJepsenEDN].
+func ImportJepsenEtcd(from io.Reader, name string) (*History, error) {
+	return importAs(from, name, LoadOptions{Format: FormatJepsenEtcd})
 }
 
-// importLines reads a foreign log, one event a line, in the grammar of parse.
-func importLines(
-	from io.Reader, name string, model Model, parse func(line string) (event, *fault),
-) (*History, error) {
-	lines, err := newLineReader(from, name)
+// ImportPorcupineKV reads a key-value history in the form that Porcupine's tests use:
+//
+//	{:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
+//
+// The rest is as in [ImportJepsenEDN].
+func ImportPorcupineKV(from io.Reader, name string) (*History, error) {
+	return importAs(from, name, LoadOptions{Format: FormatPorcupineKV})
+}
+
+func importAs(from io.Reader, name string, options LoadOptions) (*History, error) {
+	source, err := LoadFrom(context.Background(), from, name, options)
 	if err != nil {
 		return nil, err
 	}
-	defer lines.close()
-	im := &importer{
-		history: History{Model: model, Unit: Steps},
-		pending: map[int]int{},
-		lost:    map[int]bool{},
-		nothing: map[uint64]bool{},
+	h, strs := withoutLines(source.History), map[string]bool{}
+	eachText(h, func(text *string) { strs[*text] = true })
+	eachText(h, func(text *string) {
+		if literal, is := Text(*text).Literal(); is && !strs[literal] {
+			*text = literal
+		}
+	})
+	for i := range h.Operations {
+		slices.Sort(h.Operations[i].Output.Values)
 	}
-	for {
-		line, err := lines.next()
-		if errors.Is(err, io.EOF) {
-			im.history.Operations = slices.DeleteFunc(im.history.Operations, func(o Operation) bool {
-				return im.nothing[o.ID]
-			})
-			return &im.history, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		e, f := parse(string(line))
-		if f == nil && e.outcome != eventForeign {
-			f = im.add(e, lines.line)
-		}
-		if f != nil {
-			return nil, lines.fail(f)
-		}
-	}
+	return h, nil
 }
 
-func (im *importer) add(e event, line int) *fault {
-	at, called := im.pending[e.process]
-	if e.outcome == eventCall {
-		switch {
-		case called:
-			return &fault{
-				expected: fmt.Sprintf("the answer of process %d's call of line %d first",
-					e.process, im.history.Operations[at].Call),
-				got: "another call",
-			}
-		case im.lost[e.process]:
-			return &fault{
-				expected: fmt.Sprintf("nothing more of process %d, whose last outcome is unknown",
-					e.process),
-				got: "another call",
-			}
+func eachText(h *History, visit func(text *string)) {
+	for i := range h.Operations {
+		o := &h.Operations[i]
+		for _, v := range []*Value{&o.Input.Value, &o.Input.From, &o.Input.To, &o.Output.Value} {
+			visit(&v.Text)
 		}
-		im.pending[e.process] = len(im.history.Operations)
-		im.history.Operations = append(im.history.Operations, Operation{
-			Client: e.process, ID: uint64(line), Key: e.key, Kind: e.kind, Input: e.input,
-			Call: int64(line), Open: true,
-		})
-		return nil
-	}
-	if !called {
-		return &fault{
-			expected: fmt.Sprintf("a call of process %d before its answer", e.process), got: "none",
+		for n := range o.Output.Values {
+			visit(&o.Output.Values[n])
 		}
 	}
-	o := &im.history.Operations[at]
-	if f := matches(o, e); f != nil {
-		return f
-	}
-	delete(im.pending, e.process)
-	if e.outcome == eventUnknown || e.outcome == eventNothing {
-		im.lost[e.process] = e.outcome == eventUnknown
-		im.nothing[o.ID] = e.outcome == eventNothing
-		return nil
-	}
-	o.Open, o.Return, o.Output = false, int64(line), e.output
-	return nil
-}
-
-// matches refuses an answer that does not repeat its call. An unknown outcome
-// repeats the kind only.
-func matches(o *Operation, e event) *fault {
-	switch {
-	case o.Kind != e.kind:
-		return &fault{
-			expected: fmt.Sprintf("the answer of the %s of line %d", o.Kind, o.Call),
-			got:      "that of a " + string(e.kind),
-		}
-	case e.outcome == eventUnknown || e.outcome == eventNothing || e.output.Unknown:
-		return nil
-	case o.Key != e.key || o.Input != e.input:
-		called := Operation{Key: o.Key, Kind: o.Kind, Input: o.Input}
-		answered := Operation{Key: e.key, Kind: e.kind, Input: e.input}
-		return &fault{
-			expected: fmt.Sprintf("the answer of %s of line %d", request(called), o.Call),
-			got:      "that of " + request(answered),
-		}
-	}
-	return nil
 }

@@ -1,34 +1,81 @@
 package linearizability
 
-// longBounds bound a decision without a search.
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// longBounds are the parameters of a decision without a search.
 type longBounds struct {
 	ended       func() StopReason
 	skipWitness bool
+	initial     Value
 }
 
 // longResult is such a decision.
 type longResult struct {
 	verdict Verdict
-	// witness is, of a violation, a part that is one. exact says that the shrinker has
-	// nothing to add; minimal and reason then are those of the [Witness].
+	// witness shows a violation. exact is set if the shrinker has nothing to add; minimal, reason
+	// and base are then those of the [Witness].
 	witness        []*Operation
 	exact, minimal bool
 	reason         string
-	// base and parts are those of the Witness.
-	base  int64
-	parts []Operation
+	base           int64
+	// order, if set, computes a linearization.
+	order func() []*Operation
 }
 
-// longOperationBytes is a guess of what the checkers of long histories need an operation,
-// from the sizes of what they keep. It was not measured.
-const longOperationBytes = 400
+// refuted returns a violation with its final witness, in which nil entries are ignored.
+func refuted(witness []*Operation, reason string, args ...any) longResult {
+	witness = filter(witness, func(o *Operation) bool { return o != nil })
+	slices.SortFunc(witness, byCall)
+	const fewest = 4 // No rule of these models needs more operations; a longer list repeats one.
+	return longResult{
+		verdict: Violation, witness: slices.Compact(witness), exact: true,
+		minimal: len(witness) <= fewest, reason: fmt.Sprintf(reason, args...),
+	}
+}
+
+// timeline collects linearization points.
+type timeline []point
+
+type point struct {
+	moment    int64
+	operation *Operation
+}
+
+// add lets an operation take effect at its call, but not before earliest. Operations of the same
+// moment keep the order in which they were added.
+func (t *timeline) add(o *Operation, earliest int64) {
+	*t = append(*t, point{moment: max(o.Call, earliest), operation: o})
+}
+
+func (t timeline) order() []*Operation {
+	slices.SortStableFunc(t, func(a, b point) int { return cmp.Compare(a.moment, b.moment) })
+	order := make([]*Operation, len(t))
+	for i, p := range t {
+		order[i] = p.operation
+	}
+	return order
+}
+
+// longBytes estimates the memory of a decision without a search, for each operation. It follows
+// from the sizes of what the methods keep.
+func longBytes(model Model) uint64 {
+	if model == Register {
+		return 100
+	}
+	return 400
+}
 
 // decideLong decides what can be decided without a search, and says whether it found a
 // violation, which decides the history.
 func (r *rounds) decideLong() bool {
 	violation := false
 	for i, p := range r.partitions {
-		if r.spec.long == nil || len(p.operations) < r.spec.longFrom || r.options.SearchAlways {
+		if r.spec.long == nil || len(p.operations) < r.spec.longFrom ||
+			r.options.SearchAlways && r.spec.searchable() {
 			continue
 		}
 		report := &r.reports[i]
@@ -36,12 +83,12 @@ func (r *rounds) decideLong() bool {
 			report.Stop, report.Searched = stop, len(p.operations)
 			continue
 		}
-		if uint64(len(p.operations))*longOperationBytes > r.options.MemoryMaxBytes {
+		if uint64(len(p.operations))*longBytes(r.spec.model) > r.options.MemoryMaxBytes {
 			report.Stop, report.Searched = StopMemory, len(p.operations)
 			continue
 		}
 		found, applies := r.spec.long(p.operations, longBounds{
-			ended: r.ended, skipWitness: r.options.SkipWitness,
+			ended: r.ended, skipWitness: r.options.SkipWitness, initial: r.spec.initial,
 		})
 		if !applies {
 			continue
@@ -51,7 +98,9 @@ func (r *rounds) decideLong() bool {
 		case Violation:
 			r.violations[i], r.long[i], violation = found.witness, found, true
 		case Linearizable:
-			report.Linearized = report.Searched
+			if report.Linearized = report.Searched; r.options.Order && found.order != nil {
+				report.Order = found.order()
+			}
 		case Undecided:
 			report.Stop = StopTime
 		}
@@ -66,22 +115,30 @@ func (r *rounds) decideLong() bool {
 	return violation
 }
 
-// decideZones decides a partition of a register by its zones.
-func decideZones(operations []*Operation, _ longBounds) (longResult, bool) {
-	witness, violated, applies := zones(operations)
-	if !applies {
-		return longResult{}, false
+// findOrders reports the order of each partition of a linearizable history. Where a direct method
+// has given none, a bounded search may.
+func (r *rounds) findOrders() {
+	const searchedMax = 5_000
+	for i, p := range r.partitions {
+		switch report := &r.reports[i]; {
+		case report.Order != nil:
+		case report.prefix != nil:
+			report.Order = report.prefix
+		case len(p.operations) <= searchedMax:
+			found := search(r.ended, r.spec, reduce(r.spec, p.operations), limits{
+				steps: firstRoundSteps * uint64(len(p.operations)+1), memoryBytes: r.options.MemoryMaxBytes,
+			})
+			if found.verdict == Linearizable {
+				report.Order = found.deepest.effective()
+			}
+		}
 	}
-	if violated {
-		return longResult{verdict: Violation, witness: witness}, true
-	}
-	return longResult{verdict: Linearizable}, true
 }
 
 // report makes the witness of a violation that needs no shrinking.
 func (l longResult) report(key string) *Witness {
 	w := &Witness{
-		Key: key, Minimal: l.minimal, Reason: l.reason, Base: l.base, parts: l.parts,
+		Key: key, Minimal: l.minimal, Reason: l.reason, Base: l.base,
 	}
 	for _, o := range l.witness {
 		w.Operations = append(w.Operations, *o)

@@ -1,38 +1,71 @@
 package linearizability
 
 import (
+	"fmt"
 	"math"
-	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
-// specification is what the checker has to know about a model: how one object
-// steps, and which operations can tell that another one took effect.
+// specification is what the checker knows about a model.
 type specification struct {
 	model Model
-	// kinds lists what the model offers, mutators after observers.
-	kinds []Kind
 	// initial is what an object holds before the first operation.
 	initial Value
-	// step says whether the object, holding state, can do o with the answer o has,
-	// and what it then holds. It changes nothing. An open operation is always
-	// possible.
+	// step reports whether o is possible with its result when the object holds state, and returns
+	// the next state. It modifies nothing. A pending operation is always possible.
 	step func(state Value, o *Operation) (bool, Value)
-	// explains says whether a change that brings v is part of how an object comes to
-	// hold what an answer shows. once says that the last such change is enough.
+	// observers returns an empty set of operations that can be asked whether any of them could
+	// notice a write.
+	observers func() observers
+	// machine replaces initial, step and observers.
+	machine *machine
+	// explains reports whether a write of v contributes to a result. once is set if the last such
+	// write is enough.
 	explains func(answer, v Value) bool
 	once     bool
 	// opaque is set if only step can read the state, so that a result does not identify the
 	// write that produced it. explains and once do not apply then.
 	opaque bool
-	shapes map[Kind]shape
-	// long, where there is one, decides a partition of at least longFrom operations
-	// without a search, or says that it cannot.
+	// long, if set, decides a partition of at least longFrom operations without a search, or
+	// reports that its method does not apply.
 	long     func(operations []*Operation, bounds longBounds) (longResult, bool)
 	longFrom int
-	// observers makes an empty set of operations that can be asked whether any of
-	// them could tell that a value was written.
-	observers func() observers
+	// admit, if set, checks what the table of fields cannot express.
+	admit func(all []Operation) *fault
+}
+
+func (s *specification) searchable() bool { return s.step != nil || s.machine != nil }
+
+// configured returns the specification with the options' initial value and reading of nil.
+func (s *specification) configured(options CheckOptions) (*specification, error) {
+	changed := *s
+	switch initial := options.Initial; {
+	case s.model == MultiRegister:
+		changed.machine = newMultiRegister(initial, options.NilReadUnknown)
+	case !initial.Present:
+		return s, nil
+	case s.model == Register || s.model == KV:
+		changed.initial = initial
+	case s.model == Counter:
+		n, ok := parsedValue(initial).Int()
+		if !ok {
+			return nil, fmt.Errorf("initial value %s: a counter needs a whole number", brief(initial))
+		}
+		changed.machine = newCounter(n)
+	default:
+		return nil, fmt.Errorf("initial value %s: model %s always starts empty; only register, kv, "+
+			"counter and multi-register take an initial value", brief(initial), s.model)
+	}
+	return &changed, nil
+}
+
+func (s *specification) admitAll(operations []Operation) *fault {
+	if s.admit == nil {
+		return nil
+	}
+	return s.admit(operations)
 }
 
 // observers is a multiset of the operations of one partition.
@@ -52,12 +85,9 @@ var specifications = func() map[Model]*specification {
 	all := map[Model]*specification{}
 	for _, s := range []*specification{
 		&registerSpecification, &kvSpecification, &partitionSpecification, &offsetsSpecification,
-		&metadataSpecification, &sessionsSpecification, &setSpecification,
+		&metadataSpecification, &sessionsSpecification, &setSpecification, &mutexSpecification,
+		&queueSpecification, &counterSpecification, &multiRegisterSpecification, &kafkaSpecification,
 	} {
-		kinds, shapes := shapesOf(s.model)
-		if s.kinds = kinds; s.opaque {
-			s.shapes = shapes
-		}
 		all[s.model] = s
 	}
 	return all
@@ -68,7 +98,16 @@ func specificationOf(m Model) (*specification, bool) {
 	return spec, known
 }
 
-// Models lists the models that this package decides.
+// AllModels lists the models that this package checks.
+func AllModels() []Model {
+	var all []Model
+	for _, m := range schema.Models {
+		all = append(all, Model(m.Name))
+	}
+	return all
+}
+
+// Models lists the models for which [Generate] makes histories. [AllModels] has more.
 func Models() []Model { return []Model{Register, KV, Partition, Offsets, Metadata, Sessions, Set} }
 
 func modelNames() string {
@@ -88,25 +127,6 @@ func anyOf(names []string) string {
 	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
-func unitNames() string {
-	return `"` + string(Nanoseconds) + `" or "` + string(Steps) + `"`
-}
-
-// fields says which fields of input and output a kind of Register or KV has.
-type fields struct {
-	inputValue, fromTo    bool
-	outputValue, outputOK bool
-}
-
-func fieldsOf(k Kind) fields {
-	return fields{
-		inputValue:  k == Write || k == Put || k == Append,
-		fromTo:      k == CAS,
-		outputValue: k == Read || k == Get,
-		outputOK:    k == CAS,
-	}
-}
-
 // never is the end of an operation that stays open.
 const never = math.MaxInt64
 
@@ -122,8 +142,11 @@ func endOf(o *Operation) int64 {
 // object at all: what the contract of observers.sees is about.
 func writtenBy(o *Operation) (v Value, mutates bool) {
 	switch o.Kind { //nolint:exhaustive // the others only read
-	case Write, Put, Append, Create, Delete, Execute, Add:
+	case Write, Put, Append, Create, Execute, Add, Acquire, Release, Enqueue, Dequeue, Txn, Send,
+		customKind:
 		return o.Input.Value, true
+	case Delete: // A delete of KV has no input, and writes "".
+		return Text(o.Input.Value.Text), true
 	case CAS:
 		return o.Input.To, o.Open || o.Output.OK
 	case StoreOffset:
@@ -141,6 +164,9 @@ func constrains(o *Operation) bool {
 		return false
 	case o.Kind == Append:
 		return o.Output.Number.Present // Of a partition.
+	case o.Kind == Delete:
+		return o.Input.Value.Present // Of a name.
 	}
-	return !slices.Contains([]Kind{Write, Put, StoreOffset, Add}, o.Kind)
+	return o.Kind != Write && o.Kind != Put && o.Kind != StoreOffset && o.Kind != Add &&
+		o.Kind != Enqueue
 }

@@ -2,10 +2,18 @@ package linearizability
 
 import "strings"
 
-// kvSpecification: one text that grows by append and starts anew by put.
+// kvSpecification: one string, which append extends, put replaces and delete empties.
 var kvSpecification = specification{
-	model:     KV,
-	initial:   Text(""),
+	model:   KV,
+	initial: Text(""),
+	admit: func(all []Operation) *fault {
+		for i := range all {
+			if literal, is := all[i].Input.Value.Literal(); is && all[i].Kind == Append {
+				return &fault{at: i, expected: "a string to append", got: shorten(literal)}
+			}
+		}
+		return nil
+	},
 	step:      stepKV,
 	explains:  func(answer, v Value) bool { return strings.Contains(answer.Text, v.Text) },
 	observers: func() observers { return &kvObservers{texts: map[string]int{}} },
@@ -15,8 +23,8 @@ func stepKV(state Value, o *Operation) (bool, Value) {
 	if o.Kind == Get {
 		return !constrains(o) || state == o.Output.Value, state
 	}
-	if o.Kind == Put {
-		return true, o.Input.Value
+	if o.Kind == Put || o.Kind == Delete {
+		return true, Text(o.Input.Value.Text)
 	}
 	if o.Kind == Append {
 		return true, Text(state.Text + o.Input.Value.Text)

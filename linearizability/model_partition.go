@@ -132,12 +132,9 @@ func sweepPartition(operations []*Operation, bounds longBounds) (longResult, boo
 	for _, o := range report.Witness {
 		member := *operations[o.ID]
 		if o.Open && !member.Open && member.Kind == Append {
-			member.Open, member.Return, member.Output = true, 0, Output{}
+			member = *pendingCopy(&member)
 		}
 		result.witness = append(result.witness, &member)
-		if report.Base > 0 {
-			result.parts = append(result.parts, partOf(&member, &o, report.Base))
-		}
 	}
 	return result, true
 }
@@ -146,24 +143,8 @@ func sweepPartition(operations []*Operation, bounds longBounds) (longResult, boo
 func nameOf(values map[string]uint64, value uint64) string {
 	for text, v := range values {
 		if v == value {
-			return strconv.Quote(shorten(text))
+			return brief(Text(text))
 		}
 	}
 	return "unknown"
-}
-
-// partOf is what an operation does to the log from an offset on.
-func partOf(o *Operation, swept *partitionlog.Operation, base int64) Operation {
-	part := *o
-	if o.Kind == Append {
-		if !o.Open {
-			part.Output.Number = Int(swept.Offset)
-		}
-		return part
-	}
-	first := swept.Offset + base - o.Input.Number.Value
-	part.Input.Number, part.Input.Max = Int(swept.Offset), Int(int64(swept.Max))
-	first = min(max(first, 0), int64(len(o.Output.Values)))
-	part.Output.Values = o.Output.Values[first : first+int64(len(swept.Records))]
-	return part
 }

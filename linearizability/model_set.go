@@ -12,6 +12,8 @@ var setSpecification = specification{
 	model:     Set,
 	initial:   Text(""),
 	step:      stepSet,
+	long:      decideSet,
+	longFrom:  1,
 	opaque:    true,
 	observers: func() observers { return &memberObservers{members: map[string]int{}} },
 }

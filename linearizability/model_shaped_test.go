@@ -269,18 +269,16 @@ func TestBadShapedLinesAreRefused(t *testing.T) {
 		},
 		"an append that gave up": {
 			Partition, `"kind":"append","input":{"value":"a"},"output":null,"return":9`,
-			`expected an output of an answered append, got null`,
+			`expected an output of a completed append, got null; ` +
+				`leave out "return" if the outcome is unknown`,
 		},
 		"a field that nobody knows": {
 			Offsets, `"kind":"store_offset","input":{"offset":1,"partition":2}`,
 			`expected an input {"offset":...}, got {"offset":1,"partition":2}`,
 		},
-		"a name of no text": {
-			Metadata, `"kind":"create","input":{"name":7}`, `expected "name" to be a text, got 7`,
-		},
 		"an offset of no number": {
 			Offsets, `"kind":"store_offset","input":{"offset":"1"}`,
-			`expected "offset" to be a whole number from 0, got "1"`,
+			`expected "offset" to be a whole number, got "1"`,
 		},
 		"a kind of another model": {
 			Sessions, `"kind":"write","input":{"value":"a"}`,

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/linearizability/history"
 )
@@ -23,24 +22,17 @@ func label(o *Operation) string {
 	return fmt.Sprintf("client %d's %s (id %d)", o.Client, o, o.ID)
 }
 
-// times describes when the operation ran.
-func times(o *Operation, unit Unit) string {
-	if o.Open {
-		return fmt.Sprintf("called at %d %s, never answered", o.Call, unit)
-	}
-	return fmt.Sprintf("called at %d, returned at %d %s", o.Call, o.Return, unit)
+// pendingCopy returns the operation as it was before its return.
+func pendingCopy(o *Operation) *Operation {
+	pending := *o
+	pending.Open, pending.Return, pending.Output = true, 0, Output{}
+	return &pending
 }
 
-func request(o Operation) string {
-	o.Open = true
-	return strings.TrimSuffix(o.String(), " -> ?")
-}
+// of lists operations.
+func of(operations ...*Operation) []*Operation { return operations }
 
-// fault is a defect of the input. A reader adds the place and returns it as a [FormatError].
-type fault struct {
-	at            int // Position of the operation in the history.
-	expected, got string
-}
+func byReturn(a, b *Operation) int { return cmp.Compare(endOf(a), endOf(b)) }
 
 // validate returns the first defect of operations of a model, or nil.
 func validate(model Model, operations ...Operation) *fault {

@@ -50,6 +50,9 @@ type order struct {
 	// operation must be a failed compare and set that expects it.
 	spoiled Value
 	spoiler bool
+	// state and pending replace holds and the fields for pruning if the model is a machine.
+	state   any
+	pending *pendingList
 }
 
 // equal says whether two orders of the same operations leave the same to be done.
@@ -58,11 +61,15 @@ func (o *order) equal(other *order) bool {
 	return o.holds == other.holds && o.spoiler == other.spoiler && o.spoiled == other.spoiled
 }
 
-// identities returns the order from its beginning.
-func (o *order) identities() []identity {
-	result := make([]identity, o.length)
+// effective returns the order from its beginning. It leaves out the pending operations at the
+// end, which need not have happened.
+func (o *order) effective() []*Operation {
+	for o.last != nil && o.last.Open {
+		o = o.before
+	}
+	result := make([]*Operation, o.length)
 	for ; o.last != nil; o = o.before {
-		result[o.length-1] = identityOf(o.last)
+		result[o.length-1] = o.last
 	}
 	return result
 }
@@ -74,14 +81,14 @@ const stuckMax = 8
 // candidate that is not in it, and the returns of answers that it still owes, since
 // the order may not go on because they come so late.
 func (o *order) stuck(candidates []candidate) []int64 {
-	placed := make(map[identity]bool, o.length)
-	for _, id := range o.identities() {
-		placed[id] = true
+	placed := make(map[*Operation]bool, o.length)
+	for at := o; at.last != nil; at = at.before {
+		placed[at.last] = true
 	}
 	first := int64(never)
 	var owed []int64
 	for _, c := range candidates {
-		if placed[identityOf(c.operation)] {
+		if placed[c.operation] {
 			continue
 		}
 		first = min(first, c.until)
@@ -110,6 +117,8 @@ type move struct {
 	atEnd bool
 	// answered counts the answered operations of the partition.
 	answered int32
+	// twin is the interchangeable pending operation of a machine that must go first.
+	twin *Operation
 }
 
 // survey is what all operations of a partition together say about its values.
@@ -175,6 +184,9 @@ func (s *survey) move(o *Operation) move {
 
 // moves prepares the candidates, and the empty order.
 func moves(spec *specification, candidates []candidate) ([]move, *order) {
+	if spec.machine != nil {
+		return spec.machine.moves(candidates)
+	}
 	s := surveyOf(spec, candidates)
 	result := make([]move, len(candidates))
 	var inTurn []*move
@@ -196,6 +208,9 @@ func moves(spec *specification, candidates []candidate) ([]move, *order) {
 // extend puts the move's operation behind the order, if it is possible there and if
 // the search has to try it.
 func (o *order) extend(spec *specification, m *move) (order, bool) {
+	if spec.machine != nil {
+		return spec.machine.extend(o, m)
+	}
 	possible, holds := spec.step(o.holds, m.operation)
 	if !possible || o.spoiler && !failedExpecting(m.operation, o.spoiled) {
 		return order{}, false

@@ -2,280 +2,301 @@ package linearizability
 
 import (
 	"bytes"
+	"cmp"
+	_ "embed" // For the page's template.
 	"fmt"
-	"html"
+	"html/template"
 	"io"
 	"slices"
-	"time"
-
-	"github.com/anishathalye/porcupine"
+	"sort"
+	"strconv"
+	"strings"
+	"sync"
 )
 
 const (
-	// PictureBytesMax bounds a picture to what browsers open without pain.
+	// PictureBytesMax bounds the size of a picture.
 	PictureBytesMax = 20 << 20
-	// pictureOperationsMax bounds the operations drawn: at first of all partitions
-	// together, then halved until the picture is small enough.
+	// pictureOperationsMax bounds the operations of all charts but that of the witness, which has
+	// the same bound. With labels of bounded length that keeps the page far below PictureBytesMax.
 	pictureOperationsMax = 400
-	// pictureSearchMax bounds the search that finds the partial orders to draw.
-	pictureSearchMax = 5 * time.Second
-	conflictColour   = "#ffb3b3"
+	// pictureFaultsMax bounds the nemesis events of one chart.
+	pictureFaultsMax = 40
 )
 
-// WriteHTML draws the history as a page for browsers, by Porcupine's visualizer:
-// one row a client, the orders that were found, and at a violation what cannot be
-// ordered. The report must be that of [Check] for this history.
-//
-// A violation shows its partition, or if that is large the witness alone. Otherwise
-// the partitions are shown in the order of their keys, up to a few hundred
-// operations: of a linearizable one the beginning of its order; of an undecided one
-// the place where the search stopped. A note says what was left out, as are
-// operations of unknown outcome that nobody saw.
-//
-// Errors: a history that is not valid, with nothing written; those of to.
+//go:embed picture.html
+var pictureSource string
+
+var pictureTemplate = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("picture").Parse(pictureSource))
+})
+
+// WriteHTML draws a history as [Result.WriteHTML] does. The report must be that of [Check] for
+// this history. If the history is not valid, WriteHTML returns an error and writes nothing.
 func WriteHTML(to io.Writer, h *History, report Report) error {
 	if err := h.Validate(); err != nil {
 		return err
 	}
-	var page bytes.Buffer
-	for operations := pictureOperationsMax; ; operations /= 2 {
-		page.Reset()
-		if err := newPicture(h, report, operations).draw(&page); err != nil {
-			return fmt.Errorf("draw history: %w", err)
-		}
-		if page.Len() <= PictureBytesMax || operations == 1 {
-			break
-		}
+	s := &Source{History: h}
+	for i := range h.Operations {
+		s.Counts.count(&h.Operations[i])
 	}
-	if _, err := to.Write(page.Bytes()); err != nil {
+	return (&Result{Report: report, Source: s}).WriteHTML(to)
+}
+
+// WriteHTML draws the history as a self-contained web page, with one row for each client and one
+// for the nemesis. A violation shows the witness, and then the operations around the conflict. A
+// linearizable history shows its first operations, numbered in the order that was found. An
+// undecided one shows where the search stopped.
+func (r *Result) WriteHTML(to io.Writer) error {
+	page := struct {
+		Path, Verdict, Explanation string
+		Lines                      []string
+		Charts                     []*chart
+	}{
+		Path: r.Source.Path, Verdict: r.Verdict.String(), Explanation: r.Explanation(),
+		Lines: strings.Split(r.Source.Describe(), "\n"), Charts: r.charts(),
+	}
+	if w := r.Witness; w != nil && w.First != nil {
+		page.Lines = append(page.Lines, r.first())
+	}
+	page.Lines = append(page.Lines, r.Notes...)
+	var text bytes.Buffer
+	if err := pictureTemplate().Execute(&text, page); err != nil {
+		return fmt.Errorf("draw history: %w", err)
+	}
+	if _, err := to.Write(text.Bytes()); err != nil {
 		return fmt.Errorf("write picture: %w", err)
 	}
 	return nil
 }
 
-// panel is the part of one partition that is drawn.
-type panel struct {
-	initial    Value // What the object holds before.
-	candidates []candidate
-}
-
-// picture collects panels until there is no more room.
-type picture struct {
-	history *History
-	spec    *specification
-	report  Report
-	room    int
-	panels  []panel
-	// whole are, of operations that are drawn by what they do to a part of a log, the whole ones.
-	whole map[identity]*Operation
-	rows  map[int]int // Client to row: the visualizer wants rows without gaps.
-
-	start, end int64 // What is drawn lies in between.
-}
-
-// drawn is an operation as the visualizer gets it.
-type drawn struct {
-	panel     int
-	operation *Operation
-	initial   Value
-}
-
-func newPicture(h *History, report Report, room int) *picture {
-	spec, _ := specificationOf(h.Model)
-	p := &picture{history: h, spec: spec, report: report, room: room, rows: map[int]int{}}
-	for i, part := range partitionsOf(h) {
-		if i >= len(report.Partitions) || p.room == 0 {
+// charts chooses what to draw.
+func (r *Result) charts() []*chart {
+	var charts []*chart
+	room, w := pictureOperationsMax, r.Witness
+	for i, part := range partitionsOf(r.Source.History) {
+		if i >= len(r.Partitions) || room == 0 {
 			break
 		}
-		// Of a history that did not pass, only the parts that did not are of interest.
-		if found := report.Partitions[i]; found.Verdict == report.Verdict {
-			p.addPartition(part, found)
-		}
-		if len(p.panels) == 1 && report.Verdict == Violation {
-			break
-		}
-	}
-	return p
-}
-
-func (p *picture) addPartition(part partition, found PartitionReport) {
-	candidates := reduce(p.spec, part.operations)
-	witness := p.report.Witness
-	switch {
-	case len(candidates) <= p.room:
-		p.add(panel{initial: p.spec.initial, candidates: candidates})
-	case found.Verdict == Violation && witness != nil && len(witness.Operations) <= p.room:
-		whole := witness.pointers()
-		if witness.Base > 0 {
-			whole = pointersTo(witness.parts)
-			p.whole = map[identity]*Operation{}
-			for i := range witness.Operations {
-				p.whole[identityOf(whole[i])] = &witness.Operations[i]
-			}
-		}
-		p.add(panel{initial: p.spec.initial, candidates: reduce(p.spec, whole)})
-	default:
-		p.add(p.window(candidates, found))
-	}
-}
-
-// window is the part of a large partition that is drawn: the beginning of its
-// order, or where there is none, the end of the longest one and what should have
-// come next.
-func (p *picture) window(candidates []candidate, found PartitionReport) panel {
-	skipped := 0
-	if found.Verdict != Linearizable {
-		skipped = max(0, len(found.prefix)-p.room/2)
-	}
-	places := make(map[identity]int, len(found.prefix))
-	for i, o := range found.prefix {
-		places[o] = i
-	}
-	before := make([]*Operation, skipped)
-	result := panel{initial: p.spec.initial}
-	room := p.room - min(len(found.prefix)-skipped, p.room)
-	for _, c := range candidates {
-		place, placed := places[identityOf(c.operation)]
-		switch {
-		case placed && place < skipped:
-			before[place] = c.operation
-		case placed && place < skipped+p.room:
-			result.candidates = append(result.candidates, c)
-		case !placed && room > 0:
-			result.candidates = append(result.candidates, c)
-			room--
-		}
-	}
-	for _, o := range before {
-		_, result.initial = p.spec.step(result.initial, o)
-	}
-	return result
-}
-
-func (p *picture) add(window panel) {
-	if len(window.candidates) == 0 {
-		return
-	}
-	p.panels = append(p.panels, window)
-	p.room -= len(window.candidates)
-}
-
-func (p *picture) draw(to io.Writer) error {
-	operations := p.operations()
-	model := p.model()
-	_, info := porcupine.CheckOperationsVerbose(model, operations, pictureSearchMax)
-	info.AddAnnotations(p.annotations(len(operations)))
-	return porcupine.Visualize(model, info, to)
-}
-
-// operations turns the panels into the visualizer's form.
-func (p *picture) operations() []porcupine.Operation {
-	p.measure()
-	p.numberRows()
-	var result []porcupine.Operation
-	for i, panel := range p.panels {
-		for _, c := range panel.candidates {
-			result = append(result, porcupine.Operation{
-				ClientId: p.rows[c.operation.Client],
-				Input:    drawn{panel: i, operation: c.operation, initial: panel.initial},
-				Call:     c.operation.Call, Return: min(c.until, p.end),
-				Metadata: c.operation,
-			})
-		}
-	}
-	return result
-}
-
-// measure finds the first moment drawn, and the one just behind all others, at
-// which open operations are drawn to end.
-func (p *picture) measure() {
-	for i, panel := range p.panels {
-		for j, c := range panel.candidates {
-			if i == 0 && j == 0 {
-				p.start, p.end = c.operation.Call, c.operation.Call
-			}
-			p.start = min(p.start, c.operation.Call)
-			p.end = max(p.end, c.operation.Call, c.operation.Return)
-		}
-	}
-	p.end++
-}
-
-func (p *picture) numberRows() {
-	var clients []int
-	for _, panel := range p.panels {
-		for _, c := range panel.candidates {
-			clients = append(clients, c.operation.Client)
-		}
-	}
-	slices.Sort(clients)
-	for _, client := range slices.Compact(clients) {
-		p.rows[client] = len(p.rows)
-	}
-}
-
-// model steps values, without the limits of a search. A panel's initial value comes
-// with its operations, since the visualizer has one Init for all of them.
-func (p *picture) model() porcupine.Model {
-	return porcupine.Model{
-		Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
-			parts := make([][]porcupine.Operation, len(p.panels))
-			for _, o := range history {
-				at := o.Input.(drawn).panel
-				parts[at] = append(parts[at], o)
-			}
-			return parts
-		},
-		Init: func() any { return nil },
-		Step: func(state, input, _ any) (bool, any) {
-			d := input.(drawn)
-			holds, begun := state.(Value)
-			if !begun {
-				holds = d.initial
-			}
-			possible, after := p.spec.step(holds, d.operation)
-			return possible, after
-		},
-		DescribeOperation: func(input, _ any) string {
-			o := input.(drawn).operation
-			if whole := p.whole[identityOf(o)]; whole != nil {
-				o = whole
-			}
-			return o.String()
-		},
-		// The visualizer puts states into its page as they are.
-		DescribeState: func(state any) string {
-			return html.EscapeString(shorten(state.(Value).String()))
-		},
-		DescribeOperationMetadata: func(metadata any) string {
-			o := metadata.(*Operation)
-			return fmt.Sprintf("client %d, id %d, %s", o.Client, o.ID, times(o, p.history.Unit))
-		},
-	}
-}
-
-// annotations say the verdict, what was left out, and the operations in conflict.
-func (p *picture) annotations(drawn int) []porcupine.Annotation {
-	notes := []porcupine.Annotation{{
-		Tag: "verdict", Start: p.start, Description: p.report.Verdict.String(),
-		Details: fmt.Sprintf("%s; %d operations drawn", p.report.Summary(), drawn),
-	}}
-	if w := p.report.Witness; w != nil && w.Base > 0 {
-		notes[0].Details += fmt.Sprintf("; the states are of the log from offset %d on", w.Base)
-	}
-	if p.report.Witness == nil || p.report.Witness.Conflict == nil {
-		return notes
-	}
-	conflict := p.report.Witness.Conflict
-	for _, o := range []*Operation{conflict.First, conflict.Second} {
-		if o == nil {
+		found := &r.Partitions[i]
+		if found.Verdict != r.Verdict && r.Stop != StopNothingSucceeded {
 			continue
 		}
-		notes = append(notes, porcupine.Annotation{
-			Tag: "conflict", Start: o.Call, End: min(endOf(o), p.end),
-			Description: o.String(), Details: conflict.String(),
-			BackgroundColor: conflictColour,
+		d := &drawing{result: r, key: part.key, found: found, focus: focusOf(part, found, w)}
+		if w != nil {
+			members := w.pointers()
+			members = members[max(0, len(members)-pictureOperationsMax):]
+			charts = append(charts, d.chart(w.title(), members))
+			if len(members) == len(part.operations) {
+				break
+			}
+		}
+		from := 0
+		if d.focus != nil {
+			at := sort.Search(len(part.operations), func(i int) bool {
+				return part.operations[i].Call > d.focus.Call
+			})
+			from = max(0, min(at-room/2, len(part.operations)-room))
+		}
+		shown := part.operations[from:min(from+room, len(part.operations))]
+		charts = append(charts, d.chart(fmt.Sprintf("operations %d to %d of %d", from+1,
+			from+len(shown), len(part.operations)), shown))
+		if room -= len(shown); r.Verdict == Violation {
+			break
+		}
+	}
+	return charts
+}
+
+// focusOf returns the operation at which the picture opens, or nil for the beginning.
+func focusOf(part partition, found *PartitionReport, w *Witness) *Operation {
+	if w != nil {
+		return cmp.Or(w.First, lastResult(w.Operations))
+	}
+	if found.Verdict == Linearizable {
+		return nil
+	}
+	placed := map[*Operation]bool{}
+	for _, o := range found.prefix {
+		placed[o] = true
+	}
+	var focus *Operation
+	for _, o := range part.operations {
+		if !placed[o] && constrains(o) && (focus == nil || o.Return < focus.Return) {
+			focus = o
+		}
+	}
+	return focus
+}
+
+// chart is one timeline of the page. Its measures are in pixels.
+type chart struct {
+	Title string
+	Width int
+	Rows  []*row
+}
+
+type row struct {
+	Name  string
+	Boxes []*box
+	// client orders the rows; the nemesis has -1.
+	client int
+}
+
+// box is one operation or one nemesis event.
+type box struct {
+	Left, Width             int
+	Text, Place, Tip, Class string
+	// Position is the operation's place in the order that was found, or 0.
+	Position int
+
+	client     int
+	start, end int64
+}
+
+// drawing makes the charts of one key.
+type drawing struct {
+	result *Result
+	key    string
+	found  *PartitionReport
+	focus  *Operation
+}
+
+func (d *drawing) chart(title string, operations []*Operation) *chart {
+	if d.key != "" {
+		title = "key " + shorten(strconv.Quote(d.key)) + ": " + title
+	}
+	classes := map[identity]string{}
+	if w := d.result.Witness; w != nil {
+		for _, o := range w.pointers() {
+			classes[identityOf(o)] = "witness"
+		}
+	}
+	if d.focus != nil {
+		classes[identityOf(d.focus)] = "focus"
+	}
+	positions, states := d.order()
+	var boxes []*box
+	last := operations[0].Call
+	for _, o := range operations {
+		s, id := d.result.Source, identityOf(o)
+		b := &box{
+			Text: s.describe(o), Place: placeOf(o), Class: classes[id], Position: positions[id],
+			Tip:    fmt.Sprintf("%s\n%s %s%s", s.label(o), interval(o), s.History.Unit, states[id]),
+			client: o.Client, start: o.Call, end: endOf(o),
+		}
+		if o.Open {
+			b.Class += " pending"
+		}
+		boxes, last = append(boxes, b), max(last, o.Call, o.Return)
+	}
+	c := &chart{Title: title}
+	c.layOut(append(boxes, faultBoxes(d.result.Source.Faults, operations[0].Call, last)...))
+	for _, row := range c.Rows {
+		if row.Name = "nemesis"; row.client >= 0 {
+			row.Name = d.result.Source.clientName(row.client)
+		}
+	}
+	return c
+}
+
+// order returns the position of each operation in the order that was found, and the state after
+// it where the search has computed states.
+func (d *drawing) order() (positions map[identity]int, states map[identity]string) {
+	positions, states = map[identity]int{}, map[identity]string{}
+	order, spec := d.found.prefix, d.result.spec
+	if d.found.Order != nil {
+		order = d.found.Order
+	}
+	for i, o := range order {
+		positions[identityOf(o)] = i + 1
+	}
+	if spec == nil || len(d.found.prefix) == 0 {
+		return positions, states
+	}
+	holds, state := spec.initial, any(nil)
+	if spec.machine != nil {
+		state = spec.machine.initial
+	}
+	for _, o := range d.found.prefix {
+		if m := spec.machine; m != nil {
+			_, state = m.step(state, o)
+			states[identityOf(o)] = "\nstate after it: " + shorten(m.describe(state))
+		} else {
+			_, holds = spec.step(holds, o)
+			states[identityOf(o)] = "\nstate after it: " + brief(holds)
+		}
+	}
+	return positions, states
+}
+
+// faultBoxes returns the nemesis events of a period, and the last one before it, which may still
+// be in force.
+func faultBoxes(faults []Fault, from, to int64) []*box {
+	before := func(t int64) int {
+		return sort.Search(len(faults), func(i int) bool { return faults[i].Time >= t })
+	}
+	var boxes []*box
+	end := before(to + 1)
+	for _, f := range faults[max(0, before(from)-1, end-pictureFaultsMax):end] {
+		text := printable(":" + shorten(f.Name))
+		boxes = append(boxes, &box{
+			Text: text, Place: fmt.Sprintf("line %d", f.Line), Tip: text + " " + f.Detail, Class: "fault",
+			client: -1, start: f.Time, end: f.Time,
 		})
 	}
-	return notes
+	return boxes
+}
+
+// layOut places the boxes. The axis keeps the order of all calls and returns but not their
+// distances, so that every box is wide enough for its text.
+func (c *chart) layOut(boxes []*box) {
+	const gap, characterWidth, padding = 8, 7.5, 20
+	type edge struct {
+		time  int64
+		isEnd bool
+		box   *box
+	}
+	var edges []edge
+	for _, b := range boxes {
+		edges = append(edges, edge{b.start, false, b}, edge{b.end, true, b})
+	}
+	slices.SortStableFunc(edges, func(a, b edge) int { // Intervals are closed.
+		return cmp.Or(cmp.Compare(a.time, b.time), compareBool(a.isEnd, b.isEnd))
+	})
+	for _, e := range edges {
+		b := e.box
+		if c.Width += gap; !e.isEnd {
+			b.Left = c.Width
+			c.place(b)
+			continue
+		}
+		characters := max(cells(b.Text), len(b.Place)+len(" #")+len(strconv.Itoa(b.Position)))
+		c.Width = max(c.Width, b.Left+int(characterWidth*float64(characters))+padding)
+		b.Width = c.Width - b.Left
+	}
+	c.Width += gap
+	slices.SortStableFunc(c.Rows, func(a, b *row) int { return cmp.Compare(a.client, b.client) })
+}
+
+// cells estimates the width of a text in a monospaced font. East Asian characters take two cells.
+func cells(text string) (n int) {
+	for _, r := range text {
+		if n++; r >= 0x1100 {
+			n++
+		}
+	}
+	return n
+}
+
+// place puts a box into a row of its client in which the last box has ended.
+func (c *chart) place(b *box) {
+	for _, r := range c.Rows {
+		if r.client == b.client && r.Boxes[len(r.Boxes)-1].Width > 0 {
+			r.Boxes = append(r.Boxes, b)
+			return
+		}
+	}
+	c.Rows = append(c.Rows, &row{client: b.client, Boxes: []*box{b}})
 }

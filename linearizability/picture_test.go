@@ -37,15 +37,24 @@ func TestPictureOfAViolationShowsTheConflict(t *testing.T) {
 	report := mustCheck(t, &h, CheckOptions{})
 	page := mustDraw(t, &h, report)
 	for _, label := range []string{
-		`write(\"b\")`, `read() -\u003e \"a\"`, `write(\"c\") -\u003e ?`,
-		"client 1000002, id 0, called at 4, returned at 5 step",
-		"client 1000003, id 0, called at 6 step, never answered",
-		`"Tag":"verdict"`, `"Tag":"conflict"`, "whose answer misses it", "5 operations drawn",
+		`write(&#34;b&#34;)`, `read() -&gt; &#34;a&#34;`, `write(&#34;c&#34;) -&gt; ?`,
+		`<div class="name">client 1000002</div>`, "[4, 5] step", "[6, ...] step",
+		"misses the earlier effect</h1>", "smallest witness, 3 operations", "operations 1 to 5 of 5",
 	} {
 		requireLabel(t, page, label)
 	}
-	assert.Equal(t, 2, strings.Count(page, `"Tag":"conflict"`))
-	assert.NotContains(t, page, `"ClientId":1000`, "rows have gaps")
+	assert.Equal(t, 2, strings.Count(page, `"box focus"`), "once in each chart")
+}
+
+func TestPictureShowsTheNemesisAndNamedProcesses(t *testing.T) {
+	t.Parallel()
+	var page bytes.Buffer
+	require.NoError(t, checkText(t, `:nemesis :info :start-partition [:isolated "n1"]
+		"a" :invoke :read nil
+		"a" :ok :read 1`, LoadOptions{}, CheckOptions{}).WriteHTML(&page))
+	for _, label := range []string{":start-partition [:isolated", "process &#34;a&#34;", "line 2 to"} {
+		requireLabel(t, page.String(), label)
+	}
 }
 
 func TestPictureOfALinearizableHistoryShowsItsOrder(t *testing.T) {
@@ -53,9 +62,9 @@ func TestPictureOfALinearizableHistoryShowsItsOrder(t *testing.T) {
 	h := kvHistory().during(0, 1, put("a")).during(2, 9, appended("b")).
 		during(3, 8, get("ab")).history
 	page := mustDraw(t, &h, mustCheck(t, &h, CheckOptions{}))
-	requireLabel(t, page, `"StateDescription":"\u0026#34;ab\u0026#34;"`)
-	requireLabel(t, page, "linearizable: 3 operations in 1 partitions")
-	assert.NotContains(t, page, `"Tag":"conflict"`)
+	requireLabel(t, page, `state after it: &#34;ab&#34;`)
+	requireLabel(t, page, "id 0 #3")
+	assert.NotContains(t, page, `box focus`)
 }
 
 // Values come from whoever was tested, and the page is opened in a browser.
@@ -65,14 +74,12 @@ func TestValuesCannotWriteIntoThePage(t *testing.T) {
 	h := registerHistory().during(0, 1, write(script)).during(2, 3, read(script)).history
 	page := mustDraw(t, &h, mustCheck(t, &h, CheckOptions{}))
 	assert.NotContains(t, page, "<script>alert")
-	assert.NotContains(t, page, `\u003cscript\u003ealert(1)\u003c/script\u003e"}`,
-		"a state would become HTML in the page's tooltip")
-	requireLabel(t, page, `\u0026lt;script\u0026gt;`)
+	requireLabel(t, page, `&lt;script&gt;`)
 }
 
 func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 	t.Parallel()
-	drawn := func(page string) int { return strings.Count(page, `"OriginalStart"`) }
+	drawn := func(page string) int { return strings.Count(page, `<div class="box`) }
 	options := GenerateOptions{
 		Seed: 2, Model: Register, Operations: 10_000, Clients: 8, Keys: 4, UnknownShare: 0.02,
 		Plant: PlantNone,
@@ -83,13 +90,13 @@ func TestPicturesOfLargeHistoriesStaySmall(t *testing.T) {
 		page := mustDraw(t, h, mustCheck(t, h, CheckOptions{}))
 		assert.Equal(t, pictureOperationsMax, drawn(page))
 	})
-	t.Run("of a violation the witness is drawn", func(t *testing.T) {
+	t.Run("of a violation the witness and its surroundings are drawn", func(t *testing.T) {
 		t.Parallel()
 		planted := options
 		planted.Plant = PlantStaleRead
 		h := mustGenerate(t, planted)
 		page := mustDraw(t, h, mustCheck(t, h, CheckOptions{}))
-		assert.Equal(t, 3, drawn(page))
+		assert.Equal(t, 3+pictureOperationsMax, drawn(page))
 	})
 	t.Run("... and without a witness the place where no order goes on", func(t *testing.T) {
 		t.Parallel()
@@ -116,7 +123,7 @@ func TestPictureOfNothingSaysSo(t *testing.T) {
 	t.Parallel()
 	h := registerHistory().history
 	page := mustDraw(t, &h, mustCheck(t, &h, CheckOptions{}))
-	requireLabel(t, page, "linearizable: 0 operations in 0 partitions")
+	requireLabel(t, page, "0 operations: 0 ok")
 }
 
 type brokenWriter struct{}

@@ -1,242 +1,279 @@
 package linearizability
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"regexp"
+	"slices"
+	"strings"
 	"unicode/utf8"
 
-	"github.com/klauspost/compress/zstd"
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
-// ReadFile reads a history, compressed or not.
+// ReadFile reads a history in this package's own format, compressed or not. [Load] reads every
+// format and keeps the line numbers.
 //
-// Errors: a [*FormatError] with file and line for what is not well-formed; the
-// operating system's error otherwise. No part of the history is returned then.
+// The error is a [*FormatError] for malformed input, or that of the operating system.
 func ReadFile(path string) (h *History, err error) {
-	file, err := os.Open(path)
+	text, err := input.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("read history: %w", err)
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(file))
-	return ReadHistory(file, path)
+	defer multierr.AppendInvoke(&err, multierr.Close(text))
+	return ReadHistory(text, path)
 }
 
-// ReadHistory reads a whole history and validates it, as [ReadFile] does. The name
-// stands for the path in errors.
+// ReadHistory is [ReadFile] for a reader. The name stands for the path in errors.
 func ReadHistory(from io.Reader, name string) (*History, error) {
-	r, err := NewReader(from, name)
-	if err != nil {
+	l := &loader{source: &Source{Path: name}}
+	if err := l.readOwn(input.Decode(from), ""); err != nil {
 		return nil, err
 	}
-	defer r.Close()
-	header := r.Header()
-	h := &History{Model: header.Model, Unit: header.Unit}
+	return withoutLines(l.source.History), nil
+}
+
+func withoutLines(h *History) *History {
+	for i := range h.Operations {
+		h.Operations[i].Line, h.Operations[i].ReturnLine = 0, 0
+	}
+	return h
+}
+
+// readOwn reads the package's own format. With a fallback model the header may be missing.
+func (l *loader) readOwn(text io.Reader, fallback Model) error {
+	r, err := l.newReader(text, fallback)
+	if err != nil {
+		return err
+	}
+	if want := l.options.Model; want != "" && r.schema != nil && want != r.header.Model {
+		return r.fail(&fault{
+			expected: fmt.Sprintf("model %q, as --model says", want),
+			got:      fmt.Sprintf("%q", r.header.Model),
+		})
+	}
+	h := &History{Model: r.header.Model, Unit: r.header.Unit}
 	for {
 		o, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err != nil {
-			return nil, err
+		if err == nil { // A growing slice exists twice while it is copied.
+			err = l.charge(r.decoder.Line(), 2*operationBytes+heapBytes(&o))
 		}
+		if err != nil {
+			return err
+		}
+		o.Line = int32(r.decoder.Line())
+		l.source.Counts.count(&o)
 		h.Operations = append(h.Operations, o)
 	}
-	if f := validate(h.Model, h.Operations...); f != nil {
-		const firstLine = 2 // Behind the header.
-		return nil, &FormatError{
-			Path: name, Line: f.at + firstLine, Expected: f.expected, Got: f.got,
+	l.source.History = h
+	return l.validate()
+}
+
+// validate checks the history that was read, unless its model is the caller's.
+func (l *loader) validate() error {
+	if h := l.source.History; l.options.Custom == nil {
+		f := validate(h.Model, h.Operations...)
+		if f == nil {
+			f = specifications[h.Model].admitAll(h.Operations)
+		}
+		if f != nil {
+			return l.refuse(int(h.Operations[f.at].Line), f)
+		}
+		l.source.validated = h
+	}
+	return nil
+}
+
+var kindField = regexp.MustCompile(`"kind"\s*:\s*"(\w+)"`)
+
+// modelOfKinds returns the first model that has all kinds in the beginning of a file, or "".
+func modelOfKinds(start []byte) Model {
+	kinds := kindField.FindAllSubmatch(start, -1)
+	for _, m := range schema.Models {
+		if !slices.ContainsFunc(kinds, func(k [][]byte) bool { return m.Shape(string(k[1])) == nil }) {
+			return Model(m.Name)
 		}
 	}
-	return h, nil
+	return ""
 }
 
-// Reader reads a history operation by operation. It validates each of them by
-// itself; what concerns several of them (ids, overlaps) is for [ReadHistory] or
-// [History.Validate].
+// Reader reads a history operation by operation. It validates each operation by itself;
+// [ReadHistory] and [History.Validate] also check ids and overlaps.
 type Reader struct {
-	lines  *lineReader
-	header Header
-	spec   *specification
-	// endMarked says that the last line must be an end mark; operations counts those read.
-	endMarked  bool
+	loader  *loader
+	decoder *edn.Decoder
+	header  Header
+	// schema is nil for a model of the caller's.
+	schema *schema.Model
+	// scale converts the file's times to the header's unit.
+	scale int64
+	// first is the first operation of a file without a header, until Next returns it.
+	first *edn.Value
+	// endMarked is set if the last line must be an end mark, and ended once it was read. The
+	// closing bracket of an array marks the end too.
+	endMarked, ended, inArray bool
+
 	operations int
+	texts      interner
 }
 
-// NewReader reads the header of a history. It finds out by itself whether the
-// input is compressed. Errors are those of [ReadFile].
+// NewReader reads the header of a history, which may be compressed. Its errors are those of
+// [ReadFile].
 func NewReader(from io.Reader, name string) (*Reader, error) {
-	lines, err := newLineReader(from, name)
+	return (&loader{source: &Source{Path: name}}).newReader(input.Decode(from), "")
+}
+
+func (l *loader) newReader(text io.Reader, fallback Model) (*Reader, error) {
+	const expected = `a header such as {"format":"` + FormatName +
+		`","version":2,"model":"register","unit":"ns"}`
+	r := &Reader{
+		loader: l, decoder: edn.NewDecoder(text, true, l.valueBytesLimit()), scale: 1,
+		header: Header{Model: fallback, Unit: Steps}, texts: interner{},
+	}
+	first, err := r.next()
+	if syntax, ok := errors.AsType[*FormatError](err); ok && syntax.Expected == incomplete {
+		syntax.Expected = expected
+	} else if errors.Is(err, io.EOF) {
+		return nil, l.refuse(1, &fault{expected: "a header", got: "an empty file"})
+	}
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{lines: lines}
-	if err := r.readHeader(); err != nil {
-		lines.close()
-		return nil, err
+	_, isOperation := field(first, "kind")
+	switch format, _ := field(first, "format"); {
+	case format.Text == FormatName:
+		if f := r.decodeHeader(first); f != nil {
+			return nil, r.fail(f)
+		}
+	case isOperation && (fallback != "" || l.options.Custom != nil):
+		r.first = &first
+	default:
+		return nil, r.fail(&fault{expected: expected, got: shorten(r.decoder.Raw())})
+	}
+	if l.options.Custom == nil {
+		r.schema = schema.Find(string(r.header.Model))
 	}
 	return r, nil
 }
 
-func (r *Reader) readHeader() error {
-	line, err := r.lines.next()
-	if errors.Is(err, io.EOF) {
-		r.lines.line = 1
-		return r.lines.fail(&fault{expected: "a header", got: "an empty file"})
+// timeScales has the nanoseconds of each unit of time that a header may name.
+var timeScales = map[string]int64{"ns": 1, "us": 1e3, "µs": 1e3, "ms": 1e6, "s": 1e9}
+
+// decodeHeader reads the first line. It ignores fields that it does not know.
+func (r *Reader) decodeHeader(header edn.Value) *fault {
+	version, _ := field(header, "version")
+	model, _ := field(header, "model")
+	unit, _ := field(header, "unit")
+	number, _ := version.Int()
+	switch r.header.Model = Model(strings.Clone(model.Text)); {
+	case number != FormatVersion && number != formatVersionEndless:
+		return mismatch(version, "version %d or %d", formatVersionEndless, FormatVersion)
+	case specifications[r.header.Model] == nil && r.loader.options.Custom == nil:
+		f := mismatch(model, "a known model")
+		f.remedy = suggest.Hint(model.Text, AllModels())
+		return f
+	case timeScales[unit.Text] > 0:
+		r.header.Unit, r.scale = Nanoseconds, timeScales[unit.Text]
+	case unit.Text != string(Steps):
+		return mismatch(unit, `unit "ns", "us", "ms", "s" or "step"`)
 	}
-	if err != nil {
-		return err
-	}
-	header, endMarked, f := decodeHeader(line)
-	if f != nil {
-		return r.lines.fail(f)
-	}
-	r.header, r.endMarked = header, endMarked
-	r.spec, _ = specificationOf(header.Model)
+	r.endMarked = number == FormatVersion
 	return nil
 }
 
-// Header returns the first line.
+// Header returns the first line. Times in microseconds, milliseconds or seconds are converted, so
+// the unit is [Nanoseconds] or [Steps].
 func (r *Reader) Header() Header { return r.header }
 
-// EndMarked reports whether the history says where it ends, so that io.EOF means that
-// nothing is missing. Older files do not (version 1).
+// EndMarked reports whether the history marks its end, so that io.EOF means that nothing is
+// missing. Version 1 has no end mark.
 func (r *Reader) EndMarked() bool { return r.endMarked }
 
-// Next returns the next operation, or io.EOF behind the last one. Other errors are
-// those of [ReadFile]; nothing can be read behind them. The end of a file that lacks its
-// end mark is such an error.
-func (r *Reader) Next() (Operation, error) {
-	line, err := r.lines.next()
+func (r *Reader) fail(f *fault) error { return r.loader.refuse(r.decoder.Line(), f) }
+
+func (r *Reader) next() (edn.Value, error) {
+	if first := r.first; first != nil {
+		r.first = nil
+		return *first, nil
+	}
+	v, err := r.decoder.Next()
 	switch {
-	case errors.Is(err, io.EOF) && r.endMarked:
-		return Operation{}, r.lines.fail(&fault{
+	case errors.Is(err, io.EOF):
+		return v, io.EOF
+	case err != nil:
+		return v, r.loader.failure(r.decoder.Line(), err)
+	case !utf8.ValidString(r.decoder.Raw()):
+		return v, r.fail(&fault{expected: "text in UTF-8", got: "other bytes"})
+	}
+	r.inArray = r.decoder.InVector()
+	return v, nil
+}
+
+// Next returns the next operation, or io.EOF after the last one. Other errors are those of
+// [ReadFile] and end the reading. A missing end mark is such an error.
+func (r *Reader) Next() (Operation, error) {
+	v, err := r.next()
+	switch {
+	case errors.Is(err, io.EOF) && r.endMarked && !r.inArray && !r.ended:
+		return Operation{}, r.fail(&fault{
 			expected: "an operation or the end mark " + r.endMark(),
 			got:      "the end of the file: the history is cut off",
 		})
 	case err != nil:
 		return Operation{}, err
-	case r.endMarked:
-		if count, isEnd := decodeEnd(line); isEnd {
-			return Operation{}, r.end(count)
-		}
 	}
-	o, f := decodeOperation(r.spec, line)
+	if count, isEnd := v.Get("end"); isEnd && len(v.Items) == 2 && r.endMarked {
+		return Operation{}, r.end(count)
+	}
+	o, f := r.decodeOperation(v)
+	if f == nil && r.schema != nil {
+		f = validate(r.header.Model, o)
+	}
 	if f != nil {
-		return Operation{}, r.lines.fail(f)
+		return Operation{}, r.fail(f)
 	}
 	r.operations++
 	return o, nil
 }
 
-// endMark is the mark that would be right here.
 func (r *Reader) endMark() string { return fmt.Sprintf(`{"end":%d}`, r.operations) }
 
-// end is io.EOF if nothing is missing before the end mark and nothing follows it.
-func (r *Reader) end(count int) error {
-	if count != r.operations {
-		return r.lines.fail(&fault{
+// end returns io.EOF if nothing is missing before the end mark and nothing follows it.
+func (r *Reader) end(count edn.Value) error {
+	if n, ok := count.Int(); !ok || n != int64(r.operations) {
+		return r.fail(&fault{
 			expected: "the end mark " + r.endMark() + ", which counts the operations",
-			got:      fmt.Sprintf(`{"end":%d}`, count),
+			got:      fmt.Sprintf(`{"end":%s}`, shorten(count.String())),
 		})
 	}
-	switch _, err := r.lines.next(); {
-	case err == nil:
-		return r.lines.fail(&fault{expected: "nothing behind the end mark", got: "a line"})
-	case !errors.Is(err, io.EOF):
-		return err
+	r.ended = true
+	_, err := r.next()
+	if err == nil {
+		return r.fail(&fault{expected: "nothing after the end mark", got: "a line"})
 	}
-	return io.EOF
+	return err
 }
 
-// Close releases the decompressor. It does not close what it reads from.
-func (r *Reader) Close() { r.lines.close() }
+// Close ends the reading. It does not close the underlying reader.
+func (r *Reader) Close() {}
 
-// lineReader cuts a text, compressed or not, into lines, each of which must be
-// UTF-8, ended and of bearable length.
-type lineReader struct {
-	from  *bufio.Reader
-	close func()
-	name  string
-	line  int // Number of the line read last.
-}
+// interner stores each distinct string once.
+type interner map[string]string
 
-// zstdMagic begins every zstd frame (RFC 8878, 3.1.1).
-var zstdMagic = []byte{0x28, 0xb5, 0x2f, 0xfd}
-
-func newLineReader(from io.Reader, name string) (*lineReader, error) {
-	r := &lineReader{from: bufio.NewReaderSize(from, 1<<16), close: func() {}, name: name}
-	start, err := r.from.Peek(len(zstdMagic))
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("read %s: %w", name, err)
+func (in interner) intern(text string) string {
+	kept, known := in[text]
+	if !known {
+		kept = strings.Clone(text)
+		in[kept] = kept
 	}
-	if !bytes.Equal(start, zstdMagic) {
-		return r, nil
-	}
-	decoder, err := zstd.NewReader(r.from, zstd.WithDecoderConcurrency(1))
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", name, err)
-	}
-	r.from, r.close = bufio.NewReaderSize(decoder, 1<<16), decoder.Close
-	return r, nil
-}
-
-func (r *lineReader) fail(f *fault) error {
-	return &FormatError{Path: r.name, Line: r.line, Expected: f.expected, Got: f.got}
-}
-
-// next returns the next line without its newline, or io.EOF.
-func (r *lineReader) next() ([]byte, error) {
-	r.line++
-	var line []byte
-	for {
-		part, err := r.from.ReadSlice('\n')
-		line = append(line, part...)
-		switch {
-		case len(line) > lineBytesMax:
-			return nil, r.fail(&fault{
-				expected: fmt.Sprintf("a line of at most %d bytes", lineBytesMax), got: "more",
-			})
-		case err == nil:
-			return r.checked(line[:len(line)-1])
-		case errors.Is(err, bufio.ErrBufferFull):
-			continue
-		case errors.Is(err, io.EOF) && len(line) == 0:
-			return nil, io.EOF
-		case errors.Is(err, io.EOF):
-			return nil, r.fail(&fault{
-				expected: "a newline at the end of the last line", got: "the end of the file",
-			})
-		case isCompression(err):
-			return nil, r.fail(&fault{expected: "intact zstd data", got: err.Error()})
-		}
-		return nil, fmt.Errorf("read %s: %w", r.name, err)
-	}
-}
-
-func (r *lineReader) checked(line []byte) ([]byte, error) {
-	if !utf8.Valid(line) {
-		return nil, r.fail(&fault{expected: "text in UTF-8", got: "other bytes"})
-	}
-	return line, nil
-}
-
-// isCompression tells damaged data from a failing disk.
-func isCompression(err error) bool {
-	for _, damage := range []error{
-		io.ErrUnexpectedEOF, zstd.ErrMagicMismatch, zstd.ErrCRCMismatch,
-		zstd.ErrReservedBlockType, zstd.ErrCompressedSizeTooBig, zstd.ErrBlockTooSmall,
-		zstd.ErrUnexpectedBlockSize, zstd.ErrWindowSizeExceeded, zstd.ErrWindowSizeTooSmall,
-		zstd.ErrDecoderSizeExceeded, zstd.ErrUnknownDictionary, zstd.ErrFrameSizeExceeded,
-		zstd.ErrFrameSizeMismatch,
-	} {
-		if errors.Is(err, damage) {
-			return true
-		}
-	}
-	return false
+	return kept
 }

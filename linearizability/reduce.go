@@ -34,7 +34,7 @@ import (
 func reduce(spec *specification, operations []*Operation) []candidate {
 	isOpen := func(o *Operation) bool { return o.Open }
 	operations = withoutSilent(operations)
-	if !slices.ContainsFunc(operations, isOpen) {
+	if spec.machine != nil || !slices.ContainsFunc(operations, isOpen) {
 		return recorded(operations)
 	}
 	if spec.opaque {

@@ -68,7 +68,10 @@ func requireLegal(t *testing.T, spec *specification, found outcome, candidates [
 	for _, c := range candidates {
 		byIdentity[identityOf(c.operation)] = c
 	}
-	order := found.deepest.identities()
+	var order []identity
+	for at := found.deepest; at.last != nil; at = at.before {
+		order = append([]identity{identityOf(at.last)}, order...)
+	}
 	if found.verdict == Linearizable {
 		require.Len(t, order, len(candidates))
 	}

@@ -29,7 +29,7 @@ func searchPartitions(
 	}
 	decided := r.decideLong()
 	for i, p := range partitions {
-		if r.reports[i].Verdict == Undecided && r.reports[i].Stop != StopMemory {
+		if r.reports[i].Verdict == Undecided && r.reports[i].Stop == StopSteps {
 			r.candidates[i] = reduce(spec, p.operations)
 			r.reports[i].Searched = len(r.candidates[i])
 		}
@@ -124,6 +124,9 @@ func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
 	found := search(ended, r.spec, r.candidates[i], bounds)
 	operations := r.partitions[i].operations
 	limited := found.stop == StopSteps || found.stop == StopMemory
+	if found.verdict == Undecided && limited && unwritten(r.spec, operations) != nil {
+		found.verdict, found.stop = Violation, StopNone
+	}
 	if !r.spec.opaque && found.verdict == Undecided && limited {
 		s := &shrinker{
 			ended: ended, spec: r.spec, memory: bounds.memoryBytes,
@@ -167,7 +170,7 @@ func (p *PartitionReport) record(found outcome) {
 	p.Verdict, p.Stop = found.verdict, found.stop
 	p.Steps += found.steps
 	if int(found.deepest.length) >= p.Linearized {
-		p.Linearized, p.prefix = int(found.deepest.length), found.deepest.identities()
+		p.Linearized, p.prefix = int(found.deepest.length), found.deepest.effective()
 	}
 }
 

@@ -87,7 +87,7 @@ func search(
 	prepared, empty := moves(spec, candidates)
 	s := &searcher{
 		spec: spec, ended: ended, limits: limits,
-		stepBytes: 200 + uint64(len(candidates))/8,
+		stepBytes: 232 + uint64(len(candidates))/8,
 		stop:      StopNone,
 		deepest:   empty,
 	}
@@ -117,7 +117,7 @@ func search(
 }
 
 func (s *searcher) model(empty *order) porcupine.Model {
-	return porcupine.Model{
+	model := porcupine.Model{
 		Init: func() any { return empty },
 		StepContext: func(_ context.Context, state, input, _ any) (bool, any) {
 			return s.step(state.(*order), input.(*move))
@@ -125,6 +125,13 @@ func (s *searcher) model(empty *order) porcupine.Model {
 		Equal: func(a, b any) bool { return a.(*order).equal(b.(*order)) },
 		Hash:  func(state any) uint64 { return xxh3.HashString(state.(*order).holds.Text) },
 	}
+	if m := s.spec.machine; m != nil {
+		model.Equal = func(a, b any) bool { return m.same(a.(*order).state, b.(*order).state) }
+		if model.Hash = nil; m.hash != nil {
+			model.Hash = func(state any) uint64 { return m.hash(state.(*order).state) }
+		}
+	}
+	return model
 }
 
 func (s *searcher) step(state *order, m *move) (bool, any) {
@@ -140,6 +147,9 @@ func (s *searcher) step(state *order, m *move) (bool, any) {
 	s.memory += s.stepBytes
 	if len(next.holds.Text) != len(state.holds.Text) {
 		s.memory += uint64(len(next.holds.Text))
+	}
+	if m := s.spec.machine; m != nil && m.bytes != nil {
+		s.memory += m.bytes(next.state)
 	}
 	if next.length > s.deepest.length {
 		s.deepest = next

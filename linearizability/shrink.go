@@ -124,9 +124,7 @@ func (s *shrinker) forget(operations []*Operation, size int) []*Operation {
 			if _, mutates := writtenBy(o); !mutates || o.Open {
 				continue
 			}
-			open := *o
-			open.Open, open.Return, open.Output = true, 0, Output{}
-			weaker[i], changed = &open, true
+			weaker[i], changed = pendingCopy(o), true
 		}
 		if changed && s.violates(weaker) {
 			operations = weaker
@@ -178,10 +176,12 @@ func (s *shrinker) violates(operations []*Operation) bool {
 	return s.judge(reduce(s.spec, operations)) == Violation
 }
 
-func (s *shrinker) judge(candidates []candidate) Verdict {
+func (s *shrinker) judge(candidates []candidate) Verdict { return s.search(candidates).verdict }
+
+func (s *shrinker) search(candidates []candidate) outcome {
 	if !s.goesOn() {
 		s.undecided = true
-		return Undecided
+		return outcome{verdict: Undecided}
 	}
 	bounds := limits{
 		steps:       min(s.stepsLeft, s.stepsEach*uint64(len(candidates)+1)),
@@ -192,5 +192,5 @@ func (s *shrinker) judge(candidates []candidate) Verdict {
 	if found.verdict == Undecided {
 		s.undecided = true
 	}
-	return found.verdict
+	return found
 }

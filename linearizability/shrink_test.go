@@ -127,58 +127,58 @@ func TestConflicts(t *testing.T) {
 				during(4, 5, read("a")).during(6, 7, read("b")).during(8, 9, write("c")),
 			ConflictStale, 1, 2, 3,
 			`client 1's write("b") (id 0) had returned before client 2's read() -> "a" (id 0) ` +
-				`was called, whose answer misses it`,
+				`was called, but the later result misses the earlier effect`,
 		},
 		"a read misses the first write": {
 			registerHistory().during(0, 1, write("a")).during(2, 3, readNull()),
 			ConflictStale, 0, 1, 2,
 			`client 0's write("a") (id 0) had returned before client 1's read() -> null (id 0) ` +
-				`was called, whose answer misses it`,
+				`was called, but the later result misses the earlier effect`,
 		},
 		"a swap misses a write": {
 			registerHistory().during(0, 1, write("a")).during(2, 3, write("b")).
 				during(4, 5, cas("a", "c", true)),
 			ConflictStale, 1, 2, 3,
 			`client 1's write("b") (id 0) had returned before client 2's cas("a" -> "c") -> ok ` +
-				`(id 0) was called, whose answer misses it`,
+				`(id 0) was called, but the later result misses the earlier effect`,
 		},
 		"a read shows a write that was called later": {
 			registerHistory().during(0, 1, read("a")).during(2, 3, write("a")),
 			ConflictEarly, 0, 1, 2,
 			`client 0's read() -> "a" (id 0) had returned before client 1's write("a") (id 0) ` +
-				`was called, but its answer shows the latter's effect`,
+				`was called, but the earlier result shows the later effect`,
 		},
 		"two reads see two writes in the wrong order": {
 			registerHistory().during(0, 1, write("a")).during(2, 20, write("b")).
 				during(3, 4, read("b")).during(5, 6, read("a")),
 			ConflictAnswers, 2, 3, 4,
 			`client 2's read() -> "b" (id 0) had returned before client 3's read() -> "a" (id 0) ` +
-				`was called, but their answers need the other order`,
+				`was called, but their results need the other order`,
 		},
 		"a text shows two appends in the wrong order": {
 			kvHistory().during(0, 1, appended("a")).during(2, 3, appended("b")).
 				during(4, 5, get("ba")),
 			ConflictOrder, 0, 1, 3,
 			`client 0's append("a") (id 0) had returned before client 1's append("b") (id 0) ` +
-				`was called, but other answers show the other order`,
+				`was called, but other results show the other order`,
 		},
 		"a read returns what nobody wrote": {
 			registerHistory().during(0, 9, write("a")).during(2, 3, read("b")),
 			ConflictImpossible, -1, 1, 1,
-			`no order of the other operations gives the answer of client 1's read() -> "b" (id 0)`,
+			`no order of the other operations gives the result of client 1's read() -> "b" (id 0)`,
 		},
 		"a text lacks what was appended before": {
 			kvHistory().during(0, 1, appended("a")).during(2, 3, appended("b")).
 				during(4, 5, get("a")),
 			ConflictStale, 1, 2, 3,
 			`client 1's append("b") (id 0) had returned before client 2's get() -> "a" (id 0) ` +
-				`was called, whose answer misses it`,
+				`was called, but the later result misses the earlier effect`,
 		},
 		"two texts contradict each other": {
 			kvHistory().from(0, appended("a")).from(0, appended("b")).
 				during(4, 9, get("ab")).during(4, 9, get("ba")),
 			ConflictIncompatible, 2, 3, 4,
-			`no order gives both the answer of client 2's get() -> "ab" (id 0) and that of ` +
+			`no order gives both the result of client 2's get() -> "ab" (id 0) and that of ` +
 				`client 3's get() -> "ba" (id 0)`,
 		},
 	} {

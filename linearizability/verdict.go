@@ -42,6 +42,9 @@ const (
 	// StopElsewhere: another partition is a violation, which decides the history: one of
 	// a smaller key, or any key if that one was decided without a search.
 	StopElsewhere
+	// StopNothingSucceeded: no operation succeeded, so the history shows nothing. Only
+	// [Source.Check] reports it.
+	StopNothingSucceeded
 )
 
 // String describes the reason.
@@ -57,6 +60,8 @@ func (r StopReason) String() string {
 		return "out of memory"
 	case StopElsewhere:
 		return "decided elsewhere"
+	case StopNothingSucceeded:
+		return "no operation succeeded"
 	}
 	return fmt.Sprintf("stop_reason(%d)", uint8(r))
 }
@@ -76,8 +81,12 @@ type PartitionReport struct {
 	Linearized int
 	// Steps counts the steps of the model that the search tried.
 	Steps uint64
+	// Order is a linearization of the partition, if CheckOptions.Order asked for one and the history
+	// is linearizable. It points into the history, and may omit operations that had no effect and no
+	// result. It is nil for a long partition log or queue, whose methods do not compute an order.
+	Order []*Operation
 
-	prefix []identity // That longest order.
+	prefix []*Operation // The longest order that the search found.
 }
 
 // Report is the result of [Check].
@@ -95,6 +104,8 @@ type Report struct {
 	// Witness is the smallest sub-history found of the first partition that is a
 	// violation. Nil for the other verdicts, or if CheckOptions.SkipWitness is set.
 	Witness *Witness
+
+	spec *specification
 }
 
 // Linearized sums the longest orders of all partitions: how far the search came.
@@ -156,10 +167,14 @@ type Witness struct {
 	// Base is, of the log of a partition, the offset below which no record matters: the
 	// operations are a violation by themselves of a log that begins there.
 	Base int64
+	// First is the first operation of the key that cannot be ordered: the key's history is
+	// linearizable until just before that operation returns. [Source.Check] always finds it.
+	First *Operation
 
-	// parts are, if Base is not 0, the operations as they are drawn: what they do to the log
-	// from Base on.
-	parts []Operation
+	// unwritten is set if the one operation observed a value that nothing wrote. state describes a
+	// state of a machine in which First is impossible.
+	unwritten bool
+	state     string
 }
 
 func (w *Witness) pointers() []*Operation { return pointersTo(w.Operations) }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
 // WriteFile writes a history to a new or emptied file, compressed if the path ends
@@ -66,7 +68,7 @@ func WriteHistory(to io.Writer, h *History) error {
 // Close it at the end: a file without its end mark is refused as one that was cut off.
 type Writer struct {
 	to         *bufio.Writer
-	spec       *specification
+	schema     *schema.Model
 	operations int
 }
 
@@ -76,11 +78,13 @@ func NewWriter(to io.Writer, header Header) (*Writer, error) {
 	if err := (&History{Model: header.Model, Unit: header.Unit}).Validate(); err != nil {
 		return nil, err
 	}
-	w := &Writer{to: bufio.NewWriter(to)}
-	w.spec, _ = specificationOf(header.Model)
-	return w, w.writeLine(wireHeader{
-		Format: FormatName, Version: FormatVersion, Model: header.Model, Unit: header.Unit,
-	})
+	w := &Writer{to: bufio.NewWriter(to), schema: schema.Find(string(header.Model))}
+	return w, w.writeLine(struct {
+		Format  string `json:"format"`
+		Version int    `json:"version"`
+		Model   Model  `json:"model"`
+		Unit    Unit   `json:"unit"`
+	}{FormatName, FormatVersion, header.Model, header.Unit})
 }
 
 // Append writes one operation. An open one is written without an answer, so append
@@ -90,16 +94,20 @@ func NewWriter(to io.Writer, header Header) (*Writer, error) {
 // the destination. What concerns several operations is the caller's duty, see
 // [History.Validate].
 func (w *Writer) Append(o Operation) error {
-	if f := validate(w.spec.model, o); f != nil {
+	if f := validate(Model(w.schema.Name), o); f != nil {
 		return fmt.Errorf("write operation: expected %s, got %s", f.expected, f.got)
 	}
-	wire := wireOperation{
-		Client: &o.Client, ID: &o.ID, Kind: &o.Kind, Key: o.Key,
-		Input: encodeInput(&o), Output: encodeOutput(&o), Call: &o.Call,
-	}
-	if shape, shaped := w.spec.shapes[o.Kind]; shaped {
-		wire.Input, wire.Output = shape.encode(&o)
-	}
+	wire := struct {
+		Client int             `json:"client"`
+		ID     uint64          `json:"id"`
+		Kind   Kind            `json:"kind"`
+		Key    string          `json:"key,omitempty"`
+		Input  json.RawMessage `json:"input,omitempty"`
+		Output json.RawMessage `json:"output,omitempty"`
+		Call   int64           `json:"call"`
+		Return *int64          `json:"return,omitempty"`
+	}{Client: o.Client, ID: o.ID, Kind: o.Kind, Key: o.Key, Call: o.Call}
+	wire.Input, wire.Output = encodeBodies(w.schema, &o)
 	if !o.Open {
 		wire.Return = &o.Return
 	}
@@ -110,7 +118,7 @@ func (w *Writer) Append(o Operation) error {
 // Close writes the end mark and hands everything to the destination, which it does not
 // close. Nothing can be appended afterwards. Errors are those of the destination.
 func (w *Writer) Close() error {
-	if err := w.writeLine(wireEnd{End: &w.operations}); err != nil {
+	if err := w.writeLine(map[string]int{"end": w.operations}); err != nil {
 		return err
 	}
 	return w.Flush()
@@ -133,37 +141,48 @@ func (w *Writer) writeLine(wire any) error {
 	return nil
 }
 
-func encodeInput(o *Operation) json.RawMessage {
-	fields := fieldsOf(o.Kind)
-	switch {
-	case fields.inputValue:
-		return encode(wireInput{Value: encodeValue(o.Input.Value)})
-	case fields.fromTo:
-		return encode(wireInput{From: encodeValue(o.Input.From), To: encodeValue(o.Input.To)})
-	}
-	return encode(wireInput{})
-}
-
-func encodeOutput(o *Operation) json.RawMessage {
-	fields := fieldsOf(o.Kind)
-	switch {
+// encodeBodies returns the input and the output of a valid operation.
+func encodeBodies(model *schema.Model, o *Operation) (input, output json.RawMessage) {
+	shape := model.Shape(string(o.Kind))
+	switch input = encodeSlots(shape.Input, o); {
 	case o.Open:
-		return nil
+		return input, nil
 	case o.Output.Unknown:
-		return json.RawMessage("null")
-	case fields.outputValue:
-		return encode(wireOutput{Value: encodeValue(o.Output.Value)})
-	case fields.outputOK:
-		return encode(wireOutput{OK: &o.Output.OK})
+		return input, json.RawMessage("null")
 	}
-	return encode(wireOutput{})
+	return input, encodeSlots(shape.Output, o)
 }
 
-func encodeValue(v Value) json.RawMessage {
-	if !v.Present {
-		return json.RawMessage("null")
+func encodeSlots(slots []schema.Slot, o *Operation) json.RawMessage {
+	var fields []string
+	for _, s := range slots {
+		var value string
+		switch field := fieldOf(o, s.Field).(type) {
+		case *Value:
+			value = encodeValue(*field)
+		case *Number:
+			value = field.String()
+		case *[]string:
+			values := make([]string, len(*field))
+			for i, text := range *field {
+				values[i] = encodeValue(Text(text))
+			}
+			value = "[" + strings.Join(values, ",") + "]"
+		default:
+			value = string(encode(field))
+		}
+		if !s.Optional || value != `""` && value != "null" {
+			fields = append(fields, `"`+s.Name+`":`+value)
+		}
 	}
-	return encode(v.Text)
+	return json.RawMessage("{" + strings.Join(fields, ",") + "}")
+}
+
+func encodeValue(v Value) string {
+	if _, is := v.Literal(); is || !v.Present {
+		return string(parsedValue(v).AppendJSON(nil))
+	}
+	return string(encode(v.Text))
 }
 
 // encode renders plain structs and texts, for which the encoder has no errors.

@@ -19,10 +19,10 @@ type zone struct {
 	shown       bool // Some answer shows the value.
 }
 
-// zones decides a partition of a register in O(n log n), by the zones of Gibbons and
+// decideZones decides a partition of a register in O(n log n), by the zones of Gibbons and
 // Korach (Testing Shared Memories, SIAM J. Computing 26(4), 1997). It is exact where
 // applies is true: there is no compare and set, and every value is written once and is
-// not null. Where it is false, somebody else has to decide.
+// neither null nor the initial one. Where it is false, somebody else has to decide.
 //
 // The value of a forward zone (first < last) is held from one end to the other, so two
 // of them share at most an end. All operations of a backward zone overlap, so it needs
@@ -34,36 +34,67 @@ type zone struct {
 //
 // The witness is nil for a linearizable partition, else at most six operations that
 // are a violation by themselves: with each read that it holds, it holds the write.
-func zones(operations []*Operation) (witness []*Operation, violated, applies bool) {
-	all, byValue, ok := writtenZones(operations)
+func decideZones(operations []*Operation, bounds longBounds) (longResult, bool) {
+	all, byValue, ok := writtenZones(operations, bounds.initial)
 	if !ok {
-		return nil, false, false
+		return longResult{}, false
+	}
+	zoneOf := func(v Value) *zone {
+		if v == bounds.initial {
+			return &all[0]
+		} else if at, known := byValue[v.Text]; known && v.Present {
+			return &all[at]
+		}
+		return nil
 	}
 	for _, o := range operations {
 		if o.Kind != Read || !constrains(o) {
 			continue
 		}
-		at := 0
-		if v := o.Output.Value; v.Present {
-			found, known := byValue[v.Text]
-			if !known {
-				return []*Operation{o}, true, true
-			}
-			at = int(found)
+		z := zoneOf(o.Output.Value)
+		if z == nil {
+			return longResult{verdict: Violation, witness: of(o)}, true
 		}
-		z := &all[at]
 		if z.write != nil && o.Return < z.write.Call {
-			return []*Operation{z.write, o}, true, true
+			return longResult{verdict: Violation, witness: of(z.write, o)}, true
 		}
 		z.take(o)
 	}
-	witness, violated = compareZones(all)
-	return witness, violated, true
+	if witness, violated := compareZones(all); violated {
+		return longResult{verdict: Violation, witness: witness}, true
+	}
+	order := func() []*Operation { return zoneOrder(operations, all, zoneOf) }
+	return longResult{verdict: Linearizable, order: order}, true
+}
+
+// zoneOrder returns a linearization: the zones by their beginning, each with its write first.
+func zoneOrder(operations []*Operation, all []zone, zoneOf func(Value) *zone) []*Operation {
+	clusters := map[*zone][]*Operation{}
+	for _, o := range operations {
+		if o.Kind == Read && constrains(o) {
+			clusters[zoneOf(o.Output.Value)] = append(clusters[zoneOf(o.Output.Value)], o)
+		}
+	}
+	var written []*zone
+	for i := 1; i < len(all); i++ {
+		if all[i].shown || !all[i].write.Open {
+			written = append(written, &all[i])
+		}
+	}
+	slices.SortStableFunc(written, func(a, b *zone) int {
+		return cmp.Or(cmp.Compare(min(a.first, a.last), min(b.first, b.last)),
+			cmp.Compare(a.last, b.last))
+	})
+	order := append([]*Operation{}, clusters[&all[0]]...)
+	for _, z := range written {
+		order = append(append(order, z.write), clusters[z]...)
+	}
+	return order
 }
 
 // writtenZones returns one zone for the initial value and one for each write, and where
 // they stand by value; false if a value does not tell its write.
-func writtenZones(operations []*Operation) ([]zone, map[string]int32, bool) {
+func writtenZones(operations []*Operation, initial Value) ([]zone, map[string]int32, bool) {
 	all := make([]zone, 1, 1+len(operations)/2)
 	all[0] = zone{first: math.MinInt64, last: math.MinInt64}
 	byValue := make(map[string]int32, len(operations)/2)
@@ -71,7 +102,7 @@ func writtenZones(operations []*Operation) ([]zone, map[string]int32, bool) {
 		switch {
 		case o.Kind == Read:
 			continue
-		case o.Kind != Write || !o.Input.Value.Present:
+		case o.Kind != Write || !o.Input.Value.Present || o.Input.Value == initial:
 			return nil, nil, false
 		}
 		if _, twice := byValue[o.Input.Value.Text]; twice {

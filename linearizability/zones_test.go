@@ -153,3 +153,8 @@ func BenchmarkRegisterAgainstPorcupine(b *testing.B) {
 		b.ReportMetric(porcupine/each(b), "times-porcupine")
 	})
 }
+
+func zones(operations []*Operation) (witness []*Operation, violated, applies bool) {
+	found, applies := decideZones(operations, longBounds{})
+	return found.witness, found.verdict == Violation, applies
+}

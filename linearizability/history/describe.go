@@ -1,7 +1,6 @@
 package history
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -20,13 +19,16 @@ func (o Operation) request() string {
 	if o.Kind == CAS {
 		arguments = append(arguments, o.Input.From.String()+" -> "+o.Input.To.String())
 	}
+	if o.Kind == Txn && !o.Open { // The result repeats the argument.
+		return "txn(" + strings.Join(arguments, ", ") + ")"
+	}
 	if o.Input.Value.Present || slices.Contains([]Kind{Write, Put, Append}, o.Kind) {
 		arguments = append(arguments, o.Input.Value.String())
 	}
 	if o.Input.Number.Present {
 		arguments = append(arguments, o.Input.Number.String())
 	}
-	if o.Kind == Poll {
+	if o.Input.Max.Present {
 		arguments = append(arguments, "max "+o.Input.Max.String())
 	}
 	if o.Input.Level != LevelLinearizable {
@@ -39,16 +41,20 @@ func (o Operation) answer() string {
 	switch {
 	case o.Open || o.Output.Unknown:
 		return " -> ?"
-	case o.Kind == Poll || o.Kind == Members:
-		return fmt.Sprintf(" -> %q", o.Output.Values)
+	case o.Kind == Poll && o.Input.Max.Present || o.Kind == Members:
+		values := make([]string, len(o.Output.Values))
+		for i, text := range o.Output.Values {
+			values[i] = Text(text).String()
+		}
+		return " -> [" + strings.Join(values, " ") + "]"
 	case slices.Contains([]Kind{GetOffset, Create, Lookup, Execute, Count}, o.Kind),
 		o.Output.Number.Present:
 		return " -> " + o.Output.Number.String()
-	case slices.Contains([]Kind{Read, Get, NameOf}, o.Kind):
+	case slices.Contains([]Kind{Read, Get, NameOf, Dequeue, Txn, Poll}, o.Kind):
 		return " -> " + o.Output.Value.String()
 	case o.Output.OK:
 		return " -> ok"
-	case slices.Contains([]Kind{CAS, DeleteOffset, Delete}, o.Kind):
+	case o.Kind == CAS || o.Kind == DeleteOffset || o.Kind == Delete && o.Input.Value.Present:
 		return " -> failed"
 	}
 	return ""

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
 // Model names a sequential specification. A history has one model, and each key of the history
@@ -13,7 +16,7 @@ type Model string
 const (
 	// Register holds one value, initially null: read, write and compare-and-set.
 	Register Model = "register"
-	// KV holds one string, initially "": get, put and append.
+	// KV holds one string, initially "": get, put, append and delete.
 	KV Model = "kv"
 	// Partition is the log of one partition, initially empty: append and poll.
 	Partition Model = "partition"
@@ -25,6 +28,17 @@ const (
 	Sessions Model = "sessions"
 	// Set is a grow-only set: add an element, and read all members.
 	Set Model = "set"
+	// Mutex is a lock, initially free: acquire and release.
+	Mutex Model = "mutex"
+	// Queue is a FIFO queue, initially empty: enqueue and dequeue.
+	Queue Model = "queue"
+	// Counter holds an integer, initially 0: add and read.
+	Counter Model = "counter"
+	// MultiRegister is a group of registers that transactions read and write atomically.
+	MultiRegister Model = "multi-register"
+	// Kafka is the log of Jepsen's Kafka workload: send and poll. Offsets may have gaps, and polls
+	// may lag.
+	Kafka Model = "kafka"
 )
 
 // Unit is the unit of a history's times.
@@ -41,7 +55,7 @@ const (
 type Kind string
 
 const (
-	// Read returns the value of a register.
+	// Read returns the value of a register, or that of a counter in Output.Number.
 	Read Kind = "read"
 	// Write sets a register to Input.Value.
 	Write Kind = "write"
@@ -54,7 +68,8 @@ const (
 	// Append adds Input.Value to the end of a key's string, or as a record to a partition's log.
 	// A partition returns the record's offset in Output.Number.
 	Append Kind = "append"
-	// Poll reads at most Input.Max records, starting at offset Input.Number.
+	// Poll reads at most Input.Max records, starting at offset Input.Number. A Kafka poll has no
+	// maximum, may lack the offset, and returns [[OFFSET VALUE] ...] in Output.Value.
 	Poll Kind = "poll"
 	// StoreOffset sets the stored offset to Input.Number.
 	StoreOffset Kind = "store_offset"
@@ -64,7 +79,8 @@ const (
 	DeleteOffset Kind = "delete_offset"
 	// Create gives the name Input.Value a new id, or fails if the name exists.
 	Create Kind = "create"
-	// Delete removes the name Input.Value, or fails if the name does not exist.
+	// Delete removes the name Input.Value, or fails if the name does not exist. In KV it has no
+	// input and sets the key to "".
 	Delete Kind = "delete"
 	// Lookup returns the id of the name Input.Value.
 	Lookup Kind = "lookup"
@@ -75,10 +91,23 @@ const (
 	Execute Kind = "execute"
 	// Count returns the number of executed requests.
 	Count Kind = "count"
-	// Add puts Input.Value into a set.
+	// Add puts Input.Value into a set, or adds Input.Number to a counter.
 	Add Kind = "add"
 	// Members returns the elements of a set, in any order.
 	Members Kind = "members"
+	// Acquire takes a mutex that is free.
+	Acquire Kind = "acquire"
+	// Release frees a mutex that is held.
+	Release Kind = "release"
+	// Enqueue puts Input.Value at the end of a queue.
+	Enqueue Kind = "enqueue"
+	// Dequeue removes and returns the first element of a queue, or null if the queue is empty.
+	Dequeue Kind = "dequeue"
+	// Txn runs the reads and writes in Input.Value, such as [[:r :x nil] [:w :y 2]]. Output.Value
+	// repeats them with the values that were read.
+	Txn Kind = "txn"
+	// Send appends Input.Value to a Kafka log, and returns its offset if that is known.
+	Send Kind = "send"
 )
 
 // Level is the consistency level of a poll.
@@ -111,9 +140,10 @@ func (n Number) String() string {
 	return strconv.FormatInt(n.Value, 10)
 }
 
-// Value is what an object holds. The zero value is null.
+// Value is what an object holds: a string, another JSON or EDN value (see [Value.Literal]), or
+// null. The zero value is null.
 type Value struct {
-	// Text is the value. It is empty unless Present is set.
+	// Text is the string, or the encoding of another value. It is empty unless Present is set.
 	Text string
 	// Present distinguishes "" from null.
 	Present bool
@@ -122,8 +152,17 @@ type Value struct {
 // Text returns the value that holds the string.
 func Text(text string) Value { return Value{Text: text, Present: true} }
 
-// String returns the value in quotes, or "null".
+// Literal returns the canonical EDN text of a value that is neither a string nor null, such as 4,
+// :keyword or [1 2]. The elements of Output.Values are texts of values too.
+func (v Value) Literal() (text string, ok bool) {
+	return strings.CutPrefix(v.Text, schema.LiteralMark)
+}
+
+// String returns a string in quotes, another value in EDN, or "null".
 func (v Value) String() string {
+	if literal, ok := v.Literal(); ok {
+		return literal
+	}
 	if !v.Present {
 		return "null"
 	}
@@ -181,6 +220,9 @@ type Operation struct {
 	// Open marks a pending operation, one that never returned. It may take effect at any moment
 	// from Call on, or never.
 	Open bool
+	// Line is the line of the file on which the operation or its invocation begins, and ReturnLine
+	// that of a separate completion. Only linearizability.Load sets them; otherwise they are 0.
+	Line, ReturnLine int32
 }
 
 // History is what the clients of one system observed.

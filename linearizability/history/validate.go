@@ -61,7 +61,7 @@ func (h *History) Validate() error {
 	if len(h.Operations) < 2 {
 		return nil
 	}
-	if err := validateClients(h.Operations); err != nil {
+	if err := validateClients(h.Operations, model.Concurrent); err != nil {
 		return err
 	}
 	return nil
@@ -181,7 +181,7 @@ func (v Value) validate(s *schema.Slot) *InvalidError {
 		return invalid(strconv.Quote(v.Text), "no text in a null value")
 	case !v.Present && !s.Null:
 		return invalid(v, "%q to have a value", s.Name)
-	case !utf8.ValidString(v.Text):
+	case !utf8.ValidString(strings.TrimPrefix(v.Text, schema.LiteralMark)):
 		return invalid(v, "%q in UTF-8", s.Name)
 	}
 	return nil
@@ -206,7 +206,7 @@ func (o *Operation) end() int64 {
 }
 
 // validateClients checks that each client has unique ids and one operation at a time.
-func validateClients(operations []Operation) *InvalidError {
+func validateClients(operations []Operation, concurrent bool) *InvalidError {
 	if oneByOne(operations) {
 		return nil
 	}
@@ -226,6 +226,9 @@ func validateClients(operations []Operation) *InvalidError {
 				Got:      fmt.Sprintf("%d again", o.ID),
 			}
 		}
+	}
+	if concurrent {
+		return nil
 	}
 	slices.SortFunc(order, func(a, b int) int { // Stable sorting takes four times as long.
 		x, y := &operations[a], &operations[b]

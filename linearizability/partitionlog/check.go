@@ -47,6 +47,9 @@ type Options struct {
 	SkipWitness bool
 	// Name says for people what a record is. Nil: its number.
 	Name func(value uint64) string
+	// Offset is the number by which messages call an offset that holds a record, for callers that
+	// have renumbered a log with gaps. Nil: the offset itself.
+	Offset func(offset int64) int64
 }
 
 func (o Options) ended() bool { return o.Ended != nil && o.Ended() }
@@ -71,8 +74,11 @@ func Sweep(operations []Operation, options Options) (Report, bool) {
 	if options.Name == nil {
 		options.Name = func(value uint64) string { return strconv.FormatUint(value, 10) }
 	}
+	if options.Offset == nil {
+		options.Offset = func(offset int64) int64 { return offset }
+	}
 	pointers := pointersTo(operations)
-	judge := func(part []*Operation) *fault { return decide(part, options.Name) }
+	judge := func(part []*Operation) *fault { return decide(part, options) }
 	if !unique(pointers) {
 		judge = func(part []*Operation) *fault {
 			if f := bounds(part); f != nil {

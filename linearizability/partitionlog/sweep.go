@@ -43,6 +43,7 @@ func (f *fault) about(from, to int64) *fault {
 // it does not go back is checked before (goesBack).
 type sweep struct {
 	name    func(uint64) string
+	offset  func(int64) int64
 	offsets byValue[int64] // Of each value seen, and one more.
 	at      []*Operation   // The append of each offset.
 	exact   [][]*Operation // Polls by the length that they prove.
@@ -67,8 +68,8 @@ func unique(operations []*Operation) bool {
 }
 
 // decide returns what contradicts, or nil for a linearizable history.
-func decide(operations []*Operation, name func(uint64) string) *fault {
-	s := &sweep{offsets: newByValue[int64](operations), name: name}
+func decide(operations []*Operation, options Options) *fault {
+	s := &sweep{offsets: newByValue[int64](operations), name: options.Name, offset: options.Offset}
 	for _, part := range []func([]*Operation) *fault{
 		bounds, goesBack, s.contents, s.order, s.time,
 	} {
@@ -200,7 +201,7 @@ func (s *sweep) time([]*Operation) *fault {
 			moment = max(moment, o.Call, s.empty[length-1])
 			if moment > o.end() {
 				return faultf("the append of record %s at offset %d returned at %d, before what "+
-					"precedes it could take effect, at %d", s.name(o.Value), length-1, o.end(),
+					"precedes it could take effect, at %d", s.name(o.Value), s.offset(int64(length-1)), o.end(),
 					moment).about(s.source(length), int64(length-1))
 			}
 		}
@@ -218,7 +219,7 @@ func (s *sweep) time([]*Operation) *fault {
 		length := poll.Offset + int64(len(poll.Records))
 		if earliest[length] > poll.Return {
 			return faultf("a poll from offset %d returned %d records at %d, the last of which "+
-				"was there at %d at the earliest", poll.Offset, len(poll.Records), poll.Return,
+				"was there at %d at the earliest", s.offset(poll.Offset), len(poll.Records), poll.Return,
 				earliest[length]).about(s.source(int(length)), length-1)
 		}
 	}

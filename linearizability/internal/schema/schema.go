@@ -40,7 +40,13 @@ type Model struct {
 	Shapes []Shape
 	// Ignored fields may hold anything.
 	Ignored []Field
+	// Concurrent lets a client have several operations at a time: the parts of one request.
+	Concurrent bool
 }
+
+// LiteralMark begins the text of a value that is not a string; its canonical EDN follows. The mark
+// is not valid UTF-8, so no string of a valid history begins with it.
+const LiteralMark = "\xf8\xf9\xfa"
 
 var (
 	valueIn   = []Slot{{Name: "value", Field: InputValue}}
@@ -65,6 +71,7 @@ var Models = []Model{
 		{Kind: "get", Output: []Slot{{Name: "value", Field: OutputValue}}},
 		{Kind: "put", Mutates: true, Input: valueIn},
 		{Kind: "append", Mutates: true, Input: valueIn},
+		{Kind: "delete", Mutates: true},
 	}},
 	{Name: "partition", Shapes: []Shape{
 		{Kind: "poll", Output: valuesOut, Input: []Slot{
@@ -102,6 +109,31 @@ var Models = []Model{
 	{Name: "set", Shapes: []Shape{
 		{Kind: "members", Output: valuesOut},
 		{Kind: "add", Mutates: true, Input: valueIn},
+	}},
+	{Name: "mutex", Shapes: []Shape{
+		{Kind: "acquire", Mutates: true}, {Kind: "release", Mutates: true},
+	}},
+	{Name: "queue", Concurrent: true, Shapes: []Shape{
+		{Kind: "enqueue", Mutates: true, Input: valueIn},
+		{Kind: "dequeue", Mutates: true, Output: nullOut},
+	}},
+	{Name: "counter", Shapes: []Shape{
+		{Kind: "read", Output: []Slot{{Name: "value", Field: OutputNumber, Signed: true}}},
+		{Kind: "add", Mutates: true, Input: []Slot{{Name: "value", Field: InputNumber, Signed: true}}},
+	}},
+	{Name: "multi-register", Shapes: []Shape{{
+		Kind: "txn", Mutates: true, Input: []Slot{{Name: "ops", Field: InputValue}},
+		Output: []Slot{{Name: "ops", Field: OutputValue}},
+	}}},
+	{Name: "kafka", Concurrent: true, Shapes: []Shape{
+		{
+			Kind: "poll", Input: []Slot{{Name: "offset", Field: InputNumber, Null: true, Optional: true}},
+			Output: []Slot{{Name: "records", Field: OutputValue, Null: true}},
+		},
+		{
+			Kind: "send", Mutates: true, Input: valueIn,
+			Output: []Slot{{Name: "offset", Field: OutputNumber, Null: true}},
+		},
 	}},
 }
 

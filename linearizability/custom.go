@@ -1,0 +1,165 @@
+package linearizability
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strconv"
+
+	"github.com/anishathalye/porcupine"
+)
+
+// CustomModel is a sequential specification of the caller's. Set it in [LoadOptions] to check a
+// file against it, or pass the model to [NewSource] with operations that are already in memory.
+//
+// An operation of unknown outcome may take effect at any moment after its call, or never. The
+// checker tries both, so Step needs only to describe the case that it does.
+type CustomModel struct {
+	// Model needs Init and Step or StepContext. Without Partition, each key of the file is an
+	// object of its own.
+	Model porcupine.Model
+	// Convert returns the input and the output that Step gets for an operation of the file. If it
+	// is nil, the input is the Call itself and the output is its Output.
+	Convert func(Call) (input, output any, err error)
+}
+
+// Call is an operation of a file. Its values are nil, bool, int64, float64, string, []any or
+// map[string]any. A keyword becomes a string without its colon.
+type Call struct {
+	// F is Jepsen's :f, or the "kind" of this package's format.
+	F   string
+	Key string
+	// Input is the value of the invocation, and Output that of the completion.
+	Input, Output any
+	// Pending is set if the outcome is unknown. Output is then nil.
+	Pending bool
+}
+
+// The model and the kind of a history that has a model of the caller's.
+const (
+	customModel Model = "custom"
+	customKind  Kind  = "custom"
+)
+
+// customHistory has what the caller's model needs of each operation, by the operation's ID.
+type customHistory struct {
+	model      porcupine.Model
+	operations []porcupine.Operation
+	// read has the operations as the file had them, if there was a file.
+	read []Operation
+}
+
+// NewSource returns operations in Porcupine's form as a history to check against the model. An
+// operation whose Return is [math.MaxInt64] is pending. In the results, an operation's ID is its
+// position in operations.
+func NewSource(model porcupine.Model, operations []porcupine.Operation) (*Source, error) {
+	s := &Source{History: &History{Unit: Steps}}
+	for _, o := range operations {
+		added := Operation{Client: o.ClientId, Call: o.Call, Open: o.Return == math.MaxInt64}
+		if !added.Open {
+			added.Return = o.Return
+		}
+		s.Counts.count(&added)
+		s.History.Operations = append(s.History.Operations, added)
+	}
+	if err := s.adopt(&customHistory{model: model, operations: operations}); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// attach converts the operations of a file for the caller's model.
+func (s *Source) attach(custom *CustomModel) error {
+	h := &customHistory{model: custom.Model, read: append([]Operation{}, s.History.Operations...)}
+	for _, o := range h.read {
+		c := Call{
+			F: string(o.Kind), Key: o.Key, Pending: o.Open,
+			Input: parsedValue(o.Input.Value).Native(), Output: parsedValue(o.Output.Value).Native(),
+		}
+		converted := porcupine.Operation{
+			ClientId: o.Client, Input: c, Output: c.Output, Call: o.Call, Return: endOf(&o),
+		}
+		if custom.Convert != nil {
+			var err error
+			if converted.Input, converted.Output, err = custom.Convert(c); err != nil {
+				return fmt.Errorf("%s:%d: %w", s.Path, o.Line, err)
+			}
+		}
+		h.operations = append(h.operations, converted)
+	}
+	return s.adopt(h)
+}
+
+// adopt makes the source's operations refer to those of the caller's model.
+func (s *Source) adopt(h *customHistory) error {
+	if h.model.Init == nil || h.model.Step == nil && h.model.StepContext == nil {
+		return errors.New("check history: the model needs Init, and Step or StepContext")
+	}
+	s.custom, s.History.Model = h, customModel
+	indexed := make([]porcupine.Operation, len(h.operations))
+	for i := range s.History.Operations {
+		o := &s.History.Operations[i]
+		if !o.Open && o.Return < o.Call {
+			return fmt.Errorf("check history: operation %d: expected a return at or after the call "+
+				"at %d, got %d", i, o.Call, o.Return)
+		}
+		o.ID, o.Kind = uint64(i), customKind
+		indexed[i] = h.operations[i]
+		indexed[i].Metadata = i
+	}
+	if h.model.Partition == nil {
+		return nil
+	}
+	placed := 0
+	for number, part := range h.model.Partition(indexed) {
+		for _, o := range part {
+			if i, ok := o.Metadata.(int); ok {
+				s.History.Operations[i].Key = strconv.Itoa(number)
+				placed++
+			}
+		}
+	}
+	if placed != len(indexed) {
+		return fmt.Errorf("check history: the model's Partition returned %d of the %d operations "+
+			"unchanged, expected all", placed, len(indexed))
+	}
+	return nil
+}
+
+func (h *customHistory) specification(ctx context.Context) *specification {
+	m := &machine{
+		initial: h.model.Init(), equal: h.model.Equal, hash: h.model.Hash,
+		describe: h.model.DescribeState,
+		step: func(state any, o *Operation) (bool, any) {
+			own := &h.operations[o.ID]
+			if h.model.StepContext != nil {
+				return h.model.StepContext(ctx, state, own.Input, own.Output)
+			}
+			return h.model.Step(state, own.Input, own.Output)
+		},
+	}
+	if m.describe == nil {
+		m.describe = func(state any) string { return fmt.Sprint(state) }
+	}
+	return &specification{model: customModel, opaque: true, machine: m}
+}
+
+func (h *customHistory) describe(o *Operation) string {
+	own := h.operations[o.ID]
+	switch {
+	case h.model.DescribeOperation != nil:
+		return h.model.DescribeOperation(own.Input, own.Output)
+	case h.read == nil:
+		return fmt.Sprintf("%v -> %v", own.Input, own.Output)
+	}
+	read, argument := h.read[o.ID], ""
+	if read.Input.Value.Present {
+		argument = read.Input.Value.String()
+	}
+	result := read.Output.Value.String()
+	if read.Open {
+		result = "?"
+	}
+	return fmt.Sprintf("%s(%s) -> %s", read.Kind, argument, result)
+}

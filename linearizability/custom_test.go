@@ -1,0 +1,69 @@
+package linearizability
+
+import (
+	"errors"
+	"io"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// ticketModel hands out the numbers from 0, for each input by itself.
+var ticketModel = porcupine.Model{
+	Init: func() any { return 0 },
+	Step: func(state, _, output any) (bool, any) {
+		return output == nil || output == state, state.(int) + 1
+	},
+	Partition: func(all []porcupine.Operation) [][]porcupine.Operation {
+		parts := make([][]porcupine.Operation, 2)
+		for _, o := range all {
+			parts[o.Input.(int)] = append(parts[o.Input.(int)], o)
+		}
+		return parts
+	},
+}
+
+func TestOperationsInMemoryAreCheckedAgainstAModel(t *testing.T) {
+	t.Parallel()
+	for last, want := range map[int]Verdict{1: Linearizable, 2: Linearizable, 3: Violation} {
+		source, err := NewSource(ticketModel, []porcupine.Operation{
+			{Input: 0, Output: 0, Call: 0, Return: 1},
+			{Input: 1, Output: 0, Call: 2, Return: 3},
+			{Input: 1, Call: 4, Return: math.MaxInt64},
+			{Input: 1, Output: last, Call: 5, Return: 6},
+		})
+		require.NoError(t, err)
+		result, err := source.Check(t.Context(), CheckOptions{})
+		require.NoError(t, err)
+		assert.Equal(t, want, result.Verdict)
+		require.NoError(t, result.WriteHTML(io.Discard))
+		if want == Violation {
+			assert.EqualValues(t, 3, result.Witness.First.ID)
+		}
+		limited, err := source.Check(t.Context(), CheckOptions{StepsMax: 1})
+		require.NoError(t, err)
+		assert.Equal(t, StopSteps, limited.Stop)
+	}
+	_, err := NewSource(porcupine.Model{}, nil)
+	require.ErrorContains(t, err, "needs Init")
+}
+
+func TestAFileIsConvertedForAModel(t *testing.T) {
+	t.Parallel()
+	convert := func(c Call) (any, any, error) {
+		if c.F != "take" {
+			return nil, nil, errors.New("unknown operation")
+		}
+		return 0, int(c.Output.(int64)), nil
+	}
+	options := LoadOptions{Custom: &CustomModel{Model: ticketModel, Convert: convert}}
+	const take = `{"client":0,"id":0,"kind":"take","output":1,"call":1,"return":2}`
+	assert.Equal(t, Violation, checkText(t, take, options, CheckOptions{}).Verdict)
+	text := sequential("take nil | 0", "give 1")
+	_, err := LoadFrom(t.Context(), strings.NewReader(text), "h", options)
+	require.EqualError(t, err, "h:3: unknown operation")
+}

@@ -1,0 +1,242 @@
+package linearizability
+
+import (
+	"fmt"
+	"io"
+	"iter"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// A Jepsen history is read in two passes. The first pairs each invocation with its completion
+// and keeps their values as canonical text. Only the whole history shows its model and whether
+// its values are [KEY VALUE] pairs, so the second pass (jepsen_build.go) makes the operations.
+
+// callOutcome is the :type of an entry, or of a call's last entry.
+type callOutcome uint8
+
+const (
+	callInvoked callOutcome = iota + 1
+	callOK
+	callFailed
+	callUnknown
+)
+
+var outcomes = map[string]callOutcome{
+	"invoke": callInvoked, "ok": callOK, "fail": callFailed, "info": callUnknown,
+}
+
+// call is an invocation with its completion.
+type call struct {
+	// key is the field :key, or "". input and output are the values of the two entries.
+	key, input, output string
+	// called and returned count entries, but never fall behind the line numbers.
+	called, returned int64
+	line, returnLine int32
+	// process and f are positions in the tables of the history.
+	process, f int32
+	outcome    callOutcome
+}
+
+// callBytes is the size of a call without its strings.
+const callBytes = 88
+
+// process is one client of a Jepsen history.
+type process struct {
+	index int32
+	name  string
+	// client is the process's number, or -1 if it has another name.
+	client int
+	// last is the process's latest call.
+	last *call
+}
+
+// jepsen is a Jepsen history after the first pass.
+type jepsen struct {
+	*loader
+	// chunks hold the calls. They never move, and need no copy to grow.
+	chunks    [][]call
+	count     int
+	clock     int64
+	processes []*process
+	byName    map[string]*process
+	fs        []string
+	fIndex    map[string]int32
+	texts     interner
+	scratch   []byte
+}
+
+func (j *jepsen) calls() iter.Seq[*call] {
+	return func(yield func(*call) bool) {
+		for _, chunk := range j.chunks {
+			for i := range chunk {
+				if !yield(&chunk[i]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (l *loader) readJepsen(text io.Reader) (err error) {
+	j := &jepsen{
+		loader: l, byName: map[string]*process{}, fIndex: map[string]int32{}, texts: interner{},
+	}
+	format := l.source.Format
+	isLog := format == FormatJepsenLog || format == FormatJepsenEtcd
+	if isLog || format == FormatJepsenText {
+		err = j.readLines(text, isLog)
+	} else {
+		err = j.readEntries(text, format == FormatJepsenJSON)
+	}
+	if err != nil {
+		return err
+	}
+	if j.clock == 0 && len(l.source.Counts.Ignored) > 0 {
+		return l.refuse(1, &fault{
+			expected: "a history in JSON or EDN, Jepsen's history.txt or a jepsen.log",
+			got:      "no line with an operation", remedy: "check the file, or name its format with --from",
+		})
+	}
+	j.numberProcesses()
+	return j.finish()
+}
+
+// add takes one entry.
+func (j *jepsen) add(e *entry) error {
+	j.clock = max(j.clock+1, int64(e.line))
+	outcome := outcomes[e.outcome]
+	j.scratch = e.process.Append(j.scratch[:0])
+	p := j.byName[string(j.scratch)]
+	waiting := p != nil && p.last.outcome == callInvoked
+	switch {
+	case e.process.Name() == "nemesis",
+		outcome == callUnknown && p == nil && e.process.Kind != edn.Int:
+		fault := Fault{
+			Time: j.clock, Line: e.line, Name: j.texts.intern(e.f), Detail: shorten(e.value.String()),
+		}
+		j.source.Faults = append(j.source.Faults, fault)
+		return j.charge(e.line, 2*callBytes+uint64(len(fault.Detail)))
+	case slices.Contains(j.options.Ignore, e.f):
+		if outcome == callInvoked {
+			j.source.Counts.ignore("operations :" + e.f)
+		}
+		return nil
+	case outcome == callInvoked:
+		return j.invoke(p, e)
+	case !waiting && outcome == callUnknown:
+		j.source.Counts.ignore(":info entries without an invocation")
+		return nil
+	case !waiting:
+		return j.refuse(e.line, &fault{
+			expected: fmt.Sprintf("an invocation by process %s before this :%s", j.scratch, e.outcome),
+			got:      "none", remedy: "check that the beginning of the history is not missing",
+		})
+	}
+	return j.complete(p.last, e, outcome)
+}
+
+func (j *jepsen) invoke(p *process, e *entry) error {
+	switch {
+	case p == nil:
+		p = &process{index: int32(len(j.processes)), name: string(j.scratch), client: -1}
+		if n, ok := e.process.Int(); ok && n >= 0 && n <= math.MaxInt64/2 {
+			p.client = int(n)
+		}
+		j.processes, j.byName[p.name] = append(j.processes, p), p
+		j.bytes += 2 * callBytes
+	case p.last.outcome == callInvoked:
+		return j.refuse(e.line, &fault{
+			expected: fmt.Sprintf("process %s to complete its operation of line %d", p.name, p.last.line),
+			got:      "another invocation", remedy: "a process runs one operation at a time",
+		})
+	case p.last.outcome == callUnknown:
+		return j.refuse(e.line, &fault{
+			expected: fmt.Sprintf("no more operations of process %s after its :info on line %d",
+				p.name, p.last.returnLine),
+			got: "another invocation",
+			remedy: "an operation of unknown outcome may still be running, so the client must " +
+				"continue under a new process number",
+		})
+	}
+	const chunkCalls = 1024
+	if j.count++; j.count%chunkCalls == 1 {
+		j.chunks = append(j.chunks, make([]call, 0, chunkCalls))
+	}
+	f, known := j.fIndex[e.f]
+	if !known {
+		j.bytes += 2 << 10 // For the tables by :f.
+		f, j.fs = int32(len(j.fs)), append(j.fs, strings.Clone(e.f))
+		j.fIndex[j.fs[f]] = f
+	}
+	chunk := &j.chunks[len(j.chunks)-1]
+	*chunk = append(*chunk, call{
+		key: j.keyText(e.key), input: e.value.String(), called: j.clock, line: int32(e.line),
+		process: p.index, f: f, outcome: callInvoked,
+	})
+	p.last = &(*chunk)[len(*chunk)-1]
+	return j.charge(e.line, callBytes+operationBytes+2*uint64(len(p.last.input)))
+}
+
+func (j *jepsen) keyText(key edn.Value) string {
+	if key.Kind == edn.Nil {
+		return ""
+	}
+	return j.texts.intern(key.String())
+}
+
+func (j *jepsen) complete(c *call, e *entry, outcome callOutcome) error {
+	// Jepsen renames a transaction of only sends or only polls.
+	if f := j.fs[c.f]; f != e.f && f != "txn" && e.f != "txn" {
+		return j.refuse(e.line, &fault{
+			expected: fmt.Sprintf("the completion of the :%s of line %d", f, c.line), got: ":" + e.f,
+		})
+	}
+	c.outcome, c.returned, c.returnLine = outcome, j.clock, int32(e.line)
+	if outcome != callOK {
+		return nil // The value may be anything, even an error.
+	}
+	if key := j.keyText(e.key); c.key == "" {
+		c.key = key
+	} else if key != "" && key != c.key {
+		return j.refuse(e.line, &fault{
+			expected: fmt.Sprintf(":key %s, as on line %d", shorten(c.key), c.line), got: shorten(key),
+		})
+	}
+	j.scratch, c.output = e.value.Append(j.scratch[:0]), c.input
+	if string(j.scratch) != c.input {
+		c.output = string(j.scratch)
+	}
+	return j.charge(e.line, uint64(len(c.output)))
+}
+
+// numberProcesses gives the named processes client numbers above all others.
+func (j *jepsen) numberProcesses() {
+	next := 0
+	for _, p := range j.processes {
+		next = max(next, p.client+1)
+	}
+	j.source.names = map[int]string{}
+	for _, p := range j.processes {
+		if p.client < 0 {
+			p.client, j.source.names[next] = next, p.name
+			next++
+		}
+	}
+}
+
+// clientName is what the file calls a client.
+func (s *Source) clientName(client int) string {
+	name, named := s.names[client]
+	if !named {
+		name = strconv.Itoa(client)
+	}
+	if s.names == nil {
+		return "client " + name
+	}
+	return "process " + shorten(name)
+}

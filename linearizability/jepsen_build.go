@@ -1,0 +1,360 @@
+package linearizability
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// jepsenKinds maps each model's :f to a kind.
+var jepsenKinds = map[Model]map[string]Kind{
+	Register: {
+		"read": Read, "r": Read, "get": Read, "final-read": Read, "strong-read": Read,
+		"write": Write, "w": Write, "put": Write, "delete": Write, "cas": CAS,
+	},
+	KV: {
+		"get": Get, "read": Get, "r": Get, "final-read": Get, "put": Put, "write": Put, "w": Put,
+		"append": Append, "delete": Delete,
+	},
+	Set: {
+		"add": Add, "broadcast": Add, "read": Members, "final-read": Members, "strong-read": Members,
+	},
+	Counter: {
+		"add": Add, "incr": Add, "increment": Add, "decr": Add, "decrement": Add,
+		"read": Read, "get": Read, "final-read": Read,
+	},
+	Mutex:         {"acquire": Acquire, "lock": Acquire, "release": Release, "unlock": Release},
+	Queue:         {"enqueue": Enqueue, "dequeue": Dequeue, "drain": Dequeue},
+	MultiRegister: {"txn": Txn, "read": Txn, "write": Txn, "": Txn},
+	Kafka:         {"send": Send, "poll": Poll},
+}
+
+// assembler is the second pass over a Jepsen history.
+type assembler struct {
+	*jepsen
+	reading
+	counts     *Counts
+	operations []Operation
+	parsers    [3]edn.Parser
+	// keyNames maps the canonical text of a key to its name, and usedNames is the inverse.
+	keyNames  map[string]string
+	usedNames map[string]bool
+	consumers map[int32]*consumer
+	drained   map[string]bool
+}
+
+// invocation is a call with its values parsed and its key taken off.
+type invocation struct {
+	f             string
+	input, output edn.Value
+	ok            bool
+}
+
+func (j *jepsen) build(r reading, counts *Counts) (*History, error) {
+	b := &assembler{
+		jepsen: j, reading: r, counts: counts, keyNames: map[string]string{},
+		usedNames: map[string]bool{}, consumers: map[int32]*consumer{}, drained: map[string]bool{},
+	}
+	size := 0
+	for c := range j.calls() {
+		if c.outcome != callFailed || r.mismatch {
+			size++
+		}
+	}
+	b.operations = make([]Operation, 0, size)
+	for c := range j.calls() {
+		before := len(b.operations)
+		if f := b.add(c); f != nil {
+			return nil, j.refuse(cmp.Or(f.at, int(c.line)), f)
+		}
+		bytes := operationBytes * uint64(max(len(b.operations)-before-1, 0))
+		for i := range b.operations[before:] {
+			bytes += 16 * uint64(len(b.operations[before+i].Output.Values))
+		}
+		if counts != &j.source.Counts { // Another reading, which the first has shown to fit.
+			continue
+		}
+		if err := j.charge(int(c.line), bytes); err != nil {
+			return nil, err
+		}
+		if err := j.ctx.Err(); err != nil {
+			return nil, err
+		}
+	}
+	return &History{Model: r.model, Unit: Steps, Operations: b.operations}, nil
+}
+
+// add appends the operations of one call. A fault's position is its line, or 0 for the call's.
+func (b *assembler) add(c *call) *fault {
+	in := invocation{f: b.fs[c.f], ok: c.outcome == callOK}
+	if b.model == Kafka && b.steerConsumer(c, in.f) {
+		return nil
+	}
+	o := Operation{
+		Client: b.processes[c.process].client, ID: uint64(c.called), Call: c.called, Line: c.line,
+		ReturnLine: c.returnLine,
+	}
+	switch c.outcome {
+	case callOK:
+		o.Return = c.returned
+		b.counts.OK++
+	case callInvoked, callUnknown:
+		o.Open = true
+		b.counts.Pending++
+	case callFailed:
+		b.counts.Failed++
+		gaveUp := b.source.Format == FormatJepsenEtcd && in.f == "read"
+		if !gaveUp && (!b.mismatch || in.f != "cas") {
+			return nil
+		}
+		o.Return, o.Output.Unknown = c.returned, gaveUp
+	}
+	in.input, _ = b.parsers[0].Parse(c.input)
+	if in.output = in.input; in.ok && c.output != c.input {
+		in.output, _ = b.parsers[1].Parse(c.output)
+	}
+	if f := b.takeKey(c, &in, &o); f != nil {
+		return f
+	}
+	if b.model == customModel {
+		o.Kind, o.Input.Value = Kind(in.f), valueOf(in.input)
+		if in.ok {
+			o.Output.Value = valueOf(in.output)
+		}
+		b.operations = append(b.operations, o)
+		return nil
+	}
+	if f := b.unwrap(&in, &o); f != nil {
+		return f
+	}
+	if o.Kind = jepsenKinds[b.model][in.f]; o.Kind == "" {
+		known := slices.Sorted(maps.Keys(jepsenKinds[b.model]))
+		return &fault{
+			expected: fmt.Sprintf("an operation of model %s (:%s)", b.model, strings.Join(known, ", :")),
+			got:      ":" + shorten(in.f),
+			remedy:   "choose another --model, or leave it out with --ignore " + shorten(in.f),
+		}
+	}
+	return b.fill(c, &in, &o)
+}
+
+// takeKey sets the operation's key, and removes it from the values.
+func (b *assembler) takeKey(c *call, in *invocation, o *Operation) *fault {
+	if b.keys == KeysField {
+		if c.key == "" && (in.ok || !isRead(in.f)) {
+			return &fault{
+				expected: "a :key, as other operations have", got: "none",
+				remedy: "--keys none ignores the field",
+			}
+		}
+		key, _ := b.parsers[2].Parse(c.key)
+		o.Key = b.keyName(key)
+	}
+	if b.keys != KeysIndependent {
+		return nil
+	}
+	if in.input.Kind == edn.Nil && isRead(in.f) { // The key shows only in the result.
+		if !in.ok {
+			return nil
+		}
+		if in.output.IsPair() {
+			in.input = in.output
+		}
+	}
+	if !in.input.IsPair() {
+		f := mismatch(in.input, "[KEY VALUE], as other operations have")
+		f.remedy = "--keys none reads values as they are"
+		return f
+	}
+	key := in.input.Items[0]
+	o.Key, in.input = b.keyName(key), in.input.Items[1]
+	switch {
+	case in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key:
+		in.output = in.output.Items[1]
+	case in.output.Kind != edn.Nil:
+		f := mismatch(in.output, "[%s VALUE], as invoked on line %d", shorten(key.String()), c.line)
+		f.at = int(c.returnLine)
+		return f
+	}
+	return nil
+}
+
+// keyName names a key. A string stands without its quotes, unless another key has that name.
+func (b *assembler) keyName(key edn.Value) string {
+	b.scratch = key.Append(b.scratch[:0])
+	if name, known := b.keyNames[string(b.scratch)]; known {
+		return name
+	}
+	text := string(b.scratch)
+	name := text
+	if key.Kind == edn.String {
+		name = strings.Clone(key.Text)
+	}
+	// JSON turns the numeric keys of a poll's map into strings, so Kafka's keys have no type.
+	for b.usedNames[name] && b.model != Kafka {
+		name += "'"
+	}
+	b.keyNames[text], b.usedNames[name] = name, true
+	return name
+}
+
+// unwrap replaces a transaction of one operation with that operation.
+func (b *assembler) unwrap(in *invocation, o *Operation) *fault {
+	if b.model == MultiRegister || !isTransaction(in.input) {
+		return nil
+	}
+	if len(in.input.Items) > 1 {
+		f := &fault{
+			expected: "a transaction of one operation", remedy: useElle,
+			got: fmt.Sprintf("%d operations", len(in.input.Items)),
+		}
+		if b.model == Register {
+			f.remedy += ", or --model multi-register to search for a strictly serializable order"
+		}
+		return f
+	}
+	if !isTransaction(in.output) || len(in.output.Items) != 1 {
+		return mismatch(in.output, "the completion of %s", shorten(in.input.String()))
+	}
+	invoked, completed := in.input.Items[0].Items, in.output.Items[0].Items
+	if in.f = invoked[0].Name(); in.f == "poll" {
+		in.output = completed[len(completed)-1]
+		return nil
+	}
+	if len(invoked) != 3 || len(completed) != 3 || completed[0].Name() != in.f ||
+		b.keyName(invoked[1]) != b.keyName(completed[1]) {
+		return mismatch(in.output, "a transaction [[:%s KEY VALUE]] on the invoked key", in.f)
+	}
+	if name := b.keyName(invoked[1]); o.Key == "" {
+		o.Key = name
+	} else {
+		o.Key = b.texts.intern(o.Key + "/" + name)
+	}
+	in.input, in.output = invoked[2], completed[2]
+	return nil
+}
+
+// fill sets the input and the output of an operation, and appends it.
+func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
+	switch {
+	case b.model == Kafka:
+		return b.fillKafka(c, in, o)
+	case in.f == "drain":
+		return b.drain(in, o)
+	case o.Kind == Txn:
+		if o.Input.Value = elementOf(in.input); in.input.Kind != edn.Vector { // Reads what it finds.
+			o.Input.Value = valueOf(edn.Value{Kind: edn.Vector})
+		}
+		if in.ok {
+			o.Output.Value = elementOf(in.output)
+		}
+	case isRead(in.f) && in.ok:
+		if f = b.fillResult(in.output, o); f != nil {
+			f.at = int(c.returnLine)
+		}
+	case !isRead(in.f) && b.model != Mutex && in.f != "delete":
+		f = b.fillArgument(c, in, o)
+	}
+	b.operations = append(b.operations, *o)
+	return f
+}
+
+func (b *assembler) fillArgument(c *call, in *invocation, o *Operation) *fault {
+	v := in.input
+	if v.Kind == edn.Nil { // The client chose the value.
+		v = in.output
+	} else if in.ok && c.input != c.output && in.output.Kind != edn.Nil && b.model != Counter &&
+		v.String() != in.output.String() {
+		f := mismatch(in.output, "the value %s, as invoked on line %d", shorten(v.String()), c.line)
+		f.at = int(c.returnLine)
+		return f
+	}
+	switch {
+	case o.Kind == CAS && !v.IsPair():
+		return mismatch(v, "[FROM TO] as the value of a :cas")
+	case o.Kind == CAS:
+		o.Input.From, o.Input.To, o.Output.OK = valueOf(v.Items[0]), valueOf(v.Items[1]), in.ok
+	case b.model == Counter:
+		amount, ok := in.input.Int()
+		if in.input.Kind == edn.Nil && in.f != "add" {
+			amount, ok = 1, true
+		}
+		if strings.HasPrefix(in.f, "decr") {
+			amount = -amount
+		}
+		if o.Input.Number = Int(amount); !ok {
+			return mismatch(in.input, "a whole number to add to a counter")
+		}
+	case b.model == Register:
+		o.Input.Value = valueOf(v)
+	case o.Kind == Append && b.lists:
+		o.Input.Value = Text(v.String() + " ")
+	case o.Kind == Append && v.Kind != edn.String:
+		o.Input.Value = Text(v.String())
+	case b.model == KV:
+		o.Input.Value = b.stringOf(v)
+	default:
+		o.Input.Value = elementOf(v)
+	}
+	return nil
+}
+
+// stringOf is what a KV key holds. A list is the text of its elements, each followed by a space.
+func (b *assembler) stringOf(v edn.Value) Value {
+	if v.Kind != edn.Nil && (!b.lists || v.Kind != edn.Vector) {
+		return valueOf(v)
+	}
+	var text []byte
+	for _, item := range v.Items {
+		text = append(item.Append(text), ' ')
+	}
+	return Text(string(text))
+}
+
+func (b *assembler) fillResult(v edn.Value, o *Operation) *fault {
+	switch {
+	case b.model == Set && !isCollection(v):
+		return mismatch(v, "a set or a vector as the result of a read")
+	case b.model == Set:
+		o.Output.Values = b.texts.members(v)
+	case b.model == KV:
+		o.Output.Value = b.stringOf(v)
+	case b.model == Counter:
+		n, ok := v.Int()
+		if o.Output.Number = Int(n); !ok && v.Kind != edn.Nil {
+			return mismatch(v, "a whole number as the value of a counter")
+		}
+	default:
+		o.Output.Value = valueOf(v)
+	}
+	return nil
+}
+
+// isCollection reports whether a value lists elements. Clojure has nil for an empty sequence.
+func isCollection(v edn.Value) bool {
+	return v.Kind == edn.Vector || v.Kind == edn.Set || v.Kind == edn.Nil
+}
+
+// drain turns Jepsen's :drain into one dequeue for each element. The dequeues share the drain's
+// interval, so their order within it is not checked. A drain of unknown outcome may have removed
+// every element.
+func (b *assembler) drain(in *invocation, o *Operation) *fault {
+	if in.ok && !isCollection(in.output) {
+		return mismatch(in.output, "a vector of elements as the result of a :drain")
+	}
+	elements := append(slices.Clip(in.output.Items), edn.Value{}) // It ends at an empty queue.
+	if !in.ok && !b.drained[o.Key] {
+		b.drained[o.Key], elements = true, make([]edn.Value, b.count)
+	}
+	for i, v := range elements {
+		if o.ID = uint64(o.Call) + uint64(i)<<32; in.ok {
+			o.Output.Value = valueOf(v)
+		}
+		b.operations = append(b.operations, *o)
+	}
+	return nil
+}

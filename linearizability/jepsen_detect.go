@@ -1,0 +1,245 @@
+package linearizability
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// reading is one interpretation of a Jepsen history.
+type reading struct {
+	model Model
+	keys  Keys
+	// mismatch reads a failed compare-and-set as a result, and lists reads KV strings as lists.
+	mismatch, lists bool
+}
+
+// rereading is a history as another reading gives it, with the flags that select that reading.
+type rereading struct {
+	flags string
+	// only, if set, is the one verdict that the other reading can change.
+	only  Verdict
+	build func() (*History, error)
+}
+
+// rereadCallsMax bounds the histories whose first pass is kept for other readings.
+const rereadCallsMax = 100_000
+
+// finish chooses a reading and builds the history.
+func (j *jepsen) finish() error {
+	r := reading{
+		model: j.options.Model, keys: j.options.Keys,
+		mismatch: j.options.FailedCAS == FailedCASMismatch ||
+			j.options.FailedCAS == "" && j.source.Format == FormatJepsenEtcd,
+	}
+	if j.source.Format == FormatJepsenEtcd {
+		r.model = cmp.Or(r.model, Register)
+	} else if j.source.Format == FormatPorcupineKV {
+		r.model = cmp.Or(r.model, KV)
+	}
+	keys, pairs := j.detectKeys()
+	r.keys = cmp.Or(r.keys, keys)
+	if err := j.detectModel(&r); err != nil {
+		return err
+	}
+	h, err := j.build(r, &j.source.Counts)
+	if err != nil {
+		return err
+	}
+	j.source.History, j.source.Keys, j.source.lists = h, r.keys, r.lists
+	offer := func(flags string, only Verdict, other reading) {
+		if j.count <= rereadCallsMax && j.options.Custom == nil {
+			build := func() (*History, error) { return j.build(other, &Counts{}) }
+			j.source.rereadings = append(j.source.rereadings, rereading{flags, only, build})
+		}
+	}
+	if other := r; pairs && r.keys == KeysNone && j.options.Keys == "" {
+		other.keys = KeysIndependent
+		offer("--keys independent", Violation, other)
+	}
+	if other := r; r.model == Register && j.hasFailedCAS() {
+		if other.mismatch = !r.mismatch; other.mismatch {
+			offer("--failed-cas mismatch (a failed cas found another value)", Linearizable, other)
+		} else {
+			offer("--failed-cas ignore (a failed cas says nothing)", Violation, other)
+		}
+	}
+	return j.validate()
+}
+
+func (j *jepsen) hasFailedCAS() bool {
+	for c := range j.calls() {
+		if c.outcome == callFailed && j.fs[c.f] == "cas" {
+			return true
+		}
+	}
+	return false
+}
+
+// isRead reports whether operations of that :f are invoked without an argument.
+func isRead(f string) bool {
+	switch f {
+	case "read", "r", "get", "final-read", "strong-read", "dequeue", "drain":
+		return true
+	}
+	return false
+}
+
+// isTransaction reports whether a value is a vector of micro-operations, such as [[:r K nil]].
+func isTransaction(v edn.Value) bool {
+	return v.Kind == edn.Vector && len(v.Items) > 0 && !slices.ContainsFunc(v.Items,
+		func(item edn.Value) bool {
+			return item.Kind != edn.Vector || len(item.Items) == 0 || !slices.Contains(
+				[]string{"r", "w", "read", "write", "append", "send", "poll"}, item.Items[0].Name())
+		})
+}
+
+// detectKeys finds the layout of the keys. With independent keys even a read is invoked with a
+// pair, [KEY nil], which a register of pairs never has. pairs reports whether all other
+// operations have pairs, so that independent keys are conceivable.
+func (j *jepsen) detectKeys() (_ Keys, pairs bool) {
+	var parser edn.Parser
+	fields, bareReads, others := false, false, false
+	for c := range j.calls() {
+		f := j.fs[c.f]
+		var v edn.Value
+		if c.input[0] == '[' {
+			v, _ = parser.Parse(c.input)
+		}
+		pair := v.IsPair() && !isTransaction(v) && (f != "cas" || v.Items[1].IsPair())
+		switch fields = fields || c.key != ""; {
+		case f == "send" || f == "poll" || f == "assign" || f == "subscribe":
+			return KeysNone, false
+		case isRead(f) && pair && v.Items[1].Kind == edn.Nil:
+			return KeysIndependent, true
+		case pair:
+			pairs = true
+		case isRead(f):
+			bareReads = true
+		default:
+			others = true
+		}
+	}
+	switch pairs = pairs && !others; {
+	case fields:
+		return KeysField, false
+	case pairs && !bareReads:
+		return KeysIndependent, true
+	}
+	return KeysNone, pairs
+}
+
+// features is what the operations of a history show of its model.
+type features struct {
+	// fs has each :f, and that of each micro-operation.
+	fs map[string]bool
+	// results has the kinds of the values that reads returned.
+	results map[edn.Kind]bool
+	// long is the first transaction of several operations.
+	long *call
+	// elements is set if an append is part of a transaction or carries no string.
+	elements bool
+}
+
+func (j *jepsen) features(keys Keys) features {
+	found := features{fs: map[string]bool{}, results: map[edn.Kind]bool{}}
+	seen := make([][callUnknown + 1][256]bool, len(j.fs))
+	var parser edn.Parser
+	for c := range j.calls() {
+		f, text := j.fs[c.f], c.input
+		if c.outcome == callOK {
+			text = c.output
+		}
+		// Outside of a vector, the first byte of a canonical text tells its type well enough.
+		if once := &seen[c.f][c.outcome][text[0]]; *once {
+			continue
+		} else if text[0] != '[' {
+			*once = true
+		}
+		v, _ := parser.Parse(text)
+		if keys == KeysIndependent && v.IsPair() {
+			v = v.Items[1]
+		}
+		note := func(f string, v edn.Value) {
+			found.fs[f] = true
+			if isRead(f) && c.outcome == callOK {
+				found.results[v.Kind] = true
+			}
+			found.elements = found.elements || f == "append" && v.Kind != edn.String
+		}
+		if !isTransaction(v) {
+			note(f, v)
+			continue
+		}
+		for _, micro := range v.Items {
+			note(micro.Items[0].Name(), micro.Items[len(micro.Items)-1])
+		}
+		if found.elements = true; len(v.Items) > 1 && found.long == nil {
+			found.long = c
+		}
+	}
+	return found
+}
+
+func (f *features) has(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return f.fs[name] })
+}
+
+const useElle = "transactions of several operations need an isolation checker: use Elle " +
+	"(https://github.com/jepsen-io/elle)"
+
+// detectModel completes a reading.
+func (j *jepsen) detectModel(r *reading) error {
+	if j.options.Custom != nil {
+		r.model = customModel
+		return nil
+	}
+	f := j.features(r.keys)
+	collections := f.results[edn.Vector] || f.results[edn.Set]
+	r.lists = f.has("append") && !f.results[edn.String] && (collections || f.elements)
+	switch {
+	case r.model != "":
+	case f.has("send", "poll"):
+		r.model = Kafka
+	case f.has("append"):
+		r.model = KV
+	// Elle's rw-register workload has :f :txn with :r and :w. Knossos has :read and :write.
+	case f.long != nil && (f.has("read", "write") ||
+		isRead(j.fs[f.long.f]) || j.fs[f.long.f] == "write"):
+		r.model = MultiRegister
+	case f.has("acquire", "release", "lock", "unlock"):
+		r.model = Mutex
+	case f.has("enqueue", "dequeue", "drain"):
+		r.model = Queue
+	case f.has("put", "get") && !f.has("cas"):
+		r.model = KV
+	case f.has("write", "w", "cas", "delete") || j.count == 0:
+		r.model = Register
+	case collections || f.has("broadcast"):
+		r.model = Set
+	case f.has("incr", "decr", "increment", "decrement"), f.has("add") && f.results[edn.Int]:
+		r.model = Counter
+	case f.has("add"):
+		return j.refuse(int(j.chunks[0][0].line), &fault{
+			expected: "a read that shows whether :add is for a set or a counter", got: "none",
+			remedy: "choose with --model set or --model counter",
+		})
+	case f.has("read", "r"):
+		r.model = Register
+	default:
+		return j.refuse(int(j.chunks[0][0].line), &fault{
+			expected: "operations of a known model",
+			got:      shorten(":" + strings.Join(slices.Sorted(maps.Keys(f.fs)), ", :")),
+			remedy:   "see the models under --model, or write a porcupine.Model in Go",
+		})
+	}
+	if jepsenKinds[r.model] == nil {
+		return fmt.Errorf("read %s: Jepsen histories have no model %s; expected one of %v",
+			j.source.Path, r.model, slices.Sorted(maps.Keys(jepsenKinds)))
+	}
+	return nil
+}

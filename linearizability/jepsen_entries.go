@@ -1,0 +1,139 @@
+package linearizability
+
+import (
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// entry is one entry of a Jepsen history: an invocation, a completion or an act of the nemesis.
+// Its values are valid only until the next entry is read.
+type entry struct {
+	line                int
+	process, key, value edn.Value
+	outcome, f          string
+}
+
+// readEntries reads the maps of an EDN or JSON history.
+func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
+	decoder := edn.NewDecoder(text, isJSON, j.valueBytesLimit())
+	for {
+		v, err := decoder.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return j.failure(decoder.Line(), err)
+		}
+		if v.Kind == edn.Tagged { // A record, such as #jepsen.history.Op{...}.
+			v = v.Items[0]
+		}
+		e, hasProcess := entry{line: decoder.Line()}, false
+		for i := 0; v.Kind == edn.Map && i < len(v.Items); i += 2 {
+			switch value := &v.Items[i+1]; v.Items[i].Name() {
+			case "process":
+				e.process, hasProcess = *value, true
+			case "type":
+				e.outcome = value.Name()
+			case "f":
+				if e.f = value.Name(); e.f == "" && value.Kind != edn.Nil {
+					e.f = value.String()
+				}
+			case "key":
+				e.key = *value
+			case "value":
+				e.value = *value
+			}
+		}
+		if !hasProcess || outcomes[e.outcome] == 0 {
+			return j.refuse(e.line, &fault{
+				expected: "an operation with a process and a type of invoke, ok, fail or info",
+				got:      shorten(decoder.Raw()),
+			})
+		}
+		if err := j.add(&e); err != nil {
+			return err
+		}
+	}
+}
+
+// logPrefix matches the name of the logger that prints operations, and what separates it from
+// the message in the layouts of jepsen.log and of the console, old and new.
+var logPrefix = regexp.MustCompile(`jepsen\.(util|print|core|generator\.interpreter)(:| +-)?\s+`)
+
+// readLines reads history.txt, or the operations among the lines of a log.
+func (j *jepsen) readLines(text io.Reader, isLog bool) error {
+	lines := input.NewLines(text, j.valueBytesLimit())
+	var parser edn.Parser
+	// An error message may continue on the following lines, and a table may have a heading.
+	other := true
+	for {
+		raw, err := lines.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return j.failure(lines.Number(), err)
+		}
+		line := string(raw)
+		if isLog {
+			line = afterLogger(line)
+		}
+		e := entry{line: lines.Number()}
+		rest, isEntry := e.splitColumns(line)
+		switch {
+		case !isEntry && (isLog || other):
+			j.source.Counts.ignore("lines that are no operations")
+			continue
+		case !isEntry:
+			return j.refuse(e.line, &fault{
+				expected: "the columns PROCESS :TYPE :F VALUE", got: shorten(line),
+			})
+		}
+		column, _, hasError := strings.Cut(rest, "\t")
+		other = hasError || e.outcome == "fail" || e.outcome == "info"
+		if e.value, _, err = parser.Prefix(column); err != nil && other {
+			e.value = edn.Value{Kind: edn.Symbol, Text: column} // An error in place of the value.
+		} else if err != nil {
+			return j.refuse(e.line, &fault{
+				expected: "a value in EDN", got: shorten(column) + " (" + err.Error() + ")",
+			})
+		}
+		if err := j.add(&e); err != nil {
+			return err
+		}
+	}
+}
+
+// afterLogger returns the message of a log line that may be an operation, or "".
+func afterLogger(line string) string {
+	if at := strings.Index(line, "jepsen."); at >= 0 {
+		if found := logPrefix.FindStringIndex(line[at:]); found != nil {
+			return line[at+found[1]:]
+		}
+	}
+	return ""
+}
+
+// splitColumns reads process, type and f, and returns the rest of the line.
+func (e *entry) splitColumns(line string) (rest string, ok bool) {
+	var columns [3]string
+	for i := range columns {
+		line = strings.TrimLeft(line, " \t")
+		end := strings.IndexAny(line, " \t")
+		if end < 0 {
+			end = len(line)
+		}
+		columns[i], line = line[:end], line[end:]
+	}
+	outcome, isKeyword := strings.CutPrefix(columns[1], ":")
+	if !isKeyword || outcomes[outcome] == 0 || columns[2] == "" {
+		return "", false
+	}
+	e.outcome, e.f = outcome, strings.TrimPrefix(columns[2], ":")
+	var err error
+	e.process, err = new(edn.Parser).Parse(columns[0])
+	return strings.TrimLeft(line, " \t"), err == nil
+}

@@ -1,0 +1,69 @@
+package linearizability
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// consumer is the state of one process of Jepsen's Kafka workload.
+type consumer struct {
+	// next has, for each key, the offset after the last record that the process polled.
+	next map[string]int64
+	// subscribed is set if the broker assigns the keys. A rebalance may then move any position.
+	subscribed bool
+}
+
+// steerConsumer follows what a call does to its consumer's positions. It returns true for the
+// calls that do nothing else, which are counted and left out.
+func (b *assembler) steerConsumer(c *call, f string) bool {
+	state := b.consumers[c.process]
+	if state == nil {
+		state = &consumer{next: map[string]int64{}}
+		b.consumers[c.process] = state
+	}
+	steers := slices.Contains([]string{"assign", "subscribe", "crash", "debug-topic-partitions"}, f)
+	if steers || c.outcome != callOK && f != "send" { // A failed poll may have moved them too.
+		clear(state.next)
+	}
+	if f == "subscribe" || f == "assign" && c.outcome == callOK {
+		state.subscribed = f == "subscribe"
+	}
+	if steers {
+		b.counts.ignore("operations :" + f)
+	}
+	return steers
+}
+
+// fillKafka appends a send, or one poll for each key of a poll's result.
+func (b *assembler) fillKafka(c *call, in *invocation, o *Operation) *fault {
+	switch {
+	case o.Kind == Send && o.Key == "":
+		return mismatch(in.input, "[[:send KEY VALUE]]")
+	case o.Kind == Send:
+		o.Input.Value = valueOf(in.input)
+		if in.ok && in.output.IsPair() {
+			o.Output.Number.Value, o.Output.Number.Present = in.output.Items[0].Int()
+		}
+		b.operations = append(b.operations, *o)
+		return nil
+	case !in.ok || in.output.Name() == "poll" || in.output.Kind == edn.Nil:
+		return nil // It shows no record.
+	case in.output.Kind != edn.Map:
+		return mismatch(in.output, "[[:poll {KEY [[OFFSET VALUE] ...]}]]")
+	}
+	state := b.consumers[c.process]
+	for pair := range slices.Chunk(in.output.Items, 2) {
+		o.Key, o.Output.Value, o.Input.Number = b.keyName(pair[0]), valueOf(pair[1]), Number{}
+		if next, known := state.next[o.Key]; known && !state.subscribed {
+			o.Input.Number = Int(next)
+		}
+		if records := pair[1].Items; len(records) > 0 && records[len(records)-1].IsPair() {
+			last, _ := records[len(records)-1].Items[0].Int()
+			state.next[o.Key] = last + 1
+		}
+		b.operations = append(b.operations, *o)
+		o.ID += 1 << 32
+	}
+	return nil
+}

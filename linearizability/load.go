@@ -1,0 +1,334 @@
+package linearizability
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"unsafe"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/internal/input"
+)
+
+// Format names the syntax of a history file.
+type Format string
+
+const (
+	// FormatJSONL is this package's own format, as JSON lines or as one JSON array.
+	FormatJSONL Format = "jsonl"
+	// FormatJepsenEDN is Jepsen's history.edn.
+	FormatJepsenEDN Format = "jepsen-edn"
+	// FormatJepsenJSON is a Jepsen history in JSON, as lines or as one array.
+	FormatJepsenJSON Format = "jepsen-json"
+	// FormatJepsenText is Jepsen's history.txt.
+	FormatJepsenText Format = "jepsen-txt"
+	// FormatJepsenLog is jepsen.log, or the console output of a Jepsen run.
+	FormatJepsenLog Format = "jepsen-log"
+	// FormatJepsenEtcd is the log of Jepsen's first etcd test, in which a failed compare-and-set
+	// means a mismatch. It is never detected.
+	FormatJepsenEtcd Format = "jepsen-etcd"
+	// FormatPorcupineKV is the EDN of Porcupine's key-value tests. It is detected as EDN.
+	FormatPorcupineKV Format = "porcupine-kv"
+)
+
+// Formats lists the formats that [Load] reads.
+func Formats() []Format {
+	return []Format{
+		FormatJSONL, FormatJepsenEDN, FormatJepsenJSON, FormatJepsenText, FormatJepsenLog,
+		FormatJepsenEtcd, FormatPorcupineKV,
+	}
+}
+
+// Keys says where a Jepsen history has its keys. The zero value detects it.
+type Keys string
+
+const (
+	// KeysIndependent reads every value as [KEY VALUE], as jepsen.independent writes it.
+	KeysIndependent Keys = "independent"
+	// KeysField reads the key from the field :key.
+	KeysField Keys = "field"
+	// KeysNone treats the history as that of one object.
+	KeysNone Keys = "none"
+)
+
+// FailedCAS is the meaning of a compare-and-set that Jepsen marked :fail. The zero value is
+// FailedCASIgnore, except in [FormatJepsenEtcd].
+type FailedCAS string
+
+const (
+	// FailedCASIgnore means only that the operation did not happen, as Jepsen defines it.
+	FailedCASIgnore FailedCAS = "ignore"
+	// FailedCASMismatch means that the register held another value than the expected one.
+	FailedCASMismatch FailedCAS = "mismatch"
+)
+
+// LoadOptions control how a file is read. The zero value detects everything.
+type LoadOptions struct {
+	Format Format
+	Model  Model
+	// Custom replaces Model with a model of the caller's.
+	Custom *CustomModel
+	// Keys applies to Jepsen's formats.
+	Keys Keys
+	// FailedCAS is the meaning of a :fail of a compare-and-set.
+	FailedCAS FailedCAS
+	// Ignore lists values of Jepsen's :f, without the colon, whose operations are left out.
+	Ignore []string
+	// MemoryMaxBytes bounds the estimated memory of the history. 0 means no bound.
+	MemoryMaxBytes uint64
+}
+
+// ErrMemory means that a history does not fit in LoadOptions.MemoryMaxBytes.
+var ErrMemory = errors.New("the history exceeds the memory limit")
+
+// Source is a history together with what is known about the file that it came from.
+type Source struct {
+	// Path names the file that was read.
+	Path   string
+	Format Format
+	// Keys is the layout of the keys that was used for a Jepsen history.
+	Keys Keys
+	// History must not be modified. To check a changed history, use the function [Check].
+	History *History
+	Counts  Counts
+	// Faults are the entries of Jepsen's nemesis.
+	Faults []Fault
+
+	// validated is the history that the reader has validated.
+	validated *History
+	// names has the processes that are not numbers, by the client number that they were given.
+	names map[int]string
+	// lists is set if the strings of a KV history stand for lists.
+	lists  bool
+	custom *customHistory
+	// rereadings are other readings of the file, kept for histories of moderate size.
+	rereadings []rereading
+}
+
+// Counts account for every entry of a file.
+type Counts struct {
+	// OK counts the operations that completed, and Pending those whose outcome is unknown.
+	OK      int `json:"ok"`
+	Pending int `json:"pending"`
+	// Failed counts the operations that Jepsen marked :fail.
+	Failed int `json:"failed"`
+	// Ignored counts everything else that is not part of the history, by description.
+	Ignored map[string]int `json:"ignored,omitempty"`
+}
+
+func (c *Counts) count(o *Operation) {
+	if o.Open || o.Output.Unknown {
+		c.Pending++
+	} else {
+		c.OK++
+	}
+}
+
+func (c *Counts) ignore(what string) {
+	if c.Ignored == nil {
+		c.Ignored = map[string]int{}
+	}
+	c.Ignored[what]++
+}
+
+// Fault is one entry of Jepsen's nemesis.
+type Fault struct {
+	// Time is on the history's clock.
+	Time int64
+	Line int
+	// Name is the entry's :f, and Detail the beginning of its :value.
+	Name, Detail string
+}
+
+// Load reads a history from a file, from standard input ("-"), or from the store directory of a
+// Jepsen or Maelstrom run. The file may be compressed with gzip or zstd.
+//
+// The error is a [*FormatError] for malformed input. It wraps [ErrMemory] or the context's error
+// if a limit stopped the reading.
+func Load(ctx context.Context, path string, options LoadOptions) (_ *Source, err error) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() && path != input.Stdin {
+		if path, err = historyIn(path); err != nil {
+			return nil, err
+		}
+	}
+	text, err := input.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read history: %w", err)
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(text))
+	return load(ctx, text, path, options)
+}
+
+// LoadFrom is [Load] for a reader. The name stands for the path in messages.
+func LoadFrom(
+	ctx context.Context, from io.Reader, name string, options LoadOptions,
+) (*Source, error) {
+	return load(ctx, input.Decode(from), name, options)
+}
+
+// historyIn finds the history of a run's directory, or of the latest run in a store.
+func historyIn(dir string) (string, error) {
+	for _, run := range []string{".", "latest", "current", "store/latest"} {
+		for _, name := range []string{
+			"history.edn", "history.json", "history.jsonl", "history.txt", "jepsen.log",
+		} {
+			for _, suffix := range []string{"", ".gz", ".zst"} {
+				path := filepath.Join(dir, run, name+suffix)
+				if info, err := os.Stat(path); err == nil && !info.IsDir() {
+					return path, nil
+				}
+			}
+		}
+	}
+	// Archives often lack the link "latest". A directory with only one run is still unambiguous.
+	var runs []string
+	for _, pattern := range []string{"*/history.edn*", "*/*/history.edn*"} {
+		found, _ := filepath.Glob(filepath.Join(dir, pattern))
+		runs = append(runs, found...)
+	}
+	switch len(runs) {
+	case 0:
+		return "", fmt.Errorf("%s: found no history.edn, history.json, history.txt or jepsen.log; "+
+			"name a history file or the directory of one run", dir)
+	case 1:
+		return runs[0], nil
+	}
+	return "", fmt.Errorf("%s: found %d runs and no link \"latest\"; name one, such as %s", dir,
+		len(runs), filepath.Dir(runs[len(runs)-1]))
+}
+
+// loader holds what all formats need while they read.
+type loader struct {
+	ctx     context.Context
+	options LoadOptions
+	source  *Source
+	// bytes estimates the memory taken so far.
+	bytes uint64
+}
+
+// operationBytes is the size of an operation without its strings.
+const operationBytes = uint64(unsafe.Sizeof(Operation{}))
+
+func load(ctx context.Context, text io.Reader, name string, options LoadOptions) (*Source, error) {
+	const peekBytes = 64 << 10
+	l := &loader{ctx: ctx, options: options, source: &Source{Path: name, Format: options.Format}}
+	buffered := bufio.NewReaderSize(&stoppable{ctx: ctx, from: text}, peekBytes)
+	start, err := buffered.Peek(peekBytes)
+	if err != nil && err != io.EOF { //nolint:errorlint // Readers return io.EOF itself.
+		return nil, readError(name, 1, err)
+	}
+	if options.Format == "" {
+		l.source.Format = detectFormat(start)
+	}
+	switch format := l.source.Format; {
+	case !slices.Contains(Formats(), format):
+		return nil, fmt.Errorf("read %s: expected a format of %v, got %q", name, Formats(), format)
+	case options.Model != "" && specifications[options.Model] == nil:
+		return nil, fmt.Errorf("read %s: expected a model of %v, got %q", name, AllModels(),
+			options.Model)
+	case format == FormatJSONL:
+		err = l.readOwn(buffered, cmp.Or(options.Model, modelOfKinds(start)))
+	default:
+		err = l.readJepsen(buffered)
+	}
+	if err == nil && options.Custom != nil {
+		err = l.source.attach(options.Custom)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return l.source, nil
+}
+
+// stoppable is a reader that fails once its context has ended.
+type stoppable struct {
+	ctx  context.Context
+	from io.Reader
+}
+
+func (s *stoppable) Read(p []byte) (int, error) {
+	if err := s.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return s.from.Read(p)
+}
+
+var (
+	jsonStart   = regexp.MustCompile(`^[\s\[]*\{\s*"[^"]*"\s*:`)
+	ednStart    = regexp.MustCompile(`^([\s,\[(]|;.*\n)*(\{|#[\w:{]|[\])]|;|$)`)
+	jepsenField = regexp.MustCompile(`"type"\s*:\s*":?(invoke|ok|fail|info)"`)
+	ownField    = regexp.MustCompile(`(?i)"(format|kind)"\s*:`)
+	textStart   = regexp.MustCompile(`^\s*(process\s+type\s.*\s*)?\S+\s+:(invoke|ok|fail|info)\s`)
+)
+
+// detectFormat tells the format from the beginning of a text. Whatever is nothing else is taken
+// for a log, which may begin with anything.
+func detectFormat(start []byte) Format {
+	switch {
+	case jsonStart.Match(start):
+		own, jepsen := ownField.FindIndex(start), jepsenField.FindIndex(start)
+		if jepsen != nil && !bytes.Contains(start, []byte(`"`+FormatName+`"`)) || own == nil &&
+			bytes.Contains(start, []byte(`"process"`)) {
+			return FormatJepsenJSON
+		}
+		return FormatJSONL
+	case ednStart.Match(start):
+		return FormatJepsenEDN
+	case textStart.Match(start):
+		return FormatJepsenText
+	}
+	return FormatJepsenLog
+}
+
+// charge adds to the memory estimate.
+func (l *loader) charge(line int, bytes uint64) error {
+	if l.bytes += bytes; l.options.MemoryMaxBytes > 0 && l.bytes > l.options.MemoryMaxBytes {
+		return fmt.Errorf("%s:%d: %w", l.source.Path, line, ErrMemory)
+	}
+	return nil
+}
+
+// valueBytesLimit bounds the text of one operation, whose parsed form can be 32 times as large.
+func (l *loader) valueBytesLimit() int {
+	if l.options.MemoryMaxBytes == 0 {
+		return valueBytesMax
+	}
+	return int(min(l.options.MemoryMaxBytes/32, valueBytesMax))
+}
+
+// failure turns the error of a decoder into that of [Load].
+func (l *loader) failure(line int, err error) error {
+	if isTooLarge(err) && l.valueBytesLimit() < valueBytesMax {
+		return fmt.Errorf("%s:%d: one entry is longer than %d bytes (is a bracket missing?), so %w",
+			l.source.Path, line, l.valueBytesLimit(), ErrMemory)
+	}
+	return readError(l.source.Path, line, err)
+}
+
+// refuse returns a fault as an error.
+func (l *loader) refuse(line int, f *fault) error { return f.in(l.source.Path, line) }
+
+// heapBytes estimates the memory of an operation's strings.
+func heapBytes(o *Operation) uint64 {
+	const stringHeader = 16
+	return uint64(len(o.Input.Value.Text) + len(o.Input.From.Text) + len(o.Input.To.Text) +
+		len(o.Output.Value.Text) + stringHeader*len(o.Output.Values))
+}
+
+// Bytes estimates the memory that the history takes.
+func (s *Source) Bytes() uint64 {
+	total := uint64(0)
+	for i := range s.History.Operations {
+		total += operationBytes + heapBytes(&s.History.Operations[i])
+	}
+	return total
+}

@@ -1,0 +1,162 @@
+package linearizability
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+)
+
+// locate returns the first operation that cannot be ordered: the history is linearizable until
+// just before its return, and a violation from then on. It also returns the history up to there.
+//
+// The operations must be a violation. suspect is a guess, usually right, or nil. Where the step
+// budget leaves a question open, the result may be a later operation than the first.
+func (s *shrinker) locate(operations []*Operation, suspect *Operation) (*Operation, []*Operation) {
+	returned := filter(operations, func(o *Operation) bool { return !o.Open })
+	slices.SortStableFunc(returned, byReturn)
+	upTo := func(i int) []*Operation {
+		cut := endsOpenAt(operations, returned[i].Return)
+		for _, tied := range returned[i+1:] { // They return at the same time, but count as later.
+			if tied.Return > returned[i].Return {
+				break
+			}
+			cut[slices.Index(cut, tied)] = pendingCopy(tied)
+		}
+		return cut
+	}
+	from, to := 0, len(returned)-1
+	guess := slices.IndexFunc(returned, func(o *Operation) bool {
+		return suspect != nil && identityOf(o) == identityOf(suspect)
+	})
+	switch {
+	case guess < 0:
+	case guess > 0 && s.verdictOf(upTo(guess-1)) == Violation:
+		to = guess - 1
+	case guess < to && s.verdictOf(upTo(guess)) == Linearizable:
+		from = guess + 1
+	default:
+		from, to = guess, guess
+	}
+	at := from + sort.Search(to-from, func(i int) bool {
+		return s.verdictOf(upTo(from+i)) == Violation
+	})
+	return returned[at], upTo(at)
+}
+
+// verdictOf decides operations by the fastest method that applies.
+func (s *shrinker) verdictOf(operations []*Operation) Verdict {
+	if s.ended() != StopNone {
+		return Undecided
+	}
+	if s.spec.long != nil {
+		bounds := longBounds{ended: s.ended, skipWitness: true, initial: s.spec.initial}
+		if found, applies := s.spec.long(operations, bounds); applies {
+			return found.verdict
+		}
+	}
+	if unwritten(s.spec, operations) != nil {
+		return Violation
+	}
+	s.stepsLeft = max(s.stepsLeft, locateSteps*uint64(len(operations)), DefaultShrinkStepsMax/10)
+	return s.judge(reduce(s.spec, operations))
+}
+
+// locateSteps bounds one question of locate, in steps per operation.
+const locateSteps = 256
+
+// unwritten returns the first operation that observed a value which nothing wrote, or nil. That
+// operation is a violation by itself, however hard the rest of the history is to search.
+func unwritten(spec *specification, operations []*Operation) *Operation {
+	if spec.opaque {
+		return nil
+	}
+	written := map[Value]bool{spec.initial: true}
+	for _, o := range operations {
+		if o.Kind == Append {
+			return nil // Values are then made of several writes.
+		}
+		if v, mutates := writtenBy(o); mutates {
+			written[v] = true
+		}
+	}
+	var first *Operation
+	for _, o := range operations {
+		v, shows := shownBy(o)
+		if o.Kind == Get {
+			v, shows = o.Output.Value, constrains(o)
+		}
+		if shows && !written[v] && (first == nil || o.Return < first.Return) {
+			first = o
+		}
+	}
+	return first
+}
+
+// lastResult returns the operation that returned last, preferring those whose result constrains
+// the state. It returns nil if none returned.
+func lastResult(operations []Operation) *Operation {
+	var last *Operation
+	for i := range operations {
+		o := &operations[i]
+		if !o.Open && (last == nil || constrains(o) && !constrains(last) ||
+			constrains(o) == constrains(last) && o.Return >= last.Return) {
+			last = o
+		}
+	}
+	return last
+}
+
+// witnessOf explains the violation of one partition.
+func (r *rounds) witnessOf(i int) *Witness {
+	s := &shrinker{
+		ended: r.ended, spec: r.spec, memory: r.options.MemoryMaxBytes,
+		stepsLeft: r.options.ShrinkStepsMax, stepsEach: conflictSteps,
+	}
+	operations, key := r.partitions[i].operations, r.partitions[i].key
+	var w *Witness
+	switch phantom := unwritten(r.spec, operations); {
+	case r.long[i].exact:
+		w = r.long[i].report(key)
+	case r.spec.machine != nil:
+		return s.machineWitness(key, operations, r.options.ShrinkStepsMax)
+	case phantom != nil:
+		w = longResult{witness: of(phantom), minimal: true}.report(key)
+		w.Conflict = &Conflict{Kind: ConflictImpossible, Second: &w.Operations[0]}
+		w.unwritten = true
+	default:
+		w = witness(r.ended, r.spec, r.violations[i], r.stuck[i], r.options)
+	}
+	if !r.options.explain {
+		return w
+	}
+	// A lost record of a Kafka log shows only at the end, so its prefixes prove nothing.
+	if w.First = lastResult(w.Operations); r.spec.searchable() {
+		first, _ := s.locate(operations, w.First)
+		w.First = new(*first)
+	}
+	return w
+}
+
+func (s *shrinker) machineWitness(key string, operations []*Operation, steps uint64) *Witness {
+	first, history := s.locate(operations, nil)
+	s.stepsLeft = max(steps, locateSteps*uint64(len(history)))
+	members, state := s.trim(history, first)
+	original := map[identity]*Operation{}
+	for _, o := range operations {
+		original[identityOf(o)] = o
+	}
+	for i, o := range members { // Restore the results that came after the cut.
+		members[i] = original[identityOf(o)]
+	}
+	w := longResult{witness: members, minimal: !s.undecided}.report(key)
+	w.First = new(*first)
+	if state != nil {
+		w.state = shorten(s.spec.machine.describe(state))
+		w.Reason = fmt.Sprintf("%s is impossible in the state %s", label(first), w.state)
+	}
+	s.stepsLeft = steps
+	if w.Conflict = s.conflict(members); w.Conflict != nil && w.Conflict.Kind > ConflictOrder {
+		w.Conflict = nil // The state explains more.
+	}
+	return w
+}

@@ -1,0 +1,228 @@
+package linearizability
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+	"github.com/viewstamp/viewstamp/linearizability/partitionlog"
+)
+
+// kafkaSpecification is a log with gaps in its offsets, whose polls may lag. It has no step
+// function and is never searched.
+var kafkaSpecification = specification{
+	model: Kafka, opaque: true, long: decideKafka, longFrom: 1,
+	admit: func(all []Operation) *fault {
+		sent := map[[2]string]bool{}
+		for i := range all {
+			o := &all[i]
+			if _, ok := recordsOf(o); !ok {
+				return &fault{at: i, expected: "records [[OFFSET VALUE] ...]", got: brief(o.Output.Value)}
+			}
+			record := [2]string{o.Key, o.Input.Value.Text}
+			if o.Kind == Send && sent[record] {
+				return &fault{
+					at: i, expected: "a value not yet sent to this key", got: brief(o.Input.Value),
+					remedy: "the Kafka model identifies records by their values",
+				}
+			}
+			sent[record] = o.Kind == Send || sent[record]
+		}
+		return nil
+	},
+}
+
+// record is one record that a poll returned.
+type record struct {
+	offset int64
+	value  Value
+}
+
+func recordsOf(o *Operation) ([]record, bool) {
+	parsed := parsedValue(o.Output.Value)
+	records := make([]record, len(parsed.Items))
+	for i, pair := range parsed.Items {
+		if !pair.IsPair() {
+			return nil, false
+		}
+		offset, ok := pair.Items[0].Int()
+		if !ok || offset < 0 {
+			return nil, false
+		}
+		records[i] = record{offset: offset, value: valueOf(pair.Items[1])}
+	}
+	return records, parsed.Kind == edn.Vector || parsed.Kind == edn.Nil
+}
+
+// sighting is a record with the first operation that showed it.
+type sighting struct {
+	record
+	by     *Operation
+	polled bool
+}
+
+// kafkaLog is what the operations on one key show of its log.
+type kafkaLog struct {
+	sends    map[Value]*Operation
+	polls    map[*Operation][]record
+	byOffset map[int64]*sighting
+	byValue  map[Value]*sighting
+	offsets  []int64 // All that hold a record, in order.
+}
+
+// decideKafka checks that the operations agree on the records, and that polls skip none. It then
+// renumbers the offsets without gaps, and lets package partitionlog check the order in time.
+func decideKafka(operations []*Operation, bounds longBounds) (longResult, bool) {
+	l := &kafkaLog{
+		sends: map[Value]*Operation{}, polls: map[*Operation][]record{},
+		byOffset: map[int64]*sighting{}, byValue: map[Value]*sighting{},
+	}
+	for _, o := range operations {
+		if o.Kind == Send {
+			l.sends[o.Input.Value] = o
+		}
+	}
+	for _, check := range []func([]*Operation) longResult{l.collect, l.gaps, l.lost} {
+		if found := check(operations); found.verdict == Violation {
+			return found, true
+		}
+	}
+	return l.sweep(operations, bounds), true
+}
+
+func (l *kafkaLog) collect(operations []*Operation) longResult {
+	for _, o := range operations {
+		records, _ := recordsOf(o)
+		if o.Kind == Poll {
+			l.polls[o] = records
+		} else if o.Output.Number.Present {
+			records = []record{{offset: o.Output.Number.Value, value: o.Input.Value}}
+		}
+		for _, r := range records {
+			here, same := l.byOffset[r.offset], l.byValue[r.value]
+			switch {
+			case l.sends[r.value] == nil:
+				return refuted(of(o), "a poll returned %s at offset %d, which was never sent or "+
+					"whose send failed", brief(r.value), r.offset)
+			case here != nil && here.value != r.value:
+				return refuted(of(here.by, o), "offset %d holds both %s and %s", r.offset,
+					brief(here.value), brief(r.value))
+			case same != nil && same.offset != r.offset:
+				return refuted(of(same.by, o), "%s was sent once but is at offsets %d and %d",
+					brief(r.value), same.offset, r.offset)
+			case here == nil:
+				here = &sighting{record: r, by: o}
+				l.byOffset[r.offset], l.byValue[r.value] = here, here
+			}
+			here.polled = here.polled || o.Kind == Poll
+		}
+	}
+	l.offsets = slices.Sorted(maps.Keys(l.byOffset))
+	return longResult{}
+}
+
+// rank is the number of records below an offset.
+func (l *kafkaLog) rank(offset int64) int64 {
+	at, _ := slices.BinarySearch(l.offsets, offset)
+	return int64(at)
+}
+
+// gaps looks for a poll that goes back or skips a record, within its result or from its start.
+func (l *kafkaLog) gaps(operations []*Operation) longResult {
+	for _, o := range operations {
+		next := o.Input.Number
+		for _, r := range l.polls[o] {
+			if next.Present && r.offset < next.Value {
+				return refuted(of(o), "a consumer went back to offset %d after offset %d", r.offset,
+					next.Value-1)
+			}
+			if due := l.rank(next.Value); next.Present && l.offsets[due] < r.offset {
+				skipped := l.byOffset[l.offsets[due]]
+				return refuted(of(skipped.by, o), "a consumer skipped %s at offset %d",
+					brief(skipped.value), skipped.offset)
+			}
+			next = Int(r.offset + 1)
+		}
+	}
+	return longResult{}
+}
+
+// lost looks for acknowledged records that no poll returned although one returned a later record.
+func (l *kafkaLog) lost(operations []*Operation) longResult {
+	var unpolled []*Operation
+	lost, highest := 0, record{}
+	for _, offset := range l.offsets {
+		if s := l.byOffset[offset]; s.polled {
+			lost, highest = len(unpolled), s.record
+		} else {
+			unpolled = append(unpolled, s.by)
+		}
+	}
+	if lost == 0 {
+		return longResult{}
+	}
+	poll := operations[slices.IndexFunc(operations, func(o *Operation) bool {
+		return slices.Contains(l.polls[o], highest)
+	})]
+	sends := slices.Clip(unpolled[:lost])
+	return refuted(append(sends, poll), "lost %s: acknowledged but never polled, although a poll "+
+		"reached offset %d", valuesOf("record", sends), highest.offset)
+}
+
+func (l *kafkaLog) sweep(operations []*Operation, bounds longBounds) longResult {
+	var dense []partitionlog.Operation
+	var line timeline
+	for i, o := range operations {
+		d := partitionlog.Operation{ID: i, Client: i, Call: o.Call, Return: o.Return, Open: o.Open}
+		if records := l.polls[o]; len(records) > 0 {
+			d.Kind, d.Stale, d.Max = partitionlog.Poll, true, len(records)
+			d.Offset = l.rank(records[0].offset)
+			for n := range records { // A record's rank serves as its value.
+				d.Records = append(d.Records, uint64(d.Offset)+uint64(n))
+			}
+		} else if s := l.byValue[o.Input.Value]; o.Kind == Send && s != nil {
+			d.Kind, d.Offset = partitionlog.Append, l.rank(s.offset)
+			d.Value = uint64(d.Offset)
+		} else {
+			line.add(o, o.Call) // It shows no record, so it fits anywhere.
+			continue
+		}
+		dense = append(dense, d)
+	}
+	report, _ := partitionlog.Sweep(dense, partitionlog.Options{
+		Ended: func() bool { return bounds.ended() != StopNone }, SkipWitness: bounds.skipWitness,
+		Name:   func(rank uint64) string { return brief(l.byOffset[l.offsets[rank]].value) },
+		Offset: func(rank int64) int64 { return l.offsets[rank] },
+	})
+	switch report.Verdict {
+	case partitionlog.Undecided:
+		return longResult{verdict: Undecided}
+	case partitionlog.Violation:
+		var witness []*Operation
+		for _, d := range report.Witness {
+			witness = append(witness, operations[d.ID])
+		}
+		return refuted(witness, "%s", report.Reason)
+	case partitionlog.Linearizable:
+	}
+	return longResult{verdict: Linearizable, order: func() []*Operation {
+		return l.order(operations, line)
+	}}
+}
+
+// order places the sends by offset, and each poll after the last record that it returned.
+func (l *kafkaLog) order(operations []*Operation, line timeline) []*Operation {
+	moments, moment := map[int64]int64{}, operations[0].Call
+	for _, offset := range l.offsets {
+		send := l.sends[l.byOffset[offset].value]
+		moment = max(moment, send.Call)
+		moments[offset] = moment
+		line.add(send, moment)
+	}
+	for _, o := range operations {
+		if records := l.polls[o]; len(records) > 0 {
+			line.add(o, moments[records[len(records)-1].offset])
+		}
+	}
+	return line.order()
+}

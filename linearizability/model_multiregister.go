@@ -1,0 +1,113 @@
+package linearizability
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// multiRegisterSpecification has no machine of its own: configured makes one for each check.
+var multiRegisterSpecification = specification{
+	model: MultiRegister, opaque: true,
+	admit: func(all []Operation) *fault {
+		for i := range all {
+			for _, v := range []Value{all[i].Input.Value, all[i].Output.Value} {
+				if _, ok := accessesOf(v); v.Present && !ok {
+					return &fault{
+						at: i, expected: "reads and writes such as [[:r :x 1] [:w :y 2]]", got: brief(v),
+					}
+				}
+			}
+		}
+		return nil
+	},
+}
+
+// access is one read or write of a transaction. Its register and value are canonical texts.
+type access struct {
+	write           bool
+	register, value string
+}
+
+func accessesOf(transaction Value) ([]access, bool) {
+	parsed := parsedValue(transaction)
+	var all []access
+	for _, item := range parsed.Items {
+		if item.Kind != edn.Vector || len(item.Items) != 3 {
+			return nil, false
+		}
+		f := item.Items[0].Name()
+		if !slices.Contains([]string{"r", "read", "w", "write"}, f) {
+			return nil, false
+		}
+		all = append(all, access{f[0] == 'w', registerName(item.Items[1]), item.Items[2].String()})
+	}
+	return all, parsed.Kind == edn.Vector
+}
+
+// registerName lets :x and "x" name one register, so that an initial map fits EDN and JSON.
+func registerName(v edn.Value) string {
+	if name := v.Name(); name != "" {
+		return ":" + name
+	}
+	return v.String()
+}
+
+// registers is the state of a multi-register. Registers that it lacks have the default value.
+type registers = map[string]string
+
+// newMultiRegister returns registers that transactions read and write atomically. An initial map
+// gives each register its own value; any other initial value is that of all registers.
+func newMultiRegister(initial Value, nilUnknown bool) *machine {
+	start, fallback := registers{}, parsedValue(initial)
+	if fallback.Kind == edn.Map {
+		for pair := range slices.Chunk(fallback.Items, 2) {
+			start[registerName(pair[0])] = pair[1].String()
+		}
+		fallback = edn.Value{}
+	}
+	unwritten := fallback.String()
+	var parsed sync.Map // The search tries each transaction many times.
+	step := func(state any, o *Operation) (bool, any) {
+		transaction := o.Output.Value
+		if o.Open {
+			transaction = o.Input.Value
+		}
+		accesses, known := parsed.Load(transaction.Text)
+		if !known {
+			accesses, _ = accessesOf(transaction)
+			parsed.Store(transaction.Text, accesses)
+		}
+		held := state.(registers)
+		for _, a := range accesses.([]access) {
+			current, written := held[a.register]
+			if !written {
+				current = unwritten
+			}
+			switch {
+			case a.value == current:
+			case a.write:
+				held = maps.Clone(held)
+				held[a.register] = a.value
+			case !o.Open && !(nilUnknown && a.value == "nil"):
+				return false, state
+			}
+		}
+		return true, held
+	}
+	return &machine{
+		initial: start, twins: true, step: step,
+		equal: func(a, b any) bool { return maps.Equal(a.(registers), b.(registers)) },
+		bytes: func(state any) uint64 { return 300 + 48*uint64(len(state.(registers))) },
+		describe: func(state any) string {
+			var parts []string
+			for _, name := range slices.Sorted(maps.Keys(state.(registers))) {
+				parts = append(parts, name+" "+state.(registers)[name])
+			}
+			return "{" + strings.Join(parts, ", ") + "}"
+		},
+	}
+}

@@ -1,0 +1,133 @@
+package linearizability
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/zeebo/xxh3"
+)
+
+// queueSpecification is a FIFO queue. A dequeue of an empty queue returns null. The state holds
+// the elements, each followed by a newline.
+var queueSpecification = specification{
+	model: Queue, opaque: true, long: decideQueue, longFrom: 1,
+	machine: &machine{
+		initial: "", twins: true,
+		step: func(state any, o *Operation) (bool, any) {
+			if o.Kind == Enqueue {
+				return true, state.(string) + o.Input.Value.String() + "\n"
+			}
+			head, rest, found := strings.Cut(state.(string), "\n")
+			if !found {
+				return !o.Output.Value.Present, state
+			}
+			return o.Open || head == o.Output.Value.String(), rest
+		},
+		hash:  func(state any) uint64 { return xxh3.HashString(state.(string)) },
+		bytes: func(state any) uint64 { return uint64(len(state.(string))) },
+		describe: func(state any) string {
+			return "[" + strings.TrimSpace(strings.ReplaceAll(state.(string), "\n", " ")) + "]"
+		},
+	},
+}
+
+// stay is one element's time in a queue. The element is certainly in the queue after its enqueue
+// returns and before its dequeue is called.
+type stay struct {
+	enqueue, dequeue *Operation
+}
+
+func (s *stay) from() int64 { return endOf(s.enqueue) }
+
+func (s *stay) until() int64 {
+	if s.dequeue == nil {
+		return never
+	}
+	return s.dequeue.Call
+}
+
+// decideQueue decides a queue in O(n log n) if no value is enqueued twice. Such a history is
+// linearizable unless an element is dequeued without or before its enqueue, is dequeued twice or
+// overtakes another, or a dequeue finds the queue empty while it cannot have been.
+//
+// A pending dequeue can only help by removing an element that no completed dequeue returned. The
+// earliest pending dequeue takes the oldest such element, which leaves every stay shortest.
+func decideQueue(operations []*Operation, _ longBounds) (longResult, bool) {
+	byValue := map[string]*stay{}
+	var stays []*stay
+	for _, o := range operations {
+		if o.Kind != Enqueue {
+			continue
+		}
+		if byValue[o.Input.Value.Text] != nil {
+			return longResult{}, false
+		}
+		stays = append(stays, &stay{enqueue: o})
+		byValue[o.Input.Value.Text] = stays[len(stays)-1]
+	}
+	var pending, empty []*Operation
+	for _, o := range operations {
+		v := o.Output.Value
+		switch s := byValue[v.Text]; {
+		case o.Kind == Enqueue:
+		case o.Open:
+			pending = append(pending, o)
+		case !v.Present:
+			empty = append(empty, o)
+		case s == nil:
+			return refuted(of(o), "%s was dequeued but never enqueued", brief(v)), true
+		case s.dequeue != nil:
+			return refuted(of(s.enqueue, s.dequeue, o), "%s was dequeued twice", brief(v)), true
+		case o.Return < s.enqueue.Call:
+			return refuted(of(s.enqueue, o), "%s was dequeued before it was enqueued", brief(v)), true
+		default:
+			s.dequeue = o
+		}
+	}
+	slices.SortStableFunc(stays, func(a, b *stay) int { return cmp.Compare(a.from(), b.from()) })
+	for _, s := range stays {
+		if s.dequeue == nil && len(pending) > 0 {
+			s.dequeue, pending = pending[0], pending[1:]
+		}
+	}
+	return compareStays(stays, empty), true
+}
+
+// compareStays looks for an element that overtook another, and for a dequeue that missed one.
+// The stays are sorted by their beginning.
+func compareStays(stays []*stay, empty []*Operation) longResult {
+	longest := slices.Clone(stays) // Of the stays up to each position, the one that ends last.
+	for i := 1; i < len(longest); i++ {
+		if longest[i-1].until() >= longest[i].until() {
+			longest[i] = longest[i-1]
+		}
+	}
+	// inside returns an element that is in the queue at a moment, the one that stays longest.
+	inside := func(moment int64) *stay {
+		begun := sort.Search(len(stays), func(i int) bool { return stays[i].from() >= moment })
+		if begun == 0 || longest[begun-1].until() <= moment {
+			return nil
+		}
+		return longest[begun-1]
+	}
+	for _, s := range stays {
+		older := inside(s.enqueue.Call)
+		if older != nil && s.dequeue != nil && endOf(s.dequeue) < older.until() {
+			return refuted(of(older.enqueue, older.dequeue, s.enqueue, s.dequeue),
+				"%s was dequeued while %s, which was enqueued before it, was still in the queue",
+				brief(s.enqueue.Input.Value), brief(older.enqueue.Input.Value))
+		}
+	}
+	for _, o := range empty {
+		witness := of(o)
+		for s := inside(o.Call); s != nil; s = inside(s.until()) {
+			if witness = append(witness, s.enqueue, s.dequeue); s.until() > o.Return {
+				return refuted(witness, "a dequeue found the queue empty, but it held %s",
+					brief(s.enqueue.Input.Value))
+			}
+		}
+	}
+	return longResult{verdict: Linearizable}
+}

@@ -1,0 +1,161 @@
+package linearizability
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Result is the verdict on a [Source], with what is needed to explain it.
+type Result struct {
+	Report
+	Source *Source
+	// Notes name the choices on which the verdict depends, each in a sentence.
+	Notes []string
+}
+
+// Check decides whether the history is linearizable, as the function [Check] does. In addition it
+// finds the first operation that cannot be ordered, and tries the other readings of the file to
+// see whether the verdict depends on them. A history in which no operation succeeded is
+// [Undecided].
+func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, error) {
+	options.explain = true
+	r := &Result{Source: s}
+	var err error
+	switch {
+	case s.custom != nil:
+		r.Report = check(ctx, s.History, s.custom.specification(ctx), options)
+	case s.History == s.validated:
+		r.Report, err = checkValid(ctx, s.History, options)
+	default:
+		r.Report, err = Check(ctx, s.History, options)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if s.custom != nil && ctx.Err() != nil && r.Verdict == Violation {
+		// A StepContext that is cancelled rejects every step, which looks like a violation.
+		r.Verdict, r.Stop, r.Witness = Undecided, StopTime, nil
+	}
+	if r.Verdict == Linearizable && s.Counts.OK == 0 {
+		r.Verdict, r.Stop = Undecided, StopNothingSucceeded
+	}
+	if r.Verdict != Undecided && s.custom == nil {
+		r.compare(ctx, options)
+	}
+	return r, nil
+}
+
+// compare adds a note for each other choice that changes the verdict.
+func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
+	h := r.Source.History
+	base := chosen
+	base.SkipWitness, base.Order, base.StepsMax = true, false, 300_000+64*uint64(len(h.Operations))
+	verdict := func(h *History, options CheckOptions) Verdict {
+		report, _ := Check(ctx, h, options) // An error leaves no verdict, and so no note.
+		return report.Verdict
+	}
+	try := func(flags string, h *History, options CheckOptions) bool {
+		// A witness that stays a violation spares the search of the whole history.
+		if w := r.Witness; w != nil && h == r.Source.History && h.Model == Register &&
+			verdict(&History{Model: h.Model, Unit: h.Unit, Operations: w.Operations}, options) == Violation {
+			return false
+		}
+		return r.note(flags, verdict(h, options))
+	}
+	otherNil, nilFlags := base, "--nil-read unknown (as Knossos reads nil)"
+	if otherNil.NilReadUnknown = !chosen.NilReadUnknown; chosen.NilReadUnknown {
+		nilFlags = "--nil-read empty (a read of nil found the register empty)"
+	}
+	nilMatters := chosen.NilReadUnknown == (r.Verdict == Linearizable) && readsNil(h)
+	noted := nilMatters && try(nilFlags, h, otherNil)
+	otherInitial, initialFlags := base, "the default initial value instead of --initial"
+	if otherInitial.Initial = (Value{}); !chosen.Initial.Present && r.Witness != nil {
+		otherInitial.Initial = firstObserved(h, r.Witness.Key)
+		initialFlags = "--initial " + quoteForShell(brief(otherInitial.Initial))
+	}
+	if otherInitial.Initial != chosen.Initial {
+		noted = try(initialFlags, h, otherInitial) || noted
+		if otherNil.Initial = otherInitial.Initial; !noted && nilMatters && r.Verdict == Violation {
+			try(initialFlags+" and "+nilFlags, h, otherNil)
+		}
+	}
+	for _, other := range r.Source.rereadings {
+		if other.only != 0 && other.only != r.Verdict {
+			continue
+		}
+		if reread, err := other.build(); err == nil {
+			try(other.flags, reread, base)
+		}
+	}
+}
+
+func (r *Result) note(flags string, other Verdict) bool {
+	text := map[Verdict]string{
+		Linearizable: "the verdict depends on a choice: with %s the history is linearizable",
+		Violation:    "the verdict depends on a choice: with %s the history is not linearizable",
+		Undecided:    "the verdict may depend on a choice: with %s a short search did not decide",
+	}[other]
+	if other == r.Verdict || text == "" {
+		return false
+	}
+	r.Notes = append(r.Notes, printable(fmt.Sprintf(text, flags)))
+	return true
+}
+
+func quoteForShell(text string) string {
+	if !strings.ContainsAny(text, " \"'[]{}()#$&;|<>*?`\\") {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+// observedBy lists the values that an operation found in its object.
+func observedBy(model Model, o *Operation) []Value {
+	switch {
+	case !constrains(o):
+	case model == Register:
+		if v, shows := shownBy(o); shows {
+			return []Value{v}
+		}
+	case model == KV:
+		return []Value{o.Output.Value}
+	case model == Counter:
+		return []Value{literalOf(o.Output.Number.String())}
+	case model == MultiRegister:
+		var values []Value
+		for _, item := range parsedValue(o.Output.Value).Items {
+			if item.Items[0].Name()[0] == 'r' {
+				values = append(values, valueOf(item.Items[2]))
+			}
+		}
+		return values
+	}
+	return nil
+}
+
+func readsNil(h *History) bool {
+	for i := range h.Operations {
+		if o := &h.Operations[i]; o.Kind != CAS && slices.Contains(observedBy(h.Model, o), Value{}) {
+			return true
+		}
+	}
+	return false
+}
+
+// firstObserved returns the first value other than null that a key was seen to hold. It is the
+// only candidate for an initial value that would explain a violation.
+func firstObserved(h *History, key string) (first Value) {
+	returned := int64(never)
+	for i := range h.Operations {
+		if o := &h.Operations[i]; o.Key == key && endOf(o) < returned {
+			for _, v := range observedBy(h.Model, o) {
+				if v.Present && o.Return < returned {
+					first, returned = v, o.Return
+				}
+			}
+		}
+	}
+	return first
+}

@@ -1,0 +1,99 @@
+package linearizability
+
+import (
+	"encoding/json"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
+)
+
+// The JSON form of a result. docs/reference/histories.md describes it.
+type (
+	jsonResult struct {
+		Path        string         `json:"path"`
+		Format      Format         `json:"format"`
+		Model       Model          `json:"model"`
+		Verdict     string         `json:"verdict"`
+		Explanation string         `json:"explanation"`
+		Counts      Counts         `json:"counts"`
+		Nemesis     int            `json:"nemesis_events"`
+		Notes       []string       `json:"notes,omitempty"`
+		First       *jsonOperation `json:"first,omitempty"`
+		Witness     *jsonWitness   `json:"witness,omitempty"`
+		Order       []jsonOrder    `json:"order,omitempty"`
+		// Unordered counts the keys that are linearizable and missing from Order.
+		Unordered int `json:"keys_without_order,omitempty"`
+	}
+	jsonWitness struct {
+		Key        string           `json:"key"`
+		Minimal    bool             `json:"minimal"`
+		Operations []*jsonOperation `json:"operations"`
+	}
+	jsonOrder struct {
+		Key        string      `json:"key"`
+		Operations []jsonPlace `json:"operations"`
+	}
+	jsonPlace struct {
+		Client int    `json:"client"`
+		ID     uint64 `json:"id"`
+		Line   int32  `json:"line,omitempty"`
+	}
+	jsonOperation struct {
+		jsonPlace
+		ReturnLine int32           `json:"return_line,omitempty"`
+		Process    string          `json:"process,omitempty"`
+		Kind       Kind            `json:"kind"`
+		Input      json.RawMessage `json:"input,omitempty"`
+		Output     json.RawMessage `json:"output,omitempty"`
+		Call       int64           `json:"call"`
+		Return     *int64          `json:"return,omitempty"`
+		Text       string          `json:"text"`
+	}
+)
+
+// MarshalJSON returns the verdict with the witness of a violation, or with the order of a
+// linearizable history if CheckOptions.Order was set.
+func (r *Result) MarshalJSON() ([]byte, error) {
+	s := r.Source
+	out := jsonResult{
+		Path: s.Path, Format: s.Format, Model: s.History.Model, Verdict: r.Verdict.String(),
+		Explanation: r.Explanation(), Counts: s.Counts, Nemesis: len(s.Faults), Notes: r.Notes,
+	}
+	if w := r.Witness; w != nil {
+		out.Witness = &jsonWitness{Key: w.Key, Minimal: w.Minimal}
+		for _, o := range w.pointers() {
+			out.Witness.Operations = append(out.Witness.Operations, s.jsonOperation(o))
+		}
+		if w.First != nil {
+			out.First = s.jsonOperation(w.First)
+		}
+	}
+	for _, p := range r.Partitions {
+		if r.Verdict != Linearizable {
+			break
+		}
+		if p.Order == nil {
+			out.Unordered++
+			continue
+		}
+		order := jsonOrder{Key: p.Key, Operations: make([]jsonPlace, len(p.Order))}
+		for i, o := range p.Order {
+			order.Operations[i] = jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}
+		}
+		out.Order = append(out.Order, order)
+	}
+	return encode(out), nil
+}
+
+func (s *Source) jsonOperation(o *Operation) *jsonOperation {
+	out := &jsonOperation{
+		jsonPlace: jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}, ReturnLine: o.ReturnLine,
+		Process: s.names[o.Client], Kind: o.Kind, Call: o.Call, Text: s.describe(o),
+	}
+	if !o.Open {
+		out.Return = &o.Return
+	}
+	if model := schema.Find(string(s.History.Model)); model != nil {
+		out.Input, out.Output = encodeBodies(model, o)
+	}
+	return out
+}

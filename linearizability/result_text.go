@@ -1,0 +1,179 @@
+package linearizability
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// printable escapes the characters with which a history could control a terminal.
+func printable(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if unicode.IsPrint(r) {
+			b.WriteRune(r)
+		} else {
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		}
+	}
+	return b.String()
+}
+
+// describe shows an operation with its result, in at most about 160 bytes.
+func (s *Source) describe(o *Operation) string {
+	shown := *o
+	if s.lists { // Show the lists that the strings stand for.
+		literal := func(text string) Value { return literalOf(strings.ReplaceAll(text, " ]", "]")) }
+		if o.Kind == Append {
+			shown.Input.Value = literal(strings.TrimSuffix(o.Input.Value.Text, " "))
+		} else if o.Kind == Get && constrains(o) {
+			shown.Output.Value = literal("[" + o.Output.Value.Text + "]")
+		}
+	}
+	const listedMax = 10
+	suffix := ""
+	if n := len(o.Output.Values); n > listedMax {
+		shown.Output.Values = o.Output.Values[:listedMax]
+		suffix = fmt.Sprintf(" and %d more", n-listedMax)
+	}
+	text := shown.String()
+	if s.custom != nil {
+		text = s.custom.describe(o)
+	}
+	if request, result, found := strings.Cut(text, ") -> "); found {
+		return printable(shorten(request) + ") -> " + shorten(result) + suffix)
+	}
+	return printable(shorten(text))
+}
+
+// placeOf says where an operation is in its file.
+func placeOf(o *Operation) string {
+	switch {
+	case o.Line == 0:
+		return fmt.Sprintf("id %d", o.ID)
+	case o.ReturnLine > o.Line:
+		return fmt.Sprintf("line %d to line %d", o.Line, o.ReturnLine)
+	case o.ReturnLine == o.Line: // The whole history may be one line.
+		return fmt.Sprintf("line %d, entry %d", o.Line, o.Call)
+	}
+	return fmt.Sprintf("line %d", o.Line)
+}
+
+// label names an operation in a sentence.
+func (s *Source) label(o *Operation) string {
+	return fmt.Sprintf("%s's %s (%s)", s.clientName(o.Client), s.describe(o), placeOf(o))
+}
+
+// Explanation gives the verdict and its reason in one line.
+func (r *Result) Explanation() string {
+	w := r.Witness
+	switch {
+	case r.Verdict == Linearizable:
+		return "linearizable"
+	case r.Stop == StopNothingSucceeded:
+		return "undecided: no operation succeeded, so the history shows nothing"
+	case r.Verdict == Undecided:
+		return fmt.Sprintf("undecided (%s): %s", r.Stop, r.Progress())
+	case w == nil:
+		return "violation"
+	}
+	text, reason := "violation", w.Reason
+	if w.Key != "" {
+		text += " of key " + shorten(strconv.Quote(w.Key))
+	}
+	switch {
+	case w.unwritten:
+		reason = r.Source.label(w.Conflict.Second) + " observed a value that no successful or " +
+			"pending operation wrote"
+	case w.Conflict != nil:
+		reason = w.Conflict.sentence(r.Source.label)
+	case w.state != "":
+		reason = r.Source.label(w.First) + " is impossible after every order of the other " +
+			"operations; one order leads to the state " + w.state
+	case reason == "":
+		reason = fmt.Sprintf("no order explains these %d operations", len(w.Operations))
+	}
+	return printable(text + ": " + reason)
+}
+
+// Describe says in two lines how the file was read, and accounts for all its entries.
+func (s *Source) Describe() string {
+	text := fmt.Sprintf("model %s", s.History.Model)
+	if s.Format != "" {
+		text = fmt.Sprintf("format %s, %s", s.Format, text)
+	}
+	text += map[Keys]string{KeysIndependent: ", independent keys", KeysField: ", keys in :key"}[s.Keys]
+	c := s.Counts
+	text += fmt.Sprintf("\n%s: %d ok, %d of unknown outcome",
+		counted(c.OK+c.Pending+c.Failed, "operation"), c.OK, c.Pending)
+	if c.Failed > 0 {
+		text += fmt.Sprintf(", %d failed (no effect)", c.Failed)
+	}
+	if len(s.Faults) > 0 {
+		text += "; " + counted(len(s.Faults), "nemesis event")
+	}
+	for _, what := range slices.Sorted(maps.Keys(c.Ignored)) {
+		text += printable(fmt.Sprintf("; ignored %s: %d", what, c.Ignored[what]))
+	}
+	return text
+}
+
+// Details lists the notes, the first operation that cannot be ordered, and the witness.
+func (r *Result) Details() string {
+	const listedMax = 50
+	var b strings.Builder
+	for _, note := range r.Notes {
+		fmt.Fprintf(&b, "note: %s\n", note)
+	}
+	w := r.Witness
+	if w == nil {
+		return b.String()
+	}
+	if w.First != nil {
+		fmt.Fprintln(&b, r.first())
+	}
+	fmt.Fprintf(&b, "%s:\n", w.title())
+	if hidden := len(w.Operations) - listedMax; hidden > 0 {
+		fmt.Fprintf(&b, "  ... %d earlier operations, which the JSON report lists\n", hidden)
+	}
+	for _, o := range w.pointers()[max(0, len(w.Operations)-listedMax):] {
+		place := placeOf(o)
+		if o.ReturnLine <= o.Line { // The lines do not show when it ran.
+			place += " " + interval(o)
+		}
+		fmt.Fprintf(&b, "  %s  %s: %s\n", place, printable(r.Source.clientName(o.Client)),
+			r.Source.describe(o))
+	}
+	return b.String()
+}
+
+func (r *Result) first() string {
+	return "first operation that cannot be ordered: " + printable(r.Source.label(r.Witness.First))
+}
+
+func interval(o *Operation) string {
+	if o.Open {
+		return fmt.Sprintf("[%d, ...]", o.Call)
+	}
+	return fmt.Sprintf("[%d, %d]", o.Call, o.Return)
+}
+
+func (w *Witness) title() string {
+	text := "witness, "
+	if w.Minimal {
+		text = "smallest witness, "
+	}
+	text += counted(len(w.Operations), "operation")
+	if w.Base > 0 {
+		text += fmt.Sprintf(", whatever the log holds below offset %d", w.Base)
+	}
+	return text
+}
+
+// String returns the whole report for people.
+func (r *Result) String() string {
+	return r.Explanation() + "\n" + r.Source.Describe() + "\n" + r.Details()
+}

@@ -1,0 +1,193 @@
+package linearizability
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+)
+
+// element is one element of a set with its adds, by call.
+type element struct {
+	adds []*Operation
+	// acknowledged is the add that returned first.
+	acknowledged *Operation
+	// lastRead is the read that listed the element last, and placed says that it is in the order.
+	lastRead *Operation
+	placed   bool
+}
+
+// setHistory is the history of one grow-only set.
+type setHistory struct {
+	byValue  map[string]*element
+	elements []*element // By the time at which they were acknowledged.
+	reads    []*Operation
+}
+
+// decideSet decides a set without a search, in time linear in its size apart from sorting. The
+// set only grows, so the sizes of the reads give their order. Each element enters between the last
+// read that lacks it and the first that has it.
+func decideSet(operations []*Operation, _ longBounds) (longResult, bool) {
+	h := &setHistory{byValue: map[string]*element{}}
+	for _, o := range operations {
+		if o.Kind != Add {
+			if constrains(o) {
+				h.reads = append(h.reads, o)
+			}
+			continue
+		}
+		e := h.byValue[o.Input.Value.Text]
+		if e == nil {
+			e = &element{acknowledged: o}
+			h.byValue[o.Input.Value.Text], h.elements = e, append(h.elements, e)
+		}
+		if e.adds = append(e.adds, o); endOf(o) < endOf(e.acknowledged) {
+			e.acknowledged = o
+		}
+	}
+	slices.SortStableFunc(h.elements, func(a, b *element) int {
+		return byReturn(a.acknowledged, b.acknowledged)
+	})
+	slices.SortStableFunc(h.reads, byReturn)
+	for i, read := range h.reads {
+		if found := h.checkRead(read); found.verdict == Violation {
+			// An early stale read must not hide what is still missing at the end.
+			if last := h.reads[len(h.reads)-1]; i < len(h.reads)-1 {
+				if final := h.checkRead(last); final.verdict == Violation {
+					found.reason += "; in the last read: " + final.reason
+				}
+			}
+			return found, true
+		}
+	}
+	slices.SortStableFunc(h.reads, func(a, b *Operation) int {
+		return cmp.Compare(len(a.Output.Values), len(b.Output.Values))
+	})
+	return h.order(), true
+}
+
+// checkRead compares one read with the adds.
+func (h *setHistory) checkRead(read *Operation) longResult {
+	due := sort.Search(len(h.elements), func(i int) bool {
+		return endOf(h.elements[i].acknowledged) >= read.Call
+	})
+	missing := due
+	for _, member := range read.Output.Values {
+		e := h.byValue[member]
+		switch {
+		case e == nil:
+			return refuted(of(read), "a read returned %s, which was never added", brief(Text(member)))
+		case e.lastRead == read:
+			return refuted(of(e.adds[0], read), "a read returned %s twice", brief(Text(member)))
+		case read.Return < e.adds[0].Call:
+			return refuted(of(read, e.adds[0]), "a read returned %s before it was added",
+				brief(Text(member)))
+		case endOf(e.acknowledged) < read.Call:
+			missing--
+		}
+		e.lastRead = read
+	}
+	if missing == 0 {
+		return longResult{verdict: Linearizable}
+	}
+	var lost []*Operation
+	for _, e := range h.elements[:due] {
+		if e.lastRead != read {
+			lost = append(lost, e.acknowledged)
+		}
+	}
+	return refuted(append(lost, read), "lost %s, added before a read that lacks %s",
+		valuesOf("element", lost), plural(len(lost), "it", "them"))
+}
+
+// valuesOf lists the values that some writes carry: "2 elements (4, 7)".
+func valuesOf(noun string, writes []*Operation) string {
+	const listedMax = 20
+	var names []string
+	for _, o := range writes[:min(len(writes), listedMax)] {
+		names = append(names, brief(o.Input.Value))
+	}
+	if len(writes) == 1 {
+		return noun + " " + names[0]
+	}
+	if len(writes) > listedMax {
+		names = append(names, "...")
+	}
+	return fmt.Sprintf("%d %ss (%s)", len(writes), noun, strings.Join(names, ", "))
+}
+
+// order places the elements and the reads, which are sorted by size, each as early as possible.
+func (h *setHistory) order() longResult {
+	// latest is the placed operation that was called last, and floor what latest was when the
+	// current group of unordered operations began.
+	latest := &Operation{Call: math.MinInt64}
+	floor, previous, size := latest, (*Operation)(nil), 0
+	var line timeline
+	place := func(o *Operation) {
+		if line.add(o, floor.Call); o.Call > latest.Call {
+			latest = o
+		}
+	}
+	enter := func(elements []*element) *Operation { // Returns an add that comes too late.
+		floor = latest
+		for _, e := range elements {
+			if endOf(e.acknowledged) < floor.Call {
+				return e.acknowledged
+			}
+			place(e.adds[0])
+			for _, again := range e.adds[1:] {
+				line.add(again, floor.Call)
+			}
+		}
+		floor = latest
+		return nil
+	}
+	for _, read := range h.reads {
+		var fresh []*element
+		for _, member := range read.Output.Values {
+			if e := h.byValue[member]; !e.placed {
+				e.placed, fresh = true, append(fresh, e)
+			}
+		}
+		if size += len(fresh); size != len(read.Output.Values) {
+			return refuted(of(previous, read), "each of two reads has an element that the other "+
+				"lacks: %s and %s", onlyIn(previous, read), onlyIn(read, previous))
+		}
+		if len(fresh) > 0 {
+			if late := enter(fresh); late != nil {
+				return overtaken(late, floor, previous)
+			}
+		}
+		if read.Return < floor.Call {
+			return refuted(of(read, floor), "a read lacks %s, which an earlier read returned",
+				onlyIn(read, floor))
+		}
+		place(read)
+		previous = read
+	}
+	unread := slices.DeleteFunc(h.elements, func(e *element) bool {
+		return e.placed || e.acknowledged.Open
+	})
+	if late := enter(unread); late != nil {
+		return overtaken(late, floor, previous)
+	}
+	return longResult{verdict: Linearizable, order: line.order}
+}
+
+func overtaken(first, second, read *Operation) longResult {
+	return refuted(of(first, second, read), "a read has %s but lacks %s, which was added before it",
+		brief(second.Input.Value), brief(first.Input.Value))
+}
+
+// onlyIn names an element that one read returned and the other did not.
+func onlyIn(read, other *Operation) string {
+	sorted := slices.Sorted(slices.Values(other.Output.Values))
+	for _, member := range read.Output.Values {
+		if _, found := slices.BinarySearch(sorted, member); !found {
+			return brief(Text(member))
+		}
+	}
+	return "none"
+}

@@ -32,9 +32,9 @@ const (
 	benchSeed                       uint64 = 1
 )
 
-// Lin are the jobs that measure checks of histories: a million operations of 64
-// clients, one in a hundred unanswered, decided without a search; and smaller ones that
-// Porcupine can decide, both ways. A job fails only on a wrong verdict.
+// Lin returns the benchmarks of the linearizability checker: a million operations of 64 clients,
+// 1% of them pending, from memory and from files; and smaller histories both with and without
+// Porcupine's search. A job fails only on a wrong verdict.
 func Lin() []runner.Job {
 	var jobs []runner.Job
 	for _, model := range []lin.Model{lin.Register, lin.Partition} {
@@ -43,7 +43,7 @@ func Lin() []runner.Job {
 	for _, model := range []lin.Model{lin.Register, lin.Partition} {
 		jobs = append(jobs, benchShared(model))
 	}
-	return jobs
+	return append(jobs, benchFile(lin.FormatJepsenEDN, longLin), benchFile(lin.FormatJSONL, longLin))
 }
 
 func benchLinJob(name string, measure func(context.Context, *runner.Check) error) runner.Job {

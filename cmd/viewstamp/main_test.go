@@ -123,7 +123,6 @@ func TestJSONIsOneObjectOfTheDocumentedForm(t *testing.T) {
 	require.Empty(t, stderr)
 	got := strings.ReplaceAll(seconds.ReplaceAllString(stdout, `"seconds":0`),
 		`"version":"`+verify.Version()+`"`, `"version":"v"`)
-	got = regexp.MustCompile(`, [0-9.]+ s"`).ReplaceAllString(got, `, 0 s"`)
 	golden, err := os.ReadFile("testdata/lin_check.json")
 	require.NoError(t, err)
 	require.Equal(t, string(golden), got)

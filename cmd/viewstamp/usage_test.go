@@ -160,7 +160,7 @@ func TestBadUsageAndBadInputGetOneLineAndStatusTwo(t *testing.T) {
 		"scenario of nonsense": {"sim scenario {scenario}", "{scenario}:4:|dance"},
 		"missing scenario":     {"sim scenario regress/1", "regress/1"},
 		"malformed history":    {"lin check --model register {history}", "{history}:2:"},
-		"unknown model":        {"lin check --model queue {history}", "queue|kv"},
+		"unknown model":        {"lin check --model regster {history}", "regster|register"},
 		"another model": {
 			"lin check --model kv testdata/fresh_read.jsonl", "fresh_read.jsonl:1:",
 		},

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -63,6 +64,8 @@ type Check struct {
 	Chosen []string        `json:"chosen,omitempty"`
 	// FailedSeeds are all seeds of a swarm that have failed, rising.
 	FailedSeeds []uint64 `json:"failed_seeds,omitempty"`
+	// History is the result of a linearizability check, with its witness or order.
+	History json.RawMessage `json:"history,omitempty"`
 
 	// Seconds is how long it took. No verdict depends on it.
 	Seconds float64 `json:"-"`

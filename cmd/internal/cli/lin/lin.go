@@ -1,240 +1,196 @@
 package lin
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"os"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/units"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// The formats of --from.
-const (
-	fromJSONL       = "jsonl"
-	fromJepsenEtcd  = "jepsen-etcd"
-	fromJepsenEDN   = "jepsen-edn"
-	fromPorcupineKV = "porcupine-kv"
-)
-
-// tool gives the commands of this package their environment.
-type tool struct{ *cli.Env }
-
 // Command returns "viewstamp lin".
 func Command(env *cli.Env) *cobra.Command {
-	t := &tool{env}
 	command := &cobra.Command{
 		Use:   "lin",
-		Short: "check",
-		Long: cli.Long(`Check what clients of a system saw: could it have been one atomic object?
+		Short: "check client histories for linearizability",
+		Long: cli.Long(`Check whether what the clients of a system observed is linearizable.
 The histories may come from any system.`),
 		RunE: cli.Group,
 		Args: cobra.ArbitraryArgs,
 	}
-	command.AddCommand(t.linCheck())
+	command.AddCommand(checkCommand(env))
 	return command
 }
 
-// timeoutDefault is the limit of a file if nobody gives one.
-const timeoutDefault = time.Minute
+const checkHelp = `Check whether histories are linearizable. A violation is reported with the first
+operation that cannot be ordered and a small witness.
+
+FILE is a history, the store directory of a Jepsen or Maelstrom run, or - for standard
+input. It may be compressed with gzip or zstd. Format and model are detected and printed.
+
+Models (--model); each key is an object of its own:
+
+  register        read, write, compare-and-set
+  kv              get, put, append, delete; also Jepsen's list-append
+  multi-register  transactions that read and write several registers
+  set             add, read all elements
+  counter         add, read
+  mutex           acquire, release
+  queue           FIFO enqueue, dequeue
+  kafka           send and poll of Jepsen's Kafka workload
+  partition       append to and poll one partition's log
+  offsets         store, get and delete a consumer's offset
+  metadata        create, delete and look up names with ids
+  sessions        requests that are executed at most once
+
+Formats (--from):
+
+  jsonl           this project's JSON lines, as viewstamp sim run --history writes them
+  jepsen-edn      history.edn
+  jepsen-json     a Jepsen history in JSON
+  jepsen-txt      history.txt
+  jepsen-log      jepsen.log, or the console output of a run
+  jepsen-etcd     jepsen-log with --failed-cas mismatch, for Porcupine's etcd logs
+  porcupine-kv    jepsen-edn with --model kv, for Porcupine's key-value histories`
 
 const (
-	bytesMiB     = 1 << 20
-	memoryMiBMax = 1 << 20 // 1 TiB.
+	timeoutDefault = time.Minute
+	memoryDefault  = "1024"
+	bytesMiB       = 1 << 20
+	memoryMiBMax   = 1 << 20 // 1 TiB.
+	auto           = "auto"
 )
 
-// linFlags are the flags of "viewstamp lin check".
-type linFlags struct {
-	model, from, html string
-	timeout           time.Duration
-	memoryMiB         uint64
+// flags are those of "viewstamp lin check".
+type flags struct {
+	model, from, keys, initial, nilRead, failedCAS, html, memory string
+
+	ignore  []string
+	timeout time.Duration
 }
 
-func (t *tool) linCheck() *cobra.Command {
-	var f linFlags
-	command := &cobra.Command{
-		Use:   "check --model MODEL FILE...",
-		Short: "is a client history linearizable?",
-		Long: cli.Long(`Decide whether histories are linearizable. A violation is shown by the smallest
-part of the history that is one by itself, and the operations that contradict each
-other. The models:
+// sizeFlag holds a size as it was typed; parse reads it.
+type sizeFlag string
 
-  register      one value a key: read, write, compare and set
-  kv            one text a key: get, put, append
-  partition     the log of one partition a key: append and poll
-  offsets       one consumer's stored offset a key: store, get, delete
-  metadata      names with ids: create, delete, lookup by name and by id
-  sessions      requests that are executed at most once
-  set           one set a key: add and read
+func (s *sizeFlag) String() string { return string(*s) }
+func (s *sizeFlag) Type() string   { return "size" }
 
-The formats:
-
-  jsonl         JSON lines, the format of this project: viewstamp sim run --history
-  jepsen-etcd   the log of a Jepsen run against etcd's register
-  jepsen-edn    history.edn of a Jepsen test; --model register, set or kv (append)
-  porcupine-kv  a key-value history in the form of those that ship with Porcupine`,
-			"viewstamp sim run --seed 7 --history h.jsonl",
-			"viewstamp lin check --model register h.jsonl",
-			"viewstamp lin check --model kv --from porcupine-kv --html h.html c10-bad.txt"),
-		Args: cli.Some("FILE"),
-	}
-	flags := command.Flags()
-	flags.StringVar(&f.model, "model", "", "one of those above; jsonl histories name their own")
-	flags.StringVar(&f.from, "from", fromJSONL, "one of those formats")
-	flags.StringVar(&f.html, "html", "", "draw the history into this file, for a browser")
-	flags.DurationVar(&f.timeout, "timeout", timeoutDefault,
-		"limit of each file, such as 30s; 0: none. What is not decided then is undecided")
-	flags.DurationVar(&f.timeout, "time", timeoutDefault, "the same as --timeout")
-	flags.Uint64Var(&f.memoryMiB, "memory", lin.DefaultMemoryMaxBytes/bytesMiB,
-		"limit of the search's memory, in MiB. What is not decided within it is undecided")
-	asJSON := cli.JSONFlag(flags)
-	command.RunE = func(command *cobra.Command, args []string) error {
-		if err := f.validate(command, args); err != nil {
-			return err
-		}
-		report := t.NewReport("lin check", *asJSON)
-		report.Details = true
-		for i, file := range args {
-			report.Bar.Show(file, i, len(args))
-			c, err := f.check(command.Context(), file)
-			if err != nil {
-				report.Bar.Clear()
-				return err
-			}
-			report.Add(c)
-			if command.Context().Err() != nil {
-				break
-			}
-		}
-		report.Total()
-		return report.End()
-	}
-	return command
-}
-
-// models are the models of each format that has one of its own.
-var models = map[string]lin.Model{fromJepsenEtcd: lin.Register, fromPorcupineKV: lin.KV}
-
-func (f linFlags) validate(command *cobra.Command, files []string) error {
-	formats := []string{fromJSONL, fromJepsenEtcd, fromJepsenEDN, fromPorcupineKV}
-	of, fixed := models[f.from]
-	switch {
-	case f.timeout < 0:
-		return cli.Usage(command, "--timeout %v: expected at least 0", f.timeout)
-	case f.memoryMiB == 0 || f.memoryMiB > memoryMiBMax:
-		return cli.Usage(command, "--memory %d: expected 1 to %d MiB", f.memoryMiB, memoryMiBMax)
-	case f.model != "" && !slices.Contains(lin.Models(), lin.Model(f.model)):
-		return cli.Usage(command, "--model %q: expected one of %v", f.model, lin.Models())
-	case !slices.Contains(formats, f.from):
-		return cli.Usage(command, "--from %q: expected one of %q", f.from, formats)
-	case f.from == fromJepsenEDN && !slices.Contains(lin.JepsenEDNModels(), lin.Model(f.model)):
-		return cli.Usage(command, "--from %s: expected --model of %v, got %q", f.from,
-			lin.JepsenEDNModels(), f.model)
-	case fixed && f.model != "" && lin.Model(f.model) != of:
-		return cli.Usage(command, "--model %s: histories of %s are of model %s", f.model, f.from, of)
-	}
-	if f.html != "" && len(files) != 1 {
-		return cli.Usage(command, "--html: %d histories, expected one", len(files))
-	}
-	if f.html != "" && cli.SameFile(f.html, files[0]) {
-		return cli.Usage(command, "--html %s: it is the history, expected another file", f.html)
-	}
+func (s *sizeFlag) Set(text string) error {
+	*s = sizeFlag(text)
 	return nil
 }
 
-func (f linFlags) check(ctx context.Context, file string) (verify.Check, error) {
-	begin := time.Now()
-	var h *lin.History
-	var err error
-	if !verify.Within(ctx, func() { h, err = f.read(file) }) {
-		return verify.HistoryInterrupted(ctx, file, f.again(f.model, file)), nil
+func checkCommand(env *cli.Env) *cobra.Command {
+	var f flags
+	command := &cobra.Command{
+		Use:   "check FILE...",
+		Short: "check whether histories are linearizable",
+		Long: cli.Long(checkHelp,
+			"viewstamp lin check store/latest",
+			"viewstamp lin check --initial 0 --nil-read unknown history.edn",
+			"viewstamp lin check --html h.html h.jsonl"),
+		Args: cli.Some("FILE"),
 	}
-	if err != nil {
-		return verify.Check{}, err
-	}
-	if len(h.Operations) == 0 {
-		return verify.Check{}, &lin.FormatError{
-			Path: file, Line: 1, Expected: "at least one operation", Got: "a history without any",
+	set := command.Flags()
+	set.StringVar(&f.model, "model", "", "the model; detected if not given")
+	set.StringVar(&f.from, "from", auto, "the format")
+	set.StringVar(&f.keys, "keys", auto, "where a Jepsen history has its keys:\n"+
+		"independent ([KEY VALUE] pairs), field (:key) or none")
+	set.StringVar(&f.initial, "initial", "",
+		"initial `VALUE` of a register, kv key or counter, in JSON or EDN")
+	set.StringVar(&f.nilRead, "nil-read", "empty",
+		"what a read of nil shows:\nempty (the register held nil) or unknown (nothing, as in Knossos)")
+	set.StringVar(&f.failedCAS, "failed-cas", auto,
+		"what a :fail of a cas shows:\nignore (nothing) or mismatch (another value was there)")
+	set.StringSliceVar(&f.ignore, "ignore", nil, "leave out the Jepsen operations with this :f")
+	set.StringVar(&f.html, "html", "", "draw the history into this web page")
+	set.DurationVar(&f.timeout, "timeout", timeoutDefault,
+		"time limit for reading and checking each file; 0 means none")
+	set.DurationVar(&f.timeout, "time", timeoutDefault, "the same as --timeout")
+	f.memory = memoryDefault
+	set.Var((*sizeFlag)(&f.memory), "memory",
+		"memory limit for reading and checking, in MiB or with a unit such as 4GiB")
+	asJSON := cli.JSONFlag(set)
+	command.RunE = func(command *cobra.Command, files []string) error {
+		c := &checker{env: env, flags: f, json: *asJSON}
+		if err := c.parse(); err != nil {
+			return cli.Usage(command, "%v", err)
 		}
-	}
-	limited := ctx
-	if f.timeout > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, f.timeout)
-		defer cancel()
-	}
-	report, err := lin.Check(limited, h, lin.CheckOptions{MemoryMaxBytes: f.memoryMiB * bytesMiB})
-	if err != nil {
-		return verify.Check{}, err
-	}
-	if f.html != "" {
-		if err := draw(f.html, h, report); err != nil {
-			return verify.Check{}, err
+		if f.html != "" && len(files) != 1 {
+			return cli.Usage(command, "--html: got %d histories, expected one", len(files))
 		}
+		if err := env.Outputs(command, files, "html"); err != nil {
+			return err
+		}
+		return c.run(command.Context(), files)
 	}
-	c := verify.HistoryCheck(file, report)
-	c.Reproduce = f.again(string(h.Model), file)
-	if c.Status == verify.Undecided && ctx.Err() != nil { // It was no limit that ended it.
-		c.Reason = verify.HistoryInterrupted(ctx, file, "").Reason + "; " + report.Progress()
-	}
-	c.Seconds = time.Since(begin).Seconds()
-	return c, nil
+	return command
 }
 
-// again is the command that checks a file alone, in the same way.
-func (f linFlags) again(model, file string) string {
-	command := "viewstamp lin check "
-	if model != "" {
-		command += fmt.Sprintf("--model %s ", model)
-	}
-	command += fmt.Sprintf("--from %s ", f.from)
-	if f.timeout != timeoutDefault {
-		command += fmt.Sprintf("--timeout %v ", f.timeout)
-	}
-	if f.memoryMiB*bytesMiB != lin.DefaultMemoryMaxBytes {
-		command += fmt.Sprintf("--memory %d ", f.memoryMiB)
-	}
-	return command + file
+// modelAliases are the names that Knossos, Elle and Maelstrom use.
+var modelAliases = map[string]lin.Model{
+	"cas-register": lin.Register, "rw-register": lin.Register, "lin-kv": lin.Register,
+	"list-append": lin.KV, "fifo-queue": lin.Queue, "lock": lin.Mutex,
 }
 
-// read reads a history in the format that the flags name.
-func (f linFlags) read(file string) (h *lin.History, err error) {
-	if f.from == fromJSONL {
-		h, err := lin.ReadFile(file)
-		if err == nil && f.model != "" && h.Model != lin.Model(f.model) {
-			return nil, &lin.FormatError{
-				Path: file, Line: 1, Expected: fmt.Sprintf("model %q, as --model says", f.model),
-				Got: fmt.Sprintf("%q", h.Model),
-			}
+// pick returns the named choice, or the zero value for auto.
+func pick[S ~string](flag, name string, choices ...S) (S, error) {
+	if name == "" || name == auto {
+		return "", nil
+	}
+	return suggest.Pick("--"+flag, name, choices)
+}
+
+// parse turns the flags into the options of the library.
+func (c *checker) parse() (err error) {
+	f, load := c.flags, &c.load
+	if load.Model = modelAliases[strings.ToLower(f.model)]; load.Model == "" {
+		if load.Model, err = pick("model", f.model, lin.AllModels()...); err != nil {
+			return err
 		}
-		return h, err
 	}
-	importer := map[string]func(io.Reader, string) (*lin.History, error){
-		fromJepsenEtcd: lin.ImportJepsenEtcd, fromPorcupineKV: lin.ImportPorcupineKV,
-		fromJepsenEDN: func(from io.Reader, name string) (*lin.History, error) {
-			return lin.ImportJepsenEDN(from, name, lin.Model(f.model))
-		},
-	}[f.from]
-	opened, err := os.Open(file)
+	if load.Format, err = pick("from", f.from, lin.Formats()...); err != nil {
+		return err
+	}
+	load.Keys, err = pick("keys", f.keys, lin.KeysIndependent, lin.KeysField, lin.KeysNone)
 	if err != nil {
-		return nil, fmt.Errorf("read history: %w", err)
+		return err
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(opened))
-	return importer(opened, file)
-}
-
-func draw(path string, h *lin.History, report lin.Report) (err error) {
-	file, err := os.Create(path)
+	load.FailedCAS, err = pick("failed-cas", f.failedCAS, lin.FailedCASIgnore, lin.FailedCASMismatch)
 	if err != nil {
-		return fmt.Errorf("draw history: %w", err)
+		return err
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(file))
-	return lin.WriteHTML(file, h, report)
+	nilRead, err := pick("nil-read", f.nilRead, "empty", "unknown")
+	if err != nil {
+		return err
+	}
+	c.check.NilReadUnknown, c.check.Order = nilRead == "unknown", c.json || f.html != ""
+	if f.initial != "" {
+		if c.check.Initial, err = lin.ParseValue(f.initial); err != nil {
+			return fmt.Errorf("--initial: %w", err)
+		}
+	}
+	for _, name := range f.ignore {
+		load.Ignore = append(load.Ignore, strings.TrimPrefix(name, ":"))
+	}
+	fixed := map[lin.Format]lin.Model{
+		lin.FormatJepsenEtcd: lin.Register, lin.FormatPorcupineKV: lin.KV,
+	}[load.Format]
+	memory, err := units.ParseSizeIn(f.memory, bytesMiB)
+	switch load.MemoryMaxBytes = uint64(memory); {
+	case err != nil:
+		return fmt.Errorf("--memory %s: %w", f.memory, err)
+	case memory < bytesMiB || memory > memoryMiBMax*bytesMiB:
+		return fmt.Errorf("--memory %s: expected 1 to %d MiB", f.memory, memoryMiBMax)
+	case f.timeout < 0:
+		return fmt.Errorf("--timeout %v: expected at least 0", f.timeout)
+	case fixed != "" && load.Model != "" && load.Model != fixed:
+		return fmt.Errorf("--model %s: format %s has model %s", f.model, f.from, fixed)
+	}
+	return nil
 }

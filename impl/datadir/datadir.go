@@ -14,6 +14,8 @@ const (
 	Superblock = "."
 	// Log is the directory of the write-ahead log.
 	Log = "wal"
+	// Lock is the empty file that a running process locks. It stays after a crash.
+	Lock = superblock.FileLock
 
 	groups    = "groups"
 	snapshots = "snapshots"
@@ -55,7 +57,8 @@ func Known(name string, directory bool) bool {
 			(parts[2] == snapshots || parts[2] == segments || parts[2] == incoming)
 	}
 	if len(parts) == 1 {
-		return name == superblock.FileA || name == superblock.FileB || name == "superblock.tmp"
+		return name == superblock.FileA || name == superblock.FileB || name == "superblock.tmp" ||
+			name == Lock
 	}
 	return len(parts) == 2 && parts[0] == Log ||
 		len(parts) == 4 && Known(strings.Join(parts[:3], "/"), true)

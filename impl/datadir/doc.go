@@ -3,6 +3,7 @@
 // # What it owns
 //
 //	superblock.a, superblock.b       the two copies of the superblock; superblock.tmp in the making
+//	lock                             locked by the running process; it stays after a crash
 //	wal/                             the write-ahead log of all groups
 //	groups/GROUP/snapshots/          the snapshots of a group, 16 hexadecimal digits
 //	groups/GROUP/segments/           the segments of a partition

@@ -173,6 +173,9 @@ func (c *Config) checkRanges() error {
 			return wrong(r.key, r.value, fmt.Sprintf("%s to %s", r.from, r.to))
 		}
 	}
+	if trust := c.Storage.TrustPageCache; trust != "" && trust != trustAuto && trust != trustNever {
+		return wrong("storage.trust_page_cache", trust, trustAuto+" or "+trustNever)
+	}
 	if levels := []string{"debug", "info", "warn", "error"}; !slices.Contains(levels, c.Log.Level) {
 		return wrong("log.level", c.Log.Level, strings.Join(levels, ", "))
 	}

@@ -92,6 +92,10 @@ type UsersConfig struct {
 type StorageConfig struct {
 	WALFile Size `toml:"wal_file"`
 	WALMax  Size `toml:"wal_max"`
+	// TrustPageCache is "auto" (or empty) to trust the log of a replicated topic after a crash if
+	// there is evidence that the page cache survived, and "never" to trust it only after a clean
+	// shutdown.
+	TrustPageCache string `toml:"trust_page_cache"`
 }
 
 // RunConfig is about how the process runs.
@@ -132,7 +136,7 @@ func DefaultConfig() Config {
 			MemberAbsence: Duration(30 * time.Second), SessionsMax: 8192,
 		},
 		Batches: defaultBatches(),
-		Storage: StorageConfig{WALFile: 64 << 20, WALMax: 4 << 30},
+		Storage: StorageConfig{WALFile: 64 << 20, WALMax: 4 << 30, TrustPageCache: trustAuto},
 		Run: RunConfig{
 			Tick: Duration(10 * time.Millisecond), Retention: Duration(10 * time.Second),
 			Shutdown: Duration(10 * time.Second),

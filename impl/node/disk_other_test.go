@@ -10,3 +10,10 @@ func smallDisk(t *testing.T, _ int) string {
 	t.Skip("no small disk can be mounted on this system")
 	return ""
 }
+
+// bindMount skips the test.
+func bindMount(t *testing.T, _ string) (remount func()) {
+	t.Helper()
+	t.Skip("only Linux has bind mounts")
+	return nil
+}

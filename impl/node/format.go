@@ -1,10 +1,13 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"syscall"
 
 	"go.uber.org/multierr"
 
@@ -25,7 +28,7 @@ var ErrBusy = errors.New("another process uses it: expected a directory of its o
 // Errors: superblock.ErrFormatted, superblock.Unreadable, [ErrBusy], a file that does not
 // belong there; what the disk says.
 func Format(directory string, id broker.Identity) (err error) {
-	if err := id.Check(); err != nil {
+	if err := cmp.Or(checkPlatform(), id.Check()); err != nil {
 		return fmt.Errorf("format: %w", err)
 	}
 	if err := makeDirectory(directory); err != nil {
@@ -43,6 +46,14 @@ func Format(directory string, id broker.Identity) (err error) {
 	defer multierr.AppendInvoke(&err, multierr.Close(disk))
 	if err := foreign(directory); err != nil {
 		return err
+	}
+	file, err := takeLockFile(directory)
+	if err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	if err := syncParents(directory, syncDirectory); err != nil {
+		return fmt.Errorf("format %s: %w", directory, err)
 	}
 	state := id.State()
 	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
@@ -64,6 +75,32 @@ func makeDirectory(name string) error {
 		return datadir.Exists(name)
 	}
 	return os.MkdirAll(name, 0o750)
+}
+
+// syncParents makes the path to a directory durable: each name in it is an entry of its parent. It
+// syncs all parents, because an earlier attempt or the operator may have just created them.
+func syncParents(directory string, sync func(string) error) error {
+	at, err := filepath.EvalSymlinks(directory)
+	if err == nil {
+		at, err = filepath.Abs(at)
+	}
+	for err == nil && at != filepath.Dir(at) {
+		at = filepath.Dir(at)
+		// A parent that is closed to this user or cannot be synced has no entry that Format made.
+		if err = sync(at); errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) ||
+			errors.Is(err, syscall.EROFS) || errors.Is(err, errors.ErrUnsupported) {
+			err = nil
+		}
+	}
+	return err
+}
+
+func syncDirectory(name string) error {
+	d, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	return multierr.Append(d.Sync(), d.Close())
 }
 
 // unfinished opens what a crash in Format left: a superblock of the same cluster with no group

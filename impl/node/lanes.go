@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -66,7 +68,9 @@ func (n *Node) workLane(ctx context.Context, lane replica.Lane) error {
 	for n.storage.Ready(lane) && ctx.Err() == nil {
 		done, err := n.storage.Work(lane)
 		if err != nil {
-			return fmt.Errorf("write to %s: %w", n.config.DataDir, err)
+			// The kernel reports a failed write-back once, so the next boot must learn of it from here.
+			return multierr.Append(fmt.Errorf("write to %s: %w", n.config.DataDir, err),
+				n.lockFile.touch())
 		}
 		n.spread(done)
 		if lane == replica.LaneState && n.storage.Ready(replica.LaneLog) {

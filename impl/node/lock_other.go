@@ -2,20 +2,14 @@
 
 package node
 
-import (
-	"fmt"
-	"os"
-)
+import "os"
 
 // DirectoryLock is an open directory.
 type DirectoryLock struct{ *os.File }
 
-// LockDirectory opens a directory. This system has no lock that a dead process lets go of, so
-// that a second process is not kept out.
-func LockDirectory(name string) (*DirectoryLock, error) {
-	d, err := os.Open(name)
-	if err != nil {
-		return nil, fmt.Errorf("lock data directory: %w", err)
-	}
-	return &DirectoryLock{d}, nil
-}
+// LockDirectory returns an error: the server does not run on this system.
+func LockDirectory(string) (*DirectoryLock, error) { return nil, checkPlatform() }
+
+func lockExclusively(*os.File) error { return checkPlatform() }
+
+func unlock(*os.File) error { return nil }

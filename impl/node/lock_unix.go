@@ -18,13 +18,12 @@ type DirectoryLock struct{ directory *os.File }
 // Close lets the directory go. It says so, as closing the file alone does not while a child that
 // is being started still has a copy of it.
 func (l *DirectoryLock) Close() error {
-	return multierr.Append(
-		syscall.Flock(int(l.directory.Fd()), syscall.LOCK_UN), l.directory.Close())
+	return multierr.Append(unlock(l.directory), l.directory.Close())
 }
 
 // LockDirectory makes this process the only one to use a directory, for as long as the lock
-// that it returns is held. The directory itself is locked: a file in it would be one that does
-// not belong there.
+// that it returns is held. It locks the directory itself and changes nothing in it. The lock is
+// local to this host, so a server also locks a file, which NFS shares between hosts.
 //
 // Errors: ErrBusy; what the system says.
 func LockDirectory(name string) (*DirectoryLock, error) {
@@ -32,13 +31,20 @@ func LockDirectory(name string) (*DirectoryLock, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock data directory: %w", err)
 	}
-	err = syscall.Flock(int(d.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if err == nil {
+	if err = lockExclusively(d); err == nil {
 		return &DirectoryLock{d}, nil
 	}
 	_ = d.Close() // Nothing was done with it.
-	if errors.Is(err, syscall.EWOULDBLOCK) {
-		return nil, fmt.Errorf("lock data directory %s: %w", name, ErrBusy)
-	}
 	return nil, fmt.Errorf("lock data directory %s: %w", name, err)
 }
+
+// lockExclusively locks an open file, or returns [ErrBusy].
+func lockExclusively(f *os.File) error {
+	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return ErrBusy
+	}
+	return err
+}
+
+func unlock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }

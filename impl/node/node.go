@@ -31,12 +31,13 @@ type Node struct {
 	replica wire.ReplicaID
 	cluster wire.ClusterID
 
-	lock    *DirectoryLock
-	disk    disk
-	storage *replica.Storage
-	shards  []*shard
-	logLane sync.Mutex // of the worker that writes the log; see serveLog
-	broker  *broker.Broker
+	lock     *DirectoryLock
+	lockFile *lockFile
+	disk     disk
+	storage  *replica.Storage
+	shards   []*shard
+	logLane  sync.Mutex // of the worker that writes the log; see serveLog
+	broker   *broker.Broker
 
 	trace   *recorder
 	mesh    *transport.Mesh
@@ -82,6 +83,9 @@ func start(
 			err = multierr.Append(err, n.close())
 		}
 	}()
+	if err := checkPlatform(); err != nil {
+		return nil, err
+	}
 	password, err := config.rootPassword()
 	if err != nil {
 		return nil, err
@@ -142,15 +146,16 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 	if err := checkDirectory(n.disk, n.config.DataDir, n.identity()); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
-	kernel, err := storage.KernelBoot()
+	if n.lockFile, err = takeLockFile(n.config.DataDir); err != nil {
+		return err
+	}
+	kernel, mount, err := n.pageCache()
 	if err != nil {
 		return err
 	}
 	options := replica.Options{
 		Cluster: n.cluster, Incarnation: drawIncarnation(),
-		Kernel: wire.Uint128{
-			Lo: binary.LittleEndian.Uint64(kernel[:]), Hi: binary.LittleEndian.Uint64(kernel[8:]),
-		},
+		Kernel: kernel, Mount: mount,
 		Log: wal.Config{
 			FileBytes: int64(n.config.Storage.WALFile),
 			FilesMax:  int(n.config.Storage.WALMax / n.config.Storage.WALFile),
@@ -158,13 +163,12 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 	}
 	n.seed = options.Incarnation.Lo
 	n.storage, err = replica.Open(n.disk, options)
-	if err != nil {
-		return fmt.Errorf("data directory %s: %w", n.config.DataDir, err)
+	if err != nil { // It may have consumed the report of a failed write.
+		return multierr.Append(fmt.Errorf("data directory %s: %w", n.config.DataDir, err),
+			n.lockFile.touch())
 	}
-	for _, d := range n.storage.Report().Discarded {
-		n.log.Warn("recovery discarded bytes", "file", datadir.Log+"/"+d.File, "offset", d.Offset,
-			"bytes", d.Bytes, "records", d.Records, "reason", d.Reason.String())
-	}
+	n.lockFile.inherited = false // This process answers for the page cache from here on.
+	n.logRecovery(n.storage.Served())
 	return nil
 }
 

@@ -77,11 +77,17 @@ func (n *Node) workers() (ended bool, err error) {
 // closeDirectory lets others use the data directory.
 func (n *Node) closeDirectory() error {
 	var err error
+	if n.storage != nil && n.storage.Err() == nil {
+		err = n.storage.Seal()
+	}
 	if n.storage != nil {
 		err = multierr.Append(err, n.storage.Close())
 	}
 	if n.disk != nil {
 		err = multierr.Append(err, n.disk.Close())
+	}
+	if n.lockFile != nil {
+		err = multierr.Append(err, n.lockFile.Close())
 	}
 	if n.lock != nil {
 		err = multierr.Append(err, n.lock.Close())

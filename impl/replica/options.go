@@ -18,6 +18,10 @@ type Options struct {
 	Incarnation wire.Incarnation
 	// Kernel is the kernel's boot id, storage.KernelBoot; zero: not known (R15).
 	Kernel wire.Uint128
+	// Mount is storage.MountID of the log. After a crash a log of policy replicated is trusted only
+	// if Kernel and Mount are both unchanged. Leave it zero only for a disk that cannot lose its page
+	// cache without a reboot (R15).
+	Mount wire.Uint128
 	// Log has the sizes of the write-ahead log; wal.DefaultConfig's where they are zero.
 	// Directory, Incarnation and Kernel are filled in.
 	Log wal.Config
@@ -51,6 +55,9 @@ func (o Options) withDefaults() (Options, error) {
 		o.Log.RecordsMax = usual.RecordsMax
 	}
 	o.Log.Incarnation, o.Log.Kernel = wire.Uint128(o.Incarnation), o.Kernel
+	if !o.Kernel.IsZero() && !o.Mount.IsZero() {
+		o.Log.Kernel = wire.Uint128(wire.ChecksumOf(fmt.Append(nil, o.Kernel, o.Mount)))
+	}
 	if o.Bounds == (wal.Bounds{}) {
 		o.Bounds = DefaultBounds()
 	}

@@ -82,7 +82,7 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 			return nil, fmt.Errorf("open storage: %w", err)
 		}
 	}
-	log, report, err := wal.Open(disk, options.Log)
+	log, report, err := openLog(disk, options.Log)
 	if err != nil {
 		return nil, fmt.Errorf("open storage: %w", err)
 	}
@@ -179,6 +179,16 @@ func (s *Storage) Tick() {
 	s.logLane.tick(s.options.Bounds)
 	s.stateLane.tick()
 	s.pressKeepers()
+}
+
+// Seal syncs the log and records a clean shutdown, after which the next boot trusts the logs of
+// policy replicated whatever happens to the page cache (R15). The lanes must have stopped.
+//
+// Errors: the disk's.
+func (s *Storage) Seal() error {
+	s.logMu.Lock()
+	defer s.logMu.Unlock()
+	return s.log.Seal()
 }
 
 // Close lets go of the files, without a flush. The lanes must have stopped.

@@ -62,7 +62,8 @@ type File interface {
 
 	// Allocate makes the file at least so many bytes long, in space that is set aside for
 	// it: the bytes added are zeros, written as such, so that overwriting them later
-	// neither runs out of space nor makes the file system note anything but content.
+	// usually neither runs out of space nor makes the file system note anything but content.
+	// On a copy-on-write file system an overwrite can still return ErrFull.
 	// What the file holds stays. Durable after Sync.
 	//
 	// Errors: ErrFull, with the file somewhere between both lengths.

@@ -57,6 +57,9 @@ func (f osFile) Allocate(sizeBytes int64) error {
 	if err != nil || size >= sizeBytes {
 		return err
 	}
+	if size == 0 {
+		overwriteInPlace(f.File)
+	}
 	if err := reserve(f.File, size, sizeBytes-size); err != nil {
 		return fmt.Errorf("allocate %s: %w", f.path, full(err))
 	}

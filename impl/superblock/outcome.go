@@ -18,6 +18,8 @@ const (
 	FileA         = "superblock.a"
 	FileB         = "superblock.b"
 	fileTemporary = "superblock.tmp"
+	// FileLock is the empty file that a process locks before it formats or serves the directory.
+	FileLock = "lock"
 )
 
 // Outcome is what a directory says of its superblock: [Empty], [Present] or [Unreadable].
@@ -156,6 +158,9 @@ func absent(
 			return nil, copies, err
 		}
 		if i := slices.Index(names, fileTemporary); i >= 0 && d == directory {
+			names = slices.Delete(names, i, i+1)
+		}
+		if i := slices.Index(names, FileLock); i >= 0 && d == directory {
 			names = slices.Delete(names, i, i+1)
 		}
 		if len(names) > 0 {

@@ -15,7 +15,8 @@
 //
 // It never adopts a batch of which neither index verifies, never finds a body by op alone,
 // never overwrites a batch that is not released, and never goes on after a write or flush
-// that failed: the [Log] is poisoned, and the next Open finds out what the disk has. It does
+// that failed, except for a write that found no space: the [Log] is poisoned,
+// and the next Open finds out what the disk has. It does
 // not know what the records mean: which prepares belong to a group's log is decided by who
 // replays them, and a state record's content is bytes to it.
 //
@@ -44,9 +45,9 @@
 //
 // After Open a group is in doubt (it may lack what it acknowledged) if the newest state
 // record says so, if anything unreadable or out of place was found, now or at an earlier
-// boot since that record, or, under the policy replicated, unless the kernel is the one that
-// ran when the newest batch was written, and at every boot since that record: then what the
-// system was given is still there. A cut destroys its evidence, so the batch that overwrites
+// boot since that record, or, under the policy replicated, if the page cache may have been lost
+// at any boot since that record. It was not if the log was sealed ([Log.Seal]), or if Config.Kernel
+// is that of the newest batch. A cut destroys its evidence, so the batch that overwrites
 // it carries a mark. A file with a mark, or with the last batch before a restart, stays until every
 // group has a newer state record. A last file that is cut short counts as damage, and so does a log
 // whose older files went and that has no batch.
@@ -79,7 +80,7 @@
 //	28   4  flags: 1 doubt      52   4  size of the body in bytes
 //	32  16  chain               56   1  kind: 1 prepare, 2 state
 //	48  16  incarnation         57   1  flags: 1 fill, 2 in doubt
-//	64  16  kernel boot         58   6  zero
+//	64  16  page cache          58   6  zero
 //	80   8  file
 //	88   8  offset
 //	96   8  half of the checksum of the index
@@ -89,6 +90,8 @@
 //
 // The last character of the magic is the version of the format. Every version has a checksum at
 // 112, by which a log of another one is told from damage, and refused ([VersionError]).
+//
+// Page cache is Config.Kernel, or all ones in the empty batch that seals a log.
 //
 // Chain is the checksum at 112 of the batch before. File and offset say where the batch
 // belongs: one that lies elsewhere was misdirected, or is left over in a file used again.

@@ -36,7 +36,8 @@ type Config struct {
 	// index in memory. Prepares stop there; state records may go one file further, and what lets
 	// the oldest file go as far as it must.
 	FilesMax, RecordsMax int
-	// Incarnation is this boot's (R4), Kernel the kernel's boot id; zero: not known.
+	// Incarnation is this boot's (R4), Kernel identifies the page cache: the kernel's boot and the
+	// mount. Zero: not known.
 	Incarnation, Kernel wire.Uint128
 	// Recovery is RecoverVerified if zero; the others are defects for tests.
 	Recovery Recovery
@@ -231,7 +232,7 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) er
 		writeAt = f.writeAround
 	}
 	if _, err := writeAt(b, l.offset); err != nil {
-		return l.poison(err)
+		return l.failedWrite(f, b[:size], err)
 	}
 	all := make([]indexed, len(records))
 	for i := range records {

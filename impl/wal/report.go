@@ -102,8 +102,11 @@ type Report struct {
 	Damaged bool
 	// Gap is the first batch that was flushed and of which no index is left; 0 if there is none.
 	Gap Sequence
-	// SameKernel: the kernel has not restarted since the newest batch was written.
+	// SameKernel reports that the newest batch was written with the same Config.Kernel: the page
+	// cache has survived.
 	SameKernel bool
+	// Sealed reports that the newest batch records a clean shutdown ([Log.Seal]).
+	Sealed bool
 
 	recorded map[wire.GroupID]bool // By the groups' newest state records, and by marks.
 	marked   bool                  // For groups that have no state record.
@@ -119,6 +122,9 @@ type Report struct {
 
 // restartBetween says whether the kernel may have restarted between a batch and the next.
 func restartBetween(h, next *header) bool {
+	if h.kernel == kernelSealed {
+		return false // The page cache held nothing that a restart could take.
+	}
 	return next.incarnation != h.incarnation && (next.kernel.IsZero() || next.kernel != h.kernel)
 }
 
@@ -153,7 +159,7 @@ func (r Report) InDoubt(group wire.GroupID, persisted bool) bool {
 	if !known {
 		recorded = r.marked
 	}
-	restarted := !r.SameKernel || r.restarted && !r.settled[group]
+	restarted := !r.SameKernel && !r.Sealed || r.restarted && !r.settled[group]
 	return r.Damaged || recorded || !persisted && restarted
 }
 

@@ -2,15 +2,24 @@ package wal
 
 import (
 	"errors"
+	"fmt"
 	"io"
 
 	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
 )
+
+// errNotCleared reports that a copy-on-write file system had no space to overwrite the first sector
+// of a released file. Such a file is removed instead of reused.
+var errNotCleared = errors.New("clear a released file")
 
 // retire makes a spare of a file whose batches count no more, or removes it where there are enough.
 func (l *Log) retire(name string) error {
 	spare := l.nextSpare()
-	if err := l.setAside(name, spare); err != nil {
+	if err := l.setAside(name, spare); errors.Is(err, errNotCleared) {
+		return errors.Join(l.disk.Remove(l.path(spare)), l.disk.SyncDir(l.config.Directory))
+	} else if err != nil {
 		return err
 	}
 	if len(l.spares) >= sparesMax {
@@ -39,7 +48,9 @@ func (l *Log) clearStart(name string) (err error) {
 		return err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	if _, err := f.WriteAt(make([]byte, SectorBytes), 0); err != nil {
+	if _, err := f.WriteAt(make([]byte, SectorBytes), 0); errors.Is(err, storage.ErrFull) {
+		return fmt.Errorf("%w: %w", errNotCleared, err)
+	} else if err != nil {
 		return err
 	}
 	return f.Sync()

@@ -1,6 +1,9 @@
 package wal
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+)
 
 // Vouch writes a batch without records, which says that all before it is flushed, and does not
 // flush that. Without one behind it, rot of the last batch looks like what a death has torn, for as
@@ -17,7 +20,7 @@ func (l *Log) Vouch() error {
 	if !fits || l.exceeds(len(l.files), reservePrepare) {
 		return nil
 	}
-	if err := l.write(nil, 0, reserveState, wayCached); err != nil {
+	if err := l.write(nil, 0, reserveState, wayCached); err != nil && !errors.Is(err, ErrFull) {
 		return fmt.Errorf("vouch for log: %w", err)
 	}
 	return nil

@@ -73,6 +73,7 @@ func (p *process) storageOptions() replica.Options {
 		Cluster:     ClusterID,
 		Incarnation: wire.Incarnation{Hi: uint64(p.id) + 1, Lo: uint64(p.boot) + 1},
 		Kernel:      wire.Uint128{Lo: p.kernel},
+		Mount:       wire.Uint128{Lo: p.mount},
 		Log: wal.Config{
 			FileBytes: int64(s.plan.shape.logFileBytes), FilesMax: s.plan.shape.logFiles,
 			RecordsMax: s.plan.space.records,

@@ -17,7 +17,8 @@
 //	           fast or slow; queues that are full or long; a primary that leaves its view;
 //	           a second death soon after a boot, or while it repairs its log; a death in a move, in
 //	           a release, with a full log, while a snapshot is written or a fetched one is put in
-//	           place
+//	           place; a volume that loses its page cache without a reboot; a clean shutdown before
+//	           a reboot
 //	disks      torn, lost and misdirected writes, operations that fail, rot of any file,
 //	           full or slow for a while, gone for good; the newest batches rot, and
 //	           both copies of the superblock go: a boot refuses, and the disk is replaced; the last

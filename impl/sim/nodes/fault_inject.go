@@ -51,6 +51,7 @@ func (s *simulation) injectFaults() {
 			s.inject(chance, "power_loss", p.site(), r.powerLoss, outOf) {
 			p.crash(true)
 		}
+		p.detachOrShutDown()
 	}
 	if s.inject(chance, "kill_all", site{}, r.killAll, outOf) {
 		for _, p := range s.processes {

@@ -42,6 +42,7 @@ type rates struct {
 	crashInSnapshot                 int // per 1,000 snapshots
 	overload                        int // per 1,000 turns, and requests that are passed on
 	rotScattered                    int // per 10,000 ticks
+	detach, shutdown                int // per 10,000 ticks and process
 }
 
 // feature is a kind of fault that can be switched on by itself.
@@ -102,6 +103,8 @@ var features = []feature{
 	{"crash_in_snapshot", func(r *rates) *int { return &r.crashInSnapshot }, 5, 2, true},
 	{"overload", func(r *rates) *int { return &r.overload }, 2, 4, true},
 	{rotScattered, func(r *rates) *int { return &r.rotScattered }, 0, 0, true}, // by its season
+	{"detach", func(r *rates) *int { return &r.detach }, 5, 4, true},
+	{"shutdown", func(r *rates) *int { return &r.shutdown }, 3, 3, true},
 }
 
 // shape is what a run is like apart from its faults.

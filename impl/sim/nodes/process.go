@@ -42,6 +42,7 @@ type process struct {
 	// boot counts crashes: what was under way for an earlier boot does not happen.
 	boot    int
 	kernel  uint64 // changes when power is lost
+	mount   uint64 // changes when the volume is detached
 	storage *replica.Storage
 	life    *life
 	broker  *broker.Broker
@@ -88,7 +89,7 @@ type process struct {
 }
 
 func newProcess(s *simulation, id int) *process {
-	p := &process{s: s, id: id, kernel: 1, fast: s.chances.shape.chance(1, 2)}
+	p := &process{s: s, id: id, kernel: 1, mount: 1, fast: s.chances.shape.chance(1, 2)}
 	p.newDisk()
 	return p
 }

@@ -1,0 +1,16 @@
+//go:build !linux
+
+package storage
+
+import (
+	"errors"
+	"os"
+)
+
+// MountID always returns an error here: only Linux reports whether a mount is still the same.
+func MountID(_, _ string) (id [16]byte, err error) {
+	return id, errors.New("only Linux reports whether a mount is still the same")
+}
+
+// overwriteInPlace does nothing here.
+func overwriteInPlace(*os.File) {}

@@ -1,0 +1,34 @@
+package wal
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// kernelSealed stands in the header of a seal for the identity of the page cache. Recovery that
+// does not know the value takes it for another kernel's, which is safe.
+var kernelSealed = wire.Uint128{Lo: math.MaxUint64, Hi: math.MaxUint64}
+
+// Seal records a clean shutdown: it syncs the log, then appends and syncs an empty batch that says
+// so. Nothing acknowledged depends on the page cache then, so the next [Open] trusts the log after
+// a reboot or remount too. A later batch cancels the seal. A full log stays unsealed.
+//
+// Errors: ErrPoisoned; the disk's, which poisons.
+//
+// Source: R15.
+func (l *Log) Seal() error {
+	if err := l.Sync(); err != nil {
+		return err
+	}
+	kernel := l.config.Kernel
+	l.config.Kernel = kernelSealed
+	err := l.write(nil, 0, reserveState, wayCached)
+	l.config.Kernel = kernel
+	if err != nil && !errors.Is(err, ErrFull) {
+		return fmt.Errorf("seal log: %w", err)
+	}
+	return l.Sync()
+}

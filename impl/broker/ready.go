@@ -14,6 +14,7 @@ type Unready string
 
 // The reasons. A replica reports the first one that applies.
 const (
+	UnreadyHalted    Unready = "halted"     // The group went on without an op that it has executed.
 	UnreadyCorrupt   Unready = "corrupt"    // A segment failed its checksum.
 	UnreadyNoPrimary Unready = "no_primary" // It reaches no primary, or as primary no quorum.
 	UnreadyJoining   Unready = "joining"    // It has not learned yet how far the group has come.
@@ -32,6 +33,8 @@ func (b *Broker) Readiness() func(*Group) Unready {
 	return func(g *Group) Unready {
 		now, progress := g.host.Standing(), g.host.Progress()
 		switch {
+		case progress.Halted:
+			return UnreadyHalted
 		case progress.Corrupt:
 			return UnreadyCorrupt
 		case !b.serves(now):
@@ -51,7 +54,9 @@ func (b *Broker) Readiness() func(*Group) Unready {
 
 // Serving reports whether the group has a primary that requests can reach from here. Call it in an
 // event-loop iteration of the group's shard.
-func (g *Group) Serving() bool { return g.broker.serves(g.host.Standing()) }
+func (g *Group) Serving() bool {
+	return g.broker.serves(g.host.Standing()) && !g.host.Progress().Halted
+}
 
 // covers reports whether the hosted groups are those of the metadata at its target or later.
 func covers(followed *wire.Op, progress replica.Progress) bool {

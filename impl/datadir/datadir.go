@@ -14,6 +14,8 @@ const (
 	Superblock = "."
 	// Log is the directory of the write-ahead log.
 	Log = "wal"
+	// SetAside is the directory in which replicas keep committed ops that their group has lost.
+	SetAside = "set-aside"
 	// Lock is the empty file that a running process locks. It stays after a crash.
 	Lock = superblock.FileLock
 
@@ -49,7 +51,7 @@ func Known(name string, directory bool) bool {
 	if directory {
 		switch len(parts) {
 		case 1:
-			return name == "." || name == Log || name == groups
+			return name == "." || name == Log || name == groups || name == SetAside
 		case 2:
 			return parts[0] == groups && isGroup(parts[1])
 		}
@@ -60,7 +62,7 @@ func Known(name string, directory bool) bool {
 		return name == superblock.FileA || name == superblock.FileB || name == "superblock.tmp" ||
 			name == Lock
 	}
-	return len(parts) == 2 && parts[0] == Log ||
+	return len(parts) == 2 && (parts[0] == Log || parts[0] == SetAside) ||
 		len(parts) == 4 && Known(strings.Join(parts[:3], "/"), true)
 }
 

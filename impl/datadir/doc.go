@@ -5,6 +5,7 @@
 //	superblock.a, superblock.b       the two copies of the superblock; superblock.tmp in the making
 //	lock                             locked by the running process; it stays after a crash
 //	wal/                             the write-ahead log of all groups
+//	set-aside/                       committed ops that a group has lost; usually absent
 //	groups/GROUP/snapshots/          the snapshots of a group, 16 hexadecimal digits
 //	groups/GROUP/segments/           the segments of a partition
 //	groups/GROUP/incoming/           the checkpoint that a group fetches from another replica

@@ -36,6 +36,7 @@ var (
 	descWaiting   = describe("requests_waiting", "Requests without a reply yet.", "group")
 
 	descFull      = describe("storage_full", "1 if requests are refused for want of room.")
+	descSetAside  = describe("set_aside_files", "Files that record lost committed ops.")
 	descBatches   = describe("wal_batches_total", "Batches appended to the write-ahead log.")
 	descFlushes   = describe("wal_flushes_total", "Flushes of the write-ahead log.")
 	descUpdates   = describe("superblock_updates_total", "Updates of the superblock.")
@@ -119,6 +120,7 @@ func (c collection) group(g GroupStatus, s Status) {
 func (c collection) storage(n *Node, s Status) {
 	batches, flushes := n.storage.Counts()
 	c.gauge(descFull, truth(s.StorageFull))
+	c.gauge(descSetAside, float64(len(s.SetAside)))
 	c.counter(descBatches, uint64(batches))
 	c.counter(descFlushes, uint64(flushes))
 	c.counter(descUpdates, uint64(n.storage.Updates()))

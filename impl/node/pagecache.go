@@ -97,6 +97,10 @@ func (n *Node) logRecovery(served bool) {
 		n.log.Log(n.ctx, level, "recovery discarded bytes", "file", datadir.Log+"/"+d.File,
 			"offset", d.Offset, "bytes", d.Bytes, "records", d.Records, "reason", d.Reason.String())
 	}
+	if files := n.storage.SetAside(); len(files) > 0 {
+		n.log.Error("acknowledged writes were lost earlier; remove these files once you have dealt "+
+			"with them", "files", files)
+	}
 	switch {
 	case !served:
 	case report.Damaged && len(n.config.Replicas) == 1:

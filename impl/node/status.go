@@ -25,6 +25,9 @@ type Status struct {
 	Serving bool `json:"serving"`
 	// Remaining sums up what the groups still have to fetch.
 	Remaining RemainingStatus `json:"remaining"`
+	// SetAside lists the files, relative to the data directory, that record committed ops which a
+	// group has lost. It is empty unless the cluster has left its fault model.
+	SetAside []string `json:"set_aside,omitempty"`
 	// StorageFull says that requests are refused until there is room again.
 	StorageFull bool           `json:"storage_full"`
 	Peers       []PeerStatus   `json:"peers"`
@@ -115,6 +118,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(n.config.Replicas),
 		StorageFull: n.storage.Full(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
+		SetAside: n.storage.SetAside(),
 	}
 	for r := range len(n.config.Replicas) {
 		if id := wire.ReplicaID(r); id != n.replica {

@@ -72,6 +72,8 @@
 //     replica_gone_too_early breaks it.
 //   - A log goes on behind a prepare that rotted, if its header verifies or a later one says that
 //     it was committed (R14). A log that rests says of its last prepares that they were not torn.
+//   - No op that the replica knows to be committed leaves its log silently. If the group went on
+//     without it, the prepares are set aside in a file, or the replica halts ([Storage.SetAside]).
 //   - A failed write or flush ends the storage: nothing is done or reported any more.
 //
 // # Checkpoints

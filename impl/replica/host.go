@@ -116,8 +116,9 @@ type Host struct {
 	results []vsr.RequestResult
 	encoded []byte
 
-	progress progress
-	outage   outage
+	progress   progress
+	outage     outage
+	divergence divergence
 
 	discarded int
 	counters  Counters
@@ -193,12 +194,18 @@ func NewHost(
 	}
 	h.progress.unconfirmed = config.Confirm && boot.Recovered.Formatted && config.ReplicaCount > 1
 	h.report(h.core.BootEvents())
+	if slices.Contains(storage.SetAside(), asideName(config.Group, suffixHalted)) {
+		h.halt()
+	}
 	return h, nil
 }
 
 // Tick lets one tick of time pass.
 func (h *Host) Tick() {
 	h.tickCheckpoints()
+	if h.divergence.halted {
+		return
+	}
 	h.step(vsr.Tick{})
 	h.watchOutage()
 	if h.progress.unconfirmed {
@@ -209,6 +216,9 @@ func (h *Host) Tick() {
 // Receive takes a message of another replica. The frame has been verified by wire.Decode, and
 // its sender by whoever owns the connection (R20); the host keeps the message.
 func (h *Host) Receive(m wire.Message) {
+	if h.divergence.halted {
+		return
+	}
 	switch m := m.(type) { //nolint:gochecksumtype // all others are the core's to judge
 	case *wire.Request, *wire.Reply:
 		h.counters.Dropped++ // no replica sends these
@@ -348,8 +358,10 @@ func (h *Host) run() {
 // apply is one step of the core, with its effects.
 func (h *Host) apply(in vsr.Input) {
 	out := h.core.Step(in)
+	h.checkDivergence(in)
 	if _, changed := in.(vsr.SuperblockStored); changed {
 		h.adopted()
+		h.askForViewStart()
 	}
 	h.carryOut(&out)
 }
@@ -361,16 +373,14 @@ func (h *Host) carryOut(out *vsr.Output) {
 		h.prepared(out.StorePrepares)
 		h.storage.storePrepares(h.group, h.withRoom(out.StorePrepares))
 	}
-	if out.StoreState != nil {
+	if out.StoreState != nil && h.checkAdoption() {
 		h.storage.storeState(h.group, out.StoreState)
 	}
 	if out.StoreSuperblock != nil {
 		h.storage.storeSuperblock(h.group, *out.StoreSuperblock, h.core.Standing().CommitMax)
 	}
 	for _, e := range out.Messages {
-		if !h.withholds(e.Message) {
-			h.network.Send(h.config.Group, e.To, e.Message)
-		}
+		h.sendTo(e.To, e.Message)
 	}
 	for _, read := range out.Reads {
 		h.read(read)

@@ -23,6 +23,9 @@ type Progress struct {
 	// Corrupt reports that a read of the state machine's files found corruption. Repair does not
 	// cover these files.
 	Corrupt bool
+	// Halted reports that the group went on without an op that this replica has executed. The replica
+	// keeps its state and takes no part in the group any more.
+	Halted bool
 }
 
 // progress is what a host tracks for [Progress].
@@ -45,6 +48,7 @@ func (h *Host) Progress() Progress {
 	p := &h.progress
 	return Progress{
 		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed, Corrupt: p.corrupt,
+		Halted: h.divergence.halted,
 	}
 }
 
@@ -86,7 +90,7 @@ func (h *Host) askForConfirmation() {
 	}
 	for to := range wire.ReplicaID(h.config.ReplicaCount) {
 		if to != h.config.Replica {
-			h.network.Send(h.config.Group, to, m)
+			h.sendTo(to, m)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -39,6 +41,8 @@ type Storage struct {
 	records map[wire.GroupID][]wal.Recovered // found by Open, not yet taken by a boot
 	gone    map[wire.GroupID]departure
 	ticks   int
+	// setAside are the paths of the files in datadir.SetAside.
+	setAside []string
 	// denseUntil is the tick until which the log counts as too full for a move: to find that out
 	// takes a pass over its index, and a checkpoint of each group follows.
 	denseUntil int
@@ -109,6 +113,9 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 		s.records[r.Group] = append(s.records[r.Group], r)
 	}
 	s.report.Records = nil
+	if err := s.findSetAside(); err != nil {
+		return nil, fmt.Errorf("open storage: %w", multierr.Append(err, log.Close()))
+	}
 	return s, nil
 }
 

@@ -195,6 +195,9 @@ func (p *process) run(h *replica.Host, do func()) {
 		s.fail(FailAgreement, "process %d, group %d: meets a log that lacks what is committed", p.id,
 			h.Group())
 	}
+	if !s.lawless && p.up && len(p.storage.SetAside()) > 0 {
+		s.fail(FailDurability, "process %d: reports lost ops in %s", p.id, p.storage.SetAside()[0])
+	}
 	if p.dying {
 		p.dying = false
 		p.disk.Inject(nil)

@@ -1,0 +1,196 @@
+package replica
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Beyond the fault model a group can go on without an op that was committed. A replica that finds
+// this never drops the op silently (R7):
+//
+//   - If it has not executed the op, it copies its prepares to a file in datadir.SetAside, and then
+//     follows the group.
+//   - If it has executed the op, its state is of another history. It halts: it keeps its state,
+//     answers local reads, and exchanges no message. A marker file keeps it halted after a restart.
+
+const (
+	suffixPrepares, suffixHalted = ".prepares", ".halted"
+	// unverifiedMax bounds the replaced logs that wait for repair to show their fate.
+	unverifiedMax = 4
+)
+
+// divergence is what a host tracks to detect that its group has lost a committed op.
+type divergence struct {
+	// unverified are replaced logs whose ops lie below the base of the present log.
+	unverified []vsr.Displaced
+	// refused is the core's count of logs that lack a committed op.
+	refused uint64
+	halted  bool
+}
+
+// SetAside lists the files in which this directory records lost ops, relative to the directory. An
+// operator removes them.
+func (s *Storage) SetAside() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.setAside)
+}
+
+// findSetAside lists what earlier boots have set aside.
+func (s *Storage) findSetAside() error {
+	names, err := s.disk.List(datadir.SetAside)
+	for _, name := range names {
+		if strings.HasSuffix(name, suffixPrepares) || strings.HasSuffix(name, suffixHalted) {
+			s.setAside = append(s.setAside, path.Join(datadir.SetAside, name))
+		}
+	}
+	return err
+}
+
+// asideName is the path of one of a group's files in datadir.SetAside.
+func asideName(group wire.GroupID, rest string) string {
+	return fmt.Sprintf("%s/group-%d%s", datadir.SetAside, group, rest)
+}
+
+// writeAside durably writes the frames of those prepares that can be read to a new file, and returns
+// how many they are. A file of that name is complete, and stays as it is.
+func (s *Storage) writeAside(name string, group wire.GroupID, ids []wire.PrepareID) (int, error) {
+	if slices.Contains(s.SetAside(), name) {
+		return len(ids), nil
+	}
+	temporary := name + ".tmp"
+	_ = s.disk.Remove(temporary) // Create fails if one that a crash left is still there.
+	f, err := s.disk.Create(temporary)
+	if err != nil {
+		return 0, err
+	}
+	written, offset := 0, int64(0)
+	for i := 0; i < len(ids) && err == nil; i++ {
+		if frame, unreadable := s.log.Read(group, ids[i]); unreadable == nil {
+			_, err = f.WriteAt(frame, offset)
+			written, offset = written+1, offset+int64(len(frame))
+		}
+	}
+	if err = multierr.Combine(err, f.Sync(), f.Close()); err != nil {
+		return 0, multierr.Append(err, s.disk.Remove(temporary))
+	}
+	if err := s.disk.Rename(temporary, name); err != nil {
+		return 0, err
+	}
+	s.mu.Lock()
+	s.setAside = append(s.setAside, name)
+	s.mu.Unlock()
+	return written, s.disk.SyncDir(datadir.SetAside)
+}
+
+// checkAdoption looks at the log that the core is about to store in place of its own. It reports
+// whether the state record may be written.
+func (h *Host) checkAdoption() bool {
+	d, fate, adopts := h.core.Displaced()
+	if !adopts || h.config.Core != 0 {
+		return true
+	}
+	if fate != vsr.FateUnknown {
+		return h.meetFate(&d, fate)
+	}
+	if len(h.divergence.unverified) < unverifiedMax {
+		h.divergence.unverified = append(h.divergence.unverified, d)
+	}
+	return true
+}
+
+// askForViewStart asks the primary for the log with which its view began. That log is the most
+// likely to reach down to the unverified ops, and a state transfer would pass over them.
+func (h *Host) askForViewStart() {
+	now := h.core.Standing()
+	if len(h.divergence.unverified) > 0 && now.Status == vsr.StatusNormal && !now.Leads &&
+		now.View > h.divergence.unverified[0].LogView {
+		h.sendTo(now.Primary, &wire.RequestStartView{
+			Cluster: h.storage.options.Cluster, Group: h.config.Group, View: now.View,
+			Replica: h.config.Replica,
+		})
+	}
+}
+
+// checkDivergence looks after a step of the core for evidence that a committed op is lost.
+func (h *Host) checkDivergence(in vsr.Input) {
+	v := &h.divergence
+	if refused := h.core.Refused(vsr.RefuseDivergence); refused > v.refused {
+		v.refused = refused
+		if _, merging := in.(vsr.Tick); !merging { // A refused merge starts no view: see watchOutage.
+			h.halt()
+		}
+	}
+	if len(v.unverified) == 0 {
+		return
+	}
+	received, _ := in.(vsr.Receive)
+	start, _ := received.Message.(*wire.StartView)
+	v.unverified = slices.DeleteFunc(v.unverified, func(d vsr.Displaced) bool {
+		fate := h.core.FateOf(&d)
+		if fate == vsr.FateUnknown && start != nil {
+			fate = d.FateIn(start)
+		}
+		if fate == vsr.FateUnknown && v.halted {
+			fate = vsr.FateLost // They go on from an op that is lost.
+		}
+		h.meetFate(&d, fate)
+		return fate != vsr.FateUnknown
+	})
+}
+
+// meetFate keeps and reports lost ops. It reports false if they could not be kept.
+func (h *Host) meetFate(d *vsr.Displaced, fate vsr.Fate) bool {
+	if fate != vsr.FateLost && fate != vsr.FateExecutedLost {
+		return true
+	}
+	group := h.config.Group
+	name := asideName(group, fmt.Sprintf("-view-%d-op-%d%s", d.LogView, d.Committed(), suffixPrepares))
+	kept, err := h.storage.writeAside(name, group, d.Prepares)
+	if err != nil {
+		h.storage.breakDown(fmt.Errorf("group %d went on without committed op %d, and this replica's "+
+			"copy could not be set aside; free disk space and restart: %w", group, d.Committed(), err))
+		return false
+	}
+	h.config.Log.Error("acknowledged writes are lost: the group went on without ops that this replica "+
+		"knows to be committed; was a disk restored from an older copy? The prepares are kept in a file",
+		"group", group, "committed_op", d.Committed(), "prepares", kept, "file", name)
+	if fate == vsr.FateExecutedLost {
+		h.halt()
+	}
+	return true
+}
+
+// halt takes the replica out of its group, permanently.
+func (h *Host) halt() {
+	if h.divergence.halted {
+		return
+	}
+	h.divergence.halted = true
+	name := asideName(h.config.Group, suffixHalted)
+	if _, err := h.storage.writeAside(name, h.config.Group, nil); err != nil {
+		h.storage.breakDown(fmt.Errorf("halt diverged group %d: %w", h.config.Group, err))
+	}
+	if h.core.Standing().Leads {
+		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
+	}
+	h.config.Log.Error("acknowledged writes are lost: the group went on without ops that this replica "+
+		"has executed. The replica is halted and keeps its data; copy the data directory, then rebuild "+
+		"the node with 'viewstamp format --replace'",
+		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
+}
+
+// sendTo sends a message to another replica, unless the replica is halted or must withhold it.
+func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
+	if !h.divergence.halted && !h.withholds(m) {
+		h.network.Send(h.config.Group, to, m)
+	}
+}

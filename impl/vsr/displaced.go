@@ -1,0 +1,100 @@
+package vsr
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Displaced is what a replica knew to be committed when it replaced its log.
+//
+// Within the fault model every later log contains it. Beyond the model, for example after a disk
+// was restored from an older copy, a view can start without it. The replica cannot undo that view,
+// but its host can keep the prepares and report the loss (R7).
+type Displaced struct {
+	// LogView is that of the replaced log.
+	LogView wire.View
+	// Prepares are those of the replaced log and the detached ones, unless the new log has them.
+	Prepares []wire.PrepareID
+	// executed and committed are the last ops of the replaced log that were executed, and known to
+	// be committed. floor is the highest op that a detached prepare records as committed.
+	executed, committed wire.PrepareID
+	floor               wire.Op
+}
+
+// Fate is what a later log shows of the ops in a [Displaced].
+type Fate uint8
+
+// The fates.
+const (
+	FateUnknown      Fate = iota + 1 // The log begins above them.
+	FateKept                         // The log has them.
+	FateLost                         // The log lacks a committed op that is not executed here.
+	FateExecutedLost                 // The log lacks an op that is executed here.
+)
+
+// Displaced returns what the replica knows to be committed, and its fate in the log that is being
+// adopted. It reports false unless the state record in Output.StoreState is that of an adoption.
+func (r *Replica) Displaced() (Displaced, Fate, bool) {
+	t := r.transition
+	if t == nil || t.phase != phaseStoringState {
+		return Displaced{}, 0, false
+	}
+	head, committed := r.log.head(), r.commitMax
+	if r.log.has(head) {
+		committed = max(committed, r.log.at(head).Commit)
+	}
+	d := Displaced{
+		LogView: r.logView, executed: r.applied, committed: r.log.identity(min(committed, head)),
+	}
+	for i := range r.detached {
+		d.floor = max(d.floor, r.detached[i].Commit)
+	}
+	for _, headers := range [...][]wire.PrepareHeader{r.log.headers, r.detached} {
+		for i := range headers {
+			if id := headers[i].ID(); id.Op > r.commitMin && !t.log.reaches(id) {
+				d.Prepares = append(d.Prepares, id)
+			}
+		}
+	}
+	d.Prepares = slices.Clip(d.Prepares)
+	return d, d.fateIn(t.log), true
+}
+
+// Committed returns the highest op that the replica knew to be committed.
+func (d *Displaced) Committed() wire.Op { return max(d.committed.Op, d.floor) }
+
+// FateOf returns the fate of the ops in the replica's present log, which repair extends downwards.
+// After a state transfer over them nothing can show a loss any more, and they count as kept.
+func (r *Replica) FateOf(d *Displaced) Fate {
+	if r.transition != nil {
+		return FateUnknown // The log is still the replaced one.
+	}
+	fate := d.fateIn(r.log)
+	if fate == FateUnknown && r.commitMin > d.committed.Op {
+		return FateKept
+	}
+	return fate
+}
+
+// FateIn returns the fate of the ops in the log of a StartView. Only a view later than that of the
+// replaced log must have had them from its start.
+func (d *Displaced) FateIn(m *wire.StartView) Fate {
+	if l := logOfView(m); m.View > d.LogView && l.sound() {
+		return d.fateIn(l)
+	}
+	return FateUnknown
+}
+
+func (d *Displaced) fateIn(l log) Fate {
+	lacks := func(id wire.PrepareID) bool { return id.Op >= l.base.Op && !l.reaches(id) }
+	switch {
+	case lacks(d.executed):
+		return FateExecutedLost
+	case lacks(d.committed) || l.head() < d.floor:
+		return FateLost
+	case l.reaches(d.committed) || d.committed.Op == 0:
+		return FateKept
+	}
+	return FateUnknown
+}

@@ -79,6 +79,9 @@ func syncLog(disk storage.Disk) error {
 // touch changes the identity that storage.MountID derives from the file, so that no later boot
 // trusts what the page cache held until now.
 func (l *lockFile) touch() error {
+	if l == nil {
+		return nil
+	}
 	now := time.Now()
 	if err := os.Chtimes(l.path, now, now); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("record that cached writes may be lost: %w", err)

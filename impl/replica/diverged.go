@@ -32,8 +32,8 @@ type divergence struct {
 	// unverified are replaced logs whose ops lie below the base of the present log.
 	unverified []vsr.Displaced
 	// refused is the core's count of logs that lack a committed op.
-	refused uint64
-	halted  bool
+	refused        uint64
+	halted, warned bool
 }
 
 // SetAside lists the files in which this directory records lost ops, relative to the directory. An
@@ -112,7 +112,7 @@ func (h *Host) checkAdoption() bool {
 func (h *Host) askForViewStart() {
 	now := h.core.Standing()
 	if len(h.divergence.unverified) > 0 && now.Status == vsr.StatusNormal && !now.Leads &&
-		now.View > h.divergence.unverified[0].LogView {
+		now.View >= h.divergence.unverified[0].Before {
 		h.sendTo(now.Primary, &wire.RequestStartView{
 			Cluster: h.storage.options.Cluster, Group: h.config.Group, View: now.View,
 			Replica: h.config.Replica,
@@ -123,20 +123,19 @@ func (h *Host) askForViewStart() {
 // checkDivergence looks after a step of the core for evidence that a committed op is lost.
 func (h *Host) checkDivergence(in vsr.Input) {
 	v := &h.divergence
+	received, _ := in.(vsr.Receive)
+	start, _ := received.Message.(*wire.StartView)
 	if refused := h.core.Refused(vsr.RefuseDivergence); refused > v.refused {
 		v.refused = refused
-		if _, merging := in.(vsr.Tick); !merging { // A refused merge starts no view: see watchOutage.
-			h.halt()
-		}
+		_, merging := in.(vsr.Tick)
+		h.refusedLog(merging, start)
 	}
 	if len(v.unverified) == 0 {
 		return
 	}
-	received, _ := in.(vsr.Receive)
-	start, _ := received.Message.(*wire.StartView)
 	v.unverified = slices.DeleteFunc(v.unverified, func(d vsr.Displaced) bool {
 		fate := h.core.FateOf(&d)
-		if fate == vsr.FateUnknown && start != nil {
+		if fate == vsr.FateUnknown && start != nil && start.View == h.core.View() {
 			fate = d.FateIn(start)
 		}
 		if fate == vsr.FateUnknown && v.halted {
@@ -145,6 +144,20 @@ func (h *Host) checkDivergence(in vsr.Input) {
 		h.meetFate(&d, fate)
 		return fate != vsr.FateUnknown
 	})
+}
+
+// refusedLog handles the core's refusal of a log that lacks a committed op.
+func (h *Host) refusedLog(merging bool, start *wire.StartView) {
+	switch {
+	case merging: // No view starts with that log; watchOutage reports it.
+	case start == nil || h.core.Stop() == vsr.StopNotNormal:
+		h.halt()
+	case !h.divergence.warned: // One stray message must not halt a working replica (R20).
+		h.divergence.warned = true
+		h.config.Log.Error("refused the log of a later view, which lacks ops that this replica has "+
+			"executed; was a disk restored from an older copy?", "group", h.config.Group,
+			"view", start.View, "from", start.Replica)
+	}
 }
 
 // meetFate keeps and reports lost ops. It reports false if they could not be kept.

@@ -14,6 +14,8 @@ import (
 type Displaced struct {
 	// LogView is that of the replaced log.
 	LogView wire.View
+	// Before is a view whose log had all these ops from its start, as have those of all later views.
+	Before wire.View
 	// Prepares are those of the replaced log and the detached ones, unless the new log has them.
 	Prepares []wire.PrepareID
 	// executed and committed are the last ops of the replaced log that were executed, and known to
@@ -45,7 +47,11 @@ func (r *Replica) Displaced() (Displaced, Fate, bool) {
 		committed = max(committed, r.log.at(head).Commit)
 	}
 	d := Displaced{
-		LogView: r.logView, executed: r.applied, committed: r.log.identity(min(committed, head)),
+		LogView: r.logView, Before: r.view + 1, executed: r.applied,
+		committed: r.log.identity(min(committed, head)),
+	}
+	if !r.untrusted {
+		d.Before = r.logView + 1 // An untrusted log may have lost the record of a later log view.
 	}
 	for i := range r.detached {
 		d.floor = max(d.floor, r.detached[i].Commit)
@@ -77,10 +83,9 @@ func (r *Replica) FateOf(d *Displaced) Fate {
 	return fate
 }
 
-// FateIn returns the fate of the ops in the log of a StartView. Only a view later than that of the
-// replaced log must have had them from its start.
+// FateIn returns the fate of the ops in the log of a StartView.
 func (d *Displaced) FateIn(m *wire.StartView) Fate {
-	if l := logOfView(m); m.View > d.LogView && l.sound() {
+	if l := logOfView(m); m.View >= d.Before && l.sound() {
 		return d.fateIn(l)
 	}
 	return FateUnknown

@@ -137,6 +137,8 @@ func (s *Storage) releaseLog() error {
 	pressed := s.log.Pressed()
 	// What keeps the oldest file may never commit, and is moved only if the others make room.
 	dense := !resting && s.log.Brimming() && !tight
+	// A move that the last file forces frees no space in a dense log either.
+	forced := tight && s.log.Brimming() && !s.log.Sparse(bases)
 	s.logLane.pressed.Store(pressed)
 	clear(s.awaited)
 	s.mu.Lock()
@@ -144,6 +146,7 @@ func (s *Storage) releaseLog() error {
 	if dense {
 		s.denseUntil = s.ticks + retryTicks
 	}
+	dense = dense || forced
 	for _, g := range s.groups {
 		g.blocking = wal.Need{Checkpoint: dense || resting && g.blocking.Checkpoint}
 	}

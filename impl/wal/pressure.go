@@ -127,6 +127,15 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 	} else if !l.Brimming() {
 		return false
 	}
+	return l.Sparse(checkpoints)
+}
+
+// Sparse reports that at least a quarter of the log is garbage, so that moving the rest frees space.
+// The checkpoints are as in [Log.Release].
+//
+// Source: R17; spec/LogSpace.tla Sparse.
+func (l *Log) Sparse(checkpoints map[wire.GroupID]wire.Op) bool {
+	files := len(l.files)
 	bytes, records := l.needed(l.files, checkpoints)
 	return 4*bytes <= 3*int64(files-1)*l.config.FileBytes && 2*records <= l.config.RecordsMax
 }

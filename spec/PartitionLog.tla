@@ -1,41 +1,39 @@
 ---------------------------- MODULE PartitionLog ----------------------------
-(* What a cluster keeps of its groups when processes are killed or power fails *)
-(* at one replica, at a quorum, at all.  A group per durability policy, named   *)
-(* by it, and one WAL per replica that they share: their records lie in it as  *)
-(* they came, and a flush covers all of them.  A prepare lives at three        *)
-(* depths: in the memory of a replica, in the hands of its operating system    *)
-(* (what a write returned for survives SIGKILL), and below the frontier that   *)
-(* the replica has published (what a flush returned for survives power loss).  *)
-(* A prepare_ok under "replicated" is given at the second depth, under         *)
-(* "persisted" at the third.  Recovery keeps all that a crash left (R14); a log *)
-(* that may lack what was acknowledged proves presence, not absence (R15).     *)
-(* Seed 003 (iggy#4632) is the mutant truncate_to_frontier: each replica cut    *)
-(* its log back to the frontier, which only checkpoints moved, and a SIGKILL   *)
-(* lost what every disk still held.                                            *)
-(* Abstractions:                                                               *)
-(*  - a prepare is the number of the request that it was made for, and equal   *)
-(*    numbers stand for equal checksums;                                       *)
-(*  - writes and flushes go in the WAL's order, one call at a time;            *)
-(*  - a replica gives its prepare_oks in the step that first allows it;        *)
-(*  - an election is one step, and so is adopting its log: with its state      *)
-(*    record it is synced before the replica speaks (R2), and so is what boot  *)
-(*    read (R14).  Journal has the steps of both;                              *)
-(*  - a killed replica comes back trusted: the kernel's boot id tells that the *)
-(*    page cache was not lost (R15);                                           *)
-(*  - a disk tears and does not rot: what was synced stays (Journal has rot).  *)
-(*    So there is no doubt under "persisted": a torn record lies above the      *)
-(*    frontier, was not acknowledged under that policy, and its absence is the  *)
-(*    truth (SyncSafe).  Where the last synced record may rot it looks like a   *)
-(*    torn one, and both policies need doubt: Journal's mutants nack_after_torn *)
-(*    and nack_after_rot;                                                       *)
-(*  - what no crash can follow shows nothing: after the last crash there are   *)
-(*    restarts and elections only.                                             *)
+(* What a cluster keeps when processes are killed or page caches are lost, at one       *)
+(* replica, at a quorum or at all replicas.                                             *)
+(*                                                                                      *)
+(* There is one group for each durability policy, and the groups share one WAL on each  *)
+(* replica. A prepare passes three depths: the memory of the process, the page cache,   *)
+(* and the disk. The page cache survives SIGKILL. The disk holds what lies below the    *)
+(* published frontier, and survives a power loss. A replica acknowledges a prepare at   *)
+(* the second depth under "replicated", and at the third under "persisted".             *)
+(*                                                                                      *)
+(* Recovery keeps every record that a crash left (R14). The mutant truncate_to_frontier *)
+(* shows why (iggy#4632): each replica cuts its log back to the frontier, and a SIGKILL *)
+(* loses writes that every disk still held. A log that may lack acknowledged prepares   *)
+(* is untrusted: it proves that a prepare exists, but not that one is absent (R15).     *)
+(*                                                                                      *)
+(* Abstractions:                                                                        *)
+(*  - A prepare is the number of its request. Equal numbers stand for equal checksums.  *)
+(*  - Writes and syncs happen in WAL order, one at a time.                              *)
+(*  - A replica acknowledges a prepare in the first step that allows it.                *)
+(*  - An election is one step, and so is the adoption of its log. The adopted log and   *)
+(*    all that recovery read are synced before the replica sends (R2, R14). Journal has *)
+(*    the finer steps.                                                                  *)
+(*  - A killed replica comes back trusted: the same boot id, the same mount and a sync  *)
+(*    without error show that its page cache survived (R15).                            *)
+(*  - A disk can tear a write, but does not corrupt synced data. So a "persisted" log   *)
+(*    is always trusted here: a torn record was never acknowledged under that policy.   *)
+(*    With corruption both policies need untrusted logs; see Journal's mutants          *)
+(*    nack_after_torn and nack_after_rot.                                               *)
+(*  - After the last crash only restarts and elections happen.                          *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS N,         \* replicas, 0..N-1
           MaxOp,     \* prepares that are ever made, of all groups
           MaxCrash,  \* crashes: each takes any set of replicas
           Policies,  \* a group for each: "persisted", "replicated"
+          Detaches,  \* TRUE: a volume can lose its page cache without a reboot
           Bugs       \* deliberate defects
 BugNames ==
   { "truncate_to_frontier",     \* R14: recovery drops what lies above the frontier: seed 003
@@ -47,8 +45,9 @@ BugNames ==
     "acknowledged_in_memory",   \* R3: a prepare_ok is given for what is in memory
     "policy_of_first_record",   \* R3: a batch is acknowledged as its first record demands
     "flush_skips_replicated",   \* a flush leaves out the records that need none
-    "cut_takes_other_groups" }  \* R7: the cut of one group's log truncates the WAL
-ASSUME /\ N \in Nat \ {0} /\ MaxOp \in Nat /\ MaxCrash \in Nat
+    "cut_takes_other_groups",   \* R7: the cut of one group's log truncates the WAL
+    "trust_same_boot" }         \* R15: a log is trusted because the boot id is unchanged
+ASSUME /\ N \in Nat \ {0} /\ MaxOp \in Nat /\ MaxCrash \in Nat /\ Detaches \in BOOLEAN
        /\ Policies \subseteq {"persisted", "replicated"} /\ Bugs \subseteq BugNames
 
 VARIABLES
@@ -61,7 +60,7 @@ VARIABLES
   log_view,      \* [Replicas -> [Policies -> Nat]]: the election that its log is of
   in_doubt,      \* replicas whose log of "replicated" may lack what they acknowledged
   crashes,       \* number of crashes so far
-  power_failed,  \* one of them was a power loss
+  power_failed,  \* one of them lost a page cache
   \* Ghosts: what was promised, and what is not owed any more.
   prepare_oks,   \* [Replicas -> SUBSET prepares]: those acknowledged to a primary
   excused        \* under "replicated", prepares up to this one are owed no more
@@ -191,16 +190,16 @@ Kill(S) ==
     /\ log' = [r \in Replicas |-> IF r \in S THEN SubSeq(log[r], 1, written[r]) ELSE log[r]]
     /\ UNCHANGED <<written, in_doubt, power_failed, excused>>
 
-\* PowerLoss(S, keep, tear): the page caches of S are lost.  Of what was written beyond
+\* LoseCache(S, keep, tear): the page caches of S are lost.  Of what was written beyond
 \* the frontier any prefix may have reached the disk; for r in tear the record after it
 \* is there in part, and those behind it are whole.  A flush that left a record out
 \* (mutant) has kept what lies behind it.  When the logs of a quorum are in doubt,
 \* nothing is owed under "replicated".
-\* Go: model/partitionlog powerLoss; impl/storage/memdisk Disk.PowerLoss.
 LeftOut(r, i) == /\ Bug("flush_skips_replicated")
                  /\ i <= written[r] /\ log[r][i] # Torn
                  /\ made[log[r][i]].group = "replicated"
-PowerLoss(S, keep, tear) ==
+Exposed(S) == in_doubt \cup IF "replicated" \in Policies THEN S ELSE {}
+LoseCache(S, keep, tear) ==
     /\ \A r \in S : /\ keep[r] <= written[r]
                     /\ \/ keep[r] >= published[r]
                        \/ r \in tear /\ LeftOut(r, keep[r] + 1)
@@ -213,8 +212,23 @@ PowerLoss(S, keep, tear) ==
                      ELSE <<>>]
     /\ written' = [r \in Replicas |-> IF r \in S THEN Len(log'[r]) ELSE written[r]]
     /\ power_failed' = TRUE
-    /\ in_doubt' = in_doubt \cup IF "replicated" \in Policies THEN S ELSE {}
-    /\ excused' = IF Cardinality(in_doubt') >= QuorumMajority THEN Len(made) ELSE excused
+    /\ excused' = IF Cardinality(Exposed(S)) >= QuorumMajority THEN Len(made) ELSE excused
+
+\* PowerLoss(S, keep, tear): the machines of S lose power.  Each finds a new boot id
+\* afterwards, and does not trust its log of "replicated".
+\* Go: model/partitionlog powerLoss; impl/storage/memdisk Disk.PowerLoss.
+PowerLoss(S, keep, tear) ==
+    /\ LoseCache(S, keep, tear)
+    /\ in_doubt' = Exposed(S)
+
+\* Detach(S, keep, tear): the volumes of S lose their page caches while the kernels run on,
+\* by a forced detach or a failed write-back.  The boot id is unchanged.  Only another
+\* mount, or the error of a sync, shows that the log must not be trusted (R15).
+\* Go: model/partitionlog detach; impl/storage MountID.
+Detach(S, keep, tear) ==
+    /\ Detaches
+    /\ LoseCache(S, keep, tear)
+    /\ in_doubt' = IF Bug("trust_same_boot") THEN in_doubt ELSE Exposed(S)
 
 \* What recovery makes of the WAL l, of which the frontier covers the first records.
 \* R14: adopt what verifies, cut at the first record that does not, whosever it is.
@@ -297,6 +311,8 @@ Next ==
          PowerLoss(S, keep, tear)
     \/ Restart
     \/ \E g \in Policies, S \in SUBSET Replicas : \E w \in S : ElectPrimary(g, S, w)
+    \/ \E S \in SUBSET Replicas : \E keep \in Keeps(S), tear \in SUBSET S :
+         Detach(S, keep, tear)
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -330,9 +346,9 @@ KillSafe == ~power_failed => \A p \in Acknowledged : Kept(p)
 \* cut_takes_other_groups and adopt_torn break it.
 SyncSafe == \A p \in Acknowledged : made[p].group = "persisted" => Kept(p)
 
-\* DoubtSafe, R15: a power loss at fewer than a quorum loses nothing that was
+\* DoubtSafe, R15: a lost page cache at fewer than a quorum loses nothing that was
 \* acknowledged under "replicated" either.
-\* Mutants nack_after_restart and one_survivor_is_enough break it.
+\* Mutants nack_after_restart, one_survivor_is_enough and trust_same_boot break it.
 DoubtSafe == \A p \in Acknowledged : p > excused => Kept(p)
 
 \* NoGap, R14: what a group loses is a suffix, never the middle: each prepare in a log

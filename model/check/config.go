@@ -88,6 +88,12 @@ func VSRConfig(cfg spec.Cfg) (vsr.Config, error) {
 
 // PartitionConfig returns the Go model's configuration for a cfg of module PartitionLog.
 func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
+	if !slices.ContainsFunc(cfg.Config.Constants, func(c spec.Constant) bool {
+		return c.Name == "Detaches"
+	}) { // Older cfgs lack the constant.
+		cfg.Config.Constants = append(slices.Clip(cfg.Config.Constants),
+			spec.Constant{Name: "Detaches", Value: false})
+	}
 	return configOf(cfg, func(r *reader, c *partitionlog.Config) {
 		c.Policies = parseSet(r, "Policies", journal.ParsePolicy)
 		slices.Sort(c.Policies)

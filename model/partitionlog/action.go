@@ -22,13 +22,14 @@ const (
 	PowerLoss
 	Restart
 	ElectPrimary
+	Detach
 )
 
 // partitionActionNames are the names in the module, by kind.
 var partitionActionNames = scaffold.Names[PartitionActionKind]{
 	AppendPrepare: "AppendPrepare", Replicate: "Replicate", WriteLog: "WriteLog",
 	PublishFrontier: "PublishFrontier", Kill: "Kill", PowerLoss: "PowerLoss",
-	Restart: "Restart", ElectPrimary: "ElectPrimary",
+	Restart: "Restart", ElectPrimary: "ElectPrimary", Detach: "Detach",
 }
 
 // PartitionActionKinds returns all actions, in the order of PartitionLog!Next.
@@ -45,11 +46,11 @@ type PartitionAction struct {
 	Group Policy
 	// Replica is r of Replicate, WriteLog and PublishFrontier, and w of ElectPrimary.
 	Replica uint8
-	// Members are the replicas that crash (Kill, PowerLoss), or the voters
+	// Members are the replicas that crash (Kill, PowerLoss, Detach), or the voters
 	// (ElectPrimary).
 	Members ReplicaSet
 	// Keep is the number of records that are whole on each disk, Torn the replicas where
-	// the next one is there in part (PowerLoss).
+	// the next one is there in part (PowerLoss, Detach).
 	Keep [ReplicasMax]uint8
 	Torn ReplicaSet
 }
@@ -77,7 +78,7 @@ func (a PartitionAction) arguments() (canonical, tla, word []string) {
 		add(replica, replica, replica)
 	case Kill:
 		members(a.Members)
-	case PowerLoss:
+	case PowerLoss, Detach:
 		members(a.Members)
 		add(a.keep())
 		members(a.Torn)
@@ -160,7 +161,10 @@ func PartitionLogActions(c Config) []ActionCall {
 			for r := range c.N {
 				add(PartitionAction{Kind: kind, Replica: uint8(r)})
 			}
-		case Kill, PowerLoss:
+		case Kill, PowerLoss, Detach:
+			if kind == Detach && !c.Detaches {
+				continue
+			}
 			for set := ReplicaSet(1); set <= c.all(); set++ {
 				c.addCrashes(add, 0, PartitionAction{Kind: kind, Members: set})
 			}

@@ -62,6 +62,9 @@ const (
 	// CutTakesOtherGroups makes the cut of one group's log truncate the WAL. Breaks
 	// SyncSafe.
 	CutTakesOtherGroups Bug = "cut_takes_other_groups"
+	// TrustSameBoot makes a replica trust its log after a detach, because the boot id is unchanged.
+	// Breaks DoubtSafe.
+	TrustSameBoot Bug = "trust_same_boot"
 )
 
 // Bugs returns all mutants of PartitionLog.tla, in the order of its BugNames.
@@ -69,7 +72,7 @@ func Bugs() []Bug {
 	return []Bug{
 		TruncateToFrontier, AdoptTorn, AdoptPastHole, FirstNotLongest, OneSurvivorIsEnough,
 		NackAfterRestart, AcknowledgedInMemory, PolicyOfFirstRecord, FlushSkipsReplicated,
-		CutTakesOtherGroups,
+		CutTakesOtherGroups, TrustSameBoot,
 	}
 }
 
@@ -85,6 +88,8 @@ type Config struct {
 	Policies []Policy
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
+	// Detaches lets a volume lose its page cache without a reboot.
+	Detaches bool
 }
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.

@@ -24,10 +24,22 @@ func (c Config) kill(s PartitionState, set ReplicaSet, yield partitionTake) {
 	yield(PartitionAction{Kind: Kill, Members: set}, t)
 }
 
-// powerLoss is PartitionLog!PowerLoss: of each replica of the set any prefix of what was
-// written beyond the frontier is on the disk, and the record after it may be there in
-// part.
+// powerLoss is PartitionLog!PowerLoss: the page caches are lost with a reboot.
 func (c Config) powerLoss(s PartitionState, set ReplicaSet, yield partitionTake) {
+	c.eachLoss(&s, 0, PartitionAction{Kind: PowerLoss, Members: set}, c.loseCache(s, set), yield)
+}
+
+// detach is PartitionLog!Detach: the page caches are lost without a reboot.
+func (c Config) detach(s PartitionState, set ReplicaSet, yield partitionTake) {
+	t := c.loseCache(s, set)
+	if c.has(TrustSameBoot) {
+		t.InDoubt = s.InDoubt
+	}
+	c.eachLoss(&s, 0, PartitionAction{Kind: Detach, Members: set}, t, yield)
+}
+
+// loseCache is PartitionLog!LoseCache, except for the WALs: eachLoss chooses what they keep.
+func (c Config) loseCache(s PartitionState, set ReplicaSet) PartitionState {
 	t := c.crash(s, set)
 	t.PowerFailed = true
 	if len(c.Policies) > 0 && c.Policies[len(c.Policies)-1] == Replicated {
@@ -36,7 +48,7 @@ func (c Config) powerLoss(s PartitionState, set ReplicaSet, yield partitionTake)
 	if t.InDoubt.size() >= c.quorumMajority() {
 		t.Excused = s.Operations
 	}
-	c.eachLoss(&s, 0, PartitionAction{Kind: PowerLoss, Members: set}, t, yield)
+	return t
 }
 
 // eachLoss decides what becomes of the replicas from r on.

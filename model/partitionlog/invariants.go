@@ -75,7 +75,7 @@ func (c Config) syncSafe(s *PartitionState) error {
 // doubtSafe is PartitionLog!DoubtSafe (R15): a power loss at fewer than a quorum loses
 // nothing that was acknowledged under Replicated either.
 func (c Config) doubtSafe(s *PartitionState) error {
-	return c.kept(s, "and power failed at fewer than a quorum",
+	return c.kept(s, "and fewer than a quorum lost their page cache",
 		func(p uint8) bool { return p > s.Excused })
 }
 

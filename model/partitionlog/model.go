@@ -50,6 +50,9 @@ func (c Config) next(s PartitionState, yield func(PartitionAction, PartitionStat
 			if set&^s.Up == 0 {
 				c.kill(s, set, yield)
 				c.powerLoss(s, set, yield)
+				if c.Detaches {
+					c.detach(s, set, yield)
+				}
 			}
 		}
 	}

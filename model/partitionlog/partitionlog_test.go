@@ -34,6 +34,13 @@ func pair(bugs ...partitionlog.Bug) partitionlog.Config {
 	return partitionlog.Config{N: 2, MaxOp: 2, MaxCrash: 1, Policies: both(), Bugs: bugs}
 }
 
+// detach is the bound of spec/cfg/PartitionLog/partition-detach.cfg.
+func detach(bugs ...partitionlog.Bug) partitionlog.Config {
+	c := small(bugs...)
+	c.Policies, c.Detaches = both()[1:], true
+	return c
+}
+
 // twice is the bound of spec/cfg/PartitionLog/partition-twice.cfg.
 func twice(bugs ...partitionlog.Bug) partitionlog.Config {
 	c := small(bugs...)
@@ -69,7 +76,8 @@ func TestPartitionLogHasTheGraphOfTheModule(t *testing.T) {
 			assert.Equal(t, tc.depth, result.Depth)
 			assert.Empty(t, result.Unreached(), "goals that no state reached")
 			for _, kind := range partitionlog.PartitionActionKinds() {
-				assert.Positive(t, result.Actions[kind.String()], "%s is never taken", kind)
+				possible := kind != partitionlog.Detach || tc.config.Detaches
+				assert.Equal(t, possible, result.Actions[kind.String()] > 0, "is %s taken", kind)
 			}
 			g := graph(t, tc.config)
 			require.NoError(t, g.Validate())
@@ -88,6 +96,7 @@ func TestPartitionLogHoldsAtOtherBounds(t *testing.T) {
 		"one replica, two crashes":       {N: 1, MaxOp: 3, MaxCrash: 2, Policies: both()},
 		"two replicas, two crashes":      {N: 2, MaxOp: 2, MaxCrash: 2, Policies: both()},
 		"three replicas and two crashes": twice(),
+		"detached volumes":               detach(),
 		"one group, persisted":           {N: 3, MaxOp: 2, MaxCrash: 1, Policies: persisted},
 		"one group, replicated":          {N: 3, MaxOp: 2, MaxCrash: 1, Policies: replicated},
 		"three crashes, persisted":       {N: 3, MaxOp: 1, MaxCrash: 3, Policies: persisted},
@@ -136,6 +145,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		"... and what was synced":     {small(partitionlog.FirstNotLongest), "SyncSafe", 9},
 		"one survivor elects itself":  {small(partitionlog.OneSurvivorIsEnough), "KillSafe", 7},
 		"a vote after a power loss":   {small(partitionlog.NackAfterRestart), "DoubtSafe", 8},
+		"a vote after a detach":       {detach(partitionlog.TrustSameBoot), "DoubtSafe", 8},
 		"a promise about memory":      {small(partitionlog.AcknowledgedInMemory), "KillSafe", 6},
 		"a cut that truncates a file": {small(partitionlog.CutTakesOtherGroups), "SyncSafe", 6},
 		"a batch whose first record needs no flush": {
@@ -179,10 +189,11 @@ func TestSeed003IsTheCounterexampleOfTruncateToFrontier(t *testing.T) {
 func TestEachMutantChangesAGraph(t *testing.T) {
 	t.Parallel()
 	digests := map[string]partitionlog.Bug{
-		graph(t, small()).Digest() + graph(t, pair()).Digest(): "none",
+		graph(t, small()).Digest() + graph(t, pair()).Digest() + graph(t, detach()).Digest(): "none",
 	}
 	for _, bug := range partitionlog.Bugs() {
-		digest := graph(t, small(bug)).Digest() + graph(t, pair(bug)).Digest()
+		digest := graph(t, small(bug)).Digest() + graph(t, pair(bug)).Digest() +
+			graph(t, detach(bug)).Digest()
 		other, dup := digests[digest]
 		require.False(t, dup, "graphs of %s equal those of %s", bug, other)
 		digests[digest] = bug
@@ -219,7 +230,9 @@ func TestTypeOKRefusesMalformedStates(t *testing.T) {
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	t.Parallel()
-	for _, c := range []partitionlog.Config{small(), pair(), pair(partitionlog.FlushSkipsReplicated)} {
+	for _, c := range []partitionlog.Config{
+		small(), pair(), pair(partitionlog.FlushSkipsReplicated), detach(),
+	} {
 		modeltest.Labels(t, partitionlog.PartitionLog(c), partitionlog.PartitionLogActions(c))
 		torn := 0
 		for _, e := range edges(partitionlog.PartitionLog(c)) {

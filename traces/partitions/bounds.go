@@ -100,7 +100,7 @@ func weight(a model.PartitionAction) int {
 		return 400
 	case model.PublishFrontier:
 		return 80
-	case model.PowerLoss:
+	case model.PowerLoss, model.Detach:
 		if a.Torn != 0 {
 			return 8
 		}

@@ -104,7 +104,7 @@ func (c *Cluster) act(a model.PartitionAction, before, after *model.PartitionSta
 		return c.replicas[r].write(before, r, int(before.Written[r]))
 	case model.PublishFrontier:
 		return c.replicas[r].log.Sync()
-	case model.Kill, model.PowerLoss:
+	case model.Kill, model.PowerLoss, model.Detach:
 		for r, replica := range c.replicas {
 			if has(a.Members, r) {
 				if err := replica.crash(a, before, r); err != nil {

@@ -113,7 +113,7 @@ func (n *Node) logRecovery(served bool) {
 		n.log.Warn("the write-ahead log is damaged: no group trusts this node's log until it has " +
 			"adopted the log of a primary")
 	case !report.SameKernel && !report.Sealed:
-		n.log.Warn("no clean shutdown, and no evidence that the page cache survived: replicated " +
-			"topics do not trust this node's log until it has adopted the log of a primary")
+		n.log.Warn("no record of a clean shutdown, and no evidence that the page cache survived: " +
+			"replicated topics do not trust this node's log until it has adopted the log of a primary")
 	}
 }

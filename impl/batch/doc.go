@@ -1,28 +1,19 @@
-// Package batch is the record of messages: what a producer sends, what is replicated, what a
-// segment holds and what a poll returns are the same bytes.
+// Package batch encodes and verifies message batches. A batch has the same bytes when a producer
+// sends it, when it is replicated, in a segment, and in the reply to a poll. The layout and the
+// checksums are Apache Iggy's, so that the server can serve Iggy's clients.
 //
-// # What it owns
-//
-// The layout, its checksums and their verification; [Builder] for those who write, [Decode] and
-// [Batch.Messages] for those who read, without copying; [Stamp] for who gives a batch its
-// place in a partition; [Batch.AppendRange] for who serves a part of it.
-//
-// # What it never does
-//
-// It does no I/O, reads no clock, and gives no offset by itself. It believes nothing before it
-// has verified it: no input makes it panic, except through [View], which is for bytes that
-// were decoded before.
+// Write a batch with a [Builder]. Read one, without copying, with [Decode] and [Batch.Messages].
+// [Stamp] assigns a batch its place in a partition, and [Batch.AppendRange] serves part of one. The
+// package does no I/O, reads no clock and chooses no offsets.
 //
 // # Invariants
 //
-//   - What [Decode] accepts has frames that tile it, as many as it says, with offsets that
-//     rise by one; every byte of it is covered by a checksum or known to be zero.
-//     TestNoFlippedBitIsAccepted flips each.
-//   - A stamp changes partition, base offset, base timestamp and the checksum of the batch,
-//     and no frame.
+//   - No input causes a panic. The exception is [View], which is only for bytes decoded before.
+//   - In a batch that [Decode] accepts, the frames fill the batch exactly, their number matches the
+//     header, and their offsets increase by one. Every byte is covered by a checksum or must be
+//     zero (TestNoFlippedBitIsAccepted).
+//   - Stamping changes the partition, base offset, base timestamp and batch checksum, but no frame.
 //   - A batch fits into the body of a prepare.
-//
-// Source: the layout and the checksums are upstream's, so that its clients can be served.
 //
 // # Layout
 //
@@ -38,10 +29,11 @@
 //	48  4  messages                         40  8  zero
 //	52     zero                             48     payload, then user headers
 //
-// The checksum of a batch covers bytes 0 to 39 and 48 to 51 of the header, in this order, and
-// then the checksum of each frame. So it binds the frames only for a reader who verifies them,
-// too. The offset of a message is base offset and offset delta; its own time, the producer's,
-// is origin timestamp and timestamp delta. Base timestamp is when the primary took the batch.
-// A producer leaves partition, base offset and base timestamp zero and counts the deltas from
-// 0; a part of a batch keeps the deltas that its messages had.
+// The batch checksum covers header bytes 0 to 39, then bytes 48 to 51, then the checksum of each
+// frame. It therefore protects the frames only if the reader also verifies each frame.
+//
+// A message's offset is the base offset plus its offset delta. Its producer's time is the origin
+// timestamp plus its timestamp delta. The base timestamp is the time at which the primary accepted
+// the batch. A producer leaves partition, base offset and base timestamp zero, and counts the
+// deltas from 0. A part of a batch keeps the original deltas.
 package batch

@@ -1,30 +1,32 @@
-// Package checkpoint makes a group's state durable in three phases (R17), and finds it again.
+// Package checkpoint stores snapshots of a group's state, so that the log below them can be
+// released, and recovers the right snapshot after a crash.
 //
-// # What it owns
+// The caller takes a checkpoint in three phases (R17; Checkpoint in spec/Journal.tla):
 //
-// Snapshot files, OP.snapshot with 20 decimal digits, in a directory of the group's own. The
-// phases are the caller's: the segments are flushed and the snapshot is durable ([Write]); the
-// pairing of its op and checksum is durable in the superblock; only then is anything let go: the
-// log below, after a state record above the new base, segments below the start, older snapshots
-// ([Clean]). [Recover] cross-checks snapshots and superblock.
+//  1. Sync the segments and make the snapshot durable ([Write]).
+//  2. Store the checkpoint reference, its op and checksum, in the superblock.
+//  3. Only then reclaim space: segments below the partition's start, older snapshots ([Clean]) and,
+//     after a state record with the new base, the log below the checkpoint.
 //
-// # What it never does
+// At a boot, [Recover] checks the snapshots against the superblock. It never adopts a snapshot that
+// fails verification.
 //
-// It does not know what the state is, nor when a checkpoint is due. The caller takes one only
-// of ops that are flushed, in a log whose log view is durable. It never adopts a snapshot that
-// does not verify, and never removes one that the superblock names.
+// The package treats the state as opaque bytes and does not decide when a checkpoint is due. The
+// caller may only checkpoint synced ops of a log whose log view is durable.
 //
 // # Invariants
 //
-//   - At every moment the disk has the snapshot that the superblock names, whole.
-//   - After a crash at any operation Recover finds the old checkpoint or the new one. Package
-//     crashtest breaks it with the mutants release_before_pairing and trim_before_pairing.
-//   - Equal states, equal snapshots, to the byte: no time, no boot, no sequence is in them.
+//   - The snapshot that the superblock refers to is always complete on disk, and is never removed.
+//   - After a crash at any operation, Recover finds the old checkpoint or the new one. Package
+//     crashtest shows that the mutants release_before_pairing and trim_before_pairing violate this.
+//   - Equal states give byte-identical snapshots: a snapshot contains no wall-clock time, boot
+//     number or sequence number.
 //
-// # Snapshot
+// # Snapshot files
 //
-// Numbers are little-endian, checksums the first 128 bits of a BLAKE3 digest. Every byte is
-// covered by the checksum.
+// Each group has its own directory. A snapshot is named OP.snapshot, with 20 decimal digits.
+// Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest, and covers every
+// byte.
 //
 //	offset  bytes
 //	     0     16  checksum of all that follows
@@ -33,13 +35,11 @@
 //	    22      2  zero
 //	    24     16  cluster
 //	    40      8  group
-//	    48      8  op        the last that the state has executed
+//	    48      8  op        the last op executed
 //	    56     16  checksum of that op's prepare
 //	    72      8  bytes of the state
 //	    80      8  bytes of the client table
-//	    88      8  bytes of the mark: 0, or 64 for segments of which the state does not say it
+//	    88      8  bytes of the mark: 0, or 64 if the state does not include the mark
 //	    96      8  timestamp of that op's prepare
 //	   104         state, client table, mark of the segments
-//
-// Source: R17; spec/Journal.tla Checkpoint.
 package checkpoint

@@ -1,14 +1,12 @@
-// Package record turns what the production core reports into a trace: each [vsr.Event]
-// becomes one [traces.Event], in the order in which the events happened.
-//
-// It owns the translation and nothing else: it decides nothing about what is allowed (that is
-// traces/conform), and it never looks at a replica, only at its events.
+// Package record writes the events of the production core as a trace. A [Recorder] turns each
+// [vsr.Event] into one [traces.Event], in order. It sees only events, never a replica. Package
+// traces/conform validates the result.
 //
 // # Invariants
 //
-//   - The actions of the specification are always recorded, each with the state after it.
-//   - Finer events (admissions, refusals) are recorded as stuttering events if the options say
-//     so; leaving them out changes no other event.
+//   - Every action of the specification is recorded, with the state after it.
+//   - Finer events (admissions, refusals) are recorded as stutters if the options ask for them.
+//     Omitting them changes no other event.
 //   - Equal events give equal bytes.
-//   - After the first error nothing more is written; [Recorder.Err] keeps it.
+//   - After the first error nothing more is written, and [Recorder.Err] returns that error.
 package record

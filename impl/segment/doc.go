@@ -1,42 +1,38 @@
-// Package segment keeps the batches of one partition in files: what a checkpoint has taken
-// out of the write-ahead log, for clients to read.
+// Package segment stores the messages of one partition in files, where clients can read them after
+// a checkpoint has released them from the write-ahead log (WAL). Segment files roll by size, and
+// each has a sparse index by offset and time. Reads by either key cross segments.
 //
-// # What it owns
+// [Log.Append] takes committed batches in op order, and [Log.Sync] makes them durable. A [Mark]
+// records how far a checkpoint reaches, and [Open] restores the files to exactly that point.
+// [OpenImage] and [Receive] copy them to another replica.
 //
-// Segment files that roll by size, a sparse index of each by offset and by time, retention,
-// purge, reads by offset and by timestamp across segments, and recovery. [Log.Append] takes
-// committed batches in the order of their ops; [Log.Sync] makes them durable; a [Mark] says
-// how far a checkpoint reaches, and [Open] brings the files back to exactly there. [OpenImage]
-// and [Receive] bring them to another replica.
+// [Log.Retain] and [Log.Purge] only move the start of the log, because the last durable checkpoint
+// may still need the files. Call [Log.Trim] to delete them once the superblock refers to the next
+// checkpoint (R17).
 //
-// # What it never does
-//
-// It reads no clock: time comes with the op. It never removes a file that the last durable
-// checkpoint still counts on: [Log.Retain] and [Log.Purge] move the start, and only
-// [Log.Trim], called after the next checkpoint is paired, takes the files away (R17). It never
-// returns a batch that does not verify, and never goes on after a write or flush that failed.
-// It does not look into bodies, and knows no consumer. It is not safe for concurrent use.
+// A Log is not safe for concurrent use. It takes time from the ops, treats bodies as opaque, and
+// knows nothing of consumers.
 //
 // # Invariants
 //
-//   - Offsets have no gaps, ops and timestamps never fall; each batch names the checksum of
-//     the one before it, whether that was ever written or not ([Log.Skip]).
-//   - Where segments begin is a function of the batches, the size of a segment and the purges
-//     alone. So replicas at equal checkpoints have the same files, to the byte.
-//   - What Sync returned for, and a durable Mark covers, is read back after any crash.
-//   - Behind a mark nothing is kept: its ops lie above the checkpoint and come back from the
-//     write-ahead log, in the same bytes.
-//   - Receive replaces no file before all of an image has verified, and a file that it replaces
-//     goes on as before (R21). So the checkpoint in force is whole at any moment.
-//   - An index only saves work. Without it, or with a wrong one, the same batches are found.
-//
-// Source: R14, R17; spec/PartitionLog.tla.
+//   - A read never returns a batch that fails its checksum (R14; spec/PartitionLog.tla). After a
+//     failed write or sync the Log does not continue.
+//   - Offsets have no gaps, and ops and timestamps never decrease. Each batch contains the checksum
+//     of the previous one, even if that one was never written ([Log.Skip]).
+//   - Segment boundaries depend only on the batches, the segment size and the purges. Replicas at
+//     the same checkpoint therefore have byte-identical files.
+//   - Data that Sync has stored and that a durable Mark covers survives any crash.
+//   - Recovery discards everything after the mark. Those ops lie above the checkpoint, and
+//     replaying the WAL writes the same bytes again.
+//   - Receive replaces no file until the whole image is verified, and a replacement only extends
+//     the file that it replaces (R21). The current checkpoint is therefore always complete.
+//   - An index only saves work. A read finds the same batches if the index is missing or wrong.
 //
 // # Files
 //
-// OFFSET.log, 20 decimal digits, holds the batches from that offset on, one after the other
-// and nothing else; OFFSET.index is its index. Numbers are little-endian, checksums the first
-// 128 bits of a BLAKE3 digest.
+// OFFSET.log, with 20 decimal digits, contains only the batches from that offset on, back to back.
+// OFFSET.index is its index. Numbers are little-endian. A checksum is the first 128 bits of a
+// BLAKE3 digest.
 //
 //	batch, 80 bytes                           index, 112 bytes
 //	 0 16  checksum of all that follows        0 16  checksum of all that follows
@@ -45,7 +41,7 @@
 //	24  8  group                              24  8  group
 //	32 16  chain                              32  8  offset of the first message
 //	48  8  op                                 40  8  bytes of the segment that it covers
-//	56  8  offset of the first message        48  8  offset behind them
+//	56  8  offset of the first message        48  8  offset after those bytes
 //	64  8  timestamp                          56  8  op of the last batch
 //	72  4  messages                           64  8  timestamp of the last batch
 //	76  4  zero                               72  8  position of the last batch
@@ -54,6 +50,7 @@
 //	                                         112     entries, 24 bytes each: offset,
 //	                                                 timestamp, position of a batch
 //
-// Chain is the checksum of the batch before; zero before the first. The first batch of a
-// segment has an entry, then each that begins IndexBytes or more behind the last that has one.
+// Chain is the checksum of the previous batch, or zero before the first. The index has an entry for
+// the first batch of a segment, and for each batch that begins at least IndexBytes after the last
+// indexed one.
 package segment

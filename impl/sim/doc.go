@@ -1,46 +1,48 @@
-// Package sim runs real replicas on virtual time, network and disks.
+// Package sim is a deterministic simulator for the VSR core: it runs production replicas on virtual
+// time, network and disks. Call [Run] for one seed and [Swarm] for many, or step a [Cluster]
+// yourself. Package impl/sim/nodes simulates whole servers.
 //
-// # The stage
+// # The cluster
 //
-// [Cluster] is replicas with their disks and state machines, and everything that is under way
-// between them: packets sent and not delivered, writes begun and not finished, reads,
-// executions. Nothing happens by itself. Whoever holds the cluster chooses what happens next:
-// the random scheduler of a simulation run, the driver that replays a model's trace, a
-// scenario.
+// A [Cluster] holds the replicas, their disks and state machines, and everything in flight:
+// packets, writes, reads and executions. Nothing happens until the caller chooses the next step.
+// The callers are the random scheduler of Run, the replay of model traces, and scenarios.
 //
-// # The simulation
+// # A run
 //
-// [Run] lets one seed choose everything. In the first phase there are faults (features.go):
-// frames are lost, doubled, reordered, delayed, damaged, misdirected and forged by strangers;
-// links clog; the network splits in one or both directions; replicas crash, at any moment and
-// all at once, with each unfinished write landed or lost; they stand still, their clocks go
-// wrong, an operator makes them leave their view. Safety is checked at each step (checker*.go).
-// In the second phase the cluster is healed and must make progress: answer its clients, become
-// one view, execute the whole log to one state (heal.go). At the end the history of the clients
-// must be linearizable. [Swarm] runs many seeds.
+// The seed determines the whole run. The first phase injects faults (features.go):
 //
-// The checks believe disks, frames, executions and replies; of what a core says about itself
-// they take claims, which must fit the rest. None of them reads a core's log.
+//   - Frames are lost, duplicated, reordered, delayed, corrupted, misdirected, or forged by unknown
+//     senders. Links clog, and the network partitions in one or both directions.
+//   - Replicas crash at any moment, singly or all at once. Each unfinished write lands or is lost.
+//   - Replicas pause, their clocks drift, and an operator forces view changes.
 //
-// In most seeds of FaultsSwarm the replicas take checkpoints, each at its own time, and release
-// what they cover (checkpoint.go, R17): a replica that was away for long needs a peer's, in
-// chunks, which rot at times, from peers that replace theirs meanwhile (R21). Its install is
-// three writes, and a crash may come at each.
+// Safety is checked at each step (checker*.go). In the second phase the faults stop, and the
+// cluster must answer its clients, agree on one view, and execute the whole log to the same state
+// (heal.go). Finally the client history must be linearizable.
 //
-// With Options.Wipe one replica loses its disk (wipe.go), with Options.Rare one disk loses the end
-// of its log or a body, and more happens that is seldom (rare.go).
+// The checks trust only disks, frames, executions and replies. What a core reports about itself
+// must be consistent with those. No check reads a core's log.
 //
-// # What it does not do yet
+// In most seeds of FaultsSwarm the replicas take checkpoints independently and release the log
+// below them (checkpoint.go, R17). A replica that lags far behind must then fetch a peer's
+// checkpoint in chunks (R21). Chunks may be corrupted, the peer may replace its checkpoint
+// meanwhile, and a crash may interrupt each of the three writes of the install.
 //
-// Records of more than one disk that are lost, torn or rotten; sessions, hence a request is sent
-// once and a client that gives up goes on under a new id.
+// With Options.Wipe one replica loses its disk (wipe.go). With Options.Rare one disk loses a body
+// or the end of its log, and other rare events occur (rare.go).
+//
+// # Limits
+//
+// Only one disk can have lost, torn or corrupt records. There are no sessions: a client sends each
+// request once, and continues under a new id after it gives up.
 //
 // # Invariants
 //
-//   - One choice of steps, one outcome, to the byte: no clock, no goroutine within a run, no
-//     map order, no randomness but the seed's.
-//   - What a finished write wrote survives a crash; of an unfinished one, the chooser decides.
-//   - Every packet goes through the codec: what a replica receives is what a frame says.
-//   - A run that committed nothing, compared nothing or, with faults on, injected nothing
-//     fails.
+//   - The same steps give a byte-identical outcome. A run uses no clock, goroutine or map order,
+//     and no randomness except the seed's.
+//   - A finished write survives a crash. The caller decides whether an unfinished one does.
+//   - Every packet goes through the codec, so a replica receives only what the frame contains.
+//   - A run fails if it committed nothing, compared nothing, or had faults enabled and injected
+//     none.
 package sim

@@ -1,34 +1,29 @@
-// Package transport carries frames over TCP: between the replicas of a cluster, and from
-// clients.
+// Package transport carries frames over TCP, between replicas and from clients. It also limits the
+// resources that a peer can use.
 //
-// # What it owns
+// A [Mesh] connects a node to the other nodes. Each node dials every other one and writes only to
+// the connections that it dialed, so two nodes never have to agree on which connection to use. A
+// [Server] accepts clients and serves one request at a time on each connection, as the client
+// protocol requires.
 //
-// Sockets, and what may be taken from the machine on behalf of whoever is at their other
-// end. [Mesh] connects a process to the others: each dials every other one and only writes to
-// the connections that it dialed, so that two processes never argue about which of two
-// connections counts. [Server] accepts clients and serves each in lockstep, one request at a
-// time, as their protocol has it.
-//
-// # What it never does
-//
-// It does not know what a frame means beyond its size, its seal and, in the mesh, who may
-// send it. It keeps no frame for a peer that is not connected: the protocol sends again what
-// matters (R10). It never blocks a caller: a full queue drops the frame and counts it.
+// The package checks only a frame's size, its checksums and, in the mesh, its sender. Sending never
+// blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped
+// too, because the protocol retransmits what it needs (R10).
 //
 // # Invariants
 //
-//   - A frame is its 256-byte header first. No memory is taken for a body before the size in
-//     the header is known to be within the limit, and then only as the bytes arrive.
-//   - No connection can hold up another one: each has its own goroutine, deadlines for the
-//     rest of a frame once it has begun and for every write, and its share of one budget.
-//   - A frame of the mesh is delivered only from a connection whose end has shown that it
-//     knows the cluster's key, and only under the name of the replica that it claimed there.
-//   - Nothing that arrives can panic.
+//   - A frame starts with its 256-byte header. Memory for the body is allocated only after the
+//     declared size is known to be within the limit, and then only as the bytes arrive.
+//   - No connection can delay another. Each has its own goroutine, its share of one memory budget,
+//     and deadlines for every write and for the rest of a frame that has begun.
+//   - The mesh delivers a frame only if the peer has proved that it knows the cluster's key, and
+//     only as coming from the replica that the peer named in the handshake.
+//   - No input causes a panic.
 //
 // # Handshake of the mesh
 //
 //	dialer -> listener   hello 64
-//	listener -> dialer   verdict 1 | hello 64 | proof 32     (verdict alone if it is no)
+//	listener -> dialer   verdict 1 | hello 64 | proof 32     (only the verdict, if refused)
 //	dialer -> listener   proof 32
 //	listener -> dialer   verdict 1
 //
@@ -36,7 +31,7 @@
 //	proof: HMAC-SHA256(key, "viewstamp mesh dialer" or "viewstamp mesh listener",
 //	       hello of the dialer, hello of the listener)
 //
-// Both nonces are fresh, and each proof names its side, so neither can be replayed or
-// reflected. The key says who is at the ends. Who can change bytes under way needs TLS, which
-// goes around the handshake.
+// Both nonces are fresh and each proof names its side, so a proof cannot be replayed or reflected.
+// The key authenticates only the endpoints. To protect the bytes in transit use TLS, which wraps
+// the handshake.
 package transport

@@ -1,21 +1,20 @@
-// Package wire holds the values that replicas and clients exchange and their form in bytes.
+// Package wire defines the messages that replicas and clients exchange, the values in them (ops,
+// views, ids, checksums), and their encoding. [Encode] turns a message into a frame, and [Decode]
+// verifies a frame and returns its message. A frame is sealed if it carries its two checksums.
 //
-// It owns the value types (ops, views, ids, checksums), the messages, the 256-byte header and
-// the checksums. It never does I/O, keeps no state, knows no cluster: whether a group or a
-// replica exists, what a message means and what to answer are matters of impl/vsr and its
-// host.
+// The package does no I/O and keeps no state. Package impl/vsr and its host decide whether a group
+// or replica exists, and how to answer a message.
 //
 // # Invariants
 //
-//   - [Decode] never panics, whatever the bytes, and never writes to the frame.
-//   - What Decode accepts, [Encode] gives back to the byte. (An unsealed request comes back
-//     sealed; nothing else changes.) So there is one form for each message, and no byte of a
-//     frame goes unread.
-//   - What Encode writes, Decode accepts, if the message obeys the rules that its type states.
-//   - Any single bit changed in a sealed frame makes Decode refuse it.
-//   - A prepare keeps its bytes for ever: its checksum covers view and primary, a repair
-//     carries it verbatim.
-//   - A Body of a decoded message is a part of the frame. Nothing else is.
+//   - Decode never panics and never writes to the frame.
+//   - Encode reproduces every frame that Decode accepts, byte for byte, except that it seals an
+//     unsealed request. So each message has one encoding, and no byte of a frame is ignored.
+//   - Decode accepts what Encode writes, if the message obeys the rules documented on its type.
+//   - Decode refuses a sealed frame in which any single bit has changed.
+//   - A prepare's bytes never change. Its checksum covers view and primary, and repair carries it
+//     verbatim.
+//   - The Body of a decoded message aliases the frame. No other field does.
 //
 // # Frame
 //
@@ -32,27 +31,27 @@
 //	 62  reserved       66   zero
 //	128  area          128   per command, below; what is not listed is zero
 //
-// The layout and the numbers of the commands are upstream's. These are the differences:
+// The layout and the command numbers are Apache Iggy's, with these differences:
 //
-//   - All frames are sealed with BLAKE3-128. (Upstream: XxHash3-64, and neither prepares nor
-//     replies are sealed.) Only a request may have both checksums zero, as upstream's clients
-//     send it; one alone is refused.
-//   - A prepare's identity is that seal. (Upstream: a hash that leaves out the view.)
-//   - Prepare has a session at 232, as a request is executed only in the session that the
-//     client table holds for its client (R18). Upstream's prepares leave it zero.
-//   - Request and Reply have a group at 248, in bytes that upstream reserves.
-//   - PrepareOK has no timestamp, request and operation, Commit no checksum, timestamp and
-//     checkpoint: these bytes are zero.
-//   - DoViewChange and StartView may have any number of headers. (Upstream: 128.)
-//     DoViewChange counts them at 156, and its present, nack and faulty bits follow them in the
-//     body, not in the header at 224.
-//   - RequestPrepares has no nonce at 128 but a body that names each prepare it wants.
-//   - DoViewChange and StartView name the base below their headers, RequestStartView the head
-//     of who is in the view already. State transfer has a chunk and a question of our own under
-//     upstream's numbers.
-//   - RepairPrepare is a frame of its own around the stored prepare. (Upstream: the prepare
-//     with another command byte.)
-//   - ConfirmView and ConfirmViewOK are ours: upstream has no linearizable reads (R19).
+//   - All frames are sealed with BLAKE3-128. Iggy uses XxHash3-64, and seals neither prepares nor
+//     replies. Only a request may have both checksums zero, as Iggy's clients send it. A frame with
+//     just one zero checksum is refused.
+//   - A prepare is identified by its header checksum. Iggy uses a hash that omits the view.
+//   - Prepare has a session at 232, because a request executes only in the session that the client
+//     table holds for its client (R18). Iggy leaves these bytes zero.
+//   - Request and Reply have a group at 248, in bytes that Iggy reserves.
+//   - PrepareOK has no timestamp, request or operation, and Commit has no checksum, timestamp or
+//     checkpoint. These bytes are zero.
+//   - DoViewChange and StartView may have any number of headers; Iggy allows 128. DoViewChange has
+//     the count at 156. Its present, nack and faulty bits follow the headers in the body, and are
+//     not at 224.
+//   - RequestPrepares has no nonce at 128. Its body names each prepare that it requests.
+//   - DoViewChange and StartView name the base below their headers. RequestStartView names the
+//     sender's head if the sender is already in the view.
+//   - State transfer has its own request and chunk, under Iggy's command numbers.
+//   - RepairPrepare is a frame that wraps the stored prepare. Iggy changes the prepare's command
+//     byte instead.
+//   - ConfirmView and ConfirmViewOK are new, because Iggy has no linearizable reads (R19).
 //
 // # Areas
 //
@@ -85,8 +84,8 @@
 //	128 group 8
 //
 // DoViewChange (11), op = the head. Body: n headers of prepares in op order, then
-// ceil(n/8) bytes of present bits, then as many of nack bits and of faulty bits; bit i speaks
-// for header i and is bit i%8, least significant first, of byte i/8. Then the headers of the
+// ceil(n/8) bytes of present bits, then as many of nack bits and of faulty bits; bit i belongs
+// to header i and is bit i%8, least significant first, of byte i/8. Then the headers of the
 // detached prepares.
 //
 //	128 op 8 | 136 commit 8 | 144 group 8 | 152 log_view 4 | 156 header_count 4

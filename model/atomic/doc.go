@@ -1,29 +1,19 @@
-// Package atomic is spec/AtomicViewChange.tla in Go: what a view change must look like
-// from outside. A replica leaves its old view and promises its log in one step; a new
-// primary decides the log of its view, fetches what it lacks and starts the view in one
-// step. Messages that serve only that, and numbers that only follow from others, are not
-// there.
+// Package atomic is the Go model of spec/AtomicViewChange.tla, an abstract protocol that model/vsr
+// must refine. Here a replica leaves its view and promises its log in one step. A new primary
+// chooses the log, fetches what it lacks and starts the view in one step. The messages of a view
+// change and all derived numbers are absent.
 //
-// It was written from the rules, not from package vsr: [Image] says as what a state of
-// that package is seen here, and explore.Refine checks that each of its steps is one step
-// of this package or none.
+// The model has the module's [State], actions, invariants and mutants. [Image] is the refinement
+// mapping of spec/Refinement.tla, from a state of model/vsr to a state of this model. With it,
+// explore.Refine checks that each step of model/vsr is one step here or a stutter.
 //
-// # What it owns
-//
-// The state ([State]), the actions, the invariants and mutants of the module, the
-// canonical text of a state that equals TLC's, and the refinement mapping of
-// spec/Refinement.tla ([Image]).
-//
-// # What it never does
-//
-// It never repairs what an image shows: a state of a mutant of package vsr that is no
-// state of this protocol is seen as it is, and the next step out of it is refused. It
-// knows of package vsr only what its exported accessors tell, and imports no production
-// code. It has no clock, no randomness, and no order taken from a map.
+// The package was written from the protocol rules, not from model/vsr. It uses only that package's
+// exported accessors, and no production code. Image never corrects a state: if a mutant of
+// model/vsr reaches a state that this protocol lacks, the next step from it is refused.
 //
 // # Invariants
 //
-//   - At equal bounds the labelled state graphs of this package and of TLC are equal.
-//   - States are immutable once yielded.
-//   - Sets are sorted slices without duplicates, so that equal states have one key.
+//   - At equal bounds this model and TLC have the same labelled state graph.
+//   - The model uses no clock, randomness or map order. A state is immutable once yielded.
+//   - Sets are sorted slices without duplicates, so equal states have equal keys.
 package atomic

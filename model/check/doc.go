@@ -1,36 +1,28 @@
-// Package check runs the cfgs of spec/manifest.json and judges what comes out.
+// Package check model checks the cfgs of spec/manifest.json and compares the results with the
+// manifest.
 //
-// [Go] explores the Go model of a cfg, [TLC] has TLC check the module itself, and
-// both are held against the same manifest: distinct states and depth of a clean
-// cfg, property and length of a mutant's counterexample. [Graphs] compares the two
-// labelled state graphs, [Golden] the Go model's graph with the digest that TLC and
-// the Go model agreed on when the golden file was written ([WriteGolden]).
+// [Go] explores the Go model of a cfg, and [TLC] runs TLC on the module. For a clean cfg both must
+// find the expected number of distinct states and depth. For a mutant's cfg both must find the
+// expected violation and counterexample length. [Graphs] compares the two labelled state graphs.
+// [Golden] compares the Go model's graph with a stored digest on which TLC and the Go model agreed
+// ([WriteGolden]).
 //
-// Three checks look at the checks themselves. [Adequacy] asks whether the golden
-// cfgs would notice each mutant at all. [Claims] asks whether each invariant is
-// really broken by the mutants that its comment names. [Coverage] asks whether a set
-// of runs took every action and reached every goal.
+// Three functions test the checks themselves. [Adequacy] tests that the golden cfgs would detect
+// each mutant. [Claims] tests that each invariant is violated by the mutants that its comment
+// names. [Coverage] tests that a set of runs took every action and satisfied every reachability
+// property.
 //
-// # What it owns
-//
-// The way from a cfg's constants to a Go model, the comparison with the manifest,
-// and the wording of verdicts. It owns no protocol: models are in model/vsr and
-// its siblings, the search is in model/explore, TLC in model/tlc.
-//
-// # What it never does
-//
-// It never counts a check that could not run as passed, and never rewrites the
-// manifest: figures that differ are printed, and a person decides which is right.
-// It writes files in [WriteGolden] only.
+// The package builds a Go model from a cfg's constants and words the verdicts. The models are in
+// model/vsr and its siblings, the search is in model/explore, and TLC is run by model/tlc. The
+// manifest is never rewritten: differing figures are printed, and a person decides which is right.
 //
 // # Invariants
 //
-//   - An Outcome that is not Passed has a Reason of one line.
-//   - A violated property is a verdict (Failed or, for a mutant, Passed); an error
-//     means that there is no verdict and names what could not be done.
-//   - A run that the context or a limit ended is Undecided, unless it had found a
-//     violation until then.
-//   - A golden file is written only if TLC's graph and the Go model's are equal; at the
-//     smaller cfgs TLC also shows that the wrapper which it explored has the steps of
-//     the module's Next, no more and no fewer.
+//   - A check that could not run never counts as passed.
+//   - An Outcome that is not Passed has a one-line Reason.
+//   - A violated property is a verdict: Failed or, for a mutant, Passed. An error means that there
+//     is no verdict, and names what could not be done.
+//   - A run that the context or a limit ended is Undecided, unless it had found a violation.
+//   - A golden file is written only if the graphs of TLC and the Go model are equal. At the smaller
+//     cfgs TLC also shows that the wrapper module has exactly the steps of the module's Next.
 package check

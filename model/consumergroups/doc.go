@@ -1,38 +1,27 @@
-// Package consumergroups is the reference model of consumer groups: ConsumerGroups.tla in Go,
-// as a model that package explore can search. It has the module's initial state, actions,
-// mutants and invariants, and at equal bounds the same labelled state graph.
+// Package consumergroups is the Go model of spec/ConsumerGroups.tla. Package explore can search it.
+// It has the module's [State], actions, mutants and properties, and at equal bounds the same
+// labelled state graph. It imports no production code.
 //
-// # What it owns
-//
-// Who is a member of a group, in which order and under which generation, as a function of the
-// committed log (R5), and which partitions each member has. What the end of a session does to
-// that (R18), and what a checkpoint and a restart do (R17). The state ([State]) with its
-// canonical text, the actions with their labels ([Action]), the invariants and the goals.
-// [ActionCalls] lists every action with its TLA+ call, so that a wrapper module can make TLC
-// write the same labels.
-//
-// # What it never does
-//
-// It knows no views, no network, no numbers of requests and no polls. There is one topic with
-// one group. It imports no package under impl.
+// It models the members of a group, their order, their partitions and the generation, as a function
+// of the committed log (R5). It includes the end of a session (R18), checkpoints and restarts
+// (R17). There is one topic with one group, and there are no views, network, request numbers or
+// polls.
 //
 // # Invariants
 //
-//   - OneReader: each partition is in the share of exactly one member, if there are any.
+//   - OneReader: if the group has members, each partition is assigned to exactly one.
 //   - MembersLive: each member has a session.
-//   - EndsForAReason: a member stays one until it leaves, logs out, or is evicted.
-//   - MemberOnce: a client is a member at one place.
-//   - IDsOnce: an id is given once.
-//   - GroupsEqual: at equal ops the groups are equal, also those of checkpoints.
-//   - GenerationTells: in one generation there is one deal.
-//   - GenerationRises: later ops have no lower generation.
+//   - EndsForAReason: a member stays until it leaves, logs out or is evicted.
+//   - MemberOnce: a client appears once in the list of members.
+//   - IDsOnce: an id is never reused.
+//   - GroupsEqual: replicas and checkpoints at the same op have equal groups.
+//   - GenerationTells: each generation has one assignment of partitions.
+//   - GenerationRises: the generation never decreases.
 //
-// # Labels and canonical text
+// # Comparison with TLC
 //
-// A label is the action as the module calls it, without spaces and quotes:
-// CommitMessage(join,1,1).
-//
-// A canonical text is that of a TLA+ value: a record or function is [key:value,...]
-// sorted by the text of the key, a sequence is a function on 1 to n, a set is {...}
-// sorted by the texts of its elements.
+// The label of an [Action] is its TLA+ call without spaces or quotes, such as
+// CommitMessage(join,1,1). [ActionCalls] lists every action with its call, so that a wrapper module
+// can make TLC print the same labels. States are compared as canonical text (package
+// model/canonical).
 package consumergroups

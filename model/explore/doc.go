@@ -1,70 +1,60 @@
-// Package explore checks models by looking at every state that they can reach.
+// Package explore is an explicit-state model checker for models written in Go. Start with the
+// examples: examples/twophase (two-phase commit) and examples/lockservice (a lock with leases).
+// Each has a mutant that the checker finds.
 //
-// A model is four functions: its initial states, the steps out of a state, the
-// identity of a state, and its properties (see [Model]). [Check] searches all
-// states breadth first on every core and reports the first broken invariant with
-// a shortest counterexample, which [Print] makes readable. The other entry points
-// serve the same models: [GraphOf] and [Compare] decide whether two models (or a
-// model and a TLA+ module) have the same labelled state graph, [Cover] and [Walk]
-// produce paths to replay against the production code, and [ShortestTo] and [WalkTowards]
-// find a path to a situation. A path is printed ([PrintPath], [PrintStory]), or saved as a
-// TLA+ module ([WriteTLA]) or a sequence diagram ([WriteMermaid]). [Refine] decides whether
-// each step of a model is a step of a more abstract one, [CheckLiveness] whether what must
-// come comes under weak fairness, and [FairCycle] whether fair steps can go on for ever.
+// A [Model] supplies the initial states, the steps from a state, a key that identifies a state, and
+// the properties. [Check] searches all reachable states breadth first on every CPU. It reports the
+// first violated invariant with a shortest counterexample, which [Print] formats. The same model
+// also works with these functions:
 //
-// The package stands alone: it knows nothing of what it checks. Two examples have models
-// of their own, examples/twophase (two-phase commit) and examples/lockservice (a lock with
-// leases), each with a defect that is found. Begin there.
+//   - [GraphOf] and [Compare] test whether two models, or a model and a TLA+ module, have the same
+//     labelled state graph.
+//   - [Refine] tests whether each step of a model is a step of a more abstract one.
+//   - [CheckLiveness] checks "leads to" properties under weak fairness, and [FairCycle] finds a
+//     cycle of fair steps. Other temporal formulas need TLC.
+//   - [Cover] and [Walk] produce paths for model-based tests.
+//   - [ShortestTo] and [WalkTowards] find a path to a given situation.
+//   - [PrintPath] and [PrintStory] print a path. [WriteTLA] saves it as a TLA+ module, and
+//     [WriteMermaid] as a sequence diagram.
 //
-// # What it owns
-//
-// The search, the set of visited states, the rebuilding of paths, the form of saved
-// searches, and the graph digest. It imports nothing of this project, so that it can check
-// any model. It writes no file but Options.SaveTo.
-//
-// # What it never does
-//
-// It never decides by chance: no clock, no randomness but the source handed to
-// [Walk], no map order. It never drops a state silently: a run that did not see
-// everything says so (Result.Complete). It knows weak fairness and
-// "leads to"; any other temporal formula belongs to TLC.
+// The package knows nothing of VSR, and writes no file except Options.SaveTo.
 //
 // # Invariants
 //
-//   - Every field of [Result] but CPUSeconds is the same for every number of
-//     workers, unless the context or the memory limit ended the run.
-//   - A search that was saved and resumed, however often, ends with the result of one
-//     that was not.
-//   - Each distinct state is expanded once and each invariant sees it once.
-//   - A state's depth is the length of a shortest path to it, counted in states:
-//     an initial state has depth 1, as TLC counts.
-//   - Of all violations of the first violating level the reported one has the
-//     smallest property (in the model's order), then the smallest key in byte
-//     order.
-//   - Of all shortest paths to a state the reported one is built backwards: each
-//     state's predecessor is the one of smallest fingerprint, and of its steps to the
-//     state the first, whichever worker came first.
-//   - Every path was re-executed on the model before anybody sees it. A model that
-//     answers differently the second time is an error ([ErrNondeterministic]).
+//   - The search is deterministic. It uses no clock or map order, and no randomness except the
+//     source passed to [Walk].
+//   - A run that did not visit every state reports that (Result.Complete).
+//   - Every field of [Result] except CPUSeconds is independent of the number of workers, unless the
+//     context or the memory limit ended the run.
+//   - A search gives the same result however often it was saved and resumed.
+//   - Each distinct state is expanded once, and each invariant sees it once.
+//   - A state's depth is the number of states on a shortest path to it. An initial state has depth
+//     1, as in TLC.
+//   - Among the violations of the first violating level, the search reports the first property in
+//     the model's order, and then the smallest key in byte order.
+//   - The reported shortest path is built backwards. It takes the predecessor with the smallest
+//     fingerprint, and that predecessor's first step to the state, regardless of which worker came
+//     first.
+//   - Every path is re-executed on the model before it is returned. If the model answers
+//     differently the second time, the error is [ErrNondeterministic].
 //
 // # Fingerprints
 //
-// Check remembers a state by the 64-bit XXH3 hash of its key, with its
-// predecessor's hash, the number of the step and the depth: 24 bytes a slot,
+// Check stores a state as the 64-bit XXH3 hash of its key, with its predecessor's hash, the step
+// number and the depth. A slot has 24 bytes:
 //
 //	0        8        16     20     24
 //	| fp u64 | parent | step | depth |     fp 0 = free slot, parent 0 = initial
 //
-// in 256 open-addressed shards, chosen by the top 8 bits. A shard that is three quarters
-// full grows by half, so that a state costs 32 to 48 bytes there, and 8 in its level
-// (Result.OverheadPerState). Two states with one
-// fingerprint count as one; Result.CollisionEstimate is the expected number of
-// such pairs, n(n-1)/2^65. GraphOf and Cover compare whole keys instead.
+// The slots are in 256 open-addressed shards, selected by the top 8 bits. A shard grows by half
+// when it is three quarters full. A state therefore costs 32 to 48 bytes there, and 8 more in its
+// level (Result.OverheadPerState). Two states with the same fingerprint count as one.
+// Result.CollisionEstimate is the expected number of such pairs, n(n-1)/2^65. GraphOf and Cover
+// compare whole keys instead.
 //
 // # Saved searches
 //
-// A file has, numbers in 8 bytes and little-endian order, lists and texts after their
-// length:
+// In the file, numbers are 8 bytes, little-endian. Lists and strings follow their length.
 //
 //	"explore\n" | version | model, identity, invariants, goals | depth, states of the level,
 //	distinct, transitions, the largest two levels, smallest fingerprint | out-degrees |
@@ -72,15 +62,15 @@
 //	waiting: fingerprints to expand | next: fingerprints of the level below |
 //	visited: fp, parent, depth<<32|step each | XXH3-128 of all before [16]
 //
-// There is no state in it. [Check] runs the model along the ways to the waiting states and
-// compares each fingerprint, which takes a part of the time that the search took.
+// The file contains no states. To resume, [Check] runs the model along the paths to the waiting
+// states and verifies each fingerprint. That takes a fraction of the original search time.
 //
 // # Canonical text
 //
-// [WriteTLA] reads the texts of Model.Canonical: numbers; T and F; texts in quotes as
-// strconv.Quote writes them; 'name for a model value; {a,b} for a set; [key:value,...] for
-// a function, whose keys are texts in a record and 1..n in a sequence. No white space. A
-// state is a record of its variables.
+// [WriteTLA] parses the output of Model.Canonical, which has no white space. It consists of
+// numbers, T and F, strings as strconv.Quote writes them, 'name for a model value, {a,b} for a set,
+// and [key:value,...] for a function. The keys of a record are strings, and those of a sequence are
+// 1..n. A state is a record of its variables.
 //
 // # Graph digest
 //

@@ -1,26 +1,23 @@
-// Package generate writes traces of the reference model: what the production code must
-// be able to do, step by step, and what it must refuse.
+// Package generate turns paths of the VSR model into traces for model-based testing. Package
+// traces/replay then checks that the production code takes each legal step and refuses the others.
 //
-// It owns the way from a path of the model to a trace: [Edges] writes paths that take
-// every edge of a small state graph, [Walks] random walks beyond the bounds that can be
-// searched, [Counterexample] the shortest way in which a mutant breaks a property.
-//
-// It never runs anything but the model and never judges production code: package
-// traces/replay does. It writes no files and reads no clock; its only randomness is
-// that of a seed.
+// [Edges] returns paths that cover every edge of a small state graph. [Walks] returns random walks
+// at bounds too large to search. [Counterexample] returns the shortest path on which a mutant
+// violates a property. The package writes no files and reads no clock, and its only randomness
+// comes from a seed.
 //
 // # Events
 //
-// Event n of a trace is step n of the path. It names the action, the replica that takes
-// it, the replica's projection after it, and in its args whatever tells the step from
-// others of the same action, so that a driver has nothing to search for:
+// Event n of a trace is step n of the path. It names the action and the replica, and holds the
+// replica's projection after the step. Its args identify the step among those of the same action,
+// so a driver need not search:
 //
 //	ClientRequest                  op, checksum, request
-//	ReceivePrepare, RepairPrepare  op, checksum, from: who holds the body
-//	PrimaryCommit                  op, checksum, commit, quorum: who holds the op
+//	ReceivePrepare, RepairPrepare  op, checksum, from: a replica with the body
+//	PrimaryCommit                  op, checksum, commit, quorum: the replicas with the op
 //	ReceiveCommit                  commit, from
 //	WalkExecute, PipelineExecute   op, checksum
-//	StallTruncate                  op, checksum of the lowest op that goes
+//	StallTruncate                  op, checksum of the lowest op that is dropped
 //	StartViewChange                view
 //	ReceiveStartViewChange         view
 //	SendDoViewChange               view, to
@@ -35,6 +32,6 @@
 // # Invariants
 //
 //   - Every event's state is the model's projection of the replica after the step.
-//   - Equal arguments give equal traces, to the byte.
+//   - Equal arguments give byte-identical traces.
 //   - The events of a counterexample before refused_at are steps of the correct protocol.
 package generate

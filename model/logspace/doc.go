@@ -1,33 +1,24 @@
-// Package logspace is the reference model of who sees to it that the log of a node has room
-// again: LogSpace.tla in Go, as a model that package explore can search. It has the module's
-// initial state, actions, mutants, invariants and temporal property, and at equal bounds the
-// same labelled state graph.
+// Package logspace is the Go model of spec/LogSpace.tla, which shows that a node's write-ahead log
+// (WAL) always regains free space. Package explore can search it. It has the module's [State],
+// actions, mutants and properties, and at equal bounds the same labelled state graph. It imports no
+// production code.
 //
-// # What it owns
+// It models the WAL files with the ops and state records of all groups, when a checkpoint is due
+// and what starts it, what the WAL requests from the groups, and which files are reclaimed (R17).
+// The temporal property [Progress] holds under [Fairness].
 //
-// The files of the log, with the ops and state records of all groups in them; when a checkpoint
-// is due and who begins it; what the log asks the groups for, and when; which files go (R17).
-// The state ([State]) with its canonical text, the actions with their labels ([Action]), the
-// invariants, the fairness ([Fairness]), the property [Progress] and the goals. [ActionCalls]
-// lists every action with its TLA+ call, so that a wrapper module can make TLC write the same
-// labels.
-//
-// # What it never does
-//
-// It knows no flush and no view: what is appended is there, after a boot too. Every op in the log
-// can commit, but those of [Config].Cut. It imports no package under impl.
+// There are no syncs or views: an appended record survives a restart. Every op in the log can
+// commit, except those of [Config].Cut.
 //
 // # Invariants
 //
-//   - BodiesStay: the log has each op that no checkpoint covers.
+//   - BodiesStay: the WAL holds every op that no checkpoint covers.
 //   - LogKnown: a boot finds the whole log, in a state record or in ops.
-//   - ReserveKept: the ops that the log needs fit into the files of ops.
+//   - ReserveKept: the ops that are still needed fit into the files available for ops.
 //
-// # Labels and canonical text
+// # Comparison with TLC
 //
-// A label is the action as the module calls it, without spaces: EndCheckpoint(1).
-//
-// A canonical text is that of a TLA+ value: a record or function is [key:value,...]
-// sorted by the text of the key, a sequence is a function on 1 to n, a set is {...}
-// sorted by the texts of its elements.
+// The label of an [Action] is its TLA+ call without spaces or quotes, such as EndCheckpoint(1).
+// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
+// same labels. States are compared as canonical text (package model/canonical).
 package logspace

@@ -1,41 +1,27 @@
-// Package reads is the reference model of reads that do not go through the log:
-// Reads.tla in Go, as a model that package explore can search. It has the module's
-// initial state, actions, mutants and invariants, and at equal bounds the same labelled
-// state graph.
+// Package reads is the Go model of spec/Reads.tla, which covers reads that bypass the log. Package
+// explore can search it. It has the module's [State], actions, mutants and properties, and at equal
+// bounds the same labelled state graph. It imports no production code.
 //
-// # What it owns
+// It models when a replica may answer a read, and with which guarantee (R19): the read index, the
+// round of confirmations that carries the read's identity, the wait for inherited ops, a backup
+// that requests a read index and waits for it, and local reads that are marked as possibly stale.
 //
-// When a replica may answer a read, and what the answer is called (R19): the read index,
-// the round of confirmations that carries the read's identity, the wait for what was
-// inherited, the index that a backup asks for and then waits for itself, and local reads that
-// say that they may be old. The state ([State]) with its
-// canonical text, the actions with their labels ([Action]), the invariants and the
-// goals. [ActionCalls] lists every action with its TLA+ call, so that a wrapper module
-// can make TLC write the same labels.
-//
-// Replication and view change are here as far as reads can see them: a log of whole
-// entries, votes, one step that merges a quorum of them and starts the view. Package vsr
-// has them in full.
-//
-// # What it never does
-//
-// It has no bodies, no repair, no restart and no disk; the module's head comment gives
-// the argument for each. No step looks at a clock but those of the mutant lease_by_clock.
-// It imports no package under impl.
+// Replication and view change are simplified; model/vsr has them in full. A log holds whole
+// entries, and one step merges a quorum of votes and starts the view. There are no bodies, repair,
+// restarts or disks, for the reasons in the module's opening comment. Only the mutant
+// lease_by_clock reads a clock.
 //
 // # Invariants
 //
-//   - ReadFresh: a linearizable read shows what was acknowledged when it arrived.
-//   - ReadOrder: it shows what any linearizable read had shown when it arrived.
-//   - ReadReal: it shows committed ops only.
-//   - SerializablePrefix: so does a local read, which may be old.
-//   - NoStall: under a primary that a replication quorum follows, a read is answered.
+//   - ReadFresh: a linearizable read sees every op acknowledged before it arrived.
+//   - ReadOrder: it also sees every op that a linearizable read had returned before it arrived.
+//   - ReadReal: it sees only committed ops.
+//   - SerializablePrefix: a local read may be stale, but also sees only committed ops.
+//   - NoStall: a read is answered if a replication quorum follows the primary.
 //
-// # Labels and canonical text
+// # Comparison with TLC
 //
-// A label is the action as the module calls it, without spaces: ConfirmView(2,1).
-//
-// A canonical text is that of a TLA+ value: a record or function is [key:value,...]
-// sorted by the text of the key, a sequence is a function on 1 to n, a set is {...}
-// sorted by the texts of its elements.
+// The label of an [Action] is its TLA+ call without spaces or quotes, such as ConfirmView(2,1).
+// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
+// same labels. States are compared as canonical text (package model/canonical).
 package reads

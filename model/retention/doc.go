@@ -1,39 +1,30 @@
-// Package retention is the reference model of what a partition makes of its log: Retention.tla
-// in Go, as a model that package explore can search. It has the module's initial state,
-// actions, mutants and invariants, and at equal bounds the same labelled state graph.
+// Package retention is the Go model of spec/Retention.tla, the state machine of a partition.
+// Package explore can search it. It has the module's [State], actions, mutants and properties, and
+// at equal bounds the same labelled state graph. It imports no production code.
 //
-// # What it owns
+// It models offsets, segments and the start of the log as a function of the committed ops (R5):
+// sends, retention, truncations, purges and stored consumer offsets. It includes the files of
+// replica 0 across checkpoints and restarts (R17), and the result of a poll (R19).
 //
-// Offsets, segments and the start of the log as a function of the committed ops (R5): sends,
-// retention, truncations, purges, and the offsets that consumers store. What of it replica 0
-// has in files, and what a checkpoint and a restart do to that (R17). What a poll returns
-// (R19). The state ([State]) with its canonical text, the actions with their labels
-// ([Action]), the invariants and the goals. [ActionCalls] lists every action with its TLA+
-// call, so that a wrapper module can make TLC write the same labels.
-//
-// # What it never does
-//
-// It knows no views, no network and no client: any op may commit at any time, any number of
-// times. A batch is one message. It imports no package under impl.
+// There are no views, network or clients: any op may commit at any time, any number of times. A
+// batch is one message.
 //
 // # Invariants
 //
-//   - MachinesEqual: at equal ops machines are equal, also those of checkpoints.
+//   - MachinesEqual: replicas and checkpoints at the same op have equal states.
 //   - OffsetsDense: a message's offset is the number of messages before it.
-//   - DroppedAsAsked: a message goes because an op says so.
+//   - DroppedAsAsked: a message is dropped only if an op requests it.
 //   - NewestStays: only a purge drops the newest message.
-//   - UnreadStays: retention that holds drops nothing unread.
-//   - StoredReal: a stored offset is that of a message that was there.
-//   - AdvanceKept: nothing but a request of its own moves a consumer back.
-//   - FilesAsCounted: files are cut as ops count segments.
-//   - NoneMissing: what is kept can be read.
-//   - PollRight: a poll returns all that is kept from its offset on, and nothing else.
+//   - UnreadStays: retention that waits for consumers drops no unread message.
+//   - StoredReal: a stored offset belongs to a message that existed.
+//   - AdvanceKept: only a consumer's own request moves its offset back.
+//   - FilesAsCounted: the files have the segment boundaries that the ops define.
+//   - NoneMissing: every retained message can be read.
+//   - PollRight: a poll returns exactly the retained messages from its offset on.
 //
-// # Labels and canonical text
+// # Comparison with TLC
 //
-// A label is the action as the module calls it, without spaces and quotes: CommitOp(purge,0,1).
-//
-// A canonical text is that of a TLA+ value: a record or function is [key:value,...]
-// sorted by the text of the key, a sequence is a function on 1 to n, a set is {...}
-// sorted by the texts of its elements.
+// The label of an [Action] is its TLA+ call without spaces or quotes, such as CommitOp(purge,0,1).
+// [ActionCalls] lists every action with its call, so that a wrapper module can make TLC print the
+// same labels. States are compared as canonical text (package model/canonical).
 package retention

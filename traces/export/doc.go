@@ -1,23 +1,24 @@
-// Package export writes traces in the formats that people's tools read, and as pages that
-// people read: ITF of the TLA+ tools ([WriteITF]), ShiViz logs with vector clocks
-// ([WriteShiViz]), trace-event JSON for Perfetto ([WritePerfetto]), sequence diagrams of
-// Mermaid ([WriteMermaid]) and one self-contained page of HTML ([WriteHTML]).
+// Package export converts a trace for other tools and for reading:
 //
-// It owns those forms and the messages of a trace ([Messages]): which earlier step of which
-// replica sent what a step received. It never judges a trace and never reads the foreign
-// formats back.
+//   - [WriteITF]: the Informal Trace Format of the TLA+ tools
+//   - [WriteShiViz]: a ShiViz log with vector clocks
+//   - [WritePerfetto]: trace-event JSON for Perfetto
+//   - [WriteMermaid]: a Mermaid sequence diagram
+//   - [WriteHTML]: one self-contained HTML page
+//
+// It does not validate the trace, and does not read these formats.
 //
 // # Messages
 //
-// A trace records steps, not packets. A message is drawn where the trace shows both ends: the
-// step that received names the sender, or the protocol leaves one sender only (the primary of
-// the view), and an earlier step of that replica sent it. Where a trace does not say whose
-// prepare_ok made up a quorum, or who served a repair, nothing is drawn.
+// A trace records steps, not packets, so [Messages] infers a message only if the trace shows both
+// ends. The receiving step must name the sender, or the protocol must allow only one (the primary
+// of the view). An earlier step of that replica must have sent the message. If a trace does not
+// record whose prepare_ok formed a quorum, or which replica served a repair, nothing is drawn.
 //
 // # Invariants
 //
 //   - A message is received after it was sent, and never by its sender.
-//   - The clock of a step counts the steps of its own replica, and is at or above the clock of
-//     every step that it received a message from.
-//   - Equal traces are written as equal bytes; no text of a trace is read as markup.
+//   - A step's vector clock counts the steps of its own replica. It is at least the clock of every
+//     step from which it received a message.
+//   - Equal traces give equal bytes. Text from a trace is never interpreted as markup.
 package export

@@ -1,31 +1,28 @@
-// Package iggysim turns logs of Apache Iggy's consensus, its events of the target iggy.sim,
-// into traces. Such a log comes from a simulator, with all replicas in one stream, or from
-// the servers of a cluster, one file each.
-//
-// It owns the reading of lines ([Import]), of plain and of gzip files. It never judges what the
-// log says (traces/conform/partial does) and never fills in what the log does not say.
+// Package iggysim converts Apache Iggy's consensus logs (the events of the target iggy.sim) into
+// traces. [Import] reads plain or gzip files: one log of a simulator with all replicas, or one log
+// for each server of a cluster. It never guesses what a log omits. Package traces/conform/partial
+// validates the result.
 //
 // # Lines
 //
 //	TIME LEVEL THREAD [SPANS: ]iggy.sim: key=value key="text" ...
 //
-// Colours of a terminal are dropped. Every field but sim_event may be missing. What a line
-// does not say, or says illegibly, its event leaves open. An event is a stutter with the name
-// of its sim_event as action; its group is namespace_raw, with the cluster in front if the
-// log has several.
+// Terminal colours are removed. Every field except sim_event may be missing, and a missing or
+// malformed field stays open in the event. Each event is a stutter whose action is its sim_event.
+// Its group is namespace_raw, prefixed with the cluster if the log has several.
 //
-// Lines of other targets are foreign: they are counted, and one of them tells of a restart
-// ([ActionRestarted]). A line of iggy.sim that names no event or no replica is lost: it is
-// counted, reported, and stands in the trace as [ActionGap].
+// Lines of other targets are only counted, except the one that reports a restart
+// ([ActionRestarted]). An iggy.sim line without an event or a replica is counted as lost, is
+// reported, and appears in the trace as [ActionGap].
 //
 // # Several files
 //
-// The lines of one file stay in their order. Between files the time of the lines decides; it
-// means nothing, and the header says so (traces.OrderReplica).
+// The lines of one file keep their order. Files are interleaved by timestamp. That order implies no
+// causality, which the header records (traces.OrderReplica).
 //
 // # Invariants
 //
-//   - No input panics or stops an import, except an unreadable file.
+//   - No input causes a panic, and only an unreadable file stops an import.
 //   - Equal files give equal traces.
-//   - Memory does not grow with the length of the log, only with its groups.
+//   - Memory grows with the number of groups, not with the length of the log.
 package iggysim

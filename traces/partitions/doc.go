@@ -1,26 +1,24 @@
-// Package partitions drives write-ahead logs that run, impl/wal on disks in memory, along
-// walks of the model of spec/PartitionLog.tla, model/partitionlog.PartitionLog: what the logs of a
-// cluster keep of its groups when processes are killed or power fails, at one replica, a quorum
-// or all.
+// Package partitions is a model-based test of what the write-ahead logs of a cluster keep when one
+// replica, a quorum or all replicas are killed or lose power. A [Cluster] drives impl/wal on
+// in-memory disks along walks of model/partitionlog (spec/PartitionLog.tla), and reports a
+// difference as a [Mismatch]. The model decides which replica is elected and what is acknowledged.
 //
 // # How the model's steps map
 //
-// AppendPrepare and Replicate are in memory only. WriteLog is one Append of one prepare,
-// PublishFrontier is Sync. Kill ends the process; PowerLoss leaves of the unsynced batches those
-// that the model says, and of a torn one only its middle, so that neither index verifies (one that
-// does is the matter of traces/storage). Restart opens the logs. ElectPrimary and a restart below a
-// primary adopt: bodies that are missing are filled, then a state record says what the log
-// is, and all is flushed.
+//   - AppendPrepare and Replicate change only memory.
+//   - WriteLog is one Append of one prepare, and PublishFrontier is Sync.
+//   - Kill ends the process. PowerLoss keeps the unsynced batches that the model keeps. Of a torn
+//     batch it keeps only the middle, so neither index verifies; traces/storage covers the other
+//     case.
+//   - Restart opens the logs.
+//   - ElectPrimary, and a restart under a primary, adopt a log: they store the missing bodies,
+//     write a state record, and sync.
 //
 // # What is compared
 //
-// After every step, at every replica that runs: the log of each group, op by op, and that each
-// body which was written is read, by op and checksum, with its very bytes. After every boot:
-// whether the log of the replicated group is in doubt (R15). That a torn record brings doubt to
-// the persisted group too is the code's caution; the model has no disk that rots.
-//
-// # What it owns
-//
-// The mapping ([Cluster]) and its verdict ([Mismatch]). It changes neither side, and decides
-// nothing: who is elected, and what is acknowledged, are the model's and the hosts' matter.
+// After every step, each running replica must have the model's log for each group. It must also
+// return the exact bytes of every written body, by op and checksum. After every boot, model and
+// code must agree on whether the log of the replicated group is untrusted (R15). The code also
+// distrusts the persisted group's log after a torn record. The model need not, because its disks
+// are never corrupted.
 package partitions

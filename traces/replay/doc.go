@@ -1,12 +1,10 @@
-// Package replay drives real cores through a model's trace, model to code: each action of the
-// trace becomes deliveries, finished writes, executions, restarts and ticks on a [sim.Cluster],
-// and after each step the projection of every replica is compared with what the model says.
+// Package replay is a model-based test of the production core: it drives replicas along a trace of
+// the model. Each action becomes deliveries, finished writes, executions, restarts and ticks on a
+// [sim.Cluster]. After each step, the projection of every replica must equal the model's. The
+// driver only chooses among pending events, as a network or a disk would.
 //
-// A trace of the clean model must be followed to its end. A mutant's counterexample must not:
-// the core refuses the step at which the model broke its rule. If every step is legal, because
-// the defect is that something never happens (NoStall), the core is left to itself at the end
-// and must catch up.
-//
-// It owns the driver and the comparison. It never changes what a core does: it chooses among
-// what the cluster has under way, as a network and a disk would.
+// The replicas must follow a trace of the correct model to its end. They must not follow a mutant's
+// counterexample: the core must refuse the step at which the mutant broke its rule. If the mutant
+// only prevents progress (NoStall), every step is legal. The replicas then run freely after the
+// last step, and must catch up.
 package replay

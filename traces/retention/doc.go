@@ -1,23 +1,15 @@
-// Package retention drives the production state machine of a partition,
-// impl/statemachine/partition, along walks of the model of retention, model/retention, and
-// compares the two after every step.
+// Package retention is a model-based test of a partition's state machine. A [Group] drives
+// impl/statemachine/partition along walks of model/retention, and reports a difference as a
+// [Mismatch]. A [partition.Defect] can be enabled as a negative control.
 //
-// # What is compared
+// Each replica of the model has a production state machine, and replica 0 has a disk. The model's
+// Execute executes the same op. Its steps for files, checkpoints and restarts become calls of
+// Materialise, Persist, Paired and Restore. After every step, at every replica:
 //
-// Each replica of the model has a production machine; that of replica 0 has a disk. An Execute
-// of the model executes the same op; what the model does with files, a checkpoint and a restart
-// becomes calls of Materialise, Persist, Paired and Restore. Then at every replica start, next,
-// the number of segments, the generation of the last purge and what each consumer has stored
-// are the model's, and a poll from every offset returns what the model keeps from there on.
-// Replicas at the same op have the same checksum.
+//   - the start and next offsets, the number of segments, the generation of the last purge and each
+//     consumer's stored offset equal the model's;
+//   - a poll from any offset returns the messages that the model retains from there on;
+//   - replicas at the same op have the same checksum.
 //
-// # What it owns
-//
-// The mapping ([Group]) and its verdict ([Mismatch]). It changes neither side: model and impl
-// meet here, and do not know of each other. A [partition.Defect] may be switched on, so that a
-// machine with a defect can be seen to be found.
-//
-// # What it never does
-//
-// It sends batches of one message, and leaves deletion of offsets and polls by time to others.
+// Every batch has one message. Deleting offsets and polling by time are not covered here.
 package retention

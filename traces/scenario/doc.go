@@ -1,11 +1,11 @@
-// Package scenario runs hand-written stories: text files of commands with the output that is
-// expected of them, on real cores (see [impl/sim]) and on real write-ahead logs.
+// Package scenario runs scenario files, which list commands and their expected output. The commands
+// act on production cores (see [impl/sim]) or on production write-ahead logs.
 //
 // # Format
 //
-// A file is blocks, separated by empty lines. A block is commands, one a line, then a line of
-// four dashes, then the expected output up to the next empty line. Lines that begin with # are
-// comments; a block of comments alone explains what follows.
+// A file consists of blocks separated by empty lines. A block has one command on each line, then a
+// line of four dashes, then the expected output. Lines that begin with # are comments. A block of
+// only comments explains what follows.
 //
 //	cluster
 //	----
@@ -20,38 +20,38 @@
 //
 // Commands for a cluster of replicas:
 //
-//	cluster [mutant=NAME]     start it, with a rule broken on purpose if a mutant is named
-//	        [replicas=N]      three unless said otherwise
-//	        [suffix=N]        headers of an adoption beside what is uncommitted: with few of
-//	                          them, and checkpoints, whoever lags fetches a checkpoint
-//	        [chunk=N]         bytes of a checkpoint that are sent at a time
-//	request [n=N] [to=rI]     N writes to the primary, or to rI
+//	cluster [mutant=NAME]     start the cluster, optionally with a mutant that breaks a rule
+//	        [replicas=N]      default 3
+//	        [suffix=N]        committed headers that a view change carries; with few of them,
+//	                          and checkpoints, a lagging replica needs state transfer
+//	        [chunk=N]         bytes of a checkpoint sent at a time
+//	request [n=N] [to=rI]     send N writes to the primary, or to rI
 //	drop COMMAND [from=rI] [to=rI] [op=N]
-//	                          lose such packets from now on ("any" for every command)
-//	heal                      lose no more packets
-//	delay COMMAND [...]       such packets, named as for drop, come with the next deliver
-//	duplicate COMMAND [...]   such packets come now, and again with the next deliver
-//	deliver [quiet]           what was kept comes, oldest first; nothing more is kept
-//	read rI [local]           ask for what the last write wrote: linearizable, or as rI has it
-//	hold rI [disk|reads]      the state machine of rI stands still, or its writes, or its reads
-//	release rI                all of it goes on
-//	settle [quiet]            deliver and finish all that is under way, first come first served
-//	tick [n=N] [quiet]        N ticks at every replica, each settled
-//	                          (quiet: without a line for each event)
-//	leave rI                  rI starts a view change, and all settles
-//	elect rI                  view changes until rI is the primary
+//	                          drop matching packets from now on ("any" matches every command)
+//	heal                      stop dropping packets
+//	delay COMMAND [...]       hold packets, matched as for drop, until the next deliver
+//	duplicate COMMAND [...]   deliver matching packets now, and again at the next deliver
+//	deliver [quiet]           deliver the held packets, oldest first, and stop holding
+//	read rI [local]           read the last written key at rI: linearizable, or local
+//	hold rI [disk|reads]      pause the state machine of rI, or its writes, or its disk reads
+//	release rI                resume everything that is paused at rI
+//	settle [quiet]            deliver and finish everything in flight, oldest first
+//	tick [n=N] [quiet]        run N ticks at every replica, settling after each
+//	                          (quiet: do not print a line for each event)
+//	leave rI                  make rI start a view change, then settle
+//	elect rI                  change views until rI is the primary
 //	crash rI | restart rI     (a crash loses unfinished writes)
-//	wipe rI                   rI stops, and gets an empty disk
-//	rot rI op=N               rI has stored op N and can no longer read it
-//	checkpoint rI             rI takes a checkpoint and releases its log below
-//	state                     what every replica is
+//	wipe rI                   stop rI and give it an empty disk
+//	rot rI op=N               corrupt the stored body of op N at rI
+//	checkpoint rI             make rI take a checkpoint and release the log below it
+//	state                     print the state of every replica
 //	check KEY[=VALUE]...      caught_up, head=N, view=N, answered=N, no_second_vote
 //
 // Commands for a partition of three write-ahead logs:
 //
 //	partition policy=persisted|replicated [recovery=NAME] [first_not_longest]
 //	append n=N bytes=B        kill_all        restart_all
-//	power_loss [torn=first|last|both]         (of each log's newest batch, the sectors lost)
+//	power_loss [torn=first|last|both]         (the lost sectors of each log's newest batch)
 //	publish                   poll [want=N]
 //
 // A command that cannot be carried out is an error that names file and line.

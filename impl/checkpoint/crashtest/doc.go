@@ -1,20 +1,15 @@
-// Package crashtest is a small host of two groups, a metadata group and a partition, on one
-// disk: superblock, write-ahead log, snapshots and segments as a server has them. It exists to
-// be struck by the fault matrix, in tests and in the tool.
+// Package crashtest is test support: it checks that checkpoints survive a crash at any disk
+// operation. Pass [Subjects] to the fault matrix (impl/storage/faultmatrix). The subjects are
+// append, roll, retention, checkpoint and boot, each with a check of what must survive.
 //
-// # What it owns
-//
-// [Subjects]: append, roll, retention, checkpoint and boot, each with the check of what must be
-// there after any crash.
-//
-// # What it never does
-//
-// It is no server: no network, no core, one replica, every op committed once it is flushed.
+// They run on a small host with a metadata group and one partition. Its disk has a superblock, a
+// write-ahead log (WAL), snapshots and segments, like a server's. It has one replica, no network
+// and no core, and an op is committed as soon as it is synced.
 //
 // # Invariants
 //
-//   - What was flushed to the write-ahead log is executed again after any crash, and what was
-//     never appended is not.
-//   - A boot finds the old checkpoint or the new one; the new one if Take had returned.
-//   - After its next checkpoint a replica that crashed has the files of one that did not.
+//   - After any crash the host executes every op that was synced to the WAL, and no op that was
+//     never appended.
+//   - A boot finds the old checkpoint or the new one. It finds the new one if Take had returned.
+//   - After its next checkpoint, a replica that crashed has the same files as one that did not.
 package crashtest

@@ -1,18 +1,12 @@
-// Package coverage counts what simulated runs have seen of all that can happen in them.
+// Package coverage is test support for the simulators: it counts which situations their runs
+// reached.
 //
-// # What it owns
-//
-// [Table]: a row for each thing that can happen, how often it did, and whether a swarm should see
-// it at all. A simulator says which rows there are, and each of its runs what it counted
-// ([Counts]).
-//
-// # What it never does
-//
-// It knows nothing of what a row is about, and judges nothing: [Table.Missing] names what was
-// expected and never happened, and whoever runs a swarm decides what that means.
+// A simulator defines the rows of a [Table], and each run adds its [Counts]. A row records how
+// often a situation occurred, and whether a swarm is expected to reach it. [Table.Missing] lists
+// the expected situations that never occurred. The caller decides whether that is a failure.
 //
 // # Invariants
 //
-//   - Tables of one simulator have equal rows in one order, whatever has happened.
-//   - What has no row is not counted.
+//   - All tables of one simulator have the same rows in the same order.
+//   - An event without a row is not counted.
 package coverage

@@ -1,3 +1,3 @@
-// Package exploretest has what the tests of all models need: to take the steps of a story one by
-// one, and to look at every state.
+// Package exploretest is test support for models: it takes a given sequence of steps one by one,
+// and visits every reachable state.
 package exploretest

@@ -1,8 +1,6 @@
-// Package sample writes small logs in the format of Apache Iggy's simulator: for tests of the
-// import and of the checks, and to try both without a cluster.
+// Package sample is test support: it writes small logs in the format of Apache Iggy's simulator, so
+// that the import and its checks can be tested or tried without a cluster.
 //
-// It owns a scripted cluster that behaves ([Cluster]) and the defects that can be put into its
-// log ([Defects]). It reads nothing and imports nothing of ours.
-//
-// Invariants: equal scripts give equal lines; a log without a defect breaks no rule.
+// [Cluster] is a scripted, correct cluster, and [Defects] lists the violations that can be injected
+// into its log. Equal scripts give equal lines, and a log without a defect breaks no rule.
 package sample

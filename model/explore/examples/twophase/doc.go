@@ -1,16 +1,12 @@
-// Package twophase is an example of a model for package explore: two-phase commit, by
-// which a coordinator gets participants to commit a transaction all or not at all.
+// Package twophase is an example model for package explore: two-phase commit, in which all
+// participants commit a transaction or none does. Pass the model to [explore.Check].
 //
-// Each participant works, prepares and says so, or gives up. The coordinator commits when
-// it has heard of all, may abort until then, and announces its decision, which each
-// participant follows when it hears of it. Messages may take any time.
-//
-// It owns the model and its one defect: a hasty coordinator, which commits although it has
-// not heard of one participant. It never does anything but answer [explore.Check] and its
-// like.
+// Each participant either prepares and tells the coordinator, or aborts. The coordinator commits
+// when all participants have prepared, and may abort until then. It announces its decision, and
+// each participant follows it. Messages may be delayed for any time.
 //
 // # Invariants
 //
-//   - Consistent: no participant aborts what another one commits. The hasty coordinator
-//     breaks it.
+//   - Consistent: no participant aborts a transaction that another commits. The model's one mutant,
+//     a hasty coordinator that commits without waiting for one participant, violates it.
 package twophase

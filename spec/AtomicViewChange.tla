@@ -166,7 +166,7 @@ AcknowledgeLate(r) ==
                  prepared, requests, committed>>
 
 \* Commit(p): the next entry is acknowledged by a replication quorum of p's view, so it
-\* is committed for good.  p may execute it at once.
+\* is committed permanently.  p may execute it at once.
 \* Go: model/atomic machine.commit.
 Commit(p) ==
   /\ Leads(p) /\ Len(committed) < Len(log[p])

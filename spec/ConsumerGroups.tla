@@ -239,8 +239,8 @@ OneReader ==
         \A p \in 1..group[r].partitions :
             Cardinality({ x \in Shares(group[r]) : p \in x[2] }) = 1
 
-\* MembersLive, R18: each member has a session: so no partition waits for somebody who does
-\* not come.  Mutants eviction_keeps_member, logout_keeps_member, join_without_session and
+\* MembersLive, R18: each member has a session, so no partition is assigned to a client that is
+\* gone.  Mutants eviction_keeps_member, logout_keeps_member, join_without_session and
 \* members_unknown_at_boot break it.
 MembersLive ==
     \A r \in Replicas : \A i \in 1..Len(group[r].members) :

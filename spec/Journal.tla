@@ -103,7 +103,7 @@ WriteBatch ==
                  synced, state_base, state_synced, ghostVars>>
   /\ Speak
 
-\* SyncWAL: one flush covers all that was written: group commit.  A state record that
+\* SyncWAL: one sync makes everything written so far durable (group commit).  A state record that
 \* still waits in the queue is not covered.
 \* Go: model/journal journal.syncWAL; impl/wal Log.Sync.
 SyncWAL ==
@@ -297,8 +297,7 @@ LogNoShorter == Live => Fits(adopted[log_view], headers)
 \* Mutants ignore_record_log_view, stale_recycled and snapshot_ahead_of_log break it.
 LogNoLonger == Live => Fits(headers, history[log_view])
 
-\* AckedSurvives, R3, R14: what was acknowledged is there; where rot took it, that is
-\* known.
+\* AckedSurvives, R3, R14: every acknowledged op is stored, or known to be lost to corruption.
 \* Claims: a body is durable before its prepare_ok; what was acknowledged under
 \* "persisted" survives any single crash.
 \* Mutants ack_before_flush, ack_by_old_body, speak_before_boot_flush,

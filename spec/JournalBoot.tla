@@ -67,7 +67,7 @@ Idle ==
   /\ UNCHANGED <<wal_base, superblock, superblock_next, status, logVars, bodyVars, queue,
                  batchVars, promiseVars, ghostVars, crashes>>
 
-\* Rot(p): the batch in slot p becomes unreadable.  Of two indexes rot spares one.
+\* Rot(p): the batch in slot p becomes unreadable.  Corruption spares one of its two indexes.
 \* Go: model/journal journal.rot; impl/storage/memdisk Disk.Rot.
 Rot(p) ==
   /\ Idle
@@ -78,9 +78,9 @@ Rot(p) ==
   /\ wal_cache' = [wal_cache EXCEPT ![p] = Broken(@, Twin)]
   /\ UNCHANGED <<superblock_disk, superblock_cache, snapshotVars, damages>>
 
-\* Misdirect(p, q): the write of the batch in slot p had gone to slot q, and nobody
-\* has looked since.  Slot p shows what it held before, which no boot reads as the
-\* batch that belongs there; q shows the batch, unless a younger one has been written.
+\* Misdirect(p, q): the write of the batch in slot p went to slot q, and has not been read since.
+\* Slot p shows what it held before, which no boot reads as the batch that belongs there; q shows
+\* the batch, unless a younger one has been written.
 \* Go: model/journal journal.misdirect.
 Younger(a, b) == a.boot > b.boot \/ (a.boot = b.boot /\ a.sequence > b.sequence)
 Misdirect(p, q) ==

@@ -43,7 +43,7 @@ CONSTANTS Policy,      \* "persisted": prepare_ok after the flush; "replicated":
           Misdirects,  \* BOOLEAN: a write may land in another slot; it counts as rot.
           Twin,        \* TRUE: a batch has its index at both ends, and rot spares one (R15).
           Mirror,      \* TRUE: the two superblock files are copies (R16).
-                       \* FALSE: upstream's shape, they alternate.
+                       \* FALSE: they alternate, as in Apache Iggy.
           Bugs         \* Deliberate defects, a subset of BugNames.
 
 BugNames ==
@@ -57,16 +57,16 @@ BugNames ==
     "log_view_from_superblock",   \* R2: boot does not compare it with the WAL's
     "ignore_record_log_view",     \* R2: replay takes prepares of a log view it has no record of
     "truncate_to_frontier",       \* R14: boot keeps only what a checkpoint published
-    "no_synced_through",          \* R14: what something valid follows is rot, else it is torn
+    "no_synced_through",          \* R14: damage counts as corruption only if valid data follows
     "rot_is_end",                 \* R14: the log ends at whatever cannot be read
     "adopt_past_hole",            \* R14: skips an unreadable batch as if it had never been
     "adopt_torn",                 \* R14: takes a batch that does not verify
     "stale_recycled",             \* R14: checks neither sequence nor chain
     "misdirected_is_end",         \* R14: what a misdirected write leaves is taken for a clean end
     "nack_after_torn",            \* R15: a cut tail leaves the log trusted
-    "nack_after_rot",             \* R15: proven rot leaves it trusted
+    "nack_after_rot",             \* R15: a log stays trusted after proven corruption
     "nack_after_restart",         \* R15: "replicated" trusts what a crash left
-    "cut_forgets_doubt",          \* R15: the cut is durable, the doubt is not
+    "cut_forgets_doubt",          \* R15: the truncation is durable, the untrusted mark is not
     "snapshot_ahead_of_log",      \* R17: a snapshot of ops, or under a log view, not yet durable
     "pairing_before_snapshot",    \* R17: the superblock names a snapshot that is not durable
     "release_before_pairing",     \* R17: the WAL goes before the superblock names the snapshot

@@ -164,8 +164,8 @@ Adopt(g) ==
   /\ UNCHANGED <<superblock, snapshot, unsaid, history>>
   /\ Speak(Nothing)
 
-\* SayStates: after a boot that has news, and before any group speaks, one batch has what
-\* was found of all of them: the doubt too is durable.  A new WAL begins with it.
+\* SayStates: if a boot changed any state, one batch records the recovered state of all groups,
+\* including which logs are untrusted, before any group sends a message.  A new WAL begins with it.
 \* Go: model/journal journalGroups.sayStates.
 SayStates ==
   /\ Run /\ unsaid
@@ -175,7 +175,7 @@ SayStates ==
   /\ UNCHANGED <<superblock, snapshot, log_view, head, in_doubt, history>>
   /\ Speak(Nothing)
 
-\* Sync: one flush covers what was written for all groups: group commit.
+\* Sync: one sync makes the writes of all groups durable (group commit).
 \* Go: model/journal journalGroups.sync; impl/wal Log.Sync.
 Sync ==
   /\ Run /\ synced < written
@@ -356,8 +356,8 @@ Spec == Init /\ [][Next]_vars
 ViewKept == status = "running" => \A g \in Group :
               Max({log_view[g], superblock[g].log_view}) >= sent_log_view[g]
 
-\* AckedSurvives, R3, R17: what a group acknowledged is there; where rot took it, that is
-\* known.
+\* AckedSurvives, R3, R17: every op that a group acknowledged is stored, or known to be lost to
+\* corruption.
 \* Mutants release_by_lowest_of_one_group, release_unsynced_copy and full_is_acknowledged
 \* break it.
 AckedSurvives ==
@@ -372,14 +372,14 @@ NackSafe ==
   status = "running" => \A g \in Group : \/ Lost(g) \/ in_doubt[g]
                                          \/ \A op \in prepare_oks[g] : op <= head[g]
 
-\* CrashAlone, R2, R17: without rot no group's log is lost.
+\* CrashAlone, R2, R17: without corruption no group's log is lost.
 \* Mutants checkpoint_drops_other_state and superblock_before_other_sync break it.
 CrashAlone == status = "running" /\ rots = 0 => \A g \in Group : ~Lost(g)
 
-\* NoStall, R17: whatever the clients and the other replicas do, the ring comes to have
-\* room for a state record.  It has; or a slot is free for moving, and some batch holds
-\* nothing needed, so that moving the oldest again and again frees it; or one is free for
-\* what boot has to say, which supersedes all state records; or the oldest can go.
+\* NoStall, R17: whatever the clients and the other replicas do, the ring eventually has space for a
+\* state record.  It has space now; or a slot is free for moving, and some batch holds nothing
+\* needed, so that moving the oldest again and again frees it; or one is free for what boot has to
+\* say, which supersedes all state records; or the oldest can go.
 \* Mutants no_reserved_slot, no_slot_for_moving and no_slot_for_boot break it.
 NoStall ==
   status = "running" =>

@@ -68,8 +68,8 @@ BugNames ==
       "awaited_state_refused",      \* R17: the record that lets a file go finds the log full
       "wait_counts_ops",            \* R17: a failed checkpoint waits for the next op
       "released_before_state_record", \* R17: ... above the new base
-      "unhosted_asks_nobody",       \* R17: nobody is asked for a group without a host
-      "gone_group_kept",            \* R17: a group that is gone keeps its files for ever
+      "unhosted_asks_nobody",       \* R17: a group without a host is never asked to free space
+      "gone_group_kept",            \* R17: a deleted group keeps its files forever
       "gone_asks_nobody",           \* R17: its keeper is not asked for a checkpoint
       "gone_too_early" }            \* R17: its files go before that checkpoint
 ASSUME /\ {MaxOp, OtherOp, Creation, Removal, MaxFail, MaxBoot} \subseteq Nat
@@ -237,7 +237,7 @@ Prepare(g) ==
        THEN stored' = [stored EXCEPT ![g] = @ + 1] /\ AppendOp(Op(g, head[g] + 1))
        ELSE stored' = stored /\ Refuses
 
-\* StoreHeld(g): an op that is held has found room.
+\* StoreHeld(g): an op that waited for free space is stored.
 \* Go: model/logspace storeHeld; impl/replica logLane.take.
 StoreHeld(g) ==
     /\ stored[g] < head[g] /\ OpFits
@@ -276,7 +276,7 @@ Execute(g) ==
           /\ IF removes THEN LookAt(files, [Known EXCEPT !.gone[2] = TRUE])
              ELSE UNCHANGED <<files, moved, asked>>
 
-\* Tick(g): time passes at the host of g, and no checkpoint is under way.  It begins one that
+\* Tick(g): time passes at the host of g, and no checkpoint is in progress.  It begins one that
 \* is due, or what the log asks for, and forgets that it was asked.
 \* Go: model/logspace tick; impl/replica Host.tickCheckpoints; impl/vsr RepeatState.
 DueAtTick(g) == Due(g, commit[g]) /\ ~Bug("due_only_when_executed")
@@ -303,7 +303,8 @@ EndCheckpoint(g) ==
             /\ LookAt(files, [Known EXCEPT !.released[g] = running[g]])
        ELSE UNCHANGED <<released, files, moved, asked>>
 
-\* FailCheckpoint(g): the disk had no room.  None is tried for a while, unless the log asks.
+\* FailCheckpoint(g): a checkpoint fails because the disk is full.  None is tried for a while,
+\* unless the log asks.
 \* Go: model/logspace failCheckpoint; impl/replica Host.onCheckpoint.
 FailCheckpoint(g) ==
     /\ running[g] > 0 /\ fails < MaxFail
@@ -382,10 +383,10 @@ LogKnown ==
         Has(files, State(g)) \/ \A k \in 1..stored[g] : Has(files, Op(g, k))
 
 \* ReserveKept, R17: the ops that the log needs fit into the files of ops, so that moving them
-\* together makes room for the state record of a view change.  Mutant ops_in_reserve breaks it.
+\* together frees space for the state record of a view change.  Mutant ops_in_reserve breaks it.
 ReserveKept == NeededOps(files, Known) <= Files * Room
 
-\* Progress, R17: every request that is offered is executed, for the log has room again.
+\* Progress, R17: every request that is offered is executed, because the log regains free space.
 \* Mutants due_only_when_executed, asks_at_flushes_only, asks_at_files_only,
 \* state_not_repeated, no_reserve_for_state, nothing_moved, moves_only_in_reserve,
 \* asks_oldest_only, awaited_state_refused, wait_counts_ops, unhosted_asks_nobody,

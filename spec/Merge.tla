@@ -205,10 +205,10 @@ HeldOf(p, log) ==
   { i \in 1..Len(log) : \/ Holds(p, i, log[i])
                         \/ FetchedBefore(p, log, i) /\ MergedBody(p, i) = "stored" }
 
-\* MergeVotes(p, S): the new primary has the votes of S, its own among them, and parks
-\* with the log that they decide.  A further vote, or a body lost, may change that: the
-\* merge is done again, and what was fetched meanwhile counts as proved.  VRR 4.2,
-\* step 3; R12.  Go: model/merge MergeVotes.
+\* MergeVotes(p, S): the new primary has the votes of S, its own among them, and waits to repair the
+\* log that they decide.  A further vote, or a body lost, may change that: the merge is done again,
+\* and what was fetched meanwhile counts as proved.  VRR 4.2, step 3; R12.
+\* Go: model/merge MergeVotes.
 Merge(p, D) ==
   LET log  == Canonical(D)
       kept == SubSeq(log, 1, KeptOps(D, log, HeldOf(p, log)))
@@ -235,7 +235,7 @@ Fetched(p, log, i) ==
          /\ Bug("present_by_op") /\ i <= Len(headers[x])
          /\ headers[x][i] # log[i] /\ bodies[x][i] = "stored" } }
 
-\* RepairMerged(p, i): a parked primary gets a body of the merged log from any live
+\* RepairMerged(p, i): a primary-elect gets a body of the merged log from any live
 \* replica.  It acknowledges nothing yet.  With one slot for an op the fetched body
 \* displaces that of the own entry: it may have been acknowledged, but a higher log view
 \* has another entry, so no commit counts that and "hollow" is no lie; of an untrusted
@@ -502,7 +502,7 @@ AllVotes == { VoteOf(r) : r \in Replicas }
 NoBlock ==
   (\A r \in Replicas : status[r] # "wiped") => Outcome(AllVotes, {}) # "Blocked"
 
-\* A parked primary to which all votes were sent is not kept waiting by a merge of
+\* A primary-elect to which all votes were sent is not kept waiting by a merge of
 \* fewer: it has the log that all of them decide, or it may merge again.
 \* Broken by merge_not_redone.
 NoWait ==
@@ -510,7 +510,7 @@ NoWait ==
     \A D \in VotesFrom(Replicas, view[p]) :
       merged[p][1].log = Merge(p, D).log \/ MayMerge(p, D)
 
-\* A primary has a body for each op that it starts with; rot may take it later.
+\* A primary has a body for each op that it starts with; it may be corrupted later.
 \* Broken by start_before_repair and start_with_rotten_body.
 PrimaryWhole ==
   \A p \in Replicas : IsPrimary(p) =>
@@ -544,8 +544,8 @@ QuorumDecides ==
       IN /\ OpenOps(D, {}) = {}
          /\ \A i \in 1..KeptOps(D, log, {}) : \E m \in D : Proves(m, i, log[i])
 
-\* Doubt ends: a replica that takes part in a view has a log that it may trust, and the
-\* body of an op that is still in doubt comes as soon as anybody has it (R15).
+\* A replica that takes part in a view has a trusted log, and it can fetch the body of a possibly
+\* acknowledged op as soon as any replica has it (R15).
 \* Broken by adoption_keeps_doubt and doubtful_not_repaired.
 DoubtEnds ==
   \A r \in Replicas : status[r] = "normal" =>

@@ -39,7 +39,7 @@ CONSTANTS N,      \* Replicas are 0..N-1; view v is led by v % N.
 BugNames ==
   { "vote_forgets_hollow",        \* R12: a vote leaves out headers without a body
     "nack_faulty",                \* R12: a faulty slot is nacked
-    "nack_in_doubt",              \* R12: so is an op in doubt
+    "nack_in_doubt",              \* R12: a possibly acknowledged op is nacked
     "adopted_never_nacks",        \* R12: no adopted op is ever nacked
     "present_by_op",              \* R12: bodies are proved and fetched by op alone
     "present_top_only",           \* R12: only votes of the highest log view prove
@@ -53,30 +53,30 @@ BugNames ==
     "last_resort_when_persisted", \* R12: "persisted": all votes, no body: dropped
     "last_resort_ignores_faulty", \* R12: dropped though a quorum knows of its loss
     "redo_forgets_fetched",       \* R12: a body fetched after the votes proves nothing
-    "merge_not_redone",           \* R12: a parked primary takes no further votes
-    "merge_kept_over_views",      \* R12: a parked merge outlives its view
+    "merge_not_redone",           \* R12: a primary-elect ignores votes while it repairs
+    "merge_kept_over_views",      \* R12: a merged log outlives its view
     "prepare_ok_of_any_view",     \* R12: a commit counts acknowledgements of old views
     "start_before_repair",        \* R13: a new primary starts without the bodies
     "start_with_rotten_body",     \* R13: it does not look again at what it had fetched
     "displaced_is_stored",        \* R13: a body that gave way to a fetched one still proves
-    "cut_rotten_tail",            \* R14: a rotten last record is cut as a torn tail
-    "log_ends_below_rot",         \* R14: a log ends, in doubt, below a body that rotted
+    "cut_rotten_tail",            \* R14: a corrupt last record is cut as a torn tail
+    "log_ends_below_rot",         \* R14: a log ends, untrusted, below a corrupt body
     "detached_ignored",           \* R14: no log goes on with a detached prepare
     "detached_of_any_view",       \* R14: it goes on with one of a superseded view
     "canonical_below_commit",     \* R14: it ends below what a damaged log has executed
     "untrusted_nacks",            \* R15: an untrusted log nacks
     "untrusted_counts",           \* R15: its vote makes up a quorum
     "lost_is_hollow",             \* R15: a body not found at boot never came
-    "adoption_clears_doubt",      \* R15: what an untrusted log adopts is not in doubt
-    "restart_clears_doubt",       \* R15: doubt is not durable
+    "adoption_clears_doubt",      \* R15: an untrusted log may nack the ops that it adopts
+    "restart_clears_doubt",       \* R15: a restart makes an untrusted log trusted
     "doubt_ends_below_base",      \* R15: what lay below an earlier base never came
     "hollow_outlives_restart",    \* R15: an untrusted log says that a body never came
-    "adoption_keeps_doubt",       \* R15: doubt outlives the adoption of a log
-    "doubtful_not_repaired",      \* R15: a body in doubt is not asked for
+    "adoption_keeps_doubt",       \* R15: a log stays untrusted after an adoption
+    "doubtful_not_repaired",      \* R15: a possibly acknowledged op is never repaired
     "vote_before_quorum",         \* R16: a vote leaves before a quorum has left its view
     "wiped_votes",                \* R16: a wiped replica votes with its empty log
     "wiped_any_view",             \* R16: it adopts the log of any view
-    "wiped_is_trusted" }          \* R16: what it adopts is not in doubt
+    "wiped_is_trusted" }          \* R16: a wiped replica may nack the ops that it adopts
 ASSUME N \in 1..7 /\ Policy \in {"persisted", "replicated"} /\ Bugs \subseteq BugNames
 
 Replicas == 0..N-1

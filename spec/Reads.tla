@@ -106,7 +106,7 @@ Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 Prefix(s, n) == SubSeq(s, 1, n)
 IsPrefix(s, t) == Len(s) <= Len(t) /\ s = Prefix(t, Len(s))
 
-\* Upstream's quorums.  A round is confirmed by a replication quorum: the smallest
+\* The quorums are Apache Iggy's.  A round is confirmed by a replication quorum: the smallest
 \* number that meets each view change quorum, whatever the size of the group.
 Replication == IF N = 2 THEN 2 ELSE Min({3, (N + 1) \div 2})
 ViewChange  == IF N = 2 THEN 2 ELSE N - Replication + 1

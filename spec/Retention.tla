@@ -242,7 +242,7 @@ Materialised(m) ==
        ELSE SubSeq(files, 1, last - 1) \o Chunks(files[last].first, m.next)
 Above(fs, offset) == SelectSeq(fs, LAMBDA f : f.next > offset)
 
-\* Materialise: what is in memory goes into files, which are not flushed.
+\* Materialise: the messages in memory are written to files, which are not synced.
 \* Go: model/retention materialise; impl/statemachine/partition Machine.Materialise.
 Materialise ==
     /\ filed < machine[0].next
@@ -250,7 +250,7 @@ Materialise ==
     /\ filed' = machine[0].next
     /\ UNCHANGED <<log, commit_min, machine, pending, checkpoint, restarts, ghosts>>
 
-\* TakeSnapshot: replica 0 materialises, flushes, and takes a snapshot that names the files.
+\* TakeSnapshot: replica 0 writes and syncs its files, and takes a snapshot that names the files.
 \* R17, the first phase.
 \* Go: model/retention takeSnapshot; impl/statemachine/partition Machine.Persist,
 \*     Machine.AppendSnapshot.

@@ -73,11 +73,11 @@ BugNames ==
       "reply_matched_by_number",         \* R18: the client takes a reply of a session before born
       "client_skips_number",             \* R18: the client gives up a number within its session
       "dead_session_unanswered",         \* R18: no answer to a request of an ended session
-      "owner_in_preflight_only",         \* R18: execution rebinds whoever asks
+      "owner_in_preflight_only",         \* R18: execution rebinds a session for any user
       "session_told_to_anyone",          \* R18: the answer to Register compares no owner
       "capacity_not_in_checkpoint",      \* R17: a restart goes back to the capacity at the start
       "transfer_packs_slots",            \* R21: a transfer moves rows to the first slots
-      "numbers_start_again" }            \* R18: upstream's client begins at 1 under an id it had
+      "numbers_start_again" }            \* R18: an Iggy client restarts at 1 under its old id
 ASSUME /\ Shape \in {"numbered", "upstream"} /\ MaxCapacity \in Nat
        /\ N \in Nat \ {0} /\ Clients \in Nat \ {0} /\ Capacity \in Nat \ {0}
        /\ Ring \in Nat \ {0} /\ Window \in 1..Ring
@@ -155,7 +155,7 @@ Unchanged(t) == [table |-> t, executed |-> FALSE, ended |-> {}]
 
 \* Register: a higher number than the row's rebinds, or creates the row.  The same
 \* or a lower one changes nothing, however often it commits, and neither does another
-\* user's.  Upstream's has no number, so that each one that commits rebinds.
+\* user's.  Apache Iggy's has no number, so that each one that commits rebinds.
 \* Go: model/sessions executeRegister.
 ExecuteRegister(t, op, m, victim) ==
     LET i == SlotOf(t, m.client)
@@ -179,7 +179,7 @@ ExecuteRegister(t, op, m, victim) ==
              ended |-> IF t[at] = None THEN {}
                        ELSE {<<t[at].client, t[at].session, op, why>>}]
 
-\* May a number be skipped?  Upstream's clients do.
+\* May a number be skipped?  Apache Iggy's clients do.
 Gaps == Upstream \/ Bug("gaps_allowed")
 
 \* A request executes if and only if its session is the row's and its number is the
@@ -269,7 +269,7 @@ AnswerRequest(row, m, k) ==
        ELSE refusal
 
 \* The id of a row of another user is taken; only "session" tells of what is in it.
-\* Upstream's Registers are all alike (registration 0): for them "session" stands for the
+\* Apache Iggy's Registers are all alike (registration 0): for them "session" stands for the
 \* answer to the one that bound the row's session.
 \* Go: model/sessions answer.
 AnswerFrom(t, k, m) ==
@@ -407,7 +407,7 @@ AsksFor(c) == RegisterMessage(c, IF Upstream THEN 0 ELSE client[c].registration,
 \* row has been there since the client's last session, the watermark decides each
 \* open request: those above it never execute, and the client takes them for refused
 \* (refuse) or sends them again.  Else the outcome of all stays unknown.
-\* Upstream's client is told the session only.  It takes one above its last, knows
+\* Apache Iggy's client is told the session only.  It takes one above its last, knows
 \* nothing of what is open, and goes on with the next number of its id.
 \* Go: model/sessions takeSession.
 TakeSession(c, r, refuse) ==
@@ -581,7 +581,7 @@ ReplyRight ==
              /\ a.op \in executed /\ log[a.op].payload = m.payload /\ log[a.op].client = m.client
 
 \* GoneIsForeign: with Window <= Ring only a second process can push out a reply that
-\* is still wanted.  Mutants gaps_allowed and window_counts_open break it.  In upstream's
+\* is still wanted.  Mutants gaps_allowed and window_counts_open break it.  In Apache Iggy's
 \* shape it holds for a window of one: a request that its successor overtakes is gone.
 GoneIsForeign ==
     Misuse \/ \A r \in Replicas, c \in ClientIDs : client[c].phase = "on" =>
@@ -604,7 +604,7 @@ CapacityAgreed ==
         /\ commit_min[r] = commit_min[q] => DOMAIN table[r] = DOMAIN table[q]
         /\ checkpoint.op = commit_min[q] => DOMAIN checkpoint.table = DOMAIN table[q]
 
-\* OwnerOnly: a row is bound by Registers of its owner alone, and nobody else is told of
+\* OwnerOnly: a row is bound by Registers of its owner alone, and no other user is told of
 \* its session.  Mutants owner_in_preflight_only and session_told_to_anyone break it.
 BoundBy(op, user) == log[op].kind = "register" /\ log[op].user = user
 OwnerOnly ==
@@ -629,7 +629,7 @@ OverTrue ==
 
 \* OnlyEviction: a client that uses a session loses it to eviction alone, never to its
 \* own past.  Mutants old_register_accepted, register_not_idempotent and
-\* logout_replayed break it.  Upstream's shape does not have it: a late Register ends the
+\* logout_replayed break it.  Apache Iggy's shape does not have it: a late Register ends the
 \* session in use, and the client learns that it is over.
 OnlyEviction ==
     \A x \in ended :

@@ -113,12 +113,11 @@ Admission ==
     /\ IsPrimary(r) /\ barrier[r] > CommitMin(r) =>
          LET tip == Tip(headers[r]) IN tip = Nil \/ tip[Len(tip)] < view[r]
 
-\* NoStall: where a quorum follows a primary and somebody has not caught up, or an elect
-\* has merged and all replicas are there, some fair step can be taken (R9, R10).  Since
-\* fair steps only consume, every run of them ends where all have caught up.  Mutants
-\* repair_stops_at_commit, serve_stops_at_commit, window_stands_still,
-\* sticky_repair_peer, startview_never_raises_head, acks_carry_no_commit,
-\* barrier_never_lowered, no_transfer, acks_withheld_stay_withheld and
+\* NoStall: where a quorum follows a primary and a replica has not caught up, or a primary-elect has
+\* merged and all replicas are up, some fair step can be taken (R9, R10).  Since fair steps only
+\* consume, every run of them ends where all have caught up.  Mutants repair_stops_at_commit,
+\* serve_stops_at_commit, window_stands_still, sticky_repair_peer, startview_never_raises_head,
+\* acks_carry_no_commit, barrier_never_lowered, no_transfer, acks_withheld_stay_withheld and
 \* elect_never_transfers break it.
 Followed(p) ==
   /\ IsPrimary(p)

@@ -145,7 +145,8 @@ Install(r) ==
   /\ UNCHANGED <<viewVars, start_views, boundVars, view_logs, committed>>
 
 \* Restart(r): r crashes, and comes back with what is durable: the newest complete
-\* snapshot, also one newer than the pairing, and the log that fits it.  VRR 4.3.
+\* snapshot, even one newer than the superblock's checkpoint reference, and the log that fits it.
+\* VRR 4.3.
 \* Go: model/transfer machine.restart.
 Restart(r) ==
   /\ crashes < MaxCrash /\ status[r] # "recovering"

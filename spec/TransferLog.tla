@@ -34,7 +34,7 @@ BugNames ==
     "acks_carry_no_commit",                 \* R11: a primary does not learn of backups
     "barrier_never_lowered",                \* R11: boot's barrier outlives its suffix
     "no_barrier",                           \* R11: a primary admits requests at once
-    "hole_disowns",                         \* R12: a vote with a hole disowns the op
+    "hole_disowns",                         \* R12: a vote with a hole nacks the op
     "view_change_keeps_transfer",           \* R21: a fetch goes on without the log it is for
     "view_change_drops_install",            \* R21: an install is dropped half done
     "transfer_keeps_dead_suffix",           \* R21: an old log is kept above the target
@@ -45,8 +45,8 @@ BugNames ==
     "ack_while_transferring",               \* R21: the same, and it acknowledges meanwhile
     "acks_withheld_stay_withheld",          \* R21: an abandoned transfer leaves them owed
     "install_not_atomic",                   \* R21: the release comes before the snapshot
-    "pairing_before_snapshot",              \* R17: the pairing names a snapshot yet to come
-    "serve_checkpoint_ahead_of_commit",     \* R21: a head is offered, and nobody compares
+    "pairing_before_snapshot",              \* R17: the superblock names an unwritten snapshot
+    "serve_checkpoint_ahead_of_commit",     \* R21: an uncommitted head is offered, unchecked
     "sticky_repair_peer",                   \* R21: never another sender
     "chunks_of_two_checkpoints",            \* R21: chunks of another checkpoint are added
     "elect_never_transfers",                \* R21: only a backup transfers
@@ -92,7 +92,7 @@ Bug(b) == b \in Bugs
 Max(S) == CHOOSE x \in S : \A y \in S : y <= x
 Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 
-\* Upstream's quorums.  A nack quorum is as large as that of a view change.
+\* The quorums are Apache Iggy's.  A nack quorum is as large as that of a view change.
 ReplicationQuorum == IF N = 2 THEN 2 ELSE Min({3, (N + 1) \div 2})
 ViewChangeQuorum == IF N = 2 THEN 2 ELSE N - ReplicationQuorum + 1
 Quorums == { S \in SUBSET Replicas : Cardinality(S) = ViewChangeQuorum }
@@ -294,10 +294,10 @@ StartViewChange(r, v) ==
   /\ UNCHANGED <<log_view, logVars, commitVars, durableVars, start_views, boundVars,
                  ghostVars>>
 
-\* MergeVotes(p, S): the elect decides the log of its view from the votes of quorum S
+\* MergeVotes(p, S): the primary-elect decides the log of its view from the votes of quorum S
 \* and takes it over, headers and log view in one record (R2, R12): the longest log of
-\* the highest log view, up to the first op that no vote proves and all of S disown; a
-\* hole is neither proved nor disowned.  The pipeline bounds what is not committed.
+\* the highest log view, up to the first op that no vote proves and all of S nack; a
+\* hole is neither proved nor nacked.  The pipeline bounds what is not committed.
 \* Go: model/transfer machine.mergeVotes.
 Disowns(s, i) == IF i > Len(headers[s]) THEN TRUE
                  ELSE headers[s][i] # Nil \/ Bug("hole_disowns")

@@ -49,7 +49,7 @@ func scanConfig(file, text string) ([]token, error) {
 		case strings.HasPrefix(rest, "(*"):
 			end := strings.Index(rest, "*)")
 			if end < 0 {
-				return nil, fmt.Errorf("%s:%d: comment without end, expected *)", file, line)
+				return nil, fmt.Errorf("%s:%d: unterminated comment, expected *)", file, line)
 			}
 			line += strings.Count(rest[:end], "\n")
 			rest = rest[end+2:]
@@ -57,7 +57,7 @@ func scanConfig(file, text string) ([]token, error) {
 		case c == '"':
 			end := strings.IndexAny(rest[1:], "\"\n\\")
 			if end < 0 || rest[1+end] != '"' {
-				return nil, fmt.Errorf("%s:%d: string without end or with an escape, "+
+				return nil, fmt.Errorf("%s:%d: unterminated string or string with an escape, "+
 					"expected \" on the same line", file, line)
 			}
 			t.kind, t.text = tokenString, rest[1:1+end]

@@ -113,11 +113,11 @@ func TestParseConfigRefuses(t *testing.T) {
 			`x.cfg:2: found "N" in the set Bugs, expected , or }`,
 		},
 		"a string without end": {
-			"CONSTANTS D = \"walk\nN = 3", `x.cfg:1: string without end or with an escape, ` +
+			"CONSTANTS D = \"walk\nN = 3", `x.cfg:1: unterminated string or string with an escape, ` +
 				`expected " on the same line`,
 		},
-		"a comment without end": {
-			"\nSPECIFICATION Spec (* and so on", `x.cfg:2: comment without end, expected *)`,
+		"an unterminated comment": {
+			"\nSPECIFICATION Spec (* and so on", `x.cfg:2: unterminated comment, expected *)`,
 		},
 		"a strange character": {
 			"SPECIFICATION Spec\n@", `x.cfg:2: found '@', expected a name, a value or a comment`,

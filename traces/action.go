@@ -11,7 +11,7 @@ const (
 	ActionPrimaryCommit  = "PrimaryCommit"
 	ActionReceiveCommit  = "ReceiveCommit"
 
-	// The commit walk. PipelineExecute is upstream's second driver only, and
+	// The commit walk. PipelineExecute is Apache Iggy's second driver only, and
 	// StallTruncate is taken by mutants only.
 	ActionWalkExecute     = "WalkExecute"
 	ActionPipelineExecute = "PipelineExecute"

@@ -11,14 +11,14 @@ const (
 	SourceModel   = "model"    // Generated from the reference model.
 	SourceSim     = "sim"      // Recorded by the simulator.
 	SourceNode    = "node"     // Recorded by a production node.
-	SourceIggySim = "iggy.sim" // Imported from a log of upstream's simulator.
+	SourceIggySim = "iggy.sim" // Imported from a log of Apache Iggy's simulator.
 )
 
 // Who executes committed ops (Header.CommitDrivers; the spec's CommitDrivers).
 const (
 	// CommitDriversWalk is the one commit walk of R5.
 	CommitDriversWalk = "walk"
-	// CommitDriversWalkAndPipeline is upstream's shape: the walk and the pipeline.
+	// CommitDriversWalkAndPipeline is Apache Iggy's shape: the walk and the pipeline.
 	CommitDriversWalkAndPipeline = "walk_and_pipeline"
 )
 
@@ -60,8 +60,8 @@ type Header struct {
 	// Checkpoints says that replicas take checkpoints and release what these cover, so that what
 	// they send of their logs may begin above a commit point (R11, R17).
 	Checkpoints bool `json:"checkpoints,omitempty"`
-	// LossyDisks says that disks may have lost what they had stored, which the model does not know of
-	// (R15, R16): an event that it does not explain proves nothing.
+	// LossyDisks says that disks may have lost what they had stored, which the model does not know
+	// of (R15, R16): an event that it does not explain proves nothing.
 	LossyDisks bool `json:"lossy_disks,omitempty"`
 	// Continues is how many events the recorder had written before the first one here, 1 where
 	// nobody has counted: the trace begins in the middle.
@@ -75,7 +75,7 @@ const (
 )
 
 // Quorum holds the quorum sizes, in replicas, of every group of a trace. 0 means
-// that the recorder does not say (design.md section 2, quorums).
+// that the recorder does not say.
 type Quorum struct {
 	Replication int `json:"replication"`
 	ViewChange  int `json:"view_change"`

@@ -26,12 +26,13 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 			return nil, fmt.Errorf("merge trace %s: found source %q with %d replicas, expected %q with %d",
 				t.Path, h.Source, h.Replicas, first.Source, first.Replicas)
 		case h.Continues > 0:
-			return nil, fmt.Errorf("merge trace %s: it begins after %d events or more, "+
-				"expected the beginning", t.Path, h.Continues)
+			return nil, fmt.Errorf("merge trace %s: it begins after %d events or more, expected "+
+				"a trace that starts at its first event", t.Path, h.Continues)
 		}
 		for i := range t.Events {
 			if t.Events[i].At == 0 {
-				return nil, fmt.Errorf("merge trace %s: event %d has no time, expected at", t.Path, i+1)
+				return nil, fmt.Errorf("merge trace %s: event %d has no time, expected the "+
+					"field at", t.Path, i+1)
 			}
 		}
 		merged.Events = append(merged.Events, t.Events...)

@@ -41,7 +41,8 @@ func Decode(
 		return Snapshot{}, wire.PrepareID{}, fmt.Errorf("decode snapshot of group %d: %s", group, why)
 	case s.Cluster != cluster || s.Group != group:
 		return Snapshot{}, wire.PrepareID{}, fmt.Errorf(
-			"decode snapshot: of group %d of cluster %s, expected group %d of cluster %s", s.Group,
+			"decode snapshot: found group %d of cluster %s, expected group %d of cluster %s",
+			s.Group,
 			s.Cluster, group, cluster)
 	}
 	return s, wire.PrepareID{Op: s.Prepare.Op, Checksum: sum}, nil

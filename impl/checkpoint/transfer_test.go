@@ -42,7 +42,7 @@ func TestASnapshotTravelsAsItsBytes(t *testing.T) {
 	assert.Equal(t, written, read)
 	assert.Equal(t, id, readID)
 	_, _, err = checkpoint.Decode(content, wire.ClusterID{Lo: 3}, 2)
-	require.ErrorContains(t, err, "of group 2 of cluster")
+	require.ErrorContains(t, err, "found group 2 of cluster")
 	_, _, err = checkpoint.Decode(content, wire.ClusterID{Lo: 1}, 4)
 	require.ErrorContains(t, err, "expected group 4")
 	for i := range content {

@@ -126,7 +126,7 @@ func parseHash(text string) (hash, error) {
 		return hash{}, fmt.Errorf("%w: expected a key of %d bytes in base64", ErrHash, keyBytes)
 	}
 	if h.String() != text {
-		return hash{}, fmt.Errorf("%w: it has other forms of the same numbers", ErrHash)
+		return hash{}, fmt.Errorf("%w: its parameters are not written in canonical form", ErrHash)
 	}
 	return h, nil
 }

@@ -108,7 +108,7 @@ func TestWhatIsNoDataDirectoryGetsOneLineAndStaysAsItIs(t *testing.T) {
 			at := d + "/groups/0000000000000002/segments/notes.txt"
 			require.NoError(t, os.WriteFile(at, nil, 0o600))
 			return d
-		}, wire.ClusterID{}, "no file of a partition"},
+		}, wire.ClusterID{}, "not a partition file"},
 		"a symbolic link that leads to itself": {func(t *testing.T, d string) string {
 			require.NoError(t, os.Symlink("loop", d+"/loop"))
 			return d + "/loop"

@@ -136,7 +136,7 @@ func TestProcessTraceIsBounded(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, len(whole.Events), rest.Header.Continues)
 	_, err = traces.Merge(rest)
-	require.ErrorContains(t, err, "expected the beginning")
+	require.ErrorContains(t, err, "expected a trace that starts at its first event")
 	// A recording that begins later says so, too.
 	require.NoError(t, os.Remove(file))
 	p.startAll()
@@ -144,7 +144,7 @@ func TestProcessTraceIsBounded(t *testing.T) {
 	rest, err = traces.ReadFile(t.Context(), file)
 	require.NoError(t, err)
 	_, err = traces.Merge(rest)
-	require.ErrorContains(t, err, "expected the beginning")
+	require.ErrorContains(t, err, "expected a trace that starts at its first event")
 	for _, name := range []string{file, file + ".old"} {
 		info, err := os.Stat(name)
 		require.NoError(t, err)

@@ -13,7 +13,7 @@ import (
 // Errors of a log.
 var (
 	// ErrPoisoned: a write or flush failed earlier, and nobody knows what the disk holds.
-	ErrPoisoned = errors.New("an earlier write or flush failed")
+	ErrPoisoned = errors.New("an earlier write or sync failed")
 	// ErrReleased: the offset lies below the start: retention or a purge took it.
 	ErrReleased = errors.New("offset released")
 )
@@ -45,7 +45,8 @@ func (c Config) Fits(covered, bodyBytes int64) bool {
 
 func (c Config) check() error {
 	if c.SegmentBytes < 1 || c.IndexBytes < 1 {
-		return fmt.Errorf("segments of %d bytes with an index each %d, expected at least 1",
+		return fmt.Errorf("segments of %d bytes with an index entry every %d bytes, expected "+
+			"both to be at least 1",
 			c.SegmentBytes, c.IndexBytes)
 	}
 	return nil

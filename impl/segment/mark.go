@@ -38,7 +38,7 @@ func (m Mark) check() error {
 		return nil
 	}
 	return fmt.Errorf("segments from %d to %d, the last from %d with %d bytes, up to op %d: "+
-		"expected offsets that rise", m.Start, m.Next, m.Last, m.Bytes, m.Op)
+		"expected increasing offsets", m.Start, m.Next, m.Last, m.Bytes, m.Op)
 }
 
 // AppendBinary appends the 64 bytes of the mark: its fields in their order. The error is

@@ -119,7 +119,7 @@ func (o *opening) names() error {
 		} else if _, ok := parseName(name, suffixLog+suffixIncoming); ok {
 			o.incoming = append(o.incoming, name)
 		} else {
-			return fmt.Errorf("%s is no file of a partition, expected OFFSET%s or OFFSET%s",
+			return fmt.Errorf("%s is not a partition file, expected OFFSET%s or OFFSET%s",
 				o.path(name), suffixLog, suffixIndex)
 		}
 	}

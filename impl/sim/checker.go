@@ -111,7 +111,7 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 	case vsr.EventRefuse:
 		r.Refusals[e.Reason.String()]++
 		if e.Reason == vsr.RefuseDivergence {
-			c.s.fail(FailAgreement, "replica %d: a log from replica %d lacks what is committed",
+			c.s.fail(FailAgreement, "replica %d: a log from replica %d lacks committed ops",
 				replica, e.From)
 		}
 		return
@@ -135,8 +135,8 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 	case vsr.ActionReceiveStartView:
 		c.adoptsLog(replica, e)
 		if before.Status == vsr.StatusRecovering {
-			c.s.fail(FailIncarnation, "replica %d, recovering, takes a StartView of view %d that "+
-				"answers no probe of its", replica, e.View)
+			c.s.fail(FailIncarnation, "replica %d, recovering, accepts a StartView of view %d "+
+				"that answers none of its probes", replica, e.View)
 		}
 	}
 	r.Actions[string(e.Action)]++
@@ -164,7 +164,8 @@ func (c *checker) checkClaims(replica int, after *vsr.State) {
 	}
 	w.view = after.View
 	if int(after.CommitMax) > len(c.committed) {
-		c.s.fail(FailAgreement, "replica %d knows op %d as committed, but only %d ops are",
+		c.s.fail(FailAgreement, "replica %d considers op %d committed, but only %d ops are "+
+			"committed",
 			replica, after.CommitMax, len(c.committed))
 	}
 }
@@ -249,7 +250,8 @@ func (c *checker) executed(replica int) {
 		c.noteWrites(replica, w.executed)
 		c.countRequests(replica, w.executed)
 	case c.states[w.executed-1] != state:
-		c.s.fail(FailState, "replica %d has another state after op %d", replica, w.executed)
+		c.s.fail(FailState, "replica %d differs in state from another replica after op %d",
+			replica, w.executed)
 	default:
 		c.s.result.Comparisons++
 	}
@@ -274,7 +276,8 @@ func (c *checker) replied(replica int, m *wire.Reply) {
 	}
 	id := wire.PrepareID{Op: m.Op, Checksum: c.committed[m.Op-1]}
 	if p := c.disk(replica).read(id); p == nil || !asks(p, m) {
-		c.s.fail(FailReply, "replica %d answers request %d with op %d, which is another's", replica,
+		c.s.fail(FailReply, "replica %d answers request %d with op %d, which belongs to "+
+			"another request", replica,
 			m.Number, m.Op)
 	}
 	c.checkDurable(id)

@@ -20,14 +20,14 @@ type adopting struct {
 func (c *checker) adoptsLog(replica int, e *vsr.Event) {
 	switch {
 	case e.Action != vsr.ActionRecover && !e.Incarnation.IsZero():
-		c.s.fail(FailIncarnation, "replica %d takes the answer to a probe, a log of view %d, and "+
-			"recovers no more", replica, e.View)
+		c.s.fail(FailIncarnation, "replica %d accepts the answer to a probe, a log of view %d, "+
+			"although it is no longer recovering", replica, e.View)
 	case e.Action == vsr.ActionRecover && e.Incarnation != c.s.cluster.incarnation(replica):
 		c.s.fail(FailIncarnation, "replica %d takes a log of view %d that answers a probe of an "+
 			"earlier boot", replica, e.View)
 	case e.After.CommitMax < e.Commit:
-		c.s.fail(FailOwed, "replica %d adopts a log that is committed up to op %d, and knows of op %d",
-			replica, e.Commit, e.After.CommitMax)
+		c.s.fail(FailOwed, "replica %d adopts a log that is committed up to op %d, but its "+
+			"commit max is only %d", replica, e.Commit, e.After.CommitMax)
 	}
 	c.supersedes(replica)
 	c.replicas[replica].adopting = adopting{

@@ -82,8 +82,8 @@ func (c *checker) saysDoubt(replica int, s *vsr.StateRecord) {
 		id := s.Headers[i].ID()
 		if c.replicas[replica].acked[id] && !d.knows(id) && !doubtful[id] &&
 			!s.Untrusted {
-			c.s.fail(FailPromise, "replica %d has acknowledged op %d, has not got it, and stores a log "+
-				"that does not say so", replica, id.Op)
+			c.s.fail(FailPromise, "replica %d has acknowledged op %d and lacks it, but stores a "+
+				"log that does not record the loss", replica, id.Op)
 			return
 		}
 	}
@@ -94,7 +94,8 @@ func (c *checker) disowns(replica int, m *wire.DoViewChange) {
 	for i := range m.Headers {
 		id := m.Headers[i].ID()
 		if m.Nack.Get(i) && c.replicas[replica].acked[id] {
-			c.s.fail(FailVote, "replica %d nacks op %d in its vote for view %d, and has acknowledged it",
+			c.s.fail(FailVote, "replica %d nacks op %d in its vote for view %d, although it has "+
+				"acknowledged it",
 				replica, id.Op, m.View)
 			return
 		}

@@ -75,8 +75,8 @@ func (c *checker) booted(replica int) {
 		head = newest.id.Op // what does not know the checkpoint is of no worth (R17)
 	}
 	if state.OpHead != head {
-		c.s.fail(FailDurability, "replica %d boots with a log up to op %d; that of its disk reaches "+
-			"op %d", replica, state.OpHead, head)
+		c.s.fail(FailDurability, "replica %d boots with a log up to op %d; the log on its disk "+
+			"reaches op %d", replica, state.OpHead, head)
 	}
 	if newest := d.newestSnapshot(); newest != nil {
 		c.replicas[replica].transfer.checkpoint = newest.id.Op
@@ -95,7 +95,8 @@ func (c *checker) jumped(replica int) {
 	case op < w.executed:
 		c.s.fail(FailExecution, "replica %d goes back from op %d to op %d", replica, w.executed, op)
 	case int(op) > len(c.states):
-		c.s.fail(FailState, "replica %d starts from op %d, which nobody has executed", replica, op)
+		c.s.fail(FailState, "replica %d starts from op %d, which no replica has executed",
+			replica, op)
 	case c.s.cluster.Machine(replica).Checksum() != c.states[op-1]:
 		c.s.fail(FailState, "replica %d starts from another state after op %d", replica, op)
 	}
@@ -137,7 +138,8 @@ func (c *checker) checkPromises(replica int) {
 		return d.covers(id.Op) || c.places(&placed, id) && d.read(id) != nil
 	})
 	if op != 0 {
-		c.s.fail(FailPromise, "replica %d promised op %d in view %d; its disk has it no more",
+		c.s.fail(FailPromise, "replica %d acknowledged op %d in view %d, but its disk no longer "+
+			"holds it",
 			replica, op, placed.logView)
 	}
 }

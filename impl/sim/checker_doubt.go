@@ -24,7 +24,8 @@ func (c *checker) doubts(replica int, view wire.View) {
 // saysUntrusted demands that a vote says of its log what its disk says (R15).
 func (c *checker) saysUntrusted(replica int, m *wire.DoViewChange) {
 	if c.replicas[replica].doubted[m.View] && !m.Untrusted {
-		c.s.fail(FailVote, "replica %d votes in view %d as if its log lacked nothing", replica, m.View)
+		c.s.fail(FailVote, "replica %d votes in view %d without reporting that its log is "+
+			"untrusted", replica, m.View)
 	}
 }
 

@@ -24,7 +24,8 @@ func (c *checker) sent(p Packet) {
 		a := &c.replicas[p.From].adopting
 		a.told = max(a.told, m.Commit)
 		if int(m.Commit) > len(c.committed) {
-			c.s.fail(FailAgreement, "replica %d says that op %d is committed, but only %d ops are",
+			c.s.fail(FailAgreement, "replica %d says that op %d is committed, but only %d ops "+
+				"are committed",
 				p.From, m.Commit, len(c.committed))
 		}
 	case *wire.StartViewChange:
@@ -42,7 +43,7 @@ func (c *checker) sent(p Packet) {
 		}
 	case *wire.RepairPrepare:
 		if c.disk(p.From).read(m.Prepare.Header.ID()) == nil {
-			c.s.fail(FailDurableFirst, "replica %d hands on op %d, which it has not stored", p.From,
+			c.s.fail(FailDurableFirst, "replica %d forwards op %d, which it has not stored", p.From,
 				m.Prepare.Header.Op)
 		}
 	case *wire.RequestCheckpoint:
@@ -105,8 +106,8 @@ func (c *checker) sentPrepareOK(replica int, m *wire.PrepareOK) {
 		c.s.fail(FailPromise, "replica %d acknowledges op %d in view %d, which it left for view %d",
 			replica, m.Op, m.View, w.spoken)
 	case d.read(id) == nil || !c.places(&placed, id) || placed.logView != m.View:
-		c.s.fail(FailDurableFirst, "replica %d acknowledges op %d of view %d, which its disk has "+
-			"not in the log of that view", replica, m.Op, m.View)
+		c.s.fail(FailDurableFirst, "replica %d acknowledges op %d of view %d, which is not in "+
+			"that view's log on its disk", replica, m.Op, m.View)
 	case m.View < w.promises.view || !w.promises.add(m.View, id):
 		c.s.fail(FailPromise, "replica %d acknowledges op %d of view %d after another promise",
 			replica, m.Op, m.View)

@@ -27,7 +27,7 @@ func (c *checker) backsOff(replica int, m *wire.RequestPrepares) {
 	p := &c.replicas[replica].pacing
 	least := 2 * c.s.plan.timers.RepairTicks
 	if c.s.ticking && p.to > 0 && !p.answered && p.ticks > 0 && p.ticks < least {
-		c.s.fail(FailBound, "replica %d asks for op %d, %d ticks after a question without an answer: "+
+		c.s.fail(FailBound, "replica %d asks for op %d, %d ticks after an unanswered request: "+
 			"expected %d at least", replica, m.FromOp, p.ticks, least)
 	}
 	*p = pacing{}
@@ -59,7 +59,8 @@ func (c *checker) keepsPace(replica int) {
 	}
 	state := c.s.cluster.State(replica)
 	if state.OpHead < state.CommitMax && c.s.cluster.Writes(replica) == 0 {
-		c.s.fail(FailOwed, "replica %d has its window up to op %d, and does not ask for the next",
+		c.s.fail(FailOwed, "replica %d has repaired its window up to op %d, but does not "+
+			"request the next window",
 			replica, p.to)
 	}
 	*p = pacing{}

@@ -42,12 +42,12 @@ func (c *checker) followTransfer(replica int, e *vsr.Event) {
 			t.chunk, t.other, t.asked = vsr.StoreChunk{}, false, wire.RequestCheckpoint{}
 		}
 		if e.After.Status == vsr.StatusNormal && e.Op > e.After.CommitMax {
-			c.s.fail(FailTransfer, "replica %d fetches a checkpoint at op %d, and knows op %d as "+
-				"committed", replica, e.Op, e.After.CommitMax)
+			c.s.fail(FailTransfer, "replica %d fetches a checkpoint at op %d, but its commit max is "+
+				"only %d", replica, e.Op, e.After.CommitMax)
 		}
 		if placed := c.disk(replica).placed(); placed.logView != e.After.View {
-			c.s.fail(FailTransfer, "replica %d fetches a checkpoint for the log of view %d; that of its "+
-				"disk is of view %d", replica, e.After.View, placed.logView)
+			c.s.fail(FailTransfer, "replica %d fetches a checkpoint for the log of view %d; the "+
+				"log on its disk is of view %d", replica, e.After.View, placed.logView)
 		}
 	case vsr.EventAbandonTransfer:
 		t.fetching = false
@@ -81,10 +81,12 @@ func (c *checker) fetched(replica int, now *vsr.StoreChunk) {
 	end := last.Offset + uint64(len(last.Data))
 	switch {
 	case now.Offset > 0 && end > 0 && (!same || now.Offset != end):
-		c.s.fail(FailTransfer, "replica %d puts bytes from %d of snapshot %v behind %d of snapshot %v",
+		c.s.fail(FailTransfer, "replica %d appends bytes from offset %d of snapshot %v to %d "+
+			"bytes of snapshot %v",
 			replica, now.Offset, now.Snapshot, end, last.Snapshot)
 	case now.Offset == 0 && same && end > 0 && !t.other:
-		c.s.fail(FailTransfer, "replica %d fetches snapshot %v from its first byte, and has %d of it",
+		c.s.fail(FailTransfer, "replica %d fetches snapshot %v from its first byte, although it "+
+			"already has %d bytes of it",
 			replica, now.Snapshot, end)
 	}
 	*last, t.other = *now, false
@@ -128,7 +130,8 @@ func (c *checker) refuses(replica int) {
 func (c *checker) asksForChunk(p *Packet, m *wire.RequestCheckpoint) {
 	t := &c.replicas[p.From].transfer
 	if c.s.ticking && !c.needs(p.From, m.Checkpoint.Op) {
-		c.s.fail(FailOwed, "replica %d goes on to fetch a checkpoint at op %d, and has all ops up to it",
+		c.s.fail(FailOwed, "replica %d goes on to fetch a checkpoint at op %d, although it has "+
+			"all ops up to it",
 			p.From, m.Checkpoint.Op)
 	}
 	if len(c.replicas) <= 2 {

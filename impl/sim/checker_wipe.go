@@ -55,12 +55,12 @@ func (c *checker) speaksForLog(p *Packet) {
 	case wire.CommandPrepareOK, wire.CommandStartViewChange, wire.CommandDoViewChange,
 		wire.CommandConfirmViewOK:
 		if c.state(p.From).Status == vsr.StatusRecovering {
-			c.s.fail(FailPromise, "replica %d recovers, and sends %s of view %d", p.From,
+			c.s.fail(FailPromise, "replica %d is still recovering, but sends %s of view %d", p.From,
 				p.Message.Command(), p.Message.InView())
 		}
 		if c.isOut(p.From) {
-			c.s.fail(FailPromise, "replica %d has lost its disk and no log yet, and sends %s of "+
-				"view %d", p.From, p.Message.Command(), p.Message.InView())
+			c.s.fail(FailPromise, "replica %d has lost its disk and has no log yet, but sends "+
+				"%s of view %d", p.From, p.Message.Command(), p.Message.InView())
 		}
 	}
 }
@@ -122,8 +122,8 @@ func (c *checker) hears(replica int, m wire.Message) {
 func (c *checker) asksAgain(replica int) {
 	r := &c.replicas[replica].rejoining
 	if r.probes && !r.asks && r.answered && c.isOut(replica) {
-		c.s.fail(FailOwed, "replica %d, which has lost its disk and was offered the log of view %d, "+
-			"does not ask again who is in it", replica, r.offered)
+		c.s.fail(FailOwed, "replica %d, which has lost its disk and was offered the log of view "+
+			"%d, does not ask again which replicas are in that view", replica, r.offered)
 	}
 	r.probes, r.asks = false, false
 }

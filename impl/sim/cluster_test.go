@@ -103,7 +103,7 @@ func TestAContradictionPanicsUnlessItIsCaught(t *testing.T) {
 	assert.Panics(t, func() { c.Input(1, vsr.StateStored{LogView: 7}) })
 	c.catching = true
 	c.Input(1, vsr.StateStored{LogView: 7})
-	assert.Contains(t, c.caught, "a state record stored was asked for")
+	assert.Contains(t, c.caught, "StateStored reports a write that was asked for")
 	assert.False(t, c.Up(1))
 }
 

@@ -151,7 +151,7 @@ func (s *simulation) decode(p *Packet) wire.Message {
 	m, err := wire.Decode(p.Frame)
 	switch {
 	case p.damaged && err == nil:
-		s.fail(FailCorruption, "a damaged %s was taken for a good one", m.Command())
+		s.fail(FailCorruption, "a damaged %s was accepted as intact", m.Command())
 	case p.damaged:
 		s.result.PacketsCorrupted++
 	case err != nil:

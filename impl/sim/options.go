@@ -93,11 +93,11 @@ func (o Options) withDefaults() (Options, error) {
 	case o.Clients < 0 || o.Clients > clientsMax:
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
 	case o.Wipe && o.Trace != nil:
-		return o, errors.New("wipe with a trace: expected one of them, the actions of traces " +
-			"know no lost disk")
+		return o, errors.New("wipe with a trace: a trace cannot record the loss of a disk; " +
+			"choose one of the two")
 	case o.Rare && o.Trace != nil:
-		return o, errors.New("rare with a trace: expected one of them, the actions of traces " +
-			"know no disk that loses something")
+		return o, errors.New("rare with a trace: a trace cannot record a disk that loses data; " +
+			"choose one of the two")
 	case o.Requests < 0:
 		return o, fmt.Errorf("requests %d: expected at least 0", o.Requests)
 	}

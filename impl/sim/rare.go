@@ -200,7 +200,8 @@ func (s *simulation) misreportCheckpoint(replica int) {
 	s.result.Injected["misreported_checkpoint"]++
 	defer func() {
 		if recover() == nil {
-			s.fail(FailPromise, "replica %d takes a checkpoint of op %d, and has executed up to op %d",
+			s.fail(FailPromise, "replica %d takes a checkpoint of op %d, but has executed up "+
+				"to op %d",
 				replica, now.OpHead, now.CommitMin)
 		}
 	}()

@@ -44,8 +44,8 @@ func TestARunWithWhatIsRareIsReproduced(t *testing.T) {
 	require.Equal(t, first, again)
 	require.Contains(t, first.Reproduce(), "--rare")
 	_, err = Run(Options{Rare: true, Trace: &record.Recorder{}})
-	require.EqualError(t, err, "run simulation: rare with a trace: expected one of them, the "+
-		"actions of traces know no disk that loses something")
+	require.EqualError(t, err, "run simulation: rare with a trace: a trace cannot record a "+
+		"disk that loses data; choose one of the two")
 }
 
 func TestALogThatHasLostItsEndIsInDoubtUntilAStateRecord(t *testing.T) {

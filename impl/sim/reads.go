@@ -49,7 +49,7 @@ func (s *simulation) endRead(replica int, id uint64) *wire.Request {
 	p := &s.processes[replica]
 	i := slices.IndexFunc(p.asked, func(r readUnderWay) bool { return r.id == id })
 	if i < 0 {
-		s.fail(FailRead, "replica %d answers read %d, which does not wait", replica, id)
+		s.fail(FailRead, "replica %d answers read %d, which is not pending", replica, id)
 		return &wire.Request{Client: wire.ClientID{Lo: 1}}
 	}
 	request := p.asked[i].request
@@ -72,7 +72,8 @@ func (s *simulation) endReads(replica int) {
 func (s *simulation) answerRead(replica int, ready vsr.ReadReady) {
 	op, machine := s.cluster.Applied(replica), s.cluster.Machine(replica)
 	if op < ready.Op {
-		s.fail(FailRead, "replica %d says that op %d is executed, its machine is at op %d",
+		s.fail(FailRead, "replica %d says that op %d is executed, but its state machine is "+
+			"at op %d",
 			replica, ready.Op, op)
 	}
 	s.result.Reads[ready.Level.String()]++
@@ -167,13 +168,13 @@ func (c *checker) readSeen(op wire.Op, value uint64, by *client) {
 	key := parseKey(by.operation.Key)
 	switch {
 	case int(op) > len(c.states):
-		c.s.fail(FailRead, "client %d is shown op %d, which nobody has executed", by.id(), op)
+		c.s.fail(FailRead, "client %d is shown op %d, which no replica has executed", by.id(), op)
 	case c.valueAt(key, op) != value:
 		c.s.fail(FailRead, "client %d is shown %d for key %d at op %d: expected %d", by.id(),
 			value, key, op, c.valueAt(key, op))
 	case by.level == vsr.ReadLocal:
 	case op < by.floor:
-		c.s.fail(FailRead, "client %d is shown op %d, and op %d was acknowledged before its "+
+		c.s.fail(FailRead, "client %d is shown op %d, but op %d was acknowledged before its "+
 			"read began", by.id(), op, by.floor)
 	default:
 		c.acknowledged = max(c.acknowledged, op)

@@ -15,7 +15,8 @@ func Swarm(
 	ctx context.Context, from, to uint64, options Options, progress func(seeds.Progress),
 ) (*seeds.Swarm, error) {
 	if options.Trace != nil || options.History != nil {
-		return nil, errors.New("run swarm: trace or history: expected none, runs would share it")
+		return nil, errors.New("run swarm: trace or history: expected neither, because all runs " +
+			"would write to it; record a single seed instead")
 	}
 	run := func(seed uint64) (seeds.Outcome, error) {
 		options := options

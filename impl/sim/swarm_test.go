@@ -107,7 +107,8 @@ func TestASwarmRefusesWhatItCannotRun(t *testing.T) {
 	require.EqualError(t, err, "run swarm: seeds 2 to 1: expected a range")
 	_, err = sim.Swarm(context.Background(), 1, 2, sim.Options{History: &bytes.Buffer{}}, nil)
 	require.EqualError(t, err,
-		"run swarm: trace or history: expected none, runs would share it")
+		"run swarm: trace or history: expected neither, because all runs would write to it; "+
+			"record a single seed instead")
 	_, err = sim.Swarm(context.Background(), 1, 2, sim.Options{Replicas: 8}, nil)
 	require.EqualError(t, err, "run swarm: run simulation: replicas 8: expected 1 to 7")
 }

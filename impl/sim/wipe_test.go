@@ -53,6 +53,6 @@ func TestAWipeNeedsAReplicaMoreThanTwoAndNoTrace(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, result.Injected["wipe"])
 	_, err = Run(Options{Wipe: true, Trace: &record.Recorder{}})
-	require.EqualError(t, err, "run simulation: wipe with a trace: expected one of them, the "+
-		"actions of traces know no lost disk")
+	require.EqualError(t, err, "run simulation: wipe with a trace: a trace cannot record the "+
+		"loss of a disk; choose one of the two")
 }

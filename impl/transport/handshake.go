@@ -47,9 +47,9 @@ var verdictNames = [...]string{
 	VerdictWelcome:   "welcome",
 	VerdictMagic:     "another protocol",
 	VerdictCluster:   "another cluster",
-	VerdictReplica:   "no replica of this cluster",
+	VerdictReplica:   "not a replica of this cluster",
 	VerdictAddressee: "another replica is expected at this address",
-	VerdictCount:     "another number of replicas",
+	VerdictCount:     "the replica counts differ",
 	VerdictProof:     "another key",
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// commandPing is upstream's number for a frame that only says that somebody is there. It
+	// commandPing is Apache Iggy's number for a frame that only shows that the peer is alive. It
 	// never leaves this package.
 	commandPing   = 1
 	offsetSize    = 48

@@ -120,7 +120,7 @@ func TestWhatEachClassComesTo(t *testing.T) {
 	}
 }
 
-// Why ever the walk stops, it executes nothing, and the log stays as it is (R5, R6; seed 000).
+// Why ever the walk stops, it executes nothing, and the log stays as it is (R5, R6; iggy#4294).
 func TestAWalkThatStopsChangesNothing(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(2)

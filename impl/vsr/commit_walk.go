@@ -78,7 +78,7 @@ func (r *Replica) commitWalk() {
 // is committed, so the new view's log has it at the same position.
 func (r *Replica) onExecuted(in Executed) {
 	if !r.executing || in.ID != r.handed {
-		r.violated("an op executed was asked for", "id=%v", in.ID)
+		r.violated("Executed reports an op that was asked for", "id=%v", in.ID)
 	}
 	r.executed = &in
 	r.commitWalk()
@@ -88,7 +88,7 @@ func (r *Replica) onExecuted(in Executed) {
 // replaced the body (R6).
 func (r *Replica) onNotExecuted(id wire.PrepareID) {
 	if !r.executing || r.executed != nil || id != r.handed {
-		r.violated("an op not executed was asked for", "id=%v", id)
+		r.violated("NotExecuted reports an op that was asked for", "id=%v", id)
 	}
 	r.executing, r.handed = false, wire.PrepareID{}
 	r.onPrepareLost(id)

@@ -30,7 +30,7 @@ type Timers struct {
 	RepairTicks int
 }
 
-// DefaultTimers are upstream's, for ticks of 10 ms.
+// DefaultTimers are Apache Iggy's, for ticks of 10 ms.
 func DefaultTimers() Timers {
 	return Timers{
 		PrepareTicks: 25, CommitTicks: 50, HeartbeatTicks: 500, ViewChangeTicks: 50,
@@ -142,8 +142,8 @@ type Recovered struct {
 	Headers []wire.PrepareHeader
 	// Stored lists the prepares whose bodies can be read, in any order.
 	Stored []wire.PrepareID
-	// Unplaced are the headers of those of them that are not in the log, in any order. They count if
-	// it is untrusted: it may have lost what placed them (R14).
+	// Unplaced are the headers of those of them that are not in the log, in any order. They count
+	// if it is untrusted: it may have lost what placed them (R14).
 	Unplaced []wire.PrepareHeader
 	// Untrusted says that the log may lack ops that this replica acknowledged (R15): it will
 	// not count towards a view change quorum until it has adopted the log of a view.

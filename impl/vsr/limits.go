@@ -38,11 +38,11 @@ type Limits struct {
 
 // Defaults of [Limits], and what bounds them.
 const (
-	// PipelineMax is upstream's depth of the pipeline.
+	// PipelineMax is Apache Iggy's depth of the pipeline.
 	PipelineMax = 32
-	// PipelineCeiling is upstream's highest depth of the pipeline.
+	// PipelineCeiling is Apache Iggy's highest depth of the pipeline.
 	PipelineCeiling = 127
-	// QueueMax is how many requests upstream lets wait.
+	// QueueMax is how many requests Apache Iggy lets wait.
 	QueueMax = 64
 	// QueueBytesMax is room for one request of the largest size.
 	QueueBytesMax = wire.MaxBodyBytes

@@ -12,7 +12,7 @@ type Quorums struct {
 	Nack int
 }
 
-// QuorumsOf returns the quorums of n replicas, 1 to 7, as upstream has them: replication
+// QuorumsOf returns the quorums of n replicas, 1 to 7, as Apache Iggy has them: replication
 // min(3, ceil(n/2)) and 2 for two replicas; the others n - replication + 1.
 func QuorumsOf(n int) Quorums {
 	if n == 2 {

@@ -73,7 +73,7 @@ func (r *Replica) onReadRequest(in ReadRequest) {
 	case in.Level == ReadLocal:
 		r.answerRead(ReadReady{ID: in.ID, Level: ReadLocal, Op: r.commitMin})
 	case in.Level != ReadLinearizable:
-		r.violated("a read has a level", "level=%d", in.Level)
+		r.violated("a read is local or linearizable", "level=%d", in.Level)
 	case !r.isPrimary():
 		r.refuseRead(in.ID, RefuseNotPrimary)
 	case r.transition != nil:

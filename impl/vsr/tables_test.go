@@ -9,7 +9,7 @@ import (
 )
 
 // A backup must tell a late duplicate from a body that it adopted in a view change but never
-// received: both lie at or below its head (seed 001).
+// received: both lie at or below its head (iggy#4075).
 func TestClassify(t *testing.T) {
 	t.Parallel()
 	base := arrival{
@@ -101,7 +101,7 @@ func TestQuorums(t *testing.T) {
 	}
 }
 
-// The walk says why it stopped; a detector that reads "it moved nothing" is seed 000.
+// The walk says why it stopped; a detector that reads "it moved nothing" is iggy#4294.
 func TestWalkStop(t *testing.T) {
 	t.Parallel()
 	header := wire.PrepareHeader{Op: 1, Checksum: wire.Checksum{Lo: 5}}

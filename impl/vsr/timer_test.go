@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Upstream's table of timers, in ticks of 10 ms. Its two timers of a view change have one
+// Apache Iggy's table of timers, in ticks of 10 ms. Its two timers of a view change have one
 // period, as here, and the probe attempts are its view_probe_attempts_max.
 func TestDefaultTimersAreUpstreams(t *testing.T) {
 	t.Parallel()

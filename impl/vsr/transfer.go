@@ -344,7 +344,8 @@ func (r *Replica) advanceTransfer() {
 // Spec TransferInstall Install.
 func (r *Replica) onCheckpointInstalled(in CheckpointInstalled) {
 	if r.transfer.stage != stageInstalling || r.transfer.target != in.ID {
-		r.violated("a checkpoint installed was asked for", "checkpoint=%v", in.ID)
+		r.violated("CheckpointInstalled reports an install that was asked for",
+			"checkpoint=%v", in.ID)
 	}
 	r.transfer.stage = stageRebasing
 	r.rebase.next, r.transfer.timestamp = in.ID, in.Timestamp
@@ -353,7 +354,7 @@ func (r *Replica) onCheckpointInstalled(in CheckpointInstalled) {
 // onCheckpointRefused gives the transfer up, with all that was fetched.
 func (r *Replica) onCheckpointRefused(id wire.PrepareID) {
 	if r.transfer.stage != stageInstalling || r.transfer.target != id {
-		r.violated("a checkpoint refused was asked for", "checkpoint=%v", id)
+		r.violated("CheckpointRefused reports an install that was asked for", "checkpoint=%v", id)
 	}
 	r.transfer.stage = stageFetching
 	r.dropTransfer()

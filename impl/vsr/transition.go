@@ -91,7 +91,7 @@ func (r *Replica) onStateStored(logView wire.View) {
 		return
 	}
 	if t == nil || t.phase != phaseStoringState || t.view != logView {
-		r.violated("a state record stored was asked for", "log_view=%d", logView)
+		r.violated("StateStored reports a write that was asked for", "log_view=%d", logView)
 	}
 	r.storeSuperblock()
 }
@@ -103,7 +103,7 @@ func (r *Replica) onSuperblockStored(stored Superblock) {
 		return
 	}
 	if t == nil || t.phase != phaseStoringSuperblock || t.superblock(r) != stored {
-		r.violated("a superblock stored was asked for", "superblock=%+v", stored)
+		r.violated("SuperblockStored reports a write that was asked for", "superblock=%+v", stored)
 	}
 	r.takeEffect()
 }

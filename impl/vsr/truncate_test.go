@@ -77,7 +77,7 @@ func TestOneFunctionShrinksTheLog(t *testing.T) {
 	}, all)
 	all, appendOnly := assignments(t, "headers")
 	require.Equal(t, []string{
-		"mutantTruncateOnStall", // seed 000's defect
+		"mutantTruncateOnStall", // iggy#4294's defect
 		"onPrepareStored",       // appends
 	}, all)
 	require.Equal(t, []string{"onPrepareStored"}, appendOnly)

@@ -68,7 +68,7 @@ func TestCrashBeforeTheSuperblockForgetsTheView(t *testing.T) {
 	}
 }
 
-// hollow brings the cluster to the point of seed 001: an op adopted in a view change whose
+// hollow brings the cluster to the point of iggy#4075: an op adopted in a view change whose
 // body one backup does not hold.
 func hollow(t *testing.T, defects vsr.Defects) *stage {
 	t.Helper()

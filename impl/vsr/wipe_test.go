@@ -46,7 +46,7 @@ func TestAWipedReplicaComesBackAndCountsAgain(t *testing.T) {
 
 // The cluster has gone on to view 1 without the primary of view 0, which still believes in
 // itself. A replica that was in view 1 loses its disk: it must not go back to view 0, where it
-// would acknowledge what view 1 lacks (seed 004; mutant wiped_any_view).
+// would acknowledge what view 1 lacks (iggy#3767; mutant wiped_any_view).
 func TestAWipedReplicaDoesNotGoBackToADeposedPrimary(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, 0)

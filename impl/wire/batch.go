@@ -197,7 +197,7 @@ func checkBatched(b []byte, m *Request) *FrameError {
 		}
 	}
 	if m.Operation == OperationNonReplicated || !MayShareOp(m.Operation) {
-		return refuse(ReasonRange, "operation", m.Operation, "one of the log that may share its op")
+		return refuse(ReasonRange, "operation", m.Operation, "a batchable, replicated operation")
 	}
 	return checkRequest(m)
 }

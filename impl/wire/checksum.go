@@ -22,7 +22,7 @@ var checksumEmpty = func() Checksum {
 	return Checksum(getU128(sum[:], 0))
 }()
 
-// ClusterIDOf derives a cluster's id from its name, as upstream does.
+// ClusterIDOf derives a cluster's id from its name, as Apache Iggy does.
 func ClusterIDOf(name string) ClusterID { return ClusterID(ChecksumOf([]byte(name))) }
 
 // seal writes both checksums of a frame that is complete otherwise.
@@ -54,7 +54,7 @@ func checkFrame(frame []byte) *FrameError {
 	return nil
 }
 
-// unsealed reports whether both checksums are absent, as upstream's clients leave them. One
+// unsealed reports whether both checksums are absent, as Apache Iggy's clients leave them. One
 // alone makes the frame sealed, and false.
 func unsealed(frame []byte) bool {
 	return getU128(frame, offsetChecksum).IsZero() && getU128(frame, offsetChecksumBody).IsZero()

@@ -2,7 +2,7 @@ package wire
 
 import "fmt"
 
-// Frames from and to clients. The layouts are upstream's; group is ours.
+// Frames from and to clients. The layouts are Apache Iggy's; group is ours.
 
 const (
 	requestClient    = 128
@@ -63,8 +63,8 @@ func getRequest(frame []byte) (Message, *FrameError) {
 	return m, nil
 }
 
-// checkRequest holds the rules that upstream puts on each request, client-protocol section 3,
-// save that a Register may carry a number (R18).
+// checkRequest checks the rules of Apache Iggy's client protocol for a request, except that a
+// Register may carry a number (R18).
 func checkRequest(m *Request) *FrameError {
 	if m.Client.IsZero() {
 		return refuse(ReasonRange, "client", 0, "nonzero")
@@ -104,7 +104,7 @@ const (
 	replyGroup     = 248
 )
 
-// The first span is upstream's context, which is always zero.
+// The first span is Apache Iggy's context, which is always zero.
 var replyReserved = []span{{144, 160}, {209, 216}, {220, 248}}
 
 func putReply(frame []byte, m *Reply) {

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// Frames between a client and a node, to the byte as upstream's: they carry no checksums, no
+// Frames between a client and a node, to the byte as Apache Iggy's: they carry no checksums, no
 // cluster and no group. TCP and TLS guard them; replicas exchange sealed frames only.
 
 // commandEviction ends a client's session. It is no [Command], as no replica sends it to
 // another.
 const commandEviction = 13
 
-// EvictionReason says why a session ended, or never began. The numbers are upstream's.
+// EvictionReason says why a session ended, or never began. The numbers are Apache Iggy's.
 type EvictionReason uint8
 
 // The reasons.
@@ -161,7 +161,7 @@ type FromNode struct {
 }
 
 // DecodeFromNode reads one whole frame that a node sent to a client. A reply's body is a part
-// of the frame. A frame with a seal is verified; upstream's nodes send none.
+// of the frame. A frame with a seal is verified; Apache Iggy's nodes send none.
 //
 // Errors: always a [*FrameError].
 func DecodeFromNode(frame []byte) (FromNode, error) {

@@ -33,7 +33,7 @@ func sampleEviction() *Eviction {
 	}
 }
 
-// The layouts of client-protocol sections 2 to 5, by hand, as in samples.
+// The layouts of the client protocol, by hand, as in samples.
 func TestClientFramesStandWhereTheLayoutSays(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

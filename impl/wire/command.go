@@ -2,7 +2,7 @@ package wire
 
 import "fmt"
 
-// Command says what a frame is; byte 60 of the header. The numbers are upstream's, so there
+// Command says what a frame is; byte 60 of the header. The numbers are Apache Iggy's, so there
 // are gaps: those belong to frames that this package does not speak.
 type Command uint8
 
@@ -22,7 +22,7 @@ const (
 	CommandRequestCheckpoint Command = 24 // any to one: state transfer, the question
 	CommandCheckpointChunk   Command = 25 // any to one: state transfer, the answer, or an offer
 
-	// These are ours, above all of upstream's.
+	// These are ours, above all of Apache Iggy's.
 	CommandConfirmView   Command = 40 // primary to backups: is this still the view?
 	CommandConfirmViewOK Command = 41 // any to primary: it is, here
 )

@@ -118,7 +118,7 @@ func bodyBytes(m Message) int {
 		*ConfirmViewOK, *RequestCheckpoint:
 		return 0
 	}
-	panic(fmt.Sprintf("encode message: %T is no message", m))
+	panic(fmt.Sprintf("encode message: %T is not a message type", m))
 }
 
 func checkBody(m Message, n int) {

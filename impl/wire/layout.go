@@ -9,7 +9,7 @@ import (
 // HeaderBytes is the size of every header.
 const HeaderBytes = 256
 
-// MaxFrameBytes is the largest frame, header included: 64 MiB, upstream's limit.
+// MaxFrameBytes is the largest frame, header included: 64 MiB, Apache Iggy's limit.
 const MaxFrameBytes = 64 << 20
 
 // MaxBodyBytes is the largest body of a request or a prepare. It leaves room for the second
@@ -19,7 +19,7 @@ const MaxBodyBytes = MaxFrameBytes - 2*HeaderBytes
 // checksumBytes is the size of a [Checksum] on the wire.
 const checksumBytes = 16
 
-// Offsets of the fields that all headers share, in bytes. They belong to the format: upstream
+// Offsets of the fields that all headers share, in bytes. They belong to the format: Apache Iggy
 // reads the size at 48 and the command at 60. Those of the areas from 128 on stand with the
 // code that reads and writes them.
 const (

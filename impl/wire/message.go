@@ -14,7 +14,7 @@ type Message interface {
 	// From is the replica that the header names: the sender, but for [*Prepare] the primary
 	// that prepared the op. A request has none and answers [NoReplica].
 	From() ReplicaID
-	// ClusterID is the cluster that the message is meant for; zero in requests of upstream's
+	// ClusterID is the cluster that the message is meant for; zero in requests of Apache Iggy's
 	// clients.
 	ClusterID() ClusterID
 	// GroupID is the group that the message is meant for.
@@ -26,7 +26,7 @@ type Message interface {
 	sealed()
 }
 
-// Request asks the cluster to run an operation. Frames of upstream's clients are unsealed
+// Request asks the cluster to run an operation. Frames of Apache Iggy's clients are unsealed
 // (both checksums zero); those that [Encode] makes are sealed.
 type Request struct {
 	Cluster ClusterID

@@ -15,7 +15,7 @@ const (
 	prepareOperation       = 208
 	prepareGroup           = 216
 	prepareUserID          = 224
-	prepareSession         = 232 // ours; reserved upstream
+	prepareSession         = 232 // ours; reserved in Apache Iggy
 )
 
 var prepareReserved = []span{{209, 216}, {228, 232}, {240, 256}}
@@ -145,7 +145,7 @@ const (
 	prepareOKGroup    = 200
 )
 
-// The first span is upstream's timestamp, request and operation: the checksum implies them.
+// The first span is Apache Iggy's timestamp, request and operation: the checksum implies them.
 var prepareOKReserved = []span{{176, 200}, {208, 256}}
 
 func putPrepareOK(frame []byte, m *PrepareOK) {
@@ -184,7 +184,7 @@ const (
 	commitGroup  = 168
 )
 
-// Upstream has a checksum and a timestamp before commit and a checkpoint's op behind it.
+// Apache Iggy has a checksum and a timestamp before commit and a checkpoint's op behind it.
 var commitReserved = []span{{128, 152}, {160, 168}, {176, 256}}
 
 func putCommit(frame []byte, m *Commit) {

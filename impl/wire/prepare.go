@@ -29,7 +29,7 @@ type PrepareHeader struct {
 	// Timestamp is the primary's stamp in the unit of its clock, strictly rising along the log.
 	Timestamp uint64
 	Request   RequestNumber
-	// Session is the request's (R18). Upstream's prepares have none and leave the bytes zero.
+	// Session is the request's (R18). Apache Iggy's prepares have none and leave the bytes zero.
 	Session   SessionNumber
 	Operation Operation
 	UserID    uint32

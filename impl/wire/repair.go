@@ -10,7 +10,7 @@ const (
 	requestPreparesGroup = 160
 )
 
-// The first span is upstream's nonce: an answer is judged by its checksum, not by its question.
+// The first span is Apache Iggy's nonce: an answer is judged by its checksum, not by its request.
 var requestPreparesReserved = []span{{128, 144}, {168, 256}}
 
 // maxRange is how many checksums fit into a frame.
@@ -62,7 +62,7 @@ func getRequestPrepares(frame []byte) (Message, *FrameError) {
 	return m, nil
 }
 
-const repairPrepareGroup = 216 // where a prepare has it, as upstream
+const repairPrepareGroup = 216 // where a prepare has it, as in Apache Iggy
 
 var repairPrepareReserved = []span{{128, 216}, {224, 256}}
 

@@ -59,11 +59,11 @@ func (c Checksum) Compare(d Checksum) int { return Uint128(c).Compare(Uint128(d)
 // String returns 32 hexadecimal digits.
 func (c Checksum) String() string { return Uint128(c).String() }
 
-// ClusterID names a cluster: the set of processes that share all groups. Upstream takes the
+// ClusterID names a cluster: the set of processes that share all groups. Apache Iggy takes the
 // first 16 bytes of the BLAKE3 digest of the cluster's name; see [ClusterIDOf].
 type ClusterID Uint128
 
-// IsZero reports whether the id is absent, as it is in the frames of upstream's clients.
+// IsZero reports whether the id is absent, as it is in the frames of Apache Iggy's clients.
 func (c ClusterID) IsZero() bool { return Uint128(c).IsZero() }
 
 // String returns 32 hexadecimal digits.

@@ -44,7 +44,7 @@ const (
 	doViewChangeBase      = 168 // ours: op, then checksum
 )
 
-// The last 32 bytes are upstream's bit sets of 128 bits each; ours stand in the body.
+// The last 32 bytes are Apache Iggy's bit sets of 128 bits each; ours stand in the body.
 var doViewChangeReserved = []span{{161, 164}, {192, 256}}
 
 // doViewChangeBodyBytes is the size of n headers and three bit sets.

@@ -15,10 +15,10 @@ func accountOf[S any, A explore.Action](
 ) string {
 	var b strings.Builder
 	d := result.Degrees
-	fmt.Fprintf(&b, "successors of a state: %.1f on average, %d at 95 of 100, %d at most; "+
-		"%d states have none\n", d.Mean, d.Percentile95, d.Max, d.Final)
+	fmt.Fprintf(&b, "successors of a state: %.1f on average, %d at the 95th percentile, %d at "+
+		"most; %d states have none\n", d.Mean, d.Percentile95, d.Max, d.Final)
 	fmt.Fprintf(&b, "memory: %.0f bytes a state, %.0f of them beyond the state itself; "+
-		"states taken for one another: %.1e expected\n", result.BytesPerState,
+		"fingerprint collisions: %.1e expected\n", result.BytesPerState,
 		result.OverheadPerState, result.CollisionEstimate)
 	var taken, never []string
 	for _, name := range actions {

@@ -14,7 +14,7 @@ func TestAccountOfASearch(t *testing.T) {
 	require.Equal(t, Passed, outcome.Status)
 	for _, text := range []string{
 		"successors of a state: 3.1 on average", "beyond the state itself",
-		"states taken for one another: ", "taken: ClientRequest ",
+		"fingerprint collisions: ", "taken: ClientRequest ",
 		"never taken: PipelineExecute, StallTruncate, Restart, AnswerProbe, Recover\n",
 	} {
 		assert.Contains(t, outcome.Detail, text)

@@ -55,8 +55,6 @@ type AdequacyOptions struct {
 //
 // The cfgs must be clean. Where the context ends, the outcome is Undecided. Errors:
 // a cfg that is not clean, constants that the model refuses.
-//
-// Source: the definition of adequacy in design.md section 5.
 func Adequacy(
 	ctx context.Context, cfgs []spec.Cfg, o AdequacyOptions,
 ) (AdequacyOutcome, error) {
@@ -88,7 +86,7 @@ func Adequacy(
 func (o *AdequacyOutcome) list(cfgs []spec.Cfg) error {
 	for _, cfg := range cfgs {
 		if !cfg.IsClean() {
-			return fmt.Errorf("cfg %s is a mutant's, expected clean ones", cfg.Name)
+			return fmt.Errorf("cfg %s enables a mutant, expected cfgs without mutants", cfg.Name)
 		}
 		if slices.ContainsFunc(o.Mutants, func(s MutantSeen) bool { return s.Module == cfg.Module }) {
 			continue
@@ -160,7 +158,7 @@ func (s *typed[S, A]) firstDifference(
 ) (*Sight, error) {
 	mutated, ok := other.(*typed[S, A])
 	if !ok {
-		return nil, fmt.Errorf("compare model %s: the other one has states of another type",
+		return nil, fmt.Errorf("compare model %s: the two models have different state types",
 			s.model.Name)
 	}
 	if !slices.EqualFunc(s.model.Init(), mutated.model.Init(), func(a, b S) bool {
@@ -278,7 +276,8 @@ func (o *AdequacyOutcome) judge(cfgs []spec.Cfg) {
 	o.Status = Passed
 	switch {
 	case len(o.Mutants) == 0:
-		o.Status, o.Reason = Failed, "no cfg and so no mutant to look for, expected some"
+		o.Status, o.Reason = Failed, "no cfg was given, so there is no mutant to look for; "+
+			"expected at least one cfg"
 	case len(unseen) > 0:
 		o.Status = Failed
 		var names []string

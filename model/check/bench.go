@@ -68,8 +68,8 @@ func (o *Outcome) compareSpeed(byGo, byTLC float64) {
 	o.Figures[FigureGoPerCPUSecond], o.Figures[FigureTLCPerCPUSecond] = byGo, byTLC
 	if byGo <= 0 || byTLC <= 0 {
 		o.Status = Undecided
-		o.Reason = fmt.Sprintf("this system does not tell CPU times: %.0f and %.0f states per CPU "+
-			"second, expected more than 0", byGo, byTLC)
+		o.Reason = fmt.Sprintf("this system does not report CPU times: %.0f and %.0f states per "+
+			"CPU second, expected more than 0", byGo, byTLC)
 		return
 	}
 	ratio := byGo / byTLC

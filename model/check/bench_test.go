@@ -17,8 +17,8 @@ func TestSpeedIsJudgedByTheRatio(t *testing.T) {
 		"ten times is enough":        {100_000, 10_000, Passed, ""},
 		"a little less is a failure": {99_000, 10_000, Failed, "9.9 times TLC's"},
 		"slower than TLC":            {5_000, 10_000, Failed, "0.5 times TLC's"},
-		"no CPU time of the search":  {0, 10_000, Undecided, "does not tell"},
-		"no CPU time of the process": {100_000, 0, Undecided, "does not tell"},
+		"no CPU time of the search":  {0, 10_000, Undecided, "not report"},
+		"no CPU time of the process": {100_000, 0, Undecided, "not report"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -228,12 +228,12 @@ func TestTemporalPropertiesAreChecked(t *testing.T) {
 	outcome, err = Go(t.Context(), cfg, Options{})
 	require.NoError(t, err)
 	assert.Equal(t, Failed, outcome.Status, "properties that nothing puts to the test")
-	assert.Contains(t, outcome.Reason, "nothing is ever owed")
+	assert.Contains(t, outcome.Reason, "hold vacuously")
 
 	cfg.Config.Properties = []string{"Hope"}
 	_, err = Go(t.Context(), cfg, Options{})
 	require.ErrorContains(t, err,
-		"cfg live-110: lists property Hope, which the Go model of VSR has not")
+		"cfg live-110: lists property Hope, which the Go model of VSR does not define")
 }
 
 func TestProgressNamesTheCfg(t *testing.T) {
@@ -335,5 +335,5 @@ func TestConstantsMustFitTheModel(t *testing.T) {
 	cfg.Config.Invariants = []string{"TypeOK", "Sound"}
 	_, err = Go(t.Context(), cfg, Options{})
 	require.EqualError(t, err,
-		"cfg ci-110: lists invariant Sound, which the Go model of VSR has not")
+		"cfg ci-110: lists invariant Sound, which the Go model of VSR does not define")
 }

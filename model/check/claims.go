@@ -62,7 +62,7 @@ func verifyClaims(
 	outcome.count(FigureMutantsCaught, claims-len(wrong))
 	switch {
 	case claims == 0:
-		outcome.Status, outcome.Reason = Failed, "no comment names a mutant, expected some"
+		outcome.Status, outcome.Reason = Failed, "no comment names a mutant, expected at least one"
 	case len(wrong) > 0:
 		outcome.Status, outcome.Reason = Failed, strings.Join(wrong, "; ")
 	}

@@ -51,7 +51,8 @@ func Coverage(outcomes []Outcome) Outcome {
 	}
 	switch {
 	case runs == 0:
-		result.Status, result.Reason = Failed, "no run of the Go model to judge, expected some"
+		result.Status, result.Reason = Failed, "no run of the Go model to measure coverage on, "+
+			"expected at least one"
 	case len(missing) > 0:
 		result.Status = Failed
 		result.Reason = fmt.Sprintf("never reached: %s", strings.Join(missing, ", "))

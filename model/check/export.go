@@ -51,7 +51,8 @@ func (c *Counterexample) Write(w io.Writer, f Format) error {
 // WriteNamed is [Counterexample.Write] with another name for the module of [FormatTLA].
 func (c *Counterexample) WriteNamed(w io.Writer, f Format, module string) error {
 	if c.write == nil {
-		return errors.New("save counterexample: it is TLC's, expected one of the Go model")
+		return errors.New("save counterexample: it comes from TLC, expected one from the Go " +
+			"model; use --engine go")
 	}
 	if err := c.write(w, f, module); err != nil {
 		return fmt.Errorf("save counterexample: %w", err)

@@ -77,7 +77,8 @@ func WriteGolden(
 	ctx context.Context, tools *tlc.Tools, dir string, cfgs ...spec.Cfg,
 ) ([]GraphOutcome, error) {
 	if tools == nil {
-		return nil, errors.New("write golden files: no TLC, expected it")
+		return nil, errors.New("write golden files: TLC is not available, and a golden file " +
+			"needs its state graph")
 	}
 	if len(cfgs) == 0 {
 		manifest, err := spec.Read()

@@ -142,7 +142,8 @@ func TestASetThatMissesAMutantIsInadequate(t *testing.T) {
 	assert.Less(t, outcome.Figures[FigureMutantsCaught], outcome.Figures[FigureMutants])
 
 	_, err = Adequacy(t.Context(), []spec.Cfg{lookup(t, "bug-no_nonce")}, AdequacyOptions{})
-	require.EqualError(t, err, "adequacy: cfg bug-no_nonce is a mutant's, expected clean ones")
+	require.EqualError(t, err, "adequacy: cfg bug-no_nonce enables a mutant, expected cfgs "+
+		"without mutants")
 
 	outcome, err = Adequacy(t.Context(), nil, AdequacyOptions{})
 	require.NoError(t, err)

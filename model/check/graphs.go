@@ -159,7 +159,7 @@ func graphDifference(a, b spec.GoldenGraph, nameB string) string {
 		differ(name, a.PerAction[name], b.PerAction[name])
 	}
 	if len(parts) == 0 {
-		return "all counts are equal, the digests are not"
+		return "all counts are equal, but the digests differ"
 	}
 	return strings.Join(parts, "; ")
 }

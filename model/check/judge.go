@@ -88,7 +88,8 @@ func (o *Outcome) tellSilentBug(cfg spec.Cfg, bug string, f found) {
 		o.Detail = fmt.Sprintf("mutant %s shows nothing at cfg %s: it breaks no property there, "+
 			"and states and depth are those without it\n", bug, cfg.Name) + o.Detail
 	case cfg.IsClean():
-		o.Reason = fmt.Sprintf("mutant %s breaks no property at cfg %s, it only shows otherwise: %s",
+		o.Reason = fmt.Sprintf("mutant %s breaks no property at cfg %s, but it changes the "+
+			"search: %s",
 			bug, cfg.Name, o.Reason)
 	default:
 		o.Reason = fmt.Sprintf("mutant %s breaks no property at cfg %s, %d states; expected one of %s",

@@ -142,5 +142,5 @@ func TestGraphDifferenceSaysWhatDiffers(t *testing.T) {
 	b := spec.GoldenGraph{States: 5, Edges: 8, PerAction: map[string]int{"A": 4, "C": 4}}
 	assert.Equal(t, "edges: Go 7, TLC 8; B: Go 3, TLC 0; C: Go 0, TLC 4",
 		graphDifference(a, b, "TLC"))
-	assert.Equal(t, "all counts are equal, the digests are not", graphDifference(a, a, "TLC"))
+	assert.Equal(t, "all counts are equal, but the digests differ", graphDifference(a, a, "TLC"))
 }

@@ -16,11 +16,11 @@ import (
 func Story(cfg spec.Cfg, bug string, full bool, c *Counterexample) (string, error) {
 	sentences, err := spec.ActionComments(cfg.Module)
 	if err != nil {
-		return "", fmt.Errorf("tell a counterexample: %w", err)
+		return "", fmt.Errorf("print counterexample: %w", err)
 	}
 	var b strings.Builder
 	if err := introduce(&b, cfg, bug, c); err != nil {
-		return "", fmt.Errorf("tell a counterexample: %w", err)
+		return "", fmt.Errorf("print counterexample: %w", err)
 	}
 	for i, step := range c.Steps {
 		fmt.Fprintf(&b, "\n%3d. %s\n", i+1, sentenceOf(sentences, step.Label))

@@ -91,7 +91,8 @@ func (s *typed[S, A]) restrict(cfg spec.Cfg) error {
 			return p.Name == name
 		})
 		if at < 0 {
-			return fmt.Errorf("cfg %s: lists invariant %s, which the Go model of %s has not",
+			return fmt.Errorf("cfg %s: lists invariant %s, which the Go model of %s does "+
+				"not define",
 				cfg.Name, name, cfg.Module)
 		}
 		always = append(always, s.model.Always[at])

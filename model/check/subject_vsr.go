@@ -26,7 +26,7 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 	if cfg.Module == "Refinement" {
 		if config.N != atomic.N {
 			return nil, fmt.Errorf("cfg %s: constant N is %d, expected %d: module "+
-				"AtomicViewChange has no other group", cfg.Name, config.N, atomic.N)
+				"AtomicViewChange supports no other replica count", cfg.Name, config.N, atomic.N)
 		}
 		s.refinement = refinementOf(Refines, model, atomic.Model(atomic.Abstract(config)),
 			func(state vsr.State) atomic.State { return atomic.Image(config, state) })
@@ -41,7 +41,8 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 func atomicConfig(cfg spec.Cfg) (atomic.Config, error) {
 	return configOf(cfg, func(r *reader, c *atomic.Config) {
 		if n := r.number("N"); r.err == nil && n != atomic.N {
-			r.err = fmt.Errorf("constant N is %d, expected %d: the Go model has no other group",
+			r.err = fmt.Errorf("constant N is %d, expected %d: the Go model supports no other "+
+				"replica count",
 				n, atomic.N)
 		}
 		c.Bugs = bugsOf[atomic.Bug](r)

@@ -58,7 +58,7 @@ func (s *typed[S, A]) temporal(
 		}
 		if !known {
 			return temporal{}, fmt.Errorf("cfg %s: lists property %s, which the Go model of %s "+
-				"has not", cfg.Name, name, cfg.Module)
+				"does not define", cfg.Name, name, cfg.Module)
 		}
 	}
 	if slices.Contains(cfg.Config.Properties, s.refinement.name) {
@@ -94,10 +94,10 @@ func (s *typed[S, A]) live(
 		if err := explore.PrintLiveness(&text, s.model, v); err != nil {
 			return temporal{}, fmt.Errorf("print counterexample: %w", err)
 		}
-		reason := "what it promises never comes: no fair step is left"
+		reason := "the required state is never reached: no fair step is left"
 		if len(v.Cycle) > 0 {
 			round := append([]explore.Step[S, A]{v.Path[len(v.Path)-1]}, v.Cycle...)
-			reason = fmt.Sprintf("what it promises never comes: %s go round for ever",
+			reason = fmt.Sprintf("the required state is never reached: %s repeat forever",
 				strings.Join(explore.Labels(round), ", "))
 		}
 		counterexample := &Counterexample{
@@ -108,7 +108,8 @@ func (s *typed[S, A]) live(
 		s.keep(counterexample, v.Path)
 		return temporal{counterexample: counterexample}, nil
 	case found.Pending == 0:
-		return temporal{vacuous: "nothing is ever owed: the temporal properties say nothing"}, nil
+		return temporal{vacuous: "no state triggers a temporal property, so the properties hold " +
+			"vacuously"}, nil
 	case !cfg.IsClean(), s.liveness.rounds:
 		return temporal{}, nil
 	}
@@ -147,7 +148,8 @@ func refinementOf[S any, A explore.Action, T any, B explore.Action](
 		case !found.Concrete.Complete:
 			return nil, nil, "the search for a step that is not allowed did not end", nil
 		case len(found.Steps) < 2:
-			return nil, nil, fmt.Sprintf("only %v: the abstract model sees nothing", found.Steps), nil
+			return nil, nil, fmt.Sprintf("only %v: no step changes the abstract state",
+				found.Steps), nil
 		}
 		return nil, nil, "", nil
 	}}

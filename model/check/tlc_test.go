@@ -132,7 +132,8 @@ func TestWithoutTLCItIsSkipped(t *testing.T) {
 	assert.Equal(t, "TLC is not available", graphs.Reason)
 
 	_, err = WriteGolden(t.Context(), nil, t.TempDir())
-	require.EqualError(t, err, "write golden files: no TLC, expected it")
+	require.EqualError(t, err, "write golden files: TLC is not available, and a golden file "+
+		"needs its state graph")
 
 	reason, unavailable := Unavailable(&tlc.Unavailable{Reason: "no java"})
 	assert.True(t, unavailable)

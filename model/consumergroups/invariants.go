@@ -84,7 +84,7 @@ func endsForAReason(s *State) error {
 			case JoinKind, ChangeKind:
 			}
 			if !reason {
-				return fmt.Errorf("client %d is no member any more after op %d, %s", c, op, x)
+				return fmt.Errorf("client %d is no longer a member after op %d, %s", c, op, x)
 			}
 		}
 	}
@@ -111,7 +111,7 @@ func idsOnce(s *State) error {
 	for op := range OpMax {
 		given := uint8(s.IDs >> (8 * op))
 		if seen&given != 0 {
-			return fmt.Errorf("op %d gives an id of set %s again", op+1, canonicalBits(given>>1))
+			return fmt.Errorf("op %d reuses an id of set %s", op+1, canonicalBits(given>>1))
 		}
 		seen |= given
 	}
@@ -148,7 +148,8 @@ func generationTells(s *State) error {
 	for i, a := range s.Dealt[:s.DealtCount] {
 		for _, b := range s.Dealt[:i] {
 			if a.Generation == b.Generation && (a.Count != b.Count || a.Shares != b.Shares) {
-				return fmt.Errorf("generation %d has one deal after op %d and another after op %d",
+				return fmt.Errorf("generation %d has one partition assignment after op %d and "+
+					"another after op %d",
 					a.Generation, b.Op, a.Op)
 			}
 		}

@@ -99,7 +99,7 @@ func verifyFile(file *os.File) (size int64, err error) {
 	_, _ = hash.Write(head)
 	content := info.Size() - int64(len(head)) - checksumBytes
 	if content < 0 {
-		return 0, fmt.Errorf("cut short: it %w", ErrNotResumable)
+		return 0, fmt.Errorf("the file is truncated: it %w", ErrNotResumable)
 	}
 	if _, err := io.CopyN(hash, file, content); err != nil {
 		return 0, err
@@ -109,7 +109,7 @@ func verifyFile(file *os.File) (size int64, err error) {
 		return 0, err
 	}
 	if sum != hash.Sum128().Bytes() {
-		return 0, fmt.Errorf("damaged, its checksum is not that of its content: it %w",
+		return 0, fmt.Errorf("damaged, its checksum does not match its content: it %w",
 			ErrNotResumable)
 	}
 	return info.Size(), nil
@@ -144,7 +144,7 @@ type saveReader struct {
 
 func (r *saveReader) bytes(n int) []byte {
 	if r.err == nil && int64(n) > r.left {
-		r.err = fmt.Errorf("its numbers do not fit its size: it %w", ErrNotResumable)
+		r.err = fmt.Errorf("its counts do not match its size: it %w", ErrNotResumable)
 	}
 	if r.err != nil {
 		return make([]byte, min(n, 8))
@@ -163,7 +163,7 @@ func (r *saveReader) int() int { return int(r.number()) }
 func (r *saveReader) count(bytesEach int64) int {
 	n := r.number()
 	if r.err == nil && n > uint64(r.left/bytesEach) {
-		r.err = fmt.Errorf("its numbers do not fit its size: it %w", ErrNotResumable)
+		r.err = fmt.Errorf("its counts do not match its size: it %w", ErrNotResumable)
 	}
 	if r.err != nil {
 		return 0

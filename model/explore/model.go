@@ -80,14 +80,14 @@ func (m Model[S, A]) validate() error {
 	names := map[string]bool{}
 	for i, p := range m.Always {
 		if p.Check == nil || p.Name == "" || names[p.Name] {
-			return fmt.Errorf("property %d (%q): expected a name of its own and a Check", i, p.Name)
+			return fmt.Errorf("property %d (%q): expected a unique name and a Check", i, p.Name)
 		}
 		names[p.Name] = true
 	}
 	clear(names)
 	for i, g := range m.Sometimes {
 		if g.Reached == nil || g.Name == "" || names[g.Name] {
-			return fmt.Errorf("goal %d (%q): expected a name of its own and a Reached", i, g.Name)
+			return fmt.Errorf("goal %d (%q): expected a unique name and a Reached", i, g.Name)
 		}
 		names[g.Name] = true
 	}

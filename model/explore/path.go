@@ -35,8 +35,8 @@ func (s *search[S, A]) path(fp uint64) ([]Step[S, A], error) {
 				i, want.step, ErrNondeterministic)
 		}
 		if w.fingerprint(step.State) != want.fp {
-			return nil, fmt.Errorf("rebuild a path: step number %d (%s) of state %d leads to "+
-				"another state than before: %w", want.step, step.Action, i, ErrNondeterministic)
+			return nil, fmt.Errorf("rebuild a path: step number %d (%s) of state %d leads to a "+
+				"different state than before: %w", want.step, step.Action, i, ErrNondeterministic)
 		}
 		path = append(path, step)
 	}

@@ -29,7 +29,7 @@ func TestModelsThatAreNotDeterministicAreCaught(t *testing.T) {
 		}
 		_, err := Check(t.Context(), m, Options{Workers: 1})
 		require.ErrorIs(t, err, ErrNondeterministic, "a run without violation is checked as well")
-		assert.ErrorContains(t, err, "leads to another state than before")
+		assert.ErrorContains(t, err, "leads to a different state than before")
 		m.Always = []Property[jugsState]{neverFour()}
 		_, err = Check(t.Context(), m, Options{})
 		require.ErrorIs(t, err, ErrNondeterministic)

@@ -12,14 +12,14 @@ func PrintLiveness[S any, A Action](
 	w io.Writer, m Model[S, A], v *LivenessViolation[S, A],
 ) error {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s: %s is violated: what it promises never comes after state %d\n",
+	fmt.Fprintf(&b, "%s: %s is violated: the required state is never reached after state %d\n",
 		m.Name, v.Property, len(v.Path))
 	end := v.Path[len(v.Path)-1]
 	formatPath(&b, m, v.Path)
 	if len(v.Cycle) == 0 {
 		b.WriteString("      and stays there: no fair step is left\n")
 	} else {
-		fmt.Fprintf(&b, "      and from state %d goes round for ever:\n", len(v.Path))
+		fmt.Fprintf(&b, "      and from state %d loops forever:\n", len(v.Path))
 		formatPath(&b, m, append([]Step[S, A]{end}, v.Cycle...))
 	}
 	_, err := w.Write(b.Bytes())

@@ -47,7 +47,7 @@ func (s *search[S, A]) rebuild(wanted []uint64) ([]S, error) {
 		}
 	}
 	if missing != 0 {
-		return nil, fmt.Errorf("%d states that wait are not among the visited ones: it %w", missing,
+		return nil, fmt.Errorf("%d queued states are not among the visited ones: it %w", missing,
 			ErrNotResumable)
 	}
 	return states, nil
@@ -86,7 +86,7 @@ func (s *search[S, A]) rebuildInitial(slots []slot) ([]rebuilt[S], error) {
 	for _, want := range slots {
 		step, ok := s.initialStep(want.step)
 		if !ok || s.workers[0].fingerprint(step.State) != want.fp {
-			return nil, fmt.Errorf("initial state %d is another one than before: %w", want.step,
+			return nil, fmt.Errorf("initial state %d is different than before: %w", want.step,
 				ErrNondeterministic)
 		}
 		known = append(known, rebuilt[S]{want.fp, step.State})
@@ -113,7 +113,7 @@ func (s *search[S, A]) rebuildLevel(before []rebuilt[S], slots []slot) ([]rebuil
 	}
 	known := slices.Concat(parts...)
 	if len(known) != len(slots) {
-		return nil, fmt.Errorf("%d of %d states are no successors any more: %w",
+		return nil, fmt.Errorf("%d of %d states are no longer successors: %w",
 			len(slots)-len(known), len(slots), ErrNondeterministic)
 	}
 	return known, nil
@@ -131,7 +131,8 @@ func (w *worker[S, A]) rebuild(before []rebuilt[S], slots []slot) ([]rebuilt[S],
 		w.search.model.Next(from.state, func(_ A, state S) {
 			if i < len(slots) && slots[i].parent == from.fp && slots[i].step == step {
 				if w.fingerprint(state) != slots[i].fp && err == nil {
-					err = fmt.Errorf("step %d of state %016x leads to another state than before: %w",
+					err = fmt.Errorf("step %d of state %016x leads to a different state than "+
+						"before: %w",
 						step, from.fp, ErrNondeterministic)
 				}
 				known = append(known, rebuilt[S]{slots[i].fp, state})

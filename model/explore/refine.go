@@ -115,7 +115,7 @@ func newRefiner[S any, A Action, T any, B Action](
 func (r *refiner[S, A, T, B]) checkInitial(s S) error {
 	if r.first[string(r.concrete.Key(nil, s))] &&
 		!r.initial[string(r.abstract.Key(nil, r.image(s)))] {
-		return errors.New("the initial state is none of " + r.abstract.Name)
+		return errors.New("the initial state is not an initial state of " + r.abstract.Name)
 	}
 	return nil
 }
@@ -135,7 +135,8 @@ func (r *refiner[S, A, T, B]) checkSteps(s S) error {
 		case string(key) == fromKey:
 			action = Stutter
 		case !ok && wrong == nil:
-			wrong = fmt.Errorf("%s is no step of %s and changes what it sees", a, r.abstract.Name)
+			wrong = fmt.Errorf("%s is no step of %s, but changes the abstract state",
+				a, r.abstract.Name)
 		}
 		counts[action]++
 	})

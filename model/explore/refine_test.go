@@ -100,13 +100,14 @@ func TestRefineCountsStepsAndImages(t *testing.T) {
 	require.NoError(t, err)
 	require.NotNil(t, found.Violation)
 	assert.Equal(t, []string{"Write", "Tell"}, Labels(found.Violation.Path))
-	assert.Equal(t, "Tell is no step of maze and changes what it sees", found.Violation.Reason)
+	assert.Equal(t, "Tell is no step of maze, but changes the abstract state",
+		found.Violation.Reason)
 
 	var text strings.Builder
 	require.NoError(t, PrintRefinement(&text, concrete.model(false), abstract.model(false),
 		found.Violation))
-	assert.Equal(t, "maze does not refine maze in state 3: "+
-		"Tell is no step of maze and changes what it sees\n"+`   1  initial state
+	assert.Equal(t, "maze does not refine maze in state 3: Tell is no step of maze, but changes "+
+		"the abstract state\n"+`   1  initial state
         s = 0
    2  Write
         s = 1  (was 0)
@@ -130,12 +131,12 @@ func TestLivenessIsPrinted(t *testing.T) {
 	require.NotNil(t, found.Violation)
 	var text strings.Builder
 	require.NoError(t, PrintLiveness(&text, z.model(false), found.Violation))
-	assert.Equal(t, `maze: L is violated: what it promises never comes after state 2
+	assert.Equal(t, `maze: L is violated: the required state is never reached after state 2
    1  initial state
         s = 0
    2  Push(0)
         s = 1  (was 0)
-      and from state 2 goes round for ever:
+      and from state 2 loops forever:
    1  initial state
         s = 1
    2  Push(1)

@@ -195,13 +195,13 @@ func TestAFileThatIsNotOfThisSearchIsRefused(t *testing.T) {
 		},
 		"cut short": {change: func(b []byte) []byte { return b[:len(b)-40] }, want: "damaged"},
 		"cut in its head": {
-			change: func(b []byte) []byte { return b[:20] }, want: "cut short",
+			change: func(b []byte) []byte { return b[:20] }, want: "is truncated",
 		},
 		"counts that do not fit": {
 			change: func(b []byte) []byte {
 				binary.LittleEndian.PutUint64(b[len(saveMagic)+8:], 1<<40)
 				return resum(b)
-			}, want: "do not fit its size",
+			}, want: "do not match its size",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -105,7 +105,7 @@ func stateInTLA(text []byte) ([]binding, error) {
 		err = r.fault("the end of the text")
 	}
 	if err == nil && len(state) == 0 {
-		err = errors.New("no variable, expected some")
+		err = errors.New("no variable, expected at least one")
 	}
 	return state, err
 }

@@ -49,7 +49,7 @@ func EachEdges(
 		return fmt.Errorf("cover edges: %w", err)
 	}
 	if !c.Bounded() {
-		return fmt.Errorf("cover edges of %v: expected bounds: its graph has no end", c)
+		return fmt.Errorf("cover edges of %v: its state graph is infinite; set bounds", c)
 	}
 	return explore.EachCover(ctx, vsr.Model(c), o.Limit, func(path Path) error {
 		if len(path) < 2 {
@@ -69,7 +69,8 @@ func Walks(c vsr.Config, seed uint64, count, steps int, o Options) ([]*traces.Tr
 		return nil, fmt.Errorf("walk: %w", err)
 	}
 	if count < 0 || steps < 0 {
-		return nil, fmt.Errorf("walk: %d walks of %d steps, expected none below 0", count, steps)
+		return nil, fmt.Errorf("walk: %d walks of %d steps, expected neither to be negative",
+			count, steps)
 	}
 	model := vsr.Model(c)
 	walks := make([]*traces.Trace, count)

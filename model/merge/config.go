@@ -74,8 +74,8 @@ func (c Config) Validate() error {
 		return err
 	}
 	if c.MaxWipe > 0 && !c.Together {
-		return fmt.Errorf("Merge: MaxWipe is %d without Together, expected 0: "+
-			"what a wiped replica may adopt rests on it", c.MaxWipe)
+		return fmt.Errorf("Merge: MaxWipe is %d without Together, expected 0: the rule for what "+
+			"a wiped replica may adopt depends on Together", c.MaxWipe)
 	}
 	return nil
 }

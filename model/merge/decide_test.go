@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/merge"
 )
 
-// The table of MergeVote.tla, which design.md section 2 gives as formulas.
+// The table of MergeVote.tla.
 func TestQuorumsOfOneToSevenReplicas(t *testing.T) {
 	t.Parallel()
 	for replicas, want := range map[int]merge.Quorums{

@@ -28,7 +28,8 @@ func (m *machine) format(s *State) []string {
 	return append(lines,
 		"prepare_oks = "+canonical.Set(m.prepareOKs(s)),
 		"committed = "+canonical.Set(m.committed(s)),
-		fmt.Sprintf("count = requests %d rot %d restarts %d power losses %d (%d lose) wiped %d",
+		fmt.Sprintf("count = requests %d corruptions %d restarts %d power losses %d (%d lose) "+
+			"wiped %d",
 			s.Count.Request, s.Count.Rot, s.Count.Restart, s.Count.Power, s.Count.Loss, s.Count.Wipe))
 }
 
@@ -40,7 +41,7 @@ func (x *Replica) format() string {
 	text := fmt.Sprintf("%s view=%d log_view=%d %s adopted=%d commit=%d%s", x.Status, x.View,
 		x.LogView, x.Log.format(), x.Adopted, x.Commit, doubt)
 	if x.Parked {
-		text += fmt.Sprintf(" parked with %s commit=%d of %s",
+		text += fmt.Sprintf(" repairing %s commit=%d of %s",
 			x.Merged.Log.format(), x.Merged.Commit, x.Merged.Voters)
 	}
 	return text

@@ -52,7 +52,7 @@ func (m *machine) typeOK(s *State) error {
 		case x.Log.base() > x.Commit || x.Log.base() > 0 && !m.Bases:
 			return fmt.Errorf("r%d: base %d, commit %d", r, x.Log.base(), x.Commit)
 		case x.Parked && x.Status != ViewChange:
-			return fmt.Errorf("r%d: parked, but %s", r, x.Status)
+			return fmt.Errorf("r%d: waiting for repair, but %s", r, x.Status)
 		}
 	}
 	for v := range uint8(m.MaxView + 1) {
@@ -157,7 +157,7 @@ func (m *machine) noBlock(s *State) error {
 		return nil
 	}
 	if d := m.rules.Decide(votes[:m.N], nil); d.Outcome == Blocked {
-		return fmt.Errorf("were all to vote now, ops %v would be blocked", d.Open.Ops())
+		return fmt.Errorf("if all replicas voted now, ops %v would be blocked", d.Open.Ops())
 	}
 	return nil
 }
@@ -178,8 +178,9 @@ func (m *machine) noWait(s *State) error {
 			decided, may := m.mayMerge(x, set, votes)
 			if !may && decided.Log.Headers != x.Merged.Log.Headers ||
 				!may && decided.Log.Length != x.Merged.Log.Length {
-				err = fmt.Errorf("r%d is parked with %d ops of the votes of %s, while all votes "+
-					"decide on %d", p, x.Merged.Log.Length, x.Merged.Voters, decided.Log.Length)
+				err = fmt.Errorf("r%d waits to repair %d ops merged from the votes of %s, while "+
+					"all votes decide on %d",
+					p, x.Merged.Log.Length, x.Merged.Voters, decided.Log.Length)
 			}
 		})
 		if err != nil {
@@ -235,7 +236,8 @@ func (m *machine) logMatching(s *State) error {
 			for op := int(min(a.Length, b.Length)) - 1; op >= 0; op-- {
 				equal := a.Headers[op] == b.Headers[op]
 				if !equal && !same {
-					return fmt.Errorf("two logs agree at an op above op %d, and not there", op+1)
+					return fmt.Errorf("two logs agree at an op above op %d, but differ at that op",
+						op+1)
 				}
 				same = !equal
 			}
@@ -275,7 +277,8 @@ func (m *machine) knownKept(s *State) error {
 		}
 		d := m.rules.Decide(votes, nil)
 		if d.Kept < min(d.Commit, d.Kept+d.Dropped) {
-			err = fmt.Errorf("a merge of %d votes drops op %d, though one knows commit number %d",
+			err = fmt.Errorf("a merge of %d votes drops op %d, although one vote has commit "+
+				"number %d",
 				len(votes), d.Kept+1, d.Commit)
 		}
 	})

@@ -11,7 +11,7 @@ func (m *machine) doubtEnds(s *State) error {
 			continue
 		}
 		if !x.Trusted {
-			return fmt.Errorf("r%d is normal in view %d, and its log still in doubt", r, x.View)
+			return fmt.Errorf("r%d is normal in view %d, but its log is still untrusted", r, x.View)
 		}
 		if op := x.Log.firstMissing(); op > 0 && m.canFetch(s, r, op, x.Log.Headers[op-1]) {
 			asks := false
@@ -41,8 +41,8 @@ func (m *machine) doubtWide(s *State) error {
 		x := &s.Replicas[r]
 		for i, body := range x.Log.Bodies[:x.Log.Length] {
 			if !x.Trusted && body == Hollow {
-				return fmt.Errorf("r%d, whose log is in doubt, says that the body of op %d never "+
-					"came", r, i+1)
+				return fmt.Errorf("r%d, whose log is untrusted, reports that it never received "+
+					"the body of op %d", r, i+1)
 			}
 		}
 	}

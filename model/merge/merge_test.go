@@ -158,7 +158,7 @@ func TestCanonicalTextIsThatOfTLC(t *testing.T) {
 		`"trusted":T]}]]`, string(m.Canonical(nil, s)))
 	lines := strings.Join(m.Format(s), "\n")
 	assert.Contains(t, lines, "r1 = view_change view=1 log_view=0 [] adopted=0 commit=0 "+
-		"parked with [1:v0 stored] commit=0 of {1,2}")
+		"repairing [1:v0 stored] commit=0 of {1,2}")
 }
 
 func TestConfigSaysWhatIsWrong(t *testing.T) {

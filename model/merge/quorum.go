@@ -1,6 +1,6 @@
 package merge
 
-// Quorums are the sizes that decide in a group, in replicas: upstream's, so that its
+// Quorums are the sizes that decide in a group, in replicas: Apache Iggy's, so that its
 // traces conform. MergeVote!ReplicationQuorum and the two below it.
 type Quorums struct {
 	// Replication is how many must hold an op, the primary included, to commit it.

@@ -44,7 +44,7 @@ func (s *State) eachRead(label ReadLabel, visit func(i int, x *Read) error) erro
 func readFresh(s *State) error {
 	return s.eachRead(Linearizable, func(i int, x *Read) error {
 		if x.Shown.Len < x.Floor {
-			return fmt.Errorf("read %d shows the log up to op %d, and op %d was acknowledged "+
+			return fmt.Errorf("read %d shows the log up to op %d, but op %d was acknowledged "+
 				"before it arrived", i, x.Shown.Len, x.Floor)
 		}
 		return nil
@@ -55,7 +55,7 @@ func readFresh(s *State) error {
 func readOrder(s *State) error {
 	return s.eachRead(Linearizable, func(i int, x *Read) error {
 		if x.Shown.Len < x.Seen {
-			return fmt.Errorf("read %d shows the log up to op %d, and a read had shown op %d "+
+			return fmt.Errorf("read %d shows the log up to op %d, but a read had shown op %d "+
 				"before it arrived", i, x.Shown.Len, x.Seen)
 		}
 		return nil
@@ -70,7 +70,7 @@ func serializablePrefix(s *State) error { return s.eachRead(Serializable, s.show
 
 func (s *State) showsCommitted(i int, x *Read) error {
 	if !x.Shown.begins(s.Committed) {
-		return fmt.Errorf("read %d shows %v, and committed is %v", i, x.Shown, s.Committed)
+		return fmt.Errorf("read %d shows %v, but the committed log is %v", i, x.Shown, s.Committed)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (m *machine) noStall(s *State) error {
 			s.CommitMax[at] < s.Commits[x.View] {
 			return nil
 		}
-		return fmt.Errorf("read %d waits for ever at backup %d for op %d", i, at, x.Index)
+		return fmt.Errorf("read %d waits forever at backup %d for op %d", i, at, x.Index)
 	})
 	if err != nil {
 		return err
@@ -104,7 +104,7 @@ func (m *machine) noStall(s *State) error {
 			m.canAnswerIndex(s, i-1) || canExecute(s, at) || m.canCommit(s, at) {
 			return nil
 		}
-		return fmt.Errorf("read %d waits for ever at replica %d, which %d replicas of %d follow",
+		return fmt.Errorf("read %d waits forever at replica %d, which %d replicas of %d follow",
 			i, at, inView, m.N)
 	})
 }

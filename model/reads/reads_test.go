@@ -137,7 +137,7 @@ func TestADeposedPrimaryAnswersOnlyWithoutARound(t *testing.T) {
 	mutant := reads.Model(at("", reads.ReadWithoutRound))
 	s = exploretest.Walk(t, mutant, append(steps, "AnswerRead(1)")...)
 	assert.ErrorContains(t, exploretest.Pick(t, mutant, "ReadFresh")[0].Check(s),
-		"read 1 shows the log up to op 0, and op 1 was acknowledged before it arrived")
+		"read 1 shows the log up to op 0, but op 1 was acknowledged before it arrived")
 }
 
 // A new primary answers its first read after it has committed what it inherited, which

@@ -148,7 +148,7 @@ func (m *machine) advanceKept(s *State) error {
 		}
 		for c, want := range least {
 			if got := s.Machine[r].Stored[c]; got < want {
-				return fmt.Errorf("consumer %d goes on at %d at replica %d, expected at least %d",
+				return fmt.Errorf("consumer %d resumes at %d at replica %d, expected at least %d",
 					c+1, got, r, want)
 			}
 		}
@@ -173,7 +173,7 @@ func filesAsCounted(s *State) error {
 		same = same && f == (File{p.Segments[i].First, p.Segments[i].Next})
 	}
 	if !same {
-		return fmt.Errorf("the files have segments %v, and ops count %v", kept,
+		return fmt.Errorf("the files have segments %v, but the ops define segments %v", kept,
 			p.Segments[:p.Count])
 	}
 	return nil

@@ -32,7 +32,7 @@ type Shape uint8
 const (
 	// Numbered clients number their Registers and leave no gaps between requests.
 	Numbered Shape = iota + 1
-	// Upstream's clients do neither.
+	// Apache Iggy's clients do neither.
 	Upstream
 )
 

@@ -97,8 +97,8 @@ func (m *machine) positiveExecuted(s *State) error {
 			payload, op := uint8(bit/8+1), uint8(bit%8)
 			ops := m.executions(s, c+1, payload)
 			if op == 0 && ops == 0 || op != 0 && ops&(1<<op) == 0 {
-				return fmt.Errorf("client %d took payload %d for executed at op %d, "+
-					"it executed at the ops %08b", c+1, payload, op, ops)
+				return fmt.Errorf("client %d believes that payload %d executed at op %d, but it "+
+					"executed at the ops %08b", c+1, payload, op, ops)
 			}
 		}
 	}
@@ -111,8 +111,8 @@ func (m *machine) refusedNever(s *State) error {
 		for rest := s.Refused[c]; rest != 0; rest &= rest - 1 {
 			payload := uint8(bits.TrailingZeros8(rest))
 			if ops := m.executions(s, c+1, payload); ops != 0 {
-				return fmt.Errorf("client %d took payload %d for never executed, "+
-					"it executed at op %d", c+1, payload, bits.TrailingZeros8(ops))
+				return fmt.Errorf("client %d believes that payload %d never executed, but it "+
+					"executed at op %d", c+1, payload, bits.TrailingZeros8(ops))
 			}
 		}
 	}
@@ -164,7 +164,8 @@ func (m *machine) goneIsForeign(s *State) error {
 			msg := request(c+1, x.Session, number, uint8(i+1))
 			for r := range m.N {
 				if m.answer(s, r, &msg).kind == gone {
-					return fmt.Errorf("r%d calls the reply to %s gone, which is open", r, msg)
+					return fmt.Errorf("r%d reports the reply to %s as gone, but the request is "+
+						"still pending", r, msg)
 				}
 			}
 		}
@@ -274,8 +275,8 @@ func (m *machine) overTrue(s *State) error {
 		for session := uint8(1); int(session) <= m.MaxOp; session++ {
 			for r := range m.N {
 				if ended[c]&(1<<session) == 0 && m.isOver(s, r, c, session) {
-					return fmt.Errorf("r%d calls session %d of client %d over, "+
-						"which has not ended", r, session, c)
+					return fmt.Errorf("r%d reports session %d of client %d as over, but it has "+
+						"not ended", r, session, c)
 				}
 			}
 		}
@@ -319,7 +320,8 @@ func (m *machine) noStuck(s *State) error {
 				a = m.answerFrom(&t, op, &msg)
 			}
 			if !m.settles(&s.Client[c], a, &msg) {
-				return fmt.Errorf("client %d waits for ever: r%d has no answer to %s that it takes",
+				return fmt.Errorf("client %d waits forever: r%d has no answer to %s that the "+
+					"client accepts",
 					c+1, r, msg)
 			}
 		}

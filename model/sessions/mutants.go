@@ -87,7 +87,7 @@ const (
 	// TransferPacksSlots (R21): a transfer moves rows to the first slots. Breaks
 	// TablesEqual.
 	TransferPacksSlots Bug = "transfer_packs_slots"
-	// NumbersStartAgain (R18): upstream's client begins at 1 under an id it had. Breaks
+	// NumbersStartAgain (R18): Apache Iggy's client begins at 1 under an id it had. Breaks
 	// PositiveExecuted.
 	NumbersStartAgain Bug = "numbers_start_again"
 )

@@ -190,7 +190,7 @@ func TestGapsWithGoneAsSuccessLie(t *testing.T) {
 	assert.Len(t, v.Path, 10)
 }
 
-// What upstream's clients do without: a number in Register, and requests without gaps.
+// What Apache Iggy's clients do without: a number in Register, and requests without gaps.
 func TestUpstreamsShapeHasAWeakerGuarantee(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -249,7 +249,7 @@ func TestADeadSessionWithoutAnswerIsAStory(t *testing.T) {
 		"Register", "Register", "CommitMessage", "CommitMessage", "Execute", "TakeSession",
 		"Execute", "SendRequest",
 	}, names)
-	assert.Contains(t, v.Reason, "waits for ever")
+	assert.Contains(t, v.Reason, "waits forever")
 }
 
 func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {

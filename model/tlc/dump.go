@@ -86,7 +86,7 @@ func readDump(r io.Reader, byOperator map[string]string, keepText bool) (*dump, 
 	}
 	if !ended {
 		return nil, fmt.Errorf(
-			"dump line %d: the dump breaks off, expected a closing brace", number)
+			"dump line %d: the dump is truncated, expected a closing brace", number)
 	}
 	return d, d.resolve()
 }
@@ -145,7 +145,7 @@ func (d *dump) cutLabel(line []byte) (rest []byte, err error) {
 	for {
 		end := bytes.IndexAny(line, `"\`)
 		if end < 0 || end+1 == len(line) {
-			return nil, errors.New("the label breaks off, expected a closing quote")
+			return nil, errors.New("the label is truncated, expected a closing quote")
 		}
 		d.label = append(d.label, line[:end]...)
 		if line[end] == '"' {

@@ -95,10 +95,12 @@ func TestDumpsThatAreRefused(t *testing.T) {
 			"1 [style = filled]\n", `dump line 5: expected a label, found "[style = filled]"`,
 		},
 		"a label that breaks off": {
-			`1 [label="n = 0` + "\n", "dump line 5: the label breaks off, expected a closing quote",
+			`1 [label="n = 0` + "\n", "dump line 5: the label is truncated, expected a " +
+				"closing quote",
 		},
 		"a label that breaks off in an escape": {
-			`1 [label="n = 0\` + "\n", "dump line 5: the label breaks off, expected a closing quote",
+			`1 [label="n = 0\` + "\n", "dump line 5: the label is truncated, expected a " +
+				"closing quote",
 		},
 		"an unknown escape": {
 			`1 [label="n = 0\l"];` + "\n", `dump line 5: expected one of \n \" \\ in a label, found \l`,
@@ -126,7 +128,7 @@ func TestDumpThatBreaksOff(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, err := readDump(strings.NewReader(text), dumpLabels, false)
-			require.ErrorContains(t, err, "the dump breaks off, expected a closing brace")
+			require.ErrorContains(t, err, "the dump is truncated, expected a closing brace")
 		})
 	}
 }

@@ -23,8 +23,6 @@ const dumpName = "graph.dot"
 //
 // Errors: those of [Tools.Check]; a dump that does not fit TLC's figures or the
 // actions.
-//
-// Source: tla.md, section 7.2.
 func (t *Tools) Graph(
 	ctx context.Context, job Job, actions []WrappedAction,
 ) (*explore.Graph, *Outcome, error) {
@@ -101,7 +99,7 @@ func (t *Tools) CheckWrapper(ctx context.Context, job Job, actions []WrappedActi
 	}
 	reason := "Next has a step that no action of the wrapper has"
 	if outcome.Property == withinNext {
-		reason = "an action of the wrapper has a step that is none of Next"
+		reason = "an action of the wrapper has a step that Next does not allow"
 	}
 	return fmt.Errorf("check wrapper of module %s: %s: %s", job.Module, reason, outcome.lastStep())
 }

@@ -149,7 +149,7 @@ func TestCheckWrapper(t *testing.T) {
 		},
 		"an action is too many": {
 			actions: append([]WrappedAction{walk3}, valuesActions...),
-			want:    "an action of the wrapper has a step that is none of Next: Walk_3",
+			want:    "an action of the wrapper has a step that Next does not allow: Walk_3",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -53,7 +53,7 @@ func (m *machine) agreement(s *State) error {
 // noRewind is Transfer!NoRewind: only a restart takes commit min back.
 func (m *machine) noRewind(s *State) error {
 	if s.Rewound {
-		return fmt.Errorf("an install took a replica's commit min back")
+		return fmt.Errorf("installing a checkpoint lowered a replica's commit min")
 	}
 	return nil
 }
@@ -179,14 +179,14 @@ func (m *machine) noStall(s *State) error {
 		switch {
 		case m.followed(s, p) && !m.caughtUp(s, p):
 			if !m.canStep(s) {
-				return fmt.Errorf("r%d is followed by a quorum, not all have caught up, "+
-					"and nobody can take a step", p)
+				return fmt.Errorf("r%d is followed by a quorum, not all have caught up, and no "+
+					"replica can take a step", p)
 			}
 			return nil
 		case m.starting(s, p):
 			if !m.canStep(s) {
-				return fmt.Errorf("r%d has merged and cannot start, all replicas are there, "+
-					"and nobody can take a step", p)
+				return fmt.Errorf("r%d has merged and cannot start, all replicas are there, and "+
+					"no replica can take a step", p)
 			}
 			return nil
 		}

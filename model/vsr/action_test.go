@@ -180,7 +180,7 @@ func TestActionsThatDoNotExist(t *testing.T) {
 		"replica -1 does not exist, expected 0 to 2":             {ActionRestart, -1, 0},
 		"parameter -1 is out of range, expected 0 to 2147483647": {ActionRecover, 1, -1},
 		"replica 3 does not exist, expected one below 3":         {ActionAnswerProbe, 0, 3},
-		"the set has members that are no replicas, expected a view change quorum": {
+		"the set has members that are not replicas, expected a view change quorum": {
 			ActionMergeVotes, 0, 8,
 		},
 	} {

@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
-// BenchmarkSearch is the speed that design.md section 11 bounds: distinct states per
+// BenchmarkSearch measures distinct states per
 // second of one core.
 func BenchmarkSearch(b *testing.B) {
 	b.ReportAllocs()

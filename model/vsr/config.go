@@ -23,7 +23,7 @@ type Drivers uint8
 const (
 	// Walk is the one commit walk of R5.
 	Walk Drivers = iota + 1
-	// WalkAndPipeline is upstream's shape: the walk and the pipeline's own driver.
+	// WalkAndPipeline is Apache Iggy's shape: the walk and the pipeline's own driver.
 	WalkAndPipeline
 )
 

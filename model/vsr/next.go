@@ -151,7 +151,7 @@ func guard(c *Config, s *State, a Action) refusal {
 		return sendDoViewChangeGuard(c, s, r)
 	case ActionMergeVotes:
 		if a.Arg >= 1<<c.N {
-			return refuse("the set has members that are no replicas", "a view change quorum")
+			return refuse("the set has members that are not replicas", "a view change quorum")
 		}
 		return mergeVotesGuard(c, s, r, ReplicaSet(a.Arg))
 	case ActionBecomePrimary:

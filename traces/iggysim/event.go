@@ -47,7 +47,7 @@ type lostError struct{ reason string }
 
 func (e lostError) Error() string { return e.reason }
 
-// replicaMax is the number of replicas that upstream's 8-bit identifiers can tell apart.
+// replicaMax is the number of replicas that Apache Iggy's 8-bit identifiers can tell apart.
 const replicaMax = 256
 
 // placed is an event with what places it beside the events of other files.
@@ -66,12 +66,12 @@ func eventOf(fields map[string]string, replica int) (placed, error) {
 	case !found:
 		return placed{}, lostError{"no sim_event"}
 	case !isKey(action):
-		return placed{}, lostError{fmt.Sprintf("sim_event %.40q is no name", action)}
+		return placed{}, lostError{fmt.Sprintf("sim_event %.40q is not a name", action)}
 	}
 	id, err := strconv.ParseUint(fields["replica_id"], 10, 8)
 	switch {
 	case err != nil && fields["replica_id"] != "":
-		return placed{}, lostError{fmt.Sprintf("replica_id %.40q is no number up to 255",
+		return placed{}, lostError{fmt.Sprintf("replica_id %.40q is not a number from 0 to 255",
 			fields["replica_id"])}
 	case err != nil && replica < 0:
 		return placed{}, lostError{"no replica_id"}

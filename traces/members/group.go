@@ -168,7 +168,7 @@ func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
 	case model.LogoutKind:
 		h.Operation = wire.OperationLogout
 	case model.ChangeKind:
-		panic("members: the catalogue is driven with the partitions that it has")
+		panic("members: the driver cannot change the number of partitions")
 	}
 	return p
 }
@@ -192,7 +192,8 @@ func (g *Group) differs(s *model.State) (int, string) {
 			}
 			g.Counts.Checksums++
 			if g.replicas[q].sessions.Checksum() != r.sessions.Checksum() {
-				return i, fmt.Sprintf("another checksum than replica %d at op %d", q, s.CommitMin[i])
+				return i, fmt.Sprintf("the checksum differs from that of replica %d at op %d",
+					q, s.CommitMin[i])
 			}
 		}
 	}

@@ -149,7 +149,7 @@ func (c *Cluster) restart(before, after *model.PartitionState) error {
 		if want := has(before.InDoubt, r); slices.Contains(c.config.Policies, model.Replicated) &&
 			doubt != want {
 			return &Mismatch{
-				What:  fmt.Sprintf("r%d: the log of the replicated group is in doubt", r),
+				What:  fmt.Sprintf("r%d: the log of the replicated group is untrusted", r),
 				Model: fmt.Sprint(want), Code: fmt.Sprint(doubt),
 			}
 		}

@@ -47,7 +47,7 @@ func TestTheLogsFollowRandomWalks(t *testing.T) {
 	}
 }
 
-// A log with a defect is found: seed 003.
+// A log with a defect is found: iggy#4632.
 func TestARecoveryThatCutsToTheFrontierIsFound(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(50) {

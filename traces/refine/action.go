@@ -71,7 +71,7 @@ func (a Action) String() string {
 	case kindLeave:
 		text = fmt.Sprintf("r%d loses patience", a.replica)
 	case kindCrash:
-		text = fmt.Sprintf("r%d crashes, %d writes under way landed, and restarts",
+		text = fmt.Sprintf("r%d crashes, %d pending writes reach the disk, and restarts",
 			a.replica, a.arg)
 	case kindCheckpoint:
 		text = fmt.Sprintf("r%d has a snapshot of what it has executed", a.replica)
@@ -85,7 +85,7 @@ func (a Action) String() string {
 		text = "nothing is left to do"
 	}
 	if a.lost {
-		text += ", and what it has sent of the log that it lets go is lost"
+		text += ", and its messages about the released log are lost"
 	}
 	if a.did != "" {
 		text += ": " + strings.ReplaceAll(a.did, "+", ", ")

@@ -134,7 +134,7 @@ func (s *system) takeCheckpoints(n *member, effects *vsr.Output) {
 			slices.Equal(c.fetched, s.snapshotOf(in.Checkpoint))
 	}
 	if effects.Release > min(n.disk.base.Op, n.disk.pairing.Op) {
-		panic("R17: the log is let go before a state record over the new base is durable")
+		panic("R17: the log is released before a state record over the new base is durable")
 	}
 	if effects.Release > 0 {
 		n.disk.bodies = slices.DeleteFunc(slices.Clone(n.disk.bodies), func(p *wire.Prepare) bool {

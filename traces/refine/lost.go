@@ -52,10 +52,12 @@ func (h *history) lost(c *cluster) string {
 	for _, m := range c.members {
 		st, n := &m.state, wire.Op(len(h.committed))
 		if st.CommitMax > n {
-			return fmt.Sprintf("CommitKnown: r%d knows %d ops as committed, %d are", m.id, st.CommitMax, n)
+			return fmt.Sprintf("CommitKnown: r%d knows %d ops as committed, but only %d are "+
+				"committed", m.id, st.CommitMax, n)
 		}
 		if id := m.footing.Applied; id.Op > 0 && h.committed[id.Op-1] != id {
-			return fmt.Sprintf("Agreement: r%d executed another op %d than was committed", m.id, id.Op)
+			return fmt.Sprintf("Agreement: r%d executed an op %d that differs from the "+
+				"committed one", m.id, id.Op)
 		}
 		for _, v := range h.votes {
 			if v.replica == m.id && st.Status == vsr.StatusNormal && st.View < v.view {

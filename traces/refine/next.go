@@ -154,7 +154,7 @@ func (c *cluster) disagreement() string {
 			for op := range min(a.state.CommitMin, b.state.CommitMin) {
 				x, y := a.core.PrepareAt(op+1), b.core.PrepareAt(op+1)
 				if x != y {
-					return fmt.Sprintf("Agreement: r%d executed another op %d than r%d",
+					return fmt.Sprintf("Agreement: r%d executed a different op %d than r%d",
 						a.id, op+1, b.id)
 				}
 			}

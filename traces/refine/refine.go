@@ -101,7 +101,7 @@ func Check(ctx context.Context, bounds Bounds, o explore.Options) (*Result, erro
 		var b strings.Builder
 		fmt.Fprintf(&b, "%s: %s\n", found.Violation.Property, found.Violation.Reason)
 		if err := explore.PrintStory(&b, m, found.Violation.Path, Action.String); err != nil {
-			return nil, fmt.Errorf("print story: %w", err)
+			return nil, fmt.Errorf("print counterexample: %w", err)
 		}
 		r.Story = b.String()
 	}

@@ -24,7 +24,7 @@ func untakenByWalks(b Bounds, covered map[string]bool) []Untaken {
 	for i := range out {
 		for _, s := range seldomWalked() {
 			if out[i].Branch == s.branch && out[i].Why == "" {
-				out[i].Why = "a walk seldom comes there; the search " + s.search + " does"
+				out[i].Why = "a random walk rarely reaches it; the search " + s.search + " does"
 			}
 		}
 	}

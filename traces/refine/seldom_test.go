@@ -42,6 +42,7 @@ func TestWalksExplainNothingElse(t *testing.T) {
 	}
 	require.Equal(t, []Untaken{
 		{Branch: "Admit fill"},
-		{Branch: "Admit is_primary", Why: "a walk seldom comes there; the search core-111 does"},
+		{Branch: "Admit is_primary", Why: "a random walk rarely reaches it; the search " +
+			"core-111 does"},
 	}, untakenByWalks(b, covered))
 }

@@ -117,7 +117,7 @@ func TestAMessageThatPromisesTooMuchIsTold(t *testing.T) {
 		"a vote that shows one that is not here": {
 			&wire.DoViewChange{
 				View: 2, LogView: 1, Headers: []wire.PrepareHeader{{Op: 2}}, Present: wire.Bits{true},
-			}, "R3: a vote says that op 2 is stored, which is not",
+			}, "R3: a vote says that op 2 is stored, but it is not",
 		},
 		"a view that begins before its log": {
 			&wire.StartView{View: 2}, "R1: StartView of view 2, durable is log view 1",
@@ -127,11 +127,11 @@ func TestAMessageThatPromisesTooMuchIsTold(t *testing.T) {
 		},
 		"a promise of another body": {
 			&wire.PrepareOK{View: 1, Op: 1},
-			"R3: PrepareOK of op 1 in view 1, and it is not stored under it",
+			"R3: PrepareOK of op 1 in view 1, but the op is not stored in that view",
 		},
 		"a promise under a log view to come": {
 			&wire.PrepareOK{View: 2, Op: 1, PrepareChecksum: header.Checksum},
-			"R3: PrepareOK of op 1 in view 2, and it is not stored under it",
+			"R3: PrepareOK of op 1 in view 2, but the op is not stored in that view",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -24,7 +24,7 @@ func (d *disk) untrue(m wire.Message) string {
 		}
 		for i := range c.Headers {
 			if id := c.Headers[i].ID(); c.Present[i] && !d.has(id) {
-				return fmt.Sprintf("R3: a vote says that op %d is stored, which is not", id.Op)
+				return fmt.Sprintf("R3: a vote says that op %d is stored, but it is not", id.Op)
 			}
 		}
 	case *wire.StartView:
@@ -34,7 +34,8 @@ func (d *disk) untrue(m wire.Message) string {
 	case *wire.PrepareOK:
 		id := wire.PrepareID{Op: c.Op, Checksum: c.PrepareChecksum}
 		if c.View > d.logView || !d.has(id) {
-			return fmt.Sprintf("R3: PrepareOK of op %d in view %d, and it is not stored under it",
+			return fmt.Sprintf("R3: PrepareOK of op %d in view %d, but the op is not stored in "+
+				"that view",
 				c.Op, c.View)
 		}
 	}

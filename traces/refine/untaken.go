@@ -18,7 +18,7 @@ type Untaken struct {
 // String is the branch with the reason in brackets.
 func (u Untaken) String() string {
 	if u.Why == "" {
-		return u.Branch + " (nobody knows why)"
+		return u.Branch + " (reason unknown)"
 	}
 	return fmt.Sprintf("%s (%s)", u.Branch, u.Why)
 }
@@ -63,14 +63,14 @@ func excuses() []excuse {
 	return []excuse{
 		{nil, refusals(
 			vsr.RefuseCluster, vsr.RefuseGroup, vsr.RefuseSender, vsr.RefuseCommand,
-		), "nobody but the replicas sends anything"},
+		), "only the replicas send messages"},
 		{nil, refusals(
 			vsr.RefuseQueueFull, vsr.RefuseTooLarge, vsr.RefuseOperation, vsr.RefuseUnderWay,
-		), "requests are new, small and for the log, and fewer than the pipeline has room for"},
+		), "requests are new, small and for the log, and fewer than the pipeline holds"},
 		{nil, refusals(
 			vsr.RefuseTooManyReads, vsr.RefuseViewChanged,
-		), "nobody reads, and no request waits"},
-		{noDiskLost, refusals(vsr.RefuseOtherRound), "nobody reads, and no disk is lost"},
+		), "no client reads, and no request waits"},
+		{noDiskLost, refusals(vsr.RefuseOtherRound), "no client reads, and no disk is lost"},
 		{
 			nil, refusals(vsr.RefuseBrokenLog, vsr.RefuseDivergence, vsr.RefuseTooLong),
 			"all replicas keep the rules",
@@ -86,21 +86,22 @@ func excuses() []excuse {
 		{
 			func(b Bounds) bool { return b.Views == 0 && b.Crashes == 0 && b.Wipes == 0 },
 			slices.Concat(stopReasons(vsr.StopNotNormal), admissions(vsr.RefuseNotNormal)),
-			"nobody leaves status normal",
+			"no replica leaves status normal",
 		},
-		{nil, stopReasons(vsr.StopChecksumMismatch), "nobody has a superseded body at a hollow op"},
-		{solo, others(), "it takes another replica"},
+		{nil, stopReasons(vsr.StopChecksumMismatch), "no replica has a superseded body at a " +
+			"hollow op"},
+		{solo, others(), "it needs a second replica"},
 		{reduced, refusals(vsr.RefuseInTransition), "writes end within the step that began them"},
 		{reduced, admissions(vsr.RefuseStoring), "writes end within the step that began them"},
 		{
 			reduced, slices.Concat(
 				refusals(vsr.RefuseStale, vsr.RefuseUnknownOp), admissions(vsr.RefuseOldView),
-			), "what its receiver will never act on is dropped",
+			), "messages that their receiver would ignore are dropped",
 		},
 		{
 			func(b Bounds) bool { return b.Crashes == 0 && b.Wipes == 0 && b.Checkpoints == 0 },
 			refusals(vsr.RefuseUnsolicited),
-			"nobody restarts or fetches, so that nobody asks for what may come too late",
+			"no replica restarts or fetches, so no answer can arrive too late",
 		},
 		{
 			func(b Bounds) bool { return b.Requests == 0 }, slices.Concat(
@@ -116,7 +117,7 @@ func excuses() []excuse {
 					vsr.RefuseNewer, vsr.RefuseRepeated, vsr.RefuseStatus, vsr.RefuseUnsolicited,
 					vsr.RefuseWiped, vsr.RefuseOtherRound,
 				), admissions(vsr.RefuseNewerView, vsr.RefuseIsPrimary, vsr.RefuseOldView),
-			), "nobody leaves the first view",
+			), "no replica leaves the first view",
 		},
 		{
 			func(b Bounds) bool { return b.Requests == 1 }, admissions(vsr.RefuseGap),

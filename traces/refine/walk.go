@@ -102,7 +102,7 @@ func (r *WalkResult) walk(s *system, seed uint64, steps int) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "walk of seed %d: %s\n", seed, r.Reason)
 	if err := explore.PrintStory(&b, m, path, Action.String); err != nil {
-		return fmt.Errorf("print story: %w", err)
+		return fmt.Errorf("print counterexample: %w", err)
 	}
 	r.Story = b.String()
 	return nil

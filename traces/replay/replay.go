@@ -66,7 +66,7 @@ func Trace(t *traces.Trace) (Report, error) {
 		report.Reason = fmt.Sprintf("expected step %d to be refused, but %s",
 			t.Header.RefusedAt, report.Refusal.Text)
 	default:
-		// A trace of upstream's two commit drivers parts from the core earlier, where the
+		// A trace of Apache Iggy's two commit drivers parts from the core earlier, where the
 		// pipeline's driver first executes.
 		report.Passed = report.Refusal.Step <= t.Header.RefusedAt
 		if !report.Passed {

@@ -24,11 +24,11 @@ func (g *Group) differs(s *model.State) (replica int, what string) {
 				counted.Consumers++
 			}
 			if stored := storedBy(m, c+1); stored != next {
-				return r, fmt.Sprintf("consumer %d goes on at %d, expected %d", c+1, stored, next)
+				return r, fmt.Sprintf("consumer %d resumes at %d, expected %d", c+1, stored, next)
 			}
 		}
 		if got != counted {
-			return r, fmt.Sprintf("the machine has %+v, expected %+v", got, counted)
+			return r, fmt.Sprintf("the state machine has %+v, expected %+v", got, counted)
 		}
 		if m.Generation() != uint64(want.Generation) {
 			return r, fmt.Sprintf("generation %d, expected %d", m.Generation(), want.Generation)
@@ -45,7 +45,8 @@ func (g *Group) differs(s *model.State) (replica int, what string) {
 			}
 			g.Counts.Checksums++
 			if g.machines[q].Checksum() != m.Checksum() {
-				return r, fmt.Sprintf("another checksum than replica %d at op %d", q, s.CommitMin[r])
+				return r, fmt.Sprintf("the checksum differs from that of replica %d at op %d",
+					q, s.CommitMin[r])
 			}
 		}
 	}

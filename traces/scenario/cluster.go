@@ -104,7 +104,7 @@ func (s *stage) request(c command) error {
 	}
 	if to < 0 {
 		if to = s.primary(); to < 0 {
-			return fmt.Errorf("request: no replica is a primary; expected to=rI")
+			return fmt.Errorf("request: no replica is a primary; name the receiver with to=rI")
 		}
 	}
 	for range n {
@@ -198,7 +198,7 @@ func (s *stage) elect(c command) error {
 			return err
 		}
 	}
-	s.print("r%d is no primary after %d ticks", r, electTicks)
+	s.print("r%d is not the primary after %d ticks", r, electTicks)
 	return nil
 }
 

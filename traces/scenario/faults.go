@@ -83,7 +83,7 @@ func (s *stage) deliver(_ command) error {
 	late := s.late
 	s.late, s.rules = nil, nil
 	if len(late) == 0 {
-		return errors.New("deliver: nothing was kept, expected delay or duplicate before it")
+		return errors.New("deliver: no packet is held, expected delay or duplicate before it")
 	}
 	for _, p := range late {
 		if !s.quiet {

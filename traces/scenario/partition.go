@@ -92,7 +92,7 @@ func ParseTear(name string) (Tear, error) {
 // PartitionConfig sets up a [PartitionCluster].
 type PartitionConfig struct {
 	Policy PartitionPolicy
-	// Recovery is wal.RecoverVerified if zero; the others are seed 003 and its kin.
+	// Recovery is wal.RecoverVerified if zero; the others are iggy#4632 and related defects.
 	Recovery wal.Recovery
 	// FirstNotLongest makes the election take the log of the first voter: a mutant.
 	FirstNotLongest bool
@@ -101,7 +101,7 @@ type PartitionConfig struct {
 }
 
 // PartitionCluster is one partition on three replicas, each with a disk and a WAL of
-// its own, under crashes of the whole cluster: seed 003 (iggy#4632) with production
+// its own, under crashes of the whole cluster: iggy#4632 with production
 // code. Its steps are those of spec/PartitionLog.tla, with one group and with crashes
 // that take all replicas. It has no network: batches reach all replicas that are not cut
 // off, and after a restart the voters take the longest of their logs, in a view of its own.
@@ -232,7 +232,7 @@ func (c *PartitionCluster) appendOne(bytes int) (bool, error) {
 }
 
 // flush does what the policy demands after an append. Where recovery believes in a
-// frontier, a durable append publishes it, as upstream's does.
+// frontier, a durable append publishes it, as Apache Iggy's does.
 func (c *PartitionCluster) flush(l *partitionLog) error {
 	switch {
 	case c.config.Policy == PolicyReplicated:

@@ -23,7 +23,7 @@ const (
 	replicated = scenario.PolicyReplicated
 )
 
-// Seed 003: 30 single-message batches of 317 bytes, all of them in the files of all
+// iggy#4632: 30 single-message batches of 317 bytes, all of them in the files of all
 // replicas, and then a crash of the whole cluster.
 func TestSeed003(t *testing.T) {
 	t.Parallel()

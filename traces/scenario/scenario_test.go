@@ -74,7 +74,7 @@ func TestCommandsOutOfPlaceAreRefused(t *testing.T) {
 		"of a replica that is not":     {"crash r3", "expected r0 to r2"},
 		"a loss of what is no message": {"drop rain", "expected any or one of"},
 		"a delay of nothing":           {"delay", "expected a command such as prepare"},
-		"nothing was kept":             {"deliver", "nothing was kept"},
+		"nothing was kept":             {"deliver", "no packet is held"},
 		"no part of a replica":         {"hold r0 clock", "expected one of [machine disk reads]"},
 		"an op that is not stored":     {"rot r0 op=1", "expected an op that it has stored"},
 		"a read of who is down":        {"crash r1\nread r1", "it is down"},

@@ -212,7 +212,7 @@ func packetText(p sim.Packet) string {
 	return text
 }
 
-// watchVote notes each DoViewChange: a replica has one vote a view (seed 004).
+// watchVote notes each DoViewChange: a replica has one vote a view (iggy#3767).
 func (s *stage) watchVote(p sim.Packet) {
 	vote, ok := p.Message.(*wire.DoViewChange)
 	if !ok {

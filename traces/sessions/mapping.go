@@ -39,7 +39,7 @@ func messageOf(m model.Message) clienttable.Message {
 	return c
 }
 
-// checksumOf is nonzero: a zero one compares with anything in upstream's shape.
+// checksumOf is nonzero: a zero one compares with anything in Apache Iggy's shape.
 func checksumOf(payload uint8) wire.Checksum {
 	return wire.Checksum{Lo: 1 + uint64(model.Checksum(payload)), Hi: 1}
 }

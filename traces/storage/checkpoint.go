@@ -85,7 +85,7 @@ func (k *Keeper) act(a action, s, t *state) *Mismatch {
 		return k.read(t.BodiesWritten)
 	case model.JournalSyncWAL:
 		if err := k.log.Sync(); err != nil {
-			return failed("flush", err)
+			return failed("sync", err)
 		}
 	case model.JournalWriteSuperblock:
 		return k.pair(t.SuperblockNext)
@@ -156,7 +156,7 @@ func (k *Keeper) pair(next model.JournalSuperblock) *Mismatch {
 	if next.Checkpoint > 0 {
 		k.pending.Checkpoint = k.pairings[next.Checkpoint]
 		if k.pending.Checkpoint.IsZero() {
-			return differ("pairing", next.Checkpoint, "no such snapshot is durable")
+			return differ("checkpoint reference", next.Checkpoint, "no such snapshot is durable")
 		}
 	}
 	return nil
@@ -369,7 +369,7 @@ func (k *Keeper) recover(t *state) *Mismatch {
 	}
 	k.pairings[t.SnapshotCache] = found.Checkpoint
 	if want := wire.Op(t.Superblock.Checkpoint); said.Checkpoint.Op != want {
-		return differ("pairing", want, said.Checkpoint.Op)
+		return differ("checkpoint reference", want, said.Checkpoint.Op)
 	}
 	k.boot.Number++
 	log, report, err := k.maker.Open(k.disk, k.boot)

@@ -101,7 +101,7 @@ func (m *Machine) rot(a action, s *state) *Mismatch {
 			continue
 		}
 		if err := flip(m.disk, at); err != nil {
-			return failed("rot", err)
+			return failed("corrupt", err)
 		}
 	}
 	return nil

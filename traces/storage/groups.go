@@ -44,7 +44,7 @@ type Groups struct {
 // c must have no rot.
 func GroupsFollowable(c model.GroupsConfig) explore.Model[groupsState, groupsAction] {
 	if c.MaxRot > 0 {
-		panic("GroupsFollowable: expected no rot")
+		panic("GroupsFollowable: expected no corruption")
 	}
 	m := model.JournalGroups(c)
 	next := m.Next
@@ -155,7 +155,7 @@ func (g *Groups) act(a groupsAction, s, t *groupsState) *Mismatch {
 		return g.read(t)
 	case model.GroupsSync:
 		if err := g.log.Sync(); err != nil {
-			return failed("flush", err)
+			return failed("sync", err)
 		}
 	case model.GroupsWriteSuperblock:
 		return g.say(t)

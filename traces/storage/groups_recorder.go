@@ -140,7 +140,7 @@ func (r *groupsRecorder) sync() error {
 	r.synced = r.written
 	r.add(GroupsLine{Do: DoSync})
 	if err := r.g.log.Sync(); err != nil {
-		return fmt.Errorf("flush: %w", err)
+		return fmt.Errorf("sync: %w", err)
 	}
 	return nil
 }

@@ -15,7 +15,8 @@ import (
 // c must have Twin, Misdirects, Mirror and Checkpoints, and neither rot nor damage.
 func Keepable(c model.JournalConfig) explore.Model[state, action] {
 	if !c.Twin || !c.Misdirects || !c.Mirror || !c.Checkpoints || c.MaxRot+c.MaxDamage > 0 {
-		panic("Keepable: expected Twin, Misdirects, Mirror and Checkpoints, without rot and damage")
+		panic("Keepable: expected Twin, Misdirects, Mirror and Checkpoints, without corruption " +
+			"or damage")
 	}
 	m := model.Journal(c)
 	next := m.Next

@@ -51,7 +51,7 @@ func (c *Counts) Add(more Counts) {
 
 var (
 	cluster    = wire.ClusterID{Lo: 7}
-	errStopped = errors.New("the process dies here")
+	errStopped = errors.New("the process crashes here")
 	// errFurther ends a path: from here on the code's log has more in it than the model's.
 	errFurther = &Mismatch{What: "the code's log goes further"}
 )
@@ -168,7 +168,7 @@ func (m *Machine) act(a action, s, t *state) *Mismatch {
 		return m.write(s, t)
 	case model.JournalSyncWAL:
 		if err := m.log.Sync(); err != nil {
-			return failed("flush", err)
+			return failed("sync", err)
 		}
 	case model.JournalWriteSuperblock:
 		m.pending = stateOf(t.SuperblockNext)

@@ -188,7 +188,7 @@ func (r *recorder) sync() error {
 	}
 	r.add(Line{Do: DoSync})
 	if err := r.m.log.Sync(); err != nil {
-		return fmt.Errorf("flush: %w", err)
+		return fmt.Errorf("sync: %w", err)
 	}
 	return nil
 }
@@ -260,7 +260,7 @@ func (r *recorder) cutShort() {
 	_, err := r.m.log.Append(recordsOf(records, r.m.Batches+1)...)
 	r.m.stop = nil
 	if err == nil {
-		panic("the write that was to fail did not") // memdisk fails as it is told.
+		panic("a write succeeded although a failure was injected") // memdisk fails as it is told.
 	}
 }
 

@@ -160,7 +160,7 @@ func (l Line) check() error {
 		}
 	case DoBoot:
 		if l.Found == nil {
-			return errors.New("boot without what it found")
+			return errors.New("boot without its recovered state")
 		}
 	default:
 		return fmt.Errorf("do is %q, expected view, append, sync, superblock, kill, power loss, "+

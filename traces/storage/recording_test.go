@@ -140,7 +140,7 @@ func TestABadRecordingIsRefusedWithItsLine(t *testing.T) {
 		"an unknown field": {head + `{"do":"sync","x":1}`, "line 2: "},
 		"an unknown deed":  {head + `{"do":"dance"}`, `line 2: do is "dance", expected view`},
 		"an empty append":  {head + `{"do":"append"}`, "line 2: append without a batch"},
-		"an empty boot":    {head + `{"do":"boot"}`, "line 2: boot without what it found"},
+		"an empty boot":    {head + `{"do":"boot"}`, "line 2: boot without its recovered state"},
 		"a long log": {
 			head + `{"do":"append","batch":[{"log_view":0,"views":[0,0,0]}]}`,
 			"line 2: a log of 3 ops, expected at most 2",

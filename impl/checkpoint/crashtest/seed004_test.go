@@ -129,7 +129,7 @@ func tear(t *testing.T, disk *memdisk.Disk) {
 // Where a superblock has its version, and a byte of its checksum.
 const atVersion, atSum = 4, 50
 
-// Seed 004: superblock, snapshot and log, each in the states that a boot can find it in. A
+// iggy#3767: superblock, snapshot and log, each in the states that a boot can find it in. A
 // checkpoint of op 8 is paired; the log has 12 ops of each group.
 func TestSeed004(t *testing.T) {
 	t.Parallel()

@@ -131,7 +131,7 @@ func trial(raw *memdisk.Disk, disk storage.Disk, act func(*run) error) (faultmat
 // check boots again, and once more after a power loss that takes whatever it may.
 func (r *run) check(disk *memdisk.Disk, acted error) error {
 	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
-		return fmt.Errorf("the act met another error: %w", acted)
+		return fmt.Errorf("the action under test failed with another error: %w", acted)
 	}
 	h, err := boot(disk, 3)
 	if err != nil {
@@ -201,7 +201,8 @@ func sameFiles(a, b storage.Disk, directory string) error {
 		return err
 	}
 	if fmt.Sprint(namesA) != fmt.Sprint(namesB) {
-		return fmt.Errorf("%s has %v, a replica that did not crash %v", directory, namesA, namesB)
+		return fmt.Errorf("%s has %v, but a replica that did not crash has %v",
+			directory, namesA, namesB)
 	}
 	for _, name := range namesA {
 		x, errX := content(a, path.Join(directory, name))
@@ -210,7 +211,8 @@ func sameFiles(a, b storage.Disk, directory string) error {
 			return err
 		}
 		if !bytes.Equal(x, y) {
-			return fmt.Errorf("%s/%s differs from a replica's that did not crash", directory, name)
+			return fmt.Errorf("%s/%s differs from that of a replica that did not crash",
+				directory, name)
 		}
 	}
 	return nil

@@ -9,8 +9,6 @@ import (
 
 // AppendCanonical appends the canonical text of v (see the package comment) to
 // dst and returns the longer slice. The zero Value appends nothing.
-//
-// Source: tla.md, Appendix B.
 func (v Value) AppendCanonical(dst []byte) []byte {
 	switch v.kind {
 	case KindInt:

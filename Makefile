@@ -99,7 +99,7 @@ golden: ## Rewrite expected output; read the diff before you commit it.
 docs: ## Regenerate the command and configuration reference.
 	$(GO) test ./docs -run GeneratedReference -update
 
-soak: ## Real processes killed, stopped and cut off, for ten minutes: make soak SOAK=1h
+soak: ## Real processes killed, stopped, cut off and wiped, for ten minutes: make soak SOAK=1h
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
 
 sim: ## One run of the simulator: make sim SEED=7

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -26,7 +28,9 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	a.ok("send shop orders", write(t, "lines", strings.Repeat("message\n", 1000)))
 	join := func(stdout io.Writer) int {
 		line := strings.Fields("client group join shop orders billing --limit 1000")
-		return run(t.Context(), append(line, a.flags...), stdout, io.Discard)
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		defer cancel()
+		return run(ctx, append(line, a.flags...), stdout, io.Discard)
 	}
 	r, w, err := os.Pipe()
 	require.NoError(t, err)
@@ -36,7 +40,7 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	}()
 	assert.Equal(t, statusPassed, join(w))
 	require.NoError(t, w.Close())
-	assert.Equal(t, statusFailed, join(failingWriter{}))
+	require.Equal(t, statusFailed, join(failingWriter{}))
 	assert.Equal(t, "MEMBER  PARTITIONS\n", a.ok("group show shop orders billing"))
 	a.ok("send shop orders", write(t, "more", "last\n"))
 	require.Equal(t, "0/0  message\n", a.ok("group join shop orders billing --limit 1"))

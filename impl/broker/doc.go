@@ -8,7 +8,9 @@
 // executed here knows of (reconcile.go). A group passes a request to its host, or on to the
 // primary, and the reply back (group.go); as primary it proposes what drops messages (keep.go) and
 // ends the sessions of absent members (members.go). A [Session] is one connection of a client: its
-// login, its routes, and its own sessions in the logs of partitions.
+// login, its routes, and its own sessions in the logs of partitions. It stamps each request to a
+// partition with the metadata that routed it (locate.go), the partition's primary checks the stamp
+// (gate.go), and a fence precedes the acknowledgement of a metadata operation (fence.go).
 //
 // # What it never does
 //
@@ -32,6 +34,8 @@
 //   - A directory that replaces a lost one says so until the metadata is back on it: its replicas
 //     take part in no quorum of a group that may have had a log in the lost one before they hold
 //     the log of a current view (R16). Mutant broker_replaced_is_fresh breaks it.
+//   - A request to a partition sees every metadata operation that was acknowledged before it began
+//     (R22). Mutants broker_purge_after_send and broker_acknowledges_unfenced break it.
 //   - A request is passed on at most once.
 //   - A client is told that its request was not accepted only if no log can have it (R18). Mutant
 //     broker_retry_not_accepted breaks it.

@@ -75,6 +75,8 @@ func (g *Group) admits(m *wire.Request) bool {
 	if protocol.Code(m.Code) == codeSettle {
 		_, _ = binary.Decode(m.Body, binary.LittleEndian, &d) // A short body demands nothing.
 	}
+	// A power loss can take a committed purge from a replicated log, and routers would not know.
+	d.Purges = max(d.Purges, g.keeping.as.Purges)
 	// A new primary may have missed a fence, so it serves only once its floor is known to be current.
 	challenge := g.broker.nonce<<32 | uint64(standing.View)
 	if d.Challenge == challenge && gate.confirmed != challenge {
@@ -108,9 +110,6 @@ func (g *Group) outdated(m *wire.Request) bool {
 
 // meets reports whether the partition has carried out a demand. If not, it proposes the next step.
 func (g *Group) meets(d demand) bool {
-	if d == (demand{}) {
-		return true
-	}
 	operation, body := g.keeping.owes(d.Purges, d.Below)
 	if operation == 0 && d.Anchor && g.gate.executedView != g.host.Standing().View {
 		operation, body = partition.OperationPurge, partition.PurgeBody(0) // It changes nothing.

@@ -29,7 +29,8 @@
 //   - A request executes if and only if its session is its row's and its number is the watermark
 //     plus one. So a number executes at most once in a row, whatever commits how often.
 //   - Sessions are ops: born <= session <= newest <= the table's op, and no two rows have the
-//     same newest, at the same place of a batch. The one with the oldest is evicted first.
+//     same newest, at the same place of a batch. The one with the oldest is evicted first,
+//     unless [Table.Spare] has named its client.
 //   - Requests that share an op do what they would do with an op each, in their order. Mutants
 //     clienttable_batch_executes_first and clienttable_batch_order_lost break it.
 //   - The replies of a row are those of its newest numbers, ending with the watermark's, without

@@ -134,6 +134,7 @@ func TestProcessDeliveryIsKept(t *testing.T) {
 		{"only the assigned member stores a group's offset", storesGroupOffset},
 		{"logins evict no group member", floodsLogins},
 		{"messages expire in the newest segment", expiresInNewestSegment},
+		{"a producer outlives its session", evictsProducer},
 		{"a resent batch is appended once", resendsBatch}, // It kills a node, so it is last.
 	} {
 		t.Run(tc.name, func(t *testing.T) { tc.run(t, p) })
@@ -246,6 +247,18 @@ func expiresInNewestSegment(t *testing.T, p *processes) {
 		return err == nil && topic.Bytes == 0
 	})
 	assert.Empty(t, s.all())
+}
+
+func evictsProducer(t *testing.T, p *processes) {
+	s := p.newShop(t, 1)
+	s.put("first", 1, false)
+	for range smallTable {
+		other := p.visit(t, t.Name())
+		other.put("other", 1, false)
+		other.Close()
+	}
+	s.put("last", 1, false)
+	assert.Len(t, s.all(), smallTable+2)
 }
 
 func resendsBatch(t *testing.T, p *processes) {

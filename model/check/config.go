@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
 	"github.com/viewstamp/viewstamp/model/retention"
 	"github.com/viewstamp/viewstamp/model/sessions"
@@ -129,6 +130,11 @@ func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 		c.Policy = read(r, r.text("Policy"), merge.ParsePolicy)
 		c.Bugs = bugsOf[merge.Bug](r)
 	})
+}
+
+// PlanesConfig returns the Go model's configuration for a cfg of module Planes.
+func PlanesConfig(cfg spec.Cfg) (planes.Config, error) {
+	return configOf(cfg, func(r *reader, c *planes.Config) { c.Bugs = bugsOf[planes.Bug](r) })
 }
 
 // ReadsConfig returns the Go model's configuration for a cfg of module Reads.

@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
 	"github.com/viewstamp/viewstamp/model/retention"
 	"github.com/viewstamp/viewstamp/model/sessions"
@@ -45,6 +46,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Merge":            namesOf(merge.Bugs()),
 		"Transfer":         namesOf(transfer.Bugs()),
 		"Retention":        namesOf(retention.Bugs()),
+		"Planes":           namesOf(planes.Bugs()),
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
 		"LogSpace":         namesOf(logspace.Bugs()),
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
 	"github.com/viewstamp/viewstamp/model/retention"
 	"github.com/viewstamp/viewstamp/model/sessions"
@@ -30,6 +31,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"LogSpace":         spaceSubject,
 	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
 	"PartitionLog":     partitionSubject,
+	"Planes":           plain(PlanesConfig, planes.Model, planes.ActionCalls),
 	"Reads":            plain(ReadsConfig, reads.Model, reads.ActionCalls),
 	"Refinement":       vsrSubject,
 	"Retention":        plain(RetentionConfig, retention.Model, retention.ActionCalls),

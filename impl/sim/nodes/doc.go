@@ -33,7 +33,9 @@
 // any process, which passes them on to the primary; they follow the view that a refusal names, and
 // back off. Most hand their requests to a group. Some are sessions of the client library on a
 // connection: they log in, and the broker routes and sends again for them (client_connected.go).
-// What one replica has executed is read beside them.
+// What one replica has executed is read beside them. In many storms further clients purge, delete
+// and create one topic between their sends and polls, and their history must be linearizable across
+// both planes (workload_planes.go). One seed in 16 is made for them.
 //
 // In the second phase all is healed, and each group must answer its clients, become one view and
 // agree on one state. At the end what the clients saw must be linearizable: values, messages and

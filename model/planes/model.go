@@ -1,0 +1,83 @@
+package planes
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
+type machine struct {
+	Config
+	bug switches
+}
+
+// Model returns the model of Planes.tla under c. It panics on a configuration that Validate refuses.
+func Model(c Config) explore.Model[State, Action] {
+	if err := c.Validate(); err != nil {
+		panic(err)
+	}
+	m, actions := &machine{c, scaffold.Switches[switches](c.Bugs)}, c.actions()
+	return explore.Model[State, Action]{
+		Name: "Planes",
+		Init: func() []State { return []State{{leading: 1, confirmed: 1, eligible: 1}} },
+		Next: func(s State, yield func(Action, State)) {
+			var next State
+			for _, a := range actions {
+				if next = s; steps[a.Kind].take(m, &next, a.Node) {
+					yield(a, next)
+				}
+			}
+		},
+		Key:       func(dst []byte, s State) []byte { return s.appendKey(dst) },
+		Canonical: func(dst []byte, s State) []byte { return scaffold.AppendRecord(dst, m.variables(&s)) },
+		Always: []explore.Property[State]{
+			{Name: "SeesAcknowledged", Check: seesAcknowledged},
+			{Name: "PurgeComesFirst", Check: purgeComesFirst},
+		},
+		Sometimes: m.goals(),
+		Format: func(s State) (lines []string) {
+			for _, v := range m.variables(&s) {
+				lines = append(lines, v.Name+" = "+v.Value)
+			}
+			return lines
+		},
+	}
+}
+
+// seesAcknowledged is Planes!SeesAcknowledged.
+func seesAcknowledged(s State) error {
+	if r := s.request; r.phase == done && r.stamp < r.due {
+		return fmt.Errorf("a request that was routed at metadata op %d has committed, although op %d "+
+			"was acknowledged before it began", r.stamp, r.due)
+	}
+	return nil
+}
+
+// purgeComesFirst is Planes!PurgeComesFirst.
+func purgeComesFirst(s State) error {
+	if r := s.request; r.phase == done && r.purged < s.purges(r.due) {
+		return fmt.Errorf("purge %d was acknowledged before the request began, and will delete it",
+			r.purged+1)
+	}
+	return nil
+}
+
+// goals show that the invariants do not hold merely because nothing is acknowledged or committed.
+func (m *machine) goals() (goals []explore.Goal[State]) {
+	add := func(possible bool, name string, reached func(State) bool) {
+		if possible && m.MaxOp > 0 {
+			goals = append(goals, explore.Goal[State]{Name: name, Reached: reached})
+		}
+	}
+	add(true, "CommitsAfterPurge", func(s State) bool {
+		return s.request.phase == done && s.request.due > 0
+	})
+	add(m.MaxView > 0, "AcknowledgedWithoutOldPrimary", func(s State) bool {
+		return s.acknowledged > 0 && s.primary != 0 && s.told[0] == 0
+	})
+	add(m.Deletes, "DeletedWithoutPrimary", func(s State) bool {
+		return s.deleted(s.acknowledged) && s.told[s.primary] == 0
+	})
+	return goals
+}

@@ -1,0 +1,34 @@
+package planes_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
+	"github.com/viewstamp/viewstamp/model/planes"
+)
+
+// Package model/check runs every cfg and mutant of the module against the manifest's figures.
+func TestEveryActionIsTakenAndHasItsCall(t *testing.T) {
+	t.Parallel()
+	c := planes.Config{N: 2, MaxOp: 1, MaxView: 1, MaxRestart: 1, Deletes: true}
+	m := planes.Model(c)
+	modeltest.AllTaken(t, modeltest.Labels(t, m, planes.ActionCalls(c)), planes.ActionKinds())
+	result := modeltest.Check(t, m)
+	require.Nil(t, result.Violation)
+	require.Empty(t, result.Unreached())
+	require.Equal(t, result.Distinct, modeltest.Texts(t, m))
+}
+
+func TestAnAcknowledgedPurgeMayNotFollowASend(t *testing.T) {
+	t.Parallel()
+	c := planes.Config{N: 2, MaxOp: 1, Bugs: []planes.Bug{"request_before_purge"}}
+	modeltest.Caught(t, planes.Model(c), "PurgeComesFirst", 8)
+}
+
+func TestConfigSaysWhatIsWrong(t *testing.T) {
+	t.Parallel()
+	require.EqualError(t, planes.Config{N: 4}.Validate(), "Planes: N is 4, expected 2 to 3")
+	require.Panics(t, func() { planes.Model(planes.Config{N: 2, Bugs: []planes.Bug{"typo"}}) })
+}

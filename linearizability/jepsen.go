@@ -99,7 +99,8 @@ func (l *loader) readJepsen(text io.Reader) (err error) {
 	if j.clock == 0 && len(l.source.Counts.Ignored) > 0 {
 		return l.refuse(1, &fault{
 			expected: "a history in JSON or EDN, Jepsen's history.txt or a jepsen.log",
-			got:      "no line with an operation", remedy: "check the file, or name its format with --from",
+			got:      fmt.Sprintf("text that begins with %q", l.firstLine),
+			remedy:   "remove any text before the history, or name its format with --from",
 		})
 	}
 	j.numberProcesses()

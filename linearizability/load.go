@@ -213,6 +213,8 @@ type loader struct {
 	source  *Source
 	// bytes estimates the memory taken so far.
 	bytes uint64
+	// firstLine is the beginning of the file, for the error that it is no history.
+	firstLine string
 }
 
 // operationBytes is the size of an operation without its strings.
@@ -226,7 +228,8 @@ func load(ctx context.Context, text io.Reader, name string, options LoadOptions)
 	if err != nil && err != io.EOF { //nolint:errorlint // Readers return io.EOF itself.
 		return nil, readError(name, 1, err)
 	}
-	if options.Format == "" {
+	first, _, _ := bytes.Cut(bytes.TrimSpace(start), []byte("\n"))
+	if l.firstLine = shorten(string(first)); options.Format == "" {
 		l.source.Format = detectFormat(start)
 	}
 	switch format := l.source.Format; {

@@ -58,13 +58,16 @@ func (l *loader) readOwn(text io.Reader, fallback Model) error {
 			got:      fmt.Sprintf("%q", r.header.Model),
 		})
 	}
-	h := &History{Model: r.header.Model, Unit: r.header.Unit}
+	// One growing slice would copy each operation several times.
+	const chunkOperations = 4096
+	var full [][]Operation
+	var chunk []Operation
 	for {
 		o, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err == nil { // A growing slice exists twice while it is copied.
+		if err == nil { // An operation exists twice while the chunks are joined.
 			err = l.charge(r.decoder.Line(), 2*operationBytes+heapBytes(&o))
 		}
 		if err != nil {
@@ -72,9 +75,13 @@ func (l *loader) readOwn(text io.Reader, fallback Model) error {
 		}
 		o.Line = int32(r.decoder.Line())
 		l.source.Counts.count(&o)
-		h.Operations = append(h.Operations, o)
+		if chunk = append(chunk, o); len(chunk) == chunkOperations {
+			full, chunk = append(full, chunk), make([]Operation, 0, chunkOperations)
+		}
 	}
-	l.source.History = h
+	l.source.History = &History{
+		Model: r.header.Model, Unit: r.header.Unit, Operations: slices.Concat(append(full, chunk)...),
+	}
 	return l.validate()
 }
 
@@ -176,15 +183,15 @@ func (r *Reader) decodeHeader(header edn.Value) *fault {
 	number, _ := version.Int()
 	switch r.header.Model = Model(strings.Clone(model.Text)); {
 	case number != FormatVersion && number != formatVersionEndless:
-		return mismatch(version, "version %d or %d", formatVersionEndless, FormatVersion)
+		return jsonMismatch(version, "version %d or %d", formatVersionEndless, FormatVersion)
 	case specifications[r.header.Model] == nil && r.loader.options.Custom == nil:
-		f := mismatch(model, "a known model")
+		f := jsonMismatch(model, "a known model")
 		f.remedy = suggest.Hint(model.Text, AllModels())
 		return f
 	case timeScales[unit.Text] > 0:
 		r.header.Unit, r.scale = Nanoseconds, timeScales[unit.Text]
 	case unit.Text != string(Steps):
-		return mismatch(unit, `unit "ns", "us", "ms", "s" or "step"`)
+		return jsonMismatch(unit, `unit "ns", "us", "ms", "s" or "step"`)
 	}
 	r.endMarked = number == FormatVersion
 	return nil

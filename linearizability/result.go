@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -52,6 +53,8 @@ func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
 	h := r.Source.History
 	base := chosen
 	base.SkipWitness, base.Order, base.StepsMax = true, false, 300_000+64*uint64(len(h.Operations))
+	const memoryMax = 256 << 20 // A note is not worth a second search of the largest size.
+	base.MemoryMaxBytes = min(cmp.Or(base.MemoryMaxBytes, memoryMax), memoryMax)
 	verdict := func(h *History, options CheckOptions) Verdict {
 		report, _ := Check(ctx, h, options) // An error leaves no verdict, and so no note.
 		return report.Verdict

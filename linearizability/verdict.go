@@ -6,7 +6,7 @@ import "fmt"
 type Verdict uint8
 
 const (
-	// Linearizable: every partition has an order that explains all answers.
+	// Linearizable: every partition has an order that explains all results.
 	Linearizable Verdict = iota + 1
 	// Violation: one partition has no such order, whatever the others have.
 	Violation
@@ -126,7 +126,7 @@ func (r Report) Searched() int {
 	return sum
 }
 
-// Summary says the verdict in one line.
+// Summary returns the verdict in one line.
 func (r Report) Summary() string {
 	size := fmt.Sprintf("%d operations in %d partitions, %.3f s",
 		r.Operations, len(r.Partitions), r.Seconds)
@@ -138,34 +138,32 @@ func (r Report) Summary() string {
 	case r.Witness != nil && r.Witness.Reason != "":
 		return fmt.Sprintf("violation of key %q: %s; %s", r.Witness.Key, r.Witness.Reason, size)
 	case r.Witness != nil:
-		return fmt.Sprintf("violation of key %q by %d operations together; %s",
+		return fmt.Sprintf("violation of key %q by a witness of %d operations; %s",
 			r.Witness.Key, len(r.Witness.Operations), size)
 	}
 	return fmt.Sprintf("%s: %s", r.Verdict, size)
 }
 
-// Progress says how far a search came that did not decide.
+// Progress describes how far an undecided search got.
 func (r Report) Progress() string {
 	return fmt.Sprintf("%d of %d operations ordered", r.Linearized(), r.Searched())
 }
 
-// Witness is a sub-history of one partition that is a violation by itself.
+// Witness is a subset of one key's operations that is a violation by itself.
 type Witness struct {
 	Key string
-	// Operations are from the history, by call, unchanged but for changes of some models
-	// whose answers the violation does not need: they stand there as unanswered.
+	// Operations are sorted by call. A write whose result the violation does not need may be shown
+	// as pending.
 	Operations []Operation
-	// Minimal says that no operation can be dropped any more without the violation
-	// going away or losing its meaning. It is false if a limit ended the shrinking.
+	// Minimal is set if no operation can be dropped without losing the violation or its meaning.
+	// It is false if a limit ended the shrinking, or if the witness lists several lost elements.
 	Minimal bool
-	// Conflict names the operations that contradict each other; nil where that
-	// cannot be said of two.
+	// Conflict names the two operations that contradict each other, or is nil.
 	Conflict *Conflict
-	// Reason says in words what contradicts, where the log of a partition was decided
-	// without a search.
+	// Reason describes the violation in words. Not every model has one.
 	Reason string
-	// Base is, of the log of a partition, the offset below which no record matters: the
-	// operations are a violation by themselves of a log that begins there.
+	// Base applies to a partition's log: the operations are a violation whatever the log holds
+	// below this offset.
 	Base int64
 	// First is the first operation of the key that cannot be ordered: the key's history is
 	// linearizable until just before that operation returns. [Source.Check] always finds it.

@@ -1,31 +1,24 @@
-// Package partitionlog decides whether what clients saw of a partition's log, appends
-// and polls, could have been one atomic log.
+// Package partitionlog checks whether the appends and polls of one partition's log are
+// linearizable.
 //
-// It owns the operations of such a history, the sequential specification (what a log
-// answers), the sweep that decides in O(n log n + records polled), Porcupine for what
-// the sweep cannot decide, and the smallest part that is a violation. It never reads
-// files and never repairs a history. It imports no other package of this module.
+// A general search is exponential in the number of concurrent operations. In a log, however, the
+// offsets already give the order of the appends. If no two appends have the same value, [Sweep]
+// therefore decides in O(n log n + records polled), soundly and completely (sweep.go has the
+// argument). If values repeat, [Check] falls back to Porcupine's search, which may be Undecided.
 //
-// # The contract
+// The package reads no files and imports no other package of this module.
 //
-// An append takes the next offset, from 0, and returns it. A poll from an offset returns
-// the records from there on: up to Max of them, and fewer only if the log ends there. No
-// record is removed. An unanswered append takes effect at any moment after its call, or
-// never; an unanswered poll says nothing.
+// # The specification
 //
-// # When the sweep decides
+// An append takes the next offset, from 0, and returns it. A poll returns the records from its
+// offset on: Max of them, or fewer if the log ends. Records are never removed. A pending append
+// takes effect at any moment after its call, or never. A pending poll shows nothing.
 //
-// The sweep is sound and complete if no two appends of the history have equal values, the
-// unanswered ones included. The offsets then are the order of the appends, and nothing
-// has to be searched (sweep.go has the argument). Where values repeat, [Check] leaves the
-// history to Porcupine, whose answer may be Undecided.
+// Times are closed intervals: an operation that returns at 20 overlaps one called at 20.
 //
-// # Invariants
+// # Witnesses
 //
-//   - Times are closed intervals: an operation that returns at 20 overlaps one that is
-//     called at 20.
-//   - A witness is a part of the history, operations unchanged but for appends that are
-//     taken as unanswered: without an answer they constrain less, so the witness being a
-//     violation implies that the history is one. So does one of a part of the log (window.go).
-//   - Undecided is never a success.
+// A witness is a subset of the operations, in which some appends may be shown as pending. A pending
+// append constrains less, so a violation of the witness implies one of the history. A witness may
+// also cover only a range of offsets (window.go).
 package partitionlog

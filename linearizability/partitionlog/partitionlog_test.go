@@ -149,7 +149,7 @@ func TestPlantedDefectsAreFoundAndExplained(t *testing.T) {
 		},
 		"a duplicate execution": {
 			[]Operation{app(7, 0, 0, 1), poll(0, 4, 5, 7, 7)},
-			"offset 1 was shown, but only 1 records were sent",
+			"offset 1 was observed, but only 1 records were sent",
 		},
 		"reordered offsets": {
 			[]Operation{app(7, 1, 0, 1), app(8, 0, 2, 3)},
@@ -200,7 +200,7 @@ func TestLongLogsAreDecidedBothWays(t *testing.T) {
 	}
 	report := Check(h, 0)
 	require.Equal(t, Violation, report.Verdict)
-	assert.Contains(t, report.Reason, "at offset 100 returned at 2635, before what precedes it")
+	assert.Contains(t, report.Reason, "at offset 100 returned at 2635, but an operation")
 	assert.Equal(t, int64(100), report.Base)
 	assert.Len(t, report.Witness, 3, "an append, the poll that saw it, and the one that did not")
 	assert.True(t, report.Minimal)
@@ -249,7 +249,7 @@ func TestOffsetsThatNoLogHasAreViolations(t *testing.T) {
 			t.Parallel()
 			report := Check([]Operation{o}, 0)
 			require.Equal(t, Violation, report.Verdict)
-			assert.Contains(t, report.Reason, "is none of a log")
+			assert.Contains(t, report.Reason, "is out of range")
 		})
 	}
 }

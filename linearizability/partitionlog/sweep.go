@@ -100,7 +100,7 @@ func (s *sweep) contents(operations []*Operation) *fault {
 		return f
 	}
 	if size > sent {
-		return faultf("offset %d was shown, but only %d records were sent", size-1, sent)
+		return faultf("offset %d was observed, but only %d records were sent", size-1, sent)
 	}
 	s.at = make([]*Operation, size)
 	for _, o := range operations {
@@ -146,7 +146,7 @@ func (s *sweep) put(offset int64, o *Operation) *fault {
 		return nil
 	}
 	if other := s.offsets.get(o.Value); other > 0 {
-		return faultf("record %s stands at offset %d and at offset %d", s.name(o.Value), other-1,
+		return faultf("record %s is at offset %d and at offset %d", s.name(o.Value), other-1,
 			offset).about(other-1, offset)
 	}
 	s.at[offset] = o
@@ -184,7 +184,7 @@ func (s *sweep) order(operations []*Operation) *fault {
 			continue
 		}
 		if len(s.free) == 0 {
-			return faultf("no append is left that can have filled offset %d", i)
+			return faultf("no append can have filled offset %d", i)
 		}
 		s.at[i], s.free = s.free[0], s.free[1:]
 	}
@@ -200,8 +200,8 @@ func (s *sweep) time([]*Operation) *fault {
 			o := s.at[length-1]
 			moment = max(moment, o.Call, s.empty[length-1])
 			if moment > o.end() {
-				return faultf("the append of record %s at offset %d returned at %d, before what "+
-					"precedes it could take effect, at %d", s.name(o.Value), s.offset(int64(length-1)), o.end(),
+				return faultf("the append of record %s at offset %d returned at %d, but an operation "+
+					"that must precede it was not called until %d", s.name(o.Value), s.offset(int64(length-1)), o.end(),
 					moment).about(s.source(length), int64(length-1))
 			}
 		}
@@ -209,7 +209,7 @@ func (s *sweep) time([]*Operation) *fault {
 		for _, poll := range s.exact[length] {
 			if earliest[length] > poll.Return {
 				return faultf("a poll from offset %d returned at %d and saw length %d, which "+
-					"was there at %d at the earliest", poll.Offset, poll.Return, length,
+					"the log cannot have reached before %d", poll.Offset, poll.Return, length,
 					earliest[length]).about(s.source(length), int64(length-1))
 			}
 			moment = max(moment, poll.Call)
@@ -219,7 +219,7 @@ func (s *sweep) time([]*Operation) *fault {
 		length := poll.Offset + int64(len(poll.Records))
 		if earliest[length] > poll.Return {
 			return faultf("a poll from offset %d returned %d records at %d, the last of which "+
-				"was there at %d at the earliest", s.offset(poll.Offset), len(poll.Records), poll.Return,
+				"cannot have been appended before %d", s.offset(poll.Offset), len(poll.Records), poll.Return,
 				earliest[length]).about(s.source(int(length)), length-1)
 		}
 	}
@@ -251,7 +251,7 @@ func bounds(operations []*Operation) *fault {
 		switch {
 		case o.Open && o.Kind == Append:
 		case o.Offset < 0 || o.Offset > offsetMax:
-			return faultf("offset %d is none of a log: expected 0 to %d", o.Offset,
+			return faultf("offset %d is out of range: expected 0 to %d", o.Offset,
 				int64(offsetMax))
 		}
 	}
@@ -317,7 +317,7 @@ func goesBack(operations []*Operation) *fault {
 		got := int64(len(o.Records))
 		if end := o.Offset + got; o.Stale && got < int64(o.Max) && end < shown {
 			return faultf("a poll of client %d from offset %d, called at %d, saw the log end at "+
-				"%d, and an earlier poll had shown it length %d", o.Client, o.Offset, o.Call, end,
+				"%d, and an earlier poll had seen length %d", o.Client, o.Offset, o.Call, end,
 				shown).about(end, shown-1)
 		}
 		if got > 0 {

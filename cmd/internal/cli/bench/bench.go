@@ -116,10 +116,10 @@ validator's memory at the end of the trace.`,
 
 func (t *tool) benchLin() *cobra.Command {
 	return t.benchAlone("lin", "measure the linearizability checker against Porcupine",
-		cli.Long(`Decide histories of a million operations of 64 clients on one register, and on one
-partition's log, a hundredth of them unanswered: operations per second of CPU time, the best
-of three. Then smaller ones that a search can decide, too,
-both ways: the search is Porcupine's, of the operations that matter.`,
+		cli.Long(`Measure operations per CPU-second on histories of a million operations by 64 clients,
+1% of them pending: a register and a partition's log in memory, and a register read from
+an EDN file and from JSON lines. Smaller histories are checked both with the direct
+method and with Porcupine's search.`,
 			"viewstamp bench lin"), bench.Lin)
 }
 

@@ -82,6 +82,9 @@ func (c *checker) checkFile(ctx context.Context, file string) (verify.Check, err
 	}
 	options, held := c.check, source.Bytes()
 	options.MemoryMaxBytes = c.load.MemoryMaxBytes - min(held, c.load.MemoryMaxBytes-1)
+	// The search bounds what it keeps. The runtime's soft limit bounds its garbage too.
+	limit := min(int64(c.load.MemoryMaxBytes)+runtimeBytes, debug.SetMemoryLimit(-1))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(limit))
 	if held > largeHistoryBytes { // By default the heap would grow to twice the history.
 		runtime.GC() // The check can reuse the memory of the reader.
 		defer debug.SetGCPercent(debug.SetGCPercent(largeHistoryGCPercent))
@@ -107,6 +110,7 @@ func (c *checker) draw(result *lin.Result) error {
 }
 
 const (
+	runtimeBytes          = 32 * bytesMiB
 	largeHistoryBytes     = 128 * bytesMiB
 	largeHistoryGCPercent = 40
 )

@@ -201,7 +201,8 @@ func (s *sweep) time([]*Operation) *fault {
 			moment = max(moment, o.Call, s.empty[length-1])
 			if moment > o.end() {
 				return faultf("the append of record %s at offset %d returned at %d, but an operation "+
-					"that must precede it was not called until %d", s.name(o.Value), s.offset(int64(length-1)), o.end(),
+					"that must precede it was not called until %d",
+					s.name(o.Value), s.offset(int64(length-1)), o.end(),
 					moment).about(s.source(length), int64(length-1))
 			}
 		}

@@ -238,3 +238,11 @@ func (w *waitingBuffer) Write(b []byte) (int, error) {
 	}
 	return n, err
 }
+
+func TestAClientWritesItsHistoryToStdout(t *testing.T) {
+	t.Parallel()
+	status, stdout, stderr := newAsked(t).do("ping --history -")
+	require.Equal(t, statusPassed, status, stderr)
+	require.True(t, strings.HasPrefix(stdout, `{"format":"viewstamp.history"`), stdout)
+	require.NotEmpty(t, stderr, "the answer")
+}

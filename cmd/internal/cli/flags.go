@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"strconv"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -36,6 +37,15 @@ func Choices(command *cobra.Command, name string, names ...string) {
 	// The flag exists, and a second registration would change nothing.
 	_ = command.RegisterFlagCompletionFunc(name,
 		cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// Bytes lets a declared integer flag that counts bytes take a unit, as in 4KiB.
+func Bytes(flags *pflag.FlagSet, name string) {
+	flag := flags.Lookup(name)
+	flag.Value = converted{flag.Value, func(text string) (string, error) {
+		n, err := units.ParseSizeIn(text, 1)
+		return strconv.FormatInt(n, 10), err
+	}}
 }
 
 // UnifyDurations makes every duration flag of a command tree parse like the configuration.

@@ -142,6 +142,9 @@ func (f *clientFlags) options(recorder *client.Recorder) (client.Options, error)
 func (t *tool) withClient(
 	command *cobra.Command, f *clientFlags, do func(context.Context, *client.Client) error,
 ) error {
+	if err := t.Outputs(command, nil, "history"); err != nil {
+		return err
+	}
 	var recorder *client.Recorder
 	if f.history != "" {
 		recorder = &client.Recorder{}
@@ -157,7 +160,7 @@ func (t *tool) withClient(
 		err = do(command.Context(), c)
 		c.Close()
 		if recorder != nil {
-			err = errors.Join(err, writeHistory(f.history, recorder))
+			err = errors.Join(err, t.writeHistory(f.history, recorder))
 		}
 	}
 	if err == nil {

@@ -23,7 +23,10 @@ import (
 )
 
 // writeHistory writes what was seen of partitions.
-func writeHistory(path string, recorder *client.Recorder) error {
+func (t *tool) writeHistory(path string, recorder *client.Recorder) error {
+	if path == cli.Dash {
+		return lin.WriteHistory(t.Data(), recorder.History(lin.Partition))
+	}
 	return lin.WriteFile(path, recorder.History(lin.Partition))
 }
 
@@ -83,7 +86,8 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "send STREAM TOPIC [FILE]",
 		Short: "send the lines of a file, or of the input",
-		Long: clientLong(`Send each line as a message, in order, and print the offsets. Without --partition
+		Long: clientLong(
+			`Send each line as a message, in order, and print the offsets. Without --partition
 the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
 appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
 --repeat allows a duplicate.`,

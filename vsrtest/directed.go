@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// script is a directed schedule: the counterexample of a mutant of spec/Paper.tla, as moves that
+// script is a directed schedule: the counterexample of a mutant of spec/Paper.tla, or of a bug
+// that needs larger bounds than a search can cover. It is written as moves that
 // any implementation can follow. Moves are separated by semicolons.
 //
 //	request C R    client C sends its current request to replica R

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/paper"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
@@ -135,6 +136,12 @@ func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 // PlanesConfig returns the Go model's configuration for a cfg of module Planes.
 func PlanesConfig(cfg spec.Cfg) (planes.Config, error) {
 	return configOf(cfg, func(r *reader, c *planes.Config) { c.Bugs = bugsOf[planes.Bug](r) })
+}
+
+func paperConfig(cfg spec.Cfg) (paper.Config, error) {
+	return configOf(cfg, func(r *reader, c *paper.Config) {
+		c.Bugs = parseSet(r, "Bugs", paper.ParseBug)
+	})
 }
 
 // ReadsConfig returns the Go model's configuration for a cfg of module Reads.

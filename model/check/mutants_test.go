@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/paper"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
@@ -42,6 +43,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Sessions":         namesOf(sessions.Bugs()),
 		"Journal":          namesOf(journal.JournalBugs()),
 		"JournalGroups":    namesOf(journal.GroupsBugs()),
+		"Paper":            namesOf(paper.Bugs()),
 		"Reads":            namesOf(reads.Bugs()),
 		"Merge":            namesOf(merge.Bugs()),
 		"Transfer":         namesOf(transfer.Bugs()),

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
+	"github.com/viewstamp/viewstamp/model/paper"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/planes"
 	"github.com/viewstamp/viewstamp/model/reads"
@@ -30,6 +31,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
 	"LogSpace":         spaceSubject,
 	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
+	"Paper":            plain(paperConfig, paper.Model, paper.ActionCalls),
 	"PartitionLog":     partitionSubject,
 	"Planes":           plain(PlanesConfig, planes.Model, planes.ActionCalls),
 	"Reads":            plain(ReadsConfig, reads.Model, reads.ActionCalls),

@@ -24,6 +24,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Sessions", "model/sessions", "ActionKind", ""},
 	{"Journal", "model/journal", "JournalActionKind", "Journal"},
 	{"JournalGroups", "model/journal", "GroupsActionKind", "Groups"},
+	{"Paper", "model/paper", "ActionKind", ""},
 	{"Reads", "model/reads", "ActionKind", ""},
 	{"Merge", "model/merge", "ActionKind", ""},
 	{"Transfer", "model/transfer", "ActionKind", ""},

@@ -24,8 +24,17 @@ const (
 	exitGrace = time.Second // Time for a node to exit after its input has ended.
 )
 
+var errNoAnswer = errors.New("no answer")
+
 // Process is a [Node] that is a running program. It is not safe for concurrent use.
 type Process struct {
+	*child
+	start  func() (*child, error)
+	failed bool // The child has been ended after an error.
+}
+
+// child is one start of a program.
+type child struct {
 	command *exec.Cmd
 	stdin   *os.File
 	stdout  *os.File
@@ -44,6 +53,15 @@ type Process struct {
 func Command(
 	ctx context.Context, line string, limit time.Duration, stderr io.Writer,
 ) (*Process, error) {
+	p := &Process{start: func() (*child, error) { return start(ctx, line, limit, stderr) }}
+	var err error
+	if p.child, err = p.start(); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+func start(ctx context.Context, line string, limit time.Duration, stderr io.Writer) (*child, error) {
 	childIn, stdin, err := os.Pipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %q: %w", line, err)
@@ -52,7 +70,7 @@ func Command(
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start %q: %w", line, err), childIn.Close(), stdin.Close())
 	}
-	p := &Process{
+	p := &child{
 		command: shell(line), stdin: stdin, stdout: stdout, limit: limit,
 		lines: bufio.NewReaderSize(stdout, 64<<10), exited: make(chan struct{}),
 	}
@@ -71,7 +89,7 @@ func Command(
 }
 
 // abort kills the program with its children and wakes a Handle that waits for it.
-func (p *Process) abort() {
+func (p *child) abort() {
 	kill(p.command.Process)
 	_, _ = p.stdin.Close(), p.stdout.Close() // They may be closed already.
 }
@@ -79,7 +97,9 @@ func (p *Process) abort() {
 // Close ends the program's input, and kills the program if it has not exited a second later. It
 // returns an error if the program had printed more answers than it had inputs.
 func (p *Process) Close() error {
-	p.release()
+	if p.release(); p.failed {
+		return nil
+	}
 	_ = p.stdin.Close()                         // It may be closed already.
 	timer := time.AfterFunc(exitGrace, p.abort) //nolint:forbidigo // A real process.
 	rest, _ := io.ReadAll(io.LimitReader(p.lines, lineMax))
@@ -97,8 +117,17 @@ func surplus(rest []byte) error {
 		"print exactly one line, and log to standard error", excerpt(rest))
 }
 
-// Handle writes the input as one line and reads one line back.
+// Handle writes the input as one line and reads one line back. An error ends the program. The
+// next [Init] starts it again.
 func (p *Process) Handle(in Input) (Output, error) {
+	if p.failed && in.Type == Init {
+		fresh, err := p.start()
+		if err != nil {
+			return Output{}, err
+		}
+		p.release()
+		p.child, p.failed = fresh, false
+	}
 	limit := p.limit
 	if !p.started {
 		limit *= 2
@@ -108,8 +137,8 @@ func (p *Process) Handle(in Input) (Output, error) {
 	var out Output
 	switch late := !timer.Stop(); {
 	case late:
-		err = fmt.Errorf("no answer within %v; print one line for each input and flush standard "+
-			"output, or raise --timeout", limit)
+		err = fmt.Errorf("%w within %v; print one line for each input and flush standard "+
+			"output, or raise --timeout", errNoAnswer, limit)
 	case errors.Is(err, bufio.ErrTooLong):
 		err = fmt.Errorf("the answer is longer than %d MiB; end each answer with a newline", lineMax>>20)
 	case err != nil:
@@ -123,6 +152,7 @@ func (p *Process) Handle(in Input) (Output, error) {
 	}
 	p.started = true
 	if err != nil {
+		p.failed = true
 		p.abort()
 		<-p.exited
 		return Output{}, fmt.Errorf("%w%s", err, p.stderr.String())
@@ -130,7 +160,7 @@ func (p *Process) Handle(in Input) (Output, error) {
 	return out, nil
 }
 
-func (p *Process) exchange(in Input) ([]byte, error) {
+func (p *child) exchange(in Input) ([]byte, error) {
 	p.buffer = append(in.appendJSON(p.buffer[:0]), '\n')
 	// A program that has exited may have printed why, so the read decides.
 	_, _ = p.stdin.Write(p.buffer)
@@ -146,7 +176,7 @@ func (p *Process) exchange(in Input) ([]byte, error) {
 }
 
 // ended describes a program whose output has ended.
-func (p *Process) ended() error {
+func (p *child) ended() error {
 	select {
 	case <-p.exited:
 		return fmt.Errorf("the program ended (%v) without an answer; it must keep reading until "+

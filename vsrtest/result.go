@@ -84,6 +84,9 @@ type Failure struct {
 	Schedule Schedule `json:"schedule"`
 	// Events has one element for each step of the schedule.
 	Events []Event `json:"events"`
+	// Afterwards holds the first steps of the fault-free phase that changed a replica's state, if
+	// the failure is in that phase.
+	Afterwards []Event `json:"afterwards,omitempty"`
 	// Script names the directed schedule that the run began with, if any.
 	Script string `json:"script,omitempty"`
 	// StepsBefore is the number of steps before shrinking; 0 in a replay.
@@ -113,12 +116,19 @@ func (f *Failure) String() string {
 	for i, e := range f.Events {
 		fmt.Fprintf(table, "  %d\t%d\t%v\t%v\t%s\n", i+1, e.Step.Replica, e.Step, e.State, e.output())
 	}
+	for _, e := range f.Afterwards {
+		input, _, _ := strings.Cut(e.Step.String(), " (step")
+		fmt.Fprintf(table, "  +\t%d\t%s\t%v\t%s\n", e.Step.Replica, input, e.State, e.output())
+	}
 	_ = table.Flush() // A strings.Builder takes everything.
 	for row := range strings.Lines(rows.String()) {
 		b.WriteString(strings.TrimRight(row, " \n") + "\n")
 	}
 	if f.Schedule.Settle {
 		b.WriteString("  then the fault-free phase: ticks and repeated requests, no message is lost\n")
+	}
+	if len(f.Afterwards) > 0 {
+		b.WriteString("  (the rows marked + are its first steps that changed a state)\n")
 	}
 	if f.ShrinkError != "" {
 		fmt.Fprintln(&b, "not shrunk:", f.ShrinkError)

@@ -67,6 +67,8 @@ const (
 	shortEnough = 30
 	// shrinksMax bounds the failures that one test shrinks.
 	shrinksMax = 5
+	// crashesMax bounds the runs of one test that end in a crash, after which a node starts again.
+	crashesMax = 100
 )
 
 // tester holds the nodes, which all runs share.
@@ -74,7 +76,21 @@ type tester struct {
 	ctx     context.Context
 	nodes   []Node
 	options Options
-	broken  error // The first error of a run. The nodes are of no use after it.
+	crashes int   // Runs that a node's error has ended.
+	broken  error // An error after which no more runs are played.
+}
+
+// note takes up the error of a run. Faulty implementations often crash too, so the search for a
+// short failure goes on after a crash. It stops after a hang, since each costs the time limit.
+func (t *tester) note(err error) {
+	if err == nil {
+		return
+	}
+	t.crashes++
+	crash, ok := errors.AsType[*NodeError](err)
+	if !ok || crash.Input.Type == Init || errors.Is(err, errNoAnswer) || t.crashes >= crashesMax {
+		t.broken = cmp.Or(t.broken, err)
+	}
 }
 
 func newTester(ctx context.Context, newNode func() Node, o Options) *tester {
@@ -106,6 +122,9 @@ func Run(ctx context.Context, newNode func() Node, o Options) (Result, error) {
 			o.Progress(i + 1)
 		}
 		f := t.failure(c)
+		if crash, ok := errors.AsType[*NodeError](c.err); ok && cmp.Or(f, result.Failure()) == nil {
+			return result, t.shrinkCrash(crash)
+		}
 		if f == nil {
 			continue
 		}
@@ -146,7 +165,7 @@ func (t *tester) run(seed uint64) (c *cluster, script string) {
 		x.run(max(pick(x, steps/8, steps/4, steps/2, steps, steps), 1))
 	}
 	c.settle(patience)
-	t.broken = cmp.Or(t.broken, c.err)
+	t.note(c.err)
 	return c, script
 }
 
@@ -168,7 +187,7 @@ func (t *tester) replay(s Schedule, rounds int) *cluster {
 	if s.Settle {
 		c.settle(cmp.Or(rounds, patience))
 	}
-	t.broken = cmp.Or(t.broken, c.err)
+	t.note(c.err)
 	return c
 }
 
@@ -191,7 +210,7 @@ func Replay(ctx context.Context, newNode func() Node, s Schedule, o Options) (Re
 	}
 	switch f := t.failure(c); {
 	case f == nil:
-		return result, t.broken
+		return result, c.err
 	case f.Class == Deviation:
 		result.Deviation = f
 	default:
@@ -217,6 +236,7 @@ func (t *tester) failure(c *cluster) *Failure {
 	end := found.Step
 	if found == c.stuck {
 		end, f.Schedule.Settle = c.faultSteps, true
+		f.Afterwards = c.changes()
 	}
 	if deviation != nil && deviation != found && deviation.Step > 0 && deviation.Step <= end {
 		f.Cause = deviation

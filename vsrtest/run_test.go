@@ -82,6 +82,22 @@ func TestAPanicIsANodeError(t *testing.T) {
 	require.ErrorContains(t, err, "panic: boom")
 }
 
+func TestACrashIsShrunk(t *testing.T) {
+	t.Parallel()
+	_, err := vsrtest.Run(t.Context(), func() vsrtest.Node {
+		v := &variant{}
+		return nodeFunc(func(in vsrtest.Input) (vsrtest.Output, error) {
+			if in.Type == vsrtest.Tick && v.commit > 0 {
+				panic("boom")
+			}
+			return v.Handle(in)
+		})
+	}, vsrtest.Options{FirstSeed: 1})
+	var crash *vsrtest.NodeError
+	require.ErrorAs(t, err, &crash)
+	require.LessOrEqual(t, len(crash.Schedule.Steps), 10)
+}
+
 // The nodes watch for inputs that the node protocol rules out.
 func TestRunsKeepToTheProtocolAndRepeat(t *testing.T) {
 	t.Parallel()

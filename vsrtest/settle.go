@@ -164,3 +164,19 @@ func (c *cluster) missing(requests []Step) *Finding {
 	}
 	return nil
 }
+
+// changes returns the first steps of the fault-free phase that changed a replica's state.
+func (c *cluster) changes() []Event {
+	const shown = 15
+	var changes []Event
+	last := slices.Repeat([]string{State{Status: Normal}.String()}, len(c.nodes))
+	for i := 0; i < len(c.events) && len(changes) < shown; i++ {
+		e := c.events[i]
+		if now := e.State.String(); now != last[e.Step.Replica] {
+			if last[e.Step.Replica] = now; i >= c.faultSteps {
+				changes = append(changes, e)
+			}
+		}
+	}
+	return changes
+}

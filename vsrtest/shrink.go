@@ -1,6 +1,9 @@
 package vsrtest
 
-import "slices"
+import (
+	"errors"
+	"slices"
+)
 
 const (
 	// shrinkSteps bounds the steps that shrinking one failure may play.
@@ -9,35 +12,62 @@ const (
 	shrinkPatience = 8
 )
 
-// shrinker removes steps from a failing schedule for as long as the same rule is broken.
+// shrinker removes steps from a schedule for as long as it fails in the same way.
 type shrinker struct {
 	*tester
 	schedule Schedule
-	rule     string
+	// fails returns the steps that lead to the failure in a run, if the run has it.
+	fails    func(*cluster) (Schedule, bool)
 	budget   int
 	patience int
 }
 
 // shrink returns the shortest failure that it finds. That is the given failure if the nodes do not
-// repeat it, or if one of them breaks down meanwhile.
+// repeat it.
 func (t *tester) shrink(f *Failure) *Failure {
-	for _, patience := range []int{shrinkPatience, patience} {
-		s := shrinker{t, f.Schedule, f.Rule, shrinkSteps, patience}
-		s.minimise()
-		if t.broken != nil {
-			f.ShrinkError = t.broken.Error()
-			break
+	f.StepsBefore = len(f.Schedule.Steps)
+	var short *Failure
+	fails := func(c *cluster) (Schedule, bool) {
+		if short = t.failure(c); short == nil || short.Rule != f.Rule {
+			return Schedule{}, false
 		}
-		if short := t.failure(t.replay(s.schedule, 0)); short != nil && short.Rule == f.Rule {
-			short.Script, short.StepsBefore = f.Script, len(f.Schedule.Steps)
+		return short.Schedule, true
+	}
+	for _, patience := range []int{shrinkPatience, patience} {
+		s := shrinker{t, f.Schedule, fails, shrinkSteps, patience}
+		s.minimise()
+		if _, ok := fails(t.replay(s.schedule, 0)); ok {
+			short.Script, short.StepsBefore = f.Script, f.StepsBefore
 			return short
 		}
-		if f.Step > 0 {
-			break // The failure does not depend on patience.
+		if f.Step > 0 || t.broken != nil {
+			break // More patience does not help.
 		}
 	}
-	f.StepsBefore = len(f.Schedule.Steps)
+	f.ShrinkError = "the failure did not repeat; a node's answers must depend only on its inputs"
+	if t.broken != nil {
+		f.ShrinkError = t.broken.Error()
+	}
 	return f
+}
+
+// shrinkCrash returns the error of the shortest run that crashes at the same kind of input.
+func (t *tester) shrinkCrash(crash *NodeError) *NodeError {
+	last := func(e *NodeError) Step {
+		s := e.Schedule.Steps[len(e.Schedule.Steps)-1]
+		return Step{Type: s.Type, Kind: s.Kind}
+	}
+	s := shrinker{tester: t, schedule: crash.Schedule, budget: shrinkSteps}
+	s.fails = func(c *cluster) (Schedule, bool) {
+		short, ok := errors.AsType[*NodeError](c.err)
+		if ok && short.Input.Type != Init && last(short) == last(crash) {
+			crash = short
+			return short.Schedule, true
+		}
+		return Schedule{}, false
+	}
+	s.minimise()
+	return crash
 }
 
 func (s *shrinker) minimise() {
@@ -113,10 +143,10 @@ func (s *shrinker) without(drop func(int, Step) bool) bool {
 	}
 	c := s.replay(candidate, s.patience)
 	s.budget -= len(c.events) + len(c.nodes)
-	f := s.failure(c)
-	if f == nil || f.Rule != s.rule || len(f.Schedule.Steps) >= len(s.schedule.Steps) {
+	short, ok := s.fails(c)
+	if !ok || len(short.Steps) >= len(s.schedule.Steps) {
 		return false
 	}
-	s.schedule = f.Schedule
+	s.schedule = short
 	return true
 }

@@ -279,7 +279,7 @@ func (x *change) lost(did string) *Finding {
 	case x.r.answers != nil:
 		rule, when = RecoversFirst, " before its restart"
 	case x.r.owedIn == x.State.View:
-		rule.Section = "4.1"
+		rule.Section = "4.2 and 5.2" // A repeated StartView, or a state transfer that has only begun.
 	}
 	return x.broke(rule, "%s with the log %v, although it had accepted %v in view %d%s",
 		did, x.r.log, x.r.owed, x.r.owedIn, when)

@@ -50,6 +50,9 @@ examples: ## Test the example replicas in Python and Go, and find their planted 
 examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
 	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
 
+interop: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
+	@examples/interop/run.sh
+
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
 	out/python/bin/ruff check .
 	out/python/bin/ruff format --check examples
@@ -114,6 +117,6 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 # The packages whose tests try more where VIEWSTAMP_FAULT_MATRIX is set.
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
-.PHONY: examples examples-full lint-python
+.PHONY: examples examples-full interop lint-python
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -41,7 +41,7 @@ var (
 		{"commit_without_quorum", nil, "request a 0; run 0; cut; elect 1 12; request b 1; run 12"},
 		{"no_client_table", nil, `request a 0; run 02 Prepare; cut; elect 1 12 -PrepareOK;
 			request a 1; request a 1; run 012; tick 1; run 012`},
-		{"counts_old_oks", nil, `request a 0; run 0 Prepare; cut; elect 1 12; tick 1; run 012;
+		{"counts_old_oks", nil, `request a 0; run 0; cut; elect 1 12; tick 1; run 012;
 			elect N 012; request b 0; late 00 PrepareOK; late 02 Prepare; run 02 PrepareOK`},
 		{"recovering_votes", withRestarts, `request a 0; run 02; cut; restart 2; cut; elect 1 12;
 			request b 1; run 12`},
@@ -62,6 +62,22 @@ func scriptsFor(replicas int, recovery Recovery) []script {
 	return slices.DeleteFunc(slices.Clone(scripts), func(s script) bool {
 		return replicas < 3 || s.needs != nil && !slices.Contains(s.needs, recovery)
 	})
+}
+
+// missingKinds returns the kinds that the scripts select by, and that the runs must have needed,
+// but that no delivered message had. The nodes then have other names for them.
+func (v Coverage) missingKinds() []string {
+	var needed []string
+	if v.Committed > 0 {
+		needed = append(needed, "Prepare", "PrepareOK")
+	}
+	if v.ViewChanges > 0 {
+		needed = append(needed, "StartViewChange", "DoViewChange", "StartView")
+	}
+	if v.Recoveries > 0 && v.diskless {
+		needed = append(needed, "Recovery", "RecoveryResponse")
+	}
+	return slices.DeleteFunc(needed, func(kind string) bool { return v.Delivered[kind] > 0 })
 }
 
 // follow plays a script. With noise, random steps come between its moves.

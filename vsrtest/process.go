@@ -197,9 +197,11 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 		Replies []Reply      `json:"replies"`
 		State   *states.Wire `json:"state"`
 	}
-	if err := states.Decode(line, &answer); err != nil {
+	if err := states.Decode(line, &answer); errors.Is(err, states.ErrSyntax) {
 		return Output{}, fmt.Errorf("%w; standard output is for answers only, so log to standard "+
 			"error", err)
+	} else if err != nil {
+		return Output{}, err
 	}
 	out := Output{Replies: answer.Replies, State: State{Status: Normal}}
 	for _, m := range answer.Send {

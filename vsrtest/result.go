@@ -158,6 +158,8 @@ type Coverage struct {
 	Replies    int `json:"replies"`
 	// Delivered counts the delivered messages by kind.
 	Delivered map[string]int `json:"delivered"`
+
+	diskless bool // A restart should lead to a recovery.
 }
 
 // Result is the outcome of [Run] or [Replay].
@@ -185,6 +187,7 @@ func (r *Result) add(c *cluster, directed bool) {
 	if v.Runs++; directed {
 		v.Directed++
 	}
+	v.diskless = c.schedule.Recovery == Diskless
 	v.Steps += len(c.events)
 	v.Committed += counts.Committed
 	v.Compared += counts.Compared
@@ -234,9 +237,15 @@ func (v Coverage) String() string {
 	}
 	if v.Restarts == 0 {
 		never = append(never, "restarts (see --recovery)")
+	} else if v.diskless && v.Recoveries == 0 {
+		never = append(never, "recovery (none completed)")
 	}
 	if v.Replies == 0 {
 		never = append(never, "replies (none reported)")
+	}
+	if missing := v.missingKinds(); v.Directed > 0 && len(missing) > 0 {
+		never = append(never, fmt.Sprintf(`some directed schedules (no message had the "kind" %s)`,
+			strings.Join(missing, " or ")))
 	}
 	text := fmt.Sprintf(`runs:       %d (%d directed), %d steps
 protocol:   %d ops committed, %d executions compared, %d view changes, %d logs truncated, %s

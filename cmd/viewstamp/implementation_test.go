@@ -22,7 +22,7 @@ func TestTestReportsSavesAndReplaysAFailure(t *testing.T) {
 		"--save", saved, "--html", page, "--timeout", "1m")
 	require.Equal(t, statusFailed, status, out)
 	require.Contains(t, out, "FAILED: liveness violation (progress)")
-	require.Contains(t, out, "--replay "+saved)
+	require.Contains(t, out, "--timeout 1m0s --replay "+saved)
 	require.FileExists(t, page)
 
 	status, out, _ = do(t, "test", "--exec", idleNode, "--replay", saved, "--json", "--timeout", "1m")

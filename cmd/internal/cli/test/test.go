@@ -55,6 +55,8 @@ exits or breaks the node protocol; 3 undecided (interrupted, or a run had no ver
 	`viewstamp test --exec ./node --replicas 5 --recovery durable --seeds 1..1000`,
 	`viewstamp test --exec ./node --replay viewstamp-seed-12.json --html failure.html`)
 
+const defaultTimeout = 10 * time.Second
+
 // tester is one run of the command.
 type tester struct {
 	*cli.Env
@@ -85,7 +87,7 @@ func Command(env *cli.Env) *cobra.Command {
 		"most steps with faults in a run (default 100 for each replica)")
 	flags.BoolVar(&t.options.SafetyOnly, "safety-only", false,
 		"ignore deviations from the paper's protocol; progress is still checked")
-	flags.DurationVar(&t.timeout, "timeout", 10*time.Second,
+	flags.DurationVar(&t.timeout, "timeout", defaultTimeout,
 		"time for a process to answer one input; twice that for its first answer")
 	flags.StringVar(&t.replay, "replay", "",
 		"play this saved failure instead of seeds, and show the processes' standard error")
@@ -202,6 +204,9 @@ func (t *tester) keep(s vsrtest.Schedule) string {
 	line := "viewstamp test --exec " + quote(t.exec)
 	if t.options.SafetyOnly {
 		line += " --safety-only"
+	}
+	if t.timeout != defaultTimeout {
+		line += " --timeout " + t.timeout.String()
 	}
 	if t.replay != "" && t.save == "" {
 		return line + " --replay " + quote(t.replay)

@@ -139,6 +139,7 @@ func (b *assembler) add(c *call) *fault {
 			remedy:   "choose another --model, or leave it out with --ignore " + shorten(in.f),
 		}
 	}
+	b.countUnused(c, &in)
 	return b.fill(c, &in, &o)
 }
 
@@ -165,6 +166,13 @@ func (b *assembler) takeKey(c *call, in *invocation, o *Operation) *fault {
 			in.input = in.output
 		}
 	}
+	if takesNoArgument(in.f) && in.input.Kind != edn.Nil && !in.input.IsPair() { // Only the key.
+		o.Key, in.input = b.keyName(in.input), edn.Value{}
+		if in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key {
+			in.output = in.output.Items[1]
+		}
+		return nil
+	}
 	if !in.input.IsPair() {
 		f := mismatch(in.input, "[KEY VALUE], as other operations have")
 		f.remedy = "--keys none reads values as they are"
@@ -181,6 +189,23 @@ func (b *assembler) takeKey(c *call, in *invocation, o *Operation) *fault {
 		return f
 	}
 	return nil
+}
+
+func takesNoArgument(f string) bool { return isRead(f) || isLocking(f) || f == "delete" }
+
+// countUnused counts the values that the model has no place for. They may be keys or results
+// that the verdict should depend on, so the report must not hide them.
+func (b *assembler) countUnused(c *call, in *invocation) {
+	changed := in.ok && c.input != c.output
+	switch {
+	case b.model == MultiRegister:
+	case isRead(in.f) && !changed: // Some tools copy the result into the invocation.
+	case takesNoArgument(in.f) && in.input.Kind != edn.Nil:
+		b.counts.ignore("arguments of :" + in.f)
+	case changed && in.output.Kind != edn.Nil && !isRead(in.f) &&
+		(b.model == Counter || takesNoArgument(in.f)):
+		b.counts.ignore("results of :" + in.f)
+	}
 }
 
 // keyName names a key. A string stands without its quotes, unless another key has that name.
@@ -256,7 +281,7 @@ func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
 		if f = b.fillResult(in.output, o); f != nil {
 			f.at = int(c.returnLine)
 		}
-	case !isRead(in.f) && b.model != Mutex && in.f != "delete":
+	case !takesNoArgument(in.f):
 		f = b.fillArgument(c, in, o)
 	}
 	b.operations = append(b.operations, *o)
@@ -271,6 +296,7 @@ func (b *assembler) fillArgument(c *call, in *invocation, o *Operation) *fault {
 		v.String() != in.output.String() {
 		f := mismatch(in.output, "the value %s, as invoked on line %d", shorten(v.String()), c.line)
 		f.at = int(c.returnLine)
+		f.remedy = "to check a result such as a version, write a porcupine.Model in Go"
 		return f
 	}
 	switch {

@@ -89,6 +89,9 @@ func isRead(f string) bool {
 	return false
 }
 
+// isLocking reports whether that :f is one of a mutex.
+func isLocking(f string) bool { return jepsenKinds[Mutex][f] != "" }
+
 // isTransaction reports whether a value is a vector of micro-operations, such as [[:r K nil]].
 func isTransaction(v edn.Value) bool {
 	return v.Kind == edn.Vector && len(v.Items) > 0 && !slices.ContainsFunc(v.Items,
@@ -100,10 +103,10 @@ func isTransaction(v edn.Value) bool {
 
 // detectKeys finds the layout of the keys. With independent keys even a read is invoked with a
 // pair, [KEY nil], which a register of pairs never has. pairs reports whether all other
-// operations have pairs, so that independent keys are conceivable.
+// operations have pairs or name a lock, so that independent keys are conceivable.
 func (j *jepsen) detectKeys() (_ Keys, pairs bool) {
 	var parser edn.Parser
-	fields, bareReads, others := false, false, false
+	fields, bare, others := false, false, false
 	for c := range j.calls() {
 		f := j.fs[c.f]
 		var v edn.Value
@@ -119,7 +122,11 @@ func (j *jepsen) detectKeys() (_ Keys, pairs bool) {
 		case pair:
 			pairs = true
 		case isRead(f):
-			bareReads = true
+			bare = true
+		case isLocking(f) && c.input != "nil": // It may name the lock, or its owner.
+			pairs, bare = true, true
+		case f == "delete" && c.input != "nil":
+			bare = true
 		default:
 			others = true
 		}
@@ -127,7 +134,7 @@ func (j *jepsen) detectKeys() (_ Keys, pairs bool) {
 	switch pairs = pairs && !others; {
 	case fields:
 		return KeysField, false
-	case pairs && !bareReads:
+	case pairs && !bare:
 		return KeysIndependent, true
 	}
 	return KeysNone, pairs

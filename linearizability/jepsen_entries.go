@@ -64,6 +64,10 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 // the message in the layouts of jepsen.log and of the console, old and new.
 var logPrefix = regexp.MustCompile(`jepsen\.(util|print|core|generator\.interpreter)(:| +-)?\s+`)
 
+// runBegins is what Jepsen logs before the first operation of a run. The console output of
+// --test-count or test-all has several runs, each of which starts with an empty database.
+const runBegins = "Relative time begins now"
+
 // readLines reads history.txt, or the operations among the lines of a log.
 func (j *jepsen) readLines(text io.Reader, isLog bool) error {
 	lines := input.NewLines(text, j.valueBytesLimit())
@@ -81,6 +85,12 @@ func (j *jepsen) readLines(text io.Reader, isLog bool) error {
 		if isLog {
 			line = afterLogger(line)
 		}
+		if isLog && j.count > 0 && strings.HasPrefix(line, runBegins) {
+			return j.refuse(lines.Number(), &fault{
+				expected: "the log of one run", got: "the beginning of another",
+				remedy: "check each run's directory in the store, or split the log at this line",
+			})
+		}
 		e := entry{line: lines.Number()}
 		rest, isEntry := e.splitColumns(line)
 		switch {
@@ -94,12 +104,23 @@ func (j *jepsen) readLines(text io.Reader, isLog bool) error {
 		}
 		column, _, hasError := strings.Cut(rest, "\t")
 		other = hasError || e.outcome == "fail" || e.outcome == "info"
-		if e.value, _, err = parser.Prefix(column); err != nil && other {
+		var after string
+		e.value, after, err = parser.Prefix(column)
+		more := strings.TrimSpace(after) != "" && (e.outcome == "invoke" || e.outcome == "ok")
+		switch {
+		case err != nil && other:
 			e.value = edn.Value{Kind: edn.Symbol, Text: column} // An error in place of the value.
-		} else if err != nil {
+		case err != nil:
 			return j.refuse(e.line, &fault{
 				expected: "a value in EDN", got: shorten(column) + " (" + err.Error() + ")",
 			})
+		case more && e.value.Kind == edn.Symbol:
+			return j.refuse(e.line, &fault{
+				expected: "one value in EDN", got: shorten(column),
+				remedy: "put a string in double quotes, or check the run's history.edn",
+			})
+		case more: // Where spaces separate the columns, this may be the error.
+			j.source.Counts.ignore("texts after a value")
 		}
 		if err := j.add(&e); err != nil {
 			return err

@@ -117,6 +117,12 @@ func TestBadJepsenHistoriesAreRefused(t *testing.T) {
 		"or --model multi-register":                sequential("txn [[:w 1 1] [:r 1 nil]]"),
 		"h:3: expected a value not yet sent": sequential(
 			"send [[:send 1 1]]", "send [[:send 1 1]]"),
+		"h:1: expected one value in EDN, got a b": sequential("write a b", "read nil | a c"),
+		"got [1 3]; to check a result such as":    sequential("write [nil 3] | [1 3]", "read nil"),
+		"h:4: expected the log of one run": strings.Repeat(""+
+			"INFO [now] jepsen test runner - jepsen.core Relative time begins now\n"+
+			"INFO [now] jepsen worker 0 - jepsen.util 0\t:invoke\t:write\t1\n"+
+			"INFO [now] jepsen worker 0 - jepsen.util 0\t:ok\t:write\t1\n", 2),
 		"h:1: expected a :key": invoke +
 			"{:process 1 :type :invoke :f :read :key 1}",
 	} {
@@ -128,6 +134,44 @@ func TestBadJepsenHistoriesAreRefused(t *testing.T) {
 	r := checkText(t, sequential("write 1", "compact nil"), LoadOptions{Ignore: []string{"compact"}},
 		CheckOptions{})
 	assert.Contains(t, r.String(), "ignored operations :compact: 1")
+}
+
+func TestValuesThatTheModelDoesNotUseAreCounted(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		text string
+		want map[string]int
+	}{
+		{sequential("incr nil | 1", "incr nil | 1"), map[string]int{"results of :incr": 2}},
+		{sequential("acquire nil | 7", "release nil"), map[string]int{"results of :acquire": 1}},
+		{sequential("lock :a", "unlock nil"), map[string]int{"arguments of :lock": 1}},
+		{sequential("write 1", "read :x | 1"), map[string]int{"arguments of :read": 1}},
+		{sequential("write 1 2"), map[string]int{"texts after a value": 2}},
+		{sequential("write 1", "read 1", "read nil | 1"), nil},
+		{sequential("add [1 2]", "read [1 nil] | [1 2]"), nil},
+	} {
+		r := checkText(t, c.text, LoadOptions{}, CheckOptions{})
+		assert.Equal(t, c.want, r.Source.Counts.Ignored, c.text)
+	}
+}
+
+func TestAnOperationWithoutAnArgumentMayHaveItsKeyAsItsValue(t *testing.T) {
+	t.Parallel()
+	independent := LoadOptions{Keys: KeysIndependent}
+	for text, wrong := range map[string]string{
+		sequential("acquire :a", "acquire :b", "release :a"):      "acquire :b",
+		sequential("put [:a 1]", "put [:b 2]", "get :a | [:a 1]"): "get :b | [:b 1]",
+		sequential("put [:a 1]", "delete :b", "get :a | 1"):       "get :b | 1",
+		sequential("write [:a 1]", "write [:b 2]", "read :a | 1"): "read :b | 1",
+	} {
+		r := checkText(t, text, LoadOptions{}, CheckOptions{})
+		assert.Contains(t, r.String(), "with --keys independent the history is linearizable", text)
+		r = checkText(t, text, independent, CheckOptions{})
+		assert.Equal(t, Linearizable, r.Verdict, text)
+		assert.Empty(t, r.Source.Counts.Ignored, text)
+		r = checkText(t, text+sequential(wrong), independent, CheckOptions{})
+		assert.Equal(t, Violation, r.Verdict, text)
+	}
 }
 
 func TestLimitsStopTheReading(t *testing.T) {

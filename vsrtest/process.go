@@ -61,7 +61,9 @@ func Command(
 	return p, nil
 }
 
-func start(ctx context.Context, line string, limit time.Duration, stderr io.Writer) (*child, error) {
+func start(
+	ctx context.Context, line string, limit time.Duration, stderr io.Writer,
+) (*child, error) {
 	childIn, stdin, err := os.Pipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %q: %w", line, err)

@@ -141,7 +141,9 @@ func (x *step) startViewChange(view uint8) {
 	}
 }
 
-func (x *step) vote() message { return message{doViewChangeKind, x.me, x.view, x.lastNormal, x.log} }
+func (x *step) vote() message {
+	return message{doViewChangeKind, x.me, x.view, x.lastNormal, x.log}
+}
 
 func (x *step) doViewChange(uint8) {
 	if x.status == viewChange && x.primary(x.view) != x.me && !slices.Contains(x.s.sent, x.vote()) &&

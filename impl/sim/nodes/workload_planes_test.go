@@ -12,8 +12,8 @@ import (
 func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {
 	t.Parallel()
 	succeeded := map[string]int{}
-	for seed := range uint64(8) {
-		result, err := Run(Options{Seed: seed, Ticks: 500, Workload: workloadPlanes, Calm: seed < 4})
+	for seed := range uint64(24) {
+		result, err := Run(Options{Seed: seed, Ticks: 500, Workload: workloadPlanes, Calm: seed >= 4})
 		require.NoError(t, err)
 		require.True(t, result.Passed, result.String())
 		require.Empty(t, result.Undecided)

@@ -66,7 +66,7 @@ func (h *Host) adopted() {
 // An op is of use only with all ops before it. If a replica that is still fetching those counted
 // towards the replication quorum, the loss of one other disk could make an acknowledged op
 // unreadable. To the protocol a withheld message is a lost one: the primary sends the prepare again
-// (R3, R10).
+// (R3, R10; spec/Host.tla Acknowledge).
 func (h *Host) withholds(m wire.Message) bool {
 	ok, is := m.(*wire.PrepareOK)
 	if !is {

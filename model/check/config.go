@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -101,6 +102,11 @@ func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
 		slices.Sort(c.Policies)
 		c.Bugs = bugsOf[partitionlog.Bug](r)
 	})
+}
+
+// hostConfig returns the Go model's configuration for a cfg of module Host.
+func hostConfig(cfg spec.Cfg) (host.Config, error) {
+	return configOf(cfg, func(r *reader, c *host.Config) { c.Bugs = bugsOf[host.Bug](r) })
 }
 
 // JournalConfig returns the Go model's configuration for a cfg of module Journal.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -50,6 +51,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Retention":        namesOf(retention.Bugs()),
 		"Planes":           namesOf(planes.Bugs()),
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
+		"Host":             namesOf(host.Bugs()),
 		"LogSpace":         namesOf(logspace.Bugs()),
 	}
 	for _, module := range modelled {

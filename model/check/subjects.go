@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -27,6 +28,7 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
+	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
 	"LogSpace":         spaceSubject,

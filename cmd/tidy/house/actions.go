@@ -31,6 +31,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Retention", "model/retention", "ActionKind", ""},
 	{"ConsumerGroups", "model/consumergroups", "ActionKind", ""},
 	{"Planes", "model/planes", "ActionKind", ""},
+	{"Host", "model/internal/host", "ActionKind", ""},
 	{"LogSpace", "model/logspace", "ActionKind", ""},
 }
 

@@ -1,0 +1,141 @@
+package host
+
+// Each step is the action of Host.tla with its name. It changes the state and reports whether the
+// action was enabled; if not, the caller discards the state.
+
+func (Config) damage(s *State, _ Action) bool {
+	enabled := s.Role == absent && !s.Damaged
+	s.Damaged = true
+	return enabled
+}
+
+func (c Config) create(s *State, _ Action) bool {
+	enabled := s.Role == absent
+	s.Role, s.Recorded = backup, s.Damaged && !c.has(NoStateAfterDamage)
+	return enabled
+}
+
+func (Config) restart(s *State, _ Action) bool {
+	s.Fill, s.Untrusted = 0, s.Damaged && !s.Recorded
+	return s.Role == backup
+}
+
+// enterView is Host!EnterView.
+func (c Config) enterView(s *State, role string, head, commit int) bool {
+	s.Role, s.Head, s.Commit, s.Promised = role, head, commit, 0
+	s.Stored &= 1<<(head+1) - 1
+	s.RecordHead, s.Recorded, s.Untrusted = head, true, false
+	switch {
+	case c.has(StateNotShortened):
+		s.RecordBase = s.Base
+	case c.has(StateDropsUncommitted):
+		s.RecordBase = max(s.Base, head-c.Fit)
+	default:
+		s.RecordBase = max(s.Base, min(commit, head-c.Fit))
+	}
+	return s.Fill == 0
+}
+
+func (c Config) adopt(s *State, a Action) bool {
+	s.Views++
+	return s.Role != absent && s.Views <= c.MaxView && s.Commit <= a.Commit && a.Commit <= a.Op &&
+		a.Op-a.Commit <= c.Pipeline && c.enterView(s, backup, a.Op, a.Commit)
+}
+
+func (c Config) lead(s *State, _ Action) bool {
+	s.Views++
+	return s.Role == backup && s.Views <= c.MaxView && s.holdsThrough(s.Head) &&
+		c.enterView(s, primary, s.Head, s.Commit)
+}
+
+func (c Config) prepare(s *State, _ Action) bool {
+	enabled := s.Role == primary && s.Head < c.MaxOp && s.Head-s.Commit < c.Pipeline &&
+		s.used() < c.Room
+	s.Head++
+	s.Stored |= 1 << s.Head
+	return enabled
+}
+
+func (Config) corrupt(s *State, _ Action) bool {
+	enabled := s.Role == primary && s.has(s.Commit+1)
+	s.Stored &^= 1 << (s.Commit + 1)
+	return enabled
+}
+
+func (c Config) canLeave(s *State) bool {
+	return s.Role == primary && s.Commit < s.Head && !s.has(s.Commit+1) &&
+		!c.has(StarvingPrimaryStays)
+}
+
+func (c Config) leaveView(s *State, _ Action) bool {
+	return c.canLeave(s) && c.enterView(s, backup, s.Commit, s.Commit)
+}
+
+func (s *State) canCommit() bool {
+	return s.Commit < s.Head && (s.Role != primary || s.has(s.Commit+1))
+}
+
+func (Config) commit(s *State, _ Action) bool {
+	enabled := s.canCommit()
+	s.Commit++
+	return enabled
+}
+
+func (s *State) canFill(op int) bool {
+	return s.Role == backup && s.Fill == 0 && op > max(s.Base, s.Released) && op <= s.Head &&
+		!s.has(op)
+}
+
+func (Config) beginFill(s *State, a Action) bool {
+	enabled := s.canFill(a.Op)
+	s.Fill = a.Op
+	return enabled
+}
+
+func (c Config) hasSpace(s *State, op int) bool {
+	return s.used() < c.Room && (s.used() < c.Room-1 || s.holdsThrough(op-1) || c.has(FillCrowdsOut))
+}
+
+func (c Config) storeFill(s *State, _ Action) bool {
+	enabled := s.Fill > 0 && c.hasSpace(s, s.Fill)
+	s.Stored, s.Fill = s.Stored|1<<s.Fill, 0
+	return enabled
+}
+
+func (c Config) refuseFill(s *State, _ Action) bool {
+	enabled := s.Fill > 0 && !c.hasSpace(s, s.Fill) && !c.has(FillWaits)
+	s.Fill = 0
+	return enabled
+}
+
+func (c Config) acknowledge(s *State, a Action) bool {
+	enabled := s.Role == backup && s.has(a.Op) && a.Op > s.Promised &&
+		(s.holdsThrough(a.Op) || c.has(AckAboveMissing))
+	s.Promised = a.Op
+	return enabled
+}
+
+func (s *State) canCheckpoint() bool { return s.Base < s.Commit && s.has(s.Base+1) }
+
+func (Config) checkpoint(s *State, _ Action) bool {
+	enabled := s.canCheckpoint()
+	s.Base++
+	s.Stored &^= 1 << s.Base
+	return enabled
+}
+
+func (Config) release(s *State, _ Action) bool {
+	s.Released++
+	return s.Released <= s.Commit
+}
+
+func (s *State) canTransfer() bool {
+	return s.Role == backup && s.Fill == 0 && s.Base < s.Released && !s.has(s.Base+1)
+}
+
+func (Config) transfer(s *State, _ Action) bool {
+	enabled := s.canTransfer()
+	s.Base = s.Released
+	s.Stored &^= 1<<(s.Base+1) - 1
+	return enabled
+}

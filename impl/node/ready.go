@@ -13,7 +13,7 @@ const reasonsMax = 10
 
 // unreadyText explains each reason to an operator.
 var unreadyText = map[broker.Unready]string{
-	broker.UnreadyHalted:    "halted, as the group has lost ops that this replica executed; see the log",
+	broker.UnreadyHalted:    "halted: the group has lost ops that this replica executed; see the log",
 	broker.UnreadyCorrupt:   "a segment is corrupt; rebuild this node with 'format --replace'",
 	broker.UnreadyNoPrimary: "no primary with a quorum can be reached",
 	broker.UnreadyJoining:   "waiting to learn from the other replicas how long the log is",

@@ -60,7 +60,7 @@ func asideName(group wire.GroupID, rest string) string {
 	return fmt.Sprintf("%s/group-%d%s", datadir.SetAside, group, rest)
 }
 
-// writeAside durably writes the frames of those prepares that can be read to a new file, and returns
+// writeAside durably writes the frames of the readable prepares to a new file, and returns
 // how many they are. A file of that name is complete, and stays as it is.
 func (s *Storage) writeAside(name string, group wire.GroupID, ids []wire.PrepareID) (int, error) {
 	if slices.Contains(s.SetAside(), name) {
@@ -173,7 +173,8 @@ func (h *Host) meetFate(d *vsr.Displaced, fate vsr.Fate) bool {
 			"copy could not be set aside; free disk space and restart: %w", group, d.Committed(), err))
 		return false
 	}
-	h.config.Log.Error("acknowledged writes are lost: the group went on without ops that this replica "+
+	h.config.Log.Error("acknowledged writes are lost: "+
+		"the group went on without ops that this replica "+
 		"knows to be committed; was a disk restored from an older copy? The prepares are kept in a file",
 		"group", group, "committed_op", d.Committed(), "prepares", kept, "file", name)
 	if fate == vsr.FateExecutedLost {
@@ -195,7 +196,8 @@ func (h *Host) halt() {
 	if h.core.Standing().Leads {
 		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
 	}
-	h.config.Log.Error("acknowledged writes are lost: the group went on without ops that this replica "+
+	h.config.Log.Error("acknowledged writes are lost: "+
+		"the group went on without ops that this replica "+
 		"has executed. The replica is halted and keeps its data; copy the data directory, then rebuild "+
 		"the node with 'viewstamp format --replace'",
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)

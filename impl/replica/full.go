@@ -24,7 +24,7 @@ func openSuperblock(disk storage.Disk, cluster wire.ClusterID) (*superblock.Stor
 	return superblock.Open(disk, datadir.Superblock, cluster, datadir.Log)
 }
 
-// openLog opens the write-ahead log, also on a full copy-on-write file system. Recovery rewrites the
+// openLog opens the WAL, also on a full copy-on-write file system. Recovery rewrites the
 // last batches, which needs free space there, and the spare files provide it.
 func openLog(disk storage.Disk, config wal.Config) (*wal.Log, wal.Report, error) {
 	log, report, err := wal.Open(disk, config)

@@ -84,7 +84,7 @@ func (l *Limits) validate() error {
 		value, max int
 	}{
 		{"pipeline", l.Pipeline, PipelineCeiling},
-		{"queue bytes", l.QueueBytes, int(min(1<<40, ^uint(0)>>1))},
+		{"queue bytes", l.QueueBytes, int(min(1<<40, uint64(^uint(0)>>1)))},
 		{"batch requests", l.BatchRequests, 1 << 16},
 		{"batch bytes", l.BatchBytes, wire.MaxBodyBytes},
 		{"request bytes", l.RequestBytes, wire.MaxBodyBytes},

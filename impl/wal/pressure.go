@@ -130,7 +130,7 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 	return l.Sparse(checkpoints)
 }
 
-// Sparse reports that at least a quarter of the log is garbage, so that moving the rest frees space.
+// Sparse reports that at least a quarter of the log is garbage, so moving the rest frees space.
 // The checkpoints are as in [Log.Release].
 //
 // Source: R17; spec/LogSpace.tla Sparse.

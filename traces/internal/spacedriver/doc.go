@@ -1,9 +1,9 @@
 // Package spacedriver is the model-based test of WAL space. Its tests drive the production log
 // (impl/wal) along paths of model/logspace, and compare the two after every step.
 //
-// Each record is one batch of a fixed size, so a file holds exactly as many records as in the model.
-// The log must accept and refuse the same records, release and move the same files, keep the same
-// ops, and need the same checkpoints and state records of each group.
+// Each record is one batch of a fixed size, so a file holds exactly as many records as in the
+// model. The log must accept and refuse the same records, release and move the same files, keep the
+// same ops, and need the same checkpoints and state records of each group.
 //
 // The driver plays the host, as the model describes it. The host's own timing of checkpoints
 // (impl/replica) is not compared. Neither is Boot: a real boot writes a batch of another size.

@@ -22,7 +22,9 @@ func bounds() map[string]model.Config {
 	dense.Cut, dense.Every, dense.Half = 1, 4, 4
 	gone.Removal, gone.Room, gone.Files = 2, 3, 2
 	late.Creation = 2
-	return map[string]model.Config{"full": base, "cut": cut, "dense": dense, "gone": gone, "late": late}
+	return map[string]model.Config{
+		"full": base, "cut": cut, "dense": dense, "gone": gone, "late": late,
+	}
 }
 
 func (sum *counts) walk(c model.Config, seed uint64) error {

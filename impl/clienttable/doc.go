@@ -1,62 +1,58 @@
-// Package clienttable is the client table of a replica: who holds which session, what each
-// client's requests came to, and so whether a request that arrives executes (R18).
+// Package clienttable deduplicates client requests, so that a retried request executes at most once
+// (R18). A [Table] has one row for each client, with its session, its owner, its highest executed
+// request number (the watermark) and a ring of recent replies. [Table.AppendSnapshot] and [Restore]
+// save and load the table in checkpoints.
 //
-// # What it owns
+// # Use
 //
-// Sessions, their numbers and owners, the ring of replies, the order of eviction, the capacity,
-// what to answer ([Table]); what a primary knows of messages under way ([Preflight]); the form
-// of the table in a checkpoint ([Table.AppendSnapshot], [Restore]). How a replica uses it:
-//
-//	executing op:  Execute(op, message) ---> Ignored, Bound, ...: the client hears Result.Answer
-//	                                    \--> Execute: run the machine
-//	                                              \--> Complete(op, body): the client hears it
+//	an op executes:  Execute(op, message) ---> Ignored, Bound, ...: send Result.Answer
+//	                                      \--> Execute: run the state machine
+//	                                                \--> Complete(op, body): send the reply
 //	the next request of a batch:  ExecuteAlso(op, message), likewise
-//	a request comes in, at a primary:  Preflight.Judge(table, message) ---> Prepare, or an answer
-//	                   anywhere else:  Table.Answer(message)
+//	a request arrives at a primary:  Preflight.Judge(table, message) ---> Prepare, or an answer
+//	              at other replicas:  Table.Answer(message)
 //
-// Executing decides. Preflight saves the preparing of what would be ignored, and may forget, lag
-// or be wrong: a request that it let through runs into the same rule when its op executes.
+// The decision is made at execution. [Preflight] tracks a primary's in-flight requests, only to
+// avoid preparing a request that would be ignored. It may be stale or wrong, because each request
+// meets the same rule again when its op executes.
 //
-// # What it never does
-//
-// It reads no clock, draws nothing at random, follows no order of a map, owns no goroutine and
-// does no I/O: the table is a function of the log and its [Config]. It knows no views and no
-// roles: that Prepare is the primary's to act on is the caller's matter. It does not say how a
-// session is written into the body of a reply.
+// The table is a function of the log and its [Config]: it uses no clock, randomness, map order,
+// goroutine or I/O. It knows nothing of views or roles, so the caller must act on Prepare only at a
+// primary. The caller also encodes the session into a reply.
 //
 // # Invariants
 //
-//   - A request executes if and only if its session is its row's and its number is the watermark
-//     plus one. So a number executes at most once in a row, whatever commits how often.
-//   - Sessions are ops: born <= session <= newest <= the table's op, and no two rows have the
-//     same newest, at the same place of a batch. The one with the oldest is evicted first,
+//   - A request executes if and only if it has its row's session and its number is the watermark
+//     plus one. A number therefore executes at most once per row, however often it commits.
+//   - Sessions are op numbers: born <= session <= newest <= the table's op. No two rows share both
+//     newest and its position in a request batch. The least recently used row is evicted first,
 //     unless [Table.Spare] has named its client.
-//   - Requests that share an op do what they would do with an op each, in their order. Mutants
-//     clienttable_batch_executes_first and clienttable_batch_order_lost break it.
-//   - The replies of a row are those of its newest numbers, ending with the watermark's, without
-//     gaps, at most Config.Ring; ops and sessions never fall as numbers rise.
-//   - A Register of the same number repeats its answer, of a lower one changes nothing, of a
-//     higher one keeps born, watermark and replies. Nobody but the owner rebinds or is told.
-//   - An answer other than Silent and Prepare stays true for ever; SessionGiven until the next
-//     Register, which the client numbers higher.
-//   - Equal logs, equal snapshots, to the byte. A restored table goes on as the first one would:
-//     same answers, same victims, same slots. A replayed reply has the same bytes.
+//   - Requests that share an op behave as if each had its own op, in order. Mutants
+//     clienttable_batch_executes_first and clienttable_batch_order_lost break this.
+//   - A row keeps at most Config.Ring replies, for consecutive numbers that end at the watermark.
+//     Their ops and sessions never decrease.
+//   - A Register with the same number repeats its answer, and one with a lower number changes
+//     nothing. A higher number rebinds the row and keeps born, watermark and replies. Only the
+//     owner can rebind a row or learn its contents.
+//   - An answer other than Silent and Prepare stays true forever. SessionGiven stays true until the
+//     client's next Register.
+//   - Equal logs give byte-identical snapshots. A restored table gives the same answers, evictions
+//     and slots as the original. A replayed reply has the same bytes.
 //
-// [Table.CheckInvariants] looks for those that can be seen in one table.
+// [Table.CheckInvariants] checks those that concern a single table.
 //
-// # Upstream's clients
+// # Apache Iggy's clients
 //
-// [Upstream] serves clients whose Registers have no number and whose requests leave gaps. Then
-// each Register that commits rebinds, and each number above the watermark executes. What is
-// weaker:
+// Shape [Upstream] serves clients whose Registers have no number and whose request numbers have
+// gaps. Every committed Register then rebinds, and every number above the watermark executes. A
+// number still executes at most once per session, but other guarantees are weaker:
 //
-//   - OnlyEviction does not hold: a late Register ends the session in use. Its client is told.
-//   - GoneIsForeign holds for one open request at a time: one that its successor overtook is
-//     Gone, though it never executed. Hence such a client must not take Gone for success.
-//   - A request without a checksum gets whatever reply is kept under its number.
-//   - No Register tells which requests executed: their outcome is unknown after a rebind.
-//
-// That a number executes at most once in a session holds for them too.
+//   - OnlyEviction does not hold: a late Register ends the current session, and the client is told.
+//   - GoneIsForeign holds only with one request in flight. A request overtaken by its successor is
+//     Gone although it never executed, so the client must not take Gone for success.
+//   - A request without a checksum gets whichever reply is stored under its number.
+//   - A Register does not report which requests executed, so their outcome is unknown after a
+//     rebind.
 //
 // # Size
 //
@@ -67,15 +63,15 @@
 //	    8192     5         4096          194.6 MB            170.2 MB
 //	   65536     8         1024          668.3 MB            564.7 MB
 //
-// A larger body of a reply goes out once and is not kept: who asks again hears Gone. A Resize
-// changes the capacity, up to [SlotsMax].
+// A larger reply is sent once and not stored, and a retry is answered with Gone. A Resize changes
+// the capacity, up to [SlotsMax].
 //
-// Looking up allocates nothing: go test -run '^$' -bench . -benchmem ./impl/clienttable, in the
-// first of these configurations, full, on a virtual core of an AMD EPYC:
+// Lookups do not allocate. These results of go test -run '^$' -bench . -benchmem ./impl/clienttable
+// are for a full table of the first configuration, on one virtual CPU of an AMD EPYC:
 //
-//	AnswerReplay       800 ns    0 allocations   each time of another client
+//	AnswerReplay       800 ns    0 allocations   a different client each time
 //	AnswerOver          65 ns    0
-//	Judge              136 ns    0               behind 8 messages under way
+//	Judge              136 ns    0               with 8 requests in flight
 //	ExecuteRequest     120 ns    0               the body is not copied
 //	RegisterEvicts    6500 ns    2               the row, and the session that ended
 //	Snapshot            13 ms    0               12.9 MB
@@ -86,7 +82,7 @@
 // Numbers are little-endian. Nothing follows the checksum. Offset, bytes:
 //
 //	 0   4  magic             "VCT1"
-//	 4   1  shape             1 numbered, 2 upstream
+//	 4   1  shape             1 Numbered, 2 Upstream
 //	 5   3  zero
 //	 8   4  capacity          slots: 1 to 65536
 //	12   4  ring              of the configuration
@@ -119,9 +115,9 @@
 //	40   4  size              of the body; 0xffffffff: it was not kept
 //	44      body
 //
-// Shape, ring and reply bytes are in it because the table is a function of them: replicas that
-// differ in one would differ in what they execute or keep. [Restore] refuses a snapshot of
-// others. The checksum guards against accidents. What passes it is still checked, field by
-// field, against the invariants, before memory is taken: for a body its bytes, for a row or a
-// reply less than three times its bytes, for a slot a pointer.
+// The snapshot records shape, ring and reply bytes, because replicas that differed in them would
+// execute or keep different requests. [Restore] refuses a snapshot with other values. The checksum
+// detects accidental damage only, so Restore also checks each field against the invariants before
+// it allocates. It allocates a body's size for a body, less than three times the encoded size for a
+// row or reply, and a pointer for a slot.
 package clienttable

@@ -1,8 +1,6 @@
-// Package datadir says where in a process's data directory what lies. Nothing else does.
+// Package datadir defines the layout of a node's data directory.
 //
-// # What it owns
-//
-//	superblock.a, superblock.b       the two copies of the superblock; superblock.tmp in the making
+//	superblock.a, superblock.b       the two copies of the superblock, written via superblock.tmp
 //	lock                             locked by the running process; it stays after a crash
 //	wal/                             the write-ahead log of all groups
 //	set-aside/                       committed ops that a group has lost; usually absent
@@ -10,12 +8,7 @@
 //	groups/GROUP/segments/           the segments of a partition
 //	groups/GROUP/incoming/           the checkpoint that a group fetches from another replica
 //
-// # What it never does
-//
-// It knows no format and changes nothing: [Check] says of a directory whether it can be one.
-//
-// # Invariants
-//
-//   - Paths are relative to the data directory, clean and with slashes.
-//   - No two groups share a directory, nor do files of different owners, but for the root.
+// Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
+// directory belongs to one group and one component. [Check] reports whether a directory can be a
+// data directory. The package knows no file format and changes nothing.
 package datadir

@@ -1,19 +1,10 @@
-// Package inspect explains a data directory: what recovery would adopt and discard, and why.
+// Package inspect explains a data directory offline: what recovery would keep and discard, and why.
 //
-// # What it owns
+// It checks the directory's layout, then the superblock, the write-ahead log, and each group's
+// snapshots and segments. It runs the real recovery code on an overlay that keeps all changes in
+// memory. A node runs the last step, [CheckGroups], on its own disk before it boots.
 //
-// The order of the questions: is this a data directory at all, what does the superblock say,
-// what has the write-ahead log, what have the groups' snapshots and segments. The answers are
-// those of recovery itself, which runs on an overlay that keeps its changes in memory.
-// [CheckGroups] is the part of it that a process asks before it boots, on its own disk.
-//
-// # What it never does
-//
-// It writes nothing and repairs nothing; [Directory] opens no file for writing. It follows no
-// symbolic link inside the directory.
-//
-// # Invariants
-//
-//   - Content, names and times of change in the directory stay as they are.
-//   - What cannot be a data directory gets one error, in one line.
+// Contents, names and modification times never change: [Directory] opens no file for writing, and
+// follows no symbolic link inside the directory. A path that cannot be a data directory gets a
+// single one-line error.
 package inspect

@@ -1,20 +1,13 @@
-// Package node is the process that people run: one replica of each group of a cluster, its
-// sockets, its disk, and what it says of itself.
+// Package node is the server process, which hosts one replica of every group of a cluster.
 //
-// # What it owns
-//
-// The configuration, the data directory's lock, the goroutines and when they start and end: the
-// surroundings that package broker runs in (surroundings.go).
-//
-// # What it never does
-//
-// It decides nothing about groups, requests or clients: the broker does, which the simulator runs
-// too.
+// It provides the environment in which package broker runs (surroundings.go): configuration, data
+// directory, sockets, goroutines, logs and metrics. All decisions about groups, requests and
+// clients belong to the broker, so that the simulator tests them too.
 //
 // # Invariants
 //
-//   - One process uses a data directory: a second one is refused ([ErrBusy]).
-//   - A directory without an identity is refused, never taken for a fresh one (R16).
-//   - Errors of a person's making are one line that names the key, file or address and what
-//     was expected.
+//   - Only one process uses a data directory. A second one is refused ([ErrBusy]).
+//   - An unformatted directory is refused, never taken for a fresh one (R16).
+//   - An operator's mistake gets a one-line error that names the key, file or address, and what was
+//     expected.
 package node

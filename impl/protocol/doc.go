@@ -1,32 +1,31 @@
-// Package protocol holds what clients and nodes say to each other inside of requests and
-// replies: codes and operations, statuses, and the bodies, with their bytes.
+// Package protocol encodes the bodies of client requests and replies. It defines each request's
+// [Code] and operation, the [Status] values, one type for each body, identifiers, options and
+// result framing, and it tells the two kinds of login apart. Package wire defines the headers
+// around the bodies: Request, Reply and Eviction.
 //
-// # What it owns
-//
-// [Code] and the operations behind it, [Status], the bodies (one type each), identifiers,
-// options, the framing of results, and the rule which of two logins a body is. The headers
-// around the bodies are package wire's: Request, Reply, Eviction.
-//
-// # What it never does
-//
-// It does no I/O, keeps no state, knows no stream or user: whether a name exists is the state
-// machine's matter. It does not look into batches of messages, which are bytes here.
+// The package has no I/O and no state. It does not check that a name exists, and treats message
+// batches as opaque bytes.
 //
 // # Invariants
 //
-//   - [Decode] never panics, whatever the bytes, and takes memory in proportion to them.
-//   - There is one form for each value: what Decode accepts, [Encode] gives back to the byte.
-//   - What Encode writes, Decode accepts, and gives the value back.
-//   - Encode and Decode follow one and the same description of a body's layout.
-//   - An error says which body, which field, at which byte, and what was expected there.
+//   - [Decode] never panics, and allocates in proportion to its input.
+//   - Each value has one encoding: [Encode] reproduces exactly the bytes that Decode accepted.
+//   - Decode accepts whatever Encode writes, and returns the same value.
+//   - Encode and Decode share one description of each layout.
+//   - An error names the body, the field, the byte offset and what was expected.
 //
 // # Layouts
 //
-// They are upstream's at protocol version 0.11.0; all integers are little-endian. "name" is a
-// length of one byte, 1 to 255, and that many bytes; "text" may be empty; "text32" has a length
-// of four bytes. "ident" is a kind (1 number, 2 name), a length and the value: four bytes, or a
-// name's. "options" is a list of {kind u8, length u32, key, kind u8, length u32, value}, where
-// the key's kind is 2 (text) and the fields have 1 to 255 bytes. "x*" is repeated to the end.
+// The layouts are those of Apache Iggy's protocol version 0.11.0. Integers are little-endian.
+//
+//	name     a length of one byte, 1 to 255, and that many bytes
+//	text     like name, but may be empty; text32 has a length of four bytes
+//	ident    a kind (1 number, 2 name), a length, and four bytes or the name's bytes
+//	options  a list of {kind u8, length u32, key, kind u8, length u32, value}; the key's kind
+//	         is 2 (text), and key and value have 1 to 255 bytes
+//	x*       x, repeated to the end
+//
+// The requests and their replies:
 //
 //	code  op   request                                        reply
 //	   1       -                                              -
@@ -88,18 +87,18 @@
 // u32, n u32, partition u32*. permissions: ten flags, has u8, {stream u32, six flags, has u8,
 // {topic u32, four flags, more u8}, more u8}.
 //
-// The reply of a metadata operation, of an offset's and of a login stands behind a result: n
-// u32, then n rejections {place u32, status u32}; none means success, and the payload follows.
+// The reply to a metadata operation, an offset operation or a login begins with a result: n u32,
+// then n rejections {place u32, status u32}. No rejection means success, and the payload follows.
 //
-// # Ours
+// # Extensions to Apache Iggy's protocol
 //
-//   - [Code.Linearizable]: a question with the highest bit of its code set is answered after a
-//     read-index round (R19); without it, from what the node has executed.
+//   - [Code.Linearizable]: a query with the highest bit of its code set is answered after a
+//     read-index round (R19). Without that bit the node answers from its local state.
 //   - [CodeFindPrimary]: which node has the primary of a partition's group.
 //   - [CodeAttach]: the incarnation of a partition, and a producer session. Request: stream,
 //     topic, partition u32, producer u128. Reply: incarnation u64, session u64.
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
 //   - A request to a partition may name an incarnation in the group field of its header.
-//   - A login whose request has a number (R18) is answered with two more fields: born u64 and
-//     watermark u64. A request of upstream's has none, and neither has its answer.
+//   - The reply to a numbered login (R18) has two more fields: born u64 and watermark u64. Iggy's
+//     logins have no number, and their replies lack these fields.
 package protocol

@@ -1,33 +1,29 @@
-// Package storage is the only door from this module to a disk: the interfaces [Disk]
-// and [File], and [Directory], which carries them out on the operating system.
-// Package memdisk carries them out in memory, with every fault that a disk has.
+// Package storage is this module's interface to a disk. [Disk] and [File] are the interfaces, and
+// [Directory] implements them on the operating system. Package memdisk implements them in memory,
+// with fault injection. This package knows nothing of records, checksums or formats.
 //
-// # What it owns
+// # Durability
 //
-// What a call promises at which moment. There are two levels, and code that confuses
-// them loses data (seed 003, iggy#4632):
+// There are two levels of durability, and code that confuses them loses data (iggy#4632):
 //
-//   - the operating system has it: what a call has returned for survives the death
-//     of the process;
-//   - the disk has it: what [File.Sync] has returned for survives power loss, as do
-//     the names in a directory that [Disk.SyncDir] has returned for.
+//   - In the page cache: a completed write survives a crash of the process.
+//   - On the disk: data survives a power loss once [File.Sync] has returned, and a directory's
+//     entries do once [Disk.SyncDir] has returned. Callers must not rely on background write-back.
 //
-// # What it never does
+// The package never retries. After a failed sync the contents of the disk are unknown, and the
+// operating system may have marked the lost pages clean.
 //
-// It knows no record, checksum or format. It never retries: a failed sync leaves
-// nobody knowing what the disk holds, also not the operating system, which may call
-// the lost pages clean.
+// # Direct I/O
 //
-// It goes around the page cache (O_DIRECT) only where its caller says that a flush is next
-// ([WriteAround]), and where disk and file system can. What waits for the operating system only
-// would wait for the disk that way. On disks with sectors of more than 512 bytes a file goes back
-// to the page cache with the first write that they refuse.
+// A write bypasses the page cache (O_DIRECT) only if the caller will sync next ([WriteAround]) and
+// both disk and file system support it. Other writes would otherwise wait for the disk needlessly.
+// On a disk with sectors larger than 512 bytes, a file falls back to the page cache at the first
+// write that the disk refuses.
 //
 // # Invariants
 //
-//   - Paths are relative to the disk's root, with slashes, and never leave it.
-//   - Every error names the operation and the path, and wraps the cause:
-//     fs.ErrNotExist, fs.ErrExist, fs.ErrClosed and [ErrFull] can be asked for.
-//   - Only regular files are opened: no link, pipe or device that lies in the directory.
-//   - Nothing reaches the disk by itself as far as a caller may rely on it.
+//   - Paths are relative to the disk's root, use slashes, and never leave the root.
+//   - Every error names the operation and the path, and wraps its cause. Callers can test for
+//     fs.ErrNotExist, fs.ErrExist, fs.ErrClosed and [ErrFull].
+//   - Only regular files are opened, never a link, pipe or device.
 package storage

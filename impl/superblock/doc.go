@@ -1,42 +1,41 @@
-// Package superblock keeps what a process must not forget of each group that it hosts:
-// view, log view, commit max and checkpoint, in one record for all groups.
+// Package superblock stores what a node must never forget about each group that it hosts: view, log
+// view, commit max and checkpoint reference. One record covers all groups. The caller decides what
+// to write and when. The package is not safe for concurrent use: a node has one superblock and one
+// writer.
 //
-// # What it owns
+// # Two copies
 //
-// Two files, superblock.a and superblock.b, that are copies of one record. An update
-// replaces one and then the other, each by temporary file, sync, rename and sync of the
-// directory, and is complete when both are replaced: only then may anybody speak for it
-// (R1). [Open] makes the copies equal before it returns. So one damaged file at a time
-// costs nothing, and no crash can destroy the last complete record (R16).
+// The files superblock.a and superblock.b are copies of the record. An update replaces one and then
+// the other, each by writing a temporary file, syncing it, renaming it and syncing the directory.
+// The update is complete when both are replaced, and only then may a replica send messages that
+// depend on it (durable before send, R1). [Open] makes the copies equal before it returns. One
+// damaged copy therefore loses nothing, and no crash can destroy the last complete record (R16).
+// Apache Iggy alternates between its two files instead, so the valid file beside a damaged one may
+// be the older.
 //
-// # What it never does
+// # Errors
 //
-// It never takes damage for a fresh disk: [Read] has three outcomes, and [Unreadable] is
-// refused with what a person can do. It changes nothing in a directory that it refuses. It
-// never goes backwards: not in view, log view or checkpoint of any group. It never retries
-// a sync; after an error that leaves open what the disk holds the [Store] is poisoned.
-//
-// It does not know what a view is for: what is written when is the matter of its caller.
-// It is not safe for concurrent use: the process has one superblock and one writer.
+// Damage is never taken for a fresh disk. [Read] has three outcomes, and the error for [Unreadable]
+// tells the operator what to do. A refused directory is left unchanged. A sync is never retried:
+// after an error that leaves the disk's contents unknown, the [Store] refuses further writes.
 //
 // # Invariants
 //
-//   - At every moment at least one of the two files, as the disk has them, holds the last
-//     complete record or the one being written.
-//   - After Open and after Write both files hold the same bytes, and their names are
-//     durable.
-//   - Sequences rise by one with each update; the first is 1.
-//   - Groups rise strictly in the record, all are of one cluster, and in none is the log
-//     view above the view.
+//   - At every moment at least one file on the disk holds the last complete record or the record
+//     being written.
+//   - After Open and after Write both files hold the same bytes, and their names are durable.
+//   - The sequence starts at 1 and increases by one with each update.
+//   - No group's view, log view or checkpoint ever decreases.
+//   - Groups are in strictly ascending order and belong to one cluster. No log view exceeds its
+//     view.
 //
-// Source: R1, R2, R16; spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock
-// with Mirror, and Outcome. Upstream alternates its files; there a valid one beside a
-// damaged one may be the older.
+// Source: R1, R2, R16; spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock with
+// Mirror, and Outcome.
 //
 // # Record
 //
-// Numbers are little-endian, checksums the first 128 bits of a BLAKE3 digest. What is said
-// to be zero must be.
+// Numbers are little-endian, and checksums are the first 128 bits of a BLAKE3 digest. Fields marked
+// zero must be zero.
 //
 //	offset  bytes
 //	     0      4  magic       "VSSB"
@@ -54,7 +53,7 @@
 //
 // # VsrState
 //
-// The layout of seed 004 (iggy#3767):
+// The layout is that of iggy#3767:
 //
 //	offset  bytes
 //	     0     16  cluster

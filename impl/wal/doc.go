@@ -1,73 +1,86 @@
-// Package wal is a process's write-ahead log (WAL) on disk: the prepares and state
-// records of all the groups that it hosts, in one sequence of batches.
+// Package wal is a node's write-ahead log (WAL). It stores the prepares and state records of all
+// the node's groups in one hash-chained sequence of batches. It does not interpret records: the
+// caller decides at replay which prepares belong to a group's log.
 //
-// # What it owns
+// # Use
 //
-// Batches, their chain, their files, and recovery. [Log.Append] writes a batch, [Log.Sync]
-// flushes; who has many callers makes one batch of all that wait. [Log.AppendToFlush] is for a
-// batch whose flush is next: it goes around the page cache where the disk can. [Log.Read] finds a
-// body by group, op and checksum (R3). [Log.Release] lets files go that checkpoints cover (R17).
-// [Open] adopts what verifies as an unbroken chain, says of each range of bytes that it does not
-// adopt why, which groups are in doubt (R15), and makes durable what it keeps before it returns
-// (R14).
+// [Open] recovers the log. [Log.Append] writes a batch and [Log.Sync] makes it durable; for group
+// commit, put all waiting records into one batch. [Log.AppendToFlush] is for a batch that will be
+// synced next, and bypasses the page cache where the disk allows. [Log.Read] finds a body by group,
+// op and checksum, never by op alone (R3). [Log.Release] recycles the files that checkpoints cover
+// (R17).
 //
-// # What it never does
+// A failed write or sync poisons the [Log]: it refuses further work, and the next Open finds out
+// what the disk holds. The exception is a write that failed for lack of space.
 //
-// It never adopts a batch of which neither index verifies, never finds a body by op alone,
-// never overwrites a batch that is not released, and never goes on after a write or flush
-// that failed, except for a write that found no space: the [Log] is poisoned,
-// and the next Open finds out what the disk has. It does
-// not know what the records mean: which prepares belong to a group's log is decided by who
-// replays them, and a state record's content is bytes to it.
+// # Recovery
+//
+// Open adopts the batches that verify as a chain, and syncs them before it returns (R14). Its
+// [Report] gives a [Reason] for each range of bytes that it did not adopt. Each batch stores its
+// index twice, so recovery can usually identify the ops of a damaged batch:
+//
+//	found on the disk                           outcome
+//	an index and all bodies verify              adopted
+//	an index verifies, a prepare's body fails   adopted without that body
+//	both indexes fail, or a state record does,
+//	  and a later batch records it as synced    corruption: the log continues after the gap
+//	  and no later batch does                   torn write: the log ends there
+//	a sector of zeros, and no later batch       clean end
+//
+// A state record has only one copy, which is why its damage loses the whole batch. Only a later
+// batch of the same boot can show that a damaged body was corrupted and not torn; see [Log.Vouch].
+//
+// # Untrusted logs
+//
+// A group's log is untrusted if it may lack ops that the replica acknowledged (R15). After Open,
+// [Report.InDoubt] reports this in three cases:
+//
+//   - The group's newest state record is marked untrusted.
+//   - Recovery found unreadable or misplaced data, at this boot or at any since that record. A
+//     truncated last file counts, and so does a log that has released files but has no batch.
+//   - The policy is replicated, and the page cache may have been lost at any boot since that
+//     record. Nothing was lost if the log was sealed ([Log.Seal]), or if Config.Kernel matches the
+//     newest batch.
+//
+// Truncating the log destroys the evidence of damage, so the batch that overwrites it carries the
+// doubt flag. A file with that flag, or with the last batch before a reboot, is kept until every
+// group has a newer state record.
 //
 // # Invariants
 //
-//   - Sequences of batches are consecutive; each batch names the checksum of the one before
-//     it and the boot that wrote it, so no leftover of another boot continues a chain.
-//   - What Append returned for survives the death of the process; what Sync returned for
-//     survives power loss.
-//   - Behind the last batch lies a sector of zeros, or the end of the file: a clean end can
-//     be told from damage, though files are used again as they are.
+//   - Batch sequence numbers are consecutive. Each batch records its predecessor's checksum and the
+//     boot that wrote it, so a leftover of another boot cannot continue the chain.
+//   - A completed Append survives a process crash, and a completed Sync survives a power loss.
+//   - No batch is overwritten before it is released.
+//   - A sector of zeros or the end of the file follows the last batch. Recovery can therefore tell
+//     a clean end from damage, although files are recycled without being cleared.
 //   - No adopted batch begins with a sector of zeros: Open restores the front index of one that
 //     does, so that later corruption of it cannot pass for a clean end.
 //   - The two indexes of a batch never share a sector.
-//   - A file is released only if of each group in it a newer state record is flushed, and
-//     all its ops lie at or below the group's checkpoint or have a flushed copy behind it.
-//   - A file that was released or dropped does not come back, though the flush of its directory
-//     failed: the next boot renames it again.
-//   - What never commits does not fill it: [Log.Move] copies what keeps the oldest file, and
-//     neither that nor the state records which the file waits for are refused by a bound.
-//   - Two spare files stand by when prepares find no room, if the disk ever had it for them:
-//     one for the state record without which nothing is released, one for [Log.MakeRoom] to
-//     give away to the snapshot of the checkpoint. So a full disk can always be released from.
-//
-// # Doubt
-//
-// After Open a group is in doubt (it may lack what it acknowledged) if the newest state
-// record says so, if anything unreadable or out of place was found, now or at an earlier
-// boot since that record, or, under the policy replicated, if the page cache may have been lost
-// at any boot since that record. It was not if the log was sealed ([Log.Seal]), or if Config.Kernel
-// is that of the newest batch. A cut destroys its evidence, so the batch that overwrites
-// it carries a mark. A file with a mark, or with the last batch before a restart, stays until every
-// group has a newer state record. A last file that is cut short counts as damage, and so does a log
-// whose older files went and that has no batch.
-//
-// Damage at the end cannot always be told from a torn write. It can if one of the indexes
-// is legible: then the batch is adopted, with the bodies that verify. (A state record that
-// does not verify makes its batch illegible: there is only one copy of it.) Whether a body
-// that does not was torn or has rotted only a later batch of the same boot says: [Log.Vouch].
+//   - A file is released only if each group in it has a newer synced state record, and each op in
+//     it is covered by its group's checkpoint or has a later synced copy.
+//   - A released or dropped file does not come back, even if the directory sync failed: the next
+//     boot repeats the rename.
+//   - Ops that never commit cannot fill the log. [Log.Move] copies the records that hold the oldest
+//     file, and no size limit refuses those copies or the state records that the release needs.
+//   - Two spare files remain when prepares are refused, if the disk ever had space for them. One is
+//     for the state record that a release needs. [Log.MakeRoom] frees the other for the
+//     checkpoint's snapshot. A release is therefore possible on a full disk.
 //
 // # Files
 //
-// SEQUENCE.wal holds the batches from that sequence on (16 hexadecimal digits), NUMBER.spare
-// nothing that counts, new.tmp is a spare in the making, SEQUENCE.dropped a file that a boot is
-// removing. All have the same size and are written full of zeros when they are made. The lowest
-// name says where the log begins.
+//	SEQUENCE.wal      the batches from that sequence number on (16 hexadecimal digits)
+//	NUMBER.spare      a file ready for use; its content is ignored
+//	new.tmp           a spare being created
+//	SEQUENCE.dropped  a file that recovery is removing
+//
+// All files have the same size and are filled with zeros at creation. The log begins in the file
+// with the lowest name.
 //
 // # Batch
 //
-// Numbers are little-endian, checksums the first 128 bits of a BLAKE3 digest. Batches begin
-// at multiples of 512 bytes and have a multiple of 512 bytes.
+// Numbers are little-endian, and checksums are the first 128 bits of a BLAKE3 digest. A batch's
+// offset and size are multiples of 512 bytes.
 //
 //	header, index, records, zeros, index again, header again
 //
@@ -88,18 +101,18 @@
 //	        or one whose body is lost: that has size 0, and 1 as the checksum of the body
 //	112 16  checksum of bytes 0 to 111
 //
-// The last character of the magic is the version of the format. Every version has a checksum at
-// 112, by which a log of another one is told from damage, and refused ([VersionError]).
+// The last character of the magic is the format version. Every version has a checksum at offset
+// 112, so Open can tell another version from damage, and refuses it ([VersionError]).
 //
-// Page cache is Config.Kernel, or all ones in the empty batch that seals a log.
-//
-// Chain is the checksum at 112 of the batch before. File and offset say where the batch
-// belongs: one that lies elsewhere was misdirected, or is left over in a file used again.
+// Page cache is Config.Kernel, or all ones in the empty batch that seals a log. Chain is the
+// previous batch's checksum at offset 112. File and offset record where the batch belongs; a batch
+// found elsewhere was misdirected or is left over in a recycled file.
 //
 // Source: R2, R3, R14, R15, R17; spec/Journal.tla with Twin and Misdirects.
 //
 // # Limits
 //
-// Who knows a boot's incarnation can make a body that looks like a batch, which counts if
-// rot takes both indexes of the batch around it. Incarnations are not told to clients.
+// A client that knew a boot's incarnation could craft a body that looks like a batch. Recovery
+// would accept it if both indexes of the enclosing batch were corrupt. Incarnations are never sent
+// to clients.
 package wal

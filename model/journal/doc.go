@@ -10,26 +10,24 @@
 // its TLA+ call. The models know nothing of bytes or checksums, and import nothing from impl;
 // package impl/wal implements what they promise.
 //
-// # Invariants of a state of Journal
+// # Invariants of Journal
 //
-//   - ViewKept: no promise of a vote is forgotten (R1).
-//   - LogNoShorter, LogNoLonger: the log of log_view is the one adopted, with what was
-//     appended since (R2).
-//   - AckedSurvives: what was acknowledged is there, or rot took it and that is
-//     known (R3, R14).
-//   - NackSafe: only what it never acknowledged can a replica nack (R12, R15).
-//   - CrashAlone: a crash without decay costs neither log nor boot (R2, R14, R16).
-//   - CkptWhole: the snapshot holds what the WAL no longer does (R17).
-//   - RingWhole: a full ring overwrites no live batch (R17).
-//   - RotRead: interior rot is never taken for a torn tail (R14).
-//   - NoTorn: boot takes no batch of which nothing verifies (R14).
+//   - ViewKept: a replica never forgets a view that it voted for (R1).
+//   - LogNoShorter, LogNoLonger: the log of log_view is the adopted log plus later appends (R2).
+//   - AckedSurvives: an acknowledged op is stored, or is known to be lost to corruption (R3, R14).
+//   - NackSafe: a replica can nack only ops that it never acknowledged (R12, R15).
+//   - CrashAlone: a crash without corruption neither loses the log nor prevents a boot (R2, R14,
+//     R16).
+//   - CkptWhole: the snapshot covers everything that the WAL has released (R17).
+//   - RingWhole: a full WAL overwrites no live batch (R17).
+//   - RotRead: corruption inside the log is never taken for a torn tail (R14).
+//   - NoTorn: recovery adopts no batch of which nothing verifies (R14).
 //
-// # Invariants of a state of JournalGroups, of each group
+// # Invariants of JournalGroups, for each group
 //
-//   - ViewKept: no group forgets a vote because another had something to say (R1).
-//   - AckedSurvives: what a group acknowledged is there, or rot took it and that is known
-//     (R3, R17).
-//   - NackSafe: only what it never acknowledged can a group nack (R15).
-//   - CrashAlone: without rot no group's log is lost (R2, R17).
-//   - NoStall: the ring comes to have room for a state record (R17).
+//   - ViewKept: another group's update never erases this group's vote (R1).
+//   - AckedSurvives: an acknowledged op is stored, or is known to be lost to corruption (R3, R17).
+//   - NackSafe: a group can nack only ops that it never acknowledged (R15).
+//   - CrashAlone: without corruption no group's log is lost (R2, R17).
+//   - NoStall: the WAL can always gain space for a state record (R17).
 package journal

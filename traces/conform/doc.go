@@ -1,26 +1,28 @@
-// Package conform checks a recorded trace against the model, code to model: it keeps the set
-// of model states that can explain the trace so far. Each event must be a step that the model
-// allows from one of them, by the action, the parameters and the replica that the event names,
-// to a state whose projection is the event's. If the set becomes empty the trace is rejected at
-// that event, with the nearest steps of the model and why each was refused.
+// Package conform does trace validation: it checks that the model allows every step of a recorded
+// trace.
 //
-// # What an event may stand for
+// The checker keeps the set of model states that are consistent with the trace so far. Each event
+// must match a model step from one of those states, with the event's action, parameters and
+// replica, and must lead to the event's projection. If the set becomes empty, the trace is rejected
+// at that event. The report lists the nearest model steps and why each one failed.
 //
-//   - An action: exactly one step of the model.
-//   - A stutter: no step; the replica's projection must be what it was.
-//   - A message that nobody can act on any more (the model collects such garbage): no step.
-//   - A Restart: before the replica crashed, writes may have landed whose completion it did not
-//     live to see. So first come any number of its own unseen steps: prepares and bodies in the
-//     order of the log, or one change of view or log. Whether a body was stored that the
-//     replica's log does not have shows later, and is left open until then.
+// # How events map to steps
+//
+//   - An action is exactly one model step.
+//   - A stutter is no step, and the replica's projection must be unchanged.
+//   - A message that no replica can act on any more is no step; the model discards such messages.
+//   - A Restart may follow hidden steps, because writes can reach the disk without the replica
+//     seeing them complete. These are any number of prepares and bodies in log order, or one change
+//     of view or log. Whether a body outside the replica's log was stored stays open until a later
+//     event shows it.
 //
 // # Checkpoints
 //
-// The model has whole logs and no checkpoints. In a trace whose header says that there are some,
-// what they do is explained as far as that goes: a checkpoint is of an executed op that is agreed,
-// and no restart goes on from below it; one that a peer sends is of an agreed, committed op, and
-// takes the place of the steps up to it; what a message's part of a log leaves out may be shown as
-// hollow until it is known (checkpoint.go, hole.go).
+// The model has whole logs and no checkpoints. If a trace's header declares checkpoints, the
+// checker verifies what it can (checkpoint.go, hole.go). A checkpoint must be at an executed,
+// agreed op, and no restart may begin below it. A peer's checkpoint must be at an agreed, committed
+// op, and replaces the steps up to that op. Ops that a message's log suffix omits may appear hollow
+// until they are known.
 //
 // # Open fields and lossy disks
 //
@@ -32,11 +34,12 @@
 // undecided if it is at a restart, if it shows a stored op as corrupt, or if a replica of the group
 // has had an untrusted log. The other groups are still checked. Any other mismatch is a violation.
 //
-// # Length
+// # Long traces
 //
-// Ops that every replica has executed are put aside (history.go), so that an event costs what
-// its group has in flight and not what it has ever done; a restart brings them back.
+// The checker sets aside ops that every replica has executed (history.go), and brings them back at
+// a restart. The cost of an event therefore depends on the ops in flight, not on the length of the
+// trace.
 //
-// Checksums are opaque: the first time that one is seen it is bound to the model's entry, and
-// from then on the two must agree, one to one.
+// Checksums are opaque. The first occurrence binds a checksum to a model entry, and the mapping
+// must stay one to one.
 package conform

@@ -1,18 +1,18 @@
-// Package mutants breaks the production code on purpose and demands that a check notices.
+// Package mutants does mutation testing: it breaks the production code on purpose and requires that
+// a check fails.
 //
-// A mutant is a small change of one or two places below impl/, kept as a patch in
-// traces/testdata/mutants. It is compiled with Go's -overlay from a temporary folder: the tree
-// is never changed, and no mutant is ever a part of the product.
+// A mutant is a small change to one or two places below impl/, kept as a patch in
+// traces/testdata/mutants. It is compiled from a temporary folder with Go's -overlay, so the source
+// tree never changes and no mutant becomes part of the product.
 //
-// It owns the format of the patches ([Parse]), how they are applied ([Patch.Apply]), how a mutant
-// is built and tried ([Runner]), how seeds of a simulator hunt it ([Runner.Hunt]), and the tables
-// of both ([Table], [SwarmTable]). It never judges what a rule means, and never writes into the
-// tree.
+// [Parse] reads a patch and [Patch.Apply] applies it. [Runner] builds a mutant and runs its check,
+// and [Runner.Hunt] searches for a simulator seed that catches it. [Table] and [SwarmTable]
+// tabulate the results.
 //
-// # The format of a patch
+// # Patch format
 //
-// The file's name is the mutant's. A head of fields, one a line, a long value going on in
-// indented lines; then a unified diff with as little context as makes its place unique:
+// The file's name is the mutant's name. The file begins with fields, one per line; a long value
+// continues on indented lines. A unified diff follows, with just enough context to be unique:
 //
 //	rule: R12 R15
 //	breaks: a vote nacks an op in doubt, whose acknowledgement may have been counted
@@ -26,24 +26,24 @@
 //	-			vote.Nack[i] = !r.untrusted
 //	+			vote.Nack[i] = true
 //
-//	rule     rules of the design that it breaks
-//	breaks   what is wrong with it
-//	like     a public bug of the kind; optional
-//	layer    which layer of checks catches it: see [Layers]
+//	rule     the protocol rules that the mutant breaks
+//	breaks   what the mutant does wrong
+//	like     a public bug of the same kind; optional
+//	layer    the layer of checks that catches it: see [Layers]
 //	catch    test PACKAGE NAME [FLAG...]: a test of that package, or tool VERB [ARGUMENT...]:
-//	         a command of the tool, which must find a failed check
-//	expect   what the output must hold beside the failure; optional for a test, whose name
-//	         is demanded anyway
+//	         a viewstamp command, which must report a failed check
+//	expect   text that the failing output must contain; optional for a test, whose name
+//	         is always required
 //
-// The numbers of a hunk mean nothing. It is placed by its lines; where these occur more than
-// once, by the declaration that its heading names, as git writes it.
+// A hunk's line numbers are ignored, and its lines locate it. If they occur more than once, the
+// declaration in the hunk's heading selects the place.
 //
 // # Invariants
 //
-//   - A patch applies at exactly one place, or is an error that says whether it is stale or
-//     ambiguous, and where.
-//   - A mutant counts as caught only if it compiles, the command fails for the reason that the
-//     patch says, and the same command passes without the patch, having run that very test.
-//   - At most [AtOnceMax] mutants are built and run at once, each bounded in time; at the end
-//     of its time a process goes with all that it has started.
+//   - A patch applies at exactly one place. Otherwise the error names the hunk as stale or
+//     ambiguous.
+//   - A mutant counts as caught only if it compiles, the command fails for the stated reason, and
+//     the same command runs that test and passes without the patch.
+//   - At most [AtOnceMax] mutants are built and run at once. Each has a time limit, after which its
+//     process and all its children are killed.
 package mutants

@@ -1,29 +1,20 @@
-// Package house holds the house rules of the repository, as a check of its files.
+// Package house is the repository lint: the rules that no stock linter has. They cover file sizes,
+// TLA+ line length, package comments, vocabulary, map order, the names shared by spec, model, trace
+// format and manual, and the links and paths in documents.
 //
-// A [Rule] looks at a [Tree] and returns findings, each with the place and what was
-// expected there; [Rules] lists them all and [Run] applies them. cmd/tidy prints the
-// result, and a test applies the rules to this repository, so that plain go test
-// holds them too.
+// A [Rule] examines a [Tree] and returns findings, each with a position and what was expected.
+// [Rules] lists the rules and [Run] applies them. cmd/tidy prints the findings, and a test applies
+// the rules to this repository, so go test enforces them too.
 //
-// # What it owns
-//
-// The rules that no stock linter has: file sizes, TLA+ line length, folder documentation,
-// words, map order, the names that spec, model, trace format and the manual have
-// in common, and the links and places that documents mention. It reads Go with
-// go/parser, TLA+ and Markdown line by line.
-//
-// # What it never does
-//
-// It never changes a file, never runs what it reads, and looks at nothing that git
-// ignores. It imports nothing else of ours: a rule that shared a reader with the
-// package that it checks would share its mistakes.
+// The package reads Go with go/parser, and TLA+ and Markdown line by line. It changes and executes
+// nothing, and skips files that git ignores. It imports no other package of this module, because a
+// rule that shared a parser with the code that it checks would share its mistakes.
 //
 // # Invariants
 //
-//   - What a rule needs and does not find (a file, a table, a definition) is a finding:
-//     no rule passes because it had nothing to look at.
-//   - Findings are in the order of path, line and rule, whatever the order of files.
-//   - Each rule has a tree in its tests that breaks it and one that does not.
+//   - A missing file, table or definition is a finding: no rule passes for lack of input.
+//   - Findings are sorted by path, line and rule.
+//   - Each rule is tested on a tree that breaks it and on one that does not.
 //
 // # Limits
 //

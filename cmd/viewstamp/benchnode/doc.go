@@ -1,19 +1,11 @@
-// Package benchnode measures a cluster of three real nodes on this machine against other
-// replicated logs and against the bare disk, in turns.
+// Package benchnode benchmarks a local cluster of three real nodes against other replicated logs
+// and against the bare disk. It reports results and applies no threshold.
 //
-// # What it owns
+// [Load] drives a target with closed-loop clients, and [Run] compares the targets. Every target
+// runs once in each round, so that drift in disk speed affects all of them alike. A ratio is the
+// median of the rounds' ratios. Only acknowledged requests count, and failures are reported.
 //
-// The closed loop of clients ([Load]), our cluster and the peers as things to be loaded, and the
-// comparison of medians ([Run]). A peer is a program of the harness for peers: it takes --id,
-// --peers, --dir and --client-addr, and speaks that harness's protocol (peer.go).
-//
-// # What it never does
-//
-// It judges nothing, and it builds nothing but the peers, outside of the tree.
-//
-// # Invariants
-//
-//   - Whatever is compared had its turn in each round, so that a disk whose speed drifts is the
-//     same for all. A ratio is the median of the rounds' ratios.
-//   - Only what was acknowledged counts; what failed is reported.
+// Another system takes part as a peer: a program that accepts --id, --peers, --dir and
+// --client-addr, and speaks the protocol in peer.go. The package builds peers outside the source
+// tree.
 package benchnode

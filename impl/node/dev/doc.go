@@ -1,19 +1,7 @@
-// Package dev runs a whole cluster on one machine, each process by itself, for a first try.
+// Package dev runs a local cluster for "viewstamp dev", with one ordinary server process for each
+// node. It creates their directories, configurations and addresses.
 //
-// # What it owns
-//
-// The directories, configurations and addresses of the processes, and the processes while it
-// runs.
-//
-// # What it never does
-//
-// It does not serve: the processes do, exactly as they would elsewhere. It starts none again
-// that has ended: whoever kills one wants to see that.
-//
-// # Invariants
-//
-//   - No process outlives it: they are stopped at the end, and die with it where the kernel
-//     can see to that.
-//   - A directory that it has made is used again with the same addresses; one that it has not
-//     made is refused.
+// It does not restart a node that exits, so that a user can kill one and watch the failover. It
+// stops all nodes when it ends; where the kernel supports it, they also die if it is killed. It
+// reuses a directory that it created, with the same addresses, and refuses any other.
 package dev

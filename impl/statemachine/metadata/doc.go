@@ -1,65 +1,57 @@
-// Package metadata is the catalogue of a cluster as a state machine: streams, their topics with
-// partitions and options, consumer groups, users with permissions, access tokens. It says which
-// partition groups exist.
+// Package metadata is the state machine of a cluster's metadata: streams, topics with their
+// partitions and options, consumer groups, users, permissions and access tokens.
 //
-// # What it owns
+// [Machine.Execute] applies an operation. [Machine.Query] and [Machine.QueryAs] answer queries.
+// [Machine.MayPoll] and similar methods authorize requests to partitions. [Machine.Groups] and
+// [Machine.TakeChanges] report which replica group serves each partition. [Machine.AppendSnapshot]
+// and [Machine.Restore] save and load checkpoints.
 //
-// What each operation of the client protocol does to the catalogue, and to what it comes
-// ([Machine.Execute]); what of it can be asked ([Machine.Query], [Machine.QueryAs]); who may do
-// what ([Machine.MayPoll] and the like for the partitions); names, ids and limits; which group
-// replicates which partition ([Machine.Groups], [Machine.TakeChanges]); the form of all this in
-// a checkpoint ([Machine.AppendSnapshot], [Machine.Restore]).
-//
-// A node turns a request into a body for the log with [Admit], and takes the groups from the
-// feed:
+// A node converts a request to a log body with [Admit], and follows the changes to the groups:
 //
 //	request ---> Admit: hash the password, make the token ---> prepare, commit
 //	         ---> Execute ---> reply
 //	                      \--> TakeChanges: start and stop replicas of partition groups
 //
-// # What it never does
-//
-// It reads no clock, draws nothing at random, follows no order of a map, owns no goroutine and
-// does no I/O. Time is the timestamp of the prepare, in microseconds. It hashes no password and
-// sees no token: bodies in the log have their hashes. It does not know clients and sessions:
-// each op that it gets is executed, and at most once is the client table's matter (R18). It
-// believes the user of a prepare's header: whoever admits a request stamps it from the session,
-// and 0 is the root. Sizes
-// and offsets of partitions are the partitions'; the caller lends them to answers ([Figures]).
+// The state machine uses no clock, randomness, map order, goroutine or I/O. Time is the prepare's
+// timestamp, in microseconds. It sees only hashes of passwords and tokens. It executes every op
+// that it receives, and leaves deduplication to the client table (R18). It trusts the user in a
+// prepare's header, which the admitting node sets from the session; user 0 is root. Sizes and
+// offsets belong to the partitions, and the caller supplies them for replies ([Figures]).
 //
 // # Invariants
 //
-//   - Equal logs, equal states and results, to the byte. A restored machine goes on as the first
-//     one would.
-//   - A refused op changes nothing but for tokens that had expired. Its result says why, by code.
-//   - Names are unique: of streams and users in the cluster, of topics in their stream, of
-//     consumer groups in their topic, of tokens in their user. So are ids.
-//   - Ids rise and are never given twice, so that neither a request nor a permission for
-//     something that is gone can reach what was made later. (Upstream gives the lowest free one.)
-//   - The groups are those of the partitions, one each, from 1; a group's id is never given
-//     twice. A partition's id is its place in the topic, from 0.
-//   - Each partition of a topic is one member's of each of its consumer groups; a member has a
-//     session; a generation is one distribution (spec/ConsumerGroups.tla).
-//   - The root exists, is active and may do everything. Nobody else is user 0.
-//   - No text that is not a hash is stored as a password.
-//   - Whoever carries out the changes of the feed, whenever taken, has the groups that exist.
+//   - Equal logs give byte-identical states and results. A restored state machine behaves like the
+//     original.
+//   - A refused op changes nothing, except that it may remove expired tokens. Its result has a
+//     status code.
+//   - Names and ids are unique: streams and users within the cluster, topics within a stream,
+//     consumer groups within a topic, and tokens within a user.
+//   - Ids increase and are never reused, so a request or permission for a deleted object cannot
+//     reach a newer one. (Apache Iggy reuses the lowest free id.)
+//   - Each partition has one replica group. Group ids start at 1 and are never reused. A
+//     partition's id is its position in the topic, from 0.
+//   - In each consumer group, each partition of the topic is assigned to one member. A member has a
+//     session, and a generation identifies one assignment (spec/ConsumerGroups.tla).
+//   - Root exists, is active, has every permission and is the only user with id 0.
+//   - Only hashes are stored as passwords.
+//   - A caller that applies the changes from TakeChanges, at any times, has exactly the groups that
+//     exist.
 //
 // # Bodies
 //
-// Operations, codes and bodies are upstream's, client-protocol sections 3 to 9, with package
-// protocol's codecs. What differs in the log, since [Admit] made it so:
+// Operations, codes and bodies are those of package protocol. [Admit] changes these for the log:
 //
-//   - The passwords of CreateUser and ChangePassword are hashes; the current one of
-//     ChangePassword is the stored hash against which the given one was verified, so that the
-//     operation is a compare and set.
-//   - CreatePersonalAccessToken is followed by the digest of the token, 32 bytes.
-//   - DeleteSegments is followed by the offset below which segments are dropped, 8 bytes: where
-//     the oldest segments end was asked of the partition. So nothing is dropped twice, whoever
-//     sends again. Nodes log it as [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
+//   - The passwords in CreateUser and ChangePassword are hashes. ChangePassword's current password
+//     is the stored hash against which the given one was verified, so the operation is a
+//     compare-and-set.
+//   - CreatePersonalAccessToken is followed by the token's digest, 32 bytes.
+//   - DeleteSegments is followed by the offset below which segments are dropped, 8 bytes. The node
+//     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
+//     [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
 //   - Nodes log DeletePartitions as [OperationDeleteExactPartitions].
 //
-// The reply of CreatePersonalAccessToken has no payload: the secret is not in the log. The node
-// that admitted it adds it, and nobody can again.
+// The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The
+// admitting node adds the secret to its reply, and it cannot be retrieved later.
 //
 // # Snapshot
 //
@@ -77,7 +69,7 @@
 //	        streams
 //	    16  checksum     BLAKE3-128 of all bytes before it
 //
-// Label, of everything with an id and a name:
+// Label, for every object with an id and a name:
 //
 //	id 4 | created 8 | name
 //
@@ -92,19 +84,19 @@
 //
 // Topic:
 //
-//	label | what holds, 41 bytes
+//	label | effective settings, 41 bytes
 //	options 4 | of each, as the clients gave them: key | kind 1 | value, as a name
 //	partitions 4 | next consumer group 4 | consumer groups 4
 //	of each partition: group 8 | created 8 | purges 8 | below 8
 //	of each consumer group, by id: label | next member 4 | generation 8
 //	    members 4 | of each, as they joined: id 4 | client 16
 //
-// What holds:
+// Effective settings:
 //
 //	compression 1 | expiry 8 | max bytes 8 | segment bytes 8 | durability 1
 //	offset durability 1 | flush messages 4 | flush bytes 8 | enforce fsync 1 | preallocate 1
 //
-// The limits are in it because the state is a function of them and the log. The checksum guards
-// against accidents. What passes it is still checked against the invariants, and counts against
-// the bytes that are left, before memory is taken.
+// The snapshot records the limits because the state depends on them. The checksum detects
+// accidental damage only. Before it allocates, Restore also checks the invariants, and checks each
+// count against the remaining bytes.
 package metadata

@@ -1,53 +1,42 @@
-// Package partition is the state machine of one partition: a log of messages that grows at its
-// end, is dropped from its beginning, and is polled; and the offsets that consumers store.
+// Package partition is the state machine of one partition: a log of messages, and the offsets that
+// its consumers store.
 //
-// # What it owns
+// [Machine] executes sends, offset operations and retention, and answers polls, using the bodies of
+// impl/protocol. A message batch gets its offsets at execution, so a view change can neither leave
+// a gap nor assign an offset twice. Retention is decided by an op with that op's timestamp, never
+// by a clock. Authorization, routing by stream and topic, and deduplication (statemachine.Sessions)
+// are the caller's job.
 //
-// [Machine]: it executes sends, the operations on stored offsets and those that drop messages,
-// and answers polls, with the bodies of impl/protocol. A batch gets its offsets when it is
-// executed, not when it is sent or prepared: so no view change can leave a gap, or give an
-// offset twice. What retention drops is decided by an op, with the time of that op, and never
-// by a clock.
+// # Where messages are stored
 //
-// # Where messages are
+// Messages executed since the last checkpoint form the tail, in memory. [Machine.Materialise] moves
+// the tail into segment files (impl/segment), which a checkpoint syncs and refers to (R17). A poll
+// reads from both. Execution does no I/O and so cannot fail. A full disk shows only when the tail
+// is moved, and loses nothing, because the write-ahead log still holds the messages.
 //
-// What was executed since the last checkpoint is the tail, in memory. [Machine.Materialise]
-// moves it into segment files (impl/segment), which a checkpoint flushes and pairs (R17); a
-// poll reads below from the files and above from the tail. Executing touches no disk and so
-// cannot fail: a full disk shows when the tail is moved, with nothing lost, since the
-// write-ahead log still has it. The host bounds the memory: it materialises when
-// [Machine.TailBytes] is large, with or without a checkpoint; [Machine.Persist] begins a
-// checkpoint, and OpenImage and Install bring the files to another replica (R21), as
-// statemachine.Segmented has it. Without a disk the tail is all there is, and the snapshot has
-// the messages in it.
-//
-// # What it never does
-//
-// It reads no clock. Files are read and written by polls and by the calls of
-// statemachine.Segmented only. It does not know who may ask, nor whether a request was there
-// before: statemachine.Sessions does. It looks at neither stream nor topic of a request: who
-// routes it has chosen the group.
+// The host bounds memory by calling Materialise when [Machine.TailBytes] is large, with or without
+// a checkpoint. [Machine.Persist] begins a checkpoint. OpenImage and Install transfer the files to
+// another replica (R21). Only polls and these methods of statemachine.Segmented access files.
+// Without a disk all messages stay in the tail, and the snapshot contains them.
 //
 // # Invariants
 //
-//   - Offsets are dense: a batch of n messages takes the next n. Base timestamps never fall.
-//   - The same ops give the same results, snapshots and segment files, to the byte, whenever
-//     the tail was moved. TestReplicasAgree compares replicas that do it at different ops;
-//     the mutants retains_by_files and start_inside_segment break it.
-//   - What is polled is executed, hence committed; no message below the start is returned.
-//     Clients see one log and one offset for each consumer (TestClientsSeeOneLog, whose six
-//     lies TestTheCheckersNoticeALie tells).
-//   - A stored offset is that of a message that was there. Only a request moves it back; the
-//     automatic one does not: mutant advance_lowers.
-//   - After a crash at any storage operation a checkpoint is the old one or the new one, and
-//     replaying the ops above it gives the state as it was (TestFaultMatrix): mutants
-//     trim_before_pairing, release_before_pairing and restore_before_pairing, and flushes left
-//     out.
+//   - Offsets are dense: a batch of n messages takes the next n. Base timestamps never decrease.
+//   - The same ops give byte-identical results, snapshots and segment files, whenever the tail is
+//     moved (TestReplicasAgree). Mutants retains_by_files and start_inside_segment break this.
+//   - A poll returns only executed, and therefore committed, messages at or above the start.
+//     Clients see one log, and one offset for each consumer (TestClientsSeeOneLog, with six
+//     negative controls in TestTheCheckersNoticeALie).
+//   - A stored offset refers to a message that existed. Only an explicit request lowers it;
+//     auto-commit does not. Mutant advance_lowers breaks this.
+//   - After a crash at any storage operation, recovery finds the old checkpoint or the new one, and
+//     replaying the later ops restores the state (TestFaultMatrix). Mutants trim_before_pairing,
+//     release_before_pairing and restore_before_pairing break this, as do omitted syncs.
 //
 // # Snapshot
 //
-// Numbers are little-endian. Segments are those of the log as ops count them, whether they lie
-// in files yet or in the tail. A snapshot that was taken right after Materialise has no tail.
+// Numbers are little-endian. The segment list is determined by the ops, whether the messages are in
+// files or still in the tail. A snapshot taken right after Materialise has no tail.
 //
 //	 0  4  magic "VSPL"
 //	 4  2  version 1
@@ -63,7 +52,6 @@
 //	   64  mark of the segment files; zero without a disk
 //	    8  number of batches in the tail, each: op, 8 bytes; the batch
 //
-// Source: R17; reference of the layouts: impl/batch, impl/segment; spec/PartitionLog.tla and,
-// for what ops make of the state, spec/Retention.tla, along whose walks traces/retention drives
-// this machine.
+// Source: R17; impl/batch and impl/segment for the layouts; spec/PartitionLog.tla; and
+// spec/Retention.tla, against which traces/retention tests this state machine.
 package partition

@@ -1,16 +1,7 @@
-// Package disktest has disks for tests: a real one or one in memory, behind a door that the test
-// keeps.
+// Package disktest is test support: wrappers that let a test control or observe a real or in-memory
+// disk.
 //
-// # What it owns
-//
-// [Gated], whose flushes wait until the test lets them; [Around], which sees what goes around the
-// page cache.
-//
-// # What it never does
-//
-// It keeps no bytes of its own, and forges no faults of the medium: storage/memdisk does.
-//
-// # Invariants
-//
-//   - But for what the test asks for, a call is that of the disk below.
+// [Gated] blocks each sync until the test releases it. [Around] observes writes that bypass the
+// page cache. The wrappers store no data, and otherwise behave like the wrapped disk. For faults of
+// the medium, use package memdisk.
 package disktest

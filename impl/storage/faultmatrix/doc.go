@@ -1,17 +1,10 @@
-// Package faultmatrix makes each storage operation of an act fail in each way, takes the
-// process or the machine down in each way, and asks what the disk then has. Tests and the tool
-// run it; nothing else does.
+// Package faultmatrix is test support: it checks crash safety by injecting a fault at every storage
+// operation of an action. Only tests and the verify command use it.
 //
-// # What it owns
+// A [Subject] defines the action, and checks the disk afterwards. The package runs and counts every
+// combination of
 //
-// The loop: operation x {fails before, fails after, is torn} x {kill, power loss}, counted.
+//	operation x {fails before, fails after, is torn} x {kill, power loss}
 //
-// # What it never does
-//
-// It does not know what an act is, nor what must be there afterwards: a [Subject] does.
-//
-// # Invariants
-//
-//   - Every operation of the act is struck: the loop ends when an act has no further one.
-//   - Equal subjects and seeds, equal cases.
+// until the action has no further operation. The same subjects and seeds give the same cases.
 package faultmatrix

@@ -1,11 +1,13 @@
-// Package memdisk is a disk in memory with the faults of a real one: processes are
-// killed, power is lost, writes tear, syncs fail, bits rot. It implements
-// storage.Disk for tests and for the simulator.
+// Package memdisk is test support: an in-memory storage.Disk for tests and the simulator. It models
+// killed processes, power loss, torn writes, failed syncs and corruption.
 //
-// # What it owns
+// It uses no clock and no goroutine, and all randomness comes from its seed. The same calls with
+// the same seed give byte-identical disks.
 //
-// Two levels of everything: what the operating system shows (the page cache and its
-// view of the directories) and what the disk holds.
+// # Page cache and disk
+//
+// Files and directories exist at two levels: what the operating system shows, and what the disk
+// holds.
 //
 //	WriteAt, Truncate   page cache            sector or size: unsynced
 //	File.Sync           page cache -> disk    content and size of one file
@@ -13,36 +15,31 @@
 //	Remove
 //	SyncDir             cache -> disk         entries of one directory
 //
-//	Kill                handles die; both levels stay as they are
-//	PowerLoss           handles die; of what is unsynced any part has reached the
-//	                    disk, and the cache starts anew from there
+//	Kill                invalidates handles; both levels are unchanged
+//	PowerLoss           invalidates handles; any part of the unsynced changes reaches
+//	                    the disk, and the cache is reloaded from the disk
 //
-// Power loss decides for each unsynced thing on its own: for each sector of 512 bytes
-// that was written to (so writes tear, and a later write may be there without an
-// earlier one), for each change of a file's size (in order: a later size never
-// without the earlier ones), for each change of a directory (a create, a rename, a
-// remove). A sector is written whole or not at all.
+// A power loss decides separately for each written sector of 512 bytes, each change of a file's
+// size, and each create, rename or remove. Writes can therefore tear, and a later write can survive
+// an earlier one. A single sector is atomic, and size changes survive in order.
 //
-// On top of that come faults of single operations ([Fault]): an error before or after the
-// effect, half a write, a delay, a write that the disk drops or puts elsewhere while the
-// page cache shows it in place; a medium that rots ([Disk.Rot]) or ends early ([Disk.Tear]);
-// and a disk that is full ([Disk.Limit]). What was done stands in [Disk.Operations].
+// # Other faults
 //
-// A sync that fails loses the pages it was asked for: some reach the disk, and all of
-// them count as clean, so that a second sync returns at once and has done nothing.
-// That is what Linux does, and why a failed sync must be fatal.
+// A [Fault] affects one operation: an error before or after its effect, half a write, a delay, or a
+// lost or misdirected write that the page cache still shows in place. [Disk.Rot] corrupts stored
+// bytes, [Disk.Tear] cuts a file short, and [Disk.Limit] makes the disk fill up. [Disk.Operations]
+// lists the operations so far.
 //
-// # What it never does
-//
-// It never uses a clock, a goroutine or randomness of its own: all chance comes from
-// the seed, so that equal calls on equal seeds give equal disks, to the byte.
+// A failed sync writes only some of its pages and marks all of them clean, so a second sync
+// succeeds without writing anything. Linux behaves this way, which is why a failed sync must be
+// fatal.
 //
 // # Invariants
 //
-//   - What WriteAt returned for is read back until power is lost.
-//   - What Sync returned for is read back for ever, if every earlier sync of that
-//     file succeeded, nothing rots and no write was lost or went elsewhere.
-//   - A name is durable only after SyncDir, even if its file was synced: a file
-//     without a durable name is gone.
-//   - A handle of a killed process can do nothing but Close.
+//   - A completed WriteAt is read back until a power loss.
+//   - Synced data is read back forever, provided that every earlier sync of the file succeeded and
+//     no corruption, lost write or misdirected write occurred.
+//   - A name is durable only after SyncDir, even if its file was synced. A file without a durable
+//     name is lost.
+//   - A handle of a killed process supports only Close.
 package memdisk

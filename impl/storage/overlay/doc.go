@@ -1,17 +1,7 @@
-// Package overlay is a disk whose changes stay in memory, over a directory that is only read:
-// code that recovers, and so repairs, can be asked what it would do.
+// Package overlay is a copy-on-write disk over a read-only directory. It lets a caller see what
+// recovery would do without letting recovery change anything.
 //
-// # What it owns
-//
-// The names and bytes that were changed. A file that is written to is copied into memory.
-//
-// # What it never does
-//
-// It never writes to what lies below, and makes nothing durable: [Disk.SyncDir] and Sync do
-// nothing.
-//
-// # Invariants
-//
-//   - What lies below stays as it is: content, names and times of change.
-//   - A read sees what was written to this disk, and what lies below elsewhere.
+// The first write to a file copies it into memory. Reads return the overlay's changes, and the
+// underlying data elsewhere. The underlying contents, names and modification times never change.
+// Nothing becomes durable: [Disk.SyncDir] and Sync do nothing.
 package overlay

@@ -1,19 +1,12 @@
-// Package crashtest is a superblock with one owner, who knows which record it must hold. It exists
-// to be struck by the fault matrix, in tests and in the tool.
+// Package crashtest is test support: it checks the superblock's crash safety under the fault matrix
+// (package faultmatrix), in tests and in the verify command.
 //
-// # What it owns
+// [Subjects] covers the first format, an update, and an update and a boot with one damaged copy. It
+// compares records without interpreting them, and requires the following:
 //
-// [Subjects]: the first format, an update, an update of one copy that is damaged, and a boot over
-// one, each with the check of what must be there after any crash.
-//
-// # What it never does
-//
-// It does not know what a state means: that it is the old one or the new one is all it asks.
-//
-// # Invariants
-//
-//   - After any crash the old record is there or the new one; the new one if Write had returned.
-//   - What Open has returned stands when one of the copies is damaged, whichever it is.
-//   - A directory of which the first format was broken off is empty or formatted, and can be
-//     formatted or opened.
+//   - After any crash the superblock holds the old record or the new one. It holds the new one if
+//     Write had returned.
+//   - The record that Open returned survives damage to either copy.
+//   - After an interrupted first format the directory is empty and can be formatted, or is
+//     formatted and can be opened.
 package crashtest

@@ -1,21 +1,12 @@
-// Package crashtest is a write-ahead log with one owner, who knows what it has been promised. It
-// exists to be struck by the fault matrix, in tests and in the tool.
+// Package crashtest is test support: it checks the write-ahead log's crash safety under the fault
+// matrix (package faultmatrix), in tests and in the verify command.
 //
-// # What it owns
+// [Subjects] covers append, state record, roll, release, move, giving up spare files, and boot. It
+// checks each record's position and body without replaying it, and requires the following:
 //
-// [Subjects]: append, state record, roll, release, move, giving room away and boot, each with the
-// check of what must be there after any crash.
-//
-// # What it never does
-//
-// It replays nothing: that a record is there, in its place and with its body, is all it asks.
-//
-// # Invariants
-//
-//   - What Append returned for is there after the death of the process, what Sync returned for
-//     after that of the machine.
-//   - What is found is a run of the records without a gap, from the first, or from where a
-//     release that was asked for has left it.
-//   - A second boot finds what the first one found; so what was cut does not come back, and doubt
-//     is not forgotten. A release alone may be undone, whole.
+//   - A completed Append survives a process crash, and a completed Sync survives a power loss.
+//   - Recovery finds consecutive records, starting at the first one or where a requested release
+//     ended.
+//   - A second boot finds what the first one found. Truncated data does not come back, and an
+//     untrusted log stays untrusted. Only a release may be undone, and only as a whole.
 package crashtest

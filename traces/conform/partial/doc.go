@@ -1,25 +1,24 @@
-// Package partial checks traces that say only part of what a replica's state is, such as those
-// imported from the logs of another system. The model cannot be held against them step by step,
-// since most of its states would explain every line. Instead the package checks what such a trace
-// can show: properties that hold in every run of the protocol ([Invariants]).
+// Package partial checks traces that record only part of each replica's state, such as traces
+// imported from another system's logs. Step-by-step validation is useless there, because most model
+// states would match every line. The package checks properties that hold in every run of the
+// protocol instead ([Invariants]).
 //
-// It owns the [Checker] and its [Verdict], which says of each invariant how often it was checked
-// and how often it could not be, and names what no such trace can show ([Unseen]). It never fills
-// in what a trace does not say: a check that would need it counts as open.
+// A [Checker] returns a [Verdict], which counts how often each invariant was checked and how often
+// it could not be. [Unseen] lists what no such trace can show. The checker never guesses: a check
+// that needs missing information counts as open.
 //
-// # What is taken for known
+// # What the checker knows
 //
-//   - A trace that begins in the middle: nothing about what was before.
-//   - traces/iggysim.ActionGap: of all replicas only their views are known after it, which never
-//     go back.
-//   - A restart, seen in its own event or in the status recovering: of that replica the same.
-//   - Traces in which only each replica's own events have an order (traces.OrderReplica): checks
-//     that compare the times of two replicas count as open.
+//   - If a trace begins in the middle of a run, nothing about earlier events.
+//   - After traces/iggysim.ActionGap, only each replica's view, which never decreases.
+//   - After a restart, shown by its own event or by status recovering, only that replica's view.
+//   - If only each replica's own events are ordered (traces.OrderReplica), no order between
+//     replicas. Checks that need one count as open.
 //
 // # Invariants
 //
-//   - Memory does not grow with the length of a trace, only with its groups: of each group the
-//     last windowMax ops are remembered, and checks against older ones count as open.
-//   - The first event that breaks an invariant is rejected, with its place in the log, what was
-//     known and the field that refuses. No event after it is judged.
+//   - Memory grows with the number of groups, not with the length of the trace. The checker
+//     remembers each group's last windowMax ops, and checks against older ones count as open.
+//   - The first event that breaks an invariant is rejected, with its position in the log, the known
+//     state and the offending field. Later events are not checked.
 package partial

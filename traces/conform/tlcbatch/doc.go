@@ -1,31 +1,21 @@
-// Package tlcbatch is the second opinion on recorded traces: it has TLC say whether they are
-// behaviours of spec/VSR.tla, many traces in one run, since starting Java costs more than
-// most traces do.
+// Package tlcbatch cross-checks trace validation with TLC: it asks TLC whether recorded traces are
+// behaviours of spec/VSR.tla. [Check] passes many traces to one run, because starting Java costs
+// more than checking most traces.
 //
-// # What it owns
-//
-// The module that gives a batch to spec/TraceVSR.tla, the bounds of its cfg, and the reading of
-// what TLC prints. [Check] is all of it.
-//
-// # What it never does
-//
-// It explains nothing: of a rejected trace it says the event that no step of the module
-// explains, no more; package conform says why. It reads no files, and takes no trace that is
-// longer than its limits.
+// The package generates a module and a cfg for spec/TraceVSR.tla, and parses TLC's output. For a
+// rejected trace it reports only the first event that matches no step; package conform gives the
+// reason. It reads no trace files, and refuses traces beyond its length limits.
 //
 // # Invariants
 //
-//   - A trace is accepted only if TLC printed its last event and ended clean. A run that ends in
-//     any other way has no verdict.
-//   - No behaviour that explains a trace of the batch exceeds a bound of the cfg, so that none is
-//     rejected because of one.
-//   - Texts of a trace never reach TLC: they become numbers or words of this package.
+//   - A trace is accepted only if TLC printed its last event and ended without error. Any other
+//     ending gives no verdict.
+//   - The cfg's bounds admit every behaviour that matches a trace of the batch, so no bound causes
+//     a rejection.
+//   - A trace's strings never reach TLC. They are replaced by numbers or fixed words.
 //
 // # Independence
 //
-// It shares no code with package conform but the format of traces. The two also differ in
-// method: what a crash hides (writes that landed and whose end the replica did not live to
-// see) are further steps of the module here, and a calculation there.
-//
-// Source: tla.md, section 9.2; spec/TraceVSR.tla.
+// The package shares only the trace format with package conform. Their methods differ too: writes
+// that completed unseen before a crash are extra steps of the module here, and are computed there.
 package tlcbatch

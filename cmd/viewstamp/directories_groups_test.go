@@ -60,7 +60,7 @@ func TestInspectAdoptsTheSegmentsThatANodeHasWritten(t *testing.T) {
 	assert.NotContains(t, stdout, "discard "+datadir.Segments(1))
 }
 
-// Seed 004's refusals of snapshots, and those of segments, on what a node has written.
+// iggy#3767's refusals of snapshots, and those of segments, on what a node has written.
 func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 	t.Parallel()
 	good := os.DirFS(withMessages(t))

@@ -360,7 +360,7 @@ func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 	}
 }
 
-// Every verb that design.md lists has --json: one object and nothing else.
+// Every command has --json: one object and nothing else.
 func TestVerbsThatJudgeNothingHaveJSONToo(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

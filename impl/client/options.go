@@ -33,7 +33,7 @@ type Options struct {
 	Pause, PauseMax time.Duration
 	// Patience is how long a node may refuse before another one is tried: 2 s.
 	Patience time.Duration
-	// Unnumbered is for upstream's nodes; see [SessionConfig].
+	// Unnumbered is for Apache Iggy's nodes; see [SessionConfig].
 	Unnumbered bool
 	// Recorder notes what the client saw, if it is set.
 	Recorder *Recorder

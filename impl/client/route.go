@@ -76,7 +76,7 @@ func (c *Client) link(ctx context.Context, at route, tries int) (*link, error) {
 	return l, nil
 }
 
-// find asks which node has the primary. Upstream's nodes do not know the question.
+// find asks which node has the primary. Apache Iggy's nodes do not know the question.
 func (c *Client) find(ctx context.Context, at route, tries int) string {
 	var found protocol.PrimaryFound
 	asked := &protocol.FindPrimary{Stream: at.stream, Topic: at.topic, Partition: at.partition}

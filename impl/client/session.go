@@ -14,7 +14,7 @@ type SessionConfig struct {
 	Client wire.ClientID
 	// Login is the body of a Register, encoded.
 	Login []byte
-	// Unnumbered leaves Registers without a number, as upstream's nodes want them. A request
+	// Unnumbered leaves Registers without a number, as Apache Iggy's nodes want them. A request
 	// whose connection broke then has an unknown outcome: nobody tells what was executed.
 	Unnumbered bool
 }

@@ -31,7 +31,7 @@ func (s *Session) Receive(frame []byte) Output {
 }
 
 // matches says that the reply is to this request. A zero checksum compares with anything, as
-// upstream's nodes leave it out where nothing is counted.
+// Apache Iggy's nodes leave it out where nothing is counted.
 func (s *Session) matches(o *open, r *wire.Reply) bool {
 	return r.Client == s.config.Client && r.Number == o.number && r.Operation == o.operation &&
 		(r.RequestChecksum == o.checksum || r.RequestChecksum.IsZero()) && !s.unborn(o, r)

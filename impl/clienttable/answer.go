@@ -168,7 +168,7 @@ func replied(r *Reply) Answer {
 	}
 }
 
-// sameBytes compares the checksums of two requests. Upstream's clients may leave theirs zero,
+// sameBytes compares the checksums of two requests. Apache Iggy's clients may leave theirs zero,
 // which compares with anything: such a client may get the reply to another process's bytes.
 func (s Shape) sameBytes(a, b wire.Checksum) bool {
 	return a == b || s == Upstream && (a.IsZero() || b.IsZero())

@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// benchConfig is upstream's: 8192 rows of 5 replies, here of 256 bytes.
+// benchConfig is Apache Iggy's: 8192 rows of 5 replies, here of 256 bytes.
 var benchConfig = config{
 	Shape: clienttable.Numbered, Capacity: 8192, Ring: 5, ReplyBytes: 256,
 }

@@ -14,7 +14,8 @@ const (
 	// Numbered clients number their Registers and leave no gaps between requests: R18 in
 	// full.
 	Numbered Shape = iota + 1
-	// Upstream's clients do neither. Their guarantee is weaker, see the package comment.
+	// Upstream is for Apache Iggy clients, which do neither. Their guarantee is weaker, see the
+	// package comment.
 	Upstream
 )
 

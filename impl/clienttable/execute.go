@@ -226,7 +226,7 @@ func (t *Table) victim() *row {
 }
 
 // executes is Sessions!ExecuteRequest: a request executes if and only if its session is the
-// row's, if there is one, and its number is the next. Upstream's clients leave gaps.
+// row's, if there is one, and its number is the next. Apache Iggy's clients leave gaps.
 func (t *Table) executes(w *row, m *Message) bool {
 	if w == nil || w.Session != m.Session || m.Number <= w.Watermark {
 		return false

@@ -53,7 +53,7 @@ type Message struct {
 	// Session is the one that the client believes to hold (Request, Logout).
 	Session wire.SessionNumber
 	// Number is the number of the request, from 1 in each row; in a Register the number of
-	// the registration, which the client raises. Upstream's Registers leave it zero.
+	// the registration, which the client raises. Apache Iggy's Registers leave it zero.
 	Number wire.RequestNumber
 	// Checksum tells the request's bytes from others under the same number.
 	Checksum wire.Checksum

@@ -161,7 +161,7 @@ func (p *Preflight) Judge(t *Table, m Message) Answer {
 	answer := t.Answer(m)
 	switch m.kind() {
 	case Register:
-		// Each of upstream's Registers is to bind a session, whatever the table has.
+		// Each of Apache Iggy's Registers is to bind a session, whatever the table has.
 		if answer.Kind == Prepare || t.config.Shape == Upstream && answer.Kind != Taken {
 			return p.judgeRegister(&m, t.config.Shape)
 		}

@@ -95,7 +95,7 @@ func TestProcessCutOffAcknowledgesNothing(t *testing.T) {
 	}
 }
 
-// Seed 001: the original primary comes back while another process is down. The producer is
+// iggy#4075: the original primary comes back while another process is down. The producer is
 // answered, whoever that is.
 func TestProcessProducerIsAnsweredAfterARestart(t *testing.T) {
 	t.Parallel()

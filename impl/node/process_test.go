@@ -17,7 +17,7 @@ import (
 
 const rootPassword = "secret"
 
-// Seed 003, with real processes, in full: six producers fill six partitions with 40,000 messages
+// iggy#4632, with real processes, in full: six producers fill six partitions with 40,000 messages
 // of each policy, every process is killed at once, and after the restart every acknowledged
 // message is there, on each replica.
 func TestProcessesKilledAtOnceLoseNothing(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Code says what a client asks for. The numbers are upstream's, but for those whose comment
+// Code says what a client asks for. The numbers are Apache Iggy's, but for those whose comment
 // says otherwise.
 type Code uint32
 
@@ -57,7 +57,7 @@ const (
 	CodeSyncGroup         Code = 606
 
 	// CodeFindPrimary asks where the primary of a partition's group is: [FindPrimary],
-	// answered by [PrimaryFound]. It is ours; upstream's numbers stay below 10,000.
+	// answered by [PrimaryFound]. It is ours; Apache Iggy's numbers stay below 10,000.
 	CodeFindPrimary Code = 0x4000_0001
 	// CodeAttach asks for the incarnation of a partition, and can open a producer session in it:
 	// [Attach], answered by [Attached]. Apache Iggy does not have it.

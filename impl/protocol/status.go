@@ -3,7 +3,7 @@ package protocol
 import "fmt"
 
 // Status says why something was not done. It stands in the header of a reply to a request
-// that did not enter the log, and in the result of one that did. The numbers are upstream's.
+// that did not enter the log, and in the result of one that did. The numbers are Apache Iggy's.
 type Status uint32
 
 // The statuses. Zero is success.
@@ -65,7 +65,7 @@ const (
 	StatusAlreadyLoggedIn    Status = 14000
 	StatusInvalidSession     Status = 14001
 	// StatusDiskFull: the request entered no log, since the primary's has no room. It may be sent
-	// again, anywhere; it helps to make room. The number is ours; upstream's stay below 2^30.
+	// again, anywhere; it helps to make room. The number is ours; Apache Iggy's stay below 2^30.
 	StatusDiskFull Status = 0x4000_0001
 	// StatusPartitionReplaced: the request names an incarnation of the partition that was deleted.
 	// Another partition now has its place.

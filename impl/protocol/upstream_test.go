@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Bytes that upstream's clients and nodes exchange, written by hand from its formats.
+// Bytes that Apache Iggy's clients and nodes exchange, written by hand from its formats.
 func TestBytesAreUpstreams(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

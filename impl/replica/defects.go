@@ -14,7 +14,7 @@ const (
 	DefectExecuteTwice
 	// DefectNoSessions lets every request that commits reach the machine (R18).
 	DefectNoSessions
-	// DefectSessionsVolatile leaves the client table out of checkpoints (R18; seed 004).
+	// DefectSessionsVolatile leaves the client table out of checkpoints (R18; iggy#3767).
 	DefectSessionsVolatile
 	// DefectLocalReads answers linearizable reads like local ones (R19).
 	DefectLocalReads

@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Seed 003: 30 messages are acknowledged, then every process is killed at once. All of them
+// iggy#4632: 30 messages are acknowledged, then every process is killed at once. All of them
 // are there after the restart, with a kill under both policies, and with power loss under the
 // policy that promises it.
 func TestNothingAcknowledgedIsLostWhenEverythingIsKilled(t *testing.T) {

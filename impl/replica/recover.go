@@ -14,39 +14,37 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// GroupConfig says which replica of which group a host is.
+// GroupConfig identifies a host's group and its replica in that group.
 type GroupConfig struct {
 	Group        wire.GroupID
 	Replica      wire.ReplicaID
 	ReplicaCount int
-	// Policy is what an acknowledgement promises; zero stands for vsr.PolicyPersisted.
+	// Policy is the durability policy; zero means vsr.PolicyPersisted.
 	Policy vsr.Policy
-	// Fresh says that the group is being created, on all its replicas, and has no log
-	// anywhere. It counts only for a group that the superblock does not know. Without it such a
-	// replica has lost its disk, or replaces one that is gone: it takes no part in any quorum
-	// until it holds the log of a current view (R16).
+	// Fresh means that the group is being created and has no log on any replica. It matters only
+	// for a group that the superblock does not list. Without Fresh such a replica counts as having
+	// lost its disk, and joins no quorum until it holds the log of a current view (R16).
 	Fresh bool
 }
 
-// Boot is what a group starts from.
+// Boot is the recovered state from which a group starts.
 type Boot struct {
 	Recovered vsr.Recovered
-	// Discarded counts records of the group that verify and have no place in its log: of an
-	// older log view, or behind a hole.
+	// Discarded counts the group's valid records that do not fit into its log, because they are of
+	// an older log view or lie above a hole.
 	Discarded int
-	// Shortened says that a prepare which the log should have is not in it: its bytes are lost, and
-	// its header with them, or those of one below it, which a checkpoint may cover.
+	// Shortened reports that the log lacks a prepare that it should have. Either that prepare is
+	// lost with its header, or an earlier one is, which a checkpoint may cover.
 	Shortened bool
-	// Snapshot is what the machine begins with; nil if there is none.
+	// Snapshot is the state machine's initial state; nil if there is none.
 	Snapshot *checkpoint.Snapshot
 }
 
-// boot finds what the storage holds of a group, gives a new group its identity, and takes the
-// group's work from then on.
+// boot recovers a group from the superblock, its snapshots and the WAL, and registers it with the
+// storage. It adds a new group to the superblock.
 //
-// Errors: the superblock names another replica than the configuration; a
-// *checkpoint.MismatchError; a record that verifies and cannot be
-// read; the disk's.
+// Errors: the superblock names another replica than the configuration; a *checkpoint.MismatchError;
+// a record that verifies but cannot be decoded; disk errors.
 //
 // Source: R2, R14, R15, R16; spec/Journal.tla Recover.
 func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
@@ -60,7 +58,7 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	if err != nil {
 		return nil, Boot{}, err
 	}
-	if found.Checkpoint.Op > 0 { // maybe newer than the superblock's: its next update says so
+	if found.Checkpoint.Op > 0 { // The snapshot may be newer than the superblock's reference.
 		g.released = g.state.Checkpoint.Op
 		if found.Checkpoint.Op > g.released {
 			g.unpaired = found.Checkpoint.Op
@@ -80,11 +78,12 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		return nil, Boot{}, err
 	}
 	r := &b.Recovered
-	// Rot may bare the mark of a new disk. A log view in the superblock shows that it has rejoined.
+	// Corruption of later state records can expose the old one that marked a new disk. A log view
+	// in the superblock shows that the replica has rejoined since.
 	r.Wiped = r.Wiped && g.state.LogView == 0
 	if !fresh {
-		// A superblock ahead of the log means that the log of its log view is lost (R2). A log
-		// that ends below what it had may lack what was acknowledged (R15).
+		// If the superblock's log view is ahead of the WAL's, the log of that view is lost (R2). A
+		// shortened log may lack acknowledged ops (R15).
 		r.Untrusted = doubted || s.report.InDoubt(c.Group, g.durable()) ||
 			g.state.LogView > r.LogView || b.Shortened
 	}
@@ -101,8 +100,8 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	return g, b, nil
 }
 
-// identify finds the group's state in the superblock, or writes it there. It reports whether
-// the group is fresh, and whether the replica has just lost what it knew.
+// identify finds the group's state in the superblock, or adds it. It reports whether the group is
+// fresh, and whether the replica has just been found to have lost its data.
 func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	c := &g.config
 	s.superMu.Lock()
@@ -135,8 +134,9 @@ func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	return fresh, !fresh, err
 }
 
-// markTrust writes the first state record of a fresh group behind damage: without one the next boot
-// would count the group among those that the damage may have taken from (R15). It can do without.
+// markTrust writes a first state record for a group that is created in a damaged WAL. Without it
+// the next boot would treat the group's log as untrusted (R15). That is safe, so a full WAL is no
+// error.
 func (s *Storage) markTrust(group wire.GroupID) error {
 	s.logMu.Lock()
 	defer s.logMu.Unlock()
@@ -150,9 +150,8 @@ func (s *Storage) markTrust(group wire.GroupID) error {
 	return s.log.Sync()
 }
 
-// markDoubt writes a state record that says: this replica may have forgotten what it
-// acknowledged (R15, R16). It comes before the superblock knows the group, so that no crash
-// leaves an identity without the doubt.
+// markDoubt writes a state record that marks the group's log as untrusted (R15, R16). It runs
+// before the superblock lists the group, so that no crash leaves a listed group without the mark.
 func (s *Storage) markDoubt(group wire.GroupID) error {
 	record := stateRecord(group, &vsr.StateRecord{})
 	record.InDoubt = true
@@ -172,12 +171,12 @@ func (s *Storage) markDoubt(group wire.GroupID) error {
 	return nil
 }
 
-// replay makes a log of the group's records: a state record replaces it, a prepare extends it
-// under the log view in force and an unbroken chain, a fill adds a body. Bodies that the index
-// names and that do not verify are faulty (R14).
+// replay rebuilds a group's log from its records. A state record replaces the log. A prepare
+// extends it if the prepare is of the current log view and continues the hash chain. A fill adds a
+// repaired body. An op whose index entry verifies but whose body does not is faulty (R14).
 func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error {
 	r := &b.Recovered
-	newest := 0 // the newest state record: what lies below it places nothing
+	newest := 0 // The newest state record. Earlier records supply only bodies.
 	for i := range records {
 		if records[i].Kind == wal.KindState {
 			newest = i
@@ -224,8 +223,9 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 	return nil
 }
 
-// closeHole puts back the headers that a state record has left out: each names the one below it
-// (R11). Repair would take longer than a view change may. What cannot be read is left to it.
+// closeHole restores the headers that a state record omitted, by following the parent checksums
+// through the stored prepares (R11). Fetching them from peers could take longer than a view change
+// may last. Headers that cannot be read here are left to repair.
 func (s *Storage) closeHole(r *vsr.Recovered, group wire.GroupID) {
 	var below []wire.PrepareHeader
 	for r.LogBase.Op > r.Base.Op {
@@ -240,10 +240,11 @@ func (s *Storage) closeHole(r *vsr.Recovered, group wire.GroupID) {
 	r.Headers = slices.Concat(below, r.Headers)
 }
 
-// cutTorn ends the log of a solo replica below a prepare that a state record names and a death
-// tore: under the policy replicated one flush is for both. It was never promised to outlive that,
-// and nobody else can have it. The next thing that the log gets is a state record without it. A
-// copy that a death tore costs nothing: the file that it was moved from has stayed.
+// cutTorn truncates a solo replica's log below a prepare that a state record lists but a crash
+// tore. This can happen under the replicated policy, where one sync covers both records. That
+// policy does not promise that the op survives, and no peer can supply it. The next write to the
+// log is a state record without the op. A torn copy from a move is harmless, because the original
+// file remains.
 func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 	for i := range records {
 		torn := &records[i]
@@ -259,11 +260,15 @@ func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 var errAlone = errors.New("unreadable, and a solo replica has no peer to repair it from: " +
 	"restore its data from a backup")
 
-// refuseRot refuses a solo replica whose log, behind its newest state record, has a body that was
-// flushed and is not legible: it has no peer to repair it from. What a boot wrote behind its last
-// flush may be torn, one batch or several, and was then never acknowledged. What the checkpoint
-// covers is not missed; what a state record names is the core's to refuse, and what it leaves out
-// below its base was committed. Of a whole batch that rotted nobody knows whose ops it had.
+// refuseRot refuses to boot a solo replica with a corrupt log, because no peer can repair it. It
+// fails in three cases:
+//
+//   - A whole synced batch is lost, so it is unknown which groups had ops in it.
+//   - A committed op that the state record omits cannot be read.
+//   - After the newest state record, a synced body above the checkpoint fails its checksum.
+//
+// Damage after a boot's last sync may be a torn write of one or more batches, and is accepted. The
+// core itself refuses a missing body that a state record lists.
 func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered) error {
 	if s.report.Gap > 0 {
 		return fmt.Errorf("batch %d of the log: %w", s.report.Gap, errAlone)
@@ -279,7 +284,7 @@ func (s *Storage) refuseRot(log *vsr.Recovered, records []wal.Recovered) error {
 	return nil
 }
 
-// place puts a prepare at the head of the log if it belongs there.
+// place appends a prepare to the log if it continues the log.
 func (s *Storage) place(
 	b *Boot, behind *vsr.Recovered, c GroupConfig, record *wal.Recovered,
 ) error {
@@ -289,8 +294,8 @@ func (s *Storage) place(
 		return err
 	}
 	b.Discarded++
-	// Under the policy replicated a power loss may take a committed op from all: no hole must wait for
-	// it.
+	// Under the replicated policy a power loss may erase a committed op on every replica. A hole at
+	// that op could never be repaired, so only a synced prepare may open one.
 	kept := c.Policy != vsr.PolicyReplicated || s.report.Flushed(record)
 	if record.LogView == r.LogView && kept {
 		b.resume(behind, h)
@@ -298,7 +303,7 @@ func (s *Storage) place(
 	return nil
 }
 
-// inLog keeps the identities that the log has a header of.
+// inLog returns the ids whose headers are in the log.
 func inLog(r *vsr.Recovered, ids []wire.PrepareID) []wire.PrepareID {
 	return slices.DeleteFunc(ids, func(id wire.PrepareID) bool {
 		return id.Op <= r.Base.Op || !r.InLog(id)

@@ -9,15 +9,16 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A log goes on behind a prepare that has rotted. If it ended there, doubt would not be enough:
-// where each replica has lost another op, all logs are short, and the longest of them becomes the
-// next view's without what was acknowledged above it. What no log can take, its votes carry as
-// detached prepares.
+// Recovery continues a log past a corrupt prepare. Ending the log there and marking it untrusted
+// would not be enough. If each replica lost a different op, every log would be short, and the next
+// view would adopt the longest one without the acknowledged ops above it. Prepares that fit into no
+// log travel in the replica's votes as detached prepares.
 //
 // Source: R14; spec/JournalBoot.tla Place; spec/Merge.tla Restart, LoseRecord.
 
-// headerOf takes note whether a prepare is stored, and returns its header; nil if that is lost, or
-// if a death may have torn the body: such an op could be torn everywhere, and nobody may nack it.
+// headerOf records a prepare as stored or faulty, and returns its header. It returns nil if the
+// header is lost, or if a crash may have torn the body. Such an op could be torn on every replica,
+// and with its header in their untrusted logs none of them could nack it.
 func (s *Storage) headerOf(r *vsr.Recovered, record *wal.Recovered) (*wire.PrepareHeader, error) {
 	h, err := s.storedHeader(record.Group, record.ID())
 	if err != nil {
@@ -31,7 +32,7 @@ func (s *Storage) headerOf(r *vsr.Recovered, record *wal.Recovered) (*wire.Prepa
 	return h, nil
 }
 
-// storedHeader returns the header of a prepare of which some copy verifies, else nil.
+// storedHeader returns a prepare's header if some copy of the prepare verifies, and otherwise nil.
 func (s *Storage) storedHeader(group wire.GroupID, id wire.PrepareID) (*wire.PrepareHeader, error) {
 	var h *wire.PrepareHeader
 	switch p, err := s.Read(group, id); {
@@ -43,7 +44,8 @@ func (s *Storage) storedHeader(group wire.GroupID, id wire.PrepareID) (*wire.Pre
 	return h, nil
 }
 
-// salvage returns the header of a rotten prepare if it verifies by its own checksum, else nil.
+// salvage returns the header of a corrupt, once synced prepare if the header's own checksum
+// verifies, and otherwise nil.
 func (s *Storage) salvage(record *wal.Recovered) *wire.PrepareHeader {
 	h, err := wire.DecodePrepareHeader(record.Remains)
 	if err != nil || h.ID() != record.ID() || !s.report.Flushed(record) {
@@ -52,13 +54,13 @@ func (s *Storage) salvage(record *wal.Recovered) *wire.PrepareHeader {
 	return &h
 }
 
-// resume takes a prepare of the log view in force that lies behind a lost header; behind is the
-// chain of those before it. As soon as one of them says that the lost op was committed they become
-// the log, and all below them a hole, which repair closes (R11).
+// resume handles a prepare of the current log view that lies above a lost header. behind collects
+// the chain of such prepares. Once one of them records the lost op as committed, that chain becomes
+// the log. Everything below it becomes a hole, which repair fills (R11).
 func (b *Boot) resume(behind *vsr.Recovered, h *wire.PrepareHeader) {
 	r := &b.Recovered
 	if h.Op <= r.LogBase.Op+wire.Op(len(r.Headers))+1 {
-		return // nothing is missing below it: it is of another history
+		return // Nothing is missing below it, so it belongs to another history.
 	}
 	if !behind.Extend(0, h) {
 		behind.LogBase = wire.PrepareID{Op: h.Op - 1, Checksum: h.Parent}
@@ -71,9 +73,9 @@ func (b *Boot) resume(behind *vsr.Recovered, h *wire.PrepareHeader) {
 	}
 }
 
-// findUnplaced reads the headers of what is stored and not in an untrusted log, in whichever
-// record: a boot before this one has written a state record without them, a move has made fills of
-// them.
+// findUnplaced collects the detached prepares of an untrusted log: stored prepares that are not in
+// the log. It considers every record, because an earlier boot may have written a state record
+// without them, or a move may have rewritten them as fills.
 func (s *Storage) findUnplaced(r *vsr.Recovered, group wire.GroupID) error {
 	if !r.Untrusted {
 		return nil

@@ -12,7 +12,7 @@ import (
 )
 
 // Statuses of a reply to a request that has not executed here, or whose outcome is not kept.
-// The numbers are upstream's (client protocol, section 5).
+// The numbers are those of Apache Iggy's client protocol.
 const (
 	// StatusNotAccepted: this replica has not prepared the request, which refuses nothing.
 	// The client may send it again, here or elsewhere.

@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Operations of [Register]. They lie above those of upstream's client protocol.
+// Operations of [Register]. They lie above those of Apache Iggy's client protocol.
 const (
 	RegisterRead  wire.Operation = 240
 	RegisterWrite wire.Operation = 241

@@ -30,7 +30,7 @@ var example = superblock.VsrState{
 	},
 }
 
-// Seed 004: 58 bytes, little-endian, and every byte at its place.
+// iggy#3767: 58 bytes, little-endian, and every byte at its place.
 func TestTheOffsetsOfAStateAreThoseOfSeed004(t *testing.T) {
 	t.Parallel()
 	got, err := example.AppendBinary(nil)

@@ -2,11 +2,11 @@ package wal
 
 import "slices"
 
-// adopting is how many batches the scan may be ahead of the adoption.
+// adopting is the number of batches by which the scan may run ahead of the adopter.
 const adopting = 256
 
-// adopter takes batches into index and report, one after the other, while the scan verifies the
-// next ones: each is about half of what a recovery of small records has to compute.
+// adopter adds batches to the index and the report, in order, while the scan verifies the next
+// ones. With small records, each of the two is about half of recovery's work.
 type adopter struct {
 	log    *Log
 	report *Report
@@ -16,7 +16,7 @@ type adopter struct {
 	done   chan struct{}
 }
 
-// newAdopter begins to adopt batches of a log of so many files.
+// newAdopter starts an adopter for a log with the given number of files.
 func newAdopter(l *Log, report *Report, files int) *adopter {
 	a := &adopter{
 		log: l, report: report, files: files,
@@ -31,7 +31,7 @@ func newAdopter(l *Log, report *Report, files int) *adopter {
 	return a
 }
 
-// take hands over a batch. Of its content only state records and what is damaged are needed later.
+// take queues a batch. It keeps the bodies only if the batch is damaged or has a state record.
 func (a *adopter) take(c cell) {
 	isState := func(x indexed) bool { return x.Kind == KindState }
 	if c.absent != nil || slices.ContainsFunc(c.records, isState) {
@@ -42,13 +42,13 @@ func (a *adopter) take(c cell) {
 	a.queue <- &c
 }
 
-// wait returns when all that was taken is adopted. Nothing may be taken after it.
+// wait returns when every queued batch is adopted. take must not be called afterwards.
 func (a *adopter) wait() {
 	close(a.queue)
 	<-a.done
 }
 
-// adopt adopts a batch. The first one of the second file shows how many records there may be.
+// adopt adopts a batch. On reaching the second file, it estimates the total number of records.
 func (a *adopter) adopt(c cell) {
 	if c.at.file > 0 && !a.sized {
 		a.sized = true
@@ -57,7 +57,7 @@ func (a *adopter) adopt(c cell) {
 	a.log.adopt(c, a.report)
 }
 
-// expect makes room for so many records at once.
+// expect preallocates the report for the given number of records.
 func (a *adopter) expect(records int) {
 	a.report.Records = slices.Grow(a.report.Records, records-len(a.report.Records))
 }

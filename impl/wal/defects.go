@@ -11,7 +11,7 @@ const (
 	// RecoverVerified adopts what verifies as an unbroken chain (R14).
 	RecoverVerified Recovery = iota + 1
 	// RecoverToFrontier adopts only what a later batch knows to be flushed:
-	// truncate_to_frontier, seed 003 (iggy#4632).
+	// truncate_to_frontier (iggy#4632).
 	RecoverToFrontier
 	// RecoverTorn counts bodies as there that do not verify, and serves them: adopt_torn.
 	RecoverTorn

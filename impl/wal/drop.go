@@ -11,14 +11,14 @@ func droppedName(first Sequence) string {
 	return fmt.Sprintf("%016x%s", uint64(first), suffixDropped)
 }
 
-// drop removes a file at the end that has no batch of the log. It is not used again: what lies in
-// it would look as if it belonged there, should the file get the same name.
+// drop deletes a file after the end of the log. The file is not recycled: if it got the same name
+// again, its old batches would appear to belong there.
 //
-// It goes by way of another name. A flush of the directory that fails may lose the change for good,
-// and the next boot has to know: else a power loss brings the file back when the log has gone on
-// without it, and the log seems to have a gap.
+// drop renames the file first, so that the next boot can see the unfinished removal. A failed
+// directory sync can lose a change permanently. A power loss could then bring the file back after
+// the log had moved on, and the log would appear to have a gap.
 //
-// Source: R14, what was read is flushed.
+// Source: R14 (recovery syncs what it read).
 func (l *Log) drop(f *file) error {
 	if err := f.Close(); err != nil {
 		return err
@@ -40,9 +40,9 @@ func (l *Log) dropName(first Sequence) error {
 	return l.disk.SyncDir(l.config.Directory)
 }
 
-// dropAgain does the drops anew that a death has interrupted. A death in between leaves the file
-// behind the end, where it was. One that the log has passed, or replaced, was dropped long ago, and
-// must not get its name back.
+// dropAgain repeats the drops that a crash interrupted. Another crash in between leaves the file
+// after the end of the log, where it was. A file that the log has already passed or replaced must
+// not get its name back, so it is only removed.
 func (l *Log) dropAgain(found listing) error {
 	for _, first := range found.dropped {
 		var err error

@@ -26,7 +26,7 @@ const (
 	// policyBetween is persisted, killed between each append around the page cache and its flush.
 	policyBetween = "persisted but for the flush"
 
-	// Seed 003: so many batches of so many bytes.
+	// iggy#4632: so many batches of so many bytes.
 	killedBatches, killedBytes = 30, 317
 	// killedBatch is the size of one on the disk: sectors for two indexes and the body. The
 	// boot's own batch lies before the first.
@@ -112,7 +112,7 @@ func killAfterAcknowledgement(t *testing.T, directory, policy string) {
 	require.Equal(t, killedBatches, acknowledged)
 }
 
-// Seed 003 (iggy#4632) on real files, with a real process's death.
+// iggy#4632 on real files, with a real process's death.
 func TestAKilledProcessLosesNothingThatItAcknowledged(t *testing.T) {
 	t.Parallel()
 	last := int64(killedBoot + (killedBatches-1)*killedBatch)

@@ -121,7 +121,7 @@ func TestALogOnTheOperatingSystem(t *testing.T) {
 	}
 }
 
-// Seed 003: 30 batches of 317 bytes that nothing but the operating system has, and SIGKILL.
+// iggy#4632: 30 batches of 317 bytes that nothing but the operating system has, and SIGKILL.
 func TestSeed003(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {

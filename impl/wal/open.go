@@ -12,18 +12,19 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// fileBytesMax bounds a file, and so what recovery holds in memory at once.
+// fileBytesMax limits the size of a file, and thus how much recovery holds in memory at once.
 const fileBytesMax = 1 << 30
 
-// Open opens the log in a directory, or begins one, and recovers it. What it keeps may only
-// have been in the page cache, or have been there since a flush that failed in an earlier
-// life of the process: what no batch knows to be flushed is written anew, and flushed. Then
-// it writes a batch of its own, with this boot's incarnation and, where something was
-// unreadable, the mark of doubt; only when that is flushed does the evidence go.
+// Open recovers the log in a directory, or creates one.
 //
-// Errors: a file that is not the log's, or [*VersionError], with nothing changed; ErrFull if there
-// is no room for even one batch; else the disk's. Any other content of the log's own files is
-// recovered.
+// A batch that recovery can read is not necessarily durable: it may be only in the page cache, even
+// after an earlier process tried to sync it. Open therefore rewrites and syncs every batch that no
+// later batch records as synced. It then appends a batch with this boot's incarnation, and sets the
+// doubt flag in it if anything was unreadable. It erases the damaged data only after that batch is
+// synced, so a crash cannot make an untrusted log look trusted.
+//
+// Errors: a foreign file or [*VersionError], with nothing changed; ErrFull if there is no space for
+// one batch; disk errors. Open recovers from any other content of the log's own files.
 //
 // Source: R14, R15; spec/JournalBoot.tla Boot.
 func Open(disk storage.Disk, config Config) (*Log, Report, error) {
@@ -90,8 +91,9 @@ func (l *Log) open(report *Report) error {
 	return l.settle(s, live, found.spares)
 }
 
-// markRestarts marks the files with the last batch before a restart of the kernel. That batch is
-// what puts groups of policy replicated in doubt, those too that have no record left (R15).
+// markRestarts marks each file that holds the last batch before a reboot. That batch is the
+// evidence that makes the logs of replicated groups untrusted, even of groups with no record left
+// (R15).
 func (l *Log) markRestarts(cells []*cell) {
 	next := header{incarnation: l.config.Incarnation, kernel: l.config.Kernel}
 	for i := len(cells) - 1; i >= 0; i-- {
@@ -102,13 +104,13 @@ func (l *Log) markRestarts(cells []*cell) {
 	}
 }
 
-// listing is what the directory has, each kind in order.
+// listing holds the directory's files by kind, each kind sorted.
 type listing struct {
 	live, dropped []Sequence
 	spares        []string
 }
 
-// names lists the directory. Whatever is not the log's is refused.
+// names lists the directory, and refuses any file that does not belong to a log.
 func (l *Log) names() (found listing, err error) {
 	names, err := l.disk.List(l.config.Directory)
 	if err != nil {
@@ -132,7 +134,7 @@ func (l *Log) names() (found listing, err error) {
 	return found, nil
 }
 
-// adopt takes a batch that the scan has found into index and report.
+// adopt adds a scanned batch to the index and the report.
 func (l *Log) adopt(c cell, report *Report) {
 	if c.h.flags&flagDoubt != 0 {
 		report.marked = true
@@ -159,11 +161,11 @@ func (l *Log) adopt(c cell, report *Report) {
 	l.hold(l.files[c.at.file], c.h, c.records, c.absent)
 }
 
-// settle makes durable what was found, then the doubt about what was not, then lets go of
-// what was not adopted, in this order.
+// settle finishes recovery in three ordered steps: it syncs the adopted batches, durably records
+// any damage, and removes what was not adopted.
 func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 	l.synced = s.next - 1
-	if len(s.images)+len(spares) > 0 { // Else there may be no directory yet.
+	if len(s.images)+len(spares) > 0 { // Otherwise the directory may not exist yet.
 		if err := l.rewrite(s); err != nil {
 			return err
 		}
@@ -201,9 +203,9 @@ func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 	return l.fillSpares()
 }
 
-// removeSpares removes the spares of an earlier life; new ones are made. The name of one may
-// have come by a flush of the directory that failed: to the disk it may still be a live file
-// with batches, which must not come back with its start overwritten.
+// removeSpares removes the previous process's spare files; Open makes new ones. A spare may have
+// been renamed just before a directory sync that failed. On the disk it may then still be a live
+// file, which must not come back with its first batches overwritten.
 func (l *Log) removeSpares(live []Sequence, names []string) error {
 	for i := 0; i < len(names) && len(live) > 0; i++ {
 		if err := l.retireAgain(names[i], live[0]); err != nil {
@@ -218,14 +220,15 @@ func (l *Log) removeSpares(live []Sequence, names []string) error {
 	return l.disk.SyncDir(l.config.Directory)
 }
 
-// ErrGone says that a log which has begun has no file left: somebody removed it, as no crash does.
+// ErrGone reports that a log once existed but has no file left. No crash can cause this, so the
+// files were removed by something else.
 var ErrGone = errors.New("the write-ahead log is gone, with what this replica acknowledged: " +
 	"restore its files, or give the replica an empty directory with 'viewstamp format --replace'")
 
-// Begun refuses a directory in which a log has begun before, and no file of it is left. [Open]
-// would take it for a new one, and the replica for one that has never promised anything (R16).
+// Begun checks that a log which is known to have been created still has a file. Otherwise [Open]
+// would create a new log, and the replica would act as if it had never promised anything (R16).
 //
-// Errors: [ErrGone]; those of [Open] for files that are not the log's; the disk's.
+// Errors: [ErrGone]; a foreign file, as for [Open]; disk errors.
 func Begun(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
 	found, err := l.names()
@@ -238,10 +241,10 @@ func Begun(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// RemoveSpares gives the room that a log has set aside back to the disk, before [Open] sets aside
-// what it can: a boot on a full disk needs some for other things first.
+// RemoveSpares deletes the log's spare files. A boot on a full disk needs that space for other
+// writes before [Open] reserves it again.
 //
-// Errors: [*VersionError], with nothing changed; else the disk's.
+// Errors: [*VersionError], with nothing changed; disk errors.
 func RemoveSpares(disk storage.Disk, directory string) error {
 	if err := Check(disk, directory); err != nil {
 		return err
@@ -260,9 +263,8 @@ func RemoveSpares(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// rewrite writes the batches anew that no later one knows to be flushed, and flushes them. A
-// flush that failed leaves pages that count as clean and are not on the disk; a second flush
-// would return at once.
+// rewrite rewrites and syncs the batches that no later batch records as synced. A sync alone is not
+// enough: a failed sync marks pages clean without writing them, and a second sync skips them.
 func (l *Log) rewrite(s *scanner) error {
 	touched := map[int]bool{}
 	for _, c := range s.cells {
@@ -288,7 +290,7 @@ func (l *Log) rewrite(s *scanner) error {
 	return l.disk.SyncDir(l.config.Directory)
 }
 
-// keep takes the files behind the end off the log and returns them.
+// keep removes the files after the end of the log from l.files, and returns them.
 func (l *Log) keep(s *scanner) (beyond []*file) {
 	if len(l.files) == 0 {
 		return nil
@@ -298,9 +300,9 @@ func (l *Log) keep(s *scanner) (beyond []*file) {
 	return beyond
 }
 
-// renew replaces the last file if no batch ever came into it: its name may be one that a failed
-// flush of the directory has lost. A batch proves that the name was flushed. A file that is
-// shorter than it should be is filled up; behind a cut only when the doubt about that is durable.
+// renew replaces the last file if it has no batch, because a failed directory sync may have lost
+// its name. A batch in the file proves that the name was synced. renew also extends a short last
+// file to full size. After a truncation that is left to clearRest, when the doubt flag is durable.
 func (l *Log) renew(s *scanner) error {
 	if len(l.files) == 0 || s.cut {
 		return nil
@@ -311,15 +313,15 @@ func (l *Log) renew(s *scanner) error {
 	}
 	l.files = l.files[:len(l.files)-1]
 	l.offset = l.config.FileBytes // Full: the next batch takes another file.
-	// That one has the same name, and takes its place in one step. A removal that a failed flush
-	// drops would leave the name to come back when the log has gone on without it.
+	// The new file has the same name and replaces the old one atomically. A separate removal could
+	// be lost by a failed sync, and the old file would reappear after the log had moved on.
 	if err := l.makeSpare(); !errors.Is(err, storage.ErrFull) {
 		return multierr.Append(err, last.Close())
 	}
 	return l.drop(last)
 }
 
-// clearRest writes zeros over what a cut leaves behind the last batch.
+// clearRest overwrites the truncated data after the last batch with zeros.
 func (l *Log) clearRest(s *scanner) error {
 	f := l.files[len(l.files)-1]
 	if f.first != s.images[s.end.file].first {
@@ -341,7 +343,7 @@ func (l *Log) clearRest(s *scanner) error {
 	return f.Sync()
 }
 
-// fillSpares makes the spares that a roll wants to find. A full disk can wait.
+// fillSpares creates the spare files that a roll to a new file needs. A full disk is no error here.
 func (l *Log) fillSpares() error {
 	for len(l.spares) < sparesWanted {
 		if err := l.makeSpare(); err != nil {

@@ -7,27 +7,26 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Reason says why recovery did not adopt a range of bytes.
+// Reason is why recovery did not adopt a range of bytes.
 type Reason uint8
 
 // The reasons.
 const (
-	// TornTail: nobody can read it, and nothing shows that it was ever flushed.
+	// TornTail is unreadable data that no later batch records as synced: a torn write.
 	TornTail Reason = iota + 1
-	// Rot: nobody can read it, and a batch behind it says that it was flushed. Also bodies
-	// that do not verify in a batch whose index does.
+	// Rot is corruption: unreadable data that a later batch records as synced. It includes damaged
+	// bodies in such a batch whose index verifies.
 	Rot
-	// StaleRecycled: left over from before the file was used again.
+	// StaleRecycled is data left over from before the file was recycled.
 	StaleRecycled
-	// ForeignIncarnation: a batch that verifies and does not continue the chain: another
-	// boot's, behind a cut.
+	// ForeignIncarnation is a valid batch that does not continue the chain. Another boot wrote it,
+	// beyond the point where the log was later truncated.
 	ForeignIncarnation
-	// Orphaned: a batch that verifies behind one that is missing, and nothing shows that the
-	// missing one was flushed.
+	// Orphaned is a valid batch after a missing one that no batch records as synced.
 	Orphaned
-	// Misdirected: a batch that belongs to another place in a file of this log.
+	// Misdirected is a batch that belongs at another position in this log.
 	Misdirected
-	// BeyondFrontier: a batch that verifies, and only RecoverToFrontier discards: seed 003.
+	// BeyondFrontier is a valid batch that only the mutant RecoverToFrontier discards (iggy#4632).
 	BeyondFrontier
 )
 
@@ -54,8 +53,8 @@ type Discard struct {
 	File          string
 	Offset, Bytes int64
 	Reason        Reason
-	// Records are those of the range whose index verifies, BodyBytes the sizes of their
-	// bodies: what goes although something of it is there.
+	// Records counts the discarded records whose index verifies, and BodyBytes is the total size of
+	// their bodies.
 	Records   int
 	BodyBytes int64
 }
@@ -66,7 +65,7 @@ func (d Discard) String() string {
 		d.File, d.Offset, d.Bytes, d.Records, d.BodyBytes, d.Reason)
 }
 
-// count adds records of an index that verifies.
+// count adds the records of a valid index.
 func (d *Discard) count(records []indexed) {
 	d.Records += len(records)
 	for _, x := range records {
@@ -78,29 +77,29 @@ func (d *Discard) count(records []indexed) {
 type Recovered struct {
 	Head
 	Sequence Sequence
-	// Incarnation is that of the boot which wrote the batch.
+	// Incarnation identifies the boot that wrote the batch.
 	Incarnation wire.Uint128
-	// Present is false where the index alone was readable: the op is known, its body is not.
+	// Present is false if only the index was readable: the op is known, but its body is lost.
 	Present bool
-	// Body is a state record's.
+	// Body is set only for a state record.
 	Body []byte
-	// Remains are the first bytes of a prepare that is not Present, at most wire.HeaderBytes, as they
-	// lie there: nothing here vouches for them.
+	// Remains holds the first bytes of a prepare that is not Present, at most wire.HeaderBytes.
+	// They are not verified.
 	Remains []byte
 }
 
-// Report says what [Open] found.
+// Report describes what [Open] found.
 type Report struct {
-	// Records are what the log holds, oldest first: to be replayed.
+	// Records lists the records to replay, oldest first.
 	Records []Recovered
-	// Batches were adopted.
+	// Batches is the number of adopted batches.
 	Batches int
-	// Discarded are the ranges that were not, in the order of files and offsets. Bytes that
-	// were never written are not among them.
+	// Discarded lists the ranges that were not adopted, by file and offset. It omits bytes that
+	// were never written.
 	Discarded []Discard
-	// Damaged: something was unreadable or out of place, so every group is in doubt.
+	// Damaged reports unreadable or misplaced data, which makes every group's log untrusted.
 	Damaged bool
-	// Gap is the first batch that was flushed and of which no index is left; 0 if there is none.
+	// Gap is the first synced batch that has lost both its indexes, or 0 if there is none.
 	Gap Sequence
 	// SameKernel reports that the newest batch was written with the same Config.Kernel: the page
 	// cache has survived.
@@ -108,28 +107,28 @@ type Report struct {
 	// Sealed reports that the newest batch records a clean shutdown ([Log.Seal]).
 	Sealed bool
 
-	recorded map[wire.GroupID]bool // By the groups' newest state records, and by marks.
-	marked   bool                  // For groups that have no state record.
+	recorded map[wire.GroupID]bool // Untrusted by its newest state record or a doubt flag.
+	marked   bool                  // A doubt flag was seen; for groups without a state record.
 
 	newest header // Of the batches adopted so far.
-	// flushed is the newest batch of which each boot knew that it was flushed, by incarnation.
+	// flushed holds, for each incarnation, the newest batch that it recorded as synced.
 	flushed map[wire.Uint128]Sequence
-	// restarted: the kernel has, between two batches; settled are the groups that have a state
-	// record since.
+	// restarted reports a possible reboot between two batches. settled holds the groups that have
+	// written a state record since then.
 	restarted bool
 	settled   map[wire.GroupID]bool
 }
 
-// restartBetween says whether the kernel may have restarted between a batch and the next.
+// restartBetween reports whether the page cache may have been lost between a batch and the next.
 func restartBetween(h, next *header) bool {
 	if h.kernel == kernelSealed {
-		return false // The page cache held nothing that a restart could take.
+		return false // A sealed log was fully synced.
 	}
 	return next.incarnation != h.incarnation && (next.kernel.IsZero() || next.kernel != h.kernel)
 }
 
-// follow notes whether the kernel restarted before a batch. What it took may be missing until a
-// state record says so or ends it: another death of the process changes nothing about that.
+// follow records a possible reboot before a batch. Writes lost in that reboot count as possibly
+// missing until the group's next state record, however many process crashes come in between.
 func (r *Report) follow(h header) {
 	if r.newest.sequence > 0 && restartBetween(&r.newest, &h) {
 		r.restarted = true
@@ -139,8 +138,8 @@ func (r *Report) follow(h header) {
 	r.flushed[h.incarnation] = max(r.flushed[h.incarnation], h.syncedThrough)
 }
 
-// Flushed says whether the boot that wrote a record lived to see it flushed, and to write a batch
-// after that. Where it did not, nobody heard of the record, and a death may have torn it.
+// Flushed reports whether the boot that wrote a record also wrote a later batch that records it as
+// synced. If it did not, a crash may have torn the record.
 func (r Report) Flushed(of *Recovered) bool { return of.Sequence <= r.flushed[of.Incarnation] }
 
 // DiscardedBytes is the sum of the ranges that were not adopted.
@@ -152,8 +151,8 @@ func (r Report) DiscardedBytes() int64 {
 	return sum
 }
 
-// InDoubt says whether a group's log may lack what the group acknowledged (R15). Under the
-// policy persisted a restart alone is no reason.
+// InDoubt reports whether a group's log is untrusted: it may lack ops that the replica acknowledged
+// (R15). Under the persisted policy, a reboot alone does not make it so.
 func (r Report) InDoubt(group wire.GroupID, persisted bool) bool {
 	recorded, known := r.recorded[group]
 	if !known {

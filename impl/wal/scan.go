@@ -15,7 +15,7 @@ type image struct {
 	first Sequence
 }
 
-// place is where in the files the scan is.
+// place is a position in the log's files.
 type place struct {
 	file   int // Position in scanner.images.
 	offset int64
@@ -26,36 +26,37 @@ type cell struct {
 	at      place
 	h       header
 	records []indexed
-	// absent says which bodies do not verify; nil if all do.
+	// absent marks the bodies that fail their checksum; it is nil if the batch is intact.
 	absent []bool
-	// front, back: the indexes that verify.
+	// front and back report which copies of the index verify.
 	front, back bool
-	body        []byte // All between the indexes.
+	body        []byte // The bytes between the two indexes.
 }
 
-// scanner walks over the files of a log. It changes nothing.
+// scanner reads the files of a log and decides which batches to adopt. It writes nothing.
 type scanner struct {
 	images []image
 	reader reader
 
-	// What it has found so far.
+	// Results so far.
 	cells     []*cell // Adopted; without records and bodies.
 	adopt     func(cell)
 	discarded []Discard
 	damaged   bool
 	missing   Sequence // The first batch of the first gap.
 	next      Sequence
-	covered   Sequence // The newest batch that a later one knows to be flushed.
+	covered   Sequence // The newest batch that a later one records as synced.
 	end       place
-	cut       bool // Something lies behind the end that must go.
+	cut       bool // Data after the end must be erased.
 
-	// Of the defective recoveries.
+	// Used only by the recovery mutants.
 	servesTorn bool
 	limited    bool
 	limit      Sequence
 }
 
-// run walks over the whole log.
+// run scans the whole log. It follows the hash chain, skips a gap if later batches show that the
+// gap was once synced, and otherwise ends the log there.
 //
 // Source: R14; spec/JournalBoot.tla Scan.
 func (s *scanner) run() error {
@@ -90,7 +91,7 @@ func (s *scanner) run() error {
 		if !found {
 			break
 		}
-		resumed.body = slices.Clone(resumed.body) // The files of the gap are read into its memory.
+		resumed.body = slices.Clone(resumed.body) // gap reuses the read buffer.
 		if err := s.gap(at, resumed.at); err != nil {
 			return err
 		}
@@ -98,7 +99,7 @@ func (s *scanner) run() error {
 		at = s.take(resumed)
 	}
 	s.end = at
-	if len(s.cells) == 0 && s.next > 1 { // Files went for the sake of a batch that is not here (R15).
+	if len(s.cells) == 0 && s.next > 1 { // A release implies a batch that is missing (R15).
 		s.damaged, s.cut = true, true
 	}
 	for i := at.file; i < len(s.images); i++ {
@@ -117,8 +118,8 @@ func (s *scanner) run() error {
 	return nil
 }
 
-// cutShort notes a last file that ends with its last batch and before its size: what it held
-// behind is gone (R15). One of a smaller size that is full to the byte looks the same.
+// cutShort records damage if the last file is too short and ends exactly at its last batch: any
+// later batches are lost (R15). An exactly full file of a smaller configured size looks the same.
 func (s *scanner) cutShort(fileBytes int64) error {
 	if len(s.images) == 0 || s.cut || s.end.offset >= fileBytes {
 		return nil
@@ -131,7 +132,7 @@ func (s *scanner) cutShort(fileBytes int64) error {
 	return err
 }
 
-// last is the header of the newest batch adopted.
+// last returns the header of the newest adopted batch.
 func (s *scanner) last() header {
 	if len(s.cells) == 0 {
 		return header{}
@@ -139,12 +140,13 @@ func (s *scanner) last() header {
 	return s.cells[len(s.cells)-1].h
 }
 
-// follows says whether a batch goes on with the chain. The first one names what was released.
+// follows reports whether a batch continues the hash chain. The first batch always does, because
+// its predecessor has been released.
 func (s *scanner) follows(h header) bool {
 	return len(s.cells) == 0 || h.chain == s.last().checksum
 }
 
-// take adopts a batch and returns the place behind it.
+// take adopts a batch and returns the position after it.
 func (s *scanner) take(c cell) place {
 	s.covered = max(s.covered, c.h.syncedThrough)
 	s.adopt(c)
@@ -154,7 +156,8 @@ func (s *scanner) take(c cell) place {
 	return place{c.at.file, c.at.offset + int64(c.h.size)}
 }
 
-// unreadable notes what of an adopted batch does not verify: rot, if it was ever flushed.
+// unreadable records the parts of an adopted batch that fail their checksums: as corruption if the
+// batch is known to have been synced, and otherwise as a torn write.
 func (s *scanner) unreadable(c *cell) {
 	reason := Rot
 	if c.h.sequence > s.covered {
@@ -186,7 +189,7 @@ func (s *scanner) discard(from place, to int64, reason Reason) {
 	})
 }
 
-// cell looks for the batch that belongs to a place, by its front index or by its back one.
+// cell finds the batch that starts at a position, by its front index or else by its back index.
 func (s *scanner) cell(at place) (cell, bool, error) {
 	b, err := s.reader.load(at.file)
 	if err != nil || at.offset >= int64(len(b)) {
@@ -213,8 +216,8 @@ func (s *scanner) cell(at place) (cell, bool, error) {
 	return cell{}, false, nil
 }
 
-// intact reads the batch at the start of b if all of it verifies but maybe its copy of the index:
-// as nearly every batch does, in one pass.
+// intact is the fast path. In one pass it reads the batch at the start of b, if everything but
+// possibly its back index verifies.
 func (s *scanner) intact(b []byte, at place) (cell, bool) {
 	h, ok := decodeHeader(b, len(b))
 	if !ok || h.checksumWhole == 0 || !s.belongs(h, at) {
@@ -235,19 +238,19 @@ func (s *scanner) intact(b []byte, at place) (cell, bool) {
 	}, true
 }
 
-// sameEnds says whether the back index is what the front one is.
+// sameEnds reports whether the back index equals the front index.
 func sameEnds(b []byte, records int) bool {
 	end := indexSize(records)
 	return string(b[:headerBytes]) == string(b[len(b)-headerBytes:]) &&
 		string(b[headerBytes:end]) == string(b[len(b)-end:len(b)-headerBytes])
 }
 
-// belongs says whether a batch lies where it was meant to lie.
+// belongs reports whether a batch is at the file and offset that its header records.
 func (s *scanner) belongs(h header, at place) bool {
 	return h.file == s.images[at.file].first && h.offset == at.offset
 }
 
-// verify looks at the bodies. A batch whose state record does not verify is illegible.
+// verify checks each body's checksum. It rejects the whole batch if a state record is damaged.
 func (s *scanner) verify(c cell, b []byte) (cell, bool, error) {
 	ends, bodies := indexSize(len(c.records)), 0
 	c.body = b[ends : len(b)-ends]
@@ -273,8 +276,9 @@ func (s *scanner) verify(c cell, b []byte) (cell, bool, error) {
 	return c, true, nil
 }
 
-// resume looks for the batch behind an unreadable place at which the log goes on: the first
-// from which an unbroken chain reaches one that knows the batch before it to be flushed.
+// resume finds the batch at which the log continues after an unreadable range. That is the first
+// batch whose unbroken chain records its predecessor as synced. Such a record shows that the range
+// was once durable, so the damage is corruption and not a torn write.
 //
 // Source: R14; spec/JournalBoot.tla Resumes.
 func (s *scanner) resume(from place) (cell, bool, error) {
@@ -298,7 +302,7 @@ func (s *scanner) resume(from place) (cell, bool, error) {
 	return cell{}, false, nil
 }
 
-// reaches says whether an unbroken chain from c on knows the batch before c to be flushed.
+// reaches reports whether an unbroken chain from c records the batch before c as synced.
 func reaches(all []cell, c cell) bool {
 	for at := c; ; {
 		if at.h.syncedThrough >= c.h.sequence-1 {
@@ -314,7 +318,7 @@ func reaches(all []cell, c cell) bool {
 	}
 }
 
-// behind returns the batches of later sequences that lie in a file from a place on.
+// behind returns the batches with later sequence numbers in one file, from a position on.
 func (s *scanner) behind(from place) ([]cell, error) {
 	b, err := s.reader.load(from.file)
 	if err != nil {
@@ -341,7 +345,7 @@ func (s *scanner) behind(from place) ([]cell, error) {
 	return all, nil
 }
 
-// legible looks for a batch that begins in a sector, or ends in it with its front lost.
+// legible finds a batch that starts in a sector, or that ends in it and has lost its front index.
 func (s *scanner) legible(b []byte, at place) (cell, bool) {
 	end := at.offset + SectorBytes
 	if end > int64(len(b)) {
@@ -361,7 +365,7 @@ func (s *scanner) legible(b []byte, at place) (cell, bool) {
 	return cell{}, false
 }
 
-// gap notes what lies between two places as rot.
+// gap records the range between two positions as corruption.
 func (s *scanner) gap(from, to place) error {
 	s.damaged, s.missing = true, cmp.Or(s.missing, s.next)
 	for ; from.file < to.file; from = (place{file: from.file + 1}) {
@@ -379,7 +383,7 @@ func (s *scanner) gap(from, to place) error {
 	return nil
 }
 
-// rest says what lies in a file from a place on, where the log ends or goes on in the next.
+// rest classifies the remainder of a file, after the log has ended or moved to the next file.
 //
 // Source: spec/JournalBoot.tla Misplaced.
 func (s *scanner) rest(from place, end bool) error {
@@ -400,7 +404,7 @@ func (s *scanner) rest(from place, end bool) error {
 		switch {
 		case batch:
 			size, reason = extent(h, b[offset:]), s.leftover(h, at)
-		case first: // And as long as it goes on without zeros.
+		case first: // Nonzero sectors directly after the end of the log.
 			reason = TornTail
 		default:
 			reason = s.lowerEnd(b[:offset+size], from.file)
@@ -420,8 +424,8 @@ func (s *scanner) rest(from place, end bool) error {
 	return nil
 }
 
-// extent is how far a batch at the start of b reaches that is not adopted: another one may have
-// been written over its middle or its end, and has a reason of its own.
+// extent returns the length of the unadopted batch at the start of b. It stops where another batch
+// has overwritten it, because that batch is classified separately.
 func extent(h header, b []byte) int64 {
 	for at := SectorBytes; at < int(h.size); at += SectorBytes {
 		for _, within := range [...]int{0, SectorBytes - headerBytes} {
@@ -433,8 +437,8 @@ func extent(h header, b []byte) int64 {
 	return int64(h.size)
 }
 
-// lowerEnd says what garbage is: a batch may lie below it of which the index at the end is left,
-// as after a misdirected write that a torn one has covered.
+// lowerEnd classifies unrecognized bytes. They may end in the back index of an overwritten batch,
+// for example when a torn write has covered the start of a misdirected one.
 func (s *scanner) lowerEnd(b []byte, file int) Reason {
 	h, _, ok := decodeBack(b)
 	if !ok {
@@ -443,7 +447,7 @@ func (s *scanner) lowerEnd(b []byte, file int) Reason {
 	return s.leftover(h, place{file, int64(len(b)) - int64(h.size)})
 }
 
-// leftover says what a batch is that verifies and is not adopted.
+// leftover returns the reason why a batch with a valid index was not adopted.
 func (s *scanner) leftover(h header, at place) Reason {
 	if !s.belongs(h, at) {
 		if h.file >= s.images[0].first {
@@ -458,7 +462,7 @@ func (s *scanner) leftover(h header, at place) Reason {
 	case h.sequence > s.next:
 		return Orphaned
 	case h.sequence == s.next && s.follows(h):
-		return TornTail // It goes on with the log, and its state record does not verify.
+		return TornTail // It continues the chain, but its state record is damaged.
 	}
 	return ForeignIncarnation
 }

@@ -16,7 +16,7 @@ var kernelSealed = wire.Uint128{Lo: math.MaxUint64, Hi: math.MaxUint64}
 // so. Nothing acknowledged depends on the page cache then, so the next [Open] trusts the log after
 // a reboot or remount too. A later batch cancels the seal. A full log stays unsealed.
 //
-// Errors: ErrPoisoned; the disk's, which poisons.
+// Errors: ErrPoisoned; disk errors, which poison the log.
 //
 // Source: R15.
 func (l *Log) Seal() error {

@@ -12,8 +12,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// VersionError refuses a log that another version of the format has written. Its batches would look
-// like damage, and recovery lets go of what it cannot read.
+// VersionError reports a log in another version of the format. Recovery must refuse such a log,
+// because it would take the batches for damage and erase them.
 type VersionError struct {
 	// Path is the file in which a batch of that version verifies.
 	Path string
@@ -27,11 +27,11 @@ func (e *VersionError) Error() string {
 		"wrote it, or format the directory anew", e.Path, e.Version, magic[len(magic)-1])
 }
 
-// otherVersion returns the version of the batch at the start of a file, if it is another one than
-// ours and the header verifies: damage to the magic of a batch of ours is no version.
+// otherVersion returns the version of the first batch of a file, if that version is not the current
+// one and the header verifies. The checksum tells another version from a damaged magic.
 //
-// Two checksums count, at the same place: that of the header alone, and that of the header and the
-// checksum of the index in a row, which version 1 had at first.
+// Two checksums are accepted at the same offset: that of the header alone, and that of the header
+// followed by the index's checksum, which early builds of version 1 wrote.
 func otherVersion(b []byte) (version byte, found bool) {
 	const named = len(magic) - 1
 	if len(b) < headerBytes || string(b[:named]) != magic[:named] || b[named] == magic[named] {
@@ -51,10 +51,10 @@ func otherVersion(b []byte) (version byte, found bool) {
 	return b[named], sum == wire.ChecksumOf(both[:])
 }
 
-// Check refuses a directory that no log can be opened in: before anything beside it is written,
-// and without a change. The log must not be open elsewhere.
+// Check reports whether [Open] would refuse a directory, without changing it. Call it before
+// writing anything else to the data directory. The log must not be open elsewhere.
 //
-// Errors: a file that is not the log's; [*VersionError]; else the disk's.
+// Errors: a foreign file; [*VersionError]; disk errors.
 func Check(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
 	found, err := l.names()
@@ -69,7 +69,7 @@ func Check(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// checkVersion refuses a file of another version, of which it reads the start.
+// checkVersion reads the start of a file, and refuses the file if it has another version.
 func (l *Log) checkVersion(first Sequence) (err error) {
 	file, err := l.disk.Open(l.path(liveName(first)))
 	if err != nil {

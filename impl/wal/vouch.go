@@ -5,13 +5,16 @@ import (
 	"fmt"
 )
 
-// Vouch writes a batch without records, which says that all before it is flushed, and does not
-// flush that. Without one behind it, rot of the last batch looks like what a death has torn, for as
-// long as the log rests. It takes no new file and nothing of the reserve: it does nothing instead.
+// Vouch syncs the log and appends a sync marker: an empty batch recording that all earlier batches
+// are durable. The marker itself is not synced.
 //
-// Errors: ErrPoisoned; the disk's, which poisons.
+// Recovery can tell corruption from a torn write only if a later batch shows that the damaged one
+// was synced. An idle log has no later batch, so the host calls Vouch when writes pause. The marker
+// is skipped if it would need a new file or reserved space.
 //
-// Source: R14; to spec/Journal.tla it is a batch of other groups.
+// Errors: ErrPoisoned; disk errors, which poison the log.
+//
+// Source: R14. In spec/Journal.tla the marker corresponds to a batch of other groups.
 func (l *Log) Vouch() error {
 	if err := l.Sync(); err != nil {
 		return err

@@ -35,7 +35,7 @@ const (
 // The mutants of PartitionLog.tla.
 const (
 	// TruncateToFrontier makes recovery drop what lies above the published frontier:
-	// seed 003. Breaks KillSafe.
+	// iggy#4632. Breaks KillSafe.
 	TruncateToFrontier Bug = "truncate_to_frontier"
 	// AdoptTorn makes recovery leave a record in the WAL that fails to verify. Breaks
 	// NoTorn, and SyncSafe at the next boot.

@@ -167,7 +167,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 	}
 }
 
-// Seed 003 in the words of the model: both halves of a quorum have written the prepare,
+// iggy#4632 in the words of the model: both halves of a quorum have written the prepare,
 // nobody has published it, and SIGKILL takes it.
 func TestSeed003IsTheCounterexampleOfTruncateToFrontier(t *testing.T) {
 	t.Parallel()

@@ -19,7 +19,7 @@ const (
 	sampleMost  = 5
 )
 
-// ConformImported is the job that imports sample logs in upstream's format and checks them: as
+// ConformImported is the job that imports sample logs in Apache Iggy's format and checks them: as
 // they are, and with each defect at each place that can have it, where they must be rejected at
 // that line.
 func ConformImported() Job {

@@ -13,7 +13,7 @@ const (
 
 // Partitions is the job that drives write-ahead logs along random walks of the model of
 // PartitionLog.tla, so many at each bound: kills and power losses of one replica, a quorum, all.
-// A recovery that cuts to the frontier, seed 003, must be found.
+// A recovery that cuts to the frontier, iggy#4632, must be found.
 func Partitions(walks uint64) Job {
 	return walksJob("partitions/walks", walks, comparePartitions)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // ReplayTrace drives real cores through one trace of the model. A trace that no core
-// can be asked to follow is skipped: one with upstream's two commit drivers, or with a
+// can be asked to follow is skipped: one with Apache Iggy's two commit drivers, or with a
 // log view that becomes durable later than the log (LazyLogView). A mutant's trace must
 // be refused at the very step at which it breaks the rule.
 //

@@ -72,7 +72,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {
-		// Upstream's second driver, and what a defect does: the code has neither.
+		// Apache Iggy's second driver, and what a defect does: the code has neither.
 		c.Expect("action", traces.Actions(), traces.ActionPipelineExecute,
 			traces.ActionStallTruncate)
 	}

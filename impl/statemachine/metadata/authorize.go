@@ -23,7 +23,7 @@ const (
 // allowed says whether the user may do it to the stream and topic, which are nil where the
 // action is about none. The root may do everything; who does not exist or is not active, nothing.
 //
-// The rules are upstream's: a permission for everything holds for each stream, one for a stream
+// The rules are Apache Iggy's: a permission for everything holds for each stream, one for a stream
 // for each of its topics, and to manage includes to read, poll and send.
 func (m *Machine) allowed(user uint32, act action, s *stream, t *topic) bool {
 	if user == RootID {

@@ -48,7 +48,7 @@ func (m *Machine) bare(status protocol.Status) []byte {
 
 // execution is one op under way: when, and who asks for it. Its methods find what the request
 // is about, ask whether the user may, and do it. What is not there is said before what is not
-// allowed, as upstream does.
+// allowed, as Apache Iggy does.
 type execution struct {
 	*Machine
 	now    uint64

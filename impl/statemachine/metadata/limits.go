@@ -21,7 +21,7 @@ type Limits struct {
 	OptionBytes, PermissionBytes uint32
 }
 
-// DefaultLimits are upstream's where it has any.
+// DefaultLimits are Apache Iggy's where it has any.
 func DefaultLimits() Limits {
 	return Limits{
 		Streams: 1 << 20, Topics: 4096, TopicPartitions: 1000, Partitions: 1_000_000,

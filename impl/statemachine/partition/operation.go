@@ -11,7 +11,7 @@ import (
 // in package protocol, and so is [protocol.OperationSend], for one.
 const (
 	// OperationTruncate drops the segments that end at or below an offset. Body: offset u64.
-	// The number is upstream's.
+	// The number is Apache Iggy's.
 	OperationTruncate wire.Operation = 68
 	// OperationAdvanceOffset raises a consumer's offset, after a poll that commits by itself.
 	// The body is that of [protocol.StoreOffset]; a lower offset changes nothing.

@@ -39,8 +39,8 @@ func judgedFiles(t *testing.T, sources ...iggysim.Source) partial.Verdict {
 	return c.Verdict()
 }
 
-// logs are those that checks are tried on: of ours in several sizes, and upstream's own where the
-// folder with them is there.
+// logs are those that checks are tried on: of ours in several sizes, and Apache Iggy's own where
+// the folder with them is there.
 func logs(t *testing.T) map[string][]string {
 	t.Helper()
 	all := map[string][]string{}
@@ -62,7 +62,7 @@ func excerpt(replicas int) []string {
 	return c.Lines
 }
 
-// upstream reads the logs of upstream's simulator, or skips the test where they are not.
+// upstream reads the logs of Apache Iggy's simulator, or skips the test where they are not.
 func upstream(t *testing.T) map[string][]string {
 	t.Helper()
 	folder := filepath.Join("..", "..", "..", "..", "shared", "iggysim")

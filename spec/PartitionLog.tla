@@ -36,7 +36,7 @@ CONSTANTS N,         \* replicas, 0..N-1
           Detaches,  \* TRUE: a volume can lose its page cache without a reboot
           Bugs       \* deliberate defects
 BugNames ==
-  { "truncate_to_frontier",     \* R14: recovery drops what lies above the frontier: seed 003
+  { "truncate_to_frontier",     \* R14: recovery drops what lies above the frontier (iggy#4632)
     "adopt_torn",               \* R14: ... leaves a record in the WAL that fails to verify
     "adopt_past_hole",          \* R14: ... skips that record and reads on
     "first_not_longest",        \* R12: the election takes the log of any voter

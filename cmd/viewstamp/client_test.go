@@ -108,7 +108,7 @@ func TestClientFailuresAreOneLine(t *testing.T) {
 		line, want string
 		status     int
 	}{
-		"a stream that exists": {"stream create shop", "a stream of this name exists", 1},
+		"a stream that exists": {"stream create shop", "a stream with this name already exists", 1},
 		"an unknown stream":    {"topic list nowhere", "no stream of this name", 1},
 		"an unknown topic": {
 			"poll shop nothing",
@@ -130,11 +130,11 @@ func TestClientFailuresAreOneLine(t *testing.T) {
 		},
 		"next of nobody": {
 			"poll shop orders --from next",
-			"--from next without --consumer", 2,
+			"--from next needs --consumer", 2,
 		},
 		"a commit of nobody": {
 			"poll shop orders --commit",
-			"--commit without --consumer", 2,
+			"--commit needs --consumer", 2,
 		},
 		"a file that is not there":  {"send shop orders nothing.txt", "nothing.txt", 2},
 		"an option without a value": {"topic create shop t --option x", "expected key=value", 2},
@@ -144,7 +144,7 @@ func TestClientFailuresAreOneLine(t *testing.T) {
 		},
 		"two changes of an offset": {
 			"offset shop orders --consumer c --store 1 --delete",
-			"expected one of them", 2,
+			"cannot be combined", 2,
 		},
 		"an authority without a key": {
 			"ping --tls-authority main.go",

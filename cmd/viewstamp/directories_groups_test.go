@@ -74,7 +74,7 @@ func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 		"a foreign file among snapshots": {"groups/*1/snapshots", diary, "diary is foreign"},
 		"a foreign file among segments":  {"groups/*1/segments", diary, "not a partition file"},
 		"no snapshot of the metadata":    {"groups/*0/snapshots/*", os.Remove, "is missing"},
-		"no snapshot of a partition":     {"groups/*1/snapshots/*", os.Remove, "is missing"},
+		"not a partition snapshot":       {"groups/*1/snapshots/*", os.Remove, "is missing"},
 		"a rotten snapshot":              {"groups/*1/snapshots/*", flipLastBit, "is damaged"},
 		"no segment":                     {"groups/*1/segments/*.log", os.Remove, "is missing"},
 		"a rotten segment":               {"groups/*1/segments/*.log", flipLastBit, "is damaged"},

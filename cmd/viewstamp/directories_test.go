@@ -34,7 +34,7 @@ func formats(serve, inspect, format string) map[string]string {
 
 // badDirectories are those that take no special rights to make.
 func badDirectories() map[string]badDirectory {
-	const known, there = "expected superblock.a, superblock.b, wal and groups", "is there already"
+	const known, there = "expected superblock.a, superblock.b, wal and groups", "already exists"
 	const kinds, empty = "expected files and directories only", "expected an empty directory"
 	const trust = "cannot be trusted (damaged)"
 	file := func(name string) func(*testing.T) string { return instead(name, text) }
@@ -60,7 +60,7 @@ func badDirectories() map[string]badDirectory {
 		"a foreign file beside": {file("diary"), formats(known, known, empty)},
 		"a foreign file in the log": {
 			file("wal/diary"),
-			formats("no file of a log", "no file of a log", there),
+			formats("not a log file", "not a log file", there),
 		},
 		"another cluster's": {
 			formatted(broker.Identity{Cluster: "d", Replicas: 1}),
@@ -80,7 +80,7 @@ func badDirectories() map[string]badDirectory {
 		"no superblock": {with(func(t *testing.T, d string) {
 			require.NoError(t, os.Remove(filepath.Join(d, superblock.FileA)))
 			require.NoError(t, os.Remove(filepath.Join(d, superblock.FileB)))
-		}), all("no superblock beside what is in ")},
+		}), all("no superblock, although ")},
 		"a log of an older format":    {ofVersion('1'), formats("version '1'", "version '1'", there)},
 		"a log of a newer format":     {ofVersion('3'), formats("version '3'", "version '3'", there)},
 		"a superblock as a loop":      {instead("superblock.a", loop), formats(kinds, kinds, empty)},

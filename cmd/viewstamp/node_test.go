@@ -130,7 +130,7 @@ func TestServeMisuse(t *testing.T) {
 		},
 		"a directory of something else": {
 			text(filepath.Dir(write(t, "diary", "x")), free[2], free[3], ""),
-			"no part of a data directory", statusFailed,
+			"not part of a data directory", statusFailed,
 		},
 		"a directory without its superblock": {
 			text(without(t, "superblock.a", "superblock.b"), free[2], free[3], ""),

@@ -57,5 +57,5 @@ func TestATraceWithoutItsEndIsExplainedUpToALine(t *testing.T) {
 	whole := strings.Count(text[:len(text)*2/3], "\n")
 	status, stdout, _ := do(t, "trace", "conform", cut)
 	require.Equal(t, statusUndecided, status, stdout)
-	require.Contains(t, stdout, fmt.Sprintf("explained up to line %d;", whole))
+	require.Contains(t, stdout, fmt.Sprintf("accepted up to line %d;", whole))
 }

@@ -25,14 +25,14 @@ type Identity struct {
 func (id Identity) Check() error {
 	switch {
 	case id.Cluster == "":
-		return errors.New("no name of a cluster, expected one")
+		return errors.New("the cluster name is empty, expected a name")
 	case id.Replicas < 1 || id.Replicas > vsr.ReplicaCountMax:
 		return fmt.Errorf("%d replicas, expected 1 to %d", id.Replicas, vsr.ReplicaCountMax)
 	case id.Replica < 0 || id.Replica >= id.Replicas:
 		return fmt.Errorf("replica %d, expected 0 to %d", id.Replica, id.Replicas-1)
 	case id.Replaces && id.Replicas == 1:
-		return errors.New("a replacement of the only replica, expected others that have its data: " +
-			"restore a backup")
+		return errors.New("cannot replace the only replica, because no other replica has its " +
+			"data: restore a backup")
 	}
 	return nil
 }

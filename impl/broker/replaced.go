@@ -76,9 +76,9 @@ func (b *Broker) rejoin(last wire.GroupID) error {
 	case errors.Is(err, storage.ErrFull) && !errors.Is(err, superblock.ErrPoisoned):
 		return nil // It is tried again.
 	case err != nil:
-		return fmt.Errorf("note that the metadata is back: %w", err)
+		return fmt.Errorf("record that the metadata is restored: %w", err)
 	}
 	b.replaced.upTo = last
-	b.config.Log.Info("the metadata is back on a replaced disk", "groups", last)
+	b.config.Log.Info("the replaced disk holds the metadata again", "groups", last)
 	return nil
 }

@@ -136,7 +136,7 @@ func decodeReply(outcome Outcome, reply protocol.Body) (found bool, err error) {
 		return len(outcome.Payload) > 0, nil
 	}
 	if err := protocol.Decode(outcome.Payload, reply); err != nil {
-		return false, fmt.Errorf("%s: it succeeded, but its reply cannot be read: %w",
+		return false, fmt.Errorf("%s: the request succeeded, but its reply cannot be decoded: %w",
 			outcome.Code, err)
 	}
 	return true, nil

@@ -140,7 +140,7 @@ func TestErrorsSayWhetherItHappened(t *testing.T) {
 	require.ErrorIs(t, err, client.StatusError(protocol.StatusStreamExists))
 	require.NotErrorIs(t, err, client.ErrUnknown)
 	require.EqualError(t, err,
-		"create_stream: nothing was done: a stream of this name exists")
+		"create_stream: nothing was done: a stream with this name already exists")
 
 	_, err = c.CreateStream(t.Context(), "")
 	require.ErrorContains(t, err, "name at byte 0: got 0 bytes, expected 1 to 255")

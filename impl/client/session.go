@@ -204,7 +204,8 @@ func (s *Session) drop() Output {
 // login. The caller must not submit another before its outcome: that panics.
 func (s *Session) Submit(r Request) Output {
 	if s.open != nil {
-		panic(fmt.Sprintf("submit %s: %s is open", r.Code, s.open.Code))
+		panic(fmt.Sprintf("submit %s: %s is still in flight; wait for its outcome",
+			r.Code, s.open.Code))
 	}
 	o, refused := s.newOpen(r)
 	if refused != nil {
@@ -218,7 +219,7 @@ func (s *Session) Submit(r Request) Output {
 }
 
 // errTooLarge is the cause of a failure that no node has seen.
-var errTooLarge = errors.New("the request is larger than a frame may be")
+var errTooLarge = errors.New("the request exceeds the maximum frame size")
 
 func (s *Session) newOpen(r Request) (*open, *Outcome) {
 	o := &open{Request: r, operation: r.Code.Operation()}

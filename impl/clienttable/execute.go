@@ -119,7 +119,8 @@ func (t *Table) Execute(op wire.Op, m Message) Result {
 func (t *Table) ExecuteAlso(op wire.Op, m Message) Result {
 	if op != t.op || op == 0 || t.executing.Kind != 0 || t.inOp == BatchMax-1 ||
 		m.kind() == Register {
-		t.violated("a batch has an op that was begun", "another %d of op %d comes", m.Kind, op)
+		t.violated("a request batch continues the current op",
+			"got a further message of kind %d for op %d", m.Kind, op)
 	}
 	return t.execute(moment{op, t.inOp + 1}, m)
 }
@@ -165,7 +166,7 @@ func (t *Table) execute(at moment, m Message) Result {
 func (t *Table) Complete(op wire.Op, body []byte) Answer {
 	m := &t.executing
 	if m.Kind == 0 || op != t.next.op {
-		t.violated("a result belongs to the request under way", "result of op %d comes", op)
+		t.violated("a result belongs to the request being executed", "got a result for op %d", op)
 	}
 	w := t.executingRow
 	kept := w.push(t.config.Ring)

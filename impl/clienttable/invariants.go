@@ -60,7 +60,7 @@ func (t *Table) checkRow(w *Row) error {
 	case w.Newest != newest || newest > t.op:
 		return fmt.Errorf("newest is %d, expected %d, and at most op %d", w.Newest, newest, t.op)
 	case w.Place > 0 && newest == wire.Op(w.Session):
-		return fmt.Errorf("place is %d in op %d, which is a Register's alone", w.Place, newest)
+		return fmt.Errorf("place is %d in op %d, which a Register may not share", w.Place, newest)
 	case w.BoundWatermark > w.Watermark:
 		return fmt.Errorf("bound watermark is %d, expected at most the watermark %d",
 			w.BoundWatermark, w.Watermark)

@@ -124,7 +124,8 @@ func (t *Table) restoreRows(r *reader, count int) error {
 				found[i-1].slot, w.slot, w.Newest, w.Place)
 		}
 		if other := t.rows[w.Client]; other != nil {
-			return damaged("slots %d and %d: both are of client %v", other.slot, w.slot, w.Client)
+			return damaged("slots %d and %d: both belong to client %v",
+				other.slot, w.slot, w.Client)
 		}
 		t.place(w, w.slot)
 	}

@@ -177,7 +177,7 @@ func TestRestoreRefuses(t *testing.T) {
 		"a mark that is none":   {puts: []put{{slots, 1, 2}}, text: "slot 0 is marked 2"},
 		"client 0":              {puts: []put{{first, 8, 0}}, text: "client is 0"},
 		"a client twice": {
-			puts: []put{{first, 8, 3}}, text: "slots 0 and 2: both are of client",
+			puts: []put{{first, 8, 3}}, text: "slots 0 and 2: both belong to client",
 		},
 		"more replies than the ring": {puts: []put{{first + 20, 4, 3}}, text: "slot 0: 3 replies"},
 		"replies without end": {

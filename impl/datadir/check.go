@@ -44,13 +44,14 @@ func Check(name string, flag int) (err error) {
 		case !entry.IsDir() && !entry.Type().IsRegular():
 			return fmt.Errorf("%s: %s, expected files and directories only", whole, kind(entry.Type()))
 		case !Known(at, entry.IsDir()):
-			return fmt.Errorf("%s: no part of a data directory, expected superblock.a, superblock.b, "+
-				"wal and groups", whole)
+			return fmt.Errorf("%s: not part of a data directory, expected superblock.a, "+
+				"superblock.b, wal and groups", whole)
 		case entry.IsDir() && flag == os.O_RDONLY:
 			return nil
 		case entry.IsDir():
 			if err := writable(name + "/" + at); err != nil { // Not cleaned: name may have links.
-				return fmt.Errorf("%s: %w, expected to make and remove files in it", whole, err)
+				return fmt.Errorf("%s: %w, expected permission to create and remove files in it",
+					whole, err)
 			}
 			return nil
 		}

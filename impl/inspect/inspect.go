@@ -44,9 +44,9 @@ func (id *Identity) Replaced() string {
 	case 0:
 		return ""
 	case ^wire.GroupID(0):
-		return ", in place of a lost directory: not back yet"
+		return ", replaces a lost directory: metadata not restored yet"
 	}
-	return fmt.Sprintf(", in place of a directory that was lost after group %d", id.ReplacedUpTo)
+	return fmt.Sprintf(", replaces a directory that was lost after group %d", id.ReplacedUpTo)
 }
 
 // Log is the write-ahead log.

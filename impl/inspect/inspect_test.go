@@ -99,11 +99,11 @@ func TestWhatIsNoDataDirectoryGetsOneLineAndStaysAsItIs(t *testing.T) {
 		"a foreign file": {func(t *testing.T, d string) string {
 			require.NoError(t, os.WriteFile(d+"/notes.txt", nil, 0o600))
 			return d
-		}, wire.ClusterID{}, "notes.txt: no part of a data directory"},
+		}, wire.ClusterID{}, "notes.txt: not part of a data directory"},
 		"a foreign file in the log": {func(t *testing.T, d string) string {
 			require.NoError(t, os.WriteFile(d+"/wal/notes.txt", nil, 0o600))
 			return d
-		}, wire.ClusterID{}, "no file of a log"},
+		}, wire.ClusterID{}, "not a log file"},
 		"a foreign file among segments": {func(t *testing.T, d string) string {
 			at := d + "/groups/0000000000000002/segments/notes.txt"
 			require.NoError(t, os.WriteFile(at, nil, 0o600))
@@ -131,18 +131,18 @@ func TestWhatIsNoDataDirectoryGetsOneLineAndStaysAsItIs(t *testing.T) {
 		"another cluster's": {
 			func(_ *testing.T, d string) string { return d },
 			wire.ClusterID{Lo: 8},
-			"is of cluster",
+			"belongs to cluster",
 		},
 		"a directory where a file is expected": {func(t *testing.T, d string) string {
 			require.NoError(t, os.Remove(d+"/superblock.a"))
 			require.NoError(t, os.Mkdir(d+"/superblock.a", 0o700))
 			return d
-		}, wire.ClusterID{}, "superblock.a: no part of a data directory"},
+		}, wire.ClusterID{}, "superblock.a: not part of a data directory"},
 		"a file where a directory is expected": {func(t *testing.T, d string) string {
 			require.NoError(t, os.RemoveAll(d+"/groups"))
 			require.NoError(t, os.WriteFile(d+"/groups", nil, 0o600))
 			return d
-		}, wire.ClusterID{}, "groups: no part of a data directory"},
+		}, wire.ClusterID{}, "groups: not part of a data directory"},
 		"a superblock that is a pipe": {func(t *testing.T, d string) string {
 			require.NoError(t, os.Remove(d+"/superblock.a"))
 			require.NoError(t, syscall.Mkfifo(d+"/superblock.a", 0o600))

@@ -25,7 +25,7 @@ func (c *Config) Check() error {
 		return fmt.Errorf("key \"replicas\": %d replicas, expected 1 to %d", n, vsr.ReplicaCountMax)
 	}
 	if r := c.Cluster.Replica; r < 0 || r >= len(c.Replicas) {
-		return wrong("cluster.replica", r, fmt.Sprintf("0 to %d, a place in replicas",
+		return wrong("cluster.replica", r, fmt.Sprintf("0 to %d, an index into replicas",
 			len(c.Replicas)-1))
 	}
 	if err := c.checkAddresses(); err != nil {
@@ -40,7 +40,7 @@ func (c *Config) Check() error {
 // wrong is the error of one key.
 func wrong(key string, got any, expected string) error {
 	if got == "" {
-		return fmt.Errorf("key %q: nothing, expected %s", key, expected)
+		return fmt.Errorf("key %q: not set, expected %s", key, expected)
 	}
 	return fmt.Errorf("key %q: %v, expected %s", key, got, expected)
 }
@@ -56,7 +56,7 @@ func (c *Config) checkAddresses() error {
 			return wrong(key, address, "a port of 1 to 65535")
 		}
 		if other, taken := seen[address]; taken && once {
-			return wrong(key, address, "another address than "+other)
+			return wrong(key, address, "an address other than "+other)
 		}
 		seen[address] = key
 		return nil
@@ -87,11 +87,11 @@ func (c *Config) checkAddresses() error {
 // have to be on this machine.
 func (c *Config) checkKey() error {
 	if c.Cluster.Key != "" && c.Cluster.KeyFile != "" {
-		return wrong("cluster.key_file", c.Cluster.KeyFile, "nothing beside cluster.key")
+		return wrong("cluster.key_file", c.Cluster.KeyFile, "no value when cluster.key is set")
 	}
 	if c.Users.RootPassword != "" && c.Users.RootPasswordFile != "" {
 		return wrong("users.root_password_file", c.Users.RootPasswordFile,
-			"nothing beside users.root_password")
+			"no value when users.root_password is set")
 	}
 	for name, t := range map[string]TLSConfig{"mesh": c.Mesh.TLS, "clients": c.Clients.TLS} {
 		if (t.Certificate == "") != (t.Key == "") || t.Authority != "" && t.Certificate == "" {
@@ -105,8 +105,8 @@ func (c *Config) checkKey() error {
 	for i, r := range c.Replicas {
 		host, _, _ := net.SplitHostPort(r.Mesh) // Checked already.
 		if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-			return fmt.Errorf("key \"cluster.key\": nothing, expected a secret, since replica %d "+
-				"is reached at %s", i, r.Mesh)
+			return fmt.Errorf("key \"cluster.key\": not set, expected a secret, since replica "+
+				"%d is reached at %s", i, r.Mesh)
 		}
 	}
 	return nil

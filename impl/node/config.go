@@ -158,7 +158,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 func (d *Duration) UnmarshalText(text []byte) error {
 	read, err := units.ParseDuration(string(text))
 	if err != nil || read < 0 {
-		return fmt.Errorf("%q, expected a time such as \"500ms\" or \"1m30s\"", text)
+		return fmt.Errorf("%q, expected a duration such as \"500ms\" or \"1m30s\"", text)
 	}
 	*d = Duration(read)
 	return nil

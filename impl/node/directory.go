@@ -28,7 +28,7 @@ func checkDirectory(disk storage.Disk, name string, id broker.Identity) error {
 	}
 	switch found := outcome.(type) {
 	case superblock.Empty:
-		return fmt.Errorf("%s: %w: 'viewstamp format' gives it an identity", name, superblock.ErrEmpty)
+		return fmt.Errorf("%s: %w: run 'viewstamp format' first", name, superblock.ErrEmpty)
 	case superblock.Unreadable:
 		found.File = path.Join(name, found.File)
 		return found
@@ -66,8 +66,9 @@ func checkIdentity(groups []superblock.GroupState, id broker.Identity) error {
 	want := id.State().VsrState
 	for _, g := range groups {
 		if g.Replica != want.Replica || g.ReplicaCount != want.ReplicaCount {
-			return fmt.Errorf("it is of replica %d of %d, expected replica %d of %d "+
-				"(cluster.replica, replicas)", g.Replica, g.ReplicaCount, want.Replica, want.ReplicaCount)
+			return fmt.Errorf("it belongs to replica %d of %d, expected replica %d of %d "+
+				"(cluster.replica, replicas)",
+				g.Replica, g.ReplicaCount, want.Replica, want.ReplicaCount)
 		}
 	}
 	for _, g := range groups {

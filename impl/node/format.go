@@ -18,7 +18,8 @@ import (
 )
 
 // ErrBusy refuses a data directory that another process uses.
-var ErrBusy = errors.New("another process uses it: expected a directory of its own")
+var ErrBusy = errors.New("another process uses it: stop that process, or give each node its own " +
+	"directory")
 
 // Format gives a directory its identity. It is made if it does not exist; if it does, it must be
 // empty. A directory that has an identity, has lost it, or holds something else is refused with

@@ -32,7 +32,7 @@ func TestFormatGivesAnIdentity(t *testing.T) {
 	}))
 	report, err = inspect.Directory(other, wire.ClusterIDOf("c"))
 	require.NoError(t, err)
-	assert.Contains(t, report.Identity.Replaced(), "not back yet")
+	assert.Contains(t, report.Identity.Replaced(), "not restored yet")
 }
 
 // content lists what is in a directory, with its bytes.

@@ -25,23 +25,27 @@ var (
 	descPrimary   = describe("primary", "1 if this replica is the group's primary.", "group")
 	descNormal    = describe("normal", "1 if the group's replica is in status normal.", "group")
 	descUntrusted = describe("untrusted", "1 if the log may lack acknowledged ops.", "group")
-	descWiped     = describe("wiped", "1 if a lost disk keeps it out of quorums.", "group")
+	descWiped     = describe("wiped", "1 if the replica lost its disk and has not rejoined.",
+		"group")
 	descReady     = describe("ready", "1 if the replica holds the group's data.", "group")
 	descMissing   = describe("missing_ops", "Ops that remain to be fetched.", "group")
 	descHead      = describe("op_head", "Op of the log's head.", "group")
 	descCommitMin = describe("commit_min", "Ops executed here.", "group")
 	descCommitMax = describe("commit_max", "Ops known to be committed.", "group")
-	descStop      = describe("commit_stop", "1 for why the commit walk stands.", "group", "reason")
-	descRefused   = describe("requests_refused_total", "Requests refused.", "group", "reason")
-	descWaiting   = describe("requests_waiting", "Requests without a reply yet.", "group")
+	descStop      = describe("commit_stop", "1 for the reason why the commit walk is stopped.",
+		"group", "reason")
+	descRefused = describe("requests_refused_total", "Requests refused.", "group", "reason")
+	descWaiting = describe("requests_waiting", "Requests without a reply yet.", "group")
 
-	descFull      = describe("storage_full", "1 if requests are refused for want of room.")
+	descFull = describe("storage_full", "1 if requests are refused for lack of disk or WAL "+
+		"space.")
 	descSetAside  = describe("set_aside_files", "Files that record lost committed ops.")
 	descBatches   = describe("wal_batches_total", "Batches appended to the write-ahead log.")
-	descFlushes   = describe("wal_flushes_total", "Flushes of the write-ahead log.")
+	descFlushes   = describe("wal_flushes_total", "Syncs of the write-ahead log.")
 	descUpdates   = describe("superblock_updates_total", "Updates of the superblock.")
-	descDiscarded = describe("recovery_discarded_bytes", "Bytes not adopted at boot.", "reason")
-	descInbox     = describe("shard_dropped_total", "Events dropped by a full shard.", "shard")
+	descDiscarded = describe("recovery_discarded_bytes", "Bytes that recovery discarded at boot.",
+		"reason")
+	descInbox = describe("shard_dropped_total", "Events dropped by a full shard.", "shard")
 
 	descConnected  = describe("mesh_connected", "1 if a replica is connected.", "replica")
 	descSent       = describe("mesh_sent_total", "Frames written to replicas.")
@@ -56,8 +60,8 @@ var (
 	descRequests = describe("client_requests_total", "Requests read from clients.")
 	descReplies  = describe("client_replies_total", "Replies written to clients.")
 	descUnread   = describe("client_requests_unread_total", "Requests not read.", "reason")
-	descBroken   = describe("client_connections_broken_total", "Ends within a frame, or too slow.")
-	descMemory   = describe("client_memory_bytes", "Memory of requests under way.")
+	descBroken   = describe("client_connections_broken_total", "Cut mid-frame, or too slow.")
+	descMemory   = describe("client_memory_bytes", "Memory held by requests in flight.")
 )
 
 // Describe implements prometheus.Collector. The metrics are not listed in advance: those of

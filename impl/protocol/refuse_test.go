@@ -70,7 +70,7 @@ func TestBodiesThatAreRefused(t *testing.T) {
 		},
 		"a payload behind rejections": {
 			"0100000000000000f403000000", &Result{},
-			"decode Result: payload at byte 12: got more bytes, expected none behind rejections",
+			"decode Result: payload at byte 12: got more bytes, expected none after rejections",
 		},
 		"a rejection without a reason": {
 			"010000000000000000000000", &Result{},

@@ -34,7 +34,7 @@ func (r *Result) layout(c *coder) {
 	at := c.offset()
 	c.rest("payload", &r.Payload)
 	if c.refused == nil && len(r.Rejections) > 0 && len(r.Payload) > 0 {
-		c.refuseAt(at, "payload", "more bytes", "none behind rejections")
+		c.refuseAt(at, "payload", "more bytes", "none after rejections")
 	}
 }
 

@@ -169,13 +169,14 @@ func (h *Host) meetFate(d *vsr.Displaced, fate vsr.Fate) bool {
 	name := asideName(group, fmt.Sprintf("-view-%d-op-%d%s", d.LogView, d.Committed(), suffixPrepares))
 	kept, err := h.storage.writeAside(name, group, d.Prepares)
 	if err != nil {
-		h.storage.breakDown(fmt.Errorf("group %d went on without committed op %d, and this replica's "+
-			"copy could not be set aside; free disk space and restart: %w", group, d.Committed(), err))
+		h.storage.breakDown(fmt.Errorf("group %d continued without committed op %d, and this "+
+			"replica's copy could not be set aside; free disk space and restart: %w",
+			group, d.Committed(), err))
 		return false
 	}
-	h.config.Log.Error("acknowledged writes are lost: "+
-		"the group went on without ops that this replica "+
-		"knows to be committed; was a disk restored from an older copy? The prepares are kept in a file",
+	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that this "+
+		"replica knows to be committed; was a disk restored from an older copy? The prepares "+
+		"are kept in a file",
 		"group", group, "committed_op", d.Committed(), "prepares", kept, "file", name)
 	if fate == vsr.FateExecutedLost {
 		h.halt()
@@ -196,10 +197,9 @@ func (h *Host) halt() {
 	if h.core.Standing().Leads {
 		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
 	}
-	h.config.Log.Error("acknowledged writes are lost: "+
-		"the group went on without ops that this replica "+
-		"has executed. The replica is halted and keeps its data; copy the data directory, then rebuild "+
-		"the node with 'viewstamp format --replace'",
+	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that this "+
+		"replica has executed. The replica is halted and keeps its data; copy the data "+
+		"directory, then rebuild the node with 'viewstamp format --replace'",
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
 }
 

@@ -38,10 +38,10 @@ func DefaultBounds() wal.Bounds { return wal.Bounds{UnflushedBytes: 1 << 20, Unf
 // withDefaults fills in what is zero. Errors: what is missing.
 func (o Options) withDefaults() (Options, error) {
 	if o.Cluster.IsZero() {
-		return o, errors.New("cluster: expected an identity that is not zero")
+		return o, errors.New("cluster: expected a nonzero id")
 	}
 	if o.Incarnation.IsZero() {
-		return o, errors.New("incarnation: expected one drawn at this boot")
+		return o, errors.New("incarnation: expected a random nonzero value, new for each boot")
 	}
 	usual := wal.DefaultConfig(datadir.Log)
 	o.Log.Directory = usual.Directory
@@ -70,7 +70,7 @@ func (o Options) withDefaults() (Options, error) {
 // Errors: superblock.ErrFormatted, superblock.Unreadable, the disk's.
 func Format(disk storage.Disk, cluster wire.ClusterID) error {
 	if cluster.IsZero() {
-		return errors.New("format: cluster: expected an identity that is not zero")
+		return errors.New("format: cluster: expected a nonzero id")
 	}
 	if _, err := superblock.Format(disk, datadir.Superblock, cluster, datadir.Log); err != nil {
 		return fmt.Errorf("format: %w", err)

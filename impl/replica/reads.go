@@ -65,7 +65,7 @@ func (h *Host) answerReads(out *vsr.Output) {
 func (r *readers) take(id uint64) func(vsr.Refusal) {
 	done := r.waiting[id]
 	if done == nil {
-		panic(fmt.Sprintf("replica: the core answers read %d, which does not wait", id))
+		panic(fmt.Sprintf("replica: the core answered read %d, which is not pending", id))
 	}
 	delete(r.waiting, id)
 	return done

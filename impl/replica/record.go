@@ -117,7 +117,7 @@ func decodeState(logView wire.View, b []byte) (vsr.StateRecord, error) {
 	want := stateHeadBytes + headers*wire.HeaderBytes + doubtful*identityBytes
 	if int64(len(b)) != want {
 		return s, fmt.Errorf("decode state record: %d bytes, expected %d for %d headers and %d "+
-			"doubtful ops", len(b), want, headers, doubtful)
+			"possibly acknowledged ops", len(b), want, headers, doubtful)
 	}
 	s.Base = getID(b)
 	b = b[stateHeadBytes:]

@@ -110,7 +110,7 @@ func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	if known {
 		if found.Replica != c.Replica || int(found.ReplicaCount) != c.ReplicaCount {
 			return false, false, fmt.Errorf(
-				"the data directory is of replica %d of %d, expected %d of %d",
+				"the data directory belongs to replica %d of %d, expected %d of %d",
 				found.Replica, found.ReplicaCount, c.Replica, c.ReplicaCount)
 		}
 		g.state = found

@@ -51,7 +51,7 @@ func TestADirectoryOfAnotherReplicaIsRefused(t *testing.T) {
 		})
 		require.NoError(t, err)
 		_, err = replica.NewHost(replica.Config{GroupConfig: config}, storage, &counter{}, c, p)
-		require.ErrorContains(t, err, "the data directory is of replica 0 of 3", name)
+		require.ErrorContains(t, err, "the data directory belongs to replica 0 of 3", name)
 	}
 }
 

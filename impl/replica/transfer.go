@@ -170,7 +170,7 @@ func (h *Host) keep(chunk *vsr.StoreChunk) error {
 		in.file = file
 	}
 	if in.file == nil {
-		return errors.New("a part without the beginning")
+		return errors.New("a chunk arrived before the first chunk")
 	}
 	_, err := in.file.WriteAt(chunk.Data, int64(chunk.Offset))
 	return err
@@ -213,7 +213,7 @@ func (s *Storage) forgetIncoming(group wire.GroupID) error {
 	}
 	for _, name := range names {
 		if err := s.disk.Remove(path.Join(directory, name)); err != nil {
-			return fmt.Errorf("forget fetched checkpoint: %w", err)
+			return fmt.Errorf("remove fetched checkpoint: %w", err)
 		}
 	}
 	return err
@@ -256,7 +256,7 @@ func (h *Host) fetched(asked *vsr.InstallCheckpoint) (checkpoint.Snapshot, error
 	}
 	size, ok := checkpoint.Size(h.incomingHead())
 	if !ok || size > asked.Total || h.segmented() == nil && size != asked.Total {
-		return checkpoint.Snapshot{}, errors.New("no snapshot at the beginning")
+		return checkpoint.Snapshot{}, errors.New("the data does not begin with a snapshot")
 	}
 	content := bytes.NewBuffer(nil)
 	if _, err := io.Copy(content, io.NewSectionReader(h.incoming.file, 0, int64(size))); err != nil {

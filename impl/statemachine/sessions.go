@@ -66,7 +66,7 @@ func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable
 		execute = also
 	})
 	if err != nil {
-		panic(fmt.Sprintf("statemachine: op %d of a log: %v", p.Header.Op, err))
+		panic(fmt.Sprintf("statemachine: invalid op %d in the log: %v", p.Header.Op, err))
 	}
 }
 

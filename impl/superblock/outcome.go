@@ -55,15 +55,14 @@ func (u Unreadable) Error() string {
 		return fmt.Sprintf("superblock %s has version %d, expected %d: start the program that "+
 			"wrote it", u.File, u.Version, Version)
 	case WhyMissing:
-		return fmt.Sprintf("no superblock beside what is in %s: expected a directory that "+
-			"'viewstamp format' made; a replica whose superblock is lost gets an empty one with "+
-			"'viewstamp format --replace'", u.File)
+		return fmt.Sprintf("no superblock, although %s has files: expected a directory that "+
+			"'viewstamp format' made; if the superblock is lost, give this replica an empty "+
+			"directory with 'viewstamp format --replace'", u.File)
 	case WhyEmptyFile, WhyForeign, WhyDamaged, WhyInvalid, WhyConflict:
 	}
-	return fmt.Sprintf("superblock %s cannot be trusted (%s), nor is there a copy that can: "+
+	return fmt.Sprintf("superblock %s cannot be trusted (%s), and there is no valid copy: "+
 		"restore both files from one copy, or give this replica an empty directory with "+
-		"'viewstamp format --replace'",
-		u.File, u.Why)
+		"'viewstamp format --replace'", u.File, u.Why)
 }
 
 // Why says what is wrong with a superblock.

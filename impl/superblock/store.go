@@ -18,7 +18,7 @@ var (
 	// ErrEmpty: there is no superblock to open; [Format] makes one.
 	ErrEmpty = errors.New("no superblock: expected a formatted directory")
 	// ErrFormatted: there is one already.
-	ErrFormatted = errors.New("a superblock is there already: expected an empty directory")
+	ErrFormatted = errors.New("a superblock already exists: expected an empty directory")
 	// ErrPoisoned: an earlier write failed, and nobody knows what the disk holds. The next
 	// Open finds out.
 	ErrPoisoned = errors.New("an earlier write failed")
@@ -33,7 +33,7 @@ type ForeignError struct {
 
 // Error names both clusters.
 func (e *ForeignError) Error() string {
-	return fmt.Sprintf("superblock in %s is of cluster %s, expected %s",
+	return fmt.Sprintf("superblock in %s belongs to cluster %s, expected %s",
 		e.Directory, wire.Uint128(e.Found), wire.Uint128(e.Expected))
 }
 
@@ -48,8 +48,8 @@ type RegressionError struct {
 
 // Error names group, field and values.
 func (e *RegressionError) Error() string {
-	return fmt.Sprintf("write superblock: %s of group %d from %s to %s, expected no step back",
-		e.Field, e.Group, e.From, e.To)
+	return fmt.Sprintf("write superblock: %s of group %d from %s to %s, expected it never to "+
+		"decrease", e.Field, e.Group, e.From, e.To)
 }
 
 // Store is an open superblock. Use it from one goroutine at a time.
@@ -202,7 +202,7 @@ func (r *Record) set(change GroupState) error {
 		return fmt.Errorf("write superblock: group %d: %w", change.Group, err)
 	}
 	if change.Cluster != r.Cluster {
-		return fmt.Errorf("write superblock: group %d is of cluster %s, expected %s",
+		return fmt.Errorf("write superblock: group %d belongs to cluster %s, expected %s",
 			change.Group, wire.Uint128(change.Cluster), wire.Uint128(r.Cluster))
 	}
 	i, found := slices.BinarySearchFunc(r.Groups, change.Group, compareGroup)

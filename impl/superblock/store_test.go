@@ -211,9 +211,9 @@ func TestALostSuperblockIsNoFreshDirectory(t *testing.T) {
 			disk := memdisk.New(1)
 			put(t, disk, file, []byte("x"))
 			_, err := superblock.Open(disk, "node", example.Cluster, "node/wal")
-			require.ErrorContains(t, err, "no superblock beside what is in "+filepath.Dir(file))
+			require.ErrorContains(t, err, "no superblock, although "+filepath.Dir(file))
 			_, err = superblock.Format(disk, "node", example.Cluster, "node/wal")
-			require.ErrorContains(t, err, "no superblock beside what is in "+filepath.Dir(file))
+			require.ErrorContains(t, err, "no superblock, although "+filepath.Dir(file))
 			assert.Len(t, snapshot(t, disk), 1)
 		})
 	}
@@ -237,7 +237,7 @@ func TestTheSuperblockOfAnotherClusterIsRefused(t *testing.T) {
 	_, err := superblock.Open(disk, "node", wire.ClusterID{Lo: 9})
 	var foreign *superblock.ForeignError
 	require.ErrorAs(t, err, &foreign)
-	assert.Equal(t, "superblock in node is of cluster 0f0e0d0c0b0a09080706050403020100, "+
+	assert.Equal(t, "superblock in node belongs to cluster 0f0e0d0c0b0a09080706050403020100, "+
 		"expected 00000000000000000000000000000009", err.Error())
 	assert.Equal(t, before, snapshot(t, disk))
 }
@@ -284,7 +284,7 @@ func TestNothingGoesBackwards(t *testing.T) {
 			func(s *superblock.GroupState) { s.ReplicaCount = 5 }, "replica_count of group 1 from 3 to 5",
 		},
 		"another cluster": {
-			func(s *superblock.GroupState) { s.Cluster.Lo++ }, "group 1 is of cluster",
+			func(s *superblock.GroupState) { s.Cluster.Lo++ }, "group 1 belongs to cluster",
 		},
 		"a log view above the view": {
 			func(s *superblock.GroupState) { s.LogView = 10 }, "log view 10, expected at most",
@@ -372,13 +372,14 @@ func TestBadDirectories(t *testing.T) {
 	}{
 		"a file of something else": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", []byte("hello"), 0o600))
-		}, "superblock node/superblock.a cannot be trusted (foreign), nor is there a copy that can: " +
+		}, "superblock node/superblock.a cannot be trusted (foreign), and there is no valid copy: " +
 			"restore both files from one copy, or give this replica an empty directory with " +
 			"'viewstamp format --replace'"},
 		"files, and no superblock": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/notes", []byte("hello"), 0o600))
-		}, "no superblock beside what is in node: expected a directory that 'viewstamp format' " +
-			"made; a replica whose superblock is lost gets an empty one with " +
+		}, "no superblock, although node has files: expected a directory that " +
+			"'viewstamp format' made; if the superblock is lost, give this replica an empty " +
+			"directory with " +
 			"'viewstamp format --replace'"},
 		"a newer version": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", newer(t), 0o600))
@@ -386,7 +387,7 @@ func TestBadDirectories(t *testing.T) {
 		"another cluster": {func(t *testing.T, dir string) {
 			b := image(t, 0)
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", b, 0o600))
-		}, "superblock in node is of cluster 0f0e0d0c0b0a09080706050403020100, " +
+		}, "superblock in node belongs to cluster 0f0e0d0c0b0a09080706050403020100, " +
 			"expected 00000000000000000000000000000009"},
 		"a loop of links": {func(t *testing.T, dir string) {
 			require.NoError(t, os.Symlink("superblock.b", dir+"/superblock.a"))

@@ -15,7 +15,7 @@ import (
 // Errors of a log.
 var (
 	// ErrPoisoned: a write or flush failed earlier, and nobody knows what the disk holds.
-	ErrPoisoned = errors.New("an earlier write or flush failed")
+	ErrPoisoned = errors.New("an earlier write or sync failed")
 	// ErrTooLarge: the records do not fit into one file.
 	ErrTooLarge = errors.New("batch too large")
 	// ErrFull: no room until something is released. It wraps storage.ErrFull.
@@ -23,7 +23,7 @@ var (
 	// ErrAbsent: no such prepare is stored: another op, another checksum, or released (R3).
 	ErrAbsent = errors.New("no such prepare")
 	// ErrDamaged: the prepare was stored and does not verify any more.
-	ErrDamaged = errors.New("the stored prepare does not verify")
+	ErrDamaged = errors.New("the stored prepare fails its checksum")
 )
 
 // Config sets up a log.
@@ -57,7 +57,7 @@ func (c Config) check() error {
 		return fmt.Errorf("bounds of %d files and %d records, expected at least 2 and 1",
 			c.FilesMax, c.RecordsMax)
 	case c.Incarnation.IsZero():
-		return errors.New("incarnation zero, expected one drawn at this boot")
+		return errors.New("incarnation zero, expected a random value, new for each boot")
 	}
 	return nil
 }

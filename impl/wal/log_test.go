@@ -414,8 +414,8 @@ func TestForeignFilesAreRefused(t *testing.T) {
 	require.NoError(t, err)
 	before := len(disk.Operations())
 	_, _, err = wal.Open(disk, config(2))
-	require.EqualError(t, err, "open log: wal/notes.txt is no file of a log, "+
-		"expected SEQUENCE.wal, NUMBER.spare or new.tmp")
+	require.EqualError(t, err, "open log: wal/notes.txt is not a log file, "+
+		"expected SEQUENCE.wal, NUMBER.spare or new.tmp: move it out of the directory")
 	assert.Len(t, disk.Operations(), before, "nothing was done to the disk")
 }
 
@@ -440,7 +440,7 @@ func TestBadInputIsRefused(t *testing.T) {
 		"expected no checksum": {Head: wal.Head{
 			Kind: wal.KindState, Checksum: wire.Checksum{Lo: 1},
 		}},
-		"a flag of the other kind": {Head: wal.Head{Kind: wal.KindState, Fill: true}},
+		"a flag of the other record kind": {Head: wal.Head{Kind: wal.KindState, Fill: true}},
 	} {
 		_, err := l.Append(r)
 		require.ErrorContains(t, err, want)

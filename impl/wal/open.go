@@ -125,7 +125,8 @@ func (l *Log) names() (found listing, err error) {
 		} else if first, ok := parseName(name, suffixDropped); ok && first > 0 {
 			found.dropped = append(found.dropped, Sequence(first))
 		} else if name != nameTemporary {
-			return listing{}, fmt.Errorf("%s is no file of a log, expected SEQUENCE%s, NUMBER%s or %s",
+			return listing{}, fmt.Errorf("%s is not a log file, expected SEQUENCE%s, NUMBER%s "+
+				"or %s: move it out of the directory",
 				l.path(name), suffixLive, suffixSpare, nameTemporary)
 		}
 	}
@@ -222,8 +223,9 @@ func (l *Log) removeSpares(live []Sequence, names []string) error {
 
 // ErrGone reports that a log once existed but has no file left. No crash can cause this, so the
 // files were removed by something else.
-var ErrGone = errors.New("the write-ahead log is gone, with what this replica acknowledged: " +
-	"restore its files, or give the replica an empty directory with 'viewstamp format --replace'")
+var ErrGone = errors.New("the write-ahead log is gone, and with it the writes that this replica " +
+	"acknowledged: restore its files, or give the replica an empty directory with 'viewstamp " +
+	"format --replace'")
 
 // Begun checks that a log which is known to have been created still has a file. Otherwise [Open]
 // would create a new log, and the replica would act as if it had never promised anything (R16).

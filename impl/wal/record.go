@@ -74,7 +74,8 @@ func (r Record) check() error {
 	case r.Kind == KindState && !r.Checksum.IsZero():
 		return fmt.Errorf("state record of group %d: expected no checksum", r.Group)
 	case r.Kind == KindPrepare && r.InDoubt, r.Kind == KindState && r.Fill:
-		return fmt.Errorf("%s record of group %d: a flag of the other kind", r.Kind, r.Group)
+		return fmt.Errorf("%s record of group %d: has a flag of the other record kind",
+			r.Kind, r.Group)
 	}
 	return nil
 }

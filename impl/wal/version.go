@@ -23,8 +23,9 @@ type VersionError struct {
 
 // Error says what was found, what was expected and what can be done.
 func (e *VersionError) Error() string {
-	return fmt.Sprintf("%s has version %q of the log's format, expected %q: start the build that "+
-		"wrote it, or format the directory anew", e.Path, e.Version, magic[len(magic)-1])
+	return fmt.Sprintf("%s has version %q of the log's format, expected %q: start the build "+
+		"that wrote it, or give the replica an empty directory with 'viewstamp format --replace'",
+		e.Path, e.Version, magic[len(magic)-1])
 }
 
 // otherVersion returns the version of the first batch of a file, if that version is not the current

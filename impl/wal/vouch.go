@@ -24,7 +24,7 @@ func (l *Log) Vouch() error {
 		return nil
 	}
 	if err := l.write(nil, 0, reserveState, wayCached); err != nil && !errors.Is(err, ErrFull) {
-		return fmt.Errorf("vouch for log: %w", err)
+		return fmt.Errorf("write sync marker: %w", err)
 	}
 	return nil
 }

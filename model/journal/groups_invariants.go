@@ -69,7 +69,7 @@ func (j *journalGroups) nackSafe(s *GroupsState, g int) error {
 // crashAlone is JournalGroups!CrashAlone (R2, R17): without rot no group's log is lost.
 func (j *journalGroups) crashAlone(s *GroupsState, g int) error {
 	if s.Rots == 0 && s.lost(g) {
-		return fmt.Errorf("the log of log_view %d is lost, and nothing had rotted",
+		return fmt.Errorf("the log of log_view %d is lost, although nothing was corrupted",
 			s.Superblock[g].LogView)
 	}
 	return nil
@@ -87,8 +87,8 @@ func (j *journalGroups) noStall(s *GroupsState) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%d of %d slots free, and batch %d cannot go: no state record can be written",
-		free, j.Slots, s.Base)
+	return fmt.Errorf("%d of %d slots free, and batch %d cannot be released: no state record "+
+		"can be written", free, j.Slots, s.Base)
 }
 
 // goals are situations that a search must meet: without them the invariants would hold

@@ -102,11 +102,12 @@ func (j *journal) crashAlone(s *JournalState) error {
 	case s.Rots > 0 || s.Damages > 0:
 		return nil
 	case s.Status == JournalRefused:
-		return fmt.Errorf("it refused to boot, and nothing had decayed")
+		return fmt.Errorf("it refused to boot, although nothing was corrupted")
 	case s.LogLost:
-		return fmt.Errorf("the log of log_view %d is lost, and nothing had decayed", s.LogView)
+		return fmt.Errorf("the log of log_view %d is lost, although nothing was corrupted",
+			s.LogView)
 	case s.Status == JournalRunning && s.Headers.holds(j.unknown):
-		return fmt.Errorf("log %s has an op without a header, and nothing had decayed",
+		return fmt.Errorf("log %s has an op without a header, although nothing was corrupted",
 			j.logText(s.Headers))
 	}
 	return nil
@@ -149,7 +150,7 @@ func (j *journal) rotRead(s *JournalState) error {
 				break
 			}
 			if cell.SyncedThrough >= k-1 {
-				return fmt.Errorf("boot ends at batch %d, batch %d says that %d was synced",
+				return fmt.Errorf("recovery ends at batch %d, but batch %d records %d as synced",
 					read.end, at, k-1)
 			}
 		}
@@ -165,7 +166,7 @@ func (j *journal) noTorn(s *JournalState) error {
 	read := j.scan(s)
 	for sequence := s.Base; sequence < read.end; sequence++ {
 		if read.has(sequence) && j.cell(s, sequence).Illegible {
-			return fmt.Errorf("boot takes batch %d, of which nothing verifies", sequence)
+			return fmt.Errorf("recovery adopts batch %d, of which nothing verifies", sequence)
 		}
 	}
 	return nil

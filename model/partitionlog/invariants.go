@@ -54,7 +54,8 @@ func (c Config) typeOK(s *PartitionState) error {
 				r, s.Published[r], s.Written[r], s.Log[r].Len)
 		}
 		if strange := (s.Log[r].all() | s.PrepareOKs[r]).minus(made); strange != 0 {
-			return fmt.Errorf("r%d has %s, which nobody made", r, canonicalPrepares(strange))
+			return fmt.Errorf("r%d has %s, which no primary prepared",
+				r, canonicalPrepares(strange))
 		}
 	}
 	return nil

@@ -57,7 +57,7 @@ func (h Hunk) find(lines []string) (int, error) {
 		return 0, fmt.Errorf("the hunk is stale: expected to find %q", first(h.Old))
 	}
 	return 0, fmt.Errorf("the hunk is ambiguous: %q is there %d times, %d of them below %q; "+
-		"expected one: give it more lines", first(h.Old), len(all), len(here), h.Heading)
+		"expected one: add context lines", first(h.Old), len(all), len(here), h.Heading)
 }
 
 // first is the first line that is not blank: it is looked for by whoever mends the patch.

@@ -132,7 +132,7 @@ func judgeHunt(ctx context.Context, ran result) (Verdict, Seeds) {
 		return Verdict{Outcome: Ended, Reason: context.Cause(ctx).Error()}, Seeds{}
 	case ran.late:
 		return Verdict{
-			Outcome: Ended, Reason: fmt.Sprintf("the seeds ran for %s without an end", ran.limit),
+			Outcome: Ended, Reason: fmt.Sprintf("the seeds did not finish within %s", ran.limit),
 		}, Seeds{}
 	case ran.err != nil:
 		return Verdict{Outcome: Broken, Reason: ran.err.Error()}, Seeds{}

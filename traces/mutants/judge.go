@@ -21,7 +21,7 @@ func (p Patch) judge(ctx context.Context, ran result) Verdict {
 		return Verdict{Outcome: Ended, Reason: context.Cause(ctx).Error()}
 	case ran.late:
 		v.Outcome = Ended
-		v.Reason = fmt.Sprintf("it ran for %s without an end: %s", ran.limit, p.Catch)
+		v.Reason = fmt.Sprintf("it did not finish within %s: %s", ran.limit, p.Catch)
 	case ran.err != nil:
 		v.Outcome, v.Reason = Broken, ran.err.Error()
 	case ran.status == 0:
@@ -31,8 +31,8 @@ func (p Patch) judge(ctx context.Context, ran result) Verdict {
 		v.Reason = fmt.Sprintf("%s ends with status %d, expected %s; it prints %q", p.Catch,
 			ran.status, p.Catch.failure(), lastLine(ran.output))
 	case !strings.Contains(ran.output, p.Expect):
-		v.Reason = fmt.Sprintf("%s fails, and does not say %q, as the patch expects; it prints %q",
-			p.Catch, p.Expect, lastLine(ran.output))
+		v.Reason = fmt.Sprintf("%s fails, but its output lacks %q, which the patch expects; it "+
+			"prints %q", p.Catch, p.Expect, lastLine(ran.output))
 	default:
 		v = Verdict{Outcome: Caught}
 	}
@@ -60,7 +60,7 @@ func (c Catch) failure() string {
 func (c Catch) passed(ran result) error {
 	switch {
 	case ran.late:
-		return fmt.Errorf("%s ran for %s without an end", c, ran.limit)
+		return fmt.Errorf("%s did not finish within %s", c, ran.limit)
 	case ran.err != nil:
 		return ran.err
 	case ran.status != 0:

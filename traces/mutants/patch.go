@@ -157,7 +157,7 @@ func (p *Patch) set(values map[string]string) error {
 		return err
 	}
 	if p.Catch.Tool != nil && p.Expect == "" {
-		return fmt.Errorf("no expect, expected one: a command of the tool may fail for any reason")
+		return fmt.Errorf("no expect, expected one: a viewstamp command may fail for any reason")
 	}
 	return nil
 }

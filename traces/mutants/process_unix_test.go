@@ -24,7 +24,7 @@ func TestAMutantThatHangsLeavesNoProcessBehind(t *testing.T) {
 	require.NoError(t, err)
 	v := r.Try(t.Context(), mutant(t, "TestDouble/of_two", "TestHangs"))
 	require.Equal(t, Ended, v.Outcome, "%+v", v)
-	require.Contains(t, v.Reason, "without an end")
+	require.Contains(t, v.Reason, "did not finish within")
 	said, err := io.ReadAll(pipe) // Until nobody can write to it any more.
 	require.NoError(t, err)
 	require.Equal(t, "begun\n", string(said))

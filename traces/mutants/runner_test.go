@@ -90,7 +90,7 @@ func TestAMutantIsCaughtForTheReasonThatItsPatchGives(t *testing.T) {
 		{
 			"it fails, and says something else",
 			[]string{"expect: want 4", "expect: want 5"},
-			Elsewhere, `does not say "want 5"`,
+			Elsewhere, `its output lacks "want 5"`,
 		},
 		{"the mutant passes", []string{"3 * n", "n * 2"}, Survived, "expected a failure"},
 		{

@@ -43,8 +43,8 @@ func FindTree(from string) (string, error) {
 			return "", fmt.Errorf("find the source tree: %w", err)
 		}
 		if at == filepath.Dir(at) {
-			return "", &Unavailable{"mutants of the code are built from its source, and the " +
-				"current folder is in no source tree of viewstamp"}
+			return "", &Unavailable{"code mutants are built from source: run this command " +
+				"inside a viewstamp source tree"}
 		}
 	}
 }
@@ -61,7 +61,8 @@ func Read(root string) ([]Patch, error) {
 	var patches []Patch
 	for i, file := range files {
 		if i > 0 && path.Base(files[i-1]) == path.Base(file) {
-			return nil, fmt.Errorf("read mutants: %s and %s have one name; rename one", files[i-1], file)
+			return nil, fmt.Errorf("read mutants: %s and %s have the same name; rename one",
+				files[i-1], file)
 		}
 		name := strings.TrimSuffix(path.Base(file), suffix)
 		text, err := fs.ReadFile(folder, file)

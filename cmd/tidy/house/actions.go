@@ -54,7 +54,7 @@ func checkActions(t *Tree, report report) {
 			compareActions(report, file, actions, "traces: Actions()", t.schemaActions())
 			for name, at := range t.typedConstants("impl/vsr", "Action", "Action") {
 				if !slices.Contains(actions, name) {
-					report(at.path, at.line, "%s is no action of Next in %s", name, file)
+					report(at.path, at.line, "%s is not an action of Next in %s", name, file)
 				}
 			}
 		}
@@ -70,7 +70,7 @@ func compareActions(report report, file string, actions []string, where string, 
 	}
 	for name, at := range found {
 		if !slices.Contains(actions, name) {
-			report(at.path, at.line, "%s is no action of Next in %s", name, file)
+			report(at.path, at.line, "%s is not an action of Next in %s", name, file)
 		}
 	}
 }

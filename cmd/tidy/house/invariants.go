@@ -155,7 +155,7 @@ func checkMutants(t *Tree, report report) {
 		bugs := cfgBugs.FindSubmatch(f.text)
 		switch {
 		case !known[name]:
-			report(f.Path, 1, "%s is no member of BugNames", name)
+			report(f.Path, 1, "%s is not a member of BugNames", name)
 		case bugs == nil || !strings.Contains(string(bugs[1]), `"`+name+`"`):
 			report(f.Path, 1, `does not switch on %s, expected Bugs = {"%s"}`, name, name)
 		}

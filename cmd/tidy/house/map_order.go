@@ -35,8 +35,8 @@ func checkMapOrder(t *Tree, report report) {
 				switch text := lines[line-1]; {
 				case mapOrderExcuse.MatchString(text):
 				case mapOrderBare.MatchString(text):
-					report(f.Path, line, "the excuse has no reason, "+
-						"expected //nolint:maporder // why the order cannot be seen")
+					report(f.Path, line, "the nolint directive has no reason, expected "+
+						"//nolint:maporder // why the order cannot be seen")
 				default:
 					report(f.Path, line, "%s, expected sorted keys "+
 						"or //nolint:maporder // why the order cannot be seen", place.what)

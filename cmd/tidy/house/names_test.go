@@ -13,11 +13,11 @@ func specCases(t *testing.T) map[string]ruleCase {
 		},
 		"the model has an action too many": {
 			edit(t, "model/vsr/action.go", "\tactionEnd\n", "\tActionExtra\n"),
-			"model/vsr/action.go:9: actions: Extra is no action of Next in spec/VSR.tla",
+			"model/vsr/action.go:9: actions: Extra is not an action of Next in spec/VSR.tla",
 		},
 		"the partition model lacks an action": {
 			edit(t, "model/partitionlog/log.go", "const AppendPrepare", "const Another"),
-			"model/partitionlog/log.go:5: actions: Another is no action of Next in spec/Partition",
+			"model/partitionlog/log.go:5: actions: Another is not an action of Next in spec/Partition",
 		},
 		"the trace format lacks an action in its list": {
 			edit(t, "traces/action.go", "Request, ActionStallTruncate}", "Request}"),
@@ -29,7 +29,7 @@ func specCases(t *testing.T) map[string]ruleCase {
 		},
 		"the core emits an action that is none": {
 			edit(t, "impl/vsr/replica.go", "type R", "const ActionX Action = \"X\"\n\ntype R"),
-			"impl/vsr/replica.go:9: actions: X is no action of Next",
+			"impl/vsr/replica.go:9: actions: X is not an action of Next",
 		},
 		"an action names a function that does not exist": {
 			edit(t, "spec/Normal.tla", "Replica.onRequest", "Replica.onAsk"),
@@ -69,7 +69,7 @@ func specCases(t *testing.T) map[string]ruleCase {
 		},
 		"a cfg of no mutant": {
 			with(t, "spec/cfg/VSR/bug-broad-synced.cfg", "Bugs = {\"broad\"}\n"),
-			"spec/cfg/VSR/bug-broad-synced.cfg:1: mutants: broad is no member of BugNames",
+			"spec/cfg/VSR/bug-broad-synced.cfg:1: mutants: broad is not a member of BugNames",
 		},
 		"a cfg that does not switch its mutant on": {
 			edit(t, "spec/cfg/VSR/bug-narrow.cfg", `{"narrow"}`, `{}`),
@@ -104,7 +104,7 @@ func tableCases(t *testing.T) map[string]ruleCase {
 		},
 		"a row of no action": {
 			change(row, row+"| x | 1 | R1 | Gone | - (none) | - (none) | - (none) | - (none) |\n"),
-			tablePath + ":8: trace-table: Gone is no action of Next",
+			tablePath + ":8: trace-table: Gone is not an action of Next",
 		},
 		"a row of too few cells": {
 			change(row, row+"| x | 1 |\n"),

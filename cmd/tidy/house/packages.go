@@ -33,8 +33,8 @@ func checkPackageDoc(t *Tree, report report) {
 		case index < 0:
 			report(name, 1, "does not exist, expected the package comment there")
 		case sources[index].syntax.Doc == nil:
-			report(name, 1, "has no package comment, expected what the package owns, "+
-				"what it never does and its invariants")
+			report(name, 1, "has no package comment, expected one that begins with what the "+
+				"package is for")
 		}
 	}
 }

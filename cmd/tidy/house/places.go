@@ -35,7 +35,7 @@ func checkPlaces(t *Tree, report report) {
 		}
 		for i, line := range f.lines() {
 			if match := machinePath.FindStringSubmatch(line); match != nil {
-				report(f.Path, i+1, "names %s, a place on some machine, expected a relative path",
+				report(f.Path, i+1, "names %s, a machine-specific path, expected a relative path",
 					match[1])
 			}
 			if host := registryHost.FindString(line); host != "" {

@@ -91,11 +91,11 @@ func Rules() []Rule {
 		},
 		{
 			Name: "links", check: checkLinks,
-			Expects: "relative links in Markdown lead somewhere",
+			Expects: "relative links in Markdown resolve",
 		},
 		{
 			Name: "places", check: checkPlaces,
-			Expects: "no file names a place on some machine or a package registry",
+			Expects: "no file names a machine-specific path or a package registry",
 		},
 	}
 }

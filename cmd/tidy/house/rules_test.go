@@ -153,7 +153,7 @@ func mapOrderCases(t *testing.T) map[string]ruleCase {
 		"an excuse without a reason": {
 			with(t, "model/vsr/keys.go", modelHeader+
 				"func keys(m map[int]int) {\n\tfor range m { //nolint:maporder\n\t}\n}\n"),
-			"model/vsr/keys.go:4: map-order: the excuse has no reason",
+			"model/vsr/keys.go:4: map-order: the nolint directive has no reason",
 		},
 	}
 }

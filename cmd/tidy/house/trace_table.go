@@ -47,7 +47,7 @@ func checkTraceTable(t *Tree, report report) {
 			report(tablePath, row.line, "%s has a second row, expected one", action)
 		}
 		if !slices.Contains(all, action) {
-			report(tablePath, row.line, "%s is no action of Next in spec/", action)
+			report(tablePath, row.line, "%s is not an action of Next in spec/", action)
 			continue
 		}
 		t.checkRow(report, row, action, slices.Contains(actions, action))

@@ -130,7 +130,7 @@ func (o *ours) flushes(ctx context.Context) (float64, error) {
 		}
 		found := flushesLine.FindSubmatch(text)
 		if err != nil || found == nil {
-			return 0, fmt.Errorf("metrics of %s: no flushes: %w", address, err)
+			return 0, fmt.Errorf("metrics of %s: no sync count: %w", address, err)
 		}
 		n, err := strconv.ParseFloat(strings.TrimSpace(string(found[1])), 64)
 		if err != nil {

@@ -47,7 +47,7 @@ func TestMutantsOfTheCodeAreSkippedOutsideOfTheSource(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := do(t, FindCodeMutants().Section(func(mutants.Patch) bool { return true }).Jobs[0])[0]
 	require.Equal(t, Skipped, c.Status)
-	require.Contains(t, c.Reason, "no source tree of viewstamp")
+	require.Contains(t, c.Reason, "inside a viewstamp source tree")
 }
 
 func TestTheQuickMutantsOfTheCodeExist(t *testing.T) {

@@ -132,13 +132,13 @@ func noteExplained(c *Check, report conform.Report) {
 		FigureStutters: float64(report.Stutters), FigureGroups: float64(report.Groups),
 		FigureCompared: float64(report.Compared),
 	}
-	c.Detail = fmt.Sprintf("%d of %d fields of the states are compared, at most %d states explain",
+	c.Detail = fmt.Sprintf("%d of %d state fields are compared, at most %d model states match",
 		report.Compared, report.Fields, report.States)
 	if report.Checkpoints+report.Installs > 0 {
 		c.Figures[FigureCheckpoints] = float64(report.Checkpoints)
 		c.Figures[FigureInstalls] = float64(report.Installs)
-		c.Detail += "\nof checkpoints only op, checksum, commit and order are compared: the model has " +
-			"whole logs"
+		c.Detail += "\nfor checkpoints only op, checksum, commit and order are compared: the " +
+			"model has whole logs"
 	}
 	if report.Mismatch != nil {
 		reason, detail, _ := strings.Cut(report.Mismatch.String(), "\n")
@@ -172,7 +172,7 @@ func conformPartial(reader *traces.Reader, path string) (Check, error) {
 		c.Fail("%s", reason)
 		c.Detail = detail + "\n" + c.Detail
 	case v.Held() == 0:
-		c.Status, c.Reason = Undecided, "the trace says nothing that could be checked"
+		c.Status, c.Reason = Undecided, "the trace contains nothing that could be checked"
 	case !v.CheckedAgreement():
 		c.Status = Undecided
 		c.Reason = "agreement was never checked: the trace has no op that two replicas report"
@@ -206,7 +206,7 @@ func eachEvent(
 func markCut(c *Check, events int, why *traces.FormatError) {
 	if why != nil && c.Status == Passed {
 		c.Status = Undecided
-		c.Reason = OneLine(fmt.Sprintf("explained up to line %d; then %s", events+1, why.Error()))
+		c.Reason = OneLine(fmt.Sprintf("accepted up to line %d; then %s", events+1, why.Error()))
 	}
 }
 

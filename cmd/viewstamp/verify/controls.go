@@ -54,7 +54,7 @@ func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) Job
 		switch {
 		case c.Status == Failed:
 		case c.Figures[FigureRejected] == 0:
-			c.FailVacuous("trace that could be made wrong")
+			c.FailVacuous("trace suitable for an injected violation")
 		default:
 			c.Status = Passed
 		}
@@ -102,7 +102,7 @@ func controlReplay() Job {
 		switch {
 		case c.Status == Failed:
 		case c.Figures[FigureRefused] == 0:
-			c.FailVacuous("trace that could be made wrong")
+			c.FailVacuous("trace suitable for an injected violation")
 		default:
 			c.Status = Passed
 		}
@@ -127,7 +127,8 @@ func controlWalk(c *Check, t *traces.Trace) {
 	case err != nil:
 		c.Fail("walk of seed %d: %v", t.Header.Seed, err)
 	case report.Refusal == nil || report.Refusal.Line != m.First:
-		c.Fail("walk of seed %d, line %d, %s: not refused there", t.Header.Seed, m.First, m.What)
+		c.Fail("walk of seed %d, line %d, %s: not rejected at that line",
+			t.Header.Seed, m.First, m.What)
 	default:
 		c.Figures[FigureRefused]++
 	}

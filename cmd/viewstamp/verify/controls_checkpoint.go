@@ -43,7 +43,8 @@ func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
 		}
 		for i, n := range made {
 			if c.Status == "" && err == nil && n < each {
-				c.FailVacuous(changes[i].Action + " in a recorded run to make wrong")
+				c.FailVacuous(changes[i].Action + " in a recorded run suitable for an injected " +
+					"violation")
 			}
 		}
 		if c.Status == "" {

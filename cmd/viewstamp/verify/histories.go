@@ -124,7 +124,7 @@ func checkGenerated(ctx context.Context, c *Check, o lin.GenerateOptions) {
 		c.Status = Undecided
 		c.Reason = fmt.Sprintf("history of seed %d: %s", o.Seed, report.Summary())
 	case report.Verdict != want:
-		c.Fail("history of seed %d with plant %s: verdict %v, expected %v",
+		c.Fail("history of seed %d with injected violation %s: verdict %v, expected %v",
 			o.Seed, o.Plant, report.Verdict, want)
 		return
 	case c.Status == "":
@@ -149,7 +149,7 @@ func PorcupineHistories() Job {
 		dir, found := lin.PorcupineTestData()
 		if !found {
 			c.Status = Skipped
-			c.Reason = "the files of module github.com/anishathalye/porcupine are not here"
+			c.Reason = "the files of module github.com/anishathalye/porcupine were not found"
 			return []Check{c}
 		}
 		results, err := lin.CheckPorcupineSuite(ctx, dir, shippedLimit)

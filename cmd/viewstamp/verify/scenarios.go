@@ -134,7 +134,8 @@ func Scenarios(folder string) Job {
 		}
 		sum.into(&c, "scenarios")
 		if c.Status == Passed && c.Figures[FigureTwins] == 0 {
-			c.Fail("no twin, expected one: nothing shows that the defect would be seen")
+			c.Fail("no negative control (twin_*), expected one: nothing shows that the defect " +
+				"would be caught")
 		}
 		return []Check{c}
 	}

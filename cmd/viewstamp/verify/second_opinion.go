@@ -112,7 +112,7 @@ func opinionCheck(path string, both bool) Check {
 func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
 	c.Figures = Figures{FigureTraces: 1, FigureEvents: float64(v.Events)}
 	if !v.Accepted() {
-		c.Fail("%s:%d: no step of the module explains event %d: %s", t.Path, v.Line,
+		c.Fail("%s:%d: no step of the module matches event %d: %s", t.Path, v.Line,
 			v.Events+1, traces.Describe(t.Events[v.Events]))
 	}
 }

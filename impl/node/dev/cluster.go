@@ -156,7 +156,7 @@ func (p *child) await(ctx context.Context, url string) error {
 		}
 		select {
 		case <-p.ended:
-			return fmt.Errorf("ended before it was ready: %w", p.err)
+			return fmt.Errorf("exited before it was ready: %w", p.err)
 		case <-ctx.Done():
 			return fmt.Errorf("not ready: %w", ctx.Err())
 		case <-retry.C:
@@ -186,7 +186,7 @@ func (c *Cluster) Wait(ctx context.Context) error {
 		case <-p.ended:
 		}
 	}
-	return multierr.Append(errors.New("all processes have ended"), c.stop())
+	return multierr.Append(errors.New("all nodes have exited"), c.stop())
 }
 
 // stopLimit is how long a process may take to end.
@@ -206,7 +206,8 @@ func (c *Cluster) stop() error {
 		case <-p.ended:
 		case <-limit.C:
 			limit.Reset(0) // The others have had their time, too.
-			err = multierr.Append(err, fmt.Errorf("replica %d did not end in %s", i, stopLimit))
+			err = multierr.Append(err, fmt.Errorf("replica %d did not exit within %s",
+				i, stopLimit))
 			_ = p.command.Process.Kill() // It may have ended just now.
 			<-p.ended
 			continue

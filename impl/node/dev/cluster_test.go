@@ -90,7 +90,7 @@ func TestClusterStartsStopsAndGoesOn(t *testing.T) {
 	other := options(dir)
 	other.Replicas = 1
 	_, err := dev.Start(context.Background(), other)
-	require.ErrorContains(t, err, "expected --nodes 3")
+	require.ErrorContains(t, err, "use --nodes 3")
 }
 
 func TestTemporaryDataIsRemoved(t *testing.T) {
@@ -127,7 +127,7 @@ func TestForeignDirectoriesAreRefused(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "diary"), nil, 0o600))
 	_, err := dev.Start(context.Background(), options(dir))
-	require.ErrorContains(t, err, "diary is there")
+	require.ErrorContains(t, err, "found diary")
 	o := options(filepath.Join(dir, "new"))
 	o.Program = func(string) []string { return []string{"/nonexistent"} }
 	_, err = dev.Start(context.Background(), o)

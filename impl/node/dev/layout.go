@@ -45,11 +45,12 @@ func prepare(dir string, replicas int) (layout, error) {
 		}
 		n := len(found.Clients)
 		if n == 0 || len(found.Mesh) != n || len(found.Metrics) != n {
-			return layout{}, fmt.Errorf("read %s: expected as many addresses of each kind", file)
+			return layout{}, fmt.Errorf("read %s: expected the same number of addresses of each "+
+				"kind", file)
 		}
 		if n != replicas {
-			return layout{}, fmt.Errorf("directory %s: a cluster of %d is there, expected --nodes %d",
-				dir, n, n)
+			return layout{}, fmt.Errorf("directory %s: it holds a cluster of %d nodes; use "+
+				"--nodes %d or another directory", dir, n, n)
 		}
 		return found, nil
 	}
@@ -57,8 +58,8 @@ func prepare(dir string, replicas int) (layout, error) {
 		return layout{}, fmt.Errorf("read layout: %w", err)
 	}
 	if names, err := os.ReadDir(dir); err == nil && len(names) > 0 {
-		return layout{}, fmt.Errorf("directory %s: %s is there, expected an empty directory, or one "+
-			"of 'viewstamp dev'", dir, names[0].Name())
+		return layout{}, fmt.Errorf("directory %s: found %s, expected an empty directory or one "+
+			"created by 'viewstamp dev'", dir, names[0].Name())
 	}
 	return create(dir, replicas)
 }

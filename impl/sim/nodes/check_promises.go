@@ -36,8 +36,8 @@ func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wi
 		return
 	}
 	if _, err := p.storage.Read(group, id); err != nil {
-		c.s.fail(FailPromise, "process %d, group %d: speaks for op %d, which it cannot read: %v", p.id,
-			group, id.Op, err)
+		c.s.fail(FailPromise, "process %d, group %d: claims to hold op %d, but cannot read it: %v",
+			p.id, group, id.Op, err)
 	}
 }
 
@@ -46,8 +46,8 @@ func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wi
 func (c *checker) served(p *process, group wire.GroupID, m *wire.Prepare) {
 	if c.s.plan.atlas.excuses(p, group, m.Header.Op) &&
 		wire.ChecksumOf(m.Body) != m.Header.ChecksumBody {
-		c.s.fail(FailCorruption, "process %d, group %d: hands on another body for op %d than that of "+
-			"its header", p.id, group, m.Header.Op)
+		c.s.fail(FailCorruption, "process %d, group %d: sent a body for op %d that does not "+
+			"match its header", p.id, group, m.Header.Op)
 	}
 }
 
@@ -66,20 +66,22 @@ func (c *checker) promisesKept(p *process, group wire.GroupID) {
 	made, now := &c.groups[group].promises[p.id], p.state(group)
 	switch {
 	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].LogView > 0):
-		c.s.fail(FailBoot, "process %d, group %d: boots as if its disk were new", p.id, group)
+		c.s.fail(FailBoot, "process %d, group %d: booted as if its disk were new", p.id, group)
 	case now.Untrusted || now.Wiped:
 		*made = promises{}
 		return
 	case now.LogView < c.groups[group].durable[p.id].LogView:
-		c.s.fail(FailMonotone, "process %d, group %d: boots, without a doubt, in log view %d; its "+
-			"superblock says %d", p.id, group, now.LogView, c.groups[group].durable[p.id].LogView)
+		c.s.fail(FailMonotone, "process %d, group %d: booted with a trusted log of log view %d, "+
+			"but its superblock has log view %d",
+			p.id, group, now.LogView, c.groups[group].durable[p.id].LogView)
 	case made.view != now.LogView:
 		return // of a log that another one has replaced
 	}
 	for _, op := range slices.Sorted(maps.Keys(made.ids)) {
 		if op > max(now.Head, now.Checkpoint) {
-			c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, with a log up to op "+
-				"%d and without op %d, promised in view %d", p.id, group, now.Head, op, made.view)
+			c.s.fail(FailPromise, "process %d, group %d: booted with a trusted log up to op %d "+
+				"that lacks op %d, which it acknowledged in view %d",
+				p.id, group, now.Head, op, made.view)
 		}
 	}
 }
@@ -91,8 +93,8 @@ func (c *checker) stateFlushed(p *process) {
 		return
 	}
 	if state, lost := c.stateBehind(p); lost {
-		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock says log view %d, its log was "+
-			"never flushed for it", p.id, state.Group, state.LogView)
+		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock has log view %d, but "+
+			"the log of that view was never synced", p.id, state.Group, state.LogView)
 	}
 }
 
@@ -114,6 +116,6 @@ func (c *checker) stateBehind(p *process) (superblock.GroupState, bool) {
 func (c *checker) refused(p *process, err error) {
 	var why superblock.Unreadable
 	if !errors.As(err, &why) {
-		c.s.fail(FailBoot, "process %d: boots without a superblock that can be read: %v", p.id, err)
+		c.s.fail(FailBoot, "process %d: booted without a readable superblock: %v", p.id, err)
 	}
 }

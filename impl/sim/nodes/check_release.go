@@ -22,8 +22,8 @@ func (c *checker) released(p *process) {
 		for _, x := range gone[i].Records {
 			if x.Kind == wal.KindPrepare && p.has(x.Group) && !c.s.plan.atlas.excuses(p, x.Group, x.Op) &&
 				x.Op > c.groups[x.Group].durable[p.id].Checkpoint.Op && !p.onDisk(x.IsIn) {
-				c.s.fail(FailPromise, "process %d, group %d: lets %s go, and its disk has no copy of op %d",
-					p.id, x.Group, gone[i].At.Path, x.Op)
+				c.s.fail(FailPromise, "process %d, group %d: released %s, but its disk has no "+
+					"copy of op %d", p.id, x.Group, gone[i].At.Path, x.Op)
 			}
 		}
 	}

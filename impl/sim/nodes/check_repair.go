@@ -21,8 +21,8 @@ func (c *checker) repairs(p *process, m *wire.RepairPrepare) {
 	p.serving.bytes += len(m.Prepare.Body)
 	most := c.s.plan.limits.RepairBytes
 	if most > 0 && p.serving.prepares > 1 && p.serving.bytes > most {
-		c.s.fail(FailBound, "process %d, group %d: answers one question with %d bytes, expected at "+
-			"most %d", p.id, m.Group, p.serving.bytes, most)
+		c.s.fail(FailBound, "process %d, group %d: answered one repair request with %d bytes, "+
+			"expected at most %d", p.id, m.Group, p.serving.bytes, most)
 	}
 }
 

@@ -121,8 +121,8 @@ func (c *checker) booting(p *process, group wire.GroupID) {
 func (c *checker) restored(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
 	if !p.ruined && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
-		c.s.fail(FailAgreement, "process %d, group %d: goes on from a checkpoint of %s, which nobody "+
-			"executed", p.id, group, id)
+		c.s.fail(FailAgreement, "process %d, group %d: resumed from a checkpoint of %s, which "+
+			"no replica executed", p.id, group, id)
 	}
 	w.done[p.id] = id.Op
 }
@@ -161,11 +161,11 @@ func (c *checker) executed(
 		c.s.fail(FailAgreement, "process %d, group %d: op %d is %v, others executed %v", p.id,
 			group, h.Op, got.checksum, first.checksum)
 	case first.answers != got.answers:
-		c.s.fail(FailAnswer, "process %d, group %d: op %d has other answers than elsewhere: %v",
-			p.id, group, h.Op, answers)
+		c.s.fail(FailAnswer, "process %d, group %d: op %d has different results than on other "+
+			"replicas: %v", p.id, group, h.Op, answers)
 	case first.state != got.state:
-		c.s.fail(FailState, "process %d, group %d: another state after op %d than elsewhere", p.id,
-			group, h.Op)
+		c.s.fail(FailState, "process %d, group %d: its state after op %d differs from the other "+
+			"replicas'", p.id, group, h.Op)
 	default:
 		c.s.result.Comparisons++
 	}
@@ -188,8 +188,8 @@ func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
 // checkpoint could not be put in place: else it would answer for what is not executed (R18, R21).
 func (c *checker) inStep(p *process, h *replica.Host) {
 	if table, machine := h.Sessions().Op(), c.groups[h.Group()].done[p.id]; table != machine {
-		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its machine at op %d",
-			p.id, h.Group(), table, machine)
+		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its state "+
+			"machine at op %d", p.id, h.Group(), table, machine)
 	}
 }
 
@@ -210,8 +210,8 @@ func (c *checker) written(p *process) {
 		was := w.durable[p.id]
 		if now.View < was.View || now.LogView < was.LogView || now.CommitMax < was.CommitMax ||
 			now.Checkpoint.Op < was.Checkpoint.Op {
-			c.s.fail(FailMonotone, "process %d, group %d: its superblock says %+v after %+v", p.id,
-				now.Group, now.VsrState, was)
+			c.s.fail(FailMonotone, "process %d, group %d: its superblock went back to %+v from %+v",
+				p.id, now.Group, now.VsrState, was)
 		}
 		if now.View > was.View || now.LogView > was.LogView || now.Checkpoint != was.Checkpoint {
 			p.staleUpdate(superblock.GroupState{Group: now.Group, VsrState: was})
@@ -234,8 +234,8 @@ func (c *checker) paired(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
 	known, seen := w.checkpoints[id.Op]
 	if seen && known != id.Checksum {
-		c.s.fail(FailState, "process %d, group %d: its checkpoint at op %d differs from another's",
-			p.id, group, id.Op)
+		c.s.fail(FailState, "process %d, group %d: its checkpoint at op %d differs from another "+
+			"replica's", p.id, group, id.Op)
 	}
 	w.checkpoints[id.Op] = id.Checksum
 }
@@ -309,8 +309,8 @@ func (c *checker) stored(p *process, group wire.GroupID, id wire.PrepareID, verb
 		return // nobody has seen its bytes, or they may rot
 	}
 	if !c.holds(p, group, id, needle) {
-		c.s.fail(FailPromise, "process %d, group %d: %s op %d, which its disk has not", p.id, group,
-			verb, id.Op)
+		c.s.fail(FailPromise, "process %d, group %d: %s op %d, but that prepare is not on its "+
+			"disk (R3)", p.id, group, verb, id.Op)
 	}
 }
 
@@ -349,7 +349,7 @@ func (c *checker) durableFirst(
 	outcome, err := superblock.Read(p.disk, datadir.Superblock, datadir.Log)
 	present, ok := outcome.(superblock.Present)
 	if err != nil || !ok {
-		c.s.fail(FailDurableFirst, "process %d: its superblock is not legible: %v", p.id, err)
+		c.s.fail(FailDurableFirst, "process %d: its superblock is unreadable: %v", p.id, err)
 		return
 	}
 	if state, _ := present.Record.Find(group); state.View < view {
@@ -381,8 +381,8 @@ func (c *checker) replied(p *process, m *wire.Reply) {
 	}
 	w := c.groups[m.Group]
 	if m.Op == 0 || int(m.Op) > len(w.log) {
-		c.s.fail(FailReply, "process %d, group %d: answers with op %d, which nobody executed", p.id,
-			m.Group, m.Op)
+		c.s.fail(FailReply, "process %d, group %d: answers with op %d, which no replica executed",
+			p.id, m.Group, m.Op)
 		return
 	}
 	w.acknowledged = max(w.acknowledged, m.Op)

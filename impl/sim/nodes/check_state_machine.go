@@ -101,7 +101,7 @@ type request struct {
 func (w *watching) reached(h *wire.PrepareHeader) {
 	s := w.check.s
 	if h.Op < w.at.op {
-		s.fail(FailExecution, "process %d, group %d: op %d reaches the machine after op %d",
+		s.fail(FailExecution, "process %d, group %d: op %d reaches the state machine after op %d",
 			w.process, w.group, h.Op, w.at.op)
 	}
 	if h.Op == w.at.op {
@@ -117,8 +117,8 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 	places := &of.places[h.Op]
 	if w.at.place < len(*places) {
 		if (*places)[w.at.place] != asked {
-			s.fail(FailAgreement, "process %d, group %d: op %d has another request at place %d than "+
-				"elsewhere", w.process, w.group, h.Op, w.at.place)
+			s.fail(FailAgreement, "process %d, group %d: op %d has a different request at "+
+				"position %d than on other replicas", w.process, w.group, h.Op, w.at.place)
 		}
 		return
 	}

@@ -54,9 +54,9 @@ func (c *checker) voted(p *process, group wire.GroupID, m *wire.DoViewChange) {
 	}
 	for i := range m.Headers {
 		if h := &m.Headers[i]; h.View < m.LogView && h.Op > top.inherited {
-			c.s.fail(FailAgreement, "process %d, group %d: votes in log view %d with op %d of view %d, "+
-				"and that view has inherited op %d last", p.id, group, m.LogView, h.Op, h.View,
-				top.inherited)
+			c.s.fail(FailAgreement, "process %d, group %d: votes in log view %d with op %d of "+
+				"view %d, but the last op that this view inherited is %d",
+				p.id, group, m.LogView, h.Op, h.View, top.inherited)
 		}
 	}
 }
@@ -77,8 +77,9 @@ func (c *checker) withinView(p *process) {
 			continue
 		}
 		if now.Head > max(top.op, now.Checkpoint) {
-			c.s.fail(FailAgreement, "process %d, group %d: boots with a log up to op %d in log view %d, "+
-				"whose primary has prepared op %d last", p.id, group, now.Head, now.LogView, top.op)
+			c.s.fail(FailAgreement, "process %d, group %d: boots with a log up to op %d in log "+
+				"view %d, but the last op that its primary prepared is %d",
+				p.id, group, now.Head, now.LogView, top.op)
 		}
 	}
 }
@@ -93,9 +94,9 @@ func (c *checker) behindRot(p *process) {
 		now := p.state(group)
 		tail := p.legibleTail(group, now.LogView)
 		if n := len(tail); n > 0 && tail[n-1].Op <= tail[0].Commit+1 && now.Head < tail[0].Op {
-			c.s.fail(FailBoot, "process %d, group %d: its log ends at op %d, and it holds the ops from %d "+
-				"to %d, which call op %d committed", p.id, group, now.Head, tail[n-1].Op, tail[0].Op,
-				tail[0].Commit)
+			c.s.fail(FailBoot, "process %d, group %d: its log ends at op %d, but it holds ops "+
+				"%d to %d, which record op %d as committed",
+				p.id, group, now.Head, tail[n-1].Op, tail[0].Op, tail[0].Commit)
 		}
 	}
 }

@@ -52,8 +52,8 @@ func (c *checker) follow(p *process) {
 				return
 			}
 			if !p.disk.Flushed(t.next.Path) {
-				c.s.fail(FailPromise, "process %d: its log goes on in file %s, and file %s is not "+
-					"flushed", p.id, name, t.next.Path)
+				c.s.fail(FailPromise, "process %d: its log continues in file %s, but file %s is "+
+					"not synced", p.id, name, t.next.Path)
 			}
 			t.next = walread.Place{Path: name}
 			continue
@@ -73,8 +73,8 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 		stable, at := p.disk.Contents(t.newest.At.Path, true), t.newest.At.Offset+walread.CheckedBytes
 		if b.At.Offset > 0 && !c.s.plan.atlas.mayLose(p) &&
 			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.Checksum)) {
-			c.s.fail(FailPromise, "process %d: batch %d says that the one before is flushed, which its "+
-				"disk has not", p.id, b.Sequence)
+			c.s.fail(FailPromise, "process %d: batch %d records the previous batch as synced, "+
+				"but that batch is not on the disk", p.id, b.Sequence)
 		}
 	}
 	for _, x := range b.Records {
@@ -83,8 +83,8 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 			t.stated = append(t.stated, x.Group)
 		}
 		if x.Kind == wal.KindPrepare && x.Bytes == 0 && b.Vouches {
-			c.s.fail(FailPromise, "process %d, group %d: batch %d vouches for all its bodies, and that of "+
-				"op %d is lost", p.id, x.Group, b.Sequence, x.Op)
+			c.s.fail(FailPromise, "process %d, group %d: batch %d has a checksum over all its "+
+				"bodies, but the body of op %d is lost", p.id, x.Group, b.Sequence, x.Op)
 		}
 		if x.Fill && x.Bytes > 0 && p.hurt.elsewhere {
 			c.copied(p, b, x)
@@ -106,8 +106,8 @@ func (c *checker) logged(p *process) {
 	t.rested = 0
 	most := int64(c.s.plan.space.bounds.UnflushedBytes)
 	if most > 0 && t.unflushed > most && !p.disk.Flushed(t.newest.At.Path) {
-		c.s.fail(FailBound, "process %d: goes on with %d bytes that are not flushed, expected at most "+
-			"%d", p.id, t.unflushed, most)
+		c.s.fail(FailBound, "process %d: continues with %d unsynced bytes, expected at most %d",
+			p.id, t.unflushed, most)
 	}
 	c.follow(p)
 	if t.unflushed > most && p.disk.Flushed(t.newest.At.Path) {
@@ -136,8 +136,8 @@ func (c *checker) rests(p *process) {
 	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }
 	if slices.ContainsFunc(t.newest.Records, extends) &&
 		t.next.Offset+2*wal.SectorBytes <= int64(shape.logFileBytes) {
-		c.s.fail(FailPromise, "process %d: its log rests, and nothing says that batch %d is flushed",
-			p.id, t.newest.Sequence)
+		c.s.fail(FailPromise, "process %d: its log is idle, but no sync marker records batch %d "+
+			"as synced", p.id, t.newest.Sequence)
 	}
 }
 
@@ -150,8 +150,8 @@ func (c *checker) doubtRecorded(p *process) {
 	}
 	for _, group := range p.groups() {
 		if _, doubted := t.doubted[group]; doubted && !slices.Contains(t.stated, group) {
-			c.s.fail(FailPromise, "process %d, group %d: has booted in doubt, and nothing in its log "+
-				"says so any more", p.id, group)
+			c.s.fail(FailPromise, "process %d, group %d: booted with an untrusted log, but its "+
+				"WAL no longer records that", p.id, group)
 		}
 	}
 }
@@ -165,8 +165,8 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 		return
 	}
 	if !p.onDisk(func(b *walread.Batch) bool { return b.HasState(group, view, false) }) {
-		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock says log view %d, of which "+
-			"its disk has no state record", p.id, group, view)
+		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock has log view %d, but "+
+			"its disk has no state record of that view", p.id, group, view)
 	}
 }
 
@@ -184,11 +184,11 @@ func (c *checker) recovered(p *process) {
 	c.behindRot(p)
 	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
 		b := &broken[0]
-		c.s.fail(FailBoot, "process %d: its log goes on with batch %d at offset %d of %s, which does "+
-			"not follow the one before", p.id, b.Sequence, b.At.Offset, b.At.Path)
+		c.s.fail(FailBoot, "process %d: its log continues with batch %d at offset %d of %s, "+
+			"which does not follow the previous batch", p.id, b.Sequence, b.At.Offset, b.At.Path)
 	}
 	if len(all) == 0 {
-		c.s.fail(FailBoot, "process %d: boots, and its log is empty", p.id)
+		c.s.fail(FailBoot, "process %d: booted with an empty log", p.id)
 		return
 	}
 	c.kept(p)
@@ -214,8 +214,8 @@ func (c *checker) mirrored(p *process) {
 		}
 		if !p.disk.Flushed(name) || !bytes.Equal(p.disk.Contents(name, true), content) ||
 			!bytes.Equal(p.disk.Contents(name, false), content) {
-			c.s.fail(FailDurableFirst, "process %d: boots from a superblock that %s does not hold, or "+
-				"not for sure", p.id, name)
+			c.s.fail(FailDurableFirst, "process %d: booted from a superblock that is not "+
+				"durable in %s", p.id, name)
 		}
 	}
 }
@@ -228,7 +228,8 @@ func (c *checker) snapshots(p *process) {
 		for _, op := range []wire.Op{paired, p.hostOf(group).Checkpoint().Op} {
 			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
 			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) {
-				c.s.fail(FailDurableFirst, "process %d: boots, and its disk has not %s", p.id, name)
+				c.s.fail(FailDurableFirst, "process %d: booted, but %s is not on its disk",
+					p.id, name)
 			}
 		}
 	}
@@ -276,8 +277,8 @@ func (c *checker) kept(p *process) {
 	for _, group := range p.groups() {
 		fresh := p.boot > 0 && c.groups[group].firstBoot[p.id] == p.boot // It had nothing to lose.
 		if now := p.state(group); !now.Untrusted && !now.Wiped && !fresh {
-			c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, and the batch that it "+
-				"flushed last is gone", p.id, group)
+			c.s.fail(FailPromise, "process %d, group %d: booted with a trusted log, but its "+
+				"last synced batch is gone", p.id, group)
 		}
 	}
 }
@@ -293,8 +294,8 @@ func (c *checker) doubtKept(p *process, all []walread.Batch) {
 			if was && !slices.ContainsFunc(all, func(b walread.Batch) bool {
 				return b.Sequence > since && b.HasState(group, 0, true)
 			}) {
-				c.s.fail(FailPromise, "process %d, group %d: boots, without a doubt, after a boot in "+
-					"doubt, and no state record has ended it", p.id, group)
+				c.s.fail(FailPromise, "process %d, group %d: booted with a trusted log after an "+
+					"untrusted one, with no state record in between", p.id, group)
 			}
 			continue
 		}
@@ -317,7 +318,7 @@ func (c *checker) cleared(p *process, discarded []wal.Discard) {
 	})
 	rest := p.disk.Contents(newest.At.Path, false)[p.tape.next.Offset:]
 	if cut && len(bytes.Trim(rest, "\x00")) > 0 {
-		c.s.fail(FailBoot, "process %d: what its boot has cut off is still behind batch %d in %s", p.id,
-			newest.Sequence, newest.At.Path)
+		c.s.fail(FailBoot, "process %d: data that recovery truncated is still present after "+
+			"batch %d in %s", p.id, newest.Sequence, newest.At.Path)
 	}
 }

@@ -254,8 +254,8 @@ func (c *client) onReply(m *wire.Reply) {
 		c.backOff(m)
 	case replica.StatusInvalidSession, replica.StatusApplied, replica.StatusRefused:
 		if m.Status != replica.StatusInvalidSession {
-			c.s.fail(FailReply, "client %d: request %d of session %d has status %d, though no "+
-				"other has its number", c.place, c.number, c.session, m.Status)
+			c.s.fail(FailReply, "client %d: request %d of session %d has status %d, although no "+
+				"other request has its number", c.place, c.number, c.session, m.Status)
 		}
 		c.unknown()
 	default:

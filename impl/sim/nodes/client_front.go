@@ -82,8 +82,8 @@ func (p *process) accept(c *client) *connection {
 // with one for each try, those that come too late keep the next ones waiting for good (R10).
 func (k *connection) bounded(names int) {
 	if c := k.client; c.group != keeper && names > 2+k.open {
-		c.s.fail(FailBound, "client %d: its session has drawn %d names, after %d unknown outcomes",
-			c.place, names, k.open)
+		c.s.fail(FailBound, "client %d: its session has used %d client ids after %d unknown "+
+			"outcomes", c.place, names, k.open)
 	}
 }
 

@@ -37,7 +37,7 @@ func (partitionLog) told(c *client, answer []byte) (wrong string) {
 	}
 	var reply protocol.OffsetReply
 	if err := protocol.Decode(answer, &reply); err != nil {
-		return fmt.Sprintf("no answer about an offset: %v", err)
+		return fmt.Sprintf("cannot decode an offset reply: %v", err)
 	}
 	o.Output.Number = lin.Int(int64(reply.Stored))
 	return ""
@@ -56,13 +56,13 @@ func pollBody(from uint64, most int) []byte {
 func polled(answer []byte) (first uint64, messages []string, wrong string) {
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {
-		return 0, nil, fmt.Sprintf("no answer to a poll: %v", err)
+		return 0, nil, fmt.Sprintf("cannot decode a poll reply: %v", err)
 	}
 	messages = make([]string, 0, min(reply.Count, pollMax))
 	for rest := reply.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		if err != nil {
-			return 0, nil, fmt.Sprintf("no batch in a poll: %v", err)
+			return 0, nil, fmt.Sprintf("cannot decode a batch of a poll reply: %v", err)
 		}
 		for m := range b.Messages() {
 			if len(messages) == 0 {

@@ -35,8 +35,8 @@ func (c *client) onReadReply(m *wire.Reply) {
 		c.s.fail(FailReply, "client %d: status %d of a read", c.place, m.Status)
 		return
 	case m.Op < c.floor:
-		c.s.fail(FailRead, "client %d, group %d: process %d shows op %d, and op %d was acknowledged "+
-			"before the read began", c.place, c.group, m.Replica, m.Op, c.floor)
+		c.s.fail(FailRead, "client %d, group %d: process %d shows op %d, but op %d was "+
+			"acknowledged before the read began", c.place, c.group, m.Replica, m.Op, c.floor)
 		return
 	}
 	w := c.s.check.groups[c.group]
@@ -57,7 +57,7 @@ func (c *client) told(answer []byte) {
 // read checks what a process tells of its state: some replica has come to that op.
 func (c *checker) read(p *process, m *wire.Reply) {
 	if int(m.Op) > len(c.groups[m.Group].log) {
-		c.s.fail(FailRead, "process %d, group %d: a read shows op %d, which nobody executed", p.id,
-			m.Group, m.Op)
+		c.s.fail(FailRead, "process %d, group %d: a read shows op %d, which no replica executed",
+			p.id, m.Group, m.Op)
 	}
 }

@@ -34,7 +34,7 @@ func withSegments(t *testing.T) (*simulation, *process) {
 func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 	t.Parallel()
 	for want, spoil := range map[string]func(*simulation, *process){
-		"has other bytes than at process 0": func(s *simulation, p *process) {
+		"differs from the copy at process 0": func(s *simulation, p *process) {
 			p.rotAt(segmentFiles(p.disk, 0)[0], 100)
 			s.compareSegments(p, 0)
 		},
@@ -46,7 +46,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			s.pollBodies[0] = pollBody(0, 1)
 			s.poll(p, 0, 0, pollMax, p.reader(), lin.LevelSerializable)
 		},
-		"has another request at place 0": func(s *simulation, _ *process) {
+		"has a different request at position 0": func(s *simulation, _ *process) {
 			w := watching{check: &s.check}
 			w.reached(&wire.PrepareHeader{Op: wire.Op(len(s.check.groups[0].places) - 1)})
 		},
@@ -54,7 +54,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			w := watching{check: &s.check}
 			w.reached(&wire.PrepareHeader{Op: 999, Client: wire.ClientID{Lo: 1}, Session: 1, Request: 1})
 		},
-		"nothing in its log says so": func(s *simulation, p *process) {
+		"its WAL no longer records that": func(s *simulation, p *process) {
 			p.tape = tape{oldest: walread.FileName(9), bootedAt: 8, doubted: map[wire.GroupID]uint64{0: 8}}
 			s.check.doubtRecorded(p)
 		},
@@ -63,12 +63,12 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			_ = p.disk.Rename(walread.FileName(1), walread.FileName(9))
 			s.check.retired(p)
 		},
-		"vouches for all its bodies": func(s *simulation, p *process) {
+		"has a checksum over all its bodies": func(s *simulation, p *process) {
 			s.check.appended(p, &walread.Batch{
 				Vouches: true, Records: []walread.Record{{Kind: wal.KindPrepare}},
 			})
 		},
-		"a copy of its superblock says 7": func(s *simulation, p *process) {
+		"a copy of its superblock has view 7": func(s *simulation, p *process) {
 			newer := []superblock.GroupState{{VsrState: superblock.VsrState{View: 7}}}
 			s.check.foreseen(p, forecast{superblock: superblock.Record{Groups: newer}})
 		},
@@ -84,24 +84,24 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 		"writes a damaged copy": func(s *simulation, p *process) {
 			s.check.copied(p, &p.tape.newest, walread.Record{Bytes: wire.HeaderBytes})
 		},
-		"its machine at op 0": func(s *simulation, p *process) {
+		"its state machine at op 0": func(s *simulation, p *process) {
 			s.check.booting(p, 0)
 			s.check.inStep(p, p.hosts[0])
 		},
-		"its log rests": func(s *simulation, p *process) {
+		"its log is idle": func(s *simulation, p *process) {
 			s.healed, p.tape.rested = true, -replica.RestTicks/2 // A calm tape stands still.
 			p.tape.newest.Records = []walread.Record{{Kind: wal.KindPrepare}}
 			s.tickUntil(func() bool { return false })
 		},
-		"without op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
-		"its superblock has forgotten it": func(s *simulation, p *process) {
+		"lacks op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
+		"missing from its superblock": func(s *simulation, p *process) {
 			s.check.groups = append(s.check.groups, s.check.groups[0])
 			s.check.stillKnown(p, 1)
 		},
 		"acts on a commit": func(_ *simulation, p *process) {
 			p.ignores(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
 		},
-		"meets a log that lacks": func(_ *simulation, p *process) {
+		"received a log that lacks": func(_ *simulation, p *process) {
 			p.run(p.hosts[0], func() { p.hosts[0].Receive(&wire.StartView{Cluster: ClusterID, View: 3}) })
 		},
 		"its log ends at op": func(s *simulation, p *process) {
@@ -112,24 +112,24 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 				return false
 			})
 		},
-		"takes part as if it were new": func(s *simulation, p *process) {
+		"participates as if the group were new": func(s *simulation, p *process) {
 			p.disks++
 			s.check.adopted(p, 0)
 		},
-		"has drawn 4 names": func(s *simulation, _ *process) {
+		"has used 4 client ids": func(s *simulation, _ *process) {
 			(&connection{client: &client{s: s, group: 1}, open: 1}).bounded(4)
 		},
-		"calls the catalogue back": func(s *simulation, p *process) {
+		"reports the metadata as restored": func(s *simulation, p *process) {
 			p.disks, p.returning, p.formattedAt = 2, true, 1<<20
 			s.check.returned(p)
 		},
-		"a purge of the catalogue is not done": func(s *simulation, _ *process) {
+		"a purge recorded in the metadata is not applied": func(s *simulation, _ *process) {
 			s.check.groups[0].purges = 1
 			for s.heal(); s.result.Failure == nil && !s.settled(); {
 				s.tick()
 			}
 		},
-		"and not given up": func(s *simulation, p *process) {
+		"its data is still kept": func(s *simulation, p *process) {
 			stranger := p.storage.Groups()[0]
 			stranger.Group, s.check.groups = 1, append(s.check.groups, newWatched())
 			require.NoError(t, p.storage.Identify(stranger))
@@ -141,7 +141,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			s.options.Calm = false
 			p.staleUpdate(p.storage.Groups()[0])
 		},
-		"has cost its log the prepare record of op 999": func(_ *simulation, p *process) {
+		"has lost the prepare record of op 999": func(_ *simulation, p *process) {
 			p.stillHolds([]wal.Recovered{{Head: wal.Head{Kind: wal.KindPrepare, Op: 999}, Present: true}})
 		},
 		"boots from a disk with nothing": func(_ *simulation, p *process) {

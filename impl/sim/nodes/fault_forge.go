@@ -50,8 +50,8 @@ func (s *simulation) overrun(m wire.CheckpointChunk) {
 	m.Offset = m.Total - uint64(len(m.Data)) + 1
 	s.result.Forgeries[forgedOverrun]++
 	if _, err := frameOf(&m).decode(); err == nil {
-		s.fail(FailCorruption, "a part of a checkpoint of %d bytes is taken, with %d at offset %d",
-			m.Total, len(m.Data), m.Offset)
+		s.fail(FailCorruption, "for a checkpoint of %d bytes, a chunk of %d at offset %d was "+
+			"accepted", m.Total, len(m.Data), m.Offset)
 	}
 }
 

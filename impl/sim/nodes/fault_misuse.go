@@ -64,8 +64,8 @@ func (p *process) flipCatalogue() {
 		p.s.result.Misuses[misuseFlippedBit]++
 		m := metadata.New(metadata.DefaultLimits())
 		if m.Restore(flipped) == nil && !bytes.Equal(m.AppendSnapshot(nil), flipped) {
-			p.s.fail(FailState, "process %d: takes a catalogue with a flipped bit in byte %d, and makes "+
-				"other bytes of it", p.id, at)
+			p.s.fail(FailState, "process %d: accepted a metadata snapshot with a flipped bit in "+
+				"byte %d, and encodes it differently", p.id, at)
 		}
 	}
 }

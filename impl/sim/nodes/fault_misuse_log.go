@@ -48,7 +48,7 @@ func (p *process) misuseLog() {
 	for range chance.between(1, hastyCalls) {
 		failed := u.failed
 		if err := calls[chance.IntN(len(calls))](); failed && err == nil {
-			p.s.fail(FailStorage, "process %d: its log goes on after a flush that failed", p.id)
+			p.s.fail(FailStorage, "process %d: its log accepts work after a failed sync", p.id)
 		}
 	}
 	_ = u.release() // It may be refused like any other.
@@ -159,8 +159,8 @@ func (u *hastyUser) flood() {
 		return
 	}
 	if p.s.result.Misuses[misuseFlood]++; !log.Tight(covered) {
-		p.s.fail(FailStalled, "process %d: its log is full of copies of op %d of group %d, and sees "+
-			"nothing that a move could free", p.id, last.Op, last.Group)
+		p.s.fail(FailStalled, "process %d: its log is full of copies of op %d of group %d, but "+
+			"reports nothing that a move could free", p.id, last.Op, last.Group)
 	}
 }
 
@@ -179,7 +179,7 @@ func (p *process) stillHolds(held []wal.Recovered) {
 	}
 	_, report, err := p.openLog()
 	if err != nil {
-		p.s.fail(FailBoot, "process %d: after a hasty user: %v", p.id, err)
+		p.s.fail(FailBoot, "process %d: after random WAL calls: %v", p.id, err)
 	}
 	found := map[content]bool{}
 	for i := range report.Records {
@@ -189,8 +189,8 @@ func (p *process) stillHolds(held []wal.Recovered) {
 	}
 	for i := range held {
 		if r := &held[i]; r.Present && !found[contentOf(r)] {
-			p.s.fail(FailPromise, "process %d, group %d: a hasty user has cost its log the %s record of "+
-				"op %d", p.id, r.Group, r.Kind, r.Op)
+			p.s.fail(FailPromise, "process %d, group %d: after random WAL calls its log has "+
+				"lost the %s record of op %d", p.id, r.Group, r.Kind, r.Op)
 		}
 	}
 }

@@ -71,8 +71,8 @@ func (p *process) identity() broker.Identity {
 func (c *checker) adopted(p *process, group wire.GroupID) {
 	last := &c.groups[group].hostedOn[p.id]
 	if *last > 0 && *last < p.disks && !p.hostOf(group).Wiped() && !p.ruined {
-		c.s.fail(FailBoot, "process %d, group %d: has lost the disk that it ran on, and takes part "+
-			"as if it were new", p.id, group)
+		c.s.fail(FailBoot, "process %d, group %d: lost its disk, but participates as if the "+
+			"group were new", p.id, group)
 	}
 	if *last < p.disks {
 		c.groups[group].firstBoot[p.id] = p.boot
@@ -89,8 +89,8 @@ func (c *checker) returned(p *process) {
 	p.returning = false
 	c.s.result.Brokers[brokerReturned]++
 	if done := c.groups[keeper].done[p.id]; done < p.formattedAt {
-		c.s.fail(FailBoot, "process %d: calls the catalogue back at op %d, and op %d was executed "+
-			"before its disk was lost", p.id, done, p.formattedAt)
+		c.s.fail(FailBoot, "process %d: reports the metadata as restored at op %d, but op %d "+
+			"was executed before its disk was lost", p.id, done, p.formattedAt)
 	}
 }
 
@@ -100,6 +100,7 @@ func (c *checker) stillKnown(p *process, group wire.GroupID) {
 	same := func(g superblock.GroupState) bool { return g.Group == group }
 	if c.groups[group].durable[p.id].ReplicaCount > 0 &&
 		!slices.ContainsFunc(p.storage.Groups(), same) {
-		c.s.fail(FailMonotone, "process %d, group %d: its superblock has forgotten it", p.id, group)
+		c.s.fail(FailMonotone, "process %d, group %d: the group is missing from its superblock",
+			p.id, group)
 	}
 }

@@ -80,14 +80,16 @@ func (s *simulation) owed() string {
 			return fmt.Sprintf("process %d is down", p.id)
 		}
 		if p.awaitsGroup() {
-			return fmt.Sprintf("process %d: a group was created, and is not hosted", p.id)
+			return fmt.Sprintf("process %d: a group was created but is not hosted", p.id)
 		}
 		if p.returning {
-			return fmt.Sprintf("process %d: its new disk does not say that the catalogue is back", p.id)
+			return fmt.Sprintf("process %d: its new disk does not record the metadata as restored",
+				p.id)
 		}
 		for _, group := range p.groups() {
 			if s.gone(group) {
-				return fmt.Sprintf("process %d, group %d: it is gone, and hosted", p.id, group)
+				return fmt.Sprintf("process %d, group %d: the group was deleted but is still "+
+					"hosted", p.id, group)
 			}
 			if how := p.lags(group); how != "" {
 				return fmt.Sprintf("process %d, group %d: %s", p.id, group, how)
@@ -97,7 +99,8 @@ func (s *simulation) owed() string {
 			return fmt.Sprintf("process %d, group %d: not ready: %s", p.id, group, why)
 		}
 		if left := p.storage.Strangers(); len(left) > 0 {
-			return fmt.Sprintf("process %d, group %d: it is gone, and not given up", p.id, left[0])
+			return fmt.Sprintf("process %d, group %d: the group was deleted but its data is "+
+				"still kept", p.id, left[0])
 		}
 	}
 	return ""
@@ -115,13 +118,13 @@ func (p *process) lags(group wire.GroupID) string {
 	first, state := p.s.processes[0].state(group), p.state(group)
 	switch {
 	case state.Status != vsr.StatusNormal || state.View != first.View:
-		return "not in one view with process 0"
+		return "not in the same view as process 0"
 	case state.CommitMin != state.Head || state.Head != first.Head:
-		return "not all is executed"
+		return "some ops are not executed"
 	}
 	if m, ok := p.sessions(group).Machine().(*partitionMachine); ok &&
 		m.Generation() < p.s.check.groups[group].purges {
-		return "a purge of the catalogue is not done"
+		return "a purge recorded in the metadata is not applied"
 	}
 	return ""
 }
@@ -215,8 +218,8 @@ func (s *simulation) compareStates() {
 		want := s.processes[0].sessions(group).Checksum()
 		for _, p := range s.processes {
 			if p.sessions(group).Checksum() != want {
-				s.fail(FailState, "process %d, group %d: ends in another state than process 0", p.id,
-					group)
+				s.fail(FailState, "process %d, group %d: its final state differs from that of "+
+					"process 0", p.id, group)
 			}
 			s.compareSegments(p, group)
 			if told := s.check.groups[group].acknowledged; p.state(group).CommitMin < told {
@@ -233,7 +236,7 @@ func (s *simulation) compareSegments(p *process, group wire.GroupID) {
 	for _, name := range segmentFiles(p.disk, group) {
 		a, b := p.disk.Contents(name, false), s.processes[0].disk.Contents(name, false)
 		if both := min(len(a), len(b)); !bytes.Equal(a[:both], b[:both]) {
-			s.fail(FailState, "process %d: %s has other bytes than at process 0", p.id, name)
+			s.fail(FailState, "process %d: %s differs from the copy at process 0", p.id, name)
 		}
 	}
 }

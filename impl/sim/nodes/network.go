@@ -131,7 +131,7 @@ func (s *simulation) decode(p *packet) wire.Message {
 	m, err := p.open()
 	switch {
 	case p.damaged && err == nil:
-		s.fail(FailCorruption, "a damaged %s was taken for a good one", m.Command())
+		s.fail(FailCorruption, "a corrupt %s was accepted", m.Command())
 	case p.damaged:
 		s.result.Injected["corrupt_dropped"]++
 	case err != nil:

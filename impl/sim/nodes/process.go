@@ -192,7 +192,7 @@ func (p *process) run(h *replica.Host, do func()) {
 	})
 	s.check.inStep(p, h)
 	if h.Refused(vsr.RefuseDivergence) > diverged && !s.lawless {
-		s.fail(FailAgreement, "process %d, group %d: meets a log that lacks what is committed", p.id,
+		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.id,
 			h.Group())
 	}
 	if !s.lawless && p.up && len(p.storage.SetAside()) > 0 {

@@ -75,7 +75,7 @@ func (register) begin(c *client) {
 func (register) end(c *client, result []byte) string {
 	code, answer, ok := statemachine.ParseRegisterResult(result)
 	if !ok || code == statemachine.ResultInvalid {
-		return "no result of a register"
+		return "not a register result"
 	}
 	switch c.operation.Kind { //nolint:exhaustive // a register has three kinds
 	case lin.Read:

@@ -46,7 +46,7 @@ func (catalogue) end(c *client, result []byte) string {
 	stream := &c.s.history.scratch.stream
 	*stream = protocol.StreamDetails{}
 	if err := protocol.Decode(r.Payload, stream); err != nil {
-		return fmt.Sprintf("no stream in the answer to its creation: %v", err)
+		return fmt.Sprintf("cannot decode the reply to a stream's creation: %v", err)
 	}
 	o.Output.Number = lin.Int(int64(stream.ID))
 	c.known = int64(stream.ID)
@@ -76,7 +76,7 @@ func (catalogue) told(c *client, answer []byte) string {
 	}
 	var stream protocol.StreamDetails
 	if err := protocol.Decode(answer, &stream); err != nil {
-		return fmt.Sprintf("no stream in an answer: %v", err)
+		return fmt.Sprintf("cannot decode a stream in a reply: %v", err)
 	}
 	if c.operation.Kind == lin.NameOf {
 		c.operation.Output.Value = lin.Text(stream.Name)

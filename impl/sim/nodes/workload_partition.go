@@ -75,7 +75,7 @@ func (partitionLog) end(c *client, result []byte) string {
 	if o.Kind == lin.Append {
 		offset, ok := confirmedOffset(result)
 		if !ok {
-			return fmt.Sprintf("no confirmation of a send: %x", result)
+			return fmt.Sprintf("cannot decode a send's confirmation: %x", result)
 		}
 		o.Output.Number = lin.Int(int64(offset))
 		c.known = max(c.known, int64(offset))
@@ -87,7 +87,8 @@ func (partitionLog) end(c *client, result []byte) string {
 	}
 	o.Output.OK = o.Kind == lin.DeleteOffset && len(r.Rejections) == 0
 	if o.Kind == lin.StoreOffset && len(r.Rejections) > 0 {
-		return fmt.Sprintf("an offset that was there is refused: %v", r.Rejections[0].Status)
+		return fmt.Sprintf("the offset of an existing message was refused: %v",
+			r.Rejections[0].Status)
 	}
 	return ""
 }

@@ -47,7 +47,7 @@ func (trimmedLog) told(c *client, answer []byte) string {
 func (c *client) sees(offset uint64, payload string) string {
 	seen := c.s.check.groups[c.group].messages
 	if before, known := seen[offset]; known && before != payload {
-		return fmt.Sprintf("offset %d has %q, and had %q", offset, payload, before)
+		return fmt.Sprintf("offset %d has %q, but earlier had %q", offset, payload, before)
 	}
 	seen[offset] = payload
 	return ""
@@ -65,7 +65,8 @@ func (m *partitionMachine) trimmed(p *wire.Prepare, before partition.Stats) {
 		}
 	}
 	if start := m.Stats().Start; start > max(before.Start, kept) {
-		m.check.s.fail(FailDurability, "process %d, group %d: op %d drops all below offset %d, and "+
-			"offset %d had to stay", m.process, m.group, p.Header.Op, start, kept)
+		m.check.s.fail(FailDurability, "process %d, group %d: op %d drops all messages below "+
+			"offset %d, but offset %d must be retained",
+			m.process, m.group, p.Header.Op, start, kept)
 	}
 }

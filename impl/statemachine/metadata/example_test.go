@@ -42,7 +42,7 @@ func ExampleMachine() {
 			c.Kind, g.ID, g.Partition, g.Topic, g.Options.Durability)
 	}
 	// Output:
-	// refused: a stream of this name exists
+	// refused: a stream with this name already exists
 	// created: group 1 is partition 0 of topic 1, persisted
 	// created: group 2 is partition 1 of topic 1, persisted
 }

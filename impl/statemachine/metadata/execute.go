@@ -26,7 +26,7 @@ func (m *Machine) Execute(p *wire.Prepare) []byte {
 	}
 	result, err := protocol.Success(nil, payload)
 	if err != nil {
-		panic(fmt.Sprintf("execute op %d: the reply has no form: %v", p.Header.Op, err))
+		panic(fmt.Sprintf("execute op %d: cannot encode the reply: %v", p.Header.Op, err))
 	}
 	return result
 }

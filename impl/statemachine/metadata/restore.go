@@ -11,7 +11,7 @@ import (
 )
 
 // ErrDamaged means that bytes are not a snapshot that a machine wrote.
-var ErrDamaged = errors.New("not a snapshot of a catalogue")
+var ErrDamaged = errors.New("not a metadata snapshot")
 
 // groupMax bounds the ids of groups, so that they cannot run out.
 const groupMax = 1 << 62
@@ -30,10 +30,10 @@ func (m *Machine) Restore(snapshot []byte) error {
 	r := reader{left: snapshot}
 	err := restored.restore(&r)
 	if err == nil && !bytes.Equal(restored.AppendSnapshot(nil), snapshot) {
-		err = damaged("other bytes than those of its content")
+		err = damaged("the snapshot is not in canonical encoding")
 	}
 	if err != nil {
-		return fmt.Errorf("restore catalogue at byte %d of %d: %w",
+		return fmt.Errorf("restore metadata at byte %d of %d: %w",
 			len(snapshot)-len(r.left), len(snapshot), err)
 	}
 	restored.feed, restored.figures, restored.revised = m.feed, m.figures, m.revised
@@ -247,7 +247,7 @@ func restoreLabel[T labelled](r *reader, set *named[T], item T, what string) err
 		return damaged("%s %d: name of %d bytes, expected 1 to %d bytes of UTF-8",
 			what, l.id, len(l.name), nameMaxBytes)
 	case taken:
-		return damaged("%s %d: name %q comes twice", what, l.id, l.name)
+		return damaged("%s %d: name %q occurs twice", what, l.id, l.name)
 	}
 	set.put(item)
 	return nil

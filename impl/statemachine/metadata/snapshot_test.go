@@ -154,7 +154,7 @@ func TestRestoreRefuses(t *testing.T) {
 		},
 		"a password":             {at(hashTwo), text("$argon2i$"), "its password is not hashed"},
 		"a status":               {at("ann") + 3, []byte{3}, "status is 3"},
-		"a name twice":           {at("bob"), text("ann"), `name "ann" comes twice`},
+		"a name twice":           {at("bob"), text("ann"), `name "ann" occurs twice`},
 		"a name that is no text": {at("ann"), []byte{0xff}, "bytes of UTF-8"},
 		"a group of the catalogue": {
 			at("message_expiry") + len("message_expiry") + 1 + 1 + 8 + 12,

@@ -44,7 +44,7 @@ func (m *Machine) Paired() error {
 // named returns the mark of a snapshot of this partition.
 func (m *Machine) named(snapshot []byte) (segment.Mark, error) {
 	if m.config.Disk == nil {
-		return segment.Mark{}, errors.New("no disk has an image")
+		return segment.Mark{}, errors.New("a partition without a disk has no image")
 	}
 	return (&Machine{config: m.config}).decode(snapshot)
 }

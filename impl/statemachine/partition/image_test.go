@@ -72,12 +72,12 @@ func TestInstallRefusesWhatIsNotTheImage(t *testing.T) {
 	require.Equal(t, before, files(t, disk))
 	disk.Limit(0)
 	require.NoError(t, install(image))
-	require.ErrorContains(t, m.Install(nil, nil, 0, 0), "no snapshot")
+	require.ErrorContains(t, m.Install(nil, nil, 0, 0), "not a partition snapshot")
 
 	memory := partition.New(config(nil))
 	_, err := memory.OpenImage(snapshot)
-	require.ErrorContains(t, err, "no disk")
-	require.ErrorContains(t, memory.Install(snapshot, nil, 0, 0), "no disk")
+	require.ErrorContains(t, err, "without a disk")
+	require.ErrorContains(t, memory.Install(snapshot, nil, 0, 0), "without a disk")
 	require.NoError(t, memory.Persist())
 	require.NoError(t, memory.Paired())
 }

@@ -119,7 +119,7 @@ var errEnd = errors.New("the snapshot ends early")
 // decode fills a new machine.
 func (m *Machine) decode(p []byte) (segment.Mark, error) {
 	if len(p) < headBytes || string(p[:6]) != magic+"\x01\x00" || p[6] != 0 || p[7] != 0 {
-		return segment.Mark{}, errors.New("no snapshot of a partition in version 1")
+		return segment.Mark{}, errors.New("not a partition snapshot of version 1")
 	}
 	r := &reader{rest: p[headBytes:]}
 	m.decodeState(r)
@@ -129,7 +129,7 @@ func (m *Machine) decode(p []byte) (segment.Mark, error) {
 	}
 	m.decodeTail(r)
 	if r.err == nil && len(r.rest) > 0 {
-		r.refuse("%d bytes behind the tail, expected none", len(r.rest))
+		r.refuse("%d bytes after the tail, expected none", len(r.rest))
 	}
 	if r.err == nil {
 		r.note(m.checkState(mark))

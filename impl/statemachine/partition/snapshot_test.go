@@ -62,9 +62,9 @@ func TestRestoreSaysWhatIsWrong(t *testing.T) {
 		harm func([]byte) []byte
 		want string
 	}{
-		"nothing":                 {func([]byte) []byte { return nil }, "no snapshot"},
-		"another magic":           {put(0, 0), "no snapshot"},
-		"another version":         {func(p []byte) []byte { p[4]++; return p }, "no snapshot"},
+		"nothing":                 {func([]byte) []byte { return nil }, "not a partition snapshot"},
+		"another magic":           {put(0, 0), "not a partition snapshot"},
+		"another version":         {func(p []byte) []byte { p[4]++; return p }, "of version 1"},
 		"another partition":       {put(8, 6), "partition 6, expected 5"},
 		"a start behind":          {put(16, 1), "expected one from 1"},
 		"a next ahead":            {put(24, 2), "segments up to 1, expected 2"},
@@ -78,10 +78,10 @@ func TestRestoreSaysWhatIsWrong(t *testing.T) {
 		"a mark of no log":        {put(atMark, 1), "decode mark"},
 		"no op":                   {put(atTail, 0), "op 0"},
 		"a batch that is damaged": {func(p []byte) []byte { p[len(p)-1]++; return p }, "frame_checksum"},
-		"a batch less":            {put(atTail-8, 0), "behind the tail"},
+		"a batch less":            {put(atTail-8, 0), "after the tail"},
 		"a batch more":            {put(atTail-8, 2), "ends early"},
 		"an end too early":        {func(p []byte) []byte { return p[:len(p)-1] }, "short"},
-		"a byte too much":         {func(p []byte) []byte { return append(p, 0) }, "1 bytes behind"},
+		"a byte too much":         {func(p []byte) []byte { return append(p, 0) }, "1 bytes after"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

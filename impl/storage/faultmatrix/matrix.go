@@ -8,7 +8,7 @@ import (
 )
 
 // ErrStruck is what an operation that is struck answers.
-var ErrStruck = errors.New("struck by the matrix")
+var ErrStruck = errors.New("fault injected by the fault matrix")
 
 // Trial is one run of an act on a disk of its own.
 type Trial struct {

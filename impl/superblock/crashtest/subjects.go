@@ -131,7 +131,7 @@ func fill(disk storage.Disk, updates int) error {
 // check says what is wrong after the crash.
 func (a act) check(disk *memdisk.Disk, acted error) error {
 	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
-		return fmt.Errorf("the act met another error: %w", acted)
+		return fmt.Errorf("the action failed with an error that was not injected: %w", acted)
 	}
 	outcome, err := superblock.Read(disk, directory)
 	if err != nil {
@@ -148,7 +148,7 @@ func (a act) check(disk *memdisk.Disk, acted error) error {
 	got := int(s.Record().Sequence) - 1
 	switch {
 	case !reflect.DeepEqual(present.Record, s.Record()):
-		return errors.New("what is read is not what is opened")
+		return errors.New("Read and Open returned different records")
 	case got != before && got != a.after, !reflect.DeepEqual(record(got), s.Record()):
 		return fmt.Errorf("there are %d updates, expected %d or %d", got, before, a.after)
 	case acted == nil && got != a.after:
@@ -169,7 +169,7 @@ func again(disk *memdisk.Disk, opened superblock.Record) error {
 			return fmt.Errorf("second boot: %w", err)
 		}
 		if !reflect.DeepEqual(opened, s.Record()) {
-			return errors.New("what was opened is forgotten when one copy is damaged")
+			return errors.New("the record that Open returned is lost when one copy is damaged")
 		}
 	}
 	return nil
@@ -183,7 +183,7 @@ func checkFormat(disk *memdisk.Disk, acted error) error {
 	switch found := outcome.(type) {
 	case superblock.Empty:
 		if acted == nil {
-			return errors.New("formatted, and empty")
+			return errors.New("the directory is formatted, but its superblock reads as empty")
 		}
 		return fill(disk, 1)
 	case superblock.Present:

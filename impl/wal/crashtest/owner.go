@@ -97,7 +97,7 @@ func (o *owner) kept() int {
 // check boots twice.
 func (o *owner) check(disk *memdisk.Disk, acted error) error {
 	if acted != nil && !errors.Is(acted, faultmatrix.ErrStruck) {
-		return fmt.Errorf("the act met another error: %w", acted)
+		return fmt.Errorf("the action failed with an error that was not injected: %w", acted)
 	}
 	log, report, err := wal.Open(disk, config(3))
 	if err != nil {
@@ -130,7 +130,7 @@ func (o *owner) again(disk *memdisk.Disk, first wal.Report) error {
 		return fmt.Errorf("second boot: %d records, expected %d; %s and %s",
 			n, len(first.Records), first, report)
 	case first.Damaged && !report.InDoubt(other, true):
-		return fmt.Errorf("second boot: the doubt is forgotten; %s and %s", first, report)
+		return fmt.Errorf("second boot: the log is no longer untrusted; %s and %s", first, report)
 	}
 	// A release whose directory flush had failed may be undone, whole: more at the front.
 	if err := o.holds(log, report.Records[:n]); err != nil {
@@ -150,9 +150,9 @@ func (o *owner) holds(log *wal.Log, found []wal.Recovered) error {
 	end := first + len(found)
 	switch {
 	case first < 0:
-		return errors.New("a record came from nowhere")
+		return errors.New("found a record that was never stored")
 	case first > 0 && o.released == 0:
-		return errors.New("records were released by nobody")
+		return errors.New("records are missing although no release was requested")
 	case end < o.kept():
 		return fmt.Errorf("%d records of %d are lost", o.kept()-end, o.kept())
 	case end > len(o.records):

@@ -121,7 +121,7 @@ func (t *tool) streamList(f *clientFlags) *cobra.Command {
 func (t *tool) streamDelete(f *clientFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "delete STREAM",
-		Short: "delete a stream with all that is in it",
+		Short: "delete a stream with its topics and messages",
 		Long:  clientLong("Delete a stream with its topics and their messages."),
 		Args:  args("STREAM"),
 		RunE: func(command *cobra.Command, given []string) error {
@@ -146,8 +146,9 @@ durability=persisted, message_expiry (microseconds) and segment_size (bytes).`,
 			"viewstamp client topic create shop orders --partitions 3 --option durability=persisted"),
 		Args: args("STREAM", "NAME"),
 	}
-	partitions := command.Flags().Uint32("partitions", 1, "how many partitions")
-	texts := command.Flags().StringArray("option", nil, "key=value, any number of times")
+	partitions := command.Flags().Uint32("partitions", 1, "number of partitions")
+	texts := command.Flags().StringArray("option", nil, "topic option as key=value; may be "+
+		"repeated")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		chosen, err := options(command, *texts)
 		if err != nil {

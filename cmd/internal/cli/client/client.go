@@ -33,8 +33,8 @@ type clientFlags struct {
 	json                  bool
 }
 
-const clientExitHelp = `Exit status: 0 done; 1 nothing was done: refused, or not reached;
-2 wrong usage; 3 the outcome is unknown: it may have been done.`
+const clientExitHelp = `Exit status: 0 done; 1 nothing was done: refused, or no node was reached;
+2 wrong usage; 3 the outcome is unknown: the request may have taken effect.`
 
 // tool gives the commands of this package their environment.
 type tool struct{ *cli.Env }
@@ -45,9 +45,9 @@ func Command(env *cli.Env) *cobra.Command {
 	var f clientFlags
 	command := &cobra.Command{
 		Use:   "client",
-		Short: "streams, topics, messages, offsets and consumer groups of a cluster",
-		Long: clientLong(`Speak to a running cluster. Streams, topics and consumers are named by their
-name, or by "#3" for the id 3. Messages are lines of text.`,
+		Short: "manage streams and topics, and send and read messages",
+		Long: clientLong(`Send requests to a running cluster. Refer to a stream, topic or consumer by
+name, or by id, such as "#3". Messages are lines of text.`,
 			"viewstamp client stream create shop",
 			"viewstamp client topic create shop orders --partitions 3",
 			"echo hello | viewstamp client send shop orders",
@@ -85,19 +85,20 @@ func (f *clientFlags) add(flags *pflag.FlagSet) {
 	}
 	flags.StringSliceVar(&f.addresses, "address",
 		strings.Split(fromEnvironment("VIEWSTAMP_ADDRESS", "127.0.0.1:7101"), ","),
-		"host:port of nodes, any of them (VIEWSTAMP_ADDRESS)")
+		"host:port of one or more nodes (VIEWSTAMP_ADDRESS)")
 	flags.StringVar(&f.user, "user", fromEnvironment("VIEWSTAMP_USER", "root"),
-		"who asks (VIEWSTAMP_USER)")
+		"user name (VIEWSTAMP_USER)")
 	flags.StringVar(&f.passwordFile, "password-file", "",
-		"a file with the password; otherwise it is VIEWSTAMP_PASSWORD")
+		"file with the password; without it, VIEWSTAMP_PASSWORD is used")
 	f.password = os.Getenv("VIEWSTAMP_PASSWORD")
 	f.token = os.Getenv("VIEWSTAMP_TOKEN")
 	flags.BoolVar(&f.tls, "tls", false, "connect through TLS")
 	flags.StringVar(&f.tlsAuthority, "tls-authority", "",
-		"a PEM file with the authority of the nodes' certificates; implies --tls")
-	flags.DurationVar(&f.timeout, "timeout", 30*time.Second, "how long a request may take")
+		"PEM file with the CA that signed the nodes' certificates; implies --tls")
+	flags.DurationVar(&f.timeout, "timeout", 30*time.Second, "time limit for each request")
 	flags.StringVar(&f.history, "history", "",
-		"write what was seen of a new partition as a history for 'viewstamp lin check --model partition'")
+		"record the requests to a new partition in this file, as a history for 'viewstamp lin "+
+			"check --model partition'")
 	f.jsonInto(flags)
 }
 
@@ -243,8 +244,8 @@ func ident(text string) protocol.Identifier {
 func (t *tool) clientPing(f *clientFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ping",
-		Short: "is there a node, and which nodes are there?",
-		Long:  clientLong("Log in at one of the nodes and list those of the cluster."),
+		Short: "check the connection and list the cluster's nodes",
+		Long:  clientLong("Log in at one node and list the cluster's nodes."),
 		Args:  cli.None,
 		RunE: func(command *cobra.Command, _ []string) error {
 			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {

@@ -98,7 +98,7 @@ type memberLine struct {
 func (t *tool) groupShow(f *clientFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show STREAM TOPIC GROUP",
-		Short: "show the members of a consumer group, and who reads what",
+		Short: "show the members of a consumer group and their partitions",
 		Long:  clientLong("Show the members of a consumer group with their partitions."),
 		Args:  args("STREAM", "TOPIC", "GROUP"),
 		RunE: func(command *cobra.Command, given []string) error {
@@ -134,7 +134,7 @@ func (t *tool) groupDelete(f *clientFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "delete STREAM TOPIC GROUP",
 		Short: "delete a consumer group",
-		Long:  clientLong("Delete a consumer group. Its members read no more."),
+		Long:  clientLong("Delete a consumer group. Its members stop receiving messages."),
 		Args:  args("STREAM", "TOPIC", "GROUP"),
 		RunE: func(command *cobra.Command, given []string) error {
 			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {

@@ -77,7 +77,7 @@ func partitions(
 		all = append(all, client.Partition{Stream: stream, Topic: topic, ID: s.ID})
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("topic %s has no partition", topic)
+		return nil, fmt.Errorf("topic %s has no partitions", topic)
 	}
 	return all, nil
 }
@@ -85,7 +85,7 @@ func partitions(
 func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "send STREAM TOPIC [FILE]",
-		Short: "send the lines of a file, or of the input",
+		Short: "send the lines of a file or of standard input",
 		Long: clientLong(
 			`Send each line as a message, in order, and print the offsets. Without --partition
 the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
@@ -95,7 +95,7 @@ appended once. If the cluster cannot deduplicate it, the outcome is reported as 
 			"viewstamp client send shop orders lines.txt --partition 0"),
 		Args: args("STREAM", "TOPIC", "[FILE]"),
 	}
-	partition := partitionFlag(command.Flags(), "the partition; -1: all take turns")
+	partition := partitionFlag(command.Flags(), "partition to send to; -1: all, round-robin")
 	repeat := command.Flags().Bool("repeat", false, "resend even where that may duplicate messages")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		if *partition > 1<<32-1 {
@@ -203,8 +203,9 @@ func (r *readFlags) add(flags *pflag.FlagSet, from string) {
 	r.partition = partitionFlag(flags, "the partition; -1: all")
 	flags.StringVar(&r.from, "from", from, "first, last, next or an offset")
 	flags.StringVar(&r.level, "level", "linearizable", levelHelp)
-	flags.StringVar(&r.consumer, "consumer", "", "whose offset 'next' stands for")
-	flags.Uint32Var(&r.count, "count", 10, "how many messages at most")
+	flags.StringVar(&r.consumer, "consumer", "", "consumer whose stored offset 'next' continues "+
+		"from")
+	flags.Uint32Var(&r.count, "count", 10, "maximum number of messages")
 }
 
 // start reads --from and --level.
@@ -218,7 +219,7 @@ func (r *readFlags) start(command *cobra.Command) (client.PollFrom, client.Level
 	case "next":
 		from.Strategy = protocol.FromNext
 		if r.consumer == "" {
-			return from, 0, cli.Usage(command, "--from next without --consumer")
+			return from, 0, cli.Usage(command, "--from next needs --consumer NAME")
 		}
 	default:
 		offset, err := strconv.ParseUint(r.from, 10, 64)
@@ -231,7 +232,7 @@ func (r *readFlags) start(command *cobra.Command) (client.PollFrom, client.Level
 	return from, level, err
 }
 
-const levelHelp = "linearizable, or local: what one node has executed"
+const levelHelp = "linearizable, or local (one node's state, which may be stale)"
 
 // levelOf reads --level.
 func levelOf(command *cobra.Command, text string) (client.Level, error) {
@@ -270,7 +271,7 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 		case err != nil:
 			return err
 		case *commit && r.consumer == "":
-			return cli.Usage(command, "--commit without --consumer")
+			return cli.Usage(command, "--commit needs --consumer NAME")
 		}
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
 			of, err := partitions(ctx, c, ident(given[0]), ident(given[1]), *r.partition)

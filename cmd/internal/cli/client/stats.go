@@ -44,9 +44,9 @@ func statsOf(s protocol.Stats) statsLine {
 func (t *tool) clientStats(f *clientFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "stats",
-		Short: "what a node says of itself, and how much there is",
-		Long: clientLong(`Ask the node of --address what it uses and what there is. Messages and bytes are
-those that this node has executed: others may be a moment ahead.`),
+		Short: "show a node's resource use and totals",
+		Long: clientLong(`Show the resource use and totals of the node at --address. Messages and bytes
+count what this node has executed; other nodes may be slightly ahead.`),
 		Args: cli.None,
 		RunE: func(command *cobra.Command, _ []string) error {
 			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {

@@ -17,18 +17,18 @@ func (t *tool) clientTail(f *clientFlags) *cobra.Command {
 	var r readFlags
 	command := &cobra.Command{
 		Use:   "tail STREAM TOPIC",
-		Short: "print the newest messages, and those to come",
-		Long: clientLong(`Print the last messages of a topic's partitions. With --follow, go on with those
-that come, until a signal, or until --limit are printed. It goes on when primaries change.`,
+		Short: "print the newest messages, and optionally follow new ones",
+		Long: clientLong(`Print the last messages of a topic's partitions. With --follow, keep printing
+new messages until a signal or until --limit is reached. The command continues across a failover.`,
 			"viewstamp client tail shop orders --follow",
 			"viewstamp client tail shop orders --from first --follow --limit 1000 --json"),
 		Args: args("STREAM", "TOPIC"),
 	}
 	r.add(command.Flags(), "last")
-	follow := command.Flags().Bool("follow", false, "go on with messages to come")
-	limit := command.Flags().Int("limit", 0, "end after so many messages; 0: never")
+	follow := command.Flags().Bool("follow", false, "keep printing new messages")
+	limit := command.Flags().Int("limit", 0, "stop after this many messages; 0: never")
 	interval := command.Flags().Duration("interval", 200*time.Millisecond,
-		"how often to look for messages")
+		"pause between polls for new messages")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		from, level, err := r.start(command)
 		if err != nil {
@@ -140,7 +140,7 @@ func (t *tool) clientOffset(f *clientFlags) *cobra.Command {
 		case err != nil:
 			return cli.Usage(command, "--consumer: %v", err)
 		case *store >= 0 && *remove:
-			return cli.Usage(command, "--store and --delete, expected one of them")
+			return cli.Usage(command, "--store and --delete cannot be combined; give one of them")
 		case (*store >= 0 || *remove) && *partition < 0:
 			return cli.Usage(command, "--store and --delete need --partition")
 		}

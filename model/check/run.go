@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -33,6 +34,8 @@ type Options struct {
 	// name. Config, if not empty, is the text that TLC gets instead of the cfg's own.
 	Files  map[string][]byte
 	Config string
+	// Server, if not nil, runs TLC in its distributed mode; the outcome then has no depth.
+	Server *tlc.Server
 	// NoTLC is why the tools are nil, for the reason of a skipped check.
 	NoTLC string
 	// Progress, if not nil, is called now and then during a search of the Go model,

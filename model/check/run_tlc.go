@@ -49,8 +49,12 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	reproduced := outcome.Reproduce
 	outcome = outcomeOf("check", cfg, EngineTLC, f)
 	outcome.Reproduce = reproduced
+	if o.Server != nil { // Distributed TLC reports the level of some late state, not the depth.
+		delete(outcome.Figures, FigureDepth)
+	}
 	p := exact
-	if o.Workers > 1 || f.counterexample != nil && slices.ContainsFunc(cfg.Config.Properties,
+	parallel := o.Workers > 1 || o.Server != nil
+	if parallel || f.counterexample != nil && slices.ContainsFunc(cfg.Config.Properties,
 		func(property string) bool {
 			return property == f.counterexample.Property && !isSafety(property)
 		}) {
@@ -80,7 +84,7 @@ func (o *Outcome) interrupt(ctx context.Context) {
 func runTLC(
 	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, bugs []string, o Options,
 ) (*tlc.Outcome, error) {
-	if o.Files != nil || o.Config != "" || cfg.IsClean() && cfg.Distinct == 0 {
+	if o.Files != nil || o.Config != "" || o.Server != nil || cfg.IsClean() && cfg.Distinct == 0 {
 		return runOwnTLC(ctx, tools, cfg, o)
 	}
 	job, err := newJob(cfg, bugs)
@@ -112,6 +116,7 @@ func runOwnTLC(
 	job := tlc.Job{
 		Files: o.Files, Module: cfg.Module, Config: cmp.Or(o.Config, cfg.Config.String()),
 		Workers: o.Workers, Short: cfg.Distinct > 0 && cfg.Distinct <= shortStatesMax,
+		Server: o.Server,
 	}
 	if job.Files == nil {
 		if job.Files, err = spec.ModuleFiles(cfg.Module); err != nil {

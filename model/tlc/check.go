@@ -39,7 +39,9 @@ func (t *Tools) check(
 	read := func(stdout io.Reader) { readMessages(stdout, v) }
 	arguments := job.arguments(f, dump != nil)
 	var ended exit
-	if w := t.pool.take(ctx, t, job); w != nil {
+	if job.Server != nil {
+		ended, err = t.serve(ctx, f, job, v)
+	} else if w := t.pool.take(ctx, t, job); w != nil {
 		ended, err = t.pool.run(ctx, w, f, read, arguments)
 	} else {
 		ended, err = t.java(ctx, f, job.tuning(), read, "tlc2.TLC", arguments...)

@@ -41,6 +41,9 @@ type Job struct {
 	// again where TLC rebuilds a counterexample. TLC breaks a value of more than
 	// about 80 characters over several lines.
 	Printed func(line string)
+	// Server, if not nil, makes [Tools.Check] leave the search to workers in other processes.
+	// Workers and Coverage then have no effect, and the outcome's Depth is unreliable.
+	Server *Server
 }
 
 var identifier = regexp.MustCompile(`^[A-Za-z0-9_]*[A-Za-z][A-Za-z0-9_]*$`)

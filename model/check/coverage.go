@@ -14,43 +14,56 @@ import (
 //
 // Outcomes of other checks are left out; without any run of the Go model the
 // status is Failed.
-func Coverage(outcomes []Outcome) Outcome {
-	taken, goals := map[string]bool{}, map[string]bool{}
-	runs := 0
+func Coverage(outcomes []Outcome) Outcome { return CoverageOf(Reached(outcomes)) }
+
+// CoverageName is the name of the outcome of [Coverage].
+const CoverageName = "check/coverage"
+
+const actionPrefix = "action "
+
+// Reached says, for each "action NAME" and "goal NAME" of the modules of some runs, whether the
+// runs reached it. The union of several such maps is the map of all their runs.
+func Reached(outcomes []Outcome) map[string]bool {
+	items := map[string]bool{}
 	for _, o := range outcomes {
 		if len(o.names) == 0 {
 			continue
 		}
-		runs++
 		for _, name := range o.names {
-			taken[name] = taken[name] || o.actions[name] > 0
+			items[actionPrefix+name] = items[actionPrefix+name] || o.actions[name] > 0
 		}
 		clean := o.Counterexample == nil
 		for _, name := range slices.Sorted(maps.Keys(o.goals)) {
-			goals[name] = goals[name] || clean && o.goals[name]
+			items["goal "+name] = items["goal "+name] || clean && o.goals[name]
+		}
+	}
+	return items
+}
+
+// CoverageOf is [Coverage] for what [Reached] returned.
+func CoverageOf(items map[string]bool) Outcome {
+	taken, goals := map[string]bool{}, map[string]bool{}
+	var missing []string
+	for _, item := range slices.Sorted(maps.Keys(items)) {
+		if strings.HasPrefix(item, actionPrefix) {
+			taken[item] = items[item]
+		} else {
+			goals[item] = items[item]
+		}
+		if !items[item] {
+			missing = append(missing, item)
 		}
 	}
 	result := Outcome{
-		Name: "check/coverage", Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
+		Name: CoverageName, Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
 		Reproduce: "viewstamp check --all",
 	}
 	result.count(FigureActionsTotal, len(taken))
 	result.count(FigureActionsCovered, reached(taken))
 	result.count(FigureSometimesTotal, len(goals))
 	result.count(FigureSometimesHit, reached(goals))
-	var missing []string
-	for _, name := range slices.Sorted(maps.Keys(taken)) {
-		if !taken[name] {
-			missing = append(missing, "action "+name)
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(goals)) {
-		if !goals[name] {
-			missing = append(missing, "goal "+name)
-		}
-	}
 	switch {
-	case runs == 0:
+	case len(items) == 0:
 		result.Status, result.Reason = Failed, "no run of the Go model to measure coverage on, "+
 			"expected at least one"
 	case len(missing) > 0:

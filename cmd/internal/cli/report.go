@@ -21,9 +21,10 @@ type Report struct {
 	Details, Minor bool
 	// Quiet collects the checks without printing rows, for a command that prints its own.
 	Quiet bool
-	// Set and Shard tell the reader of the JSON object which part of "verify" ran.
-	Set   string
-	Shard *Shard
+	// Set names the set of "verify" that ran.
+	Set string
+	// Part says which shard ran, if the run is sharded.
+	Part
 	// Begin is when the command started.
 	Begin time.Time
 	// Checks are the results so far.
@@ -37,12 +38,6 @@ type Report struct {
 	verb string
 	// notBegun says why some checks have not begun, empty if all have.
 	notBegun string
-}
-
-// Shard names part Index of Count parts, counted from 1.
-type Shard struct {
-	Index int `json:"index"`
-	Count int `json:"count"`
 }
 
 // NewReport starts the report of a command; verb is its name in the JSON output.
@@ -115,11 +110,11 @@ func (r *Report) End() error {
 
 // object is what --json prints.
 type object struct {
-	Tool    string         `json:"tool"`
-	Version string         `json:"version"`
-	Verb    string         `json:"verb"`
-	Set     string         `json:"set,omitempty"`
-	Shard   *Shard         `json:"shard,omitempty"`
+	Tool    string `json:"tool"`
+	Version string `json:"version"`
+	Verb    string `json:"verb"`
+	Set     string `json:"set,omitempty"`
+	Part
 	Passed  bool           `json:"passed"`
 	Seconds float64        `json:"seconds"`
 	Checks  []verify.Check `json:"checks"`
@@ -132,7 +127,7 @@ func (r *Report) object(verdict verify.Status, seconds float64) object {
 		checks = []verify.Check{}
 	}
 	return object{
-		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb, Set: r.Set, Shard: r.Shard,
+		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb, Set: r.Set, Part: r.Part,
 		Passed: verdict == verify.Passed, Seconds: float64(int(seconds*1000)) / 1000,
 		Checks: checks, Spec: r.Spec,
 	}

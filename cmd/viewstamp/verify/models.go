@@ -243,6 +243,13 @@ func (m *Models) Coverage() Section {
 	}}
 }
 
+// Reached returns [check.Reached] of the Go jobs of this [Models] that have run.
+func (m *Models) Reached() map[string]bool {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return check.Reached(m.outcomes)
+}
+
 // job is what all jobs about one cfg have in common.
 func (m *Models) job(cfg spec.Cfg, engine string) Job {
 	return Job{

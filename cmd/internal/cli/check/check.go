@@ -31,6 +31,7 @@ type checkFlags struct {
 	limits                              limits
 	own                                 ownFlags
 	list                                bool
+	part                                cli.Part
 	// told are the cfgs whose counterexamples are explained, others those that show
 	// the same mutants of the same modules.
 	told, others []string
@@ -54,9 +55,17 @@ func Command(env *cli.Env) *cobra.Command {
 	cli.Choices(command, "tier", spec.TierCI, spec.TierNightly)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		manifest, err := spec.Read()
+		if err == nil {
+			f.part, err = cli.PartOf(command)
+		}
 		switch {
 		case err != nil:
 			return err
+		case command.Flags().Changed("worker"):
+			return t.work(command, f)
+		case f.part.Shard != nil && (!f.all || f.core || f.codeMutants || f.list):
+			return cli.Usage(command, "--shard splits the cfgs of --all, without --core; "+
+				"--serve splits one search")
 		case f.list:
 			return t.list(manifest, f.own.module, f.json)
 		case f.isOwn(command):
@@ -113,6 +122,7 @@ func (f *checkFlags) flags(flags *pflag.FlagSet) {
 	f.limits.flags(flags)
 	flags.BoolVar(&f.mutants, "mutants", false, "check that every spec mutant is caught")
 	flags.BoolVar(&f.all, "all", false, "check every cfg of --tier, with mutants")
+	cli.ShardFlag(flags, "--all")
 	flags.StringVar(&f.tier, "tier", spec.TierCI, "with --all: ci, or nightly, which includes ci")
 	flags.BoolVar(&f.core, "core", false,
 		"run the production protocol code through all interleavings of --cfg or --all")
@@ -248,7 +258,11 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 		models.Options.Bug = "" // It is the cfg's own.
 		models.Tell, models.TellAll = true, f.full
 	}
-	report.Do(ctx, f.sections(models, manifest), runtime.GOMAXPROCS(0))
+	report.Part = f.part
+	report.Do(ctx, f.part.Sections(f.sections(models, manifest)), runtime.GOMAXPROCS(0))
+	if f.part.Shard != nil && f.engine != verify.EngineTLC {
+		f.part.Whole.Coverage[check.CoverageName] = models.Reached()
+	}
 	if err := errors.Join(models.Refused(), finish()); err != nil {
 		return err
 	}
@@ -282,7 +296,7 @@ func (f checkFlags) sections(models *verify.Models, manifest *spec.Manifest) []v
 	case f.mutants:
 		return s.mutants()
 	case f.all:
-		return s.all(f.tier)
+		return s.all(f.tier, f.part.Shard == nil)
 	}
 	return s.both(f.names)
 }
@@ -334,14 +348,17 @@ func (s selection) mutants() []verify.Section {
 	return sections
 }
 
-// all are all cfgs of a tier, and whether together they cover the models.
-func (s selection) all(tier string) []verify.Section {
+// all are all cfgs of a tier. With coverage, it also judges whether they cover the models.
+func (s selection) all(tier string, coverage bool) []verify.Section {
 	nightly := tier == spec.TierNightly
 	var sections []verify.Section
 	if s.engine != verify.EngineTLC {
 		sections = append(sections, s.jobs(func(c spec.Cfg) bool {
 			return nightly || c.Tier == tier
-		}, s.models.Go), s.models.Coverage())
+		}, s.models.Go))
+		if coverage {
+			sections = append(sections, s.models.Coverage())
+		}
 	}
 	if s.engine != verify.EngineGo {
 		sections = append(sections, s.jobs(func(c spec.Cfg) bool {

@@ -32,6 +32,9 @@ With your own bounds, cfg or modules, a check passes if every property holds. --
 randomly where a complete search is too large; it is undecided unless it finds a violation.
 --replay follows a counterexample that --itf has written.
 
+--shard splits --all over many machines. --serve and --worker split one search, in TLC's
+distributed mode. That mode needs a JDK, checks no liveness and has no authentication.
+
 --memory and --time bound a search. --save stores an unfinished search and --resume continues
 it, with the same final counts as an uninterrupted one. A file name of - means standard
 output (input for --resume); the report then goes to standard error.`,

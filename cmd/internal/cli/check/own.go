@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -39,19 +39,21 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.IntVar(&o.walks.Count, "walks", 10_000, "with --simulate: number of walks")
 	flags.IntVar(&o.walks.Steps, "steps", 200, "with --simulate: most steps in a walk")
 	flags.Uint64Var(&o.walks.Seed, "seed", 1, "with --simulate: the same seed gives the same walks")
+	flags.String("serve", "", "search with distributed TLC, as the server at `HOST:PORT`")
+	flags.String("worker", "", "work for the distributed TLC server at `HOST:PORT`")
 }
 
 // isOwn reports whether any flag of an own question is given.
 func (f checkFlags) isOwn(command *cobra.Command) bool {
 	return isFile(f.cfg) || slices.ContainsFunc(
-		[]string{"set", "spec", "module", "replay", "simulate", "walks", "steps", "seed"},
+		[]string{"set", "spec", "module", "replay", "simulate", "walks", "steps", "seed", "serve"},
 		command.Flags().Changed)
 }
 
 func (f *checkFlags) validateOwn(command *cobra.Command) error {
 	changed := command.Flags().Changed
 	o, sampling := f.own, f.own.simulate || f.own.replay != ""
-	if o.spec != "" && !changed("engine") {
+	if (o.spec != "" || changed("serve")) && !changed("engine") {
 		f.engine = verify.EngineTLC
 	}
 	for _, flag := range []string{
@@ -59,13 +61,15 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 	} {
 		if changed(flag) {
 			return cli.Usage(command, "--%s checks the embedded cfgs as they are; it cannot be "+
-				"combined with --set, --spec, --simulate, --replay or a cfg file", flag)
+				"combined with --set, --spec, --simulate, --replay, --serve or a cfg file", flag)
 		}
 	}
 	one := f.cfg != "" || f.bug != ""
 	switch {
 	case !one && (o.spec == "" || len(o.set) > 0 || o.module != "" || sampling), one && f.all:
 		return cli.Usage(command, "these flags apply to one cfg; use --cfg NAME, --cfg FILE or --bug NAME")
+	case changed("serve") && (!one || f.engine != verify.EngineTLC):
+		return cli.Usage(command, "--serve runs one search in TLC; give --cfg and remove --engine")
 	case o.simulate && o.replay != "":
 		return cli.Usage(command, "--simulate and --replay cannot be combined; choose one")
 	case !o.simulate && (changed("walks") || changed("steps") || changed("seed")):
@@ -125,6 +129,13 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 		return err
 	}
 	questions, err := f.questions(manifest, dir)
+	if err == nil {
+		questions, err = cli.Share(f.part, questions, "cfgs")
+	}
+	if err != nil {
+		return err
+	}
+	server, err := t.server(command)
 	if err != nil {
 		return err
 	}
@@ -135,6 +146,7 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()
 	a := answers{f: f, dir: dir, command: command, report: t.ownReport(f, dir, questions)}
+	a.report.Part, a.server = f.part, server
 	if f.engine != verify.EngineGo {
 		a.tlc = verify.FindTLC(ctx)
 	}
@@ -191,6 +203,7 @@ type answers struct {
 	command *cobra.Command
 	report  *cli.Report
 	tlc     verify.Toolbox
+	server  *tlc.Server           // Nil unless the search is distributed.
 	found   *check.Counterexample // Of the Go model.
 }
 
@@ -206,7 +219,7 @@ func (a *answers) answer(ctx context.Context, q question) error {
 	if a.f.engine == verify.EngineGo {
 		return nil
 	}
-	options.Files, options.Config = a.dir.modules, q.text
+	options.Files, options.Config, options.Server = a.dir.modules, q.text, a.server
 	return a.add(q, verify.EngineTLC, func() (check.Outcome, error) {
 		return a.tlc.Check(ctx, q.cfg, options), nil
 	})
@@ -260,26 +273,17 @@ func (a *answers) add(q question, engine string, run func() (check.Outcome, erro
 
 // reproduce is the command line that asks one question of one engine.
 func (a *answers) reproduce(q question, engine string) string {
-	line := "viewstamp check --cfg " + shellWord(q.argument) + " --engine " + engine
+	line := "viewstamp check --cfg " + cli.ShellWord(q.argument) + " --engine " + engine
 	for _, assignment := range a.f.own.set {
-		line += " --set " + shellWord(assignment)
+		line += " --set " + cli.ShellWord(assignment)
 	}
 	for _, name := range []string{"bug", "spec", "module", "replay", "walks", "steps", "seed"} {
 		if flag := a.command.Flags().Lookup(name); flag.Changed && (name != "bug" || a.f.cfg != "") {
-			line += " --" + name + " " + shellWord(flag.Value.String())
+			line += " --" + name + " " + cli.ShellWord(flag.Value.String())
 		}
 	}
 	if a.f.own.simulate {
 		line += " --simulate"
 	}
 	return line
-}
-
-var plainWord = regexp.MustCompile(`^[\w./=,-]+$`)
-
-func shellWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

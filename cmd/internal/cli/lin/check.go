@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -27,15 +29,21 @@ type checker struct {
 
 // run checks the files. An unreadable file among several gets a row and does not end the run, but
 // the exit status is then that of bad input.
-func (c *checker) run(ctx context.Context, files []string) error {
-	report := c.env.NewReport("lin check", c.json)
+func (c *checker) run(command *cobra.Command, files []string) (err error) {
+	ctx, report := command.Context(), c.env.NewReport("lin check", c.json)
+	if report.Part, err = cli.PartOf(command); err != nil {
+		return err
+	}
+	if files, err = cli.Share(report.Part, files, "files"); err != nil {
+		return err
+	}
 	report.Details = true
 	var unreadable []error
 	for i, file := range files {
 		report.Bar.Show(file, i, len(files))
 		begin := time.Now()
 		row, err := c.checkFile(ctx, file)
-		if err != nil && len(files) == 1 {
+		if err != nil && len(files) == 1 && report.Shard == nil {
 			report.Bar.Clear()
 			return err
 		} else if err != nil {

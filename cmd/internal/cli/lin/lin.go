@@ -115,6 +115,7 @@ func checkCommand(env *cli.Env) *cobra.Command {
 	f.memory = memoryDefault
 	set.Var((*sizeFlag)(&f.memory), "memory",
 		"memory limit for reading and checking, in MiB or with a unit such as 4GiB")
+	cli.ShardFlag(set, "the files")
 	asJSON := cli.JSONFlag(set)
 	command.RunE = func(command *cobra.Command, files []string) error {
 		c := &checker{env: env, flags: f, json: *asJSON}
@@ -127,7 +128,7 @@ func checkCommand(env *cli.Env) *cobra.Command {
 		if err := env.Outputs(command, files, "html"); err != nil {
 			return err
 		}
-		return c.run(command.Context(), files)
+		return c.run(command, files)
 	}
 	return command
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/check"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/lin"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/report"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/sim"
@@ -55,6 +56,7 @@ func New(env *cli.Env) *cobra.Command {
 		check.SpecCommand(env),
 		sim.Command(env),
 		bench.Command(env),
+		report.Command(env),
 	)
 	group("systems", "Check your own system:",
 		test.Command(env),

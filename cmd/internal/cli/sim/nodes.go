@@ -53,6 +53,7 @@ cramped (small write-ahead log) or scattered (corruption on every server, at dif
 	f.add(flags)
 	trace := flags.String("trace", "",
 		"write the trace of a single seed to this file; - is standard output")
+	cli.ShardFlag(flags, "the seeds")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		from, to, err := parseSeeds(*seeds)
@@ -67,7 +68,10 @@ cramped (small write-ahead log) or scattered (corruption on every server, at dif
 			return err
 		}
 		report := t.NewReport("sim nodes", *asJSON)
-		report.Details = true
+		s, err := newSwarms(command, report, from, to)
+		if err != nil {
+			return err
+		}
 		if *trace != "" {
 			if from != to {
 				return cli.Usage(command, "--trace records one run, but found %d seeds; use --seeds %d",
@@ -81,10 +85,7 @@ cramped (small write-ahead log) or scattered (corruption on every server, at dif
 			report.Add(verify.NodesRun(result))
 			return report.End()
 		}
-		job := verify.Nodes(from, to, options, f.whole() && to-from+1 >= coverageSeeds,
-			report.Bar.Swarm)
-		verify.Run(command.Context(), []verify.Section{{Jobs: []verify.Job{job}}}, 1,
-			verify.Observer{Reported: report.Add})
+		s.nodes(command.Context(), options, f.whole() && to-from+1 >= coverageSeeds)
 		return report.End()
 	}
 	return command

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -9,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/impl/sim/coverage"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/units"
 )
@@ -25,7 +28,8 @@ func (t *tool) simSwarm() *cobra.Command {
 		Long: cli.Long(
 			fmt.Sprintf(`Run a range of seeds on all CPUs and report what they covered together.
 Each seed runs in both simulators: the protocol code alone, and whole servers. Any flag other
-than --seeds and --json selects only the first; 'sim nodes' has the flags of the second.
+than --seeds, --shard and --json selects only the first; 'sim nodes' has the flags of the
+second.
 
 With at least %d seeds and --faults swarm, missing coverage is a failure too: every kind of
 message, fault and refusal must occur in some run.`,
@@ -36,6 +40,7 @@ message, fault and refusal must occur in some run.`,
 	flags := command.Flags()
 	seeds := flags.String("seeds", "", "one seed or a range, such as 7 or 1..500")
 	f.add(flags)
+	cli.ShardFlag(flags, "the seeds")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		from, to, err := parseSeeds(*seeds)
@@ -47,20 +52,69 @@ message, fault and refusal must occur in some run.`,
 			return err
 		}
 		report := t.NewReport("sim swarm", *asJSON)
-		coverage := options.Faults == sim.FaultsSwarm && to-from+1 >= coverageSeeds
-		jobs := []verify.Job{verify.Swarm(from, to, options, coverage, report.Bar.Swarm)}
-		shaped := false
-		flags.Visit(func(f *pflag.Flag) { shaped = shaped || f.Name != "seeds" && f.Name != "json" })
-		if !shaped {
-			jobs = append(jobs, verify.Nodes(from, to, nodes.Options{}, coverage, report.Bar.Swarm))
+		s, err := newSwarms(command, report, from, to)
+		if err != nil {
+			return err
 		}
-		report.Details = true
-		ctx := command.Context()
-		verify.Run(ctx, []verify.Section{{Jobs: jobs}}, 1,
-			verify.Observer{Reported: report.Add})
+		judge := options.Faults == sim.FaultsSwarm && to-from+1 >= coverageSeeds
+		shaped := false
+		flags.Visit(func(f *pflag.Flag) {
+			shaped = shaped || !slices.Contains([]string{"seeds", "shard", "json"}, f.Name)
+		})
+		if s.core(command.Context(), options, judge); !shaped {
+			s.nodes(command.Context(), nodes.Options{}, judge)
+		}
 		return report.End()
 	}
 	return command
+}
+
+// swarms runs the seeds first..last, which are all total seeds or a shard's share of them.
+type swarms struct {
+	report             *cli.Report
+	first, last, total uint64
+}
+
+func newSwarms(command *cobra.Command, report *cli.Report, from, to uint64) (s swarms, err error) {
+	s.report, s.total, report.Details = report, to-from+1, true
+	if report.Part, err = cli.PartOf(command); err == nil {
+		s.first, s.last, err = report.Range(from, to, "seeds")
+	}
+	return s, err
+}
+
+// core runs the simulator of the protocol code. With judge, missing coverage is a failure.
+func (s swarms) core(ctx context.Context, options sim.Options, judge bool) {
+	sharded := s.report.Shard != nil
+	s.run(ctx, verify.Swarm(s.first, s.last, options, judge && !sharded, s.report.Bar.Swarm))
+	if judge && sharded {
+		s.leaveToMerge("sim/coverage", sim.NewCoverage())
+	}
+}
+
+// nodes is core for the simulator of whole servers.
+func (s swarms) nodes(ctx context.Context, options nodes.Options, judge bool) {
+	sharded := s.report.Shard != nil
+	s.run(ctx, verify.Nodes(s.first, s.last, options, judge && !sharded, s.report.Bar.Swarm))
+	if judge && sharded {
+		s.leaveToMerge("sim/nodes-coverage", nodes.NewCoverage(true, s.total))
+	}
+}
+
+func (s swarms) run(ctx context.Context, job verify.Job) {
+	verify.Run(ctx, []verify.Section{{Jobs: []verify.Job{job}}}, 1,
+		verify.Observer{Reported: s.report.Add})
+}
+
+// leaveToMerge records which expected rows of a table the last swarm has seen.
+func (s swarms) leaveToMerge(name string, table coverage.Table) {
+	seen, reached := s.report.Checks[len(s.report.Checks)-1].Seen, map[string]bool{}
+	for _, row := range table {
+		if row.Expected {
+			reached[row.Group+"/"+row.Name] = seen[row.Group][row.Name] > 0
+		}
+	}
+	s.report.Whole.Coverage[name] = reached
 }
 
 // parseSeeds reads the value of --seeds.

@@ -64,6 +64,7 @@ type tester struct {
 	exec, recovery, seeds, replay, save, html string
 	timeout                                   time.Duration
 	json                                      *bool
+	part                                      cli.Part
 }
 
 // Command returns "viewstamp test".
@@ -93,6 +94,7 @@ func Command(env *cli.Env) *cobra.Command {
 		"play this saved failure instead of seeds, and show the processes' standard error")
 	flags.StringVar(&t.save, "save", "", "file for a failure (default viewstamp-seed-SEED.json)")
 	flags.StringVar(&t.html, "html", "", "draw a failure as a sequence diagram in this file")
+	cli.ShardFlag(flags, "the seeds")
 	t.json = cli.JSONFlag(flags)
 	return command
 }
@@ -100,6 +102,11 @@ func Command(env *cli.Env) *cobra.Command {
 // prepare checks the flags, and returns the schedule to replay or nil.
 func (t *tester) prepare(command *cobra.Command) (*vsrtest.Schedule, error) {
 	first, last, err := units.ParseSeeds(t.seeds)
+	if err == nil {
+		if t.part, err = cli.PartOf(command); err == nil {
+			first, last, err = t.part.Range(first, last, "seeds")
+		}
+	}
 	t.options.Recovery = vsrtest.Recovery(t.recovery)
 	t.options.FirstSeed, t.options.Seeds = first, int(min(last-first, math.MaxInt32-1))+1
 	switch {
@@ -119,7 +126,7 @@ func (t *tester) prepare(command *cobra.Command) (*vsrtest.Schedule, error) {
 	if t.replay == "" {
 		return nil, t.Outputs(command, nil, "save", "html")
 	}
-	for _, name := range []string{"replicas", "recovery", "seeds", "steps"} {
+	for _, name := range []string{"replicas", "recovery", "seeds", "steps", "shard"} {
 		if command.Flags().Changed(name) {
 			return nil, cli.Usage(command, "--%s has no effect with --replay, because the file "+
 				"defines the run; leave it out", name)
@@ -255,9 +262,10 @@ func (t *tester) report(result vsrtest.Result, status verify.Status, took time.D
 			Seconds   float64       `json:"seconds"`
 			Reproduce string        `json:"reproduce,omitempty"`
 			vsrtest.Result
+			cli.Part
 		}{
 			"viewstamp", verify.Version(), "test", status == verify.Passed, status,
-			float64(took.Milliseconds()) / 1000, reproduce, result,
+			float64(took.Milliseconds()) / 1000, reproduce, result, t.part,
 		})
 	} else {
 		if reproduce != "" {

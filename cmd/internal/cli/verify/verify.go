@@ -17,8 +17,6 @@ import (
 const (
 	// plain is the command that runs the default set.
 	plain = "viewstamp verify"
-	// shardsMax bounds N in --shard I/N. The full set has about as many jobs.
-	shardsMax = 1000
 	// gcPercent trades memory for CPU time. The searches allocate quickly and are small.
 	gcPercent = 300
 )
@@ -47,7 +45,7 @@ func Command(env *cli.Env) *cobra.Command {
 	flags := command.Flags()
 	quick := flags.Bool("quick", false, "run a small sample of each layer")
 	full := flags.Bool("full", false, "run every cfg in TLC and all seeds")
-	shard := flags.String("shard", "", "run only part `I/N` of the set, counted from 1")
+	cli.ShardFlag(flags, "the set")
 	verbose := flags.Bool("verbose", false, "print a row for every check")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
@@ -62,23 +60,13 @@ func Command(env *cli.Env) *cobra.Command {
 		case *full:
 			report.Set, sizes = "full", verify.Full
 		}
-		if flags.Changed("shard") {
-			var ok bool
-			if report.Shard, ok = parseShard(*shard); !ok {
-				return cli.Usage(command, "--shard %q: expected I/N with 1 <= I <= N <= %d, such as 2/8",
-					*shard, shardsMax)
-			}
+		var err error
+		if report.Part, err = cli.PartOf(command); err != nil {
+			return err
 		}
 		return run(command.Context(), env, report, sizes())
 	}
 	return command
-}
-
-func parseShard(text string) (*cli.Shard, bool) {
-	var s cli.Shard
-	_, err := fmt.Sscanf(text, "%d/%d", &s.Index, &s.Count)
-	return &s, err == nil && text == fmt.Sprintf("%d/%d", s.Index, s.Count) &&
-		1 <= s.Index && s.Index <= s.Count && s.Count <= shardsMax
 }
 
 func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Sizes) error {
@@ -96,9 +84,8 @@ func run(ctx context.Context, env *cli.Env, report *cli.Report, sizes verify.Siz
 	if report.Set != "default" {
 		again += " --" + report.Set
 	}
-	if s := report.Shard; s != nil {
-		sections = runner.Shard(sections, s.Index, s.Count)
-		again += fmt.Sprintf(" --shard %d/%d", s.Index, s.Count)
+	if sections = report.Sections(sections); report.Shard != nil {
+		again += " --shard " + report.Shard.String()
 	}
 	// A check without a command of its own is reproduced by a run of the same size.
 	withCommand := func(c runner.Check) runner.Check {

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+func reportedChecks(t *testing.T, text string) []verify.Check {
+	t.Helper()
+	var report jsonReport
+	require.NoError(t, json.Unmarshal([]byte(text), &report), text)
+	return report.Checks
+}
+
+// serverLog keeps a server's standard error and calls ready when the server awaits workers.
+type serverLog struct {
+	text  strings.Builder
+	ready func()
+}
+
+func (l *serverLog) Write(p []byte) (int, error) {
+	if bytes.Contains(p, []byte(" is ready")) {
+		l.ready()
+	}
+	return l.text.Write(p)
+}
+
+// distribute runs "check --serve" with workers on loopback, and returns the workers' statuses too.
+func distribute(
+	t *testing.T, workers int, arguments ...string,
+) (status int, stdout, stderr string, ended []int) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("starts several JVMs")
+	}
+	_, err := tlc.Locate(t.Context())
+	if err == nil {
+		_, err = exec.LookPath("javac")
+	}
+	if err != nil && !tlc.Required() {
+		t.Skipf("distributed TLC needs a JDK and the jar: %v", err)
+	}
+	listener, err := net.Listen("tcp4", "127.0.0.1:0")
+	require.NoError(t, err)
+	address := listener.Addr().String()
+	require.NoError(t, listener.Close())
+
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	defer cancel()
+	var group sync.WaitGroup
+	ended = make([]int, workers)
+	log := &serverLog{ready: func() {
+		for i := range workers {
+			group.Go(func() {
+				ended[i] = run(ctx, []string{"check", "--worker", address}, io.Discard, io.Discard)
+			})
+		}
+	}}
+	var out bytes.Buffer
+	status = run(ctx, append([]string{"check", "--serve", address}, arguments...), &out, log)
+	defer time.AfterFunc(time.Minute, cancel).Stop()
+	group.Wait()
+	return status, out.String(), log.text.String(), ended
+}
+
+func TestTwoDistributedWorkersFindTheStatesOfOneSearch(t *testing.T) {
+	t.Parallel()
+	status, stdout, stderr, ended := distribute(t, 2, "--cfg", "ci-110", "--set", "MaxCrash=1",
+		"--json")
+	require.Equal(t, statusPassed, status, stdout+stderr)
+	figures := reportedChecks(t, stdout)[0].Figures
+	require.InDelta(t, 13503, figures[check.FigureDistinct], 0, "the states of ci-111")
+	require.Equal(t, []int{statusPassed, statusPassed}, ended)
+	var ports []string // The threads of a worker share one.
+	for _, m := range regexp.MustCompile(`:(\d+)/\d+ Sent: [1-9]`).FindAllStringSubmatch(stderr, -1) {
+		ports = append(ports, m[1])
+	}
+	slices.Sort(ports)
+	require.Len(t, slices.Compact(ports), 2, "both workers got states:\n%s", stderr)
+}
+
+const counterModule = `---- MODULE Counter ----
+EXTENDS Naturals
+CONSTANT Max
+ASSUME Max > 0
+VARIABLE x
+Spec == x = 0 /\ [][x < Max /\ x' = x + 1]_x
+Small == x < 2
+Natural == x \in Nat
+Broken == x = 0 \/ x = "a"
+Falls == [][x' < x]_x
+Ends == <>(x = Max)
+====
+`
+
+func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
+	t.Parallel()
+	folder := filepath.Dir(write(t, "Counter.tla", counterModule))
+	for cfg, want := range map[string]string{
+		"3 INVARIANT Small":   "Small is violated in 3 states",
+		"3 PROPERTY Falls":    "Falls is violated in 2 states",
+		"3 INVARIANT Natural": "Deadlock is violated in 4 states",
+		"3 INVARIANT Broken":  "equality of integer",
+		"3 PROPERTY Ends":     "cannot check liveness",
+		"0 INVARIANT Natural": "Assumption",
+	} {
+		t.Run(cfg, func(t *testing.T) {
+			t.Parallel()
+			file := write(t, "Counter.cfg", "SPECIFICATION Spec\nCONSTANT Max = "+cfg+"\n")
+			status, stdout, stderr, _ := distribute(t, 1, "--spec", folder, "--cfg", file)
+			require.Equal(t, statusFailed, status, stdout+stderr)
+			require.Contains(t, stdout, want)
+		})
+	}
+}

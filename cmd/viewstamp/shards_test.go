@@ -1,0 +1,234 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+)
+
+// runShards runs all shards of a command and returns the files of their reports.
+func runShards(t *testing.T, count int, arguments ...string) (files []string) {
+	t.Helper()
+	for i := 1; i <= count; i++ {
+		status, stdout, stderr := do(t, slices.Concat(arguments,
+			[]string{"--json", "--shard", fmt.Sprintf("%d/%d", i, count)})...)
+		require.NotEqual(t, statusUsage, status, stderr)
+		files = append(files, write(t, fmt.Sprintf("%d.json", i), stdout))
+	}
+	return files
+}
+
+func mergeShards(t *testing.T, arguments ...string) (status int, output string) {
+	t.Helper()
+	status, stdout, stderr := do(t, append([]string{"report", "merge"}, arguments...)...)
+	return status, stdout + stderr
+}
+
+func reportText(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestFourMergedShardsEqualTheUnshardedRun(t *testing.T) {
+	t.Parallel()
+	const good, bad = " testdata/fresh_read.jsonl", " testdata/stale_read.jsonl"
+	for _, tc := range []struct {
+		line string
+		want int
+	}{
+		{"sim swarm --seeds 3..11 --ticks 200", statusPassed},
+		{"sim swarm --seeds 1..8 --ticks 600 --faults heavy --defect send_first", statusFailed},
+		{"sim swarm --seeds 1..100 --ticks 5", statusFailed}, // Too short for coverage.
+		{"sim nodes --seeds 1..4 --ticks 40", statusPassed},
+		{"lin check" + good + good + bad + good + good, statusFailed},
+	} {
+		t.Run(tc.line, func(t *testing.T) {
+			t.Parallel()
+			status, whole, _ := do(t, strings.Fields(tc.line+" --json")...)
+			require.Equal(t, tc.want, status, whole)
+			files := runShards(t, 4, strings.Fields(tc.line)...)
+			slices.Reverse(files)
+			status, merged := mergeShards(t, append(files, "--json")...)
+			require.Equal(t, tc.want, status, merged)
+			want, got := reportedChecks(t, whole), reportedChecks(t, merged)
+			for _, checks := range [][]verify.Check{want, got} {
+				for i := range checks {
+					c := &checks[i]
+					if c.History = nil; c.Status == verify.Passed || c.Name == "sim/coverage" {
+						c.Reproduce = "" // The merge spells the command line as it was given.
+					}
+					c.Reason = strings.Replace(c.Reason, "in any shard", "in 100 seeds", 1)
+					if c.Name == "sim/coverage" {
+						c.Reason = fmt.Sprint(slices.Sorted(strings.FieldsSeq(c.Reason + ",")))
+					}
+				}
+			}
+			require.ElementsMatch(t, want, got)
+		})
+	}
+}
+
+// With no time, every cfg is reported without being checked.
+func TestShardsOfCheckAllHoldEveryCfgOnce(t *testing.T) {
+	t.Parallel()
+	names := func(report string) (all []string) {
+		for _, c := range reportedChecks(t, report) {
+			all = append(all, c.Name+" "+string(c.Status))
+		}
+		return all
+	}
+	_, whole, _ := do(t, "check", "--all", "--time", "1ns", "--json")
+	files := runShards(t, 4, "check", "--all", "--time", "1ns")
+	status, merged := mergeShards(t, append(files, "--json")...)
+	require.Equal(t, statusUndecided, status)
+	require.ElementsMatch(t, names(whole), names(merged))
+
+	status, small, _ := do(t, "check", "--all", "--shard", "300/1000", "--json")
+	require.Equal(t, statusPassed, status, small)
+	require.Len(t, names(small), 1, "a shard does not judge coverage")
+	require.Regexp(t, `"check/coverage":\{.*"action \w+":true`, small)
+}
+
+func TestADefectInOneShardFailsTheMergeWithItsCommand(t *testing.T) {
+	t.Parallel()
+	const good = "testdata/fresh_read.jsonl"
+	files := runShards(t, 4, "lin", "check", good, good, "testdata/stale_read.jsonl", good)
+	status, out := mergeShards(t, files...)
+	require.Equal(t, statusFailed, status)
+	require.Contains(t, out, "3 of 4 checks passed")
+	_, line, _ := strings.Cut(out, "reproduce: viewstamp ")
+	line, _, _ = strings.Cut(line, "\n")
+	status, _, _ = do(t, strings.Fields(line)...)
+	require.Equal(t, statusFailed, status, line)
+}
+
+func TestShardsOfTestAreMerged(t *testing.T) {
+	t.Parallel()
+	saved := t.TempDir() + "/failure.json"
+	files := runShards(t, 2, "test", "--exec", idleNode, "--replicas", "1", "--steps", "4",
+		"--seeds", "1..2", "--save", saved, "--timeout", "1m")
+	status, out := mergeShards(t, files...)
+	require.Equal(t, statusFailed, status, out)
+	for _, want := range []string{"2 runs", "liveness violation (progress)", "--replay " + saved} {
+		assert.Contains(t, out, want)
+	}
+}
+
+// twoShards returns a file with two reports. Each text continues the object "whole".
+func twoShards(t *testing.T, verb, first, second string) string {
+	t.Helper()
+	const format = `{"tool":"viewstamp","verb":%q,"shard":{"index":%d,"count":2},` +
+		`"whole":{"command":"viewstamp x","build":"b"%s}` + "\n"
+	return write(t, "all.json",
+		fmt.Sprintf(format, verb, 1, first)+fmt.Sprintf(format, verb, 2, second))
+}
+
+func TestTheMergeJudgesTheWhole(t *testing.T) {
+	t.Parallel()
+	cover := func(status string, action, goal bool) string {
+		return fmt.Sprintf(`,"coverage":{"check/coverage":{"action A":%t,"goal G":%t}}},`+
+			`"checks":[{"name":"a","status":%q}]`, action, goal, status)
+	}
+	const idle = `},"status":"undecided","coverage":{"committed":0}`
+	const mutant = `},"checks":[{"name":"mutants/tlc","engine":"tlc","status":"passed",` +
+		`"figures":{"mutants":1,"mutants_caught":1}},{"name":"check/%s","status":"passed"}]`
+	const module = `},"checks":[],"spec":{"modules":{"VSR":"%d"}}`
+	for _, tc := range [][4]string{
+		{"check", cover("passed", true, false), cover("passed", false, true), "PASSED"},
+		{"check", cover("passed", true, false), cover("passed", true, false), "never reached: goal G"},
+		{"check", cover("passed", true, false), cover("undecided", true, false), "UNDECIDED"},
+		{"check", fmt.Sprintf(module, 1), fmt.Sprintf(module, 2), "another version of module VSR"},
+		{"check", `},"checks":[]`, `},"checks":[]`, "SKIPPED: 0 of 0"},
+		{"test", idle, `},"status":"passed","coverage":{"committed":3}`, "PASSED"},
+		{"test", idle, idle, "no run committed an op"},
+		{
+			"verify", fmt.Sprintf(mutant, "bug-start_hollow"),
+			fmt.Sprintf(mutant, "bug-no_nonce"), "2/2 mutants caught",
+		},
+		{
+			"verify", fmt.Sprintf(mutant, "bug-no_nonce"), fmt.Sprintf(mutant, "bug-no_nonce"),
+			"1/1 mutants caught",
+		},
+		{"check", `},"checks":[{"name":"\u001b[2J","status":"failed"}]`, `},"checks":[]`, "\ufffd[2J"},
+	} {
+		status, out := mergeShards(t, twoShards(t, tc[0], tc[1], tc[2]))
+		assert.Contains(t, out, tc[3])
+		assert.Equal(t, strings.Contains(out, "PASSED"), status == statusPassed, out)
+	}
+}
+
+func TestTheMergeRefusesWhatIsNotOneWholeRun(t *testing.T) {
+	t.Parallel()
+	const good = "testdata/fresh_read.jsonl"
+	files := runShards(t, 2, "lin", "check", good, good)
+	text := reportText(t, files[1])
+	changed := func(old, now string) string {
+		require.Contains(t, text, old)
+		return write(t, "changed.json", strings.Replace(text, old, now, 1))
+	}
+	other := runShards(t, 2, "lin", "check", "--timeout", "5m", good, good)
+	_, unsharded, _ := do(t, "lin", "check", "--json", good)
+	for _, tc := range []struct {
+		second, want string
+		status       int
+	}{
+		{"--verbose", "missing: 2", statusFailed},
+		{"--verbose", "lin check " + good + " " + good + " --shard 2/2", statusFailed},
+		{files[0], "shard 1/2 is repeated", statusFailed},
+		{other[1], "another command line", statusFailed},
+		{changed(`"count":2`, `"count":3`), "another number of shards", statusFailed},
+		{changed(`"build":"`, `"build":"0`), "another build", statusFailed},
+		{changed(`"build":`, `"plan":"0","build":`), "another list of jobs", statusFailed},
+		{changed(`"status":"passed"`, `"status":"fine"`), "unknown status", statusUsage},
+		{changed(`"count":2`, `"count":2000000000`), "not the report of a shard", statusUsage},
+		{write(t, "whole.json", unsharded), "not the report of a shard", statusUsage},
+		{write(t, "table.txt", "passed  lin"), "table.txt: report 1", statusUsage},
+		{write(t, "empty.json", ""), "did not finish", statusUsage},
+		{write(t, "cut.json", text[:len(text)/2]), "did not finish", statusUsage},
+	} {
+		status, out := mergeShards(t, files[0], tc.second)
+		assert.Equal(t, tc.status, status, out)
+		assert.Contains(t, out, tc.want)
+	}
+
+	var packed bytes.Buffer
+	packer := gzip.NewWriter(&packed)
+	_, err := packer.Write([]byte("\ufeff" + strings.ReplaceAll(text, "\n", "\r\n")))
+	require.NoError(t, err)
+	require.NoError(t, packer.Close())
+	status, out := mergeShards(t, files[0], write(t, "2.json.gz", packed.String()))
+	require.Equal(t, statusPassed, status, out)
+}
+
+func TestWorkThatCannotBeSplitIsRefused(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"sim swarm --seeds 1..3 --shard 1/4":                 "found 3 seeds",
+		"sim nodes --seeds 1..3 --shard 4/3":                 "expected I/N",
+		"lin check --shard 1/2 a.jsonl":                      "found 1 files",
+		"test --exec true --replay f.json --shard 1/2":       "no effect with --replay",
+		"check --cfg ci-110 --shard 1/2":                     "splits the cfgs of --all",
+		"check --all --serve 127.0.0.1:1":                    "one cfg",
+		"check --cfg ci-110 --serve 10997":                   "expected HOST:PORT",
+		"check --cfg ci-110 --serve 0.0.0.0:1":               "the one address",
+		"check --cfg ci-110 --serve 127.0.0.1:1 --engine go": "remove --engine",
+		"check --cfg ci-110 --worker 10997":                  "cannot be combined with --cfg",
+	} {
+		status, _, stderr := do(t, strings.Fields(line)...)
+		assert.Equal(t, statusUsage, status, line)
+		assert.Contains(t, stderr, want, line)
+	}
+}

@@ -53,6 +53,13 @@ examples-full: ## The same with 1,000 seeds for each group size and every bug in
 interop: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
 	@examples/interop/run.sh
 
+test-slurm: ## Run examples/shards/slurm.sh on a Slurm on loopback; needs root and slurm-wlm.
+	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
+	PATH="$(CURDIR)/out/bin:$$PATH" examples/shards/test-slurm.sh
+
+test-kubernetes: ## Validate examples/shards/job.yaml against an API server on loopback.
+	examples/shards/test-kubernetes.sh
+
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
 	out/python/bin/ruff check .
 	out/python/bin/ruff format --check examples
@@ -118,5 +125,6 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
 .PHONY: examples examples-full interop lint-python
+.PHONY: test-slurm test-kubernetes
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -18,6 +18,7 @@ import tla2sany.semantic.ExprNode;
 import tlc2.TLCGlobals;
 import tlc2.output.EC;
 import tlc2.output.MP;
+import tlc2.tool.TLCState;
 import tlc2.tool.WorkerException;
 import tlc2.tool.distributed.TLCApp;
 import tlc2.tool.distributed.TLCServer;
@@ -125,7 +126,8 @@ public final class Distributed {
     return 1;
   }
 
-  private static Queue<WorkerException> collectWorkerExceptions() {
+  private static Queue<WorkerException> collectWorkerExceptions() throws NoSuchFieldException {
+    Field level = field(TLCState.class, "level");
     Queue<WorkerException> thrown = new ConcurrentLinkedQueue<>();
     CALLS.setLevel(Level.FINE);
     CALLS.setUseParentHandlers(false);
@@ -133,7 +135,17 @@ public final class Distributed {
       @Override
       public void publish(LogRecord entry) {
         if (entry.getThrown() instanceof WorkerException) {
-          thrown.add((WorkerException) entry.getThrown());
+          WorkerException e = (WorkerException) entry.getThrown();
+          thrown.add(e);
+          // Workers leave every state at level 1. TLC would take this one for an initial state
+          // and print no path to it.
+          try {
+            if (e.state1 != null) {
+              level.setShort(e.state1, (short) 2);
+            }
+          } catch (IllegalAccessException denied) {
+            fail(denied);
+          }
         }
       }
 

@@ -11,6 +11,8 @@ import (
 )
 
 // jepsenKinds maps each model's :f to a kind.
+//
+//nolint:exhaustive // The other keys have no entry.
 var jepsenKinds = map[Model]map[string]Kind{
 	Register: {
 		"read": Read, "r": Read, "get": Read, "final-read": Read, "strong-read": Read,

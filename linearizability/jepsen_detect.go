@@ -38,7 +38,8 @@ func (j *jepsen) finish() error {
 	}
 	if j.source.Format == FormatJepsenEtcd {
 		r.model = cmp.Or(r.model, Register)
-	} else if j.source.Format == FormatPorcupineKV {
+	}
+	if j.source.Format == FormatPorcupineKV {
 		r.model = cmp.Or(r.model, KV)
 	}
 	keys, pairs := j.detectKeys()
@@ -153,7 +154,7 @@ type features struct {
 }
 
 func (j *jepsen) features(keys Keys) features {
-	found := features{fs: map[string]bool{}, results: map[edn.Kind]bool{}}
+	found := features{fs: map[string]bool{}, results: make(map[edn.Kind]bool)}
 	seen := make([][callUnknown + 1][256]bool, len(j.fs))
 	var parser edn.Parser
 	for c := range j.calls() {

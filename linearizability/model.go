@@ -82,7 +82,7 @@ type observers interface {
 
 // specifications has the specification of each model.
 var specifications = func() map[Model]*specification {
-	all := map[Model]*specification{}
+	all := make(map[Model]*specification)
 	for _, s := range []*specification{
 		&registerSpecification, &kvSpecification, &partitionSpecification, &offsetsSpecification,
 		&metadataSpecification, &sessionsSpecification, &setSpecification, &mutexSpecification,

@@ -105,6 +105,7 @@ func (s *Source) Describe() string {
 	if s.Format != "" {
 		text = fmt.Sprintf("format %s, %s", s.Format, text)
 	}
+	//nolint:exhaustive // The other keys have no entry.
 	text += map[Keys]string{KeysIndependent: ", independent keys", KeysField: ", keys in :key"}[s.Keys]
 	c := s.Counts
 	text += fmt.Sprintf("\n%s: %d ok, %d of unknown outcome",

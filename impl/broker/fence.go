@@ -199,8 +199,8 @@ func (s *Session) settle(ctx context.Context, g *Group, d demand) bool {
 	return false
 }
 
-// catchUp takes note of why a stamp was stale, or waits if there is nothing new to learn. It returns
-// the primary's challenge once it can be answered, or 0.
+// catchUp takes note of why a stamp was stale, or waits if there is nothing new to learn. It
+// returns the primary's challenge once it can be answered, or 0.
 func (s *Session) catchUp(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) uint64 {
 	g.gate.raised.raise(stale.Commit)
 	if stale.Timestamp != 0 {

@@ -59,7 +59,8 @@ func (b *Broker) figures(id wire.GroupID) metadata.PartitionFigures {
 		return metadata.PartitionFigures{}
 	}
 	f := &g.keeping.figures
-	if as, _ := b.catalogue.machine.Group(id); as.Purges > f.purges.Load() { // It is about to be empty.
+	if as, _ := b.catalogue.machine.Group(id); as.Purges > f.purges.Load() {
+		// The partition is about to be empty.
 		return metadata.PartitionFigures{Current: f.current.Load()}
 	}
 	return metadata.PartitionFigures{

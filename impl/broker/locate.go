@@ -111,8 +111,8 @@ func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
 }
 
 // locate finds the partition that a request is about, and whether its client may use it. This
-// node's metadata may be old, so a refusal is checked against the primary's (R19). A request that is
-// not strict is refused without that check if the primary does not answer.
+// node's metadata may be old, so a refusal is checked against the primary's (R19). A request that
+// is not strict is refused without that check if the primary does not answer.
 func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 	target, protocol.Status,
 ) {

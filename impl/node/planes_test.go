@@ -127,7 +127,8 @@ func checkActors(t *testing.T, history *crossplane.History, soak bool) {
 	for _, o := range operations {
 		if o.Result == planes.OK {
 			succeeded[o.Kind]++
-		} else if o.Result == planes.Unknown {
+		}
+		if o.Result == planes.Unknown {
 			unknown++
 		}
 	}

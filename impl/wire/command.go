@@ -14,7 +14,7 @@ const (
 	CommandReply             Command = 8  // replica to client: the outcome
 	CommandCommit            Command = 9  // primary to backups: heartbeat with commit max
 	CommandStartViewChange   Command = 10 // any to all: the view should end
-	CommandDoViewChange      Command = 11 // any to all: a vote, with the log
+	CommandDoViewChange      Command = 11 // any to the new primary: a vote, with the log
 	CommandStartView         Command = 12 // primary to all, or to one that asked: the view's log
 	CommandRequestStartView  Command = 17 // any to all: a probe for the view's log
 	CommandRequestPrepares   Command = 18 // any to one: repair, the question

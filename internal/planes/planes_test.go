@@ -40,7 +40,9 @@ func TestOnlyTheRightAnswerIsAccepted(t *testing.T) {
 		"offsets go on after a purge":  {sent + "purge ok; ", "send ok 1 b", "send ok 0 b"},
 		"a deleted topic is gone":      {"delete_topic ok; ", "send no_topic", "send ok 0 a"},
 		"a created topic is there":     {"", "lookup ok", "poll no_topic"},
-		"a new topic is empty":         {sent + "delete_topic ok; create_topic ok; ", "poll ok", "poll ok 0 a"},
+		"a new topic is empty": {
+			sent + "delete_topic ok; create_topic ok; ", "poll ok", "poll ok 0 a",
+		},
 		"a new partition is empty": {
 			sent + "remove_partition ok; add_partition ok; ", "send ok 0 b", "send ok 1 b",
 		},

@@ -55,6 +55,7 @@ func Decode(text []byte, value any) error {
 	}
 	err := json.Unmarshal(text, value)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		//nolint:exhaustive // The other keys have no entry.
 		want := map[reflect.Kind]string{
 			reflect.String: "a string", reflect.Slice: "a list", reflect.Struct: "an object",
 			reflect.Bool: "true or false",

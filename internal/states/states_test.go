@@ -51,8 +51,10 @@ func TestEachRuleRejectsItsStep(t *testing.T) {
 		{"a view without votes", commit + "2 n 2 a 0 StartView", "", "view-start:5"},
 		{"a view that has not started", commit + "2 n 1 a 0", "", "view-start:5"},
 		{"a vote is taken back", commit + "2 v 1 a 0 DoViewChange; 2 n 0 a 0", "", "vote-binds:6"},
-		{"truncation", commit + "0 v 1 a 1 DoViewChange; 1 n 1 a 1; 2 n 1 - 0 GetState", "",
-			"keep-acknowledged-ops:7"},
+		{
+			"truncation", commit + "0 v 1 a 1 DoViewChange; 1 n 1 a 1; 2 n 1 - 0 GetState", "",
+			"keep-acknowledged-ops:7",
+		},
 		{"a vote after a crash", commit + "2 r 0 - 0; 2 v 1 - 0 DoViewChange", "", "recover-first:6"},
 		{"an old acknowledgement counts", "0 n 0 a 0 Prepare; 2 n 0 a 0 PrepareOK; 0 r 0 - 0;" +
 			"1 v 1 - 0 DoViewChange; 2 v 1 a 0 DoViewChange; 1 n 1 a,b 0 StartView;" +

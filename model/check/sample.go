@@ -54,6 +54,7 @@ func Replay(cfg spec.Cfg, trace io.Reader) (Outcome, error) {
 	f, err := s.replay(trace)
 	o := sampled("replay", cfg, f)
 	if errors.Is(err, explore.ErrNotABehaviour) {
+		clear(o.Figures) // The reason names the state at which the model stopped.
 		o.Status, o.Reason, err = Failed, err.Error(), nil
 	}
 	return o, err

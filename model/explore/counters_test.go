@@ -114,8 +114,10 @@ func TestITFIsReadBackOnlyIfTheModelFollows(t *testing.T) {
 	require.NoError(t, err, "another tool's trace has no labels")
 	assert.Equal(t, []string{"Increment(1)"}, Labels(path))
 
-	for _, bad := range []string{`{"states":[{}]}`, `{"states":[{"c":{"#set":7}},null]}`,
-		`{"states":[{"c":[null,{"#bigint":{}},{"#map":[1]}]}]}`} {
+	for _, bad := range []string{
+		`{"states":[{}]}`, `{"states":[{"c":{"#set":7}},null]}`,
+		`{"states":[{"c":[null,{"#bigint":{}},{"#map":[1]}]}]}`,
+	} {
 		_, err = ReadITF(strings.NewReader(bad), m)
 		assert.ErrorIs(t, err, ErrNotABehaviour, bad)
 	}

@@ -12,7 +12,8 @@ type machine struct {
 	bug switches
 }
 
-// Model returns the model of Planes.tla under c. It panics on a configuration that Validate refuses.
+// Model returns the model of Planes.tla under c. It panics on a configuration that Validate
+// refuses.
 func Model(c Config) explore.Model[State, Action] {
 	if err := c.Validate(); err != nil {
 		panic(err)
@@ -29,8 +30,10 @@ func Model(c Config) explore.Model[State, Action] {
 				}
 			}
 		},
-		Key:       func(dst []byte, s State) []byte { return s.appendKey(dst) },
-		Canonical: func(dst []byte, s State) []byte { return scaffold.AppendRecord(dst, m.variables(&s)) },
+		Key: func(dst []byte, s State) []byte { return s.appendKey(dst) },
+		Canonical: func(dst []byte, s State) []byte {
+			return scaffold.AppendRecord(dst, m.variables(&s))
+		},
 		Always: []explore.Property[State]{
 			{Name: "SeesAcknowledged", Check: seesAcknowledged},
 			{Name: "PurgeComesFirst", Check: purgeComesFirst},

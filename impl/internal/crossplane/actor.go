@@ -92,6 +92,8 @@ var scripts = [][]planes.Kind{
 }
 
 // remedies are what an actor does when something is missing.
+//
+//nolint:exhaustive // The other keys have no entry.
 var remedies = map[planes.Result]planes.Kind{
 	planes.NoTopic: planes.CreateTopic, planes.NoPartition: planes.AddPartition,
 	planes.NoGroup: planes.CreateGroup,

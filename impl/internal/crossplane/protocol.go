@@ -32,6 +32,8 @@ func permit(may bool) client.Request {
 }
 
 // fixed are the requests that are always the same.
+//
+//nolint:exhaustive // The other keys have no entry.
 var fixed = map[planes.Kind]client.Request{
 	planes.CreateTopic: requestOf(protocol.CodeCreateTopic, &protocol.CreateTopic{
 		Stream: topic.Stream, Name: topic.Topic.Name, Partitions: 1,
@@ -85,6 +87,8 @@ func (a *Actor) request() client.Request {
 }
 
 // refusals are the statuses that the workload can meet.
+//
+//nolint:exhaustive // The other keys have no entry.
 var refusals = map[protocol.Status]planes.Result{
 	protocol.StatusTopicExists:       planes.Exists,
 	protocol.StatusGroupExists:       planes.Exists,

@@ -26,8 +26,8 @@ func TestHistoriesOfBothPlanesAreLinearizable(t *testing.T) {
 	}
 }
 
-// Each reconnect costs a Register. The log here takes longer for all that the clients send than they
-// wait, so they are answered only if abandoned Registers cannot pile up.
+// Each reconnect costs a Register. The log here takes longer for all that the clients send than
+// they wait, so they are answered only if abandoned Registers cannot pile up.
 func TestRegistersDoNotSwampASlowLog(t *testing.T) {
 	t.Parallel()
 	options, err := Options{Seed: 1, Replicas: 2, Groups: 2, Clients: 96, Calm: true}.withDefaults()

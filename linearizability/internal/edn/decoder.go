@@ -124,7 +124,7 @@ func (d *Decoder) refill() error {
 	for n < size && p.partial {
 		// Not io.ReadFull, which reports the end as a truncated compressed stream does.
 		read, err := d.from.Read(d.buffer[n:size])
-		if n += read; err == io.EOF { //nolint:errorlint // Readers return io.EOF itself.
+		if n += read; err == io.EOF {
 			p.partial = false
 		} else if err != nil {
 			p.text, p.at, d.counted = "", 0, 0

@@ -205,9 +205,10 @@ func (p *Parser) dispatch(depth int) (Value, error) {
 		return Value{Kind: Symbol, Text: "#" + text}, err
 	case rest[1] == '<': // A Java object, as Clojure printed it before 1.7.
 		for i, open := 1, 0; i < len(rest); i++ {
-			if rest[i] == '<' {
+			switch rest[i] {
+			case '<':
 				open++
-			} else if rest[i] == '>' {
+			case '>':
 				open--
 			}
 			if open == 0 {

@@ -101,7 +101,8 @@ func (r run[S, A]) check(ctx context.Context, stdout io.Writer) (int, error) {
 		status = undecided
 		fmt.Fprintln(r.report, "the model has no invariant, so nothing was checked")
 	}
-	fmt.Fprintln(r.report, [...]string{passed: "PASSED", failed: "FAILED", undecided: "UNDECIDED"}[status])
+	verdicts := [...]string{passed: "PASSED", failed: "FAILED", undecided: "UNDECIDED"}
+	fmt.Fprintln(r.report, verdicts[status])
 	return status, nil
 }
 

@@ -68,11 +68,13 @@ func (s *settings) define(flags *flag.FlagSet) {
 	flags.StringVar(&s.tla, "tla", "", "write the counterexample to this `file` as a TLA+ module")
 	flags.StringVar(&s.itf, "itf", "", "write the counterexample to this `file` as ITF")
 	flags.StringVar(&s.mermaid, "mermaid", "", "write the counterexample to this `file` as Mermaid")
-	flags.StringVar(&s.replay, "replay", "", "follow the ITF trace in this `file` instead of searching")
+	flags.StringVar(&s.replay, "replay", "", "follow the ITF trace in this `file`; do not search")
 	flags.BoolVar(&s.simulate, "simulate", false, "walk randomly instead of visiting every state")
 	flags.IntVar(&s.walks, "walks", 10_000, "with --simulate: number of walks")
 	flags.IntVar(&s.steps, "steps", 100, "with --simulate: most steps in a walk")
 	flags.Uint64Var(&s.seed, "seed", 1, "with --simulate: the same seed gives the same walks")
 }
 
-func (s *settings) exportsToStdout() bool { return s.tla == "-" || s.itf == "-" || s.mermaid == "-" }
+func (s *settings) exportsToStdout() bool {
+	return s.tla == "-" || s.itf == "-" || s.mermaid == "-"
+}

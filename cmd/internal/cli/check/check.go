@@ -111,7 +111,7 @@ func Command(env *cli.Env) *cobra.Command {
 
 // flags declares the flags.
 func (f *checkFlags) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.cfg, "cfg", "", "check this configuration, such as ci-111, or this TLC cfg file")
+	flags.StringVar(&f.cfg, "cfg", "", "check this cfg, such as ci-111, or this TLC cfg file")
 	flags.BoolVar(&f.list, "list", false, "list the cfgs and mutants, of all modules or of --module")
 	f.own.flags(flags)
 	flags.StringVar(&f.engine, "engine", verify.EngineGo, "model checker: go, tlc or both")

@@ -98,7 +98,8 @@ func (t *tool) writeFormat(file string, found *check.Counterexample, format chec
 	if err := found.WriteNamed(&text, format, module); err != nil {
 		return err
 	}
-	if warning := explore.MermaidWarning(text.Bytes()); format == check.FormatMermaid && warning != "" {
+	warning := explore.MermaidWarning(text.Bytes())
+	if format == check.FormatMermaid && warning != "" {
 		fmt.Fprintln(t.Stderr, "viewstamp: warning:", warning)
 	}
 	if err := t.WriteFile(file, text.Bytes()); err != nil {

@@ -40,7 +40,8 @@ func (t *tool) list(manifest *spec.Manifest, module string, asJSON bool) (err er
 	}
 	l := listing{Cfgs: []listedCfg{}, Mutants: []listedMutant{}}
 	meanings := map[[2]string]string{}
-	for _, c := range manifest.Select(func(c spec.Cfg) bool { return module == "" || c.Module == module }) {
+	wanted := func(c spec.Cfg) bool { return module == "" || c.Module == module }
+	for _, c := range manifest.Select(wanted) {
 		if c.IsClean() {
 			l.Cfgs = append(l.Cfgs, listedCfg{c.Name, c.Module, c.Distinct, c.Purpose(), c.Config.Constants})
 			continue

@@ -34,7 +34,7 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&o.set, "set", nil, "override a constant, as in MaxCrash=1; may be repeated")
 	flags.StringVar(&o.spec, "spec", "", "check the modules and cfgs in this folder with TLC")
 	flags.StringVar(&o.module, "module", "", "the module of --cfg FILE, if it cannot be inferred")
-	flags.StringVar(&o.replay, "replay", "", "follow this ITF trace in the model, instead of searching")
+	flags.StringVar(&o.replay, "replay", "", "follow this ITF trace in the model; do not search")
 	flags.BoolVar(&o.simulate, "simulate", false, "walk randomly instead of visiting every state")
 	flags.IntVar(&o.walks.Count, "walks", 10_000, "with --simulate: number of walks")
 	flags.IntVar(&o.walks.Steps, "steps", 200, "with --simulate: most steps in a walk")
@@ -67,7 +67,7 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 	one := f.cfg != "" || f.bug != ""
 	switch {
 	case !one && (o.spec == "" || len(o.set) > 0 || o.module != "" || sampling), one && f.all:
-		return cli.Usage(command, "these flags apply to one cfg; use --cfg NAME, --cfg FILE or --bug NAME")
+		return cli.Usage(command, "these flags need one cfg; use --cfg NAME, --cfg FILE or --bug NAME")
 	case changed("serve") && (!one || f.engine != verify.EngineTLC):
 		return cli.Usage(command, "--serve runs one search in TLC; give --cfg and remove --engine")
 	case o.simulate && o.replay != "":

@@ -19,7 +19,8 @@ func SpecCommand(env *cli.Env) *cobra.Command {
 	group.AddCommand(&cobra.Command{
 		Use:   "export DIR",
 		Short: "write the embedded TLA+ modules and cfgs to a folder",
-		Long: cli.LongWithStatus(`Write the embedded TLA+ modules to DIR, and their cfgs to DIR/cfg/MODULE.
+		Long: cli.LongWithStatus(
+			`Write the embedded TLA+ modules to DIR, and their cfgs to DIR/cfg/MODULE.
 DIR must be new or empty. Edit the files, and check them with 'viewstamp check --spec DIR'.`,
 			"Exit status: 0 written; 2 wrong usage, or the folder cannot be written.",
 			"viewstamp spec export myspec"),

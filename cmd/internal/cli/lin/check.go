@@ -137,6 +137,7 @@ func (c *checker) row(ctx context.Context, file string, result *lin.Result) veri
 	case row.Status == verify.Undecided && ctx.Err() != nil: // A signal ended it, not a limit.
 		row.Reason = verify.HistoryInterrupted(ctx, file, "").Reason + "; " + result.Progress()
 	default:
+		//nolint:exhaustive // The other keys have no entry.
 		row.Reason = result.Explanation() + map[lin.StopReason]string{
 			lin.StopTime: "; raise --timeout", lin.StopMemory: "; raise --memory",
 		}[result.Stop]

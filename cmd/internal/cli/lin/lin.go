@@ -179,6 +179,7 @@ func (c *checker) parse() (err error) {
 	for _, name := range f.ignore {
 		load.Ignore = append(load.Ignore, strings.TrimPrefix(name, ":"))
 	}
+	//nolint:exhaustive // The other keys have no entry.
 	fixed := map[lin.Format]lin.Model{
 		lin.FormatJepsenEtcd: lin.Register, lin.FormatPorcupineKV: lin.KV,
 	}[load.Format]

@@ -31,7 +31,8 @@ func TestSchemasAcceptWhatTheToolWritesAndReads(t *testing.T) {
 	t.Parallel()
 	for name, values := range map[string][]any{
 		"node-input": {
-			vsrtest.Input{Type: vsrtest.Init, Replicas: 3}, vsrtest.Input{Type: vsrtest.Tick},
+			vsrtest.Input{Type: vsrtest.Init, Replicas: 3},
+			vsrtest.Input{Type: vsrtest.Tick},
 			vsrtest.Input{Type: vsrtest.Request, Client: "a", Number: 1},
 			vsrtest.Input{Type: vsrtest.Deliver},
 		},

@@ -48,15 +48,19 @@ func Format(directory string, id broker.Identity) (err error) {
 	if err := foreign(directory); err != nil {
 		return err
 	}
-	file, err := takeLockFile(directory)
-	if err != nil {
-		return fmt.Errorf("format: %w", err)
+	state := id.State()
+	// A directory that is refused below must stay untouched, so it gets no lock file.
+	if found, bad := superblock.Read(disk, datadir.Superblock, datadir.Log); bad == nil &&
+		isFormattable(found, state) {
+		var file *lockFile
+		if file, err = takeLockFile(directory); err != nil {
+			return fmt.Errorf("format: %w", err)
+		}
+		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(file))
 	if err := syncParents(directory, syncDirectory); err != nil {
 		return fmt.Errorf("format %s: %w", directory, err)
 	}
-	state := id.State()
 	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
 	if errors.Is(err, superblock.ErrFormatted) {
 		store, err = unfinished(disk, state, err)
@@ -104,6 +108,13 @@ func syncDirectory(name string) error {
 	return multierr.Append(d.Sync(), d.Close())
 }
 
+// isFormattable reports whether a directory is empty, or has only what a crash in Format left.
+func isFormattable(outcome superblock.Outcome, state superblock.GroupState) bool {
+	_, empty := outcome.(superblock.Empty)
+	found, present := outcome.(superblock.Present)
+	return empty || present && len(found.Record.Groups) == 0 && found.Record.Cluster == state.Cluster
+}
+
 // unfinished opens what a crash in Format left: a superblock of the same cluster with no group
 // in it. Any other one is refused.
 func unfinished(
@@ -113,8 +124,7 @@ func unfinished(
 	if err != nil {
 		return nil, err
 	}
-	found, present := outcome.(superblock.Present)
-	if !present || len(found.Record.Groups) > 0 || found.Record.Cluster != state.Cluster {
+	if !isFormattable(outcome, state) {
 		return nil, formatted
 	}
 	return superblock.Open(disk, datadir.Superblock, state.Cluster, datadir.Log)

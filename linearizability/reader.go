@@ -130,7 +130,7 @@ type Reader struct {
 	endMarked, ended, inArray bool
 
 	operations int
-	texts      interner
+	texts      *interner // A pointer, so that a Reader stays comparable.
 }
 
 // NewReader reads the header of a history, which may be compressed. Its errors are those of
@@ -144,7 +144,7 @@ func (l *loader) newReader(text io.Reader, fallback Model) (*Reader, error) {
 		`","version":2,"model":"register","unit":"ns"}`
 	r := &Reader{
 		loader: l, decoder: edn.NewDecoder(text, true, l.valueBytesLimit()), scale: 1,
-		header: Header{Model: fallback, Unit: Steps}, texts: interner{},
+		header: Header{Model: fallback, Unit: Steps}, texts: &interner{},
 	}
 	first, err := r.next()
 	if syntax, ok := errors.AsType[*FormatError](err); ok && syntax.Expected == incomplete {

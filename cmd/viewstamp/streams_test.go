@@ -63,7 +63,7 @@ func TestADashWritesToStdoutWhatAFileWouldHold(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
-			file := filepath.Join(t.TempDir(), "out")
+			file := filepath.Join(t.TempDir(), "Counterexample") // --tla names its module so.
 			status, _, stderr := do(t, append(strings.Fields(line), file)...)
 			require.Equal(t, statusPassed, status, stderr)
 			want, err := os.ReadFile(file)

@@ -31,8 +31,8 @@ func (id Identity) Check() error {
 	case id.Replica < 0 || id.Replica >= id.Replicas:
 		return fmt.Errorf("replica %d, expected 0 to %d", id.Replica, id.Replicas-1)
 	case id.Replaces && id.Replicas == 1:
-		return errors.New("cannot replace the only replica, because no other replica has its " +
-			"data: restore a backup")
+		return errors.New("cannot replace the only replica: expected another replica that has its " +
+			"data; restore a backup")
 	}
 	return nil
 }

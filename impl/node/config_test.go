@@ -96,7 +96,7 @@ func TestMistakesNameTheKey(t *testing.T) {
 		},
 		"wrong size": {
 			small + "[storage]\nwal_file = \"big\"\n", nil,
-			[]string{"wal_file", "64 MiB"},
+			[]string{"wal_file", "a size such as 2GiB"},
 		},
 		"not TOML": {"data_dir = \n", nil, []string{"line 1"}},
 		"no directory": {

@@ -93,7 +93,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			p.tape.newest.Records = []walread.Record{{Kind: wal.KindPrepare}}
 			s.tickUntil(func() bool { return false })
 		},
-		"lacks op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
+		"without op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
 		"missing from its superblock": func(s *simulation, p *process) {
 			s.check.groups = append(s.check.groups, s.check.groups[0])
 			s.check.stillKnown(p, 1)
@@ -167,7 +167,7 @@ func TestAnOffsetKeepsItsMessage(t *testing.T) {
 	s, _ := withSegments(t)
 	require.Empty(t, s.clients[0].sees(3, "one"))
 	require.Empty(t, s.clients[1].sees(3, "one"))
-	require.Equal(t, `offset 3 has "two", and had "one"`, s.clients[1].sees(3, "two"))
+	require.Equal(t, `offset 3 has "two", but earlier had "one"`, s.clients[1].sees(3, "two"))
 }
 
 func TestALogIsTooSmallForMoreThanHalfItsIndexOrThreeQuartersOfItsFilesButOne(t *testing.T) {

@@ -35,6 +35,7 @@ func TestTheLogsFollowRandomWalks(t *testing.T) {
 			t.Parallel()
 			var sum partitions.Counts
 			for seed := range uint64(walks) {
+				b.Config.Detaches = seed%2 == 1
 				counts, err := partitions.FollowWalk(b, wal.RecoverVerified, seed)
 				require.NoError(t, err)
 				sum.Add(counts)
@@ -79,7 +80,7 @@ func TestEveryMutantOfTheDiskIsToldApart(t *testing.T) {
 			t.Parallel()
 			for seed := range uint64(walks) {
 				for _, b := range partitions.Large() {
-					b.Config.Bugs = []model.Bug{bug}
+					b.Config.Bugs, b.Config.Detaches = []model.Bug{bug}, bug == model.TrustSameBoot
 					_, err := partitions.FollowWalk(b, wal.RecoverVerified, seed)
 					if notOfTheDisk[bug] {
 						require.NoError(t, err)

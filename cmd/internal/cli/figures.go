@@ -40,19 +40,19 @@ func Figures(f verify.Figures) string {
 	}
 	var words []string
 	for _, key := range keys {
-		value, counted := f[key]
+		value, present := f[key]
 		part, isPart := parts[key]
 		switch {
-		case !counted || isTotal(key, f):
+		case !present || isTotal(key, f):
 		case isPart:
 			words = append(words, fmt.Sprintf("%s/%s %s", Number(value), Number(f[part.total]),
 				part.words))
 		case key == check.FigureDepth, key == verify.FigureCounterexample:
 			words = append(words, key+" "+Number(value))
 		case key == check.FigureDistinct:
-			words = append(words, Number(value)+" states")
+			words = append(words, counted(value, "states"))
 		case key == verify.FigureTwins:
-			words = append(words, Number(value)+" negative controls")
+			words = append(words, counted(value, "negative controls"))
 		case key == check.FigureRatio:
 			words = append(words, fmt.Sprintf("ratio %.1f", value))
 		case key == check.FigureGoPerCPUSecond:
@@ -64,16 +64,28 @@ func Figures(f verify.Figures) string {
 		case value != math.Trunc(value):
 			words = append(words, fmt.Sprintf("%.2f %s", value, strings.ReplaceAll(key, "_", " ")))
 		default:
-			words = append(words, Number(value)+" "+strings.ReplaceAll(key, "_", " "))
+			words = append(words, counted(value, strings.ReplaceAll(key, "_", " ")))
 		}
 	}
 	return strings.Join(words, ", ")
 }
 
+// counted writes a number with its noun, which is given in the plural.
+func counted(value float64, plural string) string {
+	if value == 1 {
+		for _, ending := range [][2]string{{"ies", "y"}, {"shes", "sh"}, {"ches", "ch"}, {"s", ""}} {
+			if stem, ok := strings.CutSuffix(plural, ending[0]); ok {
+				return "1 " + stem + ending[1]
+			}
+		}
+	}
+	return Number(value) + " " + plural
+}
+
 // isTotal reports whether a figure is shown as the total of another one.
 func isTotal(key string, f verify.Figures) bool {
 	for part, of := range parts { // One at most: the order leaves no mark.
-		if _, counted := f[part]; counted && of.total == key {
+		if _, present := f[part]; present && of.total == key {
 			return true
 		}
 	}

@@ -20,6 +20,7 @@ RACE := ./impl/... ./linearizability/...
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter
 # includes go vet.
+LINTER := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 GOTEST := GOGC=300 $(GO) run ./cmd/tidy/gotest -vet=off
 VIEWSTAMP := $(GO) run ./cmd/viewstamp
 
@@ -80,7 +81,9 @@ race: ## The product and the history checkers under the race detector.
 	@$(GOTEST) -race -timeout=30m -shuffle=on $(RACE)
 
 lint: ## Linters and formatters, at the version in .ci/tools.mod.
-	$(GO) tool -modfile=.ci/tools.mod golangci-lint run $(PACKAGES)
+	@# The linter takes minutes to build, so other GOFLAGS must not cause a second build.
+	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
+	bin/golangci-lint run $(PACKAGES)
 
 tidy: ## House rules; `go run ./cmd/tidy -rules` lists them.
 	@$(GO) run ./cmd/tidy

@@ -59,3 +59,10 @@ func TestATraceWithoutItsEndIsExplainedUpToALine(t *testing.T) {
 	require.Equal(t, statusUndecided, status, stdout)
 	require.Contains(t, stdout, fmt.Sprintf("accepted up to line %d;", whole))
 }
+
+func TestALogThatEndsInsideAnEventIsReportedAsTruncated(t *testing.T) {
+	t.Parallel()
+	log := write(t, "cut.log", strings.Join(sample.Standard(3), "\n")+"\n"+
+		`iggy.sim: sim_event="PrimaryElected" plane="metadata" repl`)
+	expect(t, "trace import --from iggy.sim "+log, statusPassed, "truncated inside this line")
+}

@@ -96,6 +96,8 @@ func (c *cursor) take(line string, fits bool) bool {
 	switch {
 	case !fits:
 		err = lostError{fmt.Sprintf("more than %d bytes", lineMax)}
+	case err != nil && !c.in.Terminated():
+		err = lostError{"the log is truncated inside this line: " + err.Error()}
 	case err == nil && c.source.Replica != AnyReplica && next.event.Replica != c.source.Replica:
 		err = lostError{fmt.Sprintf("replica %d in the log of replica %d", next.event.Replica,
 			c.source.Replica)}

@@ -28,7 +28,8 @@ type limits struct {
 }
 
 func (l *limits) flags(flags *pflag.FlagSet) {
-	flags.Var(&l.memory, "memory", "stop as undecided at this much memory, such as 2GiB")
+	flags.Var(&l.memory, "memory",
+		"stop as undecided at this much memory, such as 2GiB; a bare number is bytes")
 	flags.DurationVar(&l.time, "time", 0,
 		"stop as undecided after this time, such as 30s or 8h; 0 is no limit")
 	flags.StringVar(&l.save, "save", "", "save an unfinished search to this file, also on Ctrl-C")

@@ -38,8 +38,10 @@ func mismatch(shards []shard) (index int, err error) {
 			{"command line", s.Whole.Command, first.Whole.Command},
 			{"number of shards", strconv.Itoa(s.Shard.Count), strconv.Itoa(first.Shard.Count)},
 			{"build (SHA-256 of the executable)", s.Whole.Build, first.Whole.Build},
-			{"list of jobs (does only one machine have the source tree?)", s.Whole.Plan,
-				first.Whole.Plan},
+			{
+				"list of jobs (does only one machine have the source tree?)", s.Whole.Plan,
+				first.Whole.Plan,
+			},
 		} {
 			if field[1] != field[2] {
 				return index, fmt.Errorf("shard %s in %s has another %s: found %q, but %s has %q",

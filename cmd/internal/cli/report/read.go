@@ -76,7 +76,7 @@ func (s *shard) validate() error {
 		return errors.New("found JSON that is not the report of a shard")
 	}
 	if s.Verb == verbTest {
-		s.Checks = []runner.Check{s.testReport.check(s.Whole.Command)}
+		s.Checks = []runner.Check{s.check(s.Whole.Command)}
 	} else if s.Checks == nil {
 		return errors.New("found no list of checks")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -36,6 +37,13 @@ func TestMessagesLostToARestoredCopyAreKeptAndReported(t *testing.T) {
 	p.start(2)
 	p.ready(1)
 	p.ready(2)
+	// If node 0 returned before the partition had a new view, its vote would save the messages.
+	newView := regexp.MustCompile(`"group": 1,\s+"status": "normal",\s+"view": [1-9]`)
+	p.eventually("the partition goes on without node 0", func() bool {
+		_, first := p.get(1, "/status")
+		_, second := p.get(2, "/status")
+		return newView.MatchString(first) && newView.MatchString(second)
+	})
 
 	p.start(0)
 	var kept []string

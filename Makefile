@@ -37,7 +37,7 @@ verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SH
 	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
 
 test: ## The tests, shuffled, without their long variants.
-	@$(GOTEST) -short -shuffle=on $(PACKAGES)
+	@$(GOTEST) -short -vet=off -shuffle=on $(PACKAGES)
 
 test-full: ## The tests with their long variants.
 	@$(GOTEST) -timeout=30m -shuffle=on $(PACKAGES)

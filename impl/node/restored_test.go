@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,11 +19,14 @@ func TestMessagesLostToARestoredCopyAreKeptAndReported(t *testing.T) {
 	c := newTester(p.clients, rootPassword)
 	require.NoError(t, c.createTopic("persisted", 1, "persisted"))
 	require.NoError(t, c.sendOnce("persisted", "before the copy"))
-	p.kill(2)
+	// Node 2 stays up during the copy. Without a quorum node 0 would change its view, and its
+	// later log would then win the last view change and save the messages.
+	p.ready(2)
 	p.stop(1)
 	older := filesOf(t, p.dirs[1])
 	p.start(1)
 	p.ready(1)
+	p.kill(2)
 	const count = 10
 	for n := range count {
 		require.NoError(t, c.sendOnce("persisted", fmt.Sprint("acknowledged message ", n)))
@@ -37,13 +39,6 @@ func TestMessagesLostToARestoredCopyAreKeptAndReported(t *testing.T) {
 	p.start(2)
 	p.ready(1)
 	p.ready(2)
-	// If node 0 returned before the partition had a new view, its vote would save the messages.
-	newView := regexp.MustCompile(`"group": 1,\s+"status": "normal",\s+"view": [1-9]`)
-	p.eventually("the partition goes on without node 0", func() bool {
-		_, first := p.get(1, "/status")
-		_, second := p.get(2, "/status")
-		return newView.MatchString(first) && newView.MatchString(second)
-	})
 
 	p.start(0)
 	var kept []string

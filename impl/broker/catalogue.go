@@ -12,7 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -94,13 +93,6 @@ func (c *catalogue) reach(ctx context.Context, op wire.Op) error {
 			return ctx.Err()
 		}
 	}
-}
-
-// current says that this replica has executed everything that it knows to be committed, in
-// status normal. It may still be behind what it does not know of.
-func (c *catalogue) current() bool {
-	s := c.group.host.Standing()
-	return s.Status == vsr.StatusNormal && s.CommitMin == s.CommitMax && s.CommitMax > 0
 }
 
 // admit makes a body for the log of a client's request: without passwords and tokens.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -20,8 +19,7 @@ const Version = "viewstamp"
 // protocol.ProtocolVersion's minor version.
 const protocolMin = protocol.ProtocolVersion
 
-// login checks who the client is, by what this replica has executed, and binds a session at
-// the primary of the metadata, wherever that is.
+// login authenticates the client and registers its session in the metadata group.
 func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
 	given, err := protocol.DecodeLogin(m.Body)
@@ -37,7 +35,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if s.number != 0 && m.Client != s.client {
 		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
 	}
-	user, why, err := b.catalogue.authenticate(ctx, given)
+	user, why, err := s.authenticate(ctx, given)
 	switch {
 	case err != nil:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
@@ -76,79 +74,6 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	told := *reply
 	told.Body = body
 	return wire.AppendClientReply(nil, &told), nil
-}
-
-// authenticate returns who has these credentials, or why nobody has.
-//
-// Errors: this replica cannot say: it does not answer, or it has not caught up, so that what
-// it does not know may exist.
-func (c *catalogue) authenticate(ctx context.Context, given protocol.Credentials) (
-	user uint32, why wire.EvictionReason, err error,
-) {
-	if given.Token != "" {
-		return c.authenticateToken(ctx, given.Token)
-	}
-	var hash string
-	var active, current bool
-	err = c.do(ctx, func() {
-		found := c.machine.Login(given.User)
-		user, hash, active, current = found.ID, found.Hash, found.Active, c.current()
-	})
-	if err != nil {
-		return 0, 0, err
-	}
-	right, err := c.verify(ctx, hash, given.Password)
-	switch {
-	case err != nil:
-		return 0, 0, err
-	case !right && !current:
-		return 0, 0, errBehind
-	case !right:
-		return 0, wire.EvictedInvalidCredentials, nil
-	case !active:
-		return 0, wire.EvictedUserInactive, nil
-	}
-	return user, 0, nil
-}
-
-// verify compares a password with a hash. Hashing takes memory: a few at a time.
-//
-// Errors: the context ends.
-func (c *catalogue) verify(ctx context.Context, hash, password string) (bool, error) {
-	now := time.UnixMicro(int64(c.clock.Now()))
-	if c.passwords.Knows(hash, password, now) {
-		return true, nil
-	}
-	select {
-	case c.hashing <- struct{}{}:
-		defer func() { <-c.hashing }()
-	case <-ctx.Done():
-		return false, ctx.Err()
-	}
-	return c.passwords.Verify(hash, password, now), nil
-}
-
-func (c *catalogue) authenticateToken(ctx context.Context, token string) (
-	user uint32, why wire.EvictionReason, err error,
-) {
-	digest := credentials.DigestOf(token)
-	var status protocol.Status
-	var current bool
-	err = c.do(ctx, func() {
-		user, status = c.machine.TokenLogin(digest, c.clock.Now())
-		current = c.current()
-	})
-	switch {
-	case err != nil:
-		return 0, 0, err
-	case status == protocol.StatusOK:
-		return user, 0, nil
-	case !current:
-		return 0, 0, errBehind
-	case status == protocol.StatusUserInactive:
-		return 0, wire.EvictedUserInactive, nil
-	}
-	return 0, wire.EvictedInvalidToken, nil
 }
 
 // rootPause is how often the root's first password is looked after.

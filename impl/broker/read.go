@@ -74,6 +74,9 @@ func (g *Group) read(m *wire.Request) {
 			return nil, uint32(statusStale)
 		case code == codeSettle:
 			return nil, 0
+		case g.attendance != nil && (code == codeUser || code == codeToken):
+			answer, status := g.broker.catalogue.credentials(code, m.Body)
+			return answer, uint32(status)
 		case code == codeRevision:
 			latest := g.broker.catalogue.revisions.latest.get()
 			return binary.LittleEndian.AppendUint64(nil, uint64(latest)), 0

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d3db077caa4a31d2 fff154e954cdee06 525b3182557a1ab2 7506b69022b25ef8 ", digests)
+	assert.Equal(t, "d3db077caa4a31d2 fff154e954cdee06 eead0b274c9b6a8c 7506b69022b25ef8 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "045b3cce5df94ff82203985f8a27e03f0c28bc1ed4a0fe3b49280c6191f1bc7e",
+	assert.Equal(t, "d74bef3fc631b1279630bcbc485e9e9ca35208d0a28ed3e6942cddfb6138b2a3",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -1,0 +1,90 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/credentials"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A node's copy of the metadata may lack a new user, or still hold a password or token that was
+// revoked. A login therefore reads the credentials from the metadata's primary, linearizably (R22).
+// The node itself verifies the password, so that no password crosses the mesh.
+
+// Both codes are answered with the user's id (4 bytes), the [wire.EvictionReason] that applies even
+// if the secret is right (1 byte), and for a user the password hash.
+const (
+	// codeUser asks for the credentials of a user name.
+	codeUser protocol.Code = 0x4000_0110
+	// codeToken asks for the owner of a token's digest.
+	codeToken protocol.Code = 0x4000_0111
+
+	credentialsFixedBytes = 5
+)
+
+// authenticate returns the user who has these credentials, or the reason to refuse them.
+//
+// Errors: the metadata's primary does not answer in time.
+func (s *Session) authenticate(ctx context.Context, given protocol.Credentials) (
+	user uint32, why wire.EvictionReason, err error,
+) {
+	c, code, key := s.broker.catalogue, codeUser, []byte(given.User)
+	if given.Token != "" {
+		digest := credentials.DigestOf(given.Token)
+		code, key = codeToken, digest[:]
+	}
+	reply := s.readStrictly(ctx, c.group, code, key)
+	if reply.Status != 0 || len(reply.Body) < credentialsFixedBytes {
+		return 0, 0, errBehind
+	}
+	if code == codeUser {
+		right, err := c.verify(ctx, string(reply.Body[credentialsFixedBytes:]), given.Password)
+		if err != nil || !right {
+			return 0, wire.EvictedInvalidCredentials, err
+		}
+	}
+	return binary.LittleEndian.Uint32(reply.Body), wire.EvictionReason(reply.Body[4]), nil
+}
+
+// credentials answers [codeUser] and [codeToken]. It runs on the metadata's shard.
+func (c *catalogue) credentials(code protocol.Code, key []byte) ([]byte, protocol.Status) {
+	if c.op.Load() == 0 { // The root's first password is still to be set.
+		return nil, protocol.StatusNotAccepted
+	}
+	found, why := c.machine.Login(string(key)), wire.EvictionReason(0)
+	if code == codeToken {
+		var digest credentials.Digest
+		copy(digest[:], key)
+		var status protocol.Status
+		found.ID, status = c.machine.TokenLogin(digest, c.clock.Now())
+		found.Hash, found.Active = "", status != protocol.StatusUserInactive
+		if status != protocol.StatusOK {
+			why = wire.EvictedInvalidToken
+		}
+	}
+	if !found.Active {
+		why = wire.EvictedUserInactive
+	}
+	answer := append(binary.LittleEndian.AppendUint32(nil, found.ID), byte(why))
+	return append(answer, found.Hash...), protocol.StatusOK
+}
+
+// verify compares a password with a hash. Hashing takes memory: a few at a time.
+//
+// Errors: the context ends.
+func (c *catalogue) verify(ctx context.Context, hash, password string) (bool, error) {
+	now := time.UnixMicro(int64(c.clock.Now()))
+	if c.passwords.Knows(hash, password, now) {
+		return true, nil
+	}
+	select {
+	case c.hashing <- struct{}{}:
+		defer func() { <-c.hashing }()
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+	return c.passwords.Verify(hash, password, now), nil
+}

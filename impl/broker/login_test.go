@@ -1,0 +1,61 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// tryLogin returns why a new connection is evicted, or 0 if it is logged in.
+func (p *process) tryLogin(t *testing.T, body protocol.Body) wire.EvictionReason {
+	t.Helper()
+	frame, _ := p.Open("test").Serve(t.Context(), wire.AppendClientRequest(nil, &wire.Request{
+		Client: p.drawClient(), Operation: wire.OperationRegister,
+		Body: protocol.MustAppend(nil, body),
+	}))
+	from, err := wire.DecodeFromNode(frame)
+	require.NoError(t, err)
+	if from.Eviction != nil {
+		return from.Eviction.Reason
+	}
+	require.Zero(t, from.Reply.Status)
+	return 0
+}
+
+func TestALoginAtALaggingNodeSeesAcknowledgedCredentials(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	admin, lagging := w.processes[0].connect(), w.processes[2]
+	version := protocol.Version{Protocol: protocol.ProtocolVersion, Library: "t", Release: "1"}
+	create := func(name string) *protocol.Login {
+		require.Zero(t, admin.do(protocol.OperationCreateUser,
+			&protocol.CreateUser{Name: name, Password: "secret", Status: protocol.UserActive}))
+		return &protocol.Login{Version: version, User: name, Password: "secret"}
+	}
+	deleted := create("deleted")
+	w.pass(100)
+	w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
+		return to == lagging.id && m.GroupID() == metadata.MetadataGroup &&
+			m.Command() != wire.CommandReply
+	}
+	assert.Zero(t, lagging.tryLogin(t, create("created")))
+	require.Zero(t, admin.do(protocol.OperationDeleteUser,
+		&protocol.UserRef{User: protocol.Named("deleted")}))
+	assert.Equal(t, wire.EvictedInvalidCredentials, lagging.tryLogin(t, deleted))
+}
+
+func TestAClientCannotReadPasswordHashes(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t, 1).processes[0].connect()
+	for _, code := range []protocol.Code{codeUser, codeToken} {
+		for _, code := range []protocol.Code{code, code.Linearizable()} {
+			_, status := c.poll(code)
+			assert.Equal(t, protocol.StatusInvalidCommand, status)
+		}
+	}
+}

@@ -9,6 +9,7 @@ SEED ?= 1
 BENCH ?= .
 FUZZTIME ?= 10s
 SOAK ?= 10m
+ROWS ?= all
 # Binaries are not stamped with the state of git: they build in an export of the tree,
 # and in a clone that belongs to another user, too.
 export GOFLAGS ?= -buildvcs=false
@@ -85,6 +86,10 @@ lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
 	bin/golangci-lint run $(PACKAGES)
 
+lint-peers: ## The same linters on the benchmark's peers, which are a module of their own.
+	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
+	cd bench/peers && ../../bin/golangci-lint run ./...
+
 tidy: ## House rules; `go run ./cmd/tidy -rules` lists them.
 	@$(GO) run ./cmd/tidy
 
@@ -104,6 +109,10 @@ bench: ## Benchmarks (make bench BENCH=Append), then traces, histories and simul
 	$(VIEWSTAMP) bench conform
 	$(VIEWSTAMP) bench lin
 	$(VIEWSTAMP) bench sim
+
+bench-node: ## Three nodes against etcd's Raft, NATS and an ideal log: ROWS=small ARGS='--rounds 3'
+	@$(GO) -C bench/peers mod download
+	@$(VIEWSTAMP) bench node --peers bench/peers --rows $(ROWS) $(ARGS)
 
 golden: ## Rewrite expected output; read the diff before you commit it.
 	$(GO) test $(GOLDEN) -update
@@ -128,6 +137,6 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
 .PHONY: examples examples-full interop lint-python
-.PHONY: test-slurm test-kubernetes
+.PHONY: bench-node lint-peers test-slurm test-kubernetes
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -73,6 +73,7 @@ func TestBadUsageAndBadInputGetOneLineAndStatusTwo(t *testing.T) {
 		"picture of TLC's":     {"check --bug no_nonce --mermaid x --engine tlc", "--engine go"},
 		"bench of nothing":     {"bench check --cfg ant", "ant|did you mean"},
 		"a size with a unit":   {"bench node --bytes 2MiB", "--bytes 2097152"},
+		"an unknown row":       {"bench node --rows tiny", "expected all or some of [small"},
 		"bench of a mutant":    {"bench check --cfg bug-no_nonce", "clean cfg"},
 		"picture of a graph":   {"check --graphs --cfg ci-110 --mermaid x", "--mermaid|--engine"},
 		"golden to nowhere":    {"check --write-golden nowhere", "nowhere"},

@@ -22,6 +22,9 @@ type Result struct {
 	Failed    int
 	// P50 and P99 are latencies at the client.
 	P50, P99 time.Duration
+
+	cpu     time.Duration // Of all three servers, for one payload.
+	submits int           // Those of the warm-up too.
 }
 
 // Load lets each client submit payloads of so many bytes, one after the other, first for a while
@@ -30,6 +33,7 @@ func Load(ctx context.Context, clients []Client, bytes int, warm, counted time.D
 	type seen struct {
 		latencies []time.Duration
 		failed    int
+		submits   int
 	}
 	all := make([]seen, len(clients))
 	begin := time.Now().Add(warm)
@@ -47,6 +51,7 @@ func Load(ctx context.Context, clients []Client, bytes int, warm, counted time.D
 				}
 				err := c.Submit(ctx, payload)
 				now := time.Now()
+				all[i].submits++
 				switch {
 				case now.Before(begin) || now.After(end):
 				case err != nil:
@@ -62,7 +67,7 @@ func Load(ctx context.Context, clients []Client, bytes int, warm, counted time.D
 	var latencies []time.Duration
 	for _, s := range all {
 		latencies = append(latencies, s.latencies...)
-		r.Failed += s.failed
+		r.Failed, r.submits = r.Failed+s.failed, r.submits+s.submits
 	}
 	r.PerSecond = float64(len(latencies)) / counted.Seconds()
 	if n := len(latencies); n > 0 {

@@ -43,9 +43,9 @@ func buildPeer(ctx context.Context, sources, out string, kind peerKind) (string,
 		return "", fmt.Errorf("no %s in %s", kind.source, sources)
 	}
 	binary := filepath.Join(out, kind.source)
-	command := exec.CommandContext(ctx, "go", "build", "-o", binary, ".")
+	command := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", binary, ".")
 	command.Dir = from
-	command.Env = append(os.Environ(), "GOPROXY=off", "GOFLAGS=-buildvcs=false")
+	command.Env = append(os.Environ(), "GOPROXY=off")
 	said, err := command.CombinedOutput()
 	if err != nil {
 		line, _, _ := strings.Cut(strings.TrimSpace(string(said)), "\n")
@@ -90,6 +90,13 @@ func startPeer(dir, binary string, kind peerKind, log io.Writer) (*peer, error) 
 }
 
 func (p *peer) name() string { return p.kind.title }
+
+func (p *peer) pids() (all []int) {
+	for _, command := range p.commands {
+		all = append(all, command.Process.Pid)
+	}
+	return all
+}
 
 func (p *peer) close() error {
 	for i, command := range p.commands {
@@ -146,6 +153,7 @@ type peerClient struct {
 	conn   net.Conn
 	reader *bufio.Reader
 	last   uint64
+	frame  []byte
 }
 
 func dialPeer(ctx context.Context, address string) (*peerClient, error) {
@@ -174,10 +182,10 @@ func (c *peerClient) ask(ctx context.Context, op byte, payload []byte) ([]byte, 
 		return nil, err
 	}
 	c.last++
-	frame := binary.LittleEndian.AppendUint32(nil, uint32(peerHeadBytes+len(payload)))
+	frame := binary.LittleEndian.AppendUint32(c.frame[:0], uint32(peerHeadBytes+len(payload)))
 	frame = binary.LittleEndian.AppendUint64(frame, c.last)
-	frame = append(append(frame, op), payload...)
-	if _, err := c.conn.Write(frame); err != nil {
+	c.frame = append(append(frame, op), payload...)
+	if _, err := c.conn.Write(c.frame); err != nil {
 		return nil, err
 	}
 	var head [4 + peerHeadBytes]byte

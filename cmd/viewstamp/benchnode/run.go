@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"go.uber.org/multierr"
 )
 
@@ -30,6 +32,11 @@ type Options struct {
 	Warm, Counted time.Duration
 	// Log takes what the processes say.
 	Log io.Writer
+
+	// against is the only other system, if it is set. The zero kind is none.
+	against *peerKind
+	// messages is the number of messages in a request, and partitions that of the topic; 0 is 1.
+	messages, partitions int
 }
 
 // Comparison is what one thing came to, as medians over the rounds.
@@ -40,6 +47,12 @@ type Comparison struct {
 	Failed    int
 	// Share is our speed divided by this one's: the median of the rounds' ratios.
 	Share float64
+	// Tail is P99 divided by P50, likewise.
+	Tail float64
+	// CPU is the time that all three servers use for one request, and PeakMiB the largest resident
+	// memory of any of them. Both are 0 without Linux's /proc.
+	CPU     time.Duration
+	PeakMiB float64
 }
 
 // Report is what a run came to. The first is ours.
@@ -68,6 +81,12 @@ func Start(ctx context.Context, options Options) (_ *Bench, err error) {
 		return nil, err
 	}
 	b.targets = append(b.targets, b.ours)
+	if kind := options.against; kind != nil {
+		if kind.title == "" {
+			return b, nil
+		}
+		return b, b.startPeer(ctx, *kind)
+	}
 	if options.Alone {
 		alone, err := startOurs(ctx, "alone", filepath.Join(root, "alone"), options,
 			"batches.requests=1", "batches.pipeline=32")
@@ -136,7 +155,7 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 	submitted, flushed := 0.0, 0.0
 	for range b.options.Rounds {
 		for i, t := range b.targets {
-			before, err := b.ours.flushes(ctx)
+			before, err := b.ours.sum(ctx, "wal_flushes_total", 0, 1, 2)
 			if err != nil {
 				return Report{}, err
 			}
@@ -148,7 +167,7 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 			if i > 0 {
 				continue
 			}
-			after, err := b.ours.flushes(ctx)
+			after, err := b.ours.sum(ctx, "wal_flushes_total", 0, 1, 2)
 			if err != nil {
 				return Report{}, err
 			}
@@ -159,6 +178,7 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 	report := Report{Absent: b.absent, PerFlush: submitted / max(flushed, 1)}
 	for i, t := range b.targets {
 		report.Compared = append(report.Compared, compare(t.name(), results[0], results[i]))
+		_, report.Compared[i].PeakMiB = usage(t.pids()...)
 	}
 	return report, nil
 }
@@ -174,24 +194,44 @@ func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	r := Load(ctx, clients, b.options.Bytes, b.options.Warm, b.options.Counted)
+	// What the previous system left in the page cache must not be written during this turn.
+	_ = exec.CommandContext(ctx, "sync", "-f", b.root).Run() // Not every system has the command.
+	before, _ := usage(t.pids()...)
+	o := b.options
+	r := Load(ctx, clients, o.Bytes*max(o.messages, 1), o.Warm, o.Counted)
+	after, _ := usage(t.pids()...)
+	r.cpu = (after - before) / time.Duration(max(r.submits, 1))
 	if r.PerSecond == 0 {
 		return r, fmt.Errorf("nothing was acknowledged, %d failed", r.Failed)
 	}
 	return r, ctx.Err()
 }
 
+// usage returns the processes' total CPU time, and the largest of their peak memories in MiB.
+func usage(pids ...int) (cpu time.Duration, peak float64) {
+	for _, pid := range pids {
+		if process, err := procfs.NewProc(pid); err == nil {
+			stat, _ := process.Stat() // A process that has ended counts as 0.
+			status, _ := process.NewStatus()
+			cpu += time.Duration(stat.CPUTime() * float64(time.Second))
+			peak = max(peak, float64(status.VmHWM)/(1<<20))
+		}
+	}
+	return cpu, peak
+}
+
 func compare(name string, ours, theirs []Result) Comparison {
 	c := Comparison{Name: name}
-	var speeds, shares []float64
-	var p50, p99 []time.Duration
+	var speeds, shares, tails []float64
+	var p50, p99, cpu []time.Duration
 	for i, r := range theirs {
 		speeds, shares = append(speeds, r.PerSecond), append(shares, ours[i].PerSecond/r.PerSecond)
 		p50, p99 = append(p50, r.P50), append(p99, r.P99)
+		cpu, tails = append(cpu, r.cpu), append(tails, float64(r.P99)/float64(max(r.P50, 1)))
 		c.Failed += r.Failed
 	}
 	c.PerSecond, c.Share = median(speeds), median(shares)
-	c.P50, c.P99 = median(p50), median(p99)
+	c.P50, c.P99, c.CPU, c.Tail = median(p50), median(p99), median(cpu), median(tails)
 	return c
 }
 

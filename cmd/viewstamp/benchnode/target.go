@@ -1,13 +1,15 @@
 package benchnode
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
-	"regexp"
-	"strconv"
+	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
@@ -22,19 +24,28 @@ type target interface {
 	name() string
 	// clients connects so many.
 	clients(ctx context.Context, count int) ([]Client, error)
+	pids() []int
 	close() error
 }
 
 // streamName and topicName are where payloads go.
 const streamName, topicName = "bench", "payloads"
 
-// ours is three nodes with one partition, persisted.
+var persisted = protocol.TextOption(protocol.OptionDurability, "persisted")
+
+// ours is three nodes with one persisted topic.
 type ours struct {
 	title   string
 	cluster *dev.Cluster
 	stop    context.CancelFunc
 	ended   chan error
 	token   string
+	options Options
+	// restarted are the nodes that a workload has started again, added counts the partitions that it
+	// has created, and filled is set once it has written its initial data.
+	restarted [3]*exec.Cmd
+	added     int
+	filled    bool
 }
 
 func startOurs(ctx context.Context, title, dir string, options Options, settings ...string) (
@@ -48,7 +59,7 @@ func startOurs(ctx context.Context, title, dir string, options Options, settings
 		return nil, err
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	o := &ours{title: title, cluster: cluster, stop: stop, ended: make(chan error, 1)}
+	o := &ours{title: title, cluster: cluster, stop: stop, ended: make(chan error, 1), options: options}
 	go func() { o.ended <- cluster.Wait(running) }()
 	if err := o.prepare(ctx); err != nil {
 		return nil, fmt.Errorf("prepare topic: %w; %w", err, o.close())
@@ -67,8 +78,8 @@ func (o *ours) prepare(ctx context.Context) error {
 	if _, err := c.CreateStream(ctx, streamName); err != nil {
 		return err
 	}
-	_, err = c.CreateTopic(ctx, protocol.Named(streamName), topicName, 1,
-		protocol.TextOption(protocol.OptionDurability, "persisted"))
+	_, err = c.CreateTopic(ctx, protocol.Named(streamName), topicName,
+		uint32(max(o.options.partitions, 1)), persisted)
 	if err != nil {
 		return err
 	}
@@ -79,69 +90,84 @@ func (o *ours) prepare(ctx context.Context) error {
 
 func (o *ours) name() string { return o.title }
 
+func (o *ours) pids() []int { return o.cluster.PIDs }
+
 func (o *ours) close() error {
+	for i, command := range o.restarted {
+		if command != nil && command.Process != nil {
+			_ = o.kill(i) // It may have been killed already.
+		}
+	}
 	o.stop()
 	return <-o.ended
 }
 
+func (o *ours) open(ctx context.Context) (*ourClient, error) {
+	c, err := client.Open(ctx, client.Options{Addresses: o.cluster.ClientAddresses, Token: o.token})
+	to := client.Partition{Stream: protocol.Named(streamName), Topic: protocol.Named(topicName)}
+	return &ourClient{Client: c, to: to, bytes: o.options.Bytes}, err
+}
+
 func (o *ours) clients(ctx context.Context, count int) ([]Client, error) {
 	var all []Client
-	for range count {
-		c, err := client.Open(ctx, client.Options{
-			Addresses: o.cluster.ClientAddresses, Token: o.token,
-		})
+	for i := range count {
+		c, err := o.open(ctx)
 		if err != nil {
 			return all, err
 		}
-		all = append(all, ourClient{c})
+		c.to.ID = uint32(i % max(o.options.partitions, 1))
+		all = append(all, c)
 	}
 	return all, nil
 }
 
-type ourClient struct{ *client.Client }
+// ourClient sends a payload as one batch of messages of the given size.
+type ourClient struct {
+	*client.Client
+	to      client.Partition
+	bytes   int
+	builder batch.Builder
+}
 
-func (c ourClient) Submit(ctx context.Context, payload []byte) error {
-	var b batch.Builder
-	if err := b.Append(batch.Message{Payload: payload}); err != nil {
-		return err
+func (c *ourClient) Submit(ctx context.Context, payload []byte) error {
+	c.builder.Reset()
+	for message := range slices.Chunk(payload, max(c.bytes, 16)) {
+		if err := c.builder.Append(batch.Message{Payload: message}); err != nil {
+			return err
+		}
 	}
-	_, err := c.Send(ctx, client.Partition{
-		Stream: protocol.Named(streamName), Topic: protocol.Named(topicName),
-	}, b.Bytes(), false)
+	_, err := c.Send(ctx, c.to, c.builder.Bytes(), false)
 	return err
 }
 
-// flushes sums what all nodes have flushed of their logs.
-func (o *ours) flushes(ctx context.Context) (float64, error) {
-	sum := 0.0
-	for _, address := range o.cluster.MetricsAddresses {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet,
-			"http://"+address+"/metrics", http.NoBody)
-		if err != nil {
-			return 0, err
-		}
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			return 0, err
-		}
-		text, err := io.ReadAll(response.Body)
-		if err := response.Body.Close(); err != nil {
-			return 0, err
-		}
-		found := flushesLine.FindSubmatch(text)
-		if err != nil || found == nil {
-			return 0, fmt.Errorf("metrics of %s: no sync count: %w", address, err)
-		}
-		n, err := strconv.ParseFloat(strings.TrimSpace(string(found[1])), 64)
-		if err != nil {
-			return 0, err
+// get reads a page of a node's admin address.
+func (o *ours) get(ctx context.Context, replica int, path string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet,
+		"http://"+o.cluster.MetricsAddresses[replica]+path, http.NoBody)
+	if err != nil {
+		return nil, err
+	}
+	response, err := (&http.Client{Timeout: peerReady}).Do(request)
+	if err != nil {
+		return nil, err
+	}
+	text, err := io.ReadAll(response.Body)
+	return text, errors.Join(err, response.Body.Close())
+}
+
+// sum adds up a counter of some nodes.
+func (o *ours) sum(ctx context.Context, metric string, replicas ...int) (sum float64, err error) {
+	for _, replica := range replicas {
+		text, err := o.get(ctx, replica, "/metrics")
+		_, rest, _ := strings.Cut(string(text), "\nviewstamp_"+metric+" ")
+		var n float64
+		if _, missing := fmt.Sscan(rest, &n); missing != nil {
+			return 0, fmt.Errorf("read %s of node %d: %w", metric, replica, cmp.Or(err, missing))
 		}
 		sum += n
 	}
 	return sum, nil
 }
-
-var flushesLine = regexp.MustCompile(`(?m)^viewstamp_wal_flushes_total (.*)$`)
 
 // bare is the disk alone: one writer that overwrites a pre-zeroed file and flushes.
 type bare struct {
@@ -172,6 +198,8 @@ func startBare(dir string) (*bare, error) {
 }
 
 func (b *bare) name() string { return "bare flush" }
+
+func (b *bare) pids() []int { return nil }
 
 func (b *bare) close() error {
 	if err := b.file.Close(); err != nil {

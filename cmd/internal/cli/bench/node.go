@@ -3,8 +3,10 @@ package bench
 import (
 	"context"
 	"fmt"
+	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/benchnode"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 )
@@ -27,9 +30,20 @@ func (t *tool) benchNode() *cobra.Command {
 			`Start three nodes on this machine. Each client sends messages to one partition and
 waits until a quorum has synced each one. The measurements alternate with a baseline that
 only overwrites a preallocated file and syncs it, and with the replicated logs in DIR.
-share is the cluster's median throughput relative to that column. Use an idle machine.`,
+share is the cluster's median throughput relative to that column. Use an idle machine.
+
+--rows prints the project's performance table instead, or some of its rows:
+  small    messages of --bytes from each number of --clients, against etcd's Raft
+  large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log
+  nats     4 producers, 1 partition, batches of 1,000 x 256 B, against NATS JetStream
+  memory   the peak memory of a node while 600 MB go to 40 partitions
+  catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
+  idle     the CPU time of the busiest node with 1,000 idle partitions
+  create   the creation of 10,000 partitions
+The first three need --peers bench/peers. The others start no further round after 45 s.`,
 			"viewstamp bench node",
 			"viewstamp bench node --peers DIR --clients 16",
+			"viewstamp bench node --peers bench/peers --rows small,large --rounds 3",
 			"viewstamp bench node --alone --clients 64,256"),
 		Args: cli.None,
 	}
@@ -45,27 +59,26 @@ share is the cluster's median throughput relative to that column. Use an idle ma
 	flags.IntVar(&o.Rounds, "rounds", 5, "measurements of each system")
 	flags.DurationVar(&o.Counted, "turn", 2*time.Second, "length of one measurement")
 	asJSON := cli.JSONFlag(flags)
-	command.RunE = func(command *cobra.Command, _ []string) error {
-		switch {
-		case o.Rounds < 1 || o.Counted < 10*time.Millisecond || o.Bytes < 16 || o.Bytes > 1<<20:
-			return cli.Usage(command, "--rounds %d --turn %s --bytes %d, expected at least 1, 10ms and "+
-				"16 to 1048576", o.Rounds, o.Counted, o.Bytes)
-		case len(*clients) == 0 || slices.Min(*clients) < 1 || slices.Max(*clients) > 1024:
-			return cli.Usage(command, "--clients %v, expected 1 to 1024 each", *clients)
+	rows := flags.StringSlice("rows", nil, "rows of the performance table, or all")
+	scale := flags.Float64("scale", 1, "factor for the sizes of memory, catchup, idle and create")
+	profiles := flags.String("profiles", "", "directory that receives a CPU profile of each node")
+	command.RunE = func(command *cobra.Command, _ []string) (err error) {
+		if slices.Equal(*rows, []string{"all"}) {
+			*rows = benchnode.Rows()
 		}
-		program, err := os.Executable()
-		if err != nil {
-			return t.Fail(fmt.Errorf("find this program: %w", err))
+		if err := checkNodeFlags(command, o, *clients, *rows, *scale); err != nil {
+			return err
 		}
-		o.Program = func(config string, settings ...string) []string {
-			serve := []string{program, "serve", "--config", config}
-			for _, setting := range settings {
-				serve = append(serve, "--set", setting)
-			}
-			return serve
+		if o.Program, err = serveLine(*profiles); err != nil {
+			return t.Fail(err)
 		}
 		o.Warm, o.Log = o.Counted/4, t.Stderr
 		report := t.newReport("node", *asJSON)
+		if len(*rows) > 0 {
+			return t.printRows(report, *rows, func(row string) ([]benchnode.Line, error) {
+				return benchnode.Measure(command.Context(), row, o, *clients, *scale)
+			})
+		}
 		bench, err := benchnode.Start(command.Context(), o)
 		if err != nil {
 			return t.Fail(err)
@@ -78,6 +91,86 @@ share is the cluster's median throughput relative to that column. Use an idle ma
 		return multierr.Append(t.end(report), bench.Close())
 	}
 	return command
+}
+
+func checkNodeFlags(
+	command *cobra.Command, o benchnode.Options, clients []int, rows []string, scale float64,
+) error {
+	unknown := func(row string) bool { return !slices.Contains(benchnode.Rows(), row) }
+	switch {
+	case o.Rounds < 1 || o.Counted < 10*time.Millisecond || o.Bytes < 16 || o.Bytes > 1<<20:
+		return cli.Usage(command, "--rounds %d --turn %s --bytes %d, expected at least 1, 10ms and "+
+			"16 to 1048576", o.Rounds, o.Counted, o.Bytes)
+	case len(clients) == 0 || slices.Min(clients) < 1 || slices.Max(clients) > 1024:
+		return cli.Usage(command, "--clients %v, expected 1 to 1024 each", clients)
+	case slices.ContainsFunc(rows, unknown):
+		return cli.Usage(command, "--rows %q, expected all or some of %v", rows, benchnode.Rows())
+	case !(scale > 0 && scale <= 1):
+		return cli.Usage(command, "--scale %v, expected more than 0 and at most 1", scale)
+	}
+	return nil
+}
+
+// serveLine returns the command line of a node. Profiles are numbered in the order of the starts.
+func serveLine(profiles string) (func(config string, settings ...string) []string, error) {
+	program, err := os.Executable()
+	if err == nil && profiles != "" {
+		err = os.MkdirAll(profiles, 0o750)
+	}
+	started := 0
+	return func(config string, settings ...string) []string {
+		serve := []string{program, "serve", "--config", config}
+		for _, setting := range settings {
+			serve = append(serve, "--set", setting)
+		}
+		if profiles != "" {
+			serve = append(serve, "--cpu-profile", filepath.Join(profiles, fmt.Sprint(started, ".prof")))
+		}
+		started++
+		return serve
+	}, err
+}
+
+// printRows prints each row as soon as it is measured. A row that fails does not stop the others.
+func (t *tool) printRows(
+	report *cli.Report, rows []string, measure func(row string) ([]benchnode.Line, error),
+) error {
+	out := t.Stdout
+	if report.JSON {
+		out = io.Discard
+	}
+	fmt.Fprintln(out, "row             median                  goal rounds  system    requests/s"+
+		"  p50 ms  p99 ms CPU us/req peak MiB failed")
+	for _, row := range rows {
+		lines, err := measure(row)
+		reproduce := "make bench-node ROWS=" + row
+		for _, l := range lines {
+			figures := verify.Figures{"median": l.Value, "rounds": float64(l.Rounds)}
+			text := fmt.Sprintf("%-13s %8.2f %-12s %8s %6d", l.Name, l.Value, l.Unit, l.Goal, l.Rounds)
+			for i, s := range l.Systems {
+				if i > 0 {
+					text += fmt.Sprintf("\n%51s", "")
+				}
+				p50, p99, cpu := s.P50.Seconds()*1e3, s.P99.Seconds()*1e3, s.CPU.Seconds()*1e6
+				text += fmt.Sprintf("  %-9s %10.0f %7.2f %7.2f %10.1f %8.0f %6d", s.Name, s.PerSecond,
+					p50, p99, cpu, s.PeakMiB, s.Failed)
+				maps.Copy(figures, verify.Figures{
+					s.Name + "_per_second": s.PerSecond, s.Name + "_p50_ms": p50, s.Name + "_p99_ms": p99,
+					s.Name + "_cpu_us": cpu, s.Name + "_mib": s.PeakMiB, s.Name + "_failed": float64(s.Failed),
+				})
+			}
+			fmt.Fprintln(out, text)
+			report.Add(verify.Done("bench/"+l.Name, verify.EngineGo, figures, reproduce))
+		}
+		if err != nil {
+			fmt.Fprintf(out, "%-13s no result: %v\n", row, err)
+			report.Add(verify.Errored("bench/"+row, verify.EngineGo, reproduce, err))
+		}
+	}
+	if report.JSON {
+		return report.End()
+	}
+	return cli.VerdictError{Status: runner.Judge(report.Checks)}
 }
 
 // compareNodes is a check for each thing that was compared.

@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"os"
+	"runtime/pprof"
 
 	"github.com/spf13/cobra"
 
@@ -79,6 +80,7 @@ error; 2 wrong usage or an invalid configuration.`,
 	file := flags.String("config", "", "TOML configuration file; - is standard input")
 	settings := flags.StringArray("set", nil, "override one key, as key=value; may be repeated")
 	trace := flags.String("trace", "", "append each protocol step to this file (sets trace.file)")
+	profile := flags.String("cpu-profile", "", "write a CPU profile of the whole run to this file")
 	example := flags.Bool("example", false, "print a commented example configuration")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if *example {
@@ -100,6 +102,14 @@ error; 2 wrong usage or an invalid configuration.`,
 			config.Trace.File = *trace
 		}
 		config.Trace.Spec = spec.SHA256("VSR")
+		if *profile != "" {
+			out, err := os.Create(*profile)
+			if err != nil {
+				return cli.Usage(command, "--cpu-profile: %v; name a file that can be written", err)
+			}
+			_ = pprof.StartCPUProfile(out) // It fails only if a profile is already running.
+			defer pprof.StopCPUProfile()
+		}
 		n, err := node.Start(config, node.NewLog(config.Log, t.Stderr))
 		if err != nil {
 			return t.Fail(err)

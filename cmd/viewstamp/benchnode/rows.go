@@ -1,0 +1,120 @@
+package benchnode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"go.uber.org/multierr"
+)
+
+// Line is one result in the table of [Measure].
+type Line struct {
+	Name  string
+	Value float64 // The median of the rounds.
+	// Unit describes Value, and Goal is the project's aim for it.
+	Unit, Goal string
+	Rounds     int
+	// Systems are the measurements behind Value. The first is ours.
+	Systems []Comparison
+}
+
+// Rows returns the names that [Measure] accepts.
+func Rows() []string {
+	return []string{"small", "large", "nats", "memory", "catchup", "idle", "create"}
+}
+
+// Measure runs one workload on new clusters. Clients are the client counts of "small". Scale
+// multiplies the amounts of data and the numbers of partitions in the workloads without a peer.
+func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
+	lines []Line, err error,
+) {
+	scaled := func(n int) int { return int(math.Ceil(float64(n) * scale)) }
+	o.Alone, o.against = false, &peerKind{}
+	switch row {
+	case "small":
+		o.against = &peerKinds[1]
+	case "large":
+		o.against, o.Bytes, o.messages, o.partitions = &peerKinds[0], 1000, 250, 4
+	case "nats":
+		o.against, o.Bytes, o.messages = &peerKind{"nats", "peer-nats", "256"}, 256, 1000
+	case "memory":
+		o.Bytes, o.messages, o.partitions = 1000, 250, 40
+		return repeat(ctx, o, true, func(b *Bench) ([]Line, error) { return b.memory(ctx, scaled(600)) })
+	case "catchup":
+		o.Bytes, o.messages = 1000, 250
+		return repeat(ctx, o, false, func(b *Bench) ([]Line, error) {
+			return b.catchUp(ctx, scaled(2000), scaled(80))
+		})
+	case "idle":
+		return repeat(ctx, o, false, func(b *Bench) ([]Line, error) { return b.idle(ctx, scaled(1000)) })
+	case "create":
+		return repeat(ctx, o, true, func(b *Bench) ([]Line, error) { return b.create(ctx, scaled(1000)) })
+	default:
+		return nil, fmt.Errorf("no workload %q; choose from %v", row, Rows())
+	}
+	b, err := Start(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(b))
+	if row != "small" {
+		clients = []int{4}
+	}
+	for _, count := range clients {
+		report, err := b.Run(ctx, count)
+		if err != nil {
+			return lines, err
+		}
+		all := report.Compared
+		line := Line{row, all[1].Share, "x " + all[1].Name, ">= 4", o.Rounds, all}
+		switch row {
+		case "small":
+			line.Name, line.Goal = fmt.Sprint("small/", count), ">= 1"
+		case "large":
+			line.Goal = ">= 0.55"
+			return []Line{line, {"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil}}, nil
+		}
+		lines = append(lines, line)
+	}
+	return lines, nil
+}
+
+// rowLimit is the time after which a workload without a peer starts no further round.
+const rowLimit = 45 * time.Second
+
+// repeat returns the median round of each line. With fresh, each round has a new cluster.
+func repeat(ctx context.Context, o Options, fresh bool, round func(*Bench) ([]Line, error)) (
+	[]Line, error,
+) {
+	var rounds [][]Line
+	started := time.Now()
+	more := func() bool {
+		return len(rounds) == 0 || len(rounds) < o.Rounds && time.Since(started) < rowLimit
+	}
+	for more() {
+		b, err := Start(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+		for first := true; err == nil && (first || !fresh && more()); first = false {
+			var lines []Line
+			lines, err = round(b)
+			rounds = append(rounds, lines)
+		}
+		if err := errors.Join(err, b.Close()); err != nil {
+			return nil, err
+		}
+	}
+	medians := make([]Line, len(rounds[0]))
+	for i := range medians {
+		slices.SortFunc(rounds, func(a, b []Line) int { return cmp.Compare(a[i].Value, b[i].Value) })
+		medians[i] = rounds[len(rounds)/2][i]
+		medians[i].Rounds = len(rounds)
+	}
+	return medians, nil
+}

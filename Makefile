@@ -55,6 +55,9 @@ examples-full: ## The same with 1,000 seeds for each group size and every bug in
 interop: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
 	@examples/interop/run.sh
 
+test-install: ## Install from a clone, a git URL and, with goreleaser, an archive.
+	@VIEWSTAMP_INSTALL=1 $(GOTEST) -count=1 -timeout=30m -run Installing ./docs
+
 test-slurm: ## Run examples/shards/slurm.sh on a Slurm on loopback; needs root and slurm-wlm.
 	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
 	PATH="$(CURDIR)/out/bin:$$PATH" examples/shards/test-slurm.sh
@@ -137,6 +140,6 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
 .PHONY: examples examples-full interop lint-python
-.PHONY: bench-node lint-peers test-slurm test-kubernetes
+.PHONY: bench-node lint-peers test-install test-slurm test-kubernetes
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

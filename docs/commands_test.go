@@ -37,7 +37,7 @@ func TestCommands(t *testing.T) {
 				if strict || b.language == "console" {
 					require.NoError(t, b.markingError(), path)
 				}
-				if b.language != "console" && b.options["file"] == "" {
+				if b.language != "console" && b.options["file"] == "" || b.options["in"] == "clone" {
 					continue
 				}
 				if session == nil {
@@ -75,23 +75,29 @@ func newShell(t *testing.T) *shell {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("the commands of the manual need bash")
 	}
-	env := environment(t)
-	s := &shell{dir: t.TempDir(), logs: t.TempDir()}
+	dir := t.TempDir()
 	root, err := filepath.Abs("..")
 	require.NoError(t, err)
 	entries, err := os.ReadDir(root)
 	require.NoError(t, err)
 	for _, e := range entries {
 		if partOfCheckout(root, e) {
-			require.NoError(t, os.Symlink(filepath.Join(root, e.Name()), filepath.Join(s.dir, e.Name())))
+			require.NoError(t, os.Symlink(filepath.Join(root, e.Name()), filepath.Join(dir, e.Name())))
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), pageLimit)
+	return startShell(t, dir, environment(t), pageLimit)
+}
+
+func startShell(t *testing.T, dir string, env []string, limit time.Duration) *shell {
+	t.Helper()
+	s := &shell{dir: dir, logs: t.TempDir()}
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	s.expired = ctx.Done()
 	bash := exec.CommandContext(ctx, "bash", "--noprofile", "--norc", "-o", "pipefail")
 	bash.Dir, bash.Env = s.dir, env
 	bash.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	bash.Cancel = func() error { return syscall.Kill(-bash.Process.Pid, syscall.SIGKILL) }
+	var err error
 	s.input, err = bash.StdinPipe()
 	require.NoError(t, err)
 	output, err := bash.StdoutPipe()
@@ -150,7 +156,7 @@ func (s *shell) run(c command) error {
 		missing := c.missing(string(output))
 		switch {
 		case !answered:
-			return fmt.Errorf("the shell ended or exceeded %s; output:\n%s", pageLimit, output)
+			return fmt.Errorf("the shell ended or exceeded its time limit; output:\n%s", output)
 		case s.statuses.Text() != strconv.Itoa(c.status):
 			return fmt.Errorf("exit status %s, expected %d; output:\n%s",
 				s.statuses.Text(), c.status, output)

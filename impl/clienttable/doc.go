@@ -66,16 +66,7 @@
 // A larger reply is sent once and not stored, and a retry is answered with Gone. A Resize changes
 // the capacity, up to [SlotsMax].
 //
-// Lookups do not allocate. These results of go test -run '^$' -bench . -benchmem ./impl/clienttable
-// are for a full table of the first configuration, on one virtual CPU of an AMD EPYC:
-//
-//	AnswerReplay       800 ns    0 allocations   a different client each time
-//	AnswerOver          65 ns    0
-//	Judge              136 ns    0               with 8 requests in flight
-//	ExecuteRequest     120 ns    0               the body is not copied
-//	RegisterEvicts    6500 ns    2               the row, and the session that ended
-//	Snapshot            13 ms    0               12.9 MB
-//	Restore             33 ms    57,457          16.0 MB, 1.2 bytes for each of the snapshot
+// Lookups do not allocate. docs/reference/performance.md has the measured costs.
 //
 // # Snapshot
 //

@@ -3,7 +3,7 @@ package wire
 // Message is one frame, decoded. The concrete types are pointers, one for each [Command]:
 // [*Request], [*Prepare], [*PrepareOK], [*Reply], [*Commit], [*StartViewChange],
 // [*DoViewChange], [*StartView], [*RequestStartView], [*RequestPrepares], [*RepairPrepare],
-// [*ConfirmView], [*ConfirmViewOK].
+// [*ConfirmView], [*ConfirmViewOK], and the two messages of state transfer.
 //
 // A message is immutable once it is sent or received: several receivers may share it.
 //

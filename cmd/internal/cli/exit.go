@@ -22,7 +22,7 @@ const (
 // VerdictError ends a command whose checks are reported already.
 type VerdictError struct{ Status verify.Status }
 
-// Error is for nobody: the report has said everything.
+// Error is never printed, because the report has the details.
 func (e VerdictError) Error() string { return "checks: " + string(e.Status) }
 
 // helpError ends a command that was asked for nothing: its help is the answer.
@@ -32,7 +32,7 @@ type helpError struct{ command *cobra.Command }
 func (e helpError) Error() string { return e.command.CommandPath() + ": expected a command" }
 
 // Status turns what a command returned into the exit status, and prints an error that
-// nobody has seen yet as one line.
+// is not yet reported as one line.
 func (e *Env) Status(err error) int {
 	var verdict VerdictError
 	var help helpError

@@ -22,7 +22,7 @@ var CheckpointChanges = []CheckpointChange{
 	{"a fetch of an op above the log", traces.EventStartTransfer, aboveTheLog},
 	{"an installed checkpoint of another prepare", traces.EventInstall, anotherChecksum},
 	{"an installed checkpoint that executes beyond", traces.EventInstall, executesOneMore},
-	{"headers that nobody prepared", traces.EventRaiseHead, headOfNobody},
+	{"headers that no primary prepared", traces.EventRaiseHead, headOfNobody},
 }
 
 func notExecuted(e *traces.Event)     { e.Args.Op, e.Args.Checksum = e.After.CommitMin+1, "" }

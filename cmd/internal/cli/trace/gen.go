@@ -24,7 +24,7 @@ var covers = []string{verify.CoverEdges, verify.CoverWalks, verify.CoverGoals, v
 // allCfgs as --cfg, with --cover mutants, is every mutant's cfg.
 const allCfgs = "all"
 
-// walksDefault is how many walks there are if nobody says.
+// walksDefault is the default number of walks.
 const walksDefault = 100
 
 func (t *tool) traceGen() *cobra.Command {

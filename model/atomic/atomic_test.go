@@ -8,19 +8,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
-// At each bound the protocol keeps what it promises; each mutant breaks the invariants
-// that name it, in as many states as in TLC.
+// Each mutant breaks the invariants that name it, in as many states as in TLC.
 func TestMutantsAreCaught(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		bug      Bug
-		property string // Empty: none is broken.
+		property string
 		states   int
 	}{
-		{"", "", 0},
 		{PromiseAlone, "StartsWithCommitted", 6},
 		{PromiseAlone, "CommittedHeld", 7},
 		{AckAfterLeaving, "StartsWithCommitted", 7},
@@ -30,31 +29,18 @@ func TestMutantsAreCaught(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(tc.property, " by ", tc.bug), func(t *testing.T) {
 			t.Parallel()
-			c := Config{MaxRequest: 1, MaxView: 1}
-			if tc.bug != "" {
-				c.Bugs = []Bug{tc.bug}
-			}
-			m := Model(c)
-			if tc.property != "" {
-				for _, property := range invariants() {
-					if property.Name == tc.property {
-						m.Always = []explore.Property[State]{property}
-					}
-				}
-			}
-			result, err := explore.Check(t.Context(), m, explore.Options{})
-			require.NoError(t, err)
-			if tc.property == "" {
-				assert.Nil(t, result.Violation)
-				assert.True(t, result.Complete)
-				assert.Empty(t, result.Unreached())
-				return
-			}
-			require.NotNil(t, result.Violation, "%d states and no violation", result.Distinct)
-			assert.Len(t, result.Violation.Path, tc.states)
-			assert.NotEmpty(t, result.Violation.Reason)
+			modeltest.Caught(t, Model(Config{MaxRequest: 1, MaxView: 1, Bugs: []Bug{tc.bug}}),
+				tc.property, tc.states)
 		})
 	}
+}
+
+func TestTheCleanProtocolHasTheGraphOfTheSpec(t *testing.T) {
+	t.Parallel()
+	c := Config{MaxRequest: 1, MaxView: 1}
+	modeltest.Clean(t, Model(c), 4463, 13)
+	modeltest.Labels(t, Model(c), ActionCalls(c))
+	assert.Equal(t, 4463, modeltest.Texts(t, Model(c)))
 }
 
 // bounds are those at which the refinement is tested: small, in both forms of the log

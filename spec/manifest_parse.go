@@ -67,10 +67,10 @@ func (m *Manifest) add(files map[string][]byte, file string) error {
 		return fmt.Errorf("%s: nested include; list each module's file in %s", file, manifestFile)
 	}
 	maps.Copy(m.Unbroken, raw.Unbroken)
-	at := 0
+	at, mutants := 0, map[string][]Mutant{}
 	for _, cfgText := range raw.Cfgs {
 		at += bytes.Index(text[at:], cfgText) // Raw messages are copies of the text, in order.
-		cfg, err := parseCfg(files, cfgText)
+		cfg, err := parseCfg(files, mutants, cfgText)
 		if err == nil {
 			err = m.checkUnique(cfg)
 		}
@@ -99,7 +99,8 @@ func (m *Manifest) checkUnique(cfg Cfg) error {
 
 // parseCfg decodes one entry, reads its cfg file and checks the two against each
 // other. A fault of the cfg file is a configError, which names its own line.
-func parseCfg(files map[string][]byte, text []byte) (Cfg, error) {
+// mutants caches the mutants by module, because finding them scans the module's text.
+func parseCfg(files map[string][]byte, mutants map[string][]Mutant, text []byte) (Cfg, error) {
 	var written manifestCfg
 	if err := decodeStrict(text, &written); err != nil {
 		return Cfg{}, err
@@ -120,23 +121,24 @@ func parseCfg(files map[string][]byte, text []byte) (Cfg, error) {
 		return Cfg{}, configError{err}
 	}
 	cfg.Config = config
-	modules, err := moduleFiles(files, cfg.Module)
-	if err != nil {
-		return Cfg{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
+	if _, known := mutants[cfg.Module]; !known {
+		modules, err := moduleFiles(files, cfg.Module)
+		if err == nil {
+			mutants[cfg.Module], err = mutantsIn(modules, cfg.Module)
+		}
+		if err != nil {
+			return Cfg{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
+		}
 	}
-	if err := checkCfg(cfg, modules); err != nil {
+	if err := checkCfg(cfg, mutants[cfg.Module]); err != nil {
 		return Cfg{}, fmt.Errorf("cfg %s: %w", cfg.Name, err)
 	}
 	return cfg, nil
 }
 
 // checkCfg says what of a cfg contradicts itself, its file or its module.
-func checkCfg(cfg Cfg, modules map[string][]byte) error {
+func checkCfg(cfg Cfg, mutants []Mutant) error {
 	bugs, err := cfg.Config.Constants.Set("Bugs")
-	if err != nil {
-		return err
-	}
-	mutants, err := mutantsIn(modules, cfg.Module)
 	if err != nil {
 		return err
 	}

@@ -82,11 +82,12 @@ func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.St
 // next returns the next request of a writer.
 func (s *Session) next(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
 ) *wire.Request {
-	return &wire.Request{
+	m := &wire.Request{
 		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
-		UserID: s.user, Body: body, RequestChecksum: wire.ChecksumOf(body),
-		Timestamp: stamped | uint64(stamp),
+		UserID: s.user, Body: body, Timestamp: stamped | uint64(stamp),
 	}
+	m.HashBody()
+	return m
 }
 
 // drawClient draws the name of a client.

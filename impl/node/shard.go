@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -55,8 +56,10 @@ type shard struct {
 	// groups are those of this shard; by turn.
 	groups map[wire.GroupID]hosted
 	// last is the message that was encoded last: most go to several replicas; by turn.
-	last      wire.Message
-	lastFrame []byte
+	last               wire.Message
+	lastHead, lastBody []byte
+	// sent is the mesh if this turn has queued frames. They leave together at its end; by turn.
+	sent *transport.Mesh
 
 	dropped atomic.Uint64
 }
@@ -162,8 +165,13 @@ func (s *shard) inTurn(do func()) bool {
 	s.busy.Store(true)
 	do()
 	left := s.work()
+	sent := s.sent
+	s.sent = nil
 	s.busy.Store(false)
 	s.turn.Unlock()
+	if sent != nil {
+		sent.Flush()
+	}
 	return left || s.pending.Load() > 0
 }
 

@@ -99,9 +99,11 @@ type network struct{ node *Node }
 func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 	s := w.node.shardOf(m.GroupID())
 	if m != s.last {
-		s.last, s.lastFrame = m, wire.Encode(m)
+		s.last = m
+		s.lastHead, s.lastBody = wire.EncodeParts(m)
 	}
-	return w.node.mesh.Send(to, s.lastFrame)
+	s.sent = w.node.mesh
+	return s.sent.Queue(to, s.lastHead, s.lastBody)
 }
 
 // Connected implements [broker.Network].

@@ -42,7 +42,7 @@ func prepareRecord(p vsr.StorePrepare) wal.Record {
 			Kind: wal.KindPrepare, Group: h.Group, Op: h.Op, Checksum: h.Checksum,
 			LogView: p.LogView, Fill: p.Fill,
 		},
-		Body: wire.AppendPrepareHeader(nil, h), Rest: p.Prepare.Body,
+		Body: wire.AppendPrepareHeader(nil, h), Rest: p.Prepare.Body, ChecksumBody: h.Checksum,
 	}
 }
 

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bufio"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -78,7 +79,8 @@ func (m *Mesh) replace(from wire.ReplicaID, conn net.Conn) {
 // read delivers frames until the connection ends or says what cannot be.
 func (m *Mesh) read(from wire.ReplicaID, conn net.Conn) error {
 	reader := frameReader{
-		conn: conn, pace: m.config.Limits.Pace, maxBytes: m.config.Limits.FrameBytes,
+		conn: conn, in: bufio.NewReaderSize(conn, 32<<10), pace: m.config.Limits.Pace,
+		maxBytes: m.config.Limits.FrameBytes,
 	}
 	for {
 		frame, _, err := reader.next()

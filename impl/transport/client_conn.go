@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"crypto/tls"
@@ -15,6 +16,7 @@ import (
 const (
 	lingerTime  = time.Second
 	lingerBytes = 4 << 20
+	readBytes   = 4 << 10 // The size of a connection's read buffer.
 )
 
 // clientConn is one client's connection: a request, its reply, the next request.
@@ -78,7 +80,8 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 	defer stop()
 	limits := c.server.config.Limits
 	reader := frameReader{
-		conn: conn, pace: limits.Pace, maxBytes: limits.FrameBytes, budget: c.server.budget,
+		conn: conn, in: bufio.NewReaderSize(conn, readBytes), pace: limits.Pace,
+		maxBytes: limits.FrameBytes, budget: c.server.budget,
 	}
 	for c.setBusy(false) {
 		frame, left, err := reader.next()

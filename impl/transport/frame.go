@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// firstBytes is how much memory a body gets before any of it has arrived.
+// firstBytes is how much memory a body gets before any of it has arrived, unless the connection has
+// already delivered larger frames.
 const firstBytes = 64 << 10
 
 // errMemory refuses a body for which the budget has no room. The stream is intact: the body
@@ -50,10 +52,12 @@ func (p Pace) limit(sizeBytes int) time.Duration {
 // frameReader reads the frames of one connection.
 type frameReader struct {
 	conn     net.Conn
+	in       *bufio.Reader // Of conn: one read takes a small frame whole, or several.
 	pace     Pace
 	maxBytes int
 	budget   *Budget
 	header   [wire.HeaderBytes]byte
+	largest  int // The size of the largest whole frame so far.
 }
 
 // next returns a whole frame, in memory of its own that the budget has been charged for: the
@@ -73,53 +77,55 @@ func (r *frameReader) next() (frame []byte, left int, err error) {
 		}
 		return nil, 0, &SizeError{Header: r.header[:], Declared: size, Limit: r.maxBytes}
 	}
-	if err := r.conn.SetReadDeadline(time.Now().Add(r.pace.limit(size))); err != nil {
+	if err := r.expect(size-wire.HeaderBytes, r.pace.limit(size)); err != nil {
 		return nil, 0, err
 	}
 	return r.body(size)
 }
 
+// expect limits the time for the next bytes, unless they have arrived. A limit of 0 is none.
+func (r *frameReader) expect(bytes int, limit time.Duration) error {
+	switch {
+	case r.in.Buffered() >= bytes:
+		return nil
+	case limit <= 0:
+		return r.conn.SetReadDeadline(time.Time{})
+	}
+	return r.conn.SetReadDeadline(time.Now().Add(limit))
+}
+
 // begin reads a header. A connection may be silent before it, not within it.
 func (r *frameReader) begin() error {
-	var idle time.Time
-	if r.pace.Idle > 0 {
-		idle = time.Now().Add(r.pace.Idle)
-	}
-	if err := r.conn.SetReadDeadline(idle); err != nil {
+	if err := r.expect(1, r.pace.Idle); err != nil {
 		return err
 	}
-	n, err := r.conn.Read(r.header[:])
-	if n == 0 {
-		if err == nil {
-			err = io.ErrNoProgress
-		}
+	if _, err := r.in.Peek(1); err != nil {
 		return err
 	}
-	if err := r.conn.SetReadDeadline(time.Now().Add(r.pace.Frame)); err != nil {
+	if err := r.expect(wire.HeaderBytes, r.pace.Frame); err != nil {
 		return err
 	}
-	if _, err := io.ReadFull(r.conn, r.header[n:]); err != nil {
-		return unexpected(err)
-	}
-	return nil
+	_, err := io.ReadFull(r.in, r.header[:])
+	return unexpected(err)
 }
 
 // body reads what follows the header. Memory is taken as the bytes arrive, so that declaring
 // a large frame costs its sender more than us.
 func (r *frameReader) body(size int) (frame []byte, left int, err error) {
-	held := min(size, firstBytes)
+	held := min(size, max(firstBytes, 2*r.largest))
 	if !r.budget.Acquire(held) {
 		return nil, size - wire.HeaderBytes, errMemory
 	}
 	frame = append(make([]byte, 0, held), r.header[:]...)
 	for {
-		n, err := io.ReadFull(r.conn, frame[len(frame):cap(frame)])
+		n, err := io.ReadFull(r.in, frame[len(frame):cap(frame)])
 		frame = frame[:len(frame)+n]
 		if err != nil {
 			r.budget.Release(held)
 			return nil, 0, unexpected(err)
 		}
 		if len(frame) == size {
+			r.largest = max(r.largest, size)
 			return frame, 0, nil
 		}
 		more := min(size-held, held)
@@ -137,7 +143,7 @@ func (r *frameReader) skip(left int) error {
 	if err := r.conn.SetReadDeadline(time.Now().Add(r.pace.limit(left))); err != nil {
 		return err
 	}
-	_, err := io.CopyN(io.Discard, r.conn, int64(left))
+	_, err := io.CopyN(io.Discard, r.in, int64(left))
 	return unexpected(err)
 }
 

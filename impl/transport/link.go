@@ -5,7 +5,9 @@ import (
 	"crypto/tls"
 	"errors"
 	"net"
+	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -17,8 +19,8 @@ const (
 	commandPing   = 1
 	offsetSize    = 48
 	offsetCommand = 60
-	// batchFrames is how many frames go into one write at most.
-	batchFrames = 64
+	// directBytes bounds what [link.flush] writes on its caller's goroutine.
+	directBytes = 64 << 10
 )
 
 // pingFrame is a header that says nothing.
@@ -34,37 +36,114 @@ type link struct {
 	mesh      *Mesh
 	to        wire.ReplicaID
 	address   string
-	queue     chan []byte
-	bytes     atomic.Int64
 	connected atomic.Bool
+	wake      chan struct{} // Tells the link's goroutine to write.
+
+	mu     sync.Mutex
+	queued [][]byte
+	// held counts the frames that are queued or being written, and fresh the queued ones.
+	held, fresh amount
+
+	// writer is held for a write, and guards the fields below. Lock it before mu.
+	writer sync.Mutex
+	raw    syscall.RawConn // Nil with TLS, and without a connection.
+	parts  [][]byte        // Taken from the queue; written parts are empty.
+	taken  amount
 }
+
+type amount struct{ frames, bytes int64 }
+
+func (a *amount) add(frames, bytes int64) { a.frames, a.bytes = a.frames+frames, a.bytes+bytes }
 
 func newLink(m *Mesh, to wire.ReplicaID, address string) *link {
-	return &link{
-		mesh: m, to: to, address: address, queue: make(chan []byte, m.config.Limits.QueueFrames),
+	return &link{mesh: m, to: to, address: address, wake: make(chan struct{}, 1)}
+}
+
+// queue adds a frame for the next flush or drops it, and never waits.
+func (l *link) queue(head, body []byte) bool {
+	size, limits := int64(len(head)+len(body)), &l.mesh.config.Limits
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch {
+	case !l.connected.Load():
+		l.mesh.stats.dropped[DropDisconnected].Add(1)
+		return false
+	case l.fresh.frames >= int64(limits.QueueFrames),
+		l.held.frames > 0 && l.held.bytes+size > limits.QueueBytes:
+		l.mesh.stats.dropped[DropFull].Add(1)
+		return false
+	}
+	l.queued = append(l.queued, head, body)
+	l.held.add(1, size)
+	if l.fresh.add(1, size); l.fresh.bytes > directBytes {
+		l.rouse() // A long wait for the flush must not fill the queue.
+	}
+	return true
+}
+
+// flush sends what is queued, and never waits. Waking the link's goroutine costs more than a small
+// write, so the caller writes if the socket has room. The goroutine writes the rest.
+func (l *link) flush() {
+	l.mu.Lock()
+	fresh := l.fresh
+	l.mu.Unlock()
+	if fresh.frames == 0 {
+		return
+	}
+	if fresh.bytes <= directBytes && l.writer.TryLock() {
+		written := l.raw != nil && len(l.parts) == 0 && l.writeDirect()
+		l.writer.Unlock()
+		if written {
+			return
+		}
+	}
+	l.rouse()
+}
+
+func (l *link) rouse() {
+	select {
+	case l.wake <- struct{}{}:
+	default:
 	}
 }
 
-// send queues a frame or drops it, and never waits.
-func (l *link) send(frame []byte) bool {
-	if !l.connected.Load() {
-		l.mesh.stats.dropped[DropDisconnected].Add(1)
-		return false
-	}
-	size := int64(len(frame))
-	if l.bytes.Add(size) > l.mesh.config.Limits.QueueBytes && l.bytes.Load() != size {
-		l.bytes.Add(-size)
-		l.mesh.stats.dropped[DropFull].Add(1)
-		return false
-	}
-	select {
-	case l.queue <- frame:
+// writeDirect reports whether one write that does not wait has sent everything.
+func (l *link) writeDirect() bool {
+	l.take()
+	n := tryWrite(l.raw, l.parts)
+	if int64(n) == l.taken.bytes {
+		l.finish(true)
 		return true
-	default:
-		l.bytes.Add(-size)
-		l.mesh.stats.dropped[DropFull].Add(1)
-		return false
 	}
+	for i, part := range l.parts {
+		l.parts[i], n = part[min(n, len(part)):], max(n-len(part), 0)
+	}
+	return false
+}
+
+// take moves the queue behind the parts. The caller holds writer.
+func (l *link) take() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.parts = append(l.parts, l.queued...)
+	l.taken.add(l.fresh.frames, l.fresh.bytes)
+	clear(l.queued)
+	l.queued, l.fresh = l.queued[:0], amount{}
+}
+
+// finish counts the taken frames as sent or lost, and forgets them. The caller holds writer.
+func (l *link) finish(sent bool) {
+	l.mu.Lock()
+	l.held.add(-l.taken.frames, -l.taken.bytes)
+	l.mu.Unlock()
+	if sent {
+		l.mesh.stats.sent.Add(uint64(l.taken.frames))
+		l.mesh.stats.sentBytes.Add(uint64(l.taken.bytes))
+	} else {
+		l.mesh.stats.dropped[DropLost].Add(uint64(l.taken.frames))
+	}
+	clear(l.parts)
+	l.parts, l.taken = l.parts[:0], amount{}
 }
 
 // run connects, writes, and connects again, until the mesh closes.
@@ -120,9 +199,8 @@ func (l *link) session() (reached bool, err error) {
 	}
 	l.mesh.stats.dialed.Add(1)
 	l.mesh.config.Log.Info("connected to replica", "replica", l.to, "address", l.address)
-	l.connected.Store(true)
-	defer l.drain()
-	defer l.connected.Store(false)
+	l.use(conn)
+	defer l.use(nil)
 	// Nothing is sent here after the handshake: a read returns when the other end has gone.
 	l.mesh.running.Go(func() {
 		defer cancel()
@@ -151,83 +229,49 @@ func (l *link) dial() (net.Conn, error) {
 	return secure, nil
 }
 
-// write sends what is queued, several frames at a time, and a ping where nothing is.
-func (l *link) write(ctx context.Context, conn net.Conn) error {
+// write sends what flush has left, and a ping at each keepalive interval.
+func (l *link) write(ctx context.Context, conn net.Conn) (err error) {
 	limits := l.mesh.config.Limits
-	ping := time.NewTicker(limits.Keepalive)
-	defer ping.Stop()
-	quiet := true
-	batch := make([][]byte, 0, batchFrames)
-	for {
-		batch = batch[:0]
+	ticker := time.NewTicker(limits.Keepalive)
+	defer ticker.Stop()
+	for err == nil {
+		var ping []byte
 		select {
 		case <-ctx.Done():
 			return net.ErrClosed
-		case <-ping.C:
-			if !quiet {
-				quiet = true
-				continue
-			}
-			batch = append(batch, pingFrame)
-		case frame := <-l.queue:
-			quiet = false
-			batch = l.take(append(batch, frame))
+		case <-ticker.C:
+			ping = pingFrame
+		case <-l.wake:
 		}
-		if err := l.flush(conn, batch); err != nil {
-			return err
+		l.writer.Lock()
+		l.take()
+		l.parts = append(l.parts, ping)
+		limit := limits.Write + limits.Pace.limit(int(l.taken.bytes))
+		if err = conn.SetWriteDeadline(time.Now().Add(limit)); err == nil {
+			buffers := net.Buffers(l.parts)
+			_, err = buffers.WriteTo(conn)
 		}
-	}
-}
-
-// take adds what else is queued.
-func (l *link) take(batch [][]byte) [][]byte {
-	for len(batch) < batchFrames {
-		select {
-		case frame := <-l.queue:
-			batch = append(batch, frame)
-		default:
-			return batch
+		if l.finish(err == nil); err != nil {
+			l.raw = nil // The stream may end within a frame.
 		}
+		l.writer.Unlock()
 	}
-	return batch
-}
-
-func (l *link) flush(conn net.Conn, batch [][]byte) error {
-	ping, count := isPing(batch[0]), uint64(len(batch))
-	var size int64
-	for _, frame := range batch {
-		size += int64(len(frame))
-	}
-	limit := l.mesh.config.Limits.Write + l.mesh.config.Limits.Pace.limit(int(size))
-	err := conn.SetWriteDeadline(time.Now().Add(limit))
-	if err == nil {
-		buffers := net.Buffers(batch) // WriteTo eats the slices in it.
-		_, err = buffers.WriteTo(conn)
-	}
-	if ping {
-		return err
-	}
-	l.bytes.Add(-size)
-	if err != nil {
-		l.mesh.stats.dropped[DropLost].Add(count)
-		return err
-	}
-	l.mesh.stats.sent.Add(count)
-	l.mesh.stats.sentBytes.Add(uint64(size))
-	return nil
+	return err
 }
 
 func isPing(frame []byte) bool { return frame[offsetCommand] == commandPing }
 
-// drain forgets what is queued: the protocol sends again what matters.
-func (l *link) drain() {
-	for {
-		select {
-		case frame := <-l.queue:
-			l.bytes.Add(-int64(len(frame)))
-			l.mesh.stats.dropped[DropLost].Add(1)
-		default:
-			return
-		}
+// use begins a connection, or ends it if conn is nil. It drops what is queued, because the protocol
+// retransmits what it needs.
+func (l *link) use(conn net.Conn) {
+	l.writer.Lock()
+	defer l.writer.Unlock()
+	l.raw = nil
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		l.raw, _ = tcp.SyscallConn() // Without it, the link's goroutine writes everything.
 	}
+	l.connected.Store(false)
+	l.take()
+	l.finish(false)
+	l.connected.Store(conn != nil)
 }

@@ -138,11 +138,26 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 // Send queues a frame for a replica and returns at once. It reports whether the frame was
 // queued; it may be lost even so. The frame must not change afterwards.
 func (m *Mesh) Send(to wire.ReplicaID, frame []byte) bool {
+	defer m.Flush()
+	return m.Queue(to, frame, nil)
+}
+
+// Flush sends the frames that are queued, in one write for each replica. It does not wait.
+func (m *Mesh) Flush() {
+	for _, l := range m.links {
+		if l != nil {
+			l.flush()
+		}
+	}
+}
+
+// Queue is [Mesh.Send] for a frame in two parts, which may wait for the next [Mesh.Flush].
+func (m *Mesh) Queue(to wire.ReplicaID, head, body []byte) bool {
 	if int(to) >= len(m.links) || m.links[to] == nil {
 		m.stats.dropped[DropUnknown].Add(1)
 		return false
 	}
-	return m.links[to].send(frame)
+	return m.links[to].queue(head, body)
 }
 
 // Connected reports whether frames to a replica are being written. The own replica is.

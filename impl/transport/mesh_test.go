@@ -353,3 +353,37 @@ func selfSigned(t *testing.T) (tls.Certificate, *x509.CertPool) {
 	pool.AddCert(parsed)
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, pool
 }
+
+// The sender's own write stops within a frame when the socket is full, and the link finishes it.
+func TestMeshFinishesAPartialWrite(t *testing.T) {
+	t.Parallel()
+	const frames = 800 // 24 MB: more than the sockets' buffers hold.
+	stuck, got := make(chan struct{}), make(chan wire.Op, frames)
+	peers := openPeers(t, 2, func(_ int, c *transport.MeshConfig) {
+		c.Limits.Write = time.Minute
+		c.Receive = func(_ wire.ReplicaID, m wire.Message) {
+			<-stuck
+			got <- m.(*wire.Prepare).Header.Op
+		}
+	})
+	peers[0].await(t, 1)
+	body := make([]byte, 30_001)
+	for op := range wire.Op(frames) {
+		p := &wire.Prepare{Body: body, Header: wire.PrepareHeader{
+			Op: op + 2, Parent: wire.Checksum{Lo: 1}, Operation: 240,
+		}}
+		p.Seal()
+		head, rest := wire.EncodeParts(p)
+		assert.True(t, peers[0].Queue(1, head, rest))
+		peers[0].Flush()
+	}
+	close(stuck)
+	for op := range wire.Op(frames) {
+		select {
+		case arrived := <-got:
+			require.Equal(t, op+2, arrived)
+		case <-time.After(patience):
+			require.FailNow(t, "a frame is missing", "op %d", op+2)
+		}
+	}
+}

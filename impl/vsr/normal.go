@@ -74,8 +74,7 @@ func (r *Replica) prepare(m *wire.Request) {
 	h := &p.Header
 	h.Client, h.Session, h.Request = m.Client, m.Session, m.Number
 	h.RequestChecksum, h.Operation, h.UserID = m.RequestChecksum, m.Operation, m.UserID
-	p.Body = m.Body
-	p.Seal()
+	p.SealWith(m)
 	r.appendPrepare(p)
 }
 

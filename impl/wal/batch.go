@@ -10,7 +10,8 @@ const (
 	// SectorBytes is the unit of batches: what a disk writes whole or not at all.
 	SectorBytes = 512
 
-	magic       = "VSJ2"
+	magic       = "VSJ3"
+	magic2      = "VSJ2" // Version 2 has no sealed records.
 	headerBytes = 128
 	indexBytes  = 64
 
@@ -39,6 +40,7 @@ type header struct {
 	checksumIndex, checksumWhole uint64
 	// checksum covers what of the header lies before it.
 	checksum wire.Checksum
+	version2 bool
 }
 
 // indexed is what an index holds of one record.
@@ -64,28 +66,41 @@ func batchSize(records, bodies int) int {
 
 func roundUp(n, unit int) int { return (n + unit - 1) / unit * unit }
 
-// encode makes the bytes of a batch in memory that is given, zeros, at least as long as the batch.
-// It sets size and checksums of h and returns it too.
-func encode(h header, records []Record, zeros []byte) (header, []byte) {
+// smallRecordBytes is the mean size of records up to which a batch has a checksum of the whole.
+// Larger records verify as quickly one by one.
+const smallRecordBytes = 16 << 10
+
+// verifies reports whether a body matches the checksum that an index has for it. If that is the
+// record's identity, the body may be a sealed frame, which carries its own checksums.
+func verifies(body []byte, checksum, identity wire.Checksum) bool {
+	return checksum == identity && wire.Sealed(body, identity) || wire.ChecksumOf(body) == checksum
+}
+
+// encode makes the bytes of a batch in the given memory, and fills the rest of it with zeros. It
+// sets size and checksums of h and returns it too.
+func encode(h header, records []Record, memory []byte) (header, []byte) {
 	bodies, lost := 0, false
 	for _, r := range records {
 		bodies += r.Bytes()
 		lost = lost || r.ChecksumBody == checksumLost
 	}
 	h.records, h.size = uint32(len(records)), uint32(batchSize(len(records), bodies))
-	b := zeros[:h.size]
+	b := memory[:h.size]
 	end := indexSize(len(records))
+	clear(b[:end])
+	clear(memory[end+bodies:])
 	at := end
 	for i, r := range records {
 		body := append(append(b[at:at], r.Body...), r.Rest...)
-		if r.ChecksumBody.IsZero() {
+		if r.ChecksumBody.IsZero() || h.version2 && r.ChecksumBody == r.Checksum {
 			r.ChecksumBody = wire.ChecksumOf(body)
 		}
 		putIndexed(b[headerBytes+i*indexBytes:], indexed{r.Head, r.ChecksumBody, uint32(len(body))})
 		at += len(body)
 	}
 	h.checksumIndex = halfOf(b[headerBytes:end])
-	if len(records) != 1 && !lost { // It would vouch for a body that is not there.
+	// With a lost body the checksum would cover something that is not there.
+	if len(records) != 1 && !lost && bodies <= len(records)*smallRecordBytes {
 		h.checksumWhole = halfOf(b[headerBytes:at])
 	}
 	putHeader(b, h)
@@ -100,7 +115,9 @@ func encode(h header, records []Record, zeros []byte) (header, []byte) {
 func halfOf(b []byte) uint64 { return wire.ChecksumOf(b).Lo }
 
 func putHeader(b []byte, h header) {
-	copy(b, magic)
+	if copy(b, magic); h.version2 {
+		copy(b, magic2)
+	}
 	binary.LittleEndian.PutUint32(b[4:], h.records)
 	binary.LittleEndian.PutUint64(b[8:], uint64(h.sequence))
 	binary.LittleEndian.PutUint64(b[16:], uint64(h.syncedThrough))
@@ -130,6 +147,7 @@ func getHeader(b []byte) header {
 		checksumIndex: binary.LittleEndian.Uint64(b[96:]),
 		checksumWhole: binary.LittleEndian.Uint64(b[104:]),
 		checksum:      wire.Checksum(getUint128(b[offsetChecksum:])),
+		version2:      string(b[:len(magic)]) == magic2,
 	}
 }
 
@@ -166,7 +184,10 @@ func getIndexed(b []byte) indexed {
 }
 
 // hasMagic says whether a header may lie at the start of b. It is cheap enough for each sector.
-func hasMagic(b []byte) bool { return len(b) >= headerBytes && string(b[:len(magic)]) == magic }
+func hasMagic(b []byte) bool {
+	return len(b) >= headerBytes &&
+		(string(b[:len(magic)]) == magic || string(b[:len(magic)]) == magic2)
+}
 
 // decodeHeader reads a header at the start of b. It reports false unless it is one that encode
 // wrote, of a batch of at most so many bytes.

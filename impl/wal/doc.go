@@ -85,7 +85,7 @@
 //	header, index, records, zeros, index again, header again
 //
 //	header, 128 bytes            index, 64 bytes for each record
-//	 0   4  magic "VSJ2"         0   8  group
+//	 0   4  magic "VSJ3"         0   8  group
 //	 4   4  records              8   8  op                of a state record: its head
 //	 8   8  sequence            16  16  checksum          the identity; zero in state records
 //	16   8  synced through      32  16  checksum of the body
@@ -98,8 +98,14 @@
 //	88   8  offset
 //	96   8  half of the checksum of the index
 //	104  8  half of the checksum of index and bodies in a row; zero if there is one record,
-//	        or one whose body is lost: that has size 0, and 1 as the checksum of the body
+//	        or one whose body is lost: that has size 0, and 1 as the checksum of the body,
+//	        or if the records have more than 16 KiB on average
 //	112 16  checksum of bytes 0 to 111
+//
+// A prepare's body is usually a sealed frame, which already has checksums of its header and body.
+// The index then repeats the identity as the checksum of the body, and a reader verifies the seal.
+// Version 2 differs only in having no such records. A file of version 2 is filled in that version,
+// so the first batch of a file tells the version of all its batches.
 //
 // The last character of the magic is the format version. Every version has a checksum at offset
 // 112, so Open can tell another version from damage, and refuses it ([VersionError]).

@@ -222,8 +222,8 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) er
 	h, b := encode(header{
 		sequence: l.newest.sequence + 1, syncedThrough: l.synced, flags: flags,
 		chain: l.newest.checksum, incarnation: l.config.Incarnation, kernel: l.config.Kernel,
-		file: f.first, offset: l.offset,
-	}, records, l.zeros(int(size)+SectorBytes))
+		file: f.first, offset: l.offset, version2: l.newest.version2 && l.offset > 0,
+	}, records, l.buffer(int(size)+SectorBytes))
 	if f.stale && l.offset+size < l.config.FileBytes {
 		b = b[:size+SectorBytes] // Zeros.
 	}
@@ -243,20 +243,17 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) er
 	return nil
 }
 
-// memoryMax bounds what is kept from one batch to the next. Hardly a batch has more: hosts stop one
-// at 1 MiB of bodies.
-const memoryMax = 1<<20 + 64<<10
+// memoryMax bounds what is kept from one batch to the next. Hosts end a batch at 4 MiB of bodies.
+const memoryMax = 4<<20 + 256<<10
 
-// zeros returns memory for a batch, aligned for a write around the page cache. It holds until the
-// next call.
-func (l *Log) zeros(bytes int) []byte {
+// buffer returns memory for a batch, aligned for a write around the page cache. It is valid until
+// the next call.
+func (l *Log) buffer(bytes int) []byte {
 	if bytes > memoryMax {
 		return storage.Aligned(bytes)
 	}
 	if bytes > len(l.memory) {
 		l.memory = storage.Aligned(min(memoryMax, 2*bytes))
-	} else {
-		clear(l.memory[:bytes])
 	}
 	return l.memory[:bytes]
 }
@@ -356,7 +353,7 @@ func (l *Log) Read(group wire.GroupID, id wire.PrepareID) ([]byte, error) {
 	if _, err := f.ReadAt(body, int64(at.offset)); err != nil {
 		return nil, fmt.Errorf("read %s of group %d from log: %w", id, group, err)
 	}
-	if l.config.Recovery != RecoverTorn && wire.ChecksumOf(body) != at.checksumBody {
+	if l.config.Recovery != RecoverTorn && !verifies(body, at.checksumBody, id.Checksum) {
 		return nil, fmt.Errorf("read %s of group %d from log: %w", id, group, ErrDamaged)
 	}
 	return body, nil

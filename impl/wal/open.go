@@ -83,7 +83,8 @@ func (l *Log) open(report *Report) error {
 	report.SameKernel = last.sequence > 0 && !l.config.Kernel.IsZero() &&
 		last.kernel == l.config.Kernel
 	report.Sealed = last.kernel == kernelSealed
-	l.newest, l.offset = header{sequence: s.next - 1, checksum: last.checksum}, s.end.offset
+	l.newest = header{sequence: s.next - 1, checksum: last.checksum, version2: last.version2}
+	l.offset = s.end.offset
 	l.markRestarts(s.cells)
 	if err := l.dropAgain(found); err != nil {
 		return err

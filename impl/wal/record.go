@@ -38,7 +38,8 @@ type Record struct {
 	// them.
 	Body, Rest []byte
 	// ChecksumBody is wire.ChecksumOf of that if the caller knows it. Zero: Append computes it. A
-	// wrong one makes the body count as damaged.
+	// wrong one makes the body count as damaged. If the body is the sealed frame of the prepare, pass
+	// Checksum: the frame's own checksums then guard the record, and Append does not hash it.
 	ChecksumBody wire.Checksum
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
-	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // image is a live file as recovery finds it.
@@ -260,7 +259,7 @@ func (s *scanner) verify(c cell, b []byte) (cell, bool, error) {
 	padded := allZero(c.body[bodies:])
 	absent, at, whole := make([]bool, len(c.records)), 0, true
 	for i, x := range c.records {
-		absent[i] = wire.ChecksumOf(c.body[at:at+int(x.size)]) != x.checksumBody
+		absent[i] = !verifies(c.body[at:at+int(x.size)], x.checksumBody, x.Checksum)
 		if absent[i] && x.Kind == KindState {
 			return cell{}, false, nil
 		}

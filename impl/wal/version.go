@@ -28,14 +28,14 @@ func (e *VersionError) Error() string {
 		e.Path, e.Version, magic[len(magic)-1])
 }
 
-// otherVersion returns the version of the first batch of a file, if that version is not the current
-// one and the header verifies. The checksum tells another version from a damaged magic.
+// otherVersion returns the version of the first batch of a file, if this build cannot read that
+// version and the header verifies. The checksum tells another version from a damaged magic.
 //
 // Two checksums are accepted at the same offset: that of the header alone, and that of the header
 // followed by the index's checksum, which early builds of version 1 wrote.
 func otherVersion(b []byte) (version byte, found bool) {
 	const named = len(magic) - 1
-	if len(b) < headerBytes || string(b[:named]) != magic[:named] || b[named] == magic[named] {
+	if len(b) < headerBytes || string(b[:named]) != magic[:named] || hasMagic(b) {
 		return 0, false
 	}
 	sum := wire.Checksum(getUint128(b[offsetChecksum:]))
@@ -85,7 +85,7 @@ func (l *Log) checkVersion(first Sequence) (err error) {
 		return err
 	}
 	size, err := file.Size()
-	if err != nil || string(header[:len(magic)]) == magic {
+	if err != nil || hasMagic(header) {
 		return err
 	}
 	front := headerBytes + int64(binary.LittleEndian.Uint32(header[4:]))*indexBytes

@@ -10,7 +10,7 @@ import (
 
 // Whatever a file begins with: no panic, and our version is never taken for another.
 func FuzzOtherVersion(f *testing.F) {
-	for _, start := range []string{magic, "VSJ1\x01", "VSJ3\xff\xff\xff\xff"} {
+	for _, start := range []string{magic, "VSJ1\x01", "VSJ4\xff\xff\xff\xff"} {
 		b := append([]byte(start), make([]byte, headerBytes+indexBytes)...)
 		f.Add(b, false)
 		f.Add(b, true)

@@ -39,9 +39,9 @@ func TestALogOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 			reseal(b, wire.ChecksumOf(b[:128]))
 		}, want: '1'},
 		"a later version": {harm: func(b []byte) {
-			b[3] = '3'
+			b[3] = '4'
 			reseal(b, wire.ChecksumOf(b[:112]))
-		}, want: '3'},
+		}, want: '4'},
 		"rot of the magic":                          {harm: func(b []byte) { b[3] = '1' }},
 		"rot of the magic and the count of records": {harm: func(b []byte) { b[3], b[6] = '1', 0xff }},
 	} {
@@ -78,7 +78,7 @@ func TestALogOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 			require.ErrorAs(t, err, &version)
 			assert.Equal(t, wal.VersionError{Path: firstFile, Version: tc.want}, *version)
 			require.ErrorContains(t, err, "open log: "+firstFile+" has version '"+
-				string(rune(tc.want))+"' of the log's format, expected '2': ")
+				string(rune(tc.want))+"' of the log's format, expected '3': ")
 			after := make([]byte, len(before))
 			_, err = file.ReadAt(after, 0)
 			require.NoError(t, err)

@@ -54,6 +54,12 @@ func checkFrame(frame []byte) *FrameError {
 	return nil
 }
 
+// Sealed reports whether the bytes are an intact frame whose header has the given checksum.
+func Sealed(frame []byte, checksum Checksum) bool {
+	return len(frame) >= HeaderBytes && !checksum.IsZero() &&
+		Checksum(getU128(frame, offsetChecksum)) == checksum && checkFrame(frame) == nil
+}
+
 // unsealed reports whether both checksums are absent, as Apache Iggy's clients leave them. One
 // alone makes the frame sealed, and false.
 func unsealed(frame []byte) bool {

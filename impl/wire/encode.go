@@ -8,6 +8,16 @@ import (
 // Encode returns the message as a frame of its own. See [AppendEncode].
 func Encode(m Message) []byte { return AppendEncode(nil, m) }
 
+// EncodeParts returns a frame in two parts, to be written one after the other. The second part of
+// a prepare is its body, not a copy.
+func EncodeParts(m Message) (head, body []byte) {
+	if p, ok := m.(*Prepare); ok {
+		checkSealed(p)
+		return AppendPrepareHeader(nil, &p.Header), p.Body
+	}
+	return Encode(m), nil
+}
+
 // AppendEncode appends the message's frame to dst and returns the extended slice, which shares
 // no memory with the message. It seals the frame, except for [*Prepare], whose own checksums
 // go out as they are: a prepare is sealed once, by [Prepare.Seal].

@@ -42,6 +42,16 @@ type Request struct {
 	UserID          uint32
 	Code            uint32 // what a NonReplicated request asks; else zero
 	Body            []byte
+
+	// hashed is the body that [Request.HashBody] has hashed, and hash its checksum.
+	hashed []byte
+	hash   Checksum
+}
+
+// HashBody sets RequestChecksum to the body's checksum, and keeps it for [Prepare.SealWith].
+func (m *Request) HashBody() {
+	m.hashed, m.hash = m.Body, ChecksumOf(m.Body)
+	m.RequestChecksum = m.hash
 }
 
 // Reply tells a client the outcome of its request.

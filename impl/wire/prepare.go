@@ -52,13 +52,26 @@ type Prepare struct {
 // 255. Call it once, when all other fields are final: a later change breaks the identity.
 //
 // A body above [MaxBodyBytes] is the caller's bug and panics.
-func (p *Prepare) Seal() {
+func (p *Prepare) Seal() { p.seal(ChecksumOf(p.Body)) }
+
+// SealWith gives the prepare a request's body and seals it. It does not hash that body again if
+// [Request.HashBody] has done so.
+func (p *Prepare) SealWith(m *Request) {
+	p.Body = m.Body
+	if len(m.Body) > 0 && len(m.hashed) == len(m.Body) && &m.hashed[0] == &m.Body[0] {
+		p.seal(m.hash)
+	} else {
+		p.Seal()
+	}
+}
+
+func (p *Prepare) seal(body Checksum) {
 	if len(p.Body) > MaxBodyBytes {
 		panic(fmt.Sprintf("seal prepare %d: body of %d bytes, max %d",
 			p.Header.Op, len(p.Body), MaxBodyBytes))
 	}
 	p.Header.Size = uint32(HeaderBytes + len(p.Body))
-	p.Header.ChecksumBody = ChecksumOf(p.Body)
+	p.Header.ChecksumBody = body
 	var b [HeaderBytes]byte
 	putPrepareHeader(b[:], &p.Header)
 	p.Header.Checksum = ChecksumOf(b[offsetChecksumBody:])

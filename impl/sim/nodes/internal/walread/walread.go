@@ -46,7 +46,7 @@ type Record struct {
 
 // The format.
 const (
-	Magic        = "VSJ2"
+	Magic        = "VSJ3"
 	HeaderBytes  = 128
 	indexBytes   = 64
 	indexSum     = 96  // where in a header half of the index's checksum lies

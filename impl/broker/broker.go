@@ -38,6 +38,8 @@ type Broker struct {
 	connected connected
 	// nonce tells this boot from others. It is below 2^32, and not 0.
 	nonce uint64
+	// iggy says that the data directory was formatted for the Iggy profile.
+	iggy bool
 }
 
 // New returns a broker without groups, which takes messages and drops them. The storage is that of
@@ -50,9 +52,9 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
 		replaced: replaced{upTo: groupsBefore(storage.Groups())}, catalogue: newCatalogue(around),
 	}
+	b.iggy = FormattedForIggy(storage.Groups())
 	b.nonce = uint64(uint32(b.drawClient().Lo))
 	b.groups.Store(&map[wire.GroupID]*Group{})
-	b.connected.clients = make(map[wire.ClientID]int)
 	return b
 }
 
@@ -65,6 +67,7 @@ func (b *Broker) Start() error {
 	c.machine.OnRevise(c.revisions.note)
 	c.group = b.newGroup(metadata.MetadataGroup)
 	c.group.attendance = newAttendance(c.machine, b.config.ticks(b.config.MemberAbsence))
+	c.group.attendance.shorten(b.config.ticks(unnumberedAbsence))
 	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
 		return err
 	}
@@ -77,7 +80,7 @@ func (b *Broker) Start() error {
 // Tasks are what a broker does that nobody asks for. Each returns nil when its context ends, or
 // when it is done for good; after an error the process must end.
 func (b *Broker) Tasks() []func(context.Context) error {
-	return []func(context.Context) error{b.reconcile, b.vouch, b.giveRootPassword}
+	return []func(context.Context) error{b.reconcile, b.vouch, b.handOver, b.found}
 }
 
 // Receive takes a message of another process to its group's shard. Whoever owns the connection has

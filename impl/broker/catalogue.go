@@ -34,6 +34,12 @@ type catalogue struct {
 	revisions revisions
 	// changed has a value when partitions may have come or gone.
 	changed chan struct{}
+	// iggy and handingOver copy the machine's state for other goroutines. handovers has a value when
+	// a pending handover may be drained.
+	iggy, handingOver atomic.Bool
+	handovers         chan struct{}
+	// founded is closed when this node has nothing to propose for a new cluster.
+	founded chan struct{}
 	// hashing bounds how many passwords are hashed at once.
 	hashing chan struct{}
 	// passwords are those that were right lately.
@@ -55,7 +61,7 @@ func newCatalogue(around Surroundings) *catalogue {
 		clock: around.Clock, random: around.Random, passwords: passwords,
 
 		machine: metadata.New(metadata.DefaultLimits()), changed: make(chan struct{}, 1),
-		more:    make(chan struct{}),
+		more: make(chan struct{}), handovers: make(chan struct{}, 1), founded: make(chan struct{}),
 		hashing: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 }
@@ -65,6 +71,9 @@ func (c *catalogue) do(ctx context.Context, f func()) error { return c.group.sha
 
 // executed notes that an op of the metadata was executed here.
 func (c *catalogue) executed(op wire.Op) {
+	c.iggy.Store(c.machine.Iggy())
+	c.handingOver.Store(c.machine.HandingOver())
+	c.wakeHandovers()
 	c.mu.Lock()
 	c.op.Store(uint64(op))
 	close(c.more)
@@ -95,11 +104,19 @@ func (c *catalogue) reach(ctx context.Context, op wire.Op) error {
 	}
 }
 
+// refusalError keeps a request out of the log with a status.
+type refusalError protocol.Status
+
+func (e refusalError) Error() string { return protocol.Status(e).String() }
+
 // admit makes a body for the log of a client's request: without passwords and tokens.
 func (c *catalogue) admit(ctx context.Context, m *wire.Request) ([]byte, string, error) {
 	var admission metadata.Admission
 	if err := c.do(ctx, func() { admission = c.machine.Admit(m.Operation, m.Body) }); err != nil {
 		return nil, "", err
+	}
+	if status := admission.Refusal(); status != protocol.StatusOK {
+		return nil, "", refusalError(status)
 	}
 	if admission.Slow() {
 		select {

@@ -28,6 +28,9 @@ func (s *Session) syncGroup(ctx context.Context, m *wire.Request, strict bool) (
 		}
 	}
 	share, status := s.share(ctx, who)
+	if status == protocol.StatusMemberNotFound && s.iggy() || s.missing(status) {
+		return s.answer(m, protocol.StatusOK, nil), nil
+	}
 	if status != protocol.StatusOK {
 		return s.refuse(m, status), nil
 	}
@@ -42,7 +45,7 @@ func (s *Session) share(ctx context.Context, who protocol.GroupRef) (
 	if c.reach(ctx, s.seen) != nil {
 		return share, protocol.StatusNotAccepted
 	}
-	if c.do(ctx, func() { share, status = c.machine.Sync(s.user, s.client, who) }) != nil {
+	if c.do(ctx, func() { share, status = c.machine.Sync(s.user, s.member, who) }) != nil {
 		return share, protocol.StatusNotAccepted
 	}
 	return share, status
@@ -68,6 +71,9 @@ func (s *Session) mayRead(ctx context.Context, r *route, who protocol.GroupRef,
 	asked protocol.Selector,
 ) (uint32, protocol.Status) {
 	share, status := s.cachedShare(ctx, r, who)
+	if status == protocol.StatusMemberNotFound && s.iggy() {
+		return resync, protocol.StatusOK
+	}
 	if status != protocol.StatusOK {
 		return 0, status
 	}

@@ -193,10 +193,10 @@ func (p *process) connect() *client {
 	reply := p.ask(t.Context(), p.catalogue.group, &wire.Request{
 		Client: s.client, Operation: wire.OperationRegister,
 	})
-	var ok bool
-	s.number, _, _, ok = replica.ParseSessionBody(reply.Body)
+	number, _, _, ok := replica.ParseSessionBody(reply.Body)
 	require.True(t, ok, "status %d", reply.Status)
-	s.seen = reply.Op
+	s.bind(s.client, number, 0)
+	s.seen, s.numbered = reply.Op, true
 	return &client{Session: s, t: t}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -104,6 +105,12 @@ type Group struct {
 
 	// announces says that an op of the metadata, or one of the broker's own, was executed.
 	announces bool
+
+	// acknowledged is the last write that this node has acknowledged, executed the last op of this
+	// replica, and turn counts the balanced sends to a topic whose first partition this is. Any
+	// goroutine may use them.
+	acknowledged, executed highest[wire.Op]
+	turn                   atomic.Uint32
 
 	gate    gate
 	keeping keeping
@@ -239,6 +246,7 @@ func (g *Group) moved(op wire.Op) {
 		g.broker.catalogue.executed(op) // Partitions may have come or gone.
 	}
 	g.keeping.note()
+	g.executed.raise(op)
 }
 
 // Tick lets one tick of time pass, for the host too.

@@ -3,6 +3,7 @@ package broker
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -19,6 +20,8 @@ type Identity struct {
 	// Replaces says that the replica has had another directory before, which is lost: it takes no
 	// part in any quorum until it has the data from the others (R16).
 	Replaces bool
+	// Iggy asks for the Iggy profile. The first primary of a new cluster proposes it.
+	Iggy bool
 }
 
 // Check says in one line what no replica can be.
@@ -46,5 +49,15 @@ func (id Identity) State() superblock.GroupState {
 	if id.Replaces {
 		state.CommitMax = wire.Op(foreignToAll)
 	}
+	if id.Iggy { // The identity has no other use for a view.
+		state.View = 1
+	}
 	return state
+}
+
+// FormattedForIggy reports whether the groups of a superblock have an identity with Iggy set.
+func FormattedForIggy(groups []superblock.GroupState) bool {
+	return slices.ContainsFunc(groups, func(g superblock.GroupState) bool {
+		return g.Group == datadir.Identity && g.View == 1
+	})
 }

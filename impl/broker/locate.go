@@ -20,6 +20,11 @@ type target struct {
 	stamp wire.Op
 	// producer is the session of a numbered send, or the one that an attach opens.
 	producer writer
+	// cursor is set in a consumer group's request, and stores if it stores an offset. handover is the
+	// generation of the handover that the request has to wait for.
+	cursor   metadata.Cursor
+	stores   *uint64
+	handover uint64
 }
 
 // about is what a request says of the partition that it is about.
@@ -117,7 +122,7 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 	target, protocol.Status,
 ) {
 	c, turn := s.broker.catalogue, s.roundRobin
-	for checked := false; ctx.Err() == nil; s.roundRobin = turn {
+	for checked, waits := false, 0; ctx.Err() == nil; s.roundRobin = turn {
 		s.seen = max(s.seen, c.revisions.heard.get())
 		t, status, err := s.locateHere(ctx, m)
 		switch {
@@ -134,6 +139,11 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 				return t, protocol.StatusNotAccepted
 			}
 			return t, status
+		case status == statusHandover && t.handover != s.awaited:
+			if waits++; waits >= handoverTicks {
+				s.awaited = t.handover
+			}
+			s.pause(ctx)
 		case !checked:
 			if checked = true; !s.synchronize(ctx, strict) && strict {
 				return t, protocol.StatusNotAccepted
@@ -215,7 +225,7 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 		return t, protocol.StatusPartitionReplaced, nil
 	}
 	if a.ofGroup() {
-		if status, err = s.asGroup(ctx, r, &a); err != nil || status != protocol.StatusOK {
+		if status, err = s.asGroup(ctx, r, &a, &t); err != nil || status != protocol.StatusOK {
 			return t, status, err
 		}
 		t.body = protocol.MustAppend(nil, a.body)
@@ -235,6 +245,15 @@ func (a *about) polls() bool {
 	return is && a.ofGroup()
 }
 
+// changesOffset reports whether the request stores or deletes an offset.
+func (a *about) changesOffset() bool {
+	switch a.body.(type) {
+	case *protocol.StoreOffset, *protocol.DeleteOffset:
+		return true
+	}
+	return false
+}
+
 func (a *about) group() protocol.GroupRef {
 	return protocol.GroupRef{Stream: a.topic.Stream, Topic: a.topic.Topic, Group: a.consumer.ID}
 }
@@ -244,6 +263,8 @@ func (s *Session) place(ctx context.Context, r *route, a *about) (uint32, protoc
 	switch {
 	case a.to != nil:
 		return s.choose(r, *a.to), protocol.StatusOK
+	case a.changesOffset() && !a.selector.Given && s.iggy():
+		return 0, protocol.StatusInvalidIdentifier
 	case a.polls() && len(r.groups) > 0:
 		return s.mayRead(ctx, r, a.group(), a.selector)
 	}
@@ -251,17 +272,32 @@ func (s *Session) place(ctx context.Context, r *route, a *about) (uint32, protoc
 }
 
 // asGroup replaces the name of a consumer group by its id. Only the member that a partition is
-// assigned to may change the group's offset in it.
-func (s *Session) asGroup(ctx context.Context, r *route, a *about) (protocol.Status, error) {
-	switch a.body.(type) {
-	case *protocol.StoreOffset, *protocol.DeleteOffset:
-		share, status := s.cachedShare(ctx, r, a.group())
-		if status != protocol.StatusOK {
-			return status, nil
-		}
-		if !slices.Contains(share.Partitions, a.selector.Partition) {
-			return protocol.StatusNotAssigned, nil
-		}
+// assigned to may change the group's offset in it. During a handover only the old owner may, and
+// the new owner may not poll.
+func (s *Session) asGroup(ctx context.Context, r *route, a *about, t *target) (
+	protocol.Status, error,
+) {
+	who := a.group()
+	if status, err := s.consumer(ctx, r, a.topic, a.consumer); err != nil || status != 0 {
+		return status, err
 	}
-	return s.consumer(ctx, r, a.topic, a.consumer)
+	t.cursor = metadata.Cursor{Partition: t.as.ID, ConsumerGroup: a.consumer.ID.ID}
+	if store, is := a.body.(*protocol.StoreOffset); is {
+		t.stores = &store.Offset
+	}
+	h, pending := r.handovers[t.cursor]
+	if pending && h.From == s.member || !a.changesOffset() && !a.polls() {
+		return protocol.StatusOK, nil // The old owner's poll was answered with resync before.
+	}
+	share, status := s.cachedShare(ctx, r, who)
+	switch {
+	case status != protocol.StatusOK:
+		return status, nil
+	case !slices.Contains(share.Partitions, t.as.Partition):
+		return protocol.StatusNotAssigned, nil
+	case pending:
+		t.handover = h.Generation
+		return statusHandover, nil
+	}
+	return protocol.StatusOK, nil
 }

@@ -1,10 +1,13 @@
 package broker
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -22,44 +25,49 @@ const protocolMin = protocol.ProtocolVersion
 // login authenticates the client and registers its session in the metadata group.
 func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
-	given, err := protocol.DecodeLogin(m.Body)
-	if err != nil {
+	if len(m.Body) < 4 {
 		return s.evict(m.Client, wire.EvictedMalformedLogin)
 	}
-	if v := given.Protocol; v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
+	// The version comes first, because another version may lay out the rest differently.
+	if v := binary.LittleEndian.Uint32(m.Body); v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
 		return wire.AppendEviction(nil, &wire.Eviction{
 			Client: m.Client, Reason: wire.EvictedIncompatibleProtocol,
 			ProtocolMin: protocolMin, ProtocolMax: protocol.ProtocolVersion,
 		}), fmt.Errorf("%w: version %d", errEnded, v)
 	}
+	given, err := protocol.DecodeLogin(m.Body)
+	if err != nil {
+		return s.evict(m.Client, wire.EvictedMalformedLogin)
+	}
 	if s.number != 0 && m.Client != s.client {
 		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
+	}
+	if b.config.RootPassword != "" { // A new cluster gets it just after it has become ready.
+		b.around.Clock.Wait(ctx, b.catalogue.founded, time.Second)
 	}
 	user, why, err := s.authenticate(ctx, given)
 	switch {
 	case err != nil:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	case why != 0:
-		b.config.Log.Info("login refused", "address", s.remote, "reason", why.String())
+		b.config.Log.Info("login refused", "address", s.link.address, "reason", why.String())
 		return s.evict(m.Client, why)
 	}
 	register := *m
 	// The body is replaced, so that no password enters the log.
 	register.UserID, register.Body = user, []byte(statemachine.SparingRegister)
-	reply := b.askRegister(ctx, b.catalogue.group, &register)
+	register.Number = cmp.Or(m.Number, clienttable.Unnumbered)
+	reply := *b.askRegister(ctx, b.catalogue.group, &register)
+	reply.Number = m.Number
 	if reply.Status != 0 {
-		return wire.AppendClientReply(nil, reply), nil
+		return wire.AppendClientReply(nil, &reply), nil
 	}
 	number, born, watermark, ok := replica.ParseSessionBody(reply.Body)
 	if !ok {
 		return s.evict(m.Client, wire.EvictedSessionError)
 	}
-	if s.number == 0 {
-		b.connected.add(m.Client, 1)
-	}
-	s.client, s.user, s.number, s.seen = m.Client, user, number, wire.Op(number)
-	s.numbered = m.Number > 0
-	s.writers = make(map[wire.GroupID]*writer)
+	s.bind(m.Client, number, user)
+	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
 	answer := protocol.LoginReply{
 		UserID: user, Session: number, ServerProtocol: protocol.ProtocolVersion,
 		ServerVersion: Version,
@@ -71,39 +79,73 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	told := *reply
-	told.Body = body
-	return wire.AppendClientReply(nil, &told), nil
+	reply.Body = body
+	return wire.AppendClientReply(nil, &reply), nil
 }
 
-// rootPause is how often the root's first password is looked after.
+// logout ends the client's session. It also succeeds if there is none.
+func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
+	if s.number == 0 || m.Client != s.client {
+		return s.answer(m, protocol.StatusOK, nil)
+	}
+	c, request := s.broker.catalogue, *m
+	request.UserID = s.user
+	before := wire.Op(c.op.Load())
+	// The client table's answer to an executed Logout is that the session has ended.
+	if reply := s.broker.ask(ctx, c.group, &request); protocol.Status(reply.Status) !=
+		protocol.StatusInvalidSession {
+		return s.refuse(m, protocol.Status(reply.Status))
+	}
+	// The client may have left consumer groups (R22).
+	if !s.synchronize(ctx, true) || c.reach(ctx, s.seen) != nil ||
+		!s.fenceOp(ctx, min(before+1, s.seen)) {
+		return s.refuse(m, protocol.StatusNotCommitted)
+	}
+	s.bind(wire.ClientID{}, 0, 0)
+	return s.answer(m, protocol.StatusOK, nil)
+}
+
+// bind sets the login of the connection; zeros end it. It reports whether the previous client has
+// no other connection to this node.
+func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uint32) bool {
+	s.client, s.number, s.user, s.routes = client, number, user, nil
+	s.member, s.memberLink, s.writers = client, s.link, make(map[wire.GroupID]*writer)
+	return s.broker.connected.bind(s.link, client, number, user)
+}
+
+// rootPause is the time between two looks at a new cluster.
 const rootPause = 200 * time.Millisecond
 
-// giveRootPassword gives the root the configured password where it has none, once this replica
-// is the primary of the metadata. It ends when the root has one.
-func (b *Broker) giveRootPassword(ctx context.Context) error {
-	password := b.config.RootPassword
+// found prepares a new cluster when this replica is the primary of the metadata. It proposes the
+// Iggy profile if the directory asks for it, and then the root's configured password. No client can
+// log in before that, so every client sees one profile.
+func (b *Broker) found(ctx context.Context) error {
+	c, password := b.catalogue, b.config.RootPassword
+	defer close(c.founded)
 	var body []byte
-	for password != "" && ctx.Err() == nil {
-		var has, leads bool
-		err := b.catalogue.do(ctx, func() {
-			has = b.catalogue.machine.Login(metadata.RootName).Hash != ""
-			leads = b.catalogue.group.host.Standing().Leads
+	for (password != "" || b.iggy) && ctx.Err() == nil {
+		var unused, iggy, leads bool
+		err := c.do(ctx, func() {
+			unused, iggy, leads = c.machine.Unused(), c.machine.Iggy(), c.group.host.Standing().Leads
 		})
-		if err != nil || has {
+		request := &wire.Request{Operation: metadata.OperationAdoptIggy, UserID: metadata.RootID}
+		switch {
+		case err == nil && !unused && b.iggy && !iggy:
+			b.config.Log.Warn("the directory was formatted with --iggy, but the cluster was " +
+				"created with the default profile, which stays in effect")
 			return nil
-		}
-		if leads && body == nil {
-			if body, err = metadata.RootPassword(b.around.Random, password); err != nil {
-				return err
+		case err != nil || !unused || iggy && password == "":
+			return nil
+		case leads && (iggy || !b.iggy):
+			if body == nil {
+				if body, err = metadata.RootPassword(b.around.Random, password); err != nil {
+					return err
+				}
 			}
+			request.Operation, request.Body = protocol.OperationChangePassword, body
 		}
 		if leads {
-			_ = b.catalogue.do(ctx, func() { // Asked again where it did not work.
-				b.catalogue.group.host.Request(&wire.Request{
-					Operation: protocol.OperationChangePassword, UserID: metadata.RootID, Body: body,
-				})
-			})
+			_ = c.do(ctx, func() { c.group.host.Request(request) }) // The next look repeats it.
 		}
 		b.around.Clock.Wait(ctx, nil, rootPause)
 	}

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"sync"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -28,44 +28,19 @@ const (
 	// membersPerVouch bounds one message.
 	membersPerVouch = 4096
 	clientBytes     = 16
+	// unnumberedAbsence replaces a longer Config.MemberAbsence for Apache Iggy's clients. They never
+	// resume a session, so the time only has to cover a late report of their node.
+	unnumberedAbsence = 2 * time.Second
 )
-
-// connected are the clients that are logged in at this process, each as often as it has
-// connections.
-type connected struct {
-	mu      sync.Mutex
-	clients map[wire.ClientID]int
-}
-
-func (c *connected) add(client wire.ClientID, n int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.clients[client] += n; c.clients[client] <= 0 {
-		delete(c.clients, client)
-	}
-}
-
-// members lists those of a set, in order.
-func (c *connected) members(of map[wire.ClientID]struct{}) []wire.ClientID {
-	all := slices.SortedFunc(maps.Keys(of), compareClients)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return c.clients[client] == 0 })
-}
 
 // vouch speaks for the members that are connected here, until the context is done. What has no
 // answer by the end of its round is given up: the next one is near.
 func (b *Broker) vouch(ctx context.Context) error {
 	as := reader{client: b.drawClient()}
 	for {
-		var here []wire.ClientID
-		err := b.catalogue.do(ctx, func() {
-			here = b.connected.members(b.catalogue.machine.MayBeMembers())
-		})
-		if err != nil {
-			return nil
-		}
-		round, end := b.around.Clock.WithTimeout(ctx, b.config.MemberAbsence/vouchesPerAbsence)
+		here := b.presentMembers(ctx)
+		round, end := b.around.Clock.WithTimeout(ctx,
+			min(b.config.MemberAbsence, unnumberedAbsence)/vouchesPerAbsence)
 		for some := range slices.Chunk(here, membersPerVouch) {
 			b.tellMembers(round, &as, some)
 		}
@@ -76,6 +51,17 @@ func (b *Broker) vouch(ctx context.Context) error {
 	}
 }
 
+// presentMembers lists the members that are connected to this node, in order.
+func (b *Broker) presentMembers(ctx context.Context) []wire.ClientID {
+	var all []wire.ClientID
+	if b.catalogue.do(ctx, func() {
+		all = slices.SortedFunc(maps.Keys(b.catalogue.machine.MayBeMembers()), compareClients)
+	}) != nil {
+		return nil
+	}
+	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return !b.present(client) })
+}
+
 // tellMembers speaks for some members.
 func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.ClientID) {
 	body := make([]byte, 0, len(members)*clientBytes)
@@ -83,9 +69,14 @@ func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.Cli
 		body = binary.LittleEndian.AppendUint64(body, m.Lo)
 		body = binary.LittleEndian.AppendUint64(body, m.Hi)
 	}
+	b.tellPrimary(ctx, as, codeMembers, body)
+}
+
+// tellPrimary sends a report to the metadata's primary.
+func (b *Broker) tellPrimary(ctx context.Context, as *reader, code protocol.Code, body []byte) {
 	as.last++
 	b.ask(ctx, b.catalogue.group, &wire.Request{
-		Client: as.client, Number: as.last, Code: uint32(codeMembers),
+		Client: as.client, Number: as.last, Code: uint32(code),
 		Operation: wire.OperationNonReplicated, Body: body,
 	})
 }
@@ -98,6 +89,16 @@ type attendance struct {
 	absence, every uint64
 	// heard is when somebody has spoken for a member, or when this replica began to listen.
 	heard map[wire.ClientID]uint64
+	// brief replaces absence for Apache Iggy's clients.
+	brief uint64
+	// drained are the reported handovers to end. began has the tick at which each was first seen.
+	drained []byte
+	began   map[metadata.Handover]uint64
+}
+
+func (a *attendance) shorten(brief uint64) {
+	a.brief = min(a.absence, max(brief, vouchesPerAbsence))
+	a.every = a.brief / vouchesPerAbsence
 }
 
 func newAttendance(machine *metadata.Machine, absence uint64) *attendance {
@@ -120,7 +121,9 @@ func (a *attendance) note(body []byte, now uint64) {
 
 // absent lists the members that nobody has spoken for, each once within the absence allowed. Unless
 // the replica leads it knows nothing.
-func (a *attendance) absent(leads bool, now uint64) (gone []wire.ClientID) {
+func (a *attendance) absent(leads bool, now uint64, unnumbered func(wire.ClientID) bool) (
+	gone []wire.ClientID,
+) {
 	if !leads {
 		clear(a.heard)
 		return nil
@@ -138,7 +141,7 @@ func (a *attendance) absent(leads bool, now uint64) (gone []wire.ClientID) {
 		switch {
 		case !known:
 			a.heard[client] = now
-		case now-heard > a.absence:
+		case now-heard > a.absence, now-heard > a.brief && unnumbered(client):
 			a.heard[client] = now
 			gone = append(gone, client)
 		}
@@ -151,9 +154,11 @@ func (g *Group) endAbsent() {
 	if a := g.attendance; a == nil || len(a.heard)+len(a.machine.MayBeMembers()) == 0 {
 		return
 	}
-	for _, client := range g.attendance.absent(g.host.Standing().Leads, g.ticks) {
-		session, owner, found := g.host.Sessions().Table().SessionOf(client)
-		if !found {
+	leads, table := g.host.Standing().Leads, g.host.Sessions().Table()
+	g.endHandovers(leads)
+	for _, client := range g.attendance.absent(leads, g.ticks, table.IsUnnumbered) {
+		session, owner, found := table.SessionOf(client)
+		if !found || g.broker.present(client) {
 			continue
 		}
 		g.host.Request(&wire.Request{

@@ -38,22 +38,23 @@ func TestWhoIsAbsent(t *testing.T) {
 	require.Len(t, m.MayBeMembers(), 2)
 
 	a := newAttendance(m, 40)
+	numbered := func(wire.ClientID) bool { return false }
 	spoken := []byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9}
 	absent := map[uint64][]wire.ClientID{}
 	for now := uint64(1); now <= 100; now++ {
 		if now%10 == 5 {
 			a.note(spoken, now)
 		}
-		if gone := a.absent(true, now); gone != nil {
+		if gone := a.absent(true, now, numbered); gone != nil {
 			absent[now] = gone
 		}
 	}
 	assert.Equal(t, map[uint64][]wire.ClientID{60: {two}}, absent)
-	assert.Empty(t, a.absent(false, 100))
+	assert.Empty(t, a.absent(false, 100, numbered))
 	for now := uint64(101); now <= 150; now++ {
-		assert.Empty(t, a.absent(true, now), "a new primary has heard of nobody yet")
+		assert.Empty(t, a.absent(true, now, numbered), "a new primary has heard of nobody yet")
 	}
-	assert.Len(t, a.absent(true, 160), 2)
+	assert.Len(t, a.absent(true, 160, numbered), 2)
 	m.SessionEnded(two)
 	assert.NotContains(t, m.MayBeMembers(), two)
 }

@@ -17,8 +17,12 @@ func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 	}
 	strict := protocol.Code(m.Code).IsLinearizable()
 	switch {
+	case code == codeOldLogin || code == codeOldTokenLogin:
+		return s.evict(m.Client, wire.EvictedMalformedLogin)
 	case s.number == 0 || m.Client != s.client:
 		return s.refuse(m, protocol.StatusUnauthenticated), nil
+	case code == codeFlush:
+		return s.refuse(m, protocol.StatusFeatureUnavailable), nil
 	case code.Operation() != wire.OperationNonReplicated: // Also the codes that only nodes send.
 		return s.refuse(m, protocol.StatusInvalidCommand), nil
 	}
@@ -29,22 +33,49 @@ func (s *Session) question(ctx context.Context, m *wire.Request) ([]byte, error)
 		return s.findPrimary(ctx, m)
 	case protocol.CodeAttach:
 		return s.attach(ctx, m, strict)
-	case protocol.CodeStats:
-		return s.stats(ctx, m)
+	case protocol.CodeRoutedPoll:
+		return s.read(ctx, m, protocol.CodePoll, strict)
 	case protocol.CodeSyncGroup:
 		return s.syncGroup(ctx, m, strict)
 	case protocol.CodePoll, protocol.CodeGetOffset:
 		return s.read(ctx, m, code, strict)
 	}
-	answer, status := s.describe(ctx, code, m.Body, strict)
-	if strict && status == protocol.StatusOK && // The answer may show a deletion.
-		(s.broker.catalogue.reach(ctx, s.seen) != nil || !s.fence(ctx, nil)) {
-		status = protocol.StatusNotAccepted
-	}
+	answer, status := s.lookUp(ctx, code, m.Body, strict)
 	if status != protocol.StatusOK {
 		return s.refuse(m, status), nil
 	}
 	return s.answer(m, protocol.StatusOK, answer), nil
+}
+
+// lookUp answers a query about the metadata or this node.
+func (s *Session) lookUp(ctx context.Context, code protocol.Code, body []byte, strict bool) (
+	[]byte, protocol.Status,
+) {
+	switch code { //nolint:exhaustive // The state machine answers the others.
+	case protocol.CodePollRouting, protocol.CodeOffsetRouting:
+		return s.routing(), protocol.StatusOK
+	case protocol.CodeAttachConsumer:
+		return nil, s.attachConsumer(ctx, body)
+	case protocol.CodeGetMe, protocol.CodeGetClient, protocol.CodeListClients:
+		return s.connections(ctx, code, body)
+	case protocol.CodeSnapshot:
+		return s.diagnostics(ctx, body)
+	case protocol.CodeStats:
+		if len(body) > 0 {
+			return nil, protocol.StatusInvalidFormat
+		}
+		stats, status := s.stats(ctx)
+		return protocol.MustAppend(nil, stats), status
+	case protocol.CodeGetStream, protocol.CodeListStreams, protocol.CodeGetTopic,
+		protocol.CodeListTopics:
+		s.awaitFigures(ctx)
+	}
+	answer, status := s.describe(ctx, code, body, strict)
+	if strict && status == protocol.StatusOK && // The answer may show a deletion.
+		(s.broker.catalogue.reach(ctx, s.seen) != nil || !s.fence(ctx, nil)) {
+		status = protocol.StatusNotAccepted
+	}
+	return s.adaptUsers(code, answer), status
 }
 
 // describe answers a question about the catalogue: a strict one at its primary, another from
@@ -76,12 +107,9 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	}
 	roster := protocol.Roster{Name: b.config.Cluster}
-	for i, at := range b.config.Addresses {
-		member := protocol.Member{
-			Name: "replica-" + strconv.Itoa(i), Address: at.Host, TCP: at.Port,
-			Role: protocol.RoleBackup, Health: protocol.Healthy,
-		}
+	for i := range b.config.Addresses {
 		id := wire.ReplicaID(i)
+		member := b.rosterEntry(id)
 		if standing.Primary == id && b.serves(standing) {
 			member.Role = protocol.RolePrimary
 		}
@@ -91,6 +119,15 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 		roster.Members = append(roster.Members, member)
 	}
 	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &roster)), nil
+}
+
+// rosterEntry describes a node as a healthy backup.
+func (b *Broker) rosterEntry(id wire.ReplicaID) protocol.Member {
+	at := b.config.Addresses[id]
+	return protocol.Member{
+		Name: "replica-" + strconv.Itoa(int(id)), Address: at.Host, TCP: at.Port,
+		Role: protocol.RoleBackup, Health: protocol.Healthy,
+	}
 }
 
 // findPrimary says where the primary of a partition is. It is a hint: each process hands on
@@ -143,24 +180,16 @@ func (b *Broker) standing(ctx context.Context, g *Group) (standing vsr.Standing,
 
 // stats answers what this process says of itself, with the figures that it has of the partitions:
 // what it has executed.
-func (s *Session) stats(ctx context.Context, m *wire.Request) ([]byte, error) {
-	if len(m.Body) > 0 {
-		return s.refuse(m, protocol.StatusInvalidFormat), nil
-	}
-	c, stats := s.broker.catalogue, protocol.Stats{Version: Version}
+func (s *Session) stats(ctx context.Context) (*protocol.Stats, protocol.Status) {
+	c, stats := s.broker.catalogue, &protocol.Stats{Version: Version}
 	if describe := s.broker.config.Describe; describe != nil {
-		describe(&stats)
+		describe(stats)
 	}
-	status := protocol.StatusNotAccepted
-	err := c.reach(ctx, s.seen)
-	if err == nil {
-		err = c.do(ctx, func() { status = c.machine.Describe(s.user, &stats) })
+	s.awaitFigures(ctx)
+	var status protocol.Status
+	if c.reach(ctx, s.seen) != nil ||
+		c.do(ctx, func() { status = c.machine.Describe(s.user, stats) }) != nil {
+		return &protocol.Stats{}, protocol.StatusNotAccepted
 	}
-	switch {
-	case err != nil:
-		return s.refuse(m, protocol.StatusNotAccepted), nil
-	case status != protocol.StatusOK:
-		return s.refuse(m, status), nil
-	}
-	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &stats)), nil
+	return stats, status
 }

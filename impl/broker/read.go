@@ -34,7 +34,7 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 	if catalogue, ok := machine.(authorizer); ok {
 		return func(user, code uint32, body []byte) ([]byte, protocol.Status) {
 			switch protocol.Code(code) { //nolint:exhaustive // The others are users'.
-			case protocol.CodePing, codeMembers: // How far is it? Or a message of a process.
+			case protocol.CodePing, codeMembers, codeDrained: // How far is it? Or a message of a process.
 				return nil, protocol.StatusOK
 			}
 			return catalogue.QueryAs(user, code, body)
@@ -68,6 +68,9 @@ func (g *Group) read(m *wire.Request) {
 	g.host.Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
 		if g.attendance != nil && protocol.Code(m.Code) == codeMembers {
 			g.attendance.note(m.Body, g.ticks)
+		}
+		if g.attendance != nil && protocol.Code(m.Code) == codeDrained {
+			g.attendance.drained = append(g.attendance.drained, m.Body...)
 		}
 		switch code := protocol.Code(m.Code); {
 		case g.outdated(m):
@@ -145,15 +148,24 @@ func (s *Session) readLocally(ctx context.Context, t target, code protocol.Code)
 func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
 	[]byte, error,
 ) {
+	// Apache Iggy's clients cannot ask for a level, and expect to read what was acknowledged.
+	strict = strict || !s.numbered
 	t, reply := s.dispatch(ctx, m, strict, func(t target, _ bool) (*wire.Reply, bool) {
-		if strict {
-			return s.readStamped(ctx, t.group, t.stamp, code, t.body), false
+		if !strict {
+			return s.readLocally(ctx, t, code), false
 		}
-		return s.readLocally(ctx, t, code), false
+		reply := s.readStamped(ctx, t.group, t.stamp, code, t.body)
+		if code == protocol.CodePoll && reply.Status == 0 && !s.delivers(t, reply.Body) {
+			reply = &wire.Reply{Status: uint32(statusStale)}
+		}
+		return reply, false
 	})
-	switch {
-	case reply.Status != 0:
-		return s.refuse(m, protocol.Status(reply.Status)), nil
+	switch status := protocol.Status(reply.Status); {
+	case status == statusHandover:
+		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: t.as.Partition})
+	case code == protocol.CodeGetOffset && s.missing(status):
+	case status != protocol.StatusOK:
+		return s.refuse(m, status), nil
 	case t.group == nil:
 		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: resync})
 	case code == protocol.CodePoll:

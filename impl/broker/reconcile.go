@@ -120,15 +120,20 @@ func (b *Broker) carryOut(ctx context.Context, change metadata.Change, op wire.O
 
 // policyOf is what acknowledgements of a partition promise. It is that of its creation.
 func policyOf(options metadata.TopicOptions) vsr.Policy {
-	if options.Durability == metadata.Persisted {
+	if options.Durability == metadata.Persisted ||
+		options.Version > 0 && options.OffsetDurability == metadata.Persisted {
 		return vsr.PolicyPersisted
 	}
 	return vsr.PolicyReplicated
 }
 
 func (b *Broker) newPartition(g metadata.Group) statemachine.Machine {
+	limit := pollBytes
+	if b.catalogue.iggy.Load() {
+		limit = wire.MaxBodyBytes - wire.HeaderBytes // Apache Iggy fills a frame.
+	}
 	return b.config.Machines.Partition(partition.Config{
-		Stream: g.Stream, Topic: g.Topic, Partition: g.Partition, PollBytes: pollBytes,
+		Stream: g.Stream, Topic: g.Topic, Partition: g.Partition, PollBytes: limit,
 		Disk: b.around.Disk,
 		Segments: segment.Config{
 			Directory: datadir.Segments(g.ID), Group: g.ID,

@@ -69,6 +69,7 @@ func groupsBefore(groups []superblock.GroupState) wire.GroupID {
 func (b *Broker) rejoin(last wire.GroupID) error {
 	state := Identity{
 		Cluster: b.config.Cluster, Replica: int(b.config.Replica), Replicas: len(b.config.Addresses),
+		Iggy: b.iggy,
 	}.State()
 	state.CommitMax = wire.Op(last)
 	err := b.storage.Identify(state)

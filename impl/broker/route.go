@@ -18,6 +18,7 @@ type route struct {
 	missing          protocol.Status // why there is no such topic
 	unknownConsumers map[protocol.Identifier]protocol.Status
 	shares           map[protocol.Identifier]protocol.Assignment // by consumer group
+	handovers        map[metadata.Cursor]metadata.Handover
 }
 
 // find returns the route to a topic.
@@ -39,6 +40,7 @@ func (s *Session) find(ctx context.Context, ref protocol.TopicRef) (*route, erro
 		shares:           make(map[protocol.Identifier]protocol.Assignment),
 	}
 	err := c.do(ctx, func() {
+		r.handovers = c.machine.Handovers()
 		for p := uint32(0); ; p++ {
 			g, status := c.machine.FindPartition(ref, p)
 			if status != protocol.StatusOK {
@@ -76,8 +78,17 @@ func (s *Session) choose(r *route, to protocol.Partitioning) uint32 {
 	case protocol.ToPartition:
 		return to.Partition
 	case protocol.ByKey:
+		if len(r.groups) > 0 && r.groups[0].Options.Version > 0 {
+			return xxHash32(to.Key) % uint32(count)
+		}
 		return uint32(xxh3.Hash(to.Key) % count)
 	case protocol.Balanced:
+	}
+	if s.iggy() && len(r.groups) > 0 { // The connections of this node share the topic's turn.
+		if first := s.broker.Group(r.groups[0].ID); first != nil && s.turn == 0 {
+			s.turn = first.turn.Add(1)
+		}
+		return uint32(uint64(max(s.turn, 1)-1) % count)
 	}
 	s.roundRobin++
 	return uint32(uint64(s.roundRobin) % count)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -17,7 +18,7 @@ var errEnded = errors.New("the session has ended")
 // at a time.
 type Session struct {
 	broker *Broker
-	remote string
+	link   *link
 
 	// client, user and number are those of the login; number is 0 before it.
 	client wire.ClientID
@@ -25,6 +26,12 @@ type Session struct {
 	number wire.SessionNumber
 	// numbered says that the login had a number: the client logs in again when its session is gone.
 	numbered bool
+	// member is the client whose consumer groups the connection uses, and memberLink its connection.
+	// They are the connection's own unless it has attached to another.
+	member     wire.ClientID
+	memberLink *link
+	// awaited is the generation of the last handover that a request has waited for in vain.
+	awaited uint64
 	// seen is the last op of the metadata that the client knows has happened.
 	seen wire.Op
 
@@ -33,10 +40,14 @@ type Session struct {
 	reader     reader
 	version    uint64 // op of the catalogue that routes are of
 	roundRobin uint32
+	// turn is what the current request has drawn from its topic's counter, or 0.
+	turn uint32
 }
 
 // Open begins the session of a connection; remote is its address, for the log.
-func (b *Broker) Open(remote string) *Session { return &Session{broker: b, remote: remote} }
+func (b *Broker) Open(remote string) *Session {
+	return &Session{broker: b, link: b.connected.open(remote)}
+}
 
 // Serve answers one frame with one, within Config.Deadline.
 //
@@ -52,11 +63,20 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	}
 	ctx, cancel := s.broker.around.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	defer cancel()
+	if !s.numbered && s.number != 0 {
+		s.link.active.Store(s.broker.around.Clock.Now())
+	}
 	switch {
+	case !s.trim(request):
+		return s.refuse(request, protocol.StatusUnknownOption), nil
 	case request.Operation == wire.OperationRegister:
 		return s.login(ctx, request)
 	case request.Operation == wire.OperationNonReplicated:
 		return s.question(ctx, request)
+	case request.Operation == wire.OperationLogout:
+		return s.logout(ctx, request), nil
+	case s.number == 0 && s.iggy():
+		return s.evict(request.Client, wire.EvictedNoSession)
 	case s.number == 0 || request.Client != s.client:
 		return s.refuse(request, protocol.StatusUnauthenticated), nil
 	case protocol.PlaneOf(request.Operation) == protocol.PlanePartition:
@@ -82,19 +102,26 @@ func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 	return s.refuse(request, protocol.StatusNotAccepted)
 }
 
-// Close says that the client is not connected any more. All else that a connection holds, it holds
-// alone, and the log forgets clients by itself.
+// Close ends the connection. A numbered session survives it, because its client may resume it. An
+// Apache Iggy client never does, so its session is logged out and its partitions are freed at once.
+// If that request is lost, the metadata's primary finds the member absent.
 func (s *Session) Close() {
-	if s.number != 0 {
-		s.broker.connected.add(s.client, -1)
+	b := s.broker
+	logout := &wire.Request{
+		Cluster: b.cluster, Client: s.client, Session: s.number, Number: math.MaxUint64 - 1,
+		UserID: s.user, Operation: wire.OperationLogout,
 	}
+	if s.bind(wire.ClientID{}, 0, 0) && logout.Session != 0 && !s.numbered {
+		b.catalogue.group.Ask(logout, &waiter{answered: make(chan struct{})})
+	}
+	b.connected.close(s.link)
 }
 
 // answer is the reply to a request that entered no log.
 func (s *Session) answer(m *wire.Request, status protocol.Status, body []byte) []byte {
 	return wire.AppendClientReply(nil, &wire.Reply{
 		Replica: s.broker.config.Replica, Client: m.Client, Number: m.Number, Operation: m.Operation,
-		RequestChecksum: m.RequestChecksum, Status: uint32(status), Body: body,
+		RequestChecksum: m.RequestChecksum, Status: uint32(s.status(status)), Body: body,
 	})
 }
 
@@ -111,13 +138,15 @@ func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, 
 // metadata puts an operation into the log of the metadata, in the client's own session.
 func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
-	if s.numbered && m.Operation != wire.OperationLogout && s.evicted(ctx) {
+	if s.numbered && s.evicted(ctx) {
 		// An eviction frame would leave the outcome unknown. This copy has entered no log.
 		return s.refuse(m, protocol.StatusInvalidSession), nil
 	}
 	admitted, token, err := s.admit(ctx, m)
 	if err != nil {
-		return s.refuse(m, protocol.StatusNotAccepted), nil
+		status := refusalError(protocol.StatusNotAccepted)
+		errors.As(err, &status)
+		return s.refuse(m, protocol.Status(status)), nil
 	}
 	reply := *b.ask(ctx, b.catalogue.group, admitted)
 	reply.Operation = m.Operation
@@ -131,6 +160,7 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 	case !s.fenceOp(ctx, reply.Op): // It is committed. Asking again gets its reply from the table.
 		return s.refuse(m, protocol.StatusNotCommitted), nil
 	}
+	s.adaptResult(&reply)
 	return wire.AppendClientReply(nil, &reply), nil
 }
 
@@ -150,16 +180,25 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 	admitted := *m
 	admitted.UserID = s.user
 	var token string
-	var err error
-	switch m.Operation { //nolint:exhaustive // The catalogue admits the others.
-	case wire.OperationLogout:
+	err := s.broker.catalogue.reach(ctx, s.seen) // The profile is known then.
+	if err == nil {
+		admitted.Body, token, err = s.broker.catalogue.admit(ctx, m)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	switch m.Operation { //nolint:exhaustive // The others keep their number.
+	case protocol.OperationCreateTopic:
+		admitted.Operation = metadata.OperationCreateTopic2
+	case protocol.OperationJoinGroup:
+		if !s.numbered {
+			admitted.Operation = metadata.OperationJoinWithHandover
+		}
 	case protocol.OperationDeletePartitions:
 		admitted.Operation = metadata.OperationDeleteExactPartitions
 	case protocol.OperationDeleteSegments:
 		admitted.Operation = metadata.OperationDeleteSegmentsOf
 		admitted.Body, err = s.withOffset(ctx, m.Body)
-	default:
-		admitted.Body, token, err = s.broker.catalogue.admit(ctx, m)
 	}
 	return &admitted, token, err
 }

@@ -21,6 +21,7 @@ type writer struct {
 
 // partition puts an operation into the log of a partition.
 func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
+	s.turn = 0
 	_, reply := s.dispatch(ctx, m, true, func(t target, held bool) (*wire.Reply, bool) {
 		if m.Operation == protocol.OperationSendNumbered {
 			return s.sendNumbered(ctx, t, held)
@@ -28,6 +29,14 @@ func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error
 		return s.write(ctx, t, m.Operation, held)
 	})
 	told := *reply
+	switch status := protocol.Status(told.Status); {
+	case status == statusHandover, status == protocol.StatusMemberNotFound && s.iggy():
+		told.Status = uint32(protocol.StatusNotAssigned)
+	case s.missing(status):
+		told.Status = uint32(protocol.StatusResourceNotFound)
+	default:
+		told.Status = uint32(s.status(status))
+	}
 	told.Operation = m.Operation
 	told.Client, told.Number, told.RequestChecksum = m.Client, m.Number, m.RequestChecksum
 	return wire.AppendClientReply(nil, &told), nil
@@ -54,6 +63,8 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
 	case protocol.StatusOK:
 		w.last++
+		g.acknowledged.raise(reply.Op)
+		s.stored(t, reply)
 	case statusStale, protocol.StatusNotAccepted, protocol.StatusDiskFull,
 		protocol.StatusMessagesTooLarge: // The number is still this request's, or free.
 	default: // The table may have forgotten the session, and with it what was executed.

@@ -30,6 +30,22 @@ func (s Shape) String() string {
 	return fmt.Sprintf("shape(%d)", uint8(s))
 }
 
+// Unnumbered is the number of a Register that selects the shape of its own row: the client may skip
+// request numbers, also in a table of shape [Numbered]. Other rows keep their guarantee. No higher
+// number exists, so a repeated Register changes nothing. Source: Sessions!Gaps.
+const Unnumbered wire.RequestNumber = 1<<64 - 1
+
+// gaps reports whether the row's client may skip request numbers.
+func (t *Table) gaps(w *Row) bool {
+	return t.config.Shape == Upstream || w.Registration == Unnumbered
+}
+
+// IsUnnumbered reports whether a client has a row that an [Unnumbered] Register has bound.
+func (t *Table) IsUnnumbered(client wire.ClientID) bool {
+	w := t.rows[client]
+	return w != nil && w.Registration == Unnumbered
+}
+
 // Limits of a [Config].
 const (
 	// SlotsMax is the largest capacity, in rows.

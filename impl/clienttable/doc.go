@@ -54,6 +54,10 @@
 //   - A Register does not report which requests executed, so their outcome is unknown after a
 //     rebind.
 //
+// A server's table has shape [Numbered] and holds both kinds of clients. A Register with the number
+// [Unnumbered] allows gaps in its own row only. That row has the last three weaknesses above. A
+// repeated Register does not rebind it.
+//
 // # Size
 //
 // Config.MemoryBytes bounds a full table, Config.SnapshotBytes its snapshot:

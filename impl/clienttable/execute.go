@@ -232,7 +232,7 @@ func (t *Table) executes(w *row, m *Message) bool {
 	if w == nil || w.Session != m.Session || m.Number <= w.Watermark {
 		return false
 	}
-	return m.Number-w.Watermark == 1 || t.config.Shape == Upstream
+	return m.Number-w.Watermark == 1 || t.gaps(&w.Row)
 }
 
 // logout is Sessions!ExecuteLogout: the row goes if its session is named.

@@ -79,8 +79,8 @@ func (t *Table) checkReplies(w *Row) error {
 	}
 	// Executed under Numbered, the number of replies follows from the watermark.
 	full := w.Watermark >= wire.RequestNumber(t.config.Ring)
-	if t.config.Shape == Numbered && !full && len(w.Replies) != int(w.Watermark) ||
-		t.config.Shape == Numbered && full && len(w.Replies) != t.config.Ring ||
+	if !t.gaps(w) && !full && len(w.Replies) != int(w.Watermark) ||
+		!t.gaps(w) && full && len(w.Replies) != t.config.Ring ||
 		(len(w.Replies) == 0) != (w.Watermark == 0) {
 		return fmt.Errorf("%d replies at watermark %d in a ring of %d",
 			len(w.Replies), w.Watermark, t.config.Ring)
@@ -94,7 +94,7 @@ func (t *Table) checkReplies(w *Row) error {
 			return fmt.Errorf("reply %d: session is %d, expected %d to %d",
 				i, r.Session, max(w.Born, before.Session), w.Session)
 		case r.Number <= before.Number || r.Number > w.Watermark ||
-			gap && t.config.Shape == Numbered:
+			gap && !t.gaps(w):
 			return fmt.Errorf("reply %d: number is %d after %d, watermark %d",
 				i, r.Number, before.Number, w.Watermark)
 		case r.Op < before.Op || r.Op <= wire.Op(r.Session) ||

@@ -220,7 +220,7 @@ func (p *Preflight) judgeRequest(t *Table, w *row, m *Message) Answer {
 	switch {
 	case m.Number < last:
 		return Answer{Kind: NotAccepted, Reason: NumberInFlight}
-	case t.config.Shape == Upstream:
+	case t.gaps(&w.Row):
 		return Answer{Kind: Prepare}
 	case m.Number-last > 1:
 		return Answer{Kind: NotAccepted, Reason: GapBefore}

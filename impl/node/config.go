@@ -78,6 +78,9 @@ type ClientsConfig struct {
 	MemberAbsence Duration `toml:"member_absence"`
 	// SessionsMax is how many clients each group remembers.
 	SessionsMax int `toml:"sessions_max"`
+
+	// requestMaxUnset says that RequestMax is the default, which the Iggy profile raises.
+	requestMaxUnset bool `toml:"-"`
 }
 
 // UsersConfig is about who may log in before anybody could say so.

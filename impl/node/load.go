@@ -31,6 +31,7 @@ const EnvironmentPrefix = "VIEWSTAMP_"
 // [Config.Check].
 func LoadConfig(file string, environment, settings []string) (Config, error) {
 	config := DefaultConfig()
+	config.Clients.RequestMax = -1 // No text has this value.
 	if file != "" {
 		content, err := input.ReadFile(file)
 		if err != nil {
@@ -56,6 +57,9 @@ func LoadConfig(file string, environment, settings []string) (Config, error) {
 		if err := set(&config, strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
 			return Config{}, fmt.Errorf("read configuration: %w", err)
 		}
+	}
+	if c := &config.Clients; c.RequestMax < 0 {
+		c.RequestMax, c.requestMaxUnset = DefaultConfig().Clients.RequestMax, true
 	}
 	config.Log.Level = strings.ToLower(config.Log.Level)
 	config.Log.Format = strings.ToLower(config.Log.Format)

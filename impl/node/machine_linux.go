@@ -15,6 +15,9 @@ func describeMachine(s *protocol.Stats, directory string, running time.Duration)
 	if release, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
 		s.Kernel = strings.TrimSpace(string(release))
 	}
+	if version, err := os.ReadFile("/proc/sys/kernel/version"); err == nil {
+		s.OSVersion = strings.TrimSpace(string(version))
+	}
 	if memory, err := os.ReadFile("/proc/meminfo"); err == nil {
 		s.TotalMemory = memoryLine(string(memory), "MemTotal:")
 		s.AvailableMemory = memoryLine(string(memory), "MemAvailable:")

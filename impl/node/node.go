@@ -93,6 +93,9 @@ func start(
 	if err := n.openStorage(open); err != nil {
 		return nil, err
 	}
+	if c := &n.config.Clients; c.requestMaxUnset && broker.FormattedForIggy(n.storage.Groups()) {
+		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
+	}
 	direct := logIsDirect(n.disk)
 	if n.trace, err = openRecorder(config, n.storage.Served(), log); err != nil {
 		return nil, err

@@ -56,6 +56,16 @@ const (
 	CodeLeaveGroup        Code = 605
 	CodeSyncGroup         Code = 606
 
+	CodeSnapshot        Code = 11
+	CodeDescribeOptions Code = 13
+	CodeAttachConsumer  Code = 14
+	CodeGetMe           Code = 20
+	CodeGetClient       Code = 21
+	CodeListClients     Code = 22
+	CodePollRouting     Code = 103
+	CodeRoutedPoll      Code = 104
+	CodeOffsetRouting   Code = 123
+
 	// CodeFindPrimary asks where the primary of a partition's group is: [FindPrimary],
 	// answered by [PrimaryFound]. It is ours; Apache Iggy's numbers stay below 10,000.
 	CodeFindPrimary Code = 0x4000_0001
@@ -178,6 +188,15 @@ var codeRows = map[Code]codeRow{
 	CodeJoinGroup:         {"join_group", OperationJoinGroup},
 	CodeLeaveGroup:        {"leave_group", OperationLeaveGroup},
 	CodeSyncGroup:         {"sync_group", asked},
+	CodeSnapshot:          {"snapshot", asked},
+	CodeDescribeOptions:   {"describe_options", asked},
+	CodeAttachConsumer:    {"attach_consumer", asked},
+	CodeGetMe:             {"get_me", asked},
+	CodeGetClient:         {"get_client", asked},
+	CodeListClients:       {"list_clients", asked},
+	CodePollRouting:       {"poll_routing", asked},
+	CodeRoutedPoll:        {"routed_poll", asked},
+	CodeOffsetRouting:     {"offset_routing", asked},
 	CodeFindPrimary:       {"find_primary", asked},
 	CodeAttach:            {"attach", asked},
 	CodeSendNumbered:      {"send_numbered", OperationSendNumbered},
@@ -230,3 +249,45 @@ var operationCodes = func() map[wire.Operation]Code {
 	}
 	return codes
 }()
+
+// RequestOf returns a zero body of a request that enters the metadata log or queries it. It returns
+// nil for other codes and for a request without a body.
+func RequestOf(code Code) Body {
+	switch code.Query() { //nolint:exhaustive // The others have none.
+	case CodeCreateStream:
+		return &CreateStream{}
+	case CodeUpdateStream:
+		return &UpdateStream{}
+	case CodeGetStream, CodeDeleteStream, CodePurgeStream, CodeListTopics:
+		return &StreamRef{}
+	case CodeCreateTopic:
+		return &CreateTopic{}
+	case CodeUpdateTopic:
+		return &UpdateTopic{}
+	case CodeGetTopic, CodeDeleteTopic, CodePurgeTopic, CodeListGroups:
+		return &TopicRef{}
+	case CodeCreatePartitions, CodeDeletePartitions:
+		return &ChangePartitions{}
+	case CodeDeleteSegments:
+		return &DeleteSegments{}
+	case CodeCreateGroup:
+		return &CreateGroup{}
+	case CodeGetGroup, CodeDeleteGroup, CodeJoinGroup, CodeLeaveGroup, CodeSyncGroup:
+		return &GroupRef{}
+	case CodeCreateUser:
+		return &CreateUser{}
+	case CodeUpdateUser:
+		return &UpdateUser{}
+	case CodeGetUser, CodeDeleteUser:
+		return &UserRef{}
+	case CodeChangePassword:
+		return &ChangePassword{}
+	case CodeUpdatePermissions:
+		return &UpdatePermissions{}
+	case CodeCreateToken:
+		return &CreateToken{}
+	case CodeDeleteToken:
+		return &TokenRef{}
+	}
+	return nil
+}

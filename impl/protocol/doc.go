@@ -30,6 +30,14 @@
 //	code  op   request                                        reply
 //	   1       -                                              -
 //	  12       -                                              name text32, n u32, node*
+//	  11       compression u8, n u8, kind u8*                 a ZIP archive
+//	  13       scope u8                                       n u32, {key name, kind u8, default
+//	                                                          text32, description text32}*
+//	  14       client u128, session u64, metadata op u64      -
+//	  20       -                                              client, {stream u32, topic u32,
+//	                                                          group u32}*
+//	  21       id u32                                         as 20
+//	  22       -                                              client*
 //	  39   3   -                                              -
 //	  40   1   version, user name, password text, context     user u32, session u64, server
 //	           text32                                         version u32, its name text
@@ -50,6 +58,9 @@
 //	           auto commit u8
 //	 101 160   size u32, {stream, topic, kind u8, value       n u32, {stream u32, topic u32,
 //	           text, count u32}, batch                        partition u32, base offset u64}*
+//	 103       as 100                                         as the request of 14, node
+//	 104       as 100                                         as 100
+//	 123       as 120                                         as 103
 //	 120       consumer, stream, topic, has u8, partition     partition u32, current u64,
 //	           u32                                            stored u64
 //	 121 161   as 120, offset u64, quorum u8                  -
@@ -86,6 +97,7 @@
 // u64, bytes u64, messages u64. group: id u32, partitions u32, members u32, name. member: id
 // u32, n u32, partition u32*. permissions: ten flags, has u8, {stream u32, six flags, has u8,
 // {topic u32, four flags, more u8}, more u8}.
+// client: id u32, user u32, transport u8, address text32, groups u32.
 //
 // The reply to a metadata operation, an offset operation or a login begins with a result: n u32,
 // then n rejections {place u32, status u32}. No rejection means success, and the payload follows.
@@ -99,6 +111,8 @@
 //     topic, partition u32, producer u128. Reply: incarnation u64, session u64.
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
 //   - A request to a partition may name an incarnation in the group field of its header.
+//   - After a numbered login, users have the layout above. After Iggy's login they have Iggy's
+//     layout, [IggyUser].
 //   - The reply to a numbered login (R18) has two more fields: born u64 and watermark u64. Iggy's
 //     logins have no number, and their replies lack these fields.
 package protocol

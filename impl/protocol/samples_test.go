@@ -174,5 +174,18 @@ func samplesOfRest() []sample {
 		of("permissions", *samplePermissions),
 		of("result_payload", Result{Payload: []byte("payload")}),
 		of("result_rejections", Result{Rejections: []Rejection{{Place: 1, Status: StatusStreamExists}}}),
+		of("iggy_user", IggyUser{UserHeader: sampleUser}),
+		of("iggy_user_permitted", IggyUser{UserHeader: sampleUser, Permissions: samplePermissions}),
+		of("iggy_users", IggyUsers{Users: []UserHeader{sampleUser, sampleUser}}),
+		of("consumer_session", ConsumerSession{Client: wire.ClientID{Lo: 1, Hi: 2}, Session: 3, Seen: 4}),
+		of("routing", Routing{
+			ConsumerSession: ConsumerSession{Client: wire.ClientID{Lo: 1}, Session: 2, Seen: 3},
+			Node:            Member{Name: "n", Address: "a", TCP: 4, Role: RoleBackup, Health: Healthy},
+		}),
+		of("connection", Connection{ID: 1, User: 2, Transport: 1, Address: "a:1", Groups: 3}),
+		of("connection_details", ConnectionDetails{
+			Connection: Connection{ID: 1, Groups: 1}, Memberships: []Membership{{1, 2, 3}},
+		}),
+		of("option_specs", OptionSpecs{Specs: []OptionSpec{{sampleOptions[0], "an age"}}}),
 	}
 }

@@ -12,6 +12,7 @@ const (
 	StatusInvalidCommand     Status = 3
 	StatusInvalidFormat      Status = 4
 	StatusFeatureUnavailable Status = 5
+	StatusInvalidIdentifier  Status = 6
 	StatusResourceNotFound   Status = 20
 	StatusStaleClient        Status = 30
 	StatusUnauthenticated    Status = 40
@@ -55,6 +56,8 @@ const (
 	StatusOffsetNotFound     Status = 3021
 	StatusInvalidMessages    Status = 4009
 	StatusMessagesTooLarge   Status = 4022
+	StatusUnknownOption      Status = 4041
+	StatusInvalidOption      Status = 4042
 	StatusInvalidOffset      Status = 4100
 	StatusGroupIDNotFound    Status = 5000
 	StatusGroupNameNotFound  Status = 5003
@@ -73,7 +76,7 @@ const (
 	// StatusProducerExpired: the partition's client table no longer has the producer's session.
 	StatusProducerExpired Status = 0x4000_0003
 	// StatusNotAssigned: the consumer group has assigned the partition to another member.
-	StatusNotAssigned Status = 0x4000_0004
+	StatusNotAssigned Status = 5009
 )
 
 // Open says that the request of such a reply entered no log here, and may be sent again: there
@@ -125,6 +128,9 @@ var statusTexts = map[Status]string{
 	StatusOffsetNotFound:     "no offset is stored",
 	StatusInvalidMessages:    "invalid message batch",
 	StatusMessagesTooLarge:   "the messages are too large",
+	StatusInvalidIdentifier:  "the request names no partition",
+	StatusUnknownOption:      "unknown option, or one that cannot be changed",
+	StatusInvalidOption:      "invalid option value",
 	StatusInvalidOffset:      "no message has this offset",
 	StatusGroupIDNotFound:    "no consumer group of this id",
 	StatusGroupNameNotFound:  "no consumer group of this name",

@@ -30,6 +30,11 @@ type Options struct {
 	Log io.Writer
 	// Ready bounds the start; 30 s if it is zero.
 	Ready time.Duration
+	// Iggy selects the Iggy profile for a new cluster.
+	Iggy bool
+	// Port is the client port of the first process of a new cluster. With 0 it is drawn at random, or
+	// is [IggyPort] in the Iggy profile.
+	Port uint16
 }
 
 // Cluster is a running cluster. Its JSON form is that of `viewstamp dev --json`.
@@ -39,6 +44,8 @@ type Cluster struct {
 	PIDs             []int    `json:"pids"`
 	Dirs             []string `json:"dirs"`
 	Configs          []string `json:"configs"`
+	// Export is the shell command that points 'viewstamp client' at the cluster.
+	Export string `json:"-"`
 
 	temporary string
 	lock      *node.DirectoryLock
@@ -84,7 +91,7 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 	if c.lock, err = node.LockDirectory(options.Dir); err != nil {
 		return err
 	}
-	layout, err := prepare(options.Dir, options.Replicas)
+	layout, err := prepare(options)
 	if err != nil {
 		return err
 	}
@@ -92,6 +99,7 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 		return err
 	}
 	c.ClientAddresses, c.MetricsAddresses = layout.Clients, layout.Metrics
+	c.Export = layout.export()
 	for i := range layout.Clients {
 		home := filepath.Join(options.Dir, fmt.Sprint(i))
 		c.Dirs = append(c.Dirs, filepath.Join(home, "data"))

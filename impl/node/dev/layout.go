@@ -7,12 +7,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"go.uber.org/multierr"
+
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 )
 
 const (
@@ -21,9 +25,11 @@ const (
 	envName     = "env"
 	clusterName = "dev"
 
-	// RootPassword is the root's, in every cluster of this package: it is reached from this
+	// RootPassword is the root's in the default profile. The cluster is reached from this
 	// machine only.
 	RootPassword = "viewstamp"
+	// IggyPort is where Apache Iggy's clients connect by default.
+	IggyPort = 8090
 )
 
 // layout is what a directory of this package holds about its processes.
@@ -32,10 +38,38 @@ type layout struct {
 	Clients []string `json:"clients"`
 	Metrics []string `json:"metrics"`
 	Key     string   `json:"key"`
+	Iggy    bool     `json:"iggy,omitempty"`
 }
 
+// root returns the name and the password of the root.
+func (l layout) root() (name, password string) {
+	if l.Iggy {
+		return metadata.IggyRootName, "iggy"
+	}
+	return metadata.RootName, RootPassword
+}
+
+// check refuses options that the directory's cluster was not created with.
+func (l layout) check(o Options) error {
+	switch n := len(l.Clients); {
+	case n != o.Replicas:
+		return fmt.Errorf("directory %s: it holds a cluster of %d nodes; use "+
+			"--nodes %d or another directory", o.Dir, n, n)
+	case o.Iggy && !l.Iggy:
+		return fmt.Errorf("directory %s: its cluster was created without --iggy; use another "+
+			"directory", o.Dir)
+	case o.Port != 0 && l.Clients[0] != loopback(o.Port):
+		return fmt.Errorf("directory %s: its cluster listens on %s; omit --port or use another "+
+			"directory", o.Dir, l.Clients[0])
+	}
+	return nil
+}
+
+func loopback(port uint16) string { return fmt.Sprintf("127.0.0.1:%d", port) }
+
 // prepare makes the directories and configurations of a cluster, or finds those that are there.
-func prepare(dir string, replicas int) (layout, error) {
+func prepare(options Options) (layout, error) {
+	dir := options.Dir
 	file := filepath.Join(dir, layoutName)
 	content, err := os.ReadFile(file)
 	if err == nil {
@@ -48,11 +82,7 @@ func prepare(dir string, replicas int) (layout, error) {
 			return layout{}, fmt.Errorf("read %s: expected the same number of addresses of each "+
 				"kind", file)
 		}
-		if n != replicas {
-			return layout{}, fmt.Errorf("directory %s: it holds a cluster of %d nodes; use "+
-				"--nodes %d or another directory", dir, n, n)
-		}
-		return found, nil
+		return found, found.check(options)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return layout{}, fmt.Errorf("read layout: %w", err)
@@ -61,7 +91,7 @@ func prepare(dir string, replicas int) (layout, error) {
 		return layout{}, fmt.Errorf("directory %s: found %s, expected an empty directory or one "+
 			"created by 'viewstamp dev'", dir, names[0].Name())
 	}
-	return create(dir, replicas)
+	return create(options)
 }
 
 // checkKinds refuses a directory that is none, or a layout that is no file: a pipe would be
@@ -85,15 +115,18 @@ func checkKinds(dir, file string) error {
 }
 
 // create writes the layout last, so that one that is there is complete.
-func create(dir string, replicas int) (layout, error) {
-	l, err := draw(replicas)
+func create(options Options) (layout, error) {
+	dir, replicas := options.Dir, options.Replicas
+	l, err := draw(options)
 	if err != nil {
 		return layout{}, err
 	}
 	for i := range replicas {
 		home := filepath.Join(dir, fmt.Sprint(i))
 		data := filepath.Join(home, "data")
-		err := node.Format(data, broker.Identity{Cluster: clusterName, Replica: i, Replicas: replicas})
+		err := node.Format(data, broker.Identity{
+			Cluster: clusterName, Replica: i, Replicas: replicas, Iggy: l.Iggy,
+		})
 		if err != nil {
 			return layout{}, err
 		}
@@ -112,23 +145,45 @@ func create(dir string, replicas int) (layout, error) {
 	return l, nil
 }
 
+// export returns the shell command that points 'viewstamp client' at the cluster.
+func (l layout) export() string {
+	user, password := l.root()
+	text := "export VIEWSTAMP_ADDRESS=" + strings.Join(l.Clients, ",") + " VIEWSTAMP_PASSWORD=" + password
+	if l.Iggy {
+		text += " VIEWSTAMP_USER=" + user
+	}
+	return text
+}
+
 // writeEnv writes what a shell needs to reach the cluster.
 func (l layout) writeEnv(dir string) error {
-	text := fmt.Sprintf("export VIEWSTAMP_ADDRESS=%s VIEWSTAMP_PASSWORD=%s\n",
-		strings.Join(l.Clients, ","), RootPassword)
-	if err := os.WriteFile(filepath.Join(dir, envName), []byte(text), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, envName), []byte(l.export()+"\n"), 0o600); err != nil {
 		return fmt.Errorf("write environment: %w", err)
 	}
 	return nil
 }
 
 // draw takes addresses that are free just now, and a secret.
-func draw(replicas int) (l layout, err error) {
+func draw(options Options) (l layout, err error) {
+	replicas, port := options.Replicas, options.Port
+	if l.Iggy = options.Iggy; l.Iggy && port == 0 {
+		port = IggyPort
+	}
+	if port != 0 { // It stays taken while the others are drawn.
+		var taken net.Listener
+		if taken, err = net.Listen("tcp", loopback(port)); err != nil {
+			return layout{}, fmt.Errorf("%w; choose another port with --port", err)
+		}
+		defer multierr.AppendInvoke(&err, multierr.Close(taken))
+	}
 	free, err := FreeAddresses(3 * replicas)
 	if err != nil {
 		return layout{}, err
 	}
 	l.Mesh, l.Clients, l.Metrics = free[:replicas], free[replicas:2*replicas], free[2*replicas:]
+	if port != 0 {
+		l.Clients[0] = loopback(port)
+	}
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // It never fails; the program ends if it does.
 	l.Key = hex.EncodeToString(key)
@@ -148,8 +203,9 @@ func (l layout) config(replica int, data string) string {
 	for i := range l.Mesh {
 		fmt.Fprintf(&b, "\n[[replicas]]\nmesh = %q\nclient = %q\n", l.Mesh[i], l.Clients[i])
 	}
+	_, password := l.root()
 	fmt.Fprintf(&b, "\n[listen]\nadmin = %q\n\n"+
 		"[users]\nroot_password = %q\n\n[log]\nlevel = \"warn\"\n",
-		l.Metrics[replica], RootPassword)
+		l.Metrics[replica], password)
 	return b.String()
 }

@@ -1,6 +1,7 @@
 package metadata
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -16,21 +17,38 @@ type Admission struct {
 	operation wire.Operation
 	body      []byte
 	stored    string // the hash of the password that is to change
+	iggy      bool
+	request   protocol.Body // nil if the body cannot be read
+	refusal   protocol.Status
 }
 
 // Admit begins the admission of a request. It only looks up what the rest needs.
 func (m *Machine) Admit(operation wire.Operation, body []byte) Admission {
-	a := Admission{operation: operation, body: body}
-	if operation == protocol.OperationChangePassword {
-		var r protocol.ChangePassword
-		if protocol.Decode(body, &r) == nil {
-			if u, status := m.findUser(r.User); status == protocol.StatusOK {
-				a.stored = u.hash
-			}
+	a := Admission{operation: operation, body: body, iggy: m.iggy}
+	if r := protocol.RequestOf(protocol.CodeOf(operation)); r != nil && protocol.Decode(body, r) == nil {
+		a.request = r
+	}
+	switch r := a.request.(type) {
+	case *protocol.ChangePassword:
+		if u, status := m.findUser(r.User); status == protocol.StatusOK {
+			a.stored = u.hash
 		}
+	case *protocol.CreateTopic:
+		r.Options, a.refusal = a.admitOptions(r.Options, creating, r.Partitions)
+		a.body, _ = protocol.Encode(r) // Options that have grown too long leave it unreadable.
+	case *protocol.UpdateTopic:
+		r.Options, a.refusal = a.admitOptions(r.Options, changing, 0)
+		a.body, _ = protocol.Encode(r)
+	}
+	if m.iggy {
+		a.refusal = cmp.Or(a.checkIggy(), a.refusal)
 	}
 	return a
 }
+
+// Refusal returns why the Iggy profile keeps the request out of the log, or [protocol.StatusOK].
+// It depends on the request alone, so every copy of the request is refused.
+func (a Admission) Refusal() protocol.Status { return a.refusal }
 
 // Slow says whether [Admission.Body] takes the time and memory of hashing passwords, tens of
 // milliseconds and 19 MiB each: call it then where others do not wait.

@@ -22,6 +22,7 @@ func validName(name string) bool {
 type stream struct {
 	label
 	topics named[*topic]
+	iggy   bool // as in its machine
 }
 
 type topic struct {
@@ -50,8 +51,9 @@ func (m *Machine) createStream(now uint64, name string) (*stream, protocol.Statu
 	case m.streams.full(m.limits.Streams):
 		return nil, protocol.StatusTooManyStreams
 	}
-	s := &stream{label: label{name: name, created: now}, topics: newNamed[*topic](firstID)}
-	m.streams.add(s)
+	s := &stream{label: label{name: name, created: now}, topics: newNamed[*topic](m.firstID())}
+	s.iggy = m.iggy
+	m.streams.addAs(s, m.iggy)
 	return s, protocol.StatusOK
 }
 
@@ -71,6 +73,7 @@ func (m *Machine) deleteStream(s *stream) protocol.Status {
 		m.dropPartitions(t, len(t.partitions))
 	}
 	m.streams.remove(s)
+	m.forget(s, nil)
 	return protocol.StatusOK
 }
 
@@ -98,9 +101,9 @@ func (m *Machine) createTopic(
 	t := &topic{
 		label: label{name: name, created: now}, stream: s, given: merge(nil, given),
 		options:   options,
-		consumers: newNamed[*consumerGroup](firstID),
+		consumers: newNamed[*consumerGroup](m.firstID()),
 	}
-	s.topics.add(t)
+	s.topics.addAs(t, m.iggy)
 	m.addPartitions(now, t, partitions)
 	return t, protocol.StatusOK
 }
@@ -125,10 +128,15 @@ func (m *Machine) updateTopic(t *topic, name string, changed []protocol.Option) 
 func (m *Machine) deleteTopic(t *topic) protocol.Status {
 	m.dropPartitions(t, len(t.partitions))
 	t.stream.topics.remove(t)
+	m.forget(t.stream, t)
 	return protocol.StatusOK
 }
 
 func (m *Machine) purgeTopic(t *topic) protocol.Status {
+	if m.iggy {
+		m.replacePartitions(t)
+		return protocol.StatusOK
+	}
 	for i := range t.partitions {
 		t.partitions[i].purges++
 	}

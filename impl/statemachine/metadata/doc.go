@@ -27,7 +27,8 @@
 //   - Names and ids are unique: streams and users within the cluster, topics within a stream,
 //     consumer groups within a topic, and tokens within a user.
 //   - Ids increase and are never reused, so a request or permission for a deleted object cannot
-//     reach a newer one. (Apache Iggy reuses the lowest free id.)
+//     reach a newer one. The Iggy profile reuses the lowest free id of a stream or topic, and
+//     removes the permissions for the old one.
 //   - Each partition has one replica group. Group ids start at 1 and are never reused. A
 //     partition's id is its position in the topic, from 0.
 //   - In each consumer group, each partition of the topic is assigned to one member. A member has a
@@ -48,7 +49,9 @@
 //   - DeleteSegments is followed by the offset below which segments are dropped, 8 bytes. The node
 //     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
 //     [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
-//   - Nodes log DeletePartitions as [OperationDeleteExactPartitions].
+//   - Nodes log DeletePartitions as [OperationDeleteExactPartitions], CreateTopic as
+//     [OperationCreateTopic2], and the join of an Apache Iggy client as [OperationJoinWithHandover].
+//   - Options in Apache Iggy's spelling, such as "7 days", become numbers.
 //
 // The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The
 // admitting node adds the secret to its reply, and it cannot be retrieved later.
@@ -95,6 +98,13 @@
 //
 //	compression 1 | expiry 8 | max bytes 8 | segment bytes 8 | durability 1
 //	offset durability 1 | flush messages 4 | flush bytes 8 | enforce fsync 1 | preallocate 1
+//
+// A state that version 2 cannot express has the magic "VMD3". One byte follows the magic: 1 for the
+// Iggy profile, else 0. This extension follows the streams:
+//
+//	of each topic: version 1
+//	of each member of each consumer group: 1 if it hands over, else 0
+//	of each handover, to the checksum: group 8 | consumer group 4 | client 16 | generation 8
 //
 // The snapshot records the limits because the state depends on them. The checksum detects
 // accidental damage only. Before it allocates, Restore also checks the invariants, and checks each

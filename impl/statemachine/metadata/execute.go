@@ -19,8 +19,9 @@ import (
 // them.
 func (m *Machine) Execute(p *wire.Prepare) []byte {
 	h := &p.Header
-	e := execution{Machine: m, now: h.Timestamp, user: h.UserID, client: h.Client}
+	e := execution{Machine: m, now: h.Timestamp, user: h.UserID, client: h.Client, op: h.Operation}
 	payload, status := e.execute(p.Header.Operation, p.Body)
+	m.pruneHandovers()
 	if status != protocol.StatusOK || payload == nil {
 		return m.bare(status)
 	}
@@ -54,6 +55,7 @@ type execution struct {
 	now    uint64
 	user   uint32
 	client wire.ClientID
+	op     wire.Operation
 }
 
 func (e *execution) execute(
@@ -65,7 +67,7 @@ func (e *execution) execute(
 	switch op { //nolint:exhaustive // the others are refused, or not the catalogue's
 	case protocol.OperationCreateStream:
 		return answeredIn(&e.requests.create, body, e.onCreateStream)
-	case protocol.OperationCreateTopic:
+	case protocol.OperationCreateTopic, OperationCreateTopic2:
 		return answered(body, e.onCreateTopic)
 	case protocol.OperationCreateGroup:
 		return answered(body, e.onCreateGroup)
@@ -102,7 +104,11 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 		return e.onDeleteSegmentsOf(body)
 	case protocol.OperationDeleteGroup:
 		return done(body, e.changeGroup((*topic).deleteGroup))
-	case protocol.OperationJoinGroup:
+	case OperationEndHandovers:
+		return e.endHandovers(body)
+	case OperationAdoptIggy:
+		return e.adoptIggy()
+	case protocol.OperationJoinGroup, OperationJoinWithHandover:
 		return done(body, e.changeGroup(e.join))
 	case protocol.OperationLeaveGroup:
 		return done(body, e.changeGroup(e.leave))
@@ -218,6 +224,9 @@ func (e *execution) onCreateTopic(r *protocol.CreateTopic) (protocol.Body, proto
 	t, status := e.createTopic(e.now, s, r.Name, r.Partitions, r.Options)
 	if status != protocol.StatusOK {
 		return nil, status
+	}
+	if e.op == OperationCreateTopic2 {
+		t.options.Version = 1
 	}
 	return t.details(nil), status
 }

@@ -27,6 +27,9 @@ type Machine struct {
 	// what SessionEnded need not look for.
 	joined map[wire.ClientID]struct{}
 
+	iggy      bool
+	handovers map[Cursor]Handover
+
 	feed    feed
 	figures Figures
 	revised func(group wire.GroupID, removed bool)
@@ -50,7 +53,7 @@ func New(limits Limits) *Machine {
 		limits: limits, streams: newNamed[*stream](firstID), users: newNamed[*user](RootID),
 		tokens: map[credentials.Digest]*token{}, nextGroup: MetadataGroup + 1,
 		homes: map[wire.GroupID]home{}, feed: newFeed(), joined: map[wire.ClientID]struct{}{},
-		results: make(map[protocol.Status][]byte),
+		results: make(map[protocol.Status][]byte), handovers: map[Cursor]Handover{},
 	}
 	m.users.add(newRoot())
 	return m

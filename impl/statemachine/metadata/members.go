@@ -25,6 +25,16 @@ type consumerGroup struct {
 type member struct {
 	id     uint32
 	client wire.ClientID
+	// handsOver says that a partition which is taken from the member begins a [Handover].
+	handsOver bool
+}
+
+// membersMax returns the largest consumer group. In the Iggy profile only sessions bound it.
+func (m *Machine) membersMax() uint32 {
+	if m.iggy {
+		return limitMax
+	}
+	return membersMax
 }
 
 func (g *consumerGroup) find(client wire.ClientID) int {
@@ -41,36 +51,36 @@ func (g *consumerGroup) share(t *topic, place int) []uint32 {
 }
 
 // join makes the client of the op a member. One that is a member stays what it was.
-func (e *execution) join(_ *topic, g *consumerGroup) protocol.Status {
+func (e *execution) join(t *topic, g *consumerGroup) protocol.Status {
 	switch {
 	case e.client.IsZero():
 		return protocol.StatusInvalidFormat
 	case g.find(e.client) >= 0:
 		return protocol.StatusOK
-	case len(g.members) >= membersMax:
+	case uint32(len(g.members)) >= e.membersMax():
 		return protocol.StatusFeatureUnavailable
 	}
 	g.next++
-	g.members = append(g.members, member{id: g.next, client: e.client})
-	g.generation++
+	e.reassign(t, g, append(g.members, member{
+		id: g.next, client: e.client, handsOver: e.op == OperationJoinWithHandover,
+	}))
 	e.joined[e.client] = struct{}{}
 	return protocol.StatusOK
 }
 
-func (e *execution) leave(_ *topic, g *consumerGroup) protocol.Status {
-	if !g.drop(e.client) {
+func (e *execution) leave(t *topic, g *consumerGroup) protocol.Status {
+	if !e.drop(t, g, e.client) {
 		return protocol.StatusMemberNotFound
 	}
 	return protocol.StatusOK
 }
 
-func (g *consumerGroup) drop(client wire.ClientID) bool {
+func (m *Machine) drop(t *topic, g *consumerGroup, client wire.ClientID) bool {
 	place := g.find(client)
 	if place < 0 {
 		return false
 	}
-	g.members = slices.Delete(g.members, place, place+1)
-	g.generation++
+	m.reassign(t, g, slices.Concat(g.members[:place], g.members[place+1:]))
 	return true
 }
 
@@ -81,15 +91,36 @@ func (m *Machine) SessionEnded(client wire.ClientID) {
 		return
 	}
 	delete(m.joined, client)
+	for t, g := range m.consumerGroups {
+		if m.drop(t, g, client) {
+			m.reviseTopic(t)
+		}
+	}
+}
+
+// consumerGroups yields all consumer groups with their topics, in the order of their ids.
+func (m *Machine) consumerGroups(yield func(*topic, *consumerGroup) bool) {
 	for _, s := range m.streams.items {
 		for _, t := range s.topics.items {
 			for _, g := range t.consumers.items {
-				if g.drop(client) {
-					m.reviseTopic(t)
+				if !yield(t, g) {
+					return
 				}
 			}
 		}
 	}
+}
+
+// Memberships returns the consumer groups of each member.
+func (m *Machine) Memberships() map[wire.ClientID][]protocol.Membership {
+	all := map[wire.ClientID][]protocol.Membership{}
+	for t, g := range m.consumerGroups {
+		for _, member := range g.members {
+			all[member.client] = append(all[member.client],
+				protocol.Membership{Stream: t.stream.id, Topic: t.id, Group: g.id})
+		}
+	}
+	return all
 }
 
 // Holders returns the members of all consumer groups. It implements statemachine.SessionHolder.
@@ -98,13 +129,9 @@ func (m *Machine) Holders() map[wire.ClientID]struct{} {
 		return nil
 	}
 	members := make(map[wire.ClientID]struct{}, len(m.joined))
-	for _, s := range m.streams.items {
-		for _, t := range s.topics.items {
-			for _, g := range t.consumers.items {
-				for _, member := range g.members {
-					members[member.client] = struct{}{}
-				}
-			}
+	for _, g := range m.consumerGroups {
+		for _, member := range g.members {
+			members[member.client] = struct{}{}
 		}
 	}
 	return members
@@ -148,7 +175,7 @@ func (g *consumerGroup) details(t *topic) *protocol.GroupDetails {
 	d := &protocol.GroupDetails{GroupHeader: t.groupHeader(g)}
 	for i, m := range g.members {
 		d.Assignments = append(d.Assignments, protocol.GroupMember{
-			ID: m.id, Partitions: g.share(t, i),
+			ID: m.id - uint32(flagByte(t.stream.iggy)), Partitions: g.share(t, i),
 		})
 	}
 	return d
@@ -166,7 +193,7 @@ func (g *consumerGroup) appendMembers(dst []byte) []byte {
 func (m *Machine) restoreMembers(r *reader, g *consumerGroup) error {
 	g.next, g.generation = r.u32(), r.u64()
 	count := r.u32()
-	if err := r.count("members", count, membersMax, memberBytes); err != nil {
+	if err := r.count("members", count, m.membersMax(), memberBytes); err != nil {
 		return err
 	}
 	for range count {

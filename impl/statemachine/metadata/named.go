@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 )
 
 // label is what streams, topics, consumer groups and users have alike.
@@ -18,7 +19,7 @@ func (l *label) labelled() *label { return l }
 type labelled interface{ labelled() *label }
 
 // named is a set of things with an id and a name, each unique in the set, in the order of their
-// ids. Ids rise and are never given twice: who holds an old one finds nothing, not another.
+// ids. Only addAs can give an id twice.
 type named[T labelled] struct {
 	next  uint32 // the id that the next one gets
 	items []T    // by id
@@ -59,6 +60,18 @@ func (s *named[T]) add(item T) {
 	item.labelled().id = s.next
 	s.next++
 	s.put(item)
+}
+
+// addAs is add. With reuse, item gets the lowest free id instead.
+func (s *named[T]) addAs(item T, reuse bool) {
+	id := sort.Search(len(s.items), func(i int) bool { return s.items[i].labelled().id > uint32(i) })
+	if !reuse || uint32(id) == s.next {
+		s.add(item)
+		return
+	}
+	item.labelled().id = uint32(id)
+	s.put(item)
+	s.items = slices.Insert(s.items[:len(s.items)-1], id, item)
 }
 
 // put takes in an item whose id lies above all others.

@@ -16,6 +16,20 @@ const (
 	// OperationDeleteSegmentsOf replaces [protocol.OperationDeleteSegments], whose offset could
 	// reach a partition that was created again meanwhile. [WithGroup] makes its body.
 	OperationDeleteSegmentsOf wire.Operation = 210
+	// OperationCreateTopic2 replaces [protocol.OperationCreateTopic]. It creates a topic whose
+	// [TopicOptions].Version is 1.
+	OperationCreateTopic2 wire.Operation = 211
+	// OperationJoinWithHandover replaces [protocol.OperationJoinGroup] for Apache Iggy's clients. A
+	// partition that is taken from such a member begins a [Handover].
+	OperationJoinWithHandover wire.Operation = 212
+)
+
+// Operations that the cluster proposes by itself.
+const (
+	// OperationEndHandovers ends the handovers that its body lists, see [HandoversBody].
+	OperationEndHandovers wire.Operation = 213
+	// OperationAdoptIggy selects the Iggy profile for a cluster that is still [Machine.Unused].
+	OperationAdoptIggy wire.Operation = 214
 )
 
 // groupBytes is the size of the group id that ends an [OperationDeleteSegmentsOf].

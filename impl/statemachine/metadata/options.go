@@ -65,6 +65,9 @@ type TopicOptions struct {
 	FlushMessages             uint32
 	FlushBytes                uint64
 	EnforceFsync, Preallocate bool
+	// Version is 0 for a topic that release 42e5bda created, and 1 for a later one. Version 0 maps
+	// keys to partitions by XXH3 and ignores OffsetDurability. Version 1 maps them by xxHash32.
+	Version uint8
 }
 
 // DefaultTopicOptions are those of a topic whose creator chose nothing. They are part of what
@@ -234,7 +237,17 @@ func merge(given, changed []protocol.Option) []protocol.Option {
 
 // derived lists the options that clients did not set, with what holds for each.
 func (t *topic) derived() []protocol.Option {
-	o := t.options
+	return slices.DeleteFunc(t.options.list(t.stream.iggy), func(o protocol.Option) bool {
+		return has(t.given, o.Key)
+	})
+}
+
+// changeableOptions is how many options, at the start of [TopicOptions.list], an update can set.
+const changeableOptions = 3
+
+// list returns all options in their canonical kinds. Apache Iggy names the compression by a text.
+func (t *TopicOptions) list(iggy bool) []protocol.Option {
+	o := *t
 	number := protocol.NumberOption
 	flag := func(key string, b bool) protocol.Option {
 		return protocol.Option{Key: key, Kind: protocol.ValueBool, Value: []byte{flagByte(b)}}
@@ -257,9 +270,11 @@ func (t *topic) derived() []protocol.Option {
 		text(protocol.OptionDurability, o.Durability),
 		text(protocol.OptionOffsetDurability, o.OffsetDurability),
 	}
-	return slices.DeleteFunc(all, func(o protocol.Option) bool {
-		return has(t.given, o.Key)
-	})
+	if iggy {
+		names := [...]string{compressionNone: "none", compressionGzip: "gzip"}
+		all[0] = protocol.TextOption(protocol.OptionCompression, names[o.Compression])
+	}
+	return all
 }
 
 // valid says whether each value is one that resolve can come to.

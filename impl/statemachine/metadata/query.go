@@ -19,7 +19,16 @@ type Figures func(wire.GroupID) PartitionFigures
 
 // SetFigures lends the machine the figures of the partitions for answers to questions. Without
 // any, all are zero.
-func (m *Machine) SetFigures(figures Figures) { m.figures = figures }
+func (m *Machine) SetFigures(figures Figures) {
+	if m.figures = nil; figures == nil {
+		return
+	}
+	m.figures = func(id wire.GroupID) PartitionFigures {
+		f := figures(id)
+		f.Segments = max(f.Segments, uint32(flagByte(m.iggy))) // Apache Iggy counts an empty one.
+		return f
+	}
+}
 
 // Query answers a question as the root's; nil if it is refused.
 func (m *Machine) Query(code uint32, body []byte) []byte {
@@ -56,6 +65,8 @@ func (e *execution) query(code protocol.Code, body []byte) (protocol.Body, proto
 			return nil, protocol.StatusInvalidFormat
 		}
 		return e.list(code)
+	case protocol.CodeDescribeOptions:
+		return e.describeOptions(body)
 	case protocol.CodeGetStream:
 		return answered(body, e.onGetStream)
 	case protocol.CodeGetTopic:
@@ -140,10 +151,10 @@ func (e *execution) onGetStream(r *protocol.StreamRef) (protocol.Body, protocol.
 
 func (e *execution) onListTopics(r *protocol.StreamRef) (protocol.Body, protocol.Status) {
 	s, status := e.findStream(r.Stream)
-	if status != protocol.StatusOK {
-		return nil, status
-	}
 	all := &protocol.TopicList{}
+	if status != protocol.StatusOK {
+		return all, refuseIf(!e.iggy, status)
+	}
 	for _, t := range s.topics.items {
 		all.Topics = append(all.Topics, t.header(e.figures))
 	}
@@ -161,7 +172,7 @@ func (e *execution) onGetTopic(r *protocol.TopicRef) (protocol.Body, protocol.St
 func (e *execution) onGetGroup(r *protocol.GroupRef) (protocol.Body, protocol.Status) {
 	t, status := e.findTopic(protocol.TopicRef{Stream: r.Stream, Topic: r.Topic})
 	if status != protocol.StatusOK {
-		return absent()
+		return nil, refuseIf(e.iggy, status)
 	}
 	g, status := t.findGroup(r.Group)
 	if status != protocol.StatusOK {

@@ -55,13 +55,15 @@ func (m *Machine) restore(r *reader) error {
 	end := size - snapshotChecksumBytes
 	tail := reader{left: r.left[end:]}
 	want, got := wire.ChecksumOf(r.left[:end]), wire.Checksum{Lo: tail.u64(), Hi: tail.u64()}
-	if magic := r.left[:len(snapshotMagic)]; string(magic) != snapshotMagic {
-		return damaged("it begins with %q, expected %q", magic, snapshotMagic)
+	magic := string(r.left[:len(snapshotMagic)])
+	if magic != snapshotMagic && magic != extendedMagic {
+		return damaged("it begins with %q, expected %q or %q", magic, snapshotMagic, extendedMagic)
 	}
 	if got != want {
 		return damaged("checksum %v, expected %v", got, want)
 	}
 	r.left = r.left[len(snapshotMagic):end]
+	m.iggy = magic == extendedMagic && r.u8() == 1
 	for _, limit := range m.limits.fields() {
 		*limit = r.u32()
 	}
@@ -81,10 +83,31 @@ func (m *Machine) restore(r *reader) error {
 	if err := m.restoreStreams(r, streams); err != nil {
 		return err
 	}
+	if magic == extendedMagic {
+		m.restoreExtension(r)
+	}
 	if len(r.left) > 0 {
 		return damaged("%d bytes follow the last stream", len(r.left))
 	}
 	return nil
+}
+
+// restoreExtension drops invalid values. [Machine.Restore] then finds the encoding not canonical.
+func (m *Machine) restoreExtension(r *reader) {
+	for _, s := range m.streams.items {
+		for _, t := range s.topics.items {
+			t.options.Version = min(r.u8(), 1)
+		}
+	}
+	for _, g := range m.consumerGroups {
+		for i := range g.members {
+			g.members[i].handsOver = r.u8() == 1
+		}
+	}
+	for _, h := range decodeHandovers(r.bytes(math.MaxInt64)) {
+		m.handovers[h.Cursor] = h
+	}
+	m.pruneHandovers()
 }
 
 func (m *Machine) restoreUsers(r *reader, count uint32) error {
@@ -153,7 +176,7 @@ func (m *Machine) restoreStreams(r *reader, count uint32) error {
 		return err
 	}
 	for range count {
-		s := &stream{}
+		s := &stream{iggy: m.iggy}
 		if err := restoreLabel(r, &m.streams, s, "stream"); err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package metadata
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -11,6 +12,8 @@ import (
 // The format is drawn in the package comment. These numbers belong to it and stay.
 const (
 	snapshotMagic = "VMD2"
+	// extendedMagic marks a state that release 42e5bda could not have.
+	extendedMagic = "VMD3"
 
 	snapshotHeaderBytes   = 4 + 4*len(limitNames) + 8 + 4 + 4 + 4 + 4
 	snapshotChecksumBytes = 16
@@ -62,7 +65,12 @@ func appendLabel(dst []byte, l *label) []byte {
 }
 
 func (m *Machine) appendState(dst []byte) []byte {
-	dst = append(dst, snapshotMagic...)
+	extension := m.appendExtension(nil)
+	if m.iggy || slices.ContainsFunc(extension, func(b byte) bool { return b != 0 }) {
+		dst = append(append(dst, extendedMagic...), flagByte(m.iggy))
+	} else {
+		dst, extension = append(dst, snapshotMagic...), nil
+	}
 	for _, limit := range m.limits.fields() {
 		dst = u32(dst, *limit)
 	}
@@ -75,7 +83,22 @@ func (m *Machine) appendState(dst []byte) []byte {
 	for _, s := range m.streams.items {
 		dst = appendStream(dst, s)
 	}
-	return dst
+	return append(dst, extension...)
+}
+
+// appendExtension appends the part that only a VMD3 snapshot has.
+func (m *Machine) appendExtension(dst []byte) []byte {
+	for _, s := range m.streams.items {
+		for _, t := range s.topics.items {
+			dst = append(dst, t.options.Version)
+		}
+	}
+	for _, g := range m.consumerGroups {
+		for _, member := range g.members {
+			dst = append(dst, flagByte(member.handsOver))
+		}
+	}
+	return append(dst, HandoversBody(m.handovers)...)
 }
 
 func appendUser(dst []byte, u *user) []byte {

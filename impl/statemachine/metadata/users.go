@@ -156,7 +156,9 @@ func (m *Machine) createToken(
 }
 
 func (m *Machine) deleteToken(now uint64, u *user, name string) protocol.Status {
-	m.dropExpired(now, u)
+	if !m.iggy { // Apache Iggy deletes an expired token without an error.
+		m.dropExpired(now, u)
+	}
 	at, found := u.token(name)
 	if !found {
 		return protocol.StatusResourceNotFound

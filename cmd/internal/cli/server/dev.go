@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +14,7 @@ import (
 
 func (t *tool) dev() *cobra.Command {
 	command := &cobra.Command{
-		Use:   "dev [--dir DIR] [--nodes N]",
+		Use:   "dev [--dir DIR] [--nodes N] [--iggy] [--port PORT]",
 		Short: "run a local cluster for trying things out",
 		Long: cli.LongWithStatus(
 			`Start a cluster on loopback addresses, and stop it on SIGTERM or Ctrl-C.
@@ -23,15 +22,22 @@ With --dir the data is kept, and the next run with that directory continues from
 --dir the data is deleted at the end.
 
 Each server's configuration is stored beside its data, so you can kill a server and restart
-it by hand. Source DIR/env in a shell to point 'viewstamp client' at the cluster.`,
+it by hand. Source DIR/env in a shell to point 'viewstamp client' at the cluster.
+
+With --iggy the cluster has Apache Iggy's defaults, so that Iggy's SDKs and examples work
+unchanged: port 8090, user iggy with password iggy, and the profile of 'viewstamp format --iggy'.`,
 			"Exit status: 0 stopped by a signal; 1 the cluster failed to start or run; 2 wrong usage.",
 			"viewstamp dev",
-			"viewstamp dev --dir try --nodes 3"),
+			"viewstamp dev --dir try --nodes 3",
+			"viewstamp dev --iggy --nodes 1"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
 	dir := flags.String("dir", "", "keep the data in this directory instead of a temporary one")
 	nodes := flags.Int("nodes", 3, "number of servers, 1 to 7")
+	iggy := flags.Bool("iggy", false, "behave as an Apache Iggy server with its default settings")
+	port := flags.Uint16("port", 0,
+		"client port of the first server (default: 8090 with --iggy, else a free one)")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if *nodes < 1 || *nodes > vsr.ReplicaCountMax {
@@ -42,7 +48,7 @@ it by hand. Source DIR/env in a shell to point 'viewstamp client' at the cluster
 			return t.Fail(fmt.Errorf("locate the viewstamp executable: %w", err))
 		}
 		cluster, err := dev.Start(command.Context(), dev.Options{
-			Dir: *dir, Replicas: *nodes, Log: t.Stderr,
+			Dir: *dir, Replicas: *nodes, Log: t.Stderr, Iggy: *iggy, Port: *port,
 			Program: func(config string) []string { return []string{program, "serve", "--config", config} },
 		})
 		if err != nil {
@@ -70,8 +76,7 @@ func (t *tool) explain(c *dev.Cluster) {
 			c.ClientAddresses[i], c.MetricsAddresses[i])
 	}
 	line("\nTry, in another terminal:")
-	line("  export VIEWSTAMP_ADDRESS=%s VIEWSTAMP_PASSWORD=%s", strings.Join(c.ClientAddresses, ","),
-		dev.RootPassword)
+	line("  %s", c.Export)
 	line("  %s client stream create orders", tool)
 	line("  %s client topic create orders eu", tool)
 	line("  echo hello | %s client send orders eu", tool)

@@ -25,7 +25,11 @@ directory itself, because it cannot tell a new directory from one that lost its 
 Use --replace for a replica that has served before and lost its directory. The replica then
 neither acknowledges nor votes until it has copied the data from the others. Without
 --replace it would vote as if it had never acknowledged anything, and the cluster could lose
-acknowledged writes.`,
+acknowledged writes.
+
+Use --iggy on every replica of a new cluster that serves Apache Iggy's clients. The root user is
+then named iggy, ids begin at 0, a purge resets offsets, and limits and error codes are Iggy's.
+The choice cannot be changed later.`,
 			"Exit status: 0 formatted; 1 DIR is not empty or cannot be written; 2 wrong usage.",
 			"viewstamp format --cluster example --replica 0 --replicas 3 /var/lib/viewstamp",
 			"viewstamp format --cluster example --replica 0 --replicas 3 --replace /mnt/new-disk"),
@@ -38,6 +42,7 @@ acknowledged writes.`,
 	flags.IntVar(&id.Replicas, "replicas", 0, "number of replicas in the cluster, 1 to 7")
 	flags.BoolVar(&id.Replaces, "replace", false,
 		"replace a lost directory: recover from the other replicas before voting")
+	flags.BoolVar(&id.Iggy, "iggy", false, "give a new cluster the Apache Iggy profile")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		for _, name := range []string{"cluster", "replica", "replicas"} {
 			if !command.Flags().Changed(name) {

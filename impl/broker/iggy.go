@@ -1,0 +1,149 @@
+package broker
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// This file adapts requests and replies for Apache Iggy's clients, whose logins have no number.
+// Layouts are adapted on every cluster, statuses only in the Iggy profile. Clients with numbered
+// logins always get the layouts and statuses that their library was released with.
+
+// Apache Iggy's numbers that have no other use here.
+const (
+	codeOldLogin      protocol.Code = 38
+	codeOldTokenLogin protocol.Code = 44
+	codeFlush         protocol.Code = 102
+	// operationTruncate is in the reply to a DeleteSegments. SDKs read a result only under it.
+	operationTruncate   wire.Operation  = 68
+	statusTooManyTopics protocol.Status = 2021
+)
+
+// iggy reports whether the client gets Apache Iggy's statuses.
+func (s *Session) iggy() bool { return !s.numbered && s.broker.catalogue.iggy.Load() }
+
+// status returns a status as the client knows it.
+func (s *Session) status(status protocol.Status) protocol.Status {
+	if !s.iggy() {
+		return status
+	}
+	switch status { //nolint:exhaustive // The others are the same.
+	case protocol.StatusInvalidFormat:
+		return protocol.StatusInvalidCommand
+	case protocol.StatusStreamNameNotFound:
+		return protocol.StatusStreamIDNotFound
+	case protocol.StatusTopicNameNotFound:
+		return protocol.StatusTopicIDNotFound
+	case protocol.StatusGroupNameNotFound:
+		return protocol.StatusGroupIDNotFound
+	case protocol.StatusTooManyTopics:
+		return statusTooManyTopics
+	}
+	return status
+}
+
+// missing reports whether an Iggy client's request names an object that does not exist.
+func (s *Session) missing(status protocol.Status) bool {
+	status = s.status(status)
+	return s.iggy() && (status == protocol.StatusStreamIDNotFound ||
+		status == protocol.StatusTopicIDNotFound || status == protocol.StatusPartitionNotFound ||
+		status == protocol.StatusGroupIDNotFound)
+}
+
+// trim removes the bytes that follow the last field of a request. Apache Iggy ignores them, and its
+// Node SDK sends some. In a request about a user they are options, and users have none: trim then
+// reports false.
+func (s *Session) trim(m *wire.Request) bool {
+	code := protocol.CodeOf(m.Operation) | protocol.Code(m.Code) // One of them is 0.
+	if body := protocol.RequestOf(code); body != nil && !s.numbered {
+		var refused *protocol.BodyError
+		if errors.As(protocol.Decode(m.Body, body), &refused) && refused.Field == "end" {
+			m.Body = m.Body[:refused.Offset]
+			return code != protocol.CodeCreateUser && code != protocol.CodeUpdateUser
+		}
+	}
+	return true
+}
+
+// adaptResult adapts the reply to an executed metadata operation.
+func (s *Session) adaptResult(reply *wire.Reply) {
+	var result protocol.Result
+	if s.numbered || protocol.Decode(reply.Body, &result) != nil {
+		return
+	}
+	for i := range result.Rejections {
+		result.Rejections[i].Status = s.status(result.Rejections[i].Status)
+	}
+	result.Payload = s.adaptUsers(protocol.CodeOf(reply.Operation), result.Payload)
+	reply.Body = protocol.MustAppend(nil, &result)
+	if reply.Operation == protocol.OperationDeleteSegments {
+		reply.Operation = operationTruncate
+	}
+}
+
+// adaptUsers converts the users in a reply to Apache Iggy's layout.
+func (s *Session) adaptUsers(code protocol.Code, payload []byte) []byte {
+	var one protocol.UserDetails
+	var all protocol.UserList
+	switch {
+	case s.numbered:
+	case code == protocol.CodeListUsers && protocol.Decode(payload, &all) == nil:
+		return protocol.MustAppend(nil, (*protocol.IggyUsers)(&all))
+	case (code == protocol.CodeGetUser || code == protocol.CodeCreateUser) &&
+		protocol.Decode(payload, &one) == nil:
+		return protocol.MustAppend(nil, (*protocol.IggyUser)(&one))
+	}
+	return payload
+}
+
+// awaitFigures waits, for at most a second, until this node's replicas have executed the writes
+// that it has acknowledged. Apache Iggy's clients expect a topic's counts to include their sends.
+func (s *Session) awaitFigures(ctx context.Context) {
+	if s.numbered {
+		return
+	}
+	behind := map[*Group]wire.Op{}
+	for _, g := range *s.broker.groups.Load() { //nolint:maporder // Each by itself.
+		if op := g.acknowledged.get(); op > g.executed.get() {
+			behind[g] = op
+		}
+	}
+	for waited := time.Duration(0); len(behind) > 0 && waited < time.Second; {
+		s.pause(ctx)
+		waited += s.broker.config.Tick
+		maps.DeleteFunc(behind, func(g *Group, op wire.Op) bool { return g.executed.get() >= op })
+	}
+}
+
+// diagnostics answers [protocol.CodeSnapshot] with a ZIP archive of the node's statistics and its
+// roster. It runs no program and reads no file, whichever kinds of reports are requested.
+func (s *Session) diagnostics(ctx context.Context, body []byte) ([]byte, protocol.Status) {
+	if len(body) < 2 || len(body) < 2+int(body[1]) {
+		return nil, protocol.StatusInvalidFormat
+	}
+	stats, status := s.stats(ctx)
+	if status != protocol.StatusOK {
+		return nil, status
+	}
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	file, err := w.CreateHeader(&zip.FileHeader{Name: "node.json"})
+	if err == nil {
+		err = json.NewEncoder(file).Encode(map[string]any{
+			"cluster": s.broker.config.Cluster, "replica": s.broker.config.Replica,
+			"addresses": s.broker.config.Addresses, "stats": stats,
+		})
+	}
+	if errors.Join(err, w.Close()) != nil {
+		return nil, protocol.StatusFeatureUnavailable
+	}
+	return archive.Bytes(), protocol.StatusOK
+}

@@ -52,3 +52,16 @@ func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.
 	}
 	return reply, held
 }
+
+// Overlaps reports whether a frame is a numbered send. Such a send keeps no state in the
+// connection, so a [Session.Fork] can serve it beside others.
+func (s *Session) Overlaps(frame []byte) bool {
+	return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
+}
+
+// Fork returns a session with the same login, for another goroutine. It is not to be closed.
+func (s *Session) Fork() *Session {
+	fork := *s
+	fork.routes, fork.writers, fork.reader = nil, nil, reader{}
+	return &fork
+}

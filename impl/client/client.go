@@ -11,9 +11,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
-// Client speaks to a cluster. Its methods may be used from several goroutines; on each
-// connection they take turns. It has one connection for the metadata plane and for questions
-// about it, and one to each node that is the primary of a partition in use.
+// Client speaks to a cluster. It has one connection for the metadata, and one to each node that is
+// the primary of a partition in use. Its methods may be used from several goroutines. Concurrent
+// sends are pipelined on a connection, and other requests take turns.
 //
 // Methods return nil, or an error whose tree has an [*Error]: errors.Is(err, [ErrUnknown])
 // tells whether the request may have had its effect.
@@ -26,8 +26,8 @@ type Client struct {
 	links  map[string]*link
 	routes map[route]string
 	roster protocol.Roster
-	// senders are the producer sessions, one for each partition that the client has sent to.
-	senders map[route]*sender
+	// senders are the producer sessions of each partition that the client has sent to.
+	senders map[route]*senders
 }
 
 // route names a partition as the caller does.
@@ -46,7 +46,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	}
 	c := &Client{
 		options: options, links: map[string]*link{}, routes: map[route]string{},
-		senders: map[route]*sender{},
+		senders: map[route]*senders{},
 	}
 	main, err := newLink(&c.options, append([]string(nil), options.Addresses...), false)
 	if err != nil {
@@ -76,10 +76,10 @@ func (c *Client) Close() {
 	}
 	c.mu.Unlock()
 	for _, l := range all {
-		l.turn <- struct{}{}
+		_ = l.turn.Acquire(context.Background(), pipeDepth) // Only a context can make it fail.
 		l.close()
 		l.session.Disconnected()
-		<-l.turn
+		l.turn.Release(pipeDepth)
 	}
 }
 

@@ -20,7 +20,8 @@
 //   - A batch of messages is appended once, however often the client resends it and wherever: sends
 //     are numbered in a producer session of the partition. [Client.Send] has the exceptions.
 //   - A poll with auto-commit is never repeated if it may have been executed.
-//   - One request is in flight on a connection.
+//   - Concurrent sends are pipelined: up to 64 on a connection, and 16 for one partition. They are
+//     appended in any order. Any other request is alone on its connection while it is in flight.
 //
 // # Life of a request
 //

@@ -9,6 +9,8 @@ import (
 	"net"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -18,7 +20,8 @@ import (
 type link struct {
 	options *Options
 	session *Session
-	turn    chan struct{} // Holds a token while a request is open.
+	// turn is held whole by a request, except that pipelined sends hold one unit each.
+	turn *semaphore.Weighted
 	// fixed links stay at one node, and give up what it does not accept.
 	fixed bool
 	// seek finds the address to move to, "" if it is not known. It may use ask.
@@ -27,6 +30,7 @@ type link struct {
 	// What follows belongs to whoever has the turn.
 	conn    net.Conn
 	reader  *bufio.Reader
+	pipe    *pipe
 	address string
 	// known are the addresses to try, next the one that comes next.
 	known []string
@@ -47,7 +51,8 @@ func newLink(o *Options, known []string, fixed bool) (*link, error) {
 		return nil, err
 	}
 	return &link{
-		options: o, session: session, turn: make(chan struct{}, 1), known: known, fixed: fixed,
+		options: o, session: session, turn: semaphore.NewWeighted(pipeDepth), known: known,
+		fixed: fixed,
 	}, nil
 }
 
@@ -56,11 +61,13 @@ const movesMax = 3
 
 // do asks one thing and returns its outcome, by the context's deadline at the latest.
 func (l *link) do(ctx context.Context, r Request) Outcome {
-	select {
-	case l.turn <- struct{}{}:
-		defer func() { <-l.turn }()
-	case <-ctx.Done():
+	if l.turn.Acquire(ctx, pipeDepth) != nil {
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
+	}
+	defer l.turn.Release(pipeDepth)
+	if l.conn != nil && l.pipe.fail(nil) != nil {
+		l.close()
+		l.session.Disconnected()
 	}
 	if ctx.Err() != nil { // Nothing is sent then, so nothing can have been done.
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
@@ -133,7 +140,7 @@ func (l *link) connect(ctx context.Context) Output {
 		return Output{}
 	}
 	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, 64<<10), address
-	l.refusedAt = time.Time{}
+	l.refusedAt, l.pipe = time.Time{}, newPipe(conn, l.reader)
 	return l.session.Connected()
 }
 

@@ -18,7 +18,13 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 		if err != nil {
 			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
 		}
-		outcome := l.do(ctx, r)
+		outcome, tried := Outcome{}, false
+		if tries == 0 && r.Code == protocol.CodeSendNumbered {
+			outcome, tried = l.pipeline(ctx, r)
+		}
+		if !tried {
+			outcome = l.do(ctx, r)
+		}
 		if outcome.Verdict == Succeeded {
 			return outcome
 		}

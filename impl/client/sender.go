@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -11,14 +12,23 @@ import (
 // sender is the client's producer session in one partition. Its sends are numbered, so a send whose
 // reply is lost can be repeated at any node and is still appended once (R18).
 type sender struct {
-	turn chan struct{} // Holds a token while a send is open.
-	// What follows belongs to whoever has the turn. The session is open unless attached is zero.
+	// The session is open unless attached is zero.
 	producer wire.ClientID
 	attached protocol.Attached
 	last     wire.RequestNumber
 	// plain says that the cluster has no producer sessions.
 	plain bool
 }
+
+// senders are the producer sessions of one partition. A session has one send in flight, so each
+// concurrent send needs its own. A caller that sends one batch at a time always gets the same one.
+type senders struct {
+	slots chan struct{} // Holds a token for each send in flight.
+	free  []*sender     // Guarded by the client's lock.
+}
+
+// sendersMax bounds a client's producer sessions in one partition.
+const sendersMax = 16
 
 // errNoAttach matches the answer of a node that does not know [protocol.CodeAttach].
 const errNoAttach = StatusError(protocol.StatusInvalidCommand)
@@ -36,15 +46,34 @@ func (c *Client) attach(ctx context.Context, of Partition, producer wire.ClientI
 	return reply, err
 }
 
-func (c *Client) sender(to Partition) *sender {
+// sender waits for a free session and returns it, with the function that frees it again. It returns
+// nil if the context ends first.
+func (c *Client) sender(ctx context.Context, to Partition) (*sender, func()) {
+	c.mu.Lock()
+	all := c.senders[to.route()]
+	if all == nil {
+		all = &senders{slots: make(chan struct{}, sendersMax)}
+		c.senders[to.route()] = all
+	}
+	c.mu.Unlock()
+	select {
+	case all.slots <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := c.senders[to.route()]
-	if s == nil {
-		s = &sender{turn: make(chan struct{}, 1), plain: c.options.Unnumbered}
-		c.senders[to.route()] = s
+	if len(all.free) == 0 {
+		all.free = append(all.free, &sender{plain: c.options.Unnumbered})
 	}
-	return s
+	s := all.free[len(all.free)-1]
+	all.free = all.free[:len(all.free)-1]
+	return s, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		all.free = append(all.free, s)
+		<-all.slots
+	}
 }
 
 // send appends a batch in the partition's producer session. If the session is gone while the
@@ -52,13 +81,11 @@ func (c *Client) sender(to Partition) *sender {
 func (c *Client) send(ctx context.Context, to Partition, m *protocol.Send, repeat bool) Outcome {
 	ctx, cancel := c.limited(ctx)
 	defer cancel()
-	s := c.sender(to)
-	select {
-	case s.turn <- struct{}{}:
-		defer func() { <-s.turn }()
-	case <-ctx.Done():
+	s, free := c.sender(ctx, to)
+	if s == nil {
 		return Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: context.Cause(ctx)}
 	}
+	defer free()
 	for uncertain := false; ; {
 		outcome := c.sendOnce(ctx, to, s, m, repeat)
 		outcome.Code = protocol.CodeSend
@@ -99,13 +126,20 @@ func (c *Client) sendOnce(
 			Producer: s.producer, Session: s.attached.Session, Number: s.last + 1, Send: *m,
 		}
 	}
-	r, err := request(code, body)
+	buffer := bodies.Get().(*[]byte)
+	defer bodies.Put(buffer)
+	encoded, err := protocol.Append((*buffer)[:0], body)
 	if err != nil {
 		return notSent(err)
 	}
-	r.Repeat, r.Incarnation = repeat || !s.plain, s.attached.Incarnation
-	return c.partition(ctx, to.route(), r)
+	*buffer = encoded
+	return c.partition(ctx, to.route(), Request{
+		Code: code, Body: encoded, Repeat: repeat || !s.plain, Incarnation: s.attached.Incarnation,
+	})
 }
+
+// bodies holds memory for the bodies and frames of sends.
+var bodies = sync.Pool{New: func() any { return new([]byte) }}
 
 // notSent is the outcome of a send that failed before its batch left the client.
 func notSent(err error) Outcome {

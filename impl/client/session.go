@@ -136,6 +136,8 @@ type Session struct {
 	fresh bool
 	open  *open
 	aside *open
+	// buffer is memory for the next frame, or nil.
+	buffer []byte
 	// broken is a rule that a test has switched off.
 	broken defect
 }
@@ -236,6 +238,11 @@ func (s *Session) newOpen(r Request) (*open, *Outcome) {
 		var poll protocol.Poll
 		o.commits = protocol.Decode(r.Body, &poll) == nil && poll.AutoCommit
 	}
+	if r.Code == protocol.CodeSendNumbered {
+		// The checksum only matches a reply to its request, and the prefix names the send uniquely. The
+		// messages have checksums of their own, and the node hashes the body for the client table.
+		r.Body = r.Body[:min(len(r.Body), protocol.NumberedSendPrefixBytes)]
+	}
 	o.checksum = wire.ChecksumOf(append([]byte{uint8(o.operation)}, r.Body...))
 	return o, nil
 }
@@ -330,7 +337,7 @@ func (s *Session) frame(o *open) []byte {
 	if o.operation == wire.OperationNonReplicated {
 		m.Code = uint32(o.Code)
 	}
-	frame := wire.AppendClientRequest(nil, &m)
+	frame := wire.AppendClientRequest(s.buffer, &m)
 	wire.PinRequest(frame, o.Incarnation)
 	return frame
 }

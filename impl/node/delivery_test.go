@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -135,6 +136,7 @@ func TestProcessDeliveryIsKept(t *testing.T) {
 		{"logins evict no group member", floodsLogins},
 		{"messages expire in the newest segment", expiresInNewestSegment},
 		{"a producer outlives its session", evictsProducer},
+		{"pipelined sends are appended once", pipelinesSends},
 		{"a resent batch is appended once", resendsBatch}, // It kills a node, so it is last.
 	} {
 		t.Run(tc.name, func(t *testing.T) { tc.run(t, p) })
@@ -259,6 +261,36 @@ func evictsProducer(t *testing.T, p *processes) {
 	}
 	s.put("last", 1, false)
 	assert.Len(t, s.all(), smallTable+2)
+}
+
+// Six goroutines share a client, whose connections break again and again with sends in flight.
+func pipelinesSends(t *testing.T, p *processes) {
+	s := p.newShop(t, 1)
+	var senders sync.WaitGroup
+	offsets := make([][20]uint64, 6)
+	for i := range offsets {
+		senders.Go(func() {
+			for n := range offsets[i] {
+				if i == 0 && n%5 == 4 {
+					s.onReply.Store(new(func() {}))
+				}
+				var b batch.Builder
+				err := b.Append(batch.Message{Payload: fmt.Appendf(nil, "%d-%d", i, n)})
+				if assert.NoError(t, err) {
+					offsets[i][n], err = s.Send(s.ctx, s.Partition, b.Bytes(), false)
+					assert.NoError(t, err)
+				}
+			}
+		})
+	}
+	senders.Wait()
+	all := s.all()
+	require.Len(t, all, 6*20)
+	for i := range offsets {
+		for n, offset := range offsets[i] {
+			assert.Equal(t, fmt.Sprintf("%d-%d", i, n), all[offset])
+		}
+	}
 }
 
 func resendsBatch(t *testing.T, p *processes) {

@@ -112,6 +112,9 @@ func (w network) Connected(to wire.ReplicaID) bool { return w.node.mesh.Connecte
 // session is the broker's, as a socket's.
 type session struct{ *broker.Session }
 
+// Fork implements [transport.Pipelined].
+func (s session) Fork() transport.Session { return session{s.Session.Fork()} }
+
 // Refuse implements [transport.Session].
 func (s session) Refuse(header []byte, why transport.Refusal) []byte {
 	return s.Session.Refuse(header, why == transport.RefusedSize)

@@ -3,6 +3,7 @@ package transport
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -17,6 +18,7 @@ const (
 	lingerTime  = time.Second
 	lingerBytes = 4 << 20
 	readBytes   = 4 << 10 // The size of a connection's read buffer.
+	forksMax    = 64      // Of the requests that one connection has in flight.
 )
 
 // clientConn is one client's connection: a request, its reply, the next request.
@@ -24,26 +26,57 @@ type clientConn struct {
 	server *Server
 	conn   net.Conn
 
+	// forks serve pipelined requests; each has a token in slots while it does.
+	forks sync.WaitGroup
+	slots chan struct{}
+
 	mu   sync.Mutex
-	busy bool // A frame has been read and is not answered yet.
+	busy int       // Frames that have been read and are not answered yet.
+	idle []Session // Forks that wait for a request.
 }
 
-// wake ends the wait for the next request. It leaves a request that is being served alone:
-// that ends the connection once it is answered.
-func (c *clientConn) wake() {
+// wake ends the wait for the next request. It leaves requests that are being served alone: the
+// last of them ends the connection once it is answered.
+func (c *clientConn) wake() { c.addBusy(0) }
+
+// addBusy counts requests, and reports whether the connection may go on.
+func (c *clientConn) addBusy(requests int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.busy {
+	draining := c.server.draining.Load()
+	if c.busy += requests; c.busy == 0 && draining {
 		_ = c.conn.Close() // Its goroutine ends.
 	}
+	return !draining
 }
 
-// setBusy reports whether the connection may go on.
-func (c *clientConn) setBusy(busy bool) bool {
+// fork serves a frame on a goroutine of its own.
+func (c *clientConn) fork(ctx context.Context, conn net.Conn, of Pipelined, frame []byte) {
+	c.slots <- struct{}{}
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.busy = busy
-	return busy || !c.server.draining.Load()
+	if len(c.idle) == 0 {
+		c.idle = append(c.idle, of.Fork())
+	}
+	session := c.idle[len(c.idle)-1]
+	c.idle, c.busy = c.idle[:len(c.idle)-1], c.busy+1
+	c.mu.Unlock()
+	c.forks.Go(func() {
+		if c.answer(ctx, conn, session, frame) != nil {
+			_ = c.conn.Close() // Its goroutine ends.
+		}
+		c.mu.Lock()
+		c.idle = append(c.idle, session)
+		c.mu.Unlock()
+		<-c.slots
+		c.addBusy(-1)
+	})
+}
+
+func (c *clientConn) answer(ctx context.Context, conn net.Conn, by Session, frame []byte) error {
+	c.server.stats.requests.Add(1)
+	reply, err := by.Serve(ctx, frame)
+	c.server.budget.Release(len(frame))
+	return cmp.Or(c.reply(conn, reply), err)
 }
 
 func (c *clientConn) run() {
@@ -72,7 +105,7 @@ func (c *clientConn) run() {
 	}
 }
 
-// serve answers frames in turn.
+// serve answers frames until the connection ends.
 func (c *clientConn) serve(conn net.Conn, session Session) error {
 	// Each request has a deadline, which takes the lock of the context that it is derived from, twice:
 	// that of this connection, and not one that all share.
@@ -83,27 +116,28 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 		conn: conn, in: bufio.NewReaderSize(conn, readBytes), pace: limits.Pace,
 		maxBytes: limits.FrameBytes, budget: c.server.budget,
 	}
-	for c.setBusy(false) {
+	pipelined, _ := session.(Pipelined)
+	c.slots = make(chan struct{}, forksMax)
+	defer c.forks.Wait()
+	for c.addBusy(1); c.addBusy(-1); {
 		frame, left, err := reader.next()
-		c.setBusy(true)
+		c.addBusy(1)
 		switch {
 		case errors.Is(err, errMemory):
 			c.server.stats.noMemory.Add(1)
-			if err := reader.skip(left); err != nil {
-				return err
+			if err = reader.skip(left); err == nil {
+				err = c.reply(conn, session.Refuse(reader.header[:], RefusedMemory))
 			}
-			if err := c.reply(conn, session.Refuse(reader.header[:], RefusedMemory)); err != nil {
-				return err
-			}
-			continue
 		case err != nil:
 			return c.broken(conn, session, err)
-		}
-		c.server.stats.requests.Add(1)
-		reply, err := session.Serve(done, frame)
-		c.server.budget.Release(len(frame))
-		if sendErr := c.reply(conn, reply); sendErr != nil {
-			return sendErr
+		case pipelined == nil || !pipelined.Overlaps(frame):
+			c.forks.Wait()
+			c.idle = nil // The request may change the login.
+			err = c.answer(done, conn, session, frame)
+		case len(c.slots) > 0 || reader.in.Buffered() > 0 || len(frame) > readBytes:
+			c.fork(done, conn, pipelined, frame)
+		default: // A goroutine would cost a small request much, and no other request is waiting.
+			err = c.answer(done, conn, session, frame)
 		}
 		if err != nil {
 			return err

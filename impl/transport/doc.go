@@ -3,8 +3,8 @@
 //
 // A [Mesh] connects a node to the other nodes. Each node dials every other one and writes only to
 // the connections that it dialed, so two nodes never have to agree on which connection to use. A
-// [Server] accepts clients and serves one request at a time on each connection, as the client
-// protocol requires.
+// [Server] accepts clients and serves the requests of a connection in order. The exception is a run
+// of requests that the session allows to overlap ([Pipelined]); their replies come in any order.
 //
 // The package checks only a frame's size, its checksums and, in the mesh, its sender. Sending never
 // blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped
@@ -13,7 +13,8 @@
 // # Invariants
 //
 //   - A frame starts with its 256-byte header. Memory for the body is allocated only after the
-//     declared size is known to be within the limit, and then only as the bytes arrive.
+//     declared size is known to be within the limit. It is at most 64 KiB, or twice what has
+//     arrived of this frame or of an earlier one.
 //   - No connection can delay another. Each has its own goroutine, its share of one memory budget,
 //     and deadlines for every write and for the rest of a frame that has begun.
 //   - The mesh delivers a frame only if the peer has proved that it knows the cluster's key, and

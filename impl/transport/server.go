@@ -25,6 +25,15 @@ type Session interface {
 	Close()
 }
 
+// Pipelined is a [Session] that can serve some requests of its connection at the same time.
+type Pipelined interface {
+	// Overlaps reports whether a frame may be served beside other such frames.
+	Overlaps(frame []byte) bool
+	// Fork returns a session with the same login for such frames. It is never closed, and it is
+	// dropped before the original serves a frame that does not overlap.
+	Fork() Session
+}
+
 // Refusal says why a client's frame was not taken.
 type Refusal uint8
 

@@ -2,8 +2,10 @@ package transport_test
 
 import (
 	"context"
+	"io"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"testing"
 	"time"
 
@@ -211,4 +213,49 @@ func TestServerShutdownIsBounded(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
 	require.NoError(t, server.Shutdown(ctx))
+}
+
+// overlapping lets every frame with a body overlap.
+type overlapping struct{ *stubborn }
+
+func (o overlapping) Overlaps(frame []byte) bool { return len(frame) > len(request(0)) }
+func (o overlapping) Fork() transport.Session    { return o.stubborn }
+
+func TestServerOverlapsPipelinedRequests(t *testing.T) {
+	t.Parallel()
+	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{})}
+	server, address := openServer(t, overlapping{session}, transport.ServerLimits{})
+	conn, large := dial(t, address), request(5000)
+	enter := func(requests int) {
+		for range requests {
+			select {
+			case <-session.entered:
+			case <-time.After(patience):
+				require.FailNow(t, "a request waits for the one before it")
+			}
+		}
+	}
+	answer := func(frame []byte) {
+		session.release <- struct{}{}
+		got := make([]byte, len(frame))
+		_, err := io.ReadFull(conn, got)
+		require.NoError(t, err)
+		require.Equal(t, frame, got)
+	}
+	_, err := conn.Write(slices.Concat(large, large, request(0), large, large))
+	require.NoError(t, err)
+	enter(2)
+	answer(large)
+	assert.Empty(t, session.entered, "another kind of request waits for those in flight")
+	answer(large)
+	enter(1)
+	answer(request(0))
+	enter(2)
+
+	down := make(chan error)
+	go func() { down <- server.Shutdown(t.Context()) }()
+	answer(large)
+	answer(large)
+	ended(t, conn)
+	require.NoError(t, <-down)
 }

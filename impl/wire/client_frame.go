@@ -102,6 +102,9 @@ func AppendClientRequest(dst []byte, m *Request) []byte {
 // request if its body names a partition of another group. Group 0 removes the pin.
 func PinRequest(frame []byte, group GroupID) { putGroup(frame, requestGroup, group) }
 
+// OperationOf returns the operation in the header of a request's frame. It verifies nothing.
+func OperationOf(frame []byte) Operation { return Operation(frame[requestOperation]) }
+
 // RequestOfHeader decodes the header of a client's request whose body was not read, so that a
 // node can address its refusal. It ignores the declared size and the checksums, and does not
 // change header. It returns false if the bytes are not the header of a request.

@@ -1,0 +1,153 @@
+package client
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// pipeDepth is the number of sends that may be in flight on one connection.
+const pipeDepth = 64
+
+// pipe lets numbered sends share a link's connection. A numbered send is appended once however
+// often it is repeated, so any trouble may simply break the connection for all of them.
+//
+// No goroutine belongs to the pipe. One of the waiting senders reads replies for all, until its own
+// arrives.
+type pipe struct {
+	conn    net.Conn
+	reader  *bufio.Reader
+	reading chan struct{} // Holds a token while a sender reads.
+
+	writing sync.Mutex // Guards writes, and the request numbers of the link's session.
+
+	mu      sync.Mutex
+	waiting map[wire.RequestNumber]chan []byte
+	broken  error
+}
+
+func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
+	return &pipe{
+		conn: conn, reader: reader, reading: make(chan struct{}, 1),
+		waiting: map[wire.RequestNumber]chan []byte{},
+	}
+}
+
+// pipeline is [link.do] for a numbered send, beside other such sends. It tries once. If the link is
+// not logged in, it sends nothing and returns false.
+func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
+	if ctx.Err() != nil || l.turn.Acquire(ctx, 1) != nil {
+		return Outcome{}, false
+	}
+	defer l.turn.Release(1)
+	p := l.pipe
+	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil {
+		return Outcome{}, false
+	}
+	stop := context.AfterFunc(ctx, func() { _ = p.fail(context.Cause(ctx)) })
+	reply := make(chan []byte, 1)
+
+	// A copy of the session follows this one request, so that the usual rules decide its outcome.
+	p.writing.Lock()
+	session := *l.session
+	l.session.sequence++
+	buffer := bodies.Get().(*[]byte)
+	session.buffer = (*buffer)[:0]
+	out := session.Submit(r)
+	if out.Send != nil {
+		p.mu.Lock()
+		p.waiting[session.sequence] = reply
+		p.mu.Unlock()
+		_ = p.conn.SetWriteDeadline(time.Now().Add(l.options.Silence)) // If it fails, so does Write.
+		_, err := p.conn.Write(out.Send)
+		_, *buffer = p.fail(err), out.Send
+	}
+	bodies.Put(buffer)
+	p.writing.Unlock()
+
+	if out.Done == nil {
+		if frame := p.await(reply, l.options.Silence); frame != nil {
+			out = session.Receive(frame)
+		}
+	}
+	if out.Done == nil && !out.Drop {
+		out = session.GiveUp()
+	}
+	if !stop() || out.Drop { // The next user of the link must already find the pipe broken.
+		_ = p.fail(cmp.Or(context.Cause(ctx), errDropped))
+	}
+	outcome := cmp.Or(out.Done, session.GiveUp().Done)
+	if outcome.Verdict != Succeeded && outcome.Status == 0 && outcome.Eviction == 0 &&
+		outcome.Cause == nil {
+		outcome.Cause = fmt.Errorf("node %s: %w", l.address, p.fail(errDropped))
+	}
+	return *outcome, true
+}
+
+var errDropped = errors.New("the node ended the session or sent an invalid reply")
+
+// fail closes the connection unless err is nil. It returns the first error that did so.
+func (p *pipe) fail(err error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err != nil && p.broken == nil {
+		p.broken = err
+		_ = p.conn.Close() // It ends every read and write.
+	}
+	return p.broken
+}
+
+// await returns a request's reply, or nil once the pipe is broken.
+func (p *pipe) await(reply chan []byte, silence time.Duration) []byte {
+	select {
+	case frame := <-reply:
+		return frame
+	case p.reading <- struct{}{}:
+		defer func() { <-p.reading }()
+	}
+	for len(reply) == 0 {
+		_ = p.conn.SetReadDeadline(time.Now().Add(silence)) // If it fails, so does the read.
+		frame, err := readFrame(p.reader)
+		if err == nil {
+			err = p.deliver(frame)
+		}
+		if p.fail(err) != nil && len(reply) == 0 {
+			return nil
+		}
+	}
+	return <-reply
+}
+
+// deliver hands a frame to the sender that waits for it, and passes over a duplicate. An eviction
+// names no request, so it is an answer only if a single request is in flight.
+func (p *pipe) deliver(frame []byte) error {
+	from, err := wire.DecodeFromNode(frame)
+	if err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var number wire.RequestNumber
+	switch {
+	case from.Reply != nil:
+		number = from.Reply.Number
+	case len(p.waiting) == 1:
+		number = slices.Collect(maps.Keys(p.waiting))[0]
+	default:
+		return fmt.Errorf("the node ended the session: %s", from.Eviction.Reason)
+	}
+	if reply := p.waiting[number]; reply != nil {
+		delete(p.waiting, number)
+		reply <- frame
+	}
+	return nil
+}

@@ -152,7 +152,12 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 	strict = strict || !s.numbered
 	t, reply := s.dispatch(ctx, m, strict, func(t target, _ bool) (*wire.Reply, bool) {
 		if !strict {
-			return s.readLocally(ctx, t, code), false
+			reply := s.readLocally(ctx, t, code)
+			if reply.Status != uint32(protocol.StatusNotAccepted) {
+				return reply, false
+			}
+			// This node's segment may be corrupt, and the primary's intact.
+			return s.readStamped(ctx, t.group, t.stamp, code.Linearizable(), t.body), false
 		}
 		reply := s.readStamped(ctx, t.group, t.stamp, code, t.body)
 		if code == protocol.CodePoll && reply.Status == 0 && !s.delivers(t, reply.Body) {

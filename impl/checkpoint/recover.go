@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"errors"
 	"fmt"
 	"path"
 
@@ -22,6 +23,13 @@ func (e *MismatchError) Error() string {
 	return fmt.Sprintf("snapshot %s is %s, expected the checkpoint %s of the superblock: restore "+
 		"both from one copy, or give this replica an empty directory with 'viewstamp format --replace'",
 		e.File, e.Why, e.Expected)
+}
+
+// IsDamage reports whether an error says that the snapshot is missing or corrupt, so that another
+// replica can replace it.
+func IsDamage(err error) bool {
+	var mismatch *MismatchError
+	return errors.As(err, &mismatch) && (mismatch.Why == Missing || mismatch.Why == Damaged)
 }
 
 // Discard is a file that recovery does not adopt.

@@ -14,22 +14,32 @@ import (
 // metadataGroup is the group that knows of all others.
 const metadataGroup wire.GroupID = 0
 
-// CheckGroups refuses snapshots and segments with which a group of the record would not boot. It
+// CheckGroups refuses snapshots and segments that are not what the record refers to. It
 // changes nothing, and reads of segments only what a boot reads.
 //
 // Errors: [*checkpoint.MismatchError]; [*segment.LostError]; a foreign file; the disk's.
 func CheckGroups(disk storage.Disk, record superblock.Record) error {
+	return checkGroups(disk, record, false)
+}
+
+// CheckBoot is [CheckGroups], but accepts damage to a partition, which a node repairs.
+func CheckBoot(disk storage.Disk, record superblock.Record) error {
+	return checkGroups(disk, record, true)
+}
+
+func checkGroups(disk storage.Disk, record superblock.Record, repairs bool) error {
 	gone := goneGroups(disk, record)
 	for _, g := range record.Groups {
 		if g.Group == datadir.Identity || gone(g.Group) {
 			continue
 		}
 		found, err := checkpoint.Inspect(disk, datadir.Snapshots(g.Group), g.Group, g.VsrState)
-		if err != nil {
-			return err
+		if err == nil {
+			config := segment.DefaultConfig(datadir.Segments(g.Group), g.Group)
+			err = segment.Check(disk, config, markOf(&found.Snapshot))
 		}
-		config := segment.DefaultConfig(datadir.Segments(g.Group), g.Group)
-		if err := segment.Check(disk, config, markOf(&found.Snapshot)); err != nil {
+		damage := checkpoint.IsDamage(err) || segment.IsDamage(err)
+		if err != nil && (!repairs || !damage || g.Group == metadataGroup) {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -144,6 +145,7 @@ func (c *Config) checkRanges() error {
 		{"clients.memory_max", c.Clients.MemoryMax, 1 << 20, 1 << 40},
 		{"batches.bytes", c.Batches.Bytes, 4096, wire.MaxBodyBytes},
 		{"storage.wal_file", c.Storage.WALFile, 1 << 20, 1 << 30},
+		{"run.memory", cmp.Or(c.Run.Memory, 64<<20), 64 << 20, 1 << 40},
 		{"trace.max", c.Trace.Max, 2 << 20, 1 << 50},
 		{"storage.wal_max", c.Storage.WALMax, 4 * c.Storage.WALFile, 1 << 50},
 	} {

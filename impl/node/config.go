@@ -99,6 +99,8 @@ type StorageConfig struct {
 	// there is evidence that the page cache survived, and "never" to trust it only after a clean
 	// shutdown.
 	TrustPageCache string `toml:"trust_page_cache"`
+	// Scrub is the pause between two verifications of all segments and snapshots; 0: none.
+	Scrub Duration `toml:"scrub"`
 }
 
 // RunConfig is about how the process runs.
@@ -110,6 +112,8 @@ type RunConfig struct {
 	Retention Duration `toml:"retention"`
 	// Shutdown bounds a graceful end; a disk that does not answer gets as long again.
 	Shutdown Duration `toml:"shutdown"`
+	// Memory sizes the buffers for messages, so that they take no more than this at their peak.
+	Memory Size `toml:"memory"`
 }
 
 // LogConfig is about what the process says of itself.
@@ -139,13 +143,34 @@ func DefaultConfig() Config {
 			MemberAbsence: Duration(30 * time.Second), SessionsMax: 8192,
 		},
 		Batches: defaultBatches(),
-		Storage: StorageConfig{WALFile: 64 << 20, WALMax: 4 << 30, TrustPageCache: trustAuto},
+		Storage: StorageConfig{
+			WALFile: 64 << 20, WALMax: 4 << 30, TrustPageCache: trustAuto, Scrub: Duration(6 * time.Hour),
+		},
 		Run: RunConfig{
 			Tick: Duration(10 * time.Millisecond), Retention: Duration(10 * time.Second),
-			Shutdown: Duration(10 * time.Second),
+			Shutdown: Duration(10 * time.Second), Memory: 400 << 20,
 		},
 		Log: LogConfig{Level: "info", Format: "text"}, Trace: TraceConfig{Max: 1 << 30},
 	}
+}
+
+// clientBytes and meshBytes are the shares of run.memory for requests and for the queue to each
+// peer. The garbage collector lets the heap grow to twice what is in use, so all shares add up to
+// less than half.
+func (c *Config) clientBytes() int64 {
+	return c.share(c.Clients.MemoryMax, DefaultConfig().Clients.MemoryMax, 5)
+}
+
+func (c *Config) meshBytes() int64 {
+	return c.share(c.Mesh.QueueBytes, DefaultConfig().Mesh.QueueBytes, 8)
+}
+
+// share lowers a limit that has its default value to a part of run.memory.
+func (c *Config) share(limit, standard, parts Size) int64 {
+	if limit == standard && c.Run.Memory > 0 {
+		limit = min(limit, max(c.Run.Memory/parts, 2*c.Clients.RequestMax))
+	}
+	return int64(limit)
 }
 
 // Duration is a time.Duration that is written as "10s".

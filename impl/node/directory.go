@@ -58,7 +58,7 @@ func checkFiles(disk storage.Disk, record superblock.Record) error {
 			return err
 		}
 	}
-	return inspect.CheckGroups(disk, record)
+	return inspect.CheckBoot(disk, record)
 }
 
 // checkIdentity refuses the directory of another replica.

@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// startShards starts the workers of all shards, and the goroutine of the state's lane.
+// startShards starts the workers of all shards, and the goroutines of the other lanes.
 func (n *Node) startShards() {
 	for _, s := range n.shards {
 		ticker := time.NewTicker(s.tick)
@@ -24,7 +24,8 @@ func (n *Node) startShards() {
 			})
 		}
 	}
-	n.work.Go(func() error { return n.runStateLane(n.ctx) })
+	n.work.Go(func() error { return n.runLane(n.ctx, replica.LaneState) })
+	n.work.Go(func() error { return n.runLane(n.ctx, replica.LaneData) })
 }
 
 // serveLog does what the log's lane has to do, for all groups, unless another worker does: that
@@ -45,17 +46,17 @@ func (n *Node) serveLog(ctx context.Context) error {
 	return nil
 }
 
-// runStateLane does what the state's lane has to do, on a goroutine of its own: what it waits for
+// runLane does what the state or the data lane has to do, on a goroutine of its own: what it waits for
 // does not hold up the log, and the log not it. Its completions can have hosts ask the log for
 // something, which is for a worker.
-func (n *Node) runStateLane(ctx context.Context) error {
+func (n *Node) runLane(ctx context.Context, lane replica.Lane) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-n.storage.Wake(replica.LaneState):
+		case <-n.storage.Wake(lane):
 		}
-		if err := n.workLane(ctx, replica.LaneState); err != nil {
+		if err := n.workLane(ctx, lane); err != nil {
 			return err
 		}
 	}
@@ -73,7 +74,7 @@ func (n *Node) workLane(ctx context.Context, lane replica.Lane) error {
 				n.lockFile.touch())
 		}
 		n.spread(done)
-		if lane == replica.LaneState && n.storage.Ready(replica.LaneLog) {
+		if lane != replica.LaneLog && n.storage.Ready(replica.LaneLog) {
 			n.shards[0].rouse() // At once: the next snapshot may take long.
 		}
 	}

@@ -163,6 +163,8 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 			FileBytes: int64(n.config.Storage.WALFile),
 			FilesMax:  int(n.config.Storage.WALMax / n.config.Storage.WALFile),
 		},
+		DataLane: true, LiveFiles: 2, TailBytes: int64(n.config.Run.Memory / 16),
+		ScrubTicks: int((n.config.Storage.Scrub + n.config.Run.Tick - 1) / n.config.Run.Tick),
 	}
 	n.seed = options.Incarnation.Lo
 	n.storage, err = replica.Open(n.disk, options)
@@ -251,7 +253,7 @@ func (n *Node) openSockets(l listeners) error {
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
 		ServerTLS: meshServer, ClientTLS: meshClient, Receive: n.broker.Receive, Log: n.log,
 		Limits: transport.MeshLimits{
-			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: int64(n.config.Mesh.QueueBytes),
+			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),
 		},
 	})
@@ -276,7 +278,7 @@ func (n *Node) openClients(l listeners) error {
 		Limits: transport.ServerLimits{
 			Connections: n.config.Clients.ConnectionsMax,
 			FrameBytes:  int(n.config.Clients.RequestMax) + wire.HeaderBytes,
-			MemoryBytes: int64(n.config.Clients.MemoryMax),
+			MemoryBytes: n.config.clientBytes(),
 			Pace:        transport.Pace{Idle: time.Duration(n.config.Clients.Idle)},
 		},
 	})

@@ -14,7 +14,7 @@ const reasonsMax = 10
 // unreadyText explains each reason to an operator.
 var unreadyText = map[broker.Unready]string{
 	broker.UnreadyHalted:    "halted: the group has lost ops that this replica executed; see the log",
-	broker.UnreadyCorrupt:   "a segment is corrupt; rebuild this node with 'format --replace'",
+	broker.UnreadyCorrupt:   "a segment or snapshot is corrupt, and is not repaired yet",
 	broker.UnreadyNoPrimary: "no primary with a quorum can be reached",
 	broker.UnreadyJoining:   "waiting to learn from the other replicas how long the log is",
 	broker.UnreadyFetching:  "fetching data from the other replicas",

@@ -1,12 +1,17 @@
 package replica
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // Bounds of what a host keeps of the newest prepares, to execute and serve them without a
 // read.
 const (
 	bodiesMax      = 64
 	bodiesBytesMax = 4 << 20
+	bodyKeptBytes  = 8 << 10
 )
 
 // bodies are the prepares that were given to the storage last, oldest first in a ring. One that
@@ -27,6 +32,13 @@ func (b *bodies) add(p *wire.Prepare) {
 			return
 		}
 		b.drop((b.next + i) % bodiesMax)
+	}
+}
+
+// executed drops a large body, of which many partitions would keep too much in memory.
+func (b *bodies) executed(p *wire.Prepare) {
+	if i := slices.Index(b.ring[:], p); i >= 0 && len(p.Body) > bodyKeptBytes {
+		b.drop(i)
 	}
 }
 

@@ -196,7 +196,7 @@ func TestAReplicaThatWasAwayFetchesACheckpoint(t *testing.T) {
 			c.writes(session, 6, 400)
 			away.boot()
 			if loses {
-				c.until = func() bool { return len(must(away.disk.List(datadir.Incoming(0)))) > 0 }
+				c.until = func() bool { return away.hosts[0].Progress().Fetched > 0 }
 				c.ticks(30)
 				require.True(t, c.until(), "it has begun")
 				require.Zero(t, away.hosts[0].Counters().Installed)
@@ -207,7 +207,6 @@ func TestAReplicaThatWasAwayFetchesACheckpoint(t *testing.T) {
 			c.ticks(400)
 			c.has(400)
 			assert.Equal(t, uint64(1), away.hosts[0].Counters().Installed)
-			assert.Empty(t, must(away.disk.List(datadir.Incoming(0))))
 			// It takes part again: with it alone beside the primary requests commit.
 			c.processes[1].kill(false)
 			c.writes(session, 401, 420)

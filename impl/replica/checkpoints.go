@@ -28,7 +28,7 @@ type checkpoints struct {
 	// next is the op at which one is due again.
 	next wire.Op
 	// bytes are those of the bodies executed since the last: one is due also when they would fill a
-	// file of the log, as a machine may hold them in memory until then.
+	// file of the log, so that the log can release it.
 	bytes int64
 	// wait is for how many ticks none is tried, since the disk had no room for the last.
 	wait int
@@ -37,8 +37,17 @@ type checkpoints struct {
 }
 
 // restore puts a snapshot's state in place at a boot.
-func (h *Host) restore(s *checkpoint.Snapshot) error {
-	c := &h.checkpoints
+func (h *Host) restore(boot *Boot) error {
+	c, s := &h.checkpoints, boot.Snapshot
+	if err := h.openFiles(boot); err != nil {
+		return err
+	}
+	if boot.lost != nil {
+		h.repair.snapshot = boot.lost.Expected.Op
+		h.divergence.halted = h.config.ReplicaCount == 1 && boot.Recovered.LogBase.Op > 0
+		h.config.Log.Error("a snapshot is corrupt; this replica cannot serve its partition until "+
+			"another replica has sent one", "group", h.config.Group, "file", boot.lost.File)
+	}
 	if s != nil {
 		if err := h.sessions.RestoreParts(s.State, s.Clients); err != nil {
 			return fmt.Errorf("snapshot at op %d: %w", s.Prepare.Op, err)
@@ -48,6 +57,9 @@ func (h *Host) restore(s *checkpoint.Snapshot) error {
 		if h.config.OnRestore != nil {
 			h.config.OnRestore(s.Prepare)
 		}
+	}
+	if h.files.store != nil {
+		h.checkRead(h.files.store.View().Damage())
 	}
 	h.plan()
 	return nil
@@ -109,16 +121,20 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 	if due && c.underWay == 0 && c.wait == 0 {
 		h.takeCheckpoint()
 	}
+	h.flush()
 }
 
-// segmented returns the machine if it keeps files of its own, else nil.
+// segmented returns the machine if it writes files by itself, on the host's goroutine, else nil.
 func (h *Host) segmented() statemachine.Segmented {
+	if h.files.store != nil {
+		return nil
+	}
 	m, _ := h.sessions.Machine().(statemachine.Segmented)
 	return m
 }
 
-// takeCheckpoint begins a checkpoint of what the machine has executed. Files of the machine are
-// flushed here and now; snapshot and pairing follow in the storage's lanes.
+// takeCheckpoint begins a checkpoint of what the machine has executed. The storage's lanes sync the
+// segments, write the snapshot and update the superblock.
 func (h *Host) takeCheckpoint() {
 	c := &h.checkpoints
 	if m := h.segmented(); m != nil {
@@ -133,14 +149,31 @@ func (h *Host) takeCheckpoint() {
 	}
 	c.underWay++
 	c.bytes = 0
-	state, clients := h.sessions.Parts()
+	var state, clients []byte
+	if h.files.store == nil {
+		state, clients = h.sessions.Parts()
+	} else { // The machine's snapshot would include its tail.
+		clients = h.sessions.Table().AppendSnapshot(nil)
+	}
 	if h.storage.options.Defects.Has(DefectSessionsVolatile) {
 		clients = clienttable.New(h.config.Sessions).AppendSnapshot(nil)
 	}
-	h.storage.takeCheckpoint(&checkpointJob{group: h.group, snapshot: checkpoint.Snapshot{
+	job := &checkpointJob{group: h.group, snapshot: checkpoint.Snapshot{
 		Cluster: h.storage.options.Cluster, Group: h.config.Group, Prepare: c.applied,
 		Timestamp: c.appliedAt, State: state, Clients: clients,
-	}})
+	}}
+	if h.files.store == nil {
+		h.storage.takeCheckpoint(job)
+		return
+	}
+	persist := h.files.machine.Flush(true)
+	h.offload(func() (err error) { job.snapshot.State, err = persist(); return err }, func(err error) {
+		if err != nil {
+			h.onCheckpoint(&checkpointDone{job: job, failed: true})
+			return
+		}
+		h.storage.takeCheckpoint(job)
+	})
 }
 
 // Cover asks for a checkpoint of all that is executed, unless one is under way, and reports whether
@@ -166,12 +199,16 @@ const checkpointRetryTicks = 4 * retryTicks
 func (h *Host) onCheckpoint(done *checkpointDone) {
 	c, job := &h.checkpoints, done.job
 	c.underWay--
-	if done.failed {
+	if done.failed || job.id.Op < c.prepare.Op {
 		c.wait = checkpointRetryTicks
 		return
 	}
-	h.serving.end()
-	c.prepare, c.pairing = job.snapshot.Prepare, job.id
+	c.prepare, c.pairing, h.repair.snapshot = job.snapshot.Prepare, job.id, 0
+	if f := &h.files; f.store != nil {
+		layout, _ := f.machine.Layout(job.snapshot.State) // It was made or verified here.
+		f.start = layout.Mark.Start
+		h.trim()
+	}
 	h.plan()
 	if job.install {
 		h.installed(job)
@@ -190,8 +227,7 @@ func (h *Host) onCheckpoint(done *checkpointDone) {
 // tickCheckpoints does what a log that fills asks for: a checkpoint, or, if there is nothing new
 // to cover, the state record anew.
 func (h *Host) tickCheckpoints() {
-	h.tickIncoming()
-	h.serving.tick()
+	h.tickFiles()
 	c := &h.checkpoints
 	c.wait = max(0, c.wait-1)
 	if c.underWay > 0 {

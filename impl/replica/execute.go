@@ -89,6 +89,7 @@ func (h *Host) execute() {
 		h.config.OnExecute(&p.Header, h.answers)
 	}
 	h.inputs = append(h.inputs, done)
+	h.bodies.executed(p)
 	h.executed(&p.Header)
 }
 

@@ -140,6 +140,8 @@ func (l *stateLane) sweep(groups []wire.GroupID) {
 // sweep removes the files of groups that are gone, and then their places in the superblock: after
 // a crash in between the next boot finds them there, and begins anew.
 func (s *Storage) sweep(groups []wire.GroupID) error {
+	s.dataLane.running.Lock()
+	defer s.dataLane.running.Unlock()
 	for _, id := range groups {
 		for _, directory := range []string{
 			datadir.Segments(id), datadir.Snapshots(id), datadir.Incoming(id),
@@ -184,19 +186,13 @@ func (s *Storage) removeAll(directory string) error {
 
 // Close lets go of the files of a host that is given up. It is not used afterwards.
 //
-// Errors: the disk's, all of them; the files are closed even so.
+// Errors: the disk's; the files are closed even so.
 func (h *Host) Close() error {
-	h.serving.end()
-	var errs []error
-	if h.incoming.file != nil {
-		errs = append(errs, h.incoming.file.Close())
-		h.incoming = incoming{}
-	}
+	h.hold(0)
 	if c, ok := h.sessions.Machine().(io.Closer); ok {
-		errs = append(errs, c.Close())
-	}
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("close host of group %d: %w", h.config.Group, err)
+		if err := c.Close(); err != nil {
+			return fmt.Errorf("close host of group %d: %w", h.config.Group, err)
+		}
 	}
 	return nil
 }

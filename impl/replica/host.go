@@ -104,8 +104,10 @@ type Host struct {
 	executes    []wire.PrepareID
 	bodies      bodies
 	checkpoints checkpoints
-	incoming    incoming
-	serving     serving
+	files       files
+	repair      repair
+	incoming    *incoming
+	pins        []*pin
 	// preflight is what this primary has prepared in view and not executed.
 	preflight clienttable.Preflight
 	view      wire.View
@@ -137,6 +139,8 @@ type Counters struct {
 	Checkpoints, Installed, Refetched uint64
 	// Repeated state records, so that the log could let go of a file.
 	Repeated uint64
+	// FetchedBytes of checkpoints arrived by state transfer.
+	FetchedBytes uint64
 }
 
 // NewHost boots a replica from what the storage holds of its group, and takes over the group's
@@ -177,7 +181,7 @@ func NewHost(
 		config: config, storage: storage, group: group, clock: clock, network: network,
 		sessions: statemachine.NewSessions(machine, config.Sessions), discarded: boot.Discarded,
 	}
-	if err := h.restore(boot.Snapshot); err != nil {
+	if err := h.restore(&boot); err != nil {
 		storage.forget(config.Group)
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
@@ -220,6 +224,10 @@ func (h *Host) Receive(m wire.Message) {
 		return
 	}
 	switch m := m.(type) { //nolint:gochecksumtype // all others are the core's to judge
+	case *wire.RequestCheckpoint, *wire.CheckpointChunk:
+		if h.intercepts(m) {
+			return
+		}
 	case *wire.Request, *wire.Reply:
 		h.counters.Dropped++ // no replica sends these
 		return
@@ -247,6 +255,8 @@ func (h *Host) Complete(done Completion) {
 	switch {
 	case done.checkpoint != nil:
 		h.onCheckpoint(done.checkpoint)
+	case done.data != nil:
+		h.onData(done.data)
 	case done.input != nil:
 		h.step(done.input)
 	}
@@ -262,7 +272,7 @@ func (h *Host) Announce() { h.step(vsr.Announce{}) }
 func (h *Host) Unprepared() int { return h.core.Unprepared() }
 
 // Busy says whether executions are left over, for [Host.Work].
-func (h *Host) Busy() bool { return len(h.executes) > 0 }
+func (h *Host) Busy() bool { return len(h.executes) > 0 && !h.throttled() }
 
 // Work goes on with executions that are left over.
 func (h *Host) Work() { h.run() }
@@ -346,7 +356,7 @@ func (h *Host) run() {
 			in := h.inputs[0]
 			h.inputs = slices.Delete(h.inputs, 0, 1)
 			h.apply(in)
-		case len(h.executes) > 0 && executed < executesMax:
+		case h.Busy() && executed < executesMax:
 			executed++
 			h.execute()
 		default:

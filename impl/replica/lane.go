@@ -7,8 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Lane is one of the two queues of a storage. What one lane waits for does not hold up the
-// other.
+// Lane is one of the I/O queues of a storage. What one lane waits for does not hold up another.
 type Lane uint8
 
 // The lanes.
@@ -17,9 +16,11 @@ const (
 	LaneLog Lane = iota + 1
 	// LaneState writes the superblock and snapshots.
 	LaneState
+	// LaneData writes and reads segments, if Options.DataLane is set. Otherwise LaneState does.
+	LaneData
 )
 
-// Lanes lists them.
+// Lanes lists the lanes that every storage has.
 func Lanes() []Lane { return []Lane{LaneLog, LaneState} }
 
 // String returns the name.
@@ -29,6 +30,8 @@ func (l Lane) String() string {
 		return "log"
 	case LaneState:
 		return "state"
+	case LaneData:
+		return "data"
 	}
 	return fmt.Sprintf("lane(%d)", uint8(l))
 }
@@ -40,6 +43,7 @@ type Completion struct {
 	// input is what the core is to hear; checkpoint, if not nil, how one ended.
 	input      vsr.Input
 	checkpoint *checkpointDone
+	data       *dataJob
 }
 
 // Wake returns a channel that has a value when a lane may have become ready by what came from
@@ -50,6 +54,9 @@ type Completion struct {
 func (s *Storage) Wake(lane Lane) <-chan struct{} {
 	if lane == LaneLog {
 		return s.logLane.wake
+	}
+	if lane == LaneData {
+		return s.dataLane.wake
 	}
 	return s.stateLane.wake
 }
@@ -62,8 +69,10 @@ func (s *Storage) Ready(lane Lane) bool {
 	if lane == LaneLog {
 		return s.logLane.ready()
 	}
-	return s.stateLane.ready()
+	return lane == LaneState && s.stateLane.ready() || s.servesData(lane) && s.dataLane.ready()
 }
+
+func (s *Storage) servesData(lane Lane) bool { return (lane == LaneData) == s.options.DataLane }
 
 // Work does the next thing that a lane has to do, with all that waits for it: append a batch,
 // flush it, let go of files, make room, update the superblock, or write a snapshot. It returns
@@ -78,9 +87,12 @@ func (s *Storage) Work(lane Lane) ([]Completion, error) {
 	}
 	var done []Completion
 	var err error
-	if lane == LaneLog {
+	switch {
+	case lane == LaneLog:
 		done, err = s.workLog()
-	} else {
+	case lane == LaneData, s.servesData(lane) && !s.stateLane.ready():
+		done, err = s.workData()
+	default:
 		done, err = s.workState()
 	}
 	if err != nil {

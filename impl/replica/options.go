@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -28,6 +29,16 @@ type Options struct {
 	// Bounds is how much a power loss may take of what policy replicated has acknowledged;
 	// [DefaultBounds] where zero.
 	Bounds wal.Bounds
+	// DataLane says that the caller drives [LaneData], so that no view change waits for a segment.
+	DataLane bool
+	// TailBytes bounds the executed messages of all partitions that wait in memory to be appended to
+	// their segments; 32 MiB if zero.
+	TailBytes int64
+	// LiveFiles, if not zero, is how many files the WAL may have before it asks for checkpoints.
+	// Otherwise it asks only when it is half full.
+	LiveFiles int
+	// ScrubTicks is the pause between two verifications of all segments and snapshots; zero: none.
+	ScrubTicks int
 	// Defects breaks rules on purpose: for checks that must fail.
 	Defects Defects
 }
@@ -61,6 +72,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Bounds == (wal.Bounds{}) {
 		o.Bounds = DefaultBounds()
 	}
+	o.TailBytes = cmp.Or(o.TailBytes, 32<<20)
 	return o, nil
 }
 

@@ -1,11 +1,9 @@
 package replica
 
 import (
-	"errors"
 	"math"
 	"math/bits"
 
-	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -20,8 +18,7 @@ type Progress struct {
 	// Unconfirmed reports that the replica has not learned yet how far its group has come: it has
 	// just adopted a log, or has started with an empty one (Config.Confirm).
 	Unconfirmed bool
-	// Corrupt reports that a read of the state machine's files found corruption. Repair does not
-	// cover these files.
+	// Corrupt reports that a segment or the snapshot is corrupt, and has not been repaired yet.
 	Corrupt bool
 	// Halted reports that the group went on without an op that this replica has executed. The replica
 	// keeps its state and takes no part in the group any more.
@@ -47,8 +44,8 @@ const confirmRound = math.MaxUint64
 func (h *Host) Progress() Progress {
 	p := &h.progress
 	return Progress{
-		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed, Corrupt: p.corrupt,
-		Halted: h.divergence.halted,
+		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed,
+		Corrupt: p.corrupt || h.repair.snapshot > 0, Halted: h.divergence.halted,
 	}
 }
 
@@ -119,12 +116,3 @@ func (h *Host) confirm(m wire.Message) {
 // CheckQuery takes note of corruption that the last query of the state machine has found. A caller
 // that queries the machine directly calls it after a query that failed.
 func (h *Host) CheckQuery() { h.checkRead(h.sessions.Unreadable()) }
-
-// checkRead reports corruption in the state machine's files, once.
-func (h *Host) checkRead(err error) {
-	if lost := (*segment.LostError)(nil); errors.As(err, &lost) && !h.progress.corrupt {
-		h.progress.corrupt = true
-		h.config.Log.Error("a segment is corrupt; this replica cannot serve its messages",
-			"group", h.config.Group, "reason", err)
-	}
-}

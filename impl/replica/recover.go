@@ -38,6 +38,10 @@ type Boot struct {
 	Shortened bool
 	// Snapshot is the state machine's initial state; nil if there is none.
 	Snapshot *checkpoint.Snapshot
+
+	// lost describes a snapshot that cannot be read. The replica then starts with a hole below its
+	// log, which state transfer closes (R11, R21).
+	lost *checkpoint.MismatchError
 }
 
 // boot recovers a group from the superblock, its snapshots and the WAL, and registers it with the
@@ -55,7 +59,9 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	}
 	b := Boot{Recovered: vsr.Recovered{Formatted: fresh, View: g.state.View}}
 	found, err := checkpoint.Recover(s.disk, datadir.Snapshots(c.Group), c.Group, g.state)
-	if err != nil {
+	if c.Group != firstGroup && checkpoint.IsDamage(err) {
+		errors.As(err, &b.lost)
+	} else if err != nil {
 		return nil, Boot{}, err
 	}
 	if found.Checkpoint.Op > 0 { // The snapshot may be newer than the superblock's reference.
@@ -68,7 +74,7 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		b.Snapshot = &found.Snapshot
 		b.Recovered.Base, b.Recovered.Timestamp = found.Snapshot.Prepare, found.Snapshot.Timestamp
 	}
-	if err := s.forgetIncoming(c.Group); err != nil {
+	if err := s.removeAll(datadir.Incoming(c.Group)); err != nil { // Of earlier releases.
 		return nil, Boot{}, err
 	}
 	s.mu.Lock()
@@ -217,7 +223,7 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 		s.cutTorn(r, records)
 	}
 	r.Faulty = inLog(r, r.Faulty)
-	if c.ReplicaCount == 1 {
+	if c.ReplicaCount == 1 && (b.lost == nil || r.LogBase.Op == 0) {
 		return s.refuseRot(r, records[newest:])
 	}
 	return nil

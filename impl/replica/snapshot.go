@@ -55,7 +55,7 @@ func (l *stateLane) snapshot(job *checkpointJob) {
 
 // writeSnapshot is the first phase; the pairing is the next thing that the lane does.
 func (s *Storage) writeSnapshot(job *checkpointJob) ([]Completion, error) {
-	if s.isGone(job.group) || job.snapshot.Prepare.Op <= job.group.state.Checkpoint.Op {
+	if s.isGone(job.group) || job.snapshot.Prepare.Op < job.group.state.Checkpoint.Op {
 		return []Completion{job.fails()}, nil
 	}
 	directory := datadir.Snapshots(job.group.config.Group)
@@ -108,6 +108,9 @@ func (s *Storage) release(g *group, op wire.Op) {
 	signal(s.logLane.wake)
 }
 
+// groupsPerFile is for how many groups the WAL keeps one file more than Options.LiveFiles.
+const groupsPerFile = 128
+
 // releaseLog lets go of the files that the checkpoints cover, and finds out which groups keep
 // the oldest one when the log is pressed for room. What no checkpoint will cover soon is moved
 // before it is too late.
@@ -150,10 +153,11 @@ func (s *Storage) releaseLog() error {
 	for _, g := range s.groups {
 		g.blocking = wal.Need{Checkpoint: dense || resting && g.blocking.Checkpoint}
 	}
-	if pressed {
+	// Each round costs every group in the oldest file a write, so many groups get more room.
+	if n := s.options.LiveFiles; pressed || n > 0 && s.log.Files() > n+len(s.groups)/groupsPerFile {
 		for id, need := range s.log.Blocking(bases) {
 			if g := s.holder(id); g != nil {
-				s.awaited[g.config.Group] = true
+				s.awaited[g.config.Group] = pressed
 				g.blocking.Checkpoint = g.blocking.Checkpoint || need.Checkpoint || g.config.Group != id
 				g.blocking.State = g.blocking.State || need.State && g.config.Group == id
 			}

@@ -33,6 +33,9 @@ type Storage struct {
 
 	logLane   logLane
 	stateLane stateLane
+	dataLane  dataLane
+	// tailBytes counts the executed messages that are not in segments yet.
+	tailBytes atomic.Int64
 	// failure is asked for after each call of a host, so it takes no lock.
 	failure atomic.Pointer[error]
 
@@ -46,6 +49,9 @@ type Storage struct {
 	// denseUntil is the tick until which the log counts as too full for a move: to find that out
 	// takes a pass over its index, and a checkpoint of each group follows.
 	denseUntil int
+	// unscrubbed are the groups that the scrub has yet to finish; the next pass begins at scrubAt.
+	unscrubbed []wire.GroupID
+	scrubAt    int
 }
 
 // group is what the storage knows of a group that has a host.
@@ -60,6 +66,8 @@ type group struct {
 	unpaired wire.Op
 	// blocking says what the oldest file of a log that fills waits for.
 	blocking wal.Need
+	// scrubbed says that the host has finished its part of the scrub.
+	scrubbed atomic.Bool
 }
 
 // durable reports whether a prepare of the group counts as stored only when it is flushed.
@@ -97,6 +105,10 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 	}
 	s.logLane.wake = make(chan struct{}, 1)
 	s.stateLane.wake = make(chan struct{}, 1)
+	if s.dataLane.wake = s.stateLane.wake; options.DataLane {
+		s.dataLane.wake = make(chan struct{}, 1)
+	}
+	s.scrubAt = min(options.ScrubTicks, firstScrubTicks)
 	for _, g := range super.Record().Groups {
 		if g.Group != datadir.Identity {
 			s.records[g.Group] = nil // The log may have nothing of it, and a mark of doubt (R15).
@@ -186,6 +198,7 @@ func (s *Storage) Tick() {
 	s.logLane.tick(s.options.Bounds)
 	s.stateLane.tick()
 	s.pressKeepers()
+	s.tickScrub()
 }
 
 // Seal syncs the log and records a clean shutdown, after which the next boot trusts the logs of

@@ -4,62 +4,40 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"path"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A checkpoint travels as the bytes of its snapshot, and behind them those of the files that the
-// snapshot names (statemachine.Image). Its identity is the snapshot's checksum: what lies behind
-// is checked against the marks in the snapshot.
+// A checkpoint travels as its snapshot, followed by the segments that the snapshot lists. Once the
+// receiver has the snapshot, it skips the bytes that its own segments already hold. It writes the
+// rest straight into its segments, where they also count towards any later checkpoint.
 
-const (
-	incomingFile = "checkpoint"
-	// idleTicks is how long a checkpoint that was served is kept open for the next chunk.
-	idleTicks = 500
-)
-
-// serving is the checkpoint that is being sent to others.
-type serving struct {
-	content []byte
-	image   statemachine.Image
-	idle    int
-}
-
-func (s *serving) end() {
-	if s.image != nil {
-		_ = s.image.Close() // it was only read
-	}
-	*s = serving{}
-}
-
-func (s *serving) tick() {
-	if s.content != nil {
-		if s.idle++; s.idle > idleTicks {
-			s.end()
-		}
-	}
-}
-
-// incoming is what is kept of the checkpoint that is being fetched.
+// incoming is the checkpoint that is being fetched.
 type incoming struct {
-	file storage.File
-	// waiting is a part that found the disk full.
-	waiting *vsr.StoreChunk
-	ticks   int
+	// chunk is the last one that arrived, without its data.
+	chunk vsr.StoreChunk
+	// content holds the chunks up to the end of the snapshot, which is size bytes long.
+	content  []byte
+	size     uint64
+	snapshot checkpoint.Snapshot
+	layout   segment.Layout
+	// err is why the checkpoint will be refused.
+	err error
+	// busy reports that a chunk is on the data lane, and full that it found no space. idle counts
+	// the ticks since then.
+	busy, full bool
+	idle       int
 }
 
 // carryOutTransfer does what the core asks for to fetch a checkpoint or to send one (R21).
 func (h *Host) carryOutTransfer(out *vsr.Output) {
 	for _, asked := range out.ReadChunks {
-		h.inputs = append(h.inputs, h.readChunk(asked))
+		h.readChunk(asked)
 	}
 	if out.StoreChunk != nil {
 		h.storeChunk(*out.StoreChunk)
@@ -69,231 +47,165 @@ func (h *Host) carryOutTransfer(out *vsr.Output) {
 	}
 }
 
-// readChunk reads a part of the newest checkpoint. The answer has no data if another is asked
-// for: a host keeps no older ones.
-func (h *Host) readChunk(asked vsr.ReadChunk) vsr.ChunkRead {
-	answer := vsr.ChunkRead{ReadChunk: asked}
-	c := &h.checkpoints
-	if c.prepare.IsZero() || !asked.Checkpoint.IsZero() && asked.Checkpoint != c.prepare {
-		return answer
+// intercepts handles the messages of state transfer that are not for the core.
+func (h *Host) intercepts(m wire.Message) bool {
+	if m, ok := m.(*wire.RequestCheckpoint); ok && m.Segment > 0 {
+		h.serveSegment(m)
+		return true
 	}
-	answer.Checkpoint, answer.Snapshot = c.prepare, c.pairing.Checksum
-	if err := h.serve(); err != nil {
-		h.counters.Unreadable++
-		h.checkRead(err)
-		return answer
-	}
-	size := uint64(len(h.serving.content))
-	answer.Total = size
-	if h.serving.image != nil {
-		answer.Total += uint64(h.serving.image.Bytes())
-	}
-	if asked.Offset >= answer.Total {
-		return answer
-	}
-	data := make([]byte, min(uint64(h.config.ChunkBytes), answer.Total-asked.Offset))
-	n := 0
-	if asked.Offset < size {
-		n = copy(data, h.serving.content[asked.Offset:])
-	}
-	if n < len(data) {
-		if _, err := h.serving.image.ReadAt(data[n:], int64(asked.Offset+uint64(n)-size)); err != nil &&
-			!errors.Is(err, io.EOF) {
-			h.counters.Unreadable++
-			return answer
+	chunk, ok := m.(*wire.CheckpointChunk)
+	switch in := h.incoming; {
+	case !ok:
+		return false
+	case chunk.Segment > 0:
+		if h.progress.corrupt {
+			at := segment.Place{Start: chunk.Segment - 1, Position: int64(chunk.Offset)}
+			h.repairStep(nil, at, chunk.Data)
 		}
+		return true
+	case chunk.Checkpoint.Op < h.repair.snapshot: // The superblock cannot go back to it.
+		return true
+	default: // The sender has pinned the target, so a newer checkpoint is no reason to give it up.
+		return chunk.IsOffer() && in != nil && in.idle < h.config.Timers.RepairTicks &&
+			h.core.Stop() == vsr.StopTransferring
 	}
-	answer.Data = data
-	return answer
-}
-
-// serve opens the newest checkpoint, if it is not open yet.
-func (h *Host) serve() error {
-	s := &h.serving
-	s.idle = 0
-	if s.content != nil {
-		return nil
-	}
-	content, err := checkpoint.Load(h.storage.disk, datadir.Snapshots(h.config.Group),
-		h.checkpoints.prepare.Op)
-	if err != nil {
-		return err
-	}
-	snapshot, id, err := checkpoint.Decode(content, h.storage.options.Cluster, h.config.Group)
-	if err != nil {
-		return err
-	}
-	if id != h.checkpoints.pairing {
-		return fmt.Errorf("serve checkpoint %s: the file has %s", h.checkpoints.pairing, id)
-	}
-	if m := h.segmented(); m != nil {
-		if s.image, err = m.OpenImage(snapshot.State); err != nil {
-			s.image = nil
-			return err
-		}
-	}
-	s.content = content
-	return nil
 }
 
 // storeChunk keeps a part of a checkpoint. It need not survive a crash.
 func (h *Host) storeChunk(chunk vsr.StoreChunk) {
-	err := h.keep(&chunk)
-	switch {
-	case errors.Is(err, storage.ErrFull):
-		h.incoming.waiting = &chunk
-		return
-	case err != nil:
-		h.storage.breakDown(fmt.Errorf("fetch checkpoint of group %d: %w", h.config.Group, err))
-		return
+	if h.incoming == nil || chunk.Offset == 0 {
+		h.incoming = &incoming{}
 	}
-	h.inputs = append(h.inputs, vsr.ChunkStored{
-		Checkpoint: chunk.Checkpoint, Offset: chunk.Offset + uint64(len(chunk.Data)),
+	in, data := h.incoming, chunk.Data
+	in.chunk, in.chunk.Data, in.idle = chunk, nil, 0
+	h.counters.FetchedBytes += uint64(len(data))
+	if chunk.Offset == uint64(len(in.content)) && (in.size == 0 || h.files.store == nil) {
+		in.content, data = append(in.content, data...), nil
+		in.err = h.decodeIncoming(in)
+	}
+	switch {
+	case in.err != nil:
+		h.stored(in, chunk.Total)
+	case in.size == 0 || h.files.store == nil:
+		h.stored(in, uint64(len(in.content)))
+	default:
+		h.fetch(in, int64(chunk.Offset-in.size), data)
+	}
+}
+
+// stored tells the core where the next chunk begins.
+func (h *Host) stored(in *incoming, offset uint64) {
+	h.inputs = append(h.inputs, vsr.ChunkStored{Checkpoint: in.chunk.Checkpoint, Offset: offset})
+}
+
+// decodeIncoming verifies the snapshot as soon as it is complete.
+func (h *Host) decodeIncoming(in *incoming) error {
+	size, ok := checkpoint.Size(in.content)
+	if in.size > 0 || !ok || size > uint64(len(in.content)) {
+		return nil
+	}
+	snapshot, id, err := checkpoint.Decode(in.content[:size], h.storage.options.Cluster,
+		h.config.Group)
+	if err == nil && h.files.store != nil {
+		in.layout, err = h.files.machine.Layout(snapshot.State)
+	}
+	switch {
+	case err != nil:
+		return err
+	case id.Checksum != in.chunk.Snapshot || snapshot.Prepare != in.chunk.Checkpoint:
+		return fmt.Errorf("checkpoint %s of %s, expected %s of %s", id, snapshot.Prepare,
+			in.chunk.Snapshot, in.chunk.Checkpoint)
+	case h.segmented() == nil && size+uint64(in.layout.Bytes()) != in.chunk.Total:
+		return fmt.Errorf("%d bytes, expected %d", in.chunk.Total, size+uint64(in.layout.Bytes()))
+	}
+	in.snapshot, in.size = snapshot, size
+	return nil
+}
+
+// fetch passes a part of the image to the store, until that needs the next one.
+func (h *Host) fetch(in *incoming, at int64, data []byte) {
+	in.busy, in.full = true, false
+	var lacks bool
+	h.offload(func() (err error) {
+		at, lacks, err = h.files.store.Fetch(in.layout, at, data)
+		return err
+	}, func(err error) {
+		in.busy, in.idle = false, 0
+		switch {
+		case h.incoming != in:
+		case errors.Is(err, storage.ErrFull):
+			in.full = true
+		case err != nil:
+			in.err = err
+			h.stored(in, in.chunk.Total)
+		case lacks || at == in.layout.Bytes():
+			h.stored(in, in.size+uint64(at))
+		default:
+			h.fetch(in, 0, nil)
+		}
 	})
 }
 
-func (h *Host) keep(chunk *vsr.StoreChunk) error {
-	in := &h.incoming
-	if chunk.Offset == 0 {
-		if in.file != nil {
-			h.logRestartedTransfer("the sender has another checkpoint now; if this repeats, " +
-				"reduce the write load until the replica has caught up")
+func (h *Host) tickTransfer() {
+	h.pins = slices.DeleteFunc(h.pins, func(p *pin) bool { p.idle++; return p.idle > pinTicks })
+	if in := h.incoming; in != nil && !in.busy {
+		if in.idle++; in.full && in.idle%retryTicks == 0 {
+			h.fetch(in, 0, nil)
 		}
-		if err := h.endIncoming(); err != nil {
-			return err
-		}
-		file, err := h.storage.disk.Create(
-			path.Join(datadir.Incoming(h.config.Group), incomingFile))
-		if err != nil {
-			return err
-		}
-		in.file = file
-	}
-	if in.file == nil {
-		return errors.New("a chunk arrived before the first chunk")
-	}
-	_, err := in.file.WriteAt(chunk.Data, int64(chunk.Offset))
-	return err
-}
-
-// tickIncoming tries again what found the disk full.
-func (h *Host) tickIncoming() {
-	in := &h.incoming
-	if in.waiting == nil {
-		return
-	}
-	if in.ticks++; in.ticks%retryTicks == 0 {
-		chunk := *in.waiting
-		in.waiting = nil
-		h.storeChunk(chunk)
-		h.run()
 	}
 }
 
-// endIncoming removes what is kept.
-func (h *Host) endIncoming() error {
-	in := &h.incoming
-	if in.file == nil {
-		return h.storage.forgetIncoming(h.config.Group)
-	}
-	err := in.file.Close()
-	*in = incoming{}
-	if err != nil {
-		return err
-	}
-	return h.storage.forgetIncoming(h.config.Group)
-}
-
-// forgetIncoming removes what a group has fetched, maybe in an earlier boot.
-func (s *Storage) forgetIncoming(group wire.GroupID) error {
-	directory := datadir.Incoming(group)
-	names, err := s.disk.List(directory)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(names) == 0 {
-		return nil
-	}
-	for _, name := range names {
-		if err := s.disk.Remove(path.Join(directory, name)); err != nil {
-			return fmt.Errorf("remove fetched checkpoint: %w", err)
-		}
-	}
-	return err
-}
-
-// install verifies what was fetched, and begins to make it this replica's checkpoint: its files,
-// the snapshot, the pairing. Nothing that is in force changes before all of it is durable.
+// install begins to make the fetched checkpoint this replica's: its files, the snapshot, and its
+// reference in the superblock. The old checkpoint stays complete until all of that is durable.
 func (h *Host) install(asked *vsr.InstallCheckpoint) {
-	snapshot, err := h.fetched(asked)
-	if err == nil {
-		if m := h.segmented(); m != nil {
-			size, _ := checkpoint.Size(h.incomingHead())
-			err = m.Install(snapshot.State, h.incoming.file, int64(size), int64(asked.Total))
-		}
-	}
-	if err != nil {
-		h.counters.Refetched++
-		h.logRestartedTransfer("the fetched checkpoint could not be installed: " + err.Error())
-		if err := h.endIncoming(); err != nil {
-			h.storage.breakDown(fmt.Errorf("fetch checkpoint of group %d: %w", h.config.Group, err))
+	in, f := h.incoming, &h.files
+	h.incoming = nil
+	h.checkpoints.underWay++
+	done := func(err error) {
+		if err == nil {
+			h.storage.takeCheckpoint(&checkpointJob{group: h.group, snapshot: in.snapshot, install: true})
 			return
 		}
+		f.installing = false
+		h.checkpoints.underWay--
+		h.counters.Refetched++
+		h.config.Log.Warn("a fetched checkpoint could not be installed; asking again",
+			"group", h.config.Group, "reason", err)
 		h.inputs = append(h.inputs, vsr.CheckpointRefused{ID: asked.Checkpoint})
-		return
 	}
-	h.checkpoints.underWay++
-	h.storage.takeCheckpoint(&checkpointJob{group: h.group, snapshot: snapshot, install: true})
-}
-
-func (h *Host) incomingHead() []byte {
-	head := make([]byte, checkpoint.HeadBytes)
-	n, _ := h.incoming.file.ReadAt(head, 0)
-	return head[:n]
-}
-
-// fetched reads the snapshot of what is kept.
-func (h *Host) fetched(asked *vsr.InstallCheckpoint) (checkpoint.Snapshot, error) {
-	if h.incoming.file == nil {
-		return checkpoint.Snapshot{}, errors.New("nothing is kept")
+	switch m := h.segmented(); {
+	case in != nil && in.err != nil:
+		done(in.err)
+	case in == nil || in.size == 0 || in.snapshot.Prepare != asked.Checkpoint:
+		done(errors.New("the data does not begin with a snapshot"))
+	case f.store != nil:
+		f.installing = true
+		h.offload(func() error { return f.store.Install(in.layout) }, done)
+	case m != nil:
+		done(m.Install(in.snapshot.State, bytes.NewReader(in.content), int64(in.size),
+			int64(len(in.content))))
+	default:
+		done(nil)
 	}
-	size, ok := checkpoint.Size(h.incomingHead())
-	if !ok || size > asked.Total || h.segmented() == nil && size != asked.Total {
-		return checkpoint.Snapshot{}, errors.New("the data does not begin with a snapshot")
-	}
-	content := bytes.NewBuffer(nil)
-	if _, err := io.Copy(content, io.NewSectionReader(h.incoming.file, 0, int64(size))); err != nil {
-		return checkpoint.Snapshot{}, err
-	}
-	snapshot, id, err := checkpoint.Decode(content.Bytes(), h.storage.options.Cluster,
-		h.config.Group)
-	switch {
-	case err != nil:
-		return snapshot, err
-	case id.Checksum != asked.Snapshot || snapshot.Prepare != asked.Checkpoint:
-		return snapshot, fmt.Errorf("checkpoint %s of %s, expected %s of %s", id, snapshot.Prepare,
-			asked.Snapshot, asked.Checkpoint)
-	}
-	return snapshot, nil
 }
 
 // installed puts the machine to where the checkpoint is, which counts by now.
 func (h *Host) installed(job *checkpointJob) {
 	s := &job.snapshot
-	err := h.endIncoming()
-	if err == nil { // Last: the host goes on for a moment after an error, and with the old state.
-		err = h.sessions.RestoreParts(s.State, s.Clients)
-	}
-	if err != nil {
+	if err := h.sessions.RestoreParts(s.State, s.Clients); err != nil {
 		h.storage.breakDown(fmt.Errorf("install checkpoint of group %d: %w", h.config.Group, err))
 		return
 	}
-	h.executes = nil
+	h.executes, h.files.installing = nil, false
+	h.flush()
 	h.preflight.Restored(s.Prepare.Op)
 	if h.config.OnRestore != nil {
 		h.config.OnRestore(s.Prepare)
 	}
 	h.checkpoints.applied, h.checkpoints.appliedAt = s.Prepare, s.Timestamp
 	h.counters.Installed++
-	h.progress.target, h.progress.corrupt = max(h.progress.target, s.Prepare.Op), false
+	h.progress.target = max(h.progress.target, s.Prepare.Op)
 	h.config.Log.Info("installed a checkpoint from another replica", "group", h.config.Group,
-		"op", s.Prepare.Op)
+		"op", s.Prepare.Op, "fetched_bytes_since_boot", h.counters.FetchedBytes)
 	h.step(vsr.CheckpointInstalled{ID: s.Prepare, Timestamp: s.Timestamp})
 }

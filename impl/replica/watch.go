@@ -53,8 +53,3 @@ func (h *Host) watchOutage() {
 			"replicas, or restore the files of one that held it", "group", group)
 	}
 }
-
-// logRestartedTransfer reports a state transfer that discards what it has fetched.
-func (h *Host) logRestartedTransfer(reason string) {
-	h.config.Log.Warn("state transfer starts over", "group", h.config.Group, "reason", reason)
-}

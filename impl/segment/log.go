@@ -1,10 +1,12 @@
 package segment
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -55,10 +57,12 @@ func (c Config) check() error {
 // segment is one file and what is known of it.
 type segment struct {
 	extent
-	// file is open in the last segment and in those that are not flushed yet.
+	// file is open at most in the last segment.
 	file storage.File
 	// dirty: batches, or a new length, are not flushed.
 	dirty bool
+	// lost: the file failed at the boot, and its index and chain are unknown until it is repaired.
+	lost bool
 }
 
 // Log is the open log of a partition.
@@ -103,8 +107,8 @@ func (l *Log) Append(b Batch) error {
 	}
 	window := takeWindow()
 	defer windows.Put(window)
-	content, sum := b.encode(window[:], l.config.Group, l.mark.Chain)
-	s.dirty = true
+	content, sum := b.encode(*window, l.config.Group, l.mark.Chain)
+	*window, s.dirty = content, true
 	if _, err := s.file.WriteAt(content, s.covered); err != nil {
 		if back := l.undo(s); back != nil {
 			return l.poison(errors.Join(err, back))
@@ -139,16 +143,50 @@ func (l *Log) room(b Batch) (*segment, error) {
 	if n := len(l.segments); n > 0 {
 		last := l.segments[n-1]
 		if l.config.Fits(last.covered, int64(len(b.Body))) {
-			return last, nil
+			return last, l.reopen(last)
+		}
+		if err := l.closeFile(last); err != nil {
+			return nil, err
 		}
 	}
-	file, err := l.disk.Create(l.path(logName(l.mark.Next)))
+	file, err := l.openOrCreate(l.mark.Next)
 	if err != nil {
 		return nil, err
 	}
 	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
 	l.segments = append(l.segments, s)
 	return s, nil
+}
+
+// openOrCreate opens a segment file for writing. A state transfer may have begun the file, or it
+// may be lost and wait for repair.
+func (l *Log) openOrCreate(start uint64) (storage.File, error) {
+	file, err := l.disk.Open(l.path(logName(start)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return l.disk.Create(l.path(logName(start)))
+	}
+	return file, err
+}
+
+func (l *Log) reopen(s *segment) (err error) {
+	if s.file == nil {
+		s.file, err = l.openOrCreate(s.start)
+	}
+	return err
+}
+
+// segmentAt returns the segment that begins at an offset, or nil.
+func (l *Log) segmentAt(start uint64) *segment {
+	if i, found := l.search(start); found {
+		return l.segments[i]
+	}
+	return nil
+}
+
+func (l *Log) search(start uint64) (int, bool) {
+	return slices.BinarySearchFunc(l.segments, start, func(s *segment, o uint64) int {
+		return cmp.Compare(s.start, o)
+	})
 }
 
 // Sync returns once the disk has all that was appended, with the indexes and the names.
@@ -165,6 +203,9 @@ func (l *Log) Sync() error {
 			continue
 		}
 		changed = true
+		if err := l.reopen(s); err != nil {
+			return l.failed(err)
+		}
 		if err := s.file.Sync(); err != nil {
 			return l.poison(err)
 		}
@@ -191,7 +232,7 @@ func (l *Log) Sync() error {
 // or is made anew.
 func (l *Log) writeIndex(s *segment) error {
 	name := l.path(indexName(s.start))
-	if err := removeIfThere(l.disk, name); err != nil {
+	if err := removeIfThere(l.disk, name); err != nil || s.lost {
 		return err
 	}
 	err := l.writeFile(name, s.encode(l.config.Group))
@@ -216,7 +257,7 @@ func (l *Log) writeFile(name string, content []byte) (err error) {
 // Close releases the files. It does not flush.
 func (l *Log) Close() error {
 	var err error
-	for _, s := range append(l.segments, l.released...) {
+	for _, s := range slices.Concat(l.segments, l.released) {
 		err = errors.Join(err, l.closeFile(s))
 	}
 	return err
@@ -228,6 +269,9 @@ func (l *Log) closeFile(s *segment) error {
 	}
 	f := s.file
 	s.file = nil
+	if s.dirty {
+		storage.StartWriteback(f)
+	}
 	return f.Close()
 }
 

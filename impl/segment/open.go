@@ -28,6 +28,8 @@ func indexName(start uint64) string { return fmt.Sprintf("%0*d%s", digits, start
 type opening struct {
 	*Log
 	report Report
+	// spans, if known, describe the segments, so that a damaged one need not fail the Open.
+	spans []Span
 	// logs and indexes are the starts of the files that are there, sorted.
 	logs, indexes []uint64
 	// incoming are the names of files that a Receive has not finished.
@@ -48,8 +50,12 @@ type opening struct {
 //
 // Source: R14, R17.
 func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
-	o := &opening{Log: &Log{disk: disk, config: config, mark: mark}}
-	err := errors.Join(config.check(), mark.check())
+	return open(disk, config, Layout{Mark: mark})
+}
+
+func open(disk storage.Disk, config Config, layout Layout) (*Log, Report, error) {
+	o := &opening{Log: &Log{disk: disk, config: config, mark: layout.Mark}, spans: layout.Spans}
+	err := errors.Join(config.check(), layout.Mark.check())
 	if err == nil {
 		err = o.open()
 	}
@@ -141,6 +147,9 @@ func (o *opening) adopt() error {
 	before, chained := wire.Checksum{}, false
 	for at := o.mark.Start; ; {
 		s, err := o.find(at, before, chained)
+		if i := len(o.segments); i < len(o.spans) && o.spans[i].Start == at {
+			s, err = o.salvage(o.spans[i], s, err)
+		}
 		if err != nil {
 			return err
 		}
@@ -155,8 +164,31 @@ func (o *opening) adopt() error {
 		case s.next > o.mark.Last:
 			return o.lost(at, 0, Forked)
 		}
-		at, before, chained = s.next, s.after, true
+		at, before, chained = s.next, s.after, !s.lost
 	}
+}
+
+// salvage replaces a segment that find has refused as damaged, or that ends early, with one that
+// waits for repair.
+func (o *opening) salvage(span Span, found *segment, err error) (*segment, error) {
+	if err == nil && found.covered == span.Bytes || err != nil && !IsDamage(err) {
+		return found, err
+	}
+	o.renew = slices.DeleteFunc(o.renew, func(s *segment) bool { return s.start == span.Start })
+	s := &segment{lost: true, extent: extent{
+		start: span.Start, next: span.Next, covered: span.Bytes, timestamp: span.Timestamp,
+	}}
+	if s.start == o.mark.Last {
+		s.op, s.after = o.mark.Op, o.mark.Chain
+	}
+	return s, nil
+}
+
+// IsDamage reports whether an error of [Open] or [Check] is about damage that a [Store] can repair.
+// Intact files of another history are not: somebody has mixed up directories.
+func IsDamage(err error) bool {
+	var lost *LostError
+	return errors.As(err, &lost) && lost.Reason != Forked && lost.Reason != Unchained
 }
 
 func (o *opening) lost(start uint64, position int64, reason Reason) error {
@@ -211,8 +243,8 @@ func (o *opening) fill(s *segment, start uint64, before wire.Checksum, chained b
 		return nil
 	}
 	o.discard(indexName(start), 0, 0, reason)
-	o.renew = append(o.renew, s)
 	s.extent = extent{start: start, next: start}
+	o.renew = append(o.renew, s)
 	w := &walker{
 		file: s.file, group: o.config.Group, end: end, offset: start, chain: before, chained: chained,
 	}

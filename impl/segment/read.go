@@ -2,7 +2,9 @@ package segment
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"sync"
 
@@ -82,9 +84,7 @@ func (l *Log) releasedError(offset uint64) error {
 func (l *Log) visit(
 	offset uint64, from func(*segment) int64, visit func(Batch) bool,
 ) error {
-	first, found := slices.BinarySearchFunc(l.segments, offset, func(s *segment, o uint64) int {
-		return cmp.Compare(s.start, o)
-	})
+	first, found := l.search(offset)
 	if !found {
 		first--
 	}
@@ -103,26 +103,31 @@ func (l *Log) visit(
 }
 
 // windows are memory for what a visit reads first, and for a batch on its way to a file.
-var windows = sync.Pool{New: func() any { return new([windowFirstBytes]byte) }}
+var windows = sync.Pool{New: func() any { return new([]byte) }}
 
-func takeWindow() *[windowFirstBytes]byte {
-	return windows.Get().(*[windowFirstBytes]byte) //nolint:forcetypeassert // nothing else is there
+func takeWindow() *[]byte {
+	return windows.Get().(*[]byte) //nolint:forcetypeassert // nothing else is there
 }
 
 func (l *Log) visitOne(
 	s *segment, position int64, visit func(Batch) bool,
 ) (more bool, err error) {
 	file := s.file
+	if s.lost && position == 0 {
+		return false, &LostError{l.path(logName(s.start)), 0, Damaged}
+	}
 	if file == nil {
-		if file, err = l.disk.Open(l.path(logName(s.start))); err != nil {
+		if file, err = l.disk.Open(l.path(logName(s.start))); errors.Is(err, fs.ErrNotExist) {
+			return false, &LostError{l.path(logName(s.start)), 0, Missing}
+		} else if err != nil {
 			return false, fmt.Errorf("read segment: %w", err)
 		}
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
 	w := &walker{file: file, group: l.config.Group, at: position, end: s.covered}
 	window := takeWindow()
-	defer windows.Put(window)
-	w.window = window[:0]
+	defer func() { *window = w.window; windows.Put(window) }()
+	w.window = (*window)[:0]
 	w.begin(s, position)
 	for !w.done() {
 		b, _, reason, err := w.next()

@@ -91,8 +91,11 @@ func (o *opening) settle() error {
 // cut ends the last segment where the mark ends. What a crash left behind it must not become
 // the continuation of something else.
 func (o *opening) cut(s *segment) error {
+	if err := o.reopen(s); err != nil {
+		return err
+	}
 	size, err := s.file.Size()
-	if err != nil || size == s.covered {
+	if err != nil || size <= s.covered {
 		return err
 	}
 	if err := s.file.Truncate(s.covered); err != nil {

@@ -9,3 +9,6 @@ const directFlag = 0
 
 // reserve does nothing here: the zeros that follow take the space.
 func reserve(*os.File, int64, int64) error { return nil }
+
+// StartWriteback does nothing here: Sync writes all dirty pages.
+func StartWriteback(File) {}

@@ -8,20 +8,23 @@ const (
 	checkpointGroup = 128
 	checkpointID    = 136 // op, then checksum
 	requestOffset   = 160
+	requestSegment  = 168
+	chunkSegment    = 192
 	chunkSnapshot   = 160
 	chunkTotal      = 176
 	chunkOffset     = 184
 )
 
 var (
-	requestCheckpointReserved = []span{{168, 256}}
-	checkpointChunkReserved   = []span{{192, 256}}
+	requestCheckpointReserved = []span{{176, 256}}
+	checkpointChunkReserved   = []span{{200, 256}}
 )
 
 func putRequestCheckpoint(frame []byte, m *RequestCheckpoint) {
 	putGroup(frame, checkpointGroup, m.Group)
 	putID(frame, checkpointID, m.Checkpoint)
 	putU64(frame, requestOffset, m.Offset)
+	putU64(frame, requestSegment, m.Segment)
 }
 
 func getRequestCheckpoint(frame []byte) (Message, *FrameError) {
@@ -38,6 +41,7 @@ func getRequestCheckpoint(frame []byte) (Message, *FrameError) {
 		Replica:    replicaOf(frame),
 		Checkpoint: getID(frame, checkpointID),
 		Offset:     getU64(frame, requestOffset),
+		Segment:    getU64(frame, requestSegment),
 	}
 	if refused := checkOp(m.Checkpoint.Op); refused != nil {
 		return nil, refused
@@ -51,6 +55,7 @@ func putCheckpointChunk(frame []byte, m *CheckpointChunk) {
 	putU128(frame, chunkSnapshot, Uint128(m.Snapshot))
 	putU64(frame, chunkTotal, m.Total)
 	putU64(frame, chunkOffset, m.Offset)
+	putU64(frame, chunkSegment, m.Segment)
 	copy(frame[HeaderBytes:], m.Data)
 }
 
@@ -67,6 +72,7 @@ func getCheckpointChunk(frame []byte) (Message, *FrameError) {
 		Snapshot:   Checksum(getU128(frame, chunkSnapshot)),
 		Total:      getU64(frame, chunkTotal),
 		Offset:     getU64(frame, chunkOffset),
+		Segment:    getU64(frame, chunkSegment),
 		Data:       bodyOf(frame),
 	}
 	if refused := checkOp(m.Checkpoint.Op); refused != nil {
@@ -74,7 +80,7 @@ func getCheckpointChunk(frame []byte) (Message, *FrameError) {
 	}
 	n := uint64(len(m.Data))
 	switch {
-	case m.IsOffer() && (n > 0 || m.Offset > 0 || !m.Snapshot.IsZero()):
+	case m.IsOffer() && (n > 0 || m.Offset > 0 || m.Segment > 0 || !m.Snapshot.IsZero()):
 		return nil, refuse(ReasonRange, "total", 0, "nothing but the identity in an offer")
 	case !m.IsOffer() && (n == 0 || m.Offset > m.Total || n > m.Total-m.Offset):
 		return nil, refuse(ReasonRange, "offset", m.Offset,

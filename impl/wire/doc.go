@@ -112,6 +112,7 @@
 // RequestCheckpoint (24), no body.
 //
 //	128 group 8 | 136 checkpoint_op 8 | 144 checkpoint_checksum 16 | 160 offset 8
+//	168 segment 8
 //
 // CheckpointChunk (25). Body: the bytes of the checkpoint from the offset on; an offer has
 // none, and zeros from 160 on.

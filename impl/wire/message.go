@@ -205,6 +205,9 @@ type RequestCheckpoint struct {
 	// Checkpoint is the identity of the last op that the checkpoint covers; at least op 1.
 	Checkpoint PrepareID
 	Offset     uint64
+	// Segment, if not 0, asks for bytes of one segment file instead, to repair it. It is the offset
+	// of the segment's first message plus 1. Checkpoint is ignored then.
+	Segment uint64
 }
 
 // CheckpointChunk answers [RequestCheckpoint] with bytes of the checkpoint. As an offer, it
@@ -223,6 +226,8 @@ type CheckpointChunk struct {
 	// Data are the bytes from Offset on, within Total; not empty, but in an offer.
 	Offset uint64
 	Data   []byte
+	// Segment repeats that of the request. If it is not 0, Total is where Data ends.
+	Segment uint64
 }
 
 // IsOffer reports whether the message only says which checkpoint its sender has.

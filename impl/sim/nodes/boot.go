@@ -42,7 +42,7 @@ func (p *process) start() {
 // refuses ends a process that cannot boot its storage, or one of its groups.
 func (p *process) refuses(err error) {
 	switch s := p.s; {
-	case (p.suspect || p.hurt.segments) && s.result.Failure == nil:
+	case p.suspect && s.result.Failure == nil:
 		s.result.Injected["disk_replaced"]++
 		p.crash(false) // if its other groups are running
 		p.forget()
@@ -66,6 +66,17 @@ const (
 	hostOperations = 3
 )
 
+// scrubTicks is the pause between two scrubs.
+const scrubTicks = 400
+
+// liveFiles makes half of the runs that take checkpoints reclaim the WAL as promptly as a server.
+func (s *simulation) liveFiles() int {
+	if s.plan.shape.checkpointOps == replica.DefaultCheckpointOps || s.options.Seed%4 < 2 {
+		return 0
+	}
+	return 2
+}
+
 // storageOptions are those of this boot.
 func (p *process) storageOptions() replica.Options {
 	s := p.s
@@ -79,6 +90,8 @@ func (p *process) storageOptions() replica.Options {
 			RecordsMax: s.plan.space.records,
 		},
 		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
+		DataLane: s.options.Seed%8 != 0, TailBytes: []int64{1, 2000, 0}[s.options.Seed%3],
+		LiveFiles: s.liveFiles(), ScrubTicks: scrubTicks,
 	}
 }
 

@@ -120,13 +120,11 @@ func (s *simulation) rot(p *process) {
 	}
 }
 
-// rotFile kills a process and flips a bit in a copy of its superblock, in both, in a snapshot or
-// in a file of a partition. Where the boot refuses what it finds, somebody gives the process
-// another disk; at the end of the faults also where messages have rotted, which nothing repairs.
+// rotFile flips a bit in a copy of the superblock, in both, in a snapshot or in a file of a
+// partition. A partition's files may be hit while the process runs, and it must repair them. If the
+// boot refuses other damage, the process gets another disk.
 func (s *simulation) rotFile(p *process) {
-	chance := s.chances.faults
-	p.crash(false)
-	p.replaced, p.suspect = true, true
+	chance, repairable := s.chances.faults, false
 	files := []string{superblock.FileA, superblock.FileB}
 	if chance.chance(2, 3) {
 		files = files[chance.IntN(2):][:1]
@@ -135,12 +133,20 @@ func (s *simulation) rotFile(p *process) {
 	names, err := p.disk.List(datadir.Snapshots(group))
 	if err == nil && len(names) > 0 && chance.chance(1, 2) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
+		repairable = group != keeper
 	}
 	names, err = p.disk.List(datadir.Segments(group))
 	if err == nil && len(names) > 0 && chance.chance(3, 4) {
 		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
-		p.hurt.segments = true
+		p.hurt.segments, repairable = true, true
 		s.result.Injected["rot_segment"]++
+	}
+	if !repairable || chance.chance(2, 3) {
+		p.crash(false)
+	}
+	p.replaced, p.suspect = true, p.suspect || !repairable
+	if repairable && chance.chance(1, 4) && p.disk.Remove(files[0]) == nil {
+		return
 	}
 	for _, file := range files {
 		offset := int64(chance.skewed(1<<12) - 1)

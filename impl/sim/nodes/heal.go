@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -39,10 +40,6 @@ func (s *simulation) heal() {
 	for _, p := range s.processes {
 		p.pausedUntil, p.fullUntil, p.deafUntil = 0, 0, 0
 		p.disk.Limit(0)
-		if p.hurt.segments {
-			p.crash(false)
-			p.newDisk()
-		}
 		s.schedule.after(s.chances.faults.between(1, 20), event{kind: eventRestart, process: p.id})
 	}
 }
@@ -95,6 +92,9 @@ func (s *simulation) owed() string {
 				return fmt.Sprintf("process %d, group %d: %s", p.id, group, how)
 			}
 		}
+		if err := p.unrepaired(); err != nil {
+			return fmt.Sprintf("process %d: corruption is not repaired: %v", p.id, err)
+		}
 		if group, why := p.unready(); why != "" {
 			return fmt.Sprintf("process %d, group %d: not ready: %s", p.id, group, why)
 		}
@@ -104,6 +104,20 @@ func (s *simulation) owed() string {
 		}
 	}
 	return ""
+}
+
+// unrepaired reads all segments of a process whose files were corrupted. It does not tell the hosts
+// what it finds: their scrub must.
+func (p *process) unrepaired() error {
+	for _, h := range p.hosts {
+		m, ok := h.Sessions().Machine().(*partitionMachine)
+		if ok && p.hurt.segments && m.Segments() != nil {
+			if err := m.Segments().Scan(func(segment.Batch) bool { return true }); err != nil {
+				return err //nolint:wrapcheck // It names the file.
+			}
+		}
+	}
+	return nil
 }
 
 // agrees says that all processes have executed the whole log of one view of a group.
@@ -233,6 +247,9 @@ func (s *simulation) compareStates() {
 // compareSegments demands that a partition has the same bytes in its files as at process 0, as far
 // as both have them: they may be at different checkpoints.
 func (s *simulation) compareSegments(p *process, group wire.GroupID) {
+	if p.hurt.segments || s.processes[0].hurt.segments {
+		return // Nothing repairs a file that retention has dropped; unrepaired has read the others.
+	}
 	for _, name := range segmentFiles(p.disk, group) {
 		a, b := p.disk.Contents(name, false), s.processes[0].disk.Contents(name, false)
 		if both := min(len(a), len(b)); !bytes.Equal(a[:both], b[:both]) {

@@ -51,7 +51,7 @@ type process struct {
 	hosted []*broker.Group
 	hosts  []*replica.Host
 	// busy says that the disk is about to serve a lane.
-	busy [3]bool
+	busy [4]bool
 	// pausedUntil holds everything back: the process stands still and does not notice.
 	pausedUntil int
 	// ruined says that the run is over, and its disk is not what the run has left (fault_ruin.go).
@@ -219,7 +219,7 @@ func (p *process) strikeHost() {
 
 // serve puts a lane that is ready into the calendar: the disk takes its time.
 func (p *process) serve() {
-	for _, lane := range replica.Lanes() {
+	for _, lane := range append(replica.Lanes(), replica.LaneData) {
 		if p.busy[lane] || !p.up || !p.storage.Ready(lane) {
 			continue
 		}
@@ -276,6 +276,7 @@ func (p *process) work(e *event) {
 		return
 	}
 	switch e.lane {
+	case replica.LaneData:
 	case replica.LaneState:
 		s.check.written(p)
 	case replica.LaneLog:
@@ -320,7 +321,7 @@ func (p *process) crash(powerLoss bool) {
 	p.up = false
 	p.forget()
 	p.boot++
-	p.busy, p.deafUntil = [3]bool{}, 0
+	p.busy, p.deafUntil = [4]bool{}, 0
 	if powerLoss {
 		s.result.Injected["power_lost"]++
 		p.kernel++

@@ -32,6 +32,8 @@ type Machine struct {
 	slab      []byte
 	// log is nil without a disk, and until it is needed.
 	log *segment.Log
+	// store writes the files after Detach; log is then its view.
+	store *segment.Store
 	// persisted is the start that the last Persist has seen.
 	persisted uint64
 	// unreadable is what the last question met that could not be read.

@@ -81,13 +81,13 @@ func appendConsumer(dst []byte, c protocol.Consumer) []byte {
 // files, and the machine has no disk; [*segment.LostError] if the files lack what it names; the
 // disk's.
 func (m *Machine) Restore(snapshot []byte) error {
-	next := &Machine{config: m.config}
+	next := &Machine{config: m.config, store: m.store}
 	mark, err := next.decode(snapshot)
 	if err != nil {
 		return fmt.Errorf("restore partition %d: %w", m.config.Partition, err)
 	}
 	if m.config.Disk != nil {
-		log, _, err := segment.Open(m.config.Disk, m.config.Segments, mark)
+		log, err := m.openSegments(snapshot, mark)
 		if err != nil {
 			return fmt.Errorf("restore partition %d: %w", m.config.Partition, err)
 		}

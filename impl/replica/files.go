@@ -1,0 +1,114 @@
+package replica
+
+import (
+	"github.com/viewstamp/viewstamp/impl/segment"
+)
+
+const (
+	// flushBytes and flushTicks bound how much of a partition stays in memory, and for how long.
+	flushBytes = 256 << 10
+	flushTicks = 50
+)
+
+// detachable is a state machine whose segments the data lane can write; see partition.Machine.
+type detachable interface {
+	Detach() *segment.Store
+	Flush(persist bool) func() ([]byte, error)
+	Refresh()
+	TailBytes() int64
+	Layout(snapshot []byte) (segment.Layout, error)
+}
+
+// files is a host's side of its partition's segments. store is nil for other state machines.
+type files struct {
+	machine detachable
+	store   *segment.Store
+	// held is this host's part of Storage.tailBytes.
+	held int64
+	// flushing reports that the data lane is appending the tail. It has not done so for age ticks,
+	// and full reports that the last attempt found no space.
+	flushing, full bool
+	age            int
+	// installing reports that the store may be ahead of the machine, which must not use it.
+	installing bool
+	// start is the first offset of the newest checkpoint; the files below trimmed are removed.
+	start, trimmed uint64
+}
+
+// openFiles takes over the machine's segments at a boot. Without a checkpoint they are written
+// again from the log. If the snapshot is lost they stay, so that state transfer can reuse them.
+func (h *Host) openFiles(boot *Boot) error {
+	f := &h.files
+	if m, ok := h.sessions.Machine().(detachable); ok {
+		f.machine, f.store = m, m.Detach()
+	}
+	if f.store == nil || boot.Snapshot != nil || boot.lost != nil {
+		return nil
+	}
+	return f.store.Open(segment.Layout{})
+}
+
+// hold records how many bytes of messages this host has in memory, and returns the node's total.
+func (h *Host) hold(bytes int64) int64 {
+	change := bytes - h.files.held
+	h.files.held = bytes
+	return h.storage.tailBytes.Add(change)
+}
+
+// flush has the tail appended to the segments if it is large or old, or the node has much of them.
+func (h *Host) flush() {
+	f := &h.files
+	if f.store == nil {
+		return
+	}
+	much := 2*h.hold(f.machine.TailBytes()) > h.storage.options.TailBytes || f.held >= flushBytes
+	if f.held == 0 || f.flushing || f.installing || f.age < flushTicks && (f.full || !much) {
+		return
+	}
+	f.flushing, f.age = true, 0
+	write := f.machine.Flush(false)
+	h.offload(func() error { _, err := write(); return err }, func(err error) {
+		f.flushing, f.full = false, err != nil
+	})
+}
+
+// throttled reports that execution must wait for the data lane. The ops stay in the WAL meanwhile.
+func (h *Host) throttled() bool {
+	return h.files.flushing && h.storage.tailBytes.Load() > h.storage.options.TailBytes
+}
+
+// onData continues after a job of the data lane.
+func (h *Host) onData(job *dataJob) {
+	if f := &h.files; f.store != nil && !f.installing {
+		f.machine.Refresh()
+	}
+	if job.done == nil {
+		h.scrub()
+		return
+	}
+	job.done(job.err)
+	h.flush()
+	h.run()
+}
+
+// trim removes the segments that the newest checkpoint does not need (R17), unless this replica is
+// sending a checkpoint that may.
+func (h *Host) trim() {
+	f := &h.files
+	if start := f.start; start > f.trimmed && len(h.pins) == 0 && !f.installing {
+		f.trimmed = start
+		h.offload(func() error {
+			return f.store.Update(func(log *segment.Log) error { return log.TrimBelow(start) })
+		}, func(error) {})
+	}
+}
+
+func (h *Host) tickFiles() {
+	if h.files.held > 0 {
+		h.files.age++
+		h.flush()
+	}
+	h.tickTransfer()
+	h.tickRepair()
+	h.trim()
+}

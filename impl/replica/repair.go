@@ -1,0 +1,193 @@
+package replica
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/segment"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// scrubStepTicks is the time between two steps of a scrub, each of which reads about 1 MiB. The
+// first pass begins at most firstScrubTicks after the boot.
+const scrubStepTicks, firstScrubTicks = 8, 6000
+
+// repair is the state of the repair of corrupt segments. Progress.Corrupt is set meanwhile.
+type repair struct {
+	// busy reports that a step is on the data lane.
+	busy bool
+	// peer is the replica to ask. idle counts the ticks since the last step, age since the damage
+	// was found.
+	peer      wire.ReplicaID
+	idle, age int
+	// scrubbing reports that a step of the scrub is on the data lane, and begun that it is not the
+	// first of its pass.
+	scrubbing, begun bool
+	// snapshot is the op of a snapshot that the boot could not read, until another replaces it.
+	snapshot wire.Op
+}
+
+// checkRead begins a repair if an error reports a corrupt segment.
+func (h *Host) checkRead(err error) {
+	lost := lostIn(err)
+	if lost == nil {
+		return
+	}
+	if !h.progress.corrupt {
+		h.progress.corrupt, h.repair.age = true, 0
+		h.config.Log.Error("a segment is corrupt; repairing it from another replica",
+			"group", h.config.Group, "file", lost.File, "position", lost.Position, "reason", lost.Reason)
+	}
+	h.repairStep(func(s *segment.Store) { s.Suspect(lost) }, segment.Place{}, nil)
+}
+
+// repairStep lets the store go on with data from a peer, after calling first, if that is not nil.
+func (h *Host) repairStep(first func(*segment.Store), at segment.Place, data []byte) {
+	r, store := &h.repair, h.files.store
+	if r.busy || store == nil {
+		return
+	}
+	r.busy = true
+	var wanted *segment.Place
+	var done bool
+	h.offload(func() (err error) {
+		if first != nil {
+			first(store)
+		}
+		wanted, done, err = store.Repair(at, data)
+		return err
+	}, func(err error) {
+		if r.busy = false; len(data) > 0 && err == nil {
+			r.idle = 0
+		}
+		switch {
+		case err != nil: // The next attempt asks another peer.
+		case done:
+			h.progress.corrupt = false
+			h.config.Log.Info("the corrupt segments are repaired", "group", h.config.Group)
+		case wanted == nil:
+			h.repairStep(nil, segment.Place{}, nil)
+		case h.config.ReplicaCount > 1:
+			h.askPeer(wire.RequestCheckpoint{
+				Checkpoint: wire.PrepareID{Op: 1}, Segment: wanted.Start + 1, Offset: uint64(wanted.Position),
+			})
+		}
+	})
+}
+
+func (h *Host) askPeer(m wire.RequestCheckpoint) {
+	r := &h.repair
+	if r.peer %= wire.ReplicaID(h.config.ReplicaCount); r.peer == h.config.Replica {
+		r.peer = (r.peer + 1) % wire.ReplicaID(h.config.ReplicaCount)
+	}
+	m.Cluster, m.Group, m.Replica = h.storage.options.Cluster, h.config.Group, h.config.Replica
+	m.View = h.core.View()
+	h.sendTo(r.peer, &m)
+}
+
+// tickRepair asks the next peer if the last one has not helped. A primary whose repair takes long
+// leaves its view, once, so that polls go to a replica with a good copy.
+func (h *Host) tickRepair() {
+	r, patience := &h.repair, h.config.Timers.RepairTicks
+	if !h.progress.corrupt && r.snapshot == 0 || h.config.ReplicaCount == 1 && r.snapshot > 0 {
+		return
+	}
+	if r.age++; r.age == h.config.Timers.HeartbeatTicks && h.config.ReplicaCount > 1 &&
+		h.core.Standing().Leads {
+		h.LeaveView()
+	}
+	if r.idle++; r.idle < patience {
+		return
+	}
+	r.idle, r.peer = 0, r.peer+1
+	if r.snapshot > 0 { // The peer takes a checkpoint if its own is older.
+		h.askPeer(wire.RequestCheckpoint{Checkpoint: wire.PrepareID{Op: r.snapshot}})
+	}
+	if h.progress.corrupt && r.peer%wire.ReplicaID(h.config.ReplicaCount) == 0 {
+		h.repairStep((*segment.Store).Postpone, segment.Place{}, nil)
+	} else if h.progress.corrupt {
+		h.repairStep(nil, segment.Place{}, nil)
+	}
+}
+
+// serveSegment sends a part of a segment to a peer that repairs its own copy.
+func (h *Host) serveSegment(m *wire.RequestCheckpoint) {
+	store := h.files.store
+	if store == nil {
+		return
+	}
+	var data []byte
+	var unread error
+	h.offload(func() error {
+		at := segment.Place{Start: m.Segment - 1, Position: int64(m.Offset)}
+		data, unread = store.ReadSegment(at, h.config.ChunkBytes)
+		return nil
+	}, func(error) {
+		if unread == nil && len(data) > 0 {
+			h.sendTo(m.Replica, &wire.CheckpointChunk{
+				Cluster: m.Cluster, Group: m.Group, View: h.core.View(), Replica: h.config.Replica,
+				Checkpoint: m.Checkpoint, Segment: m.Segment, Offset: m.Offset, Data: data,
+				Total: m.Offset + uint64(len(data)),
+			})
+		}
+	})
+}
+
+// tickScrub paces the scrub, which visits one group after the other. A pass begins soon after the
+// boot, and then Options.ScrubTicks after the end of the last one.
+func (s *Storage) tickScrub() {
+	s.mu.Lock()
+	if s.options.ScrubTicks == 0 || s.ticks%scrubStepTicks != 0 {
+		s.mu.Unlock()
+		return
+	}
+	if len(s.unscrubbed) == 0 && s.ticks >= s.scrubAt {
+		s.unscrubbed = slices.Sorted(maps.Keys(s.groups))
+	}
+	var g *group
+	for g == nil && len(s.unscrubbed) > 0 {
+		s.scrubAt = s.ticks + s.options.ScrubTicks
+		if g = s.groups[s.unscrubbed[0]]; g == nil || g.scrubbed.Swap(false) {
+			g, s.unscrubbed = nil, s.unscrubbed[1:]
+		}
+	}
+	s.mu.Unlock()
+	if g != nil {
+		s.dataLane.submit(&dataJob{group: g, work: func() error { return nil }})
+	}
+}
+
+// scrub verifies the snapshot or the next part of the segments.
+func (h *Host) scrub() {
+	r, store, pairing := &h.repair, h.files.store, h.checkpoints.pairing
+	if r.scrubbing {
+		return
+	}
+	r.scrubbing = true
+	begun, ended := r.begun, true
+	var unread error
+	h.offload(func() (err error) {
+		if !begun && pairing.Op > 0 {
+			_, _, unread = h.storage.loadSnapshot(h.config.Group, pairing)
+		}
+		if store != nil {
+			ended, err = store.Scrub()
+		}
+		return err
+	}, func(err error) {
+		r.scrubbing, r.begun = false, !ended
+		h.group.scrubbed.Store(ended)
+		h.checkSnapshot(pairing, unread)
+		h.checkRead(err)
+	})
+}
+
+// checkSnapshot replaces the snapshot from memory if its file could not be read. A newer
+// checkpoint may have removed the file instead.
+func (h *Host) checkSnapshot(pairing wire.PrepareID, unread error) {
+	if c := &h.checkpoints; unread != nil && pairing == c.pairing && c.underWay == 0 {
+		h.config.Log.Error("a snapshot is corrupt; writing it again", "group", h.config.Group,
+			"reason", unread)
+		h.takeCheckpoint()
+	}
+}

@@ -1,0 +1,132 @@
+package replica
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/segment"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// pinTicks is how long a checkpoint stays pinned after a peer has asked for a part of it.
+const pinTicks = 500
+
+// pin is a checkpoint that is being sent. Newer checkpoints do not end the transfer: the snapshot
+// stays in memory, and no segment is removed.
+type pin struct {
+	to               wire.ReplicaID
+	prepare, pairing wire.PrepareID
+	// content is the snapshot; nil until it is loaded.
+	content []byte
+	layout  segment.Layout
+	idle    int
+}
+
+// readChunk reads a part of the checkpoint that is pinned for the peer, or of the newest. For any
+// other checkpoint the answer has no data.
+func (h *Host) readChunk(asked vsr.ReadChunk) {
+	c := &h.checkpoints
+	if asked.Checkpoint.IsZero() {
+		asked.Checkpoint = c.prepare
+	}
+	i := slices.IndexFunc(h.pins, func(p *pin) bool { return p.prepare == asked.Checkpoint })
+	switch {
+	case i >= 0:
+		h.pins[i].idle = 0
+		h.readPinned(h.pins[i], asked)
+	case asked.Checkpoint == c.prepare && !c.prepare.IsZero():
+		p := &pin{to: asked.To, prepare: c.prepare, pairing: c.pairing}
+		h.pins = append(slices.DeleteFunc(h.pins, func(o *pin) bool { return o.to == p.to }), p)
+		h.load(p, asked)
+	default:
+		if asked.Checkpoint.Op > c.prepare.Op && asked.Checkpoint.Op <= c.applied.Op && c.wait == 0 {
+			h.Cover() // The peer may have lost its snapshot, and cannot go back to an older one.
+		}
+		h.inputs = append(h.inputs, vsr.ChunkRead{ReadChunk: asked})
+	}
+}
+
+func (h *Host) load(p *pin, asked vsr.ReadChunk) {
+	var content []byte
+	var snapshot checkpoint.Snapshot
+	var unread error
+	h.offload(func() error {
+		content, snapshot, unread = h.storage.loadSnapshot(h.config.Group, p.pairing)
+		return nil
+	}, func(error) {
+		h.checkSnapshot(p.pairing, unread)
+		if unread == nil && h.files.store != nil {
+			p.layout, unread = h.files.machine.Layout(snapshot.State)
+		} else if unread == nil {
+			content, unread = h.withImage(content, snapshot.State)
+		}
+		if unread != nil {
+			h.counters.Unreadable++
+			h.pins = slices.DeleteFunc(h.pins, func(o *pin) bool { return o == p })
+			h.step(vsr.ChunkRead{ReadChunk: asked})
+			return
+		}
+		p.content = content
+		h.readPinned(p, asked)
+	})
+}
+
+// withImage appends the files of a state machine that writes them itself.
+func (h *Host) withImage(content, state []byte) ([]byte, error) {
+	m := h.segmented()
+	if m == nil {
+		return content, nil
+	}
+	image, err := m.OpenImage(state)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = image.Close() }() // It was only read.
+	rest, err := io.ReadAll(io.NewSectionReader(image, 0, image.Bytes()))
+	return append(content, rest...), err
+}
+
+func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
+	size, limit := uint64(len(p.content)), h.config.ChunkBytes
+	answer := vsr.ChunkRead{
+		ReadChunk: asked, Snapshot: p.pairing.Checksum, Total: size + uint64(p.layout.Bytes()),
+	}
+	if p.content == nil {
+		return // The peer asks again.
+	}
+	if asked.Offset < size || asked.Offset >= answer.Total {
+		answer.Data = p.content[min(size, asked.Offset):]
+		answer.Data = answer.Data[:min(len(answer.Data), limit)]
+		h.inputs = append(h.inputs, answer)
+		return
+	}
+	var unread error
+	h.offload(func() error {
+		answer.Data, unread = h.files.store.ReadImage(p.layout, int64(asked.Offset-size), limit)
+		return nil
+	}, func(error) {
+		if unread != nil {
+			h.counters.Unreadable++
+			answer.Data = nil
+		}
+		h.step(answer)
+	})
+}
+
+// loadSnapshot reads and verifies the snapshot that the superblock refers to as pairing.
+func (s *Storage) loadSnapshot(group wire.GroupID, pairing wire.PrepareID) (
+	content []byte, snapshot checkpoint.Snapshot, err error,
+) {
+	if content, err = checkpoint.Load(s.disk, datadir.Snapshots(group), pairing.Op); err != nil {
+		return nil, snapshot, err
+	}
+	snapshot, id, err := checkpoint.Decode(content, s.options.Cluster, group)
+	if err == nil && id != pairing {
+		err = fmt.Errorf("the snapshot is %s, expected %s", id, pairing)
+	}
+	return content, snapshot, err
+}

@@ -1,0 +1,122 @@
+package segment
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"io/fs"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
+)
+
+// stepBytes bounds what one step of a scrub, a repair or a transfer reads from local files.
+const stepBytes = 1 << 20
+
+// Place is a position in the segment that begins at the offset Start.
+type Place struct {
+	Start    uint64
+	Position int64
+}
+
+// prefix is the verified beginning of a segment file. A segment has the same bytes on every
+// replica, so the local file and any other replica can extend it in turns.
+type prefix struct {
+	extent
+	// pending is the received part of the next batch.
+	pending []byte
+	// remote ignores the local file. dirty reports that the prefix may not be synced.
+	remote, dirty bool
+}
+
+func newPrefix(start uint64) *prefix { return &prefix{extent: extent{start: start, next: start}} }
+
+// wanted is the position of the next byte that another replica could supply.
+func (p *prefix) wanted() int64 { return p.covered + int64(len(p.pending)) }
+
+// advance extends the prefix towards end: first with data, which begins at wanted, and then from
+// the local file. It reports whether only another replica can supply what comes next.
+func (p *prefix) advance(l *Log, end int64, data []byte) (lacks bool, err error) {
+	from := p.covered
+	if p.pending = append(p.pending, data...); len(p.pending) > 0 {
+		if err := p.write(l, end); err != nil || p.covered == from {
+			return true, err
+		}
+	}
+	if p.remote || p.covered == end {
+		return p.covered < end, nil
+	}
+	file, err := l.disk.Open(l.path(logName(p.start)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return true, nil
+	} else if err != nil {
+		return true, err
+	}
+	from = p.covered
+	reason := p.walk(l, file, 0, end, stepBytes)
+	if p.covered > from {
+		p.pending = nil
+	}
+	return reason != 0, file.Close()
+}
+
+// write stores the pending batches that verify. It keeps the beginning of an incomplete one.
+func (p *prefix) write(l *Log, end int64) (err error) {
+	next, from := *p, p.covered
+	reason := next.walk(l, bytes.NewReader(p.pending), from, min(end, p.wanted()), end)
+	whole, rest := p.pending[:next.covered-from], p.pending[next.covered-from:]
+	if reason != Short || p.wanted() >= end {
+		rest = nil
+	}
+	if len(whole) == 0 {
+		if p.pending = rest; rest == nil {
+			return &ImageError{from, reason}
+		}
+		return nil
+	}
+	file, err := l.openOrCreate(p.start)
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	if _, err := file.WriteAt(whole, from); err != nil {
+		return err
+	}
+	storage.StartWriteback(file)
+	*p = next
+	p.pending = bytes.Clone(rest)
+	return nil
+}
+
+// walk adds about limit bytes of the batches that continue the prefix. The source holds the bytes
+// from position base to end. A read error counts as damage, since rewriting a sector can cure it.
+func (p *prefix) walk(l *Log, source io.ReaderAt, base, end, limit int64) Reason {
+	w := &walker{
+		file: source, group: l.config.Group, at: p.covered - base, end: end - base, offset: p.next,
+		chain: p.after, chained: p.covered > 0, timestamp: p.timestamp, op: p.op,
+	}
+	for from := w.at; !w.done() && w.at-from < limit; p.dirty = true {
+		b, link, reason, _ := w.next()
+		if reason != 0 {
+			return reason
+		}
+		p.add(b, link, l.config.IndexBytes)
+	}
+	return 0
+}
+
+// readRaw returns up to n bytes of a segment file without verifying them.
+func (l *Log) readRaw(at Place, n int64) (_ []byte, err error) {
+	file, err := l.disk.Open(l.path(logName(at.Start)))
+	if err != nil {
+		return nil, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	data := make([]byte, n)
+	read, err := file.ReadAt(data, at.Position)
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return data[:read], err
+}

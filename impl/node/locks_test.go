@@ -55,6 +55,9 @@ func waits(do func()) (sites [][]string) {
 func TestRequestsWaitForNoLockThatAllShare(t *testing.T) { //nolint:paralleltest // See waits.
 	requests := inOneProcess(t, 16)
 	ofRequests := func(site []string) bool {
+		if slices.Contains(site, "storage.(*Directory).open") {
+			return false // A poll opens its segment, and os.Root counts its users under a lock.
+		}
 		return strings.HasPrefix(site[0], "sync.") && slices.ContainsFunc(site, func(f string) bool {
 			return f == "node.(*session).Serve" || f == "transport.(*clientConn).serve" ||
 				f == "node.(*event).handle" || f == "node.(*shard).complete"

@@ -110,7 +110,7 @@ func TestANodeWithACorruptSegmentSaysSoAndIsNotReady(t *testing.T) {
 	require.Error(t, err)
 	code, body := p.get(0, "/readyz")
 	require.Equal(t, http.StatusServiceUnavailable, code)
-	require.Contains(t, body, "group 1: a segment is corrupt")
+	require.Contains(t, body, "group 1: a segment or snapshot is corrupt")
 	code, _ = p.get(0, "/readyz?check=serving")
 	require.Equal(t, http.StatusOK, code)
 	code, _ = p.get(0, "/readyz?check=other")

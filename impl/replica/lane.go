@@ -55,8 +55,11 @@ func (s *Storage) Wake(lane Lane) <-chan struct{} {
 	if lane == LaneLog {
 		return s.logLane.wake
 	}
-	if lane == LaneData {
+	if lane == LaneData && s.options.DataLane {
 		return s.dataLane.wake
+	}
+	if lane == LaneData {
+		return nil
 	}
 	return s.stateLane.wake
 }

@@ -118,7 +118,7 @@
 // none, and zeros from 160 on.
 //
 //	128 group 8 | 136 checkpoint_op 8 | 144 checkpoint_checksum 16 | 160 snapshot 16
-//	176 total 8 | 184 offset 8
+//	176 total 8 | 184 offset 8 | 192 segment 8
 //
 // ConfirmView (40) and its answer ConfirmViewOK (41), no body.
 //

@@ -233,7 +233,7 @@ func drawMessage(t *rapid.T, c Command) Message {
 		return &RequestCheckpoint{
 			e.cluster, e.group, e.view, e.replica,
 			PrepareID{op, Checksum(drawUint128(t, "id"))},
-			rapid.Uint64().Draw(t, "offset"),
+			rapid.Uint64().Draw(t, "offset"), rapid.Uint64().Draw(t, "segment"),
 		}
 	case CommandCheckpointChunk:
 		return drawChunk(t, e, PrepareID{op, Checksum(drawUint128(t, "id"))})
@@ -252,6 +252,7 @@ func drawChunk(t *rapid.T, e envelope, id PrepareID) *CheckpointChunk {
 	}
 	if m.Data = drawBody(t); len(m.Data) > 0 {
 		m.Snapshot = Checksum(drawUint128(t, "snapshot"))
+		m.Segment = rapid.Uint64().Draw(t, "segment")
 		m.Offset = rapid.Uint64Range(0, 1<<40).Draw(t, "offset")
 		m.Total = m.Offset + uint64(len(m.Data)) + rapid.Uint64Range(0, 9).Draw(t, "rest")
 	}

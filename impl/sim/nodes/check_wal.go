@@ -227,7 +227,8 @@ func (c *checker) snapshots(p *process) {
 		paired := c.groups[group].durable[p.id].Checkpoint.Op
 		for _, op := range []wire.Op{paired, p.hostOf(group).Checkpoint().Op} {
 			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
-			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) {
+			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) &&
+				!slices.Contains(p.hurt.removed, name) {
 				c.s.fail(FailDurableFirst, "process %d: booted, but %s is not on its disk",
 					p.id, name)
 			}

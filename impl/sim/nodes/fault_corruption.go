@@ -24,6 +24,8 @@ type hurt struct {
 	gone   bool
 	// segments says that a file of a partition has rotted.
 	segments bool
+	// removed are the files of a partition that a fault has removed.
+	removed []string
 }
 
 // recentMax is how many of the newest batches may rot.

@@ -146,6 +146,7 @@ func (s *simulation) rotFile(p *process) {
 	}
 	p.replaced, p.suspect = true, p.suspect || !repairable
 	if repairable && chance.chance(1, 4) && p.disk.Remove(files[0]) == nil {
+		p.hurt.removed = append(p.hurt.removed, files[0])
 		return
 	}
 	for _, file := range files {

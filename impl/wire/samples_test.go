@@ -266,11 +266,12 @@ func checkpointSamples() []sample {
 	}
 	identity := []place{{128, sampleGroup}, {136, uint64(21)}, {144, id.Checksum}}
 	return []sample{
-		{ask, shared(24, 256, 6, 2, append(identity, place{160, uint64(99)})...), nil},
+		{ask, shared(24, 256, 6, 2, append(identity, place{160, uint64(99)},
+			place{168, uint64(0)})...), nil},
 		{chunk, shared(25, 261, 6, 2, append(identity, place{160, chunk.Snapshot},
-			place{176, uint64(110)}, place{184, uint64(99)})...), chunk.Data},
+			place{176, uint64(110)}, place{184, uint64(99)}, place{192, uint64(0)})...), chunk.Data},
 		{offer, shared(25, 256, 6, 2, append(identity, place{160, Checksum{}},
-			place{176, uint64(0)}, place{184, uint64(0)})...), nil},
+			place{176, uint64(0)}, place{184, uint64(0)}, place{192, uint64(0)})...), nil},
 	}
 }
 

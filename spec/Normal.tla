@@ -7,23 +7,40 @@
 (* with the same op number, the primary could commit an op that no backup holds (mutant *)
 (* stale_body). The rules "durable before send" (R1) and "classify every prepare" (R8)  *)
 (* also apply here.                                                                     *)
+(*                                                                                      *)
+(* Under EarlyPrepare the primary writes its own copy while the backups write theirs    *)
+(* (R23). It counts that copy only once it is stored. Otherwise it could commit an op   *)
+(* that one disk holds (mutant commit_before_store).                                    *)
 EXTENDS Replica
 
-\* ClientRequest(p): the primary assigns the next op to a request, stores the
-\* prepare and sends it to every backup.  VRR 4.1, steps 1 to 3.
+\* Primary p has stored its own prepare e, which enters its log.
+StoreOwn(p, e) ==
+  /\ headers' = [headers EXCEPT ![p] = Append(@, e)]
+  /\ bodies' = [bodies EXCEPT ![p] = @ \cup {e}]
+
+\* ClientRequest(p): the primary assigns the next op to a request and sends the
+\* prepare to every backup.  VRR 4.1, steps 1 to 3.
 \* Go: model/vsr ClientRequest; impl/vsr Replica.onRequest.
-\* Unlike in VRR, the primary's own copy is durable before it sends the Prepare.
+\* Without EarlyPrepare, the primary's own copy is durable before it sends the Prepare.
 ClientRequest(p) ==
   /\ IsPrimary(p) /\ requests < MaxRequest
-  /\ LET e == [op |-> Len(headers[p]) + 1, view |-> view[p], request |-> requests + 1]
-     IN /\ headers' = [headers EXCEPT ![p] = Append(@, e)]
-        /\ bodies' = [bodies EXCEPT ![p] = @ \cup {e}]
+  /\ LET e == [op |-> Len(headers[p]) + Len(Unstored(p)) + 1, view |-> view[p],
+               request |-> requests + 1]
+     IN /\ IF EarlyPrepare THEN UNCHANGED <<headers, bodies>> ELSE StoreOwn(p, e)
         /\ pipeline' = [pipeline EXCEPT ![p] = Append(@, e)]
         /\ prepares' = [prepares EXCEPT ![view[p]] = @ \cup {e}]
   /\ requests' = requests + 1
   /\ UNCHANGED <<status, view, merged, log_view, log_view_durable, commit_min, commit_max,
                  prepare_oks, commits, start_view_changes, do_view_changes, start_views,
                  answers, restarts, acknowledged>>
+
+\* PrimaryStore(p): the primary finishes writing the oldest prepare that it has sent.
+\* Only now does the op enter its log. R23.
+\* Go: model/vsr PrimaryStore; impl/vsr Replica.onOwnPrepareStored.
+PrimaryStore(p) ==
+  /\ Unstored(p) # <<>> /\ StoreOwn(p, Head(Unstored(p)))
+  /\ UNCHANGED <<status, view, merged, log_view, log_view_durable, commitVars, viewNetwork,
+                 answers, bounds, acknowledged>>
 
 \* ReceivePrepare(r): a backup in the primary's view takes the next op, stores it
 \* and acknowledges it.  VRR 4.1, step 4; R8, class "next".
@@ -43,15 +60,18 @@ ReceivePrepare(r) ==
                  commits, start_view_changes, do_view_changes, start_views, answers,
                  bounds, acknowledged>>
 
+\* The ops that primary p may commit: those that it has stored itself (R23).
+Committable(p) == IF Bug("commit_before_store") THEN headers[p] \o Unstored(p) ELSE headers[p]
+
 \* PrimaryCommit(p): a replication quorum holds the op above commit_max, so it is
 \* committed and the client may be told.  VRR 4.1, step 5; R3.
 \* Go: model/vsr PrimaryCommit; impl/vsr Replica.onPrepareOK.
 \* In Apache Iggy's design the primary also executes the op here if it is the head of the
 \* pipeline (on_ack). With one commit walk (R5), only WalkExecute executes ops.
 PrimaryCommit(p) ==
-  /\ IsPrimary(p) /\ commit_max[p] < Len(headers[p])
+  /\ IsPrimary(p) /\ commit_max[p] < Len(Committable(p))
   /\ LET op   == commit_max[p] + 1
-         e    == headers[p][op]
+         e    == Committable(p)[op]
          by   == {p} \cup { r \in Replicas : <<r, e>> \in prepare_oks[view[p]] }
          head == pipeline[p] # <<>> /\ pipeline[p][1].op = op
          execute == ~Walk /\ commit_min[p] = commit_max[p] /\ head
@@ -68,8 +88,9 @@ PrimaryCommit(p) ==
                  do_view_changes, start_views, answers, bounds>>
 
 \* ReceiveCommit(r, k): a backup hears commit number k of its view: the newest,
-\* or an older one that was delayed.  VRR 4.1, steps 6 and 7.
-\* Go: model/vsr ReceiveCommit; impl/vsr Replica.onCommit.
+\* or an older one that was delayed.  A Commit or a later Prepare carries it.
+\* VRR 4.1, steps 6 and 7.
+\* Go: model/vsr ReceiveCommit; impl/vsr Replica.learnCommit.
 ReceiveCommit(r, k) ==
   /\ IsBackup(r) /\ commit_max[r] < k /\ k <= commits[view[r]]
   /\ commit_max' = [commit_max EXCEPT ![r] = k]

@@ -6,7 +6,14 @@
 (* The replica must recover from a fresh answer (R4). A delayed StartView from before   *)
 (* the crash would erase ops that the replica has acknowledged (mutant no_nonce,        *)
 (* iggy#3767).                                                                          *)
+(*                                                                                      *)
+(* Under EarlyPrepare a backup can be ahead of its primary (R23). A restarted primary   *)
+(* must not continue in its view, because it would give an op number out twice (mutant  *)
+(* primary_resumes). A primary must not answer a probe with a log that lacks an op that *)
+(* the prober has acknowledged (mutant answer_before_store).                            *)
 EXTENDS ViewChange
+
+Resumes(r) == Bug("primary_resumes") /\ IsPrimary(r)
 
 \* Restart(r): r crashes and comes back with what was durable: its view, log view,
 \* headers and bodies (R2, R3).  It learns its commit numbers again from the primary.
@@ -14,7 +21,7 @@ EXTENDS ViewChange
 Restart(r) ==
   /\ restarts < MaxCrash
   /\ restarts' = restarts + 1
-  /\ status' = [status EXCEPT ![r] = "recovering"]
+  /\ status' = [status EXCEPT ![r] = IF Resumes(r) THEN @ ELSE "recovering"]
   /\ LET n == Contiguous(r)
          rebuilt == LazyLogView \/ Bug("headers_volatile") \* from the journal alone
          log == IF rebuilt THEN SubSeq(headers[r], 1, n) ELSE headers[r]
@@ -31,11 +38,16 @@ Restart(r) ==
                [] OTHER -> @]
   /\ commit_min' = [commit_min EXCEPT ![r] = 0]
   /\ commit_max' = [commit_max EXCEPT ![r] = 0]
-  /\ pipeline' = [pipeline EXCEPT ![r] = <<>>]
+  /\ pipeline' = [pipeline EXCEPT ![r] = IF Resumes(r) THEN headers[r] ELSE <<>>]
   /\ merged' = [merged EXCEPT ![r] = <<>>]
   /\ answers' = [answers EXCEPT ![r] = {}]
   /\ Gc(Network)
   /\ UNCHANGED <<log_view_durable, requests, acknowledged>>
+
+\* True if r has acknowledged a prepare that primary p is still writing. The code cannot
+\* see acknowledgements in flight. It waits for every prepare that it had sent when the
+\* probe arrived, and a recovering replica acknowledges no later one.
+Ahead(r, p) == \E e \in Entries(Unstored(p)) : <<r, e>> \in prepare_oks[view[p]]
 
 \* AnswerProbe(p, r): a primary answers the probe (RequestStartView) of a recovering
 \* replica with its current log and commit number.  The answer repeats the incarnation
@@ -43,6 +55,7 @@ Restart(r) ==
 \* Go: model/vsr AnswerProbe; impl/vsr Replica.onRequestStartView.
 AnswerProbe(p, r) ==
   /\ status[r] = "recovering" /\ p # r /\ IsPrimary(p) /\ view[p] >= view[r]
+  /\ Ahead(r, p) => Bug("answer_before_store")
   /\ answers' = [answers EXCEPT ![r] = @ \cup
        {[view |-> view[p], log |-> headers[p], commit |-> commit_max[p]]}]
   /\ answers' # answers

@@ -8,6 +8,7 @@
 (* the check fails (mutant merge_resurrects).                                           *)
 EXTENDS VSR
 ASSUME N = 3 \* AtomicViewChange has no other group.
+ASSUME ~EarlyPrepare \* There a primary stores and sends in one step.
 
 \* A replica has promised for the view that it changes to as soon as it is in it,
 \* whether or not its vote has left.

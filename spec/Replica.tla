@@ -2,7 +2,7 @@
 (* The constants, variables, messages and helpers that the sub-protocols share. Normal, *)
 (* Repair, ViewChange, CommitWalk and Recovery add the actions. VSR composes them and   *)
 (* states the properties. "VRR" is the paper Viewstamped Replication Revisited. R1 to   *)
-(* R21 are the rules in docs/reference/rules.md.                                        *)
+(* R23 are the rules in docs/reference/rules.md.                                        *)
 (*                                                                                      *)
 (* If TLA+ is new to you: a state gives a value to each variable. An action relates a   *)
 (* state to its successor, whose variables are primed. A behaviour is a sequence of     *)
@@ -28,7 +28,8 @@
 (*    sent.                                                                             *)
 (*  - A replica makes its state durable before it sends a message (R1, R2). So view,    *)
 (*    log_view and headers need no separate durable copies. A crash between the write   *)
-(*    and the send looks like a lost message.                                           *)
+(*    and the send looks like a lost message. The one exception is the primary's own    *)
+(*    Prepare under EarlyPrepare (R23).                                                 *)
 (*  - A stored body stays stored. The journal is indexed by op and checksum, and two    *)
 (*    records are equal exactly if their checksums are (R3).                            *)
 EXTENDS Naturals, Sequences, FiniteSets
@@ -46,6 +47,11 @@ CONSTANTS N,             \* Replicas are 0..N-1; view v is led by v % N.
           MergeAgain,    \* TRUE: a primary that waits for bodies of its merged log
                          \* may merge again when more votes arrive.
           Bugs           \* The enabled mutants, a subset of BugNames.
+
+\* FALSE: the primary stores a prepare and then sends it. TRUE: it sends the prepare while
+\* it writes its own copy, as the server does (R23). A cfg sets this like any constant. It
+\* is a definition so that a cfg may also leave it out.
+EarlyPrepare == FALSE
 
 BugNames ==
   { "stall_is_pipeline",   \* R6: the stall detector takes the pipeline head for a stall
@@ -69,11 +75,15 @@ BugNames ==
     "prepare_ok_once",     \* R10: a backup does not acknowledge an op again in a new view
     "commit_number_not_sent", \* R10: the primary never sends its commit number
     "half_is_quorum",      \* R12: half the replicas, rounded up, are a quorum
-    "one_quorum" }         \* R12: the replication quorum decides view changes too
+    "one_quorum",          \* R12: the replication quorum decides view changes too
+    "commit_before_store", \* R23: the primary counts its own copy while it writes it
+    "answer_before_store", \* R23: the answer to a probe omits ops that are being written
+    "primary_resumes" }    \* R23: a restarted primary continues in its view
 
 ASSUME /\ N \in 1..5 /\ MaxRequest \in Nat /\ MaxView \in Nat /\ MaxCrash \in Nat
        /\ CommitDrivers \in {"walk", "walk_and_pipeline"}
-       /\ LazyLogView \in BOOLEAN /\ MergeAgain \in BOOLEAN /\ Bugs \subseteq BugNames
+       /\ LazyLogView \in BOOLEAN /\ MergeAgain \in BOOLEAN /\ EarlyPrepare \in BOOLEAN
+       /\ Bugs \subseteq BugNames
 
 \* The state of each replica. An entry identifies a prepare as [op, view, request]: its
 \* op number, the view that prepared it, and its client request. Equal entries stand for
@@ -87,6 +97,7 @@ VARIABLES status,           \* "normal", "view_change" or "recovering"
           commit_min,       \* The highest executed op.
           commit_max,       \* The highest op known to be committed.
           pipeline,         \* The primary's prepares that it has not committed yet.
+                            \* Under EarlyPrepare the last ones may be above its head.
           merged            \* The log that a new primary is about to start with:
                             \* <<>>, or <<[log, commit]>> while it repairs (R13).
 \* The network, by view: the sent messages that some replica can still act on.
@@ -140,6 +151,11 @@ Walk == CommitDrivers = "walk"
 
 IsPrimary(r) == status[r] = "normal" /\ Primary(view[r]) = r
 IsBackup(r)  == status[r] = "normal" /\ Primary(view[r]) # r
+
+\* The prepares that primary p has sent and is still writing (R23). They are in no durable
+\* variable, so a crash loses them.
+Unstored(p) == IF EarlyPrepare THEN SelectSeq(pipeline[p], LAMBDA e : e.op > Len(headers[p]))
+               ELSE <<>>
 
 \* True if r's journal has the body of entry e. The lookup uses the checksum (R3).
 Stored(r, e) == IF Bug("stale_body") THEN \E b \in bodies[r] : b.op = e.op

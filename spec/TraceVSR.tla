@@ -82,6 +82,9 @@ NamedHead(e, log) == IF e.head = 0 \/ log = <<>> THEN {}
 
 AtHead(e) == LET log == headers'[e.replica] IN
   Concerns(e, Len(log), log) /\ Names(Named(e, Len(log), log) \cup NamedHead(e, log))
+AtNewest(e) == LET log == (headers[e.replica] \o Unstored(e.replica))' IN
+  /\ Concerns(e, Len(log), log)
+  /\ Names(Named(e, Len(log), log) \cup NamedHead(e, headers'[e.replica]))
 AtCommitMax(e) == LET log == headers'[e.replica] op == commit_max'[e.replica] IN
   Concerns(e, op, log) /\ Names(Named(e, op, log) \cup NamedHead(e, log))
 AtCommitMin(e) == LET log == headers'[e.replica] op == commit_min'[e.replica] IN
@@ -95,7 +98,8 @@ EventCommits(e) == IF e.commit = 0 THEN 1..commits[view[e.replica]] ELSE {e.comm
 
 Act(e) ==
   LET r == e.replica IN
-  \/ e.action = "ClientRequest" /\ ClientRequest(r) /\ AtHead(e)
+  \/ e.action = "ClientRequest" /\ ClientRequest(r) /\ AtNewest(e)
+  \/ e.action = "PrimaryStore" /\ PrimaryStore(r) /\ AtHead(e)
   \/ e.action = "ReceivePrepare" /\ ReceivePrepare(r) /\ AtHead(e)
   \/ e.action = "PrimaryCommit" /\ PrimaryCommit(r) /\ AtCommitMax(e)
   \/ e.action = "WalkExecute" /\ WalkExecute(r) /\ AtCommitMin(e)
@@ -135,7 +139,7 @@ Useless(e) ==
      /\ \A m \in do_view_changes[view[r]] : m.replica # r
      /\ ~VoteUseful(view[r])
   \/ /\ e.action = "AnswerProbe" /\ e.to \in Replicas \ {r} /\ IsPrimary(r)
-     /\ \/ status[e.to] # "recovering" \/ view[r] < view[e.to]
+     /\ \/ status[e.to] # "recovering" \/ view[r] < view[e.to] \/ Ahead(e.to, r)
         \/ [view |-> view[r], log |-> headers[r], commit |-> commit_max[r]]
              \in answers[e.to]
 
@@ -159,7 +163,7 @@ FollowEvent ==
 
 HidePrepare(r) ==
   /\ hidden[1] \in {"none", "prepares"} /\ Len(headers[r]) < Event.after.op_head
-  /\ ClientRequest(r) \/ ReceivePrepare(r)
+  /\ ReceivePrepare(r) \/ IF EarlyPrepare THEN PrimaryStore(r) ELSE ClientRequest(r)
   /\ hidden' = <<"prepares", Len(headers'[r])>>
 
 InLog(r, op) == op <= Len(headers[r]) /\ headers[r][op] = RepairLog(r)[op]

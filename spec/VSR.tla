@@ -22,7 +22,7 @@ Init ==
 
 Next ==
   \/ \E r \in Replicas :
-       \/ ClientRequest(r) \/ ReceivePrepare(r) \/ PrimaryCommit(r)
+       \/ ClientRequest(r) \/ PrimaryStore(r) \/ ReceivePrepare(r) \/ PrimaryCommit(r)
        \/ WalkExecute(r) \/ PipelineExecute(r) \/ StallTruncate(r)
        \/ StartViewChange(r) \/ SendDoViewChange(r) \/ BecomePrimary(r) \/ Restart(r)
   \/ \E r \in Replicas, k \in Ops : ReceiveCommit(r, k) \/ RepairPrepare(r, k)
@@ -38,7 +38,7 @@ Spec == Init /\ [][Next]_vars
 FirstMerge(r) == merged[r] = <<>> /\ \E S \in Quorums : MergeVotes(r, S)
 FairStep(r) ==
   \/ ReceivePrepare(r) \/ PrimaryCommit(r) \/ WalkExecute(r) \/ PipelineExecute(r)
-  \/ LiveRepair(r) \/ SendDoViewChange(r) \/ BecomePrimary(r)
+  \/ PrimaryStore(r) \/ LiveRepair(r) \/ SendDoViewChange(r) \/ BecomePrimary(r)
   \/ \E k \in Ops : ReceiveCommit(r, k)
   \/ \E v \in Views : ReceiveStartViewChange(r, v) \/ ReceiveStartView(r, v)
   \/ FirstMerge(r)
@@ -52,7 +52,7 @@ LiveSpec ==
     /\ WF_vars(BecomePrimary(r)) /\ WF_vars(\E k \in Ops : ReceiveCommit(r, k))
     /\ WF_vars(\E v \in Views : ReceiveStartViewChange(r, v))
     /\ WF_vars(\E v \in Views : ReceiveStartView(r, v))
-    /\ WF_vars(FirstMerge(r))
+    /\ WF_vars(FirstMerge(r)) /\ WF_vars(PrimaryStore(r))
 
 -----------------------------------------------------------------------------
 \* Invariants.  Each names the mutant that breaks it.
@@ -83,25 +83,26 @@ CommitAgree ==
     i <= Len(acknowledged) /\ (i <= Len(headers[r]) => headers[r][i] = acknowledged[i])
 
 \* An acknowledged op always stays in the logs and journals of a replication quorum.
-\* Mutants send_first, longest_log, half_is_quorum, one_quorum.
+\* Mutants send_first, longest_log, half_is_quorum, one_quorum, commit_before_store.
 AckedDurable ==
   \A i \in 1..Len(acknowledged) :
     Cardinality({ r \in Replicas : Holds(r, acknowledged[i]) })
       >= Rules!ReplicationQuorum(N)
 
-\* Every prepare in the primary's pipeline is in its log and its journal.
+\* Every prepare in the primary's pipeline is in its log and its journal, or is being written.
 \* Mutants stall_is_pipeline, start_hollow.
 PipelineBacked ==
   \A r \in Replicas : \A i \in 1..Len(pipeline[r]) :
     LET e == pipeline[r][i]
-    IN e.op <= Len(headers[r]) /\ headers[r][e.op] = e /\ Stored(r, e)
+    IN IF e.op > Len(headers[r]) THEN EarlyPrepare
+       ELSE headers[r][e.op] = e /\ Stored(r, e)
 
 \* The pipeline contains no executed op, so no op is executed twice.
 \* Mutant walk_takes_pipeline.
 PipelineAhead == \A r \in Replicas : pipeline[r] # <<>> => pipeline[r][1].op > commit_min[r]
 
 \* A replica that sent PrepareOK in its log view still holds that body at that op (R3).
-\* Mutants no_nonce, stale_body, same_view_sv, ack_over_hole.
+\* Mutants no_nonce, stale_body, same_view_sv, ack_over_hole, answer_before_store.
 PrepareOKBacked ==
   \A v \in Views : \A x \in prepare_oks[v] :
     log_view[x[1]] = v /\ status[x[1]] # "recovering" => Holds(x[1], x[2])
@@ -109,6 +110,10 @@ PrepareOKBacked ==
 \* A view starts with only one log, even if its primary restarts.
 \* Mutant volatile_view.
 OneStart == \A v \in Views : Cardinality(start_views[v]) <= 1
+
+\* A view has one prepare for each op, even if its primary has lost one in a crash (R23).
+\* Mutant primary_resumes.
+OnePrepare == \A v \in Views : \A e, f \in prepares[v] : e.op = f.op => e = f
 
 \* A replica executes only ops that it knows to be committed.
 \* No mutant breaks it: the guards of both commit drivers imply it.

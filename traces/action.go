@@ -10,6 +10,8 @@ const (
 	ActionReceivePrepare = "ReceivePrepare"
 	ActionPrimaryCommit  = "PrimaryCommit"
 	ActionReceiveCommit  = "ReceiveCommit"
+	// ActionPrimaryStore occurs only in a trace with [Header].EarlyPrepare.
+	ActionPrimaryStore = "PrimaryStore"
 
 	// The commit walk. PipelineExecute is Apache Iggy's second driver only, and
 	// StallTruncate is taken by mutants only.
@@ -49,7 +51,7 @@ const (
 )
 
 // Actions lists all actions of the schema: normal operation, commit walk, repair,
-// view change, recovery. The caller owns the slice.
+// view change, recovery, and later additions. The caller owns the slice.
 func Actions() []string {
 	return []string{
 		ActionClientRequest, ActionReceivePrepare, ActionPrimaryCommit, ActionReceiveCommit,
@@ -58,6 +60,7 @@ func Actions() []string {
 		ActionStartViewChange, ActionReceiveStartViewChange, ActionSendDoViewChange,
 		ActionMergeVotes, ActionBecomePrimary, ActionReceiveStartView,
 		ActionRestart, ActionAnswerProbe, ActionRecover,
+		ActionPrimaryStore,
 	}
 }
 

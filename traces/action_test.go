@@ -18,6 +18,7 @@ func TestActionsAreTheSchemas(t *testing.T) {
 		"StartViewChange", "ReceiveStartViewChange", "SendDoViewChange", "MergeVotes",
 		"BecomePrimary", "ReceiveStartView",
 		"Restart", "AnswerProbe", "Recover",
+		"PrimaryStore",
 	}, names)
 	for _, name := range names {
 		assert.True(t, traces.ValidAction(name), name)

@@ -50,7 +50,7 @@ func (t *Writer) resume(file *os.File, h Header) error {
 		return fmt.Errorf("append to trace %s: it is of %q, %d replicas, expected %q, %d",
 			t.name, found.Source, found.Replicas, h.Source, h.Replicas)
 	}
-	t.replicas, t.lines = found.Replicas, 1
+	t.replicas, t.early, t.lines = found.Replicas, found.EarlyPrepare, 1
 	end, err := endOf(file, &t.lines)
 	if err != nil {
 		return fmt.Errorf("append to trace %s: %w", t.name, err)

@@ -50,6 +50,7 @@
 //	                         different replicas have no order
 //	files           list     optional: the files that an imported trace was made from
 //	checkpoints     boolean  optional: replicas take checkpoints; see the events below
+//	early_prepare   boolean  optional: a primary sends a prepare while it writes it (R23)
 //	lossy_disks     boolean  optional: disks may lose stored data, unlike those of the model
 //	continues       integer  optional: number of events that preceded this trace
 //

@@ -60,6 +60,9 @@ type Header struct {
 	// Checkpoints says that replicas take checkpoints and release what these cover, so that what
 	// they send of their logs may begin above a commit point (R11, R17).
 	Checkpoints bool `json:"checkpoints,omitempty"`
+	// EarlyPrepare says that a primary sends a prepare while it writes its own copy (R23). Its
+	// ClientRequest then extends only the pipeline, and a later PrimaryStore extends the log.
+	EarlyPrepare bool `json:"early_prepare,omitempty"`
 	// LossyDisks says that disks may have lost what they had stored, which the model does not know
 	// of (R15, R16): an event that it does not explain proves nothing.
 	LossyDisks bool `json:"lossy_disks,omitempty"`

@@ -25,6 +25,9 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 		case h.Replicas != first.Replicas || h.Quorum != first.Quorum || h.Source != first.Source:
 			return nil, fmt.Errorf("merge trace %s: found source %q with %d replicas, expected %q with %d",
 				t.Path, h.Source, h.Replicas, first.Source, first.Replicas)
+		case h.EarlyPrepare != first.EarlyPrepare:
+			return nil, fmt.Errorf("merge trace %s: found early_prepare %t, expected %t as in the "+
+				"first trace: record all nodes with one version", t.Path, h.EarlyPrepare, first.EarlyPrepare)
 		case h.Continues > 0:
 			return nil, fmt.Errorf("merge trace %s: it begins after %d events or more, expected "+
 				"a trace that starts at its first event", t.Path, h.Continues)

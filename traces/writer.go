@@ -19,6 +19,7 @@ type Writer struct {
 	out      *bufio.Writer
 	name     string
 	replicas int
+	early    bool
 	lines    int // Lines written, the header included.
 	line     bytes.Buffer
 	encoder  *json.Encoder // Into line.
@@ -54,9 +55,12 @@ func (t *Writer) writeHeader(h Header) error {
 	if bad := checkHeader(&h); bad != nil {
 		return t.at(bad)
 	}
-	t.replicas = h.Replicas
+	t.replicas, t.early = h.Replicas, h.EarlyPrepare
 	return t.writeLine(h)
 }
+
+// EarlyPrepare is that of the trace's header. After [Append] it is that of the file.
+func (t *Writer) EarlyPrepare() bool { return t.early }
 
 // Write writes one event. It numbers the steps itself: the first is 1, whatever
 // e.Step says.

@@ -83,21 +83,24 @@ func bugsOf[B ~string](r *reader) (bugs []B) {
 
 // VSRConfig returns the Go model's configuration for a cfg of module VSR.
 func VSRConfig(cfg spec.Cfg) (vsr.Config, error) {
-	return configOf(cfg, func(r *reader, c *vsr.Config) {
+	return configOf(offByDefault(cfg, "EarlyPrepare"), func(r *reader, c *vsr.Config) {
 		c.Drivers = read(r, r.text("CommitDrivers"), vsr.ParseDrivers)
 		c.Bugs = vsr.MutantSet(parseSet(r, "Bugs", vsr.ParseMutant)...)
 	})
 }
 
+// offByDefault sets a constant to FALSE if the cfg, like all older ones, leaves it out.
+func offByDefault(cfg spec.Cfg, name string) spec.Cfg {
+	given := cfg.Config.Constants
+	if !slices.ContainsFunc(given, func(c spec.Constant) bool { return c.Name == name }) {
+		cfg.Config.Constants = append(slices.Clip(given), spec.Constant{Name: name, Value: false})
+	}
+	return cfg
+}
+
 // PartitionConfig returns the Go model's configuration for a cfg of module PartitionLog.
 func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
-	if !slices.ContainsFunc(cfg.Config.Constants, func(c spec.Constant) bool {
-		return c.Name == "Detaches"
-	}) { // Older cfgs lack the constant.
-		cfg.Config.Constants = append(slices.Clip(cfg.Config.Constants),
-			spec.Constant{Name: "Detaches", Value: false})
-	}
-	return configOf(cfg, func(r *reader, c *partitionlog.Config) {
+	return configOf(offByDefault(cfg, "Detaches"), func(r *reader, c *partitionlog.Config) {
 		c.Policies = parseSet(r, "Policies", journal.ParsePolicy)
 		slices.Sort(c.Policies)
 		c.Bugs = bugsOf[partitionlog.Bug](r)

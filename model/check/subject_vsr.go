@@ -28,6 +28,10 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 			return nil, fmt.Errorf("cfg %s: constant N is %d, expected %d: module "+
 				"AtomicViewChange supports no other replica count", cfg.Name, config.N, atomic.N)
 		}
+		if config.EarlyPrepare {
+			return nil, fmt.Errorf("cfg %s: constant EarlyPrepare is TRUE, expected FALSE: in "+
+				"module AtomicViewChange a primary stores and sends in one step", cfg.Name)
+		}
 		s.refinement = refinementOf(Refines, model, atomic.Model(atomic.Abstract(config)),
 			func(state vsr.State) atomic.State { return atomic.Image(config, state) })
 	}

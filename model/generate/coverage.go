@@ -23,6 +23,7 @@ type Coverage struct {
 // rules are those that each action is about, as in docs/reference/messages.md.
 var rules = map[string][]string{
 	traces.ActionClientRequest:          {"R1", "R3"},
+	traces.ActionPrimaryStore:           {"R23"},
 	traces.ActionReceivePrepare:         {"R3", "R8"},
 	traces.ActionPrimaryCommit:          {"R3", "R10"},
 	traces.ActionReceiveCommit:          {"R5", "R9"},

@@ -16,9 +16,9 @@ import (
 // here, with a quarter of the demand, in each shape.
 func TestWalksTakeEveryActionAndReachEveryGoal(t *testing.T) {
 	t.Parallel()
-	for _, c := range []vsr.Config{
-		bound(8, 6, 4, vsr.Walk), bound(8, 6, 4, vsr.WalkAndPipeline),
-	} {
+	early := bound(8, 6, 4, vsr.Walk)
+	early.EarlyPrepare = true
+	for _, c := range []vsr.Config{early, bound(8, 6, 4, vsr.WalkAndPipeline)} {
 		t.Run(c.Drivers.String(), func(t *testing.T) {
 			t.Parallel()
 			counted := options
@@ -35,7 +35,8 @@ func TestWalksTakeEveryActionAndReachEveryGoal(t *testing.T) {
 				assert.GreaterOrEqual(t, counted.Coverage.Actions[kind.String()], 100/4, kind.String())
 			}
 			for _, rule := range RuleNames() {
-				if rule != "R6" { // Only a mutant's StallTruncate and repairs are about it.
+				// Only a mutant's StallTruncate and repairs are about R6.
+				if rule != "R6" && (rule != "R23" || c.EarlyPrepare) {
 					assert.Positive(t, counted.Coverage.Rules[rule], rule)
 				}
 			}

@@ -24,8 +24,10 @@ func argsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 	args := traces.Args{}
 	switch a.Kind {
 	case vsr.ActionClientRequest:
+		e := after.Pipeline(r)[len(after.Pipeline(r))-1]
+		args.Op, args.Checksum, args.Request = uint64(e.Op), e.String(), uint64(e.Request)
+	case vsr.ActionPrimaryStore:
 		concern(&args, after.Log(r), after.Log(r).Head())
-		args.Request = uint64(after.Requests())
 	case vsr.ActionReceivePrepare:
 		concern(&args, after.Log(r), after.Log(r).Head())
 		args.From = replica(primary)
@@ -38,9 +40,12 @@ func argsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 		args.From = source(before, r, log[a.Arg-1])
 	case vsr.ActionPrimaryCommit:
 		op := after.CommitMax(r)
-		concern(&args, after.Log(r), op)
-		args.Commit = uint64(op)
-		args.Quorum = preparedBy(before, r, after.Log(r)[op-1])
+		e, stored := after.Log(r).At(op)
+		if !stored { // Mutant commit_before_store.
+			e = before.Pipeline(r)[0]
+		}
+		args.Op, args.Checksum, args.Commit = uint64(op), e.String(), uint64(op)
+		args.Quorum = preparedBy(before, r, e)
 	case vsr.ActionReceiveCommit:
 		args.Commit = uint64(a.Arg)
 		args.From = replica(primary)

@@ -96,7 +96,7 @@ func weight(a vsr.Action) int {
 		return 1
 	case vsr.ActionClientRequest, vsr.ActionReceivePrepare, vsr.ActionPrimaryCommit,
 		vsr.ActionReceiveCommit, vsr.ActionWalkExecute, vsr.ActionStallTruncate,
-		vsr.ActionReceiveStartViewChange, vsr.ActionAnswerProbe:
+		vsr.ActionReceiveStartViewChange, vsr.ActionAnswerProbe, vsr.ActionPrimaryStore:
 		return 4
 	case vsr.ActionPipelineExecute, vsr.ActionRepairPrepare, vsr.ActionSendDoViewChange,
 		vsr.ActionMergeVotes, vsr.ActionBecomePrimary, vsr.ActionReceiveStartView,
@@ -127,7 +127,7 @@ func headerOf(c vsr.Config, o Options) traces.Header {
 		Quorum: traces.Quorum{
 			Replication: quorums.Replication, ViewChange: quorums.ViewChange, Nack: quorums.Nack,
 		},
-		Spec: o.Spec, Commit: o.Commit, CommitDrivers: c.Drivers.String(),
+		Spec: o.Spec, Commit: o.Commit, CommitDrivers: c.Drivers.String(), EarlyPrepare: c.EarlyPrepare,
 		Groups: []traces.Group{{ID: groupID, Plane: "metadata", Durability: "persisted"}},
 	}
 }

@@ -14,7 +14,7 @@ import (
 type ActionKind uint8
 
 // The actions in the order of the modules Normal, CommitWalk, Repair, ViewChange,
-// Recovery.
+// Recovery. Later additions follow, so that the numbers stay.
 const (
 	ActionClientRequest ActionKind = iota + 1
 	ActionReceivePrepare
@@ -33,6 +33,7 @@ const (
 	ActionRestart
 	ActionAnswerProbe
 	ActionRecover
+	ActionPrimaryStore
 
 	actionEnd // One past the last.
 )
@@ -69,6 +70,7 @@ var actionKinds = [actionEnd]struct {
 	ActionRestart:                {traces.ActionRestart, noParameter},
 	ActionAnswerProbe:            {traces.ActionAnswerProbe, replicaParameter},
 	ActionRecover:                {traces.ActionRecover, viewParameter},
+	ActionPrimaryStore:           {traces.ActionPrimaryStore, noParameter},
 }
 
 // ActionKinds returns every kind in order. The caller owns the slice.

@@ -62,8 +62,8 @@ func TestActionCallsAreTheWholeOfNext(t *testing.T) {
 	}
 	assert.Len(t, byLabel, len(calls), "labels differ")
 	assert.Len(t, operators, len(calls), "operators differ")
-	// Ten actions of a replica; two of an op; three of a view; a replica; a quorum.
-	assert.Len(t, calls, 3*(10+2*2+3*4+3+3))
+	// Eleven actions of a replica; two of an op; three of a view; a replica; a quorum.
+	assert.Len(t, calls, 3*(11+2*2+3*4+3+3))
 	assert.Equal(t, ActionCall{
 		Operator: "MergeVotes_1_01", Call: "MergeVotes(1, {0, 1})", Label: "MergeVotes(1,{0,1})",
 	}, byLabel["MergeVotes(1,{0,1})"])
@@ -174,8 +174,8 @@ func TestActionsThatDoNotExist(t *testing.T) {
 	c := bound(1, 1, 1, Walk)
 	s := Init(c)
 	for want, a := range map[string]Action{
-		"action 0 does not exist, expected 1 to 17":              {},
-		"action 18 does not exist, expected 1 to 17":             {Kind: actionEnd},
+		"action 0 does not exist, expected 1 to 18":              {},
+		"action 19 does not exist, expected 1 to 18":             {Kind: actionEnd},
 		"replica 3 does not exist, expected 0 to 2":              {ActionRestart, 3, 0},
 		"replica -1 does not exist, expected 0 to 2":             {ActionRestart, -1, 0},
 		"parameter -1 is out of range, expected 0 to 2147483647": {ActionRecover, 1, -1},

@@ -64,6 +64,8 @@ type Config struct {
 	// MergeAgain: a primary that waits for bodies of its merged log may merge the votes once
 	// more, when it has more of them. Nothing forces it to.
 	MergeAgain bool
+	// EarlyPrepare: the primary sends a prepare while it writes its own copy (R23).
+	EarlyPrepare bool
 	// Bugs are the deliberate defects that are switched on.
 	Bugs Mutants
 }
@@ -115,6 +117,9 @@ func (c Config) String() string {
 	}
 	if c.MergeAgain {
 		b.WriteString(" merge again")
+	}
+	if c.EarlyPrepare {
+		b.WriteString(" early")
 	}
 	if c.Bugs != 0 {
 		b.WriteString(" " + c.Bugs.String())

@@ -104,6 +104,8 @@ func LiveActions(c Config) []ActionKind {
 		switch kind {
 		case ActionClientRequest, ActionPrimaryCommit:
 			live = requests
+		case ActionPrimaryStore:
+			live = requests && c.EarlyPrepare
 		case ActionReceivePrepare, ActionReceiveCommit:
 			live = requests && others
 		case ActionWalkExecute:

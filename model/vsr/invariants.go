@@ -34,6 +34,7 @@ func Invariants(c Config) []explore.Property[State] {
 		property("AckedDurable", func(s State) error { return AckedDurable(&c, &s) }),
 		property("PrepareOKBacked", func(s State) error { return PrepareOKBacked(&c, &s) }),
 		property("OneStart", func(s State) error { return OneStart(&c, &s) }),
+		property("OnePrepare", func(s State) error { return OnePrepare(&c, &s) }),
 		property("CommitOrder", func(s State) error { return CommitOrder(&c, &s) }),
 		property("NoStall", func(s State) error { return NoStall(&c, &s) }),
 	}
@@ -89,10 +90,10 @@ func (c *Config) valid(e Entry) bool {
 }
 
 // PipelineBacked is VSR!PipelineBacked: what is in a pipeline is in the log and its
-// body in the journal. Mutants stall_is_pipeline and start_hollow break it.
+// body in the journal, unless it is being written. Mutants stall_is_pipeline and start_hollow break it.
 func PipelineBacked(c *Config, s *State) error {
 	for r := range s.n {
-		for _, e := range s.pipeline[r] {
+		for _, e := range s.pipeline[r][:len(s.pipeline[r])-len(s.unstored(c, r))] {
 			if !s.headers[r].has(e) {
 				return fmt.Errorf("op %d: the pipeline of r%d has %v, its log %s",
 					e.Op, r, e, entryText(s.headers[r], e.Op))
@@ -201,6 +202,19 @@ func OneStart(_ *Config, s *State) error {
 	for _, m := range s.network {
 		if n := len(m.startViews); n > 1 {
 			return fmt.Errorf("view %d has started with %d logs", m.view, n)
+		}
+	}
+	return nil
+}
+
+// OnePrepare is VSR!OnePrepare: a view has one prepare for each op (R23). Mutant primary_resumes
+// breaks it.
+func OnePrepare(_ *Config, s *State) error {
+	for _, m := range s.network {
+		for i := 1; i < len(m.prepares); i++ {
+			if a, b := m.prepares[i-1], m.prepares[i]; a.Op == b.Op {
+				return fmt.Errorf("op %d: view %d has prepared both %v and %v", a.Op, m.view, a, b)
+			}
 		}
 	}
 	return nil

@@ -141,5 +141,5 @@ func TestInvariantsNamed(t *testing.T) {
 	_, err = InvariantsNamed(bound(1, 1, 0, Walk), "Typo")
 	assert.EqualError(t, err, `invariant "Typo": expected one of TypeOK, PipelineBacked, `+
 		`PipelineAhead, Agreement, CommitAgree, AckedDurable, PrepareOKBacked, OneStart, `+
-		`CommitOrder, NoStall`)
+		`OnePrepare, CommitOrder, NoStall`)
 }

@@ -13,6 +13,7 @@ var fairKinds = []ActionKind{
 	ActionReceivePrepare, ActionPrimaryCommit, ActionReceiveCommit, ActionWalkExecute,
 	ActionPipelineExecute, ActionRepairPrepare, ActionReceiveStartViewChange,
 	ActionSendDoViewChange, ActionMergeVotes, ActionBecomePrimary, ActionReceiveStartView,
+	ActionPrimaryStore,
 }
 
 // Fairness is the fairness of the spec's LiveSpec: a class for each replica and kind of

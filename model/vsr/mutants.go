@@ -76,6 +76,14 @@ const (
 	// OneQuorum (R12): the size of the replication quorum decides view changes too. Breaks
 	// AckedDurable at N = 4.
 	OneQuorum
+	// CommitBeforeStore (R23): the primary counts its own copy while it writes it. Breaks
+	// AckedDurable.
+	CommitBeforeStore
+	// AnswerBeforeStore (R23): the answer to a probe omits ops that are being written. Breaks
+	// PrepareOKBacked.
+	AnswerBeforeStore
+	// PrimaryResumes (R23): a restarted primary continues in its view. Breaks OnePrepare.
+	PrimaryResumes
 
 	mutantEnd // One past the last.
 )
@@ -104,6 +112,9 @@ var mutantNames = [mutantEnd]string{
 	CommitNumberNotSent:  "commit_number_not_sent",
 	HalfIsQuorum:         "half_is_quorum",
 	OneQuorum:            "one_quorum",
+	CommitBeforeStore:    "commit_before_store",
+	AnswerBeforeStore:    "answer_before_store",
+	PrimaryResumes:       "primary_resumes",
 }
 
 // String is the mutant's name in the spec.

@@ -71,6 +71,9 @@ func TestMutantsBreakTheInvariantsThatNameThem(t *testing.T) {
 		{"Agreement", SendFirst, bound(1, 1, 1, Walk), 15},
 		{"Agreement", DVCDropsHollow, bound(1, 2, 0, Walk), 19},
 		{"CommitAgree", StallIsPipeline, bound(2, 1, 0, WalkAndPipeline), 13},
+		{"AckedDurable", CommitBeforeStore, early(bound(1, 0, 0, Walk)), 4},
+		{"PrepareOKBacked", AnswerBeforeStore, early(bound(1, 0, 1, Walk)), 6},
+		{"OnePrepare", PrimaryResumes, early(bound(2, 0, 1, Walk)), 4},
 		{"AckedDurable", StallIsPipeline, bound(1, 1, 0, WalkAndPipeline), 12},
 	} {
 		t.Run(tc.property+" by "+tc.mutant.String(), func(t *testing.T) {
@@ -86,6 +89,11 @@ func TestMutantsBreakTheInvariantsThatNameThem(t *testing.T) {
 			assert.Len(t, result.Violation.Path, tc.states)
 		})
 	}
+}
+
+func early(c Config) Config {
+	c.EarlyPrepare = true
+	return c
 }
 
 // longestLog is TLC's counterexample for mutant longest_log. In view 0, replica 0
@@ -156,7 +164,7 @@ func broken(c Config, s State) []string {
 func TestMutantNames(t *testing.T) {
 	t.Parallel()
 	all := AllMutants().Members()
-	assert.Len(t, all, 22)
+	assert.Len(t, all, 25)
 	for _, m := range all {
 		parsed, err := ParseMutant(m.String())
 		require.NoError(t, err)

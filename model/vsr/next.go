@@ -45,6 +45,8 @@ func step(c *Config, s *State, kind ActionKind, r int, yield Yield) {
 	switch kind {
 	case ActionClientRequest:
 		ClientRequest(c, s, r, yield)
+	case ActionPrimaryStore:
+		PrimaryStore(c, s, r, yield)
 	case ActionReceivePrepare:
 		ReceivePrepare(c, s, r, yield)
 	case ActionPrimaryCommit:
@@ -129,6 +131,8 @@ func guard(c *Config, s *State, a Action) refusal {
 	switch a.Kind {
 	case ActionClientRequest:
 		return clientRequestGuard(c, s, r)
+	case ActionPrimaryStore:
+		return primaryStoreGuard(c, s, r)
 	case ActionReceivePrepare:
 		return receivePrepareGuard(c, s, r)
 	case ActionPrimaryCommit:
@@ -188,7 +192,7 @@ func Useless(c Config, s State, a Action) bool {
 			return false
 		}
 		return s.status[r] != StatusRecovering || s.view[p] < s.view[r] ||
-			hasAnswer(&s, r, answerOf(&s, p))
+			hasAnswer(&s, r, answerOf(&s, p)) || s.ahead(&c, r, p)
 	}
 	return false
 }
@@ -199,7 +203,7 @@ func fairStepEnabled(c *Config, s *State, r int) bool {
 		walkExecuteGuard(c, s, r).ok() || pipelineExecuteGuard(c, s, r).ok() ||
 		receivePrepareGuard(c, s, r).ok() || primaryCommitGuard(c, s, r).ok() ||
 		sendDoViewChangeGuard(c, s, r).ok() || becomePrimaryGuard(c, s, r).ok() ||
-		liveRepairEnabled(c, s, r) {
+		primaryStoreGuard(c, s, r).ok() || liveRepairEnabled(c, s, r) {
 		return true
 	}
 	for _, m := range s.network {

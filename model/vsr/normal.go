@@ -1,21 +1,24 @@
 package vsr
 
-// Normal operation: module Normal of the spec; VRR section 4.1; R1, R3, R8.
+import "slices"
+
+// Normal operation: module Normal of the spec; VRR section 4.1; R1, R3, R8, R23.
 
 // Yield receives one successor: the action and the state after it.
 type Yield func(Action, State)
 
-// ClientRequest is ClientRequest(p): primary p gives a client's request the next op,
-// stores the prepare and sends it. VRR 4.1, steps 1 to 3.
+// ClientRequest is ClientRequest(p): primary p gives a client's request the next op and sends the
+// prepare. Without EarlyPrepare it also stores the prepare. VRR 4.1, steps 1 to 3.
 func ClientRequest(c *Config, s *State, p int, yield Yield) {
 	if !clientRequestGuard(c, s, p).ok() {
 		return
 	}
 	v := s.view[p]
-	e := Entry{Op: s.headers[p].Head() + 1, View: v, Request: s.requests + 1}
+	e := Entry{Op: s.headers[p].Head() + s.unstored(c, p).Head() + 1, View: v, Request: s.requests + 1}
 	t := *s
-	t.headers[p] = s.headers[p].with(e)
-	t.bodies[p] = s.bodies[p].with(e)
+	if !c.EarlyPrepare {
+		t.storeOwn(p, e)
+	}
 	t.pipeline[p] = s.pipeline[p].with(e)
 	m := t.editMessages(v)
 	m.prepares = m.prepares.with(e)
@@ -31,6 +34,45 @@ func clientRequestGuard(c *Config, s *State, p int) refusal {
 		return refuse("there were %d requests", "fewer than MaxRequest", uint32(s.requests))
 	}
 	return enabled
+}
+
+// PrimaryStore is PrimaryStore(p): primary p finishes writing the oldest prepare that it has sent,
+// and the op enters its log. R23.
+func PrimaryStore(c *Config, s *State, p int, yield Yield) {
+	if primaryStoreGuard(c, s, p).ok() {
+		t := *s
+		t.storeOwn(p, s.unstored(c, p)[0])
+		yield(Action{Kind: ActionPrimaryStore, Replica: p}, t)
+	}
+}
+
+func primaryStoreGuard(c *Config, s *State, p int) refusal {
+	if len(s.unstored(c, p)) == 0 {
+		return refuse("r%d is writing no prepare of its own", "one that it has sent (EarlyPrepare)",
+			uint32(p))
+	}
+	return enabled
+}
+
+// storeOwn is the spec's StoreOwn.
+func (s *State) storeOwn(p int, e Entry) {
+	s.headers[p], s.bodies[p] = s.headers[p].with(e), s.bodies[p].with(e)
+}
+
+// unstored is the spec's Unstored: the prepares that primary p has sent and is still writing.
+func (s *State) unstored(c *Config, p int) Log {
+	if !c.EarlyPrepare {
+		return nil
+	}
+	return s.pipeline[p][EntrySet(s.pipeline[p]).after(s.headers[p].Head()):]
+}
+
+// committable is the spec's Committable: the ops that primary p may commit.
+func (s *State) committable(c *Config, p int) Log {
+	if c.bug(CommitBeforeStore) {
+		return slices.Concat(s.headers[p], s.unstored(c, p))
+	}
+	return s.headers[p]
 }
 
 // ReceivePrepare is ReceivePrepare(r): backup r stores the next op of its view and acknowledges it.
@@ -87,7 +129,7 @@ func PrimaryCommit(c *Config, s *State, p int, yield Yield) {
 		t.pipeline[p] = s.pipeline[p][1:]
 	}
 	if op > s.acknowledged.Head() {
-		t.acknowledged = s.acknowledged.with(s.headers[p][op-1])
+		t.acknowledged = s.acknowledged.with(s.committable(c, p)[op-1])
 	}
 	if !c.bug(CommitNumberNotSent) {
 		t.editMessages(s.view[p]).commit = op
@@ -99,7 +141,7 @@ func primaryCommitGuard(c *Config, s *State, p int) refusal {
 	if because := s.wantPrimary(p); !because.ok() {
 		return because
 	}
-	e, found := s.headers[p].At(s.commitMax[p] + 1)
+	e, found := s.committable(c, p).At(s.commitMax[p] + 1)
 	if !found {
 		return refuse("commit_max of r%d is %d", "an op of its log above it",
 			uint32(p), uint32(s.commitMax[p]))

@@ -1,5 +1,7 @@
 package vsr
 
+import "slices"
+
 // Restarting from disk and rejoining a view: module Recovery of the spec; R1, R2,
 // R4, R11. VRR 4.3 recovers a replica without a disk; this protocol restarts from its
 // own log and asks the primary for the view's.
@@ -36,6 +38,9 @@ func Restart(c *Config, s *State, r int, yield Yield) {
 	}
 	t.commitMin[r], t.commitMax[r] = 0, 0
 	t.pipeline[r] = nil
+	if c.bug(PrimaryResumes) && s.isPrimary(r) {
+		t.status[r], t.pipeline[r] = StatusNormal, s.headers[r]
+	}
 	t.merged[r] = nil
 	t.answers[r] = nil
 	t.collectGarbage()
@@ -74,7 +79,12 @@ func hasAnswer(s *State, r int, answer Answer) bool {
 	return false
 }
 
-func answerProbeGuard(_ *Config, s *State, p, r int) refusal {
+// ahead is the spec's Ahead: r has acknowledged a prepare that primary p is still writing.
+func (s *State) ahead(c *Config, r, p int) bool {
+	return slices.ContainsFunc(s.unstored(c, p), s.messages(s.view[p]).prepareOKs[r].Has)
+}
+
+func answerProbeGuard(c *Config, s *State, p, r int) refusal {
 	if because := s.wantPrimary(p); !because.ok() {
 		return because
 	}
@@ -87,6 +97,10 @@ func answerProbeGuard(_ *Config, s *State, p, r int) refusal {
 	if s.view[p] < s.view[r] {
 		return refuse("r%d is the primary of view %d", "one not below view %d of the probe",
 			uint32(p), uint32(s.view[p]), uint32(s.view[r]))
+	}
+	if s.ahead(c, r, p) && !c.bug(AnswerBeforeStore) {
+		return refuse("r%d has acknowledged an op that r%d is still writing",
+			"an answer with every op that it has acknowledged (R23)", uint32(r), uint32(p))
 	}
 	if hasAnswer(s, r, answerOf(s, p)) {
 		return refuse("r%d has this answer of r%d", "one that differs", uint32(r), uint32(p))

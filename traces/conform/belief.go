@@ -14,8 +14,13 @@ type Belief struct{ checker checker }
 
 // Begin returns the belief before the first event of a group of n replicas; n is 1
 // to [vsr.NMax].
-func Begin(n int) Belief {
-	c, err := New(traces.Header{Replicas: n}, "")
+func Begin(n int) Belief { return begin(traces.Header{Replicas: n}) }
+
+// BeginEarly is [Begin] for primaries that send a prepare while they write it (R23).
+func BeginEarly(n int) Belief { return begin(traces.Header{Replicas: n, EarlyPrepare: true}) }
+
+func begin(header traces.Header) Belief {
+	c, err := New(header, "")
 	if err != nil {
 		panic(fmt.Sprintf("conform: begin: %v", err)) // The header has nothing else.
 	}

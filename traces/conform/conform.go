@@ -85,7 +85,7 @@ func New(header traces.Header, path string) (*Checker, error) {
 			fmt.Sprintf("1 to %d: the model has no other number", vsr.NMax))
 	}
 	config := vsr.Config{
-		N: header.Replicas, Drivers: vsr.Walk,
+		N: header.Replicas, Drivers: vsr.Walk, EarlyPrepare: header.EarlyPrepare,
 		MaxRequest: vsr.Unbounded, MaxView: vsr.Unbounded, MaxCrash: vsr.Unbounded,
 	}
 	if err := Quorums(header, path); err != nil {

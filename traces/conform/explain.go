@@ -74,7 +74,10 @@ func (x explanation) agrees(a vsr.Action, e traces.Event) (explanation, bool) {
 	args := e.Args
 	after := x.state
 	switch a.Kind { //nolint:exhaustive // The others have no parameters but the replica.
-	case vsr.ActionClientRequest, vsr.ActionReceivePrepare:
+	case vsr.ActionClientRequest: // Its op is in the pipeline, but perhaps not in the log yet.
+		pipeline := after.Pipeline(a.Replica)
+		return x.names(pipeline[len(pipeline)-1], args)
+	case vsr.ActionPrimaryStore, vsr.ActionReceivePrepare:
 		log := after.Log(a.Replica)
 		return x.concerns(log.Head(), log, args)
 	case vsr.ActionPrimaryCommit:
@@ -105,11 +108,15 @@ func (x explanation) agrees(a vsr.Action, e traces.Event) (explanation, bool) {
 
 // concerns checks the op and checksum of an event against the log that the step speaks of.
 func (x explanation) concerns(op vsr.Op, log vsr.Log, args traces.Args) (explanation, bool) {
-	if args.Op != 0 && args.Op != uint64(op) {
-		return x, false
+	if entry, ok := log.At(op); ok {
+		return x.names(entry, args)
 	}
-	entry, ok := log.At(op)
-	if !ok {
+	return x, false
+}
+
+// names checks the op and checksum of an event against an entry.
+func (x explanation) names(entry vsr.Entry, args traces.Args) (explanation, bool) {
+	if args.Op != 0 && args.Op != uint64(entry.Op) {
 		return x, false
 	}
 	bound, ok := x.bound.with(args.Checksum, entry)

@@ -78,7 +78,11 @@ func (c *checker) unseenAppend(x explanation, e traces.Event) *explanation {
 	var next *explanation
 	if uint64(x.state.Log(e.Replica).Head()) < e.After.OpHead {
 		take := func(_ vsr.Action, s vsr.State) { next = x.at(s) }
-		vsr.Step(c.config, x.state, vsr.ActionClientRequest, e.Replica, take)
+		own := vsr.ActionClientRequest
+		if c.config.EarlyPrepare {
+			own = vsr.ActionPrimaryStore
+		}
+		vsr.Step(c.config, x.state, own, e.Replica, take)
 		vsr.Step(c.config, x.state, vsr.ActionReceivePrepare, e.Replica, take)
 	}
 	return next

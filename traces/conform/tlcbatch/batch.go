@@ -31,6 +31,7 @@ type batch struct {
 type shape struct {
 	replicas int
 	drivers  string
+	early    bool
 }
 
 // piece is what one group of a trace did.
@@ -58,7 +59,7 @@ func batches(all []*traces.Trace) ([]*batch, error) {
 }
 
 func shapeOf(t *traces.Trace) shape {
-	s := shape{replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers}
+	s := shape{replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers, early: t.Header.EarlyPrepare}
 	if s.drivers == "" {
 		s.drivers = traces.CommitDriversWalk
 	}

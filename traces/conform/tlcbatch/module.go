@@ -24,10 +24,12 @@ CONSTANTS
   CommitDrivers = %q
   LazyLogView = FALSE
   MergeAgain = FALSE
+  EarlyPrepare = %s
   Bugs = {}
   Traces <- Batch
 CHECK_DEADLOCK FALSE
-`, b.shape.replicas, b.requests, b.views, b.restarts, b.shape.drivers)
+`, b.shape.replicas, b.requests, b.views, b.restarts, b.shape.drivers,
+		strings.ToUpper(strconv.FormatBool(b.shape.early)))
 }
 
 // module is the batch as TLA+ text: one definition for each trace, since deep expressions cost

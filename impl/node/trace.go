@@ -52,7 +52,10 @@ func openRecorder(c Config, served bool, log *slog.Logger) (*recorder, error) {
 		r.header.Continues = 1 // At least: nobody has counted.
 	}
 	var err error
-	if r.to, err = traces.Append(r.path, r.header); err != nil {
+	if r.to, err = traces.Append(r.path, r.header); err == nil && !r.to.EarlyPrepare() {
+		err = r.rotate(0) // An older version began the file, and its header does not fit these events.
+	}
+	if err != nil {
 		return nil, fmt.Errorf("trace.file: %w", err)
 	}
 	return r, nil
@@ -85,7 +88,7 @@ func (r *recorder) write(e traces.Event) {
 	err := errors.Join(r.to.Write(e), r.to.Flush())
 	r.writes++
 	if err == nil && r.writes%looksEvery == 0 {
-		err = r.rotate()
+		err = r.rotate(r.half)
 	}
 	if err != nil {
 		r.log.Error("recording ends", "file", r.path, "reason", err)
@@ -94,18 +97,18 @@ func (r *recorder) write(e traces.Event) {
 	}
 }
 
-// rotate begins a new file where this one has become too large.
-func (r *recorder) rotate() error {
+// rotate begins a new file where this one has more bytes than limit.
+func (r *recorder) rotate(limit int64) error {
 	info, err := os.Stat(r.path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist): // Somebody has taken it away.
 	case err != nil:
 		return err
-	case info.Size() <= r.half:
+	case info.Size() <= limit:
 		return nil
 	}
 	header := r.header
-	header.Continues = r.to.Steps()
+	header.Continues = max(header.Continues, r.to.Steps())
 	if err := r.to.Close(); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -108,6 +109,26 @@ func flood(t *testing.T, p *processes, topic string, messages int) {
 		})
 	}
 	require.NoError(t, wg.Wait())
+}
+
+// The header of an older version's file does not fit the events of this one (R23).
+func TestProcessTraceOfAnOlderVersionIsSetAside(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "steps.jsonl")
+	header := record.NodeHeader(1, "")
+	header.EarlyPrepare = false
+	require.NoError(t, traces.WriteFile(file, &traces.Trace{Header: header}))
+	p := newProcessesAs(t, 1, layout{more: func(int) string {
+		return fmt.Sprintf("[trace]\nfile = %q\n", file)
+	}})
+	p.startAll()
+	p.kill(0)
+	old, err := traces.ReadFile(t.Context(), file+".old")
+	require.NoError(t, err)
+	assert.Empty(t, old.Events)
+	now, err := traces.ReadFile(t.Context(), file)
+	require.NoError(t, err)
+	assert.True(t, now.Header.EarlyPrepare)
 }
 
 // A recording has a bound: the newest events are kept, and it says that others were before.

@@ -52,7 +52,7 @@ func Header(seed uint64, replicas int, spec string) traces.Header {
 // that its ID is. A replica among several says nothing of the order of the others' events.
 func NodeHeader(replicas int, spec string) traces.Header {
 	h := Header(0, replicas, spec)
-	h.Source, h.Groups, h.Checkpoints = traces.SourceNode, nil, true
+	h.Source, h.Groups, h.Checkpoints, h.EarlyPrepare = traces.SourceNode, nil, true, true
 	if replicas > 1 {
 		h.Order = traces.OrderReplica
 	}
@@ -85,6 +85,9 @@ func (r *Recorder) wants(action vsr.Action) bool {
 		return true
 	}
 }
+
+// EarlyPrepare is that of the trace's header.
+func (r *Recorder) EarlyPrepare() bool { return r.to.EarlyPrepare() }
 
 // Err returns what stopped the recording, or nil.
 func (r *Recorder) Err() error { return r.err }

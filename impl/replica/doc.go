@@ -86,6 +86,8 @@
 //	core        Checkpointed: stores a state record with the new base, then asks for the release
 //	log lane    recycles the released files
 //
+// A primary delays the step Checkpointed while a backup still needs the log (retain.go).
+//
 // A checkpoint from another replica (state transfer, R21) arrives in chunks, which go into a file.
 // The host verifies the whole file and passes it through the same lanes before loading it. The host
 // accesses the chunks and the state machine's files directly, so that I/O blocks its goroutine.

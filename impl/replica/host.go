@@ -121,6 +121,7 @@ type Host struct {
 	progress   progress
 	outage     outage
 	divergence divergence
+	retention  retention
 
 	discarded int
 	counters  Counters
@@ -190,7 +191,8 @@ func NewHost(
 		ReplicaCount: config.ReplicaCount, Policy: config.Policy, Timers: config.Timers,
 		Incarnation: storage.options.Incarnation, Seed: config.Seed, Suffix: config.Suffix,
 		RecordEvents: config.OnEvent != nil, Defects: config.Core,
-		Limits: withDefaults(config.Limits, storage.bodyMax()),
+		Limits:       withDefaults(config.Limits, storage.bodyMax()),
+		EarlyPrepare: true, CommitFromPrepare: true,
 	}, boot.Recovered)
 	if err != nil {
 		storage.forget(config.Group)
@@ -367,6 +369,9 @@ func (h *Host) run() {
 
 // apply is one step of the core, with its effects.
 func (h *Host) apply(in vsr.Input) {
+	if h.retains(in) {
+		return
+	}
 	out := h.core.Step(in)
 	h.checkDivergence(in)
 	if _, changed := in.(vsr.SuperblockStored); changed {

@@ -129,10 +129,10 @@ func TestTheMatrixOfAHostLosesNothing(t *testing.T) {
 			func(p *process) bool { return p.storage.Moved() > 0 },
 		},
 		"an install": {
-			3, ringFiles, 0, every,
+			3, ringFiles, 0, 2 * every,
 			func(t *testing.T, s *struck) {
 				s.victim.kill(false)
-				s.sends(t, every)
+				s.sends(t, 2*every) // The primary keeps the log of one interval for a backup.
 				s.victim.boot()
 			},
 			func(_ *testing.T, s *struck) { s.ticks(5) },

@@ -115,6 +115,8 @@ func (c *checker) onEvent(replica int, e *vsr.Event) {
 				replica, e.From)
 		}
 		return
+	case vsr.ActionPrimaryStore:
+		c.storedOwn(replica, wire.PrepareID{Op: e.Op, Checksum: e.Checksum}, "counts")
 	case vsr.ActionPrimaryCommit:
 		c.commit(replica, wire.PrepareID{Op: e.Op, Checksum: e.Checksum})
 	case vsr.ActionBecomePrimary:

@@ -16,7 +16,9 @@ func (c *checker) sent(p Packet) {
 	switch m := p.Message.(type) {
 	case *wire.Prepare:
 		c.sentPrepare(p.From, m)
-		c.replicas[p.From].acked[m.Header.ID()] = true
+		if !c.s.plan.early { // Otherwise the primary's promise is its PrimaryStore.
+			c.storedOwn(p.From, m.Header.ID(), "sends")
+		}
 	case *wire.PrepareOK:
 		c.withheld(p.From, m)
 		c.sentPrepareOK(p.From, m)
@@ -77,7 +79,7 @@ func (c *checker) checkDurableFirst(p *Packet) {
 	}
 }
 
-// sentPrepare demands one prepare for each op of a view, stored before it is sent.
+// sentPrepare demands one prepare for each op of a view.
 func (c *checker) sentPrepare(replica int, m *wire.Prepare) {
 	at := viewOp{view: m.Header.View, op: m.Header.Op}
 	known, prepared := c.prepared[at]
@@ -86,8 +88,13 @@ func (c *checker) sentPrepare(replica int, m *wire.Prepare) {
 			replica, at.op, at.view)
 	}
 	c.prepared[at] = m.Header.Checksum
-	if c.disk(replica).read(m.Header.ID()) == nil {
-		c.s.fail(FailDurableFirst, "replica %d sends op %d, which it has not stored", replica, at.op)
+}
+
+// storedOwn requires that a primary has stored a prepare for which it counts itself (R3, R23).
+func (c *checker) storedOwn(replica int, id wire.PrepareID, verb string) {
+	c.replicas[replica].acked[id] = true
+	if c.disk(replica).read(id) == nil {
+		c.s.fail(FailDurableFirst, "replica %d %s op %d, which it has not stored", replica, verb, id.Op)
 	}
 }
 

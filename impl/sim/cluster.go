@@ -16,6 +16,8 @@ type Config struct {
 	Timers   vsr.Timers
 	Limits   vsr.Limits
 	Defects  vsr.Defects
+	// EarlyPrepare and CommitFromPrepare are vsr.Config's. The server sets both.
+	EarlyPrepare, CommitFromPrepare bool
 	// Suffix is vsr.Config's.
 	Suffix      int
 	Checkpoints Checkpoints
@@ -368,6 +370,7 @@ func (c *Cluster) Restart(replica int) error {
 		Suffix:      c.config.Suffix,
 		Incarnation: c.incarnation(replica),
 		Seed:        c.config.Seed, RecordEvents: c.config.OnEvent != nil, Defects: c.config.Defects,
+		EarlyPrepare: c.config.EarlyPrepare, CommitFromPrepare: c.config.CommitFromPrepare,
 	}
 	var core *vsr.Replica
 	if !c.guard(replica, func() { core, err = vsr.New(config, recovered) }) {

@@ -68,6 +68,7 @@ func actionNames() []string {
 		vsr.ActionStartViewChange, vsr.ActionReceiveStartViewChange,
 		vsr.ActionSendDoViewChange, vsr.ActionMergeVotes, vsr.ActionBecomePrimary,
 		vsr.ActionReceiveStartView, vsr.ActionRestart, vsr.ActionAnswerProbe, vsr.ActionRecover,
+		vsr.ActionPrimaryStore,
 		vsr.EventTakeCheckpoint, vsr.EventStartTransfer, vsr.EventResumeTransfer,
 		vsr.EventAbandonTransfer, vsr.EventInstall, vsr.EventRaiseHead, vsr.EventRepairHeader,
 	}

@@ -95,6 +95,7 @@ type plan struct {
 	shape  shape
 	timers vsr.Timers
 	limits vsr.Limits
+	early  bool // Options.EarlyPrepare
 	// checkpoints and suffix say what replicas keep of their logs, rotChunks how many chunks of
 	// 1,000 rot.
 	checkpoints Checkpoints
@@ -125,6 +126,9 @@ func planFor(o Options, random random) plan {
 		if !o.NoCheckpoints {
 			p.drawCheckpoints(newRandom(^o.Seed)) // of its own: the rest stays as it is without
 		}
+	}
+	if p.early = o.EarlyPrepare(); p.early {
+		p.words = append(p.words, "early_prepare")
 	}
 	if p.shape.clients == 0 {
 		p.shape.clients = DefaultClients

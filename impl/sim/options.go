@@ -74,6 +74,17 @@ type Options struct {
 	History io.Writer
 }
 
+// EarlyPrepare reports whether the primaries of the run send a prepare while they write it (R23).
+// Half of the seeds of FaultsSwarm choose that. A run with a trace does what its header says.
+func (o Options) EarlyPrepare() bool {
+	if o.Trace != nil {
+		return o.Trace.EarlyPrepare()
+	}
+	const stream = 0x5233 // A source of its own leaves the other choices of a seed as they are.
+	return o.Defects.Has(vsr.DefectAnswerBeforeStore) ||
+		o.Faults == FaultsSwarm && newRandom(o.Seed^stream<<32).IntN(2) == 0
+}
+
 // withDefaults fills in what is zero. Errors: an option out of range.
 func (o Options) withDefaults() (Options, error) {
 	if o.Ticks == 0 {
@@ -151,5 +162,5 @@ func defectsIn(d vsr.Defects) []string {
 var defectNames = []string{
 	"stall_is_pipeline", "narrow_repair", "volatile_view", "send_first", "no_nonce",
 	"start_hollow", "longest_log", "wiped_votes", "wiped_any_view", "transfer_rewinds",
-	"view_change_keeps_transfer", "loose",
+	"view_change_keeps_transfer", "loose", "answer_before_store",
 }

@@ -95,7 +95,7 @@ func newSimulation(options Options) (*simulation, error) {
 	s.check = newChecker(s)
 	cluster, err := NewCluster(Config{
 		Seed: options.Seed, Replicas: options.Replicas, Timers: s.plan.timers,
-		Limits: s.plan.limits,
+		Limits: s.plan.limits, EarlyPrepare: s.plan.early, CommitFromPrepare: s.plan.early,
 		Suffix: s.plan.suffix, Checkpoints: s.checkpoints(),
 		Defects: options.Defects, Machine: statemachine.NewRegister,
 		OnEvent:   s.onEvent,

@@ -75,6 +75,13 @@ type Config struct {
 	// that may be uncommitted; zero stands for [DefaultSuffix]. Whoever has fewer ops than that
 	// to catch up needs no further round.
 	Suffix int
+	// EarlyPrepare makes a primary send a prepare while it writes its own copy, so that a request
+	// waits for one write and not for two in a row (R23). The host must then report
+	// Recovered.Formatted at most once, even if no write of that boot has landed.
+	EarlyPrepare bool
+	// CommitFromPrepare makes a backup learn the commit number from each Prepare, and not only from
+	// heartbeats. VRR 4.1, step 6.
+	CommitFromPrepare bool
 	// Seed feeds the jitter of timers.
 	Seed uint64
 	// RecordEvents fills Output.Events.

@@ -36,6 +36,9 @@ const (
 	DefectFetchOutlivesView
 	// DefectLoose fetches whatever checkpoint a peer offers (R21).
 	DefectLoose
+	// DefectAnswerBeforeStore answers a probe while sent prepares are being stored. It acts only
+	// with Config.EarlyPrepare (R23).
+	DefectAnswerBeforeStore
 )
 
 var defectNames = []struct {
@@ -54,6 +57,7 @@ var defectNames = []struct {
 	{DefectTransferRewinds, "transfer_rewinds"},
 	{DefectFetchOutlivesView, "view_change_keeps_transfer"},
 	{DefectLoose, "loose"},
+	{DefectAnswerBeforeStore, "answer_before_store"},
 }
 
 // ParseDefect returns the defect of a mutant's name.
@@ -115,6 +119,9 @@ func (r *Replica) mutantKeepsFetch() bool { return r.has(DefectFetchOutlivesView
 
 // mutantAcceptsAnyCheckpoint: a checkpoint need not be committed or in the hash chain.
 func (r *Replica) mutantAcceptsAnyCheckpoint() bool { return r.has(DefectLoose) }
+
+// mutantAnswersBeforeStore: the answer to a probe omits prepares that are sent but not stored.
+func (r *Replica) mutantAnswersBeforeStore() bool { return r.has(DefectAnswerBeforeStore) }
 
 func (r *Replica) has(defect Defects) bool { return r.config.Defects.Has(defect) }
 

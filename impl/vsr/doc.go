@@ -5,7 +5,7 @@
 // package example is a small one.
 //
 // "VRR" in comments is the paper Viewstamped Replication Revisited (Liskov and Cowling, 2012). R1
-// to R21 are the project's numbered protocol rules.
+// to R23 are the project's numbered protocol rules.
 //
 // # Using the core
 //
@@ -32,8 +32,8 @@
 // Until then the replica keeps its old state and refuses messages that could change it. No message
 // of a view leaves before that view is durable (R1), and a log view becomes durable only after its
 // log (R2). Likewise an op enters the log when its prepare is stored, not when it arrives (R3). The
-// primary sends a Prepare only after storing its own copy. The host needs no ordering logic of its
-// own for any of this.
+// primary sends a Prepare after storing its own copy or, with [Config].EarlyPrepare, while storing
+// it (R23). The host needs no ordering logic of its own for any of this.
 //
 // # Request batches
 //

@@ -1,6 +1,10 @@
 package vsr
 
-import "github.com/viewstamp/viewstamp/impl/wire"
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
 
 // Action names an event: an action of spec/VSR.tla, or a finer event that changes nothing in
 // [State] (Event.Stutter).
@@ -9,6 +13,7 @@ type Action string
 // The actions of the specification that a core takes.
 const (
 	ActionClientRequest          Action = "ClientRequest"
+	ActionPrimaryStore           Action = "PrimaryStore" // with Config.EarlyPrepare only
 	ActionReceivePrepare         Action = "ReceivePrepare"
 	ActionPrimaryCommit          Action = "PrimaryCommit"
 	ActionReceiveCommit          Action = "ReceiveCommit"
@@ -107,6 +112,9 @@ func (r *Replica) State() State {
 	}
 	if n := len(r.pipeline); n > 0 {
 		s.PipelineFirst, s.PipelineLast = r.pipeline[0].id.Op, r.pipeline[n-1].id.Op
+	}
+	if n := wire.Op(len(r.appending)); n > 0 && r.sendsEarly() {
+		s.PipelineFirst, s.PipelineLast = cmp.Or(s.PipelineFirst, s.OpHead+1), s.OpHead+n
 	}
 	return s
 }

@@ -216,7 +216,7 @@ func TestOnlyABackupAcknowledgesAndOnlyItsOwnLog(t *testing.T) {
 		r.sendPrepareOK(id)
 		assert.Empty(t, r.out.Messages)
 	}
-	require.Nil(t, primary.pipelineEntry(wire.PrepareID{Op: 2}), "just above the pipeline")
+	require.Nil(t, primary.acknowledgements(wire.PrepareID{Op: 2}), "just above the pipeline")
 }
 
 func TestAHoleTakesOnlyItsOwnOpsAndStoresEachOnce(t *testing.T) {

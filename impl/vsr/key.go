@@ -46,6 +46,10 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 	for i := range r.appending {
 		k.id(r.appending[i].prepare.Header.ID())
 		k.flag(r.appending[i].stored)
+		k.number(uint64(r.appending[i].oks), uint64(len(r.appending[i].probes)))
+		for _, probe := range r.appending[i].probes {
+			k.bytes(wire.Encode(probe))
+		}
 	}
 	for _, p := range r.stash {
 		if k.flag(p != nil); p != nil {

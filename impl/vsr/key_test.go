@@ -40,6 +40,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		},
 		reflect.TypeFor[appending](): {
 			"prepare": inKey, "stored": inKey, "requests": "what the prepare says",
+			"oks": inKey, "probes": inKey,
 		},
 		reflect.TypeFor[inFlight](): {
 			"id": inKey, "prepare": inKey, "oks": inKey, "requests": "what the prepare says",

@@ -12,6 +12,10 @@ type appending struct {
 	stored  bool
 	// requests are those of a batch, nil if the header names the request.
 	requests []*wire.Request
+	// oks are the backups that acknowledged it before this primary had stored it (R23).
+	oks replicaSet
+	// probes are answered once it is stored (recovery.go). Clones share the array.
+	probes []*wire.RequestStartView
 }
 
 // inFlight is a prepare in the primary's pipeline: stored here, not committed.
@@ -28,7 +32,8 @@ type inFlight struct {
 // request and asks the host to store the prepare. If the pipeline is full, the request waits in the
 // queue. The host has already set its timestamp.
 //
-// VRR 4.1, steps 1 to 3. The spec's ClientRequest happens later, when the prepare is stored.
+// VRR 4.1, steps 1 to 3. The spec's ClientRequest happens when the prepare is sent: at once with
+// Config.EarlyPrepare, and otherwise when it is stored.
 func (r *Replica) onRequest(m *wire.Request) {
 	switch reason, status := r.refusesRequest(m); {
 	case status != 0:
@@ -75,7 +80,7 @@ func (r *Replica) prepare(m *wire.Request) {
 	h.Client, h.Session, h.Request = m.Client, m.Session, m.Number
 	h.RequestChecksum, h.Operation, h.UserID = m.RequestChecksum, m.Operation, m.UserID
 	p.SealWith(m)
-	r.appendPrepare(p)
+	r.appendPrepare(p, nil)
 }
 
 // newPrepare returns the next prepare of the log, without the request's fields. Its timestamp is
@@ -106,10 +111,27 @@ func (r *Replica) next() (wire.Op, wire.Checksum) {
 	return r.log.head() + 1, r.log.headChecksum()
 }
 
-func (r *Replica) appendPrepare(p *wire.Prepare) {
-	r.appending = append(r.appending, appending{prepare: p})
+// appendPrepare asks the host to store the next prepare of the log. requests are those of a batch
+// that this primary has made.
+func (r *Replica) appendPrepare(p *wire.Prepare, requests []*wire.Request) {
+	r.appending = append(r.appending, appending{prepare: p, requests: requests})
 	r.out.StorePrepares = append(r.out.StorePrepares,
 		StorePrepare{LogView: r.logView, Prepare: p})
+	if r.sendsEarly() {
+		r.sendPrepare(p)
+	}
+}
+
+// sendsEarly reports whether the prepares that are being stored have been sent already (R23).
+func (r *Replica) sendsEarly() bool { return r.config.EarlyPrepare && r.isPrimary() }
+
+// sendPrepare sends a new prepare to every backup. Spec ClientRequest.
+func (r *Replica) sendPrepare(p *wire.Prepare) {
+	h := &p.Header
+	r.emit(Event{
+		Action: ActionClientRequest, Op: h.Op, Checksum: h.Checksum, View: h.View, Request: h.Request,
+	})
+	r.broadcast(p)
 }
 
 // onPrepare handles a Prepare at a backup. A Prepare of the current view also counts as a
@@ -141,13 +163,14 @@ func (r *Replica) admit(m *wire.Prepare) {
 	}
 	switch class {
 	case AdmitNext:
-		r.appendPrepare(m)
+		r.appendPrepare(m, nil)
 		r.admitStashed()
 	case AdmitFill:
 		r.fill(m)
 	case RefuseDuplicate:
 		r.sendPrepareOK(m.Header.ID())
 	case RefuseGap:
+		r.learnCommitFrom(&m.Header) // repair asks only for ops that are known to be committed
 		r.timers.repair.soon()
 		if next, _ := r.next(); !r.stash.keep(m, next) {
 			r.refuse(RefusePrepare, m)
@@ -182,7 +205,8 @@ func (r *Replica) onPrepareStored(id wire.PrepareID) {
 		}
 	}
 	for len(r.appending) > 0 && r.appending[0].stored {
-		p, requests := r.appending[0].prepare, r.appending[0].requests
+		stored := r.appending[0]
+		p := stored.prepare
 		r.appending = slices.Delete(r.appending, 0, 1) // in place: the array is used again
 		r.journal.add(p.Header.ID())
 		r.missing.found(p.Header.ID())
@@ -192,30 +216,39 @@ func (r *Replica) onPrepareStored(id wire.PrepareID) {
 		}
 		r.windowDone(p.Header.Op)
 		if r.isPrimary() {
-			r.onOwnPrepareStored(p, requests)
+			r.onOwnPrepareStored(&stored)
 		} else {
 			r.sendPrepareOK(p.Header.ID())
 			r.emit(Event{
 				Action: ActionReceivePrepare, Op: p.Header.Op, Checksum: p.Header.Checksum,
 				View: p.Header.View,
 			})
+			r.learnCommitFrom(&p.Header) // only now, so that no execution delays the write
 		}
 		r.commitWalk()
 	}
 }
 
-// onOwnPrepareStored puts the primary's own prepare into the pipeline and sends it.
-func (r *Replica) onOwnPrepareStored(p *wire.Prepare, requests []*wire.Request) {
-	entry := inFlight{id: p.Header.ID(), prepare: p, requests: requests}
+// onOwnPrepareStored puts the primary's own prepare into the pipeline, and sends it if that has not
+// happened yet. The op cannot commit earlier, however many backups have acknowledged it (R23). Spec
+// PrimaryStore.
+func (r *Replica) onOwnPrepareStored(stored *appending) {
+	p := stored.prepare
+	entry := inFlight{id: p.Header.ID(), prepare: p, requests: stored.requests, oks: stored.oks}
 	entry.oks.add(uint8(r.config.Replica))
 	r.pipeline = append(r.pipeline, entry)
 	r.timers.prepare.startIfStopped(r)
-	r.emit(Event{
-		Action: ActionClientRequest, Op: p.Header.Op, Checksum: p.Header.Checksum,
-		View: p.Header.View, Request: p.Header.Request,
-	})
-	r.broadcast(p)
-	r.commitPipeline() // in a group of one, the primary is a quorum
+	if r.sendsEarly() {
+		r.emit(Event{
+			Action: ActionPrimaryStore, Op: entry.id.Op, Checksum: entry.id.Checksum, View: r.view,
+		})
+	} else {
+		r.sendPrepare(p)
+	}
+	r.commitPipeline() // the backups may have been faster, or the primary alone is a quorum
+	for _, probe := range stored.probes {
+		r.answerProbe(probe)
+	}
 }
 
 // sendPrepareOK acknowledges a prepare to the primary. It sends nothing unless this replica is a
@@ -241,12 +274,12 @@ func (r *Replica) onPrepareOK(m *wire.PrepareOK) {
 		r.refuse(RefuseNotPrimary, m)
 		return
 	}
-	entry := r.pipelineEntry(wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
-	if entry == nil {
+	oks := r.acknowledgements(wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
+	if oks == nil {
 		r.refuse(RefuseUnknownOp, m) // committed already, most likely
 		return
 	}
-	entry.oks.add(uint8(m.Replica))
+	oks.add(uint8(m.Replica))
 	r.commitPipeline()
 	r.commitWalk()
 }
@@ -268,7 +301,14 @@ func (r *Replica) commitPipeline() {
 	}
 }
 
-func (r *Replica) pipelineEntry(id wire.PrepareID) *inFlight {
+// acknowledgements returns the set of replicas that have acknowledged a prepare, or nil unless this
+// primary has sent the prepare and not committed it.
+func (r *Replica) acknowledgements(id wire.PrepareID) *replicaSet {
+	for i := range r.appending {
+		if r.config.EarlyPrepare && r.appending[i].prepare.Header.ID() == id {
+			return &r.appending[i].oks
+		}
+	}
 	if len(r.pipeline) == 0 || id.Op < r.pipeline[0].id.Op {
 		return nil
 	}
@@ -276,7 +316,7 @@ func (r *Replica) pipelineEntry(id wire.PrepareID) *inFlight {
 	if i >= wire.Op(len(r.pipeline)) || r.pipeline[i].id != id {
 		return nil
 	}
-	return &r.pipeline[i]
+	return &r.pipeline[i].oks
 }
 
 // onCommit handles the primary's heartbeat, which carries its commit number. A heartbeat of a view
@@ -303,14 +343,28 @@ func (r *Replica) onCommit(m *wire.Commit) {
 		return
 	}
 	r.heardFromPrimary()
-	if m.Commit > r.commitMax {
-		r.commitMax = m.Commit
-		r.emit(Event{Action: ActionReceiveCommit, Commit: m.Commit, View: m.View})
-		r.commitWalk()
-		if r.lacksPrepares() {
-			r.timers.repair.soon()
-		}
+	if r.learnCommit(m.Commit) && r.lacksPrepares() {
+		r.timers.repair.soon()
 	}
+}
+
+// learnCommitFrom takes the commit number from a prepare of this backup's view.
+func (r *Replica) learnCommitFrom(h *wire.PrepareHeader) {
+	if r.config.CommitFromPrepare {
+		r.learnCommit(h.Commit)
+	}
+}
+
+// learnCommit raises a backup's commit max to a commit number of its primary, and reports whether
+// that number was new. Spec ReceiveCommit.
+func (r *Replica) learnCommit(commit wire.Op) bool {
+	if commit <= r.commitMax {
+		return false
+	}
+	r.commitMax = commit
+	r.emit(Event{Action: ActionReceiveCommit, Commit: commit, View: r.view})
+	r.commitWalk()
+	return true
 }
 
 // heardFromPrimary restarts the timer that would start a view change.

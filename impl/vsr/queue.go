@@ -101,8 +101,7 @@ func (r *Replica) prepareBatch(requests []*wire.Request) {
 	p := r.newPrepare(newest)
 	p.Header.Operation, p.Body = wire.OperationBatch, wire.AppendBatch(nil, requests)
 	p.Seal()
-	r.appendPrepare(p)
-	r.appending[len(r.appending)-1].requests = requests
+	r.appendPrepare(p, requests)
 }
 
 // drainQueue prepares what waits once the pipeline has room, several requests in one prepare as

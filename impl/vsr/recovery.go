@@ -3,13 +3,16 @@ package vsr
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // recover restores view, log view, log and bodies from storage (R1, R2, R3). Commit numbers are not
 // stored; the replica restarts from its checkpoint and learns the rest from the primary. Unless the
-// storage is newly formatted, the replica starts in status recovering. Spec Restart.
+// storage is newly formatted, the replica starts in status recovering. A primary
+// therefore never continues its view, in which it may have sent a prepare that it has lost (R23).
+// Spec Restart.
 func (r *Replica) recover(stored Recovered) error {
 	l, err := stored.log()
 	if err != nil {
@@ -129,13 +132,7 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	case m.View > r.view:
 		r.refuse(RefuseNewer, m)
 	case !m.Incarnation.IsZero():
-		to, answer := m.From(), r.newStartView(r.commitMax)
-		answer.Incarnation = m.Incarnation
-		r.send(to, answer)
-		r.emit(Event{
-			Action: ActionAnswerProbe, To: to, HasTo: true, View: r.view,
-			Op: r.log.head(), Commit: r.commitMax, Incarnation: m.Incarnation,
-		})
+		r.onProbe(m)
 	case m.Head > 0 && m.View == r.view:
 		r.send(m.From(), r.newStartView(r.commitMax)) // a backup that needs newer headers
 	case r.startView != nil:
@@ -143,4 +140,30 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	default:
 		r.refuse(RefuseStatus, m) // view 0 began without a StartView
 	}
+}
+
+// onProbe answers a probe once every prepare sent so far is in this primary's log (R23).
+//
+// The prober may have acknowledged such a prepare before it crashed. It replaces its log with the
+// answer, so an earlier answer would delete a copy that this primary counts. Later prepares do not
+// matter, because a recovering replica acknowledges nothing. Spec Ahead.
+func (r *Replica) onProbe(m *wire.RequestStartView) {
+	if len(r.appending) == 0 || !r.sendsEarly() || r.mutantAnswersBeforeStore() {
+		r.answerProbe(m)
+		return
+	}
+	last := &r.appending[len(r.appending)-1]
+	last.probes = append(slices.DeleteFunc(slices.Clone(last.probes),
+		func(old *wire.RequestStartView) bool { return old.Replica == m.Replica }), m)
+}
+
+// answerProbe sends the current log to a recovering replica. Spec AnswerProbe.
+func (r *Replica) answerProbe(m *wire.RequestStartView) {
+	to, answer := m.From(), r.newStartView(r.commitMax)
+	answer.Incarnation = m.Incarnation
+	r.send(to, answer)
+	r.emit(Event{
+		Action: ActionAnswerProbe, To: to, HasTo: true, View: r.view,
+		Op: r.log.head(), Commit: r.commitMax, Incarnation: m.Incarnation,
+	})
 }

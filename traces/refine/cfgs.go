@@ -44,6 +44,14 @@ func vsrCfgs() []Cfg {
 			Bounds: Bounds{Replicas: 3, Requests: 12, Views: 8, Crashes: 6},
 		},
 		{
+			Name: "core-early-111", Verify: true,
+			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Crashes: 1, EarlyPrepare: true},
+		},
+		{
+			Name: "core-early-walks", Walks: 100, Steps: 1000,
+			Bounds: Bounds{Replicas: 3, Requests: 12, Views: 8, Crashes: 6, EarlyPrepare: true},
+		},
+		{
 			Name: "core-121", Nightly: true,
 			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 2, Crashes: 1},
 		},

@@ -84,7 +84,9 @@
 //     Their completion commutes with the replica's other inputs: it accepts nothing while it stores
 //     a view change, and whatever depends on a prepare waits for it. A crash before a write lands
 //     finds the disk of the previous step. A later crash finds the disk of the next step, with
-//     fewer messages. Executions remain choices, because votes report them.
+//     fewer messages. Executions remain choices, because votes report them. So does the
+//     primary's own write with Bounds.EarlyPrepare; only the unreduced search delivers a probe
+//     during that write.
 //   - Timers that only send fire in every state until they add no message. A timer that would also
 //     change its replica is a choice (Expire with TimerNone).
 //   - RequestPrepares, RequestStartView and RequestCheckpoint are answered at once and not kept. A

@@ -176,7 +176,7 @@ func (s *system) finishAll(n *member, out *outcome) {
 			return
 		case len(n.checkpointing.reads) > 0:
 			s.input(n, s.finishChunk(n), out)
-		case len(n.writes) > 0:
+		case len(n.writes) > 0 && !s.isSent(n, n.writes[0]):
 			s.input(n, n.finishWrite(0), out)
 		case len(n.reads) > 0:
 			s.input(n, n.finishRead(), out)
@@ -184,6 +184,12 @@ func (s *system) finishAll(n *member, out *outcome) {
 			return
 		}
 	}
+}
+
+// isSent reports whether a write is that of a prepare which the primary has sent already. Its end
+// remains a choice, because backups can act on the prepare before it (R23).
+func (s *system) isSent(n *member, w write) bool {
+	return s.bounds.EarlyPrepare && w.prepare != nil && !w.prepare.Fill && n.core.Standing().Leads
 }
 
 // crash boots n from m's disk, on which the first writes of those under way have landed.

@@ -29,6 +29,9 @@ type Bounds struct {
 	Checkpoints, Chunks, Retain, Suffix int
 	// Wipes is how many disks are lost (R16).
 	Wipes int
+	// EarlyPrepare runs the cores as the server does: with that option of [vsr.Config] (R23) and
+	// with CommitFromPrepare. It excludes Checkpoints, because Transfer.tla lacks the rule.
+	EarlyPrepare bool
 	// Defects breaks rules of the core on purpose.
 	Defects vsr.Defects
 	// Host breaks a rule of the explored hosts on purpose.
@@ -49,6 +52,9 @@ func (b Bounds) String() string {
 	}
 	if b.Wipes > 0 {
 		text += fmt.Sprintf(" wipes %d", b.Wipes)
+	}
+	if b.EarlyPrepare {
+		text += " early"
 	}
 	if b.Full {
 		text += " unreduced"
@@ -113,6 +119,7 @@ func expected(b Bounds) []string {
 	var names []string
 	for _, kind := range model.LiveActions(model.Config{
 		N: b.Replicas, MaxRequest: b.Requests, MaxView: b.Views, MaxCrash: b.Crashes, Drivers: model.Walk,
+		EarlyPrepare: b.EarlyPrepare,
 	}) {
 		if name := kind.String(); b.Replicas > 1 || !slices.Contains(ofOthers, name) {
 			names = append(names, name)
@@ -169,6 +176,10 @@ func newSystem(bounds Bounds) (*system, error) {
 	if _, err := vsr.New(s.config(&member{boots: 1}), vsr.Recovered{Formatted: true}); err != nil {
 		return nil, fmt.Errorf("explore %v: %w", bounds, err)
 	}
+	if bounds.EarlyPrepare && bounds.Checkpoints > 0 {
+		return nil, fmt.Errorf("explore %v: Transfer.tla has no EarlyPrepare; leave out that or the "+
+			"checkpoints", bounds)
+	}
 	var err error
 	if s.transfer, err = newTransferModel(s); err != nil {
 		return nil, err
@@ -182,6 +193,9 @@ func (s *system) firstBelief() *belief {
 		return nil
 	}
 	states := conform.Begin(s.bounds.Replicas)
+	if s.bounds.EarlyPrepare {
+		states = conform.BeginEarly(s.bounds.Replicas)
+	}
 	return s.internBelief(&belief{states: states, after: map[*outcome]*belief{}})
 }
 
@@ -190,7 +204,7 @@ func (s *system) brokenInvariant(b conform.Belief) string {
 	config := model.Config{
 		N:          s.bounds.Replicas,
 		MaxRequest: model.Unbounded, MaxView: model.Unbounded, MaxCrash: model.Unbounded,
-		Drivers: model.Walk,
+		Drivers: model.Walk, EarlyPrepare: s.bounds.EarlyPrepare,
 	}
 	for _, state := range b.States() {
 		for _, p := range model.Invariants(config) {

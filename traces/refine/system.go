@@ -112,6 +112,7 @@ func (s *system) config(n *member) vsr.Config {
 		Incarnation:  wire.Incarnation{Hi: uint64(n.id) + 1, Lo: n.boots},
 		Suffix:       s.bounds.Suffix,
 		RecordEvents: true, Defects: s.bounds.Defects,
+		EarlyPrepare: s.bounds.EarlyPrepare, CommitFromPrepare: s.bounds.EarlyPrepare,
 	}
 }
 

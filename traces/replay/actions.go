@@ -17,6 +17,7 @@ var actions = map[string]func(d *driver, r int, args traces.Args) error{
 	traces.ActionReceivePrepare:         (*driver).receivePrepare,
 	traces.ActionPrimaryCommit:          (*driver).primaryCommit,
 	traces.ActionReceiveCommit:          (*driver).receiveCommit,
+	traces.ActionPrimaryStore:           (*driver).primaryStore,
 	traces.ActionWalkExecute:            (*driver).walkExecute,
 	traces.ActionRepairPrepare:          (*driver).repairPrepare,
 	traces.ActionStartViewChange:        (*driver).startViewChange,
@@ -36,8 +37,19 @@ func (d *driver) clientRequest(r int, args traces.Args) error {
 		Number: wire.RequestNumber(args.Request), Operation: statemachine.RegisterWrite,
 		Body: statemachine.RegisterBody(1, args.Request),
 	})
-	d.finishWrites(r)
-	d.names.bind(args.Checksum, d.cluster.State(r).HeadChecksum)
+	if !d.early {
+		d.finishWrites(r)
+	}
+	if len(d.happened) > 0 {
+		d.names.bind(args.Checksum, d.happened[0].event.Checksum)
+	}
+	return nil
+}
+
+func (d *driver) primaryStore(r int, _ traces.Args) error {
+	if d.cluster.Writes(r) > 0 {
+		d.cluster.FinishWrite(r, 0)
+	}
 	return nil
 }
 

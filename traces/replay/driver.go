@@ -20,6 +20,7 @@ const never = 1 << 30
 type driver struct {
 	cluster *sim.Cluster
 	names   names
+	early   bool // the header's EarlyPrepare
 	// happened are the actions that the cores took since the last step.
 	happened []happened
 	// inHand is the message that was delivered last in this step, as text; empty if none was.
@@ -31,10 +32,11 @@ type happened struct {
 	event   vsr.Event
 }
 
-func newDriver(replicas int) (*driver, error) {
-	d := &driver{names: newNames()}
+func newDriver(header traces.Header) (*driver, error) {
+	d := &driver{names: newNames(), early: header.EarlyPrepare}
 	cluster, err := sim.NewCluster(sim.Config{
-		Seed: 1, Replicas: replicas, Machine: statemachine.NewRegister,
+		Seed: 1, Replicas: header.Replicas, Machine: statemachine.NewRegister,
+		EarlyPrepare: header.EarlyPrepare,
 		Timers: vsr.Timers{
 			PrepareTicks: never, CommitTicks: 1, HeartbeatTicks: never, ViewChangeTicks: never,
 			ViewChangeStatusTicks: never, ProbeTicks: 1, RepairTicks: 1,

@@ -45,7 +45,10 @@ func Trace(t *traces.Trace) (Report, error) {
 			Want: `source "model": only a model's trace can be replayed`,
 		}
 	}
-	d, err := newDriver(t.Header.Replicas)
+	if err := checkWaits(t); err != nil {
+		return report, err
+	}
+	d, err := newDriver(t.Header)
 	if err != nil {
 		return report, err
 	}
@@ -75,6 +78,25 @@ func Trace(t *traces.Trace) (Report, error) {
 		}
 	}
 	return report, nil
+}
+
+// checkWaits refuses a correct trace in which a primary changes its view or answers a probe while
+// it writes a prepare. The model allows that, but a core always waits for the write (R23).
+func checkWaits(t *traces.Trace) error {
+	writing := map[int]bool{}
+	for _, e := range t.Events {
+		s := &e.After
+		leaves := s.Status != traces.StatusRecovering && len(s.Pipeline) == 0
+		if t.Header.Mutant == "" && writing[e.Replica] &&
+			(leaves || e.Action == traces.ActionAnswerProbe) {
+			return &traces.FormatError{
+				Path: t.Path, Line: e.Line(), Got: e.Action + " while the primary writes a prepare",
+				Want: "PrimaryStore first: the code waits for that write",
+			}
+		}
+		writing[e.Replica] = len(s.Pipeline) == 2 && s.Pipeline[1] > s.OpHead
+	}
+	return nil
 }
 
 // follow drives event after event and compares all replicas after each.

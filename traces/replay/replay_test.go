@@ -20,6 +20,11 @@ func bounds(request, view, crash int) vsr.Config {
 	}
 }
 
+func early(c vsr.Config) vsr.Config {
+	c.EarlyPrepare = true
+	return c
+}
+
 func requireFollowed(t *testing.T, all []*traces.Trace) {
 	t.Helper()
 	require.NotEmpty(t, all)
@@ -51,6 +56,25 @@ func TestCoresFollowWalksBeyondTheBounds(t *testing.T) {
 	requireFollowed(t, all)
 }
 
+// R23. A core waits for its own write where the model need not, and such a trace is an error.
+func TestCoresFollowEarlyPreparesUnlessTheyMustWait(t *testing.T) {
+	t.Parallel()
+	all, err := generate.Walks(early(bounds(6, 2, 2)), 1, 60, 60, generate.Options{})
+	require.NoError(t, err)
+	followed := 0
+	for _, trace := range all {
+		report, err := replay.Trace(trace)
+		if err != nil {
+			require.ErrorContains(t, err, "while the primary writes a prepare")
+			continue
+		}
+		require.True(t, report.Passed, report.Reason)
+		followed++
+	}
+	require.Greater(t, followed, 20)
+	require.Less(t, followed, len(all))
+}
+
 // counterexample finds a mutant's shortest counterexample and writes it as a trace.
 func counterexample(t *testing.T, name string, c vsr.Config) *traces.Trace {
 	t.Helper()
@@ -76,7 +100,8 @@ func TestCoresRefuseCounterexamples(t *testing.T) {
 		"no_nonce": bounds(1, 1, 1), "volatile_view": bounds(1, 1, 1),
 		"send_first": bounds(1, 1, 1), "same_view_sv": bounds(1, 1, 0),
 		"start_hollow": bounds(1, 1, 0), "dvc_drops_hollow": bounds(1, 2, 0),
-		"stall_truncates": bounds(1, 2, 0),
+		"stall_truncates": bounds(1, 2, 0), "commit_before_store": early(bounds(1, 0, 0)),
+		"answer_before_store": early(bounds(1, 0, 1)), "primary_resumes": early(bounds(2, 0, 1)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -25,6 +25,8 @@
 //	        [suffix=N]        committed headers that a view change carries; with few of them,
 //	                          and checkpoints, a lagging replica needs state transfer
 //	        [chunk=N]         bytes of a checkpoint sent at a time
+//	        [early_prepare]   as in the server: a primary sends a prepare while it writes it
+//	                          (R23), and backups learn the commit number from prepares
 //	request [n=N] [to=rI]     send N writes to the primary, or to rI
 //	drop COMMAND [from=rI] [to=rI] [op=N]
 //	                          drop matching packets from now on ("any" matches every command)

@@ -118,12 +118,14 @@ func (s *stage) start(c command) error {
 	if err != nil {
 		return err
 	}
+	_, early := c.lookup("early_prepare")
 	*s = stage{
 		out: s.out, held: map[held]bool{}, votes: map[string]string{},
 		answered: map[wire.RequestNumber]bool{},
 	}
 	cluster, err := sim.NewCluster(sim.Config{
 		Seed: 1, Replicas: replicas, Timers: vsr.DefaultTimers(), Defects: defects,
+		EarlyPrepare: early, CommitFromPrepare: early,
 		Suffix: suffix, Checkpoints: sim.Checkpoints{ChunkBytes: chunk},
 		Machine: statemachine.NewRegister, OnEvent: s.onEvent, OnReply: s.onReply,
 		OnRead: s.onRead, OnReadRefused: s.onReadRefused,

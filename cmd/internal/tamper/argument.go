@@ -11,6 +11,7 @@ import (
 // after the event stays as it is, so that only the parameter can give the event away.
 var arguments = map[string][]func(e *traces.Event){
 	traces.ActionClientRequest:  {anotherOp, anotherChecksum},
+	traces.ActionPrimaryStore:   {anotherOp, anotherChecksum},
 	traces.ActionReceivePrepare: {anotherOp, anotherChecksum},
 	traces.ActionPrimaryCommit:  {anotherOp, anotherChecksum},
 	traces.ActionWalkExecute:    {anotherOp, anotherChecksum},
@@ -66,5 +67,9 @@ func ChangeArgument(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool)
 	changed.Events = slices.Clone(t.Events)
 	e := &changed.Events[at]
 	of[random.IntN(len(of))](e)
+	if t.Header.EarlyPrepare && e.Action == traces.ActionClientRequest &&
+		e.Args.Op == t.Events[at].Args.Op {
+		return Mutation{}, false // This event is the first to give the checksum, so any will do.
+	}
 	return Mutation{&changed, e.Line(), e.Line(), e.Action + " with a changed argument"}, true
 }

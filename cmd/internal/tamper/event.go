@@ -143,7 +143,7 @@ func cannotMakeUp(before traces.ReplicaState, dropped, next traces.Event) bool {
 // counts names what an action raises by exactly one, empty if nothing.
 func counts(action string) string {
 	switch action {
-	case traces.ActionClientRequest, traces.ActionReceivePrepare:
+	case traces.ActionClientRequest, traces.ActionPrimaryStore, traces.ActionReceivePrepare:
 		return "op_head"
 	case traces.ActionWalkExecute:
 		return "commit_min"
@@ -157,6 +157,7 @@ var changes = map[string][]string{
 	traces.ActionClientRequest: {
 		"op_head", "head_checksum", "contiguous", "hollow", "pipeline", "stop",
 	},
+	traces.ActionPrimaryStore:   {"op_head", "head_checksum", "contiguous", "stop"},
 	traces.ActionReceivePrepare: {"op_head", "head_checksum", "contiguous", "hollow", "stop"},
 	traces.ActionPrimaryCommit:  {"commit_min", "commit_max", "pipeline", "stop"},
 	traces.ActionReceiveCommit:  {"commit_max", "stop"},

@@ -199,7 +199,7 @@ func DefectNames() ([]string, error) {
 }
 
 // defectBounds gives the bounds of an exhaustive search for the defects that only show after a
-// disk loss or during a state transfer. The recorded runs of the simulator have neither.
+// disk loss, during a state transfer or within one write. Recorded runs have these never or rarely.
 //
 //nolint:exhaustive // The simulator finds the other defects.
 var defectBounds = map[vsr.Defects]refine.Bounds{
@@ -207,6 +207,7 @@ var defectBounds = map[vsr.Defects]refine.Bounds{
 	vsr.DefectWipedAnyView:      {Replicas: 3, Views: 1, Wipes: 1},
 	vsr.DefectTransferRewinds:   {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1},
 	vsr.DefectLoose:             {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1},
+	vsr.DefectAnswerBeforeStore: {Replicas: 3, Requests: 1, Crashes: 1, EarlyPrepare: true},
 	vsr.DefectFetchOutlivesView: {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1, Views: 1},
 }
 

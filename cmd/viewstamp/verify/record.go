@@ -61,7 +61,7 @@ func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
 // TraceHeader is the header of a recorded run's trace.
 func TraceHeader(options sim.Options) traces.Header {
 	header := record.Header(options.Seed, max(options.Replicas, vsrReplicas), spec.SHA256("VSR"))
-	header.Commit = Revision()
+	header.Commit, header.EarlyPrepare = Revision(), options.EarlyPrepare()
 	header.Checkpoints = options.Faults == sim.FaultsSwarm && !options.NoCheckpoints
 	return header
 }

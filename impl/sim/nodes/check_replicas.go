@@ -262,9 +262,10 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		}
 		w.batches.sent(c.s.result, w, m)
 		w.prepared[at] = m.Header.Checksum
-		c.stored(p, group, m.Header.ID(), "sends")
-		c.promised(p, group, m.Header.View, m.Header.ID())
+		c.committedOwn(p, group, viewOp{m.Header.View, m.Header.Commit})
 		c.served(p, group, m)
+	case *wire.Commit:
+		c.committedOwn(p, group, viewOp{m.View, m.Commit})
 	case *wire.RepairPrepare:
 		w.see(&m.Prepare)
 		c.repairs(p, m)
@@ -288,8 +289,18 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 	case *wire.RequestPrepares:
 		c.asksInVain(p, m, p.state(group))
 		c.asksForNext(p, m, p.state(group))
-	case *wire.Request, *wire.Reply, *wire.Commit, *wire.RequestStartView,
+	case *wire.Request, *wire.Reply, *wire.RequestStartView,
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk:
+	}
+}
+
+// committedOwn requires that a primary has stored an op of its view that it reports as committed.
+// Sending the prepare promised nothing, because the primary was still writing it (R23).
+func (c *checker) committedOwn(p *process, group wire.GroupID, at viewOp) {
+	if checksum, sent := c.groups[group].prepared[at]; sent && c.leads(p, at.view) {
+		id := wire.PrepareID{Op: at.op, Checksum: checksum}
+		c.stored(p, group, id, "commits")
+		c.promised(p, group, at.view, id)
 	}
 }
 

@@ -75,6 +75,7 @@ func (s *simulation) forgeryOf(m wire.Message, at *vsr.Standing) wire.Message {
 		forged := *m
 		forged.Header.Op += wire.Op(s.chances.moments.IntN(2))
 		forged.Header.Parent = otherHistory
+		forged.Header.Commit = min(m.Header.Commit, at.CommitMax) // A backup cannot check that number.
 		forged.Seal()
 		return &forged
 	case *wire.PrepareOK:

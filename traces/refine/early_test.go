@@ -1,0 +1,29 @@
+package refine
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/model/explore"
+)
+
+// R23. Only the unreduced search delivers a probe while the primary writes.
+func TestAProbeDuringThePrimarysWriteRefinesTheModel(t *testing.T) {
+	t.Parallel()
+	bounds := Bounds{Replicas: 2, Requests: 1, Crashes: 1, EarlyPrepare: true, Full: true}
+	r, err := Check(t.Context(), bounds, explore.Options{})
+	require.NoError(t, err)
+	assert.Empty(t, r.Story)
+	assert.Empty(t, r.Missing)
+
+	bounds.Defects = vsr.DefectAnswerBeforeStore
+	r, err = Check(t.Context(), bounds, explore.Options{})
+	require.NoError(t, err)
+	assert.Contains(t, r.Story, "Recover")
+
+	bounds.Checkpoints = 1
+	assert.ErrorContains(t, Supported(bounds), "Transfer.tla has no EarlyPrepare")
+}

@@ -108,6 +108,9 @@ type Host struct {
 	repair      repair
 	incoming    *incoming
 	pins        []*pin
+	// served has the tick at which each large prepare was sent for repair.
+	served map[served]int
+	ticks  int
 	// preflight is what this primary has prepared in view and not executed.
 	preflight clienttable.Preflight
 	view      wire.View
@@ -181,6 +184,7 @@ func NewHost(
 	h := &Host{
 		config: config, storage: storage, group: group, clock: clock, network: network,
 		sessions: statemachine.NewSessions(machine, config.Sessions), discarded: boot.Discarded,
+		served: map[served]int{},
 	}
 	if err := h.restore(&boot); err != nil {
 		storage.forget(config.Group)
@@ -415,10 +419,16 @@ func (h *Host) carryOut(out *vsr.Output) {
 func (h *Host) read(read vsr.Read) {
 	answer := vsr.PreparesRead{To: read.To}
 	for _, id := range read.IDs {
+		if _, recent := h.served[served{read.To, id}]; recent {
+			continue
+		}
 		p, err := h.body(id)
 		if err != nil {
 			h.inputs = append(h.inputs, vsr.PrepareLost{ID: id})
 			continue
+		}
+		if len(p.Body) > servedBytes && read.To != h.config.Replica {
+			h.served[served{read.To, id}] = h.ticks
 		}
 		answer.Prepares = append(answer.Prepares, p)
 	}

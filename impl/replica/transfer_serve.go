@@ -15,6 +15,15 @@ import (
 // pinTicks is how long a checkpoint stays pinned after a peer has asked for a part of it.
 const pinTicks = 500
 
+// A replica that is behind asks for the next prepares while earlier answers are still on their way.
+// A body of more than servedBytes therefore goes to a peer at most once in servedTimeouts of repair.
+const servedBytes, servedTimeouts = 1024, 5
+
+type served struct {
+	to wire.ReplicaID
+	id wire.PrepareID
+}
+
 // pin is a checkpoint that is being sent. Newer checkpoints do not end the transfer: the snapshot
 // stays in memory, and no segment is removed.
 type pin struct {

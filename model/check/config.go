@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/host"
+	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -110,6 +111,11 @@ func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
 // hostConfig returns the Go model's configuration for a cfg of module Host.
 func hostConfig(cfg spec.Cfg) (host.Config, error) {
 	return configOf(cfg, func(r *reader, c *host.Config) { c.Bugs = bugsOf[host.Bug](r) })
+}
+
+// idleConfig returns the Go model's configuration for a cfg of module Idle.
+func idleConfig(cfg spec.Cfg) (idle.Config, error) {
+	return configOf(cfg, func(r *reader, c *idle.Config) { c.Bugs = bugsOf[idle.Bug](r) })
 }
 
 // JournalConfig returns the Go model's configuration for a cfg of module Journal.

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/host"
+	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -52,6 +53,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Planes":           namesOf(planes.Bugs()),
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
 		"Host":             namesOf(host.Bugs()),
+		"Idle":             namesOf(idle.Bugs()),
 		"LogSpace":         namesOf(logspace.Bugs()),
 	}
 	for _, module := range modelled {

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/host"
+	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -29,6 +30,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
+	"Idle":             plain(idleConfig, idle.Model, idle.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
 	"LogSpace":         spaceSubject,

@@ -32,6 +32,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"ConsumerGroups", "model/consumergroups", "ActionKind", ""},
 	{"Planes", "model/planes", "ActionKind", ""},
 	{"Host", "model/internal/host", "ActionKind", ""},
+	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"LogSpace", "model/logspace", "ActionKind", ""},
 }
 

@@ -1,6 +1,7 @@
 // Package datadir defines the layout of a node's data directory.
 //
 //	superblock.a, superblock.b       the two copies of the superblock, written via superblock.tmp
+//	superblock.base-NAME.a and .b    the part of a large superblock that has not changed lately
 //	lock                             locked by the running process; it stays after a crash
 //	wal/                             the write-ahead log of all groups
 //	set-aside/                       committed ops that a group has lost; usually absent

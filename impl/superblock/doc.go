@@ -13,6 +13,15 @@
 // Apache Iggy alternates between its two files instead, so the valid file beside a damaged one may
 // be the older.
 //
+// # Base
+//
+// Rewriting thousands of groups for a change to one would make an update slow. A record of more than
+// 256 groups is therefore split. Its base, superblock.base-NAME.a and .b, is a record of version 1
+// with all groups at some time, and is never changed. The two copies have version 2, name the base,
+// and hold only the groups that have changed since. When those exceed 256, or groups are dropped,
+// the update writes both files of a new base, then the two copies, and then removes the old base. A
+// copy counts as damaged if neither file of its base is intact.
+//
 // # Errors
 //
 // Damage is never taken for a fresh disk. [Read] has three outcomes, and the error for [Unreadable]
@@ -39,12 +48,13 @@
 //
 //	offset  bytes
 //	     0      4  magic       "VSSB"
-//	     4      2  version     1; magic and version stay where they are in every version
+//	     4      2  version     1, or 2 with a base; magic and version never move
 //	     6      2  zero
 //	     8      8  sequence    of the update, from 1
 //	    16     16  cluster
 //	    32      4  groups      how many follow, 0 to 65,536
-//	    36     12  zero
+//	    36      4  zero
+//	    40      8  base        low 64 bits of the base's digest, with bit 0 set; zero in version 1
 //	    48     16  checksum    of bytes 0 to 47 and of all bytes from 64 on
 //	    64         groups, 72 bytes each:
 //	             0      8  group

@@ -1,6 +1,7 @@
 package superblock
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -52,8 +53,8 @@ func (Unreadable) isOutcome() {}
 func (u Unreadable) Error() string {
 	switch u.Why {
 	case WhyOtherVersion:
-		return fmt.Sprintf("superblock %s has version %d, expected %d: start the program that "+
-			"wrote it", u.File, u.Version, Version)
+		return fmt.Sprintf("superblock %s has version %d, expected %d or %d: start the program "+
+			"that wrote it", u.File, u.Version, Version, versionBased)
 	case WhyMissing:
 		return fmt.Sprintf("no superblock, although %s has files: expected a directory that "+
 			"'viewstamp format' made; if the superblock is lost, give this replica an empty "+
@@ -110,9 +111,13 @@ type copyOf struct {
 	file    string
 	missing bool
 	content []byte
-	record  Record
+	head    head
 	version uint16
 	why     Why // Zero if the record is good.
+	// record includes the groups of the base, whose content and files follow, an intact file last.
+	record    Record
+	base      []byte
+	baseFiles []string
 }
 
 func (c copyOf) good() bool { return !c.missing && c.why == 0 }
@@ -137,6 +142,9 @@ func read(disk storage.Disk, directory string, beside []string) (Outcome, [2]cop
 	for i, name := range []string{FileA, FileB} {
 		var err error
 		if copies[i], err = readCopy(disk, path.Join(directory, name), &copies[0]); err != nil {
+			return nil, copies, err
+		}
+		if err := copies[i].resolve(disk, directory); err != nil {
 			return nil, copies, err
 		}
 	}
@@ -223,9 +231,11 @@ func readCopy(disk storage.Disk, name string, before *copyOf) (c copyOf, err err
 	}
 	c.content = c.content[:n]
 	if n > 0 && string(c.content) == string(before.content) {
-		c.record, c.version, c.why = before.record, before.version, before.why
+		c.head, c.version, c.why = before.head, before.version, before.why
 		return c, nil
 	}
-	c.record, c.version, c.why = decode(c.content)
+	if c.head.Record, c.version, c.why = decode(c.content); c.why == 0 {
+		c.head.base = binary.LittleEndian.Uint64(c.content[offsetBase:])
+	}
 	return c, nil
 }

@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	// Version is the only version of the record that this package writes and reads.
-	Version = 1
+	// Version is that of a record which holds all its groups, versionBased that of one with a base.
+	Version      = 1
+	versionBased = 2
 	// GroupsMax bounds the groups of a record.
 	GroupsMax = 1 << 16
 
@@ -23,6 +24,7 @@ const (
 	offsetCluster  = 16
 	offsetGroups   = 32
 	offsetReserved = 36
+	offsetBase     = 40
 	offsetChecksum = 48
 	offsetState    = 8 // In a group.
 )
@@ -62,10 +64,13 @@ func compareGroup(s GroupState, group wire.GroupID) int {
 }
 
 // encode returns the bytes of the record.
-func (r Record) encode() []byte {
+func (r Record) encode() []byte { return head{Record: r}.encode() }
+
+func (r head) encode() []byte {
 	b := make([]byte, headerBytes, headerBytes+len(r.Groups)*groupBytes)
 	copy(b, magic)
-	binary.LittleEndian.PutUint16(b[offsetVersion:], Version)
+	binary.LittleEndian.PutUint16(b[offsetVersion:], versionOf(r.base))
+	binary.LittleEndian.PutUint64(b[offsetBase:], r.base)
 	binary.LittleEndian.PutUint64(b[offsetSequence:], r.Sequence)
 	appendUint128(b[:offsetCluster], wire.Uint128(r.Cluster))
 	binary.LittleEndian.PutUint32(b[offsetGroups:], uint32(len(r.Groups)))
@@ -75,6 +80,13 @@ func (r Record) encode() []byte {
 	}
 	appendUint128(b[:offsetChecksum], wire.Uint128(checksum(b)))
 	return b
+}
+
+func versionOf(base uint64) uint16 {
+	if base != 0 {
+		return versionBased
+	}
+	return Version
 }
 
 // checksum covers all of a record but the checksum itself.
@@ -129,7 +141,7 @@ func torn(b []byte) (version uint16, why Why) {
 		return 0, WhyDamaged
 	}
 	version = binary.LittleEndian.Uint16(b[offsetVersion:])
-	if version != Version {
+	if version != Version && version != versionBased {
 		return version, WhyOtherVersion
 	}
 	return version, WhyDamaged
@@ -137,11 +149,11 @@ func torn(b []byte) (version uint16, why Why) {
 
 // checkBytes verifies what can be said without looking at the groups.
 func checkBytes(b []byte, version uint16) Why {
-	if version != Version {
+	if expected := versionOf(binary.LittleEndian.Uint64(b[offsetBase:])); version != expected {
 		// A version of its own, or a damaged one? With ours in its place it may verify.
 		ours := slices.Clone(b)
-		binary.LittleEndian.PutUint16(ours[offsetVersion:], Version)
-		if checkBytes(ours, Version) != WhyDamaged {
+		binary.LittleEndian.PutUint16(ours[offsetVersion:], expected)
+		if version == Version || version == versionBased || checkBytes(ours, expected) != WhyDamaged {
 			return WhyDamaged
 		}
 		return WhyOtherVersion
@@ -152,7 +164,7 @@ func checkBytes(b []byte, version uint16) Why {
 		return WhyDamaged
 	case groups > GroupsMax || len(b) != headerBytes+int(groups)*groupBytes:
 		return WhyInvalid
-	case !zero(b[offsetVersion+2 : offsetSequence]), !zero(b[offsetReserved:offsetChecksum]):
+	case !zero(b[offsetVersion+2 : offsetSequence]), !zero(b[offsetReserved:offsetBase]):
 		return WhyInvalid
 	case binary.LittleEndian.Uint64(b[offsetSequence:]) == 0:
 		return WhyInvalid

@@ -57,6 +57,7 @@ type Store struct {
 	disk      storage.Disk
 	directory string
 	record    Record
+	head      head  // What the two copies hold of the record.
 	failure   error // What poisoned the store.
 }
 
@@ -124,12 +125,20 @@ func Open(
 // process leaves names in the page cache that count as clean and are not on the disk, and
 // only a new rename brings them there.
 func (s *Store) settle(copies [2]copyOf) error {
-	content := s.record.encode()
 	if !copies[1].good() || copies[1].record.Sequence < s.record.Sequence {
 		copies[0], copies[1] = copies[1], copies[0]
 	}
-	for _, c := range copies {
-		if err := s.replaceFile(c.file, content); err != nil {
+	newest := &copies[1]
+	s.head = newest.head
+	if err := s.replaceFiles(newest.base, newest.baseFiles...); err != nil {
+		return err
+	}
+	return s.replaceFiles(s.head.encode(), copies[0].file, newest.file)
+}
+
+func (s *Store) replaceFiles(content []byte, names ...string) error {
+	for _, name := range names {
+		if err := s.replaceFile(name, content); err != nil {
 			return err
 		}
 	}
@@ -156,7 +165,7 @@ func (s *Store) Write(changes ...GroupState) error {
 	}
 	next := Record{
 		Sequence: s.record.Sequence + 1, Cluster: s.record.Cluster,
-		Groups: slices.Clone(s.record.Groups),
+		Groups: append(make([]GroupState, 0, len(s.record.Groups)+len(changes)), s.record.Groups...),
 	}
 	for _, change := range changes {
 		if err := next.set(change); err != nil {
@@ -167,7 +176,7 @@ func (s *Store) Write(changes ...GroupState) error {
 		return fmt.Errorf("write superblock: %d groups, expected at most %d",
 			len(next.Groups), GroupsMax)
 	}
-	if err := s.replace(next); err != nil {
+	if err := s.replace(next, changes...); err != nil {
 		return fmt.Errorf("write superblock: %w", err)
 	}
 	return nil
@@ -181,10 +190,12 @@ func (s *Store) Drop(groups ...wire.GroupID) error {
 	if s.failure != nil {
 		return fmt.Errorf("write superblock: %w: %w", ErrPoisoned, s.failure)
 	}
+	groups = slices.Sorted(slices.Values(groups))
 	next := Record{
 		Sequence: s.record.Sequence + 1, Cluster: s.record.Cluster,
 		Groups: slices.DeleteFunc(slices.Clone(s.record.Groups), func(g GroupState) bool {
-			return slices.Contains(groups, g.Group)
+			_, dropped := slices.BinarySearch(groups, g.Group)
+			return dropped
 		}),
 	}
 	if len(next.Groups) == len(s.record.Groups) {
@@ -240,8 +251,15 @@ func forward(from, to GroupState) error {
 
 // replace writes both copies, one after the other, so that one of them is whole at every
 // moment. As long as the first is not touched a failure leaves everything as it was.
-func (s *Store) replace(next Record) error {
-	content := next.encode()
+func (s *Store) replace(next Record, changes ...GroupState) error {
+	h, err := s.nextHead(next, changes)
+	if err != nil {
+		if !errors.Is(err, storage.ErrFull) {
+			s.failure = err
+		}
+		return err
+	}
+	content := h.encode()
 	for i, name := range []string{FileA, FileB} {
 		if err := s.replaceFile(path.Join(s.directory, name), content); err != nil {
 			if i > 0 || !errors.Is(err, storage.ErrFull) {
@@ -250,8 +268,11 @@ func (s *Store) replace(next Record) error {
 			return err
 		}
 	}
-	s.record = next
-	return nil
+	rebased := h.base != s.head.base
+	if s.record, s.head = next, h; rebased {
+		s.failure = s.removeBases()
+	}
+	return s.failure
 }
 
 // replaceFile gives a file new content in one step: a crash leaves the old or the new.

@@ -90,7 +90,7 @@ func put(t require.TestingT, disk storage.Disk, name string, content []byte) {
 // newer is a record of a version that this program does not know.
 func newer(t require.TestingT) []byte {
 	b := image(t, 1)
-	binary.LittleEndian.PutUint16(b[4:], 2)
+	binary.LittleEndian.PutUint16(b[4:], 3)
 	binary.LittleEndian.PutUint64(b[56:], 0x5eed)
 	return b
 }
@@ -141,16 +141,16 @@ func TestOutcomes(t *testing.T) {
 			nil, now[:3], unreadable(superblock.WhyDamaged, 0, "superblock.b"),
 		},
 		"a newer version that is cut off, beside one that we can": {
-			now, newer(t)[:20], unreadable(superblock.WhyOtherVersion, 2, "superblock.b"),
+			now, newer(t)[:20], unreadable(superblock.WhyOtherVersion, 3, "superblock.b"),
 		},
 		"a file without content": {
 			[]byte{}, nil, unreadable(superblock.WhyEmptyFile, 0, "superblock.a"),
 		},
 		"a newer version": {
-			newer(t), newer(t), unreadable(superblock.WhyOtherVersion, 2, "superblock.a"),
+			newer(t), newer(t), unreadable(superblock.WhyOtherVersion, 3, "superblock.a"),
 		},
 		"a newer version beside one that we can": {
-			now, newer(t), unreadable(superblock.WhyOtherVersion, 2, "superblock.b"),
+			now, newer(t), unreadable(superblock.WhyOtherVersion, 3, "superblock.b"),
 		},
 		"one sequence with two contents": {
 			now, conflicting, unreadable(superblock.WhyConflict, 1, "superblock.a"),
@@ -383,7 +383,8 @@ func TestBadDirectories(t *testing.T) {
 			"'viewstamp format --replace'"},
 		"a newer version": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", newer(t), 0o600))
-		}, "superblock node/superblock.a has version 2, expected 1: start the program that wrote it"},
+		}, "superblock node/superblock.a has version 3, expected 1 or 2: start the program that " +
+			"wrote it"},
 		"another cluster": {func(t *testing.T, dir string) {
 			b := image(t, 0)
 			require.NoError(t, os.WriteFile(dir+"/superblock.a", b, 0o600))

@@ -62,6 +62,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 		}
 		return nil, fmt.Errorf("open client: %w", err)
 	}
+	main.learn(c.addresses()...)
 	return c, nil
 }
 

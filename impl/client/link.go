@@ -73,6 +73,10 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
 	}
 	l.moves, l.refusedAt = 0, time.Time{}
+	if l.conn != nil && l.options.silent(l.address) {
+		l.close()
+		l.session.Disconnected()
+	}
 	outcome := l.drive(ctx, l.session.Submit(r))
 	if outcome.Verdict != Succeeded && outcome.Cause == nil {
 		outcome.Cause = l.cause(ctx, outcome)
@@ -129,7 +133,10 @@ func (l *link) drive(ctx context.Context, out Output) Outcome {
 func (l *link) connect(ctx context.Context) Output {
 	address := l.known[l.next%len(l.known)]
 	l.next++
-	conn, err := l.options.Dial(ctx, address)
+	conn, err := net.Conn(nil), errSilent
+	if !l.options.silent(address) {
+		conn, err = l.options.Dial(ctx, address)
+	}
 	if err != nil {
 		l.trouble = fmt.Errorf("connect to %s: %w", address, err)
 		l.failures++
@@ -188,16 +195,18 @@ func (l *link) lost(ctx context.Context, err error) Output {
 	return out
 }
 
-// limit sets the connection's deadline, and lets the end of the context break the wait. The
-// function that it returns ends that.
-func (l *link) limit(ctx context.Context) func() bool {
+// limit sets the connection's deadline, and lets the end of the context or a failed ping break the
+// wait. The function that it returns ends that.
+func (l *link) limit(ctx context.Context) func() {
 	until := time.Now().Add(l.options.Silence)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
 		until = deadline
 	}
 	conn := l.conn
 	_ = conn.SetDeadline(until) // Where it fails, reading and writing do.
-	return context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	unwatch := l.options.watch(conn, l.address)
+	return func() { stop(); unwatch() }
 }
 
 func (l *link) write(ctx context.Context, frame []byte) Output {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -26,10 +27,11 @@ type Options struct {
 	// Timeout bounds a request whose context has no deadline: 30 s.
 	Timeout time.Duration
 	// Silence is how long a node may say nothing before another one is tried: 5 s. What was
-	// asked of it may still be executed.
+	// asked of it may still be executed. A node that does not answer a ping either is left after 2 s,
+	// or after two fifths of a longer Silence.
 	Silence time.Duration
 	// Pause is what lies between two tries: 50 ms, with jitter. After failed connections it
-	// doubles, up to PauseMax: 2 s.
+	// doubles, up to PauseMax: 500 ms.
 	Pause, PauseMax time.Duration
 	// Patience is how long a node may refuse before another one is tried: 2 s.
 	Patience time.Duration
@@ -39,6 +41,9 @@ type Options struct {
 	Recorder *Recorder
 	// Dial opens a connection; by default TCP, then TLS if that is set.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+
+	// failedPings maps an address to the time at which its node last failed a ping.
+	failedPings *sync.Map
 }
 
 // Limits of what the default dialer waits for.
@@ -59,8 +64,9 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Timeout, 30*time.Second)
 	orElse(&o.Silence, 5*time.Second)
 	orElse(&o.Pause, 50*time.Millisecond)
-	orElse(&o.PauseMax, 2*time.Second)
+	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
+	o.failedPings = &sync.Map{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

@@ -1,0 +1,47 @@
+package client_test
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/client"
+)
+
+// stoppable is a connection whose writes go nowhere once its node has stopped.
+type stoppable struct {
+	net.Conn
+	stopped *atomic.Bool
+}
+
+func (s stoppable) Write(b []byte) (int, error) {
+	if s.stopped.Load() {
+		return len(b), nil
+	}
+	return s.Conn.Write(b)
+}
+
+// The client is given one address. The request's time ends before Silence does.
+func TestAStoppedNodeIsLeftBeforeSilenceEnds(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 3)
+	first := cluster.Addresses()[0]
+	var stopped atomic.Bool
+	c := open(t, cluster, func(o *client.Options) {
+		o.Addresses, o.Silence, o.Timeout = []string{first}, 15*time.Second, 14*time.Second
+		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			if address == first && err == nil {
+				conn = stoppable{conn, &stopped}
+			}
+			return conn, err
+		}
+	})
+	cluster.SetPrimary(1, 1)
+	stopped.Store(true)
+	require.NoError(t, c.Ping(t.Context()))
+}

@@ -49,21 +49,26 @@ func (b *Broker) attempt(ctx context.Context, g *Group, request *wire.Request, h
 ) {
 	request.Cluster, request.Group = b.cluster, g.id
 	clock := b.around.Clock
-	for ; ; held = true {
-		w, began := &waiter{answered: make(chan struct{})}, clock.Now()
+	for pause := b.config.Tick; ; {
+		w := &waiter{answered: make(chan struct{})}
 		if !g.Ask(request, w) && !held {
 			return g.refusal(request, protocol.StatusNotAccepted), false
 		}
-		if clock.Wait(ctx, w.answered, retryPause) {
-			if !protocol.Status(w.reply.Status).Open() || !held {
-				return w.reply, held
-			}
-			// Somebody may have it in a log: only time tells.
-			waited := time.Duration(clock.Now()-began) * time.Microsecond
-			clock.Wait(ctx, nil, min(max(retryPause-waited, b.config.Tick), retryPause))
+		switch {
+		case !clock.Wait(ctx, w.answered, retryPause), w.reply.Status == uint32(statusNewView):
+			held = true
+		case w.reply.Status == uint32(protocol.StatusNotAccepted) && g.course.moving.Load():
+			clock.Wait(ctx, nil, 2*b.config.Tick) // The next primary is about to start.
+		case !protocol.Status(w.reply.Status).Open() || !held:
+			return w.reply, held
+		default: // A log may hold an earlier copy, so only a definite answer counts.
+			pause = min(2*pause, retryPause)
+			clock.Wait(ctx, nil, pause)
 		}
-		if ctx.Err() != nil {
+		if ctx.Err() != nil && held {
 			return g.refusal(request, protocol.StatusNotCommitted), true
+		} else if ctx.Err() != nil {
+			return g.refusal(request, protocol.StatusNotAccepted), false
 		}
 	}
 }

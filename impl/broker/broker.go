@@ -3,7 +3,7 @@ package broker
 import (
 	"cmp"
 	"context"
-	"maps"
+	"sync"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -22,9 +22,9 @@ type Broker struct {
 	cluster wire.ClusterID
 	storage *replica.Storage
 
-	// groups is replaced, never changed: the way of a message takes no lock. Start replaces it, and
-	// then reconcile alone; replaced and strangers are theirs too.
-	groups   atomic.Pointer[map[wire.GroupID]*Group]
+	// groups maps an id to its *Group. Start changes it, and then reconcile alone; replaced and
+	// strangers are theirs too.
+	groups   sync.Map
 	replaced replaced
 	// strangers are the groups that the boot found on the disk, as long as the metadata has not come
 	// as far as their creation.
@@ -36,6 +36,7 @@ type Broker struct {
 	// catalogue is what there is, of all streams and users.
 	catalogue *catalogue
 	connected connected
+	peers     peers
 	// nonce tells this boot from others. It is below 2^32, and not 0.
 	nonce uint64
 	// iggy says that the data directory was formatted for the Iggy profile.
@@ -54,7 +55,7 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 	}
 	b.iggy = FormattedForIggy(storage.Groups())
 	b.nonce = uint64(uint32(b.drawClient().Lo))
-	b.groups.Store(&map[wire.GroupID]*Group{})
+	b.peers.up.Store(1<<len(config.Addresses) - 1)
 	return b
 }
 
@@ -86,6 +87,9 @@ func (b *Broker) Tasks() []func(context.Context) error {
 // Receive takes a message of another process to its group's shard. Whoever owns the connection has
 // verified the frame and its sender (R20).
 func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) {
+	if b.peers.hear(from, m) {
+		return
+	}
 	g := b.Group(m.GroupID())
 	if g == nil {
 		return // It does not exist here, or not yet: its sender sends again (R10).
@@ -100,19 +104,28 @@ func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) {
 }
 
 // Group returns a group that is hosted here, else nil.
-func (b *Broker) Group(id wire.GroupID) *Group { return (*b.groups.Load())[id] }
+func (b *Broker) Group(id wire.GroupID) *Group {
+	found, _ := b.groups.Load(id)
+	g, _ := found.(*Group)
+	return g
+}
 
 func (b *Broker) newGroup(id wire.GroupID) *Group {
 	return &Group{broker: b, id: id, shard: b.around.Shard(id), waiting: make(map[question]asked)}
 }
 
+func (b *Broker) groupConfig(id wire.GroupID, policy vsr.Policy) replica.GroupConfig {
+	return replica.GroupConfig{
+		Group: id, Replica: b.config.Replica, ReplicaCount: len(b.config.Addresses), Policy: policy,
+		Fresh: b.replaced.fresh(id),
+	}
+}
+
 // host starts a group's replica.
 func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) (err error) {
 	config := b.config.Host(g.id)
-	config.GroupConfig = replica.GroupConfig{
-		Group: g.id, Replica: b.config.Replica, ReplicaCount: len(b.config.Addresses), Policy: policy,
-		Fresh: b.replaced.fresh(g.id),
-	}
+	config.GroupConfig = b.groupConfig(g.id, policy)
+	g.timers = cmp.Or(config.Timers, vsr.DefaultTimers())
 	config.Confirm, config.Log = !b.current, b.config.Log
 	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
 		replica.DefaultLimits().Pipeline)
@@ -144,9 +157,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		return err
 	}
 	g.shard.Adopt(g)
-	next := maps.Clone(*b.groups.Load())
-	next[g.id] = g
-	b.groups.Store(&next)
+	b.groups.Store(g.id, g)
 	return nil
 }
 
@@ -154,9 +165,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 // metadata knows from op on that it is gone. Nobody is told of it any more.
 func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error {
 	if g := b.Group(id); g != nil {
-		next := maps.Clone(*b.groups.Load())
-		delete(next, id)
-		b.groups.Store(&next)
+		b.groups.Delete(id)
 		var closed error
 		if g.shard.Do(ctx, func() { closed = g.leave() }) != nil {
 			return nil // The context has ended, and with it everything.

@@ -25,6 +25,9 @@ type Config struct {
 	// consumer group keeps its partitions without a connection. Retention is the time between two
 	// looks at what a partition may drop.
 	Deadline, MemberAbsence, Retention time.Duration
+	// Rebalance is how often primaries are moved to their preferred nodes. With 0 they are not spread
+	// over the nodes at all.
+	Rebalance time.Duration
 	// RootPassword is given to the root if it has none; empty: it stays without.
 	RootPassword string
 	// Host is asked at each boot of a group's host. The broker fills in the GroupConfig, and adds its

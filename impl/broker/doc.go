@@ -8,6 +8,10 @@
 // returns the reply (group.go). As primary it also proposes retention ops (keep.go) and ends the
 // sessions of absent consumer-group members (members.go).
 //
+// A [Schedule] ticks only the groups that are awake (sleep.go). One failure detector for the whole
+// node wakes the others (peers.go). Each group steers its view away from nodes that are down or
+// shutting down, and towards its preferred node (steer.go).
+//
 // A [Session] is one client connection, with its login, its routes and its client-table entries in
 // partitions. It stamps each partition request with the metadata that routed it (locate.go), and
 // the partition's primary checks the stamp (gate.go). A fence precedes the acknowledgement of a
@@ -29,7 +33,8 @@
 //	b.Open(remote).Serve(frame)  for each frame of a client connection, one at a time
 //
 // Tasks and sessions block in [Clock] and in [Shard].Do. Hosts and storage need ticks and
-// completions as package replica describes; tick a group with [Group.Tick].
+// completions as package replica describes; call [Group.Tick] on the groups that
+// [Schedule.Due] returns.
 //
 // # Invariants
 //
@@ -38,6 +43,8 @@
 //     the log of a current view (R16). Mutant broker_replaced_is_fresh breaks this.
 //   - A request to a partition sees every metadata operation that was acknowledged before it began
 //     (R22). Mutants broker_purge_after_send and broker_acknowledges_unfenced break it.
+//   - A primary is awake while a backup that it can reach lags, and a backup is awake while it
+//     suspects its primary's node (R24).
 //   - A request is forwarded at most once.
 //   - A client is told that its request was not accepted only if no log can contain it (R18).
 //     Mutant broker_retry_not_accepted breaks this.

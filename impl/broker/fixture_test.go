@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -23,7 +24,8 @@ import (
 const (
 	tick = 10 * time.Millisecond
 	// deadline is time enough to ask three times.
-	deadline = 1200 * time.Millisecond
+	deadline  = 1200 * time.Millisecond
+	rebalance = 10 * time.Second
 )
 
 // world is a cluster on the test's goroutine. It is its own clock: who waits moves it on.
@@ -34,6 +36,8 @@ type world struct {
 	underWay  []flight
 	// loses says whether a message is lost; nil loses none.
 	loses func(from, to wire.ReplicaID, m wire.Message) bool
+	// scheduled runs the groups as a server does: with its timers, sleep and steering.
+	scheduled bool
 }
 
 type flight struct {
@@ -51,11 +55,17 @@ type process struct {
 	// hosted are its groups; down says that the others know it to be out of reach.
 	hosted []*Group
 	down   bool
+	// stopped makes it stand still, and lose what is sent to it.
+	stopped  bool
+	schedule Schedule
 }
 
-func newWorld(t *testing.T, replicas int) *world {
+func newWorld(t *testing.T, replicas int, options ...func(*world)) *world {
 	t.Helper()
 	w := &world{t: t, processes: make([]*process, replicas)}
+	for _, option := range options {
+		option(w)
+	}
 	for i := range w.processes {
 		p := &process{world: w, id: wire.ReplicaID(i), disk: memdisk.New(1)}
 		identity := Identity{Cluster: "c", Replica: i, Replicas: replicas}.State()
@@ -72,7 +82,14 @@ func newWorld(t *testing.T, replicas int) *world {
 func (p *process) boot() {
 	w := p.world
 	p.disk.Kill()
-	p.boots, p.hosted = p.boots+1, nil
+	p.boots, p.hosted, p.schedule = p.boots+1, nil, Schedule{}
+	host, period := replica.Config{}, time.Duration(0)
+	if w.scheduled {
+		host.Timers, period = vsr.Timers{
+			PrepareTicks: 20, CommitTicks: 20, HeartbeatTicks: 150, ViewChangeTicks: 20,
+			ViewChangeStatusTicks: 150, ProbeTicks: 5, RepairTicks: 20,
+		}, rebalance
+	}
 	storage, err := replica.Open(p.disk, replica.Options{
 		Cluster: wire.ClusterIDOf("c"), Incarnation: wire.Incarnation{Lo: p.boots},
 		Kernel: wire.Uint128{Lo: 1}, Log: wal.Config{FileBytes: 256 << 10},
@@ -80,8 +97,8 @@ func (p *process) boot() {
 	require.NoError(w.t, err)
 	p.Broker = New(Config{
 		Cluster: "c", Replica: p.id, Addresses: make([]Address, len(w.processes)), Tick: tick,
-		Deadline: deadline, MemberAbsence: time.Minute, Retention: time.Second,
-		Host: func(wire.GroupID) replica.Config { return replica.Config{} },
+		Deadline: deadline, MemberAbsence: time.Minute, Retention: time.Second, Rebalance: period,
+		Host: func(wire.GroupID) replica.Config { return host },
 		Log:  slog.New(slog.DiscardHandler),
 	}, storage, Surroundings{
 		Clock: w, Network: p, Disk: p.disk, Shard: func(wire.GroupID) Shard { return p },
@@ -99,10 +116,14 @@ func (w *world) pass(ticks int) {
 		for _, f := range arriving {
 			m, err := wire.Decode(f.frame)
 			require.NoError(w.t, err)
-			w.processes[f.to].Receive(f.from, m)
+			if p := w.processes[f.to]; !p.stopped {
+				p.Receive(f.from, m)
+			}
 		}
 		for _, p := range w.processes {
-			p.tick()
+			if !p.stopped {
+				p.tick()
+			}
 		}
 	}
 }
@@ -110,7 +131,11 @@ func (w *world) pass(ticks int) {
 func (p *process) tick() {
 	t := p.world.t
 	p.storage.Tick()
-	for _, g := range p.hosted {
+	due := p.hosted
+	if p.world.scheduled {
+		due = p.schedule.Due()
+	}
+	for _, g := range due {
 		g.Tick()
 	}
 	for _, lane := range replica.Lanes() {
@@ -170,7 +195,11 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 
 func (p *process) Connected(to wire.ReplicaID) bool { return !p.world.processes[to].down }
 
-func (p *process) Adopt(g *Group) { p.hosted = append(p.hosted, g) }
+func (p *process) Adopt(g *Group) {
+	if p.hosted = append(p.hosted, g); p.world.scheduled {
+		p.schedule.Add(g)
+	}
+}
 
 func (p *process) Drop(g *Group) {
 	p.hosted = slices.DeleteFunc(p.hosted, func(other *Group) bool { return other == g })

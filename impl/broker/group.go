@@ -34,8 +34,9 @@ type asked struct {
 	from  wire.ReplicaID
 	// to is the node that a fence is for.
 	to wire.ReplicaID
-	// since is the group's tick at which the request came.
+	// since is the group's tick at which the request came, and view the replica's view then.
 	since uint64
+	view  wire.View
 }
 
 // question tells one request of a group from others that are under way.
@@ -67,6 +68,7 @@ func (e *Event) Group() *Group { return e.group }
 // Handle lets it happen, in a turn of the group's shard.
 func (e *Event) Handle() {
 	g := e.group
+	g.wake()
 	switch reply, isReply := e.message.(*wire.Reply); {
 	case g.host == nil: // It has gone meanwhile.
 		if e.message == nil {
@@ -76,7 +78,7 @@ func (e *Event) Handle() {
 		g.ask(e.asked)
 	case isReply:
 		g.answer(reply)
-	default:
+	case !g.hear(e.message):
 		g.host.Receive(e.message)
 	}
 	g.announce()
@@ -102,6 +104,9 @@ type Group struct {
 	query   func(user, code uint32, body []byte) ([]byte, protocol.Status)
 	waiting map[question]asked
 	ticks   uint64
+	timers  vsr.Timers
+	sleep   sleep
+	course  course
 
 	// announces says that an op of the metadata, or one of the broker's own, was executed.
 	announces bool
@@ -178,11 +183,12 @@ func (g *Group) ask(a asked) {
 	// A primary that is cut off finds out only when its clients have waited in vain: they should go
 	// elsewhere.
 	if len(g.waiting) >= waitingMax || a.asker != nil && here && !b.inTouch() ||
+		standing.View < g.course.goal && g.course.moving.Load() ||
 		!here && !g.send(standing.Primary, a.request) {
 		g.refuse(a)
 		return
 	}
-	a.since = g.ticks
+	a.since, a.view = g.ticks, standing.View
 	g.waiting[question{a.request.Client, a.request.Number, a.request.Operation}] = a
 	switch {
 	case !here || !g.admits(a.request):
@@ -230,7 +236,9 @@ func (g *Group) refusal(m *wire.Request, status protocol.Status) *wire.Reply {
 func (g *Group) leave() error {
 	g.shard.Drop(g)
 	err := g.host.Close()
-	g.host = nil
+	if g.host = nil; g.sleep.schedule != nil {
+		g.sleep.schedule.stale = true
+	}
 	for _, q := range slices.SortedFunc(maps.Keys(g.waiting), question.compare) {
 		a := g.waiting[q]
 		g.hand(a, g.refusal(a.request, protocol.StatusNotCommitted))
@@ -253,6 +261,11 @@ func (g *Group) moved(op wire.Op) {
 func (g *Group) Tick() {
 	g.ticks++
 	g.host.Tick()
+	if g.sleep.schedule != nil {
+		g.broker.watchPeers(g)
+		g.report()
+		g.steer()
+	}
 	g.keep()
 	g.endAbsent()
 	g.announce()

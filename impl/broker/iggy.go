@@ -111,7 +111,8 @@ func (s *Session) awaitFigures(ctx context.Context) {
 		return
 	}
 	behind := map[*Group]wire.Op{}
-	for _, g := range *s.broker.groups.Load() { //nolint:maporder // Each by itself.
+	for _, g := range s.broker.groups.Range {
+		g, _ := g.(*Group)
 		if op := g.acknowledged.get(); op > g.executed.get() {
 			behind[g] = op
 		}

@@ -75,6 +75,7 @@ func (b *Broker) keepAs(ctx context.Context, as metadata.Group) {
 	g := b.Group(as.ID)
 	_ = g.shard.Do(ctx, func() { // If the context ends so does everything.
 		g.keeping.as, g.keeping.soon = as, true
+		g.wake()
 	})
 }
 

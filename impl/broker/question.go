@@ -173,6 +173,7 @@ func (b *Broker) standing(ctx context.Context, g *Group) (standing vsr.Standing,
 	err = g.shard.Do(ctx, func() {
 		if g.host != nil {
 			standing = g.host.Standing()
+			g.wake() // A backup then finds out whether its primary still answers.
 		}
 	})
 	return standing, err

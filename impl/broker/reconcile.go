@@ -2,10 +2,12 @@ package broker
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -48,6 +50,15 @@ func (b *Broker) follow(ctx context.Context) error {
 		}
 	}
 	b.current = !now.catchingUp
+	var created []replica.GroupConfig
+	for _, change := range now.changes {
+		if change.Kind == metadata.GroupCreated {
+			created = append(created, b.groupConfig(change.Group.ID, policyOf(change.Group.Options)))
+		}
+	}
+	if err := b.storage.Register(created...); err != nil {
+		return fmt.Errorf("host %d new groups: %w", len(created), err)
+	}
 	for _, change := range now.changes {
 		if err := b.carryOut(ctx, change, now.op); err != nil {
 			return err
@@ -104,11 +115,10 @@ func (b *Broker) carryOut(ctx context.Context, change metadata.Change, op wire.O
 	case metadata.GroupCreated:
 		b.config.Log.Debug("partition created", "group", id, "stream", change.Group.Stream,
 			"topic", change.Group.Topic, "partition", change.Group.Partition)
-		err := b.host(b.newGroup(id), policyOf(change.Group.Options), b.newPartition(change.Group))
-		if err != nil {
-			return err
-		}
-		b.keepAs(ctx, change.Group)
+		g := b.newGroup(id)
+		g.keeping.as, g.keeping.soon = change.Group, true
+		g.place()
+		return b.host(g, policyOf(change.Group.Options), b.newPartition(change.Group))
 	case metadata.GroupRemoved:
 		b.config.Log.Debug("partition removed", "group", id)
 		return b.remove(ctx, id, op)

@@ -23,7 +23,7 @@ func (c *tester) fill(t *testing.T, stream string, segments int) {
 }
 
 // state is what the process that the client is at says of the only partition of a topic.
-func (c *tester) state(t *testing.T, stream string) protocol.PartitionState {
+func (c *tester) state(t testing.TB, stream string) protocol.PartitionState {
 	t.Helper()
 	payload, err := c.do(protocol.CodeGetTopic, &protocol.TopicRef{
 		Stream: protocol.Named(stream), Topic: protocol.Named(topicName),

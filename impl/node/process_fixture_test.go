@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -63,7 +64,7 @@ func serve(ctx context.Context, file string) error {
 
 // processes are the processes of one cluster on loopback addresses.
 type processes struct {
-	t       *testing.T
+	t       testing.TB
 	configs []string // files
 	clients []string // addresses
 	meshes  []string
@@ -83,6 +84,8 @@ type layout struct {
 	directory func(process int) string
 	// shards of each process, 1 unless set: each costs the machine its ticks.
 	shards int
+	// tick is run.tick, 2ms unless set.
+	tick string
 	// storage are the sizes of the log, in place of the usual ones.
 	storage string
 	// more is added to each configuration: of process i.
@@ -95,7 +98,7 @@ func newProcesses(t *testing.T, n int) *processes {
 	return newProcessesAs(t, n, layout{})
 }
 
-func newProcessesAs(t *testing.T, n int, as layout) *processes {
+func newProcessesAs(t testing.TB, n int, as layout) *processes {
 	t.Helper()
 	p := &processes{
 		t: t, running: make([]*exec.Cmd, n), stderr: make([]*os.File, n),
@@ -137,10 +140,11 @@ func (as layout) config(i, n int, dir string, addresses []string) string {
 	}
 	text := fmt.Sprintf("data_dir = %q\n[cluster]\nname = \"processes\"\nreplica = %d\n"+
 		"key = \"secret\"\n%s[listen]\nmesh = %q\nadmin = %q\n"+
-		"[run]\ntick = \"2ms\"\nretention = \"50ms\"\nshards = %d\n"+
+		"[run]\ntick = %q\nretention = \"50ms\"\nshards = %d\n"+
 		"[users]\nroot_password = \"secret\"\n[log]\nlevel = \"debug\"\n"+
 		"[storage]\n%s",
-		dir, i, replicas.String(), addresses[3*i], addresses[3*i+2], max(as.shards, 1), storage)
+		dir, i, replicas.String(), addresses[3*i], addresses[3*i+2], cmp.Or(as.tick, "2ms"),
+		max(as.shards, 1), storage)
 	if as.more != nil {
 		text += as.more(i)
 	}

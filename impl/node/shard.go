@@ -55,6 +55,9 @@ type shard struct {
 	ticked time.Time // the last tick that counted; by turn
 	// groups are those of this shard; by turn.
 	groups map[wire.GroupID]hosted
+	// schedule has the groups that need ticks, working the hosts with executions left over; by turn.
+	schedule broker.Schedule
+	working  map[wire.GroupID]*replica.Host
 	// last is the message that was encoded last: most go to several replicas; by turn.
 	last               wire.Message
 	lastHead, lastBody []byte
@@ -68,6 +71,7 @@ func newShard(tick time.Duration) *shard {
 	return &shard{
 		inbox: make(chan event, inboxEvents), wake: make(chan struct{}, 1),
 		tick: tick, groups: make(map[wire.GroupID]hosted),
+		working: make(map[wire.GroupID]*replica.Host),
 	}
 }
 
@@ -121,12 +125,18 @@ func (s *shard) Do(ctx context.Context, f func()) error {
 
 // Adopt implements [broker.Shard].
 func (s *shard) Adopt(g *broker.Group) {
-	s.inbox <- event{call: func() { s.groups[g.ID()] = hosted{g, g.Host()} }}
+	s.inbox <- event{call: func() {
+		s.groups[g.ID()] = hosted{g, g.Host()}
+		s.schedule.Add(g)
+	}}
 	s.handedIn()
 }
 
 // Drop implements [broker.Shard].
-func (s *shard) Drop(g *broker.Group) { delete(s.groups, g.ID()) }
+func (s *shard) Drop(g *broker.Group) {
+	delete(s.groups, g.ID())
+	delete(s.working, g.ID())
+}
 
 // run is a worker: it goes on until the context is done, or until serve, which works for the log's
 // lane outside of the turn, fails. Ticks and what wakes the lane are for whichever worker is free.
@@ -184,8 +194,9 @@ func (s *shard) tickGroups() {
 		return
 	}
 	s.ticked = now
-	for _, g := range s.groups {
-		g.group.Tick()
+	for _, g := range s.schedule.Due() {
+		g.Tick()
+		s.note(g.Host())
 	}
 }
 
@@ -195,7 +206,7 @@ func (s *shard) take() {
 		select {
 		case e := <-s.inbox:
 			s.pending.Add(-1)
-			e.handle()
+			s.handle(&e)
 		default:
 			return
 		}
@@ -209,11 +220,19 @@ func (s *shard) deliver(done []replica.Completion) {
 	}
 }
 
-func (e *event) handle() {
+func (s *shard) handle(e *event) {
 	if e.call != nil {
 		e.call()
 	} else {
 		e.Handle()
+		s.note(e.Group().Host())
+	}
+}
+
+// note remembers a host that a call has left with executions to do.
+func (s *shard) note(h *replica.Host) {
+	if h != nil && h.Busy() {
+		s.working[h.Group()] = h
 	}
 }
 
@@ -221,6 +240,7 @@ func (s *shard) complete(done []replica.Completion) {
 	for _, c := range done {
 		if g, here := s.groups[c.Group]; here {
 			g.host.Complete(c)
+			s.note(g.host)
 		}
 	}
 }
@@ -228,11 +248,10 @@ func (s *shard) complete(done []replica.Completion) {
 // work goes on with executions that are left over, a little for each group. It says whether some
 // are left still.
 func (s *shard) work() (left bool) {
-	for _, g := range s.groups {
-		if g.host.Busy() {
-			g.host.Work()
-			left = left || g.host.Busy()
+	for id, h := range s.working {
+		if h.Work(); !h.Busy() {
+			delete(s.working, id)
 		}
 	}
-	return left
+	return len(s.working) > 0
 }

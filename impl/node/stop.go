@@ -13,9 +13,9 @@ import (
 // keeps the data directory to itself, as nobody knows what is still written there.
 var ErrStuck = errors.New("disk I/O is still pending")
 
-// Run serves until the context is done or the process cannot go on. It ends gracefully: requests
-// under way are answered, what was acknowledged is flushed, and a checkpoint covers what was
-// executed, so that the next boot has little to do.
+// Run serves until the context is done or the process cannot go on. It ends gracefully: other
+// nodes take over as primaries, pending requests are answered, what was acknowledged is synced, and
+// a checkpoint covers what was executed, so that the next boot has little to do.
 //
 // Errors: what the process died of, [ErrStuck] among others. After nil all was orderly.
 func (n *Node) Run(ctx context.Context) error {
@@ -35,6 +35,7 @@ func (n *Node) close() error {
 	defer cancel()
 	if n.server != nil {
 		defer context.AfterFunc(n.ctx, n.server.GiveUp)()
+		n.handOver(ctx)
 		err = multierr.Append(err, n.server.Shutdown(ctx))
 	}
 	if n.mesh != nil {
@@ -42,7 +43,7 @@ func (n *Node) close() error {
 	}
 	if n.server != nil { // All had been started.
 		defer context.AfterFunc(n.ctx, cancel)()
-		n.checkpoint(ctx)
+		n.await(ctx, func(g hosted) bool { return g.host.Cover() }) // The log has what remains.
 	}
 	n.stop()
 	ended, failed := n.workers()
@@ -95,27 +96,35 @@ func (n *Node) closeDirectory() error {
 	return err
 }
 
-// checkpointPause is how often it is looked whether checkpoints are done.
-const checkpointPause = 5 * time.Millisecond
+// handOver lets other nodes take over this node's primaries, while it still serves its clients.
+func (n *Node) handOver(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(n.config.Run.Shutdown)/4)
+	defer cancel()
+	defer context.AfterFunc(n.ctx, cancel)()
+	n.broker.Leave()
+	n.await(ctx, func(g hosted) bool { return g.group.HandedOver() })
+}
 
-// checkpoint has each group cover what it has executed, until all do or the context ends: the log
-// has the rest.
-func (n *Node) checkpoint(ctx context.Context) {
-	ticker := time.NewTicker(checkpointPause)
+// awaitPause is the time between two passes over the groups.
+const awaitPause = 5 * time.Millisecond
+
+// await calls done for each group, repeatedly, until it holds for all or the context ends.
+func (n *Node) await(ctx context.Context, done func(hosted) bool) {
+	ticker := time.NewTicker(awaitPause)
 	defer ticker.Stop()
 	for {
-		covered := true
+		all := true
 		for _, s := range n.shards {
 			err := s.Do(ctx, func() {
 				for _, g := range s.groups {
-					covered = g.host.Cover() && covered
+					all = done(g) && all
 				}
 			})
 			if err != nil {
 				return
 			}
 		}
-		if covered {
+		if all {
 			return
 		}
 		select {

@@ -21,7 +21,7 @@ func (n *Node) newBroker(rootPassword string) *broker.Broker {
 		Cluster: c.Cluster.Name, Replica: n.replica, Tick: time.Duration(c.Run.Tick),
 		Deadline: time.Duration(c.Clients.Deadline), Retention: time.Duration(c.Run.Retention),
 		MemberAbsence: time.Duration(c.Clients.MemberAbsence), RootPassword: rootPassword,
-		Host: n.hostConfig, Describe: n.describe, Log: n.log,
+		Rebalance: time.Minute, Host: n.hostConfig, Describe: n.describe, Log: n.log,
 	}
 	for _, r := range c.Replicas {
 		config.Addresses = append(config.Addresses, splitAddress(r.Client))

@@ -126,6 +126,9 @@ type Host struct {
 	divergence divergence
 	retention  retention
 
+	// wake is set while the host gets no ticks (idle.go).
+	wake func()
+
 	discarded int
 	counters  Counters
 }
@@ -258,6 +261,7 @@ func (h *Host) Receive(m wire.Message) {
 
 // Complete takes note of what the storage has done for this group.
 func (h *Host) Complete(done Completion) {
+	h.rouse()
 	switch {
 	case done.checkpoint != nil:
 		h.onCheckpoint(done.checkpoint)
@@ -373,6 +377,7 @@ func (h *Host) run() {
 
 // apply is one step of the core, with its effects.
 func (h *Host) apply(in vsr.Input) {
+	h.rouse()
 	if h.retains(in) {
 		return
 	}

@@ -106,38 +106,67 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	return g, b, nil
 }
 
+// Register adds the fresh ones among new groups to the superblock, in one update. [NewHost] would
+// take one update for each. A group that gets no host in this boot is not fresh in the next.
+//
+// Errors: those of [superblock.Store.Write].
+func (s *Storage) Register(groups ...GroupConfig) error {
+	s.superMu.Lock()
+	defer s.superMu.Unlock()
+	var states []superblock.GroupState
+	s.mu.Lock()
+	for _, c := range groups {
+		if _, known := s.super.Record().Find(c.Group); !known && c.Fresh && len(s.records[c.Group]) == 0 {
+			states = append(states, s.firstState(c))
+		}
+	}
+	s.mu.Unlock()
+	if len(states) == 0 {
+		return nil
+	}
+	if err := s.super.Write(states...); err != nil {
+		return err
+	}
+	for _, state := range states {
+		s.fresh[state.Group] = true
+	}
+	return nil
+}
+
+func (s *Storage) firstState(c GroupConfig) superblock.GroupState {
+	return superblock.GroupState{Group: c.Group, VsrState: superblock.VsrState{
+		Cluster: s.options.Cluster, Replica: c.Replica, ReplicaCount: uint8(c.ReplicaCount),
+	}}
+}
+
 // identify finds the group's state in the superblock, or adds it. It reports whether the group is
 // fresh, and whether the replica has just been found to have lost its data.
 func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	c := &g.config
+	if err := s.Register(*c); err != nil {
+		return false, false, err
+	}
 	s.superMu.Lock()
 	defer s.superMu.Unlock()
 	found, known := s.super.Record().Find(c.Group)
-	if known {
-		if found.Replica != c.Replica || int(found.ReplicaCount) != c.ReplicaCount {
-			return false, false, fmt.Errorf(
-				"the data directory belongs to replica %d of %d, expected %d of %d",
-				found.Replica, found.ReplicaCount, c.Replica, c.ReplicaCount)
-		}
-		g.state = found
-		return false, false, nil
-	}
-	s.mu.Lock()
-	fresh = c.Fresh && len(s.records[c.Group]) == 0
-	s.mu.Unlock()
-	if !fresh {
+	if !known {
 		if err := s.markDoubt(c.Group); err != nil {
 			return false, false, err
 		}
+		g.state = s.firstState(*c).VsrState
+		return false, true, s.super.Write(s.firstState(*c))
 	}
-	g.state = superblock.VsrState{
-		Cluster: s.options.Cluster, Replica: c.Replica, ReplicaCount: uint8(c.ReplicaCount),
+	if found.Replica != c.Replica || int(found.ReplicaCount) != c.ReplicaCount {
+		return false, false, fmt.Errorf(
+			"the data directory belongs to replica %d of %d, expected %d of %d",
+			found.Replica, found.ReplicaCount, c.Replica, c.ReplicaCount)
 	}
-	err = s.super.Write(superblock.GroupState{Group: c.Group, VsrState: g.state})
-	if err == nil && fresh && s.report.InDoubt(c.Group, true) {
+	g.state, fresh = found, s.fresh[c.Group]
+	delete(s.fresh, c.Group)
+	if fresh && s.report.InDoubt(c.Group, true) {
 		err = s.markTrust(c.Group)
 	}
-	return fresh, !fresh, err
+	return fresh, false, err
 }
 
 // markTrust writes a first state record for a group that is created in a damaged WAL. Without it

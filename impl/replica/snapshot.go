@@ -163,6 +163,9 @@ func (s *Storage) releaseLog() error {
 			}
 		}
 	}
+	if dense || len(s.awaited) > 0 {
+		s.demands.Add(1)
+	}
 	l := &s.logLane
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -30,6 +30,7 @@ type Storage struct {
 	awaited map[wire.GroupID]bool // whom the oldest file waits for; under logMu
 	superMu sync.Mutex
 	super   *superblock.Store
+	fresh   map[wire.GroupID]bool // added by Register, and not hosted yet; under superMu
 
 	logLane   logLane
 	stateLane stateLane
@@ -38,6 +39,7 @@ type Storage struct {
 	tailBytes atomic.Int64
 	// failure is asked for after each call of a host, so it takes no lock.
 	failure atomic.Pointer[error]
+	demands atomic.Uint64 // see [Storage.Demands]
 
 	mu      sync.Mutex // guards what follows, never held while the disk works
 	groups  map[wire.GroupID]*group
@@ -102,6 +104,7 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 		disk: disk, options: options, super: super, log: log, report: report,
 		groups: map[wire.GroupID]*group{}, records: map[wire.GroupID][]wal.Recovered{},
 		gone: map[wire.GroupID]departure{}, awaited: map[wire.GroupID]bool{},
+		fresh: map[wire.GroupID]bool{},
 	}
 	s.logLane.wake = make(chan struct{}, 1)
 	s.stateLane.wake = make(chan struct{}, 1)

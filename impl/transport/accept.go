@@ -56,6 +56,10 @@ func (m *Mesh) receive(conn net.Conn) {
 	}
 	m.stats.accepted.Add(1)
 	m.replace(from, conn)
+	select {
+	case m.links[from].back <- struct{}{}:
+	default:
+	}
 	err = m.read(from, conn)
 	m.config.Log.Debug("connection from replica ended", "replica", from, "reason", err)
 	m.mu.Lock()

@@ -38,6 +38,7 @@ type link struct {
 	address   string
 	connected atomic.Bool
 	wake      chan struct{} // Tells the link's goroutine to write.
+	back      chan struct{} // Tells it that the peer has connected, so that a dial should succeed.
 
 	mu     sync.Mutex
 	queued [][]byte
@@ -56,7 +57,9 @@ type amount struct{ frames, bytes int64 }
 func (a *amount) add(frames, bytes int64) { a.frames, a.bytes = a.frames+frames, a.bytes+bytes }
 
 func newLink(m *Mesh, to wire.ReplicaID, address string) *link {
-	return &link{mesh: m, to: to, address: address, wake: make(chan struct{}, 1)}
+	return &link{
+		mesh: m, to: to, address: address, wake: make(chan struct{}, 1), back: make(chan struct{}, 1),
+	}
 }
 
 // queue adds a frame for the next flush or drops it, and never waits.
@@ -164,7 +167,10 @@ func (l *link) run() {
 			l.mesh.config.Log.Warn("replica refused", "replica", l.to, "address", l.address,
 				"reason", refused.Verdict.String())
 		}
-		if !wait(l.mesh.done, retry.Next()) {
+		select {
+		case <-time.After(retry.Next()):
+		case <-l.back:
+		case <-l.mesh.done.Done():
 			return
 		}
 	}

@@ -53,3 +53,11 @@ func (r *Replica) repeatViewChange() {
 	}
 	r.askStartView(primary)
 }
+
+// Idle reports whether ticks would only send or await heartbeats: the replica is in status normal,
+// has executed its whole log, and waits for no write, read or repair (R24).
+func (r *Replica) Idle() bool {
+	return r.status == StatusNormal && r.transition == nil && r.commitMin == r.log.head() &&
+		r.commitMin == r.commitMax && len(r.appending)+len(r.filling)+r.reads.waiting() == 0 &&
+		r.rebase == rebase{} && !r.transferring() && !r.lacksPrepares()
+}

@@ -77,7 +77,7 @@
 //
 // Commit (9), no body.
 //
-//	152 commit 8 | 168 group 8
+//	152 commit 8 | 168 group 8 | 176 kind 1
 //
 // StartViewChange (10), no body.
 //

@@ -181,7 +181,7 @@ func drawMessage(t *rapid.T, c Command) Message {
 			Commit:          drawOp(t, "commit", 0, 1<<63),
 		}
 	case CommandCommit:
-		return &Commit{e.cluster, e.group, e.view, e.replica, op}
+		return &Commit{e.cluster, e.group, e.view, e.replica, op, CommitKind(op % 4)}
 	case CommandStartViewChange:
 		return &StartViewChange{e.cluster, e.group, e.view, e.replica}
 	case CommandDoViewChange:

@@ -95,7 +95,19 @@ type Commit struct {
 	View    View
 	Replica ReplicaID
 	Commit  Op
+	Kind    CommitKind
 }
+
+// CommitKind tells a heartbeat from the messages that let idle groups do without one (R24).
+type CommitKind uint8
+
+// The kinds. The last two are a node's own heartbeat: they name group 0, and no view or op.
+const (
+	CommitPlain   CommitKind = iota
+	CommitIdle               // a backup asks whether it may sleep, or its primary grants that
+	CommitAlive              // the node is running
+	CommitLeaving            // the node is shutting down, and wants to lead no group
+)
 
 // StartViewChange says that the sender wants View, since it does not hear from the primary of
 // an older one. VRR 4.2, step 1.

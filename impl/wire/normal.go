@@ -182,14 +182,16 @@ func getPrepareOK(frame []byte) (Message, *FrameError) {
 const (
 	commitCommit = 152
 	commitGroup  = 168
+	commitKind   = 176
 )
 
 // Apache Iggy has a checksum and a timestamp before commit and a checkpoint's op behind it.
-var commitReserved = []span{{128, 152}, {160, 168}, {176, 256}}
+var commitReserved = []span{{128, 152}, {160, 168}, {177, 256}}
 
 func putCommit(frame []byte, m *Commit) {
 	putOp(frame, commitCommit, m.Commit)
 	putGroup(frame, commitGroup, m.Group)
+	frame[commitKind] = byte(m.Kind)
 }
 
 func getCommit(frame []byte) (Message, *FrameError) {
@@ -199,11 +201,15 @@ func getCommit(frame []byte) (Message, *FrameError) {
 	if refused := checkReserved(frame, commitReserved); refused != nil {
 		return nil, refused
 	}
+	if CommitKind(frame[commitKind]) > CommitLeaving {
+		return nil, refuse(ReasonRange, "kind", frame[commitKind], "0 to 3")
+	}
 	return &Commit{
 		Cluster: clusterOf(frame),
 		Group:   getGroup(frame, commitGroup),
 		View:    viewOf(frame),
 		Replica: replicaOf(frame),
 		Commit:  getOp(frame, commitCommit),
+		Kind:    CommitKind(frame[commitKind]),
 	}, nil
 }

@@ -178,7 +178,8 @@ func normalSamples() []sample {
 		},
 		{ok, shared(7, 256, 6, 2, place{128, ok.Parent}, place{144, ok.PrepareChecksum},
 			place{160, uint64(21)}, place{168, uint64(20)}, place{200, sampleGroup}), nil},
-		{commit, shared(9, 256, 6, 2, place{152, uint64(20)}, place{168, sampleGroup}), nil},
+		{commit, shared(9, 256, 6, 2, place{152, uint64(20)}, place{168, sampleGroup},
+			place{176, uint8(0)}), nil},
 	}
 }
 

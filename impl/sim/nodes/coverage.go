@@ -97,11 +97,12 @@ const (
 	brokerProposed     = "proposed" // an op that drops messages
 	brokerAbsent       = "member_absent"
 	brokerReturned     = "catalogue_back" // on a new disk
+	brokerAsleep       = "asleep"         // a tick of a process that passes over a group
 )
 
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
-	brokerProposed, brokerAbsent, brokerReturned,
+	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep,
 }
 
 // kindNames are the kinds of reads at level linearizable.

@@ -74,6 +74,9 @@ func (s *simulation) injectFaults() {
 	if p.up && s.inject(chance, "leave_view", p.site(), r.leaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
+		if p.up && chance.chance(1, 8) {
+			p.broker.Leave() // It hands over all groups, as before a shutdown.
+		}
 	}
 	s.injectLoss()
 	s.scatterRot()

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/viewstamp/viewstamp/impl/broker"
 )
 
 // tickTime is how long a tick is to a process.
@@ -23,6 +25,8 @@ type life struct {
 	booted  bool
 	tasks   []*task
 	running *task
+	// schedule has the groups that need ticks.
+	schedule broker.Schedule
 	// err is what a task has ended with: the process must end.
 	err error
 }

@@ -142,10 +142,12 @@ func (p *process) tick() {
 	for range p.ticks() {
 		p.storage.Tick()
 		p.s.check.rests(p)
-		for _, g := range p.hosted {
-			if g != nil {
-				p.run(g.Host(), g.Tick)
-			}
+		due := p.life.schedule.Due()
+		if len(due) < len(p.hosts) {
+			p.s.result.Brokers[brokerAsleep]++
+		}
+		for _, g := range due {
+			p.run(g.Host(), g.Tick)
 		}
 		if !p.up {
 			return

@@ -23,7 +23,7 @@ func (p *process) newBroker() *broker.Broker {
 	return broker.New(broker.Config{
 		Cluster: clusterName, Replica: wire.ReplicaID(p.id), Tick: tickTime,
 		Addresses: make([]broker.Address, s.plan.shape.replicas),
-		Deadline:  deadlineTicks * tickTime, Retention: time.Second,
+		Deadline:  deadlineTicks * tickTime, Retention: time.Second, Rebalance: 2 * time.Second,
 		MemberAbsence: time.Duration(s.plan.front.absenceTicks) * tickTime,
 		Host:          p.config, Machines: p, Log: silent,
 		OnReply: func(m *wire.Reply) { s.check.replied(p, m) },
@@ -40,6 +40,7 @@ func (l *life) Adopt(g *broker.Group) {
 		p.hosted = append(p.hosted, nil)
 	}
 	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
+	l.schedule.Add(g)
 	p.s.check.adopted(p, g.ID())
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++

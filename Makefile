@@ -10,6 +10,7 @@ BENCH ?= .
 FUZZTIME ?= 10s
 SOAK ?= 10m
 ROWS ?= all
+OUT ?= out/playground
 # Binaries are not stamped with the state of git: they build in an export of the tree,
 # and in a clone that belongs to another user, too.
 export GOFLAGS ?= -buildvcs=false
@@ -24,6 +25,7 @@ RACE := ./impl/... ./linearizability/...
 LINTER := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 GOTEST := GOGC=300 $(GO) run ./cmd/tidy/gotest -vet=off
 VIEWSTAMP := $(GO) run ./cmd/viewstamp
+WEBTOOLS := .ci/node_modules/.bin
 
 help: ## Show this list.
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -73,6 +75,31 @@ lint-python: out/python/installed ## ruff on all Python code, and mypy on the ex
 out/python/installed: .ci/python-tools.txt
 	python3 -m venv out/python
 	out/python/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
+
+playground: ## The playground as a static site with WebAssembly: make playground OUT=DIR
+	mkdir -p "$(OUT)"
+	$(GO) run ./cmd/internal/playground/site "$(OUT)"
+	GOOS=js GOARCH=wasm $(GO) build -ldflags='-s -w' -o "$(OUT)/engine.wasm" \
+		./cmd/internal/playground/wasm
+	install -m 644 "$$($(GO) env GOROOT)/lib/wasm/wasm_exec.js" "$(OUT)"
+
+lint-web: .ci/node_modules/installed ## ESLint on all JavaScript, and tsc on the pages' modules.
+	$(WEBTOOLS)/eslint --config .ci/eslint.config.mjs internal/web .ci/eslint.config.mjs
+	sed '1,/<script>/d;/<\/script>/,$$d' linearizability/picture.html | \
+		$(WEBTOOLS)/eslint --config .ci/eslint.config.mjs --stdin
+	$(WEBTOOLS)/tsc --project .ci/tsconfig.json
+
+test-web: lint-web playground ## lint-web, then the playground and the trace page in Chromium.
+	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
+	VIEWSTAMP=out/bin/viewstamp SITE="$(OUT)" node --test-reporter=tap internal/web/test/pages.mjs
+
+picture: .ci/node_modules/installed ## Regenerate the README's picture of the playground.
+	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
+	VIEWSTAMP=out/bin/viewstamp node internal/web/test/picture.mjs docs/playground.webp
+
+.ci/node_modules/installed: .ci/package-lock.json
+	npm ci --prefix .ci --ignore-scripts --no-audit --no-fund --loglevel=error
 	touch $@
 
 nightly: ## Every fault, flipped bit and counterexample, of which test and verify try some.
@@ -141,5 +168,6 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 
 .PHONY: examples examples-full interop lint-python
 .PHONY: bench-node lint-peers test-install test-slurm test-kubernetes
+.PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -145,7 +145,7 @@ func (d *Directory) aroundOf(f *os.File, name string) *around {
 		return nil
 	}
 	return &around{reopen: func() (aroundFile, error) {
-		second, err := d.root.OpenFile(name, os.O_RDWR|directFlag|syscall.O_NONBLOCK, 0)
+		second, err := d.root.OpenFile(name, os.O_RDWR|directFlag, 0)
 		if err != nil {
 			return nil, err
 		}

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// directFlag opens a file around the page cache.
-const directFlag = syscall.O_DIRECT
+// directFlag opens a file around the page cache, without blocking if the name now leads to a pipe.
+const directFlag = syscall.O_DIRECT | syscall.O_NONBLOCK
 
 // reserveAndGrow is fallocate's default mode: the file becomes as long as the space.
 const reserveAndGrow = 0

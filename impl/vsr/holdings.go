@@ -54,3 +54,15 @@ func (r *Replica) HeldThrough(earlier wire.Op) wire.Op {
 	}
 	return op
 }
+
+// Corrupt returns the ops of the log whose body was stored here and can no longer be read, in
+// ascending order. State.Hollow does not tell them from bodies that never arrived.
+func (r *Replica) Corrupt() []wire.Op {
+	var ops []wire.Op
+	for op := r.log.base.Op + 1; op <= r.log.head(); op++ {
+		if r.missing.isFaulty(r.log.at(op).ID()) {
+			ops = append(ops, op)
+		}
+	}
+	return ops
+}

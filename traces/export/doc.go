@@ -4,7 +4,7 @@
 //   - [WriteShiViz]: a ShiViz log with vector clocks
 //   - [WritePerfetto]: trace-event JSON for Perfetto
 //   - [WriteMermaid]: a Mermaid sequence diagram
-//   - [WriteHTML]: one self-contained HTML page
+//   - [WriteHTML]: one self-contained HTML page; [Page] adds the steps that a checker rejected
 //
 // It does not validate the trace, and does not read these formats.
 //

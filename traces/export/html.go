@@ -1,48 +1,76 @@
 package export
 
 import (
-	"bytes"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"html"
 	"io"
+	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp"
+	"github.com/viewstamp/viewstamp/internal/web"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-var (
-	//go:embed page/page.html
-	pageHTML string
-	//go:embed page/page.css
-	pageCSS string
-	//go:embed page/page.js
-	pageJS string
-)
+// Failure marks a step of a trace as wrong.
+type Failure struct {
+	// Step is the event's number in the trace.
+	Step int `json:"step"`
+	// Title says in a few words what is wrong, and Why explains it, in one line or several.
+	Title string `json:"title"`
+	Why   string `json:"why"`
+}
+
+// Page is what [Page.Write] shows beside a trace.
+type Page struct {
+	// Failures are marked, and the page opens at the first in this list.
+	Failures []Failure `json:"failures,omitempty"`
+	// Offset is added to each step's number. It is 1 for a counterexample, whose listing counts
+	// the initial state.
+	Offset int `json:"offset"`
+}
 
 // pageData is what the page's script reads. Tuples keep it small.
 type pageData struct {
-	Replicas  int      `json:"replicas"`
-	Groups    []string `json:"groups"`
-	RefusedAt int      `json:"refused_at"`
-	Fields    []string `json:"fields"`
+	Page
+
+	Replicas int      `json:"replicas"`
+	Groups   []string `json:"groups"`
+	Fields   []string `json:"fields"`
 	// Events are [group, replica, action, stutter, arguments, state...]: group is an index of
-	// Groups, the state has a text for each of Fields.
+	// Groups, and the state has a text for each of Fields, which is empty if it was not recorded.
 	Events [][]any `json:"events"`
 	// Messages are [from, to, sent, received, text]; from is -1 for a client.
-	Messages [][]any `json:"messages"`
+	Messages   [][]any                  `json:"messages"`
+	References map[string][]web.Passage `json:"references"`
 }
 
-// WriteHTML writes a trace as one page that needs nothing else, no network either: a lane for
-// each replica, steps coloured by their view, messages as arrows, the states of all replicas
-// at the step that is clicked, search. A link to the page with #N selects step N. It draws
-// only what is in sight, so that ten thousand events are no trouble.
+// WriteHTML writes a trace as one page that needs no other file and no network. It has a lane for
+// each replica and messages as arrows. For the selected step it shows a sentence and every
+// replica's log. A link to the page with #N selects step N. The page draws only what is in sight,
+// so it can hold tens of thousands of events.
 //
 // Errors are w's.
 func WriteHTML(w io.Writer, t *traces.Trace) error {
+	var page Page
+	if at := t.Header.RefusedAt; at > 0 {
+		page.Failures = []Failure{{
+			Step: at, Title: "A correct system must refuse this step",
+			Why: "'viewstamp trace conform --html' says why.",
+		}}
+	}
+	return page.Write(w, t)
+}
+
+// Write is [WriteHTML] with the failures and the numbering of p.
+func (p Page) Write(w io.Writer, t *traces.Trace) error {
+	references, err := web.References(viewstamp.Sources())
+	if err != nil {
+		return fmt.Errorf("write page: %w", err)
+	}
 	data := pageData{
-		Replicas: t.Header.Replicas, Groups: groupsOf(t), RefusedAt: t.Header.RefusedAt,
+		Page: p, Replicas: t.Header.Replicas, Groups: groupsOf(t), References: references,
 		Events: [][]any{}, Messages: [][]any{},
 	}
 	for _, field := range traces.StateFields(traces.ReplicaState{}) {
@@ -53,12 +81,15 @@ func WriteHTML(w io.Writer, t *traces.Trace) error {
 		number[group] = i
 	}
 	for _, e := range t.Events {
-		var args []string
+		args := map[string]string{}
 		for _, field := range traces.ArgFields(e.Args) {
-			args = append(args, field.Name+"="+field.Value)
+			args[field.Name] = field.Value
 		}
-		event := []any{number[e.Group], e.Replica, e.Action, e.Stutter, strings.Join(args, " ")}
+		event := []any{number[e.Group], e.Replica, e.Action, e.Stutter, args}
 		for _, field := range traces.StateFields(e.After) {
+			if !e.Says(field.Name) || slices.Contains(t.Header.Open, field.Name) {
+				field.Value = ""
+			}
 			event = append(event, field.Value)
 		}
 		data.Events = append(data.Events, event)
@@ -71,11 +102,12 @@ func WriteHTML(w io.Writer, t *traces.Trace) error {
 		return fmt.Errorf("write page: %w", err)
 	}
 	title, about := pageTitle(t)
-	page := strings.NewReplacer(
+	_, err = strings.NewReplacer(
 		"{{title}}", html.EscapeString(title), "{{about}}", html.EscapeString(about),
-		"/*css*/", pageCSS, "/*js*/", pageJS, "{{data}}", string(text),
-	).Replace(pageHTML)
-	if _, err := io.Copy(w, bytes.NewBufferString(page)); err != nil {
+		"{{data}}", string(text), "/*css*/", web.Inline("shared.css", "trace.css"), "/*js*/",
+		web.Inline("dom.js", "strip.js", "sentences.js", "references.js", "arrows.js", "trace.js"),
+	).WriteString(w, web.Inline("trace.html"))
+	if err != nil {
 		return fmt.Errorf("write page: %w", err)
 	}
 	return nil

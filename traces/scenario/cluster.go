@@ -26,6 +26,12 @@ var clusterCommands = map[string]func(s *stage, c command) error{
 	"hold":       (*stage).hold,
 	"release":    (*stage).release,
 	"settle":     func(s *stage, _ command) error { return s.settle() },
+	"step":       (*stage).step,
+	"receive":    (*stage).receive,
+	"lose":       (*stage).lose,
+	"cut":        (*stage).link,
+	"mend":       (*stage).link,
+	"timeout":    (*stage).timeout,
 	"tick":       (*stage).tick,
 	"leave":      (*stage).leave,
 	"elect":      (*stage).elect,
@@ -42,6 +48,15 @@ func commandNames() string {
 	names := slices.Sorted(maps.Keys(clusterCommands))
 	names = append(names, slices.Sorted(maps.Keys(partitionCommands))...)
 	return strings.Join(names, ", ")
+}
+
+// String returns the command as a line of a scenario.
+func (c command) String() string {
+	text := c.name
+	for _, a := range c.args {
+		text += " " + strings.TrimSuffix(a.key+"="+a.value, "=")
+	}
+	return text
 }
 
 // lookup returns the value of an argument.
@@ -107,8 +122,10 @@ func (s *stage) request(c command) error {
 			return fmt.Errorf("request: no replica is a primary; name the receiver with to=rI")
 		}
 	}
+	s.move.Replica = to
 	for range n {
 		s.requests++
+		s.outcomes = append(s.outcomes, "waiting")
 		s.cluster.Request(to, &wire.Request{
 			Cluster: sim.ClusterID, Client: wire.ClientID{Lo: 1}, Session: 1,
 			Number: wire.RequestNumber(s.requests), Operation: statemachine.RegisterWrite,
@@ -143,6 +160,7 @@ func (s *stage) tick(c command) error {
 }
 
 func (s *stage) tickAll(n int) error {
+	s.ticks += n
 	for range n {
 		for r := range s.cluster.Replicas() {
 			s.cluster.Input(r, vsr.Tick{})
@@ -237,8 +255,15 @@ func (s *stage) state() {
 		text := fmt.Sprintf("r%d %s %s view=%d log_view=%d op_head=%d commit=%d/%d", r,
 			state.Status, role, state.View, state.LogView, state.OpHead, state.CommitMin,
 			state.CommitMax)
-		if len(state.Hollow) > 0 {
-			text += fmt.Sprintf(" hollow=%v", state.Hollow)
+		corrupt := s.cluster.Core(r).Corrupt()
+		hollow := slices.DeleteFunc(state.Hollow, func(op wire.Op) bool {
+			return slices.Contains(corrupt, op)
+		})
+		if len(hollow) > 0 {
+			text += fmt.Sprintf(" hollow=%v", hollow)
+		}
+		if len(corrupt) > 0 {
+			text += fmt.Sprintf(" corrupt=%v", corrupt)
 		}
 		if state.Stop != vsr.StopCaughtUp {
 			text += " stop=" + state.Stop.String()

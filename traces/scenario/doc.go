@@ -27,6 +27,8 @@
 //	        [chunk=N]         bytes of a checkpoint sent at a time
 //	        [early_prepare]   as in the server: a primary sends a prepare while it writes it
 //	                          (R23), and backups learn the commit number from prepares
+//	        [stepwise]        for the playground: disks answer within each command, backups
+//	                          time out sooner, and invariants are checked after each step
 //	request [n=N] [to=rI]     send N writes to the primary, or to rI
 //	drop COMMAND [from=rI] [to=rI] [op=N]
 //	                          drop matching packets from now on ("any" matches every command)
@@ -48,6 +50,20 @@
 //	checkpoint rI             make rI take a checkpoint and release the log below it
 //	state                     print the state of every replica
 //	check KEY[=VALUE]...      caught_up, head=N, view=N, answered=N, no_second_vote
+//
+// Commands for single steps, of which the playground's sessions consist:
+//
+//	step [n=N]                N times: execute a committed op, or else deliver the oldest
+//	                          packet, or else let time pass until one replica acts
+//	step until=ACTION [at=rI] step until that action, for at most N steps (default 100);
+//	                          until=quiet stops when nothing is in flight
+//	receive COMMAND [...] [nth=N] [copy]
+//	                          deliver one packet in flight, matched as for drop, or a copy of it
+//	lose COMMAND [...] [nth=N]
+//	                          drop one packet in flight
+//	cut rI rJ | mend rI rJ    start and stop dropping all packets between two replicas
+//	timeout rI                make rI leave its view; a primary or a recovering replica
+//	                          fires its next timer instead
 //
 // Commands for a partition of three write-ahead logs:
 //

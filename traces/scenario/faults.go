@@ -130,6 +130,7 @@ func (s *stage) wipe(c command) error {
 		return err
 	}
 	s.cluster.Wipe(r)
+	s.damaged[r], s.replicas[r] = true, snapshot{Log: []entry{}}
 	s.print("r%d has an empty disk", r)
 	return nil
 }
@@ -146,6 +147,7 @@ func (s *stage) rot(c command) error {
 	if !s.cluster.Rot(r, wire.Op(op)) {
 		return fmt.Errorf("rot r%d op=%d: expected an op that it has stored", r, op)
 	}
+	s.damaged[r] = true
 	s.print("r%d cannot read op %d any more", r, op)
 	return nil
 }

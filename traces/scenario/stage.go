@@ -31,6 +31,14 @@ type stage struct {
 	quiet     bool              // events are not printed
 	votes     map[string]string // by replica and view: the vote's frame
 	second    []string          // second votes, in words
+	outcomes  []string          // of each request: waiting, answered or refused
+	ticks     int               // run by tick and elect
+	turn      int               // ticks that step has given, to one replica at a time
+	stepwise  bool              // disks answer at once, and a violated invariant fails the scenario
+	move      move              // the current step
+	onStep    func(command string) error
+
+	monitor
 }
 
 // filter says which packets a rule is about.
@@ -84,17 +92,40 @@ func (s *stage) do(c command) (err error) {
 	}
 	if s.down != "" && c.name != "cluster" {
 		s.print("%s: the cluster is down: %s", c.name, s.down)
-		return nil
+		s.move.Kind = c.name
+		return s.endStep(c.String())
 	}
+	s.move = move{Kind: c.name, Replica: -1}
 	_, s.quiet = c.lookup("quiet")
 	defer func() {
 		if r := recover(); r != nil {
 			s.down, _, _ = strings.Cut(fmt.Sprint(r), ";")
 			s.print("panic: %s", s.down)
-			err = nil
+			err = s.halt(c)
 		}
 	}()
-	return handler(s, c)
+	if err := handler(s, c); err != nil || c.name == "step" {
+		return err
+	}
+	return s.endStep(c.String())
+}
+
+// halt ends the step in which a replica panicked. The replica still has the events of that step.
+func (s *stage) halt(c command) error {
+	if s.onStep == nil || s.cluster == nil {
+		return nil
+	}
+	s.broken["Assertions"] = s.down
+	if r := s.move.Replica; strings.HasPrefix(s.down, fmt.Sprintf("vsr: replica %d ", r)) &&
+		s.cluster.Up(r) {
+		for _, e := range s.cluster.Core(r).BootEvents() {
+			s.move.Events = append(s.move.Events, eventOf(r, e))
+		}
+	}
+	if c.name == "step" {
+		c.args = nil
+	}
+	return s.endStep(c.String())
 }
 
 func (s *stage) start(c command) error {
@@ -121,10 +152,18 @@ func (s *stage) start(c command) error {
 	_, early := c.lookup("early_prepare")
 	*s = stage{
 		out: s.out, held: map[held]bool{}, votes: map[string]string{},
-		answered: map[wire.RequestNumber]bool{},
+		answered: map[wire.RequestNumber]bool{}, onStep: s.onStep, move: s.move,
+		monitor: monitor{
+			prepared: map[wire.Checksum]int{}, voted: map[[2]int]bool{}, damaged: map[int]bool{},
+			broken: map[string]string{},
+		},
+	}
+	timers := vsr.DefaultTimers()
+	if _, s.stepwise = c.lookup("stepwise"); s.stepwise {
+		timers.HeartbeatTicks = stepwiseHeartbeatTicks
 	}
 	cluster, err := sim.NewCluster(sim.Config{
-		Seed: 1, Replicas: replicas, Timers: vsr.DefaultTimers(), Defects: defects,
+		Seed: 1, Replicas: replicas, Timers: timers, Defects: defects,
 		EarlyPrepare: early, CommitFromPrepare: early,
 		Suffix: suffix, Checkpoints: sim.Checkpoints{ChunkBytes: chunk},
 		Machine: statemachine.NewRegister, OnEvent: s.onEvent, OnReply: s.onReply,
@@ -133,7 +172,7 @@ func (s *stage) start(c command) error {
 	if err != nil {
 		return err
 	}
-	s.cluster = cluster
+	s.cluster, s.replicas = cluster, make([]snapshot, replicas)
 	s.state()
 	return nil
 }
@@ -151,11 +190,7 @@ func (s *stage) settle() error {
 func (s *stage) settleOne() bool {
 	for r := range s.cluster.Replicas() {
 		switch {
-		case s.cluster.Writes(r) > 0 && !s.held[held{r, "disk"}]:
-			s.cluster.FinishWrite(r, 0)
-			return true
-		case s.cluster.Reads(r) > 0 && !s.held[held{r, "reads"}]:
-			s.cluster.FinishRead(r, 0)
+		case s.finishIO(r):
 			return true
 		case s.cluster.Executes(r) > 0 && !s.held[held{r, "machine"}]:
 			s.cluster.FinishExecute(r)
@@ -166,20 +201,28 @@ func (s *stage) settleOne() bool {
 	if len(packets) == 0 {
 		return false
 	}
-	p := packets[0]
+	kind := s.move.Kind
+	s.arrive(packets[0])
+	s.move.Kind, s.move.Message = kind, nil // The step is the command, not its last packet.
+	return true
+}
+
+// arrive ends the flight of a packet: a filter drops or holds it, or its receiver gets it.
+func (s *stage) arrive(p sim.Packet) {
 	s.cluster.Drop(p.Number)
 	s.watchVote(p)
-	if s.dropped(p) {
+	s.move.Kind, s.move.Replica, s.move.Message = "receive", p.To, messageOf(p)
+	switch {
+	case s.dropped(p):
+		s.move.Kind = "blocked"
 		if interesting(p.Message) && !s.quiet {
 			s.print("%s dropped", packetText(p))
 		}
-		return true
+	case s.kept(p):
+		s.move.Kind = "delayed"
+	default:
+		s.cluster.Deliver(p)
 	}
-	if s.kept(p) {
-		return true
-	}
-	s.cluster.Deliver(p)
-	return true
 }
 
 func (s *stage) dropped(p sim.Packet) bool {
@@ -230,13 +273,19 @@ func (s *stage) watchVote(p sim.Packet) {
 	}
 }
 
-func (s *stage) onReply(_ int, reply *wire.Reply) {
+func (s *stage) onReply(replica int, reply *wire.Reply) {
+	s.outcomes[reply.Number-1] = "refused"
 	if reply.Status == 0 {
-		s.answered[reply.Number] = true
+		s.answered[reply.Number], s.outcomes[reply.Number-1] = true, "answered"
 	}
+	s.move.Replies = append(s.move.Replies, message{
+		ID: int(reply.Number), Kind: "reply", From: replica, To: -1, Op: uint64(reply.Op),
+	})
 }
 
 func (s *stage) onEvent(replica int, e vsr.Event) {
+	s.watchEvent(replica, e)
+	s.move.Events = append(s.move.Events, eventOf(replica, e))
 	if text := eventText(e); text != "" && !s.quiet {
 		s.print("r%d %s", replica, text)
 	}

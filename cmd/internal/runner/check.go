@@ -71,6 +71,8 @@ type Check struct {
 	Seconds float64 `json:"-"`
 	// Detail is text of several lines for people, such as a counterexample.
 	Detail string `json:"-"`
+	// Step is the event at which a trace was rejected, or 0.
+	Step int `json:"-"`
 	// Minor marks one of many checks that another one sums up: a table shows it only
 	// if it is not passed.
 	Minor bool `json:"-"`

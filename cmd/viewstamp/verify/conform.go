@@ -143,7 +143,7 @@ func noteExplained(c *Check, report conform.Report) {
 	if report.Mismatch != nil {
 		reason, detail, _ := strings.Cut(report.Mismatch.String(), "\n")
 		c.Fail("%s", reason)
-		c.Detail = detail
+		c.Detail, c.Step = detail, report.Mismatch.Step
 	} else if report.Undecided != "" {
 		c.Status, c.Reason = Undecided, OneLine(report.Undecided)
 	}
@@ -170,7 +170,7 @@ func conformPartial(reader *traces.Reader, path string) (Check, error) {
 	case v.Rejection != nil:
 		reason, detail, _ := strings.Cut(v.Rejection.String(), "\n")
 		c.Fail("%s", reason)
-		c.Detail = detail + "\n" + c.Detail
+		c.Detail, c.Step = detail+"\n"+c.Detail, v.Rejection.Step
 	case v.Held() == 0:
 		c.Status, c.Reason = Undecided, "the trace contains nothing that could be checked"
 	case !v.CheckedAgreement():

@@ -94,7 +94,7 @@ func Command(env *cli.Env) *cobra.Command {
 		if err := f.validateLimits(command); err != nil {
 			return err
 		}
-		if err := t.Outputs(command, nil, "trace", "tla", "itf", "mermaid", "save"); err != nil {
+		if err := t.Outputs(command, nil, outputFlags...); err != nil {
 			return err
 		}
 		if f.writeGolden != "" {
@@ -209,11 +209,15 @@ func (f checkFlags) validateCfg(command *cobra.Command, cfg spec.Cfg, graph bool
 	switch {
 	case f.exports.any() && (graph || f.engine == verify.EngineTLC):
 		return cli.Usage(command,
-			"--trace, --tla, --itf and --mermaid write counterexamples of the Go model; use --engine "+
-				"go or both, without --graphs or --golden")
+			"--trace, --tla, --itf, --mermaid and --html write counterexamples of the Go model; use "+
+				"--engine go or both, without --graphs or --golden")
 	case f.exports.trace != "" && !check.HasTraces(cfg):
 		return cli.Usage(command,
 			"--trace supports only module VSR, but cfg %s is of module %s; use --itf or --tla",
+			cfg.Name, cfg.Module)
+	case f.exports.html != "" && !check.HasTraces(cfg):
+		return cli.Usage(command,
+			"--html supports only module VSR, but cfg %s is of module %s; use --mermaid",
 			cfg.Name, cfg.Module)
 	case graph && !cfg.IsClean():
 		return cli.Usage(command,

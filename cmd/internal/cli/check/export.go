@@ -2,6 +2,7 @@ package check
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 
@@ -12,11 +13,16 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/traces/conform"
+	"github.com/viewstamp/viewstamp/traces/export"
 )
+
+// outputFlags name files that check writes.
+var outputFlags = []string{"trace", "tla", "itf", "mermaid", "html", "save"}
 
 // exports are the files that a counterexample is written to; empty names ask for none.
 type exports struct {
-	trace, tla, itf, mermaid string
+	trace, tla, itf, mermaid, html string
 }
 
 func (e *exports) flags(flags *pflag.FlagSet) {
@@ -27,15 +33,18 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 		"write the counterexample to this file in the Informal Trace Format")
 	flags.StringVar(&e.mermaid, "mermaid", "",
 		"write the counterexample to this file as a Mermaid diagram")
+	flags.StringVar(&e.html, "html", "",
+		"write the counterexample to this file as a web page (module VSR only)")
 }
 
 func (e exports) any() bool {
-	return e.trace != "" || e.tla != "" || e.itf != "" || e.mermaid != ""
+	return e.trace != "" || e.tla != "" || e.itf != "" || e.mermaid != "" || e.html != ""
 }
 
 func (e exports) validate(command *cobra.Command) error {
 	for _, flag := range []struct{ name, file string }{
 		{"--trace", e.trace}, {"--tla", e.tla}, {"--itf", e.itf}, {"--mermaid", e.mermaid},
+		{"--html", e.html},
 	} {
 		if flag.file == "" || flag.file == cli.Dash {
 			continue
@@ -76,6 +85,7 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 		{e.mermaid, func(file string) error {
 			return t.writeFormat(file, found, check.FormatMermaid)
 		}},
+		{e.html, func(file string) error { return t.writePage(file, found) }},
 	} {
 		if form.file == "" {
 			continue
@@ -87,6 +97,36 @@ func (t *tool) export(e exports, found *check.Counterexample) error {
 			found.States, form.file)
 	}
 	return nil
+}
+
+// writePage marks the state that violates the property, and the first step that the correct
+// protocol would not take. Steps have the numbers of the listing, where the initial state is 1.
+func (t *tool) writePage(file string, found *check.Counterexample) error {
+	if len(found.VSR) == 0 {
+		return errors.New("--html supports only module VSR; use --mermaid")
+	}
+	trace, err := verify.CounterexampleTrace(found)
+	if err != nil {
+		return err
+	}
+	page := export.Page{Offset: 1, Failures: []export.Failure{{
+		Step: len(trace.Events), Title: found.Property + " does not hold", Why: found.Reason,
+	}}}
+	if at := trace.Header.RefusedAt; at > 0 {
+		why := "Only the mutant " + trace.Header.Mutant + " allows it."
+		if r, err := conform.Trace(trace); err == nil && r.Mismatch != nil && r.Mismatch.Step == at &&
+			len(r.Mismatch.Nearest) > 0 {
+			why += "\n" + r.Mismatch.Nearest[0]
+		}
+		page.Failures = append(page.Failures, export.Failure{
+			Step: at, Title: "The correct protocol does not take this step", Why: why,
+		})
+	}
+	var text bytes.Buffer
+	if err := page.Write(&text, trace); err != nil {
+		return err
+	}
+	return t.WriteFile(file, text.Bytes())
 }
 
 func (t *tool) writeFormat(file string, found *check.Counterexample, format check.Format) error {

@@ -80,7 +80,8 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 		return cli.Usage(command, "--simulate and --replay run the Go model without a search; "+
 			"remove --engine, --spec, --save and --resume")
 	case f.exports.any() && f.engine == verify.EngineTLC:
-		return cli.Usage(command, "--trace, --tla, --itf and --mermaid need --engine go or both")
+		return cli.Usage(command,
+			"--trace, --tla, --itf, --mermaid and --html need --engine go or both")
 	}
 	return errors.Join(f.exports.validate(command), f.validateLimits(command))
 }
@@ -120,7 +121,7 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	if err := f.validateOwn(command); err != nil {
 		return err
 	}
-	err := t.Outputs(command, []string{f.cfg, f.own.replay}, "trace", "tla", "itf", "mermaid", "save")
+	err := t.Outputs(command, []string{f.cfg, f.own.replay}, outputFlags...)
 	var dir folder
 	if err == nil && f.own.spec != "" {
 		dir, err = readFolder(f.own.spec)

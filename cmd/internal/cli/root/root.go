@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/check"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/lin"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/play"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/report"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
@@ -21,6 +22,7 @@ var rootHelp = cli.Long(
 	`viewstamp is an implementation of Viewstamped Replication (VSR) with the tools to check it:
 TLA+ specifications and a model checker, a deterministic simulator, trace validation, a
 linearizability checker, and a replicated message broker.`,
+	"viewstamp play                                 # watch the protocol in a browser",
 	"viewstamp verify --quick                       # a quick check of every layer",
 	"viewstamp check --cfg ci-111                   # model check a small configuration",
 	"viewstamp check --bug no_nonce                 # see how a protocol mutant fails",
@@ -50,6 +52,7 @@ func New(env *cli.Env) *cobra.Command {
 		}
 		root.AddCommand(commands...)
 	}
+	group("learn", "Learn the protocol:", play.Command(env))
 	group("protocol", "Check the protocol and this implementation:",
 		verify.Command(env),
 		check.Command(env),

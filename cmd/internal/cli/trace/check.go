@@ -77,11 +77,23 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 	cli.Choices(command, "engine", verify.EngineGo, verify.EngineTLC, cli.EngineBoth)
 	safetyOnly := command.Flags().Bool("safety-only", false,
 		"for recorded states, ignore deviations from the paper's protocol")
+	html := command.Flags().String("html", "",
+		"draw one trace into this web page, with the rejected step marked")
 	command.RunE = func(command *cobra.Command, args []string) error {
+		if *html != "" {
+			if files, err := traceFiles(args); err == nil && len(files) > 1 || *engine != verify.EngineGo {
+				return cli.Usage(command, "--html draws one trace; give one file, and remove --engine")
+			}
+			if err := t.Outputs(command, args, "html"); err != nil {
+				return err
+			}
+		}
 		if *engine != verify.EngineGo {
 			return t.conformByTLC(command, args, *asJSON, *engine == cli.EngineBoth)
 		}
-		check := func(path string) (verify.Check, error) { return conformFile(path, *safetyOnly) }
+		check := func(path string) (verify.Check, error) {
+			return t.conformFile(command.Context(), path, *html, *safetyOnly)
+		}
 		return t.checkTraces(command, args, *asJSON, verify.EngineConform, check)
 	}
 	return command

@@ -33,7 +33,7 @@ func (t *tool) traceShow() *cobra.Command {
 			`Print each event of a trace with the changes that it made to its replica.
 
 --html writes a self-contained page with a timeline for each replica, messages as arrows,
-the state of all replicas at the selected step, and search. --mermaid writes the selected
+the logs of all replicas at the selected step, and search. --mermaid writes the selected
 events as a sequence diagram. For both, - means standard output.`,
 			doneStatusHelp,
 			"viewstamp trace show run.jsonl",

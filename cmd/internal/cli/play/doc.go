@@ -1,0 +1,2 @@
+// Package play is the command "viewstamp play".
+package play

@@ -1,0 +1,71 @@
+// Adds the messages that a trace implies but does not record. A trace lists steps, so it shows that
+// a backup acknowledged an op, but not whether the acknowledgement arrived.
+
+/**
+ * @typedef {object} Step
+ * @property {number} number from 1
+ * @property {number} group
+ * @property {number} replica
+ * @property {string} action
+ * @property {Record<string, string>} args
+ * @property {number} view
+ * @property {string} status
+ */
+/**
+ * @typedef {object} Arrow
+ * @property {number} from a replica, or -1 for a client
+ * @property {number} to
+ * @property {number} sent a step, or 0 for a client's request
+ * @property {number} received a step, or 0 if none received it
+ * @property {string} text
+ * @property {string} [fate] "inferred", "unused" or "lost"
+ */
+
+/**
+ * @param {Step[]} steps
+ * @param {Arrow[]} recorded
+ * @param {number} replicas
+ * @returns {Arrow[]} replies, acknowledgements, and the broadcasts that a replica never acted on
+ */
+export function impliedArrows(steps, recorded, replicas) {
+  /** @type {Arrow[]} */
+  const arrows = [];
+  /** Acknowledgements that wait for their op's commit. @type {Map<string, Arrow[]>} */
+  const waiting = new Map();
+  const known = new Set(recorded.map((m) => `${m.sent} ${m.to} ${m.text.split(" ")[0]}`));
+  const opKey = (/** @type {Step} */ s) => `${s.group} ${s.view} ${s.args.op}`;
+  /** The last step at which each replica received each op, or entered each view. */
+  const last = new Map(steps.map((s) => [`${s.replica} ${s.action} ${s.group} ${s.view} ${
+    s.action === "ReceivePrepare" ? s.args.op : ""}`, s.number]));
+  for (const s of steps) {
+    const primary = s.view % replicas;
+    /** @type {(to: number, text: string, fate?: string) => Arrow} */
+    const send = (to, text, fate) => {
+      arrows.push({ from: s.replica, to, sent: s.number, received: 0, text, fate });
+      return arrows[arrows.length - 1];
+    };
+    /** @type {(text: string, action: string, op?: string) => void} */
+    const broadcast = (text, action, op = "") => {
+      for (let r = 0; r < replicas; r++) {
+        const acted = (last.get(`${r} ${action} ${s.group} ${s.view} ${op}`) ?? 0) > s.number;
+        if (r !== s.replica && !acted) send(r, text, "lost");
+      }
+    };
+    if (s.action === "ClientRequest") broadcast(`Prepare op=${s.args.op}`, "ReceivePrepare", s.args.op);
+    if (s.action === "BecomePrimary") broadcast(`StartView view=${s.view}`, "ReceiveStartView");
+    if (s.action === "SendDoViewChange" && s.replica !== primary && !known.has(`${s.number} ${primary} DoViewChange`)) {
+      send(primary, `DoViewChange view=${s.view}`, "unused");
+    }
+    if (s.status !== "normal") continue;
+    if (/^(Walk|Pipeline)Execute$/.test(s.action) && s.replica === primary) send(-1, `Reply op=${s.args.op}`);
+    if (/^(Receive|Repair)Prepare$/.test(s.action) && s.replica !== primary &&
+      !known.has(`${s.number} ${primary} PrepareOK`)) {
+      waiting.set(opKey(s), [...waiting.get(opKey(s)) ?? [], send(primary, `PrepareOK op=${s.args.op}`, "unused")]);
+    }
+    if (s.action === "PrimaryCommit" && !s.args.quorum) {
+      for (const m of waiting.get(opKey(s)) ?? []) Object.assign(m, { received: s.number, fate: "inferred" });
+      waiting.delete(opKey(s));
+    }
+  }
+  return arrows;
+}

@@ -1,0 +1,257 @@
+// Uses the playground, in both builds, and the trace page as a person would: make test-web.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, afterEach, before, describe, it } from "node:test";
+import { pathToFileURL } from "node:url";
+import { executablePath, idle, launch, serveProgram, serveSite } from "./browser.mjs";
+
+const skip = !executablePath && "no chromium is on PATH, and CHROMIUM is not set";
+const folder = mkdtempSync(join(tmpdir(), "viewstamp-web-"));
+const HOSTILE = "</script><img src=x><b id=injected>";
+const viewstamp = (...words) => spawnSync(process.env.VIEWSTAMP, words, { encoding: "utf8", timeout: 120_000 });
+const problems = [];
+let browser, page;
+
+before(async () => {
+  if (skip) return;
+  browser = await launch();
+  page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
+  page.setDefaultTimeout(120_000);
+  page.on("pageerror", (error) => problems.push(error.message));
+  page.on("console", (message) => message.type() === "error" && problems.push(message.text()));
+  page.on("request", (r) => /^(http:\/\/127\.0\.0\.1:|file:|blob:|data:)/.test(r.url()) || problems.push(r.url()));
+});
+after(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true });
+});
+const noProblems = () => assert.deepEqual(problems.splice(0), []);
+
+const text = (query) => page.locator(query).textContent();
+const texts = (query) => page.locator(query).allTextContents();
+const count = (query) => page.locator(query).count();
+/** Clicks a control by its accessible name, without waiting for a painted frame. */
+const press = async (name) => { await page.getByRole("button", { name, exact: true }).first().dispatchEvent("click"); await idle(page); };
+const key = async (name) => { await page.keyboard.press(name); await idle(page); };
+const select = async (id, value) => { await page.selectOption(id, value); await idle(page); };
+const logOf = (r) => page.locator(`#r${r} .op`).evaluateAll((ops) => ops.map((op) => op.ariaLabel));
+
+/** What does not fit at this width: the page itself, its controls, and overlapping message labels. */
+async function misfits(width) {
+  await page.setViewportSize({ width, height: 800 });
+  const found = await page.evaluate(() => {
+    const boxes = (query) => [...document.querySelectorAll(query)].map((e) => [e, e.getBoundingClientRect()]);
+    const pills = boxes(".pill:not(.gone) rect");
+    return [
+      ...boxes("html, button, select, .op").filter(([e, b]) => b.right > innerWidth + 1 || e.tagName === "HTML" && e.scrollWidth > innerWidth),
+      ...pills.filter(([e, a]) => pills.some(([o, b]) => o !== e && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)),
+    ].map(([e]) => `${e.tagName} ${e.parentElement?.textContent.slice(0, 60)}`);
+  });
+  await page.setViewportSize({ width: 1280, height: 800 });
+  return found;
+}
+
+for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "static site": serveSite })) {
+  describe(`the playground of ${build}`, { skip }, () => {
+    let server;
+    before(async () => {
+      if (skip) return;
+      server = await serve();
+      await page.goto(server.url);
+      await idle(page);
+    });
+    after(() => server?.stop());
+    afterEach(noProblems);
+    const follow = async (hash) => {
+      await page.evaluate((hash) => new Promise((resolve) => {
+        addEventListener("hashchange", resolve, { once: true });
+        location.hash = hash;
+      }), hash);
+      await idle(page);
+    };
+
+    it("plays each lesson to its end, well without its defect and badly with it", async () => {
+      for (const file of readdirSync("traces/testdata/lessons")) {
+        const twin = file.startsWith("twin_");
+        await select("#lesson", file.replace(/^twin_|\.txt$/g, ""));
+        if (twin) await page.locator("#defect").dispatchEvent("click");
+        await idle(page);
+        const steps = await page.evaluate(async () => {
+          const seen = [], get = (id) => document.getElementById(id);
+          for (;;) {
+            seen.push([get("sentence").textContent, get("note").textContent,
+              [...get("sources").querySelectorAll(".kind")].map((e) => e.textContent).join()]);
+            if (!get("next").hidden) return seen;
+            get("step").click();
+            while (document.body.ariaBusy !== "false") await new Promise((resolve) => setTimeout(resolve));
+          }
+        });
+        assert.ok(steps.length > 15, file);
+        for (const [sentence, note, kinds] of steps.slice(0, -1)) {
+          assert.doesNotMatch(sentence, /undefined|NaN|records|nothing happens|A timer of/, file);
+          assert.doesNotMatch(note, /You are in control/, file);
+          assert.equal(kinds, "Rule,TLA+,Go", sentence);
+        }
+        assert.match(steps.at(-1)[0], twin ? /ends badly/ : /ends as expected/, file);
+        assert.equal(await count("#invariants .broken") > 0, twin && !file.includes("4075"), file);
+      }
+    });
+
+    it("changes views by hand, goes back, and shares and saves the session", async () => {
+      await select("#lesson", "");
+      for (const name of ["Send request", "Drop Prepare from r0 to r1", "Duplicate Prepare from r0 to r2",
+        "Deliver Prepare from r0 to r2"]) await press(name);
+      assert.match(await text("#sentence"), /r2 already has op 1/);
+      await press("Deliver PrepareOK from r2 to r0");
+      assert.deepEqual(await logOf(0), ["op 1, request a, committed"]);
+      for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2",
+        "Deliver StartViewChange from r2 to r1"]) await press(name);
+      assert.deepEqual(await texts(".role"), ["down", "view change", "view change"]);
+      for (let i = 0; i < 30 && !(await text("#requests")).includes("answered"); i++) await key("ArrowRight");
+      assert.deepEqual(await texts(".role"), ["down", "primary", "backup"]);
+      assert.deepEqual(await logOf(1), ["op 1, request a, executed"]);
+      await press("Restart r0");
+      await press("Cut the link between r0 and r1");
+      await key("ArrowLeft");
+      assert.equal(await count(".wire.cut"), 0);
+      await key("End");
+      assert.equal(await count(".wire.cut"), 1);
+
+      const state = [await text("main"), await text("#count")];
+      await press("Share link");
+      const address = await page.inputValue("#address");
+      await key("Escape");
+      const [download] = await Promise.all([page.waitForEvent("download"), press("Save")]);
+      const file = join(folder, download.suggestedFilename());
+      await download.saveAs(file);
+      assert.match(readFileSync(file, "utf8"), /r1 BecomePrimary view=1/);
+      assert.equal(viewstamp("sim", "scenario", file).status, 0);
+      await press("Start again");
+      await follow(new URL(address).hash);
+      assert.deepEqual([await text("main"), await text("#count")], state);
+      await press("Start again");
+      await page.setInputFiles("#file", file);
+      await idle(page);
+      await key("End");
+      assert.deepEqual([await text("main"), await text("#count")], state);
+    });
+
+    it("plays five replicas through a crash, and pauses", async () => {
+      await select("#lesson", "");
+      await select("#size", "5");
+      await select("#speed", "10");
+      for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2"]) await press(name);
+      assert.deepEqual([...await misfits(360), ...await misfits(800)], []);
+      await press("Play");
+      await page.waitForSelector("#r3.view-change");
+      await press("Pause");
+      assert.equal(await text("#play"), "Play");
+    });
+
+    it("leaves a lesson by acting, returns to it, and opens its sources", async () => {
+      await follow("lesson=1_normal_case&at=4");
+      await press("Crash r0");
+      assert.equal(await text("#count"), "step 5 of 5");
+      await press("Back to the lesson");
+      for (const [name, passage] of [["R3", /PrepareOK promises/], ["PrimaryCommit", /PrimaryCommit\(\w+\) ==/],
+        ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/], ["A quorum holds each committed op", /AckedDurable ==/]]) {
+        await page.getByRole("button", { name, exact: true }).focus();
+        await key("Enter");
+        assert.match(await text("#dialog"), passage);
+        await key("Escape");
+      }
+    });
+
+    it("shows a bad link as text, up to the line that fails", async () => {
+      await follow(`at=9&${new URLSearchParams({ steps: `cluster stepwise;# ${HOSTILE};request;${HOSTILE}` })}`);
+      assert.equal(await text("#note"), HOSTILE);
+      assert.match(await text("#error"), /stops early: line 4: command "<\/script><img"/);
+      assert.equal(await count("img, #injected"), 0);
+      await follow("steps=cluster;request+n=999999999");
+      assert.match(await text("#error"), /at most 26 requests/);
+      await follow("lesson=constructor");
+      assert.match(await text("#error"), /names no lesson/);
+    });
+  });
+}
+
+describe("the trace page", { skip }, () => {
+  afterEach(noProblems);
+  let pages = 0;
+  /** Runs a command with --html, opens the page and returns what the terminal showed. */
+  async function visit(words, hash = "") {
+    const file = join(folder, `page${pages++}.html`), { stdout } = viewstamp(...words, "--html", file);
+    await page.goto(pathToFileURL(file) + hash);
+    await page.waitForSelector("#detail h2");
+    return stdout;
+  }
+  const run = join(folder, "run.jsonl");
+  const lines = () => readFileSync(run, "utf8").trim().split("\n").map((line) => JSON.parse(line));
+  function rewritten(objects) {
+    const file = join(folder, "edited.jsonl");
+    writeFileSync(file, objects.map((o) => `${JSON.stringify(o)}\n`).join(""));
+    return file;
+  }
+  before(() => skip || viewstamp("sim", "run", "--seed", "7", "--ticks", "600", "--faults", "heavy", "--trace", run));
+
+  it("opens a counterexample at the state that the terminal names", async () => {
+    const [, state, why] = /does not hold in state (\d+): (.*)/.exec(await visit(["check", "--bug", "no_nonce"]));
+    assert.equal(await text("#detail h2"), `${state}. ReceiveStartView`);
+    assert.ok((await text("#detail")).includes(why));
+    assert.match(await text("#detail"), /only answers to its own probe/);
+    assert.deepEqual(await texts(".refused .step"), [state]);
+    assert.ok(await count(".message.lost") > 0);
+    assert.deepEqual(await misfits(360), []);
+    await page.keyboard.press("ArrowUp");
+    assert.equal(await text("#sentence"), "r2 restarts in view 1 with the log on its disk, and must recover.");
+    assert.equal(await count("#detail .strip .op.uncommitted"), 2);
+    await page.getByRole("button", { name: "R2", exact: true }).click();
+    assert.match(await text("#dialog"), /Log and log view change together/);
+  });
+
+  it("marks the step that trace validation rejects, in both formats", async () => {
+    const events = lines(), bad = events.find((e) => e.action === "PrimaryCommit");
+    bad.after.commit_max += 5;
+    assert.match(await visit(["trace", "conform", rewritten(events)]), new RegExp(`explains event ${bad.step}:`));
+    assert.equal(await text("#detail h2"), `${bad.step}. PrimaryCommit`);
+    assert.match(await text("#detail .failure"), /commit_max want/);
+    const states = "internal/states/testdata/commit-without-quorum.states.jsonl";
+    const [, line, why] = /jsonl:(\d+): (.*)/.exec(await visit(["trace", "conform", states]));
+    assert.equal(await text("#detail h2"), `${line}. State`);
+    assert.ok((await text("#detail .failure")).includes(why));
+  });
+
+  it("opens at the first view change, hides stutters, draws the quorum and searches", async () => {
+    await visit(["trace", "show", run]);
+    const events = lines().slice(1), first = events.find((e) => e.after.status === "view_change");
+    assert.equal(await text("#detail h2"), `${first.step}. ${first.action}`);
+    assert.equal(await count(".event.stutter"), 0);
+    await page.check("#finer");
+    assert.ok(await count(".event.stutter") > 0);
+    await page.uncheck("#finer");
+    await page.fill("#search", "primarycommit");
+    await page.click("#next");
+    assert.match(await text("#found"), new RegExp(`^\\d+ of ${events.filter((e) => e.action === "PrimaryCommit").length}$`));
+    assert.match(await text("#detail"), /PrepareOK op=\d+ from r\d/);
+    assert.ok(await count(".message.PrepareOK.near") > 0 && await count(".message.Reply") > 0);
+    await page.fill("#search", "op=nothing");
+    await page.check("#only");
+    assert.equal(await count(".event"), 0);
+  });
+
+  it("takes hostile text as text, and draws only what is in sight of a long trace", async () => {
+    const [header, ...events] = lines();
+    const long = Array.from({ length: 10_000 }, (_, i) => ({ ...events[i % events.length], step: i + 1 }));
+    long[9_999] = { ...long[0], step: 10_000, group: HOSTILE, action: HOSTILE, stutter: true,
+      args: { reason: HOSTILE }, after: { ...long[0].after, op_head: 2 ** 63, head_checksum: HOSTILE } };
+    await visit(["trace", "show", rewritten([{ ...header, source: HOSTILE }, ...long])], "#10000");
+    assert.equal(await text("#detail h2"), `10000. ${HOSTILE}`);
+    assert.equal(await count("img, #injected"), 0);
+    await page.selectOption("#group", "0");
+    const drawn = await count(".event");
+    assert.ok(drawn > 10 && drawn < 100);
+  });
+});

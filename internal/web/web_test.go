@@ -1,0 +1,50 @@
+package web_test
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/web"
+)
+
+func TestEveryLinkHasItsTarget(t *testing.T) {
+	t.Parallel()
+	root := os.DirFS("../..")
+	topics, err := web.References(root)
+	require.NoError(t, err)
+	require.Greater(t, len(topics), 20)
+	for topic, passages := range topics {
+		kinds := map[string]bool{}
+		for _, p := range passages {
+			kinds[p.Kind] = true
+			text, err := fs.ReadFile(root, p.Path)
+			require.NoError(t, err)
+			from := strings.Join(strings.Split(string(text), "\n")[p.Line-1:], "\n")
+			assert.True(t, strings.HasPrefix(from, p.Text), "%s:%d", p.Path, p.Line)
+			assert.Regexp(t, `(?m)^(## |func \(r \*Replica\) |)`+p.Name+`\b`, p.Text)
+			assert.Less(t, len(p.Text), 5000, "%s is one passage", p.Name)
+		}
+		assert.True(t, kinds["Rule"] && kinds["TLA+"], topic)
+	}
+	named := regexp.MustCompile(`(?m)[`+"`"+`"], "([A-Z]\w+)"\)+[;\]]|^  \["(\w+)", "`).
+		FindAllStringSubmatch(web.Inline("session.js", "play.js"), -1)
+	require.Greater(t, len(named), 15)
+	for _, name := range named {
+		assert.Contains(t, topics, name[1]+name[2])
+	}
+}
+
+func TestALinkWithoutATargetIsAnError(t *testing.T) {
+	t.Parallel()
+	_, err := web.References(fstest.MapFS{"docs/reference/messages.md": {
+		Data: []byte("| step | VRR |\n| a step | 4.1 | R99 | `A` | `A` | - | `A` | - |\n"),
+	}})
+	assert.ErrorContains(t, err, "A links to R99, which is not in docs/reference/rules.md")
+}

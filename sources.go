@@ -1,0 +1,13 @@
+package viewstamp
+
+import (
+	"embed"
+	"io/fs"
+)
+
+//go:embed docs/reference/rules.md docs/reference/messages.md spec/*.tla impl/vsr/*.go
+var sources embed.FS
+
+// Sources returns the rules, the table of actions, the TLA+ modules and the protocol core, by their
+// paths in the repository.
+func Sources() fs.FS { return sources }

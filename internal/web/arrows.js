@@ -10,6 +10,7 @@
  * @property {Record<string, string>} args
  * @property {number} view
  * @property {string} status
+ * @property {(op: string) => boolean} holds whether the replica has that body after the step
  */
 /**
  * @typedef {object} Arrow
@@ -32,6 +33,8 @@ export function impliedArrows(steps, recorded, replicas) {
   const arrows = [];
   /** Acknowledgements that wait for their op's commit. @type {Map<string, Arrow[]>} */
   const waiting = new Map();
+  /** The steps at which backups entered each view, and acknowledged its log. @type {Map<string, Step[]>} */
+  const adopted = new Map();
   const known = new Set(recorded.map((m) => `${m.sent} ${m.to} ${m.text.split(" ")[0]}`));
   const opKey = (/** @type {Step} */ s) => `${s.group} ${s.view} ${s.args.op}`;
   /** The last step at which each replica received each op, or entered each view. */
@@ -62,7 +65,14 @@ export function impliedArrows(steps, recorded, replicas) {
       !known.has(`${s.number} ${primary} PrepareOK`)) {
       waiting.set(opKey(s), [...waiting.get(opKey(s)) ?? [], send(primary, `PrepareOK op=${s.args.op}`, "unused")]);
     }
+    const view = `${s.group} ${s.view}`;
+    if (s.action === "ReceiveStartView" || s.action === "Recover") {
+      adopted.set(view, [...adopted.get(view)?.filter((a) => a.replica !== s.replica) ?? [], s]);
+    }
     if (s.action === "PrimaryCommit" && !s.args.quorum) {
+      for (const a of adopted.get(view)?.filter((a) => a.holds(s.args.op)) ?? []) {
+        Object.assign(send(s.replica, `PrepareOK op=${s.args.op}`, "inferred"), { from: a.replica, sent: a.number, received: s.number });
+      }
       for (const m of waiting.get(opKey(s)) ?? []) Object.assign(m, { received: s.number, fate: "inferred" });
       waiting.delete(opKey(s));
     }

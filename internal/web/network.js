@@ -65,7 +65,7 @@ function pill(m, n, box) {
 /** The arrow of the message that this step delivered or lost. @type {(from: number, to: number, n: number, lost: boolean) => SVGElement} */
 function arrow(from, to, n, lost) {
   const a = placeOf(from, n), b = placeOf(to, n), length = Math.hypot(b.x - a.x, b.y - a.y);
-  const end = along(a, b, 1 - ((to < 0 ? 22 : RADIUS) + (lost ? 26 : 8)) / length);
+  const end = along(a, b, 1 - ((to < 0 ? 26 : RADIUS) + (lost ? 26 : 8)) / length);
   return svg("g", { class: lost ? "arrow lost" : "arrow" },
     svg("line", { x1: a.x, y1: a.y, x2: end.x, y2: end.y }), lost ? cross(end)
       : svg("path", { d: "M5 0L-9 -7L-9 7z", transform: `translate(${end.x} ${end.y}) rotate(${degrees(a, b)})` }));
@@ -119,7 +119,7 @@ export function drawNetwork(picture, f, milliseconds) {
     captions.push(reply.op > 0 ? `Reply to ${letter(reply.id)}` : "refused");
   }
   if (captions.length > 0) {
-    const y = centre.y + (n === 5 && (f.replica === 2 || f.replica === 3) ? -24 : 32);
+    const y = centre.y + (n === 5 && (f.replica === 2 || f.replica === 3) ? -28 : 40);
     parts.push(svg("text", { class: "caption", x: centre.x, y }, captions.join(": ")));
     taken.push({ x: centre.x, y: y - 4, w: 90, h: 16 });
   }

@@ -243,7 +243,7 @@ function show(step) {
     html("span", { class: "alarm" }, fresh.map((name) => ` ✕ Violation: ${violationOf(f, name)}.`).join(""))]);
   update(byId("sources"), linksOf(site.references, sentence.topic));
   Object.assign(control("time"), { max: frames.length - 1, value: at });
-  byId("count").textContent = `step ${at} of ${frames.length - 1}`;
+  byId("count").textContent = `${at} / ${frames.length - 1}`;
 }
 
 /** Starts free play with the chosen size and defect. @type {(commands: string[]) => Promise<void>} */

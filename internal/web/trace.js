@@ -29,14 +29,14 @@ const FATES = {
 
 /** The number that the terminal gives a step. @type {(number: number) => number} */
 const labelOf = (number) => number + data.offset;
-/** @type {(args: Record<string, string>, without?: RegExp) => string} */
-const argsText = (args, without = /^$/) =>
-  Object.entries(args).filter(([key]) => !without.test(key)).map((pair) => pair.join("=")).join(" ");
+/** @type {(args: Record<string, string>) => string} */
+const argsText = (args) => Object.entries(args).map((pair) => pair.join("=")).join(" ");
 
 /** @type {Row[]} */
 const steps = data.events.map(([group, replica, action, stutter, args, ...state], i) => ({
   number: i + 1, group, replica, action, stutter, args, state, arrows: [],
   view: Number(state[FIELD.view]), status: state[FIELD.status],
+  holds: (op) => Number(op) <= Number(state[FIELD.op_head]) && !state[FIELD.hollow].split(/\D/).includes(op),
   words: (`${labelOf(i + 1)} r${replica} ${action} ${argsText(args)} view=${state[FIELD.view]} ` +
     `status=${state[FIELD.status]} group=${data.groups[group]}`).toLowerCase(),
 }));
@@ -59,7 +59,7 @@ const shown = {
 };
 
 /** @type {(view: number) => number} */
-const hue = (view) => Math.round((205 + view * 137.508) % 360);
+const hue = (view) => [210, 275, 165, 45, 240, 100][view % 6]; // Red is for failures.
 const lanes = () => data.replicas + clients / 2;
 const width = () => Math.max(LANE_MIN * lanes(), byId("scroll").clientWidth - GUTTER - MARGIN);
 /** @type {(replica: number) => number} */
@@ -69,7 +69,7 @@ const rowY = (row) => row * ROW + ROW / 2 + 4;
 const chipWidth = () => Math.min(210, width() / lanes() * .8);
 /** Shortens a text to about a width in pixels. @type {(text: string, pixels: number) => string} */
 function fit(text, pixels) {
-  const length = Math.floor(pixels / 6.8);
+  const length = Math.floor(pixels / 7.1);
   return text.length <= length ? text : length < 4 ? "" : `${text.slice(0, length - 1)}…`;
 }
 
@@ -166,7 +166,8 @@ function drawArrow(m) {
 function drawStep(s, row) {
   const w = chipWidth(), x = laneX(s.replica) - w / 2, y = rowY(row), wrong = failing.has(s.number);
   const name = fit(`${wrong ? "✕ " : ""}${s.action}`, w - 10);
-  const rest = fit(argsText(s.args, /^(checksum|incarnation|from|to|request)$/), w - 18 - name.length * 6.8);
+  const key = (/View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]).find((k) => s.args[k]);
+  const arg = key ? `${key}=${s.args[key]}` : "", rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
   const classes = ["event", s.status, s.stutter && "stutter", s.match && "match",
     s.number === shown.chosen && "chosen", wrong && "refused"];
   return svg("g", { class: classes.filter(Boolean).join(" "), style: `--h:${hue(s.view)}`, "data-step": s.number },

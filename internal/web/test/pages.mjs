@@ -86,6 +86,7 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
               [...get("sources").querySelectorAll(".kind")].map((e) => e.textContent).join()]);
             if (!get("next").hidden) return seen;
             get("step").click();
+            for (let i = 0; i < 20; i++) await null; // Usually enough, and no frame is painted.
             while (document.body.ariaBusy !== "false") await new Promise((resolve) => setTimeout(resolve));
           }
         });
@@ -154,7 +155,7 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
     it("leaves a lesson by acting, returns to it, and opens its sources", async () => {
       await follow("lesson=1_normal_case&at=4");
       await press("Crash r0");
-      assert.equal(await text("#count"), "step 5 of 5");
+      assert.equal(await text("#count"), "5 / 5");
       await press("Back to the lesson");
       for (const [name, passage] of [["R3", /PrepareOK promises/], ["PrimaryCommit", /PrimaryCommit\(\w+\) ==/],
         ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/], ["A quorum holds each committed op", /AckedDurable ==/]]) {

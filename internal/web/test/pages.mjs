@@ -135,7 +135,7 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
       assert.deepEqual([await text("main"), await text("#count")], state);
       await press("Start again");
       await page.setInputFiles("#file", file);
-      await idle(page);
+      await page.locator("#count", { hasNotText: "0 / 0" }).waitFor();
       await key("End");
       assert.deepEqual([await text("main"), await text("#count")], state);
     });
@@ -147,7 +147,7 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
       for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2"]) await press(name);
       assert.deepEqual([...await misfits(360), ...await misfits(800)], []);
       await press("Play");
-      await page.waitForSelector("#r3.view-change");
+      await page.locator("#r3", { hasNotText: "view 0 · normal" }).waitFor();
       await press("Pause");
       assert.equal(await text("#play"), "Play");
     });

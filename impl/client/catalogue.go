@@ -2,8 +2,10 @@ package client
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 )
 
 // CreateStream makes a stream.
@@ -16,7 +18,12 @@ func (c *Client) CreateStream(
 			&protocol.CreateStream{Name: name, Options: options}, &reply)
 		return reply.ID, err
 	})
-	return reply, err
+	return reply, explainOptions(err, func() error {
+		if len(options) == 0 {
+			return nil
+		}
+		return fmt.Errorf("unknown option %q, expected none for a stream", options[0].Key)
+	})
 }
 
 // Streams lists all streams that there were when it was asked.
@@ -68,7 +75,7 @@ func (c *Client) CreateTopic(
 	_, err := c.metadata(ctx, protocol.CodeCreateTopic, &protocol.CreateTopic{
 		Stream: stream, Partitions: partitions, Name: name, Options: options,
 	}, &reply)
-	return reply, err
+	return reply, explainOptions(err, func() error { return metadata.CheckOptions(options, nil) })
 }
 
 // Topics lists the topics of a stream that there were when it was asked.

@@ -2,14 +2,12 @@ package client
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
@@ -57,160 +55,83 @@ func topicOf(h protocol.TopicHeader) topicLine {
 	return line
 }
 
-// options reads key=value.
-func options(command *cobra.Command, texts []string) ([]protocol.Option, error) {
-	var all []protocol.Option
-	for _, text := range texts {
-		key, value, ok := strings.Cut(text, "=")
-		if !ok || key == "" || value == "" {
-			return nil, cli.Usage(command, "--option %q, expected key=value", text)
-		}
-		all = append(all, protocol.TextOption(key, value))
-	}
-	return all, nil
-}
+func (s streamLine) cells() []any { return []any{s.ID, s.Name, s.Topics, s.Messages, s.Bytes} }
 
-func (t *tool) streamCreate(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "create NAME",
-		Short: "create a stream",
-		Long:  clientLong("Create a stream.", "viewstamp client stream create shop"),
-		Args:  args("NAME"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				h, err := c.CreateStream(ctx, given[0])
-				if err != nil {
-					return err
-				}
-				return t.print(f, streamOf(h), func() {
-					fmt.Fprintf(t.Stdout, "created stream %s, id %d\n", h.Name, h.ID)
-				})
-			})
-		},
-	}
-}
+func (s topicLine) cells() []any { return []any{s.ID, s.Name, s.Partitions, s.Messages, s.Bytes} }
 
-func (t *tool) streamList(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "list",
-		Short: "list the streams",
-		Long:  clientLong("List the streams."),
-		Args:  cli.None,
-		RunE: func(command *cobra.Command, _ []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				streams, err := c.Streams(ctx)
-				if err != nil {
-					return err
-				}
-				lines := []streamLine{}
-				for _, h := range streams {
-					lines = append(lines, streamOf(h))
-				}
-				return t.print(f, map[string]any{"streams": lines}, func() {
-					t.table("ID\tNAME\tTOPICS\tMESSAGES\tBYTES", func(line func(string, ...any)) {
-						for _, s := range lines {
-							line("%d\t%s\t%d\t%d\t%d", s.ID, s.Name, s.Topics, s.Messages, s.Bytes)
-						}
-					})
-				})
-			})
-		},
-	}
-}
-
-func (t *tool) streamDelete(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "delete STREAM",
-		Short: "delete a stream with its topics and messages",
-		Long:  clientLong("Delete a stream with its topics and their messages."),
-		Args:  args("STREAM"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				if err := c.DeleteStream(ctx, ident(given[0])); err != nil {
-					return err
-				}
-				return t.print(f, map[string]any{"deleted": given[0]}, func() {
-					fmt.Fprintf(t.Stdout, "deleted stream %s\n", given[0])
-				})
-			})
-		},
-	}
-}
-
-func (t *tool) topicCreate(f *clientFlags) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "create STREAM NAME",
-		Short: "create a topic",
-		Long: clientLong(`Create a topic in a stream. Its options are those of the server, such as
-durability=persisted, message_expiry (microseconds) and segment_size (bytes).`,
-			"viewstamp client topic create shop orders --partitions 3 --option durability=persisted"),
-		Args: args("STREAM", "NAME"),
-	}
-	partitions := command.Flags().Uint32("partitions", 1, "number of partitions")
-	texts := command.Flags().StringArray("option", nil, "topic option as key=value; may be "+
-		"repeated")
-	command.RunE = func(command *cobra.Command, given []string) error {
-		chosen, err := options(command, *texts)
-		if err != nil {
-			return err
-		}
-		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			d, err := c.CreateTopic(ctx, ident(given[0]), given[1], *partitions, chosen...)
-			if err != nil {
-				return err
+// optionFlag adds --option, whose values are in options when the command runs.
+func optionFlag(command *cobra.Command, options *[]protocol.Option) {
+	texts := command.Flags().StringArray("option", nil, "topic option as key=value; may be repeated")
+	command.PreRunE = func(command *cobra.Command, _ []string) error {
+		for _, text := range *texts {
+			key, value, ok := strings.Cut(text, "=")
+			if !ok || key == "" || value == "" {
+				return cli.Usage(command, "--option %q, expected key=value", text)
 			}
-			return t.print(f, topicOf(d.TopicHeader), func() {
-				fmt.Fprintf(t.Stdout, "created topic %s, id %d, %d partitions\n", d.Name, d.ID,
-					d.Partitions)
-			})
-		})
-	}
-	return command
-}
-
-func (t *tool) topicList(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "list STREAM",
-		Short: "list the topics of a stream",
-		Long:  clientLong("List the topics of a stream."),
-		Args:  args("STREAM"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				topics, err := c.Topics(ctx, ident(given[0]))
-				if err != nil {
-					return err
-				}
-				lines := []topicLine{}
-				for _, h := range topics {
-					lines = append(lines, topicOf(h))
-				}
-				return t.print(f, map[string]any{"topics": lines}, func() {
-					t.table("ID\tNAME\tPARTITIONS\tMESSAGES\tBYTES", func(line func(string, ...any)) {
-						for _, s := range lines {
-							line("%d\t%s\t%d\t%d\t%d", s.ID, s.Name, s.Partitions, s.Messages, s.Bytes)
-						}
-					})
-				})
-			})
-		},
+			*options = append(*options, protocol.TextOption(key, value))
+		}
+		return nil
 	}
 }
 
-func (t *tool) topicDelete(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "delete STREAM TOPIC",
-		Short: "delete a topic with its messages",
-		Long:  clientLong("Delete a topic with its partitions and their messages."),
-		Args:  args("STREAM", "TOPIC"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				if err := c.DeleteTopic(ctx, ident(given[0]), ident(given[1])); err != nil {
-					return err
-				}
-				return t.print(f, map[string]any{"deleted": given[1]}, func() {
-					fmt.Fprintf(t.Stdout, "deleted topic %s\n", given[1])
-				})
-			})
-		},
-	}
+func (t *tool) clientStream(f *clientFlags) *cobra.Command {
+	return parent("stream", "create, list, purge and delete streams",
+		t.leaf(f, "create NAME", "create a stream", func(ctx context.Context, c call) error {
+			h, err := c.CreateStream(ctx, c.args[0])
+			return c.say(err, streamOf(h), "created stream %s, id %d", h.Name, h.ID)
+		}),
+		t.leaf(f, "list", "list the streams", func(ctx context.Context, c call) error {
+			streams, err := c.Streams(ctx)
+			return list(c, "streams", "ID\tNAME\tTOPICS\tMESSAGES\tBYTES", streams, streamOf, err)
+		}),
+		t.leaf(f, "rename STREAM NAME", "rename a stream", func(ctx context.Context, c call) error {
+			return c.did(c.UpdateStream(ctx, c.id(0), c.args[1]), "renamed", "stream to")
+		}),
+		t.leaf(f, "purge STREAM", "delete the messages of all topics of a stream",
+			func(ctx context.Context, c call) error {
+				return c.did(c.PurgeStream(ctx, c.id(0)), "purged", "stream")
+			}),
+		t.leaf(f, "delete STREAM", "delete a stream with its topics and messages",
+			func(ctx context.Context, c call) error {
+				return c.did(c.DeleteStream(ctx, c.id(0)), "deleted", "stream")
+			}))
+}
+
+func (t *tool) clientTopic(f *clientFlags) *cobra.Command {
+	var options []protocol.Option
+	var partitions, added uint32
+	var name string
+	add := t.leaf(f, "create STREAM NAME", "create a topic", func(ctx context.Context, c call) error {
+		d, err := c.CreateTopic(ctx, c.id(0), c.args[1], partitions, options...)
+		return c.say(err, topicOf(d.TopicHeader), "created topic %s, id %d, %d partitions",
+			d.Name, d.ID, d.Partitions)
+	}, `Options include durability=persisted, message_expiry="7 days" and segment_size="64 MiB".`)
+	add.Flags().Uint32Var(&partitions, "partitions", 1, "number of partitions")
+	optionFlag(add, &options)
+	update := t.leaf(f, "update STREAM TOPIC", "change the name, options or partitions of a topic",
+		func(ctx context.Context, c call) error {
+			if added > 0 {
+				return c.did(c.CreatePartitions(ctx, c.id(0), c.id(1), added), "updated", "topic")
+			}
+			return c.did(c.UpdateTopic(ctx, c.id(0), c.id(1), name, options...), "updated", "topic")
+		}, "The options message_expiry, max_topic_size and compression_algorithm can change.")
+	update.Flags().StringVar(&name, "name", "", "new name")
+	update.Flags().Uint32Var(&added, "add-partitions", 0, "number of partitions to add")
+	optionFlag(update, &options)
+	update.MarkFlagsMutuallyExclusive("add-partitions", "name") // No update is done by half.
+	update.MarkFlagsMutuallyExclusive("add-partitions", "option")
+	update.MarkFlagsOneRequired("name", "option", "add-partitions")
+	return parent("topic", "create, list, update, purge and delete topics", add, update,
+		t.leaf(f, "list STREAM", "list the topics of a stream", func(ctx context.Context, c call) error {
+			topics, err := c.Topics(ctx, c.id(0))
+			return list(c, "topics", "ID\tNAME\tPARTITIONS\tMESSAGES\tBYTES", topics, topicOf, err)
+		}),
+		t.leaf(f, "purge STREAM TOPIC", "delete the messages of a topic",
+			func(ctx context.Context, c call) error {
+				return c.did(c.PurgeTopic(ctx, c.id(0), c.id(1)), "purged", "topic")
+			}),
+		t.leaf(f, "delete STREAM TOPIC", "delete a topic with its messages",
+			func(ctx context.Context, c call) error {
+				return c.did(c.DeleteTopic(ctx, c.id(0), c.id(1)), "deleted", "topic")
+			}))
 }

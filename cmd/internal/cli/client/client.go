@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -8,26 +9,28 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
 // clientFlags say which cluster, and who asks.
 type clientFlags struct {
 	addresses             []string
 	user, password, token string
-	passwordFile          string
-	tls                   bool
+	passwordFile, by      string
+	tls, raw              bool
+	tlsCertificate        string
+	tlsKey                string
 	tlsAuthority, history string
 	timeout               time.Duration
 	json                  bool
@@ -45,9 +48,10 @@ func Command(env *cli.Env) *cobra.Command {
 	var f clientFlags
 	command := &cobra.Command{
 		Use:   "client",
-		Short: "manage streams and topics, and send and read messages",
-		Long: clientLong(`Send requests to a running cluster. Refer to a stream, topic or consumer by
-name, or by id, such as "#3". Messages are lines of text.`,
+		Short: "manage streams, topics and users, and send and read messages",
+		Long: clientLong(`Send requests to a running cluster. Refer to a stream, topic, group or user by
+name, or by id, such as "#3". Messages are lines of text. Control characters in names and messages
+are printed as escape sequences; --json has the exact text.`,
 			"viewstamp client stream create shop",
 			"viewstamp client topic create shop orders --partitions 3",
 			"echo hello | viewstamp client send shop orders",
@@ -56,18 +60,9 @@ name, or by id, such as "#3". Messages are lines of text.`,
 		Args: cobra.ArbitraryArgs,
 	}
 	f.add(command.PersistentFlags())
-	stream := &cobra.Command{
-		Use: "stream", Short: "create, list and delete streams", RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	stream.AddCommand(t.streamCreate(&f), t.streamList(&f), t.streamDelete(&f))
-	topic := &cobra.Command{
-		Use: "topic", Short: "create, list and delete topics", RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	topic.AddCommand(t.topicCreate(&f), t.topicList(&f), t.topicDelete(&f))
-	command.AddCommand(stream, topic, t.clientSend(&f), t.clientPoll(&f), t.clientTail(&f),
-		t.clientOffset(&f), t.clientPing(&f), t.clientGroup(&f), t.clientStats(&f))
+	command.AddCommand(t.clientStream(&f), t.clientTopic(&f), t.clientSend(&f), t.clientPoll(&f),
+		t.clientTail(&f), t.clientOffset(&f), t.clientPing(&f), t.clientGroup(&f), t.clientStats(&f),
+		t.clientLag(&f), t.clientUser(&f), t.clientToken(&f))
 	return command
 }
 
@@ -95,6 +90,12 @@ func (f *clientFlags) add(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.tls, "tls", false, "connect through TLS")
 	flags.StringVar(&f.tlsAuthority, "tls-authority", "",
 		"PEM file with the CA that signed the nodes' certificates; implies --tls")
+	flags.StringVar(&f.tlsCertificate, "tls-certificate", "",
+		"PEM file with a client certificate; implies --tls")
+	flags.StringVar(&f.tlsKey, "tls-key", "",
+		"PEM file with that certificate's key, unless the certificate's file has it")
+	flags.StringVar(&f.by, "by", "", `whether an argument such as "#3" is a name or an id: name or id`)
+	flags.BoolVar(&f.raw, "raw", false, "print messages without escaping control characters")
 	flags.DurationVar(&f.timeout, "timeout", 30*time.Second, "time limit for each request")
 	flags.StringVar(&f.history, "history", "",
 		"record the requests to a new partition in this file, as a history for 'viewstamp lin "+
@@ -122,8 +123,15 @@ func (f *clientFlags) options(recorder *client.Recorder) (client.Options, error)
 		}
 		o.Password = strings.TrimRight(string(text), "\r\n")
 	}
-	if f.tls || f.tlsAuthority != "" {
+	if f.tls || f.tlsAuthority+f.tlsCertificate+f.tlsKey != "" {
 		o.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
+	}
+	if f.tlsCertificate+f.tlsKey != "" {
+		pair, err := tls.LoadX509KeyPair(f.tlsCertificate, cmp.Or(f.tlsKey, f.tlsCertificate))
+		if err != nil {
+			return o, fmt.Errorf("--tls-certificate and --tls-key: %w; name two PEM files", err)
+		}
+		o.TLS.Certificates = []tls.Certificate{pair}
 	}
 	if f.tlsAuthority != "" {
 		text, err := os.ReadFile(f.tlsAuthority)
@@ -154,11 +162,18 @@ func (t *tool) withClient(
 	if err != nil {
 		return cli.Usage(command, "%v", err)
 	}
+	for _, file := range []string{f.passwordFile, cmp.Or(f.tlsKey, f.tlsCertificate)} {
+		if out, ok := t.Stderr.(*os.File); ok && term.IsTerminal(int(out.Fd())) && input.Exposed(file) {
+			fmt.Fprintf(t.Stderr, "viewstamp: warning: other users can access %q; run chmod 600\n", file)
+		}
+	}
 	ctx, cancel := context.WithTimeout(command.Context(), f.timeout)
 	c, err := client.Open(ctx, options)
 	cancel()
 	if err == nil {
-		err = do(command.Context(), c)
+		if err = f.unambiguous(c, command); err == nil {
+			err = do(command.Context(), c)
+		}
 		c.Close()
 		if recorder != nil {
 			err = errors.Join(err, t.writeHistory(f.history, recorder))
@@ -167,7 +182,7 @@ func (t *tool) withClient(
 	if err == nil {
 		return nil
 	}
-	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", verify.OneLine(err.Error()))
+	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(verify.OneLine(err.Error())))
 	if errors.Is(err, client.ErrUnknown) {
 		return cli.VerdictError{Status: verify.Undecided}
 	}
@@ -184,61 +199,6 @@ func (t *tool) print(f *clientFlags, value any, people func()) error {
 		return fmt.Errorf("write answer: %w", err)
 	}
 	return nil
-}
-
-// table prints rows under a head.
-func (t *tool) table(head string, rows func(line func(format string, args ...any))) {
-	w := tabwriter.NewWriter(t.Stdout, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(w, head)
-	rows(func(format string, args ...any) { fmt.Fprintf(w, format+"\n", args...) })
-	_ = w.Flush() // A terminal that takes no text cannot be told so.
-}
-
-// identifier reads a name, or "#3".
-func identifier(text string) (protocol.Identifier, error) {
-	number, isID := strings.CutPrefix(text, "#")
-	if !isID {
-		if text == "" || len(text) > 255 {
-			return protocol.Identifier{}, fmt.Errorf("name of %d bytes, expected 1 to 255", len(text))
-		}
-		return protocol.Named(text), nil
-	}
-	id, err := strconv.ParseUint(number, 10, 32)
-	if err != nil {
-		return protocol.Identifier{}, fmt.Errorf("%q, expected # and a number", text)
-	}
-	return protocol.ID(uint32(id)), nil
-}
-
-// args demands arguments of these kinds, the last one optional if it is in brackets.
-func args(kinds ...string) cobra.PositionalArgs {
-	least := len(kinds)
-	if strings.HasPrefix(kinds[least-1], "[") {
-		least--
-	}
-	return func(command *cobra.Command, given []string) error {
-		if len(given) < least || len(given) > len(kinds) {
-			return cli.Usage(command, "%s: %d arguments, expected %s", command.CommandPath(),
-				len(given), strings.Join(kinds, " "))
-		}
-		for i, kind := range kinds {
-			if i < len(given) && (kind == "STREAM" || kind == "TOPIC" || kind == "GROUP") {
-				if _, err := identifier(given[i]); err != nil {
-					return cli.Usage(command, "%s: %v", kind, err)
-				}
-			}
-		}
-		return nil
-	}
-}
-
-// ident reads an argument that args has checked.
-func ident(text string) protocol.Identifier {
-	i, err := identifier(text)
-	if err != nil {
-		panic(err)
-	}
-	return i
 }
 
 func (t *tool) clientPing(f *clientFlags) *cobra.Command {
@@ -259,11 +219,11 @@ func (t *tool) clientPing(f *clientFlags) *cobra.Command {
 					return err
 				}
 				return t.print(f, pingOf(roster, took), func() {
-					fmt.Fprintf(t.Stdout, "cluster %s answers after %s\n", roster.Name,
+					fmt.Fprintf(t.Stdout, "cluster %s answers after %s\n", cli.Escape(roster.Name),
 						took.Round(time.Microsecond))
-					t.table("NODE\tADDRESS\tROLE", func(line func(string, ...any)) {
+					t.Table("NODE\tADDRESS\tROLE", func(row func(...any)) {
 						for _, n := range pingOf(roster, took).Nodes {
-							line("%s\t%s\t%s", n.Name, n.Address, n.Role)
+							row(n.Name, n.Address, n.Role)
 						}
 					})
 				})

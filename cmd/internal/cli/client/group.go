@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -35,59 +36,27 @@ message is read by one of them. The group's offsets stay when members come and g
 		RunE: cli.Group,
 		Args: cobra.ArbitraryArgs,
 	}
-	command.AddCommand(t.groupCreate(f), t.groupList(f), t.groupShow(f), t.groupDelete(f),
-		t.groupJoin(f))
+	command.AddCommand(t.groupJoin(f),
+		t.leaf(f, "create STREAM TOPIC NAME", "create a consumer group",
+			func(ctx context.Context, c call) error {
+				d, err := c.CreateGroup(ctx, c.id(0), c.id(1), c.args[2])
+				return c.say(err, groupOf(d.GroupHeader), "created group %s, id %d", d.Name, d.ID)
+			}),
+		t.leaf(f, "list STREAM TOPIC", "list the consumer groups of a topic",
+			func(ctx context.Context, c call) error {
+				groups, err := c.Groups(ctx, c.id(0), c.id(1))
+				return list(c, "groups", "ID\tNAME\tPARTITIONS\tMEMBERS", groups, groupOf, err)
+			}),
+		t.leaf(f, "show STREAM TOPIC GROUP",
+			"show the members of a consumer group and their partitions", showGroup),
+		t.leaf(f, "delete STREAM TOPIC GROUP", "delete a consumer group",
+			func(ctx context.Context, c call) error {
+				return c.did(c.DeleteGroup(ctx, f.groupRef(c.args)), "deleted", "group")
+			}, "Its members stop receiving messages."))
 	return command
 }
 
-func (t *tool) groupCreate(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "create STREAM TOPIC NAME",
-		Short: "create a consumer group",
-		Long: clientLong("Create a consumer group of a topic.",
-			"viewstamp client group create shop orders billing"),
-		Args: args("STREAM", "TOPIC", "NAME"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				d, err := c.CreateGroup(ctx, ident(given[0]), ident(given[1]), given[2])
-				if err != nil {
-					return err
-				}
-				return t.print(f, groupOf(d.GroupHeader), func() {
-					fmt.Fprintf(t.Stdout, "created group %s, id %d\n", d.Name, d.ID)
-				})
-			})
-		},
-	}
-}
-
-func (t *tool) groupList(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "list STREAM TOPIC",
-		Short: "list the consumer groups of a topic",
-		Long:  clientLong("List the consumer groups of a topic."),
-		Args:  args("STREAM", "TOPIC"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				groups, err := c.Groups(ctx, ident(given[0]), ident(given[1]))
-				if err != nil {
-					return err
-				}
-				lines := []groupLine{}
-				for _, h := range groups {
-					lines = append(lines, groupOf(h))
-				}
-				return t.print(f, map[string]any{"groups": lines}, func() {
-					t.table("ID\tNAME\tPARTITIONS\tMEMBERS", func(line func(string, ...any)) {
-						for _, g := range lines {
-							line("%d\t%s\t%d\t%d", g.ID, g.Name, g.Partitions, g.Members)
-						}
-					})
-				})
-			})
-		},
-	}
-}
+func (g groupLine) cells() []any { return []any{g.ID, g.Name, g.Partitions, g.Members} }
 
 // memberLine is a member of a consumer group as JSON.
 type memberLine struct {
@@ -95,62 +64,76 @@ type memberLine struct {
 	Partitions []uint32 `json:"partitions"`
 }
 
-func (t *tool) groupShow(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "show STREAM TOPIC GROUP",
-		Short: "show the members of a consumer group and their partitions",
-		Long:  clientLong("Show the members of a consumer group with their partitions."),
-		Args:  args("STREAM", "TOPIC", "GROUP"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				d, found, err := c.Group(ctx, groupRef(given), client.Linearizable)
-				if err == nil && !found {
-					err = fmt.Errorf("no group %q of topic %q in stream %q", given[2], given[1], given[0])
-				}
+func showGroup(ctx context.Context, c call) error {
+	d, found, err := c.Group(ctx, c.flags.groupRef(c.args), client.Linearizable)
+	if err == nil && !found {
+		err = fmt.Errorf("no group %q of topic %q in stream %q", c.args[2], c.args[1], c.args[0])
+	}
+	if err != nil {
+		return err
+	}
+	members := []memberLine{}
+	for _, m := range d.Assignments {
+		members = append(members, memberLine{ID: m.ID, Partitions: m.Partitions})
+	}
+	answer := struct {
+		groupLine
+		Assignments []memberLine `json:"assignments"`
+	}{groupOf(d.GroupHeader), members}
+	return c.tool.print(c.flags, answer, func() {
+		c.tool.Table("MEMBER\tPARTITIONS", func(row func(...any)) {
+			for _, m := range members {
+				row(m.ID, m.Partitions)
+			}
+		})
+	})
+}
+
+func (f *clientFlags) groupRef(given []string) protocol.GroupRef {
+	return protocol.GroupRef{
+		Stream: f.ident(given[0]), Topic: f.ident(given[1]), Group: f.ident(given[2]),
+	}
+}
+
+// lagLine is the lag of a consumer or consumer group in a partition as JSON.
+type lagLine struct {
+	Consumer string `json:"consumer"`
+	client.Lag
+}
+
+func (l lagLine) cells() []any {
+	return []any{l.Consumer, l.Partition, orNone(l.Stored), l.Messages}
+}
+
+func orNone(offset *uint64) any {
+	if offset == nil {
+		return "none"
+	}
+	return *offset
+}
+
+func (t *tool) clientLag(f *clientFlags) *cobra.Command {
+	var r readFlags
+	command := t.leaf(f, "lag STREAM TOPIC", "show how many messages each consumer group has to read",
+		func(ctx context.Context, c call) (err error) {
+			groups := []protocol.GroupHeader{{Name: r.consumer}}
+			if r.consumer == "" {
+				groups, err = c.Groups(ctx, c.id(0), c.id(1))
+			}
+			var lines []lagLine
+			for _, g := range groups {
+				who := cmp.Or(r.who(), protocol.Consumer{Kind: protocol.Group, ID: protocol.ID(g.ID)})
+				lags, err := c.Lag(ctx, c.id(0), c.id(1), who)
 				if err != nil {
 					return err
 				}
-				members := []memberLine{}
-				for _, m := range d.Assignments {
-					members = append(members, memberLine{ID: m.ID, Partitions: m.Partitions})
+				for _, lag := range lags {
+					lines = append(lines, lagLine{g.Name, lag})
 				}
-				answer := struct {
-					groupLine
-					Assignments []memberLine `json:"assignments"`
-				}{groupOf(d.GroupHeader), members}
-				return t.print(f, answer, func() {
-					t.table("MEMBER\tPARTITIONS", func(line func(string, ...any)) {
-						for _, m := range members {
-							line("%d\t%v", m.ID, m.Partitions)
-						}
-					})
-				})
-			})
-		},
-	}
-}
-
-func (t *tool) groupDelete(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "delete STREAM TOPIC GROUP",
-		Short: "delete a consumer group",
-		Long:  clientLong("Delete a consumer group. Its members stop receiving messages."),
-		Args:  args("STREAM", "TOPIC", "GROUP"),
-		RunE: func(command *cobra.Command, given []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				if err := c.DeleteGroup(ctx, groupRef(given)); err != nil {
-					return err
-				}
-				return t.print(f, map[string]any{"deleted": given[2]}, func() {
-					fmt.Fprintf(t.Stdout, "deleted group %s\n", given[2])
-				})
-			})
-		},
-	}
-}
-
-func groupRef(given []string) protocol.GroupRef {
-	return protocol.GroupRef{
-		Stream: ident(given[0]), Topic: ident(given[1]), Group: ident(given[2]),
-	}
+			}
+			same := func(l lagLine) lagLine { return l }
+			return list(c, "lags", "CONSUMER\tPARTITION\tOFFSET\tLAG", lines, same, err)
+		})
+	command.Flags().StringVar(&r.consumer, "consumer", "", "show this single consumer instead")
+	return command
 }

@@ -41,7 +41,7 @@ failure or a reassignment, some messages may be printed again.`,
 		signal.Notify(closed, syscall.SIGPIPE)
 		defer signal.Stop(closed)
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			m := member{tool: t, flags: f, client: c, group: groupRef(given), limit: *limit}
+			m := member{tool: t, flags: f, client: c, group: f.groupRef(given), limit: *limit}
 			return m.run(ctx, *interval)
 		})
 	}

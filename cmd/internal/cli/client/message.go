@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -111,7 +112,7 @@ appended once. If the cluster cannot deduplicate it, the outcome is reported as 
 			input = file
 		}
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			to, err := partitions(ctx, c, ident(given[0]), ident(given[1]), *partition)
+			to, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *partition)
 			if err != nil {
 				return err
 			}
@@ -149,7 +150,9 @@ func (t *tool) send(
 			results[at] = append(results[at], result)
 		}
 	}
-	if err := lines.Err(); err != nil {
+	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
+		failed = errors.Join(failed, errors.New("a line is too large, expected at most 32 MiB"))
+	} else if err != nil {
 		failed = errors.Join(failed, fmt.Errorf("read lines: %w", err))
 	}
 	for _, p := range producers {
@@ -274,7 +277,7 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 			return cli.Usage(command, "--commit needs --consumer NAME")
 		}
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			of, err := partitions(ctx, c, ident(given[0]), ident(given[1]), *r.partition)
+			of, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *r.partition)
 			if err != nil {
 				return err
 			}
@@ -294,24 +297,31 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 					}
 				}
 			}
-			return t.print(f, map[string]any{"messages": lines}, func() { t.messages(lines) })
+			return t.print(f, map[string]any{"messages": lines}, func() { t.messages(lines, f.raw) })
 		})
 	}
 	return command
 }
 
 // messages prints messages for people.
-func (t *tool) messages(lines []messageLine) {
+func (t *tool) messages(lines []messageLine, raw bool) {
 	for _, m := range lines {
-		fmt.Fprint(t.Stdout, m.text())
+		fmt.Fprint(t.Stdout, m.text(raw))
 	}
 }
 
-// text returns the message as a line for people.
-func (m messageLine) text() string {
+// text returns the message as a line. Unless raw, control characters other than tabs are escaped.
+func (m messageLine) text(raw bool) string {
 	payload := m.Base64
 	if m.Payload != nil {
 		payload = *m.Payload
+	}
+	if !raw {
+		fields := strings.Split(payload, "\t")
+		for i := range fields {
+			fields[i] = cli.Escape(fields[i])
+		}
+		payload = strings.Join(fields, "\t")
 	}
 	return fmt.Sprintf("%d/%d  %s\n", m.Partition, m.Offset, payload)
 }
@@ -322,7 +332,7 @@ func (t *tool) line(f *clientFlags, m messageLine) error {
 	if f.json {
 		err = json.NewEncoder(t.Stdout).Encode(m)
 	} else {
-		_, err = io.WriteString(t.Stdout, m.text())
+		_, err = io.WriteString(t.Stdout, m.text(f.raw))
 	}
 	if err != nil {
 		return fmt.Errorf("write message: %w", err)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -56,18 +57,18 @@ count what this node has executed; other nodes may be slightly ahead.`),
 				}
 				s := statsOf(stats)
 				return t.print(f, s, func() {
-					t.table("WHAT\tFIGURE", func(line func(string, ...any)) {
-						line("node\tprocess %d on %s, %s", s.Process, s.Host, s.Version)
-						line("running\t%s", (time.Duration(s.Seconds) * time.Second))
-						line("memory\t%d bytes", s.Memory)
-						line("free disk\t%d bytes", s.FreeDisk)
-						line("clients\t%d", s.Clients)
-						line("streams\t%d", s.Streams)
-						line("topics\t%d", s.Topics)
-						line("partitions\t%d", s.Partitions)
-						line("consumer groups\t%d", s.ConsumerGroups)
-						line("messages\t%d", s.Messages)
-						line("bytes\t%d", s.Bytes)
+					t.Table("WHAT\tFIGURE", func(row func(...any)) {
+						row("node", fmt.Sprintf("process %d on %s, %s", s.Process, s.Host, s.Version))
+						row("running", (time.Duration(s.Seconds) * time.Second))
+						row("memory", fmt.Sprintf("%d bytes", s.Memory))
+						row("free disk", fmt.Sprintf("%d bytes", s.FreeDisk))
+						row("clients", s.Clients)
+						row("streams", s.Streams)
+						row("topics", s.Topics)
+						row("partitions", s.Partitions)
+						row("consumer groups", s.ConsumerGroups)
+						row("messages", s.Messages)
+						row("bytes", s.Bytes)
 					})
 				})
 			})

@@ -38,7 +38,7 @@ new messages until a signal or until --limit is reached. The command continues a
 			return cli.Usage(command, "--interval %s, expected more than 0", *interval)
 		}
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			of, err := partitions(ctx, c, ident(given[0]), ident(given[1]), *r.partition)
+			of, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *r.partition)
 			if err != nil {
 				return err
 			}
@@ -135,7 +135,7 @@ func (t *tool) clientOffset(f *clientFlags) *cobra.Command {
 	remove := command.Flags().Bool("delete", false, "delete the offset")
 	levelText := command.Flags().String("level", "linearizable", levelHelp)
 	command.RunE = func(command *cobra.Command, given []string) error {
-		name, err := identifier(*consumer)
+		name, err := identifier(*consumer, f.by)
 		switch {
 		case err != nil:
 			return cli.Usage(command, "--consumer: %v", err)
@@ -150,7 +150,7 @@ func (t *tool) clientOffset(f *clientFlags) *cobra.Command {
 		}
 		who := protocol.Consumer{Kind: protocol.Single, ID: name}
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-			of, err := partitions(ctx, c, ident(given[0]), ident(given[1]), *partition)
+			of, err := partitions(ctx, c, f.ident(given[0]), f.ident(given[1]), *partition)
 			if err != nil {
 				return err
 			}
@@ -193,13 +193,9 @@ func (t *tool) offsets(
 		lines = append(lines, line)
 	}
 	return t.print(f, map[string]any{"offsets": lines}, func() {
-		t.table("PARTITION\tOFFSET", func(line func(string, ...any)) {
+		t.Table("PARTITION\tOFFSET", func(row func(...any)) {
 			for _, l := range lines {
-				if l.Stored == nil {
-					line("%d\tnone", l.Partition)
-				} else {
-					line("%d\t%d", l.Partition, *l.Stored)
-				}
+				row(l.Partition, orNone(l.Stored))
 			}
 		})
 	})

@@ -1,0 +1,134 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+)
+
+// Users lists all users.
+func (c *Client) Users(ctx context.Context) ([]protocol.UserHeader, error) {
+	var reply protocol.UserList
+	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListUsers), nil, &reply)
+	return reply.Users, err
+}
+
+// User returns a user with its permissions; found is false if there is none.
+func (c *Client) User(
+	ctx context.Context, user protocol.Identifier,
+) (reply protocol.UserDetails, found bool, err error) {
+	found, err = c.metadata(ctx, Linearizable.code(protocol.CodeGetUser),
+		&protocol.UserRef{User: user}, &reply)
+	return reply, found, err
+}
+
+// UpdateUser renames, activates or deactivates a user. Nil fields stay as they are.
+func (c *Client) UpdateUser(ctx context.Context, update protocol.UpdateUser) error {
+	return c.change(ctx, protocol.CodeUpdateUser, &update)
+}
+
+// SetPermissions replaces all permissions of a user. Nil removes them.
+func (c *Client) SetPermissions(
+	ctx context.Context, user protocol.Identifier, permissions *protocol.Permissions,
+) error {
+	return c.change(ctx, protocol.CodeUpdatePermissions,
+		&protocol.UpdatePermissions{User: user, Permissions: permissions})
+}
+
+// ChangePassword replaces a user's password. Current is that user's password, also if an
+// administrator asks. A client that changes its own password must be opened again afterwards.
+func (c *Client) ChangePassword(
+	ctx context.Context, user protocol.Identifier, current, next string,
+) error {
+	return c.change(ctx, protocol.CodeChangePassword,
+		&protocol.ChangePassword{User: user, Current: current, New: next})
+}
+
+// Tokens lists the access tokens of the client's own user.
+func (c *Client) Tokens(ctx context.Context) ([]protocol.TokenInfo, error) {
+	var reply protocol.TokenList
+	_, err := c.metadata(ctx, Linearizable.code(protocol.CodeListTokens), nil, &reply)
+	return reply.Tokens, err
+}
+
+// DeleteToken revokes an access token of the client's own user.
+func (c *Client) DeleteToken(ctx context.Context, name string) error {
+	return c.change(ctx, protocol.CodeDeleteToken, &protocol.TokenRef{Name: name})
+}
+
+// UpdateTopic renames a topic, unless name is empty, and sets the given options. Others stay.
+func (c *Client) UpdateTopic(
+	ctx context.Context, stream, topic protocol.Identifier, name string, options ...protocol.Option,
+) error {
+	now, _, err := c.Topic(ctx, stream, topic, Linearizable)
+	if err != nil {
+		return err
+	}
+	err = c.change(ctx, protocol.CodeUpdateTopic, &protocol.UpdateTopic{
+		Stream: stream, Topic: topic, Options: options,
+		Name: cmp.Or(name, now.Name, topic.String()), // The cluster reports a missing topic.
+	})
+	return explainOptions(err, func() error {
+		return metadata.CheckOptions(options, slices.Concat(now.Options, now.Derived))
+	})
+}
+
+// explainOptions adds the option and its allowed values to a refusal, which is only a status.
+func explainOptions(err error, check func() error) error {
+	var refused *Error
+	if errors.As(err, &refused) && refused.Outcome.Cause == nil && slices.Contains([]protocol.Status{
+		protocol.StatusInvalidFormat, protocol.StatusInvalidTopicSize, protocol.StatusUnknownOption,
+		protocol.StatusInvalidOption,
+	}, refused.Outcome.Status) {
+		refused.Outcome.Cause = check()
+	}
+	return err
+}
+
+// DeletePartitions deletes the last partitions of a topic, with their messages.
+func (c *Client) DeletePartitions(
+	ctx context.Context, stream, topic protocol.Identifier, count uint32,
+) error {
+	return c.change(ctx, protocol.CodeDeletePartitions,
+		&protocol.ChangePartitions{Stream: stream, Topic: topic, Count: count})
+}
+
+// Lag is how far a consumer is behind in one partition.
+type Lag struct {
+	Partition uint32 `json:"partition"`
+	// Stored is the consumer's offset, or nil if it has none.
+	Stored *uint64 `json:"stored"`
+	// Messages counts the retained messages after Stored.
+	Messages uint64 `json:"lag"`
+}
+
+// Lag returns the lag of a consumer or a consumer group in each partition of a topic. The number of
+// retained messages is one node's figure, which may miss the latest sends.
+func (c *Client) Lag(
+	ctx context.Context, stream, topic protocol.Identifier, consumer protocol.Consumer,
+) ([]Lag, error) {
+	details, found, err := c.Topic(ctx, stream, topic, Linearizable)
+	if err == nil && !found {
+		err = Outcome{
+			Verdict: Failed, Code: protocol.CodeGetTopic, Status: protocol.StatusResourceNotFound,
+		}.Err()
+	}
+	lags := []Lag{}
+	for _, p := range details.States {
+		at, found, err := c.StoredOffset(ctx, Partition{stream, topic, p.ID}, consumer, Linearizable)
+		if err != nil {
+			return nil, err
+		}
+		lag := Lag{Partition: p.ID, Messages: p.Messages}
+		if found {
+			retained := p.Messages + at.Current - min(p.Current, at.Current)
+			lag.Stored, lag.Messages = &at.Stored, min(at.Current-at.Stored, retained)
+		}
+		lags = append(lags, lag)
+	}
+	return lags, err
+}

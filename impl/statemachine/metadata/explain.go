@@ -1,0 +1,56 @@
+package metadata
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+)
+
+// optionValues are the allowed values, in the order of [TopicOptions.list].
+var optionValues = [...]string{
+	"none or gzip",
+	`unlimited, a number of microseconds, or a duration such as "7 days" of at most 136 years`,
+	`unlimited, or a size such as "10 GiB" of at least segment_size`,
+	"a size of 1 MiB to 1 GiB that is a multiple of 512 bytes",
+	"true or false",
+	"a number of 1 to 4294967295",
+	"a size of 1 B to 1 GiB",
+	"true or false",
+	"replicated or persisted",
+	"replicated or persisted",
+}
+
+// CheckOptions names the first option that a cluster refuses, and its allowed values. Current holds
+// the options of the topic that is updated, and is empty for a new topic.
+func CheckOptions(given, current []protocol.Option) error {
+	set := DefaultTopicOptions()
+	accepts := func(o protocol.Option) bool {
+		return set.set(o, creating) || set.set(respell(o), creating)
+	}
+	for _, o := range current {
+		accepts(o)
+	}
+	var keys []string
+	for _, o := range set.list(false) {
+		keys = append(keys, o.Key)
+	}
+	for _, o := range given {
+		switch at := slices.Index(keys, o.Key); {
+		case at < 0:
+			return fmt.Errorf("unknown option %q, %s", o.Key, suggest.Hint(o.Key, keys))
+		case len(current) > 0 && at >= changeableOptions:
+			return fmt.Errorf("option %s is fixed when a topic is created, %s", o.Key,
+				suggest.Hint(o.Key, keys[:changeableOptions]))
+		case !accepts(o):
+			return fmt.Errorf("option %q, expected %s", o, optionValues[at])
+		}
+	}
+	if set.MaxBytes < set.SegmentBytes {
+		return fmt.Errorf("option max_topic_size is %d bytes, expected unlimited or at least "+
+			"segment_size, which is %d bytes; a new topic can have a segment_size from 1 MiB",
+			set.MaxBytes, set.SegmentBytes)
+	}
+	return nil
+}

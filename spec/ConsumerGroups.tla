@@ -8,6 +8,11 @@
 (* (R18), whichever connection it uses. Evicting the session removes the member. So     *)
 (* does a Logout, which a node sends for a member that has been absent too long.        *)
 (*                                                                                      *)
+(* With Handovers, a partition that is taken from a member first stays with it. The     *)
+(* member may commit what it has polled, and nobody may poll. Its node then releases    *)
+(* the partition through the log. Without this the next owner would read again what     *)
+(* the old one is still processing. A timeout may end a handover at any time.           *)
+(*                                                                                      *)
 (* Abstractions:                                                                        *)
 (*  - There is one topic and one group. Others are independent functions of the same    *)
 (*    log.                                                                              *)
@@ -20,7 +25,7 @@
 (*  - A node checks a poll against the ops that it has executed. Two members may thus   *)
 (*    read one partition while a node lags. At each op a partition has one reader, and  *)
 (*    a linearizable query returns the newest one (AskIndex in Reads).                  *)
-EXTENDS Naturals, Sequences, FiniteSets
+EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS N,             \* replicas, 0..N-1
           Clients,       \* clients, 1..Clients
@@ -30,6 +35,7 @@ CONSTANTS N,             \* replicas, 0..N-1
           MaxOp,         \* length of the log
           MaxRestart,    \* restarts of replica 0
           Logouts,       \* BOOLEAN: sessions are logged out
+          Handovers,     \* BOOLEAN: members poll, commit and hand partitions over
           Bugs           \* deliberate defects
 BugNames ==
     { "share_counts_departed",        \* R5: partitions are dealt to all who have ever joined
@@ -47,10 +53,15 @@ BugNames ==
       "join_without_session",         \* R18: a join executes though its session has ended
       "members_unknown_at_boot",      \* R17: after a restart no end of a session is noticed
       "generation_not_in_checkpoint", \* R17: ... generations begin again
-      "order_not_in_checkpoint" }     \* R17: ... members are in the order of their clients
+      "order_not_in_checkpoint",      \* R17: ... members are in the order of their clients
+      "partition_moves_at_once",      \* R5: a new deal begins no handover
+      "release_before_commit",        \* R5: a node releases what its member has not committed
+      "old_owner_polls",              \* R5: a member polls a partition that it is handing over
+      "departed_keeps_handover" }     \* R5: a handover waits for a member that has left
 ASSUME /\ N \in Nat \ {0} /\ Clients \in Nat \ {0} /\ Capacity \in Nat \ {0}
        /\ Partitions \in Nat /\ MaxPartitions \in Nat /\ MaxOp \in Nat
        /\ MaxRestart \in Nat /\ Logouts \in BOOLEAN /\ Bugs \subseteq BugNames
+       /\ Handovers \in BOOLEAN /\ (Handovers => MaxPartitions = 0 /\ MaxRestart = 0)
 
 VARIABLES
   log,        \* committed messages; a message's place is its op
@@ -72,7 +83,8 @@ Max(S) == CHOOSE x \in S : \A y \in S : y <= x
 Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 
 \* Messages.  number: of "join", "leave" and "logout" the session, which is the op of the
-\* Register that bound it; of "change" the number of partitions.
+\* Register that bound it; of "change" the number of partitions; of "release" and "expire"
+\* ten times the generation of the handover, plus its partition.
 Message(kind, client, number) == [kind |-> kind, client |-> client, number |-> number]
 
 -----------------------------------------------------------------------------
@@ -88,15 +100,34 @@ Victim(t, c) ==
 \* The group: members, in the order in which they joined; last, the last id that was given;
 \* generation, that of the deal; partitions, those of the topic; known, clients that may be
 \* members: of all others an end of a session is no news.  A checkpoint does not have it, as
-\* it follows from the members.
+\* it follows from the members.  held has a <<client, partition, generation>> for each handover.
+\* polled is not replicated: it has the <<client, partition>> that a client of this node has
+\* polled and not committed.
 Empty == [members |-> <<>>, last |-> 0, generation |-> 0, partitions |-> Partitions,
           known |-> {}]
+         @@ (IF Handovers THEN [held |-> {}, polled |-> {}] ELSE <<>>)
 Places(g, c) == { i \in 1..Len(g.members) : g.members[i].client = c }
 \* The member at a place has each n-th partition, from its place on.
 Share(g, place) ==
     LET n == IF Bug("share_counts_departed") THEN g.last ELSE Len(g.members)
     IN { p \in 1..g.partitions : (p - place) % n = 0 }
 Shares(g) == { <<g.members[i].client, Share(g, i)>> : i \in 1..Len(g.members) }
+
+Owns(g, c, p) == \E x \in Shares(g) : x[1] = c /\ p \in x[2]
+\* The handovers after an op has turned group old into g.  A pending one stays with the member
+\* that last read the partition.  It ends if that member has left or owns the partition again.
+\* Go: model/consumergroups handOver; impl/statemachine/metadata Machine.reassign.
+HandOver(old, g) ==
+    LET begun == { h \in ClientIDs \X (1..g.partitions) \X {g.generation} :
+                     /\ Owns(old, h[1], h[2]) /\ ~Bug("partition_moves_at_once")
+                     /\ \A k \in g.held : k[2] # h[2] }
+        waits(h) == /\ Places(g, h[1]) # {} \/ Bug("departed_keeps_handover")
+                    /\ ~Owns(g, h[1], h[2])
+    IN IF Handovers THEN [g EXCEPT !.held = { h \in @ \cup begun : waits(h) }] ELSE g
+\* The handover that a "release" or "expire" names.
+Named(m) == <<m.client, m.number % 10, m.number \div 10>>
+\* The replica that a client is connected to.
+Home(c) == c % N
 
 Dealt(g, bug) ==
     [g EXCEPT !.generation = IF Bug("generation_is_size") THEN Len(g.members)
@@ -150,6 +181,7 @@ After(t, g, op, m) ==
               [table |-> IF out THEN [t EXCEPT ![c] = NoRow] ELSE t,
                group |-> IF out /\ ~Bug("logout_keeps_member") THEN End(g, c) ELSE g]
          [] m.kind = "change" -> [table |-> t, group |-> Change(g, m.number)]
+         [] OTHER -> [table |-> t, group |-> [g EXCEPT !.held = @ \ {Named(m)}]]
 
 -----------------------------------------------------------------------------
 Init ==
@@ -164,7 +196,7 @@ Init ==
     /\ dealt = {}
 
 \* CommitMessage(m): a message gets the next op.  A request names a session that its client
-\* was once told.
+\* was once told.  The old owner's node releases a handover once its member has committed.
 \* Go: model/consumergroups commitMessage.
 Registered(c, op) ==
     op \in 1..Len(log) /\ log[op].kind = "register" /\ log[op].client = c
@@ -173,9 +205,14 @@ Messages ==
     \cup { Message(k, c, s) : k \in {"join", "leave"} \cup (IF Logouts THEN {"logout"} ELSE {}),
                               c \in ClientIDs, s \in 1..MaxOp }
     \cup { Message("change", 1, n) : n \in 1..MaxPartitions }
+    \cup { Message(k, c, 10 * n + p) : k \in IF Handovers THEN {"release", "expire"} ELSE {},
+                                       c \in ClientIDs, n \in 1..MaxOp, p \in 1..Partitions }
 CommitMessage(m) ==
     /\ Len(log) < MaxOp
     /\ m.kind \in {"join", "leave", "logout"} => Registered(m.client, m.number)
+    /\ m.kind \in {"release", "expire"} => Named(m) \in group[Home(m.client)].held
+    /\ m.kind = "release" /\ ~Bug("release_before_commit") =>
+         <<m.client, m.number % 10>> \notin group[Home(m.client)].polled
     /\ log' = Append(log, m)
     /\ UNCHANGED <<commit_min, table, group, checkpoint, restarts, ended, ids, dealt>>
 
@@ -188,7 +225,7 @@ Execute(r) ==
            x == After(table[r], before, op, log[op])
        IN /\ commit_min' = [commit_min EXCEPT ![r] = op]
           /\ table' = [table EXCEPT ![r] = x.table]
-          /\ group' = [group EXCEPT ![r] = x.group]
+          /\ group' = [group EXCEPT ![r] = HandOver(before, x.group)]
           /\ ended' = ended \cup { <<c, op>> : c \in { d \in ClientIDs :
                                     Places(before, d) # {} /\ Places(x.group, d) = {} } }
           /\ ids' = IF Len(x.group.members) > Len(before.members)
@@ -224,11 +261,30 @@ RestartReplica ==
     /\ group' = [group EXCEPT ![0] = Restored(checkpoint.group)]
     /\ UNCHANGED <<log, checkpoint, ended, ids, dealt>>
 
+\* Poll(c, p): c gets messages of p, by what its node has executed.
+\* Go: model/consumergroups use; impl/broker Session.delivers.
+Poll(c, p) ==
+    LET g == group[Home(c)]
+    IN /\ Handovers /\ <<c, p>> \notin g.polled
+       /\ \/ Owns(g, c, p) /\ \A h \in g.held : h[2] # p
+          \/ Bug("old_owner_polls") /\ \E h \in g.held : h[1] = c /\ h[2] = p
+       /\ group' = [group EXCEPT ![Home(c)].polled = @ \cup {<<c, p>>}]
+       /\ UNCHANGED <<log, commit_min, table, checkpoint, restarts, ended, ids, dealt>>
+
+\* CommitOffset(c, p): c stores the offset of what it has polled.
+\* Go: model/consumergroups use; impl/broker Session.stored.
+CommitOffset(c, p) ==
+    /\ Handovers /\ <<c, p>> \in group[Home(c)].polled
+    /\ group' = [group EXCEPT ![Home(c)].polled = @ \ {<<c, p>>}]
+    /\ UNCHANGED <<log, commit_min, table, checkpoint, restarts, ended, ids, dealt>>
+
 Next ==
     \/ \E m \in Messages : CommitMessage(m)
     \/ \E r \in Replicas : Execute(r)
     \/ CheckpointGroup
     \/ RestartReplica
+    \/ \E c \in ClientIDs, p \in 1..Partitions : Poll(c, p)
+    \/ \E c \in ClientIDs, p \in 1..Partitions : CommitOffset(c, p)
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -267,7 +323,7 @@ IDsOnce == \A x, y \in ids : x[2] = y[2] => x = y
 
 \* GroupsEqual, R5, R17: at equal ops the groups are equal, and a checkpoint has such a one.
 \* Mutants generation_not_in_checkpoint and order_not_in_checkpoint break it.
-Agreed(g) == <<g.members, g.last, g.generation, g.partitions>>
+Agreed(g) == <<g.members, g.last, g.generation, g.partitions, IF Handovers THEN g.held ELSE {}>>
 GroupsEqual ==
     \A r, q \in Replicas :
         /\ commit_min[r] = commit_min[q] => Agreed(group[r]) = Agreed(group[q])
@@ -280,4 +336,19 @@ GenerationTells == \A x, y \in dealt : x[2] = y[2] => x[3] = y[3]
 
 \* GenerationRises, R5: later ops have no lower one.  Mutant generation_is_size breaks it.
 GenerationRises == \A x, y \in dealt : x[1] <= y[1] => x[2] <= y[2]
+
+\* HandoverAfterCommit, R5: at most one client has uncommitted messages of a partition, apart
+\* from those that have left the group or whose handover has timed out.  Mutants
+\* partition_moves_at_once, release_before_commit and old_owner_polls break it.
+Excused(c) ==
+    \/ \E x \in ended : x[1] = c
+    \/ \E op \in 1..Len(log) : log[op].kind = "expire" /\ log[op].client = c
+HandoverAfterCommit ==
+    Handovers => \A p \in 1..Partitions :
+        Cardinality({ c \in ClientIDs : <<c, p>> \in group[Home(c)].polled /\ ~Excused(c) }) <= 1
+
+\* HandoverFromMember, R5: a partition never waits for a client that has left.  Mutant
+\* departed_keeps_handover breaks it.
+HandoverFromMember ==
+    Handovers => \A r \in Replicas : \A h \in group[r].held : Places(group[r], h[1]) # {}
 =============================================================================

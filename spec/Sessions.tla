@@ -31,7 +31,8 @@ EXTENDS Naturals, Sequences, FiniteSets
 CONSTANTS N,           \* replicas, 0..N-1
           Clients,     \* clients, 1..Clients
           Shape,       \* "numbered": clients number their Registers and leave no gaps;
-                       \* "upstream": they do neither
+                       \* "upstream": they do neither; "mixed": even clients do neither, and
+                       \* each row has the shape that its Register chose
           Capacity,    \* slots of the client table, before any Resize
           MaxCapacity, \* operators agree on up to so many slots; 0: they never do
           Ring,        \* replies that a row keeps
@@ -77,8 +78,10 @@ BugNames ==
       "session_told_to_anyone",          \* R18: the answer to Register compares no owner
       "capacity_not_in_checkpoint",      \* R17: a restart goes back to the capacity at the start
       "transfer_packs_slots",            \* R21: a transfer moves rows to the first slots
-      "numbers_start_again" }            \* R18: an Iggy client restarts at 1 under its old id
-ASSUME /\ Shape \in {"numbered", "upstream"} /\ MaxCapacity \in Nat
+      "numbers_start_again",             \* R18: an Iggy client restarts at 1 under its old id
+      "mixed_table_refuses_gaps",        \* R18: an unnumbered Register gets a numbered row
+      "shape_of_whole_table" }           \* R18: one unnumbered row allows gaps in all rows
+ASSUME /\ Shape \in {"numbered", "upstream", "mixed"} /\ MaxCapacity \in Nat
        /\ N \in Nat \ {0} /\ Clients \in Nat \ {0} /\ Capacity \in Nat \ {0}
        /\ Ring \in Nat \ {0} /\ Window \in 1..Ring
        /\ Bugs \subseteq BugNames
@@ -105,6 +108,9 @@ client_vars == <<sent, client, confirmed, refused>>
 Replicas == 0..N-1
 ClientIDs == 1..Clients
 Upstream == Shape = "upstream"
+\* Does c behave as Apache Iggy's clients do?  In a mixed table it has one request open.
+Unnumbered(c) == Upstream \/ (Shape = "mixed" /\ c % 2 = 0)
+WindowOf(c) == IF Unnumbered(c) /\ ~Upstream THEN 1 ELSE Window
 Bug(b) == b \in Bugs
 Max(S) == CHOOSE x \in S : \A y \in S : y <= x
 Min(S) == CHOOSE x \in S : \A y \in S : x <= y
@@ -155,7 +161,8 @@ Unchanged(t) == [table |-> t, executed |-> FALSE, ended |-> {}]
 
 \* Register: a higher number than the row's rebinds, or creates the row.  The same
 \* or a lower one changes nothing, however often it commits, and neither does another
-\* user's.  Apache Iggy's has no number, so that each one that commits rebinds.
+\* user's.  Apache Iggy's has no number, so that each one that commits rebinds.  In a
+\* mixed table it counts as number 0, so that a duplicate changes nothing.
 \* Go: model/sessions executeRegister.
 ExecuteRegister(t, op, m, victim) ==
     LET i == SlotOf(t, m.client)
@@ -179,8 +186,12 @@ ExecuteRegister(t, op, m, victim) ==
              ended |-> IF t[at] = None THEN {}
                        ELSE {<<t[at].client, t[at].session, op, why>>}]
 
-\* May a number be skipped?  Apache Iggy's clients do.
-Gaps == Upstream \/ Bug("gaps_allowed")
+\* May the client of a row of t skip a number?  It may if its Register had no number.
+\* Go: model/sessions gaps; impl/clienttable Table.gaps.
+Gaps(t, row) ==
+    \/ row.registration = 0 /\ ~Bug("mixed_table_refuses_gaps")
+    \/ Bug("shape_of_whole_table") /\ \E i \in Used(t) : t[i].registration = 0
+    \/ Upstream \/ Bug("gaps_allowed")
 
 \* A request executes if and only if its session is the row's and its number is the
 \* next.  Whatever preflight let through, this decides.
@@ -189,7 +200,7 @@ ExecuteRequest(t, op, m) ==
     LET i == SlotOf(t, m.client)
         live == i # 0 /\ (t[i].session = m.session \/ Bug("request_of_old_session_executes"))
         next == \/ m.number = t[i].watermark + 1
-                \/ m.number > t[i].watermark /\ Gaps
+                \/ m.number > t[i].watermark /\ Gaps(t, t[i])
                 \/ m.number <= t[i].watermark /\ Bug("duplicate_in_pipeline")
                 \/ /\ m.number <= t[i].watermark /\ Cached(t[i], m.number) = {}
                    /\ Bug("ring_too_small_reexecutes")
@@ -249,12 +260,12 @@ Over(m, k) ==
 
 \* For a request of the row's session.  Few refusals are definite: other bytes under
 \* a number that executed is one, "not accepted" is none.
-AnswerRequest(row, m, k) ==
+AnswerRequest(t, row, m, k) ==
     LET hits == Cached(row, m.number)
         reply == row.replies[Max(hits)]
         refusal == [kind |-> "refused", client |-> m.client, session |-> m.session,
                     number |-> m.number, payload |-> m.payload]
-    IN IF m.number > row.watermark + 1 /\ ~Gaps THEN Silent
+    IN IF m.number > row.watermark + 1 /\ ~Gaps(t, row) THEN Silent
        ELSE IF m.number > row.watermark
        THEN IF Bug("reply_cached_before_commit")
             THEN [kind |-> "reply", client |-> m.client, session |-> m.session,
@@ -286,7 +297,7 @@ AnswerFrom(t, k, m) ==
             ELSE IF m.registration < row.registration THEN Silent ELSE Prepare
        ELSE IF i = 0 THEN Over(m, k)
        ELSE IF row.session # m.session THEN Over(m, k)
-       ELSE IF m.kind = "logout" THEN Prepare ELSE AnswerRequest(row, m, k)
+       ELSE IF m.kind = "logout" THEN Prepare ELSE AnswerRequest(t, row, m, k)
 Answer(r, m) == AnswerFrom(table[r], commit_min[r], m)
 
 IsOver(r, c, session) ==
@@ -397,11 +408,11 @@ Register(c) ==
     LET registration == client[c].registration + 1
     IN /\ client[c].registration < MaxRegister /\ client[c].phase # "taken"
        /\ Set(c, [client[c] EXCEPT !.phase = "registering", !.registration = registration])
-       /\ sent' = sent \cup {RegisterMessage(c, IF Upstream THEN 0 ELSE registration, 1)}
+       /\ sent' = sent \cup {RegisterMessage(c, IF Unnumbered(c) THEN 0 ELSE registration, 1)}
        /\ UNCHANGED <<log, replica_vars, confirmed, refused>>
 
 \* The Register that c waits for an answer to.
-AsksFor(c) == RegisterMessage(c, IF Upstream THEN 0 ELSE client[c].registration, 1)
+AsksFor(c) == RegisterMessage(c, IF Unnumbered(c) THEN 0 ELSE client[c].registration, 1)
 
 \* TakeSession(c, r, refuse): the session comes with born and the watermark.  If the
 \* row has been there since the client's last session, the watermark decides each
@@ -414,15 +425,16 @@ TakeSession(c, r, refuse) ==
     /\ client[c].phase = "registering"
     /\ LET x == client[c]
            a == Answer(r, AsksFor(c))
-           known == /\ x.session > 0 /\ ~Upstream
+           known == /\ x.session > 0 /\ ~Unnumbered(c)
                     /\ a.born <= x.session \/ Bug("birth_ignored")
            never == { o \in x.open : o.number > a.watermark }
            keep == IF ~known THEN {} ELSE IF refuse THEN x.open \ never ELSE x.open
-           born == IF Upstream THEN 0 ELSE a.born
-           number == IF ~Upstream THEN Max({a.watermark} \cup { o.number : o \in keep })
+           born == IF Unnumbered(c) THEN 0 ELSE a.born
+           number == IF ~Unnumbered(c) THEN Max({a.watermark} \cup { o.number : o \in keep })
                      ELSE IF Bug("numbers_start_again") THEN 0 ELSE x.number
        IN /\ a.kind = "session"
-          /\ Upstream => a.session > x.session /\ ~refuse
+          /\ Upstream => a.session > x.session
+          /\ Unnumbered(c) => ~refuse
           /\ Set(c, [x EXCEPT !.phase = "on", !.session = a.session, !.born = born,
                               !.number = number, !.open = keep])
           /\ sent' = sent \cup { RequestMessage(c, a.session, o.number, o.payload) : o \in keep }
@@ -456,8 +468,8 @@ SendRequest(c) ==
         open == IF Bug("client_skips_number") THEN {} ELSE x.open
     IN /\ x.phase = "on"
        /\ x.payload < MaxRequest
-       /\ IF Bug("window_counts_open") THEN Cardinality(open) < Window
-          ELSE \A o \in open : number - o.number < Window
+       /\ IF Bug("window_counts_open") THEN Cardinality(open) < WindowOf(c)
+          ELSE \A o \in open : number - o.number < WindowOf(c)
        /\ Set(c, [x EXCEPT !.number = number, !.payload = payload,
                            !.open = open \cup {[number |-> number, payload |-> payload]}])
        /\ sent' = sent \cup {RequestMessage(c, x.session, number, payload)}
@@ -558,6 +570,13 @@ NumberOnce ==
         /\ log[i].number = log[j].number
         => i = j
 
+\* NumberedHasNoGap: a numbered client's request executes only after its predecessor, whatever
+\* other clients share the table.  Mutant shape_of_whole_table breaks it.
+NumberedHasNoGap ==
+    \A i \in executed : ~Unnumbered(log[i].client) /\ log[i].number > 1 =>
+        \E j \in executed :
+            j < i /\ log[j].client = log[i].client /\ log[j].number = log[i].number - 1
+
 \* PositiveExecuted: a positive answer is about this very payload, and names the op
 \* that executed it.  Mutants gone_is_success, reply_cached_before_commit,
 \* reply_without_checksum, reply_matched_by_number and numbers_start_again break it.
@@ -630,15 +649,16 @@ OverTrue ==
 \* OnlyEviction: a client that uses a session loses it to eviction alone, never to its
 \* own past.  Mutants old_register_accepted, register_not_idempotent and
 \* logout_replayed break it.  Apache Iggy's shape does not have it: a late Register ends the
-\* session in use, and the client learns that it is over.
+\* session in use, and the client learns that it is over.  In a mixed table it holds for the
+\* numbered clients: the others may be given a session whose Logout is still to execute.
 OnlyEviction ==
-    \A x \in ended :
+    \A x \in { y \in ended : Upstream \/ ~Unnumbered(y[1]) } :
         client[x[1]].phase = "on" /\ client[x[1]].session = x[2] => x[4] = "evicted"
 
 \* NoStuck: where the whole log is executed, whatever a client waits for gets an answer
-\* that it takes, at once or by the next op.  Mutants client_skips_number and
-\* dead_session_unanswered break it: the second is TigerBeetle's commit 1955acc45, a
-\* client that waited for ever in a session that a late Register had replaced.
+\* that it takes, at once or by the next op.  Mutants mixed_table_refuses_gaps,
+\* client_skips_number and dead_session_unanswered break it: the last is TigerBeetle's commit
+\* 1955acc45, a client that waited for ever in a session that a late Register had replaced.
 Oldest(open) == CHOOSE o \in open : \A y \in open : o.number <= y.number
 WaitsFor(c) ==
     IF client[c].phase = "registering" THEN {AsksFor(c)}

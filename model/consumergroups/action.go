@@ -15,6 +15,8 @@ const (
 	Execute
 	CheckpointGroup
 	RestartReplica
+	Poll
+	CommitOffset
 )
 
 // ActionKinds returns all actions, in the order of ConsumerGroups!Next.
@@ -22,7 +24,7 @@ func ActionKinds() []ActionKind { return actionNames.All() }
 
 var actionNames = scaffold.Names[ActionKind]{
 	CommitMessage: "CommitMessage", Execute: "Execute", CheckpointGroup: "CheckpointGroup",
-	RestartReplica: "RestartReplica",
+	RestartReplica: "RestartReplica", Poll: "Poll", CommitOffset: "CommitOffset",
 }
 
 // String returns the action's name in the module.
@@ -32,7 +34,7 @@ func (k ActionKind) String() string { return actionNames.Of(k) }
 // has no use for are zero, so that equal steps are equal values.
 type Action struct {
 	Kind ActionKind
-	// Message is what commits.
+	// Message is what commits. Of Poll and CommitOffset it has the client and the partition.
 	Message Message
 	// Replica is r of Execute.
 	Replica uint8
@@ -49,6 +51,8 @@ func (a Action) String() string {
 			a.Message.Number)
 	case Execute:
 		return fmt.Sprintf("Execute(%d)", a.Replica)
+	case Poll, CommitOffset:
+		return fmt.Sprintf("%s(%d,%d)", a.Kind, a.Message.Client, a.Message.Number)
 	case CheckpointGroup, RestartReplica:
 	}
 	return a.Name()
@@ -80,6 +84,8 @@ func ActionCalls(c Config) []ActionCall {
 	for r := range m.N {
 		calls = append(calls, Action{Kind: Execute, Replica: uint8(r)}.call())
 	}
-	return append(calls, Action{Kind: CheckpointGroup}.call(),
-		Action{Kind: RestartReplica}.call())
+	for _, a := range append([]Action{{Kind: CheckpointGroup}, {Kind: RestartReplica}}, m.uses...) {
+		calls = append(calls, a.call())
+	}
+	return calls
 }

@@ -12,7 +12,7 @@ import (
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	for _, f := range []struct{ name, value string }{
 		{`["checkpoint":`, fmt.Sprintf(`["group":%s,"op":%d,"table":%s]`,
-			canonicalGroup(&s.Checkpoint.Group), s.Checkpoint.Op,
+			m.canonicalGroup(&s.Checkpoint.Group), s.Checkpoint.Op,
 			m.canonicalTable(&s.Checkpoint.Table))},
 		{`,"commit_min":`, canonical.Function(0, m.N, func(r int) string {
 			return number(s.CommitMin[r])
@@ -20,7 +20,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{`,"dealt":`, canonical.Set(s.dealt())},
 		{`,"ended":`, canonical.Set(s.ended())},
 		{`,"group":`, canonical.Function(0, m.N, func(r int) string {
-			return canonicalGroup(&s.Group[r])
+			return m.canonicalGroup(&s.Group[r])
 		})},
 		{`,"ids":`, canonical.Set(s.ids())},
 		{`,"log":`, canonical.Function(1, int(s.LogLength), func(i int) string {
@@ -46,12 +46,13 @@ func (m *machine) canonicalTable(t *Table) string {
 	})
 }
 
-func canonicalGroup(g *Group) string {
+func (m *machine) canonicalGroup(g *Group) string {
 	members := canonical.Function(1, int(g.Count), func(i int) string {
 		return fmt.Sprintf(`["client":%d,"id":%d]`, g.Members[i-1].Client, g.Members[i-1].ID)
 	})
-	return fmt.Sprintf(`["generation":%d,"known":%s,"last":%d,"members":%s,"partitions":%d]`,
-		g.Generation, canonicalBits(g.Known), g.Last, members, g.Partitions)
+	held, polled := m.canonicalHandovers(g)
+	return fmt.Sprintf(`["generation":%d%s,"known":%s,"last":%d,"members":%s,"partitions":%d%s]`,
+		g.Generation, held, canonicalBits(g.Known), g.Last, members, g.Partitions, polled)
 }
 
 // canonicalBits is the set of the numbers whose bits are 1; bit 0 is 1.

@@ -1,6 +1,10 @@
 package consumergroups
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import (
+	"errors"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -25,14 +29,18 @@ type Config struct {
 	Partitions, MaxPartitions int
 	// MaxOp is the length of the log, MaxRestart the number of restarts.
 	MaxOp, MaxRestart int
-	// Logouts lets sessions be logged out.
-	Logouts bool
+	// Logouts lets sessions be logged out. Handovers lets members poll, commit and hand partitions
+	// over; it allows no change of partitions and no restart.
+	Logouts, Handovers bool
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
 }
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
+	if c.Handovers && c.MaxPartitions+c.MaxRestart > 0 {
+		return errors.New("ConsumerGroups: Handovers is TRUE, expected MaxPartitions and MaxRestart 0")
+	}
 	return scaffold.First("ConsumerGroups",
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("Clients", c.Clients, 1, ClientsMax),

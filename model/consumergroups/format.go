@@ -31,6 +31,8 @@ func (x Message) String() string {
 		return fmt.Sprintf("register client %d", x.Client)
 	case ChangeKind:
 		return fmt.Sprintf("change to %d partitions", x.Number)
+	case ReleaseKind, ExpireKind:
+		return fmt.Sprintf("%s partition %d of client %d", x.Kind, x.Number%10, x.Client)
 	case JoinKind, LeaveKind, LogoutKind:
 	}
 	return fmt.Sprintf("%s client %d session %d", x.Kind, x.Client, x.Number)
@@ -47,6 +49,7 @@ func (m *machine) formatPart(t *Table, g *Group) string {
 		members = append(members, fmt.Sprintf("%d#%d%s", x.Client, x.ID,
 			canonicalBits(m.share(g, i))))
 	}
-	return fmt.Sprintf("sessions={%s} members=<%s> generation=%d", strings.Join(sessions, " "),
-		strings.Join(members, " "), g.Generation)
+	held, polled := m.canonicalHandovers(g)
+	return fmt.Sprintf("sessions={%s} members=<%s> generation=%d%s", strings.Join(sessions, " "),
+		strings.Join(members, " "), g.Generation, strings.NewReplacer(`,"`, " ", `":`, "=").Replace(held+polled))
 }

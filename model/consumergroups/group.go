@@ -146,6 +146,10 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 		if !m.bugs.has(LogoutKeepsMember) {
 			m.end(g, x.Client)
 		}
+	case ReleaseKind, ExpireKind:
+		if p, h := x.named(); g.Held[p] == h {
+			g.Held[p] = Handover{}
+		}
 	case ChangeKind:
 	}
 }

@@ -1,6 +1,7 @@
 package consumergroups_test
 
 import (
+	"maps"
 	"strings"
 	"testing"
 
@@ -56,6 +57,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		c.Partitions, c.MaxPartitions = partitions, most
 		return c
 	}
+	handover := config{N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true}
 	caught := map[consumergroups.Bug]bool{}
 	for _, tc := range []struct {
 		bug      consumergroups.Bug
@@ -79,6 +81,10 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{consumergroups.MembersUnknownAtBoot, one(3, 1, true), "MembersLive", 9},
 		{consumergroups.GenerationNotInCheckpoint, one(2, 1, false), "GroupsEqual", 7},
 		{consumergroups.OrderNotInCheckpoint, two(2, 4, 1), "GroupsEqual", 11},
+		{consumergroups.PartitionMovesAtOnce, handover, "HandoverAfterCommit", 11},
+		{consumergroups.ReleaseBeforeCommit, handover, "HandoverAfterCommit", 13},
+		{consumergroups.OldOwnerPolls, handover, "HandoverAfterCommit", 13},
+		{consumergroups.DepartedKeepsHandover, handover, "HandoverFromMember", 7},
 	} {
 		caught[tc.bug] = true
 		t.Run(tc.bug.String()+" breaks "+tc.property, func(t *testing.T) {
@@ -115,6 +121,8 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 	}
 	m := consumergroups.Model(c)
 	taken := modeltest.Labels(t, m, consumergroups.ActionCalls(c))
+	h := config{N: 1, Clients: 1, Capacity: 1, Partitions: 1, MaxOp: 2, Handovers: true}
+	maps.Copy(taken, modeltest.Labels(t, consumergroups.Model(h), consumergroups.ActionCalls(h)))
 	modeltest.AllTaken(t, taken, consumergroups.ActionKinds())
 	modeltest.Texts(t, m)
 	assert.Contains(t, consumergroups.ActionCalls(c), consumergroups.ActionCall{

@@ -22,6 +22,8 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"GroupsEqual", m.groupsEqual},
 		{"GenerationTells", generationTells},
 		{"GenerationRises", generationRises},
+		{"HandoverAfterCommit", m.handoverAfterCommit},
+		{"HandoverFromMember", m.handoverFromMember},
 	} {
 		all = append(all, explore.Property[State]{
 			Name: p.name, Check: func(s State) error { return p.check(&s) },
@@ -81,7 +83,7 @@ func endsForAReason(s *State) error {
 				for later := x.Number + 1; later <= op; later++ {
 					reason = reason && !s.registered(c, later)
 				}
-			case JoinKind, ChangeKind:
+			case JoinKind, ChangeKind, ReleaseKind, ExpireKind:
 			}
 			if !reason {
 				return fmt.Errorf("client %d is no longer a member after op %d, %s", c, op, x)
@@ -121,7 +123,7 @@ func idsOnce(s *State) error {
 // agreed is ConsumerGroups!Agreed: what replicas have to agree on.
 func (g *Group) agreed() Group {
 	a := *g
-	a.Known = 0
+	a.Known, a.Polled = 0, [PartitionsMax]uint8{}
 	return a
 }
 
@@ -131,13 +133,13 @@ func (m *machine) groupsEqual(s *State) error {
 		for r := range q {
 			if s.CommitMin[r] == s.CommitMin[q] && s.Group[r].agreed() != s.Group[q].agreed() {
 				return fmt.Errorf("at op %d replica %d has %s, replica %d has %s", s.CommitMin[r],
-					r, canonicalGroup(&s.Group[r]), q, canonicalGroup(&s.Group[q]))
+					r, m.canonicalGroup(&s.Group[r]), q, m.canonicalGroup(&s.Group[q]))
 			}
 		}
 		c := &s.Checkpoint
 		if c.Op == s.CommitMin[q] && c.Group.agreed() != s.Group[q].agreed() {
 			return fmt.Errorf("at op %d the checkpoint has %s, replica %d has %s", c.Op,
-				canonicalGroup(&c.Group), q, canonicalGroup(&s.Group[q]))
+				m.canonicalGroup(&c.Group), q, m.canonicalGroup(&s.Group[q]))
 		}
 	}
 	return nil

@@ -8,6 +8,8 @@ type machine struct {
 	bugs bugSet
 	// messages are ConsumerGroups!Messages: all that may commit.
 	messages []Message
+	// uses are all Poll actions, and then all CommitOffset actions.
+	uses []Action
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
@@ -33,6 +35,15 @@ func newMachine(c Config) *machine {
 	}
 	for n := uint8(1); int(n) <= c.MaxPartitions; n++ {
 		m.messages = append(m.messages, Message{Kind: ChangeKind, Client: 1, Number: n})
+	}
+	for _, k := range []ActionKind{Poll, CommitOffset} {
+		for i := 0; c.Handovers && i < c.Clients*c.Partitions; i++ {
+			x := Message{Client: uint8(i/c.Partitions + 1), Number: uint8(i%c.Partitions + 1)}
+			m.uses = append(m.uses, Action{Kind: k, Message: x})
+			for n := range uint8(c.MaxOp) { // The first round adds the releases, the second the expiries.
+				m.messages = append(m.messages, Message{ReleaseKind + Kind(k-Poll), x.Client, 10*n + 10 + x.Number})
+			}
+		}
 	}
 	return m
 }
@@ -63,4 +74,5 @@ func (m *machine) next(s State, yield func(Action, State)) {
 	}
 	m.checkpointGroup(&s, yield)
 	m.restartReplica(&s, yield)
+	m.use(&s, yield)
 }

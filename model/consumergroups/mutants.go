@@ -47,6 +47,14 @@ const (
 	// OrderNotInCheckpoint (R17): after a restart members are in the order of their clients.
 	// Breaks GroupsEqual.
 	OrderNotInCheckpoint
+	// PartitionMovesAtOnce (R5): a new deal begins no handover. Breaks HandoverAfterCommit.
+	PartitionMovesAtOnce
+	// ReleaseBeforeCommit (R5): a node releases uncommitted messages. Breaks HandoverAfterCommit.
+	ReleaseBeforeCommit
+	// OldOwnerPolls (R5): a member polls what it is handing over. Breaks HandoverAfterCommit.
+	OldOwnerPolls
+	// DepartedKeepsHandover (R5): a handover outlasts its member. Breaks HandoverFromMember.
+	DepartedKeepsHandover
 )
 
 // bugNames are the names in the module, in the order of the constants.
@@ -57,6 +65,7 @@ var bugNames = scaffold.Names[Bug]{
 	"generation_is_size", "eviction_keeps_member", "logout_keeps_member",
 	"rebind_ends_membership", "logout_of_older_session", "join_without_session",
 	"members_unknown_at_boot", "generation_not_in_checkpoint", "order_not_in_checkpoint",
+	"partition_moves_at_once", "release_before_commit", "old_owner_polls", "departed_keeps_handover",
 }
 
 // String is the mutant's name in the module.

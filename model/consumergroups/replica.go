@@ -15,7 +15,7 @@ func (m *machine) commitMessage(s *State, yield func(Action, State)) {
 	}
 	for _, x := range m.messages {
 		named := x.Kind == JoinKind || x.Kind == LeaveKind || x.Kind == LogoutKind
-		if named && !s.registered(x.Client, x.Number) {
+		if named && !s.registered(x.Client, x.Number) || x.Kind >= ReleaseKind && !m.mayEnd(s, x) {
 			continue
 		}
 		t := *s
@@ -35,6 +35,9 @@ func (m *machine) execute(s *State, r int, yield func(Action, State)) {
 	t.CommitMin[r] = op
 	before, g := &s.Group[r], &t.Group[r]
 	m.after(&t.Table[r], g, op, s.Log[op-1])
+	if m.Handovers {
+		m.handOver(before, g)
+	}
 	for c := range uint8(m.Clients) {
 		if before.place(c+1) >= 0 && g.place(c+1) < 0 {
 			t.Ended |= 1 << (4*(op-1) + c + 1)

@@ -18,16 +18,19 @@ const (
 	LogoutKind
 	// ChangeKind gives the topic another number of partitions.
 	ChangeKind
+	// ReleaseKind ends a handover after the old owner's commit, ExpireKind after a timeout.
+	ReleaseKind
+	ExpireKind
 )
 
 var kindNames = [...]string{
 	RegisterKind: "register", JoinKind: "join", LeaveKind: "leave", LogoutKind: "logout",
-	ChangeKind: "change",
+	ChangeKind: "change", ReleaseKind: "release", ExpireKind: "expire",
 }
 
 // String is the kind as the module writes it.
 func (k Kind) String() string {
-	if k < RegisterKind || k > ChangeKind {
+	if k < RegisterKind || k > ExpireKind {
 		return fmt.Sprintf("Kind(%d)", uint8(k))
 	}
 	return kindNames[k]
@@ -59,6 +62,9 @@ type Group struct {
 	Last, Generation, Partitions uint8
 	// Known are clients that may be members: bit c-1 is client c.
 	Known uint8
+	// Held and Polled are by partition. Bit c of Polled is client c.
+	Held   [PartitionsMax]Handover
+	Polled [PartitionsMax]uint8
 }
 
 // place is where a client is a member, from 0; -1 if it is none.
@@ -174,6 +180,9 @@ func (m *machine) appendPart(dst []byte, t *Table, g *Group) []byte {
 		dst = append(dst, row.Session, row.Newest)
 	}
 	dst = append(dst, g.Count, g.Last, g.Generation, g.Partitions, g.Known)
+	for p := 0; m.Handovers && p < m.Partitions; p++ {
+		dst = append(dst, g.Held[p].Client, g.Held[p].Generation, g.Polled[p])
+	}
 	for _, x := range g.Members[:g.Count] {
 		dst = append(dst, x.ID, x.Client)
 	}

@@ -56,7 +56,7 @@ func (m *machine) answerFrom(t *Table, k uint8, msg *Message) answer {
 	if msg.Kind == LogoutKind {
 		return answer{kind: prepare}
 	}
-	return m.answerRequest(w, k, msg)
+	return m.answerRequest(t, w, k, msg)
 }
 
 // saysOver is the condition of Sessions!Over: a replica that has executed op k may
@@ -67,12 +67,12 @@ func (m *machine) saysOver(k, session uint8) bool {
 
 // answerRequest is Sessions!AnswerRequest: the answer to a request of the row's
 // session.
-func (m *machine) answerRequest(w *Row, k uint8, msg *Message) answer {
+func (m *machine) answerRequest(t *Table, w *Row, k uint8, msg *Message) answer {
 	refused := answer{
 		kind: refusal, session: msg.Session, number: msg.Number, payload: msg.Payload,
 	}
 	switch {
-	case msg.Number > w.Watermark+1 && !m.gaps():
+	case msg.Number > w.Watermark+1 && !m.gaps(t, w):
 		return answer{kind: silent}
 	case msg.Number > w.Watermark:
 		switch {

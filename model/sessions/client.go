@@ -22,7 +22,7 @@ func (m *machine) asksFor(s *State, c uint8) Message {
 		Kind: RegisterKind, Client: c + 1, User: ownUser,
 		Registration: s.Client[c].Registration,
 	}
-	if m.Shape == Upstream {
+	if m.unnumbered(c + 1) {
 		msg.Registration = 0
 	}
 	return msg
@@ -42,7 +42,7 @@ func (m *machine) takeSession(s *State, c uint8, yield func(Action, State)) {
 			continue
 		}
 		for _, refuse := range []bool{false, true} {
-			if refuse && m.Shape == Upstream {
+			if refuse && m.unnumbered(c+1) {
 				continue
 			}
 			t := *s
@@ -57,7 +57,7 @@ func (m *machine) takeSession(s *State, c uint8, yield func(Action, State)) {
 // settle is what the client makes of a new session and of its open requests.
 func (m *machine) settle(t *State, c uint8, a answer, refuse bool) {
 	x := &t.Client[c]
-	if m.Shape == Upstream { // It is told the session only.
+	if m.unnumbered(c + 1) { // It is told the session only.
 		x.Phase, x.Session = On, a.session
 		clear(x.Open[:])
 		if m.bug.NumbersStartAgain {
@@ -129,17 +129,20 @@ func (m *machine) sendRequest(s *State, c uint8, yield func(Action, State)) {
 	if m.bug.ClientSkipsNumber {
 		clear(x.Open[:])
 	}
-	count := 0
+	count, window := 0, m.Window
+	if m.Shape == Mixed && m.unnumbered(c+1) {
+		window = 1
+	}
 	for _, number := range x.Open {
 		if number == 0 {
 			continue
 		}
 		count++
-		if !m.bug.WindowCountsOpen && int(x.Number)-int(number) >= m.Window {
+		if !m.bug.WindowCountsOpen && int(x.Number)-int(number) >= window {
 			return
 		}
 	}
-	if m.bug.WindowCountsOpen && count >= m.Window {
+	if m.bug.WindowCountsOpen && count >= window {
 		return
 	}
 	x.Open[x.Payload-1] = x.Number

@@ -34,27 +34,26 @@ const (
 	Numbered Shape = iota + 1
 	// Apache Iggy's clients do neither.
 	Upstream
+	// Mixed: even clients do neither, and each row has the shape that its Register chose.
+	Mixed
 )
 
 // String is the shape as the module writes it.
 func (s Shape) String() string {
-	switch s {
-	case Numbered:
-		return "numbered"
-	case Upstream:
-		return "upstream"
+	if s >= Numbered && s <= Mixed {
+		return [...]string{Numbered: "numbered", Upstream: "upstream", Mixed: "mixed"}[s]
 	}
 	return fmt.Sprintf("Shape(%d)", uint8(s))
 }
 
 // ParseShape reads what [Shape.String] writes.
 func ParseShape(text string) (Shape, error) {
-	for _, s := range []Shape{Numbered, Upstream} {
+	for _, s := range []Shape{Numbered, Upstream, Mixed} {
 		if s.String() == text {
 			return s, nil
 		}
 	}
-	return 0, fmt.Errorf("shape %q: expected %q or %q", text, Numbered, Upstream)
+	return 0, fmt.Errorf("shape %q: expected %q, %q or %q", text, Numbered, Upstream, Mixed)
 }
 
 // Config holds the constants of Sessions.tla. Bounds are guards of the actions.
@@ -87,7 +86,7 @@ func (c Config) Validate() error {
 	err := scaffold.First("Sessions",
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("Clients", c.Clients, 1, ClientsMax),
-		scaffold.In("Shape", int(c.Shape), int(Numbered), int(Upstream)),
+		scaffold.In("Shape", int(c.Shape), int(Numbered), int(Mixed)),
 		scaffold.In("Capacity", c.Capacity, 1, CapacityMax),
 		scaffold.In("MaxCapacity", c.MaxCapacity, 0, CapacityMax),
 		scaffold.In("Ring", c.Ring, 1, RingMax),
@@ -116,5 +115,13 @@ func (m *machine) slots(r int) uint8 {
 	return uint8(m.Capacity)
 }
 
-// gaps reports whether a number may be skipped: Sessions!Gaps.
-func (m *machine) gaps() bool { return m.Shape == Upstream || m.bug.GapsAllowed }
+// unnumbered is Sessions!Unnumbered, for a client from 1.
+func (c Config) unnumbered(client uint8) bool {
+	return c.Shape == Upstream || c.Shape == Mixed && client%2 == 0
+}
+
+// gaps reports whether the client of a row may skip a number: Sessions!Gaps.
+func (m *machine) gaps(t *Table, w *Row) bool {
+	return w.Registration == 0 && !m.bug.MixedTableRefusesGaps || m.Shape == Upstream ||
+		m.bug.GapsAllowed || m.bug.ShapeOfWholeTable && m.Shape == Mixed && t.row(2) != nil
+}

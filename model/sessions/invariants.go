@@ -17,6 +17,7 @@ func (m *machine) invariants() []explore.Property[State] {
 	}{
 		{"AtMostOnce", m.atMostOnce},
 		{"NumberOnce", m.numberOnce},
+		{"NumberedHasNoGap", m.numberedHasNoGap},
 		{"PositiveExecuted", m.positiveExecuted},
 		{"RefusedNever", m.refusedNever},
 		{"ReplyRight", m.replyRight},
@@ -74,6 +75,19 @@ func (m *machine) numberOnce(s *State) error {
 		}
 		return nil
 	})
+}
+
+// numberedHasNoGap is Sessions!NumberedHasNoGap.
+func (m *machine) numberedHasNoGap(s *State) error {
+	var numbers [ClientsMax + 1]uint16 // Bit n: number n has executed.
+	for rest := s.Executed; rest != 0; rest &= rest - 1 {
+		a := m.at(s, bits.TrailingZeros8(rest))
+		if !m.unnumbered(a.Client) && a.Number > 1 && numbers[a.Client]>>(a.Number-1)&1 == 0 {
+			return fmt.Errorf("number %d of client %d executed before its predecessor", a.Number, a.Client)
+		}
+		numbers[a.Client] |= 1 << a.Number
+	}
+	return nil
 }
 
 // executions returns the ops at which that payload of the client executed.
@@ -291,7 +305,8 @@ func (m *machine) onlyEviction(s *State) error {
 		for rest := s.Ended[i]; rest != 0; rest &= rest - 1 {
 			e := endingAt(bits.TrailingZeros64(rest))
 			x := &s.Client[e.Client-1]
-			if x.Phase == On && x.Session == e.Session && e.Why != Evicted {
+			if x.Phase == On && x.Session == e.Session && e.Why != Evicted &&
+				(m.Shape == Upstream || !m.unnumbered(e.Client)) {
 				return fmt.Errorf("client %d uses session %d, which was %s at op %d",
 					e.Client, e.Session, e.Why, i+1)
 			}
@@ -347,7 +362,7 @@ func (m *machine) waitsFor(s *State, c uint8) (Message, bool) {
 func (m *machine) settles(x *Client, a answer, msg *Message) bool {
 	switch a.kind {
 	case sessionGiven:
-		return m.Shape == Numbered || a.session > x.Session
+		return m.Shape != Upstream || a.session > x.Session
 	case taken:
 		return true
 	case over:

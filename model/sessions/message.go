@@ -154,7 +154,7 @@ func (c Config) registers(client uint8) []Message {
 	}
 	for k := 1; k <= c.MaxRegister; k++ {
 		switch {
-		case c.Shape == Numbered:
+		case !c.unnumbered(client):
 			add(k, ownUser)
 		case k == 1:
 			add(0, ownUser)

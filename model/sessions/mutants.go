@@ -90,6 +90,10 @@ const (
 	// NumbersStartAgain (R18): Apache Iggy's client begins at 1 under an id it had. Breaks
 	// PositiveExecuted.
 	NumbersStartAgain Bug = "numbers_start_again"
+	// MixedTableRefusesGaps (R18): an unnumbered Register gets a numbered row. Breaks NoStuck.
+	MixedTableRefusesGaps Bug = "mixed_table_refuses_gaps"
+	// ShapeOfWholeTable (R18): one unnumbered row allows gaps in all. Breaks NumberedHasNoGap.
+	ShapeOfWholeTable Bug = "shape_of_whole_table"
 )
 
 // Bugs returns all mutants, in the order of Sessions!BugNames.
@@ -103,7 +107,8 @@ func Bugs() []Bug {
 		ReplyCachedBeforeCommit, PreflightOnStalePrimary, RefusalWhileInFlight, OverIsRefusal,
 		BirthIgnored, ChecksumIgnored, ReplyWithoutChecksum, ReplyMatchedByNumber,
 		ClientSkipsNumber, DeadSessionUnanswered, OwnerInPreflightOnly, SessionToldToAnyone,
-		CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain,
+		CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain, MixedTableRefusesGaps,
+		ShapeOfWholeTable,
 	}
 }
 
@@ -117,5 +122,6 @@ type bugSwitches struct {
 	GoneIsSuccess, WindowCountsOpen, ReplyCachedBeforeCommit, PreflightOnStalePrimary,
 	RefusalWhileInFlight, OverIsRefusal, BirthIgnored, ChecksumIgnored, ReplyWithoutChecksum,
 	ReplyMatchedByNumber, ClientSkipsNumber, DeadSessionUnanswered, OwnerInPreflightOnly,
-	SessionToldToAnyone, CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain bool
+	SessionToldToAnyone, CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain,
+	MixedTableRefusesGaps, ShapeOfWholeTable bool
 }

@@ -69,6 +69,10 @@ var bounds = map[string]config{
 		N: 2, Clients: 2, Capacity: 2, Ring: 1, Window: 1, Shape: sessions.Numbered,
 		MaxOp: 3, MaxRegister: 1, MaxRequest: 1, MaxRestart: 1, Logouts: true, Transfers: true,
 	},
+	"mixed": {
+		N: 1, Clients: 2, Capacity: 2, Ring: 2, Window: 2, Shape: sessions.Mixed,
+		MaxOp: 3, MaxRegister: 2, MaxRequest: 2,
+	},
 	"upstream": {
 		N: 2, Clients: 1, Capacity: 1, Ring: 1, Window: 1, Shape: sessions.Upstream,
 		MaxOp: 4, MaxRegister: 2, MaxRequest: 2, Logouts: true,
@@ -168,6 +172,8 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{sessions.CapacityNotInCheckpoint, "resize-restart", "CapacityAgreed", 6},
 		{sessions.TransferPacksSlots, "transfer", "TablesEqual", 13},
 		{sessions.NumbersStartAgain, "upstream", "PositiveExecuted", 14},
+		{sessions.MixedTableRefusesGaps, "mixed", "NoStuck", 9},
+		{sessions.ShapeOfWholeTable, "mixed", "NumberedHasNoGap", 12},
 	} {
 		caught[tc.bug] = true
 		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
@@ -371,5 +377,5 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 	}
 	assert.Equal(t, "ActionKind(99)", sessions.ActionKind(99).String())
 	_, err := sessions.ParseShape("ring")
-	assert.EqualError(t, err, `shape "ring": expected "numbered" or "upstream"`)
+	assert.EqualError(t, err, `shape "ring": expected "numbered", "upstream" or "mixed"`)
 }

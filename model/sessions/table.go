@@ -163,7 +163,7 @@ func (w *Row) ending(why Why) uint64 {
 // (R18).
 func (m *machine) executeRegister(t *Table, op uint8, msg *Message, victim int) effect {
 	if w := t.row(msg.Client); w != nil {
-		old := m.Shape == Numbered &&
+		old := m.Shape != Upstream &&
 			(msg.Registration < w.Registration && !m.bug.OldRegisterAccepted ||
 				msg.Registration == w.Registration && !m.bug.RegisterNotIdempotent)
 		if old || w.Owner != msg.User && !m.bug.OwnerInPreflightOnly {
@@ -211,7 +211,7 @@ func (m *machine) executeRequest(t *Table, op uint8, msg *Message) effect {
 	switch {
 	case next:
 	case msg.Number > w.Watermark:
-		next = m.gaps()
+		next = m.gaps(t, w)
 	case m.bug.DuplicateInPipeline:
 		next = true
 	case m.bug.RingTooSmallReexecutes:

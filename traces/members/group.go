@@ -109,7 +109,7 @@ func (g *Group) Follow(p Path) error {
 	for i, step := range p[1:] {
 		before := &p[i].State
 		switch a := step.Action; a.Kind {
-		case model.CommitMessage:
+		case model.CommitMessage, model.Poll, model.CommitOffset: // No state machine sees them.
 		case model.Execute:
 			r := &g.replicas[a.Replica]
 			r.sessions.Execute(g.prepare(r, before, before.CommitMin[a.Replica]+1))
@@ -136,6 +136,14 @@ func (g *Group) Follow(p Path) error {
 
 func clientOf(c uint8) wire.ClientID { return wire.ClientID{Lo: uint64(c)} }
 
+// handoverOf converts the handover of a partition of the model, whose number is that of its group.
+func handoverOf(partition uint8, h model.Handover) metadata.Handover {
+	return metadata.Handover{
+		Cursor: metadata.Cursor{Partition: wire.GroupID(partition), ConsumerGroup: 1},
+		From:   clientOf(h.Client), Generation: uint64(h.Generation),
+	}
+}
+
 // prepare is an op of the model as a machine gets it. A request has the next number of its
 // client, a Register as many as there were.
 func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
@@ -156,6 +164,8 @@ func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
 		h.Operation = protocol.OperationJoinGroup
 		if x.Kind == model.LeaveKind {
 			h.Operation = protocol.OperationLeaveGroup
+		} else if g.config.Handovers {
+			h.Operation = metadata.OperationJoinWithHandover
 		}
 		h.Request = 1
 		for _, row := range r.sessions.Table().Rows() {
@@ -167,6 +177,11 @@ func (g *Group) prepare(r *replica, s *model.State, op uint8) *wire.Prepare {
 		h.RequestChecksum = wire.ChecksumOf(p.Body)
 	case model.LogoutKind:
 		h.Operation = wire.OperationLogout
+	case model.ReleaseKind, model.ExpireKind:
+		h.Operation, h.Client = metadata.OperationEndHandovers, wire.ClientID{}
+		p.Body = metadata.HandoversBody(map[metadata.Cursor]metadata.Handover{
+			{}: handoverOf(x.Number%10, model.Handover{Client: x.Client, Generation: x.Number / 10}),
+		})
 	case model.ChangeKind:
 		panic("members: the driver cannot change the number of partitions")
 	}
@@ -184,6 +199,13 @@ func (g *Group) differs(s *model.State) (int, string) {
 			}
 			if what := g.shareDiffers(r, c+1, &s.Group[i]); what != "" {
 				return i, what
+			}
+		}
+		for p, held := range s.Group[i].Held {
+			want := handoverOf(uint8(p+1), held)
+			if got := r.catalogue.Handovers()[want.Cursor]; got.From != want.From ||
+				got.Generation != want.Generation {
+				return i, fmt.Sprintf("partition %d has handover %v, expected %v", p+1, got, want)
 			}
 		}
 		for q := range i {

@@ -18,8 +18,9 @@ import (
 // graphs are bounds whose every edge is taken: those of the cfgs members-graph-*.
 func graphs() map[string]model.Config {
 	return map[string]model.Config{
-		"evict": {N: 1, Clients: 2, Capacity: 1, Partitions: 2, MaxOp: 3, MaxRestart: 1},
-		"leave": {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 4, Logouts: true},
+		"evict":    {N: 1, Clients: 2, Capacity: 1, Partitions: 2, MaxOp: 3, MaxRestart: 1},
+		"leave":    {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 4, Logouts: true},
+		"handover": {N: 1, Clients: 2, Capacity: 2, Partitions: 2, MaxOp: 5, Handovers: true},
 	}
 }
 
@@ -27,6 +28,9 @@ func TestTheCatalogueFollowsEveryEdgeOfSmallGraphs(t *testing.T) {
 	t.Parallel()
 	for name, c := range graphs() {
 		t.Run(name, func(t *testing.T) {
+			if c.Handovers && testing.Short() {
+				t.Skip("long; make test-full runs it")
+			}
 			t.Parallel()
 			var sum members.Counts
 			err := explore.EachCover(context.Background(), model.Model(c), 20_000,

@@ -59,6 +59,10 @@ func Large() []Bound {
 			N: 2, Clients: 2, Capacity: 1, Ring: 2, Window: 1, Shape: model.Numbered,
 			MaxOp: 5, MaxRegister: 2, MaxRequest: 2, MaxRestart: 2, Misuse: true, Intruders: true,
 		}},
+		{"mixed", model.Config{
+			N: 2, Clients: 2, Capacity: 2, Ring: 2, Window: 2, Shape: model.Mixed,
+			MaxOp: 6, MaxRegister: 3, MaxRequest: 3, MaxRestart: 2, Logouts: true, Transfers: true,
+		}},
 		{"upstream's", model.Config{
 			N: 2, Clients: 2, Capacity: 1, MaxCapacity: 2, Ring: 2, Window: 2, Shape: model.Upstream,
 			MaxOp: 6, MaxRegister: 3, MaxRequest: 2, MaxRestart: 2, Logouts: true, Transfers: true,

@@ -95,7 +95,7 @@ func (g *Group) compareAnswers(r int, t Table, s *model.State) *Mismatch {
 		}
 		g.Answers++
 		want := g.observer.Answer(s, r, message)
-		got, err := answerOf(t.Answer(messageOf(message)), message)
+		got, err := answerOf(t.Answer(messageOf(message, g.config.Shape)), message)
 		if err != nil || got != want {
 			found = differ(r, fmt.Sprintf("answer to %v", message), want, describe(got, err))
 		}

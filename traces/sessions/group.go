@@ -117,7 +117,7 @@ func (g *Group) act(a model.Action, s *model.State) *Mismatch {
 func (g *Group) execute(r int, s *model.State) *Mismatch {
 	t, op := g.tables[r], s.CommitMin[r]
 	message := g.observer.Committed(s, op)
-	m := messageOf(message)
+	m := messageOf(message, g.config.Shape)
 	done := t.Execute(wire.Op(op), m)
 	executed := done.Outcome == clienttable.Execute
 	if executed {

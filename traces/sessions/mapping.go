@@ -20,12 +20,15 @@ func configOf(c model.Config) clienttable.Config {
 
 // messageOf is the table's form of a model's message. Numbers stay what they are; a payload
 // becomes its checksum.
-func messageOf(m model.Message) clienttable.Message {
+func messageOf(m model.Message, shape clienttable.Shape) clienttable.Message {
 	c := clienttable.Message{Client: wire.ClientID{Lo: uint64(m.Client)}}
 	switch m.Kind {
 	case model.RegisterKind:
 		c.Kind = clienttable.Register
 		c.User, c.Number = clienttable.UserID(m.User), wire.RequestNumber(m.Registration)
+		if c.Number == 0 && shape == clienttable.Numbered { // as a broker logs it
+			c.Number = clienttable.Unnumbered
+		}
 	case model.RequestKind:
 		c.Kind = clienttable.Request
 		c.Session, c.Number = wire.SessionNumber(m.Session), wire.RequestNumber(m.Number)
@@ -63,6 +66,9 @@ func rowOf(w clienttable.Row) (model.Row, error) {
 		Session: uint8(w.Session), Born: uint8(w.Born), Watermark: uint8(w.Watermark),
 		BoundWatermark: uint8(w.BoundWatermark), Newest: uint8(w.Newest),
 		ReplyCount: uint8(len(w.Replies)),
+	}
+	if w.Registration == clienttable.Unnumbered {
+		row.Registration = 0
 	}
 	for i, r := range w.Replies {
 		payload, ok := payloadOf(r.Body, r.Op)

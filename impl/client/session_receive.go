@@ -33,7 +33,7 @@ func (s *Session) Receive(frame []byte) Output {
 // matches says that the reply is to this request. A zero checksum compares with anything, as
 // Apache Iggy's nodes leave it out where nothing is counted.
 func (s *Session) matches(o *open, r *wire.Reply) bool {
-	return r.Client == s.config.Client && r.Number == o.number && r.Operation == o.operation &&
+	return r.Client == s.config.Client && r.Number == o.number && o.answeredBy(r.Operation) &&
 		(r.RequestChecksum == o.checksum || r.RequestChecksum.IsZero()) && !s.unborn(o, r)
 }
 
@@ -130,4 +130,10 @@ func (s *Session) onEviction(e *wire.Eviction) Output {
 	default:
 		return s.drop() // Another copy of it may be in a log, so that it is uncertain.
 	}
+}
+
+// answeredBy reports whether a reply to the request may have this operation. After an unnumbered
+// login, the reply to a DeleteSegments has Apache Iggy's operation 68.
+func (o *open) answeredBy(operation wire.Operation) bool {
+	return operation == o.operation || o.operation == protocol.OperationDeleteSegments && operation == 68
 }

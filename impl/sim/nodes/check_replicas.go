@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -18,8 +19,10 @@ import (
 // checker holds what all processes have done against what they may do. It believes disks,
 // executions, frames and replies.
 type checker struct {
-	s      *simulation
-	groups []*watched
+	// handovers has the tick at which each pending one began.
+	handovers map[metadata.Handover]int
+	s         *simulation
+	groups    []*watched
 	// answers counts what executing came to, by kind.
 	answers [clienttable.NotAccepted + 1]int
 	// bytes is memory of the answers of one op.
@@ -175,6 +178,7 @@ func (c *checker) executed(
 func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
 	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
 		c.catalogued(m.Machine, h.Op)
+		c.handedOver(m.Machine, h)
 	}
 	switch {
 	case h.Operation == wire.OperationLogout && h.Request == math.MaxUint64:

@@ -133,6 +133,13 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 			"%d, after %d of %d", w.process, w.group, h.Op, h.Request, h.Session, h.Client.Lo,
 			newest.number, newest.session)
 	}
+	if h.Session == newest.session && h.Request > newest.number+1 && !h.Client.IsZero() {
+		s.result.Brokers[brokerGap]++
+		if place := clientOf(h.Client); place < 0 || place >= len(s.clients) || !s.clients[place].unnumbered() {
+			s.fail(FailExecution, "process %d, group %d: op %d executes request %d of numbered client %d "+
+				"after %d", w.process, w.group, h.Op, h.Request, h.Client.Lo, newest.number)
+		}
+	}
 	if *places == nil { // Batches that follow one another are alike.
 		*places = make([]request, 0, len(of.places[h.Op-1]))
 	}

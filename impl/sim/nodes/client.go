@@ -5,6 +5,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -63,7 +64,8 @@ type client struct {
 	// connected is nil if it has no connection, and hands its requests to a group.
 	connected *connected
 	// actor, if not nil, chooses the requests and keeps their history.
-	actor *crossplane.Actor
+	actor  *crossplane.Actor
+	member member
 }
 
 func newClient(s *simulation, place int) *client {
@@ -75,10 +77,14 @@ func newClient(s *simulation, place int) *client {
 	}
 	// The first has none: a ruin drives it.
 	if place > 0 && place <= s.plan.front.connections && s.workloadOf(group) != (register{}) {
-		c.connected = newConnected(place, token)
+		c.connected = c.newConnected(token)
 	}
 	return c
 }
+
+// unnumbered reports whether the client behaves as Apache Iggy's do: its Registers have no number,
+// and its request numbers have gaps. Such clients share the client tables with the others.
+func (c *client) unnumbered() bool { return !c.s.options.Calm && (c.place%3 == 2) != (c.actor != nil) }
 
 // clientOf returns the place of the client that an id belongs to.
 func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }
@@ -165,6 +171,9 @@ func (c *client) register() {
 	c.busy, c.registering = true, true
 	c.request = c.envelope()
 	c.request.Operation, c.request.Number = wire.OperationRegister, c.registration
+	if c.unnumbered() {
+		c.request.Number = clienttable.Unnumbered
+	}
 }
 
 // logoutOdds is of how many things that a client does one is a Logout.
@@ -194,7 +203,9 @@ func (c *client) backOff(m *wire.Reply) {
 
 // begin chooses the next operation.
 func (c *client) begin() {
-	c.number++
+	if c.number++; c.unnumbered() {
+		c.number += c.number % 3
+	}
 	c.busy, c.begunHealed = true, c.s.healed
 	c.beginOperation()
 	c.request = c.envelope()
@@ -270,9 +281,13 @@ func (c *client) registered(m *wire.Reply) {
 		c.s.fail(FailReply, "client %d: session %d after %d", c.place, session, c.session)
 		return
 	}
-	c.session, c.born, c.number = session, born, watermark
-	if born == session {
+	c.session, c.born = session, born
+	switch {
+	case c.unnumbered(): // It is told no watermark, and goes on counting.
+	case born == session:
 		c.number = 0
+	default:
+		c.number = watermark
 	}
 	c.s.result.Sessions++
 	c.rest()

@@ -17,18 +17,20 @@ type connected struct {
 	connection *connection
 	// paused says that the session wants to be asked again; else a frame is under way.
 	paused bool
+	// served counts the connections that a process still serves.
+	served int
 }
 
 // connectedTicks is how long such a client waits for a frame: longer than a process lets it.
 const connectedTicks = deadlineTicks + 40
 
-func newConnected(place int, token string) *connected {
+func (c *client) newConnected(token string) *connected {
 	login := protocol.MustAppend(nil, &protocol.LoginWithToken{
 		Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "sim", Release: "1"},
 		Token:   token,
 	})
 	return &connected{session: library.NewSession(library.SessionConfig{
-		Client: wire.ClientID{Hi: 2, Lo: uint64(place) + 1}, Login: login,
+		Client: wire.ClientID{Hi: 2, Lo: uint64(c.place) + 1}, Login: login, Unnumbered: c.unnumbered(),
 	})}
 }
 

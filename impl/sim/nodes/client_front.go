@@ -62,7 +62,9 @@ type connection struct {
 func (p *process) accept(c *client) *connection {
 	k := &connection{client: c, life: p.life, arrived: make(chan struct{}, 1)}
 	session := p.broker.Open(fmt.Sprint("client ", c.place))
+	c.connected.served++
 	p.life.spawn(func(ctx context.Context) error {
+		defer func() { c.connected.served-- }()
 		defer session.Close()
 		for !k.ended && k.life.Wait(ctx, k.arrived, 0) && !k.left {
 			k.bounded(k.life.running.draws)

@@ -96,6 +96,8 @@ const (
 	brokerEvicted      = "evicted"
 	brokerProposed     = "proposed" // an op that drops messages
 	brokerAbsent       = "member_absent"
+	brokerHandover     = "handover_ended"
+	brokerGap          = "number_skipped"
 	brokerReturned     = "catalogue_back" // on a new disk
 	brokerAsleep       = "asleep"         // a tick of a process that passes over a group
 )
@@ -103,6 +105,7 @@ const (
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
 	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep,
+	brokerHandover, brokerGap,
 }
 
 // kindNames are the kinds of reads at level linearizable.

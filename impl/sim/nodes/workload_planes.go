@@ -73,18 +73,27 @@ func newActor(s *simulation, number int) *client {
 	if c.actor.Guest {
 		secret = guestToken
 	}
-	c.connected = newConnected(c.place, secret)
+	c.connected = c.newConnected(secret)
 	return c
 }
 
 // act returns the next request of an actor.
 func (c *client) act() library.Request {
 	c.busy, c.begunHealed = true, c.s.healed
+	if c.unnumbered() && !c.actor.Guest && c.s.chances.clients.chance(1, 2) {
+		return c.memberStep()
+	}
 	return c.actor.Next(c.s.chances.clients.IntN)
 }
 
 // acted takes the outcome of an actor's request. The next one follows at the next tick.
 func (c *client) acted(o *library.Outcome) {
+	if c.member.open != 0 {
+		c.member.done(o)
+		c.rest()
+		c.sendAt = c.s.schedule.now + 1
+		return
+	}
 	kind, err := c.actor.Done(o)
 	switch {
 	case err != nil:

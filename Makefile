@@ -54,7 +54,16 @@ examples: ## Test the example replicas in Python and Go, and find their planted 
 examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
 	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
 
-interop: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
+interop: out/python/installed out/interop-tls/cert.pem ## Test Apache Iggy's Python SDK against the server.
+	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
+	out/python/bin/python examples/iggy/interop.py out/bin/viewstamp out/interop-tls
+
+out/interop-tls/cert.pem:
+	mkdir -p $(@D)
+	cd $(@D) && $(GO) run "$$($(GO) env GOROOT)/src/crypto/tls/generate_cert.go" \
+		--host localhost --ecdsa-curve P256 --duration 87600h
+
+interop-crate: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
 	@examples/interop/run.sh
 
 test-install: ## Install from a clone, a git URL and, with goreleaser, an archive.
@@ -70,11 +79,11 @@ test-kubernetes: ## Validate examples/shards/job.yaml against an API server on l
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
 	out/python/bin/ruff check .
 	out/python/bin/ruff format --check examples
-	out/python/bin/mypy --strict --cache-dir=out/mypy examples/python
+	out/python/bin/mypy --strict --cache-dir=out/mypy examples/python examples/iggy
 
-out/python/installed: .ci/python-tools.txt
+out/python/installed: .ci/python-tools.txt examples/iggy/requirements.txt
 	python3 -m venv out/python
-	out/python/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	out/python/bin/pip install --quiet --disable-pip-version-check $(addprefix --requirement ,$^)
 	touch $@
 
 playground: ## The playground as a static site with WebAssembly: make playground OUT=DIR
@@ -166,7 +175,7 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 # The packages whose tests try more where VIEWSTAMP_FAULT_MATRIX is set.
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
-.PHONY: examples examples-full interop lint-python
+.PHONY: examples examples-full interop interop-crate lint-python
 .PHONY: bench-node lint-peers test-install test-slurm test-kubernetes
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-full compat

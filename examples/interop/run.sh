@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the crate viewstamped-replication 0.9.0 (Apache-2.0) with 'viewstamp test': make interop.
+# Tests the crate viewstamped-replication 0.9.0 (Apache-2.0): make interop-crate.
 # It needs cargo, builds in out/interop, and leaves the report and schedule of each seed there.
 # It succeeds if it finds what docs/explain/paper-protocol.md documents.
 set -euo pipefail

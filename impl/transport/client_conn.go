@@ -148,6 +148,10 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 
 // broken counts why a connection ended, and says so where its other end can still hear it.
 func (c *clientConn) broken(conn net.Conn, session Session, err error) error {
+	if errors.Is(err, errOldIggy) {
+		c.server.config.Log.Warn("client refused", "address", conn.RemoteAddr().String(), "reason", err)
+		_ = c.reply(conn, []byte{7, 0, 0, 0, 0, 0, 0, 0}) // Its status "invalid version", and no body.
+	}
 	var size *SizeError
 	if errors.As(err, &size) {
 		c.server.stats.tooLarge.Add(1)

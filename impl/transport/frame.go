@@ -2,10 +2,12 @@ package transport
 
 import (
 	"bufio"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -51,6 +53,7 @@ func (p Pace) limit(sizeBytes int) time.Duration {
 
 // frameReader reads the frames of one connection.
 type frameReader struct {
+	begun    bool // The first frame has begun.
 	conn     net.Conn
 	in       *bufio.Reader // Of conn: one read takes a small frame whole, or several.
 	pace     Pace
@@ -94,6 +97,15 @@ func (r *frameReader) expect(bytes int, limit time.Duration) error {
 	return r.conn.SetReadDeadline(time.Now().Add(limit))
 }
 
+var errOldIggy = errors.New("the client speaks a protocol of Apache Iggy before 0.11.0; upgrade it")
+
+// isOldIggy recognizes the first request of such a client: a length, and the code of a ping, a
+// login or the cluster's metadata. The client would wait forever for us to get a whole header.
+func isOldIggy(first []byte) bool {
+	return len(first) >= 8 && binary.LittleEndian.Uint32(first) == uint32(len(first)-4) &&
+		slices.Contains([]uint32{1, 12, 38, 44}, binary.LittleEndian.Uint32(first[4:]))
+}
+
 // begin reads a header. A connection may be silent before it, not within it.
 func (r *frameReader) begin() error {
 	if err := r.expect(1, r.pace.Idle); err != nil {
@@ -102,6 +114,10 @@ func (r *frameReader) begin() error {
 	if _, err := r.in.Peek(1); err != nil {
 		return err
 	}
+	if first, _ := r.in.Peek(r.in.Buffered()); !r.begun && isOldIggy(first) {
+		return errOldIggy
+	}
+	r.begun = true
 	if err := r.expect(wire.HeaderBytes, r.pace.Frame); err != nil {
 		return err
 	}

@@ -32,8 +32,7 @@ type Options struct {
 	Ready time.Duration
 	// Iggy selects the Iggy profile for a new cluster.
 	Iggy bool
-	// Port is the client port of the first process of a new cluster. With 0 it is drawn at random, or
-	// is [IggyPort] in the Iggy profile.
+	// Port is the client port of the first process of a new cluster. With 0 it is drawn at random.
 	Port uint16
 }
 

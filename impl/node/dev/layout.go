@@ -28,8 +28,6 @@ const (
 	// RootPassword is the root's in the default profile. The cluster is reached from this
 	// machine only.
 	RootPassword = "viewstamp"
-	// IggyPort is where Apache Iggy's clients connect by default.
-	IggyPort = 8090
 )
 
 // layout is what a directory of this package holds about its processes.
@@ -66,6 +64,12 @@ func (l layout) check(o Options) error {
 }
 
 func loopback(port uint16) string { return fmt.Sprintf("127.0.0.1:%d", port) }
+
+// Exists reports whether a directory holds a cluster of this package.
+func Exists(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, layoutName))
+	return dir != "" && err == nil
+}
 
 // prepare makes the directories and configurations of a cluster, or finds those that are there.
 func prepare(options Options) (layout, error) {
@@ -166,10 +170,7 @@ func (l layout) writeEnv(dir string) error {
 // draw takes addresses that are free just now, and a secret.
 func draw(options Options) (l layout, err error) {
 	replicas, port := options.Replicas, options.Port
-	if l.Iggy = options.Iggy; l.Iggy && port == 0 {
-		port = IggyPort
-	}
-	if port != 0 { // It stays taken while the others are drawn.
+	if l.Iggy = options.Iggy; port != 0 { // It stays taken while the others are drawn.
 		var taken net.Listener
 		if taken, err = net.Listen("tcp", loopback(port)); err != nil {
 			return layout{}, fmt.Errorf("%w; choose another port with --port", err)

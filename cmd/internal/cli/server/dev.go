@@ -12,6 +12,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
+// iggyPort is where Apache Iggy's clients connect by default.
+const iggyPort = 8090
+
 func (t *tool) dev() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "dev [--dir DIR] [--nodes N] [--iggy] [--port PORT]",
@@ -37,11 +40,14 @@ unchanged: port 8090, user iggy with password iggy, and the profile of 'viewstam
 	nodes := flags.Int("nodes", 3, "number of servers, 1 to 7")
 	iggy := flags.Bool("iggy", false, "behave as an Apache Iggy server with its default settings")
 	port := flags.Uint16("port", 0,
-		"client port of the first server (default: 8090 with --iggy, else a free one)")
+		"client port of the first server; 0 is any free port (default: 8090 with --iggy, else 0)")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if *nodes < 1 || *nodes > vsr.ReplicaCountMax {
 			return cli.Usage(command, "--nodes %d, expected 1 to %d", *nodes, vsr.ReplicaCountMax)
+		}
+		if *iggy && !flags.Changed("port") && !dev.Exists(*dir) {
+			*port = iggyPort
 		}
 		program, err := os.Executable()
 		if err != nil {

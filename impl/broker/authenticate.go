@@ -51,7 +51,7 @@ func (s *Session) authenticate(ctx context.Context, given protocol.Credentials) 
 
 // credentials answers [codeUser] and [codeToken]. It runs on the metadata's shard.
 func (c *catalogue) credentials(code protocol.Code, key []byte) ([]byte, protocol.Status) {
-	if c.op.Load() == 0 || c.machine.Iggy() && c.machine.Unused() { // The root's first password is still to be set.
+	if c.op.Load() == 0 || c.machine.Iggy() && c.machine.Unused() { // The root has no password yet.
 		return nil, protocol.StatusNotAccepted
 	}
 	found, why := c.machine.Login(string(key)), wire.EvictionReason(0)

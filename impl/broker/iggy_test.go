@@ -58,7 +58,7 @@ func (c *sdk) logIn() {
 func (c *sdk) exchange(code protocol.Code, body []byte) wire.FromNode {
 	c.t.Helper()
 	m := &wire.Request{Client: c.id, Operation: code.Operation(), Body: body}
-	switch m.Operation { //nolint:exhaustive // The others are numbered.
+	switch m.Operation {
 	case wire.OperationRegister:
 	case 0, wire.OperationNonReplicated:
 		m.Operation, m.Code = wire.OperationNonReplicated, uint32(code)
@@ -119,7 +119,8 @@ func (c *sdk) create(partitions uint32, options ...protocol.Option) protocol.Top
 	c.ok(protocol.CodeCreateStream, &protocol.CreateStream{Name: "s"})
 	created := c.ok(protocol.CodeCreateTopic,
 		&protocol.CreateTopic{Stream: stream, Name: "t", Partitions: partitions, Options: options})
-	c.ok(protocol.CodeCreateGroup, &protocol.CreateGroup{Stream: stream, Topic: topic.Topic, Name: "g"})
+	c.ok(protocol.CodeCreateGroup,
+		&protocol.CreateGroup{Stream: stream, Topic: topic.Topic, Name: "g"})
 	return decoded[protocol.TopicDetails](c.t, created)
 }
 
@@ -166,7 +167,8 @@ func (c *sdk) store(p uint32, offset uint64) protocol.Status {
 
 func (c *sdk) members() uint32 {
 	c.t.Helper()
-	return decoded[protocol.GroupDetails](c.t, c.ok(protocol.CodeGetGroup.Linearizable(), consumers)).Members
+	answer := c.ok(protocol.CodeGetGroup.Linearizable(), consumers)
+	return decoded[protocol.GroupDetails](c.t, answer).Members
 }
 
 // serve lets time pass while the nodes that are up report their members and handovers.
@@ -198,7 +200,8 @@ func TestIggyClientsOnTheDefaultProfile(t *testing.T) {
 		assert.Equal(t, want%3,
 			c.send(protocol.Partitioning{Kind: protocol.ByKey, Key: []byte(key)}).Partition)
 	}
-	assert.EqualValues(t, 3, decoded[protocol.TopicDetails](t, c.ok(protocol.CodeGetTopic, topic)).Messages)
+	assert.EqualValues(t, 3,
+		decoded[protocol.TopicDetails](t, c.ok(protocol.CodeGetTopic, topic)).Messages)
 
 	// The sends have left a gap in the request numbers.
 	user := c.ok(protocol.CodeCreateUser,
@@ -214,7 +217,8 @@ func TestIggyClientsOnTheDefaultProfile(t *testing.T) {
 	me := decoded[protocol.ConnectionDetails](t, c.ok(protocol.CodeGetMe, nil))
 	same, _ := c.raw(protocol.CodeGetClient, binary.LittleEndian.AppendUint32(nil, me.ID))
 	assert.Equal(t, me, decoded[protocol.ConnectionDetails](t, same))
-	assert.Equal(t, me.Connection, decoded[protocol.Connection](t, c.ok(protocol.CodeListClients, nil)))
+	assert.Equal(t, me.Connection,
+		decoded[protocol.Connection](t, c.ok(protocol.CodeListClients, nil)))
 	archive, _ := c.raw(protocol.CodeSnapshot, []byte{1, 1, 1})
 	_, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
 	require.NoError(t, err)
@@ -262,9 +266,11 @@ func TestTheIggyProfile(t *testing.T) {
 	assert.Zero(t, c.send(partitionNumber(0)).BaseOffset)
 
 	none := protocol.Named("none")
-	withOption := func(o ...protocol.Option) protocol.Body {
+	withOption := func(key, value string) protocol.Body {
+		o := []protocol.Option{protocol.TextOption(key, value)}
 		return &protocol.CreateTopic{Stream: stream, Name: "u", Partitions: 65, Options: o}
 	}
+	noGroup := &protocol.GroupRef{Stream: stream, Topic: topic.Topic, Group: none}
 	unnamed := groupOffset(0)
 	unnamed.Partition = protocol.Selector{}
 	for i, tc := range []struct {
@@ -274,17 +280,17 @@ func TestTheIggyProfile(t *testing.T) {
 	}{
 		{protocol.CodeDeleteStream, &protocol.StreamRef{Stream: none}, 1009},
 		{protocol.CodeDeleteTopic, &protocol.TopicRef{Stream: stream, Topic: none}, 2010},
-		{protocol.CodeJoinGroup, &protocol.GroupRef{Stream: stream, Topic: topic.Topic, Group: none}, 5000},
+		{protocol.CodeJoinGroup, noGroup, 5000},
 		{protocol.CodeGetGroup, &protocol.GroupRef{Stream: stream, Topic: none, Group: none}, 2010},
 		{protocol.CodeListTopics, &protocol.StreamRef{Stream: none}, 0},
 		{protocol.CodeGetOffset, new(groupOffset(7)), 0},
 		{protocol.CodeSend, sendTo(t, partitionNumber(7)), 20},
 		{protocol.CodeStoreOffset, &protocol.StoreOffset{GetOffset: unnamed}, 6},
 		{protocol.CodeCreatePartitions, &protocol.ChangePartitions{Stream: stream, Topic: none}, 2015},
-		{protocol.CodeCreateTopic, withOption(protocol.TextOption("colour", "red")), 4041},
-		{protocol.CodeCreateTopic, withOption(protocol.TextOption(protocol.OptionExpiry, "soon")), 4042},
-		{protocol.CodeCreateTopic, withOption(protocol.TextOption(protocol.OptionPreallocate, "true")), 4042},
-		{protocol.CodeCreateTopic, withOption(protocol.TextOption(protocol.OptionMessagesToSave, "16777217")), 4042},
+		{protocol.CodeCreateTopic, withOption("colour", "red"), 4041},
+		{protocol.CodeCreateTopic, withOption(protocol.OptionExpiry, "soon"), 4042},
+		{protocol.CodeCreateTopic, withOption(protocol.OptionPreallocate, "true"), 4042},
+		{protocol.CodeCreateTopic, withOption(protocol.OptionMessagesToSave, "16777217"), 4042},
 		{protocol.CodeCreateUser, &protocol.CreateUser{Name: "ab", Password: "abc", Status: 1}, 43},
 		{protocol.CodeCreateUser, &protocol.CreateUser{Name: "abc", Password: "ab", Status: 1}, 44},
 		{protocol.CodeCreateStream, nil, 3},
@@ -294,7 +300,8 @@ func TestTheIggyProfile(t *testing.T) {
 		assert.Equal(t, tc.want, status, "case %d: %s", i, tc.code)
 	}
 	stranger := &sdk{Session: p.Open("stranger"), t: t, id: p.drawClient()}
-	assert.Equal(t, wire.EvictedNoSession, stranger.exchange(protocol.CodeCreateStream, nil).Eviction.Reason)
+	assert.Equal(t, wire.EvictedNoSession,
+		stranger.exchange(protocol.CodeCreateStream, nil).Eviction.Reason)
 	assert.Equal(t, wire.EvictedMalformedLogin, stranger.exchange(codeOldLogin, nil).Eviction.Reason)
 
 	p.world.pass(int(iggySilence/tick) + 300)

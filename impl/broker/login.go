@@ -29,7 +29,8 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return s.evict(m.Client, wire.EvictedMalformedLogin)
 	}
 	// The version comes first, because another version may lay out the rest differently.
-	if v := binary.LittleEndian.Uint32(m.Body); v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
+	v := binary.LittleEndian.Uint32(m.Body)
+	if v < protocolMin || v>>10 > protocol.ProtocolVersion>>10 {
 		return wire.AppendEviction(nil, &wire.Eviction{
 			Client: m.Client, Reason: wire.EvictedIncompatibleProtocol,
 			ProtocolMin: protocolMin, ProtocolMax: protocol.ProtocolVersion,

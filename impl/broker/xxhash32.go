@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// xxHash32 returns the 32-bit xxHash of a key with seed 0. Apache Iggy's SDKs choose partitions by it.
+// xxHash32 returns the 32-bit xxHash of a key with seed 0, as Apache Iggy's SDKs compute it.
 func xxHash32(key []byte) uint32 {
 	var p1, p2, p3, p4, p5 uint32 = 2654435761, 2246822519, 3266489917, 668265263, 374761393
 	word, rotate := binary.LittleEndian.Uint32, bits.RotateLeft32

@@ -135,5 +135,6 @@ func (s *Session) onEviction(e *wire.Eviction) Output {
 // answeredBy reports whether a reply to the request may have this operation. After an unnumbered
 // login, the reply to a DeleteSegments has Apache Iggy's operation 68.
 func (o *open) answeredBy(operation wire.Operation) bool {
-	return operation == o.operation || o.operation == protocol.OperationDeleteSegments && operation == 68
+	return operation == o.operation ||
+		o.operation == protocol.OperationDeleteSegments && operation == 68
 }

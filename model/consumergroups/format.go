@@ -51,5 +51,6 @@ func (m *machine) formatPart(t *Table, g *Group) string {
 	}
 	held, polled := m.canonicalHandovers(g)
 	return fmt.Sprintf("sessions={%s} members=<%s> generation=%d%s", strings.Join(sessions, " "),
-		strings.Join(members, " "), g.Generation, strings.NewReplacer(`,"`, " ", `":`, "=").Replace(held+polled))
+		strings.Join(members, " "), g.Generation,
+		strings.NewReplacer(`,"`, " ", `":`, "=").Replace(held+polled))
 }

@@ -11,7 +11,9 @@ import (
 type Handover struct{ Client, Generation uint8 }
 
 // named is ConsumerGroups!Named: the partition, from 0, and the handover that a message ends.
-func (x Message) named() (uint8, Handover) { return x.Number%10 - 1, Handover{x.Client, x.Number / 10} }
+func (x Message) named() (uint8, Handover) {
+	return x.Number%10 - 1, Handover{x.Client, x.Number / 10}
+}
 
 func (m *machine) owns(g *Group, client uint8, p int) bool {
 	return g.place(client) >= 0 && m.share(g, g.place(client))>>p&1 != 0
@@ -63,7 +65,7 @@ func (m *machine) handoverAfterCommit(s *State) error {
 			continue
 		}
 		if reader[p] != 0 {
-			return fmt.Errorf("clients %d and %d have uncommitted messages of partition %d", reader[p], c, p+1)
+			return fmt.Errorf("clients %d and %d have not committed partition %d", reader[p], c, p+1)
 		}
 		reader[p] = c
 	}

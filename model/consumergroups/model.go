@@ -40,8 +40,8 @@ func newMachine(c Config) *machine {
 		for i := 0; c.Handovers && i < c.Clients*c.Partitions; i++ {
 			x := Message{Client: uint8(i/c.Partitions + 1), Number: uint8(i%c.Partitions + 1)}
 			m.uses = append(m.uses, Action{Kind: k, Message: x})
-			for n := range uint8(c.MaxOp) { // The first round adds the releases, the second the expiries.
-				m.messages = append(m.messages, Message{ReleaseKind + Kind(k-Poll), x.Client, 10*n + 10 + x.Number})
+			for n := uint8(1); int(n) <= c.MaxOp; n++ { // Releases go with polls, expiries with commits.
+				m.messages = append(m.messages, Message{ReleaseKind + Kind(k-Poll), x.Client, 10*n + x.Number})
 			}
 		}
 	}

@@ -356,7 +356,7 @@ func TestConfigSaysWhatIsWrong(t *testing.T) {
 			`unknown bug "typo", expected one of [dedup_only_`,
 		},
 		"no shape": {
-			with(func(c *config) { c.Shape = 0 }), "Shape is 0, expected 1 to 2",
+			with(func(c *config) { c.Shape = 0 }), "Shape is 0, expected 1 to 3",
 		},
 		"too many messages": {
 			with(func(c *config) { c.Clients, c.MaxOp, c.MaxRequest = 3, 6, 4 }),

@@ -152,7 +152,8 @@ func create(options Options) (layout, error) {
 // export returns the shell command that points 'viewstamp client' at the cluster.
 func (l layout) export() string {
 	user, password := l.root()
-	text := "export VIEWSTAMP_ADDRESS=" + strings.Join(l.Clients, ",") + " VIEWSTAMP_PASSWORD=" + password
+	text := "export VIEWSTAMP_ADDRESS=" + strings.Join(l.Clients, ",") +
+		" VIEWSTAMP_PASSWORD=" + password
 	if l.Iggy {
 		text += " VIEWSTAMP_USER=" + user
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // Actors that behave as Apache Iggy's clients also share a topic of two partitions, outside their
-// history. Partition 1 changes hands as they join and leave its consumer group. A handover must wait
-// for the old owner's commit (ConsumerGroups!HandoverAfterCommit).
+// history. Partition 1 changes hands as they join and leave its consumer group. A handover must
+// wait for the old owner's commit (ConsumerGroups!HandoverAfterCommit).
 
 // member is an actor's part in that group. Its open request, if any, has the code open.
 type member struct {
@@ -80,7 +80,8 @@ func (m *member) done(o *library.Outcome) {
 // absence, however the clocks drift.
 func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 	s, began := c.s, map[metadata.Handover]int{}
-	shared, _ := m.FindPartition(protocol.TopicRef{Stream: protocol.Named(crossplane.Stream), Topic: it}, 1)
+	topic := protocol.TopicRef{Stream: protocol.Named(crossplane.Stream), Topic: it}
+	shared, _ := m.FindPartition(topic, 1)
 	for _, h := range m.Handovers() { //nolint:maporder // Each by itself.
 		if h.Partition == shared.ID {
 			began[h] = cmp.Or(c.handovers[h], s.schedule.now)

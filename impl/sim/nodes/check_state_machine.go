@@ -135,7 +135,8 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 	}
 	if h.Session == newest.session && h.Request > newest.number+1 && !h.Client.IsZero() {
 		s.result.Brokers[brokerGap]++
-		if place := clientOf(h.Client); place < 0 || place >= len(s.clients) || !s.clients[place].unnumbered() {
+		if place := clientOf(h.Client); place < 0 || place >= len(s.clients) ||
+			!s.clients[place].unnumbered() {
 			s.fail(FailExecution, "process %d, group %d: op %d executes request %d of numbered client %d "+
 				"after %d", w.process, w.group, h.Op, h.Request, h.Client.Lo, newest.number)
 		}

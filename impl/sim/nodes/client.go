@@ -84,7 +84,9 @@ func newClient(s *simulation, place int) *client {
 
 // unnumbered reports whether the client behaves as Apache Iggy's do: its Registers have no number,
 // and its request numbers have gaps. Such clients share the client tables with the others.
-func (c *client) unnumbered() bool { return !c.s.options.Calm && (c.place%3 == 2) != (c.actor != nil) }
+func (c *client) unnumbered() bool {
+	return !c.s.options.Calm && (c.place%3 == 2) != (c.actor != nil)
+}
 
 // clientOf returns the place of the client that an id belongs to.
 func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }

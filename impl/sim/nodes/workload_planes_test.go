@@ -46,3 +46,19 @@ func TestRegistersDoNotSwampASlowLog(t *testing.T) {
 	}
 	require.Nil(t, s.result.Failure)
 }
+
+func TestHandoversWaitForTheCommit(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
+	ended, skipped := 0, 0
+	for seed := range uint64(30) {
+		result, err := Run(Options{Seed: seed, Workload: workloadPlanes})
+		require.NoError(t, err)
+		require.True(t, result.Passed, result.String())
+		ended, skipped = ended+result.Brokers[brokerHandover], skipped+result.Brokers[brokerGap]
+	}
+	require.Positive(t, ended)
+	require.Positive(t, skipped)
+}

@@ -25,7 +25,8 @@ type Admission struct {
 // Admit begins the admission of a request. It only looks up what the rest needs.
 func (m *Machine) Admit(operation wire.Operation, body []byte) Admission {
 	a := Admission{operation: operation, body: body, iggy: m.iggy}
-	if r := protocol.RequestOf(protocol.CodeOf(operation)); r != nil && protocol.Decode(body, r) == nil {
+	r := protocol.RequestOf(protocol.CodeOf(operation))
+	if r != nil && protocol.Decode(body, r) == nil {
 		a.request = r
 	}
 	switch r := a.request.(type) {

@@ -50,7 +50,7 @@
 //     gets that offset from the partition, so a retry drops nothing more. Nodes log it as
 //     [OperationDeleteSegmentsOf], which adds the group, 8 bytes.
 //   - Nodes log DeletePartitions as [OperationDeleteExactPartitions], CreateTopic as
-//     [OperationCreateTopic2], and the join of an Apache Iggy client as [OperationJoinWithHandover].
+//     [OperationCreateTopic2], and an Apache Iggy client's join as [OperationJoinWithHandover].
 //   - Options in Apache Iggy's spelling, such as "7 days", become numbers.
 //
 // The result of CreatePersonalAccessToken has no payload, because the secret is not in the log. The

@@ -82,7 +82,8 @@ func TestAReusedIDInheritsNoPermission(t *testing.T) {
 		Permissions: &protocol.Permissions{Streams: []protocol.StreamPermissions{{Poll: true}}},
 	}))
 	require.Zero(t, m.MayPoll(1, m.Groups()[0]))
-	apply(t, m, 0, protocol.OperationDeleteStream, bytesOf(&protocol.StreamRef{Stream: protocol.ID(0)}))
+	apply(t, m, 0, protocol.OperationDeleteStream,
+		bytesOf(&protocol.StreamRef{Stream: protocol.ID(0)}))
 	withGroup(t, m, OperationCreateTopic2)
 	assert.Zero(t, m.Groups()[0].Stream)
 	assert.Equal(t, protocol.StatusUnauthorized, m.MayPoll(1, m.Groups()[0]))

@@ -34,7 +34,7 @@ var durationUnits = []struct {
 	{"y yr yrs year years", 31_557_600e6},
 }
 
-// parseExpiry reads a sum of terms such as "1h 30m". The result is at most 2^32-1 seconds.
+// parseExpiry reads a sum of parts such as "1h 30m". The result is at most 2^32-1 seconds.
 func parseExpiry(text string) (micros uint64, ok bool) {
 	for text != "" {
 		part := durationPart.FindStringSubmatch(text)
@@ -42,16 +42,16 @@ func parseExpiry(text string) (micros uint64, ok bool) {
 			return 0, false
 		}
 		n, _ := strconv.ParseFloat(part[1], 64) // The pattern has matched a number.
-		term := math.Inf(1)
+		addend := math.Inf(1)
 		for _, unit := range durationUnits {
 			if slices.Contains(strings.Fields(unit.names), part[2]) {
-				term = n * unit.micros
+				addend = n * unit.micros
 			}
 		}
-		if term+float64(micros) > math.MaxUint32*1e6 {
+		if addend+float64(micros) > math.MaxUint32*1e6 {
 			return 0, false
 		}
-		micros, text = micros+uint64(term), text[len(part[0]):]
+		micros, text = micros+uint64(addend), text[len(part[0]):]
 	}
 	return micros, true
 }
@@ -107,8 +107,8 @@ func (a Admission) admitOptions(given []protocol.Option, c change, partitions ui
 			admitted = append(admitted, set.list(true)[at])
 		}
 	}
-	reserves := a.iggy && set.Preallocate && set.SegmentBytes*uint64(partitions) > iggyPreallocatedBytes
-	return admitted, refuseIf(reserves, protocol.StatusInvalidOption)
+	over := a.iggy && set.Preallocate && set.SegmentBytes*uint64(partitions) > iggyPreallocatedBytes
+	return admitted, refuseIf(over, protocol.StatusInvalidOption)
 }
 
 // optionDescriptions are in the order of [TopicOptions.list].

@@ -38,8 +38,14 @@ export function impliedArrows(steps, recorded, replicas) {
   const known = new Set(recorded.map((m) => `${m.sent} ${m.to} ${m.text.split(" ")[0]}`));
   const opKey = (/** @type {Step} */ s) => `${s.group} ${s.view} ${s.args.op}`;
   /** The last step at which each replica received each op, or entered each view. */
-  const last = new Map(steps.map((s) => [`${s.replica} ${s.action} ${s.group} ${s.view} ${
-    s.action === "ReceivePrepare" ? s.args.op : ""}`, s.number]));
+  const last = new Map(
+    steps.map((s) => [
+      `${s.replica} ${s.action} ${s.group} ${s.view} ${
+        s.action === "ReceivePrepare" ? s.args.op : ""
+      }`,
+      s.number,
+    ]),
+  );
   for (const s of steps) {
     const primary = s.view % replicas;
     /** @type {(to: number, text: string, fate?: string) => Arrow} */
@@ -54,26 +60,43 @@ export function impliedArrows(steps, recorded, replicas) {
         if (r !== s.replica && !acted) send(r, text, "lost");
       }
     };
-    if (s.action === "ClientRequest") broadcast(`Prepare op=${s.args.op}`, "ReceivePrepare", s.args.op);
+    if (s.action === "ClientRequest")
+      broadcast(`Prepare op=${s.args.op}`, "ReceivePrepare", s.args.op);
     if (s.action === "BecomePrimary") broadcast(`StartView view=${s.view}`, "ReceiveStartView");
-    if (s.action === "SendDoViewChange" && s.replica !== primary && !known.has(`${s.number} ${primary} DoViewChange`)) {
+    if (
+      s.action === "SendDoViewChange" &&
+      s.replica !== primary &&
+      !known.has(`${s.number} ${primary} DoViewChange`)
+    ) {
       send(primary, `DoViewChange view=${s.view}`, "unused");
     }
     if (s.status !== "normal") continue;
-    if (/^(Walk|Pipeline)Execute$/.test(s.action) && s.replica === primary) send(-1, `Reply op=${s.args.op}`);
-    if (/^(Receive|Repair)Prepare$/.test(s.action) && s.replica !== primary &&
-      !known.has(`${s.number} ${primary} PrepareOK`)) {
-      waiting.set(opKey(s), [...waiting.get(opKey(s)) ?? [], send(primary, `PrepareOK op=${s.args.op}`, "unused")]);
+    if (/^(Walk|Pipeline)Execute$/.test(s.action) && s.replica === primary)
+      send(-1, `Reply op=${s.args.op}`);
+    if (
+      /^(Receive|Repair)Prepare$/.test(s.action) &&
+      s.replica !== primary &&
+      !known.has(`${s.number} ${primary} PrepareOK`)
+    ) {
+      waiting.set(opKey(s), [
+        ...(waiting.get(opKey(s)) ?? []),
+        send(primary, `PrepareOK op=${s.args.op}`, "unused"),
+      ]);
     }
     const view = `${s.group} ${s.view}`;
     if (s.action === "ReceiveStartView" || s.action === "Recover") {
-      adopted.set(view, [...adopted.get(view)?.filter((a) => a.replica !== s.replica) ?? [], s]);
+      adopted.set(view, [...(adopted.get(view)?.filter((a) => a.replica !== s.replica) ?? []), s]);
     }
     if (s.action === "PrimaryCommit" && !s.args.quorum) {
       for (const a of adopted.get(view)?.filter((a) => a.holds(s.args.op)) ?? []) {
-        Object.assign(send(s.replica, `PrepareOK op=${s.args.op}`, "inferred"), { from: a.replica, sent: a.number, received: s.number });
+        Object.assign(send(s.replica, `PrepareOK op=${s.args.op}`, "inferred"), {
+          from: a.replica,
+          sent: a.number,
+          received: s.number,
+        });
       }
-      for (const m of waiting.get(opKey(s)) ?? []) Object.assign(m, { received: s.number, fate: "inferred" });
+      for (const m of waiting.get(opKey(s)) ?? [])
+        Object.assign(m, { received: s.number, fate: "inferred" });
       waiting.delete(opKey(s));
     }
   }

@@ -11,7 +11,8 @@
  */
 function fill(e, attributes, children) {
   for (const [key, value] of Object.entries(attributes)) {
-    if (value !== false && value !== undefined) e.setAttribute(key, value === true ? "" : `${value}`);
+    if (value !== false && value !== undefined)
+      e.setAttribute(key, value === true ? "" : `${value}`);
   }
   e.append(...children);
   return e;
@@ -35,8 +36,10 @@ export const control = (id) => /** @type {HTMLInputElement} */ (byId(id));
  * The data attribute of the event's target or of its nearest ancestor that has one.
  * @type {(event: Event, name: string) => string | undefined}
  */
-export const dataOf = (event, name) => event.target instanceof Element
-  ? event.target.closest(`[data-${name}]`)?.getAttribute(`data-${name}`) ?? undefined : undefined;
+export const dataOf = (event, name) =>
+  event.target instanceof Element
+    ? (event.target.closest(`[data-${name}]`)?.getAttribute(`data-${name}`) ?? undefined)
+    : undefined;
 
 /**
  * Gives parent these children. It keeps the existing elements where it can, so that the keyboard's

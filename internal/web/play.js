@@ -2,13 +2,25 @@
 import { byId, control, dataOf, html, update } from "./dom.js";
 import { drawNetwork } from "./network.js";
 import { followLinks, linksOf, openDialog } from "./references.js";
-import { commandsOf, isCut, letter, nameOf, roleOf, scenarioOf, sentencesOf, startEngine, subjectOf, violationOf } from "./session.js";
+import {
+  commandsOf,
+  isCut,
+  letter,
+  nameOf,
+  roleOf,
+  scenarioOf,
+  sentencesOf,
+  startEngine,
+  subjectOf,
+  violationOf,
+} from "./session.js";
 import { legend, strip } from "./strip.js";
 
 /** @typedef {import("./session.js").Frame} Frame */
 
 const BYTES_MAX = 100_000; // The engine enforces it too.
-const FREE_NOTE = "You are in control. Send a request and press Play, then crash the primary, " +
+const FREE_NOTE =
+  "You are in control. Send a request and press Play, then crash the primary, " +
   "cut a link or drop a message. If you go back and act, the later steps are replaced.";
 const INVARIANTS = [
   ["CommitAgree", "Replicas agree on committed ops"],
@@ -19,8 +31,10 @@ const INVARIANTS = [
 ];
 /** @type {Record<string, string>} */
 const STOPS = {
-  MissingHeader: "waits for missing ops", MissingBody: "waits for a body",
-  ChecksumMismatch: "waits for a body", Transferring: "fetches a checkpoint",
+  MissingHeader: "waits for missing ops",
+  MissingBody: "waits for a body",
+  ChecksumMismatch: "waits for a body",
+  Transferring: "fetches a checkpoint",
 };
 
 /** @type {{engine: string, lessons: Record<string, string>, references: import("./references.js").References}} */
@@ -30,11 +44,14 @@ let engine;
 /** @type {Frame[]} */
 let frames = [];
 /** The frame on display, and the lesson's file while the session still is that lesson. */
-let at = 0, lesson = "";
+let at = 0,
+  lesson = "";
 /** The lesson that the user left by acting, and where. */
 let left = { lesson: "", at: 0 };
-let playing = false, timer = 0;
-let pending = Promise.resolve(), waiting = 0;
+let playing = false,
+  timer = 0;
+let pending = Promise.resolve(),
+  waiting = 0;
 
 const lessonNames = () => Object.keys(site.lessons).filter((name) => !name.startsWith("twin_"));
 /** @type {(name: string) => string} */
@@ -53,9 +70,15 @@ function complain(text) {
 function enqueue(task) {
   waiting++;
   document.body.ariaBusy = "true";
-  pending = pending.then(async () => { complain(""); await task(); })
+  pending = pending
+    .then(async () => {
+      complain("");
+      await task();
+    })
     .catch((error) => complain(error.message))
-    .finally(() => { document.body.ariaBusy = `${--waiting > 0}`; });
+    .finally(() => {
+      document.body.ariaBusy = `${--waiting > 0}`;
+    });
 }
 
 /**
@@ -71,19 +94,23 @@ async function load(text, step, name = "") {
     show(step);
   }
   if (answer.error) {
-    throw new Error(`The scenario ${answer.frames ? "stops early" : "cannot be run"}: ${answer.error}`);
+    throw new Error(
+      `The scenario ${answer.frames ? "stops early" : "cannot be run"}: ${answer.error}`,
+    );
   }
 }
 
 /** @type {(name: string, step?: number) => Promise<void>} */
 async function loadLesson(name, step = 0) {
-  if (!Object.hasOwn(site.lessons, name)) throw new Error("This link names no lesson. Choose one above.");
+  if (!Object.hasOwn(site.lessons, name))
+    throw new Error("This link names no lesson. Choose one above.");
   await load(site.lessons[name], step, name);
 }
 
 /** Opens what the address names, or else the first lesson. */
 async function loadAddress() {
-  const query = new URLSearchParams(location.hash.slice(1)), steps = query.get("steps");
+  const query = new URLSearchParams(location.hash.slice(1)),
+    steps = query.get("steps");
   const step = Math.trunc(Number(query.get("at"))) || 0;
   try {
     if (steps) await load(scenarioOf(steps.split(";")), step);
@@ -96,9 +123,13 @@ async function loadAddress() {
 /** Adds a step after the frame on display. @type {(command: string) => Promise<void>} */
 async function act(command) {
   const past = frames.slice(0, at + 1);
-  const answer = await engine({ text: scenarioOf([...commandsOf(past), command]), from: past.length });
+  const answer = await engine({
+    text: scenarioOf([...commandsOf(past), command]),
+    from: past.length,
+  });
   if (answer.error) throw new Error(answer.error.replace(/^line \d+: /, "Not possible: "));
-  if (!answer.frames) throw new Error("A replica has stopped on a failed assertion. Go back a step.");
+  if (!answer.frames)
+    throw new Error("A replica has stopped on a failed assertion. Go back a step.");
   if (lesson) {
     left = { lesson, at };
     history.replaceState(null, "", location.pathname);
@@ -107,7 +138,7 @@ async function act(command) {
   show(at + 1);
 }
 
-const forward = async () => at < frames.length - 1 ? show(at + 1) : act("step");
+const forward = async () => (at < frames.length - 1 ? show(at + 1) : act("step"));
 
 /** @type {(on: boolean) => void} */
 function setPlaying(on) {
@@ -121,9 +152,10 @@ function setPlaying(on) {
 async function playOn() {
   if (!playing) return;
   await forward();
-  const f = frames[at], before = frames[at - 1];
+  const f = frames[at],
+    before = frames[at - 1];
   const breaks = Object.keys(f.broken).length > Object.keys(before.broken).length;
-  if (breaks || f.kind === "idle" || lesson && at === frames.length - 1) setPlaying(false);
+  if (breaks || f.kind === "idle" || (lesson && at === frames.length - 1)) setPlaying(false);
   const reading = f.note === before.note ? 0 : 30 * f.note.length;
   clearTimeout(timer);
   if (playing) timer = setTimeout(() => enqueue(playOn), (1400 + reading) / speed());
@@ -135,70 +167,147 @@ const button = (label, command, attributes = {}) =>
 
 /** @type {(f: Frame, r: number) => HTMLElement} */
 function replicaRow(f, r) {
-  const s = f.replicas[r], role = roleOf(f, r), name = `r${r}`;
+  const s = f.replicas[r],
+    role = roleOf(f, r),
+    name = `r${r}`;
   const entry = (/** @type {bigint} */ op) => s.log[Number(op) - s.base - 1];
-  const log = strip({
-    head: BigInt(s.base + s.log.length), executed: BigInt(s.executed), committed: BigInt(s.committed),
-    body: (op) => entry(op)?.body ?? "stored", request: (op) => letter(entry(op)?.request ?? 0),
-  }, 26);
+  const log = strip(
+    {
+      head: BigInt(s.base + s.log.length),
+      executed: BigInt(s.executed),
+      committed: BigInt(s.committed),
+      body: (op) => entry(op)?.body ?? "stored",
+      request: (op) => letter(entry(op)?.request ?? 0),
+    },
+    26,
+  );
   const next = s.status === "view_change" && s.view % f.replicas.length === r;
-  const facts = !s.up ? ["as before the crash"] : [`view ${s.view}`, s.status === "normal" && "normal",
-    next && "next primary", s.logView !== s.view && `log of view ${s.logView}`, s.paused && "paused", STOPS[s.stop]];
+  const facts = !s.up
+    ? ["as before the crash"]
+    : [
+        `view ${s.view}`,
+        s.status === "normal" && "normal",
+        next && "next primary",
+        s.logView !== s.view && `log of view ${s.logView}`,
+        s.paused && "paused",
+        STOPS[s.stop],
+      ];
   /** @type {(label: string, command: string, title: string, disabled?: boolean) => HTMLElement} */
   const action = (label, command, title, disabled) =>
     button(label, command, { title, disabled, "aria-label": `${label} ${name}` });
-  return html("li", { class: `replica ${role.replace(" ", "-")}${f.replica === r ? " acts" : ""}`, id: name },
-    html("div", { class: "who" }, html("b", {}, name), html("span", { class: "role" }, role),
-      html("span", { class: "hint" }, facts.filter(Boolean).join(" · "))),
-    html("div", { class: "actions" },
-      s.up ? action("Crash", `crash ${name}`, "Stop it; its disk survives")
+  return html(
+    "li",
+    { class: `replica ${role.replace(" ", "-")}${f.replica === r ? " acts" : ""}`, id: name },
+    html(
+      "div",
+      { class: "who" },
+      html("b", {}, name),
+      html("span", { class: "role" }, role),
+      html("span", { class: "hint" }, facts.filter(Boolean).join(" · ")),
+    ),
+    html(
+      "div",
+      { class: "actions" },
+      s.up
+        ? action("Crash", `crash ${name}`, "Stop it; its disk survives")
         : action("Restart", `restart ${name}`, "Start it from its disk"),
-      action("Time out", `timeout ${name}`, role === "primary" || role === "recovering"
-        ? "Fire its next timer now" : "Give up on this view now", !s.up),
-      s.paused ? action("Resume", `release ${name}`, "Let it execute again")
-        : action("Slow", `hold ${name}`, "Pause its state machine")),
-    log);
+      action(
+        "Time out",
+        `timeout ${name}`,
+        role === "primary" || role === "recovering"
+          ? "Fire its next timer now"
+          : "Give up on this view now",
+        !s.up,
+      ),
+      s.paused
+        ? action("Resume", `release ${name}`, "Let it execute again")
+        : action("Slow", `hold ${name}`, "Pause its state machine"),
+    ),
+    log,
+  );
 }
 
 /** @type {(f: Frame) => HTMLElement[]} */
-const flightRows = (f) => f.flight.length === 0
-  ? [html("li", { class: "hint" }, "None.")]
-  : f.flight.map((m, i) => {
-    const nth = f.flight.slice(0, i + 1).filter((o) => o.kind === m.kind && o.from === m.from && o.to === m.to).length;
-    const address = `${m.kind} from=r${m.from} to=r${m.to}${nth > 1 ? ` nth=${nth}` : ""}`;
-    /** @type {(label: string, command: string, title?: string) => HTMLElement} */
-    const action = (label, command, title) => button(label, command,
-      { title, "aria-label": `${label} ${nameOf(m.kind)} from r${m.from} to r${m.to}` });
-    return html("li", { id: `message-${m.id}` },
-      html("span", {}, `r${m.from} → r${m.to} `, html("b", {}, nameOf(m.kind)), " ",
-        html("span", { class: "hint" }, subjectOf(m))),
-      html("span", { class: "actions" }, action("Deliver", `receive ${address}`), action("Drop", `lose ${address}`),
-        action("Duplicate", `receive ${address} copy`, "Deliver a copy now, and leave the message in flight")));
-  });
+const flightRows = (f) =>
+  f.flight.length === 0
+    ? [html("li", { class: "hint" }, "None.")]
+    : f.flight.map((m, i) => {
+        const nth = f.flight
+          .slice(0, i + 1)
+          .filter((o) => o.kind === m.kind && o.from === m.from && o.to === m.to).length;
+        const address = `${m.kind} from=r${m.from} to=r${m.to}${nth > 1 ? ` nth=${nth}` : ""}`;
+        /** @type {(label: string, command: string, title?: string) => HTMLElement} */
+        const action = (label, command, title) =>
+          button(label, command, {
+            title,
+            "aria-label": `${label} ${nameOf(m.kind)} from r${m.from} to r${m.to}`,
+          });
+        return html(
+          "li",
+          { id: `message-${m.id}` },
+          html(
+            "span",
+            {},
+            `r${m.from} → r${m.to} `,
+            html("b", {}, nameOf(m.kind)),
+            " ",
+            html("span", { class: "hint" }, subjectOf(m)),
+          ),
+          html(
+            "span",
+            { class: "actions" },
+            action("Deliver", `receive ${address}`),
+            action("Drop", `lose ${address}`),
+            action(
+              "Duplicate",
+              `receive ${address} copy`,
+              "Deliver a copy now, and leave the message in flight",
+            ),
+          ),
+        );
+      });
 
 /** @type {(f: Frame) => HTMLElement[]} */
 function linkButtons(f) {
-  const pairs = f.replicas.flatMap((_, a) => f.replicas.flatMap((_, b) => b > a ? [[a, b]] : []));
+  const pairs = f.replicas.flatMap((_, a) => f.replicas.flatMap((_, b) => (b > a ? [[a, b]] : [])));
   const others = (f.drops ?? []).filter((d) => d.kind !== "any" || !isCut(f, d.from, d.to));
-  return [html("span", { class: "hint" }, "Cut a link:"), ...pairs.map(([a, b]) => {
-    const cut = isCut(f, a, b);
-    return button(`r${a} ${cut ? "✕" : "–"} r${b}`, `${cut ? "mend" : "cut"} r${a} r${b}`,
-      { "aria-pressed": `${cut}`, "aria-label": `Cut the link between r${a} and r${b}` });
-  }), ...(others.length > 0 ? [button(`Stop losing ${[...new Set(others.map((d) =>
-    d.kind === "any" ? "messages" : nameOf(d.kind)))].join(", ")}`, "heal")] : [])];
+  return [
+    html("span", { class: "hint" }, "Cut a link:"),
+    ...pairs.map(([a, b]) => {
+      const cut = isCut(f, a, b);
+      return button(`r${a} ${cut ? "✕" : "–"} r${b}`, `${cut ? "mend" : "cut"} r${a} r${b}`, {
+        "aria-pressed": `${cut}`,
+        "aria-label": `Cut the link between r${a} and r${b}`,
+      });
+    }),
+    ...(others.length > 0
+      ? [
+          button(
+            `Stop losing ${[
+              ...new Set(others.map((d) => (d.kind === "any" ? "messages" : nameOf(d.kind)))),
+            ].join(", ")}`,
+            "heal",
+          ),
+        ]
+      : []),
+  ];
 }
 
 /** The client tries the primary of the newest view, as it would after a retry. @type {(f: Frame) => string} */
 function requestCommand(f) {
   const chosen = control("target").value;
   const primaries = f.replicas.map((_, r) => r).filter((r) => roleOf(f, r) === "primary");
-  const newest = Math.max(...(primaries.length > 0 ? primaries.map((r) => f.replicas[r]) : f.replicas).map((s) => s.view));
+  const newest = Math.max(
+    ...(primaries.length > 0 ? primaries.map((r) => f.replicas[r]) : f.replicas).map((s) => s.view),
+  );
   return `request to=${chosen || `r${newest % f.replicas.length}`}`;
 }
 
 /** @type {(f: Frame) => void} */
 function showLesson(f) {
-  const names = lessonNames(), name = plainLesson(), next = names[names.indexOf(name) + 1];
+  const names = lessonNames(),
+    name = plainLesson(),
+    next = names[names.indexOf(name) + 1];
   const mutant = /\bmutant=(\S+)/.exec(frames[0].command)?.[1] ?? "";
   control("lesson").value = name;
   byId("note").textContent = f.note || FREE_NOTE;
@@ -211,36 +320,100 @@ function showLesson(f) {
   byId("setup").hidden = !!lesson;
   control("size").value = `${f.replicas.length}`;
   control("mutant").value = mutant;
-  if (control("mutant").value !== mutant) byId("mutant").append(new Option(mutant, mutant, false, true));
+  if (control("mutant").value !== mutant)
+    byId("mutant").append(new Option(mutant, mutant, false, true));
 }
 
 /** Shows a frame. @type {(step: number) => void} */
 function show(step) {
   const follows = step === at + 1 && !matchMedia("(prefers-reduced-motion)").matches;
   at = Math.max(0, Math.min(step, frames.length - 1));
-  const f = frames[at], [sentence, ...more] = sentencesOf(f, frames[at - 1]);
+  const f = frames[at],
+    [sentence, ...more] = sentencesOf(f, frames[at - 1]);
   showLesson(f);
   drawNetwork(byId("network"), f, follows ? 600 / speed() : 0);
   update(byId("links"), linkButtons(f));
-  update(byId("replicas"), f.replicas.map((_, r) => replicaRow(f, r)));
+  update(
+    byId("replicas"),
+    f.replicas.map((_, r) => replicaRow(f, r)),
+  );
   update(byId("legend"), [legend(f.replicas.some((s) => s.log.some((e) => e.body === "corrupt")))]);
   update(byId("flight"), flightRows(f));
-  update(byId("target"), [html("option", { value: "" }, "to the primary"),
-    ...f.replicas.map((_, r) => html("option", { value: `r${r}` }, `to r${r}`))]);
-  update(byId("requests"), f.requests.map((outcome, i) =>
-    html("li", { class: outcome }, html("b", {}, letter(i + 1)), ` ${outcome}`)));
-  update(byId("invariants"), INVARIANTS.map(([name, text]) => html("li", { class: f.broken[name] ? "broken" : "holds" },
-    html("span", { role: "img", "aria-label": f.broken[name] ? "violated" : "holds" }, f.broken[name] ? "✕" : "✓"),
-    html("div", {}, html("button", { type: "button", class: "link", "data-passage": `${name} ${{ Assertions: 2, OneVote: 0 }[name] ?? 1}`, title: name }, text),
-      f.broken[name] ? html("p", {}, `${violationOf(f, name)}.`) : ""))));
-  update(byId("history"), [1, 2, 3, 4, 5].filter((back) => back <= at).map((back) => at - back).map((i) =>
-    html("li", {}, html("button", { type: "button", "data-step": i }, html("b", {}, `${i}`),
-      sentencesOf(frames[i], frames[i - 1])[0].text))));
+  update(byId("target"), [
+    html("option", { value: "" }, "to the primary"),
+    ...f.replicas.map((_, r) => html("option", { value: `r${r}` }, `to r${r}`)),
+  ]);
+  update(
+    byId("requests"),
+    f.requests.map((outcome, i) =>
+      html("li", { class: outcome }, html("b", {}, letter(i + 1)), ` ${outcome}`),
+    ),
+  );
+  update(
+    byId("invariants"),
+    INVARIANTS.map(([name, text]) =>
+      html(
+        "li",
+        { class: f.broken[name] ? "broken" : "holds" },
+        html(
+          "span",
+          { role: "img", "aria-label": f.broken[name] ? "violated" : "holds" },
+          f.broken[name] ? "✕" : "✓",
+        ),
+        html(
+          "div",
+          {},
+          html(
+            "button",
+            {
+              type: "button",
+              class: "link",
+              "data-passage": `${name} ${{ Assertions: 2, OneVote: 0 }[name] ?? 1}`,
+              title: name,
+            },
+            text,
+          ),
+          f.broken[name] ? html("p", {}, `${violationOf(f, name)}.`) : "",
+        ),
+      ),
+    ),
+  );
+  update(
+    byId("history"),
+    [1, 2, 3, 4, 5]
+      .filter((back) => back <= at)
+      .map((back) => at - back)
+      .map((i) =>
+        html(
+          "li",
+          {},
+          html(
+            "button",
+            { type: "button", "data-step": i },
+            html("b", {}, `${i}`),
+            sentencesOf(frames[i], frames[i - 1])[0].text,
+          ),
+        ),
+      ),
+  );
   const fresh = Object.keys(f.broken).filter((name) => !frames[at - 1]?.broken[name]);
   const copy = f.command.endsWith(" copy") ? "A duplicate arrives: " : "";
-  update(byId("sentence"), [html("strong", {}, copy + sentence.text),
-    html("span", { class: "hint" }, more.slice(0, 2).map((s) => ` ${s.text}`).join("") + (more.length > 2 ? " …" : "")),
-    html("span", { class: "alarm" }, fresh.map((name) => ` ✕ Violation: ${violationOf(f, name)}.`).join(""))]);
+  update(byId("sentence"), [
+    html("strong", {}, copy + sentence.text),
+    html(
+      "span",
+      { class: "hint" },
+      more
+        .slice(0, 2)
+        .map((s) => ` ${s.text}`)
+        .join("") + (more.length > 2 ? " …" : ""),
+    ),
+    html(
+      "span",
+      { class: "alarm" },
+      fresh.map((name) => ` ✕ Violation: ${violationOf(f, name)}.`).join(""),
+    ),
+  ]);
   update(byId("sources"), linksOf(site.references, sentence.topic));
   Object.assign(control("time"), { max: frames.length - 1, value: at });
   byId("count").textContent = `${at} / ${frames.length - 1}`;
@@ -248,9 +421,13 @@ function show(step) {
 
 /** Starts free play with the chosen size and defect. @type {(commands: string[]) => Promise<void>} */
 function loadFree(commands) {
-  const mutant = control("mutant").value, rest = frames[0].command.replace(/ (mutant|replicas)=\S*/g, "");
+  const mutant = control("mutant").value,
+    rest = frames[0].command.replace(/ (mutant|replicas)=\S*/g, "");
   const start = `${commands.length > 0 ? rest : "cluster stepwise"} replicas=${control("size").value}`;
-  return load(scenarioOf([start + (mutant && ` mutant=${mutant}`), ...commands]), commands.length > 0 ? at : 0);
+  return load(
+    scenarioOf([start + (mutant && ` mutant=${mutant}`), ...commands]),
+    commands.length > 0 ? at : 0,
+  );
 }
 
 /** @type {(name: string) => Promise<void>} */
@@ -263,16 +440,29 @@ function choose(name) {
 function share() {
   const query = new URLSearchParams(lesson ? { lesson } : { steps: commandsOf(frames).join(";") });
   const address = `${location.href.split("#")[0]}#${query}&at=${at}`;
-  const field = /** @type {HTMLInputElement} */ (html("input", { id: "address", readonly: true, value: address, "aria-label": "Link" }));
-  const hint = html("p", { class: "hint" }, "The part after # holds the whole session, and works in any copy of the playground.");
+  const field = /** @type {HTMLInputElement} */ (
+    html("input", { id: "address", readonly: true, value: address, "aria-label": "Link" })
+  );
+  const hint = html(
+    "p",
+    { class: "hint" },
+    "The part after # holds the whole session, and works in any copy of the playground.",
+  );
   openDialog("Link to this session", field, hint);
   field.focus();
   field.select();
-  navigator.clipboard?.writeText(address).then(() => hint.prepend("Copied. "), () => {}); // It is selected anyway.
+  navigator.clipboard?.writeText(address).then(
+    () => hint.prepend("Copied. "),
+    () => {},
+  ); // It is selected anyway.
 }
 
 async function save() {
-  const text = lesson ? site.lessons[lesson] : commandsOf(frames).map((command) => scenarioOf([command])).join("\n");
+  const text = lesson
+    ? site.lessons[lesson]
+    : commandsOf(frames)
+        .map((command) => scenarioOf([command]))
+        .join("\n");
   const { file, error } = await engine({ text, from: frames.length, save: true });
   if (!file) throw new Error(`The session cannot be saved: ${error}`);
   // 'viewstamp sim scenario' expects a failure only of a file that is named twin_*.
@@ -291,21 +481,39 @@ async function open() {
 
 /** What the controls do, by their ids. @type {Record<string, () => unknown>} */
 const clicks = {
-  first: () => { setPlaying(false); show(0); },
-  back: () => { setPlaying(false); show(at - 1); },
-  step: () => { setPlaying(false); return forward(); },
-  last: () => { setPlaying(false); show(frames.length - 1); },
-  play: () => { setPlaying(!playing); return playOn(); },
+  first: () => {
+    setPlaying(false);
+    show(0);
+  },
+  back: () => {
+    setPlaying(false);
+    show(at - 1);
+  },
+  step: () => {
+    setPlaying(false);
+    return forward();
+  },
+  last: () => {
+    setPlaying(false);
+    show(frames.length - 1);
+  },
+  play: () => {
+    setPlaying(!playing);
+    return playOn();
+  },
   request: () => act(requestCommand(frames[at])),
   next: () => choose(byId("next").dataset.lesson ?? ""),
   return: () => loadLesson(left.lesson, left.at),
   reset: () => loadFree([]),
-  share, save,
+  share,
+  save,
 };
 
 function listen() {
   document.addEventListener("click", (event) => {
-    const command = dataOf(event, "command"), step = dataOf(event, "step"), message = dataOf(event, "message");
+    const command = dataOf(event, "command"),
+      step = dataOf(event, "step"),
+      message = dataOf(event, "message");
     const id = event.target instanceof HTMLButtonElement ? event.target.id : "";
     if (command) enqueue(() => act(command));
     if (step || message || dataOf(event, "passage")) setPlaying(false);
@@ -315,23 +523,34 @@ function listen() {
     if (Object.hasOwn(clicks, id)) enqueue(clicks[id]);
   });
   document.addEventListener("keydown", (event) => {
-    const inside = (/** @type {string} */ query) => event.target instanceof Element && event.target.closest(query);
+    const inside = (/** @type {string} */ query) =>
+      event.target instanceof Element && event.target.closest(query);
     if (event.ctrlKey || event.metaKey || event.altKey || inside("dialog, select, #time")) return;
     if (event.key === " " && inside("button, input")) return;
-    const id = { ArrowLeft: "back", ArrowRight: "step", Home: "first", End: "last", " ": "play", r: "request" }[event.key];
+    const id = {
+      ArrowLeft: "back",
+      ArrowRight: "step",
+      Home: "first",
+      End: "last",
+      " ": "play",
+      r: "request",
+    }[event.key];
     if (!id) return;
     event.preventDefault();
     if (!event.repeat || waiting === 0) enqueue(clicks[id]);
   });
   /** @type {(id: string, task: (value: string) => unknown) => void} */
-  const onChange = (id, task) => byId(id).addEventListener(id === "time" ? "input" : "change", () => {
-    const { value } = control(id);
-    setPlaying(false);
-    enqueue(() => task(value));
-  });
+  const onChange = (id, task) =>
+    byId(id).addEventListener(id === "time" ? "input" : "change", () => {
+      const { value } = control(id);
+      setPlaying(false);
+      enqueue(() => task(value));
+    });
   onChange("time", (value) => show(Number(value)));
   onChange("lesson", choose);
-  onChange("defect", () => loadLesson(lesson === plainLesson() ? `twin_${lesson}` : plainLesson(), at));
+  onChange("defect", () =>
+    loadLesson(lesson === plainLesson() ? `twin_${lesson}` : plainLesson(), at),
+  );
   onChange("size", () => loadFree([]));
   onChange("mutant", () => loadFree(commandsOf(frames.slice(1))));
   onChange("file", open);
@@ -341,7 +560,9 @@ function listen() {
 enqueue(async () => {
   site = await (await fetch("data.json")).json();
   engine = await startEngine(site.engine);
-  byId("lesson").prepend(...lessonNames().map((name, i) => new Option(`${i + 1}. ${titleOf(name)}`, name)));
+  byId("lesson").prepend(
+    ...lessonNames().map((name, i) => new Option(`${i + 1}. ${titleOf(name)}`, name)),
+  );
   followLinks(site.references);
   listen();
   await loadAddress().finally(() => document.body.classList.remove("loading"));

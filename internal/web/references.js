@@ -5,15 +5,19 @@ import { byId, dataOf, html } from "./dom.js";
 /** @typedef {Record<string, Passage[]>} References */
 
 /** @type {(references: References, topic: string) => Passage[]} */
-const passagesOf = (references, topic) => Object.hasOwn(references, topic) ? references[topic] : [];
+const passagesOf = (references, topic) =>
+  Object.hasOwn(references, topic) ? references[topic] : [];
 
 /** @type {(references: References, topic: string) => HTMLElement[]} */
-export const linksOf = (references, topic) => passagesOf(references, topic).flatMap((p, i, all) => [
-  ...(all[i - 1]?.kind === p.kind ? [] : [html("span", { class: "kind" }, p.kind)]),
-  html("button", {
-    type: "button", class: "link", "data-passage": `${topic} ${i}`, title: p.path,
-  }, p.name),
-]);
+export const linksOf = (references, topic) =>
+  passagesOf(references, topic).flatMap((p, i, all) => [
+    ...(all[i - 1]?.kind === p.kind ? [] : [html("span", { class: "kind" }, p.kind)]),
+    html(
+      "button",
+      { type: "button", class: "link", "data-passage": `${topic} ${i}`, title: p.path },
+      p.name,
+    ),
+  ]);
 
 /** Opens the page's dialog. @type {(title: string, ...content: Node[]) => void} */
 export function openDialog(title, ...content) {
@@ -33,8 +37,17 @@ export function followLinks(references) {
       const [title, ...rest] = p.text.replace(/\[(.*?)\]\(.*?\)|[`*]|^## /g, "$1").split("\n\n");
       openDialog(title, ...rest.map((text) => html("p", {}, text)), place);
     } else {
-      openDialog(`${p.name} (${p.kind})`, html("pre", { tabindex: 0 }, ...p.text.split("\n").map((l) =>
-        html("span", { class: /^\s*(\/\/|\\\*)/.test(l) && "hint" }, `${l}\n`))), place);
+      openDialog(
+        `${p.name} (${p.kind})`,
+        html(
+          "pre",
+          { tabindex: 0 },
+          ...p.text
+            .split("\n")
+            .map((l) => html("span", { class: /^\s*(\/\/|\\\*)/.test(l) && "hint" }, `${l}\n`)),
+        ),
+        place,
+      );
     }
   });
 }

@@ -33,10 +33,11 @@ const REFUSALS = {
 };
 
 /** @type {(table: Record<string, string>, key: string) => string | undefined} */
-const lookUp = (table, key) => Object.hasOwn(table, key) ? table[key] : undefined;
+const lookUp = (table, key) => (Object.hasOwn(table, key) ? table[key] : undefined);
 
 /** "{0,2}" as "r0 and r2". @type {(set: string) => string} */
-const members = (set) => new Intl.ListFormat("en").format((set.match(/\d+/g) ?? []).map((r) => `r${r}`));
+const members = (set) =>
+  new Intl.ListFormat("en").format((set.match(/\d+/g) ?? []).map((r) => `r${r}`));
 
 /**
  * @param {Action} e
@@ -46,8 +47,11 @@ const members = (set) => new Intl.ListFormat("en").format((set.match(/\d+/g) ?? 
  * @returns {Sentence}
  */
 export function sentenceOf(e, view, replicas, message) {
-  const { args } = e, r = `r${e.replica}`, op = args.op ? `op ${args.op}` : "an op";
-  const primary = `r${view % replicas}`, leads = r === primary;
+  const { args } = e,
+    r = `r${e.replica}`,
+    op = args.op ? `op ${args.op}` : "an op";
+  const primary = `r${view % replicas}`,
+    leads = r === primary;
   /** @type {Record<string, string>} */
   const texts = {
     ClientRequest: `${r} stores ${message ?? "a request"} as ${op} and sends it to the backups in a Prepare.`,
@@ -60,9 +64,11 @@ export function sentenceOf(e, view, replicas, message) {
     RepairPrepare: `${r} receives the missing body of ${op} and stores it.`,
     StartViewChange: `${r} times out and asks for view ${view} with StartViewChange.`,
     ReceiveStartViewChange: `${r} hears of view ${view}, leaves its old view and tells the others.`,
-    SendDoViewChange: `A quorum has left the old view, so ${r} votes in view ${view}: it ` +
+    SendDoViewChange:
+      `A quorum has left the old view, so ${r} votes in view ${view}: it ` +
       (leads ? "counts its own log." : `sends its log to ${primary} in a DoViewChange.`),
-    MergeVotes: `${r} chooses the log of view ${view} from the votes of ` +
+    MergeVotes:
+      `${r} chooses the log of view ${view} from the votes of ` +
       `${members(args.quorum ?? "") || "a quorum"}.`,
     BecomePrimary: `${r} becomes the primary of view ${view} and sends its log in a StartView.`,
     ReceiveStartView: `${r} adopts the log of view ${view} and becomes a backup of ${primary}.`,

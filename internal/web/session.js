@@ -39,12 +39,16 @@ import { sentenceOf } from "./sentences.js";
 export async function startEngine(kind) {
   if (kind === "server") {
     return async (request) => {
-      const response = await fetch("play", { method: "POST", body: JSON.stringify(request) })
-        .catch(() => { throw new Error("The server does not answer. Start 'viewstamp play' again."); });
+      const response = await fetch("play", { method: "POST", body: JSON.stringify(request) }).catch(
+        () => {
+          throw new Error("The server does not answer. Start 'viewstamp play' again.");
+        },
+      );
       return response.ok ? response.json() : { error: await response.text() };
     };
   }
-  const global = /** @type {any} */ (globalThis), runtime = "./wasm_exec.js";
+  const global = /** @type {any} */ (globalThis),
+    runtime = "./wasm_exec.js";
   const [response] = await Promise.all([fetch("engine.wasm"), import(runtime)]);
   const go = new global.Go(); // Not streamed, because a static host may not know the type of .wasm.
   go.run((await WebAssembly.instantiate(await response.arrayBuffer(), go.importObject)).instance);
@@ -71,19 +75,24 @@ export function commandsOf(frames) {
 export const scenarioOf = (commands) => `${commands.join("\n")}\n----\n`;
 
 /** The requests are called a to z. @type {(request: number) => string} */
-export const letter = (request) => request > 0 ? String.fromCharCode(96 + request) : "·";
+export const letter = (request) => (request > 0 ? String.fromCharCode(96 + request) : "·");
 
 /** "prepare_ok" as "PrepareOK". @type {(kind: string) => string} */
 export const nameOf = (kind) =>
   kind.replace(/_ok$/, "OK").replace(/(?:^|_)(.)/g, (_, first) => first.toUpperCase());
 
 /** @type {(m: Message) => string} */
-export const subjectOf = (m) => m.kind === "commit" ? `up to op ${m.op}`
-  : m.op > 0 ? `op ${m.op}` : `view ${m.view}`;
+export const subjectOf = (m) =>
+  m.kind === "commit" ? `up to op ${m.op}` : m.op > 0 ? `op ${m.op}` : `view ${m.view}`;
 
 /** @type {(f: Frame, a: number, b: number) => boolean} */
-export const isCut = (f, a, b) => [[a, b], [b, a]].every(([from, to]) =>
-  f.drops?.some((d) => d.kind === "any" && d.from === from && d.to === to && d.op === 0));
+export const isCut = (f, a, b) =>
+  [
+    [a, b],
+    [b, a],
+  ].every(([from, to]) =>
+    f.drops?.some((d) => d.kind === "any" && d.from === from && d.to === to && d.op === 0),
+  );
 
 /** @type {(f: Frame, r: number) => string} */
 export function roleOf(f, r) {
@@ -99,59 +108,117 @@ const say = (text, topic = "Network") => ({ text, topic });
 /** What a timer did that caused no action. @type {(r: string, sent: Message) => Sentence} */
 function timerSentence(r, sent) {
   switch (sent.kind) {
-    case "commit": return say(`Time passes, and ${r} sends a heartbeat with its commit number.`, "Heartbeat");
-    case "prepare": case "repair_prepare": return say(`Op ${sent.op} still has no quorum, so ${r} sends its Prepare again.`, "Retransmit");
-    case "request_prepares": return say(`${r} lacks ops, and asks r${sent.to} for them.`, "RepairPrepare");
-    case "request_start_view": return say(`${r} sends a probe that asks the primary for its log.`, "AnswerProbe");
-    case "start_view_change": return say(`View ${sent.view} has not started, so ${r} repeats its messages.`, "StartViewChange");
-    default: return say(`A timer of ${r} fires, and it sends ${nameOf(sent.kind)}.`);
+    case "commit":
+      return say(`Time passes, and ${r} sends a heartbeat with its commit number.`, "Heartbeat");
+    case "prepare":
+    case "repair_prepare":
+      return say(
+        `Op ${sent.op} still has no quorum, so ${r} sends its Prepare again.`,
+        "Retransmit",
+      );
+    case "request_prepares":
+      return say(`${r} lacks ops, and asks r${sent.to} for them.`, "RepairPrepare");
+    case "request_start_view":
+      return say(`${r} sends a probe that asks the primary for its log.`, "AnswerProbe");
+    case "start_view_change":
+      return say(
+        `View ${sent.view} has not started, so ${r} repeats its messages.`,
+        "StartViewChange",
+      );
+    default:
+      return say(`A timer of ${r} fires, and it sends ${nameOf(sent.kind)}.`);
   }
 }
 
 /** What a message did that caused no action. @type {(m: Message, sent?: Message) => Sentence} */
 function receiptSentence(m, sent) {
-  const r = `r${m.to}`, from = `r${m.from}`;
+  const r = `r${m.to}`,
+    from = `r${m.from}`;
   if (sent?.kind === "start_view") {
-    return say(`${from} missed the start of view ${sent.view}, so ${r} sends it the StartView.`, "ReceiveStartView");
+    return say(
+      `${from} missed the start of view ${sent.view}, so ${r} sends it the StartView.`,
+      "ReceiveStartView",
+    );
   }
   switch (m.kind) {
-    case "prepare_ok": return say(`${r} counts the PrepareOK of ${from}, but cannot commit op ${m.op} yet.`, "PrimaryCommit");
-    case "commit": return say(`${r} hears the heartbeat of ${from}, and restarts its timeout.`, "ReceiveCommit");
-    case "start_view_change": return say(`${r} notes that ${from} wants view ${m.view} too.`, "ReceiveStartViewChange");
-    case "do_view_change": return say(`${r} receives the vote of ${from} for view ${m.view}.`, "MergeVotes");
-    case "request_prepares": return say(sent ? `${r} sends ${from} the ops that it asked for.`
-      : `${r} has none of the ops that ${from} asked for.`, "RepairPrepare");
-    default: return say(`${r} receives ${nameOf(m.kind)} from ${from}.`);
+    case "prepare_ok":
+      return say(
+        `${r} counts the PrepareOK of ${from}, but cannot commit op ${m.op} yet.`,
+        "PrimaryCommit",
+      );
+    case "commit":
+      return say(`${r} hears the heartbeat of ${from}, and restarts its timeout.`, "ReceiveCommit");
+    case "start_view_change":
+      return say(`${r} notes that ${from} wants view ${m.view} too.`, "ReceiveStartViewChange");
+    case "do_view_change":
+      return say(`${r} receives the vote of ${from} for view ${m.view}.`, "MergeVotes");
+    case "request_prepares":
+      return say(
+        sent
+          ? `${r} sends ${from} the ops that it asked for.`
+          : `${r} has none of the ops that ${from} asked for.`,
+        "RepairPrepare",
+      );
+    default:
+      return say(`${r} receives ${nameOf(m.kind)} from ${from}.`);
   }
 }
 
 /** @type {(f: Frame) => Sentence} */
 function checkSentence(f) {
-  const [broken] = Object.keys(f.broken), last = f.output?.at(-1) ?? "";
+  const [broken] = Object.keys(f.broken),
+    last = f.output?.at(-1) ?? "";
   if (broken) return say(`✕ The run ends badly: ${violationOf(f, broken)}.`, broken);
-  return last.startsWith("ok") ? say("✓ The run ends as expected, and every invariant holds.", "CommitAgree")
+  return last.startsWith("ok")
+    ? say("✓ The run ends as expected, and every invariant holds.", "CommitAgree")
     : say(`✕ The run ends badly: ${last.replace("FAILED: ", "")}.`);
 }
 
 /** @type {(f: Frame, invariant: string) => string} */
 export const violationOf = (f, invariant) =>
-  f.broken[invariant].replace(/^vsr: replica (\d+) violates (".*?").*/, "r$1 stops on its assertion $2");
+  f.broken[invariant].replace(
+    /^vsr: replica (\d+) violates (".*?").*/,
+    "r$1 stops on its assertion $2",
+  );
 
 /** What the user or the lesson did. @type {(f: Frame) => Sentence | undefined} */
 function commandSentence(f) {
-  const [name, a, b] = f.command.split(" "), n = f.replicas.length;
+  const [name, a, b] = f.command.split(" "),
+    n = f.replicas.length;
   switch (name) {
-    case "cluster": return say(`${n === 3 ? "Three" : "Five"} replicas start in view 0 with empty logs, and r0 is the primary.`, "ClientRequest");
-    case "crash": return say(`${a} crashes, and keeps only what is on its disk.`, "Restart");
-    case "cut": return say(`The link between ${a} and ${b} now loses every message.`);
-    case "mend": return say(`The link between ${a} and ${b} works again.`);
-    case "drop": return say("The network starts to lose some messages.");
-    case "heal": return say("The network stops losing messages.");
-    case "hold": return say(`The ${b && b !== "machine" ? "disk" : "state machine"} of ${a} pauses.`, "WalkExecute");
-    case "release": return say(`${a} is no longer paused.`, "WalkExecute");
-    case "check": return checkSentence(f);
-    case "step": case "timeout": case "receive": case "lose": case "request": case "restart": return undefined;
-    default: return say(`The scenario runs "${f.command}".`);
+    case "cluster":
+      return say(
+        `${n === 3 ? "Three" : "Five"} replicas start in view 0 with empty logs, and r0 is the primary.`,
+        "ClientRequest",
+      );
+    case "crash":
+      return say(`${a} crashes, and keeps only what is on its disk.`, "Restart");
+    case "cut":
+      return say(`The link between ${a} and ${b} now loses every message.`);
+    case "mend":
+      return say(`The link between ${a} and ${b} works again.`);
+    case "drop":
+      return say("The network starts to lose some messages.");
+    case "heal":
+      return say("The network stops losing messages.");
+    case "hold":
+      return say(
+        `The ${b && b !== "machine" ? "disk" : "state machine"} of ${a} pauses.`,
+        "WalkExecute",
+      );
+    case "release":
+      return say(`${a} is no longer paused.`, "WalkExecute");
+    case "check":
+      return checkSentence(f);
+    case "step":
+    case "timeout":
+    case "receive":
+    case "lose":
+    case "request":
+    case "restart":
+      return undefined;
+    default:
+      return say(`The scenario runs "${f.command}".`);
   }
 }
 
@@ -162,37 +229,68 @@ function commandSentence(f) {
  * @returns {Sentence[]}
  */
 export function sentencesOf(f, before) {
-  const m = f.message, events = f.events ?? [];
+  const m = f.message,
+    events = f.events ?? [];
   const what = m ? `the ${nameOf(m.kind)} of r${m.from}` : "the request";
-  const told = events.map((e) => sentenceOf(e, f.replicas[e.replica].view, f.replicas.length,
-    e.args.request ? `request ${letter(Number(e.args.request))}` : what));
+  const told = events.map((e) =>
+    sentenceOf(
+      e,
+      f.replicas[e.replica].view,
+      f.replicas.length,
+      e.args.request ? `request ${letter(Number(e.args.request))}` : what,
+    ),
+  );
   const actions = told.filter((s) => s.topic !== "Admit" && s.topic !== "Refuse");
   const own = commandSentence(f);
   if (own) return [own, ...actions];
-  const fresh = f.flight.filter((p) => !before?.flight.some((old) => old.id === p.id)), sent = fresh.at(0);
+  const fresh = f.flight.filter((p) => !before?.flight.some((old) => old.id === p.id)),
+    sent = fresh.at(0);
   const asks = fresh.find((p) => p.kind === "request_prepares");
-  if (actions.length > 0) return asks ? [...actions, say(`It asks r${asks.to} for the ops that it lacks.`)] : actions;
+  if (actions.length > 0)
+    return asks ? [...actions, say(`It asks r${asks.to} for the ops that it lacks.`)] : actions;
   if (m && (f.kind !== "receive" || !f.replicas[m.to].up)) {
-    const fate = { lose: "is lost", blocked: "is lost on a broken link", delayed: "is held back" }[f.kind];
-    return [say(`The ${nameOf(m.kind)} from r${m.from} to r${m.to} ` +
-      `${fate ?? `is lost, because r${m.to} is down`}.`)];
+    const fate = { lose: "is lost", blocked: "is lost on a broken link", delayed: "is held back" }[
+      f.kind
+    ];
+    return [
+      say(
+        `The ${nameOf(m.kind)} from r${m.from} to r${m.to} ` +
+          `${fate ?? `is lost, because r${m.to} is down`}.`,
+      ),
+    ];
   }
   if (told.length > 0) {
     /** @type {Record<string, string>} */
     const handlers = {
-      prepare_ok: "PrimaryCommit", commit: "ReceiveCommit", start_view_change: "ReceiveStartViewChange",
-      do_view_change: "MergeVotes", start_view: "ReceiveStartView", request_start_view: "AnswerProbe",
+      prepare_ok: "PrimaryCommit",
+      commit: "ReceiveCommit",
+      start_view_change: "ReceiveStartViewChange",
+      do_view_change: "MergeVotes",
+      start_view: "ReceiveStartView",
+      request_start_view: "AnswerProbe",
     };
-    return [say(told[0].text, m ? handlers[m.kind] ?? "Admit" : "ClientRequest")];
+    return [say(told[0].text, m ? (handlers[m.kind] ?? "Admit") : "ClientRequest")];
   }
   if (m) return [receiptSentence(m, sent)];
   if (f.kind === "request") {
-    return [say(`The client sends request ${letter(f.requests.length)} to r${f.replica}` +
-      `${f.replicas[f.replica].up ? "" : ", which is down"}.`, "ClientRequest")];
+    return [
+      say(
+        `The client sends request ${letter(f.requests.length)} to r${f.replica}` +
+          `${f.replicas[f.replica].up ? "" : ", which is down"}.`,
+        "ClientRequest",
+      ),
+    ];
   }
   if (f.kind === "execute") {
-    return [say(`The state machine of r${f.replica} finishes an op, which counts once its status is normal.`, "WalkExecute")];
+    return [
+      say(
+        `The state machine of r${f.replica} finishes an op, which counts once its status is normal.`,
+        "WalkExecute",
+      ),
+    ];
   }
-  const timers = new Map(fresh.map((p) => timerSentence(`r${f.replica}`, p)).map((s) => [s.topic, s]));
+  const timers = new Map(
+    fresh.map((p) => timerSentence(`r${f.replica}`, p)).map((s) => [s.topic, s]),
+  );
   return sent ? [...timers.values()] : [say("Time passes, and nothing happens.")];
 }

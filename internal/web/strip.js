@@ -39,12 +39,21 @@ export function strip(log, length, first) {
   const cells = first > 1n ? [html("li", { class: "more" }, "…")] : [];
   let op = first;
   for (; op <= last && op - first < length; op++) {
-    const kind = kindOf(log, op), request = kind === "missing" ? "?" : log.request?.(op);
-    cells.push(html("li", {
-      class: `op ${kind}`, title: `op ${op}, ${kind}: ${OP_KINDS[kind]}`,
-      "aria-label": `op ${op}${request ? `, request ${request}` : ""}, ${kind}`,
-    }, ...(log.request ? [html("small", {}, `${op}`), request ?? ""]
-      : [op > 9999n ? `…${`${op}`.slice(-3)}` : `${op}`])));
+    const kind = kindOf(log, op),
+      request = kind === "missing" ? "?" : log.request?.(op);
+    cells.push(
+      html(
+        "li",
+        {
+          class: `op ${kind}`,
+          title: `op ${op}, ${kind}: ${OP_KINDS[kind]}`,
+          "aria-label": `op ${op}${request ? `, request ${request}` : ""}, ${kind}`,
+        },
+        ...(log.request
+          ? [html("small", {}, `${op}`), request ?? ""]
+          : [op > 9999n ? `…${`${op}`.slice(-3)}` : `${op}`]),
+      ),
+    );
   }
   if (op <= last) cells.push(html("li", { class: "more" }, "…"));
   if (cells.length === 0) cells.push(html("li", { class: "more" }, "empty log"));
@@ -52,6 +61,13 @@ export function strip(log, length, first) {
 }
 
 /** @type {(corrupt: boolean) => HTMLElement} */
-export const legend = (corrupt) => html("ul", { class: "legend" }, ...Object.entries(OP_KINDS)
-  .filter(([kind]) => corrupt || kind !== "corrupt").map(([kind, meaning]) =>
-    html("li", { title: meaning }, html("span", { class: `op ${kind}` }), kind)));
+export const legend = (corrupt) =>
+  html(
+    "ul",
+    { class: "legend" },
+    ...Object.entries(OP_KINDS)
+      .filter(([kind]) => corrupt || kind !== "corrupt")
+      .map(([kind, meaning]) =>
+        html("li", { title: meaning }, html("span", { class: `op ${kind}` }), kind),
+      ),
+  );

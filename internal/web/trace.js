@@ -19,28 +19,54 @@ import { legend, strip } from "./strip.js";
  *   references: import("./references.js").References}}
  */
 const data = JSON.parse(byId("data").textContent ?? "");
-const ROW = 28, GUTTER = 50, MARGIN = 30, AHEAD = 12, BUCKET = 64, LANE_MIN = 130;
+const ROW = 28,
+  GUTTER = 50,
+  MARGIN = 30,
+  AHEAD = 12,
+  BUCKET = 64,
+  LANE_MIN = 130;
 const FIELD = Object.fromEntries(data.fields.map((name, i) => [name, i]));
 /** @type {Record<string, string>} */
 const FATES = {
   inferred: "sent before the commit; the trace does not say which arrived",
-  unused: "no step relies on it", lost: "lost, refused or still in flight",
+  unused: "no step relies on it",
+  lost: "lost, refused or still in flight",
 };
 
 /** The number that the terminal gives a step. @type {(number: number) => number} */
 const labelOf = (number) => number + data.offset;
 /** @type {(args: Record<string, string>) => string} */
-const argsText = (args) => Object.entries(args).map((pair) => pair.join("=")).join(" ");
+const argsText = (args) =>
+  Object.entries(args)
+    .map((pair) => pair.join("="))
+    .join(" ");
 
 /** @type {Row[]} */
 const steps = data.events.map(([group, replica, action, stutter, args, ...state], i) => ({
-  number: i + 1, group, replica, action, stutter, args, state, arrows: [],
-  view: Number(state[FIELD.view]), status: state[FIELD.status],
-  holds: (op) => Number(op) <= Number(state[FIELD.op_head]) && !state[FIELD.hollow].split(/\D/).includes(op),
-  words: (`${labelOf(i + 1)} r${replica} ${action} ${argsText(args)} view=${state[FIELD.view]} ` +
-    `status=${state[FIELD.status]} group=${data.groups[group]}`).toLowerCase(),
+  number: i + 1,
+  group,
+  replica,
+  action,
+  stutter,
+  args,
+  state,
+  arrows: [],
+  view: Number(state[FIELD.view]),
+  status: state[FIELD.status],
+  holds: (op) =>
+    Number(op) <= Number(state[FIELD.op_head]) && !state[FIELD.hollow].split(/\D/).includes(op),
+  words: (
+    `${labelOf(i + 1)} r${replica} ${action} ${argsText(args)} view=${state[FIELD.view]} ` +
+    `status=${state[FIELD.status]} group=${data.groups[group]}`
+  ).toLowerCase(),
 }));
-const recorded = data.messages.map(([from, to, sent, received, text]) => ({ from, to, sent, received, text }));
+const recorded = data.messages.map(([from, to, sent, received, text]) => ({
+  from,
+  to,
+  sent,
+  received,
+  text,
+}));
 /** @type {Arrow[]} */
 const messages = [...recorded, ...impliedArrows(steps, recorded, data.replicas)];
 for (const m of messages) for (const end of [m.sent, m.received]) steps[end - 1]?.arrows.push(m);
@@ -54,8 +80,13 @@ const failures = (data.failures ?? []).filter((f) => steps[f.step - 1]);
 const failing = new Set(failures.map((f) => f.step));
 const clients = messages.some((m) => m.from < 0 || m.to < 0) ? 1 : 0;
 const shown = {
-  group: 0, chosen: 0, searching: false, rowOf: new Int32Array(0), rows: /** @type {Row[]} */ ([]),
-  buckets: /** @type {Arrow[][]} */ ([]), matches: /** @type {number[]} */ ([]),
+  group: 0,
+  chosen: 0,
+  searching: false,
+  rowOf: new Int32Array(0),
+  rows: /** @type {Row[]} */ ([]),
+  buckets: /** @type {Arrow[][]} */ ([]),
+  matches: /** @type {number[]} */ ([]),
 };
 
 /** @type {(view: number) => number} */
@@ -63,10 +94,11 @@ const hue = (view) => [210, 275, 165, 45, 240, 100][view % 6]; // Red is for fai
 const lanes = () => data.replicas + clients / 2;
 const width = () => Math.max(LANE_MIN * lanes(), byId("scroll").clientWidth - GUTTER - MARGIN);
 /** @type {(replica: number) => number} */
-const laneX = (replica) => GUTTER + width() * (replica < 0 ? .15 : replica + clients / 2 + .5) / lanes();
+const laneX = (replica) =>
+  GUTTER + (width() * (replica < 0 ? 0.15 : replica + clients / 2 + 0.5)) / lanes();
 /** @type {(row: number) => number} */
 const rowY = (row) => row * ROW + ROW / 2 + 4;
-const chipWidth = () => Math.min(210, width() / lanes() * .8);
+const chipWidth = () => Math.min(210, (width() / lanes()) * 0.8);
 /** Shortens a text to about a width in pixels. @type {(text: string, pixels: number) => string} */
 function fit(text, pixels) {
   const length = Math.floor(pixels / 7.1);
@@ -76,21 +108,35 @@ function fit(text, pixels) {
 /** Decides which steps have a row. A search word with = must match a whole word. */
 function arrange() {
   const words = control("search").value.toLowerCase().split(/\s+/).filter(Boolean);
-  const searching = words.length > 0, only = control("only").checked && searching;
+  const searching = words.length > 0,
+    only = control("only").checked && searching;
   const stutters = control("finer").checked;
-  Object.assign(shown, { searching, rows: [], matches: [], buckets: [], rowOf: new Int32Array(steps.length + 1).fill(-1) });
+  Object.assign(shown, {
+    searching,
+    rows: [],
+    matches: [],
+    buckets: [],
+    rowOf: new Int32Array(steps.length + 1).fill(-1),
+  });
   for (const s of steps) {
-    s.match = searching && words.every((w) => w.includes("=") ? ` ${s.words} `.includes(` ${w} `) : s.words.includes(w));
-    const hidden = s.stutter && !stutters && !s.match && !failing.has(s.number) && s.number !== shown.chosen;
-    if (s.group !== shown.group || hidden || only && !s.match) continue;
+    s.match =
+      searching &&
+      words.every((w) =>
+        w.includes("=") ? ` ${s.words} `.includes(` ${w} `) : s.words.includes(w),
+      );
+    const hidden =
+      s.stutter && !stutters && !s.match && !failing.has(s.number) && s.number !== shown.chosen;
+    if (s.group !== shown.group || hidden || (only && !s.match)) continue;
     shown.rowOf[s.number] = shown.rows.length;
     if (s.match) shown.matches.push(s.number);
     shown.rows.push(s);
   }
   for (const m of messages) {
-    const first = shown.rowOf[m.sent || m.received], last = shown.rowOf[m.received || m.sent];
+    const first = shown.rowOf[m.sent || m.received],
+      last = shown.rowOf[m.received || m.sent];
     if (first < 0 || last < 0) continue;
-    for (let b = Math.floor(first / BUCKET); b <= Math.floor(last / BUCKET); b++) (shown.buckets[b] ??= []).push(m);
+    for (let b = Math.floor(first / BUCKET); b <= Math.floor(last / BUCKET); b++)
+      (shown.buckets[b] ??= []).push(m);
   }
   document.body.classList.toggle("searching", searching && !only);
   byId("sheet").style.height = `${(shown.rows.length + 1) * ROW}px`;
@@ -100,20 +146,37 @@ function arrange() {
 
 /** Draws the rows in sight. */
 function draw() {
-  const scroll = byId("scroll"), full = width() + GUTTER + MARGIN;
+  const scroll = byId("scroll"),
+    full = width() + GUTTER + MARGIN;
   const first = Math.max(0, Math.floor(scroll.scrollTop / ROW) - AHEAD);
-  const last = Math.min(shown.rows.length - 1, Math.ceil((scroll.scrollTop + scroll.clientHeight) / ROW) + AHEAD);
+  const last = Math.min(
+    shown.rows.length - 1,
+    Math.ceil((scroll.scrollTop + scroll.clientHeight) / ROW) + AHEAD,
+  );
   byId("sheet").style.width = `${full}px`;
-  const arrows = [...new Set(shown.buckets.slice(Math.floor(first / BUCKET), Math.floor(last / BUCKET) + 1).flat())];
+  const arrows = [
+    ...new Set(
+      shown.buckets.slice(Math.floor(first / BUCKET), Math.floor(last / BUCKET) + 1).flat(),
+    ),
+  ];
   const chosenRow = shown.rowOf[shown.chosen];
   byId("drawing").replaceChildren(
-    chosenRow >= 0 ? svg("rect", { class: "row", y: chosenRow * ROW + 4, width: full, height: ROW }) : "",
-    ...drawLanes(first, last), ...arrows.map(drawArrow),
-    ...shown.rows.slice(first, last + 1).map((s, i) => drawStep(s, first + i)));
-  byId("heads").replaceChildren(...Array.from({ length: data.replicas + clients }, (_, i) => i - clients).map((r) =>
-    html("span", { style: `left:${laneX(r) - scroll.scrollLeft}px` }, r < 0 ? "client" : `r${r}`)));
+    chosenRow >= 0
+      ? svg("rect", { class: "row", y: chosenRow * ROW + 4, width: full, height: ROW })
+      : "",
+    ...drawLanes(first, last),
+    ...arrows.map(drawArrow),
+    ...shown.rows.slice(first, last + 1).map((s, i) => drawStep(s, first + i)),
+  );
+  byId("heads").replaceChildren(
+    ...Array.from({ length: data.replicas + clients }, (_, i) => i - clients).map((r) =>
+      html("span", { style: `left:${laneX(r) - scroll.scrollLeft}px` }, r < 0 ? "client" : `r${r}`),
+    ),
+  );
   const place = shown.matches.indexOf(shown.chosen) + 1;
-  byId("found").textContent = shown.searching ? `${place > 0 ? `${place} of ` : ""}${shown.matches.length}` : "";
+  byId("found").textContent = shown.searching
+    ? `${place > 0 ? `${place} of ` : ""}${shown.matches.length}`
+    : "";
 }
 
 /** A replica's latest step in the shown group, up to a step. @type {(number: number, replica: number) => Row | undefined} */
@@ -127,13 +190,19 @@ function stateAt(number, replica) {
 /** Each replica's line, in pieces of one view and status. @type {(first: number, last: number) => SVGElement[]} */
 function drawLanes(first, last) {
   /** @type {(replica: number, y1: number, y2: number, s?: Row) => SVGElement} */
-  const line = (replica, y1, y2, s) => svg("line", {
-    class: `lane ${s?.status || "unknown"}`, style: `--h:${hue(s?.view ?? 0)}`,
-    x1: laneX(replica), x2: laneX(replica), y1, y2,
-  });
+  const line = (replica, y1, y2, s) =>
+    svg("line", {
+      class: `lane ${s?.status || "unknown"}`,
+      style: `--h:${hue(s?.view ?? 0)}`,
+      x1: laneX(replica),
+      x2: laneX(replica),
+      y1,
+      y2,
+    });
   const lines = clients ? [line(-1, first * ROW, (last + 1) * ROW)] : [];
   for (let r = 0; r < data.replicas; r++) {
-    let state = stateAt((shown.rows[first]?.number ?? 1) - 1, r), top = first * ROW;
+    let state = stateAt((shown.rows[first]?.number ?? 1) - 1, r),
+      top = first * ROW;
     for (let row = first; row <= last; row++) {
       const s = shown.rows[row];
       if (s.replica !== r) continue;
@@ -150,36 +219,70 @@ function drawLanes(first, last) {
 
 /** @type {(m: Arrow) => SVGElement} */
 function drawArrow(m) {
-  const side = m.to > m.from ? 1 : -1, half = chipWidth() / 2, ends = m.received > 0 || m.to < 0;
-  const x1 = laneX(m.from) + (m.from < 0 ? 0 : side * half), y1 = rowY(shown.rowOf[m.sent || m.received]);
+  const side = m.to > m.from ? 1 : -1,
+    half = chipWidth() / 2,
+    ends = m.received > 0 || m.to < 0;
+  const x1 = laneX(m.from) + (m.from < 0 ? 0 : side * half),
+    y1 = rowY(shown.rowOf[m.sent || m.received]);
   const x2 = laneX(m.to) - (m.to < 0 ? 0 : side * (ends ? half + 1 : 14));
-  const y2 = m.received > 0 ? rowY(shown.rowOf[m.received]) : y1 + (ends ? 0 : 3 * Math.abs(m.to - m.from));
+  const y2 =
+    m.received > 0 ? rowY(shown.rowOf[m.received]) : y1 + (ends ? 0 : 3 * Math.abs(m.to - m.from));
   const near = shown.chosen > 0 && (m.sent === shown.chosen || m.received === shown.chosen);
-  const kind = m.text.split(" ")[0], match = near || steps[(m.received || m.sent) - 1].match;
-  return svg("path", {
-    class: `message ${kind} ${m.fate ?? ""}${near ? " near" : ""}${match ? " match" : ""}`, d: `M${x1} ${y1}L${x2} ${y2}`,
-    "marker-end": `url(#${m.fate === "lost" ? "cross" : m.fate === "unused" ? "ring" : "tip"})`,
-  }, svg("title", {}, m.fate ? `${m.text}: ${FATES[m.fate]}` : m.text));
+  const kind = m.text.split(" ")[0],
+    match = near || steps[(m.received || m.sent) - 1].match;
+  return svg(
+    "path",
+    {
+      class: `message ${kind} ${m.fate ?? ""}${near ? " near" : ""}${match ? " match" : ""}`,
+      d: `M${x1} ${y1}L${x2} ${y2}`,
+      "marker-end": `url(#${m.fate === "lost" ? "cross" : m.fate === "unused" ? "ring" : "tip"})`,
+    },
+    svg("title", {}, m.fate ? `${m.text}: ${FATES[m.fate]}` : m.text),
+  );
 }
 
 /** @type {(s: Row, row: number) => SVGElement} */
 function drawStep(s, row) {
-  const w = chipWidth(), x = laneX(s.replica) - w / 2, y = rowY(row), wrong = failing.has(s.number);
+  const w = chipWidth(),
+    x = laneX(s.replica) - w / 2,
+    y = rowY(row),
+    wrong = failing.has(s.number);
   const name = fit(`${wrong ? "✕ " : ""}${s.action}`, w - 10);
-  const key = (/View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]).find((k) => s.args[k]);
-  const arg = key ? `${key}=${s.args[key]}` : "", rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
-  const classes = ["event", s.status, s.stutter && "stutter", s.match && "match",
-    s.number === shown.chosen && "chosen", wrong && "refused"];
-  return svg("g", { class: classes.filter(Boolean).join(" "), style: `--h:${hue(s.view)}`, "data-step": s.number },
-    svg("text", { class: "step", x: GUTTER - 8, y: y + 4, "text-anchor": "end" }, `${labelOf(s.number)}`),
+  const key = (
+    /View|Votes|Primary$|Re(start|cover)/.test(s.action) ? ["view"] : ["reason", "op", "commit"]
+  ).find((k) => s.args[k]);
+  const arg = key ? `${key}=${s.args[key]}` : "",
+    rest = 7.4 * name.length + 6.8 * arg.length + 16 < w ? arg : "";
+  const classes = [
+    "event",
+    s.status,
+    s.stutter && "stutter",
+    s.match && "match",
+    s.number === shown.chosen && "chosen",
+    wrong && "refused",
+  ];
+  return svg(
+    "g",
+    {
+      class: classes.filter(Boolean).join(" "),
+      style: `--h:${hue(s.view)}`,
+      "data-step": s.number,
+    },
+    svg(
+      "text",
+      { class: "step", x: GUTTER - 8, y: y + 4, "text-anchor": "end" },
+      `${labelOf(s.number)}`,
+    ),
     svg("rect", { x, y: y - 10, width: w, height: 20, rx: 5 }),
     svg("text", { x: x + 6, y: y + 4 }, name, svg("tspan", { dx: 5 }, rest)),
-    svg("title", {}, sentenceOf(s, s.view, data.replicas).text));
+    svg("title", {}, sentenceOf(s, s.view, data.replicas).text),
+  );
 }
 
 /** Paints the whole trace beside the scroll bar. */
 function drawMap() {
-  const map = /** @type {HTMLCanvasElement} */ (byId("map")), ink = map.getContext("2d");
+  const map = /** @type {HTMLCanvasElement} */ (byId("map")),
+    ink = map.getContext("2d");
   map.height = map.clientHeight || 1;
   const h = map.height / Math.max(1, shown.rows.length);
   if (!ink) return;
@@ -193,14 +296,18 @@ function drawMap() {
 
 /** Selects a step and brings it into sight. @type {(number: number, quiet?: boolean) => void} */
 function choose(number, quiet) {
-  const s = steps[number - 1], scroll = byId("scroll");
+  const s = steps[number - 1],
+    scroll = byId("scroll");
   if (!s) return;
   Object.assign(shown, { chosen: number, group: s.group });
   control("group").value = `${s.group}`;
   if (shown.rowOf[number] < 0) arrange();
-  const y = shown.rowOf[number] * ROW - scroll.scrollTop, x = laneX(s.replica) - scroll.scrollLeft;
-  if (shown.rowOf[number] >= 0 && (y < 2 * ROW || y > scroll.clientHeight - 3 * ROW)) scroll.scrollTop += y - scroll.clientHeight / 2;
-  if (x < chipWidth() / 2 || x > scroll.clientWidth - chipWidth() / 2) scroll.scrollLeft += x - scroll.clientWidth / 2;
+  const y = shown.rowOf[number] * ROW - scroll.scrollTop,
+    x = laneX(s.replica) - scroll.scrollLeft;
+  if (shown.rowOf[number] >= 0 && (y < 2 * ROW || y > scroll.clientHeight - 3 * ROW))
+    scroll.scrollTop += y - scroll.clientHeight / 2;
+  if (x < chipWidth() / 2 || x > scroll.clientWidth - chipWidth() / 2)
+    scroll.scrollLeft += x - scroll.clientWidth / 2;
   if (!quiet) history.replaceState(null, "", `#${labelOf(number)}`);
   draw();
   detail(s);
@@ -213,83 +320,192 @@ function drawLogs(now, actor) {
   const opAt = (s, field) => BigInt(s.state[FIELD[field]]);
   const focus = actor.args.op ? BigInt(actor.args.op) + 2n : opAt(actor, "op_head");
   return now.map((s, r) => {
-    const known = s && ["op_head", "commit_min", "commit_max"].every((field) => s.state[FIELD[field]]);
+    const known =
+      s && ["op_head", "commit_min", "commit_max"].every((field) => s.state[FIELD[field]]);
     const hollow = new Set(s?.state[FIELD.hollow].match(/\d+/g));
-    const role = s?.status === "normal" ? s.view % data.replicas === r ? "primary" : "backup" : s?.status.replace("_", " ");
-    return html("div", { class: "log" },
-      html("div", {}, html("b", {}, `r${r}`), html("span", { class: "hint" }, s ? ` ${role}, view ${s.view}` : " no step yet")),
-      !s ? "" : !known ? html("span", { class: "hint" }, "The trace does not record its log.") : strip({
-        head: opAt(s, "op_head"), executed: opAt(s, "commit_min"), committed: opAt(s, "commit_max"),
-        body: (op) => hollow.has(`${op}`) ? "hollow" : "stored",
-      }, LENGTH, focus > LENGTH ? focus - BigInt(LENGTH) + 1n : 1n));
+    const role =
+      s?.status === "normal"
+        ? s.view % data.replicas === r
+          ? "primary"
+          : "backup"
+        : s?.status.replace("_", " ");
+    return html(
+      "div",
+      { class: "log" },
+      html(
+        "div",
+        {},
+        html("b", {}, `r${r}`),
+        html("span", { class: "hint" }, s ? ` ${role}, view ${s.view}` : " no step yet"),
+      ),
+      !s
+        ? ""
+        : !known
+          ? html("span", { class: "hint" }, "The trace does not record its log.")
+          : strip(
+              {
+                head: opAt(s, "op_head"),
+                executed: opAt(s, "commit_min"),
+                committed: opAt(s, "commit_max"),
+                body: (op) => (hollow.has(`${op}`) ? "hollow" : "stored"),
+              },
+              LENGTH,
+              focus > LENGTH ? focus - BigInt(LENGTH) + 1n : 1n,
+            ),
+    );
   });
 }
 
 /** @type {(now: (Row | undefined)[], actor: Row) => HTMLElement} */
 function drawFields(now, actor) {
-  const brief = (/** @type {string} */ value) => value.replace(/^([0-9a-f]{4})[0-9a-f]{8,}([0-9a-f]{4})$/, "$1…$2");
-  return html("table", {},
-    html("thead", {}, html("tr", {}, html("td", {}), ...now.map((_, r) => html("th", {}, `r${r}`)))),
-    html("tbody", {}, ...data.fields.map((name, f) => html("tr", {}, html("th", {}, name), ...now.map((s) => {
-      const value = s?.state[f] ?? "", old = s === actor ? actor.before?.state[f] ?? value : value;
-      return old === value ? html("td", { title: value }, value === '""' ? "" : brief(value))
-        : html("td", { class: "changed", title: value }, html("del", {}, brief(old)), " → ", html("ins", {}, brief(value)));
-    })))));
+  const brief = (/** @type {string} */ value) =>
+    value.replace(/^([0-9a-f]{4})[0-9a-f]{8,}([0-9a-f]{4})$/, "$1…$2");
+  return html(
+    "table",
+    {},
+    html(
+      "thead",
+      {},
+      html("tr", {}, html("td", {}), ...now.map((_, r) => html("th", {}, `r${r}`))),
+    ),
+    html(
+      "tbody",
+      {},
+      ...data.fields.map((name, f) =>
+        html(
+          "tr",
+          {},
+          html("th", {}, name),
+          ...now.map((s) => {
+            const value = s?.state[f] ?? "",
+              old = s === actor ? (actor.before?.state[f] ?? value) : value;
+            return old === value
+              ? html("td", { title: value }, value === '""' ? "" : brief(value))
+              : html(
+                  "td",
+                  { class: "changed", title: value },
+                  html("del", {}, brief(old)),
+                  " → ",
+                  html("ins", {}, brief(value)),
+                );
+          }),
+        ),
+      ),
+    ),
+  );
 }
 
 /** @type {(s: Row) => void} */
 function detail(s) {
   const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
-  const sentence = sentenceOf(s, s.view, data.replicas), name = (/** @type {number} */ r) => r < 0 ? "the client" : `r${r}`;
+  const sentence = sentenceOf(s, s.view, data.replicas),
+    name = (/** @type {number} */ r) => (r < 0 ? "the client" : `r${r}`);
   const arrows = s.arrows.map((m) => {
-    const incoming = m.received === s.number, other = incoming ? m.sent : m.received;
-    return html("li", {}, `${m.text} ${incoming ? `from ${name(m.from)}` : `to ${name(m.to)}`} `,
-      other > 0 ? html("button", { type: "button", class: "link", "data-step": other }, `step ${labelOf(other)}`) : "",
-      html("span", { class: "hint" }, m.fate ? ` (${FATES[m.fate]})` : ""));
+    const incoming = m.received === s.number,
+      other = incoming ? m.sent : m.received;
+    return html(
+      "li",
+      {},
+      `${m.text} ${incoming ? `from ${name(m.from)}` : `to ${name(m.to)}`} `,
+      other > 0
+        ? html(
+            "button",
+            { type: "button", class: "link", "data-step": other },
+            `step ${labelOf(other)}`,
+          )
+        : "",
+      html("span", { class: "hint" }, m.fate ? ` (${FATES[m.fate]})` : ""),
+    );
   });
   byId("detail").replaceChildren(
-    html("h2", {}, `${labelOf(s.number)}. ${s.action}`), html("p", { id: "sentence" }, sentence.text),
+    html("h2", {}, `${labelOf(s.number)}. ${s.action}`),
+    html("p", { id: "sentence" }, sentence.text),
     html("p", { class: "sources" }, ...linksOf(data.references, sentence.topic)),
-    ...failures.filter((f) => f.step === s.number).map((f) =>
-      html("div", { class: "failure" }, html("b", {}, `✕ ${f.title}`), ...f.why.split("\n").map((line) => html("p", {}, line)))),
-    html("h3", {}, "Logs after this step"), ...drawLogs(now, s), legend(false),
+    ...failures
+      .filter((f) => f.step === s.number)
+      .map((f) =>
+        html(
+          "div",
+          { class: "failure" },
+          html("b", {}, `✕ ${f.title}`),
+          ...f.why.split("\n").map((line) => html("p", {}, line)),
+        ),
+      ),
+    html("h3", {}, "Logs after this step"),
+    ...drawLogs(now, s),
+    legend(false),
     ...(arrows.length > 0 ? [html("h3", {}, "Messages"), html("ul", {}, ...arrows)] : []),
-    html("h3", {}, "All fields"), html("p", { class: "args" }, argsText(s.args)), drawFields(now, s));
+    html("h3", {}, "All fields"),
+    html("p", { class: "args" }, argsText(s.args)),
+    drawFields(now, s),
+  );
 }
 
 /** @type {(by: number) => void} */
 function walk(by) {
-  const next = shown.rows[Math.min(Math.max(shown.rowOf[shown.chosen] + by, 0), shown.rows.length - 1)];
+  const next =
+    shown.rows[Math.min(Math.max(shown.rowOf[shown.chosen] + by, 0), shown.rows.length - 1)];
   if (next) choose(next.number);
 }
 
 /** @type {(by: number) => void} */
 function jump(by) {
   const all = shown.matches;
-  choose(by > 0 ? all.find((n) => n > shown.chosen) ?? all[0] : all.findLast((n) => n < shown.chosen) ?? all[all.length - 1]);
+  choose(
+    by > 0
+      ? (all.find((n) => n > shown.chosen) ?? all[0])
+      : (all.findLast((n) => n < shown.chosen) ?? all[all.length - 1]),
+  );
 }
 
 /** Lists the failures and the views, each as a way to its step. */
 function drawShortcuts() {
   /** @type {Map<number, Row>} */
   const firstOf = new Map();
-  for (const s of steps) if (s.group === shown.group && !firstOf.has(s.view)) firstOf.set(s.view, s);
+  for (const s of steps)
+    if (s.group === shown.group && !firstOf.has(s.view)) firstOf.set(s.view, s);
   byId("views").replaceChildren(
-    ...failures.map((f) => html("button", { type: "button", class: "failure", "data-step": f.step }, `✕ Step ${labelOf(f.step)}: ${f.title}`)),
-    ...[...firstOf].sort((a, b) => a[0] - b[0]).map(([view, s]) =>
-      html("button", { type: "button", style: `--h:${hue(view)}`, "data-step": s.number }, `view ${view}`)));
+    ...failures.map((f) =>
+      html(
+        "button",
+        { type: "button", class: "failure", "data-step": f.step },
+        `✕ Step ${labelOf(f.step)}: ${f.title}`,
+      ),
+    ),
+    ...[...firstOf]
+      .sort((a, b) => a[0] - b[0])
+      .map(([view, s]) =>
+        html(
+          "button",
+          { type: "button", style: `--h:${hue(view)}`, "data-step": s.number },
+          `view ${view}`,
+        ),
+      ),
+  );
 }
 
 /** The step that the address names, or the failure, or the first view change. */
-const opening = () => steps[Number(location.hash.slice(1)) - data.offset - 1] ?? steps[failures[0]?.step - 1] ??
-  steps.find((s) => s.status === "view_change") ?? steps.find((s) => !s.stutter) ?? steps[0];
+const opening = () =>
+  steps[Number(location.hash.slice(1)) - data.offset - 1] ??
+  steps[failures[0]?.step - 1] ??
+  steps.find((s) => s.status === "view_change") ??
+  steps.find((s) => !s.stutter) ??
+  steps[0];
 
-byId("group").replaceChildren(...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)));
+byId("group").replaceChildren(
+  ...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)),
+);
 byId("group").hidden = data.groups.length < 2;
 byId("finer-label").hidden = !steps.some((s) => s.stutter);
-byId("tools").onsubmit = (e) => { e.preventDefault(); jump(1); };
+byId("tools").onsubmit = (e) => {
+  e.preventDefault();
+  jump(1);
+};
 byId("search").oninput = byId("only").onchange = arrange;
-byId("finer").onchange = () => { arrange(); choose(shown.chosen, true); };
+byId("finer").onchange = () => {
+  arrange();
+  choose(shown.chosen, true);
+};
 byId("group").onchange = () => {
   choose(steps.find((s) => s.group === Number(control("group").value))?.number ?? 0);
   drawShortcuts();
@@ -299,10 +515,14 @@ byId("previous").onclick = () => jump(-1);
 byId("scroll").onscroll = () => requestAnimationFrame(draw);
 byId("map").onclick = (e) => {
   const scroll = byId("scroll");
-  scroll.scrollTop = e.offsetY / byId("map").clientHeight * scroll.scrollHeight - scroll.clientHeight / 2;
+  scroll.scrollTop =
+    (e.offsetY / byId("map").clientHeight) * scroll.scrollHeight - scroll.clientHeight / 2;
 };
 document.addEventListener("click", (e) => choose(Number(dataOf(e, "step"))));
-window.onresize = () => { drawMap(); draw(); };
+window.onresize = () => {
+  drawMap();
+  draw();
+};
 window.onhashchange = () => choose(opening()?.number, true);
 document.onkeydown = (e) => {
   if (e.target instanceof HTMLElement && e.target.closest("#search, select, dialog")) {
@@ -310,8 +530,14 @@ document.onkeydown = (e) => {
     return;
   }
   const by = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[e.key];
-  if (by) { e.preventDefault(); walk(by); }
-  if (e.key === "/") { e.preventDefault(); byId("search").focus(); }
+  if (by) {
+    e.preventDefault();
+    walk(by);
+  }
+  if (e.key === "/") {
+    e.preventDefault();
+    byId("search").focus();
+  }
 };
 followLinks(data.references);
 shown.group = opening()?.group ?? 0;

@@ -33,7 +33,7 @@ func TestEveryLinkHasItsTarget(t *testing.T) {
 		}
 		assert.True(t, kinds["Rule"] && kinds["TLA+"], topic)
 	}
-	named := regexp.MustCompile(`(?m)[`+"`"+`"], "([A-Z]\w+)"\)+[;\]]|^  \["(\w+)", "`).
+	named := regexp.MustCompile(`(?m)[`+"`"+`"],\s+"([A-Z]\w+)",?\s*\)|^  \["(\w+)", "`).
 		FindAllStringSubmatch(web.Inline("session.js", "play.js"), -1)
 	require.Greater(t, len(named), 15)
 	for _, name := range named {

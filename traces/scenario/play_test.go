@@ -67,7 +67,8 @@ func TestADefectSwitchChangesOnlyTheMutant(t *testing.T) {
 	require.Len(t, twins, 3)
 	noCommand := regexp.MustCompile(`(?m)^#.*\n|^----\n(.+\n)*| mutant=\w+`)
 	for _, twin := range twins {
-		assert.Equal(t, noCommand.ReplaceAllString(embedded(t, strings.Replace(twin, "twin_", "", 1)), ""),
+		lesson := embedded(t, strings.Replace(twin, "twin_", "", 1))
+		assert.Equal(t, noCommand.ReplaceAllString(lesson, ""),
 			noCommand.ReplaceAllString(embedded(t, twin), ""))
 	}
 }
@@ -149,7 +150,7 @@ func TestASessionBeyondALimitIsRefused(t *testing.T) {
 	t.Parallel()
 	const start = "cluster stepwise; "
 	for commands, why := range map[string]string{
-		"cluster replicas=999999999":                    "line 1: the playground shows one cluster of 3 or 5",
+		"cluster replicas=999999999":                    "one cluster of 3 or 5",
 		"cluster mutant=nope":                           "expected one of",
 		"step":                                          "expected cluster first",
 		"partition policy=persisted":                    "no write-ahead logs",

@@ -206,7 +206,10 @@ func (s *stage) timeout(c command) error {
 		s.cluster.Input(r, vsr.LeaveView{})
 		return nil
 	}
-	for i := 0; i < waitTicks && !s.tickOne(r); i++ {
+	for range waitTicks {
+		if s.tickOne(r) {
+			break
+		}
 	}
 	return nil
 }

@@ -11,20 +11,38 @@ import { createInterface } from "node:readline";
 
 const { chromium } = createRequire(new URL("../../../.ci/", import.meta.url))("playwright-core");
 
-export const executablePath = process.env.CHROMIUM ?? ["chromium", "chromium-browser", "google-chrome"]
-  .flatMap((name) => process.env.PATH.split(delimiter).map((folder) => join(folder, name))).find(existsSync);
+export const executablePath =
+  process.env.CHROMIUM ??
+  ["chromium", "chromium-browser", "google-chrome"]
+    .flatMap((name) => process.env.PATH.split(delimiter).map((folder) => join(folder, name)))
+    .find(existsSync);
 
-export const launch = () => chromium.launch({
-  executablePath,
-  args: ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-    "--disable-component-update", "--disable-sync"],
-});
+export const launch = () =>
+  chromium.launch({
+    executablePath,
+    args: [
+      "--disable-gpu",
+      "--disable-quic",
+      "--no-first-run",
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--disable-sync",
+    ],
+  });
 
 /** Runs "viewstamp play". */
 export async function serveProgram() {
-  const child = spawn(process.env.VIEWSTAMP, ["play", "--port", "0"], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.env.VIEWSTAMP, ["play", "--port", "0"], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   for await (const line of createInterface(child.stdout)) {
-    return { url: /http:\S+/.exec(line)[0], stop: () => { child.kill(); return once(child, "exit"); } };
+    return {
+      url: /http:\S+/.exec(line)[0],
+      stop: () => {
+        child.kill();
+        return once(child, "exit");
+      },
+    };
   }
   throw new Error("viewstamp play ended without an address");
 }
@@ -35,18 +53,27 @@ export async function serveSite() {
   const server = createServer(async (request, response) => {
     const name = /^\/vsr\/([\w.]*)$/.exec(request.url)?.[1] || "index.html";
     const body = await readFile(join(process.env.SITE, name)).catch(() => undefined);
-    response.writeHead(body ? 200 : 404, { "Content-Type": types[extname(name)] ?? "application/octet-stream" });
+    response.writeHead(body ? 200 : 404, {
+      "Content-Type": types[extname(name)] ?? "application/octet-stream",
+    });
     response.end(body);
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   return {
     url: `http://127.0.0.1:${server.address().port}/vsr/`,
-    stop: () => { server.closeAllConnections(); server.close(); },
+    stop: () => {
+      server.closeAllConnections();
+      server.close();
+    },
   };
 }
 
 /** Waits until the playground has carried out every action. */
-export const idle = (page) => page.evaluate(() => new Promise((resolve) => {
-  const look = () => document.body.ariaBusy === "false" ? resolve() : setTimeout(look, 5);
-  look();
-}));
+export const idle = (page) =>
+  page.evaluate(
+    () =>
+      new Promise((resolve) => {
+        const look = () => (document.body.ariaBusy === "false" ? resolve() : setTimeout(look, 5));
+        look();
+      }),
+  );

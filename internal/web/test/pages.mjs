@@ -11,7 +11,8 @@ import { executablePath, idle, launch, serveProgram, serveSite } from "./browser
 const skip = !executablePath && "no chromium is on PATH, and CHROMIUM is not set";
 const folder = mkdtempSync(join(tmpdir(), "viewstamp-web-"));
 const HOSTILE = "</script><img src=x><b id=injected>";
-const viewstamp = (...words) => spawnSync(process.env.VIEWSTAMP, words, { encoding: "utf8", timeout: 120_000 });
+const viewstamp = (...words) =>
+  spawnSync(process.env.VIEWSTAMP, words, { encoding: "utf8", timeout: 120_000 });
 const problems = [];
 let browser, page;
 
@@ -22,7 +23,10 @@ before(async () => {
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("console", (message) => message.type() === "error" && problems.push(message.text()));
-  page.on("request", (r) => /^(http:\/\/127\.0\.0\.1:|file:|blob:|data:)/.test(r.url()) || problems.push(r.url()));
+  page.on(
+    "request",
+    (r) => /^(http:\/\/127\.0\.0\.1:|file:|blob:|data:)/.test(r.url()) || problems.push(r.url()),
+  );
 });
 after(async () => {
   await browser?.close();
@@ -34,27 +38,48 @@ const text = (query) => page.locator(query).textContent();
 const texts = (query) => page.locator(query).allTextContents();
 const count = (query) => page.locator(query).count();
 /** Clicks a control by its accessible name, without waiting for a painted frame. */
-const press = async (name) => { await page.getByRole("button", { name, exact: true }).first().dispatchEvent("click"); await idle(page); };
-const key = async (name) => { await page.keyboard.press(name); await idle(page); };
-const select = async (id, value) => { await page.selectOption(id, value); await idle(page); };
+const press = async (name) => {
+  await page.getByRole("button", { name, exact: true }).first().dispatchEvent("click");
+  await idle(page);
+};
+const key = async (name) => {
+  await page.keyboard.press(name);
+  await idle(page);
+};
+const select = async (id, value) => {
+  await page.selectOption(id, value);
+  await idle(page);
+};
 const logOf = (r) => page.locator(`#r${r} .op`).evaluateAll((ops) => ops.map((op) => op.ariaLabel));
 
 /** What does not fit at this width: the page itself, its controls, and overlapping message labels. */
 async function misfits(width) {
   await page.setViewportSize({ width, height: 800 });
   const found = await page.evaluate(() => {
-    const boxes = (query) => [...document.querySelectorAll(query)].map((e) => [e, e.getBoundingClientRect()]);
+    const boxes = (query) =>
+      [...document.querySelectorAll(query)].map((e) => [e, e.getBoundingClientRect()]);
     const pills = boxes(".pill:not(.gone) rect");
     return [
-      ...boxes("html, button, select, .op").filter(([e, b]) => b.right > innerWidth + 1 || e.tagName === "HTML" && e.scrollWidth > innerWidth),
-      ...pills.filter(([e, a]) => pills.some(([o, b]) => o !== e && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)),
+      ...boxes("html, button, select, .op").filter(
+        ([e, b]) =>
+          b.right > innerWidth + 1 || (e.tagName === "HTML" && e.scrollWidth > innerWidth),
+      ),
+      ...pills.filter(([e, a]) =>
+        pills.some(
+          ([o, b]) =>
+            o !== e && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom,
+        ),
+      ),
     ].map(([e]) => `${e.tagName} ${e.parentElement?.textContent.slice(0, 60)}`);
   });
   await page.setViewportSize({ width: 1280, height: 800 });
   return found;
 }
 
-for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "static site": serveSite })) {
+for (const [build, serve] of Object.entries({
+  "viewstamp play": serveProgram,
+  "static site": serveSite,
+})) {
   describe(`the playground of ${build}`, { skip }, () => {
     let server;
     before(async () => {
@@ -66,10 +91,14 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
     after(() => server?.stop());
     afterEach(noProblems);
     const follow = async (hash) => {
-      await page.evaluate((hash) => new Promise((resolve) => {
-        addEventListener("hashchange", resolve, { once: true });
-        location.hash = hash;
-      }), hash);
+      await page.evaluate(
+        (hash) =>
+          new Promise((resolve) => {
+            addEventListener("hashchange", resolve, { once: true });
+            location.hash = hash;
+          }),
+        hash,
+      );
       await idle(page);
     };
 
@@ -80,14 +109,19 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
         if (twin) await page.locator("#defect").dispatchEvent("click");
         await idle(page);
         const steps = await page.evaluate(async () => {
-          const seen = [], get = (id) => document.getElementById(id);
+          const seen = [],
+            get = (id) => document.getElementById(id);
           for (;;) {
-            seen.push([get("sentence").textContent, get("note").textContent,
-              [...get("sources").querySelectorAll(".kind")].map((e) => e.textContent).join()]);
+            seen.push([
+              get("sentence").textContent,
+              get("note").textContent,
+              [...get("sources").querySelectorAll(".kind")].map((e) => e.textContent).join(),
+            ]);
             if (!get("next").hidden) return seen;
             get("step").click();
             for (let i = 0; i < 20; i++) await null; // Usually enough, and no frame is painted.
-            while (document.body.ariaBusy !== "false") await new Promise((resolve) => setTimeout(resolve));
+            while (document.body.ariaBusy !== "false")
+              await new Promise((resolve) => setTimeout(resolve));
           }
         });
         assert.ok(steps.length > 15, file);
@@ -97,21 +131,36 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
           assert.equal(kinds, "Rule,TLA+,Go", sentence);
         }
         assert.match(steps.at(-1)[0], twin ? /ends badly/ : /ends as expected/, file);
-        assert.equal(await count("#invariants .broken") > 0, twin && !file.includes("4075"), file);
+        assert.equal(
+          (await count("#invariants .broken")) > 0,
+          twin && !file.includes("4075"),
+          file,
+        );
       }
     });
 
     it("changes views by hand, goes back, and shares and saves the session", async () => {
       await select("#lesson", "");
-      for (const name of ["Send request", "Drop Prepare from r0 to r1", "Duplicate Prepare from r0 to r2",
-        "Deliver Prepare from r0 to r2"]) await press(name);
+      for (const name of [
+        "Send request",
+        "Drop Prepare from r0 to r1",
+        "Duplicate Prepare from r0 to r2",
+        "Deliver Prepare from r0 to r2",
+      ])
+        await press(name);
       assert.match(await text("#sentence"), /r2 already has op 1/);
       await press("Deliver PrepareOK from r2 to r0");
       assert.deepEqual(await logOf(0), ["op 1, request a, committed"]);
-      for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2",
-        "Deliver StartViewChange from r2 to r1"]) await press(name);
+      for (const name of [
+        "Crash r0",
+        "Time out r1",
+        "Deliver StartViewChange from r1 to r2",
+        "Deliver StartViewChange from r2 to r1",
+      ])
+        await press(name);
       assert.deepEqual(await texts(".role"), ["down", "view change", "view change"]);
-      for (let i = 0; i < 30 && !(await text("#requests")).includes("answered"); i++) await key("ArrowRight");
+      for (let i = 0; i < 30 && !(await text("#requests")).includes("answered"); i++)
+        await key("ArrowRight");
       assert.deepEqual(await texts(".role"), ["down", "primary", "backup"]);
       assert.deepEqual(await logOf(1), ["op 1, request a, executed"]);
       await press("Restart r0");
@@ -144,8 +193,9 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
       await select("#lesson", "");
       await select("#size", "5");
       await select("#speed", "10");
-      for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2"]) await press(name);
-      assert.deepEqual([...await misfits(360), ...await misfits(800)], []);
+      for (const name of ["Crash r0", "Time out r1", "Deliver StartViewChange from r1 to r2"])
+        await press(name);
+      assert.deepEqual([...(await misfits(360)), ...(await misfits(800))], []);
       await press("Play");
       await page.locator("#r3", { hasNotText: "view 0 · normal" }).waitFor();
       await press("Pause");
@@ -157,8 +207,12 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
       await press("Crash r0");
       assert.equal(await text("#count"), "5 / 5");
       await press("Back to the lesson");
-      for (const [name, passage] of [["R3", /PrepareOK promises/], ["PrimaryCommit", /PrimaryCommit\(\w+\) ==/],
-        ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/], ["A quorum holds each committed op", /AckedDurable ==/]]) {
+      for (const [name, passage] of [
+        ["R3", /PrepareOK promises/],
+        ["PrimaryCommit", /PrimaryCommit\(\w+\) ==/],
+        ["onPrepareOK", /func \(r \*Replica\) onPrepareOK/],
+        ["A quorum holds each committed op", /AckedDurable ==/],
+      ]) {
         await page.getByRole("button", { name, exact: true }).focus();
         await key("Enter");
         assert.match(await text("#dialog"), passage);
@@ -167,7 +221,9 @@ for (const [build, serve] of Object.entries({ "viewstamp play": serveProgram, "s
     });
 
     it("shows a bad link as text, up to the line that fails", async () => {
-      await follow(`at=9&${new URLSearchParams({ steps: `cluster stepwise;# ${HOSTILE};request;${HOSTILE}` })}`);
+      await follow(
+        `at=9&${new URLSearchParams({ steps: `cluster stepwise;# ${HOSTILE};request;${HOSTILE}` })}`,
+      );
       assert.equal(await text("#note"), HOSTILE);
       assert.match(await text("#error"), /stops early: line 4: command "<\/script><img"/);
       assert.equal(await count("img, #injected"), 0);
@@ -184,39 +240,57 @@ describe("the trace page", { skip }, () => {
   let pages = 0;
   /** Runs a command with --html, opens the page and returns what the terminal showed. */
   async function visit(words, hash = "") {
-    const file = join(folder, `page${pages++}.html`), { stdout } = viewstamp(...words, "--html", file);
+    const file = join(folder, `page${pages++}.html`),
+      { stdout } = viewstamp(...words, "--html", file);
     await page.goto(pathToFileURL(file) + hash);
     await page.waitForSelector("#detail h2");
     return stdout;
   }
   const run = join(folder, "run.jsonl");
-  const lines = () => readFileSync(run, "utf8").trim().split("\n").map((line) => JSON.parse(line));
+  const lines = () =>
+    readFileSync(run, "utf8")
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
   function rewritten(objects) {
     const file = join(folder, "edited.jsonl");
     writeFileSync(file, objects.map((o) => `${JSON.stringify(o)}\n`).join(""));
     return file;
   }
-  before(() => skip || viewstamp("sim", "run", "--seed", "7", "--ticks", "600", "--faults", "heavy", "--trace", run));
+  before(
+    () =>
+      skip ||
+      viewstamp("sim", "run", "--seed", "7", "--ticks", "600", "--faults", "heavy", "--trace", run),
+  );
 
   it("opens a counterexample at the state that the terminal names", async () => {
-    const [, state, why] = /does not hold in state (\d+): (.*)/.exec(await visit(["check", "--bug", "no_nonce"]));
+    const [, state, why] = /does not hold in state (\d+): (.*)/.exec(
+      await visit(["check", "--bug", "no_nonce"]),
+    );
     assert.equal(await text("#detail h2"), `${state}. ReceiveStartView`);
     assert.ok((await text("#detail")).includes(why));
     assert.match(await text("#detail"), /only answers to its own probe/);
     assert.deepEqual(await texts(".refused .step"), [state]);
-    assert.ok(await count(".message.lost") > 0);
+    assert.ok((await count(".message.lost")) > 0);
     assert.deepEqual(await misfits(360), []);
     await page.keyboard.press("ArrowUp");
-    assert.equal(await text("#sentence"), "r2 restarts in view 1 with the log on its disk, and must recover.");
+    assert.equal(
+      await text("#sentence"),
+      "r2 restarts in view 1 with the log on its disk, and must recover.",
+    );
     assert.equal(await count("#detail .strip .op.uncommitted"), 2);
     await page.getByRole("button", { name: "R2", exact: true }).click();
     assert.match(await text("#dialog"), /Log and log view change together/);
   });
 
   it("marks the step that trace validation rejects, in both formats", async () => {
-    const events = lines(), bad = events.find((e) => e.action === "PrimaryCommit");
+    const events = lines(),
+      bad = events.find((e) => e.action === "PrimaryCommit");
     bad.after.commit_max += 5;
-    assert.match(await visit(["trace", "conform", rewritten(events)]), new RegExp(`explains event ${bad.step}:`));
+    assert.match(
+      await visit(["trace", "conform", rewritten(events)]),
+      new RegExp(`explains event ${bad.step}:`),
+    );
     assert.equal(await text("#detail h2"), `${bad.step}. PrimaryCommit`);
     assert.match(await text("#detail .failure"), /commit_max want/);
     const states = "internal/states/testdata/commit-without-quorum.states.jsonl";
@@ -227,17 +301,21 @@ describe("the trace page", { skip }, () => {
 
   it("opens at the first view change, hides stutters, draws the quorum and searches", async () => {
     await visit(["trace", "show", run]);
-    const events = lines().slice(1), first = events.find((e) => e.after.status === "view_change");
+    const events = lines().slice(1),
+      first = events.find((e) => e.after.status === "view_change");
     assert.equal(await text("#detail h2"), `${first.step}. ${first.action}`);
     assert.equal(await count(".event.stutter"), 0);
     await page.check("#finer");
-    assert.ok(await count(".event.stutter") > 0);
+    assert.ok((await count(".event.stutter")) > 0);
     await page.uncheck("#finer");
     await page.fill("#search", "primarycommit");
     await page.click("#next");
-    assert.match(await text("#found"), new RegExp(`^\\d+ of ${events.filter((e) => e.action === "PrimaryCommit").length}$`));
+    assert.match(
+      await text("#found"),
+      new RegExp(`^\\d+ of ${events.filter((e) => e.action === "PrimaryCommit").length}$`),
+    );
     assert.match(await text("#detail"), /PrepareOK op=\d+ from r\d/);
-    assert.ok(await count(".message.PrepareOK.near") > 0 && await count(".message.Reply") > 0);
+    assert.ok((await count(".message.PrepareOK.near")) > 0 && (await count(".message.Reply")) > 0);
     await page.fill("#search", "op=nothing");
     await page.check("#only");
     assert.equal(await count(".event"), 0);
@@ -245,9 +323,19 @@ describe("the trace page", { skip }, () => {
 
   it("takes hostile text as text, and draws only what is in sight of a long trace", async () => {
     const [header, ...events] = lines();
-    const long = Array.from({ length: 10_000 }, (_, i) => ({ ...events[i % events.length], step: i + 1 }));
-    long[9_999] = { ...long[0], step: 10_000, group: HOSTILE, action: HOSTILE, stutter: true,
-      args: { reason: HOSTILE }, after: { ...long[0].after, op_head: 2 ** 63, head_checksum: HOSTILE } };
+    const long = Array.from({ length: 10_000 }, (_, i) => ({
+      ...events[i % events.length],
+      step: i + 1,
+    }));
+    long[9_999] = {
+      ...long[0],
+      step: 10_000,
+      group: HOSTILE,
+      action: HOSTILE,
+      stutter: true,
+      args: { reason: HOSTILE },
+      after: { ...long[0].after, op_head: 2 ** 63, head_checksum: HOSTILE },
+    };
     await visit(["trace", "show", rewritten([{ ...header, source: HOSTILE }, ...long])], "#10000");
     assert.equal(await text("#detail h2"), `10000. ${HOSTILE}`);
     assert.equal(await count("img, #injected"), 0);

@@ -43,7 +43,10 @@ func (e exports) any() bool {
 
 func (e exports) validate(command *cobra.Command) error {
 	for _, flag := range []struct{ name, file string }{
-		{"--trace", e.trace}, {"--tla", e.tla}, {"--itf", e.itf}, {"--mermaid", e.mermaid},
+		{"--trace", e.trace},
+		{"--tla", e.tla},
+		{"--itf", e.itf},
+		{"--mermaid", e.mermaid},
 		{"--html", e.html},
 	} {
 		if flag.file == "" || flag.file == cli.Dash {

@@ -5,7 +5,7 @@ import { idle, launch, serveProgram } from "./browser.mjs";
 const [browser, server] = await Promise.all([launch(), serveProgram()]);
 try {
   const page = await browser.newPage({
-    viewport: { width: 1280, height: 700 },
+    viewport: { width: 1280, height: 750 },
     reducedMotion: "reduce",
   });
   await page.goto(`${server.url}#lesson=2_view_change&at=18`);

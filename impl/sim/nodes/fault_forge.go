@@ -57,6 +57,9 @@ func (s *simulation) overrun(m wire.CheckpointChunk) {
 
 // ignores demands that a message moves nothing at a host, and answers no client.
 func (p *process) ignores(h *replica.Host, forged wire.Message) {
+	if p.run(h, func() {}); !p.up { // Executions that were throttled would run with the forgery.
+		return
+	}
 	s, before, replies := p.s, h.Standing(), h.Counters().Replies
 	lawless := s.lawless
 	s.lawless = true

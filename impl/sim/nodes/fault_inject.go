@@ -76,6 +76,7 @@ func (s *simulation) injectFaults() {
 		p.run(h, h.LeaveView)
 		if p.up && chance.chance(1, 8) {
 			p.broker.Leave() // It hands over all groups, as before a shutdown.
+			p.leaving = true
 		}
 	}
 	s.injectLoss()

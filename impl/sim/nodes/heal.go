@@ -40,6 +40,9 @@ func (s *simulation) heal() {
 	for _, p := range s.processes {
 		p.pausedUntil, p.fullUntil, p.deafUntil = 0, 0, 0
 		p.disk.Limit(0)
+		if p.leaving { // Its shutdown ends. It may be the only node that can start a view.
+			p.crash(false)
+		}
 		s.schedule.after(s.chances.faults.between(1, 20), event{kind: eventRestart, process: p.id})
 	}
 }

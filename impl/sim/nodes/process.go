@@ -62,6 +62,8 @@ type process struct {
 	deafUntil int
 	// renumbered is added to the number of each of its partitions.
 	renumbered uint32
+	// leaving says that its broker has handed over its groups, as before a shutdown.
+	leaving bool
 	// fullUntil is when its disk has room again; 0 if it has.
 	fullUntil int
 	// dying says that an operation of its disk may fail now, and kill it: nobody else reads it.
@@ -320,7 +322,7 @@ func (p *process) crash(powerLoss bool) {
 		s.result.Injected[diedIn(h.Standing().Status)]++
 	}
 	p.collect()
-	p.up = false
+	p.up, p.leaving = false, false
 	p.forget()
 	p.boot++
 	p.busy, p.deafUntil = [4]bool{}, 0

@@ -229,7 +229,7 @@ func (s *shard) handle(e *event) {
 	}
 }
 
-// note remembers a host that a call has left with executions to do.
+// note remembers a host that a call has left with executions or gathered requests.
 func (s *shard) note(h *replica.Host) {
 	if h != nil && h.Busy() {
 		s.working[h.Group()] = h

@@ -37,7 +37,7 @@ func (n *Node) hostConfig(group wire.GroupID) replica.Config {
 	sessions.Capacity = n.config.Clients.SessionsMax
 	return replica.Config{
 		Limits: n.config.Batches.limits(), Timers: timers(), Seed: n.seed ^ uint64(group),
-		Sessions: sessions, OnEvent: n.trace.of(group),
+		Sessions: sessions, OnEvent: n.trace.of(group), Gather: true,
 	}
 }
 

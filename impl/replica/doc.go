@@ -25,7 +25,7 @@
 //	host.Receive(message)    for each decoded frame from another replica
 //	host.Request(request)    for each decoded client request, with its user filled in
 //	host.Complete(done)      for each storage completion of its group
-//	host.Work()              while host.Busy(): runs the remaining executions
+//	host.Work()              while host.Busy(): prepares gathered requests, runs executions
 //
 // During these calls the host passes messages and replies to [Network], which may queue or drop
 // them. The host takes ownership of the frame behind each message that it receives.

@@ -23,6 +23,9 @@ type Config struct {
 	// Limits bound what the replica holds for clients; those of [DefaultLimits] where zero.
 	// Requests share an op as they say. They may differ between the replicas of a group.
 	Limits vsr.Limits
+	// Gather lets small requests share an op also while the pipeline has room; see [vsr.Config].
+	// A request then enters the log in [Host.Work], and not in [Host.Request].
+	Gather bool
 	// Seed feeds the jitter of timers.
 	Seed uint64
 	// Sessions is the client table's; [DefaultSessions] if zero. It must be the same on all
@@ -199,7 +202,7 @@ func NewHost(
 		Incarnation: storage.options.Incarnation, Seed: config.Seed, Suffix: config.Suffix,
 		RecordEvents: config.OnEvent != nil, Defects: config.Core,
 		Limits:       withDefaults(config.Limits, storage.bodyMax()),
-		EarlyPrepare: true, CommitFromPrepare: true,
+		EarlyPrepare: true, CommitFromPrepare: true, Gather: config.Gather,
 	}, boot.Recovered)
 	if err != nil {
 		storage.forget(config.Group)
@@ -281,11 +284,19 @@ func (h *Host) Announce() { h.step(vsr.Announce{}) }
 // Unprepared is [vsr.Replica.Unprepared].
 func (h *Host) Unprepared() int { return h.core.Unprepared() }
 
-// Busy says whether executions are left over, for [Host.Work].
-func (h *Host) Busy() bool { return len(h.executes) > 0 && !h.throttled() }
+// Busy says whether executions or gathered requests are left over, for [Host.Work].
+func (h *Host) Busy() bool { return h.canExecute() || h.core.Gathered() }
 
-// Work goes on with executions that are left over.
-func (h *Host) Work() { h.run() }
+// Work prepares the requests that have been gathered, and goes on with executions. Requests share
+// more ops if the caller first delivers all events at hand.
+func (h *Host) Work() {
+	if h.core.Gathered() {
+		h.apply(vsr.PrepareGathered{})
+	}
+	h.run()
+}
+
+func (h *Host) canExecute() bool { return len(h.executes) > 0 && !h.throttled() }
 
 // Group returns the group that the host is of.
 func (h *Host) Group() wire.GroupID { return h.config.Group }
@@ -366,7 +377,7 @@ func (h *Host) run() {
 			in := h.inputs[0]
 			h.inputs = slices.Delete(h.inputs, 0, 1)
 			h.apply(in)
-		case h.Busy() && executed < executesMax:
+		case h.canExecute() && executed < executesMax:
 			executed++
 			h.execute()
 		default:

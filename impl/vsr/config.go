@@ -82,6 +82,10 @@ type Config struct {
 	// CommitFromPrepare makes a backup learn the commit number from each Prepare, and not only from
 	// heartbeats. VRR 4.1, step 6.
 	CommitFromPrepare bool
+	// Gather makes a primary collect small requests although its pipeline has room, so that they
+	// share an op. The host sends [PrepareGathered] when [Replica.Gathered] holds and no further
+	// input is waiting. It has no effect unless Limits.BatchRequests is above 1.
+	Gather bool
 	// Seed feeds the jitter of timers.
 	Seed uint64
 	// RecordEvents fills Output.Events.

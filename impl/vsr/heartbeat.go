@@ -59,5 +59,5 @@ func (r *Replica) repeatViewChange() {
 func (r *Replica) Idle() bool {
 	return r.status == StatusNormal && r.transition == nil && r.commitMin == r.log.head() &&
 		r.commitMin == r.commitMax && len(r.appending)+len(r.filling)+r.reads.waiting() == 0 &&
-		r.rebase == rebase{} && !r.transferring() && !r.lacksPrepares()
+		r.rebase == rebase{} && len(r.queue.requests) == 0 && !r.transferring() && !r.lacksPrepares()
 }

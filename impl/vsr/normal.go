@@ -29,19 +29,22 @@ type inFlight struct {
 }
 
 // onRequest is the first step of the protocol. The primary assigns the next op to a client's
-// request and asks the host to store the prepare. If the pipeline is full, the request waits in the
-// queue. The host has already set its timestamp.
+// request and asks the host to store the prepare. If the pipeline is full, or to be gathered, the
+// request waits in the queue. The host has already set its timestamp.
 //
 // VRR 4.1, steps 1 to 3. The spec's ClientRequest happens when the prepare is sent: at once with
 // Config.EarlyPrepare, and otherwise when it is stored.
 func (r *Replica) onRequest(m *wire.Request) {
+	if !r.queueHasRoom(m) {
+		r.prepareQueued() // Gathered requests must not crowd this one out, nor follow it.
+	}
 	switch reason, status := r.refusesRequest(m); {
 	case status != 0:
 		r.refuse(reason, m)
 		r.deny(m, status)
 	case reason != 0:
 		r.refuse(reason, m) // the reply to the request in flight answers this duplicate
-	case r.pipelineFull():
+	case r.pipelineFull(), r.gathers() && r.queueHasRoom(m):
 		r.queue.push(m)
 	default:
 		r.prepare(m)
@@ -52,22 +55,16 @@ func (r *Replica) onRequest(m *wire.Request) {
 // Both are zero if the request is accepted. Only the status is zero if the same request is already
 // in flight, because its reply will answer both.
 func (r *Replica) refusesRequest(m *wire.Request) (Refusal, uint32) {
-	limits := &r.config.Limits
 	switch {
 	case !r.isPrimary():
 		return RefuseNotPrimary, wire.ReplyNotPrimary
 	case m.Operation == wire.OperationNonReplicated || m.Operation == wire.OperationBatch:
 		return RefuseOperation, wire.ReplyInvalid
-	case len(m.Body) > limits.RequestBytes:
+	case len(m.Body) > r.config.Limits.RequestBytes:
 		return RefuseTooLarge, wire.ReplyTooLarge
 	case r.isUnderWay(m):
 		return RefuseUnderWay, 0
-	case !r.pipelineFull():
-		return 0, 0
-	case len(r.queue.requests) >= limits.Queue || r.queue.bytes+len(m.Body) > limits.QueueBytes:
-		return RefuseQueueFull, wire.ReplyQueueFull
-	case m.Operation == wire.OperationRegister && limits.Registers > 0 &&
-		r.queue.registers >= limits.Registers:
+	case r.pipelineFull() && !r.queueHasRoom(m):
 		return RefuseQueueFull, wire.ReplyQueueFull
 	}
 	return 0, 0

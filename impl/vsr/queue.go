@@ -6,8 +6,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// queue holds requests that a primary has taken and not prepared, since its pipeline is full, in
-// the order of their arrival. They are promised nothing: the end of the view drops them.
+// queue holds requests that a primary has taken and not prepared, in the order of their arrival.
+// Its pipeline is full, or it gathers them. They are promised nothing: the end of the view drops
+// them.
 type queue struct {
 	requests []*wire.Request
 	bytes    int // of their bodies
@@ -49,6 +50,12 @@ func (q *queue) take(l *Limits) []*wire.Request {
 // have an op of their own, which is the session's name (R18).
 func batchable(m *wire.Request) bool {
 	return wire.MayShareOp(m.Operation) && !m.Client.IsZero()
+}
+
+func (r *Replica) queueHasRoom(m *wire.Request) bool {
+	q, limits := &r.queue, &r.config.Limits
+	return len(q.requests) < limits.Queue && q.bytes+len(m.Body) <= limits.QueueBytes &&
+		(m.Operation != wire.OperationRegister || limits.Registers <= 0 || q.registers < limits.Registers)
 }
 
 func (r *Replica) pipelineFull() bool {
@@ -104,9 +111,9 @@ func (r *Replica) prepareBatch(requests []*wire.Request) {
 	r.appendPrepare(p, requests)
 }
 
-// drainQueue prepares what waits once the pipeline has room, several requests in one prepare as
-// the limits allow. It looks after each step; only a primary has a queue.
-func (r *Replica) drainQueue() {
+// prepareQueued prepares the requests that wait, as far as the pipeline has room, several in one
+// prepare as the limits allow. Only a primary has a queue.
+func (r *Replica) prepareQueued() {
 	for len(r.queue.requests) > 0 && r.transition == nil && !r.pipelineFull() {
 		if taken := r.queue.take(&r.config.Limits); len(taken) == 1 {
 			r.prepare(taken[0])

@@ -106,6 +106,7 @@ func (r *Replica) Step(in Input) Output {
 	switch in := in.(type) {
 	case Tick:
 		r.onTick()
+		r.prepareGathered() // in case the host never asks
 	case Receive:
 		r.onReceive(in.Message)
 	case PrepareStored:
@@ -134,6 +135,8 @@ func (r *Replica) Step(in Input) Output {
 		if r.isPrimary() && r.transition == nil {
 			r.sendCommit()
 		}
+	case PrepareGathered:
+		r.prepareGathered()
 	case RepeatState:
 		r.rebase.repeat = true
 	case Checkpointed:
@@ -151,7 +154,9 @@ func (r *Replica) Step(in Input) Output {
 	r.advanceRebase()
 	r.advanceTransition()
 	r.answerReads()
-	r.drainQueue()
+	if !r.keepsGathering() {
+		r.prepareQueued()
+	}
 	r.checkInvariants()
 	return r.out
 }

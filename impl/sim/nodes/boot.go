@@ -144,7 +144,7 @@ func (p *process) config(group wire.GroupID) replica.Config {
 			Shape: clienttable.Numbered, Capacity: s.plan.shape.capacity, Ring: 4, ReplyBytes: 512,
 		},
 		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
-		Limits:        s.plan.limits,
+		Limits: s.plan.limits, Gather: s.plan.gathers,
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
 		Suffix:    s.plan.shape.suffix,
 		OnEvent:   s.recorder(p, group),

@@ -111,6 +111,7 @@ func (p *plan) drawLimits(random random, calm bool) {
 		BatchBytes:    random.pick(300, 1000, vsr.BatchBytesMax, vsr.BatchBytesMax),
 		Queue:         random.pick(4, 64, 256, 256),
 	}
+	p.gathers = random.IntN(3) > 0 || calm // The server does.
 	if calm {
 		p.limits = vsr.Limits{Pipeline: 4, BatchRequests: 256, Queue: 4096}
 	}
@@ -132,6 +133,6 @@ func (p *plan) gather(clients int) {
 
 func (p *plan) limitWords() string {
 	l := &p.limits
-	return fmt.Sprintf("pipeline=%d queue=%d batch<=%d,%d", l.Pipeline, l.Queue, l.BatchRequests,
-		l.BatchBytes)
+	return fmt.Sprintf("pipeline=%d queue=%d batch<=%d,%d gather=%t", l.Pipeline, l.Queue,
+		l.BatchRequests, l.BatchBytes, p.gathers)
 }

@@ -142,14 +142,15 @@ type shape struct {
 
 // plan is what a seed has chosen.
 type plan struct {
-	rates  rates
-	shape  shape
-	timers vsr.Timers
-	limits vsr.Limits
-	atlas  atlas
-	space  space
-	front  front
-	season Season
+	rates   rates
+	shape   shape
+	timers  vsr.Timers
+	limits  vsr.Limits
+	gathers bool // replica.Config.Gather
+	atlas   atlas
+	space   space
+	front   front
+	season  Season
 	// modelled says that the model of traces has all that happens in the run.
 	modelled bool
 }

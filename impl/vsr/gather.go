@@ -1,0 +1,38 @@
+package vsr
+
+// Each op costs a WAL record on every replica and two messages for each backup, however small its
+// request is. A primary that is writing a prepare could not begin another write anyway. With
+// Config.Gather it therefore collects small requests until that write has ended and the host has
+// delivered all inputs at hand. The requests then share one op. No timer is involved, so a single
+// request on an idle group is not delayed. To the protocol the requests merely arrive later.
+
+// gatherBytes is the total size of bodies from which waiting saves too little. A request of that
+// size is prepared at once, and is not copied into a batch unless others are waiting.
+const gatherBytes = 64 << 10
+
+// PrepareGathered makes a primary prepare the requests that it has gathered, if
+// [Replica.Gathered] holds.
+type PrepareGathered struct{}
+
+func (PrepareGathered) isInput() {}
+
+// Gathered reports whether this primary has requests that wait only for [PrepareGathered].
+func (r *Replica) Gathered() bool {
+	return len(r.queue.requests) > 0 && len(r.appending) == 0 && r.transition == nil &&
+		!r.pipelineFull()
+}
+
+func (r *Replica) prepareGathered() {
+	if r.Gathered() {
+		r.prepareQueued()
+	}
+}
+
+func (r *Replica) gathers() bool { return r.config.Gather && r.config.Limits.BatchRequests > 1 }
+
+// keepsGathering reports whether the queue is still too small to be prepared unasked.
+func (r *Replica) keepsGathering() bool {
+	q, limits := &r.queue, &r.config.Limits
+	return r.gathers() && len(q.requests) < limits.BatchRequests &&
+		q.bytes < min(gatherBytes, limits.BatchBytes)
+}

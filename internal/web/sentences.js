@@ -54,7 +54,8 @@ export function sentenceOf(e, view, replicas, message) {
     leads = r === primary;
   /** @type {Record<string, string>} */
   const texts = {
-    ClientRequest: `${r} stores ${message ?? "a request"} as ${op} and sends it to the backups in a Prepare.`,
+    ClientRequest: `${r} numbers ${message ?? "a request"} as ${op} and sends it to the backups in a Prepare.`,
+    PrimaryStore: `${r} has stored its own copy of ${op}, which it sent earlier.`,
     ReceivePrepare: `${r} stores ${op} and acknowledges it with PrepareOK.`,
     PrimaryCommit: `A quorum has stored ${op}, so ${r} commits it.`,
     ReceiveCommit: `${r} learns that the log is committed up to op ${args.commit ?? 0}.`,

@@ -41,6 +41,17 @@ func TestEveryLinkHasItsTarget(t *testing.T) {
 	}
 }
 
+func TestEveryActionHasASentence(t *testing.T) {
+	t.Parallel()
+	source, err := os.ReadFile("../../traces/action.go")
+	require.NoError(t, err)
+	actions := regexp.MustCompile(`(?:Action|Event)\w+ += "(\w+)"`).FindAllSubmatch(source, -1)
+	require.Greater(t, len(actions), 20)
+	for _, action := range actions {
+		assert.Contains(t, web.Inline("sentences.js"), " "+string(action[1])+":")
+	}
+}
+
 func TestALinkWithoutATargetIsAnError(t *testing.T) {
 	t.Parallel()
 	_, err := web.References(fstest.MapFS{"docs/reference/messages.md": {

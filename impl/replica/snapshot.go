@@ -116,6 +116,10 @@ const groupsPerFile = 128
 // before it is too late.
 func (s *Storage) releaseLog() error {
 	s.mu.Lock()
+	if s.log.Files() == 1 && len(s.gone) == 0 && !s.log.Pressed() && !s.logLane.pressed.Load() {
+		s.mu.Unlock()
+		return nil // No file can go, so a pass over all groups would find nothing.
+	}
 	bases := make(map[wire.GroupID]wire.Op, len(s.records)+len(s.groups))
 	for id := range s.records { // no host yet
 		bases[id] = 0

@@ -65,15 +65,11 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
 	}
 	defer l.turn.Release(pipeDepth)
-	if l.conn != nil && l.pipe.fail(nil) != nil {
-		l.close()
-		l.session.Disconnected()
-	}
 	if ctx.Err() != nil { // Nothing is sent then, so nothing can have been done.
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
 	}
 	l.moves, l.refusedAt = 0, time.Time{}
-	if l.conn != nil && l.options.silent(l.address) {
+	if l.conn != nil && (l.options.silent(l.address) || l.pipe.fail(nil) != nil) {
 		l.close()
 		l.session.Disconnected()
 	}

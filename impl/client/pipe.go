@@ -50,9 +50,10 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	}
 	defer l.turn.Release(1)
 	p := l.pipe
-	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil {
+	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil || l.options.silent(l.address) {
 		return Outcome{}, false
 	}
+	defer l.options.watch(p.conn, l.address)()
 	stop := context.AfterFunc(ctx, func() { _ = p.fail(context.Cause(ctx)) })
 	reply := make(chan []byte, 1)
 

@@ -74,7 +74,11 @@ type Log struct {
 	segments, released []*segment
 	mark               Mark
 	failure            error
+	unread             bool // See [Store.Unread].
 }
+
+// cachedBytes is how much of its end a segment without readers keeps in the page cache.
+const cachedBytes = 16 << 20
 
 // Mark says how far the log reaches. A checkpoint takes it after Sync.
 func (l *Log) Mark() Mark { return l.mark }
@@ -95,29 +99,51 @@ func (l *Log) Bytes() int64 {
 // storage.ErrFull leaves the log as it was; Append may be called again. ErrPoisoned after an
 // earlier failure. Any other error is the disk's, and poisons.
 func (l *Log) Append(b Batch) error {
+	_, err := l.AppendRun([]Batch{b})
+	return err
+}
+
+// runBytes is the size at which [Log.AppendRun] ends a write.
+const runBytes = 128 << 10
+
+// AppendRun is [Log.Append] for the first batches that fit into one write to one segment. It returns
+// their number, which is at least 1 unless there is an error.
+func (l *Log) AppendRun(batches []Batch) (int, error) {
 	if l.failure != nil {
-		return l.poisoned("append to segment")
+		return 0, l.poisoned("append to segment")
 	}
-	if err := b.check(l.mark); err != nil {
-		return fmt.Errorf("append to segments of group %d: %w", l.config.Group, err)
+	if err := batches[0].check(l.mark); err != nil {
+		return 0, fmt.Errorf("append to segments of group %d: %w", l.config.Group, err)
 	}
-	s, err := l.room(b)
+	s, err := l.room(batches[0])
 	if err != nil {
-		return l.failed(fmt.Errorf("append to segment: %w", err))
+		return 0, l.failed(fmt.Errorf("append to segment: %w", err))
 	}
 	window := takeWindow()
 	defer windows.Put(window)
-	content, sum := b.encode(*window, l.config.Group, l.mark.Chain)
+	content, after, sums := (*window)[:0], l.mark, []wire.Checksum(nil)
+	for _, b := range batches {
+		if len(sums) > 0 && (len(content) >= runBytes || b.check(after) != nil ||
+			!l.config.Fits(s.covered+int64(len(content)), int64(len(b.Body)))) {
+			break
+		}
+		content = slices.Grow(content, int(b.bytes()))
+		encoded, sum := b.encode(content[len(content):], l.config.Group, after.Chain)
+		content, sums = content[:len(content)+len(encoded)], append(sums, sum)
+		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.next(), b.Timestamp, sum
+	}
 	*window, s.dirty = content, true
 	if _, err := s.file.WriteAt(content, s.covered); err != nil {
 		if back := l.undo(s); back != nil {
-			return l.poison(errors.Join(err, back))
+			return 0, l.poison(errors.Join(err, back))
 		}
-		return l.failed(fmt.Errorf("append to segment: %w", err))
+		return 0, l.failed(fmt.Errorf("append to segment: %w", err))
 	}
-	s.add(b, link{l.config.Group, l.mark.Chain, sum}, l.config.IndexBytes)
-	l.follow(s)
-	return nil
+	for i, sum := range sums {
+		s.add(batches[i], link{l.config.Group, l.mark.Chain, sum}, l.config.IndexBytes)
+		l.follow(s)
+	}
+	return len(sums), nil
 }
 
 // undo takes back what a failed write may have left: bytes, or a segment without any.
@@ -271,6 +297,9 @@ func (l *Log) closeFile(s *segment) error {
 	s.file = nil
 	if s.dirty {
 		storage.StartWriteback(f)
+		if l.unread && s.covered > cachedBytes {
+			storage.DropCache(f, s.covered-cachedBytes)
+		}
 	}
 	return f.Close()
 }

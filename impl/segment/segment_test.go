@@ -365,3 +365,25 @@ func benchmark(b *testing.B, then func(*segment.Log)) {
 	require.NoError(b, l.Close())
 	require.NoError(b, disk.Close())
 }
+
+func TestRunsLeaveTheSameFilesAsSingleAppends(t *testing.T) {
+	t.Parallel()
+	single, together := memdisk.New(1), memdisk.New(1)
+	want, batches := filled(t, single, 11)
+	l, _ := open(t, together, segment.Mark{})
+	var runs []int
+	for len(batches) > 0 {
+		n, err := l.AppendRun(append(batches[:len(batches):len(batches)], segment.Batch{}))
+		require.NoError(t, err)
+		runs, batches = append(runs, n), batches[n:]
+	}
+	require.NoError(t, l.Sync())
+	assert.Equal(t, []int{4, 4, 3}, runs, "a run ends with its segment, and before an invalid batch")
+	assert.Equal(t, want.Mark(), l.Mark())
+	names, err := single.List(directory)
+	require.NoError(t, err)
+	for _, name := range names {
+		name = directory + "/" + name
+		assert.Equal(t, single.Contents(name, false), together.Contents(name, false), name)
+	}
+}

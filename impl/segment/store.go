@@ -36,6 +36,10 @@ func (l Layout) Bytes() (sum int64) {
 // reads them. The reader calls only [Store.View], and [Store.Open] while the writer is idle.
 // Between calls a Store holds no open file.
 type Store struct {
+	// Unread says that consumers read another replica. Appended data then leaves the page cache early,
+	// so that it displaces no other partition's.
+	Unread atomic.Bool
+
 	log  *Log
 	view atomic.Pointer[Log]
 
@@ -94,6 +98,7 @@ func (s *Store) Open(layout Layout) error {
 // Update lets change append to the log, sync it or trim it, and then publishes the result.
 func (s *Store) Update(change func(*Log) error) error {
 	before := s.log.mark
+	s.log.unread = s.Unread.Load()
 	err := change(s.log)
 	if err != nil || s.log.mark != before { // The change may have cut or removed fetched bytes.
 		clear(s.fetched)

@@ -20,7 +20,8 @@ const (
 	nameTemporary = "new.tmp"
 	// sparesMax is how many released files are kept for use, sparesWanted how many stand by
 	// before prepares may take one: then a state record finds a file, and a snapshot its room.
-	sparesMax    = 4
+	// Filling a new spare stalls all writes, so a busy log must not lose one at each checkpoint.
+	sparesMax    = 7
 	sparesWanted = 3
 	// sparesKept is what MakeRoom leaves, for the state record.
 	sparesKept = 1

@@ -191,6 +191,10 @@ func (b *Bench) turn(ctx context.Context, t target, count int) (Result, error) {
 			c.Close()
 		}
 	}()
+	// A client's first request may open connections and sessions, which is not the workload.
+	for i := 0; i < len(clients) && err == nil; i++ {
+		err = clients[i].Submit(ctx, make([]byte, 16))
+	}
 	if err != nil {
 		return Result{}, err
 	}

@@ -36,8 +36,13 @@ func (m *Machine) materialise() error {
 		}
 		m.log = log
 	}
+	batches := make([]segment.Batch, len(m.tail))
 	for i := range m.tail {
-		if err := m.write(&m.tail[i]); err != nil {
+		batches[i] = m.tail[i].segmented()
+	}
+	for i := 0; i < len(batches); {
+		written, err := m.write(&m.tail[i], batches[i:])
+		if i += written; err != nil {
 			m.forget(m.log.Mark().Next) // What is in the files is not in the tail, too.
 			return err
 		}
@@ -50,16 +55,16 @@ func (m *Machine) materialise() error {
 	return nil
 }
 
-// write moves one batch. What an op has dropped before it ever got to a file is not written,
-// but the chain has it, as on a replica that had written it by then.
-func (m *Machine) write(r *record) error {
+// write moves some batches, of which r is the first. One that an op has dropped before it got to a
+// file is not written, but the chain has it, as on a replica that had written it by then.
+func (m *Machine) write(r *record, batches []segment.Batch) (int, error) {
 	if r.next <= m.start {
-		return m.log.Skip(r.segmented())
+		return 1, m.log.Skip(batches[0])
 	}
 	if r.offset == m.start && m.config.Defect != DefectStartInsideSegment {
 		m.log.Purge() // The start is where a segment begins; all before it has gone.
 	}
-	return m.log.Append(r.segmented())
+	return m.log.AppendRun(batches)
 }
 
 // Segments returns the log of the segment files, to be looked at. Nil without a disk, and before

@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"runtime/pprof"
 
 	"github.com/spf13/cobra"
@@ -115,6 +116,9 @@ error; 2 wrong usage or an invalid configuration.`,
 			_ = pprof.StartCPUProfile(out) // It fails only if a profile is already running.
 			defer pprof.StopCPUProfile()
 		}
+		// Little of a node's heap is live, so the garbage collector would run every few requests.
+		// Memory that is never touched makes it run less often, and is not resident itself.
+		defer runtime.KeepAlive(make([]byte, min(config.Run.Memory/16, 64<<20)))
 		n, err := node.Start(config, node.NewLog(config.Log, t.Stderr))
 		if err != nil {
 			return t.Fail(err)

@@ -37,6 +37,10 @@ type Broker struct {
 	catalogue *catalogue
 	connected connected
 	peers     peers
+	// heldLevel is the feature level that reconcile has pinned in this boot. levelDue reports that it
+	// has more to do.
+	heldLevel uint8
+	levelDue  bool
 	// nonce tells this boot from others. It is below 2^32, and not 0.
 	nonce uint64
 	// iggy says that the data directory was formatted for the Iggy profile.

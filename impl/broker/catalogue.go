@@ -38,6 +38,8 @@ type catalogue struct {
 	// a pending handover may be drained.
 	iggy, handingOver atomic.Bool
 	handovers         chan struct{}
+	// levels copies the machine's feature levels for other goroutines.
+	levels atomic.Pointer[metadata.Levels]
 	// founded is closed when this node has nothing to propose for a new cluster.
 	founded chan struct{}
 	// hashing bounds how many passwords are hashed at once.
@@ -72,6 +74,9 @@ func (c *catalogue) do(ctx context.Context, f func()) error { return c.group.sha
 // executed notes that an op of the metadata was executed here.
 func (c *catalogue) executed(op wire.Op) {
 	c.iggy.Store(c.machine.Iggy())
+	if old := c.levels.Load(); old == nil || *old != c.machine.Levels() {
+		c.levels.Store(new(c.machine.Levels()))
+	}
 	c.handingOver.Store(c.machine.HandingOver())
 	c.wakeHandovers()
 	c.mu.Lock()

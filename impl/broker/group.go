@@ -119,6 +119,7 @@ type Group struct {
 
 	gate    gate
 	keeping keeping
+	stopped stopped
 	// attendance is the metadata's; nil elsewhere.
 	attendance *attendance
 }
@@ -192,6 +193,10 @@ func (g *Group) ask(a asked) {
 	g.waiting[question{a.request.Client, a.request.Number, a.request.Operation}] = a
 	switch {
 	case !here || !g.admits(a.request):
+	case g.attendance != nil && protocol.Code(a.request.Code) == codeHoldsLevel &&
+		a.request.Operation == wire.OperationNonReplicated:
+		g.propose(metadata.OperationLevel, a.request.Body)
+		g.deliver(g.refusal(a.request, protocol.StatusOK))
 	case a.request.Operation == wire.OperationNonReplicated:
 		g.read(a.request)
 	default:
@@ -254,6 +259,7 @@ func (g *Group) moved(op wire.Op) {
 		g.broker.catalogue.executed(op) // Partitions may have come or gone.
 	}
 	g.keeping.note()
+	g.stopped = stopped{}
 	g.executed.raise(op)
 }
 

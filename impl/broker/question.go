@@ -58,6 +58,10 @@ func (s *Session) lookUp(ctx context.Context, code protocol.Code, body []byte, s
 		return nil, s.attachConsumer(ctx, body)
 	case protocol.CodeGetMe, protocol.CodeGetClient, protocol.CodeListClients:
 		return s.connections(ctx, code, body)
+	case protocol.CodeLevel:
+		return s.level(ctx, body)
+	case protocol.CodeBackup:
+		return s.backup(ctx, body)
 	case protocol.CodeSnapshot:
 		return s.diagnostics(ctx, body)
 	case protocol.CodeStats:

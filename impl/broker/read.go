@@ -57,10 +57,14 @@ func queryOf(machine statemachine.Machine) func(user, code uint32, body []byte) 
 
 // evaluate answers a query from the state machine. A poll does not return expired messages.
 func (g *Group) evaluate(user, code uint32, body []byte) ([]byte, protocol.Status) {
-	if k := &g.keeping; k.machine != nil {
-		k.machine.HideExpired(g.broker.around.Clock.Now(), expiryOf(k.as.Options))
+	machine, query := g.keeping.machine, g.query
+	if fork := g.committedFork(); fork != nil {
+		machine, query = fork, queryOf(fork)
 	}
-	return g.query(user, code, body)
+	if machine != nil {
+		machine.HideExpired(g.broker.around.Clock.Now(), expiryOf(g.keeping.as.Options))
+	}
+	return query(user, code, body)
 }
 
 // read answers a strict read of the group, now or when a round has ended.

@@ -25,7 +25,7 @@ const pollBytes = 4 << 20
 func (b *Broker) reconcile(ctx context.Context) error {
 	for {
 		var again time.Duration
-		if b.replaced.pending() {
+		if b.replaced.pending() || b.levelDue {
 			again = rejoinPause
 		}
 		if b.around.Clock.Wait(ctx, b.catalogue.changed, again); ctx.Err() != nil {
@@ -42,6 +42,9 @@ func (b *Broker) follow(ctx context.Context) error {
 	now, err := b.look(ctx)
 	if err != nil {
 		return nil // The context has ended, and with it everything.
+	}
+	if b.levelDue, err = b.holdLevel(*b.catalogue.levels.Load()); err != nil {
+		return err
 	}
 	b.strangers = slices.DeleteFunc(b.strangers, func(id wire.GroupID) bool { return id <= now.last })
 	if now.back {

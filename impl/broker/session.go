@@ -40,6 +40,8 @@ type Session struct {
 	reader     reader
 	version    uint64 // op of the catalogue that routes are of
 	roundRobin uint32
+	// export is the checkpoint that a backup is reading.
+	export export
 	// turn is what the current request has drawn from its topic's counter, or 0.
 	turn uint32
 }
@@ -115,6 +117,7 @@ func (s *Session) Close() {
 		b.catalogue.group.Ask(logout, &waiter{answered: make(chan struct{})})
 	}
 	b.connected.close(s.link)
+	s.export.close()
 }
 
 // answer is the reply to a request that entered no log.
@@ -200,5 +203,6 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 		admitted.Operation = metadata.OperationDeleteSegmentsOf
 		admitted.Body, err = s.withOffset(ctx, m.Body)
 	}
+	admitted.Operation = s.broker.catalogue.levels.Load().Gated(admitted.Operation)
 	return &admitted, token, err
 }

@@ -211,6 +211,16 @@ func (c *Client) Stats(ctx context.Context) (protocol.Stats, error) {
 	return stats, err
 }
 
+// Query sends a query with an encoded body to the node that the client is connected to, and
+// returns the encoded answer. It is for codes without a method, such as [protocol.CodeLevel].
+func (c *Client) Query(ctx context.Context, code protocol.Code, body []byte) ([]byte, error) {
+	ctx, cancel := c.limited(ctx)
+	defer cancel()
+	outcome := c.main.do(ctx, Request{Code: code, Body: body})
+	_, err := decodeReply(outcome, nil)
+	return outcome.Payload, err
+}
+
 // Ping asks for a sign of life of the node that the client is connected to.
 func (c *Client) Ping(ctx context.Context) error {
 	_, err := c.metadata(ctx, protocol.CodePing, nil, nil)

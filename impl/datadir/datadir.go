@@ -60,7 +60,7 @@ func Known(name string, directory bool) bool {
 	}
 	if len(parts) == 1 {
 		return name == superblock.FileA || name == superblock.FileB || name == "superblock.tmp" ||
-			name == Lock || strings.HasPrefix(name, "superblock.base-")
+			levelOf(name) > 0 || name == Lock || strings.HasPrefix(name, "superblock.base-")
 	}
 	return len(parts) == 2 && (parts[0] == Log || parts[0] == SetAside) ||
 		len(parts) == 4 && Known(strings.Join(parts[:3], "/"), true)

@@ -3,6 +3,7 @@
 //	superblock.a, superblock.b       the two copies of the superblock, written via superblock.tmp
 //	superblock.base-NAME.a and .b    the part of a large superblock that has not changed lately
 //	lock                             locked by the running process; it stays after a crash
+//	feature-level-N                  empty; a build without that level must not use the directory
 //	wal/                             the write-ahead log of all groups
 //	set-aside/                       committed ops that a group has lost; usually absent
 //	groups/GROUP/snapshots/          the snapshots of a group, 16 hexadecimal digits
@@ -11,5 +12,5 @@
 //
 // Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each
 // directory belongs to one group and one component. [Check] reports whether a directory can be a
-// data directory. The package knows no file format and changes nothing.
+// data directory. The package knows no file format, and only [PinLevel] changes anything.
 package datadir

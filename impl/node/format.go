@@ -58,7 +58,7 @@ func Format(directory string, id broker.Identity) (err error) {
 		}
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
-	if err := syncParents(directory, syncDirectory); err != nil {
+	if err := SyncParents(directory); err != nil {
 		return fmt.Errorf("format %s: %w", directory, err)
 	}
 	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
@@ -81,6 +81,9 @@ func makeDirectory(name string) error {
 	}
 	return os.MkdirAll(name, 0o750)
 }
+
+// SyncParents makes the path to a new file or directory durable.
+func SyncParents(name string) error { return syncParents(name, syncDirectory) }
 
 // syncParents makes the path to a directory durable: each name in it is an entry of its parent. It
 // syncs all parents, because an earlier attempt or the operator may have just created them.

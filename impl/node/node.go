@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -45,6 +46,7 @@ type Node struct {
 	admin   *admin
 	started time.Time
 	seed    uint64
+	level   uint8 // The feature level that the directory had at the boot.
 	// work runs lanes and shards; its context ends with the first failure, or with stop.
 	work *errgroup.Group
 	ctx  context.Context
@@ -145,6 +147,12 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 	}
 	if n.disk, err = open(n.config.DataDir); err != nil {
 		return err
+	}
+	if n.level, err = datadir.Level(n.disk); err == nil {
+		err = datadir.CheckLevel(n.config.DataDir, n.level, metadata.LevelMax())
+	}
+	if err != nil {
+		return fmt.Errorf("data_dir: %w", err)
 	}
 	if err := checkDirectory(n.disk, n.config.DataDir, n.identity()); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
@@ -252,6 +260,7 @@ func (n *Node) openSockets(l listeners) error {
 	n.mesh, err = transport.OpenMesh(transport.MeshConfig{
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
 		ServerTLS: meshServer, ClientTLS: meshClient, Receive: n.broker.Receive, Log: n.log,
+		LevelMin: n.level, LevelMax: metadata.LevelMax(),
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),

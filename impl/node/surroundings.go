@@ -109,6 +109,12 @@ func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 // Connected implements [broker.Network].
 func (w network) Connected(to wire.ReplicaID) bool { return w.node.mesh.Connected(to) }
 
+// PeerLevel is [transport.Mesh.PeerLevel].
+func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.node.mesh.PeerLevel(of) }
+
+// RequireLevel is [transport.Mesh.RequireLevel].
+func (w network) RequireLevel(level uint8) { w.node.mesh.RequireLevel(level) }
+
 // session is the broker's, as a socket's.
 type session struct{ *broker.Session }
 

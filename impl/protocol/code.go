@@ -75,6 +75,14 @@ const (
 	// CodeSendNumbered is a send that the partition deduplicates: [NumberedSend], answered by
 	// [SendReply]. Apache Iggy does not have it.
 	CodeSendNumbered Code = 0x4000_0003
+	// CodeLevel asks for the feature levels. The answer has one byte for the enabled level, one for
+	// the proposed level, and one for the highest level of each node, or 0 if it is not connected.
+	// With a body of one byte, root proposes that level if all nodes have it.
+	CodeLevel Code = 0x4000_0010
+	// CodeBackup lets root read a current checkpoint of a group: the snapshot, then its segments. The
+	// body is a group and a position. The answer is the checkpoint's op, its size, and some of its
+	// bytes from that position on. Numbers have 8 bytes. A group without ops has op 0.
+	CodeBackup Code = 0x4000_0011
 )
 
 // codeLinearizable is the bit that [Code.Linearizable] sets.
@@ -199,6 +207,8 @@ var codeRows = map[Code]codeRow{
 	CodeOffsetRouting:     {"offset_routing", asked},
 	CodeFindPrimary:       {"find_primary", asked},
 	CodeAttach:            {"attach", asked},
+	CodeLevel:             {"level", asked},
+	CodeBackup:            {"backup", asked},
 	CodeSendNumbered:      {"send_numbered", OperationSendNumbered},
 }
 

@@ -42,7 +42,7 @@ func (h *Host) watchOutage() {
 		if op == o.lacks && view != o.lacksIn && !o.loggedLacks {
 			o.loggedLacks = true
 			log.Error("the group cannot start a view: no replica has supplied an op that may be "+
-				"committed; start all replicas, or restore the files of one that held it",
+				"committed; start all replicas, or see 'viewstamp give-up --help'",
 				"group", group, "op", op)
 		}
 		o.lacks, o.lacksIn = op, view
@@ -50,6 +50,6 @@ func (h *Host) watchOutage() {
 	if h.core.Refused(vsr.RefuseDivergence) > o.diverged && !o.loggedDiverged {
 		o.loggedDiverged = true
 		log.Error("the group cannot start a view: the merged logs lack a committed op; start all "+
-			"replicas, or restore the files of one that held it", "group", group)
+			"replicas, or see 'viewstamp give-up --help'", "group", group)
 	}
 }

@@ -52,3 +52,8 @@ func (s *Sessions) Restore(snapshot []byte) error {
 func (s *Sessions) snapshotter() Snapshotter {
 	return s.machine.(Snapshotter) //nolint:forcetypeassert // checked by NewSessions
 }
+
+// Fork returns a copy of the client table in front of a copy of the machine.
+func (s *Sessions) Fork(machine Machine) *Sessions {
+	return &Sessions{machine: machine, table: s.table.Clone()}
+}

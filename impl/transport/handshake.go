@@ -8,13 +8,14 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 const (
-	helloMagic = "vsmesh\x00\x03" // The last byte is the version: of the handshake, and of all ops.
+	helloMagic = "vsmesh\x00\x03" // The last byte is the version. Feature levels cover the rest.
 	helloBytes = 64
 	nonceBytes = 32
 	proofBytes = sha256.Size
@@ -41,6 +42,8 @@ const (
 	VerdictCount
 	// VerdictProof: it does not have the cluster's key.
 	VerdictProof
+	// VerdictLevel: the two nodes have no feature level in common.
+	VerdictLevel
 )
 
 var verdictNames = [...]string{
@@ -51,6 +54,7 @@ var verdictNames = [...]string{
 	VerdictAddressee: "another replica is expected at this address",
 	VerdictCount:     "the replica counts differ",
 	VerdictProof:     "another key",
+	VerdictLevel:     "no feature level in common: upgrade the node with the older release",
 }
 
 // String returns the reason in a few words.
@@ -73,6 +77,32 @@ type identity struct {
 	replica wire.ReplicaID
 	count   int
 	key     []byte
+	levels  *levels
+}
+
+// levels is the range of feature levels in which a node can work with a peer (R25).
+type levels struct {
+	min atomic.Uint32
+	max uint8
+	// peers has the highest level of each node, from the last handshake that this node dialed.
+	peers [wire.NoReplica]atomic.Uint32
+}
+
+// RequireLevel refuses nodes without a feature level from now on, and sends them nothing more.
+func (m *Mesh) RequireLevel(level uint8) { m.self.levels.min.Store(uint32(level)) }
+
+// PeerLevel returns the highest feature level of a node, or 0 if it is not connected.
+func (m *Mesh) PeerLevel(of wire.ReplicaID) uint8 {
+	if !m.Connected(of) {
+		return 0
+	}
+	return uint8(m.self.levels.peers[of].Load())
+}
+
+func (id identity) hello(to wire.ReplicaID) []byte {
+	return hello{
+		id.cluster, id.replica, to, id.count, uint8(id.levels.min.Load()), id.levels.max,
+	}.encode()
 }
 
 // hello is an identity and whom it is for.
@@ -81,6 +111,8 @@ type hello struct {
 	replica wire.ReplicaID
 	to      wire.ReplicaID
 	count   int
+	// levelMin and levelMax are the sender's range of feature levels.
+	levelMin, levelMax uint8
 }
 
 // encode draws a fresh nonce.
@@ -89,7 +121,7 @@ func (h hello) encode() []byte {
 	b = append(b, helloMagic...)
 	b = binary.LittleEndian.AppendUint64(b, h.cluster.Lo)
 	b = binary.LittleEndian.AppendUint64(b, h.cluster.Hi)
-	b = append(b, byte(h.replica), byte(h.to), byte(h.count), 0, 0, 0, 0, 0)
+	b = append(b, byte(h.replica), byte(h.to), byte(h.count), h.levelMin, h.levelMax, 0, 0, 0)
 	b = b[:helloBytes]
 	_, _ = rand.Read(b[helloBytes-nonceBytes:]) // It never fails; the program ends if it does.
 	return b
@@ -104,6 +136,7 @@ func decodeHello(b []byte) (hello, Verdict) {
 			Lo: binary.LittleEndian.Uint64(b[8:]), Hi: binary.LittleEndian.Uint64(b[16:]),
 		},
 		replica: wire.ReplicaID(b[24]), to: wire.ReplicaID(b[25]), count: int(b[26]),
+		levelMin: b[27], levelMax: b[28],
 	}, VerdictWelcome
 }
 
@@ -118,6 +151,8 @@ func (id identity) check(h hello) Verdict {
 		return VerdictReplica
 	case h.to != id.replica:
 		return VerdictAddressee
+	case h.levelMin > id.levels.max || uint32(h.levelMax) < id.levels.min.Load():
+		return VerdictLevel
 	}
 	return VerdictWelcome
 }
@@ -137,7 +172,7 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) e
 	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
 		return err
 	}
-	mine := hello{cluster: id.cluster, replica: id.replica, to: to, count: id.count}.encode()
+	mine := id.hello(to)
 	if _, err := conn.Write(mine); err != nil {
 		return err
 	}
@@ -168,6 +203,7 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) e
 	if err := readVerdict(conn); err != nil {
 		return err
 	}
+	id.levels.peers[to].Store(uint32(h.levelMax))
 	return conn.SetDeadline(time.Time{})
 }
 
@@ -200,9 +236,7 @@ func (id identity) accept(conn net.Conn, limit time.Duration) (wire.ReplicaID, e
 	if verdict != VerdictWelcome {
 		return 0, refuse(conn, verdict)
 	}
-	mine := hello{
-		cluster: id.cluster, replica: id.replica, to: h.replica, count: id.count,
-	}.encode()
+	mine := id.hello(h.replica)
 	answer := append([]byte{byte(VerdictWelcome)}, mine...)
 	answer = append(answer, id.proof(labelListener, theirs, mine)...)
 	if _, err := conn.Write(answer); err != nil {

@@ -35,6 +35,8 @@ type MeshConfig struct {
 	Receive func(from wire.ReplicaID, m wire.Message)
 	Log     *slog.Logger
 	Limits  MeshLimits
+	// LevelMin is the feature level that a peer must have, and LevelMax the highest of this node.
+	LevelMin, LevelMax uint8
 }
 
 // MeshLimits bound what one peer may cost. Zero fields stand for the defaults.
@@ -119,11 +121,14 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 		config: config, done: done, stop: stop,
 		self: identity{
 			cluster: config.Cluster, replica: config.Replica, count: count, key: config.Key,
+			levels: &levels{max: config.LevelMax},
 		},
 		links:    make([]*link, count),
 		pending:  make(chan struct{}, config.Limits.Pending),
 		accepted: make(map[wire.ReplicaID]net.Conn),
 	}
+	m.RequireLevel(config.LevelMin)
+	m.self.levels.peers[config.Replica].Store(uint32(config.LevelMax))
 	for r := range count {
 		if wire.ReplicaID(r) == config.Replica {
 			continue
@@ -155,6 +160,10 @@ func (m *Mesh) Flush() {
 func (m *Mesh) Queue(to wire.ReplicaID, head, body []byte) bool {
 	if int(to) >= len(m.links) || m.links[to] == nil {
 		m.stats.dropped[DropUnknown].Add(1)
+		return false
+	}
+	if l := m.self.levels; l.peers[to].Load() < l.min.Load() {
+		m.stats.dropped[DropDisconnected].Add(1)
 		return false
 	}
 	return m.links[to].queue(head, body)

@@ -106,6 +106,8 @@
 //	of each member of each consumer group: 1 if it hands over, else 0
 //	of each handover, to the checksum: group 8 | consumer group 4 | client 16 | generation 8
 //
+// Once a feature level above 1 is proposed, "VMDL" and the three bytes of [Levels] come first.
+//
 // The snapshot records the limits because the state depends on them. The checksum detects
 // accidental damage only. Before it allocates, Restore also checks the invariants, and checks each
 // count against the remaining bytes.

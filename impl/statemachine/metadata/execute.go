@@ -67,6 +67,10 @@ func (e *execution) execute(
 	switch op { //nolint:exhaustive // the others are refused, or not the catalogue's
 	case protocol.OperationCreateStream:
 		return answeredIn(&e.requests.create, body, e.onCreateStream)
+	case operationTrial:
+		if trial != "" {
+			return answered(body, e.onTrial)
+		}
 	case protocol.OperationCreateTopic, OperationCreateTopic2:
 		return answered(body, e.onCreateTopic)
 	case protocol.OperationCreateGroup:
@@ -106,6 +110,8 @@ func (e *execution) change(op wire.Operation, body []byte) protocol.Status {
 		return done(body, e.changeGroup((*topic).deleteGroup))
 	case OperationEndHandovers:
 		return e.endHandovers(body)
+	case OperationLevel:
+		return e.levels.record(body)
 	case OperationAdoptIggy:
 		return e.adoptIggy()
 	case protocol.OperationJoinGroup, OperationJoinWithHandover:

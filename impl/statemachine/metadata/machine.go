@@ -27,6 +27,7 @@ type Machine struct {
 	// what SessionEnded need not look for.
 	joined map[wire.ClientID]struct{}
 
+	levels    Levels
 	iggy      bool
 	handovers map[Cursor]Handover
 
@@ -54,6 +55,7 @@ func New(limits Limits) *Machine {
 		tokens: map[credentials.Digest]*token{}, nextGroup: MetadataGroup + 1,
 		homes: map[wire.GroupID]home{}, feed: newFeed(), joined: map[wire.ClientID]struct{}{},
 		results: make(map[protocol.Status][]byte), handovers: map[Cursor]Handover{},
+		levels: Levels{Enabled: 1, Proposed: 1},
 	}
 	m.users.add(newRoot())
 	return m

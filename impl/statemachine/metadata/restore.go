@@ -55,6 +55,10 @@ func (m *Machine) restore(r *reader) error {
 	end := size - snapshotChecksumBytes
 	tail := reader{left: r.left[end:]}
 	want, got := wire.ChecksumOf(r.left[:end]), wire.Checksum{Lo: tail.u64(), Hi: tail.u64()}
+	if r.left = r.left[:end]; string(r.left[:len(levelsMagic)]) == levelsMagic {
+		r.bytes(int64(len(levelsMagic)))
+		m.levels = Levels{Enabled: max(r.u8(), 1), Proposed: r.u8(), Holders: r.u8()}
+	}
 	magic := string(r.left[:len(snapshotMagic)])
 	if magic != snapshotMagic && magic != extendedMagic {
 		return damaged("it begins with %q, expected %q or %q", magic, snapshotMagic, extendedMagic)
@@ -62,7 +66,7 @@ func (m *Machine) restore(r *reader) error {
 	if got != want {
 		return damaged("checksum %v, expected %v", got, want)
 	}
-	r.left = r.left[len(snapshotMagic):end]
+	r.left = r.left[len(snapshotMagic):]
 	m.iggy = magic == extendedMagic && r.u8() == 1
 	for _, limit := range m.limits.fields() {
 		*limit = r.u32()

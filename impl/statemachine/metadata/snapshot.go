@@ -65,6 +65,9 @@ func appendLabel(dst []byte, l *label) []byte {
 }
 
 func (m *Machine) appendState(dst []byte) []byte {
+	if l := m.levels; l.Proposed > 1 {
+		dst = append(append(dst, levelsMagic...), l.Enabled, l.Proposed, l.Holders)
+	}
 	extension := m.appendExtension(nil)
 	if m.iggy || slices.ContainsFunc(extension, func(b byte) bool { return b != 0 }) {
 		dst = append(append(dst, extendedMagic...), flagByte(m.iggy))

@@ -151,11 +151,11 @@ func (f *clientFlags) options(recorder *client.Recorder) (client.Options, error)
 func (t *tool) withClient(
 	command *cobra.Command, f *clientFlags, do func(context.Context, *client.Client) error,
 ) error {
-	if err := t.Outputs(command, nil, "history"); err != nil {
-		return err
-	}
 	var recorder *client.Recorder
 	if f.history != "" {
+		if err := t.Outputs(command, nil, "history"); err != nil {
+			return err
+		}
 		recorder = &client.Recorder{}
 	}
 	options, err := f.options(recorder)

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/lin"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/play"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/recovery"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/report"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
@@ -69,6 +70,7 @@ func New(env *cli.Env) *cobra.Command {
 	)
 	group("broker", "Run and use the message broker:",
 		append(server.Commands(env), client.Command(env))...)
+	group("recovery", "Upgrade, back up and recover the broker:", recovery.Commands(env)...)
 	root.AddCommand(version(env))
 	cli.UnifyDurations(root)
 	return root

@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -41,6 +42,7 @@ func version(env *cli.Env) *cobra.Command {
 
 // buildText describes this build. It is all that --version prints.
 func buildText() string {
-	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\n", verify.Version(),
-		cmp.Or(verify.Revision(), "unknown"), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("viewstamp %s\ncommit    %s\nbuilt     %s %s/%s\nfeatures  level %d\n",
+		verify.Version(), cmp.Or(verify.Revision(), "unknown"), runtime.Version(), runtime.GOOS,
+		runtime.GOARCH, metadata.LevelMax())
 }

@@ -1,0 +1,2 @@
+// Package recovery has the commands level, backup, rebuild and give-up.
+package recovery

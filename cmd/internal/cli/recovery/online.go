@@ -1,0 +1,87 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	connect "github.com/viewstamp/viewstamp/cmd/internal/cli/client"
+	"github.com/viewstamp/viewstamp/cmd/internal/recovery"
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+const exitHelp = "Exit status: 0 done; 1 refused or failed; 2 wrong usage."
+
+// Commands returns level, backup, rebuild and give-up.
+func Commands(env *cli.Env) []*cobra.Command {
+	backup := &cobra.Command{
+		Use: "backup", Short: "create, verify and restore backups", RunE: cli.Group,
+		Args: cobra.ArbitraryArgs,
+	}
+	backup.AddCommand(create(env), verify(env), restore(env))
+	return []*cobra.Command{level(env), backup, rebuild(env, false), rebuild(env, true)}
+}
+
+func create(env *cli.Env) *cobra.Command {
+	return connect.Connected(env, &cobra.Command{
+		Use: "create FILE", Short: "back up a running cluster", Args: cli.One("a new file"),
+		Long: cli.LongWithStatus(
+			`Copy a running cluster to FILE, and verify the copy. It has every write that was acknowledged
+before the command began. Log in as root. FILE holds all messages and the password hashes.`,
+			exitHelp, "viewstamp backup create monday.backup"),
+	}, func(ctx context.Context, c *client.Client, args []string) error {
+		summary, err := recovery.Create(ctx, c, args[0])
+		if err == nil {
+			fmt.Fprintln(env.Stdout, "created and verified", summary)
+		}
+		return err
+	})
+}
+
+func level(env *cli.Env) *cobra.Command {
+	command := &cobra.Command{
+		Use: "level", Short: "show or raise the feature level of a cluster", Args: cli.None,
+		Long: cli.LongWithStatus(
+			`Show the feature level that the cluster uses, and the highest level of each node. Nodes can
+go back to an older release as long as it has the cluster's level. --enable ends an upgrade,
+and cannot be undone. It needs the user root, and all nodes must run.`,
+			exitHelp, "viewstamp level", "viewstamp level --enable 2"),
+	}
+	want := command.Flags().Uint8("enable", 0, "enable this level, and wait until it is in use")
+	run := func(ctx context.Context, c *client.Client, _ []string) error {
+		for body, tries := []byte(nil), 0; ; body, tries = []byte{*want}, tries+1 {
+			levels, err := c.Query(ctx, protocol.CodeLevel, body)
+			if err != nil || len(levels) < 3 {
+				return errors.Join(errors.New("ask for the feature levels"), err)
+			}
+			enabled, nodes := levels[0], levels[2:]
+			lacking := slices.IndexFunc(nodes, func(has byte) bool { return has < *want })
+			if *want > enabled && lacking < 0 && tries < 600 {
+				time.Sleep(100 * time.Millisecond)
+				continue
+			}
+			fmt.Fprintf(env.Stdout, "enabled   level %d\nrequired  level %d\n", enabled, levels[1])
+			for i, has := range nodes {
+				text := map[bool]string{true: "not connected", false: fmt.Sprint("up to level ", has)}
+				fmt.Fprintf(env.Stdout, "node %d    %s\n", i, text[has == 0])
+			}
+			switch {
+			case *want > enabled && lacking < 0:
+				return errors.New("not all nodes have confirmed the level yet: see their logs")
+			case *want > enabled:
+				return fmt.Errorf("level %d is not enabled: start node %d with a release that has it",
+					*want, lacking)
+			case *want != 0 && *want < enabled:
+				return fmt.Errorf("level %d is enabled, and a level cannot be lowered", enabled)
+			}
+			return nil
+		}
+	}
+	return connect.Connected(env, command, run)
+}

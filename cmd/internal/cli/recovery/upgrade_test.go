@@ -1,0 +1,138 @@
+package recovery_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// Two builds serve together under load, up and back down. No send fails. The operation of level 2
+// trims a stream's name, so a replica that did not know it would lack the stream.
+func TestRollingUpgradeAndDowngrade(t *testing.T) {
+	old := drill(t)
+	next := build(t, "next", root, trialFlag)
+	c := startCluster(t, old)
+	load := c.startLoad()
+	roll := func(program string, nodes ...int) {
+		for _, i := range nodes {
+			c.stop(i)
+			load.advance(5)
+			c.start(i, program)
+			c.ready()
+			load.advance(5)
+		}
+	}
+	roll(next, 0, 1)
+	c.refused("start node 2 with a release that has it", "level", "--enable", "2")
+	c.must("client", "stream", "create", " mixed ", "--address", c.clients[0])
+	roll(next, 2)
+	c.must("client", "stream", "create", " upgraded ")
+	assert.Contains(t, c.must("level"), "enabled   level 1\nrequired  level 1\n")
+	roll(old, 2, 1, 0)
+	roll(next, 0, 1, 2)
+
+	assert.Contains(t, c.must("level", "--enable", "2"), "enabled   level 2\n")
+	c.refused("cannot be lowered", "level", "--enable", "1")
+	c.must("client", "stream", "create", " gated ")
+	for _, address := range c.clients {
+		list := c.must("client", "--json", "stream", "list", "--address", address)
+		for _, name := range []string{`" mixed "`, `" upgraded "`, `"gated"`} {
+			assert.Contains(t, list, name)
+		}
+	}
+
+	// The old build refuses its directory, a backup of the cluster, and with a new disk the peers.
+	out, status := c.runAs(nil, next, "backup", "create", "level2")
+	require.Zero(t, status, out)
+	c.refused("needs feature level 2, but this build has only level 1", "backup", "verify", "level2")
+	c.stop(2)
+	c.refused("needs feature level 2, but this build has only level 1", "serve", "--config",
+		c.config(2))
+	require.NoError(t, os.RemoveAll(c.dirs[2]))
+	c.format(2, "--replace")
+	c.start(2, old)
+	c.logs(2, "no feature level in common")
+	assert.False(t, c.isReady(2))
+	roll(next, 2)
+	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-2"))
+	load.stop()
+	c.holds(load.acknowledged())
+}
+
+// Release 42e5bda has an older handshake, so the upgrade stops all nodes.
+func TestUpgradeFromTheFirstRelease(t *testing.T) {
+	current := drill(t)
+	archive, err := exec.CommandContext(t.Context(), "git", "-c", "safe.directory=*", "-C", root,
+		"archive", "42e5bda").Output()
+	if err != nil && os.Getenv("CI") == "" {
+		t.Skipf("this test needs git and the commit 42e5bda in the history: %v", err)
+	}
+	require.NoError(t, err, "CI needs a clone with the full history")
+	unpack := exec.CommandContext(t.Context(), "tar", "-x")
+	unpack.Dir, unpack.Stdin = t.TempDir(), bytes.NewReader(archive)
+	require.NoError(t, unpack.Run())
+	released := build(t, "released", unpack.Dir, "-trimpath", "-buildvcs=false")
+
+	c := startCluster(t, released)
+	c.program = current
+	load := c.startOldLoad(released)
+	for i := range 3 {
+		c.stop(i)
+	}
+	acknowledged := load()
+	c.start(0, current)
+	c.start(1, released)
+	c.logs(0, "another protocol")
+	c.kill(1)
+	c.start(1, current)
+	c.start(2, current)
+	c.ready()
+	assert.Contains(t, c.must("level"), "enabled   level 1\n")
+	c.holds(acknowledged)
+	after := c.startLoad()
+	c.stop(0)
+	after.advance(5)
+	c.start(0, current)
+	c.ready()
+	after.stop()
+	c.holds(after.acknowledged())
+}
+
+// startOldLoad sends with a release's own client. The result stops it, and returns the counts of
+// acknowledged messages.
+func (c *cluster) startOldLoad(program string) func() map[string]int {
+	acked := map[string]int{}
+	round := func(n int) bool {
+		for _, topic := range topics {
+			command := exec.CommandContext(c.t.Context(), program, "client", "send", "s", topic,
+				"--timeout", map[bool]string{true: "60s", false: "2s"}[n < 5])
+			command.Env = []string{
+				"VIEWSTAMP_ADDRESS=" + strings.Join(c.clients, ","), "VIEWSTAMP_PASSWORD=" + password,
+			}
+			command.Stdin = strings.NewReader(payload(topic, n) + "\n")
+			if command.Run() != nil {
+				return false
+			}
+			acked[topic] = n + 1
+		}
+		return true
+	}
+	for n := range 5 {
+		require.True(c.t, round(n))
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		n := 5
+		for round(n) { // Until the nodes have stopped.
+			n++
+		}
+	}()
+	return func() map[string]int { <-done; return acked }
+}

@@ -1,0 +1,124 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io/fs"
+
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/segment"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// exportChunk is how many bytes of a checkpoint one answer holds at most.
+const exportChunk = 1 << 20
+
+// export is a checkpoint that a backup is reading. Its files are open, so later checkpoints and
+// retention may remove them meanwhile.
+type export struct {
+	group    wire.GroupID
+	op       wire.Op
+	snapshot []byte
+	image    *segment.Image
+}
+
+func (e *export) close() {
+	if e.image != nil {
+		_ = e.image.Close() // It was only read.
+	}
+	*e = export{}
+}
+
+// backup answers [protocol.CodeBackup]. A checkpoint holds password hashes or messages whatever
+// their permissions, so only root may read one.
+func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Status) {
+	if s.user != metadata.RootID {
+		return nil, protocol.StatusUnauthorized
+	}
+	if len(body) != 16 {
+		return nil, protocol.StatusInvalidFormat
+	}
+	e, le := &s.export, binary.LittleEndian
+	id, at := wire.GroupID(le.Uint64(body)), le.Uint64(body[8:])
+	if at == 0 || e.image == nil || e.group != id {
+		e.close()
+		if status := s.openExport(ctx, id); status != protocol.StatusOK {
+			return nil, status
+		}
+	}
+	head := uint64(len(e.snapshot))
+	size := head + uint64(e.image.Bytes())
+	answer := le.AppendUint64(le.AppendUint64(nil, uint64(e.op)), size)
+	if at < head || at >= size {
+		return append(answer, e.snapshot[min(at, head):][:min(head-min(at, head), exportChunk)]...), 0
+	}
+	chunk := make([]byte, min(size-at, exportChunk))
+	if _, err := e.image.ReadAt(chunk, int64(at-head)); err != nil {
+		s.broker.config.Log.Warn("a backup cannot read a segment", "group", id, "reason", err)
+		return nil, protocol.StatusNotAccepted
+	}
+	return append(answer, chunk...), protocol.StatusOK
+}
+
+// openExport opens a checkpoint that covers every op that the group has acknowledged so far.
+func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Status {
+	b, e := s.broker, &s.export
+	g := b.Group(id)
+	if g == nil {
+		gone := false
+		if b.catalogue.do(ctx, func() {
+			_, exists := b.catalogue.machine.Group(id)
+			gone = !exists && id <= b.catalogue.machine.LastGroup()
+		}) == nil && gone {
+			return protocol.StatusPartitionNotFound
+		}
+		return protocol.StatusNotAccepted
+	}
+	committed := s.readStrictly(ctx, g, codeSettle, nil)
+	if committed.Status != 0 {
+		return protocol.StatusNotAccepted
+	}
+	var covered wire.Op
+	for ; ; s.pause(ctx) {
+		hosted := false
+		if g.shard.Do(ctx, func() {
+			if hosted = g.host != nil; hosted {
+				if covered = g.host.Checkpoint().Op; covered < committed.Op {
+					g.host.Cover()
+				}
+			}
+		}) != nil || !hosted || ctx.Err() != nil {
+			return protocol.StatusNotAccepted
+		}
+		if covered >= committed.Op {
+			break
+		}
+	}
+	if err := e.open(b, id, covered); err != nil {
+		if !errors.Is(err, fs.ErrNotExist) { // Else a newer checkpoint has just replaced it.
+			b.config.Log.Warn("a backup cannot read a checkpoint", "group", id, "reason", err)
+		}
+		return protocol.StatusNotAccepted
+	}
+	return protocol.StatusOK
+}
+
+func (e *export) open(b *Broker, id wire.GroupID, op wire.Op) (err error) {
+	var snapshot checkpoint.Snapshot
+	if e.group, e.op = id, op; op > 0 {
+		if e.snapshot, err = checkpoint.Load(b.around.Disk, datadir.Snapshots(id), op); err == nil {
+			snapshot, _, err = checkpoint.Decode(e.snapshot, b.cluster, id)
+		}
+	}
+	if err == nil {
+		mark, _ := partition.MarkOf(snapshot.State) // The metadata has no segments.
+		e.image, err = segment.OpenImage(b.around.Disk,
+			segment.DefaultConfig(datadir.Segments(id), id), mark)
+	}
+	return err
+}

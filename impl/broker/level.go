@@ -1,0 +1,85 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// codeHoldsLevel asks the metadata's primary to propose its body as a [metadata.OperationLevel].
+const codeHoldsLevel protocol.Code = 0x4000_0130
+
+// leveled is a [Network] whose peers may run other builds.
+type leveled interface {
+	// PeerLevel returns the highest feature level of a node, or 0 if the node is not connected.
+	PeerLevel(wire.ReplicaID) uint8
+	// RequireLevel ends all sending to nodes that lack a level.
+	RequireLevel(uint8)
+}
+
+// holdLevel follows the feature levels of the metadata (R25). The node first makes sure that no
+// older build can start on its directory or get its messages, and only then reports the level. It
+// returns whether it must be called again soon.
+//
+// Errors: this build lacks the level; the disk's. The process must end.
+func (b *Broker) holdLevel(l metadata.Levels) (again bool, err error) {
+	if l.Proposed > max(b.heldLevel, 1) {
+		if err := datadir.CheckLevel("the cluster", l.Proposed, metadata.LevelMax()); err != nil {
+			return false, err
+		}
+		if err := datadir.PinLevel(b.around.Disk, l.Proposed); errors.Is(err, storage.ErrFull) {
+			return true, nil
+		} else if err != nil {
+			return false, fmt.Errorf("record feature level %d: %w", l.Proposed, err)
+		}
+		if network, ok := b.around.Network.(leveled); ok {
+			network.RequireLevel(l.Proposed)
+		}
+		b.heldLevel = l.Proposed
+		b.config.Log.Info("this node now requires a feature level", "feature_level", l.Proposed)
+	}
+	if again = l.Enabled < l.Proposed && l.Holders&(1<<b.config.Replica) == 0; again {
+		b.reportLevel(l.Proposed, b.config.Replica)
+	}
+	return again, nil
+}
+
+// reportLevel does not wait for the outcome. The caller repeats it until the log shows the level.
+func (b *Broker) reportLevel(level uint8, holder wire.ReplicaID) {
+	b.catalogue.group.Ask(&wire.Request{
+		Cluster: b.cluster, Client: b.drawClient(), Number: 1, Code: uint32(codeHoldsLevel),
+		Operation: wire.OperationNonReplicated,
+		Body:      []byte{level, byte(holder), byte(len(b.config.Addresses))},
+	}, &waiter{answered: make(chan struct{})})
+}
+
+// level answers [protocol.CodeLevel]. It proposes a level only if every node is connected and has
+// it, because a node without the level would have to stop.
+func (s *Session) level(ctx context.Context, body []byte) ([]byte, protocol.Status) {
+	b := s.broker
+	if len(body) > 0 && s.user != metadata.RootID {
+		return nil, protocol.StatusUnauthorized
+	}
+	if !s.synchronize(ctx, true) || b.catalogue.reach(ctx, s.seen) != nil {
+		return nil, protocol.StatusNotAccepted
+	}
+	l, lowest := b.catalogue.levels.Load(), metadata.LevelMax()
+	answer := []byte{l.Enabled, l.Proposed}
+	for id := range wire.ReplicaID(len(b.config.Addresses)) {
+		has := metadata.LevelMax()
+		if network, ok := b.around.Network.(leveled); ok {
+			has = network.PeerLevel(id)
+		}
+		answer, lowest = append(answer, has), min(lowest, has)
+	}
+	if len(body) == 1 && body[0] > l.Enabled && body[0] <= lowest {
+		b.reportLevel(body[0], wire.NoReplica)
+	}
+	return answer, protocol.StatusOK
+}

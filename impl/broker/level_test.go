@@ -1,0 +1,33 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A node can be downgraded just before it executes the proposal of a level.
+func TestABuildWithoutAProposedLevelStopsAndDoesNotConfirmIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.pass(50)
+	p := w.processes[0]
+	p.catalogue.machine.Execute(&wire.Prepare{
+		Header: wire.PrepareHeader{Operation: metadata.OperationLevel},
+		Body:   []byte{2, byte(wire.NoReplica), 1},
+	})
+	p.catalogue.executed(0)
+	head := p.catalogue.group.host.Standing().Head
+	require.ErrorContains(t, p.follow(t.Context()),
+		"the cluster needs feature level 2, but this build has only level 1")
+	assert.Zero(t, p.catalogue.group.host.Unprepared())
+	assert.Equal(t, head, p.catalogue.group.host.Standing().Head)
+	level, err := datadir.Level(p.disk)
+	require.NoError(t, err)
+	assert.EqualValues(t, 1, level)
+}

@@ -1,0 +1,33 @@
+package broker
+
+import (
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A replica executes ops only in a view with a primary. After a restart, a partition that cannot
+// start a view would therefore serve nothing above its checkpoint. Local reads of such a partition
+// use a fork of the state machine, which has executed the ops that are known to be committed.
+
+// stopped is that fork, as it was made in a view.
+type stopped struct {
+	fork *partition.Machine
+	view wire.View
+}
+
+// committedFork returns the fork, or nil unless the group is a partition that has stopped.
+func (g *Group) committedFork() *partition.Machine {
+	if g.host.Stop() != vsr.StopNotNormal || !g.host.Stalled() {
+		return nil
+	}
+	machine, ok := g.host.Sessions().Machine().(*partition.Machine)
+	if view := g.host.Standing().View; ok && (g.stopped.fork == nil || g.stopped.view != view) {
+		g.stopped = stopped{machine.Fork(), view}
+		sessions := g.host.Sessions().Fork(g.stopped.fork)
+		for _, p := range g.host.Unexecuted() {
+			sessions.Execute(p)
+		}
+	}
+	return g.stopped.fork
+}

@@ -1,0 +1,54 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
+)
+
+// levelPrefix begins the name of an empty file that pins the directory to a feature level (R25).
+const levelPrefix = "feature-level-"
+
+// levelOf returns the level that a file name pins, or 0.
+func levelOf(name string) uint8 {
+	number, found := strings.CutPrefix(name, levelPrefix)
+	if level, err := strconv.ParseUint(number, 10, 8); found && err == nil {
+		return uint8(level)
+	}
+	return 0
+}
+
+// Level returns the feature level that a build needs to use the directory.
+func Level(disk storage.Disk) (uint8, error) {
+	names, err := disk.List(".")
+	level := uint8(1)
+	for _, name := range names {
+		level = max(level, levelOf(name))
+	}
+	return level, err
+}
+
+// PinLevel durably records that the directory needs a feature level.
+func PinLevel(disk storage.Disk, level uint8) error {
+	file, err := disk.Create(fmt.Sprint(levelPrefix, level))
+	if err == nil {
+		err = errors.Join(file.Sync(), file.Close())
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return disk.SyncDir(".")
+}
+
+// CheckLevel returns an error if something needs a higher feature level than this build has.
+func CheckLevel(what string, needs, has uint8) error {
+	if needs <= has {
+		return nil
+	}
+	return fmt.Errorf("%s needs feature level %d, but this build has only level %d: run a newer "+
+		"release", what, needs, has)
+}

@@ -1,0 +1,18 @@
+package vsr
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// StoredAt returns the checksums of the prepares that are stored for an op. Do not change them.
+func (r *Replica) StoredAt(op wire.Op) []wire.Checksum { return r.journal.at(op) }
+
+// KnownCommitted returns the last op that the replica or a prepare in its log records as committed.
+func (r *Replica) KnownCommitted() wire.Op {
+	op := r.commitMax
+	for i := range r.log.headers {
+		op = max(op, r.log.headers[i].Commit)
+	}
+	return op
+}
+
+// InLog reports whether the log has this prepare.
+func (r *Replica) InLog(id wire.PrepareID) bool { return r.log.contains(id) }

@@ -15,7 +15,7 @@ func TestAccountOfASearch(t *testing.T) {
 	for _, text := range []string{
 		"successors of a state: 3.1 on average", "beyond the state itself",
 		"fingerprint collisions: ", "taken: ClientRequest ",
-		"never taken: PipelineExecute, StallTruncate, Restart, AnswerProbe, Recover\n",
+		"never taken: PipelineExecute, StallTruncate, Restart, AnswerProbe, Recover, PrimaryStore\n",
 	} {
 		assert.Contains(t, outcome.Detail, text)
 	}

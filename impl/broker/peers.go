@@ -21,6 +21,7 @@ type peers struct {
 	// The rest belongs to the metadata's shard. met has the nodes that were heard in this boot.
 	met       uint32
 	silent    [vsr.ReplicaCountMax]int
+	left      int // Ticks since Leave.
 	stable    uint64
 	announced wire.CommitKind
 }
@@ -52,6 +53,10 @@ func (b *Broker) watchPeers(g *Group) {
 	p, self, kind := &b.peers, b.config.Replica, wire.CommitAlive
 	if p.leaving.Load()&(1<<self) != 0 {
 		kind = wire.CommitLeaving
+		if p.left++; p.left > 2*g.timers.ViewChangeStatusTicks {
+			p.leaving.And(^(1 << self)) // This node may be the only one that can start a view.
+			p.left = 0
+		}
 	}
 	due := g.ticks%uint64(g.timers.CommitTicks) == 0 || kind != p.announced
 	heard, up := p.heard.Swap(0), uint32(1)<<self
@@ -84,6 +89,6 @@ func (b *Broker) candidates() (nodes uint32, quorum bool) {
 	return nodes, bits.OnesCount32(nodes) >= vsr.QuorumsOf(len(b.config.Addresses)).ViewChange
 }
 
-// Leave makes the node hand its primaries over to other nodes, and take no new ones. It goes on as
-// a backup. [Group.HandedOver] reports the progress.
+// Leave makes the node hand its primaries over to other nodes, and take no new ones for two view
+// change timeouts. It goes on as a backup. [Group.HandedOver] reports the progress.
 func (b *Broker) Leave() { b.peers.leaving.Or(1 << b.config.Replica) }

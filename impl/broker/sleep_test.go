@@ -215,3 +215,11 @@ func TestNewPartitionsShareASuperblockUpdate(t *testing.T) {
 	}
 	assert.Equal(t, 1, copies)
 }
+
+func TestANodeThatStaysAfterLeaveMayLeadAgain(t *testing.T) {
+	t.Parallel()
+	w, _ := idleWorld(t)
+	w.processes[0].Leave()
+	w.pass(int(rebalance/tick) + 4*calmTicks)
+	assert.Equal(t, [3]int{3, 3, 3}, w.primaries())
+}

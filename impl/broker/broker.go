@@ -71,8 +71,8 @@ func (b *Broker) Start() error {
 	c.machine.SetFigures(b.figures)
 	c.machine.OnRevise(c.revisions.note)
 	c.group = b.newGroup(metadata.MetadataGroup)
-	c.group.attendance = newAttendance(c.machine, b.config.ticks(b.config.MemberAbsence))
-	c.group.attendance.shorten(b.config.ticks(unnumberedAbsence))
+	c.group.attendance = newAttendance(c.machine, b.config.ticks(b.config.MemberAbsence),
+		b.config.ticks(unnumberedAbsence))
 	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
 		return err
 	}

@@ -64,6 +64,7 @@ func (c *connected) bind(l *link, client wire.ClientID, session wire.SessionNumb
 	}
 	if l.client != client {
 		l.uncommitted = nil
+		l.active.Store(0)
 	}
 	if l.client, l.session, l.user = client, session, user; !client.IsZero() {
 		c.clients[client] = append(c.clients[client], l)

@@ -24,8 +24,8 @@ const (
 	// handoverTicks is how long one request of the new owner waits. An old owner that has nothing to
 	// store needs less.
 	handoverTicks = 25
-	// handoversPerOp bounds one message.
-	handoversPerOp = 1024
+	// handoverBytesMax bounds one message.
+	handoverBytesMax = 1024 * metadata.HandoverBytes
 )
 
 // delivers records what a consumer group's poll is about to return. It reports false if the
@@ -111,8 +111,6 @@ func (b *Broker) reportDrained(ctx context.Context, as *reader) {
 		end()
 	}
 }
-
-const handoverBytesMax = handoversPerOp * metadata.HandoverBytes
 
 // endHandovers proposes the end of the handovers that were reported, or have lasted too long.
 func (g *Group) endHandovers(leads bool) {

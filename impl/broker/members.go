@@ -96,15 +96,11 @@ type attendance struct {
 	began   map[metadata.Handover]uint64
 }
 
-func (a *attendance) shorten(brief uint64) {
-	a.brief = min(a.absence, max(brief, vouchesPerAbsence))
-	a.every = a.brief / vouchesPerAbsence
-}
-
-func newAttendance(machine *metadata.Machine, absence uint64) *attendance {
-	ticks := max(absence, vouchesPerAbsence)
+func newAttendance(machine *metadata.Machine, absence, brief uint64) *attendance {
+	absence = max(absence, vouchesPerAbsence)
+	brief = min(absence, max(brief, vouchesPerAbsence))
 	return &attendance{
-		machine: machine, absence: ticks, every: ticks / vouchesPerAbsence,
+		machine: machine, absence: absence, brief: brief, every: brief / vouchesPerAbsence,
 		heard: make(map[wire.ClientID]uint64),
 	}
 }

@@ -37,7 +37,7 @@ func TestWhoIsAbsent(t *testing.T) {
 	execute(two, protocol.OperationJoinGroup, group)
 	require.Len(t, m.MayBeMembers(), 2)
 
-	a := newAttendance(m, 40)
+	a := newAttendance(m, 40, 40)
 	numbered := func(wire.ClientID) bool { return false }
 	spoken := []byte{1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9}
 	absent := map[uint64][]wire.ClientID{}

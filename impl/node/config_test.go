@@ -52,7 +52,7 @@ func TestExampleIsComplete(t *testing.T) {
 	}
 	again, err := load(t, strings.Join(shown, ""), nil, nil)
 	require.NoError(t, err)
-	assert.Equal(t, config, again)
+	assert.EqualExportedValues(t, config, again)
 	for _, key := range []string{
 		"request_max", "wal_file", "tick", "level", "sessions_max",
 	} {

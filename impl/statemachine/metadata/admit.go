@@ -71,49 +71,29 @@ const refused = "!"
 //
 // Errors: what random returns. The request must not enter the log then.
 func (a Admission) Body(random io.Reader) (body []byte, token string, err error) {
-	switch a.operation { //nolint:exhaustive // the others have no secret
-	case protocol.OperationCreateUser:
-		body, err = a.createUser(random)
-	case protocol.OperationChangePassword:
-		body, err = a.changePassword(random)
-	case protocol.OperationCreateToken:
-		body, token, err = a.createToken(random)
+	switch r := a.request.(type) {
+	case *protocol.CreateUser:
+		logged := *r
+		logged.Password, err = hashed(random, r.Password)
+		body = protocol.MustAppend(nil, &logged)
+	case *protocol.ChangePassword:
+		logged := protocol.ChangePassword{User: r.User, Current: refused}
+		if credentials.VerifyPassword(a.stored, r.Current) {
+			logged.Current = a.stored
+		}
+		logged.New, err = hashed(random, r.New)
+		body = protocol.MustAppend(nil, &logged)
 	default:
-		body = a.body
+		if a.operation == protocol.OperationCreateToken {
+			body, token, err = a.createToken(random)
+		} else if !a.Slow() { // An unreadable body may contain a password.
+			body = a.body
+		}
 	}
 	if err != nil {
 		return nil, "", fmt.Errorf("admit operation %d: %w", uint8(a.operation), err)
 	}
 	return body, token, nil
-}
-
-func (a Admission) createUser(random io.Reader) ([]byte, error) {
-	var r protocol.CreateUser
-	if protocol.Decode(a.body, &r) != nil {
-		return nil, nil
-	}
-	var err error
-	if r.Password, err = hashed(random, r.Password); err != nil {
-		return nil, err
-	}
-	return protocol.MustAppend(nil, &r), nil
-}
-
-func (a Admission) changePassword(random io.Reader) ([]byte, error) {
-	var r protocol.ChangePassword
-	if protocol.Decode(a.body, &r) != nil {
-		return nil, nil
-	}
-	if credentials.VerifyPassword(a.stored, r.Current) {
-		r.Current = a.stored
-	} else {
-		r.Current = refused
-	}
-	var err error
-	if r.New, err = hashed(random, r.New); err != nil {
-		return nil, err
-	}
-	return protocol.MustAppend(nil, &r), nil
 }
 
 // offsetBytes is the size of what follows a DeleteSegments in the log.

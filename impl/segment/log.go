@@ -106,8 +106,8 @@ func (l *Log) Append(b Batch) error {
 // runBytes is the size at which [Log.AppendRun] ends a write.
 const runBytes = 128 << 10
 
-// AppendRun is [Log.Append] for the first batches that fit into one write to one segment. It returns
-// their number, which is at least 1 unless there is an error.
+// AppendRun is [Log.Append] for the first batches that fit into one write to one segment. It
+// returns their number, which is at least 1 unless there is an error.
 func (l *Log) AppendRun(batches []Batch) (int, error) {
 	if l.failure != nil {
 		return 0, l.poisoned("append to segment")

@@ -7,6 +7,7 @@ package main
 
 import (
 	"context"
+	"log"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -30,7 +31,8 @@ func publish(js jetstream.JetStream, payload []byte, size int) bool {
 	for _, ack := range acks {
 		select {
 		case <-ack.Ok():
-		case <-ack.Err():
+		case err := <-ack.Err():
+			log.Print(err)
 			return false
 		}
 	}

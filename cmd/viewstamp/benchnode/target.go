@@ -59,7 +59,9 @@ func startOurs(ctx context.Context, title, dir string, options Options, settings
 		return nil, err
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	o := &ours{title: title, cluster: cluster, stop: stop, ended: make(chan error, 1), options: options}
+	o := &ours{
+		title: title, cluster: cluster, stop: stop, ended: make(chan error, 1), options: options,
+	}
 	go func() { o.ended <- cluster.Wait(running) }()
 	if err := o.prepare(ctx); err != nil {
 		return nil, fmt.Errorf("prepare topic: %w; %w", err, o.close())

@@ -21,8 +21,8 @@
 (*  - Any replica may leave its view at any time. No step waits for a timer.            *)
 (*                                                                                      *)
 (* Not checked here:                                                                    *)
-(*  - Corruption, torn writes and untrusted logs (Journal), and client tables           *)
-(*    (Sessions).                                                                       *)
+(*  - Corruption of logs and snapshots, torn writes and untrusted logs (Journal),       *)
+(*    retention of segments (Retention), and client tables (Sessions).                  *)
 (*  - Lost bodies (Merge). Here a vote that lacks a body nacks the op.                  *)
 (*  - Several groups, other late messages, and chunks that survive the receiver's       *)
 (*    restart.                                                                          *)
@@ -36,7 +36,7 @@ EXTENDS TransferInstall
 FairStep(r) ==
   \/ ReceivePrepare(r) \/ PrimaryCommit(r) \/ WalkExecute(r) \/ BecomePrimary(r)
   \/ RaiseHead(r) \/ FetchChunk(r) \/ AbandonTransfer(r) \/ Install(r)
-  \/ \E i \in Ops : RepairHeader(r, i) \/ RepairPrepare(r, i)
+  \/ \E i \in Ops : RepairHeader(r, i) \/ RepairPrepare(r, i) \/ FetchSegment(r, i)
   \/ \E s \in Replicas :
        \/ ReceiveCommit(r, s) \/ ReceiveStartView(r, s)
        \/ StartTransfer(r, s) \/ ResumeTransfer(r, s)
@@ -47,6 +47,7 @@ Next ==
        \/ BecomePrimary(r) \/ RaiseHead(r) \/ TakeCheckpoint(r) \/ FetchChunk(r)
        \/ AbandonTransfer(r) \/ Install(r) \/ Restart(r)
   \/ \E r \in Replicas, i \in Ops : RepairHeader(r, i) \/ RepairPrepare(r, i)
+  \/ \E r \in Replicas, i \in Ops : FetchSegment(r, i) \/ CorruptSegment(r, i)
   \/ \E r \in Replicas, v \in Views : StartViewChange(r, v) \/ LateStartView(r, v)
   \/ \E r, s \in Replicas :
        \/ ReceiveCommit(r, s) \/ ReceiveStartView(r, s) \/ Recover(r, s)
@@ -113,12 +114,19 @@ Admission ==
     /\ IsPrimary(r) /\ barrier[r] > CommitMin(r) =>
          LET tip == Tip(headers[r]) IN tip = Nil \/ tip[Len(tip)] < view[r]
 
+\* SegmentsHeld: a checkpoint lacks only segments that a fault has damaged.  Mutants
+\* install_lacks_segments and fetch_replaces_segments break it.
+SegmentsHeld ==
+  Cardinality(UNION { {r} \X Lacking(r, snapshot[r]) : r \in Replicas }) <= crashes
+
 \* NoStall: where a quorum follows a primary and a replica has not caught up, or a primary-elect has
 \* merged and all replicas are up, some fair step can be taken (R9, R10).  Since fair steps only
 \* consume, every run of them ends where all have caught up.  Mutants repair_stops_at_commit,
 \* serve_stops_at_commit, window_stands_still, sticky_repair_peer, startview_never_raises_head,
 \* acks_carry_no_commit, barrier_never_lowered, no_transfer, acks_withheld_stay_withheld and
-\* elect_never_transfers break it.
+\* elect_never_transfers break it.  So does no_segment_repair: a replica with a corrupt segment
+\* has not caught up.  Nothing is promised while no running replica has a good copy.
+AllObtainable == \A r \in Replicas : \A i \in Lacking(r, snapshot[r]) : Obtainable(i)
 Followed(p) ==
   /\ IsPrimary(p)
   /\ Cardinality({ r \in Replicas : status[r] = "normal" /\ view[r] = view[p] })
@@ -128,9 +136,10 @@ CaughtUp(p) ==
   /\ \A r \in Replicas : Live(r) /\ view[r] <= view[p] =>
        /\ status[r] = "normal" /\ view[r] = view[p] /\ transfer[r] = NoTransfer
        /\ Tip(headers[r]) = Tip(headers[p]) /\ CommitMin(r) = Len(headers[p])
+       /\ Lacking(r, snapshot[r]) = {}
 Starting(p) == IsMerged(p) /\ \A r \in Replicas : Live(r) /\ view[r] <= view[p]
 NoStall ==
   \A p \in Replicas :
-      (Followed(p) /\ ~CaughtUp(p)) \/ Starting(p)
+      ((Followed(p) /\ ~CaughtUp(p)) \/ Starting(p)) /\ AllObtainable
       => \E r \in Replicas : ENABLED FairStep(r)
 =============================================================================

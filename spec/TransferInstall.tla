@@ -13,13 +13,50 @@ Released(log, t) ==
 OnlyCheckpoint(t) == [i \in 1..Len(t) |-> IF i = Len(t) THEN t ELSE Nil]
 BodiesAbove(stored, op) == { e \in stored : Len(e) > op }
 
+\* Segment i holds the messages of op i.  Only committed ops reach a segment, so it is the
+\* same on every replica, and its number identifies it.  Files(r) are the segments that r
+\* has synced or fetched, and that are not corrupt.  They are kept in the variable snapshot,
+\* so that cfgs without Segments keep their states.
+Files(r) == snapshot[N + r]
+\* Execution appends to the segments, but a crash loses what no checkpoint has synced.
+Intact(r) == Files(r) \cup (Len(snapshot[r]) + 1..CommitMin(r))
+Lacking(r, t) == IF Segments THEN (1..Len(t)) \ Intact(r) ELSE {}
+\* A receiver verifies a segment, so a corrupt copy is as good as none.
+Obtainable(i) == \E s \in Replicas : Live(s) /\ i \in Intact(s)
+\* The variable snapshot after r has synced its segments and written snapshot t.
+WithSnapshot(r, t) ==
+  IF Segments THEN [snapshot EXCEPT ![r] = t, ![N + r] = Intact(r)]
+  ELSE [snapshot EXCEPT ![r] = t]
+
+\* FetchSegment(r, i): r fetches a segment that it lacks, for a transfer or to repair its
+\* own checkpoint.  It keeps the segment whatever becomes of the transfer.
+\* Go: model/transfer machine.fetchSegment.
+FetchSegment(r, i) ==
+  /\ \/ Live(r) /\ i \in Lacking(r, snapshot[r]) /\ ~Bug("no_segment_repair")
+     \/ transfer[r].stage = 1 /\ i \in Lacking(r, transfer[r].target)
+  /\ Obtainable(i)
+  /\ snapshot' = [snapshot EXCEPT ![N + r] =
+       IF Bug("fetch_replaces_segments") THEN {i} ELSE @ \cup {i}]
+  /\ UNCHANGED <<viewVars, logVars, commitVars, pairing, base, transfer, prepare_oks,
+                 start_views, boundVars, ghostVars>>
+
+\* CorruptSegment(r, i): the disk of r damages a segment of its checkpoint.  The fault counts
+\* towards MaxCrash.
+\* Go: model/transfer machine.corruptSegment.
+CorruptSegment(r, i) ==
+  /\ Segments /\ crashes < MaxCrash /\ i <= Len(snapshot[r]) /\ i \in Files(r)
+  /\ crashes' = crashes + 1
+  /\ snapshot' = [snapshot EXCEPT ![N + r] = @ \ {i}]
+  /\ UNCHANGED <<viewVars, logVars, commitVars, pairing, base, transfer, prepare_oks,
+                 start_views, requests, checkpoints, ghostVars>>
+
 \* TakeCheckpoint(r): r makes its state durable and releases the log below (R17).
 \* Journal.tla has its steps; here it is one.
 \* Go: model/transfer machine.takeCheckpoint.
 TakeCheckpoint(r) ==
   /\ status[r] = "normal" /\ transfer[r] = NoTransfer
   /\ checkpoints < MaxCheckpoint /\ CommitMin(r) > Len(snapshot[r])
-  /\ snapshot' = [snapshot EXCEPT ![r] = executed[r]]
+  /\ snapshot' = WithSnapshot(r, executed[r])
   /\ pairing' = [pairing EXCEPT ![r] = executed[r]]
   /\ base' = [base EXCEPT ![r] = CommitMin(r)]
   /\ headers' = [headers EXCEPT ![r] = Released(@, executed[r])]
@@ -68,10 +105,13 @@ Assembled(t, chunks) ==
   IF \A c \in 1..Len(chunks) : chunks[c] = t THEN t
   ELSE [i \in 1..Len(t) |-> MaxView + 1]
 
-\* FetchChunk(r): one more chunk of the target.  With the last the install begins.
+\* FetchChunk(r): one more chunk of the target.  With the last the install begins, so
+\* that chunk waits for the target's segments.
 \* Go: model/transfer machine.fetchChunk.
 FetchChunk(r) ==
   /\ transfer[r].stage = 1 /\ Serving(r)
+  /\ (Len(transfer[r].chunks) + 1 = Chunks /\ ~Bug("install_lacks_segments"))
+       => Lacking(r, transfer[r].target) = {}
   /\ LET x == transfer[r]
          chunks == Append(x.chunks, x.target)
      IN transfer' = [transfer EXCEPT ![r] =
@@ -126,7 +166,7 @@ Install(r) ==
   /\ LET t == transfer[r].target
          step == Order[transfer[r].stage - 1]
          last == transfer[r].stage = 4
-     IN /\ snapshot' = [snapshot EXCEPT ![r] = IF step = "snapshot" THEN t ELSE @]
+     IN /\ snapshot' = IF step = "snapshot" THEN WithSnapshot(r, t) ELSE snapshot
         /\ pairing' = [pairing EXCEPT ![r] = IF step = "pairing" THEN t ELSE @]
         /\ base' = [base EXCEPT ![r] = IF step = "log" THEN Len(t) ELSE @]
         /\ headers' = [headers EXCEPT ![r] = IF step = "log" THEN Fit(@, t) ELSE @]

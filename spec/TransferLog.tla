@@ -21,6 +21,11 @@ CONSTANTS N,              \* replicas, 0..N-1
           LateStartViews, \* BOOLEAN: the StartView of a view may arrive at any time later
           WrongSender,    \* BOOLEAN: senders offer their head, which may not be committed
           Bugs            \* deliberate defects
+
+\* TRUE: a checkpoint includes a segment for each of its ops, which replicas transfer and
+\* repair one by one (TransferInstall).  It is a definition so that a cfg may leave it out.
+Segments == FALSE
+
 BugNames ==
   { "suffixless_adoption_trusts_old_entries", \* R11: adoption keeps all below the head
     "no_chain_check_below_suffix",          \* R11: adoption keeps all below the suffix
@@ -51,7 +56,10 @@ BugNames ==
     "chunks_of_two_checkpoints",            \* R21: chunks of another checkpoint are added
     "elect_never_transfers",                \* R21: only a backup transfers
     "no_transfer",                          \* R21: release, but no transfer
-    "loose" }                               \* R21, rejected: any live peer's checkpoint
+    "loose",                                \* R21, rejected: any live peer's checkpoint
+    "install_lacks_segments",               \* R21: an install does not wait for its segments
+    "fetch_replaces_segments",              \* R21: a fetch discards the segments that are here
+    "no_segment_repair" }                   \* R21: only a transfer fetches segments
 ASSUME /\ N \in Nat \ {0} /\ MaxWindow \in Nat \ {0} /\ MaxSuffix \in Nat \ {0}
        /\ Chunks \in Nat \ {0} /\ Bugs \subseteq BugNames
 
@@ -63,7 +71,7 @@ VARIABLES
   bodies,      \* stored bodies, by identity
   executed,    \* what it has executed; commit_min is its length
   commit_max,  \* highest op known as committed
-  snapshot,    \* durable: the newest complete snapshot
+  snapshot,    \* durable: the newest complete snapshot; at N + r, the segments of r
   pairing,     \* durable: the checkpoint that the superblock names
   base,        \* the log up to here is released
   transfer,    \* the state transfer under way
@@ -127,7 +135,8 @@ Init ==
   /\ view = [r \in Replicas |-> 0] /\ log_view = [r \in Replicas |-> 0]
   /\ headers = [r \in Replicas |-> <<>>] /\ bodies = [r \in Replicas |-> {}]
   /\ executed = [r \in Replicas |-> Nil] /\ commit_max = [r \in Replicas |-> 0]
-  /\ snapshot = [r \in Replicas |-> Nil] /\ pairing = [r \in Replicas |-> Nil]
+  /\ snapshot = [k \in 0..(IF Segments THEN 2 * N ELSE N) - 1 |-> IF k < N THEN Nil ELSE {}]
+  /\ pairing = [r \in Replicas |-> Nil]
   /\ base = [r \in Replicas |-> 0]
   /\ transfer = [r \in Replicas |-> NoTransfer] /\ barrier = [r \in Replicas |-> 0]
   /\ prepare_oks = [r \in Replicas |-> {}]

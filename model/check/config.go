@@ -192,7 +192,7 @@ func LogSpaceConfig(cfg spec.Cfg) (logspace.Config, error) {
 
 // TransferConfig returns the Go model's configuration for a cfg of module Transfer.
 func TransferConfig(cfg spec.Cfg) (transfer.Config, error) {
-	return configOf(cfg, func(r *reader, c *transfer.Config) {
+	return configOf(offByDefault(cfg, "Segments"), func(r *reader, c *transfer.Config) {
 		c.Bugs = bugsOf[transfer.Bug](r)
 	})
 }

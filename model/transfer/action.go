@@ -34,6 +34,8 @@ const (
 	AbandonTransfer
 	Install
 	Restart
+	FetchSegment
+	CorruptSegment
 )
 
 // parameter is what an action has besides its replica.
@@ -79,12 +81,14 @@ var actionKinds = [...]struct {
 	AbandonTransfer:  {"AbandonTransfer", noParameter, true, (*machine).abandonTransfer},
 	Install:          {"Install", noParameter, true, (*machine).install},
 	Restart:          {"Restart", noParameter, false, (*machine).restart},
+	FetchSegment:     {"FetchSegment", opParameter, true, (*machine).fetchSegment},
+	CorruptSegment:   {"CorruptSegment", opParameter, false, (*machine).corruptSegment},
 }
 
 // ActionKinds returns all actions.
 func ActionKinds() []ActionKind {
 	var all []ActionKind
-	for k := ClientRequest; k <= Restart; k++ {
+	for k := ClientRequest; k <= CorruptSegment; k++ {
 		all = append(all, k)
 	}
 	return all
@@ -92,7 +96,7 @@ func ActionKinds() []ActionKind {
 
 // String returns the action's name in the module.
 func (k ActionKind) String() string {
-	if k < ClientRequest || k > Restart {
+	if k < ClientRequest || k > CorruptSegment {
 		return fmt.Sprintf("ActionKind(%d)", uint8(k))
 	}
 	return actionKinds[k].name

@@ -26,7 +26,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{"prepare_oks", m.perReplica(s, func(x *Replica) string { return m.canonicalOKs(x) })},
 		{"requests", number(s.Requests)},
 		{"rewound", scaffold.Bool(s.Rewound)},
-		{"snapshot", m.perReplica(s, func(x *Replica) string { return m.texts[x.Snapshot] })},
+		{"snapshot", m.canonicalSnapshots(s)},
 		{"start_views", canonical.Function(0, m.MaxView+1, func(v int) string {
 			w := &s.StartViews[v]
 			return fmt.Sprintf(`["commit_max":%d,"headers":%s,"sent":%s]`,
@@ -53,6 +53,15 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 
 func (m *machine) perReplica(s *State, value func(x *Replica) string) string {
 	return canonical.Function(0, m.N, func(r int) string { return value(&s.Replicas[r]) })
+}
+
+func (m *machine) canonicalSnapshots(s *State) string {
+	return canonical.Function(0, m.N*int(1+b2i(m.Segments)), func(k int) string {
+		if k < m.N {
+			return m.texts[s.Replicas[k].Snapshot]
+		}
+		return scaffold.Bits(s.Replicas[k-m.N].Segments)
+	})
 }
 
 func (m *machine) canonicalBodies(x *Replica) string {

@@ -38,6 +38,8 @@ type Config struct {
 	// sender keep the checkpoint that it serves. LateStartViews lets the StartView of a
 	// view arrive at any time later. WrongSender makes senders offer their head.
 	PrepareDuring, Retain, LateStartViews, WrongSender bool
+	// Segments gives each op of a checkpoint a segment, which is transferred and repaired by itself.
+	Segments bool
 	// Bugs are the mutants switched on; none for the clean model.
 	Bugs []Bug
 }

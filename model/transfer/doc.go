@@ -11,9 +11,9 @@
 // shows that these steps form no cycle. So if NoStall holds, every run of fair steps under a
 // primary that a quorum follows ends with all replicas caught up.
 //
-// There is no corruption, untrusted log, client table or network. A receiver reads the sender's
-// current state, except for the StartView that starts a view. Headers, bodies and the log view
-// become durable at once.
+// Only segments can be corrupt. There is no untrusted log, client table or network. A receiver
+// reads the sender's current state, except for the StartView that starts a view. Headers, bodies
+// and the log view become durable at once.
 //
 // # Invariants
 //
@@ -23,6 +23,7 @@
 //   - LogSpeaks: a replica's log agrees with the log of its log view.
 //   - Bootable: a replica can boot after a crash at any time.
 //   - CommitKnown: an executed op is known to be committed, and an op known to be committed is.
+//   - SegmentsHeld: a checkpoint lacks only segments that a fault has damaged.
 //   - NoStall: a fair step is enabled if a replica lags under a primary that a quorum follows, or
 //     if a primary-elect has merged but not started while all replicas can help.
 //

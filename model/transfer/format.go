@@ -3,6 +3,8 @@ package transfer
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people. An entry is written as
@@ -44,6 +46,9 @@ func (m *machine) formatReplica(x *Replica) string {
 		"commit_max=%d snapshot=%s pairing=%s base=%d",
 		x.Status, x.View, x.LogView, m.formatLog(&x.Headers), strings.Join(bodies, " "),
 		m.text(x.Executed), x.CommitMax, m.text(x.Snapshot), m.text(x.Pairing), x.Base)
+	if m.Segments {
+		text += " segments=" + scaffold.Bits(x.Segments)
+	}
 	if x.Barrier > 0 {
 		text += fmt.Sprintf(" barrier=%d", x.Barrier)
 	}

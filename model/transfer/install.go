@@ -24,6 +24,7 @@ func (m *machine) takeCheckpoint(s *State, yield func(Action, State)) {
 		}
 		t := *s
 		y := &t.Replicas[r]
+		y.Segments = m.intact(x)
 		y.Snapshot, y.Pairing, y.Base = x.Executed, x.Executed, m.length[x.Executed]
 		y.Headers = m.released(x.Headers, x.Executed)
 		y.Bodies &= m.above[y.Base]
@@ -106,6 +107,9 @@ func (m *machine) fetchChunk(s *State, yield func(Action, State)) {
 		y.Chunks[y.ChunkCount] = y.Target
 		y.ChunkCount++
 		if int(y.ChunkCount) == m.Chunks {
+			if m.lacking(x, y.Target) != 0 && !m.bug.InstallLacksSegments {
+				continue
+			}
 			*y = Transfer{Stage: stageFirst, Target: m.assembled(y)}
 		}
 		yield(Action{Kind: FetchChunk, Replica: uint8(r)}, t)
@@ -210,7 +214,7 @@ func (m *machine) install(s *State, yield func(Action, State)) {
 		e := x.Transfer.Target
 		switch m.order()[x.Transfer.Stage-stageFirst] {
 		case partSnapshot:
-			y.Snapshot = e
+			y.Snapshot, y.Segments = e, m.intact(x)
 		case partPairing:
 			y.Pairing = e
 		case partLog:

@@ -24,6 +24,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"FetchFollows", m.fetchFollows},
 		{"SnapshotExecuted", m.snapshotExecuted},
 		{"Admission", m.admission},
+		{"SegmentsHeld", m.segmentsHeld},
 		{"NoStall", m.noStall},
 	} {
 		all = append(all, explore.Property[State]{
@@ -175,7 +176,7 @@ func (m *machine) admission(s *State) error {
 // noStall is Transfer!NoStall: where a quorum follows a primary and somebody has not
 // caught up, or an elect has merged and all are there, some fair step can be taken.
 func (m *machine) noStall(s *State) error {
-	for p := range m.N {
+	for p := 0; p < m.N && m.allObtainable(s); p++ {
 		switch {
 		case m.followed(s, p) && !m.caughtUp(s, p):
 			if !m.canStep(s) {
@@ -220,7 +221,7 @@ func (m *machine) caughtUp(s *State, p int) bool {
 			continue
 		}
 		if x.Status != Normal || x.View != primary.View || x.Transfer.Stage != stageNone ||
-			x.Headers.tip() != primary.Headers.tip() ||
+			x.Headers.tip() != primary.Headers.tip() || m.lacking(x, x.Snapshot) != 0 ||
 			m.commitMin(x) != int(primary.Headers.Length) {
 			return false
 		}

@@ -46,7 +46,7 @@ func Model(c Config) explore.Model[State, Action] {
 
 // steps yields the steps out of s: Transfer!Next.
 func (m *machine) steps(s *State, yield func(Action, State)) {
-	for kind := ClientRequest; kind <= Restart; kind++ {
+	for kind := ClientRequest; kind <= CorruptSegment; kind++ {
 		actionKinds[kind].step(m, s, yield)
 	}
 }
@@ -54,7 +54,7 @@ func (m *machine) steps(s *State, yield func(Action, State)) {
 // canStep reports whether some fair step can be taken: ENABLED Transfer!FairStep.
 func (m *machine) canStep(s *State) bool {
 	found := false
-	for kind := ClientRequest; kind <= Restart && !found; kind++ {
+	for kind := ClientRequest; kind <= CorruptSegment && !found; kind++ {
 		if kind.Fair() {
 			actionKinds[kind].step(m, s, func(Action, State) { found = true })
 		}

@@ -81,6 +81,12 @@ const (
 	// Loose (R21): any live peer's checkpoint. Breaks LogSpeaks. This is the rejected
 	// variant.
 	Loose Bug = "loose"
+	// InstallLacksSegments (R21): an install does not wait for its segments. Breaks SegmentsHeld.
+	InstallLacksSegments Bug = "install_lacks_segments"
+	// FetchReplacesSegments (R21): a fetch discards the segments that are here. Breaks SegmentsHeld.
+	FetchReplacesSegments Bug = "fetch_replaces_segments"
+	// NoSegmentRepair (R21): only a transfer fetches segments. Breaks NoStall.
+	NoSegmentRepair Bug = "no_segment_repair"
 )
 
 // Bugs returns all mutants, in the order of Transfer!BugNames.
@@ -93,7 +99,8 @@ func Bugs() []Bug {
 		TransferKeepsDeadSuffix, TransferJumpsViewBeforeLog, VoteWhileTransferringWithOldLog,
 		TransferRewinds, InstallTruncates, AckWhileTransferring, AcksWithheldStayWithheld,
 		InstallNotAtomic, PairingBeforeSnapshot, ServeCheckpointAheadOfCommit, StickyRepairPeer,
-		ChunksOfTwoCheckpoints, ElectNeverTransfers, NoTransfer, Loose,
+		ChunksOfTwoCheckpoints, ElectNeverTransfers, NoTransfer, Loose, InstallLacksSegments,
+		FetchReplacesSegments, NoSegmentRepair,
 	}
 }
 
@@ -107,5 +114,5 @@ type bugSwitches struct {
 	TransferJumpsViewBeforeLog, VoteWhileTransferringWithOldLog, TransferRewinds, InstallTruncates,
 	AckWhileTransferring, AcksWithheldStayWithheld, InstallNotAtomic, PairingBeforeSnapshot,
 	ServeCheckpointAheadOfCommit, StickyRepairPeer, ChunksOfTwoCheckpoints, ElectNeverTransfers,
-	NoTransfer, Loose bool
+	NoTransfer, Loose, InstallLacksSegments, FetchReplacesSegments, NoSegmentRepair bool
 }

@@ -70,6 +70,8 @@ type Replica struct {
 	Base              uint8
 	Barrier           uint8
 	Transfer          Transfer
+	// Segments has bit i if the segment of op i is synced or fetched, and not corrupt.
+	Segments uint8
 }
 
 // State is a state of Transfer.tla. Replica r is element r; what is beyond the
@@ -141,6 +143,9 @@ func (m *machine) appendKey(dst []byte, s *State) []byte {
 		dst = binary.AppendUvarint(dst, uint64(x.Bodies))
 		for _, acknowledged := range x.PrepareOKs[:m.N] {
 			dst = binary.AppendUvarint(dst, uint64(acknowledged))
+		}
+		if m.Segments {
+			dst = append(dst, x.Segments)
 		}
 		t := &x.Transfer
 		dst = append(dst, t.Stage)

@@ -42,7 +42,10 @@ func (h *Host) openFiles(boot *Boot) error {
 	if m, ok := h.sessions.Machine().(detachable); ok {
 		f.machine, f.store = m, m.Detach()
 	}
-	if f.store == nil || boot.Snapshot != nil || boot.lost != nil {
+	if f.store == nil {
+		return nil
+	}
+	if f.store.Keep = h.group.durable(); boot.Snapshot != nil || boot.lost != nil {
 		return nil
 	}
 	return f.store.Open(segment.Layout{})

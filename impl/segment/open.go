@@ -30,6 +30,8 @@ type opening struct {
 	report Report
 	// spans, if known, describe the segments, so that a damaged one need not fail the Open.
 	spans []Span
+	// keep leaves what lies above the mark.
+	keep bool
 	// logs and indexes are the starts of the files that are there, sorted.
 	logs, indexes []uint64
 	// incoming are the names of files that a Receive has not finished.
@@ -50,11 +52,12 @@ type opening struct {
 //
 // Source: R14, R17.
 func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
-	return open(disk, config, Layout{Mark: mark})
+	return open(disk, config, Layout{Mark: mark}, false)
 }
 
-func open(disk storage.Disk, config Config, layout Layout) (*Log, Report, error) {
+func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Report, error) {
 	o := &opening{Log: &Log{disk: disk, config: config, mark: layout.Mark}, spans: layout.Spans}
+	o.keep = keep
 	err := errors.Join(config.check(), layout.Mark.check())
 	if err == nil {
 		err = o.open()
@@ -168,10 +171,9 @@ func (o *opening) adopt() error {
 	}
 }
 
-// salvage replaces a segment that find has refused as damaged, or that ends early, with one that
-// waits for repair.
+// salvage replaces a segment that find has refused as damaged with one that waits for repair.
 func (o *opening) salvage(span Span, found *segment, err error) (*segment, error) {
-	if err == nil && found.covered == span.Bytes || err != nil && !IsDamage(err) {
+	if !IsDamage(err) {
 		return found, err
 	}
 	o.renew = slices.DeleteFunc(o.renew, func(s *segment) bool { return s.start == span.Start })
@@ -223,11 +225,13 @@ func (o *opening) fill(s *segment, start uint64, before wire.Checksum, chained b
 	end := size
 	if start == o.mark.Last {
 		end = o.mark.Bytes
+	} else if i := len(o.segments); i < len(o.spans) {
+		end = o.spans[i].Bytes
 	}
 	if size < end || size == 0 {
 		return o.lost(start, size, Short)
 	}
-	if end < size {
+	if end < size && !o.keep {
 		if err := o.judgeTail(s.file, start, end, size); err != nil {
 			return err
 		}

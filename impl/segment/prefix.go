@@ -28,6 +28,9 @@ type prefix struct {
 	pending []byte
 	// remote ignores the local file. dirty reports that the prefix may not be synced.
 	remote, dirty bool
+	// rewrite writes local bytes again. After a failed sync the page cache may hold them as clean
+	// although the disk lacks them.
+	rewrite bool
 }
 
 func newPrefix(start uint64) *prefix { return &prefix{extent: extent{start: start, next: start}} }
@@ -53,12 +56,17 @@ func (p *prefix) advance(l *Log, end int64, data []byte) (lacks bool, err error)
 	} else if err != nil {
 		return true, err
 	}
-	from = p.covered
-	reason := p.walk(l, file, 0, end, stepBytes)
-	if p.covered > from {
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	next := *p
+	reason := next.walk(l, file, 0, end, stepBytes)
+	if n := next.covered - p.covered; n > 0 && p.rewrite {
+		_, err = io.Copy(io.NewOffsetWriter(file, p.covered), io.NewSectionReader(file, p.covered, n))
+	}
+	if next.covered > p.covered && err == nil {
+		*p = next
 		p.pending = nil
 	}
-	return reason != 0, file.Close()
+	return reason != 0, err
 }
 
 // write stores the pending batches that verify. It keeps the beginning of an incomplete one.

@@ -18,6 +18,9 @@ func (o *opening) judge(start uint64) (err error) {
 	if slices.ContainsFunc(o.segments, func(s *segment) bool { return s.start == start }) {
 		return nil
 	}
+	if o.keep && start >= o.mark.Next {
+		return nil
+	}
 	o.stale = append(o.stale, start)
 	f, err := o.disk.Open(o.path(logName(start)))
 	if err != nil {
@@ -72,7 +75,7 @@ func (o *opening) settle() error {
 			return err
 		}
 	}
-	if n := len(o.segments); n > 0 {
+	if n := len(o.segments); n > 0 && !o.keep {
 		if err := o.cut(o.segments[n-1]); err != nil {
 			return err
 		}

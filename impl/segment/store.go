@@ -39,6 +39,9 @@ type Store struct {
 	// Unread says that consumers read another replica. Appended data then leaves the page cache early,
 	// so that it displaces no other partition's.
 	Unread atomic.Bool
+	// Keep makes Open leave the bytes above the checkpoint in place, so that a state transfer need not
+	// fetch them. Set it only if an executed op survives every crash of the group.
+	Keep bool
 
 	log  *Log
 	view atomic.Pointer[Log]
@@ -82,7 +85,7 @@ func (s *Store) Open(layout Layout) error {
 	if s.installed.Swap(false) && s.View().mark == layout.Mark {
 		return nil
 	}
-	log, _, err := open(s.log.disk, s.log.config, layout)
+	log, _, err := open(s.log.disk, s.log.config, layout, s.Keep)
 	if err != nil {
 		return err
 	}
@@ -155,7 +158,7 @@ func (s *Store) prefixOf(span Span) *prefix {
 		return p
 	}
 	p = newPrefix(span.Start)
-	p.remote = s.distrust
+	p.remote, p.rewrite = s.distrust, true
 	if own := s.log.segmentAt(span.Start); own != nil && !own.lost && !s.distrust &&
 		own.covered <= span.Bytes {
 		p.extent, p.dirty = own.extent, own.dirty

@@ -236,12 +236,12 @@ func (c *checker) snapshots(p *process) {
 	}
 }
 
-// segmentsCut demands that the files of a partition have nothing after a boot but what its
-// checkpoint covers (R17).
+// segmentsCut demands that the files of a replicated partition have nothing after a boot but what
+// its checkpoint covers (R17). Its group may have lost the later ops, and committed others.
 func (c *checker) segmentsCut(p *process) {
 	for _, group := range p.groups() {
 		m, ok := p.sessions(group).Machine().(*partitionMachine)
-		if !ok || m.Segments() == nil {
+		if !ok || m.Segments() == nil || p.s.policyOf(group) != vsr.PolicyReplicated {
 			continue
 		}
 		there := 0

@@ -3,7 +3,9 @@ package nodes
 import (
 	"bytes"
 	"fmt"
+	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -250,15 +252,28 @@ func (s *simulation) compareStates() {
 // compareSegments demands that a partition has the same bytes in its files as at process 0, as far
 // as both have them: they may be at different checkpoints.
 func (s *simulation) compareSegments(p *process, group wire.GroupID) {
-	if p.hurt.segments || s.processes[0].hurt.segments {
-		return // Nothing repairs a file that retention has dropped; unrepaired has read the others.
-	}
 	for _, name := range segmentFiles(p.disk, group) {
-		a, b := p.disk.Contents(name, false), s.processes[0].disk.Contents(name, false)
+		a, b := p.written(group, name), s.processes[0].written(group, name)
 		if both := min(len(a), len(b)); !bytes.Equal(a[:both], b[:both]) {
 			s.fail(FailState, "process %d: %s differs from the copy at process 0", p.id, name)
 		}
 	}
+}
+
+// written returns the part of a segment file that the partition uses. A crash may have torn the rest.
+func (p *process) written(group wire.GroupID, name string) []byte {
+	m, ok := p.sessions(group).Machine().(*partitionMachine)
+	if !ok || m.Segments() == nil {
+		return nil
+	}
+	mark, content := m.Segments().Mark(), p.disk.Contents(name, false)
+	switch start, _ := strconv.ParseUint(strings.TrimSuffix(path.Base(name), ".log"), 10, 64); {
+	case start < mark.Start || start > mark.Last:
+		return nil
+	case start == mark.Last:
+		return content[:min(int64(len(content)), mark.Bytes)]
+	}
+	return content
 }
 
 // readAll reads each partition of a process, from its first message to its last.

@@ -15,7 +15,7 @@ type Unready string
 // The reasons. A replica reports the first one that applies.
 const (
 	UnreadyHalted    Unready = "halted"     // The group went on without an op that it has executed.
-	UnreadyCorrupt   Unready = "corrupt"    // A segment failed its checksum.
+	UnreadyCorrupt   Unready = "corrupt"    // A segment or the snapshot is not repaired yet.
 	UnreadyNoPrimary Unready = "no_primary" // It reaches no primary, or as primary no quorum.
 	UnreadyJoining   Unready = "joining"    // It has not learned yet how far the group has come.
 	UnreadyFetching  Unready = "fetching"   // Ops or a checkpoint remain to be fetched.

@@ -54,6 +54,8 @@ type process struct {
 	hosts   map[wire.GroupID]*replica.Host
 	// still is a lane that does nothing; 0: all work.
 	still replica.Lane
+	// working is the lane whose work is being done, or 0.
+	working replica.Lane
 }
 
 func (c *cluster) Now() uint64 { return c.now }
@@ -170,9 +172,11 @@ func (p *process) work() bool {
 	if p.storage == nil {
 		return false
 	}
-	for _, lane := range replica.Lanes() {
+	for _, lane := range append(replica.Lanes(), replica.LaneData) {
 		for lane != p.still && p.storage.Ready(lane) {
+			p.working = lane
 			done, err := p.storage.Work(lane)
+			p.working = 0
 			if err != nil && p.c.fatal != nil {
 				p.c.fatal(p, err)
 				return true

@@ -34,6 +34,7 @@ func (h *Host) checkRead(err error) {
 		return
 	}
 	if !h.progress.corrupt {
+		h.rouse()
 		h.progress.corrupt, h.repair.age = true, 0
 		h.config.Log.Error("a segment is corrupt; repairing it from another replica",
 			"group", h.config.Group, "file", lost.File, "position", lost.Position, "reason", lost.Reason)

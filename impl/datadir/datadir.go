@@ -37,7 +37,7 @@ func Snapshots(group wire.GroupID) string { return of(group, snapshots) }
 // Segments is the directory of a partition's segments.
 func Segments(group wire.GroupID) string { return of(group, segments) }
 
-// Incoming is the directory of the checkpoint that a group fetches. It is of no use after a boot.
+// Incoming is the directory in which earlier releases kept a fetched checkpoint. A boot empties it.
 func Incoming(group wire.GroupID) string { return of(group, incoming) }
 
 func of(group wire.GroupID, what string) string {

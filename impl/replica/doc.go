@@ -4,8 +4,8 @@
 // A [Host] is one group's replica. It steps the core, carries out the core's output, reports
 // completions to it, executes ops through the client table, and answers clients. A [Storage] holds
 // the write-ahead log (WAL) and the superblock that all groups of a node share. It accepts work
-// from hosts at any time, and does it in batches on two I/O queues, called lanes: one for the WAL,
-// and one for the superblock and snapshots.
+// from hosts at any time, and does it in batches on I/O queues, called lanes: one for the WAL, one
+// for the superblock and snapshots, and optionally one for segments (Options.DataLane).
 //
 // The caller supplies a [Clock], a [Network] and a storage.Disk, real or simulated. The package
 // starts no goroutine, reads no other clock and opens no socket. Protocol decisions belong to the
@@ -30,7 +30,7 @@
 // During these calls the host passes messages and replies to [Network], which may queue or drop
 // them. The host takes ownership of the frame behind each message that it receives.
 //
-// Drive each lane from one goroutine at a time; the two lanes may run concurrently. Run this loop
+// Drive each lane from one goroutine at a time; the lanes may run concurrently. Run this loop
 // when storage.Wake(lane) has a value and, for the WAL's lane, after calls to hosts:
 //
 //	for storage.Ready(lane) {
@@ -76,11 +76,12 @@
 // # Checkpoints
 //
 // A host takes a checkpoint every Config.CheckpointOps ops, and when the WAL asks for one. Once the
-// WAL is more than half full, each group that holds its oldest file takes a checkpoint. A group
-// with nothing new to cover rewrites its state record instead. The host keeps one checkpoint, the
-// newest. The phases are:
+// WAL has more than Options.LiveFiles files, or is half full, each group that holds its oldest file
+// takes a checkpoint. A group with nothing new to cover rewrites its state record instead. The
+// phases are:
 //
-//	host        syncs the state machine's files, and takes a snapshot at that op
+//	host        captures the state at an op
+//	data lane   appends the messages up to that op to the segments, and syncs them
 //	log lane    syncs everything that the snapshot covers
 //	state lane  writes the snapshot, then its reference in the next superblock update
 //	core        Checkpointed: stores a state record with the new base, then asks for the release
@@ -88,9 +89,9 @@
 //
 // A primary delays the step Checkpointed while a backup still needs the log (retain.go).
 //
-// A checkpoint from another replica (state transfer, R21) arrives in chunks, which go into a file.
-// The host verifies the whole file and passes it through the same lanes before loading it. The host
-// accesses the chunks and the state machine's files directly, so that I/O blocks its goroutine.
+// A checkpoint from another replica (state transfer, R21) arrives in chunks. The data lane verifies
+// them and extends the segments, and the checkpoint then passes through the same phases. A corrupt
+// segment is repaired with the same messages, without the core (repair.go).
 //
 // # Full disk
 //

@@ -4,7 +4,10 @@
 //
 // [Log.Append] takes committed batches in op order, and [Log.Sync] makes them durable. A [Mark]
 // records how far a checkpoint reaches, and [Open] restores the files to exactly that point.
-// [OpenImage] and [Receive] copy them to another replica.
+//
+// A server uses a [Store], which wraps a Log for one writer and one reader. It also fetches missing
+// bytes from other replicas, scrubs the files and repairs them. [OpenImage] and [Receive] copy all
+// segments at once, for callers without a Store.
 //
 // [Log.Retain] and [Log.Purge] only move the start of the log, because the last durable checkpoint
 // may still need the files. Call [Log.Trim] to delete them once the superblock refers to the next
@@ -23,7 +26,7 @@
 //     the same checkpoint therefore have byte-identical files.
 //   - Data that Sync has stored and that a durable Mark covers survives any crash.
 //   - Recovery discards everything after the mark. Those ops lie above the checkpoint, and
-//     replaying the WAL writes the same bytes again.
+//     replaying the WAL writes the same bytes again. With Store.Keep they stay, but are not read.
 //   - Receive replaces no file until the whole image is verified, and a replacement only extends
 //     the file that it replaces (R21). The current checkpoint is therefore always complete.
 //   - An index only saves work. A read finds the same batches if the index is missing or wrong.

@@ -73,7 +73,15 @@ func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Rep
 //
 // Errors: those of Open.
 func Check(disk storage.Disk, config Config, mark Mark) error {
-	o := &opening{Log: &Log{disk: disk, config: config, mark: mark}}
+	if _, err := find(disk, config, mark); err != nil {
+		return fmt.Errorf("check segments of group %d: %w", config.Group, err)
+	}
+	return nil
+}
+
+// find returns the segments that a mark covers, and changes nothing.
+func find(disk storage.Disk, config Config, mark Mark) ([]*segment, error) {
+	o := &opening{Log: &Log{disk: disk, config: config, mark: mark}, keep: true}
 	err := errors.Join(config.check(), mark.check())
 	if err == nil {
 		err = o.names()
@@ -81,10 +89,7 @@ func Check(disk storage.Disk, config Config, mark Mark) error {
 	if err == nil {
 		err = o.adopt()
 	}
-	if err = multierr.Append(err, o.Close()); err != nil {
-		return fmt.Errorf("check segments of group %d: %w", config.Group, err)
-	}
-	return nil
+	return o.segments, multierr.Append(err, o.Close())
 }
 
 func (o *opening) open() error {

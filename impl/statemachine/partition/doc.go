@@ -9,15 +9,14 @@
 //
 // # Where messages are stored
 //
-// Messages executed since the last checkpoint form the tail, in memory. [Machine.Materialise] moves
-// the tail into segment files (impl/segment), which a checkpoint syncs and refers to (R17). A poll
-// reads from both. Execution does no I/O and so cannot fail. A full disk shows only when the tail
-// is moved, and loses nothing, because the write-ahead log still holds the messages.
+// Execution appends messages to the tail, in memory. It does no I/O and so cannot fail. The tail is
+// then moved into segment files (impl/segment), which a checkpoint syncs and refers to (R17). A
+// poll reads from both. A full disk shows only when the tail is moved, and loses nothing, because
+// the write-ahead log still holds the messages.
 //
-// The host bounds memory by calling Materialise when [Machine.TailBytes] is large, with or without
-// a checkpoint. [Machine.Persist] begins a checkpoint. OpenImage and Install transfer the files to
-// another replica (R21). Only polls and these methods of statemachine.Segmented access files.
-// Without a disk all messages stay in the tail, and the snapshot contains them.
+// A host calls [Machine.Detach], and has another goroutine move the tail ([Machine.Flush]). Other
+// callers may do it on the machine's goroutine, with [Machine.Materialise] and the methods of
+// statemachine.Segmented. Without a disk all messages stay in the tail, and in the snapshot.
 //
 // # Invariants
 //

@@ -46,9 +46,9 @@ func (n *Node) serveLog(ctx context.Context) error {
 	return nil
 }
 
-// runLane does what the state or the data lane has to do, on a goroutine of its own: what it waits for
-// does not hold up the log, and the log not it. Its completions can have hosts ask the log for
-// something, which is for a worker.
+// runLane works for the state or the data lane on a goroutine of its own, so that it and the log do
+// not wait for each other. Its completions can have hosts ask the log for something, which is for a
+// worker.
 func (n *Node) runLane(ctx context.Context, lane replica.Lane) error {
 	for {
 		select {

@@ -45,7 +45,8 @@ func (h *Host) Progress() Progress {
 	p := &h.progress
 	return Progress{
 		Holdings: h.core.Holdings(), Target: p.target, Unconfirmed: p.unconfirmed,
-		Corrupt: p.corrupt || h.repair.snapshot > 0, Halted: h.divergence.halted && h.repair.snapshot == 0,
+		Corrupt: p.corrupt || h.repair.snapshot > 0,
+		Halted:  h.divergence.halted && h.repair.snapshot == 0,
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 const pinTicks = 500
 
 // A replica that is behind asks for the next prepares while earlier answers are still on their way.
-// A body of more than servedBytes therefore goes to a peer at most once in servedTimeouts of repair.
+// A body of more than servedBytes therefore goes to a peer only once in servedTimeouts of repair.
 const servedBytes, servedTimeouts = 1024, 5
 
 type served struct {

@@ -33,14 +33,15 @@ func bounds(requests, view, crashes, checkpoints int, change ...func(c *config))
 	return c
 }
 
-func late(c *config)   { c.LateStartViews = true }
-func chunks(c *config) { c.Chunks = 2 }
-func retain(c *config) { c.Retain = true }
-func wrong(c *config)  { c.WrongSender = true }
-func window(c *config) { c.MaxWindow = 2 }
-func deep(c *config)   { c.MaxPipeline, c.MaxSuffix = 2, 2 }
-func four(c *config)   { c.N = 4 }
-func three(c *config)  { c.MaxPipeline = 3 }
+func late(c *config)     { c.LateStartViews = true }
+func chunks(c *config)   { c.Chunks = 2 }
+func retain(c *config)   { c.Retain = true }
+func wrong(c *config)    { c.WrongSender = true }
+func window(c *config)   { c.MaxWindow = 2 }
+func deep(c *config)     { c.MaxPipeline, c.MaxSuffix = 2, 2 }
+func four(c *config)     { c.N = 4 }
+func segments(c *config) { c.Segments, c.Retain = true, true }
+func three(c *config)    { c.MaxPipeline = 3 }
 
 // At these bounds nothing fails and each goal is reached. The figures are TLC's.
 func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
@@ -49,16 +50,17 @@ func TestCleanBoundsHaveTheStatesThatTLCFinds(t *testing.T) {
 		config          config
 		distinct, depth int
 	}{
-		"an elect transfers":              {bounds(1, 1, 0, 2), 3137, 20},
-		"restarts and view changes":       {bounds(1, 1, 1, 2), 19293, 22},
-		"holes are repaired":              {bounds(2, 1, 0, 0), 11422, 23},
-		"StartViews come late":            {bounds(1, 1, 1, 0, late), 4725, 18},
-		"a checkpoint in two chunks":      {bounds(2, 0, 0, 2, chunks), 15910, 28},
-		"a sender offers its head":        {bounds(2, 0, 0, 1, wrong), 4618, 23},
-		"a sender keeps what it serves":   {bounds(1, 1, 1, 2, chunks, retain), 20519, 23},
-		"two ops in the pipeline":         {bounds(2, 0, 1, 2, window, deep), 77357, 29},
-		"four replicas transfer":          {bounds(1, 1, 0, 2, four), 84368, 28},
-		"three views, one of them unused": {bounds(1, 2, 0, 1, window), 17747, 24},
+		"an elect transfers":                {bounds(1, 1, 0, 2), 3137, 20},
+		"restarts and view changes":         {bounds(1, 1, 1, 2), 19293, 22},
+		"holes are repaired":                {bounds(2, 1, 0, 0), 11422, 23},
+		"StartViews come late":              {bounds(1, 1, 1, 0, late), 4725, 18},
+		"a checkpoint in two chunks":        {bounds(2, 0, 0, 2, chunks), 15910, 28},
+		"a sender offers its head":          {bounds(2, 0, 0, 1, wrong), 4618, 23},
+		"a sender keeps what it serves":     {bounds(1, 1, 1, 2, chunks, retain), 20519, 23},
+		"two ops in the pipeline":           {bounds(2, 0, 1, 2, window, deep), 77357, 29},
+		"segments are fetched and repaired": {bounds(2, 0, 1, 1, segments), 57047, 29},
+		"four replicas transfer":            {bounds(1, 1, 0, 2, four), 84368, 28},
+		"three views, one of them unused":   {bounds(1, 2, 0, 1, window), 17747, 24},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -110,6 +112,9 @@ func TestEachMutantIsCaught(t *testing.T) {
 		{transfer.ChunksOfTwoCheckpoints, bounds(2, 0, 0, 2, chunks), "Agreement", 18},
 		{transfer.ElectNeverTransfers, bounds(1, 1, 0, 2), "NoStall", 12},
 		{transfer.NoTransfer, bounds(1, 1, 0, 2), "NoStall", 11},
+		{transfer.InstallLacksSegments, bounds(2, 0, 0, 1, segments), "SegmentsHeld", 11},
+		{transfer.FetchReplacesSegments, bounds(2, 0, 0, 2, segments), "SegmentsHeld", 17},
+		{transfer.NoSegmentRepair, bounds(1, 0, 1, 1, segments), "NoStall", 12},
 	} {
 		caught[tc.bug] = true
 		t.Run(string(tc.bug)+" breaks "+tc.property, func(t *testing.T) {
@@ -213,6 +218,7 @@ func TestFairStepsOnlyConsume(t *testing.T) {
 		"restarts":                   bounds(1, 1, 1, 2),
 		"holes":                      bounds(2, 1, 0, 0),
 		"late StartViews":            bounds(1, 1, 1, 0, late),
+		"segments":                   bounds(2, 0, 0, 1, segments),
 		"chunks":                     bounds(2, 0, 0, 2, chunks),
 		"two ops in the pipeline":    bounds(2, 0, 1, 2, window, deep),
 	} {
@@ -307,6 +313,7 @@ func TestEveryActionIsTaken(t *testing.T) {
 	taken := map[string]int{}
 	for _, c := range []config{
 		bounds(1, 1, 1, 2), bounds(1, 1, 1, 0, late), bounds(2, 1, 0, 0),
+		bounds(1, 0, 1, 1, segments),
 	} {
 		for name, n := range modeltest.Check(t, transfer.Model(c)).Actions {
 			taken[name] += n

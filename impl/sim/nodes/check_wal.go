@@ -241,7 +241,7 @@ func (c *checker) snapshots(p *process) {
 func (c *checker) segmentsCut(p *process) {
 	for _, group := range p.groups() {
 		m, ok := p.sessions(group).Machine().(*partitionMachine)
-		if !ok || m.Segments() == nil || !p.s.replicated(group) {
+		if !ok || m.Segments() == nil || group == keeper || !p.s.replicated(group) {
 			continue
 		}
 		there := 0

@@ -260,7 +260,7 @@ func (s *simulation) compareSegments(p *process, group wire.GroupID) {
 	}
 }
 
-// written returns the part of a segment file that the partition uses. A crash may have torn the rest.
+// written returns the part of a segment file that is in use. A crash may have torn the rest.
 func (p *process) written(group wire.GroupID, name string) []byte {
 	m, ok := p.sessions(group).Machine().(*partitionMachine)
 	if !ok || m.Segments() == nil {

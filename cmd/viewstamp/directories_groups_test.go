@@ -87,7 +87,10 @@ func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 			status, stdout, stderr := do(t, "inspect", directory)
 			assert.Equal(t, statusFailed, status)
 			assert.Contains(t, stdout+stderr, tc.want)
-			requireRefusal(t, doInTime, lines(t, directory)["serve"], directory, tc.want)
+			// A node starts with damaged files of a partition; impl/node tests their repair.
+			if repaired, _ := filepath.Match("groups/?1/*/*", tc.pattern); !repaired {
+				requireRefusal(t, doInTime, lines(t, directory)["serve"], directory, tc.want)
+			}
 		})
 	}
 }

@@ -150,6 +150,12 @@ func (r *Replica) Step(in Input) Output {
 	case CheckpointRefused:
 		r.onCheckpointRefused(in.ID)
 	}
+	r.advance()
+	return r.out
+}
+
+// advance ends a step. It does the work that any input may have made possible.
+func (r *Replica) advance() {
 	r.advanceTransfer()
 	r.advanceRebase()
 	r.advanceTransition()
@@ -158,7 +164,6 @@ func (r *Replica) Step(in Input) Output {
 		r.prepareQueued()
 	}
 	r.checkInvariants()
-	return r.out
 }
 
 // onReceive checks the sender (R20) and passes the message to its handler. While a change of view

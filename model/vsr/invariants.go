@@ -90,7 +90,8 @@ func (c *Config) valid(e Entry) bool {
 }
 
 // PipelineBacked is VSR!PipelineBacked: what is in a pipeline is in the log and its
-// body in the journal, unless it is being written. Mutants stall_is_pipeline and start_hollow break it.
+// body in the journal, unless it is being written. Mutants stall_is_pipeline and start_hollow
+// break it.
 func PipelineBacked(c *Config, s *State) error {
 	for r := range s.n {
 		for _, e := range s.pipeline[r][:len(s.pipeline[r])-len(s.unstored(c, r))] {

@@ -59,7 +59,9 @@ func batches(all []*traces.Trace) ([]*batch, error) {
 }
 
 func shapeOf(t *traces.Trace) shape {
-	s := shape{replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers, early: t.Header.EarlyPrepare}
+	s := shape{
+		replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers, early: t.Header.EarlyPrepare,
+	}
 	if s.drivers == "" {
 		s.drivers = traces.CommitDriversWalk
 	}

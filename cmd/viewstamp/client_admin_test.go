@@ -2,8 +2,17 @@ package main
 
 import (
 	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -156,4 +165,34 @@ func TestClientEscapesTextAndTellsNamesFromIDs(t *testing.T) {
 	assert.Contains(t, a.ok("topic list #1 --by id"), "orders")
 	a.ok("stream delete #1 --by name")
 	assert.Contains(t, a.ok("topic list #1"), "orders")
+}
+
+func TestClientPresentsItsCertificate(t *testing.T) {
+	t.Parallel()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var presented atomic.Bool
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.TLS = &tls.Config{
+		ClientAuth:       tls.RequireAnyClientCert,
+		VerifyConnection: func(tls.ConnectionState) error { presented.Store(true); stop(); return nil },
+	}
+	server.StartTLS()
+	defer server.Close()
+	key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)
+	require.NoError(t, err)
+	file := func(kind string, der []byte) string {
+		return write(t, "pem", string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})))
+	}
+	certificate := file("CERTIFICATE", server.Certificate().Raw)
+	arguments := []string{
+		"client", "ping", "--address", server.Listener.Addr().String(), "--tls-authority", certificate,
+		"--tls-certificate", certificate,
+	}
+	status, _, stderr := do(t, arguments...)
+	assert.Equal(t, statusUsage, status)
+	assert.Contains(t, stderr, "--tls-key")
+	run(ctx, append(arguments, "--tls-key", file("PRIVATE KEY", key)), io.Discard, io.Discard)
+	assert.True(t, presented.Load())
 }

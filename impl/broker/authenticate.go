@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
@@ -27,7 +28,7 @@ const (
 
 // authenticate returns the user who has these credentials, or the reason to refuse them.
 //
-// Errors: the metadata's primary does not answer in time.
+// Errors: the metadata's primary does not answer in time; errThrottled.
 func (s *Session) authenticate(ctx context.Context, given protocol.Credentials) (
 	user uint32, why wire.EvictionReason, err error,
 ) {
@@ -41,7 +42,12 @@ func (s *Session) authenticate(ctx context.Context, given protocol.Credentials) 
 		return 0, 0, errBehind
 	}
 	if code == codeUser {
-		right, err := c.verify(ctx, string(reply.Body[credentialsFixedBytes:]), given.Password)
+		from, hash := originOf(s.link.address, given.User), reply.Body[credentialsFixedBytes:]
+		right, err := c.verify(ctx, from, string(hash), given.Password)
+		if errors.Is(err, errThrottled) {
+			s.broker.config.Log.Warn("login throttled after failures", "address", s.link.address,
+				"user", given.User)
+		}
 		if err != nil || !right {
 			return 0, wire.EvictedInvalidCredentials, err
 		}
@@ -74,17 +80,67 @@ func (c *catalogue) credentials(code protocol.Code, key []byte) ([]byte, protoco
 
 // verify compares a password with a hash. Hashing takes memory: a few at a time.
 //
-// Errors: the context ends.
-func (c *catalogue) verify(ctx context.Context, hash, password string) (bool, error) {
-	now := time.UnixMicro(int64(c.clock.Now()))
-	if c.passwords.Knows(hash, password, now) {
-		return true, nil
+// Errors: the context ends; errThrottled, after a pause.
+func (c *catalogue) verify(ctx context.Context, from origin, hash, password string) (bool, error) {
+	t, now := &c.throttle, func() time.Time { return time.UnixMicro(int64(c.clock.Now())) }
+	if t.allows(from, now(), &t.guesses, guessGap) {
+		if c.passwords.Knows(hash, password, now()) {
+			return true, nil
+		}
+		select {
+		case c.hashing <- struct{}{}:
+		case <-ctx.Done():
+			return false, ctx.Err()
+		}
+		if t.allows(from, now(), &t.hashes, hashGap) {
+			defer func() { <-c.hashing }()
+			right := c.passwords.Verify(hash, password, now())
+			if !right {
+				t.fail(from, now())
+			}
+			return right, nil
+		}
+		<-c.hashing
 	}
-	select {
-	case c.hashing <- struct{}{}:
-		defer func() { <-c.hashing }()
-	case <-ctx.Done():
-		return false, ctx.Err()
-	}
-	return c.passwords.Verify(hash, password, now), nil
+	c.clock.Wait(ctx, nil, hashGap)
+	return false, errThrottled
 }
+
+var errThrottled = errors.New("too many failed logins")
+
+// token is the access token that a session has logged in with. Its zero value is none.
+type token struct {
+	digest credentials.Digest
+	// expires is what the metadata had at op checked; 0 is never.
+	expires, checked uint64
+}
+
+// checkToken reports [protocol.StatusUnauthenticated] once the session's token has expired or was
+// deleted. Apache Iggy's clients expect a session to outlive the deletion.
+func (s *Session) checkToken(ctx context.Context) protocol.Status {
+	c, t := s.broker.catalogue, &s.token
+	if t.digest == (credentials.Digest{}) || s.number == 0 {
+		return protocol.StatusOK
+	}
+	if c.op.Load() != t.checked {
+		var next token
+		var found bool
+		if c.reach(ctx, s.seen) != nil || c.do(ctx, func() {
+			next.expires, found = c.machine.TokenExpiry(t.digest)
+			next.checked = c.op.Load()
+		}) != nil {
+			return protocol.StatusNotAccepted
+		}
+		if !found && !s.iggy() {
+			return protocol.StatusUnauthenticated
+		}
+		t.expires, t.checked = max(t.expires, next.expires), next.checked
+	}
+	if t.expires != 0 && c.clock.Now() >= t.expires {
+		return protocol.StatusUnauthenticated
+	}
+	return protocol.StatusOK
+}
+
+// LoggedIn reports whether the connection has a session.
+func (s *Session) LoggedIn() bool { return s.number != 0 }

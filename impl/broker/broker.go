@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -43,6 +44,8 @@ type Broker struct {
 	levelDue  bool
 	// nonce tells this boot from others. It is below 2^32, and not 0.
 	nonce uint64
+	// started is the time of the boot.
+	started uint64
 	// iggy says that the data directory was formatted for the Iggy profile.
 	iggy bool
 }
@@ -58,6 +61,7 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 		replaced: replaced{upTo: groupsBefore(storage.Groups())}, catalogue: newCatalogue(around),
 	}
 	b.iggy = FormattedForIggy(storage.Groups())
+	b.started = around.Clock.Now()
 	b.nonce = uint64(uint32(b.drawClient().Lo))
 	b.peers.up.Store(1<<len(config.Addresses) - 1)
 	return b
@@ -131,6 +135,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 	config.GroupConfig = b.groupConfig(g.id, policy)
 	g.timers = cmp.Or(config.Timers, vsr.DefaultTimers())
 	config.Confirm, config.Log = !b.current, b.config.Log
+	config.Grows = grows
 	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
 		replica.DefaultLimits().Pipeline)
 	_, describes := machine.(authorizer)
@@ -143,6 +148,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		g.keeping.soon = g.keeping.soon || own // There may be more to drop.
 		g.announces = g.announces || own || describes
 		g.gate.executedView = h.View
+		g.count(h)
 		g.moved(h.Op)
 	}
 	config.OnRestore = func(id wire.PrepareID) {
@@ -181,4 +187,10 @@ func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error 
 	b.catalogue.revisions.groups.Delete(id)
 	b.storage.Forget(id, metadata.MetadataGroup, op)
 	return nil
+}
+
+// grows reports whether an operation adds data, so that a nearly full disk refuses it.
+func grows(o wire.Operation) bool {
+	return o == protocol.OperationSend || o == protocol.OperationCreateTopic ||
+		o == metadata.OperationCreateTopic2 || o == protocol.OperationCreatePartitions
 }

@@ -46,6 +46,7 @@ type catalogue struct {
 	hashing chan struct{}
 	// passwords are those that were right lately.
 	passwords *credentials.Memory
+	throttle  throttle
 }
 
 // How many passwords are remembered, and for how long.

@@ -40,7 +40,9 @@ type Config struct {
 	// OnReply sees each reply of a host of this process, also one that nobody waits for; it may be
 	// nil.
 	OnReply func(*wire.Reply)
-	Log     *slog.Logger
+	// OnCommit sees how long each op took that this node prepared and executed; it may be nil.
+	OnCommit func(time.Duration)
+	Log      *slog.Logger
 }
 
 // Address is where clients reach a process.

@@ -120,6 +120,7 @@ type Group struct {
 	gate    gate
 	keeping keeping
 	stopped stopped
+	traffic Traffic
 	// attendance is the metadata's; nil elsewhere.
 	attendance *attendance
 }
@@ -199,6 +200,8 @@ func (g *Group) ask(a asked) {
 		g.deliver(g.refusal(a.request, protocol.StatusOK))
 	case a.request.Operation == wire.OperationNonReplicated:
 		g.read(a.request)
+	case grows(a.request.Operation) && b.lacksSpace():
+		g.deliver(g.refusal(a.request, protocol.StatusDiskFull))
 	default:
 		g.host.Request(a.request)
 	}

@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -51,7 +53,8 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	case err != nil:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	case why != 0:
-		b.config.Log.Info("login refused", "address", s.link.address, "reason", why.String())
+		b.config.Log.Info("login refused", "address", s.link.address, "user", given.User,
+			"reason", why.String())
 		return s.evict(m.Client, why)
 	}
 	register := *m
@@ -69,6 +72,9 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	}
 	s.bind(m.Client, number, user)
 	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
+	if s.token = (token{checked: math.MaxUint64}); given.Token != "" {
+		s.token.digest = credentials.DigestOf(given.Token)
+	}
 	answer := protocol.LoginReply{
 		UserID: user, Session: number, ServerProtocol: protocol.ProtocolVersion,
 		ServerVersion: Version,

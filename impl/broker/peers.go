@@ -15,11 +15,14 @@ type peers struct {
 	// These sets have one bit for each node. heard has the nodes that have sent a message since the
 	// last tick, up those that are not suspected, and leaving those that are shutting down.
 	heard, up, leaving atomic.Uint32
+	// short has the nodes whose last heartbeat has reported little disk space.
+	short atomic.Uint32
 	// rebalances counts the periods of Config.Rebalance in which up has not changed.
 	rebalances atomic.Uint64
 
 	// The rest belongs to the metadata's shard. met has the nodes that were heard in this boot.
 	met       uint32
+	lost      uint32
 	silent    [vsr.ReplicaCountMax]int
 	left      int // Ticks since Leave.
 	stable    uint64
@@ -40,6 +43,11 @@ func (p *peers) hear(from wire.ReplicaID, m wire.Message) bool {
 		p.leaving.Or(node)
 	default:
 		return false
+	}
+	if c.Commit != 0 {
+		p.short.Or(node)
+	} else {
+		p.short.And(^node)
 	}
 	return true
 }
@@ -63,7 +71,8 @@ func (b *Broker) watchPeers(g *Group) {
 	p.met, p.announced = p.met|heard, kind
 	for node := range wire.ReplicaID(len(b.config.Addresses)) {
 		if due && node != self {
-			g.send(node, &wire.Commit{Cluster: b.cluster, Replica: self, Kind: kind})
+			space := wire.Op(b.storage.Space()) // A node's heartbeat has no other use for a commit number.
+			g.send(node, &wire.Commit{Cluster: b.cluster, Replica: self, Kind: kind, Commit: space})
 		}
 		if p.silent[node]++; heard&(1<<node) != 0 {
 			p.silent[node] = 0
@@ -75,12 +84,37 @@ func (b *Broker) watchPeers(g *Group) {
 		if p.silent[node] <= limit {
 			up |= 1 << node
 		}
+		b.logPeer(node, up&(1<<node) != 0)
 	}
 	if p.stable++; p.up.Swap(up) != up {
 		p.stable = 0
 	} else if every := b.config.ticks(b.config.Rebalance); every > 0 && p.stable%every == 0 {
 		p.rebalances.Add(1)
 	}
+}
+
+// logPeer reports a node that has become suspected, or has returned.
+func (b *Broker) logPeer(node wire.ReplicaID, up bool) {
+	p, bit := &b.peers, uint32(1)<<node
+	if p.met&bit == 0 || up == (p.lost&bit == 0) {
+		return
+	}
+	switch p.lost ^= bit; {
+	case up:
+		b.config.Log.Info("a peer is back", "replica", node)
+	case p.leaving.Load()&(bit|1<<b.config.Replica) != 0:
+		b.config.Log.Info("a peer has shut down", "replica", node)
+	default:
+		b.config.Log.Warn("lost a peer", "replica", node)
+	}
+}
+
+// lacksSpace reports that too few nodes have disk space to commit a send. Such a send would stay in
+// the log uncommitted, and hold up the purge that is to end the shortage.
+func (b *Broker) lacksSpace() bool {
+	short := b.peers.short.Load()
+	return short != 0 && bits.OnesCount32(b.peers.up.Load()&^short) <
+		vsr.QuorumsOf(len(b.config.Addresses)).Replication
 }
 
 // candidates returns the nodes that may lead groups, and whether they are a view-change quorum.

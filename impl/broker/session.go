@@ -26,6 +26,7 @@ type Session struct {
 	number wire.SessionNumber
 	// numbered says that the login had a number: the client logs in again when its session is gone.
 	numbered bool
+	token    token
 	// member is the client whose consumer groups the connection uses, and memberLink its connection.
 	// They are the connection's own unless it has attached to another.
 	member     wire.ClientID
@@ -68,6 +69,13 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	if !s.numbered && s.number != 0 {
 		s.link.active.Store(s.broker.around.Clock.Now())
 	}
+	if request.Operation != wire.OperationRegister {
+		if status := s.checkToken(ctx); status == protocol.StatusUnauthenticated {
+			return s.refuse(request, status), fmt.Errorf("%w: its token is no longer valid", errEnded)
+		} else if status != protocol.StatusOK {
+			return s.refuse(request, status), nil
+		}
+	}
 	switch {
 	case !s.trim(request):
 		return s.refuse(request, protocol.StatusUnknownOption), nil
@@ -95,6 +103,9 @@ func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 	request, ok := wire.RequestOfHeader(header)
 	if !ok {
 		return nil
+	}
+	if _, err := wire.FrameSize(header); tooLarge && err == nil && s.LoggedIn() {
+		return s.refuse(request, protocol.StatusMessagesTooLarge)
 	}
 	if tooLarge {
 		return wire.AppendEviction(nil, &wire.Eviction{
@@ -153,7 +164,9 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 	}
 	reply := *b.ask(ctx, b.catalogue.group, admitted)
 	reply.Operation = m.Operation
-	s.seen = max(s.seen, reply.Op)
+	if s.seen = max(s.seen, reply.Op); reply.Status == 0 {
+		s.audit(m, &reply)
+	}
 	switch {
 	case reply.Status == uint32(protocol.StatusInvalidSession):
 		return s.evict(m.Client, wire.EvictedNoSession)

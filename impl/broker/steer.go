@@ -109,6 +109,9 @@ func (g *Group) steer() {
 // HandedOver reports, after [Broker.Leave], that another node is the group's primary or that too
 // few nodes remain for a view change. Call it in an event-loop iteration of the group's shard.
 func (g *Group) HandedOver() bool {
+	if g.id == metadata.MetadataGroup && g.broker.peers.announced != wire.CommitLeaving {
+		return false // The peers would take the shutdown for a failure.
+	}
 	_, quorum := g.broker.candidates()
 	return !quorum || g.host.Standing().Primary != g.broker.config.Replica || g.host.Progress().Halted
 }

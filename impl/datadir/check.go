@@ -39,6 +39,8 @@ func Check(name string, flag int) (err error) {
 	return fs.WalkDir(root.FS(), ".", func(at string, entry fs.DirEntry, err error) error {
 		whole := path.Join(name, at)
 		switch {
+		case at == LostFound && entry.IsDir():
+			return fs.SkipDir
 		case err != nil:
 			return fmt.Errorf("%s: %w, expected to read it", whole, reason(err))
 		case !entry.IsDir() && !entry.Type().IsRegular():

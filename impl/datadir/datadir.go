@@ -16,6 +16,8 @@ const (
 	Log = "wal"
 	// SetAside is the directory in which replicas keep committed ops that their group has lost.
 	SetAside = "set-aside"
+	// LostFound belongs to the file system, if the data directory is a mount point. It is ignored.
+	LostFound = "lost+found"
 	// Lock is the empty file that a running process locks. It stays after a crash.
 	Lock = superblock.FileLock
 

@@ -130,6 +130,7 @@ func (c *Config) checkRanges() error {
 		{"batches.pipeline", int64(c.Batches.Pipeline), 1, vsr.PipelineCeiling},
 		{"batches.queue", int64(c.Batches.Queue), 1, 1 << 20},
 		{"batches.requests", int64(c.Batches.Requests), 1, 1 << 16},
+		{"monitor.partitions_max", int64(c.Monitor.PartitionsMax), 0, 1 << 20},
 		{"run.shards", int64(c.Run.Shards), 0, 1024},
 	} {
 		if r.value < r.from || r.value > r.to {
@@ -166,6 +167,10 @@ func (c *Config) checkRanges() error {
 		{
 			"clients.member_absence", c.Clients.MemberAbsence, Duration(100 * time.Millisecond),
 			Duration(24 * time.Hour),
+		},
+		{
+			"clients.login_timeout", cmp.Or(c.Clients.LoginTimeout, Duration(time.Second)),
+			Duration(100 * time.Millisecond), Duration(time.Hour),
 		},
 		{"run.tick", c.Run.Tick, tickMin, tickMax},
 		{"run.retention", c.Run.Retention, tickMin, Duration(24 * time.Hour)},

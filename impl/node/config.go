@@ -22,7 +22,11 @@ type Config struct {
 	Storage  StorageConfig   `toml:"storage"`
 	Run      RunConfig       `toml:"run"`
 	Log      LogConfig       `toml:"log"`
+	Monitor  MonitorConfig   `toml:"monitor"`
 	Trace    TraceConfig     `toml:"trace"`
+
+	// secretsFile is the configuration file, if that holds a secret and is open to all users.
+	secretsFile string `toml:"-"`
 }
 
 // ClusterConfig says which replica of which cluster this process is.
@@ -70,6 +74,8 @@ type ClientsConfig struct {
 	RequestMax     Size      `toml:"request_max"`
 	MemoryMax      Size      `toml:"memory_max"`
 	Idle           Duration  `toml:"idle"`
+	// LoginTimeout is how long a connection may be open without a login.
+	LoginTimeout Duration `toml:"login_timeout"`
 	// Deadline is how long a request may wait for its commit before its client is told that
 	// the outcome is not known.
 	Deadline Duration `toml:"deadline"`
@@ -122,6 +128,14 @@ type LogConfig struct {
 	Format string `toml:"format"`
 }
 
+// MonitorConfig is about what listen.admin serves.
+type MonitorConfig struct {
+	// PartitionsMax is how many partitions, and how many consumers in them, get series of their own.
+	PartitionsMax int `toml:"partitions_max"`
+	// Pprof turns on /debug/pprof/.
+	Pprof bool `toml:"pprof"`
+}
+
 // TraceConfig is about the recording of what the process does, step by step.
 type TraceConfig struct {
 	// File is where it goes; none is made if it is empty. Max bounds it with the one before it.
@@ -141,7 +155,9 @@ func DefaultConfig() Config {
 			ConnectionsMax: 10_000, RequestMax: 16 << 20, MemoryMax: 512 << 20,
 			Idle: Duration(10 * time.Minute), Deadline: Duration(30 * time.Second),
 			MemberAbsence: Duration(30 * time.Second), SessionsMax: 8192,
+			LoginTimeout: Duration(10 * time.Second),
 		},
+		Monitor: MonitorConfig{PartitionsMax: 1000},
 		Batches: defaultBatches(),
 		Storage: StorageConfig{
 			WALFile: 64 << 20, WALMax: 4 << 30, TrustPageCache: trustAuto, Scrub: Duration(6 * time.Hour),

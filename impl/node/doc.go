@@ -4,6 +4,9 @@
 // directory, sockets, goroutines, logs and metrics. All decisions about groups, requests and
 // clients belong to the broker, so that the simulator tests them too.
 //
+// The node also watches itself: space.go keeps a reserve for a full disk, logging.go limits the
+// rate of the log, and admin.go serves status and metrics.
+//
 // # Invariants
 //
 //   - Only one process uses a data directory. A second one is refused ([ErrBusy]).

@@ -137,6 +137,8 @@ func unfinished(
 func foreign(directory string) error {
 	return fs.WalkDir(os.DirFS(directory), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
+		case name == datadir.LostFound && entry.IsDir():
+			return fs.SkipDir
 		case err != nil:
 			return fmt.Errorf("format %s: %w", directory, err)
 		case !entry.IsDir() && !entry.Type().IsRegular(), !datadir.Known(name, entry.IsDir()):

@@ -21,7 +21,6 @@ func TestAProcessBootsOnAFullDiskAndSaysSo(t *testing.T) {
 	t.Parallel()
 	p, c, disk := onSmallDisk(t, "s")
 	ballast := filepath.Join(disk, "ballast")
-	fillDisk(t, ballast)
 	acknowledged := map[uint64]string{}
 	send := func(text string) error {
 		offset, err := c.send("s", 0, text+strings.Repeat("x", 256<<10))
@@ -40,10 +39,12 @@ func TestAProcessBootsOnAFullDiskAndSaysSo(t *testing.T) {
 		c.limit = patience
 		assert.True(t, p.status(0).StorageFull)
 	}
+	require.NoError(t, send("before"))
+	fillDisk(t, ballast)
 	refused()
-	assert.Greater(t, len(acknowledged), 10, "what was set aside is used first")
 
 	p.kill(0)
+	fillDisk(t, ballast) // It takes the space of the reserve too.
 	p.start(0)
 	p.eventually("it answers", func() bool {
 		code, _ := p.get(0, "/livez")

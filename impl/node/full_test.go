@@ -5,12 +5,16 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // A disk that fills up is an answer to clients, not a crash: nothing that was acknowledged is
@@ -18,14 +22,15 @@ import (
 func TestProcessWithAFullDisk(t *testing.T) {
 	t.Parallel()
 	p, c, disk := onSmallDisk(t, "persisted")
-	reader := newTester(p.clients, rootPassword) // A login later would need room in the log.
-	_, err := reader.pollStrictly("persisted", 0, 1)
+	reader := newTester(p.clients, rootPassword)
+	chunk := strings.Repeat("x", 100<<10)
+	_, err := c.send("persisted", 0, chunk+"-0")
 	require.NoError(t, err)
 	ballast := filepath.Join(disk, "ballast")
 	fillDisk(t, ballast)
-	c.limit = time.Second
-	chunk := strings.Repeat("x", 100<<10)
-	sent, refused := 0, 0
+	p.eventually("the disk is full", func() bool { return p.status(0).StorageFull })
+	c.limit = 200 * time.Millisecond
+	sent, refused := 1, 0
 	for refused < 3 {
 		_, err := c.send("persisted", 0, fmt.Sprintf("%s-%d", chunk, sent))
 		if err != nil {
@@ -90,4 +95,74 @@ func fillDisk(t *testing.T, name string) {
 		}
 	}
 	require.NoError(t, file.Close())
+}
+
+// When the disks of all nodes are full, an operator can still log in, read, purge and delete, and
+// sends work again afterwards. It does not matter who has filled the disks.
+func TestFullDisksAreNoLockOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
+	t.Parallel()
+	for _, tc := range []struct {
+		name    string
+		ballast []int // The disks that another program fills; sends fill all if there are none.
+		remedy  protocol.Code
+	}{
+		{"by sends", nil, protocol.CodePurgeTopic},
+		{"by another program", []int{0, 1, 2}, protocol.CodeDeleteTopic},
+		{"only the backups", []int{1, 2}, protocol.CodePurgeTopic},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			disks := []string{smallDisk(t, 64<<20), smallDisk(t, 64<<20), smallDisk(t, 64<<20)}
+			p := newProcessesAs(t, 3, layout{
+				directory: func(i int) string { return filepath.Join(disks[i], "data") },
+			})
+			p.startAll()
+			c := newTester(p.clients, rootPassword)
+			require.NoError(t, c.createTopic("big", 1, "persisted"))
+			require.NoError(t, c.createTopic("small", 1, "persisted"))
+			chunk := strings.Repeat("x", 100<<10)
+			for sent := 0; tc.ballast == nil && !p.status(0).StorageFull || sent < 200; sent++ {
+				if c.limit = patience; sent >= 200 {
+					c.limit = time.Second
+				}
+				_, err := c.send("big", 0, chunk)
+				require.True(t, err == nil || sent >= 200, "%v", err)
+			}
+			for _, i := range tc.ballast {
+				fillDisk(t, filepath.Join(disks[i], "ballast"))
+				p.eventually("the node reports it", func() bool { return p.status(i).StorageFull })
+				assert.Contains(t, p.metrics(i), "\nviewstamp_storage_full 1\n")
+				p.awaitLog(i, "the disk is full")
+				code, _ := p.get(i, "/readyz?check=serving")
+				assert.Equal(t, http.StatusOK, code)
+			}
+			p.eventually("sends are refused", func() bool {
+				c := newTester(p.clients, rootPassword)
+				defer c.leave()
+				c.limit = time.Second
+				_, err := c.send("big", 0, "x")
+				return err != nil && slices.ContainsFunc(c.heard, func(r *wire.Reply) bool {
+					return r.Status == uint32(protocol.StatusDiskFull)
+				})
+			})
+			for i := range 3 { // Each is a new login.
+				messages, err := newTester(p.clients[i:i+1], rootPassword).pollStrictly("big", 0, 1)
+				require.NoError(t, err)
+				assert.Equal(t, []string{chunk}, messages)
+			}
+			c = newTester(p.clients, rootPassword)
+			_, err := c.do(tc.remedy,
+				&protocol.TopicRef{Stream: protocol.Named("big"), Topic: protocol.Named(topicName)})
+			require.NoError(t, err)
+			for i := range 3 {
+				p.ready(i)
+				p.eventually("the reserve is whole", func() bool {
+					return p.status(i).Disk.ReserveBytes == 3*2<<20
+				})
+			}
+			require.NoError(t, c.sendOnce("small", "again"))
+		})
+	}
 }

@@ -111,18 +111,12 @@ func (n *Node) shardOf(group wire.GroupID) *shard {
 func (n *Node) tickStorage(ctx context.Context) {
 	ticker := time.NewTicker(time.Duration(n.config.Run.Tick))
 	defer ticker.Stop()
-	var warned time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 			n.storage.Tick()
-		}
-		if n.storage.Full() && time.Since(warned) > time.Minute {
-			warned = time.Now()
-			n.log.Warn("the write-ahead log or the disk is full, and writes are refused; free disk "+
-				"space, or raise storage.wal_max", "data_dir", n.config.DataDir)
 		}
 	}
 }

@@ -40,6 +40,9 @@ func LoadConfig(file string, environment, settings []string) (Config, error) {
 		if err := decode(content, &config); err != nil {
 			return Config{}, fmt.Errorf("read configuration: %s: %w", file, err)
 		}
+		if config.Cluster.Key+config.Users.RootPassword != "" && input.Exposed(file) {
+			config.secretsFile = file
+		}
 	}
 	for _, name := range keys() {
 		variable := environmentName(name)
@@ -104,6 +107,8 @@ func plain(reason string) string {
 	switch found[2] {
 	case "int":
 		expected = "a number"
+	case "bool":
+		expected = "true or false"
 	case "string":
 		expected = "a string"
 	}
@@ -117,7 +122,11 @@ func set(config *Config, name, value string) error {
 		return fmt.Errorf("key %q is not known%s", name, nearest(name))
 	}
 	text := strconv.Quote(value)
-	if kind := field.Type.Kind(); kind == reflect.Int || kind == reflect.Bool {
+	if kind := field.Type.Kind(); kind == reflect.Bool {
+		if text = value; value != "true" && value != "false" {
+			return fmt.Errorf("key %q: %q, expected true or false", name, value)
+		}
+	} else if kind == reflect.Int {
 		if _, err := strconv.Atoi(value); err != nil {
 			return fmt.Errorf("key %q: %q, expected a number", name, value)
 		}

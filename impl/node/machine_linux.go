@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
@@ -22,11 +24,8 @@ func describeMachine(s *protocol.Stats, directory string, running time.Duration)
 		s.TotalMemory = memoryLine(string(memory), "MemTotal:")
 		s.AvailableMemory = memoryLine(string(memory), "MemAvailable:")
 	}
-	var disk syscall.Statfs_t
-	if syscall.Statfs(directory, &disk) == nil {
-		s.FreeDisk = disk.Bavail * uint64(disk.Bsize)
-		s.TotalDisk = disk.Blocks * uint64(disk.Bsize)
-	}
+	free, total := diskSpace(directory)
+	s.FreeDisk, s.TotalDisk = uint64(free), uint64(total)
 	var used syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &used) == nil && running > 0 {
 		cpu := time.Duration(used.Utime.Nano() + used.Stime.Nano())
@@ -43,4 +42,24 @@ func memoryLine(text, name string) uint64 {
 		return 0
 	}
 	return kilobytes << 10
+}
+
+// diskSpace returns the free and the total bytes of a file system, or zeros if they are unknown.
+func diskSpace(directory string) (free, total int64) {
+	var disk syscall.Statfs_t
+	if syscall.Statfs(directory, &disk) != nil {
+		return 0, 0
+	}
+	return int64(disk.Bavail * uint64(disk.Bsize)), int64(disk.Blocks * uint64(disk.Bsize))
+}
+
+// openNameless returns a file that vanishes with the process, or nil if there can be none.
+func openNameless(directory string) *os.File {
+	file, _ := os.OpenFile(directory, unix.O_TMPFILE|os.O_RDWR, 0o600)
+	return file
+}
+
+// allocate reports whether it could set aside space for a file, without writing it.
+func allocate(file *os.File, bytes int64) bool {
+	return file != nil && unix.Fallocate(int(file.Fd()), 0, 0, bytes) == nil
 }

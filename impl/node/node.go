@@ -10,6 +10,7 @@ import (
 	"net"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
@@ -39,6 +40,11 @@ type Node struct {
 	shards   []*shard
 	logLane  sync.Mutex // of the worker that writes the log; see serveLog
 	broker   *broker.Broker
+
+	meshTLS, clientTLS certificates
+	latencies          latencies
+	logged             windows
+	reserved           atomic.Int64 // Bytes of disk space; see watchSpace.
 
 	trace   *recorder
 	mesh    *transport.Mesh
@@ -79,6 +85,9 @@ func start(
 		config: config, log: log, stop: stop, replica: wire.ReplicaID(config.Cluster.Replica),
 		cluster: wire.ClusterIDOf(config.Cluster.Name), started: time.Now(),
 	}
+	n.logged.root, n.logged.open, n.latencies = log.Handler(), map[string]*window{}, newLatencies()
+	n.log = slog.New(limiter{log.Handler(), &n.logged})
+	n.warnOfSecrets()
 	n.work, n.ctx = errgroup.WithContext(ctx)
 	defer func() {
 		if err != nil {
@@ -124,7 +133,9 @@ func start(
 	if err := n.openClients(listeners); err != nil {
 		return nil, err
 	}
+	n.storage.TimeSyncs(n.latencies.timeSync)
 	n.startShards()
+	n.work.Go(func() error { return n.watchSpace(n.ctx) })
 	n.work.Go(func() error { n.tickStorage(n.ctx); return nil })
 	for _, task := range n.broker.Tasks() {
 		n.work.Go(func() error { return task(n.ctx) })
@@ -234,13 +245,7 @@ func (n *Node) listen() (listeners, error) {
 }
 
 func (l listeners) close() error {
-	var err error
-	for _, listener := range []net.Listener{l.mesh, l.client, l.admin} {
-		if listener != nil {
-			err = multierr.Append(err, listener.Close())
-		}
-	}
-	return err
+	return multierr.Combine(closeIf(l.mesh), closeIf(l.client), closeIf(l.admin))
 }
 
 // openSockets gives each listener its owner, who closes it.
@@ -249,9 +254,9 @@ func (n *Node) openSockets(l listeners) error {
 	if err != nil {
 		return multierr.Append(err, l.close())
 	}
-	meshServer, meshClient, err := n.config.Mesh.TLS.load()
+	meshTLS, err := n.meshTLS.open("mesh", n.config.Mesh.TLS)
 	if err != nil {
-		return multierr.Append(fmt.Errorf("mesh: %w", err), l.close())
+		return multierr.Append(err, l.close())
 	}
 	addresses := make([]string, len(n.config.Replicas))
 	for i, r := range n.config.Replicas {
@@ -259,8 +264,9 @@ func (n *Node) openSockets(l listeners) error {
 	}
 	n.mesh, err = transport.OpenMesh(transport.MeshConfig{
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
-		ServerTLS: meshServer, ClientTLS: meshClient, Receive: n.broker.Receive, Log: n.log,
 		LevelMin: n.level, LevelMax: metadata.LevelMax(),
+		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
+		Receive: n.broker.Receive, Log: n.log,
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),
@@ -274,20 +280,20 @@ func (n *Node) openSockets(l listeners) error {
 
 // openClients lets clients in.
 func (n *Node) openClients(l listeners) error {
-	clientsTLS, _, err := n.config.Clients.TLS.load()
+	clientsTLS, err := n.clientTLS.open("clients", n.config.Clients.TLS)
 	if err != nil {
-		return multierr.Append(fmt.Errorf("clients: %w", err),
-			multierr.Append(l.client.Close(), closeIf(l.admin)))
+		return multierr.Combine(err, l.client.Close(), closeIf(l.admin))
 	}
 	n.server, err = transport.OpenServer(transport.ServerConfig{
 		Listener: l.client, TLS: clientsTLS, Log: n.log,
 		Open: func(remote net.Addr) transport.Session {
-			return session{n.broker.Open(remote.String())}
+			return session{n.broker.Open(remote.String()), &n.latencies}
 		},
 		Limits: transport.ServerLimits{
 			Connections: n.config.Clients.ConnectionsMax,
 			FrameBytes:  int(n.config.Clients.RequestMax) + wire.HeaderBytes,
 			MemoryBytes: n.config.clientBytes(),
+			Login:       time.Duration(n.config.Clients.LoginTimeout),
 			Pace:        transport.Pace{Idle: time.Duration(n.config.Clients.Idle)},
 		},
 	})

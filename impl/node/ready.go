@@ -42,6 +42,23 @@ func (n *Node) serveReady(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// Problems lists what an operator should look at, one line each. It is empty for a healthy node.
+func (s *Status) Problems() []string {
+	lines := s.reasons()
+	if !s.Ready && len(lines) == 0 {
+		lines = append(lines, "not ready")
+	}
+	for _, p := range s.Peers {
+		if !p.Connected {
+			lines = append(lines, fmt.Sprintf("no connection to node %d", p.Replica))
+		}
+	}
+	for _, file := range s.SetAside {
+		lines = append(lines, "acknowledged writes were lost: see "+file)
+	}
+	return lines
+}
+
 // reasons lists why the node is not ready, one line for each of the first groups.
 func (s *Status) reasons() (lines []string) {
 	if s.StorageFull {
@@ -58,6 +75,9 @@ func (s *Status) reasons() (lines []string) {
 				s.Remaining.Groups-reasonsMax))
 		}
 		line := fmt.Sprintf("group %d: %s", g.Group, unreadyText[broker.Unready(g.NotReady)])
+		if p := g.Place; p != nil {
+			line += fmt.Sprintf(" (partition %d of %q in %q)", p.Partition, p.Topic, p.Stream)
+		}
 		if g.MissingOps > 0 {
 			line += fmt.Sprintf(" (%d ops missing)", g.MissingOps)
 		}

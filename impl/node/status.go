@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -21,18 +22,27 @@ type Status struct {
 	// and that the disk is not full. The next node may be restarted or replaced.
 	Ready bool `json:"ready"`
 	// Serving reports that clients can use the node, even if it is still fetching data: the metadata
-	// has a primary, and the disk is not full.
+	// has a primary, and the WAL takes writes. A node that refuses only sends is serving.
 	Serving bool `json:"serving"`
 	// Remaining sums up what the groups still have to fetch.
 	Remaining RemainingStatus `json:"remaining"`
 	// SetAside lists the files, relative to the data directory, that record committed ops which a
 	// group has lost. It is empty unless the cluster has left its fault model.
 	SetAside []string `json:"set_aside,omitempty"`
-	// StorageFull says that requests are refused until there is room again.
+	// StorageFull reports that sends are refused until there is free space again.
 	StorageFull bool           `json:"storage_full"`
+	Disk        DiskStatus     `json:"disk"`
 	Peers       []PeerStatus   `json:"peers"`
 	Groups      []GroupStatus  `json:"groups"`
 	Recovery    RecoveryStatus `json:"recovery"`
+}
+
+// DiskStatus is the file system of the data directory. It is zero where the platform does not tell.
+type DiskStatus struct {
+	FreeBytes  int64 `json:"free_bytes"`
+	TotalBytes int64 `json:"total_bytes"`
+	// ReserveBytes are held back for logins, deletions and purges. They do not count as free.
+	ReserveBytes int64 `json:"reserve_bytes"`
 }
 
 // RemainingStatus is what a node still has to fetch, as far as it knows.
@@ -93,7 +103,16 @@ type GroupStatus struct {
 	// Discarded records were found at the boot without a place in the log.
 	Discarded int `json:"discarded_records"`
 
+	// Place names the partition, which retains Messages of Bytes in total. It is nil for the metadata.
+	Place    *metadata.Place `json:"place,omitempty"`
+	Messages uint64          `json:"messages"`
+	Bytes    int64           `json:"bytes"`
+
 	refused map[replica.Refusal]uint64
+	// appended counts all messages that the partition ever had.
+	appended uint64
+	traffic  broker.Traffic
+	lags     map[protocol.Consumer]uint64
 }
 
 // RecoveryStatus is what the boot found in the write-ahead log.
@@ -114,12 +133,21 @@ type DiscardStatus struct {
 // Status asks each shard where its groups stand. The groups rise.
 //
 // Errors: the context ends before a shard has answered.
-func (n *Node) Status(ctx context.Context) (Status, error) {
+func (n *Node) Status(ctx context.Context) (Status, error) { return n.status(ctx, false) }
+
+// status is Status, with the lags of consumers if they are wanted.
+func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
+	places, err := n.broker.Places(ctx)
+	if err != nil {
+		return Status{}, err
+	}
 	s := Status{
 		Cluster: n.config.Cluster.Name, Replica: n.replica, Replicas: len(n.config.Replicas),
-		StorageFull: n.storage.Full(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
+		StorageFull: n.storageFull(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(),
 	}
+	s.Disk.FreeBytes, s.Disk.TotalBytes = diskSpace(n.config.DataDir)
+	s.Disk.ReserveBytes = n.reserved.Load()
 	for r := range len(n.config.Replicas) {
 		if id := wire.ReplicaID(r); id != n.replica {
 			s.Peers = append(s.Peers, PeerStatus{id, n.mesh.Connected(id)})
@@ -129,9 +157,18 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	for _, shard := range n.shards {
 		err := shard.Do(ctx, func() {
 			for _, g := range shard.groups { //nolint:maporder // Sorted below.
-				s.Groups = append(s.Groups, g.status(readiness(g.group)))
+				status := g.status(readiness(g.group))
+				status.Place, status.traffic = places[status.Group], g.group.Traffic()
+				if m := g.group.Partition(); m != nil {
+					stats := m.Stats()
+					status.Messages, status.Bytes, status.appended = stats.Messages, stats.Bytes, stats.Next
+					if lags {
+						status.lags = m.Lags()
+					}
+				}
+				s.Groups = append(s.Groups, status)
 				if g.group.ID() == metadata.MetadataGroup {
-					s.Serving = g.group.Serving() && !s.StorageFull
+					s.Serving = g.group.Serving() && !n.storage.Full()
 				}
 			}
 		})
@@ -150,7 +187,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	for i := range s.Groups {
 		s.Remaining.add(&s.Groups[i])
 	}
-	s.Ready = s.Serving && s.Remaining.Groups == 0
+	s.Ready = s.Serving && !s.StorageFull && s.Remaining.Groups == 0
 	return s, nil
 }
 

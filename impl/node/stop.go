@@ -30,6 +30,7 @@ func (n *Node) Run(ctx context.Context) error {
 // close ends everything that has been started, in reverse order. Who still waits for an answer when
 // a lane has failed is told that there is none: the outcome is not known.
 func (n *Node) close() error {
+	defer n.logged.flush()
 	var err error
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(n.config.Run.Shutdown))
 	defer cancel()

@@ -22,6 +22,7 @@ func (n *Node) newBroker(rootPassword string) *broker.Broker {
 		Deadline: time.Duration(c.Clients.Deadline), Retention: time.Duration(c.Run.Retention),
 		MemberAbsence: time.Duration(c.Clients.MemberAbsence), RootPassword: rootPassword,
 		Rebalance: time.Minute, Host: n.hostConfig, Describe: n.describe, Log: n.log,
+		OnCommit: func(took time.Duration) { n.latencies.commit.Observe(took.Seconds()) },
 	}
 	for _, r := range c.Replicas {
 		config.Addresses = append(config.Addresses, splitAddress(r.Client))
@@ -116,10 +117,21 @@ func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.node.mesh.PeerLev
 func (w network) RequireLevel(level uint8) { w.node.mesh.RequireLevel(level) }
 
 // session is the broker's, as a socket's.
-type session struct{ *broker.Session }
+type session struct {
+	*broker.Session
+	latencies *latencies
+}
+
+// Serve implements [transport.Session].
+func (s session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
+	began, histogram := time.Now(), s.latencies.byOperation[wire.OperationOf(frame)]
+	reply, err := s.Session.Serve(ctx, frame)
+	histogram.Observe(time.Since(began).Seconds())
+	return reply, err
+}
 
 // Fork implements [transport.Pipelined].
-func (s session) Fork() transport.Session { return session{s.Session.Fork()} }
+func (s session) Fork() transport.Session { return session{s.Session.Fork(), s.latencies} }
 
 // Refuse implements [transport.Session].
 func (s session) Refuse(header []byte, why transport.Refusal) []byte {

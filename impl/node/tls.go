@@ -3,38 +3,82 @@ package node
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/internal/input"
 )
 
-// load reads the PEM files of one side; both results are nil where there are none. With an
-// authority both ends must show a certificate that it has signed.
-func (c TLSConfig) load() (server, client *tls.Config, err error) {
-	if c.Certificate == "" {
-		return nil, nil, nil
+// certificates holds the TLS settings of the mesh or of clients. Each handshake takes the newest.
+type certificates struct {
+	section string
+	files   TLSConfig
+	current atomic.Pointer[tls.Config]
+}
+
+// open reads the files, and returns a server's configuration, or nil if TLS is off.
+func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error) {
+	if c.section, c.files = section, files; files.Certificate == "" {
+		return nil, nil
 	}
-	certificate, err := tls.LoadX509KeyPair(c.Certificate, c.Key)
+	return &tls.Config{
+		MinVersion: tls.VersionTLS13,
+		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+			return c.current.Load(), nil
+		},
+	}, c.load()
+}
+
+// load reads the PEM files, or changes nothing. With an authority, both ends must show a
+// certificate that it has signed.
+func (c *certificates) load() error {
+	certificate, err := tls.LoadX509KeyPair(c.files.Certificate, c.files.Key)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read tls.certificate and tls.key: %w", err)
+		return fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
 	}
-	server = &tls.Config{
-		Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13,
+	config := &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13}
+	if c.files.Authority != "" {
+		pem, err := os.ReadFile(c.files.Authority)
+		if err != nil {
+			return fmt.Errorf("%s: read tls.authority: %w", c.section, err)
+		}
+		pool := x509.NewCertPool()
+		if !pool.AppendCertsFromPEM(pem) {
+			return fmt.Errorf("%s: read tls.authority %s: no certificate, expected PEM", c.section,
+				c.files.Authority)
+		}
+		config.RootCAs, config.ClientCAs, config.ClientAuth = pool, pool, tls.RequireAndVerifyClientCert
 	}
-	client = server.Clone()
-	if c.Authority == "" {
-		return server, client, nil
+	c.current.Store(config)
+	return nil
+}
+
+// Reload reads the TLS files again and logs the result. New connections use them, and open ones
+// stay. If the files of the mesh or of clients cannot be used, the previous ones remain in effect.
+func (n *Node) Reload() {
+	n.log.Info("reloading certificates")
+	n.warnOfSecrets()
+	for _, c := range []*certificates{&n.meshTLS, &n.clientTLS} {
+		if c.files.Certificate == "" {
+			continue
+		}
+		if err := c.load(); err != nil {
+			n.log.Error("certificates were not reloaded; the previous ones stay in use", "reason", err)
+		} else {
+			n.log.Info("certificates reloaded", "section", c.section)
+		}
 	}
-	pem, err := os.ReadFile(c.Authority)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read tls.authority: %w", err)
+}
+
+// warnOfSecrets logs each file with a secret that is open to all users of the machine.
+func (n *Node) warnOfSecrets() {
+	c := &n.config
+	for _, file := range []string{
+		c.secretsFile, c.Cluster.KeyFile, c.Users.RootPasswordFile, c.Mesh.TLS.Key, c.Clients.TLS.Key,
+	} {
+		if input.Exposed(file) {
+			n.log.Warn("other users can access a file that holds a secret; run chmod o-rw", "file", file)
+		}
 	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
-		return nil, nil, fmt.Errorf("read tls.authority %s: %w", c.Authority,
-			errors.New("no certificate, expected PEM"))
-	}
-	server.ClientCAs, server.ClientAuth = pool, tls.RequireAndVerifyClientCert
-	client.RootCAs = pool
-	return server, client, nil
 }

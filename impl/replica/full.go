@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -35,4 +36,50 @@ func openLog(disk storage.Disk, config wal.Config) (*wal.Log, wal.Report, error)
 		return nil, wal.Report{}, err
 	}
 	return wal.Open(disk, config)
+}
+
+// Space is how much disk space a process has left.
+type Space uint32
+
+const (
+	// SpaceAmple restricts nothing.
+	SpaceAmple Space = iota
+	// SpaceLow makes a primary refuse the operations that Config.Grows selects.
+	SpaceLow
+	// SpaceCritical also makes a backup of a partition drop them, and large state transfers. The rest
+	// of the disk is then for the metadata, which decides on deletions.
+	SpaceCritical
+)
+
+// SetSpace records how much disk space is left. Any goroutine may call it.
+func (s *Storage) SetSpace(space Space) { s.space.Store(uint32(space)) }
+
+// Space returns what SetSpace has recorded.
+func (s *Storage) Space() Space { return Space(s.space.Load()) }
+
+// short reports whether a primary refuses an operation to save disk space.
+func (h *Host) short(o wire.Operation) bool {
+	return h.storage.Space() != SpaceAmple && h.config.Grows != nil && h.config.Grows(o)
+}
+
+// smallTransferBytes bounds a state transfer in critical space, such as that of a purged partition.
+const smallTransferBytes = 1 << 20
+
+// spares reports whether a backup drops a message to save disk space. A view change needs its ops.
+func (h *Host) spares(m wire.Message) bool {
+	if h.storage.Space() != SpaceCritical || h.config.Group == firstGroup {
+		return false
+	}
+	var p *wire.Prepare
+	switch m := m.(type) { //nolint:gochecksumtype // No other message carries data.
+	case *wire.Prepare:
+		p = m
+	case *wire.RepairPrepare:
+		p = &m.Prepare
+	case *wire.CheckpointChunk:
+		return m.Segment == 0 && m.Total > smallTransferBytes
+	}
+	now := h.core.Standing()
+	return p != nil && now.Status == vsr.StatusNormal && !now.Leads &&
+		(p.Header.Operation == wire.OperationBatch || h.short(p.Header.Operation))
 }

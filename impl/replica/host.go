@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -54,6 +56,8 @@ type Config struct {
 	// Confirm is for a fresh group that the other replicas may have filled while this process was
 	// down. The replica then reports [Progress].Unconfirmed until it has heard from them.
 	Confirm bool
+	// Grows selects the operations that are refused when the [Space] is not ample; nil: none.
+	Grows func(wire.Operation) bool
 	// Log receives what an operator must know; nil discards it.
 	Log *slog.Logger
 }
@@ -235,6 +239,10 @@ func (h *Host) Receive(m wire.Message) {
 	if h.divergence.halted {
 		return
 	}
+	if h.spares(m) {
+		h.counters.Dropped++ // its sender sends it again (R10)
+		return
+	}
 	switch m := m.(type) { //nolint:gochecksumtype // all others are the core's to judge
 	case *wire.RequestCheckpoint, *wire.CheckpointChunk:
 		if h.intercepts(m) {
@@ -250,6 +258,7 @@ func (h *Host) Receive(m wire.Message) {
 		}
 	case *wire.RepairPrepare: // what is missing here is taken: the checkpoint waits for it
 		now, op := h.core.Standing(), m.Prepare.Header.Op
+		h.logRepair(op)
 		extends := now.Status == vsr.StatusNormal && op > now.Head // else it can be refused later
 		if extends && (h.storage.Full() || h.crowdsOut(op)) {
 			h.counters.Dropped++ // its sender sends it again (R10)
@@ -461,6 +470,10 @@ func (h *Host) body(id wire.PrepareID) (*wire.Prepare, error) {
 	p, err := h.storage.Read(h.config.Group, id)
 	if err != nil {
 		h.counters.Unreadable++
+	}
+	if err != nil && !errors.Is(err, wal.ErrAbsent) {
+		h.config.Log.Error("an op in the write-ahead log cannot be read; it needs repair from another "+
+			"replica", "group", h.config.Group, "op", id.Op, "reason", err)
 	}
 	return p, err
 }

@@ -196,7 +196,7 @@ func (s *Storage) vouch() error {
 
 func (s *Storage) flushLog() ([]Completion, error) {
 	l := &s.logLane
-	if err := s.log.Sync(); err != nil {
+	if err := s.timeSync(s.log); err != nil {
 		return nil, err
 	}
 	l.mu.Lock()

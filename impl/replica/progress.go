@@ -35,6 +35,8 @@ type progress struct {
 	// held caches [vsr.Replica.HeldThrough].
 	held  wire.Op
 	ticks int
+	// repairedAt is when the last op came by repair.
+	repairedAt uint64
 }
 
 // confirmRound marks the ConfirmView messages of a host. The core numbers its rounds from 1.
@@ -56,6 +58,8 @@ func (h *Host) adopted() {
 	h.progress.held = 0
 	if now := h.core.Standing(); now.Status == vsr.StatusNormal {
 		h.progress.target, h.progress.unconfirmed = now.Head, !now.Leads
+		h.config.Log.Info("view started", "group", h.config.Group, "view", now.View,
+			"primary", now.Primary, "op", now.Head)
 	}
 }
 

@@ -76,7 +76,7 @@ func (h *Host) Request(m *wire.Request) {
 	switch {
 	case !standing.Leads:
 		h.refuse(replyTo(m), RefuseNotPrimary)
-	case h.full():
+	case h.full() || h.short(m.Operation):
 		h.refuse(replyTo(m), RefuseFull)
 	case len(m.Body) > h.storage.bodyMax():
 		h.refuse(replyTo(m), RefuseTooLarge)

@@ -39,7 +39,10 @@ type Storage struct {
 	tailBytes atomic.Int64
 	// failure is asked for after each call of a host, so it takes no lock.
 	failure atomic.Pointer[error]
-	demands atomic.Uint64 // see [Storage.Demands]
+	space   atomic.Uint32
+	// timeSync syncs the WAL.
+	timeSync func(*wal.Log) error
+	demands  atomic.Uint64 // see [Storage.Demands]
 
 	mu      sync.Mutex // guards what follows, never held while the disk works
 	groups  map[wire.GroupID]*group
@@ -106,6 +109,7 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 		gone: map[wire.GroupID]departure{}, awaited: map[wire.GroupID]bool{},
 		fresh: map[wire.GroupID]bool{},
 	}
+	s.timeSync = (*wal.Log).Sync
 	s.logLane.wake = make(chan struct{}, 1)
 	s.stateLane.wake = make(chan struct{}, 1)
 	if s.dataLane.wake = s.stateLane.wake; options.DataLane {
@@ -191,6 +195,10 @@ func (s *Storage) Read(group wire.GroupID, id wire.PrepareID) (*wire.Prepare, er
 	}
 	return p, nil
 }
+
+// TimeSyncs lets the caller measure the syncs of the WAL: sync must return the result of
+// [wal.Log.Sync]. Call it before the lanes start.
+func (s *Storage) TimeSyncs(sync func(*wal.Log) error) { s.timeSync = sync }
 
 // Full says that prepares wait for room in the log, or on the disk.
 func (s *Storage) Full() bool { return s.logLane.full.Load() }

@@ -53,3 +53,15 @@ func (h *Host) watchOutage() {
 			"replicas, or see 'viewstamp give-up --help'", "group", group)
 	}
 }
+
+// repairGap is the pause, in microseconds, after which a repaired op begins another repair.
+const repairGap = 5_000_000
+
+// logRepair reports the first op of a repair.
+func (h *Host) logRepair(op wire.Op) {
+	now := h.clock.Now()
+	if now-h.progress.repairedAt > repairGap {
+		h.config.Log.Info("repairing the log from another replica", "group", h.config.Group, "op", op)
+	}
+	h.progress.repairedAt = now
+}

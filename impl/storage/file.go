@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"syscall"
 
 	"go.uber.org/multierr"
@@ -74,9 +75,15 @@ func (f osFile) Allocate(sizeBytes int64) error {
 	return nil
 }
 
+var fullCount atomic.Uint64
+
+// FullCount returns how often the operating system has refused this process for lack of space.
+func FullCount() uint64 { return fullCount.Load() }
+
 // full makes ErrFull known in an error that says so in the system's own words.
 func full(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		fullCount.Add(1)
 		return fmt.Errorf("%w: %w", ErrFull, err)
 	}
 	return err

@@ -18,6 +18,7 @@ const (
 	lingerTime  = time.Second
 	lingerBytes = 4 << 20
 	readBytes   = 4 << 10 // The size of a connection's read buffer.
+	loginBytes  = 8 << 10 // The largest frame of a connection that has not logged in.
 	forksMax    = 64      // Of the requests that one connection has in flight.
 )
 
@@ -119,10 +120,30 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 	pipelined, _ := session.(Pipelined)
 	c.slots = make(chan struct{}, forksMax)
 	defer c.forks.Wait()
+	login, _ := session.(Authenticated)
+	expiry := time.AfterFunc(limits.Login, func() {
+		c.server.stats.broken.Add(1)
+		_ = c.conn.Close() // Its goroutine ends.
+	})
+	defer expiry.Stop()
+	anonymous := true
 	for c.addBusy(1); c.addBusy(-1); {
+		was := anonymous
+		if anonymous = login != nil && !login.LoggedIn(); anonymous && !was {
+			expiry.Reset(limits.Login)
+		} else if was && !anonymous {
+			expiry.Stop()
+		}
+		if reader.maxBytes = limits.FrameBytes; anonymous {
+			reader.maxBytes = min(limits.FrameBytes, loginBytes)
+		}
 		frame, left, err := reader.next()
 		c.addBusy(1)
 		switch {
+		case left > 0 && !errors.Is(err, errMemory) && login != nil && !anonymous:
+			// A client reads no reply before it has written the whole frame.
+			c.server.stats.tooLarge.Add(1)
+			err = cmp.Or(c.reply(conn, session.Refuse(reader.header[:], RefusedSize)), reader.skip(left))
 		case errors.Is(err, errMemory):
 			c.server.stats.noMemory.Add(1)
 			if err = reader.skip(left); err == nil {

@@ -66,8 +66,8 @@ type frameReader struct {
 // next returns a whole frame, in memory of its own that the budget has been charged for: the
 // caller releases len(frame). Nothing but the size has been verified.
 //
-// Errors: io.EOF between two frames; *SizeError; errMemory with the header in r.header and
-// the body unread as far as left says; whatever the connection says.
+// Errors: io.EOF between two frames; *SizeError or errMemory, with the header in r.header and
+// left bytes unread, if the size is valid; whatever the connection says.
 func (r *frameReader) next() (frame []byte, left int, err error) {
 	if err := r.begin(); err != nil {
 		return nil, 0, err
@@ -77,8 +77,10 @@ func (r *frameReader) next() (frame []byte, left int, err error) {
 		if err != nil {
 			size = int(uint32(r.header[48]) | uint32(r.header[49])<<8 |
 				uint32(r.header[50])<<16 | uint32(r.header[51])<<24)
+		} else {
+			left = size - wire.HeaderBytes
 		}
-		return nil, 0, &SizeError{Header: r.header[:], Declared: size, Limit: r.maxBytes}
+		return nil, left, &SizeError{Header: r.header[:], Declared: size, Limit: r.maxBytes}
 	}
 	if err := r.expect(size-wire.HeaderBytes, r.pace.limit(size)); err != nil {
 		return nil, 0, err

@@ -224,6 +224,9 @@ func (l *link) dial() (net.Conn, error) {
 		return conn, err
 	}
 	config := l.mesh.config.ClientTLS.Clone()
+	if renewed := l.mesh.config.RenewedTLS; renewed != nil {
+		config = renewed().Clone()
+	}
 	if config.ServerName == "" {
 		config.ServerName, _, _ = net.SplitHostPort(l.address)
 	}

@@ -28,6 +28,8 @@ type MeshConfig struct {
 	Key []byte
 	// ServerTLS and ClientTLS wrap the connections, if they are set: both or neither.
 	ServerTLS, ClientTLS *tls.Config
+	// RenewedTLS, if it is set, returns what replaces ClientTLS for the next connection.
+	RenewedTLS func() *tls.Config
 	// Receive is called for each message, on the goroutine of its connection: while it does
 	// not return, nothing more is read from that replica. The message's From is the
 	// replica from, but in a prepare, which names the primary of its op, and in requests and

@@ -34,12 +34,17 @@ type Pipelined interface {
 	Fork() Session
 }
 
+// Authenticated is a [Session] that begins with a login. Until then its frames are small, and its
+// connection ends after [ServerLimits].Login.
+type Authenticated interface{ LoggedIn() bool }
+
 // Refusal says why a client's frame was not taken.
 type Refusal uint8
 
 // The reasons.
 const (
-	// RefusedSize: the frame is larger than a client's may be. The connection ends.
+	// RefusedSize: the frame is larger than a client's may be. The connection ends, unless it has
+	// logged in and the frame can be skipped.
 	RefusedSize Refusal = iota + 1
 	// RefusedMemory: there is no room for it now. The connection goes on.
 	RefusedMemory
@@ -78,6 +83,8 @@ type ServerLimits struct {
 	MemoryBytes int64
 	// Handshake bounds that of TLS, Write the writing of a reply.
 	Handshake, Write time.Duration
+	// Login is how long a connection may be open without a login.
+	Login time.Duration
 	// Pace is how slowly frames may come, and how long a client may say nothing.
 	Pace Pace
 }
@@ -87,6 +94,7 @@ func (l ServerLimits) withDefaults() ServerLimits {
 	orElse(&l.FrameBytes, 16<<20)
 	orElse(&l.MemoryBytes, 512<<20)
 	orElse(&l.Handshake, 10*time.Second)
+	orElse(&l.Login, 10*time.Second)
 	orElse(&l.Write, 10*time.Second)
 	orElse(&l.Pace.Idle, 10*time.Minute)
 	orElse(&l.Pace.Frame, 10*time.Second)

@@ -79,8 +79,10 @@ func TestClusterStartsStopsAndGoesOn(t *testing.T) {
 		addresses = c.ClientAddresses
 		env, err := os.ReadFile(filepath.Join(dir, "env"))
 		require.NoError(t, err)
-		assert.Equal(t, fmt.Sprintf("export VIEWSTAMP_ADDRESS=%s VIEWSTAMP_PASSWORD=%s\n",
-			strings.Join(addresses, ","), dev.RootPassword), string(env))
+		assert.Equal(t, fmt.Sprintf(
+			"export VIEWSTAMP_ADDRESS=%s VIEWSTAMP_PASSWORD=%s VIEWSTAMP_ADMIN=%s\n",
+			strings.Join(addresses, ","), dev.RootPassword, strings.Join(c.MetricsAddresses, ",")),
+			string(env))
 		_, err = dev.Start(ctx, options(dir))
 		require.ErrorIs(t, err, node.ErrBusy, "who is ready is another cluster")
 		cancel()

@@ -153,7 +153,7 @@ func create(options Options) (layout, error) {
 func (l layout) export() string {
 	user, password := l.root()
 	text := "export VIEWSTAMP_ADDRESS=" + strings.Join(l.Clients, ",") +
-		" VIEWSTAMP_PASSWORD=" + password
+		" VIEWSTAMP_PASSWORD=" + password + " VIEWSTAMP_ADMIN=" + strings.Join(l.Metrics, ",")
 	if l.Iggy {
 		text += " VIEWSTAMP_USER=" + user
 	}

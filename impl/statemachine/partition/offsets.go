@@ -84,3 +84,12 @@ func (m *Machine) unread() uint64 {
 	}
 	return least
 }
+
+// Lags returns, for each consumer with a stored offset, how many retained messages follow it.
+func (m *Machine) Lags() map[protocol.Consumer]uint64 {
+	lags := make(map[protocol.Consumer]uint64, len(m.offsets))
+	for _, s := range m.offsets {
+		lags[s.consumer] = m.next - max(s.offset+1, m.start)
+	}
+	return lags
+}

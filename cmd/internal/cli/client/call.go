@@ -67,6 +67,8 @@ func (c call) did(err error, verb, noun string) error {
 // tabular is an item of a list.
 type tabular interface{ cells() []any }
 
+func same[L tabular](line L) L { return line }
+
 // list prints items as a table, or as JSON under key.
 func list[T any, L tabular](c call, key, head string, all []T, line func(T) L, err error) error {
 	if err != nil {

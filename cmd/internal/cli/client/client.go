@@ -61,8 +61,9 @@ are printed as escape sequences; --json has the exact text.`,
 	}
 	f.add(command.PersistentFlags())
 	command.AddCommand(t.clientStream(&f), t.clientTopic(&f), t.clientSend(&f), t.clientPoll(&f),
-		t.clientTail(&f), t.clientOffset(&f), t.clientPing(&f), t.clientGroup(&f), t.clientStats(&f),
-		t.clientLag(&f), t.clientUser(&f), t.clientToken(&f))
+		t.clientTail(&f), t.clientOffset(&f), t.clientGroup(&f), t.clientStats(&f),
+		t.clientLag(&f), t.clientUser(&f), t.clientToken(&f),
+		t.leaf(&f, "ping", "check the connection and list the cluster's nodes", ping))
 	return command
 }
 
@@ -201,36 +202,22 @@ func (t *tool) print(f *clientFlags, value any, people func()) error {
 	return nil
 }
 
-func (t *tool) clientPing(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "ping",
-		Short: "check the connection and list the cluster's nodes",
-		Long:  clientLong("Log in at one node and list the cluster's nodes."),
-		Args:  cli.None,
-		RunE: func(command *cobra.Command, _ []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				begun := time.Now()
-				if err := c.Ping(ctx); err != nil {
-					return err
-				}
-				took := time.Since(begun)
-				roster, err := c.Roster(ctx)
-				if err != nil {
-					return err
-				}
-				return t.print(f, pingOf(roster, took), func() {
-					fmt.Fprintf(t.Stdout, "cluster %s answers after %s\n", cli.Escape(roster.Name),
-						took.Round(time.Microsecond))
-					t.Table("NODE\tADDRESS\tROLE", func(row func(...any)) {
-						for _, n := range pingOf(roster, took).Nodes {
-							row(n.Name, n.Address, n.Role)
-						}
-					})
-				})
-			})
-		},
+func ping(ctx context.Context, c call) error {
+	begun := time.Now()
+	if err := c.Ping(ctx); err != nil {
+		return err
 	}
+	took := time.Since(begun)
+	roster, err := c.Roster(ctx)
+	answer := pingOf(roster, took)
+	err = c.say(err, answer, "cluster %s answers after %s", roster.Name, took.Round(time.Microsecond))
+	if err != nil || c.flags.json {
+		return err
+	}
+	return list(c, "", "NODE\tADDRESS\tROLE", answer.Nodes, same, nil)
 }
+
+func (n nodeLine) cells() []any { return []any{n.Name, n.Address, n.Role} }
 
 // pingAnswer is what ping prints as JSON.
 type pingAnswer struct {

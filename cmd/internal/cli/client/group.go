@@ -131,7 +131,6 @@ func (t *tool) clientLag(f *clientFlags) *cobra.Command {
 					lines = append(lines, lagLine{g.Name, lag})
 				}
 			}
-			same := func(l lagLine) lagLine { return l }
 			return list(c, "lags", "CONSUMER\tPARTITION\tOFFSET\tLAG", lines, same, err)
 		})
 	command.Flags().StringVar(&r.consumer, "consumer", "", "show this single consumer instead")

@@ -124,6 +124,5 @@ func showPermissions(ctx context.Context, c call) error {
 			add(id(stream.Stream), id(topic.Topic), topicScope(&topic))
 		}
 	}
-	same := func(l permissionLine) permissionLine { return l }
 	return list(c, "permissions", "STREAM\tTOPIC\tPERMISSIONS", lines, same, err)
 }

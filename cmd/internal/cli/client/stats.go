@@ -7,8 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/cli"
-	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
@@ -43,35 +41,27 @@ func statsOf(s protocol.Stats) statsLine {
 }
 
 func (t *tool) clientStats(f *clientFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:   "stats",
-		Short: "show a node's resource use and totals",
-		Long: clientLong(`Show the resource use and totals of the node at --address. Messages and bytes
-count what this node has executed; other nodes may be slightly ahead.`),
-		Args: cli.None,
-		RunE: func(command *cobra.Command, _ []string) error {
-			return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
-				stats, err := c.Stats(ctx)
-				if err != nil {
-					return err
-				}
-				s := statsOf(stats)
-				return t.print(f, s, func() {
-					t.Table("WHAT\tFIGURE", func(row func(...any)) {
-						row("node", fmt.Sprintf("process %d on %s, %s", s.Process, s.Host, s.Version))
-						row("running", (time.Duration(s.Seconds) * time.Second))
-						row("memory", fmt.Sprintf("%d bytes", s.Memory))
-						row("free disk", fmt.Sprintf("%d bytes", s.FreeDisk))
-						row("clients", s.Clients)
-						row("streams", s.Streams)
-						row("topics", s.Topics)
-						row("partitions", s.Partitions)
-						row("consumer groups", s.ConsumerGroups)
-						row("messages", s.Messages)
-						row("bytes", s.Bytes)
-					})
+	return t.leaf(f, "stats", "show a node's resource use and totals",
+		func(ctx context.Context, c call) error {
+			stats, err := c.Stats(ctx)
+			if err != nil {
+				return err
+			}
+			s := statsOf(stats)
+			return t.print(f, s, func() {
+				t.Table("WHAT\tFIGURE", func(row func(...any)) {
+					row("node", fmt.Sprintf("process %d on %s, %s", s.Process, s.Host, s.Version))
+					row("running", (time.Duration(s.Seconds) * time.Second))
+					row("memory", fmt.Sprintf("%d bytes", s.Memory))
+					row("free disk", fmt.Sprintf("%d bytes", s.FreeDisk))
+					row("clients", s.Clients)
+					row("streams", s.Streams)
+					row("topics", s.Topics)
+					row("partitions", s.Partitions)
+					row("consumer groups", s.ConsumerGroups)
+					row("messages", s.Messages)
+					row("bytes", s.Bytes)
 				})
 			})
-		},
-	}
+		}, "Messages and bytes count what the node at --address has executed; others may be ahead.")
 }

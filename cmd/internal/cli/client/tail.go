@@ -192,11 +192,7 @@ func (t *tool) offsets(
 		}
 		lines = append(lines, line)
 	}
-	return t.print(f, map[string]any{"offsets": lines}, func() {
-		t.Table("PARTITION\tOFFSET", func(row func(...any)) {
-			for _, l := range lines {
-				row(l.Partition, orNone(l.Stored))
-			}
-		})
-	})
+	return list(call{tool: t, flags: f}, "offsets", "PARTITION\tOFFSET", lines, same, nil)
 }
+
+func (l offsetLine) cells() []any { return []any{l.Partition, orNone(l.Stored)} }

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/server"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/sim"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/status"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/test"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/trace"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/verify"
@@ -69,7 +70,7 @@ func New(env *cli.Env) *cobra.Command {
 		schema.Command(env),
 	)
 	group("broker", "Run and use the message broker:",
-		append(server.Commands(env), client.Command(env))...)
+		append(server.Commands(env), client.Command(env), status.Command(env))...)
 	group("recovery", "Upgrade, back up and recover the broker:", recovery.Commands(env)...)
 	root.AddCommand(version(env))
 	cli.UnifyDurations(root)

@@ -3,8 +3,10 @@ package server
 import (
 	"fmt"
 	"os"
+	"os/signal"
 	"runtime"
 	"runtime/pprof"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -70,7 +72,7 @@ func (t *tool) serve() *cobra.Command {
 		Long: cli.LongWithStatus(
 			`Run one server of the replicated message broker, on a directory from 'viewstamp format'.
 SIGTERM or Ctrl-C stops it after it has answered the requests in flight. Killing it is safe
-too: it recovers from its write-ahead log at the next start.
+too: it recovers from its write-ahead log at the next start. SIGHUP reloads the TLS files.
 
 Environment variables such as VIEWSTAMP_LOG_LEVEL override the configuration file, and --set
 overrides both.`,
@@ -119,10 +121,19 @@ error; 2 wrong usage or an invalid configuration.`,
 		// Little of a node's heap is live, so the garbage collector would run every few requests.
 		// Memory that is never touched makes it run less often, and is not resident itself.
 		defer runtime.KeepAlive(make([]byte, min(config.Run.Memory/16, 64<<20)))
+		hangups := make(chan os.Signal, 1)
+		signal.Notify(hangups, syscall.SIGHUP)
+		defer close(hangups)
+		defer signal.Stop(hangups)
 		n, err := node.Start(config, node.NewLog(config.Log, t.Stderr))
 		if err != nil {
 			return t.Fail(err)
 		}
+		go func() {
+			for range hangups {
+				n.Reload()
+			}
+		}()
 		return t.Fail(n.Run(command.Context()))
 	}
 	return command

@@ -1,0 +1,90 @@
+# Prometheus alert rules for one cluster, scraped as job "viewstamp".
+# Adapt the thresholds of lag and latency to your load.
+groups:
+  - name: viewstamp
+    rules:
+      - alert: ViewstampNodeDown
+        expr: up{job="viewstamp"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The node does not answer. Stop no other node.
+      - alert: ViewstampPeerLost
+        expr: viewstamp_mesh_connected == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The node has no connection to replica {{ $labels.replica }}.
+      - alert: ViewstampNoPrimary
+        expr: viewstamp_normal == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} cannot complete a view change. Start all nodes.
+      - alert: ViewstampNotReady
+        expr: viewstamp_groups_not_ready > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Groups lack data or a primary. Run viewstamp status.
+      - alert: ViewstampViewChanges
+        expr: changes(viewstamp_view[15m]) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} keeps changing its primary. Check the network and the disks.
+      - alert: ViewstampUntrustedLog
+        expr: viewstamp_untrusted + viewstamp_wiped > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The replica does not count fully in view changes. Stop no other node.
+      - alert: ViewstampReplicaLag
+        expr: >-
+          max by (job, group) (viewstamp_commit_max) - on (job, group) group_right viewstamp_commit_min > 1000
+          and changes(viewstamp_commit_min[5m]) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The replica of group {{ $labels.group }} is behind and does not advance.
+      - alert: ViewstampConsumerLag
+        expr: >-
+          min by (job, stream, topic, partition, kind, consumer) (viewstamp_consumer_lag_messages) > 100000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumer {{ $labels.consumer }} is far behind in topic {{ $labels.topic }}.
+      - alert: ViewstampSlowCommits
+        expr: histogram_quantile(0.99, rate(viewstamp_commit_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: One commit in a hundred takes more than 500 ms.
+      - alert: ViewstampSlowDisk
+        expr: >-
+          histogram_quantile(0.99, rate(viewstamp_wal_fsync_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: One sync in a hundred takes more than 250 ms.
+      - alert: ViewstampDiskFilling
+        expr: viewstamp_disk_free_bytes / viewstamp_disk_size_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Less than 15% of the disk is free.
+      - alert: ViewstampStorageFull
+        expr: viewstamp_storage_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Sends are refused. Delete or purge topics, or free disk space.
+      - alert: ViewstampWritesLost
+        expr: viewstamp_set_aside_files > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Acknowledged writes were lost. See set-aside/ in the data directory.
+      - alert: ViewstampCertificateExpiring
+        expr: viewstamp_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.section }} certificate expires within 14 days. Renew it and send SIGHUP.

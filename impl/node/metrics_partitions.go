@@ -1,0 +1,147 @@
+package node
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// latencies are the only metrics that are updated on the data path. Each costs a few atomic adds.
+type latencies struct {
+	request      *prometheus.HistogramVec
+	byOperation  *[256]prometheus.Observer
+	commit, sync prometheus.Histogram
+}
+
+func newLatencies() latencies {
+	options := func(name, help string) prometheus.HistogramOpts {
+		return prometheus.HistogramOpts{
+			Name: "viewstamp_" + name + "_duration_seconds", Help: help,
+			Buckets: prometheus.ExponentialBuckets(64e-6, 2, 19), // Up to 17 s.
+		}
+	}
+	l := latencies{
+		request: prometheus.NewHistogramVec(
+			options("request", "Time from reading a client's request to its reply."), []string{"kind"}),
+		commit:      prometheus.NewHistogram(options("commit", "Time from prepare to execution.")),
+		sync:        prometheus.NewHistogram(options("wal_fsync", "Time of a sync of the WAL.")),
+		byOperation: new([256]prometheus.Observer),
+	}
+	kinds := map[wire.Operation]string{
+		protocol.OperationSend: "send", protocol.OperationSendNumbered: "send",
+		protocol.OperationStoreOffset: "offset", protocol.OperationDeleteOffset: "offset",
+		wire.OperationNonReplicated: "read", wire.OperationRegister: "login",
+	}
+	for i := range l.byOperation {
+		l.byOperation[i] = l.request.WithLabelValues(cmp.Or(kinds[wire.Operation(i)], "metadata"))
+	}
+	return l
+}
+
+func (l latencies) timeSync(log *wal.Log) error {
+	defer func(began time.Time) { l.sync.Observe(time.Since(began).Seconds()) }(time.Now())
+	return log.Sync()
+}
+
+// groups reports the first limit partitions one by one. It sums the others, and gives the greatest
+// lag of the consumers that are left. Up to limit more groups appear while they are not ready.
+func (c collection) groups(s Status, limit int) {
+	c.put("groups", float64(len(s.Groups)), "Groups that this node hosts.")
+	c.put("groups_not_ready", float64(s.Remaining.Groups), "Groups that lack data or a primary.")
+	var rest GroupStatus
+	var restLag uint64
+	partitions, consumers, unready := 0, 0, 0
+	for _, g := range s.Groups {
+		own := g.Place != nil && partitions < limit
+		if own || g.Group == 0 {
+			c.group(g, s)
+		} else if !g.Ready && unready < limit {
+			unready++
+			c.group(g, s)
+		}
+		if g.Place == nil {
+			continue
+		}
+		here := c.at(uint64(g.Group), g.Place.Stream, g.Place.Topic, g.Place.Partition)
+		if partitions++; own {
+			here.partition(&g)
+		} else {
+			rest.add(&g)
+		}
+		lags := g.consumerLags()
+		for _, key := range slices.Sorted(maps.Keys(lags)) {
+			if consumers++; consumers > limit {
+				restLag = max(restLag, lags[key])
+				continue
+			}
+			here.lag(key, lags[key])
+		}
+	}
+	if partitions > limit {
+		c.at("", "", "", "other").partition(&rest)
+	}
+	if consumers > limit {
+		c.at("", "", "", "other").lag("", restLag)
+	}
+}
+
+func (c collection) at(group, stream, topic, partition any) collection {
+	return c.with("group", group).with("stream", stream).with("topic", topic).
+		with("partition", partition)
+}
+
+func (c collection) lag(key string, lag uint64) {
+	kind, name, _ := strings.Cut(key, " ")
+	c.with("kind", kind).with("consumer", name).put("consumer_lag_messages", float64(lag),
+		"Retained messages after the stored offset.")
+}
+
+func (g *GroupStatus) add(other *GroupStatus) {
+	g.Messages, g.Bytes = g.Messages+other.Messages, g.Bytes+other.Bytes
+	g.CommitMin, g.CommitMax = g.CommitMin+other.CommitMin, g.CommitMax+other.CommitMax
+	g.appended += other.appended
+	g.traffic.Bytes += other.traffic.Bytes
+	g.traffic.Commits += other.traffic.Commits
+	g.traffic.CommitTime += other.traffic.CommitTime
+}
+
+func (c collection) partition(g *GroupStatus) {
+	c.put("partition_messages", float64(g.Messages), "Messages that are retained.")
+	c.put("partition_size_bytes", float64(g.Bytes), "Size of the retained messages.")
+	c.put("partition_appended_messages_total", float64(g.appended), "Messages ever appended.")
+	c.put("partition_written_bytes_total", float64(g.traffic.Bytes), "Bytes of the executed ops.")
+	c.put("replica_lag_ops", float64(g.CommitMax-min(g.CommitMin, g.CommitMax)),
+		"Ops known to be committed and not executed here.")
+	c.out <- prometheus.MustNewConstSummary(
+		c.describe("partition_commit_duration_seconds", "Time from prepare to execution."),
+		g.traffic.Commits, g.traffic.CommitTime.Seconds(), nil, c.values...)
+}
+
+// consumerLags returns the lags in a partition by kind and name, which a space separates. A
+// consumer group without an offset has all messages to read.
+func (g *GroupStatus) consumerLags() map[string]uint64 {
+	lags := map[string]uint64{}
+	for id, name := range g.Place.ConsumerGroups { //nolint:maporder // Each by itself.
+		lag, stored := g.lags[protocol.Consumer{Kind: protocol.Group, ID: protocol.ID(id)}]
+		if !stored {
+			lag = g.Messages
+		}
+		lags["group "+name] = lag
+	}
+	for who, lag := range g.lags { //nolint:maporder // Each by itself.
+		if who.Kind == protocol.Single && who.ID.Kind == protocol.ByName {
+			lags["consumer "+strings.ToValidUTF8(who.ID.Name, "?")] = lag
+		} else if who.Kind == protocol.Single {
+			lags["consumer_id "+who.ID.String()] = lag
+		}
+	}
+	return lags
+}

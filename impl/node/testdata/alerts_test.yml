@@ -1,0 +1,58 @@
+rule_files: [../../../examples/deploy/alerts.yml]
+tests:
+  - name: a healthy node raises no alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_mesh_connected{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_normal{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_groups_not_ready{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_view{job="viewstamp"}', values: 3x30}
+      - {series: 'viewstamp_untrusted{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_wiped{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_commit_max{job="viewstamp"}', values: 0+9000x30}
+      - {series: 'viewstamp_commit_min{job="viewstamp"}', values: 0+9000x30}
+      - {series: 'viewstamp_consumer_lag_messages{job="viewstamp"}', values: 10x30}
+      - {series: 'viewstamp_disk_free_bytes{job="viewstamp"}', values: 50x30}
+      - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
+      - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 9000000x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="0.1"}', values: 0+9x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="2"}', values: 0+9x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="0.1"}', values: 0+9x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="2"}', values: 0+9x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) or vector(0)
+        eval_time: 25m
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: a node with every fault raises each alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_mesh_connected{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_normal{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_groups_not_ready{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_view{job="viewstamp"}', values: 0+1x30}
+      - {series: 'viewstamp_untrusted{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_wiped{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_commit_max{job="viewstamp"}', values: 0+9000x30}
+      - {series: 'viewstamp_commit_min{job="viewstamp"}', values: 5x30}
+      - {series: 'viewstamp_consumer_lag_messages{job="viewstamp"}', values: 200000x30}
+      - {series: 'viewstamp_disk_free_bytes{job="viewstamp"}', values: 5x30}
+      - {series: 'viewstamp_disk_size_bytes{job="viewstamp"}', values: 100x30}
+      - {series: 'viewstamp_storage_full{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_set_aside_files{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_certificate_expiry_timestamp_seconds{job="viewstamp"}', values: 90000x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="0.1"}', values: 0x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="2"}', values: 0+9x30}
+      - {series: 'viewstamp_commit_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="0.1"}', values: 0x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="2"}', values: 0+9x30}
+      - {series: 'viewstamp_wal_fsync_duration_seconds_bucket{le="+Inf"}', values: 0+9x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) or vector(0)
+        eval_time: 25m
+        exp_samples: [{labels: '{}', value: 14}]

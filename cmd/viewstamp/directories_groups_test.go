@@ -74,10 +74,6 @@ func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 		"a foreign file among snapshots": {"groups/*1/snapshots", diary, "diary is foreign"},
 		"a foreign file among segments":  {"groups/*1/segments", diary, "not a partition file"},
 		"no snapshot of the metadata":    {"groups/*0/snapshots/*", os.Remove, "is missing"},
-		"not a partition snapshot":       {"groups/*1/snapshots/*", os.Remove, "is missing"},
-		"a rotten snapshot":              {"groups/*1/snapshots/*", flipLastBit, "is damaged"},
-		"no segment":                     {"groups/*1/segments/*.log", os.Remove, "is missing"},
-		"a rotten segment":               {"groups/*1/segments/*.log", flipLastBit, "is damaged"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -91,6 +87,35 @@ func TestBadFilesOfAGroupGetOneLineAndStayAsTheyAre(t *testing.T) {
 			if repaired, _ := filepath.Match("groups/?1/*/*", tc.pattern); !repaired {
 				requireRefusal(t, doInTime, lines(t, directory)["serve"], directory, tc.want)
 			}
+		})
+	}
+}
+
+// Damage to one partition does not keep the node from starting, and inspect still names it.
+func TestANodeStartsWithADamagedPartition(t *testing.T) {
+	t.Parallel()
+	good := os.DirFS(withMessages(t))
+	for name, tc := range map[string]struct {
+		pattern string
+		change  func(path string) error
+		want    string
+	}{
+		"no snapshot":        {"groups/*1/snapshots/*", os.Remove, "is missing"},
+		"a corrupt snapshot": {"groups/*1/snapshots/*", flipLastBit, "is damaged"},
+		"no segment":         {"groups/*1/segments/*.log", os.Remove, "is missing"},
+		"a corrupt segment":  {"groups/*1/segments/*.log", flipLastBit, "is damaged"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			directory := filepath.Join(t.TempDir(), "data")
+			require.NoError(t, os.CopyFS(directory, good))
+			each(t, directory, tc.pattern, tc.change)
+			status, stdout, stderr := do(t, "inspect", directory)
+			assert.Equal(t, statusFailed, status)
+			assert.Contains(t, stdout+stderr, tc.want)
+			require.NoError(t, boot(t.TempDir(), directory))
+			status, stdout, stderr = do(t, "inspect", directory)
+			assert.Equal(t, statusFailed, status, "the boot has hidden the damage: %s%s", stdout, stderr)
 		})
 	}
 }

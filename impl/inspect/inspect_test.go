@@ -122,12 +122,12 @@ func TestWhatIsNoDataDirectoryGetsOneLineAndStaysAsItIs(t *testing.T) {
 			for _, name := range []string{"/superblock.a", "/superblock.b"} {
 				content, err := os.ReadFile(d + name)
 				require.NoError(t, err)
-				content[4]++  // The version,
-				content[50]++ // and so another checksum.
+				content[4] = 99 // The version,
+				content[50]++   // and so another checksum.
 				require.NoError(t, os.WriteFile(d+name, content, 0o600))
 			}
 			return d
-		}, wire.ClusterID{}, "has version 2, expected 1"},
+		}, wire.ClusterID{}, "has version 99, expected "},
 		"another cluster's": {
 			func(_ *testing.T, d string) string { return d },
 			wire.ClusterID{Lo: 8},

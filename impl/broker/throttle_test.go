@@ -23,7 +23,8 @@ func TestThrottleBoundsTheHashesOfFailingOrigins(t *testing.T) {
 		return hashes
 	}
 	free := func(o origin) bool {
-		return th.allows(o, now, &th.hashes, hashGap) && th.allows(o, now, &th.hashes, hashGap)
+		th.allows(o, now, &th.hashes, hashGap) // It spends the budget of a throttled origin.
+		return th.allows(o, now, &th.hashes, hashGap)
 	}
 	assert.Equal(t, userFailures+10, wrong(func(i int) origin {
 		return originOf(fmt.Sprint("a:", i), "root")

@@ -190,8 +190,8 @@ func (l *lockedLog) String() string {
 func TestReloadReplacesCertificatesAndWarnsOfOpenSecrets(t *testing.T) {
 	t.Parallel()
 	old, renewed := newAuthority(t), newAuthority(t)
-	old.issue("node")
-	renewed.issue("node")
+	old.issue()
+	renewed.issue()
 	p := newProcessesAs(t, 1, layout{more: func(int) string {
 		return fmt.Sprintf("[clients.tls]\ncertificate = %q\nkey = %q\nauthority = %q\n",
 			old.path("node.pem"), old.path("node.key"), old.path("authority.pem"))

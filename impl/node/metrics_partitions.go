@@ -35,13 +35,13 @@ func newLatencies() latencies {
 		sync:        prometheus.NewHistogram(options("wal_fsync", "Time of a sync of the WAL.")),
 		byOperation: new([256]prometheus.Observer),
 	}
-	kinds := map[wire.Operation]string{
+	kinds := [256]string{
 		protocol.OperationSend: "send", protocol.OperationSendNumbered: "send",
 		protocol.OperationStoreOffset: "offset", protocol.OperationDeleteOffset: "offset",
 		wire.OperationNonReplicated: "read", wire.OperationRegister: "login",
 	}
 	for i := range l.byOperation {
-		l.byOperation[i] = l.request.WithLabelValues(cmp.Or(kinds[wire.Operation(i)], "metadata"))
+		l.byOperation[i] = l.request.WithLabelValues(cmp.Or(kinds[i], "metadata"))
 	}
 	return l
 }

@@ -64,7 +64,8 @@ func (a *authority) write(name, kind string, der []byte) {
 }
 
 // issue makes a certificate and its key.
-func (a *authority) issue(name string) {
+func (a *authority) issue() {
+	const name = "node"
 	key := a.draw()
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: name},
@@ -85,8 +86,8 @@ func (a *authority) issue(name string) {
 func TestProcessesSpeakTLS(t *testing.T) {
 	t.Parallel()
 	ours, others := newAuthority(t), newAuthority(t)
-	ours.issue("node")
-	others.issue("node")
+	ours.issue()
+	others.issue()
 	p := newProcessesAs(t, 3, layout{more: func(i int) string {
 		by := ours
 		if i == 2 {

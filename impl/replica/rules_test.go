@@ -60,6 +60,7 @@ func TestAnUnreadableOpIsRepairedAndExecuted(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, vsr.PolicyPersisted, 1)
 	c.machine = func(*process) statemachine.Machine { return &counter{} }
+	log := c.logged()
 	c.boot()
 	session := c.register(0)
 	long := bytes.Repeat([]byte{7}, 8*memdisk.SectorBytes)
@@ -83,5 +84,6 @@ func TestAnUnreadableOpIsRepairedAndExecuted(t *testing.T) {
 	require.GreaterOrEqual(t, rotten, 3)
 	c.ticks(300)
 	assert.Positive(t, p.hosts[0].Counters().Unreadable)
+	assert.Contains(t, log.String(), "an op in the write-ahead log cannot be read")
 	assert.Equal(t, wire.Op(4), p.hosts[0].Standing().CommitMin)
 }

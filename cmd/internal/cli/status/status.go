@@ -154,7 +154,7 @@ func size(bytes int64) string {
 
 // problems lists what keeps the cluster from being ready, one line each.
 func problems(answers []answer) []string {
-	lines, seen, first := []string{}, map[wire.ReplicaID]bool{}, (*node.Status)(nil)
+	lines, seen, first := []string{}, make(map[wire.ReplicaID]bool), (*node.Status)(nil)
 	for _, a := range answers {
 		s := a.Status
 		if s == nil {

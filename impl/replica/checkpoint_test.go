@@ -188,6 +188,7 @@ func TestAReplicaThatWasAwayFetchesACheckpoint(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := checkpointing(t, 1)
+			log := c.logged()
 			c.boot()
 			session := c.register(0)
 			c.writes(session, 1, 5)
@@ -206,6 +207,7 @@ func TestAReplicaThatWasAwayFetchesACheckpoint(t *testing.T) {
 			}
 			c.ticks(400)
 			c.has(400)
+			assert.Regexp(t, "(?s)state transfer started.*installed a checkpoint", log.String())
 			assert.Equal(t, uint64(1), away.hosts[0].Counters().Installed)
 			// It takes part again: with it alone beside the primary requests commit.
 			c.processes[1].kill(false)

@@ -71,10 +71,10 @@ func badDirectories() map[string]badDirectory {
 			map[string]string{"serve": "replica 1 of 3", "format": there, "format --replace": there},
 		},
 		"a newer superblock": {superblocks(func(b []byte) []byte {
-			b[4]++  // The version,
-			b[50]++ // and so another checksum.
+			b[4] = 99 // The version,
+			b[50]++   // and so another checksum.
 			return b
-		}), all("has version 2, expected 1")},
+		}), all("has version 99, expected ")},
 		"a truncated superblock": {superblocks(func(b []byte) []byte { return b[:40] }), all(trust)},
 		"an empty superblock":    {superblocks(func([]byte) []byte { return nil }), all("empty_file")},
 		"no superblock": {with(func(t *testing.T, d string) {
@@ -82,7 +82,7 @@ func badDirectories() map[string]badDirectory {
 			require.NoError(t, os.Remove(filepath.Join(d, superblock.FileB)))
 		}), all("no superblock, although ")},
 		"a log of an older format":    {ofVersion('1'), formats("version '1'", "version '1'", there)},
-		"a log of a newer format":     {ofVersion('3'), formats("version '3'", "version '3'", there)},
+		"a log of a newer format":     {ofVersion('9'), formats("version '9'", "version '9'", there)},
 		"a superblock as a loop":      {instead("superblock.a", loop), formats(kinds, kinds, empty)},
 		"a superblock as a pipe":      {instead("superblock.a", pipe), formats(kinds, kinds, empty)},
 		"a superblock as directory":   {instead("superblock.b", directory), formats(known, known, empty)},

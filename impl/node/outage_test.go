@@ -111,7 +111,7 @@ func outage(b *testing.B, partitions uint32, inject func(*processes)) (longest t
 	require.Zero(b, p.group(1, 1).Primary)
 	began := time.Now()
 	inject(p)
-	for last := began; time.Since(began) < time.Second || last == began; last = time.Now() {
+	for last := began; time.Since(began) < time.Second || last.Equal(began); last = time.Now() {
 		send()
 		longest = max(longest, time.Since(last))
 	}

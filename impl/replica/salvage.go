@@ -59,8 +59,9 @@ func (s *Storage) Salvage(id wire.GroupID) (Remains, bool, error) {
 		return Remains{}, known, err
 	}
 	head := r.LogBase.Op + wire.Op(len(r.Headers))
-	left := Remains{found.Snapshot, r.LogView, max(head, r.Base.Op, state.CommitMax),
-		map[wire.Op]wire.PrepareID{}}
+	left := Remains{
+		found.Snapshot, r.LogView, max(head, r.Base.Op, state.CommitMax), map[wire.Op]wire.PrepareID{},
+	}
 	for i := range s.records[id] { // Below a hole, and above a lost header.
 		if p := &s.records[id][i]; p.Kind == wal.KindPrepare &&
 			(p.Op <= head || p.LogView == r.LogView && !p.Fill) {

@@ -60,10 +60,6 @@ func parseActionComment(line string, below []string) (ActionComment, bool) {
 		text = text[:end[0]]
 	}
 	c := ActionComment{Name: match[1], Sentence: text}
-	for _, parameter := range strings.Split(match[2], ",") {
-		if parameter = strings.TrimSpace(parameter); parameter != "" {
-			c.Parameters = append(c.Parameters, parameter)
-		}
-	}
+	c.Parameters = identifier.FindAllString(match[2], -1)
 	return c, true
 }

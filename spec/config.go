@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Config is what a cfg file says: which behaviours of a module to check, at which
@@ -112,14 +115,7 @@ func show(value any) string {
 	case string:
 		return strconv.Quote(value)
 	case []string:
-		var text bytes.Buffer
-		for i, element := range value {
-			if i > 0 {
-				text.WriteString(", ")
-			}
-			text.WriteString(strconv.Quote(element))
-		}
-		return "{" + text.String() + "}"
+		return "{" + lists.Join(value, ", ", strconv.Quote) + "}"
 	default:
 		return fmt.Sprint(value)
 	}
@@ -145,20 +141,13 @@ func (c Config) String() string {
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "SPECIFICATION %s\n", c.Specification)
 	text.WriteString(c.Constants.String())
-	for _, section := range []struct {
-		keyword string
-		names   []string
-	}{{"INVARIANTS", c.Invariants}, {"PROPERTIES", c.Properties}} {
-		if len(section.names) > 0 {
-			text.WriteString(section.keyword)
-		}
-		for _, name := range section.names {
-			text.WriteString(" " + name)
-		}
-		if len(section.names) > 0 {
-			text.WriteByte('\n')
+	section := func(keyword string, names []string) {
+		if len(names) > 0 {
+			fmt.Fprintln(&text, keyword, strings.Join(names, " "))
 		}
 	}
+	section("INVARIANTS", c.Invariants)
+	section("PROPERTIES", c.Properties)
 	fmt.Fprintf(&text, "CHECK_DEADLOCK %s\n", show(c.CheckDeadlock))
 	return text.String()
 }

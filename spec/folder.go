@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Export writes the embedded modules, cfgs, manifest and golden files into dir, laid out as the
@@ -17,13 +19,9 @@ func DiffersFromEmbedded(files map[string][]byte, module string) ([]string, erro
 	if err != nil {
 		return nil, err
 	}
-	var names []string
-	for _, name := range sortedNames(needed) {
-		if !slices.Equal(withoutComments(needed[name]), withoutComments(storedFiles()[name])) {
-			names = append(names, name)
-		}
-	}
-	return names, nil
+	return lists.Filter(sortedNames(needed), func(name string) bool {
+		return !slices.Equal(withoutComments(needed[name]), withoutComments(storedFiles()[name]))
+	}), nil
 }
 
 // SHA256Of is [SHA256] for modules that are not the embedded ones, given by file name.

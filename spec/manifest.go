@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 )
 
@@ -71,10 +72,7 @@ func (c Cfg) Accepts(property string) bool {
 
 // Bugs returns the deliberate defects that the cfg switches on, sorted.
 func (c Cfg) Bugs() []string {
-	bugs, err := c.Config.Constants.Set("Bugs")
-	if err != nil {
-		return nil // Read has refused a cfg without Bugs.
-	}
+	bugs, _ := c.Config.Constants.Set("Bugs") // Read has refused a cfg without Bugs.
 	return bugs
 }
 
@@ -98,12 +96,9 @@ func Lookup(name string) (Cfg, error) {
 
 // Lookup returns the manifest's cfg of that name; see the function [Lookup].
 func (m *Manifest) Lookup(name string) (Cfg, error) {
-	names := make([]string, 0, len(m.Cfgs))
-	for _, cfg := range m.Cfgs {
-		if cfg.Name == name {
-			return cfg, nil
-		}
-		names = append(names, cfg.Name)
+	names := lists.Map(m.Cfgs, func(c Cfg) string { return c.Name })
+	if i := slices.Index(names, name); i >= 0 {
+		return m.Cfgs[i], nil
 	}
 	known, err := suggest.Pick("cfg", name, names)
 	if err != nil {
@@ -118,12 +113,4 @@ func (m *Manifest) GoldenCfgs() []Cfg {
 }
 
 // Select returns the cfgs that keep accepts, in the manifest's order.
-func (m *Manifest) Select(keep func(Cfg) bool) []Cfg {
-	var cfgs []Cfg
-	for _, cfg := range m.Cfgs {
-		if keep(cfg) {
-			cfgs = append(cfgs, cfg)
-		}
-	}
-	return cfgs
-}
+func (m *Manifest) Select(keep func(Cfg) bool) []Cfg { return lists.Filter(m.Cfgs, keep) }

@@ -46,7 +46,7 @@ func parseManifest(files map[string][]byte) (*Manifest, error) {
 	}
 	for _, name := range sortedNames(files) {
 		cfg, isConfig := strings.CutPrefix(strings.TrimSuffix(name, ".cfg"), "cfg/")
-		if isConfig && !slices.ContainsFunc(manifest.Cfgs, func(c Cfg) bool { return c.Name == cfg }) {
+		if isConfig && !manifest.has(cfg) {
 			return nil, fmt.Errorf("%s: cfg %s is missing, but %s exists", manifestFile, cfg, name)
 		}
 	}
@@ -71,8 +71,8 @@ func (m *Manifest) add(files map[string][]byte, file string) error {
 	for _, cfgText := range raw.Cfgs {
 		at += bytes.Index(text[at:], cfgText) // Raw messages are copies of the text, in order.
 		cfg, err := parseCfg(files, mutants, cfgText)
-		if err == nil {
-			err = m.checkUnique(cfg)
+		if err == nil && m.has(cfg.Name) {
+			err = fmt.Errorf("cfg %s is listed twice, expected it once", cfg.Name)
 		}
 		if err != nil {
 			return located(file, text, at, err)
@@ -88,13 +88,8 @@ func (m *Manifest) add(files map[string][]byte, file string) error {
 	return nil
 }
 
-func (m *Manifest) checkUnique(cfg Cfg) error {
-	for _, other := range m.Cfgs {
-		if other.Name == cfg.Name {
-			return fmt.Errorf("cfg %s is listed twice, expected it once", cfg.Name)
-		}
-	}
-	return nil
+func (m *Manifest) has(name string) bool {
+	return slices.ContainsFunc(m.Cfgs, func(c Cfg) bool { return c.Name == name })
 }
 
 // parseCfg decodes one entry, reads its cfg file and checks the two against each

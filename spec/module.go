@@ -2,10 +2,13 @@ package spec
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Mutant is one deliberate defect of a module, a member of its BugNames.
@@ -50,11 +53,8 @@ func extends(text []byte) []string {
 
 // instances returns the modules that the module text names an instance of.
 func instances(text []byte) []string {
-	var names []string
-	for _, match := range instance.FindAllSubmatch(text, -1) {
-		names = append(names, string(match[1]))
-	}
-	return names
+	matches := instance.FindAllSubmatch(text, -1)
+	return lists.Map(matches, func(m [][]byte) string { return string(m[1]) })
 }
 
 // ModuleOfMutants returns the module that defines the BugNames of module: itself or one
@@ -100,13 +100,9 @@ func Mutants(module string) ([]Mutant, error) {
 func mutantsIn(files map[string][]byte, module string) ([]Mutant, error) {
 	if owner := moduleOfMutants(files, module); owner != "" {
 		block := bugNames.FindSubmatch(files[owner+moduleSuffix])
-		var mutants []Mutant
-		for _, m := range bugName.FindAllSubmatch(block[1], -1) {
-			mutants = append(mutants, Mutant{
-				Name: string(m[1]), Meaning: strings.TrimSpace(string(m[2])),
-			})
-		}
-		return mutants, nil
+		return lists.Map(bugName.FindAllSubmatch(block[1], -1), func(m [][]byte) Mutant {
+			return Mutant{Name: string(m[1]), Meaning: strings.TrimSpace(string(m[2]))}
+		}), nil
 	}
 	return nil, fmt.Errorf("module %s: no definition BugNames == {...} in it or in what it extends",
 		module)
@@ -187,11 +183,4 @@ func commentAbove(lines []string) string {
 	return strings.Join(words, " ")
 }
 
-func sortedNames[V any](m map[string]V) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func sortedNames[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -64,13 +64,8 @@ func sha256In(all map[string][]byte, module string) string {
 }
 
 func hashFiles(files map[string][]byte) string {
-	names := make([]string, 0, len(files))
-	for name := range files {
-		names = append(names, name)
-	}
-	slices.Sort(names)
 	whole := sha256.New()
-	for _, name := range names {
+	for _, name := range sortedNames(files) {
 		sum := sha256.Sum256(files[name])
 		fmt.Fprintf(whole, "%x  %s\n", sum, name)
 	}

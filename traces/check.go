@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // wrong makes a FormatError that the reader or writer completes with its place.
@@ -170,14 +171,5 @@ func excerpt(text string) string {
 
 // list prints numbers between two brackets.
 func list[N int | uint64](numbers []N, open, closing string) string {
-	var b strings.Builder
-	b.WriteString(open)
-	for i, n := range numbers {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		fmt.Fprint(&b, n)
-	}
-	b.WriteString(closing)
-	return b.String()
+	return open + lists.Join(numbers, ",", func(n N) string { return fmt.Sprint(n) }) + closing
 }

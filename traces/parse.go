@@ -2,6 +2,7 @@ package traces
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -111,24 +112,12 @@ func endsEarly(line []byte) bool {
 
 // kindName says in words what JSON value a Go type stands for.
 func kindName(t reflect.Type) string {
-	switch t.Kind() { //nolint:exhaustive // The kinds of the schema; the rest names itself.
-	case reflect.Uint32:
-		return "an integer from 0 to 2^32-1"
-	case reflect.Uint64:
-		return "an integer from 0 to 2^64-1"
-	case reflect.Int:
-		return "an integer"
-	case reflect.Bool:
-		return "true or false"
-	case reflect.String:
-		return "a text"
-	case reflect.Slice:
-		return "a list"
-	case reflect.Struct:
-		return "an object"
-	default:
-		return t.String()
+	names := map[reflect.Kind]string{ //nolint:exhaustive // The other kinds name themselves.
+		reflect.Uint32: "an integer from 0 to 2^32-1", reflect.Uint64: "an integer from 0 to 2^64-1",
+		reflect.Int: "an integer", reflect.Bool: "true or false", reflect.String: "a text",
+		reflect.Slice: "a list", reflect.Struct: "an object",
 	}
+	return cmp.Or(names[t.Kind()], t.String())
 }
 
 // nilIfEmpty makes an empty list and an absent one the same value.

@@ -2,10 +2,12 @@ package traces
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // AllReplicas as Filter.Replica shows the events of every replica.
@@ -87,11 +89,7 @@ func EachChange(t *Trace, filter Filter, visit func(e Event, change string)) {
 // showHeader prints the run, the sizes and, for a counterexample, what it is one of.
 func showHeader(out io.Writer, t *Trace) {
 	h := t.Header
-	name := t.Path
-	if name == "" {
-		name = "trace"
-	}
-	fmt.Fprintf(out, "%s: source=%s seed=%d", name, token(h.Source), h.Seed)
+	fmt.Fprintf(out, "%s: source=%s seed=%d", cmp.Or(t.Path, "trace"), token(h.Source), h.Seed)
 	if h.CommitDrivers != "" {
 		fmt.Fprintf(out, " commit_drivers=%s", token(h.CommitDrivers))
 	}
@@ -111,15 +109,8 @@ func showHeader(out io.Writer, t *Trace) {
 }
 
 func describeChange(previous, after ReplicaState) string {
-	diffs := Diff(previous, after)
-	if len(diffs) == 0 {
-		return "no change"
-	}
-	changes := make([]string, len(diffs))
-	for i, d := range diffs {
-		changes[i] = d.Field + " " + d.Want + " -> " + d.Got
-	}
-	return strings.Join(changes, ", ")
+	change := func(d FieldDiff) string { return d.Field + " " + d.Want + " -> " + d.Got }
+	return cmp.Or(lists.Join(Diff(previous, after), ", ", change), "no change")
 }
 
 func (f Filter) keeps(e Event, previous ReplicaState, viewBefore uint32) bool {

@@ -2,9 +2,10 @@ package atomic
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -13,32 +14,25 @@ import (
 // of views and ops are below 10 wherever graphs are compared, so their order is that of
 // their texts.
 func (s *State) appendCanonical(dst []byte) []byte {
-	replica := func(value func(r int) string) string { return functionText(0, N, value) }
+	replica := func(value func(r int) string) string { return canonical.Function(0, N, value) }
 	view := func(value func(f *facts) string) string {
-		return functionText(0, len(s.views), func(v int) string { return value(&s.views[v]) })
+		return scaffold.FunctionOf(0, s.views, value)
 	}
-	number := func(n uint32) string { return fmt.Sprint(n) }
-	for _, f := range []struct{ name, value string }{
-		{`["committed":`, logText(s.committed)},
-		{`,"executed":`, replica(func(r int) string { return number(uint32(s.executed[r])) })},
-		{`,"held":`, replica(func(r int) string { return heldText(s.log[r], s.held[r]) })},
-		{`,"log":`, replica(func(r int) string { return logText(s.log[r]) })},
-		{`,"log_view":`, replica(func(r int) string { return number(uint32(s.logView[r])) })},
-		{`,"log_view_durable":`, replica(func(r int) string {
-			return number(uint32(s.logViewDurable[r]))
-		})},
-		{`,"oks":`, view(oksText)},
-		{`,"prepared":`, view(func(f *facts) string { return entriesText(f.prepared) })},
-		{`,"promises":`, view(func(f *facts) string { return setText(f.promises, promise.text) })},
-		{`,"requests":`, number(uint32(s.requests))},
-		{`,"starts":`, view(func(f *facts) string { return setText(f.starts, logText) })},
-		{`,"status":`, replica(func(r int) string { return `"` + s.status[r].String() + `"` })},
-		{`,"view":`, replica(func(r int) string { return number(uint32(s.view[r])) })},
-	} {
-		dst = append(dst, f.name...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{"committed", logText(s.committed)},
+		{"executed", scaffold.Function(0, s.executed[:], scaffold.Number)},
+		{"held", replica(func(r int) string { return heldText(s.log[r], s.held[r]) })},
+		{"log", replica(func(r int) string { return logText(s.log[r]) })},
+		{"log_view", scaffold.Function(0, s.logView[:], scaffold.Number)},
+		{"log_view_durable", scaffold.Function(0, s.logViewDurable[:], scaffold.Number)},
+		{"oks", view(oksText)},
+		{"prepared", view(func(f *facts) string { return entriesText(f.prepared) })},
+		{"promises", view(func(f *facts) string { return setText(f.promises, promise.text) })},
+		{"requests", scaffold.Number(s.requests)},
+		{"starts", view(func(f *facts) string { return setText(f.starts, logText) })},
+		{"status", replica(func(r int) string { return `"` + s.status[r].String() + `"` })},
+		{"view", scaffold.Function(0, s.view[:], scaffold.Number)},
+	})
 }
 
 func (m promise) text() string {
@@ -53,7 +47,7 @@ func oksText(f *facts) string {
 			texts = append(texts, fmt.Sprintf("[1:%d,2:%s]", r, entryText(e)))
 		}
 	}
-	return setText(texts, func(text string) string { return text })
+	return canonical.Set(texts)
 }
 
 func entryText(e vsr.Entry) string {
@@ -62,9 +56,7 @@ func entryText(e vsr.Entry) string {
 
 func entriesText(entries []vsr.Entry) string { return setText(entries, entryText) }
 
-func logText(l vsr.Log) string {
-	return functionText(1, len(l), func(i int) string { return entryText(l[i-1]) })
-}
+func logText(l vsr.Log) string { return scaffold.Function(1, l, entryText) }
 
 // heldText is the set of the entries of a log at some of its ops.
 func heldText(l vsr.Log, held ops) string {
@@ -77,23 +69,9 @@ func heldText(l vsr.Log, held ops) string {
 	return entriesText(entries)
 }
 
-// functionText is the canonical text of a function on from, ..., from+n-1.
-func functionText(from, n int, value func(i int) string) string {
-	texts := make([]string, n)
-	for i := range n {
-		texts[i] = fmt.Sprintf("%d:%s", from+i, value(from+i))
-	}
-	return "[" + strings.Join(texts, ",") + "]"
-}
-
 // setText is the canonical text of a set: its members in the order of their texts.
 func setText[M any](members []M, text func(M) string) string {
-	texts := make([]string, len(members))
-	for i, member := range members {
-		texts[i] = text(member)
-	}
-	slices.Sort(texts)
-	return "{" + strings.Join(texts, ",") + "}"
+	return canonical.Set(lists.Map(members, text))
 }
 
 // format describes a state to people, a line "name = value" per variable and replica or

@@ -1,7 +1,10 @@
 package atomic
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -15,9 +18,7 @@ type yield func(Action, State)
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func Model(c Config) explore.Model[State, Action] {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	m := &machine{c}
 	return explore.Model[State, Action]{
 		Name:      "AtomicViewChange",
@@ -169,12 +170,7 @@ func (m *machine) commit(s *State, p int, yield yield) {
 }
 
 func contains(entries []vsr.Entry, e vsr.Entry) bool {
-	for _, other := range entries {
-		if other == e {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(entries, e)
 }
 
 // execute is Execute(r): a replica executes the next committed entry, which is in its log

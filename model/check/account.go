@@ -2,7 +2,6 @@ package check
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -33,7 +32,6 @@ func accountOf[S any, A explore.Action](
 		b.WriteString("never taken: " + strings.Join(never, ", ") + "\n")
 	}
 	if goals := result.Unreached(); len(goals) > 0 {
-		slices.Sort(goals)
 		b.WriteString("not reached: " + strings.Join(goals, ", ") + "\n")
 	}
 	return b.String()

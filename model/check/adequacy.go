@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -58,10 +59,8 @@ type AdequacyOptions struct {
 func Adequacy(
 	ctx context.Context, cfgs []spec.Cfg, o AdequacyOptions,
 ) (AdequacyOutcome, error) {
-	outcome := AdequacyOutcome{Outcome: Outcome{
-		Name: "adequacy/golden", Engine: EngineGo, Figures: map[string]float64{},
-		Reproduce: "viewstamp check --mutants",
-	}}
+	var outcome AdequacyOutcome
+	outcome.Outcome = newOutcome("adequacy/golden", EngineGo, "viewstamp check --mutants")
 	if err := outcome.list(cfgs); err != nil {
 		return AdequacyOutcome{}, fmt.Errorf("adequacy: %w", err)
 	}
@@ -280,11 +279,7 @@ func (o *AdequacyOutcome) judge(cfgs []spec.Cfg) {
 			"expected at least one cfg"
 	case len(unseen) > 0:
 		o.Status = Failed
-		var names []string
-		for _, cfg := range cfgs {
-			names = append(names, cfg.Name)
-		}
-		o.Reason = fmt.Sprintf("inadequate: %s change no digest at %s",
-			strings.Join(unseen, ", "), strings.Join(names, ", "))
+		o.Reason = fmt.Sprintf("inadequate: %s change no digest at %s", strings.Join(unseen, ", "),
+			lists.Join(cfgs, ", ", func(cfg spec.Cfg) string { return cfg.Name }))
 	}
 }

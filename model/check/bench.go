@@ -32,10 +32,7 @@ const (
 // Nil tools mean that TLC is not available: the outcome is Skipped. Errors: those of [Go]
 // and [TLC].
 func Bench(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcome, error) {
-	outcome := Outcome{
-		Name: "bench/" + cfg.Name, Engine: EngineTLC, Figures: map[string]float64{},
-		Reproduce: "viewstamp bench check --cfg " + cfg.Name,
-	}
+	outcome := newOutcome("bench/"+cfg.Name, EngineTLC, "viewstamp bench check --cfg "+cfg.Name)
 	if tools == nil {
 		outcome.skip(o)
 		return outcome, nil

@@ -26,10 +26,8 @@ func Claims(ctx context.Context, module string, o Options) (Outcome, error) {
 func verifyClaims(
 	ctx context.Context, module string, invariants []spec.Invariant, o Options,
 ) (Outcome, error) {
-	outcome := Outcome{
-		Name: "claims/" + module, Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
-		Reproduce: "viewstamp check --mutants",
-	}
+	outcome := newOutcome("claims/"+module, EngineGo, "viewstamp check --mutants")
+	outcome.Status = Passed
 	manifest, err := spec.Read()
 	if err != nil {
 		return Outcome{}, err

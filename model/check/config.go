@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
@@ -67,19 +68,12 @@ func read[T any](r *reader, name string, get func(name string) (T, error)) T {
 
 // parseSet reads a constant that is a set of strings and parses each member.
 func parseSet[T any](r *reader, name string, parse func(string) (T, error)) []T {
-	var members []T
-	for _, text := range read(r, name, r.constants.Set) {
-		members = append(members, read(r, text, parse))
-	}
-	return members
+	return lists.Map(read(r, name, r.constants.Set), func(s string) T { return read(r, s, parse) })
 }
 
 // bugsOf reads the mutants of a model whose mutants are strings, which its Validate checks.
-func bugsOf[B ~string](r *reader) (bugs []B) {
-	for _, name := range r.bugs() {
-		bugs = append(bugs, B(name))
-	}
-	return bugs
+func bugsOf[B ~string](r *reader) []B {
+	return lists.Map(r.bugs(), func(name string) B { return B(name) })
 }
 
 // VSRConfig returns the Go model's configuration for a cfg of module VSR.

@@ -42,27 +42,19 @@ func Reached(outcomes []Outcome) map[string]bool {
 
 // CoverageOf is [Coverage] for what [Reached] returned.
 func CoverageOf(items map[string]bool) Outcome {
-	taken, goals := map[string]bool{}, map[string]bool{}
-	var missing []string
+	run := found{actions: map[string]int{}, goals: map[string]bool{}}
+	var actions []string
 	for _, item := range slices.Sorted(maps.Keys(items)) {
-		if strings.HasPrefix(item, actionPrefix) {
-			taken[item] = items[item]
-		} else {
-			goals[item] = items[item]
-		}
-		if !items[item] {
-			missing = append(missing, item)
+		if !strings.HasPrefix(item, actionPrefix) {
+			run.goals[item] = items[item]
+		} else if actions = append(actions, item); items[item] {
+			run.actions[item] = 1
 		}
 	}
-	result := Outcome{
-		Name: CoverageName, Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
-		Reproduce: "viewstamp check --all",
-	}
-	result.count(FigureActionsTotal, len(taken))
-	result.count(FigureActionsCovered, reached(taken))
-	result.count(FigureSometimesTotal, len(goals))
-	result.count(FigureSometimesHit, reached(goals))
-	switch {
+	result := newOutcome(CoverageName, EngineGo, "viewstamp check --all")
+	result.Status = Passed
+	result.countCoverage(run, actions)
+	switch missing := unreached(items); {
 	case len(items) == 0:
 		result.Status, result.Reason = Failed, "no run of the Go model to measure coverage on, "+
 			"expected at least one"

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -27,15 +28,7 @@ const (
 
 // String is the format's name, as the tool's flags have it.
 func (f Format) String() string {
-	switch f {
-	case FormatTLA:
-		return "tla"
-	case FormatMermaid:
-		return "mermaid"
-	case FormatITF:
-		return "itf"
-	}
-	return fmt.Sprintf("Format(%d)", uint8(f))
+	return scaffold.Names[Format]{FormatTLA: "tla", FormatMermaid: "mermaid", FormatITF: "itf"}.Of(f)
 }
 
 // TLAModule is the name of the module that [FormatTLA] writes.

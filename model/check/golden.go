@@ -32,10 +32,7 @@ func compareGolden(
 	if err != nil {
 		return Outcome{}, err
 	}
-	outcome := Outcome{
-		Name: "golden/" + cfg.Name, Engine: EngineGo, Figures: map[string]float64{},
-		Reproduce: reproduce(cfg, EngineGo, o.Bug),
-	}
+	outcome := newOutcome("golden/"+cfg.Name, EngineGo, reproduce(cfg, EngineGo, o.Bug))
 	if readErr != nil {
 		outcome.Status, outcome.Reason = Failed, readErr.Error()
 		return outcome, nil

@@ -42,10 +42,8 @@ func Graphs(
 	if err != nil {
 		return GraphOutcome{}, err
 	}
-	outcome := GraphOutcome{Outcome: Outcome{
-		Name: "graph/" + cfg.Name, Engine: EngineTLC, Figures: map[string]float64{},
-		Reproduce: reproduce(cfg, "both", o.Bug),
-	}}
+	var outcome GraphOutcome
+	outcome.Outcome = newOutcome("graph/"+cfg.Name, EngineTLC, reproduce(cfg, "both", o.Bug))
 	if tools == nil {
 		outcome.skip(o)
 		return outcome, nil
@@ -139,22 +137,16 @@ func identify(g *explore.Graph) spec.GoldenGraph {
 // graphDifference says in one line how two graphs of different digest differ in
 // their counts.
 func graphDifference(a, b spec.GoldenGraph, nameB string) string {
-	const nameA = "Go"
 	var parts []string
 	differ := func(what string, countA, countB int) {
 		if countA != countB {
-			parts = append(parts, fmt.Sprintf("%s: %s %d, %s %d",
-				what, nameA, countA, nameB, countB))
+			parts = append(parts, fmt.Sprintf("%s: Go %d, %s %d", what, countA, nameB, countB))
 		}
 	}
 	differ("states", a.States, b.States)
 	differ("edges", a.Edges, b.Edges)
-	actions := map[string]bool{}
-	for _, counts := range []map[string]int{a.PerAction, b.PerAction} {
-		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			actions[name] = true
-		}
-	}
+	actions := maps.Collect(maps.All(a.PerAction))
+	maps.Copy(actions, b.PerAction)
 	for _, name := range slices.Sorted(maps.Keys(actions)) {
 		differ(name, a.PerAction[name], b.PerAction[name])
 	}

@@ -1,10 +1,10 @@
 package check
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/partitionlog"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
@@ -25,17 +25,9 @@ const (
 
 // String is the status as the tool's JSON writes it.
 func (s Status) String() string {
-	switch s {
-	case Passed:
-		return "passed"
-	case Failed:
-		return "failed"
-	case Skipped:
-		return "skipped"
-	case Undecided:
-		return "undecided"
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
+	return scaffold.Names[Status]{
+		Passed: "passed", Failed: "failed", Skipped: "skipped", Undecided: "undecided",
+	}.Of(s)
 }
 
 // Engines, as the tool's JSON names them.
@@ -108,4 +100,9 @@ type Counterexample struct {
 	VSR       []explore.Step[vsr.State, vsr.Action]
 	VSRConfig vsr.Config
 	Partition []explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
+}
+
+// newOutcome returns an outcome without a verdict. reproduce is the command that repeats the check.
+func newOutcome(name, engine, reproduce string) Outcome {
+	return Outcome{Name: name, Engine: engine, Figures: map[string]float64{}, Reproduce: reproduce}
 }

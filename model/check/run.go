@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
@@ -59,10 +60,7 @@ func (o Options) bugs(cfg spec.Cfg) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	var names []string
-	for _, m := range mutants {
-		names = append(names, m.Name)
-	}
+	names := lists.Map(mutants, func(m spec.Mutant) string { return m.Name })
 	if !slices.Contains(names, o.Bug) {
 		return nil, fmt.Errorf("bug %q: not a mutant of %s, expected one of %s",
 			o.Bug, cfg.Module, strings.Join(names, ", "))
@@ -118,19 +116,16 @@ func Go(ctx context.Context, cfg spec.Cfg, o Options) (Outcome, error) {
 		}
 		f.counterexample, vacuous = t.counterexample, t.vacuous
 	}
-	outcome := outcomeOf("check", cfg, EngineGo, f)
+	outcome := newOutcome("check/"+cfg.Name, EngineGo, reproduce(cfg, EngineGo, o.Bug))
+	outcome.record(cfg, f)
 	if o.ResumeFrom != "" { // The states of the runs before cost CPU time then.
 		delete(outcome.Figures, FigureStatesPerCPUSecond)
 	}
-	outcome.Reproduce = reproduce(cfg, EngineGo, o.Bug)
 	outcome.names = s.actionNames()
 	if f.counterexample == nil {
 		outcome.Detail = f.account
 	}
-	outcome.count(FigureActionsTotal, len(outcome.names))
-	outcome.count(FigureActionsCovered, covered(f.actions, outcome.names))
-	outcome.count(FigureSometimesTotal, len(f.goals))
-	outcome.count(FigureSometimesHit, reached(f.goals))
+	outcome.countCoverage(f, outcome.names)
 	outcome.Status, outcome.Reason = judge(cfg, f, exact)
 	if outcome.Status == Passed && f.counterexample == nil {
 		outcome.Status, outcome.Reason = judgeSilence(f, vacuous)
@@ -155,12 +150,7 @@ func judgeOwn(checked []string, vacuous string) (Status, string) {
 
 // judgeSilence says whether a complete search without a violation means anything.
 func judgeSilence(f found, vacuous string) (Status, string) {
-	var missed []string
-	for _, goal := range slices.Sorted(maps.Keys(f.goals)) {
-		if !f.goals[goal] {
-			missed = append(missed, goal)
-		}
-	}
+	missed := unreached(f.goals)
 	switch {
 	case len(missed) > 0:
 		return Failed, fmt.Sprintf("never reached: %s", strings.Join(missed, "; "))
@@ -170,13 +160,10 @@ func judgeSilence(f found, vacuous string) (Status, string) {
 	return Passed, ""
 }
 
-// outcomeOf is what any search has in common.
-func outcomeOf(kind string, cfg spec.Cfg, engine string, f found) Outcome {
-	o := Outcome{
-		Name: kind + "/" + cfg.Name, Engine: engine, Figures: map[string]float64{},
-		Counterexample: f.counterexample, actions: f.actions, goals: f.goals,
-		overhead: f.overhead,
-	}
+// record enters what any search finds.
+func (o *Outcome) record(cfg spec.Cfg, f found) {
+	o.Counterexample, o.overhead = f.counterexample, f.overhead
+	o.actions, o.goals = f.actions, f.goals
 	o.count(FigureDistinct, f.distinct)
 	o.count(FigureTransitions, f.transitions)
 	o.count(FigureDepth, f.depth)
@@ -191,7 +178,6 @@ func outcomeOf(kind string, cfg spec.Cfg, engine string, f found) Outcome {
 		}
 		o.count(FigureMutantsCaught, caught)
 	}
-	return o
 }
 
 func (o *Outcome) count(figure string, n int) { o.Figures[figure] = float64(n) }
@@ -204,22 +190,16 @@ func reproduce(cfg spec.Cfg, engine, bug string) string {
 	return command
 }
 
-func covered(actions map[string]int, names []string) int {
-	n := 0
-	for _, name := range names {
-		if actions[name] > 0 {
-			n++
-		}
-	}
-	return n
+// countCoverage counts the module's actions and goals, and those of them that a run reached.
+func (o *Outcome) countCoverage(f found, actions []string) {
+	taken := lists.Filter(actions, func(name string) bool { return f.actions[name] > 0 })
+	o.count(FigureActionsTotal, len(actions))
+	o.count(FigureActionsCovered, len(taken))
+	o.count(FigureSometimesTotal, len(f.goals))
+	o.count(FigureSometimesHit, len(f.goals)-len(unreached(f.goals)))
 }
 
-func reached(goals map[string]bool) int {
-	n := 0
-	for _, hit := range goals { //nolint:maporder // a count: the order leaves no mark
-		if hit {
-			n++
-		}
-	}
-	return n
+// unreached returns the keys whose value is false, sorted.
+func unreached(items map[string]bool) []string {
+	return lists.Filter(slices.Sorted(maps.Keys(items)), func(key string) bool { return !items[key] })
 }

@@ -29,10 +29,7 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	if err != nil {
 		return Outcome{}, err
 	}
-	outcome := Outcome{
-		Name: "check/" + cfg.Name, Engine: EngineTLC, Figures: map[string]float64{},
-		Reproduce: reproduce(cfg, EngineTLC, o.Bug),
-	}
+	outcome := newOutcome("check/"+cfg.Name, EngineTLC, reproduce(cfg, EngineTLC, o.Bug))
 	if tools == nil {
 		outcome.skip(o)
 		return outcome, nil
@@ -46,9 +43,7 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		return Outcome{}, fmt.Errorf("check cfg %s: %w", cfg.Name, err)
 	}
 	f := foundByTLC(run)
-	reproduced := outcome.Reproduce
-	outcome = outcomeOf("check", cfg, EngineTLC, f)
-	outcome.Reproduce = reproduced
+	outcome.record(cfg, f)
 	if o.Server != nil { // Distributed TLC reports the level of some late state, not the depth.
 		delete(outcome.Figures, FigureDepth)
 	}

@@ -31,10 +31,7 @@ func Simulate(ctx context.Context, cfg spec.Cfg, walks Walks) (Outcome, error) {
 	}
 	o := sampled("simulate", cfg, f)
 	o.count("walks", count)
-	o.count(FigureActionsTotal, len(s.actionNames()))
-	o.count(FigureActionsCovered, covered(f.actions, s.actionNames()))
-	o.count(FigureSometimesTotal, len(f.goals))
-	o.count(FigureSometimesHit, reached(f.goals))
+	o.countCoverage(f, s.actionNames())
 	if f.counterexample == nil {
 		o.Status = Undecided
 		o.Reason = fmt.Sprintf("no invariant failed in %d random walks, which do not visit every state",
@@ -62,10 +59,8 @@ func Replay(cfg spec.Cfg, trace io.Reader) (Outcome, error) {
 
 // sampled is the outcome of checking some paths of a model rather than all.
 func sampled(kind string, cfg spec.Cfg, f found) Outcome {
-	o := Outcome{
-		Name: kind + "/" + cfg.Name, Engine: EngineGo, Status: Passed, Figures: map[string]float64{},
-		Counterexample: f.counterexample,
-	}
+	o := newOutcome(kind+"/"+cfg.Name, EngineGo, "")
+	o.Status, o.Counterexample = Passed, f.counterexample
 	o.count(FigureTransitions, f.transitions)
 	o.count(FigureDepth, f.depth)
 	if c := f.counterexample; c != nil {
@@ -105,11 +100,17 @@ func (s *typed[S, A]) counterexample(v *explore.Violation[S, A]) (*Counterexampl
 	if err := explore.Print(&text, s.model, v); err != nil {
 		return nil, fmt.Errorf("print counterexample: %w", err)
 	}
+	return s.describe(v.Property, v.Reason, text.String(), v.Path), nil
+}
+
+// describe returns the counterexample of a path.
+func (s *typed[S, A]) describe(
+	property, reason, text string, path []explore.Step[S, A],
+) *Counterexample {
 	c := &Counterexample{
-		Property: v.Property, Reason: v.Reason, States: len(v.Path), Text: text.String(),
-		Steps: explore.Describe(s.model, v.Path),
-		write: writerOf(s.module, s.model, v.Path),
+		Property: property, Reason: reason, States: len(path), Text: text,
+		Steps: explore.Describe(s.model, path), write: writerOf(s.module, s.model, path),
 	}
-	s.keep(c, v.Path)
-	return c, nil
+	s.keep(c, path)
+	return c
 }

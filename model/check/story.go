@@ -1,7 +1,9 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/spec"
@@ -63,30 +65,10 @@ func argumentText(parameter, value string) string {
 
 // substitute replaces whole words.
 func substitute(sentence string, values map[string]string) string {
-	var b strings.Builder
-	word := func(from, to int) {
-		if value, ok := values[sentence[from:to]]; ok {
-			b.WriteString(value)
-			return
-		}
-		b.WriteString(sentence[from:to])
-	}
-	start := 0
-	for i := range len(sentence) {
-		if isLetter(sentence[i]) {
-			continue
-		}
-		word(start, i)
-		b.WriteByte(sentence[i])
-		start = i + 1
-	}
-	word(start, len(sentence))
-	return b.String()
+	return word.ReplaceAllStringFunc(sentence, func(w string) string { return cmp.Or(values[w], w) })
 }
 
-func isLetter(c byte) bool {
-	return c == '_' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
-}
+var word = regexp.MustCompile(`\w+`)
 
 // splitLabel takes "MergeVotes(1,{0,1})" apart: commas within brackets do not separate.
 func splitLabel(label string) (name string, arguments []string) {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
@@ -68,9 +69,7 @@ func plain[C, S any, A explore.Action, K ~scaffold.ActionCall](
 func newTyped[S any, A explore.Action, K ~scaffold.ActionCall](m explore.Model[S, A], calls []K,
 ) *typed[S, A] {
 	s := &typed[S, A]{model: m, keep: func(*Counterexample, []explore.Step[S, A]) {}}
-	for _, call := range calls {
-		s.actions = append(s.actions, tlc.WrappedAction(call))
-	}
+	s.actions = lists.Map(calls, func(call K) tlc.WrappedAction { return tlc.WrappedAction(call) })
 	return s
 }
 

@@ -100,13 +100,7 @@ func (s *typed[S, A]) live(
 			reason = fmt.Sprintf("the required state is never reached: %s repeat forever",
 				strings.Join(explore.Labels(round), ", "))
 		}
-		counterexample := &Counterexample{
-			Property: v.Property, Reason: reason, States: len(v.Path), Text: text.String(),
-			Steps: explore.Describe(s.model, v.Path),
-			write: writerOf(s.module, s.model, v.Path),
-		}
-		s.keep(counterexample, v.Path)
-		return temporal{counterexample: counterexample}, nil
+		return temporal{counterexample: s.describe(v.Property, reason, text.String(), v.Path)}, nil
 	case found.Pending == 0:
 		return temporal{vacuous: "no state triggers a temporal property, so the properties hold " +
 			"vacuously"}, nil

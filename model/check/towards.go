@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -88,11 +89,7 @@ func Towards(
 }
 
 func (s *typed[S, A]) goalNames() []string {
-	var names []string
-	for _, g := range s.model.Sometimes {
-		names = append(names, g.Name)
-	}
-	return names
+	return lists.Map(s.model.Sometimes, func(g explore.Goal[S]) string { return g.Name })
 }
 
 func (s *typed[S, A]) towards(goal string, steps int, random explore.Random) *Way {
@@ -120,9 +117,7 @@ func (s *typed[S, A]) shortest(ctx context.Context, goal string) (*Way, error) {
 
 // reached is the test of one of its goals.
 func (s *typed[S, A]) reached(goal string) func(S) bool {
-	at := slices.IndexFunc(s.model.Sometimes, func(g explore.Goal[S]) bool {
-		return g.Name == goal
-	})
+	at := slices.Index(s.goalNames(), goal)
 	return s.model.Sometimes[at].Reached
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"unsafe"
@@ -298,11 +299,21 @@ func (s *search[S, A]) closeViolations() {
 func smallestFingerprint[S any](level []*chunk[S]) uint64 {
 	least := ^uint64(0)
 	for _, c := range level {
-		for _, fp := range c.fps {
-			least = min(least, fp)
-		}
+		least = min(least, slices.Min(c.fps))
 	}
 	return least
+}
+
+// actions counts the successors by action name, those of a resumed run included.
+func (s *search[S, A]) actions() map[string]int {
+	actions := map[string]int{}
+	maps.Copy(actions, s.before)
+	for _, w := range s.workers {
+		for _, c := range w.counts {
+			actions[c.action.Name()] += c.successors
+		}
+	}
+	return actions
 }
 
 // result turns what was found into the answer: it rebuilds the counterexamples,
@@ -314,18 +325,12 @@ func (s *search[S, A]) result(stop Stop) (*Result[S, A], error) {
 	overhead := float64(s.visited.bytes()) + float64(s.peakStates)*float64(unsafe.Sizeof(s.deepest))
 	r := &Result[S, A]{
 		Model: s.model.Name, Distinct: s.distinct, Transitions: s.transitions, Depth: s.depth,
-		Actions: map[string]int{}, Goals: map[string]bool{},
+		Actions: s.actions(), Goals: map[string]bool{},
 		Complete: stop == StopComplete, Stop: stop, Waiting: s.waiting(),
 		CollisionEstimate: n * (n - 1) / (1 << 65),
 		BytesPerState:     (overhead + float64(s.peakStates)*float64(unsafe.Sizeof(state))) / n,
 		OverheadPerState:  overhead / n,
-		Degrees:           s.degrees(),
-	}
-	maps.Copy(r.Actions, s.before)
-	for _, w := range s.workers {
-		for _, c := range w.counts {
-			r.Actions[c.action.Name()] += c.successors
-		}
+		Degrees:           degreesOf(s.degrees()),
 	}
 	for i, g := range s.model.Sometimes {
 		r.Goals[g.Name] = s.reached[i]

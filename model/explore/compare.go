@@ -169,12 +169,8 @@ func (r routes) labels(id StateID) []string {
 // [Compare].
 func (d *Difference) String() string {
 	var b strings.Builder
-	for _, side := range []struct {
-		name string
-		only Only
-	}{{"A", d.A}, {"B", d.B}} {
-		side.only.describe(&b, side.name)
-	}
+	d.A.describe(&b, "A")
+	d.B.describe(&b, "B")
 	return b.String()
 }
 

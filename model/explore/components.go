@@ -1,6 +1,10 @@
 package explore
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // components numbers the strongly connected components of the part of the graph that
 // inside and within leave, from 1; states that are not inside have component 0. count is
@@ -114,13 +118,9 @@ func (f *fairGraph[S, A]) way(
 
 // steps are the steps of edges.
 func (f *fairGraph[S, A]) steps(edges []int) []Step[S, A] {
-	var steps []Step[S, A]
-	for _, e := range edges {
-		steps = append(steps, Step[S, A]{
-			Action: f.edges[e].action, State: f.states[f.edges[e].to],
-		})
-	}
-	return steps
+	return lists.Map(edges, func(e int) Step[S, A] {
+		return Step[S, A]{Action: f.edges[e].action, State: f.states[f.edges[e].to]}
+	})
 }
 
 // shortestPending returns a shortest path from an initial state through a state with From
@@ -160,17 +160,12 @@ func (f *fairGraph[S, A]) shortestPending(
 
 // pathTo is the path that led to a state of the doubled graph.
 func (f *fairGraph[S, A]) pathTo(at int32, by map[int32]discovery) []Step[S, A] {
-	var trail []discovery
+	var edges []int
 	for d := by[at]; d.from >= 0; d = by[at] {
-		trail = append(trail, d)
-		at = d.from
+		edges, at = append(edges, d.edge), d.from
 	}
-	path := []Step[S, A]{{State: f.states[at%int32(len(f.states))]}}
-	for k := len(trail) - 1; k >= 0; k-- {
-		edge := f.edges[trail[k].edge]
-		path = append(path, Step[S, A]{Action: edge.action, State: f.states[edge.to]})
-	}
-	return path
+	slices.Reverse(edges)
+	return append([]Step[S, A]{{State: f.states[at%int32(len(f.states))]}}, f.steps(edges)...)
 }
 
 // tour is a cycle from state i within its component that shows that it is fair: of each

@@ -126,7 +126,5 @@ func (c *cover[S, A]) take(i int32, e int) {
 	}
 	to := c.graph.edges[e].to
 	c.visited[to] = true
-	c.path = append(c.path, Step[S, A]{
-		Action: c.graph.edges[e].action, State: c.graph.states[to],
-	})
+	c.path = append(c.path, Step[S, A]{Action: c.graph.edges[e].action, State: c.graph.states[to]})
 }

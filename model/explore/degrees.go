@@ -19,8 +19,8 @@ func (w *worker[S, A]) count(n int) {
 	w.degrees[n]++
 }
 
-// degrees sums up what the workers counted.
-func (s *search[S, A]) degrees() Degrees {
+// degrees sums up what the workers counted, by number of successors.
+func (s *search[S, A]) degrees() []int {
 	var all []int
 	for _, w := range s.workers {
 		for n, states := range w.degrees {
@@ -30,7 +30,7 @@ func (s *search[S, A]) degrees() Degrees {
 			all[n] += states
 		}
 	}
-	return degreesOf(all)
+	return all
 }
 
 func degreesOf(all []int) Degrees {

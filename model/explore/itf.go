@@ -6,6 +6,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // itfObject is a record of the Informal Trace Format, or an object that stands for another
@@ -78,11 +80,7 @@ func WriteITF[S any, A Action](
 func typeITF(vars []string, states []itfObject) itfObject {
 	types := itfObject{}
 	for _, name := range vars {
-		var values []any
-		for _, state := range states {
-			values = append(values, state[name])
-		}
-		t, _ := inferITF(values)
+		t, _ := inferITF(lists.Map(states, func(state itfObject) any { return state[name] }))
 		types[name] = t.name
 		for _, state := range states {
 			state[name] = t.encode(state[name])
@@ -115,7 +113,8 @@ func (r *textReader) itfValue() (any, error) {
 	case '[':
 		return r.itfFunction()
 	case '{':
-		return r.itfSet()
+		members, err := readSet(r, r.itfValue)
+		return itfObject{"#set": members}, err
 	case '"':
 		quoted, err := r.quoted()
 		if err != nil {
@@ -135,57 +134,15 @@ func (r *textReader) itfValue() (any, error) {
 	return text, nil // A model value.
 }
 
-func (r *textReader) itfSet() (any, error) {
-	r.at++
-	members := []any{}
-	for r.peek() != '}' {
-		if len(members) > 0 {
-			if r.peek() != ',' {
-				return nil, r.fault("a comma or the end of the set")
-			}
-			r.at++
-		}
-		member, err := r.itfValue()
-		if err != nil {
-			return nil, err
-		}
-		members = append(members, member)
-	}
-	r.at++
-	return itfObject{"#set": members}, nil
-}
-
 // itfPairs reads a function and hands each pair to visit.
 func (r *textReader) itfPairs(visit func(key, value any) error) error {
-	if r.peek() != '[' {
-		return r.fault("[")
-	}
-	r.at++
-	for first := true; r.peek() != ']'; first = false {
-		if !first {
-			if r.peek() != ',' {
-				return r.fault("a comma or the end of the function")
-			}
-			r.at++
-		}
-		key, err := r.itfValue()
-		if err != nil {
-			return err
-		}
-		if r.peek() != ':' {
-			return r.fault("a colon")
-		}
-		r.at++
+	return readPairs(r, r.itfValue, func(key any) error {
 		value, err := r.itfValue()
 		if err != nil {
 			return err
 		}
-		if err := visit(key, value); err != nil {
-			return err
-		}
-	}
-	r.at++
-	return nil
+		return visit(key, value)
+	})
 }
 
 // itfFunction is a list, a record or a map, whichever says most.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // itfType is a type in Apalache's syntax, with the function that writes a value as that type.
@@ -85,9 +87,7 @@ func itfText(value any) string {
 	case "#bigint":
 		return itfText(value.(itfObject)["#bigint"])
 	case "#set":
-		for _, member := range itfMembers(value) {
-			parts = append(parts, itfText(member))
-		}
+		parts = lists.Map(itfMembers(value), itfText)
 		return "{" + strings.Join(slices.Sorted(slices.Values(parts)), ",") + "}"
 	}
 	for _, pair := range itfEntries(value) {
@@ -110,11 +110,7 @@ func inferITF(values []any) (t itfType, exact bool) {
 	case kind == "#bigint":
 		return itfScalar("Int"), true
 	case kind == "#set":
-		var all []any
-		for _, set := range values {
-			all = append(all, itfMembers(set)...)
-		}
-		member, exact := inferITF(all)
+		member, exact := inferITF(slices.Concat(lists.Map(values, itfMembers)...))
 		return itfType{"Set(" + member.name + ")", func(v any) any {
 			return itfObject{"#set": encodeAll(member, itfMembers(v))}
 		}}, exact
@@ -135,7 +131,7 @@ func encodeAll(t itfType, values []any) []any {
 // inferITFFunction chooses among record, sequence, tuple and map, which TLA+ does not tell apart.
 func inferITFFunction(values []any) (itfType, bool) {
 	var keys, elements []any
-	lists, records, sameKeys := true, true, true
+	sequences, records, sameKeys := true, true, true
 	first := itfEntries(values[0])
 	for _, value := range values {
 		pairs := itfEntries(value)
@@ -143,7 +139,8 @@ func inferITFFunction(values []any) (itfType, bool) {
 			keys, elements = append(keys, pair[0]), append(elements, pair[1])
 		}
 		object, isObject := value.(itfObject)
-		lists, records = lists && !isObject, records && isObject && object["#map"] == nil
+		sequences = sequences && !isObject
+		records = records && isObject && object["#map"] == nil
 		sameKeys = sameKeys && slices.EqualFunc(first, pairs, func(a, b [2]any) bool {
 			return itfText(a[0]) == itfText(b[0])
 		})
@@ -153,9 +150,9 @@ func inferITFFunction(values []any) (itfType, bool) {
 	}
 	element, exact := inferITF(elements)
 	switch {
-	case lists && sameKeys && !exact:
+	case sequences && sameKeys && !exact:
 		return inferITFFields(values, true)
-	case lists:
+	case sequences:
 		return itfType{"Seq(" + element.name + ")", func(v any) any {
 			return encodeAll(element, v.([]any))
 		}}, exact
@@ -176,11 +173,7 @@ func inferITFFields(values []any, tuple bool) (itfType, bool) {
 	var names []string
 	allExact := true
 	for i, pair := range itfEntries(values[0]) {
-		var column []any
-		for _, value := range values {
-			column = append(column, itfEntries(value)[i][1])
-		}
-		field, exact := inferITF(column)
+		field, exact := inferITF(lists.Map(values, func(v any) any { return itfEntries(v)[i][1] }))
 		name := field.name
 		if !tuple {
 			name = itfText(pair[0]) + ": " + name

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"slices"
 )
 
 // Fairness says which steps a system keeps taking. A class of steps is weakly fair: if
@@ -201,10 +202,7 @@ func (f *fairGraph[S, A]) fairComponents(component []int, count int) []bool {
 	}
 	fair := make([]bool, count)
 	for c := 1; c < count; c++ {
-		fair[c] = true
-		for _, ok := range satisfied[c] {
-			fair[c] = fair[c] && ok
-		}
+		fair[c] = !slices.Contains(satisfied[c], false)
 	}
 	return fair
 }

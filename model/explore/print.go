@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -42,9 +43,7 @@ func PrintStory[S any, A Action](
 			continue
 		}
 		fmt.Fprintf(&b, "%4d  %s\n", i+1, tell(path[i].Action))
-		for _, change := range step.Changes {
-			fmt.Fprintf(&b, "        %s\n", change)
-		}
+		indent(&b, step.Changes)
 	}
 	_, err := w.Write(b.Bytes())
 	return err
@@ -53,9 +52,13 @@ func PrintStory[S any, A Action](
 func formatPath[S any, A Action](b *bytes.Buffer, m Model[S, A], path []Step[S, A]) {
 	for i, step := range Describe(m, path) {
 		fmt.Fprintf(b, "%4d  %s\n", i+1, step.Label)
-		for _, change := range step.Changes {
-			fmt.Fprintf(b, "        %s\n", change)
-		}
+		indent(b, step.Changes)
+	}
+}
+
+func indent(b *bytes.Buffer, lines []string) {
+	for _, line := range lines {
+		fmt.Fprintf(b, "        %s\n", line)
 	}
 }
 
@@ -82,12 +85,9 @@ func Describe[S any, A Action](m Model[S, A], path []Step[S, A]) []Described {
 			d.Label = step.Action.String()
 		}
 		if m.Format != nil {
-			now := variables(m.Format(step.State))
-			if i == 0 {
-				for _, v := range now {
-					d.Changes = append(d.Changes, v.line)
-				}
-			} else {
+			d.Changes = slices.Clone(m.Format(step.State))
+			now := variables(d.Changes)
+			if i > 0 {
 				d.Changes = changes(before, now)
 			}
 			before = now

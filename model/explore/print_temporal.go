@@ -37,20 +37,13 @@ func PrintRefinement[S any, A Action, T any, B Action](
 	formatPath(&b, m, v.Path)
 	if abstract.Format != nil {
 		fmt.Fprintf(&b, "      seen in %s:\n", abstract.Name)
-		to := variables(abstract.Format(v.To))
-		if len(v.Path) == 1 {
-			for _, line := range to {
-				fmt.Fprintf(&b, "        %s\n", line.line)
-			}
+		if to := abstract.Format(v.To); len(v.Path) == 1 {
+			indent(&b, to)
 		} else {
-			before := variables(abstract.Format(v.From))
-			for _, line := range before {
-				fmt.Fprintf(&b, "        %s\n", line.line)
-			}
+			before := abstract.Format(v.From)
+			indent(&b, before)
 			b.WriteString("      and then:\n")
-			for _, change := range changes(before, to) {
-				fmt.Fprintf(&b, "        %s\n", change)
-			}
+			indent(&b, changes(variables(before), variables(to)))
 		}
 	}
 	_, err := w.Write(b.Bytes())

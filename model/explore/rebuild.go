@@ -106,10 +106,8 @@ func (s *search[S, A]) rebuildLevel(before []rebuilt[S], slots []slot) ([]rebuil
 		group.Go(func() { parts[core], errs[core] = s.workers[core].rebuild(before[from:to], slots) })
 	}
 	group.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return nil, err
-		}
+	if err := cmp.Or(errs...); err != nil {
+		return nil, err
 	}
 	known := slices.Concat(parts...)
 	if len(known) != len(slots) {

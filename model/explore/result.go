@@ -1,9 +1,12 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Options bound and observe a search. The zero value searches everything on all
@@ -74,21 +77,11 @@ const (
 
 // String says what was reached.
 func (s Stop) String() string {
-	switch s {
-	case StopComplete:
-		return "the end"
-	case StopViolation:
-		return "a violation"
-	case StopStates:
-		return "the bound on states"
-	case StopDepth:
-		return "the bound on depth"
-	case StopMemory:
-		return "the memory limit"
-	case StopContext:
-		return "an interruption"
+	names := map[Stop]string{
+		StopComplete: "the end", StopViolation: "a violation", StopStates: "the bound on states",
+		StopDepth: "the bound on depth", StopMemory: "the memory limit", StopContext: "an interruption",
 	}
-	return fmt.Sprintf("Stop(%d)", uint8(s))
+	return cmp.Or(names[s], fmt.Sprintf("Stop(%d)", uint8(s)))
 }
 
 // Result is what a search found. After a violation the counts are those of the
@@ -153,13 +146,7 @@ type Violation[S any, A Action] struct {
 // Unreached returns the names of the goals that no state reached, sorted. It is
 // the non-vacuity check of a complete run.
 func (r *Result[S, A]) Unreached() []string {
-	var names []string
-	for _, name := range slices.Sorted(maps.Keys(r.Goals)) {
-		if !r.Goals[name] {
-			names = append(names, name)
-		}
-	}
-	return names
+	return lists.Filter(slices.Sorted(maps.Keys(r.Goals)), func(g string) bool { return !r.Goals[g] })
 }
 
 // String is the result in one line, without the counterexample.

@@ -12,6 +12,8 @@ import (
 	"slices"
 
 	"github.com/zeebo/xxh3"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // ErrNotResumable means that a file holds no saved search of this model: it is no such
@@ -75,7 +77,7 @@ func (s *search[S, A]) describe() saved {
 	d := saved{
 		model: s.model.Name, identity: s.options.Identity,
 		distinct: s.distinct, transitions: s.transitions, peakStates: s.peakStates,
-		reached: s.reached, actions: maps.Clone(s.before), waiting: fingerprints(s.level),
+		reached: s.reached, actions: s.actions(), degrees: s.degrees(), waiting: fingerprints(s.level),
 	}
 	if len(s.rest) > 0 { // What was found in a part of a level is found again.
 		at = s.began
@@ -84,20 +86,6 @@ func (s *search[S, A]) describe() saved {
 	d.properties, d.goals = names(s.model)
 	d.depth, d.queue, d.deepest, d.found, d.settled = at.depth, at.queue, at.deepest, at.found,
 		at.settled
-	if d.actions == nil {
-		d.actions = map[string]int{}
-	}
-	for _, w := range s.workers {
-		for _, c := range w.counts {
-			d.actions[c.action.Name()] += c.successors
-		}
-		for n, states := range w.degrees {
-			for len(d.degrees) <= n {
-				d.degrees = append(d.degrees, 0)
-			}
-			d.degrees[n] += states
-		}
-	}
 	return d
 }
 
@@ -110,13 +98,8 @@ func fingerprints[S any](chunks []*chunk[S]) []uint64 {
 }
 
 func names[S any, A Action](m Model[S, A]) (properties, goals []string) {
-	for _, p := range m.Always {
-		properties = append(properties, p.Name)
-	}
-	for _, g := range m.Sometimes {
-		goals = append(goals, g.Name)
-	}
-	return properties, goals
+	return lists.Map(m.Always, func(p Property[S]) string { return p.Name }),
+		lists.Map(m.Sometimes, func(g Goal[S]) string { return g.Name })
 }
 
 // save writes the search to a file beside the wanted one, and renames it once it is
@@ -145,9 +128,6 @@ func (s *search[S, A]) writeTo(file io.Writer) error {
 	s.writeVisited(&w)
 	sum := w.hash.Sum128().Bytes()
 	w.bytes(sum[:])
-	if w.err != nil {
-		return w.err
-	}
 	return w.to.Flush()
 }
 
@@ -164,19 +144,14 @@ func (s *search[S, A]) writeVisited(w *saveWriter) {
 	}
 }
 
-// saveWriter writes numbers of 8 bytes, in little-endian order, and what is made of them,
-// and keeps the first error.
+// saveWriter writes numbers of 8 bytes, in little-endian order, and what is made of them.
 type saveWriter struct {
 	to   *bufio.Writer
 	hash *xxh3.Hasher
-	err  error
 }
 
 func (w *saveWriter) bytes(b []byte) {
-	if w.err != nil {
-		return
-	}
-	_, w.err = w.to.Write(b)
+	_, _ = w.to.Write(b)   // Flush reports the first error.
 	_, _ = w.hash.Write(b) // It never fails.
 }
 

@@ -90,9 +90,9 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 
 // stateInTLA reads the canonical text of a state.
 func stateInTLA(text []byte) ([]binding, error) {
-	r := textReader{text: text}
+	r := &textReader{text: text}
 	var state []binding
-	err := r.pairs(func(key string) error {
+	err := readPairs(r, r.value, func(key string) error {
 		name, ok := fieldName(key)
 		if !ok {
 			return r.fault("a variable in quotes")
@@ -133,7 +133,8 @@ func (r *textReader) value() (string, error) {
 	case c == '[':
 		return r.function()
 	case c == '{':
-		return r.set()
+		members, err := readSet(r, r.value)
+		return "{" + strings.Join(members, ", ") + "}", err
 	case c == '"':
 		return r.quoted()
 	case c == 'T', c == 'F':
@@ -158,48 +159,18 @@ func (r *textReader) quoted() (string, error) {
 	return prefix, nil
 }
 
-func (r *textReader) set() (string, error) {
+// list reads the elements between the bracket at r.at and the closing one, with commas between
+// them. what names the whole for an error.
+func (r *textReader) list(closing byte, what string, element func() error) error {
 	r.at++
-	var members []string
-	for r.peek() != '}' {
-		if len(members) > 0 {
-			if r.peek() != ',' {
-				return "", r.fault("a comma or the end of the set")
-			}
-			r.at++
-		}
-		member, err := r.value()
-		if err != nil {
-			return "", err
-		}
-		members = append(members, member)
-	}
-	r.at++
-	return "{" + strings.Join(members, ", ") + "}", nil
-}
-
-// pairs reads a function and hands each key, in TLA+, to visit, which reads the value.
-func (r *textReader) pairs(visit func(key string) error) error {
-	if r.peek() != '[' {
-		return r.fault("[")
-	}
-	r.at++
-	for first := true; r.peek() != ']'; first = false {
+	for first := true; r.peek() != closing; first = false {
 		if !first {
 			if r.peek() != ',' {
-				return r.fault("a comma or the end of the function")
+				return r.fault("a comma or the end of the " + what)
 			}
 			r.at++
 		}
-		key, err := r.value()
-		if err != nil {
-			return err
-		}
-		if r.peek() != ':' {
-			return r.fault("a colon")
-		}
-		r.at++
-		if err := visit(key); err != nil {
+		if err := element(); err != nil {
 			return err
 		}
 	}
@@ -207,11 +178,40 @@ func (r *textReader) pairs(visit func(key string) error) error {
 	return nil
 }
 
+// readSet reads a set, each member with read.
+func readSet[V any](r *textReader, read func() (V, error)) ([]V, error) {
+	members := []V{}
+	err := r.list('}', "set", func() error {
+		member, err := read()
+		members = append(members, member)
+		return err
+	})
+	return members, err
+}
+
+// readPairs reads a function, each key with read. visit gets the key and reads the value.
+func readPairs[K any](r *textReader, read func() (K, error), visit func(key K) error) error {
+	if r.peek() != '[' {
+		return r.fault("[")
+	}
+	return r.list(']', "function", func() error {
+		key, err := read()
+		if err != nil {
+			return err
+		}
+		if r.peek() != ':' {
+			return r.fault("a colon")
+		}
+		r.at++
+		return visit(key)
+	})
+}
+
 // function writes a sequence, a record or a function, whichever reads best.
 func (r *textReader) function() (string, error) {
 	values := map[string]string{}
 	var keys []string
-	err := r.pairs(func(key string) error {
+	err := readPairs(r, r.value, func(key string) error {
 		value, err := r.value()
 		values[key] = value
 		keys = append(keys, key)

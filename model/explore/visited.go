@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/bits"
+	"slices"
 	"sync"
 )
 
@@ -104,9 +105,7 @@ func (v *visited) trail(fp uint64) []slot {
 		}
 		fp = s.parent
 	}
-	for i, j := 0, len(trail)-1; i < j; i, j = i+1, j-1 {
-		trail[i], trail[j] = trail[j], trail[i]
-	}
+	slices.Reverse(trail)
 	return trail
 }
 

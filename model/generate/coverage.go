@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -74,11 +75,7 @@ func goalsOf(c vsr.Config) []goal {
 // GoalNames lists what walks at the given constants can be led to: the situations of the
 // model, and what only a path shows.
 func GoalNames(c vsr.Config) []string {
-	var names []string
-	for _, g := range goalsOf(c) {
-		names = append(names, g.name)
-	}
-	return names
+	return lists.Map(goalsOf(c), func(g goal) string { return g.name })
 }
 
 // nackDrops: a merge ends below the head of the newest log among its votes, which are those

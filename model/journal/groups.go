@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // JournalGroups returns the model of JournalGroups.tla under c: one WAL and one
@@ -29,9 +30,7 @@ func JournalGroups(c GroupsConfig) explore.Model[GroupsState, GroupsAction] {
 type journalGroups struct{ GroupsConfig }
 
 func newJournalGroups(c GroupsConfig) *journalGroups {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	return &journalGroups{c}
 }
 

@@ -95,16 +95,14 @@ func GroupsActions(c GroupsConfig) []ActionCall {
 	add := func(a GroupsAction) { calls = append(calls, a.call()) }
 	for _, kind := range GroupsActionKinds() {
 		switch kind { //nolint:exhaustive // the others have no argument
-		case GroupsAppendPrepare, GroupsAdopt, GroupsTakeSnapshot:
-			for g := range c.Groups {
-				a := GroupsAction{Kind: kind, Group: uint8(g) + 1}
-				if kind != GroupsTakeSnapshot {
-					add(a)
-					continue
-				}
-				for op := range c.MaxOp {
-					a.Number = uint8(op) + 1
-					add(a)
+		case GroupsAppendPrepare, GroupsAdopt:
+			for _, g := range scaffold.Range(1, c.Groups) {
+				add(GroupsAction{Kind: kind, Group: g})
+			}
+		case GroupsTakeSnapshot:
+			for _, g := range scaffold.Range(1, c.Groups) {
+				for _, op := range scaffold.Range(1, c.MaxOp) {
+					add(GroupsAction{Kind: kind, Group: g, Number: op})
 				}
 			}
 		case GroupsCrash:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of JournalGroups.tla, in the order of its cfgs.
@@ -94,14 +95,8 @@ func (j *journalGroups) noStall(s *GroupsState) error {
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
 func (j *journalGroups) goals() []explore.Goal[GroupsState] {
-	var goals []explore.Goal[GroupsState]
-	when := func(possible bool, name string, reached func(s *GroupsState) bool) {
-		if possible {
-			goals = append(goals, explore.Goal[GroupsState]{
-				Name: name, Reached: func(s GroupsState) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[GroupsState]
+	when := goals.Add
 	ops := j.MaxOp > 0 && j.MaxBatch > 0 && j.MaxCrash > 0 && j.Slots > j.Groups+3
 	booted := func(s *GroupsState) bool { return s.Crashes > 0 && s.Running }
 	when(ops, "KeptAcrossCrash", func(s *GroupsState) bool {

@@ -2,10 +2,10 @@ package journal
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -17,27 +17,20 @@ func (s *GroupsState) status() string {
 	return "down"
 }
 
-// appendCanonical appends the canonical text of the state (see the package comment).
+// appendCanonical appends the canonical text of the state: the variables, sorted by name.
 func (j *journalGroups) appendCanonical(dst []byte, s *GroupsState) []byte {
-	return scaffold.AppendRecord(dst, j.fields(s))
-}
-
-// fields returns the variables in the order of their names, as canonical text.
-func (j *journalGroups) fields(s *GroupsState) []scaffold.Field {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
+	number := scaffold.Number[uint8]
 	numbers := func(values [GroupsMax]uint8) string {
 		return j.perGroup(func(g int) string { return number(values[g]) })
 	}
-	return []scaffold.Field{
+	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"base", number(s.Base)},
 		{"crashes", number(s.Crashes)},
 		{"head", numbers(s.Head)},
 		{"history", numbers(s.History)},
 		{"in_doubt", j.perGroup(func(g int) string { return scaffold.Bool(s.InDoubt[g]) })},
 		{"log_view", numbers(s.LogView)},
-		{"prepare_oks", j.perGroup(func(g int) string {
-			return scaffold.Bits(uint16(s.PrepareOKs[g]))
-		})},
+		{"prepare_oks", j.perGroup(func(g int) string { return scaffold.Bits(s.PrepareOKs[g]) })},
 		{"rots", number(s.Rots)},
 		{"sent_log_view", numbers(s.SentLogView)},
 		{"snapshot", numbers(s.Snapshot)},
@@ -50,7 +43,7 @@ func (j *journalGroups) fields(s *GroupsState) []scaffold.Field {
 		{"unsaid", scaffold.Bool(s.Unsaid)},
 		{"wal", scaffold.Indexed(1, j.Slots, func(p int) string { return j.batch(&s.WAL[p]) })},
 		{"written", number(s.Written)},
-	}
+	})
 }
 
 // perGroup is the canonical text of a function on the groups.
@@ -72,11 +65,9 @@ func (j *journalGroups) batch(b *GroupsBatch) string {
 				g+1, r.Head, scaffold.Bool(r.InDoubt), r.LogView))
 		}
 	}
-	slices.Sort(bodies)
-	slices.Sort(states)
-	return fmt.Sprintf(`["bodies":{%s},"over":%s,"sequence":%d,"states":{%s},`+
-		`"synced_through":%d,"whole":%s]`, strings.Join(bodies, ","), scaffold.Bool(b.Over),
-		b.Sequence, strings.Join(states, ","), b.SyncedThrough, scaffold.Bool(!b.Unreadable))
+	return fmt.Sprintf(`["bodies":%s,"over":%s,"sequence":%d,"states":%s,`+
+		`"synced_through":%d,"whole":%s]`, canonical.Set(bodies), scaffold.Bool(b.Over),
+		b.Sequence, canonical.Set(states), b.SyncedThrough, scaffold.Bool(!b.Unreadable))
 }
 
 // format returns the state as lines "name = value" for people.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Journal returns the model of Journal.tla under c: the disk of one replica, with a
@@ -35,9 +36,7 @@ type journal struct {
 }
 
 func newJournal(c JournalConfig) *journal {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	j := &journal{JournalConfig: c, unknown: uint8(c.MaxView) + 1}
 	for _, b := range c.Bugs {
 		j.bugs |= 1 << slices.Index(JournalBugs(), b)

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -67,15 +68,10 @@ const (
 
 // String is the argument of Kill.
 func (l JournalLeft) String() string {
-	switch l {
-	case JournalLeftNothing:
-		return "nothing"
-	case JournalLeftTorn:
-		return "torn"
-	case JournalLeftLegible:
-		return "legible"
+	names := map[JournalLeft]string{
+		JournalLeftNothing: "nothing", JournalLeftTorn: "torn", JournalLeftLegible: "legible",
 	}
-	return "none"
+	return cmp.Or(names[l], "none")
 }
 
 // JournalFate is what power loss makes of an unsynced batch.
@@ -90,15 +86,8 @@ const (
 
 // String is the fate as the module writes it.
 func (f JournalFate) String() string {
-	switch f {
-	case JournalKept:
-		return "kept"
-	case JournalLost:
-		return "lost"
-	case JournalTorn:
-		return "torn"
-	}
-	return "none"
+	names := map[JournalFate]string{JournalKept: "kept", JournalLost: "lost", JournalTorn: "torn"}
+	return cmp.Or(names[f], "none")
 }
 
 // JournalAction is one labelled step: an action with its parameters. Fields that an
@@ -234,8 +223,8 @@ func JournalActions(c JournalConfig) []ActionCall {
 }
 
 func addNumbers(add func(JournalAction), kind JournalActionKind, to int) {
-	for n := 1; n <= to; n++ {
-		add(JournalAction{Kind: kind, Number: uint8(n)})
+	for _, n := range scaffold.Range(1, to) {
+		add(JournalAction{Kind: kind, Number: n})
 	}
 }
 

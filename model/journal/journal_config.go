@@ -40,13 +40,7 @@ const (
 
 // String is the policy as the cfgs write it.
 func (p Policy) String() string {
-	switch p {
-	case Persisted:
-		return "persisted"
-	case Replicated:
-		return "replicated"
-	}
-	return fmt.Sprintf("Policy(%d)", uint8(p))
+	return scaffold.Names[Policy]{Persisted: "persisted", Replicated: "replicated"}.Of(p)
 }
 
 // ParsePolicy reads a policy as the cfgs write it.

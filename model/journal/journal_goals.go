@@ -1,19 +1,18 @@
 package journal
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would
 // hold for nothing. Those that the bounds do not allow are left out. That every action
 // is taken is seen on the edges of the graph, not in its states.
 func (j *journal) goals() []explore.Goal[JournalState] {
-	var goals []explore.Goal[JournalState]
-	when := func(possible bool, name string, reached func(s *JournalState) bool) {
-		if possible {
-			goals = append(goals, explore.Goal[JournalState]{
-				Name: name, Reached: func(s JournalState) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[JournalState]
+	when := goals.Add
 	booted := func(s *JournalState) bool { return s.Crashes > 0 && s.Status == JournalRunning }
 	promised := func(s *JournalState) bool {
 		return s.PrepareOKs != [JournalViewMax + 1]JournalEntries{}
@@ -43,12 +42,9 @@ func (j *journal) goals() []explore.Goal[JournalState] {
 		return booted(s) && s.Released > 0
 	})
 	when(crashes && j.Twin && ops, "IndexOnly", func(s *JournalState) bool {
-		for _, batch := range s.WALCache {
-			if batch.Unreadable && !batch.Illegible {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(s.WALCache[:], func(b JournalBatch) bool {
+			return b.Unreadable && !b.Illegible
+		})
 	})
 	return goals
 }

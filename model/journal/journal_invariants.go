@@ -4,27 +4,23 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Journal.tla, in the order of its cfgs.
 func (j *journal) invariants() []explore.Property[JournalState] {
-	property := func(name string, check func(s *JournalState) error) explore.Property[JournalState] {
-		return explore.Property[JournalState]{
-			Name: name, Check: func(s JournalState) error { return check(&s) },
-		}
-	}
-	return []explore.Property[JournalState]{
-		property("ViewKept", j.viewKept),
-		property("LogNoShorter", j.logNoShorter),
-		property("LogNoLonger", j.logNoLonger),
-		property("AckedSurvives", j.ackedSurvives),
-		property("NackSafe", j.nackSafe),
-		property("CrashAlone", j.crashAlone),
-		property("CkptWhole", j.ckptWhole),
-		property("RingWhole", j.ringWhole),
-		property("RotRead", j.rotRead),
-		property("NoTorn", j.noTorn),
-	}
+	return scaffold.Always([]scaffold.Invariant[JournalState]{
+		{"ViewKept", j.viewKept},
+		{"LogNoShorter", j.logNoShorter},
+		{"LogNoLonger", j.logNoLonger},
+		{"AckedSurvives", j.ackedSurvives},
+		{"NackSafe", j.nackSafe},
+		{"CrashAlone", j.crashAlone},
+		{"CkptWhole", j.ckptWhole},
+		{"RingWhole", j.ringWhole},
+		{"RotRead", j.rotRead},
+		{"NoTorn", j.noTorn},
+	})
 }
 
 // viewKept is Journal!ViewKept (R1): no promise of a vote is forgotten.

@@ -1,6 +1,10 @@
 package journal
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // JournalStatus is the status of the replica (JournalDisk!status).
 type JournalStatus uint8
@@ -15,15 +19,10 @@ const (
 
 // String is the status as the module writes it.
 func (s JournalStatus) String() string {
-	switch s {
-	case JournalRunning:
-		return "running"
-	case JournalDown:
-		return "down"
-	case JournalRefused:
-		return "refused"
+	names := map[JournalStatus]string{
+		JournalRunning: "running", JournalDown: "down", JournalRefused: "refused",
 	}
-	return "none"
+	return cmp.Or(names[s], "none")
 }
 
 // JournalRecordKind is the kind of a record in the WAL.

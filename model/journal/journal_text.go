@@ -2,22 +2,17 @@ package journal
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
-// appendCanonical appends the canonical text of the state (see the package comment).
+// appendCanonical appends the canonical text of the state: the variables, sorted by name.
 func (j *journal) appendCanonical(dst []byte, s *JournalState) []byte {
-	return scaffold.AppendRecord(dst, j.fields(s))
-}
-
-// fields returns the variables in the order of their names, as canonical text.
-func (j *journal) fields(s *JournalState) []scaffold.Field {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
-	return []scaffold.Field{
+	number := scaffold.Number[uint8]
+	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"adopted", j.perView(&s.Adopted)},
 		{"bodies_synced", canonicalEntries(s.BodiesSynced)},
 		{"bodies_written", canonicalEntries(s.BodiesWritten)},
@@ -43,8 +38,8 @@ func (j *journal) fields(s *JournalState) []scaffold.Field {
 		{"state_synced", scaffold.Bool(s.StateSynced)},
 		{"status", strconv.Quote(s.Status.String())},
 		{"superblock", canonicalSuperblock(s.Superblock)},
-		{"superblock_cache", canonicalFiles(&s.SuperblockCache)},
-		{"superblock_disk", canonicalFiles(&s.SuperblockDisk)},
+		{"superblock_cache", scaffold.Function(1, s.SuperblockCache[:], canonicalSuperblock)},
+		{"superblock_disk", scaffold.Function(1, s.SuperblockDisk[:], canonicalSuperblock)},
 		{"superblock_next", canonicalSuperblock(s.SuperblockNext)},
 		{"synced", number(s.Synced)},
 		{"view", number(s.View)},
@@ -52,18 +47,15 @@ func (j *journal) fields(s *JournalState) []scaffold.Field {
 		{"wal_cache", j.canonicalWAL(&s.WALCache)},
 		{"wal_disk", j.canonicalWAL(&s.WALDisk)},
 		{"written", number(s.Written)},
-	}
-}
-
-func (j *journal) perView(logs *[JournalViewMax + 1]JournalLog) string {
-	return scaffold.Indexed(0, j.MaxView+1, func(v int) string {
-		return canonicalJournalLog(logs[v])
 	})
 }
 
+func (j *journal) perView(logs *[JournalViewMax + 1]JournalLog) string {
+	return scaffold.Function(0, logs[:j.MaxView+1], canonicalJournalLog)
+}
+
 func (j *journal) canonicalWAL(wal *[JournalSlotsMax]JournalBatch) string {
-	return scaffold.Indexed(1, j.Slots, func(p int) string {
-		b := wal[p]
+	return scaffold.Function(1, wal[:j.Slots], func(b JournalBatch) string {
 		return fmt.Sprintf(`["boot":%d,"legible":%s,"parent_boot":%d,"records":%s,"sequence":%d,`+
 			`"synced_through":%d,"whole":%s]`, b.Boot, scaffold.Bool(!b.Illegible), b.ParentBoot,
 			canonicalRecords(&b.Records), b.Sequence, b.SyncedThrough, scaffold.Bool(!b.Unreadable))
@@ -86,10 +78,6 @@ func canonicalRecords(records *JournalRecords) string {
 	})
 }
 
-func canonicalFiles(files *[2]JournalSuperblock) string {
-	return scaffold.Indexed(1, 2, func(k int) string { return canonicalSuperblock(files[k]) })
-}
-
 func canonicalSuperblock(b JournalSuperblock) string {
 	return fmt.Sprintf(`["checkpoint":%d,"log_view":%d,"sequence":%d,"view":%d,"whole":%s]`,
 		b.Checkpoint, b.LogView, b.Sequence, b.View, scaffold.Bool(!b.Unreadable))
@@ -99,8 +87,7 @@ func canonicalSuperblock(b JournalSuperblock) string {
 func canonicalEntries(entries JournalEntries) string {
 	var members []string
 	entries.each(func(e JournalLog) { members = append(members, canonicalJournalLog(e)) })
-	slices.Sort(members)
-	return "{" + strings.Join(members, ",") + "}"
+	return canonical.Set(members)
 }
 
 // canonicalPromises is the text of a set of pairs of entry and log view.
@@ -111,8 +98,7 @@ func canonicalPromises(promises *[JournalViewMax + 1]JournalEntries) string {
 			members = append(members, fmt.Sprintf("[1:%s,2:%d]", canonicalJournalLog(e), v))
 		})
 	}
-	slices.Sort(members)
-	return "{" + strings.Join(members, ",") + "}"
+	return canonical.Set(members)
 }
 
 // format returns the state as lines "name = value" for people. A log is the views of

@@ -20,27 +20,23 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	truths := func(value func(x *Standing) bool) string {
 		return each(func(x *Standing) string { return scaffold.Bool(value(x)) })
 	}
-	for _, f := range []struct{ name, value string }{
-		{`["asked":`, each(func(x *Standing) string { return x.Asked.canonical() })},
-		{`,"base":`, numbers(func(x *Standing) uint8 { return x.Base })},
-		{`,"booting":`, scaffold.Bool(s.Booting)},
-		{`,"boots":`, number(s.Boots)},
-		{`,"commit":`, numbers(func(x *Standing) uint8 { return x.Commit })},
-		{`,"fails":`, number(s.Fails)},
-		{`,"files":`, s.Files.canonical()},
-		{`,"gone":`, truths(func(x *Standing) bool { return x.Gone })},
-		{`,"head":`, numbers(func(x *Standing) uint8 { return x.Head })},
-		{`,"moved":`, scaffold.Bool(s.Moved)},
-		{`,"owes":`, truths(func(x *Standing) bool { return x.Owes })},
-		{`,"released":`, numbers(func(x *Standing) uint8 { return x.Released })},
-		{`,"running":`, numbers(func(x *Standing) uint8 { return x.Running })},
-		{`,"stored":`, numbers(func(x *Standing) uint8 { return x.Stored })},
-		{`,"waits":`, truths(func(x *Standing) bool { return x.Waits })},
-	} {
-		dst = append(dst, f.name...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{"asked", each(func(x *Standing) string { return x.Asked.canonical() })},
+		{"base", numbers(func(x *Standing) uint8 { return x.Base })},
+		{"booting", scaffold.Bool(s.Booting)},
+		{"boots", number(s.Boots)},
+		{"commit", numbers(func(x *Standing) uint8 { return x.Commit })},
+		{"fails", number(s.Fails)},
+		{"files", s.Files.canonical()},
+		{"gone", truths(func(x *Standing) bool { return x.Gone })},
+		{"head", numbers(func(x *Standing) uint8 { return x.Head })},
+		{"moved", scaffold.Bool(s.Moved)},
+		{"owes", truths(func(x *Standing) bool { return x.Owes })},
+		{"released", numbers(func(x *Standing) uint8 { return x.Released })},
+		{"running", numbers(func(x *Standing) uint8 { return x.Running })},
+		{"stored", numbers(func(x *Standing) uint8 { return x.Stored })},
+		{"waits", truths(func(x *Standing) bool { return x.Waits })},
+	})
 }
 
 func number(n uint8) string { return strconv.Itoa(int(n)) }

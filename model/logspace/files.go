@@ -18,12 +18,12 @@ func (m *machine) put(f *Files, x Record) {
 // records.
 func (m *machine) opFits(s *State) bool {
 	return m.fits(&s.Files, m.Files) &&
-		(int(s.Files.Count) <= m.Files || m.bugs.has(OpsInReserve))
+		(int(s.Files.Count) <= m.Files || m.bugs.Has(OpsInReserve))
 }
 
 // stateFits is LogSpace!StateFits: there is room for a state record of group g.
 func (m *machine) stateFits(s *State, g uint8) bool {
-	if m.bugs.has(NoReserveForState) {
+	if m.bugs.Has(NoReserveForState) {
 		return m.fits(&s.Files, m.Files)
 	}
 	if m.fits(&s.Files, m.Files+1) {
@@ -31,7 +31,7 @@ func (m *machine) stateFits(s *State, g uint8) bool {
 	}
 	now := *s
 	m.ask(&now)
-	return now.Group[g].Asked != Asks{} && !m.bugs.has(AwaitedStateRefused)
+	return now.Group[g].Asked != Asks{} && !m.bugs.Has(AwaitedStateRefused)
 }
 
 // covered says that a checkpoint of the keeper covers the removal.
@@ -39,8 +39,8 @@ func (m *machine) covered(s *State) bool { return int(s.Group[keeper].Released) 
 
 // departed is LogSpace!Departed: no boot asks for the group.
 func (m *machine) departed(s *State, g uint8) bool {
-	return s.Group[g].Gone && (m.covered(s) || m.bugs.has(GoneTooEarly)) &&
-		!m.bugs.has(GoneGroupKept)
+	return s.Group[g].Gone && (m.covered(s) || m.bugs.Has(GoneTooEarly)) &&
+		!m.bugs.Has(GoneGroupKept)
 }
 
 // needed is LogSpace!Needed: record x is an op that no checkpoint covers.
@@ -67,7 +67,7 @@ func (m *machine) needs(s *State, g uint8) (needs Asks) {
 func (m *machine) goes(s *State) bool {
 	for g := uint8(1); int(g) <= m.Groups; g++ {
 		needs := m.needs(s, g)
-		if needs.Checkpoint || needs.State && !m.bugs.has(ReleasedBeforeStateRecord) {
+		if needs.Checkpoint || needs.State && !m.bugs.Has(ReleasedBeforeStateRecord) {
 			return false
 		}
 	}
@@ -102,7 +102,7 @@ func (m *machine) sparse(s *State) bool {
 // or not even a state record will.
 func (m *machine) tight(s *State) bool {
 	files, last := int(s.Files.Count), s.Files.last().count()
-	return files >= m.Files && m.sparse(s) && !m.bugs.has(MovesOnlyInReserve) ||
+	return files >= m.Files && m.sparse(s) && !m.bugs.Has(MovesOnlyInReserve) ||
 		files > m.Files && 2*last > m.Room
 }
 
@@ -124,7 +124,7 @@ func (m *machine) look(s *State) {
 			s.Files.drop()
 			s.Moved = false
 			continue
-		case m.tight(s) && !s.Moved && !m.bugs.has(NothingMoved):
+		case m.tight(s) && !s.Moved && !m.bugs.Has(NothingMoved):
 			m.move(s)
 			s.Moved = true
 			continue
@@ -132,7 +132,7 @@ func (m *machine) look(s *State) {
 		break
 	}
 	m.ask(s)
-	if int(s.Files.Count) < m.Files || m.sparse(s) || m.bugs.has(AsksOldestOnly) {
+	if int(s.Files.Count) < m.Files || m.sparse(s) || m.bugs.Has(AsksOldestOnly) {
 		return
 	}
 	for g := 1; g <= m.Groups; g++ { // LogSpace!Asked
@@ -163,6 +163,6 @@ func (m *machine) ask(s *State) {
 
 // kept is LogSpace!Kept: the keeper answers for what group g keeps.
 func (m *machine) kept(s *State, g uint8) bool {
-	return s.Group[g].Gone && !m.bugs.has(GoneAsksNobody) ||
-		!m.hosted(s, g) && !m.bugs.has(UnhostedAsksNobody)
+	return s.Group[g].Gone && !m.bugs.Has(GoneAsksNobody) ||
+		!m.hosted(s, g) && !m.bugs.Has(UnhostedAsksNobody)
 }

@@ -3,6 +3,8 @@ package logspace
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // format returns the state as lines "name = value" for people. A record is its group and op,
@@ -14,11 +16,7 @@ func (m *machine) format(s *State) []string {
 	}
 	var files []string
 	for _, f := range s.Files.Each[:s.Files.Count] {
-		var records []string
-		for _, x := range f[:f.count()] {
-			records = append(records, x.String())
-		}
-		files = append(files, "<"+strings.Join(records, " ")+">")
+		files = append(files, "<"+lists.Join(f[:f.count()], " ", Record.String)+">")
 	}
 	line := "files = " + strings.Join(files, " ")
 	if s.Moved {

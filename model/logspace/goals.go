@@ -1,18 +1,15 @@
 package logspace
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
 func (m *machine) goals() []explore.Goal[State] {
-	var goals []explore.Goal[State]
-	add := func(allowed bool, name string, reached func(s *State) bool) {
-		if allowed {
-			goals = append(goals, explore.Goal[State]{
-				Name: name, Reached: func(s State) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[State]
+	add := goals.Add
 	one := m.Groups == 1
 	capacity := m.Room * m.Files
 	add(one && m.MaxOp > capacity && m.Half >= capacity, "HeldAndLaterStored", func(s *State) bool {

@@ -4,25 +4,17 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of LogSpace.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"BodiesStay", m.bodiesStay},
 		{"LogKnown", m.logKnown},
 		{"ReserveKept", m.reserveKept},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // missing is the first op above one that group g has stored and the files have not; 0 if there is

@@ -1,6 +1,9 @@
 package logspace
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // keeper is the group whose checkpoint must cover the removal of another.
 const keeper = 1
@@ -8,19 +11,13 @@ const keeper = 1
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs bugSet
+	bugs scaffold.Set[Bug]
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
-	m := &machine{Config: c}
-	for _, b := range c.Bugs {
-		m.bugs |= 1 << b
-	}
-	return m
+	scaffold.MustValidate(c)
+	return &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
 }
 
 // offered is how many requests group g is offered.

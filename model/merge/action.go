@@ -52,19 +52,8 @@ func (s ReplicaSet) has(r uint8) bool { return s>>r&1 != 0 }
 
 func (s ReplicaSet) size() int { return bits.OnesCount8(uint8(s)) }
 
-// digits are the members, ascending, with a separator.
-func (s ReplicaSet) digits(separator string) string {
-	var members []string
-	for r := range uint8(8) {
-		if s.has(r) {
-			members = append(members, strconv.Itoa(int(r)))
-		}
-	}
-	return strings.Join(members, separator)
-}
-
 // String is the set as "{0,1}".
-func (s ReplicaSet) String() string { return "{" + s.digits(",") + "}" }
+func (s ReplicaSet) String() string { return scaffold.Bits(s) }
 
 // Action is one labelled step: an action with its parameters. Fields that an action
 // has no use for are zero, so that equal steps are equal values.
@@ -142,8 +131,7 @@ func ActionCalls(c Config) []ActionCall {
 // eachOf calls add for the action with each of its further parameters.
 func (m *machine) eachOf(a Action, add func(Action)) {
 	numbers := func(from, to int) {
-		for n := from; n <= to; n++ {
-			a.Number = uint8(n)
+		for _, a.Number = range scaffold.Range(from, to) {
 			add(a)
 		}
 	}

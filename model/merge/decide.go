@@ -1,7 +1,6 @@
 package merge
 
 import (
-	"fmt"
 	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -20,13 +19,7 @@ const (
 
 // String is the policy as the module writes it.
 func (p Policy) String() string {
-	switch p {
-	case Persisted:
-		return "persisted"
-	case Replicated:
-		return "replicated"
-	}
-	return fmt.Sprintf("Policy(%d)", uint8(p))
+	return scaffold.Names[Policy]{Persisted: "persisted", Replicated: "replicated"}.Of(p)
 }
 
 // Rules are the rules of a merge in one group: MergeVote.tla.
@@ -61,15 +54,7 @@ const (
 
 // String is the fate as the module writes it.
 func (f Fate) String() string {
-	switch f {
-	case Keep:
-		return "keep"
-	case Drop:
-		return "drop"
-	case Open:
-		return "open"
-	}
-	return fmt.Sprintf("Fate(%d)", uint8(f))
+	return scaffold.Names[Fate]{Keep: "keep", Drop: "drop", Open: "open"}.Of(f)
 }
 
 // Evidence is all that decides the fate of one op of the canonical log.
@@ -129,17 +114,10 @@ const (
 
 // String is the outcome as the module writes it.
 func (o Outcome) String() string {
-	switch o {
-	case AwaitingQuorum:
-		return "AwaitingQuorum"
-	case AwaitingRepair:
-		return "AwaitingRepair"
-	case Ready:
-		return "Ready"
-	case Blocked:
-		return "Blocked"
-	}
-	return fmt.Sprintf("Outcome(%d)", uint8(o))
+	return scaffold.Names[Outcome]{
+		AwaitingQuorum: "AwaitingQuorum", AwaitingRepair: "AwaitingRepair", Ready: "Ready",
+		Blocked: "Blocked",
+	}.Of(o)
 }
 
 // OpSet is a set of ops: bit op-1 is op.

@@ -4,36 +4,29 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
 func (m *machine) goals() []explore.Goal[State] {
-	var goals []explore.Goal[State]
+	var goals scaffold.Goals[State]
 	if m.MaxView == 0 || m.MaxRequest == 0 || m.MaxOp == 0 || m.N < 2 {
 		return nil
 	}
-	add := func(allowed bool, name string, reached func(s *State) bool) {
-		if allowed {
-			goals = append(goals, explore.Goal[State]{
-				Name: name, Reached: func(s State) bool { return reached(&s) },
-			})
-		}
-	}
+	add := goals.Add
 	quorum := m.rules.Quorums.ViewChange
 	add(true, "Committed", func(s *State) bool { return s.Committed[0] != 0 })
 	add(true, "CarriedOver", func(s *State) bool { // Prepared in one view, committed in a later.
 		return s.Committed[0]&pairBit(0, 1) != 0
 	})
-	add(true, "ParkedWithoutABody", m.anyParked(func(x *Replica) bool {
-		return m.lacksBody(x)
-	}))
+	add(true, "ParkedWithoutABody", m.anyParked(m.lacksBody))
 	add(quorum < m.N, "MergedAgain", m.anyParked(func(x *Replica) bool {
 		return x.Merged.Voters.size() > quorum
 	}))
 	add(m.N > 2, "OpDropped", m.opDropped)
 	add(m.N > 2, "HollowAdopted", func(s *State) bool { return m.anyBody(s, Hollow) })
-	add(m.MaxPower > 0, "UntrustedVote", func(s *State) bool { return m.anyUntrusted(s) })
+	add(m.MaxPower > 0, "UntrustedVote", m.anyUntrusted)
 	add(m.MaxPower > 0 && m.MaxLoss > 0 && m.N > 2, "DoubtfulBody", func(s *State) bool {
 		return m.anyBody(s, Doubtful)
 	})
@@ -99,15 +92,9 @@ func (m *machine) lacksBody(x *Replica) bool {
 
 // anyBody reports whether a replica in normal status has such a body.
 func (m *machine) anyBody(s *State, b Body) bool {
-	for r := range m.N {
-		x := &s.Replicas[r]
-		for _, body := range x.Log.Bodies[:x.Log.Length] {
-			if x.Status == Normal && body == b {
-				return true
-			}
-		}
-	}
-	return false
+	return !m.all(s, func(x *Replica) bool {
+		return x.Status != Normal || !slices.Contains(x.Log.Bodies[:x.Log.Length], b)
+	})
 }
 
 // comesBackFromBelow reports whether a replica lost its disk, and with it a body that a

@@ -6,16 +6,13 @@ import (
 	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Merge.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"TypeOK", m.typeOK},
 		{"CommittedKept", m.committedKept},
 		{"OneCommit", m.oneCommit},
@@ -30,12 +27,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"DoubtEnds", m.doubtEnds},
 		{"DoubtWide", m.doubtWide},
 		{"SlotTrue", m.slotTrue},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // typeOK is Merge!TypeOK.

@@ -1,6 +1,9 @@
 package merge
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
@@ -13,9 +16,7 @@ type machine struct {
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...)}
 	m.bug = m.rules.bug
 	for set := ReplicaSet(1); set < 1<<c.N; set++ {

@@ -2,7 +2,8 @@ package merge
 
 import (
 	"encoding/binary"
-	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Status is what a replica does.
@@ -19,17 +20,9 @@ const (
 
 // String is the status as the module writes it.
 func (s Status) String() string {
-	switch s {
-	case Normal:
-		return "normal"
-	case ViewChange:
-		return "view_change"
-	case Recovering:
-		return "recovering"
-	case Wiped:
-		return "wiped"
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
+	return scaffold.Names[Status]{
+		Normal: "normal", ViewChange: "view_change", Recovering: "recovering", Wiped: "wiped",
+	}.Of(s)
 }
 
 // Merged is the log that a parked primary is about to start with.

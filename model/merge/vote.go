@@ -1,6 +1,6 @@
 package merge
 
-import "fmt"
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Body is what a replica knows of the body of an op of its log.
 type Body uint8
@@ -31,25 +31,10 @@ func (b Body) there() bool { return b == Stored || b == Detached }
 
 // String is the knowledge as the module writes it.
 func (b Body) String() string {
-	switch b {
-	case Stored:
-		return "stored"
-	case Hollow:
-		return "hollow"
-	case Doubtful:
-		return "doubtful"
-	case Faulty:
-		return "faulty"
-	case Other:
-		return "other"
-	case Below:
-		return "below"
-	case Gone:
-		return "gone"
-	case Detached:
-		return "detached"
-	}
-	return fmt.Sprintf("Body(%d)", uint8(b))
+	return scaffold.Names[Body]{
+		Stored: "stored", Hollow: "hollow", Doubtful: "doubtful", Faulty: "faulty", Other: "other",
+		Below: "below", Gone: "gone", Detached: "detached",
+	}.Of(b)
 }
 
 // Log is a log as far as Length. Entry i, from 1, is the op i with the view that created

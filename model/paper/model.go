@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 type machine struct {
@@ -17,9 +18,7 @@ func (m *machine) bug(b Bug) bool { return slices.Contains(m.Bugs, b) }
 
 // Model returns the model of Paper.tla under c. It panics if [Config.Validate] refuses c.
 func Model(c Config) explore.Model[State, Action] {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	m := &machine{c, actions(c)}
 	var initial State
 	for r := range c.N {

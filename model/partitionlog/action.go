@@ -140,9 +140,7 @@ func digits(set ReplicaSet) string {
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func PartitionLogActions(c Config) []ActionCall {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	var calls []ActionCall
 	add := func(a PartitionAction) { calls = append(calls, a.call()) }
 	for _, kind := range PartitionActionKinds() {

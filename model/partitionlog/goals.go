@@ -1,6 +1,9 @@
 package partitionlog
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out. That every action is
@@ -9,14 +12,8 @@ func (c Config) goals() []explore.Goal[PartitionState] {
 	if c.MaxOp == 0 || c.MaxCrash == 0 || len(c.Policies) == 0 {
 		return nil
 	}
-	var goals []explore.Goal[PartitionState]
-	when := func(possible bool, name string, reached func(s *PartitionState) bool) {
-		if possible {
-			goals = append(goals, explore.Goal[PartitionState]{
-				Name: name, Reached: func(s PartitionState) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[PartitionState]
+	when := goals.Add
 	elected := func(s *PartitionState, g Policy) bool {
 		return c.led(s, g) && s.LogView[s.Primary[g-1]][g-1] > 0
 	}

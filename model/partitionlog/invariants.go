@@ -4,25 +4,19 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of PartitionLog.tla, in the order of its cfgs.
 func (c Config) invariants() []explore.Property[PartitionState] {
-	property := func(
-		name string, check func(s *PartitionState) error,
-	) explore.Property[PartitionState] {
-		return explore.Property[PartitionState]{
-			Name: name, Check: func(s PartitionState) error { return check(&s) },
-		}
-	}
-	return []explore.Property[PartitionState]{
-		property("TypeOK", c.typeOK),
-		property("KillSafe", c.killSafe),
-		property("SyncSafe", c.syncSafe),
-		property("DoubtSafe", c.doubtSafe),
-		property("NoGap", c.noGap),
-		property("NoTorn", c.noTorn),
-	}
+	return scaffold.Always([]scaffold.Invariant[PartitionState]{
+		{"TypeOK", c.typeOK},
+		{"KillSafe", c.killSafe},
+		{"SyncSafe", c.syncSafe},
+		{"DoubtSafe", c.doubtSafe},
+		{"NoGap", c.noGap},
+		{"NoTorn", c.noTorn},
+	})
 }
 
 // typeOK is PartitionLog!TypeOK: shapes, and each depth lies within the one above it.
@@ -55,7 +49,7 @@ func (c Config) typeOK(s *PartitionState) error {
 		}
 		if strange := (s.Log[r].all() | s.PrepareOKs[r]).minus(made); strange != 0 {
 			return fmt.Errorf("r%d has %s, which no primary prepared",
-				r, canonicalPrepares(strange))
+				r, scaffold.Bits(strange))
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // PartitionLog returns the model of PartitionLog.tla under c: what the WALs of a cluster
@@ -12,9 +13,7 @@ import (
 //
 // A configuration that Validate refuses is the caller's bug and panics.
 func PartitionLog(c Config) explore.Model[PartitionState, PartitionAction] {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	return explore.Model[PartitionState, PartitionAction]{
 		Name:      "PartitionLog",
 		Init:      c.init,

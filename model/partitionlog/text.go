@@ -2,38 +2,31 @@ package partitionlog
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
-// appendCanonical appends the canonical text of the state (see the package comment).
+// appendCanonical appends the canonical text of the state: the variables, sorted by name.
 func (c Config) appendCanonical(dst []byte, s *PartitionState) []byte {
-	return scaffold.AppendRecord(dst, c.fields(s))
-}
-
-// fields returns the variables in the order of their names, as canonical text.
-func (c Config) fields(s *PartitionState) []scaffold.Field {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
-	return []scaffold.Field{
+	number := scaffold.Number[uint8]
+	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"crashes", number(s.Crashes)},
 		{"excused", number(s.Excused)},
 		{"in_doubt", canonicalReplicas(s.InDoubt)},
-		{"log", c.perReplica(func(r int) string { return canonicalLog(s.Log[r]) })},
-		{"log_view", c.perReplica(func(r int) string { return c.perGroup(s.LogView[r]) })},
+		{"log", scaffold.Function(0, s.Log[:c.N], canonicalLog)},
+		{"log_view", scaffold.Function(0, s.LogView[:c.N], c.perGroup)},
 		{"made", scaffold.Indexed(1, int(s.Operations), func(p int) string {
 			return fmt.Sprintf(`["group":%q,"parent":%d]`, s.Made[p].Group, s.Made[p].Parent)
 		})},
 		{"power_failed", scaffold.Bool(s.PowerFailed)},
-		{"prepare_oks", c.perReplica(func(r int) string {
-			return canonicalPrepares(s.PrepareOKs[r])
-		})},
+		{"prepare_oks", scaffold.Function(0, s.PrepareOKs[:c.N], scaffold.Bits)},
 		{"primary", c.perGroup(s.Primary)},
-		{"published", c.perReplica(func(r int) string { return number(s.Published[r]) })},
+		{"published", scaffold.Function(0, s.Published[:c.N], number)},
 		{"up", canonicalReplicas(s.Up)},
-		{"written", c.perReplica(func(r int) string { return number(s.Written[r]) })},
-	}
+		{"written", scaffold.Function(0, s.Written[:c.N], number)},
+	})
 }
 
 // format returns the state as lines "name = value" for people: one line a replica, one
@@ -82,26 +75,12 @@ func (s *PartitionState) names(set PrepareSet) string {
 	return "{" + strings.Join(members, " ") + "}"
 }
 
-// perReplica is the canonical text of a function on the replicas.
-func (c Config) perReplica(value func(r int) string) string {
-	return scaffold.Indexed(0, c.N, value)
-}
-
 // perGroup is the canonical text of a function on the groups.
 func (c Config) perGroup(values [policies]uint8) string {
-	members := make([]string, len(c.Policies))
-	for i, g := range c.Policies {
-		members[i] = fmt.Sprintf("%q:%d", g, values[g-1])
-	}
-	return "[" + strings.Join(members, ",") + "]"
+	pair := func(g Policy) string { return fmt.Sprintf("%q:%d", g, values[g-1]) }
+	return "[" + lists.Join(c.Policies, ",", pair) + "]"
 }
 
-func canonicalLog(l PrepareLog) string {
-	return scaffold.Indexed(1, int(l.Len), func(i int) string {
-		return strconv.Itoa(int(l.Prepares[i]))
-	})
-}
-
-func canonicalPrepares(set PrepareSet) string { return scaffold.Bits(uint16(set)) }
+func canonicalLog(l PrepareLog) string { return scaffold.Function(1, l.records(), scaffold.Number) }
 
 func canonicalReplicas(set ReplicaSet) string { return scaffold.Bits(uint16(set)) }

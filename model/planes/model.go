@@ -15,9 +15,7 @@ type machine struct {
 // Model returns the model of Planes.tla under c. It panics on a configuration that Validate
 // refuses.
 func Model(c Config) explore.Model[State, Action] {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	m, actions := &machine{c, scaffold.Switches[switches](c.Bugs)}, c.actions()
 	return explore.Model[State, Action]{
 		Name: "Planes",

@@ -2,8 +2,8 @@ package reads
 
 import (
 	"fmt"
-	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -37,13 +37,7 @@ func (m *machine) format(s *State) []string {
 }
 
 // String is the views of the ops: "<0,0,1>".
-func (l Log) String() string {
-	var views []string
-	for _, v := range l.Views[:l.Len] {
-		views = append(views, number(v))
-	}
-	return "<" + strings.Join(views, ",") + ">"
-}
+func (l Log) String() string { return "<" + lists.Join(l.Views[:l.Len], ",", number) + ">" }
 
 func (x *Read) format() string {
 	switch x.Label {

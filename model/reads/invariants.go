@@ -4,27 +4,19 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Reads.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"ReadFresh", readFresh},
 		{"ReadOrder", readOrder},
 		{"ReadReal", readReal},
 		{"SerializablePrefix", serializablePrefix},
 		{"NoStall", m.noStall},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // eachRead visits the reads of a label, numbered from 1, until visit returns an error.

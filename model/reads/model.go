@@ -1,23 +1,20 @@
 package reads
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs bugSet
+	bugs scaffold.Set[Bug]
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
-	m := &machine{Config: c}
-	for _, b := range c.Bugs {
-		m.bugs |= 1 << b
-	}
-	return m
+	scaffold.MustValidate(c)
+	return &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
 }
 
 // Model returns the model of Reads.tla under c: reads that do not go through the log.

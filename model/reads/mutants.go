@@ -71,8 +71,3 @@ func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("Reads", name
 
 // Bugs returns all mutants, in the order of Reads!BugNames.
 func Bugs() []Bug { return bugNames.All() }
-
-// bugSet is a set of mutants: bit b is mutant b.
-type bugSet uint32
-
-func (s bugSet) has(b Bug) bool { return s&(1<<b) != 0 }

@@ -50,7 +50,7 @@ func (m *machine) canCommit(s *State, p int) bool {
 	if !m.isPrimary(s, p) || next > s.Log[p].Len || !m.held(s, p, next) {
 		return false
 	}
-	if !m.bugs.has(CommitOwnViewFirst) {
+	if !m.bugs.Has(CommitOwnViewFirst) {
 		return true
 	}
 	for op := next; op <= s.Log[p].Len; op++ {

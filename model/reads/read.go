@@ -2,7 +2,7 @@ package reads
 
 // shown is Reads!Shown: what a read from r shows.
 func (m *machine) shown(s *State, r int) Log {
-	if m.bugs.has(ReadPrepared) {
+	if m.bugs.Has(ReadPrepared) {
 		return s.Log[r]
 	}
 	return s.Log[r].prefix(s.CommitMin[r])
@@ -11,7 +11,7 @@ func (m *machine) shown(s *State, r int) Log {
 // newRead is Reads!NewRead: a read that arrives at p, with its index.
 func (m *machine) newRead(s *State, p int) Read {
 	index := s.CommitMax[p]
-	if !m.bugs.has(InheritedNotCommitted) {
+	if !m.bugs.Has(InheritedNotCommitted) {
 		index = max(index, s.Inherited[s.View[p]])
 	}
 	return Read{
@@ -57,9 +57,9 @@ func (m *machine) askIndex(s *State, r int, yield func(Action, State)) {
 		}
 		x := m.newRead(s, p)
 		switch {
-		case m.bugs.has(OwnCommitIsIndex):
+		case m.bugs.Has(OwnCommitIsIndex):
 			x = s.indexed(r, s.View[p], s.CommitMax[r])
-		case m.bugs.has(IndexWithoutRound):
+		case m.bugs.Has(IndexWithoutRound):
 			x = s.indexed(r, s.View[p], x.Index)
 		default:
 			x.Asker = uint8(r)
@@ -76,11 +76,11 @@ func (m *machine) canConfirm(s *State, r, i int) bool {
 	if x.Label != Waiting || int(x.At) == r || x.Confirmed&(1<<r) != 0 {
 		return false
 	}
-	if m.bugs.has(NewestRoundOnly) && i+1 != int(s.ReadCount) {
+	if m.bugs.Has(NewestRoundOnly) && i+1 != int(s.ReadCount) {
 		return false
 	}
-	return s.View[r] == x.View || m.bugs.has(ConfirmAnyView) ||
-		m.bugs.has(ConfirmByLogView) && s.LogView[r] == x.View
+	return s.View[r] == x.View || m.bugs.Has(ConfirmAnyView) ||
+		m.bugs.Has(ConfirmByLogView) && s.LogView[r] == x.View
 }
 
 // confirmView is Reads!ConfirmView: r is asked for a read whether it is in the view, and
@@ -100,14 +100,14 @@ func (m *machine) confirmView(s *State, r int, yield func(Action, State)) {
 func (m *machine) confirmers(s *State, i int) uint8 {
 	x := &s.Reads[i]
 	set := x.Confirmed | 1<<x.At
-	if m.bugs.has(RoundBeforeArrival) {
+	if m.bugs.Has(RoundBeforeArrival) {
 		for _, earlier := range s.Reads[:i] {
 			if earlier.Label == Waiting && earlier.At == x.At {
 				set |= earlier.Confirmed
 			}
 		}
 	}
-	if m.bugs.has(PrepareOKConfirms) {
+	if m.bugs.Has(PrepareOKConfirms) {
 		for r, op := range s.PrepareOKs[x.View] {
 			if op > 0 {
 				set |= 1 << r
@@ -120,10 +120,10 @@ func (m *machine) confirmers(s *State, i int) uint8 {
 // confirmed is Reads!Confirmed: the round of a read is complete.
 func (m *machine) confirmed(s *State, i int) bool {
 	n := count(m.confirmers(s, i))
-	if m.bugs.has(PrimaryCountsTwice) {
+	if m.bugs.Has(PrimaryCountsTwice) {
 		n++
 	}
-	return n >= m.replication() || m.bugs.has(ReadWithoutRound) ||
+	return n >= m.replication() || m.bugs.Has(ReadWithoutRound) ||
 		m.leased(s, int(s.Reads[i].At))
 }
 
@@ -131,10 +131,10 @@ func (m *machine) confirmed(s *State, i int) bool {
 func (m *machine) canAnswer(s *State, i int) bool {
 	x := &s.Reads[i]
 	if x.Label == Indexed {
-		return s.CommitMin[x.At] >= x.Index || m.bugs.has(AnswerBeforeReached)
+		return s.CommitMin[x.At] >= x.Index || m.bugs.Has(AnswerBeforeReached)
 	}
 	return x.Label == Waiting && m.confirmed(s, i) && x.Asker == x.At &&
-		(s.CommitMin[x.At] >= x.Index || m.bugs.has(AnswerBeforeExecute))
+		(s.CommitMin[x.At] >= x.Index || m.bugs.Has(AnswerBeforeExecute))
 }
 
 // canAnswerIndex is Reads!CanAnswerIndex.
@@ -182,7 +182,7 @@ func (m *machine) readLocally(s *State, r int, yield func(Action, State)) {
 		return
 	}
 	x := Read{Label: Serializable, Shown: m.shown(s, r)}
-	if m.bugs.has(LocalReadLabelledLinearizable) {
+	if m.bugs.Has(LocalReadLabelledLinearizable) {
 		x.Label, x.Floor, x.Seen = Linearizable, s.Acknowledged, s.seen()
 	}
 	t := *s

@@ -1,8 +1,9 @@
 package reads
 
 import (
-	"fmt"
 	"math/bits"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Status is what a replica does in its view.
@@ -18,13 +19,7 @@ const (
 
 // String is the status as the module writes it.
 func (s Status) String() string {
-	switch s {
-	case Normal:
-		return "normal"
-	case ViewChange:
-		return "view_change"
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
+	return scaffold.Names[Status]{Normal: "normal", ViewChange: "view_change"}.Of(s)
 }
 
 // Log is a sequence of entries. An entry is the view that prepared it: with the op,
@@ -77,19 +72,10 @@ const (
 
 // String is the label as the module writes it.
 func (l ReadLabel) String() string {
-	switch l {
-	case Waiting:
-		return "waiting"
-	case Indexed:
-		return "indexed"
-	case Linearizable:
-		return "linearizable"
-	case Serializable:
-		return "serializable"
-	case GivenUp:
-		return "given_up"
-	}
-	return fmt.Sprintf("ReadLabel(%d)", uint8(l))
+	return scaffold.Names[ReadLabel]{
+		Waiting: "waiting", Indexed: "indexed", Linearizable: "linearizable",
+		Serializable: "serializable", GivenUp: "given_up",
+	}.Of(l)
 }
 
 // Read is one read. Fields that its label has no more use for are zero.

@@ -2,7 +2,7 @@ package reads
 
 // leased is Reads!Leased, what the mutant lease_by_clock believes.
 func (m *machine) leased(s *State, r int) bool {
-	return m.bugs.has(LeaseByClock) && s.View[r] == 0 && s.Clock[r] == 0
+	return m.bugs.Has(LeaseByClock) && s.View[r] == 0 && s.Clock[r] == 0
 }
 
 // sendDoViewChange is Reads!SendDoViewChange: r leaves its view and votes.

@@ -4,41 +4,33 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
 // the variables in the order of their names.
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
-	for _, f := range []struct{ name, value string }{
-		{`["checkpoint":`, m.canonicalCheckpoint(&s.Checkpoint)},
-		{`,"commit_min":`, canonical.Function(0, m.N, func(r int) string {
-			return number(s.CommitMin[r])
-		})},
-		{`,"dropped":`, canonical.Set(s.dropped())},
-		{`,"filed":`, number(s.Filed)},
-		{`,"files":`, canonical.Function(1, int(s.FileCount), func(i int) string {
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{"checkpoint", m.canonicalCheckpoint(&s.Checkpoint)},
+		{"commit_min", scaffold.Function(0, s.CommitMin[:m.N], number)},
+		{"dropped", canonical.Set(s.dropped())},
+		{"filed", number(s.Filed)},
+		{"files", canonical.Function(1, int(s.FileCount), func(i int) string {
 			f := s.Files[i-1]
 			return fmt.Sprintf(`["first":%d,"next":%d]`, f.First, f.Next)
 		})},
-		{`,"given":`, canonical.Set(s.given())},
-		{`,"log":`, canonical.Function(1, int(s.LogLength), func(i int) string {
-			x := s.Log[i-1]
-			return fmt.Sprintf(`["consumer":%d,"kind":"%s","number":%d]`,
-				x.Consumer, x.Kind, x.Number)
+		{"given", canonical.Set(s.given())},
+		{"log", scaffold.Function(1, s.Log[:s.LogLength], func(x Op) string {
+			return fmt.Sprintf(`["consumer":%d,"kind":"%s","number":%d]`, x.Consumer, x.Kind, x.Number)
 		})},
-		{`,"machine":`, canonical.Function(0, m.N, func(r int) string {
-			return m.canonicalMachine(&s.Machine[r])
-		})},
-		{`,"pending":`, m.canonicalCheckpoint(&s.Pending)},
-		{`,"polled":`, fmt.Sprintf(`["from":%d,"got":%s,"op":%d]`, s.Polled.From,
-			canonical.Set(s.Polled.offsets()), s.Polled.Op)},
-		{`,"restarts":`, number(s.Restarts)},
-	} {
-		dst = append(dst, f.name...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+		{"machine", scaffold.FunctionOf(0, s.Machine[:m.N], m.canonicalMachine)},
+		{"pending", m.canonicalCheckpoint(&s.Pending)},
+		{"polled", fmt.Sprintf(`["from":%d,"got":%s,"op":%d]`, s.Polled.From,
+			scaffold.Bits(s.Polled.Got), s.Polled.Op)},
+		{"restarts", number(s.Restarts)},
+	})
 }
 
 func number(n uint8) string { return strconv.Itoa(int(n)) }
@@ -85,11 +77,7 @@ func (s *State) dropped() (all []string) {
 	return all
 }
 
-func (p *Polled) offsets() (all []string) {
-	for o := range uint8(OpMax + 1) {
-		if p.Got&(1<<o) != 0 {
-			all = append(all, number(o))
-		}
-	}
-	return all
+func (p *Polled) offsets() []string {
+	got := func(offset uint8) bool { return p.Got&(1<<offset) != 0 }
+	return lists.Map(lists.Filter(scaffold.Range(0, OpMax), got), number)
 }

@@ -3,16 +3,15 @@ package retention
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people. A segment is its offsets, as in
 // 0..1, with the op of its last message behind an @.
 func (m *machine) format(s *State) []string {
-	var ops []string
-	for _, x := range s.Log[:s.LogLength] {
-		ops = append(ops, x.String())
-	}
-	lines := []string{"log = <" + strings.Join(ops, ", ") + ">"}
+	lines := []string{"log = <" + lists.Join(s.Log[:s.LogLength], ", ", Op.String) + ">"}
 	for r := range m.N {
 		lines = append(lines, fmt.Sprintf("r%d = op=%d %s", r, s.CommitMin[r],
 			m.formatMachine(&s.Machine[r])))
@@ -33,8 +32,8 @@ func (m *machine) format(s *State) []string {
 		lines = append(lines, "dropped = "+strings.Join(s.dropped(), " "))
 	}
 	if p := &s.Polled; p.Op > 0 {
-		lines = append(lines, fmt.Sprintf("polled = from %d at op %d: offsets {%s}", p.From, p.Op,
-			strings.Join(p.offsets(), ",")))
+		lines = append(lines, fmt.Sprintf("polled = from %d at op %d: offsets %s", p.From, p.Op,
+			scaffold.Bits(p.Got)))
 	}
 	return lines
 }

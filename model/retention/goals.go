@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // errFound ends a visit.
@@ -16,14 +17,8 @@ func (m *machine) goals() []explore.Goal[State] {
 	if m.MaxOp < 4 || m.N < 2 {
 		return nil
 	}
-	var goals []explore.Goal[State]
-	add := func(allowed bool, name string, reached func(s *State) bool) {
-		if allowed {
-			goals = append(goals, explore.Goal[State]{
-				Name: name, Reached: func(s State) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[State]
+	add := goals.Add
 	drops := func(k Kind) func(s *State) bool {
 		return func(s *State) bool {
 			return s.eachDropped(func(op, _ uint8, _ bool) error {

@@ -4,16 +4,13 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Retention.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"MachinesEqual", m.machinesEqual},
 		{"OffsetsDense", offsetsDense},
 		{"DroppedAsAsked", m.droppedAsAsked},
@@ -24,12 +21,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"FilesAsCounted", filesAsCounted},
 		{"NoneMissing", noneMissing},
 		{"PollRight", pollRight},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // machinesEqual is Retention!MachinesEqual: equal ops, equal machines.

@@ -44,17 +44,17 @@ func (p *Machine) oldest(last uint8, goes func(x Segment) bool) uint8 {
 // by size.
 func (m *machine) executeRetain(s *State, p *Machine, r int, op uint8) {
 	now, last := int(op), uint8(1)
-	if m.bugs.has(AgeByOwnClock) {
+	if m.bugs.Has(AgeByOwnClock) {
 		now += r
 	}
-	if m.bugs.has(RetainDropsLast) {
+	if m.bugs.Has(RetainDropsLast) {
 		last = 0
 	}
 	p.drop(p.oldest(last, func(x Segment) bool {
 		old := m.Age > 0 && now-int(x.Stamp) >= m.Age
 		much := m.Size > 0 && int(p.Next-x.First) > m.Size
-		read := !m.Hold || m.bugs.has(HoldIgnored) || x.Next <= p.unread()
-		filed := !m.bugs.has(RetainsByFiles) || r > 0 || x.Next <= s.Filed
+		read := !m.Hold || m.bugs.Has(HoldIgnored) || x.Next <= p.unread()
+		filed := !m.bugs.Has(RetainsByFiles) || r > 0 || x.Next <= s.Filed
 		return (old || much) && read && filed
 	}))
 }
@@ -73,7 +73,7 @@ func (p *Machine) unread() uint8 {
 // executeTruncate is Retention!ExecuteTruncate: the segments that end at or below an offset
 // go.
 func (m *machine) executeTruncate(p *Machine, offset uint8) {
-	if m.bugs.has(TruncateDropsOldest) {
+	if m.bugs.Has(TruncateDropsOldest) {
 		if p.Count > 1 && offset > 0 {
 			p.drop(1)
 		}
@@ -84,13 +84,13 @@ func (m *machine) executeTruncate(p *Machine, offset uint8) {
 
 // executePurge is Retention!ExecutePurge: all goes, once in a generation.
 func (m *machine) executePurge(p *Machine, generation uint8) {
-	if generation <= p.Generation && !m.bugs.has(PurgeEachTime) {
+	if generation <= p.Generation && !m.bugs.Has(PurgeEachTime) {
 		return
 	}
-	if m.bugs.has(PurgeRestartsOffsets) {
+	if m.bugs.Has(PurgeRestartsOffsets) {
 		p.Next = 0
 	}
-	if m.bugs.has(PurgeForgetsStored) {
+	if m.bugs.Has(PurgeForgetsStored) {
 		clear(p.Stored[:])
 	}
 	p.Start, p.Generation, p.Count = p.Next, generation, 0
@@ -100,11 +100,11 @@ func (m *machine) executePurge(p *Machine, generation uint8) {
 // executeStore is Retention!ExecuteStore: a consumer stores the offset of a message that was
 // there.
 func (m *machine) executeStore(p *Machine, x Op) {
-	if x.Number >= p.Next && !m.bugs.has(StoreUnchecked) {
+	if x.Number >= p.Next && !m.bugs.Has(StoreUnchecked) {
 		return
 	}
 	next := x.Number + 1
-	if x.Kind == Advance && !m.bugs.has(AdvanceLowers) {
+	if x.Kind == Advance && !m.bugs.Has(AdvanceLowers) {
 		next = max(next, p.Stored[x.Consumer-1])
 	}
 	p.Stored[x.Consumer-1] = next
@@ -114,10 +114,10 @@ func (m *machine) executeStore(p *Machine, x Op) {
 func (m *machine) poll(s *State, r int, from uint8) (offsets uint16) {
 	p := &s.Machine[r]
 	at := max(from, p.Start)
-	if m.bugs.has(PollBelowStart) && r == 0 && s.inFiles(from) {
+	if m.bugs.Has(PollBelowStart) && r == 0 && s.inFiles(from) {
 		at = from
 	}
-	if m.bugs.has(PollWaitsBelowStart) && from < p.Start {
+	if m.bugs.Has(PollWaitsBelowStart) && from < p.Start {
 		return 0
 	}
 	for o := at; o < p.Next; o++ {

@@ -4,25 +4,21 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs bugSet
+	bugs scaffold.Set[Bug]
 	// ops are Retention!Ops: all that may commit.
 	ops []Op
 }
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
-	m := &machine{Config: c, ops: []Op{{Kind: Send}}}
-	for _, b := range c.Bugs {
-		m.bugs |= 1 << b
-	}
+	scaffold.MustValidate(c)
+	m := &machine{Config: c, bugs: scaffold.SetOf(c.Bugs), ops: []Op{{Kind: Send}}}
 	for k := Retain; k <= Advance; k++ {
 		if slices.Contains(c.Kinds, k) {
 			m.ops = append(m.ops, m.opsOf(k)...)

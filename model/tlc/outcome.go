@@ -1,6 +1,10 @@
 package tlc
 
-import "github.com/viewstamp/viewstamp/model/tlc/tlaval"
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
+)
 
 // Status is how a run of TLC ended. The zero Status is none.
 type Status uint8
@@ -16,15 +20,8 @@ const (
 
 // String returns the status in lower case.
 func (s Status) String() string {
-	switch s {
-	case Clean:
-		return "clean"
-	case Violated:
-		return "violated"
-	case Failed:
-		return "failed"
-	}
-	return "no status"
+	names := map[Status]string{Clean: "clean", Violated: "violated", Failed: "failed"}
+	return cmp.Or(names[s], "no status")
 }
 
 // Deadlock is the [Outcome.Property] of a run that found a state without a

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -159,12 +160,5 @@ func (c *checker) nearest(e traces.Event) []string {
 }
 
 func texts(diffs []traces.FieldDiff) string {
-	if len(diffs) == 0 {
-		return "nothing in the projection"
-	}
-	var out []string
-	for _, d := range diffs {
-		out = append(out, d.String())
-	}
-	return strings.Join(out, ", ")
+	return lists.Join(diffs, ", ", traces.FieldDiff.String)
 }

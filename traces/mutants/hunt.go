@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -89,34 +88,22 @@ const hunter = "./traces/mutants/seeds"
 // The verdict is Caught if a seed fails, or if all together have not seen what they should, and
 // Survived if not.
 func (r *Runner) Hunt(ctx context.Context, p Patch, seeds uint64) (Verdict, Seeds) {
-	select {
-	case r.slots <- struct{}{}:
-	case <-ctx.Done():
-		return Verdict{Outcome: Ended, Reason: context.Cause(ctx).Error()}, Seeds{}
-	}
-	defer func() { <-r.slots }()
-	folder, overlay, err := r.prepare(p)
-	if err != nil {
-		return broken(ctx, err), Seeds{}
-	}
-	defer r.remove(folder)
-	program := filepath.Join(folder, "seeds")
-	built, err := r.build(ctx, target{folder: hunter}, program, overlay)
-	if err != nil {
-		return broken(ctx, err), Seeds{}
-	}
-	ran := r.hunt(ctx, p.Simulators(), program, 1, seeds)
-	v, found := judgeHunt(ctx, ran)
-	if v.Outcome == Caught {
+	var found Seeds
+	later := func() error { return nil } // Only the seed that fails is run without the patch.
+	v := r.try(ctx, p, target{folder: hunter}, later, func(program string) (v Verdict, ran result) {
+		ran = r.hunt(ctx, p.Simulators(), program, 1, seeds)
+		if v, found = judgeHunt(ctx, ran); v.Outcome != Caught {
+			return v, ran
+		}
 		from := found.Seed
 		if strings.HasPrefix(found.Failure, Uncovered) {
 			from = 1
 		}
 		if err := r.huntsNothing(ctx, found.Simulator, from, found.Seed); err != nil {
-			return broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
+			v, found = broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
 		}
-	}
-	v.CPU = built.cpu + ran.cpu
+		return v, ran
+	})
 	return v, found
 }
 

@@ -1,11 +1,14 @@
 package mutants
 
 import (
+	"cmp"
 	_ "embed" // For the text above the table.
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // SwarmFile is the table of the mutants that simulators run, relative to the root of the tree,
@@ -73,14 +76,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 
 // concernsCell says what a mutant is about.
 func concernsCell(p Patch) string {
-	var names []string
-	for _, c := range p.Concerns() {
-		names = append(names, string(c))
-	}
-	if len(names) == 0 {
-		return "-"
-	}
-	return strings.Join(names, " ")
+	return cmp.Or(lists.Join(p.Concerns(), " ", func(c Concern) string { return string(c) }), "-")
 }
 
 // noneOf stands before the number of seeds that have not found a mutant.

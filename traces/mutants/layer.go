@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Layer says which kind of check catches a mutant.
@@ -104,9 +106,6 @@ func (c Catch) target() target {
 
 // pattern is what selects the test and nothing else.
 func (c Catch) pattern() string {
-	parts := strings.Split(c.Test, "/")
-	for i, part := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
-	}
-	return strings.Join(parts, "/")
+	exactly := func(part string) string { return "^" + regexp.QuoteMeta(part) + "$" }
+	return lists.Join(strings.Split(c.Test, "/"), "/", exactly)
 }

@@ -45,18 +45,11 @@ var (
 	filePattern = regexp.MustCompile(`^impl/[a-z0-9_/]+\.go$`)
 )
 
-// fields are the fields of the head, in their order, and whether each must be there.
-var fields = []struct {
-	name     string
-	required bool
-}{
-	{"rule", true},
-	{"breaks", true},
-	{"like", false},
-	{"layer", true},
-	{"catch", true},
-	{"expect", false},
-}
+// The fields of the head.
+var (
+	requiredFields = []string{"rule", "breaks", "layer", "catch"}
+	optionalFields = []string{"like", "expect"}
+)
 
 // Parse reads the patch of a mutant.
 //
@@ -119,13 +112,7 @@ func (p *parser) head() (map[string]string, error) {
 			continue
 		}
 		key, value, found := strings.Cut(line, ": ")
-		known := slices.ContainsFunc(fields, func(f struct {
-			name     string
-			required bool
-		},
-		) bool {
-			return f.name == key
-		})
+		known := slices.Contains(requiredFields, key) || slices.Contains(optionalFields, key)
 		if _, twice := values[key]; !found || !known || twice {
 			return nil, fmt.Errorf("%q, expected one of rule, breaks, like, layer, catch, expect, "+
 				"each once, or a diff", line)
@@ -136,9 +123,9 @@ func (p *parser) head() (map[string]string, error) {
 
 // set takes over the values of the head.
 func (p *Patch) set(values map[string]string) error {
-	for _, f := range fields {
-		if f.required && values[f.name] == "" {
-			return fmt.Errorf("no %s, expected one above the diff", f.name)
+	for _, name := range requiredFields {
+		if values[name] == "" {
+			return fmt.Errorf("no %s, expected one above the diff", name)
 		}
 	}
 	p.Rules = strings.Fields(values["rule"])

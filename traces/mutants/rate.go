@@ -3,7 +3,6 @@ package mutants
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 )
 
 // Rate builds the simulators of a mutant with it and runs the seeds from 1 up, all of them, also
@@ -12,28 +11,13 @@ import (
 //
 // The verdict is Caught if at least one seed fails, and Survived if none does.
 func (r *Runner) Rate(ctx context.Context, p Patch, seeds uint64) (Verdict, Seeds) {
-	select {
-	case r.slots <- struct{}{}:
-	case <-ctx.Done():
-		return Verdict{Outcome: Ended, Reason: context.Cause(ctx).Error()}, Seeds{}
-	}
-	defer func() { <-r.slots }()
-	folder, overlay, err := r.prepare(p)
-	if err != nil {
-		return broken(ctx, err), Seeds{}
-	}
-	defer r.remove(folder)
-	if err := r.huntsNothing(ctx, p.Simulators(), 1, seeds); err != nil {
-		return broken(ctx, fmt.Errorf("without the patch: %w", err)), Seeds{}
-	}
-	program := filepath.Join(folder, "seeds")
-	built, err := r.build(ctx, target{folder: hunter}, program, overlay)
-	if err != nil {
-		return broken(ctx, err), Seeds{}
-	}
-	ran := r.start(ctx, huntMax, r.root, program, p.Simulators(), "1", fmt.Sprint(seeds), RateAll)
-	v, found := judgeHunt(ctx, ran)
-	v.CPU = built.cpu + ran.cpu
+	var found Seeds
+	without := func() error { return r.huntsNothing(ctx, p.Simulators(), 1, seeds) }
+	v := r.try(ctx, p, target{folder: hunter}, without, func(program string) (v Verdict, ran result) {
+		ran = r.start(ctx, huntMax, r.root, program, p.Simulators(), "1", fmt.Sprint(seeds), RateAll)
+		v, found = judgeHunt(ctx, ran)
+		return v, ran
+	})
 	return v, found
 }
 

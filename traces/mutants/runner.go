@@ -112,45 +112,48 @@ func (r *Runner) CPU() time.Duration {
 // Try builds a mutant and runs the command that is to fail on it. It waits while [AtOnceMax]
 // others are tried.
 func (r *Runner) Try(ctx context.Context, p Patch) Verdict {
+	without := func() error { return r.passesWithout(ctx, p.Catch) }
+	return r.try(ctx, p, p.Catch.target(), without, func(program string) (Verdict, result) {
+		ran := r.run(ctx, p.Catch, program)
+		return p.judge(ctx, ran), ran
+	})
+}
+
+// try builds a target with a patch, once a slot is free, and has run judge the program. Before the
+// build it calls without, which reports what fails without the patch.
+func (r *Runner) try(
+	ctx context.Context, p Patch, t target, without func() error,
+	run func(program string) (Verdict, result),
+) Verdict {
 	select {
 	case r.slots <- struct{}{}:
 	case <-ctx.Done():
-		return Verdict{Outcome: Ended, Reason: context.Cause(ctx).Error()}
+		return broken(ctx, nil)
 	}
 	defer func() { <-r.slots }()
-	folder, overlay, err := r.prepare(p)
+	folder, err := r.folder(p)
 	if err != nil {
 		return broken(ctx, err)
 	}
-	defer r.remove(folder)
-	if err := r.passesWithout(ctx, p.Catch); err != nil {
+	defer func() { _ = os.RemoveAll(folder) }() // Close removes what is left.
+	overlay, err := r.overlay(folder, p)
+	if err != nil {
+		return broken(ctx, err)
+	}
+	if err := without(); err != nil {
 		return broken(ctx, fmt.Errorf("without the patch: %w", err))
 	}
 	program := filepath.Join(folder, "mutant")
-	built, err := r.build(ctx, p.Catch.target(), program, overlay)
+	if t.folder == hunter {
+		program = filepath.Join(folder, "seeds")
+	}
+	built, err := r.build(ctx, t, program, overlay)
 	if err != nil {
 		return broken(ctx, err)
 	}
-	ran := r.run(ctx, p.Catch, program)
-	v := p.judge(ctx, ran)
+	v, ran := run(program)
 	v.CPU = built.cpu + ran.cpu
 	return v
-}
-
-// prepare makes a folder for a mutant and the overlay in it.
-func (r *Runner) prepare(p Patch) (folder, overlay string, err error) {
-	if folder, err = r.folder(p); err != nil {
-		return "", "", err
-	}
-	if overlay, err = r.overlay(folder, p); err != nil {
-		r.remove(folder)
-		return "", "", err
-	}
-	return folder, overlay, nil
-}
-
-func (r *Runner) remove(folder string) {
-	_ = os.RemoveAll(folder) // Close removes what is left.
 }
 
 // folder makes a folder for a mutant.

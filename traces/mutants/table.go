@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // TableFile is the table of all mutants, relative to the root of the tree, with slashes.
@@ -40,7 +42,8 @@ func Table(patches []Patch, seconds map[string]float64) string {
 		}
 		row([]string{
 			p.link(), strings.Join(p.Rules, " "),
-			strings.Join(p.files(), " "), escape(p.Breaks), escape(p.Like), p.Layer.String(),
+			lists.Join(p.Changes, " ", func(c Change) string { return c.File }),
+			escape(p.Breaks), escape(p.Like), p.Layer.String(),
 			"`" + strings.TrimPrefix(p.Catch.String(), "go ") + "`", took,
 		})
 	}
@@ -59,15 +62,6 @@ func (p Patch) link() string {
 
 // escape keeps a text within its cell.
 func escape(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
-
-// files are the files that the patch changes.
-func (p Patch) files() []string {
-	var names []string
-	for _, c := range p.Changes {
-		names = append(names, c.File)
-	}
-	return names
-}
 
 // summary counts the mutants by layer and names the rules that they break.
 func summary(patches []Patch) string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	model "github.com/viewstamp/viewstamp/model/partitionlog"
 )
 
@@ -225,11 +226,5 @@ func of(s *model.PartitionState, r int, g model.Policy) []uint8 {
 
 // only are the prepares of a group.
 func only(s *model.PartitionState, prepares []uint8, g model.Policy) []uint8 {
-	var own []uint8
-	for _, p := range prepares {
-		if p != 0 && s.Made[p-1].Group == g {
-			own = append(own, p)
-		}
-	}
-	return own
+	return lists.Filter(prepares, func(p uint8) bool { return p != 0 && s.Made[p-1].Group == g })
 }

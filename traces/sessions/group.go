@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/sessions"
 )
@@ -127,10 +128,7 @@ func (g *Group) execute(r int, s *model.State) *Mismatch {
 	if want := g.observer.Executed(s, op); executed != want {
 		return differ(r, fmt.Sprintf("%v at op %d executes", message, op), want, executed)
 	}
-	var endings []model.Ending
-	for _, e := range done.Ended {
-		endings = append(endings, endOf(e))
-	}
+	endings := lists.Map(done.Ended, endOf)
 	if want := fmt.Sprint(g.observer.Endings(s, op)); fmt.Sprint(sorted(endings)) != want {
 		return differ(r, fmt.Sprintf("sessions that op %d ended", op), want,
 			fmt.Sprint(sorted(endings)))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math/bits"
 	"path"
 	"slices"
 	"strings"
@@ -41,40 +42,20 @@ func NewKeeper(c model.JournalConfig, maker Maker) (*Keeper, error) {
 		return nil, fmt.Errorf("start a keeper: %w", err)
 	}
 	k.super = store
-	if err := k.open(); err != nil {
+	if _, err := k.open(); err != nil {
 		return nil, fmt.Errorf("start a keeper: %w", err)
 	}
 	return k, nil
 }
 
-func (k *Keeper) watch(op memdisk.Operation) *memdisk.Fault {
-	if k.stop != nil {
-		return k.stop(op)
-	}
-	return nil
-}
-
-func (k *Keeper) open() error {
+func (k *Keeper) open() (found Found, err error) {
 	k.boot.Number++
-	log, _, err := k.maker.Open(k.disk, k.boot)
-	k.log = log
-	return err
+	k.log, found, err = k.maker.Open(k.disk, k.boot)
+	return found, err
 }
 
 // Follow takes the steps of a path of the model, as [Machine.Follow] does.
-func (k *Keeper) Follow(path Path) error {
-	for i := range path {
-		if i == 0 {
-			continue
-		}
-		k.Steps++
-		if mismatch := k.act(path[i].Action, &path[i-1].State, &path[i].State); mismatch != nil {
-			mismatch.Step, mismatch.Action = i, path[i].Action.String()
-			return mismatch
-		}
-	}
-	return nil
-}
+func (k *Keeper) Follow(path Path) error { return follow(path, &k.Steps, k.act) }
 
 func (k *Keeper) act(a action, s, t *state) *Mismatch {
 	switch a.Kind {
@@ -84,9 +65,7 @@ func (k *Keeper) act(a action, s, t *state) *Mismatch {
 		}
 		return k.read(t.BodiesWritten)
 	case model.JournalSyncWAL:
-		if err := k.log.Sync(); err != nil {
-			return failed("sync", err)
-		}
+		return failed("sync", k.log.Sync())
 	case model.JournalWriteSuperblock:
 		return k.pair(t.SuperblockNext)
 	case model.JournalSyncSuperblock:
@@ -171,10 +150,7 @@ func (k *Keeper) paired(t *state) *Mismatch {
 		return nil
 	}
 	op := wire.Op(t.Superblock.Checkpoint)
-	if err := checkpoint.Clean(k.disk, directorySnapshots, op); err != nil {
-		return failed("remove snapshots", err)
-	}
-	return nil
+	return failed("remove snapshots", checkpoint.Clean(k.disk, directorySnapshots, op))
 }
 
 // release lets go of what the model lets go of: the code has one call for all that may go.
@@ -264,26 +240,13 @@ func (k *Keeper) kill(a action, s *state) *Mismatch {
 		return mismatch
 	}
 	k.disk.Kill()
-	keep := tornSectors()
-	if a.Left == model.JournalLeftLegible {
-		keep = legibleSectors(s.Queue)
-	}
-	if err := writeSectors(k.disk, k.newest, before, keep.others()); err != nil {
-		return failed("tear a write", err)
-	}
-	return nil
+	return k.tear(a, s, k.newest, before)
 }
 
 // powerLoss ends the process and the kernel below it. A batch begins a file, which flushes the
 // one before: only the newest batch can be lost ([Keepable]).
 func (k *Keeper) powerLoss(a action, s *state) *Mismatch {
-	files := 0
-	for n := range s.SuperblockCache {
-		if a.Files&(1<<n) != 0 {
-			files++
-		}
-	}
-	if mismatch := k.breakOff(files); mismatch != nil {
+	if mismatch := k.breakOff(bits.OnesCount8(a.Files)); mismatch != nil {
 		return mismatch
 	}
 	if s.SnapshotCache != s.SnapshotDisk {
@@ -310,15 +273,7 @@ func (k *Keeper) powerLoss(a action, s *state) *Mismatch {
 		if u.Kind != memdisk.UnsyncedSector || u.Path != k.newest.path {
 			return true
 		}
-		switch {
-		case fate == model.JournalLost:
-			return false
-		case fate == model.JournalTorn && a.Legible:
-			return legibleSectors(s.WALCache[k.slot(s.Written)].Records)[u.Sector]
-		case fate == model.JournalTorn:
-			return tornSectors()[u.Sector]
-		}
-		return true
+		return survives(fate, a.Legible, s.WALCache[k.slot(max(s.Written, 1))].Records, u.Sector)
 	})
 	return nil
 }
@@ -371,12 +326,10 @@ func (k *Keeper) recover(t *state) *Mismatch {
 	if want := wire.Op(t.Superblock.Checkpoint); said.Checkpoint.Op != want {
 		return differ("checkpoint reference", want, said.Checkpoint.Op)
 	}
-	k.boot.Number++
-	log, report, err := k.maker.Open(k.disk, k.boot)
+	report, err := k.open()
 	if err != nil {
 		return failed("boot", err)
 	}
-	k.log = log
 	return k.compare(t, said, found.Snapshot, report)
 }
 

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"math/bits"
 	"path"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
@@ -26,14 +27,16 @@ func (m *Machine) kill(a action, s *state) *Mismatch {
 		return mismatch
 	}
 	m.disk.Kill()
+	return m.tear(a, s, at, before)
+}
+
+// tear restores the old content of the sectors that a killed write did not reach.
+func (m *Machine) tear(a action, s *state, at place, before []byte) *Mismatch {
 	keep := tornSectors()
 	if a.Left == model.JournalLeftLegible {
 		keep = legibleSectors(s.Queue)
 	}
-	if err := writeSectors(m.disk, at, before, keep.others()); err != nil {
-		return failed("tear a write", err)
-	}
-	return nil
+	return failed("tear a write", writeSectors(m.disk, at, before, keep.others()))
 }
 
 // shown counts the files that have the update under way.
@@ -50,13 +53,7 @@ func shown(s *state, files [2]model.JournalSuperblock) int {
 // powerLoss ends the process and the kernel below it, and leaves of what was not synced what
 // the model says.
 func (m *Machine) powerLoss(a action, s *state) *Mismatch {
-	files := 0
-	for k := range s.SuperblockCache {
-		if a.Files&(1<<k) != 0 {
-			files++
-		}
-	}
-	if mismatch := m.breakOff(files); mismatch != nil {
+	if mismatch := m.breakOff(bits.OnesCount8(a.Files)); mismatch != nil {
 		return mismatch
 	}
 	m.past.powerLost = true
@@ -71,18 +68,24 @@ func (m *Machine) powerLoss(a action, s *state) *Mismatch {
 			if at.path != u.Path || sector < 0 || sector >= batchSectors {
 				continue
 			}
-			switch {
-			case a.Fate[p] == model.JournalLost:
-				return false
-			case a.Fate[p] == model.JournalTorn && a.Legible:
-				return legibleSectors(s.WALCache[p].Records)[sector]
-			case a.Fate[p] == model.JournalTorn:
-				return tornSectors()[sector]
+			if fate := a.Fate[p]; fate == model.JournalLost || fate == model.JournalTorn {
+				return survives(fate, a.Legible, s.WALCache[p].Records, sector)
 			}
 		}
 		return true
 	})
 	return nil
+}
+
+// survives reports whether a sector of an unsynced batch outlasts a power loss.
+func survives(fate model.JournalFate, legible bool, of model.JournalRecords, sector int64) bool {
+	switch {
+	case fate == model.JournalTorn && legible:
+		return legibleSectors(of)[sector]
+	case fate == model.JournalTorn:
+		return tornSectors()[sector]
+	}
+	return fate != model.JournalLost
 }
 
 // rot makes the batch in a slot unreadable, but for its index at one end.
@@ -128,10 +131,7 @@ func (m *Machine) misdirect(a action, s *state) *Mismatch {
 			m.past.beneath[a.To-1] = true
 		}
 	}
-	if err := writeSectors(m.disk, to, b, covered.others()); err != nil {
-		return failed("misdirect", err)
-	}
-	return nil
+	return failed("misdirect", writeSectors(m.disk, to, b, covered.others()))
 }
 
 func (m *Machine) damageSuperblock(a action) *Mismatch {
@@ -144,8 +144,5 @@ func (m *Machine) damageSuperblock(a action) *Mismatch {
 	if at.offset >= 4 && at.offset < 6 { // Magic and version have outcomes of their own.
 		at.offset = 40
 	}
-	if err := flip(m.disk, at); err != nil {
-		return failed("damage the superblock", err)
-	}
-	return nil
+	return failed("damage the superblock", flip(m.disk, at))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
@@ -228,12 +229,7 @@ func (x *explainer) boot(found LineFound, done *Explained) []state {
 }
 
 func (x *explainer) holds(s state) bool {
-	for _, property := range x.model.Always {
-		if property.Check(s) != nil {
-			return false
-		}
-	}
-	return true
+	return explore.FirstViolation(x.model, Path{{State: s}}) == nil
 }
 
 // String is what was found as it is written.
@@ -261,10 +257,8 @@ func (x *explainer) expected(before []state, line Line) []string {
 	if line.Do != DoBoot {
 		return nil
 	}
-	var all []string
-	for _, t := range x.step(before, nil, model.JournalBoot) {
-		all = append(all, foundIn(&t).String())
-	}
+	found := func(t state) string { return foundIn(&t).String() }
+	all := lists.Map(x.step(before, nil, model.JournalBoot), found)
 	slices.Sort(all)
 	return slices.Compact(all)
 }

@@ -135,16 +135,7 @@ func (g *Groups) open() (found GroupsFound, err error) {
 }
 
 // Follow takes the steps of a path, as [Machine.Follow] does.
-func (g *Groups) Follow(p GroupsPath) error {
-	for i := 1; i < len(p); i++ {
-		g.Steps++
-		if mismatch := g.act(p[i].Action, &p[i-1].State, &p[i].State); mismatch != nil {
-			mismatch.Step, mismatch.Action = i, p[i].Action.String()
-			return mismatch
-		}
-	}
-	return nil
-}
+func (g *Groups) Follow(p GroupsPath) error { return follow(p, &g.Steps, g.act) }
 
 func (g *Groups) act(a groupsAction, s, t *groupsState) *Mismatch {
 	switch a.Kind {
@@ -154,9 +145,7 @@ func (g *Groups) act(a groupsAction, s, t *groupsState) *Mismatch {
 		}
 		return g.read(t)
 	case model.GroupsSync:
-		if err := g.log.Sync(); err != nil {
-			return failed("sync", err)
-		}
+		return failed("sync", g.log.Sync())
 	case model.GroupsWriteSuperblock:
 		return g.say(t)
 	case model.GroupsRelease:
@@ -247,10 +236,7 @@ func (g *Groups) say(t *groupsState) *Mismatch {
 		}
 		all = append(all, superblock.GroupState{Group: of, VsrState: state})
 	}
-	if err := g.super.Write(all...); err != nil {
-		return failed("write superblock", err)
-	}
-	return nil
+	return failed("write superblock", g.super.Write(all...))
 }
 
 // release lets go of what may go: at least what the model lets go of, and no batch that has

@@ -90,15 +90,11 @@ func (x *groupsExplainer) append(from []groupsState, batch []GroupsLineRecord) [
 	}
 	return x.step(from, func(_ groupsAction, _, t *groupsState) bool {
 		b := t.WAL[(int(t.Written)-1)%x.config.Slots]
-		if b.Bodies != want.Bodies || b.States != want.States {
-			return false
+		otherView := func(r GroupsLineRecord) bool {
+			return !r.State && int(t.LogView[r.Group-1]) != r.LogView
 		}
-		for _, r := range batch {
-			if !r.State && int(t.LogView[r.Group-1]) != r.LogView {
-				return false
-			}
-		}
-		return true
+		return b.Bodies == want.Bodies && b.States == want.States &&
+			!slices.ContainsFunc(batch, otherView)
 	}, model.GroupsAppendPrepare, model.GroupsAdopt, model.GroupsSayStates, model.GroupsMove)
 }
 

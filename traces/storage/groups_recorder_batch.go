@@ -1,5 +1,7 @@
 package storage
 
+import "slices"
+
 func (r *groupsRecorder) free() int { return r.g.config.Slots + r.base - r.written - 1 }
 
 // groupsLeast are the batches for which there is always room, so that a node can move and boot.
@@ -85,11 +87,10 @@ func (r *groupsRecorder) move() (all []GroupsLineRecord) {
 
 // holds says whether one of some batches has a body.
 func (r *groupsRecorder) holds(i, op, first, last int) bool {
+	is := func(x GroupsLineRecord) bool { return x.Group == i+1 && !x.State && x.Op == op }
 	for n := first; n <= last; n++ {
-		for _, x := range r.batches[n] {
-			if x.Group == i+1 && !x.State && x.Op == op {
-				return true
-			}
+		if slices.ContainsFunc(r.batches[n], is) {
+			return true
 		}
 	}
 	return false

@@ -6,7 +6,6 @@ import (
 	"path"
 	"strings"
 
-	disk "github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -143,23 +142,7 @@ func (m *Machine) cut(from uint8) {
 
 // Follow takes the steps of a path of the model with m's configuration, from its initial state
 // on. The error is a [*Mismatch] where the code differs from the model.
-func (m *Machine) Follow(path Path) error {
-	for i := range path {
-		if i == 0 {
-			continue
-		}
-		m.Steps++
-		mismatch := m.act(path[i].Action, &path[i-1].State, &path[i].State)
-		if mismatch == errFurther {
-			return nil
-		}
-		if mismatch != nil {
-			mismatch.Step, mismatch.Action = i, path[i].Action.String()
-			return mismatch
-		}
-	}
-	return nil
-}
+func (m *Machine) Follow(path Path) error { return follow(path, &m.Steps, m.act) }
 
 // act does what an action does, from s to t.
 func (m *Machine) act(a action, s, t *state) *Mismatch {
@@ -167,9 +150,7 @@ func (m *Machine) act(a action, s, t *state) *Mismatch {
 	case model.JournalWriteBatch:
 		return m.write(s, t)
 	case model.JournalSyncWAL:
-		if err := m.log.Sync(); err != nil {
-			return failed("sync", err)
-		}
+		return failed("sync", m.log.Sync())
 	case model.JournalWriteSuperblock:
 		m.pending = stateOf(t.SuperblockNext)
 	case model.JournalSyncSuperblock:
@@ -245,10 +226,7 @@ func stateOf(s model.JournalSuperblock) *superblock.VsrState {
 func (m *Machine) writeSuperblock() *Mismatch {
 	err := m.super.Write(superblock.GroupState{Group: group, VsrState: *m.pending})
 	m.pending = nil
-	if err != nil {
-		return failed("superblock", err)
-	}
-	return nil
+	return failed("superblock", err)
 }
 
 // breakOff writes the pending update until so many of its files have been replaced.
@@ -301,5 +279,3 @@ func (m *Machine) openSuperblock() (s superblock.VsrState, refused bool, err err
 func flip(d *memdisk.Disk, at place) error {
 	return d.Rot(at.path, at.offset, 0xff)
 }
-
-var _ disk.Disk = (*memdisk.Disk)(nil)

@@ -1,6 +1,10 @@
 package storage
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/explore"
+)
 
 // Mismatch is the first difference between model and code.
 type Mismatch struct {
@@ -24,4 +28,28 @@ func differ(what string, inModel, inCode any) *Mismatch {
 	return &Mismatch{What: what, Model: fmt.Sprintf("%+v", inModel), Code: fmt.Sprintf("%+v", inCode)}
 }
 
-func failed(what string, err error) *Mismatch { return differ(what, "success", err.Error()) }
+// failed is the mismatch of an operation that the model expects to succeed, or nil if it did.
+func failed(what string, err error) *Mismatch {
+	if err == nil {
+		return nil
+	}
+	return differ(what, "success", err.Error())
+}
+
+// follow has act take each step of a path, and counts the steps. It ends at the first mismatch.
+func follow[S any, A explore.Action](
+	path []explore.Step[S, A], steps *int, act func(a A, s, t *S) *Mismatch,
+) error {
+	for i := 1; i < len(path); i++ {
+		*steps++
+		switch mismatch := act(path[i].Action, &path[i-1].State, &path[i].State); mismatch {
+		case nil:
+		case errFurther:
+			return nil
+		default:
+			mismatch.Step, mismatch.Action = i, path[i].Action.String()
+			return mismatch
+		}
+	}
+	return nil
+}

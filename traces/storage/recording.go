@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
@@ -192,11 +193,7 @@ func numbers(views []uint8) []int {
 }
 
 func logOf(views []int) model.JournalLog {
-	all := make([]uint8, len(views))
-	for i, v := range views {
-		all[i] = uint8(v)
-	}
-	return model.JournalLogOf(all...)
+	return model.JournalLogOf(lists.Map(views, func(v int) uint8 { return uint8(v) })...)
 }
 
 // lineOf is a model's record in a line.

@@ -129,9 +129,7 @@ func ActionCalls(c Config) (calls []scaffold.ActionCall) {
 
 // Model returns the model of Host.tla. It panics on a configuration that Validate refuses.
 func Model(c Config) explore.Model[State, Action] {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	steps := [...]func(*State, Action) bool{
 		nil, c.damage, c.create, c.restart, c.adopt, c.lead, c.prepare, c.corrupt, c.leaveView,
 		c.commit, c.beginFill, c.storeFill, c.refuseFill, c.acknowledge, c.checkpoint, c.release,

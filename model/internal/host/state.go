@@ -1,7 +1,6 @@
 package host
 
 import (
-	"errors"
 	"fmt"
 	"math/bits"
 	"strconv"
@@ -74,14 +73,7 @@ func format(s State) (lines []string) {
 
 // invariants are those of Host.tla, in the order of its cfgs.
 func (c Config) invariants() []explore.Property[State] {
-	property := func(name, violation string, holds func(s *State) bool) explore.Property[State] {
-		return explore.Property[State]{Name: name, Check: func(s State) error {
-			if holds(&s) {
-				return nil
-			}
-			return errors.New(violation)
-		}}
-	}
+	property := scaffold.Holds[State]
 	longest := max(c.Fit, c.Pipeline)
 	return []explore.Property[State]{
 		property("NoStall", "the replica can neither execute nor drop its next op", c.noStall),

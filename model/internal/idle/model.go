@@ -1,7 +1,6 @@
 package idle
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 
@@ -118,14 +117,6 @@ func (c Config) step(s *State, k ActionKind) (enabled bool) {
 
 // Model returns the model of Idle.tla.
 func Model(c Config) explore.Model[State, ActionKind] {
-	never := func(name, violation string, bad func(State) bool) explore.Property[State] {
-		return explore.Property[State]{Name: name, Check: func(s State) error {
-			if bad(s) {
-				return errors.New(violation)
-			}
-			return nil
-		}}
-	}
 	return explore.Model[State, ActionKind]{
 		Name: "Idle", Key: appendCanonical, Canonical: appendCanonical,
 		Init: func() []State { return []State{{}} },
@@ -137,10 +128,10 @@ func Model(c Config) explore.Model[State, ActionKind] {
 			}
 		},
 		Always: []explore.Property[State]{
-			never("LagKeepsAwake", "the primary sleeps although a backup that it can reach lags",
-				func(s State) bool { return s.Executed < s.Commit && !s.BackupSuspect && s.PrimaryAsleep }),
-			never("LossKeepsAwake", "the backup sleeps although it suspects the primary's node",
-				func(s State) bool { return s.PrimarySuspect && s.BackupAsleep }),
+			scaffold.Holds("LagKeepsAwake", "the primary sleeps although a backup that it can reach lags",
+				func(s *State) bool { return s.Executed >= s.Commit || s.BackupSuspect || !s.PrimaryAsleep }),
+			scaffold.Holds("LossKeepsAwake", "the backup sleeps although it suspects the primary's node",
+				func(s *State) bool { return !s.PrimarySuspect || !s.BackupAsleep }),
 		},
 		Sometimes: []explore.Goal[State]{{Name: "AllAsleep", Reached: func(s State) bool {
 			return s.PrimaryAsleep && s.BackupAsleep && s.Executed > 0

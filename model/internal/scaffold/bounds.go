@@ -31,3 +31,10 @@ func Known[B comparable](bugs, all []B) error {
 	}
 	return nil
 }
+
+// MustValidate panics if the configuration is invalid, which is the caller's bug.
+func MustValidate(config interface{ Validate() error }) {
+	if err := config.Validate(); err != nil {
+		panic(err)
+	}
+}

@@ -44,3 +44,11 @@ func CallWith(name, label string, tla, words []string) ActionCall {
 	}
 	return call
 }
+
+// Range returns the numbers from first to last, both included: the values of a parameter.
+func Range(first, last int) (all []uint8) {
+	for n := first; n <= last; n++ {
+		all = append(all, uint8(n))
+	}
+	return all
+}

@@ -16,6 +16,9 @@ func Bool(b bool) string {
 	return "F"
 }
 
+// Number returns the canonical text of a number.
+func Number[N ~uint8 | ~uint32 | ~int](n N) string { return strconv.Itoa(int(n)) }
+
 // Bits returns the canonical text of a set of numbers below 10, given as a bit mask.
 func Bits[M ~uint8 | ~uint16](set M) string {
 	var members []string
@@ -30,6 +33,16 @@ func Bits[M ~uint8 | ~uint16](set M) string {
 // Indexed is [canonical.Function] for values held in an array: value gets indexes from 0.
 func Indexed(from, n int, value func(index int) string) string {
 	return canonical.Function(from, n, func(i int) string { return value(i - from) })
+}
+
+// Function returns the canonical text of the function that maps from, from+1, ... to the values.
+func Function[T any](from int, values []T, text func(T) string) string {
+	return Indexed(from, len(values), func(i int) string { return text(values[i]) })
+}
+
+// FunctionOf is [Function] for a text that takes the value by reference.
+func FunctionOf[T any](from int, values []T, text func(*T) string) string {
+	return Indexed(from, len(values), func(i int) string { return text(&values[i]) })
 }
 
 // Field is a field of a record, or a variable of a state, with its canonical text.

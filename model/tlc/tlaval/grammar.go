@@ -1,6 +1,9 @@
 package tlaval
 
-import "strconv"
+import (
+	"strconv"
+	"strings"
+)
 
 // value reads the value that comes next.
 func (p *Parser) value() (Value, error) {
@@ -141,19 +144,8 @@ func (p *Parser) escape() (c byte, ok bool) {
 	if p.at+1 >= len(p.text) {
 		return 0, false
 	}
-	switch c := p.text[p.at+1]; c {
-	case '"', '\\':
-		return c, true
-	case 'n':
-		return '\n', true
-	case 't':
-		return '\t', true
-	case 'r':
-		return '\r', true
-	case 'f':
-		return '\f', true
-	}
-	return 0, false
+	i := strings.IndexByte(`"\ntrf`, p.text[p.at+1])
+	return "\"\\\n\t\r\f"[max(i, 0)], i >= 0
 }
 
 func (p *Parser) sequence() (Value, error) {
@@ -198,15 +190,9 @@ func (p *Parser) record() (Value, error) {
 		if len(name) == 0 {
 			return Value{}, p.expected("a field's name")
 		}
-		p.push(Value{kind: KindString, text: p.intern(name)})
-		if !p.take("|->") {
-			return Value{}, p.expected(`"|->"`)
-		}
-		v, err := p.value()
-		if err != nil {
+		if err := p.pair(Value{kind: KindString, text: p.intern(name)}, "|->"); err != nil {
 			return Value{}, err
 		}
-		p.push(v)
 		if p.take("]") {
 			return p.popPairs(base), nil
 		}
@@ -224,15 +210,9 @@ func (p *Parser) function() (Value, error) {
 		if err != nil {
 			return Value{}, err
 		}
-		p.push(key)
-		if !p.take(":>") {
-			return Value{}, p.expected(`":>"`)
-		}
-		v, err := p.value()
-		if err != nil {
+		if err := p.pair(key, ":>"); err != nil {
 			return Value{}, err
 		}
-		p.push(v)
 		if p.take(")") {
 			return p.popPairs(base), nil
 		}
@@ -240,4 +220,15 @@ func (p *Parser) function() (Value, error) {
 			return Value{}, p.expected(`"@@" or ")"`)
 		}
 	}
+}
+
+// pair reads the separator and the value that follow a key, and pushes both key and value.
+func (p *Parser) pair(key Value, separator string) error {
+	p.push(key)
+	if !p.take(separator) {
+		return p.expected(`"` + separator + `"`)
+	}
+	v, err := p.value()
+	p.push(v)
+	return err
 }

@@ -85,15 +85,9 @@ func (p *Parser) ParseState(text []byte) (Value, error) {
 		if len(name) == 0 {
 			return Value{}, p.expected("a variable's name")
 		}
-		p.push(Value{kind: KindString, text: p.intern(name)})
-		if !p.take("=") {
-			return Value{}, p.expected(`"="`)
-		}
-		v, err := p.value()
-		if err != nil {
+		if err := p.pair(Value{kind: KindString, text: p.intern(name)}, "="); err != nil {
 			return Value{}, err
 		}
-		p.push(v)
 		p.peek()
 		if p.at == len(p.text) {
 			return p.popPairs(0), nil
@@ -158,10 +152,7 @@ func isWord(c byte) bool {
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
 func (p *Parser) expected(what string) error {
-	near := p.text[p.at:]
-	if len(near) > nearMax {
-		near = near[:nearMax]
-	}
+	near := p.text[p.at:min(p.at+nearMax, len(p.text))]
 	return &SyntaxError{Offset: p.at, Expected: what, Near: string(near)}
 }
 

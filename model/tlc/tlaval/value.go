@@ -1,5 +1,7 @@
 package tlaval
 
+import "cmp"
+
 // Kind says which sort of TLA+ value a [Value] is. The zero Kind is no kind.
 type Kind uint8
 
@@ -15,21 +17,11 @@ const (
 
 // String names k as error messages do.
 func (k Kind) String() string {
-	switch k {
-	case KindInt:
-		return "int"
-	case KindBool:
-		return "bool"
-	case KindString:
-		return "string"
-	case KindModel:
-		return "model value"
-	case KindSet:
-		return "set"
-	case KindFunction:
-		return "function"
+	names := map[Kind]string{
+		KindInt: "int", KindBool: "bool", KindString: "string", KindModel: "model value",
+		KindSet: "set", KindFunction: "function",
 	}
-	return "no value"
+	return cmp.Or(names[k], "no value")
 }
 
 // Value is one TLA+ value, immutable. The zero Value is no value: its kind is 0
@@ -76,12 +68,9 @@ func (v Value) Elements() []Value {
 // Field returns the value of the record field (or state variable) called name,
 // and false if v is not a function with that string in its domain.
 func (v Value) Field(name string) (field Value, ok bool) {
-	if v.kind != KindFunction {
-		return Value{}, false
-	}
-	for i := range v.keys {
-		if v.keys[i].kind == KindString && v.keys[i].text == name {
-			return v.vals[i], true
+	for key, result := range v.Pairs {
+		if key.kind == KindString && key.text == name {
+			return result, true
 		}
 	}
 	return Value{}, false

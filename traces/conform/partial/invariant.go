@@ -1,5 +1,7 @@
 package partial
 
+import "cmp"
+
 // Invariant is a property of all runs of the protocol that a partial trace can break.
 type Invariant int
 
@@ -49,30 +51,13 @@ func Invariants() []Invariant {
 
 // String is the name that tables and rejections show.
 func (i Invariant) String() string {
-	switch i {
-	case MonotoneViews:
-		return "MonotoneViews"
-	case OnePrimary:
-		return "OnePrimary"
-	case QueuedInOrder:
-		return "QueuedInOrder"
-	case QueuedFirst:
-		return "QueuedFirst"
-	case CountedOnce:
-		return "CountedOnce"
-	case SameChecksum:
-		return "SameChecksum"
-	case QuorumFirst:
-		return "QuorumFirst"
-	case CommitInOrder:
-		return "CommitInOrder"
-	case SameOutcome:
-		return "SameOutcome"
-	case CommitFirst:
-		return "CommitFirst"
-	case invariantEnd:
+	names := map[Invariant]string{
+		MonotoneViews: "MonotoneViews", OnePrimary: "OnePrimary", QueuedInOrder: "QueuedInOrder",
+		QueuedFirst: "QueuedFirst", CountedOnce: "CountedOnce", SameChecksum: "SameChecksum",
+		QuorumFirst: "QuorumFirst", CommitInOrder: "CommitInOrder", SameOutcome: "SameOutcome",
+		CommitFirst: "CommitFirst",
 	}
-	return "unknown"
+	return cmp.Or(names[i], "unknown")
 }
 
 // Unseen says what no trace of this kind can show, and why.

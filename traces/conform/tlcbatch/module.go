@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -137,9 +138,6 @@ func (b *batch) quorum(members []int) string {
 }
 
 func list(open string, values []uint64, end string) string {
-	texts := make([]string, len(values))
-	for i, v := range values {
-		texts[i] = strconv.FormatUint(bounded(v), 10)
-	}
-	return open + strings.Join(texts, ", ") + end
+	text := func(v uint64) string { return strconv.FormatUint(bounded(v), 10) }
+	return open + lists.Join(values, ", ", text) + end
 }

@@ -5,37 +5,28 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
 // the variables in the order of their names.
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
-	for _, f := range []struct{ name, value string }{
-		{`["checkpoint":`, fmt.Sprintf(`["group":%s,"op":%d,"table":%s]`,
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{"checkpoint", fmt.Sprintf(`["group":%s,"op":%d,"table":%s]`,
 			m.canonicalGroup(&s.Checkpoint.Group), s.Checkpoint.Op,
 			m.canonicalTable(&s.Checkpoint.Table))},
-		{`,"commit_min":`, canonical.Function(0, m.N, func(r int) string {
-			return number(s.CommitMin[r])
-		})},
-		{`,"dealt":`, canonical.Set(s.dealt())},
-		{`,"ended":`, canonical.Set(s.ended())},
-		{`,"group":`, canonical.Function(0, m.N, func(r int) string {
-			return m.canonicalGroup(&s.Group[r])
-		})},
-		{`,"ids":`, canonical.Set(s.ids())},
-		{`,"log":`, canonical.Function(1, int(s.LogLength), func(i int) string {
+		{"commit_min", scaffold.Function(0, s.CommitMin[:m.N], number)},
+		{"dealt", canonical.Set(s.dealt())},
+		{"ended", canonical.Set(s.ended())},
+		{"group", scaffold.FunctionOf(0, s.Group[:m.N], m.canonicalGroup)},
+		{"ids", canonical.Set(s.ids())},
+		{"log", canonical.Function(1, int(s.LogLength), func(i int) string {
 			x := s.Log[i-1]
 			return fmt.Sprintf(`["client":%d,"kind":"%s","number":%d]`, x.Client, x.Kind, x.Number)
 		})},
-		{`,"restarts":`, number(s.Restarts)},
-		{`,"table":`, canonical.Function(0, m.N, func(r int) string {
-			return m.canonicalTable(&s.Table[r])
-		})},
-	} {
-		dst = append(dst, f.name...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+		{"restarts", number(s.Restarts)},
+		{"table", scaffold.FunctionOf(0, s.Table[:m.N], m.canonicalTable)},
+	})
 }
 
 func number(n uint8) string { return strconv.Itoa(int(n)) }
@@ -56,15 +47,7 @@ func (m *machine) canonicalGroup(g *Group) string {
 }
 
 // canonicalBits is the set of the numbers whose bits are 1; bit 0 is 1.
-func canonicalBits(bits uint8) string {
-	var all []string
-	for i := range uint8(8) {
-		if bits&(1<<i) != 0 {
-			all = append(all, number(i+1))
-		}
-	}
-	return canonical.Set(all)
-}
+func canonicalBits(bits uint8) string { return scaffold.Bits(uint16(bits) << 1) }
 
 func (s *State) dealt() (all []string) {
 	for _, d := range s.Dealt[:s.DealtCount] {

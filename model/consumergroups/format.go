@@ -3,16 +3,14 @@ package consumergroups
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // format returns the state as lines "name = value" for people. A member is its client, its id
 // behind a # and its partitions.
 func (m *machine) format(s *State) []string {
-	var messages []string
-	for _, x := range s.Log[:s.LogLength] {
-		messages = append(messages, x.String())
-	}
-	lines := []string{"log = <" + strings.Join(messages, ", ") + ">"}
+	lines := []string{"log = <" + lists.Join(s.Log[:s.LogLength], ", ", Message.String) + ">"}
 	for r := range m.N {
 		lines = append(lines, fmt.Sprintf("r%d = op=%d %s", r, s.CommitMin[r],
 			m.formatPart(&s.Table[r], &s.Group[r])))

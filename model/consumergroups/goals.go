@@ -1,6 +1,9 @@
 package consumergroups
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
@@ -8,14 +11,8 @@ func (m *machine) goals() []explore.Goal[State] {
 	if m.MaxOp < 4 || m.N < 2 || m.Clients < 2 {
 		return nil
 	}
-	var goals []explore.Goal[State]
-	add := func(allowed bool, name string, reached func(s *State) bool) {
-		if allowed {
-			goals = append(goals, explore.Goal[State]{
-				Name: name, Reached: func(s State) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[State]
+	add := goals.Add
 	endedBy := func(k Kind) func(s *State) bool {
 		return func(s *State) bool {
 			for op := range s.LogLength {

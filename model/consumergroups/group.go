@@ -5,7 +5,7 @@ import "slices"
 // share is ConsumerGroups!Share: the partitions of the member at a place, from 0.
 func (m *machine) share(g *Group, place int) uint8 {
 	n := int(g.Count)
-	if m.bugs.has(ShareCountsDeparted) {
+	if m.bugs.Has(ShareCountsDeparted) {
 		n = int(g.Last)
 	}
 	var share uint8
@@ -35,20 +35,20 @@ func (m *machine) shares(g *Group, op uint8) Deal {
 // dealt is ConsumerGroups!Dealt: the partitions are dealt out anew.
 func (m *machine) dealt(g *Group, keeps Bug) {
 	switch {
-	case m.bugs.has(GenerationIsSize):
+	case m.bugs.Has(GenerationIsSize):
 		g.Generation = g.Count
-	case !m.bugs.has(keeps):
+	case !m.bugs.Has(keeps):
 		g.Generation++
 	}
 }
 
 // join is ConsumerGroups!Join: the client is the last member.
 func (m *machine) join(g *Group, client uint8) {
-	if g.place(client) >= 0 && !m.bugs.has(JoinsTwice) {
+	if g.place(client) >= 0 && !m.bugs.Has(JoinsTwice) {
 		return
 	}
 	g.Last++
-	if m.bugs.has(IDIsPlace) {
+	if m.bugs.Has(IDIsPlace) {
 		g.Last = g.Count + 1
 	}
 	g.Members[g.Count] = Member{ID: g.Last, Client: client}
@@ -118,19 +118,19 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 		*row = Row{Session: op, Newest: op}
 		if victim > 0 {
 			t[victim-1] = Row{}
-			if !m.bugs.has(EvictionKeepsMember) {
+			if !m.bugs.Has(EvictionKeepsMember) {
 				m.end(g, victim)
 				return
 			}
 		}
-		if bound && m.bugs.has(RebindEndsMembership) {
+		if bound && m.bugs.Has(RebindEndsMembership) {
 			m.end(g, x.Client)
 		}
 	case JoinKind:
 		if live {
 			row.Newest = op
 		}
-		if live || m.bugs.has(JoinWithoutSession) {
+		if live || m.bugs.Has(JoinWithoutSession) {
 			m.join(g, x.Client)
 		}
 	case LeaveKind:
@@ -139,11 +139,11 @@ func (m *machine) after(t *Table, g *Group, op uint8, x Message) {
 			m.leave(g, x.Client)
 		}
 	case LogoutKind:
-		if !live && (!bound || !m.bugs.has(LogoutOfOlderSession)) {
+		if !live && (!bound || !m.bugs.Has(LogoutOfOlderSession)) {
 			return
 		}
 		*row = Row{}
-		if !m.bugs.has(LogoutKeepsMember) {
+		if !m.bugs.Has(LogoutKeepsMember) {
 			m.end(g, x.Client)
 		}
 	case ReleaseKind, ExpireKind:

@@ -4,16 +4,13 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of ConsumerGroups.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"OneReader", m.oneReader},
 		{"MembersLive", m.membersLive},
 		{"EndsForAReason", endsForAReason},
@@ -24,12 +21,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"GenerationRises", generationRises},
 		{"HandoverAfterCommit", m.handoverAfterCommit},
 		{"HandoverFromMember", m.handoverFromMember},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // oneReader is ConsumerGroups!OneReader: each partition is in the share of exactly one member.

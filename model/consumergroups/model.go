@@ -1,11 +1,14 @@
 package consumergroups
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // machine is a configuration with what the steps look up all the time.
 type machine struct {
 	Config
-	bugs bugSet
+	bugs scaffold.Set[Bug]
 	// messages are ConsumerGroups!Messages: all that may commit.
 	messages []Message
 	// uses are all Poll actions, and then all CommitOffset actions.
@@ -14,13 +17,8 @@ type machine struct {
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
-	m := &machine{Config: c}
-	for _, b := range c.Bugs {
-		m.bugs |= 1 << b
-	}
+	scaffold.MustValidate(c)
+	m := &machine{Config: c, bugs: scaffold.SetOf(c.Bugs)}
 	kinds := []Kind{JoinKind, LeaveKind}
 	if c.Logouts {
 		kinds = append(kinds, LogoutKind)

@@ -76,8 +76,3 @@ func ParseBug(name string) (Bug, error) { return bugNames.ParseBug("ConsumerGrou
 
 // Bugs returns all mutants, in the order of ConsumerGroups!BugNames.
 func Bugs() []Bug { return bugNames.All() }
-
-// bugSet is a set of mutants: bit b is mutant b.
-type bugSet uint32
-
-func (s bugSet) has(b Bug) bool { return s&(1<<b) != 0 }

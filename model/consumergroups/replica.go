@@ -71,14 +71,14 @@ func (m *machine) restartReplica(s *State, yield func(Action, State)) {
 	g := &t.Group[0]
 	g.Known = 0
 	for _, x := range g.Members[:g.Count] {
-		if !m.bugs.has(MembersUnknownAtBoot) {
+		if !m.bugs.Has(MembersUnknownAtBoot) {
 			g.Known |= 1 << (x.Client - 1)
 		}
 	}
-	if m.bugs.has(GenerationNotInCheckpoint) {
+	if m.bugs.Has(GenerationNotInCheckpoint) {
 		g.Generation = 0
 	}
-	if m.bugs.has(OrderNotInCheckpoint) {
+	if m.bugs.Has(OrderNotInCheckpoint) {
 		slices.SortFunc(g.Members[:g.Count], func(a, b Member) int {
 			return int(a.Client) - int(b.Client)
 		})

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -79,10 +80,7 @@ func (a Action) arguments() []string {
 	case Register, SendRequest, Logout:
 		return []string{number(a.Client)}
 	case TakeSession:
-		refuse := "FALSE"
-		if a.Refuse {
-			refuse = "TRUE"
-		}
+		refuse := strings.ToUpper(strconv.FormatBool(a.Refuse))
 		return []string{number(a.Client), number(a.Replica), refuse}
 	case IntruderRegister, ForeignRequest:
 		return []string{number(a.Client), number(a.Number)}
@@ -124,68 +122,41 @@ func ActionCalls(c Config) []ActionCall {
 	m := newMachine(c)
 	var calls []ActionCall
 	add := func(a Action) { calls = append(calls, a.call()) }
-	eachClient := func(visit func(c uint8)) {
-		for client := range uint8(c.Clients) {
-			visit(client + 1)
-		}
-	}
-	eachReplica := func(visit func(r uint8)) {
-		for r := range uint8(c.N) {
-			visit(r)
-		}
-	}
-	perClient := func(kind ActionKind) {
-		eachClient(func(client uint8) { add(Action{Kind: kind, Client: client}) })
-	}
-	perClientAndReplica := func(kind ActionKind) {
-		eachClient(func(client uint8) {
-			eachReplica(func(r uint8) { add(Action{Kind: kind, Client: client, Replica: r}) })
-		})
-	}
-	perClientAndNumber := func(kind ActionKind, highest int) {
-		eachClient(func(client uint8) {
-			for n := range uint8(highest) {
-				add(Action{Kind: kind, Client: client, Number: n + 1})
+	none, clients, replicas := []uint8{0}, scaffold.Range(1, c.Clients), scaffold.Range(0, c.N-1)
+	each := func(kind ActionKind, clients, replicas, numbers []uint8) {
+		for _, client := range clients {
+			for _, r := range replicas {
+				for _, n := range numbers {
+					add(Action{Kind: kind, Client: client, Replica: r, Number: n})
+					if kind == TakeSession {
+						add(Action{Kind: kind, Client: client, Replica: r, Refuse: true})
+					}
+				}
 			}
-		})
+		}
 	}
 	for _, message := range m.all {
 		add(Action{Kind: CommitMessage, Message: message})
 	}
-	eachReplica(func(r uint8) {
-		for victim := range max(m.slots(int(r)), uint8(c.MaxCapacity)) + 1 {
-			add(Action{Kind: Execute, Replica: r, Number: victim})
-		}
-	})
+	for _, r := range replicas {
+		each(Execute, none, []uint8{r}, scaffold.Range(0, max(int(m.slots(int(r))), c.MaxCapacity)))
+	}
 	add(Action{Kind: CheckpointTable})
 	add(Action{Kind: RestartReplica})
-	eachReplica(func(r uint8) { add(Action{Kind: InstallTable, Replica: r}) })
-	for n := range uint8(c.MaxCapacity) {
-		add(Action{Kind: ProposeCapacity, Number: n + 1})
-	}
-	perClient(Register)
-	eachClient(func(client uint8) {
-		eachReplica(func(r uint8) {
-			add(Action{Kind: TakeSession, Client: client, Replica: r})
-			add(Action{Kind: TakeSession, Client: client, Replica: r, Refuse: true})
-		})
-	})
-	perClientAndReplica(LearnTaken)
-	perClientAndNumber(IntruderRegister, c.MaxRegister)
-	perClient(SendRequest)
-	perClientAndNumber(ForeignRequest, c.MaxRequest)
-	for _, message := range m.all {
-		if message.Kind != RequestKind {
-			continue
+	each(InstallTable, none, replicas, none)
+	each(ProposeCapacity, none, none, scaffold.Range(1, c.MaxCapacity))
+	each(Register, clients, none, none)
+	each(TakeSession, clients, replicas, none)
+	each(LearnTaken, clients, replicas, none)
+	each(IntruderRegister, clients, none, scaffold.Range(1, c.MaxRegister))
+	each(SendRequest, clients, none, none)
+	each(ForeignRequest, clients, none, scaffold.Range(1, c.MaxRequest))
+	for _, x := range lists.Filter(m.all, func(x Message) bool { return x.Kind == RequestKind }) {
+		for _, r := range replicas {
+			add(Action{Kind: TakeAnswer, Client: x.Client, Replica: r, Number: x.Number, Message: x})
 		}
-		eachReplica(func(r uint8) {
-			add(Action{
-				Kind: TakeAnswer, Client: message.Client, Replica: r,
-				Number: message.Number, Message: message,
-			})
-		})
 	}
-	perClientAndReplica(LearnOver)
-	perClient(Logout)
+	each(LearnOver, clients, replicas, none)
+	each(Logout, clients, none, none)
 	return calls
 }

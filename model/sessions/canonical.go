@@ -5,37 +5,28 @@ import (
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // appendCanonical appends the canonical text of the state (see the package comment):
 // the variables in the order of their names.
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
-	for _, f := range []struct{ name, value string }{
-		{`["checkpoint":`, fmt.Sprintf(`["op":%d,"table":%s]`,
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{"checkpoint", fmt.Sprintf(`["op":%d,"table":%s]`,
 			s.CheckpointOp, canonicalTable(&s.CheckpointTable))},
-		{`,"client":`, canonical.Function(1, m.Clients, func(i int) string {
-			return s.Client[i-1].canonical()
-		})},
-		{`,"commit_min":`, canonical.Function(0, m.N, func(i int) string {
-			return strconv.Itoa(int(s.CommitMin[i]))
-		})},
-		{`,"confirmed":`, canonical.Set(m.confirmed(s))},
-		{`,"ended":`, canonical.Set(m.ended(s))},
-		{`,"executed":`, canonical.Set(m.executed(s))},
-		{`,"log":`, canonical.Function(1, int(s.LogLength), func(i int) string {
+		{"client", scaffold.FunctionOf(1, s.Client[:m.Clients], (*Client).canonical)},
+		{"commit_min", scaffold.Function(0, s.CommitMin[:m.N], scaffold.Number)},
+		{"confirmed", canonical.Set(m.confirmed(s))},
+		{"ended", canonical.Set(m.ended(s))},
+		{"executed", scaffold.Bits(s.Executed)},
+		{"log", canonical.Function(1, int(s.LogLength), func(i int) string {
 			return m.texts[s.Log[i-1]]
 		})},
-		{`,"refused":`, canonical.Set(m.refused(s))},
-		{`,"restarts":`, strconv.Itoa(int(s.Restarts))},
-		{`,"sent":`, canonical.Set(m.sent(s))},
-		{`,"table":`, canonical.Function(0, m.N, func(i int) string {
-			return canonicalTable(&s.Table[i])
-		})},
-	} {
-		dst = append(dst, f.name...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+		{"refused", canonical.Set(m.refused(s))},
+		{"restarts", strconv.Itoa(int(s.Restarts))},
+		{"sent", canonical.Set(m.sent(s))},
+		{"table", scaffold.FunctionOf(0, s.Table[:m.N], canonicalTable)},
+	})
 }
 
 func (m *machine) confirmed(s *State) []string {
@@ -59,16 +50,6 @@ func (m *machine) refused(s *State) []string {
 			if s.Refused[c]&(1<<p) != 0 {
 				all = append(all, fmt.Sprintf("[1:%d,2:%d]", c+1, p))
 			}
-		}
-	}
-	return all
-}
-
-func (m *machine) executed(s *State) []string {
-	var all []string
-	for op := 1; op <= m.MaxOp; op++ {
-		if s.Executed&(1<<op) != 0 {
-			all = append(all, strconv.Itoa(op))
 		}
 	}
 	return all
@@ -111,9 +92,7 @@ func (x *Client) canonical() string {
 }
 
 func canonicalTable(t *Table) string {
-	return canonical.Function(1, int(t.Slots), func(i int) string {
-		return t.Rows[i-1].canonical()
-	})
+	return scaffold.FunctionOf(1, t.Rows[:t.Slots], (*Row).canonical)
 }
 
 func (w *Row) canonical() string {

@@ -40,10 +40,7 @@ const (
 
 // String is the shape as the module writes it.
 func (s Shape) String() string {
-	if s >= Numbered && s <= Mixed {
-		return [...]string{Numbered: "numbered", Upstream: "upstream", Mixed: "mixed"}[s]
-	}
-	return fmt.Sprintf("Shape(%d)", uint8(s))
+	return scaffold.Names[Shape]{Numbered: "numbered", Upstream: "upstream", Mixed: "mixed"}.Of(s)
 }
 
 // ParseShape reads what [Shape.String] writes.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people.
@@ -27,7 +28,7 @@ func (m *machine) format(s *State) []string {
 		lines = append(lines, fmt.Sprintf("client %d = %s", c+1, s.Client[c].format()))
 	}
 	return append(lines,
-		"executed = "+canonical.Set(m.executed(s)),
+		"executed = "+scaffold.Bits(s.Executed),
 		"ended = "+canonical.Set(m.ended(s)),
 		"confirmed = "+canonical.Set(m.confirmed(s)),
 		"refused = "+canonical.Set(m.refused(s)))

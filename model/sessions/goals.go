@@ -1,6 +1,9 @@
 package sessions
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
@@ -8,14 +11,8 @@ func (m *machine) goals() []explore.Goal[State] {
 	if m.MaxRegister == 0 || m.MaxOp < 2 || m.MaxRequest == 0 {
 		return nil
 	}
-	var goals []explore.Goal[State]
-	add := func(allowed bool, name string, reached func(s *State) bool) {
-		if allowed {
-			goals = append(goals, explore.Goal[State]{
-				Name: name, Reached: func(s State) bool { return reached(&s) },
-			})
-		}
-	}
+	var goals scaffold.Goals[State]
+	add := goals.Add
 	add(true, "PositiveAnswerTaken", func(s *State) bool { return s.Confirmed[0] != 0 })
 	add(m.Ring < m.MaxRequest && m.MaxOp > 2, "ReplyFellOutOfTheRing", func(s *State) bool {
 		return m.anyRow(s, func(w *Row) bool { return w.Watermark > w.ReplyCount })

@@ -5,16 +5,13 @@ import (
 	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Sessions.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"AtMostOnce", m.atMostOnce},
 		{"NumberOnce", m.numberOnce},
 		{"NumberedHasNoGap", m.numberedHasNoGap},
@@ -29,12 +26,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"OverTrue", m.overTrue},
 		{"OnlyEviction", m.onlyEviction},
 		{"NoStuck", m.noStuck},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // at is the message at an op of the log.

@@ -12,25 +12,11 @@ type Answer struct {
 
 // String is the kind as the module writes it.
 func (k answerKind) String() string {
-	switch k {
-	case silent:
-		return "silent"
-	case prepare:
-		return "prepare"
-	case sessionGiven:
-		return "session"
-	case replied:
-		return "reply"
-	case gone:
-		return "gone"
-	case refusal:
-		return "refused"
-	case over:
-		return "over"
-	case taken:
-		return "taken"
+	names := map[answerKind]string{
+		silent: "silent", prepare: "prepare", sessionGiven: "session", replied: "reply", gone: "gone",
+		refusal: "refused", over: "over", taken: "taken",
 	}
-	return ""
+	return names[k]
 }
 
 // Observer looks into the states of a configuration: at what they hold by number only, and at

@@ -2,7 +2,8 @@ package sessions
 
 import (
 	"encoding/binary"
-	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Phase is how a client stands to its session.
@@ -23,21 +24,10 @@ const (
 
 // String is the phase as the module writes it.
 func (p Phase) String() string {
-	switch p {
-	case New:
-		return "new"
-	case Registering:
-		return "registering"
-	case On:
-		return "on"
-	case SessionOver:
-		return "over"
-	case Out:
-		return "out"
-	case Taken:
-		return "taken"
-	}
-	return fmt.Sprintf("Phase(%d)", uint8(p))
+	return scaffold.Names[Phase]{
+		New: "new", Registering: "registering", On: "on", SessionOver: "over", Out: "out",
+		Taken: "taken",
+	}.Of(p)
 }
 
 // Client is what a client knows.
@@ -79,15 +69,7 @@ const (
 
 // String is the reason as the module writes it.
 func (w Why) String() string {
-	switch w {
-	case Rebound:
-		return "rebound"
-	case Evicted:
-		return "evicted"
-	case LoggedOut:
-		return "logout"
-	}
-	return fmt.Sprintf("Why(%d)", uint8(w))
+	return scaffold.Names[Why]{Rebound: "rebound", Evicted: "evicted", LoggedOut: "logout"}.Of(w)
 }
 
 // Ending is the end of a session of a client.

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -176,25 +177,16 @@ func ActionCalls(c Config) []ActionCall {
 
 // arguments lists what Transfer!Next quantifies an action's second parameter over.
 func (m *machine) arguments(kind ActionKind) []uint8 {
-	var all []uint8
-	add := func(from, to int) {
-		for i := from; i <= to; i++ {
-			all = append(all, uint8(i))
-		}
-	}
 	switch actionKinds[kind].parameter {
 	case noParameter:
-		add(0, 0)
 	case opParameter:
-		add(1, m.MaxRequest)
+		return scaffold.Range(1, m.MaxRequest)
 	case viewParameter:
-		add(0, m.MaxView)
+		return scaffold.Range(0, m.MaxView)
 	case replicaParameter:
-		add(0, m.N-1)
+		return scaffold.Range(0, m.N-1)
 	case quorumParameter:
-		for _, quorum := range m.quorums {
-			all = append(all, uint8(quorum))
-		}
+		return lists.Map(m.quorums, func(quorum ReplicaSet) uint8 { return uint8(quorum) })
 	}
-	return all
+	return []uint8{0}
 }

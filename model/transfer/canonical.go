@@ -11,7 +11,7 @@ import (
 // appendCanonical appends the canonical text of the state (see the package comment):
 // the variables in the order of their names.
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
-	for i, f := range []struct{ name, value string }{
+	return scaffold.AppendRecord(dst, []scaffold.Field{
 		{"barrier", m.perReplica(s, func(x *Replica) string { return number(x.Barrier) })},
 		{"base", m.perReplica(s, func(x *Replica) string { return number(x.Base) })},
 		{"bodies", m.perReplica(s, func(x *Replica) string { return m.canonicalBodies(x) })},
@@ -38,17 +38,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{"view_logs", canonical.Function(0, m.MaxView+1, func(v int) string {
 			return m.texts[s.ViewLogs[v]]
 		})},
-	} {
-		separator := `,"`
-		if i == 0 {
-			separator = `["`
-		}
-		dst = append(dst, separator...)
-		dst = append(dst, f.name...)
-		dst = append(dst, `":`...)
-		dst = append(dst, f.value...)
-	}
-	return append(dst, ']')
+	})
 }
 
 func (m *machine) perReplica(s *State, value func(x *Replica) string) string {
@@ -66,13 +56,11 @@ func (m *machine) canonicalSnapshots(s *State) string {
 
 func (m *machine) canonicalBodies(x *Replica) string {
 	var all []string
-	for rest := x.Bodies; ; {
-		e, ok := rest.pop()
-		if !ok {
-			return canonical.Set(all)
-		}
+	rest := x.Bodies
+	for e, ok := rest.pop(); ok; e, ok = rest.pop() {
 		all = append(all, m.texts[e])
 	}
+	return canonical.Set(all)
 }
 
 func (m *machine) canonicalOKs(x *Replica) string {

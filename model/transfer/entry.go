@@ -3,9 +3,10 @@ package transfer
 import (
 	"math/bits"
 	"strconv"
-	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Entry is the identity of a prepare, or the state after all ops up to it: the number
@@ -117,11 +118,7 @@ func newCatalogue(ops, view int) catalogue {
 // text is the entry for people: "a0.b1" would be op 1 of view 0, then op 2 of view 1;
 // it is written as <0,1>.
 func (c *catalogue) text(e Entry) string {
-	var views []string
-	for _, v := range c.views[e] {
-		views = append(views, strconv.Itoa(int(v)))
-	}
-	return "<" + strings.Join(views, ",") + ">"
+	return "<" + lists.Join(c.views[e], ",", scaffold.Number) + ">"
 }
 
 // next is the committed entry that follows an older one: it has the last view of e. What

@@ -1,24 +1,22 @@
 package transfer
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
 func (m *machine) goals() []explore.Goal[State] {
-	var goals []explore.Goal[State]
+	var goals scaffold.Goals[State]
 	add := func(allowed bool, name string, reached func(s *State, r int) bool) {
-		if !allowed {
-			return
-		}
-		goals = append(goals, explore.Goal[State]{
-			Name: name, Reached: func(s State) bool {
-				for r := range m.N {
-					if reached(&s, r) {
-						return true
-					}
+		goals.Add(allowed, name, func(s *State) bool {
+			for r := range m.N {
+				if reached(s, r) {
+					return true
 				}
-				return false
-			},
+			}
+			return false
 		})
 	}
 	views, transfers := m.MaxView > 0, m.MaxRequest > 0 && m.MaxCheckpoint > 1

@@ -5,16 +5,13 @@ import (
 	"math/bits"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // invariants are those of Transfer.tla, in the order of its cfgs. The comments of the
 // module name the mutants that break each.
 func (m *machine) invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range []struct {
-		name  string
-		check func(s *State) error
-	}{
+	return scaffold.Always([]scaffold.Invariant[State]{
 		{"Agreement", m.agreement},
 		{"NoRewind", m.noRewind},
 		{"AckedDurable", m.ackedDurable},
@@ -26,12 +23,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"Admission", m.admission},
 		{"SegmentsHeld", m.segmentsHeld},
 		{"NoStall", m.noStall},
-	} {
-		all = append(all, explore.Property[State]{
-			Name: p.name, Check: func(s State) error { return p.check(&s) },
-		})
-	}
-	return all
+	})
 }
 
 // agreement is Transfer!Agreement: what a replica has executed, or holds in a snapshot,

@@ -15,9 +15,7 @@ type machine struct {
 
 // newMachine panics on a configuration that Validate refuses: that is the caller's bug.
 func newMachine(c Config) *machine {
-	if err := c.Validate(); err != nil {
-		panic(err)
-	}
+	scaffold.MustValidate(c)
 	return &machine{
 		Config: c, bug: scaffold.Switches[bugSwitches](c.Bugs),
 		quorums:   quorumsOf(c.N, c.viewChangeQuorum()),

@@ -2,7 +2,8 @@ package transfer
 
 import (
 	"encoding/binary"
-	"fmt"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Status is a replica's status.
@@ -18,15 +19,9 @@ const (
 
 // String is the status as the module writes it.
 func (s Status) String() string {
-	switch s {
-	case Normal:
-		return "normal"
-	case ViewChange:
-		return "view_change"
-	case Recovering:
-		return "recovering"
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
+	return scaffold.Names[Status]{
+		Normal: "normal", ViewChange: "view_change", Recovering: "recovering",
+	}.Of(s)
 }
 
 // Stages of a state transfer: none, fetching, and before each durable step of the

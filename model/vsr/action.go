@@ -3,9 +3,11 @@ package vsr
 import (
 	"fmt"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -147,10 +149,7 @@ func (a Action) operator() string {
 	case opParameter, viewParameter, replicaParameter:
 		name += "_" + strconv.Itoa(a.Arg)
 	case quorumParameter:
-		name += "_"
-		for _, r := range ReplicaSet(a.Arg).Members() {
-			name += strconv.Itoa(r)
-		}
+		name += "_" + lists.Join(ReplicaSet(a.Arg).Members(), "", strconv.Itoa)
 	}
 	return name
 }
@@ -183,31 +182,25 @@ func ActionCalls(c Config) []ActionCall {
 
 // argumentsOf lists what Next quantifies an action's second parameter over.
 func argumentsOf(c *Config, kind ActionKind) []int {
-	var arguments []int
+	first, last := 0, 0
 	switch actionKinds[kind].parameter {
 	case noParameter:
-		arguments = []int{0}
 	case opParameter:
-		for op := 1; op <= c.MaxRequest; op++ {
-			arguments = append(arguments, op)
-		}
+		first, last = 1, c.MaxRequest
 	case viewParameter:
-		for v := 0; v <= c.MaxView; v++ {
-			arguments = append(arguments, v)
-		}
+		last = c.MaxView
 	case replicaParameter:
-		for r := range c.N {
-			arguments = append(arguments, r)
-		}
+		last = c.N - 1
 	case quorumParameter:
-		for _, quorum := range c.voterSets() {
-			arguments = append(arguments, int(quorum))
-		}
+		sets := c.voterSets()
 		for size := c.Quorums().ViewChange + 1; c.MergeAgain && size <= c.N; size++ {
-			for _, voters := range setsOf[c.N][size] {
-				arguments = append(arguments, int(voters))
-			}
+			sets = slices.Concat(sets, setsOf[c.N][size])
 		}
+		return lists.Map(sets, func(set ReplicaSet) int { return int(set) })
+	}
+	var arguments []int
+	for n := first; n <= last; n++ {
+		arguments = append(arguments, n)
 	}
 	return arguments
 }
@@ -242,14 +235,5 @@ func (s ReplicaSet) String() string {
 }
 
 func (s ReplicaSet) text(separator string) string {
-	var b strings.Builder
-	b.WriteByte('{')
-	for i, r := range s.Members() {
-		if i > 0 {
-			b.WriteString(separator)
-		}
-		b.WriteString(strconv.Itoa(r))
-	}
-	b.WriteByte('}')
-	return b.String()
+	return "{" + lists.Join(s.Members(), separator, strconv.Itoa) + "}"
 }

@@ -3,8 +3,9 @@ package vsr
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Format describes a state to people, a line "name = value" per variable and replica
@@ -17,15 +18,15 @@ func Format(s State) []string {
 	}
 	for r := range s.n {
 		add(s.status[r].String(), "status[%d]", r)
-		add(numberText(s.view[r]), "view[%d]", r)
-		add(numberText(s.logView[r]), "log_view[%d]", r)
+		add(scaffold.Number(s.view[r]), "view[%d]", r)
+		add(scaffold.Number(s.logView[r]), "log_view[%d]", r)
 		if s.lazy {
-			add(numberText(s.logViewDurable[r]), "log_view_durable[%d]", r)
+			add(scaffold.Number(s.logViewDurable[r]), "log_view_durable[%d]", r)
 		}
 		add(logText(s.headers[r]), "headers[%d]", r)
 		add(setText(s.bodies[r]), "bodies[%d]", r)
-		add(numberText(s.commitMin[r]), "commit_min[%d]", r)
-		add(numberText(s.commitMax[r]), "commit_max[%d]", r)
+		add(scaffold.Number(s.commitMin[r]), "commit_min[%d]", r)
+		add(scaffold.Number(s.commitMax[r]), "commit_max[%d]", r)
 		add(logText(s.pipeline[r]), "pipeline[%d]", r)
 		add(s.merged[r].String(), "merged[%d]", r)
 		add(listText(s.answers[r], Answer.String), "answers[%d]", r)
@@ -40,13 +41,13 @@ func Format(s State) []string {
 		for r, vouched := range m.prepareOKs[:s.n] {
 			add(setText(vouched), "prepare_oks[%d] of r%d", v, r)
 		}
-		add(numberText(m.commit), "commits[%d]", v)
+		add(scaffold.Number(m.commit), "commits[%d]", v)
 		add(m.startViewChanges.String(), "start_view_changes[%d]", v)
 		add(listText(s.Votes(v), Vote.String), "do_view_changes[%d]", v)
 		add(listText(m.startViews, StartView.String), "start_views[%d]", v)
 	}
-	add(numberText(s.requests), "requests")
-	add(numberText(s.restarts), "restarts")
+	add(scaffold.Number(s.requests), "requests")
+	add(scaffold.Number(s.restarts), "restarts")
 	add(logText(s.acknowledged), "acknowledged")
 	return lines
 }
@@ -75,29 +76,14 @@ func (m Answer) String() string {
 	return fmt.Sprintf("view %d %s commit %d", m.View, logText(m.Log), m.Commit)
 }
 
-func numberText[T ~uint32](n T) string {
-	return strconv.FormatUint(uint64(n), 10)
-}
-
 func logText(l Log) string {
-	return "<" + listed(l, Entry.String, " ") + ">"
+	return "<" + lists.Join(l, " ", Entry.String) + ">"
 }
 
 func setText(set EntrySet) string {
-	return "{" + listed(set, Entry.String, " ") + "}"
+	return "{" + lists.Join(set, " ", Entry.String) + "}"
 }
 
 func listText[T any](list []T, text func(T) string) string {
-	return "{" + listed(list, text, "; ") + "}"
-}
-
-func listed[T any](list []T, text func(T) string, separator string) string {
-	var b strings.Builder
-	for i, element := range list {
-		if i > 0 {
-			b.WriteString(separator)
-		}
-		b.WriteString(text(element))
-	}
-	return b.String()
+	return "{" + lists.Join(list, "; ", text) + "}"
 }

@@ -5,16 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
 // InvariantNames lists the invariants in the order of VSR.tla.
 func InvariantNames() []string {
-	var names []string
-	for _, property := range Invariants(Config{}) {
-		names = append(names, property.Name)
-	}
-	return names
+	return lists.Map(Invariants(Config{}), func(p explore.Property[State]) string { return p.Name })
 }
 
 // Invariants returns every invariant for a search at the given constants, in the

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // fairKinds are the actions that a live system keeps taking: the spec's FairStep. Of
@@ -33,7 +34,7 @@ func Fairness(c Config) explore.Fairness[State, Action] {
 	for _, kind := range fairKinds {
 		for r := range c.N {
 			fair.Classes = append(fair.Classes, Action{Kind: kind, Replica: r}.Name()+
-				"("+numberText(Op(r))+")")
+				"("+scaffold.Number(Op(r))+")")
 		}
 	}
 	return fair

@@ -3,7 +3,11 @@ package vsr
 import (
 	"fmt"
 	"math/bits"
+	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Mutant is one deliberate defect: the spec's BugNames. With none of them every
@@ -88,7 +92,7 @@ const (
 	mutantEnd // One past the last.
 )
 
-var mutantNames = [mutantEnd]string{
+var mutantNames = scaffold.Names[Mutant]{
 	StallIsPipeline:   "stall_is_pipeline",
 	StallTruncates:    "stall_truncates",
 	WalkTakesPipeline: "walk_takes_pipeline",
@@ -118,19 +122,12 @@ var mutantNames = [mutantEnd]string{
 }
 
 // String is the mutant's name in the spec.
-func (m Mutant) String() string {
-	if m >= 1 && m < mutantEnd {
-		return mutantNames[m]
-	}
-	return fmt.Sprintf("Mutant(%d)", uint8(m))
-}
+func (m Mutant) String() string { return mutantNames.Of(m) }
 
 // ParseMutant reads what [Mutant.String] writes.
 func ParseMutant(name string) (Mutant, error) {
-	for m := Mutant(1); m < mutantEnd; m++ {
-		if mutantNames[m] == name {
-			return m, nil
-		}
+	if i := slices.Index(mutantNames, name); i > 0 {
+		return Mutant(i), nil
 	}
 	return 0, fmt.Errorf("mutant %q: expected one of %s", name,
 		strings.Join(mutantNames[1:], ", "))
@@ -140,13 +137,7 @@ func ParseMutant(name string) (Mutant, error) {
 type Mutants uint32
 
 // MutantSet returns the set of the given mutants.
-func MutantSet(members ...Mutant) Mutants {
-	var set Mutants
-	for _, m := range members {
-		set |= 1 << m
-	}
-	return set
-}
+func MutantSet(members ...Mutant) Mutants { return Mutants(scaffold.SetOf(members)) }
 
 // AllMutants returns the set of every mutant of the spec.
 func AllMutants() Mutants {
@@ -170,10 +161,4 @@ func (s Mutants) Members() []Mutant {
 }
 
 // String lists the names, separated by commas.
-func (s Mutants) String() string {
-	var names []string
-	for _, m := range s.Members() {
-		names = append(names, m.String())
-	}
-	return strings.Join(names, ",")
-}
+func (s Mutants) String() string { return lists.Join(s.Members(), ",", Mutant.String) }

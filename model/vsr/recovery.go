@@ -71,12 +71,7 @@ func answerOf(s *State, p int) Answer {
 }
 
 func hasAnswer(s *State, r int, answer Answer) bool {
-	for _, m := range s.answers[r] {
-		if m.compare(answer) == 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.answers[r], func(m Answer) bool { return m.compare(answer) == 0 })
 }
 
 // ahead is the spec's Ahead: r has acknowledged a prepare that primary p is still writing.

@@ -2,9 +2,9 @@ package vsr
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -20,15 +20,10 @@ const (
 
 // String is the status as spec and traces write it.
 func (s Status) String() string {
-	switch s {
-	case StatusNormal:
-		return traces.StatusNormal
-	case StatusViewChange:
-		return traces.StatusViewChange
-	case StatusRecovering:
-		return traces.StatusRecovering
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
+	return scaffold.Names[Status]{
+		StatusNormal: traces.StatusNormal, StatusViewChange: traces.StatusViewChange,
+		StatusRecovering: traces.StatusRecovering,
+	}.Of(s)
 }
 
 // State is a state of the spec: a value of each variable. It is immutable; copies

@@ -12,6 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -96,12 +97,7 @@ func Check(ctx context.Context, bounds Bounds, o explore.Options) (*Result, erro
 		Result: found, Replicas: len(s.members), Messages: len(s.frames),
 		Covered: slices.Sorted(maps.Keys(s.covered)),
 	}
-	for _, action := range expected(bounds) {
-		r.Actions++
-		if !s.covered[action] {
-			r.Missing = append(r.Missing, action)
-		}
-	}
+	r.Actions, r.Missing = missing(bounds, s.covered)
 	r.Untaken = untaken(bounds, s.covered)
 	if found.Violation != nil {
 		var b strings.Builder
@@ -112,6 +108,12 @@ func Check(ctx context.Context, bounds Bounds, o explore.Options) (*Result, erro
 		r.Story = b.String()
 	}
 	return r, nil
+}
+
+// missing returns how many actions the bounds allow, and those of them that are not covered.
+func missing(b Bounds, covered map[string]bool) (allowed int, names []string) {
+	all := expected(b)
+	return len(all), lists.Filter(all, func(action string) bool { return !covered[action] })
 }
 
 // expected lists the actions that some search within the bounds must see.
@@ -149,10 +151,7 @@ var ofOthers = []string{
 // branches lists what the events of a core can tell of: refusals, classes of prepares and
 // reasons why the commit walk stops.
 func branches() []string {
-	var names []string
-	for _, reason := range vsr.Refusals() {
-		names = append(names, string(vsr.EventRefuse)+" "+reason.String())
-	}
+	names := refusals(vsr.Refusals()...)
 	names = append(names, classes()...)
 	for stop := vsr.StopCaughtUp; stop <= vsr.StopTransferring; stop++ {
 		names = append(names, "Stop "+stop.String())

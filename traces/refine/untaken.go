@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Untaken is a branch of the core that a search did not take.
@@ -31,27 +32,20 @@ type excuse struct {
 }
 
 func refusals(reasons ...vsr.Refusal) []string {
-	var names []string
-	for _, reason := range reasons {
-		names = append(names, string(vsr.EventRefuse)+" "+reason.String())
-	}
-	return names
+	return named(string(vsr.EventRefuse), reasons)
 }
 
 func admissions(classes ...vsr.Admission) []string {
-	var names []string
-	for _, class := range classes {
-		names = append(names, string(vsr.EventAdmit)+" "+class.String())
-	}
-	return names
+	return named(string(vsr.EventAdmit), classes)
 }
 
 func stopReasons(reasons ...vsr.StopReason) []string {
-	var names []string
-	for _, reason := range reasons {
-		names = append(names, "Stop "+reason.String())
-	}
-	return names
+	return named("Stop", reasons)
+}
+
+// named returns the name of the event's branch for each cause.
+func named[C fmt.Stringer](event string, causes []C) []string {
+	return lists.Map(causes, func(cause C) string { return event + " " + cause.String() })
 }
 
 // excuses lists what is known of branches that are not taken; the first that fits is the reason.

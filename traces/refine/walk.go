@@ -59,12 +59,7 @@ func Walk(ctx context.Context, bounds Bounds, walks, steps int) (*WalkResult, er
 	}
 	r.Covered = slices.Sorted(maps.Keys(covered))
 	r.Untaken = untakenByWalks(bounds, covered)
-	for _, action := range expected(bounds) {
-		r.Actions++
-		if !covered[action] {
-			r.Missing = append(r.Missing, action)
-		}
-	}
+	r.Actions, r.Missing = missing(bounds, covered)
 	return r, nil
 }
 

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,11 +22,7 @@ func (d *driver) handOver(p sim.Packet) {
 func (d *driver) divergence(e traces.Event, model []traces.ReplicaState, wrong string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "step %d (line %d): %s\n", e.Step, e.Line(), traces.Describe(e))
-	inHand := d.inHand
-	if inHand == "" {
-		inHand = "no message"
-	}
-	fmt.Fprintf(&text, "in hand: %s\n%s\n", inHand, wrong)
+	fmt.Fprintf(&text, "in hand: %s\n%s\n", cmp.Or(d.inHand, "no message"), wrong)
 	shown := false
 	show := func(r int) {
 		shown = true

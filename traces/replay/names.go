@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -41,9 +42,7 @@ func (n names) project(s vsr.State) traces.ReplicaState {
 		}
 		out.HeadChecksum = name
 	}
-	for _, op := range s.Hollow {
-		out.Hollow = append(out.Hollow, uint64(op))
-	}
+	out.Hollow = lists.Map(s.Hollow, func(op wire.Op) uint64 { return uint64(op) })
 	if s.PipelineFirst > 0 {
 		out.Pipeline = []uint64{uint64(s.PipelineFirst), uint64(s.PipelineLast)}
 	}

@@ -2,10 +2,10 @@ package replay
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -129,11 +129,7 @@ func (d *driver) follow(t *traces.Trace, report *Report) *Refusal {
 }
 
 func join(diffs []traces.FieldDiff) string {
-	var texts []string
-	for _, d := range diffs {
-		texts = append(texts, d.String())
-	}
-	return strings.Join(texts, ", ")
+	return lists.Join(diffs, ", ", traces.FieldDiff.String)
 }
 
 // settleRounds bounds how long the cores may take to catch up, in ticks of each replica.

@@ -17,29 +17,29 @@ import (
 var clusterCommands = map[string]func(s *stage, c command) error{
 	"cluster":    (*stage).start,
 	"request":    (*stage).request,
-	"read":       (*stage).read,
+	"read":       atRunning((*stage).read),
 	"drop":       (*stage).drop,
 	"delay":      (*stage).delay,
-	"duplicate":  (*stage).duplicate,
+	"duplicate":  (*stage).delay,
 	"deliver":    (*stage).deliver,
 	"heal":       func(s *stage, _ command) error { s.drops = nil; return nil },
-	"hold":       (*stage).hold,
-	"release":    (*stage).release,
+	"hold":       atReplica((*stage).hold),
+	"release":    atReplica((*stage).release),
 	"settle":     func(s *stage, _ command) error { return s.settle() },
 	"step":       (*stage).step,
 	"receive":    (*stage).receive,
 	"lose":       (*stage).lose,
 	"cut":        (*stage).link,
 	"mend":       (*stage).link,
-	"timeout":    (*stage).timeout,
+	"timeout":    atRunning((*stage).timeout),
 	"tick":       (*stage).tick,
-	"leave":      (*stage).leave,
-	"elect":      (*stage).elect,
-	"crash":      (*stage).crash,
-	"restart":    (*stage).restart,
-	"wipe":       (*stage).wipe,
-	"rot":        (*stage).rot,
-	"checkpoint": (*stage).checkpoint,
+	"leave":      atRunning((*stage).leave),
+	"elect":      atRunning((*stage).elect),
+	"crash":      atRunning((*stage).crash),
+	"restart":    atReplica((*stage).restart),
+	"wipe":       atReplica((*stage).wipe),
+	"rot":        atReplica((*stage).rot),
+	"checkpoint": atRunning((*stage).checkpoint),
 	"state":      func(s *stage, _ command) error { s.state(); return nil },
 	"check":      (*stage).check,
 }
@@ -82,12 +82,28 @@ func (c command) number(key string, otherwise int) (int, error) {
 	return n, nil
 }
 
-// replica returns the replica that the command's first argument names.
-func (s *stage) replica(c command) (int, error) {
-	if len(c.args) == 0 {
-		return 0, fmt.Errorf("%s: expected a replica, r0 to r%d", c.name, s.cluster.Replicas()-1)
+// atReplica makes the handler of a command whose first argument names a replica.
+func atReplica(handle func(s *stage, c command, r int) error) func(*stage, command) error {
+	return func(s *stage, c command) error {
+		if len(c.args) == 0 {
+			return fmt.Errorf("%s: expected a replica, r0 to r%d", c.name, s.cluster.Replicas()-1)
+		}
+		r, err := s.parseReplica(c.args[0].key)
+		if err != nil {
+			return err
+		}
+		return handle(s, c, r)
 	}
-	return s.parseReplica(c.args[0].key)
+}
+
+// atRunning is atReplica for a command that needs the replica to be up.
+func atRunning(handle func(s *stage, c command, r int) error) func(*stage, command) error {
+	return atReplica(func(s *stage, c command, r int) error {
+		if !s.cluster.Up(r) {
+			return fmt.Errorf("%s r%d: it is down", c.name, r)
+		}
+		return handle(s, c, r)
+	})
 }
 
 func (s *stage) parseReplica(text string) (int, error) {
@@ -172,14 +188,7 @@ func (s *stage) tickAll(n int) error {
 	return nil
 }
 
-func (s *stage) leave(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("leave r%d: it is down", r)
-	}
+func (s *stage) leave(_ command, r int) error {
 	s.cluster.Input(r, vsr.LeaveView{})
 	return s.settle()
 }
@@ -187,14 +196,7 @@ func (s *stage) leave(c command) error {
 // electTicks bounds a view change that runs without losses: vote, merge, repair, start.
 const electTicks = 100
 
-func (s *stage) elect(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("elect r%d: it is down", r)
-	}
+func (s *stage) elect(_ command, r int) error {
 	n := s.cluster.Replicas()
 	for range n {
 		s.cluster.Input(r, vsr.LeaveView{})
@@ -220,24 +222,13 @@ func (s *stage) elect(c command) error {
 	return nil
 }
 
-func (s *stage) crash(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("crash r%d: it is down", r)
-	}
+func (s *stage) crash(_ command, r int) error {
 	s.cluster.Crash(r, nil)
 	s.print("r%d crashed", r)
 	return nil
 }
 
-func (s *stage) restart(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
+func (s *stage) restart(_ command, r int) error {
 	return s.cluster.Restart(r)
 }
 

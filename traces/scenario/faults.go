@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // rule keeps packets for later.
@@ -22,11 +23,8 @@ func (s *stage) filter(c command) (filter, error) {
 		return filter{}, fmt.Errorf("%s: expected a command such as prepare, or any", c.name)
 	}
 	f := filter{command: c.args[0].key}
-	known := f.command == "any"
-	for _, command := range wire.Commands() {
-		known = known || command.String() == f.command
-	}
-	if !known {
+	names := lists.Map(wire.Commands(), wire.Command.String)
+	if f.command != "any" && !slices.Contains(names, f.command) {
 		return f, fmt.Errorf("%s %s: expected any or one of %v", c.name, f.command, wire.Commands())
 	}
 	var err error
@@ -52,15 +50,7 @@ func (s *stage) drop(c command) error {
 func (s *stage) delay(c command) error {
 	f, err := s.filter(c)
 	if err == nil {
-		s.rules = append(s.rules, rule{filter: f})
-	}
-	return err
-}
-
-func (s *stage) duplicate(c command) error {
-	f, err := s.filter(c)
-	if err == nil {
-		s.rules = append(s.rules, rule{filter: f, again: true})
+		s.rules = append(s.rules, rule{filter: f, again: c.name == "duplicate"})
 	}
 	return err
 }
@@ -100,11 +90,7 @@ func (s *stage) deliver(_ command) error {
 // parts are what of a replica can be held.
 var parts = []string{"machine", "disk", "reads"}
 
-func (s *stage) hold(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
+func (s *stage) hold(c command, r int) error {
 	what := parts[0]
 	if len(c.args) > 1 {
 		what = c.args[1].key
@@ -116,30 +102,21 @@ func (s *stage) hold(c command) error {
 	return nil
 }
 
-func (s *stage) release(c command) error {
-	r, err := s.replica(c)
+func (s *stage) release(_ command, r int) error {
 	for _, what := range parts {
 		delete(s.held, held{r, what})
 	}
-	return err
+	return nil
 }
 
-func (s *stage) wipe(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
+func (s *stage) wipe(_ command, r int) error {
 	s.cluster.Wipe(r)
 	s.damaged[r], s.replicas[r] = true, snapshot{Log: []entry{}}
 	s.print("r%d has an empty disk", r)
 	return nil
 }
 
-func (s *stage) rot(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
+func (s *stage) rot(c command, r int) error {
 	op, err := c.number("op", 0)
 	if err != nil {
 		return err
@@ -154,14 +131,7 @@ func (s *stage) rot(c command) error {
 
 // checkpoint has a replica take a checkpoint of what it has executed, which releases the log
 // below.
-func (s *stage) checkpoint(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("checkpoint r%d: it is down", r)
-	}
+func (s *stage) checkpoint(_ command, r int) error {
 	s.cluster.TakeCheckpoint(r)
 	return s.settle()
 }

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 const (
@@ -47,10 +47,8 @@ func (p PartitionPolicy) String() string {
 
 // ParsePartitionPolicy is the inverse of String.
 func ParsePartitionPolicy(name string) (PartitionPolicy, error) {
-	for p, known := range policyNames {
-		if p > 0 && known == name {
-			return PartitionPolicy(p), nil
-		}
+	if p := slices.Index(policyNames[:], name); p > 0 {
+		return PartitionPolicy(p), nil
 	}
 	return 0, fmt.Errorf("parse policy %q: expected one of %q", name, policyNames[1:])
 }
@@ -81,10 +79,8 @@ func (t Tear) String() string {
 
 // ParseTear is the inverse of String.
 func ParseTear(name string) (Tear, error) {
-	for t, known := range tearNames {
-		if t > 0 && known == name {
-			return Tear(t), nil
-		}
+	if t := slices.Index(tearNames[:], name); t > 0 {
+		return Tear(t), nil
 	}
 	return 0, fmt.Errorf("parse tear %q: expected one of %q", name, tearNames[1:])
 }
@@ -404,11 +400,8 @@ func (c *PartitionCluster) Elect(voters ...int) error {
 			winner = r
 		}
 	}
-	names := make([]string, len(voters))
-	for i, r := range voters {
-		names[i] = fmt.Sprintf("r%d", r)
-	}
-	c.note("r%d elected head=%d voters=%s", winner, c.head(winner), strings.Join(names, ","))
+	names := lists.Join(voters, ",", func(r int) string { return fmt.Sprintf("r%d", r) })
+	c.note("r%d elected head=%d voters=%s", winner, c.head(winner), names)
 	if err := c.install(winner); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 const (
@@ -80,13 +81,7 @@ func (l *partitionLog) head() wire.Op { return wire.Op(len(l.ids)) }
 
 // bodies counts the ops whose body is stored.
 func (l *partitionLog) bodies() int {
-	n := 0
-	for _, id := range l.ids {
-		if l.present[id] {
-			n++
-		}
-	}
-	return n
+	return len(lists.Filter(l.ids, func(id wire.PrepareID) bool { return l.present[id] }))
 }
 
 // read returns the body of an op of the log. The WAL may hold others: what a view change has

@@ -1,22 +1,13 @@
 package scenario
 
 import (
-	"fmt"
-
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // read asks a replica for the register that all requests write (R19).
-func (s *stage) read(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("read r%d: it is down", r)
-	}
+func (s *stage) read(c command, r int) error {
 	level := vsr.ReadLinearizable
 	if _, local := c.lookup("local"); local {
 		level = vsr.ReadLocal

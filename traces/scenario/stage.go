@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -141,12 +142,9 @@ func (s *stage) start(c command) error {
 	if err != nil {
 		return err
 	}
-	suffix, err := c.number("suffix", 0)
-	if err != nil {
-		return err
-	}
-	chunk, err := c.number("chunk", 1<<20)
-	if err != nil {
+	suffix, suffixErr := c.number("suffix", 0)
+	chunk, chunkErr := c.number("chunk", 1<<20)
+	if err := cmp.Or(suffixErr, chunkErr); err != nil {
 		return err
 	}
 	_, early := c.lookup("early_prepare")

@@ -193,14 +193,7 @@ func (s *stage) link(c command) error {
 
 // timeout makes a replica give up on its view. A primary and a recovering replica have no such
 // timer, so their clock alone runs until another timer fires.
-func (s *stage) timeout(c command) error {
-	r, err := s.replica(c)
-	if err != nil {
-		return err
-	}
-	if !s.cluster.Up(r) {
-		return fmt.Errorf("timeout r%d: it is down", r)
-	}
+func (s *stage) timeout(_ command, r int) error {
 	s.move = move{Kind: "timer", Replica: r}
 	if now := s.cluster.Core(r).Standing(); !now.Leads && now.Status != vsr.StatusRecovering {
 		s.cluster.Input(r, vsr.LeaveView{})

@@ -17,7 +17,7 @@ func Bool(b bool) string {
 }
 
 // Number returns the canonical text of a number.
-func Number[N ~uint8 | ~uint32 | ~int](n N) string { return strconv.Itoa(int(n)) }
+func Number[N ~uint8 | ~uint32 | ~int](n N) string { return strconv.FormatInt(int64(n), 10) }
 
 // Bits returns the canonical text of a set of numbers below 10, given as a bit mask.
 func Bits[M ~uint8 | ~uint16](set M) string {

@@ -166,7 +166,7 @@ func TestSeed004(t *testing.T) {
 			harm: func(t *testing.T, disk *memdisk.Disk) {
 				for _, name := range []string{fileA, fileB} {
 					content := load(t, disk, name)
-					content[atVersion]++
+					content[atVersion] = 99
 					content[atSum]++ // Another version, another checksum.
 					save(t, disk, name, content)
 				}
@@ -175,7 +175,7 @@ func TestSeed004(t *testing.T) {
 		"one slot of such a version: the other does not count either": {
 			harm: func(t *testing.T, disk *memdisk.Disk) {
 				content := load(t, disk, fileA)
-				content[atVersion]++
+				content[atVersion] = 99
 				content[atSum]++
 				save(t, disk, fileA, content)
 			}, unreadable: superblock.WhyOtherVersion,

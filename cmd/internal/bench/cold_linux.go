@@ -3,13 +3,12 @@
 package bench
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
-	"syscall"
-)
 
-// adviceNotNeeded is POSIX_FADV_DONTNEED.
-const adviceNotNeeded = 4
+	"golang.org/x/sys/unix"
+)
 
 // forgetPages empties the page cache of the flushed files in a directory, as far as the file
 // system can. It reports whether it knows how.
@@ -31,12 +30,5 @@ func forgetFile(name string) error {
 	if err != nil {
 		return err
 	}
-	_, _, code := syscall.Syscall6(syscall.SYS_FADVISE64, f.Fd(), 0, 0, adviceNotNeeded, 0, 0)
-	if err := f.Close(); err != nil {
-		return err
-	}
-	if code != 0 {
-		return code
-	}
-	return nil
+	return errors.Join(unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED), f.Close())
 }

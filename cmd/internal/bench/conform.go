@@ -36,19 +36,13 @@ func Conform() []runner.Job {
 }
 
 func benchConform(what string, options sim.Options) runner.Job {
-	job := runner.Job{
-		Name: "bench/conform-" + what, Engine: runner.EngineConform, Reproduce: "viewstamp bench conform",
-	}
-	job.Run = func(ctx context.Context) []runner.Check {
-		c := job.Empty()
-		c.Status = runner.Passed
+	return measureJob("conform", "conform-"+what, func(ctx context.Context, c *runner.Check) error {
 		text, err := recordText(options)
-		if err == nil {
-			err = measureConform(ctx, &c, text)
+		if err != nil {
+			return err
 		}
-		return []runner.Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		return measureConform(ctx, c, text)
+	})
 }
 
 // recordText is a recorded run as a file holds it.

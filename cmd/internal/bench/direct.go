@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -43,22 +42,14 @@ func benchDirect(ctx context.Context, below string, bytes int) (_ runner.Figures
 		return nil, err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(bare))
-	var cached, past []time.Duration
-	var gains []float64
-	for i := range walAppends {
-		c, cachedErr := bare.flush()
-		d, pastErr := direct.flush()
-		if err := errors.Join(cachedErr, pastErr, ctx.Err()); err != nil {
-			return nil, err
-		}
-		cached, past = append(cached, c), append(past, d)
-		if round := walAppends / walRounds; (i+1)%round == 0 {
-			gains = append(gains, float64(median(cached[len(cached)-round:]))/
-				float64(median(past[len(past)-round:])))
-		}
+	past, cached, gains, err := takeTurns(ctx, bare, func(int) (time.Duration, error) {
+		return direct.flush()
+	})
+	if err != nil {
+		return nil, err
 	}
 	return runner.Figures{
 		"known": 1, "direct_us_p50": micros(median(past)), "bare_us_p50": micros(median(cached)),
-		"speed_of_bare": middle(gains),
+		"speed_of_bare": median(gains),
 	}, nil
 }

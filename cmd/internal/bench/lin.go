@@ -27,7 +27,6 @@ const (
 	sharedLin, sharedLinClients            = 10_000, 8
 	sharedPolls, sharedPollsClients        = 300, 3
 	bytesMiB                               = 1 << 20
-	reproduceBenchLin                      = "viewstamp bench lin"
 	unknownShare                           = 0.01
 	benchSeed                       uint64 = 1
 )
@@ -36,29 +35,28 @@ const (
 // 1% of them pending, from memory and from files; and smaller histories both with and without
 // Porcupine's search. A job fails only on a wrong verdict.
 func Lin() []runner.Job {
-	var jobs []runner.Job
-	for _, model := range []lin.Model{lin.Register, lin.Partition} {
-		jobs = append(jobs, benchLong(model))
+	return []runner.Job{
+		benchLong(lin.Register), benchLong(lin.Partition),
+		benchShared(lin.Register), benchShared(lin.Partition),
+		benchFile(lin.FormatJepsenEDN, longLin), benchFile(lin.FormatJSONL, longLin),
 	}
-	for _, model := range []lin.Model{lin.Register, lin.Partition} {
-		jobs = append(jobs, benchShared(model))
-	}
-	return append(jobs, benchFile(lin.FormatJepsenEDN, longLin), benchFile(lin.FormatJSONL, longLin))
 }
 
-func benchLinJob(name string, measure func(context.Context, *runner.Check) error) runner.Job {
-	job := runner.Job{Name: "bench/" + name, Engine: runner.EngineLin, Reproduce: reproduceBenchLin}
-	job.Run = func(ctx context.Context) []runner.Check {
-		c := job.Empty()
+// measureJob returns a job of "viewstamp bench ENGINE" that passes unless measure fails it.
+func measureJob(
+	engine, name string, measure func(context.Context, *runner.Check) error,
+) runner.Job {
+	reproduce := "viewstamp bench " + engine
+	return runner.NewJob("bench/"+name, engine, reproduce, func(
+		ctx context.Context, c *runner.Check,
+	) error {
 		c.Status = runner.Passed
-		err := measure(ctx, &c)
-		return []runner.Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		return measure(ctx, c)
+	})
 }
 
 func benchLong(model lin.Model) runner.Job {
-	return benchLinJob("lin-"+string(model), func(ctx context.Context, c *runner.Check) error {
+	return measureJob("lin", "lin-"+string(model), func(ctx context.Context, c *runner.Check) error {
 		h, err := benchHistory(model, longLin, longLinClients)
 		if err != nil {
 			return err
@@ -80,7 +78,7 @@ func benchLong(model lin.Model) runner.Job {
 
 func benchShared(model lin.Model) runner.Job {
 	name := "lin-" + string(model) + "-ratio"
-	return benchLinJob(name, func(ctx context.Context, c *runner.Check) error {
+	return measureJob("lin", name, func(ctx context.Context, c *runner.Check) error {
 		size, clients := sharedLin, sharedLinClients
 		if model == lin.Partition {
 			size, clients = sharedPolls, sharedPollsClients

@@ -22,7 +22,8 @@ const FigureReadingShare = "reading_share"
 
 // benchFile measures reading and checking a register history, as "viewstamp lin check" does.
 func benchFile(format lin.Format, operations int) runner.Job {
-	return benchLinJob("lin-"+string(format), func(ctx context.Context, c *runner.Check) (err error) {
+	name := "lin-" + string(format)
+	return measureJob("lin", name, func(ctx context.Context, c *runner.Check) (err error) {
 		dir, err := os.MkdirTemp("", "viewstamp-bench-")
 		if err != nil {
 			return fmt.Errorf("make a folder for the history: %w", err)

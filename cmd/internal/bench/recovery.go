@@ -65,8 +65,8 @@ func benchRecovery(ctx context.Context, below string, bytes int) (f runner.Figur
 			figures["cold"] = 1
 		}
 	}
-	figures["mib_per_second"] = middle(rates)
-	figures["reading_mib_per_second"] = middle(readingRates)
+	figures["mib_per_second"] = median(rates)
+	figures["reading_mib_per_second"] = median(readingRates)
 	addShare(figures, ratios, recoveryShare)
 	return figures, nil
 }

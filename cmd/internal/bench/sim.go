@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim"
@@ -33,7 +32,6 @@ const (
 	// without faults.
 	benchSimSeeds, benchCalmSeeds = 200, 4
 	benchCalmTicks                = 4000
-	reproduceBenchSim             = "viewstamp bench sim"
 )
 
 // Sim are the jobs that measure the simulators, of cores alone and of whole nodes: at three
@@ -42,83 +40,55 @@ const (
 // goal is met. They need the machine to themselves.
 func Sim() []runner.Job {
 	return []runner.Job{
-		benchSimJob("sim-cores", benchCalmGoal, benchCores(sim.Options{
+		benchCores("sim-cores", benchCalmGoal, benchCalmSeeds, sim.Options{
 			Replicas: 3, Clients: 64, Faults: sim.FaultsNone, Ticks: benchCalmTicks,
-		}, benchCalmSeeds)),
-		benchSimJob("sim-cores-swarm", benchSwarmGoal,
-			benchCores(sim.Options{Faults: sim.FaultsSwarm}, benchSimSeeds)),
-		benchSimJob("sim-nodes", benchCalmGoal, benchNodes(nodes.Options{
+		}),
+		benchCores("sim-cores-swarm", benchSwarmGoal, benchSimSeeds, sim.Options{Faults: sim.FaultsSwarm}),
+		benchNodes("sim-nodes", benchCalmGoal, benchCalmSeeds, nodes.Options{
 			Replicas: 3, Groups: 2, Clients: 256, Calm: true, Writes: true, Ticks: benchCalmTicks,
-		}, benchCalmSeeds)),
-		benchSimJob("sim-nodes-register", benchCalmGoal, benchNodes(nodes.Options{
+		}),
+		benchNodes("sim-nodes-register", benchCalmGoal, benchCalmSeeds, nodes.Options{
 			Replicas: 3, Groups: 1, Clients: 256, Calm: true, Writes: true, Ticks: benchCalmTicks,
 			Workload: "register",
-		}, benchCalmSeeds)),
-		benchSimJob("sim-nodes-swarm", benchSwarmGoal, benchNodes(nodes.Options{}, benchSimSeeds)),
+		}),
+		benchNodes("sim-nodes-swarm", benchSwarmGoal, benchSimSeeds, nodes.Options{}),
 	}
 }
 
-// simulated is what some runs came to.
-type simulated struct {
-	ticks, requests, ops, leftOut int
-	failure                       string
-}
-
+// benchSimJob measures a swarm. requests names its figure that counts the clients' requests.
 func benchSimJob(
-	name string, goal float64, run func(context.Context) (simulated, error),
+	name string, goal float64, requests string, leftOut int,
+	run func(context.Context) (*seeds.Swarm, error),
 ) runner.Job {
-	job := runner.Job{Name: "bench/" + name, Engine: runner.EngineSim, Reproduce: reproduceBenchSim}
-	job.Run = func(ctx context.Context) []runner.Check {
-		c := job.Empty()
-		c.Status = runner.Passed
+	return measureJob("sim", name, func(ctx context.Context, c *runner.Check) error {
 		before := cpuSeconds()
-		done, err := run(ctx)
+		r, err := run(ctx)
 		cpu := cpuSeconds() - before
-		if err == nil && done.failure != "" {
-			c.Fail("%s", done.failure)
+		if err != nil {
+			return err
 		}
-		speed := perSecond(done.requests, cpu)
-		c.Figures[runner.FigureTicks], c.Figures[runner.FigureOperations] = float64(done.ticks),
-			float64(done.requests)
-		c.Figures[FigureTicksPerCPUSecond] = perSecond(done.ticks, cpu)
-		c.Figures[FigureCommittedPerCPUSecond] = speed
-		c.Figures[FigureOpsPerCPUSecond] = perSecond(done.ops, cpu)
-		c.Figures[FigureChecksLeftOut] = float64(done.leftOut)
-		c.Figures["goal"], c.Figures["goal_met"] = goal, 0
-		if speed >= goal {
-			c.Figures["goal_met"] = 1
+		if len(r.Failures) > 0 {
+			c.Fail("seed %d: %s", r.Failures[0].Seed, r.Failures[0].Failure)
 		}
-		return []runner.Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		c.Figures = runner.Figures{
+			runner.FigureTicks:          float64(r.Figures["ticks"]),
+			runner.FigureOperations:     float64(r.Figures[requests]),
+			FigureTicksPerCPUSecond:     perSecond(r.Figures["ticks"], cpu),
+			FigureCommittedPerCPUSecond: perSecond(r.Figures[requests], cpu),
+			FigureOpsPerCPUSecond:       perSecond(r.Figures["committed"], cpu),
+			FigureChecksLeftOut:         float64(leftOut),
+		}
+		addGoal(c.Figures, FigureCommittedPerCPUSecond, goal)
+		return nil
+	})
 }
 
-func benchCores(options sim.Options, n uint64) func(context.Context) (simulated, error) {
-	return func(ctx context.Context) (simulated, error) {
-		r, err := sim.Swarm(ctx, 1, n, options, nil)
-		return sumOf(r, "operations", err)
-	}
+func benchCores(name string, goal float64, n uint64, o sim.Options) runner.Job {
+	run := func(ctx context.Context) (*seeds.Swarm, error) { return sim.Swarm(ctx, 1, n, o, nil) }
+	return benchSimJob(name, goal, "operations", 0, run)
 }
 
-func benchNodes(options nodes.Options, n uint64) func(context.Context) (simulated, error) {
-	return func(ctx context.Context) (simulated, error) {
-		r, err := nodes.Swarm(ctx, 1, n, options, nil)
-		done, err := sumOf(r, "requests", err)
-		done.leftOut = len(options.LeavesOut())
-		return done, err
-	}
-}
-
-// sumOf reads a swarm's figures; requests is the name of the one that counts what clients asked.
-func sumOf(r *seeds.Swarm, requests string, err error) (simulated, error) {
-	if err != nil {
-		return simulated{}, err
-	}
-	done := simulated{
-		ticks: r.Figures["ticks"], requests: r.Figures[requests], ops: r.Figures["committed"],
-	}
-	if len(r.Failures) > 0 {
-		done.failure = fmt.Sprintf("seed %d: %s", r.Failures[0].Seed, r.Failures[0].Failure)
-	}
-	return done, nil
+func benchNodes(name string, goal float64, n uint64, o nodes.Options) runner.Job {
+	run := func(ctx context.Context) (*seeds.Swarm, error) { return nodes.Swarm(ctx, 1, n, o, nil) }
+	return benchSimJob(name, goal, "requests", len(o.LeavesOut()), run)
 }

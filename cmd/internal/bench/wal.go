@@ -1,10 +1,10 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -40,8 +40,17 @@ const (
 func WAL(below string, appenders, bytes int) runner.Job {
 	return benchJob(fmt.Sprintf("bench/wal-%d-%d", bytes, appenders), func(
 		ctx context.Context,
-	) (runner.Figures, error) {
-		return benchWAL(ctx, below, appenders, bytes)
+	) (_ runner.Figures, err error) {
+		b, err := newWALBench(below, appenders, bytes)
+		if err != nil {
+			return nil, err
+		}
+		defer multierr.AppendInvoke(&err, multierr.Close(b))
+		b.standby.Go(b.work) // A worker stands by, as in a server.
+		if appenders > 1 {
+			return b.together(ctx)
+		}
+		return b.alternate(ctx)
 	})
 }
 
@@ -58,37 +67,20 @@ func benchJob(name string, measure func(context.Context) (runner.Figures, error)
 	}}
 }
 
-// middle is the median.
-func middle(all []float64) float64 {
-	sorted := slices.Sorted(slices.Values(all))
-	return sorted[len(sorted)/2]
-}
-
 // addShare adds a share of a bare operation's speed and whether it reaches the goal.
 func addShare(f runner.Figures, ratios []float64, goal float64) {
 	slices.Sort(ratios)
-	f["share_of_bare"] = middle(ratios)
+	f["share_of_bare"] = median(ratios)
 	f["share_low"], f["share_high"] = ratios[len(ratios)/10], ratios[len(ratios)-1-len(ratios)/10]
-	f["goal"] = goal
-	f["goal_met"] = 0
-	if f["share_of_bare"] >= goal {
-		f["goal_met"] = 1
-	}
+	addGoal(f, "share_of_bare", goal)
 }
 
-func benchWAL(
-	ctx context.Context, below string, appenders, bytes int,
-) (f runner.Figures, err error) {
-	b, err := newWALBench(below, appenders, bytes)
-	if err != nil {
-		return nil, err
+// addGoal adds the goal for a figure and whether the figure reaches it.
+func addGoal(f runner.Figures, figure string, goal float64) {
+	f["goal"], f["goal_met"] = goal, 0
+	if f[figure] >= goal {
+		f["goal_met"] = 1
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(b))
-	b.start()
-	if appenders > 1 {
-		return b.together(ctx)
-	}
-	return b.alternate(ctx)
 }
 
 // newWALBench makes a log for so many appenders, each of a group of its own. Close it when done.
@@ -102,10 +94,7 @@ func newWALBench(below string, appenders, bytes int) (_ *walBench, err error) {
 			err = multierr.Append(err, b.Close())
 		}
 	}()
-	if b.root, err = os.MkdirTemp(below, "viewstamp-bench-"); err != nil {
-		return nil, err
-	}
-	if b.directory, err = storage.OpenDirectory(b.root); err != nil {
+	if b.directory, _, b.remove, err = benchDirectory(below); err != nil {
 		return nil, err
 	}
 	b.disk = &countingDisk{Disk: b.directory}
@@ -133,7 +122,7 @@ func newWALBench(below string, appenders, bytes int) (_ *walBench, err error) {
 
 // walBench is a log and its appenders.
 type walBench struct {
-	root      string
+	remove    func() error // Closes and removes the directory.
 	directory *storage.Directory
 	disk      *countingDisk
 	storage   *replica.Storage
@@ -146,9 +135,6 @@ type walBench struct {
 	stop    chan struct{}
 }
 
-// start has a worker stand by, as in a process.
-func (b *walBench) start() { b.standby.Go(b.work) }
-
 // Close ends the goroutine that stands by and removes the log.
 func (b *walBench) Close() (err error) {
 	close(b.stop)
@@ -156,11 +142,8 @@ func (b *walBench) Close() (err error) {
 	if b.storage != nil {
 		multierr.AppendInvoke(&err, multierr.Close(b.storage))
 	}
-	if b.directory != nil {
-		multierr.AppendInvoke(&err, multierr.Close(b.directory))
-	}
-	if b.root != "" {
-		err = multierr.Append(err, os.RemoveAll(b.root))
+	if b.remove != nil {
+		err = multierr.Append(err, b.remove())
 	}
 	return err
 }
@@ -240,35 +223,41 @@ func (b *walBench) alternate(ctx context.Context) (_ runner.Figures, err error) 
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(bare))
 	b.disk.written.Store(0)
-	steps := []func(op wire.Op) (time.Duration, error){
-		func(op wire.Op) (time.Duration, error) { return b.append(0, op) },
-		func(wire.Op) (time.Duration, error) { return bare.flush() },
+	took, loop, shares, err := takeTurns(ctx, bare, func(turn int) (time.Duration, error) {
+		return b.append(0, wire.Op(turn))
+	})
+	if err != nil {
+		return nil, err
 	}
-	const log, loop = 0, 1
-	took := make([][]time.Duration, len(steps))
-	var shares []float64
-	for op := wire.Op(1); op <= walAppends; op++ {
-		for i, step := range steps {
-			d, err := step(op)
-			if err := errors.Join(err, ctx.Err()); err != nil {
-				return nil, err
-			}
-			took[i] = append(took[i], d)
-		}
-		if round := walAppends / walRounds; int(op)%round == 0 {
-			of := func(i int) float64 { return float64(median(took[i][len(took[i])-round:])) }
-			shares = append(shares, of(loop)/of(log))
-		}
-	}
-	figures := b.figures(took[log])
+	figures := b.figures(took)
 	addShare(figures, shares, walShare)
 	var busy time.Duration // Without the turns of the bare loop.
-	for _, d := range took[log] {
+	for _, d := range took {
 		busy += d
 	}
 	figures["per_second"] = float64(int(walAppends / busy.Seconds()))
-	figures["bare_us_p50"] = micros(median(took[loop]))
+	figures["bare_us_p50"] = micros(median(loop))
 	return figures, nil
+}
+
+// takeTurns alternates a write with the bare loop. It returns the times of both and, for each
+// round, the write's speed as a share of the loop's.
+func takeTurns(
+	ctx context.Context, bare *bareLoop, write func(turn int) (time.Duration, error),
+) (took, loop []time.Duration, shares []float64, err error) {
+	const round = walAppends / walRounds
+	for turn := 1; turn <= walAppends; turn++ {
+		w, writeErr := write(turn)
+		l, loopErr := bare.flush()
+		if err := errors.Join(writeErr, loopErr, ctx.Err()); err != nil {
+			return nil, nil, nil, err
+		}
+		took, loop = append(took, w), append(loop, l)
+		if from := turn - round; turn%round == 0 {
+			shares = append(shares, float64(median(loop[from:]))/float64(median(took[from:])))
+		}
+	}
+	return took, loop, shares, nil
 }
 
 // bareLoop overwrites a pre-zeroed file and flushes, with nothing else.
@@ -304,11 +293,8 @@ func (l *bareLoop) flush() (time.Duration, error) {
 // Close closes the file.
 func (l *bareLoop) Close() error { return l.file.Close() }
 
-// median is a duration's.
-func median(all []time.Duration) time.Duration {
-	sorted := slices.Sorted(slices.Values(all))
-	return sorted[len(sorted)/2]
-}
+// median returns the middle value.
+func median[T cmp.Ordered](all []T) T { return slices.Sorted(slices.Values(all))[len(all)/2] }
 
 func (b *walBench) together(ctx context.Context) (runner.Figures, error) {
 	appenders := len(b.appenders)

@@ -24,6 +24,17 @@ type Job struct {
 	Run func(ctx context.Context) []Check
 }
 
+// NewJob returns a job with one check. work fills in that check, and [Conclude] takes its error.
+func NewJob(name, engine, reproduce string, work func(context.Context, *Check) error) Job {
+	job := Job{Name: name, Engine: engine, Reproduce: reproduce}
+	job.Run = func(ctx context.Context) []Check {
+		c := job.Empty()
+		err := work(ctx, &c)
+		return []Check{Conclude(ctx, c, err)}
+	}
+	return job
+}
+
 // Section is jobs that are reported together.
 type Section struct {
 	// Name labels the section in a summary.

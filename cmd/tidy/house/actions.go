@@ -1,7 +1,9 @@
 package house
 
 import (
+	"cmp"
 	"go/ast"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -53,11 +55,10 @@ func checkActions(t *Tree, report report) {
 		if kind.module == "VSR" {
 			compareActions(report, file, actions, "traces", t.traceConstants(report))
 			compareActions(report, file, actions, "traces: Actions()", t.schemaActions())
-			for name, at := range t.typedConstants("impl/vsr", "Action", "Action") {
-				if !slices.Contains(actions, name) {
-					report(at.path, at.line, "%s is not an action of Next in %s", name, file)
-				}
-			}
+			// The core may lack an action, but must not have one of its own.
+			core := t.typedConstants("impl/vsr", "Action", "Action")
+			maps.DeleteFunc(core, func(name string, _ place) bool { return slices.Contains(actions, name) })
+			compareActions(report, file, nil, "impl/vsr", core)
 		}
 	}
 }
@@ -79,14 +80,10 @@ func compareActions(report report, file string, actions []string, where string, 
 // typedConstants returns the exported constants of that type, without their prefix.
 func (t *Tree) typedConstants(dir, typeName, prefix string) names {
 	found := names{}
-	p := t.golang.packages[dir]
-	if p == nil {
-		return found
-	}
-	for _, c := range t.golang.constants(p) {
+	for _, c := range t.golang.constants(dir) {
 		name, ok := strings.CutPrefix(c.name, prefix)
 		if ok && c.typeName == typeName && ast.IsExported(c.name) {
-			found[name] = place{c.path, c.line}
+			found[name] = c.place
 		}
 	}
 	return found
@@ -95,11 +92,7 @@ func (t *Tree) typedConstants(dir, typeName, prefix string) names {
 // traceConstants returns the actions that the trace format has a constant for.
 func (t *Tree) traceConstants(report report) names {
 	found := names{}
-	p := t.golang.packages["traces"]
-	if p == nil {
-		return found
-	}
-	for _, c := range t.golang.constants(p) {
+	for _, c := range t.golang.constants("traces") {
 		name, ok := strings.CutPrefix(c.name, "Action")
 		if !ok || name == "" {
 			continue
@@ -107,7 +100,7 @@ func (t *Tree) traceConstants(report report) names {
 		if c.text != name {
 			report(c.path, c.line, "%s is %q, expected %q", c.name, c.text, name)
 		}
-		found[name] = place{c.path, c.line}
+		found[name] = c.place
 	}
 	return found
 }
@@ -115,42 +108,27 @@ func (t *Tree) traceConstants(report report) names {
 // schemaActions returns what the function Actions of the trace format lists.
 func (t *Tree) schemaActions() names {
 	found := names{}
-	p := t.golang.packages["traces"]
-	if p == nil {
-		return found
-	}
 	values := map[string]string{}
-	for _, c := range t.golang.constants(p) {
+	for _, c := range t.golang.constants("traces") {
 		values[c.name] = c.text
 	}
-	for _, f := range p.files {
+	for _, f := range t.golang.sources("traces") {
 		for _, decl := range f.syntax.Decls {
 			function, ok := decl.(*ast.FuncDecl)
-			if !ok || f.isTest || function.Recv != nil || function.Name.Name != "Actions" {
+			if !ok || function.Recv != nil || function.Name.Name != "Actions" {
 				continue
 			}
-			for _, element := range listElements(function) {
-				name := stringLiteral(element)
-				if name == "" {
-					name = values[identName(element)]
+			for node := range ast.Preorder(function) {
+				if list, ok := node.(*ast.CompositeLit); ok {
+					for _, element := range list.Elts {
+						name := cmp.Or(stringLiteral(element), values[identName(element)])
+						found[name] = place{f.Path, t.golang.line(element)}
+					}
 				}
-				found[name] = place{f.Path, t.golang.line(element)}
 			}
 		}
 	}
 	return found
-}
-
-// listElements returns the elements of the composite literals in a function.
-func listElements(function *ast.FuncDecl) []ast.Expr {
-	var elements []ast.Expr
-	ast.Inspect(function, func(node ast.Node) bool {
-		if literal, ok := node.(*ast.CompositeLit); ok {
-			elements = append(elements, literal.Elts...)
-		}
-		return true
-	})
-	return elements
 }
 
 var (

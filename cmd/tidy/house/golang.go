@@ -1,11 +1,13 @@
 package house
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"go/parser"
 	"go/scanner"
 	"go/token"
+	"go/types"
 	"path"
 	"slices"
 	"strconv"
@@ -19,7 +21,7 @@ type goFile struct {
 	isTest bool
 }
 
-// goPackage is the Go files of one folder, tests included.
+// goPackage is the Go files of one folder, without tests.
 type goPackage struct {
 	dir   string
 	files []*goFile
@@ -30,13 +32,7 @@ type golang struct {
 	fileSet  *token.FileSet
 	files    []*goFile
 	packages map[string]*goPackage
-	errors   []syntaxError
-}
-
-type syntaxError struct {
-	path string
-	line int
-	text string
+	errors   []Finding
 }
 
 // isGoSource reports whether the Go tool would build the file in some package: those
@@ -68,102 +64,55 @@ func parseGo(files []*File) golang {
 		if g.packages[dir] == nil {
 			g.packages[dir] = &goPackage{dir: dir}
 		}
-		g.packages[dir].files = append(g.packages[dir].files, parsed)
+		if !parsed.isTest {
+			g.packages[dir].files = append(g.packages[dir].files, parsed)
+		}
 	}
 	return g
 }
 
-func locate(name string, err error) syntaxError {
+func locate(name string, err error) Finding {
 	if list := scanner.ErrorList(nil); errors.As(err, &list) && len(list) > 0 {
-		return syntaxError{name, list[0].Pos.Line, list[0].Msg}
+		return Finding{Path: name, Line: list[0].Pos.Line, Text: list[0].Msg}
 	}
-	return syntaxError{name, 1, err.Error()}
+	return Finding{Path: name, Line: 1, Text: err.Error()}
 }
 
 func checkSyntax(t *Tree, report report) {
 	for _, e := range t.golang.errors {
-		report(e.path, e.line, "%s", e.text)
+		report(e.Path, e.Line, "%s", e.Text)
 	}
-}
-
-// sortedPackages returns the packages by folder.
-func (g *golang) sortedPackages() []*goPackage {
-	packages := make([]*goPackage, 0, len(g.packages))
-	for _, p := range g.packages {
-		packages = append(packages, p)
-	}
-	slices.SortFunc(packages, func(a, b *goPackage) int { return strings.Compare(a.dir, b.dir) })
-	return packages
 }
 
 // line is where a node starts.
 func (g *golang) line(node ast.Node) int { return g.fileSet.Position(node.Pos()).Line }
-
-// isCommand reports whether the package is a main package.
-func (p *goPackage) isCommand() bool {
-	return slices.ContainsFunc(p.files, func(f *goFile) bool {
-		return !f.isTest && f.syntax.Name.Name == "main"
-	})
-}
 
 // symbols returns what the package declares outside of tests: functions, types,
 // constants and variables by name, methods as "Type.Name" and as "Name".
 func (p *goPackage) symbols() map[string]bool {
 	names := map[string]bool{}
 	for _, f := range p.files {
-		if f.isTest {
-			continue
-		}
-		for _, decl := range f.syntax.Decls {
-			switch decl := decl.(type) {
-			case *ast.FuncDecl:
-				names[decl.Name.Name] = true
-				if receiver := receiverName(decl); receiver != "" {
-					names[receiver+"."+decl.Name.Name] = true
+		ast.Inspect(f.syntax, func(node ast.Node) bool {
+			switch node := node.(type) {
+			case *ast.File, *ast.GenDecl:
+				return true
+			case *ast.TypeSpec:
+				names[node.Name.Name] = true
+			case *ast.ValueSpec:
+				for _, name := range node.Names {
+					names[name.Name] = true
 				}
-			case *ast.GenDecl:
-				for _, spec := range decl.Specs {
-					for _, name := range specNames(spec) {
-						names[name.Name] = true
-					}
+			case *ast.FuncDecl:
+				names[node.Name.Name] = true
+				if node.Recv.NumFields() > 0 {
+					receiver, _, _ := strings.Cut(types.ExprString(node.Recv.List[0].Type), "[")
+					names[strings.TrimPrefix(receiver, "*")+"."+node.Name.Name] = true
 				}
 			}
-		}
+			return false
+		})
 	}
 	return names
-}
-
-// specNames returns the identifiers that a spec declares; imports declare none.
-func specNames(spec ast.Spec) []*ast.Ident {
-	switch spec := spec.(type) {
-	case *ast.TypeSpec:
-		return []*ast.Ident{spec.Name}
-	case *ast.ValueSpec:
-		return spec.Names
-	}
-	return nil
-}
-
-// receiverName is the receiver's type without pointer and type parameters.
-func receiverName(decl *ast.FuncDecl) string {
-	if decl.Recv == nil || len(decl.Recv.List) == 0 {
-		return ""
-	}
-	expr := decl.Recv.List[0].Type
-	for {
-		switch e := expr.(type) {
-		case *ast.StarExpr:
-			expr = e.X
-		case *ast.IndexExpr:
-			expr = e.X
-		case *ast.IndexListExpr:
-			expr = e.X
-		case *ast.Ident:
-			return e.Name
-		default:
-			return ""
-		}
-	}
 }
 
 // constant is one constant of a package.
@@ -174,18 +123,21 @@ type constant struct {
 	typeName string
 	// text is the value of a constant that is a string literal.
 	text string
-	path string
-	line int
+	place
 }
 
-// constants returns the package's constants outside of tests, in the order of the
-// text.
-func (g *golang) constants(p *goPackage) []constant {
+// sources returns the files of a folder's package; none if there is no such package.
+func (g *golang) sources(dir string) []*goFile {
+	return cmp.Or(g.packages[dir], &goPackage{}).files
+}
+
+// constants returns the constants of a folder's package, in the order of the text.
+func (g *golang) constants(dir string) []constant {
 	var found []constant
-	for _, f := range p.files {
+	for _, f := range g.sources(dir) {
 		for _, decl := range f.syntax.Decls {
 			block, ok := decl.(*ast.GenDecl)
-			if !ok || block.Tok != token.CONST || f.isTest {
+			if !ok || block.Tok != token.CONST {
 				continue
 			}
 			typeName := ""
@@ -195,9 +147,7 @@ func (g *golang) constants(p *goPackage) []constant {
 					typeName = identName(value.Type)
 				}
 				for i, name := range value.Names {
-					c := constant{
-						name: name.Name, typeName: typeName, path: f.Path, line: g.line(name),
-					}
+					c := constant{name: name.Name, typeName: typeName, place: place{f.Path, g.line(name)}}
 					if i < len(value.Values) {
 						c.text = stringLiteral(value.Values[i])
 					}

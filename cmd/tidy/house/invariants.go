@@ -2,6 +2,7 @@ package house
 
 import (
 	"encoding/json"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -54,9 +55,7 @@ func checkInvariants(t *Tree, report report) {
 		}
 		var mutants []string
 		for _, part := range closure {
-			for name := range part.mutants() {
-				mutants = append(mutants, name)
-			}
+			mutants = slices.AppendSeq(mutants, maps.Keys(part.mutants()))
 		}
 		checked := checkedNames(cfgs)
 		if len(checked) == 0 {

@@ -11,30 +11,24 @@ import (
 // orderedFolders are the folders whose results must not depend on the order of a map.
 var orderedFolders = []string{"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "model"}
 
-var (
-	mapOrderExcuse = regexp.MustCompile(`//nolint:maporder // \S`)
-	mapOrderBare   = regexp.MustCompile(`//nolint:maporder`)
-)
+var mapOrderExcuse = regexp.MustCompile(`//nolint:maporder // \S`)
 
 // checkMapOrder looks for two ways to let the order of a map in: a range over a map,
 // and an iterator over its keys or values that is not sorted at once.
 func checkMapOrder(t *Tree, report report) {
 	world := newTypeWorld(t)
-	for _, p := range t.golang.sortedPackages() {
+	for _, p := range t.golang.packages {
 		if !withinAny(p.dir, orderedFolders) {
 			continue
 		}
 		info := world.check(p)
 		for _, f := range p.files {
-			if f.isTest {
-				continue
-			}
 			lines := f.lines()
 			for _, place := range mapIterations(f.syntax, info) {
 				line := t.golang.line(place.node)
 				switch text := lines[line-1]; {
 				case mapOrderExcuse.MatchString(text):
-				case mapOrderBare.MatchString(text):
+				case strings.Contains(text, "//nolint:maporder"):
 					report(f.Path, line, "the nolint directive has no reason, expected "+
 						"//nolint:maporder // why the order cannot be seen")
 				default:
@@ -117,31 +111,17 @@ func callee(call *ast.CallExpr, pkg string) string {
 // isMap reports whether a range over the type goes over a map. The core type of a
 // type parameter counts.
 func isMap(t types.Type) bool {
-	if t == nil {
+	switch t := t.(type) {
+	case nil:
 		return false
-	}
-	if pointer, ok := t.(*types.TypeParam); ok {
-		constraint, _ := pointer.Constraint().Underlying().(*types.Interface)
-		return constraint != nil && embedsMap(constraint)
+	case *types.TypeParam:
+		constraint, ok := t.Constraint().Underlying().(*types.Interface)
+		return ok && slices.ContainsFunc(slices.Collect(constraint.EmbeddedTypes()), isMap)
+	case *types.Union:
+		return slices.ContainsFunc(slices.Collect(t.Terms()), func(part *types.Term) bool {
+			return isMap(part.Type())
+		})
 	}
 	_, ok := t.Underlying().(*types.Map)
 	return ok
-}
-
-func embedsMap(constraint *types.Interface) bool {
-	for i := range constraint.NumEmbeddeds() {
-		switch embedded := constraint.EmbeddedType(i).(type) {
-		case *types.Union:
-			for j := range embedded.Len() {
-				if isMap(embedded.Term(j).Type()) {
-					return true
-				}
-			}
-		default:
-			if isMap(embedded) {
-				return true
-			}
-		}
-	}
-	return false
 }

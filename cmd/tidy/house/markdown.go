@@ -4,7 +4,6 @@ import (
 	"path"
 	"regexp"
 	"strings"
-	"unicode"
 )
 
 // prose returns the lines of a Markdown text with fenced code and code spans blanked,
@@ -35,6 +34,7 @@ var (
 	referenceLink = regexp.MustCompile(`^\s{0,3}\[[^\]]+\]:\s+<?(\S+?)>?\s*$`)
 	scheme        = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:`)
 	headingLine   = regexp.MustCompile(`^#{1,6}\s+(.*?)\s*#*$`)
+	notInAnchor   = regexp.MustCompile(`[^\pL\p{Nd}_ -]`)
 	linkText      = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
 )
 
@@ -90,16 +90,8 @@ func anchors(lines []string) map[string]bool {
 		if match == nil || fenced[i] == "" {
 			continue
 		}
-		var b strings.Builder
-		for _, r := range strings.ToLower(linkText.ReplaceAllString(match[1], "$1")) {
-			switch {
-			case unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' || r == '_':
-				b.WriteRune(r)
-			case r == ' ':
-				b.WriteByte('-')
-			}
-		}
-		found[b.String()] = true
+		text := strings.ToLower(linkText.ReplaceAllString(match[1], "$1"))
+		found[strings.ReplaceAll(notInAnchor.ReplaceAllString(text, ""), " ", "-")] = true
 	}
 	return found
 }

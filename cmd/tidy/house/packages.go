@@ -7,21 +7,13 @@ import (
 )
 
 func checkPackageDoc(t *Tree, report report) {
-	for _, p := range t.golang.sortedPackages() {
-		var sources []*goFile
-		for _, f := range p.files {
-			if !f.isTest {
-				sources = append(sources, f)
-			}
-		}
+	for _, p := range t.golang.packages {
+		sources := p.files
 		if len(sources) == 0 {
 			continue
 		}
-		if p.isCommand() {
-			documented := slices.ContainsFunc(sources, func(f *goFile) bool {
-				return f.syntax.Doc != nil
-			})
-			if !documented {
+		if slices.ContainsFunc(sources, func(f *goFile) bool { return f.syntax.Name.Name == "main" }) {
+			if !slices.ContainsFunc(sources, func(f *goFile) bool { return f.syntax.Doc != nil }) {
 				report(sources[0].Path, 1, "the command has no package comment, expected one: "+
 					"what it does, how it is called, its exit status")
 			}

@@ -45,58 +45,19 @@ type report func(path string, line int, format string, args ...any)
 // Rules returns all rules in the order in which they are applied.
 func Rules() []Rule {
 	return []Rule{
-		{
-			Name: "syntax", check: checkSyntax,
-			Expects: "every Go file parses",
-		},
-		{
-			Name: "columns", check: checkColumns,
-			Expects: "a line of TLA+ has at most 100 characters",
-		},
-		{
-			Name: "file-size", check: checkFileSize,
-			Expects: "a file has at most 100,000 bytes; go.sum is excepted",
-		},
-		{
-			Name: "package-doc", check: checkPackageDoc,
-			Expects: "every package says what it is, in doc.go unless it is a command",
-		},
-		{
-			Name: "words", check: checkWords,
-			Expects: "identifiers use the words of docs/reference/glossary.md",
-		},
-		{
-			Name: "map-order", check: checkMapOrder,
-			Expects: "nothing in model, impl/vsr and impl/sim depends on the order of a map",
-		},
-		{
-			Name: "actions", check: checkActions,
-			Expects: "spec, model, trace format and core name the same actions",
-		},
-		{
-			Name: "spec-pointers", check: checkSpecPointers,
-			Expects: "every action of the spec names Go code that exists",
-		},
-		{
-			Name: "invariants", check: checkInvariants,
-			Expects: "every invariant names a mutant that breaks it, or why none does",
-		},
-		{
-			Name: "mutants", check: checkMutants,
-			Expects: "every mutant has a cfg that switches it on",
-		},
-		{
-			Name: "trace-table", check: checkTraceTable,
-			Expects: tablePath + " has one row of existing names for every action",
-		},
-		{
-			Name: "links", check: checkLinks,
-			Expects: "relative links in Markdown resolve",
-		},
-		{
-			Name: "places", check: checkPlaces,
-			Expects: "no file names a machine-specific path or a package registry",
-		},
+		{"syntax", "every Go file parses", checkSyntax},
+		{"columns", "a line of TLA+ has at most 100 characters", checkColumns},
+		{"file-size", "a file has at most 100,000 bytes; go.sum is excepted", checkFileSize},
+		{"package-doc", "every package says what it is, in doc.go unless it is a command", checkPackageDoc},
+		{"words", "identifiers use the words of docs/reference/glossary.md", checkWords},
+		{"map-order", "nothing in model, impl/vsr and impl/sim depends on the order of a map", checkMapOrder},
+		{"actions", "spec, model, trace format and core name the same actions", checkActions},
+		{"spec-pointers", "every action of the spec names Go code that exists", checkSpecPointers},
+		{"invariants", "every invariant names a mutant that breaks it, or why none does", checkInvariants},
+		{"mutants", "every mutant has a cfg that switches it on", checkMutants},
+		{"trace-table", tablePath + " has one row of existing names for every action", checkTraceTable},
+		{"links", "relative links in Markdown resolve", checkLinks},
+		{"places", "no file names a machine-specific path or a package registry", checkPlaces},
 	}
 }
 

@@ -1,6 +1,7 @@
 package house
 
 import (
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -17,7 +18,6 @@ type tlaModule struct {
 // definition is an operator that starts in the first column.
 type definition struct {
 	module *tlaModule
-	name   string
 	line   int
 }
 
@@ -65,23 +65,12 @@ func (t *Tree) closure(name string) []*tlaModule {
 	return found
 }
 
-// definitions returns the module's definitions in the order of the text.
-func (m *tlaModule) definitions() []definition {
-	var found []definition
-	for i, line := range m.text {
-		if match := definitionLine.FindStringSubmatch(line); match != nil {
-			found = append(found, definition{module: m, name: match[1], line: i + 1})
-		}
-	}
-	return found
-}
-
 // find returns the definition of that name in one of the modules.
 func find(modules []*tlaModule, name string) (definition, bool) {
 	for _, m := range modules {
-		for _, d := range m.definitions() {
-			if d.name == name {
-				return d, true
+		for i, line := range m.text {
+			if match := definitionLine.FindStringSubmatch(line); match != nil && match[1] == name {
+				return definition{module: m, line: i + 1}, true
 			}
 		}
 	}
@@ -154,9 +143,7 @@ func (m *tlaModule) mutants() map[string]int {
 func (t *Tree) allMutants() []string {
 	var names []string
 	for _, m := range t.modules() {
-		for name := range m.mutants() {
-			names = append(names, name)
-		}
+		names = slices.AppendSeq(names, maps.Keys(m.mutants()))
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -1,6 +1,7 @@
 package house
 
 import (
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -114,15 +115,12 @@ func splitCells(line string) []string {
 // checkRow looks up what a row names. For an action of VSR the model is model/vsr, the
 // core impl/vsr, and the action has its own name in traces; other modules have none.
 func (t *Tree) checkRow(report report, row tableRow, action string, inVSR bool) {
-	models := t.symbolsBelow("model")
+	below := ""
 	if inVSR {
-		models = t.symbolsBelow("model/vsr")
+		below = "/vsr"
 	}
+	models, cores := t.symbolsBelow("model"+below), t.symbolsBelow("impl"+below)
 	t.checkCell(report, row, "model function", func(name string) bool { return models[name] })
-	cores := t.symbolsBelow("impl")
-	if inVSR {
-		cores = t.symbolsBelow("impl/vsr")
-	}
 	t.checkCell(report, row, "core handler", func(name string) bool {
 		return cores[name] || t.file(path.Join("impl/vsr", name)) != nil
 	})
@@ -145,12 +143,9 @@ var letter = regexp.MustCompile(`\pL`)
 func (t *Tree) checkCell(report report, row tableRow, column string, known func(string) bool) {
 	cell := row.cells[column]
 	named := cellNames(cell)
-	if len(named) == 0 {
-		if !letter.MatchString(cell) {
-			report(tablePath, row.line, "the column %q names nothing, "+
-				"expected names or a dash and the reason", column)
-		}
-		return
+	if len(named) == 0 && !letter.MatchString(cell) {
+		report(tablePath, row.line, "the column %q names nothing, "+
+			"expected names or a dash and the reason", column)
 	}
 	for _, name := range named {
 		if !known(name) {
@@ -199,9 +194,7 @@ func (t *Tree) symbolsBelow(dir string) map[string]bool {
 	found := map[string]bool{}
 	for _, p := range t.golang.packages {
 		if within(p.dir, dir) {
-			for name := range p.symbols() {
-				found[name] = true
-			}
+			maps.Copy(found, p.symbols())
 		}
 	}
 	return found

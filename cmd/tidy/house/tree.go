@@ -1,7 +1,6 @@
 package house
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -129,15 +128,12 @@ func listFiles(root string) ([]string, error) {
 		git := exec.Command("git", "-C", root, "ls-files", "-z",
 			"--cached", "--others", "--exclude-standard")
 		if out, err := git.Output(); err == nil {
-			return splitNames(out), nil
+			names := strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
+			return slices.Compact(slices.Sorted(slices.Values(names))), nil
 		}
 	}
 	var names []string
-	err := filepath.WalkDir(root, func(full string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		name, err := filepath.Rel(root, full)
+	err := fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -145,7 +141,7 @@ func listFiles(root string) ([]string, error) {
 			return filepath.SkipDir
 		}
 		if !d.IsDir() {
-			names = append(names, filepath.ToSlash(name))
+			names = append(names, name)
 		}
 		return nil
 	})
@@ -154,17 +150,6 @@ func listFiles(root string) ([]string, error) {
 	}
 	slices.Sort(names)
 	return names, nil
-}
-
-func splitNames(out []byte) []string {
-	var names []string
-	for name := range bytes.SplitSeq(out, []byte{0}) {
-		if len(name) > 0 {
-			names = append(names, string(name))
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }
 
 // file returns the file of that path, nil if there is none.

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/types"
 	"path"
-	"regexp"
 	"strings"
 )
 
@@ -23,8 +22,6 @@ func newTypeWorld(t *Tree) *typeWorld {
 	}
 }
 
-var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
-
 // Import is [types.Importer].
 func (w *typeWorld) Import(imported string) (*types.Package, error) {
 	if known := w.packages[imported]; known != nil {
@@ -37,11 +34,7 @@ func (w *typeWorld) Import(imported string) (*types.Package, error) {
 			return w.packages[imported], nil
 		}
 	}
-	name := path.Base(imported)
-	if majorVersion.MatchString(name) {
-		name = path.Base(path.Dir(imported))
-	}
-	outside := types.NewPackage(imported, name)
+	outside := types.NewPackage(imported, path.Base(imported))
 	outside.MarkComplete()
 	w.packages[imported] = outside
 	return outside, nil
@@ -63,9 +56,7 @@ func (w *typeWorld) check(p *goPackage) *types.Info {
 	w.packages[name] = types.NewPackage(name, path.Base(name))
 	var sources []*ast.File
 	for _, f := range p.files {
-		if !f.isTest {
-			sources = append(sources, f.syntax)
-		}
+		sources = append(sources, f.syntax)
 	}
 	config := types.Config{Importer: w, FakeImportC: true, Error: func(error) {}}
 	checked, _ := config.Check(name, w.tree.golang.fileSet, sources, info)

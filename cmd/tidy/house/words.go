@@ -75,30 +75,16 @@ func bannedWord(name string, mutants []string) string {
 // splitWords returns the words of an identifier in camel or snake case, in lower
 // case: "DVCDropsHollow" and "dvc_drops_hollow" are dvc, drops, hollow.
 func splitWords(name string) []string {
-	var words []string
-	var word []rune
-	flush := func() {
-		if len(word) > 0 {
-			words = append(words, strings.ToLower(string(word)))
-			word = nil
-		}
-	}
+	var spaced []rune
 	runes := []rune(name)
 	for i, r := range runes {
-		if !unicode.IsLetter(r) {
-			flush()
-			continue
+		if unicode.IsUpper(r) && i > 0 &&
+			(!unicode.IsUpper(runes[i-1]) || i+1 < len(runes) && unicode.IsLower(runes[i+1])) {
+			spaced = append(spaced, ' ')
 		}
-		startsWord := unicode.IsUpper(r) && i > 0 &&
-			(!unicode.IsUpper(runes[i-1]) ||
-				i+1 < len(runes) && unicode.IsLower(runes[i+1]))
-		if startsWord {
-			flush()
-		}
-		word = append(word, r)
+		spaced = append(spaced, unicode.ToLower(r))
 	}
-	flush()
-	return words
+	return strings.FieldsFunc(string(spaced), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
 // declared returns the identifiers that a file declares: functions, types, constants,
@@ -112,7 +98,7 @@ func declared(file *ast.File) []*ast.Ident {
 			}
 		}
 	}
-	ast.Inspect(file, func(node ast.Node) bool {
+	for node := range ast.Preorder(file) {
 		switch node := node.(type) {
 		case *ast.FuncDecl:
 			found = append(found, node.Name)
@@ -137,7 +123,6 @@ func declared(file *ast.File) []*ast.Ident {
 				add(node.Key, node.Value)
 			}
 		}
-		return true
-	})
+	}
 	return found
 }

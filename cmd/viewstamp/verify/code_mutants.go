@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
@@ -104,22 +105,27 @@ func isOf(pattern string) func(mutants.Patch) bool {
 // Section tries each mutant that keep accepts, and sums up what became of them. It can be used
 // once: afterwards what was built is gone.
 func (m *CodeMutants) Section(keep func(mutants.Patch) bool) Section {
+	return m.section(m.without, m.Patches, keep, m.job)
+}
+
+// section runs job for each patch that keep accepts. sum names the check that sums them up, and is
+// the only check where no mutant can be built.
+func (m *CodeMutants) section(
+	sum Check, patches []mutants.Patch, keep func(mutants.Patch) bool, job func(mutants.Patch) Job,
+) Section {
+	whole := Job{Name: sum.Name, Engine: sum.Engine, Reproduce: sum.Reproduce}
 	if m.runner == nil {
-		job := Job{Name: codeMutants, Engine: EngineCore, Reproduce: m.without.Reproduce}
-		job.Run = func(context.Context) []Check { return []Check{m.without} }
-		return Section{Jobs: []Job{job}}
+		whole.Run = func(context.Context) []Check { return []Check{sum} }
+		return Section{Jobs: []Job{whole}}
 	}
 	var s Section
-	for _, p := range m.Patches {
+	for _, p := range patches {
 		if keep(p) {
-			s.Jobs = append(s.Jobs, m.job(p))
+			s.Jobs = append(s.Jobs, job(p))
 		}
 	}
 	s.Finish = func(_ context.Context, checks []Check) []Check {
-		sum := Check{
-			Name: codeMutants, Engine: EngineCore, Figures: Figures{},
-			Reproduce: m.without.Reproduce,
-		}
+		sum := whole.Empty()
 		m.sumUp(&sum, checks)
 		return append([]Check{sum}, checks...)
 	}
@@ -127,27 +133,27 @@ func (m *CodeMutants) Section(keep func(mutants.Patch) bool) Section {
 }
 
 func (m *CodeMutants) job(p mutants.Patch) Job {
-	job := Job{
-		Name: codeMutants + "/" + p.Name, Engine: EngineCore,
-		Reproduce: "viewstamp check --code-mutants --name " + p.Name,
-		Cost:      3,
-	}
-	job.Run = func(ctx context.Context) []Check {
-		v := m.runner.Try(ctx, p)
-		c := job.Empty()
-		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
-		switch v.Outcome {
-		case mutants.Caught:
-			c.Status = Passed
-		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
-			c.Fail("%s", v.Reason)
-			c.Detail = v.Output
-		case mutants.Ended:
-			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
-		}
-		return []Check{c}
-	}
+	name, reproduce := codeMutants+"/"+p.Name, "viewstamp check --code-mutants --name "+p.Name
+	job := runner.NewJob(name, EngineCore, reproduce, func(ctx context.Context, c *Check) error {
+		noteMutant(c, m.runner.Try(ctx, p), "")
+		return nil
+	})
+	job.Cost = 3
 	return job
+}
+
+// noteMutant records the verdict on a mutant. caught is the detail if a check caught it.
+func noteMutant(c *Check, v mutants.Verdict, caught string) {
+	c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
+	switch v.Outcome {
+	case mutants.Caught:
+		c.Status, c.Detail = Passed, caught
+	case mutants.Survived, mutants.Elsewhere, mutants.Broken:
+		c.Fail("%s", v.Reason)
+		c.Detail = v.Output
+	case mutants.Ended:
+		c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
+	}
 }
 
 // sumUp sums up the mutants and removes what was built.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
 
@@ -18,51 +19,46 @@ type Hunted func(name string, by mutants.Seeds, outcome mutants.Outcome)
 func (m *CodeMutants) SwarmSection(
 	keep func(mutants.Patch) bool, seeds uint64, hunted Hunted,
 ) Section {
-	reproduce := "viewstamp check --code-mutants --by-swarm"
-	if m.runner == nil {
-		without := m.without
-		without.Name, without.Engine, without.Reproduce = codeSwarm, EngineSim, reproduce
-		job := Job{Name: codeSwarm, Engine: EngineSim, Reproduce: reproduce}
-		job.Run = func(context.Context) []Check { return []Check{without} }
-		return Section{Jobs: []Job{job}}
-	}
-	var s Section
-	for _, p := range mutants.Hunted(m.Patches) {
-		if keep(p) {
-			s.Jobs = append(s.Jobs, m.hunt(p, seeds, hunted))
-		}
-	}
-	s.Finish = func(_ context.Context, checks []Check) []Check {
-		sum := Check{Name: codeSwarm, Engine: EngineSim, Figures: Figures{}, Reproduce: reproduce}
-		m.sumUp(&sum, checks)
-		return append([]Check{sum}, checks...)
-	}
-	return s
+	sum := m.without
+	sum.Name, sum.Engine = codeSwarm, EngineSim
+	sum.Reproduce = "viewstamp check --code-mutants --by-swarm"
+	return m.section(sum, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) Job {
+		name, reproduce := codeSwarm+"/"+p.Name, sum.Reproduce+" --name "+p.Name
+		return runner.NewJob(name, EngineSim, reproduce, func(ctx context.Context, c *Check) error {
+			v, by := m.runner.Hunt(ctx, p, seeds)
+			hunted(p.Name, by, v.Outcome)
+			c.Figures[FigureSeeds] = float64(by.Ran)
+			noteMutant(c, v, fmt.Sprintf("seed %d of %s: %s\n", by.Seed, by.Simulator, by.Failure))
+			return nil
+		})
+	})
 }
 
-// hunt is the job of one mutant.
-func (m *CodeMutants) hunt(p mutants.Patch, seeds uint64, hunted Hunted) Job {
-	job := Job{
-		Name: codeSwarm + "/" + p.Name, Engine: EngineSim,
-		Reproduce: fmt.Sprintf("viewstamp check --code-mutants --by-swarm --name %s", p.Name),
+// FigureFailed counts the seeds that fail with a mutant.
+const FigureFailed = "failed_seeds"
+
+// RateSection runs all the seeds from 1 to seeds with each mutant that keep accepts, and says how
+// many of them fail. Without the mutant none may. It can be used once.
+func (m *CodeMutants) RateSection(keep func(mutants.Patch) bool, seeds uint64) Section {
+	if m.runner == nil {
+		return m.SwarmSection(keep, seeds, nil) // which says why it is skipped
 	}
-	job.Run = func(ctx context.Context) []Check {
-		v, by := m.runner.Hunt(ctx, p, seeds)
-		hunted(p.Name, by, v.Outcome)
-		c := job.Empty()
-		c.Figures[FigureSeeds] = float64(by.Ran)
-		c.Figures[FigureCPUSeconds] = float64(v.CPU.Milliseconds()) / 1000
-		switch v.Outcome {
-		case mutants.Caught:
-			c.Status = Passed
-			c.Detail = fmt.Sprintf("seed %d of %s: %s\n", by.Seed, by.Simulator, by.Failure)
-		case mutants.Ended:
-			c.Status, c.Reason, c.Detail = Undecided, OneLine(v.Reason), v.Output
-		case mutants.Survived, mutants.Elsewhere, mutants.Broken:
-			c.Fail("%s", v.Reason)
-			c.Detail = v.Output
+	s := m.section(m.without, mutants.Hunted(m.Patches), keep, func(p mutants.Patch) Job {
+		name, reproduce := "mutants/rate/"+p.Name, fmt.Sprintf(
+			"viewstamp check --code-mutants --by-swarm --rate --name %s --seeds %d", p.Name, seeds)
+		return runner.NewJob(name, EngineSim, reproduce, func(ctx context.Context, c *Check) error {
+			v, by := m.runner.Rate(ctx, p, seeds)
+			c.Figures[FigureSeeds], c.Figures[FigureFailed] = float64(by.Ran), float64(by.Failed)
+			noteMutant(c, v, fmt.Sprintf("%d of %d seeds fail with it, none without; the first is %d of "+
+				"%s: %s\n", by.Failed, by.Ran, by.Seed, by.Simulator, by.Failure))
+			return nil
+		})
+	})
+	s.Finish = func(_ context.Context, checks []Check) []Check { // Rates have no sum.
+		if err := m.runner.Close(); err != nil && len(checks) > 0 {
+			checks[0].Fail("%v", err)
 		}
-		return []Check{c}
+		return checks
 	}
-	return job
+	return s
 }

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
@@ -30,16 +28,10 @@ func Controls(recorded, mutationsEach int, defectSeeds uint64) []Job {
 		controlDefects(defectSeeds))
 }
 
-func controlJob(name, engine string) Job {
-	return Job{Name: "controls/" + name, Engine: engine, Reproduce: "viewstamp verify"}
-}
-
 // controlRecorded makes one kind of mutation at several places of each of some recorded
 // traces. Each must be rejected, at the right line.
 func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) Job {
-	job := controlJob(name, EngineConform)
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("controls/"+name, EngineConform, func(ctx context.Context, c *Check) error {
 		var err error
 		for seed := uint64(1); seed <= uint64(recorded) && c.Status == "" && err == nil; seed++ {
 			t, _, recordErr := Record(recordOptions(seed))
@@ -48,19 +40,12 @@ func controlRecorded(name string, mutate tamper.Mutator, recorded, each int) Job
 				break
 			}
 			c.Figures[FigureTraces]++
-			controlTrace(&c, t, mutate, rand.New(rand.NewPCG(seed, uint64(len(name)))), each)
+			controlTrace(c, t, mutate, rand.New(rand.NewPCG(seed, uint64(len(name)))), each)
 			err = ctx.Err()
 		}
-		switch {
-		case c.Status == Failed:
-		case c.Figures[FigureRejected] == 0:
-			c.FailVacuous("trace suitable for an injected violation")
-		default:
-			c.Status = Passed
-		}
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		passIfCounted(c, FigureRejected, "trace suitable for an injected violation")
+		return err
+	})
 }
 
 // controlTrace mutates one trace at random places, until each mutations were made or
@@ -77,38 +62,37 @@ func controlTrace(c *Check, t *traces.Trace, mutate tamper.Mutator, random *rand
 			continue
 		}
 		made++
-		if reason := tamper.Rejected(m); reason != "" {
-			c.Fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.First, m.What, reason)
-			c.Detail = c.Reason + "\n"
+		if !mustReject(c, t, m) {
 			return
 		}
-		c.Figures[FigureRejected]++
 	}
+}
+
+// mustReject counts a change of a recorded trace that the model rejects, and else fails the check.
+func mustReject(c *Check, t *traces.Trace, m tamper.Mutation) bool {
+	if reason := tamper.Rejected(m); reason != "" {
+		c.Fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.First, m.What, reason)
+		c.Detail = c.Reason + "\n"
+		return false
+	}
+	c.Figures[FigureRejected]++
+	return true
 }
 
 // controlReplay changes one field in each of some traces of the model: real cores must
 // refuse that very step.
 func controlReplay() Job {
-	job := controlJob("replay", EngineReplay)
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("controls/replay", EngineReplay, func(ctx context.Context, c *Check) error {
 		cfg, err := spec.Lookup("ci-111")
 		if err == nil {
 			err = EachWalk(cfg, 1, 2*tamper.FieldCount(), func(t *traces.Trace) error {
-				controlWalk(&c, t)
+				controlWalk(c, t)
 				return ctx.Err()
 			})
 		}
-		switch {
-		case c.Status == Failed:
-		case c.Figures[FigureRefused] == 0:
-			c.FailVacuous("trace suitable for an injected violation")
-		default:
-			c.Status = Passed
-		}
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		passIfCounted(c, FigureRefused, "trace suitable for an injected violation")
+		return err
+	})
 }
 
 func controlWalk(c *Check, t *traces.Trace) {
@@ -136,21 +120,15 @@ func controlWalk(c *Check, t *traces.Trace) {
 
 // controlHistories checks histories with each of the violations that can be planted.
 func controlHistories() Job {
-	job := controlJob("histories", EngineLin)
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
-		for _, plant := range lin.Plants() {
-			if plant == lin.PlantNone {
-				continue
-			}
+	return planJob("controls/histories", EngineLin, func(ctx context.Context, c *Check) error {
+		for _, plant := range plantedKinds() {
 			for seed := uint64(1); seed <= plantedEach; seed++ {
-				checkGenerated(ctx, &c, generatedOptions(seed, plant))
+				checkGenerated(ctx, c, generatedOptions(seed, plant))
 			}
 		}
 		c.Figures[FigureRejected] = c.Figures[FigureHistories]
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
-	}
-	return job
+		return ctx.Err()
+	})
 }
 
 // plantedEach is how many histories the control makes for each kind of violation.
@@ -158,14 +136,12 @@ const plantedEach = 20
 
 // controlDefects switches on each built-in defect of the core in turn. Some check must notice it.
 func controlDefects(seedsMax uint64) Job {
-	job := controlJob("defects", EngineSim)
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("controls/defects", EngineSim, func(ctx context.Context, c *Check) error {
 		c.Status = Passed
 		names := vsr.DefectNames()
 		c.Figures[check.FigureMutants] = float64(len(names))
 		for _, name := range names {
-			by, err := catchDefect(ctx, &c, name, seedsMax)
+			by, err := catchDefect(ctx, c, name, seedsMax)
 			switch {
 			case ctx.Err() != nil:
 			case err != nil:
@@ -177,9 +153,8 @@ func controlDefects(seedsMax uint64) Job {
 				c.Detail += fmt.Sprintf("%-27s %s\n", name, by)
 			}
 		}
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
-	}
-	return job
+		return ctx.Err()
+	})
 }
 
 // DefectNames lists the mutants of module VSR that are also built-in defects of the core.

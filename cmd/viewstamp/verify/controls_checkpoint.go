@@ -1,10 +1,10 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/traces"
@@ -25,9 +25,7 @@ const checkpointSeeds = 400
 // controlCheckpoints makes each of the changes in recorded runs with checkpoints, each times.
 // The model must reject each at its line.
 func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
-	job := controlJob("checkpoint", EngineConform)
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("controls/checkpoint", EngineConform, func(ctx context.Context, c *Check) error {
 		made := make([]int, len(changes))
 		var err error
 		short := func(n int) bool { return n < each }
@@ -38,7 +36,7 @@ func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
 				c.Fail("record a run of seed %d: %v", seed, recordErr)
 				break
 			}
-			spoilCheckpoints(&c, t, changes, made, each)
+			spoilCheckpoints(c, t, changes, made, each)
 			err = ctx.Err()
 		}
 		for i, n := range made {
@@ -47,12 +45,9 @@ func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
 					"violation")
 			}
 		}
-		if c.Status == "" {
-			c.Status = Passed
-		}
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		c.Status = cmp.Or(c.Status, Passed)
+		return err
+	})
 }
 
 // spoilCheckpoints makes the changes that one trace has an event for, once each.
@@ -72,13 +67,9 @@ func spoilCheckpoints(
 		}
 		made[i]++
 		used = true
-		m := tamper.ChangeEvent(t, at, change)
-		if reason := tamper.Rejected(m); reason != "" {
-			c.Fail("recorded run of seed %d, line %d, %s: %s", t.Header.Seed, m.First, m.What, reason)
-			c.Detail = c.Reason + "\n"
+		if !mustReject(c, t, tamper.ChangeEvent(t, at, change)) {
 			return
 		}
-		c.Figures[FigureRejected]++
 	}
 	if used {
 		c.Figures[FigureTraces]++

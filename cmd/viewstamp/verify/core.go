@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/model/check"
@@ -34,7 +35,7 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 			Workers: workers, Progress: progress,
 		})
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		c.Status = Passed
 		c.Figures = Figures{
@@ -51,10 +52,8 @@ func Core(cfg refine.Cfg, workers int, progress func(explore.Progress)) Job {
 		case !r.Complete:
 			c.Status = Undecided
 			c.Reason = fmt.Sprintf("ended by %v with %d states waiting", r.Stop, r.Waiting)
-		case len(r.Missing) > 0:
-			c.Fail("no replica took %s", strings.Join(r.Missing, ", "))
 		default:
-			failUnexplained(&c, r.Untaken)
+			failUncovered(&c, r.Missing, r.Untaken)
 		}
 		return []Check{c}
 	}
@@ -88,11 +87,8 @@ func coreWalks(ctx context.Context, c Check, cfg refine.Cfg, coverage bool) Chec
 	case r.Walks < cfg.Walks:
 		c.Status = Undecided
 		c.Reason = fmt.Sprintf("ended after %d of %d walks", r.Walks, cfg.Walks)
-	case !coverage:
-	case len(r.Missing) > 0:
-		c.Fail("no replica took %s", strings.Join(r.Missing, ", "))
-	default:
-		failUnexplained(&c, r.Untaken)
+	case coverage:
+		failUncovered(&c, r.Missing, r.Untaken)
 	}
 	return c
 }
@@ -129,12 +125,12 @@ func coreDetail(covered []string, untaken []refine.Untaken) string {
 	return b.String()
 }
 
-// failUnexplained fails a check that did not take a branch and nobody can say why.
-func failUnexplained(c *Check, untaken []refine.Untaken) {
-	for _, u := range untaken {
-		if u.Why == "" {
-			c.Fail("no replica took %s, and no reason is recorded", u.Branch)
-			return
-		}
+// failUncovered fails a check that missed an action, or missed a branch for no known reason.
+func failUncovered(c *Check, missing []string, untaken []refine.Untaken) {
+	unexplained := func(u refine.Untaken) bool { return u.Why == "" }
+	if len(missing) > 0 {
+		c.Fail("no replica took %s", strings.Join(missing, ", "))
+	} else if i := slices.IndexFunc(untaken, unexplained); i >= 0 {
+		c.Fail("no replica took %s, and no reason is recorded", untaken[i].Branch)
 	}
 }

@@ -62,9 +62,7 @@ func FaultMatrix(stride int) Section {
 }
 
 func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) Job {
-	job := Job{Name: "faults/" + subject.Name, Engine: EngineSim, Reproduce: "viewstamp verify"}
-	job.Run = func(context.Context) []Check {
-		c := job.Empty()
+	return planJob("faults/"+subject.Name, EngineSim, func(_ context.Context, c *Check) error {
 		r := faultmatrix.Run(subject, seeds, stride)
 		c.Figures[FigureCases] = float64(r.Cases)
 		switch {
@@ -76,7 +74,6 @@ func faultJob(subject faultmatrix.Subject, seeds uint64, stride int) Job {
 		default:
 			c.Status = Passed
 		}
-		return []Check{c}
-	}
-	return job
+		return nil
+	})
 }

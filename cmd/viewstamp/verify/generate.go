@@ -37,9 +37,7 @@ func EachEdgeCounted(
 	if err != nil {
 		return err
 	}
-	options := traceOptions()
-	options.Coverage = coverage
-	return generate.EachEdges(ctx, config, options, visit)
+	return generate.EachEdges(ctx, config, traceOptions(coverage), visit)
 }
 
 // EachWalk hands count random walks of the model to visit, of the seeds from seed on.
@@ -73,10 +71,8 @@ func eachWalk(
 	shape vsr.Config, seed uint64, count int, coverage *generate.Coverage,
 	visit func(*traces.Trace) error,
 ) error {
-	options := traceOptions()
-	options.Coverage = coverage
 	for i := range uint64(count) {
-		walks, err := generate.Walks(shape, seed+i, 1, walkStepsMax, options)
+		walks, err := generate.Walks(shape, seed+i, 1, walkStepsMax, traceOptions(coverage))
 		if err != nil {
 			return err
 		}
@@ -125,12 +121,10 @@ func eachGoalWalk(
 	if len(goals) == 0 {
 		goals = generate.GoalNames(shape)
 	}
-	options := traceOptions()
-	options.Coverage = coverage
 	for _, goal := range goals {
 		next := seed
 		for range count {
-			t, err := generate.Towards(shape, goal, next, walkStepsMax, options)
+			t, err := generate.Towards(shape, goal, next, walkStepsMax, traceOptions(coverage))
 			if err != nil {
 				return err
 			}
@@ -182,10 +176,10 @@ func EachCounterexample(
 func CounterexampleTrace(found *check.Counterexample) (*traces.Trace, error) {
 	return generate.Counterexample(found.VSRConfig, &explore.Violation[vsr.State, vsr.Action]{
 		Property: found.Property, Reason: found.Reason, Path: found.VSR,
-	}, traceOptions())
+	}, traceOptions(nil))
 }
 
 // traceOptions are those of traces that this program generates.
-func traceOptions() generate.Options {
-	return generate.Options{Spec: spec.SHA256("VSR"), Commit: Revision()}
+func traceOptions(coverage *generate.Coverage) generate.Options {
+	return generate.Options{Spec: spec.SHA256("VSR"), Commit: Revision(), Coverage: coverage}
 }

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -21,11 +21,7 @@ const plantShare = 4
 // GeneratedHistories is the job that checks histories whose verdict is known because
 // they were made so: of both models, of many sizes, every fourth with a violation.
 func GeneratedHistories(count uint64) Job {
-	job := Job{
-		Name: "lin/generated", Engine: EngineLin, Reproduce: "viewstamp verify",
-	}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return historiesJob("lin/generated", func(ctx context.Context, c *Check) {
 		planted := plantedKinds()
 		for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
 			plant := lin.PlantNone
@@ -33,14 +29,9 @@ func GeneratedHistories(count uint64) Job {
 				plant = planted[seed/plantShare%uint64(len(planted))]
 				c.Figures["planted"]++
 			}
-			checkGenerated(ctx, &c, generatedOptions(seed, plant))
+			checkGenerated(ctx, c, generatedOptions(seed, plant))
 		}
-		if c.Status == "" {
-			c.FailVacuous("histories")
-		}
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
-	}
-	return job
+	})
 }
 
 // modelOperations is the size of a history of each model: what a search bears of the models
@@ -50,38 +41,63 @@ const modelOperations = 40
 // ModelHistories is the job that checks small histories of every model, with nothing planted
 // and with each violation that the generator can plant there: so many of each.
 func ModelHistories(count uint64) Job {
-	job := Job{Name: "lin/models", Engine: EngineLin, Reproduce: "viewstamp verify"}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return historiesJob("lin/models", func(ctx context.Context, c *Check) {
 		for _, model := range lin.Models() {
 			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
 				for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
 					if plant != lin.PlantNone {
 						c.Figures["planted"]++
 					}
-					checkGenerated(ctx, &c, lin.GenerateOptions{
+					checkGenerated(ctx, c, lin.GenerateOptions{
 						Seed: seed, Model: model, Operations: modelOperations, Clients: 4, Keys: 2,
 						UnknownShare: 0.02, Plant: plant,
 					})
 				}
 			}
 		}
+	})
+}
+
+// longOperations is the size of a long history.
+const longOperations = 100_000
+
+// LongHistories is the job that checks histories of 64 clients that no search decides:
+// registers by their zones and partitions by the sweep, with nothing planted and with
+// each violation that the generator can plant.
+func LongHistories() Job {
+	return historiesJob("lin/long", func(ctx context.Context, c *Check) {
+		for seed, model := range []lin.Model{lin.Register, lin.Partition} {
+			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
+				if ctx.Err() != nil {
+					break
+				}
+				if plant != lin.PlantNone {
+					c.Figures["planted"]++
+				}
+				checkGenerated(ctx, c, lin.GenerateOptions{
+					Seed: uint64(seed), Model: model, Operations: longOperations, Clients: 64,
+					Keys: 1, UnknownShare: 0.01, PlainWrites: true, Plant: plant,
+				})
+			}
+		}
+	})
+}
+
+// historiesJob returns a job whose work calls checkGenerated. It fails if work checks nothing.
+func historiesJob(name string, work func(context.Context, *Check)) Job {
+	return planJob(name, EngineLin, func(ctx context.Context, c *Check) error {
+		work(ctx, c)
 		if c.Status == "" {
 			c.FailVacuous("histories")
 		}
-		return []Check{runner.Conclude(ctx, c, ctx.Err())}
-	}
-	return job
+		return ctx.Err()
+	})
 }
 
 func plantedKinds() []lin.Plant {
-	var kinds []lin.Plant
-	for _, plant := range lin.Plants() {
-		if plant != lin.PlantNone {
-			kinds = append(kinds, plant)
-		}
-	}
-	return kinds
+	return slices.DeleteFunc(slices.Clone(lin.Plants()), func(p lin.Plant) bool {
+		return p == lin.PlantNone
+	})
 }
 
 // generatedOptions gives each seed another size and shape. Few clients share the keys of
@@ -141,21 +157,17 @@ const shippedLimit = 60 * time.Second
 // whose verdicts its own tests state. It is skipped where the module's files are not on
 // this machine.
 func PorcupineHistories() Job {
-	job := Job{
-		Name: "lin/porcupine", Engine: EngineLin, Reproduce: "viewstamp verify",
-	}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("lin/porcupine", EngineLin, func(ctx context.Context, c *Check) error {
 		dir, found := lin.PorcupineTestData()
 		if !found {
 			c.Status = Skipped
 			c.Reason = "the files of module github.com/anishathalye/porcupine were not found"
-			return []Check{c}
+			return nil
 		}
 		results, err := lin.CheckPorcupineSuite(ctx, dir, shippedLimit)
 		if err == nil && len(results) == 0 {
 			c.FailVacuous("histories")
-			return []Check{c}
+			return nil
 		}
 		c.Status = Passed
 		for _, r := range results {
@@ -169,9 +181,8 @@ func PorcupineHistories() Job {
 				c.Fail("%s: verdict %v, expected %v", r.File, r.Report.Verdict, r.Expected)
 			}
 		}
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		return err
+	})
 }
 
 // HistoryCheck is the check of one history from a file. The detail of a violation is

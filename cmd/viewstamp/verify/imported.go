@@ -6,7 +6,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform/partial"
 	"github.com/viewstamp/viewstamp/traces/iggysim"
@@ -23,23 +22,14 @@ const (
 // they are, and with each defect at each place that can have it, where they must be rejected at
 // that line.
 func ConformImported() Job {
-	job := Job{Name: "conform/imported", Engine: EngineConform, Reproduce: "viewstamp verify"}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob("conform/imported", EngineConform, func(ctx context.Context, c *Check) error {
 		var err error
 		for n := sampleLeast; n <= sampleMost && err == nil && c.Status == ""; n++ {
-			err = conformSample(ctx, &c, sample.Standard(n), fmt.Sprintf("%d replicas", n))
+			err = conformSample(ctx, c, sample.Standard(n), fmt.Sprintf("%d replicas", n))
 		}
-		switch {
-		case c.Status == Failed:
-		case c.Figures[FigureRejected] == 0:
-			c.FailVacuous("defect in a log")
-		default:
-			c.Status = Passed
-		}
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		passIfCounted(c, FigureRejected, "defect in a log")
+		return err
+	})
 }
 
 // conformSample checks one log and its broken copies. The error is that of the context.

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -41,12 +42,6 @@ func (m *Models) Refused() error {
 	return m.refused
 }
 
-func (m *Models) refuse(err error) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.refused = err
-}
-
 // Counterexample is the violation that a job of this [Models] has found at a cfg with
 // the Go model, nil if none.
 func (m *Models) Counterexample(cfg string) *check.Counterexample {
@@ -73,18 +68,20 @@ func (m *Models) Go(cfg spec.Cfg) Job {
 	job.Run = func(ctx context.Context) []Check {
 		o, err := check.Go(ctx, cfg, m.options())
 		if errors.Is(err, explore.ErrNotResumable) {
-			m.refuse(err)
+			m.mutex.Lock()
+			defer m.mutex.Unlock()
+			m.refused = err
 			return nil
 		}
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		m.keep(cfg, o)
 		c := withCounterexample(FromOutcome(o), o)
 		if m.Tell && o.Counterexample != nil {
 			c.Detail, err = check.Story(cfg, cfg.Mutant, m.TellAll, o.Counterexample)
 			if err != nil {
-				return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+				return errored(job, err)
 			}
 		}
 		if m.Options.Workers == 0 {
@@ -110,9 +107,7 @@ func withCounterexample(c Check, o check.Outcome) Check {
 
 func (m *Models) options() check.Options {
 	options := m.Options
-	if options.Workers == 0 {
-		options.Workers = 1
-	}
+	options.Workers = cmp.Or(options.Workers, 1)
 	return options
 }
 
@@ -122,13 +117,13 @@ func (m *Models) ByTLC(cfg spec.Cfg) Job {
 	job := m.job(cfg, EngineTLC)
 	job.Run = func(ctx context.Context) []Check {
 		if m.TLC.tools == nil {
-			return []Check{m.TLC.without(job.Name, cfg)}
+			return []Check{m.TLC.without(job.Name, reproduceCfg(cfg, EngineTLC))}
 		}
 		o, err := m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
 			return check.TLC(ctx, tools, cfg, check.Options{Bug: m.Options.Bug})
 		})
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		return []Check{withCounterexample(FromOutcome(o), o)}
 	}
@@ -158,22 +153,23 @@ func (m *Models) Graphs(cfg spec.Cfg) Job {
 	job.Name = "graphs/" + cfg.Name
 	job.Reproduce = "viewstamp check --graphs --cfg " + cfg.Name + m.bugFlag()
 	job.Cost *= 3 // A dump, and a second run that compares wrapper and module.
-	job.Run = func(ctx context.Context) []Check {
-		if m.TLC.tools == nil {
-			c := m.TLC.without(job.Name, cfg)
-			c.Reproduce = job.Reproduce
-			return []Check{c}
-		}
-		o, err := m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
+	return m.tlcJob(job, func(ctx context.Context) (check.Outcome, error) {
+		return m.confirmed(func(tools *tlc.Tools) (check.Outcome, error) {
 			o, err := check.Graphs(ctx, tools, cfg, check.Options{Bug: m.Options.Bug})
 			return o.Outcome, err
 		})
-		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
-		}
-		return []Check{jobCheck(job, o)}
-	}
-	return job
+	})
+}
+
+// Bench is the job that compares the speeds of the Go model and of TLC at a cfg. It
+// needs the machine to itself: run such jobs one at a time.
+func (m *Models) Bench(cfg spec.Cfg) Job {
+	job := m.job(cfg, EngineTLC)
+	job.Name = "bench/" + cfg.Name
+	job.Reproduce = "viewstamp bench check --cfg " + cfg.Name
+	return m.tlcJob(job, func(ctx context.Context) (check.Outcome, error) {
+		return check.Bench(ctx, m.TLC.tools, cfg, m.options())
+	})
 }
 
 // Golden is the job that compares the Go model's graph of a cfg with its golden file.
@@ -182,27 +178,18 @@ func (m *Models) Golden(cfg spec.Cfg) Job {
 	job.Name = "golden/" + cfg.Name
 	job.Cost *= 2 // Every state is also written as text.
 	job.Reproduce = "viewstamp check --golden --cfg " + cfg.Name + m.bugFlag()
-	job.Run = func(ctx context.Context) []Check {
-		o, err := check.Golden(ctx, cfg, check.Options{Bug: m.Options.Bug})
-		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
-		}
-		return []Check{jobCheck(job, o)}
-	}
-	return job
+	return outcomeJob(job, func(ctx context.Context) (check.Outcome, error) {
+		return check.Golden(ctx, cfg, check.Options{Bug: m.Options.Bug})
+	})
 }
 
 // Adequacy is the job that asks whether the golden cfgs would notice each mutant.
 func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
 	job := Job{Name: "adequacy/golden", Engine: EngineGo, Reproduce: "viewstamp check --golden"}
-	job.Run = func(ctx context.Context) []Check {
+	return outcomeJob(job, func(ctx context.Context) (check.Outcome, error) {
 		o, err := check.Adequacy(ctx, cfgs, check.AdequacyOptions{First: true})
-		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
-		}
-		return []Check{jobCheck(job, o.Outcome)}
-	}
-	return job
+		return o.Outcome, err
+	})
 }
 
 // ClaimJobs are the jobs of [Models.Claims] for every module of the manifest.
@@ -217,17 +204,10 @@ func (m *Models) ClaimJobs(manifest *spec.Manifest) []Job {
 // Claims is the job that verifies what the comments of a module's invariants say:
 // which mutants break them.
 func (m *Models) Claims(module string) Job {
-	job := Job{
-		Name: "claims/" + module, Engine: EngineGo, Reproduce: "viewstamp check --mutants",
-	}
-	job.Run = func(ctx context.Context) []Check {
-		o, err := check.Claims(ctx, module, m.options())
-		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
-		}
-		return []Check{jobCheck(job, o)}
-	}
-	return job
+	job := Job{Name: "claims/" + module, Engine: EngineGo, Reproduce: "viewstamp check --mutants"}
+	return outcomeJob(job, func(ctx context.Context) (check.Outcome, error) {
+		return check.Claims(ctx, module, m.options())
+	})
 }
 
 // Coverage is the section that judges all Go jobs of this [Models] together. It must
@@ -265,9 +245,28 @@ func (m *Models) bugFlag() string {
 	return " --bug " + m.Options.Bug
 }
 
-// jobCheck is an outcome under the job's name and command.
-func jobCheck(j Job, o check.Outcome) Check {
-	c := FromOutcome(o)
-	c.Name, c.Engine, c.Reproduce = j.Name, j.Engine, j.Reproduce
-	return c
+// outcomeJob completes a job whose check is an outcome under the job's name and command.
+func outcomeJob(job Job, run func(context.Context) (check.Outcome, error)) Job {
+	job.Run = func(ctx context.Context) []Check {
+		o, err := run(ctx)
+		if err != nil {
+			return errored(job, err)
+		}
+		c := FromOutcome(o)
+		c.Name, c.Engine, c.Reproduce = job.Name, job.Engine, job.Reproduce
+		return []Check{c}
+	}
+	return job
+}
+
+// tlcJob is outcomeJob for work that needs TLC. The caller may set m.TLC until the job runs.
+func (m *Models) tlcJob(job Job, run func(context.Context) (check.Outcome, error)) Job {
+	withTLC := outcomeJob(job, run)
+	job.Run = func(ctx context.Context) []Check {
+		if m.TLC.tools == nil {
+			return []Check{m.TLC.without(job.Name, job.Reproduce)}
+		}
+		return withTLC.Run(ctx)
+	}
+	return job
 }

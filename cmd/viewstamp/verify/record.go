@@ -87,12 +87,8 @@ func parseTrace(text io.Reader) (*traces.Trace, error) {
 // Conform is the job that records runs of the simulator, of the seeds from from to to
 // and at all levels of faults in turn, and asks whether the model explains each.
 func Conform(from, to uint64) Job {
-	job := Job{
-		Name: "conform/recorded", Engine: EngineConform,
-		Reproduce: reproduceConform(from),
-	}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	name, reproduce := "conform/recorded", reproduceConform(from)
+	return runner.NewJob(name, EngineConform, reproduce, func(ctx context.Context, c *Check) error {
 		sum := newTally()
 		var err error
 		for seed := from; seed <= to && err == nil; seed++ {
@@ -103,10 +99,9 @@ func Conform(from, to uint64) Job {
 			sum.add(one)
 			err = ctx.Err()
 		}
-		sum.into(&c, "recorded traces")
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		sum.into(c, "recorded traces")
+		return err
+	})
 }
 
 // conformSeed records one run and checks it.

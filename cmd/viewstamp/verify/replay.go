@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,7 +19,7 @@ import (
 // Errors: a trace that cannot be replayed at all.
 func ReplayTrace(t *traces.Trace) (Check, error) {
 	c := Check{
-		Name: traceName("replay", t), Engine: EngineReplay, Status: Passed,
+		Name: nameOf("replay", cmp.Or(t.Path, "trace")), Engine: EngineReplay, Status: Passed,
 		Reproduce: "viewstamp trace replay " + t.Path, Figures: Figures{FigureTraces: 1},
 	}
 	report, err := replay.Trace(t)
@@ -59,14 +60,6 @@ func notForCores(t *traces.Trace) string {
 		}
 	}
 	return ""
-}
-
-// traceName names a trace by its file, or by what it is if it has none.
-func traceName(prefix string, t *traces.Trace) string {
-	if t.Path == "" {
-		return prefix + "/trace"
-	}
-	return nameOf(prefix, t.Path)
 }
 
 // tally sums up the checks of many traces.
@@ -125,65 +118,59 @@ func (t *tally) replayed(trace *traces.Trace, name string) {
 	t.add(c)
 }
 
-func replayJob(name, reproduce string) Job {
-	return Job{Name: "replay/" + name, Engine: EngineReplay, Reproduce: reproduce}
-}
-
 // ReplayEdges is the job that replays traces which together take every edge of the
 // state graph of a cfg, or every stride-th of them.
 func ReplayEdges(cfg spec.Cfg, stride int) Job {
-	job := replayJob("edges-"+cfg.Name, genAndReplay(cfg.Name, "edges"))
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
-		sum, number := newTally(), 0
-		err := EachEdgeTrace(ctx, cfg, func(t *traces.Trace) error {
+	return replayJob("edges-"+cfg.Name, cfg, "edges", func(ctx context.Context, sum *tally) error {
+		number := 0
+		return EachEdgeTrace(ctx, cfg, func(t *traces.Trace) error {
 			if number%stride == 0 {
 				sum.replayed(t, fmt.Sprintf("trace %d", number+1))
 			}
 			number++
 			return ctx.Err()
 		})
-		sum.into(&c, "traces")
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+	})
+}
+
+// replayJob returns a job whose work replays the traces that "trace gen --cover" would write.
+func replayJob(
+	name string, cfg spec.Cfg, cover string, work func(context.Context, *tally) error,
+) Job {
+	name, reproduce := "replay/"+name, genAndReplay(cfg.Name, cover)
+	return runner.NewJob(name, EngineReplay, reproduce, func(ctx context.Context, c *Check) error {
+		sum := newTally()
+		err := work(ctx, sum)
+		sum.into(c, "traces")
+		return err
+	})
 }
 
 // ReplayWalks is the job that replays random walks in the shape of a cfg.
 func ReplayWalks(cfg spec.Cfg, count int) Job {
-	job := replayJob("walks", genAndReplay(cfg.Name, fmt.Sprintf("walks --count %d", count)))
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
-		sum := newTally()
-		err := EachWalk(cfg, 1, count, func(t *traces.Trace) error {
+	cover := fmt.Sprintf("walks --count %d", count)
+	return replayJob("walks", cfg, cover, func(ctx context.Context, sum *tally) error {
+		return EachWalk(cfg, 1, count, func(t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("walk of seed %d", t.Header.Seed))
 			return ctx.Err()
 		})
-		sum.into(&c, "traces")
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+	})
 }
 
 // ReplayGoals is the job that replays walks in the shape of a cfg that end where they reach
 // a goal: so many for each.
 func ReplayGoals(cfg spec.Cfg, each int) Job {
-	job := replayJob("goals", genAndReplay(cfg.Name, fmt.Sprintf("goals --count %d", each)))
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
-		sum := newTally()
+	cover := fmt.Sprintf("goals --count %d", each)
+	return replayJob("goals", cfg, cover, func(ctx context.Context, sum *tally) error {
 		shape, err := fullShape(cfg)
 		if err != nil {
-			return []Check{runner.Conclude(ctx, c, err)}
+			return err
 		}
-		err = eachGoalWalk(shape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
+		return eachGoalWalk(shape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
 			return ctx.Err()
 		})
-		sum.into(&c, "traces")
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+	})
 }
 
 // ReplayMutants is the section that replays the counterexamples which the Go jobs of
@@ -191,7 +178,8 @@ func ReplayGoals(cfg spec.Cfg, each int) Job {
 // must come after those jobs.
 func ReplayMutants(models *Models, cfgs []spec.Cfg) Section {
 	return Section{Finish: func(ctx context.Context, _ []Check) []Check {
-		c := replayJob("mutants", genAndReplay("ci-111", "mutants")).Empty()
+		reproduce := genAndReplay("ci-111", "mutants")
+		c := Job{Name: "replay/mutants", Engine: EngineReplay, Reproduce: reproduce}.Empty()
 		sum := newTally()
 		for _, cfg := range cfgs {
 			found := models.Counterexample(cfg.Name)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/traces/scenario"
 	"github.com/viewstamp/viewstamp/traces/testdata"
@@ -115,31 +116,28 @@ func EmbeddedScenario(name string) (string, error) {
 // hold, and the twins that show that they could fail. Each folder must have a
 // twin.
 func Scenarios(folder string) Job {
-	job := Job{
-		Name: "scenario/" + folder, Engine: EngineSim,
-		Reproduce: "viewstamp sim scenario " + folder,
-	}
-	job.Run = func(context.Context) []Check {
-		c := job.Empty()
+	reproduce := "viewstamp sim scenario " + folder
+	return runner.NewJob("scenario/"+folder, EngineSim, reproduce, func(
+		_ context.Context, c *Check,
+	) error {
 		sum := newTally()
 		for _, name := range EmbeddedScenarios(folder) {
 			one, err := runEmbedded(name)
 			if err != nil {
-				one = Errored(name, EngineSim, job.Reproduce, err)
+				one = Errored(name, EngineSim, reproduce, err)
 			}
 			if one.Status == Failed && sum.statuses[Failed] == 0 {
 				c.Reproduce = one.Reproduce
 			}
 			sum.add(one)
 		}
-		sum.into(&c, "scenarios")
+		sum.into(c, "scenarios")
 		if c.Status == Passed && c.Figures[FigureTwins] == 0 {
 			c.Fail("no negative control (twin_*), expected one: nothing shows that the defect " +
 				"would be caught")
 		}
-		return []Check{c}
-	}
-	return job
+		return nil
+	})
 }
 
 func runEmbedded(name string) (Check, error) {

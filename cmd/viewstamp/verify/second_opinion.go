@@ -90,7 +90,9 @@ func (f *opinionFile) judge(
 		noteExplained(&f.byGo, report)
 		markCut(&f.byGo, report.Events, f.cut)
 		if verdict != nil {
-			compareVerdicts(&f.byTLC, report, *verdict)
+			if reason := differ(report, *verdict); reason != "" {
+				f.byTLC.Fail("the verdicts differ: %s", reason)
+			}
 		}
 	}
 	markCut(&f.byTLC, len(f.trace.Events), f.cut)
@@ -114,13 +116,6 @@ func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
 	if !v.Accepted() {
 		c.Fail("%s:%d: no step of the module matches event %d: %s", t.Path, v.Line,
 			v.Events+1, traces.Describe(t.Events[v.Events]))
-	}
-}
-
-// compareVerdicts fails the check if the two verdicts on a trace differ.
-func compareVerdicts(c *Check, byGo conform.Report, byTLC tlcbatch.Verdict) {
-	if reason := differ(byGo, byTLC); reason != "" {
-		c.Fail("the verdicts differ: %s", reason)
 	}
 }
 

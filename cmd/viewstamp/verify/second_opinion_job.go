@@ -54,14 +54,11 @@ func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
 		made, controls := job.Empty(), job.Empty()
 		controls.Name = "controls/tlc"
 		if box.tools == nil {
-			for _, c := range []*Check{&made, &controls} {
-				c.Status, c.Reason = box.status, box.reason
-			}
-			return []Check{made, controls}
+			return []Check{box.without(made.Name, job.Reproduce), box.without(controls.Name, job.Reproduce)}
 		}
 		o, err := gatherOpinions(sizes)
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		result, err := tlcbatch.Check(ctx, box.tools, o.all)
 		switch {
@@ -71,7 +68,7 @@ func SecondOpinion(sizes OpinionSizes, box Toolbox) Job {
 				Interrupted(ctx, controls.Name, controls.Engine, controls.Reproduce),
 			}
 		case err != nil:
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		o.compare(result.Verdicts, &made, &controls)
 		return []Check{made, controls}

@@ -3,8 +3,10 @@ package verify
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -12,17 +14,7 @@ import (
 // Manifest is the job that reads the manifest with all that hangs on it: the cfgs,
 // the mutants and invariants of the modules, and which mutant breaks which invariant.
 func Manifest() Job {
-	job := Job{Name: "spec/manifest", Engine: EngineGo, Reproduce: "viewstamp check --golden"}
-	job.Run = func(context.Context) []Check {
-		c := Check{
-			Name: job.Name, Engine: job.Engine, Status: Passed, Figures: Figures{},
-			Reproduce: job.Reproduce,
-		}
-		manifest, err := spec.Read()
-		if err != nil {
-			c.Fail("%v", err)
-			return []Check{c}
-		}
+	return manifestJob("spec/manifest", func(c *Check, manifest *spec.Manifest) {
 		c.Figures["cfgs"] = float64(len(manifest.Cfgs))
 		counted := map[string]bool{}
 		for _, module := range checkedModules(manifest) {
@@ -43,18 +35,14 @@ func Manifest() Job {
 				c.Fail("%v", err)
 			}
 		}
-		return []Check{c}
-	}
-	return job
+	})
 }
 
 // checkedModules lists the modules that have cfgs, in the manifest's order.
 func checkedModules(m *spec.Manifest) []string {
 	var modules []string
-	seen := map[string]bool{}
 	for _, cfg := range m.Cfgs {
-		if !seen[cfg.Module] {
-			seen[cfg.Module] = true
+		if !slices.Contains(modules, cfg.Module) {
 			modules = append(modules, cfg.Module)
 		}
 	}
@@ -80,17 +68,7 @@ func hasMutantCfgs(m *spec.Manifest, module string, mutants []spec.Mutant) error
 // GoldenFiles is the job that looks whether the golden files belong to the present
 // text of the modules. It compares no graph.
 func GoldenFiles() Job {
-	job := Job{Name: "spec/golden", Engine: EngineGo, Reproduce: "viewstamp check --golden"}
-	job.Run = func(context.Context) []Check {
-		c := Check{
-			Name: job.Name, Engine: job.Engine, Status: Passed, Figures: Figures{},
-			Reproduce: job.Reproduce,
-		}
-		manifest, err := spec.Read()
-		if err != nil {
-			c.Fail("%v", err)
-			return []Check{c}
-		}
+	return manifestJob("spec/golden", func(c *Check, manifest *spec.Manifest) {
 		var wrong []string
 		cfgs := manifest.GoldenCfgs()
 		for _, cfg := range cfgs {
@@ -106,7 +84,18 @@ func GoldenFiles() Job {
 			c.Fail("%d of %d golden files are stale or unreadable: %s", len(wrong), len(cfgs), wrong[0])
 			c.Detail = strings.Join(wrong, "\n")
 		}
-		return []Check{c}
-	}
-	return job
+	})
+}
+
+// manifestJob returns a job that passes unless the manifest is unreadable or examine fails it.
+func manifestJob(name string, examine func(*Check, *spec.Manifest)) Job {
+	const reproduce = "viewstamp check --golden"
+	return runner.NewJob(name, EngineGo, reproduce, func(_ context.Context, c *Check) error {
+		manifest, err := spec.Read()
+		if err == nil {
+			c.Status = Passed
+			examine(c, manifest)
+		}
+		return err
+	})
 }

@@ -98,9 +98,7 @@ func storageControl() Job {
 			return err
 		},
 	}
-	job := Job{Name: "control/storage", Engine: EngineConform, Reproduce: "viewstamp verify"}
-	job.Run = func(context.Context) []Check {
-		c := job.Empty()
+	return planJob("control/storage", EngineConform, func(_ context.Context, c *Check) error {
 		c.Status = Passed
 		for _, name := range slices.Sorted(maps.Keys(ways)) {
 			rejected := 0.0
@@ -114,9 +112,8 @@ func storageControl() Job {
 			}
 			c.Figures[FigureRejected] += rejected
 		}
-		return []Check{c}
-	}
-	return job
+		return nil
+	})
 }
 
 func storageJob(
@@ -141,18 +138,23 @@ func storageJob(
 	return job
 }
 
-func addStorage(c *Check, counts storage.Counts) {
-	c.Figures[FigureEdges] += float64(counts.Edges)
-	c.Figures[FigureSteps] += float64(counts.Steps)
-	c.Figures[FigureRecoveries] += float64(counts.Recoveries)
-	c.Figures[FigureTrusting] += float64(counts.Trusting)
+// addStorage adds the steps, the recoveries and the extra figures to a check.
+func addStorage(c *Check, n storage.Counts, extra ...string) {
+	counts := map[string]int{
+		FigureSteps: n.Steps, FigureRecoveries: n.Recoveries, FigureEdges: n.Edges,
+		FigureTrusting: n.Trusting, FigureSnapshots: n.Snapshots, FigureReleases: n.Releases,
+		FigureMoves: n.Moves,
+	}
+	for _, key := range append([]string{FigureSteps, FigureRecoveries}, extra...) {
+		c.Figures[key] += float64(counts[key])
+	}
 }
 
 func followEdges(ctx context.Context, c *Check, sizes StorageSizes) error {
 	follow := func(bounds []storage.Bound, stride int) error {
 		for _, b := range bounds {
 			counts, err := storage.FollowEdges(ctx, b, storage.Production(), stride)
-			addStorage(c, counts)
+			addStorage(c, counts, FigureEdges, FigureTrusting)
 			if err != nil {
 				return err
 			}
@@ -166,58 +168,42 @@ func followEdges(ctx context.Context, c *Check, sizes StorageSizes) error {
 }
 
 func followWalks(ctx context.Context, c *Check, sizes StorageSizes) error {
-	for _, b := range storage.Large() {
-		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
-			counts, err := storage.FollowWalk(b, storage.Production(), seed)
-			addStorage(c, counts)
+	return followEach(ctx, c, storage.Large(), sizes.Walks, storage.Production(),
+		storage.FollowWalk, FigureTrusting)
+}
+
+// followEach follows so many walks at each bound. extra is passed to addStorage.
+func followEach[B, M any](
+	ctx context.Context, c *Check, bounds []B, walks uint64, maker M,
+	follow func(B, M, uint64) (storage.Counts, error), extra ...string,
+) error {
+	for _, b := range bounds {
+		for seed := uint64(0); seed < walks && ctx.Err() == nil; seed++ {
+			counts, err := follow(b, maker, seed)
+			addStorage(c, counts, extra...)
 			if err != nil {
 				return err
 			}
 			c.Figures[FigureWalks]++
 		}
 	}
-	delete(c.Figures, FigureEdges)
 	return nil
 }
 
 // followKept follows walks with checkpoints and releases.
 func followKept(ctx context.Context, c *Check, sizes StorageSizes) error {
-	for _, b := range storage.Kept() {
-		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
-			counts, err := storage.FollowKept(b, storage.Production(), seed)
-			addStorage(c, counts)
-			c.Figures[FigureSnapshots] += float64(counts.Snapshots)
-			c.Figures[FigureReleases] += float64(counts.Releases)
-			if err != nil {
-				return err
-			}
-			c.Figures[FigureWalks]++
-		}
-	}
-	delete(c.Figures, FigureEdges)
-	return nil
+	return followEach(ctx, c, storage.Kept(), sizes.Walks, storage.Production(),
+		storage.FollowKept, FigureTrusting, FigureSnapshots, FigureReleases)
 }
 
 // followGroups follows walks of several groups in one log and one superblock.
 func followGroups(ctx context.Context, c *Check, sizes StorageSizes) error {
-	for _, b := range storage.GroupsBounds() {
-		for seed := uint64(0); seed < sizes.Walks && ctx.Err() == nil; seed++ {
-			counts, err := storage.FollowGroups(b, storage.ProductionGroups, seed)
-			addStorage(c, counts)
-			c.Figures[FigureReleases] += float64(counts.Releases)
-			c.Figures[FigureMoves] += float64(counts.Moves)
-			if err != nil {
-				return err
-			}
-			c.Figures[FigureWalks]++
-		}
-	}
-	delete(c.Figures, FigureEdges)
-	delete(c.Figures, FigureTrusting)
-	if c.Figures[FigureMoves] == 0 {
+	err := followEach(ctx, c, storage.GroupsBounds(), sizes.Walks,
+		storage.GroupsMaker(storage.ProductionGroups), storage.FollowGroups, FigureReleases, FigureMoves)
+	if err == nil && c.Figures[FigureMoves] == 0 {
 		c.FailVacuous(FigureMoves)
 	}
-	return nil
+	return err
 }
 
 func explainRecordings(ctx context.Context, c *Check, sizes StorageSizes) error {

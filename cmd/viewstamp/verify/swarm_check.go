@@ -16,7 +16,7 @@ func swarmJob(
 	job.Run = func(ctx context.Context) []Check {
 		swarm, err := run(ctx)
 		if err != nil {
-			return []Check{Errored(job.Name, job.Engine, job.Reproduce, err)}
+			return errored(job, err)
 		}
 		checks := []Check{swarmCheck(ctx, job, swarm)}
 		if coverage {

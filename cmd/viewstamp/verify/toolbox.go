@@ -60,10 +60,10 @@ func (t Toolbox) Check(ctx context.Context, cfg spec.Cfg, o check.Options) check
 }
 
 // without is the check that would need TLC where there is none.
-func (t Toolbox) without(name string, cfg spec.Cfg) Check {
+func (t Toolbox) without(name, reproduce string) Check {
 	return Check{
 		Name: name, Engine: EngineTLC, Status: t.status, Reason: t.reason, Figures: Figures{},
-		Reproduce: reproduceCfg(cfg, EngineTLC),
+		Reproduce: reproduce,
 	}
 }
 

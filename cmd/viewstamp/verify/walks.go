@@ -1,10 +1,6 @@
 package verify
 
-import (
-	"context"
-
-	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-)
+import "context"
 
 // comparison drives production code along random walks of its model, at bounds that no search
 // reaches, and compares the two after every step. The negative control is the same code with a
@@ -21,18 +17,13 @@ type comparison struct {
 
 // walksJob is the job of a comparison, made anew for each run, with so many walks at each bound.
 func walksJob(name string, walks uint64, begin func() comparison) Job {
-	job := Job{Name: name, Engine: EngineReplay, Reproduce: "viewstamp verify"}
-	job.Run = func(ctx context.Context) []Check {
-		c := job.Empty()
+	return planJob(name, EngineReplay, func(ctx context.Context, c *Check) error {
 		c.Status = Passed
-		of := begin()
-		err := compareWalks(ctx, &c, walks, &of)
-		return []Check{runner.Conclude(ctx, c, err)}
-	}
-	return job
+		return compareWalks(ctx, c, walks, begin())
+	})
 }
 
-func compareWalks(ctx context.Context, c *Check, walks uint64, of *comparison) error {
+func compareWalks(ctx context.Context, c *Check, walks uint64, of comparison) error {
 	found := 0
 	for bound := range of.bounds {
 		for seed := range walks {

@@ -15,10 +15,7 @@ import (
 func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Check {
 	reproduce := "viewstamp check --write-golden " + folder
 	if toolbox.tools == nil {
-		return []Check{{
-			Name: "golden/write", Engine: EngineTLC, Status: toolbox.status, Reason: toolbox.reason,
-			Figures: Figures{}, Reproduce: reproduce,
-		}}
+		return []Check{toolbox.without("golden/write", reproduce)}
 	}
 	var cfgs []spec.Cfg
 	if cfg != "" {
@@ -35,13 +32,9 @@ func WriteGolden(ctx context.Context, toolbox Toolbox, folder, cfg string) []Che
 		c.Name = strings.Replace(c.Name, "graph/", "graphs/", 1)
 		checks = append(checks, c)
 	}
-	switch {
-	case err != nil && ctx.Err() != nil:
-		checks = append(checks, runner.Conclude(ctx, Check{
-			Name: "golden/write", Engine: EngineTLC, Reproduce: reproduce, Figures: Figures{},
-		}, err))
-	case err != nil:
-		checks = append(checks, Errored("golden/write", EngineTLC, reproduce, err))
+	if err != nil {
+		job := Job{Name: "golden/write", Engine: EngineTLC, Reproduce: reproduce}
+		checks = append(checks, runner.Conclude(ctx, job.Empty(), err))
 	}
 	return checks
 }

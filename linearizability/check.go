@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -110,9 +111,7 @@ func (o CheckOptions) withDefaults(spec *specification) CheckOptions {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	if o.MemoryMaxBytes == 0 {
-		o.MemoryMaxBytes = DefaultMemoryMaxBytes
-	}
+	o.MemoryMaxBytes = cmp.Or(o.MemoryMaxBytes, DefaultMemoryMaxBytes)
 	if o.ShrinkStepsMax == 0 {
 		o.ShrinkStepsMax = DefaultShrinkStepsMax
 		if spec.opaque && spec.machine == nil {

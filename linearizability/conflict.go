@@ -56,18 +56,11 @@ func (c *Conflict) sentence(label func(*Operation) string) string {
 }
 
 func (k ConflictKind) reason() string {
-	switch k {
-	case ConflictStale:
-		return "but the later result misses the earlier effect"
-	case ConflictEarly:
-		return "but the earlier result shows the later effect"
-	case ConflictAnswers:
-		return "but their results need the other order"
-	case ConflictOrder:
-		return "but other results show the other order"
-	case ConflictImpossible, ConflictIncompatible:
-	}
-	return fmt.Sprintf("conflict_kind(%d)", uint8(k))
+	return enumName("conflict_kind", k,
+		"but the later result misses the earlier effect",
+		"but the earlier result shows the later effect",
+		"but their results need the other order",
+		"but other results show the other order")
 }
 
 // conflictOperationsMax is the size of a witness above which nobody is helped by

@@ -14,7 +14,7 @@ func TestNoOpenCutMakesAViolation(t *testing.T) {
 	for _, model := range shaped() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(model)
+			spec := specifications[model]
 			cuts, violations := 0, 0
 			for seed := range randomPartitions(model) / 4 {
 				b := randomPartition(seed, model)

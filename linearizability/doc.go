@@ -17,26 +17,9 @@
 // To check against a sequential specification of your own, see [CustomModel]. [Generate] makes
 // histories that are linearizable or have an injected violation, for tests of the checker.
 //
-// # The file format
-//
-// The package's own format is JSON lines: a header, one line for each operation, and an end mark
-// that counts the operations.
-//
-//	{"format":"viewstamp.history","version":2,"model":"register","unit":"ns"}
-//	{"client":3,"id":7,"kind":"write","input":{"value":1},"output":{},"call":12,"return":40}
-//	{"end":1}
-//
-// A file without the end mark is refused as cut off, because the missing part may hold the write
-// that explains a read. Version 1 has no end mark and is still read. docs/reference/histories.md
-// lists the operations of each model, and describes how Jepsen's files are read.
-//
-// # Semantics
-//
-//   - Times are closed intervals: an operation that returns at 20 overlaps one called at 20.
-//   - Each key is an independent object.
-//   - A client has one operation at a time, and (client, id) is unique.
-//   - A pending operation, one without a return, may take effect at any moment after its call, or
-//     never. Its client must continue under another number.
+// docs/reference/histories.md defines the file formats, the operations of each model, and the
+// meaning of times, keys and pending operations. [Operation] has the rules for clients and ids.
+// A file without its end mark is refused, because the missing part may explain a read.
 //
 // # Methods
 //

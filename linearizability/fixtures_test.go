@@ -126,7 +126,7 @@ func unlimited() StopReason { return StopNone }
 func randomPartition(seed uint64, model Model) *builder {
 	random := newSource(seed)
 	b := &builder{history: History{Model: model, Unit: Steps}}
-	if spec, _ := specificationOf(model); spec.opaque {
+	if spec := specifications[model]; spec.opaque {
 		return randomShaped(random, b, spec)
 	}
 	domain := 1 + random.below(4)
@@ -134,7 +134,7 @@ func randomPartition(seed uint64, model Model) *builder {
 	openOneIn := 2 + 2*random.below(2)
 	for range 2 + random.below(8) {
 		value := func() Value { return Text(values[random.below(domain)]) }
-		spec, _ := specificationOf(model)
+		spec := specifications[model]
 		o := Operation{Kind: randomKind(random, spec.model)}
 		fields := fieldsOf(o.Kind)
 		if fields.inputValue {

@@ -1,9 +1,9 @@
 package linearizability
 
 import (
-	"container/heap"
 	"fmt"
 	"slices"
+	"sort"
 	"strconv"
 )
 
@@ -44,14 +44,14 @@ func Generate(options GenerateOptions) (*History, error) {
 	}
 	g := newGenerator(options)
 	for client := range options.Clients {
-		g.schedule(moment{at: int64(client), what: momentIssue, client: client})
+		g.schedule(moment{at: int64(client), client: client})
 	}
-	for g.queue.Len() > 0 {
-		m := heap.Pop(&g.queue).(moment)
-		switch m.what {
-		case momentIssue:
+	for len(g.queue) > 0 {
+		m := g.queue[0]
+		g.queue = g.queue[1:]
+		if m.operation == nil {
 			g.issue(m.client, m.at)
-		case momentEffect:
+		} else {
 			g.effect(m.operation)
 		}
 	}
@@ -94,8 +94,7 @@ type generator struct {
 	options    GenerateOptions
 	spec       *specification
 	random     source
-	queue      momentQueue
-	scheduled  uint64 // Moments so far: the order of those at the same time.
+	queue      []moment // By time.
 	operations []*Operation
 	states     []Value // By key.
 	worlds     []world // By key, instead, of a model with shapes.
@@ -107,7 +106,7 @@ type generator struct {
 }
 
 func newGenerator(options GenerateOptions) *generator {
-	spec, _ := specificationOf(options.Model)
+	spec := specifications[options.Model]
 	g := &generator{
 		options:    options,
 		spec:       spec,
@@ -138,7 +137,7 @@ func (g *generator) issue(client int, at int64) {
 	}
 	key := g.random.below(g.options.Keys)
 	if g.plant.wantsQuiet(key) {
-		g.schedule(moment{at: at + g.random.latency(), what: momentIssue, client: client})
+		g.schedule(moment{at: at + g.random.latency(), client: client})
 		return
 	}
 	o := g.request(client, at, key)
@@ -195,22 +194,22 @@ func (g *generator) unique() Value {
 func (g *generator) run(o *Operation) {
 	effect := o.Call + g.random.latency()
 	o.Return = effect + g.random.latency()
-	g.schedule(moment{at: effect, what: momentEffect, operation: o})
+	g.schedule(moment{at: effect, operation: o})
 	// One step later: at the same step they would overlap, intervals being closed.
-	g.schedule(moment{at: o.Return + 1, what: momentIssue, client: o.Client})
+	g.schedule(moment{at: o.Return + 1, client: o.Client})
 }
 
 // abandon leaves the request without an answer.
 func (g *generator) abandon(o *Operation) {
 	const patience = 2500
-	g.schedule(moment{at: o.Call + patience, what: momentIssue, client: g.nextClient})
+	g.schedule(moment{at: o.Call + patience, client: g.nextClient})
 	g.nextClient++
 	latency := g.random.latency()
 	switch g.random.below(4) {
 	case 0:
-		g.schedule(moment{at: o.Call + latency, what: momentEffect, operation: o})
+		g.schedule(moment{at: o.Call + latency, operation: o})
 	case 1:
-		g.schedule(moment{at: o.Call + 20*latency, what: momentEffect, operation: o})
+		g.schedule(moment{at: o.Call + 20*latency, operation: o})
 	default:
 		g.pending[keyNumber(o.Key)]--
 	}
@@ -271,44 +270,15 @@ func keyNumber(name string) int {
 	return key
 }
 
-type momentKind uint8
-
-const (
-	momentIssue momentKind = iota + 1
-	momentEffect
-)
-
-// moment is something that is going to happen.
+// moment is a future event: the effect of an operation or, without one, a client's next request.
 type moment struct {
 	at        int64
-	order     uint64 // Among those at the same time.
-	what      momentKind
-	client    int        // Of momentIssue.
-	operation *Operation // Of momentEffect.
+	client    int
+	operation *Operation
 }
 
+// schedule queues a moment behind all that are not later.
 func (g *generator) schedule(m moment) {
-	g.scheduled++
-	m.order = g.scheduled
-	heap.Push(&g.queue, m)
-}
-
-// momentQueue is a heap by time.
-type momentQueue []moment
-
-func (q momentQueue) Len() int      { return len(q) }
-func (q momentQueue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q momentQueue) Less(i, j int) bool {
-	return q[i].at < q[j].at || q[i].at == q[j].at && q[i].order < q[j].order
-}
-
-// Push adds a moment; it is for container/heap.
-func (q *momentQueue) Push(m any) { *q = append(*q, m.(moment)) }
-
-// Pop removes the last one; it is for container/heap.
-func (q *momentQueue) Pop() any {
-	last := len(*q) - 1
-	m := (*q)[last]
-	*q = (*q)[:last]
-	return m
+	at := sort.Search(len(g.queue), func(i int) bool { return g.queue[i].at > m.at })
+	g.queue = slices.Insert(g.queue, at, m)
 }

@@ -64,7 +64,7 @@ func TestPlantedViolationsAreFound(t *testing.T) {
 				require.Equal(t, Violation, report.Verdict, report.Summary())
 				w := report.Witness
 				require.True(t, w.Minimal, report.Summary())
-				spec, _ := specificationOf(h.Model)
+				spec := specifications[h.Model]
 				require.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 				require.Len(t, w.Operations, tc.left, report.Summary())
 				require.NotNil(t, w.Conflict)
@@ -132,7 +132,7 @@ func TestGeneratedHistoriesAreVaried(t *testing.T) {
 		if model == Register {
 			assert.Greater(t, failed, 50)
 		}
-		spec, _ := specificationOf(model)
+		spec := specifications[model]
 		seen := 0 // Open changes that took effect and were noticed.
 		for _, p := range partitionsOf(h) {
 			for _, c := range reduce(spec, p.operations) {

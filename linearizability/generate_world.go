@@ -16,19 +16,16 @@ type world interface {
 
 // newWorld returns nil for a model without shapes.
 func newWorld(model Model) world {
-	if model == Partition {
+	switch model { //nolint:exhaustive // The others have no world.
+	case Partition:
 		return &logWorld{}
-	}
-	if model == Offsets {
+	case Offsets:
 		return &offsetWorld{}
-	}
-	if model == Metadata {
+	case Metadata:
 		return &nameWorld{ids: map[string]int64{}}
-	}
-	if model == Sessions {
+	case Sessions:
 		return &sessionWorld{sent: map[int]int64{}, done: map[string]executed{}}
-	}
-	if model == Set {
+	case Set:
 		return &setWorld{}
 	}
 	return nil

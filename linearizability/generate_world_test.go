@@ -33,7 +33,7 @@ func TestGeneratedWorldsAreLinearizableAndTheirMutantsAreFound(t *testing.T) {
 						return
 					}
 					require.Equal(t, Violation, report.Verdict, report.Summary())
-					spec, _ := specificationOf(model)
+					spec := specifications[model]
 					if w := report.Witness; plant != PlantBackRead && len(w.Operations) < 30 {
 						assert.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 					}

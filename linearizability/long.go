@@ -137,9 +137,7 @@ func (r *rounds) findOrders() {
 
 // report makes the witness of a violation that needs no shrinking.
 func (l longResult) report(key string) *Witness {
-	w := &Witness{
-		Key: key, Minimal: l.minimal, Reason: l.reason, Base: l.base,
-	}
+	w := &Witness{Key: key, Minimal: l.minimal, Reason: l.reason, Base: l.base}
 	for _, o := range l.witness {
 		w.Operations = append(w.Operations, *o)
 	}

@@ -68,7 +68,7 @@ func (s *specification) admitAll(operations []Operation) *fault {
 	return s.admit(operations)
 }
 
-// observers is a multiset of the operations of one partition.
+// observers is a set of the operations of one partition.
 //
 // sees(v) must be true if, in some order of the operations, the answer or the
 // effect of one of them could change when an operation that writes v is removed.
@@ -76,7 +76,6 @@ func (s *specification) admitAll(operations []Operation) *fault {
 // The rule of dropping operations (reduce.go, shrink.go) rests on it.
 type observers interface {
 	add(o *Operation)
-	remove(o *Operation)
 	sees(v Value) bool
 }
 
@@ -92,11 +91,6 @@ var specifications = func() map[Model]*specification {
 	}
 	return all
 }()
-
-func specificationOf(m Model) (*specification, bool) {
-	spec, known := specifications[m]
-	return spec, known
-}
 
 // AllModels lists the models that this package checks.
 func AllModels() []Model {

@@ -20,13 +20,12 @@ var kvSpecification = specification{
 }
 
 func stepKV(state Value, o *Operation) (bool, Value) {
-	if o.Kind == Get {
+	switch o.Kind { //nolint:exhaustive // The other kinds belong to other models.
+	case Get:
 		return !constrains(o) || state == o.Output.Value, state
-	}
-	if o.Kind == Put || o.Kind == Delete {
+	case Put, Delete:
 		return true, Text(o.Input.Value.Text)
-	}
-	if o.Kind == Append {
+	case Append:
 		return true, Text(state.Text + o.Input.Value.Text)
 	}
 	return false, state
@@ -39,16 +38,9 @@ type kvObservers struct {
 	texts map[string]int
 }
 
-func (s *kvObservers) add(o *Operation)    { s.count(o, 1) }
-func (s *kvObservers) remove(o *Operation) { s.count(o, -1) }
-
-func (s *kvObservers) count(o *Operation, by int) {
-	if !constrains(o) {
-		return
-	}
-	s.texts[o.Output.Value.Text] += by
-	if s.texts[o.Output.Value.Text] == 0 {
-		delete(s.texts, o.Output.Value.Text)
+func (s *kvObservers) add(o *Operation) {
+	if constrains(o) {
+		s.texts[o.Output.Value.Text]++
 	}
 }
 

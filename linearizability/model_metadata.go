@@ -61,16 +61,13 @@ type nameObservers struct {
 	names map[string]int
 }
 
-func (s *nameObservers) add(o *Operation)    { s.count(o, 1) }
-func (s *nameObservers) remove(o *Operation) { s.count(o, -1) }
-
-func (s *nameObservers) count(o *Operation, by int) {
+func (s *nameObservers) add(o *Operation) {
 	switch {
 	case !constrains(o):
 	case o.Kind == NameOf:
-		s.names[o.Output.Value.Text] += by
+		s.names[o.Output.Value.Text]++
 	default:
-		s.names[o.Input.Value.Text] += by
+		s.names[o.Input.Value.Text]++
 	}
 }
 

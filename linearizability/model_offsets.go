@@ -37,18 +37,15 @@ type offsetObservers struct {
 	some   int
 }
 
-func (s *offsetObservers) add(o *Operation)    { s.count(o, 1) }
-func (s *offsetObservers) remove(o *Operation) { s.count(o, -1) }
-
-func (s *offsetObservers) count(o *Operation, by int) {
+func (s *offsetObservers) add(o *Operation) {
 	switch {
 	case !constrains(o):
 	case o.Kind == GetOffset:
-		s.values[heldOffset(o.Output.Number)] += by
+		s.values[heldOffset(o.Output.Number)]++
 	case o.Kind == DeleteOffset && o.Output.OK:
-		s.some += by
+		s.some++
 	case o.Kind == DeleteOffset:
-		s.values[Value{}] += by
+		s.values[Value{}]++
 	}
 }
 

@@ -39,11 +39,8 @@ func stepPartition(state Value, o *Operation) (bool, Value) {
 	from := min(o.Input.Number.Value, int64(len(records)))
 	to := min(from+o.Input.Max.Value, int64(len(records)))
 	got := int64(len(o.Output.Values))
-	short := got < to-from
-	if o.Input.Level == LevelSerializable && got <= to-from {
-		to, short = from+got, false // Some beginning of the log ends there.
-	}
-	if short || got > to-from {
+	// A serializable poll may see a prefix of the log that ends earlier.
+	if got > to-from || got < to-from && o.Input.Level != LevelSerializable {
 		return false, state
 	}
 	for i, value := range o.Output.Values {
@@ -63,12 +60,6 @@ type anyAnswer struct {
 func (s *anyAnswer) add(o *Operation) {
 	if constrains(o) {
 		s.answers++
-	}
-}
-
-func (s *anyAnswer) remove(o *Operation) {
-	if constrains(o) {
-		s.answers--
 	}
 }
 

@@ -39,18 +39,15 @@ type registerObservers struct {
 	failed int
 }
 
-func (s *registerObservers) add(o *Operation)    { s.count(o, 1) }
-func (s *registerObservers) remove(o *Operation) { s.count(o, -1) }
-
-func (s *registerObservers) count(o *Operation, by int) {
+func (s *registerObservers) add(o *Operation) {
 	switch {
 	case o.Kind == CAS:
-		s.values[o.Input.From] += by
+		s.values[o.Input.From]++
 		if !o.Open && !o.Output.OK {
-			s.failed += by
+			s.failed++
 		}
 	case constrains(o):
-		s.values[o.Output.Value] += by
+		s.values[o.Output.Value]++
 	}
 }
 

@@ -50,12 +50,9 @@ type memberObservers struct {
 	members map[string]int
 }
 
-func (s *memberObservers) add(o *Operation)    { s.count(o, 1) }
-func (s *memberObservers) remove(o *Operation) { s.count(o, -1) }
-
-func (s *memberObservers) count(o *Operation, by int) {
+func (s *memberObservers) add(o *Operation) {
 	for _, member := range o.Output.Values {
-		s.members[member] += by
+		s.members[member]++
 	}
 }
 

@@ -49,7 +49,7 @@ func TestModelsStep(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, known := specificationOf(tc.model)
+			spec, known := specifications[tc.model]
 			require.True(t, known)
 			possible, after := spec.step(tc.holds, &tc.do)
 			assert.Equal(t, tc.possible, possible)
@@ -84,16 +84,12 @@ func TestObserversSeeWhatCouldMatter(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(tc.model)
+			spec := specifications[tc.model]
 			seen := spec.observers()
 			for i := range tc.of {
 				seen.add(&tc.of[i])
 			}
 			assert.Equal(t, tc.seen, seen.sees(tc.value))
-			for i := range tc.of {
-				seen.remove(&tc.of[i])
-			}
-			assert.False(t, seen.sees(tc.value), "an observer was removed and still sees")
 		})
 	}
 }

@@ -1,7 +1,5 @@
 package linearizability
 
-import "slices"
-
 // Plant names a violation that [Generate] can plant.
 type Plant string
 
@@ -25,15 +23,12 @@ func Plants() []Plant {
 
 // operations is how many operations the plant is made of.
 func (p Plant) operations() int {
-	if p == PlantNone || p == "" {
+	switch p { //nolint:exhaustive // The others take three.
+	case PlantNone, "":
 		return 0
-	}
-	if p == PlantPhantomValue {
+	case PlantPhantomValue:
 		return 1
-	}
-	if slices.Contains([]Plant{
-		PlantLostAppend, PlantReorderedOffsets, PlantDuplicateExecution, PlantLostAdd,
-	}, p) {
+	case PlantLostAppend, PlantReorderedOffsets, PlantDuplicateExecution, PlantLostAdd:
 		return 2
 	}
 	return 3
@@ -120,7 +115,7 @@ func (p *planter) answer(o *Operation, holds Value) Value {
 func (g *generator) issuePlanted(client int, at int64) {
 	p := &g.plant
 	if p.plant == PlantLostWrite && g.pending[p.key] > 0 {
-		g.schedule(moment{at: at + g.random.latency(), what: momentIssue, client: client})
+		g.schedule(moment{at: at + g.random.latency(), client: client})
 		return
 	}
 	o := g.request(client, at, p.key)

@@ -1,5 +1,7 @@
 package linearizability
 
+import "slices"
+
 // The plants of the models with shapes. Each is a few operations of one client, one after
 // the other, the answers of which the object gave truly but for one lie that no order of
 // the others can explain:
@@ -29,19 +31,16 @@ const (
 
 // PlantsOf lists the plants that the model has, without [PlantNone].
 func PlantsOf(model Model) []Plant {
-	if model == Partition {
+	switch model { //nolint:exhaustive // The others share the plants of Register.
+	case Partition:
 		return []Plant{PlantLostAppend, PlantReorderedOffsets, PlantBackRead}
-	}
-	if model == Offsets {
+	case Offsets:
 		return []Plant{PlantStaleRead}
-	}
-	if model == Metadata {
+	case Metadata:
 		return []Plant{PlantResurrectedName}
-	}
-	if model == Sessions {
+	case Sessions:
 		return []Plant{PlantDuplicateExecution}
-	}
-	if model == Set {
+	case Set:
 		return []Plant{PlantLostAdd}
 	}
 	return Plants()[1:]
@@ -79,33 +78,21 @@ func (p Plant) script(g *generator, o *Operation, before []*Operation) {
 
 // lie spoils what the operations of the plant were told.
 func (p Plant) lie(planted []*Operation) {
-	last := planted[len(planted)-1]
-	if p == PlantLostAppend || p == PlantBackRead {
+	first, last := planted[0], planted[len(planted)-1]
+	switch p {
+	case PlantLostAppend, PlantBackRead:
 		last.Output.Values = nil
-	}
-	if p == PlantReorderedOffsets {
-		planted[0].Output, last.Output = last.Output, planted[0].Output
-	}
-	if p == PlantStaleRead {
-		last.Output.Number = planted[0].Input.Number
-	}
-	if p == PlantResurrectedName {
-		last.Output.Number = planted[0].Output.Number
-	}
-	if p == PlantDuplicateExecution {
+	case PlantReorderedOffsets:
+		first.Output, last.Output = last.Output, first.Output
+	case PlantStaleRead:
+		last.Output.Number = first.Input.Number
+	case PlantResurrectedName:
+		last.Output.Number = first.Output.Number
+	case PlantDuplicateExecution:
 		last.Output.Number.Value++
+	case PlantLostAdd:
+		lost := func(value string) bool { return value == first.Input.Value.Text }
+		last.Output.Values = slices.DeleteFunc(last.Output.Values, lost)
+	case PlantNone, PlantLostWrite, PlantPhantomValue:
 	}
-	if p == PlantLostAdd {
-		last.Output.Values = without(last.Output.Values, planted[0].Input.Value.Text)
-	}
-}
-
-func without(values []string, lost string) []string {
-	var kept []string
-	for _, value := range values {
-		if value != lost {
-			kept = append(kept, value)
-		}
-	}
-	return kept
 }

@@ -2,9 +2,8 @@ package linearizability
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -113,11 +112,7 @@ func CheckPorcupineSuite(
 	ctx context.Context, dir string, timeoutPer time.Duration,
 ) ([]SuiteResult, error) {
 	known := KnownVerdicts()
-	files := make([]string, 0, len(known))
-	for file := range known {
-		files = append(files, file)
-	}
-	slices.Sort(files)
+	files := slices.Sorted(maps.Keys(known))
 	results := make([]SuiteResult, len(files))
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
@@ -158,13 +153,8 @@ func importShipped(dir, file string) (h *History, err error) {
 		return nil, fmt.Errorf("open shipped history: %w", err)
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(opened))
-	importers := map[string]func(io.Reader, string) (*History, error){
-		"jepsen": ImportJepsenEtcd, "kv": ImportPorcupineKV,
+	if strings.HasPrefix(file, "kv/") {
+		return ImportPorcupineKV(opened, file)
 	}
-	folder, _, _ := strings.Cut(file, "/")
-	imported, known := importers[folder]
-	if !known {
-		return nil, errors.New("open shipped history: expected jepsen/... or kv/..., got " + file)
-	}
-	return imported(opened, file)
+	return ImportJepsenEtcd(opened, file)
 }

@@ -80,7 +80,7 @@ func TestWitnessesOfShippedViolationsAreSmall(t *testing.T) {
 			w := report.Witness
 			assert.True(t, w.Minimal)
 			assert.Len(t, w.Operations, left)
-			spec, _ := specificationOf(h.Model)
+			spec := specifications[h.Model]
 			assert.Equal(t, Violation, plainVerdict(spec, w.pointers()))
 			require.NotNil(t, w.Conflict)
 			assert.Equal(t, ConflictStale, w.Conflict.Kind)

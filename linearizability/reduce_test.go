@@ -9,7 +9,7 @@ import (
 
 // randomPartitions is how many small histories the properties are tried on.
 func randomPartitions(model Model) uint64 {
-	if spec, _ := specificationOf(model); spec.opaque {
+	if spec := specifications[model]; spec.opaque {
 		return 1_200
 	}
 	if testing.Short() || raceEnabled {
@@ -26,7 +26,7 @@ func TestReductionAndSearchChangeNoVerdict(t *testing.T) {
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(model)
+			spec := specifications[model]
 			counts := map[Verdict]int{}
 			dropped, lowered := 0, 0
 			for seed := range randomPartitions(model) {
@@ -92,15 +92,14 @@ func requireLegal(t *testing.T, spec *specification, found outcome, candidates [
 // blind observers see nothing, so that a reduction by them drops too much.
 type blind struct{}
 
-func (blind) add(*Operation)    {}
-func (blind) remove(*Operation) {}
-func (blind) sees(Value) bool   { return false }
+func (blind) add(*Operation)  {}
+func (blind) sees(Value) bool { return false }
 
 // The comparison above must be able to fail.
 func TestAWrongReductionChangesVerdicts(t *testing.T) {
 	t.Parallel()
 	for _, model := range Models() {
-		spec, _ := specificationOf(model)
+		spec := specifications[model]
 		wrong := *spec
 		wrong.observers = func() observers { return blind{} }
 		differ := 0
@@ -169,7 +168,7 @@ func TestReduction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(tc.history.history.Model)
+			spec := specifications[tc.history.history.Model]
 			var kept []int
 			for _, c := range reduce(spec, tc.history.pointers()) {
 				kept = append(kept, c.operation.Client)

@@ -18,7 +18,7 @@ func TestWeakenedWitnessesAreViolations(t *testing.T) {
 	for _, model := range shaped() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(model)
+			spec := specifications[model]
 			counts, smaller := map[Verdict]int{}, 0
 			for seed := range randomPartitions(model) {
 				b := randomPartition(seed, model)

@@ -28,12 +28,9 @@ func witness(
 		stepsLeft: options.ShrinkStepsMax,
 		memory:    options.MemoryMaxBytes,
 	}
-	result := &Witness{Key: operations[0].Key}
+	key := operations[0].Key
 	operations = s.shrink(operations, stuck)
-	result.Minimal = !s.undecided
-	for _, o := range operations {
-		result.Operations = append(result.Operations, *o)
-	}
+	result := longResult{witness: operations, minimal: !s.undecided}.report(key)
 	// Another question, with steps of its own: what it leaves open says nothing
 	// about the size of the witness.
 	s.stepsLeft, s.stepsEach = options.ShrinkStepsMax, conflictSteps
@@ -60,40 +57,26 @@ func (s *shrinker) shrink(operations []*Operation, stuck []int64) []*Operation {
 	if window, found := s.window(operations, stuck); found {
 		operations = window
 	}
-	operations = s.cutInRounds(operations)
-	for again := true; again && s.goesOn(); {
-		before := len(operations)
-		s.undecided = false
+	length := func(operations []*Operation) int { return len(operations) }
+	return s.repeat(operations, length, func(operations []*Operation) []*Operation {
 		for size := len(operations) / 2; size > 1; size /= 2 {
 			operations = s.dropChunks(operations, size)
 		}
-		operations = s.cut(s.dropChunks(operations, 1))
-		again = len(operations) < before
-		if !again && s.undecided {
-			s.stepsEach *= roundGrowth
-			again = true
-		}
-	}
-	if !s.goesOn() {
-		s.undecided = true
-	}
-	return operations
+		return s.cut(s.dropChunks(operations, 1))
+	})
 }
 
-// weaken is shrink for the models with shapes. There an answer often explains others, and
-// a change can rarely be dropped. But its answer can be forgotten: an open change may
-// still take effect where it did, so it constrains less.
-func (s *shrinker) weaken(operations []*Operation) []*Operation {
+// repeat cuts, and then applies pass until that no longer lowers the measure. If a pass left a
+// question open, the next one gets more steps.
+func (s *shrinker) repeat(
+	operations []*Operation, measure func([]*Operation) int, pass func([]*Operation) []*Operation,
+) []*Operation {
 	operations = s.cutInRounds(operations)
 	for again := true; again && s.goesOn(); {
-		before := s.answers(operations)
+		before := measure(operations)
 		s.undecided = false
-		for size := len(operations) / 2; size > 1; size /= 2 {
-			operations = s.dropChunks(s.forget(operations, size), size)
-		}
-		operations = s.dropChunks(s.forget(operations, 1), 1)
-		operations = withoutLate(operations)
-		again = s.answers(operations) < before
+		operations = pass(operations)
+		again = measure(operations) < before
 		if !again && s.undecided {
 			s.stepsEach *= roundGrowth
 			again = true
@@ -103,15 +86,21 @@ func (s *shrinker) weaken(operations []*Operation) []*Operation {
 	return operations
 }
 
+// weaken is shrink for the models with shapes. There an answer often explains others, and
+// a change can rarely be dropped. But its answer can be forgotten: an open change may
+// still take effect where it did, so it constrains less.
+func (s *shrinker) weaken(operations []*Operation) []*Operation {
+	return s.repeat(operations, s.answers, func(operations []*Operation) []*Operation {
+		for size := len(operations) / 2; size > 1; size /= 2 {
+			operations = s.dropChunks(s.forget(operations, size), size)
+		}
+		return withoutLate(s.dropChunks(s.forget(operations, 1), 1))
+	})
+}
+
 // answers counts what the shrinking has yet to get rid of.
 func (s *shrinker) answers(operations []*Operation) int {
-	count := len(operations)
-	for _, o := range operations {
-		if constrains(o) {
-			count++
-		}
-	}
-	return count
+	return len(operations) + len(filter(operations, constrains))
 }
 
 // forget goes over the operations once, from the end, and forgets the answers of the

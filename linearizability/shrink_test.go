@@ -14,7 +14,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 	for _, model := range Models() {
 		t.Run(string(model), func(t *testing.T) {
 			t.Parallel()
-			spec, _ := specificationOf(model)
+			spec := specifications[model]
 			s := &shrinker{spec: spec}
 			ends, beginnings, chunks := 0, 0, 0
 			for seed := range randomPartitions(model) {
@@ -65,7 +65,7 @@ func TestNoDropMakesAViolation(t *testing.T) {
 func TestWitnessesAreMinimal(t *testing.T) {
 	t.Parallel()
 	for _, model := range Models() {
-		spec, _ := specificationOf(model)
+		spec := specifications[model]
 		if spec.opaque {
 			continue // TestWeakenedWitnessesAreViolations has these
 		}
@@ -236,7 +236,7 @@ func TestShrinkingStopsAtItsBound(t *testing.T) {
 	report := mustCheck(t, h, CheckOptions{ShrinkStepsMax: 1})
 	require.Equal(t, Violation, report.Verdict)
 	assert.False(t, report.Witness.Minimal)
-	spec, _ := specificationOf(h.Model)
+	spec := specifications[h.Model]
 	assert.Equal(t, Violation, plainVerdict(spec, report.Witness.pointers()))
 	assert.Nil(t, report.Witness.Conflict)
 	assert.Contains(t, report.Summary(), `violation of key "k0" by `)

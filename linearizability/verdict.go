@@ -16,15 +16,15 @@ const (
 
 // String returns the verdict in lower case.
 func (v Verdict) String() string {
-	switch v {
-	case Linearizable:
-		return "linearizable"
-	case Violation:
-		return "violation"
-	case Undecided:
-		return "undecided"
+	return enumName("verdict", v, "linearizable", "violation", "undecided")
+}
+
+// enumName returns the name of a constant of a type whose constants count from 1.
+func enumName[T ~uint8](kind string, value T, names ...string) string {
+	if value < 1 || int(value) > len(names) {
+		return fmt.Sprintf("%s(%d)", kind, uint8(value))
 	}
-	return fmt.Sprintf("verdict(%d)", uint8(v))
+	return names[value-1]
 }
 
 // StopReason says which limit ended a search that did not decide.
@@ -49,21 +49,8 @@ const (
 
 // String describes the reason.
 func (r StopReason) String() string {
-	switch r {
-	case StopNone:
-		return "none"
-	case StopTime:
-		return "out of time"
-	case StopSteps:
-		return "out of steps"
-	case StopMemory:
-		return "out of memory"
-	case StopElsewhere:
-		return "decided elsewhere"
-	case StopNothingSucceeded:
-		return "no operation succeeded"
-	}
-	return fmt.Sprintf("stop_reason(%d)", uint8(r))
+	return enumName("stop_reason", r, "none", "out of time", "out of steps", "out of memory",
+		"decided elsewhere", "no operation succeeded")
 }
 
 // PartitionReport is what the search found in one partition.

@@ -51,11 +51,10 @@ func run(args []string, dir string, stdout, stderr io.Writer) int {
 		return exitClean
 	}
 	root, err := house.FindRoot(dir)
-	if err != nil {
-		fmt.Fprintf(stderr, "tidy: %v\n", err)
-		return exitUsage
+	var tree *house.Tree
+	if err == nil {
+		tree, err = house.Load(root)
 	}
-	tree, err := house.Load(root)
 	if err != nil {
 		fmt.Fprintf(stderr, "tidy: %v\n", err)
 		return exitUsage

@@ -101,12 +101,6 @@
 // refuses requests if its headers above the checkpoint would fill half a WAL file. A boot takes the
 // space that it needs from the WAL's spare files.
 //
-// The WAL never stays full permanently (spec/LogSpace.tla):
-//
-//   - It asks for checkpoints when half of its files or of its index are in use, or the disk is
-//     full.
-//   - It copies records that no checkpoint covers to its head before the last file fills.
-//   - When space is short, a replica that cannot execute stores only the ops that it needs next.
-//   - A state record omits the headers of committed ops that would make it larger than a quarter of
-//     a file. Recovery reads those headers from the stored prepares.
+// docs/explain/storage.md explains why the WAL never stays full (spec/LogSpace.tla). A half-full
+// index and a full disk ask for checkpoints as a half-full WAL does.
 package replica

@@ -5,13 +5,10 @@
 //
 // # Two copies
 //
-// The files superblock.a and superblock.b are copies of the record. An update replaces one and then
-// the other, each by writing a temporary file, syncing it, renaming it and syncing the directory.
-// The update is complete when both are replaced, and only then may a replica send messages that
-// depend on it (durable before send, R1). [Open] makes the copies equal before it returns. One
-// damaged copy therefore loses nothing, and no crash can destroy the last complete record (R16).
-// Apache Iggy alternates between its two files instead, so the valid file beside a damaged one may
-// be the older.
+// The files superblock.a and superblock.b are copies of the record; docs/explain/storage.md
+// describes an update. A replica may send messages that depend on an update only when both copies
+// are replaced (R1). [Open] makes them equal before it returns, so one damaged copy loses nothing
+// (R16). Apache Iggy alternates between its two files instead.
 //
 // # Base
 //

@@ -24,16 +24,10 @@
 //
 // # Durable before visible
 //
-// A replica that announces a view and forgets it in a crash can break a promise to its peers. The
-// core therefore applies a change of view or log only after the host has stored it (transition.go):
-//
-//	wanted -> pending writes drained -> state record stored -> superblock stored -> in effect
-//
-// Until then the replica keeps its old state and refuses messages that could change it. No message
-// of a view leaves before that view is durable (R1), and a log view becomes durable only after its
-// log (R2). Likewise an op enters the log when its prepare is stored, not when it arrives (R3). The
-// primary sends a Prepare after storing its own copy or, with [Config].EarlyPrepare, while storing
-// it (R23). The host needs no ordering logic of its own for any of this.
+// The core applies a change of view or log only after the host has stored it (R1 to R3;
+// transition.go), and meanwhile refuses messages that could change its state. The host needs no
+// ordering logic of its own. With [Config].EarlyPrepare the primary sends a Prepare while it stores
+// its copy (R23), and otherwise afterwards. docs/explain/architecture.md lists the stages.
 //
 // # Request batches
 //
@@ -60,10 +54,8 @@
 // [Recovered.Extend] for each prepare. That log may begin below the snapshot, after a crash before
 // the state record, or above it, if it has a hole.
 //
-// StartView and DoViewChange carry only a suffix of the log: every op that may be uncommitted, and
-// some more ([Config].Suffix). A replica that adopts a suffix keeps the part of its old log that
-// the hash chain connects to it. Headers still missing below the suffix are a hole. Repair fills a
-// hole downwards (hole.go), and no op above it is executed meanwhile (R11).
+// [Config].Suffix sizes the suffix of the log that view-change messages carry. No op above a hole
+// is executed (R11; hole.go). docs/explain/protocol.md explains suffixes and holes under Repair.
 //
 // # State transfer
 //

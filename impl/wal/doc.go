@@ -17,15 +17,8 @@
 //
 // Open adopts the batches that verify as a chain, and syncs them before it returns (R14). Its
 // [Report] gives a [Reason] for each range of bytes that it did not adopt. Each batch stores its
-// index twice, so recovery can usually identify the ops of a damaged batch:
-//
-//	found on the disk                           outcome
-//	an index and all bodies verify              adopted
-//	an index verifies, a prepare's body fails   adopted without that body
-//	both indexes fail, or a state record does,
-//	  and a later batch records it as synced    corruption: the log continues after the gap
-//	  and no later batch does                   torn write: the log ends there
-//	a sector of zeros, and no later batch       clean end
+// index twice, so recovery can usually identify the ops of a damaged batch.
+// docs/explain/storage-faults.md has the outcome for each kind of damage.
 //
 // A state record has only one copy, which is why its damage loses the whole batch. Only a later
 // batch of the same boot can show that a damaged body was corrupted and not torn; see [Log.Vouch].

@@ -263,18 +263,13 @@ func oneByOne(operations []Operation) bool {
 }
 
 func overlap(at int, before, after *Operation) *InvalidError {
+	err := invalid(fmt.Sprintf("a call at %d", after.Call),
+		"client %d to have one operation at a time, id %d up to %d",
+		before.Client, before.ID, before.Return)
 	if before.Open {
-		return &InvalidError{
-			Index: at,
-			Expected: fmt.Sprintf("a new client number after client %d left id %d pending",
-				before.Client, before.ID),
-			Got: fmt.Sprintf("a call at %d", after.Call),
-		}
+		err.Expected = fmt.Sprintf("a new client number after client %d left id %d pending",
+			before.Client, before.ID)
 	}
-	return &InvalidError{
-		Index: at,
-		Expected: fmt.Sprintf("client %d to have one operation at a time, id %d up to %d",
-			before.Client, before.ID, before.Return),
-		Got: fmt.Sprintf("a call at %d", after.Call),
-	}
+	err.Index = at
+	return err
 }

@@ -1,6 +1,9 @@
 package partitionlog
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Kind says what an operation does.
 type Kind uint8
@@ -65,13 +68,5 @@ func (s state) step(o *Operation) (bool, state) {
 	if o.Stale && len(o.Records) < len(want) {
 		want = want[:len(o.Records)]
 	}
-	if len(want) != len(o.Records) {
-		return false, s
-	}
-	for i, record := range o.Records {
-		if want[i] != record {
-			return false, s
-		}
-	}
-	return true, s
+	return slices.Equal(want, o.Records), s
 }

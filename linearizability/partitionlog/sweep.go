@@ -249,11 +249,8 @@ const offsetMax = math.MaxInt64 / 4
 // bounds refuses offsets that no log has.
 func bounds(operations []*Operation) *fault {
 	for _, o := range operations {
-		switch {
-		case o.Open && o.Kind == Append:
-		case o.Offset < 0 || o.Offset > offsetMax:
-			return faultf("offset %d is out of range: expected 0 to %d", o.Offset,
-				int64(offsetMax))
+		if (!o.Open || o.Kind != Append) && (o.Offset < 0 || o.Offset > offsetMax) {
+			return faultf("offset %d is out of range: expected 0 to %d", o.Offset, int64(offsetMax))
 		}
 	}
 	return nil
@@ -294,10 +291,8 @@ func inOrder(operations []*Operation) bool {
 // goesBack looks for a stale poll that shows the end of the log before what its client
 // was shown by an earlier poll.
 func goesBack(operations []*Operation) *fault {
-	if !slices.ContainsFunc(operations, func(o *Operation) bool { return o.Stale }) {
-		return nil
-	}
-	if inOrder(operations) {
+	stale := slices.ContainsFunc(operations, func(o *Operation) bool { return o.Stale })
+	if !stale || inOrder(operations) {
 		return nil
 	}
 	polls := make([]*Operation, 0, len(operations))

@@ -138,24 +138,18 @@ func readFiles(disk storage.Disk, directory string) (took time.Duration, size in
 		if path.Ext(name) != ".wal" {
 			continue
 		}
-		n, err := readFile(disk, path.Join(directory, name), buffer)
+		f, err := disk.Open(path.Join(directory, name))
 		if err != nil {
 			return 0, 0, err
 		}
-		size += n
+		n, err := f.ReadAt(buffer, 0)
+		if errors.Is(err, io.EOF) {
+			err = nil
+		}
+		if err := multierr.Append(err, f.Close()); err != nil {
+			return 0, 0, err
+		}
+		size += int64(n)
 	}
 	return time.Since(begin), size, nil
-}
-
-func readFile(disk storage.Disk, name string, buffer []byte) (n int64, err error) {
-	f, err := disk.Open(name)
-	if err != nil {
-		return 0, err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	got, err := f.ReadAt(buffer, 0)
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return int64(got), err
 }

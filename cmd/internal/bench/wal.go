@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -262,21 +264,25 @@ func takeTurns(
 
 // bareLoop overwrites a pre-zeroed file and flushes, with nothing else.
 type bareLoop struct {
-	file  storage.File
+	file interface {
+		io.WriterAt
+		io.Closer
+		Sync() error
+	}
 	frame []byte
 	at    int64
 }
 
 // newBareLoop makes the file. Close it when done.
-func newBareLoop(disk storage.Disk, bytes int) (_ *bareLoop, err error) {
-	l := &bareLoop{frame: make([]byte, bytes)}
-	if l.file, err = disk.Create("bare"); err != nil {
+func newBareLoop(disk storage.Disk, bytes int) (*bareLoop, error) {
+	file, err := disk.Create("bare")
+	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(l.file.Allocate(walFileBytes), l.file.Sync()); err != nil {
-		return nil, multierr.Append(err, l.file.Close())
+	if err := errors.Join(file.Allocate(walFileBytes), file.Sync()); err != nil {
+		return nil, multierr.Append(err, file.Close())
 	}
-	return l, nil
+	return &bareLoop{file: file, frame: make([]byte, bytes)}, nil
 }
 
 // flush writes once, and flushes.
@@ -372,4 +378,18 @@ func (f countingFile) WriteAround(p []byte, offset int64) (int, error) {
 	n, err := storage.WriteAround(f.File, p, offset)
 	f.written.Add(int64(n))
 	return n, err
+}
+
+// benchDirectory makes a directory for the files of a benchmark, below another, and returns it as a
+// disk, its name, and what closes and removes it.
+func benchDirectory(below string) (*storage.Directory, string, func() error, error) {
+	root, err := os.MkdirTemp(below, "viewstamp-bench-")
+	if err != nil {
+		return nil, "", nil, err
+	}
+	disk, err := storage.OpenDirectory(root)
+	if err != nil {
+		return nil, "", nil, multierr.Append(err, os.RemoveAll(root))
+	}
+	return disk, root, func() error { return multierr.Append(disk.Close(), os.RemoveAll(root)) }, nil
 }

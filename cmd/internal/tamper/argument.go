@@ -63,13 +63,12 @@ func ChangeArgument(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool)
 	if len(of) == 0 || t.Events[at].Action == traces.ActionMergeVotes && allVoted(t, at) {
 		return Mutation{}, false
 	}
-	changed := *t
-	changed.Events = slices.Clone(t.Events)
-	e := &changed.Events[at]
-	of[random.IntN(len(of))](e)
+	what := t.Events[at].Action + " with a changed argument"
+	m := ChangeEvent(t, at, Change{What: what, Change: of[random.IntN(len(of))]})
+	e := m.Trace.Events[at]
 	if t.Header.EarlyPrepare && e.Action == traces.ActionClientRequest &&
 		e.Args.Op == t.Events[at].Args.Op {
 		return Mutation{}, false // This event is the first to give the checksum, so any will do.
 	}
-	return Mutation{&changed, e.Line(), e.Line(), e.Action + " with a changed argument"}, true
+	return m, true
 }

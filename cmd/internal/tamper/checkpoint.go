@@ -6,14 +6,14 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// CheckpointChange makes an event of a checkpoint claim what cannot be (R17, R21).
-type CheckpointChange struct {
+// Change makes one event wrong. Action, if set, is the action of the events that it applies to.
+type Change struct {
 	What, Action string
 	Change       func(e *traces.Event)
 }
 
-// CheckpointChanges are those that are wrong wherever their event is.
-var CheckpointChanges = []CheckpointChange{
+// CheckpointChanges make an event of a checkpoint wrong, wherever it is (R17, R21).
+var CheckpointChanges = []Change{
 	{"a checkpoint of an op that is not executed", traces.EventTakeCheckpoint, notExecuted},
 	{"a checkpoint of another prepare", traces.EventTakeCheckpoint, anotherChecksum},
 	{"a checkpoint of an op above the log", traces.EventTakeCheckpoint, aboveTheLog},
@@ -33,7 +33,7 @@ func headOfNobody(e *traces.Event) {
 }
 
 // ChangeEvent is the trace with one event changed, to be rejected at its line.
-func ChangeEvent(t *traces.Trace, at int, change CheckpointChange) Mutation {
+func ChangeEvent(t *traces.Trace, at int, change Change) Mutation {
 	changed := *t
 	changed.Events = slices.Clone(t.Events)
 	e := &changed.Events[at]

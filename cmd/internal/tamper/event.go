@@ -87,14 +87,11 @@ var fields = []struct {
 // another state there, whatever came before: the trace must be rejected at that line.
 func ChangeField(t *traces.Trace, at int, random *rand.Rand) (Mutation, bool) {
 	field := fields[random.IntN(len(fields))]
-	changed := *t
-	changed.Events = slices.Clone(t.Events)
-	e := &changed.Events[at]
-	if field.name == "head_checksum" && e.After.OpHead == 0 {
+	if field.name == "head_checksum" && t.Events[at].After.OpHead == 0 {
 		return Mutation{}, false // An empty log has no head whose name could be wrong.
 	}
-	field.change(&e.After)
-	return Mutation{&changed, e.Line(), e.Line(), field.name + " changed"}, true
+	change := func(e *traces.Event) { field.change(&e.After) }
+	return ChangeEvent(t, at, Change{What: field.name + " changed", Change: change}), true
 }
 
 // DropEvent leaves an event out and numbers the rest anew. The next event of its
@@ -125,7 +122,7 @@ func cannotMakeUp(before traces.ReplicaState, dropped, next traces.Event) bool {
 	if next.Stutter {
 		return !before.Equal(next.After)
 	}
-	if counts(dropped.Action) != "" && counts(dropped.Action) == counts(next.Action) {
+	if counts[dropped.Action] != "" && counts[dropped.Action] == counts[next.Action] {
 		return true
 	}
 	allowed, known := changes[next.Action]
@@ -140,15 +137,10 @@ func cannotMakeUp(before traces.ReplicaState, dropped, next traces.Event) bool {
 	return false
 }
 
-// counts names what an action raises by exactly one, empty if nothing.
-func counts(action string) string {
-	switch action {
-	case traces.ActionClientRequest, traces.ActionPrimaryStore, traces.ActionReceivePrepare:
-		return "op_head"
-	case traces.ActionWalkExecute:
-		return "commit_min"
-	}
-	return ""
+// counts names the field that an action raises by exactly one.
+var counts = map[string]string{
+	traces.ActionClientRequest: "op_head", traces.ActionPrimaryStore: "op_head",
+	traces.ActionReceivePrepare: "op_head", traces.ActionWalkExecute: "commit_min",
 }
 
 // changes lists what actions can change of their replica's state, for those that

@@ -29,19 +29,13 @@ type tally struct {
 	skips []string
 }
 
-// key is a test, or with an empty test its package.
-type key struct{ pkg, test string }
-
-// counter follows the events of a run.
-type counter struct {
-	tally
-	out io.Writer
-	// output is what each test that still runs has printed.
-	output map[key][]string
-	// failedIn counts the failed tests of each package.
-	failedIn map[string]int
-	// figures are the sums of the attributes that are numbers, by package and name.
-	figures map[string]map[string]float64
+// progress is what is known of one package's tests.
+type progress struct {
+	// output is what each test that still runs has printed. The package's own is under "".
+	output map[string][]string
+	failed bool
+	// figures are the sums of the attributes that are numbers, by name.
+	figures map[string]float64
 }
 
 // lineMaxBytes bounds a line of go test -json; one is as long as a line that a test
@@ -51,10 +45,8 @@ const lineMaxBytes = 64 << 20
 // count reads the events of go test -json to the end and prints what failed and a
 // line for each package. A line that is no event is printed as it is.
 func count(events io.Reader, out io.Writer) (tally, error) {
-	c := counter{
-		out: out, output: map[key][]string{}, failedIn: map[string]int{},
-		figures: map[string]map[string]float64{},
-	}
+	var t tally
+	packages := map[string]*progress{}
 	lines := bufio.NewScanner(events)
 	lines.Buffer(nil, lineMaxBytes)
 	for lines.Scan() {
@@ -63,92 +55,73 @@ func count(events io.Reader, out io.Writer) (tally, error) {
 			fmt.Fprintln(out, lines.Text())
 			continue
 		}
-		c.add(e)
+		if packages[e.Package] == nil {
+			packages[e.Package] = &progress{output: map[string][]string{}, figures: map[string]float64{}}
+		}
+		packages[e.Package].add(e, &t, out)
 	}
-	return c.tally, lines.Err()
+	return t, lines.Err()
 }
 
-func (c *counter) add(e event) {
-	at := key{e.Package, e.Test}
+func (p *progress) add(e event, t *tally, out io.Writer) {
 	switch e.Action {
-	case "run":
-		c.output[at] = nil // Known as running, even if it prints nothing.
 	case "output":
-		c.output[at] = append(c.output[at], e.Output)
+		p.output[e.Test] = append(p.output[e.Test], e.Output)
 	case "attr":
 		if value, err := strconv.ParseFloat(e.Value, 64); err == nil {
-			if c.figures[e.Package] == nil {
-				c.figures[e.Package] = map[string]float64{}
-			}
-			c.figures[e.Package][e.Key] += value
+			p.figures[e.Key] += value
 		}
 	case "build-output":
-		fmt.Fprint(c.out, e.Output)
+		fmt.Fprint(out, e.Output)
 	case "pass", "fail", "skip":
 		if e.Test == "" {
-			c.endPackage(e)
+			p.endPackage(e, t, out)
 		} else {
-			c.endTest(e)
+			p.endTest(e, t, out)
 		}
 	}
 }
 
-func (c *counter) endTest(e event) {
-	at := key{e.Package, e.Test}
+func (p *progress) endTest(e event, t *tally, out io.Writer) {
 	switch e.Action {
 	case "pass":
-		c.passed++
+		t.passed++
 	case "fail":
-		c.failed++
-		c.failedIn[e.Package]++
-		c.printOutput(at)
+		t.failed++
+		p.failed = true
+		p.printOutput(e.Test, out)
 	case "skip":
-		c.skips = append(c.skips, fmt.Sprintf("%s %s: %s", e.Package, e.Test, reason(c.output[at])))
+		t.skips = append(t.skips, fmt.Sprintf("%s %s: %s", e.Package, e.Test, reason(p.output[e.Test])))
 	}
-	delete(c.output, at)
+	delete(p.output, e.Test)
 }
 
 // endPackage prints the package's line. If it failed, the output of the package itself
 // and of tests that never ended comes first: that is where a panic is.
-func (c *counter) endPackage(e event) {
+func (p *progress) endPackage(e event, t *tally, out io.Writer) {
 	switch e.Action {
 	case "pass":
-		fmt.Fprintf(c.out, "ok  \t%s\t%.1fs", e.Package, e.Elapsed)
-		figures := c.figures[e.Package]
-		for _, name := range slices.Sorted(maps.Keys(figures)) {
-			fmt.Fprintf(c.out, "\t%.10g %s", figures[name], strings.ReplaceAll(name, "_", " "))
+		fmt.Fprintf(out, "ok  \t%s\t%.1fs", e.Package, e.Elapsed)
+		for _, name := range slices.Sorted(maps.Keys(p.figures)) {
+			fmt.Fprintf(out, "\t%.10g %s", p.figures[name], strings.ReplaceAll(name, "_", " "))
 		}
-		fmt.Fprintln(c.out)
+		fmt.Fprintln(out)
 	case "fail":
-		for _, at := range c.unfinished(e.Package) {
-			c.printOutput(at)
+		for _, test := range slices.Sorted(maps.Keys(p.output)) {
+			p.printOutput(test, out)
 		}
-		if c.failedIn[e.Package] == 0 {
-			c.failed++
+		if !p.failed {
+			t.failed++
 		}
-		fmt.Fprintf(c.out, "FAIL\t%s\t%.1fs\n", e.Package, e.Elapsed)
+		fmt.Fprintf(out, "FAIL\t%s\t%.1fs\n", e.Package, e.Elapsed)
 	}
-	for _, at := range c.unfinished(e.Package) {
-		delete(c.output, at)
-	}
+	clear(p.output)
 }
 
-// unfinished returns the package itself and those of its tests that have not ended.
-func (c *counter) unfinished(pkg string) []key {
-	var keys []key
-	for at := range c.output {
-		if at.pkg == pkg {
-			keys = append(keys, at)
-		}
-	}
-	slices.SortFunc(keys, func(a, b key) int { return strings.Compare(a.test, b.test) })
-	return keys
-}
-
-func (c *counter) printOutput(at key) {
-	for _, text := range c.output[at] {
+func (p *progress) printOutput(test string, out io.Writer) {
+	for _, text := range p.output[test] {
 		if !strings.HasPrefix(text, "=== ") {
-			fmt.Fprint(c.out, text)
+			fmt.Fprint(out, text)
 		}
 	}
 }

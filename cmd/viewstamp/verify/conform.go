@@ -104,14 +104,19 @@ func readWhole(path string) (t *traces.Trace, cut *traces.FormatError, err error
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
-	t = &traces.Trace{Header: reader.Header(), Path: path}
-	cut, err = eachEvent(reader, func(e traces.Event) bool {
-		t.Events = append(t.Events, e)
-		return true
-	})
+	t, cut, err = readEvents(reader, path)
 	if err == nil && len(t.Events) == 0 {
 		err = nothing(path, cut)
 	}
+	return t, cut, err
+}
+
+func readEvents(reader *traces.Reader, path string) (*traces.Trace, *traces.FormatError, error) {
+	t := &traces.Trace{Header: reader.Header(), Path: path}
+	cut, err := eachEvent(reader, func(e traces.Event) bool {
+		t.Events = append(t.Events, e)
+		return true
+	})
 	return t, cut, err
 }
 

@@ -24,7 +24,7 @@ const checkpointSeeds = 400
 
 // controlCheckpoints makes each of the changes in recorded runs with checkpoints, each times.
 // The model must reject each at its line.
-func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
+func controlCheckpoints(changes []tamper.Change, each int) Job {
 	return planJob("controls/checkpoint", EngineConform, func(ctx context.Context, c *Check) error {
 		made := make([]int, len(changes))
 		var err error
@@ -52,7 +52,7 @@ func controlCheckpoints(changes []tamper.CheckpointChange, each int) Job {
 
 // spoilCheckpoints makes the changes that one trace has an event for, once each.
 func spoilCheckpoints(
-	c *Check, t *traces.Trace, changes []tamper.CheckpointChange, made []int, each int,
+	c *Check, t *traces.Trace, changes []tamper.Change, made []int, each int,
 ) {
 	if report, err := conform.Trace(t); err != nil || !report.Passed() {
 		return // That is for the check of recorded traces to say.

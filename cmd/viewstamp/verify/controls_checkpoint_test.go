@@ -28,21 +28,21 @@ func TestAControlOfCheckpointsThatShowsNothingFails(t *testing.T) {
 	t.Parallel()
 	nothing := func(*traces.Event) {}
 	for name, tc := range map[string]struct {
-		change tamper.CheckpointChange
+		change tamper.Change
 		want   string
 	}{
 		"what stays right is accepted": {
-			tamper.CheckpointChange{What: "nothing", Action: traces.EventTakeCheckpoint, Change: nothing},
+			tamper.Change{What: "nothing", Action: traces.EventTakeCheckpoint, Change: nothing},
 			"accepted, expected a rejection",
 		},
 		"what never happens is no evidence": {
-			tamper.CheckpointChange{What: "nothing", Action: "NoSuchEvent", Change: nothing},
+			tamper.Change{What: "nothing", Action: "NoSuchEvent", Change: nothing},
 			"no NoSuchEvent in a recorded run",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := controlCheckpoints([]tamper.CheckpointChange{tc.change}, 1).Run(t.Context())[0]
+			c := controlCheckpoints([]tamper.Change{tc.change}, 1).Run(t.Context())[0]
 			require.Equal(t, Failed, c.Status)
 			require.Contains(t, c.Reason, tc.want)
 		})

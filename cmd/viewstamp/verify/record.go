@@ -3,9 +3,7 @@ package verify
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/record"
@@ -54,7 +52,14 @@ func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
 	if err := writer.Flush(); err != nil {
 		return nil, nil, err
 	}
-	t, err := parseTrace(&text)
+	reader, err := traces.NewReader(&text, "")
+	if err != nil {
+		return nil, result, err
+	}
+	t, cut, err := readEvents(reader, "")
+	if cut != nil {
+		err = cut
+	}
 	return t, result, err
 }
 
@@ -64,24 +69,6 @@ func TraceHeader(options sim.Options) traces.Header {
 	header.Commit, header.EarlyPrepare = Revision(), options.EarlyPrepare()
 	header.Checkpoints = options.Faults == sim.FaultsSwarm && !options.NoCheckpoints
 	return header
-}
-
-func parseTrace(text io.Reader) (*traces.Trace, error) {
-	reader, err := traces.NewReader(text, "")
-	if err != nil {
-		return nil, err
-	}
-	t := &traces.Trace{Header: reader.Header()}
-	for {
-		e, err := reader.Next()
-		if errors.Is(err, io.EOF) {
-			return t, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		t.Events = append(t.Events, e)
-	}
 }
 
 // Conform is the job that records runs of the simulator, of the seeds from from to to

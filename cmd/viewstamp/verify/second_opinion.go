@@ -90,9 +90,7 @@ func (f *opinionFile) judge(
 		noteExplained(&f.byGo, report)
 		markCut(&f.byGo, report.Events, f.cut)
 		if verdict != nil {
-			if reason := differ(report, *verdict); reason != "" {
-				f.byTLC.Fail("the verdicts differ: %s", reason)
-			}
+			compareVerdicts(&f.byTLC, report, *verdict)
 		}
 	}
 	markCut(&f.byTLC, len(f.trace.Events), f.cut)
@@ -116,6 +114,13 @@ func noteFollowed(c *Check, t *traces.Trace, v tlcbatch.Verdict) {
 	if !v.Accepted() {
 		c.Fail("%s:%d: no step of the module matches event %d: %s", t.Path, v.Line,
 			v.Events+1, traces.Describe(t.Events[v.Events]))
+	}
+}
+
+// compareVerdicts fails the check if the two verdicts on a trace differ.
+func compareVerdicts(c *Check, byGo conform.Report, byTLC tlcbatch.Verdict) {
+	if reason := differ(byGo, byTLC); reason != "" {
+		c.Fail("the verdicts differ: %s", reason)
 	}
 }
 

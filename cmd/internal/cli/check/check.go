@@ -270,13 +270,7 @@ func (t *tool) runCheck(ctx context.Context, f checkFlags, manifest *spec.Manife
 	if err := errors.Join(models.Refused(), finish()); err != nil {
 		return err
 	}
-	verdict := report.End()
-	if f.exports.any() {
-		if err := t.export(f.exports, models.Counterexample(f.cfg)); err != nil {
-			return err
-		}
-	}
-	return verdict
+	return t.end(report, f.exports, models.Counterexample(f.cfg))
 }
 
 // sections are what the flags ask for.

@@ -2,6 +2,7 @@ package check
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -37,9 +38,7 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 		"write the counterexample to this file as a web page (module VSR only)")
 }
 
-func (e exports) any() bool {
-	return e.trace != "" || e.tla != "" || e.itf != "" || e.mermaid != "" || e.html != ""
-}
+func (e exports) any() bool { return e != exports{} }
 
 func (e exports) validate(command *cobra.Command) error {
 	for _, flag := range []struct{ name, file string }{
@@ -64,6 +63,15 @@ func (e exports) validate(command *cobra.Command) error {
 		fmt.Fprintf(command.ErrOrStderr(), "viewstamp: warning: --tla: %v\n", err)
 	}
 	return nil
+}
+
+// end ends the report, and then exports the counterexample if the flags ask for that.
+func (t *tool) end(report *cli.Report, e exports, found *check.Counterexample) error {
+	verdict := report.End()
+	if !e.any() {
+		return verdict
+	}
+	return cmp.Or(t.export(e, found), verdict)
 }
 
 // export writes a counterexample in each form that is asked for.

@@ -159,13 +159,7 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	if err := finish(); err != nil {
 		return err
 	}
-	verdict := a.report.End()
-	if f.exports.any() {
-		if err := t.export(f.exports, a.found); err != nil {
-			return err
-		}
-	}
-	return verdict
+	return t.end(a.report, f.exports, a.found)
 }
 
 // ownReport starts the report, and warns where the user may believe that other modules are checked.

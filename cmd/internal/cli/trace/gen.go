@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -143,18 +144,6 @@ func (g *generation) validate(command *cobra.Command) (spec.Cfg, error) {
 	if g.cfg == allCfgs && g.cover == verify.CoverMutants {
 		return spec.Cfg{}, nil
 	}
-	cfg, err := g.lookup(command)
-	if err != nil {
-		return spec.Cfg{}, err
-	}
-	return cfg, g.validateGoals(command, cfg)
-}
-
-// lookup finds the cfg.
-func (g *generation) lookup(command *cobra.Command) (spec.Cfg, error) {
-	if g.cfg == "" {
-		return spec.Cfg{}, cli.Usage(command, "expected --cfg NAME")
-	}
 	cfg, err := spec.Lookup(g.cfg)
 	if err != nil {
 		return spec.Cfg{}, err
@@ -163,25 +152,24 @@ func (g *generation) lookup(command *cobra.Command) (spec.Cfg, error) {
 		return spec.Cfg{}, cli.Usage(command, "cfg %s is of module %s, whose actions no trace has; "+
 			"expected one of VSR, or --cover goals", cfg.Name, cfg.Module)
 	}
-	return cfg, nil
+	return cfg, g.validateGoals(command, cfg)
 }
 
 func (g *generation) write(ctx context.Context, cfg spec.Cfg) error {
 	switch g.cover {
 	case verify.CoverEdges:
-		return verify.EachEdgeCounted(ctx, cfg, &g.coverage, g.numbered)
+		return verify.EachEdgeCounted(ctx, cfg, &g.coverage, func(t *traces.Trace) error {
+			return g.save(fmt.Sprintf("edges-%05d", g.tracesDone+1), t)
+		})
 	case verify.CoverWalks:
-		if g.count == 0 {
-			g.count = walksDefault
-		}
+		g.count = cmp.Or(g.count, walksDefault)
 		return verify.EachWalkCounted(cfg, g.seed, g.count, &g.coverage, func(t *traces.Trace) error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
 			return g.save(fmt.Sprintf("walk-%05d", t.Header.Seed), t)
 		})
-	}
-	if g.cover == verify.CoverGoals {
+	case verify.CoverGoals:
 		return g.writeGoals(ctx, cfg)
 	}
 	silent, err := verify.EachCounterexample(ctx, cfg, func(t *traces.Trace) error {
@@ -211,11 +199,6 @@ func (g *generation) writeMutants(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// numbered saves a trace of the edge cover under its number.
-func (g *generation) numbered(t *traces.Trace) error {
-	return g.save(fmt.Sprintf("edges-%05d", g.tracesDone+1), t)
 }
 
 func (g *generation) save(name string, t *traces.Trace) error {

@@ -40,11 +40,10 @@ func (g *generation) validateGoals(command *cobra.Command, cfg spec.Cfg) error {
 	if g.cover != verify.CoverGoals {
 		return cli.Usage(command, "--goal: expected --cover goals, got %q", g.cover)
 	}
-	shape, err := verify.WalkShape(cfg)
+	known, err := goalNames(cfg)
 	if err != nil {
 		return err
 	}
-	known := generate.GoalNames(shape)
 	for _, goal := range g.goals {
 		if !slices.Contains(known, goal) {
 			return cli.Usage(command, "--goal %q: no such goal of cfg %s, expected one of: %s", goal,
@@ -96,14 +95,11 @@ func (g *generation) goalsOf() ([]namedGoal, error) {
 		return nil, err
 	}
 	names, err := goalNames(cfg)
-	if err != nil {
-		return nil, err
-	}
 	goals := make([]namedGoal, len(names))
 	for i, name := range names {
 		goals[i] = namedGoal{cfg: g.cfg, name: name}
 	}
-	return goals, nil
+	return goals, err
 }
 
 // goalNames are the goals of a cfg; those of VSR's are walked to beyond the cfg's bounds.

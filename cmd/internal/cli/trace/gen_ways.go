@@ -34,18 +34,14 @@ func (g *generation) ways(command *cobra.Command, asJSON bool) (bool, error) {
 	if err != nil || check.HasTraces(cfg) || g.cover != "" && g.cover != verify.CoverGoals {
 		return false, nil
 	}
-	known, err := check.GoalNames(cfg)
+	g.cover = verify.CoverGoals
+	if len(g.goals) == 0 {
+		g.goals, err = check.GoalNames(cfg)
+	} else {
+		err = g.validateGoals(command, cfg)
+	}
 	if err != nil {
 		return true, err
-	}
-	if len(g.goals) == 0 {
-		g.goals = known
-	}
-	for _, goal := range g.goals {
-		if !slices.Contains(known, goal) {
-			return true, cli.Usage(command, "--goal %q: no such goal of cfg %s, expected one of: %s", goal,
-				cfg.Name, strings.Join(known, "; "))
-		}
 	}
 	if g.out == "" || g.count < 0 {
 		return true, cli.Usage(command, "expected --out FOLDER and a --count of at least 0")
@@ -57,7 +53,6 @@ func (g *generation) ways(command *cobra.Command, asJSON bool) (bool, error) {
 }
 
 func (g *generation) writeWays(ctx context.Context, cfg spec.Cfg, asJSON bool) error {
-	g.cover = verify.CoverGoals
 	report := g.tool.NewReport("trace gen", asJSON)
 	g.bar = report.Bar
 	actions, reached := map[string]int{}, map[string]int{}

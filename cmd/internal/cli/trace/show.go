@@ -75,14 +75,11 @@ events as a sequence diagram. For both, - means standard output.`,
 
 // validate refuses flags that make no sense together.
 func (f showFlags) validate(command *cobra.Command, file string) error {
-	filtered := false
-	for _, name := range []string{"op", "replica", "view", "group"} {
-		filtered = filtered || command.Flags().Changed(name)
-	}
+	filters := []string{"op", "replica", "view", "group"}
 	switch {
 	case command.Flags().Changed("op") && f.filter.Op == 0:
 		return cli.Usage(command, "--op 0 does not exist: ops start at 1")
-	case f.html != "" && filtered:
+	case f.html != "" && slices.ContainsFunc(filters, command.Flags().Changed):
 		return cli.Usage(command,
 			"--html always shows all events; remove --op, --replica, --view and --group, and use the "+
 				"search on the page")

@@ -10,13 +10,12 @@ var offsetsSpecification = specification{
 }
 
 func stepOffsets(state Value, o *Operation) (bool, Value) {
-	if o.Kind == GetOffset {
+	switch o.Kind { //nolint:exhaustive // The other kinds belong to other models.
+	case GetOffset:
 		return !constrains(o) || state == heldOffset(o.Output.Number), state
-	}
-	if o.Kind == StoreOffset {
+	case StoreOffset:
 		return true, heldOffset(o.Input.Number)
-	}
-	if o.Kind == DeleteOffset {
+	case DeleteOffset:
 		return o.Open || o.Output.OK == state.Present, Value{}
 	}
 	return false, state

@@ -74,27 +74,28 @@ type rounds struct {
 // A violation ends the searches behind it and none before it, so that which one is
 // the first, and with it the report, does not depend on who was faster.
 func (r *rounds) run(stepsEach uint64) bool {
-	first := newLowest(len(r.reports))
+	var first atomic.Int64 // The first partition with a violation.
+	first.Store(int64(len(r.reports)))
 	undecided := r.undecided()
 	var group errgroup.Group
 	group.SetLimit(r.workers)
 	for _, i := range undecided {
 		group.Go(func() error {
 			r.searchOne(i, stepsEach, func() StopReason {
-				if first.get() < i {
+				if int(first.Load()) < i {
 					return StopElsewhere
 				}
 				return r.ended()
 			})
 			if r.reports[i].Verdict == Violation {
-				first.lower(i)
+				lower(&first, int64(i))
 			}
 			return nil
 		})
 	}
 	_ = group.Wait() // No search fails: what it cannot decide is in its report.
-	if first.get() < len(r.reports) {
-		r.forgetBehind(first.get(), undecided)
+	if int(first.Load()) < len(r.reports) {
+		r.forgetBehind(int(first.Load()), undecided)
 		return true
 	}
 	again := false
@@ -174,24 +175,9 @@ func (p *PartitionReport) record(found outcome) {
 	}
 }
 
-// lowest is the smallest position that anybody has named.
-type lowest struct {
-	at atomic.Int64
-}
-
-func newLowest(limit int) *lowest {
-	l := &lowest{}
-	l.at.Store(int64(limit))
-	return l
-}
-
-func (l *lowest) get() int { return int(l.at.Load()) }
-
-func (l *lowest) lower(to int) {
-	for {
-		current := l.at.Load()
-		if int64(to) >= current || l.at.CompareAndSwap(current, int64(to)) {
-			return
-		}
+// lower sets a shared minimum to a value, unless it is lower already.
+func lower(minimum *atomic.Int64, to int64) {
+	for current := minimum.Load(); to < current && !minimum.CompareAndSwap(current, to); {
+		current = minimum.Load()
 	}
 }

@@ -43,7 +43,8 @@ func Sim() []runner.Job {
 		benchCores("sim-cores", benchCalmGoal, benchCalmSeeds, sim.Options{
 			Replicas: 3, Clients: 64, Faults: sim.FaultsNone, Ticks: benchCalmTicks,
 		}),
-		benchCores("sim-cores-swarm", benchSwarmGoal, benchSimSeeds, sim.Options{Faults: sim.FaultsSwarm}),
+		benchCores("sim-cores-swarm", benchSwarmGoal, benchSimSeeds,
+			sim.Options{Faults: sim.FaultsSwarm}),
 		benchNodes("sim-nodes", benchCalmGoal, benchCalmSeeds, nodes.Options{
 			Replicas: 3, Groups: 2, Clients: 256, Calm: true, Writes: true, Ticks: benchCalmTicks,
 		}),

@@ -116,11 +116,11 @@ func coreDetail(covered []string, untaken []refine.Untaken) string {
 		byReason[u.Why] = append(byReason[u.Why], u.Branch)
 	}
 	for _, why := range reasons {
+		because := "as " + why
 		if why == "" {
-			fmt.Fprintf(&b, "not taken, and no reason is known: %s\n", strings.Join(byReason[why], ", "))
-			continue
+			because = "and no reason is known"
 		}
-		fmt.Fprintf(&b, "not taken, as %s: %s\n", why, strings.Join(byReason[why], ", "))
+		fmt.Fprintf(&b, "not taken, %s: %s\n", because, strings.Join(byReason[why], ", "))
 	}
 	return b.String()
 }

@@ -279,8 +279,7 @@ func (f checkFlags) sections(models *verify.Models, manifest *spec.Manifest) []v
 	golden := func(c spec.Cfg) bool { return c.Golden && (f.cfg == "" || c.Name == f.cfg) }
 	switch {
 	case f.graphs && f.cfg != "":
-		golden = func(c spec.Cfg) bool { return c.Name == f.cfg }
-		fallthrough
+		return []verify.Section{s.jobs(f.names, models.Graphs)}
 	case f.graphs:
 		return []verify.Section{s.jobs(golden, models.Graphs)}
 	case f.golden && f.cfg != "":
@@ -321,49 +320,38 @@ func (s selection) jobs(keep func(spec.Cfg) bool, job func(spec.Cfg) verify.Job)
 
 // both are sections for the engines that were asked for.
 func (s selection) both(keep func(spec.Cfg) bool) []verify.Section {
-	var sections []verify.Section
-	if s.engine != verify.EngineTLC {
-		sections = append(sections, s.jobs(keep, s.models.Go))
+	return s.either([]verify.Section{s.jobs(keep, s.models.Go)}, s.jobs(keep, s.models.ByTLC))
+}
+
+// either returns the sections of the engines that were asked for.
+func (s selection) either(byGo []verify.Section, byTLC verify.Section) []verify.Section {
+	switch s.engine {
+	case verify.EngineGo:
+		return byGo
+	case verify.EngineTLC:
+		return []verify.Section{byTLC}
 	}
-	if s.engine != verify.EngineGo {
-		sections = append(sections, s.jobs(keep, s.models.ByTLC))
-	}
-	return sections
+	return append(byGo, byTLC)
 }
 
 func (s selection) mutants() []verify.Section {
 	mutants := s.manifest.Select(func(c spec.Cfg) bool { return !c.IsClean() })
-	var sections []verify.Section
-	if s.engine != verify.EngineTLC {
-		sections = append(sections,
-			verify.MutantSection("mutants/go", verify.EngineGo, mutants, s.models.Go),
-			verify.Section{Jobs: s.models.ClaimJobs(s.manifest)})
-	}
-	if s.engine != verify.EngineGo {
-		sections = append(sections, verify.MutantSection("mutants/tlc", verify.EngineTLC,
-			mutants, s.models.ByTLC))
-	}
-	return sections
+	return s.either([]verify.Section{
+		verify.MutantSection("mutants/go", verify.EngineGo, mutants, s.models.Go),
+		{Jobs: s.models.ClaimJobs(s.manifest)},
+	}, verify.MutantSection("mutants/tlc", verify.EngineTLC, mutants, s.models.ByTLC))
 }
 
 // all are all cfgs of a tier. With coverage, it also judges whether they cover the models.
 func (s selection) all(tier string, coverage bool) []verify.Section {
 	nightly := tier == spec.TierNightly
-	var sections []verify.Section
-	if s.engine != verify.EngineTLC {
-		sections = append(sections, s.jobs(func(c spec.Cfg) bool {
-			return nightly || c.Tier == tier
-		}, s.models.Go))
-		if coverage {
-			sections = append(sections, s.models.Coverage())
-		}
+	inGo := func(c spec.Cfg) bool { return nightly || c.Tier == tier }
+	inTLC := func(c spec.Cfg) bool { return c.TierTLC == tier || nightly && c.TierTLC == spec.TierCI }
+	byGo := []verify.Section{s.jobs(inGo, s.models.Go)}
+	if coverage {
+		byGo = append(byGo, s.models.Coverage())
 	}
-	if s.engine != verify.EngineGo {
-		sections = append(sections, s.jobs(func(c spec.Cfg) bool {
-			return c.TierTLC == tier || nightly && c.TierTLC == spec.TierCI
-		}, s.models.ByTLC))
-	}
-	return sections
+	return s.either(byGo, s.jobs(inTLC, s.models.ByTLC))
 }
 
 // writeGoldenFiles is --write-golden.

@@ -207,9 +207,11 @@ func (q *question) set(assignment string) error {
 			return fmt.Errorf("found %q, expected TRUE or FALSE", text)
 		}
 	default:
-		if value, err = natural(text); err != nil {
-			return err
+		n, err := strconv.ParseUint(text, 10, 31)
+		if err != nil {
+			return fmt.Errorf("found %q, expected a natural number below 2^31", text)
 		}
+		value = int(n)
 	}
 	if q.cfg.Config.Constants, err = constants.With(name, value); err != nil {
 		return err
@@ -223,14 +225,6 @@ func (q *question) set(assignment string) error {
 		Name: q.cfg.Name, Module: q.cfg.Module, Expect: []string{spec.Clean}, Config: q.cfg.Config,
 	}
 	return nil
-}
-
-func natural(text string) (int, error) {
-	n, err := strconv.ParseUint(text, 10, 31)
-	if err != nil {
-		return 0, fmt.Errorf("found %q, expected a natural number below 2^31", text)
-	}
-	return int(n), nil
 }
 
 // questions selects the cfgs of a folder when --cfg is absent. With all, these are the cfgs of

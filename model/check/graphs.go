@@ -145,7 +145,8 @@ func graphDifference(a, b spec.GoldenGraph, nameB string) string {
 	}
 	differ("states", a.States, b.States)
 	differ("edges", a.Edges, b.Edges)
-	actions := maps.Collect(maps.All(a.PerAction))
+	actions := map[string]int{}
+	maps.Copy(actions, a.PerAction)
 	maps.Copy(actions, b.PerAction)
 	for _, name := range slices.Sorted(maps.Keys(actions)) {
 		differ(name, a.PerAction[name], b.PerAction[name])

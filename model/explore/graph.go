@@ -117,7 +117,7 @@ func actionName(label string) string {
 // Validate reports a graph that cannot be a state graph: no initial state, or an
 // edge from or to a state that was never added.
 func (g *Graph) Validate() error {
-	if !slices.Contains(slices.Collect(maps.Values(g.states)), true) {
+	if !slices.ContainsFunc(g.sortedStates(), func(id StateID) bool { return g.states[id] }) {
 		return errors.New("the graph has no initial state")
 	}
 	for _, a := range g.sortedArcs() {

@@ -102,7 +102,11 @@ func TestClientUpdatesTopicsAndShowsLag(t *testing.T) {
 	a.ok("topic create shop old --option", "max_topic_size=100 MiB", "--option", "segment_size=8 MiB")
 	a.ok("topic update shop old --option", "message_expiry=2 days")
 	a.ok("topic update shop old --name orders")
-	a.ok("topic update shop orders --add-partitions 1")
+	a.ok("topic update shop orders --add-partitions 3")
+	a.ok("topic update shop orders --delete-partitions 2")
+	a.fails("topic update shop orders --delete-partitions 3")
+	a.fails("topic update shop orders --delete-partitions 1 --add-partitions 1")
+	a.fails("topic update shop orders --delete-partitions 1 --name other")
 	assert.Contains(t, a.ok("topic list shop --json"), "message_expiry=172800000000")
 
 	a.ok("group create shop orders billing")
@@ -129,6 +133,22 @@ func TestClientUpdatesTopicsAndShowsLag(t *testing.T) {
 	assert.Contains(t, a.fails("topic update shop orders --option durability=persisted"),
 		"option durability is fixed")
 	assert.Contains(t, a.fails("topic update shop orders --option max_topic_size=1MiB"), "is 8388608")
+}
+
+func TestPollSaysWhenItsReplyWasFull(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	for range 5 {
+		a.ok("send shop orders", write(t, "line", strings.Repeat("x", 1200<<10)))
+	}
+	status, stdout, stderr := a.do("poll shop orders --count 100")
+	require.Equal(t, statusPassed, status)
+	require.Equal(t, 3, strings.Count(stdout, "\n"))
+	assert.Contains(t, stderr, "--partition 0 --from 3")
+	assert.Equal(t, 2, strings.Count(a.ok("poll shop orders --partition 0 --from 3"), "\n"))
+	a.ok("poll shop orders --count 1") // No notice: the count was the limit.
 }
 
 func TestClientEscapesTextAndTellsNamesFromIDs(t *testing.T) {

@@ -25,7 +25,8 @@ func newNode(t *testing.T) *asked {
 }
 
 // newNodeIn is newNode with a directory, which it formats, and a place for what the node logs.
-func newNodeIn(t *testing.T, directory string, log io.Writer) *asked {
+// Lines of more end its configuration.
+func newNodeIn(t *testing.T, directory string, log io.Writer, more ...string) *asked {
 	t.Helper()
 	free, err := dev.FreeAddresses(2)
 	require.NoError(t, err)
@@ -33,8 +34,8 @@ func newNodeIn(t *testing.T, directory string, log io.Writer) *asked {
 	config, err := node.LoadConfig(write(t, "node.toml", fmt.Sprintf("data_dir = %q\n[cluster]\n"+
 		"name = \"c\"\nreplica = 0\n[[replicas]]\nmesh = %q\nclient = %q\n"+
 		"[users]\nroot_password = \"secret\"\n[run]\ntick = \"2ms\"\nshards = 1\n"+
-		"[storage]\nwal_file = \"8 MiB\"\nwal_max = \"64 MiB\"\n", directory, free[0], free[1])),
-		nil, nil)
+		"[storage]\nwal_file = \"8 MiB\"\nwal_max = \"64 MiB\"\n%s", directory, free[0], free[1],
+		strings.Join(more, "\n"))), nil, nil)
 	require.NoError(t, err)
 	n, err := node.Start(config, slog.New(slog.NewTextHandler(log, nil)))
 	require.NoError(t, err)

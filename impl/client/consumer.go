@@ -65,6 +65,10 @@ func (c *Consumer) Seek(offset uint64) {
 	c.from, c.read = PollFrom{Strategy: protocol.FromOffset, Value: offset}, false
 }
 
+// Rewind makes the next poll begin where a new consumer's would. Unlike a new consumer, this one
+// still reports a partition that was replaced since its last poll.
+func (c *Consumer) Rewind() { c.from, c.read = c.options.From, false }
+
 // Poll returns the next messages, none if there are no new ones.
 func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 	if err := c.resume(ctx); err != nil {

@@ -99,7 +99,7 @@ func (t *tool) clientStream(f *clientFlags) *cobra.Command {
 
 func (t *tool) clientTopic(f *clientFlags) *cobra.Command {
 	var options []protocol.Option
-	var partitions, added uint32
+	var partitions, added, deleted uint32
 	var name string
 	add := t.leaf(f, "create STREAM NAME", "create a topic", func(ctx context.Context, c call) error {
 		d, err := c.CreateTopic(ctx, c.id(0), c.args[1], partitions, options...)
@@ -113,14 +113,20 @@ func (t *tool) clientTopic(f *clientFlags) *cobra.Command {
 			if added > 0 {
 				return c.did(c.CreatePartitions(ctx, c.id(0), c.id(1), added), "updated", "topic")
 			}
+			if deleted > 0 {
+				return c.did(c.DeletePartitions(ctx, c.id(0), c.id(1), deleted), "updated", "topic")
+			}
 			return c.did(c.UpdateTopic(ctx, c.id(0), c.id(1), name, options...), "updated", "topic")
 		}, "The options message_expiry, max_topic_size and compression_algorithm can change.")
 	update.Flags().StringVar(&name, "name", "", "new name")
 	update.Flags().Uint32Var(&added, "add-partitions", 0, "number of partitions to add")
+	update.Flags().Uint32Var(&deleted, "delete-partitions", 0,
+		"number of partitions to delete with their messages, from the last one")
 	optionFlag(update, &options)
-	update.MarkFlagsMutuallyExclusive("add-partitions", "name") // No update is done by half.
-	update.MarkFlagsMutuallyExclusive("add-partitions", "option")
-	update.MarkFlagsOneRequired("name", "option", "add-partitions")
+	// No update is done by half.
+	update.MarkFlagsMutuallyExclusive("add-partitions", "delete-partitions", "name")
+	update.MarkFlagsMutuallyExclusive("add-partitions", "delete-partitions", "option")
+	update.MarkFlagsOneRequired("name", "option", "add-partitions", "delete-partitions")
 	return parent("topic", "create, list, update, purge and delete topics", add, update,
 		t.leaf(f, "list STREAM", "list the topics of a stream", func(ctx context.Context, c call) error {
 			topics, err := c.Topics(ctx, c.id(0))

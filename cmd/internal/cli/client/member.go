@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"syscall"
@@ -25,7 +26,9 @@ member, starting after the group's committed offsets. The command leaves the gro
 signal, after --limit messages, or when its output is closed.
 
 Delivery is at least once: an offset is committed only after its message was written out. After a
-failure or a reassignment, some messages may be printed again.`,
+failure or a reassignment, some messages may be printed again. On Linux the command also waits until
+the reader of a pipe has taken the messages. To read a few, use --limit and not head: head takes
+more than it prints, and what it takes is committed.`,
 			"viewstamp client group join shop orders billing --limit 100"),
 		Args: args("STREAM", "TOPIC", "GROUP"),
 	}
@@ -56,9 +59,10 @@ type member struct {
 	group   protocol.GroupRef
 	limit   int
 	printed int
-	// consumers read the partitions that were assigned in this generation. Without one, a partition
-	// is read from the committed offset on.
+	// consumers read the partitions that were assigned in this generation. If stale, they must go
+	// back to the committed offsets.
 	generation uint64
+	stale      bool
 	consumers  map[uint32]*client.Consumer
 }
 
@@ -76,9 +80,7 @@ func (m *member) run(ctx context.Context, interval time.Duration) error {
 	}()
 	for {
 		some, err := m.round(ctx)
-		if err != nil {
-			m.consumers = nil
-		}
+		m.stale = err != nil
 		var asked *client.Error
 		switch {
 		case ctx.Err() != nil || errors.Is(err, syscall.EPIPE) && !errors.As(err, &asked):
@@ -93,7 +95,8 @@ func (m *member) run(ctx context.Context, interval time.Duration) error {
 		default:
 			fmt.Fprintf(m.tool.Stderr, "viewstamp: %v; trying again\n", err)
 		}
-		if m.done() || !some && !sleep(ctx, interval) {
+		_, closed := pipeState(m.tool.Stdout)
+		if closed || m.done() || !some && !sleep(ctx, interval) {
 			return nil
 		}
 	}
@@ -126,8 +129,14 @@ func (m *member) round(ctx context.Context) (some bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if m.consumers == nil || m.generation != share.Generation {
-		m.generation, m.consumers = share.Generation, map[uint32]*client.Consumer{}
+	if m.consumers == nil || m.stale || m.generation != share.Generation {
+		kept := map[uint32]*client.Consumer{} // Only an old consumer notices a new partition.
+		for _, p := range share.Partitions {
+			if kept[p] = m.consumers[p]; kept[p] != nil {
+				kept[p].Rewind()
+			}
+		}
+		m.generation, m.consumers = share.Generation, kept
 	}
 	for _, p := range share.Partitions {
 		if m.consumers[p] == nil {
@@ -139,6 +148,9 @@ func (m *member) round(ctx context.Context) (some bool, err error) {
 		if err == nil && len(messages) > 0 {
 			some, err = true, m.deliver(ctx, p, messages)
 		}
+		if errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced)) {
+			fmt.Fprintf(m.tool.Stderr, replacedNotice, p)
+		}
 		if err != nil || m.done() {
 			return some, err
 		}
@@ -148,6 +160,14 @@ func (m *member) round(ctx context.Context) (some bool, err error) {
 
 // deliver prints messages up to the limit, and then commits them.
 func (m *member) deliver(ctx context.Context, partition uint32, messages []client.Message) error {
+	// A slow reader must not make the node disconnect this member as idle.
+	waiting, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		for sleep(waiting, time.Second) {
+			_ = m.client.Ping(ctx) // The commit reports a lasting failure.
+		}
+	}()
 	if m.limit > 0 {
 		messages = messages[:min(len(messages), m.limit-m.printed)]
 	}
@@ -165,4 +185,21 @@ func (m *member) deliver(ctx context.Context, partition uint32, messages []clien
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveLimit, cancel) })()
 	return m.consumers[partition].CommitThrough(lasting, messages[len(messages)-1].Offset)
+}
+
+// awaitReader waits until the reader of a pipe has taken what was written to it. A write succeeds
+// as soon as the pipe's buffer has room, also if the reader then exits without reading it.
+//
+// Errors: [syscall.EPIPE] if the reader has exited and left bytes behind; the context's.
+func awaitReader(ctx context.Context, w io.Writer) error {
+	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+		switch unread, closed := pipeState(w); {
+		case unread == 0:
+			return nil
+		case closed:
+			return syscall.EPIPE
+		case !sleep(ctx, pause):
+			return context.Cause(ctx)
+		}
+	}
 }

@@ -260,7 +260,9 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "poll STREAM TOPIC",
 		Short: "read messages once",
-		Long: clientLong("Read messages of a topic's partitions, and print them.",
+		Long: clientLong(`Read up to --count messages of each partition, and print them. One poll
+returns at most 4 MiB of a partition (64 MiB in the Iggy profile). If that leaves messages out, a
+notice on standard error says where to continue. 'tail --from first' reads all messages.`,
 			"viewstamp client poll shop orders --from first --count 100",
 			"viewstamp client poll shop orders --partition 0 --from next --consumer billing --commit"),
 		Args: args("STREAM", "TOPIC"),
@@ -281,7 +283,7 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			lines := []messageLine{}
+			lines, notices := []messageLine{}, ""
 			for _, p := range of {
 				polled, err := c.Poll(ctx, p, r.who(), from, r.count, false, level)
 				if err != nil {
@@ -290,13 +292,22 @@ func (t *tool) clientPoll(f *clientFlags) *cobra.Command {
 				for _, m := range polled.Messages {
 					lines = append(lines, messageOf(p.ID, m))
 				}
-				if n := len(polled.Messages); *commit && n > 0 {
-					last := polled.Messages[n-1].Offset
+				n := len(polled.Messages)
+				if n == 0 {
+					continue
+				}
+				last := polled.Messages[n-1].Offset
+				if uint32(n) < r.count && last < polled.Current {
+					notices += fmt.Sprintf("viewstamp: one poll returned only %d messages, and there "+
+						"are more; continue with --partition %d --from %d\n", n, p.ID, last+1)
+				}
+				if *commit {
 					if err := c.StoreOffset(ctx, p, r.who(), last); err != nil {
 						return err
 					}
 				}
 			}
+			defer fmt.Fprint(t.Stderr, notices) // After the messages, where it is seen.
 			return t.print(f, map[string]any{"messages": lines}, func() { t.messages(lines, f.raw) })
 		})
 	}

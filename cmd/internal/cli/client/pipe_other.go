@@ -2,10 +2,7 @@
 
 package client
 
-import (
-	"context"
-	"io"
-)
+import "io"
 
-// awaitReader does not wait on this platform: a successful write counts as delivered.
-func awaitReader(context.Context, io.Writer) error { return nil }
+// pipeState knows nothing on this platform: a successful write counts as delivered.
+func pipeState(io.Writer) (unread int, closed bool) { return 0, false }

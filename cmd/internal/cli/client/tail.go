@@ -56,6 +56,10 @@ new messages until a signal or until --limit is reached. The command continues a
 	return command
 }
 
+// replacedNotice names both causes, because a purge in the Iggy profile replaces the partition.
+const replacedNotice = "viewstamp: partition %d was purged or created again; " +
+	"reading it from the start\n"
+
 // tail reads partitions in turn.
 type tail struct {
 	tool    *tool
@@ -80,8 +84,7 @@ func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) err
 			case ctx.Err() != nil:
 				return nil // A signal is how it ends.
 			case follow && errors.Is(err, client.StatusError(protocol.StatusPartitionReplaced)):
-				fmt.Fprintf(t.tool.Stderr, "viewstamp: partition %d was deleted and created again; "+
-					"reading it from the start\n", t.places[i].partition)
+				fmt.Fprintf(t.tool.Stderr, replacedNotice, t.places[i].partition)
 			case follow && errors.As(err, new(*client.Error)) && !final(err):
 				fmt.Fprintf(t.tool.Stderr, "viewstamp: %v; trying again\n", err)
 			case err != nil:

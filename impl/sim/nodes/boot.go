@@ -20,8 +20,8 @@ func (p *process) start() {
 		return
 	}
 	f := foresee(p.disk)
-	dies := s.possible(s.plan.rates.crashInBoot) && p.mayDoubt() &&
-		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.crashInBoot, 100)
+	dies := s.possible(s.plan.rates.CrashInBoot) && p.mayDoubt() &&
+		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.CrashInBoot, 100)
 	if dies {
 		p.disk.Inject(p.strike(true, bootOperations, nil))
 	} else if dies = p.diesInRepair(f); dies {

@@ -41,7 +41,7 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
 	h.Groups, h.Checkpoints, h.EarlyPrepare = nil, !p.modelled, true
-	h.LossyDisks = slices.ContainsFunc(p.on(), func(name string) bool {
+	h.LossyDisks = slices.ContainsFunc(p.rates.On(), func(name string) bool {
 		return !slices.Contains(modelled, name)
 	})
 	for i, policy := range p.shape.policies {

@@ -38,10 +38,6 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			p.rotAt(segmentFiles(p.disk, 0)[0], 100)
 			s.compareSegments(p, 0)
 		},
-		"and its checkpoint covers": func(s *simulation, p *process) {
-			p.overwrite(segmentFiles(p.disk, 0)[0], segmentBytes, []byte("a tail"))
-			s.check.segmentsCut(p)
-		},
 		"and has more": func(s *simulation, p *process) {
 			s.pollBodies[0] = pollBody(0, 1)
 			s.poll(p, 0, 0, pollMax, p.reader(), lin.LevelSerializable)
@@ -160,6 +156,26 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			require.Contains(t, s.result.Failure.Text, want)
 		})
 	}
+}
+
+func TestATailBehindTheCheckpointOfAReplicatedPartitionFails(t *testing.T) {
+	t.Parallel()
+	options, err := Options{Seed: 1, Replicas: 3, Groups: 2, Clients: 4, Calm: true}.withDefaults()
+	require.NoError(t, err)
+	s := newSimulation(options)
+	shape := &s.plan.shape
+	shape.workloads[1], shape.policies[1] = partitionLog{}, vsr.PolicyReplicated
+	shape.checkpointOps, s.plan.atlas = 8, atlas{}
+	require.NoError(t, s.start())
+	for range 400 {
+		s.tick()
+	}
+	require.Nil(t, s.result.Failure)
+	p := s.processes[1]
+	p.overwrite(segmentFiles(p.disk, 1)[0], segmentBytes, []byte("a tail"))
+	s.check.segmentsCut(p)
+	require.NotNil(t, s.result.Failure)
+	require.Contains(t, s.result.Failure.Text, "and its checkpoint covers")
 }
 
 func TestAnOffsetKeepsItsMessage(t *testing.T) {

@@ -43,18 +43,18 @@ const endBytes = 32
 func (s *simulation) decay(p *process) {
 	const outOf = 10_000
 	r, chance := &s.plan.rates, s.chances.decay
-	if p.up && s.inject(chance, "rot_end", p.site(), r.rotEnd, outOf) {
+	if p.up && s.inject(chance, "rot_end", p.site(), r.RotEnd, outOf) {
 		p.rotEnd(chance)
 	}
-	rots := s.possible(r.rotBatch) && p.up && p.mayRot() && p.hurt.batches < rotMax
-	if rots && s.inject(chance, "rot_batch", p.site(), r.rotBatch, outOf) {
+	rots := s.possible(r.RotBatch) && p.up && p.mayRot() && p.hurt.batches < rotMax
+	if rots && s.inject(chance, "rot_batch", p.site(), r.RotBatch, outOf) {
 		p.rotBatch(chance)
 	}
-	if p.copiesWhole() && s.inject(chance, "rot_superblock", p.site(), r.rotSuperblock, outOf) {
+	if p.copiesWhole() && s.inject(chance, "rot_superblock", p.site(), r.RotSuperblock, outOf) {
 		p.rotCopy(chance)
 	}
-	if s.possible(r.superblockGone) && p.joined && !p.replaced && s.plan.atlas.mayLoseDisk(p) &&
-		s.inject(chance, "superblock_gone", p.site(), r.superblockGone, outOf) {
+	if s.possible(r.SuperblockGone) && p.joined && !p.replaced && s.plan.atlas.mayLoseDisk(p) &&
+		s.inject(chance, "superblock_gone", p.site(), r.SuperblockGone, outOf) {
 		p.loseSuperblock(chance)
 	}
 }

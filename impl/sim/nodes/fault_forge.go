@@ -24,12 +24,12 @@ const forgedOverrun = "chunk_beyond_total"
 // forge may give a host the forgery of a frame that is about to arrive.
 func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 	s := p.s
-	if !s.possible(s.plan.rates.forge) {
+	if !s.possible(s.plan.rates.Forge) {
 		return
 	}
 	before := h.Standing()
 	if before.Status != vsr.StatusNormal || m.InView() != before.View ||
-		!s.due(s.chances.moments, "forge", of.site(), s.plan.rates.forge, 1000) {
+		!s.due(s.chances.moments, "forge", of.site(), s.plan.rates.Forge, 1000) {
 		return
 	}
 	if chunk, ok := m.(*wire.CheckpointChunk); ok && !chunk.IsOffer() {

@@ -39,7 +39,7 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
 	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.now
-	kill := r.kill
+	kill := r.Kill
 	if kill > 0 && now == s.plan.space.keeperCutAt { // before a checkpoint covers the creation
 		kill = outOf / 2
 	}
@@ -47,31 +47,31 @@ func (s *simulation) injectFaults() {
 		if p.up && s.inject(chance, "kill", p.site(), kill, outOf) {
 			p.crash(false)
 		}
-		if s.possible(r.powerLoss) && p.up && s.plan.atlas.mayLosePower(p) &&
-			s.inject(chance, "power_loss", p.site(), r.powerLoss, outOf) {
+		if s.possible(r.PowerLoss) && p.up && s.plan.atlas.mayLosePower(p) &&
+			s.inject(chance, "power_loss", p.site(), r.PowerLoss, outOf) {
 			p.crash(true)
 		}
 		p.detachOrShutDown()
 	}
-	if s.inject(chance, "kill_all", site{}, r.killAll, outOf) {
+	if s.inject(chance, "kill_all", site{}, r.KillAll, outOf) {
 		for _, p := range s.processes {
 			p.crash(false)
 		}
 	}
-	if s.plan.atlas.everywhere && s.inject(chance, "power_loss_all", site{}, r.powerLossAll, outOf) {
+	if s.plan.atlas.everywhere && s.inject(chance, "power_loss_all", site{}, r.PowerLossAll, outOf) {
 		for _, p := range s.processes {
 			p.crash(s.plan.atlas.mayLosePower(p))
 		}
 	}
 	p := s.processes[chance.IntN(len(s.processes))]
-	if s.inject(chance, "pause", p.site(), r.pause, outOf) {
+	if s.inject(chance, "pause", p.site(), r.Pause, outOf) {
 		p.pausedUntil = now + chance.skewed(300)
 	}
-	if p.up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.site(), r.fullDisk, outOf) {
+	if p.up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.site(), r.FullDisk, outOf) {
 		p.disk.Limit(p.disk.UsedBytes() + int64(chance.IntN(s.plan.shape.logFileBytes)))
 		p.fullUntil = now + chance.skewed(400)
 	}
-	if p.up && s.inject(chance, "leave_view", p.site(), r.leaveView, outOf) {
+	if p.up && s.inject(chance, "leave_view", p.site(), r.LeaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
 		if p.up && chance.chance(1, 8) {
@@ -91,19 +91,19 @@ func (s *simulation) injectLoss() {
 		if !s.plan.atlas.mayLose(p) {
 			continue
 		}
-		if s.possible(r.rot) && p.mayRot() && s.inject(chance, "rot", p.site(), r.rot, outOf) {
+		if s.possible(r.Rot) && p.mayRot() && s.inject(chance, "rot", p.site(), r.Rot, outOf) {
 			s.rot(p)
 		}
 		s.decay(p)
 		s.rotTail(p)
 		s.rotAdoption(p)
 		s.rotOldest(p)
-		if s.possible(r.rotFile) && p.up && s.plan.atlas.mayLoseDisk(p) &&
-			s.inject(chance, "rot_file", p.site(), r.rotFile, outOf) {
+		if s.possible(r.RotFile) && p.up && s.plan.atlas.mayLoseDisk(p) &&
+			s.inject(chance, "rot_file", p.site(), r.RotFile, outOf) {
 			s.rotFile(p)
 		}
-		if s.possible(r.wipe) && p.up && s.plan.atlas.mayLoseDisk(p) &&
-			s.inject(chance, "wipe", p.site(), r.wipe, outOf) {
+		if s.possible(r.Wipe) && p.up && s.plan.atlas.mayLoseDisk(p) &&
+			s.inject(chance, "wipe", p.site(), r.Wipe, outOf) {
 			p.crash(false)
 			p.newDisk()
 			p.replaced = true
@@ -204,7 +204,7 @@ func (p *process) strike(
 // or puts it elsewhere, and nobody notices until the page cache is gone.
 func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 	s, r := p.s, &p.s.plan.rates
-	if !s.possible(r.lostWrite) && !s.possible(r.misdirectedWrite) {
+	if !s.possible(r.LostWrite) && !s.possible(r.MisdirectedWrite) {
 		return nil
 	}
 	if !s.plan.atlas.mayLose(p) || p.owesWrite() || !p.mayRot() {
@@ -212,9 +212,9 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 	}
 	chance, fault := s.chances.faults, memdisk.Fault{}
 	switch {
-	case s.inject(chance, "lost_write", p.site(), r.lostWrite, 1000):
+	case s.inject(chance, "lost_write", p.site(), r.LostWrite, 1000):
 		fault.Lost = true
-	case s.inject(chance, "misdirected_write", p.site(), r.misdirectedWrite, 1000):
+	case s.inject(chance, "misdirected_write", p.site(), r.MisdirectedWrite, 1000):
 		fault.Elsewhere = &memdisk.Place{
 			Path:   p.logFile(chance),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,

@@ -65,17 +65,17 @@ func (s *simulation) changeWeather() {
 			n.healPartition()
 			n.stableUntil = now + s.plan.shape.wholeTicks
 		}
-	} else if now >= n.stableUntil && s.inject(chance, "partition", site{}, r.partition, outOf) {
+	} else if now >= n.stableUntil && s.inject(chance, "partition", site{}, r.Partition, outOf) {
 		s.partition()
 		n.noticedAt = now + s.plan.front.keepaliveTicks
 		n.partitioned, n.stableUntil = true, now+s.plan.shape.partitionTicks
 	}
-	if s.inject(chance, "clog", site{}, r.clog, outOf) {
+	if s.inject(chance, "clog", site{}, r.Clog, outOf) {
 		from, to := chance.between(0, last), chance.between(0, last)
 		n.clogged[from][to] = now + 10 + chance.skewed(s.plan.shape.clogTicks-10)
 		s.weather("clog", from, to)
 	}
-	if s.inject(chance, "filter", site{}, r.filter, outOf) {
+	if s.inject(chance, "filter", site{}, r.Filter, outOf) {
 		f, commands := &n.filtered, wire.Commands()
 		f.from, f.to = chance.between(0, last), chance.between(0, last)
 		f.until = now + 20 + chance.skewed(300)

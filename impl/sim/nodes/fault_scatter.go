@@ -24,15 +24,15 @@ func (p *plan) scatter(random random) {
 	p.shape.clients, p.limits.Pipeline = max(p.shape.clients, 6), max(p.limits.Pipeline, 4)
 	p.atlas.victims, p.atlas.faulty = [processesMax]bool{}, map[groupOp][]int{}
 	p.shape.checkpointOps = random.pick(4, 8, p.shape.checkpointOps)
-	p.rates.leaveView = max(p.rates.leaveView, 20) // A log view must be there to be lost.
-	p.rates.rotScattered = 10 << random.between(0, 2)
+	p.rates.LeaveView = max(p.rates.LeaveView, 20) // A log view must be there to be lost.
+	p.rates.RotScattered = 10 << random.between(0, 2)
 }
 
 // scatterRot lets records of a group rot at each process. It prefers the moments at which ops are
 // committed and no prepare says so yet, and then those ops. Mostly all processes die at once, so
 // that no trusted log is left.
 func (s *simulation) scatterRot() {
-	chance, rate := s.chances.decay, s.plan.rates.rotScattered
+	chance, rate := s.chances.decay, s.plan.rates.RotScattered
 	if !s.possible(rate) {
 		return
 	}

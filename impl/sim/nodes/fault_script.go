@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -104,10 +105,10 @@ func (p *plan) allow(faults []Fault) {
 
 // switchOn gives kinds of fault that are off their lowest rate.
 func (p *plan) switchOn(names []string) {
-	for i := range features {
-		f := &features[i]
-		if rate := f.rate(&p.rates); *rate == 0 && slices.Contains(names, f.name) {
-			*rate, p.modelled = f.base, p.modelled && slices.Contains(modelled, f.name)
+	for i := range faultplan.Features {
+		f := &faultplan.Features[i]
+		if rate := f.Rate(&p.rates); *rate == 0 && slices.Contains(names, f.Name) {
+			*rate, p.modelled = f.Base, p.modelled && slices.Contains(modelled, f.Name)
 		}
 	}
 }

@@ -19,8 +19,8 @@ import (
 func (s *simulation) rotTail(p *process) {
 	const outOf = 10_000
 	chance := s.chances.moments
-	if !s.possible(s.plan.rates.rotTail) || !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
-		!s.inject(chance, "rot_tail", p.site(), s.plan.rates.rotTail, outOf) {
+	if !s.possible(s.plan.rates.RotTail) || !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
+		!s.inject(chance, "rot_tail", p.site(), s.plan.rates.RotTail, outOf) {
 		return
 	}
 	at := p.tape.newest.At
@@ -49,7 +49,7 @@ func (p *process) rotState() bool {
 		if x.Kind != wal.KindState || x.Bytes == 0 {
 			continue
 		}
-		if !s.inject(chance, "rot_state", p.site(), s.plan.rates.rotState, 100) {
+		if !s.inject(chance, "rot_state", p.site(), s.plan.rates.RotState, 100) {
 			return false
 		}
 		at := t.newest.At
@@ -65,7 +65,7 @@ func (p *process) rotState() bool {
 // losesUnflushed takes the power of a process that has several batches which are not flushed: a
 // later one may land without an earlier one. It reports whether it did.
 func (p *process) losesUnflushed() bool {
-	s, b, rate := p.s, &p.tape.newest, p.s.plan.rates.powerLossUnflushed
+	s, b, rate := p.s, &p.tape.newest, p.s.plan.rates.PowerLossUnflushed
 	if !s.possible(rate) || b.Sequence < b.Synced+2 || p.tape.flushed == b.Checksum ||
 		!s.plan.atlas.mayLosePower(p) ||
 		!s.inject(s.chances.moments, "power_loss_unflushed", p.site(), rate, 100) {
@@ -79,7 +79,7 @@ func (p *process) losesUnflushed() bool {
 // gone on: what was stored since is of a log that no boot finds any more (R2).
 func (s *simulation) rotAdoption(p *process) {
 	const outOf = 10_000
-	chance, rate := s.chances.moments, s.plan.rates.rotAdoption
+	chance, rate := s.chances.moments, s.plan.rates.RotAdoption
 	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || !p.mayRot() ||
 		!s.inject(chance, "rot_adoption", p.site(), rate, outOf) {
 		return
@@ -102,7 +102,7 @@ func (s *simulation) rotAdoption(p *process) {
 // diesInRepair says that a process dies while its boot repairs its log: more often where
 // batches lie behind its end.
 func (p *process) diesInRepair(f forecast) bool {
-	rate := p.s.plan.rates.crashInRepair
+	rate := p.s.plan.rates.CrashInRepair
 	if rate > 0 && f.left > 0 {
 		rate = 60
 	}
@@ -138,11 +138,11 @@ func (p *process) strikeRepair(f forecast) func(memdisk.Operation) *memdisk.Faul
 // followBoot lets something happen to a process that has just booted.
 func (p *process) followBoot() {
 	s, chance := p.s, p.s.chances.moments
-	if s.inject(chance, "crash_again", p.site(), s.plan.rates.crashAgain, 100) {
+	if s.inject(chance, "crash_again", p.site(), s.plan.rates.CrashAgain, 100) {
 		p.diesAt = s.schedule.now + chance.skewed(32)
 	}
 	if s.plan.atlas.mayLose(p) && p.hurt.batches < rotMax && p.mayRot() &&
-		s.due(chance, "rot_waiting", p.site(), s.plan.rates.rotWaiting, 100) {
+		s.due(chance, "rot_waiting", p.site(), s.plan.rates.RotWaiting, 100) {
 		p.rotWaiting()
 	}
 }
@@ -172,7 +172,7 @@ func (p *process) rotWaiting() {
 // rotOldest lets a body rot that keeps the oldest file of the log, and may have to be moved (R17).
 func (s *simulation) rotOldest(p *process) {
 	const outOf, every = 10_000, 64 // The whole log is read, and mostly there is no such body.
-	rate := s.plan.rates.rotOldest
+	rate := s.plan.rates.RotOldest
 	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || p.tape.oldest == p.tape.next.Path ||
 		s.schedule.now%every != 0 || !p.mayRot() ||
 		!s.due(s.chances.moments, "rot_oldest", p.site(), rate*every, outOf) {
@@ -187,7 +187,7 @@ func (s *simulation) rotOldest(p *process) {
 // The victim hears nothing for a while, so that nobody gives it back (R10).
 func (p *process) rotInherited(m wire.Message) {
 	const deafTimeouts = 48 // of repair: five questions, with their backoff
-	s, rate := p.s, p.s.plan.rates.rotInherited
+	s, rate := p.s, p.s.plan.rates.RotInherited
 	view, starts := m.(*wire.StartView)
 	if !starts || len(view.Headers) == 0 || !s.possible(rate) || !s.plan.atlas.mayLose(p) {
 		return
@@ -231,7 +231,7 @@ func (p *process) rotBody(kind string, fits func(*walread.Batch, walread.Record)
 // the log never gets (R17). Of its next batch a part of a sector is left. It reports whether it
 // did.
 func (p *process) diesFull() bool {
-	s, t, rate := p.s, &p.tape, p.s.plan.rates.crashWhenFull
+	s, t, rate := p.s, &p.tape, p.s.plan.rates.CrashWhenFull
 	isState := func(x walread.Record) bool { return x.Kind == wal.KindState }
 	if !s.possible(rate) || !p.storage.Full() || t.flushed != t.newest.Checksum ||
 		!slices.ContainsFunc(t.newest.Records, isState) || !p.mayDoubt() ||
@@ -250,7 +250,7 @@ func (p *process) diesFull() bool {
 // flushed; or by the flush of the directory that lets a file go.
 func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 	s, r, chance := p.s, &p.s.plan.rates, p.s.chances.moments
-	if !s.possible(r.crashInMove) && !s.possible(r.crashInRelease) {
+	if !s.possible(r.CrashInMove) && !s.possible(r.CrashInRelease) {
 		return nil
 	}
 	var last memdisk.Operation
@@ -259,12 +259,12 @@ func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 		releases := last.Kind == memdisk.OperationRename && path.Ext(last.Path) == walread.Suffix
 		last = op
 		switch {
-		case moves && p.mayDoubt() && s.inject(chance, "crash_in_move", p.site(), r.crashInMove, 100):
+		case moves && p.mayDoubt() && s.inject(chance, "crash_in_move", p.site(), r.CrashInMove, 100):
 			sectors := chance.between(1, int(op.Bytes/memdisk.SectorBytes))
 			return &memdisk.Fault{
 				Err: errStruck, Bytes: sectors * memdisk.SectorBytes, After: chance.chance(1, 4),
 			}
-		case releases && s.inject(chance, "crash_in_release", p.site(), r.crashInRelease, 100):
+		case releases && s.inject(chance, "crash_in_release", p.site(), r.CrashInRelease, 100):
 			return &memdisk.Fault{Err: errStruck}
 		}
 		return nil
@@ -275,7 +275,7 @@ func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 // when that has its name, which the disk has not. The next boot finds it (R17).
 func (p *process) strikeSnapshot() func(memdisk.Operation) *memdisk.Fault {
 	return func(op memdisk.Operation) *memdisk.Fault {
-		s, rate := p.s, p.s.plan.rates.crashInSnapshot
+		s, rate := p.s, p.s.plan.rates.CrashInSnapshot
 		if path.Ext(op.To) == ".snapshot" &&
 			s.inject(s.chances.moments, "crash_in_snapshot", p.site(), rate, 1000) {
 			return &memdisk.Fault{Err: errStruck, After: true}

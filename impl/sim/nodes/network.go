@@ -45,14 +45,14 @@ func (s *simulation) carry(kind eventKind, p packet, to int) {
 	s.transmit(kind, p, to)
 	if p.ofClient() && p.from >= 0 && p.to >= 0 {
 		s.result.Brokers[brokerPassedOn]++
-	} else if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.duplicate, 1000) {
+	} else if s.inject(s.chances.packets, "duplicate", p.site(), s.plan.rates.Duplicate, 1000) {
 		s.transmit(kind, p, to)
 	}
 }
 
 // lost says that a frame does not even get under way.
 func (s *simulation) lost(p *packet) bool {
-	if s.inject(s.chances.packets, "lose", p.site(), s.plan.rates.lose, 1000) {
+	if s.inject(s.chances.packets, "lose", p.site(), s.plan.rates.Lose, 1000) {
 		return true
 	}
 	f := &s.network.filtered
@@ -67,7 +67,7 @@ func (s *simulation) lost(p *packet) bool {
 func (s *simulation) transmit(kind eventKind, p packet, to int) {
 	chance, now := s.chances.packets, s.schedule.now
 	delay := s.delay(&p)
-	if s.inject(chance, "corrupt", p.site(), s.plan.rates.corrupt, 1000) {
+	if s.inject(chance, "corrupt", p.site(), s.plan.rates.Corrupt, 1000) {
 		p.frame, p.damaged = &frame{bytes: p.encode()}, true
 		bit := chance.IntN(8 * len(p.frame.bytes))
 		p.frame.bytes[bit/8] ^= 1 << (bit % 8)
@@ -91,7 +91,7 @@ func (s *simulation) delay(p *packet) int {
 	if mean := s.plan.shape.packetMean; mean > 0 {
 		delay += chance.geometric(mean)
 	}
-	if s.inject(chance, "delay", p.site(), s.plan.rates.delay, 1000) {
+	if s.inject(chance, "delay", p.site(), s.plan.rates.Delay, 1000) {
 		delay = chance.skewed(delayMaxTicks)
 	}
 	return delay

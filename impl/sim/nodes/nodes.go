@@ -94,7 +94,7 @@ func newSimulation(options Options) *simulation {
 	s.result.Features = s.plan.words(options.Scripted)
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
-		Clients: s.plan.shape.clients, Faults: s.plan.on(), Modelled: s.plan.modelled,
+		Clients: s.plan.shape.clients, Faults: s.plan.rates.On(), Modelled: s.plan.modelled,
 		Season: s.plan.season,
 	}
 	s.check = newChecker(s)

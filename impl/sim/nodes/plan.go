@@ -4,108 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
-
-// rates say how often each kind of fault happens. The comment gives the denominator.
-type rates struct {
-	lose, duplicate, delay, corrupt int // per 1,000 frames
-	partition, clog, filter         int // per 10,000 ticks
-	skew                            int // per 1,000 ticks of a process
-	kill, powerLoss                 int // per 10,000 ticks and process
-	killAll, powerLossAll           int // per 10,000 ticks
-	crashInWork                     int // per 1,000 times that a lane works
-	crashInBoot                     int // per 100 boots
-	crashInHost                     int // per 10,000 calls of a host
-	failedOperation                 int // per 1,000 times that a lane works
-	slowDisk                        int // per 1,000 times that a lane works
-	fullDisk                        int // per 10,000 ticks
-	rotEnd, rotBatch                int // per 10,000 ticks, of a victim
-	rotSuperblock, superblockGone   int // per 10,000 ticks, of a victim
-	rot, rotFile, wipe              int // per 10,000 ticks, of a victim
-	lostWrite, misdirectedWrite     int // per 1,000 times that a victim's log works
-	pause                           int // per 10,000 ticks
-	leaveView                       int // per 10,000 ticks
-	rotTail, rotAdoption            int // per 10,000 ticks, of a victim
-	rotState                        int // per 100 state records that a victim flushes
-	rotWaiting                      int // per 100 boots of a victim
-	crashAgain, crashInRepair       int // per 100 boots
-	powerLossUnflushed              int // per 100 batches behind one that is not flushed
-	forge                           int // per 1,000 frames
-	rotOldest                       int // per 10,000 ticks, of a victim
-	rotInherited                    int // per 100 views that a victim starts with uncommitted ops
-	crashInMove                     int // per 100 times that a log moves bodies
-	crashInRelease                  int // per 100 files that a log lets go
-	crashWhenFull                   int // per 100 state records that pass prepares which wait for room
-	crashInRestore                  int // per 100 checkpoints that a partition has fetched
-	crashInSnapshot                 int // per 1,000 snapshots
-	overload                        int // per 1,000 turns, and requests that are passed on
-	rotScattered                    int // per 10,000 ticks
-	detach, shutdown                int // per 10,000 ticks and process
-}
-
-// feature is a kind of fault that can be switched on by itself.
-type feature struct {
-	name string
-	rate func(*rates) *int
-	// The seed draws base * 2^k, k from 0 to doublings.
-	base, doublings int
-	// late ones are drawn from a source of their own, so that they move nothing else of the plan.
-	late bool
-}
-
-// features lists them all; the names appear in results and coverage.
-var features = []feature{
-	{"lose", func(r *rates) *int { return &r.lose }, 5, 5, false},
-	{"duplicate", func(r *rates) *int { return &r.duplicate }, 5, 5, false},
-	{"delay", func(r *rates) *int { return &r.delay }, 5, 5, false},
-	{"corrupt", func(r *rates) *int { return &r.corrupt }, 1, 5, false},
-	{"partition", func(r *rates) *int { return &r.partition }, 5, 4, false},
-	{"clog", func(r *rates) *int { return &r.clog }, 5, 5, false},
-	{"filter", func(r *rates) *int { return &r.filter }, 5, 4, false},
-	{"skew", func(r *rates) *int { return &r.skew }, 20, 4, false},
-	{"kill", func(r *rates) *int { return &r.kill }, 3, 4, false},
-	{"power_loss", func(r *rates) *int { return &r.powerLoss }, 3, 4, false},
-	{"kill_all", func(r *rates) *int { return &r.killAll }, 3, 3, false},
-	{"power_loss_all", func(r *rates) *int { return &r.powerLossAll }, 3, 3, false},
-	{"crash_in_work", func(r *rates) *int { return &r.crashInWork }, 1, 4, false},
-	{"crash_in_boot", func(r *rates) *int { return &r.crashInBoot }, 5, 2, false},
-	{"crash_in_host", func(r *rates) *int { return &r.crashInHost }, 5, 5, false},
-	{"failed_operation", func(r *rates) *int { return &r.failedOperation }, 1, 3, false},
-	{"slow_disk", func(r *rates) *int { return &r.slowDisk }, 5, 4, false},
-	{"full_disk", func(r *rates) *int { return &r.fullDisk }, 5, 3, false},
-	{"rot", func(r *rates) *int { return &r.rot }, 5, 3, false},
-	{"wipe", func(r *rates) *int { return &r.wipe }, 3, 3, false},
-	{"lost_write", func(r *rates) *int { return &r.lostWrite }, 1, 4, false},
-	{"misdirected_write", func(r *rates) *int { return &r.misdirectedWrite }, 1, 4, false},
-	{"pause", func(r *rates) *int { return &r.pause }, 5, 4, false},
-	{"leave_view", func(r *rates) *int { return &r.leaveView }, 5, 4, false},
-	{"rot_end", func(r *rates) *int { return &r.rotEnd }, 10, 3, false},
-	{"rot_batch", func(r *rates) *int { return &r.rotBatch }, 5, 3, false},
-	{"rot_superblock", func(r *rates) *int { return &r.rotSuperblock }, 10, 4, false},
-	{"superblock_gone", func(r *rates) *int { return &r.superblockGone }, 2, 2, false},
-	{"rot_file", func(r *rates) *int { return &r.rotFile }, 3, 3, false},
-	{"rot_tail", func(r *rates) *int { return &r.rotTail }, 5, 3, true},
-	{"rot_state", func(r *rates) *int { return &r.rotState }, 3, 3, true},
-	{"rot_waiting", func(r *rates) *int { return &r.rotWaiting }, 10, 2, true},
-	{"crash_again", func(r *rates) *int { return &r.crashAgain }, 10, 2, true},
-	{"crash_in_repair", func(r *rates) *int { return &r.crashInRepair }, 10, 2, true},
-	{"rot_adoption", func(r *rates) *int { return &r.rotAdoption }, 5, 3, true},
-	{"power_loss_unflushed", func(r *rates) *int { return &r.powerLossUnflushed }, 10, 2, true},
-	{"forge", func(r *rates) *int { return &r.forge }, 10, 4, true},
-	{"rot_oldest", func(r *rates) *int { return &r.rotOldest }, 10, 3, true},
-	{"rot_inherited", func(r *rates) *int { return &r.rotInherited }, 25, 2, true},
-	{"crash_in_move", func(r *rates) *int { return &r.crashInMove }, 20, 2, true},
-	{"crash_in_release", func(r *rates) *int { return &r.crashInRelease }, 5, 2, true},
-	{"crash_when_full", func(r *rates) *int { return &r.crashWhenFull }, 5, 2, true},
-	{"crash_in_restore", func(r *rates) *int { return &r.crashInRestore }, 10, 2, true},
-	{"crash_in_snapshot", func(r *rates) *int { return &r.crashInSnapshot }, 5, 2, true},
-	{"overload", func(r *rates) *int { return &r.overload }, 2, 4, true},
-	{rotScattered, func(r *rates) *int { return &r.rotScattered }, 0, 0, true}, // by its season
-	{"detach", func(r *rates) *int { return &r.detach }, 5, 4, true},
-	{"shutdown", func(r *rates) *int { return &r.shutdown }, 3, 3, true},
-}
 
 // shape is what a run is like apart from its faults.
 type shape struct {
@@ -142,7 +45,7 @@ type shape struct {
 
 // plan is what a seed has chosen.
 type plan struct {
-	rates   rates
+	rates   faultplan.Rates
 	shape   shape
 	timers  vsr.Timers
 	limits  vsr.Limits
@@ -227,8 +130,8 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	if o.Calm {
 		p.calm()
 	} else {
-		p.draw(random, o.Only, false)
-		p.draw(chances.moments, o.Only, true)
+		p.rates.Draw(random.between, o.Only, false)
+		p.rates.Draw(chances.moments.between, o.Only, true)
 	}
 	p.drawLimits(random, o.Calm)
 	if crowd := random.pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
@@ -252,38 +155,19 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	}
 	if p.season != SeasonStorm { // What was asked for counts more than what the season likes.
 		set(&p.shape.clients, o.Clients)
-		p.keepOnly(o.Only)
+		p.rates.KeepOnly(o.Only)
 	}
-	if !o.Calm && len(p.on()) == 0 { // The seed has chosen none of those that were asked for.
+	if !o.Calm && len(p.rates.On()) == 0 { // The seed has chosen none of those that were asked for.
 		p.switchOn(o.Only)
-	}
-}
-
-// on are the kinds of fault that are switched on.
-func (p *plan) on() (names []string) {
-	for i := range features {
-		if *features[i].rate(&p.rates) > 0 {
-			names = append(names, features[i].name)
-		}
-	}
-	return names
-}
-
-// keepOnly switches all other kinds of fault off, if any are named.
-func (p *plan) keepOnly(names []string) {
-	for i := range features {
-		if len(names) > 0 && !slices.Contains(names, features[i].name) {
-			*features[i].rate(&p.rates) = 0
-		}
 	}
 }
 
 // words says all of it; the rates only if chance decides on faults, and no script.
 func (p *plan) words(scripted bool) []string {
 	words := []string{"season=" + p.season.String()}
-	for i := range features {
-		if rate := *features[i].rate(&p.rates); rate > 0 && !scripted {
-			words = append(words, fmt.Sprintf("%s=%d", features[i].name, rate))
+	for i := range faultplan.Features {
+		if rate := *faultplan.Features[i].Rate(&p.rates); rate > 0 && !scripted {
+			words = append(words, fmt.Sprintf("%s=%d", faultplan.Features[i].Name, rate))
 		}
 	}
 	if p.modelled {
@@ -301,11 +185,11 @@ func (p *plan) words(scripted bool) []string {
 func (p *plan) keepToModel(only []string) {
 	lacks := func(name string) bool { return !slices.Contains(modelled, name) }
 	if p.shape.replicas > modelledReplicasMax || slices.ContainsFunc(only, lacks) ||
-		!slices.ContainsFunc(p.on(), func(name string) bool { return !lacks(name) }) {
+		!slices.ContainsFunc(p.rates.On(), func(name string) bool { return !lacks(name) }) {
 		return
 	}
 	p.modelled = true
-	p.keepOnly(modelled)
+	p.rates.KeepOnly(modelled)
 	p.atlas = atlas{}
 	// A log that no run fills half: else it would ask for a checkpoint.
 	p.shape.checkpointOps, p.shape.logFiles, p.shape.logFileBytes = 1<<20, 64, 4<<20
@@ -356,36 +240,7 @@ func (p *plan) replicated() int {
 	return n
 }
 
-// always are kinds of fault that can happen in every run, wherever the atlas draws its lines.
-var always = []string{"lose", "duplicate", "delay", "kill", "pause", "leave_view"}
-
-// draw switches each feature on or off, one that can always happen on. What is left of them when
-// only some are
-// wanted has the rates that it has among all.
-func (p *plan) draw(random random, only []string, late bool) {
-	sure := ""
-	if !late {
-		sure = always[random.IntN(len(always))]
-	}
-	likely := random.between(1, 4) // of 5: some seeds have few features, some most of them
-	for i := range features {
-		f := &features[i]
-		if f.late != late {
-			continue
-		}
-		on, rate := random.chance(likely, 5), f.base<<random.between(0, f.doublings)
-		if !on && f.name != sure || len(only) > 0 && !slices.Contains(only, f.name) {
-			continue
-		}
-		*f.rate(&p.rates) = rate
-	}
-}
-
 // FeatureNames lists the kinds of fault that a seed can switch on.
 func FeatureNames() []string {
-	names := make([]string, len(features))
-	for i := range features {
-		names[i] = features[i].name
-	}
-	return names
+	return lists.Map(faultplan.Features, func(f faultplan.Feature) string { return f.Name })
 }

@@ -3,6 +3,7 @@ package nodes
 import (
 	"slices"
 
+	faultplan "github.com/viewstamp/viewstamp/impl/sim/nodes/internal/plan"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
@@ -66,16 +67,16 @@ func (p *plan) hasten(random random, seldom int) {
 	s := &p.shape
 	s.packetMin, s.packetMean, s.laneTicks, s.doneTicks, s.thinkTicks = 1, 0, 1, 1, 1
 	s.restartTicks, s.linkCapacity = min(s.restartTicks, 100), 64
-	for i := range features {
-		r, f := &p.rates, &features[i]
-		rate, stays := f.rate(r), random.chance(1, 3) || slices.Contains(always, f.name)
+	for i := range faultplan.Features {
+		r, f := &p.rates, &faultplan.Features[i]
+		rate, stays := f.Rate(r), random.chance(1, 3) || slices.Contains(faultplan.Always, f.Name)
 		switch cramped := p.season == SeasonCramped; {
-		case rate == &r.partition || rate == &r.clog || rate == &r.filter:
-		case cramped && (rate == &r.kill || rate == &r.powerLoss): // Boots show what went too early.
-			*rate = 2 * f.base
-		case cramped && (rate == &r.crashInMove || rate == &r.crashWhenFull):
-			*rate = f.base << random.between(1, f.doublings)
-		case stays || cramped && f.late:
+		case rate == &r.Partition || rate == &r.Clog || rate == &r.Filter:
+		case cramped && (rate == &r.Kill || rate == &r.PowerLoss): // Boots show what went too early.
+			*rate = 2 * f.Base
+		case cramped && (rate == &r.CrashInMove || rate == &r.CrashWhenFull):
+			*rate = f.Base << random.between(1, f.Doublings)
+		case stays || cramped && f.Late:
 			*rate = (*rate + seldom - 1) / seldom
 		default:
 			*rate = 0
@@ -98,10 +99,10 @@ func (p *plan) cramp(random random) {
 		shape.logFiles, shape.logFileBytes, shape.checkpointOps = 16, 256<<10, -1
 	case 2: // No group is busy: the state records of boots fill the index.
 		s.idleFrom, s.idleAt, s.cutOff, s.records = 0, 1, false, max(48, 6*groups)
-		shape.logFileBytes, p.rates.kill = 256<<10, 80
+		shape.logFileBytes, p.rates.Kill = 256<<10, 80
 	case 4: // All are busy, and the last one keeps the oldest file while it has no host.
 		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.between(30, 60)
-		shape.checkpointOps, p.rates.leaveView = -1, 400
+		shape.checkpointOps, p.rates.LeaveView = -1, 400
 		if !p.hasCatalogue() {
 			s.creation = 0
 		}

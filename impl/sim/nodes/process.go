@@ -168,7 +168,7 @@ func (p *process) tick() {
 // wrong.
 func (p *process) ticks() int {
 	switch {
-	case !p.s.inject(p.s.chances.faults, "skew", p.site(), p.s.plan.rates.skew, 1000):
+	case !p.s.inject(p.s.chances.faults, "skew", p.site(), p.s.plan.rates.Skew, 1000):
 		return 1
 	case p.fast:
 		return 2
@@ -183,8 +183,8 @@ func (p *process) run(h *replica.Host, do func()) {
 	}
 	p.runs++
 	s := p.s
-	if s.possible(s.plan.rates.crashInHost) && p.mayDoubt() &&
-		s.due(s.chances.faults, "crash_in_host", p.site(), s.plan.rates.crashInHost, 10_000) {
+	if s.possible(s.plan.rates.CrashInHost) && p.mayDoubt() &&
+		s.due(s.chances.faults, "crash_in_host", p.site(), s.plan.rates.CrashInHost, 10_000) {
 		p.strikeHost()
 	}
 	diverged := h.Refused(vsr.RefuseDivergence)
@@ -232,7 +232,7 @@ func (p *process) serve() {
 		if lane == replica.LaneState && !p.s.healed {
 			delay += p.s.chances.disks.between(0, p.s.plan.space.stateTicks)
 		}
-		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.slowDisk, 1000) {
+		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.SlowDisk, 1000) {
 			delay = p.s.chances.disks.skewed(200)
 		}
 		p.s.schedule.after(delay, event{
@@ -250,10 +250,10 @@ func (p *process) work(e *event) {
 	s := p.s
 	p.busy[e.lane] = false
 	chance := s.chances.faults
-	dies := s.possible(s.plan.rates.crashInWork) && p.mayDoubt() &&
-		s.inject(chance, "crash_in_work", p.site(), s.plan.rates.crashInWork, 1000)
-	fails := !dies && s.possible(s.plan.rates.failedOperation) && p.mayDoubt() &&
-		s.inject(chance, "failed_operation", p.site(), s.plan.rates.failedOperation, 1000)
+	dies := s.possible(s.plan.rates.CrashInWork) && p.mayDoubt() &&
+		s.inject(chance, "crash_in_work", p.site(), s.plan.rates.CrashInWork, 1000)
+	fails := !dies && s.possible(s.plan.rates.FailedOperation) && p.mayDoubt() &&
+		s.inject(chance, "failed_operation", p.site(), s.plan.rates.FailedOperation, 1000)
 	if dies || fails {
 		p.disk.Inject(p.strike(dies, workOperations, nil))
 	} else if e.lane == replica.LaneLog {

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "d3db077caa4a31d2 fff154e954cdee06 eead0b274c9b6a8c 7506b69022b25ef8 ", digests)
+	assert.Equal(t, "54902f9c0acd03e7 5475ed1a28f568ba 0c8916ed8e1508b7 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "d74bef3fc631b1279630bcbc485e9e9ca35208d0a28ed3e6942cddfb6138b2a3",
+	assert.Equal(t, "a13a9f20f6c35bb813e127611abbb59ba18f5e0bc5bf7a197c0181224f755bb2",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

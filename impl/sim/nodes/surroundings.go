@@ -77,7 +77,7 @@ func (l *life) Offer(e broker.Event) bool {
 
 // overloaded says that a queue of the process is full, or long.
 func (p *process) overloaded() bool {
-	return p.s.inject(p.s.chances.names, "overload", p.site(), p.s.plan.rates.overload, 1000)
+	return p.s.inject(p.s.chances.names, "overload", p.site(), p.s.plan.rates.Overload, 1000)
 }
 
 // Do implements broker.Shard. The checks of a boot want it done at once.

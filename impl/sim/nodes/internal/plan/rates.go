@@ -1,0 +1,143 @@
+package plan
+
+import "slices"
+
+// Rates say how often each kind of fault happens. The comment gives the denominator.
+type Rates struct {
+	Lose, Duplicate, Delay, Corrupt int // per 1,000 frames
+	Partition, Clog, Filter         int // per 10,000 ticks
+	Skew                            int // per 1,000 ticks of a process
+	Kill, PowerLoss                 int // per 10,000 ticks and process
+	KillAll, PowerLossAll           int // per 10,000 ticks
+	CrashInWork                     int // per 1,000 times that a lane works
+	CrashInBoot                     int // per 100 boots
+	CrashInHost                     int // per 10,000 calls of a host
+	FailedOperation                 int // per 1,000 times that a lane works
+	SlowDisk                        int // per 1,000 times that a lane works
+	FullDisk                        int // per 10,000 ticks
+	RotEnd, RotBatch                int // per 10,000 ticks, of a victim
+	RotSuperblock, SuperblockGone   int // per 10,000 ticks, of a victim
+	Rot, RotFile, Wipe              int // per 10,000 ticks, of a victim
+	LostWrite, MisdirectedWrite     int // per 1,000 times that a victim's log works
+	Pause                           int // per 10,000 ticks
+	LeaveView                       int // per 10,000 ticks
+	RotTail, RotAdoption            int // per 10,000 ticks, of a victim
+	RotState                        int // per 100 state records that a victim flushes
+	RotWaiting                      int // per 100 boots of a victim
+	CrashAgain, CrashInRepair       int // per 100 boots
+	PowerLossUnflushed              int // per 100 batches behind one that is not flushed
+	Forge                           int // per 1,000 frames
+	RotOldest                       int // per 10,000 ticks, of a victim
+	RotInherited                    int // per 100 views that a victim starts with uncommitted ops
+	CrashInMove                     int // per 100 times that a log moves bodies
+	CrashInRelease                  int // per 100 files that a log lets go
+	CrashWhenFull                   int // per 100 state records that pass prepares which wait for room
+	CrashInRestore                  int // per 100 checkpoints that a partition has fetched
+	CrashInSnapshot                 int // per 1,000 snapshots
+	Overload                        int // per 1,000 turns, and requests that are passed on
+	RotScattered                    int // per 10,000 ticks
+	Detach, Shutdown                int // per 10,000 ticks and process
+}
+
+// Feature is a kind of fault that can be switched on by itself.
+type Feature struct {
+	Name string
+	Rate func(*Rates) *int
+	// The seed draws Base * 2^k, k from 0 to Doublings.
+	Base, Doublings int
+	// Late ones are drawn from a source of their own, so that they move nothing else of the plan.
+	Late bool
+}
+
+// Features lists them all; the names appear in results and coverage.
+var Features = []Feature{
+	{"lose", func(r *Rates) *int { return &r.Lose }, 5, 5, false},
+	{"duplicate", func(r *Rates) *int { return &r.Duplicate }, 5, 5, false},
+	{"delay", func(r *Rates) *int { return &r.Delay }, 5, 5, false},
+	{"corrupt", func(r *Rates) *int { return &r.Corrupt }, 1, 5, false},
+	{"partition", func(r *Rates) *int { return &r.Partition }, 5, 4, false},
+	{"clog", func(r *Rates) *int { return &r.Clog }, 5, 5, false},
+	{"filter", func(r *Rates) *int { return &r.Filter }, 5, 4, false},
+	{"skew", func(r *Rates) *int { return &r.Skew }, 20, 4, false},
+	{"kill", func(r *Rates) *int { return &r.Kill }, 3, 4, false},
+	{"power_loss", func(r *Rates) *int { return &r.PowerLoss }, 3, 4, false},
+	{"kill_all", func(r *Rates) *int { return &r.KillAll }, 3, 3, false},
+	{"power_loss_all", func(r *Rates) *int { return &r.PowerLossAll }, 3, 3, false},
+	{"crash_in_work", func(r *Rates) *int { return &r.CrashInWork }, 1, 4, false},
+	{"crash_in_boot", func(r *Rates) *int { return &r.CrashInBoot }, 5, 2, false},
+	{"crash_in_host", func(r *Rates) *int { return &r.CrashInHost }, 5, 5, false},
+	{"failed_operation", func(r *Rates) *int { return &r.FailedOperation }, 1, 3, false},
+	{"slow_disk", func(r *Rates) *int { return &r.SlowDisk }, 5, 4, false},
+	{"full_disk", func(r *Rates) *int { return &r.FullDisk }, 5, 3, false},
+	{"rot", func(r *Rates) *int { return &r.Rot }, 5, 3, false},
+	{"wipe", func(r *Rates) *int { return &r.Wipe }, 3, 3, false},
+	{"lost_write", func(r *Rates) *int { return &r.LostWrite }, 1, 4, false},
+	{"misdirected_write", func(r *Rates) *int { return &r.MisdirectedWrite }, 1, 4, false},
+	{"pause", func(r *Rates) *int { return &r.Pause }, 5, 4, false},
+	{"leave_view", func(r *Rates) *int { return &r.LeaveView }, 5, 4, false},
+	{"rot_end", func(r *Rates) *int { return &r.RotEnd }, 10, 3, false},
+	{"rot_batch", func(r *Rates) *int { return &r.RotBatch }, 5, 3, false},
+	{"rot_superblock", func(r *Rates) *int { return &r.RotSuperblock }, 10, 4, false},
+	{"superblock_gone", func(r *Rates) *int { return &r.SuperblockGone }, 2, 2, false},
+	{"rot_file", func(r *Rates) *int { return &r.RotFile }, 3, 3, false},
+	{"rot_tail", func(r *Rates) *int { return &r.RotTail }, 5, 3, true},
+	{"rot_state", func(r *Rates) *int { return &r.RotState }, 3, 3, true},
+	{"rot_waiting", func(r *Rates) *int { return &r.RotWaiting }, 10, 2, true},
+	{"crash_again", func(r *Rates) *int { return &r.CrashAgain }, 10, 2, true},
+	{"crash_in_repair", func(r *Rates) *int { return &r.CrashInRepair }, 10, 2, true},
+	{"rot_adoption", func(r *Rates) *int { return &r.RotAdoption }, 5, 3, true},
+	{"power_loss_unflushed", func(r *Rates) *int { return &r.PowerLossUnflushed }, 10, 2, true},
+	{"forge", func(r *Rates) *int { return &r.Forge }, 10, 4, true},
+	{"rot_oldest", func(r *Rates) *int { return &r.RotOldest }, 10, 3, true},
+	{"rot_inherited", func(r *Rates) *int { return &r.RotInherited }, 25, 2, true},
+	{"crash_in_move", func(r *Rates) *int { return &r.CrashInMove }, 20, 2, true},
+	{"crash_in_release", func(r *Rates) *int { return &r.CrashInRelease }, 5, 2, true},
+	{"crash_when_full", func(r *Rates) *int { return &r.CrashWhenFull }, 5, 2, true},
+	{"crash_in_restore", func(r *Rates) *int { return &r.CrashInRestore }, 10, 2, true},
+	{"crash_in_snapshot", func(r *Rates) *int { return &r.CrashInSnapshot }, 5, 2, true},
+	{"overload", func(r *Rates) *int { return &r.Overload }, 2, 4, true},
+	{"rot_scattered", func(r *Rates) *int { return &r.RotScattered }, 0, 0, true}, // by its season
+	{"detach", func(r *Rates) *int { return &r.Detach }, 5, 4, true},
+	{"shutdown", func(r *Rates) *int { return &r.Shutdown }, 3, 3, true},
+}
+
+// Always lists the kinds of fault that can happen in every run.
+var Always = []string{"lose", "duplicate", "delay", "kill", "pause", "leave_view"}
+
+// Draw switches each early or each late feature on or off. One feature of [Always] is always on.
+// If only is not empty, the others stay off, and those in it get the same rates as without it.
+func (r *Rates) Draw(between func(least, most int) int, only []string, late bool) {
+	sure := ""
+	if !late {
+		sure = Always[between(0, len(Always)-1)]
+	}
+	likely := between(1, 4) // of 5: some seeds have few features, some most of them
+	for _, f := range Features {
+		if f.Late != late {
+			continue
+		}
+		on, rate := between(0, 4) < likely, f.Base<<between(0, f.Doublings)
+		if (on || f.Name == sure) && (len(only) == 0 || slices.Contains(only, f.Name)) {
+			*f.Rate(r) = rate
+		}
+	}
+}
+
+// On lists the kinds of fault that are switched on.
+func (r *Rates) On() (names []string) {
+	for _, f := range Features {
+		if *f.Rate(r) > 0 {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+// KeepOnly switches all other kinds of fault off, if any are named.
+func (r *Rates) KeepOnly(names []string) {
+	for _, f := range Features {
+		if len(names) > 0 && !slices.Contains(names, f.Name) {
+			*f.Rate(r) = 0
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 )
 
 // bound returns the clean protocol within bounds.
@@ -65,14 +66,7 @@ func TestCleanProtocolHasTheGraphOfTheSpec(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			result, err := explore.Check(context.Background(), Model(tc.config), explore.Options{})
-			require.NoError(t, err)
-			require.Nil(t, result.Violation)
-			assert.True(t, result.Complete)
-			assert.Equal(t, tc.distinct, result.Distinct)
-			assert.Equal(t, tc.depth, result.Depth)
-			assert.Empty(t, result.Unreached(), "goals that no state reached")
-
+			result := modeltest.Clean(t, Model(tc.config), tc.distinct, tc.depth)
 			taken := 0
 			for _, kind := range ActionKinds() {
 				if result.Actions[kind.String()] > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/modeltest"
 )
 
 // Each mutant is caught by the property that the spec's cfg/bug-*.cfg expects, in a
@@ -45,12 +46,7 @@ func TestMutantsAreCaught(t *testing.T) {
 			t.Parallel()
 			m := Model(with(tc.config, tc.mutant))
 			m.Sometimes = nil
-			result, err := explore.Check(context.Background(), m, explore.Options{})
-			require.NoError(t, err)
-			require.NotNil(t, result.Violation, "%d states and no violation", result.Distinct)
-			assert.Equal(t, tc.property, result.Violation.Property, result.Violation.Reason)
-			assert.Len(t, result.Violation.Path, tc.states)
-			assert.NotEmpty(t, result.Violation.Reason)
+			modeltest.Caught(t, m, tc.property, tc.states)
 		})
 	}
 }

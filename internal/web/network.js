@@ -6,6 +6,7 @@ import { isCut, letter, nameOf, roleOf, subjectOf } from "./session.js";
 /** @typedef {import("./session.js").Message} Message */
 /** @typedef {{x: number, y: number}} Point */
 /** @typedef {Point & {w: number, h: number}} Box a centre and a size */
+/** @typedef {Box & {label: string}} Place */
 
 const RADIUS = 37,
   PILL = 22;
@@ -34,20 +35,25 @@ const cross = (p) =>
   svg("path", { class: "cross", d: `M${p.x - 8} ${p.y - 8}l16 16m0 -16l-16 16` });
 /** @type {(m: Message) => string} */
 const labelOf = (m) => nameOf(m.kind) + (m.op > 0 || m.kind === "commit" ? ` ${m.op}` : "");
-/** @type {(label: string) => number} */
-const widthOf = (label) => label.length * 7 + 28;
+/** @type {(kind: string) => string} */
+const shortName = (kind) =>
+  ({ prepare_ok: "OK", request_prepares: "Req", repair_prepare: "Rep" })[kind] ??
+  nameOf(kind).replace(/[a-z]/g, "");
+/** @type {(m: Message) => string} */
+const shortLabelOf = (m) => labelOf(m).replace(/^\w+ ?/, shortName(m.kind));
 
 /**
- * Finds a free place on a message's link. A message for whose label there is none becomes a dot.
- * @type {(m: Message, n: number, taken: Box[]) => Box}
+ * Finds a free place on a message's link. Five replicas leave space only for short labels.
+ * @type {(m: Message, n: number, taken: Box[]) => Place | undefined}
  */
 function freePlace(m, n, taken) {
   const a = placeOf(m.from, n),
     b = placeOf(m.to, n);
-  for (const w of [widthOf(labelOf(m)), PILL]) {
+  for (const label of n === 3 ? [labelOf(m), shortLabelOf(m)] : [shortLabelOf(m)]) {
+    const w = label.length * 7 + 28;
     for (let i = 0; i < 26; i++) {
       const t = 0.5 + (i % 2 ? -1 : 1) * Math.ceil((i % 13) / 2) * 0.045;
-      const box = { ...along(a, b, t, i < 13 ? 0 : PILL + 2), w, h: PILL };
+      const box = { ...along(a, b, t, i < 13 ? 0 : PILL + 2), w, h: PILL, label };
       const fits =
         box.x > w / 2 &&
         box.x < 440 - w / 2 &&
@@ -59,10 +65,10 @@ function freePlace(m, n, taken) {
       if (fits) return box;
     }
   }
-  return { ...along(a, b, 0.5), w: PILL, h: PILL };
+  return undefined;
 }
 
-/** @type {(m: Message, n: number, box: Box) => SVGElement} */
+/** @type {(m: Message, n: number, box: Place) => SVGElement} */
 function pill(m, n, box) {
   const left = -box.w / 2,
     angle = degrees(placeOf(m.from, n), placeOf(m.to, n));
@@ -75,7 +81,7 @@ function pill(m, n, box) {
       d: "M6 0L-5 -5L-2 0L-5 5z",
       transform: `translate(${left + 11}) rotate(${angle})`,
     }),
-    svg("text", { x: 8, y: 4 }, box.w > PILL ? labelOf(m) : ""),
+    svg("text", { x: 8, y: 4 }, box.label),
   );
   e.style.transform = moveTo(box);
   return e;
@@ -132,17 +138,18 @@ function node(f, r) {
     svg("circle", { r: RADIUS }),
     svg("text", { class: "name", y: -9 }, `r${r}`),
     svg("text", { y: 6 }, role),
-    svg("text", { y: 20 }, role === "down" ? "" : `view ${f.replicas[r].view}`),
+    svg("text", { y: 20 }, role === "down" || role === "stopped" ? "" : `view ${f.replicas[r].view}`),
   );
 }
 
-/** Where the messages of the frame on display are. @type {Map<number, Box>} */
+/** Where the messages of the frame on display are. @type {Map<number, Place>} */
 let places = new Map();
 
 /**
  * @param {Element} picture
  * @param {Frame} f
  * @param {number} milliseconds how long messages move; 0 unless f follows the frame on display
+ * @returns {string} the key to the short labels, and the number of messages that found no place
  */
 export function drawNetwork(picture, f, milliseconds) {
   const n = f.replicas.length,
@@ -196,8 +203,9 @@ export function drawNetwork(picture, f, milliseconds) {
   places = new Map();
   const timing = { duration: milliseconds, easing: "ease-in-out" };
   for (const p of f.flight) {
-    const box = stays(p) ?? freePlace(p, n, taken),
-      e = pill(p, n, box);
+    const box = stays(p) ?? freePlace(p, n, taken);
+    if (!box) continue;
+    const e = pill(p, n, box);
     places.set(p.id, box);
     taken.push(box);
     parts.push(e);
@@ -215,4 +223,10 @@ export function drawNetwork(picture, f, milliseconds) {
     );
   }
   picture.replaceChildren(...parts);
+  const short = f.flight.filter((p) => places.get(p.id)?.label === shortLabelOf(p)),
+    hidden = f.flight.length - places.size;
+  return [
+    ...new Set(short.map((p) => `${shortName(p.kind)}: ${nameOf(p.kind)}`)),
+    ...(hidden > 0 ? [`${hidden} more in the list of messages`] : []),
+  ].join(" · ");
 }

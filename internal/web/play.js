@@ -52,12 +52,29 @@ let playing = false,
   timer = 0;
 let pending = Promise.resolve(),
   waiting = 0;
+let addressTimer = 0;
 
 const lessonNames = () => Object.keys(site.lessons).filter((name) => !name.startsWith("twin_"));
 /** @type {(name: string) => string} */
 const titleOf = (name) => site.lessons[name].split("\n", 1)[0].replace("# ", "").trim();
 const plainLesson = () => lesson.replace("twin_", "");
 const speed = () => Number(control("speed").value);
+/** A failed assertion ends the session. */
+const halted = () => !!frames[at].broken.Assertions;
+
+/** Tells the user something that is not an error. @type {(text: string) => void} */
+function notify(text) {
+  byId("notice").textContent = text;
+  byId("notice").hidden = !text;
+}
+
+/** Puts the session into the address. "at" comes last, so a link without it was cut off. */
+function writeAddress() {
+  clearTimeout(addressTimer);
+  addressTimer = 0;
+  const query = new URLSearchParams(lesson ? { lesson } : { steps: commandsOf(frames).join(";") });
+  history.replaceState(null, "", `#${query}&at=${at}`);
+}
 
 /** @type {(text: string) => void} */
 function complain(text) {
@@ -73,6 +90,7 @@ function enqueue(task) {
   pending = pending
     .then(async () => {
       complain("");
+      notify("");
       await task();
     })
     .catch((error) => complain(error.message))
@@ -89,9 +107,9 @@ async function load(text, step, name = "") {
   const answer = await engine({ text });
   if (answer.frames) {
     [frames, lesson, left] = [answer.frames, name, { lesson: "", at: 0 }];
-    history.replaceState(null, "", name ? `#lesson=${name}` : location.pathname);
     setPlaying(false);
     show(step);
+    writeAddress();
   }
   if (answer.error) {
     throw new Error(
@@ -103,17 +121,22 @@ async function load(text, step, name = "") {
 /** @type {(name: string, step?: number) => Promise<void>} */
 async function loadLesson(name, step = 0) {
   if (!Object.hasOwn(site.lessons, name))
-    throw new Error("This link names no lesson. Choose one above.");
+    throw new Error("This link is incomplete or names no lesson. Choose one above.");
   await load(site.lessons[name], step, name);
 }
 
-/** Opens what the address names, or else the first lesson. */
-async function loadAddress() {
-  const query = new URLSearchParams(location.hash.slice(1)),
-    steps = query.get("steps");
+/** Opens what an address names, or else the first lesson. @type {(address: string) => Promise<void>} */
+async function loadAddress(address) {
+  const query = new URLSearchParams(new URL(address).hash.slice(1)),
+    steps = query.get("steps")?.split(";");
   const step = Math.trunc(Number(query.get("at"))) || 0;
   try {
-    if (steps) await load(scenarioOf(steps.split(";")), step);
+    if (steps && !query.get("at")) {
+      const whole = steps.slice(0, -1).filter(Boolean); // The last command may be cut.
+      if (whole.length > 0) await load(scenarioOf(whole), Infinity);
+      throw new Error("This link is incomplete: its end is cut off. Copy the whole link again.");
+    }
+    if (steps) await load(scenarioOf(steps.filter(Boolean)), step);
     else await loadLesson(query.get("lesson") ?? lessonNames()[0], step);
   } finally {
     if (frames.length === 0) await loadLesson(lessonNames()[0]);
@@ -130,15 +153,19 @@ async function act(command) {
   if (answer.error) throw new Error(answer.error.replace(/^line \d+: /, "Not possible: "));
   if (!answer.frames)
     throw new Error("A replica has stopped on a failed assertion. Go back a step.");
-  if (lesson) {
-    left = { lesson, at };
-    history.replaceState(null, "", location.pathname);
-  }
+  if (lesson) left = { lesson, at };
   [frames, lesson] = [[...past, ...answer.frames], ""];
   show(at + 1);
 }
 
-const forward = async () => (at < frames.length - 1 ? show(at + 1) : act("step"));
+async function forward() {
+  if (at < frames.length - 1) show(at + 1);
+  else if (!lesson) await act("step");
+  else {
+    const other = halted() ? "go back" : "act on the cluster to continue on your own";
+    notify(`The lesson ends here. Press "${byId("next").textContent}", or ${other}.`);
+  }
+}
 
 /** @type {(on: boolean) => void} */
 function setPlaying(on) {
@@ -163,7 +190,16 @@ async function playOn() {
 
 /** @type {(label: string, command: string, attributes?: import("./dom.js").Attributes) => HTMLElement} */
 const button = (label, command, attributes = {}) =>
-  html("button", { type: "button", "data-command": command, ...attributes }, label);
+  html(
+    "button",
+    {
+      type: "button",
+      "data-command": command,
+      ...attributes,
+      disabled: attributes.disabled || halted(),
+    },
+    label,
+  );
 
 /** @type {(f: Frame, r: number) => HTMLElement} */
 function replicaRow(f, r) {
@@ -182,8 +218,9 @@ function replicaRow(f, r) {
     26,
   );
   const next = s.status === "view_change" && s.view % f.replicas.length === r;
-  const facts = !s.up
-    ? ["as before the crash"]
+  const ended = { down: "as before the crash", stopped: "its assertion failed" }[role];
+  const facts = ended
+    ? [ended]
     : [
         `view ${s.view}`,
         s.status === "normal" && "normal",
@@ -230,7 +267,7 @@ function replicaRow(f, r) {
 /** @type {(f: Frame) => HTMLElement[]} */
 const flightRows = (f) =>
   f.flight.length === 0
-    ? [html("li", { class: "hint" }, "None.")]
+    ? [html("li", { class: "hint" }, halted() ? "None." : "None. Step or Play lets time pass.")]
     : f.flight.map((m, i) => {
         const nth = f.flight
           .slice(0, i + 1)
@@ -303,6 +340,15 @@ function requestCommand(f) {
   return `request to=${chosen || `r${newest % f.replicas.length}`}`;
 }
 
+/** Says how a view change continues when the user has no message left to deliver. @type {(f: Frame) => string} */
+const waitHint = (f) =>
+  !lesson &&
+  !halted() &&
+  f.flight.length === 0 &&
+  f.replicas.some((s) => s.up && s.status !== "normal")
+    ? " No message is in flight. Votes and retries wait for a timer: press Step or Play."
+    : "";
+
 /** @type {(f: Frame) => void} */
 function showLesson(f) {
   const names = lessonNames(),
@@ -331,7 +377,10 @@ function show(step) {
   const f = frames[at],
     [sentence, ...more] = sentencesOf(f, frames[at - 1]);
   showLesson(f);
-  drawNetwork(byId("network"), f, follows ? 600 / speed() : 0);
+  addressTimer ||= setTimeout(writeAddress, 400); // Browsers limit how often it may change.
+  byId("labels").textContent = drawNetwork(byId("network"), f, follows ? 600 / speed() : 0);
+  control("request").disabled = halted();
+  byId("retry").hidden = !f.requests.some((outcome) => outcome === "waiting" || outcome === "lost");
   update(byId("links"), linkButtons(f));
   update(
     byId("replicas"),
@@ -406,7 +455,7 @@ function show(step) {
       more
         .slice(0, 2)
         .map((s) => ` ${s.text}`)
-        .join("") + (more.length > 2 ? " …" : ""),
+        .join("") + (more.length > 2 ? " …" : waitHint(f)),
     ),
     html(
       "span",
@@ -438,8 +487,8 @@ function choose(name) {
 }
 
 function share() {
-  const query = new URLSearchParams(lesson ? { lesson } : { steps: commandsOf(frames).join(";") });
-  const address = `${location.href.split("#")[0]}#${query}&at=${at}`;
+  writeAddress();
+  const address = location.href;
   const field = /** @type {HTMLInputElement} */ (
     html("input", { id: "address", readonly: true, value: address, "aria-label": "Link" })
   );
@@ -476,7 +525,10 @@ async function open() {
   const file = control("file").files?.[0];
   const text = await file?.slice(0, BYTES_MAX + 1).text();
   control("file").value = "";
-  if (text !== undefined) await load(text, 0);
+  if (text === undefined) return;
+  if (text.includes("\0") || !/^(cluster\b|----)/m.test(text))
+    throw new Error(`${file?.name} is not a scenario. Open a text file such as Save writes.`);
+  await load(text, Infinity);
 }
 
 /** What the controls do, by their ids. @type {Record<string, () => unknown>} */
@@ -522,11 +574,17 @@ function listen() {
     if (id === "open") byId("file").click();
     if (Object.hasOwn(clicks, id)) enqueue(clicks[id]);
   });
+  // A control keeps its own keys only for a user who reached it with the keyboard.
+  let pointed = false;
+  document.addEventListener("pointerdown", () => (pointed = true));
   document.addEventListener("keydown", (event) => {
+    if (event.key === "Tab") pointed = false;
     const inside = (/** @type {string} */ query) =>
       event.target instanceof Element && event.target.closest(query);
-    if (event.ctrlKey || event.metaKey || event.altKey || inside("dialog, select, #time")) return;
-    if (event.key === " " && inside("button, input")) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || inside("dialog")) return;
+    const steps = event.key === "ArrowLeft" || event.key === "ArrowRight";
+    if (!pointed && !steps && inside(event.key === " " ? "button, input, select" : "select"))
+      return;
     const id = {
       ArrowLeft: "back",
       ArrowRight: "step",
@@ -537,6 +595,8 @@ function listen() {
     }[event.key];
     if (!id) return;
     event.preventDefault();
+    // Some browsers press the focused control when space is released.
+    if (event.key === " " && event.target instanceof HTMLElement) event.target.blur();
     if (!event.repeat || waiting === 0) enqueue(clicks[id]);
   });
   /** @type {(id: string, task: (value: string) => unknown) => void} */
@@ -551,10 +611,14 @@ function listen() {
   onChange("defect", () =>
     loadLesson(lesson === plainLesson() ? `twin_${lesson}` : plainLesson(), at),
   );
-  onChange("size", () => loadFree([]));
+  onChange("size", (size) =>
+    frames.length === 1 || confirm(`Discard this session, and start again with ${size} replicas?`)
+      ? loadFree([])
+      : show(at),
+  );
   onChange("mutant", () => loadFree(commandsOf(frames.slice(1))));
   onChange("file", open);
-  window.addEventListener("hashchange", () => enqueue(loadAddress));
+  window.addEventListener("hashchange", (event) => enqueue(() => loadAddress(event.newURL)));
 }
 
 enqueue(async () => {
@@ -565,5 +629,5 @@ enqueue(async () => {
   );
   followLinks(site.references);
   listen();
-  await loadAddress().finally(() => document.body.classList.remove("loading"));
+  await loadAddress(location.href).finally(() => document.body.classList.remove("loading"));
 });

@@ -97,6 +97,7 @@ export const isCut = (f, a, b) =>
 /** @type {(f: Frame, r: number) => string} */
 export function roleOf(f, r) {
   const { up, status, view } = f.replicas[r];
+  if (f.broken.Assertions?.startsWith(`vsr: replica ${r} `)) return "stopped";
   if (!up) return "down";
   if (status !== "normal") return status.replace("_", " ");
   return view % f.replicas.length === r ? "primary" : "backup";
@@ -189,7 +190,7 @@ function commandSentence(f) {
     case "cluster":
       return say(
         `${n === 3 ? "Three" : "Five"} replicas start in view 0 with empty logs, and r0 is the primary.`,
-        "ClientRequest",
+        "",
       );
     case "crash":
       return say(`${a} crashes, and keeps only what is on its disk.`, "Restart");
@@ -223,6 +224,21 @@ function commandSentence(f) {
 }
 
 /**
+ * A new primary replies for each op that it executes, which can look like a second execution.
+ * @type {(f: Frame, e: import("./sentences.js").Action, before?: Frame) => Sentence | undefined}
+ */
+function repeatedReply(f, e, before) {
+  const reply = f.replies?.find((m) => m.from === e.replica && `${m.op}` === e.args.op);
+  if (!reply || !e.action.endsWith("Execute") || before?.requests[reply.id - 1] !== "answered")
+    return undefined;
+  return say(
+    `r${e.replica} executes op ${reply.op} on its own copy of the state and repeats the reply: ` +
+      `request ${letter(reply.id)} takes effect once in each copy.`,
+    e.action,
+  );
+}
+
+/**
  * The sentence of a step, followed by those of any further actions in it.
  * @param {Frame} f
  * @param {Frame} [before]
@@ -232,13 +248,15 @@ export function sentencesOf(f, before) {
   const m = f.message,
     events = f.events ?? [];
   const what = m ? `the ${nameOf(m.kind)} of r${m.from}` : "the request";
-  const told = events.map((e) =>
-    sentenceOf(
-      e,
-      f.replicas[e.replica].view,
-      f.replicas.length,
-      e.args.request ? `request ${letter(Number(e.args.request))}` : what,
-    ),
+  const told = events.map(
+    (e) =>
+      repeatedReply(f, e, before) ??
+      sentenceOf(
+        e,
+        f.replicas[e.replica].view,
+        f.replicas.length,
+        e.args.request ? `request ${letter(Number(e.args.request))}` : what,
+      ),
   );
   const actions = told.filter((s) => s.topic !== "Admit" && s.topic !== "Refuse");
   const own = commandSentence(f);
@@ -276,7 +294,7 @@ export function sentencesOf(f, before) {
     return [
       say(
         `The client sends request ${letter(f.requests.length)} to r${f.replica}` +
-          `${f.replicas[f.replica].up ? "" : ", which is down"}.`,
+          `${f.replicas[f.replica].up ? "" : ", which is down, so the request is lost"}.`,
         "ClientRequest",
       ),
     ];

@@ -29,7 +29,7 @@ const FIELD = Object.fromEntries(data.fields.map((name, i) => [name, i]));
 /** @type {Record<string, string>} */
 const FATES = {
   inferred: "sent before the commit; the trace does not say which arrived",
-  unused: "no step relies on it",
+  unused: "sent; the trace does not show its arrival",
   lost: "lost, refused or still in flight",
 };
 
@@ -222,11 +222,15 @@ function drawArrow(m) {
   const side = m.to > m.from ? 1 : -1,
     half = chipWidth() / 2,
     ends = m.received > 0 || m.to < 0;
+  // A request arrives above the middle of its row, and a message without a receiver leaves below.
+  const shift = m.from < 0 ? -5 : ends ? 0 : 4;
   const x1 = laneX(m.from) + (m.from < 0 ? 0 : side * half),
-    y1 = rowY(shown.rowOf[m.sent || m.received]);
+    y1 = rowY(shown.rowOf[m.sent || m.received]) + shift;
   const x2 = laneX(m.to) - (m.to < 0 ? 0 : side * (ends ? half + 1 : 14));
   const y2 =
-    m.received > 0 ? rowY(shown.rowOf[m.received]) : y1 + (ends ? 0 : 3 * Math.abs(m.to - m.from));
+    m.received > 0
+      ? rowY(shown.rowOf[m.received]) + shift
+      : y1 + (ends ? 0 : 3 * Math.abs(m.to - m.from));
   const near = shown.chosen > 0 && (m.sent === shown.chosen || m.received === shown.chosen);
   const kind = m.text.split(" ")[0],
     match = near || steps[(m.received || m.sent) - 1].match;
@@ -395,6 +399,17 @@ function drawFields(now, actor) {
   );
 }
 
+/** Explains the model's names of log entries in a text. @type {(text: string) => HTMLElement[]} */
+const entryKeys = (text) =>
+  [...new Set(text.match(/\b\d+\.\d+\.\d+\b/g))].map((name) => {
+    const [op, view, request] = name.split(".");
+    return html(
+      "p",
+      { class: "hint" },
+      `${name} is a log entry: op ${op}, numbered in view ${view}, for request ${request}.`,
+    );
+  });
+
 /** @type {(s: Row) => void} */
 function detail(s) {
   const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
@@ -429,6 +444,7 @@ function detail(s) {
           { class: "failure" },
           html("b", {}, `✕ ${f.title}`),
           ...f.why.split("\n").map((line) => html("p", {}, line)),
+          ...entryKeys(f.why),
         ),
       ),
     html("h3", {}, "Logs after this step"),
@@ -465,11 +481,16 @@ function drawShortcuts() {
   for (const s of steps)
     if (s.group === shown.group && !firstOf.has(s.view)) firstOf.set(s.view, s);
   byId("views").replaceChildren(
-    ...failures.map((f) =>
+    ...failures.map((f, i) =>
       html(
         "button",
-        { type: "button", class: "failure", "data-step": f.step },
-        `✕ Step ${labelOf(f.step)}: ${f.title}`,
+        {
+          type: "button",
+          class: f.step === failures[i - 1]?.step ? "failure wide" : "failure",
+          "data-step": f.step,
+        },
+        `✕ Step ${labelOf(f.step)}`,
+        html("span", { class: "wide" }, `: ${f.title}`),
       ),
     ),
     ...[...firstOf]

@@ -331,7 +331,7 @@ func receiveStartViewGuard(c *Config, s *State, r int, v View) refusal {
 	case StatusRecovering:
 		if !c.bug(NoNonce) || v < s.view[r] {
 			return refuse("r%d is in status recovering in view %d",
-				"another: it takes only answers to its own probe (R4)",
+				"another status: a recovering replica takes only answers to its own probe (R4)",
 				uint32(r), uint32(s.view[r]))
 		}
 	}

@@ -102,6 +102,10 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 		return fmt.Errorf("write page: %w", err)
 	}
 	title, about := pageTitle(t)
+	if p.Offset == 1 {
+		about += fmt.Sprintf("; step 1 is the initial state, so the events are steps 2 to %d",
+			len(t.Events)+1)
+	}
 	_, err = strings.NewReplacer(
 		"{{title}}", html.EscapeString(title), "{{about}}", html.EscapeString(about),
 		"{{data}}", string(text), "/*css*/", web.Inline("shared.css", "trace.css"), "/*js*/",

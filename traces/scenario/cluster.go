@@ -142,6 +142,9 @@ func (s *stage) request(c command) error {
 	for range n {
 		s.requests++
 		s.outcomes = append(s.outcomes, "waiting")
+		if !s.cluster.Up(to) {
+			s.outcomes[s.requests-1] = "lost"
+		}
 		s.cluster.Request(to, &wire.Request{
 			Cluster: sim.ClusterID, Client: wire.ClientID{Lo: 1}, Session: 1,
 			Number: wire.RequestNumber(s.requests), Operation: statemachine.RegisterWrite,

@@ -32,7 +32,7 @@ type frame struct {
 	Replicas []snapshot        `json:"replicas"`
 	Flight   []*message        `json:"flight"`
 	Drops    []message         `json:"drops,omitempty"`
-	Requests []string          `json:"requests"` // waiting, answered or refused
+	Requests []string          `json:"requests"` // waiting, answered, refused or lost
 	Broken   map[string]string `json:"broken"`
 }
 

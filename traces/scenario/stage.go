@@ -32,7 +32,7 @@ type stage struct {
 	quiet     bool              // events are not printed
 	votes     map[string]string // by replica and view: the vote's frame
 	second    []string          // second votes, in words
-	outcomes  []string          // of each request: waiting, answered or refused
+	outcomes  []string          // of each request: waiting, answered, refused or lost
 	ticks     int               // run by tick and elect
 	turn      int               // ticks that step has given, to one replica at a time
 	stepwise  bool              // disks answer at once, and a violated invariant fails the scenario

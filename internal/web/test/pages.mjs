@@ -128,8 +128,10 @@ for (const [build, serve] of Object.entries({
         for (const [sentence, note, kinds] of steps.slice(0, -1)) {
           assert.doesNotMatch(sentence, /undefined|NaN|records|nothing happens|A timer of/, file);
           assert.doesNotMatch(note, /You are in control/, file);
-          assert.equal(kinds, "Rule,TLA+,Go", sentence);
+          assert.equal(kinds, sentence === steps[0][0] ? "" : "Rule,TLA+,Go", sentence);
         }
+        const replies = steps.flatMap(([s]) => s.match(/op \d+ and replies to the client/g) ?? []);
+        if (!twin) assert.deepEqual(replies, [...new Set(replies)], file);
         assert.match(steps.at(-1)[0], twin ? /ends badly/ : /ends as expected/, file);
         assert.equal(
           (await count("#invariants .broken")) > 0,
@@ -159,6 +161,12 @@ for (const [build, serve] of Object.entries({
       ])
         await press(name);
       assert.deepEqual(await texts(".role"), ["down", "view change", "view change"]);
+      while ((await count("#flight button")) > 0) {
+        await page.locator("#flight button").first().dispatchEvent("click");
+        await idle(page);
+      }
+      assert.match(await text("#sentence"), /wait for a timer: press Step or Play/);
+      assert.match(await text("#flight"), /Step or Play lets time pass/);
       for (let i = 0; i < 30 && !(await text("#requests")).includes("answered"); i++)
         await key("ArrowRight");
       assert.deepEqual(await texts(".role"), ["down", "primary", "backup"]);
@@ -173,6 +181,7 @@ for (const [build, serve] of Object.entries({
       const state = [await text("main"), await text("#count")];
       await press("Share link");
       const address = await page.inputValue("#address");
+      assert.equal(await page.evaluate(() => location.href), address);
       await key("Escape");
       const [download] = await Promise.all([page.waitForEvent("download"), press("Save")]);
       const file = join(folder, download.suggestedFilename());
@@ -185,8 +194,55 @@ for (const [build, serve] of Object.entries({
       await press("Start again");
       await page.setInputFiles("#file", file);
       await page.locator("#count", { hasNotText: "0 / 0" }).waitFor();
-      await key("End");
       assert.deepEqual([await text("main"), await text("#count")], state);
+    });
+
+    it("keeps the session over a reload, and asks before it discards it", async () => {
+      await select("#lesson", "");
+      for (const name of ["Crash r0", "Send request"]) await press(name);
+      assert.equal(await text("#requests"), "a lost");
+      const state = await text("main");
+      await page.waitForFunction(() => location.hash.endsWith("r0&at=2"));
+      await page.reload();
+      await idle(page);
+      assert.equal(await text("main"), state);
+      page.once("dialog", (dialog) => dialog.dismiss());
+      await select("#size", "5");
+      assert.deepEqual([await text("main"), await page.inputValue("#size")], [state, "3"]);
+    });
+
+    it("steps and plays by key after a use of the list or the switch", async () => {
+      await page.focus("#lesson");
+      await select("#lesson", "6_iggy_4294");
+      await key("ArrowRight");
+      assert.equal(await page.inputValue("#lesson"), "6_iggy_4294");
+      assert.match(await text("#count"), /^1 \//);
+      await page.click("#defect");
+      await idle(page);
+      await key(" ");
+      assert.deepEqual([await text("#play"), await page.isChecked("#defect")], ["Pause", true]);
+      await key("End");
+      assert.equal(await text("#r2 .role"), "stopped");
+      assert.equal(await count("main [data-command]:enabled"), 0);
+      await key("ArrowRight");
+      assert.match(await text("#notice"), /The lesson ends here/);
+      await key("Tab");
+      await page.focus("#defect");
+      await key(" ");
+      assert.equal(await page.isChecked("#defect"), false);
+    });
+
+    it("shows a lesson's text and all logs together on a phone", async () => {
+      await page.setViewportSize({ width: 375, height: 667 });
+      for (const hash of ["lesson=2_view_change&at=13", "lesson=6_iggy_4294&at=0"]) {
+        await follow(hash);
+        await page.evaluate(() => scrollTo(0, 0));
+        const [logs, footer] = await Promise.all(
+          ["#logs", "footer"].map((query) => page.locator(query).boundingBox()),
+        );
+        assert.ok(logs.y + logs.height <= footer.y, hash);
+      }
+      await page.setViewportSize({ width: 1280, height: 800 });
     });
 
     it("plays five replicas through a crash, and pauses", async () => {
@@ -227,8 +283,15 @@ for (const [build, serve] of Object.entries({
       assert.equal(await text("#note"), HOSTILE);
       assert.match(await text("#error"), /stops early: line 4: command "<\/script><img"/);
       assert.equal(await count("img, #injected"), 0);
-      await follow("steps=cluster;request+n=999999999");
+      await follow("steps=cluster;request+n=999999999&at=0");
       assert.match(await text("#error"), /at most 26 requests/);
+      for (const hash of ["steps=cluster;request;", "steps=cluster;request;cra", "steps=clu"]) {
+        await follow(hash);
+        assert.match(await text("#error"), /link is incomplete/);
+      }
+      const buffer = Buffer.alloc(200_000);
+      await page.setInputFiles("#file", { name: "a.png", mimeType: "image/png", buffer });
+      await page.locator("#error", { hasText: "a.png is not a scenario" }).waitFor();
       await follow("lesson=constructor");
       assert.match(await text("#error"), /names no lesson/);
     });
@@ -270,6 +333,8 @@ describe("the trace page", { skip }, () => {
     assert.equal(await text("#detail h2"), `${state}. ReceiveStartView`);
     assert.ok((await text("#detail")).includes(why));
     assert.match(await text("#detail"), /only answers to its own probe/);
+    assert.match(await text("#detail"), /1\.1\.1 is a log entry/);
+    assert.match(await text("header"), new RegExp(`steps 2 to ${state}`));
     assert.deepEqual(await texts(".refused .step"), [state]);
     assert.ok((await count(".message.lost")) > 0);
     assert.deepEqual(await misfits(360), []);

@@ -12,7 +12,7 @@
 //
 // # Base
 //
-// Rewriting thousands of groups for a change to one would make an update slow. A record of more than
+// Rewriting thousands of groups for a change to one would make an update slow. A record of over
 // 256 groups is therefore split. Its base, superblock.base-NAME.a and .b, is a record of version 1
 // with all groups at some time, and is never changed. The two copies have version 2, name the base,
 // and hold only the groups that have changed since. When those exceed 256, or groups are dropped,

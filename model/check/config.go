@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
+	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -110,6 +111,11 @@ func hostConfig(cfg spec.Cfg) (host.Config, error) {
 // idleConfig returns the Go model's configuration for a cfg of module Idle.
 func idleConfig(cfg spec.Cfg) (idle.Config, error) {
 	return configOf(cfg, func(r *reader, c *idle.Config) { c.Bugs = bugsOf[idle.Bug](r) })
+}
+
+// levelsConfig returns the Go model's configuration for a cfg of module Levels.
+func levelsConfig(cfg spec.Cfg) (levels.Config, error) {
+	return configOf(cfg, func(r *reader, c *levels.Config) { c.Bugs = bugsOf[levels.Bug](r) })
 }
 
 // JournalConfig returns the Go model's configuration for a cfg of module Journal.

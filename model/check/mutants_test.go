@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
+	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -54,6 +55,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
 		"Host":             namesOf(host.Bugs()),
 		"Idle":             namesOf(idle.Bugs()),
+		"Levels":           namesOf(levels.Bugs()),
 		"LogSpace":         namesOf(logspace.Bugs()),
 	}
 	for _, module := range modelled {

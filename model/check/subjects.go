@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
+	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -34,6 +35,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Idle":             plain(idleConfig, idle.Model, idle.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
+	"Levels":           plain(levelsConfig, levels.Model, levels.ActionCalls),
 	"LogSpace":         spaceSubject,
 	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
 	"Paper":            plain(paperConfig, paper.Model, paper.ActionCalls),

@@ -79,7 +79,7 @@ func summary(patches []Patch) string {
 			layers = append(layers, fmt.Sprintf("%s %d", l, count[l]))
 		}
 	}
-	for number := 1; number <= 22; number++ {
+	for number := 1; number <= 25; number++ {
 		if rule := fmt.Sprintf("R%d", number); rules[rule] {
 			broken = append(broken, rule)
 		}

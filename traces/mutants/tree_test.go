@@ -48,7 +48,7 @@ func TestEachRuleThatHasCodeIsBroken(t *testing.T) {
 		}
 		bugs[p.Like] = true
 	}
-	for number := 1; number <= 22; number++ {
+	for number := 1; number <= 24; number++ {
 		rule := fmt.Sprintf("R%d", number)
 		if _, excused := without[rule]; !excused {
 			require.True(t, broken[rule], "no mutant breaks %s", rule)

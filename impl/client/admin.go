@@ -106,8 +106,8 @@ type Lag struct {
 	Messages uint64 `json:"lag"`
 }
 
-// Lag returns the lag of a consumer or a consumer group in each partition of a topic. The number of
-// retained messages is one node's figure, which may miss the latest sends.
+// Lag returns the lag of a consumer or a consumer group in each partition of a topic. It counts
+// every message that was acknowledged before the call.
 func (c *Client) Lag(
 	ctx context.Context, stream, topic protocol.Identifier, consumer protocol.Consumer,
 ) ([]Lag, error) {
@@ -119,14 +119,19 @@ func (c *Client) Lag(
 	}
 	lags := []Lag{}
 	for _, p := range details.States {
-		at, found, err := c.StoredOffset(ctx, Partition{stream, topic, p.ID}, consumer, Linearizable)
-		if err != nil {
+		of, lag := Partition{stream, topic, p.ID}, Lag{Partition: p.ID}
+		at, found, err := c.StoredOffset(ctx, of, consumer, Linearizable)
+		from := PollFrom{Strategy: protocol.FromFirst}
+		if found {
+			lag.Stored, from = &at.Stored, PollFrom{protocol.FromOffset, at.Stored + 1}
+		}
+		// The topic's figures are those of one node, which may be behind the partition's primary.
+		next, failed := c.Poll(ctx, of, protocol.Consumer{}, from, 1, false, Linearizable)
+		if err := cmp.Or(err, failed); err != nil {
 			return nil, err
 		}
-		lag := Lag{Partition: p.ID, Messages: p.Messages}
-		if found {
-			retained := p.Messages + at.Current - min(p.Current, at.Current)
-			lag.Stored, lag.Messages = &at.Stored, min(at.Current-at.Stored, retained)
+		if len(next.Messages) > 0 {
+			lag.Messages = next.Current + 1 - next.Messages[0].Offset
 		}
 		lags = append(lags, lag)
 	}

@@ -3,10 +3,12 @@ package client
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -134,7 +136,7 @@ func (l *link) connect(ctx context.Context) Output {
 		conn, err = l.options.Dial(ctx, address)
 	}
 	if err != nil {
-		l.trouble = fmt.Errorf("connect to %s: %w", address, err)
+		l.note(fmt.Errorf("connect to %s: %w", address, err))
 		l.failures++
 		if l.fixed && l.failures >= len(l.known) {
 			return l.session.GiveUp()
@@ -176,11 +178,21 @@ func (l *link) close() {
 	l.conn, l.reader = nil, nil
 }
 
+// note keeps the last trouble. A timeout explains less than an earlier error, and replaces none.
+func (l *link) note(err error) {
+	if e := net.Error(nil); l.trouble == nil || !errors.As(err, &e) || !e.Timeout() {
+		l.trouble = err
+	}
+}
+
 // lost is a connection that broke, or whose node is silent.
 func (l *link) lost(ctx context.Context, err error) Output {
-	l.trouble = fmt.Errorf("node %s: %w", l.address, err)
+	l.note(fmt.Errorf("node %s: %w", l.address, err))
 	l.failures++
 	l.close()
+	if !l.fixed && !l.session.Ready() { // The node may close every connection before the login.
+		l.wait(ctx, l.backoff())
+	}
 	if ctx.Err() != nil {
 		return l.session.GiveUp()
 	}
@@ -281,22 +293,14 @@ func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 func (l *link) move(to string) Output {
 	l.close()
 	l.learn(to)
-	for i, address := range l.known {
-		if address == to {
-			l.next = i
-		}
-	}
+	l.next = slices.Index(l.known, to)
 	return l.session.Disconnected()
 }
 
 // learn adds addresses to those known.
 func (l *link) learn(addresses ...string) {
 	for _, address := range addresses {
-		known := false
-		for _, other := range l.known {
-			known = known || other == address
-		}
-		if !known {
+		if !slices.Contains(l.known, address) {
 			l.known = append(l.known, address)
 		}
 	}
@@ -332,7 +336,7 @@ func (l *link) ask(ctx context.Context, r Request) ([]byte, bool) {
 func (l *link) aside(ctx context.Context, work func() error) Output {
 	defer l.limit(ctx)()
 	if err := work(); err != nil {
-		l.trouble = fmt.Errorf("node %s: %w", l.address, err)
+		l.note(fmt.Errorf("node %s: %w", l.address, err))
 		l.close()
 		return l.session.Disconnected()
 	}

@@ -32,6 +32,9 @@ type Producer struct {
 	client  *Client
 	to      Partition
 	options ProducerOptions
+	// No batch is sent once ctx has ended. fail is told of each batch that fails.
+	ctx  context.Context
+	fail func(error)
 
 	mu   sync.Mutex
 	room *sync.Cond // One batch less is full, or the producer is closed.
@@ -59,6 +62,15 @@ type Sent struct {
 
 // NewProducer starts a producer. Close it.
 func (c *Client) NewProducer(to Partition, options ProducerOptions) *Producer {
+	return c.NewProducerUntil(context.Background(), func(error) {}, to, options)
+}
+
+// NewProducerUntil starts a producer that sends no further batch once ctx has ended; a batch in
+// flight then has one more second. It calls fail for a batch that fails, before it sends the next.
+// With the results of [context.WithCancelCause], producers stop at their first failure. Close it.
+func (c *Client) NewProducerUntil(
+	ctx context.Context, fail func(error), to Partition, options ProducerOptions,
+) *Producer {
 	if options.Messages <= 0 {
 		options.Messages = 1000
 	}
@@ -69,6 +81,7 @@ func (c *Client) NewProducer(to Partition, options ProducerOptions) *Producer {
 		options.Linger = 5 * time.Millisecond
 	}
 	p := newProducer(c, to, options)
+	p.ctx, p.fail = ctx, fail
 	go p.run()
 	return p
 }
@@ -161,7 +174,7 @@ func (p *Producer) run() {
 		next, wait, closed := p.take()
 		switch {
 		case next.messages != nil:
-			base, err := p.client.Send(context.Background(), p.to, next.messages, p.options.Repeat)
+			base, err := p.send(next.messages)
 			for i, result := range next.waiting {
 				result <- Sent{Offset: base + uint64(i), Err: err}
 			}
@@ -175,6 +188,19 @@ func (p *Producer) run() {
 		case <-timer.C:
 		}
 	}
+}
+
+func (p *Producer) send(messages []byte) (base uint64, err error) {
+	if err := p.ctx.Err(); err != nil {
+		return 0, Outcome{Verdict: Failed, Code: protocol.CodeSend, Cause: err}.Err()
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	defer context.AfterFunc(p.ctx, func() { time.AfterFunc(time.Second, cancel) })()
+	if base, err = p.client.Send(ctx, p.to, messages, p.options.Repeat); err != nil {
+		p.fail(err)
+	}
+	return base, err
 }
 
 // take returns a batch that is due, or how long to wait for one.

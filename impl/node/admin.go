@@ -74,9 +74,13 @@ func (a *admin) close() error {
 
 // serveLive says whether the shards turn. A process whose shards stand still needs a restart.
 func (n *Node) serveLive(w http.ResponseWriter, r *http.Request) {
-	if _, err := n.statusOf(r); err != nil {
-		http.Error(w, "not live: "+err.Error(), http.StatusServiceUnavailable)
-		return
+	ctx, cancel := context.WithTimeout(r.Context(), statusLimit)
+	defer cancel()
+	for _, shard := range n.shards { // A status could wait for other nodes.
+		if err := shard.Do(ctx, func() {}); err != nil {
+			http.Error(w, "not live: "+err.Error(), http.StatusServiceUnavailable)
+			return
+		}
 	}
 	fmt.Fprintln(w, "live")
 }

@@ -34,7 +34,8 @@ func checkDirectory(disk storage.Disk, name string, id broker.Identity) error {
 		return found
 	case superblock.Present:
 		if expected := wire.ClusterIDOf(id.Cluster); found.Record.Cluster != expected {
-			return fmt.Errorf("%w (cluster.name %q)", &superblock.ForeignError{
+			return fmt.Errorf("%w (cluster.name %q): check data_dir, or set cluster.name to the name "+
+				"that format was given or that restore or rebuild printed", &superblock.ForeignError{
 				Directory: name, Found: found.Record.Cluster, Expected: expected,
 			}, id.Cluster)
 		}
@@ -76,5 +77,6 @@ func checkIdentity(groups []superblock.GroupState, id broker.Identity) error {
 			return nil
 		}
 	}
-	return errors.New("formatting was not finished: run viewstamp format again")
+	return errors.New("formatting was not finished: run viewstamp format again; if a restore or a " +
+		"rebuild was interrupted, empty the directory and repeat that instead")
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -45,6 +46,8 @@ type Node struct {
 	latencies          latencies
 	logged             windows
 	reserved           atomic.Int64 // Bytes of disk space; see watchSpace.
+	// confirmed is, for each peer, the uptime until which its answer to a probe counts.
+	confirmed [vsr.ReplicaCountMax]atomic.Int64
 
 	trace   *recorder
 	mesh    *transport.Mesh
@@ -266,7 +269,7 @@ func (n *Node) openSockets(l listeners) error {
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
 		LevelMin: n.level, LevelMax: metadata.LevelMax(),
 		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
-		Receive: n.broker.Receive, Log: n.log,
+		Receive: n.receive, Log: n.log,
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),

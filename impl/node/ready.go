@@ -1,11 +1,16 @@
 package node
 
 import (
+	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // reasonsMax is how many groups /readyz names.
@@ -40,6 +45,43 @@ func (n *Node) serveReady(w http.ResponseWriter, r *http.Request) {
 	default:
 		http.Error(w, "not ready: "+strings.Join(status.reasons(), "\n"), http.StatusServiceUnavailable)
 	}
+}
+
+// probeRound marks the messages of hasQuorum; no core or host uses that round. probeLimit is how
+// long hasQuorum waits, and how long a confirmation counts.
+const probeRound, probeLimit = math.MaxUint64 - 1, 1500 * time.Millisecond
+
+// receive notes the answer to a probe, and passes any other message to the broker.
+func (n *Node) receive(from wire.ReplicaID, m wire.Message) {
+	if ok, is := m.(*wire.ConfirmViewOK); is && ok.Round == probeRound {
+		n.confirmed[from].Store(int64(time.Since(n.started) + probeLimit))
+		return
+	}
+	n.broker.Receive(from, m)
+}
+
+// hasQuorum asks a quorum to confirm the metadata's view, as a read does. An idle primary hears
+// nothing from its backups, and the replica behind a connection may be halted or stopped.
+func (n *Node) hasQuorum(ctx context.Context, view wire.View) bool {
+	probe := wire.Encode(&wire.ConfirmView{
+		Cluster: n.cluster, View: view, Replica: n.replica, Incarnation: wire.Incarnation{Lo: 1},
+		Round: probeRound,
+	})
+	for began := time.Now(); time.Since(began) < probeLimit && ctx.Err() == nil; {
+		missing := vsr.QuorumsOf(len(n.config.Replicas)).Replication
+		for peer := range wire.ReplicaID(len(n.config.Replicas)) {
+			if peer == n.replica || n.confirmed[peer].Load() > int64(time.Since(n.started)) {
+				missing--
+			} else {
+				n.mesh.Send(peer, probe)
+			}
+		}
+		if missing <= 0 {
+			return true
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	return false
 }
 
 // Problems lists what an operator should look at, one line each. It is empty for a healthy node.

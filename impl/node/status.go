@@ -22,7 +22,7 @@ type Status struct {
 	// and that the disk is not full. The next node may be restarted or replaced.
 	Ready bool `json:"ready"`
 	// Serving reports that clients can use the node, even if it is still fetching data: the metadata
-	// has a primary, and the WAL takes writes. A node that refuses only sends is serving.
+	// has a primary with a quorum, and the WAL takes writes. A node that refuses only sends serves.
 	Serving bool `json:"serving"`
 	// Remaining sums up what the groups still have to fetch.
 	Remaining RemainingStatus `json:"remaining"`
@@ -177,6 +177,9 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 		}
 	}
 	slices.SortFunc(s.Groups, func(a, b GroupStatus) int { return cmp.Compare(a.Group, b.Group) })
+	if s.Serving && s.Groups[0].Primary == n.replica && !n.hasQuorum(ctx, s.Groups[0].View) {
+		s.Serving, s.Groups[0].Ready, s.Groups[0].NotReady = false, false, string(broker.UnreadyNoPrimary)
+	}
 	s.Recovery.Discarded = []DiscardStatus{}
 	for _, d := range n.storage.Report().Discarded {
 		s.Recovery.Discarded = append(s.Recovery.Discarded, DiscardStatus{

@@ -88,9 +88,9 @@ func restore(t *testing.T, s *recovery.Source) *client.Client {
 	t.Helper()
 	defer s.Close()
 	directory := t.TempDir()
-	_, err := s.Restore(directory, broker.Identity{Cluster: s.Name, Replicas: 1})
+	_, err := s.Restore(broker.Identity{Cluster: s.ID, Replicas: 1}, directory)
 	require.NoError(t, err)
-	c, _ := serve(t, directory, s.Name)
+	c, _ := serve(t, directory, s.ID)
 	return c
 }
 

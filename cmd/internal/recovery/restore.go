@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 
 	"go.uber.org/multierr"
 
@@ -34,8 +35,9 @@ type part struct {
 
 // Source is the state from which a new cluster starts.
 type Source struct {
-	// Name is a cluster name that is used for this source only.
-	Name string
+	// ID is unique to this source. The new cluster's name must include it, or else nodes that start
+	// from different states would accept each other.
+	ID string
 	// Close releases the source's files.
 	Close func()
 
@@ -54,7 +56,7 @@ func newSource(
 		return nil, cmp.Or(err, errors.New("no metadata is left: use another directory or a backup"))
 	}
 	defer p.close()
-	s := &Source{Name: "restored-" + id, cluster: cluster, read: read}
+	s := &Source{ID: id, cluster: cluster, read: read}
 	s.catalogue = metadata.New(metadata.DefaultLimits())
 	return s, cmp.Or(s.catalogue.Restore(p.snapshot.State),
 		datadir.CheckLevel("the data", s.catalogue.Levels().Proposed, metadata.LevelMax()))
@@ -106,10 +108,6 @@ func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 
 // Check refuses an identity or a directory that [Source.Restore] cannot use.
 func (s *Source) Check(directory string, id broker.Identity) error {
-	if wire.ClusterIDOf(id.Cluster) == s.cluster {
-		return fmt.Errorf("%q is the old cluster's name, so its nodes could rejoin: choose another",
-			id.Cluster)
-	}
 	entries, _ := os.ReadDir(directory) // Restore reports a directory that it cannot use.
 	for _, entry := range entries {
 		if entry.Name() != "lost+found" {
@@ -120,32 +118,58 @@ func (s *Source) Check(directory string, id broker.Identity) error {
 	return id.Check()
 }
 
-// Restore creates the data directory of one node of a new cluster. The superblock gets its identity
-// last, so no node starts from a directory that a crash or an error has left incomplete.
-func (s *Source) Restore(directory string, id broker.Identity) (summary string, err error) {
-	if err := s.Check(directory, id); err != nil {
-		return "", err
+// Restore creates the data directories of a new cluster, for replica id.Replica and the next ones.
+// An error removes all that it has written. A superblock gets its identity last, so no node starts
+// from a directory that a crash has left incomplete.
+func (s *Source) Restore(id broker.Identity, directories ...string) (summary string, err error) {
+	for _, directory := range directories {
+		_, absent := os.Lstat(directory)
+		if err := os.MkdirAll(directory, 0o750); err != nil {
+			return "", err
+		}
+		lock, busy := node.LockDirectory(directory)
+		if busy != nil {
+			return "", busy
+		}
+		defer func() { _ = lock.Close() }() // It wrote nothing.
+		if err := s.Check(directory, id); err != nil {
+			return "", err
+		}
+		defer func() {
+			if err != nil {
+				err = multierr.Append(err, undo(directory, absent != nil))
+			}
+		}()
+		summary, err = s.write(directory, id)
+		if err := cmp.Or(err, node.SyncParents(directory)); err != nil {
+			return "", fmt.Errorf("restore to %s: %w", directory, err)
+		}
+		id.Replica++
 	}
-	if err := os.MkdirAll(directory, 0o750); err != nil {
-		return "", err
+	return summary, nil
+}
+
+// undo removes what a restore has written, and the directory itself if the restore created it.
+func undo(directory string, created bool) error {
+	entries, err := os.ReadDir(directory)
+	for _, entry := range entries {
+		if entry.Name() != datadir.LostFound {
+			err = multierr.Append(err, os.RemoveAll(filepath.Join(directory, entry.Name())))
+		}
 	}
-	lock, err := node.LockDirectory(directory)
-	if err != nil {
-		return "", err
+	if created {
+		return multierr.Append(err, os.Remove(directory))
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(lock))
+	return err
+}
+
+func (s *Source) write(directory string, id broker.Identity) (summary string, err error) {
 	disk, err := storage.OpenDirectory(directory)
 	if err != nil {
 		return "", err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(disk))
-	if summary, err = s.fill(disk, id.State()); err != nil {
-		return "", fmt.Errorf("%w; %s is incomplete: empty it before you try again", err, directory)
-	}
-	return summary, node.SyncParents(directory)
-}
-
-func (s *Source) fill(disk storage.Disk, identity superblock.GroupState) (string, error) {
+	identity := id.State()
 	store, err := superblock.Format(disk, datadir.Superblock, identity.Cluster, datadir.Log)
 	if err != nil {
 		return "", err

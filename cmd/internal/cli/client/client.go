@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -73,16 +74,10 @@ func clientLong(what string, examples ...string) string {
 }
 
 func (f *clientFlags) add(flags *pflag.FlagSet) {
-	fromEnvironment := func(name, byDefault string) string {
-		if value := os.Getenv(name); value != "" {
-			return value
-		}
-		return byDefault
-	}
 	flags.StringSliceVar(&f.addresses, "address",
-		strings.Split(fromEnvironment("VIEWSTAMP_ADDRESS", "127.0.0.1:7101"), ","),
+		strings.Split(cmp.Or(os.Getenv("VIEWSTAMP_ADDRESS"), "127.0.0.1:7101"), ","),
 		"host:port of one or more nodes (VIEWSTAMP_ADDRESS)")
-	flags.StringVar(&f.user, "user", fromEnvironment("VIEWSTAMP_USER", "root"),
+	flags.StringVar(&f.user, "user", cmp.Or(os.Getenv("VIEWSTAMP_USER"), "root"),
 		"user name (VIEWSTAMP_USER)")
 	flags.StringVar(&f.passwordFile, "password-file", "",
 		"file with the password; without it, VIEWSTAMP_PASSWORD is used")
@@ -101,10 +96,6 @@ func (f *clientFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.history, "history", "",
 		"record the requests to a new partition in this file, as a history for 'viewstamp lin "+
 			"check --model partition'")
-	f.jsonInto(flags)
-}
-
-func (f *clientFlags) jsonInto(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.json, "json", false, "print JSON on stdout and nothing else")
 }
 
@@ -183,11 +174,31 @@ func (t *tool) withClient(
 	if err == nil {
 		return nil
 	}
-	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(verify.OneLine(err.Error())))
+	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(hinted(verify.OneLine(err.Error()))))
 	if errors.Is(err, client.ErrUnknown) {
 		return cli.VerdictError{Status: verify.Undecided}
 	}
 	return cli.VerdictError{Status: verify.Failed}
+}
+
+// hinted appends the likely cause and the remedy to the text of an error.
+func hinted(text string) string {
+	for _, h := range []struct{ pattern, hint string }{
+		{"invalid_credentials$", "the user or the password is wrong: check --user and the password"},
+		{"invalid_token$", "the token has expired, was deleted or is wrong: replace VIEWSTAMP_TOKEN"},
+		{"user_inactive$", "the user is disabled: an administrator can run 'user enable'"},
+		{"tls: failed to verify", "check --tls-authority, and that the certificate names the address"},
+		{"remote error: tls:", "the node may need a --tls-certificate that its authority has signed"},
+		{"connect to .*(tls:|EOF|reset by peer)", "if the node does not use TLS, omit the --tls flags"},
+		{"^open client.*(EOF|reset by peer|broken pipe)", "the node may need --tls or --tls-certificate"},
+		{"the disk is full", "purge or delete a topic, or free space on the node"},
+		{"context deadline exceeded", "the cluster needs a quorum of its nodes: see 'viewstamp status'"},
+	} {
+		if regexp.MustCompile(h.pattern).MatchString(text) {
+			return text + "; " + h.hint
+		}
+	}
+	return text
 }
 
 // print prints a value as JSON, or as people like it.

@@ -3,6 +3,7 @@ package client
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -91,7 +92,7 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 			`Send each line as a message, in order, and print the offsets. Without --partition
 the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
 appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
---repeat allows a duplicate.`,
+--repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.`,
 			"echo hello | viewstamp client send shop orders",
 			"viewstamp client send shop orders lines.txt --partition 0"),
 		Args: args("STREAM", "TOPIC", "[FILE]"),
@@ -137,10 +138,15 @@ func (t *tool) send(
 ) error {
 	producers := make([]*client.Producer, len(to))
 	results := make([][]<-chan client.Sent, len(to))
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
 	for i := range to {
-		producers[i] = c.NewProducer(to[i], client.ProducerOptions{Repeat: repeat})
+		producers[i] = c.NewProducerUntil(ctx, fail, to[i], client.ProducerOptions{Repeat: repeat})
 	}
-	lines := bufio.NewScanner(input)
+	piped, pipe := io.Pipe() // Unlike a read of the input, a read of the pipe can be interrupted.
+	go func() { _, err := io.Copy(pipe, input); pipe.CloseWithError(err) }()
+	context.AfterFunc(ctx, func() { _ = piped.Close() })
+	lines := bufio.NewScanner(piped)
 	lines.Buffer(nil, 32<<20)
 	var failed error
 	for i := 0; failed == nil && ctx.Err() == nil && lines.Scan(); i++ {
@@ -152,16 +158,19 @@ func (t *tool) send(
 	}
 	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
 		failed = errors.Join(failed, errors.New("a line is too large, expected at most 32 MiB"))
-	} else if err != nil {
+	} else if err != nil && ctx.Err() == nil {
 		failed = errors.Join(failed, fmt.Errorf("read lines: %w", err))
 	}
 	for _, p := range producers {
 		failed = errors.Join(failed, p.Close(context.WithoutCancel(ctx)))
 	}
+	failed = errors.Join(failed, context.Cause(ctx))
 	report := []sentLine{}
 	for i := range to {
 		line, err := gather(to[i].ID, results[i])
-		failed = errors.Join(failed, err)
+		if errors.Is(err, client.ErrUnknown) && !errors.Is(failed, client.ErrUnknown) {
+			failed = errors.Join(failed, err)
+		}
 		if line.Messages > 0 {
 			report = append(report, line)
 		}
@@ -180,13 +189,9 @@ func gather(partition uint32, results []<-chan client.Sent) (sentLine, error) {
 	var failed error
 	for _, result := range results {
 		sent := <-result
-		switch {
-		case sent.Err != nil:
-			if failed == nil {
-				failed = sent.Err
-			}
+		if failed = cmp.Or(failed, sent.Err); sent.Err != nil {
 			continue
-		case line.Messages == 0:
+		} else if line.Messages == 0 {
 			line.First = sent.Offset
 		}
 		line.Messages++

@@ -104,7 +104,7 @@ func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) err
 // final says that another try has the same answer.
 func final(err error) bool {
 	var e *client.Error
-	return errors.As(err, &e) && e.Outcome.Status != 0 &&
+	return errors.As(err, new(*client.LoginError)) || errors.As(err, &e) && e.Outcome.Status != 0 &&
 		!e.Outcome.Status.Open() && e.Outcome.Status != protocol.StatusNotCommitted
 }
 

@@ -84,8 +84,6 @@ func TestBackupUnderLoadAndRestore(t *testing.T) {
 	assert.Contains(t, c.must("backup", "verify", file), `of cluster "first"`)
 
 	restored := newCluster(t, program, "second")
-	restored.refused("old cluster's name", "backup", "restore", "--from", file, "--cluster", "first",
-		restored.dirs[0])
 	restored.refused("expected an empty or new directory", "backup", "restore", "--from", file,
 		c.dirs[0])
 	var out string

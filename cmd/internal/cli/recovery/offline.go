@@ -35,28 +35,29 @@ func newCluster(env *cli.Env, command *cobra.Command, id *broker.Identity) (
 	write func(s *recovery.Source, directories []string, confirmed bool) error,
 ) {
 	command.Args = cli.Some("a new data directory for each node")
-	command.Flags().StringVar(&id.Cluster, "cluster", "",
-		"name of the new cluster, never used before (default: a unique name)")
+	command.Flags().StringVar(&id.Cluster, "cluster", "restored",
+		"first part of the new cluster's name; the id of the backup or rebuild follows")
 	return func(s *recovery.Source, directories []string, confirmed bool) error {
 		defer s.Close()
-		id.Cluster, id.Replicas = cmp.Or(id.Cluster, s.Name), cmp.Or(id.Replicas, len(directories))
-		node := func(i int) broker.Identity {
-			return broker.Identity{Cluster: id.Cluster, Replica: id.Replica + i, Replicas: id.Replicas}
-		}
+		id.Cluster, id.Replicas = id.Cluster+"-"+s.ID, cmp.Or(id.Replicas, len(directories))
 		for i, directory := range directories {
-			if err := s.Check(directory, node(i)); err != nil {
+			node := broker.Identity{Cluster: id.Cluster, Replica: id.Replica + i, Replicas: id.Replicas}
+			if err := s.Check(directory, node); err != nil {
 				return env.Fail(err)
+			}
+			if inside(directory, slices.Concat(directories[:i], directories[i+1:])) {
+				return cli.Usage(command, "%s is named twice or lies in another DIR", directory)
 			}
 		}
 		if !confirmed {
 			return env.Fail(errors.New("nothing was written: to accept these losses, add --yes"))
 		}
+		summary, err := s.Restore(*id, directories...)
+		if err != nil {
+			return env.Fail(err)
+		}
 		for i, directory := range directories {
-			summary, err := s.Restore(directory, node(i))
-			if err != nil {
-				return env.Fail(err)
-			}
-			fmt.Fprintf(env.Stdout, "%s is replica %d of %d, with the %s\n", directory, node(i).Replica,
+			fmt.Fprintf(env.Stdout, "%s is replica %d of %d, with the %s\n", directory, id.Replica+i,
 				id.Replicas, summary)
 		}
 		fmt.Fprintf(env.Stdout, "set cluster.name = %q on all nodes\n", id.Cluster)
@@ -69,8 +70,8 @@ func restore(env *cli.Env) *cobra.Command {
 		Use: "restore --from FILE DIR...", Short: "create a new cluster from a backup",
 		Long: cli.LongWithStatus(
 			`Create the data directories of a new cluster from a backup, one DIR for each node. To restore
-on each node's own machine, give one DIR with --replica and --replicas. All nodes must be
-restored from the same backup. The cluster gets a new name, so that no old node can join it.`,
+on each node's own machine, give one DIR with --replica and --replicas. The cluster's name
+ends with the backup's id, so neither an old node nor one from another backup can join it.`,
 			exitHelp, "viewstamp backup restore --from monday.backup new/0 new/1 new/2",
 			"viewstamp backup restore --from monday.backup --replica 1 --replicas 3 /var/lib/viewstamp"),
 	}
@@ -143,6 +144,6 @@ func inside(directory string, parents []string) bool {
 	directory, _ = filepath.Abs(directory)
 	return slices.ContainsFunc(parents, func(parent string) bool {
 		parent, _ = filepath.Abs(parent)
-		return strings.HasPrefix(directory, parent+string(filepath.Separator))
+		return strings.HasPrefix(directory+string(filepath.Separator), parent+string(filepath.Separator))
 	})
 }

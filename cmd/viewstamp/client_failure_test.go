@@ -1,0 +1,179 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/pem"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/root"
+	"github.com/viewstamp/viewstamp/impl/client/clienttest"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// sendFrom starts "client send shop orders". The result waits for its output and status.
+func (a *asked) sendFrom(ctx context.Context, input io.Reader) (wait func() (string, int)) {
+	var out bytes.Buffer
+	env, ended := &cli.Env{Stdout: &out, Stderr: &out}, make(chan int, 1)
+	command := root.New(env)
+	command.SetIn(input)
+	command.SetArgs(append([]string{"client", "send", "shop", "orders"}, a.flags...))
+	go func() { ended <- env.Status(command.ExecuteContext(ctx)) }()
+	return func() (string, int) {
+		select {
+		case status := <-ended:
+			return out.String(), status
+		case <-time.After(20 * time.Second):
+			require.FailNow(a.t, "send does not end")
+			return "", 0
+		}
+	}
+}
+
+func TestSendEndsAtTheFirstFailedBatchOrASignal(t *testing.T) {
+	t.Parallel()
+	a := newAsked(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	refusal := clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusUnauthorized}
+	a.cluster.Inject(refusal)
+	a.fails("send shop orders", write(t, "lines", strings.Repeat("x\n", 5000)))
+	assert.Empty(t, a.ok("poll shop orders"), "batches were sent after the failed one")
+
+	for _, want := range []string{"not permitted", "canceled"} {
+		input, typing := io.Pipe() // It stays open.
+		defer func() { _ = typing.Close() }()
+		ctx, signal := context.WithCancel(t.Context())
+		defer signal()
+		if want == "canceled" {
+			refusal.Status = protocol.StatusDiskFull
+			a.cluster.Inject(slices.Repeat([]clienttest.Fault{refusal}, 1000)...)
+		} else {
+			a.cluster.Inject(refusal)
+		}
+		wait := a.sendFrom(ctx, input)
+		_, err := io.WriteString(typing, "x\n")
+		require.NoError(t, err)
+		if want == "canceled" {
+			signal()
+		}
+		out, status := wait()
+		assert.NotZero(t, status)
+		assert.Contains(t, out, want)
+	}
+}
+
+// onWrite calls a function for each write.
+type onWrite func()
+
+func (f onWrite) Write(b []byte) (int, error) { f(); return len(b), nil }
+
+func TestTailEndsWithItsToken(t *testing.T) {
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	a.ok("send shop orders", write(t, "lines", "one\n"))
+	t.Setenv("VIEWSTAMP_TOKEN", strings.TrimSpace(a.ok("token create t")))
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	var stderr bytes.Buffer
+	status := run(ctx, append(strings.Fields("client tail shop orders --follow"), a.flags...),
+		onWrite(func() {
+			t.Setenv("VIEWSTAMP_TOKEN", "")
+			a.ok("token delete t")
+		}), &stderr)
+	assert.Equal(t, 1, status)
+	assert.Contains(t, stderr.String(), "the token has expired")
+}
+
+func TestConnectionFailuresHaveACauseAndAHint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long; make test-full runs it")
+	}
+	t.Parallel()
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	secure := "--address " + server.Listener.Addr().String()
+	authority := write(t, "pem", string(pem.EncodeToMemory(&pem.Block{
+		Type: "CERTIFICATE", Bytes: server.Certificate().Raw,
+	})))
+	leaderless := newAsked(t)
+	leaderless.cluster.Inject(slices.Repeat([]clienttest.Fault{
+		{Code: protocol.CodeLogin, Status: protocol.StatusNotAccepted},
+	}, 1000)...)
+	for flags, want := range map[string]string{
+		secure:                                   "may need --tls",
+		secure + " --tls":                        "--tls-authority",
+		secure + " --tls-authority " + authority: "--tls-certificate",
+		"--tls --address " + newNode(t).flags[1]: "omit the --tls flags",
+		strings.Join(leaderless.flags, " "):      "quorum",
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			assert.Contains(t, (&asked{t: t}).fails("ping --timeout 3s "+flags), want)
+		})
+	}
+}
+
+func TestRestoreNamesItsBackupAndLeavesNothingAfterAFailure(t *testing.T) {
+	t.Parallel()
+	a, home := newNode(t), t.TempDir()
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	a.ok("send shop orders", write(t, "lines", "a message\n"))
+	at := func(name string) string { return filepath.Join(home, name) }
+	restore := func(from string, directories ...string) (int, string) {
+		status, stdout, stderr := do(t, append([]string{
+			"backup", "restore", "--cluster", "tuesday", "--from", at(from),
+		}, directories...)...)
+		return status, stdout + stderr
+	}
+	names := map[string]bool{}
+	for _, name := range []string{"a", "b"} {
+		status, _, stderr := do(t, append([]string{"backup", "create", at(name)}, a.flags...)...)
+		require.Zero(t, status, stderr)
+		for _, node := range []string{"0", "1"} {
+			_, out := restore(name, at(name+node), "--replica", node, "--replicas", "3")
+			names[regexp.MustCompile(`cluster.name = "tuesday.*"`).FindString(out)] = true
+		}
+	}
+	assert.Len(t, names, 2, "one cluster name for each backup")
+
+	content, err := os.ReadFile(at("a"))
+	require.NoError(t, err)
+	content[bytes.Index(content, []byte("a message"))] ^= 1
+	require.NoError(t, os.WriteFile(at("corrupt"), content, 0o600))
+	require.NoError(t, os.MkdirAll(at("disk/lost+found"), 0o700))
+	for _, failing := range [][]string{
+		{"corrupt", at("new")},
+		{"corrupt", at("disk")},
+		{"a", at("new"), at("new"), at("new")},
+		{"a", at("new"), at("new/inner")},
+		{"a", at("new"), at("disk"), at("b/below a file")},
+	} {
+		status, out := restore(failing[0], failing[1:]...)
+		assert.NotZero(t, status, failing)
+		assert.NotContains(t, out, "is replica")
+		assert.NoDirExists(t, at("new"), failing)
+		left, _ := filepath.Glob(at("disk/*"))
+		assert.Equal(t, []string{at("disk/lost+found")}, left, failing)
+	}
+}

@@ -133,6 +133,28 @@ func TestConnectionFailuresHaveACauseAndAHint(t *testing.T) {
 	}
 }
 
+func TestAdministrationSaysWhatHappened(t *testing.T) {
+	t.Parallel()
+	logged, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = logged.Close() })
+	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), logged)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	a.typed("first\n", "user create ann")
+	assert.NotContains(t, a.ok("user list"), "1970")
+	assert.Contains(t, a.ok("user revoke ann send"), "unchanged")
+	assert.Contains(t, a.ok("user grant ann send shop orders"), "updated")
+	assert.Contains(t, a.fails("user grant ann read_topic"), "needs STREAM and TOPIC")
+	assert.Contains(t, a.fails("topic create shop t --partitions 99999"), "at most 1000 in a topic")
+	assert.NotContains(t, a.fails("topic update shop orders --option durabilty=1"), "durability")
+	a.ok("user disable ann")
+	text, err := os.ReadFile(logged.Name())
+	require.NoError(t, err)
+	assert.Contains(t, string(text), `permissions="{{} Streams:[{Stream:1 Topics:[{Topic:1 Send}]}]}"`)
+	assert.Contains(t, string(text), "user=ann active=false")
+}
+
 func TestRestoreNamesItsBackupAndLeavesNothingAfterAFailure(t *testing.T) {
 	t.Parallel()
 	a, home := newNode(t), t.TempDir()

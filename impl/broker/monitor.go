@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
 	"time"
 
@@ -78,5 +79,14 @@ func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
 		}
 		attributes = append(attributes, strings.ToLower(field), text)
 	}
+	if u, is := body.(*protocol.UpdateUser); is && u.Status != nil {
+		attributes = append(attributes, "active", *u.Status == protocol.UserActive)
+	} else if u, is := body.(*protocol.UpdatePermissions); is {
+		all := unset.ReplaceAllString(fmt.Sprintf("%+v", u.Permissions), "")
+		attributes = append(attributes, "permissions", fmt.Sprintf("%.2000s", all))
+	}
 	s.broker.config.Log.Info("administrative change", attributes...)
 }
+
+// unset matches the permissions that are not granted in a printed [protocol.Permissions].
+var unset = regexp.MustCompile(` ?\w+:(false|\[\])|:true|GlobalPermissions:|&`)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -77,7 +78,7 @@ func (c *Client) UpdateTopic(
 	})
 }
 
-// explainOptions adds the option and its allowed values to a refusal, which is only a status.
+// explainOptions adds the allowed values of an option, or the limit, to a refusal.
 func explainOptions(err error, check func() error) error {
 	var refused *Error
 	if errors.As(err, &refused) && refused.Outcome.Cause == nil && slices.Contains([]protocol.Status{
@@ -85,6 +86,9 @@ func explainOptions(err error, check func() error) error {
 		protocol.StatusInvalidOption,
 	}, refused.Outcome.Status) {
 		refused.Outcome.Cause = check()
+	} else if refused != nil && refused.Outcome.Status == protocol.StatusTooManyPartitions {
+		refused.Outcome.Cause = fmt.Errorf("expected at most %d in a topic and %d in a cluster",
+			metadata.DefaultLimits().TopicPartitions, metadata.DefaultLimits().Partitions)
 	}
 	return err
 }

@@ -113,8 +113,9 @@ func (c *Client) PurgeTopic(ctx context.Context, stream, topic protocol.Identifi
 func (c *Client) CreatePartitions(
 	ctx context.Context, stream, topic protocol.Identifier, count uint32,
 ) error {
-	return c.change(ctx, protocol.CodeCreatePartitions,
-		&protocol.ChangePartitions{Stream: stream, Topic: topic, Count: count})
+	return explainOptions(c.change(ctx, protocol.CodeCreatePartitions,
+		&protocol.ChangePartitions{Stream: stream, Topic: topic, Count: count}),
+		func() error { return nil })
 }
 
 // DeleteSegments drops the oldest segments of a partition, so many of them; the last one stays.

@@ -34,8 +34,11 @@ func (h *Host) watchOutage() {
 	}
 	if o.ticks++; o.ticks == limit {
 		now := h.core.Standing()
-		log.Warn("the group has no primary; start all replicas, since an untrusted or replaced "+
-			"log does not count towards a quorum", "group", group, "status", now.Status.String(),
+		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
+		if now.Untrusted || now.Wiped {
+			text += "; this replica's log is untrusted or replaced, and does not count"
+		}
+		log.Warn(text, "group", group, "status", now.Status.String(),
 			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)
 	}
 	if op, view := h.core.Lacks(), h.core.View(); op != 0 {

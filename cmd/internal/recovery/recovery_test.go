@@ -181,7 +181,7 @@ func TestWhatIsNoSourceIsRefused(t *testing.T) {
 		"no such file":        {filepath.Join(empty, "absent")},
 		"formatted":           {empty},
 		"no metadata is left": {unused},
-		"cluster":             {unused, other},
+		"another cluster":     {unused, other},
 	} {
 		_, _, err := recovery.Salvage(directories, nil)
 		require.ErrorContains(t, err, why)

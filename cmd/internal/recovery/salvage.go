@@ -123,6 +123,9 @@ func (v *salvage) add(name string) error {
 	}
 	found, _ := outcome.(superblock.Present) // Else replica.Open says what is wrong.
 	v.cluster = cmp.Or(v.cluster, found.Record.Cluster, wire.ClusterID{Lo: 1})
+	if len(v.survivors) > 0 && cmp.Or(found.Record.Cluster, v.cluster) != v.cluster {
+		return fmt.Errorf("it belongs to another cluster than %s: omit one", v.survivors[0].name)
+	}
 	store, err := replica.Open(disk, replica.Options{
 		Cluster: v.cluster, Incarnation: wire.Incarnation{Lo: ^uint64(0)},
 		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30},

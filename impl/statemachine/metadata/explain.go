@@ -36,13 +36,17 @@ func CheckOptions(given, current []protocol.Option) error {
 	for _, o := range set.list(false) {
 		keys = append(keys, o.Key)
 	}
+	offered := keys
+	if len(current) > 0 {
+		offered = keys[:changeableOptions]
+	}
 	for _, o := range given {
 		switch at := slices.Index(keys, o.Key); {
 		case at < 0:
-			return fmt.Errorf("unknown option %q, %s", o.Key, suggest.Hint(o.Key, keys))
-		case len(current) > 0 && at >= changeableOptions:
+			return fmt.Errorf("unknown option %q, %s", o.Key, suggest.Hint(o.Key, offered))
+		case at >= len(offered):
 			return fmt.Errorf("option %s is fixed when a topic is created, %s", o.Key,
-				suggest.Hint(o.Key, keys[:changeableOptions]))
+				suggest.Hint(o.Key, offered))
 		case !accepts(o):
 			return fmt.Errorf("option %q, expected %s", o, optionValues[at])
 		}

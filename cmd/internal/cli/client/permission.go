@@ -86,11 +86,20 @@ func permit(ctx context.Context, c call, value bool) error {
 				func(p protocol.TopicPermissions) bool { return p.Topic == d.ID }))
 		}
 	}
+	changed := user.ID == 0 // The cluster decides about root.
 	for name := range strings.SplitSeq(c.args[1], ",") {
-		if name, err = suggest.Pick("permission", name, slices.Sorted(maps.Keys(fields))); err != nil {
+		known, err := suggest.Pick("permission", name, slices.Sorted(maps.Keys(fields)))
+		if err != nil && (strings.HasSuffix(name, "_topic") || strings.HasSuffix(name, "_stream")) {
+			return fmt.Errorf("%q does not apply here: a permission that ends in _topic needs STREAM and "+
+				"TOPIC, and one that ends in _stream needs only STREAM", name)
+		} else if err != nil {
 			return err
 		}
-		*fields[name] = value
+		changed, *fields[known] = changed || *fields[known] != value, value
+	}
+	if !changed {
+		return c.say(nil, map[string]any{"unchanged": user.Name},
+			"user %s is unchanged; 'user permissions' lists each scope", user.Name)
 	}
 	err = c.SetPermissions(ctx, protocol.ID(user.ID), user.Permissions)
 	return c.say(err, map[string]any{"updated": user.Name}, "updated user %s", user.Name)

@@ -20,11 +20,15 @@ type userLine struct {
 	ID      uint32 `json:"id"`
 	Name    string `json:"name"`
 	Active  bool   `json:"active"`
-	Created string `json:"created"`
+	Created string `json:"created,omitempty"`
 }
 
 func userOf(h protocol.UserHeader) userLine {
-	return userLine{h.ID, h.Name, h.Status == protocol.UserActive, moment(h.Created)}
+	line := userLine{h.ID, h.Name, h.Status == protocol.UserActive, ""}
+	if h.ID != 0 { // Root exists from the beginning, and has no time of creation.
+		line.Created = moment(h.Created)
+	}
+	return line
 }
 
 func (u userLine) cells() []any { return []any{u.ID, u.Name, u.Active, u.Created} }

@@ -22,6 +22,9 @@ func TestTheLogLimitsEachMessageAndCountsTheRest(t *testing.T) {
 		log.Info("rare")
 		assert.Equal(t, logBurst, strings.Count(out.String(), "often"))
 		assert.Contains(t, out.String(), "rare")
+		all.mu.Lock() // It also orders the reads above before the timer's write.
+		assert.Len(t, all.open, 2)
+		all.mu.Unlock()
 		time.Sleep(logWindow)
 		synctest.Wait()
 		assert.Contains(t, out.String(), "msg=often suppressed=970\n")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"sync/atomic"
 
 	"go.uber.org/multierr"
 )
@@ -18,6 +19,13 @@ const (
 	triesMax  = 1_000
 )
 
+// A stopped node's port is free until it restarts. A process therefore tries ports in sequence from
+// a random start, so that its next cluster does not take such a port.
+var (
+	portOffset = rand.Uint32N(portLast - portFirst + 1)
+	portsTried atomic.Uint32
+)
+
 // FreeAddresses returns n different loopback addresses that nobody listens at just now.
 //
 // Errors: that of the last try, if a thousand find nothing.
@@ -29,7 +37,8 @@ func FreeAddresses(n int) (addresses []string, err error) {
 		}
 	}()
 	for tries := 0; len(taken) < n; {
-		address := fmt.Sprintf("127.0.0.1:%d", portFirst+rand.IntN(portLast-portFirst+1))
+		port := portFirst + (portOffset+portsTried.Add(1))%(portLast-portFirst+1)
+		address := fmt.Sprintf("127.0.0.1:%d", port)
 		listener, err := net.Listen("tcp", address)
 		if err == nil {
 			taken, addresses = append(taken, listener), append(addresses, address)

@@ -190,6 +190,9 @@ func (p *plan) keepToModel(only []string) {
 	}
 	p.modelled = true
 	p.rates.KeepOnly(modelled)
+	if len(only) == 0 { // Few runs are modelled, and only they compare recovery with the model.
+		p.rates.Kill = max(p.rates.Kill, 6)
+	}
 	p.atlas = atlas{}
 	// A log that no run fills half: else it would ask for a checkpoint.
 	p.shape.checkpointOps, p.shape.logFiles, p.shape.logFileBytes = 1<<20, 64, 4<<20

@@ -131,7 +131,9 @@ func TestEachDefectIsCaught(t *testing.T) {
 		},
 		"send_first":    {nodes.FailDurableFirst},
 		"narrow_repair": {nodes.FailStalled},
-		"start_hollow":  {nodes.FailPromise, nodes.FailContradiction, nodes.FailStalled},
+		"start_hollow": {
+			nodes.FailPromise, nodes.FailContradiction, nodes.FailStalled, nodes.FailAgreement,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -164,8 +164,9 @@ func (c *client) beginFate() bool {
 	return true
 }
 
-// churnMax is at how many further groups chores stop to ask for more.
-const churnMax = 3
+// churnMax is at how many further groups chores stop to ask for more. The actors' shared topic
+// accounts for two of them.
+const churnMax = 5
 
 // churn is how many partitions a chore creates now.
 func (s *simulation) churn() uint32 {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -94,11 +95,7 @@ var specifications = func() map[Model]*specification {
 
 // AllModels lists the models that this package checks.
 func AllModels() []Model {
-	var all []Model
-	for _, m := range schema.Models {
-		all = append(all, Model(m.Name))
-	}
-	return all
+	return lists.Map(schema.Models, func(m schema.Model) Model { return Model(m.Name) })
 }
 
 // Models lists the models for which [Generate] makes histories. [AllModels] has more.

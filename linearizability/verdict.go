@@ -1,6 +1,10 @@
 package linearizability
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Verdict is what a check found. Only Linearizable means that the history passed.
 type Verdict uint8
@@ -162,12 +166,4 @@ type Witness struct {
 	state     string
 }
 
-func (w *Witness) pointers() []*Operation { return pointersTo(w.Operations) }
-
-func pointersTo(operations []Operation) []*Operation {
-	result := make([]*Operation, len(operations))
-	for i := range result {
-		result[i] = &operations[i]
-	}
-	return result
-}
+func (w *Witness) pointers() []*Operation { return lists.Pointers(w.Operations) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 
 	"go.uber.org/multierr"
 
@@ -84,12 +85,7 @@ type Group struct {
 
 // Refused says whether recovery would refuse to boot from the directory.
 func (r Report) Refused() bool {
-	for _, g := range r.Groups {
-		if g.Refused != "" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
 }
 
 // Directory inspects a data directory. A cluster that is not zero is the one expected.

@@ -45,13 +45,10 @@ func readLog(disk storage.Disk, begun bool) (Log, error) {
 	}
 	found := Log{
 		Batches: report.Batches, Records: len(report.Records), Damaged: report.Damaged,
-		Discarded: []string{},
+		Discarded: []string{}, highest: map[wire.GroupID]wire.Op{},
 	}
 	for i := range report.Records {
 		r := &report.Records[i]
-		if found.highest == nil {
-			found.highest = make(map[wire.GroupID]wire.Op)
-		}
 		found.highest[r.Group] = max(found.highest[r.Group], r.Op)
 	}
 	for _, d := range report.Discarded {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Verdict is what a check found.
@@ -64,7 +66,7 @@ func Check(operations []Operation, limit time.Duration) Report {
 	if report, decided := Sweep(operations, Options{}); decided {
 		return report
 	}
-	return Report{Verdict: search(pointersTo(operations), limit)}
+	return Report{Verdict: search(lists.Pointers(operations), limit)}
 }
 
 // Sweep decides the operations of one partition without a search, or returns false where
@@ -77,7 +79,7 @@ func Sweep(operations []Operation, options Options) (Report, bool) {
 	if options.Offset == nil {
 		options.Offset = func(offset int64) int64 { return offset }
 	}
-	pointers := pointersTo(operations)
+	pointers := lists.Pointers(operations)
 	judge := func(part []*Operation) *fault { return decide(part, options) }
 	if !unique(pointers) {
 		judge = func(part []*Operation) *fault {
@@ -115,14 +117,6 @@ func Sweep(operations []Operation, options Options) (Report, bool) {
 		report.Witness = append(report.Witness, *o)
 	}
 	return report, true
-}
-
-func pointersTo(operations []Operation) []*Operation {
-	pointers := make([]*Operation, len(operations))
-	for i := range pointers {
-		pointers[i] = &operations[i]
-	}
-	return pointers
 }
 
 // search asks Porcupine.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // clients makes a history of an atomic log: each operation takes effect at its place in
@@ -230,7 +232,7 @@ func TestALongLogsWitnessIsSmall(t *testing.T) {
 			require.Equal(t, Violation, report.Verdict)
 			assert.True(t, report.Minimal)
 			assert.LessOrEqual(t, len(report.Witness), 4, report.Reason)
-			assert.Equal(t, Violation, search(pointersTo(report.Witness), 0),
+			assert.Equal(t, Violation, search(lists.Pointers(report.Witness), 0),
 				"%s: %+v", report.Reason, report.Witness)
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
@@ -75,18 +76,12 @@ var quorums = []vsr.ReplicaSet{0b011, 0b101, 0b110}
 func ActionCalls(c Config) []ActionCall {
 	var calls []ActionCall
 	for kind := ActionKind(1); kind < actionEnd; kind++ {
-		var arguments []int
+		arguments := []int{0}
 		switch kind { //nolint:exhaustive // The others have no second parameter.
 		case Leave, Adopt:
-			for v := range c.MaxView + 1 {
-				arguments = append(arguments, v)
-			}
+			arguments = lists.Span(0, c.MaxView)
 		case StartView:
-			for _, q := range quorums {
-				arguments = append(arguments, int(q))
-			}
-		default:
-			arguments = []int{0}
+			arguments = lists.Map(quorums, func(q vsr.ReplicaSet) int { return int(q) })
 		}
 		for r := range N {
 			for _, argument := range arguments {

@@ -3,6 +3,7 @@ package atomic
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -74,7 +75,7 @@ func factsOf(s *vsr.State, t *State, v vsr.View) facts {
 	p := primaryOf(v)
 	collects := s.View(p) < v || s.View(p) == v && s.Status(p) == vsr.StatusViewChange
 	for _, vote := range s.Votes(v) {
-		f.promises = withMember(f.promises, promise{
+		f.promises = lists.With(f.promises, promise{
 			replica: vote.Replica, logView: vote.LogView, commit: vote.Commit, log: vote.Log,
 			present: opsIn(vote.Log, vote.Present),
 		}, comparePromises)
@@ -83,17 +84,17 @@ func factsOf(s *vsr.State, t *State, v vsr.View) facts {
 		f.oks[r] = s.PrepareOKs(v, r)
 		if collects && s.Status(r) == vsr.StatusViewChange && s.View(r) == v &&
 			voteOf(s, r) == nil {
-			f.promises = withMember(f.promises, promise{
+			f.promises = lists.With(f.promises, promise{
 				replica: r, logView: t.logView[r], commit: t.executed[r], log: t.log[r],
 				present: t.held[r],
 			}, comparePromises)
 		}
 	}
 	for _, start := range s.StartViews(v) {
-		f.starts = withMember(f.starts, start.Log, compareLogs)
+		f.starts = lists.With(f.starts, start.Log, compareLogs)
 	}
 	if v == 0 && slices.Contains(t.view[:], 0) {
-		f.starts = withMember(f.starts, vsr.Log{}, compareLogs)
+		f.starts = lists.With(f.starts, vsr.Log{}, compareLogs)
 	}
 	return f
 }

@@ -2,8 +2,10 @@ package atomic
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -41,12 +43,10 @@ func startsWithCommitted(s *State) error {
 // promise_alone and ack_after_leaving break it.
 func committedHeld(s *State) error {
 	for _, e := range s.committed {
-		holders := 0
-		for r := range N {
-			if own, found := s.log[r].At(e.Op); found && own == e && s.held[r].has(e.Op) {
-				holders++
-			}
-		}
+		holders := scaffold.Count(N, func(r int) bool {
+			own, found := s.log[r].At(e.Op)
+			return found && own == e && s.held[r].has(e.Op)
+		})
 		if holders < quorum {
 			return fmt.Errorf("op %d: committed %v is held by %d replicas", e.Op, e, holders)
 		}
@@ -83,37 +83,21 @@ func goals(c Config) []explore.Goal[State] {
 	if c.MaxRequest == 0 || c.MaxView == 0 {
 		return nil
 	}
+	inherits := func(s State) bool {
+		return scaffold.ExistsIn(1, len(s.views)-1, func(v int) bool {
+			return slices.ContainsFunc(s.views[v].starts, func(l vsr.Log) bool { return l.Head() > 0 })
+		})
+	}
 	some := func(name string, reached func(s State) bool) explore.Goal[State] {
 		return explore.Goal[State]{Name: name, Reached: reached}
 	}
 	return []explore.Goal[State]{
-		some("a view starts with an entry of an earlier view", func(s State) bool {
-			for v := 1; v < len(s.views); v++ {
-				for _, l := range s.views[v].starts {
-					if l.Head() > 0 {
-						return true
-					}
-				}
-			}
-			return false
-		}),
+		some("a view starts with an entry of an earlier view", inherits),
 		some("an entry is committed that a later view started with", func(s State) bool {
-			for v := 1; v < len(s.views); v++ {
-				for _, l := range s.views[v].starts {
-					if s.committed.Head() > 0 && l.Head() > 0 {
-						return true
-					}
-				}
-			}
-			return false
+			return s.committed.Head() > 0 && inherits(s)
 		}),
 		some("a hole is in a log", func(s State) bool {
-			for r := range N {
-				if s.held[r] != upTo(s.log[r].Head()) {
-					return true
-				}
-			}
-			return false
+			return scaffold.Exists(N, func(r int) bool { return s.held[r] != upTo(s.log[r].Head()) })
 		}),
 	}
 }

@@ -3,6 +3,7 @@ package atomic
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/vsr"
@@ -75,7 +76,7 @@ func (m *machine) prepare(s *State, p int, yield yield) {
 	t.log[p] = extended(s.log[p], e)
 	t.held[p] = s.held[p].with(e.Op)
 	f := t.editView(v)
-	f.prepared = withMember(f.prepared, e, compareEntries)
+	f.prepared = lists.With(f.prepared, e, compareEntries)
 	t.requests++
 	yield(Action{Kind: Prepare, Replica: p}, t)
 }
@@ -102,7 +103,7 @@ func (m *machine) accept(s *State, r int, yield yield) {
 // acknowledge adds an acknowledgement.
 func (s *State) acknowledge(r int, v vsr.View, e vsr.Entry) {
 	f := s.editView(v)
-	f.oks[r] = withMember(f.oks[r], e, compareEntries)
+	f.oks[r] = lists.With(f.oks[r], e, compareEntries)
 }
 
 // fill is Fill(r): a backup gets a body that its log lacks, and may acknowledge it.
@@ -151,12 +152,9 @@ func (m *machine) commit(s *State, p int, yield yield) {
 	if !found || !s.leads(p) {
 		return
 	}
-	by := 0
-	for r := range N {
-		if r == p || contains(s.views[s.view[p]].oks[r], e) {
-			by++
-		}
-	}
+	by := scaffold.Count(N, func(r int) bool {
+		return r == p || contains(s.views[s.view[p]].oks[r], e)
+	})
 	if by < quorum {
 		return
 	}

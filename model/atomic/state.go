@@ -87,15 +87,6 @@ func comparePromises(a, b promise) int {
 		cmp.Compare(a.present, b.present))
 }
 
-// withMember returns a set with a member added; the set itself is untouched.
-func withMember[M any](set []M, member M, compare func(a, b M) int) []M {
-	i, found := slices.BinarySearchFunc(set, member, compare)
-	if found {
-		return set
-	}
-	return slices.Insert(slices.Clip(set), i, member)
-}
-
 // extended returns a log with further entries.
 func extended(l vsr.Log, entries ...vsr.Entry) vsr.Log {
 	return append(l[:len(l):len(l)], entries...)

@@ -3,6 +3,7 @@ package atomic
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
@@ -42,7 +43,7 @@ func (m *machine) leave(s *State, r int, v vsr.View, yield yield) {
 		t := *s
 		t.view[r], t.status[r], t.held[r] = v, vsr.StatusViewChange, held
 		f := t.editView(v)
-		f.promises = withMember(f.promises, promise{
+		f.promises = lists.With(f.promises, promise{
 			replica: r, logView: s.logView[r], commit: s.executed[r], log: s.log[r], present: held,
 		}, comparePromises)
 		eachLeft(s, r, Action{Kind: Leave, Replica: r, Arg: int(v)}, t, yield)
@@ -115,7 +116,7 @@ func (m *machine) lead(s *State, p int, v vsr.View, l vsr.Log) State {
 	}
 	t.log[p], t.held[p] = l, upTo(l.Head())
 	f := t.editView(v)
-	f.starts = withMember(f.starts, l, compareLogs)
+	f.starts = lists.With(f.starts, l, compareLogs)
 	t.forget()
 	return t
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -61,9 +62,7 @@ func (r *reader) bugs() []string          { return read(r, "Bugs", r.constants.S
 
 func read[T any](r *reader, name string, get func(name string) (T, error)) T {
 	value, err := get(name)
-	if r.err == nil {
-		r.err = err
-	}
+	r.err = cmp.Or(r.err, err)
 	return value
 }
 

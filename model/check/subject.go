@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
@@ -133,12 +134,9 @@ func (s *typed[S, A]) addGraph(ctx context.Context, g *explore.Graph) error {
 func (s *typed[S, A]) calls() []tlc.WrappedAction { return s.actions }
 
 func (s *typed[S, A]) actionNames() []string {
-	var names []string
-	for _, action := range s.actions {
+	names := lists.Map(s.actions, func(action tlc.WrappedAction) string {
 		name, _, _ := strings.Cut(action.Label, "(")
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
+		return name
+	})
+	return lists.Distinct(names, func(name string) string { return name })
 }

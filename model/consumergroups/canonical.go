@@ -2,8 +2,8 @@ package consumergroups
 
 import (
 	"fmt"
-	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -29,7 +29,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	})
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]
 
 func (m *machine) canonicalTable(t *Table) string {
 	return canonical.Function(1, m.Clients, func(i int) string {
@@ -51,33 +51,22 @@ func canonicalBits(bits uint8) string { return scaffold.Bits(uint16(bits) << 1) 
 
 func (s *State) dealt() (all []string) {
 	for _, d := range s.Dealt[:s.DealtCount] {
-		var shares []string
-		for _, x := range d.Shares[:d.Count] {
-			shares = append(shares, fmt.Sprintf("[1:%d,2:%s]", x.Client, canonicalBits(x.Partitions)))
-		}
+		shares := lists.Map(d.Shares[:d.Count], func(x Share) string {
+			return fmt.Sprintf("[1:%d,2:%s]", x.Client, canonicalBits(x.Partitions))
+		})
 		all = append(all, fmt.Sprintf("[1:%d,2:%d,3:%s]", d.Op, d.Generation, canonical.Set(shares)))
 	}
 	return all
 }
 
-func (s *State) ended() (all []string) {
-	for op := uint8(1); op <= OpMax; op++ {
-		for c := uint8(1); c <= ClientsMax; c++ {
-			if s.Ended&(1<<(4*(op-1)+c)) != 0 {
-				all = append(all, fmt.Sprintf("[1:%d,2:%d]", c, op))
-			}
-		}
-	}
-	return all
+func (s *State) ended() []string {
+	return lists.Map(scaffold.Members(s.Ended), func(bit int) string {
+		return fmt.Sprintf("[1:%d,2:%d]", bit%4, bit/4+1)
+	})
 }
 
-func (s *State) ids() (all []string) {
-	for op := uint8(1); op <= OpMax; op++ {
-		for id := range uint8(8) {
-			if s.IDs&(1<<(8*(op-1)+id)) != 0 {
-				all = append(all, fmt.Sprintf("[1:%d,2:%d]", op, id))
-			}
-		}
-	}
-	return all
+func (s *State) ids() []string {
+	return lists.Map(scaffold.Members(s.IDs), func(bit int) string {
+		return fmt.Sprintf("[1:%d,2:%d]", bit/8+1, bit%8)
+	})
 }

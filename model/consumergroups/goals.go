@@ -15,12 +15,9 @@ func (m *machine) goals() []explore.Goal[State] {
 	add := goals.Add
 	endedBy := func(k Kind) func(s *State) bool {
 		return func(s *State) bool {
-			for op := range s.LogLength {
-				if s.Log[op].Kind == k && s.Ended>>(4*op)&0xe != 0 {
-					return true
-				}
-			}
-			return false
+			return scaffold.Exists(s.LogLength, func(op uint8) bool {
+				return s.Log[op].Kind == k && s.Ended>>(4*op)&0xe != 0
+			})
 		}
 	}
 	add(m.Capacity > 1, "TwoMembers", func(s *State) bool { return s.Group[1].Count == 2 })

@@ -2,8 +2,9 @@ package consumergroups
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // Kind is what a message asks for.
@@ -23,18 +24,13 @@ const (
 	ExpireKind
 )
 
-var kindNames = [...]string{
+var kindNames = scaffold.Names[Kind]{
 	RegisterKind: "register", JoinKind: "join", LeaveKind: "leave", LogoutKind: "logout",
 	ChangeKind: "change", ReleaseKind: "release", ExpireKind: "expire",
 }
 
 // String is the kind as the module writes it.
-func (k Kind) String() string {
-	if k < RegisterKind || k > ExpireKind {
-		return fmt.Sprintf("Kind(%d)", uint8(k))
-	}
-	return kindNames[k]
-}
+func (k Kind) String() string { return kindNames.Of(k) }
 
 // Message is a committed message. Number is the session of a join, leave and logout, and the
 // partitions of a change.

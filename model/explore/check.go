@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"unsafe"
+
+	"github.com/viewstamp/viewstamp/internal/cpu"
 )
 
 // Check searches the states of m breadth first, level by level, and stops after
@@ -29,7 +31,7 @@ func Check[S any, A Action](
 	if err := m.validate(); err != nil {
 		return nil, fmt.Errorf("check model %q: %w", m.Name, err)
 	}
-	cpuStart := cpuSeconds()
+	cpuStart := cpu.Seconds()
 	s := newSearch(m, o)
 	defer s.memory.begin(o.MemoryMax)()
 	stop, err := s.run(ctx)
@@ -40,7 +42,7 @@ func Check[S any, A Action](
 	if err != nil {
 		return nil, fmt.Errorf("check model %q: %w", m.Name, err)
 	}
-	result.CPUSeconds = cpuSeconds() - cpuStart
+	result.CPUSeconds = cpu.Seconds() - cpuStart
 	if o.SaveTo != "" && stop != StopComplete && stop != StopViolation {
 		if err := s.save(o.SaveTo); err != nil {
 			return result, fmt.Errorf("check model %q: %w", m.Name, err)

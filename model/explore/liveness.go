@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Fairness says which steps a system keeps taking. A class of steps is weakly fair: if
@@ -77,11 +79,7 @@ func CheckLiveness[S any, A Action](
 			result.Violation = v
 		}
 	}
-	for _, p := range owed {
-		if p {
-			result.Pending++
-		}
-	}
+	result.Pending += lists.Count(owed, func(p bool) bool { return p })
 	return result, nil
 }
 

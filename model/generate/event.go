@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -127,13 +128,9 @@ func source(s *vsr.State, r int, e vsr.Entry) *int {
 
 // preparedBy lists who holds e, as far as its primary p knows.
 func preparedBy(s *vsr.State, p int, e vsr.Entry) []int {
-	var by []int
-	for r := range s.Replicas() {
-		if r == p || s.PrepareOKs(s.View(p), r).Has(e) {
-			by = append(by, r)
-		}
-	}
-	return by
+	return lists.Filter(lists.Span(0, s.Replicas()-1), func(r int) bool {
+		return r == p || s.PrepareOKs(s.View(p), r).Has(e)
+	})
 }
 
 // adoptedCommit is the commit number that came with an adopted log. Where several logs

@@ -1,5 +1,7 @@
 package journal
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // cell is JournalGroups!Cell.
 func (j *journalGroups) cell(s *GroupsState, sequence uint8) *GroupsBatch {
 	return &s.WAL[(int(sequence)+j.Slots-1)%j.Slots]
@@ -25,12 +27,10 @@ func (j *journalGroups) write(s *GroupsState, batch GroupsBatch) bool {
 
 // hasBody is JournalGroups!HasBody: a readable batch of the range holds the prepare.
 func (j *journalGroups) hasBody(s *GroupsState, g int, op, first, last uint8) bool {
-	for sequence := first; sequence <= last; sequence++ {
-		if cell := j.cell(s, sequence); !cell.Unreadable && cell.Bodies.has(g, op) {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(first, last, func(sequence uint8) bool {
+		cell := j.cell(s, sequence)
+		return !cell.Unreadable && cell.Bodies.has(g, op)
+	})
 }
 
 // says is JournalGroups!Says: the batch holds a state record of the group.
@@ -71,13 +71,9 @@ func (j *journalGroups) bodies(s *GroupsState, sequence, last uint8) GroupsBodie
 // states is JournalGroups!States: the groups whose newest state record, up to last, is
 // in the batch. Bit g is group g.
 func (j *journalGroups) states(s *GroupsState, sequence, last uint8) uint8 {
-	var groups uint8
-	for g := range j.Groups {
-		if j.says(s, sequence, g) && j.stateBatch(s, g, sequence+1, last) == 0 {
-			groups |= 1 << g
-		}
-	}
-	return groups
+	return scaffold.Where[uint8](j.Groups, func(g int) bool {
+		return j.says(s, sequence, g) && j.stateBatch(s, g, sequence+1, last) == 0
+	})
 }
 
 // needed is JournalGroups!Needed.

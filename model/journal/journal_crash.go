@@ -1,5 +1,7 @@
 package journal
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // crash is JournalBoot!Crash: it takes what was in memory.
 func (s *JournalState) crash() JournalState {
 	return JournalState{
@@ -92,12 +94,9 @@ func (j *journal) eachFate(
 func (j *journal) eachFile(
 	s *JournalState, a JournalAction, t *JournalState, yield func(JournalAction, JournalState),
 ) {
-	var changed uint8
-	for k := range s.SuperblockCache {
-		if s.SuperblockCache[k] != s.SuperblockDisk[k] {
-			changed |= 1 << k
-		}
-	}
+	changed := scaffold.Where[uint8](len(s.SuperblockCache), func(k int) bool {
+		return s.SuperblockCache[k] != s.SuperblockDisk[k]
+	})
 	for files := uint8(0); files < 4; files++ {
 		if files&^changed != 0 {
 			continue

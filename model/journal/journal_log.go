@@ -116,23 +116,15 @@ func (l JournalLog) fits(whole JournalLog, unknown uint8) bool {
 	if l.head() > whole.head() {
 		return false
 	}
-	for o := uint8(1); o <= l.head(); o++ {
+	return scaffold.ForAllIn(1, l.head(), func(o uint8) bool {
 		a, b := l.at(o), whole.at(o)
-		if a != b && a != unknown && b != unknown {
-			return false
-		}
-	}
-	return true
+		return a == b || a == unknown || b == unknown
+	})
 }
 
 // holds reports whether some header of the log is the given one.
 func (l JournalLog) holds(header uint8) bool {
-	for o := uint8(1); o <= l.head(); o++ {
-		if l.at(o) == header {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(1, l.head(), func(o uint8) bool { return l.at(o) == header })
 }
 
 // JournalEntries is a set of entries; bit l is the entry of log l.

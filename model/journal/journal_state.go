@@ -79,12 +79,7 @@ func (r *JournalRecords) bodies() JournalEntries {
 
 // hasState is JournalDisk!HasState.
 func (r *JournalRecords) hasState() bool {
-	for i := range r.Count {
-		if r.All[i].Kind == JournalStateRecord {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(r.Count, func(i uint8) bool { return r.All[i].Kind == JournalStateRecord })
 }
 
 // JournalBatch is a batch of the WAL. Its zero value is JournalDisk!NoBatch.

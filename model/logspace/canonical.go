@@ -2,7 +2,6 @@ package logspace
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -39,7 +38,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	})
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]
 
 func (a Asks) canonical() string {
 	var all []string

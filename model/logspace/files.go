@@ -1,5 +1,7 @@
 package logspace
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // fits is LogSpace!Fits: a record finds room, if so many files may be taken.
 func (m *machine) fits(f *Files, limit int) bool {
 	return f.last().count() < m.Room || int(f.Count) < limit
@@ -65,13 +67,10 @@ func (m *machine) needs(s *State, g uint8) (needs Asks) {
 
 // goes is LogSpace!Goes: nothing keeps the oldest file.
 func (m *machine) goes(s *State) bool {
-	for g := uint8(1); int(g) <= m.Groups; g++ {
+	return s.Files.Count > 1 && scaffold.ForAllIn(1, uint8(m.Groups), func(g uint8) bool {
 		needs := m.needs(s, g)
-		if needs.Checkpoint || needs.State && !m.bugs.Has(ReleasedBeforeStateRecord) {
-			return false
-		}
-	}
-	return s.Files.Count > 1
+		return !needs.Checkpoint && (!needs.State || m.bugs.Has(ReleasedBeforeStateRecord))
+	})
 }
 
 // drop lets the oldest file go.

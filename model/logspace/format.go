@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people. A record is its group and op,
@@ -14,14 +15,10 @@ func (m *machine) format(s *State) []string {
 	for g := 1; g <= m.Groups; g++ {
 		lines = append(lines, fmt.Sprintf("g%d = %s", g, s.Group[g].format()))
 	}
-	var files []string
-	for _, f := range s.Files.Each[:s.Files.Count] {
-		files = append(files, "<"+lists.Join(f[:f.count()], " ", Record.String)+">")
-	}
-	line := "files = " + strings.Join(files, " ")
-	if s.Moved {
-		line += " moved"
-	}
+	files := lists.Map(s.Files.Each[:s.Files.Count], func(f File) string {
+		return "<" + lists.Join(f[:f.count()], " ", Record.String) + ">"
+	})
+	line := "files = " + strings.Join(files, " ") + scaffold.Words(s.Moved, "moved")
 	if s.Booting {
 		lines = append(lines, "booting = TRUE")
 	}
@@ -43,19 +40,6 @@ func (x *Standing) format() string {
 	if x.Running > 0 {
 		text += fmt.Sprintf(" running=%d", x.Running)
 	}
-	for _, flag := range []struct {
-		is   bool
-		name string
-	}{
-		{x.Waits, "waits"},
-		{x.Owes, "owes"},
-		{x.Gone, "gone"},
-		{x.Asked.Checkpoint, "asked for a checkpoint"},
-		{x.Asked.State, "asked for its state"},
-	} {
-		if flag.is {
-			text += " " + flag.name
-		}
-	}
-	return text
+	return text + scaffold.Words(x.Waits, "waits", x.Owes, "owes", x.Gone, "gone",
+		x.Asked.Checkpoint, "asked for a checkpoint", x.Asked.State, "asked for its state")
 }

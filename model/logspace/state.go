@@ -1,6 +1,10 @@
 package logspace
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Record is an op of a group, or a state record, which has no op. Groups are from 1 on: the zero
 // record is none.
@@ -35,12 +39,9 @@ func (f *Files) last() *File { return &f.Each[f.Count-1] }
 
 // has is LogSpace!Has, of the files from a place on, the oldest being 0.
 func (f *Files) has(from int, x Record) bool {
-	for i := from; i < int(f.Count); i++ {
-		if slices.Contains(f.Each[i][:], x) {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(from, int(f.Count)-1, func(i int) bool {
+		return slices.Contains(f.Each[i][:], x)
+	})
 }
 
 // Asks are what the log asks a group for.
@@ -79,22 +80,13 @@ func (m *machine) appendKey(dst []byte, s *State) []byte {
 	for g := 1; g <= m.Groups; g++ {
 		x := &s.Group[g]
 		dst = append(dst, x.Head, x.Stored, x.Commit, x.Base, x.Running, x.Released,
-			bits(x.Waits, x.Owes, x.Gone, x.Asked.Checkpoint, x.Asked.State))
+			scaffold.Flags(x.Waits, x.Owes, x.Gone, x.Asked.Checkpoint, x.Asked.State))
 	}
-	dst = append(dst, bits(s.Moved, s.Booting), s.Fails, s.Boots, s.Files.Count)
+	dst = append(dst, scaffold.Flags(s.Moved, s.Booting), s.Fails, s.Boots, s.Files.Count)
 	for _, f := range s.Files.Each[:s.Files.Count] {
 		for _, x := range f[:m.Room] {
-			dst = append(dst, x.Group<<5|x.Op<<1|bits(x.IsState))
+			dst = append(dst, x.Group<<5|x.Op<<1|scaffold.Flags(x.IsState))
 		}
 	}
 	return dst
-}
-
-func bits(flags ...bool) (all uint8) {
-	for i, flag := range flags {
-		if flag {
-			all |= 1 << i
-		}
-	}
-	return all
 }

@@ -190,12 +190,9 @@ func (r Rules) Decide(votes []Vote, held func(op, view uint8) bool) Decision {
 // HasQuorum reports whether the votes decide anything: a view change quorum of trusted
 // ones, or those of all replicas. MergeVote!HasQuorum.
 func (r Rules) HasQuorum(votes []Vote) bool {
-	trusted := 0
-	for i := range votes {
-		if votes[i].Trusted || r.bug.UntrustedCounts {
-			trusted++
-		}
-	}
+	trusted := scaffold.Count(len(votes), func(i int) bool {
+		return votes[i].Trusted || r.bug.UntrustedCounts
+	})
 	return trusted >= r.Quorums.ViewChange || len(votes) == r.Replicas
 }
 

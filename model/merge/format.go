@@ -5,7 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // format returns the state as lines "name = value" for people.
@@ -19,10 +21,7 @@ func (m *machine) format(s *State) []string {
 		if s.hasStarted(v) {
 			log = fmt.Sprintf("%s started with %d", s.ViewLog[v].format(), s.StartHead[v])
 		}
-		var votes []string
-		for i := range s.Votes[v].Count {
-			votes = append(votes, s.Votes[v].Votes[i].format())
-		}
+		votes := lists.Map(s.Votes[v].Votes[:s.Votes[v].Count], func(x Vote) string { return x.format() })
 		lines = append(lines, fmt.Sprintf("view %d = %s votes {%s}", v, log, strings.Join(votes, ", ")))
 	}
 	return append(lines,
@@ -34,12 +33,8 @@ func (m *machine) format(s *State) []string {
 }
 
 func (x *Replica) format() string {
-	doubt := ""
-	if !x.Trusted {
-		doubt = " untrusted"
-	}
 	text := fmt.Sprintf("%s view=%d log_view=%d %s adopted=%d commit=%d%s", x.Status, x.View,
-		x.LogView, x.Log.format(), x.Adopted, x.Commit, doubt)
+		x.LogView, x.Log.format(), x.Adopted, x.Commit, scaffold.Words(!x.Trusted, "untrusted"))
 	if x.Parked {
 		text += fmt.Sprintf(" repairing %s commit=%d of %s",
 			x.Merged.Log.format(), x.Merged.Commit, x.Merged.Voters)
@@ -61,10 +56,6 @@ func (l *Log) format() string {
 }
 
 func (v *Vote) format() string {
-	doubt := ""
-	if !v.Trusted {
-		doubt = " untrusted"
-	}
 	return fmt.Sprintf("r%d log_view=%d %s commit=%d%s", v.Replica, v.LogView, v.Log.format(),
-		v.Commit, doubt)
+		v.Commit, scaffold.Words(!v.Trusted, "untrusted"))
 }

@@ -37,12 +37,9 @@ func (m *machine) goals() []explore.Goal[State] {
 		return s.Started > 1 && m.all(s, func(x *Replica) bool { return x.Status == Recovering })
 	})
 	add(m.MaxRot > 0, "ParkedOverRot", m.anyParked(func(x *Replica) bool {
-		for op := uint8(1); op <= x.Merged.Log.Length; op++ {
-			if x.mergedBody(op) == Faulty {
-				return true
-			}
-		}
-		return false
+		return scaffold.ExistsIn(1, x.Merged.Log.Length, func(op uint8) bool {
+			return x.mergedBody(op) == Faulty
+		})
 	}))
 	add(m.Gaps && m.MaxRot > 0, "DetachedPrepare", func(s *State) bool {
 		return !m.all(s, func(x *Replica) bool { return !slices.Contains(x.Log.Bodies[:], Detached) })
@@ -60,34 +57,24 @@ func (m *machine) goals() []explore.Goal[State] {
 
 // all reports whether each replica is one.
 func (m *machine) all(s *State, is func(x *Replica) bool) bool {
-	for r := range m.N {
-		if !is(&s.Replicas[r]) {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(m.N, func(r int) bool { return is(&s.Replicas[r]) })
 }
 
 // anyParked returns the goal that some parked primary is one.
 func (m *machine) anyParked(is func(x *Replica) bool) func(s *State) bool {
 	return func(s *State) bool {
-		for p := range m.N {
-			if x := &s.Replicas[p]; x.Parked && is(x) {
-				return true
-			}
-		}
-		return false
+		return scaffold.Exists(m.N, func(p int) bool {
+			x := &s.Replicas[p]
+			return x.Parked && is(x)
+		})
 	}
 }
 
 // lacksBody reports whether a parked primary lacks a body of its merged log.
 func (m *machine) lacksBody(x *Replica) bool {
-	for op := uint8(1); op <= x.Merged.Log.Length; op++ {
-		if x.mergedBody(op) != Stored {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(1, x.Merged.Log.Length, func(op uint8) bool {
+		return x.mergedBody(op) != Stored
+	})
 }
 
 // anyBody reports whether a replica in normal status has such a body.
@@ -101,40 +88,29 @@ func (m *machine) anyBody(s *State, b Body) bool {
 // commit has counted, has a trusted log since, and has the op in its log in a later view:
 // where it would nack, if it took the body for one that never came.
 func (m *machine) comesBackFromBelow(s *State) bool {
-	for r := range m.N {
+	return scaffold.Exists(m.N, func(r int) bool {
 		x := &s.Replicas[r]
 		counted := s.PrepareOKs[r][0]&s.Committed[0] != 0
-		if x.Status == Normal && x.Trusted && x.LogView > 0 && counted &&
-			x.Log.Length > 0 && x.Log.Bodies[0] == Doubtful {
-			return true
-		}
-	}
-	return false
+		return x.Status == Normal && x.Trusted && x.LogView > 0 && counted &&
+			x.Log.Length > 0 && x.Log.Bodies[0] == Doubtful
+	})
 }
 
 // anyUntrusted reports whether a vote of an untrusted log waits for its primary.
 func (m *machine) anyUntrusted(s *State) bool {
-	for v := range m.MaxView + 1 {
-		for i := range s.Votes[v].Count {
-			if !s.Votes[v].Votes[i].Trusted {
-				return true
-			}
-		}
-	}
-	return false
+	return scaffold.Exists(m.MaxView+1, func(v int) bool {
+		return scaffold.Exists(s.Votes[v].Count, func(i uint8) bool {
+			return !s.Votes[v].Votes[i].Trusted
+		})
+	})
 }
 
 // opDropped reports whether a view has started without an op that someone acknowledged
 // before.
 func (m *machine) opDropped(s *State) bool {
-	for v := uint8(1); int(v) <= m.MaxView; v++ {
-		for r := range m.N {
-			if s.hasStarted(v) && s.ViewLog[v].Length == 0 && s.PrepareOKs[r][0]&pairBit(0, 0) != 0 {
-				return true
-			}
-		}
-	}
-	return false
+	acknowledged := func(r int) bool { return s.PrepareOKs[r][0]&pairBit(0, 0) != 0 }
+	empty := func(v uint8) bool { return s.hasStarted(v) && s.ViewLog[v].Length == 0 }
+	return scaffold.ExistsIn(1, uint8(m.MaxView), empty) && scaffold.Exists(m.N, acknowledged)
 }
 
 // blocked reports whether all votes were sent to a primary whom they leave blocked.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -90,11 +91,7 @@ func (m *machine) oneCommit(s *State) error {
 // nackTrue is Merge!NackTrue: no commit counted the acknowledgement of a replica whose
 // vote would nack the op.
 func (m *machine) nackTrue(s *State) error {
-	committed := false
-	for _, set := range s.Committed {
-		committed = committed || set != 0
-	}
-	if !committed {
+	if slices.Max(s.Committed[:]) == 0 {
 		return nil
 	}
 	for r := range uint8(m.N) {
@@ -210,19 +207,16 @@ func (m *machine) bodyTrue(s *State) error {
 
 // logMatching is Merge!LogMatching: an entry determines what lies below it.
 func (m *machine) logMatching(s *State) error {
-	var logs [ReplicasMax + viewsMax]*Log
-	n := 0
+	logs := make([]*Log, 0, ReplicasMax+viewsMax)
 	for r := range m.N {
-		logs[n] = &s.Replicas[r].Log
-		n++
+		logs = append(logs, &s.Replicas[r].Log)
 	}
 	for v := range uint8(m.MaxView + 1) {
 		if s.hasStarted(v) {
-			logs[n] = &s.ViewLog[v]
-			n++
+			logs = append(logs, &s.ViewLog[v])
 		}
 	}
-	for i, a := range logs[:n] {
+	for i, a := range logs {
 		for _, b := range logs[:i] {
 			same := true
 			for op := int(min(a.Length, b.Length)) - 1; op >= 0; op-- {
@@ -254,16 +248,14 @@ func (m *machine) eachSet(votes []Vote, visit func(votes []Vote)) {
 
 // knownKept is Merge!KnownKept: no merge drops what its votes know to be committed.
 func (m *machine) knownKept(s *State) error {
-	var votes [ReplicasMax]Vote
-	n := 0
+	votes := make([]Vote, 0, ReplicasMax)
 	for r := range uint8(m.N) {
 		if s.Replicas[r].Status != Wiped {
-			votes[n] = m.voteOf(s, r)
-			n++
+			votes = append(votes, m.voteOf(s, r))
 		}
 	}
 	var err error
-	m.eachSet(votes[:n], func(votes []Vote) {
+	m.eachSet(votes, func(votes []Vote) {
 		if err != nil || !m.rules.HasQuorum(votes) {
 			return
 		}
@@ -296,10 +288,9 @@ func (m *machine) quorumDecides(s *State) error {
 			err = fmt.Errorf("ops %v: %w", d.Open.Ops(), errUndecided)
 		}
 		for op := uint8(1); op <= d.Kept; op++ {
-			proved := false
-			for i := range votes {
-				proved = proved || m.rules.WhatVoteSays(&votes[i], op, d.Headers[op-1]).Proves
-			}
+			proved := scaffold.Exists(len(votes), func(i int) bool {
+				return m.rules.WhatVoteSays(&votes[i], op, d.Headers[op-1]).Proves
+			})
 			if !proved {
 				err = fmt.Errorf("op %d: %w", op, errUndecided)
 			}

@@ -94,12 +94,9 @@ func (m *machine) isBackup(s *State, r uint8) bool {
 
 // canFetch reports whether a replica other than r holds the entry: Merge!CanFetch.
 func (m *machine) canFetch(s *State, r, op, view uint8) bool {
-	for other := range uint8(m.N) {
-		if other != r && s.Replicas[other].Log.holds(op, view) {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(uint8(m.N), func(other uint8) bool {
+		return other != r && s.Replicas[other].Log.holds(op, view)
+	})
 }
 
 // acknowledge adds r's acknowledgement of an entry in view w.

@@ -1,5 +1,7 @@
 package merge
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // clientRequest is Merge!ClientRequest.
 func (m *machine) clientRequest(s *State, p uint8, yield yielder) {
 	x := &s.Replicas[p]
@@ -50,12 +52,7 @@ func (m *machine) primaryCommit(s *State, p uint8, yield yielder) {
 
 // mayCommit reports whether a commit in view w counts a replication quorum for an entry.
 func (m *machine) mayCommit(s *State, op, v, w uint8) bool {
-	count := 0
-	for r := range uint8(m.N) {
-		if m.counts(s, r, op, v, w) {
-			count++
-		}
-	}
+	count := scaffold.Count(uint8(m.N), func(r uint8) bool { return m.counts(s, r, op, v, w) })
 	return count >= m.rules.Quorums.Replication
 }
 

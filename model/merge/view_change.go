@@ -1,6 +1,10 @@
 package merge
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // voteOf is Merge!VoteOf.
 func (m *machine) voteOf(s *State, r uint8) Vote {
@@ -94,13 +98,10 @@ func (m *machine) sendDoViewChange(s *State, v uint8, yield yielder) {
 }
 
 func (m *machine) mayVote(s *State, set ReplicaSet, v uint8) bool {
-	for r := range uint8(m.N) {
+	return scaffold.ForAll(uint8(m.N), func(r uint8) bool {
 		x := &s.Replicas[r]
-		if set.has(r) && (x.View >= v || x.Status == Wiped && !m.bug.WipedVotes) {
-			return false
-		}
-	}
-	return true
+		return !set.has(r) || x.View < v && (x.Status != Wiped || m.bug.WipedVotes)
+	})
 }
 
 // eachChoice visits each set of votes for view v with one vote of each voter, p's among
@@ -192,14 +193,11 @@ func (m *machine) mergeVotes(s *State, p uint8, yield yielder) {
 // fetchesOther reports whether a look-up by op alone finds the body of another entry:
 // Merge!Fetched.
 func (m *machine) fetchesOther(s *State, p, op, view uint8) bool {
-	for r := range m.N {
+	return scaffold.Exists(m.N, func(r int) bool {
 		l := &s.Replicas[r].Log
-		if m.bug.PresentByOp && r != int(p) && op <= l.Length &&
-			l.Headers[op-1] != view && l.Bodies[op-1] == Stored {
-			return true
-		}
-	}
-	return false
+		return m.bug.PresentByOp && r != int(p) && op <= l.Length &&
+			l.Headers[op-1] != view && l.Bodies[op-1] == Stored
+	})
 }
 
 // repairMerged is Merge!RepairMerged, for each op of the merged log.
@@ -330,12 +328,9 @@ func (m *machine) mayAdopt(s *State, r, v uint8) bool {
 	if x.Status == Recovering || m.bug.WipedAnyView {
 		return true
 	}
-	within := 0
-	for other := range m.N {
-		if other != int(r) && s.Replicas[other].View <= v {
-			within++
-		}
-	}
+	within := scaffold.Count(m.N, func(other int) bool {
+		return other != int(r) && s.Replicas[other].View <= v
+	})
 	return within > m.N-m.rules.Quorums.ViewChange
 }
 

@@ -2,8 +2,8 @@ package paper
 
 import (
 	"math/bits"
-	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -58,7 +58,7 @@ func (a Action) String() string {
 	return scaffold.Label(a.Name(), replica, number(a.Arg))
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]
 
 // actions returns every action with all its parameters: Paper!Next.
 func actions(c Config) []Action {
@@ -88,10 +88,8 @@ type ActionCall scaffold.ActionCall
 
 // ActionCalls returns every action that the module can take under c.
 func ActionCalls(c Config) []ActionCall {
-	var calls []ActionCall
-	for _, a := range actions(c) {
+	return lists.Map(actions(c), func(a Action) ActionCall {
 		operator := a.Name() + "_" + number(a.Replica) + "_" + number(a.Arg)
-		calls = append(calls, ActionCall{Operator: operator, Call: a.String(), Label: a.String()})
-	}
-	return calls
+		return ActionCall{Operator: operator, Call: a.String(), Label: a.String()}
+	})
 }

@@ -19,12 +19,9 @@ func (c Config) goals() []explore.Goal[PartitionState] {
 	}
 	for _, g := range c.Policies {
 		ofGroup := func(s *PartitionState, set PrepareSet) bool {
-			for p := uint8(1); p <= s.Operations; p++ {
-				if set.has(p) && s.group(p) == g {
-					return true
-				}
-			}
-			return false
+			return scaffold.ExistsIn(1, s.Operations, func(p uint8) bool {
+				return set.has(p) && s.group(p) == g
+			})
 		}
 		when(true, "Acknowledged:"+g.String(), func(s *PartitionState) bool {
 			return ofGroup(s, c.acknowledged(s))
@@ -41,12 +38,7 @@ func (c Config) goals() []explore.Goal[PartitionState] {
 		})
 	}
 	when(true, "Torn", func(s *PartitionState) bool {
-		for r := range c.N {
-			if s.Log[r].torn() < s.Log[r].Len {
-				return true
-			}
-		}
-		return false
+		return scaffold.Exists(c.N, func(r int) bool { return s.Log[r].torn() < s.Log[r].Len })
 	})
 	when(c.N > 1 && c.MaxOp > 1 && len(c.Policies) > 1, "Interleaved", func(s *PartitionState) bool {
 		return c.acknowledged(s).has(1) && c.acknowledged(s).has(2) &&

@@ -3,6 +3,7 @@ package partitionlog
 import (
 	"math/bits"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -101,12 +102,7 @@ func (c Config) speak(s *PartitionState) {
 func (c Config) acknowledged(s *PartitionState) PrepareSet {
 	var quorum PrepareSet
 	for p := uint8(1); p <= s.Operations; p++ {
-		holders := 0
-		for _, set := range s.PrepareOKs[:c.N] {
-			if set.has(p) {
-				holders++
-			}
-		}
+		holders := lists.Count(s.PrepareOKs[:c.N], func(set PrepareSet) bool { return set.has(p) })
 		if holders >= c.quorumMajority() {
 			quorum |= 1 << p
 		}
@@ -249,13 +245,10 @@ func (c Config) wins(s *PartitionState, g Policy, voters ReplicaSet, w int) bool
 		return true
 	}
 	length := func(r int) uint8 { l := s.of(r, g); return l.Len }
-	for r := range c.N {
+	return scaffold.ForAll(c.N, func(r int) bool {
 		theirs, ours := s.LogView[r][g-1], s.LogView[w][g-1]
-		if voters.has(r) && (theirs > ours || theirs == ours && length(r) > length(w)) {
-			return false
-		}
-	}
-	return true
+		return !voters.has(r) || theirs < ours || theirs == ours && length(r) <= length(w)
+	})
 }
 
 // eachVote calls visit with every set of replicas and each of its members.

@@ -3,6 +3,7 @@ package planes
 import (
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -71,9 +72,6 @@ func (c Config) actions() (all []Action) {
 type ActionCall scaffold.ActionCall
 
 // ActionCalls returns every action that the module can take under c.
-func ActionCalls(c Config) (calls []ActionCall) {
-	for _, a := range c.actions() {
-		calls = append(calls, scaffold.Call(a.String()))
-	}
-	return calls
+func ActionCalls(c Config) []ActionCall {
+	return lists.Map(c.actions(), func(a Action) ActionCall { return scaffold.Call(a.String()) })
 }

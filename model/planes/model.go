@@ -3,6 +3,7 @@ package planes
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -37,11 +38,9 @@ func Model(c Config) explore.Model[State, Action] {
 			{Name: "PurgeComesFirst", Check: purgeComesFirst},
 		},
 		Sometimes: m.goals(),
-		Format: func(s State) (lines []string) {
-			for _, v := range m.variables(&s) {
-				lines = append(lines, v.Name+" = "+v.Value)
-			}
-			return lines
+		Format: func(s State) []string {
+			line := func(v scaffold.Field) string { return v.Name + " = " + v.Value }
+			return lists.Map(m.variables(&s), line)
 		},
 	}
 }

@@ -2,7 +2,6 @@ package reads
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -60,7 +59,6 @@ func (a Action) Name() string { return a.Kind.String() }
 
 // arguments returns the parameters.
 func (a Action) arguments() []string {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
 	switch a.Kind {
 	case ClientRequest, ReceivePrepare, PrimaryCommit, WalkExecute, BecomePrimary,
 		ReceiveRead, ReadLocally, Tick:

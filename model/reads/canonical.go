@@ -39,7 +39,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	})
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]
 
 func (l Log) canonical() string { return scaffold.Function(1, l.Views[:l.Len], number) }
 

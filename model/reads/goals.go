@@ -25,12 +25,9 @@ func (m *machine) goals() []explore.Goal[State] {
 	}))
 	add(true, "GivenUp", anyRead(func(_ *State, x *Read) bool { return x.Label == GivenUp }))
 	add(true, "ConfirmedByAVoter", anyRead(func(s *State, x *Read) bool {
-		for r := range m.N { // It has left the view since.
-			if x.Confirmed&(1<<r) != 0 && s.View[r] > x.View {
-				return true
-			}
-		}
-		return false
+		return scaffold.Exists(m.N, func(r int) bool { // It has left the view since.
+			return x.Confirmed&(1<<r) != 0 && s.View[r] > x.View
+		})
 	}))
 	add(m.MaxRead > 1, "ReadAfterReadInANewView", anyRead(func(_ *State, x *Read) bool {
 		return x.Label == Waiting && x.View > 0 && x.Seen > 0
@@ -50,11 +47,6 @@ func (m *machine) goals() []explore.Goal[State] {
 // anyRead returns the goal that some read satisfies is.
 func anyRead(is func(s *State, x *Read) bool) func(s *State) bool {
 	return func(s *State) bool {
-		for i := range int(s.ReadCount) {
-			if is(s, &s.Reads[i]) {
-				return true
-			}
-		}
-		return false
+		return scaffold.Exists(int(s.ReadCount), func(i int) bool { return is(s, &s.Reads[i]) })
 	}
 }

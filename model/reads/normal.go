@@ -1,5 +1,7 @@
 package reads
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // The log, as package vsr has it in full: each step is a guard and its successor.
 
 // clientRequest is Reads!ClientRequest: the primary prepares a request.
@@ -35,12 +37,7 @@ func (m *machine) receivePrepare(s *State, r int, yield func(Action, State)) {
 
 // held is Reads!Held: a replication quorum has acknowledged the op.
 func (m *machine) held(s *State, p int, op uint8) bool {
-	by := 0
-	for r := range m.N {
-		if r == p || s.PrepareOKs[s.View[p]][r] >= op {
-			by++
-		}
-	}
+	by := scaffold.Count(m.N, func(r int) bool { return r == p || s.PrepareOKs[s.View[p]][r] >= op })
 	return by >= m.replication()
 }
 
@@ -53,12 +50,9 @@ func (m *machine) canCommit(s *State, p int) bool {
 	if !m.bugs.Has(CommitOwnViewFirst) {
 		return true
 	}
-	for op := next; op <= s.Log[p].Len; op++ {
-		if s.Log[p].Views[op-1] == s.View[p] && m.held(s, p, op) {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(next, s.Log[p].Len, func(op uint8) bool {
+		return s.Log[p].Views[op-1] == s.View[p] && m.held(s, p, op)
+	})
 }
 
 // primaryCommit is Reads!PrimaryCommit: the next op is committed.

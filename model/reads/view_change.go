@@ -1,5 +1,7 @@
 package reads
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // leased is Reads!Leased, what the mutant lease_by_clock believes.
 func (m *machine) leased(s *State, r int) bool {
 	return m.bugs.Has(LeaseByClock) && s.View[r] == 0 && s.Clock[r] == 0
@@ -30,12 +32,7 @@ func (m *machine) becomePrimary(s *State, p int, yield func(Action, State)) {
 	if s.Status[p] != ViewChange || m.primary(v) != p {
 		return
 	}
-	var voters uint8
-	for r := range m.N {
-		if s.Votes[v][r].Sent {
-			voters |= 1 << r
-		}
-	}
+	voters := scaffold.Where[uint8](m.N, func(r int) bool { return s.Votes[v][r].Sent })
 	for set := uint8(1); set < 1<<m.N; set++ {
 		if set&^voters != 0 || set&(1<<p) == 0 || count(set) != m.viewChange() {
 			continue

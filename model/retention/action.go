@@ -3,6 +3,7 @@ package retention
 import (
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -78,10 +79,7 @@ func (a Action) call() ActionCall {
 // A configuration that Validate refuses is the caller's bug and panics.
 func ActionCalls(c Config) []ActionCall {
 	m := newMachine(c)
-	var calls []ActionCall
-	for _, x := range m.ops {
-		calls = append(calls, Action{Kind: CommitOp, Op: x}.call())
-	}
+	calls := lists.Map(m.ops, func(x Op) ActionCall { return Action{Kind: CommitOp, Op: x}.call() })
 	for r := range m.N {
 		calls = append(calls, Action{Kind: Execute, Replica: uint8(r)}.call())
 	}

@@ -2,7 +2,6 @@ package retention
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
@@ -33,7 +32,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 	})
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]
 
 func (m *machine) canonicalCheckpoint(c *Checkpoint) string {
 	return fmt.Sprintf(`["filed":%d,"machine":%s,"op":%d]`,
@@ -52,12 +51,8 @@ func (m *machine) canonicalMachine(p *Machine) string {
 
 // each visits the ops and offsets of a set of bits, in order.
 func each(set uint64, visit func(op, offset uint8)) {
-	for op := uint8(1); op <= OpMax; op++ {
-		for offset := range uint8(8) {
-			if set&bit(op, offset) != 0 {
-				visit(op, offset)
-			}
-		}
+	for _, n := range scaffold.Members(set) {
+		visit(uint8(n/8+1), uint8(n%8))
 	}
 }
 

@@ -16,10 +16,9 @@ func (m *machine) format(s *State) []string {
 		lines = append(lines, fmt.Sprintf("r%d = op=%d %s", r, s.CommitMin[r],
 			m.formatMachine(&s.Machine[r])))
 	}
-	var files []string
-	for _, f := range s.Files[:s.FileCount] {
-		files = append(files, fmt.Sprintf("%d..%d", f.First, f.Next-1))
-	}
+	files := lists.Map(s.Files[:s.FileCount], func(f File) string {
+		return fmt.Sprintf("%d..%d", f.First, f.Next-1)
+	})
 	lines = append(lines, fmt.Sprintf("files = <%s> filed=%d", strings.Join(files, " "), s.Filed))
 	if s.Pending.Op > 0 {
 		lines = append(lines, fmt.Sprintf("pending = op=%d", s.Pending.Op))
@@ -53,10 +52,9 @@ func (x Op) String() string {
 }
 
 func (m *machine) formatMachine(p *Machine) string {
-	var segments []string
-	for _, x := range p.Segments[:p.Count] {
-		segments = append(segments, fmt.Sprintf("%d..%d@%d", x.First, x.Next-1, x.Stamp))
-	}
+	segments := lists.Map(p.Segments[:p.Count], func(x Segment) string {
+		return fmt.Sprintf("%d..%d@%d", x.First, x.Next-1, x.Stamp)
+	})
 	text := fmt.Sprintf("start=%d next=%d <%s>", p.Start, p.Next, strings.Join(segments, " "))
 	if m.Consumers > 0 {
 		text += fmt.Sprintf(" stored=%v", p.Stored[:m.Consumers])

@@ -1,15 +1,11 @@
 package retention
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
-
-// errFound ends a visit.
-var errFound = errors.New("found")
 
 // goals are situations that a search must meet: without them the invariants would hold
 // for nothing. Those that the bounds do not allow are left out.
@@ -20,13 +16,9 @@ func (m *machine) goals() []explore.Goal[State] {
 	var goals scaffold.Goals[State]
 	add := goals.Add
 	drops := func(k Kind) func(s *State) bool {
-		return func(s *State) bool {
-			return s.eachDropped(func(op, _ uint8, _ bool) error {
-				if s.Log[op-1].Kind == k {
-					return errFound
-				}
-				return nil
-			}) != nil
+		return func(s *State) (found bool) {
+			each(s.Dropped[0]|s.Dropped[1], func(op, _ uint8) { found = found || s.Log[op-1].Kind == k })
+			return found
 		}
 	}
 	retains := slices.Contains(m.Kinds, Retain) && m.Age+m.Size > 0

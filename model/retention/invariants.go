@@ -2,7 +2,9 @@ package retention
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -72,10 +74,9 @@ func (m *machine) droppedAsAsked(s *State) error {
 		case Truncate:
 			asked = offset < x.Number
 		case Purge:
-			asked = true
-			for _, before := range s.Log[:op-1] {
-				asked = asked && (before.Kind != Purge || before.Number < x.Number)
-			}
+			asked = !slices.ContainsFunc(s.Log[:op-1], func(before Op) bool {
+				return before.Kind == Purge && before.Number >= x.Number
+			})
 		case Retain:
 			behind := int(s.sends(op)) - int(offset)
 			asked = m.Age > 0 && int(op)-int(s.sentAt(offset)) >= m.Age ||
@@ -154,12 +155,7 @@ func filesAsCounted(s *State) error {
 	if s.Filed != p.Next {
 		return nil
 	}
-	var kept []File
-	for _, f := range s.Files[:s.FileCount] {
-		if f.Next > p.Start {
-			kept = append(kept, f)
-		}
-	}
+	kept := lists.Filter(s.Files[:s.FileCount], func(f File) bool { return f.Next > p.Start })
 	same := len(kept) == int(p.Count)
 	for i, f := range kept {
 		same = same && f == (File{p.Segments[i].First, p.Segments[i].Next})

@@ -1,6 +1,11 @@
 package retention
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Kind is what an op does.
 type Kind uint8
@@ -20,18 +25,13 @@ const (
 	Advance
 )
 
-var kindNames = [...]string{
+var kindNames = scaffold.Names[Kind]{
 	Send: "send", Retain: "retain", Truncate: "truncate", Purge: "purge", Store: "store",
 	Advance: "advance",
 }
 
 // String is the kind as the module writes it.
-func (k Kind) String() string {
-	if k < Send || k > Advance {
-		return fmt.Sprintf("Kind(%d)", uint8(k))
-	}
-	return kindNames[k]
-}
+func (k Kind) String() string { return kindNames.Of(k) }
 
 // ParseKind reads what [Kind.String] writes, of the kinds that a cfg may list.
 func ParseKind(name string) (Kind, error) {
@@ -147,12 +147,9 @@ func (s *State) sentAt(offset uint8) uint8 {
 
 // inFiles reports whether the message of an offset is in a file.
 func (s *State) inFiles(offset uint8) bool {
-	for _, f := range s.Files[:s.FileCount] {
-		if f.First <= offset && offset < f.Next {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Files[:s.FileCount], func(f File) bool {
+		return f.First <= offset && offset < f.Next
+	})
 }
 
 // inMemory reports whether replica r has the message of an offset in memory.

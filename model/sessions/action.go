@@ -67,7 +67,7 @@ func (a Action) Name() string { return a.Kind.String() }
 
 // arguments returns the parameters, as expressions of the module without spaces.
 func (a Action) arguments() []string {
-	number := func(n uint8) string { return strconv.Itoa(int(n)) }
+	number := scaffold.Number[uint8]
 	switch a.Kind {
 	case CommitMessage:
 		return []string{a.Message.String()}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -46,10 +47,8 @@ func (m *machine) confirmed(s *State) []string {
 func (m *machine) refused(s *State) []string {
 	var all []string
 	for c := range m.Clients {
-		for p := 1; p <= m.MaxRequest; p++ {
-			if s.Refused[c]&(1<<p) != 0 {
-				all = append(all, fmt.Sprintf("[1:%d,2:%d]", c+1, p))
-			}
+		for _, p := range scaffold.Members(s.Refused[c]) {
+			all = append(all, fmt.Sprintf("[1:%d,2:%d]", c+1, p))
 		}
 	}
 	return all
@@ -58,25 +57,19 @@ func (m *machine) refused(s *State) []string {
 func (m *machine) ended(s *State) []string {
 	var all []string
 	for i := range m.MaxOp {
-		for bit := range ClientsMax * OpMax * whyMax {
-			if s.Ended[i]&(1<<bit) != 0 {
-				e := endingAt(bit)
-				all = append(all, fmt.Sprintf(`[1:%d,2:%d,3:%d,4:"%s"]`,
-					e.Client, e.Session, i+1, e.Why))
-			}
+		for _, e := range lists.Map(scaffold.Members(s.Ended[i]), endingAt) {
+			all = append(all, fmt.Sprintf(`[1:%d,2:%d,3:%d,4:"%s"]`, e.Client, e.Session, i+1, e.Why))
 		}
 	}
 	return all
 }
 
 func (m *machine) sent(s *State) []string {
-	var all []string
-	for i, text := range m.texts {
-		if s.Sent.has(uint8(i)) {
-			all = append(all, text)
-		}
-	}
-	return all
+	return lists.Map(m.sentIDs(s), func(i int) string { return m.texts[i] })
+}
+
+func (m *machine) sentIDs(s *State) []int {
+	return lists.Filter(lists.Span(0, len(m.all)-1), func(i int) bool { return s.Sent.has(uint8(i)) })
 }
 
 func (x *Client) canonical() string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -35,13 +36,7 @@ func (m *machine) format(s *State) []string {
 }
 
 func (m *machine) sentMessages(s *State) []string {
-	var all []string
-	for i, message := range m.all {
-		if s.Sent.has(uint8(i)) {
-			all = append(all, message.String())
-		}
-	}
-	return all
+	return lists.Map(m.sentIDs(s), func(i int) string { return m.all[i].String() })
 }
 
 func formatTable(t *Table) string {

@@ -1,6 +1,8 @@
 package sessions
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -14,15 +16,12 @@ func (m *machine) goals() []explore.Goal[State] {
 	var goals scaffold.Goals[State]
 	add := goals.Add
 	add(true, "PositiveAnswerTaken", func(s *State) bool { return s.Confirmed[0] != 0 })
-	add(m.Ring < m.MaxRequest && m.MaxOp > 2, "ReplyFellOutOfTheRing", func(s *State) bool {
-		return m.anyRow(s, func(w *Row) bool { return w.Watermark > w.ReplyCount })
-	})
-	add(m.MaxRegister > 1, "SessionRebound", func(s *State) bool {
-		return m.anyRow(s, func(w *Row) bool { return w.Session > w.Born })
-	})
-	add(m.MaxRegister > 1 && m.MaxOp > 2, "ReplayedAfterRebind", func(s *State) bool {
-		return m.anyRow(s, func(w *Row) bool { return w.BoundWatermark > 0 })
-	})
+	add(m.Ring < m.MaxRequest && m.MaxOp > 2, "ReplyFellOutOfTheRing",
+		m.anyRow(func(w *Row) bool { return w.Watermark > w.ReplyCount }))
+	add(m.MaxRegister > 1, "SessionRebound",
+		m.anyRow(func(w *Row) bool { return w.Session > w.Born }))
+	add(m.MaxRegister > 1 && m.MaxOp > 2, "ReplayedAfterRebind",
+		m.anyRow(func(w *Row) bool { return w.BoundWatermark > 0 }))
 	add(m.MaxRegister > 1 && m.Shape == Numbered, "RefusedForEver", func(s *State) bool {
 		return s.Refused[0] != 0
 	})
@@ -47,44 +46,34 @@ func (m *machine) goals() []explore.Goal[State] {
 		return m.executions(s, 1, 0) != 0
 	})
 	add(m.Intruders, "IdTaken", func(s *State) bool { return s.Client[0].Phase == Taken })
-	add(m.Intruders, "IntruderHasARow", func(s *State) bool {
-		return m.anyRow(s, func(w *Row) bool { return w.Owner == otherUser })
-	})
+	add(m.Intruders, "IntruderHasARow",
+		m.anyRow(func(w *Row) bool { return w.Owner == otherUser }))
 	add(m.MaxCapacity > m.Capacity, "TableGrown", func(s *State) bool {
 		return int(s.Table[0].Slots) > m.Capacity
 	})
 	twoSlots := m.Capacity > 1 && m.MaxOp > 2 || m.MaxCapacity > 1 && m.MaxOp > 3
 	add(m.MaxCapacity > 0 && twoSlots && m.Clients > 1, "EvictedByResize", func(s *State) bool {
-		for i := range int(s.LogLength) {
-			if m.at(s, i+1).Kind == ResizeKind && s.Ended[i] != 0 {
-				return true
-			}
-		}
-		return false
+		return scaffold.Exists(int(s.LogLength), func(i int) bool {
+			return m.at(s, i+1).Kind == ResizeKind && s.Ended[i] != 0
+		})
 	})
 	return goals
 }
 
-// anyRow reports whether a row of some replica is one.
-func (m *machine) anyRow(s *State, is func(w *Row) bool) bool {
-	for r := range m.N {
-		for i := range s.Table[r].Rows {
-			if w := &s.Table[r].Rows[i]; w.Client != 0 && is(w) {
-				return true
-			}
-		}
+// anyRow returns the goal that some replica has a matching row.
+func (m *machine) anyRow(is func(w *Row) bool) func(s *State) bool {
+	return func(s *State) bool {
+		return scaffold.Exists(m.N, func(r int) bool {
+			used := func(w Row) bool { return w.Client != 0 && is(&w) }
+			return slices.ContainsFunc(s.Table[r].Rows[:], used)
+		})
 	}
-	return false
 }
 
 // anyEnding reports whether some session ended for that reason.
 func (m *machine) anyEnding(s *State, why Why) bool {
-	for _, set := range s.Ended {
-		for bit := range ClientsMax * OpMax * whyMax {
-			if set&(1<<bit) != 0 && endingAt(bit).Why == why {
-				return true
-			}
-		}
-	}
-	return false
+	is := func(bit int) bool { return endingAt(bit).Why == why }
+	return scaffold.Exists(len(s.Ended), func(i int) bool {
+		return slices.ContainsFunc(scaffold.Members(s.Ended[i]), is)
+	})
 }

@@ -84,14 +84,9 @@ func (m *machine) numberedHasNoGap(s *State) error {
 
 // executions returns the ops at which that payload of the client executed.
 func (m *machine) executions(s *State, client, payload uint8) uint8 {
-	var ops uint8
-	for rest := s.Executed; rest != 0; rest &= rest - 1 {
-		op := bits.TrailingZeros8(rest)
-		if a := m.at(s, op); a.Client == client && a.Payload == payload {
-			ops |= 1 << op
-		}
-	}
-	return ops
+	return scaffold.Where[uint8](8, func(op int) bool {
+		return s.Executed>>op&1 != 0 && m.at(s, op).Client == client && m.at(s, op).Payload == payload
+	})
 }
 
 // positiveExecuted is Sessions!PositiveExecuted: a positive answer names the op that

@@ -1,5 +1,10 @@
 package sessions
 
+import (
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
 // Answer is what a replica says to a message: a record of Sessions!AnswerFrom. Fields that its
 // kind has no use for are zero.
 type Answer struct {
@@ -46,13 +51,7 @@ func (o Observer) Executed(s *State, op uint8) bool { return s.Executed&(1<<op) 
 // Endings returns the sessions that executing the op ended at some replica, in the order of
 // clients.
 func (o Observer) Endings(s *State, op uint8) []Ending {
-	var all []Ending
-	for bit := range ClientsMax * OpMax * whyMax {
-		if s.Ended[op-1]&(1<<bit) != 0 {
-			all = append(all, endingAt(bit))
-		}
-	}
-	return all
+	return lists.Map(scaffold.Members(s.Ended[op-1]), endingAt)
 }
 
 // Answer returns what replica r says to a message: Sessions!Answer.

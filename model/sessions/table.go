@@ -1,6 +1,11 @@
 package sessions
 
-import "math/bits"
+import (
+	"cmp"
+	"math/bits"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Reply is a reply in a row's ring: what executed, in which session and at which op.
 type Reply struct{ Session, Number, Payload, Op uint8 }
@@ -178,9 +183,7 @@ func (m *machine) executeRegister(t *Table, op uint8, msg *Message, victim int) 
 		return effect{ended: ended}
 	}
 	slot := t.free()
-	if slot == 0 {
-		slot = victim
-	}
+	slot = cmp.Or(slot, victim)
 	w := &t.Rows[slot-1]
 	var done effect
 	if w.Client != 0 {
@@ -246,12 +249,7 @@ func executeResize(t *Table, msg *Message) effect {
 	old := *t
 	*t = Table{Slots: msg.Capacity}
 	kept := func(w *Row) bool {
-		newer := 0
-		for i := range old.Rows {
-			if old.Rows[i].Newest > w.Newest {
-				newer++
-			}
-		}
+		newer := lists.Count(old.Rows[:], func(other Row) bool { return other.Newest > w.Newest })
 		return newer < int(msg.Capacity)
 	}
 	for i := range old.Rows {

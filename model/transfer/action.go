@@ -88,11 +88,7 @@ var actionKinds = [...]struct {
 
 // ActionKinds returns all actions.
 func ActionKinds() []ActionKind {
-	var all []ActionKind
-	for k := ClientRequest; k <= CorruptSegment; k++ {
-		all = append(all, k)
-	}
-	return all
+	return lists.Span(ClientRequest, CorruptSegment)
 }
 
 // String returns the action's name in the module.
@@ -117,13 +113,9 @@ func (s ReplicaSet) has(r int) bool { return s>>r&1 != 0 }
 
 // quorumsOf returns the sets of so many of n replicas: Transfer!Quorums.
 func quorumsOf(n, size int) []ReplicaSet {
-	var all []ReplicaSet
-	for set := range ReplicaSet(1 << n) {
-		if bits.OnesCount8(uint8(set)) == size {
-			all = append(all, set)
-		}
-	}
-	return all
+	return lists.Filter(lists.Span(0, ReplicaSet(1<<n-1)), func(set ReplicaSet) bool {
+		return bits.OnesCount8(uint8(set)) == size
+	})
 }
 
 // Action is one labelled step: an action with its parameters. A parameter that an

@@ -2,8 +2,8 @@ package transfer
 
 import (
 	"fmt"
-	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -46,7 +46,7 @@ func (m *machine) perReplica(s *State, value func(x *Replica) string) string {
 }
 
 func (m *machine) canonicalSnapshots(s *State) string {
-	return canonical.Function(0, m.N*int(1+b2i(m.Segments)), func(k int) string {
+	return canonical.Function(0, m.N*int(1+scaffold.Flags(m.Segments)), func(k int) string {
 		if k < m.N {
 			return m.texts[s.Replicas[k].Snapshot]
 		}
@@ -55,12 +55,8 @@ func (m *machine) canonicalSnapshots(s *State) string {
 }
 
 func (m *machine) canonicalBodies(x *Replica) string {
-	var all []string
-	rest := x.Bodies
-	for e, ok := rest.pop(); ok; e, ok = rest.pop() {
-		all = append(all, m.texts[e])
-	}
-	return canonical.Set(all)
+	text := func(e int) string { return m.texts[e] }
+	return canonical.Set(lists.Map(scaffold.Members(x.Bodies), text))
 }
 
 func (m *machine) canonicalOKs(x *Replica) string {
@@ -86,4 +82,4 @@ func (m *machine) canonicalTransfer(x *Replica) string {
 		chunks, t.Sender, t.Stage, m.texts[t.Target])
 }
 
-func number(n uint8) string { return strconv.Itoa(int(n)) }
+var number = scaffold.Number[uint8]

@@ -1,6 +1,9 @@
 package transfer
 
-import "github.com/viewstamp/viewstamp/model/explore"
+import (
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/explore"
+)
 
 // Drive is the model one step at a time, for those who compare another system with it: what a
 // single replica may do in surroundings that they know.
@@ -49,13 +52,9 @@ func (d *Drive) Steps(s *State, kind ActionKind, replica int) []State {
 
 // Invariants are those that look at the state as it is: all but Admission and NoStall.
 func (d *Drive) Invariants() []explore.Property[State] {
-	var all []explore.Property[State]
-	for _, p := range d.machine.invariants() {
-		if p.Name != "Admission" && p.Name != "NoStall" {
-			all = append(all, p)
-		}
-	}
-	return all
+	return lists.Filter(d.machine.invariants(), func(p explore.Property[State]) bool {
+		return p.Name != "Admission" && p.Name != "NoStall"
+	})
 }
 
 // Add puts an entry into a set.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -31,15 +32,11 @@ func (m *machine) format(s *State) []string {
 }
 
 func (m *machine) formatReplica(x *Replica) string {
-	var bodies, oks []string
-	for rest := x.Bodies; rest != 0; {
-		e, _ := rest.pop()
-		bodies = append(bodies, m.text(e))
-	}
-	for r, rest := range x.PrepareOKs {
-		for rest != 0 {
-			e, _ := rest.pop()
-			oks = append(oks, fmt.Sprintf("r%d:%s", r, m.text(e)))
+	bodies := lists.Map(scaffold.Members(x.Bodies), func(e int) string { return m.text(Entry(e)) })
+	var oks []string
+	for r, set := range x.PrepareOKs {
+		for _, e := range scaffold.Members(set) {
+			oks = append(oks, fmt.Sprintf("r%d:%s", r, m.text(Entry(e))))
 		}
 	}
 	text := fmt.Sprintf("%s view=%d log_view=%d headers=[%s] bodies={%s} executed=%s "+
@@ -63,9 +60,6 @@ func (m *machine) formatReplica(x *Replica) string {
 }
 
 func (m *machine) formatLog(l *Log) string {
-	var all []string
-	for op := 1; op <= int(l.Length); op++ {
-		all = append(all, m.text(l.at(op)))
-	}
-	return strings.Join(all, " ")
+	text := func(op int) string { return m.text(l.at(op)) }
+	return lists.Join(lists.Span(1, int(l.Length)), " ", text)
 }

@@ -11,12 +11,7 @@ func (m *machine) goals() []explore.Goal[State] {
 	var goals scaffold.Goals[State]
 	add := func(allowed bool, name string, reached func(s *State, r int) bool) {
 		goals.Add(allowed, name, func(s *State) bool {
-			for r := range m.N {
-				if reached(s, r) {
-					return true
-				}
-			}
-			return false
+			return scaffold.Exists(m.N, func(r int) bool { return reached(s, r) })
 		})
 	}
 	views, transfers := m.MaxView > 0, m.MaxRequest > 0 && m.MaxCheckpoint > 1

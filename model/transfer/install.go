@@ -1,5 +1,7 @@
 package transfer
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // released is Transfer!Released: what is left of a log above checkpoint e, whose own
 // header stays.
 func (m *machine) released(log Log, e Entry) Log {
@@ -58,12 +60,10 @@ func (m *machine) acceptable(x *Replica, e Entry) bool {
 
 // needsReleased reports whether x lacks a body that y has released.
 func (m *machine) needsReleased(x, y *Replica) bool {
-	for op := m.commitMin(x) + 1; op <= min(int(x.Headers.Length), int(y.Base)); op++ {
-		if !x.Bodies.has(x.Headers.at(op)) {
-			return true
-		}
-	}
-	return false
+	last := min(int(x.Headers.Length), int(y.Base))
+	return scaffold.ExistsIn(m.commitMin(x)+1, last, func(op int) bool {
+		return !x.Bodies.has(x.Headers.at(op))
+	})
 }
 
 // startTransfer is Transfer!StartTransfer: a peer has released an op that r needs.

@@ -56,12 +56,9 @@ func (m *machine) noRewind(s *State) error {
 func (m *machine) ackedDurable(s *State) error {
 	for op := 1; op <= int(m.length[s.Committed]); op++ {
 		e := m.cut[s.Committed][op]
-		var holders ReplicaSet
-		for r := range m.N {
-			if m.holds(&s.Replicas[r], op, e) {
-				holders |= 1 << r
-			}
-		}
+		holders := scaffold.Where[ReplicaSet](m.N, func(r int) bool {
+			return m.holds(&s.Replicas[r], op, e)
+		})
 		if bits.OnesCount8(uint8(holders)) < m.replicationQuorum() {
 			return fmt.Errorf("op %d was committed as %s, only replicas %s hold it",
 				op, m.text(e), holders)
@@ -192,12 +189,10 @@ func (m *machine) followed(s *State, p int) bool {
 	if !m.isPrimary(s, p) {
 		return false
 	}
-	count := 0
-	for r := range m.N {
-		if x := &s.Replicas[r]; x.Status == Normal && x.View == s.Replicas[p].View {
-			count++
-		}
-	}
+	count := scaffold.Count(m.N, func(r int) bool {
+		x := &s.Replicas[r]
+		return x.Status == Normal && x.View == s.Replicas[p].View
+	})
 	return count >= m.replicationQuorum()
 }
 
@@ -207,18 +202,15 @@ func (m *machine) caughtUp(s *State, p int) bool {
 	if int(primary.Barrier) > m.commitMin(primary) {
 		return false
 	}
-	for r := range m.N {
+	return scaffold.ForAll(m.N, func(r int) bool {
 		x := &s.Replicas[r]
 		if !x.live() || x.View > primary.View {
-			continue
+			return true
 		}
-		if x.Status != Normal || x.View != primary.View || x.Transfer.Stage != stageNone ||
-			x.Headers.tip() != primary.Headers.tip() || m.lacking(x, x.Snapshot) != 0 ||
-			m.commitMin(x) != int(primary.Headers.Length) {
-			return false
-		}
-	}
-	return true
+		return x.Status == Normal && x.View == primary.View && x.Transfer.Stage == stageNone &&
+			x.Headers.tip() == primary.Headers.tip() && m.lacking(x, x.Snapshot) == 0 &&
+			m.commitMin(x) == int(primary.Headers.Length)
+	})
 }
 
 // starting is Transfer!Starting.
@@ -226,10 +218,8 @@ func (m *machine) starting(s *State, p int) bool {
 	if !m.isMerged(s, p) {
 		return false
 	}
-	for r := range m.N {
-		if x := &s.Replicas[r]; !x.live() || x.View > s.Replicas[p].View {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(m.N, func(r int) bool {
+		x := &s.Replicas[r]
+		return x.live() && x.View <= s.Replicas[p].View
+	})
 }

@@ -1,5 +1,7 @@
 package transfer
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // repairs is Transfer!Repairs: a backup repairs, and an elect that has merged.
 func (m *machine) repairs(s *State, r int) bool { return m.isBackup(s, r) || m.isMerged(s, r) }
 
@@ -30,14 +32,11 @@ func (m *machine) repairHeader(s *State, yield func(Action, State)) {
 // headerServed reports whether a peer of r has that very header at op, in its log or
 // with a body: it may have a hole there and still the body.
 func (m *machine) headerServed(s *State, r, op int, e Entry) bool {
-	for from := range m.N {
+	return scaffold.Exists(m.N, func(from int) bool {
 		y := &s.Replicas[from]
-		if from != r && y.live() &&
-			(y.Bodies.has(e) || op > int(y.Base) && y.Headers.at(op) == e) {
-			return true
-		}
-	}
-	return false
+		return from != r && y.live() &&
+			(y.Bodies.has(e) || op > int(y.Base) && y.Headers.at(op) == e)
+	})
 }
 
 // asks is Transfer!Asks: the ops whose bodies r asks for, the lowest missing ones.

@@ -3,6 +3,8 @@ package transfer
 import (
 	"fmt"
 	"math/bits"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // upTo is the set of the segments of ops 1 to n, as in [Replica.Segments].
@@ -82,10 +84,7 @@ func (m *machine) segmentsHeld(s *State) error {
 
 // allObtainable is Transfer!AllObtainable.
 func (m *machine) allObtainable(s *State) bool {
-	for r := range m.N {
-		if m.lacking(&s.Replicas[r], s.Replicas[r].Snapshot)&^m.obtainable(s) != 0 {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(m.N, func(r int) bool {
+		return m.lacking(&s.Replicas[r], s.Replicas[r].Snapshot)&^m.obtainable(s) == 0
+	})
 }

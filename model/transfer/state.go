@@ -152,11 +152,12 @@ func (m *machine) appendKey(dst []byte, s *State) []byte {
 	if m.LateStartViews {
 		for v := range m.MaxView + 1 {
 			w := &s.StartViews[v]
-			dst = append(dst, w.CommitMax<<1|b2i(w.Sent), w.Headers.Length)
+			dst = append(dst, w.CommitMax<<1|scaffold.Flags(w.Sent), w.Headers.Length)
 			dst = appendEntries(dst, w.Headers.Entries[:w.Headers.Length])
 		}
 	}
-	dst = append(dst, s.Requests, s.Crashes<<4|s.Checkpoints, byte(s.Committed), b2i(s.Rewound))
+	dst = append(dst, s.Requests, s.Crashes<<4|s.Checkpoints, byte(s.Committed),
+		scaffold.Flags(s.Rewound))
 	return appendEntries(dst, s.ViewLogs[:m.MaxView+1])
 }
 
@@ -165,11 +166,4 @@ func appendEntries(dst []byte, entries []Entry) []byte {
 		dst = append(dst, byte(e))
 	}
 	return dst
-}
-
-func b2i(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
 }

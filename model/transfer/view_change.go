@@ -1,5 +1,11 @@
 package transfer
 
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
 // startViewChange is Transfer!StartViewChange: r leaves its view. A transfer ends with
 // it, unless it is installing.
 func (m *machine) startViewChange(s *State, yield func(Action, State)) {
@@ -45,13 +51,10 @@ func (m *machine) mergeVotes(s *State, yield func(Action, State)) {
 }
 
 func (m *machine) allVote(s *State, quorum ReplicaSet, view uint8) bool {
-	for r := range m.N {
+	return scaffold.ForAll(m.N, func(r int) bool {
 		x := &s.Replicas[r]
-		if quorum.has(r) && (x.Status != ViewChange || x.View != view) {
-			return false
-		}
-	}
-	return true
+		return !quorum.has(r) || x.Status == ViewChange && x.View == view
+	})
 }
 
 // merged is what the votes of a quorum make up.
@@ -80,9 +83,7 @@ func (m *machine) merge(s *State, quorum ReplicaSet) merged {
 	dropped := false
 	for op := 1; op <= v.length; op++ {
 		e := best.at(op)
-		if e == 0 {
-			e = m.cut[best.tip()][op]
-		}
+		e = cmp.Or(e, m.cut[best.tip()][op])
 		v.log[op-1] = e
 		proved := false
 		for r := range m.N {
@@ -116,14 +117,11 @@ func (m *machine) bestLog(s *State, quorum ReplicaSet) *Log {
 
 // allDisown reports whether all of the quorum disown an op; a hole disowns nothing.
 func (m *machine) allDisown(s *State, quorum ReplicaSet, op int) bool {
-	for r := range m.N {
+	return scaffold.ForAll(m.N, func(r int) bool {
 		x := &s.Replicas[r]
 		hole := op <= int(x.Headers.Length) && x.Headers.at(op) == 0
-		if quorum.has(r) && hole && !m.bug.HoleDisowns {
-			return false
-		}
-	}
-	return true
+		return !quorum.has(r) || !hole || m.bug.HoleDisowns
+	})
 }
 
 // takeMerged makes the kept ops the log of p.
@@ -182,10 +180,8 @@ func (m *machine) becomePrimary(s *State, yield func(Action, State)) {
 
 // whole reports whether a replica has all headers and bodies above its commit min.
 func (m *machine) whole(x *Replica) bool {
-	for op := m.commitMin(x) + 1; op <= int(x.Headers.Length); op++ {
-		if e := x.Headers.at(op); e == 0 || !x.Bodies.has(e) {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAllIn(m.commitMin(x)+1, int(x.Headers.Length), func(op int) bool {
+		e := x.Headers.at(op)
+		return e != 0 && x.Bodies.has(e)
+	})
 }

@@ -77,11 +77,7 @@ var actionKinds = [actionEnd]struct {
 
 // ActionKinds returns every kind in order. The caller owns the slice.
 func ActionKinds() []ActionKind {
-	kinds := make([]ActionKind, 0, actionEnd-1)
-	for k := ActionKind(1); k < actionEnd; k++ {
-		kinds = append(kinds, k)
-	}
-	return kinds
+	return lists.Span(1, actionEnd-1)
 }
 
 // String is the action's name in spec and traces.
@@ -198,11 +194,7 @@ func argumentsOf(c *Config, kind ActionKind) []int {
 		}
 		return lists.Map(sets, func(set ReplicaSet) int { return int(set) })
 	}
-	var arguments []int
-	for n := first; n <= last; n++ {
-		arguments = append(arguments, n)
-	}
-	return arguments
+	return lists.Span(first, last)
 }
 
 // ReplicaSet is a set of replicas: bit r is replica r.

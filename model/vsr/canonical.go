@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Canonical appends the canonical text of a state: all variables of the spec as one
@@ -198,12 +200,7 @@ func (w *canonicalWriter) merged(m *Merged) {
 }
 
 func (w *canonicalWriter) votes(m *viewMessages) {
-	var votes []*Vote
-	for _, vote := range m.votes {
-		if vote != nil {
-			votes = append(votes, vote)
-		}
-	}
+	votes := lists.Filter(m.votes[:], func(vote *Vote) bool { return vote != nil })
 	w.set(len(votes), func(i int) {
 		vote := votes[i]
 		w.logAndCommit(vote.Log, vote.Commit)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Op is the number of a log position. The first op is 1; 0 means none.
@@ -57,13 +59,8 @@ func ParseEntry(text string) (Entry, error) {
 
 // compare orders entries by op, then view, then request.
 func (e Entry) compare(other Entry) int {
-	if c := cmp.Compare(e.Op, other.Op); c != 0 {
-		return c
-	}
-	if c := cmp.Compare(e.View, other.View); c != 0 {
-		return c
-	}
-	return cmp.Compare(e.Request, other.Request)
+	return cmp.Or(cmp.Compare(e.Op, other.Op), cmp.Compare(e.View, other.View),
+		cmp.Compare(e.Request, other.Request))
 }
 
 // Log is a sequence of entries; the entry of op n is element n-1. A pipeline is one
@@ -114,12 +111,7 @@ func (l Log) above(n Op) Log {
 
 // in reports whether every entry of the log is in the set.
 func (l Log) in(set EntrySet) bool {
-	for _, e := range l {
-		if !set.Has(e) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(l, func(e Entry) bool { return !set.Has(e) })
 }
 
 // Equal reports whether two logs have the same entries.
@@ -183,13 +175,7 @@ func (s EntrySet) with(e Entry) EntrySet {
 
 // without returns the set without the entries of a log.
 func (s EntrySet) without(l Log) EntrySet {
-	var kept EntrySet
-	for _, e := range s {
-		if !slices.Contains(l, e) {
-			kept = append(kept, e)
-		}
-	}
-	return kept
+	return lists.Filter(s, func(e Entry) bool { return !slices.Contains(l, e) })
 }
 
 // upTo returns the entries at or below op n.

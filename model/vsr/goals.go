@@ -3,7 +3,9 @@ package vsr
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // situation is a goal, with the constants under which it can be reached.
@@ -75,13 +77,12 @@ func answersDiffer(c Config) bool {
 // goals are those of the clean protocol, whatever c.Bugs is.
 func Goals(c Config) []explore.Goal[State] {
 	c = c.Clean()
-	var goals []explore.Goal[State]
-	for _, kind := range LiveActions(c) {
-		goals = append(goals, explore.Goal[State]{
+	goals := lists.Map(LiveActions(c), func(kind ActionKind) explore.Goal[State] {
+		return explore.Goal[State]{
 			Name:    "take " + kind.String(),
 			Reached: func(s State) bool { return canStep(&c, &s, kind) },
-		})
-	}
+		}
+	})
 	for _, situation := range situations {
 		if situation.allowed(c) {
 			goals = append(goals, explore.Goal[State]{
@@ -147,47 +148,32 @@ func canStep(c *Config, s *State, kind ActionKind) bool {
 }
 
 func hollowAdopted(c *Config, s State) bool {
-	for r := range s.n {
-		if s.isBackup(r) && s.hasHole(c, r) {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(r int) bool { return s.isBackup(r) && s.hasHole(c, r) })
 }
 
 // hollowFilled: the very state in which a backup that adopted a hollow op gets its
 // body; the search takes that step.
 func hollowFilled(c *Config, s State) bool {
-	for r := range s.n {
-		for op := Op(1); s.isBackup(r) && op <= s.headers[r].Head(); op++ {
-			if repairPrepareGuard(c, &s, r, op, false).ok() {
-				return true
-			}
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(r int) bool {
+		fills := func(op Op) bool { return repairPrepareGuard(c, &s, r, op, false).ok() }
+		return s.isBackup(r) && scaffold.ExistsIn(1, s.headers[r].Head(), fills)
+	})
 }
 
 func repairsBeforeStart(c *Config, s State) bool {
-	for p := range s.n {
-		if s.merged[p] != nil && !becomePrimaryGuard(c, &s, p).ok() {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(p int) bool {
+		return s.merged[p] != nil && !becomePrimaryGuard(c, &s, p).ok()
+	})
 }
 
 // eachMerge visits the votes of each quorum that a new primary can merge.
 func eachMerge(c *Config, s *State, visit func(votes []*Vote) bool) bool {
-	for p := range s.n {
-		for _, quorum := range c.voterSets() {
-			if s.merged[p] == nil && mergeVotesGuard(c, s, p, quorum).ok() &&
-				visit(votesOf(s, s.view[p], quorum)) {
-				return true
-			}
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(p int) bool {
+		return slices.ContainsFunc(c.voterSets(), func(quorum ReplicaSet) bool {
+			return s.merged[p] == nil && mergeVotesGuard(c, s, p, quorum).ok() &&
+				visit(votesOf(s, s.view[p], quorum))
+		})
+	})
 }
 
 func mergeCutsOp(c *Config, s State) bool {
@@ -206,26 +192,20 @@ func logViewsCompete(c *Config, s State) bool {
 }
 
 func viewInheritsOp(_ *Config, s State) bool {
-	for _, m := range s.network {
-		for _, start := range m.startViews {
-			if start.Log.Head() > start.Commit {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.network, func(m *viewMessages) bool {
+		return slices.ContainsFunc(m.startViews, func(start StartView) bool {
+			return start.Log.Head() > start.Commit
+		})
+	})
 }
 
 // inheritedCommitted: a view started with an uncommitted op and has committed it.
 func inheritedCommitted(_ *Config, s State) bool {
-	for _, m := range s.network {
-		for _, start := range m.startViews {
-			if m.commit > start.Commit && m.commit <= start.Log.Head() {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.network, func(m *viewMessages) bool {
+		return slices.ContainsFunc(m.startViews, func(start StartView) bool {
+			return m.commit > start.Commit && m.commit <= start.Log.Head()
+		})
+	})
 }
 
 func acknowledgedAboveHole(c *Config, s State) bool {
@@ -241,23 +221,15 @@ func acknowledgedAboveHole(c *Config, s State) bool {
 }
 
 func twoEntries(_ *Config, s State) bool {
-	for r := range s.n {
-		for i := 1; i < len(s.bodies[r]); i++ {
-			if s.bodies[r][i-1].Op == s.bodies[r][i].Op {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.bodies[:s.n], func(set EntrySet) bool {
+		return scaffold.ExistsIn(1, len(set)-1, func(i int) bool { return set[i-1].Op == set[i].Op })
+	})
 }
 
 func lateCommit(_ *Config, s State) bool {
-	for r := range s.n {
-		if s.isBackup(r) && s.commitMax[r]+1 < s.messages(s.view[r]).commit {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(r int) bool {
+		return s.isBackup(r) && s.commitMax[r]+1 < s.messages(s.view[r]).commit
+	})
 }
 
 // crashedReplicaVotes: the primary of a view that sent a commit number has voted for a
@@ -278,28 +250,15 @@ func recoveredAndCaughtUp(_ *Config, s State) bool {
 	if s.restarts == 0 || s.acknowledged.Head() == 0 {
 		return false
 	}
-	for r := range s.n {
-		if s.status[r] != StatusNormal || s.commitMin[r] != s.acknowledged.Head() {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(s.n, func(r int) bool {
+		return s.status[r] == StatusNormal && s.commitMin[r] == s.acknowledged.Head()
+	})
 }
 
 func twoAnswers(_ *Config, s State) bool {
-	for r := range s.n {
-		if len(s.answers[r]) > 1 {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(r int) bool { return len(s.answers[r]) > 1 })
 }
 
 func starves(c *Config, s State) bool {
-	for p := range s.n {
-		if s.starved(c, p) {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(p int) bool { return s.starved(c, p) })
 }

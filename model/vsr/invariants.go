@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
 // InvariantNames lists the invariants in the order of VSR.tla.
@@ -157,12 +158,7 @@ func CommitAgree(_ *Config, s *State) error {
 // dvc_drops_hollow and longest_log break it.
 func AckedDurable(c *Config, s *State) error {
 	for _, e := range s.acknowledged {
-		var holders ReplicaSet
-		for r := range s.n {
-			if s.holds(r, e) {
-				holders |= 1 << r
-			}
-		}
+		holders := scaffold.Where[ReplicaSet](s.n, func(r int) bool { return s.holds(r, e) })
 		if holders.Len() < quorumsOf[c.N].Replication {
 			return fmt.Errorf("op %d: acknowledged %v is held by %v only", e.Op, e, holders)
 		}
@@ -253,12 +249,7 @@ func NoStall(c *Config, s *State) error {
 
 // quiet is VSR!Quiet: no replica has a fair step.
 func quiet(c *Config, s *State) bool {
-	for r := range s.n {
-		if fairStepEnabled(c, s, r) {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(s.n, func(r int) bool { return !fairStepEnabled(c, s, r) })
 }
 
 // lagging is what a quiet state must not leave undone. The zero value is nothing.
@@ -290,21 +281,15 @@ func (s *State) starved(c *Config, p int) bool {
 	if s.merged[p] == nil {
 		return false
 	}
-	for _, e := range s.merged[p].Log {
-		if !s.stored(c, p, e) && s.onlyCrashedHold(e) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.merged[p].Log, func(e Entry) bool {
+		return !s.stored(c, p, e) && s.onlyCrashedHold(e)
+	})
 }
 
 func (s *State) onlyCrashedHold(e Entry) bool {
-	for r := range s.n {
-		if s.bodies[r].Has(e) && s.status[r] != StatusRecovering {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAll(s.n, func(r int) bool {
+		return !s.bodies[r].Has(e) || s.status[r] == StatusRecovering
+	})
 }
 
 // entryText is what a log has at op, in words.

@@ -1,6 +1,10 @@
 package vsr
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // viewMessages is what was sent in one view and can still be acted on: the view's
 // share of the spec's prepares, prepare_oks, commits, start_view_changes,
@@ -53,12 +57,9 @@ func (s *State) editMessages(v View) *viewMessages {
 }
 
 func (m *viewMessages) empty() bool {
-	for r := range NMax {
-		if len(m.prepareOKs[r]) > 0 || m.votes[r] != nil {
-			return false
-		}
-	}
-	return m.commit == 0 && m.startViewChanges == 0 && len(m.prepares) == 0 &&
+	silent := func(r int) bool { return len(m.prepareOKs[r]) == 0 && m.votes[r] == nil }
+	return scaffold.ForAll(NMax, silent) &&
+		m.commit == 0 && m.startViewChanges == 0 && len(m.prepares) == 0 &&
 		len(m.startViews) == 0
 }
 

@@ -2,6 +2,7 @@ package vsr
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -215,10 +216,7 @@ func fairStepEnabled(c *Config, s *State, r int) bool {
 	if !firstMergeGuard(c, s, r).ok() {
 		return false
 	}
-	for _, quorum := range c.voterSets() {
-		if mergeVotesGuard(c, s, r, quorum).ok() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.voterSets(), func(quorum ReplicaSet) bool {
+		return mergeVotesGuard(c, s, r, quorum).ok()
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -264,9 +265,9 @@ func TestEveryChoiceIsAStep(t *testing.T) {
 	s.view = [NMax]View{1, 1, 1}
 	one, other := Log{{1, 0, 1}}, Log{{1, 1, 2}}
 	m := s.editMessages(1)
-	m.startViews = withMember(nil, StartView{Log: one}, StartView.compare)
-	m.startViews = withMember(m.startViews, StartView{Log: other}, StartView.compare)
-	m.startViews = withMember(m.startViews, StartView{Log: other}, StartView.compare)
+	m.startViews = lists.With(nil, StartView{Log: one}, StartView.compare)
+	m.startViews = lists.With(m.startViews, StartView{Log: other}, StartView.compare)
+	m.startViews = lists.With(m.startViews, StartView{Log: other}, StartView.compare)
 	var heads []string
 	Step(c, s, ActionReceiveStartView, 2, func(_ Action, next State) {
 		heads = append(heads, next.headers[2][0].String())

@@ -1,6 +1,10 @@
 package vsr
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
 
 // Normal operation: module Normal of the spec; VRR section 4.1; R1, R3, R8, R23.
 
@@ -155,13 +159,8 @@ func primaryCommitGuard(c *Config, s *State, p int) refusal {
 
 // preparedBy returns primary p and the backups that have acknowledged entry e in p's view.
 func preparedBy(s *State, p int, e Entry) ReplicaSet {
-	by := ReplicaSet(1) << p
-	for r, entries := range s.messages(s.view[p]).prepareOKs {
-		if entries.Has(e) {
-			by |= 1 << r
-		}
-	}
-	return by
+	oks := &s.messages(s.view[p]).prepareOKs
+	return scaffold.Where[ReplicaSet](len(oks), func(r int) bool { return r == p || oks[r].Has(e) })
 }
 
 // ReceiveCommit is ReceiveCommit(r, k): backup r receives commit number k of its view. The message

@@ -1,6 +1,10 @@
 package vsr
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Restarting from disk and rejoining a view: module Recovery of the spec; R1, R2,
 // R4, R11. VRR 4.3 recovers a replica without a disk; this protocol restarts from its
@@ -62,7 +66,7 @@ func AnswerProbe(c *Config, s *State, p, r int, yield Yield) {
 		return
 	}
 	t := *s
-	t.answers[r] = withMember(s.answers[r], answerOf(s, p), Answer.compare)
+	t.answers[r] = lists.With(s.answers[r], answerOf(s, p), Answer.compare)
 	yield(Action{Kind: ActionAnswerProbe, Replica: p, Arg: r}, t)
 }
 

@@ -1,5 +1,7 @@
 package vsr
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // Repair of bodies: module Repair of the spec; R6, R9, R10, R13.
 
 // wanted is the spec's Wanted: the entry whose body r needs at op. A backup takes it from its log,
@@ -91,10 +93,7 @@ func repairOrderGuard(c *Config, s *State, r int, op Op) refusal {
 
 // liveRepairEnabled reports whether the spec's LiveRepair(r) is enabled.
 func liveRepairEnabled(c *Config, s *State, r int) bool {
-	for op := Op(1); op <= s.wantedHead(r); op++ {
-		if repairPrepareGuard(c, s, r, op, true).ok() {
-			return true
-		}
-	}
-	return false
+	return scaffold.ExistsIn(1, s.wantedHead(r), func(op Op) bool {
+		return repairPrepareGuard(c, s, r, op, true).ok()
+	})
 }

@@ -1,5 +1,10 @@
 package vsr
 
+import (
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
 // Conformance follows recordings of any length. What all replicas have executed is history:
 // until one of them restarts, nobody can act on it, and a state without it takes the same
 // steps. This is no part of the spec.
@@ -66,12 +71,9 @@ func (s *State) settledIn(logs []Log, n Op) Op {
 // startViewUseful reports whether somebody can still adopt a StartView of view v: a backup
 // that changes to v, or is below it. One that recovers asks for an answer of its own (R4).
 func (s *State) startViewUseful(v View) bool {
-	for r := range s.n {
-		if s.view[r] < v || s.view[r] == v && s.status[r] == StatusViewChange {
-			return true
-		}
-	}
-	return false
+	return scaffold.Exists(s.n, func(r int) bool {
+		return s.view[r] < v || s.view[r] == v && s.status[r] == StatusViewChange
+	})
 }
 
 // WithoutFirst returns the state without its first n ops, the others renumbered from 1. n is
@@ -163,32 +165,18 @@ func (s *State) mapOps(
 
 // withoutEmpty drops the views without messages.
 func withoutEmpty(network []*viewMessages) []*viewMessages {
-	var kept []*viewMessages
-	for _, m := range network {
-		if !m.empty() {
-			kept = append(kept, m)
-		}
-	}
-	return kept
+	return lists.Filter(network, func(m *viewMessages) bool { return !m.empty() })
 }
 
 // lowered is the log without its first n entries, the others renumbered.
 func (l Log) lowered(n Op) Log { return l.above(n).lowerEach(n) }
 
 func (l Log) lowerEach(n Op) Log {
-	var out Log
-	for _, e := range l {
-		out = append(out, e.Lowered(n))
-	}
-	return out
+	return lists.Map(l, func(e Entry) Entry { return e.Lowered(n) })
 }
 
 func (l Log) raiseEach(n Op) Log {
-	var out Log
-	for _, e := range l {
-		out = append(out, e.Raised(n))
-	}
-	return out
+	return lists.Map(l, func(e Entry) Entry { return e.Raised(n) })
 }
 
 // Lowered is the entry with an op that is lower by n.

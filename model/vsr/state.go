@@ -2,7 +2,6 @@ package vsr
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
@@ -90,22 +89,10 @@ func (m StartView) compare(other StartView) int {
 }
 
 func (m Answer) compare(other Answer) int {
-	if c := cmp.Compare(m.View, other.View); c != 0 {
-		return c
-	}
-	if c := cmp.Compare(m.Commit, other.Commit); c != 0 {
+	if c := cmp.Or(cmp.Compare(m.View, other.View), cmp.Compare(m.Commit, other.Commit)); c != 0 {
 		return c
 	}
 	return m.Log.compare(other.Log)
-}
-
-// withMember returns a sorted set with a member added; the set itself is untouched.
-func withMember[M any](set []M, member M, compare func(a, b M) int) []M {
-	i, found := slices.BinarySearchFunc(set, member, compare)
-	if found {
-		return set
-	}
-	return slices.Insert(slices.Clip(set), i, member)
 }
 
 // Init is the one initial state of the spec.
@@ -253,11 +240,5 @@ func (s *State) hasHole(c *Config, r int) bool {
 
 // statusCount counts the replicas that are in view v with the given status.
 func (s *State) statusCount(status Status, v View) int {
-	count := 0
-	for r := range s.n {
-		if s.status[r] == status && s.view[r] == v {
-			count++
-		}
-	}
-	return count
+	return scaffold.Count(s.n, func(r int) bool { return s.status[r] == status && s.view[r] == v })
 }

@@ -1,5 +1,10 @@
 package vsr
 
+import (
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
 // View change: module ViewChange of the spec; VRR section 4.2; R1, R2, R7, R12, R13.
 
 // enterView is the spec's EnterView: r enters the change to view v and, unless silent, sends
@@ -169,13 +174,8 @@ func mergeAgainGuard(c *Config, s *State, p int, voters ReplicaSet) refusal {
 
 // votersOf returns the replicas that have voted for view v.
 func (s *State) votersOf(v View) ReplicaSet {
-	var voters ReplicaSet
-	for r, vote := range s.messages(v).votes {
-		if vote != nil {
-			voters |= 1 << r
-		}
-	}
-	return voters
+	m := s.messages(v)
+	return scaffold.Where[ReplicaSet](len(m.votes), func(r int) bool { return m.votes[r] != nil })
 }
 
 // heldForMerge returns the bodies that count as present in p's merge, whatever its vote reported:
@@ -236,7 +236,7 @@ func BecomePrimary(c *Config, s *State, p int, yield Yield) {
 	t.pipeline[p] = log.above(base)
 	t.commitMax[p] = known
 	m := t.editMessages(v)
-	m.startViews = withMember(m.startViews, StartView{Log: log, Commit: base},
+	m.startViews = lists.With(m.startViews, StartView{Log: log, Commit: base},
 		StartView.compare)
 	m.commit = known
 	t.collectGarbage()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -40,21 +41,16 @@ func (b Belief) Explain(e traces.Event) (Belief, *Mismatch) {
 
 // States are the model's states. The caller owns the slice.
 func (b Belief) States() []vsr.State {
-	var states []vsr.State
-	for _, x := range b.checker.now {
-		states = append(states, x.state)
-	}
-	return states
+	return lists.Map(b.checker.now, func(x explanation) vsr.State { return x.state })
 }
 
 // AppendKey appends an encoding of all that decides what the belief explains from here on.
 func (b Belief) AppendKey(dst []byte) []byte {
-	var keys []string
-	for _, x := range b.checker.now {
+	keys := lists.Map(b.checker.now, func(x explanation) string {
 		key := string(b.checker.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted,
 			x.bound.settled().entries)
-		keys = append(keys, key)
-	}
+		return key
+	})
 	slices.Sort(keys)
 	for _, key := range keys {
 		dst = append(dst, key...)

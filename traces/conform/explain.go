@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -284,14 +285,7 @@ func (c *checker) distinct(all []explanation) []explanation {
 	if len(all) < 2 {
 		return all
 	}
-	seen := map[string]bool{}
-	var kept []explanation
-	for _, x := range all {
-		key := string(c.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted)
-		if !seen[key] {
-			seen[key] = true
-			kept = append(kept, x)
-		}
-	}
-	return kept
+	return lists.Distinct(all, func(x explanation) string {
+		return string(c.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted)
+	})
 }

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -117,10 +118,7 @@ func (c *checker) back(done vsr.Op, log vsr.Log, ops *settledOps) {
 		x.state = x.state.On(log)
 		x.bound = x.bound.on(done, ops)
 		for r := range c.config.N {
-			var open []vsr.Entry
-			for _, e := range x.perhaps[r] {
-				open = append(open, e.Raised(done))
-			}
+			open := lists.Map(x.perhaps[r], func(e vsr.Entry) vsr.Entry { return e.Raised(done) })
 			x.perhaps[r] = open
 			if x.hole[r] > 0 {
 				x.hole[r] += done

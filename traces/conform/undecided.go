@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -104,9 +105,7 @@ func (c *checker) losesBody(e traces.Event) bool {
 // giveUp stops checking one group. The other groups are still checked.
 func (c *Checker) giveUp(g *checker, why string) {
 	g.abandoned, g.now = true, nil
-	if c.report.Undecided == "" {
-		c.report.Undecided = why
-	}
+	c.report.Undecided = cmp.Or(c.report.Undecided, why)
 }
 
 // namesOp reports whether an event gives the checksum of an op, which agreement is checked by.

@@ -3,6 +3,7 @@ package conform
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -62,12 +63,9 @@ func (c *checker) unseenWrites(x explanation, e traces.Event) []explanation {
 	}
 	x.state = x.state.WithBodies(e.Replica, bodies)
 	if log := x.state.Log(e.Replica); c.compact && uint64(log.Head()) > head {
-		var lost vsr.Log
-		for _, entry := range log[head:] {
-			if slices.Contains(e.After.Hollow, uint64(entry.Op)) {
-				lost = append(lost, entry)
-			}
-		}
+		lost := lists.Filter(log[head:], func(entry vsr.Entry) bool {
+			return slices.Contains(e.After.Hollow, uint64(entry.Op))
+		})
 		x.state = x.state.WithoutBodies(e.Replica, lost)
 	}
 	return []explanation{x}
@@ -90,14 +88,10 @@ func (c *checker) unseenAppend(x explanation, e traces.Event) *explanation {
 
 // storedUnseen returns the entries of the log whose body the model lacks and the event shows.
 func (x explanation) storedUnseen(e traces.Event) []vsr.Entry {
-	var bodies []vsr.Entry
 	held := x.state.Bodies(e.Replica)
-	for _, entry := range x.state.Log(e.Replica) {
-		if !held.Has(entry) && !slices.Contains(e.After.Hollow, uint64(entry.Op)) {
-			bodies = append(bodies, entry)
-		}
-	}
-	return bodies
+	return lists.Filter(x.state.Log(e.Replica), func(entry vsr.Entry) bool {
+		return !held.Has(entry) && !slices.Contains(e.After.Hollow, uint64(entry.Op))
+	})
 }
 
 // forgotten notes, at a restart, the bodies that a new primary was fetching for its merged log:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/merge"
 )
 
@@ -41,10 +42,7 @@ func Compare(c Case, decide Decider) string {
 				want.Headers[i])
 		}
 	}
-	var open []int
-	for _, op := range got.Open {
-		open = append(open, int(op))
-	}
+	open := lists.Map(got.Open, func(op wire.Op) int { return int(op) })
 	if !slices.Equal(open, want.Open.Ops()) {
 		return fmt.Sprintf("open ops %v: expected %v", open, want.Open.Ops())
 	}

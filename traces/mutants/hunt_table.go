@@ -63,10 +63,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 	b.WriteString(swarmHead)
 	fmt.Fprintf(&b, "%d mutants: %d found, %d not found by the seeds given, %d not hunted so far.\n\n",
 		len(Hunted(patches)), found, survived, open)
-	concerned := 0
-	for _, p := range Hunted(patches) {
-		concerned += min(1, len(p.Concerns()))
-	}
+	concerned := lists.Count(Hunted(patches), func(p Patch) bool { return len(p.Concerns()) > 0 })
 	fmt.Fprintf(&b, "%d of them concern liveness, storage or recovery; %d of these are open: not "+
 		"found within %d seeds.\n\n", concerned,
 		len(Open(patches, hunted)), swarmSeedsMax)

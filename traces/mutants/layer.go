@@ -46,11 +46,7 @@ func (l Layer) String() string {
 
 // Layers lists all of them.
 func Layers() []Layer {
-	var all []Layer
-	for l := range layerNames[1:] {
-		all = append(all, Layer(l+1))
-	}
-	return all
+	return lists.Span(1, Layer(len(layerNames)-1))
 }
 
 func parseLayer(name string) (Layer, error) {

@@ -1,11 +1,13 @@
 package refine
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // checkpointing is what a host has under way of checkpoints (R17, R21). A crash forgets it. It
@@ -170,11 +172,8 @@ func (n *member) rebases(w write) bool {
 
 // addSnapshot keeps a complete snapshot.
 func (d *disk) addSnapshot(id wire.PrepareID) {
-	at, found := slices.BinarySearchFunc(d.snapshots, id.Op,
-		func(x wire.PrepareID, op wire.Op) int { return int(x.Op) - int(op) })
-	if !found {
-		d.snapshots = slices.Insert(slices.Clone(d.snapshots), at, id)
-	}
+	byOp := func(a, b wire.PrepareID) int { return cmp.Compare(a.Op, b.Op) }
+	d.snapshots = lists.With(d.snapshots, id, byOp)
 }
 
 // pair makes the superblock name a snapshot, and drops older ones but for as many as are
@@ -183,12 +182,9 @@ func (d *disk) pair(id wire.PrepareID, retain int) {
 	if id.Op > d.pairing.Op {
 		d.pairing = id
 	}
-	older := 0
-	for _, snapshot := range d.snapshots {
-		if snapshot.Op < d.pairing.Op {
-			older++
-		}
-	}
+	older := lists.Count(d.snapshots, func(snapshot wire.PrepareID) bool {
+		return snapshot.Op < d.pairing.Op
+	})
 	d.snapshots = slices.Clone(d.snapshots[max(0, older-retain):])
 }
 

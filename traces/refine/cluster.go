@@ -131,10 +131,7 @@ func (n *next) settle() {
 		}
 		again = len(before) != len(n.network) || belief != n.belief
 	}
-	live := slices.DeleteFunc(slices.Clone(n.network), func(m *message) bool {
-		return n.dead(m)
-	})
-	n.network = live
+	n.network = slices.DeleteFunc(slices.Clone(n.network), n.dead)
 }
 
 // resend lets the timers of one replica run out that only send.

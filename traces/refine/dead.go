@@ -62,13 +62,10 @@ func (n *next) kept() bool {
 	if n.checkpoints < n.system.bounds.Checkpoints {
 		return false
 	}
-	for _, m := range n.members {
+	return !slices.ContainsFunc(n.members, func(m *member) bool {
 		c := &m.checkpointing
-		if !c.own.IsZero() || !c.target.IsZero() || !c.announced.IsZero() {
-			return false
-		}
-	}
-	return true
+		return !c.own.IsZero() || !c.target.IsZero() || !c.announced.IsZero()
+	})
 }
 
 // aboutCheckpoints reports whether a question is one that a replica asks as soon as it hears of a

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // disk is what a restart would find, in normal form: two disks that boot the same way now and
@@ -101,9 +102,7 @@ func (d disk) recovered() vsr.Recovered {
 	found := d.log()
 	found.Formatted, found.View = !d.booted, d.superblock.View
 	found.Doubtful, found.Untrusted, found.Wiped = d.doubtful, d.untrusted, d.wiped
-	for _, p := range d.bodies {
-		found.Stored = append(found.Stored, p.Header.ID())
-	}
+	found.Stored = lists.Map(d.bodies, func(p *wire.Prepare) wire.PrepareID { return p.Header.ID() })
 	return found
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // What is checked where disks are lost (R16), which neither VSR.tla nor Transfer.tla has: a
@@ -68,13 +69,10 @@ func (h *history) lost(c *cluster) string {
 	}
 	quorum := vsr.QuorumsOf(len(c.members)).Replication
 	for _, id := range h.committed {
-		holders := 0
-		for _, m := range c.members {
-			if slices.Contains(m.footing.Stored, id) && !slices.ContainsFunc(m.footing.Log,
-				func(other wire.PrepareID) bool { return other.Op == id.Op && other != id }) {
-				holders++
-			}
-		}
+		holders := lists.Count(c.members, func(m *member) bool {
+			return slices.Contains(m.footing.Stored, id) && !slices.ContainsFunc(m.footing.Log,
+				func(other wire.PrepareID) bool { return other.Op == id.Op && other != id })
+		})
 		if holders < quorum-c.wipes {
 			return fmt.Sprintf("AckedDurable: op %d is committed, %d replicas hold it after the loss of "+
 				"%d disks", id.Op, holders, c.wipes)

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/transfer"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -115,12 +116,7 @@ func (s *system) step(m *member, in stimulus) *outcome {
 	if s.transfer != nil && out.next.broken == "" {
 		out.mismatch = s.transfer.mismatch(m, out.next, in, out)
 	}
-	for i, e := range out.events {
-		if i > 0 {
-			out.did += "+"
-		}
-		out.did += e.Action
-	}
+	out.did = lists.Join(out.events, "+", func(e traces.Event) string { return e.Action })
 	return out
 }
 
@@ -263,12 +259,10 @@ func (s *system) input(n *member, in vsr.Input, out *outcome) {
 
 // read begins a read, unless an equal one is under way: its answer will do.
 func (n *member) read(wanted vsr.Read) {
-	for _, read := range n.reads {
-		if read.To == wanted.To && slices.Equal(read.IDs, wanted.IDs) {
-			return
-		}
+	same := func(r vsr.Read) bool { return r.To == wanted.To && slices.Equal(r.IDs, wanted.IDs) }
+	if !slices.ContainsFunc(n.reads, same) {
+		n.reads = append(n.reads, wanted)
 	}
-	n.reads = append(n.reads, wanted)
 }
 
 // note takes up the events of a step.
@@ -296,10 +290,7 @@ func (s *system) intern(n *member) *member {
 		key = w.appendKey(key)
 	}
 	for _, read := range n.reads {
-		key = append(key, byte(read.To), byte(len(read.IDs)))
-		for _, id := range read.IDs {
-			key = appendID(key, id)
-		}
+		key = appendIDs(append(key, byte(read.To)), read.IDs)
 	}
 	for _, id := range n.executes {
 		key = appendID(key, id)

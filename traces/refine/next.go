@@ -4,16 +4,14 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // repeats returns the expiries of timers that send again and look again.
 func repeats(b Bounds) []stimulus {
-	var all []stimulus
-	for _, timer := range []vsr.Timer{
-		vsr.TimerPrepare, vsr.TimerCommit, vsr.TimerViewChange, vsr.TimerProbe,
-	} {
-		all = append(all, stimulus{kind: kindExpire, timer: timer})
-	}
+	expire := func(t vsr.Timer) stimulus { return stimulus{kind: kindExpire, timer: t} }
+	timers := []vsr.Timer{vsr.TimerPrepare, vsr.TimerCommit, vsr.TimerViewChange, vsr.TimerProbe}
+	all := lists.Map(timers, expire)
 	for attempt := range b.Replicas - 1 { // each attempt asks another peer
 		all = append(all, stimulus{kind: kindExpire, timer: vsr.TimerRepair, arg: attempt})
 	}

@@ -151,12 +151,8 @@ var ofOthers = []string{
 // branches lists what the events of a core can tell of: refusals, classes of prepares and
 // reasons why the commit walk stops.
 func branches() []string {
-	names := refusals(vsr.Refusals()...)
-	names = append(names, classes()...)
-	for stop := vsr.StopCaughtUp; stop <= vsr.StopTransferring; stop++ {
-		names = append(names, "Stop "+stop.String())
-	}
-	return names
+	stops := stopReasons(lists.Span(vsr.StopCaughtUp, vsr.StopTransferring)...)
+	return slices.Concat(refusals(vsr.Refusals()...), classes(), stops)
 }
 
 // Supported returns why no core takes part in a search with these bounds, or nil.
@@ -236,12 +232,10 @@ func (s *system) model() explore.Model[*cluster, Action] {
 
 // format describes the replicas to people.
 func (c *cluster) format() []string {
-	var lines []string
-	for _, m := range c.members {
+	return lists.Map(c.members, func(m *member) string {
 		st := &m.state
-		lines = append(lines, fmt.Sprintf("r%d = %s view %d/%d head %d hollow %v commit %d/%d "+
+		return fmt.Sprintf("r%d = %s view %d/%d head %d hollow %v commit %d/%d "+
 			"boot %d", m.id, st.Status, st.View, st.LogView, st.OpHead, st.Hollow, st.CommitMin,
-			st.CommitMax, m.boots))
-	}
-	return lines
+			st.CommitMax, m.boots)
+	})
 }

@@ -1,6 +1,7 @@
 package refine
 
 import (
+	"cmp"
 	"fmt"
 	"math/bits"
 
@@ -297,10 +298,7 @@ func suffix(base wire.PrepareID, headers []wire.PrepareHeader) []wire.PrepareID 
 
 // adopt takes a StartView over.
 func (x *step) adopt(kind transfer.ActionKind) string {
-	message := x.in.message
-	if message == nil {
-		message = x.before.cause
-	}
+	message := cmp.Or(x.in.message, x.before.cause)
 	if message == nil {
 		return fmt.Sprintf("%s(%d) without a StartView", kind, x.r)
 	}

@@ -122,11 +122,7 @@ func excuses() []excuse {
 
 // classes are all classes of prepares.
 func classes() []string {
-	var names []string
-	for class := vsr.AdmitNext; class <= vsr.RefuseReleased; class++ {
-		names = append(names, admissions(class)...)
-	}
-	return names
+	return admissions(lists.Span(vsr.AdmitNext, vsr.RefuseReleased)...)
 }
 
 // others are the branches that a message of another replica takes.

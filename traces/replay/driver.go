@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -134,11 +135,5 @@ func (d *driver) tickUntil(
 
 // others lists the replicas but one.
 func (d *driver) others(r int) []int {
-	var out []int
-	for i := range d.cluster.Replicas() {
-		if i != r {
-			out = append(out, i)
-		}
-	}
-	return out
+	return lists.Filter(lists.Span(0, d.cluster.Replicas()-1), func(i int) bool { return i != r })
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
@@ -41,13 +42,7 @@ func (m *Machine) tear(a action, s *state, at place, before []byte) *Mismatch {
 
 // shown counts the files that have the update under way.
 func shown(s *state, files [2]model.JournalSuperblock) int {
-	n := 0
-	for _, f := range files {
-		if f == s.SuperblockNext {
-			n++
-		}
-	}
-	return n
+	return lists.Count(files[:], func(f model.JournalSuperblock) bool { return f == s.SuperblockNext })
 }
 
 // powerLoss ends the process and the kernel below it, and leaves of what was not synced what

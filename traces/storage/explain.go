@@ -115,19 +115,7 @@ func mixed(a action, t state) (more []state) {
 }
 
 func (x *explainer) distinct(all []state) []state {
-	return distinct(all, func(s state) string { return string(x.model.Key(nil, s)) })
-}
-
-// distinct returns the first state of each key, in order.
-func distinct[S any, K comparable](all []S, key func(S) K) (kept []S) {
-	seen := map[K]bool{}
-	for _, s := range all {
-		if k := key(s); !seen[k] {
-			seen[k] = true
-			kept = append(kept, s)
-		}
-	}
-	return kept
+	return lists.Distinct(all, func(s state) string { return string(x.model.Key(nil, s)) })
 }
 
 // explain returns the states after a line.
@@ -237,19 +225,23 @@ func (f LineFound) String() string { return Line{Do: DoBoot, Found: &f}.String()
 
 // foundIn is what a boot of the model found.
 func foundIn(t *state) LineFound {
-	f := LineFound{
-		View: int(t.View), LogView: int(t.LogView), LogLost: t.LogLost, InDoubt: t.InDoubt,
-		Headers: numbers(t.Headers.Views()), Bodies: [][]int{},
-	}
 	if t.Status == model.JournalRefused {
 		return LineFound{Refused: true}
 	}
+	return LineFound{
+		View: int(t.View), LogView: int(t.LogView), LogLost: t.LogLost, InDoubt: t.InDoubt,
+		Headers: numbers(t.Headers.Views()), Bodies: bodiesOf(t.BodiesWritten),
+	}
+}
+
+func bodiesOf(stored model.JournalEntries) [][]int {
+	bodies := [][]int{}
 	model.EachJournalLog(func(entry model.JournalLog) {
-		if t.BodiesWritten&(1<<entry) != 0 {
-			f.Bodies = append(f.Bodies, numbers(entry.Views()))
+		if stored&(1<<entry) != 0 {
+			bodies = append(bodies, numbers(entry.Views()))
 		}
 	})
-	return f
+	return bodies
 }
 
 // expected lists what a boot may find.

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -18,9 +19,7 @@ type Bound struct {
 // bound has what the code has.
 func bound(name string, c model.JournalConfig) Bound {
 	c.Twin, c.Misdirects, c.Mirror = true, true, true
-	if c.Policy == 0 {
-		c.Policy = model.Persisted
-	}
+	c.Policy = cmp.Or(c.Policy, model.Persisted)
 	return Bound{name, c}
 }
 

@@ -3,6 +3,7 @@ package storage
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
@@ -46,7 +47,7 @@ func (x *groupsExplainer) step(
 }
 
 func (x *groupsExplainer) distinct(all []groupsState) []groupsState {
-	return distinct(all, func(s groupsState) groupsState { return s })
+	return lists.Distinct(all, func(s groupsState) groupsState { return s })
 }
 
 // explain returns the states after a line.

@@ -1,6 +1,10 @@
 package storage
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 func (r *groupsRecorder) free() int { return r.g.config.Slots + r.base - r.written - 1 }
 
@@ -47,11 +51,8 @@ func (r *groupsRecorder) takes() bool {
 }
 
 // states are the state records of all groups.
-func (r *groupsRecorder) states() (all []GroupsLineRecord) {
-	for i := range r.groups {
-		all = append(all, r.state(i))
-	}
-	return all
+func (r *groupsRecorder) states() []GroupsLineRecord {
+	return lists.Map(lists.Span(0, len(r.groups)-1), r.state)
 }
 
 func (r *groupsRecorder) state(i int) GroupsLineRecord {

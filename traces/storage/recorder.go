@@ -327,16 +327,10 @@ func (r *recorder) recover() (refused bool, err error) {
 }
 
 func (r *recorder) found(l log) *LineFound {
-	f := &LineFound{
+	return &LineFound{
 		View: int(r.view), LogView: int(r.logView), LogLost: r.lost, InDoubt: r.inDoubt,
-		Headers: numbers(l.Headers), Bodies: [][]int{},
+		Headers: numbers(l.Headers), Bodies: bodiesOf(l.Bodies),
 	}
-	model.EachJournalLog(func(entry model.JournalLog) {
-		if l.Bodies&(1<<entry) != 0 {
-			f.Bodies = append(f.Bodies, numbers(entry.Views()))
-		}
-	})
-	return f
 }
 
 // newest is the newest batch that has records: maybe the one that was under way.

@@ -65,10 +65,8 @@ func (m *Machine) replay(records []Recovered) (log, error) {
 			}
 			views := entry.Views()
 			op := len(views)
-			if op > len(l.Headers) {
+			if op > len(l.Headers) || l.Headers[op-1] == unknown {
 				pad(op)
-				l.Headers[op-1] = views[op-1]
-			} else if l.Headers[op-1] == unknown {
 				l.Headers[op-1] = views[op-1]
 			}
 		}

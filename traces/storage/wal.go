@@ -2,11 +2,11 @@ package storage
 
 import (
 	"fmt"
-	"strings"
 
 	disk "github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The write-ahead log's own types. No other file of this package names its package.
@@ -134,13 +134,7 @@ func (s ReasonSet) has(r Reason) bool { return s&(1<<r) != 0 }
 
 // String returns the names of the reasons.
 func (s ReasonSet) String() string {
-	var all []string
-	for r := Reason(1); r < 16; r++ {
-		if s.has(r) {
-			all = append(all, r.String())
-		}
-	}
-	return "[" + strings.Join(all, " ") + "]"
+	return "[" + lists.Join(lists.Filter(lists.Span[Reason](1, 15), s.has), " ", Reason.String) + "]"
 }
 
 // record is a record of the driven group.

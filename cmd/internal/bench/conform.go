@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/cpu"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
@@ -72,9 +73,9 @@ func measureConform(ctx context.Context, c *runner.Check, text []byte) error {
 			return ctx.Err()
 		}
 		held := heapBytes()
-		begin := cpuSeconds()
+		begin := cpu.Seconds()
 		checker, err := explain(text)
-		took := cpuSeconds() - begin
+		took := cpu.Seconds() - begin
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/cpu"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 )
@@ -120,9 +121,9 @@ func decides(
 	const rounds = 3
 	for round := range rounds {
 		runtime.GC() // What others have left is not for this one to clean.
-		begin := cpuSeconds()
+		begin := cpu.Seconds()
 		report, err := lin.Check(ctx, h, options)
-		took := cpuSeconds() - begin
+		took := cpu.Seconds() - begin
 		switch {
 		case err != nil:
 			return 0, err

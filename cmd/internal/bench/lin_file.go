@@ -14,6 +14,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/cpu"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -41,12 +42,12 @@ func benchFile(format lin.Format, operations int) runner.Job {
 			return err
 		}
 		debug.FreeOSMemory()
-		begin := cpuSeconds()
+		begin := cpu.Seconds()
 		source, err := lin.Load(ctx, path, lin.LoadOptions{})
 		if err != nil {
 			return err
 		}
-		reading := cpuSeconds() - begin
+		reading := cpu.Seconds() - begin
 		checking, err := decides(ctx, c, source.History, lin.CheckOptions{})
 		c.Figures[runner.FigureOperations] = float64(len(source.History.Operations))
 		c.Figures[FigureOperationsPerCPUSecond] = perSecond(operations, reading+checking)

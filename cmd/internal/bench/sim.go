@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
+	"github.com/viewstamp/viewstamp/internal/cpu"
 )
 
 // Figures of benchmarks of the simulators.
@@ -62,9 +63,9 @@ func benchSimJob(
 	run func(context.Context) (*seeds.Swarm, error),
 ) runner.Job {
 	return measureJob("sim", name, func(ctx context.Context, c *runner.Check) error {
-		before := cpuSeconds()
+		before := cpu.Seconds()
 		r, err := run(ctx)
-		cpu := cpuSeconds() - before
+		took := cpu.Seconds() - before
 		if err != nil {
 			return err
 		}
@@ -74,9 +75,9 @@ func benchSimJob(
 		c.Figures = runner.Figures{
 			runner.FigureTicks:          float64(r.Figures["ticks"]),
 			runner.FigureOperations:     float64(r.Figures[requests]),
-			FigureTicksPerCPUSecond:     perSecond(r.Figures["ticks"], cpu),
-			FigureCommittedPerCPUSecond: perSecond(r.Figures[requests], cpu),
-			FigureOpsPerCPUSecond:       perSecond(r.Figures["committed"], cpu),
+			FigureTicksPerCPUSecond:     perSecond(r.Figures["ticks"], took),
+			FigureCommittedPerCPUSecond: perSecond(r.Figures[requests], took),
+			FigureOpsPerCPUSecond:       perSecond(r.Figures["committed"], took),
 			FigureChecksLeftOut:         float64(leftOut),
 		}
 		addGoal(c.Figures, FigureCommittedPerCPUSecond, goal)

@@ -129,12 +129,9 @@ func cannotMakeUp(before traces.ReplicaState, dropped, next traces.Event) bool {
 	if !known {
 		return false
 	}
-	for _, diff := range traces.Diff(before, next.After) {
-		if !slices.Contains(allowed, diff.Field) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(traces.Diff(before, next.After), func(diff traces.FieldDiff) bool {
+		return !slices.Contains(allowed, diff.Field)
+	})
 }
 
 // counts names the field that an action raises by exactly one.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/node/dev"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The peers' protocol, little-endian, one shape both ways: length of the rest u32, id u64, then
@@ -91,11 +92,8 @@ func startPeer(dir, binary string, kind peerKind, log io.Writer) (*peer, error) 
 
 func (p *peer) name() string { return p.kind.title }
 
-func (p *peer) pids() (all []int) {
-	for _, command := range p.commands {
-		all = append(all, command.Process.Pid)
-	}
-	return all
+func (p *peer) pids() []int {
+	return lists.Map(p.commands, func(command *exec.Cmd) int { return command.Process.Pid })
 }
 
 func (p *peer) close() error {

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc"
@@ -194,11 +195,7 @@ func (m *Models) Adequacy(cfgs []spec.Cfg) Job {
 
 // ClaimJobs are the jobs of [Models.Claims] for every module of the manifest.
 func (m *Models) ClaimJobs(manifest *spec.Manifest) []Job {
-	var jobs []Job
-	for _, module := range checkedModules(manifest) {
-		jobs = append(jobs, m.Claims(module))
-	}
-	return jobs
+	return lists.Map(checkedModules(manifest), m.Claims)
 }
 
 // Claims is the job that verifies what the comments of a module's invariants say:

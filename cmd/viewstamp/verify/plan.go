@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/refine"
 )
@@ -131,11 +132,7 @@ func coreJobs(sizes Sizes) []Job {
 }
 
 func scenarioJobs() []Job {
-	var all []Job
-	for _, folder := range ScenarioFolders() {
-		all = append(all, Scenarios(folder))
-	}
-	return all
+	return lists.Map(ScenarioFolders(), Scenarios)
 }
 
 func historyJobs(sizes Sizes) []Job {
@@ -148,9 +145,5 @@ func historyJobs(sizes Sizes) []Job {
 
 // jobs makes a job for each cfg that keep accepts.
 func jobs(manifest *spec.Manifest, keep func(spec.Cfg) bool, job func(spec.Cfg) Job) []Job {
-	var all []Job
-	for _, cfg := range manifest.Select(keep) {
-		all = append(all, job(cfg))
-	}
-	return all
+	return lists.Map(manifest.Select(keep), job)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -13,12 +14,9 @@ func Pick[S any, A explore.Action](
 	t testing.TB, m explore.Model[S, A], names ...string,
 ) []explore.Property[S] {
 	t.Helper()
-	var picked []explore.Property[S]
-	for _, p := range m.Always {
-		if slices.Contains(names, p.Name) {
-			picked = append(picked, p)
-		}
-	}
+	picked := lists.Filter(m.Always, func(p explore.Property[S]) bool {
+		return slices.Contains(names, p.Name)
+	})
 	if len(picked) != len(names) {
 		t.Fatalf("%s has %d invariants of %v, expected all", m.Name, len(picked), names)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -120,11 +121,8 @@ func (c Config) actions() (all []Action) {
 }
 
 // ActionCalls returns the TLA+ call of every action, for the comparison with TLC.
-func ActionCalls(c Config) (calls []scaffold.ActionCall) {
-	for _, a := range c.actions() {
-		calls = append(calls, scaffold.Call(a.String()))
-	}
-	return calls
+func ActionCalls(c Config) []scaffold.ActionCall {
+	return lists.Map(lists.Map(c.actions(), Action.String), scaffold.Call)
 }
 
 // Model returns the model of Host.tla. It panics on a configuration that Validate refuses.

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -27,12 +28,7 @@ func (s *State) used() int { return bits.OnesCount16(s.Stored) }
 
 // holdsThrough is Host!HoldsThrough.
 func (s *State) holdsThrough(last int) bool {
-	for op := s.Base + 1; op <= last; op++ {
-		if !s.has(op) {
-			return false
-		}
-	}
-	return true
+	return scaffold.ForAllIn(s.Base+1, last, s.has)
 }
 
 func appendKey(dst []byte, s State) []byte {
@@ -64,11 +60,8 @@ func (s *State) fields() []scaffold.Field {
 
 func appendCanonical(dst []byte, s State) []byte { return scaffold.AppendRecord(dst, s.fields()) }
 
-func format(s State) (lines []string) {
-	for _, f := range s.fields() {
-		lines = append(lines, f.Name+" = "+f.Value)
-	}
-	return lines
+func format(s State) []string {
+	return lists.Map(s.fields(), func(f scaffold.Field) string { return f.Name + " = " + f.Value })
 }
 
 // invariants are those of Host.tla, in the order of its cfgs.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -79,11 +80,8 @@ func (k ActionKind) String() string { return actionNames.Of(k) }
 func (k ActionKind) Name() string { return k.String() }
 
 // ActionCalls returns the TLA+ call of every action, for the comparison with TLC.
-func ActionCalls(Config) (calls []scaffold.ActionCall) {
-	for _, k := range actionNames.All() {
-		calls = append(calls, scaffold.Call(k.String()))
-	}
-	return calls
+func ActionCalls(Config) []scaffold.ActionCall {
+	return lists.Map(actionNames[1:], scaffold.Call)
 }
 
 // step changes the state and reports whether the action was enabled.

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Names holds the names of an enum's members, indexed by value. Members start at 1.
@@ -20,11 +22,7 @@ func (n Names[E]) Of(e E) string {
 
 // All returns the members in ascending order.
 func (n Names[E]) All() []E {
-	all := make([]E, len(n)-1)
-	for i := range all {
-		all[i] = E(i + 1)
-	}
-	return all
+	return lists.Span(1, E(len(n)-1))
 }
 
 // ParseBug returns the mutant of that name. The error names the module and all its mutants.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 )
 
@@ -21,13 +22,7 @@ func Number[N ~uint8 | ~uint32 | ~int](n N) string { return strconv.FormatInt(in
 
 // Bits returns the canonical text of a set of numbers below 10, given as a bit mask.
 func Bits[M ~uint8 | ~uint16](set M) string {
-	var members []string
-	for i := 0; set>>i != 0; i++ {
-		if set>>i&1 != 0 {
-			members = append(members, strconv.Itoa(i))
-		}
-	}
-	return "{" + strings.Join(members, ",") + "}"
+	return "{" + lists.Join(Members(set), ",", strconv.Itoa) + "}"
 }
 
 // Indexed is [canonical.Function] for values held in an array: value gets indexes from 0.

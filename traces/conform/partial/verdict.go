@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -152,11 +153,5 @@ func (v Verdict) String() string {
 
 // openOfState is the number of fields of the state that an event leaves open.
 func openOfState(e traces.Event) int {
-	n := 0
-	for _, field := range e.Open {
-		if !strings.HasPrefix(field, "args.") {
-			n++
-		}
-	}
-	return n
+	return lists.Count(e.Open, func(field string) bool { return !strings.HasPrefix(field, "args.") })
 }

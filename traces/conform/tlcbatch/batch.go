@@ -1,6 +1,7 @@
 package tlcbatch
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -62,9 +63,7 @@ func shapeOf(t *traces.Trace) shape {
 	s := shape{
 		replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers, early: t.Header.EarlyPrepare,
 	}
-	if s.drivers == "" {
-		s.drivers = traces.CommitDriversWalk
-	}
+	s.drivers = cmp.Or(s.drivers, traces.CommitDriversWalk)
 	return s
 }
 

@@ -1,6 +1,10 @@
 package sample
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // The groups of a sample.
 const (
@@ -118,11 +122,5 @@ func (c *Cluster) event(g *group, replica int, level, kind, more string) {
 
 // live lists the replicas that run.
 func (c *Cluster) live() []int {
-	var out []int
-	for r := range c.replicas {
-		if !c.crashed[r] {
-			out = append(out, r)
-		}
-	}
-	return out
+	return lists.Filter(lists.Span(0, c.replicas-1), func(r int) bool { return !c.crashed[r] })
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Defect is a change of a log that breaks a rule, at a place that is known.
@@ -134,13 +136,9 @@ func moved(lines []string, i int, applies bool, mark string) (Place, bool) {
 // quorums counts how often the op of a line has reached one: again in a later view, if the new
 // primary could not know.
 func quorums(lines []string, line string) int {
-	n := 0
-	for _, l := range lines {
-		if strings.Contains(l, "quorum_reached=true") && same(l, line, "namespace_raw", "op") {
-			n++
-		}
-	}
-	return n
+	return lists.Count(lines, func(l string) bool {
+		return strings.Contains(l, "quorum_reached=true") && same(l, line, "namespace_raw", "op")
+	})
 }
 
 // before is the index of the last event of the same replica and group, or -1.

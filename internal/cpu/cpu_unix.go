@@ -1,11 +1,11 @@
 //go:build unix
 
-package explore
+package cpu
 
 import "syscall"
 
-// cpuSeconds is the CPU time of this process so far, user and system.
-func cpuSeconds() float64 {
+// Seconds is the CPU time of this process so far, user and system.
+func Seconds() float64 {
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
 		return 0

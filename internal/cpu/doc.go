@@ -1,0 +1,2 @@
+// Package cpu measures the CPU time of this process.
+package cpu

@@ -3,6 +3,7 @@ package conform
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
@@ -47,13 +48,9 @@ func (b Belief) States() []vsr.State {
 // AppendKey appends an encoding of all that decides what the belief explains from here on.
 func (b Belief) AppendKey(dst []byte) []byte {
 	keys := lists.Map(b.checker.now, func(x explanation) string {
-		key := string(b.checker.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted,
+		return string(b.checker.key(nil, x.state)) + fmt.Sprint(x.perhaps, x.hole, x.adopted,
 			x.bound.settled().entries)
-		return key
 	})
 	slices.Sort(keys)
-	for _, key := range keys {
-		dst = append(dst, key...)
-	}
-	return dst
+	return append(dst, strings.Join(keys, "")...)
 }

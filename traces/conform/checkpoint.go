@@ -169,10 +169,7 @@ func (c *checker) voted(x explanation, e traces.Event) explanation {
 	if !c.compact || e.Action != traces.ActionMergeVotes || op == 0 || op > c.committed(x) {
 		return x
 	}
-	var voters vsr.ReplicaSet
-	for _, r := range e.Args.Quorum {
-		voters |= 1 << r
-	}
+	voters := vsr.ReplicaSet(argument(vsr.ActionMergeVotes, e.Args))
 	return *x.at(x.state.WithVotesFrom(x.state.View(e.Replica), voters, op))
 }
 

@@ -118,8 +118,7 @@ func (c *checker) back(done vsr.Op, log vsr.Log, ops *settledOps) {
 		x.state = x.state.On(log)
 		x.bound = x.bound.on(done, ops)
 		for r := range c.config.N {
-			open := lists.Map(x.perhaps[r], func(e vsr.Entry) vsr.Entry { return e.Raised(done) })
-			x.perhaps[r] = open
+			x.perhaps[r] = lists.Map(x.perhaps[r], func(e vsr.Entry) vsr.Entry { return e.Raised(done) })
 			if x.hole[r] > 0 {
 				x.hole[r] += done
 			}
@@ -202,12 +201,10 @@ func lowered(e traces.Event, n uint64) (traces.Event, bool) {
 		}
 	}
 	for _, ops := range []*[]uint64{&e.After.Hollow, &e.After.Pipeline} {
-		low := make([]uint64, len(*ops))
-		for i, op := range *ops {
-			low[i] = op
-			lower(&low[i], 1)
+		*ops = append([]uint64{}, *ops...)
+		for i := range *ops {
+			lower(&(*ops)[i], 1)
 		}
-		*ops = low
 	}
 	return e, ok
 }

@@ -152,11 +152,7 @@ func (c *checker) nearest(e traces.Event) []string {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b near) int { return cmp.Compare(a.diffs, b.diffs) })
-	var out []string
-	for i := range min(len(all), nearestMax) {
-		out = append(out, all[i].text)
-	}
-	return out
+	return lists.Map(all[:min(len(all), nearestMax)], func(n near) string { return n.text })
 }
 
 func texts(diffs []traces.FieldDiff) string {

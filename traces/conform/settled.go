@@ -3,6 +3,7 @@ package conform
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"sort"
 
 	"github.com/zeebo/xxh3"
 
@@ -72,15 +73,8 @@ func (o *settledOps) log() vsr.Log {
 
 // at is the entry of one of these ops.
 func (o *settledOps) at(op vsr.Op) vsr.Entry {
-	low, high := 0, len(o.runs) // The last run that begins at or below op.
-	for high-low > 1 {
-		if middle := (low + high) / 2; o.runs[middle].Op <= op {
-			low = middle
-		} else {
-			high = middle
-		}
-	}
-	e := o.runs[low]
+	// The last run that begins at or below op.
+	e := o.runs[sort.Search(len(o.runs)-1, func(i int) bool { return o.runs[i+1].Op > op })]
 	e.Request += vsr.Request(op - e.Op)
 	e.Op = op
 	return e

@@ -12,9 +12,8 @@ import (
 // its events had not happened yet. A change of view or log starts only when nothing else is
 // being written, so there were either prepares and bodies, or one such change.
 func (c *checker) unseen(x explanation, e traces.Event) []explanation {
-	out := append(c.unseenChanges(x, e), c.installedUnseen(x, e)...)
-	out = append(out, c.raisedUnseen(x, e)...)
-	return append(out, c.unseenWrites(x, e)...)
+	return slices.Concat(c.unseenChanges(x, e), c.installedUnseen(x, e), c.raisedUnseen(x, e),
+		c.unseenWrites(x, e))
 }
 
 // changes are the actions that change view or log.

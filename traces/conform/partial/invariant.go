@@ -1,6 +1,10 @@
 package partial
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Invariant is a property of all runs of the protocol that a partial trace can break.
 type Invariant int
@@ -42,11 +46,7 @@ const (
 
 // Invariants lists all of them. The caller owns the slice.
 func Invariants() []Invariant {
-	var all []Invariant
-	for i := MonotoneViews; i < invariantEnd; i++ {
-		all = append(all, i)
-	}
-	return all
+	return lists.Span(MonotoneViews, invariantEnd-1)
 }
 
 // String is the name that tables and rejections show.

@@ -1,7 +1,9 @@
 package partial
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -31,9 +33,7 @@ func (s *step) queued() {
 	if !s.ok() {
 		return
 	}
-	if p.first == 0 {
-		p.first = args.Op
-	}
+	p.first = cmp.Or(p.first, args.Op)
 	if args.Op == 1 && s.e.After.View == 0 { // The first op of all.
 		s.r.whole, s.g.whole = true, s.g.head == 0
 	}
@@ -208,11 +208,7 @@ func (s *step) inherits(e *entry) bool {
 // ops lists the ops of a pipeline, for people.
 func (p *pipeline) ops() string {
 	const opsMax = 8
-	var all []uint64
-	for op := range p.entries {
-		all = append(all, op)
-	}
-	slices.Sort(all)
+	all := slices.Sorted(maps.Keys(p.entries))
 	switch {
 	case len(all) == 0:
 		return "none"

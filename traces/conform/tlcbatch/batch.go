@@ -60,11 +60,8 @@ func batches(all []*traces.Trace) ([]*batch, error) {
 }
 
 func shapeOf(t *traces.Trace) shape {
-	s := shape{
-		replicas: t.Header.Replicas, drivers: t.Header.CommitDrivers, early: t.Header.EarlyPrepare,
-	}
-	s.drivers = cmp.Or(s.drivers, traces.CommitDriversWalk)
-	return s
+	drivers := cmp.Or(t.Header.CommitDrivers, traces.CommitDriversWalk)
+	return shape{replicas: t.Header.Replicas, drivers: drivers, early: t.Header.EarlyPrepare}
 }
 
 // quorums are those of spec/MergeVote.tla, by the number of replicas.

@@ -57,14 +57,8 @@ func (b *batch) module() []byte {
 		}
 		w.WriteString(" >>\n")
 	}
-	w.WriteString("Batch == <<")
-	for i := range b.pieces {
-		if i > 0 {
-			w.WriteString(", ")
-		}
-		fmt.Fprintf(&w, "T%d", i+1)
-	}
-	w.WriteString(">>\n====\n")
+	name := func(n int) string { return fmt.Sprintf("T%d", n) }
+	fmt.Fprintf(&w, "Batch == <<%s>>\n====\n", lists.Join(lists.Span(1, len(b.pieces)), ", ", name))
 	return w.Bytes()
 }
 

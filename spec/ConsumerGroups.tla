@@ -9,7 +9,7 @@
 (* does a Logout, which a node sends for a member that has been absent too long.        *)
 (*                                                                                      *)
 (* With Handovers, a partition that is taken from a member first stays with it. The     *)
-(* member may commit what it has polled, and nobody may poll. Its node then releases    *)
+(* member may commit what it has polled, and no member may poll. Its node then releases *)
 (* the partition through the log. Without this the next owner would read again what     *)
 (* the old one is still processing. A timeout may end a handover at any time.           *)
 (*                                                                                      *)

@@ -13,7 +13,7 @@ import (
 // host's goroutine it would stop every group of the shard.
 type dataLane struct {
 	wake chan struct{}
-	// running is held during a job, so that nobody removes the files of its group meanwhile.
+	// running is held during a job, so that the files of its group are not removed meanwhile.
 	running sync.Mutex
 
 	mu   sync.Mutex

@@ -12,6 +12,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
 // patience bounds every wait of these tests. It is reached by failures only.
@@ -21,7 +22,9 @@ func quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
 func listen(t *testing.T) net.Listener {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	free, err := ports.Free(1) // A test may close the listener and open it again.
+	require.NoError(t, err)
+	l, err := net.Listen("tcp", free[0])
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() }) // Mostly closed by its owner before.
 	return l

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
 // ledger is cluster.json: what the release acknowledged before its nodes were killed.
@@ -47,19 +48,6 @@ type cluster struct {
 	admin  string // The admin address of node 0.
 }
 
-// freeAddresses returns loopback addresses on which nothing listens.
-func freeAddresses(t *testing.T, n int) []string {
-	t.Helper()
-	var addresses []string
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		defer func() { require.NoError(t, l.Close()) }()
-		addresses = append(addresses, l.Addr().String())
-	}
-	return addresses
-}
-
 func decompress(t *testing.T, file string) []byte {
 	t.Helper()
 	packed, err := os.ReadFile(file)
@@ -87,7 +75,8 @@ func startCluster(t *testing.T, release string) cluster {
 	text, err := os.ReadFile(filepath.Join("testdata", release, "cluster.json"))
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(text, &c.ledger))
-	free := freeAddresses(t, 9)
+	free, err := ports.Free(9)
+	require.NoError(t, err)
 	mesh, clients, admin := free[:3], free[3:6], free[6:]
 	for i := range 3 {
 		config := fmt.Sprintf("data_dir = %q\n[cluster]\nname = %q\nreplica = %d\nkey = %q\n"+
@@ -104,7 +93,9 @@ func startCluster(t *testing.T, release string) cluster {
 		node.Stderr = &log
 		require.NoError(t, node.Start())
 		t.Cleanup(func() {
-			if err := node.Wait(); t.Failed() {
+			if err := node.Wait(); node.ProcessState.Exited() {
+				t.Errorf("node %d ended on its own: %v\n%s", i, err, &log)
+			} else if t.Failed() {
 				t.Logf("node %d: %v\n%s", i, err, &log)
 			}
 		})

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
 // User and Password are the ones that may log in.
@@ -56,8 +57,12 @@ func New(nodes int) (*Cluster, error) {
 			Shape: clienttable.Numbered, Capacity: 64, Ring: 5, ReplyBytes: 1 << 20,
 		}),
 	}
-	for range nodes {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
+	addresses, err := ports.Free(nodes) // No other server may answer for a stopped node.
+	if err != nil {
+		return nil, err
+	}
+	for _, address := range addresses {
+		listener, err := net.Listen("tcp", address)
 		if err != nil {
 			c.Close()
 			return nil, fmt.Errorf("start node: %w", err)

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
 const (
@@ -167,6 +168,9 @@ func (l layout) writeEnv(dir string) error {
 	}
 	return nil
 }
+
+// FreeAddresses returns n different loopback addresses at which nobody listens.
+func FreeAddresses(n int) (addresses []string, err error) { return ports.Free(n) }
 
 // draw takes addresses that are free just now, and a secret.
 func draw(options Options) (l layout, err error) {

@@ -25,6 +25,8 @@ RACE := ./impl/... ./linearizability/...
 LINTER := github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 GOTEST := GOGC=300 $(GO) run ./cmd/tidy/gotest -vet=off
 VIEWSTAMP := $(GO) run ./cmd/viewstamp
+PAGE ?= .
+DOCSTEST = $(GO) test -C "$(CURDIR)/docs" -count=1 -timeout=1h -v -run '^TestPlace$$/$(PAGE)'
 WEBTOOLS := .ci/node_modules/.bin
 
 help: ## Show this list.
@@ -66,15 +68,21 @@ out/interop-tls/cert.pem:
 interop-crate: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
 	@examples/interop/run.sh
 
-test-install: ## Install from a clone, a git URL and, with goreleaser, an archive.
-	@VIEWSTAMP_INSTALL=1 $(GOTEST) -count=1 -timeout=30m -run Installing ./docs
+test-docs: ## The manual's long commands; needs Java, Maven, Python and their registries.
+	VIEWSTAMP_DOCS=long $(DOCSTEST)
 
-test-slurm: ## Run examples/shards/slurm.sh on a Slurm on loopback; needs root and slurm-wlm.
+test-install: ## The manual's commands that need a clone: installing, and changing a spec.
+	VIEWSTAMP_DOCS=clone $(DOCSTEST)
+
+test-slurm: ## The manual's job array, on a Slurm on loopback; needs root and slurm-wlm.
 	$(GO) build -o out/bin/viewstamp ./cmd/viewstamp
-	PATH="$(CURDIR)/out/bin:$$PATH" examples/shards/test-slurm.sh
+	PATH="$(CURDIR)/out/bin:$$PATH" VIEWSTAMP_DOCS=slurm examples/shards/test-slurm.sh $(DOCSTEST)
 
-test-kubernetes: ## Validate examples/shards/job.yaml against an API server on loopback.
-	examples/shards/test-kubernetes.sh
+test-kubernetes: ## The manual's Job, on a Kubernetes control plane on loopback.
+	VIEWSTAMP_DOCS=kubernetes examples/shards/test-kubernetes.sh $(DOCSTEST)
+
+test-systemd: ## The manual's deployment, in a container; needs root and systemd-nspawn.
+	VIEWSTAMP_DOCS=systemd $(DOCSTEST)
 
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
 	out/python/bin/ruff check .
@@ -176,7 +184,7 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
 .PHONY: examples examples-full interop interop-crate lint-python
-.PHONY: bench-node lint-peers test-install test-slurm test-kubernetes
+.PHONY: bench-node lint-peers test-docs test-install test-slurm test-kubernetes test-systemd
 .PHONY: playground lint-web test-web picture
 .PHONY: verify-full test-full compat
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

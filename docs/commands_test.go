@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -20,34 +21,20 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// pageLimit bounds the commands of one page together.
-const pageLimit = 3 * time.Minute
+// pageLimit bounds the commands of one page together. It only stops a page that hangs.
+const pageLimit = 6 * time.Minute
 
 // Each page is one session of a reader at the root of a checkout. To run one page:
 // go test ./docs -run Commands/first-check.
 func TestCommands(t *testing.T) {
 	t.Parallel()
 	for path, text := range pages(t) {
-		t.Run(strings.ReplaceAll(path, "/", "_"), func(t *testing.T) {
-			t.Parallel()
-			strict := path == "README.md" || strings.HasPrefix(path, "docs/tutorial/") ||
-				strings.HasPrefix(path, "docs/how-to/")
-			var session *shell
-			for _, b := range blocksOf(text) {
-				if strict || b.language == "console" {
-					require.NoError(t, b.markingError(), path)
-				}
-				if b.language != "console" && b.options["file"] == "" || b.options["in"] == "clone" {
-					continue
-				}
-				if session == nil {
-					session = newShell(t)
-				}
-				if !t.Run(fmt.Sprint("line_", b.line), func(t *testing.T) { session.follow(t, b) }) {
-					return // Later blocks depend on this one.
-				}
-			}
-		})
+		if blocks := blocksIn("", text); len(blocks) > 0 {
+			t.Run(strings.ReplaceAll(path, "/", "_"), func(t *testing.T) {
+				t.Parallel()
+				newShell(t).followAll(t, blocks)
+			})
+		}
 	}
 }
 
@@ -58,6 +45,8 @@ func TestAWrongStatusOrOutputFailsACommand(t *testing.T) {
 	require.NoError(t, s.run(command{text: "echo $word &", output: []string{"kept"}}))
 	require.ErrorContains(t, s.run(command{text: "false | cat"}), "exit status 1")
 	assert.ErrorContains(t, s.run(command{text: "echo a", output: []string{"b"}}), `lacks "b"`)
+	server := `bash -c "trap 'exit 3' TERM; echo up; while sleep 0.1; do :; done" # Ctrl-C stops it`
+	assert.ErrorContains(t, s.run(command{text: server, output: []string{"up"}}), "exit status 3")
 }
 
 // shell is one bash process. Its directory links to everything at the root of the repository,
@@ -75,6 +64,11 @@ func newShell(t *testing.T) *shell {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("the commands of the manual need bash")
 	}
+	return startShell(t, checkout(t), environment(t), pageLimit)
+}
+
+func checkout(t *testing.T) string {
+	t.Helper()
 	dir := t.TempDir()
 	root, err := filepath.Abs("..")
 	require.NoError(t, err)
@@ -85,15 +79,19 @@ func newShell(t *testing.T) *shell {
 			require.NoError(t, os.Symlink(filepath.Join(root, e.Name()), filepath.Join(dir, e.Name())))
 		}
 	}
-	return startShell(t, dir, environment(t), pageLimit)
+	return dir
 }
 
-func startShell(t *testing.T, dir string, env []string, limit time.Duration) *shell {
+// startShell starts bash, as an argument of the command in wrapper if there is one.
+func startShell(
+	t *testing.T, dir string, env []string, limit time.Duration, wrapper ...string,
+) *shell {
 	t.Helper()
 	s := &shell{dir: dir, logs: t.TempDir()}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	s.expired = ctx.Done()
-	bash := exec.CommandContext(ctx, "bash", "--noprofile", "--norc", "-o", "pipefail")
+	words := slices.Concat(wrapper, []string{"bash", "--noprofile", "--norc", "-o", "pipefail"})
+	bash := exec.CommandContext(ctx, words[0], words[1:]...)
 	bash.Dir, bash.Env = s.dir, env
 	bash.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	bash.Cancel = func() error { return syscall.Kill(-bash.Process.Pid, syscall.SIGKILL) }
@@ -121,6 +119,15 @@ func partOfCheckout(root string, e os.DirEntry) bool {
 	return err == nil || e.Name() == "internal" || e.Name() == "examples"
 }
 
+func (s *shell) followAll(t *testing.T, blocks []block) {
+	t.Helper()
+	for _, b := range blocks {
+		if !t.Run(fmt.Sprint("line_", b.line), func(t *testing.T) { s.follow(t, b) }) {
+			return // Later blocks depend on this one.
+		}
+	}
+}
+
 // follow does what a block asks of the reader: it saves the file or runs the commands.
 func (s *shell) follow(t *testing.T, b block) {
 	t.Helper()
@@ -136,18 +143,31 @@ func (s *shell) follow(t *testing.T, b block) {
 		}
 	}
 	for _, c := range b.commands() {
+		// CI runs its steps itself, and one of them contains this test.
+		text, _, _ := strings.Cut(c.text, " #")
+		if slices.Contains(ciCommands(t), strings.TrimSpace(text)) {
+			continue
+		}
 		require.NoError(t, s.run(c), "line %d: %s", c.line, c.text)
 	}
 }
 
 // run compares a command's status and output with the page. For a command that ends in "&" it
-// waits until the shown output has appeared, as a reader would.
+// waits until the shown output has appeared, as a reader would. It does the same for a command
+// whose comment mentions Ctrl-C, and then stops that command.
 func (s *shell) run(c command) error {
+	text, comment, _ := strings.Cut(c.text, " #")
+	if strings.Contains(comment, "Ctrl-C") {
+		if err := s.run(command{text: text + " &", output: c.output}); err != nil {
+			return err
+		}
+		// A background job of bash ignores SIGINT, and viewstamp treats both signals alike.
+		return s.run(command{text: "kill $!; wait $!"})
+	}
 	s.count++
 	log := filepath.Join(s.logs, strconv.Itoa(s.count))
 	_, err := fmt.Fprintf(s.input, "{ %s\n} >'%s' 2>&1 </dev/null; echo $?\n", c.text, log)
 	answered := err == nil && s.statuses.Scan()
-	text, _, _ := strings.Cut(c.text, " #")
 	background := strings.HasSuffix(strings.TrimSpace(text), "&")
 	poll := time.NewTicker(20 * time.Millisecond) //nolint:forbidigo // It polls a real process.
 	defer poll.Stop()

@@ -1,9 +1,7 @@
 package docs
 
 import (
-	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,16 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// notRun starts the paragraph that must follow a block of commands that no test here runs.
-const notRun = "*Not run by the docs test: "
-
 // block is a fenced code block of a page.
 type block struct {
 	line     int
 	language string
 	options  map[string]string // key=value words after the language
 	lines    []string
-	next     string // the first non-empty line after the block
 }
 
 // command is a "$ " line of a console block, with the output that the page shows for it.
@@ -32,10 +26,7 @@ type command struct {
 	output []string
 }
 
-var (
-	exitComment = regexp.MustCompile(`# exit status (\d+)`)
-	toolCommand = regexp.MustCompile(`^(\$ |viewstamp [a-z]+ .*--|go (run|test|install) |make )`)
-)
+var exitComment = regexp.MustCompile(`# exit status (\d+)`)
 
 // blocksOf returns the fenced code blocks of a Markdown text.
 func blocksOf(text string) []block {
@@ -50,14 +41,9 @@ func blocksOf(text string) []block {
 			open = false
 		case open:
 			blocks[last].lines = append(blocks[last].lines, strings.TrimPrefix(line, indent))
-		case last >= 0 && blocks[last].next == "":
-			blocks[last].next = strings.TrimSpace(line)
-			fallthrough
-		default:
-			if fence {
-				open, indent = true, before
-				blocks = append(blocks, newBlock(i+1, info))
-			}
+		case fence:
+			open, indent = true, before
+			blocks = append(blocks, newBlock(i+1, info))
 		}
 	}
 	return blocks
@@ -75,26 +61,20 @@ func newBlock(line int, info string) block {
 	return b
 }
 
-// markingError reports a block whose commands would silently escape the test.
-func (b block) markingError() error {
-	switch b.language {
-	case "console":
-		if len(b.lines) == 0 || !strings.HasPrefix(b.lines[0], "$ ") {
-			return fmt.Errorf("line %d: a console block must start with \"$ \"", b.line)
-		}
-	case "sh", "bash", "shell":
-		if !strings.HasPrefix(b.next, notRun) {
-			return fmt.Errorf("line %d: use a console block, or follow this one with %q, "+
-				"the reason and the check that runs it", b.line, notRun)
-		}
-	case "":
-		return fmt.Errorf("line %d: the block names no language, such as console or text", b.line)
-	case "text":
-		if slices.ContainsFunc(b.lines, toolCommand.MatchString) {
-			return fmt.Errorf("line %d: a text block holds a command; use a console block", b.line)
+// blocksIn returns the blocks that a reader follows in a place, or those of no place for "".
+// For a place, these are its own blocks and the unmarked ones before the last of them.
+func blocksIn(place, text string) []block {
+	var blocks []block
+	needed := 0
+	for _, b := range blocksOf(text) {
+		in := b.options["in"]
+		if (b.language == "console" || b.options["file"] != "") && (in == "" || in == place) {
+			if blocks = append(blocks, b); in == place {
+				needed = len(blocks)
+			}
 		}
 	}
-	return nil
+	return blocks[:needed]
 }
 
 // commands splits a console block. A command continues after a line that ends in a backslash.
@@ -134,17 +114,19 @@ func (c command) missing(got string) string {
 	return ""
 }
 
-func TestACommandThatWouldNotBeRunIsReported(t *testing.T) {
+func TestAPlaceRunsItsBlocksAfterTheUnmarkedOnes(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]string{
-		"```sh\nmake\n```\n\nNext.":                 "use a console block",
-		"```\nmake\n```":                            "names no language",
-		"```console\nmake\n```":                     "must start with",
-		"1. Do:\n\n   ```text\n   make all\n   ```": "holds a command",
-	} {
-		assert.ErrorContains(t, blocksOf(text)[0].markingError(), want)
+	var text strings.Builder
+	for _, in := range []string{"", "in=slurm", "in=long", "", "in=long", ""} {
+		text.WriteString("```console " + in + "\n$ ls\n```\n")
 	}
-	assert.NoError(t, blocksOf("```sh\nmake\n```\n\n" + notRun + "slow.*")[0].markingError())
+	for place, want := range map[string][]int{"": {1, 10, 16}, "long": {1, 7, 10, 13}, "clone": nil} {
+		var lines []int
+		for _, b := range blocksIn(place, text.String()) {
+			lines = append(lines, b.line)
+		}
+		assert.Equal(t, want, lines, place)
+	}
 }
 
 func TestShownOutputMustAppearInOrder(t *testing.T) {

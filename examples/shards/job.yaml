@@ -35,7 +35,7 @@ spec:
               exec viewstamp "$@" --json --shard "`expr $JOB_COMPLETION_INDEX + 1`/$SHARDS"
               2>/dev/termination-log
             - sh
-          args: [sim, nodes, --seeds, 1..8000]
+          args: [sim, nodes, --seeds, 1..80]
           env:
             - name: SHARDS
               value: "8"

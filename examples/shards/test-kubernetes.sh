@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Validates job.yaml against a real Kubernetes API server on loopback. No pod runs.
-# It needs etcd, kube-apiserver and kubectl: conda-forge has them as etcd, kubernetes-server
-# and kubernetes-client.
+# Validates job.yaml against a real Kubernetes API server on loopback. Its arguments, if any,
+# are a command that then runs against that server and a Job controller. There is no kubelet.
+# It needs etcd, kube-apiserver, kube-controller-manager and kubectl: conda-forge has them as
+# etcd, kubernetes-server and kubernetes-client.
 set -euo pipefail
 cd "$(dirname "$0")"
 . ./daemons.sh
-need etcd kube-apiserver kubectl openssl ss
+need etcd kube-apiserver kube-controller-manager kubectl openssl ss
 
 port=${PORT:-26440}
 unused "$port" $((port + 1)) $((port + 2))
@@ -23,21 +24,34 @@ start kube-apiserver --etcd-servers "$client" --cert-dir "$work/certs" \
 	--endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \
 	--token-auth-file "$work/tokens.csv" --service-account-issuer https://127.0.0.1 \
 	--service-account-key-file "$work/accounts.key" \
-	--service-account-signing-key-file "$work/accounts.key"
+	--service-account-signing-key-file "$work/accounts.key" \
+	--disable-admission-plugins ServiceAccount
 
-kube() {
-	kubectl --kubeconfig /dev/null --cache-dir "$work/cache" --server "https://127.0.0.1:$port" \
-		--certificate-authority "$work/certs/apiserver.crt" --token "$token" "$@"
-}
-await kube get --raw /api/v1/namespaces/default
-kube version
-kube create --validate=strict --filename job.yaml
-stored=$(kube get job viewstamp --output \
+export KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
+cat >"$KUBECONFIG" <<CONF
+apiVersion: v1
+kind: Config
+current-context: viewstamp-test
+contexts: [{name: viewstamp-test, context: {cluster: test, user: test}}]
+users: [{name: test, user: {token: "$token"}}]
+clusters:
+  - name: test
+    cluster: {server: "https://127.0.0.1:$port", certificate-authority: certs/apiserver.crt}
+CONF
+await kubectl get --raw /api/v1/namespaces/default
+kubectl version
+kubectl create --validate=strict --filename job.yaml
+stored=$(kubectl get job viewstamp --output \
 	'jsonpath={.spec.completionMode} {.spec.completions} {..env[0].value} {..backoffLimitPerIndex}')
 [[ $stored == "Indexed 8 8 0" ]] || fail "the server stored '$stored', expected 'Indexed 8 8 0'"
 
 # The negative control: the server must refuse a Job that breaks a rule of its own.
 refusal=$(sed 's/Mode: Indexed/Mode: NonIndexed/' job.yaml |
-	kube create --dry-run=server --filename - 2>&1) || true
+	kubectl create --dry-run=server --filename - 2>&1) || true
 [[ $refusal == *"is invalid"* ]] || fail "expected a refusal of the broken Job, found: $refusal"
 echo "PASSED: the API server accepts job.yaml and refuses a broken copy"
+
+kubectl delete job viewstamp
+start kube-controller-manager --kubeconfig "$KUBECONFIG" --controllers job-controller \
+	--leader-elect=false --secure-port 0
+"$@"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs slurm.sh on a real Slurm with one node on loopback.
+# Runs slurm.sh on a real Slurm with one node on loopback. Its arguments, if any, are a
+# command that then runs against the same Slurm.
 # It needs root, viewstamp on PATH, and Debian's slurm-wlm.
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -62,3 +63,4 @@ array "$work/defect" sim swarm --seeds 1..4 --ticks 600 --faults heavy --defect 
 	status=$?
 ((status == 1)) || fail "exit status $status with a planted defect, expected 1"
 echo "PASSED: four array tasks give the counts of one run, and a planted defect fails the merge"
+"$@"

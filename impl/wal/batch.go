@@ -262,3 +262,16 @@ func getUint128(b []byte) wire.Uint128 {
 		Lo: binary.LittleEndian.Uint64(b), Hi: binary.LittleEndian.Uint64(b[8:]),
 	}
 }
+
+// corruptEnd reports whether a sector without a valid index is the corrupt end of a batch of the
+// given file. A leftover in a recycled file names another file. A torn write leaves whole sectors,
+// so it explains only a valid header whose index continues in another sector.
+func corruptEnd(sector []byte, file Sequence) bool {
+	for _, b := range [...][]byte{sector, sector[max(0, len(sector)-headerBytes):]} {
+		if hasMagic(b) && getHeader(b).file == file {
+			h, valid := decodeHeader(b, fileBytesMax)
+			return !valid || indexSize(int(h.records)) <= SectorBytes
+		}
+	}
+	return false
+}

@@ -47,8 +47,8 @@
 //   - No batch is overwritten before it is released.
 //   - A sector of zeros or the end of the file follows the last batch. Recovery can therefore tell
 //     a clean end from damage, although files are recycled without being cleared.
-//   - No adopted batch begins with a sector of zeros: Open restores the front index of one that
-//     does, so that later corruption of it cannot pass for a clean end.
+//   - No adopted batch, and no gap between two, begins with a sector of zeros. Open overwrites such
+//     a sector, so that later corruption behind it cannot pass for a clean end.
 //   - The two indexes of a batch never share a sector.
 //   - A file is released only if each group in it has a newer synced state record, and each op in
 //     it is covered by its group's checkpoint or has a later synced copy.

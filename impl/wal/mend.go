@@ -1,12 +1,16 @@
 package wal
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
-// mend restores the front index of each adopted batch whose first sector is empty, and syncs it.
+// mend overwrites each empty sector at which the log does not end.
 //
-// A power loss can drop the first sector of a batch and keep its back index, by which recovery
-// adopts the batch. But an empty sector is also the clean end of a log. If the back index and the
-// later batches were corrupted afterwards, the log would seem to end there, and would be trusted.
+// An empty sector is the clean end of a log. But a lost write leaves one at the start of a gap, and
+// a power loss at the start of a batch that recovery adopts by its back index. If everything behind
+// it were corrupted afterwards, the log would seem to end there, and would be trusted. Such a batch
+// therefore gets its front index back, and such a gap gets a sector of ones.
 //
 // Source: R14, R15.
 func (l *Log) mend(s *scanner) error {
@@ -19,18 +23,28 @@ func (l *Log) mend(s *scanner) error {
 			return err
 		}
 		b := content[c.at.offset:][:c.h.size]
-		if !allZero(b[:SectorBytes]) {
-			continue
-		}
 		back := b[len(b)-indexSize(int(c.h.records)):]
 		index, header := back[:len(back)-headerBytes], back[len(back)-headerBytes:]
-		f := l.files[c.at.file]
-		if _, err := f.WriteAt(slices.Concat(header, index), c.at.offset); err != nil {
+		if err := l.fillEmpty(s, c.at, slices.Concat(header, index)); err != nil {
 			return err
 		}
-		if err := f.Sync(); err != nil {
+	}
+	for _, at := range s.gaps {
+		if err := l.fillEmpty(s, at, bytes.Repeat([]byte{0xff}, SectorBytes)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// fillEmpty writes and syncs data at a position, if an empty sector lies there.
+func (l *Log) fillEmpty(s *scanner, at place, data []byte) error {
+	b, err := s.reader.load(at.file)
+	if err != nil || at.offset+SectorBytes > int64(len(b)) || !allZero(b[at.offset:][:SectorBytes]) {
+		return err
+	}
+	if _, err := l.files[at.file].WriteAt(data, at.offset); err != nil {
+		return err
+	}
+	return l.files[at.file].Sync()
 }

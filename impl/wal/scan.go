@@ -43,6 +43,7 @@ type scanner struct {
 	discarded []Discard
 	damaged   bool
 	missing   Sequence // The first batch of the first gap.
+	gaps      []place  // Where each gap begins.
 	next      Sequence
 	covered   Sequence // The newest batch that a later one records as synced.
 	end       place
@@ -366,7 +367,7 @@ func (s *scanner) legible(b []byte, at place) (cell, bool) {
 
 // gap records the range between two positions as corruption.
 func (s *scanner) gap(from, to place) error {
-	s.damaged, s.missing = true, cmp.Or(s.missing, s.next)
+	s.damaged, s.missing, s.gaps = true, cmp.Or(s.missing, s.next), append(s.gaps, from)
 	for ; from.file < to.file; from = (place{file: from.file + 1}) {
 		b, err := s.reader.load(from.file)
 		if err != nil {
@@ -407,6 +408,9 @@ func (s *scanner) rest(from place, end bool) error {
 			reason = TornTail
 		default:
 			reason = s.lowerEnd(b[:offset+size], from.file)
+			if end && reason == StaleRecycled && corruptEnd(sector, s.images[from.file].first) {
+				reason = TornTail // The zeros before it may be a lost write, and not the end.
+			}
 		}
 		switch reason {
 		case TornTail, Orphaned, Misdirected:

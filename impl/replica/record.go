@@ -21,8 +21,8 @@ import (
 //	    32         headers, 256 bytes each, rising ops
 //	               doubtful, 24 bytes each: op and checksum
 //
-// An empty log of view 0 in doubt is the mark of a new disk (R16). That of a replica which has
-// kept its disk has one more byte, 1.
+// An untrusted, empty log has one more byte, 1. Without that byte, the record is the mark by which
+// release 42e5bda knew a wiped replica (R16).
 const (
 	stateHeadBytes = 32
 	identityBytes  = 24
@@ -74,7 +74,7 @@ func stateRecord(group wire.GroupID, s *vsr.StateRecord) wal.Record {
 	for _, id := range s.Doubtful {
 		b = appendID(b, id)
 	}
-	if s.Untrusted && !s.Wiped && string(b) == emptyState {
+	if s.Untrusted && string(b) == emptyState {
 		b = []byte(keptState)
 	}
 	return wal.Record{

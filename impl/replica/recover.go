@@ -45,7 +45,7 @@ type Boot struct {
 }
 
 // boot recovers a group from the superblock, its snapshots and the WAL, and registers it with the
-// storage. It adds a new group to the superblock.
+// storage. It adds a fresh group to the superblock.
 //
 // Errors: the superblock names another replica than the configuration; a *checkpoint.MismatchError;
 // a record that verifies but cannot be decoded; disk errors.
@@ -53,7 +53,7 @@ type Boot struct {
 // Source: R2, R14, R15, R16; spec/Journal.tla Recover.
 func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 	g := &group{config: c}
-	fresh, doubted, err := s.identify(g)
+	fresh, wiped, err := s.identify(g)
 	if err != nil {
 		return nil, Boot{}, err
 	}
@@ -84,13 +84,19 @@ func (s *Storage) boot(c GroupConfig) (*group, Boot, error) {
 		return nil, Boot{}, err
 	}
 	r := &b.Recovered
-	// Corruption of later state records can expose the old one that marked a new disk. A log view
-	// in the superblock shows that the replica has rejoined since.
-	r.Wiped = r.Wiped && g.state.LogView == 0
+	// Release 42e5bda listed a wiped replica, and marked it only in the WAL. Corruption of later
+	// state records can expose that mark again, so it counts only while the entry is unchanged.
+	if r.Wiped && g.state == s.firstState(c).VsrState {
+		if err := s.unlist(c.Group); err != nil {
+			return nil, Boot{}, err
+		}
+		wiped = true
+	}
+	r.Wiped = wiped
 	if !fresh {
 		// If the superblock's log view is ahead of the WAL's, the log of that view is lost (R2). A
 		// shortened log may lack acknowledged ops (R15).
-		r.Untrusted = doubted || s.report.InDoubt(c.Group, g.durable()) ||
+		r.Untrusted = wiped || s.report.InDoubt(c.Group, g.durable()) ||
 			g.state.LogView > r.LogView || b.Shortened
 	}
 	if err := s.findUnplaced(r, c.Group); err != nil {
@@ -139,9 +145,10 @@ func (s *Storage) firstState(c GroupConfig) superblock.GroupState {
 	}}
 }
 
-// identify finds the group's state in the superblock, or adds it. It reports whether the group is
-// fresh, and whether the replica has just been found to have lost its data.
-func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
+// identify finds the group's state in the superblock, or adds that of a fresh group. Any other
+// group that the superblock does not list is wiped (R16). A wiped replica first updates the
+// superblock when it adopts a log, so it stays wiped until then, whatever happens to its WAL.
+func (s *Storage) identify(g *group) (fresh, wiped bool, err error) {
 	c := &g.config
 	if err := s.Register(*c); err != nil {
 		return false, false, err
@@ -150,11 +157,14 @@ func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	defer s.superMu.Unlock()
 	found, known := s.super.Record().Find(c.Group)
 	if !known {
-		if err := s.markDoubt(c.Group); err != nil {
-			return false, false, err
-		}
 		g.state = s.firstState(*c).VsrState
-		return false, true, s.super.Write(s.firstState(*c))
+		s.mu.Lock()
+		recorded := len(s.records[c.Group]) > 0
+		s.mu.Unlock()
+		if !recorded { // The record lets a later boot find the files of a group that is gone.
+			err = s.recordEmpty(c.Group, true)
+		}
+		return false, true, err
 	}
 	if found.Replica != c.Replica || int(found.ReplicaCount) != c.ReplicaCount {
 		return false, false, fmt.Errorf(
@@ -163,19 +173,18 @@ func (s *Storage) identify(g *group) (fresh, doubted bool, err error) {
 	}
 	g.state, fresh = found, s.fresh[c.Group]
 	delete(s.fresh, c.Group)
-	if fresh && s.report.InDoubt(c.Group, true) {
-		err = s.markTrust(c.Group)
+	if fresh && s.report.InDoubt(c.Group, true) { // Else the next boot would not trust it (R15).
+		err = s.recordEmpty(c.Group, false)
 	}
 	return fresh, false, err
 }
 
-// markTrust writes a first state record for a group that is created in a damaged WAL. Without it
-// the next boot would treat the group's log as untrusted (R15). That is safe, so a full WAL is no
-// error.
-func (s *Storage) markTrust(group wire.GroupID) error {
+// recordEmpty writes a group's first state record, with an empty log. A boot is safe without that
+// record, so a full WAL is no error.
+func (s *Storage) recordEmpty(group wire.GroupID, untrusted bool) error {
 	s.logMu.Lock()
 	defer s.logMu.Unlock()
-	_, err := s.log.Append(stateRecord(group, &vsr.StateRecord{}))
+	_, err := s.log.Append(stateRecord(group, &vsr.StateRecord{Untrusted: untrusted}))
 	switch {
 	case errors.Is(err, wal.ErrFull), errors.Is(err, storage.ErrFull):
 		return nil
@@ -185,25 +194,11 @@ func (s *Storage) markTrust(group wire.GroupID) error {
 	return s.log.Sync()
 }
 
-// markDoubt writes a state record that marks the group's log as untrusted (R15, R16). It runs
-// before the superblock lists the group, so that no crash leaves a listed group without the mark.
-func (s *Storage) markDoubt(group wire.GroupID) error {
-	record := stateRecord(group, &vsr.StateRecord{})
-	record.InDoubt = true
-	s.logMu.Lock()
-	defer s.logMu.Unlock()
-	if _, err := s.log.Append(record); err != nil {
-		return err
-	}
-	if err := s.log.Sync(); err != nil {
-		return err
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.records[group] = append(s.records[group], wal.Recovered{
-		Head: record.Head, Present: true, Body: record.Body,
-	})
-	return nil
+// unlist removes a group from the superblock.
+func (s *Storage) unlist(group wire.GroupID) error {
+	s.superMu.Lock()
+	defer s.superMu.Unlock()
+	return s.super.Drop(group)
 }
 
 // replay rebuilds a group's log from its records. A state record replaces the log. A prepare

@@ -156,7 +156,8 @@ func (s *Storage) Served() bool {
 // range by byte range, and why (R14).
 func (s *Storage) Report() wal.Report { return s.report }
 
-// Groups lists the groups that the superblock knows: those that this process has hosted.
+// Groups lists the groups that the superblock knows: those that this process has hosted, except the
+// wiped ones.
 func (s *Storage) Groups() []superblock.GroupState {
 	s.superMu.Lock()
 	defer s.superMu.Unlock()

@@ -5,9 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -66,4 +69,94 @@ func TestAnEmptyLogInDoubtIsNoNewDisk(t *testing.T) {
 		require.False(t, p.hosts[0].Wiped())
 	}
 	c.register(0)
+}
+
+// replaceDisk gives the last process of a cluster with one op an empty disk, and does not boot it.
+func replaceDisk(t *testing.T) (*cluster, *process) {
+	t.Helper()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	c.register(0)
+	p := c.processes[2]
+	p.kill(false)
+	p.disk = memdisk.New(99)
+	require.NoError(t, replica.Format(p.disk, clusterID))
+	c.config = func(config *replica.Config) { config.Fresh = false }
+	return c, p
+}
+
+// rotStateRecords corrupts every state record with an empty log in the first file of a WAL.
+func (p *process) rotStateRecords() {
+	const name, body = datadir.Log + "/0000000000000001.wal", 128 + 64
+	content, found := p.disk.Contents(name, false), false
+	for at := 0; at+body < len(content); at += wal.SectorBytes {
+		if string(content[at:at+3]) == "VSJ" && wal.Kind(content[at+128+56]) == wal.KindState {
+			require.NoError(p.c.t, p.disk.Rot(name, int64(at+body), 1))
+			found = true
+		}
+	}
+	require.True(p.c.t, found)
+}
+
+// R16: corruption of its new WAL does not let a replica vote that has forgotten its promises.
+func TestAReplicaOnANewDiskStaysOutWhenItsLogIsCorrupt(t *testing.T) {
+	t.Parallel()
+	c, p := replaceDisk(t)
+	p.boot()
+	p.kill(false)
+	p.rotStateRecords()
+	p.boot()
+	require.True(t, p.storage.Report().Damaged)
+	require.True(t, p.hosts[0].Wiped())
+	c.ticks(300)
+	require.False(t, p.hosts[0].Wiped())
+}
+
+// R15, R16: a replica that has rejoined in view 0 and loses that state record is only untrusted,
+// also if it has repeated its state record while it was wiped.
+func TestAReplicaThatHasRejoinedInViewZeroIsNotWipedAgain(t *testing.T) {
+	t.Parallel()
+	c, p := replaceDisk(t)
+	p.boot()
+	p.hosts[0].RepeatState()
+	p.work()
+	booted := len(p.disk.Operations())
+	c.ticks(300)
+	require.Equal(t, vsr.StatusNormal, p.hosts[0].Standing().Status)
+	require.Zero(t, p.hosts[0].Standing().View)
+	p.kill(false)
+	p.rotIn(p.firstBatchSince(booted), []int64{128 + 64})
+	p.boot()
+	require.True(t, p.hosts[0].Standing().Untrusted)
+	require.False(t, p.hosts[0].Wiped())
+}
+
+// R16: release 42e5bda listed a wiped replica in the superblock, and marked it in the WAL. The mark
+// counts, and survives corruption after one boot, unless the superblock shows a rejoin.
+func TestTheWipedMarkOfTheFirstReleaseCounts(t *testing.T) {
+	t.Parallel()
+	for view, wiped := range []bool{true, false} {
+		_, p := replaceDisk(t)
+		store, err := superblock.Open(p.disk, datadir.Superblock, clusterID, datadir.Log)
+		require.NoError(t, err)
+		require.NoError(t, store.Write(superblock.GroupState{VsrState: superblock.VsrState{
+			Cluster: clusterID, Replica: 2, ReplicaCount: 3, View: wire.View(view),
+		}}))
+		config := wal.DefaultConfig(datadir.Log)
+		config.FileBytes, config.Incarnation.Lo = p.storageOptions().Log.FileBytes, 1
+		log, _, err := wal.Open(p.disk, config)
+		require.NoError(t, err)
+		_, err = log.Append(wal.Record{
+			Head: wal.Head{Kind: wal.KindState, InDoubt: true}, Body: make([]byte, 32),
+		})
+		require.NoError(t, err)
+		require.NoError(t, log.Close())
+
+		p.boot()
+		require.Equal(t, wiped, p.hosts[0].Wiped())
+		p.kill(false)
+		p.rotStateRecords()
+		p.boot()
+		require.Equal(t, wiped, p.hosts[0].Wiped())
+	}
 }

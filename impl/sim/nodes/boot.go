@@ -125,7 +125,7 @@ func (p *process) open(f forecast) error {
 	s.check.recovered(p)
 	s.check.returned(p)
 	p.hurt.copies, p.bootedAt = 0, s.Now()
-	p.keepsMark()
+	p.hurt.lasting = p.hurt.lasting || findsAgain(p.storage.Report())
 	if p.hurt.segments {
 		s.readAll(p, p.reader(), lin.LevelSerializable)
 	}

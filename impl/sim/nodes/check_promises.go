@@ -65,7 +65,7 @@ func (c *checker) booted(p *process) {
 func (c *checker) promisesKept(p *process, group wire.GroupID) {
 	made, now := &c.groups[group].promises[p.id], p.state(group)
 	switch {
-	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].LogView > 0):
+	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.id].ReplicaCount > 0):
 		c.s.fail(FailBoot, "process %d, group %d: booted as if its disk were new", p.id, group)
 	case now.Untrusted || now.Wiped:
 		*made = promises{}

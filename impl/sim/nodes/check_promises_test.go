@@ -45,6 +45,10 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 		"another body is handed on": {FailCorruption, true, func(s *simulation, p *process) {
 			s.check.served(p, 0, &wire.Prepare{Body: []byte("another")})
 		}},
+		"a wiped replica takes part": {FailBoot, true, func(s *simulation, p *process) {
+			s.check.groups[0].wiped[p.id] = true
+			s.check.adopted(p, 0)
+		}},
 		"a process boots without its superblock": {FailBoot, true, func(s *simulation, p *process) {
 			s.check.refused(p, nil)
 		}},

@@ -40,6 +40,8 @@ type watched struct {
 	// the first one on that disk.
 	hostedOn  [processesMax]uint64
 	firstBoot [processesMax]int
+	// wiped marks the processes that have lost their replica with a disk, and adopted no log since.
+	wiped [processesMax]bool
 	// log is the one log: what was executed at each op, op 1 first.
 	log []executed
 	// done is the highest op that each process has executed since its boot, polled where that was

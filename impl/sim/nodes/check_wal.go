@@ -82,6 +82,9 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 		if x.Kind == wal.KindState && !slices.Contains(t.stated, x.Group) {
 			t.stated = append(t.stated, x.Group)
 		}
+		if x.Kind == wal.KindState && !x.InDoubt {
+			c.groups[x.Group].wiped[p.id] = false
+		}
 		if x.Kind == wal.KindPrepare && x.Bytes == 0 && b.Vouches {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d has a checksum over all its "+
 				"bodies, but the body of op %d is lost", p.id, x.Group, b.Sequence, x.Op)

@@ -45,6 +45,9 @@
 // All faults heal. Each group must then answer its clients, reach one view and agree on one state.
 // Finally the clients' histories of values, messages, offsets and names must be linearizable.
 //
+// One stall is no failure: a replica is wiped, and old corruption has made a log untrusted again
+// that the quorum needs (lacksQuorum in heal.go). Only the histories of such a run are checked.
+//
 // # Further checks
 //
 // An independent parser (internal/walread) compares each boot with the bytes of the WAL and with
@@ -70,7 +73,8 @@
 // fault atlas (fault_atlas.go) therefore names the faulty processes, one fewer than that quorum,
 // and only they may lose such data. All other faults, including the loss of unsynced data, affect
 // every process. If a group has the policy replicated, only the faulty processes lose power. Until
-// the replicas on a new disk have rejoined, a view-change quorum of the others keeps trusted logs.
+// the replicas on a new disk have rejoined, a view-change quorum of the others keeps trusted logs,
+// except that a log which was corrupt earlier may be untrusted again after any boot.
 //
 // The scattered profile has no fixed faulty processes. The atlas applies the same bound to each op,
 // and the disk checks exempt only the ops that were corrupted (fault_scatter.go).

@@ -118,14 +118,11 @@ func (p *process) mayRot() bool {
 // about to be new.
 func (p *process) mayMissVote(replaced int) bool {
 	missing, rotten := 1, p.rotten
-	if p.marked {
-		replaced++
-	}
 	for _, other := range p.s.processes {
 		rotten = rotten || other.rotten
 		switch {
 		case other == p:
-		case other.replaced || other.wiped() || other.doubts() && other.marked:
+		case other.replaced || other.wiped():
 			replaced++
 			missing++
 		case other.doubts():
@@ -136,12 +133,6 @@ func (p *process) mayMissVote(replaced int) bool {
 	quorums := vsr.QuorumsOf(n)
 	return (replaced == 0 || missing <= n-quorums.ViewChange) &&
 		(!rotten || missing <= n-quorums.Nack)
-}
-
-// keepsMark takes note, after a boot, whether the log has still the mark of a new disk, which is in
-// its first file.
-func (p *process) keepsMark() {
-	p.marked = p.marked && slices.Contains(walread.LiveFiles(p.disk), walread.FileName(1))
 }
 
 // doubts says that a process may vote in doubt, or be in doubt about an op: nobody knows of one

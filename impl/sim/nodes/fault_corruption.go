@@ -17,6 +17,9 @@ type hurt struct {
 	batches int
 	// elsewhere says that the log has lost anything else than ends.
 	elsewhere bool
+	// lasting reports that a boot has found damage which it does not erase. Each later boot then
+	// distrusts the log again, until the damaged file is released.
+	lasting bool
 	// copies is how many updates the superblock had when a copy of it rotted, plus one; 0 if both
 	// are whole. rotten is where each file of it rotted last. gone says that both are not whole.
 	copies int

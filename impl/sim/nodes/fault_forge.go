@@ -1,6 +1,8 @@
 package nodes
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -34,6 +36,7 @@ func (p *process) forge(h *replica.Host, of *packet, m wire.Message) {
 	}
 	if chunk, ok := m.(*wire.CheckpointChunk); ok && !chunk.IsOffer() {
 		s.overrun(*chunk)
+		p.garble(h, *chunk)
 	}
 	forged := s.forgeryOf(m, &before)
 	if forged == nil {
@@ -52,6 +55,16 @@ func (s *simulation) overrun(m wire.CheckpointChunk) {
 	if _, err := frameOf(&m).decode(); err == nil {
 		s.fail(FailCorruption, "for a checkpoint of %d bytes, a chunk of %d at offset %d was "+
 			"accepted", m.Total, len(m.Data), m.Offset)
+	}
+}
+
+// garble gives a host the first part of a snapshot with a flipped bit, ahead of the true one. The
+// host must refuse that checkpoint and fetch it again (R21).
+func (p *process) garble(h *replica.Host, m wire.CheckpointChunk) {
+	if m.Offset == 0 && m.Segment == 0 && len(m.Data) > 0 {
+		m.Data = slices.Clone(m.Data)
+		m.Data[p.s.chances.moments.IntN(len(m.Data))] ^= 1
+		p.run(h, func() { h.Receive(&m) })
 	}
 }
 

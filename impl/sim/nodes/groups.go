@@ -67,10 +67,12 @@ func (p *process) identity() broker.Identity {
 	}
 }
 
-// adopted demands that a replica takes no part on a new disk, if it had one on an earlier (R16).
+// adopted demands that a replica which had a part on an earlier disk boots as wiped on a new one,
+// until it has adopted a log (R16).
 func (c *checker) adopted(p *process, group wire.GroupID) {
-	last := &c.groups[group].hostedOn[p.id]
-	if *last > 0 && *last < p.disks && !p.hostOf(group).Wiped() && !p.ruined {
+	last, wiped := &c.groups[group].hostedOn[p.id], &c.groups[group].wiped[p.id]
+	*wiped = *wiped || *last > 0 && *last < p.disks
+	if *wiped && !p.hostOf(group).Wiped() && !p.ruined {
 		c.s.fail(FailBoot, "process %d, group %d: lost its disk, but participates as if the "+
 			"group were new", p.id, group)
 	}

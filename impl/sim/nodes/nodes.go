@@ -29,6 +29,8 @@ type simulation struct {
 	history   history
 	check     checker
 	healed    bool
+	// stopped reports that the run has ended with a group that cannot start a view; see lacksQuorum.
+	stopped bool
 	// lawless says that a forgery or a ruin is at work: a replica may meet a log that is not the one.
 	lawless bool
 	script  *script // nil in most runs

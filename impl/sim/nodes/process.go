@@ -35,9 +35,6 @@ type process struct {
 	// rotten says that its log has rotted, or lost a write, and that nobody has seen since that it
 	// misses no body.
 	rotten bool
-	// marked says that its log has the mark of a new disk. The log may lose what it has behind that,
-	// namely that it holds the others' logs again: the replica is then as wiped as before (R16).
-	marked bool
 	up     bool
 	// boot counts crashes: what was under way for an earlier boot does not happen.
 	boot    int
@@ -99,7 +96,7 @@ func newProcess(s *simulation, id int) *process {
 // newDisk gives the process an empty disk, formatted.
 func (p *process) newDisk() {
 	p.disks++
-	p.marked, p.formattedAt = p.disks > 1, wire.Op(len(p.s.check.groups[keeper].log))
+	p.formattedAt = wire.Op(len(p.s.check.groups[keeper].log))
 	p.owes = p.s.check.committedOps()
 	p.fullUntil, p.owedUntil, p.hurt, p.suspect = 0, 0, hurt{}, false
 	p.rotten = false
@@ -202,16 +199,23 @@ func (p *process) run(h *replica.Host, do func()) {
 	if !s.lawless && p.up && len(p.storage.SetAside()) > 0 {
 		s.fail(FailDurability, "process %d: reports lost ops in %s", p.id, p.storage.SetAside()[0])
 	}
-	if p.dying {
-		p.dying = false
-		p.disk.Inject(nil)
-		if p.struck {
-			s.result.Injected["crash_in_host"]++
-			p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
-			return
-		}
+	if !p.diesStruck() {
+		p.serve()
 	}
-	p.serve()
+}
+
+// diesStruck ends what strikeHost began. If the fault has occurred, it crashes the process and
+// reports true.
+func (p *process) diesStruck() bool {
+	if !p.dying {
+		return false
+	}
+	p.dying = false
+	if p.disk.Inject(nil); p.struck {
+		p.s.result.Injected["crash_in_host"]++
+		p.crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.faults.chance(1, 2))
+	}
+	return p.struck
 }
 
 // strikeHost lets the process die at one of the next operations of its disk, if the host that is

@@ -142,7 +142,7 @@ func (p *process) wake() {
 	l, woken := p.life, false
 	p.s.guard(p, func() { woken = l.wake() })
 	switch {
-	case l.over:
+	case p.diesStruck(), l.over: // A task restores the snapshot of a group that it hosts.
 	case l.err != nil:
 		p.refuses(l.err)
 	case woken:

@@ -1,0 +1,58 @@
+package nodes
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
+)
+
+// A crash that is injected into a task of the broker ends the process, and does not fail the run.
+func TestAProcessMayDieInATask(t *testing.T) {
+	t.Parallel()
+	s, p := warmedUp(t)
+	p.life.spawn(func(ctx context.Context) error {
+		p.life.Wait(ctx, nil, tickTime)
+		p.strikeHost()
+		for {
+			if err := p.disk.SyncDir(datadir.Log); err != nil {
+				return err
+			}
+		}
+	})
+	s.tick()
+	require.Nil(t, s.result.Failure)
+	require.Equal(t, 1, s.result.Crashes)
+}
+
+// A gap makes a log untrusted at each boot, also after it has adopted a log. Only that relapse,
+// together with a wiped replica, excuses a stall.
+func TestOnlyARelapseExcusesAStall(t *testing.T) {
+	t.Parallel()
+	s, p := warmedUp(t)
+	s.plan.atlas.victims = [processesMax]bool{true, true}
+	restart := func(p *process) { p.crash(false); p.start() }
+	all, _ := walread.Log(p.disk)
+	p.rot()
+	p.rotIndexes(all[1].At)
+	restart(p)
+	require.True(t, p.state(0).Untrusted)
+	for p.state(0).Untrusted && s.result.Failure == nil {
+		s.tick()
+	}
+	restart(p)
+	require.True(t, p.state(0).Untrusted)
+	require.False(t, s.lacksQuorum(), "all three can vote")
+
+	lost := s.processes[1]
+	lost.crash(false)
+	lost.newDisk()
+	lost.start()
+	require.Nil(t, s.result.Failure)
+	require.True(t, s.lacksQuorum())
+	p.hurt.lasting = false
+	require.False(t, s.lacksQuorum(), "the atlas prevents all other causes")
+}

@@ -76,12 +76,14 @@ func frameSize(p []byte) uint64 {
 func frameSum(frame []byte) uint64 { return xxh3.Hash(frame[frameID:]) }
 
 // sumOf is what the checksum of a batch must be. The frames tile it.
-func sumOf(p []byte) uint64 {
+func sumOf(p []byte) uint64 { return sumOfParts(p, p[HeaderBytes:]) }
+
+func sumOfParts(header, frames []byte) uint64 {
 	var h xxh3.Hasher
 	add := func(b []byte) { _, _ = h.Write(b) } // Its error is always nil.
-	add(p[:atChecksum])
-	add(p[atCount:atReserved])
-	for rest := p[HeaderBytes:]; len(rest) > 0; rest = rest[frameSize(rest):] {
+	add(header[:atChecksum])
+	add(header[atCount:atReserved])
+	for rest := frames; len(rest) > 0; rest = rest[frameSize(rest):] {
 		add(rest[:frameID])
 	}
 	return h.Sum64()
@@ -89,8 +91,13 @@ func sumOf(p []byte) uint64 {
 
 // Stamp gives a batch that was decoded its place, where it lies, and renews its checksum.
 func Stamp(p []byte, partition, baseOffset, baseTimestamp uint64) {
+	StampParts(p, p[HeaderBytes:], partition, baseOffset, baseTimestamp)
+}
+
+// StampParts is [Stamp] for a batch whose header p lies apart from its frames. Only p is changed.
+func StampParts(p, frames []byte, partition, baseOffset, baseTimestamp uint64) {
 	binary.LittleEndian.PutUint64(p[atPartition:], partition)
 	binary.LittleEndian.PutUint64(p[atBaseOffset:], baseOffset)
 	binary.LittleEndian.PutUint64(p[atBaseTimestamp:], baseTimestamp)
-	binary.LittleEndian.PutUint64(p[atChecksum:], sumOf(p))
+	binary.LittleEndian.PutUint64(p[atChecksum:], sumOfParts(p, frames))
 }

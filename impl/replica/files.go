@@ -6,7 +6,7 @@ import (
 
 const (
 	// flushBytes and flushTicks bound how much of a partition stays in memory, and for how long.
-	flushBytes = 1 << 20
+	flushBytes = 2 << 20
 	flushTicks = 50
 )
 
@@ -69,7 +69,6 @@ func (h *Host) flush() {
 		return
 	}
 	f.flushing, f.age = true, 0
-	f.store.Unread.Store(!h.core.Standing().Leads)
 	write := f.machine.Flush(false)
 	h.offload(func() error { _, err := write(); return err }, func(err error) {
 		f.flushing, f.full = false, err != nil

@@ -39,10 +39,14 @@ type Batch struct {
 	// Messages is at least 1.
 	Messages uint32
 	Body     []byte
+	// Rest continues Body, so that an appender need not join two parts. Reads leave it nil.
+	Rest []byte
 }
 
+func (b Batch) bodyBytes() int64 { return int64(len(b.Body) + len(b.Rest)) }
+
 // bytes is the size of the batch on disk.
-func (b Batch) bytes() int64 { return BatchHeaderBytes + int64(len(b.Body)) }
+func (b Batch) bytes() int64 { return BatchHeaderBytes + b.bodyBytes() }
 
 // next is the offset behind the batch.
 func (b Batch) next() uint64 { return b.Offset + uint64(b.Messages) }
@@ -61,7 +65,7 @@ func (b Batch) encode(
 	binary.LittleEndian.PutUint64(p[atOffset:], b.Offset)
 	binary.LittleEndian.PutUint64(p[atTimestamp:], b.Timestamp)
 	binary.LittleEndian.PutUint32(p[atMessages:], b.Messages)
-	p = append(p, b.Body...)
+	p = append(append(p, b.Body...), b.Rest...)
 	sum := wire.ChecksumOf(p[atMagic:])
 	putChecksum(p, sum)
 	return p, sum
@@ -125,8 +129,8 @@ func (b Batch) check(after Mark) error {
 	switch {
 	case b.Messages == 0:
 		return fmt.Errorf("op %d has no messages, expected at least 1", b.Op)
-	case len(b.Body) > BodyBytesMax:
-		return fmt.Errorf("op %d has %d bytes, expected at most %d", b.Op, len(b.Body), BodyBytesMax)
+	case b.bodyBytes() > BodyBytesMax:
+		return fmt.Errorf("op %d has %d bytes, expected at most %d", b.Op, b.bodyBytes(), BodyBytesMax)
 	case b.Op == 0, b.Op < after.Op:
 		return fmt.Errorf("op %d, expected at least %d", b.Op, max(after.Op, 1))
 	case b.Offset != after.Next:

@@ -103,9 +103,6 @@ func (l *Log) Append(b Batch) error {
 	return err
 }
 
-// runBytes is the size at which [Log.AppendRun] ends a write.
-const runBytes = 128 << 10
-
 // AppendRun is [Log.Append] for the first batches that fit into one write to one segment. It
 // returns their number, which is at least 1 unless there is an error.
 func (l *Log) AppendRun(batches []Batch) (int, error) {
@@ -119,12 +116,12 @@ func (l *Log) AppendRun(batches []Batch) (int, error) {
 	if err != nil {
 		return 0, l.failed(fmt.Errorf("append to segment: %w", err))
 	}
-	window := takeWindow()
-	defer windows.Put(window)
-	content, after, sums := (*window)[:0], l.mark, []wire.Checksum(nil)
+	run := l.newRun(batches, s.covered)
+	defer run.release()
+	content, after, sums := run.memory, l.mark, []wire.Checksum(nil)
 	for _, b := range batches {
-		if len(sums) > 0 && (len(content) >= runBytes || b.check(after) != nil ||
-			!l.config.Fits(s.covered+int64(len(content)), int64(len(b.Body)))) {
+		if len(sums) > 0 && (len(content)+int(b.bytes()) > run.limit || b.check(after) != nil ||
+			!l.config.Fits(s.covered+int64(len(content)), b.bodyBytes())) {
 			break
 		}
 		content = slices.Grow(content, int(b.bytes()))
@@ -132,8 +129,8 @@ func (l *Log) AppendRun(batches []Batch) (int, error) {
 		content, sums = content[:len(content)+len(encoded)], append(sums, sum)
 		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.next(), b.Timestamp, sum
 	}
-	*window, s.dirty = content, true
-	if _, err := s.file.WriteAt(content, s.covered); err != nil {
+	s.dirty = true
+	if err := run.write(s.file, content, s.covered); err != nil {
 		if back := l.undo(s); back != nil {
 			return 0, l.poison(errors.Join(err, back))
 		}
@@ -168,7 +165,7 @@ func (l *Log) follow(s *segment) {
 func (l *Log) room(b Batch) (*segment, error) {
 	if n := len(l.segments); n > 0 {
 		last := l.segments[n-1]
-		if l.config.Fits(last.covered, int64(len(b.Body))) {
+		if l.config.Fits(last.covered, b.bodyBytes()) {
 			return last, l.reopen(last)
 		}
 		if err := l.closeFile(last); err != nil {

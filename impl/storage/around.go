@@ -13,15 +13,24 @@ import (
 // Disks with larger sectors refuse those that are no multiples of theirs.
 const AroundBytes = 512
 
-// memoryBytes is what [Aligned] memory begins at a multiple of: a page.
-const memoryBytes = 4096
+// The sizes of a page and of a huge page, on most systems.
+const memoryBytes, hugeBytes = 4096, 2 << 20
 
 // Aligned returns zeroed memory from which [WriteAround] can write without a copy.
+//
+// A disk gets each physically contiguous part of a write separately, and a virtual disk is slow at
+// that. A multiple of 2 MiB therefore lies in huge pages, if the system has them.
 func Aligned(bytes int) []byte {
-	b := make([]byte, bytes+memoryBytes-1)
-	over := int(addressOf(b) % memoryBytes)
-	start := (memoryBytes - over) % memoryBytes
-	return b[start : start+bytes : start+bytes]
+	unit := memoryBytes
+	if bytes > 0 && bytes%hugeBytes == 0 {
+		unit = hugeBytes
+	}
+	b := make([]byte, bytes+unit-1)
+	start := (unit - int(addressOf(b)%uintptr(unit))) % unit
+	if b = b[start : start+bytes : start+bytes]; unit == hugeBytes {
+		useHugePages(b)
+	}
+	return b
 }
 
 func addressOf(b []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(b))) }

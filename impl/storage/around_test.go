@@ -240,3 +240,19 @@ func TestAFileThatIsOnlyReadIsNeverOpenedTwice(t *testing.T) {
 }
 
 var _ io.WriterAt = (*secondFile)(nil)
+
+func TestReservedSpaceReadsAsZerosAndTakesWritesFromHugePages(t *testing.T) {
+	t.Parallel()
+	onSystem, _ := directory(t)
+	for _, disk := range []storage.Disk{memdisk.New(1), onSystem} {
+		f := create(t, disk, "f")
+		require.NoError(t, storage.Reserve(f, 4<<20))
+		written := sector('a', 2<<20/storage.AroundBytes)
+		_, err := storage.WriteAround(f, written, 0)
+		require.NoError(t, err)
+		read := make([]byte, 4<<20)
+		_, err = f.ReadAt(read, 0)
+		require.NoError(t, err)
+		assert.True(t, bytes.Equal(append(written, storage.Aligned(2<<20)...), read))
+	}
+}

@@ -53,7 +53,18 @@ func (f osFile) WriteAt(p []byte, offset int64) (int, error) {
 // that, so that a full disk is noticed before anything is written. Reserved space alone
 // would not do: the first write to it makes the file system note that it is in use, which
 // costs each flush as much as a file that grows.
-func (f osFile) Allocate(sizeBytes int64) error {
+func (f osFile) Allocate(sizeBytes int64) error { return f.allocate(sizeBytes, true) }
+
+// Reserve is [File.Allocate] without writing the zeros, where the file system can do that. It is
+// much quicker, but the first sync of each overwritten block also writes metadata.
+func Reserve(f File, sizeBytes int64) error {
+	if file, ok := f.(osFile); ok {
+		return file.allocate(sizeBytes, false)
+	}
+	return f.Allocate(sizeBytes)
+}
+
+func (f osFile) allocate(sizeBytes int64, fill bool) error {
 	size, err := f.Size()
 	if err != nil || size >= sizeBytes {
 		return err
@@ -63,6 +74,9 @@ func (f osFile) Allocate(sizeBytes int64) error {
 	}
 	if err := reserve(f.File, size, sizeBytes-size); err != nil {
 		return fmt.Errorf("allocate %s: %w", f.path, full(err))
+	}
+	if !fill {
+		return f.Allocate(sizeBytes) // It has nothing to do if the space is reserved.
 	}
 	zeros := make([]byte, min(zerosBytes, sizeBytes-size))
 	for size < sizeBytes {

@@ -15,3 +15,5 @@ func StartWriteback(File) {}
 
 // DropCache does nothing on this system.
 func DropCache(File, int64) {}
+
+func useHugePages([]byte) {}

@@ -20,3 +20,10 @@ func DropCache(f File, bytes int64) {
 		})
 	}
 }
+
+// useHugePages asks the kernel to replace the pages of zeroed memory by huge ones.
+func useHugePages(zeros []byte) {
+	if unix.Madvise(zeros, unix.MADV_HUGEPAGE) == nil {
+		_ = unix.Madvise(zeros, unix.MADV_DONTNEED) // Otherwise the small pages stay.
+	}
+}

@@ -67,8 +67,8 @@
 //	new.tmp           a spare being created
 //	SEQUENCE.dropped  a file that recovery is removing
 //
-// All files have the same size and are filled with zeros at creation. The log begins in the file
-// with the lowest name.
+// All files have the same size and read as zeros at creation. The log begins in the file with the
+// lowest name.
 //
 // # Batch
 //

@@ -145,10 +145,19 @@ func (l *Log) fill(name string) (err error) {
 	}
 	// A failed close can be the only sign of a lost write, so it must not be dropped.
 	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	if err := f.Allocate(l.config.FileBytes); err != nil {
+	allocate := storage.File.Allocate
+	if l.hasLargeBatches() { // Writing the zeros would stall them longer than it saves their syncs.
+		allocate = storage.Reserve
+	}
+	if err := allocate(f, l.config.FileBytes); err != nil {
 		return err
 	}
 	return f.Sync()
+}
+
+// hasLargeBatches reports whether the batches of the last file are large on average.
+func (l *Log) hasLargeBatches() bool {
+	return l.offset > largeBatchBytes*int64(l.newest.sequence+1-l.newest.file)
 }
 
 // Gone is the checkpoint, for [Log.Release] and [Log.Blocking], of a group that exists no more and

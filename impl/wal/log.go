@@ -243,17 +243,24 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, way way) er
 	return nil
 }
 
-// memoryMax bounds what is kept from one batch to the next. Hosts end a batch at 4 MiB of bodies.
-const memoryMax = 4<<20 + 256<<10
+const (
+	// memoryMax bounds what is kept from one batch to the next. Hosts end a batch at 4 MiB of bodies.
+	memoryMax = 6 << 20
+	// largeBatchBytes is the size from which a batch's bytes cost more than its sync.
+	largeBatchBytes = 128 << 10
+)
 
 // buffer returns memory for a batch, aligned for a write around the page cache. It is valid until
 // the next call.
 func (l *Log) buffer(bytes int) []byte {
-	if bytes > memoryMax {
+	switch {
+	case bytes > memoryMax:
 		return storage.Aligned(bytes)
-	}
-	if bytes > len(l.memory) {
-		l.memory = storage.Aligned(min(memoryMax, 2*bytes))
+	case bytes <= len(l.memory):
+	case bytes >= largeBatchBytes:
+		l.memory = storage.Aligned(memoryMax)
+	default:
+		l.memory = storage.Aligned(2 * bytes)
 	}
 	return l.memory[:bytes]
 }

@@ -3,6 +3,7 @@ package partition
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
 	"github.com/viewstamp/viewstamp/impl/protocol"
@@ -21,14 +22,20 @@ const (
 type record struct {
 	op                      wire.Op
 	offset, next, timestamp uint64
-	bytes                   []byte
+	// bytes are the batch, or only its header if frames is not nil. Frames lie in the prepare.
+	bytes, frames []byte
 }
+
+func (r *record) size() int64 { return int64(len(r.bytes) + len(r.frames)) }
+
+// whole returns the batch in one piece, which must not be changed.
+func (r *record) whole() []byte { return append(slices.Clip(r.bytes), r.frames...) }
 
 // segmented is the batch as a segment has it.
 func (r *record) segmented() segment.Batch {
 	return segment.Batch{
 		Op: r.op, Offset: r.offset, Timestamp: r.timestamp,
-		Messages: uint32(r.next - r.offset), Body: r.bytes,
+		Messages: uint32(r.next - r.offset), Body: r.bytes, Rest: r.frames,
 	}
 }
 
@@ -48,8 +55,13 @@ func (m *Machine) send(p *wire.Prepare) []byte {
 		return nil
 	}
 	m.timestamp = max(m.timestamp, p.Header.Timestamp)
-	r := record{p.Header.Op, m.next, m.next + uint64(count), m.timestamp, m.keep(content)}
-	batch.Stamp(r.bytes, uint64(m.config.Partition), r.offset, r.timestamp)
+	r := record{op: p.Header.Op, offset: m.next, next: m.next + uint64(count), timestamp: m.timestamp}
+	frames := content[batch.HeaderBytes:]
+	if m.store != nil && len(content) > slabBytes/8 { // See [Machine.Detach].
+		content, r.frames = content[:batch.HeaderBytes], frames
+	}
+	r.bytes = m.keep(content)
+	batch.StampParts(r.bytes, frames, uint64(m.config.Partition), r.offset, r.timestamp)
 	m.add(r)
 	return m.confirmation(r.offset)
 }
@@ -91,7 +103,7 @@ func (m *Machine) keep(content []byte) []byte {
 // add puts a stamped batch at the end of the log.
 func (m *Machine) add(r record) {
 	m.tail = append(m.tail, r)
-	m.tailBytes += int64(len(r.bytes))
+	m.tailBytes += r.size()
 	m.next = r.next
 	m.extents = follow(m.extents, m.config.Segments, r)
 	link := binary.LittleEndian.AppendUint64(make([]byte, 0, 16+chained), m.chain.Lo)
@@ -106,13 +118,13 @@ const chained = 52
 // follow counts a batch into the segment that it goes to, as [segment.Log.Append] does.
 func follow(extents []extent, config segment.Config, r record) []extent {
 	n := len(extents)
-	if n == 0 || !config.Fits(extents[n-1].bytes, int64(len(r.bytes))) {
+	if n == 0 || !config.Fits(extents[n-1].bytes, r.size()) {
 		extents = append(extents, extent{start: r.offset})
 		n++
 	}
 	e := &extents[n-1]
 	e.next, e.timestamp = r.next, r.timestamp
-	e.bytes += segment.BatchHeaderBytes + int64(len(r.bytes))
+	e.bytes += segment.BatchHeaderBytes + r.size()
 	return extents
 }
 

@@ -7,9 +7,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/segment"
 )
 
+// cachedMicroseconds is how long a replica expects further polls after one.
+const cachedMicroseconds = 60e6
+
 // Detach hands the segment files of a new machine to a store, so that another goroutine can write
 // them. It returns nil without a disk. From then on the caller uses [Machine.Flush] instead of
-// Materialise and the methods of statemachine.Segmented, and Restore accepts damaged files.
+// Materialise and the methods of statemachine.Segmented, and Restore accepts damaged files. The
+// body of an executed prepare must not change, because the tail may refer to it.
 func (m *Machine) Detach() *segment.Store {
 	if m.config.Disk != nil {
 		m.store = segment.NewStore(m.config.Disk, m.config.Segments)
@@ -21,6 +25,7 @@ func (m *Machine) Detach() *segment.Store {
 // that function also syncs them and returns the snapshot of the captured state. The store's
 // goroutine must run these functions in order. Their errors are those of [Machine.Persist].
 func (m *Machine) Flush(persist bool) func() (snapshot []byte, err error) {
+	m.store.Unread.Store(m.timestamp > m.cachedUntil)
 	captured := *m
 	if persist {
 		captured.extents, captured.offsets = slices.Clone(m.extents), slices.Clone(m.offsets)

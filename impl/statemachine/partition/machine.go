@@ -40,7 +40,10 @@ type Machine struct {
 	unreadable error
 	// freshFrom is the timestamp below which polls skip batches. It is not part of the state.
 	freshFrom uint64
-	scratch   scratch
+	// cachedUntil is the timestamp up to which appends go through the page cache, because a consumer
+	// polls this replica. It is not part of the state either.
+	cachedUntil uint64
+	scratch     scratch
 }
 
 // scratch is memory for what each send needs for a moment, and what would else come from the heap,

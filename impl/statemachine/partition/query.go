@@ -82,6 +82,7 @@ func (p *polling) take(record []byte) bool {
 }
 
 func (m *Machine) poll(body []byte) []byte {
+	m.cachedUntil = m.timestamp + cachedMicroseconds
 	p := polling{bytes: pollHeaderBytes + m.config.PollBytes}
 	p.answer = protocol.MustAppend(nil, &protocol.PollReply{
 		Partition: m.config.Partition, Current: m.current(),
@@ -179,7 +180,7 @@ func (m *Machine) collect(p *polling) error {
 		}
 		return 0
 	})
-	for found && i < len(m.tail) && p.take(m.tail[i].bytes) {
+	for found && i < len(m.tail) && p.take(m.tail[i].whole()) {
 		i++
 	}
 	return nil

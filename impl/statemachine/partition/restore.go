@@ -106,9 +106,7 @@ func (m *Machine) decodeTail(r *reader) {
 				op, h.Partition, b.First())
 			return
 		}
-		m.tail = append(m.tail, record{
-			op, b.First(), b.Next(), h.BaseTimestamp, m.keep(b.Bytes()),
-		})
+		m.tail = append(m.tail, record{op, b.First(), b.Next(), h.BaseTimestamp, m.keep(b.Bytes()), nil})
 		m.tailBytes += int64(len(b.Bytes()))
 	}
 }

@@ -109,7 +109,7 @@ func (m *Machine) startAt(offset uint64) {
 func (m *Machine) forget(offset uint64) {
 	n := 0
 	for n < len(m.tail) && m.tail[n].next <= offset {
-		m.tailBytes -= int64(len(m.tail[n].bytes))
+		m.tailBytes -= m.tail[n].size()
 		n++
 	}
 	if n == 0 {

@@ -30,7 +30,7 @@ func (m *Machine) AppendSnapshot(dst []byte) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, uint64(len(m.tail)))
 	for _, r := range m.tail {
 		dst = binary.LittleEndian.AppendUint64(dst, uint64(r.op))
-		dst = append(dst, r.bytes...)
+		dst = append(append(dst, r.bytes...), r.frames...)
 	}
 	return dst
 }

@@ -1,0 +1,76 @@
+package segment
+
+import (
+	"github.com/viewstamp/viewstamp/impl/storage"
+)
+
+// A write through the page cache costs a new page and a copy for each 4 KiB, which only a consumer
+// profits from. Without one, a large run of batches is written directly. Batches end anywhere, so
+// the partial pages at both ends of the run still go through the cache.
+const (
+	pageBytes = 4096
+	// cachedRunBytes and directRunBytes bound a run of several batches.
+	cachedRunBytes, directRunBytes = 128 << 10, 4 << 20
+	// directMinBytes is the size from which a run is worth waiting for the disk.
+	directMinBytes = 512 << 10
+)
+
+// directMemory keeps the memory of a direct run for the next. A sync.Pool would lose it too often.
+var directMemory = make(chan []byte, 1)
+
+// run is one write of batches to a segment.
+type run struct {
+	memory []byte // Empty, for the batches.
+	limit  int
+	// One of these owns the memory.
+	window *[]byte
+	direct []byte
+}
+
+// newRun prepares the write of the first of these batches at a position.
+func (l *Log) newRun(batches []Batch, at int64) run {
+	bytes := int64(0)
+	for i := 0; l.unread && i < len(batches) && bytes < directMinBytes; i++ {
+		bytes += batches[i].bytes()
+	}
+	if bytes < directMinBytes {
+		window := takeWindow()
+		return run{memory: (*window)[:0], limit: cachedRunBytes, window: window}
+	}
+	r := run{limit: directRunBytes - pageBytes}
+	select {
+	case r.direct = <-directMemory:
+	default:
+		r.direct = storage.Aligned(directRunBytes)
+	}
+	r.memory = r.direct[at%pageBytes:][:0] // Pages of the memory and of the file begin together.
+	return r
+}
+
+func (r *run) write(f storage.File, content []byte, at int64) (err error) {
+	head := int(-at & (pageBytes - 1))
+	if r.direct == nil {
+		*r.window = content
+	} else if len(content) >= head+pageBytes {
+		end := head + (len(content)-head)&^(pageBytes-1)
+		if _, err = f.WriteAt(content[:head], at); err == nil {
+			_, err = storage.WriteAround(f, content[head:end], at+int64(head))
+		}
+		content, at = content[end:], at+int64(end)
+	}
+	if err == nil {
+		_, err = f.WriteAt(content, at)
+	}
+	return err
+}
+
+func (r *run) release() {
+	if r.direct == nil {
+		windows.Put(r.window)
+		return
+	}
+	select {
+	case directMemory <- r.direct:
+	default:
+	}
+}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"go.uber.org/multierr"
 )
@@ -84,18 +83,12 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	return lines, nil
 }
 
-// rowLimit is the time after which a workload without a peer starts no further round.
-const rowLimit = 45 * time.Second
-
 // repeat returns the median round of each line. With fresh, each round has a new cluster.
 func repeat(ctx context.Context, o Options, fresh bool, round func(*Bench) ([]Line, error)) (
 	[]Line, error,
 ) {
 	var rounds [][]Line
-	started := time.Now()
-	more := func() bool {
-		return len(rounds) == 0 || len(rounds) < o.Rounds && time.Since(started) < rowLimit
-	}
+	more := func() bool { return len(rounds) < max(o.Rounds, 1) }
 	for more() {
 		b, err := Start(ctx, o)
 		if err != nil {

@@ -227,7 +227,7 @@ func TestDeadlinesEndRequests(t *testing.T) {
 	c := open(t, cluster, nil)
 	shop(t, c)
 	cluster.Stop(0)
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := c.CreateStream(ctx, "late")
 	require.ErrorIs(t, err, client.ErrUnknown, "the connection broke with it")

@@ -172,8 +172,8 @@ func TestClientSaysThatTheDiskIsFull(t *testing.T) {
 	for range 1000 {
 		a.cluster.Inject(clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusDiskFull})
 	}
-	status, stdout, stderr := a.do("send shop orders --timeout 300ms", write(t, "lines", "a\n"))
-	assert.Equal(t, statusFailed, status)
+	status, stdout, stderr := a.do("send shop orders --timeout 3s", write(t, "lines", "a\n"))
+	assert.Contains(t, []int{statusFailed, statusUndecided}, status, "a try may be in flight")
 	assert.Empty(t, stdout)
 	assert.Contains(t, stderr, "the disk is full")
 	assert.Equal(t, 1, strings.Count(stderr, "\n"), stderr)

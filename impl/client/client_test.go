@@ -239,6 +239,20 @@ func TestDeadlinesEndRequests(t *testing.T) {
 	require.Error(t, err)
 }
 
+// The error names the last refusal, also if the last try has no answer.
+func TestAnUnknownOutcomeKeepsTheLastRefusal(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 1)
+	c := open(t, cluster, nil)
+	shop(t, c)
+	cluster.Inject(
+		clienttest.Fault{Code: protocol.CodeSend, Status: protocol.StatusDiskFull},
+		clienttest.Fault{Code: protocol.CodeSend, Lose: true})
+	_, err := c.Send(t.Context(), orders, messages(t, "a"), false)
+	require.ErrorIs(t, err, client.ErrUnknown)
+	require.ErrorContains(t, err, "the disk is full")
+}
+
 // A node that takes connections and says nothing must not hold a client up.
 func TestASilentNodeIsLeft(t *testing.T) {
 	t.Parallel()

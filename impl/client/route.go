@@ -35,7 +35,7 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 			if uncertain {
 				outcome.Verdict = Unknown // An earlier copy may have been executed.
 			}
-			if outcome.Verdict == Failed && outcome.Status == 0 && outcome.Eviction == 0 {
+			if outcome.Status == 0 && outcome.Eviction == 0 {
 				outcome.Status = said // Why it was waited for: the disk is full, say.
 			}
 			return outcome

@@ -126,6 +126,8 @@ func (s *shell) followAll(t *testing.T, blocks []block) {
 			return // Later blocks depend on this one.
 		}
 	}
+	// A node that is still shutting down would write to the directory while the test removes it.
+	require.NoError(t, s.run(command{text: "wait"}), "the page must stop what it has started")
 }
 
 // follow does what a block asks of the reader: it saves the file or runs the commands.

@@ -15,7 +15,7 @@
 // continues on indented lines. A unified diff follows, with just enough context to be unique:
 //
 //	rule: R12 R15
-//	breaks: a vote nacks an op in doubt, whose acknowledgement may have been counted
+//	breaks: a vote nacks an op whose acknowledgement may have been counted
 //	like: iggy#3767
 //	layer: unit
 //	catch: test ./impl/vsr TestAReplicaInDoubtNacksNothing

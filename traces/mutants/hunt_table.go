@@ -21,19 +21,16 @@ const SwarmFile = Folder + "/SWARM.md"
 var swarmHead string
 
 var swarmColumns = []string{
-	"mutant", "rules", "concerns", "what it breaks", "simulator", "seeds", "how it fails",
+	"mutant", "rules", "concerns", "what it breaks", "simulator", "seeds", "failed check",
 }
-
-// howMax bounds the last cell of a row.
-const howMax = 160
 
 // Hunted are the patches whose code a simulator runs.
 func Hunted(patches []Patch) []Patch {
 	return slices.DeleteFunc(slices.Clone(patches), func(p Patch) bool { return p.Simulators() == "" })
 }
 
-// SwarmTable returns the text of the table. hunted says what became of mutants, by their names:
-// which seed failed, and how, or how many did not.
+// SwarmTable returns the text of the table. hunted has the result of each mutant, by name. The
+// table omits the exact seed and tick of a failure, which any change to a simulator moves.
 func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 	var b, rows strings.Builder
 	row := func(cells []string) {
@@ -43,17 +40,18 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 	row(slices.Repeat([]string{"---"}, len(swarmColumns)))
 	var found, survived, open int
 	for _, p := range Hunted(patches) {
-		seeds, how := "-", "not hunted so far"
+		seeds, how := "-", "not searched"
 		simulator := strings.ReplaceAll(p.Simulators(), ",", " ")
 		switch s, known := hunted[p.Name]; {
 		case !known:
 			open++
 		case s.Failure != "":
 			found++
-			seeds, how, simulator = strconv.FormatUint(s.Seed, 10), short(s.Failure), s.Simulator
+			seeds = within + strconv.FormatUint(max(s.Seed, swarmSeedsMax), 10)
+			how, simulator = short(s.Failure), s.Simulator
 		default:
 			survived++
-			seeds, how = noneOf+strconv.FormatUint(s.Ran, 10), "not looked into so far"
+			seeds, how = noneOf+strconv.FormatUint(s.Ran, 10), "-"
 		}
 		row([]string{
 			p.link(), strings.Join(p.Rules, " "),
@@ -61,7 +59,7 @@ func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 		})
 	}
 	b.WriteString(swarmHead)
-	fmt.Fprintf(&b, "%d mutants: %d found, %d not found by the seeds given, %d not hunted so far.\n\n",
+	fmt.Fprintf(&b, "%d mutants: %d found, %d not found by the seeds given, %d not searched.\n\n",
 		len(Hunted(patches)), found, survived, open)
 	concerned := lists.Count(Hunted(patches), func(p Patch) bool { return len(p.Concerns()) > 0 })
 	fmt.Fprintf(&b, "%d of them concern liveness, storage or recovery; %d of these are open: not "+
@@ -76,21 +74,20 @@ func concernsCell(p Patch) string {
 	return cmp.Or(lists.Join(p.Concerns(), " ", func(c Concern) string { return string(c) }), "-")
 }
 
-// noneOf stands before the number of seeds that have not found a mutant.
-const noneOf = "none of "
+// These stand before a number of seeds that did not find a mutant, or that found it.
+const noneOf, within = "none of ", "within "
 
-// short is the beginning of a text of one line.
+// short returns the name of the failed check, with which a failure's text begins.
 func short(text string) string {
-	text = strings.Join(strings.Fields(text), " ")
-	if runes := []rune(text); len(runes) > howMax {
-		return string(runes[:howMax-3]) + "..."
-	}
-	return text
+	const lengthMax = 40
+	text, _, _ = strings.Cut(strings.Join(strings.Fields(text), " "), ":")
+	text, _, _ = strings.Cut(text, " at tick")
+	return strings.TrimRight(fmt.Sprintf("%.*s", lengthMax, text), ", ")
 }
 
 // ReadSwarm returns what became of which mutants, as a table says.
 //
-// Errors: a row without a number, "none of" a number or a dash for its seeds.
+// Errors: a row whose seeds are neither a dash nor a number, alone or after "within" or "none of".
 func ReadSwarm(table string) (map[string]Seeds, error) {
 	hunted := map[string]Seeds{}
 	for line := range strings.Lines(table) {
@@ -109,7 +106,7 @@ func ReadSwarm(table string) (map[string]Seeds, error) {
 		if number == "-" {
 			continue
 		}
-		seeds, err := strconv.ParseUint(number, 10, 64)
+		seeds, err := strconv.ParseUint(strings.TrimPrefix(number, within), 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("table of the swarm: %s needs %q seeds, expected a number, "+
 				"%qa number or a dash", name, cells[n-2], noneOf)

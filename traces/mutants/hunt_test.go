@@ -112,25 +112,26 @@ func TestTheTableOfTheSwarmKeepsWhatWasHunted(t *testing.T) {
 	t.Parallel()
 	patches := patchesOfCores(t)
 	hunted := map[string]Seeds{
-		"a": {Ran: 12, Seed: 12, Simulator: SimulatorNodes, Failure: "state | of two"},
+		"a": {Ran: 12, Seed: 12, Simulator: SimulatorNodes, Failure: "a | b at tick 7: wrong"},
 		"b": {Ran: 300}, "c": {Ran: 2000},
 	}
 	table := SwarmTable(patches, hunted)
 	require.Contains(t, table,
-		"4 mutants: 1 found, 2 not found by the seeds given, 1 not hunted so far.")
+		"4 mutants: 1 found, 2 not found by the seeds given, 1 not searched.")
 	require.Contains(t, table, `what \| is wrong`)
-	require.Contains(t, table, `| nodes | 12 | state \| of two |`)
-	require.Contains(t, table, "| cores rare nodes | none of 300 | not looked into so far |")
+	require.Contains(t, table, `| nodes | within 2000 | a \| b |`)
+	require.Contains(t, table, "| cores rare nodes | none of 300 | - |")
 	require.Contains(t, table, "| cores rare nodes | none of 2000 |")
-	require.Contains(t, table, "| cores rare nodes | - | not hunted so far |")
+	require.Contains(t, table, "| cores rare nodes | - | not searched |")
 	require.NotContains(t, table, "[e]")
 	read, err := ReadSwarm(table)
 	require.NoError(t, err)
+	hunted["a"] = Seeds{Ran: 2000, Seed: 2000, Simulator: SimulatorNodes, Failure: "a | b"}
 	require.Equal(t, hunted, read)
 	require.Equal(t, table, SwarmTable(patches, read))
 	long := SwarmTable(patches, map[string]Seeds{"a": {Seed: 1, Failure: strings.Repeat("é ", 300)}})
-	require.Contains(t, long, "é...")
-	_, err = ReadSwarm(strings.Replace(table, "| 12 |", "| few |", 1))
+	require.Contains(t, long, "| "+strings.Repeat("é ", 20)+"|")
+	_, err = ReadSwarm(strings.Replace(table, "| within 2000 |", "| few |", 1))
 	require.ErrorContains(t, err, `a needs "few" seeds`)
 	_, err = ReadSwarm("| [a](a.patch) | R1 |\n")
 	require.ErrorContains(t, err, "a has 2 cells, expected 7")

@@ -68,7 +68,7 @@ func (o GenerateOptions) validate() error {
 		return fmt.Errorf("expected model %s, got %q", modelNames(), o.Model)
 	}
 	if plants := append([]Plant{PlantNone}, PlantsOf(o.Model)...); !slices.Contains(plants, o.Plant) {
-		return fmt.Errorf("expected plant of %q, got %q", plants, o.Plant)
+		return fmt.Errorf("expected a violation among %q, got %q", plants, o.Plant)
 	}
 	for _, bound := range []struct {
 		name       string

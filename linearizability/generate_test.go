@@ -162,7 +162,7 @@ func TestGenerateRefusesWhatItCannotMake(t *testing.T) {
 		},
 		"an unknown plant": {
 			func(o *GenerateOptions) { o.Plant = "" },
-			`expected plant of ["none" "stale_read" "lost_write" "phantom_value"], got ""`,
+			`expected a violation among ["none" "stale_read" "lost_write" "phantom_value"], got ""`,
 		},
 		"no room for the plant": {
 			func(o *GenerateOptions) { o.Operations = 2 }, `expected at least 3 operations, got 2`,

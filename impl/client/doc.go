@@ -23,7 +23,7 @@
 //   - Concurrent sends are pipelined: up to 64 on a connection, and 16 for one partition. They are
 //     appended in any order. Any other request is alone on its connection while it is in flight.
 //
-// # Life of a request
+// # The path of a request
 //
 //	Submit --> frame --> reply: succeeded, or failed by status or rejection
 //	             |-----> 58 not accepted: pause, send again here or elsewhere

@@ -4,7 +4,7 @@
 // A [Host] is one group's replica. It steps the core, carries out the core's output, reports
 // completions to it, executes ops through the client table, and answers clients. A [Storage] holds
 // the write-ahead log (WAL) and the superblock that all groups of a node share. It accepts work
-// from hosts at any time, and does it in batches on I/O queues, called lanes: one for the WAL, one
+// from hosts at any time, and does it in batches on I/O queues ([Lane]): one for the WAL, one
 // for the superblock and snapshots, and optionally one for segments (Options.DataLane).
 //
 // The caller supplies a [Clock], a [Network] and a storage.Disk, real or simulated. The package
@@ -30,11 +30,11 @@
 // During these calls the host passes messages and replies to [Network], which may queue or drop
 // them. The host takes ownership of the frame behind each message that it receives.
 //
-// Drive each lane from one goroutine at a time; the lanes may run concurrently. Run this loop
-// when storage.Wake(lane) has a value and, for the WAL's lane, after calls to hosts:
+// Drive each queue from one goroutine at a time; the queues may run concurrently. Run this loop
+// when storage.Wake(queue) has a value and, for the WAL's queue, after calls to hosts:
 //
-//	for storage.Ready(lane) {
-//		done, err := storage.Work(lane) // blocks as long as the disk does
+//	for storage.Ready(queue) {
+//		done, err := storage.Work(queue) // blocks as long as the disk does
 //		...                             // hand each of done to its host
 //	}
 //
@@ -80,18 +80,18 @@
 // takes a checkpoint. A group with nothing new to cover rewrites its state record instead. The
 // phases are:
 //
-//	host        captures the state at an op
-//	data lane   appends the messages up to that op to the segments, and syncs them
-//	log lane    syncs everything that the snapshot covers
-//	state lane  writes the snapshot, then its reference in the next superblock update
-//	core        Checkpointed: stores a state record with the new base, then asks for the release
-//	log lane    recycles the released files
+//	host         captures the state at an op
+//	data queue   appends the messages up to that op to the segments, and syncs them
+//	log queue    syncs everything that the snapshot covers
+//	state queue  writes the snapshot, then its reference in the next superblock update
+//	core         Checkpointed: stores a state record with the new base, then asks for the release
+//	log queue    recycles the released files
 //
 // A primary delays the step Checkpointed while a backup still needs the log (retain.go).
 //
-// A checkpoint from another replica (state transfer, R21) arrives in chunks. The data lane verifies
-// them and extends the segments, and the checkpoint then passes through the same phases. A corrupt
-// segment is repaired with the same messages, without the core (repair.go).
+// A checkpoint from another replica (state transfer, R21) arrives in chunks. The data queue
+// verifies them and extends the segments. The checkpoint then passes through the same phases. A
+// corrupt segment is repaired with the same messages, without the core (repair.go).
 //
 // # Full disk
 //

@@ -99,7 +99,7 @@ func (s *Storage) Work(lane Lane) ([]Completion, error) {
 		done, err = s.workState()
 	}
 	if err != nil {
-		return nil, s.fail(fmt.Errorf("%s lane: %w", lane, err))
+		return nil, s.fail(fmt.Errorf("%s I/O queue: %w", lane, err))
 	}
 	return done, nil
 }

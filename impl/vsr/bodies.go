@@ -12,7 +12,7 @@ import (
 type missing struct {
 	// faulty are bodies that were stored and cannot be read any more.
 	faulty []wire.PrepareID
-	// doubtful are bodies that may have been stored once: an untrusted restart did not find
+	// doubtful are bodies that were possibly acknowledged: an untrusted restart did not find
 	// them, or an untrusted log adopted the header (R15).
 	doubtful []wire.PrepareID
 }
@@ -62,10 +62,10 @@ func (r *Replica) bootDoubt(stored Recovered) {
 	}
 }
 
-// doubtfulIn returns which bodies of a log about to be adopted are in doubt: those that were, all
-// that an untrusted log does not hold, and all that are missing of what is known to be committed.
-// The last may have left the log in doubt below the base of another, and a vote would disown what
-// a commit has counted: what is committed nobody need nack. What is known to be lost is no doubt.
+// doubtfulIn returns which bodies of a log about to be adopted were possibly acknowledged, so that
+// no vote may nack them: those already marked, those that an untrusted log lacks, and missing ones
+// of committed ops. The mark of a committed op may have been dropped below another log's base, and
+// such an op never needs a nack. A body that is known to be lost stays faulty instead.
 // R12, R15, R16; spec ReceiveStartView.
 func (r *Replica) doubtfulIn(l log) []wire.PrepareID {
 	var out []wire.PrepareID
@@ -81,7 +81,7 @@ func (r *Replica) doubtfulIn(l log) []wire.PrepareID {
 	return out
 }
 
-// adoptMissing ends the doubt about the log and keeps what is known of its bodies.
+// adoptMissing makes the log trusted again, and keeps what is known of its bodies.
 func (r *Replica) adoptMissing(adopted log) {
 	doubtful := r.doubtfulIn(adopted)
 	r.missing.faulty = slices.DeleteFunc(r.missing.faulty, func(id wire.PrepareID) bool {

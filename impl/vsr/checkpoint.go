@@ -24,7 +24,7 @@ type rebase struct {
 	// next is the newest base that waits for its record, to the one whose record is being
 	// stored; zero if there is none.
 	next, to wire.PrepareID
-	// repeat says that the record is wanted anew over the base as it is, repeating that it is on
+	// repeat says that the record is wanted again over the base as it is, repeating that it is on
 	// its way (repeat_state.go).
 	repeat, repeating bool
 }
@@ -79,7 +79,7 @@ func (r *Replica) storeLog(l log) {
 	}
 }
 
-// onRebased lets go what the checkpoint covers. R17; spec Transfer TakeCheckpoint, Install.
+// onRebased releases what the checkpoint covers. R17; spec Transfer TakeCheckpoint, Install.
 func (r *Replica) onRebased() {
 	id := r.rebase.to
 	r.rebase.to = wire.PrepareID{}

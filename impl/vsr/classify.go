@@ -80,7 +80,7 @@ func classify(a arrival) Admission {
 	case a.op <= a.head:
 		return AdmitFill
 	case a.preparedIn < a.view:
-		return RefuseOldView // above the log of this view: nobody adopted it
+		return RefuseOldView // above the log of this view: no replica adopted it
 	case a.op > a.appending+1:
 		return RefuseGap
 	case !a.parentMatches:

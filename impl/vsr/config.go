@@ -58,7 +58,7 @@ const (
 	backoffMax = 16
 )
 
-// Config says who a replica is. It does not change while the replica lives.
+// Config identifies a replica and sets its options. It is fixed for one incarnation.
 type Config struct {
 	Cluster wire.ClusterID
 	Group   wire.GroupID
@@ -72,8 +72,8 @@ type Config struct {
 	// Incarnation is this boot's random nonzero number (R4).
 	Incarnation wire.Incarnation
 	// Suffix is how many headers of the log a StartView and a vote carry at least, besides all
-	// that may be uncommitted; zero stands for [DefaultSuffix]. Whoever has fewer ops than that
-	// to catch up needs no further round.
+	// that may be uncommitted; zero stands for [DefaultSuffix]. A replica that lags by fewer ops
+	// needs no further round.
 	Suffix int
 	// EarlyPrepare makes a primary send a prepare while it writes its own copy, so that a request
 	// waits for one write and not for two in a row (R23). The host must then report
@@ -82,15 +82,15 @@ type Config struct {
 	// CommitFromPrepare makes a backup learn the commit number from each Prepare, and not only from
 	// heartbeats. VRR 4.1, step 6.
 	CommitFromPrepare bool
-	// Gather makes a primary collect small requests although its pipeline has room, so that they
-	// share an op. The host sends [PrepareGathered] when [Replica.Gathered] holds and no further
-	// input is waiting. It has no effect unless Limits.BatchRequests is above 1.
+	// Gather makes a primary collect small requests although its pipeline is not full, so that
+	// they share an op. The host sends [PrepareGathered] when [Replica.Gathered] holds and no
+	// further input is waiting. It has no effect unless Limits.BatchRequests is above 1.
 	Gather bool
 	// Seed feeds the jitter of timers.
 	Seed uint64
 	// RecordEvents fills Output.Events.
 	RecordEvents bool
-	// Defects breaks rules on purpose: for the twins of scenarios, which must fail.
+	// Defects breaks rules on purpose: for negative controls, which must fail.
 	Defects Defects
 }
 
@@ -164,7 +164,7 @@ type Recovered struct {
 	// in any quorum until it has adopted the log of a current view; its log is untrusted too.
 	// The mark is durable until then.
 	Wiped bool
-	// Faulty lists the prepares whose records are rotten, in any order; Doubtful those that
-	// the newest state record says are in doubt.
+	// Faulty lists the prepares whose records are corrupt, in any order. Doubtful lists those
+	// that the newest state record marks as possibly acknowledged.
 	Faulty, Doubtful []wire.PrepareID
 }

@@ -14,7 +14,7 @@ import (
 // Source: R12, R14; spec/MergeVote.tla Continued; spec/Merge.tla LoseRecord.
 
 // bootDetached keeps the stored prepares that an untrusted log does not have: the highest, if they
-// are more than a vote has room for. Those of older views continue no log, but they prove a body.
+// are more than a vote can carry. Those of older views continue no log, but they prove a body.
 func (r *Replica) bootDetached(stored []wire.PrepareHeader) {
 	if !r.untrusted {
 		return

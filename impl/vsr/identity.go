@@ -8,14 +8,14 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // that it is enough that fewer of the others than such a vote needed have gone beyond. Views
 // never fall, so that each of them may say so at its own time.
 //
-//	wiped     probes; neither joins a view change nor begins one, however long nobody answers
+//	wiped     probes; neither joins a view change nor begins one, even if no replica answers
 //	offered   the primary of a view has answered the probe with its log; the others are asked
 //	          whether that is their view
 //	adopting  enough of them say so: from here on it is a recovering replica like any other,
-//	          whose log is in doubt (R15)
+//	          whose log is untrusted (R15)
 //
-// What it assumes of the network: no StartViewChange of its earlier life arrives at another
-// replica after that one has confirmed a view to the new life.
+// It assumes that no StartViewChange of its earlier incarnation arrives at another replica
+// after that replica has confirmed a view to the new incarnation.
 //
 // Spec Merge Wipe, ReceiveStartView; mutants wiped_votes, wiped_any_view, wiped_is_trusted.
 type lostDisk struct {

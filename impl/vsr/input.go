@@ -16,11 +16,11 @@ type Tick struct{}
 type Receive struct{ Message wire.Message }
 
 // PrepareStored reports that a prepare of Output.StorePrepares is as durable as the group's
-// policy demands.
+// policy requires.
 type PrepareStored struct{ ID wire.PrepareID }
 
 // PrepareLost reports that a prepare which was stored cannot be read any more: its record is
-// rotten, or reading fails (R14). It may come at any time, also twice.
+// corrupt, or reading fails (R14). It may come at any time, also twice.
 type PrepareLost struct{ ID wire.PrepareID }
 
 // StateStored reports that the state record of log view LogView is durable.
@@ -41,7 +41,7 @@ type Executed struct {
 	ID     wire.PrepareID
 	Result []byte
 	// Results are what the requests of a batch came to, in the order of [wire.Unbatch]; Result
-	// is not looked at then. A request that nobody waits for may be left out.
+	// is not looked at then. A request that no client waits for may be left out.
 	Results []RequestResult
 }
 

@@ -11,7 +11,7 @@ import (
 // on, and returns it: two replicas of equal configuration and equal keys give equal outputs for
 // equal inputs, as long as no Tick is among them ([Replica.ForgetTime]).
 //
-// A change of view or log that is under way remembers which input began it; the caller adds
+// A change of view or log that is in progress remembers which input began it; the caller adds
 // that input to the key while [Replica.InTransition] holds.
 func (r *Replica) AppendKey(dst []byte) []byte {
 	k := keyWriter{dst}

@@ -44,7 +44,7 @@ const (
 	PipelineCeiling = 127
 	// QueueMax is how many requests Apache Iggy lets wait.
 	QueueMax = 64
-	// QueueBytesMax is room for one request of the largest size.
+	// QueueBytesMax is enough for one request of the largest size.
 	QueueBytesMax = wire.MaxBodyBytes
 	// BatchBytesMax is the largest body that requests share.
 	BatchBytesMax = 1 << 20
@@ -54,7 +54,7 @@ const (
 	RepairWindow = 32
 	// RepairBytesMax is how many bytes of bodies they have.
 	RepairBytesMax = 16 << 20
-	// repairOpsCeiling bounds the ops of a question that are looked at.
+	// repairOpsCeiling bounds the ops of a request that are looked at.
 	repairOpsCeiling = 1 << 16
 )
 

@@ -162,7 +162,7 @@ func (r *Replica) lacksExecuted(l log) wire.Op {
 }
 
 // refusesLog returns why a log cannot become this replica's, or 0. One that lacks an executed
-// op is no log of this group: somebody is wrong, and this replica does not follow (R20).
+// op is no log of this group: some replica is faulty, and this one does not follow (R20).
 func (r *Replica) refusesLog(l log) Refusal {
 	switch {
 	case !l.sound():

@@ -5,12 +5,12 @@ import (
 )
 
 // Policy is what an acknowledgement promises. It decides what a merge may drop when every
-// replica has voted and nobody has the body (R12).
+// replica has voted and none has the body (R12).
 type Policy uint8
 
 // The policies.
 const (
-	// PolicyPersisted: a replication quorum has flushed the prepare to disk.
+	// PolicyPersisted: a replication quorum has synced the prepare to disk.
 	PolicyPersisted Policy = iota + 1
 	// PolicyReplicated: a replication quorum has handed it to its operating system.
 	PolicyReplicated

@@ -32,7 +32,7 @@ type Output struct {
 	// [CheckpointInstalled] or [CheckpointRefused].
 	InstallCheckpoint *InstallCheckpoint
 	// Release, if not zero, is the op up to which the log need not be kept any more: the WAL may
-	// let go what the checkpoint there covers (R17).
+	// reclaim what the checkpoint there covers (R17).
 	Release wire.Op
 	// ReadsReady are reads that can be answered now, ReadsRefused those that cannot be answered
 	// here (R19). Each [ReadRequest] is in one of them, once, unless the replica restarts.
@@ -84,13 +84,13 @@ type StateRecord struct {
 	// gives it back in Recovered.LogBase.
 	Base    wire.PrepareID
 	Headers []wire.PrepareHeader
-	// Untrusted says that the record does not end the doubt about the log (R15): it only moves
-	// the base. A record that adopts a log ends it.
+	// Untrusted says that the record leaves the log untrusted (R15), because it only moves the
+	// base. A record that adopts a log makes it trusted.
 	Untrusted bool
 	// Wiped says that the replica has lost its disk and holds no log yet (R16).
 	Wiped bool
 	// Doubtful are the ops of Headers that the replica may have acknowledged and lost (R15).
-	// They are in doubt until their body is stored, also after a restart: the WAL gives them
+	// They stay marked until their body is stored, also after a restart: the WAL gives them
 	// back in Recovered.Doubtful.
 	Doubtful []wire.PrepareID
 }

@@ -111,7 +111,7 @@ func (r *Replica) prepareBatch(requests []*wire.Request) {
 	r.appendPrepare(p, requests)
 }
 
-// prepareQueued prepares the requests that wait, as far as the pipeline has room, several in one
+// prepareQueued prepares the requests that wait, until the pipeline is full, several in one
 // prepare as the limits allow. Only a primary has a queue.
 func (r *Replica) prepareQueued() {
 	for len(r.queue.requests) > 0 && r.transition == nil && !r.pipelineFull() {
@@ -155,7 +155,7 @@ func (r *Replica) reply(h *wire.PrepareHeader, in *Executed) {
 	}
 }
 
-// replyTo makes a reply in the memory given, if somebody waits for it.
+// replyTo makes a reply in the memory given, if a client waits for it.
 func (r *Replica) replyTo(reply *wire.Reply, h *wire.PrepareHeader, result RequestResult) {
 	if result.Client.IsZero() {
 		return

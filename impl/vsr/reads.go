@@ -43,8 +43,8 @@ type ReadRefused struct {
 
 // reads are the linearizable reads that wait at a primary. A read goes through three lists:
 //
-//	next       arrived while a round was under way: that one was asked too early for it
-//	asked      arrived before the round that is under way began
+//	next       arrived while a round was in flight, which began too early to confirm it
+//	asked      arrived before the round in flight began
 //	confirmed  a replication quorum has confirmed the view since: waits for commit min
 //
 // so that all reads that arrive during a round share the next one.
@@ -53,7 +53,7 @@ type reads struct {
 	// earlier round counts for no later read.
 	round uint64
 	// oks are the replicas that have confirmed the round, this one included; empty if none is
-	// under way.
+	// in flight.
 	oks                    replicaSet
 	next, asked, confirmed []waitingRead
 }
@@ -121,8 +121,8 @@ func (r *Replica) confirmView() *wire.ConfirmView {
 	}
 }
 
-// repeatRound asks whom the round still waits for. An answer to either question was given after
-// the round began.
+// repeatRound asks the replicas that have not confirmed the round. An answer to either request
+// was given after the round began.
 func (r *Replica) repeatRound() {
 	m := r.confirmView()
 	for to := range r.config.ReplicaCount {
@@ -156,7 +156,7 @@ func (r *Replica) onConfirmView(m *wire.ConfirmView) {
 	}
 }
 
-// onConfirmViewOK counts a replica that has confirmed the view to the round under way.
+// onConfirmViewOK counts a replica that has confirmed the view to the round in flight.
 func (r *Replica) onConfirmViewOK(m *wire.ConfirmViewOK) {
 	switch {
 	case r.lost.wiped:

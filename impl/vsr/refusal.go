@@ -29,7 +29,7 @@ const (
 	RefuseTooLong                         // uncommitted ops beyond any pipeline
 	RefuseTooManyReads                    // as many reads wait as may
 	RefuseViewChanged                     // a read or request that waited when the view ended
-	RefuseOtherRound                      // a confirmation of no round under way (R19, R4)
+	RefuseOtherRound                      // a confirmation of no round in flight (R19, R4)
 	RefuseWiped                           // a part in a view change, after the loss of the disk (R16)
 	refusalCount
 )

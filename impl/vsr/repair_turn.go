@@ -2,17 +2,17 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// turn says which peer repair asks next (R9). It is counted by questions, not by the timer's
-// backoff: a prepare that comes from the primary ends the backoff, and is no answer to a question
-// for another op. Whoever lacks one body while the log grows would ask the same peer for ever.
+// turn selects the peer that repair asks next (R9). It counts requests and not the timer's backoff,
+// because any prepare from the primary resets the backoff. A replica that lacks one body while the
+// log grows would otherwise ask the same peer forever.
 type turn struct {
 	view  wire.View
-	op    wire.Op // the op that the last question was about first, 0 if there was none
-	asked int     // how many questions of the view began with it
+	op    wire.Op // the first op of the last request, 0 if there was none
+	asked int     // how many requests of the view began with it
 }
 
-// begin notes what the next question is about first. What was asked for before has come if that
-// is another op, and in another view another primary is asked first: then the turn begins anew.
+// begin records the first op of the next request. The rotation starts again at another op, because
+// the previous one has arrived, and in another view, whose primary is asked first.
 func (t *turn) begin(view wire.View, op wire.Op) {
 	if t.op != 0 && (t.op != op || t.view != view) {
 		t.asked = 0

@@ -2,7 +2,7 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// repairWindow counts what one question of repair, or the answer to one, may hold (R9): what a
+// repairWindow counts what one repair request, or its answer, may hold (R9): what a
 // peer asks for must not decide how much a replica reads at once.
 type repairWindow struct {
 	ops, bytes int
@@ -13,7 +13,7 @@ func (r *Replica) newRepairWindow() repairWindow {
 	return repairWindow{ops: r.config.Limits.RepairOps, bytes: r.config.Limits.RepairBytes}
 }
 
-// take reports whether there is room for one more op, and takes it. The first always has room,
+// take reports whether one more op fits, and counts it. The first op always fits,
 // or a body above the limit could never be repaired.
 func (w *repairWindow) take(bodyBytes int) bool {
 	if w.used && (w.ops < 1 || w.bytes < bodyBytes) {

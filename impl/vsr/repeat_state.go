@@ -1,6 +1,6 @@
 package vsr
 
-// RepeatState asks for the state record anew, as the log is now. A WAL lets go of its oldest file
+// RepeatState asks for the state record again, as the log is now. A WAL reclaims its oldest file
 // only if each group with a record in it has a newer state record; a group that is idle, or has
 // nothing new to checkpoint, would hold up all others. One record may answer several inputs.
 //

@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Whoever replays a WAL in the order of its records builds the log with these two.
+// A caller that replays a WAL in the order of its records builds the log with these two.
 
 // Place puts the log of a state record in place of what was there (R2). Later calls do not
 // change the record.

@@ -2,7 +2,7 @@ package vsr
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// Standing is where a replica stands, in few words: for hosts, metrics and people. Unlike
+// Standing is a summary of a replica's status, for hosts, metrics and operators. Unlike
 // [State] it costs nothing to ask for.
 type Standing struct {
 	Status        Status
@@ -17,8 +17,8 @@ type Standing struct {
 	Checkpoint wire.Op
 	// Untrusted says that the log may lack what the replica acknowledged (R15).
 	Untrusted bool
-	// Doubtful counts ops of the log whose body rotted or tore, or was adopted in doubt and never
-	// came: its vote does not disown them (R12, R15).
+	// Doubtful counts ops of the log whose body is corrupt or torn, or is missing and was possibly
+	// acknowledged. The replica's vote does not nack them (R12, R15).
 	Doubtful int
 	// Wiped says that it has lost its disk and holds no current log yet (R16).
 	Wiped bool
@@ -40,7 +40,7 @@ func (r *Replica) Wiped() bool { return r.lost.wiped }
 // Stop is that of [Standing].
 func (r *Replica) Stop() StopReason { return r.walkStop() }
 
-// Standing returns where the replica stands.
+// Standing returns the summary of the replica's status.
 func (r *Replica) Standing() Standing {
 	return Standing{
 		Status: r.status, View: r.view, LogView: r.logView,

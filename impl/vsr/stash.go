@@ -15,7 +15,7 @@ const (
 // It is an array, the slot given by the op, so that a copy of a replica shares nothing.
 type stash [stashOps]*wire.Prepare
 
-// keep holds a prepare beyond next, and reports whether there was room for it.
+// keep holds a prepare beyond next, and reports whether it fitted.
 func (s *stash) keep(p *wire.Prepare, next wire.Op) bool {
 	op := p.Header.Op
 	if op <= next || op-next >= stashOps {

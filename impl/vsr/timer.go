@@ -30,7 +30,7 @@ func (t *timer) backoff(r *Replica) {
 	t.left = interval + r.rng.below(interval/2+1)
 }
 
-// progress ends the backoff: what is owed now is owed anew.
+// progress ends the backoff: what is owed now is owed again.
 func (t *timer) progress() {
 	if t.attempts > 0 {
 		t.attempts, t.left = 0, min(t.left, t.base)
@@ -101,7 +101,7 @@ func (t *timers) rearm(r *Replica) {
 }
 
 // onTick lets time pass: whichever timers run out do what their status owes. While a transition
-// is under way only retransmission goes on.
+// is in progress only retransmission goes on.
 func (r *Replica) onTick() {
 	t := &r.timers
 	t.ask.left--

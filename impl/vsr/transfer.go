@@ -8,7 +8,7 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 //
 //	fetching      chunks are asked for, one at a time, and stored by the host. Another sender
 //	              goes on behind the chunks that are here; a view change drops the fetch.
-//	installing    the host verifies the whole, makes the snapshot and its pairing durable and
+//	installing    the host verifies the whole, makes the snapshot and its reference durable and
 //	              puts the state machine there. Nothing stops it any more.
 //	rebasing      a state record over the new base, with the release (checkpoint.go)
 //
@@ -72,7 +72,7 @@ type StoreChunk struct {
 }
 
 // InstallCheckpoint asks the host to verify what it keeps of a checkpoint, to make the snapshot
-// durable and then its pairing in the superblock, and to put the state machine there. Nothing
+// durable and then its reference in the superblock, and to put the state machine there. Nothing
 // is executed meanwhile.
 type InstallCheckpoint struct {
 	Checkpoint wire.PrepareID
@@ -96,7 +96,7 @@ type ChunkStored struct {
 }
 
 // CheckpointInstalled reports that the checkpoint of Output.InstallCheckpoint is durable with
-// its pairing, and that the state machine is there.
+// its reference in the superblock, and that the state machine is there.
 type CheckpointInstalled struct {
 	ID wire.PrepareID
 	// Timestamp is that of the last op which the checkpoint covers, in the log's time.
@@ -112,7 +112,7 @@ func (ChunkStored) isInput()         {}
 func (CheckpointInstalled) isInput() {}
 func (CheckpointRefused) isInput()   {}
 
-// transferring reports whether a state transfer is under way.
+// transferring reports whether a state transfer is in progress.
 func (r *Replica) transferring() bool { return r.transfer.stage != 0 }
 
 // installing reports whether the transfer has come so far that nothing stops it.
@@ -189,8 +189,8 @@ func (r *Replica) onChunkStored(in ChunkStored) {
 func (r *Replica) onOffer(m *wire.CheckpointChunk) {
 	offered, t := m.Checkpoint, &r.transfer
 	if r.log.reaches(offered) {
-		// What was executed here and lost its body is in the peer's checkpoint: there is nobody
-		// to repair it from, and nothing to repair it for.
+		// What was executed here and lost its body is in the peer's checkpoint: no peer has
+		// the body any more, and this replica does not need it.
 		r.missing.release(min(offered.Op, r.commitMin))
 	}
 	switch {
@@ -232,8 +232,8 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 	}
 }
 
-// adoptMerged makes the log that a new primary is parked with durable, in a view that it has
-// not started: it needs what all others have released. Spec TransferLog MergeVotes.
+// adoptMerged makes the log that a primary-elect is repairing durable before its view starts,
+// because it needs ops that all others have released. Spec TransferLog MergeVotes.
 func (r *Replica) adoptMerged() {
 	if len(r.merged.open) > 0 {
 		return // an op is undecided
@@ -340,7 +340,7 @@ func (r *Replica) advanceTransfer() {
 	}
 }
 
-// onCheckpointInstalled follows the pairing with the state record over the new base.
+// onCheckpointInstalled continues a transfer with the state record over the new base.
 // Spec TransferInstall Install.
 func (r *Replica) onCheckpointInstalled(in CheckpointInstalled) {
 	if r.transfer.stage != stageInstalling || r.transfer.target != in.ID {
@@ -379,8 +379,8 @@ func (r *Replica) finishTransfer(id wire.PrepareID) {
 	r.timers.repair.soon()
 }
 
-// sendOwed sends the acknowledgements that were withheld: nobody else does, if the primary has
-// them from nobody (R10).
+// sendOwed sends the acknowledgements that were withheld. Without them, the primary may never
+// reach a quorum for those ops (R10).
 func (r *Replica) sendOwed() {
 	if !r.isBackup() {
 		return

@@ -18,8 +18,8 @@ func (r *Replica) offer(to wire.ReplicaID) {
 }
 
 // onRequestCheckpoint has bytes of a checkpoint read. The host may have older ones than the
-// newest, which it is sending. It answers in any status: a checkpoint is the same whoever
-// serves it.
+// newest, which it is sending. It answers in any status: a checkpoint is the same on
+// every replica.
 func (r *Replica) onRequestCheckpoint(m *wire.RequestCheckpoint) {
 	if r.checkpoint.IsZero() {
 		r.refuse(RefuseUnknownOp, m)

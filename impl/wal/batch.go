@@ -17,7 +17,7 @@ const (
 
 	offsetChecksum = 112 // In a header.
 
-	flagDoubt = 1 // Of a batch: all before it is in doubt.
+	flagDoubt = 1 // Of a batch: the log before it is untrusted.
 
 	flagFill    = 1 // Of a record.
 	flagInDoubt = 2
@@ -111,7 +111,7 @@ func encode(h header, records []Record, memory []byte) (header, []byte) {
 	return h, b
 }
 
-// halfOf is half of a checksum: enough to tell damage, in a header that has room for no more.
+// halfOf is half of a checksum: enough to tell damage, in a header that has no space for more.
 func halfOf(b []byte) uint64 { return wire.ChecksumOf(b).Lo }
 
 func putHeader(b []byte, h header) {
@@ -224,7 +224,7 @@ func decodeBack(b []byte) (header, []indexed, bool) {
 	return decodeIndex(h, b[len(b)-indexSize(int(h.records)):len(b)-headerBytes])
 }
 
-// possible bounds what the size fields can say before a checksum vouches for them.
+// possible bounds what the size fields can say before a checksum has verified them.
 func (h header) possible(room int) bool {
 	return h.size%SectorBytes == 0 && int64(h.size) <= int64(room) &&
 		2*(headerBytes+int64(h.records)*indexBytes) <= int64(h.size)
@@ -238,7 +238,7 @@ func decodeIndex(h header, index []byte) (header, []indexed, bool) {
 	return h, all, ok
 }
 
-// parseIndex reads an index that something else vouches for. It also returns the size of all
+// parseIndex reads an index that the caller has verified. It also returns the size of all
 // bodies.
 func parseIndex(h header, index []byte) (all []indexed, bodies int, ok bool) {
 	all = make([]indexed, h.records)

@@ -36,8 +36,8 @@
 //     newest batch.
 //
 // Truncating the log destroys the evidence of damage, so the batch that overwrites it carries the
-// doubt flag. A file with that flag, or with the last batch before a reboot, is kept until every
-// group has a newer state record.
+// untrusted flag. A file with that flag, or with the last batch before a reboot, is kept until
+// every group has a newer state record.
 //
 // # Invariants
 //
@@ -83,9 +83,9 @@
 //	 8   8  sequence            16  16  checksum          the identity; zero in state records
 //	16   8  synced through      32  16  checksum of the body
 //	24   4  size in bytes       48   4  log view
-//	28   4  flags: 1 doubt      52   4  size of the body in bytes
+//	28   4  flags: 1 untrusted  52   4  size of the body in bytes
 //	32  16  chain               56   1  kind: 1 prepare, 2 state
-//	48  16  incarnation         57   1  flags: 1 fill, 2 in doubt
+//	48  16  incarnation         57   1  flags: 1 fill, 2 untrusted
 //	64  16  page cache          58   6  zero
 //	80   8  file
 //	88   8  offset

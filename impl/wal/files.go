@@ -239,7 +239,7 @@ func (l *Log) forgetOldest() *file {
 //
 // Source: R17.
 func (l *Log) MakeRoom() (int64, error) {
-	if err := l.usable("make room in"); err != nil {
+	if err := l.usable("free space in"); err != nil {
 		return 0, err
 	}
 	if len(l.spares) <= sparesKept {
@@ -249,7 +249,7 @@ func (l *Log) MakeRoom() (int64, error) {
 	name := l.path(l.spares[last])
 	l.spares = l.spares[:last]
 	if err := errors.Join(l.disk.Remove(name), l.disk.SyncDir(l.config.Directory)); err != nil {
-		return 0, fmt.Errorf("make room in log: %w", l.poison(err))
+		return 0, fmt.Errorf("free space in log: %w", l.poison(err))
 	}
 	return l.config.FileBytes, nil
 }

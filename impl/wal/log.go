@@ -334,7 +334,7 @@ func (l *Log) Sync() error {
 		return nil
 	}
 	if err := l.files[len(l.files)-1].Sync(); err != nil {
-		return fmt.Errorf("flush log: %w", l.poison(err))
+		return fmt.Errorf("sync log: %w", l.poison(err))
 	}
 	l.synced, l.flushed = l.newest.sequence, l.offset
 	return nil

@@ -20,7 +20,7 @@ const fileBytesMax = 1 << 30
 // A batch that recovery can read is not necessarily durable: it may be only in the page cache, even
 // after an earlier process tried to sync it. Open therefore rewrites and syncs every batch that no
 // later batch records as synced. It then appends a batch with this boot's incarnation, and sets the
-// doubt flag in it if anything was unreadable. It erases the damaged data only after that batch is
+// untrusted flag if anything was unreadable. It erases the damaged data only after that batch is
 // synced, so a crash cannot make an untrusted log look trusted.
 //
 // Errors: a foreign file or [*VersionError], with nothing changed; ErrFull if there is no space for
@@ -305,7 +305,7 @@ func (l *Log) keep(s *scanner) (beyond []*file) {
 
 // renew replaces the last file if it has no batch, because a failed directory sync may have lost
 // its name. A batch in the file proves that the name was synced. renew also extends a short last
-// file to full size. After a truncation that is left to clearRest, when the doubt flag is durable.
+// file to full size. After a truncation that is left to clearRest, once flagDoubt is durable.
 func (l *Log) renew(s *scanner) error {
 	if len(l.files) == 0 || s.cut {
 		return nil

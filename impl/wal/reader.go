@@ -9,14 +9,14 @@ import (
 
 // reader reads whole files for the scan, one at a time, the next one while the scan is at work
 // on this one: so recovery takes as long as the disk or as the checksums, and not as both.
-// There is never more than one read under way, and their order is always the same.
+// There is never more than one read in flight, and their order is always the same.
 type reader struct {
 	images []image
 	loaded int // Which image content is of; -1: none.
 	// content is the whole file, whatever its length.
 	content []byte
 
-	// ahead is the read under way; nil if there is none.
+	// ahead is the read in flight; nil if there is none.
 	ahead *read
 	// spare is memory for the next read.
 	spare []byte
@@ -74,7 +74,7 @@ func (r *reader) begin(i int) {
 	}()
 }
 
-// wait returns when no read is under way. What it read is forgotten.
+// wait returns when no read is in flight. What it read is forgotten.
 func (r *reader) wait() {
 	if r.ahead == nil {
 		return
@@ -83,13 +83,13 @@ func (r *reader) wait() {
 	r.ahead, r.spare = nil, r.ahead.content
 }
 
-// stop is wait, for good: from then on files are read when they are asked for.
+// stop waits, and ends reading ahead. From then on, files are read when they are asked for.
 func (r *reader) stop() {
 	r.wait()
 	r.stopped = true
 }
 
-// memories are those of readers that are done, for whoever recovers many small logs.
+// memories holds the buffers of finished readers, for a process that recovers many small logs.
 var memories sync.Pool
 
 // keptBytesMax bounds each of them: a server recovers once, and has larger files.

@@ -107,8 +107,8 @@ type Report struct {
 	// Sealed reports that the newest batch records a clean shutdown ([Log.Seal]).
 	Sealed bool
 
-	recorded map[wire.GroupID]bool // Untrusted by its newest state record or a doubt flag.
-	marked   bool                  // A doubt flag was seen; for groups without a state record.
+	recorded map[wire.GroupID]bool // Untrusted by its newest state record or flagDoubt.
+	marked   bool                  // flagDoubt was seen; for groups without a state record.
 
 	newest header // Of the batches adopted so far.
 	// flushed holds, for each incarnation, the newest batch that it recorded as synced.

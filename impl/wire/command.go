@@ -17,12 +17,12 @@ const (
 	CommandDoViewChange      Command = 11 // any to the new primary: a vote, with the log
 	CommandStartView         Command = 12 // primary to all, or to one that asked: the view's log
 	CommandRequestStartView  Command = 17 // any to all: a probe for the view's log
-	CommandRequestPrepares   Command = 18 // any to one: repair, the question
+	CommandRequestPrepares   Command = 18 // any to one: repair, the request
 	CommandRepairPrepare     Command = 19 // any to one: repair, the answer
-	CommandRequestCheckpoint Command = 24 // any to one: state transfer, the question
+	CommandRequestCheckpoint Command = 24 // any to one: state transfer, the request
 	CommandCheckpointChunk   Command = 25 // any to one: state transfer, the answer, or an offer
 
-	// These are ours, above all of Apache Iggy's.
+	// These have no counterpart in Apache Iggy, and their numbers are above its own.
 	CommandConfirmView   Command = 40 // primary to backups: is this still the view?
 	CommandConfirmViewOK Command = 41 // any to primary: it is, here
 )

@@ -75,7 +75,7 @@ type Reply struct {
 }
 
 // PrepareOK promises that the prepare (Op, PrepareChecksum) is stored under View as the
-// group's durability demands (R3).
+// group's durability requires (R3).
 type PrepareOK struct {
 	Cluster         ClusterID
 	Group           GroupID
@@ -136,7 +136,7 @@ type DoViewChange struct {
 	Headers []PrepareHeader
 	// Present[i]: the sender holds the body of Headers[i]. Nack[i]: no commit can have counted
 	// its acknowledgement of Headers[i]. Faulty[i]: it held the body and has lost it. At most
-	// one of them is set; none is where the op is in doubt (R12). All are as long as Headers.
+	// one of them is set; none is for a possibly acknowledged op (R12). Each has len(Headers).
 	Present, Nack, Faulty Bits
 	// Untrusted says that the log may lack ops that the sender acknowledged (R15): what it
 	// does not hold proves nothing, and it makes up no quorum.

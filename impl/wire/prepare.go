@@ -6,8 +6,8 @@ import (
 )
 
 // PrepareHeader is the 256-byte header of a prepare, the unit of the log. It is fixed by the
-// primary that prepared the op and never changes afterwards, whoever sends it in whatever
-// view: Checksum covers all of it, so (Op, Checksum) is the prepare's identity.
+// primary that prepared the op and never changes afterwards, for any sender and in any
+// view. Checksum covers all of it, so (Op, Checksum) is the prepare's identity.
 type PrepareHeader struct {
 	// Checksum covers header bytes 16 to 255, ChecksumBody the body. [Prepare.Seal] sets both.
 	Checksum, ChecksumBody Checksum

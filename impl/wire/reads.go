@@ -2,8 +2,8 @@ package wire
 
 import "fmt"
 
-// Frames of the round that a linearizable read takes (R19): the primary's question whether its
-// view is still the view, and the answer.
+// Frames of the round that a linearizable read takes (R19): the primary's request to confirm
+// its view, and the answer.
 
 // ConfirmView asks a replica whether View is still the one that it is in. The answer counts for
 // the reads that arrived at the primary before it asked.
@@ -42,7 +42,7 @@ func putConfirm(frame []byte, group GroupID, incarnation Incarnation, round uint
 	putU128(frame, confirmIncarnation, Uint128(incarnation))
 }
 
-// getConfirm reads what question and answer have in common, which is all.
+// getConfirm reads a request or an answer, which have the same fields.
 func getConfirm(frame []byte) (ConfirmView, *FrameError) {
 	var m ConfirmView
 	if refused := checkNoBody(frame); refused != nil {

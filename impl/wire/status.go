@@ -3,8 +3,8 @@ package wire
 import "fmt"
 
 // Statuses of a [Reply] to a request that a core did not take into its log. They are the core's
-// to its host, which may know better and tells clients in their protocol's numbers. None refuses
-// for good: the request may be sent again, but for ReplyTooLarge and ReplyInvalid as it is.
+// to its host, which may know better and tells clients in their protocol's numbers. None is
+// final: the request may be sent again, but for ReplyTooLarge and ReplyInvalid as it is.
 const (
 	// ReplyNotPrimary: this replica is no primary, or leaves its view. Ask another.
 	ReplyNotPrimary uint32 = 1

@@ -11,7 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// NMax is the largest number of replicas that the model has room for.
+// NMax is the largest number of replicas that the model supports.
 const NMax = 5
 
 // Unbounded, as a bound of a [Config], leaves the quantity without a bound.

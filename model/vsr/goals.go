@@ -97,7 +97,7 @@ func Goals(c Config) []explore.Goal[State] {
 // LiveActions lists the actions that some state within the bounds of the clean
 // protocol enables. StallTruncate is none of them: only mutants take it.
 func LiveActions(c Config) []ActionKind {
-	others := c.N > 1 // Somebody to send to.
+	others := c.N > 1 // There is a replica to send to.
 	requests, views, crashes := c.MaxRequest > 0, c.MaxView > 0, c.MaxCrash > 0
 	var kinds []ActionKind
 	for _, kind := range ActionKinds() {

@@ -166,7 +166,7 @@ func AckedDurable(c *Config, s *State) error {
 	return nil
 }
 
-// PrepareOKBacked is VSR!PrepareOKBacked: a PrepareOK of the log's view vouches for
+// PrepareOKBacked is VSR!PrepareOKBacked: a PrepareOK of the log's view attests to
 // that very body and its place in the log (R3). Mutants no_nonce, stale_body,
 // same_view_sv and ack_over_hole break it.
 func PrepareOKBacked(_ *Config, s *State) error {

@@ -71,7 +71,7 @@ const (
 	// PrepareOKOnce (R10): what was acknowledged in an old view is not acknowledged again
 	// in the new one. Breaks NoStall and Progress.
 	PrepareOKOnce
-	// CommitNumberNotSent (R10): the primary tells nobody what is committed. Breaks NoStall
+	// CommitNumberNotSent (R10): the primary never sends its commit number. Breaks NoStall
 	// and Progress.
 	CommitNumberNotSent
 	// HalfIsQuorum (R12): half the replicas, rounded up, are a quorum of either kind, so one

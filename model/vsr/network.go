@@ -63,13 +63,13 @@ func (m *viewMessages) empty() bool {
 		len(m.startViews) == 0
 }
 
-// prepareOKUseful is the spec's PrepareOKUseful: somebody counts a PrepareOK of v.
+// prepareOKUseful is the spec's PrepareOKUseful: a replica counts a PrepareOK of v.
 func (s *State) prepareOKUseful(v View) bool {
 	p := s.primaryOf(v)
 	return s.status[p] == StatusNormal && s.view[p] == v
 }
 
-// voteUseful is the spec's VoteUseful: somebody counts a vote for v.
+// voteUseful is the spec's VoteUseful: a replica counts a vote for v.
 func (s *State) voteUseful(v View) bool {
 	p := s.primaryOf(v)
 	return s.view[p] < v || s.view[p] == v && s.status[p] == StatusViewChange

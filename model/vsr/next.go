@@ -177,7 +177,7 @@ func guard(c *Config, s *State, a Action) refusal {
 }
 
 // Useless reports whether a is a send that is not enabled only because no replica can
-// act on the message any more: a vote that nobody counts, an answer for a replica that
+// act on the message any more: a vote that none counts, an answer for a replica that
 // does not recover or is ahead, an answer that it has. A real replica may well send
 // it; in the model that is no step at all.
 func Useless(c Config, s State, a Action) bool {

@@ -26,7 +26,7 @@ func Project(s State, r int) traces.ReplicaState {
 		after.HeadChecksum = head.String()
 	}
 	contiguous := s.headers[r].Head()
-	bodies := s.bodies[r] // Both ascend: what is before the entry in hand is passed for good.
+	bodies := s.bodies[r] // Both ascend: no later entry needs a body that was passed.
 	for _, e := range s.headers[r] {
 		for len(bodies) > 0 && bodies[0] != e && bodies[0].compare(e) < 0 {
 			bodies = bodies[1:]

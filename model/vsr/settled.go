@@ -6,13 +6,13 @@ import (
 )
 
 // Conformance follows recordings of any length. What all replicas have executed is history:
-// until one of them restarts, nobody can act on it, and a state without it takes the same
+// until one of them restarts, no replica can act on it, and a state without it takes the same
 // steps. This is no part of the spec.
 
 // Settled returns the highest op n such that the first n ops are history: every replica has
-// executed them and stores their bodies, every log that is held or under way begins with them and
-// goes on, and no commit number under way is as low as n. Of the logs under way only those count
-// that somebody can still adopt. It is 0 unless the state is one of the correct protocol.
+// executed them and stores their bodies, every log that is held or in flight begins with them and
+// goes on, and no commit number in flight is as low as n. Of the logs in flight only those count
+// that a replica can still adopt. It is 0 unless the state is one of the correct protocol.
 func (s *State) Settled() Op {
 	n := s.acknowledged.Head()
 	logs := []Log{s.acknowledged}
@@ -68,7 +68,7 @@ func (s *State) settledIn(logs []Log, n Op) Op {
 	return n
 }
 
-// startViewUseful reports whether somebody can still adopt a StartView of view v: a backup
+// startViewUseful reports whether a replica can still adopt a StartView of view v: a backup
 // that changes to v, or is below it. One that recovers asks for an answer of its own (R4).
 func (s *State) startViewUseful(v View) bool {
 	return scaffold.Exists(s.n, func(r int) bool {
@@ -78,7 +78,7 @@ func (s *State) startViewUseful(v View) bool {
 
 // WithoutFirst returns the state without its first n ops, the others renumbered from 1. n is
 // at most [State.Settled]. Messages of the network that only spoke of those ops are gone, and
-// so is every StartView that nobody can adopt any more. [State.On] is the way back.
+// so is every StartView that no replica can adopt any more. [State.On] is the way back.
 func (s *State) WithoutFirst(n Op) State {
 	t := s.mapOps(func(log Log) Log { return log.lowered(n) },
 		func(set EntrySet) EntrySet { return EntrySet(Log(set[set.after(n):]).lowerEach(n)) },
@@ -95,7 +95,7 @@ func (s *State) WithoutFirst(n Op) State {
 }
 
 // On returns the state whose logs begin with a base and go on with those of s: a state that
-// s is without its first ops, up to messages that nobody can act on. Every replica stores and
+// s is without its first ops, up to messages that none can act on. Every replica stores and
 // has executed the base.
 func (s *State) On(base Log) State {
 	n := base.Head()

@@ -39,11 +39,11 @@ func NewKeeper(c model.JournalConfig, maker Maker) (*Keeper, error) {
 	k.disk.Inject(k.watch)
 	store, err := superblock.Format(k.disk, directorySuperblock, cluster)
 	if err != nil {
-		return nil, fmt.Errorf("start a keeper: %w", err)
+		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
 	}
 	k.super = store
 	if _, err := k.open(); err != nil {
-		return nil, fmt.Errorf("start a keeper: %w", err)
+		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
 	}
 	return k, nil
 }

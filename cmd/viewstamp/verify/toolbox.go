@@ -29,7 +29,7 @@ func FindTLC(ctx context.Context) Toolbox {
 	case !errors.As(err, &unavailable):
 		return Toolbox{status: Failed, reason: OneLine(err.Error())}
 	case tlc.Required():
-		return Toolbox{status: Failed, reason: OneLine(fmt.Sprintf("%s=1 demands TLC: %s",
+		return Toolbox{status: Failed, reason: OneLine(fmt.Sprintf("%s=1 requires TLC: %s",
 			tlc.EnvRequire, unavailable.Reason))}
 	}
 	return Toolbox{status: Skipped, reason: OneLine(unavailable.Reason)}

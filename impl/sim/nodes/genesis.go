@@ -54,7 +54,7 @@ func (p *plan) found(m *metadata.Machine) {
 			Header: wire.PrepareHeader{Operation: operation, UserID: user}, Body: body,
 		})
 		if err := protocol.Decode(result, &r); err != nil || len(r.Rejections) > 0 {
-			panic(fmt.Sprintf("nodes: found a catalogue by %s: %v %v", operation, r.Rejections, err))
+			panic(fmt.Sprintf("nodes: initial metadata: %s: %v %v", operation, r.Rejections, err))
 		}
 	}
 	if p.front.connections+p.front.actors > 0 {

@@ -48,7 +48,7 @@ type Machine struct {
 // limits that Validate refuses.
 func New(limits Limits) *Machine {
 	if err := limits.Validate(); err != nil {
-		panic(fmt.Sprintf("new catalogue: %v", err))
+		panic(fmt.Sprintf("new metadata: %v", err))
 	}
 	m := &Machine{
 		limits: limits, streams: newNamed[*stream](firstID), users: newNamed[*user](RootID),

@@ -68,6 +68,6 @@ func Unseen() []string {
 		"execution by backups of the metadata group (R5): they write no event",
 		"truncation and repair (R6 to R10): no event lists a log or its holes",
 		"what is adopted (R11) and merged (R12): no event lists the headers of a vote or a StartView",
-		"recovery and doubt (R14 to R17): no event tells what a disk held",
+		"recovery and untrusted logs (R14 to R17): no event records what a disk held",
 	}
 }

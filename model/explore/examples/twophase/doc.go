@@ -8,5 +8,5 @@
 // # Invariants
 //
 //   - Consistent: no participant aborts a transaction that another commits. The model's one mutant,
-//     a hasty coordinator that commits without waiting for one participant, violates it.
+//     a coordinator that commits without waiting for one participant, violates it.
 package twophase

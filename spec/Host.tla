@@ -79,7 +79,7 @@ Damage ==
                    recorded, untrusted>>
 
 \* Create: the group is created.  After damage it writes its first state record.
-\* Go: model/internal/host create; impl/replica Storage.markTrust.
+\* Go: model/internal/host create; impl/replica Storage.recordEmpty.
 Create ==
     /\ role = "absent" /\ role' = "backup"
     /\ recorded' = (damaged /\ ~Bug("no_state_after_damage"))

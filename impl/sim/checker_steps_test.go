@@ -109,7 +109,7 @@ func TestEachCheckOfRepairFails(t *testing.T) {
 		}},
 		"the same peer is asked again and again": {FailOwed, func(s *simulation) {
 			for range inRowMax + 1 {
-				s.schedule.now++
+				s.schedule.Now++
 				s.check.sent(envelope(1, &wire.RequestPrepares{
 					Cluster: ClusterID, Replica: 1, FromOp: 3, ToOp: 3,
 					Wanted: []wire.Checksum{wire.AnyPrepare},

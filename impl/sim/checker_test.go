@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -309,7 +310,7 @@ func TestAPlantedViolationIsFound(t *testing.T) {
 	s := warmUp(t)
 	require.NoError(t, s.run())
 	require.True(t, s.result.Passed, s.result.String())
-	violation, undecided, err := s.history.judge()
+	violation, undecided, err := virtual.Judge(s.history.history())
 	require.NoError(t, err)
 	require.Empty(t, violation+undecided)
 	for i := range s.history.operations {
@@ -319,7 +320,7 @@ func TestAPlantedViolationIsFound(t *testing.T) {
 			break
 		}
 	}
-	violation, undecided, err = s.history.judge()
+	violation, undecided, err = virtual.Judge(s.history.history())
 	require.NoError(t, err)
 	assert.Empty(t, undecided)
 	assert.Contains(t, violation, "1000000")

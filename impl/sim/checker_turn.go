@@ -23,7 +23,7 @@ func (c *checker) takesTurns(p *Packet, m *wire.RequestPrepares) {
 		return // there is nobody else
 	}
 	now := turning{
-		view: m.View, from: m.FromOp, to: m.ToOp, peer: p.To, tick: c.s.schedule.now, row: 1,
+		view: m.View, from: m.FromOp, to: m.ToOp, peer: p.To, tick: c.s.schedule.Now, row: 1,
 	}
 	if t.view == now.view && t.from == now.from && t.to == now.to && t.peer == now.peer {
 		now.row = t.row

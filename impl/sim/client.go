@@ -45,7 +45,7 @@ type client struct {
 func newClient(s *simulation, place int) *client {
 	return &client{
 		s: s, place: place, target: place % s.options.Replicas, seen: map[uint64]uint64{},
-		sendAt: s.random.between(1, s.plan.shape.thinkTicks),
+		sendAt: s.random.Between(1, s.plan.shape.thinkTicks),
 	}
 }
 
@@ -57,7 +57,7 @@ func clientOf(id wire.ClientID) int { return int(id.Lo-1) % clientsMax }
 
 // tick begins, sends or gives up, as the time demands.
 func (c *client) tick() {
-	now := c.s.schedule.now
+	now := c.s.schedule.Now
 	switch {
 	case c.busy && now >= c.deadline:
 		c.giveUp()
@@ -104,7 +104,7 @@ func (c *client) begin() {
 		c.request.Body = statemachine.RegisterBody(key, c.seen[key], fresh)
 	}
 	c.busy, c.begunHealed = true, s.healed
-	c.deadline = s.schedule.now + s.plan.shape.patience
+	c.deadline = s.schedule.Now + s.plan.shape.patience
 	s.history.begun++
 }
 
@@ -148,7 +148,7 @@ func (c *client) leaveOpen() bool {
 
 func (c *client) rest() {
 	c.busy = false
-	c.sendAt = c.s.schedule.now + c.s.random.between(1, c.s.plan.shape.thinkTicks)
+	c.sendAt = c.s.schedule.Now + c.s.random.Between(1, c.s.plan.shape.thinkTicks)
 }
 
 func (c *client) tryNext() { c.target = (c.target + 1) % c.s.options.Replicas }
@@ -161,7 +161,7 @@ func (c *client) onReply(m *wire.Reply) {
 	}
 	if m.Status != 0 {
 		c.tryNext()
-		c.sendAt = c.s.schedule.now + denialTicks
+		c.sendAt = c.s.schedule.Now + denialTicks
 		return
 	}
 	if c.level != 0 {

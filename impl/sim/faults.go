@@ -12,8 +12,8 @@ func (s *simulation) inject(kind string, rate, outOf int) bool {
 	if s.healed || rate == 0 {
 		return false
 	}
-	late := 2*s.schedule.now > s.options.Ticks && s.result.Injected[kind] == 0
-	if !late && !s.random.chance(rate, outOf) {
+	late := 2*s.schedule.Now > s.options.Ticks && s.result.Injected[kind] == 0
+	if !late && !s.random.Chance(rate, outOf) {
 		return false
 	}
 	s.result.Injected[kind]++
@@ -24,7 +24,7 @@ func (s *simulation) inject(kind string, rate, outOf int) bool {
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
 	r, random, n := &s.plan.rates, s.random, &s.network
-	now := s.schedule.now
+	now := s.schedule.Now
 	if n.partitionUntil != 0 && now >= n.partitionUntil {
 		n.healPartition()
 		if s.inject("partition_shift", r.partitionShift, 1000) {
@@ -36,7 +36,7 @@ func (s *simulation) injectFaults() {
 	}
 	if now >= n.clogUntil && s.inject("clog", r.clog, outOf) {
 		n.clogFrom, n.clogTo = s.randomReplica(), s.randomReplica()
-		n.clogUntil = now + random.skewed(300)
+		n.clogUntil = now + random.Skewed(300)
 	}
 	if replica := s.randomReplica(); s.cluster.Up(replica) && s.inject("crash", r.crash, outOf) {
 		s.crash(replica)
@@ -47,7 +47,7 @@ func (s *simulation) injectFaults() {
 		}
 	}
 	if s.inject("pause", r.pause, outOf) {
-		s.processes[s.randomReplica()].pausedUntil = now + random.skewed(400)
+		s.processes[s.randomReplica()].pausedUntil = now + random.Skewed(400)
 	}
 	if s.inject("leave_view", r.leaveView, outOf) {
 		s.input(s.randomReplica(), vsr.LeaveView{})
@@ -71,7 +71,7 @@ const (
 // one.
 func (s *simulation) partition(mode int) {
 	n := &s.network
-	n.partitionUntil = s.schedule.now + s.random.skewed(600)
+	n.partitionUntil = s.schedule.Now + s.random.Skewed(600)
 	side := make([]int, n.replicas)
 	switch mode {
 	case partitionIsolate:

@@ -166,32 +166,32 @@ func (p *plan) set(rate func(*feature) int) {
 func (p *plan) draw(random random) {
 	on := make([]bool, len(features))
 	on[random.IntN(len(features))] = true
-	likely := random.between(1, 4) // of 5: some seeds have few features, some most of them
+	likely := random.Between(1, 4) // of 5: some seeds have few features, some most of them
 	for i := range on {
-		on[i] = random.chance(likely, 5) || on[i]
+		on[i] = random.Chance(likely, 5) || on[i]
 	}
 	rate := map[string]int{}
 	for i := range features {
 		f := &features[i]
 		if on[i] || f.name == "partition" && rate["partition_shift"] > 0 {
-			rate[f.name] = f.swarm << random.between(0, f.doublings)
+			rate[f.name] = f.swarm << random.Between(0, f.doublings)
 		}
 	}
 	p.set(func(f *feature) int { return rate[f.name] })
 }
 
 func (p *plan) drawTimers(random random) {
-	p.timers.HeartbeatTicks = random.pick(60, 100, 100, 300)
-	p.timers.PrepareTicks = random.pick(5, 10, 30)
-	p.timers.RepairTicks = random.pick(10, 20, 40)
-	p.timers.ProbeTicks = random.pick(5, 10, 10, 20)
+	p.timers.HeartbeatTicks = random.Pick(60, 100, 100, 300)
+	p.timers.PrepareTicks = random.Pick(5, 10, 30)
+	p.timers.RepairTicks = random.Pick(10, 20, 40)
+	p.timers.ProbeTicks = random.Pick(5, 10, 10, 20)
 }
 
 // drawLimits makes requests wait and share prepares in some seeds: a short pipeline is full soon.
 func (p *plan) drawLimits(random random) {
-	p.limits.Pipeline = random.pick(vsr.PipelineMax, vsr.PipelineMax, 1, 2, 4)
-	p.limits.Queue = random.pick(vsr.QueueMax, vsr.QueueMax, 2, -1)
-	p.limits.BatchRequests = random.pick(1, 2, 8, 64)
+	p.limits.Pipeline = random.Pick(vsr.PipelineMax, vsr.PipelineMax, 1, 2, 4)
+	p.limits.Queue = random.Pick(vsr.QueueMax, vsr.QueueMax, 2, -1)
+	p.limits.BatchRequests = random.Pick(1, 2, 8, 64)
 }
 
 // wholeLog is a suffix that no log of a run outgrows: without checkpoints a log has no holes, as
@@ -201,7 +201,7 @@ const wholeLog = 1 << 15
 // drawCheckpoints makes replicas take checkpoints, in most seeds so often that one which is away
 // for a while needs a peer's.
 func (p *plan) drawCheckpoints(random random) {
-	pick, c := random.pick, &p.checkpoints
+	pick, c := random.Pick, &p.checkpoints
 	c.Every = pick(0, 3, 8, 8, 20, 60)
 	if c.Every == 0 {
 		return
@@ -214,13 +214,13 @@ func (p *plan) drawCheckpoints(random random) {
 }
 
 func (p *plan) drawShape(random random) {
-	pick, s := random.pick, &p.shape
+	pick, s := random.Pick, &p.shape
 	s.packetTicks = pick(2, 10, 10, 25)
 	s.writeTicks = pick(1, 6, 6, 20)
 	s.readTicks = pick(1, 6, 20)
 	s.executeTicks = pick(1, 3, 20)
 	s.restartTicks = pick(20, 100, 400, 800)
-	s.keys = random.between(1, 4)
+	s.keys = random.Between(1, 4)
 	s.thinkTicks = pick(1, 5, 20, 100)
 	s.patience = pick(60, 150, 300, 600)
 	if s.clients == 0 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
@@ -24,13 +25,13 @@ const (
 // heal ends all faults: every link works, every replica is up within a few ticks.
 func (s *simulation) heal() {
 	s.healed = true
-	s.result.HealedAt = s.schedule.now
+	s.result.HealedAt = s.schedule.Now
 	s.network.heal()
 	s.plan.cure()
 	s.patienceTicks = healTicksMax + healTicksPerOp*len(s.check.committed)
 	for replica := range s.processes {
 		s.processes[replica].pausedUntil = 0
-		s.schedule.after(s.random.between(1, 20), event{kind: eventRestart, replica: replica})
+		s.schedule.After(s.random.Between(1, 20), event{kind: eventRestart, replica: replica})
 	}
 }
 
@@ -49,7 +50,7 @@ func (s *simulation) settled() bool {
 	if owed == "" {
 		return true
 	}
-	if s.schedule.now-s.result.HealedAt < s.patienceTicks {
+	if s.schedule.Now-s.result.HealedAt < s.patienceTicks {
 		return false
 	}
 	s.fail(FailStalled, "%d ticks after the last fault %s; %s", s.patienceTicks, owed, s.states())
@@ -103,7 +104,7 @@ func (s *simulation) states() string {
 // finish judges the run as a whole.
 func (s *simulation) finish() error {
 	r := s.result
-	r.Ticks, r.Committed = s.schedule.now, len(s.check.committed)
+	r.Ticks, r.Committed = s.schedule.Now, len(s.check.committed)
 	s.compareMachines()
 	for _, c := range s.clients {
 		if c.busy {
@@ -130,7 +131,7 @@ func (s *simulation) finish() error {
 
 // judgeHistory fails the run if what the clients saw is not linearizable.
 func (s *simulation) judgeHistory() error {
-	violation, undecided, err := s.history.judge()
+	violation, undecided, err := virtual.Judge(s.history.history())
 	if err != nil {
 		return err
 	}

@@ -71,16 +71,16 @@ func (s *simulation) send(p Packet) {
 	}
 	switch {
 	case s.inject("delay", r.delay, 1000):
-		s.transmit(eventPacket, p.To, p, s.random.skewed(delayMaxTicks))
+		s.transmit(eventPacket, p.To, p, s.random.Skewed(delayMaxTicks))
 	case s.comesLate(&p):
-		s.transmit(eventPacket, p.To, p, s.random.between(lateMaxTicks/2, lateMaxTicks))
+		s.transmit(eventPacket, p.To, p, s.random.Between(lateMaxTicks/2, lateMaxTicks))
 	case s.inject("reorder", r.reorder, 1000):
 		s.transmit(eventPacket, p.To, p, s.usualDelay())
 	default:
 		// Some packet of the link arrives then, and that is the oldest.
 		queue := &s.network.queues[p.From*s.network.replicas+p.To]
 		*queue = append(*queue, s.damage(p))
-		s.schedule.after(s.usualDelay(), event{
+		s.schedule.After(s.usualDelay(), event{
 			kind: eventLink, replica: p.To, packet: Packet{From: p.From, To: p.To},
 		})
 	}
@@ -90,11 +90,11 @@ func (s *simulation) send(p Packet) {
 	}
 }
 
-func (s *simulation) usualDelay() int { return s.random.between(1, s.plan.shape.packetTicks) }
+func (s *simulation) usualDelay() int { return s.random.Between(1, s.plan.shape.packetTicks) }
 
 // transmit schedules the arrival of this very packet, at a replica or at a client.
 func (s *simulation) transmit(kind eventKind, to int, p Packet, delay int) {
-	s.schedule.after(delay, event{kind: kind, replica: to, packet: s.damage(p)})
+	s.schedule.After(delay, event{kind: kind, replica: to, packet: s.damage(p)})
 }
 
 // damage may flip a bit of a frame.
@@ -111,7 +111,7 @@ func (s *simulation) damage(p Packet) Packet {
 func (s *simulation) transmitClient(kind eventKind, to int, p Packet) {
 	delay := s.usualDelay()
 	if s.inject("delay", s.plan.rates.delay, 1000) {
-		delay = s.random.skewed(delayMaxTicks)
+		delay = s.random.Skewed(delayMaxTicks)
 	}
 	s.transmit(kind, to, p, delay)
 }
@@ -119,9 +119,9 @@ func (s *simulation) transmitClient(kind eventKind, to int, p Packet) {
 // deliver hands an arriving packet to its replica, through the codec.
 func (s *simulation) deliver(e *event) {
 	p, n := &e.packet, &s.network
-	now := s.schedule.now
+	now := s.schedule.Now
 	if p.From == n.clogFrom && e.replica == n.clogTo && now < n.clogUntil {
-		s.schedule.after(n.clogUntil-now+s.random.between(0, s.plan.shape.packetTicks), *e)
+		s.schedule.After(n.clogUntil-now+s.random.Between(0, s.plan.shape.packetTicks), *e)
 		return
 	}
 	if s.holdWhilePaused(e) {

@@ -15,7 +15,7 @@ type process struct {
 }
 
 func (s *simulation) paused(replica int) bool {
-	return s.schedule.now < s.processes[replica].pausedUntil
+	return s.schedule.Now < s.processes[replica].pausedUntil
 }
 
 // holdWhilePaused puts an event off if its replica stands still, and reports whether it did.
@@ -23,8 +23,8 @@ func (s *simulation) holdWhilePaused(e *event) bool {
 	if !s.paused(e.replica) {
 		return false
 	}
-	wait := s.processes[e.replica].pausedUntil - s.schedule.now
-	s.schedule.after(wait+s.random.between(0, 2), *e)
+	wait := s.processes[e.replica].pausedUntil - s.schedule.Now
+	s.schedule.After(wait+s.random.Between(0, 2), *e)
 	return true
 }
 
@@ -44,22 +44,22 @@ func (s *simulation) clockSteps(replica int) int {
 func (s *simulation) scheduleWork(replica int) {
 	p, shape := &s.processes[replica], &s.plan.shape
 	for ; p.writes < s.cluster.Writes(replica); p.writes++ {
-		delay := s.random.between(1, shape.writeTicks)
+		delay := s.random.Between(1, shape.writeTicks)
 		if s.inject("slow_write", s.plan.rates.slowWrite, 1000) {
-			delay = s.random.skewed(delayMaxTicks)
+			delay = s.random.Skewed(delayMaxTicks)
 		}
-		s.schedule.after(delay, event{kind: eventWrite, replica: replica, boot: p.boot})
+		s.schedule.After(delay, event{kind: eventWrite, replica: replica, boot: p.boot})
 		if s.inject("crash_write", s.plan.rates.crashWrite, 1000) {
-			s.schedule.after(s.random.between(1, shape.writeTicks),
+			s.schedule.After(s.random.Between(1, shape.writeTicks),
 				event{kind: eventCrash, replica: replica, boot: p.boot})
 		}
 	}
 	for ; p.reads < s.cluster.Reads(replica); p.reads++ {
-		s.schedule.after(s.random.between(1, shape.readTicks),
+		s.schedule.After(s.random.Between(1, shape.readTicks),
 			event{kind: eventRead, replica: replica, boot: p.boot})
 	}
 	for ; p.executes < s.cluster.Executes(replica); p.executes++ {
-		s.schedule.after(s.random.between(1, shape.executeTicks)+s.slowExecution(),
+		s.schedule.After(s.random.Between(1, shape.executeTicks)+s.slowExecution(),
 			event{kind: eventExecute, replica: replica, boot: p.boot})
 	}
 }
@@ -93,7 +93,7 @@ func (s *simulation) complete(e *event) {
 	case eventWrite:
 		i := s.random.IntN(s.cluster.Writes(e.replica))
 		if s.held(e.replica, i) {
-			s.schedule.after(1, *e)
+			s.schedule.After(1, *e)
 			return
 		}
 		p.writes--
@@ -147,7 +147,7 @@ func (s *simulation) crash(replica int) {
 	p := &s.processes[replica]
 	*p = process{boot: p.boot + 1}
 	s.check.crashed(replica)
-	s.schedule.after(s.random.skewed(s.plan.shape.restartTicks),
+	s.schedule.After(s.random.Skewed(s.plan.shape.restartTicks),
 		event{kind: eventRestart, replica: replica})
 }
 

@@ -47,15 +47,15 @@ func (s *simulation) drawRare() {
 		return
 	}
 	r.random = newRandom(s.options.Seed ^ 0x72617265)
-	r.replica, r.tick = r.random.IntN(s.options.Replicas), r.random.between(200, s.options.Ticks)
+	r.replica, r.tick = r.random.IntN(s.options.Replicas), r.random.Between(200, s.options.Ticks)
 	if s.options.Replicas >= 3 { // fewer cannot go on without one
 		r.loss = diskLoss(r.random.IntN(3))
 	}
-	r.execute = r.random.pick(0, 20, 100)
-	r.checkpoint = r.random.pick(0, 200, 500)
-	r.greedy = r.random.pick(0, 50)
-	r.late = r.random.pick(0, 0, 100)
-	s.plan.limits.RepairOps = r.random.pick(2, 4, vsr.RepairWindow)
+	r.execute = r.random.Pick(0, 20, 100)
+	r.checkpoint = r.random.Pick(0, 200, 500)
+	r.greedy = r.random.Pick(0, 50)
+	r.late = r.random.Pick(0, 0, 100)
+	s.plan.limits.RepairOps = r.random.Pick(2, 4, vsr.RepairWindow)
 	s.plan.words = append(s.plan.words, fmt.Sprintf("loss=%d slow_execute=%d slow_checkpoint=%d "+
 		"greedy=%d late_question=%d window=%d", r.loss, r.execute, r.checkpoint, r.greedy, r.late,
 		s.plan.limits.RepairOps))
@@ -70,14 +70,14 @@ func (s *simulation) happensRarely() {
 	if s.rarely("late_question", r.late, 1000) {
 		s.asksForHead()
 	}
-	if r.loss != lossNone && s.schedule.now >= r.tick {
+	if r.loss != lossNone && s.schedule.Now >= r.tick {
 		s.loseUnderACrash()
 	}
 }
 
 // rarely is inject with the source of what is rare.
 func (s *simulation) rarely(kind string, rate, outOf int) bool {
-	if s.healed || !s.options.Rare || !s.rare.random.chance(rate, outOf) {
+	if s.healed || !s.options.Rare || !s.rare.random.Chance(rate, outOf) {
 		return false
 	}
 	s.result.Injected[kind]++
@@ -111,7 +111,7 @@ func (s *simulation) asksForHead() {
 // echo lets a checkpoint that is held up end while its replica repairs a merged log, and sends that
 // replica the first op that it covers: answers to old questions that come very late (R17).
 func (s *simulation) echo(replica int) {
-	r, now := &s.rare, s.schedule.now
+	r, now := &s.rare, s.schedule.Now
 	if r.heldUntil[replica] <= now {
 		return
 	}
@@ -140,7 +140,7 @@ func (s *simulation) peerOf(replica int) wire.ReplicaID {
 
 // sendAsPeer lets a message arrive that no replica has sent.
 func (s *simulation) sendAsPeer(to, delay int, m wire.Message) {
-	s.schedule.after(delay, event{kind: eventPacket, replica: to, packet: Packet{
+	s.schedule.After(delay, event{kind: eventPacket, replica: to, packet: Packet{
 		From: int(m.From()), To: to, Frame: wire.Encode(m), Message: m,
 	}})
 }
@@ -150,7 +150,7 @@ func (s *simulation) sendAsPeer(to, delay int, m wire.Message) {
 func (s *simulation) loseUnderACrash() {
 	const lostMax = 4
 	r := &s.rare
-	d, count := s.check.disk(r.replica), r.random.between(1, lostMax)
+	d, count := s.check.disk(r.replica), r.random.Between(1, lostMax)
 	if s.cluster.Up(r.replica) {
 		s.crash(r.replica)
 	}
@@ -174,7 +174,7 @@ func (s *simulation) loseUnderACrash() {
 // slowExecution is how much longer an execution takes.
 func (s *simulation) slowExecution() int {
 	if s.rarely("slow_execute", s.rare.execute, 1000) {
-		return s.rare.random.between(1, 100)
+		return s.rare.random.Between(1, 100)
 	}
 	return 0
 }
@@ -182,7 +182,7 @@ func (s *simulation) slowExecution() int {
 // holdCheckpoint lets the writes of an own checkpoint that begins take long at times.
 func (s *simulation) holdCheckpoint(replica int) {
 	if s.rarely("slow_checkpoint", s.rare.checkpoint, 1000) {
-		s.rare.heldUntil[replica] = s.schedule.now + s.rare.random.between(20, 400)
+		s.rare.heldUntil[replica] = s.schedule.Now + s.rare.random.Between(20, 400)
 	}
 }
 
@@ -214,7 +214,7 @@ func (s *simulation) held(replica, i int) bool {
 	if w.install || w.kind != writeSnapshot && w.kind != writePairing {
 		return false
 	}
-	return s.schedule.now < s.rare.heldUntil[replica]
+	return s.schedule.Now < s.rare.heldUntil[replica]
 }
 
 // tear takes the newest prepares that the log has after its last state record, at most count, and

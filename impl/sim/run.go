@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -24,7 +25,7 @@ type simulation struct {
 	plan      plan
 	random    random
 	cluster   *Cluster
-	schedule  schedule
+	schedule  virtual.Schedule[event]
 	network   network
 	processes []process
 	clients   []*client
@@ -73,7 +74,7 @@ func Run(options Options) (*Result, error) {
 }
 
 func (s *simulation) run() error {
-	for s.schedule.now < s.options.Ticks && s.result.Failure == nil {
+	for s.schedule.Now < s.options.Ticks && s.result.Failure == nil {
 		s.tick()
 	}
 	s.heal()
@@ -134,14 +135,14 @@ func (s *simulation) fail(kind, format string, args ...any) {
 		return
 	}
 	s.result.Failure = &Failure{
-		Kind: kind, Tick: s.schedule.now, Text: fmt.Sprintf(format, args...),
+		Kind: kind, Tick: s.schedule.Now, Text: fmt.Sprintf(format, args...),
 	}
 }
 
 // tick lets one tick of virtual time pass: what is due happens in random order, then the
 // replicas' and clients' clocks move, then new faults begin.
 func (s *simulation) tick() {
-	due := s.schedule.next()
+	due := s.schedule.Next()
 	s.random.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
 	for i := range due {
 		if s.result.Failure != nil {

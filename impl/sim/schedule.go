@@ -1,5 +1,11 @@
 package sim
 
+import (
+	"math/rand/v2"
+
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
+)
+
 // eventKind says what comes due.
 type eventKind uint8
 
@@ -23,33 +29,11 @@ type event struct {
 	packet Packet
 }
 
-// horizon is how many ticks ahead an event can be put off, a power of two.
-const horizon = 1 << 10
+// random is the one random source of a run: equal seeds give equal runs.
+type random = virtual.Random
 
-// schedule is a calendar of events by tick.
-type schedule struct {
-	now     int
-	buckets [horizon][]event
-	// spare is memory of ticks that are over: few of the next ones have events at a time.
-	spare [][]event
-}
-
-// after puts an event into the calendar, delay ticks from now: at least one, at most the
-// horizon.
-func (s *schedule) after(delay int, e event) {
-	at := s.now + max(1, min(delay, horizon-1))
-	bucket := &s.buckets[at%horizon]
-	if last := len(s.spare) - 1; *bucket == nil && last >= 0 {
-		*bucket, s.spare = s.spare[last], s.spare[:last]
-	}
-	*bucket = append(*bucket, e)
-}
-
-// next lets one tick pass and returns what is due. The slice is valid until the next call.
-func (s *schedule) next() []event {
-	if over := &s.buckets[s.now%horizon]; *over != nil {
-		s.spare, *over = append(s.spare, (*over)[:0]), nil
-	}
-	s.now++
-	return s.buckets[s.now%horizon]
+// newRandom returns the source of a seed.
+func newRandom(seed uint64) random {
+	const stream = 0x76696577_7374616d                       // any fixed number
+	return random{Rand: rand.New(rand.NewPCG(seed, stream))} //nolint:forbidigo // It is seeded.
 }

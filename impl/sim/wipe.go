@@ -23,8 +23,8 @@ func (s *simulation) maybeWipe() {
 	}
 	replica, tick := s.wipeAt()
 	// Right after a vote is when there is most to forget.
-	owed := s.check.lastVote(replica) > s.check.newest || 4*s.schedule.now >= 3*s.options.Ticks
-	if s.schedule.now < tick || !owed {
+	owed := s.check.lastVote(replica) > s.check.newest || 4*s.schedule.Now >= 3*s.options.Ticks
+	if s.schedule.Now < tick || !owed {
 		return
 	}
 	s.result.Injected["wipe"]++
@@ -62,12 +62,12 @@ func (s *simulation) unrest() {
 		return
 	}
 	s.kept++
-	if s.random.chance(1, 60) {
+	if s.random.Chance(1, 60) {
 		s.result.Injected["wipe_unrest"]++
-		other := (replica + s.random.between(1, s.options.Replicas-1)) % s.options.Replicas
+		other := (replica + s.random.Between(1, s.options.Replicas-1)) % s.options.Replicas
 		s.input(other, vsr.LeaveView{})
 	}
-	if s.random.chance(1, 150) {
+	if s.random.Chance(1, 150) {
 		s.result.Injected["wipe_crash"]++
 		s.crash(replica)
 	}

@@ -33,7 +33,7 @@ func (p *process) start() {
 	switch {
 	case dies && s.result.Failure == nil:
 		p.up = true
-		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.chance(1, 2))
+		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.Chance(1, 2))
 	case err != nil:
 		p.refuses(err)
 	}
@@ -47,8 +47,7 @@ func (p *process) refuses(err error) {
 		p.crash(false) // if its other groups are running
 		p.forget()
 		p.newDisk()
-		p.replaced = true
-		s.schedule.after(1, event{kind: eventRestart, process: p.id})
+		s.schedule.After(1, event{kind: eventRestart, process: p.id})
 	case errors.Is(err, storage.ErrFull): // it ends, and is started again
 		p.up = true
 		p.crash(false)

@@ -84,7 +84,7 @@ func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 	shared, _ := m.FindPartition(topic, 1)
 	for _, h := range m.Handovers() { //nolint:maporder // Each by itself.
 		if h.Partition == shared.ID {
-			began[h] = cmp.Or(c.handovers[h], s.schedule.now)
+			began[h] = cmp.Or(c.handovers[h], s.schedule.Now)
 		}
 	}
 	for h, at := range c.handovers { //nolint:maporder // There is at most one.
@@ -94,9 +94,9 @@ func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 		s.result.Brokers[brokerHandover]++
 		from := s.clients[clientOf(h.From)]
 		if reader := from.member.reader; reader != nil && reader == from.connected.connection &&
-			s.schedule.now-at < s.plan.front.absenceTicks/2 {
+			s.schedule.Now-at < s.plan.front.absenceTicks/2 {
 			s.fail(FailExecution, "op %d takes a partition from client %d after %d ticks, although it "+
-				"has not stored the offset of what it polled", op.Op, from.place, s.schedule.now-at)
+				"has not stored the offset of what it polled", op.Op, from.place, s.schedule.Now-at)
 		}
 	}
 	c.handovers = began

@@ -1,12 +1,13 @@
 package nodes
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -102,9 +103,6 @@ func (h *history) add(model lin.Model, o lin.Operation) {
 	h.operations[model] = append(of, o)
 }
 
-// historySteps bounds the search of one key, so that the verdict is the same on any machine.
-const historySteps = 2_000_000
-
 // judge returns what is wrong with the histories, or why that could not be decided; both are
 // empty if all are linearizable.
 func (h *history) judge() (violation, undecided string, err error) {
@@ -115,20 +113,12 @@ func (h *history) judge() (violation, undecided string, err error) {
 		if len(h.operations[model]) == 0 {
 			continue
 		}
-		report, err := lin.Check(context.Background(),
-			&lin.History{Model: model, Unit: lin.Steps, Operations: h.operations[model]},
-			lin.CheckOptions{Workers: 1, StepsMax: historySteps})
-		if err != nil {
-			return "", "", fmt.Errorf("check history of model %s: %w", model, err)
+		violation, open, err := virtual.Judge(
+			&lin.History{Model: model, Unit: lin.Steps, Operations: h.operations[model]})
+		if violation != "" || err != nil {
+			return violation, "", err
 		}
-		report.Seconds = 0 // the text must be the same each time
-		switch report.Verdict {
-		case lin.Violation:
-			return report.Summary(), "", nil
-		case lin.Undecided:
-			undecided = report.Summary()
-		case lin.Linearizable:
-		}
+		undecided = cmp.Or(open, undecided)
 	}
 	return "", undecided, nil
 }

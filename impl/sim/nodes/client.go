@@ -73,7 +73,7 @@ func newClient(s *simulation, place int) *client {
 	c := &client{
 		s: s, place: place, group: group, key: groupKey(group),
 		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), known: -1,
-		sendAt: s.chances.clients.between(1, s.plan.shape.thinkTicks),
+		sendAt: s.chances.clients.Between(1, s.plan.shape.thinkTicks),
 	}
 	// The first has none: a ruin drives it.
 	if place > 0 && place <= s.plan.front.connections && s.workloadOf(group) != (register{}) {
@@ -106,7 +106,7 @@ func (c *client) tick() {
 			return
 		case c.session == 0:
 			c.register()
-		case !c.s.options.Calm && !c.s.healed && c.s.chances.clients.chance(1, logoutOdds):
+		case !c.s.options.Calm && !c.s.healed && c.s.chances.clients.Chance(1, logoutOdds):
 			c.logout()
 			return
 		case c.wantsRead():
@@ -128,7 +128,7 @@ func (c *client) tick() {
 // wantsRead says that the next thing is a read. After the faults the first of each client goes
 // through the log, which owes more than reads.
 func (c *client) wantsRead() bool {
-	read := c.s.chances.clients.chance(c.s.plan.shape.reads, 10)
+	read := c.s.chances.clients.Chance(c.s.plan.shape.reads, 10)
 	return read && !(c.s.healed && c.answered == 0)
 }
 
@@ -153,7 +153,7 @@ func (c *client) waits() bool {
 }
 
 func (c *client) send() {
-	c.sendAt = c.s.schedule.now + c.s.plan.shape.patience
+	c.sendAt = c.s.schedule.Now + c.s.plan.shape.patience
 	c.s.request(c.place, c.target, c.parcel)
 }
 
@@ -200,7 +200,7 @@ func (c *client) backOff(m *wire.Reply) {
 	}
 	longest := min(4<<min(c.refused, doublingsMax), c.s.plan.shape.patience)
 	c.refused++
-	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, longest)
+	c.sendAt = c.s.schedule.Now + c.s.chances.clients.Between(1, longest)
 }
 
 // begin chooses the next operation.
@@ -233,7 +233,7 @@ func groupKey(group wire.GroupID) string { return "group-" + strconv.Itoa(int(gr
 func (c *client) rest() {
 	c.busy, c.registering, c.reading = false, false, false
 	c.chore, c.refused = nil, 0
-	c.sendAt = c.s.schedule.now + c.s.chances.clients.between(1, c.s.plan.shape.thinkTicks)
+	c.sendAt = c.s.schedule.Now + c.s.chances.clients.Between(1, c.s.plan.shape.thinkTicks)
 }
 
 // onReply takes an answer to the outstanding request; others are of the past.

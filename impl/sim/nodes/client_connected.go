@@ -92,7 +92,7 @@ func (c *client) persist() {
 	switch {
 	case k.connection == nil:
 		c.connect()
-	case k.paused && c.s.chances.clients.chance(3, 4):
+	case k.paused && c.s.chances.clients.Chance(3, 4):
 		c.follow(k.session.Retry(), nil)
 	default:
 		c.disconnect()
@@ -103,7 +103,7 @@ func (c *client) persist() {
 func (c *client) connect() {
 	s, k := c.s, c.connected
 	c.target = (c.target + 1) % len(s.processes)
-	c.sendAt = s.schedule.now + s.chances.clients.between(1, 10)
+	c.sendAt = s.schedule.Now + s.chances.clients.Between(1, 10)
 	if p := s.processes[c.target]; p.up && !s.network.cut[p.id] {
 		k.connection = p.accept(c)
 		c.follow(k.session.Connected(), nil)
@@ -113,7 +113,7 @@ func (c *client) connect() {
 func (c *client) disconnect() {
 	k := c.connected
 	k.connection.leave()
-	k.connection, c.sendAt = nil, c.s.schedule.now+1
+	k.connection, c.sendAt = nil, c.s.schedule.Now+1
 	c.follow(k.session.Disconnected(), nil)
 }
 
@@ -154,10 +154,10 @@ func (c *client) follow(out library.Output, reply *wire.Reply) {
 	case out.Drop:
 		c.disconnect()
 	case out.Send != nil:
-		k.paused, c.sendAt = false, s.schedule.now+connectedTicks
+		k.paused, c.sendAt = false, s.schedule.Now+connectedTicks
 		k.connection.carry(eventPacket, out.Send)
 	case out.Pause != 0:
-		k.paused, c.sendAt = true, s.schedule.now+s.chances.clients.between(1, 30)
+		k.paused, c.sendAt = true, s.schedule.Now+s.chances.clients.Between(1, 30)
 	}
 }
 

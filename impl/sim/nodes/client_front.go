@@ -29,12 +29,12 @@ type front struct {
 // when they break.
 func (p *plan) drawFront(random random, calm bool) {
 	f := &p.front
-	f.keepaliveTicks, f.absenceTicks = random.pick(0, 30, 1000, 1000), random.pick(40, 400)
+	f.keepaliveTicks, f.absenceTicks = random.Pick(0, 30, 1000, 1000), random.Pick(40, 400)
 	if !calm {
-		f.stubborn, f.crowding = random.pick(0, 2, 16), random.chance(1, 4)
+		f.stubborn, f.crowding = random.Pick(0, 2, 16), random.Chance(1, 4)
 	}
-	if p.hasCatalogue() && !calm && p.season != SeasonCramped && random.chance(1, 2) {
-		f.connections = min(p.shape.clients-1, random.pick(2, 6, 12))
+	if p.hasCatalogue() && !calm && p.season != SeasonCramped && random.Chance(1, 2) {
+		f.connections = min(p.shape.clients-1, random.Pick(2, 6, 12))
 		p.shape.capacity += 2 * f.connections
 	}
 }
@@ -100,7 +100,7 @@ func (k *connection) carry(kind eventKind, frame []byte) {
 		way = packet{from: p.id, to: way.from, command: wire.CommandReply}
 	}
 	if !s.network.cut[p.id] && !s.lost(&way) {
-		s.schedule.after(s.delay(&way), event{kind: kind, connection: k})
+		s.schedule.After(s.delay(&way), event{kind: kind, connection: k})
 	}
 }
 

@@ -99,7 +99,7 @@ func (s *simulation) pollSomewhere() {
 	if !p.has(wire.GroupID(group)) || s.workloadOf(wire.GroupID(group)) != (partitionLog{}) {
 		return
 	}
-	if w := s.check.groups[group]; w.polled[p.id] != w.done[p.id] || chance.chance(1, pollAgainOdds) {
+	if w := s.check.groups[group]; w.polled[p.id] != w.done[p.id] || chance.Chance(1, pollAgainOdds) {
 		w.polled[p.id] = w.done[p.id]
 		s.poll(p, wire.GroupID(group), uint64(from), pollMax, p.reader(), lin.LevelSerializable)
 	}

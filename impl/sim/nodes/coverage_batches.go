@@ -106,10 +106,10 @@ func (c *checker) dies(p *process) {
 // draws last, so that it moves nothing else of the plan.
 func (p *plan) drawLimits(random random, calm bool) {
 	p.limits = vsr.Limits{
-		Pipeline:      random.pick(1, 1, 2, 4, vsr.PipelineMax),
-		BatchRequests: random.pick(1, 2, 8, 64, 64),
-		BatchBytes:    random.pick(300, 1000, vsr.BatchBytesMax, vsr.BatchBytesMax),
-		Queue:         random.pick(4, 64, 256, 256),
+		Pipeline:      random.Pick(1, 1, 2, 4, vsr.PipelineMax),
+		BatchRequests: random.Pick(1, 2, 8, 64, 64),
+		BatchBytes:    random.Pick(300, 1000, vsr.BatchBytesMax, vsr.BatchBytesMax),
+		Queue:         random.Pick(4, 64, 256, 256),
 	}
 	p.gathers = random.IntN(3) > 0 || calm // The server does.
 	if calm {

@@ -87,7 +87,7 @@ func (p *process) rotEnd(chance random) {
 	}
 	p.hurt.ends[at] = true
 	offset := at.Offset + int64(chance.IntN(endBytes))
-	if chance.chance(1, 2) {
+	if chance.Chance(1, 2) {
 		offset = at.Offset + at.Bytes - 1 - int64(chance.IntN(endBytes))
 	}
 	p.rotAt(at.Path, offset)
@@ -100,10 +100,10 @@ func (p *process) rotBatch(chance random) {
 	if len(recent) == 0 {
 		return
 	}
-	at := recent[len(recent)-chance.between(1, min(2, len(recent)))]
+	at := recent[len(recent)-chance.Between(1, min(2, len(recent)))]
 	p.rot()
 	p.hurt.batches++
-	if chance.chance(1, 2) {
+	if chance.Chance(1, 2) {
 		p.rotAt(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
 		return
 	}
@@ -163,7 +163,7 @@ func (p *process) rotWithin(name string, chance random) {
 func (p *process) loseSuperblock(chance random) {
 	p.crash(false)
 	p.hurt.gone, p.replaced = true, true
-	missing := chance.chance(1, 2)
+	missing := chance.Chance(1, 2)
 	for _, name := range []string{superblock.FileA, superblock.FileB} {
 		at := path.Join(datadir.Superblock, name)
 		if !missing {
@@ -182,5 +182,4 @@ func (p *process) withoutSuperblock() {
 	}
 	p.s.check.refused(p, p.host())
 	p.newDisk()
-	p.replaced = true
 }

@@ -95,7 +95,7 @@ func (s *simulation) forgeryOf(m wire.Message, at *vsr.Standing) wire.Message {
 		forged.Seal()
 		return &forged
 	case *wire.PrepareOK:
-		if at.Leads && s.chances.moments.chance(1, 2) {
+		if at.Leads && s.chances.moments.Chance(1, 2) {
 			return &wire.Commit{
 				Cluster: m.Cluster, Group: m.Group, View: m.View, Replica: m.Replica, Commit: at.Head + 1,
 			}

@@ -28,7 +28,7 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 		return false
 	}
 	hit := r.whether.IntN(outOf) < rate ||
-		2*s.schedule.now > s.options.Ticks && s.result.Injected[kind] == 0
+		2*s.schedule.Now > s.options.Ticks && s.result.Injected[kind] == 0
 	if s.script != nil {
 		return s.scripted(occasion{kind, at}, hit)
 	}
@@ -38,7 +38,7 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 // injectFaults begins what is bound to neither a frame nor work of the disk.
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
-	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.now
+	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.Now
 	kill := r.Kill
 	if kill > 0 && now == s.plan.space.keeperCutAt { // before a checkpoint covers the creation
 		kill = outOf / 2
@@ -65,16 +65,16 @@ func (s *simulation) injectFaults() {
 	}
 	p := s.processes[chance.IntN(len(s.processes))]
 	if s.inject(chance, "pause", p.site(), r.Pause, outOf) {
-		p.pausedUntil = now + chance.skewed(300)
+		p.pausedUntil = now + chance.Skewed(300)
 	}
 	if p.up && p.fullUntil == 0 && s.inject(chance, "full_disk", p.site(), r.FullDisk, outOf) {
 		p.disk.Limit(p.disk.UsedBytes() + int64(chance.IntN(s.plan.shape.logFileBytes)))
-		p.fullUntil = now + chance.skewed(400)
+		p.fullUntil = now + chance.Skewed(400)
 	}
 	if p.up && s.inject(chance, "leave_view", p.site(), r.LeaveView, outOf) {
 		h := p.hosts[chance.IntN(len(p.hosts))]
 		p.run(h, h.LeaveView)
-		if p.up && chance.chance(1, 8) {
+		if p.up && chance.Chance(1, 8) {
 			p.broker.Leave() // It hands over all groups, as before a shutdown.
 			p.leaving = true
 		}
@@ -106,7 +106,6 @@ func (s *simulation) injectLoss() {
 			s.inject(chance, "wipe", p.site(), r.Wipe, outOf) {
 			p.crash(false)
 			p.newDisk()
-			p.replaced = true
 		}
 	}
 }
@@ -118,7 +117,7 @@ func (s *simulation) rot(p *process) {
 		return
 	}
 	p.rot()
-	offset := int64(s.chances.faults.skewed(s.plan.shape.logFileBytes) - 1)
+	offset := int64(s.chances.faults.Skewed(s.plan.shape.logFileBytes) - 1)
 	if err := p.disk.Rot(name, offset, 1<<s.chances.faults.IntN(8)); err != nil {
 		s.result.Injected["rot_beyond_end"]++
 	}
@@ -130,32 +129,32 @@ func (s *simulation) rot(p *process) {
 func (s *simulation) rotFile(p *process) {
 	chance, repairable := s.chances.faults, false
 	files := []string{superblock.FileA, superblock.FileB}
-	if chance.chance(2, 3) {
+	if chance.Chance(2, 3) {
 		files = files[chance.IntN(2):][:1]
 	}
 	group := wire.GroupID(chance.IntN(len(s.plan.shape.policies)))
 	names, err := p.disk.List(datadir.Snapshots(group))
-	if err == nil && len(names) > 0 && chance.chance(1, 2) {
+	if err == nil && len(names) > 0 && chance.Chance(1, 2) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
 		repairable = group != keeper
 	}
 	names, err = p.disk.List(datadir.Segments(group))
-	if err == nil && len(names) > 0 && chance.chance(3, 4) {
+	if err == nil && len(names) > 0 && chance.Chance(3, 4) {
 		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
 		p.hurt.segments, repairable = true, true
 		s.result.Injected["rot_segment"]++
 	}
-	if !repairable || chance.chance(2, 3) {
+	if !repairable || chance.Chance(2, 3) {
 		p.crash(false)
 	}
 	p.replaced, p.suspect = true, p.suspect || !repairable
-	if repairable && chance.chance(1, 4) && p.disk.Remove(files[0]) == nil {
+	if repairable && chance.Chance(1, 4) && p.disk.Remove(files[0]) == nil {
 		p.hurt.removed = append(p.hurt.removed, files[0])
 		return
 	}
 	for _, file := range files {
-		offset := int64(chance.skewed(1<<12) - 1)
-		if chance.chance(1, 2) {
+		offset := int64(chance.Skewed(1<<12) - 1)
+		if chance.Chance(1, 2) {
 			offset = int64(chance.IntN(1 << 12))
 		}
 		for p.disk.Rot(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
@@ -179,9 +178,9 @@ func (p *process) strike(
 	dies bool, operations int, struck *bool,
 ) func(memdisk.Operation) *memdisk.Fault {
 	chance := p.s.chances.faults
-	n, count := chance.pick(0, chance.IntN(operations)), 0 // Most work is one write, or one flush.
-	fault := memdisk.Fault{Err: errStruck, After: chance.chance(1, 2)}
-	if chance.chance(3, 4) {
+	n, count := chance.Pick(0, chance.IntN(operations)), 0 // Most work is one write, or one flush.
+	fault := memdisk.Fault{Err: errStruck, After: chance.Chance(1, 2)}
+	if chance.Chance(3, 4) {
 		fault.Bytes = memdisk.SectorBytes * chance.IntN(4) // what tears is torn at a sector
 	}
 	return func(op memdisk.Operation) *memdisk.Fault {
@@ -219,14 +218,14 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			Path:   p.logFile(chance),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,
 		}
-		if chance.chance(1, 2) { // Mostly it is not far.
+		if chance.Chance(1, 2) { // Mostly it is not far.
 			fault.Elsewhere.Path = p.tape.next.Path
 		}
 	default:
 		return nil
 	}
 	p.rot()
-	p.strayed = chance.chance(1, 2)
+	p.strayed = chance.Chance(1, 2)
 	struck := false
 	return func(op memdisk.Operation) *memdisk.Fault {
 		if struck || op.Kind != memdisk.OperationWrite || path.Dir(op.Path) != datadir.Log {

@@ -45,7 +45,7 @@ func (p *process) misuseLog() {
 	calls := []func() error{
 		u.repeatStates, u.repeatStates, u.copyOldest, u.move, u.move, u.release, u.release, u.flush,
 	}
-	for range chance.between(1, hastyCalls) {
+	for range chance.Between(1, hastyCalls) {
 		failed := u.failed
 		if err := calls[chance.IntN(len(calls))](); failed && err == nil {
 			p.s.fail(FailStorage, "process %d: its log accepts work after a failed sync", p.id)
@@ -86,7 +86,7 @@ func (u *hastyUser) copyOldest() error {
 
 // move moves all of the oldest file, or believes in checkpoints that are not paired yet.
 func (u *hastyUser) move() error {
-	hoped, sure := map[wire.GroupID]wire.Op{}, u.p.s.chances.space.chance(1, 2)
+	hoped, sure := map[wire.GroupID]wire.Op{}, u.p.s.chances.space.Chance(1, 2)
 	for i := range u.held {
 		if r := &u.held[i]; !sure {
 			hoped[r.Group] = max(hoped[r.Group], r.Op)
@@ -106,7 +106,7 @@ func (u *hastyUser) release() error {
 func (u *hastyUser) flush() error {
 	if u.failed {
 		u.p.s.result.Misuses[misuseFailedFlush]++
-	} else if u.p.s.chances.space.chance(1, 2) {
+	} else if u.p.s.chances.space.Chance(1, 2) {
 		u.p.disk.Inject(func(memdisk.Operation) *memdisk.Fault {
 			u.failed = true
 			return &memdisk.Fault{Err: errStruck}
@@ -124,7 +124,7 @@ const floodRecords = 128
 // (R17; spec/LogSpace.tla Tight).
 func (u *hastyUser) flood() {
 	p := u.p
-	if 3*len(u.held) > floodRecords || p.s.result.Failure != nil || !p.s.chances.names.chance(1, 4) {
+	if 3*len(u.held) > floodRecords || p.s.result.Failure != nil || !p.s.chances.names.Chance(1, 4) {
 		return
 	}
 	covered, last := map[wire.GroupID]wire.Op{}, wal.Record{}

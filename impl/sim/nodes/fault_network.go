@@ -58,10 +58,10 @@ type flight struct{ dropped bool }
 // changeWeather begins and ends partitions, clogs and filters.
 func (s *simulation) changeWeather() {
 	const outOf = 10_000
-	n, r, now := &s.network, &s.plan.rates, s.schedule.now
+	n, r, now := &s.network, &s.plan.rates, s.schedule.Now
 	chance, last := s.chances.weather, s.plan.shape.replicas-1
 	if n.partitioned {
-		if ends := chance.chance(s.plan.shape.unpartition, 100); ends && now >= n.stableUntil {
+		if ends := chance.Chance(s.plan.shape.unpartition, 100); ends && now >= n.stableUntil {
 			n.healPartition()
 			n.stableUntil = now + s.plan.shape.wholeTicks
 		}
@@ -71,14 +71,14 @@ func (s *simulation) changeWeather() {
 		n.partitioned, n.stableUntil = true, now+s.plan.shape.partitionTicks
 	}
 	if s.inject(chance, "clog", site{}, r.Clog, outOf) {
-		from, to := chance.between(0, last), chance.between(0, last)
-		n.clogged[from][to] = now + 10 + chance.skewed(s.plan.shape.clogTicks-10)
+		from, to := chance.Between(0, last), chance.Between(0, last)
+		n.clogged[from][to] = now + 10 + chance.Skewed(s.plan.shape.clogTicks-10)
 		s.weather("clog", from, to)
 	}
 	if s.inject(chance, "filter", site{}, r.Filter, outOf) {
 		f, commands := &n.filtered, wire.Commands()
-		f.from, f.to = chance.between(0, last), chance.between(0, last)
-		f.until = now + 20 + chance.skewed(300)
+		f.from, f.to = chance.Between(0, last), chance.Between(0, last)
+		f.until = now + 20 + chance.Skewed(300)
 		f.command = commands[chance.IntN(len(commands))]
 		s.weather("filter", f.from, f.to)
 	}
@@ -86,7 +86,7 @@ func (s *simulation) changeWeather() {
 
 // weather folds what the weather does into its digest.
 func (s *simulation) weather(kind string, numbers ...int) {
-	_, _ = fmt.Fprint(s.weathers, s.schedule.now, kind, numbers) // it never fails
+	_, _ = fmt.Fprint(s.weathers, s.schedule.Now, kind, numbers) // it never fails
 }
 
 // healPartition makes every link work.
@@ -100,7 +100,7 @@ func (s *simulation) partition() {
 	var side [processesMax]int
 	switch s.plan.shape.mode {
 	case modeUniformSize:
-		for _, p := range chance.Perm(replicas)[:chance.between(1, max(1, replicas-1))] {
+		for _, p := range chance.Perm(replicas)[:chance.Between(1, max(1, replicas-1))] {
 			side[p] = 1
 		}
 	case modeUniform:
@@ -110,7 +110,7 @@ func (s *simulation) partition() {
 	case modeIsolate:
 		side[chance.IntN(replicas)] = 1
 	}
-	inward := chance.chance(1, 2)
+	inward := chance.Chance(1, 2)
 	for from := range replicas {
 		for to := range replicas {
 			differ := side[from] != side[to]
@@ -119,7 +119,7 @@ func (s *simulation) partition() {
 		}
 	}
 	seen := chance.IntN(2)
-	if chance.chance(1, 2) {
+	if chance.Chance(1, 2) {
 		for p := range replicas {
 			n.cut[p] = side[p] != seen
 		}

@@ -113,7 +113,7 @@ func (p *process) rotSnapshots() bool {
 	}
 	for _, name := range names {
 		name = path.Join(datadir.Snapshots(0), name)
-		p.rotAt(name, int64(p.s.chances.moments.skewed(max(1, len(p.disk.Contents(name, false))))-1))
+		p.rotAt(name, int64(p.s.chances.moments.Skewed(max(1, len(p.disk.Contents(name, false))))-1))
 	}
 	return true
 }
@@ -151,7 +151,7 @@ func (p *process) rotAcknowledged() bool {
 	if err != nil || op > wire.Op(len(w.log)) {
 		return false
 	}
-	op = wire.Op(p.s.chances.moments.pick(int(op), len(w.log)))
+	op = wire.Op(p.s.chances.moments.Pick(int(op), len(w.log)))
 	all, _ := walread.Log(p.disk)
 	known := false
 	for i := range all {

@@ -150,7 +150,7 @@ func (p *process) rotRecords(kind wal.Kind, rot func(*walread.Batch, walread.Rec
 			}
 		}
 	}
-	p.s.schedule.after(1, event{kind: eventRestart, process: p.id})
+	p.s.schedule.After(1, event{kind: eventRestart, process: p.id})
 }
 
 // ledWith demands that whoever leads the first group has an op in the log that was acknowledged.

@@ -75,7 +75,7 @@ func segmentFiles(d *memdisk.Disk, group wire.GroupID) (paths []string) {
 func (p *process) forkSegments() bool {
 	chance := p.s.chances.moments
 	other, names := p.twin(false)
-	all, indexed := chance.chance(1, 2), chance.chance(1, 2)
+	all, indexed := chance.Chance(1, 2), chance.Chance(1, 2)
 	for i, name := range names {
 		if (all || i == 0) && !p.overwrite(name, 0, other.Contents(name, false)) {
 			return false

@@ -23,9 +23,9 @@ func (p *plan) scatter(random random) {
 	p.shape.thinkTicks, p.shape.restartTicks = 4*think, 20
 	p.shape.clients, p.limits.Pipeline = max(p.shape.clients, 6), max(p.limits.Pipeline, 4)
 	p.atlas.victims, p.atlas.faulty = [processesMax]bool{}, map[groupOp][]int{}
-	p.shape.checkpointOps = random.pick(4, 8, p.shape.checkpointOps)
+	p.shape.checkpointOps = random.Pick(4, 8, p.shape.checkpointOps)
 	p.rates.LeaveView = max(p.rates.LeaveView, 20) // A log view must be there to be lost.
-	p.rates.RotScattered = 10 << random.between(0, 2)
+	p.rates.RotScattered = 10 << random.Between(0, 2)
 }
 
 // scatterRot lets records of a group rot at each process. It prefers the moments at which ops are
@@ -50,7 +50,7 @@ func (s *simulation) scatterRot() {
 		return
 	}
 	w.scattered = committed
-	all, span := chance.chance(7, 8), chance.pick(unsaid, unsaid, unsaid, 4*recentMax)
+	all, span := chance.Chance(7, 8), chance.Pick(unsaid, unsaid, unsaid, 4*recentMax)
 	for _, i := range chance.Perm(len(s.processes)) {
 		p := s.processes[i]
 		for try, struck := 0, false; try < scatterTries && p.up && !struck; try++ {
@@ -60,7 +60,7 @@ func (s *simulation) scatterRot() {
 			}
 			struck = p.rotOp(chance, groupOp{group, op})
 		}
-		if all || chance.chance(1, 3) {
+		if all || chance.Chance(1, 3) {
 			p.crash(false)
 		}
 	}
@@ -84,7 +84,7 @@ func (p *process) rotOp(chance random, at groupOp) (struck bool) {
 // atlas grants it, and reports whether.
 func (p *process) rotRecord(chance random, batches []walread.Batch, x walread.Record) bool {
 	lost, resumes, kind := []walread.Record{x}, true, "scattered_prepare"
-	indexes := chance.chance(1, 4)
+	indexes := chance.Chance(1, 4)
 	if indexes || x.Kind == wal.KindState {
 		lost, resumes = lostWith(batches)
 		kind = "scattered_state"

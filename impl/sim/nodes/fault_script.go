@@ -78,7 +78,7 @@ func newScript(o *Options) *script {
 
 // scripted says whether a fault happens of which chance says so, or not.
 func (s *simulation) scripted(o occasion, hit bool) bool {
-	script, now := s.script, s.schedule.now
+	script, now := s.script, s.schedule.Now
 	script.occasions[o]++
 	if !hit && len(script.listed[now]) == 0 {
 		return false

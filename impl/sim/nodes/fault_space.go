@@ -46,10 +46,10 @@ const keeper wire.GroupID = 0
 func (p *plan) drawSpace(random random) {
 	s, groups := &p.space, len(p.shape.policies)
 	s.bounds = replica.DefaultBounds()
-	s.bounds.UnflushedBytes = random.pick(2000, s.bounds.UnflushedBytes)
-	p.limits.RepairBytes = random.pick(100, 2000, vsr.RepairBytesMax, vsr.RepairBytesMax)
+	s.bounds.UnflushedBytes = random.Pick(2000, s.bounds.UnflushedBytes)
+	p.limits.RepairBytes = random.Pick(100, 2000, vsr.RepairBytesMax, vsr.RepairBytesMax)
 	for i, w := range p.shape.workloads {
-		if w == (partitionLog{}) && random.chance(1, 3) {
+		if w == (partitionLog{}) && random.Chance(1, 3) {
 			p.shape.workloads[i] = trimmedLog{}
 		}
 	}
@@ -64,20 +64,20 @@ func (p *plan) drawSpace(random random) {
 	case groups == 1:
 	case fate == 0:
 		s.idleFrom = wire.GroupID(groups - 1)
-		s.idleAt, s.cutOff = random.pick(1, random.skewed(DefaultTicks), random.skewed(DefaultTicks)),
-			random.chance(2, 3)
+		s.idleAt, s.cutOff = random.Pick(1, random.Skewed(DefaultTicks), random.Skewed(DefaultTicks)),
+			random.Chance(2, 3)
 	case !p.hasCatalogue():
 	case fate == 1:
-		s.removal = wire.Op(random.between(2, 40))
+		s.removal = wire.Op(random.Between(2, 40))
 	case p.season == SeasonStorm:
-		s.creation = wire.Op(random.between(2, 20))
+		s.creation = wire.Op(random.Between(2, 20))
 	}
-	if p.season == SeasonStorm && s.idleAt == 0 && p.hasCatalogue() && random.chance(1, 3) {
+	if p.season == SeasonStorm && s.idleAt == 0 && p.hasCatalogue() && random.Chance(1, 3) {
 		s.churn, s.creation, s.records = true, 0, 0 // Further groups need further room.
 		p.shape.logFiles = max(p.shape.logFiles, 16)
 	}
 	if p.season != SeasonRush {
-		s.padding = random.pick(0, 0, 0, p.shape.logFileBytes/64)
+		s.padding = random.Pick(0, 0, 0, p.shape.logFileBytes/64)
 	}
 	if p.season == SeasonCramped {
 		p.cramp(random)
@@ -102,7 +102,7 @@ func (s *simulation) idles(group wire.GroupID) bool {
 	if space.idleAt == 0 {
 		return false
 	}
-	due := s.schedule.now >= space.idleAt+space.stagger*int(s.lastGroup()-max(group, from))
+	due := s.schedule.Now >= space.idleAt+space.stagger*int(s.lastGroup()-max(group, from))
 	if group < from {
 		return space.stagger > 0 && !due && !s.healed
 	}
@@ -118,7 +118,7 @@ func (s *simulation) idles(group wire.GroupID) bool {
 func (s *simulation) isCutOff(group wire.GroupID) bool {
 	space := &s.plan.space
 	if group == keeper && space.keeperCutAt > 0 {
-		return !s.healed && s.schedule.now >= space.keeperCutAt
+		return !s.healed && s.schedule.Now >= space.keeperCutAt
 	}
 	return space.cutOff && group >= space.idleFrom && s.idles(group)
 }

@@ -119,8 +119,8 @@ const repairOperations = 10
 func (p *process) strikeRepair(f forecast) func(memdisk.Operation) *memdisk.Fault {
 	chance := p.s.chances.moments
 	n, count := chance.IntN(repairOperations), -1
-	fault := memdisk.Fault{Err: errStruck, After: chance.chance(1, 2)}
-	bare := f.left > 0 && chance.chance(3, 4)
+	fault := memdisk.Fault{Err: errStruck, After: chance.Chance(1, 2)}
+	bare := f.left > 0 && chance.Chance(3, 4)
 	return func(op memdisk.Operation) *memdisk.Fault {
 		if bare && op.Kind == memdisk.OperationWrite && op.Bytes == 3*memdisk.SectorBytes {
 			return &memdisk.Fault{Err: errStruck, Bytes: 2 * memdisk.SectorBytes}
@@ -139,7 +139,7 @@ func (p *process) strikeRepair(f forecast) func(memdisk.Operation) *memdisk.Faul
 func (p *process) followBoot() {
 	s, chance := p.s, p.s.chances.moments
 	if s.inject(chance, "crash_again", p.site(), s.plan.rates.CrashAgain, 100) {
-		p.diesAt = s.schedule.now + chance.skewed(32)
+		p.diesAt = s.schedule.Now + chance.Skewed(32)
 	}
 	if s.plan.atlas.mayLose(p) && p.hurt.batches < rotMax && p.mayRot() &&
 		s.due(chance, "rot_waiting", p.site(), s.plan.rates.RotWaiting, 100) {
@@ -153,12 +153,12 @@ func (p *process) dieAgain() {
 		p.strayed = false
 		p.crash(true)
 	}
-	if p.diesAt == 0 || p.s.schedule.now < p.diesAt {
+	if p.diesAt == 0 || p.s.schedule.Now < p.diesAt {
 		return
 	}
 	p.diesAt = 0
 	if !p.s.healed {
-		p.crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.moments.chance(1, 2))
+		p.crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.moments.Chance(1, 2))
 	}
 }
 
@@ -174,7 +174,7 @@ func (s *simulation) rotOldest(p *process) {
 	const outOf, every = 10_000, 64 // The whole log is read, and mostly there is no such body.
 	rate := s.plan.rates.RotOldest
 	if !s.possible(rate) || !p.up || p.hurt.batches >= rotMax || p.tape.oldest == p.tape.next.Path ||
-		s.schedule.now%every != 0 || !p.mayRot() ||
+		s.schedule.Now%every != 0 || !p.mayRot() ||
 		!s.due(s.chances.moments, "rot_oldest", p.site(), rate*every, outOf) {
 		return
 	}
@@ -197,7 +197,7 @@ func (p *process) rotInherited(m wire.Message) {
 		!p.mayRot() || !s.due(s.chances.moments, "rot_inherited", p.site(), rate, 100) {
 		return
 	}
-	p.deafUntil = s.schedule.now + deafTimeouts*s.plan.timers.RepairTicks
+	p.deafUntil = s.schedule.Now + deafTimeouts*s.plan.timers.RepairTicks
 	p.rotBody("rot_inherited", func(_ *walread.Batch, x walread.Record) bool {
 		return x.Group == view.Group && x.Op == last.Op
 	})
@@ -260,9 +260,9 @@ func (p *process) strikeRoom() func(memdisk.Operation) *memdisk.Fault {
 		last = op
 		switch {
 		case moves && p.mayDoubt() && s.inject(chance, "crash_in_move", p.site(), r.CrashInMove, 100):
-			sectors := chance.between(1, int(op.Bytes/memdisk.SectorBytes))
+			sectors := chance.Between(1, int(op.Bytes/memdisk.SectorBytes))
 			return &memdisk.Fault{
-				Err: errStruck, Bytes: sectors * memdisk.SectorBytes, After: chance.chance(1, 4),
+				Err: errStruck, Bytes: sectors * memdisk.SectorBytes, After: chance.Chance(1, 4),
 			}
 		case releases && s.inject(chance, "crash_in_release", p.site(), r.CrashInRelease, 100):
 			return &memdisk.Fault{Err: errStruck}

@@ -33,7 +33,7 @@ const (
 // few ticks.
 func (s *simulation) heal() {
 	s.healed = true
-	s.result.HealedAt = s.schedule.now
+	s.result.HealedAt = s.schedule.Now
 	s.network.healPartition()
 	s.network.clogged = [processesMax][processesMax]int{}
 	s.network.filtered.until = 0
@@ -46,7 +46,7 @@ func (s *simulation) heal() {
 		if p.leaving { // Its shutdown ends. It may be the only node that can start a view.
 			p.crash(false)
 		}
-		s.schedule.after(s.chances.faults.between(1, 20), event{kind: eventRestart, process: p.id})
+		s.schedule.After(s.chances.faults.Between(1, 20), event{kind: eventRestart, process: p.id})
 	}
 }
 
@@ -54,15 +54,16 @@ func (s *simulation) heal() {
 // run fails: rule R10, property NoStall.
 func (s *simulation) settled() bool {
 	patience := min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
-	if s.schedule.now-s.result.HealedAt < patience {
+	if s.schedule.Now-s.result.HealedAt < patience {
 		return !slices.ContainsFunc(s.clients, (*client).isOwed) && s.owed() == ""
 	}
 	owed := s.owed()
-	if s.stopped = owed != "" && s.lacksQuorum(); owed == "" || s.stopped {
-		return true
+	if owed != "" && s.lacksQuorum() {
+		s.result.Hosts[hostStopped]++
+	} else if owed != "" {
+		s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.states())
 	}
-	s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.states())
-	return false
+	return s.result.Failure == nil
 }
 
 // lacksQuorum reports whether a group has too few trusted logs to start a view, which the protocol
@@ -204,7 +205,7 @@ func (s *simulation) states() string {
 // finish judges the run as a whole.
 func (s *simulation) finish() error {
 	r := s.result
-	r.Ticks, r.Digest, r.Weather = s.schedule.now, s.digest.Sum64(), s.weathers.Sum64()
+	r.Ticks, r.Digest, r.Weather = s.schedule.Now, s.digest.Sum64(), s.weathers.Sum64()
 	for _, p := range s.processes {
 		p.collect()
 	}
@@ -229,9 +230,8 @@ func (s *simulation) finish() error {
 			r.Requests += len(requests)
 		}
 	}
-	if s.stopped {
-		r.Hosts[hostStopped]++
-	} else if r.Failure == nil {
+	live := r.Hosts[hostStopped] == 0
+	if r.Failure == nil && live {
 		s.compareStates()
 		s.readAll(s.processes[0], (processesMax+1)*readersEach, lin.LevelLinearizable)
 	}
@@ -252,7 +252,7 @@ func (s *simulation) finish() error {
 		}
 	}
 	s.checkVacuity()
-	if r.Failure == nil && !s.options.Calm && !s.stopped {
+	if r.Failure == nil && !s.options.Calm && live {
 		if s.ruin(); r.Failure != nil {
 			r.Failure.AfterRun = true
 		}

@@ -68,7 +68,7 @@ func (l *life) resume(t *task) {
 
 // wake lets each task go on whose time has come, and reports whether any.
 func (l *life) wake() (woken bool) {
-	now := l.p.s.schedule.now
+	now := l.p.s.schedule.Now
 	for _, t := range l.tasks {
 		if !l.over && !t.done && t.due(now) {
 			l.resume(t)
@@ -126,7 +126,7 @@ func (l *life) Wait(ctx context.Context, signal <-chan struct{}, limit time.Dura
 	if l.over {
 		return false
 	}
-	t, now := l.running, l.p.s.schedule.now
+	t, now := l.running, l.p.s.schedule.Now
 	t.ctx, t.signal, t.until = ctx, signal, never
 	if limit > 0 {
 		t.until = now + int(limit/tickTime)
@@ -138,7 +138,7 @@ func (l *life) Wait(ctx context.Context, signal <-chan struct{}, limit time.Dura
 func (l *life) WithTimeout(
 	ctx context.Context, limit time.Duration,
 ) (context.Context, context.CancelFunc) {
-	at := l.p.s.schedule.now + int(limit/tickTime)
+	at := l.p.s.schedule.Now + int(limit/tickTime)
 	if outer, ok := ctx.(*deadline); ok {
 		at = min(at, outer.at)
 	}
@@ -156,7 +156,7 @@ func (d *deadline) Err() error {
 	switch {
 	case d.life.over:
 		return context.Canceled
-	case d.life.p.s.schedule.now >= d.at:
+	case d.life.p.s.schedule.Now >= d.at:
 		return context.DeadlineExceeded
 	}
 	return nil

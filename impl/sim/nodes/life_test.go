@@ -16,8 +16,8 @@ func (l *life) finish(t *testing.T) {
 	t.Helper()
 	calendar := l.p.s.schedule
 	for ; len(l.tasks) > 0; l.wake() {
-		calendar.next()
-		require.Less(t, calendar.now, 100)
+		calendar.Next()
+		require.Less(t, calendar.Now, 100)
 	}
 }
 
@@ -39,7 +39,7 @@ func TestATaskWaitsForWhatComesFirst(t *testing.T) {
 				ctx, cancel := l.WithTimeout(ctx, time.Duration(tc.deadline)*tickTime)
 				defer cancel()
 				signalled = l.Wait(ctx, signal, time.Duration(tc.limit)*tickTime)
-				at = l.p.s.schedule.now
+				at = l.p.s.schedule.Now
 				return nil
 			})
 			l.spawn(func(ctx context.Context) error { // It has its turn after the first.

@@ -56,7 +56,7 @@ func (s *simulation) lost(p *packet) bool {
 		return true
 	}
 	f := &s.network.filtered
-	if s.schedule.now < f.until && p.from == f.from && p.to == f.to && p.command == f.command {
+	if s.schedule.Now < f.until && p.from == f.from && p.to == f.to && p.command == f.command {
 		s.result.Injected["filtered"]++
 		return true
 	}
@@ -65,7 +65,7 @@ func (s *simulation) lost(p *packet) bool {
 
 // transmit schedules the arrival of a frame at a process or at a client.
 func (s *simulation) transmit(kind eventKind, p packet, to int) {
-	chance, now := s.chances.packets, s.schedule.now
+	chance, now := s.chances.packets, s.schedule.Now
 	delay := s.delay(&p)
 	if s.inject(chance, "corrupt", p.site(), s.plan.rates.Corrupt, 1000) {
 		p.frame, p.damaged = &frame{bytes: p.encode()}, true
@@ -74,14 +74,14 @@ func (s *simulation) transmit(kind eventKind, p packet, to int) {
 	}
 	if kind == eventPacket && p.from >= 0 {
 		if clog := s.network.clogged[p.from][to]; clog > now+delay {
-			delay = clog - now + chance.between(0, 5)
+			delay = clog - now + chance.Between(0, 5)
 			s.result.Injected["clogged"]++
 		}
 		if !p.ofClient() || s.plan.front.crowding {
 			p.flight = s.board(p.from, to)
 		}
 	}
-	s.schedule.after(delay, event{kind: kind, process: to, packet: p})
+	s.schedule.After(delay, event{kind: kind, process: to, packet: p})
 }
 
 // delay is how many ticks a frame takes.
@@ -92,7 +92,7 @@ func (s *simulation) delay(p *packet) int {
 		delay += chance.geometric(mean)
 	}
 	if s.inject(chance, "delay", p.site(), s.plan.rates.Delay, 1000) {
-		delay = chance.skewed(delayMaxTicks)
+		delay = chance.Skewed(delayMaxTicks)
 	}
 	return delay
 }
@@ -155,7 +155,7 @@ func (s *simulation) arrive(p *process, e *event) {
 	if !p.up || from >= 0 && s.network.blocked[from][p.id] || from < 0 && s.network.cut[p.id] {
 		return
 	}
-	if s.schedule.now < p.deafUntil {
+	if s.schedule.Now < p.deafUntil {
 		return
 	}
 	m := s.decode(&e.packet)

@@ -29,8 +29,6 @@ type simulation struct {
 	history   history
 	check     checker
 	healed    bool
-	// stopped reports that the run has ended with a group that cannot start a view; see lacksQuorum.
-	stopped bool
 	// lawless says that a forgery or a ruin is at work: a replica may meet a log that is not the one.
 	lawless bool
 	script  *script // nil in most runs
@@ -71,7 +69,7 @@ func Run(options Options) (*Result, error) {
 	if err := s.start(); err != nil {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
-	for s.schedule.now < s.options.Ticks && s.result.Failure == nil {
+	for s.schedule.Now < s.options.Ticks && s.result.Failure == nil {
 		s.tick()
 	}
 	s.heal()
@@ -86,7 +84,8 @@ func Run(options Options) (*Result, error) {
 
 func newSimulation(options Options) *simulation {
 	s := &simulation{
-		options: options, chances: newChances(options.Seed), schedule: newSchedule(),
+		options: options, chances: newChances(options.Seed),
+		schedule: schedules.Get().(*schedule), //nolint:forcetypeassert // The pool has nothing else.
 		digest:   xxh3.New(),
 		weathers: xxh3.New(), history: newHistory(), script: newScript(&options),
 		result: newResult(options),
@@ -105,12 +104,13 @@ func newSimulation(options Options) *simulation {
 
 // giveBack leaves the memory of a run that is over to the next ones.
 func (s *simulation) giveBack() {
-	s.schedule.giveBack()
+	s.schedule.Reset()
 	s.history.giveBack()
 	for _, p := range s.processes {
 		p.life.end()
 		p.disk.Discard()
 	}
+	schedules.Put(s.schedule)
 }
 
 // start boots all processes.
@@ -140,7 +140,7 @@ func (s *simulation) start() error {
 func (s *simulation) fail(kind, format string, args ...any) {
 	if s.result.Failure == nil {
 		s.result.Failure = &Failure{
-			Kind: kind, Tick: s.schedule.now, Text: fmt.Sprintf(format, args...),
+			Kind: kind, Tick: s.schedule.Now, Text: fmt.Sprintf(format, args...),
 		}
 	}
 }
@@ -158,8 +158,8 @@ func (s *simulation) guard(p *process, do func()) {
 // tick lets one tick of virtual time pass: what is due happens in random order, then the
 // processes' and clients' clocks move, then new faults begin.
 func (s *simulation) tick() {
-	due := s.schedule.next()
-	s.chances.begin(s.schedule.now)
+	due := s.schedule.Next()
+	s.chances.begin(s.schedule.Now)
 	if s.script != nil {
 		clear(s.script.occasions)
 	}
@@ -174,7 +174,7 @@ func (s *simulation) tick() {
 		p.tick()
 	}
 	for _, c := range s.clients {
-		if s.schedule.now >= c.sendAt {
+		if s.schedule.Now >= c.sendAt {
 			c.tick()
 		}
 	}
@@ -215,7 +215,7 @@ func (s *simulation) happen(e *event) {
 
 // Now is the virtual time in microseconds.
 func (s *simulation) Now() uint64 {
-	return uint64(s.schedule.now) * uint64(tickTime/time.Microsecond)
+	return uint64(s.schedule.Now) * uint64(tickTime/time.Microsecond)
 }
 
 // replicated says whether a group's acknowledgements may die with the power of its quorum.

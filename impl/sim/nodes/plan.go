@@ -61,41 +61,41 @@ type plan struct {
 // planFor lets the seed's random source choose.
 func planFor(o Options, chances *chances) plan {
 	random := chances.shape
-	pick := random.pick
+	pick := random.Pick
 	p := plan{timers: vsr.Timers{
 		PrepareTicks: 10, CommitTicks: 20, HeartbeatTicks: pick(60, 100, 100),
 		ViewChangeTicks: 20, ViewChangeStatusTicks: 100, ProbeTicks: 10,
 		RepairTicks: pick(10, 20),
 	}, shape: shape{
-		replicas: pick(1, 2, 3, 3, 3, 3, 4, 5, 6), packetMin: random.between(1, 3),
-		packetMean: random.between(0, 9), linkCapacity: random.between(8, 64),
-		mode: partitionMode(random.between(1, int(modeIsolate))), symmetric: random.chance(1, 2),
-		partitionTicks: random.between(20, 80), wholeTicks: random.between(0, 60),
+		replicas: pick(1, 2, 3, 3, 3, 3, 4, 5, 6), packetMin: random.Between(1, 3),
+		packetMean: random.Between(0, 9), linkCapacity: random.Between(8, 64),
+		mode: partitionMode(random.Between(1, int(modeIsolate))), symmetric: random.Chance(1, 2),
+		partitionTicks: random.Between(20, 80), wholeTicks: random.Between(0, 60),
 		laneTicks: pick(1, 3, 8), doneTicks: pick(1, 1, 4),
-		restartTicks: pick(20, 100, 300), keys: random.between(1, 3),
+		restartTicks: pick(20, 100, 300), keys: random.Between(1, 3),
 		thinkTicks: pick(1, 5, 20), patience: pick(40, 80, 150), capacity: pick(3, 16, 16, 64),
-		clients: pick(1, 3, 3, 6, 12), noPreflight: random.chance(1, 4),
+		clients: pick(1, 3, 3, 6, 12), noPreflight: random.Chance(1, 4),
 		checkpointOps: pick(8, 16, 64, -1), chunkBytes: pick(100, 1000, 1<<20),
 		stateEvery: 8, logFiles: pick(16, 24, 64), logFileBytes: pick(32<<10, 64<<10),
 	}}
-	p.shape.unpartition = chances.weather.pick(1, 1, 2, 5, 10)
-	p.shape.clogTicks = chances.weather.pick(50, 200, 200, 400)
+	p.shape.unpartition = chances.weather.Pick(1, 1, 2, 5, 10)
+	p.shape.clogTicks = chances.weather.Pick(50, 200, 200, 400)
 	p.shape.reads = pick(0, 2, 5)
 	if o.Writes {
 		p.shape.reads = 0
 	}
 	groups := pick(1, 1, 2, 3, 5)
 	if p.season = seasonOf(&o); p.season == SeasonCramped {
-		groups, p.shape.replicas = chances.season.between(8, groupsMax), chances.season.pick(1, 3, 3)
+		groups, p.shape.replicas = chances.season.Between(8, groupsMax), chances.season.Pick(1, 3, 3)
 	}
 	if p.season == SeasonScattered {
 		p.shape.replicas = max(2, p.shape.replicas)
 	}
 	smallest := pick(8, 16)
-	mixed := random.chance(1, 2)
+	mixed := random.Chance(1, 2)
 	for range groupsMax {
 		policy := vsr.PolicyPersisted
-		if mixed && random.chance(1, 2) {
+		if mixed && random.Chance(1, 2) {
 			policy = vsr.PolicyReplicated
 		}
 		p.shape.policies = append(p.shape.policies, policy)
@@ -130,11 +130,11 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	if o.Calm {
 		p.calm()
 	} else {
-		p.rates.Draw(random.between, o.Only, false)
-		p.rates.Draw(chances.moments.between, o.Only, true)
+		p.rates.Draw(random.Between, o.Only, false)
+		p.rates.Draw(chances.moments.Between, o.Only, true)
 	}
 	p.drawLimits(random, o.Calm)
-	if crowd := random.pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
+	if crowd := random.Pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
 		p.gather(crowd)
 	}
 	switch p.season {
@@ -147,7 +147,7 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 		p.scatter(chances.season)
 	case SeasonStorm:
 	}
-	if random.chance(1, 7) && !o.Calm && p.season == SeasonStorm && !o.focusesOnPlanes() {
+	if random.Chance(1, 7) && !o.Calm && p.season == SeasonStorm && !o.focusesOnPlanes() {
 		p.keepToModel(o.Only)
 	}
 	if !o.Calm && !p.modelled {

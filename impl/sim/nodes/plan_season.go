@@ -69,13 +69,13 @@ func (p *plan) hasten(random random, seldom int) {
 	s.restartTicks, s.linkCapacity = min(s.restartTicks, 100), 64
 	for i := range faultplan.Features {
 		r, f := &p.rates, &faultplan.Features[i]
-		rate, stays := f.Rate(r), random.chance(1, 3) || slices.Contains(faultplan.Always, f.Name)
+		rate, stays := f.Rate(r), random.Chance(1, 3) || slices.Contains(faultplan.Always, f.Name)
 		switch cramped := p.season == SeasonCramped; {
 		case rate == &r.Partition || rate == &r.Clog || rate == &r.Filter:
 		case cramped && (rate == &r.Kill || rate == &r.PowerLoss): // Boots show what went too early.
 			*rate = 2 * f.Base
 		case cramped && (rate == &r.CrashInMove || rate == &r.CrashWhenFull):
-			*rate = f.Base << random.between(1, f.Doublings)
+			*rate = f.Base << random.Between(1, f.Doublings)
 		case stays || cramped && f.Late:
 			*rate = (*rate + seldom - 1) / seldom
 		default:
@@ -91,22 +91,22 @@ func (p *plan) cramp(random random) {
 	shape.clients, shape.capacity, shape.reads = groups, 16, min(shape.reads, 2)
 	p.limits.Pipeline = min(p.limits.Pipeline, 2)
 	s.idleFrom, s.cutOff, s.records, s.removal = 2, true, 0, 0
-	switch random.pick(0, 1, 1, 1, 2, 3, 3, 3, 4) {
+	switch random.Pick(0, 1, 1, 1, 2, 3, 3, 3, 4) {
 	case 0: // They have never had a record.
 		s.idleAt = 1
 	case 1: // They have filled the oldest file before the two begin; the index is full first.
-		s.idleAt, s.stagger, s.records = 20, random.between(3, 8), 64+6*groups
+		s.idleAt, s.stagger, s.records = 20, random.Between(3, 8), 64+6*groups
 		shape.logFiles, shape.logFileBytes, shape.checkpointOps = 16, 256<<10, -1
 	case 2: // No group is busy: the state records of boots fill the index.
 		s.idleFrom, s.idleAt, s.cutOff, s.records = 0, 1, false, max(48, 6*groups)
 		shape.logFileBytes, p.rates.Kill = 256<<10, 80
 	case 4: // All are busy, and the last one keeps the oldest file while it has no host.
-		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.between(30, 60)
+		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.Between(30, 60)
 		shape.checkpointOps, p.rates.LeaveView = -1, 400
 		if !p.hasCatalogue() {
 			s.creation = 0
 		}
 	default: // Their state records are more than the reserve holds.
-		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.chance(1, 2), random.pick(0, 12)
+		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.Chance(1, 2), random.Pick(0, 12)
 	}
 }

@@ -88,7 +88,7 @@ type process struct {
 }
 
 func newProcess(s *simulation, id int) *process {
-	p := &process{s: s, id: id, kernel: 1, mount: 1, fast: s.chances.shape.chance(1, 2)}
+	p := &process{s: s, id: id, kernel: 1, mount: 1, fast: s.chances.shape.Chance(1, 2)}
 	p.newDisk()
 	return p
 }
@@ -107,7 +107,7 @@ func (p *process) newDisk() {
 	}
 	p.disk = memdisk.New(p.s.options.Seed*31 + uint64(p.id)*7 + p.disks)
 	p.disk.KeepNoLog()
-	p.returning = p.disks > 1
+	p.returning, p.replaced = p.disks > 1, p.disks > 1
 	store, err := superblock.Format(p.disk, datadir.Superblock, ClusterID, datadir.Log)
 	if err == nil {
 		err = store.Write(p.identity().State())
@@ -118,19 +118,19 @@ func (p *process) newDisk() {
 }
 
 // paused says that the process stands still.
-func (p *process) paused() bool { return p.s.schedule.now < p.pausedUntil }
+func (p *process) paused() bool { return p.s.schedule.Now < p.pausedUntil }
 
 // later puts an event of a process that stands still off, and reports whether it did.
 func (p *process) later(e *event) bool {
 	if !p.paused() {
 		return false
 	}
-	p.s.schedule.after(p.pausedUntil-p.s.schedule.now+p.s.chances.disks.between(0, 2), *e)
+	p.s.schedule.After(p.pausedUntil-p.s.schedule.Now+p.s.chances.disks.Between(0, 2), *e)
 	return true
 }
 
 func (p *process) tick() {
-	if p.fullUntil > 0 && p.s.schedule.now >= p.fullUntil {
+	if p.fullUntil > 0 && p.s.schedule.Now >= p.fullUntil {
 		p.disk.Limit(0)
 		p.fullUntil = 0
 	}
@@ -213,7 +213,7 @@ func (p *process) diesStruck() bool {
 	p.dying = false
 	if p.disk.Inject(nil); p.struck {
 		p.s.result.Injected["crash_in_host"]++
-		p.crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.faults.chance(1, 2))
+		p.crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.faults.Chance(1, 2))
 	}
 	return p.struck
 }
@@ -232,14 +232,14 @@ func (p *process) serve() {
 			continue
 		}
 		p.busy[lane] = true
-		delay := p.s.chances.disks.between(1, p.s.plan.shape.laneTicks)
+		delay := p.s.chances.disks.Between(1, p.s.plan.shape.laneTicks)
 		if lane == replica.LaneState && !p.s.healed {
-			delay += p.s.chances.disks.between(0, p.s.plan.space.stateTicks)
+			delay += p.s.chances.disks.Between(0, p.s.plan.space.stateTicks)
 		}
 		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.SlowDisk, 1000) {
-			delay = p.s.chances.disks.skewed(200)
+			delay = p.s.chances.disks.Skewed(200)
 		}
-		p.s.schedule.after(delay, event{
+		p.s.schedule.After(delay, event{
 			kind: eventLane, process: p.id, boot: p.boot, lane: lane,
 		})
 	}
@@ -277,7 +277,7 @@ func (p *process) work(e *event) {
 	case s.result.Failure != nil:
 		return
 	case errors.Is(err, errStruck) || dies:
-		p.crash(dies && s.plan.atlas.mayLosePower(p) && chance.chance(1, 2)) // an error is fatal
+		p.crash(dies && s.plan.atlas.mayLosePower(p) && chance.Chance(1, 2)) // an error is fatal
 		return
 	case err != nil:
 		s.fail(FailStorage, "process %d: %v", p.id, err)
@@ -294,7 +294,7 @@ func (p *process) work(e *event) {
 		}
 	}
 	for _, d := range done {
-		s.schedule.after(s.chances.disks.between(1, s.plan.shape.doneTicks), event{
+		s.schedule.After(s.chances.disks.Between(1, s.plan.shape.doneTicks), event{
 			kind: eventDone, process: p.id, boot: p.boot, done: d,
 		})
 	}
@@ -338,7 +338,7 @@ func (p *process) crash(powerLoss bool) {
 		s.result.Injected["killed"]++
 		p.disk.Kill()
 	}
-	s.schedule.after(s.chances.faults.skewed(s.plan.shape.restartTicks),
+	s.schedule.After(s.chances.faults.Skewed(s.plan.shape.restartTicks),
 		event{kind: eventRestart, process: p.id})
 }
 

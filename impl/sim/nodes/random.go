@@ -1,13 +1,14 @@
 package nodes
 
 import (
-	"math/bits"
 	"math/rand/v2"
+
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 )
 
 // random is a source of chance of a run: equal seeds give equal runs.
 type random struct {
-	*rand.Rand
+	virtual.Random
 	// whether decides that a fault happens, so that a kind which is on moves nothing until one does.
 	whether *rand.Rand
 }
@@ -43,7 +44,7 @@ func newChances(seed uint64) chances {
 		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,
 		&c.moments, &c.space, &c.season, &c.names,
 	} {
-		*r = random{next(), next()}
+		*r = random{virtual.Random{Rand: next()}, next()}
 	}
 	c.begin(0)
 	return c
@@ -56,25 +57,6 @@ func (c *chances) begin(tick int) {
 	for i, source := range c.sources {
 		source.Seed((c.seed+1)*odd, uint64(tick<<8+i+1)*odd)
 	}
-}
-
-// between returns a number from low to high, both included.
-func (r random) between(low, high int) int {
-	if high <= low {
-		return low
-	}
-	return low + r.IntN(high-low+1)
-}
-
-// chance is true in n of outOf cases.
-func (r random) chance(n, outOf int) bool { return n > 0 && r.IntN(outOf) < n }
-
-// pick returns one of the choices.
-func (r random) pick(choices ...int) int { return choices[r.IntN(len(choices))] }
-
-// skewed returns a number from 1 to most; short spans are as likely as long ones.
-func (r random) skewed(most int) int {
-	return r.between(1, min(most, 1<<r.between(0, bits.Len(uint(most)))))
 }
 
 // geometric returns a number from 0 whose mean is the one given: the exponential distribution

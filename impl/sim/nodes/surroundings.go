@@ -83,7 +83,7 @@ func (p *process) overloaded() bool {
 // Do implements broker.Shard. The checks of a boot want it done at once.
 func (l *life) Do(ctx context.Context, f func()) error {
 	if l.booted && !l.over && l.p.overloaded() {
-		l.Wait(ctx, nil, time.Duration(l.p.s.chances.names.skewed(2*deadlineTicks))*tickTime)
+		l.Wait(ctx, nil, time.Duration(l.p.s.chances.names.Skewed(2*deadlineTicks))*tickTime)
 	}
 	if err := ctx.Err(); err != nil {
 		return err //nolint:wrapcheck // It is that of a context.
@@ -131,7 +131,7 @@ func (p *process) checked(m wire.Message) *frame {
 func (p *process) Connected(to wire.ReplicaID) bool {
 	s, n := p.s, &p.s.network
 	return s.processes[to].up &&
-		(s.schedule.now < n.noticedAt || !n.blocked[p.id][to] && !n.blocked[to][p.id])
+		(s.schedule.Now < n.noticedAt || !n.blocked[p.id][to] && !n.blocked[to][p.id])
 }
 
 // Answer implements broker.Asker, for all clients without a connection.

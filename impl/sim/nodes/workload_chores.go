@@ -109,11 +109,11 @@ var partitionChores = []chore{
 		chance := c.s.chances.clients
 		const second = 1_000_000
 		return partition.RetainBody(uint64(chance.IntN(4)*second), uint64(chance.IntN(4)*segmentBytes),
-			chance.chance(1, 2))
+			chance.Chance(1, 2))
 	}},
 	{"purge", partition.OperationPurge, func(c *client) []byte {
 		const generationTicks = 400
-		return partition.PurgeBody(uint64(c.s.schedule.now / generationTicks))
+		return partition.PurgeBody(uint64(c.s.schedule.Now / generationTicks))
 	}},
 }
 
@@ -125,7 +125,7 @@ func plain(operation wire.Operation, body protocol.Body) chore {
 
 // beginChore makes the client's next chore its request in n of 8 cases, and reports whether it did.
 func (c *client) beginChore(chores []chore, n int) bool {
-	if c.s.options.Calm || !c.s.chances.clients.chance(n, 8) {
+	if c.s.options.Calm || !c.s.chances.clients.Chance(n, 8) {
 		return false
 	}
 	next := &chores[c.chores%len(chores)]

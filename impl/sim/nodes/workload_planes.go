@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/planes"
 )
@@ -39,10 +40,10 @@ func (p *plan) drawActors(random random, o *Options) {
 		}
 		p.shape.thinkTicks = max(p.shape.thinkTicks, p.shape.clients) // The other clients leave room.
 	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasCatalogue() ||
-		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.chance(1, 3) {
+		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.Chance(1, 3) {
 		return
 	}
-	p.front.actors = random.pick(2, 3, 4, 6)
+	p.front.actors = random.Pick(2, 3, 4, 6)
 	p.shape.capacity += 2 * p.front.actors
 	p.space.records, p.shape.logFiles = 0, max(p.shape.logFiles, 16) // Further groups need room.
 }
@@ -80,7 +81,7 @@ func newActor(s *simulation, number int) *client {
 // act returns the next request of an actor.
 func (c *client) act() library.Request {
 	c.busy, c.begunHealed = true, c.s.healed
-	if c.unnumbered() && !c.actor.Guest && c.s.chances.clients.chance(1, 2) {
+	if c.unnumbered() && !c.actor.Guest && c.s.chances.clients.Chance(1, 2) {
 		return c.memberStep()
 	}
 	return c.actor.Next(c.s.chances.clients.IntN)
@@ -91,7 +92,7 @@ func (c *client) acted(o *library.Outcome) {
 	if c.member.open != 0 {
 		c.member.done(o)
 		c.rest()
-		c.sendAt = c.s.schedule.now + 1
+		c.sendAt = c.s.schedule.Now + 1
 		return
 	}
 	kind, err := c.actor.Done(o)
@@ -107,7 +108,7 @@ func (c *client) acted(o *library.Outcome) {
 		}
 		c.answer()
 	}
-	c.sendAt = c.s.schedule.now + 1
+	c.sendAt = c.s.schedule.Now + 1
 }
 
 // planesPrefix marks the operations of actors among those that the coverage counts.
@@ -119,7 +120,7 @@ func (h *history) judgePlanes() (violation, undecided string) {
 	if len(operations) == 0 {
 		return "", ""
 	}
-	switch err := planes.Check(operations, historySteps); {
+	switch err := planes.Check(operations, virtual.HistorySteps); {
 	case errors.Is(err, planes.ErrUndecided):
 		return "", err.Error()
 	case err != nil:

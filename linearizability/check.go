@@ -25,7 +25,7 @@ type CheckOptions struct {
 	ShrinkStepsMax uint64
 	// SkipWitness computes only the verdict.
 	SkipWitness bool
-	// SearchAlways uses the search even where a faster method applies, to compare the two.
+	// SearchAlways uses Porcupine's search even where a faster method applies, to compare the two.
 	SearchAlways bool
 	// Order fills PartitionReport.Order, for histories of up to [OrderOperationsMax] operations.
 	Order bool

@@ -26,9 +26,12 @@ const (
 	callUnknown
 )
 
-var outcomes = map[string]callOutcome{
-	"invoke": callInvoked, "ok": callOK, "fail": callFailed, "info": callUnknown,
+// outcomeOf returns the outcome of that name, or 0.
+func outcomeOf(name string) callOutcome {
+	return callOutcome(slices.Index(outcomeNames, name) + 1)
 }
+
+var outcomeNames = []string{"invoke", "ok", "fail", "info"}
 
 // call is an invocation with its completion.
 type call struct {
@@ -110,7 +113,7 @@ func (l *loader) readJepsen(text io.Reader) (err error) {
 // add takes one entry.
 func (j *jepsen) add(e *entry) error {
 	j.clock = max(j.clock+1, int64(e.line))
-	outcome := outcomes[e.outcome]
+	outcome := outcomeOf(e.outcome)
 	j.scratch = e.process.Append(j.scratch[:0])
 	p := j.byName[string(j.scratch)]
 	waiting := p != nil && p.last.outcome == callInvoked

@@ -91,7 +91,9 @@ func isRead(f string) bool {
 }
 
 // isLocking reports whether that :f is one of a mutex.
-func isLocking(f string) bool { return jepsenKinds[Mutex][f] != "" }
+func isLocking(f string) bool {
+	return f == "acquire" || f == "release" || f == "lock" || f == "unlock"
+}
 
 // isTransaction reports whether a value is a vector of micro-operations, such as [[:r K nil]].
 func isTransaction(v edn.Value) bool {
@@ -162,10 +164,15 @@ func (j *jepsen) features(keys Keys) features {
 		if c.outcome == callOK {
 			text = c.output
 		}
-		// Outside of a vector, the first byte of a canonical text tells its type well enough.
-		if once := &seen[c.f][c.outcome][text[0]]; *once {
+		// Outside of a transaction, the first byte of a canonical text tells its type well enough.
+		value := text
+		if key, rest, is := strings.Cut(text, " "); is && keys == KeysIndependent &&
+			key[0] == '[' && !strings.ContainsAny(key[1:], `"[{#\`) {
+			value = rest
+		}
+		if once := &seen[c.f][c.outcome][value[0]]; *once {
 			continue
-		} else if text[0] != '[' {
+		} else if value[0] != '[' || f == "cas" {
 			*once = true
 		}
 		v, _ := parser.Parse(text)

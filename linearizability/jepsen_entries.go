@@ -48,7 +48,7 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 				e.value = *value
 			}
 		}
-		if !hasProcess || outcomes[e.outcome] == 0 {
+		if !hasProcess || outcomeOf(e.outcome) == 0 {
 			return j.refuse(e.line, &fault{
 				expected: "an operation with a process and a type of invoke, ok, fail or info",
 				got:      shorten(decoder.Raw()),
@@ -150,7 +150,7 @@ func (e *entry) splitColumns(line string) (rest string, ok bool) {
 		columns[i], line = line[:end], line[end:]
 	}
 	outcome, isKeyword := strings.CutPrefix(columns[1], ":")
-	if !isKeyword || outcomes[outcome] == 0 || columns[2] == "" {
+	if !isKeyword || outcomeOf(outcome) == 0 || columns[2] == "" {
 		return "", false
 	}
 	e.outcome, e.f = outcome, strings.TrimPrefix(columns[2], ":")

@@ -36,7 +36,7 @@ func (m *machine) moves(candidates []candidate) ([]move, *order) {
 	result, last, answered := make([]move, len(candidates)), map[request]*Operation{}, int32(0)
 	for i, c := range candidates {
 		o := c.operation
-		result[i].operation = o
+		result[i] = move{operation: o, reads: o.Kind == Read}
 		if !o.Open {
 			answered++
 		} else if r := (request{o.Kind, o.Input}); m.twins {

@@ -31,9 +31,12 @@ import (
 // Of two writes that are spoilers, and whose values no failed compare and set expects
 // either, one does for the other, so they are taken in the order of their calls.
 //
-// Going through a complete order from its beginning, the last two rules turn it
+// Reads. If an operation that changes no state is possible next, a complete order stays
+// complete with that operation moved there. So the search tries nothing else in its place.
+//
+// Going through a complete order from its beginning, the rules above turn it
 // into another complete one that the search does try. An operation whose end was
-// lowered (reduce.go) is shown and takes effect, so neither rule moves it.
+// lowered (reduce.go) is shown and takes effect, so it is never moved to the end.
 type order struct {
 	holds  Value
 	last   *Operation // Nil in the empty order.
@@ -50,6 +53,8 @@ type order struct {
 	// operation must be a failed compare and set that expects it.
 	spoiled Value
 	spoiler bool
+	// settled is set once a read has followed the order.
+	settled bool
 	// state and pending replace holds and the fields for pruning if the model is a machine.
 	state   any
 	pending *pendingList
@@ -106,6 +111,8 @@ type move struct {
 	// mutates says that it can change the object, pays that its answer shows a value
 	// that is held only once.
 	mutates, pays bool
+	// reads is set if the operation leaves every state as it is.
+	reads bool
 	// leaves counts the answers that show the value it writes, if that is held only
 	// once.
 	leaves int32
@@ -175,6 +182,7 @@ func (s *survey) move(o *Operation) move {
 	if v, m.mutates = writtenBy(o); m.mutates {
 		m.leaves = s.owed(v)
 	}
+	m.reads = !m.mutates && o.Kind != Lookup && o.Kind != NameOf // These two may bind an id.
 	registers := o.Kind == Write || o.Kind == CAS
 	m.spoils = registers && o.Open && s.answers[v] == 0 && !s.expected[v]
 	m.inTurn = m.spoils && o.Kind == Write && !s.refused[v]

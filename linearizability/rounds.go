@@ -119,7 +119,7 @@ func (r *rounds) bound(i int, stepsEach uint64) uint64 {
 // the search got stuck.
 func (r *rounds) searchOne(i int, stepsEach uint64, ended func() StopReason) {
 	bounds := limits{
-		steps:       r.bound(i, stepsEach),
+		steps: r.bound(i, stepsEach), porcupineOnly: r.options.SearchAlways,
 		memoryBytes: r.options.MemoryMaxBytes / uint64(r.workers),
 	}
 	found := search(ended, r.spec, r.candidates[i], bounds)

@@ -2,8 +2,6 @@ package linearizability
 
 import (
 	"context"
-	"slices"
-	"sync"
 
 	"github.com/anishathalye/porcupine"
 	"github.com/zeebo/xxh3"
@@ -13,6 +11,8 @@ import (
 type limits struct {
 	steps       uint64
 	memoryBytes uint64
+	// porcupineOnly leaves out the descent.
+	porcupineOnly bool
 }
 
 // candidate is an operation as the search sees it: until is the last moment at
@@ -76,34 +76,27 @@ func (s *searcher) keep(o order) *order {
 	return kept
 }
 
-// inputs is memory of what searches that are over gave to Porcupine, which makes its own of it.
-var inputs = sync.Pool{New: func() any { return new([]porcupine.Operation) }}
-
-// search decides whether the candidates, all of one partition, can be ordered. It
+// search decides whether the candidates, all of one partition, can be ordered: by a descent if
+// that finds an order, and otherwise by Porcupine. Each of the two gets the limits. The search
 // asks ended now and then whether to go on: StopNone means yes.
 func search(
 	ended func() StopReason, spec *specification, candidates []candidate, limits limits,
 ) outcome {
 	prepared, empty := moves(spec, candidates)
 	s := &searcher{
-		spec: spec, ended: ended, limits: limits,
-		stepBytes: 232 + uint64(len(candidates))/8,
-		stop:      StopNone,
-		deepest:   empty,
+		spec: spec, ended: ended, limits: limits, stepBytes: descentStepBytes, stop: StopNone,
+		deepest: empty,
 	}
-	memory := inputs.Get().(*[]porcupine.Operation)
-	history := slices.Grow(*memory, len(candidates))[:len(candidates)]
-	for i, c := range candidates {
-		history[i] = porcupine.Operation{
-			ClientId: c.operation.Client, Input: &prepared[i],
-			Call: c.operation.Call, Return: c.until,
+	ordered := !limits.porcupineOnly && s.descend(s.keep(*empty), candidates, prepared)
+	if !ordered {
+		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, 232+uint64(len(candidates))/8
+		history := make([]porcupine.Operation, len(candidates))
+		for i, c := range candidates {
+			history[i] = porcupine.Operation{Input: &prepared[i], Call: c.operation.Call, Return: c.until}
 		}
+		ordered = porcupine.CheckOperations(s.model(empty), history)
 	}
-	result := porcupine.CheckOperationsTimeout(s.model(empty), history, 0)
-	clear(history)
-	*memory = history[:0]
-	inputs.Put(memory)
-	if result == porcupine.Ok {
+	if ordered {
 		return outcome{verdict: Linearizable, stop: StopNone, steps: s.steps, deepest: s.deepest}
 	}
 	found := outcome{
@@ -120,30 +113,39 @@ func (s *searcher) model(empty *order) porcupine.Model {
 	model := porcupine.Model{
 		Init: func() any { return empty },
 		StepContext: func(_ context.Context, state, input, _ any) (bool, any) {
-			return s.step(state.(*order), input.(*move))
+			next := s.step(state.(*order), input.(*move))
+			return next != nil, next
 		},
 		Equal: func(a, b any) bool { return a.(*order).equal(b.(*order)) },
-		Hash:  func(state any) uint64 { return xxh3.HashString(state.(*order).holds.Text) },
+		Hash:  func(state any) uint64 { return s.hash(state.(*order)) },
 	}
 	if m := s.spec.machine; m != nil {
 		model.Equal = func(a, b any) bool { return m.same(a.(*order).state, b.(*order).state) }
-		if model.Hash = nil; m.hash != nil {
-			model.Hash = func(state any) uint64 { return m.hash(state.(*order).state) }
-		}
 	}
 	return model
 }
 
-func (s *searcher) step(state *order, m *move) (bool, any) {
-	if s.stopped() {
-		return false, state
+func (s *searcher) hash(o *order) uint64 {
+	if m := s.spec.machine; m != nil && m.hash != nil {
+		return m.hash(o.state)
+	} else if o.spoiler {
+		return xxh3.HashString(o.holds.Text) + 3*xxh3.HashString(o.spoiled.Text)
+	}
+	return xxh3.HashString(o.holds.Text)
+}
+
+// step returns the order with one more operation, or nil.
+func (s *searcher) step(state *order, m *move) *order {
+	if state.settled || s.stopped() {
+		return nil
 	}
 	s.steps++
 	extended, possible := state.extend(s.spec, m)
 	if !possible {
-		return false, state
+		return nil
 	}
 	next := s.keep(extended)
+	state.settled = m.reads
 	s.memory += s.stepBytes
 	if len(next.holds.Text) != len(state.holds.Text) {
 		s.memory += uint64(len(next.holds.Text))
@@ -154,7 +156,7 @@ func (s *searcher) step(state *order, m *move) (bool, any) {
 	if next.length > s.deepest.length {
 		s.deepest = next
 	}
-	return true, next
+	return next
 }
 
 func (s *searcher) stopped() bool {

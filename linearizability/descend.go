@@ -1,0 +1,81 @@
+package linearizability
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+	"sort"
+)
+
+// descentStepBytes estimates what a descent keeps of each possible step: an order and a choice.
+const descentStepBytes = 176
+
+// choice is one operation of a descent's order, with what is needed to take it back.
+type choice struct {
+	// taken is the candidate, and tried the attempt that took it.
+	taken, tried int32
+	// called is the number of candidates that had been called before the choice.
+	called int32
+	// placed is a hash of the set of candidates that precede the choice.
+	placed uint64
+}
+
+// descend looks for a complete order, depth first. Most histories have one, and Porcupine pays
+// n/8 bytes a step to be able to prove the opposite. The descent remembers only hashes of its dead
+// ends, so an order that it finds is valid, but its failure proves nothing.
+//
+// It tries reads first, and then the write that must take effect soonest.
+func (s *searcher) descend(at *order, candidates []candidate, moves []move) bool {
+	byCall := func(a, b candidate) int { return cmp.Compare(a.operation.Call, b.operation.Call) }
+	if !slices.IsSortedFunc(candidates, byCall) {
+		return false
+	}
+	var waiting []int32 // The candidates that may come next, by their end.
+	var c choice
+	path, dead := make([]choice, 0, len(candidates)), map[uint64]bool{}
+	for s.stop == StopNone {
+		for ; int(c.called) < len(candidates); c.called++ {
+			next := candidates[c.called]
+			if len(waiting) > 0 && next.operation.Call > candidates[waiting[0]].until {
+				break
+			}
+			place := sort.Search(len(waiting), func(i int) bool {
+				return candidates[waiting[i]].until > next.until
+			})
+			waiting = slices.Insert(waiting, place, c.called)
+		}
+		n := int32(len(waiting))
+		if n == 0 {
+			return true
+		}
+		var next *order
+		for ; next == nil && c.tried < 2*n; c.tried++ { // One pass for reads, one for the rest.
+			if c.taken = waiting[c.tried%n]; moves[c.taken].reads == (c.tried < n) {
+				next = s.step(at, &moves[c.taken])
+			}
+			if next != nil && len(dead) > 0 && dead[c.after()^s.hash(next)] {
+				next = nil
+			}
+		}
+		switch {
+		case next != nil:
+			waiting = slices.DeleteFunc(waiting, func(i int32) bool { return i == c.taken })
+			path, at, c = append(path, c), next, choice{called: c.called, placed: c.after()}
+		case len(path) == 0:
+			return false
+		default:
+			dead[c.placed^s.hash(at)] = true
+			path, at, c = path[:len(path)-1], at.before, path[len(path)-1]
+			waiting = slices.DeleteFunc(waiting, func(i int32) bool { return i >= c.called })
+			waiting = slices.Insert(waiting, int(c.tried-1)%(len(waiting)+1), c.taken)
+		}
+	}
+	return false
+}
+
+// after returns the hash of the placed candidates with the one that was taken.
+func (c choice) after() uint64 {
+	const odd = 0x9e37_79b9_7f4a_7c15
+	high, low := bits.Mul64(uint64(c.taken+1)*odd, odd)
+	return c.placed + (high ^ low)
+}

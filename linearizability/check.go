@@ -53,7 +53,7 @@ const (
 )
 
 // Check decides whether the history is linearizable. It checks each key by itself: with a direct
-// method where the model has one, and otherwise with Porcupine's search, within the deadline of
+// method where the model has one, and otherwise with a search, within the deadline of
 // ctx and the bounds of options.
 //
 // A cancelled context is not an error. The verdict is then Undecided, or Violation with a witness

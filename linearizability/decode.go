@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,35 +38,26 @@ func (w *wireOperation) split(v edn.Value) *fault {
 	if v.Kind != edn.Map {
 		return jsonMismatch(v, expected)
 	}
+	fields := [...]**edn.Value{
+		&w.client, &w.id, &w.kind, &w.call, &w.key, &w.input, &w.output, &w.returned,
+	}
 	for i := 0; i < len(v.Items); i += 2 {
-		switch value := &v.Items[i+1]; strings.ToLower(v.Items[i].Text) {
-		case "client":
-			w.client = value
-		case "id":
-			w.id = value
-		case "kind":
-			w.kind = value
-		case "key":
-			w.key = value
-		case "input":
-			w.input = value
-		case "output":
-			w.output = value
-		case "call":
-			w.call = value
-		case "return":
-			w.returned = value
-		default:
+		at := slices.Index(wireNames, strings.ToLower(v.Items[i].Text))
+		if at < 0 {
 			return &fault{expected: expected, got: "unknown field " + shorten(v.Items[i].String())}
 		}
+		*fields[at] = &v.Items[i+1]
 	}
-	for i, required := range []*edn.Value{w.client, w.id, w.kind, w.call} {
-		if isNull(required) {
-			return &fault{expected: []string{`"client"`, `"id"`, `"kind"`, `"call"`}[i], got: "none"}
+	for i, required := range fields[:4] {
+		if isNull(*required) {
+			return &fault{expected: strconv.Quote(wireNames[i]), got: "none"}
 		}
 	}
 	return nil
 }
+
+// wireNames are the fields of an operation, the required ones first.
+var wireNames = []string{"client", "id", "kind", "call", "key", "input", "output", "return"}
 
 func isNull(v *edn.Value) bool { return v == nil || v.Kind == edn.Nil }
 

@@ -26,15 +26,16 @@
 // Checking is NP-complete in general, so the package searches only where no direct method applies.
 // The direct methods take O(n log n) time, and are sound and complete:
 //
-//	register   at least 512 operations, unique writes, no compare-and-set   zones.go
+//	register   at least 64 operations, unique writes, no compare-and-set    zones.go
 //	set        always                                                       set_levels.go
 //	queue      unique elements                                              model_queue.go
 //	partition  unique records                                               package partitionlog
 //	kafka      always                                                       model_kafka.go
 //
-// Everything else goes to Porcupine's search, after a reduction that removes pending operations
-// which cannot matter (reduce.go) and with pruning (order.go, machine.go). Tests compare each
-// method with plain Porcupine or with brute force on random histories.
+// Everything else is searched, after a reduction that removes pending operations which cannot
+// matter (reduce.go) and with pruning (order.go, machine.go). A descent in linear memory looks for
+// an order (descend.go), and Porcupine decides where it finds none. Tests compare each method with
+// plain Porcupine or with brute force on random histories.
 //
 // A witness is a subset of one key's operations. It may show a write as pending if the violation
 // does not need that write's result. shrink.go and machine.go explain which operations may be

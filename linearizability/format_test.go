@@ -424,5 +424,5 @@ func allModelNames() string {
 	for _, m := range AllModels() {
 		names = append(names, `"`+string(m)+`"`)
 	}
-	return anyOf(names)
+	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
 }

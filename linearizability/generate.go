@@ -65,7 +65,7 @@ func Generate(options GenerateOptions) (*History, error) {
 
 func (o GenerateOptions) validate() error {
 	if !slices.Contains(Models(), o.Model) {
-		return fmt.Errorf("expected model %s, got %q", modelNames(), o.Model)
+		return fmt.Errorf("expected a model of %q, got %q", Models(), o.Model)
 	}
 	if plants := append([]Plant{PlantNone}, PlantsOf(o.Model)...); !slices.Contains(plants, o.Plant) {
 		return fmt.Errorf("expected a violation among %q, got %q", plants, o.Plant)
@@ -142,7 +142,7 @@ func (g *generator) issue(client int, at int64) {
 	}
 	o := g.request(client, at, key)
 	g.fill(o)
-	if g.random.chance(g.options.UnknownShare) {
+	if g.random.rand.Float64() < g.options.UnknownShare {
 		g.abandon(o)
 		return
 	}
@@ -219,45 +219,25 @@ func (g *generator) abandon(o *Operation) {
 func (g *generator) effect(o *Operation) {
 	key := keyNumber(o.Key)
 	g.pending[key]--
-	if g.worlds != nil {
-		g.effectOnWorld(o, g.worlds[key])
-		return
-	}
 	before := g.states[key]
-	if !g.plant.loses(o) {
-		g.states[key] = g.after(before, o)
+	if g.worlds != nil {
+		g.worlds[key].apply(o)
+	} else if !g.plant.loses(o) {
+		_, g.states[key] = g.spec.step(before, o) // It is still open, and so always possible.
 	}
-	if o.Return == 0 {
-		return // Abandoned: the client never learns of it.
-	}
-	o.Open = false
-	if o.Kind == Read || o.Kind == Get {
-		o.Output.Value = g.plant.answer(o, before)
-	}
-	o.Output.OK = o.Kind == CAS && before == o.Input.From
-}
-
-// effectOnWorld is effect for the models with shapes.
-func (g *generator) effectOnWorld(o *Operation, w world) {
-	w.apply(o)
-	if o.Return == 0 {
+	if o.Return == 0 { // Abandoned: the client never learns of it.
 		o.Output = Output{}
 		return
 	}
 	o.Open = false
-	if planted := g.plant.script; g.plant.left() == 0 && len(planted) > 0 &&
-		o == planted[len(planted)-1] {
+	switch planted := g.plant.script; {
+	case o.Kind == Read || o.Kind == Get:
+		o.Output.Value = g.plant.answer(o, before)
+	case o.Kind == CAS:
+		o.Output.OK = before == o.Input.From
+	case g.plant.left() == 0 && len(planted) > 0 && o == planted[len(planted)-1]:
 		g.plant.plant.lie(planted)
 	}
-}
-
-// after returns what the object holds once o has taken effect. Open operations are
-// always possible, so it asks as if o were one.
-func (g *generator) after(before Value, o *Operation) Value {
-	open := *o
-	open.Open = true
-	_, after := g.spec.step(before, &open)
-	return after
 }
 
 func keyName(key int) string { return "k" + strconv.Itoa(key) }

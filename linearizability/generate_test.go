@@ -158,7 +158,8 @@ func TestGenerateRefusesWhatItCannotMake(t *testing.T) {
 	}{
 		"an unknown model": {
 			func(o *GenerateOptions) { o.Model = "queue" },
-			`expected model ` + modelNames() + `, got "queue"`,
+			`expected a model of ["register" "kv" "partition" "offsets" "metadata" "sessions" "set"], ` +
+				`got "queue"`,
 		},
 		"an unknown plant": {
 			func(o *GenerateOptions) { o.Plant = "" },

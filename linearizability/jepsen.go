@@ -62,9 +62,13 @@ type process struct {
 type jepsen struct {
 	*loader
 	// chunks hold the calls. They never move, and need no copy to grow.
-	chunks    [][]call
-	count     int
-	clock     int64
+	chunks [][]call
+	count  int
+	clock  int64
+	// completed is the latest :time of an :ok, and backdated is set once an invocation had less.
+	completed int64
+	backdated bool
+	failedCAS bool
 	processes []*process
 	byName    map[string]*process
 	fs        []string
@@ -114,6 +118,7 @@ func (l *loader) readJepsen(text io.Reader) (err error) {
 func (j *jepsen) add(e *entry) error {
 	j.clock = max(j.clock+1, int64(e.line))
 	outcome := outcomeOf(e.outcome)
+	j.compareTime(e, outcome)
 	j.scratch = e.process.Append(j.scratch[:0])
 	p := j.byName[string(j.scratch)]
 	waiting := p != nil && p.last.outcome == callInvoked
@@ -142,6 +147,20 @@ func (j *jepsen) add(e *entry) error {
 		})
 	}
 	return j.complete(p.last, e, outcome)
+}
+
+// compareTime notices an invocation that was logged late. It seems to follow operations that it
+// overlapped, which can look like a violation.
+func (j *jepsen) compareTime(e *entry, outcome callOutcome) {
+	switch time, ok := e.time.Int(); {
+	case ok && outcome == callOK:
+		j.completed = max(j.completed, time)
+	case ok && outcome == callInvoked && time < j.completed && !j.backdated:
+		j.backdated = true
+		j.source.doubts = append(j.source.doubts, fmt.Sprintf("the invocation on line %d has an "+
+			"earlier :time than a completion before it; the order of the entries was used, so sort "+
+			"them if :time is right", e.line))
+	}
 }
 
 func (j *jepsen) invoke(p *process, e *entry) error {
@@ -201,6 +220,7 @@ func (j *jepsen) complete(c *call, e *entry, outcome callOutcome) error {
 		})
 	}
 	c.outcome, c.returned, c.returnLine = outcome, j.clock, int32(e.line)
+	j.failedCAS = j.failedCAS || outcome == callFailed && e.f == "cas"
 	if outcome != callOK {
 		return nil // The value may be anything, even an error.
 	}

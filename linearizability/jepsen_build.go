@@ -16,18 +16,19 @@ import (
 var jepsenKinds = map[Model]map[string]Kind{
 	Register: {
 		"read": Read, "r": Read, "get": Read, "final-read": Read, "strong-read": Read,
-		"write": Write, "w": Write, "put": Write, "delete": Write, "cas": CAS,
+		"write": Write, "w": Write, "put": Write, "set": Write, "delete": Write, "del": Write,
+		"cas": CAS,
 	},
 	KV: {
 		"get": Get, "read": Get, "r": Get, "final-read": Get, "put": Put, "write": Put, "w": Put,
-		"append": Append, "delete": Delete,
+		"set": Put, "append": Append, "delete": Delete, "del": Delete,
 	},
 	Set: {
 		"add": Add, "broadcast": Add, "read": Members, "final-read": Members, "strong-read": Members,
 	},
 	Counter: {
 		"add": Add, "incr": Add, "increment": Add, "decr": Add, "decrement": Add,
-		"read": Read, "get": Read, "final-read": Read,
+		"inc": Add, "dec": Add, "read": Read, "get": Read, "final-read": Read,
 	},
 	Mutex:         {"acquire": Acquire, "lock": Acquire, "release": Release, "unlock": Release},
 	Queue:         {"enqueue": Enqueue, "dequeue": Dequeue, "drain": Dequeue},
@@ -145,55 +146,9 @@ func (b *assembler) add(c *call) *fault {
 	return b.fill(c, &in, &o)
 }
 
-// takeKey sets the operation's key, and removes it from the values.
-func (b *assembler) takeKey(c *call, in *invocation, o *Operation) *fault {
-	if b.keys == KeysField {
-		if c.key == "" && (in.ok || !isRead(in.f)) {
-			return &fault{
-				expected: "a :key, as other operations have", got: "none",
-				remedy: "--keys none ignores the field",
-			}
-		}
-		key, _ := b.parsers[2].Parse(c.key)
-		o.Key = b.keyName(key)
-	}
-	if b.keys != KeysIndependent {
-		return nil
-	}
-	if in.input.Kind == edn.Nil && isRead(in.f) { // The key shows only in the result.
-		if !in.ok {
-			return nil
-		}
-		if in.output.IsPair() {
-			in.input = in.output
-		}
-	}
-	if takesNoArgument(in.f) && in.input.Kind != edn.Nil && !in.input.IsPair() { // Only the key.
-		o.Key, in.input = b.keyName(in.input), edn.Value{}
-		if in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key {
-			in.output = in.output.Items[1]
-		}
-		return nil
-	}
-	if !in.input.IsPair() {
-		f := mismatch(in.input, "[KEY VALUE], as other operations have")
-		f.remedy = "--keys none reads values as they are"
-		return f
-	}
-	key := in.input.Items[0]
-	o.Key, in.input = b.keyName(key), in.input.Items[1]
-	switch {
-	case in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key:
-		in.output = in.output.Items[1]
-	case in.output.Kind != edn.Nil:
-		f := mismatch(in.output, "[%s VALUE], as invoked on line %d", shorten(key.String()), c.line)
-		f.at = int(c.returnLine)
-		return f
-	}
-	return nil
-}
+func takesNoArgument(f string) bool { return isRead(f) || isLocking(f) || isDelete(f) }
 
-func takesNoArgument(f string) bool { return isRead(f) || isLocking(f) || f == "delete" }
+func isDelete(f string) bool { return f == "delete" || f == "del" }
 
 // countUnused counts the values that the model has no place for. They may be keys or results
 // that the verdict should depend on, so the report must not hide them.
@@ -273,11 +228,12 @@ func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
 	case in.f == "drain":
 		return b.drain(in, o)
 	case o.Kind == Txn:
-		if o.Input.Value = elementOf(in.input); in.input.Kind != edn.Vector { // Reads what it finds.
-			o.Input.Value = valueOf(edn.Value{Kind: edn.Vector})
+		o.Input.Value = transactionOf(in.f, in.input)
+		if isRead(in.f) && !isTransaction(in.input) || in.input.Kind == edn.Nil { // Reads what it finds.
+			o.Input.Value = valueOf(vectorOf())
 		}
 		if in.ok {
-			o.Output.Value = elementOf(in.output)
+			o.Output.Value = transactionOf(in.f, in.output)
 		}
 	case isRead(in.f) && in.ok:
 		if f = b.fillResult(in.output, o); f != nil {
@@ -291,11 +247,14 @@ func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
 }
 
 func (b *assembler) fillArgument(c *call, in *invocation, o *Operation) *fault {
-	v := in.input
-	if v.Kind == edn.Nil { // The client chose the value.
+	v, swapped := in.input, in.ok
+	switch changed := in.ok && c.input != c.output && in.output.Kind != edn.Nil; {
+	case o.Kind == CAS && in.output.Kind == edn.Bool:
+		swapped = in.output.Text == "true"
+	case v.Kind == edn.Nil: // The client chose the value.
 		v = in.output
-	} else if in.ok && c.input != c.output && in.output.Kind != edn.Nil && b.model != Counter &&
-		v.String() != in.output.String() {
+	case !changed || b.model == Counter || strings.EqualFold(in.output.Name(), "ok"):
+	case v.String() != in.output.String():
 		f := mismatch(in.output, "the value %s, as invoked on line %d", shorten(v.String()), c.line)
 		f.at = int(c.returnLine)
 		f.remedy = "to check a result such as a version, write a porcupine.Model in Go"
@@ -305,13 +264,13 @@ func (b *assembler) fillArgument(c *call, in *invocation, o *Operation) *fault {
 	case o.Kind == CAS && !v.IsPair():
 		return mismatch(v, "[FROM TO] as the value of a :cas")
 	case o.Kind == CAS:
-		o.Input.From, o.Input.To, o.Output.OK = valueOf(v.Items[0]), valueOf(v.Items[1]), in.ok
+		o.Input.From, o.Input.To, o.Output.OK = valueOf(v.Items[0]), valueOf(v.Items[1]), swapped
 	case b.model == Counter:
 		amount, ok := in.input.Int()
 		if in.input.Kind == edn.Nil && in.f != "add" {
 			amount, ok = 1, true
 		}
-		if strings.HasPrefix(in.f, "decr") {
+		if strings.HasPrefix(in.f, "dec") {
 			amount = -amount
 		}
 		if o.Input.Number = Int(amount); !ok {

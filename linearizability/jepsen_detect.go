@@ -42,7 +42,7 @@ func (j *jepsen) finish() error {
 	if j.source.Format == FormatPorcupineKV {
 		r.model = cmp.Or(r.model, KV)
 	}
-	keys, pairs := j.detectKeys()
+	keys, conceivable := j.detectKeys()
 	r.keys = cmp.Or(r.keys, keys)
 	if err := j.detectModel(&r); err != nil {
 		return err
@@ -58,11 +58,16 @@ func (j *jepsen) finish() error {
 			j.source.rereadings = append(j.source.rereadings, rereading{flags, only, build})
 		}
 	}
-	if other := r; pairs && r.keys == KeysNone && j.options.Keys == "" {
-		other.keys = KeysIndependent
-		offer("--keys independent", Violation, other)
+	if other := r; conceivable != "" && j.options.Keys == "" && r.model != MultiRegister {
+		other.keys = conceivable
+		offer("--keys "+string(conceivable), Violation, other)
+		if r.model == Register || r.model == KV {
+			j.source.doubts = append(j.source.doubts, "each pair or map was read as one value; if it "+
+				"holds a key, use --keys "+string(conceivable)+", or --model multi-register for a map "+
+				"of several keys")
+		}
 	}
-	if other := r; r.model == Register && j.hasFailedCAS() {
+	if other := r; r.model == Register && j.failedCAS {
 		if other.mismatch = !r.mismatch; other.mismatch {
 			offer("--failed-cas mismatch (a failed cas found another value)", Linearizable, other)
 		} else {
@@ -70,15 +75,6 @@ func (j *jepsen) finish() error {
 		}
 	}
 	return j.validate()
-}
-
-func (j *jepsen) hasFailedCAS() bool {
-	for c := range j.calls() {
-		if c.outcome == callFailed && j.fs[c.f] == "cas" {
-			return true
-		}
-	}
-	return false
 }
 
 // isRead reports whether operations of that :f are invoked without an argument.
@@ -102,45 +98,6 @@ func isTransaction(v edn.Value) bool {
 			return item.Kind != edn.Vector || len(item.Items) == 0 || !slices.Contains(
 				[]string{"r", "w", "read", "write", "append", "send", "poll"}, item.Items[0].Name())
 		})
-}
-
-// detectKeys finds the layout of the keys. With independent keys even a read is invoked with a
-// pair, [KEY nil], which a register of pairs never has. pairs reports whether all other
-// operations have pairs or name a lock, so that independent keys are conceivable.
-func (j *jepsen) detectKeys() (_ Keys, pairs bool) {
-	var parser edn.Parser
-	fields, bare, others := false, false, false
-	for c := range j.calls() {
-		f := j.fs[c.f]
-		var v edn.Value
-		if c.input[0] == '[' {
-			v, _ = parser.Parse(c.input)
-		}
-		pair := v.IsPair() && !isTransaction(v) && (f != "cas" || v.Items[1].IsPair())
-		switch fields = fields || c.key != ""; {
-		case f == "send" || f == "poll" || f == "assign" || f == "subscribe":
-			return KeysNone, false
-		case isRead(f) && pair && v.Items[1].Kind == edn.Nil:
-			return KeysIndependent, true
-		case pair:
-			pairs = true
-		case isRead(f):
-			bare = true
-		case isLocking(f) && c.input != "nil": // It may name the lock, or its owner.
-			pairs, bare = true, true
-		case f == "delete" && c.input != "nil":
-			bare = true
-		default:
-			others = true
-		}
-	}
-	switch pairs = pairs && !others; {
-	case fields:
-		return KeysField, false
-	case pairs && !bare:
-		return KeysIndependent, true
-	}
-	return KeysNone, pairs
 }
 
 // features is what the operations of a history show of its model.
@@ -172,11 +129,13 @@ func (j *jepsen) features(keys Keys) features {
 		}
 		if once := &seen[c.f][c.outcome][value[0]]; *once {
 			continue
-		} else if value[0] != '[' || f == "cas" {
+		} else if value[0] != '[' && keys != KeysMap || f == "cas" {
 			*once = true
 		}
 		v, _ := parser.Parse(text)
-		if keys == KeysIndependent && v.IsPair() {
+		if _, value, ok := splitMap(f, v); ok && keys == KeysMap {
+			v = value
+		} else if keys == KeysIndependent && v.IsPair() {
 			v = v.Items[1]
 		}
 		note := func(f string, v edn.Value) {
@@ -230,13 +189,14 @@ func (j *jepsen) detectModel(r *reading) error {
 		r.model = Mutex
 	case f.has("enqueue", "dequeue", "drain"):
 		r.model = Queue
-	case f.has("put", "get") && !f.has("cas"):
+	case f.has("put", "get") && !f.has("cas", "incr", "inc"):
 		r.model = KV
-	case f.has("write", "w", "cas", "delete") || j.count == 0:
+	case f.has("write", "w", "set", "cas", "delete", "del") || j.count == 0:
 		r.model = Register
 	case collections || f.has("broadcast"):
 		r.model = Set
-	case f.has("incr", "decr", "increment", "decrement"), f.has("add") && f.results[edn.Int]:
+	case f.has("inc", "dec", "incr", "decr", "increment", "decrement"),
+		f.has("add") && f.results[edn.Int]:
 		r.model = Counter
 	case f.has("add"):
 		return j.refuse(int(j.chunks[0][0].line), &fault{

@@ -13,9 +13,9 @@ import (
 // entry is one entry of a Jepsen history: an invocation, a completion or an act of the nemesis.
 // Its values are valid only until the next entry is read.
 type entry struct {
-	line                int
-	process, key, value edn.Value
-	outcome, f          string
+	line                      int
+	process, key, value, time edn.Value
+	outcome, f                string
 }
 
 // readEntries reads the maps of an EDN or JSON history.
@@ -42,8 +42,10 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 				if e.f = value.Name(); e.f == "" && value.Kind != edn.Nil {
 					e.f = value.String()
 				}
-			case "key":
+			case "key", "k":
 				e.key = *value
+			case "time":
+				e.time = *value
 			case "value":
 				e.value = *value
 			}

@@ -56,6 +56,8 @@ const (
 	KeysIndependent Keys = "independent"
 	// KeysField reads the key from the field :key.
 	KeysField Keys = "field"
+	// KeysMap reads every value as {:key KEY :value VALUE} or as {KEY VALUE}.
+	KeysMap Keys = "map"
 	// KeysNone treats the history as that of one object.
 	KeysNone Keys = "none"
 )
@@ -112,6 +114,8 @@ type Source struct {
 	custom *customHistory
 	// rereadings are other readings of the file, kept for histories of moderate size.
 	rereadings []rereading
+	// doubts are notes for a violation: properties of the file that may have caused it.
+	doubts []string
 }
 
 // Counts account for every entry of a file.

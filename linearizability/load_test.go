@@ -75,6 +75,13 @@ var realForms = map[string]string{
 	"linearizable\nformat jepsen-txt, model counter": sequential("add 5", "add -2", "read nil | 3"),
 	"linearizable\nformat jepsen-txt, model multi-register, independent keys": sequential(
 		"write [7 [[:w 0 1] [:w 1 2]]]", "read [7 [[:r 0 nil]]] | [7 [[:r 0 1]]]"),
+	"linearizable\nformat jepsen-txt, model kv\n4": sequential(
+		`set 1 | "OK"`, "get nil | 1", "del nil", "get nil"),
+	"linearizable\nformat jepsen-txt, model counter\n4": sequential(
+		"inc nil", "inc nil", "dec nil", "get nil | 1"),
+	"linearizable\nformat jepsen-txt, model register\n4": sequential(
+		"write 1 | :ok", "cas [2 3] | false", "cas [1 2] | true", "read nil | 2"),
+	"cas(1 -> 2) -> failed":      sequential("write 1", "cas [1 2] | false"),
 	"2 was dequeued twice":       sequential("enqueue 2", "dequeue nil | 2", "drain nil | [2]"),
 	"queue empty, but it held 1": sequential("enqueue 1", "drain nil | []"),
 	"process 0's read(:\\x1b[2J) ->": "{:process 0 :type :invoke :f :read :key \":\\u001b[2J\"}" +

@@ -124,11 +124,12 @@ func (r *rounds) witnessOf(i int) *Witness {
 		w.Conflict = &Conflict{Kind: ConflictImpossible, Second: &w.Operations[0]}
 		w.unwritten = true
 	default:
-		w = witness(r.ended, r.spec, r.violations[i], r.stuck[i], r.options)
+		w = s.witness(r.violations[i], r.stuck[i])
 	}
 	if !r.options.explain {
 		return w
 	}
+	s.stepsLeft = r.options.ShrinkStepsMax
 	// A lost record of a Kafka log shows only at the end, so its prefixes prove nothing.
 	if w.First = lastResult(w.Operations); r.spec.searchable() {
 		first, _ := s.locate(operations, w.First)

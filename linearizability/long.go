@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // longBounds are the parameters of a decision without a search.
@@ -53,11 +55,7 @@ func (t *timeline) add(o *Operation, earliest int64) {
 
 func (t timeline) order() []*Operation {
 	slices.SortStableFunc(t, func(a, b point) int { return cmp.Compare(a.moment, b.moment) })
-	order := make([]*Operation, len(t))
-	for i, p := range t {
-		order[i] = p.operation
-	}
-	return order
+	return lists.Map(t, func(p point) *Operation { return p.operation })
 }
 
 // longBytes estimates the memory of a decision without a search, for each operation. It follows
@@ -137,9 +135,6 @@ func (r *rounds) findOrders() {
 
 // report makes the witness of a violation that needs no shrinking.
 func (l longResult) report(key string) *Witness {
-	w := &Witness{Key: key, Minimal: l.minimal, Reason: l.reason, Base: l.base}
-	for _, o := range l.witness {
-		w.Operations = append(w.Operations, *o)
-	}
-	return w
+	copies := lists.Map(l.witness, func(o *Operation) Operation { return *o })
+	return &Witness{Key: key, Operations: copies, Minimal: l.minimal, Reason: l.reason, Base: l.base}
 }

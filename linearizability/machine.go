@@ -1,6 +1,10 @@
 package linearizability
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // machine is a specification as a plain state machine, about which the checker knows nothing
 // else. The mutex, the queue, the counter, the multi-register and users' own models are such.
@@ -33,18 +37,14 @@ func (m *machine) moves(candidates []candidate) ([]move, *order) {
 		kind  Kind
 		input Input
 	}
-	result, last, answered := make([]move, len(candidates)), map[request]*Operation{}, int32(0)
+	result, last := make([]move, len(candidates)), map[request]*Operation{}
+	answered := lists.Count(candidates, func(c candidate) bool { return !c.operation.Open })
 	for i, c := range candidates {
 		o := c.operation
-		result[i] = move{operation: o, reads: o.Kind == Read}
-		if !o.Open {
-			answered++
-		} else if r := (request{o.Kind, o.Input}); m.twins {
+		result[i] = move{operation: o, reads: o.Kind == Read, answered: int32(answered)}
+		if r := (request{o.Kind, o.Input}); o.Open && m.twins {
 			result[i].twin, last[r] = last[r], o
 		}
-	}
-	for i := range result {
-		result[i].answered = answered
 	}
 	return result, &order{state: m.initial}
 }

@@ -80,6 +80,34 @@ type observers interface {
 	sees(v Value) bool
 }
 
+// observed is the observers of every model: it holds what their results depend on.
+type observed struct {
+	// note records what one operation could notice.
+	note   func(s *observed, o *Operation)
+	values map[Value]bool
+	// all is set if any value could be noticed, present if any but null could, and parts if a
+	// value could be noticed as a part of one in values.
+	all, present, parts bool
+}
+
+// observing returns the observers of a specification.
+func observing(note func(s *observed, o *Operation)) func() observers {
+	return func() observers { return &observed{note: note, values: map[Value]bool{}} }
+}
+
+func (s *observed) add(o *Operation) { s.note(s, o) }
+
+func (s *observed) sees(v Value) bool {
+	if s.parts {
+		for whole := range s.values {
+			if strings.Contains(whole.Text, v.Text) {
+				return true
+			}
+		}
+	}
+	return s.all || s.present && v.Present || s.values[v]
+}
+
 // specifications has the specification of each model.
 var specifications = func() map[Model]*specification {
 	all := make(map[Model]*specification)
@@ -100,23 +128,6 @@ func AllModels() []Model {
 
 // Models lists the models for which [Generate] makes histories. [AllModels] has more.
 func Models() []Model { return []Model{Register, KV, Partition, Offsets, Metadata, Sessions, Set} }
-
-func modelNames() string {
-	names := make([]string, 0, len(Models()))
-	for _, m := range Models() {
-		names = append(names, `"`+string(m)+`"`)
-	}
-	return anyOf(names)
-}
-
-// anyOf lists names for people: "a, b or c".
-func anyOf(names []string) string {
-	last := len(names) - 1
-	if last < 1 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:last], ", ") + " or " + names[last]
-}
 
 // never is the end of an operation that stays open.
 const never = math.MaxInt64

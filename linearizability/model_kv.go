@@ -16,7 +16,7 @@ var kvSpecification = specification{
 	},
 	step:      stepKV,
 	explains:  func(answer, v Value) bool { return strings.Contains(answer.Text, v.Text) },
-	observers: func() observers { return &kvObservers{texts: map[string]int{}} },
+	observers: observing(noteKV),
 }
 
 func stepKV(state Value, o *Operation) (bool, Value) {
@@ -31,24 +31,10 @@ func stepKV(state Value, o *Operation) (bool, Value) {
 	return false, state
 }
 
-// kvObservers holds the texts that gets returned. Whatever a put or an append
-// brought is part of the text until the next put, so a get that could tell has it
-// somewhere in its answer.
-type kvObservers struct {
-	texts map[string]int
-}
-
-func (s *kvObservers) add(o *Operation) {
+// noteKV records the text that a get returned. The value of a put or an append is part of the
+// text until the next put, so a get that could notice it has it somewhere in its result.
+func noteKV(s *observed, o *Operation) {
 	if constrains(o) {
-		s.texts[o.Output.Value.Text]++
+		s.values[o.Output.Value], s.parts = true, true
 	}
-}
-
-func (s *kvObservers) sees(v Value) bool {
-	for text := range s.texts {
-		if strings.Contains(text, v.Text) {
-			return true
-		}
-	}
-	return false
 }

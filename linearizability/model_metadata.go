@@ -13,7 +13,7 @@ var metadataSpecification = specification{
 	initial:   Text(""),
 	step:      stepMetadata,
 	opaque:    true,
-	observers: func() observers { return &nameObservers{names: map[string]int{}} },
+	observers: observing(noteName),
 }
 
 func stepMetadata(state Value, o *Operation) (bool, Value) {
@@ -55,20 +55,14 @@ func stepMetadata(state Value, o *Operation) (bool, Value) {
 	return true, n.encode()
 }
 
-// nameObservers counts who was told something of a name. Whether other names have ids of
-// their own is no easier for a name more, so nobody else can miss it.
-type nameObservers struct {
-	names map[string]int
-}
-
-func (s *nameObservers) add(o *Operation) {
+// noteName records the name that a result is about. One more name never makes it easier for the
+// others to have distinct ids, so no other operation can miss it.
+func noteName(s *observed, o *Operation) {
 	switch {
 	case !constrains(o):
 	case o.Kind == NameOf:
-		s.names[o.Output.Value.Text]++
+		s.values[Text(o.Output.Value.Text)] = true
 	default:
-		s.names[o.Input.Value.Text]++
+		s.values[o.Input.Value] = true
 	}
 }
-
-func (s *nameObservers) sees(v Value) bool { return s.names[v.Text] > 0 }

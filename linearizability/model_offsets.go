@@ -6,7 +6,7 @@ var offsetsSpecification = specification{
 	model:     Offsets,
 	step:      stepOffsets,
 	opaque:    true,
-	observers: func() observers { return &offsetObservers{values: map[Value]int{}} },
+	observers: observing(noteOffset),
 }
 
 func stepOffsets(state Value, o *Operation) (bool, Value) {
@@ -29,25 +29,16 @@ func heldOffset(n Number) Value {
 	return Text(n.String())
 }
 
-// offsetObservers counts who can tell that a value, or none, was there: a get that
-// returned it; a deletion that succeeded sees any value, one that failed sees none.
-type offsetObservers struct {
-	values map[Value]int
-	some   int
-}
-
-func (s *offsetObservers) add(o *Operation) {
+// noteOffset records the offset that a get returned. A deletion that succeeded notices any
+// offset, and one that failed notices that there was none.
+func noteOffset(s *observed, o *Operation) {
 	switch {
 	case !constrains(o):
 	case o.Kind == GetOffset:
-		s.values[heldOffset(o.Output.Number)]++
+		s.values[heldOffset(o.Output.Number)] = true
 	case o.Kind == DeleteOffset && o.Output.OK:
-		s.some++
+		s.present = true
 	case o.Kind == DeleteOffset:
-		s.values[Value{}]++
+		s.values[Value{}] = true
 	}
-}
-
-func (s *offsetObservers) sees(v Value) bool {
-	return s.values[v] > 0 || v.Present && s.some > 0
 }

@@ -21,7 +21,7 @@ var partitionSpecification = specification{
 	opaque:    true,
 	long:      sweepPartition,
 	longFrom:  1,
-	observers: func() observers { return &anyAnswer{} },
+	observers: observing(noteAll),
 }
 
 func stepPartition(state Value, o *Operation) (bool, Value) {
@@ -51,19 +51,8 @@ func stepPartition(state Value, o *Operation) (bool, Value) {
 	return true, state
 }
 
-// anyAnswer sees every change while there is one answer: offsets and positions depend on
-// all changes before.
-type anyAnswer struct {
-	answers int
-}
-
-func (s *anyAnswer) add(o *Operation) {
-	if constrains(o) {
-		s.answers++
-	}
-}
-
-func (s *anyAnswer) sees(Value) bool { return s.answers > 0 }
+// noteAll lets any result notice every write: offsets and positions depend on all earlier writes.
+func noteAll(s *observed, o *Operation) { s.all = s.all || constrains(o) }
 
 // sweepPartition decides a partition whose appended values are unique (package
 // partitionlog), or refuses one that a client's polls alone refute.
@@ -107,25 +96,18 @@ func sweepPartition(operations []*Operation, bounds longBounds) (longResult, boo
 		return longResult{}, false
 	}
 	result := longResult{
-		verdict: Linearizable, minimal: report.Minimal, reason: report.Reason, exact: true,
-		base: report.Base,
-	}
-	switch report.Verdict {
-	case partitionlog.Linearizable:
-	case partitionlog.Undecided:
-		result.verdict = Undecided
-	case partitionlog.Violation:
-		result.verdict = Violation
+		verdict: Verdict(report.Verdict), // The two packages number their verdicts alike.
+		minimal: report.Minimal, reason: report.Reason, exact: true, base: report.Base,
 	}
 	slices.SortStableFunc(report.Witness, func(a, b partitionlog.Operation) int {
-		return compareOperations(*operations[a.ID], *operations[b.ID])
+		return byCall(operations[a.ID], operations[b.ID])
 	})
 	for _, o := range report.Witness {
-		member := *operations[o.ID]
-		if o.Open && !member.Open && member.Kind == Append {
-			member = *pendingCopy(&member)
+		member := operations[o.ID]
+		if o.Open && member.Kind == Append {
+			member = pendingCopy(member)
 		}
-		result.witness = append(result.witness, &member)
+		result.witness = append(result.witness, member)
 	}
 	return result, true
 }

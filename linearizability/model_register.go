@@ -9,7 +9,7 @@ var registerSpecification = specification{
 	once:      true,
 	long:      decideZones,
 	longFrom:  zonesFrom,
-	observers: func() observers { return &registerObservers{values: map[Value]int{}} },
+	observers: observing(noteRegister),
 }
 
 func stepRegister(state Value, o *Operation) (bool, Value) {
@@ -30,25 +30,14 @@ func stepRegister(state Value, o *Operation) (bool, Value) {
 	return possible, state
 }
 
-// registerObservers counts who can tell that a value was there: a read that
-// returned it and a compare and set that expects it. A compare and set that failed
-// could owe its failure to any value but the one that it expected, so while there
-// is one, every value counts as seen.
-type registerObservers struct {
-	values map[Value]int
-	failed int
-}
-
-func (s *registerObservers) add(o *Operation) {
+// noteRegister records the value that a read returned or a compare-and-set expects. One that
+// failed could owe its failure to any other value, so every value then counts as seen.
+func noteRegister(s *observed, o *Operation) {
 	switch {
 	case o.Kind == CAS:
-		s.values[o.Input.From]++
-		if !o.Open && !o.Output.OK {
-			s.failed++
-		}
+		s.values[o.Input.From] = true
+		s.all = s.all || !o.Open && !o.Output.OK
 	case constrains(o):
-		s.values[o.Output.Value]++
+		s.values[o.Output.Value] = true
 	}
 }
-
-func (s *registerObservers) sees(v Value) bool { return s.failed > 0 || s.values[v] > 0 }

@@ -17,7 +17,7 @@ var sessionsSpecification = specification{
 	initial:   Text(""),
 	step:      stepSessions,
 	opaque:    true,
-	observers: func() observers { return &anyAnswer{} },
+	observers: observing(noteAll),
 }
 
 // executed is the newest request of a session and its position.

@@ -15,7 +15,7 @@ var setSpecification = specification{
 	long:      decideSet,
 	longFrom:  1,
 	opaque:    true,
-	observers: func() observers { return &memberObservers{members: map[string]int{}} },
+	observers: observing(noteMembers),
 }
 
 func stepSet(state Value, o *Operation) (bool, Value) {
@@ -44,16 +44,10 @@ func heldMembers(values []string) Value {
 	return Text(strings.Join(quoted, ""))
 }
 
-// memberObservers counts who was shown a member. Who was not shown one that is dropped
-// was right without it.
-type memberObservers struct {
-	members map[string]int
-}
-
-func (s *memberObservers) add(o *Operation) {
+// noteMembers records the members that a read returned. A read that lacks a member is also
+// right without its add.
+func noteMembers(s *observed, o *Operation) {
 	for _, member := range o.Output.Values {
-		s.members[member]++
+		s.values[Text(member)] = true
 	}
 }
-
-func (s *memberObservers) sees(v Value) bool { return s.members[v.Text] > 0 }

@@ -43,8 +43,6 @@ func validate(model Model, operations ...Operation) *fault {
 	return nil
 }
 
-func compareOperations(a, b Operation) int { return byCall(&a, &b) }
-
 func byCall(a, b *Operation) int {
 	if a.Call != b.Call { // Most differ, and the rest lies in another line of the cache.
 		return cmp.Compare(a.Call, b.Call)
@@ -65,7 +63,11 @@ func partitionsOf(h *History) []partition {
 	byKey := map[string][]*Operation{}
 	for i := range h.Operations {
 		o := &h.Operations[i]
-		byKey[o.Key] = append(byKey[o.Key], o)
+		list := byKey[o.Key]
+		if len(list) == cap(list) { // Doubling leaves less garbage than append does.
+			list = slices.Grow(list, len(list))
+		}
+		byKey[o.Key] = append(list, o)
 	}
 	result := make([]partition, 0, len(byKey))
 	for key, operations := range byKey {

@@ -3,6 +3,8 @@ package linearizability
 import (
 	"cmp"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // order is a sequence of operations that the search has put one behind the other:
@@ -138,12 +140,13 @@ type survey struct {
 }
 
 func surveyOf(spec *specification, candidates []candidate) *survey {
+	answered := lists.Count(candidates, func(c candidate) bool { return !c.operation.Open })
 	s := &survey{
+		answered: int32(answered),
 		answers:  make(map[Value]int32),
 		expected: make(map[Value]bool),
 		refused:  make(map[Value]bool),
 	}
-	spoilable := slices.ContainsFunc(candidates, func(c candidate) bool { return c.operation.Open })
 	for _, c := range candidates {
 		o := c.operation
 		v, shows := shownBy(o)
@@ -152,11 +155,8 @@ func surveyOf(spec *specification, candidates []candidate) *survey {
 			s.answers[v]++
 		case o.Kind == CAS && o.Open:
 			s.expected[o.Input.From] = true
-		case o.Kind == CAS && spoilable: // Else nobody asks.
+		case o.Kind == CAS && answered < len(candidates): // Else nobody asks.
 			s.refused[o.Input.From] = true
-		}
-		if !o.Open {
-			s.answered++
 		}
 	}
 	if len(s.answers)+len(s.expected) > 0 { // Else nobody asks how often a value is written.

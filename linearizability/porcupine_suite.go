@@ -1,9 +1,11 @@
 package linearizability
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"go.uber.org/multierr"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -118,13 +119,20 @@ func CheckPorcupineSuite(
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, file := range files {
 		group.Go(func() error {
-			h, err := importShipped(dir, file)
+			format := FormatJepsenEtcd
+			if strings.HasPrefix(file, "kv/") {
+				format = FormatPorcupineKV
+			}
+			source, err := Load(context.WithoutCancel(ctx), filepath.Join(dir, file),
+				LoadOptions{Format: format})
 			if err != nil {
 				return err
 			}
 			// The files are the unit of parallel work here.
 			options := CheckOptions{Workers: 1, SkipWitness: true}
-			report, err := checkWithin(ctx, h, timeoutPer, options)
+			within, cancel := context.WithTimeout(ctx, cmp.Or(max(timeoutPer, 0), math.MaxInt64))
+			defer cancel()
+			report, err := Check(within, source.History, options)
 			results[i] = SuiteResult{File: file, Expected: known[file], Report: report}
 			return err
 		})
@@ -133,28 +141,4 @@ func CheckPorcupineSuite(
 		return nil, err
 	}
 	return results, nil
-}
-
-func checkWithin(
-	ctx context.Context, h *History, limit time.Duration, options CheckOptions,
-) (Report, error) {
-	if limit > 0 {
-		within, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		ctx = within
-	}
-	return Check(ctx, h, options)
-}
-
-// importShipped reads one shipped history, with the importer of its folder.
-func importShipped(dir, file string) (h *History, err error) {
-	opened, err := os.Open(filepath.Join(dir, filepath.FromSlash(file)))
-	if err != nil {
-		return nil, fmt.Errorf("open shipped history: %w", err)
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(opened))
-	if strings.HasPrefix(file, "kv/") {
-		return ImportPorcupineKV(opened, file)
-	}
-	return ImportJepsenEtcd(opened, file)
 }

@@ -1,9 +1,11 @@
 package linearizability
 
 import (
+	"bytes"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,7 +74,13 @@ func TestWitnessesOfShippedViolationsAreSmall(t *testing.T) {
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			h, err := importShipped(dir, file)
+			text, err := os.ReadFile(filepath.Join(dir, file))
+			require.NoError(t, err)
+			read := ImportJepsenEtcd
+			if strings.HasPrefix(file, "kv/") {
+				read = ImportPorcupineKV
+			}
+			h, err := read(bytes.NewReader(text), file)
 			require.NoError(t, err)
 			require.NoError(t, h.Validate())
 			report := mustCheck(t, h, CheckOptions{})

@@ -17,9 +17,6 @@ func newSource(seed uint64) source {
 // below returns a number from 0 to n-1.
 func (s source) below(n int) int { return s.rand.IntN(n) }
 
-// chance is true with the given probability.
-func (s source) chance(probability float64) bool { return s.rand.Float64() < probability }
-
 // latency returns a time of 1 to 2,000 steps, mostly short.
 func (s source) latency() int64 {
 	return 1 + s.rand.Int64N(1+s.rand.Int64N(2000))

@@ -3,6 +3,8 @@ package linearizability
 import (
 	"math"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // reduce returns what the search has to order of one partition. Operations of
@@ -59,11 +61,8 @@ func withoutLate(operations []*Operation) []*Operation {
 
 func withoutSilent(operations []*Operation) []*Operation {
 	return filter(operations, func(o *Operation) bool {
-		if constrains(o) {
-			return true
-		}
 		_, mutates := writtenBy(o)
-		return mutates
+		return mutates || constrains(o)
 	})
 }
 
@@ -72,17 +71,15 @@ func withoutSilent(operations []*Operation) []*Operation {
 func dropUnseen(
 	spec *specification, operations []*Operation, droppable func(*Operation) bool,
 ) []*Operation {
-	seen := spec.observers()
-	kept := make(map[*Operation]bool, len(operations))
-	keep := func(o *Operation) {
-		kept[o] = true
-		seen.add(o)
-	}
+	seen, dropped := spec.observers(), map[*Operation]bool{}
 	var doubtful []*Operation // Mutators, dropped unless somebody sees them.
 	for _, o := range operations {
 		if !droppable(o) {
-			keep(o)
-		} else if _, mutates := writtenBy(o); mutates {
+			seen.add(o)
+			continue
+		}
+		dropped[o] = true
+		if _, mutates := writtenBy(o); mutates {
 			doubtful = append(doubtful, o)
 		}
 	}
@@ -95,33 +92,24 @@ func dropUnseen(
 			if !seen.sees(v) {
 				return false
 			}
-			keep(o)
+			seen.add(o)
+			delete(dropped, o)
 			return true
 		})
 	}
-	return filter(operations, func(o *Operation) bool { return kept[o] })
+	return filter(operations, func(o *Operation) bool { return !dropped[o] })
 }
 
-func filter(operations []*Operation, keep func(*Operation) bool) []*Operation {
-	result := make([]*Operation, 0, len(operations))
-	for _, o := range operations {
-		if keep(o) {
-			result = append(result, o)
-		}
-	}
-	return result
-}
+var filter = lists.Filter[*Operation]
 
 // lowerEnds sets the ends of open operations whose effect some answer shows.
 func lowerEnds(spec *specification, candidates []candidate) {
 	w := writersOf(spec, candidates)
 	shown := make(map[Value]int64)
 	for _, c := range candidates {
-		if v, shows := shownBy(c.operation); shows {
-			earliest, known := shown[v]
-			if !known || c.operation.Return < earliest {
-				shown[v] = c.operation.Return
-			}
+		v, shows := shownBy(c.operation)
+		if earliest, known := shown[v]; shows && (!known || c.operation.Return < earliest) {
+			shown[v] = c.operation.Return
 		}
 	}
 	for i := range candidates {

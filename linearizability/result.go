@@ -45,6 +45,9 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 	if r.Verdict != Undecided && s.custom == nil {
 		r.compare(ctx, options)
 	}
+	if r.Verdict == Violation {
+		r.Notes = append(r.Notes, s.doubts...)
+	}
 	return r, nil
 }
 

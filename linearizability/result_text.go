@@ -106,7 +106,9 @@ func (s *Source) Describe() string {
 		text = fmt.Sprintf("format %s, %s", s.Format, text)
 	}
 	//nolint:exhaustive // The other keys have no entry.
-	text += map[Keys]string{KeysIndependent: ", independent keys", KeysField: ", keys in :key"}[s.Keys]
+	text += map[Keys]string{
+		KeysIndependent: ", independent keys", KeysField: ", keys in :key", KeysMap: ", keys in maps",
+	}[s.Keys]
 	c := s.Counts
 	text += fmt.Sprintf("\n%s: %d ok, %d of unknown outcome",
 		counted(c.OK+c.Pending+c.Failed, "operation"), c.OK, c.Pending)

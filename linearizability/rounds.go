@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -98,12 +99,9 @@ func (r *rounds) run(stepsEach uint64) bool {
 		r.forgetBehind(int(first.Load()), undecided)
 		return true
 	}
-	again := false
-	for _, i := range r.undecided() {
-		// Only the bound of this round can be raised.
-		again = again || r.options.StepsMax == 0 || r.bound(i, stepsEach) < r.options.StepsMax
-	}
-	return !again
+	return !slices.ContainsFunc(r.undecided(), func(i int) bool { // Only this bound can be raised.
+		return r.options.StepsMax == 0 || r.bound(i, stepsEach) < r.options.StepsMax
+	})
 }
 
 // bound is the steps that a round may spend on a partition.

@@ -59,21 +59,6 @@ type searcher struct {
 	steps   uint64
 	memory  uint64
 	deepest *order
-	// room is memory for the next orders.
-	room []order
-}
-
-// ordersAtOnce is for how many orders a search takes memory at a time.
-const ordersAtOnce = 32
-
-// keep returns an order in memory that lasts.
-func (s *searcher) keep(o order) *order {
-	if len(s.room) == 0 {
-		s.room = make([]order, ordersAtOnce)
-	}
-	kept := &s.room[0]
-	*kept, s.room = o, s.room[1:]
-	return kept
 }
 
 // search decides whether the candidates, all of one partition, can be ordered: by a descent if
@@ -87,7 +72,7 @@ func search(
 		spec: spec, ended: ended, limits: limits, stepBytes: descentStepBytes, stop: StopNone,
 		deepest: empty,
 	}
-	ordered := !limits.porcupineOnly && s.descend(s.keep(*empty), candidates, prepared)
+	ordered := !limits.porcupineOnly && s.descend(new(*empty), candidates, prepared)
 	if !ordered {
 		s.stop, s.steps, s.memory, s.stepBytes = StopNone, 0, 0, 232+uint64(len(candidates))/8
 		history := make([]porcupine.Operation, len(candidates))
@@ -144,7 +129,7 @@ func (s *searcher) step(state *order, m *move) *order {
 	if !possible {
 		return nil
 	}
-	next := s.keep(extended)
+	next := new(extended)
 	state.settled = m.reads
 	s.memory += s.stepBytes
 	if len(next.holds.Text) != len(state.holds.Text) {

@@ -18,22 +18,14 @@ type shrinker struct {
 
 // witness returns the smallest sub-history that it can find of operations of one
 // key, given that they are a violation, and where a search of them got stuck.
-func witness(
-	ended func() StopReason, spec *specification, operations []*Operation, stuck []int64,
-	options CheckOptions,
-) *Witness {
-	s := &shrinker{
-		ended:     ended,
-		spec:      spec,
-		stepsLeft: options.ShrinkStepsMax,
-		memory:    options.MemoryMaxBytes,
-	}
+func (s *shrinker) witness(operations []*Operation, stuck []int64) *Witness {
+	steps := s.stepsLeft
 	key := operations[0].Key
 	operations = s.shrink(operations, stuck)
 	result := longResult{witness: operations, minimal: !s.undecided}.report(key)
 	// Another question, with steps of its own: what it leaves open says nothing
 	// about the size of the witness.
-	s.stepsLeft, s.stepsEach = options.ShrinkStepsMax, conflictSteps
+	s.stepsLeft, s.stepsEach = steps, conflictSteps
 	result.Conflict = s.conflict(operations)
 	return result
 }

@@ -70,7 +70,8 @@ type PartitionReport struct {
 	// found: Searched if the partition is linearizable. It says how far an
 	// undecided search came.
 	Linearized int
-	// Steps counts the steps of the model that the search tried.
+	// Steps counts the steps of the model that the search tried. A descent that finds no order
+	// is not counted.
 	Steps uint64
 	// Order is a linearization of the partition, if CheckOptions.Order asked for one and the history
 	// is linearizable. It points into the history, and may omit operations that had no effect and no

@@ -13,6 +13,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -133,9 +134,7 @@ func (w *Writer) Flush() error {
 }
 
 func (w *Writer) writeLine(wire any) error {
-	encoder := json.NewEncoder(w.to)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(wire); err != nil {
+	if _, err := w.to.Write(append(encode(wire), '\n')); err != nil {
 		return fmt.Errorf("write history: %w", err)
 	}
 	return nil
@@ -163,11 +162,8 @@ func encodeSlots(slots []schema.Slot, o *Operation) json.RawMessage {
 		case *Number:
 			value = field.String()
 		case *[]string:
-			values := make([]string, len(*field))
-			for i, text := range *field {
-				values[i] = encodeValue(Text(text))
-			}
-			value = "[" + strings.Join(values, ",") + "]"
+			texts := lists.Map(*field, Text)
+			value = "[" + lists.Join(texts, ",", encodeValue) + "]"
 		default:
 			value = string(encode(field))
 		}

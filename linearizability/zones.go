@@ -7,8 +7,8 @@ import (
 )
 
 // zonesFrom is the number of operations from which a partition is first given to the
-// checker of zones. Below it Porcupine is fast, and shows a whole order besides.
-const zonesFrom = 512
+// checker of zones. Below it the search is fast, and shows the states of its order besides.
+const zonesFrom = 64
 
 // zone is the time for which a register has to hold one value: from the first return
 // to the last call of the operations that write or show it (its cluster).
@@ -156,12 +156,8 @@ func compareZones(all []zone) ([]*Operation, bool) {
 
 // membersOf returns the operations that bound two zones, with the writes, by call.
 func membersOf(a, b *zone) []*Operation {
-	var members []*Operation
-	for _, o := range []*Operation{a.write, a.early, a.late, b.write, b.early, b.late} {
-		if o != nil && !slices.Contains(members, o) {
-			members = append(members, o)
-		}
-	}
+	members := filter(of(a.write, a.early, a.late, b.write, b.early, b.late),
+		func(o *Operation) bool { return o != nil })
 	slices.SortStableFunc(members, byCall)
-	return members
+	return slices.Compact(members)
 }

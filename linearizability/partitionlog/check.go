@@ -178,7 +178,6 @@ func shrink(
 // values, and enough others fill the holes (sweep). The contradiction stays.
 func withoutSpare(operations []*Operation, judge func([]*Operation) *fault) []*Operation {
 	seen, size := map[uint64]bool{}, int64(0)
-	var unseen []*Operation
 	for _, o := range operations {
 		switch {
 		case o.Open:
@@ -191,20 +190,16 @@ func withoutSpare(operations []*Operation, judge func([]*Operation) *fault) []*O
 			}
 		}
 	}
-	for _, o := range operations {
-		if o.Kind == Append && !seen[o.Value] {
-			unseen = append(unseen, o)
-		}
-	}
+	unseen := lists.Filter(operations, func(o *Operation) bool {
+		return o.Kind == Append && !seen[o.Value]
+	})
 	slices.SortStableFunc(unseen, func(a, b *Operation) int { return cmp.Compare(a.Call, b.Call) })
 	spare := map[*Operation]bool{}
 	holes := max(0, int(size)-len(seen))
 	for _, o := range unseen[min(holes, len(unseen)):] {
 		spare[o] = true
 	}
-	kept := slices.DeleteFunc(slices.Clone(operations), func(o *Operation) bool {
-		return spare[o]
-	})
+	kept := lists.Filter(operations, func(o *Operation) bool { return !spare[o] })
 	if judge(kept) == nil {
 		return operations
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // fault is a contradiction in words, and the offsets that it is about: from 0 on, to an offset
@@ -124,12 +126,8 @@ func (s *sweep) contents(operations []*Operation) *fault {
 // neverSent looks for records out of nowhere.
 func (s *sweep) neverSent(operations []*Operation, appends *byValue[*Operation]) *fault {
 	for _, o := range operations {
-		if o.Open {
-			continue
-		}
 		for i, value := range o.Records {
-			if appends.get(value) == nil {
-				at := o.Offset + int64(i)
+			if at := o.Offset + int64(i); !o.Open && appends.get(value) == nil {
 				return faultf("record %s at offset %d was never sent", s.name(value), at).about(at, at)
 			}
 		}
@@ -256,60 +254,20 @@ func bounds(operations []*Operation) *fault {
 	return nil
 }
 
-// inOrder reports whether each client's polls stand in their order, and none of them goes back:
-// then they need not be sorted to see that.
-func inOrder(operations []*Operation) bool {
-	type client struct {
-		last  *Operation
-		shown int64
-	}
-	clients := map[int]*client{}
-	for _, o := range operations {
-		if o.Kind != Poll || o.Open {
-			continue
-		}
-		c := clients[o.Client]
-		if c == nil {
-			c = &client{}
-			clients[o.Client] = c
-		}
-		got := int64(len(o.Records))
-		end := o.Offset + got
-		switch {
-		case c.last != nil && o.Call <= c.last.Call:
-			return false
-		case o.Stale && got < int64(o.Max) && end < c.shown:
-			return false
-		case got > 0:
-			c.shown = max(c.shown, end)
-		}
-		c.last = o
-	}
-	return true
-}
-
 // goesBack looks for a stale poll that shows the end of the log before what its client
 // was shown by an earlier poll.
 func goesBack(operations []*Operation) *fault {
-	stale := slices.ContainsFunc(operations, func(o *Operation) bool { return o.Stale })
-	if !stale || inOrder(operations) {
+	if !slices.ContainsFunc(operations, func(o *Operation) bool { return o.Stale }) {
 		return nil
 	}
-	polls := make([]*Operation, 0, len(operations))
-	for _, o := range operations {
-		if o.Kind == Poll && !o.Open {
-			polls = append(polls, o)
-		}
-	}
-	slices.SortFunc(polls, func(a, b *Operation) int { // Equal ones are of one moment.
-		return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.Call, b.Call),
+	polls := lists.Filter(operations, func(o *Operation) bool { return o.Kind == Poll && !o.Open })
+	slices.SortFunc(polls, func(a, b *Operation) int { // Sorted input takes linear time.
+		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Client, b.Client),
 			cmp.Compare(a.Return, b.Return), cmp.Compare(a.ID, b.ID))
 	})
-	shown := int64(0)
-	for i, o := range polls {
-		if i > 0 && polls[i-1].Client != o.Client {
-			shown = 0
-		}
+	longest := map[int]int64{} // By client.
+	for _, o := range polls {
+		shown := longest[o.Client]
 		got := int64(len(o.Records))
 		if end := o.Offset + got; o.Stale && got < int64(o.Max) && end < shown {
 			return faultf("a poll of client %d from offset %d, called at %d, saw the log end at "+
@@ -317,7 +275,7 @@ func goesBack(operations []*Operation) *fault {
 				shown).about(end, shown-1)
 		}
 		if got > 0 {
-			shown = max(shown, o.Offset+got)
+			longest[o.Client] = max(shown, o.Offset+got)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
@@ -121,7 +122,7 @@ func controlWalk(c *Check, t *traces.Trace) {
 // controlHistories checks histories with each of the violations that can be planted.
 func controlHistories() Job {
 	return planJob("controls/histories", EngineLin, func(ctx context.Context, c *Check) error {
-		for _, plant := range plantedKinds() {
+		for _, plant := range lin.PlantsOf(lin.Register) {
 			for seed := uint64(1); seed <= plantedEach; seed++ {
 				checkGenerated(ctx, c, generatedOptions(seed, plant))
 			}

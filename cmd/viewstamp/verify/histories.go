@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strings"
 	"time"
 
 	lin "github.com/viewstamp/viewstamp/linearizability"
@@ -22,12 +20,11 @@ const plantShare = 4
 // they were made so: of both models, of many sizes, every fourth with a violation.
 func GeneratedHistories(count uint64) Job {
 	return historiesJob("lin/generated", func(ctx context.Context, c *Check) {
-		planted := plantedKinds()
+		planted := lin.PlantsOf(lin.Register)
 		for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
 			plant := lin.PlantNone
 			if seed%plantShare == 0 {
 				plant = planted[seed/plantShare%uint64(len(planted))]
-				c.Figures["planted"]++
 			}
 			checkGenerated(ctx, c, generatedOptions(seed, plant))
 		}
@@ -45,9 +42,6 @@ func ModelHistories(count uint64) Job {
 		for _, model := range lin.Models() {
 			for _, plant := range append([]lin.Plant{lin.PlantNone}, lin.PlantsOf(model)...) {
 				for seed := uint64(1); seed <= count && ctx.Err() == nil; seed++ {
-					if plant != lin.PlantNone {
-						c.Figures["planted"]++
-					}
 					checkGenerated(ctx, c, lin.GenerateOptions{
 						Seed: seed, Model: model, Operations: modelOperations, Clients: 4, Keys: 2,
 						UnknownShare: 0.02, Plant: plant,
@@ -71,9 +65,6 @@ func LongHistories() Job {
 				if ctx.Err() != nil {
 					break
 				}
-				if plant != lin.PlantNone {
-					c.Figures["planted"]++
-				}
 				checkGenerated(ctx, c, lin.GenerateOptions{
 					Seed: uint64(seed), Model: model, Operations: longOperations, Clients: 64,
 					Keys: 1, UnknownShare: 0.01, PlainWrites: true, Plant: plant,
@@ -91,12 +82,6 @@ func historiesJob(name string, work func(context.Context, *Check)) Job {
 			c.FailVacuous("histories")
 		}
 		return ctx.Err()
-	})
-}
-
-func plantedKinds() []lin.Plant {
-	return slices.DeleteFunc(slices.Clone(lin.Plants()), func(p lin.Plant) bool {
-		return p == lin.PlantNone
 	})
 }
 
@@ -122,6 +107,7 @@ func checkGenerated(ctx context.Context, c *Check, o lin.GenerateOptions) {
 	want := lin.Linearizable
 	if o.Plant != lin.PlantNone {
 		want = lin.Violation
+		c.Figures["planted"]++
 	}
 	h, err := lin.Generate(o)
 	var report lin.Report
@@ -199,9 +185,7 @@ func HistoryCheck(file string, report lin.Report) Check {
 	case lin.Linearizable:
 	case lin.Violation:
 		c.Fail("%s", report.Summary())
-		if report.Witness != nil {
-			c.Detail = witnessText(report.Witness)
-		}
+		c.Detail = (&lin.Result{Report: report, Source: &lin.Source{}}).Details()
 	case lin.Undecided:
 		c.Status, c.Reason = Undecided, OneLine(report.Summary())
 	}
@@ -211,31 +195,4 @@ func HistoryCheck(file string, report lin.Report) Check {
 // HistoryInterrupted is the check of a history from a file that a signal ended.
 func HistoryInterrupted(ctx context.Context, file, reproduce string) Check {
 	return Interrupted(ctx, nameOf("lin", file), EngineLin, reproduce)
-}
-
-// witnessMax bounds the operations of a witness that are printed.
-const witnessMax = 200
-
-func witnessText(w *lin.Witness) string {
-	var b strings.Builder
-	size := "a part of the history that is a violation by itself"
-	if w.Minimal {
-		size = "the smallest part of the history that is a violation by itself"
-	}
-	if w.Base > 0 {
-		size += fmt.Sprintf(", whatever the log holds below offset %d", w.Base)
-	}
-	fmt.Fprintf(&b, "%s, of key %q:\n", size, w.Key)
-	for i, o := range w.Operations {
-		if i == witnessMax {
-			fmt.Fprintf(&b, "  and %d more\n", len(w.Operations)-i)
-			break
-		}
-		until := fmt.Sprint(o.Return)
-		if o.Open {
-			until = "..."
-		}
-		fmt.Fprintf(&b, "  [%d, %s]  client %d, id %d: %s\n", o.Call, until, o.Client, o.ID, o)
-	}
-	return b.String()
 }

@@ -178,7 +178,8 @@ func (p *Parser) plainItems() {
 		if end == len(text) || classes[text[end]] == 0 {
 			break
 		}
-		stack, at = append(stack, Value{Kind: kind, Text: text[at:end]}), end
+		stack = append(stack, Value{}) // Filling it in place is much faster than copying a literal.
+		stack[len(stack)-1].Kind, stack[len(stack)-1].Text, at = kind, text[at:end], end
 	}
 	p.at, p.stack = at, stack
 }

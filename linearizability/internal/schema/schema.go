@@ -1,5 +1,7 @@
 package schema
 
+import "github.com/viewstamp/viewstamp/internal/lists"
+
 // Field names one field of history.Input or history.Output.
 type Field uint8
 
@@ -159,12 +161,5 @@ func (m *Model) Shape(kind string) *Shape {
 
 // Outline shows the JSON object that has these slots, for error messages.
 func Outline(slots []Slot) string {
-	text := "{"
-	for i, s := range slots {
-		if i > 0 {
-			text += ","
-		}
-		text += `"` + s.Name + `":...`
-	}
-	return text + "}"
+	return "{" + lists.Join(slots, ",", func(s Slot) string { return `"` + s.Name + `":...` }) + "}"
 }

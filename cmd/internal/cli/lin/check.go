@@ -120,7 +120,7 @@ func (c *checker) draw(result *lin.Result) error {
 const (
 	runtimeBytes          = 32 * bytesMiB
 	largeHistoryBytes     = 128 * bytesMiB
-	largeHistoryGCPercent = 40
+	largeHistoryGCPercent = 20
 )
 
 func (c *checker) row(ctx context.Context, file string, result *lin.Result) verify.Check {
@@ -170,15 +170,8 @@ func (c *checker) command(file string, source *lin.Source) string {
 		{"memory", f.memory, memoryDefault},
 	} {
 		if name, value, standard := flag[0], flag[1], flag[2]; cmp.Or(value, standard) != standard {
-			words = append(words, "--"+name, shellWord(value))
+			words = append(words, "--"+name, cli.ShellWord(value))
 		}
 	}
-	return strings.Join(append(words, shellWord(file)), " ")
-}
-
-func shellWord(text string) string {
-	if !strings.ContainsAny(text, " \t\"'[]{}()#$&;|<>*?`\\") {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return strings.Join(append(words, cli.ShellWord(file)), " ")
 }

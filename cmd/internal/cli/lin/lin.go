@@ -100,7 +100,8 @@ func checkCommand(env *cli.Env) *cobra.Command {
 	set.StringVar(&f.model, "model", "", "the model; detected if not given")
 	set.StringVar(&f.from, "from", auto, "the format")
 	set.StringVar(&f.keys, "keys", auto, "where a Jepsen history has its keys:\n"+
-		"independent ([KEY VALUE] pairs), field (:key) or none")
+		"independent ([KEY VALUE] pairs), field (:key),\n"+
+		"map ({:key KEY :value VALUE} or {KEY VALUE}) or none")
 	set.StringVar(&f.initial, "initial", "",
 		"initial `VALUE` of a register, kv key or counter, in JSON or EDN")
 	set.StringVar(&f.nilRead, "nil-read", "empty",
@@ -158,7 +159,8 @@ func (c *checker) parse() (err error) {
 	if load.Format, err = pick("from", f.from, lin.Formats()...); err != nil {
 		return err
 	}
-	load.Keys, err = pick("keys", f.keys, lin.KeysIndependent, lin.KeysField, lin.KeysNone)
+	load.Keys, err = pick("keys", f.keys, lin.KeysIndependent, lin.KeysField, lin.KeysMap,
+		lin.KeysNone)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,193 @@
+package linearizability
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
+)
+
+// detectKeys finds the layout of the keys. With keys in the values even a read is invoked with
+// one, as in [KEY nil], which a register of pairs or maps never has. If all writes have pairs or
+// maps but the reads decide nothing, that layout is only conceivable.
+func (j *jepsen) detectKeys() (found, conceivable Keys) {
+	var parser edn.Parser
+	fields, bare, others := false, false, false
+	for c := range j.calls() {
+		f, text := j.fs[c.f], c.input
+		if isRead(f) && f != "dequeue" && c.outcome == callOK && c.output[0] == '{' && text[0] != '{' &&
+			text[0] != '[' {
+			text = c.output // It may name its key.
+		}
+		var v edn.Value
+		if text[0] == '[' || text[0] == '{' {
+			v, _ = parser.Parse(text)
+			v = nestCAS(f, v)
+		}
+		pair := v.IsPair() && !isTransaction(v) && (f != "cas" || v.Items[1].IsPair())
+		_, named := fieldAmong(v, "key", "k")
+		_, value, isMap := splitMap(f, v)
+		switch fields = fields || c.key != ""; {
+		case f == "send" || f == "poll" || f == "assign" || f == "subscribe":
+			return KeysNone, ""
+		case isRead(f) && pair && v.Items[1].Kind == edn.Nil:
+			return KeysIndependent, ""
+		case isRead(f) && !fields && !others && isMap &&
+			(named || text == c.input && value.Kind == edn.Nil):
+			return KeysMap, ""
+		case pair:
+			conceivable = cmp.Or(conceivable, KeysIndependent)
+		case isRead(f):
+			bare = true
+		case v.Kind == edn.Map:
+			conceivable, bare = KeysMap, true
+		case isLocking(f) && c.input != "nil": // It may name the lock, or its owner.
+			conceivable, bare = KeysIndependent, true
+		case isDelete(f) && c.input != "nil":
+			bare = true
+		default:
+			others = true
+		}
+	}
+	switch {
+	case fields:
+		return KeysField, ""
+	case others:
+		return KeysNone, ""
+	case conceivable != "" && !bare:
+		return conceivable, ""
+	}
+	return KeysNone, conceivable
+}
+
+// nestCAS turns the [KEY FROM TO] of a compare-and-set into [KEY [FROM TO]].
+func nestCAS(f string, v edn.Value) edn.Value {
+	if f == "cas" && v.Kind == edn.Vector && len(v.Items) == 3 {
+		v.Items = []edn.Value{v.Items[0], vectorOf(v.Items[1:]...)}
+	}
+	return v
+}
+
+func vectorOf(items ...edn.Value) edn.Value { return edn.Value{Kind: edn.Vector, Items: items} }
+
+// fieldAmong returns the first of the fields that a map has.
+func fieldAmong(v edn.Value, names ...string) (edn.Value, bool) {
+	for i := 0; v.Kind == edn.Map && i < len(names); i++ {
+		if found, ok := v.Get(names[i]); ok {
+			return found, true
+		}
+	}
+	return edn.Value{}, false
+}
+
+// splitMap returns the key and the value of {:key KEY :value VALUE} or {KEY VALUE}.
+func splitMap(f string, v edn.Value) (key, value edn.Value, ok bool) {
+	if v.Kind != edn.Map {
+		return key, value, false
+	}
+	key, named := fieldAmong(v, "key", "k")
+	value, ok = fieldAmong(v, "value", "val", "v")
+	from, hasFrom := fieldAmong(v, "from", "old", "expected")
+	to, hasTo := fieldAmong(v, "to", "new", "value")
+	switch {
+	case !named && !ok && len(v.Items) == 2:
+		return v.Items[0], v.Items[1], true
+	case f == "cas" && hasFrom && hasTo:
+		return key, vectorOf(from, to), named
+	}
+	return key, value, named && (ok || len(v.Items) == 2 && takesNoArgument(f))
+}
+
+// mapAsPair turns a map into [KEY VALUE], and leaves other values as they are.
+func (b *assembler) mapAsPair(f string, v edn.Value) (edn.Value, *fault) {
+	key, value, ok := splitMap(f, v)
+	switch {
+	case v.Kind != edn.Map:
+		return v, nil
+	case !ok:
+		refusal := mismatch(v, "{:key KEY :value VALUE} or {KEY VALUE}")
+		refusal.remedy = "--model multi-register reads several keys, and --keys none one value"
+		return v, refusal
+	case len(v.Items) > 4 && f != "cas" || len(v.Items) > 6:
+		b.counts.ignore("further fields in maps")
+	}
+	return vectorOf(key, value), nil
+}
+
+// transactionOf returns the transaction that a value of a multi-register stands for. A read or a
+// write may have {KEY VALUE ...}.
+func transactionOf(f string, v edn.Value) Value {
+	if v.Kind == edn.Map {
+		access, entries := edn.Value{Kind: edn.Keyword, Text: ":" + f}, v.Items
+		v = vectorOf()
+		for pair := range slices.Chunk(entries, 2) {
+			v.Items = append(v.Items, vectorOf(access, pair[0], pair[1]))
+		}
+	}
+	return elementOf(v)
+}
+
+// takeKey sets the operation's key, and removes it from the values.
+func (b *assembler) takeKey(c *call, in *invocation, o *Operation) (f *fault) {
+	switch {
+	case b.keys == KeysField:
+		if c.key == "" && (in.ok || !isRead(in.f)) {
+			return &fault{
+				expected: "a :key, as other operations have", got: "none",
+				remedy: "--keys none ignores the field",
+			}
+		}
+		key, _ := b.parsers[2].Parse(c.key)
+		o.Key = b.keyName(key)
+		return nil
+	case b.keys == KeysIndependent:
+		in.input, in.output = nestCAS(in.f, in.input), nestCAS(in.f, in.output)
+	case b.keys != KeysMap:
+		return nil
+	default:
+		if in.input, f = b.mapAsPair(in.f, in.input); f != nil {
+			return f
+		}
+		if in.output, f = b.mapAsPair(in.f, in.output); f != nil {
+			f.at = int(c.returnLine)
+			return f
+		}
+	}
+	return b.takePair(c, in, o)
+}
+
+// takePair is takeKey for values of the form [KEY VALUE].
+func (b *assembler) takePair(c *call, in *invocation, o *Operation) *fault {
+	if in.input.Kind == edn.Nil && isRead(in.f) { // The key shows only in the result.
+		if !in.ok {
+			return nil
+		}
+		if in.output.IsPair() {
+			in.input = in.output
+		}
+	}
+	if takesNoArgument(in.f) && in.input.Kind != edn.Nil && !in.input.IsPair() { // Only the key.
+		o.Key, in.input = b.keyName(in.input), edn.Value{}
+		if in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key {
+			in.output = in.output.Items[1]
+		}
+		return nil
+	}
+	if !in.input.IsPair() {
+		f := mismatch(in.input, "[KEY VALUE] or a map with a key, as other operations have")
+		f.remedy = "--keys none reads values as they are"
+		return f
+	}
+	key := in.input.Items[0]
+	o.Key, in.input = b.keyName(key), in.input.Items[1]
+	switch {
+	case in.output.IsPair() && b.keyName(in.output.Items[0]) == o.Key:
+		in.output = in.output.Items[1]
+	case b.keys == KeysMap && !in.output.IsPair(): // The result need not repeat the key.
+	case in.output.Kind != edn.Nil:
+		f := mismatch(in.output, "[%s VALUE], as invoked on line %d", shorten(key.String()), c.line)
+		f.at = int(c.returnLine)
+		return f
+	}
+	return nil
+}

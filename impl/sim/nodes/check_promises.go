@@ -92,24 +92,15 @@ func (c *checker) stateFlushed(p *process) {
 	if p.storage.Report().Damaged || p.hurt.elsewhere {
 		return
 	}
-	if state, lost := c.stateBehind(p); lost {
-		c.s.fail(FailDurableFirst, "process %d, group %d: its superblock has log view %d, but "+
-			"the log of that view was never synced", p.id, state.Group, state.LogView)
-	}
-}
-
-// stateBehind returns the state of a group whose log is behind its superblock: its state record
-// is lost, which was to be flushed first (R2).
-func (c *checker) stateBehind(p *process) (superblock.GroupState, bool) {
 	for _, state := range p.storage.Groups() {
 		if !p.has(state.Group) {
 			continue
 		}
 		if now := p.state(state.Group); !now.Wiped && now.LogView < state.LogView {
-			return state, true
+			c.s.fail(FailDurableFirst, "process %d, group %d: its superblock has log view %d, but "+
+				"the log of that view was never synced", p.id, state.Group, state.LogView)
 		}
 	}
-	return superblock.GroupState{}, false
 }
 
 // refused demands that a process whose superblock is gone says so, whatever else it has.

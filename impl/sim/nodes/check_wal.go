@@ -224,13 +224,17 @@ func (c *checker) mirrored(p *process) {
 }
 
 // snapshots demands that the snapshot which the superblock names is still there after a boot, and
-// that a newer one which the boot goes on from is flushed (R17).
+// that a newer one which the boot goes on from is flushed (R17). A crash may interrupt the scrub's
+// rewrite of the named one. The disk then has the same bytes, or the corruption that it had before.
 func (c *checker) snapshots(p *process) {
 	for _, group := range p.groups() {
 		paired := c.groups[group].durable[p.id].Checkpoint.Op
 		for _, op := range []wire.Op{paired, p.hostOf(group).Checkpoint().Op} {
 			name := fmt.Sprintf("%s/%020d.snapshot", datadir.Snapshots(group), op)
-			if op > 0 && (p.disk.Contents(name, true) == nil || !p.disk.Flushed(name)) &&
+			stable := p.disk.Contents(name, true)
+			rewritten := op == paired &&
+				(c.s.plan.atlas.mayLose(p) || bytes.Equal(stable, p.disk.Contents(name, false)))
+			if op > 0 && (stable == nil || !p.disk.Flushed(name) && !rewritten) &&
 				!slices.Contains(p.hurt.removed, name) {
 				c.s.fail(FailDurableFirst, "process %d: booted, but %s is not on its disk",
 					p.id, name)

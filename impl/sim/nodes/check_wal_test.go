@@ -139,6 +139,26 @@ func TestEachCheckOfALogFails(t *testing.T) {
 	}
 }
 
+// An unsynced rewrite of the named snapshot passes only if the disk already has the same bytes.
+func TestASnapshotMayBeRewrittenWithTheSameBytes(t *testing.T) {
+	t.Parallel()
+	s, p := warmedUp(t)
+	s.plan.atlas.victims[p.id] = false
+	for p.hostOf(0).Checkpoint().Op < 2 && s.result.Failure == nil {
+		p.run(p.hostOf(0), func() { p.hostOf(0).Cover() })
+		s.tick()
+	}
+	_, name, ok := p.onlySnapshot(0)
+	require.True(t, ok)
+	write(t, p, name, 0, p.disk.Contents(name, false)[:1])
+	require.False(t, p.disk.Flushed(name))
+	s.check.snapshots(p)
+	require.Nil(t, s.result.Failure)
+	write(t, p, name, 0, []byte("other"))
+	s.check.snapshots(p)
+	require.NotNil(t, s.result.Failure)
+}
+
 // A batch whose first index has rotted is read by the one at its end.
 func TestABatchIsReadByEitherIndex(t *testing.T) {
 	t.Parallel()

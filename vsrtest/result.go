@@ -244,8 +244,8 @@ func (v Coverage) String() string {
 		never = append(never, "replies (none reported)")
 	}
 	if missing := v.missingKinds(); v.Directed > 0 && len(missing) > 0 {
-		never = append(never, fmt.Sprintf(`some directed schedules (no message had the "kind" %s)`,
-			strings.Join(missing, " or ")))
+		never = append(never, `some directed schedules (no delivered message had the "kind" `+
+			strings.Join(missing, " or ")+")")
 	}
 	text := fmt.Sprintf(`runs:       %d (%d directed), %d steps
 protocol:   %d ops committed, %d executions compared, %d view changes, %d logs truncated, %s

@@ -113,9 +113,9 @@ func TestDistributedTLCPassesNothingThatIsWrong(t *testing.T) {
 	t.Parallel()
 	folder := filepath.Dir(write(t, "Counter.tla", counterModule))
 	for cfg, want := range map[string]string{
-		"3 INVARIANT Small":   "Small is violated in 3 states",
-		"3 PROPERTY Falls":    "Falls is violated in 2 states",
-		"3 INVARIANT Natural": "Deadlock is violated in 4 states",
+		"3 INVARIANT Small":   "Small is violated in state 3",
+		"3 PROPERTY Falls":    "Falls is violated in state 2",
+		"3 INVARIANT Natural": "Deadlock is violated in state 4",
 		"3 INVARIANT Broken":  "equality of integer",
 		"3 PROPERTY Ends":     "cannot check liveness",
 		"0 INVARIANT Natural": "Assumption",

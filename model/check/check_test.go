@@ -95,10 +95,10 @@ func TestGoRefusesAWrongManifest(t *testing.T) {
 			clean, func(c *spec.Cfg) { c.Depth++ }, "the manifest says",
 		},
 		"a longer counterexample": {
-			mutant, func(c *spec.Cfg) { c.Counterexample++ }, "states (",
+			mutant, func(c *spec.Cfg) { c.Counterexample++ }, "in state 8 (",
 		},
 		"a shorter counterexample": {
-			mutant, func(c *spec.Cfg) { c.Counterexample-- }, "states (",
+			mutant, func(c *spec.Cfg) { c.Counterexample-- }, "in state 8 (",
 		},
 		"another property": {
 			mutant, func(c *spec.Cfg) { c.Expect = []string{"NoStall"} },
@@ -212,11 +212,11 @@ func TestTemporalPropertiesAreChecked(t *testing.T) {
 	outcome, err := Go(t.Context(), lookup(t, "live-110"), Options{Bug: "join_is_silent"})
 	require.NoError(t, err)
 	assert.Equal(t, Failed, outcome.Status, "a clean cfg with a mutant must not pass")
-	assert.Contains(t, outcome.Reason, "ViewChangeCompletes is violated in 4 states")
+	assert.Contains(t, outcome.Reason, "ViewChangeCompletes is violated in state 4")
 	outcome, err = Go(t.Context(), lookup(t, "refine-110"), Options{Bug: "start_hollow"})
 	require.NoError(t, err)
 	assert.Equal(t, Failed, outcome.Status)
-	assert.Contains(t, outcome.Reason, "Refines is violated in 8 states")
+	assert.Contains(t, outcome.Reason, "Refines is violated in state 8")
 	assert.Contains(t, outcome.Counterexample.Text, "seen in AtomicViewChange")
 
 	cfg := lookup(t, "live-110")

@@ -59,7 +59,7 @@ func (f found) unfinished() string {
 }
 
 func judgeViolation(cfg spec.Cfg, c *Counterexample, p precision) (Status, string) {
-	what := fmt.Sprintf("%s is violated in %d states", c.Property, c.States)
+	what := fmt.Sprintf("%s is violated in state %d", c.Property, c.States)
 	if c.Reason != "" {
 		what += " (" + c.Reason + ")"
 	}

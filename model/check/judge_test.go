@@ -55,22 +55,22 @@ func TestJudge(t *testing.T) {
 		},
 		"a violation in a clean cfg fails": {
 			clean, broken("Agreement", 7), exact, Failed,
-			"Agreement is violated in 7 states (r0), expected no violation",
+			"Agreement is violated in state 7 (r0), expected no violation",
 		},
 		"a mutant that breaks an accepted property passes": {
 			mutant, broken("AckedDurable", 7), exact, Passed, "",
 		},
 		"a mutant that breaks another one fails": {
 			mutant, broken("NoStall", 7), exact, Failed,
-			"NoStall is violated in 7 states (r0), expected a violation of Agreement or AckedDurable",
+			"NoStall is violated in state 7 (r0), expected a violation of Agreement or AckedDurable",
 		},
 		"a shorter counterexample fails": {
 			mutant, broken("Agreement", 6), loose, Failed,
-			"Agreement is violated in 6 states (r0), the manifest says 7",
+			"Agreement is violated in state 6 (r0), the manifest says 7",
 		},
 		"a longer one fails": {
 			mutant, broken("Agreement", 8), exact, Failed,
-			"Agreement is violated in 8 states (r0), the manifest says 7",
+			"Agreement is violated in state 8 (r0), the manifest says 7",
 		},
 		"a longer one passes with several workers": {mutant, broken("Agreement", 8), loose, Passed, ""},
 		"a mutant that nothing catches fails": {

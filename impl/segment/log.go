@@ -61,6 +61,8 @@ type segment struct {
 	file storage.File
 	// dirty: batches, or a new length, are not flushed.
 	dirty bool
+	// cached: the last run went through the page cache.
+	cached bool
 	// lost: the file failed at the boot, and its index and chain are unknown until it is repaired.
 	lost bool
 }
@@ -76,9 +78,6 @@ type Log struct {
 	failure            error
 	unread             bool // See [Store.Unread].
 }
-
-// cachedBytes is how much of its end a segment without readers keeps in the page cache.
-const cachedBytes = 16 << 20
 
 // Mark says how far the log reaches. A checkpoint takes it after Sync.
 func (l *Log) Mark() Mark { return l.mark }
@@ -129,7 +128,7 @@ func (l *Log) AppendRun(batches []Batch) (int, error) {
 		content, sums = content[:len(content)+len(encoded)], append(sums, sum)
 		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.next(), b.Timestamp, sum
 	}
-	s.dirty = true
+	s.dirty, s.cached = true, run.direct == nil
 	if err := run.write(s.file, content, s.covered); err != nil {
 		if back := l.undo(s); back != nil {
 			return 0, l.poison(errors.Join(err, back))
@@ -292,11 +291,8 @@ func (l *Log) closeFile(s *segment) error {
 	}
 	f := s.file
 	s.file = nil
-	if s.dirty {
+	if s.cached {
 		storage.StartWriteback(f)
-		if l.unread && s.covered > cachedBytes {
-			storage.DropCache(f, s.covered-cachedBytes)
-		}
 	}
 	return f.Close()
 }

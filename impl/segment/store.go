@@ -36,8 +36,7 @@ func (l Layout) Bytes() (sum int64) {
 // reads them. The reader calls only [Store.View], and [Store.Open] while the writer is idle.
 // Between calls a Store holds no open file.
 type Store struct {
-	// Unread says that no consumer reads this replica. Large appends then bypass the page cache, and
-	// others leave it early, so that they displace no other partition's data.
+	// Unread says that no consumer reads this replica. Large appends then bypass the page cache.
 	Unread atomic.Bool
 	// Keep makes Open leave the bytes above the checkpoint in place, so that a state transfer need not
 	// fetch them. Set it only if an executed op survives every crash of the group.

@@ -13,7 +13,4 @@ func reserve(*os.File, int64, int64) error { return nil }
 // StartWriteback does nothing here: Sync writes all dirty pages.
 func StartWriteback(File) {}
 
-// DropCache does nothing on this system.
-func DropCache(File, int64) {}
-
 func useHugePages([]byte) {}

@@ -12,15 +12,6 @@ func StartWriteback(f File) {
 	}
 }
 
-// DropCache asks the kernel to free the clean cached pages of a file's first bytes.
-func DropCache(f File, bytes int64) {
-	if file, ok := f.(osFile); ok {
-		_ = onDescriptor(file.File, func(descriptor int) error {
-			return unix.Fadvise(descriptor, 0, bytes, unix.FADV_DONTNEED)
-		})
-	}
-}
-
 // useHugePages asks the kernel to replace the pages of zeroed memory by huge ones.
 func useHugePages(zeros []byte) {
 	if unix.Madvise(zeros, unix.MADV_HUGEPAGE) == nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"go.uber.org/multierr"
 
@@ -25,7 +26,7 @@ func (l *Log) retire(name string) error {
 	if len(l.spares) >= sparesMax {
 		return l.disk.Remove(l.path(spare))
 	}
-	l.spares = append(l.spares, spare)
+	l.spares = slices.Insert(l.spares, 0, spare) // It is used first: a new one may be only reserved.
 	return nil
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,6 +19,8 @@ const (
 	inboxEvents = 8192
 	// turnEvents is how many events a shard takes between two looks at everything else.
 	turnEvents = 256
+	// gatherRounds bounds how often a turn lets other goroutines add events.
+	gatherRounds = 4
 )
 
 // event is one thing for a turn: a call, or else what happens to a group.
@@ -158,6 +161,7 @@ func (s *shard) run(
 				s.tickGroups()
 			}
 			s.take()
+			s.gather()
 		})
 		if more {
 			s.rouse() // Whoever is free goes on: this worker may have to wait for the disk.
@@ -210,6 +214,18 @@ func (s *shard) take() {
 		default:
 			return
 		}
+	}
+}
+
+// gather lets the goroutines that are ready run before a host prepares its requests. The scheduler
+// prefers a goroutine that was just woken, so the first connection's request would otherwise get an
+// op of its own, ahead of those that have arrived on other connections.
+func (s *shard) gather() {
+	for i := 0; i < gatherRounds && len(s.working) > 0; i++ {
+		if runtime.Gosched(); s.pending.Load() == 0 {
+			return
+		}
+		s.take()
 	}
 }
 

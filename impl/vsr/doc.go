@@ -32,7 +32,7 @@
 // # Request batches
 //
 // Requests that wait for a place in the pipeline share one prepare ([Limits], queue.go). With
-// [Config].Gather, so do those that arrive while the primary writes a prepare (gather.go). The
+// [Config].Gather, so do those that arrive before the previous op has committed (gather.go). The
 // protocol treats such a batch as one op with one body. The host executes its requests one by one
 // and returns a result for each in [Executed]. The client table treats each request like an op of
 // its own, identified by op and position (Sessions!ExecuteOn, impl/clienttable). A Register or a

@@ -1,29 +1,28 @@
 package vsr
 
 // Each op costs a WAL record on every replica and two messages for each backup, however small its
-// request is. A primary that is writing a prepare could not begin another write anyway. With
-// Config.Gather it therefore collects small requests until that write has ended and the host has
-// delivered all inputs at hand. The requests then share one op. No timer is involved, so a single
-// request on an idle group is not delayed. To the protocol the requests merely arrive later.
+// request is. With Config.Gather a primary therefore collects small requests until its previous op
+// has committed and the host has delivered all inputs at hand. The requests then share one op. If
+// the backups are slow, the next tick ends the wait. A single request on an idle group is not
+// delayed. To the protocol the requests merely arrive later.
 
 // gatherBytes is the total size of bodies from which waiting saves too little. A request of that
 // size is prepared at once, and is not copied into a batch unless others are waiting.
 const gatherBytes = 64 << 10
 
-// PrepareGathered makes a primary prepare the requests that it has gathered, if
-// [Replica.Gathered] holds.
+// PrepareGathered makes a primary prepare the requests that it has gathered, unless it is still
+// storing a prepare.
 type PrepareGathered struct{}
 
 func (PrepareGathered) isInput() {}
 
 // Gathered reports whether this primary has requests that wait only for [PrepareGathered].
 func (r *Replica) Gathered() bool {
-	return len(r.queue.requests) > 0 && len(r.appending) == 0 && r.transition == nil &&
-		!r.pipelineFull()
+	return len(r.queue.requests) > 0 && len(r.appending)+len(r.pipeline) == 0 && r.transition == nil
 }
 
 func (r *Replica) prepareGathered() {
-	if r.Gathered() {
+	if len(r.appending) == 0 {
 		r.prepareQueued()
 	}
 }

@@ -27,7 +27,7 @@ func opsOf(t *testing.T, out Output) (all ops) {
 	return all
 }
 
-func TestGatheredRequestsWaitForTheHostAndForTheWriteInProgress(t *testing.T) {
+func TestGatheredRequestsWaitForTheHostAndForThePreviousOp(t *testing.T) {
 	t.Parallel()
 	r := gathering(t, Limits{BatchRequests: 8})
 	assert.Empty(t, r.request(numbered(1)).StorePrepares)
@@ -44,8 +44,8 @@ func TestGatheredRequestsWaitForTheHostAndForTheWriteInProgress(t *testing.T) {
 	require.False(t, r.Gathered())
 	assert.Empty(t, r.step(PrepareGathered{}).StorePrepares)
 	r.step(PrepareStored{ID: first})
-	require.True(t, r.Gathered())
-	assert.Equal(t, ops{{3, 4}}, opsOf(t, r.step(Tick{})), "a host may never ask")
+	require.False(t, r.Gathered(), "the first op has not committed")
+	assert.Equal(t, ops{{3, 4}}, opsOf(t, r.step(Tick{})), "the backups are slow")
 }
 
 func TestGatheringRefusesNothingAndKeepsTheOrder(t *testing.T) {

@@ -106,7 +106,7 @@ func (r *Replica) Step(in Input) Output {
 	switch in := in.(type) {
 	case Tick:
 		r.onTick()
-		r.prepareGathered() // in case the host never asks
+		r.prepareGathered() // in case the backups are slow, or the host never asks
 	case Receive:
 		r.onReceive(in.Message)
 	case PrepareStored:

@@ -40,7 +40,7 @@ share is the cluster's median throughput relative to that column. Use an idle ma
   catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
   idle     the CPU time of the busiest node with 1,000 idle partitions
   create   the creation of 10,000 partitions
-The first three need --peers bench/peers. The others start no further round after 45 s.`,
+The first three need --peers bench/peers.`,
 			"viewstamp bench node",
 			"viewstamp bench node --peers DIR --clients 16",
 			"viewstamp bench node --peers bench/peers --rows small,large --rounds 3",

@@ -15,6 +15,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // link gives a session its connections: it turns the session's outputs into writes, reads,
@@ -144,6 +145,7 @@ func (l *link) connect(ctx context.Context) Output {
 		l.wait(ctx, l.backoff())
 		return Output{}
 	}
+	conn = socket.Wrap(conn)
 	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, 64<<10), address
 	l.refusedAt, l.pipe = time.Time{}, newPipe(conn, l.reader)
 	return l.session.Connected()
@@ -238,7 +240,7 @@ func (l *link) read(ctx context.Context) Output {
 // memory.
 func readFrame(r io.Reader) ([]byte, error) {
 	const step = 1 << 20
-	frame := make([]byte, wire.HeaderBytes)
+	frame := make([]byte, wire.HeaderBytes, wire.HeaderBytes+32) // The reply to a send fits.
 	if _, err := io.ReadFull(r, frame); err != nil {
 		return nil, err
 	}

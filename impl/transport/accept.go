@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // listen accepts until the mesh closes.
@@ -83,7 +84,7 @@ func (m *Mesh) replace(from wire.ReplicaID, conn net.Conn) {
 // read delivers frames until the connection ends or says what cannot be.
 func (m *Mesh) read(from wire.ReplicaID, conn net.Conn) error {
 	reader := frameReader{
-		conn: conn, in: bufio.NewReaderSize(conn, 32<<10), pace: m.config.Limits.Pace,
+		conn: conn, in: bufio.NewReaderSize(socket.Wrap(conn), 32<<10), pace: m.config.Limits.Pace,
 		maxBytes: m.config.Limits.FrameBytes,
 	}
 	for {

@@ -12,6 +12,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 const (
@@ -83,7 +85,7 @@ func (c *clientConn) answer(ctx context.Context, conn net.Conn, by Session, fram
 func (c *clientConn) run() {
 	defer c.server.forget(c)
 	defer func() { _ = c.conn.Close() }()
-	conn := c.conn
+	conn := socket.Wrap(c.conn)
 	if c.server.config.TLS != nil {
 		secure := tls.Server(conn, c.server.config.TLS)
 		ctx, cancel := context.WithTimeout(c.server.done, c.server.config.Limits.Handshake)

@@ -1,6 +1,10 @@
 package batch
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Reason says why bytes are no batch.
 type Reason uint8
@@ -31,12 +35,7 @@ var reasonNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (r Reason) String() string {
-	if r == 0 || int(r) >= len(reasonNames) {
-		return fmt.Sprintf("reason(%d)", uint8(r))
-	}
-	return reasonNames[r]
-}
+func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
 // Error refuses bytes that are no batch.
 type Error struct {

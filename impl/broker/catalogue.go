@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -85,10 +86,7 @@ func (c *catalogue) executed(op wire.Op) {
 	close(c.more)
 	c.more = make(chan struct{})
 	c.mu.Unlock()
-	select {
-	case c.changed <- struct{}{}:
-	default:
-	}
+	wake.Up(c.changed)
 }
 
 // reach waits until this replica has executed an op: a client is not shown a state from before

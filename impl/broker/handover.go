@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
@@ -69,10 +70,7 @@ func (s *Session) stored(t target, reply *wire.Reply) {
 // wakeHandovers makes [Broker.handOver] look again, if a handover is pending.
 func (c *catalogue) wakeHandovers() {
 	if c.handingOver.Load() {
-		select {
-		case c.handovers <- struct{}{}:
-		default:
-		}
+		wake.Up(c.handovers)
 	}
 }
 

@@ -2,11 +2,11 @@ package checkpoint
 
 import (
 	"encoding/binary"
-	"fmt"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Version is the only version of a snapshot that this package writes and reads.
@@ -149,9 +149,4 @@ var whyNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (w Why) String() string {
-	if w == 0 || int(w) >= len(whyNames) {
-		return fmt.Sprintf("why(%d)", uint8(w))
-	}
-	return whyNames[w]
-}
+func (w Why) String() string { return lists.Name(whyNames[:], w, "why") }

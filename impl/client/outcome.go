@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Verdict says what is known of a request.
@@ -21,18 +22,10 @@ const (
 	Unknown
 )
 
+var verdictNames = [...]string{Succeeded: "succeeded", Failed: "failed", Unknown: "unknown"}
+
 // String returns the name in lower case.
-func (v Verdict) String() string {
-	switch v {
-	case Succeeded:
-		return "succeeded"
-	case Failed:
-		return "failed"
-	case Unknown:
-		return "unknown"
-	}
-	return fmt.Sprintf("verdict(%d)", uint8(v))
-}
+func (v Verdict) String() string { return lists.Name(verdictNames[:], v, "verdict") }
 
 // Outcome is what became of a request.
 type Outcome struct {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
@@ -143,12 +144,7 @@ func (p *Producer) seal() {
 }
 
 // signal lets run look again.
-func (p *Producer) signal() {
-	select {
-	case p.wake <- struct{}{}:
-	default:
-	}
-}
+func (p *Producer) signal() { wake.Up(p.wake) }
 
 // Close sends what is left, within the context, and ends the producer.
 func (p *Producer) Close(ctx context.Context) error {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -101,12 +102,7 @@ func (s *shard) handedIn() {
 }
 
 // rouse has a worker look at the inbox and at the log's lane.
-func (s *shard) rouse() {
-	select {
-	case s.wake <- struct{}{}:
-	default: // One will.
-	}
-}
+func (s *shard) rouse() { wake.Up(s.wake) }
 
 // Do implements [broker.Shard].
 func (s *shard) Do(ctx context.Context, f func()) error {

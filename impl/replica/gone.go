@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -44,7 +45,7 @@ func (s *Storage) Forget(id, keeper wire.GroupID, op wire.Op) {
 	s.logLane.mu.Lock()
 	defer s.logLane.mu.Unlock()
 	s.logLane.releasing = true
-	signal(s.logLane.wake)
+	wake.Up(s.logLane.wake)
 }
 
 // Strangers lists the groups that something on the disk is of and that have neither a host nor
@@ -134,7 +135,7 @@ func (l *stateLane) sweep(groups []wire.GroupID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sweeping = append(l.sweeping, groups...)
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 // sweep removes the files of groups that are gone, and then their places in the superblock: after

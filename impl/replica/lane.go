@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Lane is one of the I/O queues of a storage. What one lane waits for does not hold up another.
@@ -23,18 +24,10 @@ const (
 // Lanes lists the lanes that every storage has.
 func Lanes() []Lane { return []Lane{LaneLog, LaneState} }
 
+var laneNames = [...]string{LaneLog: "log", LaneState: "state", LaneData: "data"}
+
 // String returns the name.
-func (l Lane) String() string {
-	switch l {
-	case LaneLog:
-		return "log"
-	case LaneState:
-		return "state"
-	case LaneData:
-		return "data"
-	}
-	return fmt.Sprintf("lane(%d)", uint8(l))
-}
+func (l Lane) String() string { return lists.Name(laneNames[:], l, "lane") }
 
 // Completion is something that the storage has done for a group: hand it to
 // [Host.Complete] of that group's host.
@@ -102,11 +95,4 @@ func (s *Storage) Work(lane Lane) ([]Completion, error) {
 		return nil, s.fail(fmt.Errorf("%s I/O queue: %w", lane, err))
 	}
 	return done, nil
-}
-
-func signal(wake chan struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default: // there is a signal already
-	}
 }

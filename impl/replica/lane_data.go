@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
@@ -38,7 +39,7 @@ func (l *dataLane) submit(job *dataJob) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.jobs = append(l.jobs, job)
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 func (l *dataLane) ready() bool {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 )
@@ -123,7 +124,7 @@ func (l *logLane) tick(bounds wal.Bounds) {
 		l.retry = true
 	}
 	if l.flushDue || l.retry || l.rests() {
-		signal(l.wake)
+		wake.Up(l.wake)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -43,7 +44,7 @@ func (l *stateLane) submit(change stateChange) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.changes = append(l.changes, change)
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 func (l *stateLane) ready() bool {
@@ -58,7 +59,7 @@ func (l *stateLane) tick() {
 	l.ticks++
 	if l.full && l.ticks%retryTicks == 0 {
 		l.full = false
-		signal(l.wake)
+		wake.Up(l.wake)
 	}
 }
 
@@ -66,7 +67,7 @@ func (l *stateLane) tryAgain() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.full = false
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 // storeSuperblock asks for an update of the superblock.
@@ -191,5 +192,5 @@ func (s *Storage) askForRoom() {
 	s.logLane.mu.Lock()
 	defer s.logLane.mu.Unlock()
 	s.logLane.room = true
-	signal(s.logLane.wake)
+	wake.Up(s.logLane.wake)
 }

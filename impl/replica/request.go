@@ -1,11 +1,10 @@
 package replica
 
 import (
-	"fmt"
-
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Refusal says why a host did not pass a request on.
@@ -27,12 +26,7 @@ var refusalNames = [refusalCount]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (r Refusal) String() string {
-	if r == 0 || r >= refusalCount {
-		return fmt.Sprintf("refusal(%d)", uint8(r))
-	}
-	return refusalNames[r]
-}
+func (r Refusal) String() string { return lists.Name(refusalNames[:], r, "refusal") }
 
 // Refusals lists them.
 func Refusals() []Refusal {

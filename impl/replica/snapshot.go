@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -50,7 +51,7 @@ func (l *stateLane) snapshot(job *checkpointJob) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.snapshots = append(l.snapshots, job)
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 // writeSnapshot is the first phase; the pairing is the next thing that the lane does.
@@ -105,7 +106,7 @@ func (s *Storage) release(g *group, op wire.Op) {
 	s.logLane.mu.Lock()
 	defer s.logLane.mu.Unlock()
 	s.logLane.releasing = true
-	signal(s.logLane.wake)
+	wake.Up(s.logLane.wake)
 }
 
 // groupsPerFile is for how many groups the WAL keeps one file more than Options.LiveFiles.
@@ -208,7 +209,7 @@ func (s *Storage) breakDown(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.broken = err
-	signal(l.wake)
+	wake.Up(l.wake)
 }
 
 // Moved returns how many bodies the log has moved since the boot, to let go of a file whose ops

@@ -3,6 +3,8 @@ package segment
 import (
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Reason says why a range of bytes was not adopted, or cannot be.
@@ -62,12 +64,7 @@ var reasonNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (r Reason) String() string {
-	if r == 0 || int(r) >= len(reasonNames) {
-		return fmt.Sprintf("reason(%d)", uint8(r))
-	}
-	return reasonNames[r]
-}
+func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
 // Discard is a range of bytes that recovery did not adopt.
 type Discard struct {

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The names of the files, in the store's directory.
@@ -99,12 +100,7 @@ var whyNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (w Why) String() string {
-	if w == 0 || int(w) >= len(whyNames) {
-		return fmt.Sprintf("why(%d)", uint8(w))
-	}
-	return whyNames[w]
-}
+func (w Why) String() string { return lists.Name(whyNames[:], w, "why") }
 
 // copyOf is one of the two files.
 type copyOf struct {

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/socket"
 )
@@ -57,10 +58,7 @@ func (m *Mesh) receive(conn net.Conn) {
 	}
 	m.stats.accepted.Add(1)
 	m.replace(from, conn)
-	select {
-	case m.links[from].back <- struct{}{}:
-	default:
-	}
+	wake.Up(m.links[from].back)
 	err = m.read(from, conn)
 	m.config.Log.Debug("connection from replica ended", "replica", from, "reason", err)
 	m.mu.Lock()

@@ -5,13 +5,13 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"net"
 	"sync/atomic"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 const (
@@ -58,12 +58,7 @@ var verdictNames = [...]string{
 }
 
 // String returns the reason in a few words.
-func (v Verdict) String() string {
-	if v == 0 || int(v) >= len(verdictNames) {
-		return fmt.Sprintf("verdict(%d)", uint8(v))
-	}
-	return verdictNames[v]
-}
+func (v Verdict) String() string { return lists.Name(verdictNames[:], v, "verdict") }
 
 // HandshakeError says that the two ends of a connection do not belong together.
 type HandshakeError struct{ Verdict Verdict }

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -103,12 +104,7 @@ func (l *link) flush() {
 	l.rouse()
 }
 
-func (l *link) rouse() {
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
-}
+func (l *link) rouse() { wake.Up(l.wake) }
 
 // writeDirect reports whether one write that does not wait has sent everything.
 func (l *link) writeDirect() bool {

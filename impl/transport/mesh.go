@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // MeshConfig says who a process is among the replicas, and how much it bears.
@@ -62,27 +64,19 @@ type MeshLimits struct {
 }
 
 func (l MeshLimits) withDefaults() MeshLimits {
-	orElse(&l.QueueFrames, 4096)
-	orElse(&l.QueueBytes, 256<<20)
-	orElse(&l.FrameBytes, wire.MaxFrameBytes)
-	orElse(&l.Handshake, 5*time.Second)
-	orElse(&l.Write, 10*time.Second)
-	orElse(&l.Keepalive, 5*time.Second)
-	orElse(&l.Pace.Frame, 10*time.Second)
-	orElse(&l.Pace.BytesPerSecond, 1<<20)
-	orElse(&l.Retry.First, 50*time.Millisecond)
-	orElse(&l.Retry.Most, 2*time.Second)
-	orElse(&l.Pending, 64)
+	l.QueueFrames = cmp.Or(l.QueueFrames, 4096)
+	l.QueueBytes = cmp.Or(l.QueueBytes, 256<<20)
+	l.FrameBytes = cmp.Or(l.FrameBytes, wire.MaxFrameBytes)
+	l.Handshake = cmp.Or(l.Handshake, 5*time.Second)
+	l.Write = cmp.Or(l.Write, 10*time.Second)
+	l.Keepalive = cmp.Or(l.Keepalive, 5*time.Second)
+	l.Pace.Frame = cmp.Or(l.Pace.Frame, 10*time.Second)
+	l.Pace.BytesPerSecond = cmp.Or(l.Pace.BytesPerSecond, 1<<20)
+	l.Retry.First = cmp.Or(l.Retry.First, 50*time.Millisecond)
+	l.Retry.Most = cmp.Or(l.Retry.Most, 2*time.Second)
+	l.Pending = cmp.Or(l.Pending, 64)
 	l.Pace.Idle = 3 * l.Keepalive
 	return l
-}
-
-// orElse sets what is zero to its default.
-func orElse[T comparable](field *T, value T) {
-	var zero T
-	if *field == zero {
-		*field = value
-	}
 }
 
 // Mesh connects a process to the others of its cluster. Its methods may be used from several
@@ -216,12 +210,7 @@ var dropNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (d Drop) String() string {
-	if d == 0 || int(d) >= len(dropNames) {
-		return fmt.Sprintf("drop(%d)", uint8(d))
-	}
-	return dropNames[d]
-}
+func (d Drop) String() string { return lists.Name(dropNames[:], d, "drop") }
 
 // meshCounters count for [Mesh.Stats].
 type meshCounters struct {

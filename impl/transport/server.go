@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Session serves one client's connection. Its methods are called one at a time.
@@ -50,16 +52,10 @@ const (
 	RefusedMemory
 )
 
+var refusalNames = [...]string{RefusedSize: "size", RefusedMemory: "memory"}
+
 // String returns the name in snake_case, fit for a metric's label.
-func (r Refusal) String() string {
-	switch r {
-	case RefusedSize:
-		return "size"
-	case RefusedMemory:
-		return "memory"
-	}
-	return fmt.Sprintf("refusal(%d)", uint8(r))
-}
+func (r Refusal) String() string { return lists.Name(refusalNames[:], r, "refusal") }
 
 // ServerConfig says who serves clients, and what each may cost.
 type ServerConfig struct {
@@ -90,15 +86,15 @@ type ServerLimits struct {
 }
 
 func (l ServerLimits) withDefaults() ServerLimits {
-	orElse(&l.Connections, 10_000)
-	orElse(&l.FrameBytes, 16<<20)
-	orElse(&l.MemoryBytes, 512<<20)
-	orElse(&l.Handshake, 10*time.Second)
-	orElse(&l.Login, 10*time.Second)
-	orElse(&l.Write, 10*time.Second)
-	orElse(&l.Pace.Idle, 10*time.Minute)
-	orElse(&l.Pace.Frame, 10*time.Second)
-	orElse(&l.Pace.BytesPerSecond, 64<<10)
+	l.Connections = cmp.Or(l.Connections, 10_000)
+	l.FrameBytes = cmp.Or(l.FrameBytes, 16<<20)
+	l.MemoryBytes = cmp.Or(l.MemoryBytes, 512<<20)
+	l.Handshake = cmp.Or(l.Handshake, 10*time.Second)
+	l.Login = cmp.Or(l.Login, 10*time.Second)
+	l.Write = cmp.Or(l.Write, 10*time.Second)
+	l.Pace.Idle = cmp.Or(l.Pace.Idle, 10*time.Minute)
+	l.Pace.Frame = cmp.Or(l.Pace.Frame, 10*time.Second)
+	l.Pace.BytesPerSecond = cmp.Or(l.Pace.BytesPerSecond, 64<<10)
 	return l
 }
 

@@ -1,6 +1,10 @@
 package wal
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Recovery says what [Open] adopts. All but the first are deliberate defects, mutants that
 // tests and twins must catch; their names are those of spec/PartitionLog.tla.
@@ -24,12 +28,7 @@ var recoveryNames = [...]string{
 }
 
 // String returns the name of the mutant, or "verified".
-func (r Recovery) String() string {
-	if r == 0 || int(r) >= len(recoveryNames) {
-		return fmt.Sprintf("recovery(%d)", uint8(r))
-	}
-	return recoveryNames[r]
-}
+func (r Recovery) String() string { return lists.Name(recoveryNames[:], r, "recovery") }
 
 // ParseRecovery is the inverse of String.
 func ParseRecovery(name string) (Recovery, error) {

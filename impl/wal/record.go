@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Sequence numbers batches, from 1. Zero is "before the first".
@@ -20,16 +21,10 @@ const (
 	KindState
 )
 
+var kindNames = [...]string{KindPrepare: "prepare", KindState: "state"}
+
 // String returns the name.
-func (k Kind) String() string {
-	switch k {
-	case KindPrepare:
-		return "prepare"
-	case KindState:
-		return "state"
-	}
-	return fmt.Sprintf("kind(%d)", uint8(k))
-}
+func (k Kind) String() string { return lists.Name(kindNames[:], k, "kind") }
 
 // Record is what a group stores. Its head is in both indexes of its batch, its body once.
 type Record struct {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Reason is why recovery did not adopt a range of bytes.
@@ -41,12 +42,7 @@ var reasonNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (r Reason) String() string {
-	if r == 0 || int(r) >= len(reasonNames) {
-		return fmt.Sprintf("reason(%d)", uint8(r))
-	}
-	return reasonNames[r]
-}
+func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
 // Discard is a range of bytes that recovery did not adopt.
 type Discard struct {

@@ -3,6 +3,8 @@ package wire
 import (
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Frames between a client and a node, to the byte as Apache Iggy's: they carry no checksums, no
@@ -64,12 +66,7 @@ var evictionReasons = [...]string{
 }
 
 // String returns the name in snake_case, or "eviction(N)".
-func (r EvictionReason) String() string {
-	if r == 0 || int(r) >= len(evictionReasons) {
-		return fmt.Sprintf("eviction(%d)", uint8(r))
-	}
-	return evictionReasons[r]
-}
+func (r EvictionReason) String() string { return lists.Name(evictionReasons[:], r, "eviction") }
 
 // Eviction tells a client that its session has ended or never began. Requests that were open
 // in it have an unknown outcome.

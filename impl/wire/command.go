@@ -1,6 +1,6 @@
 package wire
 
-import "fmt"
+import "github.com/viewstamp/viewstamp/internal/lists"
 
 // Command says what a frame is; byte 60 of the header. The numbers are Apache Iggy's, so there
 // are gaps: those belong to frames that this package does not speak.
@@ -49,12 +49,7 @@ var commandNames = [...]string{
 func (c Command) Valid() bool { return int(c) < len(commandNames) && commandNames[c] != "" }
 
 // String returns the name in snake_case ("prepare_ok"), or "command(N)" for a foreign number.
-func (c Command) String() string {
-	if !c.Valid() {
-		return fmt.Sprintf("command(%d)", uint8(c))
-	}
-	return commandNames[c]
-}
+func (c Command) String() string { return lists.Name(commandNames[:], c, "command") }
 
 // Commands returns all commands in ascending order.
 func Commands() []Command {

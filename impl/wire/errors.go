@@ -1,6 +1,10 @@
 package wire
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
 
 // Reason says why [Decode] refused a frame, as a small fixed set that can be counted.
 type Reason uint8
@@ -43,12 +47,7 @@ var reasonNames = [...]string{
 }
 
 // String returns the name in snake_case, fit for a metric's label.
-func (r Reason) String() string {
-	if r == 0 || int(r) >= len(reasonNames) {
-		return fmt.Sprintf("reason(%d)", uint8(r))
-	}
-	return reasonNames[r]
-}
+func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason") }
 
 // FrameError says why a frame was refused. Nothing of a refused frame may be used, not even
 // the sender that it names.

@@ -2,11 +2,11 @@ package metadata
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Group is a partition that exists, with the group that replicates its log and what that
@@ -42,18 +42,12 @@ const (
 	GroupRemoved
 )
 
-// String returns the kind in lower case.
-func (k ChangeKind) String() string {
-	switch k {
-	case GroupCreated:
-		return "created"
-	case GroupChanged:
-		return "changed"
-	case GroupRemoved:
-		return "removed"
-	}
-	return fmt.Sprintf("change(%d)", uint8(k))
+var changeNames = [...]string{
+	GroupCreated: "created", GroupChanged: "changed", GroupRemoved: "removed",
 }
+
+// String returns the kind in lower case.
+func (k ChangeKind) String() string { return lists.Name(changeNames[:], k, "change") }
 
 // Change is what became of a group since [Machine.TakeChanges] was last called. Group is as it
 // is now; of a removed one as it was reported last.

@@ -2,12 +2,12 @@ package metadata
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Durability says when a partition acknowledges.
@@ -23,12 +23,7 @@ const (
 var durabilityNames = [...]string{Replicated: "replicated", Persisted: "persisted"}
 
 // String returns the value of the option.
-func (d Durability) String() string {
-	if d == 0 || int(d) >= len(durabilityNames) {
-		return fmt.Sprintf("durability(%d)", uint8(d))
-	}
-	return durabilityNames[d]
-}
+func (d Durability) String() string { return lists.Name(durabilityNames[:], d, "durability") }
 
 // Unlimited is the value of an expiry or a size without a bound. In a request 0 means the
 // default, which is this.

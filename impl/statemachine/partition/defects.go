@@ -1,6 +1,6 @@
 package partition
 
-import "fmt"
+import "github.com/viewstamp/viewstamp/internal/lists"
 
 // Defect is a deliberate mistake, a mutant that the comparison of replicas must catch.
 type Defect uint8
@@ -23,9 +23,4 @@ var defectNames = [...]string{
 }
 
 // String returns the name in snake_case.
-func (d Defect) String() string {
-	if int(d) >= len(defectNames) {
-		return fmt.Sprintf("defect(%d)", uint8(d))
-	}
-	return defectNames[d]
-}
+func (d Defect) String() string { return lists.Name(defectNames[:], d, "defect") }

@@ -3,6 +3,8 @@ package memdisk
 import (
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // operationsMax bounds the log of operations: the oldest half goes when it is full.
@@ -43,12 +45,7 @@ var operationNames = [...]string{
 }
 
 // String returns the name in prose: "sync directory".
-func (k OperationKind) String() string {
-	if k == 0 || int(k) >= len(operationNames) {
-		return fmt.Sprintf("operation(%d)", uint8(k))
-	}
-	return operationNames[k]
-}
+func (k OperationKind) String() string { return lists.Name(operationNames[:], k, "operation") }
 
 // Operation is one call that reached the disk.
 type Operation struct {

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -172,10 +173,7 @@ func (b Batch) Messages() iter.Seq[Message] {
 func messageOf(h *Header, frame []byte) Message {
 	end := FrameBytes + binary.LittleEndian.Uint32(frame[framePayloadBytes:])
 	return Message{
-		ID: wire.Uint128{
-			Lo: binary.LittleEndian.Uint64(frame[frameID:]),
-			Hi: binary.LittleEndian.Uint64(frame[frameID+8:]),
-		},
+		ID:     u128.Get[wire.Uint128](frame[frameID:]),
 		Offset: h.BaseOffset + uint64(binary.LittleEndian.Uint32(frame[frameOffsetDelta:])),
 		Timestamp: h.OriginTimestamp +
 			uint64(binary.LittleEndian.Uint32(frame[frameTimestampDelta:])),

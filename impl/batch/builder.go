@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 )
 
 // Builder collects messages into a batch, as a producer sends it. The zero Builder is ready.
@@ -44,8 +46,7 @@ func (b *Builder) Append(m Message) error {
 			m.Timestamp, origin, uint64(math.MaxUint32))
 	}
 	var frame [FrameBytes]byte
-	binary.LittleEndian.PutUint64(frame[frameID:], m.ID.Lo)
-	binary.LittleEndian.PutUint64(frame[frameID+8:], m.ID.Hi)
+	u128.Put(frame[frameID:], m.ID)
 	binary.LittleEndian.PutUint32(frame[frameOffsetDelta:], b.count)
 	binary.LittleEndian.PutUint32(frame[frameTimestampDelta:], uint32(m.Timestamp-origin))
 	binary.LittleEndian.PutUint32(frame[frameHeadersBytes:], uint32(len(m.UserHeaders)))

@@ -2,12 +2,12 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
 	"maps"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -66,8 +66,7 @@ func (b *Broker) presentMembers(ctx context.Context) []wire.ClientID {
 func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.ClientID) {
 	body := make([]byte, 0, len(members)*clientBytes)
 	for _, m := range members {
-		body = binary.LittleEndian.AppendUint64(body, m.Lo)
-		body = binary.LittleEndian.AppendUint64(body, m.Hi)
+		body = u128.Append(body, m)
 	}
 	b.tellPrimary(ctx, as, codeMembers, body)
 }
@@ -108,9 +107,7 @@ func newAttendance(machine *metadata.Machine, absence, brief uint64) *attendance
 // note takes a message of [Broker.vouch]. A part at the end that is no client is passed over.
 func (a *attendance) note(body []byte, now uint64) {
 	for ; len(body) >= clientBytes; body = body[clientBytes:] {
-		client := wire.ClientID{
-			Lo: binary.LittleEndian.Uint64(body), Hi: binary.LittleEndian.Uint64(body[8:]),
-		}
+		client := u128.Get[wire.ClientID](body)
 		a.heard[client] = now
 	}
 }

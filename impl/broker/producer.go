@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -31,8 +32,7 @@ func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]b
 // user, so that no user can send in another's session.
 func (s *Session) producer(t target) writer {
 	w := t.producer
-	name := binary.LittleEndian.AppendUint64(make([]byte, 0, clientBytes+4), w.client.Lo)
-	name = binary.LittleEndian.AppendUint64(name, w.client.Hi)
+	name := u128.Append(make([]byte, 0, clientBytes+4), w.client)
 	sum := wire.ChecksumOf(binary.LittleEndian.AppendUint32(name, s.user))
 	w.client = wire.ClientID{Lo: sum.Lo | 1, Hi: sum.Hi}
 	return w

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -49,10 +50,10 @@ func (s Snapshot) encode() ([]byte, wire.Checksum) {
 	p := make([]byte, headerBytes, headerBytes+len(s.State)+len(s.Clients)+segment.MarkBytes)
 	copy(p[atMagic:], magic)
 	binary.LittleEndian.PutUint16(p[atVersion:], Version)
-	put128(p[atCluster:], wire.Uint128(s.Cluster))
+	u128.Put(p[atCluster:], s.Cluster)
 	binary.LittleEndian.PutUint64(p[atGroup:], uint64(s.Group))
 	binary.LittleEndian.PutUint64(p[atOp:], uint64(s.Prepare.Op))
-	put128(p[atPrepare:], wire.Uint128(s.Prepare.Checksum))
+	u128.Put(p[atPrepare:], s.Prepare.Checksum)
 	binary.LittleEndian.PutUint64(p[atState:], uint64(len(s.State)))
 	binary.LittleEndian.PutUint64(p[atClients:], uint64(len(s.Clients)))
 	binary.LittleEndian.PutUint64(p[atTime:], s.Timestamp)
@@ -62,7 +63,7 @@ func (s Snapshot) encode() ([]byte, wire.Checksum) {
 		p, _ = s.Segments.AppendBinary(p) // Its error is always nil.
 	}
 	sum := wire.ChecksumOf(p[atMagic:])
-	put128(p, wire.Uint128(sum))
+	u128.Put(p, sum)
 	return p, sum
 }
 
@@ -71,7 +72,7 @@ func decode(p []byte) (Snapshot, wire.Checksum, Why) {
 	if len(p) < headerBytes || string(p[atMagic:atVersion]) != magic {
 		return Snapshot{}, wire.Checksum{}, Damaged
 	}
-	sum := wire.Checksum(get128(p))
+	sum := u128.Get[wire.Checksum](p)
 	if wire.ChecksumOf(p[atMagic:]) != sum {
 		return Snapshot{}, wire.Checksum{}, Damaged
 	}
@@ -79,11 +80,11 @@ func decode(p []byte) (Snapshot, wire.Checksum, Why) {
 		return Snapshot{}, wire.Checksum{}, OtherVersion
 	}
 	s := Snapshot{
-		Cluster: wire.ClusterID(get128(p[atCluster:])),
+		Cluster: u128.Get[wire.ClusterID](p[atCluster:]),
 		Group:   wire.GroupID(binary.LittleEndian.Uint64(p[atGroup:])),
 		Prepare: wire.PrepareID{
 			Op:       wire.Op(binary.LittleEndian.Uint64(p[atOp:])),
-			Checksum: wire.Checksum(get128(p[atPrepare:])),
+			Checksum: u128.Get[wire.Checksum](p[atPrepare:]),
 		},
 		Timestamp: binary.LittleEndian.Uint64(p[atTime:]),
 	}
@@ -109,15 +110,6 @@ func decode(p []byte) (Snapshot, wire.Checksum, Why) {
 		return Snapshot{}, wire.Checksum{}, Invalid
 	}
 	return s, sum, 0
-}
-
-func put128(p []byte, u wire.Uint128) {
-	binary.LittleEndian.PutUint64(p, u.Lo)
-	binary.LittleEndian.PutUint64(p[8:], u.Hi)
-}
-
-func get128(p []byte) wire.Uint128 {
-	return wire.Uint128{Lo: binary.LittleEndian.Uint64(p), Hi: binary.LittleEndian.Uint64(p[8:])}
 }
 
 // Why says what is wrong with a snapshot.

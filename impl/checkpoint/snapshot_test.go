@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -30,7 +31,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(p[:len(p)-1], true)
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		if seal && len(p) >= headerBytes { // noise alone never passes the checksum
-			put128(p, wire.Uint128(wire.ChecksumOf(p[atMagic:])))
+			u128.Put(p, wire.Uint128(wire.ChecksumOf(p[atMagic:])))
 		}
 		if op, ok := parseName(string(p)); ok {
 			require.Equal(t, string(p), fileName(op))

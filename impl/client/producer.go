@@ -132,7 +132,7 @@ func (p *Producer) Send(payload []byte) (<-chan Sent, error) {
 	}
 	result := make(chan Sent, 1)
 	p.waiting = append(p.waiting, result)
-	p.signal()
+	wake.Up(p.wake)
 	return result, nil
 }
 
@@ -143,16 +143,13 @@ func (p *Producer) seal() {
 	p.builder.Reset()
 }
 
-// signal lets run look again.
-func (p *Producer) signal() { wake.Up(p.wake) }
-
 // Close sends what is left, within the context, and ends the producer.
 func (p *Producer) Close(ctx context.Context) error {
 	p.mu.Lock()
 	p.closed = true
 	p.mu.Unlock()
 	p.room.Broadcast()
-	p.signal()
+	wake.Up(p.wake)
 	select {
 	case <-p.done:
 		return nil

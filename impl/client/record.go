@@ -3,6 +3,7 @@ package client
 import (
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -88,15 +89,7 @@ func verdictOf(err error) Verdict {
 // one of the statuses: that is an answer, too.
 func rejectedAs(err error, statuses ...protocol.Status) bool {
 	o, ok := outcomeOf(err)
-	if !ok || !o.Rejected {
-		return false
-	}
-	for _, s := range statuses {
-		if o.Status == s {
-			return true
-		}
-	}
-	return false
+	return ok && o.Rejected && slices.Contains(statuses, o.Status)
 }
 
 // number is an offset or an id as a history writes it.

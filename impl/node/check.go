@@ -119,66 +119,43 @@ const (
 	tickMax = Duration(time.Second)
 )
 
+// inRange returns the error of a key whose value lies outside its bounds.
+func inRange[T cmp.Ordered](key string, value, from, to T) error {
+	if value < from || value > to {
+		return wrong(key, value, fmt.Sprintf("%v to %v", from, to))
+	}
+	return nil
+}
+
 func (c *Config) checkRanges() error {
-	for _, r := range []struct {
-		key             string
-		value, from, to int64
-	}{
-		{"mesh.queue_frames", int64(c.Mesh.QueueFrames), 16, 1 << 20},
-		{"clients.connections_max", int64(c.Clients.ConnectionsMax), 1, 1 << 20},
-		{"clients.sessions_max", int64(c.Clients.SessionsMax), 2, 65_536},
-		{"batches.pipeline", int64(c.Batches.Pipeline), 1, vsr.PipelineCeiling},
-		{"batches.queue", int64(c.Batches.Queue), 1, 1 << 20},
-		{"batches.requests", int64(c.Batches.Requests), 1, 1 << 16},
-		{"monitor.partitions_max", int64(c.Monitor.PartitionsMax), 0, 1 << 20},
-		{"run.shards", int64(c.Run.Shards), 0, 1024},
-	} {
-		if r.value < r.from || r.value > r.to {
-			return wrong(r.key, r.value, fmt.Sprintf("%d to %d", r.from, r.to))
-		}
-	}
-	for _, r := range []struct {
-		key             string
-		value, from, to Size
-	}{
-		{"mesh.queue_bytes", c.Mesh.QueueBytes, 1 << 20, 64 << 30},
-		{"clients.request_max", c.Clients.RequestMax, 4096, wire.MaxBodyBytes},
-		{"clients.memory_max", c.Clients.MemoryMax, 1 << 20, 1 << 40},
-		{"batches.bytes", c.Batches.Bytes, 4096, wire.MaxBodyBytes},
-		{"storage.wal_file", c.Storage.WALFile, 1 << 20, 1 << 30},
-		{"run.memory", cmp.Or(c.Run.Memory, 64<<20), 64 << 20, 1 << 40},
-		{"trace.max", c.Trace.Max, 2 << 20, 1 << 50},
-		{"storage.wal_max", c.Storage.WALMax, 4 * c.Storage.WALFile, 1 << 50},
-	} {
-		if r.value < r.from || r.value > r.to {
-			return wrong(r.key, r.value, fmt.Sprintf("%s to %s", r.from, r.to))
-		}
-	}
-	for _, r := range []struct {
-		key             string
-		value, from, to Duration
-	}{
-		{"mesh.keepalive", c.Mesh.Keepalive, Duration(100 * time.Millisecond), Duration(time.Hour)},
-		{"clients.idle", c.Clients.Idle, Duration(time.Second), Duration(24 * time.Hour)},
-		{
-			"clients.deadline", c.Clients.Deadline, Duration(100 * time.Millisecond),
-			Duration(time.Hour),
-		},
-		{
-			"clients.member_absence", c.Clients.MemberAbsence, Duration(100 * time.Millisecond),
-			Duration(24 * time.Hour),
-		},
-		{
-			"clients.login_timeout", cmp.Or(c.Clients.LoginTimeout, Duration(time.Second)),
-			Duration(100 * time.Millisecond), Duration(time.Hour),
-		},
-		{"run.tick", c.Run.Tick, tickMin, tickMax},
-		{"run.retention", c.Run.Retention, tickMin, Duration(24 * time.Hour)},
-		{"run.shutdown", c.Run.Shutdown, Duration(100 * time.Millisecond), Duration(time.Hour)},
-	} {
-		if r.value < r.from || r.value > r.to {
-			return wrong(r.key, r.value, fmt.Sprintf("%s to %s", r.from, r.to))
-		}
+	const second, hour = Duration(time.Second), Duration(time.Hour)
+	if err := cmp.Or(
+		inRange("mesh.queue_frames", c.Mesh.QueueFrames, 16, 1<<20),
+		inRange("clients.connections_max", c.Clients.ConnectionsMax, 1, 1<<20),
+		inRange("clients.sessions_max", c.Clients.SessionsMax, 2, 65_536),
+		inRange("batches.pipeline", c.Batches.Pipeline, 1, vsr.PipelineCeiling),
+		inRange("batches.queue", c.Batches.Queue, 1, 1<<20),
+		inRange("batches.requests", c.Batches.Requests, 1, 1<<16),
+		inRange("monitor.partitions_max", c.Monitor.PartitionsMax, 0, 1<<20),
+		inRange("run.shards", c.Run.Shards, 0, 1024),
+		inRange("mesh.queue_bytes", c.Mesh.QueueBytes, 1<<20, 64<<30),
+		inRange("clients.request_max", c.Clients.RequestMax, 4096, wire.MaxBodyBytes),
+		inRange("clients.memory_max", c.Clients.MemoryMax, 1<<20, 1<<40),
+		inRange("batches.bytes", c.Batches.Bytes, 4096, wire.MaxBodyBytes),
+		inRange("storage.wal_file", c.Storage.WALFile, 1<<20, 1<<30),
+		inRange("run.memory", cmp.Or(c.Run.Memory, 64<<20), 64<<20, 1<<40),
+		inRange("trace.max", c.Trace.Max, 2<<20, 1<<50),
+		inRange("storage.wal_max", c.Storage.WALMax, 4*c.Storage.WALFile, 1<<50),
+		inRange("mesh.keepalive", c.Mesh.Keepalive, second/10, hour),
+		inRange("clients.idle", c.Clients.Idle, second, 24*hour),
+		inRange("clients.deadline", c.Clients.Deadline, second/10, hour),
+		inRange("clients.member_absence", c.Clients.MemberAbsence, second/10, 24*hour),
+		inRange("clients.login_timeout", cmp.Or(c.Clients.LoginTimeout, second), second/10, hour),
+		inRange("run.tick", c.Run.Tick, tickMin, tickMax),
+		inRange("run.retention", c.Run.Retention, tickMin, 24*hour),
+		inRange("run.shutdown", c.Run.Shutdown, second/10, hour),
+	); err != nil {
+		return err
 	}
 	if trust := c.Storage.TrustPageCache; trust != "" && trust != trustAuto && trust != trustNever {
 		return wrong("storage.trust_page_cache", trust, trustAuto+" or "+trustNever)

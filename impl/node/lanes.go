@@ -109,13 +109,12 @@ func (n *Node) shardOf(group wire.GroupID) *shard {
 
 // tickStorage lets time pass for the storage.
 func (n *Node) tickStorage(ctx context.Context) {
-	ticker := time.NewTicker(time.Duration(n.config.Run.Tick))
-	defer ticker.Stop()
+	ticks := time.Tick(time.Duration(n.config.Run.Tick))
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-ticks:
 			n.storage.Tick()
 		}
 	}

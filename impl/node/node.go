@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -114,10 +115,7 @@ func start(
 	if n.trace, err = openRecorder(config, n.storage.Served(), log); err != nil {
 		return nil, err
 	}
-	count := config.Run.Shards
-	if count == 0 {
-		count = runtime.GOMAXPROCS(0)
-	}
+	count := cmp.Or(config.Run.Shards, runtime.GOMAXPROCS(0))
 	for range count {
 		n.shards = append(n.shards, newShard(time.Duration(config.Run.Tick)))
 	}
@@ -231,10 +229,7 @@ func (n *Node) listen() (listeners, error) {
 		{"listen.client", n.config.Listen.Client, own.Client, &l.client},
 		{"listen.admin", n.config.Listen.Admin, "", &l.admin},
 	} {
-		address := socket.address
-		if address == "" {
-			address = socket.otherwise
-		}
+		address := cmp.Or(socket.address, socket.otherwise)
 		if address == "" {
 			continue
 		}

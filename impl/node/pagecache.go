@@ -1,7 +1,6 @@
 package node
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,6 +12,7 @@ import (
 	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -55,11 +55,7 @@ func (n *Node) pageCache() (kernel, mount wire.Uint128, err error) {
 		n.log.Info("after a crash, replicated topics will not trust this node's log", "reason", cause)
 		return kernel, mount, nil
 	}
-	return uint128(boot), uint128(id), nil
-}
-
-func uint128(b [16]byte) wire.Uint128 {
-	return wire.Uint128{Lo: binary.LittleEndian.Uint64(b[:]), Hi: binary.LittleEndian.Uint64(b[8:])}
+	return u128.Get[wire.Uint128](boot[:]), u128.Get[wire.Uint128](id[:]), nil
 }
 
 // syncLog syncs every file of the log. The kernel reports to it a failed write-back that no process

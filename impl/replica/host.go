@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -78,19 +79,10 @@ func DefaultLimits() vsr.Limits {
 // withDefaults fills in what is zero, and lets no batch grow beyond what fits into the log.
 func withDefaults(l vsr.Limits, bodyMax int) vsr.Limits {
 	standard := DefaultLimits()
-	if l.Pipeline == 0 {
-		l.Pipeline = standard.Pipeline
-	}
-	if l.Queue == 0 {
-		l.Queue = standard.Queue
-	}
-	if l.BatchRequests == 0 {
-		l.BatchRequests = standard.BatchRequests
-	}
-	if l.BatchBytes == 0 {
-		l.BatchBytes = vsr.BatchBytesMax
-	}
-	l.BatchBytes = min(l.BatchBytes, bodyMax)
+	l.Pipeline = cmp.Or(l.Pipeline, standard.Pipeline)
+	l.Queue = cmp.Or(l.Queue, standard.Queue)
+	l.BatchRequests = cmp.Or(l.BatchRequests, standard.BatchRequests)
+	l.BatchBytes = min(cmp.Or(l.BatchBytes, vsr.BatchBytesMax), bodyMax)
 	return l
 }
 
@@ -166,21 +158,11 @@ type Counters struct {
 func NewHost(
 	config Config, storage *Storage, machine statemachine.Machine, clock Clock, network Network,
 ) (*Host, error) {
-	if config.Timers == (vsr.Timers{}) {
-		config.Timers = vsr.DefaultTimers()
-	}
-	if config.Sessions == (clienttable.Config{}) {
-		config.Sessions = DefaultSessions()
-	}
-	if config.Policy == 0 {
-		config.Policy = vsr.PolicyPersisted
-	}
-	if config.CheckpointOps == 0 {
-		config.CheckpointOps = DefaultCheckpointOps
-	}
-	if config.ChunkBytes == 0 {
-		config.ChunkBytes = vsr.ChunkBytes
-	}
+	config.Timers = cmp.Or(config.Timers, vsr.DefaultTimers())
+	config.Sessions = cmp.Or(config.Sessions, DefaultSessions())
+	config.Policy = cmp.Or(config.Policy, vsr.PolicyPersisted)
+	config.CheckpointOps = cmp.Or(config.CheckpointOps, DefaultCheckpointOps)
+	config.ChunkBytes = cmp.Or(config.ChunkBytes, vsr.ChunkBytes)
 	if config.Log == nil {
 		config.Log = slog.New(slog.DiscardHandler)
 	}

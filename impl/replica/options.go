@@ -56,22 +56,14 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	usual := wal.DefaultConfig(datadir.Log)
 	o.Log.Directory = usual.Directory
-	if o.Log.FileBytes == 0 {
-		o.Log.FileBytes = usual.FileBytes
-	}
-	if o.Log.FilesMax == 0 {
-		o.Log.FilesMax = usual.FilesMax
-	}
-	if o.Log.RecordsMax == 0 {
-		o.Log.RecordsMax = usual.RecordsMax
-	}
+	o.Log.FileBytes = cmp.Or(o.Log.FileBytes, usual.FileBytes)
+	o.Log.FilesMax = cmp.Or(o.Log.FilesMax, usual.FilesMax)
+	o.Log.RecordsMax = cmp.Or(o.Log.RecordsMax, usual.RecordsMax)
 	o.Log.Incarnation, o.Log.Kernel = wire.Uint128(o.Incarnation), o.Kernel
 	if !o.Kernel.IsZero() && !o.Mount.IsZero() {
 		o.Log.Kernel = wire.Uint128(wire.ChecksumOf(fmt.Append(nil, o.Kernel, o.Mount)))
 	}
-	if o.Bounds == (wal.Bounds{}) {
-		o.Bounds = DefaultBounds()
-	}
+	o.Bounds = cmp.Or(o.Bounds, DefaultBounds())
 	o.TailBytes = cmp.Or(o.TailBytes, 32<<20)
 	return o, nil
 }

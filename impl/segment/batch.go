@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -60,14 +61,14 @@ func (b Batch) encode(
 	copy(p[atMagic:], magicBatch)
 	binary.LittleEndian.PutUint32(p[atSize:], uint32(b.bytes()))
 	binary.LittleEndian.PutUint64(p[atGroup:], uint64(group))
-	putChecksum(p[atChain:], chain)
+	u128.Put(p[atChain:], chain)
 	binary.LittleEndian.PutUint64(p[atOp:], uint64(b.Op))
 	binary.LittleEndian.PutUint64(p[atOffset:], b.Offset)
 	binary.LittleEndian.PutUint64(p[atTimestamp:], b.Timestamp)
 	binary.LittleEndian.PutUint32(p[atMessages:], b.Messages)
 	p = append(append(p, b.Body...), b.Rest...)
 	sum := wire.ChecksumOf(p[atMagic:])
-	putChecksum(p, sum)
+	u128.Put(p, sum)
 	return p, sum
 }
 
@@ -93,7 +94,7 @@ func decode(p []byte) (b Batch, l link, reason Reason) {
 	if len(p) < BatchHeaderBytes {
 		return Batch{}, link{}, Short
 	}
-	sum := getChecksum(p)
+	sum := u128.Get[wire.Checksum](p)
 	if sizeOf(p) != int64(len(p)) || wire.ChecksumOf(p[atMagic:]) != sum {
 		return Batch{}, link{}, Damaged
 	}
@@ -106,22 +107,13 @@ func decode(p []byte) (b Batch, l link, reason Reason) {
 	}
 	l = link{
 		group:  wire.GroupID(binary.LittleEndian.Uint64(p[atGroup:])),
-		before: getChecksum(p[atChain:]), after: sum,
+		before: u128.Get[wire.Checksum](p[atChain:]), after: sum,
 	}
 	if b.Op == 0 || b.Messages == 0 || b.next() < b.Offset ||
 		binary.LittleEndian.Uint32(p[atReserved:]) != 0 {
 		return Batch{}, link{}, Invalid
 	}
 	return b, l, 0
-}
-
-func putChecksum(p []byte, c wire.Checksum) {
-	binary.LittleEndian.PutUint64(p, c.Lo)
-	binary.LittleEndian.PutUint64(p[8:], c.Hi)
-}
-
-func getChecksum(p []byte) wire.Checksum {
-	return wire.Checksum{Lo: binary.LittleEndian.Uint64(p), Hi: binary.LittleEndian.Uint64(p[8:])}
 }
 
 // check returns what is wrong with a batch that is to follow a mark.

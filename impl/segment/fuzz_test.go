@@ -6,13 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // Whatever the bytes: no panic, and what is accepted is written the same way again.
 func FuzzDecode(f *testing.F) {
 	b, sum := Batch{Op: 3, Offset: 4, Timestamp: 5, Messages: 2, Body: []byte("x")}.encode(nil,
-		5, getChecksum(make([]byte, 16)))
+		5, u128.Get[wire.Checksum](make([]byte, 16)))
 	f.Add(b, false)
 	f.Add(b[:len(b)-1], true)
 	var e extent
@@ -27,7 +28,7 @@ func FuzzDecode(f *testing.F) {
 			if string(p[atMagic:atSize]) == magicBatch {
 				binary.LittleEndian.PutUint32(p[atSize:], uint32(len(p)))
 			}
-			putChecksum(p, wire.ChecksumOf(p[atMagic:]))
+			u128.Put(p, wire.ChecksumOf(p[atMagic:]))
 		}
 		if b, l, reason := decode(p); reason == 0 {
 			again, _ := b.encode(nil, l.group, l.before)

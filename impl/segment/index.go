@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -98,14 +99,14 @@ func (e *extent) encode(group wire.GroupID) []byte {
 	binary.LittleEndian.PutUint64(p[atIndexOp:], uint64(e.op))
 	binary.LittleEndian.PutUint64(p[atIndexTimestamp:], e.timestamp)
 	binary.LittleEndian.PutUint64(p[atIndexLast:], uint64(e.last))
-	putChecksum(p[atIndexBefore:], e.before)
-	putChecksum(p[atIndexAfter:], e.after)
+	u128.Put(p[atIndexBefore:], e.before)
+	u128.Put(p[atIndexAfter:], e.after)
 	for _, at := range e.places {
 		p = binary.LittleEndian.AppendUint64(p, at.offset)
 		p = binary.LittleEndian.AppendUint64(p, at.timestamp)
 		p = binary.LittleEndian.AppendUint64(p, uint64(at.position))
 	}
-	putChecksum(p, wire.ChecksumOf(p[atMagic:]))
+	u128.Put(p, wire.ChecksumOf(p[atMagic:]))
 	return p
 }
 
@@ -113,7 +114,7 @@ func (e *extent) encode(group wire.GroupID) []byte {
 // a segment, see extent.describes.
 func decodeIndex(p []byte) (e extent, group wire.GroupID, reason Reason) {
 	if len(p) < indexHeaderBytes || string(p[atMagic:atIndexPlaces]) != magicIndex ||
-		wire.ChecksumOf(p[atMagic:]) != getChecksum(p) {
+		wire.ChecksumOf(p[atMagic:]) != u128.Get[wire.Checksum](p) {
 		return extent{}, 0, IndexDamaged
 	}
 	places := int64(binary.LittleEndian.Uint32(p[atIndexPlaces:]))
@@ -127,7 +128,8 @@ func decodeIndex(p []byte) (e extent, group wire.GroupID, reason Reason) {
 		op:        wire.Op(binary.LittleEndian.Uint64(p[atIndexOp:])),
 		timestamp: binary.LittleEndian.Uint64(p[atIndexTimestamp:]),
 		last:      int64(binary.LittleEndian.Uint64(p[atIndexLast:])),
-		before:    getChecksum(p[atIndexBefore:]), after: getChecksum(p[atIndexAfter:]),
+		before:    u128.Get[wire.Checksum](p[atIndexBefore:]),
+		after:     u128.Get[wire.Checksum](p[atIndexAfter:]),
 	}
 	for at := indexHeaderBytes; at < len(p); at += placeBytes {
 		e.places = append(e.places, place{

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -64,7 +65,7 @@ func (m *Mark) UnmarshalBinary(b []byte) error {
 	word := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 	read := Mark{
 		Start: word(0), Last: word(1), Bytes: int64(word(2)), Next: word(3),
-		Op: wire.Op(word(4)), Timestamp: word(5), Chain: getChecksum(b[48:]),
+		Op: wire.Op(word(4)), Timestamp: word(5), Chain: u128.Get[wire.Checksum](b[48:]),
 	}
 	if err := read.check(); err != nil {
 		return fmt.Errorf("decode mark: %w", err)

@@ -13,7 +13,7 @@ import (
 
 // batchesOf returns consecutive batches with random bodies of these sizes, each in two parts.
 func batchesOf(sizes ...int) (all []Batch) {
-	random := rand.NewChaCha8([32]byte{})
+	random := rand.NewChaCha8([32]byte{}) //nolint:forbidigo // Its seed is fixed.
 	for i, size := range sizes {
 		body := make([]byte, size)
 		_, _ = random.Read(body)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -26,7 +27,7 @@ func FuzzDecode(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, b []byte, seal bool) {
 		if seal && len(b) >= headerBytes { // noise alone never passes the checksum
-			appendUint128(b[:offsetChecksum], wire.Uint128(checksum(b)))
+			u128.Append(b[:offsetChecksum], wire.Uint128(checksum(b)))
 		}
 		before := bytes.Clone(b)
 		r, _, why := decode(b)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -72,13 +73,13 @@ func (r head) encode() []byte {
 	binary.LittleEndian.PutUint16(b[offsetVersion:], versionOf(r.base))
 	binary.LittleEndian.PutUint64(b[offsetBase:], r.base)
 	binary.LittleEndian.PutUint64(b[offsetSequence:], r.Sequence)
-	appendUint128(b[:offsetCluster], wire.Uint128(r.Cluster))
+	u128.Append(b[:offsetCluster], r.Cluster)
 	binary.LittleEndian.PutUint32(b[offsetGroups:], uint32(len(r.Groups)))
 	for _, g := range r.Groups {
 		b = binary.LittleEndian.AppendUint64(b, uint64(g.Group))
 		b = append(g.append(b), make([]byte, groupBytes-offsetState-StateBytes)...)
 	}
-	appendUint128(b[:offsetChecksum], wire.Uint128(checksum(b)))
+	u128.Append(b[:offsetChecksum], wire.Uint128(checksum(b)))
 	return b
 }
 
@@ -114,7 +115,7 @@ func decode(b []byte) (r Record, version uint16, why Why) {
 	}
 	r = Record{
 		Sequence: binary.LittleEndian.Uint64(b[offsetSequence:]),
-		Cluster:  wire.ClusterID(getUint128(b[offsetCluster:])),
+		Cluster:  u128.Get[wire.ClusterID](b[offsetCluster:]),
 	}
 	r.Groups = slices.Grow(r.Groups, (len(b)-headerBytes)/groupBytes)
 	for at := headerBytes; at < len(b); at += groupBytes {
@@ -160,7 +161,7 @@ func checkBytes(b []byte, version uint16) Why {
 	}
 	groups := binary.LittleEndian.Uint32(b[offsetGroups:])
 	switch {
-	case wire.Checksum(getUint128(b[offsetChecksum:])) != checksum(b):
+	case u128.Get[wire.Checksum](b[offsetChecksum:]) != checksum(b):
 		return WhyDamaged
 	case groups > GroupsMax || len(b) != headerBytes+int(groups)*groupBytes:
 		return WhyInvalid

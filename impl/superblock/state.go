@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -55,13 +56,13 @@ func (s VsrState) check() error {
 func (s VsrState) AppendBinary(b []byte) ([]byte, error) { return s.append(b), nil }
 
 func (s VsrState) append(b []byte) []byte {
-	b = appendUint128(b, wire.Uint128(s.Cluster))
+	b = u128.Append(b, s.Cluster)
 	b = append(b, byte(s.Replica), s.ReplicaCount)
 	b = binary.LittleEndian.AppendUint32(b, uint32(s.View))
 	b = binary.LittleEndian.AppendUint32(b, uint32(s.LogView))
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.CommitMax))
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.Checkpoint.Op))
-	return appendUint128(b, wire.Uint128(s.Checkpoint.Checksum))
+	return u128.Append(b, s.Checkpoint.Checksum)
 }
 
 // UnmarshalBinary reads the state from exactly 58 bytes.
@@ -73,7 +74,7 @@ func (s *VsrState) UnmarshalBinary(b []byte) error {
 		return fmt.Errorf("decode state: %d bytes, expected %d", len(b), StateBytes)
 	}
 	read := VsrState{
-		Cluster:      wire.ClusterID(getUint128(b)),
+		Cluster:      u128.Get[wire.ClusterID](b),
 		Replica:      wire.ReplicaID(b[offsetReplica]),
 		ReplicaCount: b[offsetReplicaCount],
 		View:         wire.View(binary.LittleEndian.Uint32(b[offsetView:])),
@@ -81,7 +82,7 @@ func (s *VsrState) UnmarshalBinary(b []byte) error {
 		CommitMax:    wire.Op(binary.LittleEndian.Uint64(b[offsetCommitMax:])),
 		Checkpoint: wire.PrepareID{
 			Op:       wire.Op(binary.LittleEndian.Uint64(b[offsetCheckpointOp:])),
-			Checksum: wire.Checksum(getUint128(b[offsetCheckpointChecksum:])),
+			Checksum: u128.Get[wire.Checksum](b[offsetCheckpointChecksum:]),
 		},
 	}
 	if err := read.check(); err != nil {
@@ -89,15 +90,4 @@ func (s *VsrState) UnmarshalBinary(b []byte) error {
 	}
 	*s = read
 	return nil
-}
-
-func appendUint128(b []byte, u wire.Uint128) []byte {
-	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, u.Lo), u.Hi)
-}
-
-func getUint128(b []byte) wire.Uint128 {
-	_ = b[15]
-	return wire.Uint128{
-		Lo: binary.LittleEndian.Uint64(b), Hi: binary.LittleEndian.Uint64(b[8:]),
-	}
 }

@@ -75,8 +75,7 @@ func (r *frameReader) next() (frame []byte, left int, err error) {
 	size, err := wire.FrameSize(r.header[:])
 	if err != nil || size > r.maxBytes {
 		if err != nil {
-			size = int(uint32(r.header[48]) | uint32(r.header[49])<<8 |
-				uint32(r.header[50])<<16 | uint32(r.header[51])<<24)
+			size = int(binary.LittleEndian.Uint32(r.header[offsetSize:]))
 		} else {
 			left = size - wire.HeaderBytes
 		}

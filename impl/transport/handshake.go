@@ -4,12 +4,12 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/binary"
 	"io"
 	"net"
 	"sync/atomic"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
 )
@@ -114,8 +114,7 @@ type hello struct {
 func (h hello) encode() []byte {
 	b := make([]byte, 0, helloBytes)
 	b = append(b, helloMagic...)
-	b = binary.LittleEndian.AppendUint64(b, h.cluster.Lo)
-	b = binary.LittleEndian.AppendUint64(b, h.cluster.Hi)
+	b = u128.Append(b, h.cluster)
 	b = append(b, byte(h.replica), byte(h.to), byte(h.count), h.levelMin, h.levelMax, 0, 0, 0)
 	b = b[:helloBytes]
 	_, _ = rand.Read(b[helloBytes-nonceBytes:]) // It never fails; the program ends if it does.
@@ -127,9 +126,7 @@ func decodeHello(b []byte) (hello, Verdict) {
 		return hello{}, VerdictMagic
 	}
 	return hello{
-		cluster: wire.ClusterID{
-			Lo: binary.LittleEndian.Uint64(b[8:]), Hi: binary.LittleEndian.Uint64(b[16:]),
-		},
+		cluster: u128.Get[wire.ClusterID](b[8:]),
 		replica: wire.ReplicaID(b[24]), to: wire.ReplicaID(b[25]), count: int(b[26]),
 		levelMin: b[27], levelMax: b[28],
 	}, VerdictWelcome

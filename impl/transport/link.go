@@ -80,7 +80,7 @@ func (l *link) queue(head, body []byte) bool {
 	l.queued = append(l.queued, head, body)
 	l.held.add(1, size)
 	if l.fresh.add(1, size); l.fresh.bytes > directBytes {
-		l.rouse() // A long wait for the flush must not fill the queue.
+		wake.Up(l.wake) // A long wait for the flush must not fill the queue.
 	}
 	return true
 }
@@ -101,10 +101,8 @@ func (l *link) flush() {
 			return
 		}
 	}
-	l.rouse()
+	wake.Up(l.wake)
 }
-
-func (l *link) rouse() { wake.Up(l.wake) }
 
 // writeDirect reports whether one write that does not wait has sent everything.
 func (l *link) writeDirect() bool {
@@ -174,10 +172,8 @@ func (l *link) run() {
 
 // wait returns after a time, or false once the context is done.
 func wait(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 		return true
 	case <-ctx.Done():
 		return false

@@ -3,6 +3,7 @@ package wal
 import (
 	"encoding/binary"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -105,7 +106,7 @@ func encode(h header, records []Record, memory []byte) (header, []byte) {
 	}
 	putHeader(b, h)
 	h.checksum = wire.ChecksumOf(b[:offsetChecksum])
-	putUint128(b[offsetChecksum:], wire.Uint128(h.checksum))
+	u128.Put(b[offsetChecksum:], h.checksum)
 	copy(b[len(b)-end:], b[headerBytes:end])
 	copy(b[len(b)-headerBytes:], b[:headerBytes])
 	return h, b
@@ -123,9 +124,9 @@ func putHeader(b []byte, h header) {
 	binary.LittleEndian.PutUint64(b[16:], uint64(h.syncedThrough))
 	binary.LittleEndian.PutUint32(b[24:], h.size)
 	binary.LittleEndian.PutUint32(b[28:], h.flags)
-	putUint128(b[32:], wire.Uint128(h.chain))
-	putUint128(b[48:], h.incarnation)
-	putUint128(b[64:], h.kernel)
+	u128.Put(b[32:], h.chain)
+	u128.Put(b[48:], h.incarnation)
+	u128.Put(b[64:], h.kernel)
 	binary.LittleEndian.PutUint64(b[80:], uint64(h.file))
 	binary.LittleEndian.PutUint64(b[88:], uint64(h.offset))
 	binary.LittleEndian.PutUint64(b[96:], h.checksumIndex)
@@ -139,14 +140,14 @@ func getHeader(b []byte) header {
 		syncedThrough: Sequence(binary.LittleEndian.Uint64(b[16:])),
 		size:          binary.LittleEndian.Uint32(b[24:]),
 		flags:         binary.LittleEndian.Uint32(b[28:]),
-		chain:         wire.Checksum(getUint128(b[32:])),
-		incarnation:   getUint128(b[48:]),
-		kernel:        getUint128(b[64:]),
+		chain:         u128.Get[wire.Checksum](b[32:]),
+		incarnation:   u128.Get[wire.Uint128](b[48:]),
+		kernel:        u128.Get[wire.Uint128](b[64:]),
 		file:          Sequence(binary.LittleEndian.Uint64(b[80:])),
 		offset:        int64(binary.LittleEndian.Uint64(b[88:])),
 		checksumIndex: binary.LittleEndian.Uint64(b[96:]),
 		checksumWhole: binary.LittleEndian.Uint64(b[104:]),
-		checksum:      wire.Checksum(getUint128(b[offsetChecksum:])),
+		checksum:      u128.Get[wire.Checksum](b[offsetChecksum:]),
 		version2:      string(b[:len(magic)]) == magic2,
 	}
 }
@@ -154,8 +155,8 @@ func getHeader(b []byte) header {
 func putIndexed(b []byte, x indexed) {
 	binary.LittleEndian.PutUint64(b, uint64(x.Group))
 	binary.LittleEndian.PutUint64(b[8:], uint64(x.Op))
-	putUint128(b[16:], wire.Uint128(x.Checksum))
-	putUint128(b[32:], wire.Uint128(x.checksumBody))
+	u128.Put(b[16:], x.Checksum)
+	u128.Put(b[32:], x.checksumBody)
 	binary.LittleEndian.PutUint32(b[48:], uint32(x.LogView))
 	binary.LittleEndian.PutUint32(b[52:], x.size)
 	b[56] = byte(x.Kind)
@@ -173,12 +174,12 @@ func getIndexed(b []byte) indexed {
 			Kind:     Kind(b[56]),
 			Group:    wire.GroupID(binary.LittleEndian.Uint64(b)),
 			Op:       wire.Op(binary.LittleEndian.Uint64(b[8:])),
-			Checksum: wire.Checksum(getUint128(b[16:])),
+			Checksum: u128.Get[wire.Checksum](b[16:]),
 			LogView:  wire.View(binary.LittleEndian.Uint32(b[48:])),
 			Fill:     b[57]&flagFill != 0,
 			InDoubt:  b[57]&flagInDoubt != 0,
 		},
-		checksumBody: wire.Checksum(getUint128(b[32:])),
+		checksumBody: u128.Get[wire.Checksum](b[32:]),
 		size:         binary.LittleEndian.Uint32(b[52:]),
 	}
 }
@@ -250,17 +251,6 @@ func parseIndex(h header, index []byte) (all []indexed, bodies int, ok bool) {
 		bodies += int(all[i].size)
 	}
 	return all, bodies, h.sequence > 0 && batchSize(len(all), bodies) == int(h.size)
-}
-
-func putUint128(b []byte, u wire.Uint128) {
-	binary.LittleEndian.PutUint64(b, u.Lo)
-	binary.LittleEndian.PutUint64(b[8:], u.Hi)
-}
-
-func getUint128(b []byte) wire.Uint128 {
-	return wire.Uint128{
-		Lo: binary.LittleEndian.Uint64(b), Hi: binary.LittleEndian.Uint64(b[8:]),
-	}
 }
 
 // corruptEnd reports whether a sector without a valid index is the corrupt end of a batch of the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -19,7 +20,7 @@ func sealBatch(b []byte) {
 	h := getHeader(b)
 	if end := indexSize(int(h.records) & 0xff); len(b) >= 2*end {
 		binary.LittleEndian.PutUint64(b[96:], halfOf(b[headerBytes:end]))
-		putUint128(b[112:], wire.Uint128(wire.ChecksumOf(b[:112])))
+		u128.Put(b[112:], wire.Uint128(wire.ChecksumOf(b[:112])))
 		copy(b[len(b)-end:], b[headerBytes:end])
 		copy(b[len(b)-headerBytes:], b[:headerBytes])
 	}

@@ -8,6 +8,7 @@ import (
 
 	"go.uber.org/multierr"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -38,7 +39,7 @@ func otherVersion(b []byte) (version byte, found bool) {
 	if len(b) < headerBytes || string(b[:named]) != magic[:named] || hasMagic(b) {
 		return 0, false
 	}
-	sum := wire.Checksum(getUint128(b[offsetChecksum:]))
+	sum := u128.Get[wire.Checksum](b[offsetChecksum:])
 	if sum == wire.ChecksumOf(b[:offsetChecksum]) {
 		return b[named], true
 	}
@@ -48,7 +49,7 @@ func otherVersion(b []byte) (version byte, found bool) {
 	}
 	var both [headerBytes]byte
 	copy(both[:], b[:offsetChecksum])
-	putUint128(both[offsetChecksum:], wire.Uint128(wire.ChecksumOf(b[headerBytes:end])))
+	u128.Put(both[offsetChecksum:], wire.Uint128(wire.ChecksumOf(b[headerBytes:end])))
 	return b[named], sum == wire.ChecksumOf(both[:])
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -18,7 +19,7 @@ func FuzzOtherVersion(f *testing.F) {
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		b := append([]byte(nil), p...)
 		if seal && len(b) >= headerBytes { // noise alone never passes the checksum
-			putUint128(b[offsetChecksum:], wire.Uint128(wire.ChecksumOf(b[:offsetChecksum])))
+			u128.Put(b[offsetChecksum:], wire.Uint128(wire.ChecksumOf(b[:offsetChecksum])))
 		}
 		if version, found := otherVersion(b); found {
 			require.NotEqual(t, magic, string(b[:len(magic)]))

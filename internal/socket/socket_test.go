@@ -57,7 +57,8 @@ func TestConcurrentWritesArriveWhole(t *testing.T) {
 func TestErrorsAreThoseOfPackageNet(t *testing.T) {
 	t.Parallel()
 	conn, plain := pair(t)
-	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Millisecond)))
+	soon := time.Now().Add(10 * time.Millisecond) //nolint:forbidigo // Sockets have no other clock.
+	require.NoError(t, conn.SetDeadline(soon))
 	n, err := conn.Write(make([]byte, 64<<20))
 	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
 	require.Less(t, n, 64<<20)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
@@ -91,9 +92,7 @@ func (h *host) recover() error {
 		return err
 	}
 	if len(meta.State) == 16 {
-		h.fold = wire.Checksum{
-			Lo: binary.LittleEndian.Uint64(meta.State), Hi: binary.LittleEndian.Uint64(meta.State[8:]),
-		}
+		h.fold = u128.Get[wire.Checksum](meta.State)
 	}
 	part, err := h.checkpoint(partition)
 	if err != nil {

@@ -1,4 +1,3 @@
-// Package wake signals a goroutine that waits on a channel with room for one value.
 package wake
 
 // Up never blocks: if a signal is pending already, the goroutine will look anyway.

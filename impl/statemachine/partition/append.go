@@ -1,11 +1,11 @@
 package partition
 
 import (
-	"encoding/binary"
 	"math"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -106,8 +106,7 @@ func (m *Machine) add(r record) {
 	m.tailBytes += r.size()
 	m.next = r.next
 	m.extents = follow(m.extents, m.config.Segments, r)
-	link := binary.LittleEndian.AppendUint64(make([]byte, 0, 16+chained), m.chain.Lo)
-	link = binary.LittleEndian.AppendUint64(link, m.chain.Hi)
+	link := u128.Append(make([]byte, 0, 16+chained), m.chain)
 	m.chain = wire.ChecksumOf(append(link, r.bytes[:chained]...))
 }
 

@@ -86,7 +86,7 @@ func ask(ctx context.Context, address string) answer {
 	request.Close = true
 	response, err := new(http.Transport).RoundTrip(request) // No proxy, and no redirection.
 	if err != nil {
-		return answer{Address: address, Error: err.Error() + "; is it the node's listen.admin?"}
+		return answer{Address: address, Error: err.Error() + "; is the node up, at this listen.admin?"}
 	}
 	defer func() { _ = response.Body.Close() }() // It was only read.
 	var s node.Status

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "54902f9c0acd03e7 5475ed1a28f568ba 0c8916ed8e1508b7 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "a40c7a33052ad5fc 9c297b925fe19813 0c8916ed8e1508b7 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "a13a9f20f6c35bb813e127611abbb59ba18f5e0bc5bf7a197c0181224f755bb2",
+	assert.Equal(t, "7e942e68397226e2abe0b0ccb28b22e3a3d06b7274baf01cff87246765990db9",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -32,7 +32,7 @@ func TestTheReportNamesWhatWasNotTested(t *testing.T) {
 	require.NotContains(t, report(plain(variations{}, false)), "not tested")
 	require.Contains(t, report(plain(variations{}, true)), "not tested: recovery (none completed)\n")
 	require.Contains(t, report(plain(variations{ownNames: true}, false)),
-		`not tested: some directed schedules (no delivered message had the "kind" Prepare or PrepareOK or`)
+		`not tested: some directed schedules (no delivered message had the "kind" Prepare or`)
 }
 
 // The primary ignores a PrepareOK of an old view, but still counts those that it got in that view.

@@ -10,6 +10,8 @@ import (
 	"io"
 	"net"
 	"os"
+	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -33,9 +35,10 @@ type clientConn struct {
 	forks sync.WaitGroup
 	slots chan struct{}
 
-	mu   sync.Mutex
-	busy int       // Frames that have been read and are not answered yet.
-	idle []Session // Forks that wait for a request.
+	mu, writing sync.Mutex
+	busy        int       // Frames that have been read and are not answered yet.
+	idle        []Session // Forks that wait for a request.
+	ready       [][]byte  // Replies that wait for a write.
 }
 
 // wake ends the wait for the next request. It leaves requests that are being served alone: the
@@ -197,17 +200,35 @@ func linger(conn net.Conn) {
 	}
 }
 
+// reply writes a frame, together with those of other forks that are ready.
 func (c *clientConn) reply(conn net.Conn, frame []byte) error {
 	if frame == nil {
 		return nil
 	}
-	limit := c.server.config.Limits.Write + c.server.config.Limits.Pace.limit(len(frame))
+	c.mu.Lock()
+	c.ready = append(c.ready, frame)
+	c.mu.Unlock()
+	if len(c.slots) > 1 {
+		runtime.Gosched() // The same op has probably answered other forks.
+	}
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	c.mu.Lock()
+	frames := c.ready
+	c.ready = nil
+	c.mu.Unlock()
+	if len(frames) == 0 {
+		return nil // Another fork has written it, or closes the connection.
+	} else if len(frames) > 1 {
+		frames[0] = slices.Concat(frames...)
+	}
+	limit := c.server.config.Limits.Write + c.server.config.Limits.Pace.limit(len(frames[0]))
 	if err := conn.SetWriteDeadline(time.Now().Add(limit)); err != nil {
 		return err
 	}
-	if _, err := conn.Write(frame); err != nil {
+	if _, err := conn.Write(frames[0]); err != nil {
 		return err
 	}
-	c.server.stats.replies.Add(1)
+	c.server.stats.replies.Add(uint64(len(frames)))
 	return nil
 }

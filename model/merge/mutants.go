@@ -1,5 +1,7 @@
 package merge
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // Bug is a deliberate defect: a mutant, which an invariant must catch. The values are
 // the names in MergeVote!BugNames.
 type Bug string
@@ -103,20 +105,7 @@ const (
 )
 
 // Bugs returns all mutants, in the order of MergeVote!BugNames.
-func Bugs() []Bug {
-	return []Bug{
-		VoteForgetsHollow, NackFaulty, NackInDoubt, AdoptedNeverNacks, PresentByOp,
-		PresentTopOnly, LongestIgnoresLogView, KeepSuperseded, CanonicalOfTrustedOnly,
-		DropBelowCommit, DropWithoutNacks, NackQuorumMinusOne, NoLastResort,
-		LastResortWhenPersisted, LastResortIgnoresFaulty, RedoForgetsFetched, MergeNotRedone,
-		MergeKeptOverViews, PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody,
-		DisplacedIsStored, CutRottenTail, LogEndsBelowRot, DetachedIgnored, DetachedOfAnyView,
-		CanonicalBelowCommit, UntrustedNacks, UntrustedCounts, LostIsHollow,
-		AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase, HollowOutlivesRestart,
-		AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes, WipedAnyView,
-		WipedIsTrusted,
-	}
-}
+func Bugs() []Bug { return scaffold.BugsOf[bugSwitches, Bug]() }
 
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.
@@ -125,8 +114,8 @@ type bugSwitches struct {
 	LongestIgnoresLogView, KeepSuperseded, CanonicalOfTrustedOnly, DropBelowCommit,
 	DropWithoutNacks, NackQuorumMinusOne, NoLastResort, LastResortWhenPersisted,
 	LastResortIgnoresFaulty, RedoForgetsFetched, MergeNotRedone, MergeKeptOverViews,
-	PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody, DisplacedIsStored, LogEndsBelowRot,
-	CutRottenTail, DetachedIgnored, DetachedOfAnyView, CanonicalBelowCommit, UntrustedNacks,
+	PrepareOKOfAnyView, StartBeforeRepair, StartWithRottenBody, DisplacedIsStored, CutRottenTail,
+	LogEndsBelowRot, DetachedIgnored, DetachedOfAnyView, CanonicalBelowCommit, UntrustedNacks,
 	UntrustedCounts, LostIsHollow, AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase,
 	HollowOutlivesRestart, AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes,
 	WipedAnyView, WipedIsTrusted bool

@@ -31,12 +31,7 @@ func (c Config) Validate() error {
 type Bug string
 
 // Bugs returns all mutants, in the order of Planes!BugNames.
-func Bugs() []Bug {
-	return []Bug{
-		"request_before_purge", "acknowledge_at_commit", "fence_by_quorum", "stamp_unchecked",
-		"new_primary_unchecked", "fence_unanchored", "deletion_not_durable",
-	}
-}
+func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }
 
 // switches has a field for each mutant.
 type switches struct {

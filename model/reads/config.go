@@ -1,6 +1,9 @@
 package reads
 
-import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+import (
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/model/merge"
+)
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -44,20 +47,10 @@ func (c Config) Validate() error {
 
 // replication is Reads!Replication: how many must hold an op before it is committed,
 // and confirm a view before a read is answered.
-func (c Config) replication() int {
-	if c.N == 2 {
-		return 2
-	}
-	return min(3, (c.N+1)/2)
-}
+func (c Config) replication() int { return merge.QuorumsOf(c.N).Replication }
 
 // viewChange is Reads!ViewChange: how many votes start a view.
-func (c Config) viewChange() int {
-	if c.N == 2 {
-		return 2
-	}
-	return c.N - c.replication() + 1
-}
+func (c Config) viewChange() int { return merge.QuorumsOf(c.N).ViewChange }
 
 // primary is Reads!Primary.
 func (c Config) primary(view uint8) int { return int(view) % c.N }

@@ -1,5 +1,7 @@
 package sessions
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // Bug is a deliberate defect of a replica or a client: a mutant, which an invariant
 // must catch. The values are the names in Sessions!BugNames.
 type Bug string
@@ -97,20 +99,7 @@ const (
 )
 
 // Bugs returns all mutants, in the order of Sessions!BugNames.
-func Bugs() []Bug {
-	return []Bug{
-		DedupOnlyInMemory, TableNotInCheckpoint, SnapshotLosesSlots, SnapshotLosesRing,
-		EvictionOrderByLocalTime, CapacityOfOwnConfig, SessionFromCounterNotOp,
-		OldRegisterAccepted, RegisterNotIdempotent, LogoutReplayed,
-		RequestOfOldSessionExecutes, RequestWithoutSessionExecutes, DuplicateInPipeline,
-		RingTooSmallReexecutes, GapsAllowed, GoneIsSuccess, WindowCountsOpen,
-		ReplyCachedBeforeCommit, PreflightOnStalePrimary, RefusalWhileInFlight, OverIsRefusal,
-		BirthIgnored, ChecksumIgnored, ReplyWithoutChecksum, ReplyMatchedByNumber,
-		ClientSkipsNumber, DeadSessionUnanswered, OwnerInPreflightOnly, SessionToldToAnyone,
-		CapacityNotInCheckpoint, TransferPacksSlots, NumbersStartAgain, MixedTableRefusesGaps,
-		ShapeOfWholeTable,
-	}
-}
+func Bugs() []Bug { return scaffold.BugsOf[bugSwitches, Bug]() }
 
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+	"github.com/viewstamp/viewstamp/model/merge"
 )
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
@@ -69,17 +70,7 @@ func (c Config) Validate() error {
 }
 
 // replicationQuorum is Transfer!ReplicationQuorum.
-func (c Config) replicationQuorum() int {
-	if c.N == 2 {
-		return 2
-	}
-	return min(3, (c.N+1)/2)
-}
+func (c Config) replicationQuorum() int { return merge.QuorumsOf(c.N).Replication }
 
 // viewChangeQuorum is Transfer!ViewChangeQuorum.
-func (c Config) viewChangeQuorum() int {
-	if c.N == 2 {
-		return 2
-	}
-	return c.N - c.replicationQuorum() + 1
-}
+func (c Config) viewChangeQuorum() int { return merge.QuorumsOf(c.N).ViewChange }

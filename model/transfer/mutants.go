@@ -1,5 +1,7 @@
 package transfer
 
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
 // Bug is a deliberate defect of a replica: a mutant, which an invariant must catch. The
 // values are the names in Transfer!BugNames.
 type Bug string
@@ -90,19 +92,7 @@ const (
 )
 
 // Bugs returns all mutants, in the order of Transfer!BugNames.
-func Bugs() []Bug {
-	return []Bug{
-		SuffixlessAdoptionTrustsOldEntries, NoChainCheckBelowSuffix, WalkByOpNotChecksum,
-		StartviewNeverRaisesHead, StartviewLowersHead, LateAnswerToProbe, RepairStopsAtCommit,
-		ServeStopsAtCommit, WindowStandsStill, AcksCarryNoCommit, BarrierNeverLowered,
-		NoBarrier, HoleDisowns, ViewChangeKeepsTransfer, ViewChangeDropsInstall,
-		TransferKeepsDeadSuffix, TransferJumpsViewBeforeLog, VoteWhileTransferringWithOldLog,
-		TransferRewinds, InstallTruncates, AckWhileTransferring, AcksWithheldStayWithheld,
-		InstallNotAtomic, PairingBeforeSnapshot, ServeCheckpointAheadOfCommit, StickyRepairPeer,
-		ChunksOfTwoCheckpoints, ElectNeverTransfers, NoTransfer, Loose, InstallLacksSegments,
-		FetchReplacesSegments, NoSegmentRepair,
-	}
-}
+func Bugs() []Bug { return scaffold.BugsOf[bugSwitches, Bug]() }
 
 // bugSwitches are the mutants that are on, as fields: the steps look at them millions
 // of times a second.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/model/merge"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -272,10 +273,4 @@ func (s *survey) explainsRoles(n int) bool {
 
 // Quorum is the number of replicas, of n, whose acknowledgements commit an op (design of the
 // protocol: replication quorum).
-func Quorum(n int) int {
-	const most = 3
-	if n == 2 {
-		return n
-	}
-	return min(most, (n+1)/2)
-}
+func Quorum(n int) int { return merge.QuorumsOf(n).Replication }

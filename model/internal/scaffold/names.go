@@ -3,6 +3,7 @@ package scaffold
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -29,6 +30,15 @@ func (n Names[E]) All() []E {
 func (n Names[E]) ParseBug(module, name string) (E, error) {
 	err := First(module, Known([]string{name}, n[1:]))
 	return E(slices.Index(n[1:], name) + 1), err
+}
+
+var word = regexp.MustCompile(`OK|[A-Z][a-z]*`)
+
+// BugsOf returns the mutants for which a struct of [Switches] has fields, in their order.
+func BugsOf[S any, B ~string]() []B {
+	return lists.Map(reflect.VisibleFields(reflect.TypeFor[S]()), func(f reflect.StructField) B {
+		return B(strings.ToLower(strings.Join(word.FindAllString(f.Name, -1), "_")))
+	})
 }
 
 // Switches returns a struct of bools in which the field of each given mutant is true. A search

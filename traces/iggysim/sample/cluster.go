@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/merge"
 )
 
 // The groups of a sample.
@@ -42,11 +43,8 @@ type state struct {
 // New returns a cluster of so many replicas with both groups, in view 0.
 func New(replicas int) *Cluster {
 	c := &Cluster{
-		replicas: replicas, quorum: min(3, (replicas+1)/2), crashed: map[int]bool{},
-		groups: map[uint64]*group{},
-	}
-	if replicas == 2 {
-		c.quorum = 2
+		replicas: replicas, quorum: merge.QuorumsOf(replicas).Replication,
+		crashed: map[int]bool{}, groups: map[uint64]*group{},
 	}
 	for _, namespace := range []uint64{Metadata, Partition} {
 		g := &group{namespace: namespace, replica: make([]state, replicas)}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 	"github.com/viewstamp/viewstamp/linearizability/partitionlog"
 )
@@ -198,11 +199,8 @@ func (l *kafkaLog) sweep(operations []*Operation, bounds longBounds) longResult 
 	case partitionlog.Undecided:
 		return longResult{verdict: Undecided}
 	case partitionlog.Violation:
-		var witness []*Operation
-		for _, d := range report.Witness {
-			witness = append(witness, operations[d.ID])
-		}
-		return refuted(witness, "%s", report.Reason)
+		original := func(d partitionlog.Operation) *Operation { return operations[d.ID] }
+		return refuted(lists.Map(report.Witness, original), "%s", report.Reason)
 	case partitionlog.Linearizable:
 	}
 	return longResult{verdict: Linearizable, order: func() []*Operation {

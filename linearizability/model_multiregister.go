@@ -3,9 +3,9 @@ package linearizability
 import (
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 )
 
@@ -103,11 +103,8 @@ func newMultiRegister(initial Value, nilUnknown bool) *machine {
 		equal: func(a, b any) bool { return maps.Equal(a.(registers), b.(registers)) },
 		bytes: func(state any) uint64 { return 300 + 48*uint64(len(state.(registers))) },
 		describe: func(state any) string {
-			var parts []string
-			for _, name := range slices.Sorted(maps.Keys(state.(registers))) {
-				parts = append(parts, name+" "+state.(registers)[name])
-			}
-			return "{" + strings.Join(parts, ", ") + "}"
+			pair := func(name string) string { return name + " " + state.(registers)[name] }
+			return "{" + lists.Join(slices.Sorted(maps.Keys(state.(registers))), ", ", pair) + "}"
 		},
 	}
 }

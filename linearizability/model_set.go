@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // setSpecification: a set that grows. What an object holds is its members as a text, in
@@ -36,10 +38,7 @@ func stepSet(state Value, o *Operation) (bool, Value) {
 
 // heldMembers is what an object of these members holds.
 func heldMembers(values []string) Value {
-	quoted := make([]string, len(values))
-	for i, value := range values {
-		quoted[i] = strconv.Quote(value) + "\n"
-	}
+	quoted := lists.Map(values, func(value string) string { return strconv.Quote(value) + "\n" })
 	slices.Sort(quoted)
 	return Text(strings.Join(quoted, ""))
 }

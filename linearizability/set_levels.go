@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // element is one element of a set with its adds, by call.
@@ -105,10 +107,8 @@ func (h *setHistory) checkRead(read *Operation) longResult {
 // valuesOf lists the values that some writes carry: "2 elements (4, 7)".
 func valuesOf(noun string, writes []*Operation) string {
 	const listedMax = 20
-	var names []string
-	for _, o := range writes[:min(len(writes), listedMax)] {
-		names = append(names, brief(o.Input.Value))
-	}
+	written := func(o *Operation) string { return brief(o.Input.Value) }
+	names := lists.Map(writes[:min(len(writes), listedMax)], written)
 	if len(writes) == 1 {
 		return noun + " " + names[0]
 	}

@@ -25,10 +25,7 @@ func (v Verdict) String() string {
 
 // enumName returns the name of a constant of a type whose constants count from 1.
 func enumName[T ~uint8](kind string, value T, names ...string) string {
-	if value < 1 || int(value) > len(names) {
-		return fmt.Sprintf("%s(%d)", kind, uint8(value))
-	}
-	return names[value-1]
+	return lists.Name(append([]string{""}, names...), value, kind)
 }
 
 // StopReason says which limit ended a search that did not decide.

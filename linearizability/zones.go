@@ -156,8 +156,5 @@ func compareZones(all []zone) ([]*Operation, bool) {
 
 // membersOf returns the operations that bound two zones, with the writes, by call.
 func membersOf(a, b *zone) []*Operation {
-	members := filter(of(a.write, a.early, a.late, b.write, b.early, b.late),
-		func(o *Operation) bool { return o != nil })
-	slices.SortStableFunc(members, byCall)
-	return slices.Compact(members)
+	return refuted(of(a.write, a.early, a.late, b.write, b.early, b.late), "").witness
 }

@@ -3,6 +3,8 @@ package vsrtest
 import (
 	"math/rand/v2"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // chooser plays random steps. Each seed draws its own mix of faults (swarm testing), because a
@@ -71,12 +73,9 @@ func (x *chooser) run(steps int) {
 
 // network delivers or loses one message. It returns false if no message can move.
 func (x *chooser) network() bool {
-	var open []*packet
-	for _, p := range x.inFlight {
-		if !x.cut[p.from][p.To] && (x.slow == "" || p.Kind != x.slow) {
-			open = append(open, p)
-		}
-	}
+	open := lists.Filter(x.inFlight, func(p *packet) bool {
+		return !x.cut[p.from][p.To] && (x.slow == "" || p.Kind != x.slow)
+	})
 	if len(open) == 0 {
 		return false
 	}

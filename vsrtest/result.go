@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/states"
 )
 
@@ -63,10 +64,7 @@ type Event struct {
 
 // output describes what the replica sent.
 func (e Event) output() string {
-	var words []string
-	for _, kind := range e.Sent {
-		words = append(words, states.Word(kind))
-	}
+	words := lists.Map(e.Sent, states.Word)
 	for _, entry := range e.Replies {
 		if entry = "reply " + states.Word(entry); e.Step.LoseReplies {
 			entry += " (lost)"

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The statuses of a replica.
@@ -143,11 +145,7 @@ func (l log) shared(other log) int {
 }
 
 func (l log) String() string {
-	entries := make([]string, len(l))
-	for i, o := range l {
-		entries[i] = o.entry
-	}
-	return list(entries)
+	return list(lists.Map(l, func(o *op) string { return o.entry }))
 }
 
 // intern returns the log of the entries and records that the replica holds it.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -39,10 +40,7 @@ func invalid(got any, expected string, args ...any) *InvalidError {
 func (h *History) Validate() error {
 	model := schema.Find(string(h.Model))
 	if model == nil {
-		var names []string
-		for _, m := range schema.Models {
-			names = append(names, m.Name)
-		}
+		names := lists.Map(schema.Models, func(m schema.Model) string { return m.Name })
 		return &InvalidError{
 			Index: -1, Expected: "model " + oneOf(names), Got: strconv.Quote(string(h.Model)),
 		}
@@ -83,10 +81,7 @@ func (o *Operation) validate(model *schema.Model) *InvalidError {
 	case o.Client < 0:
 		return invalid(o.Client, "a client from 0")
 	case shape == nil:
-		var kinds []string
-		for _, s := range model.Shapes {
-			kinds = append(kinds, s.Kind)
-		}
+		kinds := lists.Map(model.Shapes, func(s schema.Shape) string { return s.Kind })
 		return invalid(strconv.Quote(string(o.Kind)), "kind %s", oneOf(kinds))
 	case o.Open && o.Return != 0:
 		return invalid(o.Return, "no return time on a pending operation")

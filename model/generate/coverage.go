@@ -166,12 +166,8 @@ func (v *Coverage) Missing(c vsr.Config) []string {
 			missing = append(missing, kind.String())
 		}
 	}
-	for _, name := range GoalNames(c) {
-		if v.Goals[name] == 0 {
-			missing = append(missing, name)
-		}
-	}
-	return missing
+	unreached := func(name string) bool { return v.Goals[name] == 0 }
+	return append(missing, lists.Filter(GoalNames(c), unreached)...)
 }
 
 // RuleNames lists the rules that some action is about, in the order of their numbers.

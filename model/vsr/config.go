@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -27,24 +29,17 @@ const (
 	WalkAndPipeline
 )
 
-// String is the value as spec and traces write it: "walk" or "walk_and_pipeline".
-func (d Drivers) String() string {
-	switch d {
-	case Walk:
-		return traces.CommitDriversWalk
-	case WalkAndPipeline:
-		return traces.CommitDriversWalkAndPipeline
-	}
-	return fmt.Sprintf("Drivers(%d)", uint8(d))
+var driversNames = []string{
+	Walk: traces.CommitDriversWalk, WalkAndPipeline: traces.CommitDriversWalkAndPipeline,
 }
+
+// String is the value as spec and traces write it: "walk" or "walk_and_pipeline".
+func (d Drivers) String() string { return lists.Name(driversNames, d, "Drivers") }
 
 // ParseDrivers reads what [Drivers.String] writes.
 func ParseDrivers(text string) (Drivers, error) {
-	switch text {
-	case traces.CommitDriversWalk:
-		return Walk, nil
-	case traces.CommitDriversWalkAndPipeline:
-		return WalkAndPipeline, nil
+	if d := slices.Index(driversNames, text); d > 0 {
+		return Drivers(d), nil
 	}
 	return 0, fmt.Errorf("commit drivers %q: expected %q or %q", text, Walk, WalkAndPipeline)
 }

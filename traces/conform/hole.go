@@ -3,6 +3,7 @@ package conform
 import (
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -44,11 +45,8 @@ func overHole(want *traces.ReplicaState, got traces.ReplicaState, hole vsr.Op) {
 	for op := got.CommitMin + 1; op <= uint64(run); op++ {
 		hollow = append(hollow, op)
 	}
-	for _, op := range want.Hollow {
-		if op > uint64(run) {
-			hollow = append(hollow, op)
-		}
-	}
+	beyond := func(op uint64) bool { return op > uint64(run) }
+	hollow = append(hollow, lists.Filter(want.Hollow, beyond)...)
 	want.Hollow, want.Contiguous = slices.Clip(hollow), got.CommitMin
 	if got.Stop == traces.StopMissingHeader && want.Stop != traces.StopNotNormal &&
 		want.Stop != traces.StopCaughtUp {

@@ -37,12 +37,7 @@ var layerNames = [...]string{
 }
 
 // String returns the name as in patches.
-func (l Layer) String() string {
-	if l >= 1 && int(l) < len(layerNames) {
-		return layerNames[l]
-	}
-	return fmt.Sprintf("layer(%d)", uint8(l))
-}
+func (l Layer) String() string { return lists.Name(layerNames[:], l, "layer") }
 
 // Layers lists all of them.
 func Layers() []Layer {

@@ -38,12 +38,7 @@ const (
 var policyNames = [...]string{PolicyPersisted: "persisted", PolicyReplicated: "replicated"}
 
 // String returns the name that scenarios use.
-func (p PartitionPolicy) String() string {
-	if p == 0 || int(p) >= len(policyNames) {
-		return fmt.Sprintf("policy(%d)", uint8(p))
-	}
-	return policyNames[p]
-}
+func (p PartitionPolicy) String() string { return lists.Name(policyNames[:], p, "policy") }
 
 // ParsePartitionPolicy is the inverse of String.
 func ParsePartitionPolicy(name string) (PartitionPolicy, error) {
@@ -70,12 +65,7 @@ const (
 var tearNames = [...]string{TearLast: "last", TearFirst: "first", TearBoth: "both"}
 
 // String returns the name that scenarios use.
-func (t Tear) String() string {
-	if t == 0 || int(t) >= len(tearNames) {
-		return fmt.Sprintf("tear(%d)", uint8(t))
-	}
-	return tearNames[t]
-}
+func (t Tear) String() string { return lists.Name(tearNames[:], t, "tear") }
 
 // ParseTear is the inverse of String.
 func ParseTear(name string) (Tear, error) {

@@ -168,7 +168,7 @@ func commandLine(command *cobra.Command) string {
 	return strings.Join(words, " ")
 }
 
-var plainWord = regexp.MustCompile(`^[\w./=,-]+$`)
+var plainWord = regexp.MustCompile(`^[\w./=:,-]+$`)
 
 // ShellWord quotes a text as one word of the shell.
 func ShellWord(text string) string {

@@ -3,6 +3,8 @@ package runner
 import (
 	"cmp"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Shard returns part index of count parts of a plan, counted from 1. Every job is in exactly
@@ -50,11 +52,7 @@ func pick(jobs []Job, accept func(cost float64) bool) []Job {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(jobs[b].Cost, jobs[a].Cost) })
 	order = slices.DeleteFunc(order, func(i int) bool { return !accept(jobs[i].cost()) })
 	slices.Sort(order)
-	picked := make([]Job, len(order))
-	for at, i := range order {
-		picked[at] = jobs[i]
-	}
-	return picked
+	return lists.Map(order, func(i int) Job { return jobs[i] })
 }
 
 // Cost returns the estimated CPU seconds of the jobs.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Finding is one place that breaks a rule.
@@ -90,11 +92,5 @@ func Run(t *Tree, rules []Rule) []Finding {
 
 // Failures counts the findings that are no notes.
 func Failures(findings []Finding) int {
-	failures := 0
-	for _, f := range findings {
-		if !f.Note {
-			failures++
-		}
-	}
-	return failures
+	return lists.Count(findings, func(f Finding) bool { return !f.Note })
 }

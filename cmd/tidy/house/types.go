@@ -5,6 +5,8 @@ import (
 	"go/types"
 	"path"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // typeWorld resolves the types of this module's packages from their source. Packages
@@ -54,10 +56,7 @@ func (w *typeWorld) check(p *goPackage) *types.Info {
 	w.infos[p.dir] = info // An import cycle, which the compiler refuses, ends here.
 	name := path.Join(w.tree.Module, p.dir)
 	w.packages[name] = types.NewPackage(name, path.Base(name))
-	var sources []*ast.File
-	for _, f := range p.files {
-		sources = append(sources, f.syntax)
-	}
+	sources := lists.Map(p.files, func(f *goFile) *ast.File { return f.syntax })
 	config := types.Config{Importer: w, FakeImportC: true, Error: func(error) {}}
 	checked, _ := config.Check(name, w.tree.golang.fileSet, sources, info)
 	w.packages[name] = checked

@@ -23,9 +23,9 @@ func (v Value) AppendCanonical(dst []byte) []byte {
 	case KindModel:
 		return append(append(dst, '\''), v.text...)
 	case KindSet:
-		return v.appendSet(dst)
+		return append(v.appendParts(append(dst, '{')), '}')
 	case KindFunction:
-		return v.appendFunction(dst)
+		return append(v.appendParts(append(dst, '[')), ']')
 	}
 	return dst
 }
@@ -51,45 +51,30 @@ type span struct{ start, keyEnd, end int }
 // costs an allocation.
 const spansOnStack = 32
 
-func (v Value) appendSet(dst []byte) []byte {
+// appendParts appends the elements of a set or the pairs of a function, in order.
+func (v Value) appendParts(dst []byte) []byte {
 	var local [spansOnStack]span
-	spans := local[:0]
-	dst = append(dst, '{')
-	begin := len(dst)
+	spans, begin := local[:0], len(dst)
 	for i := range v.vals {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
 		start := len(dst)
-		dst = v.vals[i].AppendCanonical(dst)
-		spans = append(spans, span{start: start, keyEnd: len(dst), end: len(dst)})
-	}
-	dst = sortParts(dst, begin, spans, true)
-	return append(dst, '}')
-}
-
-func (v Value) appendFunction(dst []byte) []byte {
-	var local [spansOnStack]span
-	spans := local[:0]
-	dst = append(dst, '[')
-	begin := len(dst)
-	for i := range v.vals {
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		start := len(dst)
-		if v.keys == nil {
+		switch {
+		case v.kind == KindSet:
+			dst = v.vals[i].AppendCanonical(dst)
+		case v.keys == nil:
 			dst = strconv.AppendInt(dst, int64(i)+1, 10)
-		} else {
+		default:
 			dst = v.keys[i].AppendCanonical(dst)
 		}
 		keyEnd := len(dst)
-		dst = append(dst, ':')
-		dst = v.vals[i].AppendCanonical(dst)
+		if v.kind == KindFunction {
+			dst = v.vals[i].AppendCanonical(append(dst, ':'))
+		}
 		spans = append(spans, span{start: start, keyEnd: keyEnd, end: len(dst)})
 	}
-	dst = sortParts(dst, begin, spans, false)
-	return append(dst, ']')
+	return sortParts(dst, begin, spans, v.kind == KindSet)
 }
 
 // sortParts puts the parts that lie in dst[begin:], separated by commas, in

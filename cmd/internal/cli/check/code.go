@@ -17,6 +17,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/internal/units"
 	"github.com/viewstamp/viewstamp/traces/mutants"
@@ -36,10 +37,7 @@ func (t *tool) checkCode(command *cobra.Command, f checkFlags) error {
 	found := verify.FindCodeMutants()
 	keep := func(p mutants.Patch) bool { return !f.bySwarm || len(p.Concerns()) > 0 }
 	if f.name != "" && len(found.Patches) > 0 {
-		var names []string
-		for _, p := range found.Patches {
-			names = append(names, p.Name)
-		}
+		names := lists.Map(found.Patches, func(p mutants.Patch) string { return p.Name })
 		patterns := strings.Split(strings.ToLower(f.name), ",")
 		var err error
 		for i, pattern := range patterns {

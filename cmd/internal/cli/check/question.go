@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -173,11 +174,7 @@ func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string)
 var words = regexp.MustCompile(`\w+`)
 
 func constantNames(config spec.Config) []string {
-	var names []string
-	for _, constant := range config.Constants {
-		names = append(names, constant.Name)
-	}
-	return names
+	return lists.Map(config.Constants, func(c spec.Constant) string { return c.Name })
 }
 
 // set overrides one constant, given as NAME=VALUE in the syntax of a cfg. The quotes of strings

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // mismatches returns nothing if the shards are exactly those of one run. Otherwise it returns
@@ -18,12 +19,9 @@ func mismatches(shards []shard) []runner.Check {
 	}
 	again := fmt.Sprintf("%s --shard %d/%d --json", first.Whole.Command, index, first.Shard.Count)
 	checks := []runner.Check{runner.Errored("report/shards", "merge", again, err)}
+	failed := func(c runner.Check) bool { return c.Status == runner.Failed }
 	for _, s := range shards {
-		for _, c := range s.Checks {
-			if c.Status == runner.Failed {
-				checks = append(checks, c)
-			}
-		}
+		checks = append(checks, lists.Filter(s.Checks, failed)...)
 	}
 	return checks
 }

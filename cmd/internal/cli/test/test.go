@@ -10,7 +10,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -208,7 +207,7 @@ func (t *tester) play(ctx context.Context, s *vsrtest.Schedule) (result vsrtest.
 // keep saves a schedule and returns the command that replays it. If the file cannot be written, it
 // says so and returns the command that runs the seed.
 func (t *tester) keep(s vsrtest.Schedule) string {
-	line := "viewstamp test --exec " + quote(t.exec)
+	line := "viewstamp test --exec " + cli.ShellWord(t.exec)
 	if t.options.SafetyOnly {
 		line += " --safety-only"
 	}
@@ -216,7 +215,7 @@ func (t *tester) keep(s vsrtest.Schedule) string {
 		line += " --timeout " + t.timeout.String()
 	}
 	if t.replay != "" && t.save == "" {
-		return line + " --replay " + quote(t.replay)
+		return line + " --replay " + cli.ShellWord(t.replay)
 	}
 	s.Exec = t.exec
 	var text bytes.Buffer
@@ -232,7 +231,7 @@ func (t *tester) keep(s vsrtest.Schedule) string {
 		return fmt.Sprintf("%s --replicas %d --recovery %s --steps %d --seeds %d", line, s.Replicas,
 			s.Recovery, t.options.Steps, s.Seed)
 	}
-	return line + " --replay " + quote(path)
+	return line + " --replay " + cli.ShellWord(path)
 }
 
 func (t *tester) report(result vsrtest.Result, status verify.Status, took time.Duration) error {
@@ -278,16 +277,6 @@ func (t *tester) report(result vsrtest.Result, status verify.Status, took time.D
 		return fmt.Errorf("write report: %w", err)
 	}
 	return cli.VerdictError{Status: status}
-}
-
-var plainWord = regexp.MustCompile(`^[\w./=:-]+$`)
-
-// quote makes a text one word of the shell.
-func quote(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // lockedWriter lets the processes share standard error.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/generate"
 	"github.com/viewstamp/viewstamp/model/vsr"
@@ -95,10 +96,7 @@ func (g *generation) goalsOf() ([]namedGoal, error) {
 		return nil, err
 	}
 	names, err := goalNames(cfg)
-	goals := make([]namedGoal, len(names))
-	for i, name := range names {
-		goals[i] = namedGoal{cfg: g.cfg, name: name}
-	}
+	goals := lists.Map(names, func(name string) namedGoal { return namedGoal{cfg: g.cfg, name: name} })
 	return goals, err
 }
 
@@ -140,10 +138,7 @@ func (g *generation) printCoverage(cfg spec.Cfg) error {
 	if err != nil {
 		return err
 	}
-	var actions []string
-	for _, kind := range vsr.LiveActions(config) {
-		actions = append(actions, kind.String())
-	}
+	actions := lists.Map(vsr.LiveActions(config), vsr.ActionKind.String)
 	g.printCounts("steps by action", actions, g.coverage.Actions)
 	g.printCounts("steps by rule", generate.RuleNames(), g.coverage.Rules)
 	g.printCounts("traces by goal", generate.GoalNames(config), g.coverage.Goals)

@@ -5,9 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"strconv"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/linearizability/internal/edn"
 )
 
 // CustomModel is a sequential specification of the caller's. Set it in [LoadOptions] to check a
@@ -17,15 +21,55 @@ import (
 // checker tries both, so Step needs only to describe the case that it does.
 type CustomModel struct {
 	// Model needs Init and Step or StepContext. Without Partition, each key of the file is an
-	// object of its own.
+	// object of its own. Without Equal, [reflect.DeepEqual] compares the states.
 	Model porcupine.Model
 	// Convert returns the input and the output that Step gets for an operation of the file. If it
 	// is nil, the input is the Call itself and the output is its Output.
 	Convert func(Call) (input, output any, err error)
 }
 
-// Call is an operation of a file. Its values are nil, bool, int64, float64, string, []any or
-// map[string]any. A keyword becomes a string without its colon.
+// Literal is the canonical EDN text of a value that Go has no type for, such as the keyword ":a", a
+// tagged value, or a collection that is the key of a map.
+type Literal string
+
+// Elements are those of a set, in a fixed order.
+type Elements []any
+
+// native converts a value for a [Call].
+func native(v edn.Value) any {
+	if n, ok := v.Int(); ok {
+		return n
+	}
+	switch v.Kind { //nolint:exhaustive // The others are literals.
+	case edn.Nil:
+		return nil
+	case edn.Bool:
+		return v.Text == "true"
+	case edn.Float:
+		f, _ := strconv.ParseFloat(v.Text, 64) // The parser has checked it.
+		return f
+	case edn.String:
+		return v.Text
+	case edn.Vector:
+		return append([]any{}, lists.Map(v.Items, native)...)
+	case edn.Set:
+		return Elements(lists.Map(v.Items, native))
+	case edn.Map:
+		fields := map[any]any{}
+		for i := 0; i < len(v.Items); i += 2 {
+			key := native(v.Items[i])
+			if v.Items[i].Kind >= edn.Vector {
+				key = Literal(v.Items[i].String())
+			}
+			fields[key] = native(v.Items[i+1])
+		}
+		return fields
+	}
+	return Literal(v.String())
+}
+
+// Call is an operation of a file. Its values are nil, bool, int64, float64, string, [Literal],
+// []any, [Elements] or map[any]any. Values that differ in the file differ by [reflect.DeepEqual].
 type Call struct {
 	// F is Jepsen's :f, or the "kind" of this package's format.
 	F   string
@@ -75,7 +119,7 @@ func (s *Source) attach(custom *CustomModel) error {
 	for _, o := range h.read {
 		c := Call{
 			F: string(o.Kind), Key: o.Key, Pending: o.Open,
-			Input: parsedValue(o.Input.Value).Native(), Output: parsedValue(o.Output.Value).Native(),
+			Input: native(parsedValue(o.Input.Value)), Output: native(parsedValue(o.Output.Value)),
 		}
 		converted := porcupine.Operation{
 			ClientId: o.Client, Input: c, Output: c.Output, Call: o.Call, Return: endOf(&o),
@@ -138,6 +182,9 @@ func (h *customHistory) specification(ctx context.Context) *specification {
 			}
 			return h.model.Step(state, own.Input, own.Output)
 		},
+	}
+	if m.equal == nil { // == panics on slices and maps.
+		m.equal = reflect.DeepEqual
 	}
 	if m.describe == nil {
 		m.describe = func(state any) string { return fmt.Sprint(state) }

@@ -16,6 +16,10 @@ var canonical = map[string]string{
 	"(1, +2 -0 3N)": "[1 2 0 3]", "#{10 9 #_8}": "#{9 10}", "{:b 1 :a ; x\n 2}": "{:a 2, :b 1}",
 	"[1.0 1e0 1.50 1M]": "[1.0 1.0 1.5 1M]", `[\( \space a/b]`: `[\( \space a/b]`,
 	"\"a\\u0062\n\\\"\"": `"ab\n\""`, `#inst"1"`: `#inst "1"`, "#<Atom #<x y>>": "#<Atom #<x y>>",
+	"[1.50M +15e-1M 010.M 1E2M -0.0M]": "[1.5M 1.5M 10M 100M 0M]", `#uuid "F8-a"`: `#uuid "f8-a"`,
+
+	`#inst "2020-01-01T01:00:00.500+01:00"`: `#inst "2020-01-01T00:00:00.5Z"`,
+	`#:a{:b :c, :_/d 1, :e/f 2, 4 5}`:       "{4 5, :d 1, :e/f 2, :a/b :c}",
 }
 
 func TestEqualValuesHaveOneText(t *testing.T) {

@@ -4,9 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/big"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
 
@@ -224,8 +227,28 @@ func (p *Parser) dispatch(depth int) (Value, error) {
 		return tag, err
 	}
 	v, err := p.value(depth + 1)
+	switch namespace, isNamespace := strings.CutPrefix(tag.Text, "#:"); {
+	case isNamespace && v.Kind == Map && err == nil: // #:a{:b 1} is {:a/b 1}.
+		for pair := range slices.Chunk(v.Items, 2) {
+			if key := &pair[0]; key.Kind == Keyword && !strings.Contains(key.Text, "/") {
+				key.Text = ":" + namespace + "/" + key.Name()
+			} else if key.Kind == Keyword { // The namespace _ stands for none.
+				key.Text = ":" + strings.TrimPrefix(key.Name(), "_/")
+			}
+		}
+		return v, nil
+	case tag.Text == "#uuid" && v.Kind == String:
+		v.Text = strings.ToLower(v.Text)
+	case tag.Text == "#inst" && v.Kind == String:
+		if instant, err := time.Parse(time.RFC3339, v.Text); err == nil {
+			v.Text = instant.UTC().Format(time.RFC3339Nano)
+		}
+	}
 	return Value{Kind: Tagged, Text: tag.Text, Items: p.keep(v)}, err
 }
+
+// bigDecimal leaves out numbers whose digits would take much memory.
+var bigDecimal = regexp.MustCompile(`^[+-]?\d{1,99}(\.\d{0,99})?([eE][+-]?\d\d?)?M$`)
 
 func (p *Parser) atom() (Value, error) {
 	text, start, end := p.text, p.at, p.at
@@ -276,6 +299,10 @@ func classify(text string, isJSON bool) Value {
 			digits = "-" + digits
 		}
 		return Value{Kind: Int, Text: digits}
+	case text[len(text)-1] == 'M' && bigDecimal.MatchString(text):
+		exact, _ := new(big.Rat).SetString(text[:len(text)-1])
+		places, _ := exact.FloatPrec()
+		text = exact.FloatString(places) + "M"
 	case strings.Trim(digits, "0123456789.eE+-") == "":
 		if _, err := strconv.ParseFloat(text, 64); err == nil && isJSON {
 			return Value{Kind: Decimal, Text: text}

@@ -198,38 +198,3 @@ func (v Value) AppendJSON(to []byte) []byte {
 	}
 	return append(to, brackets[1])
 }
-
-// Native converts the value to nil, bool, int64, float64, string, []any or map[string]any. A
-// keyword becomes its name, a set a slice, and a tagged value the value behind the tag.
-func (v Value) Native() any {
-	if n, ok := v.Int(); ok {
-		return n
-	}
-	switch v.Kind {
-	case Nil:
-		return nil
-	case Bool:
-		return v.Text == "true"
-	case Float, Decimal:
-		f, _ := strconv.ParseFloat(v.Text, 64) // Out of range gives an infinity.
-		return f
-	case Keyword:
-		return strings.Clone(v.Name())
-	case Tagged:
-		return v.Items[0].Native()
-	case Vector, Set:
-		items := make([]any, len(v.Items))
-		for i, item := range v.Items {
-			items[i] = item.Native()
-		}
-		return items
-	case Map:
-		fields := map[string]any{}
-		for i := 0; i < len(v.Items); i += 2 {
-			fields[fmt.Sprint(v.Items[i].Native())] = v.Items[i+1].Native()
-		}
-		return fields
-	case Int, String, Symbol:
-	}
-	return strings.Clone(v.Text)
-}

@@ -32,10 +32,10 @@
 //	partition  unique records                                               package partitionlog
 //	kafka      always                                                       model_kafka.go
 //
-// Everything else is searched, after a reduction that removes pending operations which cannot
-// matter (reduce.go) and with pruning (order.go, machine.go). A descent in linear memory looks for
-// an order (descend.go), and Porcupine decides where it finds none. Tests compare each method with
-// plain Porcupine or with brute force on random histories.
+// Everything else is searched, unless a counter's read is out of bounds (model_counter.go). A
+// reduction removes pending operations which cannot matter (reduce.go), and pruning (order.go,
+// machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and
+// Porcupine decides where it finds none. Tests compare each method with Porcupine or brute force.
 //
 // A witness is a subset of one key's operations. It may show a write as pending if the violation
 // does not need that write's result. shrink.go and machine.go explain which operations may be

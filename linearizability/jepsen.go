@@ -221,6 +221,10 @@ func (j *jepsen) complete(c *call, e *entry, outcome callOutcome) error {
 	}
 	c.outcome, c.returned, c.returnLine = outcome, j.clock, int32(e.line)
 	j.failedCAS = j.failedCAS || outcome == callFailed && e.f == "cas"
+	if outcome == callUnknown && e.f == "drain" && len(e.value.Items) > 0 &&
+		e.value.String() != c.input {
+		j.source.Counts.ignore("results of :drain with :info")
+	}
 	if outcome != callOK {
 		return nil // The value may be anything, even an error.
 	}
@@ -244,7 +248,7 @@ func (j *jepsen) numberProcesses() {
 	for _, p := range j.processes {
 		next = max(next, p.client+1)
 	}
-	j.source.names = map[int]string{}
+	j.source.names, j.source.drains = map[int]string{}, map[int64]Value{}
 	for _, p := range j.processes {
 		if p.client < 0 {
 			p.client, j.source.names[next] = next, p.name

@@ -142,6 +142,10 @@ func (b *assembler) add(c *call) *fault {
 			remedy:   "choose another --model, or leave it out with --ignore " + shorten(in.f),
 		}
 	}
+	if b.model == Mutex && in.ok && in.output.Kind == edn.Bool && in.output.Text == "false" {
+		b.counts.OK, b.counts.Failed = b.counts.OK-1, b.counts.Failed+1 // A try-lock that gave up.
+		return nil
+	}
 	b.countUnused(c, &in)
 	return b.fill(c, &in, &o)
 }
@@ -159,6 +163,7 @@ func (b *assembler) countUnused(c *call, in *invocation) {
 	case isRead(in.f) && !changed: // Some tools copy the result into the invocation.
 	case takesNoArgument(in.f) && in.input.Kind != edn.Nil:
 		b.counts.ignore("arguments of :" + in.f)
+	case b.model == Mutex && in.output.Kind == edn.Bool:
 	case changed && in.output.Kind != edn.Nil && !isRead(in.f) &&
 		(b.model == Counter || takesNoArgument(in.f)):
 		b.counts.ignore("results of :" + in.f)
@@ -196,6 +201,8 @@ func (b *assembler) unwrap(in *invocation, o *Operation) *fault {
 		}
 		if b.model == Register {
 			f.remedy += ", or --model multi-register to search for a strictly serializable order"
+		} else if b.model == Kafka {
+			f.remedy = "run the workload with one send or poll in each operation"
 		}
 		return f
 	}
@@ -332,6 +339,9 @@ func isCollection(v edn.Value) bool {
 func (b *assembler) drain(in *invocation, o *Operation) *fault {
 	if in.ok && !isCollection(in.output) {
 		return mismatch(in.output, "a vector of elements as the result of a :drain")
+	}
+	if b.counts == &b.source.Counts { // Another reading must not change the source.
+		b.source.drains[o.Call] = valueOf(vectorOf(in.output.Items...))
 	}
 	elements := append(slices.Clip(in.output.Items), edn.Value{}) // It ends at an empty queue.
 	if !in.ok && !b.drained[o.Key] {

@@ -60,7 +60,7 @@ func (j *jepsen) finish() error {
 	}
 	if other := r; conceivable != "" && j.options.Keys == "" && r.model != MultiRegister {
 		other.keys = conceivable
-		offer("--keys "+string(conceivable), Violation, other)
+		offer("--keys "+string(conceivable), 0, other)
 		if r.model == Register || r.model == KV {
 			j.source.doubts = append(j.source.doubts, "each pair or map was read as one value; if it "+
 				"holds a key, use --keys "+string(conceivable)+", or --model multi-register for a map "+
@@ -104,7 +104,7 @@ func isTransaction(v edn.Value) bool {
 type features struct {
 	// fs has each :f, and that of each micro-operation.
 	fs map[string]bool
-	// results has the kinds of the values that reads returned.
+	// results has the kinds of the values other than nil that reads returned.
 	results map[edn.Kind]bool
 	// long is the first transaction of several operations.
 	long *call
@@ -140,7 +140,7 @@ func (j *jepsen) features(keys Keys) features {
 		}
 		note := func(f string, v edn.Value) {
 			found.fs[f] = true
-			if isRead(f) && c.outcome == callOK {
+			if isRead(f) && c.outcome == callOK && v.Kind != edn.Nil {
 				found.results[v.Kind] = true
 			}
 			found.elements = found.elements || f == "append" && v.Kind != edn.String
@@ -196,7 +196,7 @@ func (j *jepsen) detectModel(r *reading) error {
 	case collections || f.has("broadcast"):
 		r.model = Set
 	case f.has("inc", "dec", "incr", "decr", "increment", "decrement"),
-		f.has("add") && f.results[edn.Int]:
+		f.has("add") && len(f.results) > 0:
 		r.model = Counter
 	case f.has("add"):
 		return j.refuse(int(j.chunks[0][0].line), &fault{

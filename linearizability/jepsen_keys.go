@@ -32,17 +32,17 @@ func (j *jepsen) detectKeys() (found, conceivable Keys) {
 			return KeysNone, ""
 		case isRead(f) && pair && v.Items[1].Kind == edn.Nil:
 			return KeysIndependent, ""
-		case isRead(f) && !fields && !others && isMap &&
-			(named || text == c.input && value.Kind == edn.Nil):
+		case !fields && !others && isMap && (f == "cas" && value.IsPair() ||
+			takesNoArgument(f) && (named || text == c.input && value.Kind == edn.Nil)):
 			return KeysMap, ""
 		case pair:
 			conceivable = cmp.Or(conceivable, KeysIndependent)
 		case isRead(f):
 			bare = true
-		case v.Kind == edn.Map:
-			conceivable, bare = KeysMap, true
 		case isLocking(f) && c.input != "nil": // It may name the lock, or its owner.
 			conceivable, bare = KeysIndependent, true
+		case v.Kind == edn.Map:
+			conceivable, bare = KeysMap, true
 		case isDelete(f) && c.input != "nil":
 			bare = true
 		default:
@@ -95,7 +95,7 @@ func splitMap(f string, v edn.Value) (key, value edn.Value, ok bool) {
 	case f == "cas" && hasFrom && hasTo:
 		return key, vectorOf(from, to), named
 	}
-	return key, value, named && (ok || len(v.Items) == 2 && takesNoArgument(f))
+	return key, value, named && (ok || isLocking(f) || len(v.Items) == 2 && takesNoArgument(f))
 }
 
 // mapAsPair turns a map into [KEY VALUE], and leaves other values as they are.
@@ -108,7 +108,7 @@ func (b *assembler) mapAsPair(f string, v edn.Value) (edn.Value, *fault) {
 		refusal := mismatch(v, "{:key KEY :value VALUE} or {KEY VALUE}")
 		refusal.remedy = "--model multi-register reads several keys, and --keys none one value"
 		return v, refusal
-	case len(v.Items) > 4 && f != "cas" || len(v.Items) > 6:
+	case len(v.Items) > 4 && f != "cas" || len(v.Items) > 6 || len(v.Items) > 2 && isLocking(f):
 		b.counts.ignore("further fields in maps")
 	}
 	return vectorOf(key, value), nil
@@ -163,7 +163,7 @@ func (b *assembler) takePair(c *call, in *invocation, o *Operation) *fault {
 			return nil
 		}
 		if in.output.IsPair() {
-			in.input = in.output
+			in.input = vectorOf(in.output.Items[0], edn.Value{})
 		}
 	}
 	if takesNoArgument(in.f) && in.input.Kind != edn.Nil && !in.input.IsPair() { // Only the key.

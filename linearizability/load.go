@@ -109,6 +109,8 @@ type Source struct {
 	validated *History
 	// names has the processes that are not numbers, by the client number that they were given.
 	names map[int]string
+	// drains has the result of each :drain, by the time of its call. The history has its dequeues.
+	drains map[int64]Value
 	// lists is set if the strings of a KV history stand for lists.
 	lists  bool
 	custom *customHistory

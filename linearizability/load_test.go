@@ -83,7 +83,7 @@ var realForms = map[string]string{
 		"write 1 | :ok", "cas [2 3] | false", "cas [1 2] | true", "read nil | 2"),
 	"cas(1 -> 2) -> failed":      sequential("write 1", "cas [1 2] | false"),
 	"2 was dequeued twice":       sequential("enqueue 2", "dequeue nil | 2", "drain nil | [2]"),
-	"queue empty, but it held 1": sequential("enqueue 1", "drain nil | []"),
+	"although element 1 was left": sequential("enqueue 1", "drain nil | []"),
 	"process 0's read(:\\x1b[2J) ->": "{:process 0 :type :invoke :f :read :key \":\\u001b[2J\"}" +
 		"{:process 0 :type :ok :f :read :value 1}",
 	"undecided: no operation succeeded": `[{:process :nemesis, :type :info, :f :kill}]`,
@@ -121,6 +121,7 @@ func TestBadJepsenHistoriesAreRefused(t *testing.T) {
 		"--model set or --model counter":           sequential("add 1"),
 		"operations of a known model, got :echo":   sequential("echo 1"),
 		"use Elle":                                 sequential("txn [[:append 1 1] [:r 1 nil]]"),
+		"one send or poll in each operation":       sequential("poll [[:poll] [:poll]]"),
 		"or --model multi-register":                sequential("txn [[:w 1 1] [:r 1 nil]]"),
 		"h:3: expected a value not yet sent": sequential(
 			"send [[:send 1 1]]", "send [[:send 1 1]]"),

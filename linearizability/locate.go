@@ -1,9 +1,11 @@
 package linearizability
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 )
 
 // locate returns the first operation that cannot be ordered: the history is linearizable until
@@ -131,11 +133,38 @@ func (r *rounds) witnessOf(i int) *Witness {
 	}
 	s.stepsLeft = r.options.ShrinkStepsMax
 	// A lost record of a Kafka log shows only at the end, so its prefixes prove nothing.
-	if w.First = lastResult(w.Operations); r.spec.searchable() {
-		first, _ := s.locate(operations, w.First)
-		w.First = new(*first)
+	if w.First = lastResult(w.Operations); !r.spec.searchable() {
+		return w
 	}
+	first, _ := s.locate(operations, w.First)
+	if identityOf(first) != identityOf(w.First) { // The witness shows a later conflict.
+		options, later := r.options, w.Reason
+		options.explain, options.StepsMax = false, options.ShrinkStepsMax
+		part := partition{key: key, operations: resultsUpTo(operations, first)}
+		early := searchPartitions(r.ended, r.spec, []partition{part}, options)
+		if early.reports[0].Verdict == Violation {
+			w = early.witnessOf(0)
+		}
+		if r.spec.model == Set && strings.Contains(later, "lost ") && later != w.Reason {
+			w.Reason += "; later: " + later
+		}
+	}
+	w.First = new(*first)
 	return w
+}
+
+// resultsUpTo forgets the results that came after that of last. Later writes stay, so that a value
+// that was read too early does not seem to be one that nothing wrote.
+func resultsUpTo(operations []*Operation, last *Operation) (kept []*Operation) {
+	for _, o := range operations {
+		switch _, mutates := writtenBy(o); {
+		case !constrains(o) || cmp.Or(byReturn(o, last), byCall(o, last)) <= 0:
+			kept = append(kept, o)
+		case mutates && (o.Kind != Dequeue || o.Call <= last.Return):
+			kept = append(kept, pendingCopy(o))
+		}
+	}
+	return kept
 }
 
 func (s *shrinker) machineWitness(key string, operations []*Operation, steps uint64) *Witness {

@@ -61,7 +61,7 @@ func (t timeline) order() []*Operation {
 // longBytes estimates the memory of a decision without a search, for each operation. It follows
 // from the sizes of what the methods keep.
 func longBytes(model Model) uint64 {
-	if model == Register {
+	if model == Register || model == Counter {
 		return 100
 	}
 	return 400

@@ -54,7 +54,7 @@ func (s *specification) configured(options CheckOptions) (*specification, error)
 		if !ok {
 			return nil, fmt.Errorf("initial value %s: a counter needs a whole number", brief(initial))
 		}
-		changed.machine = newCounter(n)
+		changed.machine, changed.initial = newCounter(n), initial
 	default:
 		return nil, fmt.Errorf("initial value %s: model %s always starts empty; only register, kv, "+
 			"counter and multi-register take an initial value", brief(initial), s.model)

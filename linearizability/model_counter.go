@@ -1,8 +1,46 @@
 package linearizability
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+)
 
-var counterSpecification = specification{model: Counter, opaque: true, machine: newCounter(0)}
+var counterSpecification = specification{
+	model: Counter, opaque: true, machine: newCounter(0), long: boundCounter, longFrom: 1,
+}
+
+// boundCounter refutes a read that no choice of the concurrent adds can explain. It does not apply
+// to other histories, or to those whose sums may overflow.
+func boundCounter(operations []*Operation, bounds longBounds) (longResult, bool) {
+	initial, _ := parsedValue(bounds.initial).Int()
+	adds := filter(operations, func(o *Operation) bool { return o.Kind == Add })
+	returned, size := slices.SortedFunc(slices.Values(adds), byReturn), math.Abs(float64(initial))
+	// sums has for each prefix of the adds the sums of the negative and of the positive amounts.
+	sums := func(adds []*Operation) (down, up []int64) {
+		down, up = make([]int64, len(adds)+1), make([]int64, len(adds)+1)
+		for i, o := range adds {
+			n := o.Input.Number.Value
+			down[i+1], up[i+1], size = down[i]+min(n, 0), up[i]+max(n, 0), size+math.Abs(float64(n))
+		}
+		return down, up
+	}
+	calledDown, calledUp := sums(adds)
+	doneDown, doneUp := sums(returned)
+	for _, o := range filter(operations, constrains) {
+		called := sort.Search(len(adds), func(i int) bool { return adds[i].Call > o.Return })
+		done := sort.Search(len(adds), func(i int) bool { return endOf(returned[i]) >= o.Call })
+		low, high := initial+doneUp[done]+calledDown[called], initial+doneDown[done]+calledUp[called]
+		if n := o.Output.Number.Value; (n < low || n > high) && size < math.MaxInt64 {
+			found := refuted(append(adds[:called], o), "a read returned %d (%s), but the adds allow "+
+				"only %d to %d", n, placeOf(o), low, high)
+			found.minimal = false
+			return found, true
+		}
+	}
+	return longResult{}, false
+}
 
 // newCounter returns a counter to which clients add signed amounts.
 func newCounter(initial int64) *machine {

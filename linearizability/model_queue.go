@@ -95,6 +95,8 @@ func decideQueue(operations []*Operation, _ longBounds) (longResult, bool) {
 	return compareStays(stays, empty), true
 }
 
+const foundEmpty = "a dequeue found the queue empty, but it held "
+
 // compareStays looks for an element that overtook another, and for a dequeue that missed one.
 // The stays are sorted by their beginning.
 func compareStays(stays []*stay, empty []*Operation) longResult {
@@ -124,8 +126,7 @@ func compareStays(stays []*stay, empty []*Operation) longResult {
 		witness := of(o)
 		for s := inside(o.Call); s != nil; s = inside(s.until()) {
 			if witness = append(witness, s.enqueue, s.dequeue); s.until() > o.Return {
-				return refuted(witness, "a dequeue found the queue empty, but it held %s",
-					brief(s.enqueue.Input.Value))
+				return refuted(witness, foundEmpty+"%s", brief(s.enqueue.Input.Value))
 			}
 		}
 	}

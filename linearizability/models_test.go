@@ -149,6 +149,11 @@ func TestModelsAgreeWithBruteForce(t *testing.T) {
 				require.False(t, bruteForce(empty, w.pointers()), "seed %d\n%s", seed, describe(all))
 				require.False(t, bruteForce(empty, endsOpenAt(all, w.First.Return)), "seed %d", seed)
 				require.True(t, bruteForce(empty, endsOpenAt(all, w.First.Return-1)), "seed %d", seed)
+				// A dequeue can come first because it did not remove an element of the witness.
+				require.True(t, slices.ContainsFunc(w.pointers(), func(o *Operation) bool {
+					return identityOf(o) == identityOf(w.First)
+				}) || model == Queue && lastResult(w.Operations).Return <= w.First.Return,
+					"seed %d: the witness lacks %s", seed, w.First)
 			}
 			assert.Greater(t, counts[Linearizable], int(seeds/10))
 			assert.Greater(t, counts[Violation], int(seeds/10))

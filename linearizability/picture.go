@@ -179,8 +179,11 @@ func (d *drawing) chart(title string, operations []*Operation) *chart {
 	positions, states := d.order()
 	var boxes []*box
 	last := operations[0].Call
-	for _, o := range operations {
+	for i, o := range operations {
 		s, id := d.result.Source, identityOf(o)
+		if i > 0 && s.isDrain(*o) && o.Call == operations[i-1].Call {
+			continue
+		}
 		b := &box{
 			Text: s.describe(o), Place: placeOf(o), Class: classes[id], Position: positions[id],
 			Tip:    fmt.Sprintf("%s\n%s %s%s", s.label(o), interval(o), s.History.Unit, states[id]),

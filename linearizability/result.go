@@ -39,8 +39,15 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 		// A StepContext that is cancelled rejects every step, which looks like a violation.
 		r.Verdict, r.Stop, r.Witness = Undecided, StopTime, nil
 	}
+	if model := s.History.Model; s.names != nil && (model == Queue || model == Kafka) {
+		r.joinParts()
+	}
 	if r.Verdict == Linearizable && s.Counts.OK == 0 {
 		r.Verdict, r.Stop = Undecided, StopNothingSucceeded
+	}
+	if r.Verdict == Linearizable &&
+		!slices.ContainsFunc(s.History.Operations, func(o Operation) bool { return constrains(&o) }) {
+		r.Notes = append(r.Notes, "no read succeeded, so nothing could have shown a violation")
 	}
 	if r.Verdict != Undecided && s.custom == nil {
 		r.compare(ctx, options)
@@ -49,6 +56,23 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 		r.Notes = append(r.Notes, s.doubts...)
 	}
 	return r, nil
+}
+
+// joinParts reports each drain or poll of a Jepsen history as the one operation that it was.
+func (r *Result) joinParts() {
+	s, w := r.Source, r.Witness
+	if r.Operations = s.Counts.OK + s.Counts.Pending; w == nil {
+		return
+	}
+	for _, o := range w.pointers() {
+		left, empty := strings.CutPrefix(w.Reason, foundEmpty)
+		if empty && s.isDrain(*o) && !o.Open && !o.Output.Value.Present {
+			w.Reason = s.label(o) + " ended although element " + left + " was left"
+		}
+	}
+	w.Operations = slices.CompactFunc(w.Operations, func(a, b Operation) bool {
+		return s.isDrain(a) && a.Call == b.Call
+	})
 }
 
 // compare adds a note for each other choice that changes the verdict.

@@ -77,16 +77,23 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 		}
 		order := jsonOrder{Key: p.Key, Operations: make([]jsonPlace, len(p.Order))}
 		for i, o := range p.Order {
-			order.Operations[i] = jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}
+			order.Operations[i] = s.jsonPlace(o)
 		}
 		out.Order = append(out.Order, order)
 	}
 	return encode(out), nil
 }
 
+func (s *Source) jsonPlace(o *Operation) jsonPlace {
+	if s.names != nil { // The parts of a drain or a poll share the id of their invocation.
+		return jsonPlace{Client: o.Client, ID: uint64(o.Call), Line: o.Line}
+	}
+	return jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}
+}
+
 func (s *Source) jsonOperation(o *Operation) *jsonOperation {
 	out := &jsonOperation{
-		jsonPlace: jsonPlace{Client: o.Client, ID: o.ID, Line: o.Line}, ReturnLine: o.ReturnLine,
+		jsonPlace: s.jsonPlace(o), ReturnLine: o.ReturnLine,
 		Process: s.names[o.Client], Kind: o.Kind, Call: o.Call, Text: s.describe(o),
 	}
 	if !o.Open {
@@ -94,6 +101,11 @@ func (s *Source) jsonOperation(o *Operation) *jsonOperation {
 	}
 	if model := schema.Find(string(s.History.Model)); model != nil {
 		out.Input, out.Output = encodeBodies(model, o)
+	}
+	if s.isDrain(*o) {
+		if out.Kind = "drain"; !o.Open {
+			out.Output = append(parsedValue(s.drains[o.Call]).AppendJSON([]byte(`{"values":`)), '}')
+		}
 	}
 	return out
 }

@@ -40,14 +40,23 @@ func (s *Source) describe(o *Operation) string {
 		suffix = fmt.Sprintf(" and %d more", n-listedMax)
 	}
 	text := shown.String()
-	if s.custom != nil {
+	switch {
+	case s.custom != nil:
 		text = s.custom.describe(o)
+	case s.isDrain(*o):
+		shown.Output.Value = s.drains[o.Call]
+		text = strings.Replace(shown.String(), string(Dequeue), "drain", 1)
+	case o.Kind == Members && s.names != nil: // Jepsen's word.
+		text = strings.Replace(text, string(Members), "read", 1)
 	}
 	if request, result, found := strings.Cut(text, ") -> "); found {
 		return printable(shorten(request) + ") -> " + shorten(result) + suffix)
 	}
 	return printable(shorten(text))
 }
+
+// isDrain reports whether an operation is one of the dequeues of a drain.
+func (s *Source) isDrain(o Operation) bool { return s.drains[o.Call].Present }
 
 // placeOf says where an operation is in its file.
 func placeOf(o *Operation) string {

@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The conformance rules.
@@ -289,12 +291,7 @@ func (x *change) lost(did string) *Finding {
 func (c *Checker) commitInOneView(x *change) *Finding {
 	top := len(c.committed)
 	for _, v := range slices.Backward(c.started) {
-		holders := 0
-		for _, held := range v.held {
-			if held >= top {
-				holders++
-			}
-		}
+		holders := lists.Count(v.held, func(held int) bool { return held >= top })
 		if holders >= c.quorum && v.log.has(c.committed) {
 			return nil
 		}

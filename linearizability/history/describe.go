@@ -3,8 +3,6 @@ package history
 import (
 	"slices"
 	"strings"
-
-	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // String describes the operation and its result without times, as in
@@ -44,8 +42,11 @@ func (o Operation) answer() string {
 	case o.Open || o.Output.Unknown:
 		return " -> ?"
 	case o.Kind == Poll && o.Input.Max.Present || o.Kind == Members:
-		shown := func(text string) string { return Text(text).String() }
-		return " -> [" + lists.Join(o.Output.Values, " ", shown) + "]"
+		values := make([]string, len(o.Output.Values))
+		for i, text := range o.Output.Values {
+			values[i] = Text(text).String()
+		}
+		return " -> [" + strings.Join(values, " ") + "]"
 	case slices.Contains([]Kind{GetOffset, Create, Lookup, Execute, Count}, o.Kind),
 		o.Output.Number.Present:
 		return " -> " + o.Output.Number.String()

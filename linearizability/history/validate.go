@@ -9,7 +9,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/internal/schema"
 )
 
@@ -40,7 +39,10 @@ func invalid(got any, expected string, args ...any) *InvalidError {
 func (h *History) Validate() error {
 	model := schema.Find(string(h.Model))
 	if model == nil {
-		names := lists.Map(schema.Models, func(m schema.Model) string { return m.Name })
+		var names []string
+		for _, m := range schema.Models {
+			names = append(names, m.Name)
+		}
 		return &InvalidError{
 			Index: -1, Expected: "model " + oneOf(names), Got: strconv.Quote(string(h.Model)),
 		}
@@ -81,7 +83,10 @@ func (o *Operation) validate(model *schema.Model) *InvalidError {
 	case o.Client < 0:
 		return invalid(o.Client, "a client from 0")
 	case shape == nil:
-		kinds := lists.Map(model.Shapes, func(s schema.Shape) string { return s.Kind })
+		var kinds []string
+		for _, s := range model.Shapes {
+			kinds = append(kinds, s.Kind)
+		}
 		return invalid(strconv.Quote(string(o.Kind)), "kind %s", oneOf(kinds))
 	case o.Open && o.Return != 0:
 		return invalid(o.Return, "no return time on a pending operation")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -126,13 +127,7 @@ func bit(op, offset uint8) uint64 { return 1 << (8*(op-1) + offset) }
 
 // sends is Retention!Sends: how many messages the ops up to k have sent.
 func (s *State) sends(k uint8) uint8 {
-	var n uint8
-	for _, x := range s.Log[:k] {
-		if x.Kind == Send {
-			n++
-		}
-	}
-	return n
+	return uint8(lists.Count(s.Log[:k], func(x Op) bool { return x.Kind == Send }))
 }
 
 // sentAt is Retention!SentAt: the op that sent the message of an offset.

@@ -199,9 +199,10 @@ func (b *assembler) unwrap(in *invocation, o *Operation) *fault {
 			expected: "a transaction of one operation", remedy: useElle,
 			got: fmt.Sprintf("%d operations", len(in.input.Items)),
 		}
-		if b.model == Register {
+		switch b.model { //nolint:exhaustive // Elle suits the others.
+		case Register:
 			f.remedy += ", or --model multi-register to search for a strictly serializable order"
-		} else if b.model == Kafka {
+		case Kafka:
 			f.remedy = "run the workload with one send or poll in each operation"
 		}
 		return f

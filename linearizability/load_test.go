@@ -81,8 +81,8 @@ var realForms = map[string]string{
 		"inc nil", "inc nil", "dec nil", "get nil | 1"),
 	"linearizable\nformat jepsen-txt, model register\n4": sequential(
 		"write 1 | :ok", "cas [2 3] | false", "cas [1 2] | true", "read nil | 2"),
-	"cas(1 -> 2) -> failed":      sequential("write 1", "cas [1 2] | false"),
-	"2 was dequeued twice":       sequential("enqueue 2", "dequeue nil | 2", "drain nil | [2]"),
+	"cas(1 -> 2) -> failed":       sequential("write 1", "cas [1 2] | false"),
+	"2 was dequeued twice":        sequential("enqueue 2", "dequeue nil | 2", "drain nil | [2]"),
 	"although element 1 was left": sequential("enqueue 1", "drain nil | []"),
 	"process 0's read(:\\x1b[2J) ->": "{:process 0 :type :invoke :f :read :key \":\\u001b[2J\"}" +
 		"{:process 0 :type :ok :f :read :value 1}",

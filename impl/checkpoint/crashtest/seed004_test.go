@@ -1,6 +1,7 @@
 package crashtest
 
 import (
+	"bytes"
 	"path"
 	"testing"
 
@@ -116,11 +117,10 @@ func tear(t *testing.T, disk *memdisk.Disk) {
 	live := logFiles(t, disk)
 	name := live[len(live)-1]
 	content := load(t, disk, name)
-	end := len(content)
-	for ; end > 0 && content[end-1] == 0; end-- {
-		continue
+	end, empty := 0, make([]byte, wal.SectorBytes)
+	for !bytes.HasPrefix(content[end:], empty) { // Behind it, a recycled file has old batches.
+		end += wal.SectorBytes
 	}
-	end = (end + wal.SectorBytes - 1) / wal.SectorBytes * wal.SectorBytes
 	for at := end - 2*wal.SectorBytes; at < end; at++ {
 		require.NoError(t, disk.Rot(name, int64(at), 0x55))
 	}

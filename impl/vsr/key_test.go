@@ -37,6 +37,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		reflect.TypeFor[transition](): {
 			"phase": inKey, "view": inKey, "hasLog": inKey, "log": inKey,
 			"apply": "a function of the input that began it, which the caller adds",
+			"ticks": "a clock, which only Tick advances",
 		},
 		reflect.TypeFor[appending](): {
 			"prepare": inKey, "stored": inKey, "requests": "what the prepare says",

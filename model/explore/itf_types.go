@@ -121,11 +121,7 @@ func inferITF(values []any) (t itfType, exact bool) {
 }
 
 func encodeAll(t itfType, values []any) []any {
-	encoded := make([]any, len(values))
-	for i, value := range values {
-		encoded[i] = t.encode(value)
-	}
-	return encoded
+	return append([]any{}, lists.Map(values, t.encode)...) // In JSON, nil is no empty array.
 }
 
 // inferITFFunction chooses among record, sequence, tuple and map, which TLA+ does not tell apart.

@@ -185,11 +185,7 @@ func (l Line) check() error {
 }
 
 func numbers(views []uint8) []int {
-	all := make([]int, len(views))
-	for i, v := range views {
-		all[i] = int(v)
-	}
-	return all
+	return append([]int{}, lists.Map(views, func(v uint8) int { return int(v) })...)
 }
 
 func logOf(views []int) model.JournalLog {

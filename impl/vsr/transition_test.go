@@ -8,8 +8,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A prepare that finds the WAL full holds up a change of view. Only a checkpoint frees the space, so
-// the replica must still execute its committed ops, as far as the new log has them (R17).
+// A prepare that finds the WAL full holds up a change of view. Only a checkpoint frees the space,
+// so the replica must still execute its committed ops, as far as the new log has them (R17).
 func TestADrainingReplicaExecutesInTheEnd(t *testing.T) {
 	t.Parallel()
 	chain := chainOf(3)

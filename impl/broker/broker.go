@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -191,6 +192,6 @@ func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error 
 
 // grows reports whether an operation adds data, so that a nearly full disk refuses it.
 func grows(o wire.Operation) bool {
-	return o == protocol.OperationSend || o == protocol.OperationCreateTopic ||
+	return partition.Sends(o) || o == protocol.OperationCreateTopic ||
 		o == metadata.OperationCreateTopic2 || o == protocol.OperationCreatePartitions
 }

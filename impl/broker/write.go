@@ -11,6 +11,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
+// hashedSendBytes is the size above which reusing a send's hash is worth the space in the segment.
+const hashedSendBytes = 1024
+
 // writer is a session's own session in a partition's group: the log executes what the process
 // sends again on its behalf once (R18), although the client's protocol has no such numbers.
 type writer struct {
@@ -97,7 +100,9 @@ func (s *Session) next(w *writer, operation wire.Operation, stamp wire.Op, body 
 		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
 		UserID: s.user, Body: body, Timestamp: stamped | uint64(stamp),
 	}
-	m.HashBody()
+	if m.HashBody(); operation == protocol.OperationSend && len(body) > hashedSendBytes {
+		m.Operation = partition.OperationSendHashed
+	}
 	return m
 }
 

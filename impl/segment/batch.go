@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zeebo/blake3"
+
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -15,7 +17,10 @@ const BatchHeaderBytes = 80
 // BodyBytesMax bounds the body of a batch.
 const BodyBytesMax = wire.MaxBodyBytes
 
-const magicBatch = "VSB1"
+// StampBytes is how much of a body with an origin may differ from the request that it came in.
+const StampBytes = 48
+
+const magicBatch, magicOrigin = "VSB1", "VSB2"
 
 // Offsets in a batch, as drawn in doc.go.
 const (
@@ -27,7 +32,7 @@ const (
 	atOffset    = 56
 	atTimestamp = 64
 	atMessages  = 72
-	atReserved  = 76
+	atOrigin    = 76
 )
 
 // Batch is what a request has added to a partition. Several may be of one op.
@@ -42,9 +47,14 @@ type Batch struct {
 	Body     []byte
 	// Rest continues Body, so that an appender need not join two parts. Reads leave it nil.
 	Rest []byte
+	// Origin, unless it is empty, is the beginning of the request that the body came in. The request
+	// continues like the body from StampBytes on. An appender that knows the request's checksum puts
+	// it into Request, and the log does not hash those bytes again. Reads leave Request zero.
+	Origin  []byte
+	Request wire.Checksum
 }
 
-func (b Batch) bodyBytes() int64 { return int64(len(b.Body) + len(b.Rest)) }
+func (b Batch) bodyBytes() int64 { return int64(len(b.Origin) + len(b.Body) + len(b.Rest)) }
 
 // bytes is the size of the batch on disk.
 func (b Batch) bytes() int64 { return BatchHeaderBytes + b.bodyBytes() }
@@ -58,7 +68,7 @@ func (b Batch) encode(
 ) ([]byte, wire.Checksum) {
 	p := slices.Grow(memory[:0], int(b.bytes()))[:BatchHeaderBytes]
 	clear(p)
-	copy(p[atMagic:], magicBatch)
+	copy(p[atMagic:], magicOf(int64(len(b.Origin))))
 	binary.LittleEndian.PutUint32(p[atSize:], uint32(b.bytes()))
 	binary.LittleEndian.PutUint64(p[atGroup:], uint64(group))
 	u128.Put(p[atChain:], chain)
@@ -66,17 +76,47 @@ func (b Batch) encode(
 	binary.LittleEndian.PutUint64(p[atOffset:], b.Offset)
 	binary.LittleEndian.PutUint64(p[atTimestamp:], b.Timestamp)
 	binary.LittleEndian.PutUint32(p[atMessages:], b.Messages)
-	p = append(append(p, b.Body...), b.Rest...)
-	sum := wire.ChecksumOf(p[atMagic:])
+	binary.LittleEndian.PutUint32(p[atOrigin:], uint32(len(b.Origin)))
+	p = append(append(append(p, b.Origin...), b.Body...), b.Rest...)
+	sum := checksumOf(p, b.Request)
 	u128.Put(p, sum)
 	return p, sum
 }
 
+func magicOf(originBytes int64) string {
+	if originBytes > 0 {
+		return magicOrigin
+	}
+	return magicBatch
+}
+
+// bodyAt returns the position of the body in a batch.
+func bodyAt(header []byte) int64 {
+	return BatchHeaderBytes + int64(binary.LittleEndian.Uint32(header[atOrigin:]))
+}
+
+// checksumOf returns the checksum of a batch of a valid size. It hashes the request unless the
+// caller knows its checksum.
+func checksumOf(p []byte, request wire.Checksum) wire.Checksum {
+	body := bodyAt(p)
+	if body == BatchHeaderBytes {
+		return wire.ChecksumOf(p[atMagic:])
+	}
+	shared := min(body+StampBytes, int64(len(p)))
+	if request.IsZero() {
+		h := blake3.New()
+		_, _ = h.Write(p[BatchHeaderBytes:body]) // It never fails.
+		_, _ = h.Write(p[shared:])
+		request = u128.Get[wire.Checksum](h.Sum(nil))
+	}
+	return wire.ChecksumOf(u128.Append(append(make([]byte, 0, 256), p[atMagic:shared]...), request))
+}
+
 // sizeOf reads how long a batch says it is; 0 if that cannot be.
 func sizeOf(header []byte) int64 {
-	size := int64(binary.LittleEndian.Uint32(header[atSize:]))
-	if string(header[atMagic:atSize]) != magicBatch ||
-		size < BatchHeaderBytes || size > BatchHeaderBytes+BodyBytesMax {
+	size, body := int64(binary.LittleEndian.Uint32(header[atSize:])), bodyAt(header)
+	if string(header[atMagic:atSize]) != magicOf(body-BatchHeaderBytes) ||
+		size < body || size > min(body, BatchHeaderBytes+StampBytes)+BodyBytesMax {
 		return 0
 	}
 	return size
@@ -95,7 +135,7 @@ func decode(p []byte) (b Batch, l link, reason Reason) {
 		return Batch{}, link{}, Short
 	}
 	sum := u128.Get[wire.Checksum](p)
-	if sizeOf(p) != int64(len(p)) || wire.ChecksumOf(p[atMagic:]) != sum {
+	if sizeOf(p) != int64(len(p)) || checksumOf(p, wire.Checksum{}) != sum {
 		return Batch{}, link{}, Damaged
 	}
 	b = Batch{
@@ -103,14 +143,14 @@ func decode(p []byte) (b Batch, l link, reason Reason) {
 		Offset:    binary.LittleEndian.Uint64(p[atOffset:]),
 		Timestamp: binary.LittleEndian.Uint64(p[atTimestamp:]),
 		Messages:  binary.LittleEndian.Uint32(p[atMessages:]),
-		Body:      p[BatchHeaderBytes:],
+		Body:      p[bodyAt(p):],
 	}
+	b.Origin = append(b.Origin, p[BatchHeaderBytes:bodyAt(p)]...)
 	l = link{
 		group:  wire.GroupID(binary.LittleEndian.Uint64(p[atGroup:])),
 		before: u128.Get[wire.Checksum](p[atChain:]), after: sum,
 	}
-	if b.Op == 0 || b.Messages == 0 || b.next() < b.Offset ||
-		binary.LittleEndian.Uint32(p[atReserved:]) != 0 {
+	if b.Op == 0 || b.Messages == 0 || b.next() < b.Offset {
 		return Batch{}, link{}, Invalid
 	}
 	return b, l, 0
@@ -121,7 +161,7 @@ func (b Batch) check(after Mark) error {
 	switch {
 	case b.Messages == 0:
 		return fmt.Errorf("op %d has no messages, expected at least 1", b.Op)
-	case b.bodyBytes() > BodyBytesMax:
+	case b.bodyBytes() > BodyBytesMax+int64(min(len(b.Origin), StampBytes)):
 		return fmt.Errorf("op %d has %d bytes, expected at most %d", b.Op, b.bodyBytes(), BodyBytesMax)
 	case b.Op == 0, b.Op < after.Op:
 		return fmt.Errorf("op %d, expected at least %d", b.Op, max(after.Op, 1))

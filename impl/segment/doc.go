@@ -39,7 +39,7 @@
 //
 //	batch, 80 bytes                           index, 112 bytes
 //	 0 16  checksum of all that follows        0 16  checksum of all that follows
-//	16  4  magic "VSB1"                       16  4  magic "VSX1"
+//	16  4  magic "VSB1", "VSB2"               16  4  magic "VSX1"
 //	20  4  size in bytes, with the header     20  4  entries
 //	24  8  group                              24  8  group
 //	32 16  chain                              32  8  offset of the first message
@@ -47,8 +47,8 @@
 //	56  8  offset of the first message        48  8  offset after those bytes
 //	64  8  timestamp                          56  8  op of the last batch
 //	72  4  messages                           64  8  timestamp of the last batch
-//	76  4  zero                               72  8  position of the last batch
-//	80     body                               80 16  chain before the first batch
+//	76  4  bytes of the origin                72  8  position of the last batch
+//	80     origin, body                       80 16  chain before the first batch
 //	                                          96 16  chain after the last batch
 //	                                         112     entries, 24 bytes each: offset,
 //	                                                 timestamp, position of a batch
@@ -56,4 +56,9 @@
 // Chain is the checksum of the previous batch, or zero before the first. The index has an entry for
 // the first batch of a segment, and for each batch that begins at least IndexBytes after the last
 // indexed one.
+//
+// A batch of version 1 has no origin. Version 2 lets a node reuse the hash of the request that
+// carried the body. That request consists of the origin and of the body from byte 48 on. The batch's
+// checksum covers the rest of its header, the origin, the body's first 48 bytes and then the
+// request's checksum. A file may contain both versions.
 package segment

@@ -16,6 +16,8 @@ func FuzzDecode(f *testing.F) {
 		5, u128.Get[wire.Checksum](make([]byte, 16)))
 	f.Add(b, false)
 	f.Add(b[:len(b)-1], true)
+	b, _ = withOrigin(60).encode(nil, 5, sum)
+	f.Add(b, false)
 	var e extent
 	e.add(Batch{Op: 3, Messages: 2, Timestamp: 5}, link{group: 5, after: sum}, 100)
 	f.Add(e.encode(5), false)

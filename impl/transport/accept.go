@@ -105,6 +105,9 @@ func (m *Mesh) read(from wire.ReplicaID, conn net.Conn) error {
 			}
 			return err
 		}
+		if request, is := message.(*wire.Request); is {
+			request.KeepHash(frame)
+		}
 		if !mayCarry(from, message) {
 			m.stats.refused.Add(1)
 			m.config.Log.Warn("frame refused", "replica", from, "reason", "another sender",

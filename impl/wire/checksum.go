@@ -26,8 +26,10 @@ var checksumEmpty = func() Checksum {
 func ClusterIDOf(name string) ClusterID { return ClusterID(ChecksumOf([]byte(name))) }
 
 // seal writes both checksums of a frame that is complete otherwise.
-func seal(frame []byte) {
-	putU128(frame, offsetChecksumBody, Uint128(ChecksumOf(frame[HeaderBytes:])))
+func seal(frame []byte) { sealWith(frame, ChecksumOf(frame[HeaderBytes:])) }
+
+func sealWith(frame []byte, body Checksum) {
+	putU128(frame, offsetChecksumBody, Uint128(body))
 	header := frame[offsetChecksumBody:HeaderBytes]
 	putU128(frame, offsetChecksum, Uint128(ChecksumOf(header)))
 }

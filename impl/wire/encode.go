@@ -50,6 +50,9 @@ func putFrame(frame []byte, m Message) {
 		return // Sealed already; a new seal would hide damage.
 	case *Request:
 		putRequest(frame, m)
+		putShared(frame, m)
+		sealWith(frame, m.bodyChecksum())
+		return
 	case *Reply:
 		putReply(frame, m)
 	case *PrepareOK:

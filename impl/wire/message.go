@@ -54,6 +54,20 @@ func (m *Request) HashBody() {
 	m.RequestChecksum = m.hash
 }
 
+// KeepHash keeps the body's checksum that [Decode] has verified in the request's frame, if any.
+func (m *Request) KeepHash(frame []byte) {
+	m.hashed, m.hash = m.Body, Checksum(getU128(frame, offsetChecksumBody))
+}
+
+// bodyChecksum hashes the body unless its checksum is kept.
+func (m *Request) bodyChecksum() Checksum {
+	if n := len(m.Body); n > 0 && n == len(m.hashed) && &m.hashed[0] == &m.Body[0] &&
+		!m.hash.IsZero() {
+		return m.hash
+	}
+	return ChecksumOf(m.Body)
+}
+
 // Reply tells a client the outcome of its request.
 type Reply struct {
 	Cluster ClusterID

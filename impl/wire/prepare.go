@@ -58,11 +58,7 @@ func (p *Prepare) Seal() { p.seal(ChecksumOf(p.Body)) }
 // [Request.HashBody] has done so.
 func (p *Prepare) SealWith(m *Request) {
 	p.Body = m.Body
-	if len(m.Body) > 0 && len(m.hashed) == len(m.Body) && &m.hashed[0] == &m.Body[0] {
-		p.seal(m.hash)
-	} else {
-		p.Seal()
-	}
+	p.seal(m.bodyChecksum())
 }
 
 func (p *Prepare) seal(body Checksum) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/node"
-	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
@@ -247,7 +246,7 @@ func (v *salvage) execute(
 		_ = wire.EachRequest(p, func(q *wire.Prepare) { // A logged batch is valid.
 			h := &q.Header
 			if h.Operation == partition.OperationPurge ||
-				h.Operation == protocol.OperationSend && h.Request > done[h.Client] {
+				partition.Sends(h.Operation) && h.Request > done[h.Client] {
 				done[h.Client] = h.Request
 				m.Execute(q)
 			}

@@ -24,9 +24,12 @@ type record struct {
 	offset, next, timestamp uint64
 	// bytes are the batch, or only its header if frames is not nil. Frames lie in the prepare.
 	bytes, frames []byte
+	// origin and request are those of [segment.Batch].
+	origin  []byte
+	request wire.Checksum
 }
 
-func (r *record) size() int64 { return int64(len(r.bytes) + len(r.frames)) }
+func (r *record) size() int64 { return int64(len(r.origin) + len(r.bytes) + len(r.frames)) }
 
 // whole returns the batch in one piece, which must not be changed.
 func (r *record) whole() []byte { return append(slices.Clip(r.bytes), r.frames...) }
@@ -36,6 +39,7 @@ func (r *record) segmented() segment.Batch {
 	return segment.Batch{
 		Op: r.op, Offset: r.offset, Timestamp: r.timestamp,
 		Messages: uint32(r.next - r.offset), Body: r.bytes, Rest: r.frames,
+		Origin: r.origin, Request: r.request,
 	}
 }
 
@@ -56,6 +60,10 @@ func (m *Machine) send(p *wire.Prepare) []byte {
 	}
 	m.timestamp = max(m.timestamp, p.Header.Timestamp)
 	r := record{op: p.Header.Op, offset: m.next, next: m.next + uint64(count), timestamp: m.timestamp}
+	if p.Header.Operation == OperationSendHashed {
+		r.origin = slices.Clone(p.Body[:len(p.Body)-len(content)+segment.StampBytes])
+		r.request = p.Header.RequestChecksum
+	}
 	frames := content[batch.HeaderBytes:]
 	if m.store != nil && len(content) > slabBytes/8 { // See [Machine.Detach].
 		content, r.frames = content[:batch.HeaderBytes], frames

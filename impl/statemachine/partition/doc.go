@@ -38,7 +38,7 @@
 // files or still in the tail. A snapshot taken right after Materialise has no tail.
 //
 //	 0  4  magic "VSPL"
-//	 4  2  version 1
+//	 4  2  version: 2 if a batch in the tail has an origin (impl/segment), or else 1
 //	 6  2  zero
 //	 8  8  partition
 //	16  8  start: the first offset that is kept
@@ -49,7 +49,8 @@
 //	64  8  number of segments, each of 32 bytes: start, next, bytes, timestamp
 //	    8  number of stored offsets, each: offset, 8 bytes; kind; identifier
 //	   64  mark of the segment files; zero without a disk
-//	    8  number of batches in the tail, each: op, 8 bytes; the batch
+//	    8  number of batches in the tail, each: op, 8 bytes; in version 2 the size of its
+//	       origin, 8 bytes, and the origin; the batch
 //
 // Source: R17; impl/batch and impl/segment for the layouts; spec/PartitionLog.tla; and
 // spec/Retention.tla, against which traces/retention tests this state machine.

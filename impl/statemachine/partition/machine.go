@@ -73,7 +73,7 @@ func New(config Config) *Machine {
 // Execute applies one operation. What it cannot read, or refuses, has a result, too.
 func (m *Machine) Execute(p *wire.Prepare) []byte {
 	switch p.Header.Operation { //nolint:exhaustive // the others are not this machine's
-	case protocol.OperationSend:
+	case protocol.OperationSend, OperationSendHashed:
 		return m.send(p)
 	case protocol.OperationStoreOffset, OperationAdvanceOffset:
 		return framed(m.storeOffset(p))

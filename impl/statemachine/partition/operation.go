@@ -26,7 +26,13 @@ const (
 	// OperationExpire drops all segments, including the newest, if the newest batch has reached an
 	// age at the time of the prepare. Body: age u64. Offsets go on.
 	OperationExpire wire.Operation = 227
+	// OperationSendHashed is a [protocol.OperationSend] whose request checksum is that of its body.
+	// The segment reuses that checksum, and stores about 80 more bytes for it.
+	OperationSendHashed wire.Operation = 228
 )
+
+// Sends reports whether an operation appends messages.
+func Sends(o wire.Operation) bool { return o == protocol.OperationSend || o == OperationSendHashed }
 
 // framed is the body of a result: done, or one rejection.
 func framed(status protocol.Status) []byte {

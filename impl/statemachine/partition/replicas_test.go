@@ -117,6 +117,7 @@ func (c *cluster) execute(
 		c.time += uint64(rapid.IntRange(0, 30).Draw(t, "time"))
 	}
 	p := prepare(c.op, c.time, operation, body)
+	p.Header.RequestChecksum = wire.ChecksumOf(body)
 	result := c.memory.Execute(p)
 	for _, r := range c.disks {
 		require.Equal(t, result, r.machine.Execute(p))
@@ -225,9 +226,12 @@ func TestReplicasAgree(t *testing.T) {
 				payloads[0] += fmt.Sprintf("%*d", rapid.IntRange(1, 900).Draw(t, "bytes"), 0)
 				body := sendBody(t, payloads...)
 				content, _, _ := partition.Sent(body)
-				require.EqualValues(t, len(c.model.payloads),
-					confirmed(t, c.execute(t, protocol.OperationSend, body)))
-				c.model.send(c.time, len(content), payloads)
+				operation, stored := protocol.OperationSend, len(content)
+				if rapid.Bool().Draw(t, "hashed") {
+					operation, stored = partition.OperationSendHashed, len(body)+segment.StampBytes
+				}
+				require.EqualValues(t, len(c.model.payloads), confirmed(t, c.execute(t, operation, body)))
+				c.model.send(c.time, stored, payloads)
 			},
 			"store offset":   func(t *rapid.T) { c.storeOffset(t, protocol.OperationStoreOffset) },
 			"advance offset": func(t *rapid.T) { c.storeOffset(t, partition.OperationAdvanceOffset) },

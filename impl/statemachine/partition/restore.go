@@ -88,9 +88,12 @@ func (r *reader) consumer() (c protocol.Consumer) {
 	return c
 }
 
-func (m *Machine) decodeTail(r *reader) {
+func (m *Machine) decodeTail(r *reader, origins bool) {
 	for range r.count(8 + batch.HeaderBytes) {
-		op := wire.Op(r.u64())
+		op, origin := wire.Op(r.u64()), []byte(nil)
+		if origins {
+			origin = append(origin, r.take(r.count(1))...)
+		}
 		if r.err != nil {
 			return
 		}
@@ -106,8 +109,11 @@ func (m *Machine) decodeTail(r *reader) {
 				op, h.Partition, b.First())
 			return
 		}
-		m.tail = append(m.tail, record{op, b.First(), b.Next(), h.BaseTimestamp, m.keep(b.Bytes()), nil})
-		m.tailBytes += int64(len(b.Bytes()))
+		m.tail = append(m.tail, record{
+			op: op, offset: b.First(), next: b.Next(), timestamp: h.BaseTimestamp,
+			bytes: m.keep(b.Bytes()), origin: origin,
+		})
+		m.tailBytes += m.tail[len(m.tail)-1].size()
 	}
 }
 

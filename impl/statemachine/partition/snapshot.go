@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	magic   = "VSPL"
-	version = 1
+	magic                   = "VSPL"
+	version, versionOrigins = 1, 2
 	// headBytes are before the state.
 	headBytes = 8
 
@@ -24,12 +24,18 @@ const (
 // Right after it equal states have equal snapshots.
 func (m *Machine) AppendSnapshot(dst []byte) []byte {
 	dst = append(dst, magic...)
-	dst = append(dst, version, 0, 0, 0)
+	origins := slices.ContainsFunc(m.tail, func(r record) bool { return r.origin != nil })
+	if dst = append(dst, version, 0, 0, 0); origins {
+		dst[len(dst)-4] = versionOrigins
+	}
 	dst = m.appendState(dst)
 	dst, _ = m.mark().AppendBinary(dst) // Its error is always nil.
 	dst = binary.LittleEndian.AppendUint64(dst, uint64(len(m.tail)))
 	for _, r := range m.tail {
 		dst = binary.LittleEndian.AppendUint64(dst, uint64(r.op))
+		if origins {
+			dst = append(binary.LittleEndian.AppendUint64(dst, uint64(len(r.origin))), r.origin...)
+		}
 		dst = append(append(dst, r.bytes...), r.frames...)
 	}
 	return dst
@@ -104,7 +110,7 @@ func (m *Machine) Restore(snapshot []byte) error {
 // MarkOf returns how far the segments reach that a snapshot names, for who has the files of a
 // partition and not its configuration. False: the bytes do not begin as such a snapshot does.
 func MarkOf(snapshot []byte) (mark segment.Mark, ok bool) {
-	if len(snapshot) < headBytes+8 || string(snapshot[:6]) != magic+"\x01\x00" {
+	if len(snapshot) < headBytes+8 || !known(snapshot) {
 		return mark, false
 	}
 	r := &reader{rest: snapshot[headBytes:]}
@@ -113,13 +119,19 @@ func MarkOf(snapshot []byte) (mark segment.Mark, ok bool) {
 	return mark, r.err == nil
 }
 
+// known reports whether the bytes begin like a snapshot of a version that this package reads.
+func known(p []byte) bool {
+	return len(p) >= headBytes && string(p[:4]) == magic && string(p[5:8]) == "\x00\x00\x00" &&
+		(p[4] == version || p[4] == versionOrigins)
+}
+
 // errEnd: the snapshot ends too early.
 var errEnd = errors.New("the snapshot ends early")
 
 // decode fills a new machine.
 func (m *Machine) decode(p []byte) (segment.Mark, error) {
-	if len(p) < headBytes || string(p[:6]) != magic+"\x01\x00" || p[6] != 0 || p[7] != 0 {
-		return segment.Mark{}, errors.New("not a partition snapshot of version 1")
+	if !known(p) {
+		return segment.Mark{}, errors.New("not a partition snapshot of version 1 or 2")
 	}
 	r := &reader{rest: p[headBytes:]}
 	m.decodeState(r)
@@ -127,7 +139,7 @@ func (m *Machine) decode(p []byte) (segment.Mark, error) {
 	if b := r.take(segment.MarkBytes); b != nil {
 		r.note(mark.UnmarshalBinary(b))
 	}
-	m.decodeTail(r)
+	m.decodeTail(r, p[4] == versionOrigins)
 	if r.err == nil && len(r.rest) > 0 {
 		r.refuse("%d bytes after the tail, expected none", len(r.rest))
 	}

@@ -64,7 +64,7 @@ func TestRestoreSaysWhatIsWrong(t *testing.T) {
 	}{
 		"nothing":                 {func([]byte) []byte { return nil }, "not a partition snapshot"},
 		"another magic":           {put(0, 0), "not a partition snapshot"},
-		"another version":         {func(p []byte) []byte { p[4]++; return p }, "of version 1"},
+		"another version":         {func(p []byte) []byte { p[4] = 3; return p }, "of version 1 or 2"},
 		"another partition":       {put(8, 6), "partition 6, expected 5"},
 		"a start behind":          {put(16, 1), "expected one from 1"},
 		"a next ahead":            {put(24, 2), "segments up to 1, expected 2"},

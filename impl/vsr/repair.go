@@ -78,8 +78,10 @@ func (r *Replica) repairHead() wire.Op {
 // requestPrepares asks one peer for missing prepares, from the first missing op up to the head or
 // commit max, within the repair window. It works from the current state and remembers only which
 // peer is next, so a lost request or answer cannot stop repair (R9).
+//
+// A backup asks for nothing during a state transfer, which brings the ops that it would ask for.
 func (r *Replica) requestPrepares() {
-	if r.config.ReplicaCount == 1 {
+	if r.config.ReplicaCount == 1 || r.isBackup() && r.transferring() {
 		return
 	}
 	hole := r.hasHole()

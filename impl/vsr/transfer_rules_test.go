@@ -187,3 +187,27 @@ func TestAViewChangeDropsAFetchAndNoInstall(t *testing.T) {
 	require.Equal(t, wire.Op(5), r.commitMin)
 	require.Equal(t, wire.View(3), r.logView)
 }
+
+// A primary may still hold the ops that another replica's checkpoint covers. Repairing them during
+// the transfer would fetch the same messages twice.
+func TestRepairLeavesOutWhatATransferFetches(t *testing.T) {
+	t.Parallel()
+	r, chain := lacking(t)
+	repairs := func() (asked bool) {
+		r.step(Receive{Message: &wire.Commit{View: 3, Commit: 5}})
+		for _, m := range r.step(Tick{}).Messages {
+			_, is := m.Message.(*wire.RequestPrepares)
+			asked = asked || is
+		}
+		return asked
+	}
+	r.offered(2, chain[4].Header.ID())
+	require.True(t, r.transferring())
+	for range 20_000 { // No sender answers, so the transfer is abandoned and repair goes on.
+		if repairs() {
+			require.False(t, r.transferring())
+			return
+		}
+	}
+	t.Fatal("repair did not resume")
+}

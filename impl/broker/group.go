@@ -65,6 +65,14 @@ type Event struct {
 // Group returns the one that it happens to.
 func (e *Event) Group() *Group { return e.group }
 
+// PrepareBytes returns the size of the event's prepare, or 0 if it is something else.
+func (e *Event) PrepareBytes() int64 {
+	if p, is := e.message.(*wire.Prepare); is {
+		return int64(p.Header.Size)
+	}
+	return 0
+}
+
 // Handle lets it happen, in a turn of the group's shard.
 func (e *Event) Handle() {
 	g := e.group

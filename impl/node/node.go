@@ -117,7 +117,9 @@ func start(
 	}
 	count := cmp.Or(config.Run.Shards, runtime.GOMAXPROCS(0))
 	for range count {
-		n.shards = append(n.shards, newShard(time.Duration(config.Run.Tick)))
+		s := newShard(time.Duration(config.Run.Tick))
+		s.prepareBytesMax = int64(cmp.Or(config.Run.Memory, 400<<20)) / int64(8*count)
+		n.shards = append(n.shards, s)
 	}
 	n.broker = n.newBroker(password)
 	listeners, err := n.listen()
@@ -184,7 +186,8 @@ func (n *Node) openStorage(open func(directory string) (disk, error)) error {
 			FilesMax:  int(n.config.Storage.WALMax / n.config.Storage.WALFile),
 		},
 		DataLane: true, LiveFiles: 2, TailBytes: int64(n.config.Run.Memory / 16),
-		ScrubTicks: int((n.config.Storage.Scrub + n.config.Run.Tick - 1) / n.config.Run.Tick),
+		PrepareBytes: int64(n.config.Run.Memory / 8),
+		ScrubTicks:   int((n.config.Storage.Scrub + n.config.Run.Tick - 1) / n.config.Run.Tick),
 	}
 	n.seed = options.Incarnation.Lo
 	n.storage, err = replica.Open(n.disk, options)

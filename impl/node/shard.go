@@ -53,6 +53,9 @@ type shard struct {
 	wake    chan struct{}
 	pending atomic.Int64
 	busy    atomic.Bool
+	// prepareBytes counts the prepares in the inbox. Above prepareBytesMax, further ones are dropped.
+	prepareBytes    atomic.Int64
+	prepareBytesMax int64
 
 	turn   sync.Mutex
 	tick   time.Duration
@@ -84,14 +87,17 @@ func (s *shard) Offer(e broker.Event) bool { return s.offer(event{Event: e}) }
 
 // offer hands in an event if there is room.
 func (s *shard) offer(e event) bool {
-	select {
-	case s.inbox <- e:
-		s.handedIn()
-		return true
-	default:
-		s.dropped.Add(1)
-		return false
+	if bytes := e.PrepareBytes(); bytes == 0 || s.prepareBytes.Load() <= s.prepareBytesMax {
+		select {
+		case s.inbox <- e:
+			s.prepareBytes.Add(bytes)
+			s.handedIn()
+			return true
+		default:
+		}
 	}
+	s.dropped.Add(1)
+	return false
 }
 
 func (s *shard) handedIn() {
@@ -206,6 +212,7 @@ func (s *shard) take() {
 		select {
 		case e := <-s.inbox:
 			s.pending.Add(-1)
+			s.prepareBytes.Add(-e.PrepareBytes())
 			s.handle(&e)
 		default:
 			return

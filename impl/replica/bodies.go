@@ -20,24 +20,32 @@ type bodies struct {
 	ring  [bodiesMax]*wire.Prepare
 	next  int
 	bytes int
+	// storage has the total and the limit for all hosts.
+	storage *Storage
 }
 
 func (b *bodies) add(p *wire.Prepare) {
 	b.drop(b.next)
 	b.ring[b.next] = p
 	b.bytes += len(p.Body)
+	b.storage.cachedBytes.Add(int64(len(p.Body)))
 	b.next = (b.next + 1) % bodiesMax
 	for i := range bodiesMax {
-		if b.bytes <= bodiesBytesMax {
+		if b.bytes <= bodiesBytesMax && !b.exceed(2) {
 			return
 		}
 		b.drop((b.next + i) % bodiesMax)
 	}
 }
 
-// executed drops a large body, of which many partitions would keep too much in memory.
+// exceed reports whether all hosts together cache more than a part of Options.PrepareBytes.
+func (b *bodies) exceed(parts int64) bool {
+	return b.storage.cachedBytes.Load() > b.storage.options.PrepareBytes/parts
+}
+
+// executed drops a large body. Small ones stay for repairs, in at most half of the cache.
 func (b *bodies) executed(p *wire.Prepare) {
-	if i := slices.Index(b.ring[:], p); i >= 0 && len(p.Body) > bodyKeptBytes {
+	if i := slices.Index(b.ring[:], p); i >= 0 && (len(p.Body) > bodyKeptBytes || b.exceed(4)) {
 		b.drop(i)
 	}
 }
@@ -45,6 +53,7 @@ func (b *bodies) executed(p *wire.Prepare) {
 func (b *bodies) drop(i int) {
 	if b.ring[i] != nil {
 		b.bytes -= len(b.ring[i].Body)
+		b.storage.cachedBytes.Add(-int64(len(b.ring[i].Body)))
 		b.ring[i] = nil
 	}
 }

@@ -220,6 +220,22 @@ func TestExecutionWaitsForASlowDiskInsteadOfFillingMemory(t *testing.T) {
 	c.agree()
 }
 
+func TestABackupWithAStalledWALDropsPreparesAndCatchesUp(t *testing.T) {
+	t.Parallel()
+	const room = 5
+	c := newPartitions(t, -1, func(o *replica.Options) { o.PrepareBytes = room * messageBytes })
+	slow := c.processes[2]
+	slow.still = replica.LaneLog
+	before := slow.hosts[1].Standing().Head
+	c.send(50)
+	c.ticks(20)
+	assert.LessOrEqual(t, slow.hosts[1].Standing().Head-before, wire.Op(room))
+	assert.GreaterOrEqual(t, slow.hosts[1].Counters().Dropped, uint64(50-room))
+	slow.still = 0
+	c.ticks(1500)
+	c.agree()
+}
+
 func TestTheLogKeepsFewFilesBesideAnIdleGroup(t *testing.T) {
 	t.Parallel()
 	c := newPartitions(t, -1, func(o *replica.Options) { o.LiveFiles = 2 })

@@ -62,6 +62,13 @@ func (h *Host) short(o wire.Operation) bool {
 	return h.storage.Space() != SpaceAmple && h.config.Grows != nil && h.config.Grows(o)
 }
 
+// outrunBy reports whether a message is a prepare that the WAL's queue has no memory for. A quorum
+// commits without the slowest disk, so nothing else limits how far that disk falls behind.
+func (s *Storage) outrunBy(m wire.Message) bool {
+	return s.logLane.backlog.Load() > s.options.PrepareBytes &&
+		(m.Command() == wire.CommandPrepare || m.Command() == wire.CommandRepairPrepare)
+}
+
 // smallTransferBytes bounds a state transfer in critical space, such as that of a purged partition.
 const smallTransferBytes = 1 << 20
 

@@ -190,6 +190,9 @@ func (s *Storage) removeAll(directory string) error {
 // Errors: the disk's; the files are closed even so.
 func (h *Host) Close() error {
 	h.hold(0)
+	for i := range bodiesMax {
+		h.bodies.drop(i)
+	}
 	if c, ok := h.sessions.Machine().(io.Closer); ok {
 		if err := c.Close(); err != nil {
 			return fmt.Errorf("close host of group %d: %w", h.config.Group, err)

@@ -176,7 +176,7 @@ func NewHost(
 	h := &Host{
 		config: config, storage: storage, group: group, clock: clock, network: network,
 		sessions: statemachine.NewSessions(machine, config.Sessions), discarded: boot.Discarded,
-		served: map[served]int{},
+		served: map[served]int{}, bodies: bodies{storage: storage},
 	}
 	if err := h.restore(&boot); err != nil {
 		storage.forget(config.Group)
@@ -221,7 +221,7 @@ func (h *Host) Receive(m wire.Message) {
 	if h.divergence.halted {
 		return
 	}
-	if h.spares(m) {
+	if h.spares(m) || h.storage.outrunBy(m) {
 		h.counters.Dropped++ // its sender sends it again (R10)
 		return
 	}

@@ -31,6 +31,8 @@ type logLane struct {
 	asked atomic.Pointer[asked]
 	// full says that jobs are held, pressed that the log is short of room.
 	full, pressed atomic.Bool
+	// backlog is the sum of the jobs' queued bytes.
+	backlog atomic.Int64
 
 	mu sync.Mutex
 	// jobs wait to be appended, in the order in which they were asked for.
@@ -62,6 +64,7 @@ type logJob struct {
 	durable bool // it counts when it is flushed
 	done    Completion
 	then    *checkpointJob
+	queued  int64 // The size of a prepare, until the lane first takes it.
 	// state is what a state record was made of: see [logLane.statesAhead].
 	state *vsr.StateRecord
 }
@@ -133,11 +136,12 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 	jobs := make([]logJob, len(prepares))
 	for i, p := range prepares {
 		jobs[i] = logJob{
-			record: prepareRecord(p), durable: g.durable(),
+			record: prepareRecord(p), durable: g.durable(), queued: int64(p.Prepare.Header.Size),
 			done: Completion{
 				Group: g.config.Group, input: vsr.PrepareStored{ID: p.Prepare.Header.ID()},
 			},
 		}
+		s.logLane.backlog.Add(jobs[i].queued)
 	}
 	s.logLane.submit(jobs...)
 }
@@ -239,6 +243,8 @@ func (l *logLane) take() []logJob {
 		if n > 0 && bytes > batchBytesMax {
 			break
 		}
+		l.backlog.Add(-l.jobs[n].queued)
+		l.jobs[n].queued = 0
 		n++
 	}
 	batch := l.jobs[:n:n]

@@ -34,6 +34,9 @@ type Options struct {
 	// TailBytes bounds the executed messages of all partitions that wait in memory to be appended to
 	// their segments; 32 MiB if zero.
 	TailBytes int64
+	// PrepareBytes bounds the prepares from other replicas that wait for the WAL; 64 MiB if zero.
+	// Hosts cache up to half as many bytes of prepares until they execute them.
+	PrepareBytes int64
 	// LiveFiles, if not zero, is how many files the WAL may have before it asks for checkpoints.
 	// Otherwise it asks only when it is half full.
 	LiveFiles int
@@ -64,7 +67,7 @@ func (o Options) withDefaults() (Options, error) {
 		o.Log.Kernel = wire.Uint128(wire.ChecksumOf(fmt.Append(nil, o.Kernel, o.Mount)))
 	}
 	o.Bounds = cmp.Or(o.Bounds, DefaultBounds())
-	o.TailBytes = cmp.Or(o.TailBytes, 32<<20)
+	o.TailBytes, o.PrepareBytes = cmp.Or(o.TailBytes, 32<<20), cmp.Or(o.PrepareBytes, 64<<20)
 	return o, nil
 }
 

@@ -91,6 +91,7 @@ func (p *process) storageOptions() replica.Options {
 		Bounds: s.plan.space.bounds, Defects: s.options.Defects,
 		DataLane: s.options.Seed%8 != 0, TailBytes: []int64{1, 2000, 0}[s.options.Seed%3],
 		LiveFiles: s.liveFiles(), ScrubTicks: scrubTicks,
+		PrepareBytes: []int64{0, 0, 0, 0, 0, 16 << 10, 2 << 10}[s.options.Seed%7],
 	}
 }
 

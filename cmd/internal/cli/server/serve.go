@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime"
 	"runtime/pprof"
 	"syscall"
 
@@ -118,9 +117,7 @@ error; 2 wrong usage or an invalid configuration.`,
 			_ = pprof.StartCPUProfile(out) // It fails only if a profile is already running.
 			defer pprof.StopCPUProfile()
 		}
-		// Little of a node's heap is live, so the garbage collector would run every few requests.
-		// Memory that is never touched makes it run less often, and is not resident itself.
-		defer runtime.KeepAlive(make([]byte, min(config.Run.Memory/16, 64<<20)))
+		go paceCollector(command.Context(), int64(config.Run.Memory))
 		hangups := make(chan os.Signal, 1)
 		signal.Notify(hangups, syscall.SIGHUP)
 		defer close(hangups)

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
 // Client speaks to a cluster. It has one connection for the metadata, and one to each node that is
@@ -92,7 +93,7 @@ func (c *Client) limited(ctx context.Context) (context.Context, context.CancelFu
 	if _, has := ctx.Deadline(); has {
 		return ctx, func() {}
 	}
-	return context.WithTimeout(ctx, c.options.Timeout)
+	return lazy.WithTimeout(ctx, c.options.Timeout)
 }
 
 // metadata asks something of the metadata plane. The reply is decoded into it, if it is not

@@ -214,7 +214,7 @@ func (l *link) limit(ctx context.Context) func() {
 	_ = conn.SetDeadline(until) // Where it fails, reading and writing do.
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	unwatch := l.options.watch(conn, l.address)
-	return func() { stop(); unwatch() }
+	return func() { stop(); unwatch(); _ = conn.SetDeadline(time.Time{}) }
 }
 
 func (l *link) write(ctx context.Context, frame []byte) Output {

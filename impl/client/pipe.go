@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
 // pipeDepth is the number of sends that may be in flight on one connection.
@@ -33,6 +35,7 @@ type pipe struct {
 	mu      sync.Mutex
 	waiting map[wire.RequestNumber]chan []byte
 	broken  error
+	heard   time.Time // When the last frame arrived.
 }
 
 func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
@@ -45,7 +48,7 @@ func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
 // pipeline is [link.do] for a numbered send, beside other such sends. It tries once. If the link is
 // not logged in, it sends nothing and returns false.
 func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
-	if ctx.Err() != nil || l.turn.Acquire(ctx, 1) != nil {
+	if ctx.Err() != nil || !l.turn.TryAcquire(1) && l.turn.Acquire(ctx, 1) != nil {
 		return Outcome{}, false
 	}
 	defer l.turn.Release(1)
@@ -53,8 +56,7 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil || l.options.silent(l.address) {
 		return Outcome{}, false
 	}
-	defer l.options.watch(p.conn, l.address)()
-	stop := context.AfterFunc(ctx, func() { _ = p.fail(context.Cause(ctx)) })
+	defer l.guard(ctx)()
 	reply := make(chan []byte, 1)
 
 	// A copy of the session follows this one request, so that the usual rules decide its outcome.
@@ -68,7 +70,6 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 		p.mu.Lock()
 		p.waiting[session.sequence] = reply
 		p.mu.Unlock()
-		_ = p.conn.SetWriteDeadline(time.Now().Add(l.options.Silence)) // If it fails, so does Write.
 		_, err := p.conn.Write(out.Send)
 		_, *buffer = p.fail(err), out.Send
 	}
@@ -76,14 +77,14 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	p.writing.Unlock()
 
 	if out.Done == nil {
-		if frame := p.await(reply, l.options.Silence); frame != nil {
+		if frame := p.await(reply); frame != nil {
 			out = session.Receive(frame)
 		}
 	}
 	if out.Done == nil && !out.Drop {
 		out = session.GiveUp()
 	}
-	if !stop() || out.Drop { // The next user of the link must already find the pipe broken.
+	if out.Drop {
 		_ = p.fail(cmp.Or(context.Cause(ctx), errDropped))
 	}
 	outcome := cmp.Or(out.Done, session.GiveUp().Done)
@@ -92,6 +93,37 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 		outcome.Cause = fmt.Errorf("node %s: %w", l.address, p.fail(errDropped))
 	}
 	return *outcome, true
+}
+
+// guard breaks the pipe if the context ends or the node is silent, until stop has returned. It takes
+// a single timer unless the request is slow.
+func (l *link) guard(ctx context.Context) (stop func()) {
+	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
+	deadline, _ := ctx.Deadline()
+	timer := time.AfterFunc(min(lazy.Grace, l.options.Silence, deadline.Sub(began)), func() {
+		defer l.options.watch(p.conn, l.address)()
+		for err := error(nil); p.fail(err) == nil; {
+			p.mu.Lock()
+			left := l.options.Silence - min(time.Since(began), time.Since(p.heard))
+			p.mu.Unlock()
+			select {
+			case <-stopped:
+				return
+			case <-ctx.Done():
+				err = context.Cause(ctx)
+			case <-time.After(left):
+				if left <= 0 {
+					err = os.ErrDeadlineExceeded
+				}
+			}
+		}
+		<-stopped
+	})
+	return func() {
+		if !timer.Stop() {
+			stopped <- struct{}{}
+		}
+	}
 }
 
 var errDropped = errors.New("the node ended the session or sent an invalid reply")
@@ -108,7 +140,7 @@ func (p *pipe) fail(err error) error {
 }
 
 // await returns a request's reply, or nil once the pipe is broken.
-func (p *pipe) await(reply chan []byte, silence time.Duration) []byte {
+func (p *pipe) await(reply chan []byte) []byte {
 	select {
 	case frame := <-reply:
 		return frame
@@ -116,7 +148,6 @@ func (p *pipe) await(reply chan []byte, silence time.Duration) []byte {
 		defer func() { <-p.reading }()
 	}
 	for len(reply) == 0 {
-		_ = p.conn.SetReadDeadline(time.Now().Add(silence)) // If it fails, so does the read.
 		frame, err := readFrame(p.reader)
 		if err == nil {
 			err = p.deliver(frame)
@@ -137,6 +168,7 @@ func (p *pipe) deliver(frame []byte) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.heard = time.Now()
 	var number wire.RequestNumber
 	switch {
 	case from.Reply != nil:

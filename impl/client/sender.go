@@ -5,6 +5,8 @@ import (
 	"errors"
 	"sync"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -23,8 +25,8 @@ type sender struct {
 // senders are the producer sessions of one partition. A session has one send in flight, so each
 // concurrent send needs its own. A caller that sends one batch at a time always gets the same one.
 type senders struct {
-	slots chan struct{} // Holds a token for each send in flight.
-	free  []*sender     // Guarded by the client's lock.
+	slots *semaphore.Weighted // One for each send in flight.
+	free  []*sender           // Guarded by the client's lock.
 }
 
 // sendersMax bounds a client's producer sessions in one partition.
@@ -52,13 +54,11 @@ func (c *Client) sender(ctx context.Context, to Partition) (*sender, func()) {
 	c.mu.Lock()
 	all := c.senders[to.route()]
 	if all == nil {
-		all = &senders{slots: make(chan struct{}, sendersMax)}
+		all = &senders{slots: semaphore.NewWeighted(sendersMax)}
 		c.senders[to.route()] = all
 	}
 	c.mu.Unlock()
-	select {
-	case all.slots <- struct{}{}:
-	case <-ctx.Done():
+	if !all.slots.TryAcquire(1) && all.slots.Acquire(ctx, 1) != nil {
 		return nil, nil
 	}
 	c.mu.Lock()
@@ -72,7 +72,7 @@ func (c *Client) sender(ctx context.Context, to Partition) (*sender, func()) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		all.free = append(all.free, s)
-		<-all.slots
+		all.slots.Release(1)
 	}
 }
 

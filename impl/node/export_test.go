@@ -46,3 +46,19 @@ func Lock(t *testing.T, directory string) func() {
 	require.NoError(t, err)
 	return func() { require.NoError(t, d.Close()) }
 }
+
+// Flood delivers a prepare count times while its shard is busy, and returns how many bytes of them
+// wait in the inbox.
+func (n *Node) Flood(t *testing.T, p *wire.Prepare, count int) (waiting int64) {
+	t.Helper()
+	s := n.shardOf(p.Header.Group)
+	require.NoError(t, s.Do(t.Context(), func() {
+		for range count {
+			n.broker.Receive(0, p)
+		}
+		waiting = s.prepareBytes.Load()
+	}))
+	require.NoError(t, s.Do(t.Context(), func() {}))
+	require.Zero(t, s.prepareBytes.Load())
+	return waiting
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/disktest"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // inside is a process that runs in this one, alone in its cluster, on a disk with a gate.
@@ -155,4 +156,16 @@ func TestAProcessEndsThoughTheDiskDoesNotAnswer(t *testing.T) {
 	require.ErrorIs(t, err, node.ErrBusy)
 	p.disk.Hold()
 	p.disk.Let <- nil
+}
+
+func TestABusyShardHoldsOnlyItsShareOfPrepares(t *testing.T) {
+	t.Parallel()
+	p := newInside(t, "10s")
+	prepare := &wire.Prepare{Body: make([]byte, 100<<10)} // Of no cluster, so the core refuses it.
+	prepare.Seal()
+	waiting := p.Flood(t, prepare, 4000)
+	assert.Positive(t, waiting)
+	assert.LessOrEqual(t, waiting, int64(p.config.Run.Memory/8)+int64(prepare.Header.Size))
+	p.stop()
+	require.NoError(t, p.end(t))
 }

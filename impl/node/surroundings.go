@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
 // newBroker gives a broker the configuration, and the machine to run on.
@@ -73,16 +74,24 @@ func (systemClock) Now() uint64 { return uint64(time.Now().UnixMicro()) }
 func (systemClock) WithTimeout(
 	ctx context.Context, limit time.Duration,
 ) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(ctx, limit)
+	return lazy.WithTimeout(ctx, limit)
 }
 
 // Wait implements [broker.Clock].
 func (systemClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {
+	if signal != nil && limit > lazy.Grace {
+		grace := time.NewTimer(lazy.Grace)
+		defer grace.Stop()
+		select {
+		case <-signal:
+			return true
+		case <-grace.C:
+			limit -= lazy.Grace
+		}
+	}
 	var passed <-chan time.Time
 	if limit > 0 {
-		timer := time.NewTimer(limit)
-		defer timer.Stop()
-		passed = timer.C
+		passed = time.After(limit)
 	}
 	select {
 	case <-signal:

@@ -39,6 +39,7 @@ type clientConn struct {
 	busy        int       // Frames that have been read and are not answered yet.
 	idle        []Session // Forks that wait for a request.
 	ready       [][]byte  // Replies that wait for a write.
+	writeBy     time.Time // The connection's write deadline; guarded by writing.
 }
 
 // wake ends the wait for the next request. It leaves requests that are being served alone: the
@@ -223,8 +224,9 @@ func (c *clientConn) reply(conn net.Conn, frame []byte) error {
 		frames[0] = slices.Concat(frames...)
 	}
 	limit := c.server.config.Limits.Write + c.server.config.Limits.Pace.limit(len(frames[0]))
-	if err := conn.SetWriteDeadline(time.Now().Add(limit)); err != nil {
-		return err
+	if time.Until(c.writeBy) < limit { // Moving a deadline costs a part of a small reply.
+		c.writeBy = time.Now().Add(limit + limit/16)
+		_ = conn.SetWriteDeadline(c.writeBy) // If it fails, so does the write.
 	}
 	if _, err := conn.Write(frames[0]); err != nil {
 		return err

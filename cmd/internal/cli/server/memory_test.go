@@ -1,0 +1,30 @@
+package server
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+//nolint:paralleltest // The limit belongs to the whole process.
+func TestTheCollectorsLimitFollowsAHeapThatNeedsMore(t *testing.T) {
+	t.Setenv("GOMEMLIMIT", "")
+	const memory = 128 << 20
+	limit := func() int64 { return debug.SetMemoryLimit(-1) }
+	before, ended := limit(), make(chan struct{})
+	ctx, stop := context.WithCancel(t.Context())
+	go func() { paceCollector(ctx, memory); close(ended) }()
+	require.Eventually(t, func() bool { return limit() <= memory }, time.Minute, time.Millisecond)
+
+	live := make([]byte, 2*memory)
+	runtime.GC()
+	require.Eventually(t, func() bool { return limit() > 2*memory }, time.Minute, time.Millisecond)
+	runtime.KeepAlive(live)
+	stop()
+	<-ended
+	require.Equal(t, before, limit())
+}

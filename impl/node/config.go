@@ -118,7 +118,7 @@ type RunConfig struct {
 	Retention Duration `toml:"retention"`
 	// Shutdown bounds a graceful end; a disk that does not answer gets as long again.
 	Shutdown Duration `toml:"shutdown"`
-	// Memory sizes the buffers for messages, so that they take no more than this at their peak.
+	// Memory sizes the queues for messages, so that together they take less than this.
 	Memory Size `toml:"memory"`
 }
 
@@ -171,8 +171,7 @@ func DefaultConfig() Config {
 }
 
 // clientBytes and meshBytes are the shares of run.memory for requests and for the queue to each
-// peer. The garbage collector lets the heap grow to twice what is in use, so all shares add up to
-// less than half.
+// peer. docs/explain/storage.md lists all shares.
 func (c *Config) clientBytes() int64 {
 	return c.share(c.Clients.MemoryMax, DefaultConfig().Clients.MemoryMax, 5)
 }

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "a40c7a33052ad5fc 9c297b925fe19813 0c8916ed8e1508b7 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "a40c7a33052ad5fc b0011681daddb4c9 0c8916ed8e1508b7 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

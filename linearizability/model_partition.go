@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/linearizability/partitionlog"
 )
 
@@ -57,10 +58,7 @@ func noteAll(s *observed, o *Operation) { s.all = s.all || constrains(o) }
 // sweepPartition decides a partition whose appended values are unique (package
 // partitionlog), or refuses one that a client's polls alone refute.
 func sweepPartition(operations []*Operation, bounds longBounds) (longResult, bool) {
-	shown := 0
-	for _, o := range operations {
-		shown += len(o.Output.Values)
-	}
+	shown := lists.Sum(operations, func(o *Operation) int { return len(o.Output.Values) })
 	records := make([]uint64, 0, shown) // Of all polls: one piece of memory.
 	values := make(map[string]uint64, len(operations))
 	number := func(text string) uint64 {

@@ -99,20 +99,12 @@ type Report struct {
 
 // Linearized sums the longest orders of all partitions: how far the search came.
 func (r Report) Linearized() int {
-	sum := 0
-	for _, p := range r.Partitions {
-		sum += p.Linearized
-	}
-	return sum
+	return lists.Sum(r.Partitions, func(p PartitionReport) int { return p.Linearized })
 }
 
 // Searched sums the operations that the reduction left to the search.
 func (r Report) Searched() int {
-	sum := 0
-	for _, p := range r.Partitions {
-		sum += p.Searched
-	}
-	return sum
+	return lists.Sum(r.Partitions, func(p PartitionReport) int { return p.Searched })
 }
 
 // Summary returns the verdict in one line.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/states"
 )
 
@@ -125,11 +126,7 @@ func (c *cluster) united() bool {
 }
 
 func (c *cluster) progress() int {
-	sum := 0
-	for _, s := range c.states {
-		sum += len(s.Log) + states.State(s).Applied()
-	}
-	return sum
+	return lists.Sum(c.states, func(s State) int { return len(s.Log) + states.State(s).Applied() })
 }
 
 // lagging returns a replica that has not executed a request, or -1.

@@ -38,6 +38,14 @@ func Count[T any](list []T, match func(T) bool) (count int) {
 	return count
 }
 
+// Sum returns the total of the elements' values.
+func Sum[T any](list []T, value func(T) int) (sum int) {
+	for _, element := range list {
+		sum += value(element)
+	}
+	return sum
+}
+
 // Span returns the numbers from first to last, both included.
 func Span[N ~int | ~uint8](first, last N) (all []N) {
 	for n := int(first); n <= int(last); n++ {
@@ -55,6 +63,11 @@ func Distinct[T any, K comparable](list []T, key func(T) K) []T {
 		seen[k] = true
 		return !again
 	})
+}
+
+// Unique returns the elements without their repetitions, in order.
+func Unique[T comparable](list []T) []T {
+	return Distinct(list, func(element T) T { return element })
 }
 
 // With returns a sorted set with a member added. The set itself is unchanged.

@@ -16,3 +16,9 @@ func TestOrderIsKeptAndNothingIsNil(t *testing.T) {
 	assert.Nil(t, Map([]int{}, strconv.Itoa))
 	assert.Nil(t, Filter([]int{2}, odd))
 }
+
+func TestSumAndUnique(t *testing.T) {
+	t.Parallel()
+	assert.Equal(t, 3, Sum([]string{"ab", "", "c"}, func(s string) int { return len(s) }))
+	assert.Equal(t, []int{3, 1, 2}, Unique([]int{3, 1, 3, 2, 1}))
+}

@@ -63,30 +63,29 @@ func (c Constants) Set(name string) ([]string, error) {
 	return slices.Clone(set), err
 }
 
+// index returns the position of a constant, or -1.
+func (c Constants) index(name string) int {
+	return slices.IndexFunc(c, func(constant Constant) bool { return constant.Name == name })
+}
+
 func constant[T any](constants Constants, name, expected string) (T, error) {
-	var none T
-	for _, c := range constants {
-		if c.Name != name {
-			continue
-		}
-		value, ok := c.Value.(T)
-		if !ok {
-			return none, fmt.Errorf("constant %s is %s, expected %s", name, show(c.Value), expected)
-		}
-		return value, nil
+	i := constants.index(name)
+	if i < 0 {
+		return *new(T), fmt.Errorf("constant %s is missing, expected %s", name, expected)
 	}
-	return none, fmt.Errorf("constant %s is missing, expected %s", name, expected)
+	value, ok := constants[i].Value.(T)
+	if !ok {
+		return value, fmt.Errorf("constant %s is %s, expected %s",
+			name, show(constants[i].Value), expected)
+	}
+	return value, nil
 }
 
 // With returns the constants with the value of name replaced. The receiver stays.
 // A name that is not among them is an error.
 func (c Constants) With(name string, value any) (Constants, error) {
-	for i := range c {
-		if c[i].Name == name {
-			changed := slices.Clone(c)
-			changed[i].Value = value
-			return changed, nil
-		}
+	if i := c.index(name); i >= 0 {
+		return slices.Replace(slices.Clone(c), i, i+1, Constant{name, value}), nil
 	}
 	return nil, fmt.Errorf("constant %s is missing, expected it among the constants", name)
 }

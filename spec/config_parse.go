@@ -136,10 +136,8 @@ func (p *configParser) constants(keyword token) error {
 			return nil
 		}
 		p.next()
-		for _, c := range p.config.Constants {
-			if c.Name == name.text {
-				return p.errorf(name, "constant %s is given twice, expected it once", name.text)
-			}
+		if p.config.Constants.index(name.text) >= 0 {
+			return p.errorf(name, "constant %s is given twice, expected it once", name.text)
 		}
 		if equals := p.next(); equals.text != "=" {
 			return p.errorf(equals, "found %s after constant %s, expected =", equals, name.text)

@@ -1,6 +1,6 @@
 package spec
 
-import "slices"
+import "github.com/viewstamp/viewstamp/internal/lists"
 
 // Changed is a module whose text is no longer that of its golden files: the Go model was
 // found equal to another text.
@@ -25,7 +25,6 @@ func ChangedSinceGolden(cfgs []Cfg) ([]Changed, error) {
 
 func changedSince(files map[string][]byte, m *Manifest, cfgs []Cfg) []Changed {
 	var changed []Changed
-	var seen []string
 	hashes := map[string]string{} // By module.
 	hash := func(module string) string {
 		if hashes[module] == "" {
@@ -33,11 +32,7 @@ func changedSince(files map[string][]byte, m *Manifest, cfgs []Cfg) []Changed {
 		}
 		return hashes[module]
 	}
-	for _, cfg := range cfgs {
-		if slices.Contains(seen, cfg.Module) {
-			continue
-		}
-		seen = append(seen, cfg.Module)
+	for _, cfg := range lists.Distinct(cfgs, func(c Cfg) string { return c.Module }) {
 		c := Changed{Module: cfg.Module}
 		for _, golden := range goldenOf(files, m, cfg.Module) {
 			file, err := parseGoldenOf(files, golden)

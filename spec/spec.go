@@ -53,15 +53,7 @@ func moduleFiles(all map[string][]byte, module string) (map[string][]byte, error
 // SHA256 returns the hash, in hex, of the module's text and of all modules that it
 // extends or instantiates (the form is in the package comment); empty if there is no such module.
 // The header "spec" of a trace holds SHA256("VSR").
-func SHA256(module string) string { return sha256In(Files(), module) }
-
-func sha256In(all map[string][]byte, module string) string {
-	files, err := moduleFiles(all, module)
-	if err != nil {
-		return ""
-	}
-	return hashFiles(files)
-}
+func SHA256(module string) string { return SHA256Of(Files(), module) }
 
 func hashFiles(files map[string][]byte) string {
 	whole := sha256.New()

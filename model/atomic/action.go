@@ -50,16 +50,13 @@ type Action struct {
 func (a Action) Name() string { return a.Kind.String() }
 
 // String is the label: "Leave(1,2)", "StartView(1,{0,1})".
-func (a Action) String() string { return a.text(",") }
-
-// text writes the call with the given separator of parameters.
-func (a Action) text(separator string) string {
+func (a Action) String() string {
 	text := a.Kind.String() + "(" + strconv.Itoa(a.Replica)
 	switch a.Kind { //nolint:exhaustive // The others have no second parameter.
 	case Leave, Adopt:
-		text += separator + strconv.Itoa(a.Arg)
+		text += "," + strconv.Itoa(a.Arg)
 	case StartView:
-		text += separator + strings.ReplaceAll(vsr.ReplicaSet(a.Arg).String(), ",", separator)
+		text += "," + vsr.ReplicaSet(a.Arg).String()
 	}
 	return text + ")"
 }
@@ -85,9 +82,8 @@ func ActionCalls(c Config) []ActionCall {
 		}
 		for r := range N {
 			for _, argument := range arguments {
-				a := Action{Kind: kind, Replica: r, Arg: argument}
-				call := scaffold.Call(a.String())
-				call.Call = a.text(", ")
+				call := scaffold.Call(Action{Kind: kind, Replica: r, Arg: argument}.String())
+				call.Call = strings.ReplaceAll(call.Label, ",", ", ")
 				calls = append(calls, call)
 			}
 		}

@@ -8,9 +8,6 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
-	"github.com/viewstamp/viewstamp/model/internal/host"
-	"github.com/viewstamp/viewstamp/model/internal/idle"
-	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -26,7 +23,8 @@ import (
 )
 
 // configOf returns a model's validated configuration. Each field of type int or bool gets the
-// cfg's constant of the same name; rest reads the other fields.
+// cfg's constant of the same name, and so do mutants that are strings, which Validate checks.
+// rest reads the other fields.
 func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, *C)) (C, error) {
 	var config, none C
 	r := &reader{constants: cfg.Config.Constants}
@@ -40,6 +38,12 @@ func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, 
 		}
 	}
 	rest(r, &config)
+	if bugs := fields.FieldByName("Bugs"); bugs.Kind() == reflect.Slice &&
+		bugs.Type().Elem().Kind() == reflect.String {
+		for _, name := range read(r, "Bugs", r.constants.Set) {
+			bugs.Set(reflect.Append(bugs, reflect.ValueOf(name).Convert(bugs.Type().Elem())))
+		}
+	}
 	if r.err == nil {
 		r.err = config.Validate()
 	}
@@ -47,6 +51,11 @@ func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, 
 		return none, fmt.Errorf("cfg %s: %w", cfg.Name, r.err)
 	}
 	return config, nil
+}
+
+// plainConfig is configOf for a model that has no other fields.
+func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
+	return configOf(cfg, func(*reader, *C) {})
 }
 
 // reader reads constants and keeps the first error.
@@ -58,7 +67,6 @@ type reader struct {
 func (r *reader) number(name string) int  { return read(r, name, r.constants.Int) }
 func (r *reader) truth(name string) bool  { return read(r, name, r.constants.Bool) }
 func (r *reader) text(name string) string { return read(r, name, r.constants.Text) }
-func (r *reader) bugs() []string          { return read(r, "Bugs", r.constants.Set) }
 
 func read[T any](r *reader, name string, get func(name string) (T, error)) T {
 	value, err := get(name)
@@ -69,11 +77,6 @@ func read[T any](r *reader, name string, get func(name string) (T, error)) T {
 // parseSet reads a constant that is a set of strings and parses each member.
 func parseSet[T any](r *reader, name string, parse func(string) (T, error)) []T {
 	return lists.Map(read(r, name, r.constants.Set), func(s string) T { return read(r, s, parse) })
-}
-
-// bugsOf reads the mutants of a model whose mutants are strings, which its Validate checks.
-func bugsOf[B ~string](r *reader) []B {
-	return lists.Map(r.bugs(), func(name string) B { return B(name) })
 }
 
 // VSRConfig returns the Go model's configuration for a cfg of module VSR.
@@ -98,38 +101,19 @@ func PartitionConfig(cfg spec.Cfg) (partitionlog.Config, error) {
 	return configOf(offByDefault(cfg, "Detaches"), func(r *reader, c *partitionlog.Config) {
 		c.Policies = parseSet(r, "Policies", journal.ParsePolicy)
 		slices.Sort(c.Policies)
-		c.Bugs = bugsOf[partitionlog.Bug](r)
 	})
-}
-
-// hostConfig returns the Go model's configuration for a cfg of module Host.
-func hostConfig(cfg spec.Cfg) (host.Config, error) {
-	return configOf(cfg, func(r *reader, c *host.Config) { c.Bugs = bugsOf[host.Bug](r) })
-}
-
-// idleConfig returns the Go model's configuration for a cfg of module Idle.
-func idleConfig(cfg spec.Cfg) (idle.Config, error) {
-	return configOf(cfg, func(r *reader, c *idle.Config) { c.Bugs = bugsOf[idle.Bug](r) })
-}
-
-// levelsConfig returns the Go model's configuration for a cfg of module Levels.
-func levelsConfig(cfg spec.Cfg) (levels.Config, error) {
-	return configOf(cfg, func(r *reader, c *levels.Config) { c.Bugs = bugsOf[levels.Bug](r) })
 }
 
 // JournalConfig returns the Go model's configuration for a cfg of module Journal.
 func JournalConfig(cfg spec.Cfg) (journal.JournalConfig, error) {
 	return configOf(cfg, func(r *reader, c *journal.JournalConfig) {
 		c.Policy = read(r, r.text("Policy"), journal.ParsePolicy)
-		c.Bugs = bugsOf[journal.Bug](r)
 	})
 }
 
 // GroupsConfig returns the Go model's configuration for a cfg of module JournalGroups.
 func GroupsConfig(cfg spec.Cfg) (journal.GroupsConfig, error) {
-	return configOf(cfg, func(r *reader, c *journal.GroupsConfig) {
-		c.Bugs = bugsOf[journal.Bug](r)
-	})
+	return plainConfig[journal.GroupsConfig](cfg)
 }
 
 // MembersConfig returns the Go model's configuration for a cfg of module ConsumerGroups.
@@ -143,13 +127,12 @@ func MembersConfig(cfg spec.Cfg) (consumergroups.Config, error) {
 func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 	return configOf(cfg, func(r *reader, c *merge.Config) {
 		c.Policy = read(r, r.text("Policy"), merge.ParsePolicy)
-		c.Bugs = bugsOf[merge.Bug](r)
 	})
 }
 
 // PlanesConfig returns the Go model's configuration for a cfg of module Planes.
 func PlanesConfig(cfg spec.Cfg) (planes.Config, error) {
-	return configOf(cfg, func(r *reader, c *planes.Config) { c.Bugs = bugsOf[planes.Bug](r) })
+	return plainConfig[planes.Config](cfg)
 }
 
 func paperConfig(cfg spec.Cfg) (paper.Config, error) {
@@ -178,7 +161,6 @@ func RetentionConfig(cfg spec.Cfg) (retention.Config, error) {
 func SessionsConfig(cfg spec.Cfg) (sessions.Config, error) {
 	return configOf(cfg, func(r *reader, c *sessions.Config) {
 		c.Shape = read(r, r.text("Shape"), sessions.ParseShape)
-		c.Bugs = bugsOf[sessions.Bug](r)
 	})
 }
 
@@ -191,7 +173,5 @@ func LogSpaceConfig(cfg spec.Cfg) (logspace.Config, error) {
 
 // TransferConfig returns the Go model's configuration for a cfg of module Transfer.
 func TransferConfig(cfg spec.Cfg) (transfer.Config, error) {
-	return configOf(offByDefault(cfg, "Segments"), func(r *reader, c *transfer.Config) {
-		c.Bugs = bugsOf[transfer.Bug](r)
-	})
+	return plainConfig[transfer.Config](offByDefault(cfg, "Segments"))
 }

@@ -85,14 +85,11 @@ func participants[S any, A explore.Action](
 	var names []string
 	for i := 1; i < len(path); i++ {
 		for _, arrow := range arrows(path[i-1].State, path[i]) {
-			for _, name := range []string{arrow.From, arrow.To} {
-				if name != "" && !slices.Contains(names, name) {
-					names = append(names, name)
-				}
-			}
+			names = append(names, arrow.From, arrow.To)
 		}
 	}
 	slices.Sort(names)
+	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
 	if len(names) == 0 {
 		return []string{module}
 	}

@@ -121,10 +121,10 @@ func writeGolden(dir string, cfg spec.Cfg, outcome GraphOutcome) (err error) {
 	}
 	path := filepath.Join(dir, cfg.Name+".json")
 	temporary := path + ".tmp"
-	if err := os.WriteFile(temporary, text, 0o644); err != nil {
-		return fmt.Errorf("write golden file of %s: %w", cfg.Name, err)
+	if err = os.WriteFile(temporary, text, 0o644); err == nil {
+		err = os.Rename(temporary, path)
 	}
-	if err := os.Rename(temporary, path); err != nil {
+	if err != nil {
 		return fmt.Errorf("write golden file of %s: %w", cfg.Name, err)
 	}
 	return nil

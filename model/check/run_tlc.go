@@ -190,8 +190,7 @@ func traceText(run *tlc.Outcome) string {
 // Unavailable reports whether err, of [tlc.Locate], says that TLC cannot run on this
 // machine, and why. The caller then goes on with nil tools and Options.NoTLC.
 func Unavailable(err error) (reason string, ok bool) {
-	var unavailable *tlc.Unavailable
-	if errors.As(err, &unavailable) {
+	if unavailable, ok := errors.AsType[*tlc.Unavailable](err); ok {
 		return unavailable.Reason, true
 	}
 	return "", false

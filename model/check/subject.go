@@ -78,7 +78,7 @@ type typed[S any, A explore.Action] struct {
 	actions []tlc.WrappedAction
 	// liveness and refinement are the temporal properties; empty if there are none.
 	liveness   liveness[S, A]
-	refinement refinement[S, A]
+	refinement refinement
 	// keep stores a path in the field of Counterexample that has its type, if there is one.
 	keep func(c *Counterexample, path []explore.Step[S, A])
 }
@@ -134,9 +134,8 @@ func (s *typed[S, A]) addGraph(ctx context.Context, g *explore.Graph) error {
 func (s *typed[S, A]) calls() []tlc.WrappedAction { return s.actions }
 
 func (s *typed[S, A]) actionNames() []string {
-	names := lists.Map(s.actions, func(action tlc.WrappedAction) string {
+	return lists.Unique(lists.Map(s.actions, func(action tlc.WrappedAction) string {
 		name, _, _ := strings.Cut(action.Label, "(")
 		return name
-	})
-	return lists.Distinct(names, func(name string) string { return name })
+	}))
 }

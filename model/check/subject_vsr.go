@@ -20,8 +20,7 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	model := vsr.Model(config)
-	s := newTyped(model, vsr.ActionCalls(config))
+	s := newTyped(vsr.Model(config), vsr.ActionCalls(config))
 	s.liveness.fairness, s.liveness.properties = vsr.Fairness(config), vsr.Liveness(config)
 	if cfg.Module == "Refinement" {
 		if config.N != atomic.N {
@@ -32,7 +31,7 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 			return nil, fmt.Errorf("cfg %s: constant EarlyPrepare is TRUE, expected FALSE: in "+
 				"module AtomicViewChange a primary stores and sends in one step", cfg.Name)
 		}
-		s.refinement = refinementOf(Refines, model, atomic.Model(atomic.Abstract(config)),
+		s.refinement = refinementOf(s, atomic.Model(atomic.Abstract(config)),
 			func(state vsr.State) atomic.State { return atomic.Image(config, state) })
 	}
 	s.keep = func(c *Counterexample, path []explore.Step[vsr.State, vsr.Action]) {
@@ -49,6 +48,5 @@ func atomicConfig(cfg spec.Cfg) (atomic.Config, error) {
 				"replica count",
 				n, atomic.N)
 		}
-		c.Bugs = bugsOf[atomic.Bug](r)
 	})
 }

@@ -31,32 +31,33 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
-	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
-	"Idle":             plain(idleConfig, idle.Model, idle.ActionCalls),
+	"Host":             plain(plainConfig[host.Config], host.Model, host.ActionCalls),
+	"Idle":             plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),
-	"Levels":           plain(levelsConfig, levels.Model, levels.ActionCalls),
-	"LogSpace":         spaceSubject,
+	"Levels":           plain(plainConfig[levels.Config], levels.Model, levels.ActionCalls),
+	"LogSpace":         plain(LogSpaceConfig, logspace.Model, logspace.ActionCalls, spaceLiveness),
 	"Merge":            plain(MergeConfig, merge.Model, merge.ActionCalls),
 	"Paper":            plain(paperConfig, paper.Model, paper.ActionCalls),
-	"PartitionLog":     partitionSubject,
-	"Planes":           plain(PlanesConfig, planes.Model, planes.ActionCalls),
-	"Reads":            plain(ReadsConfig, reads.Model, reads.ActionCalls),
-	"Refinement":       vsrSubject,
-	"Retention":        plain(RetentionConfig, retention.Model, retention.ActionCalls),
-	"Sessions":         plain(SessionsConfig, sessions.Model, sessions.ActionCalls),
-	"Transfer":         plain(TransferConfig, transfer.Model, transfer.ActionCalls),
-	"VSR":              vsrSubject,
+	"PartitionLog": plain(PartitionConfig, partitionlog.PartitionLog,
+		partitionlog.PartitionLogActions, keepPartitionPath),
+	"Planes":     plain(PlanesConfig, planes.Model, planes.ActionCalls),
+	"Reads":      plain(ReadsConfig, reads.Model, reads.ActionCalls),
+	"Refinement": vsrSubject,
+	"Retention":  plain(RetentionConfig, retention.Model, retention.ActionCalls),
+	"Sessions":   plain(SessionsConfig, sessions.Model, sessions.ActionCalls),
+	"Transfer":   plain(TransferConfig, transfer.Model, transfer.ActionCalls),
+	"VSR":        vsrSubject,
 }
 
 // modelled are the modules that have a Go model.
 var modelled = slices.Sorted(maps.Keys(subjects))
 
-// plain builds the subjects of a model that has invariants only, and whose counterexamples are
-// kept as text only.
+// plain builds the subjects of a model. Unless extensions add more, they have invariants only, and
+// their counterexamples are kept as text only.
 func plain[C, S any, A explore.Action, K ~scaffold.ActionCall](
 	configure func(spec.Cfg) (C, error), model func(C) explore.Model[S, A],
-	calls func(C) []K,
+	calls func(C) []K, extensions ...func(*typed[S, A], C),
 ) func(spec.Cfg) (subject, error) {
 	return func(cfg spec.Cfg) (subject, error) {
 		config, err := configure(cfg)
@@ -64,6 +65,9 @@ func plain[C, S any, A explore.Action, K ~scaffold.ActionCall](
 			return nil, err
 		}
 		s := newTyped(model(config), calls(config))
+		for _, extend := range extensions {
+			extend(s, config)
+		}
 		return s, s.restrict(cfg)
 	}
 }
@@ -75,24 +79,14 @@ func newTyped[S any, A explore.Action, K ~scaffold.ActionCall](m explore.Model[S
 	return s
 }
 
-func partitionSubject(cfg spec.Cfg) (subject, error) {
-	config, err := PartitionConfig(cfg)
-	if err != nil {
-		return nil, err
-	}
+func keepPartitionPath(
+	s *typed[partitionlog.PartitionState, partitionlog.PartitionAction], _ partitionlog.Config,
+) {
 	type step = explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
-	s := newTyped(partitionlog.PartitionLog(config), partitionlog.PartitionLogActions(config))
 	s.keep = func(c *Counterexample, path []step) { c.Partition = path }
-	return s, s.restrict(cfg)
 }
 
-func spaceSubject(cfg spec.Cfg) (subject, error) {
-	config, err := LogSpaceConfig(cfg)
-	if err != nil {
-		return nil, err
-	}
-	s := newTyped(logspace.Model(config), logspace.ActionCalls(config))
+func spaceLiveness(s *typed[logspace.State, logspace.Action], config logspace.Config) {
 	s.liveness.fairness, s.liveness.properties = logspace.Fairness(config), logspace.Progress(config)
 	s.liveness.rounds = true // Before any op commits, state records alone may cycle through the log.
-	return s, s.restrict(cfg)
 }

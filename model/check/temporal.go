@@ -26,13 +26,8 @@ type liveness[S any, A explore.Action] struct {
 	rounds bool
 }
 
-// refinement checks that the model implements an abstract one, and returns the path to a
-// step that is not allowed, nil if there is none.
-type refinement[S any, A explore.Action] struct {
-	name  string
-	check func(ctx context.Context, o explore.Options) (*Counterexample, []explore.Step[S, A],
-		string, error)
-}
+// refinement checks [Refines]: that the model implements an abstract one.
+type refinement func(ctx context.Context, o explore.Options) (temporal, error)
 
 // isSafety reports whether a property of a cfg is broken by a step, so that the shortest
 // counterexample is the same for both engines, and not by what never comes.
@@ -49,7 +44,7 @@ func (s *typed[S, A]) temporal(
 ) (temporal, error) {
 	var live []explore.LeadsTo[S]
 	for _, name := range cfg.Config.Properties {
-		known := s.refinement.name == name
+		known := s.refinement != nil && name == Refines
 		for _, property := range s.liveness.properties {
 			if property.Name == name {
 				known = true
@@ -61,16 +56,11 @@ func (s *typed[S, A]) temporal(
 				"does not define", cfg.Name, name, cfg.Module)
 		}
 	}
-	if slices.Contains(cfg.Config.Properties, s.refinement.name) {
+	if slices.Contains(cfg.Config.Properties, Refines) {
 		// The saved file belongs to the search for invariants. This second search starts afresh.
 		o.SaveTo, o.ResumeFrom = "", ""
-		counterexample, path, vacuous, err := s.refinement.check(ctx, o)
-		if err != nil || counterexample != nil || vacuous != "" {
-			if counterexample != nil {
-				counterexample.Property = s.refinement.name
-				s.keep(counterexample, path)
-			}
-			return temporal{counterexample, vacuous}, err
+		if t, err := s.refinement(ctx, o); err != nil || t != (temporal{}) {
+			return t, err
 		}
 	}
 	if len(live) == 0 {
@@ -118,33 +108,30 @@ func (s *typed[S, A]) live(
 
 // refinementOf is the check that a model implements an abstract one.
 func refinementOf[S any, A explore.Action, T any, B explore.Action](
-	name string, model explore.Model[S, A], abstract explore.Model[T, B], image func(S) T,
-) refinement[S, A] {
-	return refinement[S, A]{name: name, check: func(
-		ctx context.Context, o explore.Options,
-	) (*Counterexample, []explore.Step[S, A], string, error) {
+	s *typed[S, A], abstract explore.Model[T, B], image func(S) T,
+) refinement {
+	model := s.model
+	return func(ctx context.Context, o explore.Options) (temporal, error) {
 		found, err := explore.Refine(ctx, model, abstract, image, o)
 		if err != nil {
-			return nil, nil, "", err
+			return temporal{}, err
 		}
 		v := found.Violation
 		switch {
 		case v != nil:
 			var text strings.Builder
 			if err := explore.PrintRefinement(&text, model, abstract, v); err != nil {
-				return nil, nil, "", fmt.Errorf("print counterexample: %w", err)
+				return temporal{}, fmt.Errorf("print counterexample: %w", err)
 			}
-			return &Counterexample{
-				Reason: v.Reason, States: len(v.Path), Text: text.String(),
-				Steps: explore.Describe(model, v.Path),
-				write: writerOf(model.Name, model, v.Path),
-			}, v.Path, "", nil
+			c := s.describe(Refines, v.Reason, text.String(), v.Path)
+			c.write = writerOf(model.Name, model, v.Path)
+			return temporal{counterexample: c}, nil
 		case !found.Concrete.Complete:
-			return nil, nil, "the search for a step that is not allowed did not end", nil
+			return temporal{vacuous: "the search for a step that is not allowed did not end"}, nil
 		case len(found.Steps) < 2:
-			return nil, nil, fmt.Sprintf("only %v: no step changes the abstract state",
-				found.Steps), nil
+			return temporal{vacuous: fmt.Sprintf("only %v: no step changes the abstract state",
+				found.Steps)}, nil
 		}
-		return nil, nil, "", nil
-	}}
+		return temporal{}, nil
+	}
 }

@@ -20,8 +20,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{"ended", canonical.Set(s.ended())},
 		{"group", scaffold.FunctionOf(0, s.Group[:m.N], m.canonicalGroup)},
 		{"ids", canonical.Set(s.ids())},
-		{"log", canonical.Function(1, int(s.LogLength), func(i int) string {
-			x := s.Log[i-1]
+		{"log", scaffold.Function(1, s.Log[:s.LogLength], func(x Message) string {
 			return fmt.Sprintf(`["client":%d,"kind":"%s","number":%d]`, x.Client, x.Kind, x.Number)
 		})},
 		{"restarts", number(s.Restarts)},

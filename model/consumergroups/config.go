@@ -1,10 +1,6 @@
 package consumergroups
 
-import (
-	"errors"
-
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -38,10 +34,9 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	if c.Handovers && c.MaxPartitions+c.MaxRestart > 0 {
-		return errors.New("ConsumerGroups: Handovers is TRUE, expected MaxPartitions and MaxRestart 0")
-	}
 	return scaffold.First("ConsumerGroups",
+		scaffold.Refuse(c.Handovers && c.MaxPartitions+c.MaxRestart > 0,
+			"Handovers is TRUE, expected MaxPartitions and MaxRestart 0"),
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("Clients", c.Clients, 1, ClientsMax),
 		scaffold.In("Capacity", c.Capacity, 1, ClientsMax),

@@ -6,6 +6,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // oldValueMax is the longest old value, in bytes, that is printed beside the new.
@@ -103,12 +105,10 @@ type variable struct {
 }
 
 func variables(lines []string) []variable {
-	vars := make([]variable, 0, len(lines))
-	for _, line := range lines {
+	return lists.Map(lines, func(line string) variable {
 		name, value, _ := strings.Cut(line, " = ")
-		vars = append(vars, variable{line, strings.TrimSpace(name), value})
-	}
-	return vars
+		return variable{line, strings.TrimSpace(name), value}
+	})
 }
 
 // changes says what differs between two states.

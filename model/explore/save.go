@@ -64,11 +64,7 @@ type saved struct {
 func (s *search[S, A]) waiting() int { return countStates(s.level) + countStates(s.rest) }
 
 func countStates[S any](chunks []*chunk[S]) int {
-	n := 0
-	for _, c := range chunks {
-		n += len(c.fps)
-	}
-	return n
+	return lists.Sum(chunks, func(c *chunk[S]) int { return len(c.fps) })
 }
 
 // describe is what save writes. It is taken after a level was closed, whole or not.
@@ -90,11 +86,7 @@ func (s *search[S, A]) describe() saved {
 }
 
 func fingerprints[S any](chunks []*chunk[S]) []uint64 {
-	var all []uint64
-	for _, c := range chunks {
-		all = append(all, c.fps...)
-	}
-	return all
+	return slices.Concat(lists.Map(chunks, func(c *chunk[S]) []uint64 { return c.fps })...)
 }
 
 func names[S any, A Action](m Model[S, A]) (properties, goals []string) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
@@ -45,13 +46,10 @@ func refusedAt(c vsr.Config, path Path, events []traces.Event) int {
 	now := []vsr.State{vsr.Init(c)}
 	for i, event := range events {
 		var next []vsr.State
-		seen := map[string]bool{}
 		action := path[i+1].Action
 		for n := range now {
 			vsr.Step(c, now[n], action.Kind, action.Replica, func(a vsr.Action, s vsr.State) {
-				k := string(key(nil, s))
-				if !seen[k] && a == action && sameEvent(eventOf(i+1, &now[n], a, &s), event) {
-					seen[k] = true
+				if a == action && sameEvent(eventOf(i+1, &now[n], a, &s), event) {
 					next = append(next, s)
 				}
 			})
@@ -59,7 +57,7 @@ func refusedAt(c vsr.Config, path Path, events []traces.Event) int {
 		if len(next) == 0 {
 			return i + 1
 		}
-		now = next
+		now = lists.Distinct(next, func(s vsr.State) string { return string(key(nil, s)) })
 	}
 	return 0
 }

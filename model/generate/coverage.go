@@ -2,7 +2,6 @@ package generate
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -48,8 +47,13 @@ var rules = map[string][]string{
 type goal struct {
 	name string
 	// start returns what is asked about the steps of one path.
-	start func(c *vsr.Config) func(before *vsr.State, a vsr.Action, after *vsr.State) bool
+	start func() stepTest
 }
+
+type stepTest = func(before *vsr.State, a vsr.Action, after *vsr.State) bool
+
+// stateless is the start of a goal that does not depend on earlier steps.
+func stateless(test stepTest) func() stepTest { return func() stepTest { return test } }
 
 // goalsOf are the situations that the constants allow, and what only a path shows.
 func goalsOf(c vsr.Config) []goal {
@@ -58,15 +62,11 @@ func goalsOf(c vsr.Config) []goal {
 		if strings.HasPrefix(g.Name, "take ") {
 			continue // The actions are counted themselves.
 		}
-		reached := g.Reached
-		goals = append(goals, goal{g.Name, func(
-			*vsr.Config,
-		) func(*vsr.State, vsr.Action, *vsr.State) bool {
-			return func(_ *vsr.State, _ vsr.Action, after *vsr.State) bool { return reached(*after) }
-		}})
+		reached := func(_ *vsr.State, _ vsr.Action, after *vsr.State) bool { return g.Reached(*after) }
+		goals = append(goals, goal{g.Name, stateless(reached)})
 	}
 	if c.MaxRequest > 0 && c.MaxView > 0 && c.MaxCrash > 0 {
-		goals = append(goals, goal{"a nack drops an op", nackDrops},
+		goals = append(goals, goal{"a nack drops an op", stateless(nackDrops)},
 			goal{"a rejoined primary repairs a hollow op", rejoinedRepairs})
 	}
 	return goals
@@ -80,32 +80,30 @@ func GoalNames(c vsr.Config) []string {
 
 // nackDrops: a merge ends below the head of the newest log among its votes, which are those
 // of replicas that are still in the view change, so that their logs are what they voted.
-func nackDrops(*vsr.Config) func(*vsr.State, vsr.Action, *vsr.State) bool {
-	return func(before *vsr.State, a vsr.Action, after *vsr.State) bool {
-		if a.Kind != vsr.ActionMergeVotes {
+func nackDrops(before *vsr.State, a vsr.Action, after *vsr.State) bool {
+	if a.Kind != vsr.ActionMergeVotes {
+		return false
+	}
+	var logView vsr.View
+	var head vsr.Op
+	for _, voter := range vsr.ReplicaSet(a.Arg).Members() {
+		if before.View(voter) != before.View(a.Replica) ||
+			before.Status(voter) != vsr.StatusViewChange {
 			return false
 		}
-		var logView vsr.View
-		var head vsr.Op
-		for _, voter := range vsr.ReplicaSet(a.Arg).Members() {
-			if before.View(voter) != before.View(a.Replica) ||
-				before.Status(voter) != vsr.StatusViewChange {
-				return false
-			}
-			switch its := before.LogView(voter); {
-			case its > logView:
-				logView, head = its, before.Log(voter).Head()
-			case its == logView:
-				head = max(head, before.Log(voter).Head())
-			}
+		switch its := before.LogView(voter); {
+		case its > logView:
+			logView, head = its, before.Log(voter).Head()
+		case its == logView:
+			head = max(head, before.Log(voter).Head())
 		}
-		return after.Merged(a.Replica).Log.Head() < head
 	}
+	return after.Merged(a.Replica).Log.Head() < head
 }
 
 // rejoinedRepairs: a replica that had been a primary, crashed and came back stores a body
 // that its log lacked.
-func rejoinedRepairs(*vsr.Config) func(*vsr.State, vsr.Action, *vsr.State) bool {
+func rejoinedRepairs() stepTest {
 	var wasPrimary, crashed, back [vsr.NMax]bool
 	wasPrimary[0] = true // of view 0
 	return func(before *vsr.State, a vsr.Action, _ *vsr.State) bool {
@@ -140,15 +138,15 @@ func (v *Coverage) add(c vsr.Config, path Path) {
 		}
 	}
 	for _, g := range goalsOf(c) {
-		if reachedAt(&c, g, path) > 0 {
+		if reachedAt(g, path) > 0 {
 			v.Goals[g.name]++
 		}
 	}
 }
 
 // reachedAt is the first step of a path that reaches a goal, 0 if none does.
-func reachedAt(c *vsr.Config, g goal, path Path) int {
-	reaches := g.start(c)
+func reachedAt(g goal, path Path) int {
+	reaches := g.start()
 	for i := 1; i < len(path); i++ {
 		if reaches(&path[i-1].State, path[i].Action, &path[i].State) {
 			return i
@@ -160,23 +158,15 @@ func reachedAt(c *vsr.Config, g goal, path Path) int {
 // Missing lists what was never seen of all that can be at the given constants: actions that
 // are live there, and goals.
 func (v *Coverage) Missing(c vsr.Config) []string {
-	var missing []string
-	for _, kind := range vsr.LiveActions(c) {
-		if v.Actions[kind.String()] == 0 {
-			missing = append(missing, kind.String())
-		}
-	}
-	unreached := func(name string) bool { return v.Goals[name] == 0 }
-	return append(missing, lists.Filter(GoalNames(c), unreached)...)
+	actions := lists.Map(vsr.LiveActions(c), vsr.ActionKind.String)
+	return append(lists.Filter(actions, func(name string) bool { return v.Actions[name] == 0 }),
+		lists.Filter(GoalNames(c), func(name string) bool { return v.Goals[name] == 0 })...)
 }
 
 // RuleNames lists the rules that some action is about, in the order of their numbers.
 func RuleNames() []string {
-	var all []string
-	actions := slices.Sorted(maps.Keys(rules))
-	for _, action := range actions {
-		all = append(all, rules[action]...)
-	}
+	ofAction := func(action string) []string { return rules[action] }
+	all := slices.Concat(lists.Map(traces.Actions(), ofAction)...)
 	slices.SortFunc(all, func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	})

@@ -31,7 +31,7 @@ func argsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 		concern(&args, after.Log(r), after.Log(r).Head())
 	case vsr.ActionReceivePrepare:
 		concern(&args, after.Log(r), after.Log(r).Head())
-		args.From = replica(primary)
+		args.From = new(primary)
 	case vsr.ActionRepairPrepare:
 		log := before.Log(r)
 		if merged := before.Merged(r); merged != nil {
@@ -49,7 +49,7 @@ func argsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 		args.Quorum = preparedBy(before, r, e)
 	case vsr.ActionReceiveCommit:
 		args.Commit = uint64(a.Arg)
-		args.From = replica(primary)
+		args.From = new(primary)
 	case vsr.ActionWalkExecute, vsr.ActionPipelineExecute:
 		concern(&args, after.Log(r), after.CommitMin(r))
 	case vsr.ActionStallTruncate:
@@ -70,7 +70,7 @@ func viewArgsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 	args := traces.Args{View: uint32(before.View(r))}
 	switch a.Kind { //nolint:exhaustive // argsOf has the others.
 	case vsr.ActionSendDoViewChange:
-		args.To = replica(primaryOf(before, before.View(r)))
+		args.To = new(primaryOf(before, before.View(r)))
 	case vsr.ActionMergeVotes:
 		merged := after.Merged(r)
 		args.Quorum = vsr.ReplicaSet(a.Arg).Members()
@@ -80,11 +80,11 @@ func viewArgsOf(before *vsr.State, a vsr.Action, after *vsr.State) traces.Args {
 		args.Commit = uint64(after.CommitMax(r))
 	case vsr.ActionReceiveStartView, vsr.ActionRecover:
 		args.View = uint32(a.Arg)
-		args.From = replica(primaryOf(before, vsr.View(a.Arg)))
+		args.From = new(primaryOf(before, vsr.View(a.Arg)))
 		concern(&args, after.Log(r), after.Log(r).Head())
 		args.Commit = adoptedCommit(before, a, after)
 	case vsr.ActionAnswerProbe:
-		args.To = replica(a.Arg)
+		args.To = new(a.Arg)
 		concern(&args, before.Log(r), before.Log(r).Head())
 		args.Commit = uint64(before.CommitMax(r))
 	}
@@ -104,10 +104,6 @@ func primaryOf(s *vsr.State, v vsr.View) int {
 	return int(v) % s.Replicas()
 }
 
-func replica(r int) *int {
-	return &r
-}
-
 // source is a replica other than r that holds the body of e, one that is up if there is
 // any.
 func source(s *vsr.State, r int, e vsr.Entry) *int {
@@ -117,10 +113,10 @@ func source(s *vsr.State, r int, e vsr.Entry) *int {
 			continue
 		}
 		if s.Status(other) != vsr.StatusRecovering {
-			return replica(other)
+			return new(other)
 		}
 		if from == nil {
-			from = replica(other)
+			from = new(other)
 		}
 	}
 	return from

@@ -31,7 +31,7 @@ func play(t *testing.T, c vsr.Config, labels ...string) []traces.Args {
 
 func TestArgsOfEachAction(t *testing.T) {
 	t.Parallel()
-	r0, r1, r2 := replica(0), replica(1), replica(2)
+	r0, r1, r2 := new(0), new(1), new(2)
 	type step struct {
 		label string
 		want  traces.Args

@@ -34,7 +34,7 @@ func Towards(
 	model := vsr.Model(c)
 	for walkSeed := seed; walkSeed < seed+attemptsMax; walkSeed++ {
 		path := explore.Walk(model, newRandom(walkSeed), steps, weight)
-		if end := reachedAt(&c, goals[at], path); end > 0 {
+		if end := reachedAt(goals[at], path); end > 0 {
 			t := traceOf(c, o, path[:end+1])
 			t.Header.Seed = walkSeed
 			return t, nil

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"strconv"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -54,35 +53,31 @@ type GroupsAction struct {
 // Name returns the action's name without parameters.
 func (a GroupsAction) Name() string { return a.Kind.String() }
 
-// arguments returns the arguments as canonical text and as TLA+.
-func (a GroupsAction) arguments() (canonical, tla []string) {
+// arguments returns the arguments. truth writes a boolean, as canonical text or as TLA+.
+func (a GroupsAction) arguments(truth func(bool) string) []string {
 	group, number := strconv.Itoa(int(a.Group)), strconv.Itoa(int(a.Number))
 	switch a.Kind { //nolint:exhaustive // the others have no argument
 	case GroupsAppendPrepare, GroupsAdopt:
-		return []string{group}, []string{group}
+		return []string{group}
 	case GroupsTakeSnapshot:
-		return []string{group, number}, []string{group, number}
+		return []string{group, number}
 	case GroupsCrash:
-		return []string{number, scaffold.Bool(a.Torn)},
-			[]string{number, strings.ToUpper(strconv.FormatBool(a.Torn))}
+		return []string{number, truth(a.Torn)}
 	case GroupsRot:
-		return []string{number}, []string{number}
-	default:
-		return nil, nil
+		return []string{number}
 	}
+	return nil
 }
 
 // String returns the label: the name and its arguments as canonical text, as in
 // Crash(2,T).
 func (a GroupsAction) String() string {
-	canonical, _ := a.arguments()
-	return scaffold.Label(a.Name(), canonical...)
+	return scaffold.Label(a.Name(), a.arguments(scaffold.Bool)...)
 }
 
 // call returns the TLA+ text of the action.
 func (a GroupsAction) call() ActionCall {
-	word, tla := a.arguments()
-	return scaffold.CallWith(a.Name(), a.String(), tla, word)
+	return scaffold.CallWith(a.Name(), a.String(), a.arguments(tlaBool), a.arguments(scaffold.Bool))
 }
 
 // GroupsActions returns every action that the module can take under c, each with all its

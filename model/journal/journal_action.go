@@ -142,6 +142,8 @@ func (a JournalAction) arguments() (canonical, tla, word []string) {
 	}
 }
 
+func tlaBool(b bool) string { return strings.ToUpper(strconv.FormatBool(b)) }
+
 func (a JournalAction) powerLossArguments() (canonical, tla, word []string) {
 	fates, letters := make([]string, a.Slots), make([]byte, a.Slots)
 	for p := range fates {
@@ -150,9 +152,8 @@ func (a JournalAction) powerLossArguments() (canonical, tla, word []string) {
 	}
 	fate := scaffold.Indexed(1, int(a.Slots), func(p int) string { return fates[p] })
 	files := scaffold.Bits(uint16(a.Files) << 1)
-	truth := func(b bool) string { return strings.ToUpper(strconv.FormatBool(b)) }
 	return []string{fate, scaffold.Bool(a.Legible), files, scaffold.Bool(a.Snapshot)},
-		[]string{"<<" + strings.Join(fates, ", ") + ">>", truth(a.Legible), files, truth(a.Snapshot)},
+		[]string{"<<" + strings.Join(fates, ", ") + ">>", tlaBool(a.Legible), files, tlaBool(a.Snapshot)},
 		[]string{
 			string(letters), scaffold.Bool(a.Legible), strconv.Itoa(int(a.Files)),
 			scaffold.Bool(a.Snapshot),

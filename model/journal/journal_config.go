@@ -82,11 +82,9 @@ type JournalConfig struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c JournalConfig) Validate() error {
-	if c.Policy != Persisted && c.Policy != Replicated {
-		return fmt.Errorf("Journal: Policy is %s, expected %s or %s",
-			c.Policy, Persisted, Replicated)
-	}
 	return scaffold.First("Journal",
+		scaffold.Refuse(c.Policy != Persisted && c.Policy != Replicated,
+			"Policy is %s, expected %s or %s", c.Policy, Persisted, Replicated),
 		scaffold.In("MaxOp", c.MaxOp, 0, JournalOpMax),
 		scaffold.In("MaxView", c.MaxView, 0, JournalViewMax),
 		scaffold.In("MaxBatch", c.MaxBatch, 0, JournalBatchMax),

@@ -3,8 +3,8 @@ package journal
 import (
 	"math/bits"
 	"strconv"
-	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
@@ -162,9 +162,5 @@ func canonicalJournalLog(l JournalLog) string {
 
 // headersText returns the headers of a log, in words between separators.
 func headersText(l JournalLog, separator string) string {
-	views := make([]string, 0, JournalOpMax)
-	for o := uint8(1); o <= l.head(); o++ {
-		views = append(views, strconv.Itoa(int(l.at(o))))
-	}
-	return strings.Join(views, separator)
+	return lists.Join(l.Views(), separator, scaffold.Number)
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -143,15 +144,12 @@ func (j *journal) format(s *JournalState) []string {
 }
 
 func (j *journal) logText(l JournalLog) string {
-	views := make([]string, 0, JournalOpMax)
-	for o := uint8(1); o <= l.head(); o++ {
-		if l.at(o) == j.unknown {
-			views = append(views, "?")
-		} else {
-			views = append(views, strconv.Itoa(int(l.at(o))))
+	return "<" + lists.Join(l.Views(), ",", func(view uint8) string {
+		if view == j.unknown {
+			return "?"
 		}
-	}
-	return "<" + strings.Join(views, ",") + ">"
+		return scaffold.Number(view)
+	}) + ">"
 }
 
 func (j *journal) entriesText(entries JournalEntries) string {

@@ -2,6 +2,7 @@ package logspace
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -41,21 +42,13 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 var number = scaffold.Number[uint8]
 
 func (a Asks) canonical() string {
-	var all []string
-	if a.Checkpoint {
-		all = append(all, `"checkpoint"`)
-	}
-	if a.State {
-		all = append(all, `"state"`)
-	}
-	return canonical.Set(all)
+	asked := scaffold.Words(a.Checkpoint, `"checkpoint"`, a.State, `"state"`)
+	return canonical.Set(strings.Fields(asked))
 }
 
 func (f *Files) canonical() string {
-	return canonical.Function(1, int(f.Count), func(i int) string {
-		file := &f.Each[i-1]
-		return canonical.Function(1, file.count(), func(j int) string {
-			x := file[j-1]
+	return scaffold.Function(1, f.Each[:f.Count], func(file File) string {
+		return scaffold.Function(1, file[:file.count()], func(x Record) string {
 			return fmt.Sprintf(`["group":%d,"kind":"%s","op":%d]`, x.Group, x.kind(), x.Op)
 		})
 	})

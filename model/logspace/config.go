@@ -1,10 +1,6 @@
 package logspace
 
-import (
-	"fmt"
-
-	"github.com/viewstamp/viewstamp/model/internal/scaffold"
-)
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
 
 // Bounds of [Config] that the compact state can hold. Digits of labels and canonical
 // texts rely on all of them being below 10.
@@ -47,7 +43,7 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	err := scaffold.First("LogSpace",
+	return scaffold.First("LogSpace",
 		scaffold.In("Groups", c.Groups, 1, GroupsMax),
 		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
 		scaffold.In("OtherOp", c.OtherOp, 0, OpMax),
@@ -62,15 +58,9 @@ func (c Config) Validate() error {
 		scaffold.In("MaxFail", c.MaxFail, 0, FailMax),
 		scaffold.In("MaxBoot", c.MaxBoot, 0, BootMax),
 		scaffold.Known(c.Bugs, Bugs()),
+		scaffold.Refuse(c.Removal > 0 && c.Groups == 1,
+			"Removal is %d with one group, expected 0", c.Removal),
+		scaffold.Refuse(c.Removal > 0 && c.Creation+c.MaxBoot > 0,
+			"Removal is %d with a creation or boots, expected 0", c.Removal),
 	)
-	if err != nil {
-		return err
-	}
-	if c.Removal > 0 && c.Groups == 1 {
-		return fmt.Errorf("LogSpace: Removal is %d with one group, expected 0", c.Removal)
-	}
-	if c.Removal > 0 && c.Creation+c.MaxBoot > 0 {
-		return fmt.Errorf("LogSpace: Removal is %d with a creation or boots, expected 0", c.Removal)
-	}
-	return nil
 }

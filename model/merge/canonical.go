@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/canonical"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
@@ -59,14 +60,11 @@ func (x *Replica) merged() string {
 }
 
 func (l *Votes) canonical() string {
-	var all []string
-	for i := range l.Count {
-		v := &l.Votes[i]
-		all = append(all, fmt.Sprintf(`["bodies":%s,"commit":%d,"headers":%s,"log_view":%d,`+
+	return canonical.Set(lists.Map(l.Votes[:l.Count], func(v Vote) string {
+		return fmt.Sprintf(`["bodies":%s,"commit":%d,"headers":%s,"log_view":%d,`+
 			`"replica":%d,"trusted":%s]`,
-			v.Log.bodies(), v.Commit, v.Log.headers(), v.LogView, v.Replica, scaffold.Bool(v.Trusted)))
-	}
-	return canonical.Set(all)
+			v.Log.bodies(), v.Commit, v.Log.headers(), v.LogView, v.Replica, scaffold.Bool(v.Trusted))
+	}))
 }
 
 func (m *machine) committed(s *State) []string {

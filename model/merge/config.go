@@ -57,7 +57,7 @@ type Config struct {
 
 // Validate says in one line what is wrong with the configuration, nil if nothing.
 func (c Config) Validate() error {
-	err := scaffold.First("Merge",
+	return scaffold.First("Merge",
 		scaffold.In("N", c.N, 1, ReplicasMax),
 		scaffold.In("Policy", int(c.Policy), int(Persisted), int(Replicated)),
 		scaffold.In("MaxOp", c.MaxOp, 0, OpMax),
@@ -69,13 +69,7 @@ func (c Config) Validate() error {
 		scaffold.In("MaxLoss", c.MaxLoss, 0, countMax),
 		scaffold.In("MaxWipe", c.MaxWipe, 0, WipeMax),
 		scaffold.Known(c.Bugs, Bugs()),
+		scaffold.Refuse(c.MaxWipe > 0 && !c.Together, "MaxWipe is %d without Together, expected 0: "+
+			"the rule for what a wiped replica may adopt depends on Together", c.MaxWipe),
 	)
-	if err != nil {
-		return err
-	}
-	if c.MaxWipe > 0 && !c.Together {
-		return fmt.Errorf("Merge: MaxWipe is %d without Together, expected 0: the rule for what "+
-			"a wiped replica may adopt depends on Together", c.MaxWipe)
-	}
-	return nil
 }

@@ -1,10 +1,12 @@
 package partitionlog
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
 )
@@ -128,11 +130,7 @@ func (a PartitionAction) call() ActionCall {
 
 // digits returns the members of a set as one word, for identifiers; "none" if empty.
 func digits(set ReplicaSet) string {
-	text := strings.NewReplacer("{", "", "}", "", ",", "").Replace(canonicalReplicas(set))
-	if text == "" {
-		return "none"
-	}
-	return text
+	return cmp.Or(lists.Join(scaffold.Members(set), "", strconv.Itoa), "none")
 }
 
 // PartitionLogActions returns every action that the module can take under c, each

@@ -66,13 +66,7 @@ func (s *PartitionState) name(p uint8) string {
 
 // names are the prepares of a set.
 func (s *PartitionState) names(set PrepareSet) string {
-	var members []string
-	for p := uint8(1); p <= s.Operations; p++ {
-		if set.has(p) {
-			members = append(members, s.name(p))
-		}
-	}
-	return "{" + strings.Join(members, " ") + "}"
+	return "{" + lists.Join(lists.Filter(lists.Span(1, s.Operations), set.has), " ", s.name) + "}"
 }
 
 // perGroup is the canonical text of a function on the groups.

@@ -16,8 +16,7 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 		{"commit_min", scaffold.Function(0, s.CommitMin[:m.N], number)},
 		{"dropped", canonical.Set(s.dropped())},
 		{"filed", number(s.Filed)},
-		{"files", canonical.Function(1, int(s.FileCount), func(i int) string {
-			f := s.Files[i-1]
+		{"files", scaffold.Function(1, s.Files[:s.FileCount], func(f File) string {
 			return fmt.Sprintf(`["first":%d,"next":%d]`, f.First, f.Next)
 		})},
 		{"given", canonical.Set(s.given())},
@@ -40,8 +39,7 @@ func (m *machine) canonicalCheckpoint(c *Checkpoint) string {
 }
 
 func (m *machine) canonicalMachine(p *Machine) string {
-	segments := canonical.Function(1, int(p.Count), func(i int) string {
-		x := p.Segments[i-1]
+	segments := scaffold.Function(1, p.Segments[:p.Count], func(x Segment) string {
 		return fmt.Sprintf(`["first":%d,"next":%d,"stamp":%d]`, x.First, x.Next, x.Stamp)
 	})
 	stored := canonical.Function(1, m.Consumers, func(i int) string { return number(p.Stored[i-1]) })

@@ -95,8 +95,7 @@ func (w *Row) canonical() string {
 	return fmt.Sprintf(`["born":%d,"bound_watermark":%d,"client":%d,"newest":%d,`+
 		`"owner":%d,"registration":%d,"replies":%s,"session":%d,"watermark":%d]`,
 		w.Born, w.BoundWatermark, w.Client, w.Newest, w.Owner, w.Registration,
-		canonical.Function(1, int(w.ReplyCount), func(i int) string {
-			reply := w.Replies[i-1]
+		scaffold.Function(1, w.Replies[:w.ReplyCount], func(reply Reply) string {
 			return fmt.Sprintf(`["number":%d,"op":%d,"payload":%d,"session":%d]`,
 				reply.Number, reply.Op, reply.Payload, reply.Session)
 		}), w.Session, w.Watermark)

@@ -3,6 +3,7 @@ package tlc
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -21,11 +22,9 @@ func (e *RunError) Error() string {
 // failure says in one line why a run has no verdict.
 func (v *verdict) failure(ended exit) string {
 	var positions string
-	for _, m := range v.errors {
-		if m.code == codePositions {
-			positions = m.text
-			break
-		}
+	isPositions := func(m message) bool { return m.code == codePositions }
+	if i := slices.IndexFunc(v.errors, isPositions); i >= 0 {
+		positions = v.errors[i].text
 	}
 	for _, m := range v.errors {
 		if m.code == codeParseFailed {

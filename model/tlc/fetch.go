@@ -1,6 +1,7 @@
 package tlc
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -82,10 +83,6 @@ var colour = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
 // firstLine returns the first line of text that is not blank, or "no output".
 func firstLine(text string) string {
-	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" {
-			return line
-		}
-	}
-	return "no output"
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return cmp.Or(strings.TrimSpace(line), "no output")
 }

@@ -34,10 +34,10 @@ func (t *Tools) Graph(
 	byOperator := labels(actions)
 	then := func(f folder, o *Outcome) error {
 		dump, err := readDumpFile(f.join(dumpName), byOperator, job.KeepText)
-		if err != nil {
-			return fmt.Errorf("read graph of module %s: %w", job.Module, err)
+		if err == nil {
+			err = dump.matches(o)
 		}
-		if err := dump.matches(o); err != nil {
+		if err != nil {
 			return fmt.Errorf("read graph of module %s: %w", job.Module, err)
 		}
 		graph = dump.graph

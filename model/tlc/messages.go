@@ -104,18 +104,12 @@ func readMessages(r io.Reader, to listener) {
 
 // cutStart takes apart a line that opens a message.
 func cutStart(line string) (before string, code, severity int, ok bool) {
-	before, rest, ok := strings.Cut(line, markerStart)
-	if !ok {
-		return "", 0, 0, false
-	}
+	before, rest, _ := strings.Cut(line, markerStart)
 	numbers, ok := strings.CutSuffix(rest, markerClose)
 	if !ok {
 		return "", 0, 0, false
 	}
-	first, second, ok := strings.Cut(numbers, ":")
-	if !ok {
-		return "", 0, 0, false
-	}
+	first, second, _ := strings.Cut(numbers, ":")
 	code, codeErr := strconv.Atoi(first)
 	severity, severityErr := strconv.Atoi(second)
 	return before, code, severity, codeErr == nil && severityErr == nil

@@ -1,11 +1,11 @@
 package tlc
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.uber.org/multierr"
@@ -29,13 +29,9 @@ func (t *Tools) SANY(ctx context.Context, files map[string][]byte, module string
 
 	var said []string
 	read := func(stdout io.Reader) {
-		reader := bufio.NewReader(stdout)
-		for {
-			line, err := reader.ReadString('\n')
-			said = append(said, strings.TrimRight(line, "\r\n"))
-			if err != nil {
-				return
-			}
+		output, _ := io.ReadAll(stdout) // If it breaks off, the line that tells of success is missing.
+		for line := range strings.SplitSeq(string(output), "\n") {
+			said = append(said, strings.TrimRight(line, "\r"))
 		}
 	}
 	ended, err := t.java(ctx, f, shortRun, read, "tla2sany.SANY", module+".tla")
@@ -45,10 +41,8 @@ func (t *Tools) SANY(ctx context.Context, files map[string][]byte, module string
 	message, failed := sanyFailure(said)
 	if !failed {
 		// The exit status is 0 in spite of errors, so success must be said in words.
-		for _, line := range said {
-			if ended.status == 0 && line == "Semantic processing of module "+module {
-				return nil
-			}
+		if ended.status == 0 && slices.Contains(said, "Semantic processing of module "+module) {
+			return nil
 		}
 		message = fmt.Sprintf("SANY ended with %s: %s", ended.words, firstLine(ended.stderr))
 	}
@@ -109,13 +103,7 @@ func inModule(said []string, message string) string {
 // located reads a location and, after a blank line, an error.
 func located(said []string) string {
 	first := paragraph(said)
-	for i, line := range said {
-		if line != "" {
-			said = said[i+1:]
-			break
-		}
-	}
-	message := paragraph(said)
+	message := paragraph(said[slices.IndexFunc(said, func(line string) bool { return line != "" })+1:])
 	if match := sanyLocation.FindStringSubmatch(first); match != nil {
 		return match[2] + ".tla:" + match[1] + ": " + message
 	}

@@ -3,16 +3,12 @@ package tlc
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-
-	"go.uber.org/multierr"
 )
 
 const (
@@ -147,14 +143,9 @@ func checkDigest(jar string) error {
 }
 
 func digestFile(path string) (digest string, err error) {
-	file, err := os.Open(path)
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
-	defer multierr.AppendInvoke(&err, multierr.Close(file))
-	hash := sha256.New()
-	if _, err := io.Copy(hash, file); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(hash.Sum(nil)), nil
+	return fmt.Sprintf("%x", sha256.Sum256(content)), nil
 }

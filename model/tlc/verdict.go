@@ -3,6 +3,7 @@ package tlc
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -169,10 +170,9 @@ func (v *verdict) vacuous() bool {
 
 // nameTemporal says which properties the violated temporal one may be.
 func (v *verdict) nameTemporal() {
-	for _, m := range v.errors {
-		if m.code == codeTemporalViolated && v.outcome.Property == "" {
-			v.outcome.Property = strings.Join(v.config.properties(), ",")
-		}
+	isTemporal := func(m message) bool { return m.code == codeTemporalViolated }
+	if v.outcome.Property == "" && slices.ContainsFunc(v.errors, isTemporal) {
+		v.outcome.Property = strings.Join(v.config.properties(), ",")
 	}
 }
 

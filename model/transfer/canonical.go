@@ -11,19 +11,22 @@ import (
 // appendCanonical appends the canonical text of the state (see the package comment):
 // the variables in the order of their names.
 func (m *machine) appendCanonical(dst []byte, s *State) []byte {
+	replicas := func(value func(x *Replica) string) string {
+		return scaffold.FunctionOf(0, s.Replicas[:m.N], value)
+	}
 	return scaffold.AppendRecord(dst, []scaffold.Field{
-		{"barrier", m.perReplica(s, func(x *Replica) string { return number(x.Barrier) })},
-		{"base", m.perReplica(s, func(x *Replica) string { return number(x.Base) })},
-		{"bodies", m.perReplica(s, func(x *Replica) string { return m.canonicalBodies(x) })},
+		{"barrier", replicas(func(x *Replica) string { return number(x.Barrier) })},
+		{"base", replicas(func(x *Replica) string { return number(x.Base) })},
+		{"bodies", replicas(m.canonicalBodies)},
 		{"checkpoints", number(s.Checkpoints)},
-		{"commit_max", m.perReplica(s, func(x *Replica) string { return number(x.CommitMax) })},
+		{"commit_max", replicas(func(x *Replica) string { return number(x.CommitMax) })},
 		{"committed", m.texts[s.Committed]},
 		{"crashes", number(s.Crashes)},
-		{"executed", m.perReplica(s, func(x *Replica) string { return m.texts[x.Executed] })},
-		{"headers", m.perReplica(s, func(x *Replica) string { return m.canonicalLog(&x.Headers) })},
-		{"log_view", m.perReplica(s, func(x *Replica) string { return number(x.LogView) })},
-		{"pairing", m.perReplica(s, func(x *Replica) string { return m.texts[x.Pairing] })},
-		{"prepare_oks", m.perReplica(s, func(x *Replica) string { return m.canonicalOKs(x) })},
+		{"executed", replicas(func(x *Replica) string { return m.texts[x.Executed] })},
+		{"headers", replicas(func(x *Replica) string { return m.canonicalLog(&x.Headers) })},
+		{"log_view", replicas(func(x *Replica) string { return number(x.LogView) })},
+		{"pairing", replicas(func(x *Replica) string { return m.texts[x.Pairing] })},
+		{"prepare_oks", replicas(m.canonicalOKs)},
 		{"requests", number(s.Requests)},
 		{"rewound", scaffold.Bool(s.Rewound)},
 		{"snapshot", m.canonicalSnapshots(s)},
@@ -32,17 +35,13 @@ func (m *machine) appendCanonical(dst []byte, s *State) []byte {
 			return fmt.Sprintf(`["commit_max":%d,"headers":%s,"sent":%s]`,
 				w.CommitMax, m.canonicalLog(&w.Headers), scaffold.Bool(w.Sent))
 		})},
-		{"status", m.perReplica(s, func(x *Replica) string { return `"` + x.Status.String() + `"` })},
-		{"transfer", m.perReplica(s, func(x *Replica) string { return m.canonicalTransfer(x) })},
-		{"view", m.perReplica(s, func(x *Replica) string { return number(x.View) })},
+		{"status", replicas(func(x *Replica) string { return `"` + x.Status.String() + `"` })},
+		{"transfer", replicas(m.canonicalTransfer)},
+		{"view", replicas(func(x *Replica) string { return number(x.View) })},
 		{"view_logs", canonical.Function(0, m.MaxView+1, func(v int) string {
 			return m.texts[s.ViewLogs[v]]
 		})},
 	})
-}
-
-func (m *machine) perReplica(s *State, value func(x *Replica) string) string {
-	return canonical.Function(0, m.N, func(r int) string { return value(&s.Replicas[r]) })
 }
 
 func (m *machine) canonicalSnapshots(s *State) string {

@@ -118,36 +118,24 @@ func (a Action) Name() string {
 
 // String is the label: "ReceiveCommit(1,2)", "MergeVotes(1,{0,1})".
 func (a Action) String() string {
-	return a.text(",")
-}
-
-// text writes the call with the given separator of parameters.
-func (a Action) text(separator string) string {
 	text := a.Kind.String() + "(" + strconv.Itoa(a.Replica)
 	if a.Kind < 1 || a.Kind >= actionEnd {
-		return text + separator + strconv.Itoa(a.Arg) + ")"
+		return text + "," + strconv.Itoa(a.Arg) + ")"
 	}
 	switch actionKinds[a.Kind].parameter {
 	case noParameter:
 	case opParameter, viewParameter, replicaParameter:
-		text += separator + strconv.Itoa(a.Arg)
+		text += "," + strconv.Itoa(a.Arg)
 	case quorumParameter:
-		text += separator + ReplicaSet(a.Arg).text(separator)
+		text += "," + ReplicaSet(a.Arg).String()
 	}
 	return text + ")"
 }
 
 // operator is a name for the call that TLA+ accepts: "MergeVotes_1_01".
 func (a Action) operator() string {
-	name := a.Kind.String() + "_" + strconv.Itoa(a.Replica)
-	switch actionKinds[a.Kind].parameter {
-	case noParameter:
-	case opParameter, viewParameter, replicaParameter:
-		name += "_" + strconv.Itoa(a.Arg)
-	case quorumParameter:
-		name += "_" + lists.Join(ReplicaSet(a.Arg).Members(), "", strconv.Itoa)
-	}
-	return name
+	call, set, _ := strings.Cut(a.String(), "{")
+	return scaffold.Call(call).Operator + strings.NewReplacer(",", "", "})", "").Replace(set)
 }
 
 // ActionCall ties the label of an action to its call in TLA+, for the comparison with TLC. Its
@@ -168,7 +156,7 @@ func ActionCalls(c Config) []ActionCall {
 			for _, arg := range argumentsOf(&c, kind) {
 				a := Action{Kind: kind, Replica: r, Arg: arg}
 				calls = append(calls, ActionCall{
-					Operator: a.operator(), Call: a.text(", "), Label: a.String(),
+					Operator: a.operator(), Call: strings.ReplaceAll(a.String(), ",", ", "), Label: a.String(),
 				})
 			}
 		}
@@ -223,9 +211,5 @@ func (s ReplicaSet) Members() []int {
 
 // String is the set as "{0,1}".
 func (s ReplicaSet) String() string {
-	return s.text(",")
-}
-
-func (s ReplicaSet) text(separator string) string {
-	return "{" + lists.Join(s.Members(), separator, strconv.Itoa) + "}"
+	return "{" + lists.Join(s.Members(), ",", strconv.Itoa) + "}"
 }

@@ -68,23 +68,17 @@ type Config struct {
 // Validate returns an error that names the first field with a value that the spec
 // does not allow.
 func (c Config) Validate() error {
-	err := cmp.Or(
+	unknown := c.Bugs &^ AllMutants()
+	return cmp.Or(
 		scaffold.In("N", c.N, 1, NMax),
 		scaffold.In("MaxRequest", c.MaxRequest, 0, Unbounded),
 		scaffold.In("MaxView", c.MaxView, 0, Unbounded),
 		scaffold.In("MaxCrash", c.MaxCrash, 0, Unbounded),
+		scaffold.Refuse(c.Drivers != Walk && c.Drivers != WalkAndPipeline,
+			"Drivers is %v, expected %v or %v", c.Drivers, Walk, WalkAndPipeline),
+		scaffold.Refuse(unknown != 0,
+			"Bugs has unknown members (%#x), expected some of %v", uint32(unknown), AllMutants()),
 	)
-	if err != nil {
-		return err
-	}
-	if c.Drivers != Walk && c.Drivers != WalkAndPipeline {
-		return fmt.Errorf("Drivers is %v, expected %v or %v", c.Drivers, Walk, WalkAndPipeline)
-	}
-	if unknown := c.Bugs &^ AllMutants(); unknown != 0 {
-		return fmt.Errorf("Bugs has unknown members (%#x), expected some of %v",
-			uint32(unknown), AllMutants())
-	}
-	return nil
 }
 
 // Bounded reports whether the state graph is finite: no bound is [Unbounded].
@@ -107,19 +101,8 @@ func (c Config) String() string {
 	if c.N != 3 {
 		fmt.Fprintf(&b, " of %d", c.N)
 	}
-	if c.LazyLogView {
-		b.WriteString(" lazy")
-	}
-	if c.MergeAgain {
-		b.WriteString(" merge again")
-	}
-	if c.EarlyPrepare {
-		b.WriteString(" early")
-	}
-	if c.Bugs != 0 {
-		b.WriteString(" " + c.Bugs.String())
-	}
-	return b.String()
+	return b.String() + scaffold.Words(c.LazyLogView, "lazy", c.MergeAgain, "merge again",
+		c.EarlyPrepare, "early", c.Bugs != 0, c.Bugs)
 }
 
 func boundText(bound int) string {

@@ -2,7 +2,6 @@ package vsr
 
 import (
 	"fmt"
-	"math/bits"
 	"slices"
 	"strings"
 
@@ -151,13 +150,7 @@ func (s Mutants) Has(m Mutant) bool {
 
 // Members returns the mutants of the set in the spec's order.
 func (s Mutants) Members() []Mutant {
-	members := make([]Mutant, 0, bits.OnesCount32(uint32(s)))
-	for m := Mutant(1); m < mutantEnd; m++ {
-		if s.Has(m) {
-			members = append(members, m)
-		}
-	}
-	return members
+	return append([]Mutant{}, lists.Filter(mutantNames.All(), s.Has)...)
 }
 
 // String lists the names, separated by commas.

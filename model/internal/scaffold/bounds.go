@@ -38,3 +38,11 @@ func MustValidate(config interface{ Validate() error }) {
 		panic(err)
 	}
 }
+
+// Refuse returns the formatted error if the constants are invalid, or else nil.
+func Refuse(invalid bool, format string, args ...any) error {
+	if invalid {
+		return fmt.Errorf(format, args...)
+	}
+	return nil
+}

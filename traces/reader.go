@@ -35,10 +35,10 @@ func NewReader(r io.Reader, name string) (*Reader, error) {
 func newReader(text io.Reader, name string) (*Reader, error) {
 	t := &Reader{lines: input.NewLines(text, LineMax), name: name}
 	line, err := t.readLine()
+	if errors.Is(err, io.EOF) {
+		return nil, t.at(wrong("a header line", "an empty trace"))
+	}
 	if err != nil {
-		if errors.Is(err, io.EOF) {
-			return nil, t.at(wrong("a header line", "an empty trace"))
-		}
 		return nil, err
 	}
 	if bad := parseHeader(line, &t.header); bad != nil {
@@ -61,11 +61,8 @@ func (t *Reader) Next() (Event, error) {
 		return Event{}, t.err
 	}
 	event, err := t.next()
-	if err != nil {
-		t.err = err
-		return Event{}, err
-	}
-	return event, nil
+	t.err = err
+	return event, err
 }
 
 // Close releases the file of a reader made by [Open]; a reader made by [NewReader]

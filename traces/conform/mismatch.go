@@ -145,12 +145,11 @@ func (c *checker) nearest(e traces.Event) []string {
 			vsr.Step(c.config, x.state, kind, e.Replica, func(a vsr.Action, s vsr.State) {
 				diffs := x.at(s).diff(e)
 				n := near{fmt.Sprintf("%v would differ: %s", a, texts(diffs)), len(diffs)}
-				if !slices.Contains(all, n) {
-					all = append(all, n)
-				}
+				all = append(all, n)
 			})
 		}
 	}
+	all = lists.Unique(all)
 	slices.SortStableFunc(all, func(a, b near) int { return cmp.Compare(a.diffs, b.diffs) })
 	return lists.Map(all[:min(len(all), nearestMax)], func(n near) string { return n.text })
 }

@@ -103,23 +103,21 @@ func (o *settledOps) withoutFirst(n vsr.Op) *settledOps {
 func (o *settledOps) name(checksum string, e vsr.Entry) {
 	s, plain := sumOf(checksum)
 	if !plain {
-		if o.texts == nil {
-			o.texts = map[sum]string{}
-		}
-		o.texts[s] = checksum
+		put(&o.texts, s, checksum)
 	}
-	switch {
-	case o.at(e.Op) == e:
-		if o.ops == nil {
-			o.ops = map[sum]vsr.Op{}
-		}
-		o.ops[s] = e.Op
-	default:
-		if o.others == nil {
-			o.others = map[sum]vsr.Entry{}
-		}
-		o.others[s] = e
+	if o.at(e.Op) == e {
+		put(&o.ops, s, e.Op)
+	} else {
+		put(&o.others, s, e)
 	}
+}
+
+// put stores a value in a map, which it makes on first use.
+func put[V any](m *map[sum]V, s sum, value V) {
+	if *m == nil {
+		*m = map[sum]V{}
+	}
+	(*m)[s] = value
 }
 
 // entry is what a checksum was bound to, and whether it was to anything.

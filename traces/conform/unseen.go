@@ -101,13 +101,8 @@ func (c *checker) forgotten(x explanation, r int) explanation {
 	if m := x.state.Merged(r); m != nil {
 		log = m.Log
 	}
-	perhaps := slices.Clone(x.perhaps[r])
-	for _, entry := range log {
-		if !x.state.Bodies(r).Has(entry) && !slices.Contains(perhaps, entry) {
-			perhaps = append(perhaps, entry)
-		}
-	}
-	x.perhaps[r] = perhaps
+	lacking := lists.Filter(log, func(entry vsr.Entry) bool { return !x.state.Bodies(r).Has(entry) })
+	x.perhaps[r] = lists.Unique(slices.Concat(x.perhaps[r], lacking))
 	return x
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/web"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -73,9 +74,8 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 		Page: p, Replicas: t.Header.Replicas, Groups: groupsOf(t), References: references,
 		Events: [][]any{}, Messages: [][]any{},
 	}
-	for _, field := range traces.StateFields(traces.ReplicaState{}) {
-		data.Fields = append(data.Fields, field.Name)
-	}
+	name := func(field traces.Field) string { return field.Name }
+	data.Fields = lists.Map(traces.StateFields(traces.ReplicaState{}), name)
 	number := map[string]int{}
 	for i, group := range data.Groups {
 		number[group] = i

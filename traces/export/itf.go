@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"strconv"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -88,11 +87,7 @@ type place struct {
 }
 
 func itfInt[N int | uint32 | uint64](n N) itfObject {
-	text := strconv.FormatUint(uint64(n), 10)
-	if n < 0 {
-		text = strconv.Itoa(int(n))
-	}
-	return itfObject{"#bigint": text}
+	return itfObject{"#bigint": fmt.Sprint(n)}
 }
 
 func itfInts(numbers []uint64) []any {

@@ -112,7 +112,7 @@ const commitSpanMax = 64
 
 // received lists the messages that a step received.
 func (c *courier) received(e traces.Event) []Message {
-	a := e.Args
+	a, from := e.Args, c.sender(e)
 	switch e.Action {
 	case traces.ActionClientRequest:
 		return []Message{{
@@ -120,25 +120,21 @@ func (c *courier) received(e traces.Event) []Message {
 			Text: fmt.Sprintf("%s %d", KindRequest, a.Request),
 		}}
 	case traces.ActionReceivePrepare:
-		from := c.sender(e, e.After.View)
 		return c.deliver(e, from, about(KindPrepare, "op", a.Op),
 			letter{kind: KindPrepare, from: from, checksum: a.Checksum},
 			letter{kind: KindStartView, from: from, view: e.After.View})
 	case traces.ActionReceiveCommit:
-		from := c.sender(e, e.After.View)
 		return c.deliver(e, from, about(KindCommit, "commit", a.Commit),
 			letter{kind: KindCommit, from: from, commit: a.Commit})
 	case traces.ActionRepairPrepare:
 		if a.From == nil {
 			return nil
 		}
-		return c.deliver(e, *a.From, about(KindRepairPrepare, "op", a.Op))
+		return c.deliver(e, from, about(KindRepairPrepare, "op", a.Op))
 	case traces.ActionReceiveStartView:
-		from := c.sender(e, e.After.View)
 		return c.deliver(e, from, about(KindStartView, "view", uint64(e.After.View)),
 			letter{kind: KindStartView, from: from, view: e.After.View})
 	case traces.ActionRecover:
-		from := c.sender(e, e.After.View)
 		return c.deliver(e, from, about(KindStartView, "view", uint64(e.After.View)),
 			letter{kind: KindStartView, from: from, view: e.After.View, to: e.Replica + 1},
 			letter{kind: KindStartView, from: from, view: e.After.View})
@@ -162,12 +158,12 @@ func about(kind, name string, number uint64) subject {
 	return subject{kind, fmt.Sprintf("%s %s=%d", kind, name, number)}
 }
 
-// sender is whom an event names, or the primary of the view.
-func (c *courier) sender(e traces.Event, view uint32) int {
+// sender is whom an event names, or the primary of its view.
+func (c *courier) sender(e traces.Event) int {
 	if e.Args.From != nil {
 		return *e.Args.From
 	}
-	return int(view) % max(c.replicas, 1)
+	return int(e.After.View) % max(c.replicas, 1)
 }
 
 // deliver is the message of the first letter that was sent. If none was but the event names

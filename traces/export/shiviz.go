@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -87,19 +88,7 @@ func hostNames(t *traces.Trace) func(at place) string {
 
 // groupsOf lists the groups of a trace, those of the header first.
 func groupsOf(t *traces.Trace) []string {
-	var groups []string
-	seen := map[string]bool{}
-	add := func(group string) {
-		if !seen[group] {
-			seen[group] = true
-			groups = append(groups, group)
-		}
-	}
-	for _, g := range t.Header.Groups {
-		add(g.ID)
-	}
-	for _, e := range t.Events {
-		add(e.Group)
-	}
-	return groups
+	return lists.Unique(append(
+		lists.Map(t.Header.Groups, func(g traces.Group) string { return g.ID }),
+		lists.Map(t.Events, func(e traces.Event) string { return e.Group })...))
 }

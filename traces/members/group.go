@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	model "github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/traces/internal/counters"
 )
 
 // Path is a path of the model: an initial state and then a step at a time.
@@ -34,13 +35,7 @@ type Counts struct {
 }
 
 // Add adds what another group has counted.
-func (c *Counts) Add(more Counts) {
-	c.Steps += more.Steps
-	c.Executed += more.Executed
-	c.Members += more.Members
-	c.Restored += more.Restored
-	c.Checksums += more.Checksums
-}
+func (c *Counts) Add(more Counts) { counters.Add(c, more) }
 
 // Maker wraps the catalogue as the table shall see it.
 type Maker func(*metadata.Machine) statemachine.Machine

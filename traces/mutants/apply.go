@@ -62,12 +62,8 @@ func (h Hunk) find(lines []string) (int, error) {
 
 // first is the first line that is not blank: it is looked for by whoever mends the patch.
 func first(lines []string) string {
-	for _, line := range lines {
-		if text := strings.TrimSpace(line); text != "" {
-			return text
-		}
-	}
-	return ""
+	line, _, _ := strings.Cut(strings.TrimSpace(strings.Join(lines, "\n")), "\n")
+	return strings.TrimSpace(line)
 }
 
 // headingOf returns what git writes behind the numbers of a hunk: the last line before it that

@@ -113,8 +113,7 @@ func (r *Runner) start(
 		ran.status = state.ExitCode()
 		ran.cpu = state.UserTime() + state.SystemTime()
 	}
-	var ended *exec.ExitError
-	if err != nil && !errors.As(err, &ended) && within.Err() == nil {
+	if err != nil && !errors.As(err, new(*exec.ExitError)) && within.Err() == nil {
 		ran.err = fmt.Errorf("run %s: %w", filepath.Base(program), err)
 	}
 	r.mu.Lock()

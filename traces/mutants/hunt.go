@@ -139,21 +139,16 @@ func judgeHunt(ctx context.Context, ran result) (Verdict, Seeds) {
 
 // huntsNothing says which of the seeds fails on the tree as it is. They are run once.
 func (r *Runner) huntsNothing(ctx context.Context, names string, from, to uint64) error {
-	b, p := r.onceFor(hunter, fmt.Sprintf("%s %d %d", names, from, to))
-	p.once.Do(func() {
-		b.once.Do(func() { _, b.err = r.build(ctx, target{folder: hunter}, b.path, "") })
-		if p.err = b.err; p.err != nil {
-			return
-		}
-		v, found := judgeHunt(ctx, r.hunt(ctx, names, b.path, from, to))
+	command := fmt.Sprintf("%s %d %d", names, from, to)
+	return r.unpatched(ctx, target{folder: hunter}, command, func(program string) error {
+		v, found := judgeHunt(ctx, r.hunt(ctx, names, program, from, to))
 		switch v.Outcome {
 		case Survived:
 		case Caught:
-			p.err = fmt.Errorf("seed %d of %s fails: %s", found.Seed, found.Simulator,
-				found.Failure)
+			return fmt.Errorf("seed %d of %s fails: %s", found.Seed, found.Simulator, found.Failure)
 		case Elsewhere, Broken, Ended:
-			p.err = fmt.Errorf("run seeds: %s", v.Reason)
+			return fmt.Errorf("run seeds: %s", v.Reason)
 		}
+		return nil
 	})
-	return p.err
 }

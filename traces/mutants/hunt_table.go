@@ -33,11 +33,7 @@ func Hunted(patches []Patch) []Patch {
 // table omits the exact seed and tick of a failure, which any change to a simulator moves.
 func SwarmTable(patches []Patch, hunted map[string]Seeds) string {
 	var b, rows strings.Builder
-	row := func(cells []string) {
-		fmt.Fprintf(&rows, "| %s |\n", strings.Join(cells, " | "))
-	}
-	row(swarmColumns)
-	row(slices.Repeat([]string{"---"}, len(swarmColumns)))
+	row := beginTable(&rows, swarmColumns)
 	var found, survived, open int
 	for _, p := range Hunted(patches) {
 		seeds, how := "-", "not searched"

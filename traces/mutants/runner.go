@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 )
@@ -56,23 +57,9 @@ type Runner struct {
 	mu sync.Mutex
 	// temporary is the folder of all that is built; empty as long as nothing is.
 	temporary string
-	// binaries are those without a patch by package, passes the commands that were tried on them.
-	binaries map[string]*binary
-	passes   map[string]*pass
+	// outcomes are those of builds and runs without a patch, each of which is done once.
+	outcomes map[string]func() error
 	cpu      time.Duration
-}
-
-// binary is a program without a patch, built once.
-type binary struct {
-	once sync.Once
-	path string
-	err  error
-}
-
-// pass is a command that was tried without a patch, once.
-type pass struct {
-	once sync.Once
-	err  error
 }
 
 // NewRunner returns a runner for the tree at root. Close it when something was tried.
@@ -85,7 +72,7 @@ func NewRunner(root string) (*Runner, error) {
 	}
 	return &Runner{
 		root: root, tool: tool, slots: make(chan struct{}, AtOnceMax), runMax: runMaxDefault,
-		binaries: map[string]*binary{}, passes: map[string]*pass{},
+		outcomes: map[string]func() error{},
 	}, nil
 }
 
@@ -182,29 +169,34 @@ func broken(ctx context.Context, err error) Verdict {
 
 // passesWithout says why a command does not pass on the tree as it is. It is run once.
 func (r *Runner) passesWithout(ctx context.Context, c Catch) error {
-	b, p := r.onceFor(c.target().folder, c.String())
-	p.once.Do(func() {
-		b.once.Do(func() { _, b.err = r.build(ctx, c.target(), b.path, "") })
-		if p.err = b.err; p.err == nil {
-			p.err = c.passed(r.run(ctx, c, b.path))
-		}
+	return r.unpatched(ctx, c.target(), c.String(), func(program string) error {
+		return c.passed(r.run(ctx, c, program))
 	})
-	return p.err
 }
 
-// onceFor returns the program without a patch of a folder, and whether a command passes on it:
-// each is made and found out once.
-func (r *Runner) onceFor(folder, command string) (*binary, *pass) {
+// unpatched builds a target without a patch and has run judge the program. Each target is built
+// once, and each command is judged once.
+func (r *Runner) unpatched(
+	ctx context.Context, t target, command string, run func(program string) error,
+) error {
+	program := filepath.Join(r.temporary, "program"+strings.ReplaceAll(t.folder, "/", "-"))
+	err := r.once(program, func() error {
+		_, err := r.build(ctx, t, program, "")
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return r.once(command, func() error { return run(program) })
+}
+
+// once returns the result of the first function that was given for the key.
+func (r *Runner) once(key string, do func() error) error {
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	b, p := r.binaries[folder], r.passes[command]
-	if b == nil {
-		b = &binary{path: filepath.Join(r.temporary, fmt.Sprintf("program-%d", len(r.binaries)))}
-		r.binaries[folder] = b
+	if r.outcomes[key] == nil {
+		r.outcomes[key] = sync.OnceValue(do)
 	}
-	if p == nil {
-		p = &pass{}
-		r.passes[command] = p
-	}
-	return b, p
+	do = r.outcomes[key]
+	r.mu.Unlock()
+	return do()
 }

@@ -30,11 +30,7 @@ func Table(patches []Patch, seconds map[string]float64) string {
 	var b strings.Builder
 	b.WriteString(tableHead)
 	b.WriteString(summary(patches))
-	row := func(cells []string) {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
-	}
-	row(columns)
-	row(slices.Repeat([]string{"---"}, len(columns)))
+	row := beginTable(&b, columns)
 	for _, p := range patches {
 		took := "-"
 		if s, found := seconds[p.Name]; found {
@@ -48,6 +44,14 @@ func Table(patches []Patch, seconds map[string]float64) string {
 		})
 	}
 	return b.String()
+}
+
+// beginTable writes the head of a Markdown table and returns a function that writes a row.
+func beginTable(b *strings.Builder, columns []string) (row func(cells []string)) {
+	row = func(cells []string) { fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | ")) }
+	row(columns)
+	row(slices.Repeat([]string{"---"}, len(columns)))
+	return row
 }
 
 // link is the Markdown link from a table to the patch, which lies in a folder named for the

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	model "github.com/viewstamp/viewstamp/model/partitionlog"
+	"github.com/viewstamp/viewstamp/traces/internal/counters"
 )
 
 // Counts says how much was compared. A comparison that counted nothing showed nothing.
@@ -22,13 +23,7 @@ type Counts struct {
 }
 
 // Add adds what another cluster has counted.
-func (c *Counts) Add(more Counts) {
-	c.Steps += more.Steps
-	c.Boots += more.Boots
-	c.Reads += more.Reads
-	c.Torn += more.Torn
-	c.Doubts += more.Doubts
-}
+func (c *Counts) Add(more Counts) { counters.Add(c, more) }
 
 // Mismatch is where code and model part.
 type Mismatch struct {
@@ -84,8 +79,7 @@ func (c *Cluster) Follow(path Path) error {
 		if err == nil {
 			err = c.compare(after)
 		}
-		var m *Mismatch
-		if errors.As(err, &m) {
+		if m, ok := errors.AsType[*Mismatch](err); ok {
 			m.Step, m.Action = i, a.String()
 		}
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -23,19 +24,14 @@ func (d *driver) divergence(e traces.Event, model []traces.ReplicaState, wrong s
 	var text strings.Builder
 	fmt.Fprintf(&text, "step %d (line %d): %s\n", e.Step, e.Line(), traces.Describe(e))
 	fmt.Fprintf(&text, "in hand: %s\n%s\n", cmp.Or(d.inHand, "no message"), wrong)
-	shown := false
-	show := func(r int) {
-		shown = true
-		text.WriteString(traces.Columns(replicaName(r), "model", "cores", model[r],
-			d.names.project(d.cluster.State(r))))
+	core := func(r int) traces.ReplicaState { return d.names.project(d.cluster.State(r)) }
+	differs := func(r int) bool { return len(traces.Diff(model[r], core(r))) > 0 }
+	shown := lists.Filter(lists.Span(0, len(model)-1), differs)
+	if len(shown) == 0 && e.Replica < len(model) {
+		shown = []int{e.Replica}
 	}
-	for r := range model {
-		if len(traces.Diff(model[r], d.names.project(d.cluster.State(r)))) > 0 {
-			show(r)
-		}
-	}
-	if !shown && e.Replica < len(model) {
-		show(e.Replica)
+	for _, r := range shown {
+		text.WriteString(traces.Columns(replicaName(r), "model", "cores", model[r], core(r)))
 	}
 	return text.String()
 }

@@ -120,16 +120,12 @@ func (d *driver) follow(t *traces.Trace, report *Report) *Refusal {
 		for r := range states {
 			diffs := traces.Diff(states[r], d.names.project(d.cluster.State(r)))
 			if len(diffs) > 0 {
-				return refuse(replicaName(r) + ": " + join(diffs))
+				return refuse(replicaName(r) + ": " + lists.Join(diffs, ", ", traces.FieldDiff.String))
 			}
 		}
 		report.Events++
 	}
 	return nil
-}
-
-func join(diffs []traces.FieldDiff) string {
-	return lists.Join(diffs, ", ", traces.FieldDiff.String)
 }
 
 // settleRounds bounds how long the cores may take to catch up, in ticks of each replica.

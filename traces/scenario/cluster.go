@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -125,12 +126,9 @@ func (s *stage) optionalReplica(c command, key string) (int, error) {
 }
 
 func (s *stage) request(c command) error {
-	n, err := c.number("n", 1)
-	if err != nil {
-		return err
-	}
-	to, err := s.optionalReplica(c, "to")
-	if err != nil {
+	n, numberErr := c.number("n", 1)
+	to, replicaErr := s.optionalReplica(c, "to")
+	if err := cmp.Or(numberErr, replicaErr); err != nil {
 		return err
 	}
 	if to < 0 {

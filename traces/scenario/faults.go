@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -27,16 +28,11 @@ func (s *stage) filter(c command) (filter, error) {
 	if f.command != "any" && !slices.Contains(names, f.command) {
 		return f, fmt.Errorf("%s %s: expected any or one of %v", c.name, f.command, wire.Commands())
 	}
-	var err error
-	if f.from, err = s.optionalReplica(c, "from"); err != nil {
-		return f, err
-	}
-	if f.to, err = s.optionalReplica(c, "to"); err != nil {
-		return f, err
-	}
-	op, err := c.number("op", 0)
-	f.op = uint64(op)
-	return f, err
+	from, fromErr := s.optionalReplica(c, "from")
+	to, toErr := s.optionalReplica(c, "to")
+	op, opErr := c.number("op", 0)
+	f.from, f.to, f.op = from, to, uint64(op)
+	return f, cmp.Or(fromErr, toErr, opErr)
 }
 
 func (s *stage) drop(c command) error {

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/input"
@@ -79,10 +80,8 @@ func parse(path, text string) ([]block, error) {
 	if err := flush(); err != nil {
 		return nil, err
 	}
-	for _, b := range blocks {
-		if len(b.commands) > 0 {
-			return blocks, nil
-		}
+	if slices.ContainsFunc(blocks, func(b block) bool { return len(b.commands) > 0 }) {
+		return blocks, nil
 	}
 	return nil, &FormatError{path, 1, "no command found; a scenario needs at least one"}
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -69,12 +70,9 @@ func (s *stage) startPartition(c command) error {
 }
 
 func (s *stage) appendBatches(c command) error {
-	n, err := c.number("n", 1)
-	if err != nil {
-		return err
-	}
-	bytes, err := c.number("bytes", 317)
-	if err != nil {
+	n, countErr := c.number("n", 1)
+	bytes, bytesErr := c.number("bytes", 317)
+	if err := cmp.Or(countErr, bytesErr); err != nil {
 		return err
 	}
 	return onPartition(func(p *PartitionCluster, _ command) error {
@@ -83,19 +81,16 @@ func (s *stage) appendBatches(c command) error {
 }
 
 func (s *stage) poll(c command) error {
-	if s.partition == nil {
-		return fmt.Errorf("command %q: expected partition first", c.name)
-	}
-	want, err := c.number("want", s.partition.Acknowledged())
-	if err != nil {
+	var readable, want int
+	err := onPartition(func(p *PartitionCluster, _ command) (err error) {
+		if want, err = c.number("want", p.Acknowledged()); err == nil {
+			readable = p.Poll()
+		}
 		return err
-	}
-	before := len(s.partition.EventLog())
-	readable := s.partition.Poll()
-	s.out = append(s.out, s.partition.EventLog()[before:]...)
-	if readable != want {
+	})(s, c)
+	if err == nil && readable != want {
 		s.print("FAILED: %d of %d acknowledged batches readable, expected %d", readable,
 			s.partition.Acknowledged(), want)
 	}
-	return nil
+	return err
 }

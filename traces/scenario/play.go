@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -176,9 +177,7 @@ func (s *stage) frame(command, note string) json.RawMessage {
 	if f.Kind == "check" {
 		f.Output = s.out
 	}
-	for _, p := range s.cluster.Packets() {
-		f.Flight = append(f.Flight, messageOf(p))
-	}
+	f.Flight = append(f.Flight, lists.Map(s.cluster.Packets(), messageOf)...)
 	for _, d := range s.drops {
 		f.Drops = append(f.Drops, message{Kind: d.command, From: d.from, To: d.to, Op: d.op})
 	}

@@ -138,13 +138,10 @@ func (s *stage) start(c command) error {
 		}
 		defects = d
 	}
-	replicas, err := c.number("replicas", 3)
-	if err != nil {
-		return err
-	}
+	replicas, replicasErr := c.number("replicas", 3)
 	suffix, suffixErr := c.number("suffix", 0)
 	chunk, chunkErr := c.number("chunk", 1<<20)
-	if err := cmp.Or(suffixErr, chunkErr); err != nil {
+	if err := cmp.Or(replicasErr, suffixErr, chunkErr); err != nil {
 		return err
 	}
 	_, early := c.lookup("early_prepare")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/sessions"
+	"github.com/viewstamp/viewstamp/traces/internal/counters"
 )
 
 // Bound is a configuration of the model by name.
@@ -94,14 +95,7 @@ func FollowWalk(b Bound, maker Maker, seed uint64) (Counts, error) {
 }
 
 // Add adds what another group has counted.
-func (c *Counts) Add(more Counts) {
-	c.Steps += more.Steps
-	c.Executed += more.Executed
-	c.Restored += more.Restored
-	c.Answers += more.Answers
-	c.Rows += more.Rows
-	c.Snapshots += more.Snapshots
-}
+func (c *Counts) Add(more Counts) { counters.Add(c, more) }
 
 // weight makes walks spend their steps on what the table has to do with.
 func weight(a model.Action) int {

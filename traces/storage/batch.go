@@ -98,10 +98,7 @@ func tornSectors() sectors { return sectors{true} }
 // legibleSectors are those that a batch keeps whose index verifies and whose bodies do not.
 // State records have no copy: a batch whose index verifies has them (R2).
 func legibleSectors(records model.JournalRecords) sectors {
-	var keep sectors
-	for s := range keep {
-		keep[s] = true
-	}
+	keep := sectors{}.others()
 	keep[batchSectors-1] = false // The index at the end.
 	at := indexBytes
 	for _, r := range records.All[:records.Count] {

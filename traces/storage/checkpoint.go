@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math/bits"
@@ -37,12 +36,11 @@ func NewKeeper(c model.JournalConfig, maker Maker) (*Keeper, error) {
 		boot: Boot{FileBytes: batchBytes, Kernel: 1, Persisted: c.Policy == model.Persisted},
 	}}
 	k.disk.Inject(k.watch)
-	store, err := superblock.Format(k.disk, directorySuperblock, cluster)
-	if err != nil {
-		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
+	var err error
+	if k.super, err = superblock.Format(k.disk, directorySuperblock, cluster); err == nil {
+		_, err = k.open()
 	}
-	k.super = store
-	if _, err := k.open(); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
 	}
 	return k, nil
@@ -307,8 +305,7 @@ func (k *Keeper) recover(t *state) *Mismatch {
 		said.Cluster = cluster
 	}
 	found, err := checkpoint.Recover(k.disk, directorySnapshots, group, said)
-	var mismatched *checkpoint.MismatchError
-	refused = refused || errors.As(err, &mismatched)
+	refused = refused || errors.As(err, new(*checkpoint.MismatchError))
 	if want := t.Status == model.JournalRefused; want != refused {
 		return differ("boot is refused", want, refused)
 	}
@@ -341,12 +338,7 @@ func (k *Keeper) compare(
 	if err != nil {
 		return failed("replay", err)
 	}
-	committed := below.State
-	if len(l.Headers) > len(committed) {
-		l.Headers = append(bytes.Clone(committed), l.Headers[len(committed):]...)
-	} else {
-		l.Headers = bytes.Clone(committed)
-	}
+	l.Headers = slices.Concat(below.State, l.Headers[min(len(below.State), len(l.Headers)):])
 	if mismatch := compareLog(t, l, uint8(said.View), uint8(said.LogView)); mismatch != nil {
 		return mismatch
 	}

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"path"
@@ -10,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
@@ -117,12 +119,11 @@ func NewGroups(c model.GroupsConfig, maker GroupsMaker) (*Groups, error) {
 		config: c, maker: maker, disk: memdisk.New(1), base: 1,
 		boot: Boot{FileBytes: batchBytes, Kernel: 1, Persisted: true},
 	}
-	store, err := superblock.Format(g.disk, directorySuperblock, cluster)
-	if err != nil {
-		return nil, fmt.Errorf("start groups: %w", err)
+	var err error
+	if g.super, err = superblock.Format(g.disk, directorySuperblock, cluster); err == nil {
+		_, err = g.open()
 	}
-	g.super = store
-	if _, err := g.open(); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("start groups: %w", err)
 	}
 	return g, nil
@@ -210,10 +211,7 @@ func (g *Groups) put(made []Record, sequence uint8) (Sequence, *Mismatch) {
 // fill fills a batch up with records that belong to nobody. Their number makes the index unlike
 // that of others: else a torn batch over an old one could be whole.
 func (g *Groups) fill(made []Record) []Record {
-	room := batchBytes - 2*indexBytes
-	for _, r := range made {
-		room -= len(r.Body)
-	}
+	room := batchBytes - 2*indexBytes - lists.Sum(made, func(r Record) int { return len(r.Body) })
 	number := wire.PrepareID{Op: wire.Op(g.Batches + 1)}
 	for len(made) < batchRecords {
 		made = append(made, record(kindState, fillGroup, number, make([]byte, room)))
@@ -323,19 +321,15 @@ func (g *Groups) recover(t *groupsState) *Mismatch {
 		if doubt {
 			g.Doubts++
 		}
-		for _, c := range []struct {
-			what        string
-			model, code any
-		}{
-			{"log view in the superblock", t.Superblock[i].LogView, uint8(said.LogView)},
-			{"checkpoint", t.Superblock[i].Checkpoint, uint8(said.Checkpoint.Op)},
-			{"log view", t.LogView[i], uint8(logView)},
-			{"head", t.Head[i], max(uint8(head), t.Snapshot[i])},
-			{"doubt", t.InDoubt[i], doubt},
-		} {
-			if c.model != c.code {
-				return differ(fmt.Sprintf("%s of group %d", c.what, of), c.model, c.code)
-			}
+		if mismatch := cmp.Or(
+			unequal("log view in the superblock", t.Superblock[i].LogView, uint8(said.LogView)),
+			unequal("checkpoint", t.Superblock[i].Checkpoint, uint8(said.Checkpoint.Op)),
+			unequal("log view", t.LogView[i], uint8(logView)),
+			unequal("head", t.Head[i], max(uint8(head), t.Snapshot[i])),
+			unequal("doubt", t.InDoubt[i], doubt),
+		); mismatch != nil {
+			mismatch.What += fmt.Sprintf(" of group %d", of)
+			return mismatch
 		}
 	}
 	return g.read(t)

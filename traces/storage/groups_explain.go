@@ -43,11 +43,7 @@ func (x *groupsExplainer) step(
 			}
 		})
 	}
-	return x.distinct(next)
-}
-
-func (x *groupsExplainer) distinct(all []groupsState) []groupsState {
-	return lists.Distinct(all, func(s groupsState) groupsState { return s })
+	return lists.Unique(next)
 }
 
 // explain returns the states after a line.
@@ -133,7 +129,7 @@ func (x *groupsExplainer) crash(line GroupsLine) []groupsState {
 	if line.Batch != nil {
 		next = slices.Concat(next, x.died(x.append(now, line.Batch), line.Do, 1))
 	}
-	return x.distinct(next)
+	return lists.Unique(next)
 }
 
 func (x *groupsExplainer) died(from []groupsState, how string, underWay uint8) []groupsState {

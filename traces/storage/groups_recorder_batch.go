@@ -99,11 +99,10 @@ func (r *groupsRecorder) holds(i, op, first, last int) bool {
 
 // newestState is the newest batch with a state record of a group; 0: none.
 func (r *groupsRecorder) newestState(i int) int {
+	is := func(x GroupsLineRecord) bool { return x.Group == i+1 && x.State }
 	for n := r.written; n >= r.base; n-- {
-		for _, x := range r.batches[n] {
-			if x.Group == i+1 && x.State {
-				return n
-			}
+		if slices.ContainsFunc(r.batches[n], is) {
+			return n
 		}
 	}
 	return 0

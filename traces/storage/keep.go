@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
 
@@ -65,15 +66,13 @@ func releases(c model.JournalConfig, s *state, to uint8) bool {
 		for _, r := range records.All[:records.Count] {
 			op := len(r.Entry.Views())
 			if r.Kind == model.JournalPrepare && op > int(s.Superblock.Checkpoint) &&
-				(batch.Unreadable || !isPrefix(r.Entry.Views(), s.Headers.Views())) {
+				(batch.Unreadable || !bytes.HasPrefix(s.Headers.Views(), r.Entry.Views())) {
 				return false
 			}
 		}
 	}
 	return true
 }
-
-func isPrefix(a, b []uint8) bool { return len(a) <= len(b) && string(a) == string(b[:len(a)]) }
 
 // Kept are bounds for walks with checkpoints, in which slots and files are used again.
 func Kept() []Bound {

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	model "github.com/viewstamp/viewstamp/model/journal"
+	"github.com/viewstamp/viewstamp/traces/internal/counters"
 )
 
 // Counts says how much was compared. A comparison that counted nothing showed nothing.
@@ -32,21 +33,7 @@ type Counts struct {
 }
 
 // Add adds what another machine has counted.
-func (c *Counts) Add(more Counts) {
-	c.Edges += more.Edges
-	c.Steps += more.Steps
-	c.Recoveries += more.Recoveries
-	c.Refusals += more.Refusals
-	c.Batches += more.Batches
-	c.Reads += more.Reads
-	c.Further += more.Further
-	c.Snapshots += more.Snapshots
-	c.Releases += more.Releases
-	c.Moves += more.Moves
-	c.Discards += more.Discards
-	c.Doubts += more.Doubts
-	c.Trusting += more.Trusting
-}
+func (c *Counts) Add(more Counts) { counters.Add(c, more) }
 
 var (
 	cluster    = wire.ClusterID{Lo: 7}
@@ -91,12 +78,11 @@ func NewMachine(c model.JournalConfig, maker Maker) (*Machine, error) {
 		},
 	}
 	m.disk.Inject(m.watch)
-	store, err := superblock.Format(m.disk, directorySuperblock, cluster)
-	if err != nil {
-		return nil, fmt.Errorf("start a machine: %w", err)
+	var err error
+	if m.super, err = superblock.Format(m.disk, directorySuperblock, cluster); err == nil {
+		_, err = m.openLog()
 	}
-	m.super = store
-	if _, err := m.openLog(); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("start a machine: %w", err)
 	}
 	m.cut(1)

@@ -28,6 +28,14 @@ func differ(what string, inModel, inCode any) *Mismatch {
 	return &Mismatch{What: what, Model: fmt.Sprintf("%+v", inModel), Code: fmt.Sprintf("%+v", inCode)}
 }
 
+// unequal is the mismatch of two values that print differently, or nil.
+func unequal(what string, inModel, inCode any) *Mismatch {
+	if fmt.Sprint(inModel) == fmt.Sprint(inCode) {
+		return nil
+	}
+	return differ(what, inModel, inCode)
+}
+
 // failed is the mismatch of an operation that the model expects to succeed, or nil if it did.
 func failed(what string, err error) *Mismatch {
 	if err == nil {

@@ -1,8 +1,10 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/model/explore"
 	model "github.com/viewstamp/viewstamp/model/journal"
 )
 
@@ -116,23 +118,15 @@ func (m *Machine) recover(s, t *state) *Mismatch {
 }
 
 func compareLog(t *state, l log, view, logView uint8) *Mismatch {
-	for _, c := range []struct {
-		what        string
-		model, code any
-	}{
-		{"view in the superblock", t.Superblock.View, view},
-		{"log view in the superblock", t.Superblock.LogView, logView},
-		{"log view", t.LogView, max(logView, l.LogView)},
-		{"view", t.View, max(view, l.LogView)},
-		{"log is lost", t.LogLost, logView > l.LogView},
-		{"headers", t.Headers.Views(), append([]uint8{}, l.Headers...)},
-		{"bodies", t.BodiesWritten, l.Bodies},
-	} {
-		if fmt.Sprint(c.model) != fmt.Sprint(c.code) {
-			return differ(c.what, c.model, c.code)
-		}
-	}
-	return nil
+	return cmp.Or(
+		unequal("view in the superblock", t.Superblock.View, view),
+		unequal("log view in the superblock", t.Superblock.LogView, logView),
+		unequal("log view", t.LogView, max(logView, l.LogView)),
+		unequal("view", t.View, max(view, l.LogView)),
+		unequal("log is lost", t.LogLost, logView > l.LogView),
+		unequal("headers", t.Headers.Views(), l.Headers),
+		unequal("bodies", t.BodiesWritten, l.Bodies),
+	)
 }
 
 // compareDamage compares what was not adopted, and the doubt about it.
@@ -166,10 +160,8 @@ func (m *Machine) compareTrust(t *state, doubt bool) *Mismatch {
 		m.Trusting++
 		trusting := *t
 		trusting.InDoubt = false
-		for _, property := range model.Journal(m.config).Always {
-			if err := property.Check(trusting); err != nil {
-				return differ("trust in the log", property.Name, err)
-			}
+		if v := explore.FirstViolation(model.Journal(m.config), Path{{State: trusting}}); v != nil {
+			return differ("trust in the log", v.Property, v.Reason)
 		}
 	}
 	return nil

@@ -99,7 +99,7 @@ func (s *step) decided(op uint64) {
 			e.votes, e.uncounted))
 		return
 	}
-	if _, reached := s.g.reached.get(op); reached && s.c.total {
+	if _, reached := s.g.reached.byOp[op]; reached && s.c.total {
 		s.require(QuorumFirst, true, "", "", "")
 		return
 	}
@@ -115,7 +115,7 @@ func (s *step) decided(op uint64) {
 func (s *step) sameRequest(op uint64) {
 	if e := s.r.pipeline.entries[op]; e != nil && e.request.place != "" {
 		s.same(e.request, "queued")
-	} else if before, known := s.g.executed.get(op); known {
+	} else if before, known := s.g.executed.byOp[op]; known {
 		s.same(before, "executed")
 	} else {
 		s.leave(SameOutcome)
@@ -129,7 +129,7 @@ func (s *step) sameChecksum() {
 		s.leave(SameOutcome)
 		return
 	}
-	before, known := s.g.executed.get(args.Op)
+	before, known := s.g.executed.byOp[args.Op]
 	switch {
 	case !known || before.checksum == "":
 		s.g.executed.put(args.Op, request{checksum: args.Checksum, by: s.e.Replica, place: s.place()})
@@ -161,7 +161,7 @@ func (s *step) replied() {
 	op := s.e.Args.Op
 	s.require(CommitFirst, op <= s.r.executed, "args.op", fmt.Sprintf("at most %d", s.r.executed),
 		"the last op that the replica has executed")
-	if before, known := s.g.executed.get(op); known {
+	if before, known := s.g.executed.byOp[op]; known {
 		s.same(before, "executed")
 	}
 }

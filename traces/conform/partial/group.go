@@ -27,11 +27,6 @@ func (w *window[T]) put(op uint64, value T) {
 	w.byOp[op] = value
 }
 
-func (w *window[T]) get(op uint64) (value T, known bool) {
-	value, known = w.byOp[op]
-	return value, known
-}
-
 // request is what an op executes.
 type request struct {
 	checksum string // Of the prepare, in a trace with the actions of the spec.
@@ -176,7 +171,7 @@ func (r *replica) at(view uint32) *pipeline {
 
 // addCandidate remembers that a prepare was queued as an op.
 func (g *group) addCandidate(op uint64, checksum string, r request) {
-	all, _ := g.candidates.get(op)
+	all := g.candidates.byOp[op]
 	if _, known := pick(all, checksum); checksum != "" && !known && len(all) < candidatesMax {
 		g.candidates.put(op, append(slices.Clone(all), candidate{checksum, r}))
 	}

@@ -88,7 +88,7 @@ func (s *step) parent(p *pipeline) {
 	want, because := "", ""
 	if before := p.entries[op]; before != nil {
 		want, because = before.checksum, "the checksum queued for the op before"
-	} else if before, known := s.g.reached.get(op); known {
+	} else if before, known := s.g.reached.byOp[op]; known {
 		want = before.checksum
 		because = "the checksum with which the op before reached its quorum at " + before.place
 	}
@@ -103,7 +103,7 @@ func (s *step) parent(p *pipeline) {
 
 // keepsChecksum checks that an op which reached its quorum keeps its checksum.
 func (s *step) keepsChecksum() {
-	before, known := s.g.reached.get(s.e.Args.Op)
+	before, known := s.g.reached.byOp[s.e.Args.Op]
 	if !known || before.checksum == "" || !s.e.Says("args.checksum") {
 		return
 	}
@@ -193,7 +193,7 @@ func (s *step) earlier(e *entry) {
 
 // inherits checks that an op which a new primary holds was queued by an earlier one.
 func (s *step) inherits(e *entry) bool {
-	known, _ := s.g.candidates.get(s.e.Args.Op)
+	known := s.g.candidates.byOp[s.e.Args.Op]
 	queued, found := pick(known, e.checksum)
 	e.request = queued.request
 	if found || s.c.total && s.g.whole && len(known) > 0 && s.e.Says("args.checksum") {

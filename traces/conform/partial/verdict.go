@@ -118,11 +118,7 @@ func (c *Checker) Verdict() Verdict {
 
 // Held is the number of checks that held.
 func (v Verdict) Held() int {
-	sum := 0
-	for _, c := range v.Counts {
-		sum += c.Held
-	}
-	return sum
+	return lists.Sum(v.Counts, func(c Count) int { return c.Held })
 }
 
 // CheckedAgreement reports whether two records of one op were ever compared. Without that, a

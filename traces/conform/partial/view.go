@@ -72,7 +72,7 @@ func (s *step) acts() bool {
 			"only in this status a replica acts as a primary")
 	}
 	view := uint64(s.e.After.View)
-	if who, known := s.g.primaries.get(view); known {
+	if who, known := s.g.primaries.byOp[view]; known {
 		equal(s, OnePrimary, "replica", s.e.Replica, who, "who acted as primary of this view before")
 	} else if s.ok() {
 		s.g.primaries.put(view, s.e.Replica)

@@ -12,6 +12,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -45,26 +46,19 @@ func main() {
 		usage("three arguments")
 	}
 	var simulators []simulator
+	known := map[string]func() simulator{
+		mutants.SimulatorCores: cores, mutants.SimulatorWipes: wipes,
+		mutants.SimulatorRare: rare, mutants.SimulatorNodes: nodes,
+	}
 	for name := range strings.SplitSeq(os.Args[1], ",") {
-		switch name {
-		case mutants.SimulatorCores:
-			simulators = append(simulators, cores())
-		case mutants.SimulatorWipes:
-			simulators = append(simulators, wipes())
-		case mutants.SimulatorRare:
-			simulators = append(simulators, rare())
-		case mutants.SimulatorNodes:
-			simulators = append(simulators, nodes())
-		default:
+		if known[name] == nil {
 			usage(fmt.Sprintf("cores, wipes, rare or nodes, not %q", name))
 		}
+		simulators = append(simulators, known[name]())
 	}
-	from, err := strconv.ParseUint(os.Args[2], 10, 32)
-	if err != nil {
-		usage(err.Error())
-	}
-	to, err := strconv.ParseUint(os.Args[3], 10, 32)
-	if err != nil {
+	from, fromErr := strconv.ParseUint(os.Args[2], 10, 32)
+	to, toErr := strconv.ParseUint(os.Args[3], 10, 32)
+	if err := cmp.Or(fromErr, toErr); err != nil {
 		usage(err.Error())
 	}
 	seeds.CollectSeldom() // to the end of the process

@@ -45,26 +45,17 @@ func byTurns(name string, o sim.Options) simulator {
 }
 
 func coresWith(name string, o sim.Options) simulator {
-	return counting(name, sim.NewCoverage(),
-		func(seed uint64) (seeds.Outcome, error) {
-			o.Seed = seed
-			r, err := sim.Run(o)
-			if err != nil {
-				return seeds.Outcome{}, err
-			}
-			return r.Outcome(), nil
-		})
+	return counting(name, sim.NewCoverage(), func(seed uint64) (*sim.Result, error) {
+		o.Seed = seed
+		return sim.Run(o)
+	})
 }
 
 // nodes is the simulator of whole processes on disks that fail.
 func nodes() simulator {
 	return counting(mutants.SimulatorNodes, whole.NewCoverage(true, coverageSeeds),
-		func(seed uint64) (seeds.Outcome, error) {
-			r, err := whole.Run(whole.Options{Seed: seed, Judge: judge})
-			if err != nil {
-				return seeds.Outcome{}, err
-			}
-			return r.Outcome(), nil
+		func(seed uint64) (*whole.Result, error) {
+			return whole.Run(whole.Options{Seed: seed, Judge: judge})
 		})
 }
 
@@ -78,16 +69,17 @@ func judge(h traces.Header) (whole.Judge, error) {
 }
 
 // counting is a simulator that counts what seeds that pass have seen.
-func counting(
-	name string, seen coverage.Table, run func(seed uint64) (seeds.Outcome, error),
+func counting[R interface{ Outcome() seeds.Outcome }](
+	name string, seen coverage.Table, run func(seed uint64) (R, error),
 ) simulator {
 	return simulator{
 		name: name,
 		run: func(seed uint64) string {
-			outcome, err := run(seed)
+			result, err := run(seed)
 			if err != nil {
 				return err.Error()
 			}
+			outcome := result.Outcome()
 			if outcome.Failure == "" {
 				seen.Add(outcome.Seen)
 			}

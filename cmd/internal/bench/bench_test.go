@@ -9,9 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/spec"
 )
 
 func TestSmallHistoriesAreMeasuredBothWays(t *testing.T) {
@@ -53,7 +55,8 @@ func TestAWrongVerdictIsNotMeasured(t *testing.T) {
 
 func TestATraceThatIsNotExplainedIsNotMeasured(t *testing.T) {
 	t.Parallel()
-	text, err := recordText(sim.Options{Seed: 7, Ticks: 100, Faults: sim.FaultsNone})
+	header := record.Header(7, 3, spec.SHA256("VSR"))
+	text, _, err := Record(header, sim.Options{Seed: 7, Ticks: 100, Faults: sim.FaultsNone})
 	require.NoError(t, err)
 	c := runner.Check{Status: runner.Passed, Figures: runner.Figures{}}
 	require.NoError(t, measureConform(context.Background(), &c, text))

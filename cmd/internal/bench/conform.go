@@ -38,7 +38,8 @@ func Conform() []runner.Job {
 
 func benchConform(what string, options sim.Options) runner.Job {
 	return measureJob("conform", "conform-"+what, func(ctx context.Context, c *runner.Check) error {
-		text, err := recordText(options)
+		const replicas = 3
+		text, _, err := Record(record.Header(options.Seed, replicas, spec.SHA256("VSR")), options)
 		if err != nil {
 			return err
 		}
@@ -46,22 +47,19 @@ func benchConform(what string, options sim.Options) runner.Job {
 	})
 }
 
-// recordText is a recorded run as a file holds it.
-func recordText(options sim.Options) ([]byte, error) {
-	const replicas = 3
+// Record runs the simulator and returns its trace as a file would hold it.
+func Record(header traces.Header, options sim.Options) ([]byte, *sim.Result, error) {
 	var text bytes.Buffer
-	writer, err := traces.NewWriter(&text, record.Header(options.Seed, replicas, spec.SHA256("VSR")))
+	writer, err := traces.NewWriter(&text, header)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	options.Trace = record.New(writer, record.Options{})
-	if _, err := sim.Run(options); err != nil {
-		return nil, err
+	result, err := sim.Run(options)
+	if err == nil {
+		err = writer.Flush()
 	}
-	if err := writer.Flush(); err != nil {
-		return nil, err
-	}
-	return text.Bytes(), nil
+	return text.Bytes(), result, err
 }
 
 // measureConform checks a trace some times and takes the best.

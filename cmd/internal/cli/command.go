@@ -45,15 +45,10 @@ func Long(what string, examples ...string) string {
 
 // LongWithStatus is Long for a command whose exit statuses are not those of a check.
 func LongWithStatus(what, status string, examples ...string) string {
-	var b strings.Builder
-	b.WriteString(what)
 	if len(examples) > 0 {
-		b.WriteString("\n\nExamples:\n")
-		for _, example := range examples {
-			b.WriteString("  " + example + "\n")
-		}
+		what += "\n\nExamples:\n  " + strings.Join(examples, "\n  ")
 	}
-	return strings.TrimRight(b.String(), "\n") + "\n\n" + status
+	return strings.TrimRight(what, "\n") + "\n\n" + status
 }
 
 // JSONFlag adds --json.

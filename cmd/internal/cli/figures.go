@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 )
 
@@ -32,12 +33,7 @@ var parts = map[string]struct{ total, words string }{
 
 // Figures are what a check counted, for people.
 func Figures(f verify.Figures) string {
-	keys := slices.Clone(figureOrder)
-	for _, key := range slices.Sorted(maps.Keys(f)) {
-		if !slices.Contains(keys, key) {
-			keys = append(keys, key)
-		}
-	}
+	keys := lists.Unique(slices.Concat(figureOrder, slices.Sorted(maps.Keys(f))))
 	var words []string
 	for _, key := range keys {
 		value, present := f[key]

@@ -60,8 +60,7 @@ func Replaceable(path string) error {
 
 // bare is an error of a file without the path, which the flag's message has.
 func bare(err error) error {
-	var of *fs.PathError
-	if errors.As(err, &of) {
+	if of, ok := errors.AsType[*fs.PathError](err); ok {
 		return fmt.Errorf("cannot be written: %w", of.Err)
 	}
 	return err

@@ -122,14 +122,10 @@ type object struct {
 }
 
 func (r *Report) object(verdict verify.Status, seconds float64) object {
-	checks := r.Checks
-	if checks == nil {
-		checks = []verify.Check{}
-	}
 	return object{
 		Tool: "viewstamp", Version: verify.Version(), Verb: r.verb, Set: r.Set, Part: r.Part,
 		Passed: verdict == verify.Passed, Seconds: float64(int(seconds*1000)) / 1000,
-		Checks: checks, Spec: r.Spec,
+		Checks: append([]verify.Check{}, r.Checks...), Spec: r.Spec,
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // tlaModule is one module of spec/.
@@ -111,13 +113,8 @@ func (t *Tree) nextActions(module string) []string {
 	if !ok {
 		return nil
 	}
-	var names []string
-	for _, match := range disjunct.FindAllStringSubmatch(next.body(), -1) {
-		if !slices.Contains(names, match[1]) {
-			names = append(names, match[1])
-		}
-	}
-	return names
+	matches := disjunct.FindAllStringSubmatch(next.body(), -1)
+	return lists.Unique(lists.Map(matches, func(match []string) string { return match[1] }))
 }
 
 // mutants returns the members of the BugNames that the module defines itself, with

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 const (
@@ -105,11 +107,7 @@ func splitCells(line string) []string {
 	if !ok {
 		return nil
 	}
-	cells := strings.Split(strings.TrimSuffix(line, "|"), "|")
-	for i := range cells {
-		cells[i] = strings.TrimSpace(cells[i])
-	}
-	return cells
+	return lists.Map(strings.Split(strings.TrimSuffix(line, "|"), "|"), strings.TrimSpace)
 }
 
 // checkRow looks up what a row names. For an action of VSR the model is model/vsr, the
@@ -177,9 +175,7 @@ func cellNames(cell string) []string {
 	dash := strings.HasPrefix(cell, "-") || strings.HasPrefix(cell, "–") ||
 		strings.HasPrefix(cell, "—") || strings.HasPrefix(cell, "none")
 	if len(found) == 0 && !dash && cell != "" {
-		for piece := range strings.SplitSeq(cell, ",") {
-			found = append(found, plainName(piece))
-		}
+		return lists.Map(strings.Split(cell, ","), plainName)
 	}
 	return found
 }

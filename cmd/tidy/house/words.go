@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"path"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -57,10 +58,8 @@ func checkWords(t *Tree, report report) {
 func bannedWord(name string, mutants []string) string {
 	words := splitWords(name)
 	snake := strings.Join(words, "_")
-	for _, mutant := range mutants {
-		if strings.Contains(snake, mutant) {
-			return ""
-		}
+	if slices.ContainsFunc(mutants, func(m string) bool { return strings.Contains(snake, m) }) {
+		return ""
 	}
 	for _, word := range words {
 		for _, form := range []string{word, strings.TrimSuffix(word, "s")} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 )
@@ -65,12 +66,9 @@ func (m *CodeMutants) find() error {
 //
 // Errors: there is none; it says which there are.
 func (m *CodeMutants) Lookup(name string) (mutants.Patch, error) {
-	var names []string
-	for _, p := range m.Patches {
-		if p.Name == name {
-			return p, nil
-		}
-		names = append(names, p.Name)
+	names := lists.Map(m.Patches, func(p mutants.Patch) string { return p.Name })
+	if i := slices.Index(names, name); i >= 0 {
+		return m.Patches[i], nil
 	}
 	return mutants.Patch{}, fmt.Errorf("mutant %q: expected one of %q", name, names)
 }
@@ -118,12 +116,7 @@ func (m *CodeMutants) section(
 		whole.Run = func(context.Context) []Check { return []Check{sum} }
 		return Section{Jobs: []Job{whole}}
 	}
-	var s Section
-	for _, p := range patches {
-		if keep(p) {
-			s.Jobs = append(s.Jobs, job(p))
-		}
-	}
+	s := Section{Jobs: lists.Map(lists.Filter(patches, keep), job)}
 	s.Finish = func(_ context.Context, checks []Check) []Check {
 		sum := whole.Empty()
 		m.sumUp(&sum, checks)

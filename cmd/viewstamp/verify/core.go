@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/traces/refine"
@@ -107,15 +108,12 @@ func noteCoverage(c *Check, actions int, missing, covered []string, untaken []re
 func coreDetail(covered []string, untaken []refine.Untaken) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "taken: %s\n", strings.Join(covered, ", "))
-	var reasons []string
 	byReason := map[string][]string{}
 	for _, u := range untaken {
-		if byReason[u.Why] == nil {
-			reasons = append(reasons, u.Why)
-		}
 		byReason[u.Why] = append(byReason[u.Why], u.Branch)
 	}
-	for _, why := range reasons {
+	reasons := lists.Map(untaken, func(u refine.Untaken) string { return u.Why })
+	for _, why := range lists.Unique(reasons) {
 		because := "as " + why
 		if why == "" {
 			because = "and no reason is known"

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"os"
+	"slices"
 
 	host "github.com/viewstamp/viewstamp/impl/checkpoint/crashtest"
 	"github.com/viewstamp/viewstamp/impl/storage/faultmatrix"
@@ -34,10 +35,8 @@ func FaultMatrix(stride int) Section {
 		seeds, stride = faultSeeds, 1
 	}
 	var section Section
-	for _, subject := range log.Subjects(log.AsItIs) {
-		section.Jobs = append(section.Jobs, faultJob(subject, seeds, min(stride, 3)))
-	}
-	for _, subject := range superblock.Subjects(superblock.AsItIs) {
+	parts := slices.Concat(log.Subjects(log.AsItIs), superblock.Subjects(superblock.AsItIs))
+	for _, subject := range parts {
 		section.Jobs = append(section.Jobs, faultJob(subject, seeds, min(stride, 3)))
 	}
 	for _, subject := range host.Subjects(host.AsItIs) {

@@ -44,11 +44,7 @@ func EachEdgeCounted(
 // They have the shape of a cfg of module VSR (drivers, log view, bugs) and bounds far
 // beyond those that can be searched. An error of visit ends it and is returned as it is.
 func EachWalk(cfg spec.Cfg, seed uint64, count int, visit func(*traces.Trace) error) error {
-	shape, err := fullShape(cfg)
-	if err != nil {
-		return err
-	}
-	return eachWalk(shape, seed, count, nil, visit)
+	return eachWalk(cfg, fullShape, seed, count, nil, visit)
 }
 
 // EachWalkCounted is [EachWalk] that keeps to the actions of the cfg (see [WalkShape]) and
@@ -57,20 +53,20 @@ func EachWalkCounted(
 	cfg spec.Cfg, seed uint64, count int, coverage *generate.Coverage,
 	visit func(*traces.Trace) error,
 ) error {
-	shape, err := WalkShape(cfg)
-	if err != nil {
-		return err
-	}
-	return eachWalk(shape, seed, count, coverage, visit)
+	return eachWalk(cfg, WalkShape, seed, count, coverage, visit)
 }
 
 // The bounds of walks.
 const walkRequests, walkViews, walkCrashes = 8, 6, 4
 
 func eachWalk(
-	shape vsr.Config, seed uint64, count int, coverage *generate.Coverage,
-	visit func(*traces.Trace) error,
+	cfg spec.Cfg, shapeOf func(spec.Cfg) (vsr.Config, error), seed uint64, count int,
+	coverage *generate.Coverage, visit func(*traces.Trace) error,
 ) error {
+	shape, err := shapeOf(cfg)
+	if err != nil {
+		return err
+	}
 	for i := range uint64(count) {
 		walks, err := generate.Walks(shape, seed+i, 1, walkStepsMax, traceOptions(coverage))
 		if err != nil {
@@ -107,17 +103,17 @@ func EachGoalWalk(
 	cfg spec.Cfg, goals []string, seed uint64, count int, coverage *generate.Coverage,
 	visit func(goal string, t *traces.Trace) error,
 ) error {
-	shape, err := WalkShape(cfg)
-	if err != nil {
-		return err
-	}
-	return eachGoalWalk(shape, goals, seed, count, coverage, visit)
+	return eachGoalWalk(cfg, WalkShape, goals, seed, count, coverage, visit)
 }
 
 func eachGoalWalk(
-	shape vsr.Config, goals []string, seed uint64, count int, coverage *generate.Coverage,
-	visit func(goal string, t *traces.Trace) error,
+	cfg spec.Cfg, shapeOf func(spec.Cfg) (vsr.Config, error), goals []string, seed uint64, count int,
+	coverage *generate.Coverage, visit func(goal string, t *traces.Trace) error,
 ) error {
+	shape, err := shapeOf(cfg)
+	if err != nil {
+		return err
+	}
 	if len(goals) == 0 {
 		goals = generate.GoalNames(shape)
 	}

@@ -3,7 +3,10 @@ package verify
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -52,12 +55,7 @@ func takeUp(c *Check, one *Check) {
 
 // judgeMutants gives the verdict on mutants, each of which was caught or not.
 func judgeMutants(c *Check, caught map[string]bool, checks []Check) {
-	count := 0
-	for _, yes := range caught { // A count: the order leaves no mark.
-		if yes {
-			count++
-		}
-	}
+	count := lists.Count(slices.Collect(maps.Values(caught)), func(yes bool) bool { return yes })
 	c.Figures[check.FigureMutants] = float64(len(caught))
 	c.Figures[check.FigureMutantsCaught] = float64(count)
 	c.Status = Judge(checks)

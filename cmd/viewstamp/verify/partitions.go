@@ -15,25 +15,17 @@ const (
 // PartitionLog.tla, so many at each bound: kills and power losses of one replica, a quorum, all.
 // A recovery that cuts to the frontier, iggy#4632, must be found.
 func Partitions(walks uint64) Job {
-	return walksJob("partitions/walks", walks, comparePartitions)
-}
-
-func comparePartitions() comparison {
-	var sum partitions.Counts
-	bounds := partitions.Large()
-	return comparison{
-		bounds: len(bounds),
-		follow: func(bound int, seed uint64) error {
-			counts, err := partitions.FollowWalk(bounds[bound], wal.RecoverVerified, seed)
-			sum.Add(counts)
-			return err
+	type counts = partitions.Counts
+	return walksJob("partitions/walks", walks, (*counts).Add, comparison[partitions.Bound, counts]{
+		bounds: partitions.Large(),
+		follow: func(b partitions.Bound, seed uint64) (counts, error) {
+			return partitions.FollowWalk(b, wal.RecoverVerified, seed)
 		},
 		defect: "a recovery that cuts to the frontier",
-		defective: func(bound int, seed uint64) error {
-			_, err := partitions.FollowWalk(bounds[bound], wal.RecoverToFrontier, seed)
-			return err
+		defective: func(b partitions.Bound, seed uint64) (counts, error) {
+			return partitions.FollowWalk(b, wal.RecoverToFrontier, seed)
 		},
-		counted: func(f Figures) string {
+		counted: func(sum counts, f Figures) string {
 			f[FigureSteps], f[FigureRecoveries] = float64(sum.Steps), float64(sum.Boots)
 			f[FigureReads], f[FigureTorn] = float64(sum.Reads), float64(sum.Torn)
 			if sum.Boots == 0 || sum.Torn == 0 {
@@ -41,5 +33,5 @@ func comparePartitions() comparison {
 			}
 			return ""
 		},
-	}
+	})
 }

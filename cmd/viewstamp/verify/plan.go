@@ -40,7 +40,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 				Swarm(1, sizes.Seeds, sim.Options{Faults: sim.FaultsSwarm}, sizes.Judges, nil)),
 			section("node simulator",
 				Nodes(1, sizes.NodesSeeds, nodes.Options{Ticks: nodes.DefaultTicks}, sizes.Judges, nil)),
-			section("scenarios", scenarioJobs()...),
+			section("scenarios", lists.Map(ScenarioFolders(), Scenarios)...),
 			section("linearizability", historyJobs(sizes)...),
 			named("storage faults", "", FaultMatrix(sizes.FaultStride)),
 			section("storage model",
@@ -129,10 +129,6 @@ func coreJobs(sizes Sizes) []Job {
 		}
 	}
 	return all
-}
-
-func scenarioJobs() []Job {
-	return lists.Map(ScenarioFolders(), Scenarios)
 }
 
 func historyJobs(sizes Sizes) []Job {

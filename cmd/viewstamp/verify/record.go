@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim"
@@ -39,20 +40,11 @@ const vsrReplicas = 3
 //
 // Errors: options out of range, a trace that cannot be written or read.
 func Record(options sim.Options) (*traces.Trace, *sim.Result, error) {
-	var text bytes.Buffer
-	writer, err := traces.NewWriter(&text, TraceHeader(options))
+	text, result, err := bench.Record(TraceHeader(options), options)
 	if err != nil {
 		return nil, nil, err
 	}
-	options.Trace = record.New(writer, record.Options{})
-	result, err := sim.Run(options)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := writer.Flush(); err != nil {
-		return nil, nil, err
-	}
-	reader, err := traces.NewReader(&text, "")
+	reader, err := traces.NewReader(bytes.NewReader(text), "")
 	if err != nil {
 		return nil, result, err
 	}
@@ -94,11 +86,11 @@ func Conform(from, to uint64) Job {
 // conformSeed records one run and checks it.
 func conformSeed(seed uint64) Check {
 	name := fmt.Sprintf("run of seed %d", seed)
+	var c Check
 	t, result, err := Record(conformOptions(seed))
-	if err != nil {
-		return Errored(name, EngineConform, reproduceConform(seed), err)
+	if err == nil {
+		c, err = ConformTrace(t)
 	}
-	c, err := ConformTrace(t)
 	if err != nil {
 		return Errored(name, EngineConform, reproduceConform(seed), err)
 	}

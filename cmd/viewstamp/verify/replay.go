@@ -162,11 +162,7 @@ func ReplayWalks(cfg spec.Cfg, count int) Job {
 func ReplayGoals(cfg spec.Cfg, each int) Job {
 	cover := fmt.Sprintf("goals --count %d", each)
 	return replayJob("goals", cfg, cover, func(ctx context.Context, sum *tally) error {
-		shape, err := fullShape(cfg)
-		if err != nil {
-			return err
-		}
-		return eachGoalWalk(shape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
+		return eachGoalWalk(cfg, fullShape, nil, 1, each, nil, func(goal string, t *traces.Trace) error {
 			sum.replayed(t, fmt.Sprintf("%s, walk of seed %d", goal, t.Header.Seed))
 			return ctx.Err()
 		})

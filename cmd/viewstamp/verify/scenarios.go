@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces/scenario"
 	"github.com/viewstamp/viewstamp/traces/testdata"
 )
@@ -81,13 +82,7 @@ func runNodesScenario(name, text string) (Check, error) {
 
 // ScenarioFolders lists the folders of the embedded scenarios, sorted.
 func ScenarioFolders() []string {
-	var folders []string
-	for _, name := range EmbeddedScenarios(".") {
-		if folder := path.Dir(name); !slices.Contains(folders, folder) {
-			folders = append(folders, folder)
-		}
-	}
-	return folders
+	return lists.Unique(lists.Map(EmbeddedScenarios("."), path.Dir))
 }
 
 // EmbeddedScenarios lists the embedded scenarios at or below a path, sorted; none if

@@ -18,28 +18,21 @@ const (
 // sessions, so many at each bound, and compares the two after every step. The negative control
 // is a table that keeps no replies, which must be found.
 func Sessions(walks uint64) Job {
-	return walksJob("sessions/walks", walks, compareSessions)
-}
-
-func compareSessions() comparison {
-	var sum sessions.Counts
-	bounds := sessions.Large()
-	return comparison{
-		bounds: len(bounds),
-		follow: func(bound int, seed uint64) error {
-			counts, err := sessions.FollowWalk(bounds[bound], sessions.Production(), seed)
-			sum.Add(counts)
+	type counts = sessions.Counts
+	return walksJob("sessions/walks", walks, (*counts).Add, comparison[sessions.Bound, counts]{
+		bounds: sessions.Large(),
+		follow: func(b sessions.Bound, seed uint64) (counts, error) {
+			n, err := sessions.FollowWalk(b, sessions.Production(), seed)
 			if err != nil {
-				return fmt.Errorf("walk %d of %s: %w", seed, bounds[bound].Name, err)
+				return n, fmt.Errorf("walk %d of %s: %w", seed, b.Name, err)
 			}
-			return nil
+			return n, nil
 		},
 		defect: "a table that keeps no replies",
-		defective: func(bound int, seed uint64) error {
-			_, err := sessions.FollowWalk(bounds[bound], forgetful(), seed)
-			return err
+		defective: func(b sessions.Bound, seed uint64) (counts, error) {
+			return sessions.FollowWalk(b, forgetful(), seed)
 		},
-		counted: func(f Figures) string {
+		counted: func(sum counts, f Figures) string {
 			f[FigureSteps], f[FigureExecuted] = float64(sum.Steps), float64(sum.Executed)
 			f[FigureAnswers] = float64(sum.Answers)
 			if sum.Executed == 0 || sum.Restored == 0 {
@@ -47,7 +40,7 @@ func compareSessions() comparison {
 			}
 			return ""
 		},
-	}
+	})
 }
 
 // emptyReplies is a table with a defect: it keeps a reply, but nothing of what it says.

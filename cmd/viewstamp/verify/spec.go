@@ -3,10 +3,10 @@ package verify
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -40,13 +40,7 @@ func Manifest() Job {
 
 // checkedModules lists the modules that have cfgs, in the manifest's order.
 func checkedModules(m *spec.Manifest) []string {
-	var modules []string
-	for _, cfg := range m.Cfgs {
-		if !slices.Contains(modules, cfg.Module) {
-			modules = append(modules, cfg.Module)
-		}
-	}
-	return modules
+	return lists.Unique(lists.Map(m.Cfgs, func(cfg spec.Cfg) string { return cfg.Module }))
 }
 
 // hasMutantCfgs returns an error for a mutant that no cfg switches on: it would never

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -16,11 +17,8 @@ import (
 func (f *checkFlags) resolveNames(manifest *spec.Manifest) (err error) {
 	kind, names := "mutant", []string(nil)
 	if f.cfg == "" {
-		for _, cfg := range manifest.Cfgs {
-			if cfg.Mutant != "" && !slices.Contains(names, cfg.Mutant) {
-				names = append(names, cfg.Mutant)
-			}
-		}
+		mutated := manifest.Select(func(c spec.Cfg) bool { return c.Mutant != "" })
+		names = lists.Unique(lists.Map(mutated, func(c spec.Cfg) string { return c.Mutant }))
 	} else {
 		cfg, err := manifest.Lookup(f.cfg)
 		if err != nil {
@@ -31,9 +29,7 @@ func (f *checkFlags) resolveNames(manifest *spec.Manifest) (err error) {
 			return err
 		}
 		f.cfg, kind = cfg.Name, cfg.Module+" mutant"
-		for _, m := range mutants {
-			names = append(names, m.Name)
-		}
+		names = lists.Map(mutants, func(m spec.Mutant) string { return m.Name })
 	}
 	if f.bug != "" {
 		f.bug, err = suggest.Pick(kind, f.bug, names)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -311,11 +312,7 @@ type selection struct {
 }
 
 func (s selection) jobs(keep func(spec.Cfg) bool, job func(spec.Cfg) verify.Job) verify.Section {
-	var section verify.Section
-	for _, cfg := range s.manifest.Select(keep) {
-		section.Jobs = append(section.Jobs, job(cfg))
-	}
-	return section
+	return verify.Section{Jobs: lists.Map(s.manifest.Select(keep), job)}
 }
 
 // both are sections for the engines that were asked for.

@@ -137,10 +137,7 @@ func (q *question) read(path string) error {
 func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string) (string, error) {
 	modules := spec.Modules()
 	if f.dir != "" {
-		modules = nil
-		for _, name := range slices.Sorted(maps.Keys(f.modules)) {
-			modules = append(modules, stem(name))
-		}
+		modules = lists.Map(slices.Sorted(maps.Keys(f.modules)), stem)
 	}
 	if flag != "" {
 		return suggest.Pick("module", flag, modules)

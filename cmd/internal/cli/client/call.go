@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // call is one run of a command that has logged in.
@@ -74,10 +75,7 @@ func list[T any, L tabular](c call, key, head string, all []T, line func(T) L, e
 	if err != nil {
 		return err
 	}
-	lines := []L{}
-	for _, item := range all {
-		lines = append(lines, line(item))
-	}
+	lines := append([]L{}, lists.Map(all, line)...) // In JSON, nil is no empty array.
 	return c.tool.print(c.flags, map[string]any{key: lines}, func() {
 		c.tool.Table(head, func(row func(...any)) {
 			for _, line := range lines {

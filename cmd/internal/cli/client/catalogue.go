@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // streamLine is a stream as JSON.
@@ -49,9 +51,8 @@ func topicOf(h protocol.TopicHeader) topicLine {
 		ID: h.ID, Name: h.Name, Partitions: h.Partitions, Messages: h.Messages, Bytes: h.Bytes,
 		Created: moment(h.Created), Options: []string{},
 	}
-	for _, o := range append(append([]protocol.Option{}, h.Options...), h.Derived...) {
-		line.Options = append(line.Options, o.String())
-	}
+	options := lists.Map(slices.Concat(h.Options, h.Derived), protocol.Option.String)
+	line.Options = append(line.Options, options...)
 	return line
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
@@ -47,8 +48,7 @@ func messageOf(partition uint32, m client.Message) messageLine {
 		Partition: partition, Offset: m.Offset, Timestamp: moment(m.Timestamp),
 	}
 	if utf8.Valid(m.Payload) {
-		text := string(m.Payload)
-		line.Payload = &text
+		line.Payload = new(string(m.Payload))
 	} else {
 		line.Base64 = base64.StdEncoding.EncodeToString(m.Payload)
 	}
@@ -333,11 +333,7 @@ func (m messageLine) text(raw bool) string {
 		payload = *m.Payload
 	}
 	if !raw {
-		fields := strings.Split(payload, "\t")
-		for i := range fields {
-			fields[i] = cli.Escape(fields[i])
-		}
-		payload = strings.Join(fields, "\t")
+		payload = lists.Join(strings.Split(payload, "\t"), "\t", cli.Escape)
 	}
 	return fmt.Sprintf("%d/%d  %s\n", m.Partition, m.Offset, payload)
 }

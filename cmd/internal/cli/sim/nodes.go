@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/internal/units"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -56,9 +57,9 @@ cramped (small write-ahead log) or scattered (corruption on every server, at dif
 	cli.ShardFlag(flags, "the seeds")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
-		from, to, err := parseSeeds(*seeds)
+		from, to, err := units.ParseSeeds(*seeds)
 		if err != nil {
-			return cli.Usage(command, "--%v", err)
+			return cli.Usage(command, "--seeds %q: %v", *seeds, err)
 		}
 		options, err := f.options(command)
 		if err != nil {

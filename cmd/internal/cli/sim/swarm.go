@@ -43,9 +43,9 @@ message, fault and refusal must occur in some run.`,
 	cli.ShardFlag(flags, "the seeds")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, _ []string) error {
-		from, to, err := parseSeeds(*seeds)
+		from, to, err := units.ParseSeeds(*seeds)
 		if err != nil {
-			return cli.Usage(command, "--%v", err)
+			return cli.Usage(command, "--seeds %q: %v", *seeds, err)
 		}
 		options, err := f.options(command)
 		if err != nil {
@@ -115,12 +115,4 @@ func (s swarms) leaveToMerge(name string, table coverage.Table) {
 		}
 	}
 	s.report.Whole.Coverage[name] = reached
-}
-
-// parseSeeds reads the value of --seeds.
-func parseSeeds(text string) (from, to uint64, err error) {
-	if from, to, err = units.ParseSeeds(text); err != nil {
-		return 0, 0, fmt.Errorf("seeds %q: %w", text, err)
-	}
-	return from, to, nil
 }

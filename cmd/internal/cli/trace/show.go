@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/export"
@@ -104,14 +105,9 @@ func (f showFlags) fits(command *cobra.Command, trace *traces.Trace) error {
 	if f.filter.Group == nil {
 		return nil
 	}
-	var groups []string
-	for _, e := range trace.Events {
-		if e.Group == f.group {
-			return nil
-		}
-		if !slices.Contains(groups, e.Group) {
-			groups = append(groups, e.Group)
-		}
+	groups := lists.Unique(lists.Map(trace.Events, func(e traces.Event) string { return e.Group }))
+	if slices.Contains(groups, f.group) {
+		return nil
 	}
 	return cli.Usage(command, "--group %q is not in the trace, %s", f.group,
 		suggest.Hint(f.group, groups))

@@ -12,7 +12,6 @@ import (
 	"unsafe"
 
 	"github.com/viewstamp/viewstamp/internal/cpu"
-	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Check searches the states of m breadth first, level by level, and stops after
@@ -177,8 +176,14 @@ func (s *search[S, A]) halted(ctx context.Context) Stop {
 
 // full tells whether the bound on states is reached.
 func (s *search[S, A]) full() bool {
-	distinct := lists.Sum(s.workers, func(w *worker[S, A]) int { return w.distinct })
-	return s.options.MaxStates > 0 && distinct >= s.options.MaxStates
+	if s.options.MaxStates <= 0 {
+		return false
+	}
+	distinct := 0
+	for _, w := range s.workers {
+		distinct += w.distinct
+	}
+	return distinct >= s.options.MaxStates
 }
 
 // expandLevel visits the successors of the level's states. If a bound or ctx ends it

@@ -41,15 +41,21 @@ func (e *exports) flags(flags *pflag.FlagSet) {
 func (e exports) any() bool { return e != exports{} }
 
 func (e exports) validate(command *cobra.Command) error {
-	for i, file := range []string{e.trace, e.tla, e.itf, e.mermaid, e.html} { // As in outputFlags.
-		if file == "" || file == cli.Dash {
+	for _, flag := range []struct{ name, file string }{
+		{"--trace", e.trace},
+		{"--tla", e.tla},
+		{"--itf", e.itf},
+		{"--mermaid", e.mermaid},
+		{"--html", e.html},
+	} {
+		if flag.file == "" || flag.file == cli.Dash {
 			continue
 		}
-		if info, err := os.Stat(file); err == nil && info.IsDir() {
-			return cli.Usage(command, "--%s %s is a folder, expected a file", outputFlags[i], file)
+		if info, err := os.Stat(flag.file); err == nil && info.IsDir() {
+			return cli.Usage(command, "%s %s is a folder, expected a file", flag.name, flag.file)
 		}
-		if err := cli.Writable(file); err != nil {
-			return fmt.Errorf("--%s %s: %w", outputFlags[i], file, err)
+		if err := cli.Writable(flag.file); err != nil {
+			return fmt.Errorf("%s %s: %w", flag.name, flag.file, err)
 		}
 	}
 	if _, err := explore.ModuleOfFile(e.tla); e.tla != "" && err != nil {

@@ -11,7 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 func TestManyPartitionsNeedFewOpenFiles(t *testing.T) {
@@ -84,6 +86,34 @@ func TestNodesStartWithDamagedPartitionsAndRepairThem(t *testing.T) {
 	p.requireLarge(primary)
 	p.ready(primary)
 	require.Contains(t, p.logOf(primary), "the corrupt segments are repaired")
+}
+
+func TestASmallSegmentThatIsCutAtBootIsRepaired(t *testing.T) {
+	t.Parallel()
+	p := newProcesses(t, 3)
+	p.startAll()
+	c := newTester(p.clients, rootPassword)
+	require.NoError(t, c.createTopic("small", 1, "persisted"))
+	_, err := c.send("small", 0, "small-0-0")
+	require.NoError(t, err)
+	p.holds(newTester(p.clients[2:], rootPassword), "small", 0, 1)
+	p.eventually("node 2 has executed the send", func() bool {
+		return p.group(2, 1).CommitMin >= max(p.group(0, 1).CommitMin, p.group(1, 1).CommitMin)
+	})
+	p.stop(2)
+	name := filepath.Join(p.dirs[2], datadir.Segments(1), "00000000000000000000.log")
+	whole, err := os.ReadFile(name)
+	require.NoError(t, err)
+	require.NoError(t, os.Truncate(name, int64(len(whole)-1)))
+	report, err := inspect.Directory(p.dirs[2], wire.ClusterID{})
+	require.NoError(t, err)
+	require.True(t, report.Groups[1].Repairable)
+	require.Contains(t, report.Groups[1].Refused, "keep the directory and start the node")
+	p.start(2)
+	p.ready(2)
+	repaired, err := os.ReadFile(name)
+	require.NoError(t, err)
+	require.Equal(t, whole, repaired)
 }
 
 func TestASingleNodeServesItsOtherPartitionsBesideADamagedOne(t *testing.T) {

@@ -282,6 +282,7 @@ func TestDamageIsRepairedFromAPeer(t *testing.T) {
 				if restart {
 					p.kill(false)
 					p.boot()
+					require.False(t, p.storage.Ready(replica.LaneData), "no caller takes its completion yet")
 				}
 				c.ticks(400) // Nobody polls: the boot or the scrub must find it.
 				c.agree()
@@ -328,6 +329,24 @@ func TestAPrimaryThatCannotRepairHandsOverToAGoodCopy(t *testing.T) {
 	_, err = c.poll(c.primary(1))
 	require.NoError(t, err)
 	require.True(t, p.hosts[1].Progress().Corrupt)
+}
+
+func TestAReplicaThatBecomesPrimaryDuringALongRepairHandsOver(t *testing.T) {
+	t.Parallel()
+	c := newPartitions(t, 10, nil)
+	c.send(30)
+	c.ticks(60)
+	next := c.processes[1]
+	c.drop = func(m wire.Message) bool { return m.Command() == wire.CommandCheckpointChunk }
+	require.NoError(t, next.disk.Rot(next.file(datadir.Segments(1), ".log", 0), 10_000, 1))
+	_, err := c.poll(next)
+	require.Error(t, err)
+	c.ticks(400)
+	c.primary(1).hosts[1].LeaveView()
+	c.ticks(400)
+	require.EqualValues(t, 2, next.hosts[1].Standing().View)
+	_, err = c.poll(c.primary(1))
+	require.NoError(t, err)
 }
 
 // The superblock cannot go back to an older checkpoint, so a peer takes a new one.

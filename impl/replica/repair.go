@@ -16,8 +16,8 @@ const scrubStepTicks, firstScrubTicks = 8, 6000
 type repair struct {
 	// busy reports that a step is on the data lane.
 	busy bool
-	// peer is the replica to ask. idle counts the ticks since the last step, age since the damage
-	// was found.
+	// peer is the replica to ask. idle counts the ticks since the last step, age those as primary
+	// since the damage was found.
 	peer      wire.ReplicaID
 	idle, age int
 	// scrubbing reports that a step of the scrub is on the data lane, and begun that it is not the
@@ -29,17 +29,22 @@ type repair struct {
 
 // checkRead begins a repair if an error reports a corrupt segment.
 func (h *Host) checkRead(err error) {
-	lost := lostIn(err)
-	if lost == nil {
-		return
+	if lost := h.noteDamage(err); lost != nil {
+		h.repairStep(func(s *segment.Store) { s.Suspect(lost) }, segment.Place{}, nil)
 	}
-	if !h.progress.corrupt {
+}
+
+// noteDamage returns the damage that an error reports, or nil. It starts no I/O: during a boot the
+// caller of [NewHost] could not deliver the completion yet.
+func (h *Host) noteDamage(err error) *segment.LostError {
+	lost := lostIn(err)
+	if lost != nil && !h.progress.corrupt {
 		h.rouse()
 		h.progress.corrupt, h.repair.age = true, 0
 		h.config.Log.Error("a segment is corrupt; repairing it from another replica",
 			"group", h.config.Group, "file", lost.File, "position", lost.Position, "reason", lost.Reason)
 	}
-	h.repairStep(func(s *segment.Store) { s.Suspect(lost) }, segment.Place{}, nil)
+	return lost
 }
 
 // repairStep lets the store go on with data from a peer, after calling first, if that is not nil.
@@ -93,9 +98,10 @@ func (h *Host) tickRepair() {
 	if !h.progress.corrupt && r.snapshot == 0 || h.config.ReplicaCount == 1 && r.snapshot > 0 {
 		return
 	}
-	if r.age++; r.age == h.config.Timers.HeartbeatTicks && h.config.ReplicaCount > 1 &&
-		h.core.Standing().Leads {
-		h.LeaveView()
+	if h.config.ReplicaCount > 1 && h.core.Standing().Leads {
+		if r.age++; r.age == h.config.Timers.HeartbeatTicks {
+			h.LeaveView()
+		}
 	}
 	if r.idle++; r.idle < patience {
 		return

@@ -77,7 +77,7 @@ func (h *Host) storeChunk(chunk vsr.StoreChunk) {
 	if h.incoming == nil || chunk.Offset == 0 {
 		h.incoming = &incoming{}
 		h.config.Log.Info("state transfer started", "group", h.config.Group,
-			"op", chunk.Checkpoint.Op, "bytes", chunk.Total)
+			"op", chunk.Checkpoint.Op, "checkpoint_bytes", chunk.Total)
 	}
 	in, data := h.incoming, chunk.Data
 	in.chunk, in.chunk.Data, in.idle = chunk, nil, 0

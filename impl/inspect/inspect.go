@@ -79,11 +79,13 @@ type Group struct {
 	Start     uint64   `json:"offset_start"`
 	Next      uint64   `json:"offset_next"`
 	Discarded []string `json:"discarded"`
-	// Refused says why recovery would refuse to boot; empty if it would not.
+	// Refused says why recovery would refuse the group's files; empty if it would not.
 	Refused string `json:"refused"`
+	// Repairable says that a node starts all the same, and repairs those files from another replica.
+	Repairable bool `json:"repairable,omitempty"`
 }
 
-// Refused says whether recovery would refuse to boot from the directory.
+// Refused says whether recovery would refuse the files of any group.
 func (r Report) Refused() bool {
 	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Refused != "" })
 }
@@ -163,7 +165,7 @@ func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, er
 	found, err := checkpoint.Inspect(disk, datadir.Snapshots(g.Group), g.Group, state.VsrState)
 	var mismatch *checkpoint.MismatchError
 	if errors.As(err, &mismatch) {
-		g.Refused = mismatch.Error()
+		g.refuse(mismatch, mismatch.File, mismatch.Why, state)
 		return g, nil
 	}
 	if err != nil {
@@ -173,7 +175,23 @@ func group(disk storage.Disk, state superblock.GroupState, gone bool) (Group, er
 	for _, d := range found.Discarded {
 		g.Discarded = append(g.Discarded, d.String())
 	}
-	return g, g.readSegments(disk, markOf(&found.Snapshot))
+	err = g.readSegments(disk, markOf(&found.Snapshot))
+	if lost, is := errors.AsType[*segment.LostError](err); is {
+		g.refuse(lost, lost.File, lost.Reason, state)
+		return g, nil
+	}
+	return g, err
+}
+
+// refuse records a file that recovery cannot use. The error's remedy is for a node that cannot
+// repair the file; following it on several nodes could lose data that a repair would keep.
+func (g *Group) refuse(err error, file string, why fmt.Stringer, state superblock.GroupState) {
+	g.Refused = err.Error()
+	if (checkpoint.IsDamage(err) || segment.IsDamage(err)) && g.Group != metadataGroup &&
+		state.ReplicaCount > 1 {
+		g.Refused, g.Repairable = fmt.Sprintf("%s is %s; keep the directory and start the node, "+
+			"which repairs the file from another replica", file, why), true
+	}
 }
 
 func (g *Group) readSegments(disk storage.Disk, mark segment.Mark) (err error) {
@@ -183,11 +201,6 @@ func (g *Group) readSegments(disk storage.Disk, mark segment.Mark) (err error) {
 		return err
 	}
 	l, report, err := segment.Open(disk, segment.DefaultConfig(directory, g.Group), mark)
-	var lost *segment.LostError
-	if errors.As(err, &lost) {
-		g.Refused = lost.Error()
-		return nil
-	}
 	if err != nil {
 		return err
 	}
@@ -196,10 +209,5 @@ func (g *Group) readSegments(disk storage.Disk, mark segment.Mark) (err error) {
 	for _, d := range report.Discarded {
 		g.Discarded = append(g.Discarded, d.String())
 	}
-	err = l.Scan(func(segment.Batch) bool { return true })
-	if errors.As(err, &lost) {
-		g.Refused = lost.Error()
-		return nil
-	}
-	return err
+	return l.Scan(func(segment.Batch) bool { return true })
 }

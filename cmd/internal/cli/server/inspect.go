@@ -19,8 +19,8 @@ func (t *tool) inspect() *cobra.Command {
 		Long: cli.LongWithStatus(
 			`Read the superblock, write-ahead log, snapshots and segments of a data directory, and report
 what recovery would keep and discard, and why. Inspect never writes to the directory.`,
-			`Exit status: 0 a server would start from DIR; 1 recovery would refuse DIR, or it is not a
-data directory; 2 wrong usage.`,
+			`Exit status: 0 a server would start from DIR; 1 it would refuse DIR (REFUSED) or have to repair
+a partition (DAMAGED), or DIR is not a data directory; 2 wrong usage.`,
 			"viewstamp inspect /var/lib/viewstamp",
 			"viewstamp inspect --json /var/lib/viewstamp"),
 		Args: cli.One("a data directory"),
@@ -81,7 +81,9 @@ func (t *tool) show(r inspect.Report) {
 			line("  segments   %d with %d bytes, offsets %d to %d", g.Segments, g.Bytes, g.Start, g.Next)
 		}
 		lines("discard", g.Discarded)
-		if g.Refused != "" {
+		if g.Repairable {
+			line("  DAMAGED    %s", g.Refused)
+		} else if g.Refused != "" {
 			line("  REFUSED    %s", g.Refused)
 		}
 	}

@@ -22,6 +22,14 @@ type Line struct {
 	Systems []Comparison
 }
 
+// Met reports whether the value is within the goal, if that is a bound.
+func (l Line) Met() bool {
+	relation, bound := "", 0.0
+	_, _ = fmt.Sscan(l.Goal, &relation, &bound) // Without a relation there is no bound.
+	return relation != ">=" && relation != "<=" || relation == ">=" && l.Value >= bound ||
+		relation == "<=" && l.Value <= bound
+}
+
 // Rows returns the names that [Measure] accepts.
 func Rows() []string {
 	return []string{"small", "large", "nats", "memory", "catchup", "idle", "create"}

@@ -30,7 +30,8 @@ func (t *tool) benchNode() *cobra.Command {
 			`Start three nodes on this machine. Each client sends messages to one partition and
 waits until a quorum has synced each one. The measurements alternate with a baseline that
 only overwrites a preallocated file and syncs it, and with the replicated logs in DIR.
-share is the cluster's median throughput relative to that column. Use an idle machine.
+share is the cluster's median throughput relative to that column, and per_flush the messages
+that one sync made durable. Use an idle machine.
 
 --rows prints the project's performance table instead, or some of its rows:
   small    messages of --bytes from each number of --clients, against etcd's Raft
@@ -40,7 +41,9 @@ share is the cluster's median throughput relative to that column. Use an idle ma
   catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
   idle     the CPU time of the busiest node with 1,000 idle partitions
   create   the creation of 10,000 partitions
-The first three need --peers bench/peers.`,
+The first three need --peers bench/peers. A request is one batch. CPU time is that of all
+three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
+goal, which does not change the exit status.`,
 			"viewstamp bench node",
 			"viewstamp bench node --peers DIR --clients 16",
 			"viewstamp bench node --peers bench/peers --rows small,large --rounds 3",
@@ -75,6 +78,10 @@ The first three need --peers bench/peers.`,
 		o.Warm, o.Log = o.Counted/4, t.Stderr
 		report := t.newReport("node", *asJSON)
 		if len(*rows) > 0 {
+			if *scale < 1 {
+				fmt.Fprintf(t.Stderr, "The sizes are scaled by %v; the goals are for full sizes.\n", *scale)
+			}
+			o.Log = io.Discard // The workloads kill nodes, whose peers would report that.
 			return t.printRows(report, *rows, func(row string) ([]benchnode.Line, error) {
 				return benchnode.Measure(command.Context(), row, o, *clients, *scale)
 			})
@@ -97,16 +104,24 @@ func checkNodeFlags(
 	command *cobra.Command, o benchnode.Options, clients []int, rows []string, scale float64,
 ) error {
 	unknown := func(row string) bool { return !slices.Contains(benchnode.Rows(), row) }
+	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:3], row) }
+	_, noPeers := os.ReadDir(o.Peers)
 	switch {
-	case o.Rounds < 1 || o.Counted < 10*time.Millisecond || o.Bytes < 16 || o.Bytes > 1<<20:
-		return cli.Usage(command, "--rounds %d --turn %s --bytes %d, expected at least 1, 10ms and "+
-			"16 to 1048576", o.Rounds, o.Counted, o.Bytes)
+	case o.Rounds < 1:
+		return cli.Usage(command, "--rounds %d, expected at least 1", o.Rounds)
+	case o.Counted < 10*time.Millisecond:
+		return cli.Usage(command, "--turn %s, expected at least 10ms", o.Counted)
+	case o.Bytes < 16 || o.Bytes > 1<<20:
+		return cli.Usage(command, "--bytes %d, expected 16 to 1048576", o.Bytes)
 	case len(clients) == 0 || slices.Min(clients) < 1 || slices.Max(clients) > 1024:
 		return cli.Usage(command, "--clients %v, expected 1 to 1024 each", clients)
 	case slices.ContainsFunc(rows, unknown):
 		return cli.Usage(command, "--rows %q, expected all or some of %v", rows, benchnode.Rows())
 	case !(scale > 0 && scale <= 1):
 		return cli.Usage(command, "--scale %v, expected more than 0 and at most 1", scale)
+	case slices.ContainsFunc(rows, compares) && noPeers != nil:
+		return cli.Usage(command, "--peers %q is no directory, and the rows small, large and nats "+
+			"need one; give --peers bench/peers", o.Peers)
 	}
 	return nil
 }
@@ -158,6 +173,9 @@ func (t *tool) printRows(
 					s.Name + "_per_second": s.PerSecond, s.Name + "_p50_ms": p50, s.Name + "_p99_ms": p99,
 					s.Name + "_cpu_us": cpu, s.Name + "_mib": s.PeakMiB, s.Name + "_failed": float64(s.Failed),
 				})
+			}
+			if figures["goal_met"] = 1; !l.Met() {
+				figures["goal_met"], text = 0, text+"  MISSED"
 			}
 			fmt.Fprintln(out, text)
 			report.Add(verify.Done("bench/"+l.Name, verify.EngineGo, figures, reproduce))

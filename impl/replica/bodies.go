@@ -68,3 +68,11 @@ func (b *bodies) get(id wire.PrepareID) *wire.Prepare {
 	}
 	return nil
 }
+
+// trimStash keeps the out-of-order prepares of all hosts within a limit.
+func (h *Host) trimStash(limitBytes int64) {
+	total := &h.storage.stashedBytes
+	kept := int64(h.core.TrimStash(int(limitBytes - total.Load() + h.stashed)))
+	total.Add(kept - h.stashed)
+	h.stashed = kept
+}

@@ -3,8 +3,11 @@ package replica_test
 import (
 	"fmt"
 	"path"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
+	"weak"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -18,6 +21,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 const (
@@ -234,6 +238,46 @@ func TestABackupWithAStalledWALDropsPreparesAndCatchesUp(t *testing.T) {
 	slow.still = 0
 	c.ticks(1500)
 	c.agree()
+}
+
+// A repair sends many prepares in one step, and a gap makes the backup hold those behind it.
+func TestNoHostKeepsLargeBodiesAfterARepair(t *testing.T) {
+	t.Parallel()
+	const room = 4
+	c := newPartitions(t, -1, func(o *replica.Options) { o.PrepareBytes = 2 * room * messageBytes })
+	c.ticks(20)
+	var bodies []weak.Pointer[byte]
+	alive := func() int {
+		runtime.GC()
+		return lists.Count(bodies, func(p weak.Pointer[byte]) bool { return p.Value() != nil })
+	}
+	backup := c.processes[2].hosts[1]
+	for op := range wire.Op(20) {
+		p := &wire.Prepare{Body: make([]byte, messageBytes), Header: wire.PrepareHeader{
+			Cluster: clusterID, Group: 1, Op: backup.Standing().Head + 2 + op,
+		}}
+		p.Seal()
+		bodies = append(bodies, weak.Make(&p.Body[0]))
+		backup.Receive(p)
+	}
+	require.Equal(t, room, alive())
+
+	bodies = nil
+	c.send(12)
+	primary := c.primary(1).hosts[1]
+	first := primary.Standing().Head - 8 // These have left the cache.
+	c.sent = nil
+	primary.Receive(&wire.RequestPrepares{
+		Cluster: clusterID, Group: 1, Replica: 1, FromOp: first, ToOp: first + 2,
+		Wanted: slices.Repeat([]wire.Checksum{wire.AnyPrepare}, 3),
+	})
+	for _, sent := range c.sent {
+		bodies = append(bodies, weak.Make(&sent.message.(*wire.RepairPrepare).Prepare.Body[0]))
+	}
+	c.sent = nil
+	require.Len(t, bodies, 3)
+	require.Zero(t, alive())
+	runtime.KeepAlive(c)
 }
 
 func TestTheLogKeepsFewFilesBesideAnIdleGroup(t *testing.T) {

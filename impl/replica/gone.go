@@ -190,6 +190,7 @@ func (s *Storage) removeAll(directory string) error {
 // Errors: the disk's; the files are closed even so.
 func (h *Host) Close() error {
 	h.hold(0)
+	h.trimStash(0)
 	for i := range bodiesMax {
 		h.bodies.drop(i)
 	}

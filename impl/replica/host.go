@@ -102,6 +102,7 @@ type Host struct {
 	// executes are ops that the core wants executed, oldest first.
 	executes    []wire.PrepareID
 	bodies      bodies
+	stashed     int64 // This host's part of Storage.stashedBytes.
 	checkpoints checkpoints
 	files       files
 	repair      repair
@@ -204,6 +205,9 @@ func NewHost(
 
 // Tick lets one tick of time pass.
 func (h *Host) Tick() {
+	if h.stashed > 0 {
+		h.trimStash(h.storage.options.PrepareBytes / 2)
+	}
 	h.tickCheckpoints()
 	if h.divergence.halted {
 		return
@@ -247,7 +251,9 @@ func (h *Host) Receive(m wire.Message) {
 			return
 		}
 	}
-	h.receive(m)
+	if h.receive(m); m.Command() == wire.CommandPrepare {
+		h.trimStash(h.storage.options.PrepareBytes / 2)
+	}
 	if h.progress.unconfirmed {
 		h.confirm(m)
 	}
@@ -390,6 +396,8 @@ func (h *Host) apply(in vsr.Input) {
 		h.askForViewStart()
 	}
 	h.carryOut(&out)
+	clear(out.Messages) // The core reuses both lists, which would keep large bodies in memory.
+	clear(out.StorePrepares)
 }
 
 // carryOut does what the core asks for. Nothing of it depends on the rest (impl/vsr Output).

@@ -35,9 +35,9 @@ type Storage struct {
 	logLane   logLane
 	stateLane stateLane
 	dataLane  dataLane
-	// tailBytes counts the executed messages that are not in segments yet, and cachedBytes the
-	// prepares that hosts keep in memory.
-	tailBytes, cachedBytes atomic.Int64
+	// tailBytes counts the executed messages that are not in segments yet, cachedBytes the prepares
+	// that hosts keep in memory, and stashedBytes those that wait for their predecessors.
+	tailBytes, cachedBytes, stashedBytes atomic.Int64
 	// failure is asked for after each call of a host, so it takes no lock.
 	failure atomic.Pointer[error]
 	space   atomic.Uint32

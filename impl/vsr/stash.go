@@ -55,3 +55,19 @@ func (r *Replica) admitStashed() {
 		r.admit(p)
 	}
 }
+
+// TrimStash lets a host of many groups bound the memory of prepares that came out of order. It
+// drops those that the log has passed and those beyond a limit, and returns the bytes of the rest.
+// To the protocol, a dropped prepare is a lost message.
+func (r *Replica) TrimStash(limitBytes int) (bytes int) {
+	next, _ := r.next()
+	for op := next; op < next+stashOps; op++ {
+		slot := &r.stash[op%stashOps]
+		if p := *slot; p != nil && p.Header.Op == op && bytes+len(p.Body) <= limitBytes {
+			bytes += len(p.Body)
+		} else if p != nil {
+			*slot = nil
+		}
+	}
+	return bytes
+}

@@ -24,7 +24,7 @@ func paceCollector(ctx context.Context, memory int64) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	for ticks := time.Tick(time.Second / 2); ; {
 		if metrics.Read(live); memory > 0 && os.Getenv("GOMEMLIMIT") == "" {
-			need := int64(live[0].Value.Uint64()*3/2 + live[1].Value.Uint64()*4)
+			need := int64(live[0].Value.Uint64()*4/3 + live[1].Value.Uint64()*4)
 			debug.SetMemoryLimit(max(memory-programBytes+ballast, need+programBytes/2))
 		}
 		select {

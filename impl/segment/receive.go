@@ -115,7 +115,7 @@ func (r *receiving) receive(image io.ReaderAt, from, to int64) error {
 
 // write puts a batch where its own replica has it.
 func (r *receiving) write(b Batch, content []byte) error {
-	if !r.config.Fits(r.covered, int64(len(b.Body))) {
+	if !r.config.Fits(r.covered, b.bodyBytes()) {
 		if err := r.end(); err != nil {
 			return err
 		}

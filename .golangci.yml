@@ -144,7 +144,7 @@ linters:
     rules:
       # Where real time is the matter: the node, its network, its clients, the tools.
       # Elsewhere each use of it gives its reason in a nolint comment.
-      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/ports)/'
+      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports))/'
         linters: [forbidigo]
       # These packages keep the names that model/storage released.
       - {path: '^model/(journal|partitionlog)/', linters: [revive], text: stutters}

@@ -95,8 +95,8 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	return *outcome, true
 }
 
-// guard breaks the pipe if the context ends or the node is silent, until stop has returned. It takes
-// a single timer unless the request is slow.
+// guard breaks the pipe if the context ends or the node is silent, until stop has returned. It
+// takes a single timer unless the request is slow.
 func (l *link) guard(ctx context.Context) (stop func()) {
 	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
 	deadline, _ := ctx.Deadline()

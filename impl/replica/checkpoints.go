@@ -59,7 +59,7 @@ func (h *Host) restore(boot *Boot) error {
 		}
 	}
 	if h.files.store != nil {
-		h.noteDamage(h.files.store.View().Damage()) // The store has noted it, and a tick repairs it.
+		_ = h.noteDamage(h.files.store.View().Damage()) // The store knows it, and a tick repairs it.
 	}
 	h.plan()
 	return nil

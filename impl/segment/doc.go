@@ -58,7 +58,7 @@
 // indexed one.
 //
 // A batch of version 1 has no origin. Version 2 lets a node reuse the hash of the request that
-// carried the body. That request consists of the origin and of the body from byte 48 on. The batch's
-// checksum covers the rest of its header, the origin, the body's first 48 bytes and then the
-// request's checksum. A file may contain both versions.
+// carried the body. That request consists of the origin and of the body from byte 48 on. The
+// batch's checksum covers the rest of its header, the origin, the body's first 48 bytes and then
+// the request's checksum. A file may contain both versions.
 package segment

@@ -42,7 +42,7 @@ func vsrSubject(cfg spec.Cfg) (subject, error) {
 
 // atomicConfig returns the Go model's configuration for a cfg of module AtomicViewChange.
 func atomicConfig(cfg spec.Cfg) (atomic.Config, error) {
-	return configOf(cfg, func(r *reader, c *atomic.Config) {
+	return configOf(cfg, func(r *reader, _ *atomic.Config) {
 		if n := r.number("N"); r.err == nil && n != atomic.N {
 			r.err = fmt.Errorf("constant N is %d, expected %d: the Go model supports no other "+
 				"replica count",

@@ -22,16 +22,11 @@ import (
 // benchClients are the closed loops of 'bench node'.
 var benchClients = []int{1, 16, 64}
 
-func (t *tool) benchNode() *cobra.Command {
-	command := &cobra.Command{
-		Use:   "node [--peers DIR]",
-		Short: "measure the write throughput and latency of a three-node cluster",
-		Long: cli.Long(
-			`Start three nodes on this machine. Each client sends messages to one partition and
-waits until a quorum has synced each one. The measurements alternate with a baseline that
-only overwrites a preallocated file and syncs it, and with the replicated logs in DIR.
-share is the cluster's median throughput relative to that column, and per_flush the messages
-that one sync made durable. Use an idle machine.
+const nodeHelp = `Start three nodes on this machine. Each client sends messages to one
+partition and waits until a quorum has synced each one. The measurements alternate with a
+baseline that only overwrites a preallocated file and syncs it, and with the replicated
+logs in DIR. share is the cluster's median throughput relative to that column, and per_flush
+the messages that one sync made durable. Use an idle machine.
 
 --rows prints the project's performance table instead, or some of its rows:
   small    messages of --bytes from each number of --clients, against etcd's Raft
@@ -43,7 +38,13 @@ that one sync made durable. Use an idle machine.
   create   the creation of 10,000 partitions
 The first three need --peers bench/peers. A request is one batch. CPU time is that of all
 three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
-goal, which does not change the exit status.`,
+goal, which does not change the exit status.`
+
+func (t *tool) benchNode() *cobra.Command {
+	command := &cobra.Command{
+		Use:   "node [--peers DIR]",
+		Short: "measure the write throughput and latency of a three-node cluster",
+		Long: cli.Long(nodeHelp,
 			"viewstamp bench node",
 			"viewstamp bench node --peers DIR --clients 16",
 			"viewstamp bench node --peers bench/peers --rows small,large --rounds 3",

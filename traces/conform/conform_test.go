@@ -311,6 +311,24 @@ func TestABodyFetchedForAMergedLogMayBeAdoptedUnseen(t *testing.T) {
 	require.False(t, report.Passed())
 }
 
+// A backup crashed after it had installed a checkpoint and stored a prepare, and before it had
+// reported either.
+func TestACrashMayHideAnInstallAndAPrepare(t *testing.T) {
+	t.Parallel()
+	trace, err := traces.ReadFile(t.Context(), "testdata/install_and_prepare_unseen.jsonl.zst")
+	require.NoError(t, err)
+	report, err := conform.Trace(trace)
+	require.NoError(t, err)
+	require.True(t, report.Passed(), "%v", report.Mismatch)
+	require.Len(t, trace.Events, report.Events)
+
+	last := &trace.Events[len(trace.Events)-1].After
+	last.CommitMin, last.CommitMax = 36, 36 // The checkpoint was that of op 35.
+	report, err = conform.Trace(trace)
+	require.NoError(t, err)
+	require.False(t, report.Passed())
+}
+
 func TestTracesThatCannotBeCheckedAreRefused(t *testing.T) {
 	t.Parallel()
 	event := traces.Event{Step: 1, Group: "0", Action: traces.ActionClientRequest}

@@ -10,10 +10,14 @@ import (
 
 // unseen returns where a replica may have been on disk when it crashed: its writes had landed,
 // its events had not happened yet. A change of view or log starts only when nothing else is
-// being written, so there were either prepares and bodies, or one such change.
+// being written, so there were either prepares and bodies, or one such change. The install of a
+// checkpoint does not wait for prepares, so a crash may hide both.
 func (c *checker) unseen(x explanation, e traces.Event) []explanation {
-	return slices.Concat(c.unseenChanges(x, e), c.installedUnseen(x, e), c.raisedUnseen(x, e),
-		c.unseenWrites(x, e))
+	installed := c.installedUnseen(x, e)
+	if len(installed) > 0 {
+		installed = append(installed, c.unseenWrites(installed[0], e)...)
+	}
+	return slices.Concat(c.unseenChanges(x, e), installed, c.raisedUnseen(x, e), c.unseenWrites(x, e))
 }
 
 // changes are the actions that change view or log.

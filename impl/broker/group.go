@@ -66,9 +66,9 @@ type Event struct {
 func (e *Event) Group() *Group { return e.group }
 
 // PrepareBytes returns the size of the event's prepare, or 0 if it is something else.
-func (e *Event) PrepareBytes() int64 {
+func (e *Event) PrepareBytes() int {
 	if p, is := e.message.(*wire.Prepare); is {
-		return int64(p.Header.Size)
+		return int(p.Header.Size)
 	}
 	return 0
 }

@@ -56,9 +56,9 @@ func (n *Node) Flood(t *testing.T, p *wire.Prepare, count int) (waiting int64) {
 		for range count {
 			n.broker.Receive(0, p)
 		}
-		waiting = s.prepareBytes.Load()
+		waiting = s.prepares.Used()
 	}))
 	require.NoError(t, s.Do(t.Context(), func() {}))
-	require.Zero(t, s.prepareBytes.Load())
+	require.Zero(t, s.prepares.Used())
 	return waiting
 }

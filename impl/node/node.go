@@ -116,9 +116,10 @@ func start(
 		return nil, err
 	}
 	count := cmp.Or(config.Run.Shards, runtime.GOMAXPROCS(0))
+	prepares := transport.NewBudget(int64(cmp.Or(config.Run.Memory, DefaultConfig().Run.Memory) / 8))
 	for range count {
 		s := newShard(time.Duration(config.Run.Tick))
-		s.prepareBytesMax = int64(cmp.Or(config.Run.Memory, 400<<20)) / int64(8*count)
+		s.prepares = prepares
 		n.shards = append(n.shards, s)
 	}
 	n.broker = n.newBroker(password)

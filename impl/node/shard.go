@@ -30,6 +30,9 @@ type event struct {
 	call func()
 }
 
+// charge is what an event takes of shard.prepares. The smallest run.memory has room for any one.
+func (e *event) charge() int { return min(e.PrepareBytes(), 8<<20) }
+
 // hosted is a group of a shard, with its host.
 type hosted struct {
 	group *broker.Group
@@ -53,9 +56,8 @@ type shard struct {
 	wake    chan struct{}
 	pending atomic.Int64
 	busy    atomic.Bool
-	// prepareBytes counts the prepares in the inbox. Above prepareBytesMax, further ones are dropped.
-	prepareBytes    atomic.Int64
-	prepareBytesMax int64
+	// prepares bounds the bytes of prepares in the inboxes of all shards.
+	prepares *transport.Budget
 
 	turn   sync.Mutex
 	tick   time.Duration
@@ -87,13 +89,13 @@ func (s *shard) Offer(e broker.Event) bool { return s.offer(event{Event: e}) }
 
 // offer hands in an event if there is room.
 func (s *shard) offer(e event) bool {
-	if bytes := e.PrepareBytes(); bytes == 0 || s.prepareBytes.Load() <= s.prepareBytesMax {
+	if bytes := e.charge(); bytes == 0 || s.prepares.Acquire(bytes) {
 		select {
 		case s.inbox <- e:
-			s.prepareBytes.Add(bytes)
 			s.handedIn()
 			return true
 		default:
+			s.prepares.Release(bytes)
 		}
 	}
 	s.dropped.Add(1)
@@ -212,7 +214,9 @@ func (s *shard) take() {
 		select {
 		case e := <-s.inbox:
 			s.pending.Add(-1)
-			s.prepareBytes.Add(-e.PrepareBytes())
+			if bytes := e.charge(); bytes > 0 {
+				s.prepares.Release(bytes)
+			}
 			s.handle(&e)
 		default:
 			return

@@ -165,7 +165,7 @@ func TestABusyShardHoldsOnlyItsShareOfPrepares(t *testing.T) {
 	prepare.Seal()
 	waiting := p.Flood(t, prepare, 4000)
 	assert.Positive(t, waiting)
-	assert.LessOrEqual(t, waiting, int64(p.config.Run.Memory/8)+int64(prepare.Header.Size))
+	assert.LessOrEqual(t, waiting, int64(p.config.Run.Memory/8))
 	p.stop()
 	require.NoError(t, p.end(t))
 }

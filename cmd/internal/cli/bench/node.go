@@ -38,7 +38,7 @@ the messages that one sync made durable. Use an idle machine.
   create   the creation of 10,000 partitions
 The first three need --peers bench/peers. A request is one batch. CPU time is that of all
 three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
-goal, which does not change the exit status.`
+goal, which does not change the exit status. catchup kills a node, so its peers log that.`
 
 func (t *tool) benchNode() *cobra.Command {
 	command := &cobra.Command{
@@ -82,7 +82,6 @@ func (t *tool) benchNode() *cobra.Command {
 			if *scale < 1 {
 				fmt.Fprintf(t.Stderr, "The sizes are scaled by %v; the goals are for full sizes.\n", *scale)
 			}
-			o.Log = io.Discard // The workloads kill nodes, whose peers would report that.
 			return t.printRows(report, *rows, func(row string) ([]benchnode.Line, error) {
 				return benchnode.Measure(command.Context(), row, o, *clients, *scale)
 			})

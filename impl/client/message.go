@@ -20,7 +20,7 @@ func (p Partition) route() route { return route{p.Stream, p.Topic, p.ID} }
 
 // Send appends a batch, as [batch.Builder] makes it, to a partition, and returns the offset of
 // its first message. After a lost connection or a failover it resends the batch until the context
-// ends, and the partition appends it once.
+// ends, and the partition appends it once. It may take 50 ms to notice a cancelled context.
 //
 // Repeat matters only where the cluster cannot deduplicate: it has no producer sessions, or the
 // session was evicted during the retry. With repeat the batch is then sent again and may be in the

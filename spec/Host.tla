@@ -4,6 +4,9 @@
 (* records of any length. The rules:                                                    *)
 (*  - A fill, the write of a repaired body, is refused if it finds no space. It must    *)
 (*    not wait, because a view change and a state transfer wait for all writes (R17).   *)
+(*  - An append, the write of the next op, waits for space. The replica gives it up     *)
+(*    when it changes its view, or when it is a backup that lacks a committed op.       *)
+(*    A primary never stays in a view in which it has given one up (R17, R23).          *)
 (*  - The last free slot is for the lowest missing op. Otherwise later ops fill the     *)
 (*    WAL, and no checkpoint can cover them (R17).                                      *)
 (*  - A state record leaves out committed headers to fit into a file. It never leaves   *)
@@ -18,8 +21,8 @@
 (*  - The other replicas are an environment that starts views, commits ops, serves      *)
 (*    bodies and releases its log, each at any time. An op is its number.               *)
 (*  - All bodies have one size. A checkpoint executes and releases one op in one step.  *)
-(*  - Only the fill is a write of two steps. Only a backup restarts, and only a         *)
-(*    primary's body is corrupted.                                                      *)
+(*  - One write is pending at a time. Only a backup restarts, and only a primary's body *)
+(*    is corrupted.                                                                     *)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS MaxOp,    \* Length of the log.
@@ -28,6 +31,11 @@ CONSTANTS MaxOp,    \* Length of the log.
           Fit,      \* Headers to which a state record is shortened.
           Pipeline, \* Uncommitted ops in a log.
           Bugs      \* Deliberate defects.
+
+\* TRUE: an append is a write of two steps, as a fill is. A cfg sets this like any constant.
+\* It is a definition so that a cfg may also leave it out.
+Appends == FALSE
+
 BugNames ==
     { "fill_waits",              \* R17: a fill without space waits for it
       "fill_crowds_out",         \* R17: any missing op may take the last free slot
@@ -35,9 +43,11 @@ BugNames ==
       "state_drops_uncommitted", \* R2: ... or only the last Fit, committed or not
       "starving_primary_stays",  \* R10: a primary waits for a body that no replica has
       "no_state_after_damage",   \* R15: a new group writes no first state record
-      "ack_above_missing" }      \* R3: a backup acknowledges every op that it has stored
+      "ack_above_missing",       \* R3: a backup acknowledges every op that it has stored
+      "append_blocks_repair",    \* R17: a backup that lacks an op keeps a waiting append
+      "append_blocks_view" }     \* R17: a change of view waits for an append without space
 ASSUME /\ {MaxOp, MaxView, Room, Fit, Pipeline} \subseteq Nat \ {0}
-       /\ Bugs \subseteq BugNames
+       /\ Appends \in BOOLEAN /\ Bugs \subseteq BugNames
 
 VARIABLES
   role,        \* "absent" until the group is created, then "backup" or "primary".
@@ -47,7 +57,7 @@ VARIABLES
   base,        \* The op that the replica's checkpoint covers.
   released,    \* The op that the checkpoints of the other replicas cover.
   stored,      \* The ops above base whose bodies are in the WAL.
-  fill,        \* The op whose body is being written, or 0.
+  fill,        \* The op whose body is being written, or 0. Above head, it is an append.
   promised,    \* The highest op that the replica has acknowledged in this view.
   record_base, \* The newest state record has the headers above this op,
   record_head, \* ... up to this one.
@@ -64,6 +74,10 @@ Min(a, b) == IF a < b THEN a ELSE b
 Max(a, b) == IF a > b THEN a ELSE b
 Minus(a, b) == IF a > b THEN a - b ELSE 0
 HoldsThrough(op) == base+1..op \subseteq stored
+HasSpace(op) ==
+    /\ Cardinality(stored) < Room
+    /\ Cardinality(stored) < Room - 1 \/ HoldsThrough(op - 1) \/ Bug("fill_crowds_out")
+AppendWaits == fill > head /\ ~HasSpace(fill)
 
 Init ==
     /\ role = "absent" /\ views = 0 /\ head = 0 /\ commit = 0 /\ base = 0 /\ released = 0
@@ -95,14 +109,16 @@ Restart ==
                    recorded>>
 
 \* A view begins with a log up to h that is committed up to c, once no write is pending.
+\* An append that waits for space is given up.
+Drained == fill = 0 \/ (AppendWaits /\ ~Bug("append_blocks_view"))
 EnterView(new_role, h, c) ==
-    /\ fill = 0 /\ role' = new_role /\ head' = h /\ commit' = c /\ promised' = 0
+    /\ Drained /\ fill' = 0 /\ role' = new_role /\ head' = h /\ commit' = c /\ promised' = 0
     /\ stored' = { op \in stored : op <= h }
     /\ record_head' = h /\ recorded' = TRUE /\ untrusted' = FALSE
     /\ record_base' = CASE Bug("state_not_shortened") -> base
                         [] Bug("state_drops_uncommitted") -> Max(base, Minus(h, Fit))
                         [] OTHER -> Max(base, Min(c, Minus(h, Fit)))
-    /\ UNCHANGED <<base, released, fill, damaged>>
+    /\ UNCHANGED <<base, released, damaged>>
 
 \* Adopt(h, c): the replica adopts the headers of a view that another replica has started.
 \* Go: model/internal/host adopt; impl/vsr StateRecord.Within.
@@ -121,7 +137,7 @@ Lead ==
 \* Go: model/internal/host prepare.
 Prepare ==
     /\ role = "primary" /\ head < MaxOp /\ head - commit < Pipeline
-    /\ Cardinality(stored) < Room
+    /\ fill = 0 /\ Cardinality(stored) < Room
     /\ head' = head + 1 /\ stored' = stored \cup {head + 1}
     /\ UNCHANGED <<role, views, promised, commit, base, released, fill, recordVars>>
 
@@ -134,7 +150,7 @@ Corrupt ==
 \* LeaveView: that primary leaves its view, and the next merge drops the op.
 \* Go: model/internal/host leaveView; impl/vsr Replica.starves.
 CanLeave == /\ role = "primary" /\ commit < head /\ commit + 1 \notin stored
-            /\ ~Bug("starving_primary_stays")
+            /\ Drained /\ ~Bug("starving_primary_stays")
 LeaveView ==
     /\ CanLeave /\ UNCHANGED views
     /\ EnterView("backup", commit, commit)
@@ -154,19 +170,28 @@ BeginFill(op) ==
     /\ CanFill(op) /\ fill' = op
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
-\* StoreFill: the fill finds space.
+\* BeginAppend: the replica begins to write the next op of its log.
+\* Go: model/internal/host beginAppend; impl/vsr Replica.appendPrepare.
+BeginAppend ==
+    /\ Appends /\ role # "absent" /\ fill = 0 /\ head < MaxOp /\ head - commit < Pipeline
+    /\ fill' = head + 1
+    /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
+
+\* StoreFill: the write finds space.  An append thereby enters the log.
 \* Go: model/internal/host storeFill; impl/replica Host.crowdsOut.
-HasSpace(op) ==
-    /\ Cardinality(stored) < Room
-    /\ Cardinality(stored) < Room - 1 \/ HoldsThrough(op - 1) \/ Bug("fill_crowds_out")
 StoreFill ==
     /\ fill > 0 /\ HasSpace(fill) /\ stored' = stored \cup {fill} /\ fill' = 0
-    /\ UNCHANGED <<logVars, commit, base, released, recordVars>>
+    /\ head' = Max(head, fill)
+    /\ UNCHANGED <<role, views, promised, commit, base, released, recordVars>>
 
-\* RefuseFill: it finds none, and is refused.  Repair asks for the op again.
-\* Go: model/internal/host refuseFill; impl/vsr Replica.onFillRefused.
+\* RefuseFill: it finds none, and is given up.  Repair asks for the op again.  To the other
+\* modules, that is a lost message.
+\* Go: model/internal/host refuseFill; impl/vsr Replica.onFillRefused, Replica.onAppendsDropped.
+CanRefuse ==
+    IF fill <= head THEN ~Bug("fill_waits")
+    ELSE role = "backup" /\ base < commit /\ base + 1 \notin stored /\ ~Bug("append_blocks_repair")
 RefuseFill ==
-    /\ fill > 0 /\ ~HasSpace(fill) /\ ~Bug("fill_waits") /\ fill' = 0
+    /\ fill > 0 /\ ~HasSpace(fill) /\ CanRefuse /\ fill' = 0
     /\ UNCHANGED <<logVars, commit, base, released, stored, recordVars>>
 
 \* Acknowledge(op): a backup sends PrepareOK.
@@ -208,6 +233,7 @@ Next ==
     \/ LeaveView
     \/ Commit
     \/ \E op \in Ops : BeginFill(op)
+    \/ BeginAppend
     \/ StoreFill
     \/ RefuseFill
     \/ \E op \in Ops : Acknowledge(op)
@@ -219,11 +245,12 @@ Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
 \* NoStall, R10, R17: a replica with an op that it has not executed can take a step towards
 \* executing or dropping it.  That step needs no restart and no new view of another replica.
-\* Mutants fill_waits, fill_crowds_out and starving_primary_stays break it.
+\* Mutants fill_waits, fill_crowds_out, starving_primary_stays, append_blocks_repair and
+\* append_blocks_view break it.
 NoStall ==
     base < head =>
         \/ CanCheckpoint \/ CanCommit \/ CanTransfer \/ CanLeave
-        \/ fill > 0 /\ (HasSpace(fill) \/ ~Bug("fill_waits"))
+        \/ fill > 0 /\ (HasSpace(fill) \/ CanRefuse)
         \/ CanFill(base + 1) /\ HasSpace(base + 1)
 
 \* RecordFits, R2, R17: a state record has a bounded length, however old the checkpoint is.

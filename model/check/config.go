@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -56,6 +57,10 @@ func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, 
 // plainConfig is configOf for a model that has no other fields.
 func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
 	return configOf(cfg, func(*reader, *C) {})
+}
+
+func hostConfig(cfg spec.Cfg) (host.Config, error) {
+	return plainConfig[host.Config](offByDefault(cfg, "Appends"))
 }
 
 // reader reads constants and keeps the first error.

@@ -31,7 +31,7 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
-	"Host":             plain(plainConfig[host.Config], host.Model, host.ActionCalls),
+	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
 	"Idle":             plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),
 	"JournalGroups":    plain(GroupsConfig, journal.JournalGroups, journal.GroupsActions),

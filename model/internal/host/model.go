@@ -21,19 +21,22 @@ const (
 	StarvingPrimaryStays  Bug = "starving_primary_stays"
 	NoStateAfterDamage    Bug = "no_state_after_damage"
 	AckAboveMissing       Bug = "ack_above_missing"
+	AppendBlocksRepair    Bug = "append_blocks_repair"
+	AppendBlocksView      Bug = "append_blocks_view"
 )
 
 // Bugs returns all mutants, in the order of BugNames.
 func Bugs() []Bug {
 	return []Bug{
 		FillWaits, FillCrowdsOut, StateNotShortened, StateDropsUncommitted, StarvingPrimaryStays,
-		NoStateAfterDamage, AckAboveMissing,
+		NoStateAfterDamage, AckAboveMissing, AppendBlocksRepair, AppendBlocksView,
 	}
 }
 
 // Config holds the constants of Host.tla.
 type Config struct {
 	MaxOp, MaxView, Room, Fit, Pipeline int
+	Appends                             bool
 	Bugs                                []Bug
 }
 
@@ -64,6 +67,7 @@ const (
 	LeaveView
 	Commit
 	BeginFill
+	BeginAppend
 	StoreFill
 	RefuseFill
 	Acknowledge
@@ -74,7 +78,8 @@ const (
 
 var actionNames = scaffold.Names[ActionKind]{
 	"", "Damage", "Create", "Restart", "Adopt", "Lead", "Prepare", "Corrupt", "LeaveView", "Commit",
-	"BeginFill", "StoreFill", "RefuseFill", "Acknowledge", "Checkpoint", "Release", "Transfer",
+	"BeginFill", "BeginAppend", "StoreFill", "RefuseFill", "Acknowledge", "Checkpoint", "Release",
+	"Transfer",
 }
 
 // String returns the action's name in the module.
@@ -130,8 +135,8 @@ func Model(c Config) explore.Model[State, Action] {
 	scaffold.MustValidate(c)
 	steps := [...]func(*State, Action) bool{
 		nil, c.damage, c.create, c.restart, c.adopt, c.lead, c.prepare, c.corrupt, c.leaveView,
-		c.commit, c.beginFill, c.storeFill, c.refuseFill, c.acknowledge, c.checkpoint, c.release,
-		c.transfer,
+		c.commit, c.beginFill, c.beginAppend, c.storeFill, c.refuseFill, c.acknowledge, c.checkpoint,
+		c.release, c.transfer,
 	}
 	actions := c.actions()
 	return explore.Model[State, Action]{

@@ -84,7 +84,7 @@ func (c Config) invariants() []explore.Property[State] {
 // noStall is Host!NoStall.
 func (c Config) noStall(s *State) bool {
 	return s.Base >= s.Head || s.canCheckpoint() || s.canCommit() || s.canTransfer() ||
-		c.canLeave(s) || s.Fill > 0 && (c.hasSpace(s, s.Fill) || !c.has(FillWaits)) ||
+		c.canLeave(s) || s.Fill > 0 && (c.hasSpace(s, s.Fill) || c.canRefuse(s)) ||
 		s.canFill(s.Base+1) && c.hasSpace(s, s.Base+1)
 }
 

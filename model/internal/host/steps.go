@@ -22,7 +22,8 @@ func (Config) restart(s *State, _ Action) bool {
 
 // enterView is Host!EnterView.
 func (c Config) enterView(s *State, role string, head, commit int) bool {
-	s.Role, s.Head, s.Commit, s.Promised = role, head, commit, 0
+	drained := c.drained(s)
+	s.Role, s.Head, s.Commit, s.Promised, s.Fill = role, head, commit, 0, 0
 	s.Stored &= 1<<(head+1) - 1
 	s.RecordHead, s.Recorded, s.Untrusted = head, true, false
 	switch {
@@ -33,7 +34,11 @@ func (c Config) enterView(s *State, role string, head, commit int) bool {
 	default:
 		s.RecordBase = max(s.Base, min(commit, head-c.Fit))
 	}
-	return s.Fill == 0
+	return drained
+}
+
+func (c Config) drained(s *State) bool {
+	return s.Fill == 0 || s.Fill > s.Head && !c.hasSpace(s, s.Fill) && !c.has(AppendBlocksView)
 }
 
 func (c Config) adopt(s *State, a Action) bool {
@@ -50,7 +55,7 @@ func (c Config) lead(s *State, _ Action) bool {
 
 func (c Config) prepare(s *State, _ Action) bool {
 	enabled := s.Role == primary && s.Head < c.MaxOp && s.Head-s.Commit < c.Pipeline &&
-		s.used() < c.Room
+		s.Fill == 0 && s.used() < c.Room
 	s.Head++
 	s.Stored |= 1 << s.Head
 	return enabled
@@ -63,7 +68,7 @@ func (Config) corrupt(s *State, _ Action) bool {
 }
 
 func (c Config) canLeave(s *State) bool {
-	return s.Role == primary && s.Commit < s.Head && !s.has(s.Commit+1) &&
+	return s.Role == primary && s.Commit < s.Head && !s.has(s.Commit+1) && c.drained(s) &&
 		!c.has(StarvingPrimaryStays)
 }
 
@@ -92,18 +97,31 @@ func (Config) beginFill(s *State, a Action) bool {
 	return enabled
 }
 
+func (c Config) beginAppend(s *State, _ Action) bool {
+	enabled := c.Appends && s.Role != absent && s.Fill == 0 && s.Head-s.Commit < c.Pipeline
+	s.Fill = s.Head + 1
+	return enabled && s.Head < c.MaxOp
+}
+
 func (c Config) hasSpace(s *State, op int) bool {
 	return s.used() < c.Room && (s.used() < c.Room-1 || s.holdsThrough(op-1) || c.has(FillCrowdsOut))
 }
 
 func (c Config) storeFill(s *State, _ Action) bool {
 	enabled := s.Fill > 0 && c.hasSpace(s, s.Fill)
-	s.Stored, s.Fill = s.Stored|1<<s.Fill, 0
+	s.Stored, s.Head, s.Fill = s.Stored|1<<s.Fill, max(s.Head, s.Fill), 0
 	return enabled
 }
 
+func (c Config) canRefuse(s *State) bool {
+	if s.Fill <= s.Head {
+		return !c.has(FillWaits)
+	}
+	return s.Role == backup && s.Base < s.Commit && !s.has(s.Base+1) && !c.has(AppendBlocksRepair)
+}
+
 func (c Config) refuseFill(s *State, _ Action) bool {
-	enabled := s.Fill > 0 && !c.hasSpace(s, s.Fill) && !c.has(FillWaits)
+	enabled := s.Fill > 0 && !c.hasSpace(s, s.Fill) && c.canRefuse(s)
 	s.Fill = 0
 	return enabled
 }

@@ -50,8 +50,9 @@
 //   - A state record is durable before the superblock that names its log view (R2). The core orders
 //     those two writes, and the storage keeps the order of a group's state records and of its
 //     prepares.
-//   - When the WAL is full, prepares wait and repaired bodies (fills) are refused. A state record
-//     overtakes prepares that are still queued, and its header list ends below them.
+//   - When the WAL is full, prepares wait and repaired bodies (fills) are refused. Prepares that
+//     hold up the core are dropped ([vsr.Replica.Droppable]). A state record overtakes prepares
+//     that are still queued, and its header list ends below them.
 //   - One sync covers a WAL batch, however many groups it contains. One superblock update covers
 //     all groups that are waiting for one.
 //   - An op reaches the state machine once per boot, in op order, with the body that its checksum

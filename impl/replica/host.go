@@ -212,6 +212,7 @@ func (h *Host) Tick() {
 	if h.divergence.halted {
 		return
 	}
+	h.dropHeld()
 	h.step(vsr.Tick{})
 	h.watchOutage()
 	if h.progress.unconfirmed {

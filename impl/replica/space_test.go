@@ -158,6 +158,77 @@ func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
 	c.has(70)
 }
 
+// R17, mutant append_blocks_repair of Host: a backup lacks an op, and a burst of later ops fills
+// its WAL before the host sees that space is short. The last ones wait for space, which only a
+// state transfer can free.
+func TestAPrepareWithoutSpaceDoesNotBlockAStateTransfer(t *testing.T) {
+	t.Parallel()
+	c := checkpointing(t, 1)
+	c.boot()
+	session, behind := c.register(0), c.processes[2]
+	behind.kill(false)
+	c.writes(session, 1, 2)
+	c.drop = func(m wire.Message) bool {
+		return m.Command() == wire.CommandRepairPrepare || m.Command() == wire.CommandCheckpointChunk
+	}
+	behind.boot()
+	c.ticks(20)
+	behind.still = replica.LaneLog
+	for n := 3; n <= 60; n++ {
+		large := write(0, session, n, 0, 0)
+		large.Body = make([]byte, ringFileBytes/4)
+		require.Zero(t, c.request(large).Status)
+		c.ticks(1)
+	}
+	behind.still = 0
+	c.settle()
+	require.True(t, behind.storage.Full())
+
+	c.drop = nil
+	c.writes(session, 61, 70)
+	c.ticks(1000)
+	c.has(70)
+}
+
+// R17, R23, mutant append_blocks_view of Host: a replica changes its view although its last prepare
+// finds no space. The others have stored that op, so the new view keeps it.
+func TestAPrepareWithoutSpaceDoesNotBlockAViewChange(t *testing.T) {
+	t.Parallel()
+	for name, full := range map[string]int{"the primary": 0, "a backup": 2} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newCluster(t, vsr.PolicyPersisted, 1)
+			c.options = small
+			c.boot()
+			session, p := c.register(0), c.processes[full]
+			c.limit(full)
+			n := 0
+			for !p.storage.Full() {
+				n++
+				require.Less(t, n, 200)
+				c.processes[0].hosts[0].Request(write(0, session, n, uint64(n), uint64(1000+n)))
+				c.settle()
+			}
+			p.hosts[0].LeaveView()
+			c.ticks(5)
+			now := p.hosts[0].Standing()
+			require.Equal(t, vsr.StatusNormal, now.Status)
+			require.EqualValues(t, 1, now.View)
+
+			c.limit()
+			c.ticks(500)
+			for _, p := range c.processes {
+				p.kill(true)
+			}
+			c.boot()
+			c.ticks(500)
+			for _, p := range c.processes {
+				require.EqualValues(t, 1000+n, p.value(uint64(n)), "process %d", p.id)
+			}
+		})
+	}
+}
+
 // R2: a backup whose checkpoints do not end has more headers above the last one than a file of the
 // log holds. It stores its state all the same, and boots from that with all of its log.
 func TestAStateRecordFitsIntoAFileHoweverLongTheLogIs(t *testing.T) {

@@ -62,7 +62,7 @@ func (r *Replica) commitWalk() {
 	if r.executed != nil && r.status == StatusNormal {
 		r.finishExecute()
 	}
-	if r.executing || r.walkStop() != StopAwaitingExecution || r.transitionHoldsWalk() {
+	if r.executing || r.transition != nil || r.walkStop() != StopAwaitingExecution {
 		return
 	}
 	if r.mutantHasSecondDriver() && r.atPipelineHead() {

@@ -14,7 +14,7 @@
 //
 //  1. Send Messages to other replicas and Replies to clients.
 //  2. Append StorePrepares and StoreState to the write-ahead log (WAL), in the order of the steps.
-//     Report [PrepareStored] and [StateStored].
+//     Report [PrepareStored] and [StateStored]. For a full WAL, see [Replica.Droppable].
 //  3. Write StoreSuperblock, and report [SuperblockStored].
 //  4. Read the prepares named in Reads, and report [PreparesRead].
 //  5. Apply Executes to the state machine, and report [Executed].

@@ -113,7 +113,11 @@ func (r *Replica) State() State {
 	if n := len(r.pipeline); n > 0 {
 		s.PipelineFirst, s.PipelineLast = r.pipeline[0].id.Op, r.pipeline[n-1].id.Op
 	}
-	if n := wire.Op(len(r.appending)); n > 0 && r.sendsEarly() {
+	n := wire.Op(len(r.appending))
+	if r.transition != nil {
+		n += wire.Op(r.transition.dropped) // The spec keeps them until the view ends.
+	}
+	if n > 0 && r.sendsEarly() {
 		s.PipelineFirst, s.PipelineLast = cmp.Or(s.PipelineFirst, s.OpHead+1), s.OpHead+n
 	}
 	return s

@@ -36,8 +36,8 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		},
 		reflect.TypeFor[transition](): {
 			"phase": inKey, "view": inKey, "hasLog": inKey, "log": inKey,
-			"apply": "a function of the input that began it, which the caller adds",
-			"ticks": "a clock, which only Tick advances",
+			"apply":   "a function of the input that began it, which the caller adds",
+			"dropped": "only traces show it",
 		},
 		reflect.TypeFor[appending](): {
 			"prepare": inKey, "stored": inKey, "requests": "what the prepare says",

@@ -113,6 +113,8 @@ func (r *Replica) Step(in Input) Output {
 		r.onPrepareStored(in.ID)
 	case FillRefused:
 		r.onFillRefused(in.ID)
+	case AppendsDropped:
+		r.onAppendsDropped()
 	case PrepareLost:
 		r.onPrepareLost(in.ID)
 	case StateStored:

@@ -101,7 +101,7 @@ func (t *timers) rearm(r *Replica) {
 }
 
 // onTick lets time pass: whichever timers run out do what their status owes. While a transition
-// is in progress only retransmission and the commit walk may go on.
+// is in progress only retransmission goes on.
 func (r *Replica) onTick() {
 	t := &r.timers
 	t.ask.left--
@@ -114,8 +114,6 @@ func (r *Replica) onTick() {
 		}
 	}
 	if r.transition != nil {
-		r.transition.ticks++
-		r.commitWalk()
 		return
 	}
 	if r.mutantHasSecondDriver() {

@@ -20,7 +20,8 @@ type transition struct {
 	hasLog bool
 	log    log
 	apply  func(*Replica)
-	ticks  int
+	// dropped counts the prepares that found no space (drop.go).
+	dropped int
 }
 
 type transitionPhase uint8
@@ -41,15 +42,6 @@ func (r *Replica) enterViewWithLog(v wire.View, l log, apply func(*Replica)) {
 	r.transition = &transition{
 		phase: phaseDraining, view: v, hasLog: true, log: l, apply: apply,
 	}
-}
-
-// transitionHoldsWalk reports whether the next op must wait for the transition. Draining that lasts
-// may need WAL space that only a checkpoint can free, so the walk then resumes within the new log.
-func (r *Replica) transitionHoldsWalk() bool {
-	const patienceTicks = 500
-	t, op := r.transition, r.commitMin+1
-	return t != nil && (t.phase != phaseDraining || t.ticks < patienceTicks || t.hasLog &&
-		(t.log.head() < op || t.log.knows(op) && t.log.identity(op) != r.log.identity(op)))
 }
 
 // advanceTransition starts the first write once nothing is in flight any more.

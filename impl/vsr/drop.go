@@ -1,0 +1,34 @@
+package vsr
+
+// AppendsDropped reports that the host has no free space for the prepares that [Replica.Droppable]
+// counts. It has written none of them and never will. It must be the next input after that call.
+type AppendsDropped struct{}
+
+func (AppendsDropped) isInput() {}
+
+// Droppable returns how many prepares are being stored at the head of the log, if they hold up a
+// change of view or the repair of a committed op. Otherwise it returns zero. A host without space
+// for them must drop them, because only that change or repair may be able to free space (R17).
+//
+// A primary may have sent its prepares, so it drops them only as it leaves its view (R23). None is
+// droppable while a state record that names it is being stored.
+func (r *Replica) Droppable() int {
+	lacks := r.isBackup() && r.commitMin < min(r.commitMax, r.log.head()) &&
+		r.walkStop() != StopAwaitingExecution
+	if r.transition == nil && !lacks || r.rebase.storing() {
+		return 0
+	}
+	return len(r.appending)
+}
+
+// onAppendsDropped forgets prepares that no acknowledgement or commit has counted on. Spec Host
+// RefuseFill, Drained.
+func (r *Replica) onAppendsDropped() {
+	if r.Droppable() == 0 {
+		r.violated("AppendsDropped reports droppable prepares", "appending=%d", len(r.appending))
+	}
+	if r.transition != nil {
+		r.transition.dropped = len(r.appending)
+	}
+	r.appending = nil
+}

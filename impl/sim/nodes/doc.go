@@ -29,8 +29,8 @@
 //	           (fault_space.go), or is created or removed (groups.go) while the others continue
 //
 // The seed also picks a profile ([Season]). Most runs mix these faults (storm). One in 8 puts up to
-// 16 groups in a small WAL (cramped), one in 8 corrupts all logs (scattered), and one in 32 has 256
-// clients (rush).
+// 16 groups in a small WAL (cramped), one in 8 corrupts all logs (scattered), one in 32 has 256
+// clients (rush), and one in 32 fills a small WAL with large ops (flooded).
 //
 // Clients send every kind of operation, and linearizable reads, to any process, which forwards them
 // to the primary. After a refusal they follow the reported view and back off. Most clients submit

@@ -81,6 +81,8 @@ func (p *plan) drawSpace(random random) {
 	}
 	if p.season == SeasonCramped {
 		p.cramp(random)
+	} else if p.season == SeasonFlooded {
+		p.flood(random)
 	}
 }
 
@@ -121,6 +123,21 @@ func (s *simulation) isCutOff(group wire.GroupID) bool {
 		return !s.healed && s.schedule.Now >= space.keeperCutAt
 	}
 	return space.cutOff && group >= space.idleFrom && s.idles(group)
+}
+
+// slowness returns how often in 1,000 times a lane is slow, and for how many ticks at least. A
+// flooded WAL is slow for long enough that the ops in its queue fill it, and most often while its
+// replica lacks a committed op.
+func (p *process) slowness(lane replica.Lane) (rate, least int) {
+	rate = p.s.plan.rates.SlowDisk
+	if lane != replica.LaneLog || p.s.plan.season != SeasonFlooded {
+		return rate, 0
+	}
+	if now := p.hosts[0].Standing(); now.Status == vsr.StatusNormal &&
+		now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution {
+		rate *= 500
+	}
+	return rate, 300
 }
 
 // tooSmall says that the groups which are cut off may take more of a log than it promises to get

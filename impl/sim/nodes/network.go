@@ -52,7 +52,11 @@ func (s *simulation) carry(kind eventKind, p packet, to int) {
 
 // lost says that a frame does not even get under way.
 func (s *simulation) lost(p *packet) bool {
-	if s.inject(s.chances.packets, "lose", p.site(), s.plan.rates.Lose, 1000) {
+	rate := s.plan.rates.Lose
+	if s.plan.season == SeasonFlooded && p.command == wire.CommandCheckpointChunk {
+		rate *= 700 // The WAL fills before a state transfer succeeds.
+	}
+	if s.inject(s.chances.packets, "lose", p.site(), rate, 1000) {
 		return true
 	}
 	f := &s.network.filtered

@@ -103,7 +103,7 @@ func (o Options) withDefaults() (Options, error) {
 	case o.Clients < 0 || o.Clients > clientsMax:
 		return o, fmt.Errorf("clients %d: expected 1 to %d", o.Clients, clientsMax)
 	case o.Season != "" && !slices.Contains(seasons, o.Season):
-		return o, fmt.Errorf("season %q: expected storm, rush, cramped or scattered", o.Season)
+		return o, fmt.Errorf("season %q: expected storm, rush, cramped, flooded or scattered", o.Season)
 	case o.Workload != "" && o.Workload != workloadPlanes && workloadNamed(o.Workload) == nil:
 		return o, fmt.Errorf("workload %q: expected register, partition or planes", o.Workload)
 	}

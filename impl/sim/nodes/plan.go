@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -91,6 +92,10 @@ func planFor(o Options, chances *chances) plan {
 	if p.season == SeasonScattered {
 		p.shape.replicas = max(2, p.shape.replicas)
 	}
+	if p.season == SeasonFlooded {
+		groups, p.shape.replicas = 1, max(3, p.shape.replicas)
+		o.Workload = cmp.Or(o.Workload, "partition")
+	}
 	smallest := pick(8, 16)
 	mixed := random.Chance(1, 2)
 	for range groupsMax {
@@ -141,7 +146,7 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	case SeasonRush:
 		p.hasten(chances.season, 8)
 		p.rush()
-	case SeasonCramped:
+	case SeasonCramped, SeasonFlooded:
 		p.hasten(chances.season, 1)
 	case SeasonScattered:
 		p.scatter(chances.season)

@@ -23,9 +23,12 @@ const (
 	// SeasonScattered has no victims: the logs of all processes rot, each at
 	// other ops (R12, R14).
 	SeasonScattered Season = "scattered"
+	// SeasonFlooded has large ops that fill a small WAL, and no crashes: a boot would end the stall of
+	// a replica whose prepares wait for space (R17).
+	SeasonFlooded Season = "flooded"
 )
 
-var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered}
+var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered, SeasonFlooded}
 
 // String returns the name.
 func (s Season) String() string { return string(s) }
@@ -43,6 +46,8 @@ func seasonOf(o *Options) Season {
 	case o.Groups != 0 || o.Clients != 0 || len(o.Only) > 0 || o.Workload == workloadPlanes:
 	case o.Seed%32 == 26:
 		return SeasonRush
+	case o.Seed%32 == 18:
+		return SeasonFlooded
 	case o.Seed%8 == 5:
 		return SeasonCramped
 	case o.Seed%8 == 7 && o.Replicas != 1:
@@ -59,6 +64,17 @@ func (p *plan) rush() {
 	s.logFileBytes, s.chunkBytes = 256<<10, 64<<10
 	s.checkpointOps, s.stateEvery = 16*s.checkpointOps, 64
 	p.limits = vsr.Limits{Pipeline: 8, BatchRequests: clientsMax, Queue: clientsMax}
+}
+
+// flood keeps the faults that leave a replica behind or change its view.
+func (p *plan) flood(random random) {
+	p.gather(24)
+	r, s := &p.rates, &p.shape
+	r.KeepOnly([]string{"clog", "filter"})
+	r.Lose, r.SlowDisk, r.Partition, r.LeaveView = 1, 1, 20, random.Pick(0, 10)
+	s.logFiles, s.logFileBytes, s.reads = 3+len(s.policies), 32<<10, 0
+	p.limits.Pipeline, p.limits.Queue, p.limits.BatchRequests = 8, 256, 1
+	p.space = space{bounds: p.space.bounds, padding: s.logFileBytes / 8}
 }
 
 // hasten lets nothing wait for long, and keeps fewer kinds of fault, so many times as seldom: a run

@@ -12,7 +12,9 @@ import (
 // Shrinking stays in the season of its failure by this.
 func TestASeasonLeavesWhatWasAskedFor(t *testing.T) {
 	t.Parallel()
-	for _, season := range []nodes.Season{nodes.SeasonRush, nodes.SeasonCramped} {
+	for _, season := range []nodes.Season{
+		nodes.SeasonRush, nodes.SeasonCramped, nodes.SeasonFlooded,
+	} {
 		for groups := 1; groups <= 4; groups++ {
 			r := run(t, nodes.Options{
 				Seed: uint64(groups), Ticks: 200, Season: season, Groups: groups, Clients: 2,

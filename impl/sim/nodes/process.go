@@ -236,8 +236,9 @@ func (p *process) serve() {
 		if lane == replica.LaneState && !p.s.healed {
 			delay += p.s.chances.disks.Between(0, p.s.plan.space.stateTicks)
 		}
-		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), p.s.plan.rates.SlowDisk, 1000) {
-			delay = p.s.chances.disks.Skewed(200)
+		rate, least := p.slowness(lane)
+		if p.s.inject(p.s.chances.disks, "slow_disk", p.site(), rate, 1000) {
+			delay = least + p.s.chances.disks.Skewed(200)
 		}
 		p.s.schedule.After(delay, event{
 			kind: eventLane, process: p.id, boot: p.boot, lane: lane,

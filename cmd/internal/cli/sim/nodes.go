@@ -41,7 +41,8 @@ validated against the model. The model has no disks that lose data. For a trace 
 disks, 'trace conform' is undecided where a disk fault may explain a mismatch.
 
 --season selects a workload profile: storm (frequent mixed faults), rush (high load),
-cramped (small write-ahead log) or scattered (corruption on every server, at different ops).`,
+cramped (many groups in a small write-ahead log), flooded (large ops that fill it) or
+scattered (corruption on every server, at different ops).`,
 				coverageSeeds, nodes.SeldomSeeds),
 			"viewstamp sim nodes --seeds 1..500",
 			"viewstamp sim nodes --seeds 7 --only kill,power_loss --ticks 400",
@@ -128,8 +129,8 @@ func (f *nodesFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.faults, "faults", string(sim.FaultsSwarm),
 		"none, or swarm, where the seed chooses the kinds of fault")
 	flags.StringVar(&f.season, "season", "",
-		"profile: storm, rush, cramped or scattered; by default the seed chooses, but --groups, "+
-			"--clients and --only imply storm")
+		"profile: storm, rush, cramped, flooded or scattered; by default the seed chooses, but "+
+			"--groups, --clients and --only imply storm")
 	flags.StringVar(&f.workload, "workload", "",
 		"register or partition for all groups, or planes for metadata changes between sends and "+
 			"polls; by default the seed chooses")

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -77,21 +78,21 @@ func (t *tool) benchNode() *cobra.Command {
 			return t.Fail(err)
 		}
 		o.Warm, o.Log = o.Counted/4, t.Stderr
-		report := t.newReport("node", *asJSON)
+		ctx, report := command.Context(), t.newReport("node", *asJSON)
 		if len(*rows) > 0 {
 			if *scale < 1 {
 				fmt.Fprintf(t.Stderr, "The sizes are scaled by %v; the goals are for full sizes.\n", *scale)
 			}
-			return t.printRows(report, *rows, func(row string) ([]benchnode.Line, error) {
-				return benchnode.Measure(command.Context(), row, o, *clients, *scale)
+			return t.printRows(ctx, report, *rows, func(row string) ([]benchnode.Line, error) {
+				return benchnode.Measure(ctx, row, o, *clients, *scale)
 			})
 		}
-		bench, err := benchnode.Start(command.Context(), o)
+		bench, err := benchnode.Start(ctx, o)
 		if err != nil {
-			return t.Fail(err)
+			return cmp.Or(ctx.Err(), t.Fail(err))
 		}
 		for _, count := range *clients {
-			for _, c := range compareNodes(command.Context(), bench, count, o.Bytes) {
+			for _, c := range compareNodes(ctx, bench, count, o.Bytes) {
 				report.Add(c)
 			}
 		}
@@ -147,8 +148,8 @@ func serveLine(profiles string) (func(config string, settings ...string) []strin
 }
 
 // printRows prints each row as soon as it is measured. A row that fails does not stop the others.
-func (t *tool) printRows(
-	report *cli.Report, rows []string, measure func(row string) ([]benchnode.Line, error),
+func (t *tool) printRows(ctx context.Context, report *cli.Report, rows []string,
+	measure func(row string) ([]benchnode.Line, error),
 ) error {
 	out := t.Stdout
 	if report.JSON {
@@ -159,6 +160,11 @@ func (t *tool) printRows(
 	for _, row := range rows {
 		lines, err := measure(row)
 		reproduce := "make bench-node ROWS=" + row
+		if ctx.Err() != nil {
+			fmt.Fprintf(out, "%-13s no result: interrupted\n", row)
+			report.Add(verify.Interrupted(ctx, "bench/"+row, verify.EngineGo, reproduce))
+			break
+		}
 		for _, l := range lines {
 			figures := verify.Figures{"median": l.Value, "rounds": float64(l.Rounds)}
 			text := fmt.Sprintf("%-13s %8.2f %-12s %8s %6d", l.Name, l.Value, l.Unit, l.Goal, l.Rounds)
@@ -196,7 +202,9 @@ func compareNodes(ctx context.Context, bench *benchnode.Bench, count, bytes int)
 	name := fmt.Sprintf("bench/node-%d-%d", bytes, count)
 	reproduce := fmt.Sprintf("viewstamp bench node --clients %d --bytes %d", count, bytes)
 	found, err := bench.Run(ctx, count)
-	if err != nil {
+	if ctx.Err() != nil {
+		return []verify.Check{verify.Interrupted(ctx, name, verify.EngineGo, reproduce)}
+	} else if err != nil {
 		return []verify.Check{verify.Errored(name, verify.EngineGo, reproduce, err)}
 	}
 	var checks []verify.Check

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/cmd/viewstamp/benchnode"
 )
 
 func TestBenchmarksPrintFiguresAndNoVerdict(t *testing.T) {
@@ -32,4 +33,19 @@ func TestBenchmarksPrintFiguresAndNoVerdict(t *testing.T) {
 	assert.Equal(t, cli.VerdictError{Status: runner.Failed},
 		bench.measure(t.Context(), "wal", false, jobs))
 	assert.Regexp(t, `failed +bench/wal-64.*\n +full`, out.String())
+}
+
+func TestAnInterruptedRowIsUndecidedAndShowsNoFigure(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var out bytes.Buffer
+	bench := &tool{&cli.Env{Stdout: &out}}
+	err := bench.printRows(ctx, bench.newReport("node", false), []string{"idle", "create"},
+		func(row string) ([]benchnode.Line, error) {
+			cancel()
+			return []benchnode.Line{{Name: row, Value: 1.25}}, ctx.Err()
+		})
+	assert.Equal(t, cli.VerdictError{Status: runner.Undecided}, err)
+	assert.Regexp(t, `failed\nidle +no result: interrupted\n$`, out.String())
 }

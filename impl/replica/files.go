@@ -84,6 +84,7 @@ func (h *Host) throttled() bool {
 func (h *Host) onData(job *dataJob) {
 	if f := &h.files; f.store != nil && !f.installing {
 		f.machine.Refresh()
+		_ = h.noteDamage(f.store.View().Damage()) // The store knows it, and a tick repairs it.
 	}
 	if job.done == nil {
 		h.scrub()

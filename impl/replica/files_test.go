@@ -342,6 +342,26 @@ func TestDamageIsRepairedFromAPeer(t *testing.T) {
 	}
 }
 
+// An append must not hide the loss of the file that it extends: the next scrub may be hours away.
+func TestAnAppendFindsThatItsSegmentIsRemovedOrCut(t *testing.T) {
+	t.Parallel()
+	for _, cut := range []bool{false, true} {
+		c := newPartitions(t, 10, nil)
+		c.send(55)
+		c.ticks(60)
+		p := c.processes[2]
+		if last := p.file(datadir.Segments(1), ".log", -1); cut {
+			require.NoError(t, must(p.disk.Open(last)).Truncate(5000))
+		} else {
+			require.NoError(t, p.disk.Remove(last))
+		}
+		c.send(1)
+		c.ticks(400)
+		c.agree()
+		assert.False(t, p.hosts[1].Progress().Corrupt)
+	}
+}
+
 // Each replica has other damage, and two have the same.
 func TestOneGoodCopyOfEachBatchIsEnough(t *testing.T) {
 	t.Parallel()

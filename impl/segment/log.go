@@ -63,7 +63,7 @@ type segment struct {
 	dirty bool
 	// cached: the last run went through the page cache.
 	cached bool
-	// lost: the file failed at the boot, and its index and chain are unknown until it is repaired.
+	// lost: a boot or a write found the file damaged. Its index and chain may be unknown.
 	lost bool
 }
 
@@ -190,10 +190,16 @@ func (l *Log) openOrCreate(start uint64) (storage.File, error) {
 	return file, err
 }
 
+// reopen opens a segment for writing, and notes it as lost if its file was removed or cut.
 func (l *Log) reopen(s *segment) (err error) {
-	if s.file == nil {
-		s.file, err = l.openOrCreate(s.start)
+	if s.file != nil {
+		return nil
 	}
+	if s.file, err = l.openOrCreate(s.start); err != nil {
+		return err
+	}
+	size, err := s.file.Size()
+	s.lost = s.lost || err == nil && size < s.covered
 	return err
 }
 

@@ -38,7 +38,7 @@ func (s *Store) Scrub() (ended bool, err error) {
 	return s.scrubbed == nil, err
 }
 
-// Damage returns an error for the first segment that [Store.Open] could not use, or nil.
+// Damage returns an error for the first segment that [Store.Open] or a write found damaged.
 func (l *Log) Damage() error {
 	if i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.lost }); i >= 0 {
 		return &LostError{l.path(logName(l.segments[i].start)), 0, Damaged}

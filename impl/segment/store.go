@@ -89,11 +89,6 @@ func (s *Store) Open(layout Layout) error {
 		return err
 	}
 	s.log = log
-	for _, one := range log.segments {
-		if one.lost {
-			s.suspect(newPrefix(one.start))
-		}
-	}
 	return s.Update(func(*Log) error { return nil })
 }
 
@@ -107,6 +102,11 @@ func (s *Store) Update(change func(*Log) error) error {
 	}
 	if closed := s.log.Close(); closed != nil {
 		err = s.log.poison(closed)
+	}
+	for _, one := range s.log.segments {
+		if one.lost {
+			s.suspect(newPrefix(one.start))
+		}
 	}
 	s.publish()
 	return err

@@ -78,6 +78,28 @@ func TestSendEndsAtTheFirstFailedBatchOrASignal(t *testing.T) {
 	}
 }
 
+// Status 1 says that nothing was done, so a script could send the whole file again.
+func TestASendThatFailsAfterSomeMessagesSaysSo(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	status, stdout, stderr := a.do("send shop orders",
+		write(t, "lines", "one\ntwo\n"+strings.Repeat("x", 20<<20)))
+	assert.Equal(t, statusUndecided, status)
+	assert.Contains(t, stdout, "2 messages")
+	assert.Regexp(t, "only a part was sent \\(2 messages\\).*too large.*clients.request_max", stderr)
+}
+
+func TestAProducersBatchesFitIntoTheSmallestWALFile(t *testing.T) {
+	t.Parallel()
+	a := newNodeIn(t, filepath.Join(t.TempDir(), "data"), io.Discard, `wal_file = "1 MiB"`)
+	a.ok("stream create shop")
+	a.ok("topic create shop orders")
+	lines := strings.Repeat(strings.Repeat("x", 2000)+"\n", 5000)
+	assert.Contains(t, a.ok("send shop orders", write(t, "lines", lines)), "5000 messages")
+}
+
 // onWrite calls a function for each write.
 type onWrite func()
 

@@ -28,13 +28,16 @@ func newNode(t *testing.T) *asked {
 // Lines of more end its configuration.
 func newNodeIn(t *testing.T, directory string, log io.Writer, more ...string) *asked {
 	t.Helper()
+	if len(more) == 0 || !strings.HasPrefix(more[0], "wal_file") {
+		more = append([]string{`wal_file = "8 MiB"`}, more...)
+	}
 	free, err := dev.FreeAddresses(2)
 	require.NoError(t, err)
 	require.NoError(t, node.Format(directory, broker.Identity{Cluster: "c", Replicas: 1}))
 	config, err := node.LoadConfig(write(t, "node.toml", fmt.Sprintf("data_dir = %q\n[cluster]\n"+
 		"name = \"c\"\nreplica = 0\n[[replicas]]\nmesh = %q\nclient = %q\n"+
 		"[users]\nroot_password = \"secret\"\n[run]\ntick = \"2ms\"\nshards = 1\n"+
-		"[storage]\nwal_file = \"8 MiB\"\nwal_max = \"64 MiB\"\n%s", directory, free[0], free[1],
+		"[storage]\nwal_max = \"64 MiB\"\n%s", directory, free[0], free[1],
 		strings.Join(more, "\n"))), nil, nil)
 	require.NoError(t, err)
 	n, err := node.Start(config, slog.New(slog.NewTextHandler(log, nil)))

@@ -176,6 +176,7 @@ func TestClientSaysThatTheDiskIsFull(t *testing.T) {
 	assert.Contains(t, []int{statusFailed, statusUndecided}, status, "a try may be in flight")
 	assert.Empty(t, stdout)
 	assert.Contains(t, stderr, "the disk is full")
+	assert.NotContains(t, stderr, "full; nothing was done", "only the verdict may say that")
 	assert.Equal(t, 1, strings.Count(stderr, "\n"), stderr)
 }
 

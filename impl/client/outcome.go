@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -64,7 +65,8 @@ func (e *Error) Error() string {
 	if e.Outcome.Verdict == Unknown {
 		what = "outcome unknown"
 	}
-	return fmt.Sprintf("%s: %s: %s", e.Outcome.Code, what, e.Outcome.reason())
+	why := strings.Replace(e.Outcome.reason(), "; nothing was done", "", 1) // Of one attempt only.
+	return fmt.Sprintf("%s: %s: %s", e.Outcome.Code, what, why)
 }
 
 func (o Outcome) reason() string {

@@ -14,8 +14,8 @@ import (
 
 // ProducerOptions say how a producer gathers messages. Zero fields stand for the defaults.
 type ProducerOptions struct {
-	// Messages and Bytes are how much a batch may have: 1,000 and 1 MiB. A message that is larger
-	// is a batch of its own.
+	// Messages and Bytes are how much a batch may have: 1,000 and 1,000 KiB, which fits into the
+	// smallest WAL file. A message that is larger is a batch of its own.
 	Messages, Bytes int
 	// Linger is how long a message may wait for others: 5 ms. Negative: not at all.
 	Linger time.Duration
@@ -76,7 +76,7 @@ func (c *Client) NewProducerUntil(
 		options.Messages = 1000
 	}
 	if options.Bytes <= 0 {
-		options.Bytes = 1 << 20
+		options.Bytes = 1000 << 10
 	}
 	if options.Linger == 0 {
 		options.Linger = 5 * time.Millisecond

@@ -175,7 +175,7 @@ func (t *tool) withClient(
 		return nil
 	}
 	fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(hinted(verify.OneLine(err.Error()))))
-	if errors.Is(err, client.ErrUnknown) {
+	if errors.Is(err, client.ErrUnknown) || errors.Is(err, errPartial) {
 		return cli.VerdictError{Status: verify.Undecided}
 	}
 	return cli.VerdictError{Status: verify.Failed}
@@ -191,7 +191,8 @@ func hinted(text string) string {
 		{"remote error: tls:", "the node may need a --tls-certificate that its authority has signed"},
 		{"connect to .*(tls:|EOF|reset by peer)", "if the node does not use TLS, omit the --tls flags"},
 		{"^open client.*(EOF|reset by peer|broken pipe)", "the node may need --tls or --tls-certificate"},
-		{"the disk is full", "purge or delete a topic, or free space on the node"},
+		{"the disk is full", "purge or delete a topic, free space on the node, or raise storage.wal_max"},
+		{"messages are too large", "a request must fit clients.request_max and storage.wal_file"},
 		{"context deadline exceeded", "the cluster needs a quorum of its nodes: see 'viewstamp status'"},
 	} {
 		if regexp.MustCompile(h.pattern).MatchString(text) {

@@ -92,7 +92,8 @@ func (t *tool) clientSend(f *clientFlags) *cobra.Command {
 			`Send each line as a message, in order, and print the offsets. Without --partition
 the lines go to the partitions in turn. After a lost connection or a failover a batch is resent and
 appended once. If the cluster cannot deduplicate it, the outcome is reported as unknown, unless
---repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.`,
+--repeat allows a duplicate. The command stops at the first batch that fails, or at a signal.
+If it has appended messages by then, it prints their number and exits with status 3.`,
 			"echo hello | viewstamp client send shop orders",
 			"viewstamp client send shop orders lines.txt --partition 0"),
 		Args: args("STREAM", "TOPIC", "[FILE]"),
@@ -122,6 +123,8 @@ appended once. If the cluster cannot deduplicate it, the outcome is reported as 
 	}
 	return command
 }
+
+var errPartial = errors.New("only a part was sent")
 
 // sentLine says how many messages a partition got; First and Last are offsets.
 type sentLine struct {
@@ -165,15 +168,18 @@ func (t *tool) send(
 		failed = errors.Join(failed, p.Close(context.WithoutCancel(ctx)))
 	}
 	failed = errors.Join(failed, context.Cause(ctx))
-	report := []sentLine{}
+	report, sent := []sentLine{}, 0
 	for i := range to {
 		line, err := gather(to[i].ID, results[i])
 		if errors.Is(err, client.ErrUnknown) && !errors.Is(failed, client.ErrUnknown) {
 			failed = errors.Join(failed, err)
 		}
-		if line.Messages > 0 {
+		if sent += line.Messages; line.Messages > 0 {
 			report = append(report, line)
 		}
+	}
+	if failed != nil && sent > 0 {
+		failed = fmt.Errorf("%w (%d messages); for the rest, %w", errPartial, sent, failed)
 	}
 	return errors.Join(failed, t.print(f, map[string]any{"sent": report}, func() {
 		for _, l := range report {

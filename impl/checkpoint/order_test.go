@@ -33,3 +33,19 @@ func TestThePairedSnapshotStaysBesideANewerOne(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, wire.Op(3), r.Checkpoint.Op)
 }
+
+// R17: the process died before it synced the name of a snapshot. The next boot relies on that
+// snapshot, so a later power loss must not take it away.
+func TestANewerSnapshotSurvivesAPowerLossAfterTheBoot(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	content, _ := example(4).encode()
+	require.NoError(t, write(disk, path.Join("s", fileName(4)), content))
+	state := superblock.VsrState{Cluster: wire.ClusterID{Lo: 7}, ReplicaCount: 1}
+	for range 2 {
+		r, err := Recover(disk, "s", 5, state)
+		require.NoError(t, err)
+		require.Equal(t, wire.Op(4), r.Checkpoint.Op)
+		disk.PowerLoss(memdisk.Nothing)
+	}
+}

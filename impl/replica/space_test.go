@@ -150,6 +150,7 @@ func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
 		large := write(0, session, n, 0, 0)
 		large.Body = make([]byte, ringFileBytes/4)
 		require.Zero(t, c.request(large).Status)
+		require.False(t, behind.storage.Full(), "op %d", n)
 		c.ticks(10)
 	}
 	c.drop = nil

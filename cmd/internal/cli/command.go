@@ -83,3 +83,12 @@ func One(kind string) cobra.PositionalArgs {
 		return nil
 	}
 }
+
+// Parent returns a command that only has subcommands.
+func Parent(use, short, long string, below ...*cobra.Command) *cobra.Command {
+	command := &cobra.Command{
+		Use: use, Short: short, Long: long, RunE: Group, Args: cobra.ArbitraryArgs,
+	}
+	command.AddCommand(below...)
+	return command
+}

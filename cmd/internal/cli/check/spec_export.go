@@ -12,11 +12,7 @@ import (
 
 // SpecCommand returns "viewstamp spec".
 func SpecCommand(env *cli.Env) *cobra.Command {
-	group := &cobra.Command{
-		Use: "spec", Short: "get the TLA+ specifications as files", RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	group.AddCommand(&cobra.Command{
+	return cli.Parent("spec", "get the TLA+ specifications as files", "", &cobra.Command{
 		Use:   "export DIR",
 		Short: "write the embedded TLA+ modules and cfgs to a folder",
 		Long: cli.LongWithStatus(
@@ -37,5 +33,4 @@ DIR must be new or empty. Edit the files, and check them with 'viewstamp check -
 			return nil
 		},
 	})
-	return group
 }

@@ -40,13 +40,6 @@ func (t *tool) leaf(f *clientFlags, use, short string, run func(context.Context,
 	}
 }
 
-// parent returns a command that only has subcommands.
-func parent(use, short string, below ...*cobra.Command) *cobra.Command {
-	command := &cobra.Command{Use: use, Short: short, RunE: cli.Group, Args: cobra.ArbitraryArgs}
-	command.AddCommand(below...)
-	return command
-}
-
 func (c call) id(argument int) protocol.Identifier { return c.flags.ident(c.args[argument]) }
 
 // say returns err if there is one. Otherwise it prints value as JSON, or the formatted line.

@@ -76,7 +76,7 @@ func optionFlag(command *cobra.Command, options *[]protocol.Option) {
 }
 
 func (t *tool) clientStream(f *clientFlags) *cobra.Command {
-	return parent("stream", "create, list, purge and delete streams",
+	return cli.Parent("stream", "create, list, purge and delete streams", "",
 		t.leaf(f, "create NAME", "create a stream", func(ctx context.Context, c call) error {
 			h, err := c.CreateStream(ctx, c.args[0])
 			return c.say(err, streamOf(h), "created stream %s, id %d", h.Name, h.ID)
@@ -128,7 +128,7 @@ func (t *tool) clientTopic(f *clientFlags) *cobra.Command {
 	update.MarkFlagsMutuallyExclusive("add-partitions", "delete-partitions", "name")
 	update.MarkFlagsMutuallyExclusive("add-partitions", "delete-partitions", "option")
 	update.MarkFlagsOneRequired("name", "option", "add-partitions", "delete-partitions")
-	return parent("topic", "create, list, update, purge and delete topics", add, update,
+	return cli.Parent("topic", "create, list, update, purge and delete topics", "", add, update,
 		t.leaf(f, "list STREAM", "list the topics of a stream", func(ctx context.Context, c call) error {
 			topics, err := c.Topics(ctx, c.id(0))
 			return list(c, "topics", "ID\tNAME\tPARTITIONS\tMESSAGES\tBYTES", topics, topicOf, err)

@@ -47,19 +47,14 @@ type tool struct{ *cli.Env }
 func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
 	var f clientFlags
-	command := &cobra.Command{
-		Use:   "client",
-		Short: "manage streams, topics and users, and send and read messages",
-		Long: clientLong(`Send requests to a running cluster. Refer to a stream, topic, group or user by
+	command := cli.Parent("client", "manage streams, topics and users, and send and read messages",
+		clientLong(`Send requests to a running cluster. Refer to a stream, topic, group or user by
 name, or by id, such as "#3". Messages are lines of text. Control characters in names and messages
 are printed as escape sequences; --json has the exact text.`,
 			"viewstamp client stream create shop",
 			"viewstamp client topic create shop orders --partitions 3",
 			"echo hello | viewstamp client send shop orders",
-			"viewstamp client tail shop orders --follow"),
-		RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
+			"viewstamp client tail shop orders --follow"))
 	f.add(command.PersistentFlags())
 	command.AddCommand(t.clientStream(&f), t.clientTopic(&f), t.clientSend(&f), t.clientPoll(&f),
 		t.clientTail(&f), t.clientOffset(&f), t.clientGroup(&f), t.clientStats(&f),

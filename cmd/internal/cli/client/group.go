@@ -26,17 +26,12 @@ func groupOf(h protocol.GroupHeader) groupLine {
 
 // clientGroup is the commands of consumer groups.
 func (t *tool) clientGroup(f *clientFlags) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "group",
-		Short: "consumer groups: create, list, show, delete and join them",
-		Long: clientLong(`A consumer group shares the partitions of a topic among its members: each
+	return cli.Parent("group", "consumer groups: create, list, show, delete and join them",
+		clientLong(`A consumer group shares the partitions of a topic among its members: each
 message is read by one of them. The group's offsets stay when members come and go.`,
 			"viewstamp client group create shop orders billing",
 			"viewstamp client group join shop orders billing"),
-		RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	command.AddCommand(t.groupJoin(f),
+		t.groupJoin(f),
 		t.leaf(f, "create STREAM TOPIC NAME", "create a consumer group",
 			func(ctx context.Context, c call) error {
 				d, err := c.CreateGroup(ctx, c.id(0), c.id(1), c.args[2])
@@ -53,7 +48,6 @@ message is read by one of them. The group's offsets stay when members come and g
 			func(ctx context.Context, c call) error {
 				return c.did(c.DeleteGroup(ctx, f.groupRef(c.args)), "deleted", "group")
 			}, "Its members stop receiving messages."))
-	return command
 }
 
 func (g groupLine) cells() []any { return []any{g.ID, g.Name, g.Partitions, g.Members} }

@@ -66,7 +66,7 @@ func (t *tool) clientUser(f *clientFlags) *cobra.Command {
 			return c.did(c.UpdateUser(ctx, protocol.UpdateUser{User: c.id(0), Status: &to}), verb, "user")
 		}
 	}
-	return parent("user", "manage users, their passwords and their permissions",
+	return cli.Parent("user", "manage users, their passwords and their permissions", "",
 		t.askPasswords(t.leaf(f, "create NAME", "create a user without permissions",
 			func(ctx context.Context, c call) error {
 				d, err := c.CreateUser(ctx, protocol.CreateUser{
@@ -128,7 +128,7 @@ func (t *tool) clientToken(f *clientFlags) *cobra.Command {
 			return c.say(err, map[string]any{"name": c.args[0], "token": secret}, "%s", secret)
 		}, "The secret is shown only once. To log in with it, set VIEWSTAMP_TOKEN.")
 	create.Flags().DurationVar(&expiry, "expiry", 0, "lifetime of the token; 0: unlimited")
-	return parent("token", "manage the access tokens of the user who logs in", create,
+	return cli.Parent("token", "manage the access tokens of the user who logs in", "", create,
 		t.leaf(f, "list", "list the tokens", func(ctx context.Context, c call) error {
 			tokens, err := c.Tokens(ctx)
 			return list(c, "tokens", "NAME\tEXPIRES", tokens, tokenOf, err)

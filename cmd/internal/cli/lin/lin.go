@@ -1,6 +1,7 @@
 package lin
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -15,16 +16,10 @@ import (
 
 // Command returns "viewstamp lin".
 func Command(env *cli.Env) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "lin",
-		Short: "check client histories for linearizability",
-		Long: cli.Long(`Check whether what the clients of a system observed is linearizable.
+	return cli.Parent("lin", "check client histories for linearizability",
+		cli.Long(`Check whether what the clients of a system observed is linearizable.
 The histories may come from any system.`),
-		RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	command.AddCommand(checkCommand(env))
-	return command
+		checkCommand(env))
 }
 
 const checkHelp = `Check whether histories are linearizable. A violation is reported with the first
@@ -156,22 +151,15 @@ func (c *checker) parse() (err error) {
 			return err
 		}
 	}
-	if load.Format, err = pick("from", f.from, lin.Formats()...); err != nil {
-		return err
-	}
-	load.Keys, err = pick("keys", f.keys, lin.KeysIndependent, lin.KeysField, lin.KeysMap,
+	format, formatErr := pick("from", f.from, lin.Formats()...)
+	keys, keysErr := pick("keys", f.keys, lin.KeysIndependent, lin.KeysField, lin.KeysMap,
 		lin.KeysNone)
-	if err != nil {
+	cas, casErr := pick("failed-cas", f.failedCAS, lin.FailedCASIgnore, lin.FailedCASMismatch)
+	nilRead, nilErr := pick("nil-read", f.nilRead, "empty", "unknown")
+	if err := cmp.Or(formatErr, keysErr, casErr, nilErr); err != nil {
 		return err
 	}
-	load.FailedCAS, err = pick("failed-cas", f.failedCAS, lin.FailedCASIgnore, lin.FailedCASMismatch)
-	if err != nil {
-		return err
-	}
-	nilRead, err := pick("nil-read", f.nilRead, "empty", "unknown")
-	if err != nil {
-		return err
-	}
+	load.Format, load.Keys, load.FailedCAS = format, keys, cas
 	c.check.NilReadUnknown, c.check.Order = nilRead == "unknown", c.json || f.html != ""
 	if f.initial != "" {
 		if c.check.Initial, err = lin.ParseValue(f.initial); err != nil {

@@ -20,11 +20,8 @@ const exitHelp = "Exit status: 0 done; 1 refused or failed; 2 wrong usage."
 
 // Commands returns level, backup, rebuild and give-up.
 func Commands(env *cli.Env) []*cobra.Command {
-	backup := &cobra.Command{
-		Use: "backup", Short: "create, verify and restore backups", RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	backup.AddCommand(create(env), verify(env), restore(env))
+	backup := cli.Parent("backup", "create, verify and restore backups", "",
+		create(env), verify(env), restore(env))
 	return []*cobra.Command{level(env), backup, rebuild(env, false), rebuild(env, true)}
 }
 

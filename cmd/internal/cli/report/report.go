@@ -21,13 +21,6 @@ const rowsMax = 20
 
 // Command returns "viewstamp report".
 func Command(env *cli.Env) *cobra.Command {
-	command := &cobra.Command{
-		Use:   "report",
-		Short: "merge the reports of a run on many machines",
-		Long:  cli.Long("Work with the reports that --json prints."),
-		RunE:  cli.Group,
-		Args:  cobra.ArbitraryArgs,
-	}
 	merge := &cobra.Command{
 		Use:   "merge FILE...",
 		Short: "join the JSON reports of all shards of a run",
@@ -62,6 +55,6 @@ func Command(env *cli.Env) *cobra.Command {
 		}
 		return report.End()
 	}
-	command.AddCommand(merge)
-	return command
+	return cli.Parent("report", "merge the reports of a run on many machines",
+		cli.Long("Work with the reports that --json prints."), merge)
 }

@@ -18,10 +18,8 @@ type tool struct{ *cli.Env }
 // Command returns "viewstamp sim".
 func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
-	command := &cobra.Command{
-		Use:   "sim",
-		Short: "test the production code in a deterministic simulation",
-		Long: cli.Long(
+	return cli.Parent("sim", "test the production code in a deterministic simulation",
+		cli.Long(
 			`Simulation testing: run the production code on a virtual clock, network and disks.
 The same seed and flags always give the same run. A run first injects faults and checks
 safety at every step. Then the faults stop, and the cluster must make progress.
@@ -30,11 +28,7 @@ There are two simulators. 'sim nodes' runs whole servers, with their broker and 
 'sim run' runs only the protocol state machines of one replica group.`,
 			"viewstamp sim run --seed 7",
 			"viewstamp sim swarm --seeds 1..100"),
-		RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	command.AddCommand(t.simRun(), t.simSwarm(), t.simScenario(), t.simNodes(), t.simShrink())
-	return command
+		t.simRun(), t.simSwarm(), t.simScenario(), t.simNodes(), t.simShrink())
 }
 
 // ticksMax bounds a run, whose history and log are in memory to its end.

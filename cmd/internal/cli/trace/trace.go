@@ -17,10 +17,8 @@ type tool struct{ *cli.Env }
 // Command returns "viewstamp trace".
 func Command(env *cli.Env) *cobra.Command {
 	t := &tool{env}
-	command := &cobra.Command{
-		Use:   "trace",
-		Short: "validate, generate, replay, convert and view traces",
-		Long: cli.Long(
+	return cli.Parent("trace", "validate, generate, replay, convert and view traces",
+		cli.Long(
 			`A trace lists the steps that replicas took and their state after each step.
 
 Trace validation checks code against the model: 'conform' decides whether the model accepts
@@ -30,12 +28,8 @@ and 'replay' checks that the production code follows them.
 An input may be plain, gzip or zstd, and may be a pipe or - for standard input.`,
 			"viewstamp sim run --seed 7 --trace run.jsonl",
 			"viewstamp trace conform run.jsonl"),
-		RunE: cli.Group,
-		Args: cobra.ArbitraryArgs,
-	}
-	command.AddCommand(t.traceGen(), t.traceReplay(), t.traceConform(), t.traceImport(),
+		t.traceGen(), t.traceReplay(), t.traceConform(), t.traceImport(),
 		t.traceShow(), t.traceExport(), t.traceMerge())
-	return command
 }
 
 // traceSuffixes end the names of trace files in a folder.

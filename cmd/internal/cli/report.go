@@ -188,9 +188,7 @@ func (r *Report) Total() {
 	}
 	sum := verify.Figures{}
 	for _, c := range r.Checks {
-		for key, value := range c.Figures {
-			sum[key] += value
-		}
+		sum.Add(c.Figures)
 	}
 	r.Bar.Clear()
 	fmt.Fprintf(r.env.Stdout, "total: %s\n", Figures(sum))

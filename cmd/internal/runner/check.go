@@ -42,6 +42,13 @@ const (
 // Figures are what a check counted, by key. Each is a whole number or a rate.
 type Figures map[string]float64
 
+// Add adds each of more to the figure of the same name.
+func (f Figures) Add(more Figures) {
+	for name, value := range more {
+		f[name] += value
+	}
+}
+
 // Check is what one check found.
 type Check struct {
 	// Name says what was checked, from the general to the particular: "check/ci-111".

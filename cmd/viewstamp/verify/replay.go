@@ -81,9 +81,7 @@ func (t *tally) add(c Check) {
 	if c.Status == Skipped {
 		return
 	}
-	for key, value := range c.Figures {
-		t.figures[key] += value
-	}
+	t.figures.Add(c.Figures)
 	if c.Status != Passed && len(t.bad) < reasonsMax {
 		t.bad = append(t.bad, c.Name+": "+c.Reason)
 	}
@@ -91,9 +89,7 @@ func (t *tally) add(c Check) {
 
 // into writes the sum into a check: what kind of thing was counted is for the reason.
 func (t *tally) into(c *Check, kind string) {
-	for key, value := range t.figures {
-		c.Figures[key] += value
-	}
+	c.Figures.Add(t.figures)
 	passed, failed := t.statuses[Passed], t.statuses[Failed]
 	switch {
 	case failed > 0:

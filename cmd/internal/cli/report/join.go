@@ -68,9 +68,7 @@ func add(sum *runner.Check, share runner.Check) {
 	sum.Chosen, sum.FailedSeeds = nil, append(sum.FailedSeeds, share.FailedSeeds...)
 	figures, seen := runner.Figures{}, coverage.Counts{}
 	for _, c := range []runner.Check{*sum, share} {
-		for name, value := range c.Figures {
-			figures[name] += value
-		}
+		figures.Add(c.Figures)
 		for group, counts := range c.Seen {
 			if seen[group] == nil {
 				seen[group] = map[string]int{}

@@ -49,9 +49,7 @@ func summary(name string, checks []runner.Check) string {
 		}
 		if !c.Minor { // Another check of the section includes the figures of a minor one.
 			seconds += c.Seconds
-			for key, value := range c.Figures {
-				sum[key] += value
-			}
+			sum.Add(c.Figures)
 		}
 	}
 	if len(checks) > 1 { // The cfgs of a module share their actions and goals, so a sum misleads.

@@ -1,6 +1,7 @@
 package iggysim
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -42,11 +43,6 @@ func open() []string {
 	}
 }
 
-// lostError says why a line of iggy.sim makes no event.
-type lostError struct{ reason string }
-
-func (e lostError) Error() string { return e.reason }
-
 // replicaMax is the number of replicas that Apache Iggy's 8-bit identifiers can tell apart.
 const replicaMax = 256
 
@@ -58,29 +54,29 @@ type placed struct {
 }
 
 // eventOf turns the fields of a line into an event. replica is who wrote lines that do not say,
-// or -1.
+// or -1. The error says why the line makes no event.
 func eventOf(fields map[string]string, replica int) (placed, error) {
 	r := &record{fields: fields}
 	action, found := fields["sim_event"]
 	switch {
 	case !found:
-		return placed{}, lostError{"no sim_event"}
+		return placed{}, errors.New("no sim_event")
 	case !isKey(action):
-		return placed{}, lostError{fmt.Sprintf("sim_event %.40q is not a name", action)}
+		return placed{}, fmt.Errorf("sim_event %.40q is not a name", action)
 	}
 	id, err := strconv.ParseUint(fields["replica_id"], 10, 8)
 	switch {
 	case err != nil && fields["replica_id"] != "":
-		return placed{}, lostError{fmt.Sprintf("replica_id %.40q is not a number from 0 to 255",
-			fields["replica_id"])}
+		return placed{}, fmt.Errorf("replica_id %.40q is not a number from 0 to 255",
+			fields["replica_id"])
 	case err != nil && replica < 0:
-		return placed{}, lostError{"no replica_id"}
+		return placed{}, errors.New("no replica_id")
 	case err != nil:
 		id = uint64(replica)
 	}
 	group, plane := groupOf(fields)
 	if group == "" {
-		return placed{}, lostError{"neither namespace_raw nor plane and the three ids"}
+		return placed{}, errors.New("neither namespace_raw nor plane and the three ids")
 	}
 	e := traces.Event{Group: group, Replica: int(id), Action: action, Stutter: true}
 	e.After = traces.ReplicaState{

@@ -89,20 +89,14 @@ func Import(
 
 // pass reads all logs side by side, the earliest event first.
 func pass(sources []Source, take func(placed) error) (summary Summary, err error) {
-	var total counts
 	var cursors []*cursor
 	defer func() {
 		for _, c := range cursors {
 			err = errors.Join(err, c.file.Close())
 		}
 	}()
-	lost := func(l Lost) {
-		if len(summary.Lost) < lostMax {
-			summary.Lost = append(summary.Lost, l)
-		}
-	}
 	for i, s := range sources {
-		c, err := openCursor(s, i, &total, lost)
+		c, err := openCursor(s, i, &summary)
 		if err != nil {
 			return summary, err
 		}
@@ -119,8 +113,6 @@ func pass(sources []Source, take func(placed) error) (summary Summary, err error
 			return summary, err
 		}
 	}
-	summary.Lines, summary.Events = total.lines, total.events
-	summary.Foreign, summary.Missed = total.foreign, total.lost
 	return summary, nil
 }
 

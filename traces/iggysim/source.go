@@ -37,17 +37,13 @@ const AnyReplica = -1
 // lineMax is the size, in bytes, of the longest line that can be an event.
 const lineMax = 64 << 10
 
-// counts are what one pass over the logs has seen.
-type counts struct{ lines, events, foreign, lost int }
-
 // cursor reads one log, one event at a time.
 type cursor struct {
-	source Source
-	index  int // Its place in Header.Files.
-	file   io.Closer
-	in     *input.Lines
-	counts *counts
-	lost   func(Lost)
+	source  Source
+	index   int // Its place in Header.Files.
+	file    io.Closer
+	in      *input.Lines
+	summary *Summary // Of the pass, shared with the other cursors.
 
 	// The event in hand, valid unless done.
 	next placed
@@ -55,13 +51,13 @@ type cursor struct {
 	done bool
 }
 
-func openCursor(s Source, index int, c *counts, lost func(Lost)) (*cursor, error) {
+func openCursor(s Source, index int, summary *Summary) (*cursor, error) {
 	file, err := s.Open()
 	if err != nil {
 		return nil, fmt.Errorf("open log: %w", err)
 	}
 	in := input.NewLines(input.Decode(file), lineMax)
-	return &cursor{source: s, index: index, file: file, in: in, counts: c, lost: lost}, nil
+	return &cursor{source: s, index: index, file: file, in: in, summary: summary}, nil
 }
 
 // advance puts the next event in hand.
@@ -76,7 +72,7 @@ func (c *cursor) advance() error {
 		if err != nil && fits {
 			return fmt.Errorf("read log %s:%d: %w", c.source.Path, c.in.Number(), err)
 		}
-		c.counts.lines++
+		c.summary.Lines++
 		if c.take(clean(string(line)), fits) {
 			return nil
 		}
@@ -95,19 +91,21 @@ func (c *cursor) take(line string, fits bool) bool {
 	next, err := eventOf(fieldsOf(text), c.source.Replica)
 	switch {
 	case !fits:
-		err = lostError{fmt.Sprintf("more than %d bytes", lineMax)}
+		err = fmt.Errorf("more than %d bytes", lineMax)
 	case err != nil && !c.in.Terminated():
-		err = lostError{"the log is truncated inside this line: " + err.Error()}
+		err = fmt.Errorf("the log is truncated inside this line: %w", err)
 	case err == nil && c.source.Replica != AnyReplica && next.event.Replica != c.source.Replica:
-		err = lostError{fmt.Sprintf("replica %d in the log of replica %d", next.event.Replica,
-			c.source.Replica)}
+		err = fmt.Errorf("replica %d in the log of replica %d", next.event.Replica,
+			c.source.Replica)
 	}
 	if err != nil {
-		c.counts.lost++
-		c.lost(Lost{Path: c.source.Path, Line: c.in.Number(), Reason: err.Error()})
+		c.summary.Missed++
+		if len(c.summary.Lost) < lostMax {
+			c.summary.Lost = append(c.summary.Lost, Lost{c.source.Path, c.in.Number(), err.Error()})
+		}
 		next = gap(err.Error())
 	} else {
-		c.counts.events++
+		c.summary.Events++
 	}
 	c.hold(next)
 	return true
@@ -123,7 +121,7 @@ const restartText = "restored group view from its superblock"
 
 // foreign counts a line of another target. It may tell of a restart.
 func (c *cursor) foreign(line string) bool {
-	c.counts.foreign++
+	c.summary.Foreign++
 	at := strings.Index(line, restartText)
 	if at < 0 {
 		return false

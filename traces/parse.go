@@ -9,6 +9,7 @@ import (
 	"io"
 	"reflect"
 	"strconv"
+	"strings"
 )
 
 // parseHeader decodes and checks a header line. It looks at format and version
@@ -44,16 +45,8 @@ func parseHeader(line []byte, h *Header) *FormatError {
 // whose zero is a value; the rest is left to checkEvent.
 func parseEvent(line []byte, e *Event) *FormatError {
 	var parsed struct {
-		Step    int          `json:"step"`
-		Group   string       `json:"group"`
-		Replica *int         `json:"replica"`
-		Action  string       `json:"action"`
-		Args    Args         `json:"args"`
-		Stutter bool         `json:"stutter"`
-		After   ReplicaState `json:"after"`
-		Open    []string     `json:"open"`
-		Origin  *Origin      `json:"origin"`
-		At      int64        `json:"at"`
+		Event
+		Replica *int `json:"replica"` // A pointer, so that a missing replica differs from replica 0.
 	}
 	if bad := parseObject(line, "an event", &parsed); bad != nil {
 		return bad
@@ -64,12 +57,9 @@ func parseEvent(line []byte, e *Event) *FormatError {
 	parsed.Args.Quorum = nilIfEmpty(parsed.Args.Quorum)
 	parsed.After.Hollow = nilIfEmpty(parsed.After.Hollow)
 	parsed.After.Pipeline = nilIfEmpty(parsed.After.Pipeline)
-	*e = Event{
-		Step: parsed.Step, Group: parsed.Group, Replica: *parsed.Replica,
-		Action: parsed.Action, Args: parsed.Args, Stutter: parsed.Stutter,
-		After: parsed.After, Open: nilIfEmpty(parsed.Open), Origin: parsed.Origin,
-		At: parsed.At,
-	}
+	parsed.Open = nilIfEmpty(parsed.Open)
+	*e = parsed.Event
+	e.Replica = *parsed.Replica
 	return nil
 }
 
@@ -90,8 +80,8 @@ func parseObject(line []byte, what string, into any) *FormatError {
 	case errors.As(err, &kind) && kind.Field == "":
 		return wrong(what, excerpt(kind.Value))
 	case errors.As(err, &kind):
-		return wrong(fmt.Sprintf("%s to be %s", kind.Field, kindName(kind.Type)),
-			excerpt(kind.Value))
+		field := strings.TrimPrefix(kind.Field, "Event.") // The struct that parseEvent embeds.
+		return wrong(fmt.Sprintf("%s to be %s", field, kindName(kind.Type)), excerpt(kind.Value))
 	case errors.As(err, &syntax) && endsEarly(line):
 		return wrong(what, fmt.Sprintf("half an object of %d bytes: the line is truncated",
 			len(line)))

@@ -39,6 +39,12 @@ func (m *Mismatch) Error() string {
 		m.Code)
 }
 
+func differ(inModel, inCode any, what string, args ...any) error {
+	return &Mismatch{
+		What: fmt.Sprintf(what, args...), Model: fmt.Sprint(inModel), Code: fmt.Sprint(inCode),
+	}
+}
+
 // Cluster has the logs of the model's replicas.
 type Cluster struct {
 	Counts
@@ -143,10 +149,7 @@ func (c *Cluster) restart(before, after *model.PartitionState) error {
 		}
 		if want := has(before.InDoubt, r); slices.Contains(c.config.Policies, model.Replicated) &&
 			doubt != want {
-			return &Mismatch{
-				What:  fmt.Sprintf("r%d: the log of the replicated group is untrusted", r),
-				Model: fmt.Sprint(want), Code: fmt.Sprint(doubt),
-			}
+			return differ(want, doubt, "r%d: the log of the replicated group is untrusted", r)
 		}
 		for _, g := range c.config.Policies {
 			if int(before.Primary[g-1]) == c.config.N {
@@ -184,26 +187,18 @@ func (c *Cluster) compare(s *model.PartitionState) error {
 		}
 		written := s.Log[r].Prepares[:s.Written[r]]
 		if slices.Contains(written, 0) {
-			return &Mismatch{
-				What: fmt.Sprintf("r%d: a record that fails to verify", r), Model: "kept", Code: "none",
-			}
+			return differ("kept", "none", "r%d: a record that fails to verify", r)
 		}
 		for _, g := range c.config.Policies {
 			want := only(s, written, g)
 			if got := replica.groups[g].prepares; !slices.Equal(got, want) {
-				return &Mismatch{
-					What:  fmt.Sprintf("r%d: the log of the %s group", r, g),
-					Model: fmt.Sprintf("%d", want), Code: fmt.Sprintf("%d", got),
-				}
+				return differ(want, got, "r%d: the log of the %s group", r, g)
 			}
 			for i, p := range want {
 				c.Reads++
 				body, err := replica.log.Read(groupOf(g), idOf(i+1, p))
 				if err != nil || !bytes.Equal(body, bodyOf(p)) {
-					return &Mismatch{
-						What:  fmt.Sprintf("r%d: the body of op %d of the %s group", r, i+1, g),
-						Model: "stored", Code: fmt.Sprint(err),
-					}
+					return differ("stored", err, "r%d: the body of op %d of the %s group", r, i+1, g)
 				}
 			}
 		}

@@ -104,9 +104,9 @@ func (g *Group) act(a model.Action, s *model.State) *Mismatch {
 		}
 		return g.compareRows(0, made, s.CheckpointOp, &s.CheckpointTable)
 	case model.RestartReplica:
-		return g.install(0)
+		return g.install(0, g.checkpoint)
 	case model.InstallTable:
-		return g.install(r)
+		return g.install(r, g.checkpoint)
 	case model.CommitMessage, model.ProposeCapacity, model.Register, model.TakeSession,
 		model.LearnTaken, model.IntruderRegister, model.SendRequest, model.ForeignRequest,
 		model.TakeAnswer, model.LearnOver, model.Logout:
@@ -143,14 +143,12 @@ func (g *Group) execute(r int, s *model.State) *Mismatch {
 	if !g.RoundTrip {
 		return nil
 	}
-	made, mismatch := g.restore(r, t.AppendSnapshot(nil))
-	g.tables[r] = made
-	return mismatch
+	return g.install(r, t.AppendSnapshot(nil))
 }
 
-// install gives replica r the table of the checkpoint.
-func (g *Group) install(r int) *Mismatch {
-	made, m := g.restore(r, g.checkpoint)
+// install gives replica r the table of a snapshot.
+func (g *Group) install(r int, snapshot []byte) *Mismatch {
+	made, m := g.restore(r, snapshot)
 	g.tables[r] = made
 	return m
 }

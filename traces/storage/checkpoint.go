@@ -31,16 +31,8 @@ type Keeper struct {
 // NewKeeper returns the keeper of the model's initial state. An error is that of the first boot
 // on an empty disk.
 func NewKeeper(c model.JournalConfig, maker Maker) (*Keeper, error) {
-	k := &Keeper{Machine: Machine{
-		config: c, observer: model.NewJournalObserver(c), maker: maker, disk: memdisk.New(1),
-		boot: Boot{FileBytes: batchBytes, Kernel: 1, Persisted: c.Policy == model.Persisted},
-	}}
-	k.disk.Inject(k.watch)
-	var err error
-	if k.super, err = superblock.Format(k.disk, directorySuperblock, cluster); err == nil {
-		_, err = k.open()
-	}
-	if err != nil {
+	k := &Keeper{}
+	if err := k.start(c, maker, batchBytes, k.open); err != nil {
 		return nil, fmt.Errorf("start the checkpoint driver: %w", err)
 	}
 	return k, nil

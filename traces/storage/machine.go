@@ -69,24 +69,26 @@ type Machine struct {
 // NewMachine returns the machine of the model's initial state. An error is that of the first
 // boot on an empty disk.
 func NewMachine(c model.JournalConfig, maker Maker) (*Machine, error) {
-	m := &Machine{
-		config: c, observer: model.NewJournalObserver(c), maker: maker, disk: memdisk.New(1),
-		sequences: map[Sequence]uint8{},
-		boot: Boot{
-			FileBytes: int64(batchBytes*(2*c.Slots+1) + bootBytes*(c.MaxCrash+2)),
-			Kernel:    1, Persisted: c.Policy == model.Persisted,
-		},
-	}
-	m.disk.Inject(m.watch)
-	var err error
-	if m.super, err = superblock.Format(m.disk, directorySuperblock, cluster); err == nil {
-		_, err = m.openLog()
-	}
-	if err != nil {
+	m := &Machine{sequences: map[Sequence]uint8{}}
+	fileBytes := int64(batchBytes*(2*c.Slots+1) + bootBytes*(c.MaxCrash+2))
+	if err := m.start(c, maker, fileBytes, m.openLog); err != nil {
 		return nil, fmt.Errorf("start a machine: %w", err)
 	}
 	m.cut(1)
 	return m, nil
+}
+
+// start formats an empty disk, and boots from it with open.
+func (m *Machine) start(
+	c model.JournalConfig, maker Maker, fileBytes int64, open func() (Found, error),
+) (err error) {
+	m.config, m.observer, m.maker, m.disk = c, model.NewJournalObserver(c), maker, memdisk.New(1)
+	m.boot = Boot{FileBytes: fileBytes, Kernel: 1, Persisted: c.Policy == model.Persisted}
+	m.disk.Inject(m.watch)
+	if m.super, err = superblock.Format(m.disk, directorySuperblock, cluster); err == nil {
+		_, err = open()
+	}
+	return err
 }
 
 // watch sees every operation of the disk, and strikes where a process is to die.
@@ -134,7 +136,10 @@ func (m *Machine) Follow(path Path) error { return follow(path, &m.Steps, m.act)
 func (m *Machine) act(a action, s, t *state) *Mismatch {
 	switch a.Kind {
 	case model.JournalWriteBatch:
-		return m.write(s, t)
+		if mismatch := m.append(s.Queue); mismatch != nil {
+			return mismatch
+		}
+		return m.read(t.BodiesWritten)
 	case model.JournalSyncWAL:
 		return failed("sync", m.log.Sync())
 	case model.JournalWriteSuperblock:
@@ -177,13 +182,6 @@ func (m *Machine) append(records model.JournalRecords) *Mismatch {
 	m.behind.offset += batchBytes
 	m.next++
 	return nil
-}
-
-func (m *Machine) write(s, t *state) *Mismatch {
-	if mismatch := m.append(s.Queue); mismatch != nil {
-		return mismatch
-	}
-	return m.read(t.BodiesWritten)
 }
 
 // read compares which bodies the log finds: by op and checksum, and no others (R3).

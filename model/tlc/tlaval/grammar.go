@@ -18,10 +18,10 @@ func (p *Parser) value() (Value, error) {
 	case c == '-' || isDigit(c):
 		return p.number()
 	case c == '<' && p.take("<<"):
-		return p.sequence()
+		return p.list(KindFunction, ">>")
 	case c == '{':
 		p.at++
-		return p.set()
+		return p.list(KindSet, "}")
 	case c == '[':
 		p.at++
 		return p.record()
@@ -148,33 +148,23 @@ func (p *Parser) escape() (c byte, ok bool) {
 	return "\"\\\n\t\r\f"[max(i, 0)], i >= 0
 }
 
-func (p *Parser) sequence() (Value, error) {
-	values, err := p.list(">>")
-	return Value{kind: KindFunction, vals: values}, err
-}
-
-func (p *Parser) set() (Value, error) {
-	values, err := p.list("}")
-	return Value{kind: KindSet, vals: values}, err
-}
-
-// list reads values separated by commas, and the closing token.
-func (p *Parser) list(closing string) ([]Value, error) {
+// list reads a sequence or a set: values separated by commas, and the closing token.
+func (p *Parser) list(kind Kind, closing string) (Value, error) {
 	if p.take(closing) {
-		return nil, nil
+		return Value{kind: kind}, nil
 	}
 	base := len(p.stack)
 	for {
 		v, err := p.value()
 		if err != nil {
-			return nil, err
+			return Value{}, err
 		}
 		p.push(v)
 		if p.take(closing) {
-			return p.popList(base), nil
+			return Value{kind: kind, vals: p.popList(base)}, nil
 		}
 		if !p.take(",") {
-			return nil, p.expected(`"," or "` + closing + `"`)
+			return Value{}, p.expected(`"," or "` + closing + `"`)
 		}
 	}
 }

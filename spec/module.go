@@ -156,12 +156,10 @@ func findInvariant(files map[string][]byte, name string, mutants []Mutant) (Inva
 			}
 			invariant := Invariant{Name: name, File: file, Line: i + 1}
 			invariant.Comment = commentAbove(lines[:i])
-			for _, word := range identifier.FindAllString(invariant.Comment, -1) {
-				named := slices.ContainsFunc(mutants, func(m Mutant) bool { return m.Name == word })
-				if named && !slices.Contains(invariant.Mutants, word) {
-					invariant.Mutants = append(invariant.Mutants, word)
-				}
-			}
+			words := lists.Unique(identifier.FindAllString(invariant.Comment, -1))
+			invariant.Mutants = lists.Filter(words, func(word string) bool {
+				return slices.ContainsFunc(mutants, func(m Mutant) bool { return m.Name == word })
+			})
 			invariant.Unbroken = noMutant.MatchString(invariant.Comment)
 			return invariant, true
 		}

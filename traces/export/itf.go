@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -90,12 +91,8 @@ func itfInt[N int | uint32 | uint64](n N) itfObject {
 	return itfObject{"#bigint": fmt.Sprint(n)}
 }
 
-func itfInts(numbers []uint64) []any {
-	values := make([]any, len(numbers))
-	for i, n := range numbers {
-		values[i] = itfInt(n)
-	}
-	return values
+func itfInts(numbers []uint64) []itfObject {
+	return append([]itfObject{}, lists.Map(numbers, itfInt)...) // In JSON, nil is no empty array.
 }
 
 func itfAction(e traces.Event) itfObject {

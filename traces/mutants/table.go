@@ -69,22 +69,15 @@ func escape(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
 
 // summary counts the mutants by layer and names the rules that they break.
 func summary(patches []Patch) string {
-	count := make([]int, len(layerNames))
-	rules := map[string]bool{}
-	for _, p := range patches {
-		count[p.Layer]++
-		for _, rule := range p.Rules {
-			rules[rule] = true
-		}
-	}
 	var layers, broken []string
 	for _, l := range Layers() {
-		if count[l] > 0 {
-			layers = append(layers, fmt.Sprintf("%s %d", l, count[l]))
+		if n := lists.Count(patches, func(p Patch) bool { return p.Layer == l }); n > 0 {
+			layers = append(layers, fmt.Sprintf("%s %d", l, n))
 		}
 	}
+	rules := slices.Concat(lists.Map(patches, func(p Patch) []string { return p.Rules })...)
 	for number := 1; number <= 25; number++ {
-		if rule := fmt.Sprintf("R%d", number); rules[rule] {
+		if rule := fmt.Sprintf("R%d", number); slices.Contains(rules, rule) {
 			broken = append(broken, rule)
 		}
 	}

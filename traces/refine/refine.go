@@ -128,9 +128,7 @@ func expected(b Bounds) []string {
 		}
 	}
 	if b.Checkpoints > 0 && b.Replicas > 1 {
-		for _, action := range ofCheckpoints {
-			names = append(names, string(action))
-		}
+		names = append(names, lists.Map(ofCheckpoints, func(a vsr.Action) string { return string(a) })...)
 	}
 	return names
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // check prints "ok" and what was checked, or one line for each thing that is not so.
@@ -45,14 +46,9 @@ func (s *stage) checkOne(key string, want int) ([]string, error) {
 				len(s.answered), s.requests, want))
 		}
 	case "no_second_vote":
-		for _, second := range s.second {
-			failed = append(failed, "a second vote of "+second)
-		}
+		failed = lists.Map(s.second, func(second string) string { return "a second vote of " + second })
 	case "head", "view":
-		for r := range s.cluster.Replicas() {
-			if !s.cluster.Up(r) {
-				continue
-			}
+		for _, r := range s.running() {
 			got := int(s.cluster.State(r).OpHead)
 			if key == "view" {
 				got = int(s.cluster.State(r).View)
@@ -76,10 +72,7 @@ func (s *stage) behind() []string {
 	}
 	primary := s.cluster.State(p)
 	var out []string
-	for r := range s.cluster.Replicas() {
-		if !s.cluster.Up(r) {
-			continue
-		}
+	for _, r := range s.running() {
 		state := s.cluster.State(r)
 		if state.Status != vsr.StatusNormal || state.View != primary.View {
 			out = append(out, fmt.Sprintf("r%d is in status %s of view %d", r, state.Status,

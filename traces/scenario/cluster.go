@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // clusterCommands are the commands for cores; doc.go describes them.
@@ -152,13 +153,15 @@ func (s *stage) request(c command) error {
 	return nil
 }
 
+// running returns the replicas that are up.
+func (s *stage) running() []int {
+	return lists.Filter(lists.Span(0, s.cluster.Replicas()-1), s.cluster.Up)
+}
+
 // primary returns the normal primary of the newest view, or -1.
 func (s *stage) primary() int {
 	best, view := -1, wire.View(0)
-	for r := range s.cluster.Replicas() {
-		if !s.cluster.Up(r) {
-			continue
-		}
+	for _, r := range s.running() {
 		state := s.cluster.State(r)
 		leads := state.Status == vsr.StatusNormal && int(state.View)%s.cluster.Replicas() == r
 		if leads && (best < 0 || state.View > view) {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // Job is a piece of work that one core does. Its checks are known only afterwards.
@@ -115,13 +117,10 @@ type queues struct {
 }
 
 func newQueues(jobs []Job) *queues {
-	q := &queues{}
-	for i := range jobs {
-		if jobs[i].Engine == EngineTLC {
-			q.tlc = append(q.tlc, i)
-		} else {
-			q.rest = append(q.rest, i)
-		}
+	all := lists.Span(0, len(jobs)-1)
+	q := &queues{
+		tlc:  lists.Filter(all, func(i int) bool { return jobs[i].Engine == EngineTLC }),
+		rest: lists.Filter(all, func(i int) bool { return jobs[i].Engine != EngineTLC }),
 	}
 	slices.SortStableFunc(q.tlc, func(a, b int) int { return cmp.Compare(jobs[b].Cost, jobs[a].Cost) })
 	return q

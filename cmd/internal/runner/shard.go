@@ -45,10 +45,7 @@ func Shard(sections []Section, index, count int) []Section {
 // pick offers the jobs to accept, most expensive first, and returns the accepted ones in their
 // original order.
 func pick(jobs []Job, accept func(cost float64) bool) []Job {
-	order := make([]int, len(jobs))
-	for i := range order {
-		order[i] = i
-	}
+	order := lists.Span(0, len(jobs)-1)
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(jobs[b].Cost, jobs[a].Cost) })
 	order = slices.DeleteFunc(order, func(i int) bool { return !accept(jobs[i].cost()) })
 	slices.Sort(order)

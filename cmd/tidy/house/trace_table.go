@@ -162,22 +162,16 @@ var (
 // where there is neither and no dash, the words between commas. A name loses its
 // package and its arguments.
 func cellNames(cell string) []string {
-	var found []string
-	add := func(matches [][]string) {
-		for _, match := range matches {
-			found = append(found, plainName(match[1]))
-		}
-	}
-	add(linkedName.FindAllStringSubmatch(cell, -1))
-	if len(found) == 0 {
-		add(codeName.FindAllStringSubmatch(cell, -1))
+	matches := linkedName.FindAllStringSubmatch(cell, -1)
+	if len(matches) == 0 {
+		matches = codeName.FindAllStringSubmatch(cell, -1)
 	}
 	dash := strings.HasPrefix(cell, "-") || strings.HasPrefix(cell, "–") ||
 		strings.HasPrefix(cell, "—") || strings.HasPrefix(cell, "none")
-	if len(found) == 0 && !dash && cell != "" {
+	if len(matches) == 0 && !dash && cell != "" {
 		return lists.Map(strings.Split(cell, ","), plainName)
 	}
-	return found
+	return lists.Map(matches, func(match []string) string { return plainName(match[1]) })
 }
 
 func plainName(name string) string {

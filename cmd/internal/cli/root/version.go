@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -28,12 +29,8 @@ func version(env *cli.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			shown := map[string]bool{}
-			for _, cfg := range manifest.Cfgs {
-				if !shown[cfg.Module] {
-					shown[cfg.Module] = true
-					fmt.Fprintf(env.Stdout, "module    %s sha256 %s\n", cfg.Module, spec.SHA256(cfg.Module))
-				}
+			for _, cfg := range lists.Distinct(manifest.Cfgs, func(c spec.Cfg) string { return c.Module }) {
+				fmt.Fprintf(env.Stdout, "module    %s sha256 %s\n", cfg.Module, spec.SHA256(cfg.Module))
 			}
 			return nil
 		},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/spec"
@@ -112,7 +113,6 @@ func (g *generation) allGoals() ([]namedGoal, error) {
 	if err != nil {
 		return nil, err
 	}
-	listed := map[string]bool{}
 	clean := manifest.Select(spec.Cfg.IsClean)
 	slices.SortStableFunc(clean, func(a, b spec.Cfg) int {
 		return strings.Compare(a.Module, b.Module)
@@ -123,11 +123,8 @@ func (g *generation) allGoals() ([]namedGoal, error) {
 			continue // A module without a Go model has no walks.
 		}
 		for _, name := range names {
-			if !listed[cfg.Module+name] {
-				listed[cfg.Module+name] = true
-				goals = append(goals, namedGoal{cfg.Module, cfg.Name, name})
-			}
+			goals = append(goals, namedGoal{cfg.Module, cfg.Name, name})
 		}
 	}
-	return goals, nil
+	return lists.Distinct(goals, func(g namedGoal) string { return g.module + g.name }), nil
 }

@@ -92,18 +92,15 @@ func (c Constants) With(name string, value any) (Constants, error) {
 
 // MarshalJSON writes one object, in the order of the constants; a set is an array.
 func (c Constants) MarshalJSON() ([]byte, error) {
-	var text bytes.Buffer
-	for i, constant := range c {
-		if i > 0 {
-			text.WriteByte(',')
-		}
+	var members []string
+	for _, constant := range c {
 		value, err := json.Marshal(constant.Value)
 		if err != nil {
 			return nil, fmt.Errorf("constant %s: %w", constant.Name, err)
 		}
-		fmt.Fprintf(&text, "%q:%s", constant.Name, value)
+		members = append(members, fmt.Sprintf("%q:%s", constant.Name, value))
 	}
-	return fmt.Appendf(nil, "{%s}", text.Bytes()), nil
+	return []byte("{" + strings.Join(members, ",") + "}"), nil
 }
 
 // show is a value in the syntax of a cfg file.

@@ -97,9 +97,6 @@ func Lookup(name string) (Cfg, error) {
 // Lookup returns the manifest's cfg of that name; see the function [Lookup].
 func (m *Manifest) Lookup(name string) (Cfg, error) {
 	names := lists.Map(m.Cfgs, func(c Cfg) string { return c.Name })
-	if i := slices.Index(names, name); i >= 0 {
-		return m.Cfgs[i], nil
-	}
 	known, err := suggest.Pick("cfg", name, names)
 	if err != nil {
 		return Cfg{}, err

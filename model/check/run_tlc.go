@@ -49,10 +49,8 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	}
 	p := exact
 	parallel := o.Workers > 1 || o.Server != nil
-	if parallel || f.counterexample != nil && slices.ContainsFunc(cfg.Config.Properties,
-		func(property string) bool {
-			return property == f.counterexample.Property && !isSafety(property)
-		}) {
+	if c := f.counterexample; parallel ||
+		c != nil && !isSafety(c.Property) && slices.Contains(cfg.Config.Properties, c.Property) {
 		// What never comes has no shortest counterexample that both engines would find.
 		p = loose
 	}

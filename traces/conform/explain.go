@@ -151,10 +151,10 @@ func (c *checker) explain(e traces.Event) []explanation {
 			next = append(next, c.mergeOfMore(x, e)...)
 		}
 		if after, ok := c.late(x, e); ok {
-			next = append(next, c.filter([]explanation{after}, e)...)
+			next = after.keep(next, e)
 		}
 		if c.useless(x, kind, e) {
-			next = append(next, c.filter([]explanation{x}, e)...)
+			next = x.keep(next, e)
 		}
 	}
 	return c.distinct(next)
@@ -177,7 +177,7 @@ func (c *checker) mergeOfMore(x explanation, e traces.Event) []explanation {
 		first := e
 		first.Args.Quorum = vsr.ReplicaSet(a.Arg).Members()
 		if after, ok := x.at(s).agrees(a, first); ok {
-			next = append(next, c.filter([]explanation{after}, e)...)
+			next = after.keep(next, e)
 		}
 	})
 	return next
@@ -201,7 +201,7 @@ func (c *checker) stutter(e traces.Event) []explanation {
 			if e.Action == traces.EventRepairHeader {
 				x = x.recall(x.state.Log(e.Replica), e)
 			}
-			next = append(next, c.filter([]explanation{x}, e)...)
+			next = x.keep(next, e)
 		} else if after, because := c.checkpoint(x, e); because == "" {
 			next = append(next, after)
 		}
@@ -209,15 +209,12 @@ func (c *checker) stutter(e traces.Event) []explanation {
 	return next
 }
 
-// filter keeps the explanations whose projection is the event's.
-func (c *checker) filter(all []explanation, e traces.Event) []explanation {
-	var kept []explanation
-	for _, x := range all {
-		if matched, ok := x.matches(e); ok {
-			kept = append(kept, matched)
-		}
+// keep appends the explanation to next if its projection is the event's.
+func (x explanation) keep(next []explanation, e traces.Event) []explanation {
+	if matched, ok := x.matches(e); ok {
+		return append(next, matched)
 	}
-	return kept
+	return next
 }
 
 // settle recalls bodies that were left open before a step that gives the replica the log which
@@ -257,12 +254,8 @@ func (c *checker) step(x explanation, kind vsr.ActionKind, e traces.Event) []exp
 				return
 			}
 		}
-		after, ok := x.at(s).agrees(a, e)
-		if !ok {
-			return
-		}
-		if after, ok = after.matches(e); ok {
-			next = append(next, after)
+		if after, ok := x.at(s).agrees(a, e); ok {
+			next = after.keep(next, e)
 		}
 	})
 	return next

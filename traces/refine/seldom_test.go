@@ -15,8 +15,8 @@ func TestTheSearchesTakeWhatWalksMiss(t *testing.T) {
 	}
 	t.Parallel()
 	bySearch := map[string][]string{}
-	for _, s := range seldomWalked() {
-		bySearch[s.search] = append(bySearch[s.search], s.branch)
+	for branch, search := range seldomWalked {
+		bySearch[search] = append(bySearch[search], branch)
 	}
 	for search, branches := range bySearch {
 		t.Run(search, func(t *testing.T) {

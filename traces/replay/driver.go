@@ -2,6 +2,7 @@ package replay
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -77,16 +78,12 @@ func (d *driver) drive(e traces.Event) error {
 // trim drops packets that repeat an earlier one to the byte.
 func (d *driver) trim() {
 	seen := map[string]bool{}
-	var repeated []int
-	for _, p := range d.cluster.Packets() {
+	for _, p := range slices.Clone(d.cluster.Packets()) { // Drop changes the cluster's slice.
 		key := fmt.Sprintf("%d %s", p.To, p.Frame)
 		if seen[key] {
-			repeated = append(repeated, p.Number)
+			d.cluster.Drop(p.Number)
 		}
 		seen[key] = true
-	}
-	for _, number := range repeated {
-		d.cluster.Drop(number)
 	}
 }
 

@@ -110,14 +110,9 @@ func answerOf(a clienttable.Answer, asked model.Message) (model.Answer, error) {
 
 // endOf is the model's form of an end.
 func endOf(e clienttable.Ended) model.Ending {
-	why := model.Why(0)
-	switch e.End {
-	case clienttable.ByRebind:
-		why = model.Rebound
-	case clienttable.ByEviction:
-		why = model.Evicted
-	case clienttable.ByLogout:
-		why = model.LoggedOut
-	}
+	why := map[clienttable.End]model.Why{
+		clienttable.ByRebind: model.Rebound, clienttable.ByEviction: model.Evicted,
+		clienttable.ByLogout: model.LoggedOut,
+	}[e.End]
 	return model.Ending{Client: uint8(e.Client.Lo), Session: uint8(e.Session), Why: why}
 }

@@ -13,7 +13,6 @@ import (
 // tlaModule is one module of spec/.
 type tlaModule struct {
 	*File
-	name string
 	text []string // The lines.
 }
 
@@ -34,13 +33,11 @@ var (
 )
 
 // modules returns the modules of spec/, by name.
-func (t *Tree) modules() []*tlaModule {
-	var modules []*tlaModule
+func (t *Tree) modules() map[string]*tlaModule {
+	modules := map[string]*tlaModule{}
 	for _, f := range t.Files {
 		if path.Dir(f.Path) == "spec" && path.Ext(f.Path) == ".tla" {
-			modules = append(modules, &tlaModule{
-				File: f, name: strings.TrimSuffix(path.Base(f.Path), ".tla"), text: f.lines(),
-			})
+			modules[strings.TrimSuffix(path.Base(f.Path), ".tla")] = &tlaModule{File: f, text: f.lines()}
 		}
 	}
 	return modules
@@ -49,10 +46,7 @@ func (t *Tree) modules() []*tlaModule {
 // closure returns the module and those of spec/ that it extends, directly or not; nil
 // if there is no such module.
 func (t *Tree) closure(name string) []*tlaModule {
-	byName := map[string]*tlaModule{}
-	for _, m := range t.modules() {
-		byName[m.name] = m
-	}
+	byName := t.modules()
 	var found []*tlaModule
 	for pending := []string{name}; len(pending) > 0; pending = pending[1:] {
 		m := byName[pending[0]]

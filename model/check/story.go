@@ -48,25 +48,17 @@ func sentenceOf(sentences map[string]spec.ActionComment, label string) string {
 	}
 	values := map[string]string{}
 	for i, parameter := range comment.Parameters {
-		values[parameter] = argumentText(parameter, arguments[i])
+		values[parameter] = arguments[i]
+		if replicaParameters[parameter] && isNumber(arguments[i]) {
+			values[parameter] = "r" + arguments[i]
+		}
 	}
-	return substitute(comment.Sentence, values) + "  [" + label + "]"
+	substitute := func(w string) string { return cmp.Or(values[w], w) }
+	return word.ReplaceAllStringFunc(comment.Sentence, substitute) + "  [" + label + "]"
 }
 
 // replicaParameters are the names that the modules give to a replica.
 var replicaParameters = map[string]bool{"r": true, "p": true, "s": true, "j": true, "q": true}
-
-func argumentText(parameter, value string) string {
-	if replicaParameters[parameter] && isNumber(value) {
-		return "r" + value
-	}
-	return value
-}
-
-// substitute replaces whole words.
-func substitute(sentence string, values map[string]string) string {
-	return word.ReplaceAllStringFunc(sentence, func(w string) string { return cmp.Or(values[w], w) })
-}
 
 var word = regexp.MustCompile(`\w+`)
 

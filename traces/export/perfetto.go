@@ -53,7 +53,9 @@ func WritePerfetto(w io.Writer, t *traces.Trace) error {
 	for _, e := range t.Events {
 		p.span(e)
 	}
-	p.endSpans(len(t.Events) + 1)
+	for _, at := range p.order {
+		p.end(p.spans[at], len(t.Events)+1)
+	}
 	for _, e := range t.Events {
 		p.step(e)
 	}
@@ -100,12 +102,6 @@ func (p *perfetto) span(e traces.Event) {
 func (p *perfetto) end(span *traceEvent, step int) {
 	span.Dur = step*stepMicros - span.TS
 	p.add(*span)
-}
-
-func (p *perfetto) endSpans(step int) {
-	for _, at := range p.order {
-		p.end(p.spans[at], step)
-	}
 }
 
 // step is a slice within its span, and the counters after it.

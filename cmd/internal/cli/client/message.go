@@ -55,11 +55,6 @@ func messageOf(partition uint32, m client.Message) messageLine {
 	return line
 }
 
-// partitionFlag adds --partition.
-func partitionFlag(flags *pflag.FlagSet, what string) *int64 {
-	return flags.Int64("partition", -1, what)
-}
-
 // partitions are those that were asked for: one, or all of the topic.
 func partitions(
 	ctx context.Context, c *client.Client, stream, topic protocol.Identifier, asked int64,
@@ -98,7 +93,7 @@ If it has appended messages by then, it prints their number and exits with statu
 			"viewstamp client send shop orders lines.txt --partition 0"),
 		Args: args("STREAM", "TOPIC", "[FILE]"),
 	}
-	partition := partitionFlag(command.Flags(), "partition to send to; -1: all, round-robin")
+	partition := command.Flags().Int64("partition", -1, "partition to send to; -1: all, round-robin")
 	repeat := command.Flags().Bool("repeat", false, "resend even where that may duplicate messages")
 	command.RunE = func(command *cobra.Command, given []string) error {
 		if *partition > 1<<32-1 {
@@ -214,7 +209,7 @@ type readFlags struct {
 }
 
 func (r *readFlags) add(flags *pflag.FlagSet, from string) {
-	r.partition = partitionFlag(flags, "the partition; -1: all")
+	r.partition = flags.Int64("partition", -1, "the partition; -1: all")
 	flags.StringVar(&r.from, "from", from, "first, last, next or an offset")
 	flags.StringVar(&r.level, "level", "linearizable", levelHelp)
 	flags.StringVar(&r.consumer, "consumer", "", "consumer whose stored offset 'next' continues "+
@@ -319,17 +314,14 @@ notice on standard error says where to continue. 'tail --from first' reads all m
 				}
 			}
 			defer fmt.Fprint(t.Stderr, notices) // After the messages, where it is seen.
-			return t.print(f, map[string]any{"messages": lines}, func() { t.messages(lines, f.raw) })
+			return t.print(f, map[string]any{"messages": lines}, func() {
+				for _, m := range lines {
+					fmt.Fprint(t.Stdout, m.text(f.raw))
+				}
+			})
 		})
 	}
 	return command
-}
-
-// messages prints messages for people.
-func (t *tool) messages(lines []messageLine, raw bool) {
-	for _, m := range lines {
-		fmt.Fprint(t.Stdout, m.text(raw))
-	}
 }
 
 // text returns the message as a line. Unless raw, control characters other than tabs are escaped.

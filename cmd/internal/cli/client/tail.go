@@ -132,7 +132,7 @@ func (t *tool) clientOffset(f *clientFlags) *cobra.Command {
 			"viewstamp client offset shop orders --consumer billing --partition 0 --store 41"),
 		Args: args("STREAM", "TOPIC"),
 	}
-	partition := partitionFlag(command.Flags(), "the partition; -1: all")
+	partition := command.Flags().Int64("partition", -1, "the partition; -1: all")
 	consumer := command.Flags().String("consumer", "", "whose offset")
 	store := command.Flags().Int64("store", -1, "store this offset")
 	remove := command.Flags().Bool("delete", false, "delete the offset")

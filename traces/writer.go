@@ -42,7 +42,6 @@ func NewWriter(w io.Writer, h Header) (*Writer, error) {
 
 func newWriter(w io.Writer, name string) *Writer {
 	t := &Writer{out: bufio.NewWriterSize(w, 64<<10), name: name}
-	t.finish = func(bool) error { return nil }
 	t.encoder = json.NewEncoder(&t.line)
 	t.encoder.SetEscapeHTML(false)
 	return t
@@ -112,7 +111,7 @@ func (t *Writer) Close() error {
 		return err
 	}
 	t.err = ErrClosed
-	return errors.Join(err, t.finish(err == nil))
+	return errors.Join(err, t.end(err == nil))
 }
 
 // Abort gives a trace up: the unfinished file of a writer made by [Create] is
@@ -122,7 +121,14 @@ func (t *Writer) Abort() error {
 		return nil
 	}
 	t.err = ErrClosed
-	return t.finish(false)
+	return t.end(false)
+}
+
+func (t *Writer) end(keep bool) error {
+	if t.finish == nil {
+		return nil
+	}
+	return t.finish(keep)
 }
 
 func (t *Writer) writeLine(object any) error {

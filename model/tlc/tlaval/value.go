@@ -79,9 +79,18 @@ func (v Value) Field(name string) (field Value, ok bool) {
 // At returns the result of applying a function to the integer key (so the
 // key-th element of a sequence, from 1), and false if key is not in the domain.
 func (v Value) At(key int64) (result Value, ok bool) {
-	for k, result := range v.Pairs {
-		if k.kind == KindInt && k.num == key {
-			return result, true
+	if v.kind != KindFunction {
+		return Value{}, false
+	}
+	if v.keys == nil {
+		if key < 1 || key > int64(len(v.vals)) {
+			return Value{}, false
+		}
+		return v.vals[key-1], true
+	}
+	for i := range v.keys {
+		if v.keys[i].kind == KindInt && v.keys[i].num == key {
+			return v.vals[i], true
 		}
 	}
 	return Value{}, false

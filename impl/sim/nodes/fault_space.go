@@ -81,7 +81,8 @@ func (p *plan) drawSpace(random random) {
 	}
 	if p.season == SeasonCramped {
 		p.cramp(random)
-	} else if p.season == SeasonFlooded {
+	}
+	if p.season == SeasonFlooded {
 		p.flood(random)
 	}
 }

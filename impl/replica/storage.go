@@ -205,6 +205,9 @@ func (s *Storage) TimeSyncs(sync func(*wal.Log) error) { s.timeSync = sync }
 // Full says that prepares wait for room in the log, or on the disk.
 func (s *Storage) Full() bool { return s.logLane.full.Load() }
 
+// Pressed reports whether the WAL was short of space when it was last written or released.
+func (s *Storage) Pressed() bool { return s.logLane.pressed.Load() }
+
 // Tick says that time has passed: what nobody waits for is flushed within bounds, and what
 // found the disk full is tried again.
 func (s *Storage) Tick() {

@@ -134,11 +134,17 @@ func (p *process) slowness(lane replica.Lane) (rate, least int) {
 	if lane != replica.LaneLog || p.s.plan.season != SeasonFlooded {
 		return rate, 0
 	}
-	if now := p.hosts[0].Standing(); now.Status == vsr.StatusNormal &&
-		now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution {
+	if lacksOp(p.hosts[0]) {
 		rate *= 500
 	}
 	return rate, 300
+}
+
+// lacksOp reports whether a backup cannot execute a committed op of its log.
+func lacksOp(h *replica.Host) bool {
+	now := h.Standing()
+	return now.Status == vsr.StatusNormal && !now.Leads &&
+		now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution
 }
 
 // tooSmall says that the groups which are cut off may take more of a log than it promises to get

@@ -70,7 +70,11 @@ func (l *life) Offer(e broker.Event) bool {
 	case h == nil:
 		e.Handle()
 	default:
-		l.p.run(h, e.Handle)
+		crowded, storing := l.p.storage.Pressed() && lacksOp(h), h.Unprepared()
+		if l.p.run(h, e.Handle); crowded && h.Unprepared() > storing { // R17
+			l.p.s.fail(FailBound, "process %d, group %d: the WAL is short of space, but the backup "+
+				"appends above an op that it lacks", l.p.id, h.Group())
+		}
 	}
 	return true
 }

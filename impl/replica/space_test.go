@@ -132,10 +132,10 @@ func TestMoreGroupsThanTheReserveHoldsDoNotFillTheLog(t *testing.T) {
 	c.has(20)
 }
 
-// R17: a backup lacks an op, and neither repair nor a transfer gets through while large ops go on
-// coming. It leaves room for what it lacks.
-func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
-	t.Parallel()
+// withALackingBackup returns a cluster with a backup that lacks two ops, and gets neither repair
+// nor a state transfer.
+func withALackingBackup(t *testing.T) (*cluster, wire.SessionNumber, *process) {
+	t.Helper()
 	c := checkpointing(t, 1)
 	c.boot()
 	session, behind := c.register(0), c.processes[2]
@@ -146,6 +146,41 @@ func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
 	}
 	behind.boot()
 	c.ticks(20)
+	return c, session, behind
+}
+
+// R17: the lane takes 4 MiB at a time, so it holds the first prepares while later ones are still in
+// its queue. If the host dropped the first, the lane could write the later ones above a gap.
+func TestNoPrepareIsDroppedWhileALaterOneIsQueued(t *testing.T) {
+	t.Parallel()
+	c, session, behind := withALackingBackup(t)
+	behind.still = replica.LaneLog
+	for n := 3; n*ringFileBytes/4 < 6<<20; n++ {
+		large := write(0, session, n, 0, 0)
+		large.Body = make([]byte, ringFileBytes/4)
+		require.Zero(t, c.request(large).Status)
+	}
+	host := behind.hosts[0]
+	for !behind.storage.Full() || host.Standing().Head < 4 {
+		require.True(t, behind.storage.Ready(replica.LaneLog))
+		for _, done := range must(behind.storage.Work(replica.LaneLog)) {
+			host.Complete(done)
+		}
+	}
+	host.Tick()
+	require.Positive(t, host.Unprepared())
+
+	behind.still = 0
+	c.settle()
+	host.Tick()
+	require.Zero(t, host.Unprepared(), "the lane holds them all now")
+}
+
+// R17: a backup lacks an op, and neither repair nor a transfer gets through while large ops go on
+// coming. It leaves room for what it lacks.
+func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
+	t.Parallel()
+	c, session, behind := withALackingBackup(t)
 	for n := 3; n <= 60; n++ {
 		large := write(0, session, n, 0, 0)
 		large.Body = make([]byte, ringFileBytes/4)
@@ -164,16 +199,7 @@ func TestABackupThatCannotExecuteDoesNotFillItsLog(t *testing.T) {
 // state transfer can free.
 func TestAPrepareWithoutSpaceDoesNotBlockAStateTransfer(t *testing.T) {
 	t.Parallel()
-	c := checkpointing(t, 1)
-	c.boot()
-	session, behind := c.register(0), c.processes[2]
-	behind.kill(false)
-	c.writes(session, 1, 2)
-	c.drop = func(m wire.Message) bool {
-		return m.Command() == wire.CommandRepairPrepare || m.Command() == wire.CommandCheckpointChunk
-	}
-	behind.boot()
-	c.ticks(20)
+	c, session, behind := withALackingBackup(t)
 	behind.still = replica.LaneLog
 	for n := 3; n <= 60; n++ {
 		large := write(0, session, n, 0, 0)

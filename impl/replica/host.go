@@ -108,6 +108,8 @@ type Host struct {
 	repair      repair
 	incoming    *incoming
 	pins        []*pin
+	// readFailed reports that a stored op could not be read in this boot.
+	readFailed bool
 	// served has the tick at which each large prepare was sent for repair.
 	served map[served]int
 	ticks  int
@@ -474,6 +476,7 @@ func (h *Host) body(id wire.PrepareID) (*wire.Prepare, error) {
 		h.counters.Unreadable++
 	}
 	if err != nil && !errors.Is(err, wal.ErrAbsent) {
+		h.readFailed = true
 		h.config.Log.Error("an op in the write-ahead log cannot be read; it needs repair from another "+
 			"replica", "group", h.config.Group, "op", id.Op, "reason", err)
 	}

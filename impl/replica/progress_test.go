@@ -114,3 +114,26 @@ func TestACommittedOpThatIsCorruptEverywhereIsLogged(t *testing.T) {
 	c.ticks(1500)
 	require.Regexp(t, `ERROR.*no replica has supplied an op.* op=2`, log.String())
 }
+
+// The next primary lacks an op, and the network loses every answer to its repair.
+func TestNetworkFaultsAloneDoNotPointToGiveUp(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	log := c.logged()
+	c.boot()
+	session := c.register(0)
+	c.processes[1].kill(false)
+	require.Zero(t, c.request(write(0, session, 1, 1, 7)).Status)
+	c.processes[0].kill(false)
+	c.drop = func(m wire.Message) bool {
+		start, isStart := m.(*wire.StartView)
+		vote, isVote := m.(*wire.DoViewChange)
+		return m.Command() == wire.CommandRepairPrepare || isStart && start.Replica == 2 ||
+			isVote && vote.Replica == 1
+	}
+	c.processes[1].boot()
+	c.ticks(2000)
+	require.Contains(t, log.String(), `level=WARN msg="the group cannot start a view`)
+	require.NotContains(t, log.String(), "give-up")
+	require.NotContains(t, log.String(), "level=ERROR")
+}

@@ -1,7 +1,10 @@
 package replica
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -16,8 +19,8 @@ type outage struct {
 	lacks   wire.Op
 	lacksIn wire.View
 	// diverged is the core's count of refused logs and merges when the outage began.
-	diverged                    uint64
-	loggedLacks, loggedDiverged bool
+	diverged                                 uint64
+	loggedWaits, loggedLacks, loggedDiverged bool
 }
 
 // watchOutage logs a group that cannot start a view. Beyond the fault model that is permanent, and
@@ -42,11 +45,8 @@ func (h *Host) watchOutage() {
 			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)
 	}
 	if op, view := h.core.Lacks(), h.core.View(); op != 0 {
-		if op == o.lacks && view != o.lacksIn && !o.loggedLacks {
-			o.loggedLacks = true
-			log.Error("the group cannot start a view: no replica has supplied an op that may be "+
-				"committed; start all replicas, or see 'viewstamp give-up --help'",
-				"group", group, "op", op)
+		if op == o.lacks && view != o.lacksIn {
+			h.logLacking(op)
 		}
 		o.lacks, o.lacksIn = op, view
 	}
@@ -54,6 +54,27 @@ func (h *Host) watchOutage() {
 		o.loggedDiverged = true
 		log.Error("the group cannot start a view: the merged logs lack a committed op; start all "+
 			"replicas, or see 'viewstamp give-up --help'", "group", group)
+	}
+}
+
+// logLacking reports an op that has kept this replica from starting two views. A bad network causes
+// that too, so only evidence of a lost copy justifies the advice to give the op up.
+func (h *Host) logLacking(op wire.Op) {
+	o, log := &h.outage, h.config.Log.With("group", h.config.Group, "op", op)
+	report := h.storage.Report()
+	corrupt := slices.ContainsFunc(report.Discarded, func(d wal.Discard) bool {
+		return d.Reason == wal.Rot
+	})
+	lost := corrupt || report.Contradiction != "" || h.readFailed || len(h.core.Blocked()) > 0
+	switch {
+	case lost && !o.loggedLacks:
+		o.loggedLacks = true
+		log.Error("the group cannot start a view: no replica has supplied an op that may be " +
+			"committed; start all replicas, or see 'viewstamp give-up --help'")
+	case !lost && !o.loggedWaits:
+		o.loggedWaits = true
+		log.Warn("the group cannot start a view yet: an op has not arrived from the other " +
+			"replicas; start all replicas, and check the network and their logs")
 	}
 }
 

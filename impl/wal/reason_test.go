@@ -139,3 +139,23 @@ func dieBeforeClearing(t *testing.T, disk *memdisk.Disk) {
 	require.NoError(t, err)
 	disk.Kill()
 }
+
+// A later boot syncs the torn batch that it has adopted. That does not make the damage corruption.
+func TestATornWriteIsNotCalledCorruptionAtLaterBoots(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	l, _ := open(t, disk, 1)
+	_, err := l.Append(prepare(1, 1, 100))
+	require.NoError(t, err)
+	disk.Kill()
+	require.NoError(t, disk.Rot(firstFile, batchBytes+300, 1))
+	for boot := range uint64(3) {
+		l, report := open(t, disk, 2+boot)
+		require.NotEmpty(t, report.Discarded)
+		for _, d := range report.Discarded {
+			assert.Equal(t, wal.TornTail, d.Reason, "boot %d", boot)
+		}
+		store(t, l, prepare(1, wire.Op(2+boot), 100))
+		disk.Kill()
+	}
+}

@@ -16,7 +16,7 @@ const (
 	// TornTail is unreadable data that no later batch records as synced: a torn write.
 	TornTail Reason = iota + 1
 	// Rot is corruption: unreadable data that a later batch records as synced. It includes damaged
-	// bodies in such a batch whose index verifies.
+	// bodies in a batch whose index verifies, if the boot that wrote the batch has recorded that.
 	Rot
 	// StaleRecycled is data left over from before the file was recycled.
 	StaleRecycled

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // image is a live file as recovery finds it.
@@ -46,6 +47,8 @@ type scanner struct {
 	gaps      []place  // Where each gap begins.
 	next      Sequence
 	covered   Sequence // The newest batch that a later one records as synced.
+	// coveredBy is the same, by the records of each boot alone.
+	coveredBy map[wire.Uint128]Sequence
 	end       place
 	cut       bool // Data after the end must be erased.
 
@@ -66,7 +69,7 @@ func (s *scanner) run() error {
 		s.next = 1
 		return nil
 	}
-	s.next = s.images[0].first
+	s.next, s.coveredBy = s.images[0].first, map[wire.Uint128]Sequence{}
 	var at place
 	for {
 		c, found, err := s.cell(at)
@@ -149,6 +152,7 @@ func (s *scanner) follows(h header) bool {
 // take adopts a batch and returns the position after it.
 func (s *scanner) take(c cell) place {
 	s.covered = max(s.covered, c.h.syncedThrough)
+	s.coveredBy[c.h.incarnation] = max(s.coveredBy[c.h.incarnation], c.h.syncedThrough)
 	s.adopt(c)
 	c.records, c.body = nil, nil
 	s.cells = append(s.cells, &c)
@@ -157,10 +161,11 @@ func (s *scanner) take(c cell) place {
 }
 
 // unreadable records the parts of an adopted batch that fail their checksums: as corruption if the
-// batch is known to have been synced, and otherwise as a torn write.
+// boot that wrote the batch has synced it, and otherwise as a torn write. The sync of a later boot
+// proves nothing, because that boot may have adopted the batch torn.
 func (s *scanner) unreadable(c *cell) {
 	reason := Rot
-	if c.h.sequence > s.covered {
+	if c.h.sequence > s.coveredBy[c.h.incarnation] {
 		reason = TornTail
 	}
 	ends, size := int64(indexSize(int(c.h.records))), int64(c.h.size)

@@ -33,7 +33,7 @@ func (m *Machine) expect(s *state) expected {
 	want := expected{state: m.observer.Boot(here)}
 	scan := m.observer.Scan(here)
 	for n := uint8(1); n < scan.End; n++ {
-		want.reasons.add(m.expectBelow(&here, scan, n))
+		want.reasons.add(m.expectBelow(s, scan, n))
 	}
 	end := max(scan.End, m.past.kept+1)
 	damaged := scan.Rot || end > scan.End
@@ -109,13 +109,12 @@ func (m *Machine) expectBelow(s *state, scan model.JournalScan, n uint8) Reason 
 	if !s.WALCache[n-1].Unreadable {
 		return 0
 	}
-	// The batch of the code's next boot says that all before it was flushed.
-	flushed := s.WALCache[n-1].Boot+1 < s.Crashes
+	// Only the boot that wrote a batch can show that it was whole: a later one may sync it torn.
 	for k := n + 1; k < scan.End; k++ {
-		flushed = flushed || scan.Uses(k) && s.WALCache[k-1].SyncedThrough >= n
-	}
-	if flushed {
-		return rot
+		later := &s.WALCache[k-1]
+		if scan.Uses(k) && later.Boot == s.WALCache[n-1].Boot && later.SyncedThrough >= n {
+			return rot
+		}
 	}
 	return tornTail
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
@@ -18,18 +19,22 @@ import (
 // exportChunk is how many bytes of a checkpoint one answer holds at most.
 const exportChunk = 1 << 20
 
-// export is a checkpoint that a backup is reading. Its files are open, so later checkpoints and
-// retention may remove them meanwhile.
+// export is a checkpoint that a backup is reading. Its segments are pinned until the last part is
+// sent or the connection ends, so that retention and purges cannot remove them meanwhile.
 type export struct {
 	group    wire.GroupID
 	op       wire.Op
 	snapshot []byte
 	image    *segment.Image
+	unpin    func()
 }
 
 func (e *export) close() {
 	if e.image != nil {
 		_ = e.image.Close() // It was only read.
+	}
+	if e.unpin != nil {
+		e.unpin()
 	}
 	*e = export{}
 }
@@ -48,21 +53,33 @@ func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Sta
 	if at == 0 || e.image == nil || e.group != id {
 		e.close()
 		if status := s.openExport(ctx, id); status != protocol.StatusOK {
+			e.close()
 			return nil, status
 		}
 	}
 	head := uint64(len(e.snapshot))
 	size := head + uint64(e.image.Bytes())
 	answer := le.AppendUint64(le.AppendUint64(nil, uint64(e.op)), size)
-	if at < head || at >= size {
-		return append(answer, e.snapshot[min(at, head):][:min(head-min(at, head), exportChunk)]...), 0
+	chunk, err := e.read(min(at, size))
+	if err != nil || at+uint64(len(chunk)) >= size {
+		e.close() // After an error, the client's next attempt gets a newer checkpoint.
 	}
-	chunk := make([]byte, min(size-at, exportChunk))
-	if _, err := e.image.ReadAt(chunk, int64(at-head)); err != nil {
+	if err != nil {
 		s.broker.config.Log.Warn("a backup cannot read a segment", "group", id, "reason", err)
 		return nil, protocol.StatusNotAccepted
 	}
 	return append(answer, chunk...), protocol.StatusOK
+}
+
+// read returns a part of the snapshot, or of the segments that follow it.
+func (e *export) read(at uint64) ([]byte, error) {
+	head := uint64(len(e.snapshot))
+	if at < head {
+		return e.snapshot[at:min(head, at+exportChunk)], nil
+	}
+	chunk := make([]byte, min(head+uint64(e.image.Bytes())-at, exportChunk))
+	_, err := e.image.ReadAt(chunk, int64(at-head))
+	return chunk, err
 }
 
 // openExport opens a checkpoint that covers every op that the group has acknowledged so far.
@@ -83,6 +100,11 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 	if committed.Status != 0 {
 		return protocol.StatusNotAccepted
 	}
+	var host *replica.Host
+	if g.shard.Do(ctx, func() { host = g.host }) != nil || host == nil {
+		return protocol.StatusNotAccepted
+	}
+	e.unpin = host.PinSegments() // First, so that it covers the checkpoint that is found below.
 	var covered wire.Op
 	for ; ; s.pause(ctx) {
 		hosted := false

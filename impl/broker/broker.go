@@ -62,7 +62,8 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 	}
 	b := &Broker{
 		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
-		replaced: replaced{upTo: groupsBefore(storage.Groups())}, catalogue: newCatalogue(around),
+		replaced:  replaced{upTo: groupsBefore(storage.Groups())},
+		catalogue: newCatalogue(around, config.Hashes),
 	}
 	b.iggy = FormattedForIggy(storage.Groups())
 	b.started = around.Clock.Now()

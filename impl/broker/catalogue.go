@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -57,7 +56,7 @@ const (
 	passwordsKept = 5 * time.Minute
 )
 
-func newCatalogue(around Surroundings) *catalogue {
+func newCatalogue(around Surroundings, hashes int) *catalogue {
 	passwords, err := credentials.NewMemory(around.Random, passwordsMax, passwordsKept)
 	if err != nil {
 		panic(err) // Documented never to happen.
@@ -67,7 +66,7 @@ func newCatalogue(around Surroundings) *catalogue {
 
 		machine: metadata.New(metadata.DefaultLimits()), changed: make(chan struct{}, 1),
 		more: make(chan struct{}), handovers: make(chan struct{}, 1), founded: make(chan struct{}),
-		hashing: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		hashing: make(chan struct{}, max(1, hashes)),
 	}
 }
 

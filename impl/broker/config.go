@@ -30,6 +30,8 @@ type Config struct {
 	Rebalance time.Duration
 	// RootPassword is given to the root if it has none; empty: it stays without.
 	RootPassword string
+	// Hashes is how many passwords may be hashed at once, with 19 MiB each; 0 is one.
+	Hashes int
 	// Host is asked at each boot of a group's host. The broker fills in the GroupConfig, and adds its
 	// own observers to those that it finds.
 	Host func(wire.GroupID) replica.Config

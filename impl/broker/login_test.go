@@ -2,6 +2,7 @@ package broker
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -58,4 +59,32 @@ func TestAClientCannotReadPasswordHashes(t *testing.T) {
 			assert.Equal(t, protocol.StatusInvalidCommand, status)
 		}
 	}
+}
+
+func TestABackupResetsThePasswordOfARenamedRoot(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3)
+	renamed := "admin"
+	require.Zero(t, w.processes[0].connect().do(protocol.OperationUpdateUser,
+		&protocol.UpdateUser{User: protocol.ID(metadata.RootID), Name: &renamed}))
+	ctx, cancel := w.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for _, password := range []string{"forgotten", "new"} {
+		name, err := w.processes[2].ResetRootPassword(ctx, password)
+		require.NoError(t, err)
+		assert.Equal(t, renamed, name)
+		w.enableLevel2()
+	}
+	login := func(password string) wire.EvictionReason {
+		return w.processes[1].tryLogin(t, &protocol.Login{
+			Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "t", Release: "1"},
+			User:    renamed, Password: password,
+		})
+	}
+	assert.Zero(t, login("new"))
+	assert.Equal(t, wire.EvictedInvalidCredentials, login("forgotten"))
+
+	w.processes[0].stopped, w.processes[1].stopped = true, true
+	_, err := w.processes[2].ResetRootPassword(ctx, "alone")
+	require.ErrorContains(t, err, "start a quorum")
 }

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"net"
+	"net/netip"
 	"sync"
 	"time"
 )
@@ -28,6 +29,12 @@ func originOf(address, user string) origin {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
 		host = address
+	}
+	// One IPv6 machine can use every address of its /64 network.
+	if ip, err := netip.ParseAddr(host); err == nil && ip.Unmap().Is6() {
+		host = netip.PrefixFrom(ip, 64).Masked().String()
+	} else if err == nil {
+		host = ip.Unmap().String()
 	}
 	return origin{host, user}
 }

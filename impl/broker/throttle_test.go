@@ -40,3 +40,13 @@ func TestThrottleBoundsTheHashesOfFailingOrigins(t *testing.T) {
 	assert.True(t, free(origin{"c", "ann"}))
 	assert.True(t, free(origin{"a", "root"}))
 }
+
+func TestAnIPv6NetworkIsOneOrigin(t *testing.T) {
+	t.Parallel()
+	host := func(address string) string { return originOf(address, "root").host }
+	assert.Equal(t, host("[2001:db8:0:1::1]:1"), host("[2001:db8:0:1:ffff::2]:2"))
+	assert.Equal(t, host("[fe80::1%eth0]:1"), host("[fe80::2%eth0]:1"))
+	assert.NotEqual(t, host("[2001:db8:0:1::1]:1"), host("[2001:db8:0:2::1]:1"))
+	assert.NotEqual(t, host("[::ffff:192.0.2.1]:1"), host("[::ffff:192.0.2.2]:1"))
+	assert.Equal(t, host("192.0.2.1:1"), host("[::ffff:192.0.2.1]:1"))
+}

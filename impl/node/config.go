@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/units"
@@ -178,6 +180,13 @@ func (c *Config) clientBytes() int64 {
 
 func (c *Config) meshBytes() int64 {
 	return c.share(c.Mesh.QueueBytes, DefaultConfig().Mesh.QueueBytes, 8)
+}
+
+// hashes is how many passwords may be hashed at once within an eighth of run.memory.
+func (c *Config) hashes() int {
+	const hashBytes = 19 << 20
+	memory := cmp.Or(c.Run.Memory, DefaultConfig().Run.Memory)
+	return min(max(1, int(memory/8/hashBytes)), runtime.GOMAXPROCS(0))
 }
 
 // share lowers a limit that has its default value to a part of run.memory.

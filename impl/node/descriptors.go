@@ -11,8 +11,9 @@ const (
 	// adminConnections bounds the connections to the admin port.
 	adminConnections = 32
 	// fixedDescriptors covers what a node needs whatever its configuration: 64 mesh handshakes, the
-	// connections to six peers, listeners, directories, and the files that the I/O queues work on.
-	fixedDescriptors = 64 + 12 + 52 + adminConnections + 2*readers
+	// connections to six peers, listeners, directories, the files that the I/O queues work on, and the
+	// reserve of inodes.
+	fixedDescriptors = 64 + 12 + 52 + adminConnections + 2*readers + reserveFiles*inodesPerFile
 	// clientsMin is the number of connections below which a node is of no use.
 	clientsMin = 16
 )
@@ -25,6 +26,8 @@ type descriptors struct {
 	segments int
 	// needed is the limit that leaves enough for the largest WAL and a few clients.
 	needed int
+	// scarce reports a limit below that.
+	scarce bool
 }
 
 // divideDescriptors serves the WAL first, then segments with at most a quarter of the rest, and
@@ -40,7 +43,7 @@ func divideDescriptors(limit int, c *Config) descriptors {
 	segments := rest / 8
 	return descriptors{
 		clients: min(c.Clients.ConnectionsMax, rest-2*segments), segments: segments,
-		needed: own + 2*clientsMin,
+		needed: own + 2*clientsMin, scarce: limit < own+2*clientsMin,
 	}
 }
 
@@ -48,7 +51,7 @@ func divideDescriptors(limit int, c *Config) descriptors {
 func (n *Node) planDescriptors() {
 	limit := descriptorLimit()
 	n.descriptors = divideDescriptors(limit, &n.config)
-	if limit < n.descriptors.needed {
+	if n.descriptors.scarce {
 		n.log.Warn("the limit of open files is too low for a full write-ahead log; raise it with "+
 			"ulimit -n or LimitNOFILE, or raise storage.wal_file", "limit", limit, "needed",
 			n.descriptors.needed)

@@ -8,11 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// smallDisk mounts a disk of so many bytes.
+// smallDisk mounts a disk of so many bytes, and 400 inodes.
 func smallDisk(t *testing.T, bytes int) string {
 	t.Helper()
 	directory := t.TempDir()
-	err := syscall.Mount("tmpfs", directory, "tmpfs", 0, fmt.Sprintf("size=%d", bytes))
+	err := syscall.Mount("tmpfs", directory, "tmpfs", 0, fmt.Sprintf("size=%d,nr_inodes=400", bytes))
 	if err != nil {
 		t.Skipf("no small disk can be mounted here: %v", err)
 	}

@@ -166,3 +166,35 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 		})
 	}
 }
+
+func TestADiskWithoutInodesIsNoLockOut(t *testing.T) {
+	t.Parallel()
+	p, c, disk := onSmallDisk(t, "big")
+	chunk := strings.Repeat("x", 100<<10)
+	for range 100 {
+		_, err := c.send("big", 0, chunk)
+		require.NoError(t, err)
+	}
+	ballast := filepath.Join(disk, "ballast")
+	require.NoError(t, os.Mkdir(ballast, 0o700))
+	for i := 0; os.WriteFile(filepath.Join(ballast, fmt.Sprint(i)), nil, 0o600) == nil; i++ {
+		require.Less(t, i, 1000)
+	}
+	p.eventually("the node reports it", func() bool { return p.status(0).StorageFull })
+	p.awaitLog(0, "free_inodes=")
+	for range 3 { // Each is a new login.
+		_, err := newTester(p.clients, rootPassword).do(protocol.CodePurgeTopic,
+			&protocol.TopicRef{Stream: protocol.Named("big"), Topic: protocol.Named(topicName)})
+		require.NoError(t, err)
+	}
+	p.eventually("a checkpoint has freed the purged messages", func() bool {
+		segments, _ := filepath.Glob(filepath.Join(p.dirs[0], "groups/*/segments/*.log"))
+		return !slices.ContainsFunc(segments, func(name string) bool {
+			info, err := os.Stat(name)
+			return err == nil && info.Size() > 100<<10
+		})
+	})
+	require.NoError(t, os.RemoveAll(ballast))
+	p.ready(0)
+	require.NoError(t, c.sendOnce("big", "again"))
+}

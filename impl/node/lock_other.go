@@ -12,4 +12,6 @@ func LockDirectory(string) (*DirectoryLock, error) { return nil, checkPlatform()
 
 func lockExclusively(*os.File) error { return checkPlatform() }
 
+func lockShared(*os.File) error { return checkPlatform() }
+
 func unlock(*os.File) error { return nil }

@@ -39,8 +39,13 @@ func LockDirectory(name string) (*DirectoryLock, error) {
 }
 
 // lockExclusively locks an open file, or returns [ErrBusy].
-func lockExclusively(f *os.File) error {
-	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+func lockExclusively(f *os.File) error { return flock(f, syscall.LOCK_EX) }
+
+// lockShared is the same for a file that is open only for reading, as NFS requires.
+func lockShared(f *os.File) error { return flock(f, syscall.LOCK_SH) }
+
+func flock(f *os.File, kind int) error {
+	err := syscall.Flock(int(f.Fd()), kind|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		return ErrBusy
 	}

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -35,7 +36,7 @@ func takeLockFile(directory string) (*lockFile, error) {
 	l := &lockFile{path: filepath.Join(directory, datadir.Lock)}
 	_, err := os.Lstat(l.path)
 	l.inherited = err == nil
-	file, err := os.OpenFile(l.path, os.O_RDWR|os.O_CREATE, 0o644)
+	file, err := os.OpenFile(l.path, os.O_RDWR|os.O_CREATE, 0o640)
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return l, nil
 	}
@@ -46,6 +47,29 @@ func takeLockFile(directory string) (*lockFile, error) {
 		if err == nil {
 			l.file = file
 			return l, nil
+		}
+		_ = file.Close() // Nothing was written.
+	}
+	return nil, fmt.Errorf("lock data directory %s: %w", directory, err)
+}
+
+// ExcludeOtherHosts extends [LockDirectory] to hosts that share the directory over NFS, by its lock
+// file. A caller that writes gets the lock as a server does. A reader must change nothing, so it
+// creates no file: it finds a server that runs, but does not keep out one that starts later after a
+// clean shutdown.
+//
+// Errors: [ErrBusy]; the system's.
+func ExcludeOtherHosts(directory string, writes bool) (io.Closer, error) {
+	if writes {
+		return takeLockFile(directory)
+	}
+	file, err := os.Open(filepath.Join(directory, datadir.Lock))
+	if errors.Is(err, fs.ErrNotExist) {
+		return &lockFile{}, nil
+	}
+	if err == nil {
+		if err = lockShared(file); err == nil {
+			return &lockFile{file: file, inherited: true}, nil
 		}
 		_ = file.Close() // Nothing was written.
 	}

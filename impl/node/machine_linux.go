@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"os"
 	"strconv"
 	"strings"
@@ -50,7 +51,22 @@ func diskSpace(directory string) (free, total int64) {
 	if syscall.Statfs(directory, &disk) != nil {
 		return 0, 0
 	}
-	return int64(disk.Bavail * uint64(disk.Bsize)), int64(disk.Blocks * uint64(disk.Bsize))
+	return bytesOf(&disk)
+}
+
+// bytesOf converts counts of blocks. Their unit is Frsize; Bsize is only the best size for I/O.
+func bytesOf(disk *syscall.Statfs_t) (free, total int64) {
+	unit := uint64(cmp.Or(disk.Frsize, disk.Bsize))
+	return int64(disk.Bavail * unit), int64(disk.Blocks * unit)
+}
+
+// freeInodes returns how many more files a file system can hold. Some have no limit.
+func freeInodes(directory string) (free int64, limited bool) {
+	var disk syscall.Statfs_t
+	if syscall.Statfs(directory, &disk) != nil {
+		return 0, false
+	}
+	return int64(min(disk.Ffree, 1<<40)), disk.Files > 0
 }
 
 // openNameless returns a file that vanishes with the process, or nil if there can be none.

@@ -14,6 +14,8 @@ func describeMachine(*protocol.Stats, string, time.Duration) {}
 
 func diskSpace(string) (free, total int64) { return 0, 0 }
 
+func freeInodes(string) (free int64, limited bool) { return 0, false }
+
 func openNameless(string) *os.File { return nil }
 
 func allocate(*os.File, int64) bool { return false }

@@ -129,9 +129,9 @@ func (c collection) transport(n *Node, s Status) {
 			"1 if a third node relays the messages to a replica.")
 	}
 	for _, side := range []*certificates{&n.meshTLS, &n.clientTLS} {
-		if config := side.current.Load(); config != nil && config.Certificates[0].Leaf != nil {
+		if side.current.Load() != nil {
 			c.with("section", side.section).put("certificate_expiry_timestamp_seconds",
-				float64(config.Certificates[0].Leaf.NotAfter.Unix()), "End of validity.")
+				float64(side.expires.Load()), "Earliest end of validity, of the chain and the authority.")
 		}
 	}
 	c.put("mesh_sent_total", float64(mesh.Sent), "Frames written to replicas.")

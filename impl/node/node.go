@@ -110,6 +110,7 @@ func start(
 	if err := n.openStorage(open); err != nil {
 		return nil, err
 	}
+	n.warnOfOpenDirectory()
 	if c := &n.config.Clients; c.requestMaxUnset && broker.FormattedForIggy(n.storage.Groups()) {
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
@@ -253,6 +254,7 @@ func (n *Node) listen() (listeners, error) {
 			return listeners{}, multierr.Append(fmt.Errorf("%s: %w", socket.key, err), l.close())
 		}
 		*socket.listener = listener
+		n.warnOfLoopback(socket.key, address, listener.Addr())
 	}
 	return l, nil
 }
@@ -279,7 +281,7 @@ func (n *Node) openSockets(l listeners) error {
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
 		LevelMin: n.level, LevelMax: metadata.LevelMax(),
 		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
-		Receive: n.receive, Arriving: n.broker.Arriving, Log: n.log,
+		Receive: n.receive, Arriving: n.broker.Arriving, Log: warnOfDials(n.log),
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),

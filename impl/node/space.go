@@ -13,8 +13,11 @@ import (
 // So that they work on a full disk, a node holds a reserve: a file without a name, whose space no
 // other program can take. The node refuses sends before it needs the reserve, and gives it to the
 // file system in steps when a write finds no space. The sizes are in WAL files.
+//
+// A file system without free inodes is full too. So inodesPerFile inodes count as the space of one
+// WAL file, and the reserve has that many empty files for each.
 const (
-	reserveFiles = 3
+	reserveFiles, inodesPerFile = 3, 8
 	// The space is low below lowFiles, counting the reserve, and until there are ampleFiles.
 	lowFiles, ampleFiles = reserveFiles + 1, reserveFiles + 2
 	// spaceTicks is the time between two looks at the disk, coverLooks that between two rounds of
@@ -25,6 +28,8 @@ const (
 // reserve belongs to the goroutine of watchSpace. Without a file, only the margin remains.
 type reserve struct {
 	file *os.File
+	// inodes are the empty files.
+	inodes []*os.File
 	// refusals is storage.FullCount at the last look.
 	refusals uint64
 }
@@ -33,6 +38,7 @@ type reserve struct {
 func (n *Node) watchSpace(ctx context.Context) error {
 	r := reserve{file: openNameless(n.config.DataDir)}
 	defer func() { _ = r.file.Close() }() // It has no content.
+	defer r.releaseInodes(reserveFiles * inodesPerFile)
 	ticker := time.NewTicker(spaceTicks * time.Duration(n.config.Run.Tick))
 	defer ticker.Stop()
 	var warned time.Time
@@ -41,10 +47,7 @@ func (n *Node) watchSpace(ctx context.Context) error {
 		switch full := n.storageFull(); {
 		case full && time.Since(warned) > time.Minute:
 			warned = time.Now()
-			free, _ := diskSpace(n.config.DataDir)
-			n.log.Warn("the write-ahead log or the disk is full, and sends are refused; delete or "+
-				"purge topics, free disk space, or raise storage.wal_max", "data_dir", n.config.DataDir,
-				"free_bytes", free, "reserve_bytes", n.reserved.Load())
+			n.warnOfSpace()
 		case !full && !warned.IsZero():
 			warned = time.Time{}
 			n.log.Info("the storage has free space again")
@@ -66,6 +69,36 @@ func (n *Node) watchSpace(ctx context.Context) error {
 	}
 }
 
+func (n *Node) warnOfSpace() {
+	free, _ := diskSpace(n.config.DataDir)
+	log := n.log.With("data_dir", n.config.DataDir, "free_bytes", free,
+		"reserve_bytes", n.reserved.Load())
+	if inodes, limited := freeInodes(n.config.DataDir); limited {
+		log = log.With("free_inodes", inodes)
+	}
+	log.Warn("the write-ahead log or the disk is full, and sends are refused; delete or purge " +
+		"topics, free disk space or inodes, or raise storage.wal_max")
+}
+
+// holdInodes fills the reserve of inodes, as far as the file system allows.
+func (r *reserve) holdInodes(directory string) {
+	for len(r.inodes) < reserveFiles*inodesPerFile {
+		file := openNameless(directory)
+		if file == nil {
+			return
+		}
+		r.inodes = append(r.inodes, file)
+	}
+}
+
+func (r *reserve) releaseInodes(count int) {
+	kept := max(0, len(r.inodes)-count)
+	for _, file := range r.inodes[kept:] {
+		_ = file.Close() // It has no content.
+	}
+	r.inodes = r.inodes[:kept]
+}
+
 func (n *Node) storageFull() bool {
 	return n.storage.Full() || n.storage.Space() != replica.SpaceAmple
 }
@@ -76,6 +109,10 @@ func (n *Node) measureSpace(r *reserve) replica.Space {
 	free, total := diskSpace(n.config.DataDir)
 	left, refused := free+held, r.refusals != storage.FullCount()
 	r.refusals = storage.FullCount()
+	inodes, limited := freeInodes(n.config.DataDir)
+	if limited {
+		left = min(left, min(inodes+int64(len(r.inodes)), 1<<20)*unit/inodesPerFile)
+	}
 	space := replica.SpaceLow
 	switch was := n.storage.Space(); {
 	case total == 0: // The platform does not tell.
@@ -84,6 +121,11 @@ func (n *Node) measureSpace(r *reserve) replica.Space {
 		space = replica.SpaceAmple
 	case 2*left < 3*unit:
 		space = replica.SpaceCritical
+	}
+	if refused && inodes < inodesPerFile {
+		r.releaseInodes(inodesPerFile)
+	} else if limited && space == replica.SpaceAmple && !n.descriptors.scarce {
+		r.holdInodes(n.config.DataDir)
 	}
 	if wanted := reserveFiles * unit; refused && held > 0 {
 		if held = max(0, held-unit-unit/8); r.file.Truncate(held) == nil {

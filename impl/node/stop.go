@@ -27,6 +27,14 @@ func (n *Node) Run(ctx context.Context) error {
 	return n.close()
 }
 
+// ResetRootPassword is [broker.Broker.ResetRootPassword]. The node logs a successful reset.
+func (n *Node) ResetRootPassword(ctx context.Context, password string) (name string, err error) {
+	if name, err = n.broker.ResetRootPassword(ctx, password); err == nil {
+		n.log.Info("administrative change", "change", "reset_root_password", "user", name)
+	}
+	return name, err
+}
+
 // close ends everything that has been started, in reverse order. Who still waits for an answer when
 // a lane has failed is told that there is none: the outcome is not known.
 func (n *Node) close() error {

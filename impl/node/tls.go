@@ -3,10 +3,15 @@ package node
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"fmt"
+	"math"
 	"os"
+	"path/filepath"
+	"slices"
 	"sync/atomic"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/internal/input"
 )
 
@@ -15,6 +20,8 @@ type certificates struct {
 	section string
 	files   TLSConfig
 	current atomic.Pointer[tls.Config]
+	// expires is the earliest end of validity in the chain and the authority file, as Unix time.
+	expires atomic.Int64
 }
 
 // open reads the files, and returns a server's configuration, or nil if TLS is off.
@@ -38,20 +45,36 @@ func (c *certificates) load() error {
 		return fmt.Errorf("%s: read tls.certificate and tls.key: %w", c.section, err)
 	}
 	config := &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13}
+	all := slices.Clone(certificate.Certificate)
 	if c.files.Authority != "" {
-		pem, err := os.ReadFile(c.files.Authority)
+		text, err := os.ReadFile(c.files.Authority)
 		if err != nil {
 			return fmt.Errorf("%s: read tls.authority: %w", c.section, err)
 		}
 		pool := x509.NewCertPool()
-		if !pool.AppendCertsFromPEM(pem) {
+		if !pool.AppendCertsFromPEM(text) {
 			return fmt.Errorf("%s: read tls.authority %s: no certificate, expected PEM", c.section,
 				c.files.Authority)
 		}
 		config.RootCAs, config.ClientCAs, config.ClientAuth = pool, pool, tls.RequireAndVerifyClientCert
+		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+			all = append(all, block.Bytes)
+		}
 	}
+	c.expires.Store(earliestExpiry(all))
 	c.current.Store(config)
 	return nil
+}
+
+// earliestExpiry ignores blocks that are not certificates, as the TLS library does.
+func earliestExpiry(blocks [][]byte) int64 {
+	earliest := int64(math.MaxInt64)
+	for _, block := range blocks {
+		if certificate, err := x509.ParseCertificate(block); err == nil {
+			earliest = min(earliest, certificate.NotAfter.Unix())
+		}
+	}
+	return earliest
 }
 
 // Reload reads the TLS files again and logs the result. New connections use them, and open ones
@@ -81,4 +104,19 @@ func (n *Node) warnOfSecrets() {
 			n.log.Warn("other users can access a file that holds a secret; run chmod o-rw", "file", file)
 		}
 	}
+}
+
+// warnOfOpenDirectory logs a WAL that all users can read, as earlier releases have created it.
+func (n *Node) warnOfOpenDirectory() {
+	c := &n.config
+	if isOpen(c.DataDir) && isOpen(filepath.Join(c.DataDir, datadir.Log)) {
+		n.log.Warn("other users can read the data directory, which holds password hashes; run "+
+			"chmod o-rwx", "data_dir", c.DataDir)
+	}
+}
+
+// isOpen reports whether every user of the machine may enter a directory.
+func isOpen(directory string) bool {
+	info, err := os.Stat(directory)
+	return err == nil && info.Mode()&0o001 != 0
 }

@@ -141,3 +141,18 @@ func TestProcessesSpeakTLS(t *testing.T) {
 		require.Error(t, err, name)
 	}
 }
+
+func TestTheExpiryMetricCoversTheAuthority(t *testing.T) {
+	t.Parallel()
+	a := newAuthority(t)
+	a.issue()
+	expiring := *a.certificate
+	expiring.NotAfter = time.Now().Add(time.Minute)
+	der, err := x509.CreateCertificate(rand.Reader, &expiring, &expiring, a.key.Public(), a.key)
+	require.NoError(t, err)
+	a.write("authority.pem", "CERTIFICATE", der)
+	p, _ := alone(t, fmt.Sprintf("[mesh.tls]\ncertificate = %q\nkey = %q\nauthority = %q\n",
+		a.path("node.pem"), a.path("node.key"), a.path("authority.pem")))
+	assert.InDelta(t, expiring.NotAfter.Unix(),
+		p.metric(0, `viewstamp_certificate_expiry_timestamp_seconds{section="mesh"}`), 1)
+}

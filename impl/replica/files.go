@@ -1,6 +1,9 @@
 package replica
 
 import (
+	"sync"
+	"sync/atomic"
+
 	"github.com/viewstamp/viewstamp/impl/segment"
 )
 
@@ -33,6 +36,8 @@ type files struct {
 	installing bool
 	// start is the first offset of the newest checkpoint; the files below trimmed are removed.
 	start, trimmed uint64
+	// readers counts the calls of PinSegments that are not released.
+	readers atomic.Int32
 }
 
 // openFiles takes over the machine's segments at a boot. Without a checkpoint they are written
@@ -100,11 +105,19 @@ func (h *Host) onData(job *dataJob) {
 	h.run()
 }
 
+// PinSegments keeps the segments of [Host.Checkpoint] and of later checkpoints on the disk until
+// release is called. Any goroutine may call both. A state transfer still replaces the segments.
+func (h *Host) PinSegments() (release func()) {
+	h.files.readers.Add(1)
+	return sync.OnceFunc(func() { h.files.readers.Add(-1) })
+}
+
 // trim removes the segments that the newest checkpoint does not need (R17), unless this replica is
-// sending a checkpoint that may.
+// sending a checkpoint that may, to a peer or to a backup.
 func (h *Host) trim() {
 	f := &h.files
-	if start := f.start; start > f.trimmed && len(h.pins) == 0 && !f.installing {
+	pinned := len(h.pins) > 0 || f.readers.Load() > 0
+	if start := f.start; start > f.trimmed && !pinned && !f.installing {
 		f.trimmed = start
 		h.offload(func() error {
 			return f.store.Update(func(log *segment.Log) error { return log.TrimBelow(start) })

@@ -11,7 +11,7 @@ import (
 )
 
 // Directory is the [Disk] of the operating system below one directory, which paths
-// and symbolic links cannot leave.
+// and symbolic links cannot leave. It creates files for their owner and group only.
 type Directory struct {
 	root *os.Root
 }
@@ -35,7 +35,7 @@ func (d *Directory) Create(name string) (File, error) {
 	if err := CheckPath("create", name); err != nil {
 		return nil, err
 	}
-	err := awaitingDescriptor(func() error { return d.root.MkdirAll(path.Dir(name), 0o755) })
+	err := awaitingDescriptor(func() error { return d.root.MkdirAll(path.Dir(name), 0o750) })
 	if err != nil {
 		return nil, fmt.Errorf("create %s: %w", name, full(err))
 	}
@@ -59,7 +59,7 @@ func (d *Directory) open(operation, name string, flags int) (File, error) {
 		if err == nil && !info.Mode().IsRegular() {
 			return fmt.Errorf("%w: %s", ErrNotRegular, info.Mode().Type())
 		}
-		f, err = d.root.OpenFile(name, flags, 0o644)
+		f, err = d.root.OpenFile(name, flags, 0o640)
 		return err
 	})
 	if err != nil {

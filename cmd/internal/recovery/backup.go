@@ -28,6 +28,8 @@ const (
 	trailerBytes = 24
 	// partMax bounds what is read into memory at once: a snapshot, or the manifest.
 	partMax = 1 << 30
+	// restartsMax bounds how often the copy of one group begins again.
+	restartsMax = 5
 )
 
 var le = binary.LittleEndian
@@ -102,11 +104,16 @@ func download(ctx context.Context, c *client.Client, file *os.File) error {
 	return errors.Join(headErr, err, file.Truncate(end+int64(len(text))+trailerBytes), file.Sync())
 }
 
+// querier is the part of a client that reads checkpoints.
+type querier interface {
+	Query(ctx context.Context, code protocol.Code, body []byte) ([]byte, error)
+}
+
 // fetch writes a group's checkpoint at a position. It leaves out an empty or deleted partition.
 func (m *manifest) fetch(
-	ctx context.Context, c *client.Client, file *os.File, id wire.GroupID, at int64,
+	ctx context.Context, c querier, file *os.File, id wire.GroupID, at int64,
 ) error {
-	var op, have uint64
+	var op, have, restarts uint64
 	for size := uint64(1); have < size; {
 		answer, err := c.Query(ctx, protocol.CodeBackup,
 			le.AppendUint64(le.AppendUint64(nil, uint64(id)), have))
@@ -118,7 +125,12 @@ func (m *manifest) fetch(
 			return fmt.Errorf("read group %d: %w; a backup needs the user root, a primary for each "+
 				"group, and disk space for a checkpoint", id, cmp.Or(err, io.ErrUnexpectedEOF))
 		case have > 0 && le.Uint64(answer) != op: // Another node answers now.
-			have = 0
+			have, restarts = 0, restarts+1
+			if restarts == restartsMax {
+				return fmt.Errorf("read group %d: its checkpoint changed %d times, because connections "+
+					"broke or the node could not read it; see the node's log, or try another --address",
+					id, restarts)
+			}
 			continue
 		}
 		if _, err := file.WriteAt(answer[16:], at+int64(have)); err != nil {

@@ -150,6 +150,35 @@ func TestACorruptSegmentIsReportedOrTakenFromAnotherDirectory(t *testing.T) {
 	assert.Equal(t, []string{"hello"}, read(t, restore(t, s)))
 }
 
+func TestARebuildWarnsOnlyIfWritesCanBeMissing(t *testing.T) {
+	t.Parallel()
+	directory, c, stop := first(t)
+	name := filepath.Join(t.TempDir(), "backup")
+	_, err := recovery.Create(t.Context(), c, name)
+	require.NoError(t, err)
+	stop()
+	s, err := recovery.Open(name)
+	require.NoError(t, err)
+	defer s.Close()
+	three := []string{t.TempDir(), t.TempDir(), t.TempDir()}
+	_, err = s.Restore(broker.Identity{Cluster: s.ID, Replicas: 3}, three...)
+	require.NoError(t, err)
+	report := func(directories ...string) string {
+		s, lines, err := recovery.Salvage(directories, nil)
+		require.NoError(t, err)
+		s.Close()
+		return strings.Join(lines, "\n")
+	}
+	assert.NotContains(t, report(directory), "LOST")
+	assert.NotContains(t, report(three...), "LOST")
+	assert.Contains(t, report(three[:2]...), "MAY BE LOST: later writes")
+
+	logs, err := filepath.Glob(filepath.Join(directory, datadir.Log, "*.wal"))
+	require.NoError(t, err)
+	require.NoError(t, os.Truncate(logs[len(logs)-1], 4096))
+	assert.Contains(t, report(directory), "MAY BE LOST: the last writes")
+}
+
 // The metadata comes from a copy that lacks a purge which the partition has carried out.
 func TestAPurgeWorksAfterTheMetadataHasLostOne(t *testing.T) {
 	t.Parallel()

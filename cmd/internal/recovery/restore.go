@@ -110,7 +110,7 @@ func (s *Source) copyTo(disk storage.Disk, cluster wire.ClusterID) (
 func (s *Source) Check(directory string, id broker.Identity) error {
 	entries, _ := os.ReadDir(directory) // Restore reports a directory that it cannot use.
 	for _, entry := range entries {
-		if entry.Name() != "lost+found" {
+		if entry.Name() != datadir.LostFound && entry.Name() != datadir.Lock {
 			return fmt.Errorf("%s contains %q, expected an empty or new directory", directory,
 				entry.Name())
 		}
@@ -132,6 +132,11 @@ func (s *Source) Restore(id broker.Identity, directories ...string) (summary str
 			return "", busy
 		}
 		defer func() { _ = lock.Close() }() // It wrote nothing.
+		shared, busy := node.ExcludeOtherHosts(directory, true)
+		if busy != nil {
+			return "", busy
+		}
+		defer func() { _ = shared.Close() }() // A lock file that stays does no harm.
 		if err := s.Check(directory, id); err != nil {
 			return "", err
 		}

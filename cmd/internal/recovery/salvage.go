@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -34,6 +35,8 @@ type survivor struct {
 	*replica.Storage
 	name  string
 	files *storage.ReadOnly
+	// identity is the superblock's record of which replica this is.
+	identity superblock.VsrState
 }
 
 type salvage struct {
@@ -91,7 +94,27 @@ func Salvage(directories []string, giveUp []Op) (_ *Source, report []string, err
 			}
 		}
 	}
-	return s, append(report, summary), nil
+	return s, append(append(report, summary), v.risks()...), nil
+}
+
+// risks names the acknowledged writes that may be missing without a trace in the directories.
+func (v *salvage) risks() []string {
+	given, whole, replicas := make(map[wire.ReplicaID]bool), make(map[wire.ReplicaID]bool), 1
+	for _, from := range v.survivors {
+		id, report := from.identity, from.Report()
+		given[id.Replica], replicas = true, max(replicas, int(id.ReplicaCount))
+		if report.Sealed && !report.Damaged {
+			whole[id.Replica] = true
+		}
+	}
+	switch {
+	case len(given) < replicas:
+		return []string{"MAY BE LOST: later writes that only other nodes had stored."}
+	case replicas-len(whole) >= vsr.QuorumsOf(replicas).Replication:
+		return []string{"MAY BE LOST: the last writes, if the nodes that did not shut down cleanly " +
+			"lost power or have a damaged write-ahead log."}
+	}
+	return nil
 }
 
 func (v *salvage) close() {
@@ -109,8 +132,14 @@ func (v *salvage) add(name string) error {
 	if err != nil {
 		return err
 	}
+	v.open = append(v.open, lock)
+	shared, err := node.ExcludeOtherHosts(name, false)
+	if err != nil {
+		return err
+	}
+	v.open = append(v.open, shared)
 	files, err := storage.OpenReadOnly(name)
-	if v.open = append(v.open, lock); err != nil {
+	if err != nil {
 		return err
 	}
 	disk := overlay.New(files)
@@ -130,7 +159,8 @@ func (v *salvage) add(name string) error {
 		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30},
 	})
 	if err == nil {
-		v.survivors = append(v.survivors, survivor{store, name, files})
+		identity, _ := found.Record.Find(datadir.Identity)
+		v.survivors = append(v.survivors, survivor{store, name, files, identity})
 	}
 	return err
 }

@@ -37,26 +37,33 @@ func (u userLine) cells() []any { return []any{u.ID, u.Name, u.Active, u.Created
 // no arguments, because other users of the machine could see those.
 func (t *tool) askPasswords(command *cobra.Command, into *[]string, prompts ...string,
 ) *cobra.Command {
-	command.PreRunE = func(command *cobra.Command, _ []string) error {
-		lines := bufio.NewScanner(command.InOrStdin())
-		for _, prompt := range prompts {
-			var text []byte
-			if in, ok := command.InOrStdin().(*os.File); ok && term.IsTerminal(int(in.Fd())) {
-				fmt.Fprintf(t.Stderr, "%s: ", prompt)
-				text, _ = term.ReadPassword(int(in.Fd())) // It is empty after an error.
-				fmt.Fprintln(t.Stderr)
-			} else if lines.Scan() {
-				text = lines.Bytes()
-			}
-			if len(text) == 0 || len(text) > 255 {
-				return cli.Usage(command, "the %s has %d bytes, expected a line of 1 to 255 on "+
-					"standard input", prompt, len(text))
-			}
-			*into = append(*into, string(text))
-		}
-		return nil
+	command.PreRunE = func(command *cobra.Command, _ []string) (err error) {
+		*into, err = ReadPasswords(t.Env, command, prompts...)
+		return err
 	}
 	return command
+}
+
+// ReadPasswords reads one line of standard input for each prompt, without an echo on a terminal.
+func ReadPasswords(env *cli.Env, command *cobra.Command, prompts ...string) ([]string, error) {
+	var passwords []string
+	lines := bufio.NewScanner(command.InOrStdin())
+	for _, prompt := range prompts {
+		var text []byte
+		if in, ok := command.InOrStdin().(*os.File); ok && term.IsTerminal(int(in.Fd())) {
+			fmt.Fprintf(env.Stderr, "%s: ", prompt)
+			text, _ = term.ReadPassword(int(in.Fd())) // It is empty after an error.
+			fmt.Fprintln(env.Stderr)
+		} else if lines.Scan() {
+			text = lines.Bytes()
+		}
+		if len(text) == 0 || len(text) > 255 {
+			return nil, cli.Usage(command, "the %s has %d bytes, expected a line of 1 to 255 on "+
+				"standard input", prompt, len(text))
+		}
+		passwords = append(passwords, string(text))
+	}
+	return passwords, nil
 }
 
 func (t *tool) clientUser(f *clientFlags) *cobra.Command {

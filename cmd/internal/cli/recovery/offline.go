@@ -50,7 +50,7 @@ func newCluster(env *cli.Env, command *cobra.Command, id *broker.Identity) (
 			}
 		}
 		if !confirmed {
-			return env.Fail(errors.New("nothing was written: to accept these losses, add --yes"))
+			return env.Fail(errors.New("nothing was written: to accept this report, add --yes"))
 		}
 		summary, err := s.Restore(*id, directories...)
 		if err != nil {
@@ -101,7 +101,8 @@ DIR for each node. The cluster gets a new name, so that no old node can join it.
 func rebuild(env *cli.Env, givesUp bool) *cobra.Command {
 	command := &cobra.Command{
 		Use: "rebuild --from OLD DIR...", Short: "create a new cluster from a surviving directory",
-		Long: cli.LongWithStatus("Recover from the permanent loss of a quorum.\n\n"+rebuildHelp,
+		Long: cli.LongWithStatus("Recover from the permanent loss of a quorum, or change the number "+
+			"of nodes.\n\n"+rebuildHelp,
 			exitHelp, "viewstamp rebuild --from /var/lib/viewstamp new/0 new/1 new/2"),
 	}
 	var named []string
@@ -133,8 +134,7 @@ func rebuild(env *cli.Env, givesUp bool) *cobra.Command {
 		if err != nil {
 			return env.Fail(err)
 		}
-		fmt.Fprintf(env.Stdout, "%s\nMAY BE LOST: later writes that only other nodes had stored.\n",
-			strings.Join(report, "\n"))
+		fmt.Fprintln(env.Stdout, strings.Join(report, "\n"))
 		return write(s, args, *yes)
 	}
 	return command

@@ -77,7 +77,7 @@ too: it recovers from its write-ahead log at the next start. SIGHUP reloads the 
 Environment variables such as VIEWSTAMP_LOG_LEVEL override the configuration file, and --set
 overrides both.`,
 			`Exit status: 0 stopped cleanly by a signal; 1 the server could not start, or stopped on an
-error; 2 wrong usage or an invalid configuration.`,
+error; 2 wrong usage, an invalid configuration, or a crash.`,
 			"viewstamp serve --example > node.toml",
 			"viewstamp serve --config node.toml",
 			"viewstamp serve --config node.toml --trace steps.jsonl",

@@ -9,8 +9,8 @@ import (
 // tool gives the commands of this package their environment.
 type tool struct{ *cli.Env }
 
-// Commands returns dev, format, serve and inspect.
+// Commands returns dev, format, serve, inspect and reset-root.
 func Commands(env *cli.Env) []*cobra.Command {
 	t := &tool{env}
-	return []*cobra.Command{t.dev(), t.format(), t.serve(), t.inspect()}
+	return []*cobra.Command{t.dev(), t.format(), t.serve(), t.inspect(), t.resetRoot()}
 }

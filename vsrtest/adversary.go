@@ -45,7 +45,7 @@ type situation struct {
 
 func newAdversary(x *chooser) *adversary {
 	a := &adversary{chooser: x, quorum: x.all(), tried: map[situation]int{}}
-	x.clientCount = pick(x, 2, 3, 4, 6, 8, clientsMax)
+	x.clientCount = min(pick(x, 2, 3, 4, 6, 8, clientsMax), x.clientLimit)
 	a.interference = pick(x, 0, 0.03, 0.1, 0.2)
 	a.starvation = pick(x, 0, 0.2, 0.2, 0.9)
 	a.reach = pick(x, []int{0, 0, 1, 2, untilSilent}, []int{0, 0, 0, 2}, []int{0, 1, 2, 2, 2})
@@ -183,7 +183,7 @@ func (a *adversary) propose() {
 	}
 	sent := len(a.packets)
 	for range pick(a.chooser, 1, 1, 1, 1, 2, 2, 3, a.clientCount) {
-		if x := a.idleClient(); slices.Index(a.clients, x) < a.clientCount && a.chance(0.85) {
+		if x := a.idleClient(a.clientCount); x != nil && a.chance(0.85) {
 			a.play(Step{Type: Request, Replica: primary, Client: x.name, Number: x.next()})
 		} else {
 			a.requestAt(primary)
@@ -380,12 +380,10 @@ func (a *adversary) grow(ops int) {
 	}
 }
 
-// commit sends a new request, and reports whether it is answered within a few ticks.
+// commit sends a request, and reports whether it is answered within a few ticks. The clients take
+// turns, and a client that still waits repeats its request. All are then free for the next attack.
 func (a *adversary) commit(primary int, among []int) bool {
-	x := a.idleClient()
-	if slices.Index(a.clients, x) > clientsMax {
-		return false
-	}
+	x := a.client(clientName(a.checker.Counts.Committed % a.clientCount))
 	a.play(Step{Type: Request, Replica: primary, Client: x.name, Number: x.next()})
 	a.flow(among, untilSilent, nil)
 	for ticks := 0; ticks < 10 && !x.answered; ticks++ {

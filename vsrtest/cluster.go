@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// clientsMax is the most clients that the steps with faults choose from. A few more may follow
-	// while those wait, and all names are one letter.
-	clientsMax = 20
+	// clientsDefault is the number of clients that every node must accept. Adapters may have a table
+	// of this size, so it must never grow. Output.MaxClients raises the number up to clientsMax.
+	clientsDefault, clientsMax = 4, 20
 	// entriesPerStep and crashCost convert a long log and the new start of a process into steps.
 	entriesPerStep, crashCost = 50, 1000
 )
@@ -59,6 +59,8 @@ type cluster struct {
 	inFlight  []*packet
 	clients   []*client
 	replying  bool // Some node has replied in this run.
+	// clientLimit is the number of clients that all nodes accept.
+	clientLimit int
 	// requested holds the entries of all requests that were sent.
 	requested map[string]bool
 
@@ -80,6 +82,7 @@ func newCluster(ctx context.Context, nodes []Node, recovery Recovery, seed uint6
 	c := &cluster{
 		ctx: ctx, nodes: nodes, checker: states.New(n), states: make([]State, n),
 		restarted: make([]bool, n), requested: map[string]bool{states.NoOp: true},
+		clientLimit: clientsMax,
 		schedule: Schedule{
 			Format: scheduleFormat, Version: 1, Replicas: n, Recovery: recovery, Seed: seed,
 		},
@@ -121,13 +124,14 @@ func (c *cluster) topView(replicas []int) int {
 
 func clientName(index int) string { return string(rune('a' + index)) }
 
-// idleClient returns the first client that has no request outstanding.
-func (c *cluster) idleClient() *client {
-	for i := 0; ; i++ {
+// idleClient returns one of the first count clients that has no request outstanding, or nil.
+func (c *cluster) idleClient(count int) *client {
+	for i := range count {
 		if x := c.client(clientName(i)); x.answered {
 			return x
 		}
 	}
+	return nil
 }
 
 func (c *cluster) client(name string) *client {
@@ -254,7 +258,9 @@ func (c *cluster) handle(s Step, in Input) {
 	for _, reply := range out.Replies {
 		event.Replies = append(event.Replies, Entry(reply.Client, reply.Number))
 	}
-	if s.Type != Init {
+	if s.Type == Init {
+		c.clientLimit = min(c.clientLimit, max(out.MaxClients, clientsDefault))
+	} else {
 		c.events = append(c.events, event)
 	}
 	c.checker.Add(len(c.events), states.Step{

@@ -76,6 +76,9 @@ type Output struct {
 	// executed somewhere.
 	Replies []Reply `json:"replies,omitempty"`
 	State   State   `json:"state"`
+	// MaxClients is optional in the answer to [Init]: the number of clients that the node accepts.
+	// A run has at most 4 clients unless all nodes accept more, and never more than 20.
+	MaxClients int `json:"max_clients,omitempty"`
 }
 
 // Message is a message to one replica, which may be the sender.

@@ -203,8 +203,9 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 			Kind    string          `json:"kind"`
 			Message json.RawMessage `json:"message"`
 		} `json:"send"`
-		Replies []Reply      `json:"replies"`
-		State   *states.Wire `json:"state"`
+		Replies    []Reply      `json:"replies"`
+		State      *states.Wire `json:"state"`
+		MaxClients int          `json:"max_clients"`
 	}
 	if err := states.Decode(line, &answer); errors.Is(err, states.ErrSyntax) {
 		return Output{}, fmt.Errorf("%w; standard output is for answers only, so log to standard "+
@@ -212,7 +213,7 @@ func parseOutput(line []byte, initial bool) (Output, error) {
 	} else if err != nil {
 		return Output{}, err
 	}
-	out := Output{Replies: answer.Replies, State: State{Status: Normal}}
+	out := Output{Replies: answer.Replies, State: State{Status: Normal}, MaxClients: answer.MaxClients}
 	for _, m := range answer.Send {
 		if m.To == nil {
 			return Output{}, errors.New(`a message has no "to"; send one message for each receiver`)

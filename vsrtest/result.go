@@ -205,6 +205,7 @@ type Coverage struct {
 
 	diskless bool // A restart should lead to a recovery.
 	replicas int
+	clients  int // The most that a run may have.
 }
 
 // Result is the outcome of [Run] or [Replay].
@@ -235,7 +236,7 @@ func (r *Result) add(c *cluster, directed bool) {
 		v.Directed++
 	}
 	v.diskless = c.schedule.Recovery == Diskless
-	v.replicas = len(c.nodes)
+	v.replicas, v.clients = len(c.nodes), max(v.clients, c.clientLimit)
 	v.LongestLog, v.HighestView = max(v.LongestLog, c.longestLog), max(v.HighestView, c.highestView)
 	switch o := c.schedule.Outage; {
 	case o.oneWay():
@@ -311,9 +312,13 @@ func (v Coverage) gaps() []string {
 	if v.OneWayCuts == 0 {
 		never = append(never, "lasting one-way cuts (see --one-way)")
 	}
+	clients := fmt.Sprintf("more than %d clients", v.clients)
+	if v.clients < clientsMax {
+		clients += ` (see "max_clients")`
+	}
 	return append(never,
 		fmt.Sprintf("logs beyond op %d and views beyond %d (see --steps)", v.LongestLog, v.HighestView),
-		"other group sizes (see --replicas)", "the results of operations")
+		clients, "other group sizes (see --replicas)", "the results of operations")
 }
 
 // String is the coverage in a few lines. It also names what the runs never reached.

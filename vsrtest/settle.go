@@ -93,7 +93,10 @@ func (p *phase) serve(requests int) bool {
 	}
 	p.earlier = ""
 	for left := requests; left > 0; left-- {
-		x := p.idleClient()
+		x := p.idleClient(p.clientLimit)
+		if x == nil { // Every client lacks a reply, which p.omission reports.
+			break
+		}
 		s := Step{Type: Request, Client: x.name, Number: x.next()}
 		last := left == 1 || p.omission != nil
 		if !last { // A request that the primary answers at once needs no round.

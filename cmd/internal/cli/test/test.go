@@ -44,7 +44,8 @@ Each answer has the messages to send, optionally the replies, and the replica's 
    "state":{"status":"normal","view":0,"log":["a.1"],"commit":0}}
 
 A replica that compacts its log adds "log_start" to its state. One that logs a repeated request
-and skips it at execution adds "applied".
+and skips it at execution adds "applied". A run has at most 4 clients, unless the answer to init
+allows more, as in {"max_clients":20}.
 
 Each seed is one run. The network loses, duplicates, delays and reorders messages and is
 partitioned. Some runs follow a known bug, some elect primaries within bare quorums, and some

@@ -380,10 +380,14 @@ func (a *adversary) grow(ops int) {
 	}
 }
 
-// commit sends a request, and reports whether it is answered within a few ticks. The clients take
-// turns, and a client that still waits repeats its request. All are then free for the next attack.
+// commit sends a request, and reports whether it is answered within a few ticks. The clients that
+// still wait repeat their requests first, so that all are free for the next attack. Then one client
+// sends every request, and the last requests of the others grow old.
 func (a *adversary) commit(primary int, among []int) bool {
-	x := a.client(clientName(a.checker.Counts.Committed % a.clientCount))
+	x := a.client(clientName(0))
+	if i := slices.IndexFunc(a.clients, func(x *client) bool { return !x.answered }); i >= 0 {
+		x = a.clients[i]
+	}
 	a.play(Step{Type: Request, Replica: primary, Client: x.name, Number: x.next()})
 	a.flow(among, untilSilent, nil)
 	for ticks := 0; ticks < 10 && !x.answered; ticks++ {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 )
 
 // Many sets and counters promise only that their replicas agree once the updates stop. They are
@@ -33,6 +34,7 @@ func (r *Result) noteConvergence(initial Value) {
 			if problem := judge(read); problem != "" {
 				r.addNote("the reads do not converge either: the final read of %s (%s) %s",
 					r.Source.clientName(read.Client), placeOf(read), problem)
+				r.retractLate(final)
 				return
 			}
 		}
@@ -43,6 +45,35 @@ func (r *Result) noteConvergence(initial Value) {
 		subject = fmt.Sprintf("all %d final reads are", reads)
 	}
 	r.addNote("the reads converge: %s right; %s", subject, weakPromise)
+}
+
+// retractLate corrects a witness that calls elements late because the last read has them, although
+// the final read of another client lacks one of them.
+func (r *Result) retractLate(final []*Operation) {
+	w := r.Witness
+	if w == nil || r.Source.History.Model != Set {
+		return
+	}
+	first, rest, more := strings.Cut(w.Reason, "; ")
+	if !strings.Contains(first, " late: ") {
+		return
+	}
+	adds := filter(w.pointers(), func(o *Operation) bool { return o.Kind == Add })
+	for _, read := range final {
+		missing := filter(adds, func(o *Operation) bool {
+			return endOf(o) < read.Call && !slices.Contains(read.Output.Values, o.Input.Value.Text)
+		})
+		if len(missing) == 0 {
+			continue
+		}
+		w.Reason = fmt.Sprintf("%s never %s %s: added before its final read, which lacks %s",
+			valuesOf("element", missing), plural(len(missing), "reaches", "reach"),
+			r.Source.clientName(read.Client), plural(len(missing), "it", "them"))
+		if more {
+			w.Reason += "; " + rest
+		}
+		return
+	}
 }
 
 // finalReads returns the reads that the history marks as final. Without marks, these are the

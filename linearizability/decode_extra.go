@@ -45,7 +45,7 @@ func (r *Reader) extraField(name string, value edn.Value, missing []string, comp
 				"if the outcome is unknown",
 		}
 	}
-	r.loader.source.Counts.ignoreField(fmt.Sprintf("%q", shorten(name)))
+	r.loader.source.skipField(fmt.Sprintf("%q", shorten(name)))
 	return nil
 }
 

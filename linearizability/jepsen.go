@@ -148,7 +148,11 @@ func (j *jepsen) add(e *entry) error {
 		return nil
 	}
 	for _, name := range e.extra {
-		j.source.Counts.ignoreField(":" + shorten(name))
+		if outcome == callInvoked || outcome == callOK {
+			j.source.skipField(":" + shorten(name))
+		} else { // Such as the :error of an entry that already says that it did not succeed.
+			j.source.Counts.ignoreField(":" + shorten(name))
+		}
 	}
 	switch {
 	case outcome == callInvoked:

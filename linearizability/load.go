@@ -123,6 +123,8 @@ type Source struct {
 	finals map[int64]bool
 	// doubts are notes for a violation: properties of the file that may have caused it.
 	doubts []string
+	// unread names the first few ignored fields that could change the meaning of an operation.
+	unread []string
 }
 
 // Counts account for every entry of a file.
@@ -159,6 +161,16 @@ func (c *Counts) ignoreField(name string) {
 		what = "other fields"
 	}
 	c.ignore(what)
+}
+
+// skipField counts an unknown field of an operation that may have happened, and keeps its name for
+// the report of a pass.
+func (s *Source) skipField(name string) {
+	const namesMax = 20
+	s.Counts.ignoreField(name)
+	if len(s.unread) < namesMax && !slices.Contains(s.unread, name) {
+		s.unread = append(s.unread, name)
+	}
 }
 
 // Fault is one entry of Jepsen's nemesis.

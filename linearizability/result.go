@@ -53,6 +53,11 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 	case r.Verdict != Linearizable && s.Counts.OK > 0 && (model == Set || model == Counter):
 		r.noteConvergence(options.Initial)
 	}
+	if r.Verdict == Linearizable && len(s.unread) > 0 {
+		r.addNote("the check ignored the %s %s; the pass does not hold if such a field gives an "+
+			"operation's key or result, or says that it failed",
+			plural(len(s.unread), "field", "fields"), strings.Join(s.unread, ", "))
+	}
 	if r.Witness != nil && len(s.failed) > 0 {
 		r.noteFailedWrite()
 	}
@@ -120,13 +125,16 @@ func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
 	notes := len(r.Notes)
 	if otherInitial.Initial != chosen.Initial && !chosen.InitialUnknown {
 		noted = try(initialFlags, h, otherInitial) || noted
-		if otherNil.Initial = otherInitial.Initial; !noted && nilMatters && r.Verdict == Violation {
+		otherNil.Initial = otherInitial.Initial
+		if !noted && nilMatters && r.Verdict == Violation {
 			try(initialFlags+" and "+nilFlags, h, otherNil)
 		}
 	}
 	// One initial value for all keys may not be enough.
-	if anyInitial := base; r.Verdict == Violation && len(r.Notes) == notes && !chosen.InitialUnknown {
-		if anyInitial.InitialUnknown = true; verdict(h, anyInitial) == Linearizable {
+	if r.Verdict == Violation && len(r.Notes) == notes && !chosen.InitialUnknown {
+		anyInitial := base
+		anyInitial.InitialUnknown = true
+		if verdict(h, anyInitial) == Linearizable {
 			r.note("--initial-unknown (each key starts with any value)", Linearizable)
 		}
 	}

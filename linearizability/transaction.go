@@ -87,11 +87,13 @@ func (b *assembler) fillTransaction(c *call, in *invocation, o *Operation) (f *f
 		b.counts.ignore("arguments of :" + in.f)
 		in.input = edn.Value{}
 	}
-	if o.Input.Value = transactionOf(in.f, in.input, true); !in.ok {
+	o.Input.Value = transactionOf(in.f, in.input, true)
+	if !in.ok {
 		return nil
 	}
 	result := transactionOf(in.f, in.output, false)
-	if o.Output.Value, f = completeTransaction(o.Input.Value, result, b.counts); f != nil {
+	o.Output.Value, f = completeTransaction(o.Input.Value, result, b.counts)
+	if f != nil {
 		f.at = int(c.returnLine)
 	}
 	return f

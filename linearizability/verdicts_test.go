@@ -126,13 +126,31 @@ func TestOrdinaryFilesAreReadAndWhatIsSkippedIsCounted(t *testing.T) {
 	})
 }
 
+func TestAPassNamesTheIgnoredFieldsThatCouldChangeIt(t *testing.T) {
+	t.Parallel()
+	requireReports(t, map[string]string{
+		`{"format":"viewstamp.history","version":2,"model":"register","unit":"ms"}
+{"client":0,"id":0,"kind":"write","cell":"a","input":{"value":1},"output":{},"call":1,"return":2}
+{"client":0,"id":1,"kind":"read","cell":"b","output":{"value":1},"call":3,"return":4,"won":false}
+{"end":2}
+`: `^linearizable.*ignored the fields "cell", "won"; the pass does not hold if`,
+		`{:process 0 :type :invoke :f :write :value 1}
+{:process 0 :type :info :f :write :value 1 :error :timeout}
+{:process 1 :type :invoke :f :read}
+{:process 1 :type :ok :f :read :value 1 :cell 2}
+`: `^linearizable.*ignored the field :cell; the pass`,
+	})
+}
+
 func TestNotesTellLateFromLost(t *testing.T) {
 	t.Parallel()
 	const stale = "read nil | []"
 	requireReports(t, map[string]string{
 		sequential("add 1", stale, "read nil | [1]"): `^violation: element 1 is late.*reads converge`,
 		sequential("add 1", stale):                   `^violation: lost element 1.*do not converge`,
-		sequential("add 1", stale, "add 2"):          `cannot be judged`,
+		sequential("add 1", stale) + "1 :invoke :read nil\n1 :ok :read [1]\n": `^violation: element 1 ` +
+			`never reaches process 0.*do not converge`,
+		sequential("add 1", stale, "add 2"): `cannot be judged`,
 		sequential("add 1", stale, "add 2", "read nil | [1]"): `1 is late.*lost element 2.*` +
 			`do not converge either.*lacks element 2`,
 		sequential("add 2", "read nil | 0", "read nil | 1"): `returned 1, but .* adds give 2`,

@@ -152,7 +152,8 @@ func pick[S ~string](flag, name string, choices ...S) (S, error) {
 // parse turns the flags into the options of the library.
 func (c *checker) parse() (err error) {
 	f, load := c.flags, &c.load
-	if load.Model = modelAliases[strings.ToLower(f.model)]; load.Model == "" {
+	load.Model = modelAliases[strings.ToLower(f.model)]
+	if load.Model == "" {
 		if load.Model, err = pick("model", f.model, lin.AllModels()...); err != nil {
 			return err
 		}
@@ -167,7 +168,8 @@ func (c *checker) parse() (err error) {
 	}
 	load.Format, load.Keys, load.FailedCAS = format, keys, cas
 	c.check.NilReadUnknown, c.check.Order = nilRead == "unknown", c.json || f.html != ""
-	if c.check.InitialUnknown = f.initialUnknown; f.initialUnknown && f.initial != "" {
+	c.check.InitialUnknown = f.initialUnknown
+	if f.initialUnknown && f.initial != "" {
 		return errors.New("--initial and --initial-unknown cannot be combined; choose one")
 	}
 	if f.initial != "" {

@@ -49,3 +49,14 @@ func TestAProcessThatBreaksTheProtocolGetsAClearError(t *testing.T) {
 		})
 	}
 }
+
+func TestAProcessCanAcceptMoreClients(t *testing.T) {
+	t.Parallel()
+	const script = `read x; echo '{"max_clients":9}'; read x`
+	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
+	require.NoError(t, err)
+	out, err := p.Handle(vsrtest.Input{Type: vsrtest.Init, Replicas: 1})
+	require.NoError(t, err)
+	require.Equal(t, 9, out.MaxClients)
+	require.NoError(t, p.Close())
+}

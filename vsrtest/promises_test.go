@@ -3,7 +3,6 @@ package vsrtest_test
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -113,15 +112,4 @@ func TestMoreClientsNeedTheConsentOfEveryNode(t *testing.T) {
 	require.NoError(t, err)
 	_, err = vsrtest.Run(t.Context(), strict(vsrtest.NoRestarts, map[int]int{0: 20, 1: 5, 2: 99}), o)
 	require.ErrorContains(t, err, `client "e" is not one of four`)
-}
-
-func TestAProcessCanAcceptMoreClients(t *testing.T) {
-	t.Parallel()
-	const script = `read x; echo '{"max_clients":9}'; read x`
-	p, err := vsrtest.Command(t.Context(), script, time.Minute, nil)
-	require.NoError(t, err)
-	out, err := p.Handle(vsrtest.Input{Type: vsrtest.Init, Replicas: 1})
-	require.NoError(t, err)
-	require.Equal(t, 9, out.MaxClients)
-	require.NoError(t, p.Close())
 }

@@ -13,10 +13,14 @@ func TestAFileGetsLinesOfProgress(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var file strings.Builder
-		update, stop := showProgress(&file, 200)
-		update(7)
+		p, stop := showProgress(&file, 200)
+		p.finished(7)
+		p.begin()
 		<-time.After(progressEvery * 3 / 2)
+		p.begin()
+		<-time.After(progressEvery)
 		stop()
-		require.Equal(t, "progress: 7 of 200 seeds, 5 s\n", file.String())
+		require.Equal(t, "progress: 7 of 200 seeds, 5 s\n"+
+			"progress: 7 of 200 seeds (shrinking a failure, run 2), 10 s\n", file.String())
 	})
 }

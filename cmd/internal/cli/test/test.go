@@ -212,10 +212,10 @@ func (t *tester) play(ctx context.Context, s *vsrtest.Schedule) (result vsrtest.
 	if s != nil {
 		return vsrtest.Replay(ctx, next, *s, t.options)
 	}
-	var stop func()
-	t.options.Progress, stop = showProgress(t.Stderr, t.options.Seeds)
+	shown, stop := showProgress(t.Stderr, t.options.Seeds)
 	defer stop()
-	return vsrtest.Run(ctx, next, t.options)
+	t.options.Progress = shown.finished
+	return vsrtest.Run(ctx, func() vsrtest.Node { return watched{next(), shown} }, t.options)
 }
 
 // keep saves a schedule and returns the command that replays it. If the file cannot be written, it

@@ -134,3 +134,15 @@ func TestAMemberSaysThatItsTopicWasCreatedAgain(t *testing.T) {
 	assert.Equal(t, "0/0  old\n0/0  new\n", stdout.String())
 	assert.Equal(t, 1, strings.Count(stderr.String(), "purged or created again"), stderr.String())
 }
+
+func TestChangingTheOffsetOfAGroupWithMembersSaysToStopThem(t *testing.T) {
+	t.Parallel()
+	a := newNode(t)
+	output, stop := pipedMember(a)
+	_, err := output.ReadString('\n')
+	require.NoError(t, err)
+	const store = "offset shop orders --group billing --partition 0 --store 0"
+	assert.Contains(t, a.fails(store), "so stop them first")
+	stop()
+	a.ok(store)
+}

@@ -179,6 +179,10 @@ in the Iggy profile. The stored offset is that of the last message read.`,
 			case *remove:
 				err = c.DeleteOffset(ctx, of[0], who)
 			}
+			if errors.Is(err, client.StatusError(protocol.StatusMemberNotFound)) {
+				return fmt.Errorf("%w; only a member can change the offset while the group has "+
+					"members, so stop them first (the Iggy profile always needs a member)", err)
+			}
 			if err != nil {
 				return err
 			}

@@ -113,9 +113,6 @@ func TestAnAutoCommitBeyondTheLimitOfOffsetsRefusesThePoll(t *testing.T) {
 
 func TestKeepUnreadStopsEveryKindOfRetentionAtTheLowestOffset(t *testing.T) {
 	t.Parallel()
-	if metadata.LevelMax() < 2 {
-		t.Skip("keep_unread needs a build with feature level 2")
-	}
 	for name, option := range map[string]protocol.Option{
 		"expiry":          protocol.TextOption(protocol.OptionExpiry, "1s"),
 		"size":            protocol.TextOption(protocol.OptionMaxTopicSize, "1 MiB"),

@@ -71,11 +71,12 @@ type JournalConfig struct {
 	Checkpoints bool
 	// Misdirects lets a write land in another slot, which counts as rot.
 	Misdirects bool
-	// Twin gives a batch its index at both ends, of which rot spares one (R15).
+	// Twin gives a batch its index at both ends, of which corruption spares one (R15).
 	Twin bool
 	// Mirror makes the two superblock files copies; else they alternate (R16).
 	Mirror bool
-	// Erases lets the end of the WAL vanish, which counts as rot. A witness then reveals it (R15).
+	// Erases lets the end of the WAL vanish, which counts as corruption. A witness then reveals it
+	// (R15).
 	Erases bool
 	// Bugs are the mutants switched on, members of [JournalBugs]; none for the clean
 	// model.

@@ -1,5 +1,5 @@
 ---- MODULE Lock ----
-\* A lock that excludes nobody.
+\* A lock that gives no mutual exclusion.
 EXTENDS Naturals, FiniteSets, TLC
 CONSTANTS Procs, Most
 VARIABLES state, busy

@@ -23,6 +23,7 @@ func TestASmallMemoryLimitLeavesTheCheckUndecided(t *testing.T) {
 	status, stdout, _ = do(t, "check", "--cfg", "ci-111", "--resume", file)
 	require.Equal(t, statusPassed, status, stdout)
 	assert.Contains(t, stdout, "13,503 states, 52,989 transitions, depth 20, 25/25 goals")
+	assert.Regexp(t, `, [1-9][\d,]* states without a successor`, stdout)
 
 	status, stdout, stderr := do(t, "check", "--cfg", "ci-110", "--resume", file)
 	require.Equal(t, statusUsage, status)
@@ -32,7 +33,7 @@ func TestASmallMemoryLimitLeavesTheCheckUndecided(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte("hello"), 0o600))
 	status, stdout, stderr = do(t, "check", "--cfg", "ci-111", "--resume", file, "--json")
 	require.Equal(t, statusUsage, status)
-	assert.Empty(t, stdout)
+	assert.Contains(t, stdout, `"checks":[],"error":`)
 	assert.Contains(t, stderr, "no saved search")
 }
 

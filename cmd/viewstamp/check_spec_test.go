@@ -4,10 +4,12 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/json"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -55,6 +57,13 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 		"lock --cfg Liveness": {statusFailed, []string{
 			"TLC: Enters is violated", "stuttering: stays in state 1 forever", "these hold: Exists",
 		}},
+
+		"constants --cfg Empty":    {statusPassed, []string{"3 states"}},
+		"constants --cfg False":    {statusFailed, []string{"Never is violated in state 1"}},
+		"constants --cfg Post":     {statusUsage, []string{"does not know POSTCONDITION"}},
+		"constants --cfg PostLast": {statusUsage, []string{"does not know POSTCONDITION"}},
+		"constants --list":         {statusPassed, []string{"warning: skipping ", "Other.cfg; "}},
+
 		"lock --cfg Symmetric":                    {statusUndecided, []string{"under SYMMETRY"}},
 		"constrained-liveness":                    {statusUndecided, []string{"under CONSTRAINT"}},
 		"lock --cfg Nothing":                      {statusUndecided, []string{"nothing was checked"}},
@@ -70,6 +79,7 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 			for _, part := range want.texts {
 				assert.Contains(t, text, part)
 			}
+			assert.NotContains(t, text, "depth 0")
 		})
 	}
 }
@@ -116,4 +126,44 @@ func TestListShowsTheCfgsOfAFolder(t *testing.T) {
 	line := []string{"check", "--list", "--spec", filepath.Join("testdata", "specs", "lock")}
 	require.Equal(t, statusPassed, run(t.Context(), line, &stdout, &stderr), stderr.String())
 	assert.Regexp(t, `Safety +Lock +TypeOK Few Idle +Procs=\{p1, p2\} Most=1\n`, stdout.String())
+}
+
+func TestBadInputGivesOneJSONObject(t *testing.T) {
+	t.Parallel()
+	status, stdout, stderr := do(t, "check", "--json", "--cfg", "no-such-cfg")
+	require.Equal(t, statusUsage, status)
+	var report struct {
+		Passed *bool
+		Error  string
+	}
+	require.NoError(t, json.Unmarshal([]byte(stdout), &report))
+	assert.Equal(t, new(false), report.Passed)
+	assert.Contains(t, report.Error, "no-such-cfg")
+	assert.Contains(t, stderr, report.Error)
+
+	_, stdout, _ = do(t, "check", "--no-such-flag", "--json")
+	require.NoError(t, json.Unmarshal([]byte(stdout), &report))
+	assert.Contains(t, report.Error, "--no-such-flag")
+}
+
+func TestTheWorkerHintWaitsForTheServer(t *testing.T) {
+	t.Parallel()
+	probe, err := net.Listen("tcp4", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, probe.Close())
+	status, text := checkSpec(t, "action-property", "--serve", probe.Addr().String())
+	require.Equal(t, statusUsage, status, text)
+	assert.NotContains(t, text, "start a worker")
+}
+
+func TestAnErrorInALibraryPointsToItsJavaOverrides(t *testing.T) {
+	t.Parallel()
+	library := t.TempDir()
+	require.NoError(t, os.CopyFS(library, fstest.MapFS{
+		"Lib.tla":                 {Data: []byte("---- MODULE Lib ----\nNative(x) == <<>>[x]\n====\n")},
+		"tlc2/overrides/Lib.java": {},
+	}))
+	status, text := checkSpec(t, "needs-override", "--library", library)
+	require.Equal(t, statusFailed, status, text)
+	assert.Contains(t, text, "TLA+ definitions of Lib, because --library has its Java overrides only")
 }

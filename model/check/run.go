@@ -174,6 +174,9 @@ func (o *Outcome) record(cfg spec.Cfg, f found) {
 	o.count(FigureDistinct, f.distinct)
 	o.count(FigureTransitions, f.transitions)
 	o.count(FigureDepth, f.depth)
+	if o.Engine == EngineGo {
+		o.count("states_without_a_successor", f.withoutSuccessor)
+	}
 	if f.cpuSeconds > 0 {
 		o.Figures[FigureStatesPerCPUSecond] = float64(int(float64(f.distinct) / f.cpuSeconds))
 	}

@@ -48,7 +48,9 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		return walkedByTLC(cfg, f, o.Walks.Count), nil
 	}
 	outcome.record(cfg, f)
-	if o.Server != nil { // Distributed TLC reports the level of some late state, not the depth.
+	// Distributed TLC reports the level of some late state, not the depth. After the violation of a
+	// temporal property, TLC reports no depth.
+	if o.Server != nil || f.depth == 0 {
 		delete(outcome.Figures, FigureDepth)
 	}
 	p := exact

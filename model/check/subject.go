@@ -47,6 +47,7 @@ type found struct {
 	complete, saved              bool
 	stop                         explore.Stop // 0: TLC.
 	waiting                      int
+	withoutSuccessor             int // TLC does not count these states.
 	cpuSeconds, overhead         float64
 	actions                      map[string]int
 	goals                        map[string]bool
@@ -122,8 +123,9 @@ func (s *typed[S, A]) search(ctx context.Context, o explore.Options) (found, err
 		complete: result.Complete, cpuSeconds: result.CPUSeconds,
 		actions: result.Actions, goals: result.Goals,
 		stop: result.Stop, waiting: result.Waiting, saved: result.Saved,
-		overhead: float64(int(result.OverheadPerState + 0.5)),
-		account:  accountOf(result, s.actionNames()),
+		withoutSuccessor: result.Degrees.Final,
+		overhead:         float64(int(result.OverheadPerState + 0.5)),
+		account:          accountOf(result, s.actionNames()),
 	}
 	f.counterexample, err = s.counterexample(result.Violation)
 	return f, err

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"go.uber.org/multierr"
 
@@ -32,12 +34,34 @@ func (t *Tools) check(
 	if err := job.validate(); err != nil {
 		return nil, fmt.Errorf("prepare TLC: %w", err)
 	}
-	outcome, err := t.run(ctx, job, dump)
-	if errors.Is(err, errNeedsOneWorker) {
-		job.Workers = 1
-		return t.run(ctx, job, dump)
+	for {
+		outcome, err := t.run(ctx, job, dump)
+		switch name := evaluatedEarly(err); {
+		case errors.Is(err, errNeedsOneWorker) && job.Workers > 1:
+			job.Workers = 1
+		case name != "" && job.Server == nil && !slices.Contains(job.lazy, name):
+			job.lazy = append(job.lazy, name)
+		default:
+			return outcome, err
+		}
 	}
-	return outcome, err
+}
+
+var earlyValue = regexp.MustCompile(`The (?:invariant|property) of (\w+) is equal to FALSE` +
+	`|found the identifier (\w+) undefined in an UNCHANGED expression`)
+
+// evaluatedEarly returns the definition that a run failed on because TLC had replaced it by its
+// value, or "". TLC does so with every constant definition before it starts. It then refuses a
+// false invariant as bad input, and UNCHANGED of a definition such as "v == << >>" as an error.
+func evaluatedEarly(err error) string {
+	failure, ok := errors.AsType[*RunError](err)
+	if !ok {
+		return ""
+	}
+	if match := earlyValue.FindStringSubmatch(failure.Message); match != nil {
+		return match[1] + match[2]
+	}
+	return ""
 }
 
 // run runs TLC once, in a folder of its own.
@@ -114,6 +138,10 @@ func (j Job) tuning() []string {
 	}
 	if j.StackMiB > 0 {
 		options = append(slices.Clone(options), fmt.Sprintf("-Xss%dm", j.StackMiB))
+	}
+	if len(j.lazy) > 0 {
+		options = append(slices.Clone(options),
+			"-Dtlc2.tool.impl.SpecProcessor.vetoed="+strings.Join(j.lazy, ","))
 	}
 	return options
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/tlccfg"
 )
 
 // RunError says why TLC or SANY came to no verdict. It is one line.
@@ -41,7 +42,7 @@ func (v *verdict) failure(ended exit) string {
 			continue
 		}
 		if text := oneLine(withoutWrapping(m.text)); text != "" && m.code != codePositions {
-			return innermost(positions) + text
+			return innermost(positions) + text + v.aboutPostcondition(text)
 		}
 	}
 	if v.vacuous() {
@@ -52,6 +53,21 @@ func (v *verdict) failure(ended exit) string {
 	}
 	return fmt.Sprintf("TLC ended with %s and gave no reason: %s",
 		ended.words, lastLine(ended.stdout))
+}
+
+// aboutPostcondition explains the errors of a TLC that is older than the keyword POSTCONDITION. It
+// returns "" for other errors.
+func (v *verdict) aboutPostcondition(failure string) string {
+	for _, s := range v.config.Sections {
+		// Such a TLC stops at the keyword, or takes it for one more name of the section before it.
+		atKeyword := strings.Contains(failure, fmt.Sprintf("file at line %d It was expecting a keyword",
+			s.Line)) || strings.Contains(failure, " POSTCONDITION specified in the configuration")
+		if s.Keyword == tlccfg.Postcondition && atKeyword {
+			return " This TLC does not know POSTCONDITION: remove it, or name a tla2tools.jar 1.8 from " +
+				"https://github.com/tlaplus/tlaplus/releases in " + EnvTools
+		}
+	}
+	return ""
 }
 
 // detail returns TLC's errors as it printed them, or else SANY's.
@@ -98,7 +114,8 @@ func whereToGet(failure string) string {
 			"https://github.com/tlaplus/tlapm"
 	case match[1] == "TLCExt" || match[1] == "Json":
 		return " It comes with newer builds of TLC: name a tla2tools.jar 1.8 from " +
-			"https://github.com/tlaplus/tlaplus/releases in " + EnvTools
+			"https://github.com/tlaplus/tlaplus/releases in " + EnvTools + ". If you use none of its " +
+			"operators, it is enough to name a folder with " + match[1] + ".tla with --library"
 	case match[1] == "Apalache" || match[1] == "Variants":
 		return remedy + " It belongs to https://github.com/apalache-mc/apalache"
 	}

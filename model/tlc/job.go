@@ -53,6 +53,9 @@ type Job struct {
 	// Server, if not nil, makes [Tools.Check] leave the search to workers in other processes.
 	// Workers and Coverage then have no effect, and the outcome's Depth is unreliable.
 	Server *Server
+
+	// lazy names the constant definitions that TLC must not evaluate in advance.
+	lazy []string
 }
 
 // Walks are the bounds of TLC's simulation mode. The same seed gives the same walks.

@@ -108,7 +108,8 @@ func (v *verdict) tell(m message) {
 		v.log("warning: " + oneLine(m.text))
 	case m.code == codeProgress, m.code == codeWalkProgress:
 		// TLC also reports its progress after a few seconds and at the end.
-		if v.reports++; v.reports > 2 {
+		v.reports++
+		if v.reports > 2 {
 			v.log(oneLine(m.text))
 		}
 	}

@@ -15,6 +15,8 @@ type Env struct {
 	Stdout, Stderr io.Writer
 
 	data io.Writer // The real standard output, once Outputs has given it to a flag.
+	// reported says that a report has been written as JSON.
+	reported bool
 }
 
 // EngineBoth is the value of --engine that runs both model checkers.

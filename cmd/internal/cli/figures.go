@@ -47,6 +47,8 @@ func Figures(f verify.Figures) string {
 			words = append(words, key+" "+Number(value))
 		case key == check.FigureDistinct:
 			words = append(words, counted(value, "states"))
+		case key == "states_without_a_successor":
+			words = append(words, counted(value, "states")+" without a successor")
 		case key == verify.FigureTwins:
 			words = append(words, counted(value, "negative controls"))
 		case key == check.FigureRatio:

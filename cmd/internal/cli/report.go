@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -106,6 +107,7 @@ func (r *Report) End() error {
 	seconds := time.Since(r.Begin).Seconds()
 	var err error
 	if r.JSON {
+		r.env.reported = true
 		err = writeJSON(r.env.Stdout, r.object(verdict, seconds))
 	} else {
 		_, err = fmt.Fprintln(r.env.Stdout, summary(r.Checks, verdict, seconds))
@@ -127,6 +129,20 @@ type object struct {
 	Seconds float64        `json:"seconds"`
 	Checks  []verify.Check `json:"checks"`
 	Spec    *Spec          `json:"spec,omitempty"`
+	// Error says why the command ended without a report.
+	Error string `json:"error,omitempty"`
+}
+
+// ReportError prints the JSON object of a command that an error has ended before its report, so
+// that a program always finds one object. It prints nothing after a report, or for a nil error.
+func (e *Env) ReportError(verb string, err error) {
+	if _, judged := errors.AsType[VerdictError](err); err == nil || judged || e.reported {
+		return
+	}
+	_ = writeJSON(e.Stdout, object{ // Standard error gets the error in any case.
+		Tool: "viewstamp", Version: verify.Version(), Verb: verb, Checks: []verify.Check{},
+		Error: verify.OneLine(err.Error()),
+	})
 }
 
 func (r *Report) object(verdict verify.Status, seconds float64) object {

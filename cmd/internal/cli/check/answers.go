@@ -73,6 +73,10 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 		return outcome.Err
 	case failed && failure.BadInput:
 		outcome.Status, a.refused = check.Undecided, append(a.refused, outcome.Err)
+	case failed:
+		if hint := a.dir.aboutOverrides(failure.Detail); hint != "" {
+			outcome.Reason += " " + hint
+		}
 	case outcome.Counterexample != nil && outcome.Err == nil && q.cfg.IsClean() &&
 		o.Server == nil && o.Walks == nil:
 		all = a.searchFurther(ctx, q, o, &outcome, time.Since(began))

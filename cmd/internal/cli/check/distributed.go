@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"runtime"
 	"strconv"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -55,8 +56,15 @@ func (t *tool) server(command *cobra.Command) (*tlc.Server, error) {
 		t.logTLC("warning: Java RMI has no authentication; let only trusted machines reach " +
 			address.Addr().String())
 	}
-	t.logTLC("start a worker on each machine with: viewstamp check --worker " + address.String())
-	return &tlc.Server{Address: address, Log: t.logTLC}, probe.Close()
+	// The server logs its first line when it is ready. Until then it may still refuse the cfg.
+	var hint sync.Once
+	log := func(line string) {
+		hint.Do(func() {
+			t.logTLC("start a worker on each machine with: viewstamp check --worker " + address.String())
+		})
+		t.logTLC(line)
+	}
+	return &tlc.Server{Address: address, Log: log}, probe.Close()
 }
 
 func (t *tool) logTLC(line string) { fmt.Fprintf(t.Stderr, "viewstamp: %s\n", cli.Escape(line)) }

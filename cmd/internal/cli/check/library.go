@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 )
 
 // addLibrary makes the modules of a folder or a jar available to the modules of --spec. The jars
@@ -38,6 +40,24 @@ func (f *folder) addLibrary(path string) error {
 			f.modules[name] = text
 		}
 	}
+	for _, source := range glob(path, "tlc2/overrides/*.java") {
+		if _, err := os.Stat(strings.TrimSuffix(source, ".java") + ".class"); err != nil {
+			f.uncompiled = append(f.uncompiled, stem(source))
+		}
+	}
 	f.classPath = append(append(f.classPath, absolute), jars...)
 	return nil
+}
+
+// aboutOverrides returns a hint if TLC's account of an error leads through a module whose Java
+// overrides are not compiled, or "". Some operators of CommunityModules work only as overrides.
+func (f *folder) aboutOverrides(detail string) string {
+	for _, module := range f.uncompiled {
+		position := regexp.MustCompile(`(?m)\d (in|of module) ` + regexp.QuoteMeta(module) + `$`)
+		if position.MatchString(detail) {
+			return "TLC evaluated the TLA+ definitions of " + module + ", because --library has its " +
+				"Java overrides only as source. The two can differ, so name the library's jar instead"
+		}
+	}
+	return ""
 }

@@ -101,6 +101,7 @@ func (t *tool) listFolder(manifest *spec.Manifest, f checkFlags) error {
 	if err != nil {
 		return err
 	}
+	t.warnOfSkipped(dir)
 	cfgs, assignments := []folderCfg{}, map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(dir.cfgs)) {
 		text, err := input.ReadFile(dir.cfgs[name])

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -142,6 +143,9 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	if err != nil {
 		return err
 	}
+	if f.cfg == "" && f.bug == "" {
+		t.warnOfSkipped(dir)
+	}
 	questions, err := f.questions(manifest, dir, command.Flags().Changed("serve"))
 	if err == nil {
 		questions, err = cli.Share(f.part, questions, "cfgs")
@@ -181,6 +185,21 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	return verdict
 }
 
+// warnOfSkipped names the cfg files below the folder of --spec that are not among its cfgs.
+func (t *tool) warnOfSkipped(dir folder) {
+	const shown = 5
+	skipped := dir.skippedCfgs()
+	if len(skipped) == 0 {
+		return
+	}
+	names := strings.Join(skipped[:min(len(skipped), shown)], ", ")
+	if len(skipped) > shown {
+		names += fmt.Sprintf(" and %d more", len(skipped)-shown)
+	}
+	t.logTLC("warning: skipping " + names + "; --spec takes cfgs only from the folder itself, " +
+		"cfg/ and cfg/*/; name another with --cfg FILE, or its folder with --spec")
+}
+
 // ownReport starts the report, and warns where the user may believe that other modules are checked.
 func (t *tool) ownReport(f checkFlags, dir folder, questions []question) *cli.Report {
 	var report *cli.Report
@@ -200,7 +219,7 @@ func (t *tool) ownReport(f checkFlags, dir folder, questions []question) *cli.Re
 		var differs []string
 		for _, q := range questions {
 			report.Spec.Modules[q.cfg.Module] = spec.SHA256Of(dir.modules, q.cfg.Module)
-			if slices.Contains(spec.Modules(), q.cfg.Module) {
+			if q.isOfEmbeddedModule() {
 				differs = append(differs, q.differs...)
 			}
 		}

@@ -35,6 +35,13 @@ type question struct {
 // configText returns the cfg as TLC gets it.
 func (q *question) configText() string { return cmp.Or(q.text, q.cfg.Config.String()) }
 
+// isOfEmbeddedModule tells a copy of an embedded module from a user's module that only shares its
+// name, such as VSR. Every embedded module has the constant Bugs.
+func (q *question) isOfEmbeddedModule() bool {
+	return slices.Contains(spec.Modules(), q.cfg.Module) &&
+		slices.Contains(words.FindAllString(q.configText(), -1), "Bugs")
+}
+
 // folder is the modules and cfg files of --spec. The zero value stands for the embedded spec.
 type folder struct {
 	dir     string
@@ -43,6 +50,8 @@ type folder struct {
 	cfgs    map[string]string // The path of each cfg, by its name.
 	// classPath is where TLC looks for Java classes and for modules in jars.
 	classPath []string
+	// uncompiled names the library modules whose Java overrides are there only as source.
+	uncompiled []string
 }
 
 func readFolder(dir string, libraries []string) (f folder, err error) {
@@ -70,6 +79,23 @@ func readFolder(dir string, libraries []string) (f folder, err error) {
 		}
 	}
 	return f, nil
+}
+
+// skippedCfgs returns the cfg files at any depth that readFolder has not taken. It leaves out
+// hidden folders and those that cannot be read.
+func (f folder) skippedCfgs() (paths []string) {
+	taken := slices.Collect(maps.Values(f.cfgs))
+	_ = fs.WalkDir(os.DirFS(f.dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		path := filepath.Join(f.dir, name)
+		switch {
+		case err != nil, entry.IsDir() && name != "." && strings.HasPrefix(entry.Name(), "."):
+			return fs.SkipDir
+		case filepath.Ext(name) == ".cfg" && !slices.Contains(taken, path):
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	return paths
 }
 
 // glob returns the paths in a folder that match a pattern. The folder's name is no pattern.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
@@ -18,8 +19,17 @@ func Run(ctx context.Context, arguments []string, env *cli.Env) int {
 		root.SetArgs(twoDashes(arguments))
 		root.SetOut(env.Stdout)
 		root.SetErr(env.Stderr)
-		return env.Status(root.ExecuteContext(ctx))
+		command, err := root.ExecuteContextC(ctx)
+		// After a bad flag the later flags are not parsed, so the arguments decide.
+		if command.CommandPath() == "viewstamp check" && asksForJSON(twoDashes(arguments)) {
+			env.ReportError(command.Name(), err)
+		}
+		return env.Status(err)
 	})
+}
+
+func asksForJSON(arguments []string) bool {
+	return slices.Contains(arguments, "--json") || slices.Contains(arguments, "--json=true")
 }
 
 // guarded turns a panic into one line and the status of a failed check.

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/labclock"
 	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
@@ -69,7 +70,7 @@ func splitAddress(address string) broker.Address {
 type systemClock struct{}
 
 // Now implements replica.Clock.
-func (systemClock) Now() uint64 { return uint64(time.Now().UnixMicro()) }
+func (systemClock) Now() uint64 { return uint64(time.Now().Add(labclock.Offset).UnixMicro()) }
 
 // WithTimeout implements [broker.Clock].
 func (systemClock) WithTimeout(

@@ -66,6 +66,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: One sync in a hundred takes more than 250 ms.
+      - alert: ViewstampClockSkew
+        expr: abs(viewstamp_clock_offset_seconds) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The clocks of this node and replica {{ $labels.replica }} differ. Synchronize them.
       - alert: ViewstampDiskFilling
         expr: viewstamp_disk_free_bytes / viewstamp_disk_size_bytes < 0.15
         for: 5m

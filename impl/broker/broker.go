@@ -42,6 +42,7 @@ type Broker struct {
 	catalogue *catalogue
 	connected connected
 	peers     peers
+	clock     *clusterClock // It is also around.Clock.
 	// heldLevel is the feature level that the data directory is pinned to. levelDue reports that
 	// reconcile has more to do for it.
 	heldLevel atomic.Uint32
@@ -60,10 +61,13 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 	if config.Machines == nil {
 		config.Machines = plain{}
 	}
+	clock := newClusterClock(around.Clock, &config)
+	around.Clock = clock
 	b := &Broker{
 		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
 		replaced:  replaced{upTo: groupsBefore(storage.Groups())},
 		catalogue: newCatalogue(around, config.Hashes),
+		clock:     clock,
 	}
 	b.iggy = FormattedForIggy(storage.Groups())
 	b.started = around.Clock.Now()

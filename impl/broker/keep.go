@@ -116,15 +116,15 @@ func (g *Group) keep() {
 	if !standing.Leads {
 		return
 	}
-	operation, body := k.due(g.broker.around.Clock.Now())
+	operation, body := k.due(g.broker)
 	if operation != 0 {
 		g.propose(operation, body)
 	}
 }
 
-// due is the op that the partition is due at a time, 0 if there is none. The rest has its turn
-// later.
-func (k *keeping) due(now uint64) (wire.Operation, []byte) {
+// due returns the next op that the partition needs, or 0 if there is none.
+func (k *keeping) due(b *Broker) (wire.Operation, []byte) {
+	now := b.expiryTime()
 	age, bytes := expiryOf(k.as.Options), k.as.Options.MaxBytes
 	if bytes == metadata.Unlimited {
 		bytes = 0
@@ -134,9 +134,9 @@ func (k *keeping) due(now uint64) (wire.Operation, []byte) {
 	case operation != 0:
 		return operation, body
 	case !k.holds && k.machine.WouldExpire(now, age):
-		return partition.OperationExpire, partition.ExpireBody(age)
+		return partition.OperationExpire, b.expiringAt(now, partition.ExpireBody(age))
 	case k.machine.WouldRetain(now, age, bytes, k.holds):
-		return partition.OperationRetain, partition.RetainBody(age, bytes, k.holds)
+		return partition.OperationRetain, b.expiringAt(now, partition.RetainBody(age, bytes, k.holds))
 	}
 	return k.staleOffset()
 }

@@ -41,6 +41,7 @@ func (b *Broker) quorums() vsr.Quorums { return vsr.QuorumsOf(len(b.config.Addre
 func (b *Broker) hearHeartbeat(from wire.ReplicaID, m wire.Message) bool {
 	if heartbeat, is := m.(*wire.Heartbeat); is {
 		b.peers.Report(from, heartbeat)
+		b.clock.cluster.Report(from, heartbeat.Clock)
 		return true
 	}
 	c, is := m.(*wire.Commit)
@@ -96,6 +97,7 @@ func (b *Broker) watchPeers(g *Group) {
 	if changed {
 		b.logPeers(now)
 	}
+	b.watchClocks(now.Up)
 	own.Hears, own.Links = uint8(now.Hears), uint8(now.Links)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
@@ -111,7 +113,7 @@ func (b *Broker) watchPeers(g *Group) {
 
 // sendHeartbeats reports to every peer directly, which tests the link, and also along the route.
 func (b *Broker) sendHeartbeats(own wire.Heartbeat) {
-	own.Clock = b.around.Clock.Now()
+	own.Clock = b.clock.Clock.Now() // The node's own time, not the cluster's.
 	var m wire.Message = &own
 	if !b.holds(failoverLevel) {
 		old := &wire.Commit{

@@ -67,7 +67,7 @@ func (g *Group) evaluate(user, code uint32, body []byte, answer func([]byte, pro
 		machine, query = fork, queryOf(fork)
 	}
 	if machine != nil {
-		machine.HideExpired(g.broker.around.Clock.Now(), g.keeping.hiddenAge())
+		machine.HideExpired(g.broker.expiryTime(), g.keeping.hiddenAge())
 	}
 	if machine != nil && protocol.Code(code) == codeSegmentsEnd {
 		answer(segmentsEnd(machine, g.keeping.holds, body))

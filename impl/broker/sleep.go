@@ -113,7 +113,7 @@ func (g *Group) doze() bool {
 		return false
 	}
 	if s.at.Leads && k.machine != nil {
-		if operation, _ := k.due(g.broker.around.Clock.Now()); operation != 0 {
+		if operation, _ := k.due(g.broker); operation != 0 {
 			return false
 		}
 		if s.alarm == 0 && expiryOf(k.as.Options) != 0 && k.figures.messages.Load() > 0 {

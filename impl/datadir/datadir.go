@@ -40,7 +40,8 @@ func Snapshots(group wire.GroupID) string { return of(group, snapshots) }
 func Segments(group wire.GroupID) string { return of(group, segments) }
 
 // Incoming is the directory in which earlier releases kept a fetched checkpoint. A boot empties it,
-// except for the witness of the write-ahead log, which lies in that of group 0.
+// except for the witness of the write-ahead log, which lies in that of group 0. That of [Identity]
+// has the identities of the cluster's data directories.
 func Incoming(group wire.GroupID) string { return of(group, incoming) }
 
 func of(group wire.GroupID, what string) string {

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/inspect"
+	"github.com/viewstamp/viewstamp/impl/internal/roster"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -79,4 +81,20 @@ func checkIdentity(groups []superblock.GroupState, id broker.Identity) error {
 	}
 	return errors.New("formatting was not finished: run viewstamp format again; if a restore or a " +
 		"rebuild was interrupted, empty the directory and repeat that instead")
+}
+
+// openRoster reads which data directory each replica has, this one included (R29).
+func (n *Node) openRoster() (*roster.Roster, error) {
+	replacement := n.identity()
+	replacement.Replaces = true
+	replaces := slices.ContainsFunc(n.storage.Groups(), func(g superblock.GroupState) bool {
+		return g.Group == datadir.Identity && g.CommitMax == replacement.State().CommitMax
+	})
+	directories, err := roster.Open(n.disk, roster.Config{
+		Self: n.replica, Nodes: len(n.config.Replicas), Replaces: replaces, Boot: n.seed,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("data directory %s: %w", n.config.DataDir, err)
+	}
+	return directories, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/internal/roster"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 )
@@ -64,6 +65,9 @@ func Format(directory string, id broker.Identity) (err error) {
 	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
 	if errors.Is(err, superblock.ErrFormatted) {
 		store, err = unfinished(disk, state, err)
+	}
+	if err == nil {
+		err = roster.Erase(disk)
 	}
 	if err != nil {
 		return fmt.Errorf("format %s: %w", directory, err)

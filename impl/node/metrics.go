@@ -127,6 +127,8 @@ func (c collection) transport(n *Node, s Status) {
 			"1 if this node and a replica can exchange messages.")
 		c.with("replica", p.Replica).put("mesh_relayed", truth(p.Relay != nil),
 			"1 if a third node relays the messages to a replica.")
+		c.with("replica", p.Replica).put("clock_offset_seconds", p.ClockOffset,
+			"How far a replica's wall clock is ahead of this node's.")
 	}
 	for _, side := range []*certificates{&n.meshTLS, &n.clientTLS} {
 		if side.current.Load() != nil {

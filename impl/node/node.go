@@ -277,9 +277,13 @@ func (n *Node) openSockets(l listeners) error {
 	for i, r := range n.config.Replicas {
 		addresses[i] = r.Mesh
 	}
+	directories, err := n.openRoster()
+	if err != nil {
+		return multierr.Append(err, l.close())
+	}
 	n.mesh, err = transport.OpenMesh(transport.MeshConfig{
 		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
-		LevelMin: n.level, LevelMax: metadata.LevelMax(),
+		LevelMin: n.level, LevelMax: metadata.LevelMax(), Roster: directories,
 		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
 		Receive: n.receive, Arriving: n.broker.Arriving, Log: warnOfDials(n.log),
 		Limits: transport.MeshLimits{

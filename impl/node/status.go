@@ -72,6 +72,8 @@ type PeerStatus struct {
 	Connected bool `json:"connected"`
 	// Relay is the node that passes their messages on, if their own link is broken.
 	Relay *wire.ReplicaID `json:"relay,omitempty"`
+	// ClockOffset is how many seconds the peer's wall clock is ahead of this node's.
+	ClockOffset float64 `json:"clock_offset_seconds"`
 }
 
 // GroupStatus is one group's replica.
@@ -200,7 +202,9 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 }
 
 func (n *Node) peerStatus(id wire.ReplicaID) PeerStatus {
-	status := PeerStatus{Replica: id, Connected: n.broker.Reaches(id)}
+	status := PeerStatus{
+		Replica: id, Connected: n.broker.Reaches(id), ClockOffset: n.broker.ClockOffset(id).Seconds(),
+	}
 	if relay := n.broker.Relay(id); relay != id {
 		status.Relay = &relay
 	}

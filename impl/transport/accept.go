@@ -51,13 +51,18 @@ func (m *Mesh) receive(conn net.Conn) {
 	if m.config.ServerTLS != nil {
 		conn = tls.Server(conn, m.config.ServerTLS)
 	}
-	from, err := m.self.accept(conn, m.config.Limits.Handshake, func(from wire.ReplicaID) error {
+	theirs, err := m.self.accept(conn, m.config.Limits.Handshake, func(from wire.ReplicaID) error {
 		return m.checkCertificate(conn, from)
 	})
 	<-m.pending
 	if err != nil {
 		m.stats.handshakes.Add(1)
 		m.config.Log.Warn("connection refused", "address", conn.RemoteAddr().String(), "reason", err)
+		return
+	}
+	from := theirs.replica
+	if theirs.hasRoster && m.self.hasRoster && m.beIntroduced(conn, from) != nil {
+		m.stats.handshakes.Add(1)
 		return
 	}
 	m.stats.accepted.Add(1)

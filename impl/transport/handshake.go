@@ -74,6 +74,8 @@ type identity struct {
 	count   int
 	key     []byte
 	levels  *levels
+	// hasRoster reports that the process can identify its data directory.
+	hasRoster bool
 }
 
 // levels is the range of feature levels in which a node can work with a peer (R25).
@@ -97,7 +99,7 @@ func (m *Mesh) PeerLevel(of wire.ReplicaID) uint8 {
 
 func (id identity) hello(to wire.ReplicaID) []byte {
 	return hello{
-		id.cluster, id.replica, to, id.count, uint8(id.levels.min.Load()), id.levels.max,
+		id.cluster, id.replica, to, id.count, uint8(id.levels.min.Load()), id.levels.max, id.hasRoster,
 	}.encode()
 }
 
@@ -109,6 +111,8 @@ type hello struct {
 	count   int
 	// levelMin and levelMax are the sender's range of feature levels.
 	levelMin, levelMax uint8
+	// hasRoster offers the exchange of cards. Release 0.2.0 ignores it.
+	hasRoster bool
 }
 
 // encode draws a fresh nonce.
@@ -117,6 +121,9 @@ func (h hello) encode() []byte {
 	b = append(b, helloMagic...)
 	b = u128.Append(b, h.cluster)
 	b = append(b, byte(h.replica), byte(h.to), byte(h.count), h.levelMin, h.levelMax, 0, 0, 0)
+	if h.hasRoster {
+		b[29] = 1
+	}
 	b = b[:helloBytes]
 	_, _ = rand.Read(b[helloBytes-nonceBytes:]) // It never fails; the program ends if it does.
 	return b
@@ -129,7 +136,7 @@ func decodeHello(b []byte) (hello, Verdict) {
 	return hello{
 		cluster: u128.Get[wire.ClusterID](b[8:]),
 		replica: wire.ReplicaID(b[24]), to: wire.ReplicaID(b[25]), count: int(b[26]),
-		levelMin: b[27], levelMax: b[28],
+		levelMin: b[27], levelMax: b[28], hasRoster: b[29] == 1,
 	}, VerdictWelcome
 }
 
@@ -158,23 +165,24 @@ func (id identity) proof(label string, dialer, listener []byte) []byte {
 	return mac.Sum(nil)
 }
 
-// dial shows the listener who we are, and checks that it is replica to of our cluster.
+// dial shows the listener who we are, and checks that it is replica to of our cluster. It returns
+// the listener's hello.
 //
 // Errors: *HandshakeError; what the connection says. Close the connection then.
-func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) error {
+func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (hello, error) {
 	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
-		return err
+		return hello{}, err
 	}
 	mine := id.hello(to)
 	if _, err := conn.Write(mine); err != nil {
-		return err
+		return hello{}, err
 	}
 	if err := readVerdict(conn); err != nil {
-		return err
+		return hello{}, err
 	}
 	answer := make([]byte, helloBytes+proofBytes)
 	if _, err := io.ReadFull(conn, answer); err != nil {
-		return err
+		return hello{}, err
 	}
 	theirs := answer[:helloBytes]
 	h, verdict := decodeHello(theirs)
@@ -185,19 +193,19 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) e
 		verdict = VerdictAddressee
 	}
 	if verdict != VerdictWelcome {
-		return &HandshakeError{verdict}
+		return hello{}, &HandshakeError{verdict}
 	}
 	if !hmac.Equal(answer[helloBytes:], id.proof(labelListener, mine, theirs)) {
-		return &HandshakeError{VerdictProof}
+		return hello{}, &HandshakeError{VerdictProof}
 	}
 	if _, err := conn.Write(id.proof(labelDialer, mine, theirs)); err != nil {
-		return err
+		return hello{}, err
 	}
 	if err := readVerdict(conn); err != nil {
-		return err
+		return hello{}, err
 	}
 	id.levels.peers[to].Store(uint32(h.levelMax))
-	return conn.SetDeadline(time.Time{})
+	return h, conn.SetDeadline(time.Time{})
 }
 
 func readVerdict(conn net.Conn) error {
@@ -216,41 +224,41 @@ func readVerdict(conn net.Conn) error {
 // Errors as with dial.
 func (id identity) accept(
 	conn net.Conn, limit time.Duration, check func(wire.ReplicaID) error,
-) (wire.ReplicaID, error) {
+) (hello, error) {
 	if err := conn.SetDeadline(time.Now().Add(limit)); err != nil {
-		return 0, err
+		return hello{}, err
 	}
 	theirs := make([]byte, helloBytes)
 	if _, err := io.ReadFull(conn, theirs); err != nil {
-		return 0, err
+		return hello{}, err
 	}
 	h, verdict := decodeHello(theirs)
 	if verdict == VerdictWelcome {
 		verdict = id.check(h)
 	}
 	if verdict != VerdictWelcome {
-		return 0, refuse(conn, verdict)
+		return hello{}, refuse(conn, verdict)
 	}
 	if err := check(h.replica); err != nil {
-		return 0, fmt.Errorf("%w: %w", refuse(conn, VerdictReplica), err)
+		return hello{}, fmt.Errorf("%w: %w", refuse(conn, VerdictReplica), err)
 	}
 	mine := id.hello(h.replica)
 	answer := append([]byte{byte(VerdictWelcome)}, mine...)
 	answer = append(answer, id.proof(labelListener, theirs, mine)...)
 	if _, err := conn.Write(answer); err != nil {
-		return 0, err
+		return hello{}, err
 	}
 	proof := make([]byte, proofBytes)
 	if _, err := io.ReadFull(conn, proof); err != nil {
-		return 0, err
+		return hello{}, err
 	}
 	if !hmac.Equal(proof, id.proof(labelDialer, theirs, mine)) {
-		return 0, refuse(conn, VerdictProof)
+		return hello{}, refuse(conn, VerdictProof)
 	}
 	if _, err := conn.Write([]byte{byte(VerdictWelcome)}); err != nil {
-		return 0, err
+		return hello{}, err
 	}
-	return h.replica, conn.SetDeadline(time.Time{})
+	return h, conn.SetDeadline(time.Time{})
 }
 
 // refuse tells the other end why, so that its log can say so, too.

@@ -194,10 +194,17 @@ func (l *link) session() (reached bool, err error) {
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	defer func() { _ = conn.Close() }()
-	if err := l.mesh.self.dial(conn, l.to, l.mesh.config.Limits.Handshake); err != nil {
+	theirs, err := l.mesh.self.dial(conn, l.to, l.mesh.config.Limits.Handshake)
+	if err == nil && theirs.hasRoster && l.mesh.self.hasRoster {
+		err = l.mesh.introduce(conn, l.to)
+	}
+	if err != nil {
 		l.mesh.stats.handshakes.Add(1)
 		return false, err
 	}
+	l.mesh.mu.Lock()
+	l.mesh.dialed[l.to] = conn
+	l.mesh.mu.Unlock()
 	l.mesh.stats.dialed.Add(1)
 	l.mesh.config.Log.Info("connected to replica", "replica", l.to, "address", l.address)
 	l.use(conn)

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/internal/roster"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
 )
@@ -44,6 +45,8 @@ type MeshConfig struct {
 	Limits   MeshLimits
 	// LevelMin is the feature level that a peer must have, and LevelMax the highest of this node.
 	LevelMin, LevelMax uint8
+	// Roster, if it is set, decides which data directory may speak for a replica.
+	Roster *roster.Roster
 }
 
 // MeshLimits bound what one peer may cost. Zero fields stand for the defaults.
@@ -97,6 +100,7 @@ type Mesh struct {
 
 	mu       sync.Mutex
 	accepted map[wire.ReplicaID]net.Conn // the newest of each
+	dialed   map[wire.ReplicaID]net.Conn // Likewise. It may have ended.
 }
 
 // OpenMesh starts to listen and to dial. Receive may be called before it returns.
@@ -120,11 +124,12 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 		config: config, done: done, stop: stop,
 		self: identity{
 			cluster: config.Cluster, replica: config.Replica, count: count, key: config.Key,
-			levels: &levels{max: config.LevelMax},
+			levels: &levels{max: config.LevelMax}, hasRoster: config.Roster != nil,
 		},
 		links:    make([]*link, count),
 		pending:  make(chan struct{}, config.Limits.Pending),
 		accepted: make(map[wire.ReplicaID]net.Conn),
+		dialed:   make(map[wire.ReplicaID]net.Conn),
 	}
 	m.RequireLevel(config.LevelMin)
 	m.self.levels.peers[config.Replica].Store(uint32(config.LevelMax))

@@ -275,6 +275,6 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 		Cluster: e.cluster, Replica: e.replica, Hears: number("hears"), Links: number("links"),
 		Leaving: flag("leaving"), DiskStalled: flag("stalled"), DiskShort: flag("short"),
 		DiskTicks: number("disk"),
-		Clock:     rapid.Uint64().Draw(t, "clock"), Directory: drawUint128(t, "directory"),
+		Clock:     rapid.Uint64().Draw(t, "clock"),
 	}
 }

@@ -35,8 +35,6 @@ type Heartbeat struct {
 	DiskShort bool
 	// Clock is the sender's wall clock, in microseconds since the Unix epoch.
 	Clock uint64
-	// Directory identifies the sender's data directory. It is zero if the directory has no identity.
-	Directory Uint128
 }
 
 // Relay carries a message between two nodes that have no working link, by way of a third (R27).
@@ -64,7 +62,6 @@ const (
 	heartbeatShort     = 132
 	heartbeatDiskTicks = 133
 	heartbeatClock     = 136
-	heartbeatDirectory = 144
 
 	relayOrigin = 128
 	relayTo     = 129
@@ -72,7 +69,7 @@ const (
 
 var (
 	preVoteReserved   = []span{{138, 256}}
-	heartbeatReserved = []span{{offsetView, offsetView + 4}, {134, 136}, {160, 256}}
+	heartbeatReserved = []span{{offsetView, offsetView + 4}, {134, 136}, {144, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 256}}
 )
 
@@ -120,7 +117,6 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 	putFlag(frame, heartbeatShort, m.DiskShort)
 	frame[heartbeatDiskTicks] = m.DiskTicks
 	putU64(frame, heartbeatClock, m.Clock)
-	putU128(frame, heartbeatDirectory, m.Directory)
 }
 
 func getHeartbeat(frame []byte) (Message, *FrameError) {
@@ -134,7 +130,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		Hears: frame[heartbeatHears], Links: frame[heartbeatLinks],
 		Leaving: frame[heartbeatLeaving] == 1, DiskStalled: frame[heartbeatStalled] == 1,
 		DiskShort: frame[heartbeatShort] == 1, Clock: getU64(frame, heartbeatClock),
-		DiskTicks: frame[heartbeatDiskTicks], Directory: getU128(frame, heartbeatDirectory),
+		DiskTicks: frame[heartbeatDiskTicks],
 	}, nil
 }
 

@@ -296,7 +296,6 @@ func failoverSamples() []sample {
 	heartbeat := &Heartbeat{
 		Cluster: sampleCluster, Replica: 2, Hears: 0b11, Links: 0b10, Leaving: true,
 		DiskStalled: true, DiskShort: true, DiskTicks: 9, Clock: 0x77,
-		Directory: Uint128{Lo: 0x5501, Hi: 0x5502},
 	}
 	relay := &Relay{Cluster: sampleCluster, Replica: 2, Origin: 2, To: 1, Message: preVote}
 	return []sample{
@@ -304,7 +303,7 @@ func failoverSamples() []sample {
 			place{137, uint8(1)}), nil},
 		{heartbeat, shared(43, 256, 0, 2, place{128, uint8(3)}, place{129, uint8(2)},
 			place{130, uint8(1)}, place{131, uint8(1)}, place{132, uint8(1)},
-			place{133, uint8(9)}, place{136, heartbeat.Clock}, place{144, heartbeat.Directory}), nil},
+			place{133, uint8(9)}, place{136, heartbeat.Clock}), nil},
 		{relay, shared(44, 512, 0, 2, place{128, uint8(2)}, place{129, uint8(1)}), Encode(preVote)},
 	}
 }

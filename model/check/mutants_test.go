@@ -9,10 +9,12 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
 	"github.com/viewstamp/viewstamp/model/merge"
@@ -57,6 +59,8 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Host":             namesOf(host.Bugs()),
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),
+		"Roster":           namesOf(roster.Bugs()),
+		"Clocks":           namesOf(clocks.Bugs()),
 		"Levels":           namesOf(levels.Bugs()),
 		"LogSpace":         namesOf(logspace.Bugs()),
 	}

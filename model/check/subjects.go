@@ -8,10 +8,12 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -33,6 +35,8 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Failover":         plain(plainConfig[failover.Config], failover.Model, failover.ActionCalls),
+	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
+	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
 	"Idle":             plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),
 	"Journal":          plain(JournalConfig, journal.Journal, journal.JournalActions),

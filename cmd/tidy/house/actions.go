@@ -36,6 +36,8 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Host", "model/internal/host", "ActionKind", ""},
 	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"Failover", "model/internal/failover", "ActionKind", ""},
+	{"Roster", "model/internal/roster", "ActionKind", ""},
+	{"Clocks", "model/internal/clocks", "ActionKind", ""},
 	{"Levels", "model/internal/levels", "ActionKind", ""},
 	{"LogSpace", "model/logspace", "ActionKind", ""},
 }

@@ -57,7 +57,7 @@ func (c *client) sees(offset uint64, payload string) string {
 // back for consumers, all that lies behind the stored offset.
 func (m *partitionMachine) trimmed(p *wire.Prepare, before partition.Stats) {
 	kept := max(before.Next, 1) - 1
-	if p.Header.Operation == partition.OperationRetain && p.Body[len(p.Body)-1] == 1 {
+	if p.Header.Operation == partition.OperationRetain && p.Body[16] == 1 {
 		var reply protocol.OffsetReply
 		ask := protocol.MustAppend(nil, new(consumer(choreName)))
 		if protocol.Decode(m.Query(uint32(protocol.CodeGetOffset), ask), &reply) == nil {

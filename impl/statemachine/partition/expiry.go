@@ -36,12 +36,23 @@ func (m *Machine) WouldExpire(now, age uint64) bool {
 }
 
 func (m *Machine) expire(p *wire.Prepare) protocol.Status {
-	if len(p.Body) != 8 {
+	now, valid := expiryTime(p, 8)
+	if !valid {
 		return protocol.StatusInvalidFormat
 	}
-	if m.WouldExpire(p.Header.Timestamp, binary.LittleEndian.Uint64(p.Body)) {
+	if m.WouldExpire(now, binary.LittleEndian.Uint64(p.Body)) {
 		m.extents = nil
 		m.startAt(m.next)
 	}
 	return protocol.StatusOK
+}
+
+// expiryTime returns the time at which an op judges the age of messages. From feature level 2 on,
+// that time follows the op's other arguments, which have the given size. Before, it is the op's
+// timestamp.
+func expiryTime(p *wire.Prepare, argumentBytes int) (now uint64, valid bool) {
+	if len(p.Body) == argumentBytes+8 {
+		return binary.LittleEndian.Uint64(p.Body[argumentBytes:]), true
+	}
+	return p.Header.Timestamp, len(p.Body) == argumentBytes
 }

@@ -18,13 +18,15 @@ const (
 	OperationAdvanceOffset wire.Operation = 224
 	// OperationRetain drops the oldest segments by age, at the time of the prepare, and by
 	// size. Body: age u64, bytes u64, hold u8; zero bounds keep everything; with hold 1
-	// nothing goes that a consumer with a stored offset has not read.
+	// nothing goes that a consumer with a stored offset has not read. From feature level 2 on, a
+	// time u64 follows, which takes the place of the prepare's.
 	OperationRetain wire.Operation = 225
 	// OperationPurge drops everything, once in a generation. Body: generation u64. Offsets go
 	// on.
 	OperationPurge wire.Operation = 226
 	// OperationExpire drops all segments, including the newest, if the newest batch has reached an
-	// age at the time of the prepare. Body: age u64. Offsets go on.
+	// age at the time of the prepare. Body: age u64, and optionally a time as in
+	// [OperationRetain]. Offsets go on.
 	OperationExpire wire.Operation = 227
 	// OperationSendHashed is a [protocol.OperationSend] whose request checksum is that of its body.
 	// The segment reuses that checksum, and stores about 80 more bytes for it.

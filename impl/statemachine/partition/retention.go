@@ -21,11 +21,12 @@ func (m *Machine) truncate(p *wire.Prepare) protocol.Status {
 
 // retain drops the oldest segments by age and size; the last always stays.
 func (m *Machine) retain(p *wire.Prepare) protocol.Status {
-	if len(p.Body) != 17 || p.Body[16] > 1 {
+	now, valid := expiryTime(p, 17)
+	if !valid || p.Body[16] > 1 {
 		return protocol.StatusInvalidFormat
 	}
 	age, bytes := binary.LittleEndian.Uint64(p.Body), binary.LittleEndian.Uint64(p.Body[8:])
-	m.drop(m.outOfBounds(p.Header.Timestamp, age, bytes, p.Body[16] == 1))
+	m.drop(m.outOfBounds(now, age, bytes, p.Body[16] == 1))
 	return protocol.StatusOK
 }
 

@@ -1,0 +1,75 @@
+package roster
+
+import (
+	"encoding/binary"
+	"errors"
+)
+
+// Directory identifies a data directory. The zero value stands for none.
+type Directory struct {
+	ID, Generation uint64
+}
+
+// Card is what a node tells a peer in the handshake.
+type Card struct {
+	// Own is the sender's directory, and Known the one that it remembers for the receiver.
+	Own, Known Directory
+	// Boot tells the sender's process from any other that runs on a copy of its directory.
+	Boot uint64
+	// Claims reports that the sender replaces a lost directory, and may still raise its generation.
+	Claims bool
+}
+
+// CardBytes is the size of an encoded card: five little-endian numbers, and a flag.
+const CardBytes = 41
+
+// Encode returns the bytes of a card.
+func (c Card) Encode() []byte {
+	b := make([]byte, 0, CardBytes)
+	for _, n := range []uint64{c.Own.ID, c.Own.Generation, c.Known.ID, c.Known.Generation, c.Boot} {
+		b = binary.LittleEndian.AppendUint64(b, n)
+	}
+	if c.Claims {
+		return append(b, 1)
+	}
+	return append(b, 0)
+}
+
+// Decode returns the card with the given bytes.
+func Decode(b [CardBytes]byte) Card {
+	number := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
+	return Card{
+		Own: Directory{number(0), number(1)}, Known: Directory{number(2), number(3)},
+		Boot: number(4), Claims: b[40] == 1,
+	}
+}
+
+// The reasons why two nodes do not connect.
+var (
+	ErrPeerDirectory = errors.New("the peer runs on another data directory than the one that this " +
+		"node knows for it: the directory is blank or has been replaced; stop that process, and if " +
+		"the replica has lost its disk, format an empty directory as a replacement (format --replace)")
+	ErrOwnDirectory = errors.New("the peer knows another data directory for this replica: this one " +
+		"is blank or has been replaced; stop this process, and if the replica has lost its disk, " +
+		"format an empty directory as a replacement (format --replace)")
+	ErrTwins = errors.New("two processes run on copies of one data directory; stop the one that " +
+		"is not at the replica's address")
+	// ErrOutdated asks for another handshake. It is no fault.
+	ErrOutdated = errors.New("this node's generation has changed during the handshake")
+)
+
+// admittedBy returns the sender's directory as a node records it that knows the given one for the
+// sender. It reports false if that node refuses the sender.
+func (c Card) admittedBy(known Directory) (Directory, bool) {
+	own := c.Own
+	switch {
+	case known.ID == 0:
+	case known.ID == own.ID: // A crash may have taken a raise that the peer has recorded.
+		own.Generation = max(own.Generation, known.Generation)
+	case c.Claims:
+		own.Generation = max(own.Generation, known.Generation+1)
+	default:
+		return own, own.Generation > known.Generation
+	}
+	return own, true
+}

@@ -190,6 +190,21 @@ SendDoViewChange(S, v) ==
   /\ UNCHANGED <<log_view, logVars, commit, trusted, view_log, start_head, started,
                  prepare_oks, committed, count>>
 
+\* Abstain(r, v): a wiped replica sends a blank vote for view v, and stays wiped.  Beside
+\* an untrusted log only the votes of all replicas decide, so no view could start without
+\* it.  A quorum of the others must have left for v.  Otherwise r could still adopt an
+\* earlier view, and acknowledge ops there that its vote hides.  R16.
+\* Go: model/merge Abstain.
+Abstains == Abstention /\ ~Bug("wiped_stays_silent")
+Abstain(r, v) ==
+  /\ Abstains /\ status[r] = "wiped" /\ v > 0 /\ Primary(v) # r
+  /\ \/ Cardinality({ s \in Replicas \ {r} : view[s] >= v }) >= ViewChangeQuorum(N)
+     \/ Bug("abstains_early")
+  /\ VotesUseful(v) /\ VoteOf(r) \notin votes[v]
+  /\ votes' = [votes EXCEPT ![v] = @ \cup {VoteOf(r)}]
+  /\ UNCHANGED <<roleVars, logVars, commit, merged, view_log, start_head, started,
+                 prepare_oks, committed, count>>
+
 \* One vote of each of the replicas S for view v, if they have sent it.
 VotesFrom(S, v) == { D \in SUBSET votes[v] :
                        { m.replica : m \in D } = S /\ Cardinality(D) = Cardinality(S) }
@@ -456,6 +471,7 @@ Next ==
   \/ \E r \in Replicas, v \in Views : ReceiveStartView(r, v)
   \/ \E S \in SUBSET Replicas, v \in Views : SendDoViewChange(S, v)
   \/ \E r \in Replicas, S \in SUBSET Replicas : MergeVotes(r, S)
+  \/ \E r \in Replicas, v \in Views : Abstain(r, v)
 
 Spec == Init /\ [][Next]_vars
 
@@ -501,6 +517,14 @@ NackTrue ==
 AllVotes == { VoteOf(r) : r \in Replicas }
 NoBlock ==
   (\A r \in Replicas : status[r] # "wiped") => Outcome(AllVotes, {}) # "Blocked"
+
+\* Were all replicas to vote or abstain now, power losses would not block a replacement.
+\* Broken by wiped_stays_silent and no_last_resort.
+ReplacementDecided ==
+  LET wiped  == { r \in Replicas : status[r] = "wiped" }
+      voting == { m \in AllVotes : m.replica \notin wiped \/ Abstains }
+  IN Abstention /\ count.rot = 0 /\ Cardinality(wiped) \in 1..N-ViewChangeQuorum(N) =>
+       Outcome(voting, {}) = "Ready"
 
 \* A primary-elect to which all votes were sent is not kept waiting by a merge of
 \* fewer: it has the log that all of them decide, or it may merge again.

@@ -29,7 +29,7 @@
 (*   same entry, "hollow"                     nacks        -                            *)
 (*   same entry, "doubtful" or "faulty"       -            -                            *)
 (*   i is not above its base ("below")        -            -                            *)
-(*   a wiped replica without a current log    does not vote (R16)                       *)
+(*   a wiped replica without a current log    does not vote, but may abstain (R16)      *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS N,      \* Replicas are 0..N-1; view v is led by v % N.
@@ -76,8 +76,13 @@ BugNames ==
     "vote_before_quorum",         \* R16: a vote leaves before a quorum has left its view
     "wiped_votes",                \* R16: a wiped replica votes with its empty log
     "wiped_any_view",             \* R16: it adopts the log of any view
-    "wiped_is_trusted" }          \* R16: a wiped replica may nack the ops that it adopts
+    "wiped_is_trusted",           \* R16: a wiped replica may nack the ops that it adopts
+    "wiped_stays_silent",         \* R16: it never abstains
+    "abstains_early" }            \* R16: it abstains before a quorum has entered the view
 ASSUME N \in 1..7 /\ Policy \in {"persisted", "replicated"} /\ Bugs \subseteq BugNames
+
+\* A wiped replica may abstain from a view change (R16).  A cfg switches it on.
+Abstention == FALSE
 
 Replicas == 0..N-1
 Primary(v) == v % N
@@ -181,6 +186,15 @@ LastResort(rotten) == /\ \/ Policy = "replicated" /\ ~Bug("no_last_resort")
                       /\ \/ rotten < ReplicationQuorum(N)
                          \/ Bug("last_resort_ignores_faulty")
 
+\* A replica abstains with a blank vote, which proves nothing and nacks nothing.
+Blank(m) == ~m.trusted /\ m.log_view = 0 /\ m.headers = <<>>
+
+\* A blank vote may withhold the nack that an op needs, forever.  Once all have voted and
+\* none has the body, the op is then dropped under either policy, unless a voter knows
+\* that it lost the body.  A committed op would have had a second copy.
+DroppedForAbstainer(D, rotten) ==
+  Abstention /\ ~Bug("no_last_resort") /\ rotten = 0 /\ \E m \in D : Blank(m)
+
 \* The fate of op i of the canonical log: "keep", "drop" or "open".  held: the ops of
 \* it whose body the new primary holds by now, whatever its vote said.
 \* Go: model/merge Evidence.Fate.
@@ -195,6 +209,7 @@ Fate(D, log, held, i) ==
        [] proofs # {} \/ (i \in held /\ ~Bug("redo_forgets_fetched")) -> "keep"
        [] nacks >= enough -> "drop"
        [] Cardinality(D) = N /\ LastResort(rotten) -> "drop"
+       [] Cardinality(D) = N /\ DroppedForAbstainer(D, rotten) -> "drop"
        [] Bug("drop_without_nacks") -> "drop"
        [] OTHER -> "open"
 

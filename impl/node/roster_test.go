@@ -12,7 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/node"
 )
 
-
 // The blank node and the one that missed the sends would be a quorum without them (R29).
 func TestProcessWithABlankOrOutdatedDirectoryIsRefused(t *testing.T) {
 	t.Parallel()

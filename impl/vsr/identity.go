@@ -14,6 +14,9 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 //	adopting  enough of them say so: from here on it is a recovering replica like any other,
 //	          whose log is untrusted (R15)
 //
+// Beside an untrusted log, only the votes of all replicas can start a view (R15). A wiped replica
+// therefore abstains from a view change: it sends a blank vote, and stays wiped.
+//
 // It assumes that no StartViewChange of its earlier incarnation arrives at another replica
 // after that replica has confirmed a view to the new incarnation.
 //
@@ -24,6 +27,49 @@ type lostDisk struct {
 	offered *wire.StartView
 	// confirmed are the replicas that have said in this boot that they are in its view.
 	confirmed replicaSet
+	// asked reports that a PreVote has arrived. The cluster then has the feature level for an
+	// abstention, which a blank directory does not record.
+	asked bool
+	// entered is the highest view for which each replica has sent a StartViewChange, and abstained
+	// the highest for which this replica has sent a blank vote.
+	entered   [ReplicaCountMax]wire.View
+	abstained wire.View
+}
+
+// abstain sends a blank vote for the view of m, if a view-change quorum of the others has left for
+// that view. No earlier view can then be confirmed to this replica, in this boot or a later one. It
+// could otherwise acknowledge ops there that its vote hides. Spec Merge Abstain.
+func (r *Replica) abstain(m *wire.StartViewChange) {
+	lost := &r.lost
+	if !lost.asked && !r.preVote.enabled {
+		return
+	}
+	lost.entered[m.Replica] = max(lost.entered[m.Replica], m.View)
+	left := 0
+	for _, view := range lost.entered {
+		if view >= m.View {
+			left++
+		}
+	}
+	primary := r.primaryOf(m.View)
+	if m.View == 0 || left < r.quorums.ViewChange || primary == r.config.Replica {
+		return
+	}
+	lost.abstained = max(lost.abstained, m.View)
+	if lost.offered != nil && lost.offered.View < m.View { // Its confirmations are outdated.
+		lost.offered, lost.confirmed = nil, 0
+	}
+	r.send(primary, &wire.DoViewChange{
+		Cluster: r.config.Cluster, Group: r.config.Group, View: m.View, Replica: r.config.Replica,
+		Untrusted: true,
+	})
+}
+
+// isBlank reports whether a vote has no log, as that of a replica that abstains. Spec MergeVote
+// Blank.
+func isBlank(vote *wire.DoViewChange) bool {
+	return vote.Untrusted && vote.LogView == 0 && logOfVote(vote).head() == 0 &&
+		len(vote.Detached) == 0
 }
 
 // considerView takes the answer of a view's primary, which is in that view itself, and reports
@@ -31,7 +77,7 @@ type lostDisk struct {
 func (r *Replica) considerView(m *wire.StartView) bool {
 	lost := &r.lost
 	switch {
-	case lost.offered != nil && m.View < lost.offered.View:
+	case m.View < lost.abstained, lost.offered != nil && m.View < lost.offered.View:
 		r.refuse(RefuseStale, m)
 		return false
 	case lost.offered == nil || m.View > lost.offered.View:
@@ -88,6 +134,13 @@ func (r *Replica) onViewOfOther(m *wire.ConfirmViewOK) {
 func (l *lostDisk) appendKey(k *keyWriter) {
 	k.flag(l.wiped)
 	k.number(uint64(l.confirmed))
+	if l.asked || l.entered != [ReplicaCountMax]wire.View{} {
+		k.flag(l.asked)
+		k.number(uint64(l.abstained))
+		for _, view := range l.entered {
+			k.number(uint64(view))
+		}
+	}
 	if k.flag(l.offered != nil); l.offered != nil {
 		k.bytes(wire.Encode(l.offered))
 	}

@@ -1,6 +1,8 @@
 package vsr
 
 import (
+	"slices"
+
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -56,6 +58,8 @@ type Votes struct {
 	Held func(wire.PrepareID) bool
 	// longest breaks the rule that the log view counts first: [DefectLongestLog].
 	longest bool
+	// abstention reports that a blank vote may be that of a wiped replica (R16).
+	abstention bool
 }
 
 // Merge is what a set of votes decides.
@@ -82,7 +86,8 @@ type Merge struct {
 //
 // One last resort applies under [PolicyReplicated], where a power loss may erase an op everywhere.
 // If every replica has voted, none has the body, and fewer than a replication quorum report it as
-// corrupt, the op is dropped.
+// corrupt, the op is dropped. From feature level 2 on, that also holds under [PolicyPersisted] if a
+// replica has abstained and none reports the op as corrupt (R16).
 //
 // A vote may hold only a suffix of its log. All ops below that suffix are committed, so every vote
 // covers the ops that need a decision.
@@ -171,10 +176,13 @@ func (v Votes) fate(h *wire.PrepareHeader, commit wire.Op) fate {
 	}
 	lastResort := len(v.Votes) == v.Replicas && v.Policy == PolicyReplicated &&
 		faulty < v.Quorums.Replication
+	// A replica that abstains may withhold the deciding nack forever.
+	forAbstainer := len(v.Votes) == v.Replicas && v.abstention && faulty == 0 &&
+		slices.ContainsFunc(v.Votes, isBlank)
 	switch {
 	case proved:
 		return fateKeep
-	case nacks >= v.Quorums.Nack, lastResort:
+	case nacks >= v.Quorums.Nack, lastResort, forAbstainer:
 		return fateDrop
 	}
 	return fateOpen

@@ -118,6 +118,7 @@ func (r *Replica) onPreVote(m *wire.PreVote) {
 	stranded := m.Recovering && m.View > r.view
 	switch {
 	case r.lost.wiped:
+		r.lost.asked = true
 		r.refuse(RefuseWiped, m)
 	case m.View < r.view:
 		if !m.Granted && r.startView != nil {

@@ -37,6 +37,9 @@ func (r *Replica) startViewChange() {
 // onStartViewChange joins the sender's view change and counts the sender. VRR 4.2, step 1; spec
 // ReceiveStartViewChange.
 func (r *Replica) onStartViewChange(m *wire.StartViewChange) {
+	if r.lost.wiped {
+		r.abstain(m)
+	}
 	r.joinViewChange(m, func(r *Replica) { r.svcFrom.add(uint8(m.From())) })
 }
 
@@ -202,7 +205,7 @@ func (r *Replica) decide(votes []*wire.DoViewChange) Merge {
 	return Votes{
 		Votes: votes, Quorums: r.quorums, Replicas: r.config.ReplicaCount,
 		Policy: r.config.Policy, Held: r.heldForMerge,
-		longest: r.mutantPrefersLongestLog(),
+		longest: r.mutantPrefersLongestLog(), abstention: r.preVote.enabled,
 	}.Decide()
 }
 

@@ -130,7 +130,7 @@ func MembersConfig(cfg spec.Cfg) (consumergroups.Config, error) {
 
 // MergeConfig returns the Go model's configuration for a cfg of module Merge.
 func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
-	return configOf(cfg, func(r *reader, c *merge.Config) {
+	return configOf(offByDefault(cfg, "Abstention"), func(r *reader, c *merge.Config) {
 		c.Policy = read(r, r.text("Policy"), merge.ParsePolicy)
 	})
 }

@@ -28,6 +28,7 @@ const (
 	ReceiveStartView
 	SendDoViewChange
 	MergeVotes
+	Abstain
 )
 
 // ActionKinds returns all actions, in the order of Merge!Next.
@@ -39,7 +40,7 @@ var actionNames = scaffold.Names[ActionKind]{
 	Restart: "Restart", Wipe: "Wipe", RepairPrepare: "RepairPrepare", RepairMerged: "RepairMerged",
 	Rot: "Rot", PowerLoss: "PowerLoss", LoseRecord: "LoseRecord",
 	ReceiveStartView: "ReceiveStartView", SendDoViewChange: "SendDoViewChange",
-	MergeVotes: "MergeVotes",
+	MergeVotes: "MergeVotes", Abstain: "Abstain",
 }
 
 // String returns the action's name in the module.
@@ -76,7 +77,7 @@ func (a Action) arguments() []string {
 	switch a.Kind {
 	case ClientRequest, ReceivePrepare, PrimaryCommit, ReceiveCommit, BecomePrimary, Restart, Wipe:
 		return []string{replica}
-	case RepairPrepare, RepairMerged, Rot, PowerLoss, LoseRecord, ReceiveStartView:
+	case RepairPrepare, RepairMerged, Rot, PowerLoss, LoseRecord, ReceiveStartView, Abstain:
 		return []string{replica, number}
 	case SendDoViewChange:
 		return []string{a.Set.String(), number}
@@ -140,7 +141,7 @@ func (m *machine) eachOf(a Action, add func(Action)) {
 		numbers(1, m.MaxOp)
 	case PowerLoss, LoseRecord:
 		numbers(0, m.MaxOp)
-	case ReceiveStartView:
+	case ReceiveStartView, Abstain:
 		numbers(0, m.MaxView)
 	case MergeVotes:
 		for set := ReplicaSet(1); set < 1<<m.N; set++ {

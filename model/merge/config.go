@@ -45,6 +45,8 @@ type Config struct {
 	// survive a restart. SpareCopy: no fault takes the last copy of a committed op. Bases:
 	// a StartView's log may begin above a committed op. Gaps: rot may take a whole record.
 	Together, OneSlot, CommitKept, SpareCopy, Bases, Gaps bool
+	// Abstention lets a wiped replica send a blank vote (R16).
+	Abstention bool
 	// MaxOp is the longest log, MaxView the highest view, MaxRequest bounds the requests.
 	MaxOp, MaxView, MaxRequest int
 	// MaxRot bounds bodies that become unreadable, MaxRestart the restarts with a trusted

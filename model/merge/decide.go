@@ -29,6 +29,8 @@ type Rules struct {
 	Policy   Policy
 
 	bug bugSwitches
+	// abstention is MergeVote!Abstention.
+	abstention bool
 }
 
 // NewRules returns the rules for a group of that many replicas, from 1.
@@ -66,6 +68,9 @@ type Evidence struct {
 	// Votes counts the votes, Proofs, Nacks and Rotten those that prove the body, nack
 	// the op, or know that they lost the body.
 	Votes, Proofs, Nacks, Rotten int
+
+	// blank reports that a voter has abstained.
+	blank bool
 }
 
 // Fate decides one op. R12; MergeVote!Fate.
@@ -82,6 +87,8 @@ func (r Rules) Fate(e Evidence) Fate {
 	case e.Nacks >= enough:
 		return Drop
 	case e.Votes == r.Replicas && r.lastResort(e.Rotten):
+		return Drop
+	case e.Votes == r.Replicas && r.droppedForAbstainer(e):
 		return Drop
 	case r.bug.DropWithoutNacks:
 		return Drop
@@ -202,6 +209,7 @@ func (r Rules) gather(votes []Vote, op, view uint8) Evidence {
 	top := uint8(0)
 	for i := range votes {
 		top = max(top, votes[i].LogView)
+		e.blank = e.blank || votes[i].blank()
 	}
 	for i := range votes {
 		says := r.WhatVoteSays(&votes[i], op, view)

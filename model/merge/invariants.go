@@ -28,6 +28,7 @@ func (m *machine) invariants() []explore.Property[State] {
 		{"DoubtEnds", m.doubtEnds},
 		{"DoubtWide", m.doubtWide},
 		{"SlotTrue", m.slotTrue},
+		{"ReplacementDecided", m.replacementDecided},
 	})
 }
 

@@ -18,7 +18,7 @@ type machine struct {
 func newMachine(c Config) *machine {
 	scaffold.MustValidate(c)
 	m := &machine{Config: c, rules: NewRules(c.N, c.Policy, c.Bugs...)}
-	m.bug = m.rules.bug
+	m.bug, m.rules.abstention = m.rules.bug, c.Abstention
 	for set := ReplicaSet(1); set < 1<<c.N; set++ {
 		if set.size() == 1 || m.together() && set.size() == m.rules.Quorums.ViewChange {
 			m.voting = append(m.voting, set)
@@ -71,6 +71,7 @@ func (m *machine) next(s State, yield func(Action, State)) {
 		m.loseRecord(&s, r, yield)
 		for v := range uint8(m.MaxView + 1) {
 			m.receiveStartView(&s, r, v, yield)
+			m.abstain(&s, r, v, yield)
 		}
 		m.mergeVotes(&s, r, yield)
 	}

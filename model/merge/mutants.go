@@ -102,6 +102,10 @@ const (
 	// WipedIsTrusted (R16): what it adopts is not in doubt. Breaks NackTrue and
 	// CommittedKept.
 	WipedIsTrusted Bug = "wiped_is_trusted"
+	// WipedStaysSilent (R16): it never abstains. Breaks ReplacementDecided.
+	WipedStaysSilent Bug = "wiped_stays_silent"
+	// AbstainsEarly (R16): it abstains before a quorum has entered the view. Breaks CommittedKept.
+	AbstainsEarly Bug = "abstains_early"
 )
 
 // Bugs returns all mutants, in the order of MergeVote!BugNames.
@@ -118,5 +122,5 @@ type bugSwitches struct {
 	LogEndsBelowRot, DetachedIgnored, DetachedOfAnyView, CanonicalBelowCommit, UntrustedNacks,
 	UntrustedCounts, LostIsHollow, AdoptionClearsDoubt, RestartClearsDoubt, DoubtEndsBelowBase,
 	HollowOutlivesRestart, AdoptionKeepsDoubt, DoubtfulNotRepaired, VoteBeforeQuorum, WipedVotes,
-	WipedAnyView, WipedIsTrusted bool
+	WipedAnyView, WipedIsTrusted, WipedStaysSilent, AbstainsEarly bool
 }

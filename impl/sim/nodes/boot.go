@@ -76,6 +76,18 @@ func (s *simulation) liveFiles() int {
 	return 2
 }
 
+// logFileBytes returns the size of the process's WAL files. In one run of six, one process has the
+// planned size, and a single file of each other process is larger than that whole WAL.
+func (p *process) logFileBytes() int {
+	const largest = 1 << 20 // Larger files would only cost memory.
+	o, shape := &p.s.options, &p.s.plan.shape
+	larger := min((shape.logFiles+1)*shape.logFileBytes, max(largest, shape.logFileBytes))
+	if o.Calm || o.Seed%6 != 5 || p.id == int(o.Seed/6)%shape.replicas {
+		return shape.logFileBytes
+	}
+	return larger
+}
+
 // storageOptions are those of this boot.
 func (p *process) storageOptions() replica.Options {
 	s := p.s
@@ -85,7 +97,7 @@ func (p *process) storageOptions() replica.Options {
 		Kernel:      wire.Uint128{Lo: p.kernel},
 		Mount:       wire.Uint128{Lo: p.mount},
 		Log: wal.Config{
-			FileBytes: int64(s.plan.shape.logFileBytes), FilesMax: s.plan.shape.logFiles,
+			FileBytes: int64(p.logFileBytes()), FilesMax: s.plan.shape.logFiles,
 			RecordsMax: s.plan.space.records,
 		},
 		Bounds: s.plan.space.bounds, Defects: s.options.Defects,

@@ -178,6 +178,7 @@ func (c *checker) executed(
 
 // executedFirst takes note of what an op has done that nobody had executed before.
 func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
+	c.timestampIsNotAhead(h)
 	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
 		c.catalogued(m.Machine, h.Op)
 		c.handedOver(m.Machine, h)
@@ -286,6 +287,10 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		c.durableFirst(p, group, m.View, m.Command())
 		c.spoken(p, group, m.View, m.Command())
 	case *wire.DoViewChange:
+		if p.state(group).Wiped && m.Untrusted && len(m.Headers) == 0 {
+			c.s.result.Hosts[hostAbstained]++ // A blank vote promises nothing (R16).
+			return
+		}
 		c.voted(p, group, m)
 		c.durableFirst(p, group, m.View, m.Command())
 		c.spoken(p, group, m.View, m.Command())

@@ -93,7 +93,7 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 			c.copied(p, b, x)
 		}
 		// A quarter of a file of headers, and which of them are in doubt.
-		if most := int64(c.s.plan.shape.logFileBytes / 3); x.Kind == wal.KindState && x.Bytes > most {
+		if most := int64(p.logFileBytes() / 3); x.Kind == wal.KindState && x.Bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
 				p.id, x.Group, x.Bytes, most)
 		}
@@ -132,13 +132,13 @@ func (c *checker) logged(p *process) {
 // rests demands that a log which has had nothing to do for a while does not end with a prepare, if
 // it has room for one more batch: a boot would take its rot for a tear (R14).
 func (c *checker) rests(p *process) {
-	t, shape := &p.tape, &c.s.plan.shape
+	t := &p.tape
 	if t.rested++; t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
 		return
 	}
 	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }
 	if slices.ContainsFunc(t.newest.Records, extends) &&
-		t.next.Offset+2*wal.SectorBytes <= int64(shape.logFileBytes) {
+		t.next.Offset+2*wal.SectorBytes <= int64(p.logFileBytes()) {
 		c.s.fail(FailPromise, "process %d: its log is idle, but no sync marker records batch %d "+
 			"as synced", p.id, t.newest.Sequence)
 	}

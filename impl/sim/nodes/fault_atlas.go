@@ -98,12 +98,10 @@ func (a *atlas) mayLoseDisk(p *process) bool {
 	return a.mayLose(p) && len(p.s.processes) > 2 && p.mayMissVote(1)
 }
 
-// mayDoubt says whether a process may come to doubt its log: by a torn write, by rot. Votes in
-// doubt make up no quorum, unless all have voted (R15), and one whose disk is new does not vote.
-// So while there is one, as many others must trust their logs as a view change needs: else a
-// person would have to help, which is no matter of the protocol. While the body of an op may have
-// rotted that nobody else has, as many others must trust their logs as can say together that it
-// was never acknowledged (R12).
+// mayDoubt reports whether the log of a process may become untrusted, by a torn write or corruption.
+// Untrusted votes make no quorum unless all replicas have voted (R15). Below feature level 2 a wiped
+// replica does not abstain, so a view-change quorum of the others must then stay trusted. While the
+// only copy of an op may be corrupt, a nack quorum must stay trusted (R12).
 func (p *process) mayDoubt() bool { return p.replaced || p.mayMissVote(0) }
 
 // mayRot says whether the log of a process may rot, which the op of no other log may survive.
@@ -131,14 +129,15 @@ func (p *process) mayMissVote(replaced int) bool {
 	}
 	n := len(p.s.processes)
 	quorums := vsr.QuorumsOf(n)
-	return (replaced == 0 || missing <= n-quorums.ViewChange) &&
-		(!rotten || missing <= n-quorums.Nack)
+	allCanVote := replaced == 0 || p.s.plan.upgrade == upgradeDone
+	return (allCanVote || missing <= n-quorums.ViewChange) && (!rotten || missing <= n-quorums.Nack)
 }
 
 // doubts says that a process may vote in doubt, or be in doubt about an op: nobody knows of one
 // that is down, or of a group that it does not host yet.
 func (p *process) doubts() bool {
-	return !p.up || p.latent || p.awaitsGroup() ||
+	relapses := p.hurt.lasting && p.s.plan.upgrade != upgradeDone
+	return !p.up || p.latent || relapses || p.awaitsGroup() ||
 		slices.ContainsFunc(p.hosts, (*replica.Host).Doubts)
 }
 
@@ -186,4 +185,10 @@ func (a *atlas) words() string {
 		where = "by_op"
 	}
 	return fmt.Sprintf("loss:%s power_loss:%s", where, power)
+}
+
+// findsAgain reports whether the next boot may find the same damage as this one.
+func findsAgain(r wal.Report) bool {
+	misdirected := func(d wal.Discard) bool { return d.Reason == wal.Misdirected }
+	return r.Gap > 0 || slices.ContainsFunc(r.Discarded, misdirected)
 }

@@ -24,6 +24,9 @@ const (
 	lastingPauses    lastingKind = "lasting_pauses"
 	lastingFastClock lastingKind = "lasting_fast_clock"
 	lastingSlowClock lastingKind = "lasting_slow_clock"
+	// The wall clock is a month ahead, or has gone back to 1970.
+	lastingClockAhead lastingKind = "lasting_clock_ahead"
+	lastingClockReset lastingKind = "lasting_clock_reset"
 
 	// lastingPartial counts the runs in which only one healthy node reaches all the others.
 	lastingPartial = "lasting_partial_partition"
@@ -34,7 +37,7 @@ const (
 var lastingKinds = []lastingKind{
 	lastingDown, lastingDeaf, lastingMute, lastingCutOff, lastingOneWay, lastingFlapping,
 	lastingHungDisk, lastingSlowDisk, lastingCrashLoop, lastingPauses, lastingFastClock,
-	lastingSlowClock,
+	lastingSlowClock, lastingClockAhead, lastingClockReset,
 }
 
 // hungTicks is how often work that waits for a hung disk checks whether the phase has ended.

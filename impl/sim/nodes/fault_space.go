@@ -165,5 +165,5 @@ func (p *process) tooSmall() bool {
 	}
 	bytes := ops*(opBytes+plan.space.padding) + len(p.hosts)*stateBytes
 	return plan.space.records > 0 && 2*(ops+len(p.hosts)) > plan.space.records ||
-		4*bytes > 3*(plan.shape.logFiles-1)*plan.shape.logFileBytes
+		4*bytes > 3*(plan.shape.logFiles-1)*p.logFileBytes()
 }

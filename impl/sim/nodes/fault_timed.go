@@ -248,7 +248,7 @@ func (p *process) diesFull() bool {
 		return false
 	}
 	p.crash(false)
-	if t.next.Offset < int64(s.plan.shape.logFileBytes) {
+	if t.next.Offset < int64(p.logFileBytes()) {
 		p.overwrite(t.next.Path, t.next.Offset, []byte(walread.Magic))
 	}
 	return true

@@ -11,7 +11,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/vsr"
-	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
@@ -72,41 +71,10 @@ func (s *simulation) settled() bool {
 	if s.schedule.Now-s.healedAt < patience {
 		return !slices.ContainsFunc(s.clients, (*client).isOwed) && s.owed() == ""
 	}
-	owed := s.owed()
-	if owed != "" && s.lacksQuorum() {
-		s.result.Hosts[hostStopped]++
-	} else if owed != "" {
+	if owed := s.owed(); owed != "" {
 		s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.states())
 	}
 	return s.result.Failure == nil
-}
-
-// lacksQuorum reports whether a group has too few trusted logs to start a view, which the protocol
-// does not promise to survive (R15, R16). The atlas prevents that, except where a faulty process
-// has regained its trust and loses it to the same damage at a later boot. Only that case counts.
-func (s *simulation) lacksQuorum() bool {
-	quorum := vsr.QuorumsOf(len(s.processes)).ViewChange
-	return slices.ContainsFunc(s.processes[0].groups(), func(group wire.GroupID) bool {
-		trusted, relapsed, wiped := 0, 0, false
-		for _, p := range s.processes {
-			switch {
-			case !p.has(group):
-			case p.state(group).Wiped:
-				wiped = true
-			case !p.state(group).Untrusted:
-				trusted++
-			case p.hurt.lasting && s.plan.atlas.mayLose(p):
-				relapsed++
-			}
-		}
-		return wiped && trusted < quorum && trusted+relapsed >= quorum
-	})
-}
-
-// findsAgain reports whether the next boot may find the same damage as this one.
-func findsAgain(r wal.Report) bool {
-	misdirected := func(d wal.Discard) bool { return d.Reason == wal.Misdirected }
-	return r.Gap > 0 || slices.ContainsFunc(r.Discarded, misdirected)
 }
 
 // isOwed says that a client has not had all its answers.
@@ -245,8 +213,7 @@ func (s *simulation) finish() error {
 			r.Requests += len(requests)
 		}
 	}
-	live := r.Hosts[hostStopped] == 0
-	if r.Failure == nil && live {
+	if r.Failure == nil {
 		s.compareStates()
 		s.readAll(s.processes[0], (processesMax+1)*readersEach, lin.LevelLinearizable)
 	}
@@ -267,7 +234,7 @@ func (s *simulation) finish() error {
 		}
 	}
 	s.checkVacuity()
-	if r.Failure == nil && !s.options.Calm && live {
+	if r.Failure == nil && !s.options.Calm {
 		if s.ruin(); r.Failure != nil {
 			r.Failure.AfterRun = true
 		}

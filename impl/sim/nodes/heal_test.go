@@ -28,9 +28,9 @@ func TestAProcessMayDieInATask(t *testing.T) {
 	require.Equal(t, 1, s.result.Crashes)
 }
 
-// A gap makes a log untrusted at each boot, also after it has adopted a log. Only that relapse,
-// together with a wiped replica, excuses a stall.
-func TestOnlyARelapseExcusesAStall(t *testing.T) {
+// A gap makes a log untrusted at each boot, also after it has adopted a log. Beside a wiped replica,
+// a view then needs the abstention of that replica (R16).
+func TestAViewStartsBesideAnUntrustedLogAndAWipedOne(t *testing.T) {
 	t.Parallel()
 	s, p := warmedUp(t)
 	s.plan.atlas.victims = [processesMax]bool{true, true}
@@ -45,14 +45,13 @@ func TestOnlyARelapseExcusesAStall(t *testing.T) {
 	}
 	restart(p)
 	require.True(t, p.state(0).Untrusted)
-	require.False(t, s.lacksQuorum(), "all three can vote")
 
 	lost := s.processes[1]
 	lost.crash(false)
 	lost.newDisk()
 	lost.start()
+	require.True(t, lost.state(0).Wiped)
+	s.settle()
 	require.Nil(t, s.result.Failure)
-	require.True(t, s.lacksQuorum())
-	p.hurt.lasting = false
-	require.False(t, s.lacksQuorum(), "the atlas prevents all other causes")
+	require.False(t, lost.state(0).Wiped)
 }

@@ -50,7 +50,7 @@ func (s *simulation) runLastingPhase() {
 	s.lasting = phase
 	phase.faults.begin(s)
 	phase.watchViews(s)
-	phase.firstViews = maps.Clone(phase.views)
+	phase.firstViews, phase.steadySince = maps.Clone(phase.views), s.schedule.Now
 	phase.nextRound = s.schedule.Now + s.chances.lasting.Between(1, roundPauseMax)
 	s.healedChunks = 0
 	s.plan.space.cutOff = false // It would cut the links of idle groups within the healthy quorum.
@@ -82,8 +82,12 @@ func (l *lastingPhase) watchViews(s *simulation) {
 			if known, seen := l.views[group]; seen && view <= known {
 				continue
 			}
-			l.views[group], l.steadySince, l.rounds = view, s.schedule.Now, 0
+			l.views[group] = view
 			first, existed := l.firstViews[group]
+			// A new partition begins in the first view of its preferred node. That is no failover.
+			if placing := !existed && uint64(view) <= uint64(group-1)%uint64(len(s.processes)); !placing {
+				l.steadySince, l.rounds = s.schedule.Now, 0
+			}
 			if existed && view > first+wire.View(viewsPerNode*len(s.processes)) {
 				s.fail(FailStalled, "group %d: its view rose from %d to %d despite a healthy quorum "+
 					"(%s); %s", group, first, view, &l.faults, s.states())

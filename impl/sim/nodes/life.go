@@ -117,7 +117,7 @@ func (l *life) end() {
 }
 
 // Now implements replica.Clock.
-func (l *life) Now() uint64 { return l.p.s.Now() }
+func (l *life) Now() uint64 { return l.p.wallClock() }
 
 // Read implements io.Reader, with the chance of the run.
 func (l *life) Read(b []byte) (int, error) {

@@ -79,7 +79,7 @@ func Run(options Options) (*Result, error) {
 	}
 	s.result.HealedAt = s.schedule.Now
 	s.settle()
-	if s.result.Failure == nil && s.result.Hosts[hostStopped] == 0 && s.hasLastingPhase() {
+	if s.result.Failure == nil && s.hasLastingPhase() {
 		s.runLastingPhase()
 		s.settle()
 	}

@@ -1,0 +1,36 @@
+package nodes
+
+import (
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Times in microseconds.
+const (
+	// wallClockError is how far a wrong wall clock is ahead.
+	wallClockError = uint64(30 * 24 * time.Hour / time.Microsecond)
+	// timestampSlack is far above what ticks of a wrong length add to a timestamp.
+	timestampSlack = wallClockError / 30
+)
+
+// wallClock returns the time that the process reads.
+func (p *process) wallClock() uint64 {
+	now := p.s.Now()
+	kind := p.lastingFault().kind
+	if kind == lastingClockAhead {
+		return now + wallClockError
+	}
+	if kind == lastingClockReset {
+		return 1 + now/1000
+	}
+	return now
+}
+
+// timestampIsNotAhead requires that no wrong clock has reached the log (R28).
+func (c *checker) timestampIsNotAhead(h *wire.PrepareHeader) {
+	if now := c.s.Now(); h.Timestamp > now+timestampSlack {
+		c.s.fail(FailPromise, "group %d: op %d has timestamp %d, but the time is %d", h.Group, h.Op,
+			h.Timestamp, now)
+	}
+}

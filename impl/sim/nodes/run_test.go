@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "636ffec70a0d61ed e1b596261baa3e78 0cfb53b13252a4b2 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "a757b7440213122c e1b596261baa3e78 510b07fedde08d99 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

@@ -209,7 +209,7 @@ var defects = []defect{
 
 // notFound gives the reason for each defect that the default run passes.
 var notFound = map[string]string{
-	"state_from_view_change": "missed: the first seed that finds it is 279",
+	"state_from_view_change": "missed: 500 seeds find it",
 
 	// With three replicas, a backup and its primary are a quorum. Five replicas show these.
 	"prepare_commits_previous_op": "harmless with three replicas",

@@ -369,6 +369,7 @@ func TestThePlansAreWellFormed(t *testing.T) {
 			require.NoError(t, err)
 			engines := []string{
 				EngineGo, EngineTLC, EngineSim, EngineReplay, EngineConform, EngineLin, EngineCore,
+				"z3",
 			}
 			seen := map[string]bool{}
 			for _, section := range sections {

@@ -49,6 +49,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 			section("client table model", Sessions(sizes.Sessions)),
 		},
 		planTLC(sizes, models, manifest),
+		planProofs(sizes),
 		// Only this section depends on the source tree. It is last, so that the shards of all
 		// other sections are the same with and without the tree.
 		[]Section{named("code mutants", "", FindCodeMutants().Section(sizes.CodeMutants))},

@@ -55,6 +55,8 @@ type Sizes struct {
 	CodeMutants func(mutants.Patch) bool
 	// Partitions and Sessions are the walks at each bound of those two model-based tests.
 	Partitions, Sessions uint64
+
+	proofs bool // Whether Z3 checks the proofs.
 }
 
 // liveGraphMax is the largest state graph that TLC writes, in distinct states.
@@ -63,6 +65,7 @@ const liveGraphMax = 20_000
 // Full returns the sizes of "viewstamp verify --full".
 func Full() Sizes {
 	return Sizes{
+		proofs:      true,
 		Clean:       func(c spec.Cfg) bool { return c.IsClean() && c.Tier == spec.TierCI },
 		CleanTLC:    func(c spec.Cfg) bool { return c.IsClean() && c.TierTLC == spec.TierCI },
 		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() },

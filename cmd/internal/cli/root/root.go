@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/client"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/lin"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/play"
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/prove"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/recovery"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/report"
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/schema"
@@ -58,6 +59,7 @@ func New(env *cli.Env) *cobra.Command {
 	group("protocol", "Check the protocol and this implementation:",
 		verify.Command(env),
 		check.Command(env),
+		prove.Command(env),
 		check.SpecCommand(env),
 		sim.Command(env),
 		bench.Command(env),

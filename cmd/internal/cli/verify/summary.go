@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/cmd/viewstamp/verify"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -14,6 +15,7 @@ import (
 // group stand or fall together, such as a count and its total.
 var headline = [][]string{
 	{"cfgs"},
+	{prove.FigureObligations},
 	{verify.FigureRejected},
 	{verify.FigureTraces},
 	{verify.FigureHistories},

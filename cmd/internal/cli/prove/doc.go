@@ -1,0 +1,2 @@
+// Package prove is the command "viewstamp prove".
+package prove

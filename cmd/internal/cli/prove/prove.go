@@ -1,0 +1,192 @@
+package prove
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/cmd/internal/prove"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/model/tlc"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+const help = `Have Z3 check the inductive invariant in MODULEProof.tla, or in every proof module.
+A failure shows a small counterexample to induction. This needs Java and z3.`
+
+// limitMax is the largest resource limit that Z3 accepts.
+const limitMax = 1<<32 - 1
+
+type request struct {
+	folder, only string
+	options      prove.Options
+}
+
+// Command returns "viewstamp prove".
+func Command(env *cli.Env) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "prove [MODULE]",
+		Short: "prove safety for any number of replicas",
+		Long: cli.Long(help,
+			"viewstamp prove VSR",
+			"viewstamp prove --spec myspec"),
+		Args: func(command *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return cli.One("a module")(command, args)
+		},
+	}
+	var q request
+	flags := command.Flags()
+	flags.StringVar(&q.folder, "spec", "", "read the modules from this `folder`")
+	flags.StringSliceVar(&q.options.Bugs, "bug", nil, "switch this `mutant` on")
+	flags.StringVar(&q.only, "only", "", "check only the obligations that match this `regexp`")
+	flags.IntVar(&q.options.Seed, "seed", 0, "the solver's random seed")
+	flags.IntVar(&q.options.Limit, "limit", prove.DefaultLimit,
+		"the solver's resource limit for each obligation")
+	flags.StringVar(&q.options.Dump, "dump", "", "write the solver's input files to this `folder`")
+	asJSON := cli.JSONFlag(flags)
+	command.RunE = func(command *cobra.Command, args []string) error {
+		files, modules, err := q.read(args)
+		if err != nil {
+			return cli.Usage(command, "%v", err)
+		}
+		report := env.NewReport("prove", *asJSON)
+		report.Details = true
+		return q.run(command.Context(), report, files, modules)
+	}
+	return command
+}
+
+// read checks the request, and returns the files and the modules to prove.
+func (q *request) read(args []string) (files map[string][]byte, modules []string, err error) {
+	if q.options.Limit < 1 || int64(q.options.Limit) > limitMax {
+		return nil, nil, fmt.Errorf("--limit %d: expected 1 to %d", q.options.Limit, int64(limitMax))
+	}
+	if q.options.Seed < 0 || int64(q.options.Seed) > limitMax {
+		return nil, nil, fmt.Errorf("--seed %d: expected 0 to %d", q.options.Seed, int64(limitMax))
+	}
+	if q.options.Only, err = regexp.Compile(q.only); err != nil {
+		return nil, nil, fmt.Errorf("--only: %w", err)
+	}
+	if files, err = readModules(q.folder); err != nil {
+		return nil, nil, err
+	}
+	modules = prove.Proved(files)
+	if len(modules) == 0 {
+		return nil, nil, fmt.Errorf("--spec %s: found no proof, expected a file like MyModule%s.tla",
+			q.folder, prove.Suffix)
+	}
+	if len(args) == 1 {
+		name := strings.TrimSuffix(strings.TrimSuffix(args[0], ".tla"), prove.Suffix)
+		module, err := suggest.Pick("module with a proof", name, modules)
+		if err != nil {
+			return nil, nil, err
+		}
+		modules = []string{module}
+	}
+	if len(modules) > 1 && (len(q.options.Bugs) > 0 || q.options.Dump != "") {
+		return nil, nil, fmt.Errorf("--bug and --dump need a module; name one of %s",
+			strings.Join(modules, ", "))
+	}
+	if q.options.Dump != "" {
+		err = os.MkdirAll(q.options.Dump, 0o755)
+	}
+	return files, modules, err
+}
+
+// moduleFile matches the names of the files that can be modules, and not an editor's backups.
+var moduleFile = regexp.MustCompile(`^\w*[A-Za-z]\w*\.tla$`)
+
+// readModules returns the embedded modules, or those of a folder and the embedded SetFacts.
+func readModules(folder string) (map[string][]byte, error) {
+	files := map[string][]byte{}
+	for name, text := range spec.Files() {
+		if folder == "" && moduleFile.MatchString(name) || name == "SetFacts.tla" {
+			files[name] = text
+		}
+	}
+	if folder == "" {
+		return files, nil
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return nil, fmt.Errorf("--spec: expected a folder of modules: %w", err)
+	}
+	for _, entry := range entries {
+		if !moduleFile.MatchString(entry.Name()) {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(folder, entry.Name()))
+		if err != nil {
+			return nil, fmt.Errorf("--spec: %w", err)
+		}
+		files[entry.Name()] = bytes.TrimPrefix(text, []byte("\ufeff"))
+	}
+	return files, nil
+}
+
+func (q *request) run(
+	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
+) error {
+	q.options.Workers = runtime.GOMAXPROCS(0)
+	report.Spec = &cli.Spec{Source: cli.SpecEmbedded, Modules: map[string]string{}}
+	if q.folder != "" {
+		report.Spec.Source = q.folder
+	}
+	for _, module := range modules {
+		report.Spec.Modules[module+prove.Suffix] = spec.SHA256Of(files, module+prove.Suffix)
+		var mistake error
+		job := runner.NewJob("prove/"+module, prove.Engine, q.command(module),
+			func(ctx context.Context, c *runner.Check) error {
+				err := prove.Check(ctx, files, module, q.options, c)
+				if isMistake(err) {
+					mistake = err
+				}
+				return err
+			})
+		report.Bar.Show(job.Name, len(report.Checks), len(modules))
+		checks := runner.Run(ctx, []runner.Section{{Jobs: []runner.Job{job}}}, 1, runner.Observer{})
+		if mistake != nil {
+			report.Bar.Clear()
+			return mistake
+		}
+		report.Add(checks[0])
+	}
+	return report.End()
+}
+
+// isMistake reports whether the modules are at fault.
+func isMistake(err error) bool {
+	_, outside := errors.AsType[*prove.InputError](err)
+	parse, unparsed := errors.AsType[*tlc.RunError](err)
+	return outside || unparsed && parse.BadInput
+}
+
+// command returns the command line that checks one module in the same way.
+func (q *request) command(module string) string {
+	line := "viewstamp prove " + module
+	for _, flag := range [][3]string{
+		{"spec", q.folder, ""},
+		{"bug", strings.Join(q.options.Bugs, ","), ""},
+		{"only", q.only, ""},
+		{"seed", fmt.Sprint(q.options.Seed), "0"},
+		{"limit", fmt.Sprint(q.options.Limit), fmt.Sprint(prove.DefaultLimit)},
+	} {
+		if flag[1] != flag[2] {
+			line += " --" + flag[0] + " " + cli.ShellWord(flag[1])
+		}
+	}
+	return line
+}

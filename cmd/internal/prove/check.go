@@ -1,0 +1,142 @@
+package prove
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+const (
+	// Engine names the solver in a report.
+	Engine = "z3"
+	// FigureObligations is the number of proved obligations in a check's figures.
+	FigureObligations = "obligations"
+	// Suffix ends the name of the module that has the proof for another module.
+	Suffix = "Proof"
+	// openShownMax is the number of open obligations that a check lists.
+	openShownMax = 10
+)
+
+// Proved returns the modules that have a proof among the files, sorted.
+func Proved(files map[string][]byte) (modules []string) {
+	for name := range files {
+		if module, ok := strings.CutSuffix(name, Suffix+".tla"); ok && module != "" {
+			modules = append(modules, module)
+		}
+	}
+	slices.Sort(modules)
+	return modules
+}
+
+// Check checks the proof of a module and fills in c. Without Java or Z3 it skips the check, unless
+// the environment requires them. It returns the errors of [Parse] and [Prove].
+func Check(
+	ctx context.Context, files map[string][]byte, module string, o Options, c *runner.Check,
+) error {
+	solver, err := LocateSolver(ctx)
+	var tools *tlc.Tools
+	if err == nil {
+		tools, err = tlc.Locate(ctx)
+	}
+	_, noSolver := errors.AsType[*Unavailable](err)
+	_, noParser := errors.AsType[*tlc.Unavailable](err)
+	switch {
+	case (noSolver || noParser) && Required():
+		c.Fail("%s=1 requires the proofs: %v", EnvRequire, err)
+		return nil
+	case noSolver || noParser:
+		c.Status, c.Reason = runner.Skipped, runner.OneLine(err.Error())
+		return nil
+	case err != nil:
+		return err
+	}
+	m, err := Parse(ctx, tools, files, module+Suffix)
+	if err != nil {
+		return err
+	}
+	result, err := Prove(ctx, solver, m, o)
+	if err == nil {
+		result.report(c, solver)
+	}
+	return err
+}
+
+func (r *Result) report(c *runner.Check, solver *Solver) {
+	c.Figures[FigureObligations] = float64(r.Obligations - len(r.Open))
+	c.Status = runner.Undecided
+	switch {
+	case len(r.Open) > 0:
+		r.reportOpen(c)
+	case r.Left > 0:
+		c.Reason = fmt.Sprintf("%d obligations were not selected, so nothing is proved", r.Left)
+	case r.Contradiction != "":
+		c.Fail("the proof is vacuous: %s", r.Contradiction)
+	default:
+		c.Status = runner.Passed
+		c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
+			solver.Version, strings.Join(r.Properties, ", "))
+		if len(r.Axioms) > 0 {
+			c.Detail += "assumed: " + strings.Join(r.Axioms, ", ") + "\n"
+		}
+		if len(r.Disabled) > 0 {
+			c.Detail += "never enabled in Scope: " + strings.Join(r.Disabled, ", ") + "\n"
+		}
+	}
+}
+
+func (r *Result) reportOpen(c *runner.Check) {
+	c.Figures["open"] = float64(len(r.Open))
+	first := r.Open[0]
+	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and the search found no small counterexample; "+
+		"check what %s lists", first.claim(), first.usesList())
+	if first.AtLimit {
+		c.Reason = fmt.Sprintf("Z3 reached its limit before it proved that %s; "+
+			"shorten %s, or raise --limit", first.claim(), first.usesList())
+	}
+	names := lists.Unique(lists.Map(r.Open, func(o Open) string { return o.Name() }))
+	if len(names) > openShownMax {
+		names = append(names[:openShownMax], fmt.Sprintf("and %d more", len(names)-openShownMax))
+	}
+	c.Detail = "not proved: " + strings.Join(names, ", ") + "\n"
+	for _, open := range r.Open {
+		if open.Counterexample != "" {
+			c.Fail("%s", open.refutation())
+			c.Detail += open.Counterexample
+			c.Counterexamples, _ = json.Marshal([]map[string]string{ // Strings always encode.
+				{"obligation": open.Name(), "text": open.Counterexample},
+			})
+		}
+	}
+}
+
+func (o *Obligation) claim() string {
+	switch {
+	case o.Defined:
+		return "each expression of " + o.Goal + " has a value"
+	case o.Action == "":
+		return "Inductive implies " + o.Goal
+	case o.Action == defInit:
+		return "Init implies " + o.Goal
+	}
+	return o.Action + " keeps " + o.Goal
+}
+
+func (o *Obligation) refutation() string {
+	switch {
+	case o.Defined:
+		return o.Goal + " can read outside a function's domain, divide by 0, choose from nothing " +
+			"or call itself"
+	case o.Action == "":
+		return "Inductive does not imply " + o.Goal
+	case o.Action == defInit:
+		return "Init does not imply " + o.Goal
+	}
+	return o.Action + " does not keep " + o.Goal
+}

@@ -1,0 +1,302 @@
+package logic
+
+import (
+	"encoding/binary"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+)
+
+// The operators. Those that SMT-LIB has too carry its name.
+const (
+	opVariable  = "variable"
+	opLiteral   = "literal"
+	opSymbol    = "symbol"    // An unknown function, applied to its arguments.
+	opUndefined = "undefined" // One fixed, unknown value of each sort.
+	opLambda    = "lambda"    // Variables, then the body.
+	opNamed     = "named"     // A lambda that stays folded, then its arguments.
+
+	opNot    = "not"
+	opAnd    = "and"
+	opOr     = "or"
+	opIte    = "ite"
+	opEqual  = "="
+	opAtMost = "<="
+	opPlus   = "+"
+	opMinus  = "-"
+	opTimes  = "*"
+	opDiv    = "div"
+	opMod    = "mod"
+	opExists = "exists" // A set and a lambda, as for the next two.
+	opChoose = "choose"
+	opBest   = "best"
+
+	opRecord   = "record"
+	opField    = "field"
+	opSeq      = "seq" // A length and a lambda.
+	opSelect   = "select"
+	opLen      = "len"
+	opAt       = "at"
+	opFunction = "function" // A domain and a lambda.
+	opDomain   = "domain"
+	opApply    = "apply"
+
+	opListed    = "listed"
+	opInterval  = "interval"
+	opIntegers  = "integers"
+	opUnion     = "union"
+	opFilter    = "filter"
+	opFlatMap   = "flatmap" // The union of a lambda's values on a set.
+	opPowerset  = "powerset"
+	opSeqs      = "seqs"
+	opRecords   = "records"
+	opFunctions = "functions"
+	opMember    = "member"
+	opCard      = "card"
+)
+
+// Expr is an immutable expression. Terms that differ only in the names of their bound variables
+// are one pointer.
+type Expr struct {
+	op     string
+	name   string // Of a variable, symbol, definition or field; or a string's text.
+	number int64  // Of a literal number; 1 for TRUE.
+	args   []*Expr
+	sort   *Sort
+
+	id     uint64
+	free   []*Expr // The free variables, in the order of their first occurrence.
+	height int     // The number of variables on the deepest path of nested lambdas.
+}
+
+type exprKey struct {
+	op, name, args string
+	number         int64
+	sort           *Sort
+}
+
+var (
+	internLock sync.Mutex
+	interned   = map[exprKey]*Expr{}
+	serial     atomic.Uint64
+)
+
+func intern(t Expr) *Expr {
+	key := exprKey{t.op, t.name, identify(t.args), t.number, t.sort}
+	internLock.Lock()
+	defer internLock.Unlock()
+	if known := interned[key]; known != nil {
+		return known
+	}
+	made := &Expr{op: t.op, name: t.name, number: t.number, args: t.args, sort: t.sort}
+	made.id = serial.Add(1)
+	var bound []*Expr
+	if t.op == opLambda {
+		bound = t.args[:len(t.args)-1]
+	}
+	for _, arg := range t.args {
+		made.height = max(made.height, arg.height+len(bound))
+		for _, v := range arg.free {
+			if !slices.Contains(bound, v) && !slices.Contains(made.free, v) {
+				made.free = append(made.free, v)
+			}
+		}
+	}
+	if t.op == opVariable {
+		made.free = []*Expr{made}
+	}
+	interned[key] = made
+	return made
+}
+
+// identify returns a map key for a list of terms.
+func identify(list []*Expr) string {
+	ids := make([]byte, 0, 4*len(list))
+	for _, t := range list {
+		ids = binary.AppendUvarint(ids, t.id)
+	}
+	return string(ids)
+}
+
+func node(op string, sort *Sort, args ...*Expr) *Expr {
+	return intern(Expr{op: op, sort: sort, args: args})
+}
+
+// with returns the term with other arguments, and does not simplify it.
+func (t *Expr) with(args []*Expr) *Expr {
+	return intern(Expr{op: t.op, name: t.name, number: t.number, sort: t.sort, args: args})
+}
+
+// Sort returns the type of the term.
+func (t *Expr) Sort() *Sort { return t.sort }
+
+func (t *Expr) body() *Expr { return t.args[len(t.args)-1] }
+
+func (t *Expr) variables() []*Expr { return t.args[:len(t.args)-1] }
+
+func (t *Expr) mentions(v *Expr) bool { return slices.Contains(t.free, v) }
+
+// The truth values.
+var (
+	True  = intern(Expr{op: opLiteral, sort: boolSort, number: 1})
+	False = intern(Expr{op: opLiteral, sort: boolSort})
+)
+
+// Bool returns [True] or [False].
+func Bool(b bool) *Expr {
+	if b {
+		return True
+	}
+	return False
+}
+
+// Int returns a literal number.
+func Int(n int64) *Expr { return intern(Expr{op: opLiteral, sort: intSort, number: n}) }
+
+// Text returns a literal string.
+func Text(s string) *Expr { return intern(Expr{op: opLiteral, sort: textSort, name: s}) }
+
+// Undefined returns a value of which nothing is known. It converts to every sort.
+func Undefined() *Expr { return undefined(never) }
+
+func undefined(sort *Sort) *Expr { return node(opUndefined, sort) }
+
+// Symbol returns an unknown function of the arguments.
+func Symbol(name string, sort *Sort, args ...*Expr) *Expr {
+	return intern(Expr{op: opSymbol, name: name, sort: sort, args: args})
+}
+
+// Variable returns a variable that no other term has.
+func Variable(sort *Sort) *Expr {
+	return intern(Expr{op: opVariable, sort: sort, number: int64(serial.Add(1))})
+}
+
+// Lambda binds variables in a body. It names them by their height, which no lambda in the body
+// reaches, so no renaming captures a variable. Only [Call] may take the body out again.
+func Lambda(variables []*Expr, body *Expr) *Expr {
+	renamed := map[*Expr]*Expr{}
+	args := make([]*Expr, len(variables), len(variables)+1)
+	for i, v := range variables {
+		args[i] = intern(Expr{op: opVariable, sort: v.sort, name: strconv.Itoa(body.height + i)})
+		renamed[v] = args[i]
+	}
+	var rename func(t *Expr) *Expr
+	rename = func(t *Expr) *Expr {
+		if !slices.ContainsFunc(variables, t.mentions) {
+			return t
+		}
+		if renamed[t] == nil {
+			renamed[t] = t.with(mapped(t.args, rename))
+		}
+		return renamed[t]
+	}
+	return node(opLambda, body.sort, append(args, rename(body))...)
+}
+
+// Bind returns the lambda of one variable whose body f builds.
+func Bind(sort *Sort, f func(x *Expr) *Expr) *Expr {
+	x := Variable(sort)
+	return Lambda([]*Expr{x}, f(x))
+}
+
+// Call substitutes arguments for the variables of a lambda, and simplifies the result.
+func Call(lambda *Expr, args ...*Expr) *Expr {
+	values := map[*Expr]*Expr{}
+	for i, v := range lambda.variables() {
+		values[v] = As(args[i], v.sort)
+	}
+	return substitute(lambda.body(), values)
+}
+
+// Named returns the call of a closed lambda. A [Script] treats it as an unknown function, unless
+// it is asked to unfold that name.
+func Named(name string, lambda *Expr, args ...*Expr) *Expr {
+	if lambda.body().op == opLiteral {
+		return lambda.body()
+	}
+	RequireFinite(lambda)
+	all := append([]*Expr{lambda}, args...)
+	return intern(Expr{op: opNamed, name: name, sort: lambda.sort, args: all})
+}
+
+// IsClosed reports whether the term has no free variable.
+func (t *Expr) IsClosed() bool { return len(t.free) == 0 }
+
+func substitute(t *Expr, values map[*Expr]*Expr) *Expr {
+	done := map[*Expr]*Expr{}
+	var visit func(t *Expr) *Expr
+	visit = func(t *Expr) *Expr {
+		switch {
+		case !slices.ContainsFunc(t.free, func(v *Expr) bool { return values[v] != nil }):
+			return t
+		case t.op == opVariable:
+			return values[t]
+		case done[t] != nil:
+		case t.op == opLambda:
+			inner, fresh := map[*Expr]*Expr{}, freshVariables(t)
+			for _, v := range t.free {
+				inner[v] = values[v]
+			}
+			for i, v := range t.variables() {
+				inner[v] = fresh[i]
+			}
+			done[t] = Lambda(fresh, substitute(t.body(), inner))
+		default:
+			done[t] = rebuild(t, mapped(t.args, visit))
+		}
+		return done[t]
+	}
+	return visit(t)
+}
+
+func freshVariables(lambda *Expr) []*Expr {
+	return mapped(lambda.variables(), func(v *Expr) *Expr { return Variable(v.sort) })
+}
+
+// rebuild applies the operator of t to other arguments of the same sorts, and simplifies.
+func rebuild(t *Expr, args []*Expr) *Expr {
+	switch t.op {
+	case opNot:
+		return Not(args[0])
+	case opAnd:
+		return And(args...)
+	case opOr:
+		return Or(args...)
+	case opIte:
+		return Ite(args[0], args[1], args[2])
+	case opEqual:
+		return Equal(args[0], args[1])
+	case opAtMost, opPlus, opMinus, opTimes, opDiv, opMod:
+		return arithmetic(t.op, args[0], args[1])
+	case opExists:
+		return exists(args[0], args[1])
+	case opBest:
+		return Best(args[0], args[1])
+	case opField:
+		return Field(args[0], t.name)
+	case opLen:
+		return Len(args[0])
+	case opAt:
+		return at(args[0], args[1])
+	case opDomain:
+		return Domain(args[0])
+	case opApply:
+		return apply(args[0], args[1])
+	case opFilter:
+		return filter(args[0], args[1])
+	case opMember:
+		return Member(args[0], args[1])
+	case opCard:
+		return Card(args[0])
+	}
+	return t.with(args)
+}
+
+func mapped(list []*Expr, f func(*Expr) *Expr) []*Expr {
+	results := make([]*Expr, len(list))
+	for i, t := range list {
+		results[i] = f(t)
+	}
+	return results
+}

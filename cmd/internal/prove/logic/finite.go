@@ -1,0 +1,345 @@
+package logic
+
+import (
+	"slices"
+	"strconv"
+)
+
+// The explicit values of [Finite], besides scalar terms and records.
+const (
+	opList  = "list"  // A length, then one item for each position that the sequence may have.
+	opBag   = "bag"   // Pairs of a condition and an element. The set has those whose conditions hold.
+	opTable = "table" // A bag for the domain, then a value for each of its pairs.
+)
+
+// Finite expands terms into explicit values without quantifiers.
+//
+// A symbol with a known value has that value, and if all symbols have one the result is a literal.
+// Any other symbol becomes a value of bounded size with unknown scalars. The expansion is exact
+// wherever [Finite.Bounds] holds, with two exceptions. A quantifier over Int, Nat or Seq(S) sees
+// small values only. CHOOSE takes the first element that fits.
+type Finite struct {
+	size   int
+	known  map[string]*Expr
+	bounds []*Expr
+	memo   map[finiteKey]*Expr
+	budget int
+}
+
+type finiteKey struct {
+	t    *Expr
+	free string
+}
+
+// expansionMax limits the work of one [Finite], in visited terms.
+const expansionMax = 3_000_000
+
+// NewFinite returns an expansion in which unknown sequences and sets have at most size elements.
+// The values in known come from this package's Explicit functions, or from [Finite.Expand].
+func NewFinite(size int, known map[string]*Expr) *Finite {
+	return &Finite{size: size, known: known, memo: map[finiteKey]*Expr{}, budget: expansionMax}
+}
+
+// Bounds says that every value so far has fitted into its expansion.
+func (f *Finite) Bounds() *Expr { return And(f.bounds...) }
+
+// Expand returns the explicit value of a closed term. It fails if that is too much work.
+func (f *Finite) Expand(t *Expr) *Expr { return f.expand(t, nil) }
+
+// Members returns the elements of a set whose symbols all have known values.
+func (f *Finite) Members(set *Expr) (members []*Expr) {
+	for _, e := range entries(f.Expand(set)) {
+		members = append(members, e.value)
+	}
+	return members
+}
+
+// environment gives values to bound variables.
+type environment struct {
+	variable, value *Expr
+	outer           *environment
+}
+
+func (e *environment) find(variable *Expr) *Expr {
+	for e.variable != variable {
+		e = e.outer
+	}
+	return e.value
+}
+
+func (f *Finite) call(lambda *Expr, env *environment, args ...*Expr) *Expr {
+	for i, v := range lambda.variables() {
+		env = &environment{v, args[i], env}
+	}
+	return f.expand(lambda.body(), env)
+}
+
+func (f *Finite) expand(t *Expr, env *environment) *Expr {
+	switch t.op {
+	case opVariable:
+		return env.find(t)
+	case opLiteral:
+		return t
+	}
+	key := finiteKey{t, identify(mapped(t.free, env.find))}
+	if f.memo[key] == nil {
+		f.spend(1)
+		f.memo[key] = f.expandNew(t, env)
+	}
+	return f.memo[key]
+}
+
+func (f *Finite) spend(work int) {
+	f.budget -= work
+	if f.budget < 0 {
+		fail("the formulas are too large for a search among small values")
+	}
+}
+
+func (f *Finite) expandNew(t *Expr, env *environment) *Expr {
+	expand := func(arg *Expr) *Expr { return f.expand(arg, env) }
+	switch t.op {
+	case opAnd, opOr:
+		var operands []*Expr
+		for _, arg := range t.args {
+			operands = append(operands, expand(arg))
+			if expand(arg) == Bool(t.op == opOr) {
+				break
+			}
+		}
+		return rebuild(t, operands)
+	case opIte:
+		if c := expand(t.args[0]); c.op == opLiteral {
+			return expand(t.args[2-c.number])
+		}
+		return f.either(expand(t.args[0]), expand(t.args[1]), expand(t.args[2]))
+	case opNamed:
+		return f.call(t.args[0], nil, mapped(t.args[1:], expand)...)
+	case opExists, opChoose, opBest, opFilter, opFlatMap, opFunction, opSeq, opSelect:
+		return f.binder(t, expand(t.args[0]), func(args ...*Expr) *Expr {
+			return f.call(t.args[1], env, args...)
+		})
+	}
+	return f.operator(t, mapped(t.args, expand))
+}
+
+func (f *Finite) operator(t *Expr, args []*Expr) *Expr {
+	switch t.op {
+	case opSymbol:
+		return f.symbol(t, args)
+	case opUndefined:
+		return blank(t.sort)
+	case opEqual:
+		return f.equal(args[0], args[1])
+	case opMod:
+		return f.remainder(args[0], args[1])
+	case opLen, opDomain:
+		return args[0].args[0]
+	case opAt, opApply:
+		return f.lookup(args[0], args[1])
+	case opMember:
+		return f.has(entries(args[1]), args[0])
+	case opCard:
+		return f.count(entries(args[0]))
+	case opListed, opUnion, opInterval, opIntegers, opPowerset, opSeqs, opRecords, opFunctions:
+		return bag(t.sort, f.enumerate(t, args))
+	}
+	return rebuild(t, args)
+}
+
+func (f *Finite) remainder(a, b *Expr) *Expr {
+	if b.op == opLiteral {
+		return Mod(a, b)
+	}
+	result := Int(0)
+	for _, e := range f.interval(Int(1), b) {
+		result = Ite(Equal(b, e.value), Mod(a, e.value), result)
+	}
+	return result
+}
+
+// binder expands an operator whose first argument has the value over and whose second is a lambda.
+func (f *Finite) binder(t, over *Expr, body func(args ...*Expr) *Expr) *Expr {
+	switch t.op {
+	case opSeq:
+		items := []*Expr{over}
+		for _, e := range f.interval(Int(1), over) {
+			items = append(items, body(e.value))
+		}
+		return node(opList, t.sort, items...)
+	case opSelect:
+		return f.selectSeq(over, body)
+	case opFunction:
+		values := []*Expr{over}
+		for _, e := range entries(over) {
+			values = append(values, body(e.value))
+		}
+		return node(opTable, t.sort, values...)
+	case opChoose, opBest:
+		return f.choose(t, entries(over), body)
+	}
+	var kept []entry
+	for _, e := range entries(over) {
+		if t.op != opFlatMap {
+			kept = append(kept, entry{And(e.when, body(e.value)), e.value})
+			continue
+		}
+		for _, inner := range entries(body(e.value)) {
+			kept = append(kept, entry{And(e.when, inner.when), inner.value})
+		}
+	}
+	if t.op == opExists {
+		return Or(conditions(kept)...)
+	}
+	return bag(t.sort, kept)
+}
+
+func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *Expr {
+	chosen := blank(t.sort)
+	for _, e := range slices.Backward(all) {
+		fits := []*Expr{e.when}
+		if t.op == opChoose {
+			fits = append(fits, body(e.value))
+		} else {
+			for _, other := range all {
+				fits = append(fits, Implies(other.when, body(other.value, e.value)))
+			}
+		}
+		chosen = f.either(And(fits...), e.value, chosen)
+	}
+	return chosen
+}
+
+func (f *Finite) selectSeq(s *Expr, passes func(args ...*Expr) *Expr) *Expr {
+	result := blank(s.sort)
+	for _, e := range slices.Backward(pairs(s)) {
+		longer := append([]*Expr{Plus(result.args[0], Int(1)), e.value}, result.args[1:]...)
+		result = f.either(And(e.when, passes(e.value)), node(opList, s.sort, longer...), result)
+	}
+	return result
+}
+
+func (f *Finite) symbol(t *Expr, args []*Expr) *Expr {
+	if value := f.known[t.name]; value != nil {
+		for _, arg := range args {
+			value = f.lookup(value, arg)
+		}
+		return value
+	}
+	if slices.ContainsFunc(args, func(arg *Expr) bool { return !arg.sort.isScalar() }) {
+		fail("a search among small values needs functions whose arguments are numbers or strings")
+	}
+	return f.unknown(t.name, t.sort, args)
+}
+
+// unknown returns a value of a sort whose scalars are symbols.
+func (f *Finite) unknown(name string, sort *Sort, args []*Expr) *Expr {
+	part := func(suffix string, sort *Sort) *Expr { return f.unknown(name+"."+suffix, sort, args) }
+	var parts []*Expr
+	switch sort.kind {
+	case kindRecord:
+		for i, field := range sort.fields {
+			parts = append(parts, part(field, sort.sorts[i]))
+		}
+		return record(sort.fields, parts)
+	case kindSet:
+		for i := range f.size {
+			parts = append(parts, part("has"+strconv.Itoa(i), boolSort), part(strconv.Itoa(i), sort.elem))
+		}
+		return node(opBag, sort, parts...)
+	case kindSeq:
+		parts = append(parts, part("length", intSort))
+		f.bounds = append(f.bounds, Member(parts[0], Interval(Int(0), Int(int64(f.size)))))
+	case kindFunction:
+		parts = append(parts, part("domain", setSort(sort.key)))
+	default:
+		return Symbol(name, sort, args...)
+	}
+	for i := range f.size {
+		parts = append(parts, part(strconv.Itoa(i), sort.elem))
+	}
+	if sort.kind == kindSeq {
+		return node(opList, sort, parts...)
+	}
+	return node(opTable, sort, parts...)
+}
+
+// enumerate returns the entries of a set constructor whose arguments are explicit.
+func (f *Finite) enumerate(t *Expr, args []*Expr) (all []entry) {
+	switch t.op {
+	case opListed:
+		for _, x := range args {
+			all = append(all, entry{True, x})
+		}
+	case opUnion:
+		all = append(entries(args[0]), entries(args[1])...)
+	case opInterval:
+		all = f.interval(args[0], args[1])
+	case opIntegers:
+		all = f.interval(Int(-1), Int(int64(f.size+2)))
+	case opPowerset:
+		all = f.subsets(t.sort.elem, entries(args[0]))
+	case opRecords:
+		all = f.rows(args, func(row []*Expr) *Expr { return record(t.sort.elem.fields, row) })
+	case opSeqs:
+		for n := range f.size + 1 {
+			all = append(all, f.rows(slices.Repeat(args, n), func(row []*Expr) *Expr {
+				return ExplicitSeq(t.sort.elem, row)
+			})...)
+		}
+	case opFunctions:
+		domain := entries(args[0])
+		all = f.rows(slices.Repeat(args[1:], len(domain)), func(row []*Expr) *Expr {
+			if t.sort.elem.kind == kindSeq {
+				return node(opList, t.sort.elem, append([]*Expr{f.count(domain)}, row...)...)
+			}
+			return node(opTable, t.sort.elem, append([]*Expr{args[0]}, row...)...)
+		})
+	}
+	return all
+}
+
+// interval is exact if its ends are literals. Otherwise it must have at most size+1 members.
+func (f *Finite) interval(from, to *Expr) (all []entry) {
+	width := int64(f.size) + 1
+	if from.op == opLiteral && to.op == opLiteral {
+		width = to.number - from.number + 1
+		f.spend(int(max(0, min(width, expansionMax+1))))
+	} else {
+		f.bounds = append(f.bounds, Less(to, Plus(from, Int(width))))
+	}
+	for i := range width {
+		x := Plus(from, Int(i))
+		all = append(all, entry{AtMost(x, to), x})
+	}
+	return all
+}
+
+func (f *Finite) subsets(sort *Sort, base []entry) []entry {
+	all := []entry{{True, blank(sort)}}
+	for _, e := range base {
+		f.spend(len(all))
+		for _, without := range all {
+			with := append(entries(without.value), entry{True, e.value})
+			all = append(all, entry{And(without.when, e.when), bag(sort, with)})
+		}
+	}
+	return all
+}
+
+// rows returns a value for each way to take one element from each set.
+func (f *Finite) rows(sets []*Expr, build func(row []*Expr) *Expr) (all []entry) {
+	var extend func(when *Expr, row []*Expr)
+	extend = func(when *Expr, row []*Expr) {
+		f.spend(1)
+		if len(row) == len(sets) {
+			all = append(all, entry{when, build(row)})
+			return
+		}
+		for _, e := range entries(sets[len(row)]) {
+			extend(And(when, e.when), append(slices.Clone(row), e.value))
+		}
+	}
+	extend(True, nil)
+	return all
+}

@@ -1,0 +1,276 @@
+package logic
+
+import "slices"
+
+// ElementSort returns the sort of a set's elements.
+func ElementSort(set *Expr) *Sort {
+	if set.sort == never {
+		return never
+	}
+	if set.sort.kind != kindSet {
+		fail("found a value of type %s, expected a set", set.sort)
+	}
+	return set.sort.elem
+}
+
+func toSet(t *Expr) *Expr { return As(t, setSort(ElementSort(t))) }
+
+// IsUntyped reports whether the set is {} and nothing tells the type of its elements.
+func IsUntyped(set *Expr) bool { return ElementSort(set) == never }
+
+// Listed returns {a, b, ...}.
+func Listed(elements ...*Expr) *Expr {
+	sort := never
+	for _, x := range elements {
+		sort = join(sort, x.sort)
+	}
+	converted := mapped(elements, func(x *Expr) *Expr { return As(x, sort) })
+	return node(opListed, setSort(sort), converted...)
+}
+
+// Interval returns a..b.
+func Interval(a, b *Expr) *Expr {
+	return node(opInterval, setSort(intSort), As(a, intSort), As(b, intSort))
+}
+
+// Integers returns Int.
+func Integers() *Expr { return node(opIntegers, setSort(intSort)) }
+
+// Naturals returns Nat.
+func Naturals() *Expr {
+	return Filter(Integers(), func(x *Expr) *Expr { return AtMost(Int(0), x) })
+}
+
+func (t *Expr) isEmptySet() bool { return t.op == opListed && len(t.args) == 0 }
+
+// Union returns a \cup b.
+func Union(a, b *Expr) *Expr {
+	a, b = unify(toSet(a), toSet(b))
+	switch {
+	case a.isEmptySet():
+		return b
+	case b.isEmptySet() || a == b:
+		return a
+	}
+	return node(opUnion, a.sort, a, b)
+}
+
+// Filter returns {x \in set : f(x)}.
+func Filter(set *Expr, f func(x *Expr) *Expr) *Expr {
+	if IsUntyped(set) {
+		return toSet(set)
+	}
+	return filter(set, Bind(set.sort.elem, func(x *Expr) *Expr { return As(f(x), boolSort) }))
+}
+
+func filter(set, test *Expr) *Expr {
+	if IsFinite(set) {
+		passes := func(x *Expr) *Expr { return Call(test, x) }
+		if Forall(set, passes) == True {
+			return set
+		}
+		if exists(set, test) == False {
+			return node(opListed, set.sort)
+		}
+	}
+	return node(opFilter, set.sort, set, test)
+}
+
+// FlatMap returns UNION {f(x) : x \in set}.
+func FlatMap(set *Expr, f func(x *Expr) *Expr) *Expr {
+	if IsUntyped(set) {
+		return toSet(set)
+	}
+	parts := Bind(set.sort.elem, func(x *Expr) *Expr { return toSet(f(x)) })
+	if set.isEmptySet() {
+		return node(opListed, parts.sort)
+	}
+	return node(opFlatMap, parts.sort, set, parts)
+}
+
+// Image returns {f(x) : x \in set}.
+func Image(set *Expr, f func(x *Expr) *Expr) *Expr {
+	return FlatMap(set, func(x *Expr) *Expr { return Listed(f(x)) })
+}
+
+// Powerset returns SUBSET set.
+func Powerset(set *Expr) *Expr { return node(opPowerset, setSort(toSet(set).sort), toSet(set)) }
+
+// Seqs returns Seq(set).
+func Seqs(set *Expr) *Expr { return node(opSeqs, setSort(seqSort(ElementSort(set))), toSet(set)) }
+
+// Records returns [a : A, b : B, ...].
+func Records(sets map[string]*Expr) *Expr {
+	fields, args := sortedFields(sets)
+	sorts := make([]*Sort, len(args))
+	for i, set := range args {
+		sorts[i] = ElementSort(set)
+	}
+	return node(opRecords, setSort(recordSort(fields, sorts)), mapped(args, toSet)...)
+}
+
+// Product returns A \X B \X ...
+func Product(sets ...*Expr) *Expr {
+	byName := map[string]*Expr{}
+	for i, name := range tupleFields(len(sets)) {
+		byName[name] = sets[i]
+	}
+	return Records(byName)
+}
+
+// Functions returns [domain -> values].
+func Functions(domain, values *Expr) *Expr {
+	sort := functionSort(ElementSort(domain), ElementSort(values))
+	if isFromOne(domain) {
+		sort = seqSort(sort.elem)
+	}
+	return node(opFunctions, setSort(sort), toSet(domain), toSet(values))
+}
+
+// Member returns x \in set.
+func Member(x, set *Expr) *Expr {
+	if IsUntyped(set) {
+		return False
+	}
+	sort := join(x.sort, set.sort.elem)
+	x, set = As(x, sort), As(set, setSort(sort))
+	in := func(part *Expr) *Expr { return Member(x, part) }
+	switch set.op {
+	case opListed:
+		return Or(mapped(set.args, func(y *Expr) *Expr { return Equal(x, y) })...)
+	case opInterval:
+		return And(AtMost(set.args[0], x), AtMost(x, set.args[1]))
+	case opIntegers:
+		return True
+	case opUnion:
+		return Or(mapped(set.args, in)...)
+	case opIte:
+		return inBranches(set, in)
+	case opFilter:
+		return And(in(set.args[0]), Call(set.args[1], x))
+	case opFlatMap:
+		return Exists(set.args[0], func(y *Expr) *Expr { return in(Call(set.args[1], y)) })
+	case opPowerset:
+		return Subset(x, set.args[0])
+	case opSeqs:
+		return valuesIn(x, set.args[0])
+	case opFunctions:
+		if sort.kind == kindSeq {
+			return And(Equal(Len(x), Card(set.args[0])), valuesIn(x, set.args[1]))
+		}
+		return And(Equal(Domain(x), set.args[0]), valuesIn(x, set.args[1]))
+	case opRecords:
+		var fields []*Expr
+		for i, name := range sort.fields {
+			fields = append(fields, Member(Field(x, name), set.args[i]))
+		}
+		return And(fields...)
+	}
+	return node(opMember, boolSort, x, set)
+}
+
+func valuesIn(f, set *Expr) *Expr {
+	return Forall(Domain(f), func(x *Expr) *Expr { return Member(Apply(f, x), set) })
+}
+
+// Subset returns a \subseteq b.
+func Subset(a, b *Expr) *Expr {
+	if a == b {
+		return True
+	}
+	return Forall(a, func(x *Expr) *Expr { return Member(x, b) })
+}
+
+// Card returns Cardinality(set).
+func Card(set *Expr) *Expr {
+	set = toSet(set)
+	RequireFinite(set)
+	switch {
+	case set.op == opIte:
+		return inBranches(set, Card)
+	case isFromOne(set):
+		return atLeastZero(set.args[1])
+	case set.op == opInterval:
+		return atLeastZero(Plus(Minus(set.args[1], set.args[0]), Int(1)))
+	case set.op == opListed:
+		count := Int(0)
+		for i, x := range set.args {
+			count = Plus(count, Ite(Member(x, Listed(set.args[:i]...)), Int(0), Int(1)))
+		}
+		return count
+	}
+	return node(opCard, intSort, set)
+}
+
+// IsFinite reports whether the form of t shows that it is, or contains, only finite sets. Symbols
+// and variables stand for finite sets only.
+func IsFinite(t *Expr) bool {
+	switch t.op {
+	case opIntegers, opSeqs:
+		return false
+	case opFilter, opSelect, opNamed:
+		return IsFinite(t.args[0])
+	case opIte:
+		return IsFinite(t.args[1]) && IsFinite(t.args[2])
+	case opLambda, opSeq:
+		return IsFinite(t.body())
+	case opRecord, opFunction, opListed, opUnion, opFlatMap, opPowerset, opRecords, opFunctions:
+		return !slices.ContainsFunc(t.args, func(arg *Expr) bool { return !IsFinite(arg) })
+	}
+	return true
+}
+
+// RequireFinite fails unless [IsFinite] holds.
+func RequireFinite(t *Expr) {
+	if !IsFinite(t) {
+		fail("this set may be infinite; build it from a finite set, such as an interval")
+	}
+}
+
+// RequireFiniteMembers fails if a member of the set may be infinite, as one of SUBSET Nat is. A
+// variable could not stand for that member.
+func RequireFiniteMembers(set *Expr) {
+	switch set.op {
+	case opPowerset:
+		RequireFinite(set)
+	case opFunctions:
+		RequireFinite(set.args[0])
+		RequireFiniteMembers(set.args[1])
+	case opListed:
+		RequireFinite(set)
+	case opFilter:
+		RequireFiniteMembers(set.args[0])
+	case opFlatMap:
+		RequireFiniteMembers(set.args[0])
+		RequireFiniteMembers(set.args[1].body())
+	case opUnion, opIte, opSeqs, opRecords:
+		for _, part := range set.args {
+			RequireFiniteMembers(part)
+		}
+	}
+}
+
+// Unknown returns a term that can stand for each member of shape that has only finite sets. The
+// domains of its functions are those of the shape.
+func Unknown(name string, shape *Expr, args ...*Expr) *Expr {
+	if IsUntyped(shape) {
+		fail("%s can have no value", name)
+	}
+	if shape.op != opFunctions {
+		return Symbol(name, shape.sort.elem, args...)
+	}
+	return Function(shape.args[0], func(x *Expr) *Expr {
+		return Unknown(name, shape.args[1], append(slices.Clone(args), x)...)
+	})
+}
+
+// Stored converts a value for a variable of a shape. It fails unless [Unknown] can stand for it.
+func Stored(value, shape *Expr) *Expr {
+	value = As(value, ElementSort(shape))
+	part := value
+	for ; shape.op == opFunctions; shape = shape.args[1] {
+		part = Apply(part, Variable(ElementSort(shape.args[0])))
+	}
+	RequireFinite(part)
+	return value
+}

@@ -1,0 +1,248 @@
+package logic
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// Error says that an expression is outside the logic.
+type Error string
+
+func (e Error) Error() string { return string(e) }
+
+func fail(format string, args ...any) { panic(Error(fmt.Sprintf(format, args...))) }
+
+// Catch must be deferred. It stores an [Error] in err. Any other panic continues.
+func Catch(err *error) {
+	switch cause := recover().(type) {
+	case nil:
+	case Error:
+		*err = cause
+	default:
+		panic(cause)
+	}
+}
+
+// The kinds of sorts.
+const (
+	kindNever    = "nothing"
+	kindBool     = "BOOLEAN"
+	kindInt      = "Int"
+	kindText     = "STRING"
+	kindRecord   = "record"
+	kindSeq      = "sequence"
+	kindSet      = "set"
+	kindFunction = "function"
+)
+
+// Sort is the type of a term. Equal sorts are one pointer.
+//
+// A tuple of two or more values is a record with the fields "1", "2" and so on. If only some
+// records of a sort have a field f, the sort has a further field "f?" that tells which do.
+type Sort struct {
+	kind   string
+	key    *Sort // Of a function.
+	elem   *Sort // Of a sequence, a set or a function.
+	fields []string
+	sorts  []*Sort // Of the fields.
+	name   string
+}
+
+// The sorts without parts. The elements of {} and <<>> have the sort never.
+var (
+	boolSort = &Sort{kind: kindBool, name: kindBool}
+	intSort  = &Sort{kind: kindInt, name: kindInt}
+	textSort = &Sort{kind: kindText, name: kindText}
+	never    = &Sort{kind: kindNever, name: kindNever}
+)
+
+var sortsByName sync.Map
+
+func (s *Sort) String() string { return s.name }
+
+func internSort(s *Sort) *Sort {
+	known, _ := sortsByName.LoadOrStore(s.name, s)
+	return known.(*Sort)
+}
+
+func seqSort(elem *Sort) *Sort {
+	return internSort(&Sort{kind: kindSeq, elem: elem, name: "Seq(" + elem.name + ")"})
+}
+
+func setSort(elem *Sort) *Sort {
+	return internSort(&Sort{kind: kindSet, elem: elem, name: "SUBSET " + elem.name})
+}
+
+func functionSort(key, elem *Sort) *Sort {
+	name := "[" + key.name + " -> " + elem.name + "]"
+	return internSort(&Sort{kind: kindFunction, key: key, elem: elem, name: name})
+}
+
+func recordSort(fields []string, sorts []*Sort) *Sort {
+	parts := make([]string, len(fields))
+	for i, field := range fields {
+		parts[i] = field + " : " + sorts[i].name
+	}
+	name := "[" + strings.Join(parts, ", ") + "]"
+	return internSort(&Sort{kind: kindRecord, fields: fields, sorts: sorts, name: name})
+}
+
+func tupleFields(n int) []string {
+	fields := make([]string, n)
+	for i := range fields {
+		fields[i] = strconv.Itoa(i + 1)
+	}
+	return fields
+}
+
+func (s *Sort) isTuple() bool { return s.kind == kindRecord && s.fields[0] == "1" }
+
+func (s *Sort) isScalar() bool { return s == boolSort || s == intSort || s == textSort }
+
+// isPlain reports whether the solver knows when two values of the sort are equal.
+func (s *Sort) isPlain() bool {
+	return s.elem == nil && !slices.ContainsFunc(s.sorts, func(f *Sort) bool { return !f.isPlain() })
+}
+
+// field returns the sort of a field, or nil.
+func (s *Sort) field(name string) *Sort {
+	if i := slices.Index(s.fields, name); i >= 0 {
+		return s.sorts[i]
+	}
+	return nil
+}
+
+// asSeq returns the sort of a tuple that is used as a sequence, and any other sort unchanged.
+func (s *Sort) asSeq() *Sort {
+	if !s.isTuple() {
+		return s
+	}
+	elem := never
+	for _, field := range s.sorts {
+		elem = join(elem, field)
+	}
+	return seqSort(elem)
+}
+
+// join returns the least sort that has the values of both.
+func join(a, b *Sort) *Sort {
+	switch {
+	case a == b || b == never:
+		return a
+	case a == never:
+		return b
+	case (a.isTuple() || b.isTuple()) && !slices.Equal(a.fields, b.fields):
+		return join(a.asSeq(), b.asSeq())
+	case a.kind != b.kind:
+		fail("a value of type %s meets one of type %s; give both the same type", a, b)
+	case a.kind == kindSeq:
+		return seqSort(join(a.elem, b.elem))
+	case a.kind == kindSet:
+		return setSort(join(a.elem, b.elem))
+	case a.kind == kindFunction:
+		return functionSort(join(a.key, b.key), join(a.elem, b.elem))
+	}
+	return joinRecords(a, b)
+}
+
+func joinRecords(a, b *Sort) *Sort {
+	sorts := map[string]*Sort{}
+	for _, pair := range [][2]*Sort{{a, b}, {b, a}} {
+		for i, name := range pair[0].fields {
+			sorts[name] = pair[0].sorts[i]
+			if other := pair[1].field(name); other != nil {
+				sorts[name] = join(other, sorts[name])
+			} else if !strings.HasSuffix(name, "?") {
+				sorts[name+"?"] = boolSort
+			}
+		}
+	}
+	fields, values := sortedFields(sorts)
+	return recordSort(fields, values)
+}
+
+// sortedFields orders fields by length and then by name, which keeps a tuple in order.
+func sortedFields[T any](byName map[string]T) (fields []string, values []T) {
+	for name := range byName {
+		fields = append(fields, name)
+	}
+	slices.SortFunc(fields, func(a, b string) int {
+		if len(a) != len(b) {
+			return len(a) - len(b)
+		}
+		return strings.Compare(a, b)
+	})
+	for _, name := range fields {
+		values = append(values, byName[name])
+	}
+	return fields, values
+}
+
+// As converts a term to a sort that includes its own.
+func As(t *Expr, want *Sort) *Expr {
+	switch {
+	case t.sort == want:
+		return t
+	case t.isEmptySet() && want.kind == kindSet:
+		return node(opListed, want)
+	case t.sort.kind == kindFunction && want.kind == kindFunction && t.sort.key == want.key:
+		return function(Domain(t), Bind(want.key, func(x *Expr) *Expr {
+			return As(apply(t, x), want.elem)
+		}))
+	case join(t.sort, want) != want || want.kind == kindFunction && t.sort != never:
+		fail("found a value of type %s, expected %s", t.sort, want)
+	case t.sort == never:
+		return undefined(want)
+	case want.kind == kindSet:
+		return asSet(t, want)
+	case want.kind == kindSeq:
+		t = asSeq(t)
+		return sequence(Len(t), Bind(intSort, func(i *Expr) *Expr { return As(at(t, i), want.elem) }))
+	}
+	values := make([]*Expr, len(want.fields))
+	for i, name := range want.fields {
+		if t.sort.field(name) != nil {
+			values[i] = As(Field(t, name), want.sorts[i])
+		} else {
+			values[i] = missingField(t.sort, name, want.sorts[i])
+		}
+	}
+	return record(want.fields, values)
+}
+
+// missingField returns the value that a record of sort from gets for a field that it lacks.
+func missingField(from *Sort, name string, sort *Sort) *Expr {
+	if field, isFlag := strings.CutSuffix(name, "?"); isFlag {
+		return Bool(from.field(field) != nil)
+	}
+	return undefined(sort)
+}
+
+func asSet(t *Expr, want *Sort) *Expr {
+	switch {
+	case t.sort.elem == never:
+		return node(opListed, want)
+	case t.op == opUnion:
+		return Union(As(t.args[0], want), As(t.args[1], want))
+	case t.op == opRecords && want.elem.kind == kindRecord:
+		sets := map[string]*Expr{}
+		for i, name := range want.elem.fields {
+			if own := slices.Index(t.sort.elem.fields, name); own >= 0 {
+				sets[name] = As(t.args[own], setSort(want.elem.sorts[i]))
+			} else {
+				sets[name] = Listed(missingField(t.sort.elem, name, want.elem.sorts[i]))
+			}
+		}
+		return Records(sets)
+	}
+	return Image(t, func(x *Expr) *Expr { return As(x, want.elem) })
+}
+
+// unify converts two terms to one sort.
+func unify(a, b *Expr) (*Expr, *Expr) {
+	sort := join(a.sort, b.sort)
+	return As(a, sort), As(b, sort)
+}

@@ -1,0 +1,173 @@
+package prove
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/suggest"
+)
+
+const (
+	// DefaultLimit is the solver's resource limit for one obligation.
+	DefaultLimit = 5_000_000
+	// vacuityLimit is the limit for an attempt to derive FALSE from hypotheses.
+	vacuityLimit = 100_000
+	// searchesMax is the number of open obligations for which a counterexample is sought.
+	searchesMax = 4
+)
+
+// Options change how a proof is checked. The zero value checks all of it, on one core.
+type Options struct {
+	Seed    int
+	Limit   int            // 0 stands for [DefaultLimit].
+	Workers int            // The number of solvers that run at once.
+	Only    *regexp.Regexp // If not nil, selects obligations by name.
+	Bugs    []string       // Replaces the value of the constant Bugs.
+	Dump    string         // If not empty, a folder for the solver's input files.
+}
+
+// Result is what [Prove] found.
+type Result struct {
+	Properties, Axioms []string // The conjuncts of Safety and of Axioms.
+	// Obligations counts those that were selected, Left those that were not.
+	Obligations, Left int
+	// Resources is the most that the solver used for an obligation that it proved.
+	Resources int
+	Open      []Open
+	// Contradiction is not empty if the proof is vacuous. It names what cannot hold.
+	Contradiction string
+	// Disabled lists the actions that can never happen.
+	Disabled []string
+}
+
+// Open is an obligation that is not proved.
+type Open struct {
+	*Obligation
+	// AtLimit is true if the solver ran out of resources, and false if it ran out of ideas.
+	AtLimit bool
+	// Counterexample is a state or step that violates the obligation, in TLA+. It may be empty.
+	Counterexample string
+}
+
+// Prove checks the proof in a module. Its error is an *[InputError] if the module is at fault.
+func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result, err error) {
+	defer catch(&err)
+	y := newSystem(m, m.bugs(o.Bugs))
+	names := func(list string) []string {
+		return lists.Map(y.listed(list), func(x *expr) string { return x.name })
+	}
+	r = &Result{Properties: names(defSafety), Axioms: names(defAxioms)}
+	all := y.obligations()
+	selected := lists.Filter(all, func(ob *Obligation) bool {
+		return o.Only == nil || o.Only.MatchString(ob.Name())
+	})
+	r.Obligations, r.Left = len(selected), len(all)-len(selected)
+	o.Limit = cmp.Or(o.Limit, DefaultLimit)
+	answers, err := solver.decide(ctx, selected, o)
+	if err != nil {
+		return nil, err
+	}
+	for i, a := range answers {
+		if a.verdict == unsat {
+			r.Resources = max(r.Resources, a.resources)
+		} else {
+			r.Open = append(r.Open, Open{Obligation: selected[i], AtLimit: a.resources >= o.Limit})
+		}
+	}
+	if len(r.Open) == 0 && r.Left == 0 {
+		return r, y.findVacuity(ctx, solver, all, o, r)
+	}
+	for i := range r.Open[:min(len(r.Open), searchesMax)] {
+		r.Open[i].Counterexample, err = y.counterexample(ctx, solver, r.Open[i].Obligation)
+		if err != nil || r.Open[i].Counterexample != "" {
+			break
+		}
+	}
+	return r, err
+}
+
+// bugs returns the value of the constant Bugs that switches these mutants on.
+func (m *Module) bugs(names []string) map[string]smt {
+	if len(names) == 0 {
+		return nil
+	}
+	var known []string
+	for _, set := range m.conjuncts("BugNames") {
+		known = lists.Map(set.args, func(x *expr) string { return x.name })
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			panic(&InputError{m.name + ".tla", fmt.Sprintf(
+				"BugNames has no mutant %q, %s", name, suggest.Hint(name, known))})
+		}
+	}
+	return map[string]smt{"Bugs": logic.Listed(lists.Map(names, logic.Text)...)}
+}
+
+// decide returns the solver's answer for each obligation.
+func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]answer, error) {
+	answers := make([]answer, len(all))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(max(o.Workers, 1))
+	for i, obligation := range all {
+		if obligation.isTrivial() {
+			answers[i].verdict = unsat
+			continue
+		}
+		group.Go(func() error {
+			script, err := obligation.script()
+			if err != nil {
+				return err
+			}
+			q := query{script: proofOptions + script, seed: o.Seed, limit: o.Limit, check: proofCheck}
+			if o.Dump != "" {
+				name := fmt.Sprintf("%d-%s.smt2", i, strings.ReplaceAll(obligation.Name(), "/", "-"))
+				if err := os.WriteFile(filepath.Join(o.Dump, name), []byte(q.text()), 0o644); err != nil {
+					return fmt.Errorf("write an obligation: %w", err)
+				}
+			}
+			answers[i], err = s.run(ctx, q)
+			return err
+		})
+	}
+	return answers, group.Wait()
+}
+
+// findVacuity tries to derive FALSE from the hypotheses of each step. A proof from contradictory
+// hypotheses would show nothing.
+func (y *system) findVacuity(
+	ctx context.Context, solver *Solver, all []*Obligation, o Options, r *Result,
+) error {
+	var attempts []*Obligation
+	for _, ob := range all {
+		if ob.Goal == defShapes && !ob.Defined || ob.Goal == r.Properties[0] && ob.step == nil {
+			attempt := *ob
+			attempt.given, attempt.formula, attempt.unfolded = ob.known, logic.False, nil
+			attempts = append(attempts, &attempt)
+		}
+	}
+	o.Limit, o.Dump = vacuityLimit, ""
+	answers, err := solver.decide(ctx, attempts, o)
+	possible := map[string]bool{}
+	for i, attempt := range attempts {
+		possible[attempt.Action] = possible[attempt.Action] || answers[i].verdict != unsat
+	}
+	r.Disabled = lists.Filter(y.actions, func(action string) bool { return !possible[action] })
+	switch {
+	case !possible[defInit]:
+		r.Contradiction = "no state satisfies both Scope and Init"
+	case !possible[""]:
+		r.Contradiction = "Axioms contradicts Scope or the invariant"
+	}
+	return err
+}

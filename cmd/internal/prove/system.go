@@ -1,0 +1,222 @@
+package prove
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+)
+
+// The definitions of a proof module that have a fixed meaning.
+const (
+	defScope      = "Scope"
+	defShapes     = "Shapes"
+	defAxioms     = "Axioms"
+	defNamed      = "Named"
+	defInductive  = "Inductive"
+	defSafety     = "Safety"
+	defLemmas     = "Lemmas"
+	defStepLemmas = "StepLemmas"
+	defInit       = "Init"
+	defNext       = "Next"
+	defHistory    = "History" // A prefix: HistoryInit, and HistoryOfA for an action A.
+)
+
+// system is a translated specification: its constants, states and steps.
+type system struct {
+	*translator
+	scope     value          // What is assumed of the constants.
+	unknown   []string       // The constants that have no fixed value.
+	shapes    map[string]smt // The set of the possible values of each variable.
+	variables []string       // In the order of Shapes.
+	history   []string       // The variables that only the proof has.
+	initial   []step
+	steps     []step
+	actions   []string         // Of Next, in order.
+	defined   map[string][]smt // For Init and each action.
+}
+
+// newSystem translates a module. The values in fixed replace those that Scope gives.
+func newSystem(m *Module, fixed map[string]smt) *system {
+	for _, name := range []string{defInit, defNext, defShapes, defInductive, defSafety} {
+		if m.definitions[name] == nil || len(m.definitions[name].params) > 0 {
+			panic(&InputError{m.name + ".tla", "a proof needs a definition " + name + " == ..."})
+		}
+	}
+	y := &system{
+		translator: &translator{module: m, constants: map[string]smt{}, memo: map[memoKey]value{}},
+		shapes:     map[string]smt{}, defined: map[string][]smt{},
+	}
+	y.readScope(fixed)
+	y.readShapes()
+	y.readNamed()
+	y.readSteps()
+	return y
+}
+
+func (y *system) readScope(fixed map[string]smt) {
+	y.scope = total(logic.True)
+	for _, c := range y.module.conjuncts(defScope) {
+		if name := y.constantOf(c); name != "" {
+			y.declare(c, name, fixed[name])
+			if fixed[name] != nil {
+				continue
+			}
+		}
+		v := y.translate(c, scope{})
+		y.scope.defined = logic.And(y.scope.defined, logic.Implies(y.scope.expr, v.defined))
+		y.scope.expr = logic.And(y.scope.expr, v.expr)
+	}
+}
+
+// constantOf returns the constant to which a conjunct of Scope gives its values, or "". As in a
+// cfg, that may be a definition, if it is a literal.
+func (y *system) constantOf(c *expr) string {
+	if !c.is("=", `\in`) {
+		return ""
+	}
+	left := c.args[0]
+	literal := left.kind == kindDefined &&
+		(left.def.body.is("TRUE", "FALSE") || left.def.body.kind == kindNumber)
+	if len(left.args) > 0 || y.constants[left.name] != nil ||
+		slices.Contains(y.module.variables, left.name) || left.kind != kindDeclared && !literal {
+		return ""
+	}
+	return left.name
+}
+
+func (y *system) declare(c *expr, name string, fixed smt) {
+	defer c.locate()
+	right := y.translate(c.args[1], scope{}).expr
+	switch {
+	case fixed != nil:
+		y.constants[name] = fixed
+	case c.is("="):
+		y.constants[name] = right
+	default:
+		y.constants[name] = logic.Unknown(name, right)
+		y.unknown = append(y.unknown, name)
+	}
+	clear(y.memo) // An earlier conjunct may have used the definition that name replaces.
+}
+
+func (y *system) readShapes() {
+	now := &state{map[string]smt{}}
+	for _, c := range y.module.conjuncts(defShapes) {
+		y.readShape(c, now)
+	}
+	for _, name := range slices.Sorted(slices.Values(y.module.variables)) {
+		if now.values[name] == nil {
+			y.module.definitions[defShapes].body.refuse("Shapes needs a conjunct %s \\in set", name)
+		}
+	}
+	y.now = now
+}
+
+func (y *system) readShape(c *expr, now *state) {
+	defer c.locate()
+	if !c.is(`\in`, `\subseteq`) || c.args[0].kind != kindDeclared ||
+		!slices.Contains(y.module.variables, c.args[0].name) || now.values[c.args[0].name] != nil {
+		c.refuse("Shapes needs one conjunct `x \\in set` for each variable x, and no other")
+	}
+	name, shape := c.args[0].name, y.translate(c.args[1], scope{}).expr
+	if c.is(`\subseteq`) {
+		shape = logic.Powerset(shape)
+	}
+	y.variables = append(y.variables, name)
+	y.shapes[name], now.values[name] = shape, logic.Unknown(name, shape)
+}
+
+func (y *system) readNamed() {
+	for _, set := range y.module.conjuncts(defNamed) {
+		isString := func(x *expr) bool { return x.kind == kindString }
+		if !set.is("$SetEnumerate") || slices.ContainsFunc(set.args, func(x *expr) bool {
+			return !isString(x) || y.module.definitions[x.name] == nil
+		}) {
+			set.refuse(`Named must list definitions as strings, like {"MayCommit"}`)
+		}
+		for _, x := range set.args {
+			y.named = append(y.named, x.name)
+		}
+	}
+	clear(y.memo)
+}
+
+func (y *system) readSteps() {
+	start := func(action string) step {
+		return step{action: action, guard: logic.True, next: &state{map[string]smt{}}}
+	}
+	first := &splitter{translator: y.translator, shapes: y.shapes, defined: y.defined, initial: true}
+	y.initial = first.split(y.module.definitions[defInit].body, scope{}, start(defInit))
+	for _, c := range y.module.conjuncts(defHistory + defInit) {
+		y.history = append(y.history, first.assigned(c, scope{}, start(defInit)))
+	}
+	for i, st := range y.initial {
+		y.initial[i] = y.record(first, st, y.module.definitions[defHistory+defInit], scope{})
+	}
+	later := &splitter{translator: y.translator, shapes: y.shapes, defined: y.defined}
+	y.steps = later.split(y.module.definitions[defNext].body, scope{}, start(defNext))
+	for i, st := range y.steps {
+		d, s := y.historyOf(st)
+		y.steps[i] = y.record(later, st, d, s)
+		if !slices.Contains(later.actions, st.action) {
+			later.actions = append(later.actions, st.action)
+		}
+	}
+	y.actions = later.actions
+	for _, name := range slices.Sorted(maps.Keys(y.module.definitions)) {
+		action, is := strings.CutPrefix(name, defHistory+"Of")
+		if is && !slices.Contains(y.actions, action) {
+			y.module.definitions[name].body.refuse("%s: Next has no action %s", name, action)
+		}
+	}
+}
+
+// historyOf returns the definition HistoryOfA for the step's action A, with A's arguments.
+func (y *system) historyOf(st step) (*definition, scope) {
+	d, s := y.module.definitions[defHistory+"Of"+st.action], scope{}
+	if d == nil {
+		return nil, s
+	}
+	if st.call == nil || len(d.params) != len(st.call.args) {
+		d.body.refuse("%s needs the parameters of %s", d.name, st.action)
+	}
+	for i, id := range d.params {
+		s.local = y.closure(id, st.call.args[i], st.scope, s.local)
+	}
+	return d, s
+}
+
+// record gives the history variables their next values. A definition for that may only assign
+// them, so it cannot rule out a step of the specification.
+func (y *system) record(p *splitter, st step, d *definition, s scope) step {
+	place := y.module.definitions[defNext].body
+	if p.initial {
+		place = y.module.definitions[defInit].body
+	} else if st.call != nil {
+		place = st.call.def.body
+	}
+	for _, name := range y.variables {
+		isHistory, isAssigned := slices.Contains(y.history, name), st.next.values[name] != nil
+		if isHistory && isAssigned {
+			place.refuse("%s assigns the history variable %s", st.action, name)
+		} else if !isHistory && !isAssigned {
+			place.refuse("%s gives %s no value; assign it, or list it in UNCHANGED", st.action, name)
+		}
+	}
+	if d != nil {
+		for _, c := range y.module.conjuncts(d.name) {
+			if !c.is("=") || p.assigned(c, s, st) == "" {
+				c.refuse("each conjunct of %s must assign another history variable with =", d.name)
+			}
+			st = p.split(c, s, st)[0]
+		}
+	}
+	for _, name := range y.history {
+		if st.next.values[name] == nil {
+			st = p.assign(st, name, y.now.values[name])
+		}
+	}
+	return st
+}

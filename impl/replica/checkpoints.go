@@ -3,7 +3,6 @@ package replica
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/clienttable"
@@ -98,17 +97,6 @@ func (h *Host) crowdsOut(op wire.Op) bool {
 	lacks := now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution
 	return now.Status == vsr.StatusNormal && lacks &&
 		op > min(now.Head, now.CommitMin+vsr.RepairWindow)
-}
-
-// withRoom refuses the fills that would crowd out others, and returns the rest, in place.
-func (h *Host) withRoom(prepares []vsr.StorePrepare) []vsr.StorePrepare {
-	return slices.DeleteFunc(prepares, func(p vsr.StorePrepare) bool {
-		refused := p.Fill && h.crowdsOut(p.Prepare.Header.Op)
-		if refused {
-			h.inputs = append(h.inputs, vsr.FillRefused{ID: p.Prepare.Header.ID()})
-		}
-		return refused
-	})
 }
 
 // executed takes note of an executed op, and begins a checkpoint if one is due. The state is that

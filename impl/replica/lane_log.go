@@ -64,6 +64,7 @@ type logJob struct {
 	durable bool // it counts when it is flushed
 	done    Completion
 	then    *checkpointJob
+	early   bool  // See [vsr.StorePrepare].Early.
 	queued  int64 // The size of a prepare, until the lane first takes it.
 	// state is what a state record was made of: see [logLane.statesAhead].
 	state *vsr.StateRecord
@@ -137,6 +138,7 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 	for i, p := range prepares {
 		jobs[i] = logJob{
 			record: prepareRecord(p), durable: g.durable(), queued: int64(p.Prepare.Header.Size),
+			early: p.Early,
 			done: Completion{
 				Group: g.config.Group, input: vsr.PrepareStored{ID: p.Prepare.Header.ID()},
 			},
@@ -316,6 +318,9 @@ func (s *Storage) appendLog() ([]Completion, error) {
 // themselves, into what the log keeps back for them; what finds no room even so is held.
 func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 	batch, held = s.logLane.pass(batch)
+	var refused []logJob
+	defer func() { held = append(held, refused...) }()
+	batch = slices.DeleteFunc(batch, func(job logJob) bool { return s.refusesEarly(job, &refused) })
 	records := make([]wal.Record, 0, len(batch))
 	durable := false
 	for _, job := range batch {
@@ -341,6 +346,9 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 			held = append(held, job)
 			continue
 		}
+		if s.refusesEarly(job, &refused) {
+			continue
+		}
 		if job.then == nil {
 			err = s.write(job.durable, job.record)
 		}
@@ -355,6 +363,17 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 		}
 	}
 	return appended, held, nil
+}
+
+// refusesEarly adds a job to refused if it is an early fill that could fill more than a quarter of the
+// WAL. Repair closes a hole from the top down. Its bodies would otherwise fill a small WAL, and leave
+// no space for the op that must be executed first (R17).
+func (s *Storage) refusesEarly(job logJob, refused *[]logJob) bool {
+	if !job.early || !s.log.Pressed() && 4*(s.log.Files()+1) <= s.options.Log.FilesMax {
+		return false
+	}
+	*refused = append(*refused, job)
+	return true
 }
 
 // write appends records. The disk gets those at once that the next flush is for; the policy

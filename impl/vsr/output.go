@@ -74,6 +74,9 @@ type StorePrepare struct {
 	// the op at the head.
 	Fill    bool
 	Prepare *wire.Prepare
+	// Early marks a fill above an op that the replica still lacks. No checkpoint can cover it yet, so
+	// a host with little space must refuse it, to keep space for the ops below (R17).
+	Early bool
 }
 
 // StateRecord puts a log view and its log into the WAL (R2).

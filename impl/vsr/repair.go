@@ -233,8 +233,26 @@ func (r *Replica) isFilling(id wire.PrepareID) bool {
 // fill stores the body of an op whose header is already known.
 func (r *Replica) fill(p *wire.Prepare) {
 	r.filling = append(r.filling, p.Header.ID())
-	r.out.StorePrepares = append(r.out.StorePrepares,
-		StorePrepare{LogView: r.logView, Fill: true, Prepare: p})
+	r.out.StorePrepares = append(r.out.StorePrepares, StorePrepare{
+		LogView: r.logView, Fill: true, Early: r.lacksBelow(p.Header.Op), Prepare: p,
+	})
+}
+
+// lacksBelow reports whether an unexecuted op below the given one is neither stored nor being stored.
+func (r *Replica) lacksBelow(op wire.Op) bool {
+	l := r.repaired()
+	if l == nil || op <= r.commitMin+1 {
+		return false
+	}
+	if r.hasHole() {
+		return true
+	}
+	for below := r.commitMin + 1; below < op && l.has(below); below++ {
+		if id := l.at(below).ID(); !r.journal.has(id) && !r.isFilling(id) {
+			return true
+		}
+	}
+	return false
 }
 
 // FillRefused reports that the host has no free space for a fill of Output.StorePrepares. Repair

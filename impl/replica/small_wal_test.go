@@ -1,0 +1,66 @@
+package replica_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// The other replicas still hold every op, so they offer no state transfer. The backup must pass
+// many times its whole WAL through repair (R17).
+func TestABackupWithASmallerWALCatchesUp(t *testing.T) {
+	t.Parallel()
+	for _, groups := range []int{1, 3} {
+		for _, files := range []int{4, 16} {
+			for _, bodyBytes := range []int{100, 3000, 12_000} {
+				name := fmt.Sprintf("%d groups, %d files, ops of %d bytes", groups, files, bodyBytes)
+				t.Run(name, func(t *testing.T) {
+					t.Parallel()
+					catchUpWithSmallWAL(t, groups, files, bodyBytes)
+				})
+			}
+		}
+	}
+}
+
+func catchUpWithSmallWAL(t *testing.T, groups, files, bodyBytes int) {
+	t.Helper()
+	const ops = 150
+	c := newCluster(t, vsr.PolicyPersisted, groups)
+	backup := c.processes[2]
+	c.options = func(o *replica.Options) {
+		o.Log.FileBytes = 16 << 20
+		if o.Incarnation.Hi == uint64(backup.id)+1 {
+			o.Log.FileBytes, o.Log.FilesMax = 16<<10, files
+		}
+	}
+	c.boot()
+	c.ticks(20)
+	backup.kill(false)
+	for group := range wire.GroupID(groups) {
+		session := c.register(group)
+		for number := 1; number < ops; number++ {
+			request := write(group, session, number, 1, 1)
+			request.Body = append(request.Body, make([]byte, bodyBytes)...)
+			c.request(request)
+		}
+	}
+	backup.boot()
+	behind := func(h *replica.Host) bool { return h.Standing().CommitMin < ops }
+	hosts := slices.Collect(maps.Values(backup.hosts))
+	for tick := 0; tick < 30_000 && slices.ContainsFunc(hosts, behind); tick++ {
+		c.ticks(1)
+	}
+	for group := range wire.GroupID(groups) {
+		require.Zero(t, backup.hosts[group].Counters().Installed)
+		now := backup.hosts[group].Standing()
+		require.Equal(t, wire.Op(ops), now.CommitMin, "group %d: %+v", group, now)
+	}
+}

@@ -182,6 +182,13 @@ func (l *Log) room(b Batch) (*segment, error) {
 	if err != nil {
 		return nil, err
 	}
+	size, err := file.Size()
+	if err == nil && size > 0 {
+		err = renewSize(file, size)
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
 	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
 	l.segments = append(l.segments, s)
 	return s, nil
@@ -210,6 +217,23 @@ func (l *Log) reopen(s *segment) (err error) {
 	}
 	size, err := s.file.Size()
 	s.lost = s.lost || err == nil && size < s.covered
+	if err == nil && size > s.covered {
+		return renewSize(s.file, size)
+	}
+	return err
+}
+
+// renewSize makes the next sync record the size of a file whose bytes are about to be overwritten. A
+// failed sync of an earlier process can have left that size in the page cache alone, and overwriting
+// does not change it again.
+func renewSize(file storage.File, size int64) error {
+	err := file.Truncate(size + 1)
+	if err == nil {
+		return file.Truncate(size)
+	}
+	if errors.Is(err, storage.ErrFull) { // Overwriting needs no space, so it goes on.
+		return nil
+	}
 	return err
 }
 

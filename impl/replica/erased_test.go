@@ -97,6 +97,28 @@ func TestALogThatHasLostItsEndIsUntrusted(t *testing.T) {
 	}
 }
 
+// R15: the witness is in the page cache alone when the boot reads it.
+func TestALostEndIsStillKnownAfterAPowerLossInTheBoot(t *testing.T) {
+	t.Parallel()
+	c := newPartitions(t, 1000, func(*replica.Options) {})
+	c.send(5)
+	p := c.processes[1]
+	p.kill(false)
+	p.zero(p.file(datadir.Log, ".wal", -1), p.batchEnd(4))
+	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		if op.Kind == memdisk.OperationWrite && path.Dir(op.Path) == datadir.Log {
+			return &memdisk.Fault{Err: errors.New("the power fails")}
+		}
+		return nil
+	})
+	_, err := replica.Open(p.disk, p.storageOptions())
+	require.Error(t, err)
+	p.disk.Inject(nil)
+	p.kill(true)
+	p.boot()
+	assert.NotEmpty(t, p.storage.Report().Contradiction)
+}
+
 // R14: the kernel forgets a failed write-back when it evicts the inode of a closed file.
 func TestAFailedWriteBackOfASegmentIsNeverLost(t *testing.T) {
 	t.Parallel()

@@ -23,7 +23,9 @@ func OpenLog(
 		case synced == 0:
 			return compareGroups(disk, groups, end, found)
 		case synced > end:
-			return fmt.Sprintf("the log ends at batch %d, but batch %d was synced", end, synced), nil
+			// A power loss before the boot has recorded the damage must not take the only evidence.
+			return fmt.Sprintf("the log ends at batch %d, but batch %d was synced", end, synced),
+				preserve(disk, synced)
 		}
 		return "", nil
 	}

@@ -123,3 +123,20 @@ func read(disk storage.Disk) (_ wal.Sequence, err error) {
 	}
 	return synced, nil
 }
+
+// preserve makes durable what the witness was found to record.
+func preserve(disk storage.Disk, synced wal.Sequence) (err error) {
+	file, err := disk.Open(Path)
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	// A sync alone would skip a page that a failed sync has marked clean.
+	if _, err = file.WriteAt(encode(synced), 0); err == nil {
+		err = file.Sync()
+	}
+	if errors.Is(err, storage.ErrFull) {
+		return nil
+	}
+	return err
+}

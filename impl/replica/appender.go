@@ -27,5 +27,5 @@ func (s *Storage) NewAppender(c GroupConfig) (*Appender, error) {
 // Append asks for a sealed prepare to be stored as the group's policy demands. It waits for
 // nothing: [Storage.Work] returns a [Completion] of the group, in the order of the appends.
 func (a *Appender) Append(p *wire.Prepare) {
-	a.storage.storePrepares(a.group, []vsr.StorePrepare{{Prepare: p}})
+	a.storage.storePrepares(a.group, 0, []vsr.StorePrepare{{Prepare: p}})
 }

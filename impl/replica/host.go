@@ -419,7 +419,7 @@ func (h *Host) carryOut(out *vsr.Output) {
 	h.report(out.Events) // before anybody can hear of it
 	if len(out.StorePrepares) > 0 {
 		h.prepared(out.StorePrepares)
-		h.storage.storePrepares(h.group, out.StorePrepares)
+		h.storage.storePrepares(h.group, h.checkpoints.applied.Op, out.StorePrepares)
 	}
 	if out.StoreState != nil && h.checkAdoption() {
 		h.storage.storeState(h.group, out.StoreState)

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // batchBytesMax bounds the records that are appended at once, and so how long one flush can
@@ -64,7 +65,7 @@ type logJob struct {
 	durable bool // it counts when it is flushed
 	done    Completion
 	then    *checkpointJob
-	early   bool  // See [vsr.StorePrepare].Early.
+	early   bool  // It is [vsr.StorePrepare].Early, and far above the executed ops.
 	queued  int64 // The size of a prepare, until the lane first takes it.
 	// state is what a state record was made of: see [logLane.statesAhead].
 	state *vsr.StateRecord
@@ -132,13 +133,14 @@ func (l *logLane) tick(bounds wal.Bounds) {
 	}
 }
 
-// storePrepares asks for prepares to be stored as the group's policy demands.
-func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
+// storePrepares asks for prepares to be stored as the group's policy demands. executed is the
+// group's last executed op.
+func (s *Storage) storePrepares(g *group, executed wire.Op, prepares []vsr.StorePrepare) {
 	jobs := make([]logJob, len(prepares))
 	for i, p := range prepares {
 		jobs[i] = logJob{
 			record: prepareRecord(p), durable: g.durable(), queued: int64(p.Prepare.Header.Size),
-			early: p.Early,
+			early: p.Early && s.isFar(p.Prepare, executed),
 			done: Completion{
 				Group: g.config.Group, input: vsr.PrepareStored{ID: p.Prepare.Header.ID()},
 			},
@@ -146,6 +148,12 @@ func (s *Storage) storePrepares(g *group, prepares []vsr.StorePrepare) {
 		s.logLane.backlog.Add(jobs[i].queued)
 	}
 	s.logLane.submit(jobs...)
+}
+
+// isFar reports whether the ops from the executed one up to a prepare would take more than half a WAL
+// file, at that prepare's size. A nearer fill may have merely overtaken the one before.
+func (s *Storage) isFar(p *wire.Prepare, executed wire.Op) bool {
+	return 2*int64(p.Header.Op-executed)*int64(p.Header.Size) > s.options.Log.FileBytes
 }
 
 // storeState asks for a state record, which is always flushed (R2). It has to fit into a file,

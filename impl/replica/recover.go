@@ -207,6 +207,9 @@ func (s *Storage) unlist(group wire.GroupID) error {
 func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error {
 	r := &b.Recovered
 	newest := 0 // The newest state record. Earlier records supply only bodies.
+	// A body that was never recorded as synced may have been torn. It was possibly acknowledged, but
+	// is not known to be lost, so it does not keep a merge from dropping its op (R12, R16).
+	var torn []wire.PrepareID
 	for i := range records {
 		if records[i].Kind == wal.KindState {
 			newest = i
@@ -230,6 +233,8 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 			}
 		case record.Present:
 			r.Stored = append(r.Stored, record.ID())
+		case c.ReplicaCount > 1 && !s.report.Flushed(record):
+			torn = append(torn, record.ID())
 		default:
 			r.Faulty = append(r.Faulty, record.ID())
 		}
@@ -246,7 +251,7 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 	if c.ReplicaCount == 1 {
 		s.cutTorn(r, records)
 	}
-	r.Faulty = inLog(r, r.Faulty)
+	r.Faulty, r.Doubtful = inLog(r, r.Faulty), append(r.Doubtful, inLog(r, torn)...)
 	if c.ReplicaCount == 1 && (b.lost == nil || r.LogBase.Op == 0) {
 		return s.refuseRot(r, records[newest:])
 	}

@@ -16,13 +16,14 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 	const inKey = "in the key"
 	for of, fields := range map[reflect.Type]map[string]string{
 		reflect.TypeFor[Replica](): {
-			"config":  "constant, but the incarnation, which is in the key",
-			"quorums": "a function of the configuration",
-			"rng":     "jitter only sets timers, which an explorer expires itself",
-			"out":     "reset at the beginning of each Step",
-			"asked":   "only sets a timer, which an explorer expires itself",
-			"turn":    "an explorer sets it with the timer that it expires",
-			"refused": "a metric", "outcomes": "a metric", "transfers": "a metric",
+			"config":        "constant, but the incarnation, which is in the key",
+			"quorums":       "a function of the configuration",
+			"rng":           "jitter only sets timers, which an explorer expires itself",
+			"out":           "reset at the beginning of each Step",
+			"asked":         "only sets a timer, which an explorer expires itself",
+			"answeredBytes": "only sets that timer too",
+			"turn":          "an explorer sets it with the timer that it expires",
+			"refused":       "a metric", "outcomes": "a metric", "transfers": "a metric",
 			"status": inKey, "view": inKey, "logView": inKey, "log": inKey, "journal": inKey,
 			"missing": inKey, "untrusted": inKey, "lost": inKey, "checkpoint": inKey, "rebase": inKey,
 			"detached": inKey,

@@ -105,7 +105,6 @@ func (r *Replica) beginPreVote() {
 	r.preVote.granted = 0
 	r.broadcast(&wire.PreVote{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view, Replica: r.config.Replica,
-		Recovering: r.status == StatusRecovering,
 	})
 	r.countGrant(r.config.Replica)
 }
@@ -113,9 +112,9 @@ func (r *Replica) beginPreVote() {
 // onPreVote answers a request or counts a grant. Only grants count, because a replica that cannot
 // receive still sends requests. Spec Failover Leave.
 func (r *Replica) onPreVote(m *wire.PreVote) {
-	// A replica that crashed just after it entered a later view can never return to this one. It does
-	// not repeat its StartViewChange either, so only a grant lets it rejoin.
-	stranded := m.Recovering && m.View > r.view
+	// A replica in a later view can never return to this one, and that view's primary may have
+	// crashed or lost its disk before this replica heard of it. Only a grant brings the two together.
+	stranded := m.View > r.view
 	switch {
 	case r.lost.wiped:
 		r.lost.asked = true

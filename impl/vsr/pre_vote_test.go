@@ -88,12 +88,11 @@ func TestABackupGrantsOnlyWhileItHasGivenUpOnItsPrimary(t *testing.T) {
 	assert.False(t, v.grants(request), "the host has not repeated its suspicion")
 }
 
-func TestAReplicaThatRestartedInALaterViewGetsGrants(t *testing.T) {
+func TestAReplicaInALaterViewGetsGrants(t *testing.T) {
 	t.Parallel()
 	v := newVoter(t, 0, 3, Recovered{Formatted: true})
-	assert.False(t, v.grants(&wire.PreVote{Replica: 2, Recovering: true}))
-	assert.False(t, v.grants(&wire.PreVote{Replica: 2, View: 1}))
-	assert.True(t, v.grants(&wire.PreVote{Replica: 2, View: 1, Recovering: true}))
+	assert.False(t, v.grants(&wire.PreVote{Replica: 2}))
+	assert.True(t, v.grants(&wire.PreVote{Replica: 2, View: 1}))
 }
 
 func TestAPrimaryWithoutProgressStopsItsHeartbeats(t *testing.T) {

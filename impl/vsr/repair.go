@@ -124,7 +124,7 @@ func (r *Replica) requestFrom(from wire.Op) {
 		m.ToOp = op
 		m.Wanted = append(m.Wanted, checksum)
 	}
-	r.asked = m.ToOp
+	r.asked, r.answeredBytes = m.ToOp, 0
 	r.send(r.repairPeer(), m)
 }
 

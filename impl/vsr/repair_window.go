@@ -42,10 +42,19 @@ func (r *Replica) bytesToServe(id wire.PrepareID) int {
 	return r.config.Limits.RepairBytes
 }
 
-// windowDone has the next window asked for at the next tick, once the last op of this one is
-// stored: a replica that is far behind need not wait for its timer each time.
+// windowDone requests the next window at the next tick, once the last op of this one is stored. A
+// replica that is far behind then need not wait for its timer each time.
+//
+// The peer ends its answer at the limit of bytes, which this replica cannot foresee for ops beyond its
+// log. So the window is also done if another body of this size would exceed that limit.
 func (r *Replica) windowDone(op wire.Op) {
-	if r.asked > 0 && op >= r.asked {
+	size := 0
+	if r.asked > 0 && r.log.has(op) {
+		size = r.log.at(op).BodyBytes()
+	}
+	r.answeredBytes += size
+	full := r.answeredBytes+size > r.config.Limits.RepairBytes
+	if r.asked > 0 && (op >= r.asked || full) {
 		r.asked = 0
 		r.timers.repair.soon()
 	}

@@ -65,12 +65,14 @@ type Replica struct {
 	merged    *merged              // what a new primary is about to start with (R13)
 	startView *wire.StartView      // what this primary started its view with
 
-	queue   queue   // requests that wait for a place in the pipeline (queue.go)
-	asked   wire.Op // the last op of the window that repair has asked for (repair.go)
-	turn    turn    // whom repair asks next (repair_turn.go)
-	reads   reads   // linearizable reads that wait at this primary (reads.go)
-	timers  timers
-	refused [refusalCount]uint64
+	queue queue   // requests that wait for a place in the pipeline (queue.go)
+	asked wire.Op // the last op of the window that repair has asked for (repair.go)
+	// answeredBytes is the size of the bodies that have been stored since that request.
+	answeredBytes int
+	turn          turn  // whom repair asks next (repair_turn.go)
+	reads         reads // linearizable reads that wait at this primary (reads.go)
+	timers        timers
+	refused       [refusalCount]uint64
 	// outcomes counts what the votes that this replica has merged came to.
 	outcomes outcomeCounts
 }

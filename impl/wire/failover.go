@@ -13,8 +13,6 @@ type PreVote struct {
 	Replica ReplicaID
 	// Granted marks the answer. A replica that wants to stay does not answer.
 	Granted bool
-	// Recovering marks the request of a replica that has restarted, and is not in any running view.
-	Recovering bool
 }
 
 // Heartbeat is a node's periodic report to the failure detector of another node (R27). It names no
@@ -51,9 +49,8 @@ type Relay struct {
 func (m *Relay) Fits() bool { return HeaderBytes+bodyBytes(m) <= MaxFrameBytes }
 
 const (
-	preVoteGroup      = 128
-	preVoteGranted    = 136
-	preVoteRecovering = 137
+	preVoteGroup   = 128
+	preVoteGranted = 136
 
 	heartbeatHears     = 128
 	heartbeatLinks     = 129
@@ -68,7 +65,7 @@ const (
 )
 
 var (
-	preVoteReserved   = []span{{138, 256}}
+	preVoteReserved   = []span{{137, 256}}
 	heartbeatReserved = []span{{offsetView, offsetView + 4}, {134, 136}, {144, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 256}}
 )
@@ -95,18 +92,16 @@ func checkHeaderOnly(frame []byte, reserved []span, flags ...int) *FrameError {
 func putPreVote(frame []byte, m *PreVote) {
 	putGroup(frame, preVoteGroup, m.Group)
 	putFlag(frame, preVoteGranted, m.Granted)
-	putFlag(frame, preVoteRecovering, m.Recovering)
 }
 
 func getPreVote(frame []byte) (Message, *FrameError) {
-	refused := checkHeaderOnly(frame, preVoteReserved, preVoteGranted, preVoteRecovering)
+	refused := checkHeaderOnly(frame, preVoteReserved, preVoteGranted)
 	if refused != nil {
 		return nil, refused
 	}
 	return &PreVote{
 		Cluster: clusterOf(frame), Group: getGroup(frame, preVoteGroup), View: viewOf(frame),
 		Replica: replicaOf(frame), Granted: frame[preVoteGranted] == 1,
-		Recovering: frame[preVoteRecovering] == 1,
 	}, nil
 }
 

@@ -22,18 +22,22 @@ func (p *process) start() {
 	f := foresee(p.disk)
 	dies := s.possible(s.plan.rates.CrashInBoot) && p.mayDoubt() &&
 		s.inject(s.chances.faults, "crash_in_boot", p.site(), s.plan.rates.CrashInBoot, 100)
+	// The witness of an erased end may be only in the page cache until a boot has read it.
+	keepsPower := dies && p.hurt.erased
 	if dies {
 		p.disk.Inject(p.strike(true, bootOperations, nil))
 	} else if dies = p.diesInRepair(f); dies {
 		p.disk.Inject(p.strikeRepair(f))
 	}
 	var err error
+	p.disk.EvictOnClose(!dies) // A process that dies does not close its files one by one.
 	s.guard(p, func() { err = p.open(f) })
+	p.disk.EvictOnClose(true)
 	p.disk.Inject(nil)
 	switch {
 	case dies && s.result.Failure == nil:
 		p.up = true
-		p.crash(s.plan.atlas.mayLosePower(p) && s.chances.faults.Chance(1, 2))
+		p.crash(!keepsPower && s.plan.atlas.mayLosePower(p) && s.chances.faults.Chance(1, 2))
 	case err != nil:
 		p.refuses(err)
 	}
@@ -136,7 +140,7 @@ func (p *process) open(f forecast) error {
 	p.up, p.joined, p.suspect, p.latent = true, true, p.suspect && p.awaitsGroup(), false
 	s.check.recovered(p)
 	s.check.returned(p)
-	p.hurt.copies, p.bootedAt = 0, s.Now()
+	p.hurt.copies, p.hurt.erased, p.bootedAt = 0, false, s.Now()
 	p.hurt.lasting = p.hurt.lasting || findsAgain(p.storage.Report())
 	if p.hurt.segments {
 		s.readAll(p, p.reader(), lin.LevelSerializable)

@@ -76,8 +76,8 @@ func (m *member) done(o *library.Outcome) {
 	m.open = 0
 }
 
-// handedOver checks the handovers that an op has ended. A timeout takes longer than half of the
-// absence, however the clocks drift.
+// handedOver checks the handovers that an op has ended. A timeout lasts at least the absence
+// divided by the speed of the fastest clock.
 func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 	s, began := c.s, map[metadata.Handover]int{}
 	topic := protocol.TopicRef{Stream: protocol.Named(crossplane.Stream), Topic: it}
@@ -94,7 +94,7 @@ func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 		s.result.Brokers[brokerHandover]++
 		from := s.clients[clientOf(h.From)]
 		if reader := from.member.reader; reader != nil && reader == from.connected.connection &&
-			s.schedule.Now-at < s.plan.front.absenceTicks/2 {
+			s.schedule.Now-at < s.plan.front.absenceTicks/s.fastestClock() {
 			s.fail(FailExecution, "op %d takes a partition from client %d after %d ticks, although it "+
 				"has not stored the offset of what it polled", op.Op, from.place, s.schedule.Now-at)
 		}

@@ -34,3 +34,17 @@ func (c *checker) timestampIsNotAhead(h *wire.PrepareHeader) {
 			h.Timestamp, now)
 	}
 }
+
+// speed returns how many ticks pass in one for a node with a fast clock.
+func (f lastingFault) speed() int { return 2 + f.on%3 }
+
+// fastestClock returns the most ticks that can have passed in one for any process.
+func (s *simulation) fastestClock() int {
+	fastest := 2 // The fault "skew".
+	for _, fault := range s.lastingFaults.nodes {
+		if fault.kind == lastingFastClock && s.schedule.Now > s.options.Ticks {
+			fastest = max(fastest, fault.speed())
+		}
+	}
+	return fastest
+}

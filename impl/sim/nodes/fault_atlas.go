@@ -109,7 +109,8 @@ func (p *process) mayRot() bool {
 	before := p.rotten
 	p.rotten = true
 	defer func() { p.rotten = before }()
-	return p.mayDoubt()
+	// Below feature level 2, no other log is untrusted while this disk is being replaced.
+	return p.replaced && p.s.plan.upgrade != upgradeDone || p.mayMissVote(0)
 }
 
 // mayMissVote says whether the vote of a process may be missing, given that so many disks are

@@ -17,6 +17,8 @@ type hurt struct {
 	batches int
 	// elsewhere says that the log has lost anything else than ends.
 	elsewhere bool
+	// erased reports that the end of the log has become zeros since the last boot.
+	erased bool
 	// lasting reports that a boot has found damage which it does not erase. Each later boot then
 	// distrusts the log again, until the damaged file is released.
 	lasting bool

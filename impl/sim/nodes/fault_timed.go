@@ -32,6 +32,7 @@ func (s *simulation) rotTail(p *process) {
 		p.rotIndexes(at)
 		return
 	}
+	p.hurt.erased = true
 	for _, recent := range p.recent() {
 		if recent.Path == at.Path {
 			p.overwrite(recent.Path, recent.Offset, make([]byte, recent.Bytes))

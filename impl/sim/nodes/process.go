@@ -171,7 +171,7 @@ func (p *process) tick() {
 func (p *process) ticks() int {
 	switch fault := p.lastingFault(); {
 	case fault.kind == lastingFastClock:
-		return 2 + fault.on%3
+		return fault.speed()
 	case fault.kind == lastingSlowClock && p.s.schedule.Now%(2+fault.on%8) != 0:
 		return 0
 	case !p.s.inject(p.s.chances.faults, "skew", p.site(), p.s.plan.rates.Skew, 1000):

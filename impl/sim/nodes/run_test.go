@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "a757b7440213122c e1b596261baa3e78 510b07fedde08d99 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "fb742cae6db010ca c207f57c275405f4 cc9c79e48075b90d 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

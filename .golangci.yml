@@ -59,7 +59,7 @@ linters:
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:
-          files: ["**/impl/**"]
+          files: ["**/impl/**", "**/internal/runtime/**"]
           deny:
             - {pkg: github.com/viewstamp/viewstamp/model, desc: model and impl meet in traces only}
         traces:
@@ -80,7 +80,7 @@ linters:
             - {pkg: github.com/viewstamp/viewstamp/, desc: spec is a leaf}
         internal:
           list-mode: lax
-          files: ["${config-path}/internal/**"]
+          files: ["${config-path}/internal/**", "!${config-path}/internal/runtime/**"]
           allow:
             - github.com/viewstamp/viewstamp/internal
           deny:
@@ -144,7 +144,7 @@ linters:
     rules:
       # Where real time is the matter: the node, its network, its clients, the tools.
       # Elsewhere each use of it gives its reason in a nolint comment.
-      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports))/'
+      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|runtime/process))/'
         linters: [forbidigo]
       # These packages keep the names that model/storage released.
       - {path: '^model/(journal|partitionlog)/', linters: [revive], text: stutters}

@@ -53,7 +53,7 @@ Init ==
 
 -----------------------------------------------------------------------------
 \* Tick: time passes.
-\* Go: model/internal/clocks step; impl/internal/clocks Cluster.Tick.
+\* Go: model/internal/clocks step; internal/runtime/clocks Cluster.Tick.
 Tick ==
     /\ now < MaxTime /\ now' = now + 1
     /\ UNCHANGED <<wrong, reported, messageVars>>
@@ -65,13 +65,13 @@ Jump(t) ==
     /\ UNCHANGED <<now, reported, messageVars>>
 
 \* Heartbeat: node n reports its clock.
-\* Go: model/internal/clocks step; impl/internal/clocks Cluster.Report.
+\* Go: model/internal/clocks step; internal/runtime/clocks Cluster.Report.
 Heartbeat(n) ==
     /\ reported[n] # Clock(n) /\ reported' = [reported EXCEPT ![n] = Clock(n)]
     /\ UNCHANGED <<now, wrong, messageVars>>
 
 \* Send: node p, as primary, stamps the message.
-\* Go: model/internal/clocks step; impl/internal/clocks Cluster.Now.
+\* Go: model/internal/clocks step; internal/runtime/clocks Cluster.Now.
 Send(p) ==
     /\ message = "none" /\ message' = "stored" /\ sentAt' = now
     /\ stamp' = IF Bug("stamp_by_own_clock") THEN Clock(p)
@@ -79,7 +79,7 @@ Send(p) ==
     /\ UNCHANGED <<now, wrong, reported>>
 
 \* Expire: node p, as primary, deletes the message.
-\* Go: model/internal/clocks step; impl/internal/clocks Cluster.Reached.
+\* Go: model/internal/clocks step; internal/runtime/clocks Cluster.Reached.
 Expire(p) ==
     /\ message = "stored" /\ message' = "deleted"
     /\ LET known == [reported EXCEPT ![p] = Clock(p)]

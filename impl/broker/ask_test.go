@@ -100,7 +100,7 @@ func TestNothingIsRefusedByAnOldCatalogue(t *testing.T) {
 func TestAWriterWaitsForItsOwnRegister(t *testing.T) {
 	t.Parallel()
 	w, _ := withTopic(t)
-	c, primary := w.processes[1].connect(), w.processes[0].Group(firstPartition).host
+	c, primary := w.processes[1].connect(), w.processes[0].Group(firstPartition).Host()
 	before := primary.Standing().Head
 	w.loses = isReply
 	for range 3 {

@@ -101,7 +101,7 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 		return protocol.StatusNotAccepted
 	}
 	var host *replica.Host
-	if g.shard.Do(ctx, func() { host = g.host }) != nil || host == nil {
+	if g.shard.Do(ctx, func() { host = g.Host() }) != nil || host == nil {
 		return protocol.StatusNotAccepted
 	}
 	e.unpin = host.PinSegments() // First, so that it covers the checkpoint that is found below.
@@ -109,9 +109,9 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 	for ; ; s.pause(ctx) {
 		hosted := false
 		if g.shard.Do(ctx, func() {
-			if hosted = g.host != nil; hosted {
-				if covered = g.host.Checkpoint().Op; covered < committed.Op {
-					g.host.Cover()
+			if hosted = g.Host() != nil; hosted {
+				if covered = g.Host().Checkpoint().Op; covered < committed.Op {
+					g.Host().Cover()
 				}
 			}
 		}) != nil || !hosted || ctx.Err() != nil {

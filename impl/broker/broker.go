@@ -1,15 +1,10 @@
 package broker
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/clienttable"
-	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/internal/detector"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
@@ -17,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // Broker is one boot of a process: a replica of each group, and the way of clients to them. Its
@@ -27,10 +23,8 @@ type Broker struct {
 	cluster wire.ClusterID
 	storage *replica.Storage
 
-	// groups maps an id to its *Group. Start changes it, and then reconcile alone; replaced and
-	// strangers are theirs too.
-	groups   sync.Map
-	replaced replaced
+	// runtime hosts the groups. Start adds the first, and then only reconcile changes them.
+	runtime *groups.Node
 	// strangers are the groups that the boot found on the disk, as long as the metadata has not come
 	// as far as their creation.
 	strangers []wire.GroupID
@@ -41,12 +35,8 @@ type Broker struct {
 	// catalogue is what there is, of all streams and users.
 	catalogue *catalogue
 	connected connected
-	peers     peers
-	clock     *clusterClock // It is also around.Clock.
-	// heldLevel is the feature level that the data directory is pinned to. levelDue reports that
-	// reconcile has more to do for it.
-	heldLevel atomic.Uint32
-	levelDue  bool
+	// levelDue reports that reconcile has more to do for the feature level.
+	levelDue bool
 	// nonce tells this boot from others. It is below 2^32, and not 0.
 	nonce uint64
 	// started is the time of the boot.
@@ -61,18 +51,22 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 	if config.Machines == nil {
 		config.Machines = plain{}
 	}
-	clock := newClusterClock(around.Clock, &config)
-	around.Clock = clock
+	runtime := groups.New(groups.Config{
+		Cluster: config.Cluster, Replica: config.Replica, Nodes: len(config.Addresses),
+		Tick: config.Tick, Deadline: config.Deadline, Rebalance: config.Rebalance,
+		OnReply: config.OnReply, Log: config.Log,
+	}, storage, groups.Environment{
+		Clock: around.Clock, Network: around.Network, Disk: around.Disk, Random: around.Random,
+		Shard: func(id wire.GroupID) groups.Shard { return runtimeShard{around.Shard(id)} },
+	})
+	around.Clock = runtime.Clock()
 	b := &Broker{
 		config: config, around: around, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
-		replaced:  replaced{upTo: groupsBefore(storage.Groups())},
-		catalogue: newCatalogue(around, config.Hashes),
-		clock:     clock,
+		runtime: runtime, catalogue: newCatalogue(around, config.Hashes),
 	}
 	b.iggy = FormattedForIggy(storage.Groups())
 	b.started = around.Clock.Now()
-	b.nonce = uint64(uint32(b.drawClient().Lo))
-	b.peers.Detector = detector.New(config.Replica, len(config.Addresses))
+	b.nonce = uint64(uint32(b.runtime.DrawClient().Lo))
 	return b
 }
 
@@ -80,11 +74,9 @@ func New(config Config, storage *replica.Storage, around Surroundings) *Broker {
 //
 // Errors: those of [replica.NewHost]; the process must end.
 func (b *Broker) Start() error {
-	level, err := datadir.Level(b.around.Disk)
-	if err != nil {
-		return fmt.Errorf("read the feature level: %w", err)
+	if err := b.runtime.LoadLevel(); err != nil {
+		return err
 	}
-	b.heldLevel.Store(uint32(level))
 	c := b.catalogue
 	c.machine.SetFigures(b.figures)
 	c.machine.OnRevise(c.revisions.note)
@@ -94,12 +86,9 @@ func (b *Broker) Start() error {
 	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
 		return err
 	}
-	b.peers.Start(detector.Times{
-		Interval: c.group.timers.CommitTicks, Timeout: c.group.timers.HeartbeatTicks,
-	})
 	c.revisions.pending = nil
 	b.strangers = b.storage.Strangers()
-	c.executed(c.group.host.Sessions().Op())
+	c.executed(c.group.Host().Sessions().Op())
 	return nil
 }
 
@@ -111,60 +100,17 @@ func (b *Broker) Tasks() []func(context.Context) error {
 
 // Receive takes a message of another process to its group's shard. Whoever owns the connection has
 // verified the frame and its sender (R20).
-func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) {
-	b.peers.Heard(from)
-	if relay, is := m.(*wire.Relay); is {
-		b.receiveRelay(from, relay)
-	} else {
-		b.dispatch(from, m)
-	}
-}
-
-// dispatch takes a message that a node has sent for this one, directly or by a relay.
-func (b *Broker) dispatch(from wire.ReplicaID, m wire.Message) {
-	if b.hearHeartbeat(from, m) {
-		return
-	}
-	g := b.Group(m.GroupID())
-	if g == nil {
-		return // It does not exist here, or not yet: its sender sends again (R10).
-	}
-	e := Event{group: g}
-	if request, ok := m.(*wire.Request); ok {
-		e.asked = asked{request: request, from: from}
-	} else {
-		e.message = m
-	}
-	g.shard.Offer(e)
-}
+func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) { b.runtime.Receive(from, m) }
 
 // Group returns a group that is hosted here, else nil.
-func (b *Broker) Group(id wire.GroupID) *Group {
-	found, _ := b.groups.Load(id)
-	g, _ := found.(*Group)
-	return g
-}
-
-func (b *Broker) newGroup(id wire.GroupID) *Group {
-	return &Group{broker: b, id: id, shard: b.around.Shard(id), waiting: make(map[question]asked)}
-}
-
-func (b *Broker) groupConfig(id wire.GroupID, policy vsr.Policy) replica.GroupConfig {
-	return replica.GroupConfig{
-		Group: id, Replica: b.config.Replica, ReplicaCount: len(b.config.Addresses), Policy: policy,
-		Fresh: b.replaced.fresh(id),
-	}
-}
+func (b *Broker) Group(id wire.GroupID) *Group { return groupOf(b.runtime.Group(id)) }
 
 // host starts a group's replica.
-func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) (err error) {
+func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) error {
 	config := b.config.Host(g.id)
-	config.GroupConfig = b.groupConfig(g.id, policy)
-	g.timers = cmp.Or(config.Timers, vsr.DefaultTimers())
+	config.GroupConfig = b.runtime.GroupConfig(g.id, policy)
 	config.Confirm, config.Log = !b.current, b.config.Log
 	config.Grows = grows
-	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
-		replica.DefaultLimits().Pipeline)
 	_, describes := machine.(authorizer)
 	onExecute, onRestore := config.OnExecute, config.OnRestore
 	config.OnExecute = func(h *wire.PrepareHeader, answers []clienttable.Answer) {
@@ -173,7 +119,9 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		}
 		own := h.Client.IsZero() && h.Operation != wire.OperationBatch
 		g.keeping.soon = g.keeping.soon || own // There may be more to drop.
-		g.announces = g.announces || own || describes
+		if own || describes {                  // The other nodes wait for this op.
+			g.runtime.AnnounceSoon()
+		}
 		g.gate.executedView = h.View
 		g.count(h)
 		g.moved(h.Op)
@@ -190,21 +138,16 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 	g.query = g.checkedQuery(queryOf(machine))
 	g.keeping.machine, _ = machine.(retainer)
 	g.keeping.every = max(b.config.ticks(b.config.Retention), 1)
-	if g.host, err = replica.NewHost(config, b.storage, machine, b.around.Clock, g); err != nil {
-		return err
-	}
-	g.shard.Adopt(g)
-	b.groups.Store(g.id, g)
-	return nil
+	return g.runtime.Start(config, machine)
 }
 
 // remove stops a group's replica, if it has one here, and gives up what is on the disk of it: the
 // metadata knows from op on that it is gone. Nobody is told of it any more.
 func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error {
 	if g := b.Group(id); g != nil {
-		b.groups.Delete(id)
+		b.runtime.Unlist(id)
 		var closed error
-		if g.shard.Do(ctx, func() { closed = g.leave() }) != nil {
+		if g.shard.Do(ctx, func() { closed = g.runtime.Close() }) != nil {
 			return nil // The context has ended, and with it everything.
 		}
 		if closed != nil {

@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/credentials"
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // errBehind says that this replica may not know yet what others know.
@@ -102,10 +103,10 @@ func (c *catalogue) reach(ctx context.Context, op wire.Op) error {
 		if c.op.Load() >= uint64(op) {
 			return nil
 		}
-		if c.clock.Wait(ctx, more, retryPause) {
+		if c.clock.Wait(ctx, more, groups.RetryPause) {
 			continue
 		}
-		if ctx.Err() != nil || !c.group.broker.inTouch() {
+		if ctx.Err() != nil || !c.group.broker.runtime.ReachesQuorum() {
 			return cmp.Or(ctx.Err(), errBehind)
 		}
 	}

@@ -4,13 +4,10 @@
 // ([Surroundings]).
 //
 // A [Broker] has a [Group] for the metadata, and one for each partition in the locally executed
-// metadata (reconcile.go). A Group passes a request to its host or forwards it to the primary, and
-// returns the reply (group.go). As primary it also proposes retention ops (keep.go) and ends the
-// sessions of absent consumer-group members (members.go).
-//
-// A [Schedule] ticks only the groups that are awake (sleep.go). One failure detector for the whole
-// node wakes the others (peers.go). Each group steers its view away from nodes that are down or
-// shutting down, and towards its preferred node (steer.go).
+// metadata (reconcile.go). The runtime that it shares with package replicate forwards requests,
+// detects failed nodes, moves primaries and lets idle groups sleep (internal/runtime/groups). The
+// broker attaches to each group as its service (group.go). As primary it proposes retention ops
+// (keep.go) and ends the sessions of absent consumer-group members (members.go).
 //
 // A [Session] is one client connection, with its login, its routes and its client-table entries in
 // partitions. It stamps each partition request with the metadata that routed it (locate.go), and
@@ -38,14 +35,6 @@
 //
 // # Invariants
 //
-//   - A directory that replaces a lost one stays marked until it holds the metadata again. In a
-//     group that may have had a log on the lost disk, its replica joins no quorum until it holds
-//     the log of a current view (R16). Mutant broker_replaced_is_fresh breaks this.
 //   - A request to a partition sees every metadata operation that was acknowledged before it began
 //     (R22). Mutants broker_purge_after_send and broker_acknowledges_unfenced break it.
-//   - A primary is awake while a backup that it can reach lags, and a backup is awake while it
-//     suspects its primary's node (R24).
-//   - A request is forwarded at most once.
-//   - A client is told that its request was not accepted only if no log can contain it (R18).
-//     Mutant broker_retry_not_accepted breaks this.
 package broker

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // A client learns of a revision only after a fence: from then on no request with an older stamp
@@ -125,52 +126,45 @@ func (s *Session) announceFence(ctx context.Context, revision, removal wire.Op, 
 	ctx, cancel := b.around.Clock.WithTimeout(ctx, fenceTicks*b.config.Tick<<min(round, 3))
 	defer cancel()
 	body, _ := binary.Append(nil, binary.LittleEndian, fence{revision, removal, round > 0})
-	var waiters []*waiter
+	var waiters []*groups.Waiter
 	for to := range b.config.Addresses {
 		if b.Reaches(wire.ReplicaID(to)) {
 			request := s.query(codeFence, body)
 			request.Cluster, request.Group = b.cluster, g.id
-			w := &waiter{answered: make(chan struct{})}
-			a := asked{request: request, asker: w, to: wire.ReplicaID(to)}
-			if g.shard.Offer(Event{group: g, asked: a}) {
+			w := groups.NewWaiter()
+			if g.runtime.OfferTo(wire.ReplicaID(to), request, w) {
 				waiters = append(waiters, w)
 			}
 		}
 	}
 	for _, w := range waiters {
-		if b.around.Clock.Wait(ctx, w.answered, 0); w.done() && len(w.reply.Body) == 1 {
-			answered, stopped = answered+1, stopped+int(w.reply.Body[0])
+		if reply := w.Wait(ctx, b.around.Clock); reply != nil && len(reply.Body) == 1 {
+			answered, stopped = answered+1, stopped+int(reply.Body[0])
 		}
 	}
 	return answered, stopped
 }
 
-// onFence takes a [codeFence] to the node that it is for, or answers it there.
-func (g *Group) onFence(a asked) {
-	m, r := a.request, &g.broker.catalogue.revisions
+// onFence answers a [codeFence] that is for this node.
+func (g *Group) onFence(call groups.Call) {
+	m, r := call.Request(), &g.broker.catalogue.revisions
 	var f fence
-	_, err := binary.Decode(m.Body, binary.LittleEndian, &f)
-	switch {
-	case a.asker != nil && a.to != g.broker.config.Replica && g.send(a.to, m):
-		a.since = g.ticks
-		g.waiting[question{m.Client, m.Number, m.Operation}] = a
-		return
-	case a.asker != nil && a.to != g.broker.config.Replica, err != nil:
-		g.refuse(a)
+	if _, err := binary.Decode(m.Body, binary.LittleEndian, &f); err != nil {
+		g.runtime.Refuse(call)
 		return
 	}
 	r.heard.raise(f.Revision)
 	// A boot begins at the metadata's checkpoint, and runs each group that the checkpoint has.
-	covered := g.host.Checkpoint().Op >= min(f.Removal, r.removal.get())
+	covered := g.Host().Checkpoint().Op >= min(f.Removal, r.removal.get())
 	if !covered && f.Urgent {
-		g.host.Cover()
+		g.Host().Cover()
 	}
 	reply := g.refusal(m, protocol.StatusOK)
 	reply.Body = []byte{0}
 	if covered && r.followed.get() >= f.Removal {
 		reply.Body[0] = 1
 	}
-	g.hand(a, reply)
+	g.runtime.Answer(call, reply)
 }
 
 // anchor fences one partition through its present primary.

@@ -36,9 +36,9 @@ var strictPoll = protocol.CodePoll.Linearizable()
 
 // lead changes the views of a group until a process is its primary.
 func (w *world) lead(group wire.GroupID, primary int) {
-	for !w.processes[primary].Group(group).host.Standing().Leads {
+	for !w.processes[primary].Group(group).Host().Standing().Leads {
 		for _, p := range w.processes {
-			p.Group(group).host.LeaveView()
+			p.Group(group).Host().LeaveView()
 		}
 		w.pass(30)
 	}
@@ -121,7 +121,7 @@ func (neverOwes) Generation() uint64 { return 1 << 32 }
 func TestADeletedPartitionTakesNothingEvenAfterABoot(t *testing.T) {
 	t.Parallel()
 	w, admin, late := withStaleNode(t, 0)
-	require.False(t, w.processes[2].catalogue.group.host.Cover())
+	require.False(t, w.processes[2].catalogue.group.Host().Cover())
 	w.pass(10)
 	require.Zero(t, admin.do(protocol.OperationDeleteTopic, topic))
 	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
@@ -140,7 +140,7 @@ func TestAFenceWithoutTheOldPrimaryCommitsAnOpOfTheNewView(t *testing.T) {
 	w.loses = func(from, to wire.ReplicaID, _ wire.Message) bool { return from == 0 || to == 0 }
 	w.lead(metadata.MetadataGroup, 1)
 	w.lead(firstPartition, 1)
-	host := w.processes[1].Group(firstPartition).host
+	host := w.processes[1].Group(firstPartition).Host()
 	before := host.Standing().CommitMax
 	require.Zero(t, admin.do(protocol.OperationUpdateStream,
 		&protocol.UpdateStream{Stream: stream, Name: "renamed"}))

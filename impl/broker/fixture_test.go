@@ -146,7 +146,7 @@ func (p *process) tick() {
 		require.NoError(t, err)
 		for _, c := range done {
 			if g := p.Group(c.Group); g != nil {
-				g.host.Complete(c)
+				g.Host().Complete(c)
 			}
 		}
 	}
@@ -218,8 +218,8 @@ type client struct {
 
 func (p *process) connect() *client {
 	t, s := p.world.t, p.Open("test")
-	s.client, s.writers = p.drawClient(), map[wire.GroupID]*writer{}
-	reply := p.ask(t.Context(), p.catalogue.group, &wire.Request{
+	s.client, s.writers = p.runtime.DrawClient(), map[wire.GroupID]*writer{}
+	reply := p.catalogue.group.runtime.Ask(t.Context(), &wire.Request{
 		Client: s.client, Operation: wire.OperationRegister,
 	})
 	number, _, _, ok := replica.ParseSessionBody(reply.Body)

@@ -66,9 +66,9 @@ func (g *Group) admits(m *wire.Request) bool {
 	if g.attendance != nil || m.Timestamp&stamped == 0 {
 		return true
 	}
-	standing, gate := g.host.Standing(), &g.gate
+	standing, gate := g.Host().Standing(), &g.gate
 	if !standing.Leads {
-		g.deliver(g.refusal(m, protocol.StatusNotAccepted))
+		g.runtime.Deliver(g.refusal(m, protocol.StatusNotAccepted))
 		return false
 	}
 	var d demand
@@ -98,7 +98,7 @@ func (g *Group) admits(m *wire.Request) bool {
 	if stale.Commit = floor; gate.confirmed != challenge {
 		stale.Timestamp = challenge
 	}
-	g.deliver(stale)
+	g.runtime.Deliver(stale)
 	return false
 }
 
@@ -111,7 +111,7 @@ func (g *Group) outdated(m *wire.Request) bool {
 // meets reports whether the partition has carried out a demand. If not, it proposes the next step.
 func (g *Group) meets(d demand) bool {
 	operation, body := g.keeping.owes(d.Purges, d.Below)
-	if operation == 0 && d.Anchor && g.gate.executedView != g.host.Standing().View {
+	if operation == 0 && d.Anchor && g.gate.executedView != g.Host().Standing().View {
 		operation, body = partition.OperationPurge, partition.PurgeBody(0) // It changes nothing.
 	}
 	if operation != 0 {
@@ -123,16 +123,18 @@ func (g *Group) meets(d demand) bool {
 // propose puts an op of the broker's own into the log, unless an earlier one is still on its way.
 func (g *Group) propose(operation wire.Operation, body []byte) {
 	if g.passed(g.gate.proposed) {
-		g.host.Request(&wire.Request{Operation: operation, Body: body})
+		g.Host().Request(&wire.Request{Operation: operation, Body: body})
 		g.gate.proposed = g.horizon()
 	}
 }
 
 // horizon bounds the ops of the requests that this primary has taken so far.
-func (g *Group) horizon() wire.Op { return g.host.Standing().Head + wire.Op(g.host.Unprepared()) }
+func (g *Group) horizon() wire.Op {
+	return g.Host().Standing().Head + wire.Op(g.Host().Unprepared())
+}
 
 // passed reports whether all requests below a horizon are committed. Requests that share an op may
 // leave the log short of it.
 func (g *Group) passed(horizon wire.Op) bool {
-	return g.host.Standing().CommitMax >= min(horizon, g.horizon())
+	return g.Host().Standing().CommitMax >= min(horizon, g.horizon())
 }

@@ -6,11 +6,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // A [metadata.Handover] ends when the old owner has stored the offset of all that it has polled.
@@ -77,9 +78,9 @@ func (c *catalogue) wakeHandovers() {
 // handOver reports drained handovers until the context ends. It repeats a report until the log has
 // ended the handover.
 func (b *Broker) handOver(ctx context.Context) error {
-	as := reader{client: b.drawClient()}
+	as := reader{client: b.runtime.DrawClient()}
 	for ctx.Err() == nil {
-		limit := retryPause
+		limit := groups.RetryPause
 		if !b.catalogue.handingOver.Load() {
 			limit = 0
 		}
@@ -104,7 +105,7 @@ func (b *Broker) reportDrained(ctx context.Context, as *reader) {
 	})
 	b.connected.mu.Unlock()
 	for body := range slices.Chunk(metadata.HandoversBody(drained), handoverBytesMax) {
-		round, end := b.around.Clock.WithTimeout(ctx, retryPause)
+		round, end := b.around.Clock.WithTimeout(ctx, groups.RetryPause)
 		b.tellPrimary(round, as, codeDrained, body)
 		end()
 	}
@@ -118,15 +119,15 @@ func (g *Group) endHandovers(leads bool) {
 		a.began = nil
 		return
 	}
-	if g.ticks%a.every == 0 {
+	if g.runtime.Ticks()%a.every == 0 {
 		late, began := a.machine.Handovers(), map[metadata.Handover]uint64{}
 		maps.DeleteFunc(late, func(_ metadata.Cursor, h metadata.Handover) bool {
-			began[h] = cmp.Or(a.began[h], g.ticks)
-			return g.ticks-began[h] < a.absence
+			began[h] = cmp.Or(a.began[h], g.runtime.Ticks())
+			return g.runtime.Ticks()-began[h] < a.absence
 		})
 		a.began, body = began, append(body, metadata.HandoversBody(late)...)
 	}
 	for some := range slices.Chunk(body, handoverBytesMax) {
-		g.host.Request(&wire.Request{Operation: metadata.OperationEndHandovers, Body: some})
+		g.Host().Request(&wire.Request{Operation: metadata.OperationEndHandovers, Body: some})
 	}
 }

@@ -7,9 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
@@ -111,8 +114,8 @@ func (s *Session) awaitFigures(ctx context.Context) {
 		return
 	}
 	behind := map[*Group]wire.Op{}
-	for _, g := range s.broker.groups.Range {
-		g, _ := g.(*Group)
+	for hosted := range s.broker.runtime.All {
+		g := groupOf(hosted)
 		if op := g.acknowledged.get(); op > g.executed.get() {
 			behind[g] = op
 		}
@@ -147,4 +150,11 @@ func (s *Session) diagnostics(ctx context.Context, body []byte) ([]byte, protoco
 		return nil, protocol.StatusFeatureUnavailable
 	}
 	return archive.Bytes(), protocol.StatusOK
+}
+
+// FormattedForIggy reports whether the groups of a superblock have an identity with Iggy set.
+func FormattedForIggy(groups []superblock.GroupState) bool {
+	return slices.ContainsFunc(groups, func(g superblock.GroupState) bool {
+		return g.Group == datadir.Identity && g.View == 1
+	})
 }

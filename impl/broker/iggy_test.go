@@ -48,7 +48,7 @@ func (c *sdk) logIn() {
 	if c.broker.catalogue.iggy.Load() {
 		name = metadata.IggyRootName
 	}
-	c.id, c.last = c.broker.drawClient(), 0
+	c.id, c.last = c.broker.runtime.DrawClient(), 0
 	c.ok(protocol.CodeLogin, &protocol.Login{
 		Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "sdk", Release: "1"},
 		User:    name, Password: "secret",
@@ -178,7 +178,7 @@ func (w *world) serve(d time.Duration) {
 			if p.down {
 				continue
 			}
-			as := &reader{client: p.drawClient()}
+			as := &reader{client: p.runtime.DrawClient()}
 			p.reportDrained(w.t.Context(), as)
 			p.tellMembers(w.t.Context(), as, p.presentMembers(w.t.Context()))
 		}
@@ -302,7 +302,7 @@ func TestTheIggyProfile(t *testing.T) {
 		_, status := c.call(tc.code, tc.body)
 		assert.Equal(t, tc.want, status, "case %d: %s", i, tc.code)
 	}
-	stranger := &sdk{Session: p.Open("stranger"), t: t, id: p.drawClient()}
+	stranger := &sdk{Session: p.Open("stranger"), t: t, id: p.runtime.DrawClient()}
 	assert.Equal(t, wire.EvictedNoSession,
 		stranger.exchange(protocol.CodeCreateStream, nil).Eviction.Reason)
 	assert.Equal(t, wire.EvictedMalformedLogin, stranger.exchange(codeOldLogin, nil).Eviction.Reason)

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // retainer is what is asked of a [partition.Machine] beside its log.
@@ -82,7 +83,7 @@ func (b *Broker) keepAs(ctx context.Context, as metadata.Group) {
 	g, describe := b.Group(as.ID), b.describer(ctx, as)
 	_ = g.shard.Do(ctx, func() { // If the context ends so does everything.
 		describe(&g.keeping)
-		g.wake()
+		g.runtime.Wake()
 	})
 }
 
@@ -104,11 +105,11 @@ func (b *Broker) describer(ctx context.Context, as metadata.Group) func(*keeping
 // executed all that it knows of.
 func (g *Group) keep() {
 	k := &g.keeping
-	k.soon = k.soon || (g.ticks+uint64(g.id))%k.every == 0
+	k.soon = k.soon || (g.runtime.Ticks()+uint64(g.id))%k.every == 0
 	if k.machine == nil || !k.soon {
 		return
 	}
-	standing := g.host.Standing()
+	standing := g.Host().Standing()
 	if standing.CommitMin != standing.CommitMax || standing.Leads && !g.passed(g.gate.proposed) {
 		return // The next tick is soon enough.
 	}
@@ -124,7 +125,7 @@ func (g *Group) keep() {
 
 // due returns the next op that the partition needs, or 0 if there is none.
 func (k *keeping) due(b *Broker) (wire.Operation, []byte) {
-	now := b.expiryTime()
+	now := b.runtime.Reached()
 	age, bytes := expiryOf(k.as.Options), k.as.Options.MaxBytes
 	if bytes == metadata.Unlimited {
 		bytes = 0
@@ -139,6 +140,15 @@ func (k *keeping) due(b *Broker) (wire.Operation, []byte) {
 		return partition.OperationRetain, b.expiringAt(now, partition.RetainBody(age, bytes, k.holds))
 	}
 	return k.staleOffset()
+}
+
+// expiringAt appends the time of expiry to the body of an op. The op would otherwise act on its own
+// timestamp, which can be ahead, because timestamps never fall.
+func (b *Broker) expiringAt(now uint64, body []byte) []byte {
+	if b.catalogue.levels.Load().Enabled < groups.ClockLevel {
+		return body
+	}
+	return binary.LittleEndian.AppendUint64(body, now)
 }
 
 // staleOffset returns the op that deletes an offset of a deleted consumer group, or 0. That offset

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // codeHoldsLevel asks the metadata's primary to propose its body as a [metadata.OperationLevel].
@@ -23,17 +24,12 @@ type leveled interface {
 	RequireLevel(uint8)
 }
 
-// holds reports whether this node is pinned to a feature level. It then has no contact with builds
-// that lack the level, so it may send that level's messages. A level's operations must wait for
-// [metadata.Levels].Enabled, because every node executes them.
-func (b *Broker) holds(level uint8) bool { return b.heldLevel.Load() >= uint32(level) }
-
 // foundLevel proposes this build's highest level for a new cluster, unless a connected node lacks
 // it. Call it in an event-loop iteration of the metadata's shard.
 func (b *Broker) foundLevel() {
 	c, level := b.catalogue, metadata.LevelMax()
 	// A primary that is still executing its log cannot tell whether the cluster is new.
-	now := c.group.host.Standing()
+	now := c.group.Host().Standing()
 	if !c.machine.Unused() || now.CommitMin < now.Head || c.machine.Levels().Proposed >= level {
 		return
 	}
@@ -50,11 +46,12 @@ func (b *Broker) foundLevel() {
 
 // holdLevel follows the feature levels of the metadata (R25). The node first makes sure that no
 // older build can start on its directory or get its messages, and only then reports the level. It
-// returns whether it must be called again soon.
+// returns whether it must be called again soon. A level's operations must wait for
+// [metadata.Levels].Enabled, because every node executes them.
 //
 // Errors: this build lacks the level; the disk's. The process must end.
 func (b *Broker) holdLevel(l metadata.Levels) (again bool, err error) {
-	if !b.holds(l.Proposed) {
+	if !b.runtime.Holds(l.Proposed) {
 		if err := datadir.CheckLevel("the cluster", l.Proposed, metadata.LevelMax()); err != nil {
 			return false, err
 		}
@@ -66,7 +63,7 @@ func (b *Broker) holdLevel(l metadata.Levels) (again bool, err error) {
 		if network, ok := b.around.Network.(leveled); ok {
 			network.RequireLevel(l.Proposed)
 		}
-		b.heldLevel.Store(uint32(l.Proposed))
+		b.runtime.HoldLevel(l.Proposed)
 		b.config.Log.Info("this node now requires a feature level", "feature_level", l.Proposed)
 	}
 	if again = l.Enabled < l.Proposed && l.Holders&(1<<b.config.Replica) == 0; again {
@@ -78,10 +75,10 @@ func (b *Broker) holdLevel(l metadata.Levels) (again bool, err error) {
 // reportLevel does not wait for the outcome. The caller repeats it until the log shows the level.
 func (b *Broker) reportLevel(level uint8, holder wire.ReplicaID) {
 	b.catalogue.group.Ask(&wire.Request{
-		Cluster: b.cluster, Client: b.drawClient(), Number: 1, Code: uint32(codeHoldsLevel),
+		Cluster: b.cluster, Client: b.runtime.DrawClient(), Number: 1, Code: uint32(codeHoldsLevel),
 		Operation: wire.OperationNonReplicated,
 		Body:      []byte{level, byte(holder), byte(len(b.config.Addresses))},
-	}, &waiter{answered: make(chan struct{})})
+	}, groups.NewWaiter())
 }
 
 // level answers [protocol.CodeLevel]. It proposes a level only if every node is connected and has

@@ -22,11 +22,11 @@ func TestABuildWithoutAProposedLevelStopsAndDoesNotConfirmIt(t *testing.T) {
 		Body:   []byte{200, byte(wire.NoReplica), 1},
 	})
 	p.catalogue.executed(0)
-	head := p.catalogue.group.host.Standing().Head
+	head := p.catalogue.group.Host().Standing().Head
 	require.ErrorContains(t, p.follow(t.Context()),
 		"the cluster needs feature level 200, but this build has only level")
-	assert.Zero(t, p.catalogue.group.host.Unprepared())
-	assert.Equal(t, head, p.catalogue.group.host.Standing().Head)
+	assert.Zero(t, p.catalogue.group.Host().Unprepared())
+	assert.Equal(t, head, p.catalogue.group.Host().Standing().Head)
 	level, err := datadir.Level(p.disk)
 	require.NoError(t, err)
 	assert.LessOrEqual(t, level, metadata.LevelMax())

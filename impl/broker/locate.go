@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // target is where a request about a partition goes: to a group, with a body that names the
@@ -164,7 +165,7 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 func (s *Session) synchronize(ctx context.Context, strict bool) bool {
 	if !strict {
 		var cancel context.CancelFunc
-		ctx, cancel = s.broker.around.Clock.WithTimeout(ctx, retryPause)
+		ctx, cancel = s.broker.around.Clock.WithTimeout(ctx, groups.RetryPause)
 		defer cancel()
 	}
 	_, status := s.describe(ctx, protocol.CodePing, nil, true)

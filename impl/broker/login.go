@@ -61,7 +61,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	// The body is replaced, so that no password enters the log.
 	register.UserID, register.Body = user, []byte(statemachine.SparingRegister)
 	register.Number = cmp.Or(m.Number, clienttable.Unnumbered)
-	reply := *b.askRegister(ctx, b.catalogue.group, &register)
+	reply := *b.catalogue.group.runtime.Register(ctx, &register)
 	reply.Number = m.Number
 	if reply.Status != 0 {
 		return wire.AppendClientReply(nil, &reply), nil
@@ -99,7 +99,7 @@ func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
 	request.UserID = s.user
 	before := wire.Op(c.op.Load())
 	// The client table's answer to an executed Logout is that the session has ended.
-	if reply := s.broker.ask(ctx, c.group, &request); protocol.Status(reply.Status) !=
+	if reply := c.group.runtime.Ask(ctx, &request); protocol.Status(reply.Status) !=
 		protocol.StatusInvalidSession {
 		return s.refuse(m, protocol.Status(reply.Status))
 	}
@@ -133,7 +133,7 @@ func (b *Broker) found(ctx context.Context) error {
 	for (password != "" || b.iggy) && ctx.Err() == nil {
 		var unused, iggy, leads bool
 		err := c.do(ctx, func() {
-			unused, iggy, leads = c.machine.Unused(), c.machine.Iggy(), c.group.host.Standing().Leads
+			unused, iggy, leads = c.machine.Unused(), c.machine.Iggy(), c.group.Host().Standing().Leads
 		})
 		request := &wire.Request{Operation: metadata.OperationAdoptIggy, UserID: metadata.RootID}
 		switch {
@@ -154,7 +154,7 @@ func (b *Broker) found(ctx context.Context) error {
 		if leads {
 			_ = c.do(ctx, func() { // The next look repeats it.
 				b.foundLevel()
-				c.group.host.Request(request)
+				c.group.Host().Request(request)
 			})
 		}
 		b.around.Clock.Wait(ctx, nil, rootPause)

@@ -16,7 +16,7 @@ import (
 func (p *process) tryLogin(t *testing.T, body protocol.Body) wire.EvictionReason {
 	t.Helper()
 	frame, _ := p.Open("test").Serve(t.Context(), wire.AppendClientRequest(nil, &wire.Request{
-		Client: p.drawClient(), Operation: wire.OperationRegister,
+		Client: p.runtime.DrawClient(), Operation: wire.OperationRegister,
 		Body: protocol.MustAppend(nil, body),
 	}))
 	from, err := wire.DecodeFromNode(frame)

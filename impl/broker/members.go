@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -36,7 +37,7 @@ const (
 // vouch speaks for the members that are connected here, until the context is done. What has no
 // answer by the end of its round is given up: the next one is near.
 func (b *Broker) vouch(ctx context.Context) error {
-	as := reader{client: b.drawClient()}
+	as := reader{client: b.runtime.DrawClient()}
 	for {
 		here := b.presentMembers(ctx)
 		round, end := b.around.Clock.WithTimeout(ctx,
@@ -62,6 +63,10 @@ func (b *Broker) presentMembers(ctx context.Context) []wire.ClientID {
 	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return !b.present(client) })
 }
 
+func compareClients(a, b wire.ClientID) int {
+	return cmp.Or(cmp.Compare(a.Hi, b.Hi), cmp.Compare(a.Lo, b.Lo))
+}
+
 // tellMembers speaks for some members.
 func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.ClientID) {
 	body := make([]byte, 0, len(members)*clientBytes)
@@ -74,7 +79,7 @@ func (b *Broker) tellMembers(ctx context.Context, as *reader, members []wire.Cli
 // tellPrimary sends a report to the metadata's primary.
 func (b *Broker) tellPrimary(ctx context.Context, as *reader, code protocol.Code, body []byte) {
 	as.last++
-	b.ask(ctx, b.catalogue.group, &wire.Request{
+	b.catalogue.group.runtime.Ask(ctx, &wire.Request{
 		Client: as.client, Number: as.last, Code: uint32(code),
 		Operation: wire.OperationNonReplicated, Body: body,
 	})
@@ -147,14 +152,14 @@ func (g *Group) endAbsent() {
 	if a := g.attendance; a == nil || len(a.heard)+len(a.machine.MayBeMembers()) == 0 {
 		return
 	}
-	leads, table := g.host.Standing().Leads, g.host.Sessions().Table()
+	leads, table := g.Host().Standing().Leads, g.Host().Sessions().Table()
 	g.endHandovers(leads)
-	for _, client := range g.attendance.absent(leads, g.ticks, table.IsUnnumbered) {
+	for _, client := range g.attendance.absent(leads, g.runtime.Ticks(), table.IsUnnumbered) {
 		session, owner, found := table.SessionOf(client)
 		if !found || g.broker.present(client) {
 			continue
 		}
-		g.host.Request(&wire.Request{
+		g.Host().Request(&wire.Request{
 			Client: client, Session: session, Number: math.MaxUint64, UserID: uint32(owner),
 			Operation: wire.OperationLogout,
 		})

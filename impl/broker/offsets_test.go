@@ -99,7 +99,7 @@ func TestAnAutoCommitBeyondTheLimitOfOffsetsRefusesThePoll(t *testing.T) {
 	c.createTopic()
 	require.Zero(t, c.send("first"))
 	for id := range uint32(partition.ConsumersMax) {
-		p.Group(firstPartition).host.Sessions().Machine().Execute(&wire.Prepare{
+		p.Group(firstPartition).Host().Sessions().Machine().Execute(&wire.Prepare{
 			Header: wire.PrepareHeader{Operation: protocol.OperationStoreOffset},
 			Body: protocol.MustAppend(nil,
 				storeOf(protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(id)}, 0)),

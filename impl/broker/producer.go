@@ -42,7 +42,7 @@ func (s *Session) producer(t target) writer {
 func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.Reply, bool) {
 	w := s.producer(t)
 	request := s.next(&w, protocol.OperationSend, t.stamp, t.body[protocol.NumberedSendPrefixBytes:])
-	reply, held := s.broker.attempt(ctx, t.group, request, held)
+	reply, held := t.group.runtime.Attempt(ctx, request, held)
 	switch {
 	case reply.Status != uint32(protocol.StatusInvalidSession):
 	case held: // An earlier copy may have been executed before the session ended.

@@ -114,7 +114,7 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 	for i := range b.config.Addresses {
 		id := wire.ReplicaID(i)
 		member := b.rosterEntry(id)
-		if standing.Primary == id && b.serves(standing) {
+		if standing.Primary == id && b.runtime.Serves(standing) {
 			member.Role = protocol.RolePrimary
 		}
 		if !b.Reaches(id) {
@@ -156,7 +156,7 @@ func (s *Session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, err
 			return s.refuse(m, protocol.StatusNotAccepted), nil
 		}
 		found.View = standing.View
-		if s.broker.serves(standing) {
+		if s.broker.runtime.Serves(standing) {
 			at := s.broker.config.Addresses[standing.Primary]
 			found.Address, found.TCP = at.Host, at.Port
 		}
@@ -164,20 +164,12 @@ func (s *Session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, err
 	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &found)), nil
 }
 
-// serves says whether the primary of a group can be expected to answer: it can be reached from
-// here, and where that is this process, it reaches enough others. One that is cut off goes on to
-// be the primary of its view for itself, and would send its clients to itself for ever.
-func (b *Broker) serves(at vsr.Standing) bool {
-	return at.Status == vsr.StatusNormal && b.Reaches(at.Primary) && !b.passedOver() &&
-		(at.Primary != b.config.Replica || b.inTouch())
-}
-
 // standing asks a group's shard where its replica stands.
 func (b *Broker) standing(ctx context.Context, g *Group) (standing vsr.Standing, err error) {
 	err = g.shard.Do(ctx, func() {
-		if g.host != nil {
-			standing = g.host.Standing()
-			g.wake() // A backup then finds out whether its primary still answers.
+		if g.Host() != nil {
+			standing = g.Host().Standing()
+			g.runtime.Wake() // A backup then finds out whether its primary still answers.
 		}
 	})
 	return standing, err

@@ -67,7 +67,7 @@ func (g *Group) evaluate(user, code uint32, body []byte, answer func([]byte, pro
 		machine, query = fork, queryOf(fork)
 	}
 	if machine != nil {
-		machine.HideExpired(g.broker.expiryTime(), g.keeping.hiddenAge())
+		machine.HideExpired(g.broker.runtime.Reached(), g.keeping.hiddenAge())
 	}
 	if machine != nil && protocol.Code(code) == codeSegmentsEnd {
 		answer(segmentsEnd(machine, g.keeping.holds, body))
@@ -99,12 +99,12 @@ func (g *Group) pollFiles(
 	start := g.keeping.machine.Stats().Start
 	accepted := shard.Offload(func() { polled, err = read() }, func() {
 		switch {
-		case g.host == nil:
+		case g.Host() == nil:
 		case err == nil:
 			answer(polled, protocol.StatusOK)
 		default:
 			if g.keeping.machine.Stats().Start == start { // Else retention may have removed the file.
-				g.host.CheckRead(err)
+				g.Host().CheckRead(err)
 			}
 			answer(nil, protocol.StatusNotAccepted)
 		}
@@ -116,10 +116,10 @@ func (g *Group) pollFiles(
 
 // read answers a strict read of the group, now or when a round has ended.
 func (g *Group) read(m *wire.Request) {
-	g.host.AskLater(m, vsr.ReadLinearizable, func(reply func([]byte, uint32)) {
+	g.Host().AskLater(m, vsr.ReadLinearizable, func(reply func([]byte, uint32)) {
 		answer := func(body []byte, status protocol.Status) { reply(body, uint32(status)) }
 		if g.attendance != nil && protocol.Code(m.Code) == codeMembers {
-			g.attendance.note(m.Body, g.ticks)
+			g.attendance.note(m.Body, g.runtime.Ticks())
 		}
 		if g.attendance != nil && protocol.Code(m.Code) == codeDrained {
 			g.attendance.drained = append(g.attendance.drained, m.Body...)
@@ -143,7 +143,7 @@ func (g *Group) read(m *wire.Request) {
 // query returns the next read of the session.
 func (s *Session) query(code protocol.Code, body []byte) *wire.Request {
 	if s.reader.client.IsZero() {
-		s.reader.client = s.broker.drawClient()
+		s.reader.client = s.broker.runtime.DrawClient()
 	}
 	s.reader.last++
 	return &wire.Request{
@@ -169,7 +169,7 @@ func (s *Session) readStamped(
 
 // askRead sends a read. One without an answer has no effect, so the client may send it again.
 func (s *Session) askRead(ctx context.Context, g *Group, request *wire.Request) *wire.Reply {
-	reply := s.broker.ask(ctx, g, request)
+	reply := g.runtime.Ask(ctx, request)
 	if reply.Status == uint32(protocol.StatusNotCommitted) {
 		reply.Status = uint32(protocol.StatusNotAccepted)
 	}
@@ -184,7 +184,7 @@ func (s *Session) readLocally(ctx context.Context, t target, code protocol.Code)
 		close(answered)
 	}
 	err := g.shard.Do(ctx, func() {
-		if g.host == nil {
+		if g.Host() == nil {
 			answer(nil, protocol.StatusNotAccepted)
 		} else if owed, _ := g.keeping.owes(t.as.Purges, t.as.Below); owed != 0 {
 			answer(nil, statusStale)

@@ -6,21 +6,29 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // Unready is the reason why a replica does not hold, or cannot serve, the data of its group. It is
 // empty for a replica that is ready.
-type Unready string
+type Unready = groups.Unready
 
 // The reasons. A replica reports the first one that applies.
 const (
-	UnreadyHalted    Unready = "halted"     // The group went on without an op that it has executed.
-	UnreadyCorrupt   Unready = "corrupt"    // A segment or the snapshot is not repaired yet.
-	UnreadyNoPrimary Unready = "no_primary" // It reaches no primary, or as primary no quorum.
-	UnreadyJoining   Unready = "joining"    // It has not learned yet how far the group has come.
-	UnreadyFetching  Unready = "fetching"   // Ops or a checkpoint remain to be fetched.
-	UnreadyReplaying Unready = "replaying"  // It has not executed the log that it adopted.
-	UnreadyStarting  Unready = "starting"   // Of the metadata: not all partitions are hosted yet.
+	// UnreadyHalted: the group went on without an op that the replica has executed.
+	UnreadyHalted = groups.UnreadyHalted
+	// UnreadyCorrupt: a segment or the snapshot is not repaired yet.
+	UnreadyCorrupt = groups.UnreadyCorrupt
+	// UnreadyNoPrimary: the replica reaches no primary, or as primary no quorum.
+	UnreadyNoPrimary = groups.UnreadyNoPrimary
+	// UnreadyJoining: the replica has not learned yet how far the group has come.
+	UnreadyJoining = groups.UnreadyJoining
+	// UnreadyFetching: ops or a checkpoint remain to be fetched.
+	UnreadyFetching = groups.UnreadyFetching
+	// UnreadyReplaying: the replica has not executed the log that it adopted.
+	UnreadyReplaying = groups.UnreadyReplaying
+	// UnreadyStarting: of the metadata, not all partitions are hosted yet.
+	UnreadyStarting Unready = "starting"
 )
 
 // Readiness returns a function that judges one group, in an event-loop iteration of its shard.
@@ -31,31 +39,18 @@ const (
 func (b *Broker) Readiness() func(*Group) Unready {
 	followed := b.followed.Load() // First: each group that it covers has been handed to its shard.
 	return func(g *Group) Unready {
-		now, progress := g.host.Standing(), g.host.Progress()
-		switch {
-		case progress.Halted:
-			return UnreadyHalted
-		case progress.Corrupt:
-			return UnreadyCorrupt
-		case !b.serves(now):
-			return UnreadyNoPrimary
-		case progress.Unconfirmed:
-			return UnreadyJoining
-		case progress.Missing > 0 || progress.Transfer > 0:
-			return UnreadyFetching
-		case now.CommitMin < progress.Target:
-			return UnreadyReplaying
-		case g.id == metadata.MetadataGroup && !covers(followed, progress):
+		unready := g.runtime.Unready()
+		if unready == "" && g.id == metadata.MetadataGroup && !covers(followed, g.Host().Progress()) {
 			return UnreadyStarting
 		}
-		return ""
+		return unready
 	}
 }
 
 // Serving reports whether the group has a primary that requests can reach from here. Call it in an
 // event-loop iteration of the group's shard.
 func (g *Group) Serving() bool {
-	return g.broker.serves(g.host.Standing()) && !g.host.Progress().Halted
+	return g.broker.runtime.Serves(g.Host().Standing()) && !g.Host().Progress().Halted
 }
 
 // covers reports whether the hosted groups are those of the metadata at its target or later.
@@ -66,7 +61,7 @@ func covers(followed *wire.Op, progress replica.Progress) bool {
 // catchingUp reports whether the metadata may still execute the creation of a partition that has
 // been filled since. Call it in an event-loop iteration of the metadata's shard.
 func (b *Broker) catchingUp() bool {
-	host := b.catalogue.group.host
+	host := b.catalogue.group.Host()
 	progress := host.Progress()
 	return host.Standing().Status != vsr.StatusNormal || progress.Unconfirmed ||
 		!covers(b.followed.Load(), progress)
@@ -79,7 +74,7 @@ func (g *Group) checkedQuery(
 	return func(user, code uint32, body []byte) ([]byte, protocol.Status) {
 		answer, status := query(user, code, body)
 		if status != protocol.StatusOK {
-			g.host.CheckQuery()
+			g.Host().CheckQuery()
 		}
 		return answer, status
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // pollBytes is how much a poll returns, unless a single batch is larger.
@@ -25,8 +26,8 @@ const pollBytes = 4 << 20
 func (b *Broker) reconcile(ctx context.Context) error {
 	for {
 		var again time.Duration
-		if b.replaced.pending() || b.levelDue {
-			again = rejoinPause
+		if b.runtime.Rejoining() || b.levelDue {
+			again = groups.RejoinPause
 		}
 		if b.around.Clock.Wait(ctx, b.catalogue.changed, again); ctx.Err() != nil {
 			return nil
@@ -48,15 +49,18 @@ func (b *Broker) follow(ctx context.Context) error {
 	}
 	b.strangers = slices.DeleteFunc(b.strangers, func(id wire.GroupID) bool { return id <= now.last })
 	if now.back {
-		if err := b.rejoin(now.last); err != nil {
+		if err := b.runtime.Rejoin(now.last); err != nil {
 			return err
+		}
+		if !b.runtime.Rejoining() {
+			b.config.Log.Info("the replaced disk holds the metadata again", "groups", now.last)
 		}
 	}
 	b.current = !now.catchingUp
 	var created []replica.GroupConfig
 	for _, change := range now.changes {
 		if change.Kind == metadata.GroupCreated {
-			created = append(created, b.groupConfig(change.Group.ID, policyOf(change.Group.Options)))
+			created = append(created, b.runtime.GroupConfig(change.Group.ID, policyOf(change.Group.Options)))
 		}
 	}
 	if err := b.storage.Register(created...); err != nil {
@@ -72,7 +76,7 @@ func (b *Broker) follow(ctx context.Context) error {
 			return err
 		}
 	}
-	if !b.replaced.pending() {
+	if !b.runtime.Rejoining() {
 		b.followed.Store(&now.op)
 	}
 	b.catalogue.revisions.followed.raise(now.op)
@@ -99,10 +103,10 @@ type outlook struct {
 // Errors: the context ends.
 func (b *Broker) look(ctx context.Context) (now outlook, err error) {
 	err = b.catalogue.do(ctx, func() {
-		machine, host := b.catalogue.machine, b.catalogue.group.host
+		machine, host := b.catalogue.machine, b.catalogue.group.Host()
 		now.changes, now.op = machine.TakeChanges(), host.Sessions().Op()
 		now.last, now.catchingUp = machine.LastGroup(), b.catchingUp()
-		now.back = b.replaced.pending() && b.replaced.back(host.Standing())
+		now.back = b.runtime.Restored()
 		for _, id := range b.strangers {
 			if _, exists := machine.Group(id); !exists && id <= now.last {
 				now.gone = append(now.gone, id)
@@ -120,7 +124,9 @@ func (b *Broker) carryOut(ctx context.Context, change metadata.Change, op wire.O
 			"topic", change.Group.Topic, "partition", change.Group.Partition)
 		g := b.newGroup(id)
 		b.describer(ctx, change.Group)(&g.keeping)
-		g.place()
+		if b.current {
+			g.runtime.Place()
+		}
 		return b.host(g, policyOf(change.Group.Options), b.newPartition(change.Group))
 	case metadata.GroupRemoved:
 		b.config.Log.Debug("partition removed", "group", id)

@@ -61,11 +61,11 @@ func TestAGroupIsNotInDoubtOfDamageFromBeforeItsCreation(t *testing.T) {
 	sectors := (len(bytes.TrimRight(p.disk.Contents(file, false), "\x00"))-1)/wal.SectorBytes + 1
 	require.NoError(t, p.disk.Rot(file, int64(sectors*wal.SectorBytes), 1))
 	p.boot()
-	require.True(t, p.catalogue.group.host.Doubts())
+	require.True(t, p.catalogue.group.Host().Doubts())
 	c.createTopic()
 	w.pass(200)
 	p.boot()
 	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool { return m.GroupID() == firstPartition }
 	w.pass(200)
-	assert.False(t, p.Group(firstPartition).host.Doubts())
+	assert.False(t, p.Group(firstPartition).Host().Doubts())
 }

@@ -40,9 +40,9 @@ func (b *Broker) ResetRootPassword(ctx context.Context, password string) (name s
 			return "", fmt.Errorf("the password has %d bytes, expected 3 to 100 in the Iggy profile",
 				len(password))
 		}
-		w := &writer{client: b.drawClient()}
+		w := &writer{client: b.runtime.DrawClient()}
 		if s.register(ctx, b.catalogue.group, w) == protocol.StatusOK {
-			b.ask(ctx, b.catalogue.group, &wire.Request{ // The next read shows the outcome.
+			b.catalogue.group.runtime.Ask(ctx, &wire.Request{ // The next read shows the outcome.
 				Client: w.client, Session: w.session, Number: 1, UserID: metadata.RootID,
 				Operation: protocol.OperationChangePassword, Body: protocol.MustAppend(nil, &change),
 			})

@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // errEnded ends a connection whose client has been told why.
@@ -125,7 +126,7 @@ func (s *Session) Close() {
 		UserID: s.user, Operation: wire.OperationLogout,
 	}
 	if s.bind(wire.ClientID{}, 0, 0) && logout.Session != 0 && !s.numbered {
-		b.catalogue.group.Ask(logout, &waiter{answered: make(chan struct{})})
+		b.catalogue.group.Ask(logout, groups.NewWaiter())
 	}
 	b.connected.close(s.link)
 	s.export.close()
@@ -162,7 +163,7 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 		errors.As(err, &status)
 		return s.refuse(m, protocol.Status(status)), nil
 	}
-	reply := *b.ask(ctx, b.catalogue.group, admitted)
+	reply := *b.catalogue.group.runtime.Ask(ctx, admitted)
 	reply.Operation = m.Operation
 	if s.seen = max(s.seen, reply.Op); reply.Status == 0 {
 		s.audit(m, &reply)
@@ -184,7 +185,7 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 func (s *Session) evicted(ctx context.Context) bool {
 	c, gone := s.broker.catalogue, false
 	err := c.do(ctx, func() {
-		table := c.group.host.Sessions().Table()
+		table := c.group.Host().Sessions().Table()
 		_, _, found := table.SessionOf(s.client)
 		gone = !found && table.Op() >= wire.Op(s.number)
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 const (
@@ -38,7 +39,7 @@ func (w *world) requireAsleep() {
 	w.t.Helper()
 	for _, p := range w.processes {
 		if !p.stopped {
-			require.Len(w.t, p.schedule.awake, 1, "node %d", p.id)
+			require.Equal(w.t, 1, p.schedule.runtime.Awake(), "node %d", p.id)
 		}
 	}
 }
@@ -47,7 +48,7 @@ func (w *world) requireAsleep() {
 func (w *world) primaries() (count [3]int) {
 	for _, p := range w.processes {
 		for _, g := range p.hosted {
-			if !p.stopped && g.id > 0 && g.host.Standing().Leads {
+			if !p.stopped && g.id > 0 && g.Host().Standing().Leads {
 				count[p.id]++
 			}
 		}
@@ -71,7 +72,7 @@ func (w *world) ticksUntil(holds func(*process, vsr.Standing) bool) int {
 		for _, p := range w.processes {
 			all = all && (p.stopped || len(p.hosted) == partitions+1)
 			for _, g := range p.hosted {
-				all = all && (p.stopped || holds(p, g.host.Standing()))
+				all = all && (p.stopped || holds(p, g.Host().Standing()))
 			}
 		}
 		if all {
@@ -181,7 +182,7 @@ func TestARequestOutlivesAHandover(t *testing.T) {
 	w.processes[0].Leave()
 	began := w.now
 	require.Zero(t, c.send("second"))
-	assert.Less(t, w.now-began, retryPause, "the view change prompts the second copy")
+	assert.Less(t, w.now-began, groups.RetryPause, "the view change prompts the second copy")
 	for _, g := range w.processes[0].hosted {
 		assert.True(t, g.HandedOver())
 	}

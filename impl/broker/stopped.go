@@ -18,14 +18,14 @@ type stopped struct {
 
 // committedFork returns the fork, or nil unless the group is a partition that has stopped.
 func (g *Group) committedFork() *partition.Machine {
-	if g.host.Stop() != vsr.StopNotNormal || !g.host.Stalled() {
+	if g.Host().Stop() != vsr.StopNotNormal || !g.Host().Stalled() {
 		return nil
 	}
-	machine, ok := g.host.Sessions().Machine().(*partition.Machine)
-	if view := g.host.Standing().View; ok && (g.stopped.fork == nil || g.stopped.view != view) {
+	machine, ok := g.Host().Sessions().Machine().(*partition.Machine)
+	if view := g.Host().Standing().View; ok && (g.stopped.fork == nil || g.stopped.view != view) {
 		g.stopped = stopped{machine.Fork(), view}
-		sessions := g.host.Sessions().Fork(g.stopped.fork)
-		for _, p := range g.host.Unexecuted() {
+		sessions := g.Host().Sessions().Fork(g.stopped.fork)
+		for _, p := range g.Host().Unexecuted() {
 			sessions.Execute(p)
 		}
 	}

@@ -3,56 +3,92 @@ package broker
 import (
 	"context"
 	"io"
-	"time"
 
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
-// Surroundings are all that a broker has of the world: a server gives it the machine's, a
+// Surroundings is a broker's environment. A server supplies the machine's resources, and the
 // simulator virtual ones.
 type Surroundings struct {
 	Clock   Clock
 	Network Network
-	// Disk is the one that the storage was opened on.
+	// Disk is the disk on which the storage was opened.
 	Disk storage.Disk
-	// Shard says who runs a group; the same each time.
+	// Shard returns the event loop of a group, the same one at each call.
 	Shard func(wire.GroupID) Shard
-	// Random gives salts, tokens and the names of clients. It never fails.
+	// Random supplies salts, tokens and the identifiers of clients. It never fails.
 	Random io.Reader
 }
 
-// Clock is the time of a process, and all waiting for it.
-type Clock interface {
-	replica.Clock
-	// WithTimeout is [context.WithTimeout] by this clock.
-	WithTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc)
-	// Wait takes a value from signal, or its end, and reports true; false if the context ends first,
-	// or the limit passes. A nil signal never comes, and a limit of 0 never passes.
-	Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool
-}
+// Clock is the time of a process. Now returns microseconds since 1970, and WithTimeout is
+// [context.WithTimeout] by this clock. Wait(ctx, signal, limit) reports true when it receives from
+// signal, and false if the context ends or the limit passes first. A limit of 0 never passes.
+type Clock = groups.Clock
 
-// Network leads to the other processes. Its methods never block.
-type Network interface {
-	// Send queues a message, which nobody changes, and reports whether it did. It is called in a turn
-	// of the shard of the message's group. What is queued may be lost or overtaken; a request or a
-	// reply must not arrive twice, as a refusal speaks of one copy.
-	Send(to wire.ReplicaID, m wire.Message) bool
-	// Connected says whether a process seems to be reached now. The own one is.
-	Connected(to wire.ReplicaID) bool
-}
+// Network leads to the other nodes, and never blocks. Send queues a message in the event loop of
+// the message's group, and reports whether it did. A message may be lost or overtaken, but a
+// request or reply must not arrive twice. Connected reports whether a node seems to be reachable.
+type Network = groups.Network
 
-// Shard runs groups in turns: in one, nothing else happens to any of them.
+// Asker waits at this node for the reply to a request. Its method Answer is called at most once, in
+// the event loop of the request's group, and must not block.
+type Asker = groups.Asker
+
+// Identity is what formatting records in a data directory: the name of the Cluster, the node's
+// index Replica among its Replicas, whether the directory Replaces a lost one (R16), and whether a
+// new cluster gets the Iggy profile.
+type Identity = groups.Identity
+
+// Shard is an event loop. During one iteration, nothing else happens to any of its groups.
 type Shard interface {
-	// Adopt makes a group the shard's, before all that is handed in later: it gets ticks, and its host
+	// Adopt adds a group before any later event. The group then gets ticks, and its host gets
 	// completions and work.
 	Adopt(g *Group)
-	// Drop ends that. It is called in a turn.
+	// Drop removes a group. It is called in the event loop.
 	Drop(g *Group)
-	// Offer has an event handled in a turn, after those offered before. It reports false if there is
-	// no room for it.
+	// Offer queues an event behind those offered before. It reports false if the queue is full.
 	Offer(e Event) bool
-	// Do runs f in a turn and waits for it. Errors: the context ends; f may run even so.
+	// Do runs f in the event loop and waits for it. Errors: the context ends; f may run even so.
 	Do(ctx context.Context, f func()) error
+}
+
+// runtimeShard presents a [Shard] to the runtime.
+type runtimeShard struct{ Shard }
+
+func (s runtimeShard) Adopt(g *groups.Group)     { s.Shard.Adopt(groupOf(g)) }
+func (s runtimeShard) Drop(g *groups.Group)      { s.Shard.Drop(groupOf(g)) }
+func (s runtimeShard) Offer(e groups.Event) bool { return s.Shard.Offer(Event(e)) }
+
+// Event is one input of a group: a message of another node, or a request.
+type Event groups.Event
+
+// Group returns the group that the event is for.
+func (e *Event) Group() *Group { return groupOf((*groups.Event)(e).Group()) }
+
+// PrepareBytes returns the size of the event's prepare, or 0 if it has none.
+func (e *Event) PrepareBytes() int { return (*groups.Event)(e).PrepareBytes() }
+
+// Handle processes the event. Call it in the event loop of its group.
+func (e *Event) Handle() { (*groups.Event)(e).Handle() }
+
+// Schedule selects the groups of one shard that need a tick. Use it in the shard's event loop only.
+// The zero value has no groups.
+type Schedule struct {
+	runtime groups.Schedule
+	due     []*Group
+}
+
+// Add includes a group that the shard has adopted, until the broker removes that group.
+func (s *Schedule) Add(g *Group) { s.runtime.Add(g.runtime) }
+
+// Due lets one tick pass. Call [Group.Tick] on each group of the result, and do not keep it.
+func (s *Schedule) Due() []*Group {
+	clear(s.due)
+	s.due = s.due[:0]
+	for _, g := range s.runtime.Due() {
+		s.due = append(s.due, groupOf(g))
+	}
+	return s.due
 }

@@ -2,8 +2,6 @@ package broker
 
 import (
 	"context"
-	"encoding/binary"
-	"io"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
@@ -56,7 +54,7 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 	g := t.group
 	w := s.writers[g.id]
 	if w == nil {
-		w = &writer{client: s.broker.drawClient()}
+		w = &writer{client: s.broker.runtime.DrawClient()}
 		s.writers[g.id] = w
 	}
 	if w.session == 0 { // A Register that had no answer in time is asked again, not another one.
@@ -65,7 +63,7 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 		}
 	}
 	request := s.next(w, operation, t.stamp, t.body)
-	reply, held := s.broker.attempt(ctx, g, request, held)
+	reply, held := g.runtime.Attempt(ctx, request, held)
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others leave it open.
 	case protocol.StatusOK:
 		w.last++
@@ -82,7 +80,7 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 
 // register opens the session of a writer. If it fails, no request of the client went anywhere.
 func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.Status {
-	reply := s.broker.askRegister(ctx, g, &wire.Request{
+	reply := g.runtime.Register(ctx, &wire.Request{
 		Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
 	})
 	session, _, _, ok := replica.ParseSessionBody(reply.Body)
@@ -107,15 +105,6 @@ func (s *Session) next(w *writer, operation wire.Operation, stamp wire.Op, body 
 		m.Operation = partition.OperationSendHashed
 	}
 	return m
-}
-
-// drawClient draws the name of a client.
-func (b *Broker) drawClient() wire.ClientID {
-	var name [clientBytes]byte
-	_, _ = io.ReadFull(b.around.Random, name[:]) // It never fails.
-	return wire.ClientID{
-		Lo: binary.LittleEndian.Uint64(name[:]) | 1, Hi: binary.LittleEndian.Uint64(name[8:]),
-	}
 }
 
 // advance stores how far a consumer has read that wants this done for it. It returns why the

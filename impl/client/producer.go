@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/batch"
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // ProducerOptions say how a producer gathers messages. Zero fields stand for the defaults.

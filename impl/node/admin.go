@@ -77,7 +77,7 @@ func (a *admin) close() error {
 func (n *Node) serveLive(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), statusLimit)
 	defer cancel()
-	for _, shard := range n.shards { // A status could wait for other nodes.
+	for _, shard := range n.process.Shards() { // A status could wait for other nodes.
 		if err := shard.Do(ctx, func() {}); err != nil {
 			http.Error(w, "not live: "+err.Error(), http.StatusServiceUnavailable)
 			return

@@ -111,6 +111,12 @@ type StorageConfig struct {
 	Scrub Duration `toml:"scrub"`
 }
 
+// The values of storage.trust_page_cache.
+const (
+	trustAuto  = "auto"
+	trustNever = "never"
+)
+
 // RunConfig is about how the process runs.
 type RunConfig struct {
 	// Shards is how many groups can take their turns at once; 0 is one a core.

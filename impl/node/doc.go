@@ -1,8 +1,9 @@
 // Package node is the server process, which hosts one replica of every group of a cluster.
 //
-// It provides the environment in which package broker runs (surroundings.go): configuration, data
-// directory, sockets, goroutines, logs and metrics. All decisions about groups, requests and
-// clients belong to the broker, so that the simulator tests them too.
+// It runs package broker on the runtime that it shares with package replicate, which has the data
+// directory, the event loops and the mesh (internal/runtime/process). It adds the configuration,
+// the clients' port, logs and metrics. All decisions about groups, requests and clients belong to
+// the broker, so that the simulator tests them too.
 //
 // The node also watches itself: space.go keeps a reserve for a full disk, logging.go limits the
 // rate of the log, and admin.go serves status and metrics.

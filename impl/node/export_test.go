@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // FormatHalf leaves what a crash in Format can leave.
@@ -24,7 +25,7 @@ func FormatHalf(t *testing.T, directory, cluster string) {
 }
 
 // Disk is that of a process.
-type Disk = disk
+type Disk = process.Disk
 
 // StartOn is Start on another disk than that of the operating system.
 func StartOn(
@@ -51,14 +52,14 @@ func Lock(t *testing.T, directory string) func() {
 // wait in the inbox.
 func (n *Node) Flood(t *testing.T, p *wire.Prepare, count int) (waiting int64) {
 	t.Helper()
-	s := n.shardOf(p.Header.Group)
+	s := n.process.ShardOf(p.Header.Group)
 	require.NoError(t, s.Do(t.Context(), func() {
 		for range count {
 			n.broker.Receive(0, p)
 		}
-		waiting = s.prepares.Used()
+		waiting = s.InboxBytes()
 	}))
 	require.NoError(t, s.Do(t.Context(), func() {}))
-	require.Zero(t, s.prepares.Used())
+	require.Zero(t, s.InboxBytes())
 	return waiting
 }

@@ -114,14 +114,14 @@ func (c collection) storage(n *Node, s Status) {
 		c.with("reason", reason).put("recovery_discarded_bytes", float64(bytes),
 			"Bytes that recovery discarded at boot.")
 	}
-	for i, shard := range n.shards {
-		c.with("shard", i).put("shard_dropped_total", float64(shard.dropped.Load()),
+	for i, shard := range n.process.Shards() {
+		c.with("shard", i).put("shard_dropped_total", float64(shard.Dropped()),
 			"Events dropped by a full shard.")
 	}
 }
 
 func (c collection) transport(n *Node, s Status) {
-	mesh, clients := n.mesh.Stats(), n.server.Stats()
+	mesh, clients := n.process.Mesh().Stats(), n.server.Stats()
 	for _, p := range s.Peers {
 		c.with("replica", p.Replica).put("mesh_connected", truth(p.Connected),
 			"1 if this node and a replica can exchange messages.")

@@ -2,30 +2,23 @@ package node
 
 import (
 	"cmp"
-	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
-	"runtime"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"go.uber.org/multierr"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
-	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/inspect"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
-	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // Node is a running process of a cluster.
@@ -35,13 +28,9 @@ type Node struct {
 	replica wire.ReplicaID
 	cluster wire.ClusterID
 
-	lock     *DirectoryLock
-	lockFile *lockFile
-	disk     disk
-	storage  *replica.Storage
-	shards   []*shard
-	logLane  sync.Mutex // of the worker that writes the log; see serveLog
-	broker   *broker.Broker
+	process *process.Process
+	storage *replica.Storage
+	broker  *broker.Broker
 
 	descriptors        descriptors
 	meshTLS, clientTLS certificates
@@ -52,16 +41,9 @@ type Node struct {
 	confirmed [vsr.ReplicaCountMax]atomic.Int64
 
 	trace   *recorder
-	mesh    *transport.Mesh
 	server  *transport.Server
 	admin   *admin
 	started time.Time
-	seed    uint64
-	level   uint8 // The feature level that the directory had at the boot.
-	// work runs lanes and shards; its context ends with the first failure, or with stop.
-	work *errgroup.Group
-	ctx  context.Context
-	stop context.CancelFunc
 }
 
 // Start boots a process from its data directory: it listens, and takes part in its groups, when
@@ -70,55 +52,43 @@ type Node struct {
 // Errors, each in one line: the directory is not formatted, of another cluster or replica, used
 // by another process, or cannot be read (R16); an address that is taken; a file that TLS needs.
 func Start(config Config, log *slog.Logger) (*Node, error) {
-	return start(config, log, func(directory string) (disk, error) {
-		return storage.OpenDirectory(directory)
-	})
+	return start(config, log, nil)
 }
 
-// disk is where a process has its data.
-type disk interface {
-	storage.Disk
-	io.Closer
-}
-
-// start is Start, with what opens the data directory.
+// start is Start with another way to open the data directory, unless open is nil.
 func start(
-	config Config, log *slog.Logger, open func(directory string) (disk, error),
+	config Config, log *slog.Logger, open func(directory string) (process.Disk, error),
 ) (_ *Node, err error) {
-	ctx, stop := context.WithCancel(context.Background())
 	n := &Node{
-		config: config, log: log, stop: stop, replica: wire.ReplicaID(config.Cluster.Replica),
+		config: config, log: log, replica: wire.ReplicaID(config.Cluster.Replica),
 		cluster: wire.ClusterIDOf(config.Cluster.Name), started: time.Now(),
 	}
 	n.logged.root, n.logged.open, n.latencies = log.Handler(), map[string]*window{}, newLatencies()
 	n.log = slog.New(limiter{log.Handler(), &n.logged})
 	n.warnOfSecrets()
-	n.work, n.ctx = errgroup.WithContext(ctx)
+	n.planDescriptors()
+	n.process = process.New(n.processConfig(open))
 	defer func() {
 		if err != nil {
 			err = multierr.Append(err, n.close())
 		}
 	}()
-	if err := checkPlatform(); err != nil {
-		return nil, err
-	}
-	n.planDescriptors()
 	password, err := config.rootPassword()
 	if err != nil {
 		return nil, err
 	}
-	if err := n.openStorage(open); err != nil {
+	if err := n.process.OpenStorage(); err != nil {
 		return nil, err
 	}
+	n.storage = n.process.Storage()
 	n.warnOfOpenDirectory()
 	if c := &n.config.Clients; c.requestMaxUnset && broker.FormattedForIggy(n.storage.Groups()) {
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
-	direct := logIsDirect(n.disk)
+	direct := n.process.WALIsDirect()
 	if n.trace, err = openRecorder(config, n.storage.Served(), log); err != nil {
 		return nil, err
 	}
-	n.makeShards()
 	n.broker = n.newBroker(password)
 	listeners, err := n.listen()
 	if err != nil {
@@ -135,98 +105,47 @@ func start(
 		return nil, err
 	}
 	n.storage.TimeSyncs(n.latencies.timeSync)
-	n.startShards()
-	n.work.Go(func() error { return n.watchSpace(n.ctx) })
-	n.work.Go(func() error { n.tickStorage(n.ctx); return nil })
+	n.process.Start(n.broker)
+	n.process.Go(n.watchSpace)
 	for _, task := range n.broker.Tasks() {
-		n.work.Go(func() error { return task(n.ctx) })
+		n.process.Go(task)
 	}
 	log.Info("serving", "cluster", config.Cluster.Name, "replica", n.replica,
 		"replicas", len(config.Replicas), "data_dir", config.DataDir, "mesh",
 		listeners.mesh.Addr().String(), "client", listeners.client.Addr().String(),
-		"admin", n.admin.address(), "shards", len(n.shards), "wal_direct", direct)
+		"admin", n.admin.address(), "shards", len(n.process.Shards()), "wal_direct", direct)
 	return n, nil
 }
 
-// makeShards creates the shards, and starts the readers that they share.
-func (n *Node) makeShards() {
-	run := &n.config.Run
-	prepares := transport.NewBudget(int64(cmp.Or(run.Memory, DefaultConfig().Run.Memory) / 8))
-	reads := make(chan fileRead, readsWaitingMax)
-	for range cmp.Or(run.Shards, runtime.GOMAXPROCS(0)) {
-		s := newShard(time.Duration(run.Tick))
-		s.prepares, s.reads = prepares, reads
-		n.shards = append(n.shards, s)
-	}
-	for range readers {
-		n.work.Go(func() error { serveReads(n.ctx, reads); return nil })
-	}
+// wording names the server's configuration keys and commands in the errors of the runtime.
+var wording = process.Wording{
+	Directory: "data_dir", Cluster: "cluster.name", Place: "cluster.replica, replicas",
+	Format:     "'viewstamp format'",
+	NameSource: "format was given or that restore or rebuild printed",
+	Unfinished: "run viewstamp format again; if a restore or a rebuild was interrupted, empty the " +
+		"directory and repeat that instead",
+	Peers: "replicas", TLS: "mesh.tls", Authority: "mesh.tls.authority",
 }
 
-// openStorage takes the data directory and recovers what is in it.
-func (n *Node) openStorage(open func(directory string) (disk, error)) error {
-	err := datadir.Exists(n.config.DataDir)
-	if err != nil {
-		return fmt.Errorf("data_dir: %w that 'viewstamp format' made", err)
-	}
-	if n.lock, err = LockDirectory(n.config.DataDir); err != nil {
-		return err
-	}
-	if n.disk, err = open(n.config.DataDir); err != nil {
-		return err
-	}
-	if n.level, err = datadir.Level(n.disk); err == nil {
-		err = datadir.CheckLevel(n.config.DataDir, n.level, metadata.LevelMax())
-	}
-	if err != nil {
-		return fmt.Errorf("data_dir: %w", err)
-	}
-	if err := checkDirectory(n.disk, n.config.DataDir, n.identity()); err != nil {
-		return fmt.Errorf("data_dir: %w", err)
-	}
-	if n.lockFile, err = takeLockFile(n.config.DataDir); err != nil {
-		return err
-	}
-	kernel, mount, err := n.pageCache()
-	if err != nil {
-		return err
-	}
-	options := replica.Options{
-		Cluster: n.cluster, Incarnation: drawIncarnation(),
-		Kernel: kernel, Mount: mount,
-		Log: wal.Config{
-			FileBytes: int64(n.config.Storage.WALFile),
-			FilesMax:  int(n.config.Storage.WALMax / n.config.Storage.WALFile),
+func (n *Node) processConfig(open func(directory string) (process.Disk, error)) process.Config {
+	c := &n.config
+	return process.Config{
+		Directory: c.DataDir, LevelMax: metadata.LevelMax(),
+		Identity: broker.Identity{
+			Cluster: c.Cluster.Name, Replica: c.Cluster.Replica, Replicas: len(c.Replicas),
 		},
-		DataLane: true, LiveFiles: 2, TailBytes: int64(n.config.Run.Memory / 16),
-		PrepareBytes: int64(n.config.Run.Memory / 8), SegmentFiles: n.descriptors.segments,
-		ScrubTicks: int((n.config.Storage.Scrub + n.config.Run.Tick - 1) / n.config.Run.Tick),
-	}
-	n.seed = options.Incarnation.Lo
-	n.storage, err = replica.Open(n.disk, options)
-	if err != nil { // It may have consumed the report of a failed write.
-		return multierr.Append(fmt.Errorf("data directory %s: %w", n.config.DataDir, err),
-			n.lockFile.touch())
-	}
-	n.lockFile.inherited = false // This process answers for the page cache from here on.
-	n.logRecovery(n.storage.Served())
-	return nil
-}
-
-// identity is what the configuration says of this process.
-func (n *Node) identity() broker.Identity {
-	return broker.Identity{
-		Cluster: n.config.Cluster.Name, Replica: n.config.Cluster.Replica,
-		Replicas: len(n.config.Replicas),
-	}
-}
-
-// drawIncarnation draws this boot's number (R4).
-func drawIncarnation() wire.Incarnation {
-	var b [16]byte
-	_, _ = rand.Read(b[:]) // It never fails; the program ends if it does.
-	return wire.Incarnation{
-		Lo: binary.LittleEndian.Uint64(b[:]) | 1, Hi: binary.LittleEndian.Uint64(b[8:]),
+		Storage: replica.Options{
+			Log: wal.Config{
+				FileBytes: int64(c.Storage.WALFile), FilesMax: int(c.Storage.WALMax / c.Storage.WALFile),
+			},
+			LiveFiles: 2, TailBytes: int64(c.Run.Memory / 16), PrepareBytes: int64(c.Run.Memory / 8),
+			SegmentFiles: n.descriptors.segments,
+			ScrubTicks:   int((c.Storage.Scrub + c.Run.Tick - 1) / c.Run.Tick),
+		},
+		Replicated: true, TrustPageCache: c.Storage.TrustPageCache != trustNever,
+		Shards: c.Run.Shards, InboxBytes: int64(cmp.Or(c.Run.Memory, DefaultConfig().Run.Memory) / 8),
+		Tick: time.Duration(c.Run.Tick), Shutdown: time.Duration(c.Run.Shutdown),
+		CheckFiles: inspect.CheckBoot, OpenDisk: open, Wording: wording, Log: n.log,
 	}
 }
 
@@ -277,15 +196,10 @@ func (n *Node) openSockets(l listeners) error {
 	for i, r := range n.config.Replicas {
 		addresses[i] = r.Mesh
 	}
-	directories, err := n.openRoster()
-	if err != nil {
-		return multierr.Append(err, l.close())
-	}
-	n.mesh, err = transport.OpenMesh(transport.MeshConfig{
-		Cluster: n.cluster, Replica: n.replica, Addresses: addresses, Listener: l.mesh, Key: key,
-		LevelMin: n.level, LevelMax: metadata.LevelMax(), Roster: directories,
+	err = n.process.OpenMesh(transport.MeshConfig{
+		Addresses: addresses, Listener: l.mesh, Key: key,
 		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
-		Receive: n.receive, Arriving: n.broker.Arriving, Log: warnOfDials(n.log),
+		Receive: n.receive, Arriving: n.broker.Arriving,
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),
 			Keepalive: time.Duration(n.config.Mesh.Keepalive),
@@ -328,4 +242,14 @@ func closeIf(l net.Listener) error {
 		return nil
 	}
 	return l.Close()
+}
+
+// warnOfLoopback logs a listener that other machines cannot reach although its address has a host
+// name. Debian maps a machine's own name to 127.0.1.1.
+func (n *Node) warnOfLoopback(key, address string, bound net.Addr) {
+	if !isLoopback(address) && isLoopback(bound.String()) {
+		n.log.Warn("this node's name resolves to a loopback address, so other machines cannot "+
+			"connect; correct /etc/hosts, or set the key to an address that they can reach",
+			"key", key, "address", address, "listening", bound.String())
+	}
 }

@@ -1,6 +1,10 @@
 package node
 
-import "context"
+import (
+	"context"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+)
 
 const (
 	// readers is how many polls read segment files at once. Each takes a file descriptor.
@@ -11,19 +15,28 @@ const (
 
 // fileRead is a poll that reads segment files, which may wait for the disk.
 type fileRead struct {
-	shard      *shard
+	shard      *process.Shard
 	work, done func()
 }
 
 // Offload queues work for a reader, which then runs done in a turn. It reports false if the queue
 // is full.
-func (s *shard) Offload(work, done func()) bool {
+func (s shard) Offload(work, done func()) bool {
 	select {
-	case s.reads <- fileRead{s, work, done}:
+	case s.reads <- fileRead{s.Shard, work, done}:
 		return true
 	default:
 		return false
 	}
+}
+
+// startReaders returns the queue of the readers.
+func (n *Node) startReaders() chan<- fileRead {
+	reads := make(chan fileRead, readsWaitingMax)
+	for range readers {
+		n.process.Go(func(ctx context.Context) error { serveReads(ctx, reads); return nil })
+	}
+	return reads
 }
 
 // serveReads is one reader. It waits for each turn, so that answers do not pile up in memory.

@@ -12,12 +12,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // reasonsMax is how many groups /readyz names.
 const reasonsMax = 10
-
-const diskStalledText = "the disk does not answer: a write or sync has not returned"
 
 // unreadyText explains each reason to an operator.
 var unreadyText = map[broker.Unready]string{
@@ -42,7 +41,7 @@ func (n *Node) serveReady(w http.ResponseWriter, r *http.Request) {
 	status, err := n.statusOf(r)
 	switch {
 	case err != nil && n.broker.DiskStalled(): // An event loop may be waiting for the disk too.
-		http.Error(w, "not ready: "+diskStalledText, http.StatusServiceUnavailable)
+		http.Error(w, "not ready: "+process.DiskStalledText, http.StatusServiceUnavailable)
 	case err != nil:
 		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
 	case status.Ready, check != "" && status.Serving:
@@ -85,7 +84,7 @@ func (n *Node) hasQuorum(ctx context.Context, view wire.View) bool {
 				missing--
 			} else {
 				// The only error is the end of the context, which ends the loop.
-				_ = n.shardOf(group.ID()).Do(ctx, func() { group.Send(group.ID(), peer, probe) })
+				_ = n.process.ShardOf(group.ID()).Do(ctx, func() { group.Send(group.ID(), peer, probe) })
 			}
 		}
 		if missing <= 0 {
@@ -122,7 +121,7 @@ func (s *Status) reasons() (lines []string) {
 		lines = append(lines, "the write-ahead log or the disk is full")
 	}
 	if s.DiskStalled {
-		lines = append(lines, diskStalledText)
+		lines = append(lines, process.DiskStalledText)
 	}
 	named := 0
 	for i := range s.Groups {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // A login, a deletion and a purge are writes, and their space comes back only after a checkpoint.
@@ -53,13 +54,8 @@ func (n *Node) watchSpace(ctx context.Context) error {
 			n.log.Info("the storage has free space again")
 		}
 		if n.storage.Space() != replica.SpaceAmple && look%coverLooks == 0 {
-			for _, s := range n.shards { // Purged segments go at the next checkpoint.
-				_ = s.Do(ctx, func() { // If the context ends, so does the loop.
-					for _, g := range s.groups { //nolint:maporder // Each by itself.
-						g.host.Cover()
-					}
-				})
-			}
+			// Purged segments go at the next checkpoint. If the context ends, so does the loop.
+			_ = n.process.Each(ctx, func(g *groups.Group) { g.Host().Cover() })
 		}
 		select {
 		case <-ctx.Done():

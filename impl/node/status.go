@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // Status is what a process says of itself, as /status shows it.
@@ -161,27 +162,27 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 		}
 	}
 	readiness := n.broker.Readiness()
-	for _, shard := range n.shards {
-		err := shard.Do(ctx, func() {
-			for _, g := range shard.groups { //nolint:maporder // Sorted below.
-				status := g.status(readiness(g.group))
-				status.Place, status.traffic = places[status.Group], g.group.Traffic()
-				if m := g.group.Partition(); m != nil {
-					stats := m.Stats()
-					status.Messages, status.Bytes, status.appended = stats.Messages, stats.Bytes, stats.Next
-					if lags {
-						status.lags = m.Lags()
-					}
-				}
-				s.Groups = append(s.Groups, status)
-				if g.group.ID() == metadata.MetadataGroup {
-					s.Serving = g.group.Serving() && !n.storage.Full()
-				}
-			}
-		})
-		if err != nil {
-			return Status{}, err
+	err = n.process.Each(ctx, func(hosted *groups.Group) {
+		g := n.broker.Group(hosted.ID())
+		if g == nil { // The group is being added or removed.
+			return
 		}
+		status := groupStatus(g, readiness(g))
+		status.Place, status.traffic = places[status.Group], g.Traffic()
+		if m := g.Partition(); m != nil {
+			stats := m.Stats()
+			status.Messages, status.Bytes, status.appended = stats.Messages, stats.Bytes, stats.Next
+			if lags {
+				status.lags = m.Lags()
+			}
+		}
+		s.Groups = append(s.Groups, status)
+		if g.ID() == metadata.MetadataGroup {
+			s.Serving = g.Serving() && !n.storage.Full()
+		}
+	})
+	if err != nil {
+		return Status{}, err
 	}
 	slices.SortFunc(s.Groups, func(a, b GroupStatus) int { return cmp.Compare(a.Group, b.Group) })
 	if s.Serving && s.Groups[0].Primary == n.replica && !n.hasQuorum(ctx, s.Groups[0].View) {
@@ -211,18 +212,19 @@ func (n *Node) peerStatus(id wire.ReplicaID) PeerStatus {
 	return status
 }
 
-func (g hosted) status(unready broker.Unready) GroupStatus {
-	standing, counters := g.host.Standing(), g.host.Counters()
+func groupStatus(g *broker.Group, unready broker.Unready) GroupStatus {
+	host := g.Host()
+	standing, counters := host.Standing(), host.Counters()
 	s := GroupStatus{
-		Group: g.group.ID(), Status: standing.Status.String(), View: standing.View,
+		Group: g.ID(), Status: standing.Status.String(), View: standing.View,
 		LogView: standing.LogView, Primary: standing.Primary, Head: standing.Head,
 		CommitMin: standing.CommitMin, CommitMax: standing.CommitMax,
-		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: g.group.Waiting(),
-		Wiped: standing.Wiped, Withheld: g.host.Refused(vsr.RefuseWiped),
-		Executed: counters.Executed, Discarded: g.host.Discarded(), Lacks: g.host.Lacks(),
-		Diverged: g.host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),
+		Stop: standing.Stop.String(), Untrusted: standing.Untrusted, Waiting: g.Waiting(),
+		Wiped: standing.Wiped, Withheld: host.Refused(vsr.RefuseWiped),
+		Executed: counters.Executed, Discarded: host.Discarded(), Lacks: host.Lacks(),
+		Diverged: host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),
 	}
-	progress := g.host.Progress()
+	progress := host.Progress()
 	s.Ready, s.NotReady, s.MissingOps = unready == "", string(unready), progress.Missing
 	if progress.Transfer > 0 {
 		s.Transfer = &TransferStatus{progress.Transfer, progress.Fetched, progress.Total}

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
 	"net"
 	"strconv"
 	"time"
@@ -10,10 +9,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/transport"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/labclock"
-	"github.com/viewstamp/viewstamp/internal/lazy"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 // newBroker gives a broker the configuration, and the machine to run on.
@@ -30,27 +28,31 @@ func (n *Node) newBroker(rootPassword string) *broker.Broker {
 	for _, r := range c.Replicas {
 		config.Addresses = append(config.Addresses, splitAddress(r.Client))
 	}
+	env, reads := n.process.Environment(), n.startReaders()
 	return broker.New(config, n.storage, broker.Surroundings{
-		Clock: systemClock{}, Network: network{n}, Disk: n.disk, Random: rand.Reader,
-		Shard: func(group wire.GroupID) broker.Shard { return n.shardOf(group) },
+		Clock: env.Clock, Network: env.Network, Disk: env.Disk, Random: env.Random,
+		Shard: func(id wire.GroupID) broker.Shard { return shard{n.process.ShardOf(id), reads} },
 	})
 }
+
+// shard presents an event loop of the runtime to the broker.
+type shard struct {
+	*process.Shard
+	// reads is the queue of the readers, which all shards share.
+	reads chan<- fileRead
+}
+
+func (s shard) Adopt(g *broker.Group)     { s.Shard.Adopt(groups.Of(g)) }
+func (s shard) Drop(g *broker.Group)      { s.Shard.Drop(groups.Of(g)) }
+func (s shard) Offer(e broker.Event) bool { return s.Shard.Offer(groups.Event(e)) }
 
 func (n *Node) hostConfig(group wire.GroupID) replica.Config {
 	sessions := replica.DefaultSessions()
 	sessions.Capacity = n.config.Clients.SessionsMax
 	return replica.Config{
-		Limits: n.config.Batches.limits(), Timers: timers(), Seed: n.seed ^ uint64(group),
-		Sessions: sessions, OnEvent: n.trace.of(group), Gather: true,
-	}
-}
-
-// timers are the protocol's, in ticks of 10 ms: a primary that says nothing for 1.5 s is
-// replaced.
-func timers() vsr.Timers {
-	return vsr.Timers{
-		PrepareTicks: 20, CommitTicks: 20, HeartbeatTicks: 150, ViewChangeTicks: 20,
-		ViewChangeStatusTicks: 150, ProbeTicks: 5, RepairTicks: 20,
+		Limits: n.config.Batches.limits(), Timers: groups.Timers(),
+		Seed: n.process.Seed() ^ uint64(group), Sessions: sessions,
+		OnEvent: n.trace.of(group), Gather: true,
 	}
 }
 
@@ -65,67 +67,6 @@ func splitAddress(address string) broker.Address {
 	}
 	return broker.Address{Host: host, Port: uint16(port)}
 }
-
-// systemClock is the time of the machine.
-type systemClock struct{}
-
-// Now implements replica.Clock.
-func (systemClock) Now() uint64 { return uint64(time.Now().Add(labclock.Offset).UnixMicro()) }
-
-// WithTimeout implements [broker.Clock].
-func (systemClock) WithTimeout(
-	ctx context.Context, limit time.Duration,
-) (context.Context, context.CancelFunc) {
-	return lazy.WithTimeout(ctx, limit)
-}
-
-// Wait implements [broker.Clock].
-func (systemClock) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {
-	if signal != nil && limit > lazy.Grace {
-		grace := time.NewTimer(lazy.Grace)
-		defer grace.Stop()
-		select {
-		case <-signal:
-			return true
-		case <-grace.C:
-			limit -= lazy.Grace
-		}
-	}
-	var passed <-chan time.Time
-	if limit > 0 {
-		passed = time.After(limit)
-	}
-	select {
-	case <-signal:
-		return true
-	case <-passed:
-	case <-ctx.Done():
-	}
-	return false
-}
-
-// network is the mesh, which is opened after the broker that it delivers to.
-type network struct{ node *Node }
-
-// Send implements [broker.Network].
-func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
-	s := w.node.shardOf(m.GroupID())
-	if m != s.last {
-		s.last = m
-		s.lastHead, s.lastBody = wire.EncodeParts(m)
-	}
-	s.sent = w.node.mesh
-	return s.sent.Queue(to, s.lastHead, s.lastBody)
-}
-
-// Connected implements [broker.Network].
-func (w network) Connected(to wire.ReplicaID) bool { return w.node.mesh.Connected(to) }
-
-// PeerLevel is [transport.Mesh.PeerLevel].
-func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.node.mesh.PeerLevel(of) }
-
-// RequireLevel is [transport.Mesh.RequireLevel].
-func (w network) RequireLevel(level uint8) { w.node.mesh.RequireLevel(level) }
 
 // session is the broker's, as a socket's.
 type session struct {

@@ -11,12 +11,12 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/internal/witness"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // departure is what becomes of a group that exists no more. Its records keep files of the log, and

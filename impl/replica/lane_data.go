@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // dataLane is the queue for segment files and state transfer. That I/O can take long, and on a

@@ -10,9 +10,9 @@ import (
 	"net"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/socket"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 // listen accepts until the mesh closes.

@@ -6,9 +6,9 @@ import (
 	"net"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/internal/detector"
-	"github.com/viewstamp/viewstamp/impl/internal/roster"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
 
 // The hello shows which replica a node claims to be, but not whether it has that replica's data. If

@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/internal/wake"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
 const (

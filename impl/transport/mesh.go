@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/internal/roster"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
 
 // MeshConfig says who a process is among the replicas, and how much it bears.

@@ -34,6 +34,7 @@ var simulators = []struct{ folder, names string }{
 	{"impl/segment/", SimulatorNodes},
 	{"impl/statemachine/", SimulatorNodes},
 	{"impl/broker/", SimulatorNodes},
+	{"internal/runtime/groups/", SimulatorNodes},
 	{"impl/client/session", SimulatorNodes},
 	{"impl/wire/", SimulatorNodes},
 }

@@ -42,7 +42,7 @@ var (
 	namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 	rulePattern = regexp.MustCompile(`^R([1-9]|1[0-9]|2[0-9])$`)
 	hunkPattern = regexp.MustCompile(`^@@ [-+0-9, ]*@@ ?(.*)$`)
-	filePattern = regexp.MustCompile(`^impl/[a-z0-9_/]+\.go$`)
+	filePattern = regexp.MustCompile(`^(impl|internal/runtime)/[a-z0-9_/]+\.go$`)
 )
 
 // The fields of the head.
@@ -159,7 +159,7 @@ func (p *parser) change() error {
 	case old != "--- a/"+name || line != "+++ b/"+name:
 		return fmt.Errorf("%q after %q, expected --- a/FILE and +++ b/FILE", line, old)
 	case !filePattern.MatchString(name) || strings.HasSuffix(name, "_test.go"):
-		return fmt.Errorf("file %s, expected production code below impl/", name)
+		return fmt.Errorf("file %s, expected production code below impl/ or internal/runtime/", name)
 	}
 	p.at++
 	c := Change{File: name}

@@ -9,7 +9,9 @@ import (
 )
 
 // orderedFolders are the folders whose results must not depend on the order of a map.
-var orderedFolders = []string{"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "model"}
+var orderedFolders = []string{
+	"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "internal/runtime/groups", "model",
+}
 
 var mapOrderExcuse = regexp.MustCompile(`//nolint:maporder // \S`)
 

@@ -98,10 +98,10 @@ func (a *atlas) mayLoseDisk(p *process) bool {
 	return a.mayLose(p) && len(p.s.processes) > 2 && p.mayMissVote(1)
 }
 
-// mayDoubt reports whether the log of a process may become untrusted, by a torn write or corruption.
-// Untrusted votes make no quorum unless all replicas have voted (R15). Below feature level 2 a wiped
-// replica does not abstain, so a view-change quorum of the others must then stay trusted. While the
-// only copy of an op may be corrupt, a nack quorum must stay trusted (R12).
+// mayDoubt reports whether the log of a process may become untrusted, by a torn write or
+// corruption. Untrusted votes make no quorum unless all replicas have voted (R15). Below feature
+// level 2 a wiped replica does not abstain, so a view-change quorum of the others must then stay
+// trusted. While the only copy of an op may be corrupt, a nack quorum must stay trusted (R12).
 func (p *process) mayDoubt() bool { return p.replaced || p.mayMissVote(0) }
 
 // mayRot says whether the log of a process may rot, which the op of no other log may survive.

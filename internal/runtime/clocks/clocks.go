@@ -1,0 +1,137 @@
+package clocks
+
+import (
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// Tolerance is how far two clocks may differ and still agree. It also covers the delay of a
+// heartbeat.
+const Tolerance = 2 * time.Second
+
+const tolerance = uint64(Tolerance / time.Microsecond)
+
+// Cluster is one node's knowledge of the clocks of all nodes. One goroutine at a time calls
+// [Cluster.Tick]. Any goroutine may call the other methods.
+type Cluster struct {
+	own   func() uint64
+	nodes int
+	tick  uint64
+	peers [vsr.ReplicaCountMax]peer
+	// A majority of the known clocks is at or above earliest, and a majority at or below latest.
+	earliest, latest atomic.Uint64
+	// Whatever this node's clock shows, a majority has reached reachedMin, and none has passed
+	// reachedMax.
+	reachedMin, reachedMax atomic.Uint64
+}
+
+// peer is what is known of one other clock.
+type peer struct {
+	// reported is the time in the last heartbeat, or 0 if none has come. offset is how far that was
+	// ahead of this node's clock.
+	reported atomic.Uint64
+	offset   atomic.Int64
+	// seen is reported as of the last tick, and estimate adds the ticks since it changed. Ticks are
+	// used because this node's own clock may jump.
+	seen, estimate uint64
+}
+
+// New returns the clocks of a cluster of so many nodes. own reads this node's clock, and tick is
+// the period of [Cluster.Tick].
+func New(own func() uint64, nodes int, tick time.Duration) *Cluster {
+	c := &Cluster{own: own, nodes: nodes, tick: uint64(tick.Microseconds())}
+	c.latest.Store(math.MaxUint64)
+	if nodes == 1 {
+		c.reachedMax.Store(math.MaxUint64)
+	}
+	return c
+}
+
+// Report notes the time in a peer's heartbeat. Zero means that the peer does not report its clock.
+func (c *Cluster) Report(from wire.ReplicaID, clock uint64) {
+	if clock != 0 {
+		c.peers[from].reported.Store(clock)
+		c.peers[from].offset.Store(int64(clock - c.own()))
+	}
+}
+
+// Offset returns how far a peer's clock was ahead of this node's at its last heartbeat. It is zero
+// if the peer has reported no time.
+func (c *Cluster) Offset(of wire.ReplicaID) time.Duration {
+	const most = math.MaxInt64 / int64(time.Microsecond)
+	return time.Duration(min(max(c.peers[of].offset.Load(), -most), most)) * time.Microsecond
+}
+
+// Tick lets one tick pass. up has the nodes that the failure detector takes to be up.
+func (c *Cluster) Tick(up detector.Nodes) {
+	var estimateSpace, reportSpace [vsr.ReplicaCountMax]uint64
+	estimates, reports := estimateSpace[:0], reportSpace[:0]
+	for node := range wire.ReplicaID(c.nodes) {
+		p := &c.peers[node]
+		reported := p.reported.Load()
+		if reported == 0 {
+			continue
+		}
+		p.estimate += c.tick
+		if reported != p.seen {
+			p.seen, p.estimate = reported, reported
+		}
+		estimates = append(estimates, p.estimate)
+		// A node that is down may have had a wrong clock, which must not add to another one.
+		if up.Has(node) {
+			reports = append(reports, reported)
+		}
+	}
+	c.boundNow(estimates)
+	c.boundReached(reports)
+}
+
+// boundNow finds the range outside of which a majority of the known clocks, this node's included,
+// contradicts this node's.
+func (c *Cluster) boundNow(estimates []uint64) {
+	majority := (len(estimates)+1)/2 + 1
+	if len(estimates) < majority {
+		return
+	}
+	slices.Sort(estimates)
+	c.earliest.Store(estimates[len(estimates)-majority])
+	c.latest.Store(estimates[majority-1])
+}
+
+// boundReached finds the time that a majority of all nodes has reached, both without this node's
+// clock and with its help. If too few nodes are up, the earlier bounds still hold.
+func (c *Cluster) boundReached(reports []uint64) {
+	majority := c.nodes/2 + 1
+	if majority == 1 || len(reports) < majority-1 {
+		return
+	}
+	slices.Sort(reports)
+	slices.Reverse(reports)
+	reports = append(reports, 0)
+	c.reachedMin.Store(reports[majority-1])
+	c.reachedMax.Store(reports[majority-2])
+}
+
+// Now returns the time for a timestamp.
+func (c *Cluster) Now() uint64 {
+	own, earliest, latest := c.own(), c.earliest.Load(), c.latest.Load()
+	switch {
+	case own < earliest && earliest-own > tolerance:
+		return earliest
+	case own > latest && own-latest > tolerance:
+		return latest
+	}
+	return own
+}
+
+// Reached returns a time that the clocks of a majority have reached. It lags by up to one heartbeat
+// interval, and is 0 until enough peers have reported.
+func (c *Cluster) Reached() uint64 {
+	return max(min(c.own(), c.reachedMax.Load()), c.reachedMin.Load())
+}

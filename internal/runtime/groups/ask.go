@@ -1,0 +1,108 @@
+package groups
+
+import (
+	"context"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// RetryPause is how long a request waits for a reply before it is sent again. The log executes it
+// only once (R18).
+const RetryPause = 500 * time.Millisecond
+
+const (
+	// StatusUnknown reports that a request may or may not take effect. The number is that of Apache
+	// Iggy's client protocol.
+	StatusUnknown uint32 = 57
+	// statusNewView tells a [Waiter] that the primary which got its request will not answer. No client
+	// sees it.
+	statusNewView uint32 = 0x4000_0101
+)
+
+// Waiter is the [Asker] of one copy of a request.
+type Waiter struct {
+	reply    *wire.Reply
+	answered chan struct{}
+}
+
+// NewWaiter returns a waiter without a reply.
+func NewWaiter() *Waiter { return &Waiter{answered: make(chan struct{})} }
+
+// Answer implements [Asker].
+func (w *Waiter) Answer(m *wire.Reply) {
+	w.reply = m
+	close(w.answered)
+}
+
+// Wait returns the reply, or nil if the context ends before there is one.
+func (w *Waiter) Wait(ctx context.Context, clock Clock) *wire.Reply {
+	clock.Wait(ctx, w.answered, 0)
+	select {
+	case <-w.answered:
+		return w.reply
+	default:
+		return nil
+	}
+}
+
+// Ask sends a request to the primary and waits for the reply. It repeats the request while no reply
+// comes, until the context ends. Call it outside the event loop.
+//
+// The reply is a refusal only if no log can hold a copy of the request. Otherwise Ask waits for a
+// definite answer, and returns [StatusUnknown] if there is none.
+func (g *Group) Ask(ctx context.Context, request *wire.Request) *wire.Reply {
+	reply, _ := g.Attempt(ctx, request, false)
+	return reply
+}
+
+// Attempt is [Group.Ask] for a request of which a log may already hold a copy, as held reports. It
+// returns whether a log may hold another copy than the one that was answered.
+func (g *Group) Attempt(ctx context.Context, request *wire.Request, held bool) (*wire.Reply, bool) {
+	n := g.node
+	request.Cluster, request.Group = n.cluster, g.id
+	for pause := n.config.Tick; ; {
+		w := NewWaiter()
+		if !g.Offer(request, w) && !held {
+			return g.ReplyTo(request, replica.StatusNotAccepted), false
+		}
+		switch {
+		case !n.clock.Wait(ctx, w.answered, RetryPause), w.reply.Status == statusNewView:
+			held = true
+		case w.reply.Status == replica.StatusNotAccepted && g.target.changing.Load():
+			n.clock.Wait(ctx, nil, 2*n.config.Tick) // The next primary is about to start.
+		case !Refused(w.reply) || !held:
+			return w.reply, held
+		default: // A log may hold an earlier copy, so only a definite answer counts.
+			pause = min(2*pause, RetryPause)
+			n.clock.Wait(ctx, nil, pause)
+		}
+		if held && (ctx.Err() != nil || !n.ReachesQuorum()) { // Another node may know the outcome.
+			return g.ReplyTo(request, StatusUnknown), true
+		} else if ctx.Err() != nil {
+			return g.ReplyTo(request, replica.StatusNotAccepted), false
+		}
+	}
+}
+
+// Refused reports whether the answered copy of a request entered no log, and may be sent again.
+func Refused(m *wire.Reply) bool {
+	return m.Status == replica.StatusNotAccepted || m.Status == replica.StatusDiskFull
+}
+
+// Register is [Group.Ask] for a Register. A primary queues only a few of those, so the others wait
+// here for a while. A Register that is given up here costs the log nothing.
+func (g *Group) Register(ctx context.Context, request *wire.Request) *wire.Reply {
+	n := g.node
+	for pause := n.config.Tick; ; pause *= 2 {
+		reply := g.Ask(ctx, request)
+		if reply.Status != replica.StatusNotAccepted || 2*pause > RetryPause || !n.ReachesQuorum() {
+			return reply
+		}
+		n.clock.Wait(ctx, nil, pause)
+		if ctx.Err() != nil {
+			return reply
+		}
+	}
+}

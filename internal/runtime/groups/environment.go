@@ -1,0 +1,57 @@
+package groups
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Environment is all that a node uses of the outside. A process supplies the machine's resources,
+// and the simulator virtual ones.
+type Environment struct {
+	Clock   Clock
+	Network Network
+	// Disk is the disk on which the storage was opened.
+	Disk storage.Disk
+	// Shard returns the event loop of a group, the same one at each call.
+	Shard func(wire.GroupID) Shard
+	// Random supplies the identifiers of clients. It never fails.
+	Random io.Reader
+}
+
+// Clock is the time of a process. All blocking waits go through it.
+type Clock interface {
+	replica.Clock
+	// WithTimeout is [context.WithTimeout] by this clock.
+	WithTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc)
+	// Wait reports true when it receives from signal, and false if the context ends or the limit
+	// passes first. A nil signal never arrives, and a limit of 0 never passes.
+	Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool
+}
+
+// Network leads to the other nodes. Its methods never block.
+type Network interface {
+	// Send queues a message, and reports whether it did. The message must not change afterwards.
+	// Send is called in the event loop of the message's group. A queued message may be lost or
+	// overtaken. A request or a reply must not arrive twice, because a refusal covers one copy.
+	Send(to wire.ReplicaID, m wire.Message) bool
+	// Connected reports whether a node seems to be reachable. The local node always is.
+	Connected(to wire.ReplicaID) bool
+}
+
+// Shard is an event loop. During one iteration, nothing else happens to any of its groups.
+type Shard interface {
+	// Adopt adds a group before any later event. The group then gets ticks, and its host gets
+	// completions and work.
+	Adopt(g *Group)
+	// Drop removes a group. It is called in the event loop.
+	Drop(g *Group)
+	// Offer queues an event behind those offered before. It reports false if the queue is full.
+	Offer(e Event) bool
+	// Do runs f in the event loop and waits for it. Errors: the context ends; f may run even so.
+	Do(ctx context.Context, f func()) error
+}

@@ -1,0 +1,168 @@
+package groups
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// pendingMax bounds the requests of one group that wait for their replies.
+const pendingMax = 1 << 16
+
+// Asker waits at this node for the reply to a request.
+type Asker interface {
+	// Answer is called at most once for a request, in the event loop of its group. It must not block.
+	Answer(*wire.Reply)
+}
+
+// Call is a request together with the destination of its reply.
+type Call struct {
+	request *wire.Request
+	// asker is nil if the node from has forwarded the request.
+	asker Asker
+	from  wire.ReplicaID
+	// addressed reports that the request is for the node to, and not for the primary.
+	addressed bool
+	to        wire.ReplicaID
+	// since is the group's tick at which the request arrived, and view the replica's view then.
+	since uint64
+	view  wire.View
+}
+
+// Request returns the call's request.
+func (c Call) Request() *wire.Request { return c.request }
+
+// callKey identifies a request among those of its group that are in flight.
+type callKey struct {
+	client    wire.ClientID
+	number    wire.RequestNumber
+	operation wire.Operation
+}
+
+func (c Call) key() callKey {
+	return callKey{c.request.Client, c.request.Number, c.request.Operation}
+}
+
+func (g *Group) pendingKeys() []callKey {
+	return slices.SortedFunc(maps.Keys(g.pending), func(a, b callKey) int {
+		return cmp.Or(cmp.Compare(a.client.Hi, b.client.Hi), cmp.Compare(a.client.Lo, b.client.Lo),
+			cmp.Compare(a.number, b.number), cmp.Compare(a.operation, b.operation))
+	})
+}
+
+// Pending returns how many requests have no reply yet.
+func (g *Group) Pending() int { return len(g.pending) }
+
+// Offer queues a request for the primary, and reports whether the shard had space. The request
+// names its cluster and group. Its reply may never come. If equal requests wait, the last one gets
+// the reply. Any goroutine may call Offer.
+func (g *Group) Offer(request *wire.Request, asker Asker) bool {
+	return g.shard.Offer(Event{group: g, call: Call{request: request, asker: asker}})
+}
+
+// OfferTo is [Group.Offer] for a request to one node, whose [Service] must intercept it.
+func (g *Group) OfferTo(to wire.ReplicaID, request *wire.Request, asker Asker) bool {
+	call := Call{request: request, asker: asker, addressed: true, to: to}
+	return g.shard.Offer(Event{group: g, call: call})
+}
+
+// route serves a request here or sends it on. A request that another node has forwarded is not
+// forwarded again.
+func (g *Group) route(c Call) {
+	n := g.node
+	if c.addressed && c.to != n.config.Replica {
+		g.forward(c, c.to)
+		return
+	}
+	if g.service.Intercept(c) {
+		return
+	}
+	now, forwarded := g.host.Standing(), c.asker == nil
+	local := now.Leads || forwarded || now.Primary == n.config.Replica || !n.Reaches(now.Primary)
+	overloaded := len(g.pending) >= pendingMax
+	// Without a quorum or a disk this node cannot commit. Refuse, so that the client tries another.
+	isolated := !forwarded && (local && !n.ReachesQuorum() || n.passedOver())
+	changingView := now.View < g.target.view && g.target.changing.Load()
+	c.view = now.View
+	switch {
+	case overloaded || isolated || changingView:
+		g.Refuse(c)
+	case local:
+		g.await(c)
+		g.service.Serve(c.request)
+	default:
+		g.forward(c, now.Primary)
+	}
+}
+
+func (g *Group) forward(c Call, to wire.ReplicaID) {
+	if g.node.send(to, c.request) {
+		g.await(c)
+	} else {
+		g.Refuse(c)
+	}
+}
+
+func (g *Group) await(c Call) {
+	c.since = g.ticks
+	g.pending[c.key()] = c
+}
+
+// Reply implements replica.Network.
+func (g *Group) Reply(m *wire.Reply) {
+	if observe := g.node.config.OnReply; observe != nil {
+		observe(m)
+	}
+	g.Deliver(m)
+}
+
+// Deliver answers a pending request. It drops the reply if the caller has given up, or asks
+// at another node now.
+func (g *Group) Deliver(m *wire.Reply) {
+	key := callKey{m.Client, m.Number, m.Operation}
+	if c, waits := g.pending[key]; waits {
+		delete(g.pending, key)
+		g.Answer(c, m)
+	}
+}
+
+// receiveReply takes the reply to a request that this node has forwarded.
+func (g *Group) receiveReply(m *wire.Reply) {
+	if g.pending[callKey{m.Client, m.Number, m.Operation}].asker != nil {
+		g.Deliver(m)
+	}
+}
+
+// Answer sends the reply to a call that is not pending.
+func (g *Group) Answer(c Call, m *wire.Reply) {
+	if c.asker == nil {
+		g.node.send(c.from, m)
+		return
+	}
+	c.asker.Answer(m)
+}
+
+// Refuse answers a call that is not pending and has entered no log.
+func (g *Group) Refuse(c Call) { g.Answer(c, g.ReplyTo(c.request, replica.StatusNotAccepted)) }
+
+// ReplyTo returns a reply without a body. Any goroutine may call it.
+func (g *Group) ReplyTo(m *wire.Request, status uint32) *wire.Reply {
+	return &wire.Reply{
+		Cluster: g.node.cluster, Group: g.id, Replica: g.node.config.Replica, Client: m.Client,
+		Number: m.Number, Operation: m.Operation, RequestChecksum: m.RequestChecksum, Status: status,
+	}
+}
+
+// abandonAttempts ends the wait for the requests that this node routed before a view, so that
+// [Group.Attempt] sends them again.
+func (g *Group) abandonAttempts(before wire.View) {
+	for _, key := range g.pendingKeys() {
+		c := g.pending[key]
+		if _, retries := c.asker.(*Waiter); retries && c.view < before && !c.addressed {
+			g.Deliver(g.ReplyTo(c.request, statusNewView))
+		}
+	}
+}

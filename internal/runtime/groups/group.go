@@ -1,0 +1,161 @@
+package groups
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// sweepTicks is how often a group forgets the requests whose callers have given up.
+const sweepTicks = 128
+
+// Service gives a group's requests their meaning. The group calls it in its event loop.
+type Service interface {
+	// Intercept sees each request before it is routed, and reports whether it has handled it.
+	Intercept(c Call) bool
+	// Serve takes a request that is not forwarded. The reply comes from the host, or from
+	// [Group.Deliver].
+	Serve(m *wire.Request)
+	// Tick is called after the host's tick.
+	Tick()
+	// Busy reports whether the service needs the next tick, so that the group must stay awake.
+	Busy() bool
+	// Suspend is called before a primary sleeps, and reports whether it may. If alarmTicks is not 0,
+	// Alarm is called after so many ticks, and the group wakes.
+	Suspend() (may bool, alarmTicks uint64)
+	Alarm()
+}
+
+// Group is one group's host with its requests in flight. Use it only in the event loop of its
+// shard, unless a method says otherwise.
+type Group struct {
+	node    *Node
+	id      wire.GroupID
+	shard   Shard
+	service Service
+
+	host    *replica.Host
+	pending map[callKey]Call
+	ticks   uint64
+	timers  vsr.Timers
+	sleep   sleep
+	target  target
+
+	// announceDue makes the primary tell the backups its commit number after the current event.
+	announceDue bool
+	// preVotes reports that the host has been told to use the pre-vote.
+	preVotes bool
+}
+
+// NewGroup returns a group that has no host yet.
+func (n *Node) NewGroup(id wire.GroupID, service Service) *Group {
+	return &Group{
+		node: n, id: id, shard: n.env.Shard(id), service: service, pending: map[callKey]Call{},
+	}
+}
+
+// Start boots the group's host and hands the group to its shard. Call it outside the event loop.
+// The GroupConfig must come from [Node.GroupConfig].
+//
+// Errors: those of [replica.NewHost].
+func (g *Group) Start(config replica.Config, machine statemachine.Machine) (err error) {
+	n := g.node
+	g.timers = cmp.Or(config.Timers, vsr.DefaultTimers())
+	config.Log = cmp.Or(config.Log, n.config.Log)
+	config.Limits.Registers = cmp.Or(config.Limits.Registers, config.Limits.Pipeline,
+		replica.DefaultLimits().Pipeline)
+	g.host, err = replica.NewHost(config, n.storage, machine, n.clock, g)
+	if err != nil {
+		return err
+	}
+	if g.id == First {
+		n.peers.timers = g.timers
+		n.peers.Start(detector.Times{Interval: g.timers.CommitTicks, Timeout: g.timers.HeartbeatTicks})
+	}
+	g.shard.Adopt(g)
+	n.groups.Store(g.id, g)
+	return nil
+}
+
+// Close stops the group's replica. Waiting callers are told that their outcome is unknown.
+//
+// Errors: a file cannot be closed, so the contents of the disk are unknown.
+func (g *Group) Close() error {
+	g.shard.Drop(g)
+	err := g.host.Close()
+	g.host = nil
+	if g.sleep.schedule != nil {
+		g.sleep.schedule.stale = true
+	}
+	for _, key := range g.pendingKeys() {
+		c := g.pending[key]
+		g.Answer(c, g.ReplyTo(c.request, StatusUnknown))
+	}
+	clear(g.pending)
+	return err
+}
+
+// ID returns the group's number. Any goroutine may call it.
+func (g *Group) ID() wire.GroupID { return g.id }
+
+// Service returns the group's service. Any goroutine may call it.
+func (g *Group) Service() Service { return g.service }
+
+// Host returns the group's replica, or nil once the group is closed.
+func (g *Group) Host() *replica.Host { return g.host }
+
+// Ticks returns how many ticks the group has had.
+func (g *Group) Ticks() uint64 { return g.ticks }
+
+// Send implements replica.Network.
+func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) { g.node.send(to, m) }
+
+// AnnounceSoon makes a primary tell its backups what is committed, without waiting for the next
+// prepare or heartbeat. Use it when other nodes wait for an op.
+func (g *Group) AnnounceSoon() { g.announceDue = true }
+
+func (g *Group) announce() {
+	if g.announceDue && g.host != nil {
+		g.announceDue = false
+		g.host.Announce()
+	}
+}
+
+// Tick lets one tick pass, for the host too.
+func (g *Group) Tick() {
+	n := g.node
+	g.ticks++
+	if !g.preVotes && n.Holds(failoverLevel) {
+		g.preVotes = true
+		g.host.EnablePreVote()
+	}
+	g.host.Tick()
+	if g.sleep.schedule != nil {
+		n.watchPeers(g)
+		g.reportIdle()
+		g.steer()
+	}
+	g.service.Tick()
+	g.announce()
+	if g.ticks%sweepTicks == 0 {
+		expiry := n.config.ticks(n.config.Deadline)
+		maps.DeleteFunc(g.pending, func(_ callKey, c Call) bool { return g.ticks-c.since > expiry })
+	}
+}
+
+// Handle carries a group inside a type of a public package, and adds no exported method to that
+// type. Embed it under an unexported alias, and get the group back with [Of].
+type Handle struct{ held *Group }
+
+// Handle returns the group's handle.
+func (g *Group) Handle() Handle { return Handle{g} }
+
+func (h Handle) runtimeGroup() *Group { return h.held }
+
+// Of returns the group of a value that embeds a [Handle].
+func Of(carrier interface{ runtimeGroup() *Group }) *Group { return carrier.runtimeGroup() }

@@ -1,0 +1,157 @@
+package groups
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// First is the group that every node hosts from its boot on. The broker keeps its metadata there.
+const First wire.GroupID = 0
+
+// LevelMax is the highest feature level whose messages the runtime has.
+const LevelMax = 2
+
+// Config identifies a node and sets its times.
+type Config struct {
+	// Cluster is the cluster's name, and Replica is this node's index among its Nodes.
+	Cluster string
+	Replica wire.ReplicaID
+	Nodes   int
+	// Tick is the time between two ticks of a group.
+	Tick time.Duration
+	// Deadline is how long a group remembers a request that has no reply.
+	Deadline time.Duration
+	// Rebalance is how often primaries are moved to their preferred nodes; 0 means never.
+	Rebalance time.Duration
+	// OnReply, if it is set, sees each reply of a local host, also if no caller waits for it.
+	OnReply func(*wire.Reply)
+	Log     *slog.Logger
+}
+
+func (c *Config) ticks(d time.Duration) uint64 { return uint64(d / c.Tick) }
+
+// Timers returns the protocol's timers for ticks of 10 ms. A primary that is silent for 1.5 s is
+// replaced.
+func Timers() vsr.Timers {
+	return vsr.Timers{
+		PrepareTicks: 20, CommitTicks: 20, HeartbeatTicks: 150, ViewChangeTicks: 20,
+		ViewChangeStatusTicks: 150, ProbeTicks: 5, RepairTicks: 20,
+	}
+}
+
+// Node is one boot of a node. Any goroutine may call its methods, unless a method says otherwise.
+type Node struct {
+	config  Config
+	env     Environment
+	cluster wire.ClusterID
+	storage *replica.Storage
+
+	groups   sync.Map // From wire.GroupID to *Group.
+	replaced replaced
+	peers    peers
+	clock    *clusterClock
+	// level is the feature level that the data directory is pinned to.
+	level atomic.Uint32
+}
+
+// New returns a node without groups, which drops all messages. The storage is that of a directory
+// with an [Identity]. Call [Node.LoadLevel], and then start the group [First].
+func New(config Config, storage *replica.Storage, env Environment) *Node {
+	n := &Node{
+		config: config, env: env, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
+		replaced: replaced{upTo: groupsBefore(storage.Groups())},
+		clock:    newClusterClock(env.Clock, &config),
+	}
+	n.peers.Detector = detector.New(config.Replica, config.Nodes)
+	return n
+}
+
+// LoadLevel reads the feature level of the data directory.
+func (n *Node) LoadLevel() error {
+	level, err := datadir.Level(n.env.Disk)
+	if err != nil {
+		return fmt.Errorf("read the feature level: %w", err)
+	}
+	n.HoldLevel(level)
+	return nil
+}
+
+// HoldLevel records that the directory is pinned to a feature level, and that the network admits no
+// build without it.
+func (n *Node) HoldLevel(level uint8) { n.level.Store(uint32(level)) }
+
+// Holds reports whether the node is pinned to a feature level, so that it may send that level's
+// messages.
+func (n *Node) Holds(level uint8) bool { return n.level.Load() >= uint32(level) }
+
+// Group returns a group that is hosted here, or nil.
+func (n *Node) Group(id wire.GroupID) *Group {
+	found, _ := n.groups.Load(id)
+	g, _ := found.(*Group)
+	return g
+}
+
+// All iterates over the hosted groups, in no particular order.
+func (n *Node) All(yield func(*Group) bool) {
+	n.groups.Range(func(_, g any) bool { return yield(g.(*Group)) })
+}
+
+// Unlist makes the node drop a group's messages. Call [Group.Close] afterwards.
+func (n *Node) Unlist(id wire.GroupID) { n.groups.Delete(id) }
+
+// GroupConfig returns this node's place in a group.
+func (n *Node) GroupConfig(id wire.GroupID, policy vsr.Policy) replica.GroupConfig {
+	return replica.GroupConfig{
+		Group: id, Replica: n.config.Replica, ReplicaCount: n.config.Nodes, Policy: policy,
+		Fresh: n.replaced.fresh(id),
+	}
+}
+
+// Receive passes a message of another node to its group's shard. The owner of the connection has
+// verified the frame and its sender (R20).
+func (n *Node) Receive(from wire.ReplicaID, m wire.Message) {
+	n.peers.Heard(from)
+	if relay, is := m.(*wire.Relay); is {
+		n.receiveRelay(from, relay)
+	} else {
+		n.dispatch(from, m)
+	}
+}
+
+// dispatch takes a message that is for this node, whether it came directly or through a relay.
+func (n *Node) dispatch(from wire.ReplicaID, m wire.Message) {
+	if n.hearHeartbeat(from, m) {
+		return
+	}
+	g := n.Group(m.GroupID())
+	if g == nil {
+		return // The group does not exist here, or not yet. The sender retransmits (R10).
+	}
+	e := Event{group: g}
+	if request, ok := m.(*wire.Request); ok {
+		e.call = Call{request: request, from: from}
+	} else {
+		e.message = m
+	}
+	g.shard.Offer(e)
+}
+
+// DrawClient returns a random client identifier, which is never zero.
+func (n *Node) DrawClient() wire.ClientID {
+	var name [16]byte
+	_, _ = io.ReadFull(n.env.Random, name[:]) // It never fails.
+	return wire.ClientID{
+		Lo: binary.LittleEndian.Uint64(name[:]) | 1, Hi: binary.LittleEndian.Uint64(name[8:]),
+	}
+}

@@ -1,0 +1,59 @@
+package groups
+
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// peerLog is what the operator has been told about the peers, so that each change is logged once.
+type peerLog struct {
+	// met has the peers that this node has heard in this boot.
+	met                              detector.Nodes
+	lost, stalled, relayed, unstable detector.Nodes
+}
+
+// differs records whether a node is in a set, and reports whether that is a change.
+func differs(set *detector.Nodes, node wire.ReplicaID, member bool) bool {
+	if set.Has(node) == member {
+		return false
+	}
+	*set ^= detector.Only(node)
+	return true
+}
+
+// logPeers reports what has changed with a new verdict of the failure detector.
+func (n *Node) logPeers(now *detector.Verdict) {
+	told := &n.peers.log
+	told.met |= now.Hears
+	for node := range n.nodeCount() {
+		if !told.met.Has(node) {
+			continue
+		}
+		log := n.config.Log.With("replica", node)
+		up, stalled := now.Up.Has(node), now.Stalled.Has(node)
+		if differs(&told.lost, node, !up) {
+			switch {
+			case up:
+				log.Info("a peer is back")
+			case now.Leaving.Has(node) || now.Leaving.Has(n.config.Replica):
+				log.Info("a peer has shut down")
+			case now.Deaf.Has(node):
+				log.Warn("lost a peer: its messages arrive, but it does not hear this node; check " +
+					"the firewall of its mesh port")
+			default:
+				log.Warn("lost a peer")
+			}
+		}
+		if differs(&told.stalled, node, stalled) && stalled {
+			log.Warn("the disk of a peer does not answer, so other nodes take over its primaries")
+		}
+		unstable := now.Unstable.Has(node)
+		if differs(&told.unstable, node, unstable) && unstable {
+			log.Warn("a peer keeps failing or has a slow disk, so it leads no group for a while")
+		}
+		if bypassed := now.Bypassed.Has(node); differs(&told.relayed, node, bypassed) && bypassed {
+			log.Warn("the link to a peer is broken, so another node relays; check the network",
+				"relay", now.Via[node])
+		}
+	}
+}

@@ -1,0 +1,200 @@
+package groups
+
+import (
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// One failure detector serves all groups of a node (R24, R27). This file feeds it, sends the node's
+// heartbeats, and answers queries about other nodes.
+
+// failoverLevel is the feature level of the pre-vote, the node heartbeat and the relay.
+const failoverLevel = 2
+
+// peers is the node's view of the cluster.
+type peers struct {
+	*detector.Detector
+	// leaving reports that this node is shutting down.
+	leaving atomic.Bool
+	// rebalances counts the periods of Config.Rebalance in which the same nodes were up.
+	rebalances atomic.Uint64
+
+	// timers are those of the first group.
+	timers vsr.Timers
+
+	// The rest belongs to the event loop of the first group. announced is the last heartbeat, without
+	// its clock.
+	announced wire.Heartbeat
+	diskTicks uint8
+	// leftTicks counts since Leave, and stableTicks since a node last came up or went down.
+	leftTicks   int
+	stableTicks uint64
+	log         peerLog
+}
+
+func (n *Node) nodeCount() wire.ReplicaID { return wire.ReplicaID(n.config.Nodes) }
+
+func (n *Node) quorums() vsr.Quorums { return vsr.QuorumsOf(n.config.Nodes) }
+
+// hearHeartbeat passes a node's heartbeat to the detector, and reports whether m is one.
+func (n *Node) hearHeartbeat(from wire.ReplicaID, m wire.Message) bool {
+	if heartbeat, is := m.(*wire.Heartbeat); is {
+		n.peers.Report(from, heartbeat)
+		n.clock.cluster.Report(from, heartbeat.Clock)
+		return true
+	}
+	c, is := m.(*wire.Commit)
+	if !is || c.Kind != wire.CommitAlive && c.Kind != wire.CommitLeaving {
+		return false
+	}
+	// A node at level 1 does not report whom it hears, so assume that it hears this node.
+	n.peers.Report(from, &wire.Heartbeat{
+		Hears:   uint8(detector.Only(n.config.Replica)),
+		Leaving: c.Kind == wire.CommitLeaving, DiskShort: c.Commit != 0,
+	})
+	return true
+}
+
+// Arriving notes that part of a large frame has arrived from a peer. That is a sign of life, also
+// if the whole frame takes longer than the failure detector's timeout.
+func (n *Node) Arriving(from wire.ReplicaID) { n.peers.Heard(from) }
+
+// watchPeers runs the failure detector on the ticks of the first group, which never sleeps.
+func (n *Node) watchPeers(g *Group) {
+	if g.id != First {
+		return
+	}
+	p, self := &n.peers, n.config.Replica
+	p.leftTicks++
+	// After two timeouts the node takes primaries again, since it may be the only one that can.
+	if !p.leaving.Load() || p.leftTicks > 2*g.timers.ViewChangeStatusTicks {
+		p.leaving.Store(false)
+		p.leftTicks = 0
+	}
+	due := g.ticks%uint64(g.timers.CommitTicks) == 0
+	if due { // The average changes too often to send a heartbeat each time.
+		_, mean := n.storage.Latency()
+		p.diskTicks = uint8(mean)
+	}
+	own := wire.Heartbeat{
+		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
+		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
+		Hears: p.announced.Hears, Links: p.announced.Links,
+	}
+	if own != p.announced {
+		p.Report(self, new(own))
+	}
+	var connected detector.Nodes
+	for node := range n.nodeCount() {
+		if n.env.Network.Connected(node) {
+			connected |= detector.Only(node)
+		}
+	}
+	before := p.Verdict()
+	changed := p.Tick(connected, n.Holds(failoverLevel))
+	now := p.Verdict()
+	if changed {
+		n.logPeers(now)
+	}
+	n.watchClocks(now.Up)
+	own.Hears, own.Links = uint8(now.Hears), uint8(now.Links)
+	if due || own != p.announced || now.Via != before.Via {
+		p.announced = own
+		n.sendHeartbeats(own)
+	}
+	p.stableTicks++
+	if now.Up != before.Up || now.Stalled != before.Stalled {
+		p.stableTicks = 0
+	} else if every := n.config.ticks(n.config.Rebalance); every > 0 && p.stableTicks%every == 0 {
+		p.rebalances.Add(1)
+	}
+}
+
+// sendHeartbeats reports to every peer directly, which tests the link, and also along the route.
+func (n *Node) sendHeartbeats(own wire.Heartbeat) {
+	own.Clock = n.clock.Clock.Now() // The node's own time, not the cluster's.
+	var m wire.Message = &own
+	if !n.Holds(failoverLevel) {
+		old := &wire.Commit{
+			Cluster: n.cluster, Replica: own.Replica, Kind: wire.CommitAlive,
+			Commit: wire.Op(n.storage.Space()),
+		}
+		if own.Leaving {
+			old.Kind = wire.CommitLeaving
+		}
+		m = old
+	}
+	for node := range n.nodeCount() {
+		if node == own.Replica {
+			continue
+		}
+		n.env.Network.Send(node, m)
+		if n.peers.Verdict().Via[node] != node {
+			n.send(node, m)
+		}
+	}
+}
+
+// DiskStalled reports that a write or sync of this node's WAL has taken two thirds of the heartbeat
+// timeout, and has not returned. It never blocks.
+func (n *Node) DiskStalled() bool {
+	pending, _ := n.storage.Latency()
+	return pending > n.peers.timers.HeartbeatTicks*2/3
+}
+
+// Reaches reports whether this node and another can exchange messages, directly or by way of a
+// third. A node reaches itself.
+func (n *Node) Reaches(node wire.ReplicaID) bool {
+	now := n.peers.Verdict()
+	return now.Up.Has(node) && n.env.Network.Connected(now.Via[node])
+}
+
+// Relay returns the node through which this node sends to another. If the link between the two
+// works, or no node can relay, that is the other node itself.
+func (n *Node) Relay(node wire.ReplicaID) wire.ReplicaID { return n.peers.Verdict().Via[node] }
+
+// ReachesQuorum reports whether this node is of use to clients. It must reach a replication quorum,
+// and must not have been passed over because its disk hangs.
+func (n *Node) ReachesQuorum() bool {
+	reached := 0
+	for node := range n.nodeCount() {
+		if n.Reaches(node) {
+			reached++
+		}
+	}
+	return reached >= n.quorums().Replication && !n.passedOver()
+}
+
+// passedOver reports that this node's disk hangs, and that the other nodes can go on without it.
+func (n *Node) passedOver() bool {
+	if !n.peers.Verdict().Stalled.Has(n.config.Replica) {
+		return false
+	}
+	_, quorum := n.candidates()
+	return quorum
+}
+
+// LacksSpace reports that too few nodes have disk space to commit more data. Such an op would stay
+// in the log uncommitted, and hold up the deletion that is to end the shortage.
+func (n *Node) LacksSpace() bool {
+	now := n.peers.Verdict()
+	short := now.Short &^ detector.Only(n.config.Replica) // The host checks this node's own space.
+	return short != 0 && (now.Up&^short).Count() < n.quorums().Replication
+}
+
+// candidates returns the nodes that may lead groups, and whether they are a view-change quorum.
+func (n *Node) candidates() (nodes detector.Nodes, quorum bool) {
+	now := *n.peers.Verdict()
+	if n.peers.leaving.Load() { // The detector learns of it only at its next tick.
+		now.Leaving |= detector.Only(n.config.Replica)
+	}
+	return now.Candidates(n.quorums().ViewChange)
+}
+
+// Leave makes the node hand its primaries over to other nodes, and take no new ones for two view
+// change timeouts. It goes on as a backup. [Group.HandedOver] reports the progress.
+func (n *Node) Leave() { n.peers.leaving.Store(true) }

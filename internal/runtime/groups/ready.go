@@ -1,0 +1,48 @@
+package groups
+
+import (
+	"github.com/viewstamp/viewstamp/impl/vsr"
+)
+
+// Unready is the reason why a replica does not hold, or cannot serve, the data of its group. It is
+// empty for a replica that is ready.
+type Unready string
+
+// The reasons. A replica reports the first one that applies.
+const (
+	UnreadyHalted    Unready = "halted"     // The group went on without an op that it has executed.
+	UnreadyCorrupt   Unready = "corrupt"    // A segment or the snapshot is not repaired yet.
+	UnreadyNoPrimary Unready = "no_primary" // It reaches no primary, or as primary no quorum.
+	UnreadyJoining   Unready = "joining"    // It has not learned yet how far the group has come.
+	UnreadyFetching  Unready = "fetching"   // Ops or a checkpoint remain to be fetched.
+	UnreadyReplaying Unready = "replaying"  // It has not executed the log that it adopted.
+)
+
+// Unready judges the group's replica. A ready replica holds every committed op that it acknowledged
+// before this boot, also on a disk that was replaced, and knows of no op that it lacks (R16).
+func (g *Group) Unready() Unready {
+	now, progress := g.host.Standing(), g.host.Progress()
+	switch {
+	case progress.Halted:
+		return UnreadyHalted
+	case progress.Corrupt:
+		return UnreadyCorrupt
+	case !g.node.Serves(now):
+		return UnreadyNoPrimary
+	case progress.Unconfirmed:
+		return UnreadyJoining
+	case progress.Missing > 0 || progress.Transfer > 0:
+		return UnreadyFetching
+	case now.CommitMin < progress.Target:
+		return UnreadyReplaying
+	}
+	return ""
+}
+
+// Serves reports whether the primary of a group can be expected to answer. It must be reachable
+// from here. If it is this node, it must reach a quorum: an isolated primary stays in its view, and
+// would otherwise direct its clients to itself forever.
+func (n *Node) Serves(at vsr.Standing) bool {
+	return at.Status == vsr.StatusNormal && n.Reaches(at.Primary) && !n.passedOver() &&
+		(at.Primary != n.config.Replica || n.ReachesQuorum())
+}

@@ -1,0 +1,39 @@
+package groups
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// In a partial partition, two healthy nodes have no link although both have one to a third. A
+// single group could pick that third node as its primary. Many groups cannot: every node must reach
+// the primary of every group, and each primary must reach that of the first group. So the third
+// node relays their messages, and the groups see a whole network (R27).
+
+// send sends a message along the failure detector's route, and reports whether it was queued. Call
+// it in an event-loop iteration of the shard of the message's group.
+func (n *Node) send(to wire.ReplicaID, m wire.Message) bool {
+	if via := n.Relay(to); via != to {
+		self := n.config.Replica
+		relay := &wire.Relay{Cluster: n.cluster, Replica: self, Origin: self, To: to, Message: m}
+		if relay.Fits() {
+			return n.env.Network.Send(via, relay)
+		}
+	}
+	return n.env.Network.Send(to, m)
+}
+
+// receiveRelay takes a relayed message that is for this node, or passes it on.
+func (n *Node) receiveRelay(from wire.ReplicaID, m *wire.Relay) {
+	self := n.config.Replica
+	if m.Origin >= n.nodeCount() || m.To >= n.nodeCount() || m.Origin == self {
+		return
+	}
+	if m.To == self {
+		n.dispatch(m.Origin, m.Message)
+		return
+	}
+	// A message is relayed once, and only for the node that has sent it here (R20).
+	if g := n.Group(m.GroupID()); g != nil && m.Origin == from {
+		onward := *m
+		onward.Replica = self
+		g.shard.Offer(Event{group: g, message: &onward})
+	}
+}

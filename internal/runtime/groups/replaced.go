@@ -1,0 +1,93 @@
+package groups
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// allGroups means that any group may have had a log on the lost disk.
+const allGroups = ^wire.GroupID(0)
+
+// RejoinPause is how often a node with a replaced directory should call [Node.Restored].
+const RejoinPause = 50 * time.Millisecond
+
+// replaced records which groups may have had a log on the disk that this directory replaces. In
+// those groups the replica joins no quorum until it holds the log of a current view (R16). All
+// other groups are new here, as they are in the directory of a new cluster.
+//
+// The log of the first group creates the other groups, and never uses a number twice. Every op of
+// that log which the lost disk executed was committed, so it is in each log that this replica
+// adopts later. Once such a log is executed, a group with a higher number was created after the
+// loss.
+//
+// Mutants broker_replaced_is_fresh, broker_replaced_back_too_early.
+type replaced struct {
+	// upTo is the last group that may have had a log here: 0 for none, allGroups while unknown.
+	upTo wire.GroupID
+	// view and head identify the adopted log of the first group, if adopted is set.
+	view    wire.View
+	head    wire.Op
+	adopted bool
+}
+
+// fresh reports whether a group is new to this directory.
+func (r *replaced) fresh(id wire.GroupID) bool { return r.upTo == 0 || id > r.upTo }
+
+// restored reports whether the replica has executed a whole log that it held in a normal view. That
+// log contains every op that the lost disk can have executed.
+func (r *replaced) restored(at vsr.Standing) bool {
+	if at.Wiped || at.Status != vsr.StatusNormal {
+		return false
+	}
+	if !r.adopted || r.view != at.View {
+		r.view, r.head, r.adopted = at.View, at.Head, true
+	}
+	return at.CommitMin >= r.head
+}
+
+// groupsBefore reads replaced.upTo from the superblock.
+func groupsBefore(groups []superblock.GroupState) wire.GroupID {
+	state, _ := superblock.Record{Groups: groups}.Find(datadir.Identity)
+	return wire.GroupID(state.CommitMax)
+}
+
+// Replaces reports whether a superblock is that of a directory which replaces a lost one, and has
+// not rejoined yet.
+func Replaces(groups []superblock.GroupState) bool { return groupsBefore(groups) == allGroups }
+
+// Rejoining reports whether the directory replaces a lost one, and [Node.Rejoin] is still due. One
+// goroutine must make all calls of Rejoining and Rejoin, and start all groups.
+func (n *Node) Rejoining() bool { return n.replaced.upTo == allGroups }
+
+// Restored reports whether it is time for [Node.Rejoin]. Call it in the event loop of the first
+// group.
+func (n *Node) Restored() bool {
+	return n.Rejoining() && n.replaced.restored(n.Group(First).host.Standing())
+}
+
+// Rejoin durably records that groups above last are new to this directory. last is the highest
+// group that the first group has created. On a full disk Rejoin does nothing, and is due again.
+func (n *Node) Rejoin(last wire.GroupID) error {
+	groups := n.storage.Groups()
+	state := groups[slices.IndexFunc(groups, func(g superblock.GroupState) bool {
+		return g.Group == datadir.Identity
+	})]
+	state.CommitMax = wire.Op(last)
+	err := n.storage.Identify(state)
+	switch {
+	case errors.Is(err, storage.ErrFull) && !errors.Is(err, superblock.ErrPoisoned):
+		return nil
+	case err != nil:
+		return fmt.Errorf("record that the replaced disk has rejoined: %w", err)
+	}
+	n.replaced.upTo = last
+	return nil
+}

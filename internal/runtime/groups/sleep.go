@@ -1,0 +1,201 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// Ticks and heartbeats for each of thousands of idle groups would keep a node busy. The
+// replicas of an idle group therefore sleep (R24; spec/Idle.tla):
+//
+//	backup   reports its commit number whenever its state has not changed for one heartbeat period
+//	primary  grants sleep if it is idle at that number, and sleeps once each backup has a grant
+//	backup   sleeps on the grant
+//
+// Any input wakes a replica. So does a change in the node's failure detector or WAL that ends its
+// condition for sleep. A replica that is awake follows the ordinary protocol.
+
+// Schedule selects the groups of one shard that need a tick. Use it in the shard's event loop only.
+// The zero value has no groups.
+type Schedule struct {
+	groups, awake []*Group
+	// alarms are primaries whose services want to be woken, in the order of their alarms.
+	alarms []*Group
+	// misplaced are primaries that belong on another node. One is moved in each tick.
+	misplaced []*Group
+	ticks     uint64
+	// stale reports that a group has been removed. seen is what the last pass over all groups saw.
+	stale bool
+	seen  conditions
+}
+
+// conditions are the node-wide inputs of a schedule.
+type conditions struct {
+	up, candidates      detector.Nodes
+	demands, rebalances uint64
+}
+
+// sleep is a group's part in its schedule.
+type sleep struct {
+	schedule *Schedule
+	asleep   bool
+	// at is the replica's state, which has not changed for idleTicks. granted has one bit for each
+	// replica with which it has exchanged a grant in that state.
+	at        vsr.Standing
+	idleTicks int
+	granted   uint32
+	// alarm is the schedule's tick at which the service's alarm is due, or 0.
+	alarm uint64
+}
+
+// Add includes a group that the shard has adopted, until that group is closed.
+func (s *Schedule) Add(g *Group) {
+	g.sleep.schedule = s
+	s.groups, s.awake = append(s.groups, g), append(s.awake, g)
+}
+
+// Due lets one tick pass. Call [Group.Tick] on each group of the result, and do not keep it.
+func (s *Schedule) Due() []*Group {
+	s.ticks++
+	if len(s.groups) > 0 {
+		s.review(s.groups[0].node)
+	}
+	for len(s.alarms) > 0 && s.alarms[0].sleep.alarm <= s.ticks {
+		g := s.alarms[0]
+		s.alarms, g.sleep.alarm = s.alarms[1:], 0
+		g.service.Alarm()
+		g.Wake()
+	}
+	if len(s.misplaced) > 0 {
+		s.misplaced[0].moveToPreferred()
+		s.misplaced = s.misplaced[1:]
+	}
+	s.awake = slices.DeleteFunc(s.awake, func(g *Group) bool { return g.host == nil || g.trySleep() })
+	return s.awake
+}
+
+// Awake returns how many groups got the last tick or have woken since.
+func (s *Schedule) Awake() int { return len(s.awake) }
+
+// review passes over all groups if the conditions have changed.
+func (s *Schedule) review(n *Node) {
+	candidates, _ := n.candidates()
+	now := conditions{n.peers.Verdict().Up, candidates, n.storage.Demands(), n.peers.rebalances.Load()}
+	if now == s.seen && !s.stale {
+		return
+	}
+	s.groups = slices.DeleteFunc(s.groups, func(g *Group) bool { return g.host == nil })
+	rebalance := now.rebalances != s.seen.rebalances && len(s.misplaced) == 0
+	s.seen, s.stale = now, false
+	for _, g := range s.groups {
+		if g.sleep.asleep && !g.maySleep() {
+			g.Wake()
+		}
+		if rebalance && g.sleep.at.Leads && g.preferred() != n.config.Replica {
+			s.misplaced = append(s.misplaced, g)
+		}
+	}
+}
+
+// Wake makes the group get ticks again. A backup needs a new grant afterwards.
+func (g *Group) Wake() {
+	if s := &g.sleep; s.asleep && g.host != nil {
+		s.asleep, s.schedule.awake = false, append(s.schedule.awake, g)
+		if !s.at.Leads {
+			s.granted = 0
+		}
+	}
+}
+
+// trySleep puts the group to sleep if it may, and reports whether it did.
+func (g *Group) trySleep() bool {
+	s := &g.sleep
+	if !g.maySleep() {
+		return false
+	}
+	if s.at.Leads {
+		may, alarmTicks := g.service.Suspend()
+		if !may {
+			return false
+		}
+		if s.alarm == 0 && alarmTicks > 0 {
+			s.alarm, s.schedule.alarms = s.schedule.ticks+alarmTicks, append(s.schedule.alarms, g)
+		}
+	}
+	s.asleep = true
+	g.host.Sleep(g.Wake)
+	return true
+}
+
+// maySleep is the condition for sleep. Spec PrimarySleep and BackupSleep.
+func (g *Group) maySleep() bool {
+	now, n := g.observe(), g.node
+	awaited := uint32(1) << now.Primary
+	if now.Leads {
+		awaited ^= uint32(n.peers.Verdict().Up)
+	}
+	candidates, _ := n.candidates()
+	switch {
+	case g.id == First: // Its ticks drive the failure detector.
+		return false
+	case awaited&^g.sleep.granted != 0: // A live peer has not confirmed the commit number.
+		return false
+	case g.sleep.idleTicks == 0: // The state has changed since the last tick.
+		return false
+	case !candidates.Has(now.Primary), now.View < g.target.view: // A view change is due.
+		return false
+	case len(g.pending) > 0, g.service.Busy():
+		return false
+	}
+	return g.host.Idle()
+}
+
+// observe returns the replica's state. A change of that state ends all grants.
+func (g *Group) observe() vsr.Standing {
+	if now := g.host.Standing(); now != g.sleep.at {
+		g.sleep.at, g.sleep.idleTicks, g.sleep.granted = now, 0, 0
+	}
+	return g.sleep.at
+}
+
+// reportIdle lets a backup ask whether it may sleep. The grant also serves it as a heartbeat.
+func (g *Group) reportIdle() {
+	now := g.observe()
+	g.sleep.idleTicks++
+	due := g.sleep.idleTicks%g.timers.CommitTicks == 0 && g.id != First
+	if due && now.Status == vsr.StatusNormal && !now.Leads && !g.host.Progress().Halted {
+		g.sendIdle(now.Primary)
+	}
+}
+
+func (g *Group) sendIdle(to wire.ReplicaID) {
+	g.node.send(to, &wire.Commit{
+		Cluster: g.node.cluster, Group: g.id, View: g.sleep.at.View, Commit: g.sleep.at.CommitMin,
+		Replica: g.node.config.Replica, Kind: wire.CommitIdle,
+	})
+}
+
+// hear sees each message of another replica before the host, and reports whether it has handled it.
+// Spec Grant.
+func (g *Group) hear(m wire.Message) bool {
+	g.sleep.granted &^= 1 << m.From() // The sender is awake, and will report again.
+	g.noteTarget(m)
+	c, is := m.(*wire.Commit)
+	if !is || c.Kind != wire.CommitIdle {
+		return false
+	}
+	if uint64(c.Replica) == uint64(c.View)%uint64(g.node.config.Nodes) {
+		g.host.Receive(m) // To the core a grant is a heartbeat.
+	}
+	now := g.observe()
+	if c.View == now.View && c.Commit == now.CommitMin && g.host.Idle() {
+		g.sleep.granted |= 1 << c.Replica
+		if now.Leads {
+			g.sendIdle(c.Replica)
+		}
+	}
+	return true
+}

@@ -1,0 +1,162 @@
+package groups
+
+import (
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// The primary of view v is node v mod n, in every group. A group therefore chooses its primary by
+// leaving views, without waiting for a timeout:
+//
+//   - If the failure detector rules out the primary's node, the replica asks for a view change. Its
+//     own node may be the broken one, so it waits for a quorum to agree (R26).
+//   - If the view is certain to end, the replica leaves it at once. That is so if the primary has
+//     restarted, or if this replica is the primary and hands over, at a shutdown or to the group's
+//     preferred node. Each of these moves the view by less than one round of the nodes.
+
+// preferredLagOps is how far the preferred node's replica may lag for the primary to hand over.
+const preferredLagOps = 16
+
+// target is where a group's view is heading.
+type target struct {
+	// view is the lowest view in which the replica stays, and started the last that it saw start.
+	view, started wire.View
+	// preferredHolds is the last op that the preferred node has acknowledged to this primary, or 0.
+	preferredHolds wire.Op
+	preferredLoss  preferredLoss
+	// unsettled counts the ticks without a usable primary. changing reports that one is expected
+	// soon, so that refused requests should wait for it. Any goroutine may read changing.
+	unsettled int
+	changing  atomic.Bool
+}
+
+// preferredLoss keeps a group away from a preferred node that loses its views for a reason which
+// the failure detector does not see, such as a wrong clock. Times count the node's rebalances.
+type preferredLoss struct {
+	// since is when the preferred node last became primary, and retryAt when it may do so again.
+	since, retryAt uint64
+	// count is how many of its views in a row have ended early.
+	count int
+}
+
+const (
+	// preferredRounds is how many rebalances the preferred node's view must last. It is also the pause
+	// after the second early end in a row.
+	preferredRounds = 8
+	// preferredDoublings bounds how often further early ends double that pause.
+	preferredDoublings = 4
+)
+
+// watchPreferred notes that a view has started, whose predecessor here was g.target.started.
+func (g *Group) watchPreferred(primary wire.ReplicaID) {
+	n, loss := g.node, &g.target.preferredLoss
+	now := n.peers.rebalances.Load()
+	previous := wire.ReplicaID(uint64(g.target.started) % uint64(n.nodeCount()))
+	switch preferred := g.preferred(); {
+	case primary == preferred:
+		loss.since = now
+	case previous != preferred || n.peers.Verdict().Leaving.Has(preferred):
+	case now-loss.since >= preferredRounds:
+		loss.count = 0
+	default:
+		loss.count++
+		if loss.count >= 2 {
+			loss.retryAt = now + preferredRounds<<min(loss.count-2, preferredDoublings)
+		}
+	}
+}
+
+// preferred returns the group's preferred node.
+func (g *Group) preferred() wire.ReplicaID {
+	return wire.ReplicaID(uint64(g.id-1) % uint64(g.node.config.Nodes))
+}
+
+// preferredIsFit reports whether a move to the preferred node is likely to last.
+func (g *Group) preferredIsFit() bool {
+	nodes, _ := g.node.candidates()
+	peers := &g.node.peers
+	return (nodes &^ peers.Verdict().Unstable).Has(g.preferred()) &&
+		peers.rebalances.Load() >= g.target.preferredLoss.retryAt
+}
+
+// Place sends an empty group to its preferred node before its first request. Call it before
+// [Group.Start].
+func (g *Group) Place() {
+	if g.node.config.Rebalance > 0 && g.preferredIsFit() {
+		g.target.view = wire.View(g.preferred())
+		g.target.changing.Store(g.target.view > 0)
+	}
+}
+
+// moveToPreferred lets a primary hand over to the preferred node, if the replica there is up to
+// date.
+func (g *Group) moveToPreferred() {
+	if g.host == nil || g.id == First {
+		return
+	}
+	now, c, preferred := g.observe(), &g.target, g.preferred()
+	keepsUp := c.preferredHolds > 0 && c.preferredHolds+preferredLagOps >= now.Head
+	current := keepsUp || g.sleep.granted&(1<<preferred) != 0
+	if now.Leads && current && g.preferredIsFit() {
+		n := wire.ReplicaID(g.node.config.Nodes)
+		c.view = now.View + wire.View((preferred+n-now.Primary)%n)
+		g.Wake()
+	}
+}
+
+// noteTarget looks in a message for a reason to leave the view, or to stay in it.
+func (g *Group) noteTarget(m wire.Message) {
+	switch m := m.(type) { //nolint:gochecksumtype // No other message is a reason.
+	case *wire.PrepareOK:
+		if m.Replica == g.preferred() {
+			g.target.preferredHolds = m.Op
+		}
+	case *wire.RequestStartView:
+		g.target.preferredHolds = 0
+		// A primary that probes has restarted, and will never lead its view again (R4).
+		if now := g.observe(); !m.Incarnation.IsZero() && m.View == now.View && m.Replica == now.Primary {
+			g.target.view = max(g.target.view, now.View+1)
+		}
+	}
+}
+
+// steer leaves the view if there is a reason and a quorum for the next one.
+func (g *Group) steer() {
+	now, c := g.observe(), &g.target
+	nodes, quorum := g.node.candidates()
+	leaves := nodes&(1<<now.Primary) == 0 || now.View < c.view
+	c.unsettled++
+	if !leaves && now.Status == vsr.StatusNormal {
+		c.unsettled = 0
+	}
+	c.changing.Store(quorum && c.unsettled > 0 && c.unsettled < g.timers.ViewChangeStatusTicks)
+	// The view of a replica that has just restarted may be old, so it first waits for an answer.
+	probing := now.Status == vsr.StatusRecovering && g.ticks <= uint64(g.timers.CommitTicks)
+	if leaves && quorum && !probing && !now.Wiped && !g.host.Progress().Halted {
+		if now.View < c.view || now.Leads && g.node.peers.leaving.Load() {
+			g.host.LeaveView()
+		} else {
+			g.host.SuspectPrimary()
+		}
+	}
+	if len(g.pending) > 0 && !g.node.ReachesQuorum() {
+		g.abandonAttempts(now.View + 1)
+	}
+	if now.Status == vsr.StatusNormal && now.View != c.started {
+		g.watchPreferred(now.Primary)
+		c.started, c.preferredHolds = now.View, 0
+		g.abandonAttempts(now.View)
+	}
+}
+
+// HandedOver reports, after [Node.Leave], that another node is the group's primary or that too
+// few nodes remain for a view change. Call it in an event-loop iteration of the group's shard.
+func (g *Group) HandedOver() bool {
+	if g.id == First && !g.node.peers.announced.Leaving {
+		return false // The peers would take the shutdown for a failure.
+	}
+	_, quorum := g.node.candidates()
+	return !quorum || g.host.Standing().Primary != g.node.config.Replica || g.host.Progress().Halted
+}

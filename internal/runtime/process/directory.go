@@ -1,0 +1,90 @@
+package process
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// checkDirectory refuses a data directory that this process cannot serve. It changes nothing. A
+// boot rewrites the superblock and the WAL (R14, R16), which must not happen to another node's
+// directory.
+func (p *Process) checkDirectory() (err error) {
+	c := &p.config
+	disk, name, id := p.disk, c.Directory, c.Identity
+	if p.level, err = datadir.Level(disk); err != nil {
+		return err
+	}
+	if err := datadir.CheckLevel(name, p.level, c.LevelMax); err != nil {
+		return err
+	}
+	if err := datadir.Check(name, os.O_RDWR); err != nil {
+		return err
+	}
+	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	switch found := outcome.(type) {
+	case superblock.Empty:
+		return fmt.Errorf("%s: %w: run %s first", name, superblock.ErrEmpty, c.Wording.Format)
+	case superblock.Unreadable:
+		found.File = path.Join(name, found.File)
+		return found
+	case superblock.Present:
+		if expected := wire.ClusterIDOf(id.Cluster); found.Record.Cluster != expected {
+			foreign := &superblock.ForeignError{
+				Directory: name, Found: found.Record.Cluster, Expected: expected,
+			}
+			return fmt.Errorf("%w (%s %q): check %s, or set %[2]s to the name that %[5]s", foreign,
+				c.Wording.Cluster, id.Cluster, c.Wording.Directory, c.Wording.NameSource)
+		}
+		if err := p.checkIdentity(found.Record.Groups); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		if err := p.checkFiles(found.Record); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// checkFiles refuses files that do not match the superblock.
+func (p *Process) checkFiles(record superblock.Record) error {
+	disk := p.disk
+	if err := wal.Check(disk, datadir.Log); err != nil {
+		return err
+	}
+	if len(record.Groups) > 1 { // A boot begins the WAL before it adds a group to the identity.
+		if err := wal.Begun(disk, datadir.Log); err != nil {
+			return err
+		}
+	}
+	if p.config.CheckFiles == nil {
+		return nil
+	}
+	return p.config.CheckFiles(disk, record)
+}
+
+// checkIdentity refuses the directory of another replica.
+func (p *Process) checkIdentity(groups []superblock.GroupState) error {
+	want := p.config.Identity.State().VsrState
+	for _, g := range groups {
+		if g.Replica != want.Replica || g.ReplicaCount != want.ReplicaCount {
+			return fmt.Errorf("it belongs to replica %d of %d, expected replica %d of %d (%s)",
+				g.Replica, g.ReplicaCount, want.Replica, want.ReplicaCount, p.config.Wording.Place)
+		}
+	}
+	for _, g := range groups {
+		if g.Group == datadir.Identity {
+			return nil
+		}
+	}
+	return errors.New("formatting was not finished: " + p.config.Wording.Unfinished)
+}

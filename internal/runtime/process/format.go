@@ -1,0 +1,156 @@
+package process
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+)
+
+// ErrBusy refuses a data directory that another process uses.
+var ErrBusy = errors.New("another process uses it: stop that process, or give each node its own " +
+	"directory")
+
+// Format gives a directory its identity, and pins it to a feature level above 1. It creates the
+// directory if necessary. A directory that has an identity, has lost it, or holds other files is
+// refused and stays unchanged (R16). After a crash the directory is formatted, or Format can be
+// called again.
+//
+// Errors: superblock.ErrFormatted, superblock.Unreadable, [ErrBusy], a foreign file; the disk's.
+func Format(directory string, id groups.Identity, level uint8) (err error) {
+	if err := cmp.Or(CheckPlatform(), id.Check()); err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	if err := makeDirectory(directory); err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	lock, err := LockDirectory(directory)
+	if err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(lock))
+	disk, err := storage.OpenDirectory(directory)
+	if err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(disk))
+	if err := refuseForeignFiles(directory); err != nil {
+		return err
+	}
+	state := id.State()
+	// A directory that is refused below must stay untouched, so it gets no lock file.
+	if found, bad := superblock.Read(disk, datadir.Superblock, datadir.Log); bad == nil &&
+		isFormattable(found, state) {
+		var file *lockFile
+		if file, err = takeLockFile(directory); err != nil {
+			return fmt.Errorf("format: %w", err)
+		}
+		defer multierr.AppendInvoke(&err, multierr.Close(file))
+	}
+	if err := SyncParents(directory); err != nil {
+		return fmt.Errorf("format %s: %w", directory, err)
+	}
+	store, err := superblock.Format(disk, datadir.Superblock, state.Cluster, datadir.Log)
+	if errors.Is(err, superblock.ErrFormatted) {
+		store, err = openUnfinished(disk, state, err)
+	}
+	if err == nil {
+		err = roster.Erase(disk)
+	}
+	if err == nil && level > 1 {
+		err = datadir.PinLevel(disk, level)
+	}
+	if err != nil {
+		return fmt.Errorf("format %s: %w", directory, err)
+	}
+	if err := store.Write(state); err != nil {
+		return fmt.Errorf("format %s: %w", directory, err)
+	}
+	return nil
+}
+
+// makeDirectory creates a directory unless the name exists.
+func makeDirectory(name string) error {
+	if _, err := os.Lstat(name); !errors.Is(err, fs.ErrNotExist) {
+		return datadir.Exists(name)
+	}
+	return os.MkdirAll(name, 0o750)
+}
+
+// SyncParents makes the path to a new file or directory durable.
+func SyncParents(name string) error { return syncParents(name, syncDirectory) }
+
+// syncParents makes the path to a directory durable: each name in it is an entry of its parent. It
+// syncs all parents, because an earlier attempt or the operator may have just created them.
+func syncParents(directory string, sync func(string) error) error {
+	at, err := filepath.EvalSymlinks(directory)
+	if err == nil {
+		at, err = filepath.Abs(at)
+	}
+	for err == nil && at != filepath.Dir(at) {
+		at = filepath.Dir(at)
+		// A parent that is closed to this user or cannot be synced has no entry that Format made.
+		if err = sync(at); errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) ||
+			errors.Is(err, syscall.EROFS) || errors.Is(err, errors.ErrUnsupported) {
+			err = nil
+		}
+	}
+	return err
+}
+
+func syncDirectory(name string) error {
+	d, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	return multierr.Append(d.Sync(), d.Close())
+}
+
+// isFormattable reports whether a directory is empty, or has only what a crash in Format left.
+func isFormattable(outcome superblock.Outcome, state superblock.GroupState) bool {
+	_, empty := outcome.(superblock.Empty)
+	found, present := outcome.(superblock.Present)
+	return empty || present && len(found.Record.Groups) == 0 && found.Record.Cluster == state.Cluster
+}
+
+// openUnfinished opens the superblock that a crash in Format has left, which is of the same cluster
+// and has no group. It refuses any other superblock.
+func openUnfinished(
+	disk storage.Disk, state superblock.GroupState, formatted error,
+) (*superblock.Store, error) {
+	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
+	if err != nil {
+		return nil, err
+	}
+	if !isFormattable(outcome, state) {
+		return nil, formatted
+	}
+	return superblock.Open(disk, datadir.Superblock, state.Cluster, datadir.Log)
+}
+
+// refuseForeignFiles refuses a directory with a file that no data directory has.
+func refuseForeignFiles(directory string) error {
+	return fs.WalkDir(os.DirFS(directory), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case name == datadir.LostFound && entry.IsDir():
+			return fs.SkipDir
+		case err != nil:
+			return fmt.Errorf("format %s: %w", directory, err)
+		case !entry.IsDir() && !entry.Type().IsRegular(), !datadir.Known(name, entry.IsDir()):
+			return fmt.Errorf("format %s: %s does not belong there, expected an empty directory",
+				directory, name)
+		}
+		return nil
+	})
+}

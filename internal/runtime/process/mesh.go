@@ -1,0 +1,53 @@
+package process
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+)
+
+// OpenMesh connects to the other nodes. The caller sets the addresses, the listener, the security
+// settings, the limits and the callbacks. The process fills in the rest.
+//
+// Errors: the roster cannot be read, or the configuration is invalid. The listener then stays open.
+func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
+	id := p.config.Identity
+	mesh.Cluster, mesh.Replica = wire.ClusterIDOf(id.Cluster), wire.ReplicaID(id.Replica)
+	mesh.LevelMin, mesh.LevelMax = p.level, p.config.LevelMax
+	mesh.Log = warnOfDials(p.log, p.config.Wording)
+	mesh.Roster, err = roster.Open(p.disk, roster.Config{ // R29
+		Self: mesh.Replica, Nodes: id.Replicas, Replaces: groups.Replaces(p.storage.Groups()),
+		Boot: p.Seed(),
+	})
+	if err != nil {
+		return fmt.Errorf("data directory %s: %w", p.config.Directory, err)
+	}
+	p.mesh, err = transport.OpenMesh(mesh)
+	return err
+}
+
+// network leads to the mesh, which is opened after the node that it delivers to.
+type network struct{ process *Process }
+
+// Send implements [groups.Network].
+func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
+	s := w.process.ShardOf(m.GroupID())
+	if m != s.last {
+		s.last = m
+		s.lastHead, s.lastBody = wire.EncodeParts(m)
+	}
+	s.unflushed = w.process.mesh
+	return s.unflushed.Queue(to, s.lastHead, s.lastBody)
+}
+
+// Connected implements [groups.Network].
+func (w network) Connected(to wire.ReplicaID) bool { return w.process.mesh.Connected(to) }
+
+// PeerLevel is [transport.Mesh.PeerLevel].
+func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.process.mesh.PeerLevel(of) }
+
+// RequireLevel is [transport.Mesh.RequireLevel].
+func (w network) RequireLevel(level uint8) { w.process.mesh.RequireLevel(level) }

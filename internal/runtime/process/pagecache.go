@@ -1,0 +1,116 @@
+package process
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"time"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// pageCache returns the identity of the page cache that holds this process's unsynced writes, or
+// zeros if there can be no evidence that it survives a crash of the process.
+//
+// A topic of policy replicated acknowledges writes that are only in the page cache. After a crash
+// its log is trusted if the previous process recorded the same identity: the same boot of the
+// kernel, the same mount, and no failed write in between (R15).
+func (p *Process) pageCache() (kernel, mount wire.Uint128, err error) {
+	if !p.config.TrustPageCache {
+		return kernel, mount, nil
+	}
+	boot, err := storage.KernelBoot()
+	if err != nil {
+		return kernel, mount, err
+	}
+	if p.lockFile.inherited {
+		if cause := syncLog(p.disk); cause != nil {
+			p.log.Warn("writes of the previous process did not reach the disk", "reason", cause)
+			if err := p.lockFile.touch(); err != nil {
+				return kernel, mount, err
+			}
+		}
+	}
+	directory := filepath.Join(p.config.Directory, datadir.Log)
+	if datadir.Exists(directory) != nil {
+		directory = p.config.Directory // The first boot creates the log in it.
+	}
+	id, cause := storage.MountID(directory, p.lockFile.path)
+	if cause != nil {
+		p.log.Info("after a crash, replicated topics will not trust this node's log", "reason", cause)
+		return kernel, mount, nil
+	}
+	return uint128(boot[:]), uint128(id[:]), nil
+}
+
+func uint128(b []byte) wire.Uint128 {
+	return wire.Uint128{Lo: binary.LittleEndian.Uint64(b), Hi: binary.LittleEndian.Uint64(b[8:])}
+}
+
+// syncLog syncs every file of the log. The kernel reports to it a failed write-back that no process
+// has been told of yet.
+func syncLog(disk storage.Disk) error {
+	names, err := disk.List(datadir.Log)
+	for _, name := range names {
+		f, opening := disk.Open(path.Join(datadir.Log, name))
+		if opening != nil {
+			return multierr.Append(err, opening)
+		}
+		err = multierr.Combine(err, f.Sync(), f.Close())
+	}
+	return err
+}
+
+// touch changes the identity that storage.MountID derives from the file, so that no later boot
+// trusts what the page cache held until now.
+func (l *lockFile) touch() error {
+	if l == nil {
+		return nil
+	}
+	now := time.Now()
+	if err := os.Chtimes(l.path, now, now); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("record that cached writes may be lost: %w", err)
+	}
+	return nil
+}
+
+// logRecovery reports what the boot found in the write-ahead log.
+func (p *Process) logRecovery(served bool) {
+	report := p.storage.Report()
+	for _, d := range report.Discarded {
+		level := slog.LevelWarn
+		if d.Reason == wal.StaleRecycled {
+			level = slog.LevelDebug // Every reused file has old bytes behind its end.
+		}
+		p.log.Log(p.ctx, level, "recovery discarded bytes", "file", datadir.Log+"/"+d.File,
+			"offset", d.Offset, "bytes", d.Bytes, "records", d.Records, "reason", d.Reason.String())
+	}
+	if report.Contradiction != "" {
+		p.log.Error("the write-ahead log has lost its end", "evidence", report.Contradiction)
+	}
+	if files := p.storage.SetAside(); len(files) > 0 {
+		p.log.Error("acknowledged writes were lost earlier; remove these files once you have dealt "+
+			"with them", "files", files)
+	}
+	switch {
+	case !served:
+	case report.Damaged && p.config.Identity.Replicas == 1:
+		p.log.Error("the write-ahead log is damaged, and this node has no peer to repair it from: " +
+			"if the cause is not a crash during a write, acknowledged writes are lost")
+	case report.Damaged:
+		p.log.Warn("the write-ahead log is damaged: no group trusts this node's log until it has " +
+			"adopted the log of a primary")
+	case p.config.Replicated && !report.SameKernel && !report.Sealed:
+		p.log.Warn("no record of a clean shutdown, and no evidence that the page cache survived: " +
+			"replicated topics do not trust this node's log until it has adopted the log of a primary")
+	}
+}

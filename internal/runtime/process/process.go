@@ -1,0 +1,218 @@
+package process
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"log/slog"
+	"runtime"
+	"sync"
+	"time"
+
+	"go.uber.org/multierr"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// Config describes a process.
+type Config struct {
+	Directory string
+	// Identity must be the one that the directory was formatted with.
+	Identity groups.Identity
+	// LevelMax is the highest feature level of this build.
+	LevelMax uint8
+	// Storage sets sizes and limits. The process fills in the cluster, the incarnation, the identity
+	// of the page cache, and DataLane.
+	Storage replica.Options
+	// Replicated reports that groups may have the policy replicated. TrustPageCache lets their logs
+	// count as intact after a crash, if there is evidence that the page cache has survived (R15).
+	Replicated, TrustPageCache bool
+	// Shards is the number of event loops; 0 means one for each CPU.
+	Shards int
+	// InboxBytes bounds the prepares that wait for all event loops together. It is at least 8 MiB.
+	InboxBytes int64
+	Tick       time.Duration
+	// Shutdown bounds a graceful stop. A disk that does not answer gets the same time again.
+	Shutdown time.Duration
+	// CheckFiles, if it is set, may refuse a directory before the boot changes anything in it.
+	CheckFiles func(storage.Disk, superblock.Record) error
+	// OpenDisk, if it is set, replaces the operating system's disk.
+	OpenDisk func(directory string) (Disk, error)
+	Wording  Wording
+	Log      *slog.Logger
+}
+
+// Wording has the words with which errors and logs refer to the caller's settings and commands.
+type Wording struct {
+	// Directory, Cluster and Place name the settings for the data directory, the cluster's name, and
+	// the node's index and peers.
+	Directory, Cluster, Place string
+	// Format names the way to format a directory. NameSource completes "the name that", and
+	// Unfinished is the remedy for a formatting that was interrupted.
+	Format, NameSource, Unfinished string
+	// Peers, TLS and Authority name the settings for the mesh.
+	Peers, TLS, Authority string
+}
+
+// Disk is the data directory of a process.
+type Disk interface {
+	storage.Disk
+	io.Closer
+}
+
+// Node is what a process drives: a [groups.Node], or a broker around one.
+type Node interface {
+	DiskStalled() bool
+	Leave()
+}
+
+// Process is one boot of a node on a real machine.
+type Process struct {
+	config      Config
+	log         *slog.Logger
+	incarnation wire.Incarnation
+
+	lock     *DirectoryLock
+	lockFile *lockFile
+	disk     Disk
+	storage  *replica.Storage
+	level    uint8 // The feature level that the directory had at the boot.
+
+	shards []*Shard
+	// walQueue is held by the worker that writes the WAL; see serveWAL.
+	walQueue sync.Mutex
+	mesh     *transport.Mesh
+	node     Node // It is nil until Start.
+
+	// work runs all goroutines that use the disk. Its context ends at the first failure, or by stop.
+	work *errgroup.Group
+	ctx  context.Context
+	stop context.CancelFunc
+}
+
+// New returns a process that has opened and started nothing.
+func New(config Config) *Process {
+	p := &Process{config: config, log: config.Log, incarnation: drawIncarnation()}
+	var ctx context.Context
+	ctx, p.stop = context.WithCancel(context.Background())
+	p.work, p.ctx = errgroup.WithContext(ctx)
+	prepares := transport.NewBudget(config.InboxBytes)
+	for range cmp.Or(config.Shards, runtime.GOMAXPROCS(0)) {
+		s := newShard(config.Tick)
+		s.prepares = prepares
+		p.shards = append(p.shards, s)
+	}
+	return p
+}
+
+// drawIncarnation draws this boot's number (R4).
+func drawIncarnation() wire.Incarnation {
+	var b [16]byte
+	_, _ = rand.Read(b[:]) // It never fails; the program ends if it does.
+	return wire.Incarnation{
+		Lo: binary.LittleEndian.Uint64(b[:]) | 1, Hi: binary.LittleEndian.Uint64(b[8:]),
+	}
+}
+
+// OpenStorage locks the data directory and recovers its contents.
+//
+// Errors, each in one line: the directory is not formatted, belongs to another cluster or node, is
+// in use, or cannot be read (R16).
+func (p *Process) OpenStorage() (err error) {
+	c := &p.config
+	if err := CheckPlatform(); err != nil {
+		return err
+	}
+	if err := datadir.Exists(c.Directory); err != nil {
+		return fmt.Errorf("%s: %w that %s made", c.Wording.Directory, err, c.Wording.Format)
+	}
+	if p.lock, err = LockDirectory(c.Directory); err != nil {
+		return err
+	}
+	if err := p.openDisk(); err != nil {
+		return err
+	}
+	if err := p.checkDirectory(); err != nil {
+		return fmt.Errorf("%s: %w", c.Wording.Directory, err)
+	}
+	if p.lockFile, err = takeLockFile(c.Directory); err != nil {
+		return err
+	}
+	options := c.Storage
+	options.Cluster, options.Incarnation = wire.ClusterIDOf(c.Identity.Cluster), p.incarnation
+	options.DataLane = true
+	options.Kernel, options.Mount, err = p.pageCache()
+	if err != nil {
+		return err
+	}
+	p.storage, err = replica.Open(p.disk, options)
+	if err != nil { // It may have consumed the report of a failed write.
+		return multierr.Append(fmt.Errorf("data directory %s: %w", c.Directory, err),
+			p.lockFile.touch())
+	}
+	p.lockFile.inherited = false // This process answers for the page cache from here on.
+	p.logRecovery(p.storage.Served())
+	return nil
+}
+
+func (p *Process) openDisk() (err error) {
+	if open := p.config.OpenDisk; open != nil {
+		p.disk, err = open(p.config.Directory)
+		return err
+	}
+	directory, err := storage.OpenDirectory(p.config.Directory)
+	if err == nil {
+		p.disk = directory
+	}
+	return err
+}
+
+// Environment returns what the groups run on. Call it after [Process.OpenStorage].
+func (p *Process) Environment() groups.Environment {
+	return groups.Environment{
+		Clock: systemClock{}, Network: network{p}, Disk: p.disk, Random: rand.Reader,
+		Shard: func(id wire.GroupID) groups.Shard { return p.ShardOf(id) },
+	}
+}
+
+// Start runs the event loops and the I/O queues.
+func (p *Process) Start(node Node) {
+	p.node = node
+	p.startShards()
+	p.Go(p.tickStorage)
+}
+
+// Go runs a task until the process stops. An error of the task stops the process.
+func (p *Process) Go(task func(context.Context) error) {
+	p.work.Go(func() error { return task(p.ctx) })
+}
+
+// Context ends when the process fails or stops. Its cause is the first failure.
+func (p *Process) Context() context.Context { return p.ctx }
+
+// Storage returns the WAL and the superblock.
+func (p *Process) Storage() *replica.Storage { return p.storage }
+
+// Mesh returns the connections to the other nodes.
+func (p *Process) Mesh() *transport.Mesh { return p.mesh }
+
+// Seed returns a random number of this boot.
+func (p *Process) Seed() uint64 { return p.incarnation.Lo }
+
+// Shards returns all event loops.
+func (p *Process) Shards() []*Shard { return p.shards }
+
+// ShardOf returns the event loop of a group.
+func (p *Process) ShardOf(group wire.GroupID) *Shard {
+	return p.shards[uint64(group)%uint64(len(p.shards))]
+}

@@ -1,0 +1,283 @@
+package process
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/wake"
+)
+
+const (
+	// inboxEvents bounds the events that wait for a shard. Beyond it, messages are dropped and
+	// retransmitted (R10), and requests are refused.
+	inboxEvents = 8192
+	// iterationEvents is how many events a shard handles before it looks at ticks and the WAL again.
+	iterationEvents = 256
+	// gatherRounds bounds how often an iteration lets other goroutines add events.
+	gatherRounds = 4
+	// workers is the number of goroutines of a shard. They are interchangeable: while one writes the
+	// WAL for all groups of the process, the other handles the shard's events and ticks.
+	workers = 2
+)
+
+// event is a function to call, or else an input of a group.
+type event struct {
+	groups.Event
+	call func()
+}
+
+// charge returns the event's share of Shard.prepares. The smallest budget admits any one event.
+func (e *event) charge() int { return min(e.PrepareBytes(), 8<<20) }
+
+// hosted is a group of a shard, with its host.
+type hosted struct {
+	group *groups.Group
+	host  *replica.Host
+}
+
+// Shard is the event loop of some groups. The goroutine that holds its lock runs one iteration.
+// Shards share nothing but the storage's I/O queues.
+//
+// The lock order is an I/O queue first, and then one shard. The holder of a shard's lock never
+// waits for an I/O queue or for another shard, so no iteration waits for a queue's disk operation.
+type Shard struct {
+	// inbox is read only under the lock, so that events keep their order.
+	inbox chan event
+	// wake makes a worker look at the inbox, and pending counts the events there. No worker is woken
+	// while the shard is busy, because the running one looks again after its iteration.
+	wake    chan struct{}
+	pending atomic.Int64
+	busy    atomic.Bool
+	dropped atomic.Uint64
+	// prepares bounds the bytes of prepares in the inboxes of all shards.
+	prepares *transport.Budget
+	tick     time.Duration
+
+	mu       sync.Mutex // It guards the rest.
+	lastTick time.Time
+	groups   map[wire.GroupID]hosted
+	// schedule has the groups that need ticks, and working the hosts with executions left over.
+	schedule groups.Schedule
+	working  map[wire.GroupID]*replica.Host
+	// last is the message that was encoded last. Most messages go to several replicas.
+	last               wire.Message
+	lastHead, lastBody []byte
+	// unflushed is the mesh if this iteration has queued frames. They leave together at its end.
+	unflushed *transport.Mesh
+}
+
+func newShard(tick time.Duration) *Shard {
+	return &Shard{
+		inbox: make(chan event, inboxEvents), wake: make(chan struct{}, 1),
+		tick: tick, groups: make(map[wire.GroupID]hosted),
+		working: make(map[wire.GroupID]*replica.Host),
+	}
+}
+
+// Dropped returns how many events have found the inbox full.
+func (s *Shard) Dropped() uint64 { return s.dropped.Load() }
+
+// InboxBytes returns the bytes of the prepares that wait in the inboxes of all shards.
+func (s *Shard) InboxBytes() int64 { return s.prepares.Used() }
+
+// Offer implements [groups.Shard].
+func (s *Shard) Offer(e groups.Event) bool { return s.offer(event{Event: e}) }
+
+func (s *Shard) offer(e event) bool {
+	if bytes := e.charge(); bytes == 0 || s.prepares.Acquire(bytes) {
+		select {
+		case s.inbox <- e:
+			s.queued()
+			return true
+		default:
+			s.prepares.Release(bytes)
+		}
+	}
+	s.dropped.Add(1)
+	return false
+}
+
+func (s *Shard) queued() {
+	s.pending.Add(1)
+	if !s.busy.Load() {
+		s.wakeWorker()
+	}
+}
+
+// wakeWorker makes a worker look at the inbox and at the WAL's queue.
+func (s *Shard) wakeWorker() { wake.Up(s.wake) }
+
+// Do implements [groups.Shard].
+func (s *Shard) Do(ctx context.Context, f func()) error {
+	finished := make(chan struct{})
+	call := event{call: func() { f(); close(finished) }}
+	select {
+	case s.inbox <- call:
+		s.queued()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	select {
+	case <-finished:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Adopt implements [groups.Shard].
+func (s *Shard) Adopt(g *groups.Group) {
+	s.inbox <- event{call: func() {
+		s.groups[g.ID()] = hosted{g, g.Host()}
+		s.schedule.Add(g)
+	}}
+	s.queued()
+}
+
+// Drop implements [groups.Shard].
+func (s *Shard) Drop(g *groups.Group) {
+	delete(s.groups, g.ID())
+	delete(s.working, g.ID())
+}
+
+// run is a worker. After each iteration it calls serveWAL without the lock. It returns when the
+// context ends or serveWAL fails. Whichever worker is free takes a tick or a wake-up of the WAL.
+func (s *Shard) run(
+	ctx context.Context, ticks <-chan time.Time, wal <-chan struct{}, serveWAL func() error,
+) error {
+	for {
+		ticked := false
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticks:
+			ticked = true
+		case <-s.wake:
+		case <-wal:
+		}
+		more := s.iterate(func() {
+			if ticked {
+				s.tickGroups()
+			}
+			s.take()
+			s.gather()
+		})
+		if more {
+			s.wakeWorker() // This worker may have to wait for the disk.
+		}
+		if err := serveWAL(); err != nil {
+			return err
+		}
+	}
+}
+
+// iterate runs do and some left-over executions under the lock. It reports whether more work waits.
+func (s *Shard) iterate(do func()) bool {
+	s.mu.Lock()
+	s.busy.Store(true)
+	do()
+	left := s.work()
+	mesh := s.unflushed
+	s.unflushed = nil
+	s.busy.Store(false)
+	s.mu.Unlock()
+	if mesh != nil {
+		mesh.Flush()
+	}
+	return left || s.pending.Load() > 0
+}
+
+// tickGroups lets one tick pass, however late it comes: time in which the process did not run must
+// not count towards a timeout. After such a pause each worker may hold a tick, and those count
+// once.
+func (s *Shard) tickGroups() {
+	now := time.Now()
+	if now.Sub(s.lastTick) < s.tick/2 {
+		return
+	}
+	s.lastTick = now
+	for _, g := range s.schedule.Due() {
+		g.Tick()
+		s.noteWork(g.Host())
+	}
+}
+
+// take handles up to iterationEvents waiting events, in order.
+func (s *Shard) take() {
+	for range iterationEvents {
+		select {
+		case e := <-s.inbox:
+			s.pending.Add(-1)
+			if bytes := e.charge(); bytes > 0 {
+				s.prepares.Release(bytes)
+			}
+			s.handle(&e)
+		default:
+			return
+		}
+	}
+}
+
+// gather lets the goroutines that are ready run before a host prepares its requests. The scheduler
+// prefers a goroutine that was just woken, so the first connection's request would otherwise get an
+// op of its own, ahead of those that have arrived on other connections.
+func (s *Shard) gather() {
+	for i := 0; i < gatherRounds && len(s.working) > 0; i++ {
+		runtime.Gosched()
+		if s.pending.Load() == 0 {
+			return
+		}
+		s.take()
+	}
+}
+
+// deliver runs an iteration that hands completions to their hosts.
+func (s *Shard) deliver(done []replica.Completion) {
+	if s.iterate(func() { s.complete(done) }) {
+		s.wakeWorker()
+	}
+}
+
+func (s *Shard) handle(e *event) {
+	if e.call != nil {
+		e.call()
+	} else {
+		e.Handle()
+		s.noteWork(e.Group().Host())
+	}
+}
+
+// noteWork remembers a host that a call has left with executions or gathered requests.
+func (s *Shard) noteWork(h *replica.Host) {
+	if h != nil && h.Busy() {
+		s.working[h.Group()] = h
+	}
+}
+
+func (s *Shard) complete(done []replica.Completion) {
+	for _, c := range done {
+		if g, here := s.groups[c.Group]; here {
+			g.host.Complete(c)
+			s.noteWork(g.host)
+		}
+	}
+}
+
+// work runs a bounded number of left-over executions for each group, and reports whether any
+// remain.
+func (s *Shard) work() (left bool) {
+	for id, h := range s.working {
+		h.Work()
+		if !h.Busy() {
+			delete(s.working, id)
+		}
+	}
+	return len(s.working) > 0
+}

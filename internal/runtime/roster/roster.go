@@ -1,0 +1,202 @@
+package roster
+
+import (
+	"errors"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+// Config describes the node that keeps a roster.
+type Config struct {
+	Self  wire.ReplicaID
+	Nodes int
+	// Replaces reports that the directory was formatted as a replacement, and has not rejoined yet.
+	Replaces bool
+	// Boot is a random number of this process, and is not 0. The first becomes the directory's ID.
+	Boot uint64
+}
+
+// Roster has the data directory of each replica, as far as one node knows it. Its methods may be
+// called from several goroutines.
+type Roster struct {
+	config Config
+	disk   storage.Disk
+
+	// writing serializes Admit. mu guards the fields below, and is never held during a write, so that
+	// a disk that hangs does not stop the handshakes that change nothing.
+	writing, mu sync.Mutex
+	directories [vsr.ReplicaCountMax]Directory
+	processes   [vsr.ReplicaCountMax]processes
+}
+
+// processes are the boots that have spoken for one peer.
+type processes struct {
+	// current has connected last, and previous before it. dialed answers at the peer's address.
+	current, previous, dialed uint64
+}
+
+// Open reads the roster of a data directory, and gives the directory an identity if it has none. On
+// a full disk it stays without one until a later boot.
+func Open(disk storage.Disk, config Config) (*Roster, error) {
+	entries, err := list(disk)
+	if err != nil {
+		return nil, err
+	}
+	r := &Roster{config: config, disk: disk}
+	for _, e := range entries {
+		if int(e.replica) < config.Nodes && e.Generation >= r.directories[e.replica].Generation {
+			r.directories[e.replica] = e.Directory
+		}
+	}
+	if r.directories[config.Self].ID == 0 {
+		err = r.record(config.Self, Directory{ID: config.Boot})
+	}
+	if err != nil && !errors.Is(err, storage.ErrFull) {
+		return nil, err
+	}
+	return r, nil
+}
+
+// Card returns what this node tells a peer.
+func (r *Roster) Card(to wire.ReplicaID) Card {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	met := 0
+	for node, directory := range r.directories {
+		if directory.ID != 0 && node != int(r.config.Self) {
+			met++
+		}
+	}
+	own := r.directories[r.config.Self]
+	settling := min(vsr.QuorumsOf(r.config.Nodes).ViewChange, r.config.Nodes-1)
+	return Card{
+		Own: own, Known: r.directories[to], Boot: r.config.Boot,
+		Claims: r.config.Replaces && met < settling && own.ID != 0,
+	}
+}
+
+// Meeting is one handshake.
+type Meeting struct {
+	Peer wire.ReplicaID
+	// Sent is the card that this node has given the peer, and Received the peer's.
+	Sent, Received Card
+	// Dialed reports that this node has opened the connection, to the peer's address.
+	Dialed bool
+}
+
+// Admit decides whether two nodes may exchange messages, and durably records what has changed. It
+// returns the peers whose other connections must end, because they rest on an outdated card.
+//
+// Errors: [ErrPeerDirectory], [ErrOwnDirectory], [ErrTwins], [ErrOutdated]; those of the disk.
+func (r *Roster) Admit(m Meeting) (stale detector.Nodes, err error) {
+	now := r.Card(m.Peer)
+	own, peer, err := m.decide(now)
+	if err == nil && (own != now.Own || peer != now.Known) {
+		stale, err = r.update(m)
+	}
+	if err != nil {
+		return stale, err
+	}
+	return stale, r.noteProcess(m)
+}
+
+// decide returns the directories of this node and the peer after a meeting. now is the card that
+// this node would send at present.
+func (m Meeting) decide(now Card) (own, peer Directory, err error) {
+	own, ownAdmitted := m.Sent.admittedBy(m.Received.Known)
+	peer, peerAdmitted := m.Received.admittedBy(now.Known)
+	switch {
+	case !ownAdmitted:
+		err = ErrOwnDirectory
+	case !peerAdmitted:
+		err = ErrPeerDirectory
+	case own.Generation < now.Own.Generation:
+		err = ErrOutdated
+	}
+	return own, peer, err
+}
+
+// Refusal returns the reason that the two cards give for a refusal, or else the given error.
+func (m Meeting) Refusal(otherwise error) error {
+	if _, _, err := m.decide(m.Sent); err != nil {
+		return err
+	}
+	return otherwise
+}
+
+// update records the outcome of a meeting.
+func (r *Roster) update(m Meeting) (stale detector.Nodes, err error) {
+	r.writing.Lock()
+	defer r.writing.Unlock()
+	now := r.Card(m.Peer)
+	own, peer, err := m.decide(now)
+	if err != nil {
+		return 0, err
+	}
+	if own != now.Own {
+		if stale, err = r.raise(own); err != nil {
+			return stale, err
+		}
+	}
+	if now.Known.ID != 0 && now.Known.ID != peer.ID {
+		stale |= detector.Only(m.Peer)
+	}
+	if peer.ID == 0 || peer == r.Card(m.Peer).Known {
+		return stale, nil
+	}
+	err = r.record(m.Peer, peer)
+	if errors.Is(err, storage.ErrFull) && now.Known.ID == 0 {
+		return stale, nil // A full node must still connect. It records the peer at a later handshake.
+	}
+	return stale, err
+}
+
+// raise gives this directory a higher generation. It forgets the peers that have the lower one, so
+// that it meets them again, and returns them.
+func (r *Roster) raise(own Directory) (met detector.Nodes, err error) {
+	self := r.config.Self
+	if err := remove(r.disk, func(e entry) bool { return e.replica != self }); err != nil {
+		return 0, err
+	}
+	r.mu.Lock()
+	for node := range wire.ReplicaID(r.config.Nodes) {
+		if node != self && r.directories[node].ID != 0 {
+			met |= detector.Only(node)
+			r.directories[node] = Directory{}
+		}
+	}
+	r.mu.Unlock()
+	return met, r.record(self, own)
+}
+
+func (r *Roster) record(replica wire.ReplicaID, directory Directory) error {
+	if err := store(r.disk, entry{replica, directory}); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.directories[replica] = directory
+	return nil
+}
+
+// noteProcess refuses a process that returns after another has taken its place, unless it answers
+// at the peer's address. A process that has ended does not return, so both are running.
+func (r *Roster) noteProcess(m Meeting) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p, boot := &r.processes[m.Peer], m.Received.Boot
+	if m.Dialed {
+		p.dialed = boot
+	}
+	if boot == p.previous && boot != p.dialed {
+		return ErrTwins
+	}
+	if boot != p.current {
+		p.previous, p.current = p.current, boot
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package roster_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+)
+
+// cluster hands out the directories of one cluster, and a new number for each boot.
+type cluster struct {
+	t     *testing.T
+	nodes int
+	boots uint64
+}
+
+type node struct {
+	*roster.Roster
+	disk   *memdisk.Disk
+	config roster.Config
+}
+
+// newCluster returns nodes that have all met.
+func newCluster(t *testing.T, nodes int) (*cluster, []*node) {
+	t.Helper()
+	c, all := &cluster{t: t, nodes: nodes}, []*node{}
+	for replica := range wire.ReplicaID(nodes) {
+		n := c.format(replica, false)
+		for _, earlier := range all {
+			require.NoError(t, meet(n, earlier))
+		}
+		all = append(all, n)
+	}
+	return c, all
+}
+
+func (c *cluster) format(replica wire.ReplicaID, replaces bool) *node {
+	return c.boot(&node{
+		disk: memdisk.New(1), config: roster.Config{Self: replica, Nodes: c.nodes, Replaces: replaces},
+	})
+}
+
+// boot starts another process on a node's directory.
+func (c *cluster) boot(of *node) *node {
+	c.boots++
+	n := &node{disk: of.disk, config: of.config}
+	n.config.Boot = c.boots
+	var err error
+	n.Roster, err = roster.Open(n.disk, n.config)
+	require.NoError(c.t, err)
+	return n
+}
+
+func (c *cluster) losePower(n *node) *node {
+	n.disk.PowerLoss(nil)
+	return c.boot(n)
+}
+
+// handshake returns the peers whose connections the dialer must end, and the first refusal.
+func handshake(dialer, listener *node) (detector.Nodes, error) {
+	dialers, listeners := dialer.Card(listener.config.Self), listener.Card(dialer.config.Self)
+	_, err := listener.Admit(roster.Meeting{
+		Peer: dialer.config.Self, Sent: listeners,
+		Received: roster.Decode([roster.CardBytes]byte(dialers.Encode())),
+	})
+	if err != nil {
+		return 0, err
+	}
+	return dialer.Admit(roster.Meeting{
+		Peer: listener.config.Self, Sent: dialers, Received: listeners, Dialed: true,
+	})
+}
+
+func meet(dialer, listener *node) error {
+	_, err := handshake(dialer, listener)
+	return err
+}
+
+func TestABlankDirectoryIsRefusedInBothDirections(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	blank, peer := c.format(2, false), c.losePower(nodes[0])
+	require.ErrorIs(t, meet(blank, peer), roster.ErrPeerDirectory)
+	require.ErrorIs(t, meet(peer, blank), roster.ErrOwnDirectory)
+	require.NoError(t, meet(c.losePower(nodes[2]), peer), "the known directory still counts")
+}
+
+func TestEachReplacementShutsOutAllEarlierDirectories(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	earlier := []*node{nodes[2]}
+	for range 3 {
+		replacement := c.format(2, true)
+		require.NoError(t, meet(replacement, nodes[0]))
+		replacement = c.losePower(replacement)
+		require.NoError(t, meet(nodes[1], replacement))
+		nodes[1] = c.losePower(nodes[1])
+		for _, old := range earlier {
+			require.ErrorIs(t, meet(c.boot(old), nodes[0]), roster.ErrPeerDirectory)
+			require.ErrorIs(t, meet(nodes[1], c.boot(old)), roster.ErrOwnDirectory)
+		}
+		earlier = append(earlier, replacement)
+	}
+}
+
+func TestAPeerThatMissedTheReplacementAdmitsItAndEndsOldConnections(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 5)
+	replacement := c.format(4, true)
+	for _, peer := range nodes[:3] {
+		require.NoError(t, meet(replacement, peer))
+	}
+	require.False(t, replacement.Card(3).Claims)
+	stale, err := handshake(nodes[3], replacement)
+	require.NoError(t, err)
+	require.Equal(t, detector.Only(4), stale)
+}
+
+func TestAReplacementMeetsAllPeersAgainAfterARaise(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	require.NoError(t, meet(c.format(2, true), nodes[1]), "a replacement that is given up")
+	replacement := c.format(2, true)
+	require.NoError(t, meet(replacement, nodes[0]))
+	before := replacement.Card(0)
+	stale, err := handshake(replacement, nodes[1])
+	require.NoError(t, err)
+	require.Equal(t, detector.Only(0), stale)
+	require.True(t, replacement.Card(0).Claims)
+	_, err = replacement.Admit(roster.Meeting{Peer: 0, Sent: before, Received: nodes[0].Card(2)})
+	require.ErrorIs(t, err, roster.ErrOutdated)
+	require.NoError(t, meet(replacement, nodes[0]))
+	require.False(t, replacement.Card(0).Claims)
+}
+
+func TestOfTwoProcessesOnOneDirectoryTheOneAtTheAddressStays(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	require.NoError(t, meet(nodes[0], nodes[2]))
+	twin := c.boot(nodes[2])
+	require.NoError(t, meet(twin, nodes[0]), "so far it looks like a restart")
+	for range 2 {
+		require.NoError(t, meet(nodes[2], nodes[0]))
+		require.ErrorIs(t, meet(twin, nodes[0]), roster.ErrTwins)
+	}
+}
+
+func TestAnErasedDirectoryIsBlank(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	require.NoError(t, roster.Erase(nodes[2].disk))
+	require.ErrorIs(t, meet(c.losePower(nodes[2]), nodes[0]), roster.ErrPeerDirectory)
+}

@@ -65,6 +65,8 @@ type segment struct {
 	cached bool
 	// lost: a boot or a write found the file damaged. Its index and chain may be unknown.
 	lost bool
+	// found is the size that the file had when it was opened for writing, until the next append.
+	found int64
 }
 
 // Log is the open log of a partition.
@@ -172,7 +174,10 @@ func (l *Log) room(b Batch) (*segment, error) {
 	if n := len(l.segments); n > 0 {
 		last := l.segments[n-1]
 		if l.config.Fits(last.covered, b.bodyBytes()) {
-			return last, l.reopen(last)
+			if err := l.reopen(last); err != nil {
+				return nil, err
+			}
+			return last, last.renewSize()
 		}
 		if err := l.closeFile(last); err != nil {
 			return nil, err
@@ -182,14 +187,13 @@ func (l *Log) room(b Batch) (*segment, error) {
 	if err != nil {
 		return nil, err
 	}
-	size, err := file.Size()
-	if err == nil && size > 0 {
-		err = renewSize(file, size)
+	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
+	if s.found, err = file.Size(); err == nil {
+		err = s.renewSize()
 	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
 	l.segments = append(l.segments, s)
 	return s, nil
 }
@@ -215,26 +219,21 @@ func (l *Log) reopen(s *segment) (err error) {
 	if s.file, err = l.openOrCreate(s.start); err != nil {
 		return err
 	}
-	size, err := s.file.Size()
-	s.lost = s.lost || err == nil && size < s.covered
-	if err == nil && size > s.covered {
-		return renewSize(s.file, size)
-	}
+	s.found, err = s.file.Size()
+	s.lost = s.lost || err == nil && s.found < s.covered
 	return err
 }
 
-// renewSize makes the next sync record the size of a file whose bytes are about to be overwritten. A
-// failed sync of an earlier process can have left that size in the page cache alone, and overwriting
-// does not change it again.
-func renewSize(file storage.File, size int64) error {
-	err := file.Truncate(size + 1)
-	if err == nil {
-		return file.Truncate(size)
-	}
-	if errors.Is(err, storage.ErrFull) { // Overwriting needs no space, so it goes on.
+// renewSize cuts one byte off a file that is longer than its segment, so that the next sync records
+// the size. A failed sync of an earlier process can have left the size in the page cache alone, and
+// overwriting does not change it again. The rest stays, because a state transfer can use it.
+func (s *segment) renewSize() error {
+	found := s.found
+	s.found = 0
+	if found <= s.covered {
 		return nil
 	}
-	return err
+	return s.file.Truncate(found - 1)
 }
 
 // segmentAt returns the segment that begins at an offset, or nil.

@@ -123,8 +123,9 @@ func TestEveryStepHasItsCallAndItsLabel(t *testing.T) {
 		"restarts": with(func(c *config) {
 			c.N, c.Together, c.MaxPower, c.MaxLoss, c.MaxRestart = 2, false, 1, 1, 1
 		}),
-		"two views": with(func(c *config) { c.MaxView, c.MaxRequest = 2, 2 }),
-		"gaps":      with(func(c *config) { c.N, c.Gaps, c.MaxRot = 2, true, 1 }),
+		"two views":  with(func(c *config) { c.MaxView, c.MaxRequest = 2, 2 }),
+		"gaps":       with(func(c *config) { c.N, c.Gaps, c.MaxRot = 2, true, 1 }),
+		"abstention": with(func(c *config) { c.Abstention, c.MaxWipe, c.MaxRequest = true, 1, 0 }),
 	} {
 		t.Log(name)
 		maps.Copy(taken, modeltest.Labels(t, merge.Model(c), merge.ActionCalls(c)))

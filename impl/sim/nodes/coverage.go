@@ -48,8 +48,8 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
-		"body_moved", "group_hosted_late", "group_removed", hostAbstained,
-	})
+		"body_moved", "group_hosted_late", "group_removed", hostAbstained, hostStopped,
+	}, hostStopped)
 	c.Expect("broker", brokerNames)
 	c.Expect("season", coverage.Names(seasons))
 	c.Expect("forgery", append(coverage.Names(forgedCommands), forgedOverrun))
@@ -85,6 +85,9 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	return c
 }
+
+// hostStopped is always 0, because a stall fails the run. Released reports have the field.
+const hostStopped = "too_few_trusted"
 
 // hostAbstained counts the blank votes of wiped replicas.
 const hostAbstained = "abstained"

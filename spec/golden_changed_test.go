@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -58,8 +59,9 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 			found = append(found, c.Golden...)
 		}
 		assert.Equal(t, stale, found, "a word of %s", module)
-		// They have no graphs: TLC checks that one holds, and follows traces by the other.
-		if module == "Refinement" || module == "TraceVSR" {
+		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
+		proof := strings.HasSuffix(module, "Proof") || module == "SetFacts"
+		if module == "Refinement" || module == "TraceVSR" || proof {
 			assert.Empty(t, stale)
 			continue
 		}

@@ -50,7 +50,6 @@ func (y *system) search(
 		a, err := solver.run(ctx, query{
 			script: search.Script, limit: searchLimit, check: searchCheck, after: search.Request,
 		})
-		println("DBG", size, len(search.Script), a.verdict, a.resources)
 		if err != nil || a.verdict == unknown {
 			return nil, err
 		}

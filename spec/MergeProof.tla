@@ -6,9 +6,12 @@
 (* that a replica can lose what it has acknowledged.                             *)
 EXTENDS Merge, SetFacts, Integers
 
-\* Corruption alone loses no op, because a replica knows which bodies it has lost. The last
-\* resort of "replicated" relies on that knowledge. A base or a lost record can erase it.
-RotCounts == Policy = "replicated" /\ (Bases \/ MaxLoss + MaxWipe > 0)
+\* Once all replicas have voted, these settings may drop an op without a nack quorum.
+DropsUnproved == Policy = "replicated" \/ Abstention
+
+\* Corruption alone loses no op, because a replica knows which bodies it has lost. Such a drop
+\* relies on that knowledge. A base can erase it, and "replicated" needs it of a whole quorum.
+RotCounts == (DropsUnproved /\ Bases) \/ (Policy = "replicated" /\ MaxLoss + MaxWipe > 0)
 
 \* The limit on faults: fewer than a replication quorum lose data. At most one disk is wiped,
 \* because a wiped replica counts a second one among those that have not left a view.
@@ -18,7 +21,7 @@ WithinFaultLimit ==
 
 Scope == /\ N \in Nat \ {0} /\ Policy \in {"persisted", "replicated"} /\ Bugs = {}
          /\ Together \in BOOLEAN /\ OneSlot \in BOOLEAN /\ CommitKept \in BOOLEAN
-         /\ SpareCopy \in BOOLEAN /\ Bases \in BOOLEAN /\ Gaps = FALSE
+         /\ SpareCopy \in BOOLEAN /\ Bases \in BOOLEAN /\ Abstention \in BOOLEAN /\ Gaps = FALSE
          /\ MaxOp \in Nat /\ MaxView \in Nat /\ MaxRequest \in Nat /\ MaxRot \in Nat
          /\ MaxRestart \in Nat /\ MaxPower \in Nat /\ MaxLoss \in Nat /\ MaxWipe \in Nat
          /\ WithinFaultLimit
@@ -56,10 +59,12 @@ Shapes ==
 Voter(m) == m.replica
 QuorumsOverlap == Overlap(Replicas)
 LargerSetsCountMore == Monotone(Replicas)
+VotersMatch == \A v \in Views : OwnersMatch(votes[v], Voter, Replicas)
 VotersOverlap == \A v \in Views : OwnersOverlap(votes[v], Voter, Replicas)
 VotersCover == \A v \in Views : OwnersCover(votes[v], Voter, Replicas)
 VotersExceed == \A v \in Views : OwnersExceed(votes[v], Voter, Replicas)
-Axioms == QuorumsOverlap /\ LargerSetsCountMore /\ VotersOverlap /\ VotersCover /\ VotersExceed
+Axioms == /\ QuorumsOverlap /\ LargerSetsCountMore
+          /\ VotersMatch /\ VotersOverlap /\ VotersCover /\ VotersExceed
 
 -----------------------------------------------------------------------------
 MergedLog(p) == merged[p][1].log
@@ -95,14 +100,19 @@ Protected(v, i) ==
 Known(n, v) == n <= 0 \/ \E c \in committed : c[1] >= n /\ c[3] <= v
 
 \* What the log or vote m of a replica shows of op i, which the replica acknowledged in view v.
-\* A trusted log does not nack the op. An undamaged replica has its header. Under "replicated"
-\* it also has the body, or knows that it lost the body.
+\* A trusted log does not nack the op. An undamaged replica has its header. Where it
+\* matters, that replica also has the body, or knows that it lost the body.
+Reliable(m) == m.trusted \/ m.replica \notin damaged
 Shows(m, v, i) ==
-  /\ m.trusted \/ m.replica \notin damaged => Has(m.headers, v, i) /\ m.bodies[i] # "hollow"
-  /\ m.replica \notin damaged /\ Policy = "replicated" =>
+  /\ Reliable(m) => Has(m.headers, v, i) /\ m.bodies[i] # "hollow"
+  /\ m.replica \notin damaged /\ DropsUnproved =>
        m.bodies[i] = "stored" \/ (m.bodies[i] = "faulty" /\ ~RotCounts)
 
-Named == {"Acked", "MayCommit", "Protected", "Known", "HasQuorum", "Canonical", "Fate"}
+\* A replica that is wiped after its vote may also abstain, but no merge counts both.
+OnePerVoter(D) == OneEach(D, Voter)
+
+Named ==
+  {"Acked", "MayCommit", "Protected", "Known", "HasQuorum", "Canonical", "Fate"}
 
 -----------------------------------------------------------------------------
 \* The invariant.
@@ -112,7 +122,7 @@ Roles ==
     /\ log_view[r] <= view[r] /\ view[r] <= top
     /\ status[r] = "normal" => log_view[r] = view[r] /\ trusted[r]
     /\ status[r] = "view_change" => log_view[r] < view[r]
-    /\ status[r] = "wiped" => ~trusted[r] /\ r \in damaged /\ count.wipe > 0
+    /\ status[r] = "wiped" => ~trusted[r] /\ log_view[r] = 0 /\ r \in damaged /\ count.wipe > 0
     /\ Parked(r) => /\ status[r] = "view_change" /\ Primary(view[r]) = r
                     /\ Len(merged[r][1].bodies) = Len(MergedLog(r))
     /\ Len(bodies[r]) = Len(headers[r]) /\ adopted[r] <= Len(headers[r])
@@ -145,8 +155,6 @@ VotesAreCopies ==
                                        /\ m.log_view < v /\ v <= ViewOf(m.replica)
                                        /\ Len(m.bodies) = Len(m.headers)
 
-OneVote == \A v \in Views : \A m, n \in votes[v] : m.replica = n.replica => m = n
-
 AcksTrue ==
   \A a \in prepare_oks : /\ a[4] \in started /\ a[4] <= LogViewOf(a[1])
                          /\ a[2] >= 1 /\ InLog(view_log[a[4]], a[2], a[3])
@@ -173,7 +181,8 @@ LogsKeep ==
 
 VotesKeep ==
   \A w \in Views : \A m \in votes[w], v \in Views, i \in Int :
-    Acked(m.replica, v, i) /\ v < w => v <= m.log_view /\ (Protected(v, i) => Shows(m, v, i))
+    Acked(m.replica, v, i) /\ v < w /\ Reliable(m) =>
+      v <= m.log_view /\ (Protected(v, i) => Shows(m, v, i))
 
 \* The merge rule: a merged log agrees with each protected op, and is not cut just below one.
 MergeKeeps ==
@@ -189,7 +198,7 @@ StartsKeep ==
 
 Inductive ==
   /\ Shapes /\ Roles /\ OneWiped /\ QuorumOnTop /\ FewDamaged /\ BelowIsCommitted /\ DoubtWide
-  /\ StartsOnce /\ LogsAreCopies /\ VotesAreCopies /\ OneVote /\ AcksTrue /\ CommitsTrue
+  /\ StartsOnce /\ LogsAreCopies /\ VotesAreCopies /\ AcksTrue /\ CommitsTrue
   /\ CommitNumbersTrue /\ CommitsInOrder /\ LogsKeep /\ VotesKeep /\ MergeKeeps /\ StartsKeep
 
 Safety == CommittedKept /\ OneCommit
@@ -228,30 +237,31 @@ CanonicalIsBest ==
 \* A view-change quorum, or a nack quorum, has the vote of a replica that acknowledged the op.
 QuorumsMeet ==
   \A v, w \in Views, i \in Int : \A D \in SUBSET votes[w] :
-    MayCommit(v, i) /\ v < w /\ Cardinality(D) >= NackQuorum(N) =>
+    MayCommit(v, i) /\ v < w /\ OnePerVoter(D) /\ Cardinality(D) >= NackQuorum(N) =>
       \E m \in D : Acked(m.replica, v, i)
 
 \* If all have voted, an undamaged replica that acknowledged the op is among them.
 OneSurvives ==
   \A v, w \in Views, i \in Int : \A D \in SUBSET votes[w] :
-    MayCommit(v, i) /\ v < w /\ Cardinality(D) = N =>
+    MayCommit(v, i) /\ v < w /\ OnePerVoter(D) /\ Cardinality(D) = N =>
       \E m \in D : Acked(m.replica, v, i) /\ m.replica \notin damaged
 
 \* Nor can a set of fewer votes than a replication quorum have all such replicas.
 FewDoNotCover ==
   \A v, w \in Views, i \in Int : \A D, Few \in SUBSET votes[w] :
-    MayCommit(v, i) /\ v < w /\ Cardinality(D) = N /\ Cardinality(Few) < ReplicationQuorum(N) =>
-      \E m \in D \ Few : Acked(m.replica, v, i)
+    /\ MayCommit(v, i) /\ v < w /\ OnePerVoter(D)
+    /\ Cardinality(D) = N /\ Cardinality(Few) < ReplicationQuorum(N)
+    => \E m \in D \ Few : Acked(m.replica, v, i)
 
 CanonicalHas ==
   \A v, w \in Views, i \in Int : \A D \in SUBSET votes[w] :
-    Protected(v, i) /\ v < w /\ Cardinality(D) > 0 /\ HasQuorum(D) =>
+    Protected(v, i) /\ v < w /\ OnePerVoter(D) /\ Cardinality(D) > 0 /\ HasQuorum(D) =>
       v \in started /\ Has(Canonical(D), v, i)
 
 NeverDropped ==
   \A v, w \in Views, i \in Int, log \in Seq(Int) :
   \A D \in SUBSET votes[w], held \in SUBSET DOMAIN log :
-    Protected(v, i) /\ v < w /\ Cardinality(D) > 0 /\ Has(log, v, i) =>
+    Protected(v, i) /\ v < w /\ OnePerVoter(D) /\ Cardinality(D) > 0 /\ Has(log, v, i) =>
       Fate(D, log, held, i) # "drop"
 
 Lemmas == /\ AckedInView /\ CommitsProtected /\ ProtectedMayCommit /\ CutBelowProtected
@@ -287,8 +297,8 @@ StartsOnceUses == Roles /\ ViewsGrow
 LogsAreCopiesUses == Roles /\ StartsOnce
 VotesAreCopiesUses == Roles /\ ViewsGrow
 VotesAreCopiesUsesInBecomePrimary == StartsOnce
+VotesAreCopiesUsesInAbstain == LogsAreCopies
 VotesAreCopiesUsesInSendDoViewChange == LogsAreCopies
-OneVoteUses == VotesAreCopies
 AcksTrueUses == Roles /\ StartsOnce /\ LogsAreCopies /\ ViewsGrow
 CommitsTrueUses == Roles /\ StartsOnce /\ AcksStay
 CommitsTrueUsesInPrimaryCommit == LogsAreCopies /\ "Acked"
@@ -306,7 +316,7 @@ VotesKeepUsesInBecomePrimary == StartsOnce
 VotesKeepUsesInSendDoViewChange == LogsKeep
 MergeKeepsUses == Roles /\ NoNewProtection
 MergeKeepsUsesInBecomePrimary == StartsOnce
-MergeKeepsUsesInMergeVotes == CanonicalHas /\ NeverDropped
+MergeKeepsUsesInMergeVotes == VotersMatch /\ CanonicalHas /\ NeverDropped
 StartsKeepUses == Roles /\ NoNewProtection
 StartsKeepUsesInBecomePrimary == StartsOnce /\ MergedHas
 
@@ -318,11 +328,11 @@ MergedHasUses ==
   /\ MergeKeeps /\ CutBelowProtected /\ CommitsInOrder /\ CommitsProtected /\ ProtectedMayCommit
 CommitNumbersKeptUses == CommitNumbersTrue /\ CommitsProtected /\ StartsKeep /\ "Known"
 CanonicalIsBestUses == VotesAreCopies /\ CommitNumbersKept /\ "Canonical"
-QuorumsMeetUses == VotersOverlap /\ VotesAreCopies /\ OneVote /\ "MayCommit"
+QuorumsMeetUses == VotersOverlap /\ VotesAreCopies /\ "MayCommit"
 OneSurvivesUses ==
-  /\ VotersCover /\ LargerSetsCountMore /\ FewDamaged /\ VotesAreCopies /\ OneVote
+  /\ VotersCover /\ LargerSetsCountMore /\ FewDamaged /\ VotesAreCopies
   /\ "MayCommit"
-FewDoNotCoverUses == VotersCover /\ VotersExceed /\ VotesAreCopies /\ OneVote /\ "MayCommit"
+FewDoNotCoverUses == VotersCover /\ VotersExceed /\ VotesAreCopies /\ "MayCommit"
 CanonicalHasUses ==
   /\ ProtectedMayCommit /\ CanonicalIsBest /\ QuorumsMeet /\ OneSurvives /\ VotesAreCopies
   /\ VotesKeep /\ StartsKeep /\ "HasQuorum"

@@ -9,22 +9,27 @@ Overlap(Whole) ==
   \A A, B \in SUBSET Whole :
     Cardinality(A) + Cardinality(B) > Cardinality(Whole) => A \cap B # {}
 
-\* The next three facts count Items, such as votes, by their owners in Whole.
-OneEach(Items, owner(_), Whole) ==
-  /\ \A a \in Items : owner(a) \in Whole
-  /\ \A a, b \in Items : owner(a) = owner(b) => a = b
+\* The next four facts count Items, such as votes, by their owners in Whole.
+OneEach(Items, owner(_)) == \A a, b \in Items : owner(a) = owner(b) => a = b
 
-\* Overlap, for items and owners.
+\* If some items are as many as their owners, each owner has one.
+OwnersMatch(Items, owner(_), Whole) ==
+  \A A \in SUBSET Items, B \in SUBSET Whole :
+    Cardinality(A) = Cardinality(B) /\ { owner(a) : a \in A } = B => OneEach(A, owner)
+
+\* Overlap, for items with different owners.
 OwnersOverlap(Items, owner(_), Whole) ==
-  OneEach(Items, owner, Whole) =>
+  (\A a \in Items : owner(a) \in Whole) =>
     \A A \in SUBSET Items, B \in SUBSET Whole :
-      Cardinality(A) + Cardinality(B) > Cardinality(Whole) => \E a \in A : owner(a) \in B
+      Cardinality(A) + Cardinality(B) > Cardinality(Whole) /\ OneEach(A, owner) =>
+        \E a \in A : owner(a) \in B
 
-\* If there are as many items as owners, each owner has one.
+\* If there are as many items with different owners as there are owners, each owner has one.
 OwnersCover(Items, owner(_), Whole) ==
-  OneEach(Items, owner, Whole) =>
+  (\A a \in Items : owner(a) \in Whole) =>
     \A A \in SUBSET Items, B \in SUBSET Whole :
-      Cardinality(A) >= Cardinality(Whole) => \A b \in B : \E a \in A : owner(a) = b
+      Cardinality(A) >= Cardinality(Whole) /\ OneEach(A, owner) =>
+        \A b \in B : \E a \in A : owner(a) = b
 
 \* If there are fewer items than owners, some owner has none.
 OwnersExceed(Items, owner(_), Whole) ==

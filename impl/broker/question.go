@@ -117,7 +117,7 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 		if standing.Primary == id && b.runtime.Serves(standing) {
 			member.Role = protocol.RolePrimary
 		}
-		if !b.Reaches(id) {
+		if !b.Reaches(id) || b.runtime.PassedOver(id) {
 			member.Health = protocol.Unreachable
 		}
 		roster.Members = append(roster.Members, member)

@@ -8,8 +8,11 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
@@ -22,6 +25,8 @@ import (
 type Client struct {
 	options Options
 	main    *link
+	// slowChange reports that the last change of the metadata took long.
+	slowChange atomic.Bool
 
 	mu     sync.Mutex
 	closed bool
@@ -114,8 +119,40 @@ func (c *Client) metadata(
 	if closed {
 		return false, Outcome{Verdict: Failed, Code: code, Cause: errClosed}.Err()
 	}
+	if code.Operation() == wire.OperationNonReplicated {
+		return decodeReply(c.main.do(ctx, r), reply)
+	}
+	if c.slowChange.Swap(false) && !c.options.Unnumbered { // An unnumbered session would end.
+		c.joinPrimary(ctx)
+	}
+	began := time.Now()
 	outcome := c.main.do(ctx, r)
+	c.slowChange.Store(time.Since(began) > c.options.probeDelay())
 	return decodeReply(outcome, reply)
+}
+
+// joinPrimary moves the main link to the metadata's primary, if that is known. A node with a
+// flapping link to its peers refuses nothing and answers every ping, but delays what it forwards.
+func (c *Client) joinPrimary(ctx context.Context) {
+	roster, err := c.Roster(ctx)
+	to := primaryOf(roster)
+	if err != nil || to == "" || c.main.turn.Acquire(ctx, pipeDepth) != nil {
+		return
+	}
+	defer c.main.turn.Release(pipeDepth)
+	if to != c.main.address {
+		c.main.move(to) // No request is open, so the session has nothing to do.
+	}
+}
+
+// primaryOf returns the address of the metadata's primary, or "" if the roster has no healthy one.
+func primaryOf(roster protocol.Roster) string {
+	for _, m := range roster.Members {
+		if m.Role == protocol.RolePrimary && m.Health == protocol.Healthy && m.TCP != 0 {
+			return hostPort(m.Address, m.TCP)
+		}
+	}
+	return ""
 }
 
 func request(code protocol.Code, body protocol.Body) (Request, error) {
@@ -159,6 +196,9 @@ func (c *Client) note(roster protocol.Roster) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.roster = roster
+	for _, address := range rosterAddresses(roster) {
+		c.options.nodes.Store(address, nil)
+	}
 }
 
 // addresses are those that nodes are known by.
@@ -191,18 +231,22 @@ func (c *Client) seekMetadata(ctx context.Context, l *link) string {
 	}
 	c.note(roster)
 	l.learn(rosterAddresses(roster)...)
+	if primary := primaryOf(roster); primary != "" {
+		return primary
+	}
+	var healthy, lost []string
 	for _, m := range roster.Members {
-		if m.Role == protocol.RolePrimary && m.Health == protocol.Healthy && m.TCP != 0 {
-			return hostPort(m.Address, m.TCP)
+		if m.TCP != 0 && m.Health == protocol.Healthy {
+			healthy = append(healthy, hostPort(m.Address, m.TCP))
+		} else if m.TCP != 0 {
+			lost = append(lost, hostPort(m.Address, m.TCP))
 		}
 	}
-	// A node that reaches fewer than half of the nodes cannot get a primary, so try one of the rest.
-	lost := slices.DeleteFunc(slices.Clone(roster.Members), func(m protocol.Member) bool {
-		return m.Health == protocol.Healthy || m.TCP == 0
-	})
-	if 2*len(lost) > len(roster.Members) {
-		m := lost[l.moves%len(lost)]
-		return hostPort(m.Address, m.TCP)
+	switch {
+	case slices.Contains(lost, l.address) && len(healthy) > 0: // The node's own disk hangs.
+		return healthy[l.moves%len(healthy)]
+	case 2*len(lost) > len(roster.Members): // The node cannot get a primary, so try one of the rest.
+		return lost[l.moves%len(lost)]
 	}
 	return ""
 }

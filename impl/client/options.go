@@ -44,6 +44,8 @@ type Options struct {
 
 	// failedPings maps an address to the time at which its node last failed a ping.
 	failedPings *sync.Map
+	// nodes has the addresses of the roster as its keys.
+	nodes *sync.Map
 }
 
 // Limits of what the default dialer waits for.
@@ -66,7 +68,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.failedPings = &sync.Map{}
+	o.failedPings, o.nodes = &sync.Map{}, &sync.Map{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 // A node that has stopped keeps its connections open, and looks like one that is working on a slow
 // request. A link that waits long therefore pings the node on a connection of its own. If the ping
 // times out too, the link gives up, and all links of the client avoid that node for a while.
+// The link pings the other nodes at the same time, so that it does not move to a second such node.
 
 // probeDelay is how long a link waits before it pings. The ping may take three times as long.
 func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, 500*time.Millisecond) }
@@ -31,12 +33,32 @@ func (o *Options) silent(address string) bool {
 func (o *Options) watch(conn net.Conn, address string) (stop func()) {
 	var stopped atomic.Bool
 	timer := time.AfterFunc(o.probeDelay(), func() {
-		if (o.silent(address) || o.pingTimesOut(address)) && !stopped.Load() {
+		if (o.silent(address) || o.pingAll(address)) && !stopped.Load() {
 			o.failedPings.Store(address, time.Now())
 			_ = conn.SetDeadline(time.Unix(1, 0)) // It fails only if the connection is closed.
 		}
 	})
 	return func() { stopped.Store(true); timer.Stop() }
+}
+
+// pingAll reports whether the ping of one node times out. If so, it has also noted which of the
+// other known nodes are silent.
+func (o *Options) pingAll(address string) (timedOut bool) {
+	var others sync.WaitGroup
+	o.nodes.Range(func(key, _ any) bool {
+		if other, _ := key.(string); other != address {
+			others.Go(func() {
+				if o.pingTimesOut(other) {
+					o.failedPings.Store(other, time.Now())
+				}
+			})
+		}
+		return true
+	})
+	if timedOut = o.pingTimesOut(address); timedOut {
+		others.Wait()
+	}
+	return timedOut
 }
 
 // pingTimesOut takes any other failure for a sign of life: a busy node may refuse connections.

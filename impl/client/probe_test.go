@@ -3,6 +3,8 @@ package client_test
 import (
 	"context"
 	"net"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -44,4 +46,32 @@ func TestAStoppedNodeIsLeftBeforeSilenceEnds(t *testing.T) {
 	cluster.SetPrimary(1, 1)
 	stopped.Store(true)
 	require.NoError(t, c.Ping(t.Context()))
+}
+
+// Finding one stopped node after the other would take two seconds each.
+func TestSeveralStoppedNodesAreFoundAtOnce(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 5)
+	addresses := cluster.Addresses()
+	var stopped atomic.Bool
+	var pinged sync.Map
+	c := open(t, cluster, func(o *client.Options) {
+		o.Addresses = addresses
+		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			if slices.Contains(addresses[:2], address) && err == nil {
+				conn = stoppable{conn, &stopped}
+			}
+			if stopped.Load() {
+				pinged.LoadOrStore(address, time.Now())
+			}
+			return conn, err
+		}
+	})
+	cluster.SetPrimary(2, 2)
+	stopped.Store(true)
+	require.NoError(t, c.Ping(t.Context()))
+	first, _ := pinged.Load(addresses[0])
+	second, _ := pinged.Load(addresses[1])
+	require.WithinDuration(t, first.(time.Time), second.(time.Time), time.Second)
 }

@@ -78,7 +78,8 @@ func (g *Group) Attempt(ctx context.Context, request *wire.Request, held bool) (
 			pause = min(2*pause, RetryPause)
 			n.clock.Wait(ctx, nil, pause)
 		}
-		if held && (ctx.Err() != nil || !n.ReachesQuorum()) { // Another node may know the outcome.
+		cutOff := !n.ReachesQuorum() || g.target.stranded.Load()
+		if held && (ctx.Err() != nil || cutOff) { // Another node may know the outcome.
 			return g.ReplyTo(request, StatusUnknown), true
 		} else if ctx.Err() != nil {
 			return g.ReplyTo(request, replica.StatusNotAccepted), false

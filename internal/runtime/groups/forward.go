@@ -84,7 +84,7 @@ func (g *Group) route(c Call) {
 	local := now.Leads || forwarded || now.Primary == n.config.Replica || !n.Reaches(now.Primary)
 	overloaded := len(g.pending) >= pendingMax
 	// Without a quorum or a disk this node cannot commit. Refuse, so that the client tries another.
-	isolated := !forwarded && (local && !n.ReachesQuorum() || n.passedOver())
+	isolated := !forwarded && (local && !n.ReachesQuorum() || n.PassedOver(n.config.Replica))
 	changingView := now.View < g.target.view && g.target.changing.Load()
 	c.view = now.View
 	switch {

@@ -166,12 +166,13 @@ func (n *Node) ReachesQuorum() bool {
 			reached++
 		}
 	}
-	return reached >= n.quorums().Replication && !n.passedOver()
+	return reached >= n.quorums().Replication && !n.PassedOver(n.config.Replica)
 }
 
-// passedOver reports that this node's disk hangs, and that the other nodes can go on without it.
-func (n *Node) passedOver() bool {
-	if !n.peers.Verdict().Stalled.Has(n.config.Replica) {
+// PassedOver reports that a node's disk hangs, and that the other nodes can go on without it. Such
+// a node refuses clients.
+func (n *Node) PassedOver(node wire.ReplicaID) bool {
+	if !n.peers.Verdict().Stalled.Has(node) {
 		return false
 	}
 	_, quorum := n.candidates()

@@ -43,6 +43,6 @@ func (g *Group) Unready() Unready {
 // from here. If it is this node, it must reach a quorum: an isolated primary stays in its view, and
 // would otherwise direct its clients to itself forever.
 func (n *Node) Serves(at vsr.Standing) bool {
-	return at.Status == vsr.StatusNormal && n.Reaches(at.Primary) && !n.passedOver() &&
+	return at.Status == vsr.StatusNormal && n.Reaches(at.Primary) && !n.PassedOver(n.config.Replica) &&
 		(at.Primary != n.config.Replica || n.ReachesQuorum())
 }

@@ -30,6 +30,9 @@ type target struct {
 	// soon, so that refused requests should wait for it. Any goroutine may read changing.
 	unsettled int
 	changing  atomic.Bool
+	// stranded reports that the group has kept a primary which this node cannot reach for as long as
+	// a view change may take. Other nodes then reach it. Any goroutine may read it.
+	stranded atomic.Bool
 }
 
 // preferredLoss keeps a group away from a preferred node that loses its views for a reason which
@@ -131,7 +134,9 @@ func (g *Group) steer() {
 	if !leaves && now.Status == vsr.StatusNormal {
 		c.unsettled = 0
 	}
-	c.changing.Store(quorum && c.unsettled > 0 && c.unsettled < g.timers.ViewChangeStatusTicks)
+	overdue := c.unsettled >= g.timers.ViewChangeStatusTicks
+	c.changing.Store(quorum && c.unsettled > 0 && !overdue)
+	c.stranded.Store(overdue && !g.node.Reaches(now.Primary))
 	// The view of a replica that has just restarted may be old, so it first waits for an answer.
 	probing := now.Status == vsr.StatusRecovering && g.ticks <= uint64(g.timers.CommitTicks)
 	if leaves && quorum && !probing && !now.Wiped && !g.host.Progress().Halted {

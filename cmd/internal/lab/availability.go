@@ -1,0 +1,81 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// The verdict under a lasting fault of a minority.
+const (
+	resumeMax = 5 * time.Second
+	downMax   = 0.05
+)
+
+// stallGap is the longest time between two acknowledgements of a group that is not a stall. All of
+// a longer gap counts as down.
+const stallGap = 500 * time.Millisecond
+
+// availability has the figures of the worst group for each.
+type availability struct {
+	// Resumed is the time from the fault to the end of the first stall, or 0 if no stall began within
+	// resumeMax.
+	Resumed time.Duration
+	// Down is the share of the remaining time that stalls took.
+	Down float64
+	// SlowestGroup and WorstGroup are the groups that these two figures are of.
+	SlowestGroup, WorstGroup string
+}
+
+// measure rates the times of each group's acknowledgements, in ascending order, during a fault.
+func measure(acks map[string][]time.Time, from, to time.Time) (a availability) {
+	for _, group := range slices.Sorted(maps.Keys(acks)) {
+		resumed, down := measureGroup(acks[group], from, to)
+		if resumed > a.Resumed {
+			a.Resumed, a.SlowestGroup = resumed, group
+		}
+		if down > a.Down {
+			a.Down, a.WorstGroup = down, group
+		}
+	}
+	return a
+}
+
+func measureGroup(acks []time.Time, from, to time.Time) (resumed time.Duration, down float64) {
+	during := slices.DeleteFunc(slices.Clone(acks), func(at time.Time) bool {
+		return at.Before(from) || at.After(to)
+	})
+	var stalled time.Duration
+	last := from
+	for _, at := range append(during, to) {
+		switch gap := at.Sub(last); {
+		case gap <= stallGap:
+		case resumed == 0 && last.Sub(from) < resumeMax:
+			resumed = at.Sub(from)
+		default:
+			stalled += gap
+		}
+		last = at
+	}
+	rest := to.Sub(from) - resumed
+	if rest <= 0 {
+		return resumed, 1
+	}
+	return resumed, stalled.Seconds() / rest.Seconds()
+}
+
+// problems is empty if the figures keep the promise.
+func (a availability) problems() (problems []string) {
+	if a.Resumed > resumeMax {
+		problems = append(problems, fmt.Sprintf("%s took no write until %.1f s after the fault, "+
+			"expected at most %s", a.SlowestGroup, a.Resumed.Seconds(), resumeMax))
+	}
+	if a.Down > downMax {
+		problems = append(problems, fmt.Sprintf("%s was down for %.1f %% of the time, expected at "+
+			"most %.0f %%", a.WorstGroup, 100*a.Down, 100*downMax))
+	}
+	return problems
+}

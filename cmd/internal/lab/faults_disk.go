@@ -1,0 +1,169 @@
+//go:build linux
+
+package main
+
+import (
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// imageBytes is the size of a node's own disk.
+const imageBytes = 400 << 20
+
+// makeImage creates a sparse file with an ext4 file system.
+func (c *cluster) makeImage(name string) {
+	c.needsPrograms("mkfs.ext4", "mount", "umount")
+	c.must(os.WriteFile(name, nil, 0o600))
+	c.must(os.Truncate(name, imageBytes))
+	c.run("mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
+		name)
+}
+
+// mountImage makes an image the disk of a node. The kernel frees the loop device with the mount.
+func (c *cluster) mountImage(image string, n *node) error {
+	return c.try("mount", "-o", "loop", image, n.directory)
+}
+
+// frozenDisk lets no write of the minority complete, as on a network volume that hangs.
+func frozenDisk(c *cluster) {
+	c.needsPrograms("fsfreeze")
+	for _, n := range c.minority() {
+		c.makeImage(n.directory + ".image")
+		c.needs("loop devices", c.mountImage(n.directory+".image", n))
+	}
+	thaw := func() {
+		for _, n := range c.minority() {
+			_ = c.try("fsfreeze", "--unfreeze", n.directory) // It fails if the disk is not frozen.
+		}
+	}
+	c.cleanups = append(c.cleanups, thaw)
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.run("fsfreeze", "--freeze", n.directory)
+		}
+	}, nil)
+	for _, n := range c.minority() {
+		if c.status(n).ready {
+			c.failf("%s reports ready although its disk is frozen", n.name)
+		}
+	}
+	thaw()
+	c.finish()
+}
+
+// loseOneCopy lets the smallest quorum acknowledge writes, and then harms the directory of one of
+// its nodes. That node returns together with those that lack the writes. They must wait for the
+// other holders, and not go on without the writes. The harmed node may also be refused.
+func (c *cluster) loseOneCopy(harm func(*node)) {
+	c.serve()
+	holders, harmed, behind := c.minority(), c.majority()[0], c.majority()[1:]
+	c.stop(behind...)
+	c.awaitWrites()
+	c.kill(append(slices.Clone(holders), harmed)...)
+	harm(harmed)
+	c.start(c.majority()...)
+	c.sleep(12 * time.Second)
+	c.start(holders...)
+	c.verify(true)
+	refused := func() bool { return !harmed.running() || c.logged(directoryWarning, c.nodes...) }
+	c.await(harmed.name+" has rejoined or is refused", func() bool {
+		return refused() || c.status(harmed).ready
+	})
+	if refused() {
+		c.notef("the node was refused, and then replaced")
+		c.kill(harmed)
+		c.erase(harmed)
+		c.workload.format(c, harmed, true)
+		c.start(harmed)
+	}
+	c.awaitReady(c.nodes...)
+}
+
+func (c *cluster) erase(n *node) {
+	c.must(os.RemoveAll(n.directory))
+	c.must(os.Mkdir(n.directory, 0o750))
+}
+
+// blankVolume formats an empty volume as if the node were new, as an init container does.
+func blankVolume(c *cluster) {
+	c.loseOneCopy(func(n *node) {
+		c.erase(n)
+		c.workload.format(c, n, false)
+	})
+}
+
+// lostWAL fills the newest file of the write-ahead log with zeros.
+func lostWAL(c *cluster) {
+	c.loseOneCopy(func(n *node) {
+		files, err := filepath.Glob(filepath.Join(n.directory, "wal", "*.wal"))
+		c.must(err)
+		newest := slices.Max(files)
+		info, err := os.Stat(newest)
+		c.must(err)
+		c.must(os.WriteFile(newest, make([]byte, info.Size()), 0o600))
+	})
+}
+
+func powerCutsOfAMinority(c *cluster) {
+	c.cutPower(len(c.minority()))
+	c.verify(false)
+}
+
+func powerCutsOfAll(c *cluster) {
+	c.cutPower(len(c.nodes))
+	c.verify(true)
+}
+
+// cutPower cuts the power of that many random nodes at once, several times, under load.
+func (c *cluster) cutPower(count int) {
+	const rounds = 5
+	disks := map[*node]*cacheDisk{}
+	powerOff := func(n *node) {
+		c.kill(n)
+		c.run("umount", n.directory)
+		c.await("the disk is released", func() bool { return disks[n].unmount() == nil })
+		delete(disks, n)
+	}
+	powerOn := func(n *node) error {
+		disk, err := mountCacheDisk(n.directory+".image", n.directory+".fuse")
+		if err == nil {
+			disks[n] = disk
+			err = c.mountImage(disk.device, n)
+		}
+		return err
+	}
+	for _, n := range c.nodes {
+		c.makeImage(n.directory + ".image")
+		c.needs("FUSE and loop devices", powerOn(n))
+		c.cleanups = append(c.cleanups, func() {
+			c.kill(n)
+			_ = c.try("umount", n.directory) // A failed trial may have left it unmounted.
+		})
+	}
+	c.serve()
+	lost := 0
+	for range rounds {
+		c.sleep(time.Second + rand.N(3*time.Second))
+		nodes := slices.Clone(c.nodes)
+		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+		nodes = nodes[:count]
+		c.signal(syscall.SIGKILL, nodes...) // First, because syncs seem to succeed after the cut.
+		for _, n := range nodes {
+			sectors, err := disks[n].cut()
+			c.must(err)
+			lost += sectors
+		}
+		for _, n := range nodes {
+			powerOff(n)
+			c.must(powerOn(n))
+		}
+		c.start(nodes...)
+		c.awaitReady(c.nodes...)
+	}
+	c.notef("%d cuts dropped %d cached sectors", rounds, lost)
+}

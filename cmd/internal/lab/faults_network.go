@@ -1,0 +1,173 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// toMesh matches the packets of connections that a peer has opened to a node.
+var toMesh = fmt.Sprint("tcp dport ", meshPort)
+
+// deafen closes the mesh port of nodes, as a wrong firewall rule does. They can still send.
+func (c *cluster) deafen(nodes []*node) {
+	for _, n := range nodes {
+		c.drop(n, toMesh, c.nodes...)
+	}
+}
+
+// isolate cuts all links of the minority.
+func (c *cluster) isolate() {
+	c.keepLinks(func(a, b *node) bool {
+		return slices.Contains(c.majority(), a) && slices.Contains(c.majority(), b)
+	})
+}
+
+// flap returns a step in which a fault holds for one second of three.
+func (c *cluster) flap(inject func()) func() {
+	return func() {
+		inject()
+		c.sleep(time.Second)
+		c.heal()
+		c.sleep(2 * time.Second)
+	}
+}
+
+func deafPrimary(c *cluster) {
+	c.serve()
+	c.endure(func() { c.deafen(c.minority()) }, nil)
+	c.finish()
+}
+
+// deafBackup has so few groups that the last nodes lead none.
+func deafBackup(c *cluster) {
+	c.boot()
+	c.startLoad(2)
+	backups := c.nodes[len(c.majority()):]
+	for _, n := range backups {
+		c.await(n.name+" leads no group", func() bool { return c.status(n).leads == 0 })
+	}
+	c.endure(func() { c.deafen(backups) }, nil)
+	c.finish()
+}
+
+// mute lets the minority receive, but not send.
+func mute(c *cluster) {
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.nodes {
+			c.drop(n, toMesh, c.minority()...)
+		}
+	}, nil)
+	c.finish()
+}
+
+// cutOff also requires that the return of the minority interrupts no writes.
+func cutOff(c *cluster) {
+	c.serve()
+	c.endure(c.isolate, nil)
+	healed := time.Now()
+	c.heal()
+	c.awaitReady(c.nodes...)
+	c.sleep(resumeMax)
+	for _, problem := range measure(c.load.acks(), healed, time.Now()).problems() {
+		c.failf("after the return, %s", problem)
+	}
+	c.finish()
+}
+
+func flappingLink(c *cluster) {
+	c.serve()
+	first, second := c.nodes[0], c.nodes[1]
+	c.endure(func() {}, c.flap(func() {
+		c.drop(first, "", second)
+		c.drop(second, "", first)
+	}))
+	c.finish()
+}
+
+func flappingNode(c *cluster) {
+	c.serve()
+	c.endure(func() {}, c.flap(c.isolate))
+	c.finish()
+}
+
+// star leaves only the links of the last node.
+func star(c *cluster) {
+	c.serve()
+	c.endure(func() { c.keepLinks(func(a, _ *node) bool { return a == c.last() }) }, nil)
+	c.finish()
+}
+
+// chain leaves only the links between neighbours.
+func chain(c *cluster) {
+	c.serve()
+	c.endure(func() { c.keepLinks(func(a, b *node) bool { return a.id+1 == b.id }) }, nil)
+	c.finish()
+}
+
+// newAddress lets the machines of the minority vanish without a reset. Their nodes return on other
+// machines, under the same names and with the same data.
+func newAddress(c *cluster) {
+	const rejoinMax = 30 * time.Second
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.unplug(n.machine)
+		}
+		c.kill(c.minority()...)
+		c.sleep(3 * time.Second)
+		for _, n := range c.minority() {
+			n.machine = c.addMachine()
+		}
+		c.publishNames()
+		c.start(c.minority()...)
+		started := time.Now()
+		away := func(n *node) bool { return !c.status(n).ready }
+		if c.within(rejoinMax, func() bool { return !slices.ContainsFunc(c.minority(), away) }) {
+			c.notef("rejoined after %.1f s", time.Since(started).Seconds())
+		} else {
+			c.failf("the nodes at new addresses were not ready after %s", rejoinMax)
+		}
+	}, nil)
+	c.finish()
+}
+
+// losePackets drops a share of the packets on every link between nodes, in each direction.
+func (c *cluster) losePackets(percent int) {
+	for _, n := range c.nodes {
+		c.drop(n, fmt.Sprint("numgen random mod 100 < ", percent), c.nodes...)
+	}
+}
+
+// tenPercentLoss is no fault of a minority, and TCP's retransmissions delay all writes. The
+// verdict is only that no node takes the loss for a failure.
+func tenPercentLoss(c *cluster) {
+	c.serve()
+	c.observe(func() { c.losePackets(10) }, nil)
+	if c.result.ViewChanges > 0 {
+		c.failf("%d view changes, expected none", c.result.ViewChanges)
+	}
+	c.finish()
+}
+
+func twentyPercentLoss(c *cluster) {
+	c.serve()
+	c.result.Verdict = measured
+	c.observe(func() { c.losePackets(20) }, nil)
+	c.finish()
+}
+
+// noQuorum is the negative control: with all links cut, the verdict must be a failure.
+func noQuorum(c *cluster) {
+	c.serve()
+	c.Hold = 2 * resumeMax
+	cutAll := func() { c.keepLinks(func(_, _ *node) bool { return false }) }
+	if len(c.observe(cutAll, nil).problems()) == 0 {
+		c.failf("the lab did not notice that no write could succeed")
+	}
+	c.notef("negative control: must be down")
+	c.finish()
+}

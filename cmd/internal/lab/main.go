@@ -1,0 +1,165 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// childVariable holds the job of a child process, as JSON.
+const childVariable = "VIEWSTAMP_LAB_JOB"
+
+// job is what a child process runs.
+type job struct {
+	// Name is that of a trial. Without one, the child only checks that it can build a network.
+	Name     string
+	Workload string
+	Programs programs
+	// Hold is how long a lasting fault lasts.
+	Hold time.Duration
+	// Scratch is removed after the run, and Logs stays.
+	Scratch, Logs string
+}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	var status int
+	var err error
+	if text := os.Getenv(childVariable); text != "" {
+		err = runChild(ctx, text)
+	} else {
+		status, err = runParent(ctx)
+	}
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "lab:", err)
+		status = 2
+	}
+	os.Exit(status)
+}
+
+func runParent(ctx context.Context) (status int, err error) {
+	var j job
+	flag.StringVar(&j.Workload, "workload", "broker", "the system under test")
+	flag.DurationVar(&j.Hold, "hold", 40*time.Second, "how long a lasting fault lasts")
+	flag.StringVar(&j.Logs, "logs", "out/lab", "folder for the logs of each scenario")
+	flag.StringVar(&j.Programs.Server, "server", "", "test this program, such as an older release")
+	jobs := flag.Int("jobs", runtime.NumCPU(), "how many scenarios run at once")
+	list := flag.Bool("list", false, "print the names of the scenarios")
+	check := flag.Bool("check", false, "only check that this machine can run the lab")
+	flag.Parse()
+	selected, err := selectTrials(j.Workload, flag.Args())
+	switch {
+	case err != nil:
+		return 0, err
+	case *jobs < 1 || j.Hold < 2*resumeMax:
+		return 0, fmt.Errorf("expected -jobs of at least 1, and -hold of at least %s", 2*resumeMax)
+	case *list:
+		for _, t := range selected {
+			fmt.Println(t.name())
+		}
+		return 0, nil
+	}
+	if j.Scratch, err = os.MkdirTemp("", "viewstamp-lab-"); err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
+	probe := j
+	probe.Logs = j.Scratch
+	if r := spawn(ctx, probe); r.Verdict != passed {
+		fmt.Println("SKIPPED:", r.reasons())
+		return 3, nil
+	}
+	if *check {
+		return 0, nil
+	}
+	if j.Programs, err = workloads[j.Workload].build(ctx, j.Scratch, j.Programs.Server); err != nil {
+		return 0, err
+	}
+	return summarize(os.Stdout, runAll(ctx, j, selected, *jobs), j.Logs), nil
+}
+
+// runAll prints a line whenever a trial ends, and returns the results in the order of the table.
+func runAll(ctx context.Context, j job, trials []trial, jobs int) []result {
+	results := make([]result, len(trials))
+	var printing sync.Mutex
+	var group errgroup.Group
+	group.SetLimit(jobs)
+	for i, t := range trials {
+		j := j
+		j.Name, j.Logs = t.name(), filepath.Join(j.Logs, t.name())
+		group.Go(func() error {
+			results[i] = spawn(ctx, j)
+			printing.Lock()
+			defer printing.Unlock()
+			fmt.Fprintf(os.Stderr, "lab: %s %s\n", j.Name, results[i].Verdict)
+			return nil
+		})
+	}
+	_ = group.Wait() // The results hold the errors.
+	return results
+}
+
+// spawn runs a job in new namespaces. The kernel ends all their processes with the child.
+func spawn(ctx context.Context, j job) result {
+	r, err := runInNamespaces(ctx, j)
+	if err != nil {
+		r = result{Name: j.Name, Verdict: failed, Problems: []string{err.Error()}}
+	}
+	return r
+}
+
+func runInNamespaces(ctx context.Context, j job) (r result, err error) {
+	if j.Scratch, err = os.MkdirTemp(j.Scratch, "run-"); err != nil {
+		return r, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
+	if j.Logs, err = filepath.Abs(j.Logs); err != nil {
+		return r, err
+	}
+	text, _ := json.Marshal(j) // All its types have an encoding.
+	child := exec.CommandContext(ctx, "/proc/self/exe")
+	child.Env = []string{
+		childVariable + "=" + string(text), "PATH=" + os.Getenv("PATH") + ":/usr/sbin:/sbin",
+	}
+	child.Stderr = os.Stderr
+	child.SysProcAttr = &syscall.SysProcAttr{
+		Cloneflags:   syscall.CLONE_NEWNET | syscall.CLONE_NEWPID,
+		Unshareflags: syscall.CLONE_NEWNS, // With this field, Go also makes all mounts private.
+	}
+	// SIGKILL would leave a frozen file system behind.
+	child.Cancel = func() error { return child.Process.Signal(syscall.SIGTERM) }
+	out, err := child.Output()
+	if errors.Is(err, syscall.EPERM) {
+		return r, errors.New("the lab needs root, with the right to create namespaces")
+	} else if err != nil {
+		return r, err
+	}
+	return r, json.Unmarshal(out, &r)
+}
+
+func runChild(ctx context.Context, text string) error {
+	// The child mounts over system folders, which only a namespace of its own makes harmless.
+	if os.Getpid() != 1 {
+		return fmt.Errorf("%s is set, but only the lab may start its children", childVariable)
+	}
+	var j job
+	if err := json.Unmarshal([]byte(text), &j); err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(runJob(ctx, j))
+}

@@ -1,0 +1,52 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"time"
+)
+
+// The ports of every node.
+const meshPort, clientPort, adminPort = 21000, 21001, 21002
+
+// workload is a replicated system and its clients. Its nodes find each other by [hostName], at
+// meshPort.
+type workload interface {
+	// build compiles the programs into a folder. If server is not empty, it is the program to test.
+	build(ctx context.Context, folder, server string) (programs, error)
+	// format prepares the empty data directory of a node. With replaces, it declares a lost one.
+	format(c *cluster, n *node, replaces bool)
+	// arguments returns those with which the server runs a node.
+	arguments(c *cluster, n *node) []string
+	// status asks a node. It is the zero value if the node does not answer.
+	status(c *cluster, n *node) status
+	// startLoad starts clients that write to each of about that many groups without an end.
+	startLoad(c *cluster, groups int) load
+}
+
+var workloads = map[string]workload{"broker": broker{}}
+
+// programs are the paths of a workload's builds.
+type programs struct {
+	Server string
+	// ClockAhead is the server with the build tag clockahead. It is empty if there is none.
+	ClockAhead string
+}
+
+// status is what a node says of itself.
+type status struct {
+	ready bool
+	// leads counts the groups of which the node is the primary, and views sums the views of all.
+	leads, views int
+}
+
+// load is the running clients of a workload.
+type load interface {
+	// acks returns the time of each acknowledged write so far, by group.
+	acks() map[string][]time.Time
+	// verify stops the clients, and compares what the system holds with what they were told. It
+	// returns the number of acknowledged writes that it looked for. With syncedOnly it ignores groups
+	// that acknowledge a write before it is synced.
+	verify(syncedOnly bool) (writes int, problems []string)
+}

@@ -31,9 +31,9 @@ type availability struct {
 }
 
 // measure rates the times of each group's acknowledgements, in ascending order, during a fault.
-func measure(acks map[string][]time.Time, from, to time.Time) (a availability) {
-	for _, group := range slices.Sorted(maps.Keys(acks)) {
-		resumed, down := measureGroup(acks[group], from, to)
+func measure(successes map[string][]time.Time, from, to time.Time) (a availability) {
+	for _, group := range slices.Sorted(maps.Keys(successes)) {
+		resumed, down := measureGroup(successes[group], from, to)
 		if resumed > a.Resumed {
 			a.Resumed, a.SlowestGroup = resumed, group
 		}
@@ -44,8 +44,10 @@ func measure(acks map[string][]time.Time, from, to time.Time) (a availability) {
 	return a
 }
 
-func measureGroup(acks []time.Time, from, to time.Time) (resumed time.Duration, down float64) {
-	during := slices.DeleteFunc(slices.Clone(acks), func(at time.Time) bool {
+func measureGroup(
+	successes []time.Time, from, to time.Time,
+) (resumed time.Duration, down float64) {
+	during := slices.DeleteFunc(slices.Clone(successes), func(at time.Time) bool {
 		return at.Before(from) || at.After(to)
 	})
 	var stalled time.Duration

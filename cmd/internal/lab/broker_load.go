@@ -111,7 +111,7 @@ func (p *loadedPartition) consume(ctx context.Context, c *client.Client) {
 	p.readTail(owed, first, texts)
 }
 
-func (l *brokerLoad) acks() map[string][]time.Time {
+func (l *brokerLoad) successes() map[string][]time.Time {
 	all := map[string][]time.Time{}
 	all["the metadata"], _ = l.metadata.state()
 	for _, p := range l.partitions {
@@ -133,8 +133,8 @@ func (l *brokerLoad) verify(syncedOnly bool) (writes int, problems []string) {
 			problems = append(problems, fmt.Sprintf("read %s: %v", p.name, err))
 			continue
 		}
-		acks, _ := p.state()
-		writes += len(acks)
+		successes, _ := p.state()
+		writes += len(successes)
 		for _, problem := range p.compare(log) {
 			problems = append(problems, p.name+" has "+problem)
 		}

@@ -207,9 +207,9 @@ func (c *cluster) serve() {
 
 // awaitWrites waits until each group has acknowledged 20 more writes.
 func (c *cluster) awaitWrites() {
-	for group, before := range c.load.acks() {
+	for group, before := range c.load.successes() {
 		c.await(group+" takes writes", func() bool {
-			return len(c.load.acks()[group]) >= len(before)+20
+			return len(c.load.successes()[group]) >= len(before)+20
 		})
 	}
 }
@@ -227,12 +227,12 @@ func (c *cluster) observe(inject, step func()) availability {
 		}
 		c.sleep(10 * time.Millisecond)
 	}
-	acks, to := c.load.acks(), time.Now()
+	successes, to := c.load.successes(), time.Now()
 	c.logf("the measurement ends")
 	idle, total := c.processorTimes()
 	c.result.Busy = 1 - (idle-idleBefore)/(total-totalBefore)
-	c.logStalls(acks, from)
-	a := measure(acks, from, to)
+	c.logStalls(successes, from)
+	a := measure(successes, from, to)
 	c.result.Availability, c.result.ViewChanges = &a, c.views()-before
 	return a
 }
@@ -256,8 +256,8 @@ func (c *cluster) views() (highest int) {
 	return highest
 }
 
-func (c *cluster) logStalls(acks map[string][]time.Time, from time.Time) {
-	for group, times := range acks {
+func (c *cluster) logStalls(successes map[string][]time.Time, from time.Time) {
+	for group, times := range successes {
 		for i := 1; i < len(times); i++ {
 			if gap := times[i].Sub(times[i-1]); gap > stallGap && times[i].After(from) {
 				c.logf("%s stalled at %s for %.1f s", group, times[i-1].Format("15:04:05.000"),

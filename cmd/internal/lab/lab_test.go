@@ -31,7 +31,7 @@ func TestTheVerdictOnAvailability(t *testing.T) {
 		"a stall until the end":     {[][2]float64{{37, 41}}, 0, false},
 		"no write at all":           {[][2]float64{{-1, 41}}, 40, false},
 	} {
-		var acks []time.Time
+		var successes []time.Time
 		for tenths := -10; tenths <= 410; tenths++ {
 			stalled := false
 			for _, stall := range tc.stalls {
@@ -39,10 +39,10 @@ func TestTheVerdictOnAvailability(t *testing.T) {
 				stalled = stalled || at > stall[0] && at < stall[1]
 			}
 			if !stalled {
-				acks = append(acks, from.Add(time.Duration(tenths)*100*time.Millisecond))
+				successes = append(successes, from.Add(time.Duration(tenths)*100*time.Millisecond))
 			}
 		}
-		a := measure(map[string][]time.Time{"group": acks}, from, from.Add(40*time.Second))
+		a := measure(map[string][]time.Time{"group": successes}, from, from.Add(40*time.Second))
 		assert.InDelta(t, tc.resumed, a.Resumed.Seconds(), 0.01, name)
 		assert.Equal(t, tc.passes, len(a.problems()) == 0, name)
 	}

@@ -28,9 +28,9 @@ type write struct {
 
 // ledger is what the clients of one append-only log were told. Several goroutines may use it.
 type ledger struct {
-	mu     sync.Mutex
-	writes []write
-	acks   []time.Time
+	mu        sync.Mutex
+	writes    []write
+	successes []time.Time
 	// end is the offset after the last one that was acknowledged or read.
 	end uint64
 	// seen has the texts that reads have returned, by offset.
@@ -48,15 +48,15 @@ func (l *ledger) wrote(w write) {
 	defer l.mu.Unlock()
 	l.writes = append(l.writes, w)
 	if w.outcome == acknowledged {
-		l.acks, l.end = append(l.acks, time.Now()), max(l.end, w.offset+1)
+		l.successes, l.end = append(l.successes, time.Now()), max(l.end, w.offset+1)
 	}
 }
 
 // state returns the times of the acknowledgements, and the end that a read must reach from now on.
-func (l *ledger) state() (acks []time.Time, end uint64) {
+func (l *ledger) state() (successes []time.Time, end uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clip(l.acks), l.end
+	return slices.Clip(l.successes), l.end
 }
 
 // readTail records a linearizable read of the last messages. It began when the end was owed.

@@ -43,8 +43,8 @@ type status struct {
 
 // load is the running clients of a workload.
 type load interface {
-	// acks returns the time of each acknowledged write so far, by group.
-	acks() map[string][]time.Time
+	// successes returns the time of each acknowledged write so far, by group.
+	successes() map[string][]time.Time
 	// verify stops the clients, and compares what the system holds with what they were told. It
 	// returns the number of acknowledged writes that it looked for. With syncedOnly it ignores groups
 	// that acknowledge a write before it is synced.

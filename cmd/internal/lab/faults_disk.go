@@ -3,11 +3,9 @@
 package main
 
 import (
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 )
 
@@ -84,9 +82,13 @@ func (c *cluster) loseOneCopy(harm func(*node)) {
 	c.awaitReady(c.nodes...)
 }
 
+// erase empties the data directory of a node, which may be a mount point.
 func (c *cluster) erase(n *node) {
-	c.must(os.RemoveAll(n.directory))
-	c.must(os.Mkdir(n.directory, 0o750))
+	entries, err := os.ReadDir(n.directory)
+	c.must(err)
+	for _, entry := range entries {
+		c.must(os.RemoveAll(filepath.Join(n.directory, entry.Name())))
+	}
 }
 
 // blankVolume formats an empty volume as if the node were new, as an init container does.
@@ -107,63 +109,4 @@ func lostWAL(c *cluster) {
 		c.must(err)
 		c.must(os.WriteFile(newest, make([]byte, info.Size()), 0o600))
 	})
-}
-
-func powerCutsOfAMinority(c *cluster) {
-	c.cutPower(len(c.minority()))
-	c.verify(false)
-}
-
-func powerCutsOfAll(c *cluster) {
-	c.cutPower(len(c.nodes))
-	c.verify(true)
-}
-
-// cutPower cuts the power of that many random nodes at once, several times, under load.
-func (c *cluster) cutPower(count int) {
-	const rounds = 5
-	disks := map[*node]*cacheDisk{}
-	powerOff := func(n *node) {
-		c.kill(n)
-		c.run("umount", n.directory)
-		c.await("the disk is released", func() bool { return disks[n].unmount() == nil })
-		delete(disks, n)
-	}
-	powerOn := func(n *node) error {
-		disk, err := mountCacheDisk(n.directory+".image", n.directory+".fuse")
-		if err == nil {
-			disks[n] = disk
-			err = c.mountImage(disk.device, n)
-		}
-		return err
-	}
-	for _, n := range c.nodes {
-		c.makeImage(n.directory + ".image")
-		c.needs("FUSE and loop devices", powerOn(n))
-		c.cleanups = append(c.cleanups, func() {
-			c.kill(n)
-			_ = c.try("umount", n.directory) // A failed trial may have left it unmounted.
-		})
-	}
-	c.serve()
-	lost := 0
-	for range rounds {
-		c.sleep(time.Second + rand.N(3*time.Second))
-		nodes := slices.Clone(c.nodes)
-		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-		nodes = nodes[:count]
-		c.signal(syscall.SIGKILL, nodes...) // First, because syncs seem to succeed after the cut.
-		for _, n := range nodes {
-			sectors, err := disks[n].cut()
-			c.must(err)
-			lost += sectors
-		}
-		for _, n := range nodes {
-			powerOff(n)
-			c.must(powerOn(n))
-		}
-		c.start(nodes...)
-		c.awaitReady(c.nodes...)
-	}
-	c.notef("%d cuts dropped %d cached sectors", rounds, lost)
 }

@@ -45,6 +45,7 @@ var scenarios = []scenario{
 	{"write-back", []int{1}, failedWriteBack, "broker"}, // Peers would repair the loss.
 	{"power-minority", threeAndFive, powerCutsOfAMinority, ""},
 	{"power-all", threeAndFive, powerCutsOfAll, ""},
+	{"power-replace", threeAndFive, powerCutsDuringAReplacement, ""},
 	{"no-quorum", []int{3}, noQuorum, ""},
 }
 

@@ -1,0 +1,109 @@
+//go:build linux
+
+package main
+
+import (
+	"math/rand/v2"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// powerRounds is how often a scenario cuts the power.
+const powerRounds = 5
+
+// powerSupply gives each node a disk with a volatile write cache.
+type powerSupply struct {
+	c     *cluster
+	disks map[*node]*cacheDisk
+	// dropped counts the cached sectors that the cuts have lost.
+	dropped int
+}
+
+func (c *cluster) supplyPower() *powerSupply {
+	p := &powerSupply{c: c, disks: map[*node]*cacheDisk{}}
+	for _, n := range c.nodes {
+		c.makeImage(n.directory + ".image")
+		c.needs("FUSE and loop devices", p.attach(n))
+		c.cleanups = append(c.cleanups, func() {
+			c.kill(n)
+			_ = c.try("umount", n.directory) // A failed trial may have left it unmounted.
+		})
+	}
+	return p
+}
+
+func (p *powerSupply) attach(n *node) error {
+	disk, err := mountCacheDisk(n.directory+".image", n.directory+".fuse")
+	if err != nil {
+		return err
+	}
+	p.disks[n] = disk
+	return p.c.mountImage(disk.device, n)
+}
+
+// cut takes the power from nodes at once, and then mounts their disks again.
+func (p *powerSupply) cut(nodes ...*node) {
+	c := p.c
+	c.signal(syscall.SIGKILL, nodes...) // First, because syncs seem to succeed after the cut.
+	for _, n := range nodes {
+		sectors, err := p.disks[n].cut()
+		c.must(err)
+		p.dropped += sectors
+	}
+	for _, n := range nodes {
+		c.kill(n)
+		c.run("umount", n.directory)
+		c.await("the disk is released", func() bool { return p.disks[n].unmount() == nil })
+		c.must(p.attach(n))
+	}
+}
+
+// repeatCuts calls round several times under load, each time with the nodes in a random order.
+// All nodes must become ready after each round.
+func (c *cluster) repeatCuts(round func(power *powerSupply, shuffled []*node)) {
+	power := c.supplyPower()
+	c.serve()
+	for range powerRounds {
+		c.sleep(time.Second + rand.N(3*time.Second))
+		nodes := slices.Clone(c.nodes)
+		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+		round(power, nodes)
+		c.awaitReady(c.nodes...)
+	}
+	c.notef("%d cuts dropped %d cached sectors", powerRounds, power.dropped)
+}
+
+// cutPower cuts the power of that many nodes at once.
+func (c *cluster) cutPower(count int) {
+	c.repeatCuts(func(power *powerSupply, nodes []*node) {
+		power.cut(nodes[:count]...)
+		c.start(nodes[:count]...)
+	})
+}
+
+func powerCutsOfAMinority(c *cluster) {
+	c.cutPower(len(c.minority()))
+	c.verify(false)
+}
+
+func powerCutsOfAll(c *cluster) {
+	c.cutPower(len(c.nodes))
+	c.verify(true)
+}
+
+// powerCutsDuringAReplacement replaces one disk. Before its node is back, so many others lose power
+// that the trusted logs are no view-change quorum.
+func powerCutsDuringAReplacement(c *cluster) {
+	c.repeatCuts(func(power *powerSupply, nodes []*node) {
+		replaced, cut := nodes[0], nodes[1:1+len(c.minority())]
+		c.kill(replaced)
+		c.erase(replaced)
+		c.workload.format(c, replaced, true)
+		c.awaitWrites()
+		power.cut(cut...)
+		c.start(cut...)
+		c.start(replaced)
+	})
+	c.verify(true)
+}

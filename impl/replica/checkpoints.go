@@ -51,6 +51,7 @@ func (h *Host) restore(boot *Boot) error {
 		if err := h.sessions.RestoreParts(s.State, s.Clients); err != nil {
 			return fmt.Errorf("snapshot at op %d: %w", s.Prepare.Op, err)
 		}
+		h.adoptState(s.State)
 		c.prepare, c.pairing = s.Prepare, h.group.state.Checkpoint
 		c.applied, c.appliedAt = s.Prepare, s.Timestamp
 		if h.config.OnRestore != nil {
@@ -71,6 +72,9 @@ func (h *Host) plan() {
 	if n := h.config.CheckpointOps; n > 0 {
 		every = min(every, n)
 	}
+	if h.stream.machine != nil { // Its state records omit the headers that do not fit.
+		every = streamOps
+	}
 	h.checkpoints.next = h.checkpoints.prepare.Op + wire.Op(every)
 }
 
@@ -83,8 +87,11 @@ func (s *Storage) stateOps() int { return s.recordOps() / 4 }
 // full says that the host takes no new ops: the log has no room for them, or so many are above
 // the checkpoint that their headers would fill half a file.
 func (h *Host) full() bool {
-	head := h.core.Standing().Head
-	return h.storage.Full() || head > h.checkpoints.prepare.Op+wire.Op(h.storage.recordOps()/2)
+	head, limit := h.core.Standing().Head, h.storage.recordOps()/2
+	if h.stream.machine != nil {
+		limit = 2 * streamOps
+	}
+	return h.storage.Full() || head > h.checkpoints.prepare.Op+wire.Op(limit)
 }
 
 // crowdsOut says that an op would take the room of what the replica lacks below it. No checkpoint
@@ -106,6 +113,9 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 	c.applied, c.appliedAt = header.ID(), header.Timestamp
 	c.bytes += int64(header.BodyBytes())
 	due := header.Op >= c.next || c.bytes >= h.storage.options.Log.FileBytes
+	if h.stream.machine != nil {
+		due = h.stream.machine.Executed(header)
+	}
 	if due && c.underWay == 0 && c.wait == 0 {
 		h.takeCheckpoint()
 	}
@@ -150,6 +160,10 @@ func (h *Host) takeCheckpoint() {
 		Cluster: h.storage.options.Cluster, Group: h.config.Group, Prepare: c.applied,
 		Timestamp: c.appliedAt, State: state, Clients: clients,
 	}}
+	if h.stream.machine != nil {
+		h.writeState(job)
+		return
+	}
 	if h.files.store == nil {
 		h.storage.takeCheckpoint(job)
 		return
@@ -187,6 +201,7 @@ const checkpointRetryTicks = 4 * retryTicks
 func (h *Host) onCheckpoint(done *checkpointDone) {
 	c, job := &h.checkpoints, done.job
 	c.underWay--
+	h.stream.trimDue = true
 	if done.failed || job.id.Op < c.prepare.Op {
 		c.wait = checkpointRetryTicks
 		return
@@ -197,7 +212,12 @@ func (h *Host) onCheckpoint(done *checkpointDone) {
 		f.start = layout.Mark.Start
 		h.trim()
 	}
+	h.adoptState(job.snapshot.State)
 	h.plan()
+	if job.install && h.stream.machine != nil {
+		h.loadState(job)
+		return
+	}
 	if job.install {
 		h.installed(job)
 		return

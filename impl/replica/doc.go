@@ -102,6 +102,9 @@
 // verifies them and extends the segments. The checkpoint then passes through the same phases. A
 // corrupt segment is repaired with the same messages, without the core (repair.go).
 //
+// The state machine of package replicate chooses the ops of its checkpoints itself, and has its
+// state streamed to and from a file (stream.go).
+//
 // # Full disk
 //
 // When the WAL or the disk is full, the storage keeps the records that it has accepted and reports

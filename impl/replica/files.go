@@ -44,6 +44,7 @@ type files struct {
 // again from the log. If the snapshot is lost they stay, so that state transfer can reuse them.
 func (h *Host) openFiles(boot *Boot) error {
 	f := &h.files
+	h.stream.machine, h.stream.trimDue = h.sessions.Machine().(streaming)
 	if m, ok := h.sessions.Machine().(detachable); ok {
 		f.machine, f.store = m, m.Detach()
 	}
@@ -87,7 +88,8 @@ func (h *Host) flush() {
 
 // throttled reports that execution must wait for the data lane. The ops stay in the WAL meanwhile.
 func (h *Host) throttled() bool {
-	return h.files.flushing && h.storage.tailBytes.Load() > h.storage.options.TailBytes
+	return h.stream.pauses > 0 ||
+		h.files.flushing && h.storage.tailBytes.Load() > h.storage.options.TailBytes
 }
 
 // onData continues after a job of the data lane.
@@ -133,4 +135,5 @@ func (h *Host) tickFiles() {
 	h.tickTransfer()
 	h.tickRepair()
 	h.trim()
+	h.trimStates()
 }

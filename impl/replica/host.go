@@ -105,6 +105,7 @@ type Host struct {
 	stashed     int64 // This host's part of Storage.stashedBytes.
 	checkpoints checkpoints
 	files       files
+	stream      stream
 	repair      repair
 	incoming    *incoming
 	pins        []*pin

@@ -171,11 +171,15 @@ func (h *Host) scrub() {
 		return
 	}
 	r.scrubbing = true
-	begun, ended := r.begun, true
+	begun := r.begun
+	verifyState, ended := h.scrubState()
 	var unread error
 	h.offload(func() (err error) {
 		if !begun && pairing.Op > 0 {
 			_, _, unread = h.storage.loadSnapshot(h.config.Group, pairing)
+		}
+		if unread == nil {
+			unread = verifyState()
 		}
 		if store != nil {
 			ended, err = store.Scrub()

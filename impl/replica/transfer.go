@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 
 // A checkpoint travels as its snapshot, followed by the segments that the snapshot lists. Once the
@@ -27,6 +28,9 @@ type incoming struct {
 	size     uint64
 	snapshot checkpoint.Snapshot
 	layout   segment.Layout
+	// manifest describes the state file of a streaming machine, of which received bytes are stored.
+	manifest statefile.Manifest
+	received int64
 	// err is why the checkpoint will be refused.
 	err error
 	// busy reports that a chunk is on the data lane, and full that it found no space. idle counts
@@ -82,14 +86,15 @@ func (h *Host) storeChunk(chunk vsr.StoreChunk) {
 	in, data := h.incoming, chunk.Data
 	in.chunk, in.chunk.Data, in.idle = chunk, nil, 0
 	h.counters.FetchedBytes += uint64(len(data))
-	if chunk.Offset == uint64(len(in.content)) && (in.size == 0 || h.files.store == nil) {
+	inMemory := h.files.store == nil && h.stream.machine == nil
+	if chunk.Offset == uint64(len(in.content)) && (in.size == 0 || inMemory) {
 		in.content, data = append(in.content, data...), nil
 		in.err = h.decodeIncoming(in)
 	}
 	switch {
 	case in.err != nil:
 		h.stored(in, chunk.Total)
-	case in.size == 0 || h.files.store == nil:
+	case in.size == 0 || inMemory:
 		h.stored(in, uint64(len(in.content)))
 	default:
 		h.fetch(in, int64(chunk.Offset-in.size), data)
@@ -111,15 +116,18 @@ func (h *Host) decodeIncoming(in *incoming) error {
 		h.config.Group)
 	if err == nil && h.files.store != nil {
 		in.layout, err = h.files.machine.Layout(snapshot.State)
+	} else if err == nil && h.stream.machine != nil {
+		in.manifest, err = statefile.Decode(snapshot.State)
 	}
+	total := size + uint64(in.layout.Bytes()+in.manifest.Bytes)
 	switch {
 	case err != nil:
 		return err
 	case id.Checksum != in.chunk.Snapshot || snapshot.Prepare != in.chunk.Checkpoint:
 		return fmt.Errorf("checkpoint %s of %s, expected %s of %s", id, snapshot.Prepare,
 			in.chunk.Snapshot, in.chunk.Checkpoint)
-	case h.segmented() == nil && size+uint64(in.layout.Bytes()) != in.chunk.Total:
-		return fmt.Errorf("%d bytes, expected %d", in.chunk.Total, size+uint64(in.layout.Bytes()))
+	case h.segmented() == nil && total != in.chunk.Total:
+		return fmt.Errorf("%d bytes, expected %d", in.chunk.Total, total)
 	}
 	in.snapshot, in.size = snapshot, size
 	return nil
@@ -127,6 +135,10 @@ func (h *Host) decodeIncoming(in *incoming) error {
 
 // fetch passes a part of the image to the store, until that needs the next one.
 func (h *Host) fetch(in *incoming, at int64, data []byte) {
+	if h.stream.machine != nil {
+		h.fetchState(in, data)
+		return
+	}
 	in.busy, in.full = true, false
 	var lacks bool
 	h.offload(func() (err error) {
@@ -188,6 +200,8 @@ func (h *Host) install(asked *vsr.InstallCheckpoint) {
 	case f.store != nil:
 		f.installing = true
 		h.offload(func() error { return f.store.Install(in.layout) }, done)
+	case h.stream.machine != nil:
+		h.offload(func() error { return h.stream.machine.Files().Install(&in.manifest) }, done)
 	case m != nil:
 		done(m.Install(in.snapshot.State, bytes.NewReader(in.content), int64(in.size),
 			int64(len(in.content))))

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 
 // pinTicks is how long a checkpoint stays pinned after a peer has asked for a part of it.
@@ -30,9 +31,14 @@ type pin struct {
 	to               wire.ReplicaID
 	prepare, pairing wire.PrepareID
 	// content is the snapshot; nil until it is loaded.
-	content []byte
-	layout  segment.Layout
-	idle    int
+	content  []byte
+	layout   segment.Layout
+	manifest statefile.Manifest
+	idle     int
+}
+
+func (h *Host) unpin(p *pin) {
+	h.pins = slices.DeleteFunc(h.pins, func(o *pin) bool { return o == p })
 }
 
 // readChunk reads a part of the checkpoint that is pinned for the peer, or of the newest. For any
@@ -70,12 +76,14 @@ func (h *Host) load(p *pin, asked vsr.ReadChunk) {
 		h.checkSnapshot(p.pairing, unread)
 		if unread == nil && h.files.store != nil {
 			p.layout, unread = h.files.machine.Layout(snapshot.State)
+		} else if unread == nil && h.stream.machine != nil {
+			p.manifest, unread = statefile.Decode(snapshot.State)
 		} else if unread == nil {
 			content, unread = h.withImage(content, snapshot.State)
 		}
 		if unread != nil {
 			h.counters.Unreadable++
-			h.pins = slices.DeleteFunc(h.pins, func(o *pin) bool { return o == p })
+			h.unpin(p)
 			h.step(vsr.ChunkRead{ReadChunk: asked})
 			return
 		}
@@ -102,7 +110,8 @@ func (h *Host) withImage(content, state []byte) ([]byte, error) {
 func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
 	size, limit := uint64(len(p.content)), h.config.ChunkBytes
 	answer := vsr.ChunkRead{
-		ReadChunk: asked, Snapshot: p.pairing.Checksum, Total: size + uint64(p.layout.Bytes()),
+		ReadChunk: asked, Snapshot: p.pairing.Checksum,
+		Total: size + uint64(p.layout.Bytes()+p.manifest.Bytes),
 	}
 	if p.content == nil {
 		return // The peer asks again.
@@ -111,6 +120,10 @@ func (h *Host) readPinned(p *pin, asked vsr.ReadChunk) {
 		answer.Data = p.content[min(size, asked.Offset):]
 		answer.Data = answer.Data[:min(len(answer.Data), limit)]
 		h.inputs = append(h.inputs, answer)
+		return
+	}
+	if h.stream.machine != nil {
+		h.sendState(p, int64(asked.Offset-size), answer)
 		return
 	}
 	var unread error

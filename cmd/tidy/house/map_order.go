@@ -10,7 +10,8 @@ import (
 
 // orderedFolders are the folders whose results must not depend on the order of a map.
 var orderedFolders = []string{
-	"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "internal/runtime/groups", "model",
+	"impl/broker", "impl/clienttable", "impl/sim", "impl/vsr", "internal/runtime/engine",
+	"internal/runtime/groups", "model",
 }
 
 var mapOrderExcuse = regexp.MustCompile(`//nolint:maporder // \S`)

@@ -35,6 +35,9 @@ type Call struct {
 // Request returns the call's request.
 func (c Call) Request() *wire.Request { return c.request }
 
+// From returns the node that has sent a request which did not start here.
+func (c Call) From() wire.ReplicaID { return c.from }
+
 // callKey identifies a request among those of its group that are in flight.
 type callKey struct {
 	client    wire.ClientID

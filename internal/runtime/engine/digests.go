@@ -1,0 +1,150 @@
+package engine
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// The protocol gives all replicas the same commands, but cannot make Apply deterministic. So each
+// node sends the others the digests of its last snapshots. A node stops when so many others report
+// a different digest for an op that its own cannot be the majority's.
+
+const (
+	// digestsKept is how many snapshots one node may lag and still be compared.
+	digestsKept = 16
+	// digestTicks is how often the digests are sent again, in case they were lost.
+	digestTicks = 100
+	// divergedMarker keeps a node from serving its state again after a restart.
+	divergedMarker = datadir.SetAside + "/diverged"
+)
+
+// digest is the checksum of the state after an op.
+type digest struct {
+	Op  wire.Op
+	Sum wire.Checksum
+}
+
+// report is the body of a codeDigests. Unused entries are zero.
+type report struct {
+	Version wire.Checksum
+	Digests [digestsKept]digest
+}
+
+// digests has the snapshots that the nodes have written since their boots.
+type digests struct {
+	version wire.Checksum
+
+	mu sync.Mutex
+	// own has the newest digest first. unsent reports that the peers lack it.
+	own    [digestsKept]digest
+	unsent bool
+
+	// The rest belongs to the event loop. warned is the last op of a difference that was logged.
+	peers  [vsr.ReplicaCountMax][digestsKept]digest
+	warned wire.Op
+}
+
+func (d *digests) add(newest digest) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	copy(d.own[1:], d.own[:])
+	d.own[0], d.unsent = newest, true
+}
+
+// receiveDigests ignores a node whose snapshots have another format.
+func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
+	var r report
+	if _, err := binary.Decode(body, binary.LittleEndian, &r); err != nil {
+		return
+	}
+	if r.Version != e.digests.version {
+		clear(r.Digests[:])
+	}
+	e.digests.peers[from] = r.Digests
+}
+
+// compareDigests runs at each tick. It sends first, so that the peers learn of a difference even
+// if this node stops.
+func (e *Engine) compareDigests() {
+	d := &e.digests
+	d.mu.Lock()
+	own, due := d.own, d.unsent || e.group.Ticks()%digestTicks == 0
+	d.unsent = false
+	d.mu.Unlock()
+	if due && own[0].Op > 0 {
+		e.sendDigests(report{d.version, own})
+	}
+	for _, mine := range slices.Backward(own[:]) {
+		if mine.Op > 0 && e.Failure() == nil {
+			e.judge(mine)
+		}
+	}
+}
+
+func (e *Engine) sendDigests(r report) {
+	body, _ := binary.Append(nil, binary.LittleEndian, r) // Its size is fixed.
+	m := &wire.Request{
+		Cluster: wire.ClusterIDOf(e.config.Cluster), Client: e.reader, Number: 1, Code: codeDigests,
+		Operation: wire.OperationNonReplicated, Body: body,
+	}
+	for to := range wire.ReplicaID(e.config.Nodes) {
+		if to != e.config.Replica {
+			e.group.Send(e.group.ID(), to, m)
+		}
+	}
+}
+
+func (e *Engine) judge(mine digest) {
+	d, nodes := &e.digests, e.config.Nodes
+	var differing []int
+	for node := range nodes {
+		differs := func(theirs digest) bool { return theirs.Op == mine.Op && theirs.Sum != mine.Sum }
+		if slices.ContainsFunc(d.peers[node][:], differs) {
+			differing = append(differing, node)
+		}
+	}
+	if len(differing) > 0 && mine.Op > d.warned {
+		d.warned = mine.Op
+		e.counters.mismatches.Add(1)
+		e.log.Error("the snapshots of this node and a peer differ", "op", mine.Op, "peers", differing)
+	}
+	if agreeing := nodes - len(differing); 2*agreeing <= nodes {
+		err := e.fail(fmt.Errorf("%w: its snapshot at op %d is not that of nodes %v; %s", ErrDiverged,
+			mine.Op, differing, divergedRemedy))
+		e.log.Error("this node has diverged, and stops", "op", mine.Op, "reason", err)
+	}
+}
+
+const divergedRemedy = "make Apply and Snapshot deterministic; then, if a majority still runs, " +
+	"empty this directory and format it with LostDisk; otherwise keep it, and see " +
+	"docs/how-to/run-the-library.md"
+
+func (e *Engine) markDiverged() error {
+	f, err := e.env.Disk.Create(divergedMarker)
+	if err == nil {
+		err = errors.Join(f.Sync(), f.Close(), e.env.Disk.SyncDir(datadir.SetAside))
+	}
+	if err != nil {
+		return fmt.Errorf("record the divergence: %w", err)
+	}
+	return nil
+}
+
+func (e *Engine) refuseDiverged() error {
+	f, err := e.env.Disk.Open(divergedMarker)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	_ = f.Close() // It is empty.
+	return fmt.Errorf("%w, as the file %s records; %s", ErrDiverged, divergedMarker, divergedRemedy)
+}

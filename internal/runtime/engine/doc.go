@@ -1,0 +1,52 @@
+// Package engine is the core of package replicate: one group of the runtime that runs a user's
+// state machine. Like package groups, it starts no goroutine and gets its clock, network, disk,
+// event loop and blocking waits from a [groups.Environment]. A real process and the simulator run
+// the same code.
+//
+// # Driving an engine
+//
+// A simulator formats a disk once: it writes the State of a [groups.Identity] into a new
+// superblock, and pins the directory to feature level [groups.LevelMax] (datadir.PinLevel). For a
+// lost disk it sets Identity.Replaces. At each boot it does this:
+//
+//	storage, err := replica.Open(disk, options)   with Options.DataLane set
+//	e := engine.New(config, storage, env)         config.Machine is Adapt[replicate.Command](newM)
+//	err = e.Start()                               restores the state; env.Shard adopts the group
+//	e.Tasks()                                     run each as a coroutine; an error ends the process
+//
+// It then drives the one group, [groups.First], exactly as it drives a group of the broker:
+//
+//	e.Runtime().Receive(from, message)   for each decoded frame; it ends in Shard.Offer
+//	event.Handle()                       for each offered event
+//	group.Tick(), storage.Tick()         at each tick, for the groups of a [groups.Schedule]
+//	host.Work()                          while host.Busy()
+//	storage.Work(queue)                  for each of the three I/O queues that is ready
+//	host.Complete(done)                  for each completion of that work
+//
+// At a crash it calls [Engine.Stop], resumes the waiting coroutines so that their calls return, and
+// calls [Engine.Release]. Release ends the coroutine of an unfinished snapshot, which closes a file
+// but writes nothing. [Engine.Failure] reports a panic of the state machine or a divergence. It
+// also reports an error of the disk during a snapshot or a restore, and wraps that error.
+//
+// # Clients
+//
+// A replicate.Node has the underlying type [Engine], so (*replicate.Node[M])(e) is the user's
+// handle. Its calls block only in env.Clock.Wait, and hold no lock meanwhile. A simulator therefore
+// runs each client as a coroutine of the node's clock. The engine draws identifiers from
+// env.Random, and needs only the Err method of a caller's context. The clock, too, should poll Err
+// and not call Done.
+//
+// Config.OnApply shows a checker each command with its result, and Config.Host has the host's
+// observers. Small values of Config.BlockBytes and Config.SnapshotSpacing make snapshots and state
+// transfers frequent. An op advances the schedule of snapshots by 8 KiB plus its size.
+//
+// # Invariants
+//
+//   - A command is applied at most once, and [ErrNotApplied] is returned only if no log can hold it
+//     (R18).
+//   - A linearizable read sees every command that completed before the read began (R19).
+//   - The methods of the user's state machine and the functions of reads never overlap. Only a frozen
+//     snapshot is written concurrently.
+//   - After a panic of the state machine or a divergence, the node sends no message, returns no
+//     result and begins no snapshot.
+package engine

@@ -1,0 +1,257 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+)
+
+// The errors of package replicate.
+var (
+	ErrNotApplied = errors.New("the command was not applied")
+	ErrUnknown    = errors.New("the command may or may not have been applied")
+	ErrResultLost = errors.New("the command was applied, but its result was too large to keep")
+	ErrStopped    = errors.New("the node has stopped")
+	ErrDiverged   = errors.New("this node's state differs from that of the other nodes")
+)
+
+const (
+	// CommandBytesMax bounds a command and its result.
+	CommandBytesMax = 4 << 20
+	// keptResultBytes bounds a result that the client table keeps for a retry.
+	keptResultBytes = 4 << 10
+
+	// operationApply is the operation of a user's command. Logs store it.
+	operationApply wire.Operation = 128
+	// codeReadIndex and codeDigests are the requests that enter no log.
+	codeReadIndex, codeDigests = 1, 2
+)
+
+// Config describes a node. Only the simulator sets the fields after Close.
+type Config struct {
+	groups.Config
+	// Machine returns a state machine that has applied nothing; see [Adapt].
+	Machine func() *Machine
+	// Version names the format of the state machine's snapshots.
+	Version string
+	// Host may set the seed, the limits and the observers of the group's host. The engine fills in the
+	// GroupConfig, and the timers and sessions if they are zero.
+	Host replica.Config
+	// Close is what [Engine.Close] calls.
+	Close func() error
+
+	// BlockBytes is the size of a state file's blocks, and SnapshotSpacing the least distance of two
+	// snapshots in the schedule, a power of two. Zero means the default. All nodes must agree on both.
+	BlockBytes, SnapshotSpacing int64
+	// OnApply sees each applied command with its result. It must not change them.
+	OnApply func(request *wire.PrepareHeader, c Command, result []byte)
+}
+
+// Engine is one boot of a node. Any goroutine may call its methods.
+type Engine struct {
+	config  Config
+	env     groups.Environment
+	log     *slog.Logger
+	storage *replica.Storage
+	node    *groups.Node
+	group   *groups.Group
+
+	state    state
+	sessions sessions
+	digests  digests
+	// reader is the client of this node's linearizable reads, and reads numbers them.
+	reader wire.ClientID
+	reads  atomic.Uint64
+
+	// running ends when the node stops. Its cause wraps [ErrStopped].
+	running context.Context
+	stop    context.CancelCauseFunc
+	// failure is why the state can no longer be trusted. failed is closed when it is set.
+	failure atomic.Pointer[error]
+	failed  chan struct{}
+
+	statusMu sync.Mutex
+	status   Status
+	// statusChanged is closed and replaced when the primary or the readiness changes.
+	statusChanged chan struct{}
+	counters      counters
+}
+
+// New returns an engine that drops all messages until [Engine.Start].
+func New(config Config, storage *replica.Storage, env groups.Environment) *Engine {
+	config.BlockBytes = cmp.Or(config.BlockBytes, vsr.ChunkBytes)
+	config.SnapshotSpacing = cmp.Or(config.SnapshotSpacing, spacingMin)
+	config.Deadline = cmp.Or(config.Deadline, 30*time.Second)
+	e := &Engine{
+		config: config, env: env, log: config.Log, storage: storage, failed: make(chan struct{}),
+		status: Status{Primary: -1}, statusChanged: make(chan struct{}),
+	}
+	e.running, e.stop = context.WithCancelCause(context.Background())
+	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
+	e.sessions.freed = make(chan struct{}, 1)
+	e.digests.version = wire.ChecksumOf([]byte(config.Version))
+	env.Network = gatedNetwork{env.Network, e}
+	e.node = groups.New(config.Config, storage, env)
+	e.group = e.node.NewGroup(groups.First, service{e})
+	e.reader = e.node.DrawClient()
+	return e
+}
+
+// Start restores the state machine from the newest checkpoint, and boots the group.
+func (e *Engine) Start() error {
+	if err := cmp.Or(e.refuseDiverged(), e.node.LoadLevel()); err != nil {
+		return err
+	}
+	e.state.current = e.config.Machine()
+	host := e.config.Host
+	host.GroupConfig = e.node.GroupConfig(groups.First, vsr.PolicyPersisted)
+	host.Timers = cmp.Or(host.Timers, groups.Timers())
+	host.Sessions = cmp.Or(host.Sessions, clienttable.Config{
+		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
+	})
+	host.Confirm = true
+	return e.group.Start(host, &e.state)
+}
+
+// Runtime returns the node that takes the messages of the other nodes.
+func (e *Engine) Runtime() *groups.Node { return e.node }
+
+// Tasks returns the background work. A task returns nil when its context ends or its work is done.
+func (e *Engine) Tasks() []func(context.Context) error {
+	return []func(context.Context) error{e.rejoin, e.awaitFailure}
+}
+
+// rejoin records when a directory that replaces a lost one holds the log again (R16).
+func (e *Engine) rejoin(ctx context.Context) error {
+	for e.node.Rejoining() {
+		e.env.Clock.Wait(ctx, nil, groups.RejoinPause)
+		restored := false
+		if e.env.Shard(groups.First).Do(ctx, func() { restored = e.node.Restored() }) != nil {
+			return nil
+		}
+		if !restored {
+			continue
+		}
+		if err := e.node.Rejoin(groups.First); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitFailure ends the process when the state can no longer be trusted.
+func (e *Engine) awaitFailure(ctx context.Context) error {
+	e.env.Clock.Wait(ctx, e.failed, 0)
+	failure := e.Failure()
+	if errors.Is(failure, ErrDiverged) {
+		return errors.Join(failure, e.markDiverged())
+	}
+	return failure
+}
+
+// fail stops the node because its state can no longer be trusted. It returns its argument.
+func (e *Engine) fail(cause error) error {
+	if e.failure.CompareAndSwap(nil, &cause) {
+		e.Stop(cause)
+		close(e.failed)
+	}
+	return cause
+}
+
+// Failure returns the error or panic of the state machine, or the divergence, that has stopped the
+// node. It returns nil if there is none.
+func (e *Engine) Failure() error {
+	if cause := e.failure.Load(); cause != nil {
+		return *cause
+	}
+	return nil
+}
+
+// Stop makes all present and future calls return. The cause is nil for an orderly stop.
+func (e *Engine) Stop(cause error) {
+	if cause == nil {
+		e.stop(ErrStopped)
+	} else {
+		e.stop(fmt.Errorf("%w: %w", ErrStopped, cause))
+	}
+}
+
+// Release abandons a snapshot that was being written.
+func (e *Engine) Release() { e.state.abandon() }
+
+// Close stops the node through Config.Close.
+func (e *Engine) Close() error { return e.config.Close() }
+
+// Wait blocks until the node stops, and then returns what [Engine.Close] returns.
+func (e *Engine) Wait() error {
+	e.env.Clock.Wait(e.running, nil, 0)
+	return e.Close()
+}
+
+// gatedNetwork sends nothing after a failure. The host would otherwise reply to a command whose
+// Apply has panicked.
+type gatedNetwork struct {
+	groups.Network
+	engine *Engine
+}
+
+// Send implements [groups.Network].
+func (g gatedNetwork) Send(to wire.ReplicaID, m wire.Message) bool {
+	return g.engine.failure.Load() == nil && g.Network.Send(to, m)
+}
+
+// service attaches the engine to its group.
+type service struct{ engine *Engine }
+
+// Intercept implements [groups.Service].
+func (s service) Intercept(c groups.Call) bool {
+	m := c.Request()
+	isDigests := m.Operation == wire.OperationNonReplicated && m.Code == codeDigests
+	if isDigests {
+		s.engine.receiveDigests(c.From(), m.Body)
+	}
+	return isDigests
+}
+
+// Serve implements [groups.Service]. The reply to a read names the op that the reader must wait
+// for.
+func (s service) Serve(m *wire.Request) {
+	e := s.engine
+	if m.Operation != wire.OperationNonReplicated {
+		e.group.Host().Request(m)
+		return
+	}
+	e.group.Host().Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
+		if m.Client != e.reader { // The backup would otherwise wait for the next heartbeat.
+			e.group.AnnounceSoon()
+		}
+		return nil, 0
+	})
+}
+
+// Tick implements [groups.Service].
+func (s service) Tick() {
+	s.engine.compareDigests()
+	s.engine.publishStatus()
+}
+
+// Busy implements [groups.Service]. The first group never sleeps.
+func (service) Busy() bool { return true }
+
+// Suspend implements [groups.Service].
+func (service) Suspend() (may bool, alarmTicks uint64) { return false, 0 }
+
+// Alarm implements [groups.Service].
+func (service) Alarm() {}

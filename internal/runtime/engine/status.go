@@ -1,0 +1,138 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Status has the fields of replicate.Status.
+type Status struct {
+	Primary            int
+	Ready              bool
+	View               uint64
+	Committed, Applied uint64
+	Err                error
+}
+
+// counters count since the boot, except for snapshotBytes and missingOps.
+type counters struct {
+	submitted, notApplied, unknown, applied atomic.Uint64
+	reads, readsFailed                      atomic.Uint64
+	snapshots, snapshotBytes, mismatches    atomic.Uint64
+	transfers, transferBytes, missingOps    atomic.Uint64
+}
+
+func (c *counters) countSubmit(err error) {
+	c.submitted.Add(1)
+	switch {
+	case err == nil:
+	case errors.Is(err, ErrNotApplied):
+		c.notApplied.Add(1)
+	case errors.Is(err, ErrUnknown):
+		c.unknown.Add(1)
+	}
+}
+
+// publishStatus runs at each tick, so that a caller never waits for the event loop.
+func (e *Engine) publishStatus() {
+	host := e.group.Host()
+	now, counted := host.Standing(), host.Counters()
+	status := Status{
+		Primary: -1, Ready: e.group.Unready() == "", View: uint64(now.View),
+		Committed: uint64(now.CommitMax), Applied: uint64(now.CommitMin),
+	}
+	if e.node.Serves(now) {
+		status.Primary = int(now.Primary)
+	}
+	e.counters.snapshots.Store(counted.Checkpoints)
+	e.counters.transfers.Store(counted.Installed)
+	e.counters.transferBytes.Store(counted.FetchedBytes)
+	e.counters.missingOps.Store(host.Progress().Missing)
+	e.statusMu.Lock()
+	defer e.statusMu.Unlock()
+	if changed(e.status, status) {
+		close(e.statusChanged)
+		e.statusChanged = make(chan struct{})
+	}
+	e.status = status
+}
+
+// changed reports whether a watcher must hear of a status. A view with the same primary counts,
+// because another node may have been the primary in between.
+func changed(before, now Status) bool {
+	return before.Primary != now.Primary || before.Ready != now.Ready ||
+		now.Primary >= 0 && before.View != now.View
+}
+
+// Status returns the status as of the last tick.
+func (e *Engine) Status() Status {
+	status, _ := e.observe()
+	return status
+}
+
+func (e *Engine) observe() (Status, <-chan struct{}) {
+	e.statusMu.Lock()
+	defer e.statusMu.Unlock()
+	status := e.status
+	if e.running.Err() != nil {
+		status.Primary, status.Ready, status.Err = -1, false, context.Cause(e.running)
+	}
+	return status, e.statusChanged
+}
+
+// Watch yields the present status, and the status after each change of the primary or of readiness.
+// It returns when the context ends, or after it has yielded the status of a stopped node.
+func (e *Engine) Watch(ctx context.Context, yield func(Status) bool) {
+	c := e.begin(ctx)
+	defer c.end()
+	for ctx.Err() == nil {
+		status, next := e.observe()
+		if !yield(status) || status.Err != nil {
+			return
+		}
+		e.env.Clock.Wait(c, next, 0)
+	}
+}
+
+// Metrics returns the node's gauges and counters by name.
+func (e *Engine) Metrics() map[string]float64 {
+	c, status := &e.counters, e.Status()
+	batches, syncs := e.storage.Counts()
+	reachable := 0
+	for node := range wire.ReplicaID(e.config.Nodes) {
+		if e.node.Reaches(node) {
+			reachable++
+		}
+	}
+	return map[string]float64{
+		"ready": truth(status.Ready), "primary": truth(status.Primary == int(e.config.Replica)),
+		"view": float64(status.View), "nodes_reachable": float64(reachable),
+		"op_committed": float64(status.Committed), "op_applied": float64(status.Applied),
+		"ops_missing":               float64(c.missingOps.Load()),
+		"submits_total":             float64(c.submitted.Load()),
+		"submits_not_applied_total": float64(c.notApplied.Load()),
+		"submits_unknown_total":     float64(c.unknown.Load()),
+		"commands_applied_total":    float64(c.applied.Load()),
+		"reads_total":               float64(c.reads.Load()),
+		"reads_failed_total":        float64(c.readsFailed.Load()),
+		"snapshots_total":           float64(c.snapshots.Load()),
+		"snapshot_bytes":            float64(c.snapshotBytes.Load()),
+		"snapshot_mismatches_total": float64(c.mismatches.Load()),
+		"transfers_total":           float64(c.transfers.Load()),
+		"transfer_bytes_total":      float64(c.transferBytes.Load()),
+		"wal_batches_total":         float64(batches),
+		"wal_syncs_total":           float64(syncs),
+		"disk_full":                 truth(e.storage.Full()),
+		"disk_stalled":              truth(e.node.DiskStalled()),
+	}
+}
+
+func truth(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}

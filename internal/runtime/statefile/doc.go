@@ -1,0 +1,31 @@
+// Package statefile stores a state machine's snapshot in a file of its own, so that no node holds
+// the snapshot in memory.
+//
+// A state file contains exactly the bytes that the state machine wrote. Its [Manifest] takes the
+// place of the state in the checkpoint's snapshot (package checkpoint), and has a checksum for each
+// block of the file. Every block is verified before it is restored, sent or stored.
+//
+// A state file is durable before the snapshot that has its manifest is written. It is removed only
+// after that snapshot (R17).
+//
+// # Files
+//
+//	OP-DIGEST.state  the state after op OP (20 decimal digits)
+//	new.tmp          a state file that is being written
+//	incoming.tmp     a state file that is being fetched
+//
+// # Manifest
+//
+// Numbers are little-endian. A checksum is the first 128 bits of a BLAKE3 digest.
+//
+//	offset  bytes
+//	     0      4  magic "VSSF"
+//	     4      2  version   1
+//	     6      2  zero
+//	     8      8  bytes of a block; the last one may be shorter
+//	    16      8  op
+//	    24      8  bytes of the file
+//	    32      8  bytes of the bodies of all ops up to op
+//	    40      8  position of op in the schedule of snapshots
+//	    48         checksums of the blocks, 16 bytes each
+package statefile

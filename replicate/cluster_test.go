@@ -1,0 +1,174 @@
+package replicate_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// patience bounds each wait of a test.
+const patience = 60 * time.Second
+
+// counter counts its commands, and returns the count.
+type counter struct {
+	Count int
+	// before, if it is set, sees each command first.
+	before func(*counter, replicate.Command)
+}
+
+func (c *counter) Apply(command replicate.Command) []byte {
+	if c.before != nil {
+		c.before(c, command)
+	}
+	c.Count++
+	return strconv.AppendInt(nil, int64(c.Count), 10)
+}
+
+func (c *counter) Snapshot(w io.Writer) error { return json.NewEncoder(w).Encode(c) }
+func (c *counter) Restore(r io.Reader) error  { return json.NewDecoder(r).Decode(c) }
+
+func newCounter() *counter { return &counter{} }
+
+// cluster is some nodes in this process, on real disks and sockets.
+type cluster[M replicate.Machine] struct {
+	t       *testing.T
+	ctx     context.Context
+	configs []replicate.Config
+	nodes   []*replicate.Node[M]
+	log     syncedBuffer
+}
+
+type syncedBuffer struct {
+	mu     sync.Mutex
+	buffer bytes.Buffer
+}
+
+func (b *syncedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.buffer.Write(p)
+}
+
+func (b *syncedBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.buffer.String()
+}
+
+// formatted returns a cluster whose nodes are not open yet.
+func formatted[M replicate.Machine](t *testing.T, size int) *cluster[M] {
+	t.Helper()
+	peers, err := ports.Free(size)
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	c := &cluster[M]{t: t, ctx: ctx, nodes: make([]*replicate.Node[M], size)}
+	root, log := t.TempDir(), slog.New(slog.NewTextHandler(&c.log, nil))
+	for i := range size {
+		c.configs = append(c.configs, replicate.Config{
+			Dir: filepath.Join(root, strconv.Itoa(i)), Cluster: "test", Peers: peers, Self: i,
+			Log: log.With("node", i),
+		})
+		require.NoError(t, replicate.Format(c.configs[i], replicate.NewCluster))
+	}
+	t.Cleanup(func() {
+		cancel()
+		c.closeAll()
+		if t.Failed() {
+			t.Log(c.log.String())
+		}
+	})
+	return c
+}
+
+func started[M replicate.Machine](t *testing.T, size int, newMachine func() M) *cluster[M] {
+	t.Helper()
+	c := formatted[M](t, size)
+	for i := range size {
+		c.open(i, newMachine)
+	}
+	return c
+}
+
+func (c *cluster[M]) open(i int, newMachine func() M) {
+	c.t.Helper()
+	var err error
+	c.nodes[i], err = replicate.Open(c.configs[i], newMachine)
+	require.NoError(c.t, err)
+}
+
+func (c *cluster[M]) closeAll() {
+	var closing sync.WaitGroup
+	for _, node := range c.nodes {
+		if node != nil {
+			closing.Go(func() { _ = node.Close() }) // Some tests make a node fail.
+		}
+	}
+	closing.Wait()
+}
+
+// replaceDisk stops a node and starts it with an empty directory.
+func (c *cluster[M]) replaceDisk(i int, newMachine func() M) {
+	c.t.Helper()
+	_ = c.nodes[i].Close() // It may have failed.
+	require.NoError(c.t, os.RemoveAll(c.configs[i].Dir))
+	require.NoError(c.t, replicate.Format(c.configs[i], replicate.LostDisk))
+	c.open(i, newMachine)
+}
+
+// await returns the first status of a node that meets a condition.
+func (c *cluster[M]) await(i int, meets func(replicate.Status) bool) replicate.Status {
+	c.t.Helper()
+	for status := range c.nodes[i].Watch(c.ctx) {
+		if meets(status) {
+			return status
+		}
+	}
+	require.FailNow(c.t, "the awaited status did not come", "node %d: %+v", i, c.nodes[i].Status())
+	return replicate.Status{}
+}
+
+func ready(s replicate.Status) bool   { return s.Ready }
+func stopped(s replicate.Status) bool { return s.Err != nil }
+
+func (c *cluster[M]) submit(i int, command string) string {
+	c.t.Helper()
+	result, err := c.nodes[i].Submit(c.ctx, []byte(command))
+	require.NoError(c.t, err)
+	return string(result)
+}
+
+// fillLog submits enough bytes for a snapshot to be due, and returns the number of commands. It
+// ends early if the node stops.
+func (c *cluster[M]) fillLog(i int) (commands int) {
+	for ; commands < 9; commands++ {
+		if _, err := c.nodes[i].Submit(c.ctx, make([]byte, replicate.MaxBytes)); err != nil {
+			break
+		}
+	}
+	return commands
+}
+
+func (c *cluster[M]) awaitMetric(i int, name string) {
+	c.t.Helper()
+	require.Eventually(c.t, func() bool { return c.nodes[i].Metrics()[name] > 0 }, patience,
+		5*time.Millisecond, "node %d: %s", i, name)
+}
+
+func countAt(c *cluster[*counter], i int) (count int) {
+	c.t.Helper()
+	require.NoError(c.t, c.nodes[i].Read(c.ctx, func(m *counter) { count = m.Count }))
+	return count
+}

@@ -1,0 +1,99 @@
+package replicate
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// Config describes one node.
+type Config struct {
+	// Dir is the node's data directory.
+	Dir string
+	// Cluster is a name that all nodes share. Nodes and directories of other clusters are refused.
+	Cluster string
+	// Peers has the HOST:PORT of every node, this one included, in the same order on all nodes. The
+	// addresses may change between starts, but their number may not.
+	Peers []string
+	// Self is this node's index in Peers.
+	Self int
+	// Listen is the address to listen at, if that is not Peers[Self].
+	Listen string
+	// Key is a secret that the nodes prove to each other. It is required unless all addresses are on
+	// loopback, or TLS verifies client certificates. It encrypts nothing.
+	Key []byte
+	// TLS, if it is set, encrypts the connections between nodes. It is used both to accept and to
+	// dial, so it needs a certificate for the node's host name, and RootCAs that accept those of the
+	// peers.
+	TLS *tls.Config
+	// Version names the format of your snapshots. Nodes compare snapshots only if their versions are
+	// equal, so change it in an upgrade that changes what Snapshot writes.
+	Version string
+	// Log receives the node's events. The default is slog.Default.
+	Log *slog.Logger
+}
+
+// clusterPrefix keeps the library and the broker out of each other's directories and connections.
+const clusterPrefix = "replicate/"
+
+func (c *Config) identity() groups.Identity {
+	return groups.Identity{Cluster: clusterPrefix + c.Cluster, Replica: c.Self, Replicas: len(c.Peers)}
+}
+
+// check validates what both Format and Open use.
+func (c *Config) check() error {
+	switch {
+	case c.Dir == "":
+		return errors.New("Config.Dir is empty, expected the node's data directory")
+	case c.Cluster == "":
+		return errors.New("Config.Cluster is empty, expected a name that all nodes share")
+	case len(c.Peers) < 1 || len(c.Peers) > vsr.ReplicaCountMax:
+		return fmt.Errorf("Config.Peers has %d addresses, expected 1 to %d, this node's included",
+			len(c.Peers), vsr.ReplicaCountMax)
+	case c.Self < 0 || c.Self >= len(c.Peers):
+		return fmt.Errorf("Config.Self is %d, expected an index of Peers, 0 to %d", c.Self,
+			len(c.Peers)-1)
+	}
+	for i, address := range c.Peers {
+		_, port, err := net.SplitHostPort(address)
+		if err == nil {
+			_, err = strconv.ParseUint(port, 10, 16)
+		}
+		if err != nil || port == "0" && len(c.Peers) > 1 {
+			return fmt.Errorf("Config.Peers[%d] is %q, expected HOST:PORT", i, address)
+		}
+		if first := slices.Index(c.Peers, address); first < i {
+			return fmt.Errorf("Config.Peers[%d] and [%d] are both %q, expected an address for each node",
+				first, i, address)
+		}
+	}
+	return nil
+}
+
+// checkSecurity refuses a port on which any other machine could speak for a node.
+func (c *Config) checkSecurity() error {
+	if t := c.TLS; t != nil && len(t.Certificates) == 0 && t.GetCertificate == nil &&
+		t.GetConfigForClient == nil {
+		return errors.New("Config.TLS has no certificate, expected this node's")
+	}
+	verifies := c.TLS != nil && c.TLS.ClientAuth == tls.RequireAndVerifyClientCert &&
+		c.TLS.ClientCAs != nil
+	if len(c.Key) > 0 || verifies || len(c.Peers) == 1 {
+		return nil
+	}
+	for _, address := range append(slices.Clip(c.Peers), c.Listen) {
+		host, _, _ := net.SplitHostPort(address)
+		if address != "" && host != "localhost" && !net.ParseIP(host).IsLoopback() {
+			return fmt.Errorf("Config.Key is empty, expected a secret, because other machines can reach "+
+				"%q", address)
+		}
+	}
+	return nil
+}

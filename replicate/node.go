@@ -1,0 +1,102 @@
+package replicate
+
+import (
+	"context"
+	"iter"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+)
+
+// Each error of [Node.Submit] wraps exactly one of these outcomes. It also wraps the cause, such as
+// the context's error or [ErrStopped].
+var (
+	// ErrNotApplied means that the command has had no effect and never will. It may be submitted
+	// again.
+	ErrNotApplied = engine.ErrNotApplied
+	// ErrUnknown means that the command may have taken effect, or may still do so.
+	ErrUnknown = engine.ErrUnknown
+	// ErrResultLost means that the command has taken effect. Its result exceeded [MaxBytes], or
+	// exceeded 4 KiB and was lost in a failure.
+	ErrResultLost = engine.ErrResultLost
+)
+
+var (
+	// ErrStopped means that the node was closed or has failed.
+	ErrStopped = engine.ErrStopped
+	// ErrDiverged means that the node has stopped because its snapshot differs from those of other
+	// nodes. [Open] then refuses the directory.
+	ErrDiverged = engine.ErrDiverged
+)
+
+// MaxBytes is the limit for a command and for a result.
+const MaxBytes = engine.CommandBytesMax
+
+// Node is a running member of a cluster. Its methods work on the primary and on backups alike, and
+// may be called concurrently.
+type Node[M Machine] engine.Engine
+
+func (n *Node[M]) engine() *engine.Engine { return (*engine.Engine)(n) }
+
+// Submit replicates a command, and returns the result of its Apply. It retries until the context
+// ends, also across a change of primary, and the command is applied at most once. Without a quorum
+// it waits, so give the context a deadline.
+//
+// Errors: [ErrNotApplied], [ErrUnknown], [ErrResultLost].
+func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
+	return n.engine().Submit(ctx, command)
+}
+
+// Read calls f with a state that has every command which completed before the call, on any node.
+// Reads are linearizable, do not depend on clocks, and write nothing to disk.
+//
+// f runs on the caller's goroutine, and holds up the node until it returns. It must not change the
+// state, keep references into it, or call the node. After an error f has not been called.
+func (n *Node[M]) Read(ctx context.Context, f func(M)) error {
+	return n.engine().Read(ctx, true, func(machine any) { f(machine.(M)) })
+}
+
+// ReadLocal is [Node.Read] without contact to other nodes. The state may be arbitrarily old, and
+// may lack a command that this node has just submitted.
+func (n *Node[M]) ReadLocal(ctx context.Context, f func(M)) error {
+	return n.engine().Read(ctx, false, func(machine any) { f(machine.(M)) })
+}
+
+// Status is a node's view of its cluster.
+type Status struct {
+	// Primary is the primary's index in Config.Peers, or -1 if this node reaches none. It is a hint
+	// and no lock: two nodes can briefly both take themselves for the primary.
+	Primary int
+	// Ready reports that the node reaches a primary and has caught up. The next node may then be
+	// restarted or replaced.
+	Ready bool
+	// View rises with each change of primary.
+	View uint64
+	// Committed is the last op that the node knows to be committed, and Applied the last in its state.
+	Committed, Applied uint64
+	// Err is nil while the node runs. Afterwards it wraps [ErrStopped] and the failure, if any.
+	Err error
+}
+
+// Status returns the status as of the node's last tick, which comes every 10 ms. It never blocks.
+func (n *Node[M]) Status() Status { return Status(n.engine().Status()) }
+
+// Watch yields the present status, and then the status after each change of the primary or of
+// readiness. A slow caller skips to the newest one. The sequence ends with the context, or after a
+// status with Err set.
+func (n *Node[M]) Watch(ctx context.Context) iter.Seq[Status] {
+	return func(yield func(Status) bool) {
+		n.engine().Watch(ctx, func(s engine.Status) bool { return yield(Status(s)) })
+	}
+}
+
+// Metrics returns the node's gauges and counters. The name of a counter ends in _total. To publish
+// them, pass them to expvar.Func or to your metrics library.
+func (n *Node[M]) Metrics() map[string]float64 { return n.engine().Metrics() }
+
+// Wait blocks until the node has stopped, and returns what [Node.Close] returns. A node stops by
+// itself if its disk or its state machine fails, or if it has diverged.
+func (n *Node[M]) Wait() error { return n.engine().Wait() }
+
+// Close hands the primary's role over, ends the pending calls, takes a snapshot and unlocks the
+// directory. It returns the failure that has stopped the node, if any. It may be called repeatedly.
+func (n *Node[M]) Close() error { return n.engine().Close() }

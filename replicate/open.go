@@ -1,0 +1,189 @@
+package replicate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+)
+
+// Origin tells [Format] why a node has no data.
+type Origin string
+
+const (
+	// NewCluster is for each node of a cluster that has never run.
+	NewCluster Origin = "new"
+	// LostDisk is for a node that has lost its data. The node fetches the state from the others, and
+	// joins no quorum before it has their log.
+	LostDisk Origin = "lost"
+)
+
+var (
+	// ErrNotFormatted is returned by [Open] for a directory that is missing or empty.
+	ErrNotFormatted = errors.New("the directory is not formatted")
+	// ErrFormatted is returned by [Format] for a directory that already belongs to a node.
+	ErrFormatted = errors.New("the directory is formatted already")
+)
+
+// Format prepares a node's directory, which must be empty or missing. Call it once, as a deliberate
+// step. Do not format whenever [Open] fails: a node cannot tell a new cluster from a lost disk, and
+// with the wrong origin it could forget commands that it has acknowledged.
+func Format(config Config, origin Origin) error {
+	if err := config.check(); err != nil {
+		return fmt.Errorf("format: %w", err)
+	}
+	if origin != NewCluster && origin != LostDisk {
+		return fmt.Errorf("format: the origin is %q, expected %q or %q", origin, NewCluster, LostDisk)
+	}
+	id := config.identity()
+	id.Replaces = origin == LostDisk
+	err := process.Format(config.Dir, id, groups.LevelMax)
+	if errors.Is(err, superblock.ErrFormatted) {
+		return fmt.Errorf("format %s: %w: open it, or empty it to discard its data", config.Dir,
+			ErrFormatted)
+	}
+	return reword(err)
+}
+
+const tick = 10 * time.Millisecond
+
+// Open starts a node from its directory. newMachine must return a new state machine in its initial
+// state at each call.
+//
+// Open restores the last snapshot and listens, but does not wait for the other nodes. Calls of the
+// node wait until there is a primary.
+func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
+	if err := cmp.Or(config.check(), config.checkSecurity()); err != nil {
+		return nil, fmt.Errorf("open: %w", err)
+	}
+	if newMachine == nil {
+		return nil, errors.New("open: newMachine is nil, expected a constructor")
+	}
+	config.Log = cmp.Or(config.Log, slog.Default())
+	s := &server{config: config, process: process.New(processConfig(&config))}
+	s.close = sync.OnceValue(s.shutDown)
+	if err := s.start(engine.Adapt[Command](newMachine)); err != nil {
+		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, nil))
+	}
+	return (*Node[M])(s.engine), nil
+}
+
+func processConfig(c *Config) process.Config {
+	return process.Config{
+		Directory: c.Dir, Identity: c.identity(), LevelMax: groups.LevelMax,
+		Storage: replica.Options{
+			// A new WAL has four files. It grows with the distance between snapshots.
+			Log:          wal.Config{FileBytes: 7 << 20, FilesMax: 1024},
+			PrepareBytes: 32 << 20, ScrubTicks: int(6 * time.Hour / tick),
+		},
+		Shards: 1, InboxBytes: 32 << 20, Tick: tick, Shutdown: 10 * time.Second, Log: c.Log,
+		Wording: process.Wording{
+			Directory: "Config.Dir", Cluster: "Config.Cluster", Place: "Config.Self, Config.Peers",
+			Format: "Format", NameSource: "Format was given", Unfinished: "call Format again",
+			Peers: "Config.Peers", TLS: "Config.TLS", Authority: "Config.TLS",
+		},
+	}
+}
+
+// server is an engine in a real process.
+type server struct {
+	config  Config
+	process *process.Process
+	engine  *engine.Engine
+	close   func() error
+}
+
+func (s *server) start(newMachine func() *engine.Machine) error {
+	c, p := &s.config, s.process
+	_, missing := os.Stat(c.Dir)
+	err := p.OpenStorage()
+	if errors.Is(err, superblock.ErrEmpty) || errors.Is(missing, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w: check Config.Dir, or call Format", c.Dir, ErrNotFormatted)
+	} else if err != nil {
+		return err
+	}
+	s.engine = engine.New(engine.Config{
+		Config: groups.Config{
+			Cluster: c.identity().Cluster, Replica: wire.ReplicaID(c.Self), Nodes: len(c.Peers),
+			Tick: tick, Log: c.Log,
+		},
+		Machine: newMachine, Version: c.Version, Close: s.close,
+		Host: replica.Config{Seed: p.Seed(), Gather: true},
+	}, p.Storage(), p.Environment())
+	// The peers take an open port for a live node, so the restore comes first.
+	if err := s.engine.Start(); err != nil {
+		return cmp.Or(s.engine.Failure(), err)
+	}
+	listener, err := net.Listen("tcp", cmp.Or(c.Listen, c.Peers[c.Self]))
+	if err != nil {
+		return fmt.Errorf("%w: check Config.Peers[%d], or set Config.Listen", err, c.Self)
+	}
+	node := s.engine.Runtime()
+	err = p.OpenMesh(transport.MeshConfig{
+		Addresses: c.Peers, Listener: listener, Key: c.Key, ServerTLS: c.TLS, ClientTLS: c.TLS,
+		Receive: node.Receive, Arriving: node.Arriving,
+		Limits: transport.MeshLimits{QueueBytes: 32 << 20},
+	})
+	if err != nil {
+		return errors.Join(err, listener.Close())
+	}
+	p.Start(node)
+	for _, task := range s.engine.Tasks() {
+		p.Go(task)
+	}
+	context.AfterFunc(p.Context(), func() { _ = s.close() }) // Close and Wait return the error.
+	return nil
+}
+
+// shutDown runs once: at Close, or when the process has failed.
+func (s *server) shutDown() error {
+	running := s.process.Context()
+	err := s.process.Close(func(context.Context) error {
+		s.engine.Stop(reword(context.Cause(running)))
+		return nil
+	}, func() error {
+		s.engine.Release()
+		return nil
+	})
+	if failure := s.engine.Failure(); failure != nil && !errors.Is(failure, ErrDiverged) {
+		err = failure // The storage would present it as an error of the disk.
+	}
+	if err != nil {
+		s.config.Log.Error("the node has failed", "reason", err)
+	}
+	return reword(err)
+}
+
+// libraryWords replaces the server's commands in the errors of the storage.
+var libraryWords = strings.NewReplacer(
+	"'viewstamp format --replace'", "Format and LostDisk", "'viewstamp format'", "Format",
+	"\""+clusterPrefix, "\"",
+)
+
+type rewordedError struct{ error }
+
+func (e rewordedError) Error() string { return libraryWords.Replace(e.error.Error()) }
+func (e rewordedError) Unwrap() error { return e.error }
+
+func reword(err error) error {
+	if err == nil {
+		return nil
+	}
+	return rewordedError{err}
+}

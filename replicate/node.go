@@ -15,8 +15,9 @@ var (
 	ErrNotApplied = engine.ErrNotApplied
 	// ErrUnknown means that the command may have taken effect, or may still do so.
 	ErrUnknown = engine.ErrUnknown
-	// ErrResultLost means that the command has taken effect. Its result exceeded [MaxBytes], or
-	// exceeded 4 KiB and was lost in a failure.
+	// ErrResultLost means that the command has taken effect. A result above 4 KiB comes from this
+	// node's own Apply. It is lost if the call ends before that, or if the node skips the command by
+	// fetching a snapshot.
 	ErrResultLost = engine.ErrResultLost
 )
 
@@ -28,7 +29,7 @@ var (
 	ErrDiverged = engine.ErrDiverged
 )
 
-// MaxBytes is the limit for a command and for a result.
+// MaxBytes is the limit for the size of a command.
 const MaxBytes = engine.CommandBytesMax
 
 // Node is a running member of a cluster. Its methods work on the primary and on backups alike, and

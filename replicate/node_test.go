@@ -137,13 +137,16 @@ func (sizer) Apply(c replicate.Command) []byte {
 func (sizer) Snapshot(io.Writer) error { return nil }
 func (sizer) Restore(io.Reader) error  { return nil }
 
-func TestResultsArriveUpToTheLimit(t *testing.T) {
+func TestResultsOfAnySizeArrive(t *testing.T) {
 	t.Parallel()
 	c := started(t, 3, func() sizer { return sizer{} })
 	var clients sync.WaitGroup
+	for i := range 3 {
+		c.await(i, ready)
+	}
 	for i := range 6 {
 		clients.Go(func() {
-			for _, size := range []int{0, 5000, replicate.MaxBytes} {
+			for _, size := range []int{0, 4096, 4097, 2 * replicate.MaxBytes} {
 				result, err := c.nodes[i%3].Submit(c.ctx, []byte(strconv.Itoa(size)))
 				assert.NoError(t, err)
 				assert.Len(t, result, size)
@@ -151,8 +154,6 @@ func TestResultsArriveUpToTheLimit(t *testing.T) {
 		})
 	}
 	clients.Wait()
-	_, err := c.nodes[1].Submit(c.ctx, []byte(strconv.Itoa(replicate.MaxBytes+1)))
-	require.ErrorIs(t, err, replicate.ErrResultLost)
 }
 
 func TestEmptySnapshotIsTransferredAndRestored(t *testing.T) {

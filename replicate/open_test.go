@@ -119,7 +119,8 @@ func TestOnlyNodesWithTheClustersCredentialsJoin(t *testing.T) {
 		"TLS": {replicate.Config{TLS: ours}, replicate.Config{TLS: theirs}, "certificate"},
 		"key": {
 			replicate.Config{Key: []byte("0123456789abcdef0123456789abcdef")},
-			replicate.Config{Key: []byte("another key, which is long enough")}, "key",
+			replicate.Config{Key: []byte("another key, which is long enough")},
+			"key",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -150,8 +150,8 @@ func (s *Storage) storePrepares(g *group, executed wire.Op, prepares []vsr.Store
 	s.logLane.submit(jobs...)
 }
 
-// isFar reports whether the ops from the executed one up to a prepare would take more than half a WAL
-// file, at that prepare's size. A nearer fill may have merely overtaken the one before.
+// isFar reports whether the ops from the executed one up to a prepare would take more than half a
+// WAL file, at that prepare's size. A nearer fill may have merely overtaken the one before.
 func (s *Storage) isFar(p *wire.Prepare, executed wire.Op) bool {
 	return 2*int64(p.Header.Op-executed)*int64(p.Header.Size) > s.options.Log.FileBytes
 }
@@ -373,9 +373,9 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 	return appended, held, nil
 }
 
-// refusesEarly adds a job to refused if it is an early fill that could fill more than a quarter of the
-// WAL. Repair closes a hole from the top down. Its bodies would otherwise fill a small WAL, and leave
-// no space for the op that must be executed first (R17).
+// refusesEarly adds a job to refused if it is an early fill that could fill more than a quarter of
+// the WAL. Repair closes a hole from the top down. Its bodies would otherwise fill a small WAL, and
+// leave no space for the op that must be executed first (R17).
 func (s *Storage) refusesEarly(job logJob, refused *[]logJob) bool {
 	if !job.early || !s.log.Pressed() && 4*(s.log.Files()+1) <= s.options.Log.FilesMax {
 		return false

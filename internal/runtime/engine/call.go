@@ -6,73 +6,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
-	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
-const (
-	// sessionsMax bounds the commands that a node has in flight.
-	sessionsMax = 1024
-	// sessionsKept is the capacity of the client table. Snapshots store it.
-	sessionsKept = 8 * sessionsMax
-	// refusedTicks is the pause before a refused request is sent again.
-	refusedTicks = 2
-)
+// refusedTicks is the pause before a refused request is sent again.
+const refusedTicks = 2
 
 var (
 	errSessionEnded = errors.New("its session was evicted before the reply arrived")
+	errSkipped      = errors.New("this node has fetched a snapshot in place of applying it")
 	errDiskFull     = errors.New("the primary's disk or log is full")
 )
-
-// session is an entry in the client table. It has at most one command in flight.
-//
-// A session whose command has an unknown outcome gets a new client. A late reply to that command
-// could otherwise be taken for the reply to the next one.
-type session struct {
-	client wire.ClientID
-	number wire.SessionNumber // It is 0 until the Register is answered.
-	last   wire.RequestNumber
-}
-
-// sessions is the pool of a node's sessions.
-type sessions struct {
-	mu    sync.Mutex
-	idle  []*session
-	inUse int
-	// freed has a value when a waiting caller may find a session.
-	freed chan struct{}
-}
-
-// take returns a session, or nil if all are in use.
-func (p *sessions) take() *session {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.inUse == sessionsMax {
-		return nil
-	}
-	p.inUse++
-	if p.inUse < sessionsMax { // Several sessions may have been freed for one signal.
-		wake.Up(p.freed)
-	}
-	if len(p.idle) == 0 {
-		return &session{}
-	}
-	s := p.idle[len(p.idle)-1]
-	p.idle = p.idle[:len(p.idle)-1]
-	return s
-}
-
-func (p *sessions) put(s *session) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.inUse--
-	p.idle = append(p.idle, s)
-	wake.Up(p.freed)
-}
 
 // call is the context of one call. It ends with the caller's context or with the node. Most calls
 // never ask for Done, so the two contexts are joined only then.
@@ -150,21 +97,21 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 			held = true
 		case status == 0, status == replica.StatusApplied:
 			s.last++
-			return parseResult(reply.Body)
+			return e.result(c, s, reply)
 		case status == groups.StatusUnknown, groups.Refused(reply):
 			e.pause(c)
 		case status == replica.StatusTooLarge && !held:
 			return nil, fmt.Errorf("%w: it does not fit into the log; split it", ErrNotApplied)
 		case status == replica.StatusInvalidSession && !held:
-			*s = session{}
+			e.sessions.reset(s)
 		default:
-			*s = session{}
+			e.sessions.reset(s)
 			return nil, fmt.Errorf("%w: %w (status %d)", ErrUnknown, errSessionEnded, status)
 		}
 	}
 	switch {
 	case held:
-		*s = session{}
+		e.sessions.reset(s)
 		return nil, fmt.Errorf("%w: %w", ErrUnknown, c.Err())
 	case status == replica.StatusDiskFull:
 		return nil, fmt.Errorf("%w: %w: %w", ErrNotApplied, errDiskFull, c.Err())
@@ -172,11 +119,25 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 	return nil, fmt.Errorf("%w: %w", ErrNotApplied, c.Err())
 }
 
+// result returns the result of a command that was applied. A large one is not in the reply, so the
+// call waits until this node has applied the command too.
+func (e *Engine) result(c *call, s *session, reply *wire.Reply) ([]byte, error) {
+	if len(reply.Body) > 0 && reply.Body[0] == resultFollows {
+		return bytes.Clone(reply.Body[1:]), nil // The client table may share the body.
+	}
+	err := e.readAt(c, reply.Op, func(any) {})
+	if result := e.sessions.takeResult(s); result != nil {
+		return result, nil
+	}
+	e.sessions.reset(s) // The result could otherwise arrive during the next command.
+	return nil, fmt.Errorf("%w: %w", ErrResultLost, cmp.Or(err, errSkipped))
+}
+
 // register tries to open a session, and returns the status of the reply. A Register without an
 // answer is repeated for the same client, so that it takes only one entry of the table.
 func (e *Engine) register(c *call, s *session) uint32 {
 	if s.client.IsZero() {
-		s.client = e.node.DrawClient()
+		e.sessions.bind(s, e.node.DrawClient())
 	}
 	reply := e.group.Register(c, &wire.Request{Client: s.client, Operation: wire.OperationRegister})
 	number, _, _, ok := replica.ParseSessionBody(reply.Body)
@@ -185,7 +146,7 @@ func (e *Engine) register(c *call, s *session) uint32 {
 		return 0
 	}
 	if reply.Status != groups.StatusUnknown && !groups.Refused(reply) {
-		*s = session{}
+		e.sessions.reset(s)
 	}
 	e.pause(c)
 	return reply.Status
@@ -193,21 +154,29 @@ func (e *Engine) register(c *call, s *session) uint32 {
 
 // Read calls f with the user's state machine, on the caller's goroutine. With linearizable set, the
 // state has every command that completed before the call. f is not called if there is an error.
-func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any)) (err error) {
+func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any)) error {
 	c := e.begin(ctx)
 	defer c.end()
 	var index wire.Op
 	if linearizable {
 		index = e.readIndex(c)
 	}
+	if err := e.readAt(c, index, f); err != nil {
+		e.counters.readsFailed.Add(1)
+		return fmt.Errorf("read: %w", err)
+	}
+	e.counters.reads.Add(1)
+	return nil
+}
+
+// readAt calls f once the state has reached an op, unless the call ends first.
+func (e *Engine) readAt(c *call, op wire.Op, f func(machine any)) error {
 	for {
 		if err := cmp.Or(c.Err(), e.Failure()); err != nil {
-			e.counters.readsFailed.Add(1)
-			return fmt.Errorf("read: %w", err)
+			return err
 		}
-		changed := e.state.read(index, f)
+		changed := e.state.read(op, f)
 		if changed == nil {
-			e.counters.reads.Add(1)
 			return nil
 		}
 		e.env.Clock.Wait(c, changed, 0)

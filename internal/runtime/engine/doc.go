@@ -45,8 +45,8 @@
 //   - A command is applied at most once, and [ErrNotApplied] is returned only if no log can hold it
 //     (R18).
 //   - A linearizable read sees every command that completed before the read began (R19).
-//   - The methods of the user's state machine and the functions of reads never overlap. Only a frozen
-//     snapshot is written concurrently.
+//   - The methods of the user's state machine and the functions of reads never overlap. Only a
+//     frozen snapshot is written concurrently.
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.
 package engine

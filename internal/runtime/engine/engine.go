@@ -22,15 +22,16 @@ import (
 var (
 	ErrNotApplied = errors.New("the command was not applied")
 	ErrUnknown    = errors.New("the command may or may not have been applied")
-	ErrResultLost = errors.New("the command was applied, but its result was too large to keep")
+	ErrResultLost = errors.New("the command was applied, but its result is lost")
 	ErrStopped    = errors.New("the node has stopped")
 	ErrDiverged   = errors.New("this node's state differs from that of the other nodes")
 )
 
 const (
-	// CommandBytesMax bounds a command and its result.
+	// CommandBytesMax bounds a command.
 	CommandBytesMax = 4 << 20
-	// keptResultBytes bounds a result that the client table keeps for a retry.
+	// keptResultBytes bounds a result that replies carry, and that the client table keeps for a
+	// retry. The node that has submitted a command takes a larger result from its own Apply.
 	keptResultBytes = 4 << 10
 
 	// operationApply is the operation of a user's command. Logs store it.
@@ -100,7 +101,7 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	}
 	e.running, e.stop = context.WithCancelCause(context.Background())
 	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
-	e.sessions.freed = make(chan struct{}, 1)
+	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
 	e.digests.version = wire.ChecksumOf([]byte(config.Version))
 	env.Network = gatedNetwork{env.Network, e}
 	e.node = groups.New(config.Config, storage, env)

@@ -56,13 +56,6 @@ func Adapt[C ~Command, M interface {
 // The first byte of a stored result.
 const resultFollows, resultTooLarge = 1, 2
 
-func parseResult(body []byte) ([]byte, error) {
-	if len(body) == 0 || body[0] != resultFollows {
-		return nil, ErrResultLost
-	}
-	return bytes.Clone(body[1:]), nil // The client table may share the body.
-}
-
 // Replicas can compare only snapshots of the same op, so the schedule of snapshots is a function of
 // the log. Each op has a position, which grows with the bytes, the ops and the time of the log. A
 // snapshot is due when the position passes a multiple of the spacing. The spacing is a power of two
@@ -158,7 +151,9 @@ func (s *state) Execute(p *wire.Prepare) []byte {
 		c.Data = p.Body
 		observe(&p.Header, c, result)
 	}
-	if len(result) > CommandBytesMax {
+	if len(result) > keptResultBytes {
+		e.sessions.keepResult(p.Header.Client, result)
+		e.group.AnnounceSoon() // A backup may be waiting to apply the command.
 		return []byte{resultTooLarge}
 	}
 	return append(append(make([]byte, 0, 1+len(result)), resultFollows), result...)

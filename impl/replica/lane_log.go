@@ -283,8 +283,14 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The witness records only synced batches. It must show that a new file exists before any batch
+	// in that file is acknowledged (R15).
+	beganFile := s.log.Files() > files
 	var done []logJob
 	bytes := 0
+	for i := range appended {
+		appended[i].durable = appended[i].durable || beganFile
+	}
 	for _, job := range appended {
 		bytes += job.record.Bytes()
 		if !job.durable || s.options.Defects.Has(DefectReportBeforeFlush) {
@@ -317,7 +323,7 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	l.pressed.Store(s.log.Pressed())
 	// Large ops fill file after file long before a checkpoint is due by their number, and no
 	// flush will ask for what is held: the log itself asks, at each file and each refusal.
-	l.releasing = l.releasing || s.log.Files() > files || len(held) > 0
+	l.releasing = l.releasing || beganFile || len(held) > 0
 	l.mu.Unlock()
 	return s.finished(done), nil
 }

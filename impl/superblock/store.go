@@ -59,6 +59,14 @@ type Store struct {
 	record    Record
 	head      head  // What the two copies hold of the record.
 	failure   error // What poisoned the store.
+	// unmirrored is an update that reached the first copy before the disk was full, or nil.
+	unmirrored *update
+}
+
+// update is a record with the content of its copies.
+type update struct {
+	record Record
+	head   head
 }
 
 // Format gives an empty directory its identity: a superblock without groups. A crash in
@@ -155,13 +163,13 @@ func (s *Store) Record() Record { return s.record }
 // Errors: [*RegressionError] if a view, log view or checkpoint would go backwards or the
 // replica would become another one; a state that is invalid by itself; more than GroupsMax
 // groups: nothing is written then. ErrPoisoned after an earlier failure. storage.ErrFull
-// leaves the record as it was, and Write may be called again. Any other error is the
-// disk's; the store is poisoned, and the disk has the old record or the new one.
+// leaves the record as it was, and Write may be called again; the next update may complete
+// the failed one. Any other error is the disk's; the store is poisoned, and the disk has the old record or the new one.
 //
 // Source: spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock.
 func (s *Store) Write(changes ...GroupState) error {
-	if s.failure != nil {
-		return fmt.Errorf("write superblock: %w: %w", ErrPoisoned, s.failure)
+	if err := s.prepare(); err != nil {
+		return fmt.Errorf("write superblock: %w", err)
 	}
 	next := Record{
 		Sequence: s.record.Sequence + 1, Cluster: s.record.Cluster,
@@ -187,8 +195,8 @@ func (s *Store) Write(changes ...GroupState) error {
 //
 // Errors: those of [Store.Write], with the same states.
 func (s *Store) Drop(groups ...wire.GroupID) error {
-	if s.failure != nil {
-		return fmt.Errorf("write superblock: %w: %w", ErrPoisoned, s.failure)
+	if err := s.prepare(); err != nil {
+		return fmt.Errorf("write superblock: %w", err)
 	}
 	groups = slices.Sorted(slices.Values(groups))
 	next := Record{
@@ -259,20 +267,46 @@ func (s *Store) replace(next Record, changes ...GroupState) error {
 		}
 		return err
 	}
-	content := h.encode()
-	for i, name := range []string{FileA, FileB} {
-		if err := s.replaceFile(path.Join(s.directory, name), content); err != nil {
-			if i > 0 || !errors.Is(err, storage.ErrFull) {
-				s.failure = err
-			}
-			return err
-		}
+	if err := s.replaceCopy(FileA, h); err != nil {
+		return err
 	}
-	rebased := h.base != s.head.base
-	if s.record, s.head = next, h; rebased {
+	s.unmirrored = &update{record: next, head: h}
+	return s.mirror()
+}
+
+// prepare returns the error that prevents an update. It first completes one that is half done,
+// because the first copy must not be touched while the second is older.
+func (s *Store) prepare() error {
+	switch {
+	case s.failure != nil:
+		return fmt.Errorf("%w: %w", ErrPoisoned, s.failure)
+	case s.unmirrored != nil:
+		return s.mirror()
+	}
+	return nil
+}
+
+// mirror writes the second copy, which completes an update.
+func (s *Store) mirror() error {
+	u := s.unmirrored
+	if err := s.replaceCopy(FileB, u.head); err != nil {
+		return err
+	}
+	rebased := u.head.base != s.head.base
+	s.record, s.head, s.unmirrored = u.record, u.head, nil
+	if rebased {
 		s.failure = s.removeBases()
 	}
 	return s.failure
+}
+
+// replaceCopy writes one copy. Any error but a full disk poisons the store.
+func (s *Store) replaceCopy(name string, h head) error {
+	err := s.replaceFile(path.Join(s.directory, name), h.encode())
+	if err != nil && !errors.Is(err, storage.ErrFull) {
+		s.failure = err
+	}
+	return err
 }
 
 // replaceFile gives a file new content in one step: a crash leaves the old or the new.

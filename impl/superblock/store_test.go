@@ -341,6 +341,31 @@ func TestAFullDiskCostsNothing(t *testing.T) {
 	t.Fatal("the disk never had space")
 }
 
+func TestADiskThatFillsBetweenTheCopiesDoesNotPoisonTheStore(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	s := formatted(t, disk, 1)
+	renamed := false
+	disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
+		renamed = renamed || op.Kind == memdisk.OperationRename
+		if renamed && op.Kind == memdisk.OperationWrite {
+			return &memdisk.Fault{Err: storage.ErrFull}
+		}
+		return nil
+	})
+	for range 2 {
+		err := s.Write(state(2))
+		require.ErrorIs(t, err, storage.ErrFull)
+		require.NotErrorIs(t, err, superblock.ErrPoisoned)
+		require.Equal(t, record(1), s.Record())
+	}
+	disk.Inject(nil)
+	require.NoError(t, s.Write(state(3)))
+	s, err := superblock.Open(disk, "node", example.Cluster)
+	require.NoError(t, err)
+	assert.Equal(t, record(3), s.Record())
+}
+
 func TestAFailedSyncPoisonsTheStore(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("medium error")

@@ -56,6 +56,9 @@ const (
 	ProbeAttemptsMax = 5
 	// backoffMax bounds the exponential backoff, as a factor of the base interval.
 	backoffMax = 16
+	// backoffMaxSmall is that bound while the newest ops have at most smallOpBytes each.
+	backoffMaxSmall = 4
+	smallOpBytes    = 64 << 10
 )
 
 // Config identifies a replica and sets its options. It is fixed for one incarnation.

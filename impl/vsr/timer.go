@@ -1,5 +1,11 @@
 package vsr
 
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
 // timer counts down ticks. A timer that repeats without progress backs off exponentially, with
 // jitter, so that replicas that started together do not stay in step.
 type timer struct {
@@ -26,8 +32,24 @@ func (t *timer) startIfStopped(r *Replica) {
 // backoff arms the timer after another attempt without progress.
 func (t *timer) backoff(r *Replica) {
 	t.attempts++
-	interval := t.base * min(1<<min(t.attempts, 4), backoffMax)
+	interval := t.base * min(1<<min(t.attempts, 4), r.backoffLimit())
 	t.left = interval + r.rng.below(interval/2+1)
+}
+
+// backoffLimit returns the highest factor of a backoff. A long backoff keeps copies of large
+// messages from piling up on a slow link. On a link that loses small messages it only prolongs the
+// outage, so from feature level 2 on the limit follows the size of the ops.
+func (r *Replica) backoffLimit() int {
+	if !r.preVote.enabled || r.transferring() {
+		return backoffMax
+	}
+	headers := r.log.headers
+	recent := headers[max(len(headers)-r.config.Limits.Pipeline, 0):]
+	large := func(h wire.PrepareHeader) bool { return h.Size > smallOpBytes }
+	if len(recent) == 0 || slices.ContainsFunc(recent, large) {
+		return backoffMax
+	}
+	return backoffMaxSmall
 }
 
 // progress ends the backoff: what is owed now is owed again.

@@ -274,7 +274,7 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 	return &Heartbeat{
 		Cluster: e.cluster, Replica: e.replica, Hears: number("hears"), Links: number("links"),
 		Leaving: flag("leaving"), DiskStalled: flag("stalled"), DiskShort: flag("short"),
-		DiskTicks: number("disk"),
-		Clock:     rapid.Uint64().Draw(t, "clock"),
+		DiskTicks: number("disk"), Blames: number("blames"),
+		Clock: rapid.Uint64().Draw(t, "clock"),
 	}
 }

@@ -23,6 +23,8 @@ type Heartbeat struct {
 	// Hears has one bit for each node from which the sender has recently received directly. Links
 	// has those of them that also hear the sender.
 	Hears, Links uint8
+	// Blames has the nodes that the sender has seen to fail repeatedly, or to have a slow disk.
+	Blames uint8
 	// Leaving reports that the sender is shutting down, and wants to lead no group.
 	Leaving bool
 	// DiskStalled reports that a write to the sender's disk has not returned in time.
@@ -58,6 +60,7 @@ const (
 	heartbeatStalled   = 131
 	heartbeatShort     = 132
 	heartbeatDiskTicks = 133
+	heartbeatBlames    = 134
 	heartbeatClock     = 136
 
 	relayOrigin = 128
@@ -66,7 +69,7 @@ const (
 
 var (
 	preVoteReserved   = []span{{137, 256}}
-	heartbeatReserved = []span{{offsetView, offsetView + 4}, {134, 136}, {144, 256}}
+	heartbeatReserved = []span{{offsetView, offsetView + 4}, {135, 136}, {144, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 256}}
 )
 
@@ -110,7 +113,7 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 	putFlag(frame, heartbeatLeaving, m.Leaving)
 	putFlag(frame, heartbeatStalled, m.DiskStalled)
 	putFlag(frame, heartbeatShort, m.DiskShort)
-	frame[heartbeatDiskTicks] = m.DiskTicks
+	frame[heartbeatDiskTicks], frame[heartbeatBlames] = m.DiskTicks, m.Blames
 	putU64(frame, heartbeatClock, m.Clock)
 }
 
@@ -125,7 +128,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		Hears: frame[heartbeatHears], Links: frame[heartbeatLinks],
 		Leaving: frame[heartbeatLeaving] == 1, DiskStalled: frame[heartbeatStalled] == 1,
 		DiskShort: frame[heartbeatShort] == 1, Clock: getU64(frame, heartbeatClock),
-		DiskTicks: frame[heartbeatDiskTicks],
+		DiskTicks: frame[heartbeatDiskTicks], Blames: frame[heartbeatBlames],
 	}, nil
 }
 

@@ -48,11 +48,11 @@ func (c *checker) readyHolds(p *process) {
 }
 
 // holdsPrefix asserts that a replica which acknowledges an op has every committed op below it,
-// executed or on its disk (R3).
-func (c *checker) holdsPrefix(p *process, group wire.GroupID, acknowledged wire.Op) {
+// executed or on its disk (R3). A replica in an old view cannot have what a later view committed.
+func (c *checker) holdsPrefix(p *process, group wire.GroupID, ok *wire.PrepareOK) {
 	w := c.groups[group]
 	op := w.done[p.id] + 1 // The lowest op that is not executed is the first that repair fetches.
-	if op < acknowledged && int(op) <= len(w.log) && !c.s.lawless {
+	if op < ok.Op && int(op) <= len(w.log) && w.log[op-1].view <= ok.View && !c.s.lawless {
 		id := wire.PrepareID{Op: op, Checksum: w.log[op-1].checksum}
 		c.stored(p, group, id, "acknowledges a later op than")
 	}

@@ -86,6 +86,8 @@ type viewOp struct {
 // executed is what is compared of an op between replicas.
 type executed struct {
 	checksum wire.Checksum
+	// view is that of the first replica to execute the op. All later views have the op.
+	view wire.View
 	// answers stands for all bytes of the answers.
 	answers xxh3.Uint128
 	// state is the machine's and the client table's after the op; zero if nobody looked.
@@ -156,6 +158,7 @@ func (c *checker) executed(
 		got.state = p.sessions(group).Checksum()
 	}
 	if int(h.Op) > len(w.log) {
+		got.view = p.hostOf(group).Standing().View
 		w.log = append(w.log, got)
 		c.executedFirst(p, h)
 		return
@@ -282,7 +285,7 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		c.stored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
 		c.promised(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
 		c.spoken(p, group, m.View, m.Command())
-		c.holdsPrefix(p, group, m.Op)
+		c.holdsPrefix(p, group, m)
 	case *wire.StartViewChange:
 		c.durableFirst(p, group, m.View, m.Command())
 		c.spoken(p, group, m.View, m.Command())

@@ -163,7 +163,13 @@ func (s *simulation) arrive(p *process, e *event) {
 		return
 	}
 	m := s.decode(&e.packet)
-	if m == nil || !p.has(m.GroupID()) {
+	if m == nil {
+		return
+	}
+	if !p.has(m.GroupID()) {
+		if from >= 0 { // The node may have to relay it.
+			p.broker.Receive(wire.ReplicaID(from), m)
+		}
 		return
 	}
 	if request, ok := m.(*wire.Request); ok && from < 0 {

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "fb742cae6db010ca c207f57c275405f4 cc9c79e48075b90d 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "2d9b873174c51569 a3aee2155c3d26ff e58af70b1596c793 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "85287972de6bcc59dc0c13857bef12ea36cdd940baa58e63252a0447ab0addbd",
+	assert.Equal(t, "b126f015b16aa43d0cb1e1f09595f5683deae96cdbbfd20c4f5707afb5e0e7ad",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

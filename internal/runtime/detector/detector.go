@@ -181,7 +181,20 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	if d.hasSlowDisk(node) {
 		h.blame = max(h.blame, 2*c.memoryTicks())
 	}
-	now.Unstable.addIf(h.blame > c.memoryTicks(), node)
+	now.Blames.addIf(h.blame > c.memoryTicks(), node)
+	now.Unstable.addIf(now.Blames.Has(node) || d.blamedByMajority(node), node)
+}
+
+// blamedByMajority reports whether most nodes blame the given one. This node may know less than
+// they do, because it has just restarted or because a fast clock has shortened its memory.
+func (d *Detector) blamedByMajority(node wire.ReplicaID) bool {
+	blamers := 0
+	for other := range d.count {
+		if d.Verdict().Up.Has(other) && Nodes(d.reports[other].Load().Blames).Has(node) {
+			blamers++
+		}
+	}
+	return 2*blamers > int(d.count)
 }
 
 // slowFactor is how many times slower than those of the majority a disk must be to count as slow.

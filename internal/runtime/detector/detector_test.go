@@ -42,6 +42,7 @@ func (c *cluster) pass(ticks int) {
 			}
 			report := c.reports[from]
 			report.Hears, report.Links = uint8(d.Verdict().Hears), uint8(d.Verdict().Links)
+			report.Blames = uint8(d.Verdict().Blames)
 			for to, peer := range c.nodes {
 				if !c.cut[[2]wire.ReplicaID{from, wire.ReplicaID(to)}] {
 					peer.Heard(from)
@@ -147,6 +148,20 @@ func TestANodeThatKeepsFailingLeadsOnlyIfItMust(t *testing.T) {
 	assert.True(t, quorum)
 	c.pass(times.memoryTicks())
 	assert.Zero(t, c.at(0).Unstable)
+}
+
+func TestANodeWithoutMemoryAdoptsTheBlameOfAMajority(t *testing.T) {
+	t.Parallel()
+	d := New(0, 5)
+	d.Start(times)
+	blames := &wire.Heartbeat{Blames: uint8(Only(4))}
+	for _, peer := range []wire.ReplicaID{1, 2, 3} {
+		assert.Zero(t, d.Verdict().Unstable, "fewer than three of five nodes blame it")
+		d.Report(peer, blames)
+		d.Tick(0b11111, true)
+	}
+	assert.Equal(t, Only(4), d.Verdict().Unstable)
+	assert.Zero(t, d.Verdict().Blames, "hearsay is not passed on")
 }
 
 func TestADiskCountsAsSlowOnlyBesideFasterOnes(t *testing.T) {

@@ -38,8 +38,9 @@ type Verdict struct {
 	// Leaving, Stalled and Short have the nodes that last reported a shutdown, a disk that does not
 	// answer, and little disk space.
 	Leaving, Stalled, Short Nodes
-	// Unstable has the nodes that keep failing and returning, and those with a slow disk.
-	Unstable Nodes
+	// Blames has the nodes that this node has seen to fail repeatedly, and those with a slow disk.
+	// Unstable has these, and those that a majority of the nodes blames.
+	Blames, Unstable Nodes
 	// Bypassed has the peers whose link has lately been broken while a relay could reach them.
 	Bypassed Nodes
 	// Via has, for each node, the node to send its messages to: itself, or one that relays.

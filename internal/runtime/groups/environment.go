@@ -36,8 +36,9 @@ type Clock interface {
 // Network leads to the other nodes. Its methods never block.
 type Network interface {
 	// Send queues a message, and reports whether it did. The message must not change afterwards.
-	// Send is called in the event loop of the message's group. A queued message may be lost or
-	// overtaken. A request or a reply must not arrive twice, because a refusal covers one copy.
+	// Send is called in the event loop of the message's group, or of the first group if this node
+	// relays the message for another. A queued message may be lost or overtaken. A request or a
+	// reply must not arrive twice, because a refusal covers one copy.
 	Send(to wire.ReplicaID, m wire.Message) bool
 	// Connected reports whether a node seems to be reachable. The local node always is.
 	Connected(to wire.ReplicaID) bool

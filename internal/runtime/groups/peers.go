@@ -22,6 +22,7 @@ type peers struct {
 	leaving atomic.Bool
 	// rebalances counts the periods of Config.Rebalance in which the same nodes were up.
 	rebalances atomic.Uint64
+	lostViews  [vsr.ReplicaCountMax]lostViews
 
 	// timers are those of the first group.
 	timers vsr.Timers
@@ -83,7 +84,7 @@ func (n *Node) watchPeers(g *Group) {
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
-		Hears: p.announced.Hears, Links: p.announced.Links,
+		Hears: p.announced.Hears, Links: p.announced.Links, Blames: p.announced.Blames,
 	}
 	if own != p.announced {
 		p.Report(self, new(own))
@@ -101,7 +102,7 @@ func (n *Node) watchPeers(g *Group) {
 		n.logPeers(now)
 	}
 	n.watchClocks(now.Up)
-	own.Hears, own.Links = uint8(now.Hears), uint8(now.Links)
+	own.Hears, own.Links, own.Blames = uint8(now.Hears), uint8(now.Links), uint8(now.Blames)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
 		n.sendHeartbeats(own)

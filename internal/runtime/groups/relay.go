@@ -31,7 +31,8 @@ func (n *Node) receiveRelay(from wire.ReplicaID, m *wire.Relay) {
 		return
 	}
 	// A message is relayed once, and only for the node that has sent it here (R20).
-	if g := n.Group(m.GroupID()); g != nil && m.Origin == from {
+	// This node may lag and lack the message's group, so the first group's event loop sends it.
+	if g := n.Group(First); g != nil && m.Origin == from {
 		onward := *m
 		onward.Replica = self
 		g.shard.Offer(Event{group: g, message: &onward})

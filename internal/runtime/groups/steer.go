@@ -25,7 +25,8 @@ type target struct {
 	view, started wire.View
 	// preferredHolds is the last op that the preferred node has acknowledged to this primary, or 0.
 	preferredHolds wire.Op
-	preferredLoss  preferredLoss
+	// preferredSince is the rebalance in which the preferred node last became primary.
+	preferredSince uint64
 	// unsettled counts the ticks without a usable primary. changing reports that one is expected
 	// soon, so that refused requests should wait for it. Any goroutine may read changing.
 	unsettled int
@@ -35,39 +36,16 @@ type target struct {
 	stranded atomic.Bool
 }
 
-// preferredLoss keeps a group away from a preferred node that loses its views for a reason which
-// the failure detector does not see, such as a wrong clock. Times count the node's rebalances.
-type preferredLoss struct {
-	// since is when the preferred node last became primary, and retryAt when it may do so again.
-	since, retryAt uint64
-	// count is how many of its views in a row have ended early.
-	count int
-}
-
-const (
-	// preferredRounds is how many rebalances the preferred node's view must last. It is also the pause
-	// after the second early end in a row.
-	preferredRounds = 8
-	// preferredDoublings bounds how often further early ends double that pause.
-	preferredDoublings = 4
-)
-
 // watchPreferred notes that a view has started, whose predecessor here was g.target.started.
 func (g *Group) watchPreferred(primary wire.ReplicaID) {
-	n, loss := g.node, &g.target.preferredLoss
-	now := n.peers.rebalances.Load()
-	previous := wire.ReplicaID(uint64(g.target.started) % uint64(n.nodeCount()))
+	peers, c := &g.node.peers, &g.target
+	now := peers.rebalances.Load()
+	previous := wire.ReplicaID(uint64(c.started) % uint64(g.node.nodeCount()))
 	switch preferred := g.preferred(); {
 	case primary == preferred:
-		loss.since = now
-	case previous != preferred || n.peers.Verdict().Leaving.Has(preferred):
-	case now-loss.since >= preferredRounds:
-		loss.count = 0
-	default:
-		loss.count++
-		if loss.count >= 2 {
-			loss.retryAt = now + preferredRounds<<min(loss.count-2, preferredDoublings)
-		}
+		c.preferredSince = now
+	case previous == preferred && !peers.Verdict().Leaving.Has(preferred):
+		peers.lostViews[preferred].note(c.preferredSince, now)
 	}
 }
 
@@ -81,7 +59,7 @@ func (g *Group) preferredIsFit() bool {
 	nodes, _ := g.node.candidates()
 	peers := &g.node.peers
 	return (nodes &^ peers.Verdict().Unstable).Has(g.preferred()) &&
-		peers.rebalances.Load() >= g.target.preferredLoss.retryAt
+		!peers.lostViews[g.preferred()].avoided(peers.rebalances.Load())
 }
 
 // Place sends an empty group to its preferred node before its first request. Call it before

@@ -34,7 +34,11 @@ type network struct{ process *Process }
 
 // Send implements [groups.Network].
 func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
-	s := w.process.ShardOf(m.GroupID())
+	group := m.GroupID()
+	if relay, is := m.(*wire.Relay); is && relay.Origin != relay.Replica {
+		group = groups.First
+	}
+	s := w.process.ShardOf(group)
 	if m != s.last {
 		s.last = m
 		s.lastHead, s.lastBody = wire.EncodeParts(m)

@@ -16,6 +16,9 @@ import (
 const (
 	// sliceBytes is about how much a link writes before it looks at its queue again.
 	sliceBytes = 256 << 10
+	// congestedBytes replaces sliceBytes on a congested link. A request crosses several links, and
+	// waits for one slice on each.
+	congestedBytes = 32 << 10
 	// smallBytes bounds the frames that may overtake.
 	smallBytes = 16 << 10
 	// congestedAfter is how long a link must have had a backlog before any frame overtakes. A fast
@@ -70,7 +73,9 @@ func (o *outbox) repeats(f outgoing) bool {
 // mayCut allows it to cut large frames into pieces.
 func (o *outbox) take(parts [][]byte, mayCut bool) ([][]byte, amount) {
 	var ended amount
+	slice := sliceBytes
 	if !o.backlogSince.IsZero() && time.Since(o.backlogSince) > congestedAfter {
+		slice = congestedBytes
 		o.frames = slices.DeleteFunc(o.frames, func(f outgoing) bool {
 			if f.size() <= smallBytes {
 				parts = append(parts, f.head, f.body)
@@ -80,11 +85,11 @@ func (o *outbox) take(parts [][]byte, mayCut bool) ([][]byte, amount) {
 		})
 	}
 	whole := 0
-	for taken := 0; whole < len(o.frames) && taken < sliceBytes; {
+	for taken := 0; whole < len(o.frames) && taken < slice; {
 		f := o.frames[whole]
 		end := f.size()
-		if o.begun > 0 || mayCut && f.size() > 2*sliceBytes {
-			end = min(end, o.begun+sliceBytes)
+		if o.begun > 0 || mayCut && f.size() > 2*slice {
+			end = min(end, o.begun+slice)
 			parts = append(parts, pieceHeader(end-o.begun, f.size()))
 		}
 		parts = f.appendRange(parts, o.begun, end)

@@ -74,6 +74,17 @@ func TestSmallFramesOvertakeOnlyOnACongestedLink(t *testing.T) {
 	}
 }
 
+func TestACongestedLinkWritesShortSlices(t *testing.T) {
+	t.Parallel()
+	var o outbox
+	o.push(frameOfSize(1<<20, 1))
+	parts, _ := o.take(nil, true)
+	assert.Len(t, slices.Concat(parts...), wire.HeaderBytes+sliceBytes)
+	o.backlogSince = time.Now().Add(-time.Hour)
+	parts, _ = o.take(nil, true)
+	assert.Len(t, slices.Concat(parts...), wire.HeaderBytes+congestedBytes)
+}
+
 func TestALargeFrameThatStillWaitsIsNotQueuedAgain(t *testing.T) {
 	t.Parallel()
 	var o outbox

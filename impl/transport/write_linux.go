@@ -25,6 +25,6 @@ func tuneLink(conn syscall.RawConn, unacknowledged time.Duration) error {
 		// A kernel or sandbox without these options still gives a working link.
 		_ = unix.SetsockoptInt(int(socket), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT,
 			int(unacknowledged.Milliseconds()))
-		_ = unix.SetsockoptInt(int(socket), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, sliceBytes)
+		_ = unix.SetsockoptInt(int(socket), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, congestedBytes)
 	})
 }

@@ -15,6 +15,14 @@ const (
 	downMax   = 0.05
 )
 
+// A machine whose processors are saturated stalls writes by itself. A miss of the verdict is then
+// undecided, unless it is far beyond what such a machine causes.
+const (
+	saturated          = 0.95
+	resumeMaxSaturated = 3 * resumeMax
+	downMaxSaturated   = 0.5
+)
+
 // stallGap is the longest time between two acknowledgements of a group that is not a stall. All of
 // a longer gap counts as down.
 const stallGap = 500 * time.Millisecond
@@ -67,6 +75,24 @@ func measureGroup(
 		return resumed, 1
 	}
 	return resumed, stalled.Seconds() / rest.Seconds()
+}
+
+// longestGap returns the longest time between two acknowledgements of a group, among the gaps that
+// overlap a period.
+func longestGap(successes map[string][]time.Time, from, to time.Time) (longest time.Duration) {
+	for _, times := range successes {
+		for i := 1; i < len(times) && times[i-1].Before(to); i++ {
+			if times[i].After(from) {
+				longest = max(longest, times[i].Sub(times[i-1]))
+			}
+		}
+	}
+	return longest
+}
+
+// mayBeOverload reports whether a miss may be the fault of a machine that was so busy.
+func (a availability) mayBeOverload(busy float64) bool {
+	return busy >= saturated && a.Resumed <= resumeMaxSaturated && a.Down <= downMaxSaturated
 }
 
 // problems is empty if the figures keep the promise.

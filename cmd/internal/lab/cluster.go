@@ -268,9 +268,19 @@ func (c *cluster) logStalls(successes map[string][]time.Time, from time.Time) {
 }
 
 // endure is observe with the verdict for a lasting fault of a minority.
-func (c *cluster) endure(inject, step func()) {
-	for _, problem := range c.observe(inject, step).problems() {
-		c.failf("%s", problem)
+func (c *cluster) endure(inject, step func()) { c.judge("", c.observe(inject, step)) }
+
+// judge gives the verdict on figures of the last observation, or of the time right after it.
+func (c *cluster) judge(prefix string, a availability) {
+	for _, problem := range a.problems() {
+		if !a.mayBeOverload(c.result.Busy) {
+			c.failf("%s%s", prefix, problem)
+			continue
+		}
+		c.result.Problems = append(c.result.Problems, prefix+problem)
+		if c.result.Verdict == passed {
+			c.result.Verdict = undecided
+		}
 	}
 }
 

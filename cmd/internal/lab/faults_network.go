@@ -72,9 +72,7 @@ func cutOff(c *cluster) {
 	c.heal()
 	c.awaitReady(c.nodes...)
 	c.sleep(resumeMax)
-	for _, problem := range measure(c.load.successes(), healed, time.Now()).problems() {
-		c.failf("after the return, %s", problem)
-	}
+	c.judge("after the return, ", measure(c.load.successes(), healed, time.Now()))
 	c.finish()
 }
 

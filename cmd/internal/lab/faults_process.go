@@ -13,6 +13,18 @@ import (
 	"time"
 )
 
+// killed leaves the minority down. It notes the failover time, which the verdict takes for zero if
+// it is below stallGap.
+func killed(c *cluster) {
+	c.serve()
+	from := time.Now()
+	c.endure(func() { c.kill(c.minority()...) }, nil)
+	failover := longestGap(c.load.successes(), from, from.Add(resumeMax))
+	c.notef("failover in %.2f s", failover.Seconds())
+	c.start(c.minority()...)
+	c.finish()
+}
+
 // crashLoop kills the minority whenever it has run for two seconds.
 func crashLoop(c *cluster) {
 	c.serve()

@@ -48,6 +48,35 @@ func TestTheVerdictOnAvailability(t *testing.T) {
 	}
 }
 
+func TestOnlyASmallMissOnASaturatedMachineIsUndecided(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		figures availability
+		busy    float64
+		want    verdict
+	}{
+		"no miss":             {availability{Down: 0.04}, 1, passed},
+		"a small miss":        {availability{Resumed: 7 * time.Second, Down: 0.2}, 1, undecided},
+		"with idle time":      {availability{Down: 0.06}, 0.9, failed},
+		"mostly down":         {availability{Down: 0.53}, 1, failed},
+		"a very late restart": {availability{Resumed: 25 * time.Second}, 1, failed},
+	} {
+		c := cluster{result: result{Verdict: passed, Busy: tc.busy}}
+		c.judge("", tc.figures)
+		assert.Equal(t, tc.want, c.result.Verdict, name)
+	}
+}
+
+func TestTheLongestGapIsOneThatOverlapsThePeriod(t *testing.T) {
+	t.Parallel()
+	var times []time.Time
+	for _, second := range []int64{0, 9, 12, 13, 15, 30} {
+		times = append(times, time.Unix(second, 0))
+	}
+	gap := longestGap(map[string][]time.Time{"group": times}, time.Unix(10, 0), time.Unix(14, 0))
+	assert.Equal(t, 3*time.Second, gap)
+}
+
 func TestTheLedgerFindsEachViolation(t *testing.T) {
 	t.Parallel()
 	history := func() *ledger {

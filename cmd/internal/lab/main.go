@@ -87,6 +87,9 @@ func runParent(ctx context.Context) (status int, err error) {
 	if *check {
 		return 0, nil
 	}
+	if err := os.MkdirAll(j.Logs, 0o755); err != nil {
+		return 0, fmt.Errorf("create the folder for the logs: %w; name another with -logs", err)
+	}
 	if j.Programs, err = workloads[j.Workload].build(ctx, j.Scratch, j.Programs.Server); err != nil {
 		return 0, err
 	}

@@ -34,6 +34,7 @@ var scenarios = []scenario{
 	{"loss-10", threeAndFive, tenPercentLoss, ""},
 	{"loss-20", threeAndFive, twentyPercentLoss, ""},
 	{"frozen-disk", threeAndFive, frozenDisk, ""},
+	{"killed", threeAndFive, killed, ""},
 	{"crash-loop", threeAndFive, crashLoop, ""},
 	{"blocked-log", threeAndFive, blockedLog, ""},
 	{"closed-log", []int{3}, closedLog, ""},

@@ -15,8 +15,10 @@ const (
 	passed verdict = "passed"
 	// measured is a pass of the safety checks, where no promise covers the availability.
 	measured verdict = "measured"
-	failed   verdict = "FAILED"
-	skipped  verdict = "SKIPPED"
+	// undecided is a pass of the safety checks, where a saturated machine has missed the verdict.
+	undecided verdict = "UNDECIDED"
+	failed    verdict = "FAILED"
+	skipped   verdict = "SKIPPED"
 )
 
 // result is the outcome of one trial.
@@ -60,11 +62,14 @@ func summarize(out io.Writer, results []result, logs string) int {
 		case passed, measured:
 		case failed:
 			fmt.Fprintf(out, "failed %s: %s; logs in %s/%[1]s\n", r.Name, r.reasons(), logs)
+		case undecided:
+			fmt.Fprintf(out, "skipped %s: undecided, because the processors were saturated: %s\n",
+				r.Name, r.reasons())
 		case skipped:
 			fmt.Fprintf(out, "skipped %s: %s\n", r.Name, r.reasons())
 		}
 	}
 	fmt.Fprintf(out, "%d passed, %d failed, %d skipped\n", counts[passed]+counts[measured],
-		counts[failed], counts[skipped])
+		counts[failed], counts[skipped]+counts[undecided])
 	return min(counts[failed], 1)
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// powerRounds is how often a scenario cuts the power.
-const powerRounds = 5
+// holdPerCut is how much of the flag -hold stands for one power cut.
+const holdPerCut = 8 * time.Second
 
 // powerSupply gives each node a disk with a volatile write cache.
 type powerSupply struct {
@@ -64,14 +64,15 @@ func (p *powerSupply) cut(nodes ...*node) {
 func (c *cluster) repeatCuts(round func(power *powerSupply, shuffled []*node)) {
 	power := c.supplyPower()
 	c.serve()
-	for range powerRounds {
+	rounds := int(c.Hold / holdPerCut)
+	for range rounds {
 		c.sleep(time.Second + rand.N(3*time.Second))
 		nodes := slices.Clone(c.nodes)
 		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 		round(power, nodes)
 		c.awaitReady(c.nodes...)
 	}
-	c.notef("%d cuts dropped %d cached sectors", powerRounds, power.dropped)
+	c.notef("%d cuts dropped %d cached sectors", rounds, power.dropped)
 }
 
 // cutPower cuts the power of that many nodes at once.

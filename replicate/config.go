@@ -36,7 +36,8 @@ type Config struct {
 	// Version names the format of your snapshots. Nodes compare snapshots only if their versions are
 	// equal, so change it in an upgrade that changes what Snapshot writes.
 	Version string
-	// Log receives the node's events. The default is slog.Default.
+	// Log receives the node's events. The default is slog.Default. If its handler blocks, the
+	// node drops records and goes on.
 	Log *slog.Logger
 }
 

@@ -134,3 +134,16 @@ func TestCorruptSnapshotIsRefusedAtTheBoot(t *testing.T) {
 	require.ErrorContains(t, err, "fails its checksum")
 	require.ErrorContains(t, err, "LostDisk")
 }
+
+func TestBlockedLogStopsNoNode(t *testing.T) {
+	t.Parallel()
+	c := formatted[*counter](t, 3)
+	c.log.mu.Lock()
+	defer c.log.mu.Unlock()
+	for i := range 3 {
+		c.open(i, newCounter)
+	}
+	c.submit(1, "")
+	require.NoError(t, c.nodes[0].Close()) // The others log the change of primary.
+	assert.Equal(t, "2", c.submit(1, ""))
+}

@@ -75,10 +75,15 @@ func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
 	if newMachine == nil {
 		return nil, errors.New("open: newMachine is nil, expected a constructor")
 	}
-	config.Log = cmp.Or(config.Log, slog.Default())
+	var stopLog func()
+	config.Log, stopLog = queueLog(cmp.Or(config.Log, slog.Default()))
 	s := &server{config: config, process: process.New(processConfig(&config))}
-	s.close = sync.OnceValue(s.shutDown)
+	s.close = sync.OnceValue(func() error {
+		defer stopLog()
+		return s.shutDown()
+	})
 	if err := s.start(engine.Adapt[Command](newMachine)); err != nil {
+		defer stopLog()
 		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, nil))
 	}
 	return (*Node[M])(s.engine), nil

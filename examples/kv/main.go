@@ -1,5 +1,5 @@
-// Command kv is a replicated key-value store. POST /KEY appends the request's body to a value, and
-// GET /KEY reads it. Run each node once with -format new, and then without:
+// Command kv is a replicated key-value store. POST /KEY appends the request's body to a value,
+// GET /KEY reads it, and GET / has the metrics. Run each node once with -format new, then without:
 //
 //	kv -self 0 -dir data0 -http 127.0.0.1:8000 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002
 //
@@ -15,6 +15,8 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"os/signal"
+	"syscall"
 	"time"
 
 	"github.com/viewstamp/viewstamp/replicate"
@@ -22,18 +24,13 @@ import (
 
 type store map[string][]byte
 
-type change struct {
-	Key  string
-	Tail []byte
-}
-
 // Apply appends to a value, so a command that ran twice would show.
 func (s store) Apply(c replicate.Command) []byte {
-	var add change
-	if json.Unmarshal(c.Data, &add) == nil {
-		s[add.Key] = append(s[add.Key], add.Tail...)
-	}
-	return s[add.Key]
+	var change [2][]byte
+	_ = json.Unmarshal(c.Data, &change) // Only serve makes commands.
+	key := string(change[0])
+	s[key] = append(s[key], change[1]...)
+	return s[key]
 }
 
 func (s store) Snapshot(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
@@ -44,14 +41,16 @@ func serve(node *replicate.Node[store], w http.ResponseWriter, r *http.Request) 
 	defer cancel()
 	key := r.URL.EscapedPath()
 	value, err := io.ReadAll(http.MaxBytesReader(w, r.Body, 1<<20))
-	if err != nil {
+	switch {
+	case err != nil:
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
-	}
-	if r.Method == http.MethodPost {
-		command, _ := json.Marshal(change{key, value})
+	case r.Method == http.MethodPost:
+		command, _ := json.Marshal([2][]byte{[]byte(key), value})
 		value, err = node.Submit(ctx, command)
-	} else {
+	case key == "/":
+		value, err = json.Marshal(node.Metrics())
+	default:
 		err = node.Read(ctx, func(s store) { value = append([]byte(nil), s[key]...) })
 	}
 	switch {
@@ -76,16 +75,20 @@ func main() {
 	flag.Parse()
 	config.Peers = flag.Args()
 	if *format != "" {
-		if err := replicate.Format(config, replicate.Origin(*format)); err != nil {
-			log.Fatal(err)
-		}
+		check(replicate.Format(config, replicate.Origin(*format)))
 		return
 	}
 	node, err := replicate.Open(config, func() store { return store{} })
+	check(err)
+	stop, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(stop, func() { _ = node.Close() }) // Wait returns its error.
+	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { serve(node, w, r) })
+	go func() { check(http.ListenAndServe(*listen, nil)) }()
+	check(node.Wait())
+}
+
+func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
-	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { serve(node, w, r) })
-	go func() { log.Fatal(http.ListenAndServe(*listen, nil)) }()
-	log.Fatal(node.Wait())
 }

@@ -36,7 +36,9 @@ func (broker) build(ctx context.Context, folder, given string) (programs, error)
 		}
 		return programs{Server: program}, err
 	}
-	p := programs{filepath.Join(folder, "viewstamp"), filepath.Join(folder, "viewstamp-ahead")}
+	p := programs{
+		Server: filepath.Join(folder, "viewstamp"), ClockAhead: filepath.Join(folder, "viewstamp-ahead"),
+	}
 	for program, tags := range map[string]string{p.Server: "", p.ClockAhead: "clockahead"} {
 		out, err := exec.CommandContext(ctx, "go", "build", "-tags="+tags, "-o", program,
 			"github.com/viewstamp/viewstamp/cmd/viewstamp").CombinedOutput()

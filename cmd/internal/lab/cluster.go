@@ -43,7 +43,7 @@ type stopped struct{ verdict verdict }
 func runJob(ctx context.Context, j job) result {
 	ctx, cancel := context.WithTimeout(ctx, j.Hold+10*time.Minute)
 	defer cancel()
-	c := &cluster{job: j, ctx: ctx, workload: workloads[j.Workload]}
+	c := &cluster{job: j, ctx: ctx}
 	c.result = result{Name: j.Name, Verdict: passed}
 	c.guarded(c.runTrial)
 	for _, cleanup := range slices.Backward(c.cleanups) {
@@ -79,8 +79,9 @@ func (c *cluster) runTrial() {
 		c.addMachine()
 		return
 	}
-	trials, err := selectTrials(c.Workload, []string{c.Name})
+	trials, err := selectTrials([]string{c.Name})
 	c.must(err)
+	c.workload = workloads[trials[0].workload]
 	for id := range trials[0].nodes {
 		c.nodes = append(c.nodes, c.newNode(id, fmt.Sprint("node", id)))
 	}

@@ -10,7 +10,7 @@
 //
 // scenarios.go has the table of scenarios. They inject faults through a cluster, which knows the
 // system under test only as a workload. To add a system, implement that interface and add it to
-// the map workloads.
+// the map workloads and to allTrials.
 //
 // Exit status: 0 no scenario failed; 1 one failed; 2 wrong usage or a failed build; 3 the machine
 // cannot run the lab.

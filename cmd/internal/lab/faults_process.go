@@ -130,7 +130,7 @@ func descriptors(c *cluster) {
 }
 
 // directoryWarning matches the log line with which a node refuses the data directory of a peer.
-const directoryWarning = `level=(WARN|ERROR).*data directory is refused`
+const directoryWarning = `(WARN|ERROR) .*data directory is refused`
 
 // oldDirectory replaces the minority. The old machines then return, with their old directories.
 func oldDirectory(c *cluster) {

@@ -110,17 +110,18 @@ func TestTheLedgerFindsEachViolation(t *testing.T) {
 
 func TestScenariosAreSelectedByNameOrTitle(t *testing.T) {
 	t.Parallel()
-	trials, err := selectTrials("broker", []string{"mute", "star.5"})
+	trials, err := selectTrials([]string{"mute", "star.5", "kv-star"})
 	require.NoError(t, err)
 	var names []string
 	for _, trial := range trials {
 		names = append(names, trial.name())
 	}
-	assert.Equal(t, []string{"mute.3", "mute.5", "star.5"}, names)
-	_, err = selectTrials("broker", []string{"star.4"})
+	assert.Equal(t, []string{"mute.3", "mute.5", "star.5", "kv-star.3"}, names)
+	_, err = selectTrials([]string{"star.4"})
 	require.ErrorContains(t, err, `unknown scenario "star.4"`)
-	_, err = selectTrials("other", nil)
-	require.ErrorContains(t, err, `unknown workload "other"`)
+	trials, err = selectTrials([]string{"kv"})
+	require.NoError(t, err)
+	assert.Equal(t, "kv-deaf-primary.3", trials[0].name())
 }
 
 func TestTheSummaryFailsWithAnyScenario(t *testing.T) {

@@ -27,7 +27,6 @@ const childVariable = "VIEWSTAMP_LAB_JOB"
 type job struct {
 	// Name is that of a trial. Without one, the child only checks that it can build a network.
 	Name     string
-	Workload string
 	Programs programs
 	// Hold is how long a lasting fault lasts.
 	Hold time.Duration
@@ -54,15 +53,14 @@ func main() {
 
 func runParent(ctx context.Context) (status int, err error) {
 	var j job
-	flag.StringVar(&j.Workload, "workload", "broker", "the system under test")
 	flag.DurationVar(&j.Hold, "hold", 40*time.Second, "how long a lasting fault lasts")
 	flag.StringVar(&j.Logs, "logs", "out/lab", "folder for the logs of each scenario")
-	flag.StringVar(&j.Programs.Server, "server", "", "test this program, such as an older release")
+	server := flag.String("server", "", "test this broker, such as an older release")
 	jobs := flag.Int("jobs", runtime.NumCPU(), "how many scenarios run at once")
 	list := flag.Bool("list", false, "print the names of the scenarios")
 	check := flag.Bool("check", false, "only check that this machine can run the lab")
 	flag.Parse()
-	selected, err := selectTrials(j.Workload, flag.Args())
+	selected, err := selectTrials(flag.Args())
 	switch {
 	case err != nil:
 		return 0, err
@@ -90,21 +88,37 @@ func runParent(ctx context.Context) (status int, err error) {
 	if err := os.MkdirAll(j.Logs, 0o755); err != nil {
 		return 0, fmt.Errorf("create the folder for the logs: %w; name another with -logs", err)
 	}
-	if j.Programs, err = workloads[j.Workload].build(ctx, j.Scratch, j.Programs.Server); err != nil {
+	built, err := buildAll(ctx, selected, j.Scratch, *server)
+	if err != nil {
 		return 0, err
 	}
-	return summarize(os.Stdout, runAll(ctx, j, selected, *jobs), j.Logs), nil
+	return summarize(os.Stdout, runAll(ctx, j, built, selected, *jobs), j.Logs), nil
+}
+
+// buildAll returns the programs of the trials, by workload.
+func buildAll(ctx context.Context, trials []trial, folder, server string) (
+	built map[string]programs, err error,
+) {
+	built = map[string]programs{}
+	for _, t := range trials {
+		if _, done := built[t.workload]; !done && err == nil {
+			built[t.workload], err = workloads[t.workload].build(ctx, folder, server)
+		}
+	}
+	return built, err
 }
 
 // runAll prints a line whenever a trial ends, and returns the results in the order of the table.
-func runAll(ctx context.Context, j job, trials []trial, jobs int) []result {
+func runAll(
+	ctx context.Context, j job, built map[string]programs, trials []trial, jobs int,
+) []result {
 	results := make([]result, len(trials))
 	var printing sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(jobs)
 	for i, t := range trials {
 		j := j
-		j.Name, j.Logs = t.name(), filepath.Join(j.Logs, t.name())
+		j.Name, j.Programs, j.Logs = t.name(), built[t.workload], filepath.Join(j.Logs, t.name())
 		group.Go(func() error {
 			results[i] = spawn(ctx, j)
 			printing.Lock()

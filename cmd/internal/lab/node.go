@@ -58,7 +58,8 @@ func (c *cluster) start(nodes ...*node) {
 		c.logf("start %s", n.name)
 		words := n.machine.command(slices.Concat(n.program, c.workload.arguments(c, n))...)
 		command := exec.Command(words[0], words[1:]...)
-		command.Stderr, command.Env = n.stderr, []string{"PATH=" + os.Getenv("PATH")}
+		command.Stderr = n.stderr
+		command.Env = append([]string{"PATH=" + os.Getenv("PATH")}, c.Programs.Environment...)
 		c.must(command.Start())
 		ended := make(chan struct{})
 		n.process, n.ended = command.Process, ended

@@ -4,7 +4,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 )
 
@@ -14,66 +13,81 @@ type scenario struct {
 	// sizes are the numbers of nodes that it runs on.
 	sizes []int
 	run   func(*cluster)
-	// only names the one workload that it applies to. It is empty if it applies to all.
-	only string
+	// brokerOnly reports that it needs a feature of the broker, or of the server's program.
+	brokerOnly bool
 }
 
 var threeAndFive = []int{3, 5}
 
 var scenarios = []scenario{
-	{"deaf-primary", threeAndFive, deafPrimary, ""},
-	{"deaf-backup", threeAndFive, deafBackup, ""},
-	{"mute", threeAndFive, mute, ""},
-	{"cut-off", threeAndFive, cutOff, ""},
-	{"flapping-link", threeAndFive, flappingLink, ""},
-	{"flapping-node", threeAndFive, flappingNode, ""},
-	{"star", threeAndFive, star, ""},
-	{"chain", []int{5}, chain, ""}, // A chain of three is a star.
-	{"new-address", threeAndFive, newAddress, ""},
-	{"slow-link", threeAndFive, slowLink, "broker"},
-	{"loss-10", threeAndFive, tenPercentLoss, ""},
-	{"loss-20", threeAndFive, twentyPercentLoss, ""},
-	{"frozen-disk", threeAndFive, frozenDisk, ""},
-	{"killed", threeAndFive, killed, ""},
-	{"crash-loop", threeAndFive, crashLoop, ""},
-	{"blocked-log", threeAndFive, blockedLog, ""},
-	{"closed-log", []int{3}, closedLog, ""},
-	{"descriptors", threeAndFive, descriptors, ""},
-	{"clock-ahead", threeAndFive, clockAhead, "broker"},
-	{"old-directory", threeAndFive, oldDirectory, ""},
-	{"blank-volume", threeAndFive, blankVolume, ""},
-	{"lost-wal", threeAndFive, lostWAL, ""},
-	{"write-back", []int{1}, failedWriteBack, "broker"}, // Peers would repair the loss.
-	{"power-minority", threeAndFive, powerCutsOfAMinority, ""},
-	{"power-all", threeAndFive, powerCutsOfAll, ""},
-	{"power-replace", threeAndFive, powerCutsDuringAReplacement, ""},
-	{"no-quorum", []int{3}, noQuorum, ""},
+	{"deaf-primary", threeAndFive, deafPrimary, false},
+	{"deaf-backup", threeAndFive, deafBackup, false},
+	{"mute", threeAndFive, mute, false},
+	{"cut-off", threeAndFive, cutOff, false},
+	{"flapping-link", threeAndFive, flappingLink, false},
+	{"flapping-node", threeAndFive, flappingNode, false},
+	{"star", threeAndFive, star, false},
+	{"chain", []int{5}, chain, false}, // A chain of three is a star.
+	{"new-address", threeAndFive, newAddress, false},
+	{"slow-link", threeAndFive, slowLink, true},
+	{"loss-10", threeAndFive, tenPercentLoss, false},
+	{"loss-20", threeAndFive, twentyPercentLoss, false},
+	{"frozen-disk", threeAndFive, frozenDisk, false},
+	{"killed", threeAndFive, killed, false},
+	{"crash-loop", threeAndFive, crashLoop, false},
+	{"blocked-log", threeAndFive, blockedLog, false},
+	{"closed-log", []int{3}, closedLog, true},
+	{"descriptors", threeAndFive, descriptors, true},
+	{"clock-ahead", threeAndFive, clockAhead, true},
+	{"old-directory", threeAndFive, oldDirectory, false},
+	{"blank-volume", threeAndFive, blankVolume, false},
+	{"lost-wal", threeAndFive, lostWAL, false},
+	{"write-back", []int{1}, failedWriteBack, true}, // Peers would repair the loss.
+	{"power-minority", threeAndFive, powerCutsOfAMinority, false},
+	{"power-all", threeAndFive, powerCutsOfAll, false},
+	{"power-replace", threeAndFive, powerCutsDuringAReplacement, false},
+	{"no-quorum", []int{3}, noQuorum, false},
 }
 
-// trial is a scenario on one number of nodes.
+// trial is a scenario with one workload on one number of nodes.
 type trial struct {
 	scenario
-	nodes int
+	workload string
+	nodes    int
 }
 
 func (t trial) name() string { return fmt.Sprintf("%s.%d", t.title, t.nodes) }
 
-// selectTrials returns the trials that have one of the names or titles, or all if none is given.
-func selectTrials(workload string, names []string) ([]trial, error) {
-	if workloads[workload] == nil {
-		return nil, fmt.Errorf("unknown workload %q, expected one of %q", workload,
-			slices.Sorted(maps.Keys(workloads)))
-	}
-	var trials []trial
-	found := map[string]bool{}
+// allTrials has the broker on each size, and then kv on three nodes. The scenarios for five expect
+// that each node of the minority leads a group, and kv has only one.
+func allTrials() (trials []trial) {
 	for _, s := range scenarios {
 		for _, nodes := range s.sizes {
-			t := trial{s, nodes}
-			named := slices.Contains(names, t.title) || slices.Contains(names, t.name())
-			if (named || len(names) == 0) && (s.only == "" || s.only == workload) {
-				trials = append(trials, t)
-				found[t.title], found[t.name()] = true, true
-			}
+			trials = append(trials, trial{s, "broker", nodes})
+		}
+	}
+	for _, s := range scenarios {
+		if !s.brokerOnly && slices.Contains(s.sizes, 3) {
+			s.title = "kv-" + s.title
+			trials = append(trials, trial{s, "kv", 3})
+		}
+	}
+	return trials
+}
+
+// selectTrials returns the trials that have one of the names, titles or workloads, or all if none
+// is given.
+func selectTrials(names []string) ([]trial, error) {
+	var trials []trial
+	found := map[string]bool{}
+	for _, t := range allTrials() {
+		selected := len(names) == 0
+		for _, name := range []string{t.name(), t.title, t.workload} {
+			found[name] = true
+			selected = selected || slices.Contains(names, name)
+		}
+		if selected {
+			trials = append(trials, t)
 		}
 	}
 	for _, name := range names {

@@ -25,13 +25,15 @@ type workload interface {
 	startLoad(c *cluster, groups int) load
 }
 
-var workloads = map[string]workload{"broker": broker{}}
+var workloads = map[string]workload{"broker": broker{}, "kv": kv{}}
 
 // programs are the paths of a workload's builds.
 type programs struct {
 	Server string
 	// ClockAhead is the server with the build tag clockahead. It is empty if there is none.
 	ClockAhead string
+	// Environment has the variables that the server needs, as NAME=VALUE.
+	Environment []string
 }
 
 // status is what a node says of itself.

@@ -87,11 +87,11 @@ func (s *Storage) stateOps() int { return s.recordOps() / 4 }
 // full says that the host takes no new ops: the log has no room for them, or so many are above
 // the checkpoint that their headers would fill half a file.
 func (h *Host) full() bool {
-	head, limit := h.core.Standing().Head, h.storage.recordOps()/2
+	last := h.checkpoints.prepare.Op + wire.Op(h.storage.recordOps()/2)
 	if h.stream.machine != nil {
-		limit = 2 * streamOps
+		last = h.streamLimit()
 	}
-	return h.storage.Full() || head > h.checkpoints.prepare.Op+wire.Op(limit)
+	return h.storage.Full() || h.core.Standing().Head > last
 }
 
 // crowdsOut says that an op would take the room of what the replica lacks below it. No checkpoint

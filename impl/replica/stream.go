@@ -46,6 +46,16 @@ type stream struct {
 	trimmedPins int
 }
 
+// streamLimit returns the last op that the log may take. It counts from a checkpoint that is being
+// fetched, because the peers may have released the later ops when a long transfer ends.
+func (h *Host) streamLimit() wire.Op {
+	base := h.checkpoints.prepare.Op
+	if in := h.incoming; in != nil {
+		base = max(base, in.chunk.Checkpoint.Op)
+	}
+	return base + 2*streamOps
+}
+
 // writeState writes the state file of a checkpoint, and then passes the checkpoint on.
 func (h *Host) writeState(job *checkpointJob) {
 	step, frozen := h.stream.machine.Capture(job.snapshot.Prepare.Op)

@@ -70,7 +70,8 @@ func main() {
 	config := replicate.Config{Cluster: "kv", Key: []byte(os.Getenv("KV_KEY"))}
 	flag.IntVar(&config.Self, "self", 0, "this node's index among the peers")
 	flag.StringVar(&config.Dir, "dir", "", "data directory")
-	listen := flag.String("http", "127.0.0.1:8000", "address for clients")
+	flag.StringVar(&config.Listen, "listen", "", "address for peers, if not the one that they dial")
+	clients := flag.String("http", "127.0.0.1:8000", "address for clients")
 	format := flag.String("format", "", "format the directory and exit: new or lost")
 	flag.Parse()
 	config.Peers = flag.Args()
@@ -83,7 +84,7 @@ func main() {
 	stop, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(stop, func() { _ = node.Close() }) // Wait returns its error.
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { serve(node, w, r) })
-	go func() { check(http.ListenAndServe(*listen, nil)) }()
+	go func() { check(http.ListenAndServe(*clients, nil)) }()
 	check(node.Wait())
 }
 

@@ -49,6 +49,7 @@ func (w kv) format(c *cluster, n *node, replaces bool) {
 func (kv) arguments(c *cluster, n *node) []string {
 	arguments := []string{
 		fmt.Sprint("-self=", n.id), "-dir=" + n.directory, fmt.Sprint("-http=:", clientPort),
+		fmt.Sprint("-listen=:", meshPort),
 	}
 	for id := range c.nodes {
 		arguments = append(arguments, net.JoinHostPort(hostName(id), strconv.Itoa(meshPort)))

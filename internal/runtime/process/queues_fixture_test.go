@@ -23,49 +23,49 @@ import (
 // inTime bounds the waits of these tests. Only failures reach it.
 const inTime = 10 * time.Second
 
-// take returns what a channel has to say in time.
+// take receives from a channel, and fails the test if that takes too long.
 func take[T any](t *testing.T, from <-chan T, what string) (value T) {
 	t.Helper()
 	select {
 	case value = <-from:
 	case <-time.After(inTime):
-		require.FailNow(t, "nothing came of it", what)
+		require.FailNow(t, "timed out", what)
 	}
 	return value
 }
 
-// laneBench is what there is of a node without sockets: shards, the storage and its lanes. No tick
-// comes that would have somebody look at a lane which was forgotten.
-type laneBench struct {
+// fixture is a process without sockets. It has no ticks, because a tick would make a worker
+// serve an I/O queue that was forgotten, and hide that bug.
+type fixture struct {
 	*Process
 	memory *memdisk.Disk
 	disk   *disktest.Gated
 }
 
-var laneCluster = wire.ClusterIDOf("lanes")
+var testCluster = wire.ClusterIDOf("test")
 
-func laneOptions(incarnation uint64) replica.Options {
+func storageOptions(incarnation uint64) replica.Options {
 	return replica.Options{
-		Cluster: laneCluster, Incarnation: wire.Incarnation{Lo: incarnation},
+		Cluster: testCluster, Incarnation: wire.Incarnation{Lo: incarnation},
 		Log: wal.Config{FileBytes: 16 << 20},
 	}
 }
 
-// laneLog opens the log of a bench once more.
-func laneLog(incarnation uint64) wal.Config {
+// walConfig is the configuration with which a test opens the WAL again.
+func walConfig(incarnation uint64) wal.Config {
 	c := wal.DefaultConfig(datadir.Log)
 	c.FileBytes, c.Incarnation = 16<<20, wire.Uint128{Lo: incarnation}
 	return c
 }
 
-// newLaneBench opens a storage; what the test adds is served from start on.
-func newLaneBench(t *testing.T, shards int) *laneBench {
+// newFixture opens a storage. Nothing runs until the test calls startShards.
+func newFixture(t *testing.T, shards int) *fixture {
 	t.Helper()
-	b := &laneBench{Process: &Process{}, memory: memdisk.New(1)}
+	b := &fixture{Process: &Process{}, memory: memdisk.New(1)}
 	b.disk = disktest.NewGated(b.memory)
-	require.NoError(t, replica.Format(b.disk, laneCluster))
+	require.NoError(t, replica.Format(b.disk, testCluster))
 	var err error
-	b.storage, err = replica.Open(b.disk, laneOptions(1))
+	b.storage, err = replica.Open(b.disk, storageOptions(1))
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	b.stop = stop
@@ -76,23 +76,23 @@ func newLaneBench(t *testing.T, shards int) *laneBench {
 	return b
 }
 
-// end stops the workers, which had no reason to stop before.
-func (b *laneBench) end(t *testing.T) {
+// end stops the workers, and requires that none has failed.
+func (b *fixture) end(t *testing.T) {
 	t.Helper()
 	b.stop()
 	require.NoError(t, b.work.Wait())
 }
 
-// appending are groups without hosts.
+// appending has groups without hosts.
 type appending struct {
-	*laneBench
+	*fixture
 	appenders []*replica.Appender
 	ops       []wire.Op
 }
 
 func newAppending(t *testing.T, shards, groups int) *appending {
 	t.Helper()
-	b := &appending{laneBench: newLaneBench(t, shards), ops: make([]wire.Op, groups)}
+	b := &appending{fixture: newFixture(t, shards), ops: make([]wire.Op, groups)}
 	for g := range groups {
 		a, err := b.storage.NewAppender(replica.GroupConfig{
 			Group: wire.GroupID(g), ReplicaCount: 1, Fresh: true,
@@ -104,13 +104,13 @@ func newAppending(t *testing.T, shards, groups int) *appending {
 	return b
 }
 
-// append has a group append in a turn of its shard.
+// append appends a group's next prepare in its event loop.
 func (b *appending) append(t *testing.T, g int) {
 	t.Helper()
 	assert.NoError(t, b.ShardOf(wire.GroupID(g)).Do(b.ctx, func() { b.ask(g) }))
 }
 
-// ask appends what comes next in a group.
+// ask appends a group's next prepare.
 func (b *appending) ask(g int) {
 	b.ops[g]++
 	p := &wire.Prepare{Header: wire.PrepareHeader{
@@ -120,11 +120,11 @@ func (b *appending) ask(g int) {
 	b.appenders[g].Append(p)
 }
 
-// hosting are groups with hosts of one replica each, that answer.
+// hosting has groups of one replica, with hosts.
 type hosting struct {
-	*laneBench
+	*fixture
 	hosted []*hostedGroup
-	// heard are the ops, shard by shard, that hosts were told to be stored; by turn.
+	// heard has, for each shard, the ops whose completions its hosts got. The shard's lock guards it.
 	heard [][]loggedOp
 }
 
@@ -134,28 +134,28 @@ type loggedOp struct {
 	id    wire.PrepareID
 }
 
-// hostedGroup is a group with its client, who asks one thing after the other.
+// hostedGroup is a group with the replies to its clients.
 type hostedGroup struct {
 	id      wire.GroupID
 	shard   *Shard
 	host    *replica.Host
 	replies chan *wire.Reply
-	clients uint64 // by turn
+	clients uint64 // The shard's lock guards it.
 }
 
-// Send implements replica.Network: there is nobody else.
+// Send implements replica.Network. The group has no other replica.
 func (*hostedGroup) Send(wire.GroupID, wire.ReplicaID, wire.Message) {}
 
 // Reply implements replica.Network.
 func (g *hostedGroup) Reply(m *wire.Reply) { g.replies <- m }
 
-// newHosting boots hosts of a machine each, that take a checkpoint every so many ops.
+// newHosting boots a host for each group.
 func newHosting(
 	t *testing.T, shards, groups, checkpointOps int,
 	machine func(g wire.GroupID, disk storage.Disk) statemachine.Machine,
 ) *hosting {
 	t.Helper()
-	b := &hosting{laneBench: newLaneBench(t, shards), heard: make([][]loggedOp, shards)}
+	b := &hosting{fixture: newFixture(t, shards), heard: make([][]loggedOp, shards)}
 	for id := range wire.GroupID(groups) {
 		g := &hostedGroup{id: id, shard: b.ShardOf(id), replies: make(chan *wire.Reply, inboxEvents)}
 		var err error
@@ -183,21 +183,21 @@ func registers(wire.GroupID, storage.Disk) statemachine.Machine {
 	return statemachine.NewRegister()
 }
 
-// ask has a new client ask for a session in a turn of the group's shard: an op of its own.
+// ask registers a new client in the group's event loop. Each Register gets an op of its own.
 func (b *hosting) ask(t *testing.T, id int) {
 	t.Helper()
 	g := b.hosted[id]
 	assert.NoError(t, g.shard.Do(b.ctx, func() {
 		g.clients++
 		g.host.Request(&wire.Request{
-			Cluster: laneCluster, Group: g.id, Client: wire.ClientID{Lo: g.clients}, Number: 1,
+			Cluster: testCluster, Group: g.id, Client: wire.ClientID{Lo: g.clients}, Number: 1,
 			Operation: wire.OperationRegister,
 		})
 	}))
 }
 
-// answered waits for the reply to one of the group's requests, which says that its op is stored.
+// answered waits for the reply to one of the group's requests. Its op is then stored.
 func (b *hosting) answered(t *testing.T, id int) {
 	t.Helper()
-	require.Zero(t, take(t, b.hosted[id].replies, "a request was asked").Status)
+	require.Zero(t, take(t, b.hosted[id].replies, "a reply").Status)
 }

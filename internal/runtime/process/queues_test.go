@@ -16,9 +16,9 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wal"
 )
 
-// A flush takes as long as the disk does; meanwhile every shard takes turns, also that of the
-// worker that waits, and what they ask for is on the disk when the flush after it has ended.
-func TestShardsTakeTurnsWhileTheDiskFlushes(t *testing.T) {
+// All shards run during a sync, also that of the worker which waits for it. The next sync covers
+// the records that they have queued meanwhile.
+func TestShardsRunDuringASync(t *testing.T) {
 	t.Parallel()
 	b := newAppending(t, 2, 4)
 	b.disk.Hold(datadir.Log)
@@ -29,22 +29,21 @@ func TestShardsTakeTurnsWhileTheDiskFlushes(t *testing.T) {
 			b.append(t, g)
 		}
 	}
-	_, flushes := b.storage.Counts()
-	assert.Zero(t, flushes, "the disk is at it")
+	_, syncs := b.storage.Counts()
+	assert.Zero(t, syncs, "the sync has not returned")
 	b.disk.Let <- nil
-	// Nobody was woken for it: who had the lane has looked again.
+	// No worker was woken. The one that held the queue has checked it again.
 	take(t, b.disk.Waiting, "the others")
 	b.disk.Let <- nil
 	b.disk.Hold()
 	b.end(t)
 	assert.False(t, b.storage.Ready(replica.LaneLog))
-	batches, flushes := b.storage.Counts()
-	assert.Equal(t, []int{2, 2}, []int{batches, flushes})
+	batches, syncs := b.storage.Counts()
+	assert.Equal(t, []int{2, 2}, []int{batches, syncs})
 }
 
-// Whatever the shards do at once, nothing that they ask for stays where it is: each record is
-// stored, though nobody asks for another that would have a worker look at the lane again.
-func TestNothingAskedOfTheLogIsForgotten(t *testing.T) {
+// No later record arrives that would make a worker check the queue again.
+func TestEachRecordOfConcurrentShardsIsStored(t *testing.T) {
 	t.Parallel()
 	const groups, rounds = 3, 6000
 	b := newHosting(t, groups, groups, -1, registers)
@@ -68,13 +67,12 @@ func TestNothingAskedOfTheLogIsForgotten(t *testing.T) {
 	}
 }
 
-// Who finds the lane taken goes its way, so who lets go of it looks again: when all have gone their
-// way it has nothing left to do.
-func TestWhoLetsGoOfTheLaneLooksAgain(t *testing.T) {
+// A worker that finds the queue locked returns, and relies on the holder to store its record.
+func TestWorkerChecksTheQueueAgainAfterUnlockingIt(t *testing.T) {
 	t.Parallel()
 	const askers, rounds, spread = 2, 40000, 8191
 	b := newAppending(t, askers, askers)
-	b.end(t) // The test itself asks, and has nobody else at the lane.
+	b.end(t) // Only the test's goroutines serve the queue.
 	var asked, gone atomic.Int64
 	round := func(g, n int) {
 		asked.Add(1)
@@ -82,7 +80,7 @@ func TestWhoLetsGoOfTheLaneLooksAgain(t *testing.T) {
 			runtime.Gosched()
 		}
 		for range g * n % spread {
-			asked.Load() // Another asks now sooner, now later, while the first is at it.
+			asked.Load() // This varies the delay between the two goroutines.
 		}
 		b.ask(g)
 		assert.NoError(t, b.serveWAL(t.Context()))
@@ -107,8 +105,7 @@ func TestWhoLetsGoOfTheLaneLooksAgain(t *testing.T) {
 	assert.Zero(t, forgotten)
 }
 
-// Hosts hear of what is stored in the order in which the log has it, whichever workers were at it:
-// all those of a shard together.
+// The order holds across all hosts of a shard, whichever workers have written the records.
 func TestCompletionsComeInTheOrderOfTheLog(t *testing.T) {
 	t.Parallel()
 	const shards, groups, asks = 2, 8, 500
@@ -129,7 +126,7 @@ func TestCompletionsComeInTheOrderOfTheLog(t *testing.T) {
 	}
 	b.end(t)
 	require.NoError(t, b.storage.Close())
-	_, report, err := wal.Open(b.memory, laneLog(2))
+	_, report, err := wal.Open(b.memory, walConfig(2))
 	require.NoError(t, err)
 	logged := make([][]loggedOp, shards)
 	for _, r := range report.Records {
@@ -144,7 +141,6 @@ func TestCompletionsComeInTheOrderOfTheLog(t *testing.T) {
 	}
 }
 
-// What the disk fails with ends the process, whichever worker was at it.
 func TestADiskThatFailsEndsTheWorkers(t *testing.T) {
 	t.Parallel()
 	b := newAppending(t, 2, 2)
@@ -158,8 +154,8 @@ func TestADiskThatFailsEndsTheWorkers(t *testing.T) {
 	b.stop()
 }
 
-// What a checkpoint lets the log's lane do is done while the next snapshot is being written,
-// however long the disk takes for that: here the state record above the new checkpoint.
+// A checkpoint ends with a state record in the WAL. That record must be written while the snapshot
+// of another group is still being synced.
 func TestTheLogDoesNotWaitForTheNextSnapshot(t *testing.T) {
 	t.Parallel()
 	const ops = 4 // between two checkpoints
@@ -176,11 +172,11 @@ func TestTheLogDoesNotWaitForTheNextSnapshot(t *testing.T) {
 	}
 	b.disk.Hold(datadir.Snapshots(1), datadir.Log)
 	b.disk.Let <- nil
-	var flushed []string
-	for range 2 { // Which comes first is for the disk to say.
-		flushed = append(flushed, path.Dir(take(t, b.disk.Waiting, "both lanes are at it")))
+	var synced []string
+	for range 2 { // Either may come first.
+		synced = append(synced, path.Dir(take(t, b.disk.Waiting, "a sync of each queue")))
 	}
-	assert.ElementsMatch(t, []string{datadir.Snapshots(1), datadir.Log}, flushed)
+	assert.ElementsMatch(t, []string{datadir.Snapshots(1), datadir.Log}, synced)
 	b.disk.Hold()
 	b.disk.Let <- nil
 	b.disk.Let <- nil

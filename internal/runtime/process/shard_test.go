@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// startWorkers starts a shard's workers with ticks and a lane that the test has in its hand, and
-// returns what waits for their end.
+// startWorkers starts a shard's workers with the test's ticks and WAL queue. wait returns their
+// errors.
 func startWorkers(
 	ctx context.Context, s *Shard, ticks chan time.Time, serve func() error,
 ) (wait func() []error) {
@@ -25,8 +25,6 @@ func startWorkers(
 	return func() []error { running.Wait(); return failed }
 }
 
-// Events are handled in the order in which they were handed in, one at a time, and none is
-// forgotten, though two workers take turns and each does something between.
 func TestTwoWorkersKeepTheOrderOfEvents(t *testing.T) {
 	t.Parallel()
 	const events = 20000
@@ -34,11 +32,11 @@ func TestTwoWorkersKeepTheOrderOfEvents(t *testing.T) {
 	s := newShard(time.Millisecond)
 	var served atomic.Int64
 	wait := startWorkers(ctx, s, make(chan time.Time), func() error { served.Add(1); return nil })
-	var seen []int // by turn
+	var seen []int // The shard's lock guards it.
 	for i := range events {
 		require.NoError(t, s.Do(ctx, func() { seen = append(seen, -1) }))
 		for !s.offer(event{call: func() { seen = append(seen, i) }}) {
-			t.Fatal("there is room")
+			t.Fatal("the inbox is full")
 		}
 	}
 	require.NoError(t, s.Do(ctx, func() {}))
@@ -48,17 +46,17 @@ func TestTwoWorkersKeepTheOrderOfEvents(t *testing.T) {
 	for i := range events {
 		require.Equal(t, []int{-1, i}, seen[2*i:2*i+2])
 	}
-	assert.Positive(t, served.Load(), "after a turn the lane is looked at")
+	assert.Positive(t, served.Load(), "a worker serves the WAL after an iteration")
 }
 
-// Many hand in at once: nobody's event stays in the inbox for want of a worker that looks.
+// Concurrent callers must not leave an event in the inbox without waking a worker.
 func TestNoEventWaitsForAnother(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	s := newShard(time.Millisecond)
 	wait := startWorkers(ctx, s, make(chan time.Time), func() error { return nil })
 	var clients sync.WaitGroup
-	handled := 0 // by turn
+	handled := 0 // The shard's lock guards it.
 	for range 8 {
 		clients.Go(func() {
 			for range 2000 {
@@ -72,35 +70,34 @@ func TestNoEventWaitsForAnother(t *testing.T) {
 	assert.Equal(t, 8*2000, handled)
 }
 
-// While one worker waits for the disk the other handles events and ticks. Where both could wait
-// nothing would go on.
+// The second case is the negative control: without the lock, both workers wait for the disk.
 func TestEventsAndTicksGoOnWhileAWorkerWaitsForTheDisk(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name string
-		lane bool // Only who has the lane waits for the disk.
-	}{{"one worker has the lane", true}, {"each worker waits", false}} {
+		name  string
+		locks bool // Only the worker that holds the queue waits for the disk.
+	}{{"one worker holds the queue", true}, {"each worker waits", false}} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			ctx, stop := context.WithCancel(t.Context())
 			s := newShard(time.Nanosecond)
 			ticks := make(chan time.Time)
-			var lane sync.Mutex
+			var queue sync.Mutex
 			waiting, disk := make(chan struct{}, workers), make(chan struct{})
 			wait := startWorkers(ctx, s, ticks, func() error {
-				if c.lane && !lane.TryLock() {
+				if c.locks && !queue.TryLock() {
 					return nil
 				}
 				waiting <- struct{}{}
 				<-disk
-				if c.lane {
-					lane.Unlock()
+				if c.locks {
+					queue.Unlock()
 				}
 				return nil
 			})
 			s.wakeWorker()
 			<-waiting
-			if c.lane {
+			if c.locks {
 				for range 100 {
 					require.NoError(t, s.Do(ctx, func() {}))
 					ticks <- time.Time{}
@@ -121,7 +118,6 @@ func TestEventsAndTicksGoOnWhileAWorkerWaitsForTheDisk(t *testing.T) {
 	}
 }
 
-// What the lane fails with ends the worker.
 func TestAWorkerEndsWithTheErrorOfTheDisk(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
@@ -132,8 +128,8 @@ func TestAWorkerEndsWithTheErrorOfTheDisk(t *testing.T) {
 	assert.Contains(t, wait(), broken)
 }
 
-// Two ticks that workers have in their hands after a time that the process did not have are one.
-func TestTicksAtOnceAreOne(t *testing.T) {
+// After a pause of the process, each worker may hold a tick.
+func TestSimultaneousTicksCountOnce(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string

@@ -122,6 +122,8 @@ func (e *Engine) Start() error {
 	host.Sessions = cmp.Or(host.Sessions, clienttable.Config{
 		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
 	})
+	// A burst of calls opens many sessions at once, and a refused Register waits for whole ticks.
+	host.Limits.Registers = cmp.Or(host.Limits.Registers, sessionsMax)
 	host.Confirm = true
 	return e.group.Start(host, &e.state)
 }

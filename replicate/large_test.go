@@ -1,0 +1,122 @@
+package replicate_test
+
+import (
+	"encoding/json"
+	"flag"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+var (
+	stateMiB = flag.Int("state", 1024, "MiB of state in BenchmarkLargeState")
+	spareMiB = flag.Int("spare", 256, "GOMEMLIMIT of its nodes, in MiB above the state; 0: none")
+)
+
+// remote is a node in a process of its own.
+type remote struct {
+	b       *testing.B
+	config  replicate.Config
+	command *exec.Cmd
+	orders  *json.Encoder
+	reports *json.Decoder
+}
+
+func (r *remote) start(origin replicate.Origin) {
+	require.NoError(r.b, os.RemoveAll(r.config.Dir))
+	require.NoError(r.b, replicate.Format(r.config, origin))
+	config, err := json.Marshal(map[string]any{
+		"Dir": r.config.Dir, "Cluster": r.config.Cluster, "Peers": r.config.Peers, "Self": r.config.Self,
+	})
+	require.NoError(r.b, err)
+	r.command = exec.Command(os.Args[0])
+	r.command.Env, r.command.Stderr = append(os.Environ(), nodeVariable+"="+string(config)), os.Stderr
+	if *spareMiB > 0 {
+		r.command.Env = append(r.command.Env, "GOMEMLIMIT="+mebibytes(*stateMiB+*spareMiB))
+	}
+	in, err := r.command.StdinPipe()
+	require.NoError(r.b, err)
+	out, err := r.command.StdoutPipe()
+	require.NoError(r.b, err)
+	r.orders, r.reports = json.NewEncoder(in), json.NewDecoder(out)
+	require.NoError(r.b, r.command.Start())
+}
+
+func (r *remote) kill() {
+	_ = r.command.Process.Kill() // It may have ended.
+	_ = r.command.Wait()
+}
+
+func (r *remote) order(order string) (report nodeReport) {
+	require.NoError(r.b, r.orders.Encode(order))
+	require.NoError(r.b, r.reports.Decode(&report))
+	return report
+}
+
+// observe polls the nodes until their reports meet a condition, and publishes the phase's figures.
+func observe(b *testing.B, phase string, nodes []*remote, done func([3]nodeReport) bool) {
+	var first, now [3]nodeReport
+	var longest time.Duration
+	var peakMiB float64
+	began := b.Elapsed()
+	for i, node := range nodes {
+		first[i] = node.order("report")
+	}
+	require.Eventually(b, func() bool {
+		for i, node := range nodes {
+			now[i] = node.order("report")
+			longest, peakMiB = max(longest, now[i].Longest), max(peakMiB, now[i].PeakMiB)
+		}
+		return done(now)
+	}, 10*time.Minute, 100*time.Millisecond)
+	seconds := (b.Elapsed() - began).Seconds()
+	const applied = "commands_applied_total"
+	b.ReportMetric(seconds, phase+"-s")
+	b.ReportMetric((now[0].Metrics[applied]-first[0].Metrics[applied])/seconds, phase+"-writes/s")
+	b.ReportMetric(longest.Seconds(), phase+"-longest-write-s")
+	b.ReportMetric(peakMiB-float64(*stateMiB), phase+"-MiB-beyond-state")
+}
+
+// BenchmarkLargeState runs three processes, of which two write values of 1 KiB without a pause. It
+// waits for two snapshots of the whole state at each node, and then replaces the third node's disk.
+func BenchmarkLargeState(b *testing.B) {
+	peers, err := ports.Free(3)
+	require.NoError(b, err)
+	var nodes []*remote
+	for i := range peers {
+		config := replicate.Config{Dir: b.TempDir(), Cluster: "large", Peers: peers, Self: i}
+		nodes = append(nodes, &remote{b: b, config: config})
+		nodes[i].start(replicate.NewCluster)
+		defer nodes[i].kill()
+	}
+	for range *stateMiB << 20 / (growValues * valueBytes) {
+		nodes[0].order("grow")
+	}
+	nodes[0].order("write")
+	nodes[1].order("write")
+	var goal [3]float64
+	observe(b, "snapshots", nodes, func(reports [3]nodeReport) bool {
+		all := true
+		for i, r := range reports {
+			if r.Metrics["snapshot_bytes"] < float64(*stateMiB<<20) {
+				goal[i] = r.Metrics["snapshots_total"] + 2
+			}
+			all = all && goal[i] > 0 && r.Metrics["snapshots_total"] >= goal[i]
+		}
+		return all
+	})
+	nodes[2].kill()
+	nodes[2].start(replicate.LostDisk)
+	observe(b, "catchup", nodes, func(r [3]nodeReport) bool {
+		const lagOps = 100
+		return r[2].Metrics["ready"] == 1 &&
+			r[2].Metrics["op_applied"]+lagOps >= r[0].Metrics["op_applied"]
+	})
+	b.ReportMetric(nodes[2].order("report").Metrics["transfers_total"], "transfers")
+}

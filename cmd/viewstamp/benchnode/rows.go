@@ -32,11 +32,12 @@ func (l Line) Met() bool {
 
 // Rows returns the names that [Measure] accepts.
 func Rows() []string {
-	return []string{"small", "large", "nats", "memory", "catchup", "idle", "create"}
+	return []string{"small", "large", "nats", "library", "memory", "catchup", "idle", "create"}
 }
 
-// Measure runs one workload on new clusters. Clients are the client counts of "small". Scale
-// multiplies the amounts of data and the numbers of partitions in the workloads without a peer.
+// Measure runs one workload on new clusters. Clients are the client counts of "small" and
+// "library". Scale multiplies the amounts of data and the numbers of partitions in the workloads
+// without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
 	lines []Line, err error,
 ) {
@@ -49,6 +50,8 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 		o.against, o.Bytes, o.messages, o.partitions = &peerKinds[0], 1000, 250, 4
 	case "nats":
 		o.against, o.Bytes, o.messages = &peerKind{"nats", "peer-nats", "256"}, 256, 1000
+	case "library":
+		return measureLibrary(ctx, o, clients)
 	case "memory":
 		o.Bytes, o.messages, o.partitions = 1000, 250, 40
 		return repeat(ctx, o, true, func(b *Bench) ([]Line, error) { return b.memory(ctx, scaled(600)) })

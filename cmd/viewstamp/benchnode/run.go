@@ -66,11 +66,11 @@ type Report struct {
 
 // Start starts all that is compared. Close it.
 func Start(ctx context.Context, options Options) (_ *Bench, err error) {
-	root, err := os.MkdirTemp(options.Dir, "viewstamp-bench-")
+	b, err := newBench(options)
 	if err != nil {
 		return nil, err
 	}
-	b := &Bench{root: root, options: options, absent: map[string]string{}}
+	root := b.root
 	defer func() {
 		if err != nil {
 			err = multierr.Append(err, b.Close())
@@ -117,6 +117,20 @@ type Bench struct {
 	absent  map[string]string
 }
 
+// newBench returns a bench without targets.
+func newBench(options Options) (*Bench, error) {
+	root, err := os.MkdirTemp(options.Dir, "viewstamp-bench-")
+	return &Bench{root: root, options: options, absent: map[string]string{}}, err
+}
+
+// flushes returns the syncs of the broker's three nodes so far, or 0 if there is no broker.
+func (b *Bench) flushes(ctx context.Context) (float64, error) {
+	if b.ours == nil {
+		return 0, nil
+	}
+	return b.ours.sum(ctx, "wal_flushes_total", 0, 1, 2)
+}
+
 // startPeer adds a peer. Errors: why there is none.
 func (b *Bench) startPeer(ctx context.Context, kind peerKind) error {
 	if b.options.Peers == "" {
@@ -155,7 +169,7 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 	submitted, flushed := 0.0, 0.0
 	for range b.options.Rounds {
 		for i, t := range b.targets {
-			before, err := b.ours.sum(ctx, "wal_flushes_total", 0, 1, 2)
+			before, err := b.flushes(ctx)
 			if err != nil {
 				return Report{}, err
 			}
@@ -167,7 +181,7 @@ func (b *Bench) Run(ctx context.Context, clients int) (Report, error) {
 			if i > 0 {
 				continue
 			}
-			after, err := b.ours.sum(ctx, "wal_flushes_total", 0, 1, 2)
+			after, err := b.flushes(ctx)
 			if err != nil {
 				return Report{}, err
 			}

@@ -4,11 +4,14 @@ import (
 	"bufio"
 	"encoding/binary"
 	"flag"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"log"
 	"net"
 	"os"
+	"path/filepath"
+	"runtime/pprof"
 	"strings"
 	"sync"
 	"time"
@@ -27,7 +30,8 @@ type Config struct {
 	Dir, Client, Option string
 }
 
-// Flags parses the command line. The process exits when its standard input closes.
+// Flags parses the command line. The process exits when its standard input closes. It writes a
+// CPU profile if VIEWSTAMP_PEER_PROFILES names a folder.
 func Flags() (c Config) {
 	flag.IntVar(&c.ID, "id", 0, "this replica's position in --peers, from 1")
 	peers := flag.String("peers", "", "the three replicas' addresses, separated by commas")
@@ -39,8 +43,13 @@ func Flags() (c Config) {
 	if len(c.Peers) != 3 || c.ID < 1 || c.ID > 3 || c.Dir == "" || c.Client == "" {
 		log.Fatal("usage: --id N --peers A,B,C --dir DIR --client-addr ADDRESS")
 	}
+	if folder := os.Getenv("VIEWSTAMP_PEER_PROFILES"); folder != "" {
+		name := fmt.Sprintf("%s-%d.prof", filepath.Base(os.Args[0]), c.ID)
+		Check(pprof.StartCPUProfile(Must(os.Create(filepath.Join(folder, name)))))
+	}
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
+		pprof.StopCPUProfile()
 		os.Exit(0)
 	}()
 	return c

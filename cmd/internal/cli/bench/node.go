@@ -33,11 +33,12 @@ the messages that one sync made durable. Use an idle machine.
   small    messages of --bytes from each number of --clients, against etcd's Raft
   large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log
   nats     4 producers, 1 partition, batches of 1,000 x 256 B, against NATS JetStream
+  library  package replicate as in small, against etcd's Raft, hashicorp/raft and dragonboat
   memory   the peak memory of a node while 600 MB go to 40 partitions
   catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
   idle     the CPU time of the busiest node with 1,000 idle partitions
   create   the creation of 10,000 partitions
-The first three need --peers bench/peers. A request is one batch. CPU time is that of all
+The first four need --peers bench/peers. A request is one batch. CPU time is that of all
 three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
 goal, which does not change the exit status. catchup kills a node, so its peers log that.`
 
@@ -105,7 +106,7 @@ func checkNodeFlags(
 	command *cobra.Command, o benchnode.Options, clients []int, rows []string, scale float64,
 ) error {
 	unknown := func(row string) bool { return !slices.Contains(benchnode.Rows(), row) }
-	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:3], row) }
+	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:4], row) }
 	_, noPeers := os.ReadDir(o.Peers)
 	switch {
 	case o.Rounds < 1:
@@ -121,8 +122,8 @@ func checkNodeFlags(
 	case !(scale > 0 && scale <= 1):
 		return cli.Usage(command, "--scale %v, expected more than 0 and at most 1", scale)
 	case slices.ContainsFunc(rows, compares) && noPeers != nil:
-		return cli.Usage(command, "--peers %q is no directory, and the rows small, large and nats "+
-			"need one; give --peers bench/peers", o.Peers)
+		return cli.Usage(command, "--peers %q is no directory, and the rows small, large, nats "+
+			"and library need one; give --peers bench/peers", o.Peers)
 	}
 	return nil
 }

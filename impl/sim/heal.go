@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 const (

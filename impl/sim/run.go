@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 // Timers are those of simulated replicas: short, so that a run of some thousand ticks sees

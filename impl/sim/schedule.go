@@ -3,7 +3,7 @@ package sim
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 // eventKind says what comes due.

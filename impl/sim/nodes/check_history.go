@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/internal/crossplane"
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 

@@ -67,7 +67,7 @@ func (p *process) accept(c *client) *connection {
 		defer func() { c.connected.served-- }()
 		defer session.Close()
 		for !k.ended && k.life.Wait(ctx, k.arrived, 0) && !k.left {
-			k.bounded(k.life.running.draws)
+			k.bounded(k.life.tasks.Running().Draws)
 			frame, err := session.Serve(ctx, k.frame)
 			k.ended = err != nil
 			if !k.life.over && !k.left {

@@ -2,19 +2,17 @@ package nodes
 
 import (
 	"context"
-	"iter"
-	"math"
-	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 // tickTime is how long a tick is to a process.
 const tickTime = 10 * time.Millisecond
 
 // never is a tick that no run reaches.
-const never = math.MaxInt
+const never = virtual.Never
 
 // life is one boot of a process, and the clock of its broker. What a server does on goroutines are
 // tasks here: coroutines, of which one runs at a time, until it waits.
@@ -22,9 +20,8 @@ type life struct {
 	p    *process
 	over bool
 	// booted says that the groups which the catalogue had at the boot are hosted.
-	booted  bool
-	tasks   []*task
-	running *task
+	booted bool
+	tasks  virtual.Tasks
 	// schedule has the groups that need ticks.
 	schedule broker.Schedule
 	// offloaded are the steps of polls that read files.
@@ -33,39 +30,13 @@ type life struct {
 	err error
 }
 
-// task is a coroutine, and what it waits for.
-type task struct {
-	resume func() (struct{}, bool)
-	stop   func()
-	yield  func(struct{}) bool
-	done   bool
-	// draws counts how often it has taken chance.
-	draws int
-
-	ctx       context.Context
-	signal    <-chan struct{}
-	until     int
-	signalled bool
-}
-
 // spawn runs a task until it waits.
 func (l *life) spawn(run func(context.Context) error) {
-	t := &task{}
-	t.resume, t.stop = iter.Pull(func(yield func(struct{}) bool) {
-		t.yield = yield
+	l.tasks.Spawn(func() {
 		if err := run(&deadline{life: l, at: never}); err != nil && l.err == nil {
 			l.err = err
 		}
-		t.done = true
 	})
-	l.tasks = append(l.tasks, t)
-	l.resume(t)
-}
-
-func (l *life) resume(t *task) {
-	l.running = t
-	t.resume()
-	l.running = nil
 }
 
 // wake lets each task go on whose time has come, and reports whether any.
@@ -78,42 +49,16 @@ func (l *life) wake() (woken bool) {
 			woken = true
 		}
 	}
-	for _, t := range l.tasks {
-		if !l.over && !t.done && t.due(now) {
-			l.resume(t)
-			woken = true
-		}
-	}
-	if woken {
-		l.tasks = slices.DeleteFunc(l.tasks, func(t *task) bool { return t.done })
-	}
-	return woken
+	return l.tasks.Wake(now) || woken
 }
 
-// due says that the wait of a task is over; it takes the signal.
-func (t *task) due(now int) bool {
-	select {
-	case <-t.signal:
-		t.signalled = true
-		return true
-	default:
-		t.signalled = false
-		return now >= t.until || t.ctx.Err() != nil
-	}
-}
-
-// end lets all tasks run to their ends, which have no effect any more. The one that has brought the
-// end about gets there by itself.
+// end lets all tasks run to their ends, which have no effect any more.
 func (l *life) end() {
 	if l == nil || l.over {
 		return
 	}
 	l.over = true
-	for _, t := range l.tasks {
-		if t != l.running {
-			t.stop()
-		}
-	}
+	l.tasks.End()
 }
 
 // Now implements replica.Clock.
@@ -121,8 +66,8 @@ func (l *life) Now() uint64 { return l.p.wallClock() }
 
 // Read implements io.Reader, with the chance of the run.
 func (l *life) Read(b []byte) (int, error) {
-	if l.running != nil {
-		l.running.draws++
+	if t := l.tasks.Running(); t != nil {
+		t.Draws++
 	}
 	for i := range b {
 		b[i] = byte(l.p.s.chances.names.Uint32())
@@ -132,15 +77,11 @@ func (l *life) Read(b []byte) (int, error) {
 
 // Wait implements broker.Clock.
 func (l *life) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {
-	if l.over {
-		return false
-	}
-	t, now := l.running, l.p.s.schedule.Now
-	t.ctx, t.signal, t.until = ctx, signal, never
+	now, until := l.p.s.schedule.Now, never
 	if limit > 0 {
-		t.until = now + int(limit/tickTime)
+		until = now + int(limit/tickTime)
 	}
-	return (t.due(now) || t.yield(struct{}{})) && t.signalled
+	return l.tasks.Wait(ctx, signal, now, until)
 }
 
 // WithTimeout implements broker.Clock. Nothing is held that would have to be let go.

@@ -15,7 +15,7 @@ func newLife() *life { return &life{p: &process{s: &simulation{schedule: new(sch
 func (l *life) finish(t *testing.T) {
 	t.Helper()
 	calendar := l.p.s.schedule
-	for ; len(l.tasks) > 0; l.wake() {
+	for ; l.tasks.Len() > 0; l.wake() {
 		calendar.Next()
 		require.Less(t, calendar.Now, 100)
 	}

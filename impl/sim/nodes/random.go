@@ -3,7 +3,7 @@ package nodes
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 // random is a source of chance of a run: equal seeds give equal runs.

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/sim/internal/virtual"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
 )
 
 // event is something that comes due at a tick.

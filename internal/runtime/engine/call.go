@@ -61,6 +61,10 @@ func (e *Engine) pause(c *call) { e.env.Clock.Wait(c, nil, refusedTicks*e.config
 // Submit applies a command at most once, and returns its result. Each error wraps [ErrNotApplied],
 // [ErrUnknown] or [ErrResultLost].
 func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err error) {
+	if observe := e.config.OnCall; observe != nil {
+		returned := observe(Call{Command: command})
+		defer func() { returned(result, err) }()
+	}
 	defer func() { e.counters.countSubmit(err) }()
 	if len(command) > CommandBytesMax {
 		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d; split it", ErrNotApplied,
@@ -154,7 +158,11 @@ func (e *Engine) register(c *call, s *session) uint32 {
 
 // Read calls f with the user's state machine, on the caller's goroutine. With linearizable set, the
 // state has every command that completed before the call. f is not called if there is an error.
-func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any)) error {
+func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any)) (err error) {
+	if observe := e.config.OnCall; observe != nil {
+		returned := observe(Call{Read: true, Local: !linearizable})
+		defer func() { returned(nil, err) }()
+	}
 	c := e.begin(ctx)
 	defer c.end()
 	var index wire.Op

@@ -36,7 +36,7 @@
 // env.Random, and needs only the Err method of a caller's context. The clock, too, should poll Err
 // and not call Done.
 //
-// Config.OnApply shows a checker each command with its result, and Config.Host has the host's
+// Config.OnCall shows a checker each call with its outcome, and Config.Host has the host's
 // observers. Small values of Config.BlockBytes and Config.SnapshotSpacing make snapshots and state
 // transfers frequent. An op advances the schedule of snapshots by 8 KiB plus its size.
 //

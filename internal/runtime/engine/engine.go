@@ -56,8 +56,15 @@ type Config struct {
 	// BlockBytes is the size of a state file's blocks, and SnapshotSpacing the least distance of two
 	// snapshots in the schedule, a power of two. Zero means the default. All nodes must agree on both.
 	BlockBytes, SnapshotSpacing int64
-	// OnApply sees each applied command with its result. It must not change them.
-	OnApply func(request *wire.PrepareHeader, c Command, result []byte)
+	// OnCall sees each Submit and Read begin, and the function that it returns sees the call end. Both
+	// run on the caller's goroutine, and may wait.
+	OnCall func(Call) (returned func(result []byte, err error))
+}
+
+// Call describes a call for Config.OnCall. Only a Submit has a Command, and only a Read is Local.
+type Call struct {
+	Read, Local bool
+	Command     []byte
 }
 
 // Engine is one boot of a node. Any goroutine may call its methods.

@@ -147,10 +147,6 @@ func (s *state) Execute(p *wire.Prepare) []byte {
 		return nil
 	}
 	e.counters.applied.Add(1)
-	if observe := e.config.OnApply; observe != nil {
-		c.Data = p.Body
-		observe(&p.Header, c, result)
-	}
 	if len(result) > keptResultBytes {
 		e.sessions.keepResult(p.Header.Client, result)
 		e.group.AnnounceSoon() // A backup may be waiting to apply the command.

@@ -19,8 +19,11 @@
 (*    stamp alone.                                                                    *)
 (*  - A view change is one step. A deposed primary may believe that it still leads,   *)
 (*    and a later view change may choose its log until a newer view commits an op.    *)
-(*  - There is one request, a write. Reads also wait for the writes that were taken   *)
-(*    under a lower floor, which this module leaves out.                              *)
+(*  - There is one request: a write, or a poll that the asked node answers from its   *)
+(*    own files. Reads also wait for the writes that were taken under a lower floor,  *)
+(*    which this module leaves out.                                                   *)
+(*  - Other clients write all the time. So a poll that shows the partition as it is   *)
+(*    now may show a write that began after the newest acknowledged metadata op.      *)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS N,          \* nodes, 0..N-1
@@ -36,9 +39,14 @@ BugNames ==
       "stamp_unchecked",        \* R22: a primary ignores the stamp
       "new_primary_unchecked",  \* R22: a new primary serves with the floor that it has
       "fence_unanchored",       \* R22: a fence relies on a view that has committed nothing
-      "deletion_not_durable" }  \* R22: a node vouches for a deletion that a restart forgets
+      "deletion_not_durable",   \* R22: a node vouches for a deletion that a restart forgets
+      "range_without_round",    \* R22: a deposed primary names the range of a poll
+      "poll_beyond_range" }     \* R22: the asked node returns all that it has executed
 ASSUME /\ N \in 2..3 /\ MaxOp \in Nat /\ MaxView \in Nat /\ MaxRestart \in Nat
        /\ Deletes \in BOOLEAN /\ Bugs \subseteq BugNames
+
+\* A cfg makes the request a poll with Polls = TRUE.
+Polls == FALSE
 
 VARIABLES
   head,         \* number of committed metadata ops
@@ -78,7 +86,8 @@ Running == { n \in Nodes : ~Deleted(executed[n]) }
 CanCommit(n) ==
     n = primary /\ n \in leading /\ n \in Running /\ Cardinality(Running) >= Replication
 
-\* due: what was acknowledged when the request began. purged: the purges before it in the log.
+\* due: what was acknowledged when a write began, or in the state that a poll shows.
+\* purged: the purges before the request in the log.
 NoRequest == [phase |-> "none", stamp |-> 0, at |-> 0, due |-> 0, purged |-> 0]
 
 Init ==
@@ -199,9 +208,11 @@ RouteRequest(n) ==
 
 \* TakeRequest(n): a node that believes it leads puts the request into its log.
 \* Go: model/planes takeRequest; impl/broker Group.admits.
-TakeRequest(n) ==
+Admits(n) ==
     /\ request.phase = "routed" /\ n \in confirmed /\ n \in Running
     /\ request.stamp >= Max(floor[n], executed[n]) \/ Bug("stamp_unchecked")
+TakeRequest(n) ==
+    /\ ~Polls /\ Admits(n)
     /\ request' = [request EXCEPT !.phase = "taken", !.at = n, !.purged = purged]
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
@@ -210,6 +221,23 @@ TakeRequest(n) ==
 CommitRequest ==
     /\ request.phase = "taken" /\ CanCommit(request.at)
     /\ request' = [request EXCEPT !.phase = "done"]
+    /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
+
+\* NameRange(n): after a round (R19), the primary names the offsets that the poll returns.
+\* Go: model/planes nameRange; impl/broker Group.nameRange.
+NameRange(n) ==
+    /\ Polls /\ Admits(n)
+    /\ CanCommit(n) \/ Bug("range_without_round")
+    /\ request' = [request EXCEPT !.phase = "ranged", !.due = acknowledged, !.purged = purged]
+    /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
+
+\* ReadRange: the asked node reads those messages from its own files. It may have executed later
+\* writes, and may have missed the fence that came before them.
+\* Go: model/planes readRange; impl/broker Session.readRange.
+ReadRange ==
+    /\ request.phase = "ranged"
+    /\ request' = [request EXCEPT !.phase = "done",
+                                  !.due = IF Bug("poll_beyond_range") THEN acknowledged ELSE @]
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
 Next ==
@@ -227,12 +255,16 @@ Next ==
     \/ \E n \in Nodes : RouteRequest(n)
     \/ \E n \in Nodes : TakeRequest(n)
     \/ CommitRequest
+    \/ \E n \in Nodes : NameRange(n)
+    \/ ReadRange
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 \* SeesAcknowledged, R22: a request that commits was routed with every metadata op that was
 \* acknowledged before it began. Mutants acknowledge_at_commit, fence_by_quorum, stamp_unchecked,
-\* new_primary_unchecked, fence_unanchored and deletion_not_durable break it.
+\* new_primary_unchecked, fence_unanchored and deletion_not_durable break it. A poll was routed
+\* with every op that precedes a write which it shows. Mutants range_without_round and
+\* poll_beyond_range break that.
 SeesAcknowledged == request.phase = "done" => request.stamp >= request.due
 
 \* PurgeComesFirst, R22: in the partition's log, a request follows every purge that was

@@ -212,7 +212,7 @@ func TestManifestKeepsItsBounds(t *testing.T) {
 		"VSR": 14, "PartitionLog": 10, "Journal": 31, "JournalGroups": 12, "Sessions": 32,
 		"Merge":    36,
 		"Transfer": 26, "Reads": 16, "Retention": 16, "ConsumerGroups": 16,
-		"LogSpace": 15, "Planes": 7, "Paper": 9,
+		"LogSpace": 15, "Planes": 9, "Paper": 9,
 	} {
 		mutants, err := Mutants(module)
 		require.NoError(t, err)

@@ -28,10 +28,11 @@ type Group struct {
 	acknowledged, executed highest[wire.Op]
 	turn                   atomic.Uint32
 
-	gate    gate
-	keeping keeping
-	stopped stopped
-	traffic Traffic
+	gate     gate
+	keeping  keeping
+	stopped  stopped
+	traffic  Traffic
+	arrivals arrivals
 	// attendance is the metadata's; nil elsewhere.
 	attendance *attendance
 }
@@ -94,7 +95,11 @@ func (g *Group) moved(op wire.Op) {
 		g.broker.revise(op)
 		g.broker.catalogue.executed(op) // Partitions may have come or gone.
 	}
+	next := g.keeping.figures.next.Load()
 	g.keeping.note()
+	if g.keeping.figures.next.Load() != next {
+		g.arrivals.wake()
+	}
 	g.stopped = stopped{}
 	g.executed.raise(op)
 }
@@ -132,6 +137,7 @@ func (s service) Serve(m *wire.Request) {
 func (s service) Tick() {
 	s.group.keep()
 	s.group.endAbsent()
+	s.group.noteArrivals()
 }
 
 // Busy implements [groups.Service].

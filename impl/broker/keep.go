@@ -45,7 +45,7 @@ type keeping struct {
 }
 
 // figures are what the partition has here, for those who describe topics.
-type figures struct{ segments, current, bytes, messages, purges atomic.Uint64 }
+type figures struct{ segments, next, bytes, messages, purges atomic.Uint64 }
 
 // note takes the figures of the partition as it is.
 func (k *keeping) note() {
@@ -54,7 +54,7 @@ func (k *keeping) note() {
 	}
 	s := k.machine.Stats()
 	k.figures.segments.Store(uint64(s.Segments))
-	k.figures.current.Store(max(s.Next, 1) - 1)
+	k.figures.next.Store(s.Next)
 	k.figures.bytes.Store(uint64(s.Bytes))
 	k.figures.messages.Store(s.Messages)
 	k.figures.purges.Store(k.machine.Generation())
@@ -67,12 +67,13 @@ func (b *Broker) figures(id wire.GroupID) metadata.PartitionFigures {
 		return metadata.PartitionFigures{}
 	}
 	f := &g.keeping.figures
+	current := max(f.next.Load(), 1) - 1
 	if as, _ := b.catalogue.machine.Group(id); as.Purges > f.purges.Load() {
 		// The partition is about to be empty.
-		return metadata.PartitionFigures{Current: f.current.Load()}
+		return metadata.PartitionFigures{Current: current}
 	}
 	return metadata.PartitionFigures{
-		Segments: uint32(f.segments.Load()), Current: f.current.Load(), Bytes: f.bytes.Load(),
+		Segments: uint32(f.segments.Load()), Current: current, Bytes: f.bytes.Load(),
 		Messages: f.messages.Load(),
 	}
 }

@@ -129,6 +129,8 @@ func (g *Group) read(m *wire.Request) {
 			answer(nil, statusStale)
 		case code == codeSettle:
 			answer(nil, protocol.StatusOK)
+		case code == codePollRange:
+			g.nameRange(m, answer)
 		case g.attendance != nil && (code == codeUser || code == codeToken):
 			answer(g.broker.catalogue.credentials(code, m.Body))
 		case code == codeRevision:
@@ -178,7 +180,20 @@ func (s *Session) askRead(ctx context.Context, g *Group, request *wire.Request) 
 
 // readLocally asks this node's replica. It is stale until it has dropped what the route says.
 func (s *Session) readLocally(ctx context.Context, t target, code protocol.Code) *wire.Reply {
-	g, reply, answered := t.group, &wire.Reply{}, make(chan struct{})
+	return s.evaluateHere(ctx, t.group, code, t.body, func() protocol.Status {
+		if owed, _ := t.group.keeping.owes(t.as.Purges, t.as.Below); owed != 0 {
+			return statusStale
+		}
+		return protocol.StatusOK
+	})
+}
+
+// evaluateHere answers a query from this node's replica, unless check refuses it. check runs in the
+// group's event loop, just before the query.
+func (s *Session) evaluateHere(
+	ctx context.Context, g *Group, code protocol.Code, query []byte, check func() protocol.Status,
+) *wire.Reply {
+	reply, answered := &wire.Reply{}, make(chan struct{})
 	answer := func(body []byte, status protocol.Status) {
 		reply.Body, reply.Status = body, uint32(status)
 		close(answered)
@@ -186,10 +201,10 @@ func (s *Session) readLocally(ctx context.Context, t target, code protocol.Code)
 	err := g.shard.Do(ctx, func() {
 		if g.Host() == nil {
 			answer(nil, protocol.StatusNotAccepted)
-		} else if owed, _ := g.keeping.owes(t.as.Purges, t.as.Below); owed != 0 {
-			answer(nil, statusStale)
+		} else if status := check(); status != protocol.StatusOK {
+			answer(nil, status)
 		} else {
-			g.evaluate(s.user, uint32(code), t.body, answer)
+			g.evaluate(s.user, uint32(code), query, answer)
 		}
 	})
 	if err != nil || !s.broker.around.Clock.Wait(ctx, answered, 0) {
@@ -213,8 +228,11 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 			// This node's segment may be corrupt, and the primary's intact.
 			return s.readStamped(ctx, t.group, t.stamp, code.Linearizable(), t.body), false
 		}
-		reply := s.readStamped(ctx, t.group, t.stamp, code, t.body)
-		if code == protocol.CodePoll && reply.Status == 0 && !s.delivers(t, reply.Body) {
+		if code != protocol.CodePoll {
+			return s.readStamped(ctx, t.group, t.stamp, code, t.body), false
+		}
+		reply := s.pollLinearizably(ctx, t)
+		if reply.Status == 0 && !s.delivers(t, reply.Body) {
 			reply = &wire.Reply{Status: uint32(statusStale)}
 		}
 		return reply, false

@@ -53,7 +53,8 @@ func (b *Broker) Open(remote string) *Session {
 	return &Session{broker: b, link: b.connected.open(remote)}
 }
 
-// Serve answers one frame with one, within Config.Deadline.
+// Serve answers one frame with one, within Config.Deadline. A [protocol.CodeWait] has a limit of
+// its own.
 //
 // Errors: the connection is to be closed, after the frame if there is one.
 func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
@@ -65,6 +66,7 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 	if !ok {
 		return nil, fmt.Errorf("request refused: a %s, expected a request", message.Command())
 	}
+	connection := ctx
 	ctx, cancel := s.broker.around.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	defer cancel()
 	if !s.numbered && s.number != 0 {
@@ -82,6 +84,8 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 		return s.refuse(request, protocol.StatusUnknownOption), nil
 	case request.Operation == wire.OperationRegister:
 		return s.login(ctx, request)
+	case s.mayWait(request):
+		return s.wait(connection, request), nil
 	case request.Operation == wire.OperationNonReplicated:
 		return s.question(ctx, request)
 	case request.Operation == wire.OperationLogout:

@@ -27,12 +27,17 @@ type Client struct {
 	main    *link
 	// slowChange reports that the last change of the metadata took long.
 	slowChange atomic.Bool
+	// closing ends when Close calls endWaits.
+	closing  context.Context //nolint:containedctx // It is the client's lifetime.
+	endWaits context.CancelFunc
 
 	mu     sync.Mutex
 	closed bool
 	links  map[string]*link
-	routes map[route]string
-	roster protocol.Roster
+	// idleWaitLinks are the connections for [Client.Wait] that are not in use.
+	idleWaitLinks []*link
+	routes        map[route]string
+	roster        protocol.Roster
 	// senders are the producer sessions of each partition that the client has sent to.
 	senders map[route]*senders
 }
@@ -59,6 +64,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.closing, c.endWaits = context.WithCancel(context.WithoutCancel(ctx))
 	main.seek = c.seekMetadata
 	c.main = main
 	if _, err := c.Roster(ctx); err != nil {
@@ -74,11 +80,13 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 }
 
 // Close ends the connections. Sessions stay in the cluster until others need their place; see
-// [Client.Logout]. A request that is open ends first.
+// [Client.Logout]. A request that is open ends first,
+// except that a [Client.Wait] returns at once.
 func (c *Client) Close() {
 	c.mu.Lock()
 	c.closed = true
-	all := []*link{c.main}
+	c.endWaits()
+	all := append([]*link{c.main}, c.idleWaitLinks...)
 	for _, l := range c.links {
 		all = append(all, l)
 	}

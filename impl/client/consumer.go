@@ -16,13 +16,15 @@ type ConsumerOptions struct {
 	ID protocol.Consumer
 	// Count is how many messages a poll asks for: 1,000.
 	Count uint32
-	// Interval is the pause between polls that found nothing: 100 ms.
+	// Interval is the pause between empty polls at a node that cannot wait for messages: 100 ms.
 	Interval time.Duration
 	// Level is that of polls, and of asking for the stored offset: Linearizable.
 	Level Level
 	// From is where reading begins, in place of the stored offset.
 	From PollFrom
 }
+
+const defaultInterval = 100 * time.Millisecond
 
 // Consumer reads the messages of one partition in order, each once, from behind the stored
 // offset on. It may be used from one goroutine.
@@ -50,6 +52,10 @@ type Consumer struct {
 	// application knows of a position beyond the end.
 	checked time.Time
 	warned  bool
+	// end is the offset behind the partition's newest message, if the last poll was empty and has
+	// shown it. wokeInVain reports that the last wait ended at once, and no message has come since.
+	end        uint64
+	wokeInVain bool
 }
 
 // NewConsumer returns a consumer. It asks for the stored offset with the first poll.
@@ -58,7 +64,7 @@ func (c *Client) NewConsumer(of Partition, options ConsumerOptions) *Consumer {
 		options.Count = 1000
 	}
 	if options.Interval <= 0 {
-		options.Interval = 100 * time.Millisecond
+		options.Interval = defaultInterval
 	}
 	if options.Level == 0 {
 		options.Level = Linearizable
@@ -72,7 +78,7 @@ func (c *Consumer) stored() bool { return c.options.ID.Kind != 0 }
 // Seek makes the next poll begin at an offset.
 func (c *Consumer) Seek(offset uint64) {
 	c.from, c.read = PollFrom{Strategy: protocol.FromOffset, Value: offset}, false
-	c.last, c.warned = fingerprint{}, false
+	c.last, c.warned, c.end = fingerprint{}, false, 0
 }
 
 // Rewind makes the next poll begin where a new consumer's would. Unlike a new consumer, this one
@@ -96,10 +102,25 @@ func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 	if n := len(polled.Messages); n > 0 {
 		c.Seek(polled.Messages[n-1].Offset + 1)
 		c.read, c.last = true, fingerprintOf(&polled.Messages[n-1])
-	} else if c.from.Strategy == protocol.FromLast {
+		c.wokeInVain = false
+		return polled.Messages, nil
+	}
+	if c.from.Strategy == protocol.FromLast {
 		c.Seek(0) // The partition is empty, so all that will come is new.
 	}
+	c.end = 0
+	if polled.Current > 0 { // A partition that never had a message reports 0 too.
+		c.end = polled.Current + 1
+	}
 	return polled.Messages, nil
+}
+
+// unseen returns the offset of the first message that the next poll could return.
+func (c *Consumer) unseen() uint64 {
+	if c.from.Strategy == protocol.FromOffset {
+		return max(c.from.Value, c.end)
+	}
+	return c.end
 }
 
 // resume pins the partition, and then finds the message behind the stored offset.
@@ -152,19 +173,16 @@ func (c *Consumer) startOver() {
 	}
 }
 
-// Next polls until there are messages, or the context ends.
+// Next returns the next messages. If there are none, it waits for them as [Client.Wait] does, until
+// the context ends.
 func (c *Consumer) Next(ctx context.Context) ([]Message, error) {
 	for {
 		messages, err := c.Poll(ctx)
 		if err != nil || len(messages) > 0 {
 			return messages, err
 		}
-		timer := time.NewTimer(c.options.Interval)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return nil, context.Cause(ctx)
+		if err := c.client.Wait(ctx, c); err != nil {
+			return nil, err
 		}
 	}
 }

@@ -27,6 +27,8 @@ type link struct {
 	turn *semaphore.Weighted
 	// fixed links stay at one node, and give up what it does not accept.
 	fixed bool
+	// waits reports that the node may hold a request for waitLimit, so that silence is no fault.
+	waits bool
 	// seek finds the address to move to, "" if it is not known. It may use ask.
 	seek func(ctx context.Context, l *link) string
 
@@ -206,14 +208,20 @@ func (l *link) lost(ctx context.Context, err error) Output {
 // limit sets the connection's deadline, and lets the end of the context or a failed ping break the
 // wait. The function that it returns ends that.
 func (l *link) limit(ctx context.Context) func() {
-	until := time.Now().Add(l.options.Silence)
+	until, held := time.Now().Add(l.options.Silence), l.waits && l.session.Ready()
+	if held {
+		until = until.Add(waitLimit)
+	}
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
 		until = deadline
 	}
 	conn := l.conn
 	_ = conn.SetDeadline(until) // Where it fails, reading and writing do.
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	unwatch := l.options.watch(conn, l.address)
+	unwatch := func() {}
+	if !held {
+		unwatch = l.options.watch(conn, l.address)
+	}
 	return func() { stop(); unwatch(); _ = conn.SetDeadline(time.Time{}) }
 }
 

@@ -59,18 +59,12 @@ func again(o Outcome) bool {
 // link returns the connection to a partition's primary. Where nobody knows the primary, the
 // nodes are tried in turn.
 func (c *Client) link(ctx context.Context, at route, tries int) (*link, error) {
-	c.mu.Lock()
-	address := c.routes[at]
-	c.mu.Unlock()
-	if address == "" {
-		address = c.find(ctx, at, tries)
-	}
+	address := c.address(ctx, at, tries)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
 		return nil, errClosed
 	}
-	c.routes[at] = address
 	if l := c.links[address]; l != nil {
 		return l, nil
 	}
@@ -80,6 +74,21 @@ func (c *Client) link(ctx context.Context, at route, tries int) (*link, error) {
 	}
 	c.links[address] = l
 	return l, nil
+}
+
+// address returns the address of a partition's primary, and remembers it.
+func (c *Client) address(ctx context.Context, at route, tries int) string {
+	c.mu.Lock()
+	address := c.routes[at]
+	c.mu.Unlock()
+	if address != "" {
+		return address
+	}
+	address = c.find(ctx, at, tries)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.routes[at] = address
+	return address
 }
 
 // find asks which node has the primary. Apache Iggy's nodes do not know the question.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
@@ -76,10 +77,21 @@ type session struct {
 
 // Serve implements [transport.Session].
 func (s session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
+	if isWait(frame) { // Its duration is no latency.
+		return s.Session.Serve(ctx, frame)
+	}
 	began, histogram := time.Now(), s.latencies.byOperation[wire.OperationOf(frame)]
 	reply, err := s.Session.Serve(ctx, frame)
 	histogram.Observe(time.Since(began).Seconds())
 	return reply, err
+}
+
+func isWait(frame []byte) bool {
+	if wire.OperationOf(frame) != wire.OperationNonReplicated {
+		return false
+	}
+	request, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])
+	return ok && protocol.Code(request.Code).Query() == protocol.CodeWait
 }
 
 // Fork implements [transport.Pipelined].

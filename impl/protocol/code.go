@@ -75,6 +75,9 @@ const (
 	// CodeSendNumbered is a send that the partition deduplicates: [NumberedSend], answered by
 	// [SendReply]. Apache Iggy does not have it.
 	CodeSendNumbered Code = 0x4000_0003
+	// CodeWait waits until a poll would find new messages: [Wait]. The answer has no body. Apache
+	// Iggy does not have it.
+	CodeWait Code = 0x4000_0004
 	// CodeLevel asks for the feature levels. The answer has one byte for the enabled level, one for
 	// the proposed level, and one for the highest level of each node, or 0 if it is not connected.
 	// With a body of one byte, root proposes that level if all nodes have it.
@@ -207,6 +210,7 @@ var codeRows = map[Code]codeRow{
 	CodeOffsetRouting:     {"offset_routing", asked},
 	CodeFindPrimary:       {"find_primary", asked},
 	CodeAttach:            {"attach", asked},
+	CodeWait:              {"wait", asked},
 	CodeLevel:             {"level", asked},
 	CodeBackup:            {"backup", asked},
 	CodeSendNumbered:      {"send_numbered", OperationSendNumbered},

@@ -110,6 +110,8 @@
 //   - [CodeAttach]: the incarnation of a partition, and a producer session. Request: stream,
 //     topic, partition u32, producer u128. Reply: incarnation u64, session u64.
 //   - [CodeSendNumbered], operation 208: producer u128, session u64, number u64, then as 101.
+//   - [CodeWait]: a wait for new messages. Request: stream, topic, milliseconds u32, n u32, then n
+//     positions {partition u32, offset u64}. The reply is empty.
 //   - A request to a partition may name an incarnation in the group field of its header.
 //   - After a numbered login, users have the layout above. After Iggy's login they have Iggy's
 //     layout, [IggyUser].

@@ -126,6 +126,9 @@ func samplesOfRest() []sample {
 		of("find_primary", FindPrimary{Stream: ID(7), Topic: ID(1), Partition: 3}),
 		of("primary_found", PrimaryFound{View: 8, Address: "10.0.0.1", TCP: 8090}),
 		of("attach", Attach{Stream: ID(7), Topic: ID(1), Partition: 3, Producer: wire.ClientID{Lo: 5}}),
+		of("wait", Wait{
+			Stream: ID(7), Topic: ID(1), Milliseconds: 500, Positions: []Position{{3, 9}},
+		}),
 		of("attached", Attached{Incarnation: 9, Session: 4}),
 		of("send_numbered", NumberedSend{
 			Producer: wire.ClientID{Lo: 5}, Session: 4, Number: 2, Send: Send{

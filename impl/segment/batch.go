@@ -130,14 +130,17 @@ type link struct {
 
 // decode reads a batch from exactly its bytes. The body is not copied. Nothing is returned
 // unless reason is zero.
-func decode(p []byte) (b Batch, l link, reason Reason) {
+func decode(p []byte) (b Batch, l link, reason Reason) { return decodeChecked(p, nil) }
+
+// decodeChecked is decode that skips the checksum if intact, which may be nil, accepts the batch.
+func decodeChecked(p []byte, intact func(Batch) bool) (b Batch, l link, reason Reason) {
 	if len(p) < BatchHeaderBytes {
 		return Batch{}, link{}, Short
 	}
-	sum := u128.Get[wire.Checksum](p)
-	if sizeOf(p) != int64(len(p)) || checksumOf(p, wire.Checksum{}) != sum {
+	if sizeOf(p) != int64(len(p)) {
 		return Batch{}, link{}, Damaged
 	}
+	sum := u128.Get[wire.Checksum](p)
 	b = Batch{
 		Op:        wire.Op(binary.LittleEndian.Uint64(p[atOp:])),
 		Offset:    binary.LittleEndian.Uint64(p[atOffset:]),
@@ -149,6 +152,9 @@ func decode(p []byte) (b Batch, l link, reason Reason) {
 	l = link{
 		group:  wire.GroupID(binary.LittleEndian.Uint64(p[atGroup:])),
 		before: u128.Get[wire.Checksum](p[atChain:]), after: sum,
+	}
+	if (intact == nil || !intact(b)) && checksumOf(p, wire.Checksum{}) != sum {
+		return Batch{}, link{}, Damaged
 	}
 	if b.Op == 0 || b.Messages == 0 || b.next() < b.Offset {
 		return Batch{}, link{}, Invalid

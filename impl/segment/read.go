@@ -43,7 +43,7 @@ func (l *Log) Find(timestamp uint64) (uint64, error) {
 		return l.mark.Next, nil
 	}
 	found := l.mark.Next
-	err := l.visit(l.segments[i].start, func(s *segment) int64 { return s.byTime(timestamp) },
+	err := l.visit(l.segments[i].start, func(s *segment) int64 { return s.byTime(timestamp) }, nil,
 		func(b Batch) bool {
 			if b.Timestamp < timestamp {
 				return true
@@ -59,7 +59,7 @@ func (l *Log) Find(timestamp uint64) (uint64, error) {
 //
 // Errors: [*LostError]; the disk's. None changes the log.
 func (l *Log) Scan(visit func(Batch) bool) error {
-	return l.visit(l.mark.Start, func(*segment) int64 { return 0 }, visit)
+	return l.visit(l.mark.Start, func(*segment) int64 { return 0 }, nil, visit)
 }
 
 // From visits the batches from the one that holds offset on and verifies each. A body is valid
@@ -67,10 +67,17 @@ func (l *Log) Scan(visit func(Batch) bool) error {
 //
 // Errors: as Read. None changes the log.
 func (l *Log) From(offset uint64, visit func(Batch) bool) error {
+	return l.FromChecked(offset, nil, visit)
+}
+
+// FromChecked is [Log.From] for bodies with a faster checksum of their own. It does not hash a batch
+// that intact accepts. intact gets unverified bytes, and must verify the body and compare it with
+// the offset, the timestamp and the number of messages. The op and the origin stay unverified.
+func (l *Log) FromChecked(offset uint64, intact, visit func(Batch) bool) error {
 	if offset < l.mark.Start {
 		return l.releasedError(offset)
 	}
-	return l.visit(offset, func(s *segment) int64 { return s.byOffset(offset) },
+	return l.visit(offset, func(s *segment) int64 { return s.byOffset(offset) }, intact,
 		func(b Batch) bool { return b.next() <= offset || visit(b) })
 }
 
@@ -82,7 +89,7 @@ func (l *Log) releasedError(offset uint64) error {
 // visit walks from the segment that holds offset to the last, in the first of them from a
 // position on.
 func (l *Log) visit(
-	offset uint64, from func(*segment) int64, visit func(Batch) bool,
+	offset uint64, from func(*segment) int64, intact, visit func(Batch) bool,
 ) error {
 	first, found := l.search(offset)
 	if !found {
@@ -93,7 +100,7 @@ func (l *Log) visit(
 	}
 	position := from(l.segments[first])
 	for _, s := range l.segments[first:] {
-		more, err := l.visitOne(s, position, visit)
+		more, err := l.visitOne(s, position, intact, visit)
 		if err != nil || !more {
 			return err
 		}
@@ -110,7 +117,7 @@ func takeWindow() *[]byte {
 }
 
 func (l *Log) visitOne(
-	s *segment, position int64, visit func(Batch) bool,
+	s *segment, position int64, intact, visit func(Batch) bool,
 ) (more bool, err error) {
 	file := s.file
 	if s.lost && position == 0 {
@@ -124,7 +131,7 @@ func (l *Log) visitOne(
 		}
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
-	w := &walker{file: file, group: l.config.Group, at: position, end: s.covered}
+	w := &walker{file: file, group: l.config.Group, intact: intact, at: position, end: s.covered}
 	window := takeWindow()
 	defer func() { *window = w.window; windows.Put(window) }()
 	w.window = (*window)[:0]

@@ -20,6 +20,8 @@ const (
 type walker struct {
 	file  io.ReaderAt
 	group wire.GroupID
+	// intact is that of [Log.FromChecked], or nil.
+	intact func(Batch) bool
 	// at is the position of the next batch, end where the walk ends.
 	at, end int64
 	// offset is the one expected next, chain and timestamp those of the batch before. Where
@@ -55,7 +57,7 @@ func (w *walker) next() (Batch, link, Reason, error) {
 	if err != nil || whole == nil {
 		return Batch{}, link{}, Short, err
 	}
-	b, l, reason := decode(whole)
+	b, l, reason := decodeChecked(whole, w.intact)
 	if reason == 0 {
 		reason = w.place(b, l)
 	}

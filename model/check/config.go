@@ -137,7 +137,7 @@ func MergeConfig(cfg spec.Cfg) (merge.Config, error) {
 
 // PlanesConfig returns the Go model's configuration for a cfg of module Planes.
 func PlanesConfig(cfg spec.Cfg) (planes.Config, error) {
-	return plainConfig[planes.Config](cfg)
+	return plainConfig[planes.Config](offByDefault(cfg, "Polls"))
 }
 
 func paperConfig(cfg spec.Cfg) (paper.Config, error) {

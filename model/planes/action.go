@@ -26,12 +26,14 @@ const (
 	RouteRequest
 	TakeRequest
 	CommitRequest
+	NameRange
+	ReadRange
 )
 
 var actionNames = scaffold.Names[ActionKind]{
 	"", "CommitPurge", "CommitDeletion", "ExecuteMetadata", "CheckpointMetadata", "RestartNode",
 	"ChangeView", "ConfirmFloor", "CommitOwnOp", "FenceNode", "FencePrimary", "AcknowledgeOp",
-	"RouteRequest", "TakeRequest", "CommitRequest",
+	"RouteRequest", "TakeRequest", "CommitRequest", "NameRange", "ReadRange",
 }
 
 // ActionKinds returns all actions, in the order of Planes!Next.

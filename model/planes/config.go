@@ -12,6 +12,8 @@ type Config struct {
 	N, MaxOp, MaxView, MaxRestart int
 	// Deletes lets the metadata delete the partition.
 	Deletes bool
+	// Polls makes the request a poll that the asked node answers from its own files.
+	Polls bool
 	// Bugs are the mutants that are switched on.
 	Bugs []Bug
 }
@@ -37,4 +39,5 @@ func Bugs() []Bug { return scaffold.BugsOf[switches, Bug]() }
 type switches struct {
 	RequestBeforePurge, AcknowledgeAtCommit, FenceByQuorum, StampUnchecked bool
 	NewPrimaryUnchecked, FenceUnanchored, DeletionNotDurable               bool
+	RangeWithoutRound, PollBeyondRange                                     bool
 }

@@ -48,8 +48,8 @@ func Model(c Config) explore.Model[State, Action] {
 // seesAcknowledged is Planes!SeesAcknowledged.
 func seesAcknowledged(s State) error {
 	if r := s.request; r.phase == done && r.stamp < r.due {
-		return fmt.Errorf("a request that was routed at metadata op %d has committed, although op %d "+
-			"was acknowledged before it began", r.stamp, r.due)
+		return fmt.Errorf("a request that was routed at metadata op %d has succeeded, although op %d "+
+			"was acknowledged before it began, or before a write that it shows", r.stamp, r.due)
 	}
 	return nil
 }

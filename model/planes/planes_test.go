@@ -1,6 +1,7 @@
 package planes_test
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,7 +15,10 @@ func TestEveryActionIsTakenAndHasItsCall(t *testing.T) {
 	t.Parallel()
 	c := planes.Config{N: 2, MaxOp: 1, MaxView: 1, MaxRestart: 1, Deletes: true}
 	m := planes.Model(c)
-	modeltest.AllTaken(t, modeltest.Labels(t, m, planes.ActionCalls(c)), planes.ActionKinds())
+	taken := modeltest.Labels(t, m, planes.ActionCalls(c))
+	c.Polls = true
+	maps.Copy(taken, modeltest.Labels(t, planes.Model(c), planes.ActionCalls(c)))
+	modeltest.AllTaken(t, taken, planes.ActionKinds())
 	result := modeltest.Check(t, m)
 	require.Nil(t, result.Violation)
 	require.Empty(t, result.Unreached())

@@ -22,9 +22,10 @@ const (
 	taken
 	done
 	lost
+	ranged
 )
 
-var phaseNames = [...]string{"none", "routed", "taken", "done", "lost"}
+var phaseNames = [...]string{"none", "routed", "taken", "done", "lost", "ranged"}
 
 type request struct{ phase, stamp, at, due, purged uint8 }
 

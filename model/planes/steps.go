@@ -22,6 +22,8 @@ var steps = [...]struct {
 	RouteRequest:       {true, (*machine).routeRequest},
 	TakeRequest:        {true, (*machine).takeRequest},
 	CommitRequest:      {false, (*machine).commitRequest},
+	NameRange:          {true, (*machine).nameRange},
+	ReadRange:          {false, (*machine).readRange},
 }
 
 func (s *State) deleted(op uint8) bool { return s.deletion != 0 && s.deletion <= op }
@@ -150,10 +152,14 @@ func (m *machine) routeRequest(s *State, n uint8) bool {
 	return enabled
 }
 
+func (m *machine) admits(s *State, n uint8) bool {
+	return s.request.phase == routed && s.confirmed.has(n) && m.running(s).has(n) &&
+		(s.request.stamp >= max(s.floor[n], s.executed[n]) || m.bug.StampUnchecked)
+}
+
 func (m *machine) takeRequest(s *State, n uint8) bool {
+	enabled := !m.Polls && m.admits(s, n)
 	r := &s.request
-	enabled := r.phase == routed && s.confirmed.has(n) && m.running(s).has(n) &&
-		(r.stamp >= max(s.floor[n], s.executed[n]) || m.bug.StampUnchecked)
 	r.phase, r.at, r.purged = taken, n, s.purged
 	return enabled
 }
@@ -161,5 +167,21 @@ func (m *machine) takeRequest(s *State, n uint8) bool {
 func (m *machine) commitRequest(s *State, _ uint8) bool {
 	enabled := s.request.phase == taken && m.canCommit(s, s.request.at)
 	s.request.phase = done
+	return enabled
+}
+
+func (m *machine) nameRange(s *State, n uint8) bool {
+	enabled := m.Polls && m.admits(s, n) && (m.canCommit(s, n) || m.bug.RangeWithoutRound)
+	r := &s.request
+	r.phase, r.due, r.purged = ranged, s.acknowledged, s.purged
+	return enabled
+}
+
+func (m *machine) readRange(s *State, _ uint8) bool {
+	enabled := s.request.phase == ranged
+	s.request.phase = done
+	if m.bug.PollBeyondRange {
+		s.request.due = s.acknowledged
+	}
 	return enabled
 }

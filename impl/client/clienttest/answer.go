@@ -95,7 +95,7 @@ func (c *Cluster) question(i int, r *wire.Request, code protocol.Code) []byte {
 	if !c.loggedIn(r) {
 		return deny(r, protocol.StatusUnauthenticated)
 	}
-	if code == protocol.CodeAttach { // Like Apache Iggy, it has no producer sessions.
+	if code == protocol.CodeAttach || code == protocol.CodeWait { // Apache Iggy has neither.
 		return deny(r, protocol.StatusInvalidCommand)
 	}
 	strict := protocol.Code(r.Code).IsLinearizable()

@@ -100,3 +100,28 @@ func TestAPollOfARottenSegmentReturnsNothing(t *testing.T) {
 	require.Equal(t, numbered(0, 10), poll(t, m, protocol.FromFirst, 0, 99).payloads)
 	require.NoError(t, m.Unreadable())
 }
+
+// A poll checks only the batches' own checksums, so it can miss rot in bytes that it does not return.
+func TestNoCorruptByteOfASegmentReachesAnAnswer(t *testing.T) {
+	t.Parallel()
+	disk := memdisk.New(1)
+	m := ten(t, config(disk))
+	checkpointed(t, m)
+	const name = "segments/00000000000000000000.log"
+	ask := protocol.MustAppend(nil, &protocol.Poll{
+		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(0)},
+		Stream:   protocol.ID(0), Topic: protocol.ID(0), Strategy: protocol.FromFirst, Count: 99,
+	})
+	intact, harmless := m.Query(uint32(protocol.CodePoll), ask), 0
+	for at := range int64(len(disk.Contents(name, false))) {
+		for _, mask := range []byte{0x01, 0x80} {
+			require.NoError(t, disk.Rot(name, at, mask))
+			if answer := m.Query(uint32(protocol.CodePoll), ask); m.Unreadable() == nil {
+				require.Equal(t, intact, answer, "byte %d", at)
+				harmless++
+			}
+			require.NoError(t, disk.Rot(name, at, mask))
+		}
+	}
+	assert.Positive(t, harmless, "the poll has hashed the whole segment")
+}

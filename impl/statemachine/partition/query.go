@@ -131,6 +131,17 @@ func (m *Machine) PollLater(body []byte) func() ([]byte, error) {
 	}
 }
 
+// PollRange returns the offset at which a poll would begin now, and how many messages it would
+// return if neither their size nor their age mattered. It reads no file, so it reports false for a
+// poll by timestamp.
+func (m *Machine) PollRange(ask *protocol.Poll) (from uint64, count uint32, known bool) {
+	if ask.Strategy == protocol.FromTimestamp {
+		return 0, 0, false
+	}
+	from, _ = m.seek(ask) // Only a search by time can fail.
+	return from, uint32(min(uint64(ask.Count), m.next-min(from, m.next))), true
+}
+
 // readsFiles reports whether a poll begins in the segment files.
 func (m *Machine) readsFiles(ask *protocol.Poll) bool {
 	filed := m.mark()
@@ -192,10 +203,23 @@ func (m *Machine) seekTime(timestamp uint64) (uint64, error) {
 	return max(m.tail[i].offset, m.start), nil
 }
 
+// intact verifies a stored batch by the XXH3 checksums that its producer has given it. They cover
+// every byte that a poll returns, and cost a fraction of the segment's BLAKE3. That suffices here,
+// because only the disk can have changed the bytes. The scrub verifies the rest.
+func (m *Machine) intact(stored segment.Batch) bool {
+	b, err := batch.Decode(stored.Body)
+	if err != nil {
+		return false
+	}
+	h := b.Header()
+	return h.Partition == uint64(m.config.Partition) && b.First() == stored.Offset &&
+		h.BaseTimestamp == stored.Timestamp && h.Messages == stored.Messages
+}
+
 // collect reads from the segment files, and then from the tail.
 func (m *Machine) collect(p *polling) error {
 	if m.log != nil && p.next < m.log.Mark().Next {
-		err := m.log.From(p.next, func(b segment.Batch) bool { return p.take(b.Body) })
+		err := m.log.FromChecked(p.next, m.intact, func(b segment.Batch) bool { return p.take(b.Body) })
 		if err != nil {
 			return err
 		}

@@ -200,3 +200,6 @@ func (n *Node) candidates() (nodes detector.Nodes, quorum bool) {
 // Leave makes the node hand its primaries over to other nodes, and take no new ones for two view
 // change timeouts. It goes on as a backup. [Group.HandedOver] reports the progress.
 func (n *Node) Leave() { n.peers.leaving.Store(true) }
+
+// Leaving reports whether [Node.Leave] is in effect.
+func (n *Node) Leaving() bool { return n.peers.leaving.Load() }

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -33,8 +35,7 @@ more than it prints, and what it takes is committed.`,
 		Args: args("STREAM", "TOPIC", "GROUP"),
 	}
 	limit := command.Flags().Int("limit", 0, "stop after this many messages; 0: never")
-	interval := command.Flags().Duration("interval", 200*time.Millisecond,
-		"pause between polls that find no messages")
+	interval := command.Flags().Duration("interval", 200*time.Millisecond, intervalHelp)
 	command.RunE = func(command *cobra.Command, given []string) error {
 		if *interval <= 0 {
 			return cli.Usage(command, "--interval %s, expected more than 0", *interval)
@@ -45,7 +46,8 @@ more than it prints, and what it takes is committed.`,
 		defer signal.Stop(closed)
 		return t.withClient(command, f, func(ctx context.Context, c *client.Client) error {
 			m := member{tool: t, flags: f, client: c, group: f.groupRef(given), limit: *limit}
-			return m.run(ctx, *interval)
+			m.interval = *interval
+			return m.run(ctx)
 		})
 	}
 	return command
@@ -53,12 +55,13 @@ more than it prints, and what it takes is committed.`,
 
 // member reads its share of a topic.
 type member struct {
-	tool    *tool
-	flags   *clientFlags
-	client  *client.Client
-	group   protocol.GroupRef
-	limit   int
-	printed int
+	tool     *tool
+	flags    *clientFlags
+	client   *client.Client
+	group    protocol.GroupRef
+	limit    int
+	printed  int
+	interval time.Duration
 	// consumers read the partitions that were assigned in this generation. If stale, they must go
 	// back to the committed offsets.
 	generation uint64
@@ -69,7 +72,7 @@ type member struct {
 // leaveLimit is how long a member that ends takes to commit, and then to leave.
 const leaveLimit = 2 * time.Second
 
-func (m *member) run(ctx context.Context, interval time.Duration) error {
+func (m *member) run(ctx context.Context) error {
 	if err := m.client.JoinGroup(ctx, m.group); err != nil {
 		return err
 	}
@@ -95,10 +98,46 @@ func (m *member) run(ctx context.Context, interval time.Duration) error {
 		default:
 			fmt.Fprintf(m.tool.Stderr, "viewstamp: %v; trying again\n", err)
 		}
-		_, closed := pipeState(m.tool.Stdout)
-		if closed || m.done() || !some && !sleep(ctx, interval) {
+		if !some && m.stale {
+			sleep(ctx, m.interval)
+		} else if !some {
+			m.wait(ctx)
+		}
+		if _, closed := pipeState(m.tool.Stdout); closed || m.done() || ctx.Err() != nil {
 			return nil
 		}
+	}
+}
+
+// wait returns when the share may have new messages or has changed, or when the reader of the
+// output has exited.
+func (m *member) wait(ctx context.Context) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	go m.stayConnected(ctx)
+	go func() {
+		for sleep(ctx, m.interval) {
+			if _, closed := pipeState(m.tool.Stdout); closed {
+				stop()
+			}
+		}
+	}()
+	var consumers []*client.Consumer
+	for _, p := range slices.Sorted(maps.Keys(m.consumers)) {
+		consumers = append(consumers, m.consumers[p])
+	}
+	if len(consumers) == 0 { // The group has more members than partitions.
+		sleep(ctx, m.interval)
+		return
+	}
+	_ = m.client.Wait(ctx, consumers...) // The caller checks why the context has ended.
+}
+
+// stayConnected keeps the node from disconnecting this member as idle, until the context ends.
+func (m *member) stayConnected(ctx context.Context) {
+	for sleep(ctx, time.Second) {
+		// Cancelling a request would close the member's connection.
+		_ = m.client.Ping(context.WithoutCancel(ctx)) // The next request reports a lasting failure.
 	}
 }
 
@@ -142,7 +181,9 @@ func (m *member) round(ctx context.Context) (some bool, err error) {
 		if m.consumers[p] == nil {
 			m.consumers[p] = m.client.NewConsumer(
 				client.Partition{Stream: m.group.Stream, Topic: m.group.Topic, ID: p},
-				client.ConsumerOptions{ID: protocol.Consumer{Kind: protocol.Group, ID: m.group.Group}})
+				client.ConsumerOptions{
+					ID: protocol.Consumer{Kind: protocol.Group, ID: m.group.Group}, Interval: m.interval,
+				})
 		}
 		messages, err := m.consumers[p].Poll(ctx)
 		if err == nil && len(messages) > 0 {
@@ -164,14 +205,9 @@ func (m *member) round(ctx context.Context) (some bool, err error) {
 
 // deliver prints messages up to the limit, and then commits them.
 func (m *member) deliver(ctx context.Context, partition uint32, messages []client.Message) error {
-	// A slow reader must not make the node disconnect this member as idle.
-	waiting, stop := context.WithCancel(ctx)
+	waiting, stop := context.WithCancel(ctx) // The reader of the output may be slow.
 	defer stop()
-	go func() {
-		for sleep(waiting, time.Second) {
-			_ = m.client.Ping(ctx) // The commit reports a lasting failure.
-		}
-	}()
+	go m.stayConnected(waiting)
 	if m.limit > 0 {
 		messages = messages[:min(len(messages), m.limit-m.printed)]
 	}

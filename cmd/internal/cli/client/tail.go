@@ -28,7 +28,7 @@ new messages until a signal or until --limit is reached. The command continues a
 	follow := command.Flags().Bool("follow", false, "keep printing new messages")
 	limit := command.Flags().Int("limit", 0, "stop after this many messages; 0: never")
 	interval := command.Flags().Duration("interval", 200*time.Millisecond,
-		"pause between polls for new messages")
+		intervalHelp)
 	command.RunE = func(command *cobra.Command, given []string) error {
 		from, level, err := r.start(command)
 		if err != nil {
@@ -43,14 +43,16 @@ new messages until a signal or until --limit is reached. The command continues a
 				return err
 			}
 			tail := tail{tool: t, flags: f, limit: *limit}
-			options := client.ConsumerOptions{ID: r.who(), Count: r.count, Level: level, From: from}
+			options := client.ConsumerOptions{
+				ID: r.who(), Count: r.count, Level: level, From: from, Interval: *interval,
+			}
 			for _, p := range of {
 				tail.places = append(tail.places, place{p.ID, c.NewConsumer(p, options)})
 			}
 			if r.count == 0 { // A consumer would take it for the default.
 				tail.places = nil
 			}
-			return tail.run(ctx, *follow, *interval)
+			return tail.run(ctx, c, *follow)
 		})
 	}
 	return command
@@ -59,6 +61,8 @@ new messages until a signal or until --limit is reached. The command continues a
 // replacedNotice names both causes, because a purge in the Iggy profile replaces the partition.
 const replacedNotice = "viewstamp: partition %d was purged or created again; " +
 	"reading it from the start\n"
+
+const intervalHelp = "pause between polls, if the server cannot wait for new messages"
 
 const aheadNotice = "viewstamp: partition %d: %v\n"
 
@@ -77,7 +81,11 @@ type place struct {
 	consumer  *client.Consumer
 }
 
-func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) error {
+func (t *tail) run(ctx context.Context, c *client.Client, follow bool) error {
+	var consumers []*client.Consumer
+	for _, p := range t.places {
+		consumers = append(consumers, p.consumer)
+	}
 	for {
 		some := false
 		for i := range t.places {
@@ -99,7 +107,7 @@ func (t *tail) run(ctx context.Context, follow bool, interval time.Duration) err
 				return nil
 			}
 		}
-		if !some && (!follow || !sleep(ctx, interval)) {
+		if !some && (!follow || c.Wait(ctx, consumers...) != nil) {
 			return nil
 		}
 	}

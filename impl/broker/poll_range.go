@@ -1,0 +1,124 @@
+package broker
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/viewstamp/viewstamp/impl/batch"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Only the primary knows what a linearizable poll must return. If it also supplies the messages,
+// they cross the network twice and are hashed on both hops. So the primary only names their offsets,
+// and the asked node reads them from its own replica (R19, R22; spec/Planes.tla).
+//
+// The asked node returns no later message, even if it has one. That message could have been written
+// after the client lost its permission. If the node lacks part of the range, the primary sends the
+// messages in the same reply.
+
+const (
+	// codePollRange asks a partition's primary for a [pollRange]. Its body is a [rangeAsker] followed
+	// by a poll. The reply may also be the answer to that poll, which never has the size of a range.
+	codePollRange protocol.Code = 0x4000_0105
+	// pollRangeLevel is the feature level from which all nodes know that code.
+	pollRangeLevel = 2
+
+	rangeAskerBytes = 9
+	pollRangeBytes  = 20
+	// A [protocol.PollReply] has its newest offset at pollCurrentAt, and its batches at pollBatchesAt.
+	pollCurrentAt = 4
+	pollBatchesAt = 16
+)
+
+// rangeAsker describes the asked node, whose replica has all messages below Next.
+type rangeAsker struct {
+	Next    uint64
+	Replica wire.ReplicaID
+}
+
+// pollRange is the primary's decision. Current is the offset of its newest message.
+type pollRange struct {
+	From, Current uint64
+	Count         uint32
+}
+
+// ranger is a state machine that can resolve a poll without reading its messages.
+type ranger interface {
+	PollRange(ask *protocol.Poll) (from uint64, count uint32, known bool)
+}
+
+// pollLinearizably answers a linearizable poll, with this node's copy of the messages if it can.
+func (s *Session) pollLinearizably(ctx context.Context, t target) *wire.Reply {
+	b := s.broker
+	if b.catalogue.levels.Load().Enabled < pollRangeLevel {
+		return s.readStamped(ctx, t.group, t.stamp, protocol.CodePoll, t.body)
+	}
+	asker := rangeAsker{Next: t.group.keeping.figures.next.Load(), Replica: b.config.Replica}
+	body, _ := binary.Append(nil, binary.LittleEndian, asker) // Its size is fixed.
+	reply := s.readStamped(ctx, t.group, t.stamp, codePollRange, append(body, t.body...))
+	if reply.Status != 0 || len(reply.Body) != pollRangeBytes {
+		return reply
+	}
+	var named pollRange
+	_, _ = binary.Decode(reply.Body, binary.LittleEndian, &named) // The size is right.
+	if answer := s.readRange(ctx, t.group, reply.View, named); answer != nil {
+		return &wire.Reply{Body: answer}
+	}
+	return s.readStamped(ctx, t.group, t.stamp, protocol.CodePoll, t.body)
+}
+
+// nameRange answers [codePollRange] at the primary, after the round. Spec NameRange.
+func (g *Group) nameRange(m *wire.Request, answer func([]byte, protocol.Status)) {
+	var asker rangeAsker
+	if _, err := binary.Decode(m.Body, binary.LittleEndian, &asker); err != nil {
+		answer(nil, protocol.StatusInvalidFormat)
+		return
+	}
+	poll := m.Body[rangeAskerBytes:]
+	var ask protocol.Poll
+	machine, resolves := g.keeping.machine.(ranger)
+	if resolves && asker.Replica != g.broker.config.Replica && protocol.Decode(poll, &ask) == nil {
+		from, count, known := machine.PollRange(&ask)
+		if known && count > 0 && from+uint64(count) <= asker.Next {
+			named := pollRange{From: from, Count: count, Current: g.keeping.machine.Stats().Next - 1}
+			body, _ := binary.Append(nil, binary.LittleEndian, named) // Its size is fixed.
+			answer(body, protocol.StatusOK)
+			return
+		}
+	}
+	g.evaluate(m.UserID, uint32(protocol.CodePoll), poll, answer)
+}
+
+// readRange returns the answer for a range that the primary of a view has named, or nil if this
+// node's replica cannot give it. Spec ReadRange.
+func (s *Session) readRange(ctx context.Context, g *Group, view wire.View, r pollRange) []byte {
+	poll := pollOfRange(r.From, r.Count)
+	reply := s.evaluateHere(ctx, g, protocol.CodePoll, poll, func() protocol.Status {
+		// In another view, a replicated log that lost power can have other messages at these offsets.
+		now := g.Host().Standing()
+		if now.Status != vsr.StatusNormal || now.View != view || g.Host().Progress().Halted ||
+			g.keeping.machine.Stats().Next < r.From+uint64(r.Count) {
+			return protocol.StatusNotAccepted
+		}
+		return protocol.StatusOK
+	})
+	if reply.Status != 0 || len(reply.Body) <= pollBatchesAt {
+		return nil
+	}
+	if first, _ := batch.View(reply.Body[pollBatchesAt:]); first.First() != r.From {
+		return nil // The first messages have been deleted or have expired since.
+	}
+	binary.LittleEndian.PutUint64(reply.Body[pollCurrentAt:], r.Current)
+	return reply.Body
+}
+
+// pollOfRange returns the body of a poll for a partition that is already chosen and authorized.
+func pollOfRange(from uint64, count uint32) []byte {
+	return protocol.MustAppend(nil, &protocol.Poll{
+		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(0)},
+		Stream:   protocol.ID(0), Topic: protocol.ID(0),
+		Strategy: protocol.FromOffset, Value: from, Count: count,
+	})
+}

@@ -1,0 +1,176 @@
+package broker
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// A consumer that polls an idle partition must choose between latency and load. With
+// [protocol.CodeWait] its session blocks until the partition has a new message. The wait returns no
+// data, so it needs no consistency of its own: the poll that follows decides what the client sees.
+// A waiting session has no timer but its limit, and it does not keep the group awake.
+
+// waitMax bounds a wait, because a node does not notice that a waiting client has gone.
+const waitMax = 30 * time.Second
+
+// arrivals tells waiting sessions about one group. Any goroutine may read the atomic fields.
+type arrivals struct {
+	waiters
+	// changes counts the events that end all waits for the group. For a partition that is a view
+	// change. For the metadata it is a revision, or a change in whether this node is of use.
+	changes atomic.Uint64
+	// pending is the head of a backup that has not executed its whole log, and 0 otherwise.
+	pending atomic.Uint64
+	// seen belongs to the event loop.
+	seen circumstances
+}
+
+// circumstances are what a wait takes for granted.
+type circumstances struct {
+	view     wire.View
+	revision wire.Op
+	useless  bool
+}
+
+// noteArrivals wakes the group's waiting sessions if its state has changed. It runs on each tick.
+func (g *Group) noteArrivals() {
+	a, standing := &g.arrivals, g.Host().Standing()
+	var now circumstances
+	var pending uint64
+	if g.attendance != nil {
+		now.revision, now.useless = g.broker.catalogue.revisions.latest.get(), g.broker.useless()
+	} else {
+		now.view = standing.View
+		if standing.Status == vsr.StatusNormal && !standing.Leads && standing.Head > standing.CommitMin {
+			pending = uint64(standing.Head)
+		}
+	}
+	changed := now != a.seen
+	if changed {
+		a.seen = now
+		a.changes.Add(1)
+	}
+	if a.pending.Swap(pending) < pending || changed {
+		a.wake()
+	}
+}
+
+// useless reports that this node is shutting down, or would not learn of new messages.
+func (b *Broker) useless() bool { return b.runtime.Leaving() || !b.runtime.ReachesQuorum() }
+
+// awaited is a partition that a session waits for.
+type awaited struct {
+	group  *Group
+	offset uint64
+}
+
+// mayWait reports whether a request is a wait of the client that has logged in.
+func (s *Session) mayWait(m *wire.Request) bool {
+	return m.Operation == wire.OperationNonReplicated &&
+		protocol.Code(m.Code).Query() == protocol.CodeWait && s.number != 0 && m.Client == s.client
+}
+
+// wait answers [protocol.CodeWait]. The context has no deadline yet.
+func (s *Session) wait(ctx context.Context, m *wire.Request) []byte {
+	var ask protocol.Wait
+	if protocol.Decode(m.Body, &ask) != nil || len(ask.Positions) == 0 {
+		return s.refuse(m, protocol.StatusInvalidFormat)
+	}
+	limit := min(time.Duration(ask.Milliseconds)*time.Millisecond, waitMax)
+	ctx, cancel := s.broker.around.Clock.WithTimeout(ctx, max(limit, s.broker.config.Tick))
+	defer cancel()
+
+	// The session subscribes before it reads any state, so that it misses no change.
+	signal, node := make(chan struct{}, 1), &s.broker.catalogue.group.arrivals
+	defer node.add(signal)()
+	changes := node.changes.Load()
+	partitions, status := s.findAwaited(ctx, &ask)
+	if status != protocol.StatusOK {
+		return s.refuse(m, status)
+	}
+	for _, p := range partitions {
+		defer p.group.arrivals.add(signal)()
+	}
+	changes += viewChanges(partitions)
+	for pause := s.broker.config.Tick; ctx.Err() == nil; {
+		if s.broker.useless() || node.changes.Load()+viewChanges(partitions) != changes {
+			break
+		}
+		arrived, unsure := s.lookForArrivals(ctx, partitions)
+		if arrived {
+			break
+		}
+		if unsure {
+			s.broker.around.Clock.Wait(ctx, signal, pause)
+			pause = min(2*pause, groups.RetryPause)
+		} else {
+			s.broker.around.Clock.Wait(ctx, signal, 0)
+			pause = s.broker.config.Tick
+		}
+	}
+	return s.answer(m, protocol.StatusOK, nil)
+}
+
+func viewChanges(partitions []awaited) (sum uint64) {
+	for _, p := range partitions {
+		sum += p.group.arrivals.changes.Load()
+	}
+	return sum
+}
+
+// findAwaited returns the partitions of a wait, if the user may poll them.
+func (s *Session) findAwaited(ctx context.Context, ask *protocol.Wait) (
+	[]awaited, protocol.Status,
+) {
+	r, err := s.find(ctx, protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic})
+	if err != nil {
+		return nil, protocol.StatusNotAccepted
+	}
+	if len(r.groups) > 0 && len(ask.Positions) > len(r.groups) {
+		return nil, protocol.StatusInvalidFormat // Each position costs memory for the whole wait.
+	}
+	var partitions []awaited
+	for _, position := range ask.Positions {
+		as, status := r.partition(position.Partition)
+		g := s.broker.Group(as.ID)
+		switch {
+		case status != protocol.StatusOK:
+			return nil, status
+		case r.poll != protocol.StatusOK:
+			return nil, r.poll
+		case g == nil: // The partition is being started.
+			return nil, protocol.StatusNotAccepted
+		}
+		partitions = append(partitions, awaited{g, position.Offset})
+	}
+	return partitions, protocol.StatusOK
+}
+
+// lookForArrivals reports whether a partition has an awaited message, and otherwise whether one may
+// commit without a signal. A backup learns of the last commit only with the next heartbeat, so it
+// asks the primary about the ops that it has not executed.
+func (s *Session) lookForArrivals(ctx context.Context, partitions []awaited) (arrived, unsure bool) {
+	executed := func(p awaited) bool { return p.group.keeping.figures.next.Load() > p.offset }
+	if slices.ContainsFunc(partitions, executed) {
+		return true, false
+	}
+	for _, p := range partitions {
+		if p.group.arrivals.pending.Load() == 0 {
+			continue
+		}
+		poll := pollOfRange(p.offset, 1)
+		reply := s.readStrictly(ctx, p.group, protocol.CodePoll, poll)
+		if reply.Status == 0 && len(reply.Body) > pollBatchesAt {
+			return true, false
+		}
+		unsure = true
+	}
+	return false, unsure
+}

@@ -1,0 +1,37 @@
+package broker
+
+import (
+	"container/list"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/wake"
+)
+
+// waiters is a set of channels to signal when something changes. One channel can be in many sets,
+// so a goroutine can wait for any of many groups. It is safe for concurrent use.
+type waiters struct {
+	mu  sync.Mutex
+	all list.List
+}
+
+// add includes a channel with a buffer of one, until the caller calls remove.
+func (w *waiters) add(signal chan struct{}) (remove func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	element := w.all.PushBack(signal)
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.all.Remove(element)
+	}
+}
+
+// wake signals each channel without blocking.
+func (w *waiters) wake() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for element := w.all.Front(); element != nil; element = element.Next() {
+		signal, _ := element.Value.(chan struct{})
+		wake.Up(signal)
+	}
+}

@@ -1,0 +1,119 @@
+package node_test
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// counting is a connection that counts its writes.
+type counting struct {
+	net.Conn
+	writes *atomic.Int64
+}
+
+func (c counting) Write(b []byte) (int, error) {
+	c.writes.Add(1)
+	return c.Conn.Write(b)
+}
+
+// waitingClient has a consumer for each partition of a shop. They never poll of their own accord.
+type waitingClient struct {
+	*client.Client
+	consumers []*client.Consumer
+	writes    atomic.Int64
+}
+
+func (p *processes) newWaitingClient(s *shop, partitions uint32) *waitingClient {
+	s.t.Helper()
+	w := &waitingClient{}
+	w.Client = connect(s.t, client.Options{
+		Addresses: p.clients, User: "root", Password: rootPassword,
+		Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			return counting{conn, &w.writes}, err
+		},
+	})
+	for id := range partitions {
+		of := s.Partition
+		of.ID = id
+		w.consumers = append(w.consumers, w.NewConsumer(of, client.ConsumerOptions{}))
+	}
+	return w
+}
+
+// begin starts a wait, and returns once it has lasted for a while without any request. The channel
+// reports its end. Waits that end for another reason, such as a first view change, are repeated.
+func (w *waitingClient) begin(s *shop) <-chan error {
+	s.t.Helper()
+	for {
+		for _, consumer := range w.consumers {
+			_, err := consumer.Poll(s.ctx)
+			require.NoError(s.t, err)
+		}
+		ended := make(chan error, 1)
+		go func() { ended <- w.Wait(s.ctx, w.consumers...) }()
+		for writes := int64(-1); writes != w.writes.Load() && len(ended) == 0; {
+			writes = w.writes.Load()
+			pause(700 * time.Millisecond)
+		}
+		if len(ended) == 0 {
+			return ended
+		}
+	}
+}
+
+// requireEnded fails if a wait lasts anywhere near its limit of 15 s.
+func requireEnded(t *testing.T, ended <-chan error) {
+	t.Helper()
+	select {
+	case err := <-ended:
+		require.NoError(t, err)
+	case <-time.After(10 * time.Second):
+		require.Fail(t, "the wait goes on")
+	}
+}
+
+func TestAConsumerWaitsWithoutPollingUntilSomethingHappens(t *testing.T) {
+	t.Parallel()
+	p := newProcesses(t, 3)
+	p.startAll()
+	const partitions = 3
+	s := p.newShop(t, partitions)
+	w := p.newWaitingClient(s, partitions)
+
+	for id := range uint32(partitions) { // The waiting node is a backup of some of them.
+		ended := w.begin(s)
+		require.NoError(t, w.Ping(s.ctx), "the wait blocks no other request")
+		s.Partition.ID = id
+		s.put("m", 1, false)
+		requireEnded(t, ended)
+		messages, err := w.consumers[id].Poll(s.ctx)
+		require.NoError(t, err)
+		assert.Equal(t, []string{"m-0"}, payloads(messages))
+	}
+
+	ended := w.begin(s)
+	require.NoError(t, s.PurgeTopic(s.ctx, s.Partition.Stream, s.Partition.Topic))
+	requireEnded(t, ended)
+
+	_, err := s.CreateGroup(s.ctx, s.Partition.Stream, s.Partition.Topic, "g")
+	require.NoError(t, err)
+	ended = w.begin(s)
+	require.NoError(t, s.JoinGroup(s.ctx, protocol.GroupRef{
+		Stream: s.Partition.Stream, Topic: s.Partition.Topic, Group: protocol.Named("g"),
+	}))
+	requireEnded(t, ended)
+
+	ended = w.begin(s)
+	w.Close()
+	requireEnded(t, ended)
+}

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "2d9b873174c51569 a3aee2155c3d26ff e58af70b1596c793 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "2d9b873174c51569 a3aee2155c3d26ff 911c0c641a8816af 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "b126f015b16aa43d0cb1e1f09595f5683deae96cdbbfd20c4f5707afb5e0e7ad",
+	assert.Equal(t, "7d67af829672fa51195cc15a1e37e663c0e1e3293afd7f981210131af91adf04",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -133,6 +133,8 @@ func (o *Obligation) refutation() string {
 	case o.Defined:
 		return o.Goal + " can read outside a function's domain, divide by 0, choose from nothing " +
 			"or call itself"
+	case o.Action == defAxioms:
+		return "the axiom " + o.Goal + " is false; an assumption about constants belongs in Scope"
 	case o.Action == "":
 		return "Inductive does not imply " + o.Goal
 	case o.Action == defInit:

@@ -15,7 +15,8 @@ const defined = "defined"
 type Obligation struct {
 	// Goal is a conjunct of the invariant, a lemma or a property; or an action, if Defined is true.
 	Goal string
-	// Action is Init or the action that must keep Goal. It is empty if Goal must follow in a state.
+	// Action is Init or the action that must keep Goal. It is empty if Goal must follow in a state,
+	// and Axioms if Goal is assumed.
 	Action string
 	// Defined is true if the obligation is that Goal's expressions have values.
 	Defined bool

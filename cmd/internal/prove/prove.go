@@ -50,7 +50,7 @@ type Result struct {
 	Disabled []string
 }
 
-// Open is an obligation that is not proved.
+// Open is an obligation that is not proved, or an axiom that is false.
 type Open struct {
 	*Obligation
 	// AtLimit is true if the solver ran out of resources, and false if it ran out of ideas.
@@ -85,10 +85,14 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 		}
 	}
 	if len(r.Open) == 0 && r.Left == 0 {
+		r.Open, err = y.falseAxiom(ctx, solver)
+		if err != nil || len(r.Open) > 0 {
+			return r, err
+		}
 		return r, y.findVacuity(ctx, solver, all, o, r)
 	}
 	for i := range r.Open[:min(len(r.Open), searchesMax)] {
-		r.Open[i].Counterexample, err = y.counterexample(ctx, solver, r.Open[i].Obligation)
+		r.Open[i].Counterexample, err = y.counterexample(ctx, solver, r.Open[i].Obligation, searchBounds)
 		if err != nil || r.Open[i].Counterexample != "" {
 			break
 		}

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/xml"
+	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -73,7 +75,7 @@ func Parse(
 	if err != nil || start < 0 || bytes.Contains(output[:start], []byte("*** Errors")) {
 		// The exporter does not describe a mistake in the module, but the parser does.
 		if mistake := tools.SANY(ctx, files, module); mistake != nil {
-			return nil, mistake
+			return nil, blameEmptyFile(files, mistake)
 		}
 		return nil, fmt.Errorf("export module %s from SANY: no XML: %w", module, err)
 	}
@@ -82,6 +84,19 @@ func Parse(
 		return nil, fmt.Errorf("read SANY's export of module %s: %w", module, err)
 	}
 	return readModule(&root, module, files), nil
+}
+
+// blameEmptyFile explains a failure of SANY that has no message, as an empty file causes.
+func blameEmptyFile(files map[string][]byte, failure error) error {
+	if run, ok := errors.AsType[*tlc.RunError](failure); !ok || run.BadInput {
+		return failure
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if len(bytes.TrimSpace(files[name])) == 0 {
+			return &InputError{name, "the file is empty; write a module into it, or delete it"}
+		}
+	}
+	return failure
 }
 
 func exportXML(

@@ -9,7 +9,7 @@ import (
 )
 
 // proofCost estimates the CPU seconds of one proof.
-const proofCost = 15
+const proofCost = 30
 
 // planProofs returns the section that checks the proof modules, if the sizes include it.
 func planProofs(sizes Sizes) []Section {

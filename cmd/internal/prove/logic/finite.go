@@ -299,9 +299,13 @@ func (f *Finite) enumerate(t *Expr, args []*Expr) (all []entry) {
 	return all
 }
 
-// interval is exact if its ends are literals. Otherwise it must have at most size+1 members.
+// interval is exact if its ends are literals. Otherwise it must have at most size+1 members,
+// or one more below a literal, so that 1..i fits for each i of a quantifier over Int.
 func (f *Finite) interval(from, to *Expr) (all []entry) {
 	width := int64(f.size) + 1
+	if to.op == opLiteral {
+		width++
+	}
 	if from.op == opLiteral && to.op == opLiteral {
 		width = to.number - from.number + 1
 		f.spend(int(max(0, min(width, expansionMax+1))))

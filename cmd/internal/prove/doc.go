@@ -6,5 +6,6 @@
 // conjunct of the invariant. If Z3 does not, Prove searches for a small counterexample.
 //
 // A proof trusts these files: syntax.go, translate.go, operators.go, steps.go, system.go and
-// obligations.go. docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
+// obligations.go, and package logic without its triggers and its search.
+// docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
 package prove

@@ -1,0 +1,127 @@
+package prove
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// invariantStride is the distance between the states in which a test evaluates the invariant.
+const invariantStride = 50
+
+// graph explores the translation. It also requires that the invariant, the axioms and the
+// properties hold in a sample of the states, and in one state that enables each action.
+func (in *interpreter) graph() spec.GoldenGraph {
+	g, ids := explore.NewGraph(), map[string]explore.StateID{}
+	type entry struct {
+		id    explore.StateID
+		state valuation
+	}
+	var queue []entry
+	add := func(state valuation, initial bool) explore.StateID {
+		text := in.canonical(state)
+		if _, seen := ids[text]; !seen {
+			ids[text] = g.AddState([]byte(text), initial)
+			queue = append(queue, entry{ids[text], state})
+		}
+		return ids[text]
+	}
+	for _, e := range in.initialStates() {
+		add(e.to, true)
+	}
+	taken := map[string]bool{}
+	for i := 0; i < len(queue); i++ {
+		sampled := i%invariantStride == 0
+		for _, e := range in.successors(queue[i].state) {
+			g.AddEdge(queue[i].id, add(e.to, false), e.label)
+			sampled = sampled || !taken[e.action]
+			taken[e.action] = true
+		}
+		if sampled {
+			require.Empty(in.t, in.violated(queue[i].state, defInductive, defAxioms, defSafety),
+				in.canonical(queue[i].state))
+		}
+	}
+	states, edges, perAction := g.Counts()
+	return spec.GoldenGraph{States: states, Edges: edges, PerAction: perAction, Digest: g.Digest()}
+}
+
+// smallerCfgs changes constants of cfgs whose own graphs are too large for the interpreter.
+var smallerCfgs = map[string]map[string]any{
+	"merge-abstain-graph": {"MaxPower": 0, "Bases": true},
+	"merge-graph-n2-rot":  {"MaxRot": 1, "MaxRestart": 1},
+}
+
+// compareGraph returns TLC's graph of a cfg, and that of a proof's translation.
+func compareGraph(t *testing.T, m *Module, name string) (want, got spec.GoldenGraph) {
+	t.Helper()
+	cfg, err := spec.Lookup(name)
+	require.NoError(t, err)
+	golden, err := spec.ReadGolden(cfg)
+	require.NoError(t, err)
+	if changes := smallerCfgs[name]; changes != nil {
+		for constant, value := range changes {
+			cfg.Config.Constants, err = cfg.Config.Constants.With(constant, value)
+			require.NoError(t, err)
+		}
+		outcome, err := check.Graphs(t.Context(), findTools(t), cfg, check.Options{})
+		require.NoError(t, err)
+		golden.Graph = outcome.TLC
+	}
+	in := interpret(t, m, cfg)
+	require.NotNil(t, in, "%s is outside Scope", name)
+	return golden.Graph, in.graph()
+}
+
+// Equal graphs show both directions: the translation allows each step of TLC, and no other. They
+// also show that the history variables change no graph, and that the axioms, the invariant and the
+// guard of each action can hold together.
+func TestTheTranslationHasTheStateGraphsOfTLC(t *testing.T) {
+	long(t)
+	t.Parallel()
+	for module, c := range map[string]struct{ cfgs, disabled []string }{
+		"Paper": {cfgs: []string{
+			"paper-graph-batch", "paper-graph-nonce", "paper-graph-recovery", "paper-graph-views",
+		}},
+		"Merge": {
+			cfgs:     []string{"merge-graph-n2-torn", "merge-graph-n2-rot", "merge-abstain-graph"},
+			disabled: []string{"LoseRecord"},
+		},
+		"VSR": {
+			cfgs:     []string{"ci-110", "ci-solo-222", "ci-early-pair-211"},
+			disabled: []string{"PipelineExecute", "StallTruncate"},
+		},
+	} {
+		t.Run(module, func(t *testing.T) {
+			t.Parallel()
+			m, taken := proofOf(t, module), c.disabled
+			for _, name := range c.cfgs {
+				t.Run(name, func(t *testing.T) {
+					want, got := compareGraph(t, m, name)
+					assert.Equal(t, want, got)
+					t.Logf("%d states, %d edges", got.States, got.Edges)
+					taken = slices.AppendSeq(taken, maps.Keys(got.PerAction))
+				})
+			}
+			assert.Subset(t, taken, newSystem(m, nil).actions, "an action has no edge")
+		})
+	}
+}
+
+func TestAMissingOrExtraStepChangesTheGraph(t *testing.T) {
+	long(t)
+	t.Parallel()
+	const guard = `/\ Follows(r) /\ op > commit[r]`
+	for _, other := range []string{guard + ` /\ r = 1`, `/\ Follows(r) /\ op >= commit[r]`} {
+		files := edited(t, proofFiles(t, "Paper"), "Paper.tla", guard, other)
+		want, got := compareGraph(t, parseFiles(t, files, "PaperProof"), "paper-graph-batch")
+		assert.NotEqual(t, want.Digest, got.Digest, other)
+	}
+}

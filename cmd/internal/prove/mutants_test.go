@@ -1,0 +1,118 @@
+package prove
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/check"
+	"github.com/viewstamp/viewstamp/spec"
+)
+
+// firstViolated follows the shortest counterexample of a mutant's cfg through the translation. It
+// returns the first conjunct of the invariant that fails on the way, or "".
+func (in *interpreter) firstViolated(cfg spec.Cfg) string {
+	outcome, err := check.Go(in.t.Context(), cfg, check.Options{Workers: 1})
+	require.NoError(in.t, err)
+	require.NotNil(in.t, outcome.Counterexample)
+	edges := in.initialStates()
+	for _, step := range outcome.Counterexample.Steps[1:] {
+		var next []edge // One label can stand for several steps.
+		for _, e := range edges {
+			next = append(next, in.successors(e.to)...)
+		}
+		edges = slices.DeleteFunc(next, func(e edge) bool { return e.label != step.Label })
+		require.NotEmpty(in.t, edges, "the translation lacks the step %s", step.Label)
+		for _, e := range edges {
+			if name := in.violated(e.to, defInductive); name != "" {
+				return e.action + "/" + name
+			}
+		}
+	}
+	return ""
+}
+
+// beyondTheProofs lists the mutants that the proofs need not refute.
+var beyondTheProofs = map[string][]string{
+	"VSR": {
+		// They break liveness only.
+		"narrow_repair", "commit_number_not_sent", "fill_is_duplicate", "join_is_silent",
+		"prepare_ok_once", "repair_only_when_normal",
+		// They need LazyLogView or two commit drivers, which Scope excludes.
+		"ack_over_hole", "stall_is_pipeline", "walk_takes_pipeline",
+		// Only a cfg of module Refinement shows it.
+		"merge_resurrects",
+	},
+	"Merge": {
+		// They make a view change or a repair wait.
+		"adopted_never_nacks", "present_top_only", "no_last_resort", "merge_not_redone",
+		"doubtful_not_repaired", "wiped_stays_silent",
+		// They break invariants that the proof does not state.
+		"keep_superseded", "start_before_repair", "displaced_is_stored",
+		// Their cfgs have gaps, or exceed the limit on faults.
+		"detached_ignored", "detached_of_any_view", "canonical_below_commit", "drop_below_commit",
+		"redo_forgets_fetched",
+		// Its cfg exceeds the limit too, so another test has the solver refute it.
+		"abstains_early",
+	},
+}
+
+// A reachable state that violates the invariant refutes the proof without any help from the solver.
+func TestTheInvariantFailsOnTheCounterexampleOfEachMutant(t *testing.T) {
+	long(t)
+	t.Parallel()
+	manifest, err := spec.Read()
+	require.NoError(t, err)
+	for _, module := range Proved(spec.Files()) {
+		mutants, err := spec.Mutants(module)
+		require.NoError(t, err)
+		for _, mutant := range mutants {
+			if slices.Contains(beyondTheProofs[module], mutant.Name) {
+				continue
+			}
+			t.Run(module+"/"+mutant.Name, func(t *testing.T) {
+				t.Parallel()
+				refutes := func(cfg spec.Cfg) bool {
+					if cfg.Module != module || cfg.Mutant != mutant.Name || len(cfg.Config.Properties) > 0 {
+						return false
+					}
+					in := interpret(t, proofOf(t, module), cfg)
+					return in != nil && in.firstViolated(cfg) != ""
+				}
+				assert.True(t, slices.ContainsFunc(manifest.Cfgs, refutes), "no cfg in Scope refutes it")
+			})
+		}
+	}
+}
+
+func TestTheSolverRefutesAnEarlyAbstention(t *testing.T) {
+	long(t)
+	t.Parallel()
+	got, err := verdict(t, proofOf(t, "Merge"), Options{
+		Bugs: []string{"abstains_early"}, Only: regexp.MustCompile("^Abstain/VotesAreCopies$"),
+	})
+	require.NoError(t, err)
+	assert.Equal(t, "Abstain does not keep VotesAreCopies", got.Reason)
+}
+
+// A majority is the view-change quorum of up to six replicas, so no cfg can tell the two apart. Of
+// seven replicas, three can commit an op that the other four have never seen.
+func TestOnlyTheProofCatchesAMajorityAsViewChangeQuorum(t *testing.T) {
+	long(t)
+	t.Parallel()
+	files := edited(t, proofFiles(t, "VSR"), "Replica.tla",
+		"ELSE Rules!ViewChangeQuorum(N)", `ELSE N \div 2 + 1`)
+	quorumsMeet := Options{Only: regexp.MustCompile("^Inductive/QuorumsMeet$")}
+	r, err := Prove(t.Context(), findSolver(t), parseFiles(t, files, "VSRProof"), quorumsMeet)
+	require.NoError(t, err)
+	require.Len(t, r.Open, 1)
+	assert.Contains(t, r.Open[0].Counterexample, `/\ N = 7`)
+
+	same := moduleFiles(`R == INSTANCE MergeVote WITH N <- 1, Policy <- "persisted", Bugs <- {}
+		Holds == \A n \in 1..6 : R!ViewChangeQuorum(n) = n \div 2 + 1` + oneState)
+	same["MergeVote.tla"] = files["MergeVote.tla"]
+	assert.True(t, holdsInTLC(t, same))
+}

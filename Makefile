@@ -71,7 +71,7 @@ out/interop-tls/cert.pem:
 interop-crate: ## Test an outside implementation, the crate viewstamped-replication; needs cargo.
 	@examples/interop/run.sh
 
-test-docs: ## The manual's long commands; needs Java, Maven, Python and their registries.
+test-docs: ## The manual's long commands; needs Java, Maven, z3, Python and their registries.
 	VIEWSTAMP_DOCS=long $(DOCSTEST)
 
 test-install: ## The manual's commands that need a clone: installing, and changing a spec.

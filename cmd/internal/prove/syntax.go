@@ -277,20 +277,20 @@ func (x *expr) isConjunction() bool { return x.is("$ConjList", `\land`) }
 
 func (x *expr) isDisjunction() bool { return x.is("$DisjList", `\lor`) }
 
+func (x *expr) conjuncts() (all []*expr) {
+	if !x.isConjunction() {
+		return []*expr{x}
+	}
+	for _, arg := range x.args {
+		all = append(all, arg.conjuncts()...)
+	}
+	return all
+}
+
 // conjuncts returns the conjuncts of a definition, or nil if there is none of that name.
 func (m *Module) conjuncts(name string) []*expr {
-	var split func(x *expr) []*expr
-	split = func(x *expr) (all []*expr) {
-		if !x.isConjunction() {
-			return []*expr{x}
-		}
-		for _, arg := range x.args {
-			all = append(all, split(arg)...)
-		}
-		return all
-	}
 	if m.definitions[name] == nil {
 		return nil
 	}
-	return split(m.definitions[name].body)
+	return m.definitions[name].body.conjuncts()
 }

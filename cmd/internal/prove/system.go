@@ -116,6 +116,12 @@ func (y *system) readShapes() {
 
 func (y *system) readShape(c *expr, now *state) {
 	defer c.locate()
+	if c.kind == kindDefined && len(c.args) == 0 && !c.def.recursive { // Such as TypeOK.
+		for _, inner := range c.def.body.conjuncts() {
+			y.readShape(inner, now)
+		}
+		return
+	}
 	if !c.is(`\in`, `\subseteq`) || c.args[0].kind != kindDeclared ||
 		!slices.Contains(y.module.variables, c.args[0].name) || now.values[c.args[0].name] != nil {
 		c.refuse("Shapes needs one conjunct `x \\in set` for each variable x, and no other")

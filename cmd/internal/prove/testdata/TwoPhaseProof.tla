@@ -3,9 +3,10 @@ EXTENDS TwoPhase, Integers
 
 Scope == Participants \in SUBSET Int
 Outcomes == {"committed", "aborted"}
-Shapes == /\ state \in [Participants -> {"working", "prepared"} \cup Outcomes]
+TypeOK == /\ state \in [Participants -> {"working", "prepared"} \cup Outcomes]
           /\ decision \in {"none"} \cup Outcomes /\ ready \subseteq Participants
           /\ sent \subseteq [type : {"Yes"}, from : Participants] \cup [type : Outcomes]
+Shapes == TypeOK
 
 Voted(p) == [type |-> "Yes", from |-> p] \in sent
 Announced == \A o \in Outcomes : [type |-> o] \in sent => decision = o

@@ -94,11 +94,15 @@ func (r *Result) report(c *runner.Check, solver *Solver) {
 func (r *Result) reportOpen(c *runner.Check) {
 	c.Figures["open"] = float64(len(r.Open))
 	first := r.Open[0]
-	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and the search found no small counterexample; "+
-		"check what %s lists", first.claim(), first.usesList())
+	advice := "it may need an axiom, a lemma or a stronger invariant"
+	if first.hasList {
+		advice = "check what " + first.usesList() + " lists"
+	}
+	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and the search found no small "+
+		"counterexample; %s", first.claim(), advice)
 	if first.AtLimit {
 		c.Reason = fmt.Sprintf("Z3 reached its limit before it proved that %s; "+
-			"shorten %s, or raise --limit", first.claim(), first.usesList())
+			"list fewer hypotheses in %s, or raise --limit", first.claim(), first.usesList())
 	}
 	names := lists.Unique(lists.Map(r.Open, func(o Open) string { return o.Name() }))
 	if len(names) > openShownMax {

@@ -27,6 +27,7 @@ type Obligation struct {
 	known    []smt // All that could be given.
 	unfolded []string
 	step     *step
+	hasList  bool // Whether a Uses list selects the hypotheses.
 	hasState bool // Whether the hypotheses describe a state.
 }
 
@@ -171,6 +172,7 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 	}
 	o.known, o.hasState = slices.Clone(o.given), o.Action != defInit && len(known.order) > 0
 	list := o.usesList()
+	o.hasList = y.module.definitions[list] != nil
 	wanted := []string{defShapes, o.Goal}
 	for _, x := range slices.Concat(y.module.conjuncts(list), y.module.conjuncts(list+"In"+o.Action)) {
 		name := y.used(x)
@@ -194,7 +196,7 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 		if before {
 			o.known = append(o.known, known.formulas[name])
 		}
-		if slices.Contains(wanted, name) || before && y.module.definitions[list] == nil {
+		if slices.Contains(wanted, name) || before && !o.hasList {
 			o.given = append(o.given, known.formulas[name])
 		}
 	}

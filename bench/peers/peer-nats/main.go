@@ -2,7 +2,8 @@
 // the default settings, so it acknowledges messages without a sync.
 //
 // The stream's leader also runs the NATS client. It cuts a payload into messages of --opt bytes,
-// publishes them asynchronously over TCP, and replies when all are acknowledged.
+// publishes them asynchronously over TCP, and replies when all are acknowledged. With --opt pull
+// it reads a batch through a pull consumer instead.
 package main
 
 import (
@@ -41,7 +42,7 @@ func publish(js jetstream.JetStream, payload []byte, size int) bool {
 
 func main() {
 	c := peer.Flags()
-	size, own := peer.Must(strconv.Atoi(c.Option)), peer.Must(netip.ParseAddrPort(c.Peers[c.ID-1]))
+	own := peer.Must(netip.ParseAddrPort(c.Peers[c.ID-1]))
 	host := own.Addr().String()
 	s := peer.Must(server.NewServer(&server.Options{
 		ServerName: strconv.Itoa(c.ID), Host: host, Port: server.RANDOM_PORT, NoSigs: true,
@@ -61,6 +62,12 @@ func main() {
 		created = err == nil // It fails until all three servers have joined.
 		cancel()
 	}
-	peer.Serve(c, func() bool { return s.JetStreamIsStreamLeader("$G", stream) },
-		func(r peer.Request) { r.Reply(publish(js, r.Payload, size)) })
+	leads := func() bool { return s.JetStreamIsStreamLeader("$G", stream) }
+	if c.Option == "pull" {
+		consumers := &pullers{js: js}
+		peer.Serve(c, leads, func(r peer.Request) { r.Reply(consumers.pull()) })
+		return
+	}
+	size := peer.Must(strconv.Atoi(c.Option))
+	peer.Serve(c, leads, func(r peer.Request) { r.Reply(publish(js, r.Payload, size)) })
 }

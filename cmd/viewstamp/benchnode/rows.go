@@ -32,7 +32,10 @@ func (l Line) Met() bool {
 
 // Rows returns the names that [Measure] accepts.
 func Rows() []string {
-	return []string{"small", "large", "nats", "library", "memory", "catchup", "idle", "create"}
+	return []string{
+		"small", "large", "nats", "library", "polls", "replicated", "delivery", "memory", "catchup",
+		"idle", "create",
+	}
 }
 
 // Measure runs one workload on new clusters. Clients are the client counts of "small" and
@@ -52,6 +55,13 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 		o.against, o.Bytes, o.messages = &peerKind{"nats", "peer-nats", "256"}, 256, 1000
 	case "library":
 		return measureLibrary(ctx, o, clients)
+	case "polls":
+		return measurePolls(ctx, o, scaled(200))
+	case "replicated":
+		return measureReplicated(ctx, o)
+	case "delivery":
+		o.Bytes = 256
+		return repeat(ctx, o, false, func(b *Bench) ([]Line, error) { return b.delivery(ctx) })
 	case "memory":
 		o.Bytes, o.messages, o.partitions = 1000, 250, 40
 		return repeat(ctx, o, true, func(b *Bench) ([]Line, error) { return b.memory(ctx, scaled(600)) })

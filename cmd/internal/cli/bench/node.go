@@ -34,11 +34,14 @@ the messages that one sync made durable. Use an idle machine.
   large    4 producers, 4 partitions, batches of 250 x 1,000 B, against an ideal log
   nats     4 producers, 1 partition, batches of 1,000 x 256 B, against NATS JetStream
   library  package replicate as in small, against etcd's Raft, hashicorp/raft and dragonboat
+  polls    4 consumers poll 250 x 1,000 B at primaries and at backups, against NATS
+  replicated  the workload of large on a replicated topic, against a persisted one
+  delivery the time from a send's acknowledgement to a waiting consumer, against the send
   memory   the peak memory of a node while 600 MB go to 40 partitions
   catchup  a backup returns after it missed 80 MB of a 2 GB partition, and writes go on
   idle     the CPU time of the busiest node with 1,000 idle partitions
   create   the creation of 10,000 partitions
-The first four need --peers bench/peers. A request is one batch. CPU time is that of all
+The first five need --peers bench/peers. A request is one batch. CPU time is that of all
 three nodes, and peak memory that of the largest. MISSED marks a result that is short of its
 goal, which does not change the exit status. catchup kills a node, so its peers log that.`
 
@@ -66,7 +69,7 @@ func (t *tool) benchNode() *cobra.Command {
 	flags.DurationVar(&o.Counted, "turn", 2*time.Second, "length of one measurement")
 	asJSON := cli.JSONFlag(flags)
 	rows := flags.StringSlice("rows", nil, "rows of the performance table, or all")
-	scale := flags.Float64("scale", 1, "factor for the sizes of memory, catchup, idle and create")
+	scale := flags.Float64("scale", 1, "factor for the sizes of the workloads that fill a cluster")
 	profiles := flags.String("profiles", "", "directory that receives a CPU profile of each node")
 	command.RunE = func(command *cobra.Command, _ []string) (err error) {
 		if slices.Equal(*rows, []string{"all"}) {
@@ -106,7 +109,7 @@ func checkNodeFlags(
 	command *cobra.Command, o benchnode.Options, clients []int, rows []string, scale float64,
 ) error {
 	unknown := func(row string) bool { return !slices.Contains(benchnode.Rows(), row) }
-	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:4], row) }
+	compares := func(row string) bool { return slices.Contains(benchnode.Rows()[:5], row) }
 	_, noPeers := os.ReadDir(o.Peers)
 	switch {
 	case o.Rounds < 1:
@@ -122,8 +125,8 @@ func checkNodeFlags(
 	case !(scale > 0 && scale <= 1):
 		return cli.Usage(command, "--scale %v, expected more than 0 and at most 1", scale)
 	case slices.ContainsFunc(rows, compares) && noPeers != nil:
-		return cli.Usage(command, "--peers %q is no directory, and the rows small, large, nats "+
-			"and library need one; give --peers bench/peers", o.Peers)
+		return cli.Usage(command, "--peers %q is no directory, and the rows small, large, nats, "+
+			"library and polls need one; give --peers bench/peers", o.Peers)
 	}
 	return nil
 }

@@ -1,0 +1,108 @@
+package benchnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+
+	"go.uber.org/multierr"
+
+	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// The consumers of the row "polls" each read one partition, in batches of so many messages.
+const (
+	pollConsumers    = 4
+	pollMessages     = 250
+	pollMessageBytes = 1000
+)
+
+// variant is a running cluster with other clients.
+type variant struct {
+	*ours
+	title string
+	// connect returns the client with the given number.
+	connect func(ctx context.Context, number int) (Client, error)
+}
+
+func (v variant) name() string { return v.title }
+
+// close does nothing, because the cluster is a target too.
+func (v variant) close() error { return nil }
+
+func (v variant) clients(ctx context.Context, count int) (all []Client, err error) {
+	for number := range count {
+		c, err := v.connect(ctx, number)
+		if err != nil {
+			return all, err
+		}
+		all = append(all, c)
+	}
+	return all, nil
+}
+
+// measurePolls compares linearizable polls at a partition's primary, at a backup, and in NATS.
+func measurePolls(ctx context.Context, o Options, megabytes int) (lines []Line, err error) {
+	o.Bytes, o.messages, o.partitions = pollMessageBytes, pollMessages, pollConsumers
+	b, err := Start(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(b))
+	if err := b.fill(ctx, max(megabytes, pollConsumers)); err != nil {
+		return nil, err
+	}
+	if err := b.startPeer(ctx, peerKind{"nats", "peer-nats", "pull"}); err != nil {
+		return nil, err
+	}
+	reading := *b
+	reading.options.Bytes, reading.options.messages = 0, 0 // A request carries no messages.
+	reading.targets = []target{b.ours.readers("primary", 0), b.ours.readers("backup", 1), b.targets[1]}
+	report, err := reading.Run(ctx, pollConsumers)
+	if err != nil {
+		return nil, err
+	}
+	all := report.Compared
+	return []Line{
+		{"polls", all[2].Share, "x nats", "", o.Rounds, all},
+		{"polls/backup", 1 / all[1].Share, "x primary", "", o.Rounds, nil},
+	}, nil
+}
+
+// readers returns consumers that connect so many nodes beyond the one that they have chosen.
+func (o *ours) readers(title string, beyond int) variant {
+	nodes := o.cluster.ClientAddresses
+	dial := func(ctx context.Context, address string) (net.Conn, error) {
+		node := (slices.Index(nodes, address) + beyond) % len(nodes)
+		return new(net.Dialer).DialContext(ctx, "tcp", nodes[node])
+	}
+	return variant{o, title, func(ctx context.Context, number int) (Client, error) {
+		c, err := client.Open(ctx, client.Options{Addresses: nodes, Token: o.token, Dial: dial})
+		of := client.Partition{
+			Stream: protocol.Named(streamName), Topic: protocol.Named(topicName), ID: uint32(number),
+		}
+		return &reader{Client: c, of: of}, err
+	}}
+}
+
+// reader reads a partition from its start to its end, again and again.
+type reader struct {
+	*client.Client
+	of   client.Partition
+	next uint64
+}
+
+// Submit polls one batch.
+func (r *reader) Submit(ctx context.Context, _ []byte) error {
+	from := client.PollFrom{Strategy: protocol.FromOffset, Value: r.next}
+	polled, err := r.Poll(ctx, r.of, protocol.Consumer{}, from, pollMessages, false,
+		client.Linearizable)
+	if count := len(polled.Messages); count != pollMessages {
+		return errors.Join(err, fmt.Errorf("polled %d messages, expected %d", count, pollMessages))
+	}
+	r.next = (r.next + pollMessages) % (polled.Current + 1)
+	return nil
+}

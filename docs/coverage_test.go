@@ -42,6 +42,11 @@ func ciCommands(t *testing.T) []string {
 	return commands
 }
 
+// isCommand tells a line of a shell from one of a program, such as Go's go statement.
+func isCommand(line string) bool {
+	return toolCommand.MatchString(line) && !strings.Contains(line, "go func(")
+}
+
 // markingError reports a block whose commands would silently escape the tests.
 func (b block) markingError() error {
 	for key, value := range b.options {
@@ -58,7 +63,7 @@ func (b block) markingError() error {
 	case !slices.Contains(dataLanguages, b.language):
 		return fmt.Errorf("line %d: no test runs a block of language %q; use console for commands, "+
 			"or one of %v", b.line, b.language, dataLanguages)
-	case slices.ContainsFunc(b.lines, toolCommand.MatchString):
+	case slices.ContainsFunc(b.lines, isCommand):
 		return fmt.Errorf("line %d: the block holds a command; use a console block", b.line)
 	}
 	return nil

@@ -12,6 +12,7 @@
 // empty node up to date, and replaces a failed primary. Three nodes tolerate the loss of one, and
 // five the loss of two.
 //
-// examples/kv is a complete service. docs/how-to/run-the-library.md describes operation and
-// limits.
+// Package replicatetest tests your machine and client code under simulated faults.
+// docs/tutorial/replicate.md shows both packages, and examples/kv is a complete service.
+// docs/how-to/run-the-library.md describes operation and limits.
 package replicate

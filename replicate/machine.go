@@ -37,6 +37,7 @@ type Command struct {
 	// Op is the command's place in the log. It never decreases. Commands of one batch share an op.
 	Op uint64
 	// Time is when the primary accepted the command, in UTC. It never decreases. Use it in place of
-	// the clock.
+	// the clock. It is only as right as the nodes' clocks, and can briefly lag after the primary has
+	// been suspended for 2 s or more.
 	Time time.Time
 }

@@ -28,8 +28,8 @@ func TestAProcessMayDieInATask(t *testing.T) {
 	require.Equal(t, 1, s.result.Crashes)
 }
 
-// A gap makes a log untrusted at each boot, also after it has adopted a log. Beside a wiped replica,
-// a view then needs the abstention of that replica (R16).
+// A gap makes a log untrusted at each boot, also after it has adopted a log. Beside a wiped
+// replica, a view then needs the abstention of that replica (R16).
 func TestAViewStartsBesideAnUntrustedLogAndAWipedOne(t *testing.T) {
 	t.Parallel()
 	s, p := warmedUp(t)

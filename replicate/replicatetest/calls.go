@@ -1,0 +1,153 @@
+package replicatetest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// call is one Submit, Read or ReadLocal of a client.
+type call struct {
+	engine.Call
+	node, tick int
+	// logged is how many commands had been applied when the call began. floor is how many of those the
+	// call must see, because a call that had returned by then has seen them.
+	logged, floor int
+	returned      bool
+	err           error
+	// applied reports that the log has the command of a Submit. After an error it is set only at the
+	// end of the run, and the command may be an equal one of another such call.
+	applied bool
+}
+
+func (c *call) method() string {
+	switch {
+	case c.Local:
+		return "ReadLocal"
+	case c.Read:
+		return "Read"
+	}
+	return "Submit"
+}
+
+func (c *call) String() string {
+	text := c.method()
+	if !c.Read {
+		text += " of " + quote(c.Command)
+	}
+	text += fmt.Sprint(" at node ", c.node)
+	switch {
+	case !c.returned:
+		return text + ", which has not returned"
+	case c.err != nil:
+		return text + ": " + c.err.Error()
+	}
+	return text
+}
+
+// calls checks what package replicate promises of each call. It compares the calls with the log of
+// the reference, so it needs no model of the application.
+type calls struct {
+	sim *simulation
+	// seen is how many commands the calls that have returned have seen.
+	seen int
+	// undecided are the submits that may have been applied, but returned no result.
+	undecided []*call
+}
+
+// begin implements engine.Config.OnCall.
+func (cs *calls) begin(b *boot, begun engine.Call) func(result []byte, err error) {
+	s := cs.sim
+	c := &call{Call: begun, node: b.id}
+	caller := s.callers[s.tasks.Running()]
+	if caller == nil {
+		s.fail("%s was called outside Test.Client. A machine must not call a node, and a client must "+
+			"not start goroutines.", c.method())
+		panic(runEnded{})
+	}
+	caller.refuseNested(c.method())
+	if size := len(c.Command); size > commandBytesMax && size <= replicate.MaxBytes {
+		s.fail("client %d submitted a command of %d bytes, but the simulated log takes at most %d. "+
+			"Test with smaller commands.", caller.id, size, commandBytesMax)
+		panic(runEnded{})
+	}
+	if caller.last != nil && caller.last.tick == s.schedule.Now {
+		caller.sleep(1) // A loop of calls that return at once would otherwise stop the time.
+	}
+	c.Command = bytes.Clone(c.Command)
+	c.tick, c.logged, c.floor = s.schedule.Now, len(s.reference.log), cs.seen
+	caller.last = c
+	if o := caller.recording; o != nil {
+		o.calls = append(o.calls, c)
+	}
+	return func(result []byte, err error) {
+		c.returned, c.err = true, err
+		switch {
+		case s.failed(), s.ended, errors.Is(err, replicate.ErrNotApplied):
+		case c.Read && err == nil:
+			cs.read(c, b.machine)
+		case c.Read:
+		case err == nil:
+			cs.submitted(c, result)
+		default:
+			s.counts.unknown++
+			cs.undecided = append(cs.undecided, c)
+		}
+	}
+}
+
+func (cs *calls) read(c *call, m *replicaMachine) {
+	s := cs.sim
+	s.counts.reads++
+	m.checkRead()
+	if c.Local && !s.app.localIsOrdered {
+		return
+	}
+	if m.applied < c.floor {
+		s.failDefect("%s saw %d commands, but an earlier call had seen %d", c, m.applied, c.floor)
+	}
+	cs.seen = max(cs.seen, m.applied)
+}
+
+// submitted gives a call the first entry that fits it. Where commands are equal, that choice leaves
+// the most entries to the other calls.
+func (cs *calls) submitted(c *call, result []byte) {
+	log := cs.sim.reference.log
+	for i := c.logged; i < len(log); i++ {
+		if e := &log[i]; e.mayBeOf(c) && bytes.Equal(e.result, result) {
+			e.claimed, c.applied, cs.seen = true, true, max(cs.seen, i+1)
+			return
+		}
+	}
+	cs.sim.failDefect("%s returned %s, but no Apply during the call did", c, quote(result))
+}
+
+func (e *entry) mayBeOf(c *call) bool {
+	return !e.claimed && bytes.Equal(e.command.Data, c.Command)
+}
+
+// settle requires that each entry without a successful call has an undecided call of its own.
+func (cs *calls) settle() {
+	unused := slices.Clone(cs.undecided)
+	for i := range cs.sim.reference.log {
+		e := &cs.sim.reference.log[i]
+		if e.claimed {
+			continue
+		}
+		fits := func(c *call) bool { return c.logged <= i && e.mayBeOf(c) }
+		for _, c := range cs.undecided {
+			c.applied = c.applied || fits(c)
+		}
+		at := slices.IndexFunc(unused, fits)
+		if at < 0 {
+			cs.sim.failDefect("the command %s was applied twice, or after ErrNotApplied",
+				quote(e.command.Data))
+			return
+		}
+		unused = slices.Delete(unused, at, at+1)
+	}
+}

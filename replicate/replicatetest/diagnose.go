@@ -1,0 +1,176 @@
+package replicatetest
+
+import (
+	"bytes"
+	"fmt"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// cause explains to the application's author why two copies of a machine differ.
+type cause struct{ what, remedy string }
+
+var (
+	causeSnapshot = cause{
+		"Snapshot writes different bytes for the same state.",
+		"Write maps in sorted order: encoding/json does, and encoding/gob does not. Snapshot must not " +
+			"change the state.",
+	}
+	causeRandom = cause{
+		"Apply is not deterministic: copies that got the same commands differ.",
+		"Look in Apply and in the constructor for a loop over a map, for random numbers, and for " +
+			"variables that copies share. The seed controls neither map order nor random numbers, so a " +
+			"repeat may fail at another command.",
+	}
+	causeClock = cause{
+		"Apply depends on when it runs, so it probably reads the clock.",
+		"Use Command.Time in place of time.Now and time.Since. Otherwise look for a variable outside " +
+			"the machine.",
+	}
+	causeRestore = cause{
+		"A machine that was restored from a snapshot differs from the original.",
+		"Snapshot must write every field that Apply uses, and Restore must set it. encoding/json omits " +
+			"unexported fields. A Read of the snapshot may return fewer bytes than asked.",
+	}
+	causeFreeze = cause{
+		"The function of Freeze did not write the state as of Freeze.",
+		"Later commands run before the function does. Freeze must copy whatever Apply changes in place.",
+	}
+	causeRead = cause{
+		"A read changed the state.",
+		"The function of Read or ReadLocal runs on one node only. Make the change with a command.",
+	}
+	causeOutside = cause{
+		"The state changed outside Apply, or Apply differs only rarely.",
+		"Look for a read that changes the state or keeps a reference into it, and for a loop over a " +
+			"map or a random number in Apply.",
+	}
+)
+
+// experiments is how often diagnose repeats a step that may be random. A loop over a map with two
+// keys has its rarer order one time in eight.
+const experiments = 64
+
+// diagnose finds why a copy differs from the reference, by repeating its commands on new copies.
+func (m *machine) diagnose() cause {
+	r := &m.sim.reference
+	want := outcome{snapshot: r.snapshotAfter(m.applied)}
+	if m.applied > 0 {
+		want.result = r.log[m.applied-1].result
+	}
+	repeat := func(restored bool) (fresh *machine, got outcome) {
+		fresh, got.result = m.sim.newMachine("a new copy"), want.result
+		if restored {
+			fresh.restore(m.restoredAt)
+		}
+		for fresh.applied < m.applied {
+			got.result = fresh.apply()
+		}
+		got.snapshot = fresh.snapshot()
+		return fresh, got
+	}
+	fresh, first := repeat(false)
+	for range experiments {
+		if !bytes.Equal(fresh.snapshot(), first.snapshot) {
+			return causeSnapshot
+		}
+	}
+	for range experiments {
+		if _, again := repeat(false); !again.equal(first) {
+			return causeRandom
+		}
+	}
+	if !first.equal(want) {
+		return causeClock
+	}
+	for i := 0; m.restored && i < experiments; i++ {
+		if _, again := repeat(true); !again.equal(want) {
+			return causeRestore
+		}
+	}
+	return causeOutside
+}
+
+// report fails the run because a copy differs from the reference after a number of commands.
+func (m *machine) report(found cause, commands int, got, want outcome) {
+	what, ours, theirs := "snapshot", got.snapshot, want.snapshot
+	if !bytes.Equal(got.result, want.result) {
+		what, ours, theirs = "result", got.result, want.result
+	}
+	from := max(0, commonPrefix(ours, theirs)-quotedBytes/2)
+	at, width := *m, max(len(m.name), len(m.sim.reference.machine.name))
+	at.applied = commands
+	m.sim.fail("%s\n%s  %s of %-*s  %s\n  %s of %-*s  %s\n%s", found.what, at.describe(),
+		what, width+1, m.sim.reference.machine.name+":", quoteFrom(theirs, from),
+		what, width+1, m.name+":", quoteFrom(ours, from), found.remedy)
+}
+
+// describe says where a copy stands, in indented lines.
+func (m *machine) describe() string {
+	r, text := &m.sim.reference, ""
+	if m.restored {
+		text = fmt.Sprintf("  %s began with the snapshot after %d commands: %s\n", m.name, m.restoredAt,
+			quote(r.snapshotAfter(m.restoredAt)))
+	}
+	if m.applied > m.restoredAt {
+		text += fmt.Sprintf("  command %d: %s\n", m.applied, quote(r.log[m.applied-1].command.Data))
+	}
+	return text
+}
+
+func commonPrefix(a, b []byte) int {
+	n := 0
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+// quotedBytes bounds the user's data in one line of a failure.
+const quotedBytes = 120
+
+func unprintable(r rune) bool { return !unicode.IsPrint(r) || r == utf8.RuneError }
+
+func quote(data []byte) string { return quoteFrom(data, 0) }
+
+// quoteFrom shows a part of the user's data as printable text.
+func quoteFrom(data []byte, from int) string {
+	part := data[from:min(len(data), from+quotedBytes)]
+	text := strconv.Quote(string(part))
+	line := strings.TrimSuffix(string(part), "\n") // Encoders of JSON end with a newline.
+	if !strings.ContainsFunc(line, unprintable) {
+		text = "`" + line + "`"
+	}
+	if from > 0 {
+		text = "..." + text
+	}
+	if from+len(part) < len(data) {
+		text += "..."
+	}
+	return text
+}
+
+// userStack returns the frames of a panic up to the first one of this package. Call it from the
+// deferred function that has recovered.
+func userStack() string {
+	pcs := make([]uintptr, 32)
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
+	var lines []string
+	for more := true; more; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		within := func(prefix string) bool { return strings.HasPrefix(frame.Function, prefix) }
+		const module = "github.com/viewstamp/viewstamp/"
+		if within(module + "replicate/replicatetest.") {
+			break
+		}
+		if !slices.ContainsFunc([]string{"runtime.", "internal/runtime/", module + "internal/"}, within) {
+			lines = append(lines, fmt.Sprintf("  in %s (%s:%d)", frame.Function, frame.File, frame.Line))
+		}
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,58 @@
+// Package replicatetest tests a state machine and its client code under faults, from go test.
+//
+//	func TestStore(t *testing.T) {
+//		replicatetest.Run(t, replicatetest.Test[*Store]{
+//			New: NewStore,
+//			Client: func(c *replicatetest.Client[*Store]) {
+//				command := fmt.Appendf(nil, "add %d", c.Rand.IntN(100))
+//				c.Node().Submit(c.Context(), command)
+//			},
+//		})
+//	}
+//
+// [Run] executes the code of package replicate on a simulated clock, network and disks. A seed
+// determines the whole run, so go test -run repeats a failure. docs/tutorial/replicate.md builds
+// and tests a lock service.
+//
+// # Faults
+//
+// A run has three or five nodes and five clients. For 15 simulated seconds, nodes crash, also
+// between two disk operations. They lose power, which tears unsynced writes. They pause, hand over
+// and shut down, and lose their disks, one at a time. The network delays, reorders and drops
+// messages, and is partitioned in one or both directions. Snapshots are frequent, and lagging nodes
+// fetch them. Then all faults end.
+//
+// # Checks
+//
+//   - Determinism. Every copy of the machine must return the same result and write the same
+//     snapshot after each command, whenever it applies the command. A read must not change the
+//     snapshot.
+//   - Snapshots. A machine that is restored from a snapshot must behave like the original. The
+//     function of a [replicate.Freezer] must write the state as of Freeze.
+//   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
+//     once, returns the result of that Apply, and is not applied after [replicate.ErrNotApplied].
+//   - Progress. After the faults, all nodes must catch up, and all operations must end.
+//   - Linearizability, if [Test] has a Model: see [Client.Record].
+//   - Whatever the clients assert with Client.T.
+//
+// The test fails if these checks had nothing to check: no command was applied, no command changed
+// the snapshot, or a Model got no completed operation.
+//
+// # Time
+//
+// Each seed runs in a bubble of [testing/synctest] whose clock is the simulated one. Client code
+// may therefore use time.Now and context.WithTimeout. It should wait with [Client.Sleep], because
+// time.Sleep and timers suspend the whole simulation while the clock advances. A message and a disk
+// operation each take at least 10 ms. Keep the application's own times, such as leases, well below
+// the 15 s of a run.
+//
+// # Limits
+//
+// Clients run one at a time, and switch only within a call of a node or of Sleep. Neither clients
+// nor machines may start goroutines, and no data race shows. Clocks never differ, and disks neither
+// fill up nor corrupt data. All nodes run the same version of the machine.
+//
+// A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
+// that a client checks. Each copy takes a snapshot after each command, so a large state is slow to
+// test. A command may have up to 32 KiB.
+package replicatetest

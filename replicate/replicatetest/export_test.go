@@ -1,0 +1,31 @@
+package replicatetest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// Controls break the cluster or a check on purpose.
+type Controls struct{ LostDiskIsNew, LocalIsOrdered bool }
+
+// Outcome is what one seed has shown. Vacuous is the error for a run that checked nothing.
+type Outcome struct {
+	Failure string
+	Vacuous error
+	Digest  uint64
+	Summary string
+}
+
+// Seed runs one seed without failing the test.
+func Seed[M replicate.Machine](t *testing.T, test Test[M], seed uint64, controls Controls) Outcome {
+	t.Helper()
+	app, err := adapt(test)
+	require.NoError(t, err)
+	app.lostDiskIsNew, app.localIsOrdered = controls.LostDiskIsNew, controls.LocalIsOrdered
+	var total counts
+	failure, hasModel := runSeed(t, app, seed, &total), test.Model != nil
+	return Outcome{failure, total.vacuous(hasModel), total.digest, total.summary(hasModel)}
+}

@@ -1,0 +1,217 @@
+package replicatetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	lin "github.com/viewstamp/viewstamp/linearizability"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// operation is one call of [Client.Record].
+type operation struct {
+	porcupine.Operation
+	began, ended time.Duration
+	err          error
+	calls        []*call
+}
+
+func (c *client) record(input any, do func() (any, error)) {
+	s, outer := c.sim, c.recording
+	s.moment++
+	o := &operation{began: s.elapsed()}
+	o.Operation = porcupine.Operation{ClientId: c.id, Input: input, Call: s.moment}
+	s.history = append(s.history, o)
+	c.recording = o
+	output, err := do()
+	c.recording = outer
+	if outer != nil {
+		outer.calls = append(outer.calls, o.calls...)
+	}
+	s.moment++
+	o.Output, o.Return, o.ended, o.err = output, s.moment, s.elapsed(), err
+	if err != nil {
+		o.Output, o.Return = nil, math.MaxInt64
+	}
+}
+
+// applied counts the operation's commands that the log has.
+func (o *operation) applied() (commands int) {
+	for _, c := range o.calls {
+		if c.applied {
+			commands++
+		}
+	}
+	return commands
+}
+
+// inHistory reports whether the model must see an operation. Each unknown outcome doubles the
+// search, so a failed operation is also left out if the log has none of its commands.
+func (o *operation) inHistory() bool {
+	return o.err == nil || !errors.Is(o.err, replicate.ErrNotApplied) && o.applied() > 0
+}
+
+// suspicion names a usual mistake of client code that an operation shows, or returns "".
+func (o *operation) suspicion() string {
+	for i, c := range o.calls {
+		repeats := func(later *call) bool {
+			return later.applied && slices.Equal(later.Command, c.Command)
+		}
+		switch {
+		case c.applied && c.err != nil && slices.ContainsFunc(o.calls[i+1:], repeats):
+			return "submitted its command again after an unknown outcome, and the log has it twice"
+		case c.applied && !o.inHistory():
+			return "reported ErrNotApplied, but the log has its command"
+		case c.Local && o.err == nil:
+			return "used ReadLocal, which may return an old state"
+		}
+	}
+	return ""
+}
+
+// checkHistory returns the failure of a history, or "" if it is linearizable.
+func checkHistory(model porcupine.Model, history []*operation, total *counts) (failure string) {
+	var operations []porcupine.Operation
+	var kept []*operation
+	for _, o := range history {
+		if o.err == nil {
+			total.completed++
+		}
+		if o.inHistory() {
+			operations, kept = append(operations, o.Operation), append(kept, o)
+		}
+	}
+	if model.DescribeOperation == nil {
+		model.DescribeOperation = describeOperation
+	}
+	// The search calls Step on a goroutine of its own, where a panic would end the whole program.
+	panicked := guardStep(&model)
+	source, err := lin.NewSource(model, operations)
+	if err != nil {
+		return fmt.Sprint("Test.Model is unusable: ", err)
+	}
+	result, err := source.Check(context.Background(),
+		lin.CheckOptions{Workers: 1, StepsMax: virtual.HistorySteps})
+	switch {
+	case *panicked != "":
+		return *panicked
+	case err != nil:
+		return fmt.Sprint("Test.Model is unusable: ", err)
+	case result.Verdict == lin.Violation:
+		return explain(&model, history, kept[result.Witness.First.ID], result)
+	case result.Verdict == lin.Undecided && result.Stop != lin.StopNothingSucceeded:
+		return fmt.Sprintf("The check of linearizability is %s.\nShorten its search: spread the "+
+			"operations over more keys, give Test.Model a Partition by key and a Hash, and use values "+
+			"that differ.", result.Explanation())
+	}
+	return ""
+}
+
+func describeOperation(input, output any) string {
+	if output == nil {
+		return fmt.Sprintf("%+v -> nil", input)
+	}
+	return fmt.Sprintf("%+v -> %+v", input, output)
+}
+
+// guardStep makes a model reject a step that panics. It returns where the first panic is described.
+func guardStep(model *porcupine.Model) *string {
+	step, plain, panicked := model.StepContext, model.Step, new(string)
+	if step == nil {
+		step = func(_ context.Context, state, in, out any) (bool, any) { return plain(state, in, out) }
+	}
+	model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
+		defer func() {
+			if value := recover(); value != nil && *panicked == "" {
+				*panicked = fmt.Sprintf("The Step of Test.Model panicked: %v\n  operation: %s\n%s\n"+
+					"Step gets a nil output if the outcome is unknown, and must accept it.", value,
+					describeOperation(input, output), userStack())
+			}
+		}()
+		return step(ctx, state, input, output)
+	}
+	return panicked
+}
+
+// shownOperations is how many operations a violation lists.
+const shownOperations = 10
+
+// explain shows the first operation that cannot be ordered, with those before it.
+func explain(
+	model *porcupine.Model, history []*operation, first *operation, result *lin.Result,
+) string {
+	before := slices.DeleteFunc(partitionOf(model, history, first), func(o *operation) bool {
+		return o.Call > first.Return || !o.inHistory() && o.applied() == 0
+	})
+	line := func(o *operation) string {
+		text := fmt.Sprintf("%6.2fs to %5.2fs  client %d: %s", o.began.Seconds(), o.ended.Seconds(),
+			o.ClientId, printable(model.DescribeOperation(o.Input, o.Output)))
+		if o.err != nil {
+			text += " (" + printable(o.err.Error()) + ")"
+		}
+		return text
+	}
+	lines := []string{
+		"The history is not linearizable. Test.Model allows this result in no order of the operations:",
+		line(first),
+	}
+	if _, state, found := strings.Cut(result.Explanation(), "one order leads to the state "); found {
+		lines = append(lines, "One order of the other operations leads to the state "+state)
+	}
+	lines = append(lines, "The last operations that began before it returned:")
+	for _, o := range before[max(0, len(before)-shownOperations):] {
+		if o != first {
+			lines = append(lines, line(o))
+		}
+	}
+	for _, o := range slices.Backward(append(before, first)) {
+		if suspicion := o.suspicion(); suspicion != "" {
+			lines = append(lines, "A possible cause is this operation, which "+suspicion+":", line(o))
+			return strings.Join(lines, "\n")
+		}
+	}
+	return strings.Join(append(lines, "Compare Apply with the model's Step. Step must accept a nil "+
+		"output, which stands for an unknown outcome."), "\n")
+}
+
+// partitionOf returns the operations that the model checks together with one, in order.
+func partitionOf(model *porcupine.Model, history []*operation, member *operation) []*operation {
+	if model.Partition == nil {
+		return slices.Clone(history)
+	}
+	var all []porcupine.Operation
+	for _, o := range history {
+		marked := o.Operation
+		marked.Metadata = o
+		all = append(all, marked)
+	}
+	together := map[any]bool{}
+	for _, part := range model.Partition(all) {
+		if slices.ContainsFunc(part, func(o porcupine.Operation) bool { return o.Metadata == member }) {
+			for _, o := range part {
+				together[o.Metadata] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(history), func(o *operation) bool { return !together[o] })
+}
+
+// printable keeps a description on one line of limited length.
+func printable(text string) string {
+	const half = quotedBytes
+	if len(text) > 2*half {
+		text = text[:half] + "..." + text[len(text)-half:]
+	}
+	if strings.ContainsFunc(text, unprintable) {
+		return fmt.Sprintf("%q", text)
+	}
+	return text
+}

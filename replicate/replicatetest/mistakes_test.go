@@ -1,0 +1,79 @@
+package replicatetest_test
+
+import (
+	"flag"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/replicate/replicatetest"
+)
+
+var seeds = flag.Int("seeds", 0, "how many seeds the correct store runs, if not the default")
+
+func TestTheCorrectStorePasses(t *testing.T) {
+	t.Parallel()
+	test := storeTest("")
+	test.Seeds = *seeds
+	replicatetest.Run(t, test)
+}
+
+func TestTheCorrectFreezerPasses(t *testing.T) {
+	t.Parallel()
+	test := freezerTest("")
+	test.Seeds = max(3, *seeds)
+	replicatetest.Run(t, test)
+}
+
+// With -short each mistake must be found once. Otherwise the test logs how many seeds find it.
+func TestEachMistakeIsFoundAndNamed(t *testing.T) {
+	t.Parallel()
+	const seeds = 20
+	for _, tc := range []struct {
+		mistake  string
+		controls replicatetest.Controls
+		freezes  bool
+		// named must be in every failure.
+		named string
+	}{
+		{mistake: "clock", named: "probably reads the clock"},
+		{mistake: "coarse clock", named: "probably reads the clock"},
+		{mistake: "map order", named: "Apply is not deterministic"},
+		{mistake: "omitted field", named: "restored from a snapshot differs"},
+		{mistake: "read changes state", named: "A read changed the state"},
+		{mistake: "gob", named: "Snapshot writes different bytes for the same state"},
+		{mistake: "single read", named: "Restore failed: unexpected end of JSON input"},
+		{mistake: "panic", named: "replicatetest_test.(*store).Apply"},
+		{mistake: "freeze without a copy", freezes: true, named: "the state as of Freeze"},
+		{mistake: "local read", named: "used ReadLocal"},
+		{mistake: "unknown is retried", named: "the log has it twice"},
+		{mistake: "unknown is failure", named: "reported ErrNotApplied, but the log has its command"},
+		{
+			mistake: "lost disk is new", controls: replicatetest.Controls{LostDiskIsNew: true},
+			named: "a defect of viewstamp",
+		},
+		{
+			mistake: "local read", controls: replicatetest.Controls{LocalIsOrdered: true},
+			named: "but an earlier call had seen",
+		},
+	} {
+		t.Run(tc.mistake, func(t *testing.T) {
+			t.Parallel()
+			test := storeTest(tc.mistake)
+			if tc.freezes {
+				test = freezerTest(tc.mistake)
+			}
+			var failures []string
+			for seed := uint64(0); seed < seeds && (!testing.Short() || failures == nil); seed++ {
+				if failure := replicatetest.Seed(t, test, seed, tc.controls).Failure; failure != "" {
+					assert.Contains(t, failure, tc.named, "seed %d", seed)
+					failures = append(failures, failure)
+				}
+			}
+			require.NotEmpty(t, failures)
+			t.Logf("failing seeds: %d; the first:\n%s", len(failures), strings.TrimSpace(failures[0]))
+		})
+	}
+}

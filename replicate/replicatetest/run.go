@@ -1,0 +1,200 @@
+package replicatetest
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+const defaultSeeds, shortSeeds = 100, 10
+
+// Test describes an application. New and Client are required.
+type Test[M replicate.Machine] struct {
+	// New returns a new machine in its initial state, as for [replicate.Open].
+	New func() M
+	// Client does one operation of the application, which may have several calls. Each client calls it
+	// again and again. It must take all randomness from Client.Rand.
+	Client func(*Client[M])
+	// Setup, if it is set, is called before each seed. Use it to reset the variables that the clients
+	// share. These need no lock.
+	Setup func()
+	// Model, if it is set, is the sequential specification of what the clients pass to
+	// [Client.Record].
+	Model *porcupine.Model
+	// Seeds is the number of runs. Zero means 100, or 10 with go test -short. A small machine takes
+	// about 0.1 s for each.
+	Seeds int
+}
+
+// Run tests an application with the seeds from 0 on, and stops at the first failure. Each seed is a
+// subtest. The flag -run 'TestName/seed=N' runs only seed N, also if N is beyond Test.Seeds. With
+// -v, Run logs what it has checked.
+func Run[M replicate.Machine](t *testing.T, test Test[M]) {
+	t.Helper()
+	app, err := adapt(test)
+	if err != nil {
+		t.Fatalf("replicatetest: %v", err)
+	}
+	var total counts
+	first, count := seedsOf(test.Seeds, flag.Lookup("test.run").Value.String())
+	for seed := first; seed-first < count; seed++ {
+		failedBefore := t.Failed()
+		passed := t.Run(fmt.Sprint("seed=", seed), func(sub *testing.T) {
+			sub.Cleanup(func() {
+				if sub.Failed() {
+					fmt.Fprint(sub.Output(), total.suspensionNote())
+					fmt.Fprintf(sub.Output(), "Repeat this run: go test -run %s\n", patternOf(sub.Name()))
+				}
+			})
+			if failure := runSeed(sub, app, seed, &total); failure != "" {
+				fmt.Fprintln(sub.Output(), failure)
+				sub.Fail()
+			}
+			if t.Failed() && !failedBefore { // A client has asserted on t in place of Client.T.
+				sub.Fail()
+			}
+		})
+		if !passed {
+			t.FailNow()
+		}
+	}
+	if total.seeds == 0 {
+		t.Skip("replicatetest: -run or -skip excludes every seed")
+	}
+	if err := total.vacuous(app.model != nil); err != nil {
+		t.Fatalf("replicatetest: %v", err)
+	}
+	t.Log(total.summary(app.model != nil))
+}
+
+// application is a [Test] without its type parameter.
+type application struct {
+	newMachine func() *engine.Machine
+	// operation returns the function that does one operation as a client.
+	operation func(*client) func()
+	setup     func()
+	model     *porcupine.Model
+
+	// The negative controls of this package set these. The first formats a lost disk as a new one, and
+	// the second requires of ReadLocal what holds only for Read.
+	lostDiskIsNew, localIsOrdered bool
+}
+
+func adapt[M replicate.Machine](test Test[M]) (*application, error) {
+	switch m := test.Model; {
+	case test.New == nil:
+		return nil, errors.New("Test.New is nil, expected the machine's constructor")
+	case test.Client == nil:
+		return nil, errors.New("Test.Client is nil, expected a function that submits commands")
+	case test.Seeds < 0:
+		return nil, fmt.Errorf("Test.Seeds is %d, expected a count, or 0 for the default", test.Seeds)
+	case m != nil && (m.Init == nil || m.Step == nil && m.StepContext == nil):
+		return nil, errors.New("Test.Model lacks Init or Step, expected both")
+	}
+	return &application{
+		newMachine: engine.Adapt[replicate.Command](test.New), setup: test.Setup, model: test.Model,
+		operation: func(c *client) func() {
+			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
+			return func() { test.Client(handle) }
+		},
+	}, nil
+}
+
+var namedSeed = regexp.MustCompile(`/\^?seed=(\d+)\$?$`)
+
+// seedsOf returns the seeds to run, given Test.Seeds and the flag -run.
+func seedsOf(seeds int, pattern string) (first, count uint64) {
+	if match := namedSeed.FindStringSubmatch(pattern); match != nil {
+		if seed, err := strconv.ParseUint(match[1], 10, 64); err == nil {
+			return seed, 1
+		}
+	}
+	if testing.Short() {
+		return 0, uint64(cmp.Or(seeds, shortSeeds))
+	}
+	return 0, uint64(cmp.Or(seeds, defaultSeeds))
+}
+
+// patternOf returns the value of -run that selects only one test, quoted for a shell.
+func patternOf(name string) string {
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+	return "'" + strings.ReplaceAll(pattern, "'", `'\''`) + "'"
+}
+
+// runSeed adds the counts of one run to total, and returns its failure or "".
+func runSeed(t *testing.T, app *application, seed uint64, total *counts) string {
+	t.Helper()
+	var s *simulation
+	synctest.Test(t, func(t *testing.T) {
+		s = newSimulation(t, app, seed, total)
+		s.run()
+	})
+	if s.failure == "" && app.model != nil {
+		return checkHistory(*app.model, s.history, total)
+	}
+	return s.failure
+}
+
+// counts are the totals of all seeds.
+type counts struct {
+	seeds int
+	// commands were applied, and changes is how many of them changed the snapshot.
+	commands, changes, reads, unknown                          int
+	crashes, powerLosses, lostDisks, partitions, pauses, views int
+	restores, transfers                                        int
+	// completed counts the recorded operations that returned no error.
+	completed int
+	// suspensions counts how often user code has waited for the clock.
+	suspensions int
+	// digest folds all messages, to show that a seed repeats.
+	digest uint64
+}
+
+// vacuous returns an error if the runs gave a check nothing to check.
+func (c *counts) vacuous(hasModel bool) error {
+	switch {
+	case c.commands == 0:
+		return errors.New("nothing was checked, because no command was applied; " +
+			"call c.Node().Submit in Test.Client")
+	case c.changes == 0:
+		return fmt.Errorf("no state was checked, because none of %d commands changed what Snapshot "+
+			"writes; submit commands that Apply accepts, and write the whole state "+
+			"(encoding/json omits unexported fields)", c.commands)
+	case hasModel && c.completed == 0:
+		return errors.New("Test.Model checked nothing, because no operation of Client.Record " +
+			"succeeded; wrap the calls of Test.Client in c.Record")
+	}
+	return nil
+}
+
+func (c *counts) summary(hasModel bool) string {
+	text := fmt.Sprintf("seeds passed: %d; %d commands, %d reads, %d unknown outcomes\n"+
+		"faults: %d crashes (%d with power loss), %d lost disks, %d partitions, %d pauses\n"+
+		"recoveries: %d views, %d restored snapshots (%d fetched from a peer)\n",
+		c.seeds, c.commands, c.reads, c.unknown, c.crashes, c.powerLosses, c.lostDisks, c.partitions,
+		c.pauses, c.views, c.restores, c.transfers)
+	text += c.suspensionNote()
+	if !hasModel {
+		return text + "not checked: linearizability, because Test.Model is nil"
+	}
+	return text + fmt.Sprintf("linearizable: %d completed operations", c.completed)
+}
+
+func (c *counts) suspensionNote() string {
+	if c.suspensions == 0 {
+		return ""
+	}
+	return fmt.Sprintf("time.Sleep or a timer suspended all clients and nodes %d times; "+
+		"use Client.Sleep to let them run\n", c.suspensions)
+}

@@ -1,0 +1,246 @@
+package replicatetest
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/engine"
+	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+)
+
+const (
+	tick        = 10 * time.Millisecond
+	clientCount = 5
+	// faultTicks is how long the faults last. Each later phase must end within patienceTicks.
+	faultTicks, patienceTicks = 1500, 30_000
+)
+
+// simulation is the run of one seed. It is also the clock of all nodes.
+type simulation struct {
+	t      *testing.T
+	app    *application
+	counts *counts
+
+	random   virtual.Random
+	schedule virtual.Schedule[func()]
+	tasks    virtual.Tasks
+	nodes    []*node
+	clients  []*client
+	callers  map[*virtual.Task]*client
+	faults   faults
+	// view is the highest one that has started.
+	view int
+	// snapshotSpacing and blockBytes are the same on all nodes.
+	snapshotSpacing, blockBytes int64
+
+	reference reference
+	calls     calls
+	history   []*operation
+	// moment orders the calls and returns of the history.
+	moment int64
+
+	// began is the time of tick 0, and ticked that of the current tick.
+	began, ticked time.Time
+	// draining makes the clients begin no further operation. ended unwinds all tasks.
+	draining, ended bool
+	failure         string
+}
+
+func newSimulation(t *testing.T, app *application, seed uint64, total *counts) *simulation {
+	t.Helper()
+	r := virtual.Random{Rand: rand.New(rand.NewPCG(seed, 0))} //nolint:forbidigo // It is seeded.
+	s := &simulation{
+		t: t, app: app, counts: total, random: r, callers: map[*virtual.Task]*client{},
+		snapshotSpacing: 512 << 10 << r.IntN(4), blockBytes: int64(r.Pick(512, 4096)),
+		faults: drawFaults(r), began: time.Now(), //nolint:forbidigo // It is simulated.
+	}
+	s.ticked, s.reference.sim, s.calls.sim = s.began, s, s
+	for id := range r.Pick(3, 3, 3, 5) {
+		s.nodes = append(s.nodes, &node{sim: s, id: id})
+	}
+	return s
+}
+
+// newSource returns a source of randomness whose draws do not shift those of the simulation.
+func (s *simulation) newSource() *rand.Rand {
+	return rand.New(rand.NewPCG(s.random.Uint64(), 0)) //nolint:forbidigo // It is seeded.
+}
+
+// run goes through the phases of a run, up to the first failure.
+func (s *simulation) run() {
+	defer s.end()
+	s.counts.seeds++
+	if s.app.setup != nil {
+		s.app.setup()
+	}
+	defer s.recoverDefect()
+	s.reference.start()
+	for _, n := range s.nodes {
+		n.format(false)
+		n.start()
+	}
+	for id := range clientCount {
+		c := &client{sim: s, id: id}
+		s.clients = append(s.clients, c)
+		c.start(s.app.operation(c))
+	}
+	for s.schedule.Now < faultTicks && !s.failed() {
+		s.injectFault()
+		s.step()
+	}
+	s.heal()
+	if !s.await(s.allReady) {
+		s.failDefect("the cluster has not recovered since the faults ended\n%s", s.describeNodes())
+	}
+	s.drain()
+	s.readEverywhere()
+	if !s.failed() {
+		s.calls.settle()
+		s.reference.replayLater()
+	}
+}
+
+// await lets time pass until a condition holds or the run has failed. It reports false if its
+// patience ends first.
+func (s *simulation) await(done func() bool) bool {
+	for limit := s.schedule.Now + patienceTicks; !s.failed() && !done(); s.step() {
+		if s.schedule.Now == limit {
+			return false
+		}
+	}
+	return true
+}
+
+// drain lets the clients finish their operations.
+func (s *simulation) drain() {
+	s.draining = true
+	busy := func(c *client) bool { return !c.finished }
+	if s.await(func() bool { return !slices.ContainsFunc(s.clients, busy) }) {
+		return
+	}
+	c, last := s.clients[slices.IndexFunc(s.clients, busy)], "none"
+	if c.last != nil {
+		last = c.last.String()
+	}
+	s.fail("client %d has not returned from Test.Client after %v without faults.\n"+
+		"  its last call: %s\n"+
+		"Test.Client must do one operation and return, without long sleeps. A retry needs a new Node "+
+		"and a new Context.", c.id, patienceTicks*tick, last)
+}
+
+// readEverywhere shows that every node has all completed commands, even if the clients never read.
+func (s *simulation) readEverywhere() {
+	if s.failed() {
+		return
+	}
+	s.draining = false
+	c := &client{sim: s, id: clientCount}
+	c.start(func() {
+		for _, n := range s.nodes {
+			for n.boot.engine.Read(context.Background(), true, func(any) {}) != nil {
+				c.sleep(1) // A client has closed the node.
+			}
+		}
+		s.draining = true
+	})
+	if !s.await(func() bool { return c.finished }) {
+		s.failDefect("a node serves no read after the faults\n%s", s.describeNodes())
+	}
+}
+
+// step lets one tick pass.
+func (s *simulation) step() {
+	if time.Since(s.ticked) > 0 { //nolint:forbidigo // It is simulated.
+		s.counts.suspensions++
+	}
+	time.Sleep(tick)      //nolint:forbidigo // It is simulated.
+	synctest.Wait()       // The timers of contexts have fired.
+	s.ticked = time.Now() //nolint:forbidigo // It is simulated.
+	for _, happen := range s.schedule.Next() {
+		happen()
+	}
+	for _, n := range s.nodes {
+		n.boot.tick()
+	}
+	for busy := true; busy && !s.failed(); {
+		for _, n := range s.nodes {
+			n.boot.iterate()
+		}
+		busy = s.tasks.Wake(s.schedule.Now)
+	}
+}
+
+// end unwinds the coroutines of clients, nodes and snapshots.
+func (s *simulation) end() {
+	s.ended = true
+	s.tasks.End()
+	for _, n := range s.nodes {
+		if n.boot != nil && !n.boot.over {
+			n.boot.stop()
+		}
+		if n.disk != nil {
+			n.disk.Discard()
+		}
+	}
+}
+
+// pickEngine prefers a node that runs.
+func (s *simulation) pickEngine() *engine.Engine {
+	n := s.pickNode()
+	for tries := 0; n.boot.over && tries < 3; tries++ {
+		n = s.pickNode()
+	}
+	return n.boot.engine
+}
+
+func (s *simulation) pickNode() *node { return s.nodes[s.random.IntN(len(s.nodes))] }
+
+func (s *simulation) allReady() bool {
+	return !slices.ContainsFunc(s.nodes, func(n *node) bool { return !n.boot.ready() })
+}
+
+func (s *simulation) describeNodes() string {
+	var lines []string
+	for _, n := range s.nodes {
+		state := "down"
+		if !n.boot.over {
+			state = fmt.Sprintf("%+v %s", n.boot.group.Host().Standing(), n.boot.group.Unready())
+		}
+		lines = append(lines, fmt.Sprintf("  node %d: %s", n.id, state))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// elapsed returns the simulated time since the start of the run.
+func (s *simulation) elapsed() time.Duration {
+	return time.Since(s.began) //nolint:forbidigo // It is simulated.
+}
+
+func (s *simulation) failed() bool { return s.failure != "" || s.t.Failed() }
+
+// fail records the first failure. It is a mistake of the application.
+func (s *simulation) fail(format string, args ...any) {
+	if !s.failed() && !s.ended {
+		s.failure = fmt.Sprintf(format, args...)
+	}
+}
+
+// failDefect records a failure that no application should be able to cause.
+func (s *simulation) failDefect(format string, args ...any) {
+	s.fail("at %v, %s\nThis is a defect of viewstamp and not of your application. Please report it "+
+		"with this test.", s.elapsed(), fmt.Sprintf(format, args...))
+}
+
+// recoverDefect must be deferred. It turns a panic of the runtime into a failure.
+func (s *simulation) recoverDefect() {
+	if value := recover(); value != nil && value != any(runEnded{}) {
+		s.failDefect("a node panicked: %v\n%s", value, debug.Stack())
+	}
+}

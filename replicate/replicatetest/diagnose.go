@@ -53,7 +53,7 @@ var (
 
 // experiments is how often diagnose repeats a step that may be random. A loop over a map with two
 // keys has its rarer order one time in eight.
-const experiments = 64
+const experiments = 128
 
 // diagnose finds why a copy differs from the reference, by repeating its commands on new copies.
 func (m *machine) diagnose() cause {

@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	// DefaultLimit is the solver's resource limit for one obligation.
-	DefaultLimit = 5_000_000
+	// DefaultLimit is the solver's resource limit for one obligation. The hardest one of VSR needs
+	// between 0.6 and 9.5 million, depending on the seed.
+	DefaultLimit = 20_000_000
 	// vacuityLimit is the limit for an attempt to derive FALSE from hypotheses.
 	vacuityLimit = 100_000
 	// searchesMax is the number of open obligations for which a counterexample is sought.

@@ -50,12 +50,13 @@ func WriteHTML(to io.Writer, h *History, report Report) error {
 // undecided one shows where the search stopped.
 func (r *Result) WriteHTML(to io.Writer) error {
 	page := struct {
-		Path, Verdict, Explanation string
-		Lines                      []string
-		Charts                     []*chart
+		Path, Verdict, Headline, Explanation string
+		Lines                                []string
+		Charts                               []*chart
 	}{
 		Path: r.Source.Path, Verdict: r.Verdict.String(), Explanation: r.Explanation(),
-		Lines: strings.Split(r.Source.Describe(), "\n"), Charts: r.charts(),
+		Headline: r.headline(),
+		Lines:    strings.Split(r.Source.Describe(), "\n"), Charts: r.charts(),
 	}
 	if w := r.Witness; w != nil && w.First != nil {
 		page.Lines = append(page.Lines, r.first())
@@ -69,6 +70,17 @@ func (r *Result) WriteHTML(to io.Writer) error {
 		return fmt.Errorf("write picture: %w", err)
 	}
 	return nil
+}
+
+// headline states the verdict in plain words.
+func (r *Result) headline() string {
+	switch r.Verdict { //nolint:exhaustive // Any other verdict is a violation.
+	case Linearizable:
+		return "This history is linearizable"
+	case Undecided:
+		return "The checker could not decide whether this history is linearizable"
+	}
+	return "This history is not linearizable"
 }
 
 // charts chooses what to draw.

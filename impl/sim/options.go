@@ -162,5 +162,5 @@ func defectsIn(d vsr.Defects) []string {
 var defectNames = []string{
 	"stall_is_pipeline", "narrow_repair", "volatile_view", "send_first", "no_nonce",
 	"start_hollow", "longest_log", "wiped_votes", "wiped_any_view", "transfer_rewinds",
-	"view_change_keeps_transfer", "loose", "answer_before_store",
+	"view_change_keeps_transfer", "loose", "answer_before_store", "nack_faulty",
 }

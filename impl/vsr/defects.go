@@ -39,6 +39,8 @@ const (
 	// DefectAnswerBeforeStore answers a probe while sent prepares are being stored. It acts only
 	// with Config.EarlyPrepare (R23).
 	DefectAnswerBeforeStore
+	// DefectNackFaulty nacks an op whose stored body is corrupt (R12).
+	DefectNackFaulty
 )
 
 var defectNames = []struct {
@@ -58,6 +60,7 @@ var defectNames = []struct {
 	{DefectFetchOutlivesView, "view_change_keeps_transfer"},
 	{DefectLoose, "loose"},
 	{DefectAnswerBeforeStore, "answer_before_store"},
+	{DefectNackFaulty, "nack_faulty"},
 }
 
 // ParseDefect returns the defect of a mutant's name.
@@ -98,6 +101,9 @@ func (r *Replica) mutantStartsWithoutBodies() bool { return r.has(DefectStartHol
 
 // mutantPrefersLongestLog: the merge compares lengths before log views.
 func (r *Replica) mutantPrefersLongestLog() bool { return r.has(DefectLongestLog) }
+
+// mutantNacksCorruptBodies: a vote denies an op whose body the replica stored and has lost.
+func (r *Replica) mutantNacksCorruptBodies() bool { return r.has(DefectNackFaulty) }
 
 // mutantAdopts: a log that lacks a committed op is adopted instead of refused. Only the merge by
 // length needs this exception, because the refusal would hide the loss that it causes.

@@ -133,6 +133,8 @@ func (r *Replica) newVote() *wire.DoViewChange {
 		switch {
 		case r.journal.has(id):
 			vote.Present[i] = true
+		case r.missing.isFaulty(id) && r.mutantNacksCorruptBodies():
+			vote.Nack[i] = true
 		case r.missing.isFaulty(id):
 			vote.Faulty[i] = true
 		case r.missing.isDoubtful(id): // neither

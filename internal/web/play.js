@@ -1,10 +1,12 @@
 // The playground's page. It holds the frames of one session and shows one of them.
 import { byId, control, dataOf, html, update } from "./dom.js";
+import { openMessage } from "./message.js";
 import { drawNetwork } from "./network.js";
 import { followLinks, linksOf, openDialog } from "./references.js";
 import {
   commandsOf,
   isCut,
+  isFolded,
   letter,
   nameOf,
   roleOf,
@@ -12,9 +14,11 @@ import {
   sentencesOf,
   startEngine,
   subjectOf,
+  valueOf,
   violationOf,
 } from "./session.js";
 import { legend, strip } from "./strip.js";
+import { drawMerge, mergeAt } from "./votes.js";
 
 /** @typedef {import("./session.js").Frame} Frame */
 
@@ -22,6 +26,31 @@ const BYTES_MAX = 100_000; // The engine enforces it too.
 const FREE_NOTE =
   "You are in control. Send a request and press Play, then crash the primary, " +
   "cut a link or drop a message. If you go back and act, the later steps are replaced.";
+/** How to make each defect show in free play. @type {Record<string, string>} */
+const HINTS = {
+  volatile_view:
+    "A restart forgets the view. Time out r1 and step until r2 has voted. Then crash and restart " +
+    "r2, and let it vote in the same view again.",
+  no_nonce:
+    "A recovering replica believes any StartView. Change the view, and Duplicate the StartView " +
+    "for r2 so that one stays in flight. Let r2 store a request, crash and restart it, and then " +
+    "deliver the old StartView.",
+  longest_log:
+    "A merge ignores the log view. Cut off r0 and send it two requests. Time out r1 and commit " +
+    "one request in view 1. Then crash r1, reconnect r0 and time out r2.",
+  nack_faulty:
+    "A replica nacks a body that it has lost. Commit a request at r0 and r2 only. Press Corrupt " +
+    "at r2, crash r0 and time out r1. Then send another request.",
+  start_hollow:
+    "A new primary starts without the bodies of its log. Commit a request at r0 and r2 only, " +
+    "crash r0 and time out r1. Watch r1 start its view with a hollow op.",
+  narrow_repair:
+    "Repair fetches only committed ops. Deliver a Prepare to r1 only, crash r0 and time out r1. " +
+    "Press Play: r2 never gets the body, so nothing commits again.",
+  stall_is_pipeline:
+    "A waiting commit walk is taken for a fault. It needs a slow state machine during a view " +
+    'change. The first lesson called "Incident" shows the steps.',
+};
 const INVARIANTS = [
   ["CommitAgree", "Replicas agree on committed ops"],
   ["AckedDurable", "A quorum holds each committed op"],
@@ -53,11 +82,14 @@ let playing = false,
 let pending = Promise.resolve(),
   waiting = 0;
 let addressTimer = 0;
+/** A lesson shows the controls that change the cluster only on request. */
+let allControls = false;
 
 const lessonNames = () => Object.keys(site.lessons).filter((name) => !name.startsWith("twin_"));
 /** @type {(name: string) => string} */
 const titleOf = (name) => site.lessons[name].split("\n", 1)[0].replace("# ", "").trim();
 const plainLesson = () => lesson.replace("twin_", "");
+const mutantOf = () => /\bmutant=(\S+)/.exec(frames[0].command)?.[1] ?? "";
 const speed = () => Number(control("speed").value);
 /** A failed assertion ends the session. */
 const halted = () => !!frames[at].broken.Assertions;
@@ -158,7 +190,21 @@ async function act(command) {
   show(at + 1);
 }
 
+/** Takes one step, and passes over routine StartViewChange traffic. */
 async function forward() {
+  for (let before = -1; before < at && (before < 0 || isFolded(frames, at));) {
+    before = at;
+    await advance();
+  }
+}
+
+function backward() {
+  let step = at - 1;
+  while (step > 0 && isFolded(frames, step)) step--;
+  show(step);
+}
+
+async function advance() {
   if (at < frames.length - 1) show(at + 1);
   else if (!lesson) await act("step");
   else {
@@ -225,7 +271,7 @@ function replicaRow(f, r) {
         `view ${s.view}`,
         s.status === "normal" && "normal",
         next && "next primary",
-        s.logView !== s.view && `log of view ${s.logView}`,
+        s.logView !== s.view && `log view ${s.logView}`,
         s.paused && "paused",
         STOPS[s.stop],
       ];
@@ -240,11 +286,12 @@ function replicaRow(f, r) {
       { class: "who" },
       html("b", {}, name),
       html("span", { class: "role" }, role),
+      html("span", { class: "value", title: "The replicated value, as executed here" }, valueOf(s)),
       html("span", { class: "hint" }, facts.filter(Boolean).join(" · ")),
     ),
     html(
       "div",
-      { class: "actions" },
+      { class: "actions advanced" },
       s.up
         ? action("Crash", `crash ${name}`, "Stop it; its disk survives")
         : action("Restart", `restart ${name}`, "Start it from its disk"),
@@ -259,6 +306,14 @@ function replicaRow(f, r) {
       s.paused
         ? action("Resume", `release ${name}`, "Let it execute again")
         : action("Slow", `hold ${name}`, "Pause its state machine"),
+      mutantOf() === "nack_faulty" && !lesson
+        ? action(
+            "Corrupt",
+            `rot ${name} op=${s.base + s.log.length}`,
+            "Corrupt the body of its newest op",
+            !s.up || s.log.at(-1)?.body !== "stored",
+          )
+        : "",
     ),
     log,
   );
@@ -286,13 +341,17 @@ const flightRows = (f) =>
             "span",
             {},
             `r${m.from} → r${m.to} `,
-            html("b", {}, nameOf(m.kind)),
+            html(
+              "button",
+              { type: "button", class: "link", "data-message": m.id, title: "Open this message" },
+              nameOf(m.kind),
+            ),
             " ",
             html("span", { class: "hint" }, subjectOf(m)),
           ),
           html(
             "span",
-            { class: "actions" },
+            { class: "actions advanced" },
             action("Deliver", `receive ${address}`),
             action("Drop", `lose ${address}`),
             action(
@@ -354,9 +413,13 @@ function showLesson(f) {
   const names = lessonNames(),
     name = plainLesson(),
     next = names[names.indexOf(name) + 1];
-  const mutant = /\bmutant=(\S+)/.exec(frames[0].command)?.[1] ?? "";
+  const mutant = mutantOf();
+  const hint = Object.hasOwn(HINTS, mutant) ? `The defect is on. ${HINTS[mutant]}` : FREE_NOTE;
+  document.body.classList.toggle("guided", !!lesson && !allControls);
+  document.body.classList.toggle("free", !lesson);
+  byId("more").hidden = !lesson || allControls;
   control("lesson").value = name;
-  byId("note").textContent = f.note || FREE_NOTE;
+  byId("note").textContent = f.note || hint;
   byId("switch").hidden = !site.lessons[`twin_${name}`];
   control("defect").checked = lesson !== name;
   byId("next").hidden = !lesson || at < frames.length - 1;
@@ -388,6 +451,9 @@ function show(step) {
   );
   update(byId("legend"), [legend(f.replicas.some((s) => s.log.some((e) => e.body === "corrupt")))]);
   update(byId("flight"), flightRows(f));
+  const merge = mergeAt(frames, at);
+  byId("votes").hidden = !merge;
+  update(byId("votes"), merge ? drawMerge(merge, mutantOf()) : []);
   update(byId("target"), [
     html("option", { value: "" }, "to the primary"),
     ...f.replicas.map((_, r) => html("option", { value: `r${r}` }, `to r${r}`)),
@@ -429,9 +495,10 @@ function show(step) {
   );
   update(
     byId("history"),
-    [1, 2, 3, 4, 5]
-      .filter((back) => back <= at)
-      .map((back) => at - back)
+    [...Array(at).keys()]
+      .filter((i) => !isFolded(frames, i))
+      .slice(-5)
+      .reverse()
       .map((i) =>
         html(
           "li",
@@ -464,6 +531,7 @@ function show(step) {
     ),
   ]);
   update(byId("sources"), linksOf(site.references, sentence.topic));
+  byId("delivered").hidden = !f.message;
   Object.assign(control("time"), { max: frames.length - 1, value: at });
   byId("count").textContent = `${at} / ${frames.length - 1}`;
 }
@@ -539,7 +607,7 @@ const clicks = {
   },
   back: () => {
     setPlaying(false);
-    show(at - 1);
+    backward();
   },
   step: () => {
     setPlaying(false);
@@ -557,6 +625,15 @@ const clicks = {
   next: () => choose(byId("next").dataset.lesson ?? ""),
   return: () => loadLesson(left.lesson, left.at),
   reset: () => loadFree([]),
+  more: () => {
+    allControls = true;
+    show(at);
+  },
+  delivered: () => {
+    const { message } = frames[at];
+    setPlaying(false);
+    if (message) openMessage(message);
+  },
   share,
   save,
 };
@@ -570,7 +647,8 @@ function listen() {
     if (command) enqueue(() => act(command));
     if (step || message || dataOf(event, "passage")) setPlaying(false);
     if (step) enqueue(() => show(Number(step)));
-    if (message) document.querySelector(`#message-${message}`)?.querySelector("button")?.focus();
+    const opened = frames[at].flight.find((m) => `${m.id}` === message);
+    if (opened) openMessage(opened);
     if (id === "open") byId("file").click();
     if (Object.hasOwn(clicks, id)) enqueue(clicks[id]);
   });

@@ -2,7 +2,12 @@
 import { sentenceOf } from "./sentences.js";
 
 /** @typedef {import("./sentences.js").Sentence} Sentence */
-/** @typedef {{id: number, kind: string, from: number, to: number, view: number, op: number}} Message */
+/** @typedef {{request: number, view: number, evidence?: string}} Carried */
+/**
+ * @typedef {{id: number, kind: string, from: number, to: number, view: number, op: number,
+ *   request?: number, commit?: number, logView?: number, untrusted?: boolean, granted?: boolean,
+ *   base?: number, log?: Carried[]}} Message See traces/scenario/content.go.
+ */
 /**
  * @typedef {object} Replica
  * @property {boolean} up
@@ -28,6 +33,7 @@ import { sentenceOf } from "./sentences.js";
  * @property {string[]} [output]
  * @property {Replica[]} replicas
  * @property {Message[]} flight
+ * @property {Message[]} [votes]
  * @property {Message[]} [drops]
  * @property {string[]} requests
  * @property {Record<string, string>} broken
@@ -103,6 +109,31 @@ export function roleOf(f, r) {
   return view % f.replicas.length === r ? "primary" : "backup";
 }
 
+/** Each request sets one variable to its letter. @type {(s: Replica) => string} */
+export const valueOf = (s) =>
+  s.executed === 0 ? "x = –" : `x = ${letter(s.log[s.executed - s.base - 1]?.request ?? 0)}`;
+
+/**
+ * Whether a step only delivers or loses a StartViewChange, without any further effect.
+ * @type {(f?: Frame) => boolean}
+ */
+const isRoutine = (f) =>
+  f?.command === "step" &&
+  f.message?.kind === "start_view_change" &&
+  (f.events ?? []).every((e) => e.action === "Refuse");
+
+/**
+ * Whether Step passes over a frame: it is routine, and another StartViewChange comes next.
+ * @type {(frames: Frame[], i: number) => boolean}
+ */
+export function isFolded(frames, i) {
+  const f = frames[i],
+    next = frames.at(i + 1);
+  if (!isRoutine(f)) return false;
+  if (!next) return f.flight[0]?.kind === "start_view_change";
+  return next.message?.kind === "start_view_change" && next.note === f.note;
+}
+
 /** @type {(text: string, topic?: string) => Sentence} */
 const say = (text, topic = "Network") => ({ text, topic });
 
@@ -119,9 +150,15 @@ function timerSentence(r, sent) {
       );
     case "request_prepares":
       return say(`${r} lacks ops, and asks r${sent.to} for them.`, "RepairPrepare");
+    case "pre_vote":
+      return say(
+        `${r} times out. It stays in its view, and asks the others with PreVote.`,
+        "PreVote",
+      );
     case "request_start_view":
       return say(`${r} sends a probe that asks the primary for its log.`, "AnswerProbe");
     case "start_view_change":
+    case "do_view_change":
       return say(
         `View ${sent.view} has not started, so ${r} repeats its messages.`,
         "StartViewChange",
@@ -151,6 +188,13 @@ function receiptSentence(m, sent) {
       return say(`${r} hears the heartbeat of ${from}, and restarts its timeout.`, "ReceiveCommit");
     case "start_view_change":
       return say(`${r} notes that ${from} wants view ${m.view} too.`, "ReceiveStartViewChange");
+    case "pre_vote":
+      return say(
+        m.granted
+          ? `${r} counts the grant of ${from}, but has no quorum for a view change yet.`
+          : `${r} has timed out too, so it grants the PreVote of ${from}.`,
+        "PreVote",
+      );
     case "do_view_change":
       return say(`${r} receives the vote of ${from} for view ${m.view}.`, "MergeVotes");
     case "request_prepares":
@@ -198,7 +242,11 @@ function commandSentence(f) {
       return say(`The link between ${a} and ${b} now loses every message.`);
     case "mend":
       return say(`The link between ${a} and ${b} works again.`);
+    case "rot":
+      return say(`The disk of ${a} corrupts the body of ${b.replace("=", " ")}.`, "Corruption");
     case "drop":
+      if (a === "any" && f.command.split(" ").length === 3 && b.startsWith("to="))
+        return say(`The network now loses every message to ${b.slice(3)}.`);
       return say("The network starts to lose some messages.");
     case "heal":
       return say("The network stops losing messages.");
@@ -261,6 +309,11 @@ export function sentencesOf(f, before) {
   const actions = told.filter((s) => s.topic !== "Admit" && s.topic !== "Refuse");
   const own = commandSentence(f);
   if (own) return [own, ...actions];
+  if (isRoutine(f) && isRoutine(before)) {
+    const text =
+      "The remaining StartViewChange messages arrive or are lost. Each replica counts who has left.";
+    return [say(text, "ReceiveStartViewChange")];
+  }
   const fresh = f.flight.filter((p) => !before?.flight.some((old) => old.id === p.id)),
     sent = fresh.at(0);
   const asks = fresh.find((p) => p.kind === "request_prepares");
@@ -277,6 +330,10 @@ export function sentencesOf(f, before) {
       ),
     ];
   }
+  if (m?.kind === "pre_vote" && events[0]?.args.reason === "status")
+    return [
+      say(`r${m.to} is content with its view, and ignores the PreVote of r${m.from}.`, "PreVote"),
+    ];
   if (told.length > 0) {
     /** @type {Record<string, string>} */
     const handlers = {

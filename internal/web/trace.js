@@ -445,6 +445,8 @@ function detail(s) {
           html("b", {}, `✕ ${f.title}`),
           ...f.why.split("\n").map((line) => html("p", {}, line)),
           ...entryKeys(f.why),
+          // The title of a violated property begins with its name.
+          html("p", { class: "sources" }, ...linksOf(data.references, f.title.split(" ")[0])),
         ),
       ),
     html("h3", {}, "Logs after this step"),

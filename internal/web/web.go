@@ -43,6 +43,8 @@ const otherTopics = `
 | Retransmit | | R10 | ReceivePrepare | | Replica.retransmit | |
 | Admit | | R8 | ReceivePrepare | | Replica.admit | |
 | Network | | R10 | Progress | | Replica.onTick | |
+| PreVote | | R26 | Granting | | Replica.onPreVote | |
+| Corruption | | R12 | SendDoViewChange | | Replica.newVote | |
 | StallTruncate | | R6 | StallTruncate | | Replica.mutantTruncateOnStall | |
 | CommitAgree | | R12 | CommitAgree | | | |
 | AckedDurable | | R1 | AckedDurable | | | |
@@ -73,7 +75,8 @@ var passageKinds = []passageKind{
 }
 
 // vsrModules are the TLA+ modules of the production protocol. Others reuse its action names.
-var vsrModules = regexp.MustCompile(`/(VSR|Normal|CommitWalk|Repair|ViewChange|Recovery)\.tla$`)
+var vsrModules = regexp.MustCompile(
+	`/(VSR|Normal|CommitWalk|Repair|ViewChange|Recovery|Failover)\.tla$`)
 
 // References returns the passages for each action in the table of docs/reference/messages.md, and
 // for the other topics. It fails if a passage is not in sources.

@@ -124,6 +124,9 @@ func pageTitle(t *traces.Trace) (title, about string) {
 	if t.Path != "" {
 		title = t.Path[strings.LastIndexAny(t.Path, `/\`)+1:]
 	}
+	if t.Path == "" && h.Violates != "" {
+		title = "A counterexample to " + h.Violates
+	}
 	about = fmt.Sprintf("%d events of %d replicas, source %s, seed %d", len(t.Events), h.Replicas,
 		h.Source, h.Seed)
 	if h.Mutant != "" {

@@ -233,7 +233,11 @@ func (s *stage) crash(_ command, r int) error {
 }
 
 func (s *stage) restart(_ command, r int) error {
-	return s.cluster.Restart(r)
+	if err := s.cluster.Restart(r); err != nil {
+		return err
+	}
+	s.enablePreVote(r)
+	return nil
 }
 
 func (s *stage) state() {

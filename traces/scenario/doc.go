@@ -27,6 +27,8 @@
 //	        [chunk=N]         bytes of a checkpoint sent at a time
 //	        [early_prepare]   as in the server: a primary sends a prepare while it writes it
 //	                          (R23), and backups learn the commit number from prepares
+//	        [pre_vote]        as in the server: a replica that times out asks a quorum before
+//	                          it leaves its view (R26); mutant=no_pre_vote switches it off
 //	        [stepwise]        for the playground: disks answer within each command, backups
 //	                          time out sooner, and invariants are checked after each step
 //	request [n=N] [to=rI]     send N writes to the primary, or to rI
@@ -62,8 +64,8 @@
 //	lose COMMAND [...] [nth=N]
 //	                          drop one packet in flight
 //	cut rI rJ | mend rI rJ    start and stop dropping all packets between two replicas
-//	timeout rI                make rI leave its view; a primary or a recovering replica
-//	                          fires its next timer instead
+//	timeout rI                make rI give up on its view; a primary or a recovering
+//	                          replica fires its next timer instead
 //
 // Commands for a partition of three write-ahead logs:
 //

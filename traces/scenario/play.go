@@ -35,6 +35,8 @@ type frame struct {
 	Drops    []message         `json:"drops,omitempty"`
 	Requests []string          `json:"requests"` // waiting, answered, refused or lost
 	Broken   map[string]string `json:"broken"`
+	// Votes are those that a primary-elect has merged in this step.
+	Votes []*message `json:"votes,omitempty"`
 }
 
 // message describes a packet, a reply or a filter. The client, and "any replica", are -1.
@@ -45,6 +47,7 @@ type message struct {
 	To   int    `json:"to"`
 	View uint64 `json:"view"`
 	Op   uint64 `json:"op"`
+	content
 }
 
 type event struct {
@@ -59,7 +62,10 @@ func messageOf(p sim.Packet) *message {
 		op = uint64(commit.Commit)
 	}
 	kind, view := p.Message.Command().String(), uint64(p.Message.InView())
-	return &message{p.Number, kind, p.From, p.To, view, op}
+	return &message{
+		ID: p.Number, Kind: kind, From: p.From, To: p.To, View: view, Op: op,
+		content: contentOf(p.Message),
+	}
 }
 
 func eventOf(replica int, e vsr.Event) event {
@@ -174,6 +180,7 @@ func (s *stage) frame(command, note string) json.RawMessage {
 		Requests: append([]string{}, s.outcomes...), Broken: s.broken,
 	}
 	f.Events = f.Events[:min(len(f.Events), eventsMax)]
+	f.Votes = s.mergedVotes()
 	if f.Kind == "check" {
 		f.Output = s.out
 	}

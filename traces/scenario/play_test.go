@@ -21,6 +21,7 @@ type answer struct {
 		Kind, Command    string
 		Broken           map[string]string
 		Replicas, Flight json.RawMessage
+		Votes            json.RawMessage
 		Requests         []string
 	}
 	File, Error string
@@ -64,13 +65,29 @@ func TestADefectSwitchChangesOnlyTheMutant(t *testing.T) {
 	t.Parallel()
 	twins, err := fs.Glob(testdata.Files(), "lessons/twin_*.txt")
 	require.NoError(t, err)
-	require.Len(t, twins, 3)
+	require.Len(t, twins, 6)
 	noCommand := regexp.MustCompile(`(?m)^#.*\n|^----\n(.+\n)*| mutant=\w+`)
 	for _, twin := range twins {
 		lesson := embedded(t, strings.Replace(twin, "twin_", "", 1))
 		assert.Equal(t, noCommand.ReplaceAllString(lesson, ""),
 			noCommand.ReplaceAllString(embedded(t, twin), ""))
 	}
+}
+
+func TestAMergeShowsTheVotesWithTheirEvidence(t *testing.T) {
+	t.Parallel()
+	var merges []string
+	for _, f := range play(t, embedded(t, "lessons/5b_corruption.txt"), 0).Frames {
+		if f.Votes != nil {
+			merges = append(merges, string(f.Votes))
+		}
+	}
+	require.Len(t, merges, 2)
+	assert.JSONEq(t, `[
+		{"id": 0, "kind": "do_view_change", "from": 1, "to": 1, "view": 1, "op": 0},
+		{"id": 0, "kind": "do_view_change", "from": 2, "to": 1, "view": 1, "op": 0,
+		 "log": [{"request": 1, "view": 0, "evidence": "corrupt"}]}]`, merges[0])
+	assert.Contains(t, merges[1], `"evidence":"stored"`)
 }
 
 func TestEachLiveInvariantCanFail(t *testing.T) {

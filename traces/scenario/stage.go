@@ -16,6 +16,10 @@ import (
 // settleMax bounds what one settle may take.
 const settleMax = 100_000
 
+// mutantNoPreVote overrides the argument pre_vote, so that a negative control differs from its
+// scenario in the mutant alone.
+const mutantNoPreVote = "no_pre_vote"
+
 // stage is what a scenario runs on: a cluster of cores or a partition of logs.
 type stage struct {
 	cluster   *sim.Cluster
@@ -36,6 +40,7 @@ type stage struct {
 	ticks     int               // run by tick and elect
 	turn      int               // ticks that step has given, to one replica at a time
 	stepwise  bool              // disks answer at once, and a violated invariant fails the scenario
+	preVote   bool              // a replica asks a quorum before it leaves its view
 	move      move              // the current step
 	onStep    func(command string) error
 
@@ -131,7 +136,10 @@ func (s *stage) halt(c command) error {
 
 func (s *stage) start(c command) error {
 	defects := vsr.Defects(0)
-	if name, ok := c.lookup("mutant"); ok {
+	_, preVote := c.lookup("pre_vote")
+	if name, ok := c.lookup("mutant"); name == mutantNoPreVote {
+		preVote = false
+	} else if ok {
 		d, err := vsr.ParseDefect(name)
 		if err != nil {
 			return err
@@ -147,7 +155,7 @@ func (s *stage) start(c command) error {
 	_, early := c.lookup("early_prepare")
 	*s = stage{
 		out: s.out, held: map[held]bool{}, votes: map[string]string{},
-		answered: map[wire.RequestNumber]bool{}, onStep: s.onStep, move: s.move,
+		answered: map[wire.RequestNumber]bool{}, onStep: s.onStep, move: s.move, preVote: preVote,
 		monitor: monitor{
 			prepared: map[wire.Checksum]int{}, voted: map[[2]int]bool{}, damaged: map[int]bool{},
 			broken: map[string]string{},
@@ -168,8 +176,18 @@ func (s *stage) start(c command) error {
 		return err
 	}
 	s.cluster, s.replicas = cluster, make([]snapshot, replicas)
+	for r := range replicas {
+		s.enablePreVote(r)
+	}
 	s.state()
 	return nil
+}
+
+// enablePreVote does for a replica that has booted what its host does at feature level 2.
+func (s *stage) enablePreVote(r int) {
+	if s.preVote {
+		s.cluster.Input(r, vsr.EnablePreVote{})
+	}
 }
 
 // settle delivers and finishes what is under way, first come first served.

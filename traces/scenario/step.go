@@ -196,7 +196,7 @@ func (s *stage) link(c command) error {
 func (s *stage) timeout(_ command, r int) error {
 	s.move = move{Kind: "timer", Replica: r}
 	if now := s.cluster.Core(r).Standing(); !now.Leads && now.Status != vsr.StatusRecovering {
-		s.cluster.Input(r, vsr.LeaveView{})
+		s.cluster.Input(r, vsr.SuspectPrimary{})
 		return nil
 	}
 	for range waitTicks {

@@ -28,7 +28,7 @@ func Site(engine string) (map[string][]byte, error) {
 	references, err := web.References(viewstamp.Sources())
 	site, lessons := map[string][]byte{}, map[string]string{}
 	for _, name := range strings.Fields(`index.html shared.css play.css dom.js strip.js sentences.js
-		references.js network.js session.js play.js`) {
+		references.js network.js session.js votes.js message.js play.js`) {
 		text, readErr := web.Files.ReadFile(name)
 		site[name], err = text, errors.Join(err, readErr)
 	}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
+	"github.com/viewstamp/viewstamp/impl/sim"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -187,6 +188,27 @@ var defectBounds = map[vsr.Defects]refine.Bounds{
 	vsr.DefectFetchOutlivesView: {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1, Views: 1},
 }
 
+// catchWithRareFaults is catchDefect for a defect that needs a corrupt disk, which recorded runs and
+// the search of real cores lack.
+func catchWithRareFaults(
+	ctx context.Context, c *Check, defect vsr.Defects, seedsMax uint64,
+) (by string, err error) {
+	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
+		result, err := sim.Run(sim.Options{
+			Seed: seed, Faults: sim.FaultsSwarm, Rare: true, Defects: defect,
+		})
+		if err != nil {
+			return "", err
+		}
+		c.Figures[FigureSeeds]++
+		c.Figures[FigureTicks] += float64(result.Ticks)
+		if !result.Passed {
+			return fmt.Sprintf("seed %d: the run fails: %s", seed, result.Failure), nil
+		}
+	}
+	return "", nil
+}
+
 // catchDefect returns what noticed a defect first, or an empty string. It searches within
 // defectBounds, or else simulates seeds until a run fails or the model rejects its trace.
 func catchDefect(
@@ -203,6 +225,9 @@ func catchDefect(
 			return "", err
 		}
 		return "search of real cores: " + OneLine(r.Violation.Reason), nil
+	}
+	if defect == vsr.DefectNackFaulty {
+		return catchWithRareFaults(ctx, c, defect, seedsMax)
 	}
 	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
 		options := recordOptions(seed)

@@ -124,7 +124,7 @@ for (const [build, serve] of Object.entries({
               await new Promise((resolve) => setTimeout(resolve));
           }
         });
-        assert.ok(steps.length > 15, file);
+        assert.ok(steps.length > 12, file);
         for (const [sentence, note, kinds] of steps.slice(0, -1)) {
           assert.doesNotMatch(sentence, /undefined|NaN|records|nothing happens|A timer of/, file);
           assert.doesNotMatch(note, /You are in control/, file);
@@ -135,7 +135,7 @@ for (const [build, serve] of Object.entries({
         assert.match(steps.at(-1)[0], twin ? /ends badly/ : /ends as expected/, file);
         assert.equal(
           (await count("#invariants .broken")) > 0,
-          twin && !file.includes("4075"),
+          twin && !/4075|deaf/.test(file), // Those two defects stall, and violate no invariant.
           file,
         );
       }
@@ -161,8 +161,8 @@ for (const [build, serve] of Object.entries({
       ])
         await press(name);
       assert.deepEqual(await texts(".role"), ["down", "view change", "view change"]);
-      while ((await count("#flight button")) > 0) {
-        await page.locator("#flight button").first().dispatchEvent("click");
+      while ((await count("#flight [data-command]")) > 0) {
+        await page.locator("#flight [data-command]").first().dispatchEvent("click");
         await idle(page);
       }
       assert.match(await text("#sentence"), /wait for a timer: press Step or Play/);
@@ -234,7 +234,7 @@ for (const [build, serve] of Object.entries({
 
     it("shows a lesson's text and all logs together on a phone", async () => {
       await page.setViewportSize({ width: 375, height: 667 });
-      for (const hash of ["lesson=2_view_change&at=13", "lesson=6_iggy_4294&at=0"]) {
+      for (const hash of ["lesson=2_view_change&at=11", "lesson=6_iggy_4294&at=0"]) {
         await follow(hash);
         await page.evaluate(() => scrollTo(0, 0));
         const [logs, footer] = await Promise.all(
@@ -242,6 +242,53 @@ for (const [build, serve] of Object.entries({
         );
         assert.ok(logs.y + logs.height <= footer.y, hash);
       }
+      await page.setViewportSize({ width: 1280, height: 800 });
+    });
+
+    it("shows the votes of a merge, and which log won and why", async () => {
+      const stepToMerge = async (lesson, view) => {
+        await follow(`lesson=${lesson}&at=0`);
+        while (!(await text("#votes")).includes(`view ${view}`)) await key("ArrowRight");
+        return text("#reason");
+      };
+      assert.match(await stepToMerge("2_view_change", 1), /log view 0, so the longest log wins/);
+      assert.match(await stepToMerge("2b_later_view", 2), /^r2 wins.*latest log view, 1/);
+      assert.deepEqual(await texts("#votes .winner b"), ["1", "c", "–"]);
+      assert.match(await stepToMerge("twin_2b_later_view", 2), /r0 wins.*r2 should have won/);
+      assert.match(await stepToMerge("5b_corruption", 1), /op 1, and too few nack it/);
+      assert.match(await stepToMerge("twin_5b_corruption", 1), /dropped.*r1 and r2 nack it/);
+      await key("End");
+      assert.equal(await page.isHidden("#votes"), true);
+    });
+
+    it("opens any message, and shows the value that the requests set", async () => {
+      await select("#lesson", "");
+      for (const name of ["Send request", "Prepare"]) await press(name);
+      assert.match(await text("#dialog"), /Prepare from r0 to r1.*Op1Requestx = a/s);
+      await key("Escape");
+      for (const name of ["Step", "Step", "Step", "Open the message"]) await press(name);
+      assert.match(await text("#dialog"), /PrepareOK from r1 to r0/);
+      await key("Escape");
+      await press("Step");
+      assert.deepEqual(await texts(".value"), ["x = a", "x = –", "x = –"]);
+    });
+
+    it("has a hint for each defect, and its main button on a phone's first screen", async () => {
+      await select("#lesson", "");
+      const defects = await page
+        .locator("#mutant option")
+        .evaluateAll((all) => all.map((o) => o.value));
+      for (const defect of defects.filter(Boolean)) {
+        await select("#mutant", defect);
+        assert.match(await text("#note"), /^The defect is on/, defect);
+      }
+      await select("#mutant", "");
+      await page.setViewportSize({ width: 375, height: 667 });
+      await page.evaluate(() => scrollTo(0, 0));
+      const [request, footer] = await Promise.all(
+        ["#request", "footer"].map((query) => page.locator(query).boundingBox()),
+      );
+      assert.ok(request.y + request.height <= footer.y);
       await page.setViewportSize({ width: 1280, height: 800 });
     });
 
@@ -260,6 +307,8 @@ for (const [build, serve] of Object.entries({
 
     it("leaves a lesson by acting, returns to it, and opens its sources", async () => {
       await follow("lesson=1_normal_case&at=4");
+      assert.equal(await count("main button[data-command]:visible"), 0);
+      await press("More controls");
       await press("Crash r0");
       assert.equal(await text("#count"), "5 / 5");
       await press("Back to the lesson");
@@ -333,6 +382,8 @@ describe("the trace page", { skip }, () => {
     assert.equal(await text("#detail h2"), `${state}. ReceiveStartView`);
     assert.ok((await text("#detail")).includes(why));
     assert.match(await text("#detail"), /only answers to its own probe/);
+    assert.match(await page.title(), /^A counterexample to \w+$/);
+    assert.match((await texts("#detail .failure .sources")).join(), /RuleR\d+TLA\+/);
     assert.match(await text("#detail"), /1\.1\.1 is a log entry/);
     assert.match(await text("header"), new RegExp(`steps 2 to ${state}`));
     assert.deepEqual(await texts(".refused .step"), [state]);

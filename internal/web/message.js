@@ -1,0 +1,72 @@
+// Opens a message: what it means, and the fields that it carries.
+import { html } from "./dom.js";
+import { openDialog } from "./references.js";
+import { letter, nameOf } from "./session.js";
+
+/** @typedef {import("./session.js").Message} Message */
+
+/** @type {Record<string, string>} */
+const MEANINGS = {
+  prepare: "The primary asks a backup to store a request as the next op.",
+  prepare_ok: "A backup reports that it has stored this op.",
+  commit: "The primary's heartbeat. It reports how far the log is committed.",
+  pre_vote: "A replica that has timed out asks whether others want a view change too, or agrees.",
+  start_view_change: "The sender has left its view for this one. The receiver follows.",
+  do_view_change: "A vote: the sender's log, and the last view in which it was primary or backup.",
+  start_view: "The new primary announces the log with which its view begins.",
+  request_start_view: "The sender asks the primary for the log of its view.",
+  request_prepares: "The sender asks for the bodies of ops that it lacks.",
+  repair_prepare: "The sender supplies the body of an op that the receiver asked for.",
+};
+
+/** @type {(m: Message) => string} */
+function logText(m) {
+  const ops = (m.log ?? []).map((entry, i) => {
+    const evidence = entry.evidence ? `, body: ${entry.evidence}` : "";
+    return `op ${(m.base ?? 0) + i + 1}: ${letter(entry.request)} (view ${entry.view}${evidence})`;
+  });
+  return ops.join("; ") || "empty";
+}
+
+/** @type {(m: Message) => [string, string | number][]} */
+function fieldsOf(m) {
+  const commit = m.commit ?? 0;
+  /** @type {Record<string, [string, string | number][]>} */
+  const own = {
+    prepare: [
+      ["Op", m.op],
+      ["Request", `x = ${letter(m.request ?? 0)}`],
+      ["Commit number", commit],
+    ],
+    repair_prepare: [
+      ["Op", m.op],
+      ["Request", `x = ${letter(m.request ?? 0)}`],
+    ],
+    prepare_ok: [["Op", m.op]],
+    commit: [["Commit number", m.op]],
+    pre_vote: [["Kind", m.granted ? "grant" : "request"]],
+    do_view_change: [
+      ["Log view", m.logView ?? 0],
+      ["Log", logText(m) + (m.untrusted ? " (untrusted)" : "")],
+      ["Commit number", commit],
+    ],
+    start_view: [
+      ["Log", logText(m)],
+      ["Commit number", commit],
+    ],
+  };
+  return [["View", m.view], ...(own[m.kind] ?? [])];
+}
+
+/** @type {(m: Message) => void} */
+export function openMessage(m) {
+  const fields = fieldsOf(m).flatMap(([name, value]) => [
+    html("dt", {}, name),
+    html("dd", {}, `${value}`),
+  ]);
+  openDialog(
+    `${nameOf(m.kind)} from r${m.from} to r${m.to}`,
+    html("p", {}, MEANINGS[m.kind] ?? ""),
+    html("dl", {}, ...fields),
+  );
+}

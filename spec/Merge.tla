@@ -323,7 +323,7 @@ ReceiveStartView(r, v) ==
      \/ /\ status[r] \in {"recovering", "wiped"} /\ v >= view[r]
         /\ IsPrimary(Primary(v)) /\ view[Primary(v)] = v
         /\ \/ status[r] = "recovering" \/ Bug("wiped_any_view")
-           \/ LET within == { s \in Replicas \ {r} : view[s] <= v }
+           \/ LET within == { s \in Replicas : status[s] # "wiped" /\ view[s] <= v }
               IN Cardinality(within) > N - ViewChangeQuorum(N)
   /\ \E n \in {start_head[v], Len(view_log[v])} :
      \E b \in BasesOf(v, n) :

@@ -13,11 +13,10 @@ DropsUnproved == Policy = "replicated" \/ Abstention
 \* relies on that knowledge. A base can erase it, and "replicated" needs it of a whole quorum.
 RotCounts == (DropsUnproved /\ Bases) \/ (Policy = "replicated" /\ MaxLoss + MaxWipe > 0)
 
-\* The limit on faults: fewer than a replication quorum lose data. At most one disk is wiped,
-\* because a wiped replica counts a second one among those that have not left a view.
+\* The limit on faults: fewer than a replication quorum lose data.
 WithinFaultLimit ==
   /\ MaxLoss + MaxWipe + (IF RotCounts THEN MaxRot ELSE 0) < ReplicationQuorum(N)
-  /\ MaxWipe <= 1 /\ (Together \/ MaxWipe = 0)
+  /\ Together \/ MaxWipe = 0
 
 Scope == /\ N \in Nat \ {0} /\ Policy \in {"persisted", "replicated"} /\ Bugs = {}
          /\ Together \in BOOLEAN /\ OneSlot \in BOOLEAN /\ CommitKept \in BOOLEAN
@@ -127,8 +126,6 @@ Roles ==
                     /\ Len(merged[r][1].bodies) = Len(MergedLog(r))
     /\ Len(bodies[r]) = Len(headers[r]) /\ adopted[r] <= Len(headers[r])
 
-OneWiped == \A r, s \in Replicas : status[r] = "wiped" /\ status[s] = "wiped" => r = s
-
 \* A view-change quorum has entered the highest view.
 QuorumOnTop ==
   Together => /\ Cardinality(pioneers) >= ViewChangeQuorum(N)
@@ -197,7 +194,7 @@ StartsKeep ==
     Protected(v, i) /\ v < w => v \in started /\ i <= start_head[w] /\ Has(view_log[w], v, i)
 
 Inductive ==
-  /\ Shapes /\ Roles /\ OneWiped /\ QuorumOnTop /\ FewDamaged /\ BelowIsCommitted /\ DoubtWide
+  /\ Shapes /\ Roles /\ QuorumOnTop /\ FewDamaged /\ BelowIsCommitted /\ DoubtWide
   /\ StartsOnce /\ LogsAreCopies /\ VotesAreCopies /\ AcksTrue /\ CommitsTrue
   /\ CommitNumbersTrue /\ CommitsInOrder /\ LogsKeep /\ VotesKeep /\ MergeKeeps /\ StartsKeep
 
@@ -288,7 +285,6 @@ StepLemmas ==
 ShapesUses == Roles
 ShapesUsesInMergeVotes == VotesAreCopies /\ CanonicalIsBest
 RolesUses == StartsOnce
-OneWipedUses == Roles
 QuorumOnTopUses == Roles /\ ViewsGrow /\ Roles'
 FewDamagedUses == Shapes
 BelowIsCommittedUses == Roles
@@ -340,7 +336,7 @@ NeverDroppedUses ==
   /\ ProtectedMayCommit /\ VotesKeep /\ FewDamaged /\ QuorumsMeet /\ OneSurvives
   /\ FewDoNotCover /\ VotesAreCopies /\ "Fate"
 ViewsGrowUses == Roles
-ViewsGrowUsesInReceiveStartView == QuorumOnTop /\ OneWiped /\ QuorumsOverlap
+ViewsGrowUsesInReceiveStartView == QuorumOnTop /\ QuorumsOverlap
 AcksStayUses == "Acked"
 NoLateAckUses == Roles /\ LogsAreCopies /\ StartsOnce /\ "Acked"
 NoNewChanceUses == ViewsGrow /\ NoLateAck /\ "MayCommit"

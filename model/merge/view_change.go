@@ -329,7 +329,7 @@ func (m *machine) mayAdopt(s *State, r, v uint8) bool {
 		return true
 	}
 	within := scaffold.Count(m.N, func(other int) bool {
-		return other != int(r) && s.Replicas[other].View <= v
+		return s.Replicas[other].Status != Wiped && s.Replicas[other].View <= v
 	})
 	return within > m.N-m.rules.Quorums.ViewChange
 }

@@ -11,8 +11,8 @@ import (
 )
 
 // Only the primary knows what a linearizable poll must return. If it also supplies the messages,
-// they cross the network twice and are hashed on both hops. So the primary only names their offsets,
-// and the asked node reads them from its own replica (R19, R22; spec/Planes.tla).
+// they cross the network twice and are hashed on both hops. So the primary only names their
+// offsets, and the asked node reads them from its own replica (R19, R22; spec/Planes.tla).
 //
 // The asked node returns no later message, even if it has one. That message could have been written
 // after the client lost its permission. If the node lacks part of the range, the primary sends the

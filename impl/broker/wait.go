@@ -156,7 +156,9 @@ func (s *Session) findAwaited(ctx context.Context, ask *protocol.Wait) (
 // lookForArrivals reports whether a partition has an awaited message, and otherwise whether one may
 // commit without a signal. A backup learns of the last commit only with the next heartbeat, so it
 // asks the primary about the ops that it has not executed.
-func (s *Session) lookForArrivals(ctx context.Context, partitions []awaited) (arrived, unsure bool) {
+func (s *Session) lookForArrivals(ctx context.Context, partitions []awaited) (
+	arrived, unsure bool,
+) {
 	executed := func(p awaited) bool { return p.group.keeping.figures.next.Load() > p.offset }
 	if slices.ContainsFunc(partitions, executed) {
 		return true, false

@@ -20,8 +20,8 @@ const waitLimit = 15 * time.Second
 // can return although there are none, as after a failover, a purge or a rebalance, and it always
 // returns within 20 s with the default options.
 //
-// The consumers must belong to this client and read one topic, and their last polls should have been
-// empty. Wait pauses for the shortest of their intervals instead if they do not meet these
+// The consumers must belong to this client and read one topic, and their last polls should have
+// been empty. Wait pauses for the shortest of their intervals instead if they do not meet these
 // conditions, or if the node cannot wait. Nodes of release 0.2.0 and of Apache Iggy cannot.
 //
 // Errors: the context has ended.

@@ -93,7 +93,7 @@ func TestAConsumerWaitsWithoutPollingUntilSomethingHappens(t *testing.T) {
 	for id := range uint32(partitions) { // The waiting node is a backup of some of them.
 		ended := w.begin(s)
 		require.NoError(t, w.Ping(s.ctx), "the wait blocks no other request")
-		s.Partition.ID = id
+		s.ID = id
 		s.put("m", 1, false)
 		requireEnded(t, ended)
 		messages, err := w.consumers[id].Poll(s.ctx)

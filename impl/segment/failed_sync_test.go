@@ -10,8 +10,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 )
 
-// A failed sync can lose the file's size, while the page cache keeps it. The next process overwrites
-// the same bytes, which does not change the size again.
+// A failed sync can lose the file's size, while the page cache keeps it. The next process
+// overwrites the same bytes, which does not change the size again.
 func TestBatchesWrittenAgainAfterAFailedSyncSurviveAPowerLoss(t *testing.T) {
 	t.Parallel()
 	appendAndSync := func(l *segment.Log) error {

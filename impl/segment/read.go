@@ -70,9 +70,9 @@ func (l *Log) From(offset uint64, visit func(Batch) bool) error {
 	return l.FromChecked(offset, nil, visit)
 }
 
-// FromChecked is [Log.From] for bodies with a faster checksum of their own. It does not hash a batch
-// that intact accepts. intact gets unverified bytes, and must verify the body and compare it with
-// the offset, the timestamp and the number of messages. The op and the origin stay unverified.
+// FromChecked is [Log.From] for bodies with a faster checksum of their own. It does not hash a
+// batch that intact accepts. intact gets unverified bytes, and must verify the body and compare it
+// with the offset, the timestamp and the number of messages. The op and the origin stay unverified.
 func (l *Log) FromChecked(offset uint64, intact, visit func(Batch) bool) error {
 	if offset < l.mark.Start {
 		return l.releasedError(offset)

@@ -164,7 +164,8 @@ func (s *Store) Record() Record { return s.record }
 // replica would become another one; a state that is invalid by itself; more than GroupsMax
 // groups: nothing is written then. ErrPoisoned after an earlier failure. storage.ErrFull
 // leaves the record as it was, and Write may be called again; the next update may complete
-// the failed one. Any other error is the disk's; the store is poisoned, and the disk has the old record or the new one.
+// the failed one. Any other error is the disk's; the store is poisoned, and the disk has the old
+// record or the new one.
 //
 // Source: spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock.
 func (s *Store) Write(changes ...GroupState) error {

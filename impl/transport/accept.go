@@ -142,6 +142,10 @@ func (m *Mesh) read(from wire.ReplicaID, conn net.Conn) error {
 				"command", message.Command().String(), "sender", message.From())
 			continue
 		}
+		if m.relaysForStranger(message) {
+			m.stats.refused.Add(1) // The handshake with the origin logs the reason.
+			continue
+		}
 		m.config.Receive(from, message)
 	}
 }

@@ -73,6 +73,13 @@ func (m *Mesh) admit(conn net.Conn, meeting roster.Meeting) error {
 	return nil
 }
 
+// relaysForStranger reports whether a message was relayed from a directory that this node would not
+// admit.
+func (m *Mesh) relaysForStranger(message wire.Message) bool {
+	relay, is := message.(*wire.Relay)
+	return is && m.config.Roster != nil && m.config.Roster.Contradicts(relay.Origin, relay.Directory)
+}
+
 // refused logs why two nodes do not connect, and returns the reason.
 func (m *Mesh) refused(conn net.Conn, peer wire.ReplicaID, reason error) error {
 	if !errors.Is(reason, roster.ErrOutdated) {

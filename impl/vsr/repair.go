@@ -238,7 +238,8 @@ func (r *Replica) fill(p *wire.Prepare) {
 	})
 }
 
-// lacksBelow reports whether an unexecuted op below the given one is neither stored nor being stored.
+// lacksBelow reports whether an unexecuted op below the given one is neither stored nor being
+// stored.
 func (r *Replica) lacksBelow(op wire.Op) bool {
 	l := r.repaired()
 	if l == nil || op <= r.commitMin+1 {

@@ -45,8 +45,8 @@ func (r *Replica) bytesToServe(id wire.PrepareID) int {
 // windowDone requests the next window at the next tick, once the last op of this one is stored. A
 // replica that is far behind then need not wait for its timer each time.
 //
-// The peer ends its answer at the limit of bytes, which this replica cannot foresee for ops beyond its
-// log. So the window is also done if another body of this size would exceed that limit.
+// The peer ends its answer at the limit of bytes, which this replica cannot foresee for ops beyond
+// its log. So the window is also done if another body of this size would exceed that limit.
 func (r *Replica) windowDone(op wire.Op) {
 	size := 0
 	if r.asked > 0 && r.log.has(op) {

@@ -136,5 +136,5 @@
 //
 // Relay (44), view zero. Body: the whole frame of another message.
 //
-//	128 origin 1 | 129 to 1
+//	128 origin 1 | 129 to 1 | 136 directory 8
 package wire

@@ -269,7 +269,10 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 		return preVote
 	}
 	if c == CommandRelay {
-		return &Relay{e.cluster, e.replica, ReplicaID(number("origin")), ReplicaID(number("to")), preVote}
+		return &Relay{
+			e.cluster, e.replica, ReplicaID(number("origin")), ReplicaID(number("to")), preVote,
+			rapid.Uint64().Draw(t, "directory"),
+		}
 	}
 	return &Heartbeat{
 		Cluster: e.cluster, Replica: e.replica, Hears: number("hears"), Links: number("links"),

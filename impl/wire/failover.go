@@ -45,6 +45,8 @@ type Relay struct {
 	Origin, To ReplicaID
 	// Message is of the same cluster, and is not itself a Relay.
 	Message Message
+	// Directory identifies the data directory of Origin, or is 0 if that has no identity (R29).
+	Directory uint64
 }
 
 // Fits reports whether the relay's frame is within [MaxFrameBytes]. [Encode] panics if it is not.
@@ -63,14 +65,15 @@ const (
 	heartbeatBlames    = 134
 	heartbeatClock     = 136
 
-	relayOrigin = 128
-	relayTo     = 129
+	relayOrigin    = 128
+	relayTo        = 129
+	relayDirectory = 136
 )
 
 var (
 	preVoteReserved   = []span{{137, 256}}
 	heartbeatReserved = []span{{offsetView, offsetView + 4}, {135, 136}, {144, 256}}
-	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 256}}
+	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
 
 func putFlag(frame []byte, offset int, set bool) {
@@ -134,6 +137,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 
 func putRelay(frame []byte, m *Relay) {
 	frame[relayOrigin], frame[relayTo] = uint8(m.Origin), uint8(m.To)
+	putU64(frame, relayDirectory, m.Directory)
 	clear(frame[HeaderBytes : 2*HeaderBytes])
 	putFrame(frame[HeaderBytes:], m.Message)
 }
@@ -145,6 +149,7 @@ func getRelay(frame []byte) (Message, *FrameError) {
 	m := &Relay{
 		Cluster: clusterOf(frame), Replica: replicaOf(frame),
 		Origin: ReplicaID(frame[relayOrigin]), To: ReplicaID(frame[relayTo]),
+		Directory: getU64(frame, relayDirectory),
 	}
 	inner := frame[HeaderBytes:]
 	if len(inner) >= HeaderBytes && commandOf(inner) == CommandRelay {

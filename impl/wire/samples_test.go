@@ -303,7 +303,8 @@ func failoverSamples() []sample {
 		{heartbeat, shared(43, 256, 0, 2, place{128, uint8(3)}, place{129, uint8(2)},
 			place{130, uint8(1)}, place{131, uint8(1)}, place{132, uint8(1)},
 			place{133, uint8(9)}, place{134, uint8(1)}, place{136, heartbeat.Clock}), nil},
-		{relay, shared(44, 512, 0, 2, place{128, uint8(2)}, place{129, uint8(1)}), Encode(preVote)},
+		{relay, shared(44, 512, 0, 2, place{128, uint8(2)}, place{129, uint8(1)},
+			place{136, relay.Directory}), Encode(preVote)},
 	}
 }
 

@@ -33,7 +33,9 @@ func measureReplicated(ctx context.Context, o Options) (lines []Line, err error)
 		}}
 	}
 	both := *b
-	both.targets = []target{sendingTo("replicated", replicatedTopic), sendingTo("persisted", topicName)}
+	both.targets = []target{
+		sendingTo("replicated", replicatedTopic), sendingTo("persisted", topicName),
+	}
 	report, err := both.Run(ctx, producers)
 	if err != nil {
 		return nil, err

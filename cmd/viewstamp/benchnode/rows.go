@@ -42,7 +42,7 @@ func Rows() []string {
 // "library". Scale multiplies the amounts of data and the numbers of partitions in the workloads
 // without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
-	lines []Line, err error,
+	[]Line, error,
 ) {
 	scaled := func(n int) int { return int(math.Ceil(float64(n) * scale)) }
 	o.Alone, o.against = false, &peerKind{}
@@ -77,6 +77,13 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	default:
 		return nil, fmt.Errorf("no workload %q; choose from %v", row, Rows())
 	}
+	return measureSends(ctx, row, o, clients)
+}
+
+// measureSends compares the sends of the row "small", "large" or "nats" with those of its peer.
+func measureSends(ctx context.Context, row string, o Options, clients []int) (
+	lines []Line, err error,
+) {
 	b, err := Start(ctx, o)
 	if err != nil {
 		return nil, err

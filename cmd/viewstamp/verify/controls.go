@@ -188,8 +188,8 @@ var defectBounds = map[vsr.Defects]refine.Bounds{
 	vsr.DefectFetchOutlivesView: {Replicas: 3, Requests: 1, Checkpoints: 1, Suffix: 1, Views: 1},
 }
 
-// catchWithRareFaults is catchDefect for a defect that needs a corrupt disk, which recorded runs and
-// the search of real cores lack.
+// catchWithRareFaults is catchDefect for a defect that needs a corrupt disk, which recorded runs
+// and the search of real cores lack.
 func catchWithRareFaults(
 	ctx context.Context, c *Check, defect vsr.Defects, seedsMax uint64,
 ) (by string, err error) {

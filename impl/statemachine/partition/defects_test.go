@@ -101,7 +101,8 @@ func TestAPollOfARottenSegmentReturnsNothing(t *testing.T) {
 	require.NoError(t, m.Unreadable())
 }
 
-// A poll checks only the batches' own checksums, so it can miss rot in bytes that it does not return.
+// A poll checks only the batches' own checksums, so it can miss rot in bytes that it does not
+// return.
 func TestNoCorruptByteOfASegmentReachesAnAnswer(t *testing.T) {
 	t.Parallel()
 	disk := memdisk.New(1)

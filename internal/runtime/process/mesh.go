@@ -18,13 +18,14 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 	mesh.Cluster, mesh.Replica = wire.ClusterIDOf(id.Cluster), wire.ReplicaID(id.Replica)
 	mesh.LevelMin, mesh.LevelMax = p.level, p.config.LevelMax
 	mesh.Log = warnOfDials(p.log, p.config.Wording)
-	mesh.Roster, err = roster.Open(p.disk, roster.Config{ // R29
+	p.roster, err = roster.Open(p.disk, roster.Config{ // R29
 		Self: mesh.Replica, Nodes: id.Replicas, Replaces: groups.Replaces(p.storage.Groups()),
 		Boot: p.Seed(),
 	})
 	if err != nil {
 		return fmt.Errorf("data directory %s: %w", p.config.Directory, err)
 	}
+	mesh.Roster = p.roster
 	p.mesh, err = transport.OpenMesh(mesh)
 	return err
 }
@@ -37,6 +38,10 @@ func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 	group := m.GroupID()
 	if relay, is := m.(*wire.Relay); is && relay.Origin != relay.Replica {
 		group = groups.First
+	} else if is {
+		signed := *relay
+		signed.Directory = w.process.roster.Own()
+		m = &signed
 	}
 	s := w.process.ShardOf(group)
 	if m != s.last {

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
 
 // Config describes a process.
@@ -92,6 +93,7 @@ type Process struct {
 	// walQueue is held by the worker that writes the WAL; see serveWAL.
 	walQueue sync.Mutex
 	mesh     *transport.Mesh
+	roster   *roster.Roster
 	node     Node // It is nil until Start.
 
 	// work runs all goroutines that use the disk. Its context ends at the first failure, or by stop.

@@ -79,6 +79,26 @@ func (r *Roster) Card(to wire.ReplicaID) Card {
 	}
 }
 
+// Own returns the identifier of this node's directory, or 0 if it has none.
+func (r *Roster) Own() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.directories[r.config.Self].ID
+}
+
+// Contradicts reports whether this node remembers another directory for a replica. A relayed
+// message passes no handshake between its origin and its receiver, and a blank relay admits any
+// directory.
+func (r *Roster) Contradicts(replica wire.ReplicaID, id uint64) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if int(replica) >= r.config.Nodes {
+		return true
+	}
+	known := r.directories[replica].ID
+	return known != 0 && known != id
+}
+
 // Meeting is one handshake.
 type Meeting struct {
 	Peer wire.ReplicaID

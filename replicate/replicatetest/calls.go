@@ -69,6 +69,7 @@ func (cs *calls) begin(b *boot, begun engine.Call) func(result []byte, err error
 			"not start goroutines.", c.method())
 		panic(runEnded{})
 	}
+	caller.refuseGoroutine()
 	caller.refuseNested(c.method())
 	if size := len(c.Command); size > commandBytesMax && size <= replicate.MaxBytes {
 		s.fail("client %d submitted a command of %d bytes, but the simulated log takes at most %d. "+

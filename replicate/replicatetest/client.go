@@ -3,6 +3,8 @@ package replicatetest
 import (
 	"context"
 	"math/rand/v2"
+	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +42,7 @@ func (c *Client[M]) Context() context.Context {
 
 // Sleep lets simulated time pass, while the nodes and the other clients run.
 func (c *Client[M]) Sleep(d time.Duration) {
+	c.client.refuseGoroutine()
 	c.client.refuseNested("Sleep")
 	c.client.sleep(int((d + tick - 1) / tick))
 }
@@ -61,6 +64,8 @@ func (c *Client[M]) Record(input any, do func() (output any, err error)) {
 type client struct {
 	sim *simulation
 	id  int
+	// goroutine is the one that runs the client's task.
+	goroutine string
 	// cancels end the contexts of the current operation.
 	cancels []context.CancelFunc
 	// last is the client's latest call, and recording the operation that Record is running.
@@ -73,7 +78,7 @@ type client struct {
 func (c *client) start(operate func()) {
 	s := c.sim
 	s.tasks.Spawn(func() {
-		s.callers[s.tasks.Running()] = c
+		s.callers[s.tasks.Running()], c.goroutine = c, currentGoroutine()
 		defer func() {
 			c.cancel()
 			if value := recover(); value != nil && value != any(runEnded{}) {
@@ -104,13 +109,36 @@ func (c *client) sleep(ticks int) {
 func (c *client) refuseNested(what string) {
 	if c.last != nil && !c.last.returned {
 		c.sim.fail("client %d called %s during its own %s. The function of a read must not wait or "+
-			"call a node, and a client must not start goroutines.", c.id, what, c.last.method())
+			"call a node.", c.id, what, c.last.method())
 		panic(runEnded{})
 	}
 }
 
+// refuseGoroutine ends the test binary if the caller is not the client's own goroutine. Such a
+// caller races with the simulation, so it can neither record a failure nor get a result.
+func (c *client) refuseGoroutine() {
+	if currentGoroutine() != c.goroutine {
+		panic(runEnded{})
+	}
+}
+
+// currentGoroutine returns the start of the caller's stack trace, such as "goroutine 7 ".
+func currentGoroutine() string {
+	var trace [32]byte
+	name, _, _ := strings.Cut(string(trace[:runtime.Stack(trace[:], false)]), "[")
+	return name
+}
+
 // runEnded is the panic that unwinds a client after a failure.
 type runEnded struct{}
+
+// String is what the Go runtime prints if nothing recovers the panic. That happens only on a
+// goroutine that the application has started.
+func (runEnded) String() string {
+	return "replicatetest: clients may not start goroutines, and neither may machines. The goroutine " +
+		"below has called a node or Client.Sleep. Make the call in Test.Client itself, which " +
+		"several clients already run concurrently."
+}
 
 // Now implements groups.Clock. All nodes have the clock of the bubble.
 func (*simulation) Now() uint64 {
@@ -126,6 +154,9 @@ func (*simulation) WithTimeout(
 
 // Wait implements groups.Clock.
 func (s *simulation) Wait(ctx context.Context, signal <-chan struct{}, limit time.Duration) bool {
+	if s.tasks.Running() == nil { // A goroutine of the application has called Watch.
+		panic(runEnded{})
+	}
 	now, until := s.schedule.Now, virtual.Never
 	if limit > 0 {
 		until = now + int(limit/tick)

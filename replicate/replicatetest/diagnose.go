@@ -31,6 +31,10 @@ var (
 		"Use Command.Time in place of time.Now and time.Since. Otherwise look for a variable outside " +
 			"the machine.",
 	}
+	causeZone = cause{
+		"The machine depends on the local time zone, which may differ between nodes.",
+		"Command.Time is in UTC. Do not call Local on it, and call UTC on the result of time.Unix.",
+	}
 	causeRestore = cause{
 		"A machine that was restored from a snapshot differs from the original.",
 		"Snapshot must write every field that Apply uses, and Restore must set it. encoding/json omits " +
@@ -85,6 +89,9 @@ func (m *machine) diagnose() cause {
 		}
 	}
 	if !first.equal(want) {
+		if m.sim.inAnotherZone {
+			return causeZone
+		}
 		return causeClock
 	}
 	for i := 0; m.restored && i < experiments; i++ {

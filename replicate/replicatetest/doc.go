@@ -26,7 +26,7 @@
 //
 //   - Determinism. Every copy of the machine must return the same result and write the same
 //     snapshot after each command, whenever it applies the command. A read must not change the
-//     snapshot.
+//     snapshot. One copy runs in another time zone.
 //   - Snapshots. A machine that is restored from a snapshot must behave like the original. The
 //     function of a [replicate.Freezer] must write the state as of Freeze.
 //   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
@@ -49,8 +49,17 @@
 // # Limits
 //
 // Clients run one at a time, and switch only within a call of a node or of Sleep. Neither clients
-// nor machines may start goroutines, and no data race shows. Clocks never differ, and disks neither
-// fill up nor corrupt data. All nodes run the same version of the machine.
+// nor machines may start goroutines: one that calls a node ends the test binary with a panic. No
+// data race shows. Clocks never differ, and disks neither fill up nor corrupt data. All nodes run
+// the same version of the machine.
+//
+// All copies share one process. So a machine passes although it depends on the host name, the
+// environment, files, the Go version or the architecture (the size of int, floating-point results).
+//
+// The copy in another time zone sets time.Local for the whole process while it runs, at the end of
+// each seed. A test that calls t.Parallel therefore omits this check, and says so with -v. A
+// program that has set time.Local to time.UTC needs no such check. The check misses a zone that the
+// application has saved beforehand, and one that only Restore or a read uses.
 //
 // A field that Snapshot omits is found only if it affects a later result or snapshot, or a read
 // that a client checks. Each copy takes a snapshot after each command, so a large state is slow to

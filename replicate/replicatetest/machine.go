@@ -76,7 +76,12 @@ const later = 400*24*time.Hour + time.Hour + time.Minute + time.Second + 1_001_0
 // replayLater finds a machine that reads the clock too coarsely for the nodes to differ.
 func (r *reference) replayLater() {
 	time.Sleep(later) //nolint:forbidigo // It is simulated.
-	m := r.sim.newMachine("a copy that ran a year later")
+	r.replay("a copy that ran a year later")
+}
+
+// replay checks the whole log on a new copy.
+func (r *reference) replay(name string) {
+	m := r.sim.newMachine(name)
 	for m.applied < len(r.log) && !r.sim.failed() {
 		m.applyChecked()
 	}

@@ -136,8 +136,10 @@ func patternOf(name string) string {
 func runSeed(t *testing.T, app *application, seed uint64, total *counts) string {
 	t.Helper()
 	var s *simulation
+	alone := runsAlone(t)
 	synctest.Test(t, func(t *testing.T) {
 		s = newSimulation(t, app, seed, total)
+		s.alone = alone
 		s.run()
 	})
 	if s.failure == "" && app.model != nil {
@@ -157,6 +159,8 @@ type counts struct {
 	completed int
 	// suspensions counts how often user code has waited for the clock.
 	suspensions int
+	// zoneUnchecked reports that no copy could run in another time zone.
+	zoneUnchecked bool
 	// digest folds all messages, to show that a seed repeats.
 	digest uint64
 }
@@ -185,6 +189,9 @@ func (c *counts) summary(hasModel bool) string {
 		c.seeds, c.commands, c.reads, c.unknown, c.crashes, c.powerLosses, c.lostDisks, c.partitions,
 		c.pauses, c.views, c.restores, c.transfers)
 	text += c.suspensionNote()
+	if c.zoneUnchecked {
+		text += "not checked: other time zones, because the test calls t.Parallel\n"
+	}
 	if !hasModel {
 		return text + "not checked: linearizability, because Test.Model is nil"
 	}

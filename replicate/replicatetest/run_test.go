@@ -206,6 +206,13 @@ func TestFailing(t *testing.T) {
 		store.Client = func(*client) { t.Error("on the outer test") }
 	case "outer fatal":
 		store.Client = func(*client) { t.Fatal("on the outer test") }
+	case "goroutine":
+		store.Client = func(c *client) {
+			done := make(chan struct{})
+			go func() { submit(c); close(done) }()
+			submit(c)
+			<-done
+		}
 	case "no client":
 		store.Client = nil
 	case "idle":
@@ -233,6 +240,7 @@ func TestGoTestReportsAndRepeatsAFailure(t *testing.T) {
 	for _, how := range []string{"outer error", "outer fatal"} {
 		assert.Contains(t, fail(how, "TestFailing"), `'^TestFailing$/^seed=0$'`)
 	}
+	assert.Contains(t, fail("goroutine", "TestFailing"), "clients may not start goroutines")
 	assert.Contains(t, fail("no client", "TestFailing"), "Test.Client is nil")
 	assert.Contains(t, fail("idle", "TestFailing"), "nothing was checked")
 }

@@ -51,6 +51,8 @@ type simulation struct {
 	// draining makes the clients begin no further operation. ended unwinds all tasks.
 	draining, ended bool
 	failure         string
+	// alone reports that no other test runs, and inAnotherZone that time.Local has been changed.
+	alone, inAnotherZone bool
 }
 
 func newSimulation(t *testing.T, app *application, seed uint64, total *counts) *simulation {
@@ -104,6 +106,7 @@ func (s *simulation) run() {
 	if !s.failed() {
 		s.calls.settle()
 		s.reference.replayLater()
+		s.reference.replayInAnotherZone()
 	}
 }
 

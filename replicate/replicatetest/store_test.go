@@ -39,6 +39,8 @@ func (s *store) Apply(c replicate.Command) []byte {
 		s.values["updated"] = time.Now().String() //nolint:forbidigo // It is the mistake.
 	case "coarse clock":
 		s.values["updated"] = time.Now().Format(time.DateOnly) //nolint:forbidigo // The same.
+	case "time zone":
+		s.values["day"] = time.Unix(c.Time.Unix(), 0).Format(time.DateOnly)
 	case "map order":
 		for key := range s.values {
 			s.values["oldest"] = key

@@ -23,7 +23,8 @@ type logQueue struct {
 	dropped atomic.Int64
 }
 
-// queueLog returns a logger that never blocks. Call stop after its last use.
+// queueLog returns a logger that never blocks, and uses the library's words. Call stop after its
+// last use.
 func queueLog(log *slog.Logger) (queued *slog.Logger, stop func()) {
 	q := &logQueue{calls: make(chan func(), logRecordsMax), drained: make(chan struct{})}
 	go q.drain(log)
@@ -57,7 +58,7 @@ type queuedHandler struct {
 
 // Handle implements slog.Handler.
 func (h queuedHandler) Handle(ctx context.Context, r slog.Record) error {
-	r = r.Clone()
+	r = rewordRecord(r)
 	select {
 	case h.queue.calls <- func() { _ = h.Handler.Handle(ctx, r) }: // A logger drops the error too.
 	default:

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"strings"
 	"sync"
 	"time"
 
@@ -173,22 +172,4 @@ func (s *server) shutDown() error {
 		s.config.Log.Error("the node has failed", "reason", err)
 	}
 	return reword(err)
-}
-
-// libraryWords replaces the server's commands in the errors of the storage.
-var libraryWords = strings.NewReplacer(
-	"'viewstamp format --replace'", "Format and LostDisk", "'viewstamp format'", "Format",
-	"\""+clusterPrefix, "\"",
-)
-
-type rewordedError struct{ error }
-
-func (e rewordedError) Error() string { return libraryWords.Replace(e.error.Error()) }
-func (e rewordedError) Unwrap() error { return e.error }
-
-func reword(err error) error {
-	if err == nil {
-		return nil
-	}
-	return rewordedError{err}
 }

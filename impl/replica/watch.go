@@ -38,8 +38,12 @@ func (h *Host) watchOutage() {
 	if o.ticks++; o.ticks == limit {
 		now := h.core.Standing()
 		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
-		if now.Untrusted || now.Wiped {
-			text += "; this replica's log is untrusted or replaced, and does not count"
+		if now.Wiped {
+			text = "the group has no primary; this replica replaces a lost disk and does not count, " +
+				"so a quorum of the other nodes must run with their data; if the cluster has never " +
+				"held data, empty all directories and format them without --replace"
+		} else if now.Untrusted {
+			text += "; this replica's log is untrusted, and does not count"
 		}
 		log.Warn(text, "group", group, "status", now.Status.String(),
 			"view", now.View, "untrusted", now.Untrusted, "wiped", now.Wiped)

@@ -44,14 +44,19 @@ func Decode(b [CardBytes]byte) Card {
 	}
 }
 
+// whoseDirectory is the remedy for both sides of a refusal. A node on a directory of an earlier
+// cluster refuses healthy peers, so one refusal does not show which side is wrong.
+const whoseDirectory = "if this node refuses or is refused by most peers, its own directory is " +
+	"the wrong one, and theirs must be kept; otherwise see the peer's log; stop the node whose " +
+	"directory is blank, replaced or of an earlier cluster, and if it has lost its disk, format " +
+	"an empty directory as a replacement (format --replace)"
+
 // The reasons why two nodes do not connect.
 var (
 	ErrPeerDirectory = errors.New("the peer runs on another data directory than the one that this " +
-		"node knows for it: the directory is blank or has been replaced; stop that process, and if " +
-		"the replica has lost its disk, format an empty directory as a replacement (format --replace)")
-	ErrOwnDirectory = errors.New("the peer knows another data directory for this replica: this one " +
-		"is blank or has been replaced; stop this process, and if the replica has lost its disk, " +
-		"format an empty directory as a replacement (format --replace)")
+		"node knows for it; " + whoseDirectory)
+	ErrOwnDirectory = errors.New("the peer knows another data directory for this replica; " +
+		whoseDirectory)
 	ErrTwins = errors.New("two processes run on copies of one data directory; stop the one that " +
 		"is not at the replica's address")
 	// ErrOutdated asks for another handshake. It is no fault.

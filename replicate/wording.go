@@ -1,0 +1,55 @@
+package replicate
+
+import (
+	"log/slog"
+	"strings"
+)
+
+const samePeers = "; Config.Peers must list the same nodes in the same order on all nodes"
+
+// libraryWords replaces the server's commands and settings in the errors and logs of the packages
+// that the server and the library share. A test searches those packages for messages that it omits.
+var libraryWords = strings.NewReplacer(
+	"'viewstamp format --replace'", "Format and LostDisk",
+	"'viewstamp format'", "Format",
+	"(format --replace)", "(Format with LostDisk)",
+	"format them without --replace", "call Format with NewCluster",
+	"'viewstamp give-up --help'", "'After a lost quorum' in docs/how-to/run-the-library.md",
+	"the firewall of its mesh port", "its address in this node's Config.Peers, and its firewall",
+	"its mesh address under ", "its address in ",
+	"its mesh address", "its address in Config.Peers",
+	"another replica is expected at this address",
+	"another replica is expected at this address"+samePeers,
+	"the replica counts differ", "the replica counts differ"+samePeers,
+	"the server does not run", "a node does not run",
+	"; the client and the checkers work here", "",
+	"\""+clusterPrefix, "\"",
+)
+
+type rewordedError struct{ error }
+
+func (e rewordedError) Error() string { return libraryWords.Replace(e.error.Error()) }
+func (e rewordedError) Unwrap() error { return e.error }
+
+func reword(err error) error {
+	if err == nil {
+		return nil
+	}
+	return rewordedError{err}
+}
+
+// rewordRecord returns a copy of a log record in the library's words.
+func rewordRecord(r slog.Record) slog.Record {
+	reworded := slog.NewRecord(r.Time, r.Level, libraryWords.Replace(r.Message), r.PC)
+	r.Attrs(func(a slog.Attr) bool {
+		switch value := a.Value.Any().(type) {
+		case error:
+			a.Value = slog.AnyValue(reword(value))
+		case string:
+			a.Value = slog.StringValue(libraryWords.Replace(value))
+		}
+		reworded.AddAttrs(a)
+		return true
+	})
+	return reworded
+}

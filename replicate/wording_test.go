@@ -37,8 +37,8 @@ func TestNoMessageNamesACommandOrSettingOfTheServer(t *testing.T) {
 		`{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
 	files, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", ownFiles).Output()
 	require.NoError(t, err)
-	servers := regexp.MustCompile(`'viewstamp|viewstamp [a-z-]+ --|[ (]--[a-z]|data_dir\W|the server |` +
-		`\b(cluster|mesh|listen|storage)\.[a-z]|mesh (address|port)`)
+	servers := regexp.MustCompile(`'viewstamp|viewstamp [a-z-]+ --|[ (]--[a-z]|data_dir\W|` +
+		`the server |\b(cluster|mesh|listen|storage)\.[a-z]|mesh (address|port)`)
 	found := 0
 	for name := range strings.Lines(string(files)) {
 		file, err := parser.ParseFile(token.NewFileSet(), strings.TrimSpace(name), nil, 0)

@@ -135,9 +135,9 @@ type runEnded struct{}
 // String is what the Go runtime prints if nothing recovers the panic. That happens only on a
 // goroutine that the application has started.
 func (runEnded) String() string {
-	return "replicatetest: clients may not start goroutines, and neither may machines. The goroutine " +
-		"below has called a node or Client.Sleep. Make the call in Test.Client itself, which " +
-		"several clients already run concurrently."
+	return "replicatetest: clients may not start goroutines, and neither may machines. The " +
+		"goroutine below has called a node or Client.Sleep. Make the call in Test.Client itself, " +
+		"which several clients already run concurrently."
 }
 
 // Now implements groups.Clock. All nodes have the clock of the bubble.

@@ -9,7 +9,6 @@ import (
 	"log"
 	"os"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -30,20 +29,23 @@ const (
 	// growValues is how many values the command without data adds.
 	growValues = 1 << 12
 	writers    = 8
+	// A command of padBytes changes nothing. One in each padPause makes a snapshot due within 32 s.
+	padBytes, padPause = 1 << 20, time.Second / 32
 )
 
 // table has values that are replaced and never changed, so a copy of the slice freezes it.
 type table struct{ values []*[valueBytes]byte }
 
 func (t *table) Apply(c replicate.Command) []byte {
-	if len(c.Data) == valueBytes {
+	switch len(c.Data) {
+	case valueBytes:
 		t.values[binary.LittleEndian.Uint64(c.Data)%uint64(len(t.values))] = (*[valueBytes]byte)(c.Data)
-		return nil
-	}
-	for range growValues {
-		value := new([valueBytes]byte)
-		binary.LittleEndian.PutUint64(value[:], uint64(len(t.values)))
-		t.values = append(t.values, value)
+	case 0:
+		for range growValues {
+			value := new([valueBytes]byte)
+			binary.LittleEndian.PutUint64(value[:], uint64(len(t.values)))
+			t.values = append(t.values, value)
+		}
 	}
 	return nil
 }
@@ -91,7 +93,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// runNode obeys the orders on its standard input until that ends: "grow", "write" and "report".
+// runNode obeys the orders on its standard input until that ends, and answers each with a report.
 func runNode(text string) error {
 	var config replicate.Config
 	if err := json.Unmarshal([]byte(text), &config); err != nil {
@@ -118,10 +120,18 @@ func runNode(text string) error {
 			binary.LittleEndian.PutUint64(command, sequence.Add(1)*0x9E3779B97F4A7C15)
 		}
 	}
+	pad := func() {
+		command := make([]byte, padBytes)
+		for range time.Tick(padPause) { //nolint:forbidigo // The same.
+			submit(command)
+		}
+	}
 	for orders, order := json.NewDecoder(os.Stdin), ""; orders.Decode(&order) == nil; {
 		switch order {
 		case "grow":
 			submit(nil)
+		case "pad":
+			go pad()
 		case "write":
 			for range writers {
 				go write()
@@ -147,5 +157,3 @@ func peakMiB() float64 {
 	status, _ := self.NewStatus()
 	return float64(status.VmHWM) / (1 << 20)
 }
-
-func mebibytes(n int) string { return strconv.Itoa(n) + "MiB" }

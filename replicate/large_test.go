@@ -3,6 +3,7 @@ package replicate_test
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"testing"
@@ -38,7 +39,7 @@ func (r *remote) start(origin replicate.Origin) {
 	r.command = exec.Command(os.Args[0])
 	r.command.Env, r.command.Stderr = append(os.Environ(), nodeVariable+"="+string(config)), os.Stderr
 	if *spareMiB > 0 {
-		r.command.Env = append(r.command.Env, "GOMEMLIMIT="+mebibytes(*stateMiB+*spareMiB))
+		r.command.Env = append(r.command.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", *stateMiB+*spareMiB))
 	}
 	in, err := r.command.StdinPipe()
 	require.NoError(r.b, err)
@@ -77,14 +78,17 @@ func observe(b *testing.B, phase string, nodes []*remote, done func([3]nodeRepor
 	}, 10*time.Minute, 100*time.Millisecond)
 	seconds := (b.Elapsed() - began).Seconds()
 	const applied = "commands_applied_total"
+	fmt.Fprintf(os.Stderr, "%s: %.0f s, longest write %s, peak %.0f MiB\n", phase, seconds, longest,
+		peakMiB)
 	b.ReportMetric(seconds, phase+"-s")
 	b.ReportMetric((now[0].Metrics[applied]-first[0].Metrics[applied])/seconds, phase+"-writes/s")
 	b.ReportMetric(longest.Seconds(), phase+"-longest-write-s")
 	b.ReportMetric(peakMiB-float64(*stateMiB), phase+"-MiB-beyond-state")
 }
 
-// BenchmarkLargeState runs three processes, of which two write values of 1 KiB without a pause. It
-// waits for two snapshots of the whole state at each node, and then replaces the third node's disk.
+// BenchmarkLargeState runs three processes, of which two write values of 1 KiB without a pause, and
+// one also 32 MiB/s of large commands. It waits for two snapshots of the whole state at each node,
+// and then replaces the third node's disk.
 func BenchmarkLargeState(b *testing.B) {
 	peers, err := ports.Free(3)
 	require.NoError(b, err)
@@ -100,14 +104,15 @@ func BenchmarkLargeState(b *testing.B) {
 	}
 	nodes[0].order("write")
 	nodes[1].order("write")
+	nodes[0].order("pad")
 	var goal [3]float64
 	observe(b, "snapshots", nodes, func(reports [3]nodeReport) bool {
 		all := true
 		for i, r := range reports {
-			if r.Metrics["snapshot_bytes"] < float64(*stateMiB<<20) {
+			if goal[i] == 0 || r.Metrics["snapshot_bytes"] < float64(*stateMiB<<20) {
 				goal[i] = r.Metrics["snapshots_total"] + 2
 			}
-			all = all && goal[i] > 0 && r.Metrics["snapshots_total"] >= goal[i]
+			all = all && r.Metrics["snapshots_total"] >= goal[i]
 		}
 		return all
 	})

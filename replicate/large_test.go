@@ -30,7 +30,7 @@ type remote struct {
 }
 
 func (r *remote) start(origin replicate.Origin) {
-	require.NoError(r.b, os.RemoveAll(r.config.Dir))
+	r.config.Dir = r.b.TempDir() // Removing the old one would stall the disk that all nodes share.
 	require.NoError(r.b, replicate.Format(r.config, origin))
 	config, err := json.Marshal(map[string]any{
 		"Dir": r.config.Dir, "Cluster": r.config.Cluster, "Peers": r.config.Peers, "Self": r.config.Self,
@@ -94,7 +94,7 @@ func BenchmarkLargeState(b *testing.B) {
 	require.NoError(b, err)
 	var nodes []*remote
 	for i := range peers {
-		config := replicate.Config{Dir: b.TempDir(), Cluster: "large", Peers: peers, Self: i}
+		config := replicate.Config{Cluster: "large", Peers: peers, Self: i}
 		nodes = append(nodes, &remote{b: b, config: config})
 		nodes[i].start(replicate.NewCluster)
 		defer nodes[i].kill()

@@ -93,7 +93,7 @@ func processConfig(c *Config) process.Config {
 		Directory: c.Dir, Identity: c.identity(), LevelMax: groups.LevelMax,
 		Storage: replica.Options{
 			// A new WAL has four files. It grows with the distance between snapshots.
-			Log:          wal.Config{FileBytes: 7 << 20, FilesMax: 1024},
+			Log:          wal.Config{FileBytes: 7 << 20, FilesMax: 1024, ReleaseMax: 2},
 			PrepareBytes: 32 << 20, ScrubTicks: int(6 * time.Hour / tick),
 		},
 		Shards: 1, InboxBytes: 32 << 20, Tick: tick, Shutdown: 10 * time.Second, Log: c.Log,

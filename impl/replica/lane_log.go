@@ -53,6 +53,8 @@ type logLane struct {
 	// room says that the superblock found none on the disk, releasing that a checkpoint or a
 	// state record may let files go.
 	room, releasing bool
+	// releaseCut reports that a release has stopped at its limit. It goes on after the next append.
+	releaseCut bool
 	// broken is what a host found broken on the disk; it ends the lane.
 	broken error
 
@@ -112,7 +114,7 @@ func (l *logLane) ready() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.jobs) > 0 || len(l.flushing) > 0 || l.flushDue || l.rests() ||
-		l.room || l.releasing || l.broken != nil || l.retry && len(l.held) > 0
+		l.room || l.releasing || l.releaseCut || l.broken != nil || l.retry && len(l.held) > 0
 }
 
 // rests says that it is time to vouch. The caller holds the lock.
@@ -323,7 +325,8 @@ func (s *Storage) appendLog() ([]Completion, error) {
 	l.pressed.Store(s.log.Pressed())
 	// Large ops fill file after file long before a checkpoint is due by their number, and no
 	// flush will ask for what is held: the log itself asks, at each file and each refusal.
-	l.releasing = l.releasing || beganFile || len(held) > 0
+	l.releasing = l.releasing || beganFile || len(held) > 0 || l.releaseCut
+	l.releaseCut = false
 	l.mu.Unlock()
 	return s.finished(done), nil
 }

@@ -64,3 +64,29 @@ func catchUpWithSmallWAL(t *testing.T, groups, files, bodyBytes int) {
 		require.Equal(t, wire.Op(ops), now.CommitMin, "group %d: %+v", group, now)
 	}
 }
+
+func TestALongWALIsReleasedInStepsBetweenAppends(t *testing.T) {
+	t.Parallel()
+	released := func(releaseMax int) (files, batches int) {
+		c := newCluster(t, vsr.PolicyPersisted, 1)
+		c.options = func(o *replica.Options) {
+			o.Log.FileBytes, o.Log.FilesMax, o.Log.ReleaseMax = 64<<10, 1024, releaseMax
+		}
+		c.boot()
+		c.ticks(20)
+		session := c.register(0)
+		for number := 1; number < 40; number++ {
+			request := write(0, session, number, 1, 1)
+			request.Body = append(request.Body, make([]byte, 40<<10)...)
+			c.request(request)
+		}
+		c.ticks(50)
+		batches, _ = c.processes[0].storage.Counts()
+		return c.processes[0].storage.Released(), batches
+	}
+	files, batches := released(0)
+	filesInSteps, batchesInSteps := released(1)
+	require.Positive(t, files)
+	require.Equal(t, files, filesInSteps)
+	require.Greater(t, batchesInSteps, batches, "each step is followed by a look at the queue")
+}

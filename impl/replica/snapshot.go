@@ -175,6 +175,7 @@ func (s *Storage) releaseLog() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.released, l.moved = l.released+released, l.moved+moved
+	l.releaseCut = s.options.Log.ReleaseMax > 0 && released >= s.options.Log.ReleaseMax
 	l.releasing = l.releasing || released > 0 && tight // There may be more to move.
 	if released > 0 && len(l.held) > 0 {
 		l.retry = true

@@ -195,6 +195,9 @@ func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 			return released, fmt.Errorf("release log: %w", l.poison(err))
 		}
 		released++
+		if released == l.config.ReleaseMax {
+			break
+		}
 	}
 	return released, nil
 }

@@ -41,6 +41,9 @@ type Config struct {
 	Incarnation, Kernel wire.Uint128
 	// Recovery is RecoverVerified if zero; the others are defects for tests.
 	Recovery Recovery
+	// ReleaseMax, if it is positive, bounds the files that one call of [Log.Release] releases. Each
+	// takes a sync of the directory, for which all writes wait.
+	ReleaseMax int
 }
 
 // DefaultConfig has the bounds of a server.

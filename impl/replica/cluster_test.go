@@ -56,6 +56,8 @@ type process struct {
 	still replica.Lane
 	// working is the lane whose work is being done, or 0.
 	working replica.Lane
+	// skipsWork leaves the calls of Host.Work to the test.
+	skipsWork bool
 }
 
 func (c *cluster) Now() uint64 { return c.now }
@@ -189,7 +191,7 @@ func (p *process) work() bool {
 		}
 	}
 	for g := range p.c.groups {
-		for h := p.hosts[wire.GroupID(g)]; h.Busy(); moved = true {
+		for h := p.hosts[wire.GroupID(g)]; h.Busy() && !p.skipsWork; moved = true {
 			h.Work()
 		}
 	}

@@ -45,14 +45,14 @@ func (h *Host) noteUnderWay(p *wire.Prepare) {
 const answerBytes = 96
 
 // execute runs the oldest op that the core wants executed. One that cannot be read goes back to
-// the core, which repairs it (R6).
-func (h *Host) execute() {
+// the core, which repairs it (R6). It returns the size of the op's body.
+func (h *Host) execute() (bodyBytes int) {
 	id := h.executes[0]
 	h.executes = slices.Delete(h.executes, 0, 1) // in place: the core hands out one at a time
 	p, err := h.body(id)
 	if err != nil {
 		h.inputs = append(h.inputs, vsr.NotExecuted{ID: id})
-		return
+		return 0
 	}
 	done := vsr.Executed{ID: id}
 	h.answers = h.answers[:0]
@@ -91,6 +91,7 @@ func (h *Host) execute() {
 	h.inputs = append(h.inputs, done)
 	h.bodies.executed(p)
 	h.executed(&p.Header)
+	return len(p.Body)
 }
 
 // breakRules gets around the sessions if a defect says so.

@@ -15,8 +15,9 @@ import (
 )
 
 // executesMax bounds the ops that one call of a host executes, so that a replica which has much
-// to catch up with does not hold up the other groups of its shard.
-const executesMax = 64
+// to catch up with does not hold up the other groups of its shard. An op counts once more for each
+// executeBytes of its body.
+const executesMax, executeBytes = 64, 64 << 10
 
 // Config says who a host is. Cluster and Incarnation are the storage's.
 type Config struct {
@@ -100,7 +101,10 @@ type Host struct {
 	// inputs are what the core is to hear of the host's own work, oldest first.
 	inputs []vsr.Input
 	// executes are ops that the core wants executed, oldest first.
-	executes    []wire.PrepareID
+	executes []wire.PrepareID
+	// replaying reports that the last call has left executions over. Only Work and Tick then go on
+	// with them. If each message did so, a full inbox would delay a tick by thousands of ops.
+	replaying   bool
 	bodies      bodies
 	stashed     int64 // This host's part of Storage.stashedBytes.
 	checkpoints checkpoints
@@ -213,6 +217,7 @@ func NewHost(
 
 // Tick lets one tick of time pass.
 func (h *Host) Tick() {
+	h.replaying = false
 	if h.stashed > 0 {
 		h.trimStash(h.storage.options.PrepareBytes / 2)
 	}
@@ -302,6 +307,7 @@ func (h *Host) Busy() bool { return h.canExecute() || h.core.Gathered() }
 // Work prepares the requests that have been gathered, and goes on with executions. Requests share
 // more ops if the caller first delivers all events at hand.
 func (h *Host) Work() {
+	h.replaying = false
 	if h.core.Gathered() {
 		h.apply(vsr.PrepareGathered{})
 	}
@@ -389,10 +395,10 @@ func (h *Host) run() {
 			in := h.inputs[0]
 			h.inputs = slices.Delete(h.inputs, 0, 1)
 			h.apply(in)
-		case h.canExecute() && executed < executesMax:
-			executed++
-			h.execute()
+		case h.canExecute() && executed < executesMax && !h.replaying:
+			executed += 1 + h.execute()/executeBytes
 		default:
+			h.replaying = h.canExecute()
 			return
 		}
 	}

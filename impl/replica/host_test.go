@@ -125,3 +125,32 @@ func TestARequestThatIsTooLargeForTheLogIsToldSo(t *testing.T) {
 	assert.Equal(t, replica.StatusTooLarge, c.request(large).Status)
 	assert.Zero(t, c.request(write(0, session, 1, 1, 2)).Status)
 }
+
+func TestMessagesDoNotProlongAReplay(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ ops, bodyBytes, perCall int }{{300, 0, 64}, {40, 512 << 10, 8}} {
+		c := newCluster(t, vsr.PolicyPersisted, 1)
+		c.options = func(o *replica.Options) { o.Log.FileBytes = 32 << 20 }
+		c.boot()
+		c.ticks(20)
+		session := c.register(0)
+		for number := 1; number < test.ops; number++ {
+			request := write(0, session, number, 1, 1)
+			request.Body = append(request.Body, make([]byte, test.bodyBytes)...)
+			c.request(request)
+		}
+		backup := c.processes[2]
+		backup.kill(false)
+		backup.boot()
+		host := backup.hosts[0]
+		backup.skipsWork, c.until = true, host.Busy
+		for tick := 0; tick < 100 && !host.Busy(); tick++ {
+			c.ticks(1)
+		}
+		before := host.Counters().Executed
+		host.Receive(&wire.Commit{Cluster: clusterID, Commit: wire.Op(test.ops)})
+		require.Equal(t, before, host.Counters().Executed)
+		host.Work()
+		require.Equal(t, before+uint64(test.perCall), host.Counters().Executed)
+	}
+}

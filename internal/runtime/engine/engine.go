@@ -131,6 +131,8 @@ func (e *Engine) Start() error {
 	})
 	// A burst of calls opens many sessions at once, and a refused Register waits for whole ticks.
 	host.Limits.Registers = cmp.Or(host.Limits.Registers, sessionsMax)
+	// The event loop reads the prepares of a repair from the disk, and the log can be long.
+	host.Limits.RepairBytes = cmp.Or(host.Limits.RepairBytes, 2<<20)
 	host.Confirm = true
 	return e.group.Start(host, &e.state)
 }

@@ -114,7 +114,7 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 	c.bytes += int64(header.BodyBytes())
 	due := header.Op >= c.next || c.bytes >= h.storage.options.Log.FileBytes
 	if h.stream.machine != nil {
-		due = h.stream.machine.Executed(header) && !h.sendsLargeState()
+		due = h.stream.machine.Executed(header)
 	}
 	if due && c.underWay == 0 && c.wait == 0 {
 		h.takeCheckpoint()

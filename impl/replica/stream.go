@@ -2,7 +2,6 @@ package replica
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -19,9 +18,6 @@ import (
 // host takes one unasked. At twice that number it refuses requests. Each op takes about 400 bytes
 // of memory.
 const streamOps = 3 << 16
-
-// largeBlocks is the size of a state file from which its transfer takes noticeable time.
-const largeBlocks = 64
 
 // streaming is a state machine whose snapshots are state files. Its Restore takes a manifest.
 type streaming interface {
@@ -58,15 +54,6 @@ func (h *Host) streamLimit() wire.Op {
 		base = max(base, in.chunk.Checkpoint.Op)
 	}
 	return base + 2*streamOps
-}
-
-// sendsLargeState reports that a peer is fetching a state file of more than largeBlocks. This
-// replica then skips its scheduled checkpoints. They would slow the transfer down, and release the
-// ops that the peer needs afterwards.
-func (h *Host) sendsLargeState() bool {
-	return slices.ContainsFunc(h.pins, func(p *pin) bool {
-		return p.manifest.Bytes > largeBlocks*p.manifest.BlockBytes
-	})
 }
 
 // writeState writes the state file of a checkpoint, and then passes the checkpoint on.

@@ -36,6 +36,8 @@ type digest struct {
 type report struct {
 	Version wire.Checksum
 	Digests [digestsKept]digest
+	// CatchingUp asks the receiver to keep its log (catch_up.go).
+	CatchingUp bool
 }
 
 // digests has the snapshots that the nodes have written since their boots.
@@ -65,6 +67,7 @@ func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
 	if _, err := binary.Decode(body, binary.LittleEndian, &r); err != nil {
 		return
 	}
+	e.noteCatchUp(from, r.CatchingUp)
 	if r.Version != e.digests.version {
 		clear(r.Digests[:])
 	}
@@ -79,8 +82,9 @@ func (e *Engine) compareDigests() {
 	own, due := d.own, d.unsent || e.group.Ticks()%digestTicks == 0
 	d.unsent = false
 	d.mu.Unlock()
-	if due && own[0].Op > 0 {
-		e.sendDigests(report{d.version, own})
+	changed := e.watchCatchUp()
+	if changed || due && (own[0].Op > 0 || e.catchUp.own) {
+		e.sendDigests(report{d.version, own, e.catchUp.own})
 	}
 	for _, mine := range slices.Backward(own[:]) {
 		if mine.Op > 0 && e.Failure() == nil {

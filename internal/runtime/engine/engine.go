@@ -79,6 +79,7 @@ type Engine struct {
 	state    state
 	sessions sessions
 	digests  digests
+	catchUp  catchUp
 	// reader is the client of this node's linearizable reads, and reads numbers them.
 	reader wire.ClientID
 	reads  atomic.Uint64
@@ -133,6 +134,8 @@ func (e *Engine) Start() error {
 	host.Limits.Registers = cmp.Or(host.Limits.Registers, sessionsMax)
 	// The event loop reads the prepares of a repair from the disk, and the log can be long.
 	host.Limits.RepairBytes = cmp.Or(host.Limits.RepairBytes, 2<<20)
+	// A backup must repair faster than new ops come, and asks for at most one window in a tick.
+	host.Limits.RepairOps = cmp.Or(host.Limits.RepairOps, 256)
 	host.Confirm = true
 	return e.group.Start(host, &e.state)
 }

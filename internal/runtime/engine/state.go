@@ -167,7 +167,8 @@ func (s *state) Executed(h *wire.PrepareHeader) (due bool) {
 	size := uint64(1) << bits.Len64(uint64(s.manifest.Bytes))
 	spacing := max(uint64(s.engine.config.SnapshotSpacing), min(size, spacingMax))
 	first := before == 0 // The position has jumped to the time of the first op.
-	return !first && before/spacing != s.position/spacing
+	scheduled := !first && before/spacing != s.position/spacing
+	return scheduled && !s.engine.keepsLogForPeer(s.manifest.Bytes)
 }
 
 // Files returns the state files.

@@ -1,0 +1,59 @@
+package engine
+
+import (
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A node needs long to fetch and restore a large state. If its peers took a snapshot meanwhile,
+// they would release the ops that it needs next, and it would have to start again, perhaps forever.
+// So a node reports that it is catching up, and its peers then skip their scheduled snapshots. A
+// host still takes a checkpoint when its WAL or its list of ops reaches a limit.
+
+const (
+	// largeBlocks is the size of a state file from which its transfer takes noticeable time.
+	largeBlocks = 64
+	// farBehindOps is how many ops a node must lack to count as catching up without a transfer.
+	farBehindOps = 1024
+	// catchUpTicks is how long a peer's report counts.
+	catchUpTicks = 5 * digestTicks
+)
+
+// catchUp belongs to the event loop.
+type catchUp struct {
+	// own reports that this node has been far behind, and has not been ready since.
+	own bool
+	// until has, for each peer, the tick up to which it counts as catching up.
+	until [vsr.ReplicaCountMax]uint64
+}
+
+// watchCatchUp runs at each tick, and reports whether the peers must hear of a change.
+func (e *Engine) watchCatchUp() (changed bool) {
+	progress, before := e.group.Host().Progress(), e.catchUp.own
+	if progress.Transfer > 0 || progress.Missing >= farBehindOps {
+		e.catchUp.own = true
+	} else if e.group.Unready() == "" {
+		e.catchUp.own = false
+	}
+	return e.catchUp.own != before
+}
+
+func (e *Engine) noteCatchUp(peer wire.ReplicaID, catchingUp bool) {
+	e.catchUp.until[peer] = 0
+	if catchingUp {
+		e.catchUp.until[peer] = e.group.Ticks() + catchUpTicks
+	}
+}
+
+// keepsLogForPeer reports whether a scheduled snapshot of a state of this size must be skipped.
+func (e *Engine) keepsLogForPeer(stateBytes int64) bool {
+	if stateBytes <= largeBlocks*e.config.BlockBytes {
+		return false
+	}
+	for _, until := range e.catchUp.until {
+		if until > e.group.Ticks() {
+			return true
+		}
+	}
+	return false
+}

@@ -29,8 +29,8 @@ const (
 	// growValues is how many values the command without data adds.
 	growValues = 1 << 12
 	writers    = 8
-	// A command of padBytes changes nothing. One in each padPause makes a snapshot due within 32 s.
-	padBytes, padPause = 1 << 20, time.Second / 32
+	// A command of padBytes changes nothing, but brings the next snapshot closer.
+	padBytes = 1 << 20
 )
 
 // table has values that are replaced and never changed, so a copy of the slice freezes it.
@@ -120,21 +120,23 @@ func runNode(text string) error {
 			binary.LittleEndian.PutUint64(command, sequence.Add(1)*0x9E3779B97F4A7C15)
 		}
 	}
-	pad := func() {
-		command := make([]byte, padBytes)
-		for range time.Tick(padPause) { //nolint:forbidigo // The same.
-			submit(command)
+	pads := time.NewTicker(time.Hour) //nolint:forbidigo // The same.
+	go func() {
+		for command := make([]byte, padBytes); ; submit(command) {
+			<-pads.C
 		}
-	}
+	}()
 	for orders, order := json.NewDecoder(os.Stdin), ""; orders.Decode(&order) == nil; {
 		switch order {
 		case "grow":
 			submit(nil)
-		case "pad":
-			go pad()
 		case "write":
 			for range writers {
 				go write()
+			}
+		default: // A duration is the pause between two commands of padBytes.
+			if pause, err := time.ParseDuration(order); err == nil {
+				pads.Reset(pause)
 			}
 		}
 		report := nodeReport{Metrics: node.Metrics(), PeakMiB: peakMiB()}

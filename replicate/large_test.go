@@ -18,6 +18,7 @@ import (
 var (
 	stateMiB = flag.Int("state", 1024, "MiB of state in BenchmarkLargeState")
 	spareMiB = flag.Int("spare", 256, "GOMEMLIMIT of its nodes, in MiB above the state; 0: none")
+	padMiB   = flag.Int("pad", 4, "MiB/s of large commands during its catch-up, at least 1")
 )
 
 // remote is a node in a process of its own.
@@ -86,9 +87,9 @@ func observe(b *testing.B, phase string, nodes []*remote, done func([3]nodeRepor
 	b.ReportMetric(peakMiB-float64(*stateMiB), phase+"-MiB-beyond-state")
 }
 
-// BenchmarkLargeState runs three processes, of which two write values of 1 KiB without a pause, and
-// one also 32 MiB/s of large commands. It waits for two snapshots of the whole state at each node,
-// and then replaces the third node's disk.
+// BenchmarkLargeState runs three processes, of which two write values of 1 KiB without a pause. It
+// adds 32 MiB/s of large commands until each node has taken two snapshots of the whole state. It
+// then sets that rate to -pad, and replaces the third node's disk.
 func BenchmarkLargeState(b *testing.B) {
 	peers, err := ports.Free(3)
 	require.NoError(b, err)
@@ -104,7 +105,7 @@ func BenchmarkLargeState(b *testing.B) {
 	}
 	nodes[0].order("write")
 	nodes[1].order("write")
-	nodes[0].order("pad")
+	nodes[0].order((time.Second / 32).String())
 	var goal [3]float64
 	observe(b, "snapshots", nodes, func(reports [3]nodeReport) bool {
 		all := true
@@ -116,6 +117,7 @@ func BenchmarkLargeState(b *testing.B) {
 		}
 		return all
 	})
+	nodes[0].order((time.Second / time.Duration(max(*padMiB, 1))).String())
 	nodes[2].kill()
 	nodes[2].start(replicate.LostDisk)
 	observe(b, "catchup", nodes, func(r [3]nodeReport) bool {

@@ -15,8 +15,9 @@ const (
 	largeBlocks = 64
 	// farBehindOps is how many ops a node must lack to count as catching up without a transfer.
 	farBehindOps = 1024
-	// catchUpTicks is how long a peer's report counts.
-	catchUpTicks = 5 * digestTicks
+	// catchUpTicks is how long a peer's report counts. A node that replays a long log has few ticks,
+	// and so repeats its report rarely.
+	catchUpTicks = 60 * digestTicks
 )
 
 // catchUp belongs to the event loop.

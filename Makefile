@@ -1,5 +1,6 @@
 # The commands of this repository. `make` alone prints the list.
-# No target needs the network after the first build and the first fetch of TLC.
+# Targets that fetch a tool or a module need the network the first time; test and verify need
+# only the Go modules.
 .DEFAULT_GOAL := help
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c

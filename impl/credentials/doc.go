@@ -1,4 +1,5 @@
-// Package credentials creates and verifies password hashes and personal access tokens.
+// Package credentials, which serves the project itself, creates and verifies password hashes and
+// personal access tokens.
 //
 // Use [HashPassword] to hash a password, [CheckHash] to validate the form of a hash, and
 // [VerifyPassword] at login. [NewToken] creates a token, and [DigestOf] returns the value to store

@@ -1,4 +1,5 @@
-// Package node is the server process, which hosts one replica of every group of a cluster.
+// Package node, which serves the project itself, is the server process, which hosts one replica of
+// every group of a cluster.
 //
 // It runs package broker on the runtime that it shares with package replicate, which has the data
 // directory, the event loops and the mesh (internal/runtime/process). It adds the configuration,

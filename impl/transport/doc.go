@@ -1,5 +1,5 @@
-// Package transport carries frames over TCP, between replicas and from clients. It also limits the
-// resources that a peer can use.
+// Package transport, which serves the project itself, carries frames over TCP, between replicas and
+// from clients. It also limits the resources that a peer can use.
 //
 // A [Mesh] connects a node to the other nodes. Each node dials every other one and writes only to
 // the connections that it dialed, so two nodes never have to agree on which connection to use. A

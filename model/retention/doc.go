@@ -1,6 +1,7 @@
-// Package retention is the Go model of spec/Retention.tla, the state machine of a partition.
-// Package explore can search it. It has the module's [State], actions, mutants and properties, and
-// at equal bounds the same labelled state graph. It imports no production code.
+// Package retention, which serves the project itself, is the Go model of spec/Retention.tla, the
+// state machine of a partition. Package explore can search it. It has the module's [State],
+// actions, mutants and properties, and at equal bounds the same labelled state graph. It imports no
+// production code.
 //
 // It models offsets, segments and the start of the log as a function of the committed ops (R5):
 // sends, retention, truncations, purges and stored consumer offsets. It includes the files of

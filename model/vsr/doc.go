@@ -1,6 +1,6 @@
-// Package vsr is the Go model of spec/VSR.tla: Viewstamped Replication with the same variables,
-// actions, invariants and mutants as the specification. Each file holds one sub-protocol, like each
-// TLA+ module.
+// Package vsr, which serves the project itself, is the Go model of spec/VSR.tla: Viewstamped
+// Replication with the same variables, actions, invariants and mutants as the specification. Each
+// file holds one sub-protocol, like each TLA+ module.
 //
 // # Uses
 //

@@ -1,4 +1,5 @@
-// Package export converts a trace for other tools and for reading:
+// Package export, which serves the project itself, converts a trace for other tools and for
+// reading:
 //
 //   - [WriteITF]: the Informal Trace Format of the TLA+ tools
 //   - [WriteShiViz]: a ShiViz log with vector clocks

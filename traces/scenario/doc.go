@@ -1,5 +1,6 @@
-// Package scenario runs scenario files, which list commands and their expected output. The commands
-// act on production cores (see [impl/sim]) or on production write-ahead logs.
+// Package scenario, which serves the project itself, runs scenario files, which list commands and
+// their expected output. The commands act on production cores (see [impl/sim]) or on production
+// write-ahead logs.
 //
 // # Format
 //

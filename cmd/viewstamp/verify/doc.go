@@ -1,4 +1,5 @@
-// Package verify defines the checks of "viewstamp verify" and the jobs that run them.
+// Package verify, which serves the project itself, defines the checks of "viewstamp verify" and the
+// jobs that run them.
 //
 // [Plan] lists the sections at one of three sizes: [Quick], [Default] or [Full]. [Run] runs
 // them and returns one [Check] for each result. The other commands use single jobs, such as

@@ -1,5 +1,6 @@
-// Package metadata is the state machine of a cluster's metadata: streams, topics with their
-// partitions and options, consumer groups, users, permissions and access tokens.
+// Package metadata, which serves the project itself, is the state machine of a cluster's metadata:
+// streams, topics with their partitions and options, consumer groups, users, permissions and access
+// tokens.
 //
 // [Machine.Execute] applies an operation. [Machine.Query] and [Machine.QueryAs] answer queries.
 // [Machine.MayPoll] and similar methods authorize requests to partitions. [Machine.Groups] and

@@ -1,5 +1,6 @@
-// Package faultmatrix is test support: it checks crash safety by injecting a fault at every storage
-// operation of an action. Only tests and the verify command use it.
+// Package faultmatrix, which serves the project itself, is test support: it checks crash safety by
+// injecting a fault at every storage operation of an action. Only tests and the verify command use
+// it.
 //
 // A [Subject] defines the action, and checks the disk afterwards. The package runs and counts every
 // combination of

@@ -1,5 +1,6 @@
-// Package memdisk is test support: an in-memory storage.Disk for tests and the simulator. It models
-// killed processes, power loss, torn writes, failed syncs and corruption.
+// Package memdisk, which serves the project itself, is test support: an in-memory storage.Disk for
+// tests and the simulator. It models killed processes, power loss, torn writes, failed syncs and
+// corruption.
 //
 // It uses no clock and no goroutine, and all randomness comes from its seed. The same calls with
 // the same seed give byte-identical disks.

@@ -126,7 +126,8 @@ func (s *Source) attach(custom *CustomModel) error {
 		}
 		if custom.Convert != nil {
 			var err error
-			if converted.Input, converted.Output, err = custom.Convert(c); err != nil {
+			converted.Input, converted.Output, err = custom.Convert(c)
+			if err != nil {
 				return fmt.Errorf("%s:%d: %w", s.Path, o.Line, err)
 			}
 		}

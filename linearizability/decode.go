@@ -98,7 +98,8 @@ func (r *Reader) decodeOperation(v edn.Value) (o Operation, f *fault) {
 	} else if !isNull(w.key) {
 		o.Key = r.texts.intern(w.key.String())
 	}
-	if o.Call, f = r.decodeTime("call", w.call); f == nil && !o.Open {
+	o.Call, f = r.decodeTime("call", w.call)
+	if f == nil && !o.Open {
 		o.Return, f = r.decodeTime("return", w.returned)
 	}
 	if f == nil {
@@ -218,19 +219,23 @@ func (r *Reader) decodeSlot(target any, v edn.Value) (wanted string) {
 	case *Value:
 		*target = valueOf(v)
 	case *Number:
-		if target.Value, target.Present = v.Int(); !target.Present && v.Kind != edn.Nil {
+		target.Value, target.Present = v.Int()
+		if !target.Present && v.Kind != edn.Nil {
 			return "a whole number"
 		}
 	case *bool:
-		if *target = v.Text == "true"; v.Kind != edn.Bool {
+		*target = v.Text == "true"
+		if v.Kind != edn.Bool {
 			return "true or false"
 		}
 	case *Level:
-		if *target = Level(r.texts.intern(v.Text)); v.Kind != edn.String {
+		*target = Level(r.texts.intern(v.Text))
+		if v.Kind != edn.String {
 			return fmt.Sprintf("%q or left out", LevelSerializable)
 		}
 	case *[]string:
-		if *target = r.texts.members(v); v.Kind != edn.Vector {
+		*target = r.texts.members(v)
+		if v.Kind != edn.Vector {
 			return "an array"
 		}
 	}

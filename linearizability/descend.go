@@ -50,7 +50,8 @@ func (s *searcher) descend(at *order, candidates []candidate, moves []move) bool
 		}
 		var next *order
 		for ; next == nil && c.tried < 2*n; c.tried++ { // One pass for reads, one for the rest.
-			if c.taken = waiting[c.tried%n]; moves[c.taken].reads == (c.tried < n) {
+			c.taken = waiting[c.tried%n]
+			if moves[c.taken].reads == (c.tried < n) {
 				next = s.step(at, &moves[c.taken])
 			}
 			if next != nil && len(dead) > 0 && dead[c.after()^s.hash(next)] {

@@ -160,7 +160,8 @@ type setWorld struct {
 }
 
 func (w *setWorld) fill(g *generator, o *Operation) {
-	if o.Kind = Members; g.random.below(2) == 0 {
+	o.Kind = Members
+	if g.random.below(2) == 0 {
 		o.Kind, o.Input.Value = Add, g.unique()
 	}
 }

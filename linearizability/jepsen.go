@@ -213,7 +213,8 @@ func (j *jepsen) invoke(p *process, e *entry) error {
 		})
 	}
 	const chunkCalls = 1024
-	if j.count++; j.count%chunkCalls == 1 {
+	j.count++
+	if j.count%chunkCalls == 1 {
 		j.chunks = append(j.chunks, make([]call, 0, chunkCalls))
 	}
 	f, known := j.fIndex[e.f]

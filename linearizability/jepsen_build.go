@@ -138,7 +138,8 @@ func (b *assembler) add(c *call) *fault {
 		o.Return, o.Output.Unknown = c.returned, gaveUp
 	}
 	in.input, _ = b.parsers[0].Parse(c.input)
-	if in.output = in.input; in.ok && c.output != c.input {
+	in.output = in.input
+	if in.ok && c.output != c.input {
 		in.output, _ = b.parsers[1].Parse(c.output)
 	}
 	if f := b.takeKey(c, &in, &o); f != nil {
@@ -155,7 +156,8 @@ func (b *assembler) add(c *call) *fault {
 	if f := b.unwrap(&in, &o); f != nil {
 		return f
 	}
-	if o.Kind = jepsenKinds[b.model][in.f]; o.Kind == "" {
+	o.Kind = jepsenKinds[b.model][in.f]
+	if o.Kind == "" {
 		known := slices.Sorted(maps.Keys(jepsenKinds[b.model]))
 		return &fault{
 			expected: fmt.Sprintf("an operation of model %s (:%s)", b.model, strings.Join(known, ", :")),
@@ -237,7 +239,8 @@ func (b *assembler) unwrap(in *invocation, o *Operation) *fault {
 		return mismatch(in.output, "the completion of %s", shorten(in.input.String()))
 	}
 	invoked, completed := in.input.Items[0].Items, in.output.Items[0].Items
-	if in.f = invoked[0].Name(); in.f == "poll" {
+	in.f = invoked[0].Name()
+	if in.f == "poll" {
 		if completed[0].Name() != in.f || len(completed) > 2 {
 			return mismatch(in.output, "[[:poll {KEY [[OFFSET VALUE] ...]}]]")
 		}
@@ -312,7 +315,8 @@ func (b *assembler) fillArgument(c *call, in *invocation, o *Operation) *fault {
 		if strings.HasPrefix(in.f, "dec") {
 			amount = -amount
 		}
-		if o.Input.Number = Int(amount); !ok {
+		o.Input.Number = Int(amount)
+		if !ok {
 			return mismatch(in.input, "a whole number to add to a counter")
 		}
 	case b.model == Register:
@@ -351,7 +355,8 @@ func (b *assembler) fillResult(v edn.Value, o *Operation) *fault {
 		o.Output.Value = b.stringOf(v)
 	case b.model == Counter:
 		n, ok := v.Int()
-		if o.Output.Number = Int(n); !ok && v.Kind != edn.Nil {
+		o.Output.Number = Int(n)
+		if !ok && v.Kind != edn.Nil {
 			return mismatch(v, "a whole number as the value of a counter")
 		}
 	default:
@@ -380,7 +385,8 @@ func (b *assembler) drain(in *invocation, o *Operation) *fault {
 		b.drained[o.Key], elements = true, make([]edn.Value, b.count)
 	}
 	for i, v := range elements {
-		if o.ID = uint64(o.Call) + uint64(i)<<32; in.ok {
+		o.ID = uint64(o.Call) + uint64(i)<<32
+		if in.ok {
 			o.Output.Value = valueOf(v)
 		}
 		b.operations = append(b.operations, *o)

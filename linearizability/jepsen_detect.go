@@ -71,7 +71,8 @@ func (j *jepsen) finish() error {
 		}
 	}
 	if other := r; r.model == Register && j.failedCAS {
-		if other.mismatch = !r.mismatch; other.mismatch {
+		other.mismatch = !r.mismatch
+		if other.mismatch {
 			offer("--failed-cas mismatch (a failed cas found another value)", Linearizable, other)
 		} else {
 			offer("--failed-cas ignore (a failed cas says nothing)", Violation, other)
@@ -158,7 +159,8 @@ func (j *jepsen) features(keys Keys) features {
 		for _, micro := range v.Items {
 			note(micro.Items[0].Name(), micro.Items[len(micro.Items)-1])
 		}
-		if found.elements = true; len(v.Items) > 1 && found.long == nil {
+		found.elements = true
+		if len(v.Items) > 1 && found.long == nil {
 			found.long = c
 		}
 	}

@@ -45,7 +45,8 @@ func (j *jepsen) readEntries(text io.Reader, isJSON bool) error {
 			case "type":
 				e.outcome = value.Name()
 			case "f":
-				if e.f = value.Name(); e.f == "" && value.Kind != edn.Nil {
+				e.f = value.Name()
+				if e.f == "" && value.Kind != edn.Nil {
 					e.f = value.String()
 				}
 			case "key", "k":

@@ -134,10 +134,12 @@ func (b *assembler) takeKey(c *call, in *invocation, o *Operation) (f *fault) {
 	case b.keys != KeysMap:
 		return nil
 	default:
-		if in.input, f = b.mapAsPair(in.f, in.input); f != nil {
+		in.input, f = b.mapAsPair(in.f, in.input)
+		if f != nil {
 			return f
 		}
-		if in.output, f = b.mapAsPair(in.f, in.output); f != nil {
+		in.output, f = b.mapAsPair(in.f, in.output)
+		if f != nil {
 			f.at = int(c.returnLine)
 			return f
 		}

@@ -276,7 +276,8 @@ func load(ctx context.Context, text io.Reader, name string, options LoadOptions)
 		text = io.MultiReader(bytes.NewReader(blank), buffered)
 	}
 	first, _, _ := bytes.Cut(bytes.TrimSpace(start), []byte("\n"))
-	if l.firstLine = shorten(string(first)); options.Format == "" {
+	l.firstLine = shorten(string(first))
+	if options.Format == "" {
 		l.source.Format = detectFormat(start)
 	}
 	switch format := l.source.Format; {
@@ -356,7 +357,8 @@ func detectFormat(start []byte) Format {
 
 // charge adds to the memory estimate.
 func (l *loader) charge(line int, bytes uint64) error {
-	if l.bytes += bytes; l.options.MemoryMaxBytes > 0 && l.bytes > l.options.MemoryMaxBytes {
+	l.bytes += bytes
+	if l.options.MemoryMaxBytes > 0 && l.bytes > l.options.MemoryMaxBytes {
 		return fmt.Errorf("%s:%d: %w", l.source.Path, line, ErrMemory)
 	}
 	return nil

@@ -133,7 +133,8 @@ func (r *rounds) witnessOf(i int) *Witness {
 	}
 	s.stepsLeft = r.options.ShrinkStepsMax
 	// A lost record of a Kafka log shows only at the end, so its prefixes prove nothing.
-	if w.First = lastResult(w.Operations); !r.spec.searchable() {
+	w.First = lastResult(w.Operations)
+	if !r.spec.searchable() {
 		return w
 	}
 	first, _ := s.locate(operations, w.First)
@@ -188,7 +189,8 @@ func (s *shrinker) machineWitness(key string, operations []*Operation, steps uin
 		w.Reason = fmt.Sprintf("%s is impossible in the state %s", label(first), w.state)
 	}
 	s.stepsLeft = steps
-	if w.Conflict = s.conflict(members); w.Conflict != nil && w.Conflict.Kind > ConflictOrder {
+	w.Conflict = s.conflict(members)
+	if w.Conflict != nil && w.Conflict.Kind > ConflictOrder {
 		w.Conflict = nil // The state explains more.
 	}
 	return w

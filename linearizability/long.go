@@ -96,7 +96,8 @@ func (r *rounds) decideLong() bool {
 		case Violation:
 			r.violations[i], r.long[i], violation = found.witness, found, true
 		case Linearizable:
-			if report.Linearized = report.Searched; r.options.Order && found.order != nil {
+			report.Linearized = report.Searched
+			if r.options.Order && found.order != nil {
 				report.Order = found.order()
 			}
 		case Undecided:

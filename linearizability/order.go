@@ -179,7 +179,8 @@ func (s *survey) move(o *Operation) move {
 		m.pays = s.writers.once(v)
 	}
 	var v Value
-	if v, m.mutates = writtenBy(o); m.mutates {
+	v, m.mutates = writtenBy(o)
+	if m.mutates {
 		m.leaves = s.owed(v)
 	}
 	m.reads = !m.mutates && o.Kind != Lookup && o.Kind != NameOf // These two may bind an id.

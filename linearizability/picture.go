@@ -209,7 +209,8 @@ func (d *drawing) chart(title string, operations []*Operation) *chart {
 	c := &chart{Title: title}
 	c.layOut(append(boxes, faultBoxes(d.result.Source.Faults, operations[0].Call, last)...))
 	for _, row := range c.Rows {
-		if row.Name = "nemesis"; row.client >= 0 {
+		row.Name = "nemesis"
+		if row.client >= 0 {
 			row.Name = d.result.Source.clientName(row.client)
 		}
 	}
@@ -282,7 +283,8 @@ func (c *chart) layOut(boxes []*box) {
 	})
 	for _, e := range edges {
 		b := e.box
-		if c.Width += gap; !e.isEnd {
+		c.Width += gap
+		if !e.isEnd {
 			b.Left = c.Width
 			c.place(b)
 			continue

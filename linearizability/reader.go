@@ -192,7 +192,8 @@ func (r *Reader) decodeHeader(header edn.Value) *fault {
 	model, _ := field(header, "model")
 	unit, _ := field(header, "unit")
 	number, _ := version.Int()
-	switch r.header.Model = Model(strings.Clone(model.Text)); {
+	r.header.Model = Model(strings.Clone(model.Text))
+	switch {
 	case number != FormatVersion && number != formatVersionEndless:
 		return jsonMismatch(version, "version %d or %d", formatVersionEndless, FormatVersion)
 	case specifications[r.header.Model] == nil && r.loader.options.Custom == nil:

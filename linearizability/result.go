@@ -78,7 +78,8 @@ func readsSomething(o Operation) bool {
 // joinParts reports each drain or poll of a Jepsen history as the one operation that it was.
 func (r *Result) joinParts() {
 	s, w := r.Source, r.Witness
-	if r.Operations = s.Counts.OK + s.Counts.Pending; w == nil {
+	r.Operations = s.Counts.OK + s.Counts.Pending
+	if w == nil {
 		return
 	}
 	for _, o := range w.pointers() {
@@ -112,13 +113,15 @@ func (r *Result) compare(ctx context.Context, chosen CheckOptions) {
 		return r.note(flags, verdict(h, options))
 	}
 	otherNil, nilFlags := base, "--nil-read unknown (as Knossos reads nil)"
-	if otherNil.NilReadUnknown = !chosen.NilReadUnknown; chosen.NilReadUnknown {
+	otherNil.NilReadUnknown = !chosen.NilReadUnknown
+	if chosen.NilReadUnknown {
 		nilFlags = "--nil-read empty (a read of nil found the register empty)"
 	}
 	nilMatters := chosen.NilReadUnknown == (r.Verdict == Linearizable) && readsNil(h)
 	noted := nilMatters && try(nilFlags, h, otherNil)
 	otherInitial, initialFlags := base, "the default initial value instead of --initial"
-	if otherInitial.Initial = (Value{}); !chosen.Initial.Present && r.Witness != nil {
+	otherInitial.Initial = (Value{})
+	if !chosen.Initial.Present && r.Witness != nil {
 		otherInitial.Initial = firstObserved(h, r.Witness.Key)
 		initialFlags = "--initial " + quoteForShell(brief(otherInitial.Initial))
 	}

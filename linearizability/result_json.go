@@ -103,7 +103,8 @@ func (s *Source) jsonOperation(o *Operation) *jsonOperation {
 		out.Input, out.Output = encodeBodies(model, o)
 	}
 	if s.isDrain(*o) {
-		if out.Kind = "drain"; !o.Open {
+		out.Kind = "drain"
+		if !o.Open {
 			out.Output = append(parsedValue(s.drains[o.Call]).AppendJSON([]byte(`{"values":`)), '}')
 		}
 	}

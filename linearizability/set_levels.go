@@ -45,7 +45,8 @@ func decideSet(operations []*Operation, _ longBounds) (longResult, bool) {
 			e = &element{acknowledged: o}
 			h.byValue[o.Input.Value.Text], h.elements = e, append(h.elements, e)
 		}
-		if e.adds = append(e.adds, o); endOf(o) < endOf(e.acknowledged) {
+		e.adds = append(e.adds, o)
+		if endOf(o) < endOf(e.acknowledged) {
 			e.acknowledged = o
 		}
 	}

@@ -183,7 +183,8 @@ func drawSmallHistory(t *rapid.T, model Model) *History {
 		o := Operation{Client: i, Call: rapid.Int64Range(0, 6).Draw(t, "call")}
 		o.Return = o.Call + rapid.Int64Range(0, 4).Draw(t, "duration")
 		kinds := map[Model][]Kind{Register: {Read, Write, CAS}, KV: {Get, Put, Append}}[model]
-		switch o.Kind = rapid.SampledFrom(kinds).Draw(t, "kind"); o.Kind {
+		o.Kind = rapid.SampledFrom(kinds).Draw(t, "kind")
+		switch o.Kind {
 		case Read:
 			o.Output.Value = text("a", "b", "c")
 		case Get:

@@ -160,7 +160,8 @@ func (c *cluster) play(s Step) {
 	switch s.Type {
 	case Request:
 		x := c.client(s.Client)
-		if s.Number = min(s.Number, x.next()); s.Number > x.number {
+		s.Number = min(s.Number, x.next())
+		if s.Number > x.number {
 			x.number, x.answered = s.Number, false
 			c.requested[Entry(x.name, x.number)] = true
 		}
@@ -200,7 +201,8 @@ func (c *cluster) deliver(p *packet, loseReplies bool) {
 	if c.over() {
 		return
 	}
-	if p.deliveries++; p.deliveries > 1 {
+	p.deliveries++
+	if p.deliveries > 1 {
 		c.duplicated++
 	}
 	c.remove(p)
@@ -233,7 +235,8 @@ func (c *cluster) handle(s Step, in Input) {
 	if s.Type != Init {
 		c.schedule.Steps = append(c.schedule.Steps, s)
 	}
-	if c.err = c.ctx.Err(); c.err != nil {
+	c.err = c.ctx.Err()
+	if c.err != nil {
 		return
 	}
 	if crash, ok := errors.AsType[*crashError](err); ok && s.Type != Init {

@@ -55,7 +55,8 @@ func Command(
 ) (*Process, error) {
 	p := &Process{start: func() (*child, error) { return start(ctx, line, limit, stderr) }}
 	var err error
-	if p.child, err = p.start(); err != nil {
+	p.child, err = p.start()
+	if err != nil {
 		return nil, err
 	}
 	return p, nil

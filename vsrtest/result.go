@@ -232,7 +232,8 @@ func (r Result) Passed() bool {
 func (r *Result) add(c *cluster, directed bool) {
 	r.Undecided = cmp.Or(r.Undecided, c.undecided)
 	v, counts := &r.Coverage, c.checker.Counts
-	if v.Runs++; directed {
+	v.Runs++
+	if directed {
 		v.Directed++
 	}
 	v.diskless = c.schedule.Recovery == Diskless
@@ -259,7 +260,8 @@ func (r *Result) add(c *cluster, directed bool) {
 		v.Delivered = map[string]int{}
 	}
 	for _, e := range c.events {
-		if v.Replies += len(e.Replies); e.Step.Type == Deliver {
+		v.Replies += len(e.Replies)
+		if e.Step.Type == Deliver {
 			v.Delivered[e.Step.Kind]++
 		}
 	}

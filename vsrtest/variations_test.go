@@ -101,7 +101,8 @@ func (v *variant) Handle(in vsrtest.Input) (vsrtest.Output, error) {
 		if i := slices.Index(v.log, entry); i >= 0 && i < v.done && v.leads() {
 			v.reply(entry)
 		} else if (i < 0 || v.logsRepeats) && v.leads() {
-			if v.log = append(v.log, entry); !v.batches {
+			v.log = append(v.log, entry)
+			if !v.batches {
 				v.all(note{Kind: "Prepare", Op: len(v.log), Log: []string{entry}, Commit: v.commit})
 			}
 		}
@@ -209,7 +210,8 @@ func (v *variant) change(view int) {
 
 func (v *variant) vote() {
 	m := note{Kind: "DoViewChange", Log: slices.Clone(v.log), Last: v.last, Commit: v.commit}
-	if v.voted = v.view; v.view%v.n != v.me || v.votesToSelf {
+	v.voted = v.view
+	if v.view%v.n != v.me || v.votesToSelf {
 		v.send(v.view%v.n, m)
 	} else {
 		v.votes[v.me] = m
@@ -240,7 +242,8 @@ func (v *variant) adopt(m note) {
 	v.reset()
 	v.status, v.view, v.last, v.log = "normal", m.View, m.View, slices.Clone(m.Log)
 	v.waiting, v.lost, v.voted = false, false, m.View
-	if v.commit = max(v.commit, m.Commit); v.lowersCommit {
+	v.commit = max(v.commit, m.Commit)
+	if v.lowersCommit {
 		v.commit = m.Commit
 	}
 	if !v.leads() {
@@ -276,7 +279,8 @@ func (v *variant) receive(from int, m note) {
 		if v.status != "view_change" || v.waiting {
 			return
 		}
-		if v.changing[from] = true; m.Kind == "DoViewChange" {
+		v.changing[from] = true
+		if m.Kind == "DoViewChange" {
 			v.votes[from] = m
 		} else if len(v.changing) >= v.n/2 {
 			v.vote()
@@ -310,7 +314,8 @@ func (v *variant) prepare(from int, m note, current bool) {
 	for v.early[len(v.log)+1] != "" {
 		v.log = append(v.log, v.early[len(v.log)+1])
 	}
-	if v.commit = max(v.commit, min(m.Commit, len(v.log))); v.commitBeyondLog {
+	v.commit = max(v.commit, min(m.Commit, len(v.log)))
+	if v.commitBeyondLog {
 		v.commit = max(v.commit, m.Commit)
 	}
 	if v.backupCommits && !v.preparesEarly && v.n == 3 { // This backup and the primary are a quorum.

@@ -67,7 +67,8 @@ func TestFourMergedShardsEqualTheUnshardedRun(t *testing.T) {
 			for _, checks := range [][]verify.Check{want, got} {
 				for i := range checks {
 					c := &checks[i]
-					if c.History = nil; c.Status == verify.Passed || c.Name == "sim/coverage" {
+					c.History = nil
+					if c.Status == verify.Passed || c.Name == "sim/coverage" {
 						c.Reproduce = "" // The merge spells the command line as it was given.
 					}
 					c.Reason = strings.Replace(c.Reason, "in any shard", "in 100 seeds", 1)

@@ -192,7 +192,8 @@ func (r *replica) onCommit(from int, m message) {
 func (r *replica) execute(commit int) {
 	for ; r.commit < min(commit, len(r.log)); r.commit++ {
 		q := r.log[r.commit]
-		if r.executed[q.Client] = q.Number; r.leads() {
+		r.executed[q.Client] = q.Number
+		if r.leads() {
 			r.replies = append(r.replies, q)
 		}
 	}
@@ -220,7 +221,8 @@ func (r *replica) onViewChange(from int, m message) {
 	if r.status != viewChange || m.View != r.view {
 		return
 	}
-	if r.changing[from] = true; m.Kind == "DoViewChange" {
+	r.changing[from] = true
+	if m.Kind == "DoViewChange" {
 		r.votes[from] = m
 	}
 	vote := message{Kind: "DoViewChange", Log: r.log, LastNormal: r.lastNormal, Commit: r.commit}
@@ -308,7 +310,8 @@ func (r *replica) onRestart() {
 		}
 		return
 	}
-	if r.status = recovering; r.bug == "recovery_forgets_view" { // Section 4.3 as printed.
+	r.status = recovering
+	if r.bug == "recovery_forgets_view" { // Section 4.3 as printed.
 		r.view = 0
 	}
 	if r.bug != "recovery_without_nonce" {

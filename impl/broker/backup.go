@@ -132,8 +132,10 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 
 func (e *export) open(b *Broker, id wire.GroupID, op wire.Op) (err error) {
 	var snapshot checkpoint.Snapshot
-	if e.group, e.op = id, op; op > 0 {
-		if e.snapshot, err = checkpoint.Load(b.around.Disk, datadir.Snapshots(id), op); err == nil {
+	e.group, e.op = id, op
+	if op > 0 {
+		e.snapshot, err = checkpoint.Load(b.around.Disk, datadir.Snapshots(id), op)
+		if err == nil {
 			snapshot, _, err = checkpoint.Decode(e.snapshot, b.cluster, id)
 		}
 	}

@@ -59,14 +59,16 @@ func (c *connected) bind(l *link, client wire.ClientID, session wire.SessionNumb
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	others := slices.DeleteFunc(c.clients[l.client], func(other *link) bool { return other == l })
-	if c.clients[l.client] = others; len(others) == 0 {
+	c.clients[l.client] = others
+	if len(others) == 0 {
 		delete(c.clients, l.client)
 	}
 	if l.client != client {
 		l.uncommitted = nil
 		l.active.Store(0)
 	}
-	if l.client, l.session, l.user = client, session, user; !client.IsZero() {
+	l.client, l.session, l.user = client, session, user
+	if !client.IsZero() {
 		c.clients[client] = append(c.clients[client], l)
 	}
 	return len(others) == 0

@@ -196,7 +196,8 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 func (p *process) Connected(to wire.ReplicaID) bool { return !p.world.processes[to].down }
 
 func (p *process) Adopt(g *Group) {
-	if p.hosted = append(p.hosted, g); p.world.scheduled {
+	p.hosted = append(p.hosted, g)
+	if p.world.scheduled {
 		p.schedule.Add(g)
 	}
 }

@@ -95,7 +95,8 @@ func (g *Group) admits(m *wire.Request) bool {
 		return true
 	}
 	stale := g.refusal(m, statusStale)
-	if stale.Commit = floor; gate.confirmed != challenge {
+	stale.Commit = floor
+	if gate.confirmed != challenge {
 		stale.Timestamp = challenge
 	}
 	g.runtime.Deliver(stale)

@@ -115,7 +115,8 @@ func (b *Broker) reportDrained(ctx context.Context, as *reader) {
 func (g *Group) endHandovers(leads bool) {
 	a := g.attendance
 	body := a.drained
-	if a.drained = nil; !leads {
+	a.drained = nil
+	if !leads {
 		a.began = nil
 		return
 	}

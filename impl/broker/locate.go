@@ -132,7 +132,8 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 		case status == protocol.StatusInvalidFormat:
 			return t, status
 		case t.group != nil:
-			if t.stamp = t.group.floor(); uint64(t.stamp) > s.version { // The route is too old.
+			t.stamp = t.group.floor()
+			if uint64(t.stamp) > s.version { // The route is too old.
 				s.seen = max(s.seen, t.stamp)
 				continue
 			}
@@ -215,7 +216,8 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 	if a.to != nil || !a.producer.client.IsZero() {
 		may = r.send
 	}
-	switch t.as, status = r.partition(place); {
+	t.as, status = r.partition(place)
+	switch {
 	case status != protocol.StatusOK:
 		return t, status, nil
 	case may != protocol.StatusOK:
@@ -231,7 +233,8 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 		}
 		t.body = protocol.MustAppend(nil, a.body)
 	}
-	if t.group = s.broker.Group(t.as.ID); t.group == nil {
+	t.group = s.broker.Group(t.as.ID)
+	if t.group == nil {
 		return t, protocol.StatusNotAccepted, nil // It is being started.
 	}
 	return t, protocol.StatusOK, nil

@@ -72,7 +72,8 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	}
 	s.bind(m.Client, number, user)
 	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
-	if s.token = (token{checked: math.MaxUint64}); given.Token != "" {
+	s.token = (token{checked: math.MaxUint64})
+	if given.Token != "" {
 		s.token.digest = credentials.DigestOf(given.Token)
 	}
 	answer := protocol.LoginReply{

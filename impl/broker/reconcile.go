@@ -44,7 +44,8 @@ func (b *Broker) follow(ctx context.Context) error {
 	if err != nil {
 		return nil // The context has ended, and with it everything.
 	}
-	if b.levelDue, err = b.holdLevel(*b.catalogue.levels.Load()); err != nil {
+	b.levelDue, err = b.holdLevel(*b.catalogue.levels.Load())
+	if err != nil {
 		return err
 	}
 	b.strangers = slices.DeleteFunc(b.strangers, func(id wire.GroupID) bool { return id <= now.last })

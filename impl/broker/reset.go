@@ -30,7 +30,8 @@ func (b *Broker) ResetRootPassword(ctx context.Context, password string) (name s
 	s := b.Open("reset")
 	defer s.Close()
 	for ; ctx.Err() == nil; b.around.Clock.Wait(ctx, nil, rootPause) {
-		if name, change.Current, err = s.readRoot(ctx); err != nil {
+		name, change.Current, err = s.readRoot(ctx)
+		if err != nil {
 			continue
 		}
 		if change.Current == change.New {

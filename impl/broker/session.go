@@ -169,7 +169,8 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 	}
 	reply := *b.catalogue.group.runtime.Ask(ctx, admitted)
 	reply.Operation = m.Operation
-	if s.seen = max(s.seen, reply.Op); reply.Status == 0 {
+	s.seen = max(s.seen, reply.Op)
+	if reply.Status == 0 {
 		s.audit(m, &reply)
 	}
 	switch {

@@ -116,7 +116,8 @@ func (c *Client) sendOnce(
 		var err error
 		s.producer, s.last = wire.ClientID(draw128()), 0
 		s.attached, err = c.attach(ctx, to, s.producer, Linearizable)
-		if s.plain = errors.Is(err, errNoAttach); err != nil && !s.plain {
+		s.plain = errors.Is(err, errNoAttach)
+		if err != nil && !s.plain {
 			return notSent(err)
 		}
 	}

@@ -50,7 +50,8 @@ func (s *Session) unborn(o *open, r *wire.Reply) bool {
 func (s *Session) onAnswer(r *wire.Reply) Output {
 	o := s.aside
 	s.aside = nil
-	if o.status = protocol.Status(r.Status); o.status != 0 {
+	o.status = protocol.Status(r.Status)
+	if o.status != 0 {
 		return Output{Answer: o.end(Failed)}
 	}
 	return Output{Answer: o.success(r.Op, r.Body)}

@@ -82,7 +82,8 @@ func (w *row) exported() Row {
 func (w *row) push(ring int) *Reply {
 	if len(w.Replies) == ring {
 		oldest := w.reply(0)
-		if w.first++; w.first == ring {
+		w.first++
+		if w.first == ring {
 			w.first = 0
 		}
 		return oldest

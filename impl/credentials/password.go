@@ -119,10 +119,12 @@ func parseHash(text string) (hash, error) {
 	}
 	h.memoryKiB, h.passes, h.lanes = uint32(numbers[0]), uint32(numbers[1]), uint8(numbers[2])
 	var err error
-	if h.salt, err = encoding.DecodeString(parts[1]); err != nil || len(h.salt) != saltBytes {
+	h.salt, err = encoding.DecodeString(parts[1])
+	if err != nil || len(h.salt) != saltBytes {
 		return hash{}, fmt.Errorf("%w: expected a salt of %d bytes in base64", ErrHash, saltBytes)
 	}
-	if h.key, err = encoding.DecodeString(parts[2]); err != nil || len(h.key) != keyBytes {
+	h.key, err = encoding.DecodeString(parts[2])
+	if err != nil || len(h.key) != keyBytes {
 		return hash{}, fmt.Errorf("%w: expected a key of %d bytes in base64", ErrHash, keyBytes)
 	}
 	if h.String() != text {

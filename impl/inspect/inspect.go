@@ -143,7 +143,8 @@ func Directory(name string, cluster wire.ClusterID) (report Report, err error) {
 		}
 		report.Groups = append(report.Groups, g)
 	}
-	if report.Log, err = readLog(disk, record.Groups, len(report.Groups) > 0); err != nil {
+	report.Log, err = readLog(disk, record.Groups, len(report.Groups) > 0)
+	if err != nil {
 		return Report{}, fmt.Errorf("inspect %s: %w", name, err)
 	}
 	for i := range report.Groups {

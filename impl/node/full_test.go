@@ -124,7 +124,8 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 			require.NoError(t, c.createTopic("small", 1, "persisted"))
 			chunk := strings.Repeat("x", 100<<10)
 			for sent := 0; tc.ballast == nil && !p.status(0).StorageFull || sent < 200; sent++ {
-				if c.limit = patience; sent >= 200 {
+				c.limit = patience
+				if sent >= 200 {
 					c.limit = time.Second
 				}
 				_, err := c.send("big", 0, chunk)

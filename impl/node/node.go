@@ -86,7 +86,8 @@ func start(
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
 	direct := n.process.WALIsDirect()
-	if n.trace, err = openRecorder(config, n.storage.Served(), log); err != nil {
+	n.trace, err = openRecorder(config, n.storage.Served(), log)
+	if err != nil {
 		return nil, err
 	}
 	n.broker = n.newBroker(password)

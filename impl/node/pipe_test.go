@@ -61,7 +61,8 @@ func (g *gathering) Write(frame []byte) (int, error) {
 	if wire.OperationOf(frame) != protocol.OperationSendNumbered || g.wanted.Load() == 0 {
 		return g.Conn.Write(frame)
 	}
-	if g.held = append(g.held, frame...); g.wanted.Add(-1) > 0 {
+	g.held = append(g.held, frame...)
+	if g.wanted.Add(-1) > 0 {
 		return len(frame), nil
 	}
 	_, err := g.Conn.Write(g.held)

@@ -26,7 +26,8 @@ type certificates struct {
 
 // open reads the files, and returns a server's configuration, or nil if TLS is off.
 func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error) {
-	if c.section, c.files = section, files; files.Certificate == "" {
+	c.section, c.files = section, files
+	if files.Certificate == "" {
 		return nil, nil
 	}
 	return &tls.Config{

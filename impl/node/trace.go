@@ -52,7 +52,8 @@ func openRecorder(c Config, served bool, log *slog.Logger) (*recorder, error) {
 		r.header.Continues = 1 // At least: nobody has counted.
 	}
 	var err error
-	if r.to, err = traces.Append(r.path, r.header); err == nil && !r.to.EarlyPrepare() {
+	r.to, err = traces.Append(r.path, r.header)
+	if err == nil && !r.to.EarlyPrepare() {
 		err = r.rotate(0) // An older version began the file, and its header does not fit these events.
 	}
 	if err != nil {

@@ -76,7 +76,8 @@ const goneTicks = 256
 func (s *Storage) pressKeepers() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ticks++; s.ticks%goneTicks != 0 {
+	s.ticks++
+	if s.ticks%goneTicks != 0 {
 		return
 	}
 	for _, d := range s.gone {

@@ -83,7 +83,8 @@ func (h *Host) withholds(m wire.Message) bool {
 func (h *Host) askForConfirmation() {
 	p, now := &h.progress, h.core.Standing()
 	due := p.ticks%h.config.Timers.CommitTicks == 0
-	if p.ticks++; !due || !now.Leads {
+	p.ticks++
+	if !due || !now.Leads {
 		return
 	}
 	m := &wire.ConfirmView{

@@ -63,7 +63,8 @@ func (h *Host) repairStep(first func(*segment.Store), at segment.Place, data []b
 		wanted, done, err = store.Repair(at, data)
 		return err
 	}, func(err error) {
-		if r.busy = false; len(data) > 0 && err == nil {
+		r.busy = false
+		if len(data) > 0 && err == nil {
 			r.idle = 0
 		}
 		switch {
@@ -83,7 +84,8 @@ func (h *Host) repairStep(first func(*segment.Store), at segment.Place, data []b
 
 func (h *Host) askPeer(m wire.RequestCheckpoint) {
 	r := &h.repair
-	if r.peer %= wire.ReplicaID(h.config.ReplicaCount); r.peer == h.config.Replica {
+	r.peer %= wire.ReplicaID(h.config.ReplicaCount)
+	if r.peer == h.config.Replica {
 		r.peer = (r.peer + 1) % wire.ReplicaID(h.config.ReplicaCount)
 	}
 	m.Cluster, m.Group, m.Replica = h.storage.options.Cluster, h.config.Group, h.config.Replica
@@ -99,11 +101,13 @@ func (h *Host) tickRepair() {
 		return
 	}
 	if h.config.ReplicaCount > 1 && h.core.Standing().Leads {
-		if r.age++; r.age == h.config.Timers.HeartbeatTicks {
+		r.age++
+		if r.age == h.config.Timers.HeartbeatTicks {
 			h.LeaveView()
 		}
 	}
-	if r.idle++; r.idle < patience {
+	r.idle++
+	if r.idle < patience {
 		return
 	}
 	r.idle, r.peer = 0, r.peer+1

@@ -52,7 +52,8 @@ func (s *Storage) Salvage(id wire.GroupID) (Remains, bool, error) {
 	found, err := checkpoint.Inspect(s.disk, datadir.Snapshots(id), id, state)
 	var b Boot
 	r := &b.Recovered
-	if r.Base = found.Snapshot.Prepare; err == nil {
+	r.Base = found.Snapshot.Prepare
+	if err == nil {
 		err = s.replay(&b, GroupConfig{Group: id}, s.records[id])
 	}
 	if err != nil || !known {

@@ -122,7 +122,8 @@ func Open(disk storage.Disk, options Options) (*Storage, error) {
 	s.timeSync = (*wal.Log).Sync
 	s.logLane.wake = make(chan struct{}, 1)
 	s.stateLane.wake = make(chan struct{}, 1)
-	if s.dataLane.wake = s.stateLane.wake; options.DataLane {
+	s.dataLane.wake = s.stateLane.wake
+	if options.DataLane {
 		s.dataLane.wake = make(chan struct{}, 1)
 	}
 	s.scrubAt = min(options.ScrubTicks, firstScrubTicks)

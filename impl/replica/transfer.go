@@ -162,13 +162,15 @@ func (h *Host) fetch(in *incoming, at int64, data []byte) {
 }
 
 func (h *Host) tickTransfer() {
-	if h.ticks++; len(h.served) > 0 {
+	h.ticks++
+	if len(h.served) > 0 {
 		expired := h.ticks - servedTimeouts*h.config.Timers.RepairTicks
 		maps.DeleteFunc(h.served, func(_ served, at int) bool { return at <= expired })
 	}
 	h.pins = slices.DeleteFunc(h.pins, func(p *pin) bool { p.idle++; return p.idle > pinTicks })
 	if in := h.incoming; in != nil && !in.busy {
-		if in.idle++; in.full && in.idle%retryTicks == 0 {
+		in.idle++
+		if in.full && in.idle%retryTicks == 0 {
 			h.fetch(in, 0, nil)
 		}
 	}

@@ -35,7 +35,8 @@ func (h *Host) watchOutage() {
 		*o = outage{diverged: h.core.Refused(vsr.RefuseDivergence)}
 		return
 	}
-	if o.ticks++; o.ticks == limit {
+	o.ticks++
+	if o.ticks == limit {
 		now := h.core.Standing()
 		text := "the group has no primary; it needs a quorum, so start the nodes that are down"
 		if now.Wiped {

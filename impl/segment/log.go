@@ -188,7 +188,8 @@ func (l *Log) room(b Batch) (*segment, error) {
 		return nil, err
 	}
 	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
-	if s.found, err = file.Size(); err == nil {
+	s.found, err = file.Size()
+	if err == nil {
 		err = s.renewSize()
 	}
 	if err != nil {
@@ -216,7 +217,8 @@ func (l *Log) reopen(s *segment) (err error) {
 	if s.file != nil {
 		return nil
 	}
-	if s.file, err = l.openOrCreate(s.start); err != nil {
+	s.file, err = l.openOrCreate(s.start)
+	if err != nil {
 		return err
 	}
 	s.found, err = s.file.Size()

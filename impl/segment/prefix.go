@@ -42,7 +42,8 @@ func (p *prefix) wanted() int64 { return p.covered + int64(len(p.pending)) }
 // the local file. It reports whether only another replica can supply what comes next.
 func (p *prefix) advance(l *Log, end int64, data []byte) (lacks bool, err error) {
 	from := p.covered
-	if p.pending = append(p.pending, data...); len(p.pending) > 0 {
+	p.pending = append(p.pending, data...)
+	if len(p.pending) > 0 {
 		if err := p.write(l, end); err != nil || p.covered == from {
 			return true, err
 		}
@@ -80,7 +81,8 @@ func (p *prefix) write(l *Log, end int64) (err error) {
 		rest = nil
 	}
 	if len(whole) == 0 {
-		if p.pending = rest; rest == nil {
+		p.pending = rest
+		if rest == nil {
 			return &ImageError{from, reason}
 		}
 		return nil

@@ -28,7 +28,8 @@ func (s *Store) Scrub() (ended bool, err error) {
 	if err != nil || !lacks && p.covered < own.covered {
 		return false, err
 	}
-	if s.scrubbed = newPrefix(own.start + 1); i == len(s.log.segments)-1 {
+	s.scrubbed = newPrefix(own.start + 1)
+	if i == len(s.log.segments)-1 {
 		s.scrubbed = nil
 	}
 	if lacks || !own.lost && p.after != own.after {

@@ -54,7 +54,8 @@ func (p *pacing) note(e *vsr.Event) {
 // timer once a window was there (R9). One that writes may be changing its view.
 func (c *checker) keepsPace(replica int) {
 	p := &c.replicas[replica].pacing
-	if p.ticks++; !p.whole {
+	p.ticks++
+	if !p.whole {
 		return
 	}
 	state := c.s.cluster.State(replica)

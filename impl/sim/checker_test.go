@@ -286,7 +286,8 @@ func (m *lyingMachine) Execute(p *wire.Prepare) []byte {
 	if p.Header.Operation != statemachine.RegisterRead {
 		return body
 	}
-	if m.calls++; m.calls%5 == 0 {
+	m.calls++
+	if m.calls%5 == 0 {
 		return append([]byte{statemachine.ResultOK}, make([]byte, 8)...)
 	}
 	return body

@@ -140,7 +140,8 @@ func (c *checker) asksForChunk(p *Packet, m *wire.RequestCheckpoint) {
 	if t.to != p.To || t.asked != *m {
 		t.to, t.asked, t.times = p.To, *m, 0
 	}
-	if t.times++; t.times > askedMax {
+	t.times++
+	if t.times > askedMax {
 		c.s.fail(FailTransfer, "replica %d asks replica %d for bytes from %d of its checkpoint at op "+
 			"%d for the %dth time", p.From, p.To, m.Offset, m.Checkpoint.Op, t.times)
 	}

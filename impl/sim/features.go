@@ -127,7 +127,8 @@ func planFor(o Options, random random) plan {
 			p.drawCheckpoints(newRandom(^o.Seed)) // of its own: the rest stays as it is without
 		}
 	}
-	if p.early = o.EarlyPrepare(); p.early {
+	p.early = o.EarlyPrepare()
+	if p.early {
 		p.words = append(p.words, "early_prepare")
 	}
 	if p.shape.clients == 0 {

@@ -46,7 +46,8 @@ func overlay(groups, changes []GroupState) []GroupState {
 
 // resolve adds the groups of its base to a copy. A copy without an intact base is damaged.
 func (c *copyOf) resolve(disk storage.Disk, directory string) error {
-	if c.record = c.head.Record; !c.good() || c.head.base == 0 {
+	c.record = c.head.Record
+	if !c.good() || c.head.base == 0 {
 		return nil
 	}
 	files := baseFiles(directory, c.head.base)

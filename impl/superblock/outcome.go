@@ -230,7 +230,8 @@ func readCopy(disk storage.Disk, name string, before *copyOf) (c copyOf, err err
 		c.head, c.version, c.why = before.head, before.version, before.why
 		return c, nil
 	}
-	if c.head.Record, c.version, c.why = decode(c.content); c.why == 0 {
+	c.head.Record, c.version, c.why = decode(c.content)
+	if c.why == 0 {
 		c.head.base = binary.LittleEndian.Uint64(c.content[offsetBase:])
 	}
 	return c, nil

@@ -51,7 +51,8 @@ func (c *clientConn) addBusy(requests int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	draining := c.server.draining.Load()
-	if c.busy += requests; c.busy == 0 && draining {
+	c.busy += requests
+	if c.busy == 0 && draining {
 		_ = c.conn.Close() // Its goroutine ends.
 	}
 	return !draining
@@ -140,7 +141,8 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 		} else if was && !anonymous {
 			expiry.Stop()
 		}
-		if reader.maxBytes = limits.FrameBytes; anonymous {
+		reader.maxBytes = limits.FrameBytes
+		if anonymous {
 			reader.maxBytes = min(limits.FrameBytes, loginBytes)
 		}
 		frame, left, err := reader.next()

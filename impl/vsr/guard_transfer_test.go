@@ -66,7 +66,8 @@ func TestOnlyTheWriteInFlightAdvancesTheFetch(t *testing.T) {
 		"no write in flight": {false, false, 3, 3, 2, false},
 	} {
 		r, ids := fetching(t)
-		if r.transfer.storing = tc.storing; tc.dropped {
+		r.transfer.storing = tc.storing
+		if tc.dropped {
 			r.dropTransfer()
 		}
 		out := r.Step(ChunkStored{Checkpoint: ids[tc.op], Offset: tc.offset})

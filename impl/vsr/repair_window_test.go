@@ -60,7 +60,8 @@ func TestWhatIsServedIsBounded(t *testing.T) {
 			for i, p := range sized(tc.bodies...) {
 				r.Step(Receive{Message: p})
 				r.Step(PrepareStored{ID: p.Header.ID()})
-				if ask.Wanted = append(ask.Wanted, p.Header.Checksum); i < tc.skip {
+				ask.Wanted = append(ask.Wanted, p.Header.Checksum)
+				if i < tc.skip {
 					ask.Wanted[i] = wire.NoPrepare
 				}
 			}

@@ -104,7 +104,8 @@ func (m *machine) restart(t *rapid.T, least int) {
 		return
 	}
 	for i, r := range report.Records {
-		if m.wrong = m.compare(&m.given[start+i], r, start+i < least); m.wrong != "" {
+		m.wrong = m.compare(&m.given[start+i], r, start+i < least)
+		if m.wrong != "" {
 			return
 		}
 	}

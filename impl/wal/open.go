@@ -87,7 +87,8 @@ func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, er
 	if err := s.cutShort(l.config.FileBytes); err != nil {
 		return err
 	}
-	if report.Contradiction, err = check(s.next-1, report.Records); err != nil {
+	report.Contradiction, err = check(s.next-1, report.Records)
+	if err != nil {
 		return err
 	}
 	s.damaged = s.damaged || report.Contradiction != ""

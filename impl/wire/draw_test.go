@@ -252,7 +252,8 @@ func drawChunk(t *rapid.T, e envelope, id PrepareID) *CheckpointChunk {
 	m := &CheckpointChunk{
 		Cluster: e.cluster, Group: e.group, View: e.view, Replica: e.replica, Checkpoint: id,
 	}
-	if m.Data = drawBody(t); len(m.Data) > 0 {
+	m.Data = drawBody(t)
+	if len(m.Data) > 0 {
 		m.Snapshot = Checksum(drawUint128(t, "snapshot"))
 		m.Segment = rapid.Uint64().Draw(t, "segment")
 		m.Offset = rapid.Uint64Range(0, 1<<40).Draw(t, "offset")

@@ -156,7 +156,8 @@ func getRelay(frame []byte) (Message, *FrameError) {
 		return nil, refuse(ReasonNested, "message.command", CommandRelay, "any other command")
 	}
 	var refused *FrameError
-	if m.Message, refused = decode(inner); refused != nil {
+	m.Message, refused = decode(inner)
+	if refused != nil {
 		refused.Field = "message." + refused.Field
 		return nil, refused
 	}

@@ -103,7 +103,8 @@ func getDoViewChange(frame []byte) (Message, *FrameError) {
 	}
 	count := int(n)
 	l := sentLog{frame, m.Cluster, m.Group, m.Base, m.Commit}
-	if m.Headers, refused = l.headers(count); refused != nil {
+	m.Headers, refused = l.headers(count)
+	if refused != nil {
 		return nil, refused
 	}
 	if refused = getVoteBits(m, body[count*HeaderBytes:], count); refused != nil {
@@ -152,7 +153,8 @@ func getVoteBits(m *DoViewChange, b []byte, n int) *FrameError {
 	}{{"present", &m.Present}, {"nack", &m.Nack}, {"faulty", &m.Faulty}}
 	for i, set := range sets {
 		var ok bool
-		if *set.bits, ok = getBits(b[i*bitsBytes(n):(i+1)*bitsBytes(n)], n); !ok {
+		*set.bits, ok = getBits(b[i*bitsBytes(n):(i+1)*bitsBytes(n)], n)
+		if !ok {
 			return refuse(ReasonReserved, set.name, "set beyond the last header", "zero padding")
 		}
 	}
@@ -200,7 +202,8 @@ func getStartView(frame []byte) (Message, *FrameError) {
 	}
 	var refused *FrameError
 	l := sentLog{frame, m.Cluster, m.Group, m.Base, m.Commit}
-	if m.Headers, refused = l.headers(body / HeaderBytes); refused != nil {
+	m.Headers, refused = l.headers(body / HeaderBytes)
+	if refused != nil {
 		return nil, refused
 	}
 	return m, nil

@@ -28,7 +28,8 @@ func WithTimeout(ctx context.Context, limit time.Duration) (context.Context, con
 	return t, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if t.canceled = true; t.started != nil {
+		t.canceled = true
+		if t.started != nil {
 			t.cancel()
 		}
 	}
@@ -38,7 +39,8 @@ func (t *timeout) start() context.Context {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.started == nil {
-		if t.started, t.cancel = context.WithDeadline(t.parent, t.deadline); t.canceled {
+		t.started, t.cancel = context.WithDeadline(t.parent, t.deadline)
+		if t.canceled {
 			t.cancel()
 		}
 	}

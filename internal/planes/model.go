@@ -170,7 +170,8 @@ func (s state) after(o *Operation) state {
 	case AddPartition:
 		s.partitions++
 	case RemovePartition:
-		if s.partitions--; s.partitions == 0 {
+		s.partitions--
+		if s.partitions == 0 {
 			s.messages, s.next, s.stored = nil, 0, 0
 		}
 	case CreateGroup, DeleteGroup:

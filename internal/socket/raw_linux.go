@@ -52,7 +52,8 @@ func (d *direction) move(p []byte, standard func([]byte) (int, error)) (int, err
 	d.left, d.errno = p, 0
 	err := d.wait(d.try)
 	n := len(p) - len(d.left)
-	if d.left = nil; d.errno != 0 && d.errno != syscall.EAGAIN {
+	d.left = nil
+	if d.errno != 0 && d.errno != syscall.EAGAIN {
 		return n, &net.OpError{Op: d.name, Net: "tcp", Err: os.NewSyscallError(d.name, d.errno)}
 	}
 	if n > 0 && err == nil {
@@ -67,10 +68,12 @@ func (d *direction) call(socket uintptr) bool {
 	for len(d.left) > 0 {
 		n, _, errno := syscall.RawSyscall(d.trap, socket, uintptr(unsafe.Pointer(&d.left[0])),
 			uintptr(len(d.left)))
-		if d.errno = errno; errno != 0 {
+		d.errno = errno
+		if errno != 0 {
 			return errno != syscall.EAGAIN
 		}
-		if d.left = d.left[n:]; d.trap == syscall.SYS_READ {
+		d.left = d.left[n:]
+		if d.trap == syscall.SYS_READ {
 			break
 		}
 	}

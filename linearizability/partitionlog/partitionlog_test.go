@@ -58,12 +58,15 @@ func random(seed uint64) []Operation {
 			o.Offset = r.Int64N(int64(len(log)) + 2)
 			from := min(int(o.Offset), len(log))
 			o.Records = append(o.Records, log[from:min(from+o.Max, len(log))]...)
-			if o.Stale = r.IntN(3) == 0; o.Stale && r.IntN(2) == 0 {
+			o.Stale = r.IntN(3) == 0
+			if o.Stale && r.IntN(2) == 0 {
 				o.Records = o.Records[:r.IntN(len(o.Records)+1)] // As it was before.
 			}
-		} else if o.Offset = int64(len(log)); r.IntN(8) > 0 {
+		} else if r.IntN(8) > 0 {
+			o.Offset = int64(len(log))
 			log = append(log, o.Value)
 		} else {
+			o.Offset = int64(len(log))
 			o.Open = true // It never happened.
 		}
 		if r.IntN(5) == 0 {

@@ -171,7 +171,8 @@ func runOwnTLC(
 		Printed: o.Log, Log: o.Log,
 	}
 	if job.Files == nil {
-		if job.Files, err = spec.ModuleFiles(cfg.Module); err != nil {
+		job.Files, err = spec.ModuleFiles(cfg.Module)
+		if err != nil {
 			return nil, err
 		}
 	}

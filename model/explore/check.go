@@ -253,7 +253,8 @@ func (s *search[S, A]) closeLevel() {
 		s.distinct += w.distinct
 		s.transitions += w.transitions
 		s.level = append(s.level, w.full...)
-		if w.full = nil; len(w.open.fps) > 0 {
+		w.full = nil
+		if len(w.open.fps) > 0 {
 			s.level = append(s.level, w.open)
 			w.open = w.nextChunk()
 		}

@@ -65,7 +65,8 @@ func Follow[S any, A Action](
 	ignored := map[string]bool{}
 	entries := lists.Map(records, func(r itfObject) entry { return entryOf(r, f.variables, ignored) })
 	result = &Followed[S, A]{}
-	if result.Unchecked, err = f.unchecked(entries, ignored, isITF); err != nil {
+	result.Unchecked, err = f.unchecked(entries, ignored, isITF)
+	if err != nil {
 		return nil, err
 	}
 	for i, e := range entries {

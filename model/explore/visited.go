@@ -57,7 +57,8 @@ func (v *visited) insert(s slot) bool {
 		return false
 	}
 	*old = s
-	if sh.used++; 4*sh.used > 3*len(sh.slots) {
+	sh.used++
+	if 4*sh.used > 3*len(sh.slots) {
 		sh.grow()
 	}
 	return true

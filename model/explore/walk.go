@@ -118,7 +118,8 @@ func (d *draw[T]) offer(random Random, value T, been, distance int) {
 	case d.count == 0 || order < 0:
 		d.been, d.least, d.count = been, distance, 0
 	}
-	if d.count++; random.IntN(d.count) == 0 {
+	d.count++
+	if random.IntN(d.count) == 0 {
 		d.chosen = value
 	}
 }

@@ -145,7 +145,8 @@ func (m *machine) eachOf(a Action, add func(Action)) {
 		numbers(0, m.MaxView)
 	case MergeVotes:
 		for set := ReplicaSet(1); set < 1<<m.N; set++ {
-			if a.Set = set; set.has(a.Replica) {
+			a.Set = set
+			if set.has(a.Replica) {
 				add(a)
 			}
 		}

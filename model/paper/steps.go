@@ -211,7 +211,8 @@ func (x *step) crash(uint8) {
 		return
 	}
 	if r := *x.replica; x.Durable {
-		if r.commit = 0; x.bug(RestartForgetsVote) {
+		r.commit = 0
+		if x.bug(RestartForgetsVote) {
 			r.status, r.view = normal, r.lastNormal
 		}
 		x.then(r)

@@ -93,7 +93,8 @@ func (m *machine) changeView(s *State, n uint8) bool {
 	s.views, s.primary = s.views+1, n
 	s.leading |= only(n)
 	s.eligible |= only(n)
-	if s.confirmed &^= only(n); m.bug.NewPrimaryUnchecked {
+	s.confirmed &^= only(n)
+	if m.bug.NewPrimaryUnchecked {
 		s.confirmed |= only(n)
 	}
 	return true
@@ -109,7 +110,8 @@ func (*machine) confirmFloor(s *State, n uint8) bool {
 func (m *machine) commitOwnOp(s *State, _ uint8) bool {
 	owed := s.purged < s.purges(s.head)
 	enabled := m.canCommit(s, s.primary) && (owed || s.eligible != only(s.primary))
-	if s.eligible = only(s.primary); owed {
+	s.eligible = only(s.primary)
+	if owed {
 		s.purged++
 	}
 	return enabled

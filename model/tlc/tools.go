@@ -102,7 +102,8 @@ func (s surroundings) locate(ctx context.Context) (*Tools, error) {
 		return nil, err
 	}
 	if tools.Jar != "" {
-		if tools.SHA256, err = digestFile(tools.Jar); err != nil {
+		tools.SHA256, err = digestFile(tools.Jar)
+		if err != nil {
 			return nil, fmt.Errorf("read the jar that %s names: %w", EnvTools, err)
 		}
 		tools.Pinned = tools.SHA256 == ArtifactSHA256

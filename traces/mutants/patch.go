@@ -137,10 +137,12 @@ func (p *Patch) set(values map[string]string) error {
 	p.Breaks, p.Like = values["breaks"], values["like"]
 	p.Expect = values["expect"]
 	var err error
-	if p.Layer, err = parseLayer(values["layer"]); err != nil {
+	p.Layer, err = parseLayer(values["layer"])
+	if err != nil {
 		return err
 	}
-	if p.Catch, err = parseCatch(values["catch"]); err != nil {
+	p.Catch, err = parseCatch(values["catch"])
+	if err != nil {
 		return err
 	}
 	if p.Catch.Tool != nil && p.Expect == "" {

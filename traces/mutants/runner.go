@@ -149,7 +149,8 @@ func (r *Runner) folder(p Patch) (string, error) {
 	defer r.mu.Unlock()
 	var err error
 	if r.temporary == "" {
-		if r.temporary, err = os.MkdirTemp("", "viewstamp-mutants-"); err != nil {
+		r.temporary, err = os.MkdirTemp("", "viewstamp-mutants-")
+		if err != nil {
 			return "", fmt.Errorf("make a folder for mutants: %w", err)
 		}
 	}

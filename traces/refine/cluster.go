@@ -38,7 +38,8 @@ func (s *system) initial() *cluster {
 		s.boot(n, &outcome{})
 		c.members = append(c.members, s.intern(n))
 	}
-	if c.belief = s.firstBelief(); s.bounds.beyondVSR() {
+	c.belief = s.firstBelief()
+	if s.bounds.beyondVSR() {
 		c.history = &history{}
 	}
 	n := next{cluster: c, system: s}

@@ -174,7 +174,8 @@ func newSystem(bounds Bounds) (*system, error) {
 			"checkpoints", bounds)
 	}
 	var err error
-	if s.transfer, err = newTransferModel(s); err != nil {
+	s.transfer, err = newTransferModel(s)
+	if err != nil {
 		return nil, err
 	}
 	return s, nil

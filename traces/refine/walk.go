@@ -90,7 +90,8 @@ func (r *WalkResult) walk(s *system, seed uint64, steps int) error {
 	path := explore.Walk(m, random, steps, s.weight())
 	r.Steps += len(path) - 1
 	last := path[len(path)-1].State
-	if r.Reason = last.wrong(); r.Reason == "" {
+	r.Reason = last.wrong()
+	if r.Reason == "" {
 		return nil
 	}
 	r.Seed = seed

@@ -98,7 +98,8 @@ func (s *stage) watchEvent(r int, e vsr.Event) {
 func (s *stage) checkInvariants() {
 	for r := range s.replicas {
 		now := &s.replicas[r]
-		if now.Up = s.cluster.Up(r); now.Up {
+		now.Up = s.cluster.Up(r)
+		if now.Up {
 			*now = s.snapshotOf(s.cluster.Core(r))
 		}
 		now.Paused = s.held[held{r, "machine"}]

@@ -51,11 +51,13 @@ func (s *stage) startPartition(c command) error {
 	config := PartitionConfig{Seed: 1}
 	policy, _ := c.lookup("policy")
 	var err error
-	if config.Policy, err = ParsePartitionPolicy(policy); err != nil {
+	config.Policy, err = ParsePartitionPolicy(policy)
+	if err != nil {
 		return err
 	}
 	if name, ok := c.lookup("recovery"); ok {
-		if config.Recovery, err = wal.ParseRecovery(name); err != nil {
+		config.Recovery, err = wal.ParseRecovery(name)
+		if err != nil {
 			return err
 		}
 	}

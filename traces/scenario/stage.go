@@ -162,7 +162,8 @@ func (s *stage) start(c command) error {
 		},
 	}
 	timers := vsr.DefaultTimers()
-	if _, s.stepwise = c.lookup("stepwise"); s.stepwise {
+	_, s.stepwise = c.lookup("stepwise")
+	if s.stepwise {
 		timers.HeartbeatTicks = stepwiseHeartbeatTicks
 	}
 	cluster, err := sim.NewCluster(sim.Config{

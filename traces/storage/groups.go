@@ -120,7 +120,8 @@ func NewGroups(c model.GroupsConfig, maker GroupsMaker) (*Groups, error) {
 		boot: Boot{FileBytes: batchBytes, Kernel: 1, Persisted: true},
 	}
 	var err error
-	if g.super, err = superblock.Format(g.disk, directorySuperblock, cluster); err == nil {
+	g.super, err = superblock.Format(g.disk, directorySuperblock, cluster)
+	if err == nil {
 		_, err = g.open()
 	}
 	if err != nil {

@@ -18,7 +18,8 @@ func (r *groupsRecorder) crash() error {
 	var err error
 	switch r.random.IntN(6) {
 	case 0:
-		if line.Superblock = r.next(); line.Superblock != nil {
+		line.Superblock = r.next()
+		if line.Superblock != nil {
 			err = r.breakOff(directorySuperblock, 12, func() error {
 				return r.writeSuperblock(line.Superblock)
 			})
@@ -32,7 +33,8 @@ func (r *groupsRecorder) crash() error {
 			})
 		}
 	case 2:
-		if line.Batch = r.think(); line.Batch != nil {
+		line.Batch = r.think()
+		if line.Batch != nil {
 			err = r.cutShort(line.Batch)
 		}
 	}

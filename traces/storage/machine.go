@@ -85,7 +85,8 @@ func (m *Machine) start(
 	m.config, m.observer, m.maker, m.disk = c, model.NewJournalObserver(c), maker, memdisk.New(1)
 	m.boot = Boot{FileBytes: fileBytes, Kernel: 1, Persisted: c.Policy == model.Persisted}
 	m.disk.Inject(m.watch)
-	if m.super, err = superblock.Format(m.disk, directorySuperblock, cluster); err == nil {
+	m.super, err = superblock.Format(m.disk, directorySuperblock, cluster)
+	if err == nil {
 		_, err = open()
 	}
 	return err

@@ -84,10 +84,12 @@ func recoverOnce(disk storage.Disk, path string, config wal.Config) (r recovery,
 	if _, err := forgetPages(path); err != nil {
 		return r, err
 	}
-	if r.reading, r.bytes, err = readFiles(disk, config.Directory); err != nil {
+	r.reading, r.bytes, err = readFiles(disk, config.Directory)
+	if err != nil {
 		return r, err
 	}
-	if r.cold, err = forgetPages(path); err != nil {
+	r.cold, err = forgetPages(path)
+	if err != nil {
 		return r, err
 	}
 	begin := time.Now()

@@ -96,7 +96,8 @@ func newWALBench(below string, appenders, bytes int) (_ *walBench, err error) {
 			err = multierr.Append(err, b.Close())
 		}
 	}()
-	if b.directory, _, b.remove, err = benchDirectory(below); err != nil {
+	b.directory, _, b.remove, err = benchDirectory(below)
+	if err != nil {
 		return nil, err
 	}
 	b.disk = &countingDisk{Disk: b.directory}
@@ -104,10 +105,11 @@ func newWALBench(below string, appenders, bytes int) (_ *walBench, err error) {
 	if err := replica.Format(b.disk, cluster); err != nil {
 		return nil, err
 	}
-	if b.storage, err = replica.Open(b.disk, replica.Options{
+	b.storage, err = replica.Open(b.disk, replica.Options{
 		Cluster: cluster, Incarnation: wire.Incarnation{Lo: 1},
 		Log: wal.Config{FileBytes: walFileBytes},
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
 	for g := range appenders {

@@ -72,7 +72,8 @@ func runParent(ctx context.Context) (status int, err error) {
 		}
 		return 0, nil
 	}
-	if j.Scratch, err = os.MkdirTemp("", "viewstamp-lab-"); err != nil {
+	j.Scratch, err = os.MkdirTemp("", "viewstamp-lab-")
+	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
@@ -141,11 +142,13 @@ func spawn(ctx context.Context, j job) result {
 }
 
 func runInNamespaces(ctx context.Context, j job) (r result, err error) {
-	if j.Scratch, err = os.MkdirTemp(j.Scratch, "run-"); err != nil {
+	j.Scratch, err = os.MkdirTemp(j.Scratch, "run-")
+	if err != nil {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(j.Scratch)) }()
-	if j.Logs, err = filepath.Abs(j.Logs); err != nil {
+	j.Logs, err = filepath.Abs(j.Logs)
+	if err != nil {
 		return r, err
 	}
 	text, _ := json.Marshal(j) // All its types have an encoding.

@@ -15,7 +15,8 @@ import (
 type changing struct{ op uint64 }
 
 func (c *changing) Query(context.Context, protocol.Code, []byte) ([]byte, error) {
-	if c.op++; c.op > 1000 {
+	c.op++
+	if c.op > 1000 {
 		return nil, context.DeadlineExceeded
 	}
 	return append(le.AppendUint64(le.AppendUint64(nil, c.op), 100), "part"...), nil

@@ -217,7 +217,8 @@ func (v *salvage) replay(
 	}
 	lost := v.execute(g.ID, &left, sessions, messages)
 	p := &part{left.Snapshot, io.NewSectionReader(nil, 0, 0), func() { _ = disk.Close() }}
-	if v.notes[g.ID] = ": empty" + lost; sessions.Op() == 0 {
+	v.notes[g.ID] = ": empty" + lost
+	if sessions.Op() == 0 {
 		p.close()
 		return nil, nil
 	}
@@ -269,7 +270,8 @@ func (v *salvage) execute(
 			}
 			continue
 		}
-		if s.Prepare, s.Timestamp = p.Header.ID(), p.Header.Timestamp; lost == "" {
+		s.Prepare, s.Timestamp = p.Header.ID(), p.Header.Timestamp
+		if lost == "" {
 			sessions.Execute(p)
 			continue
 		}

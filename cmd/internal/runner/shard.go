@@ -27,7 +27,8 @@ func Shard(sections []Section, index, count int) []Section {
 	var part []Section
 	for _, s := range sections {
 		if s.Group == "" && len(s.Jobs) > 0 {
-			if s.Jobs = pick(s.Jobs, assign); len(s.Jobs) > 0 {
+			s.Jobs = pick(s.Jobs, assign)
+			if len(s.Jobs) > 0 {
 				part = append(part, s)
 			}
 			continue

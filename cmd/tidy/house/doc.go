@@ -1,6 +1,7 @@
-// Package house is the repository lint: the rules that no stock linter has. They cover file sizes,
-// TLA+ line length, package comments, vocabulary, map order, the names shared by spec, model, trace
-// format and manual, and the links and paths in documents.
+// Package house, which serves the project itself, is the repository lint: the rules that no stock
+// linter has. They cover file sizes, TLA+ line length, package comments, vocabulary, map order,
+// side effects in headers, the names shared by spec, model, trace format and manual, and the links
+// and paths in documents.
 //
 // A [Rule] examines a [Tree] and returns findings, each with a position and what was expected.
 // [Rules] lists the rules and [Run] applies them. cmd/tidy prints the findings, and a test applies

@@ -59,6 +59,7 @@ func Rules() []Rule {
 			"map-order", "nothing in model, impl/vsr and impl/sim depends on the order of a map",
 			checkMapOrder,
 		},
+		{"headers", "no header of an if or a switch changes a field", checkHeaders},
 		{"actions", "spec, model, trace format and core name the same actions", checkActions},
 		{"spec-pointers", "every action of the spec names Go code that exists", checkSpecPointers},
 		{

@@ -150,6 +150,11 @@ func mapOrderCases(t *testing.T) map[string]ruleCase {
 				"func keys(m map[int]int) {\n\tfor range maps.Keys(m) {\n\t}\n}\n"),
 			"model/vsr/keys.go:6: map-order: iterates a map by maps.Keys",
 		},
+		"a header that changes a field": {
+			with(t, "model/vsr/keys.go", modelHeader+
+				"func keys(p *struct{ n int }) {\n\tif p.n++; p.n > 1 {\n\t}\n}\n"),
+			"model/vsr/keys.go:4: headers: the header changes a field",
+		},
 		"an excuse without a reason": {
 			with(t, "model/vsr/keys.go", modelHeader+
 				"func keys(m map[int]int) {\n\tfor range m { //nolint:maporder\n\t}\n}\n"),

@@ -115,7 +115,8 @@ func readFile(root, name string) (*File, error) {
 	}
 	f := &File{Path: name, SizeBytes: info.Size()}
 	if f.SizeBytes <= textMaxBytes {
-		if f.text, err = os.ReadFile(full); err != nil {
+		f.text, err = os.ReadFile(full)
+		if err != nil {
 			return nil, fmt.Errorf("read tree: %w", err)
 		}
 	}

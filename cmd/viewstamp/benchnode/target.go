@@ -190,7 +190,8 @@ func startBare(dir string) (*bare, error) {
 		return nil, err
 	}
 	b := &bare{directory: directory}
-	if b.file, err = directory.Create("bare"); err != nil {
+	b.file, err = directory.Create("bare")
+	if err != nil {
 		return nil, err
 	}
 	if err := b.file.Allocate(bareBytes); err != nil {

@@ -54,7 +54,8 @@ func (m *CodeMutants) find() error {
 	if err != nil {
 		return err
 	}
-	if m.Patches, err = mutants.Read(root); err != nil {
+	m.Patches, err = mutants.Read(root)
+	if err != nil {
 		return err
 	}
 	m.Root = root

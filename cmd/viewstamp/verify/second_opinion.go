@@ -20,7 +20,8 @@ func ConformByTLC(ctx context.Context, box Toolbox, paths []string, both bool) (
 	for i, path := range paths {
 		f := &files[i]
 		var err error
-		if f.trace, f.cut, err = readWhole(path); err != nil {
+		f.trace, f.cut, err = readWhole(path)
+		if err != nil {
 			return nil, err
 		}
 		f.byGo, f.byTLC = conformCheck(path), opinionCheck(path, both)

@@ -117,7 +117,8 @@ func (a *Actor) Next(choose func(int) int) client.Request {
 			&protocol.Attach{Stream: topic.Stream, Topic: topic.Topic, Producer: a.producer})
 	}
 	a.open = planes.Operation{Client: a.ID, Guest: a.Guest, Kind: a.script[0], Offset: a.offset}
-	if a.script = a.script[1:]; a.open.Kind == planes.Send {
+	a.script = a.script[1:]
+	if a.open.Kind == planes.Send {
 		a.open.Messages = []string{fmt.Sprintf("%d.%d", a.ID, a.requests)}
 	}
 	a.place = a.History.begin(&a.open)
@@ -136,7 +137,8 @@ func (a *Actor) Done(outcome *client.Outcome) (planes.Kind, error) {
 	case a.attaching:
 		a.script = a.script[1:]
 	default:
-		if a.open.Result = result; result == planes.OK {
+		a.open.Result = result
+		if result == planes.OK {
 			err = a.read(outcome.Payload)
 		} else if a.open.Kind == planes.Send && (result == planes.Unknown || result == failed) {
 			a.attached = protocol.Attached{}

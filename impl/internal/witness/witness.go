@@ -52,7 +52,8 @@ func (w *File) Update(durable bool) error {
 
 func (w *File) update(durable bool) (err error) {
 	if w.file == nil {
-		if w.file, err = openOrCreate(w.disk); err != nil {
+		w.file, err = openOrCreate(w.disk)
+		if err != nil {
 			return err
 		}
 	}

@@ -87,7 +87,8 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 	}
 	var err error
 	// The processes of another cluster here would answer as if they were those of this one.
-	if c.lock, err = node.LockDirectory(options.Dir); err != nil {
+	c.lock, err = node.LockDirectory(options.Dir)
+	if err != nil {
 		return err
 	}
 	layout, err := prepare(options)

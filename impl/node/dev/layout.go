@@ -175,7 +175,8 @@ func FreeAddresses(n int) (addresses []string, err error) { return ports.Free(n)
 // draw takes addresses that are free just now, and a secret.
 func draw(options Options) (l layout, err error) {
 	replicas, port := options.Replicas, options.Port
-	if l.Iggy = options.Iggy; port != 0 { // It stays taken while the others are drawn.
+	l.Iggy = options.Iggy
+	if port != 0 { // It stays taken while the others are drawn.
 		var taken net.Listener
 		if taken, err = net.Listen("tcp", loopback(port)); err != nil {
 			return layout{}, fmt.Errorf("%w; choose another port with --port", err)

@@ -115,7 +115,8 @@ func (p *process) storageOptions() replica.Options {
 func (p *process) host() error {
 	p.forget()
 	var err error
-	if p.storage, err = replica.Open(p.disk, p.storageOptions()); err != nil {
+	p.storage, err = replica.Open(p.disk, p.storageOptions())
+	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
 	p.life = &life{p: p}

@@ -33,10 +33,12 @@ func (c *client) memberStep() library.Request {
 	}
 	var body protocol.Body = &protocol.GroupRef{Stream: stream, Topic: name, Group: name}
 	step := m.steps
-	if m.steps++; step > 3 {
+	m.steps++
+	if step > 3 {
 		step = 2 + c.s.chances.clients.IntN(8)
 	}
-	switch m.open, m.asking = protocol.CodeJoinGroup, nil; step {
+	m.open, m.asking = protocol.CodeJoinGroup, nil
+	switch step {
 	case 0:
 		m.open, body = protocol.CodeCreateTopic, &protocol.CreateTopic{
 			Stream: stream, Name: choreName, Partitions: 2, Options: []protocol.Option{persisted},

@@ -34,7 +34,8 @@ func foresee(d *memdisk.Disk) forecast {
 	for _, name := range names {
 		content := d.Contents(name, false)
 		for _, b := range batchesIn(name, content) {
-			if f.left++; statesVerify(&b, content) {
+			f.left++
+			if statesVerify(&b, content) {
 				legible = append(legible, b)
 			}
 		}

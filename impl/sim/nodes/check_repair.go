@@ -43,7 +43,8 @@ func (c *checker) asksInVain(p *process, m *wire.RequestPrepares, now vsr.Standi
 	if was.view != m.View || was.op != m.FromOp || was.lacks != now.Doubtful {
 		*was = starving{view: m.View, op: m.FromOp, lacks: now.Doubtful}
 	}
-	if was.questions++; was.questions > len(c.s.processes)+1 {
+	was.questions++
+	if was.questions > len(c.s.processes)+1 {
 		c.s.fail(FailStalled, "process %d, group %d: stays the primary of view %d, and has asked %d "+
 			"times for op %d of its pipeline", p.id, m.Group, m.View, was.questions, m.FromOp)
 	}

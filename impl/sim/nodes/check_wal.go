@@ -133,7 +133,8 @@ func (c *checker) logged(p *process) {
 // it has room for one more batch: a boot would take its rot for a tear (R14).
 func (c *checker) rests(p *process) {
 	t := &p.tape
-	if t.rested++; t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
+	t.rested++
+	if t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
 		return
 	}
 	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }

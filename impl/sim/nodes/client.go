@@ -205,7 +205,8 @@ func (c *client) backOff(m *wire.Reply) {
 
 // begin chooses the next operation.
 func (c *client) begin() {
-	if c.number++; c.unnumbered() {
+	c.number++
+	if c.unnumbered() {
 		c.number += c.number % 3
 	}
 	c.busy, c.begunHealed = true, c.s.healed

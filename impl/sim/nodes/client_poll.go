@@ -143,7 +143,8 @@ func (s *simulation) poll(
 		},
 	}
 	var wrong string
-	if _, o.Output.Values, wrong = polled(answer); wrong != "" {
+	_, o.Output.Values, wrong = polled(answer)
+	if wrong != "" {
 		s.fail(FailReply, "process %d, group %d: %s", p.id, group, wrong)
 		return 0
 	}

@@ -158,7 +158,8 @@ func (u *hastyUser) flood() {
 		len(walread.LiveFiles(p.disk)) < 3 {
 		return
 	}
-	if p.s.result.Misuses[misuseFlood]++; !log.Tight(covered) {
+	p.s.result.Misuses[misuseFlood]++
+	if !log.Tight(covered) {
 		p.s.fail(FailStalled, "process %d: its log is full of copies of op %d of group %d, but "+
 			"reports nothing that a move could free", p.id, last.Op, last.Group)
 	}

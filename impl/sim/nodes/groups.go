@@ -22,7 +22,8 @@ func (c *checker) catalogued(m *metadata.Machine, op wire.Op) {
 	for id := keeper + 1; id <= m.LastGroup(); id++ {
 		if w := c.groups[id]; w.removed == 0 {
 			as, exists := m.Group(id)
-			if w.exists, w.purges = exists, as.Purges; !exists {
+			w.exists, w.purges = exists, as.Purges
+			if !exists {
 				w.removed = op
 			}
 		}

@@ -125,7 +125,8 @@ func (s *simulation) giveBack() {
 func (s *simulation) start() error {
 	if s.options.Judge != nil && s.plan.modelled {
 		var err error
-		if s.judge, err = s.options.Judge(header(s.options, s.plan, "")); err != nil {
+		s.judge, err = s.options.Judge(header(s.options, s.plan, ""))
+		if err != nil {
 			return err
 		}
 	}

@@ -89,7 +89,8 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.reads = 0
 	}
 	groups := pick(1, 1, 2, 3, 5)
-	if p.season = seasonOf(&o); p.season == SeasonCramped {
+	p.season = seasonOf(&o)
+	if p.season == SeasonCramped {
 		groups, p.shape.replicas = chances.season.Between(8, groupsMax), chances.season.Pick(1, 3, 3)
 	}
 	if p.season == SeasonScattered {

@@ -27,7 +27,8 @@ var swarming struct {
 func CollectSeldom() (restore func()) {
 	swarming.Lock()
 	defer swarming.Unlock()
-	if swarming.count++; swarming.count == 1 {
+	swarming.count++
+	if swarming.count == 1 {
 		swarming.ballast = make([]byte, ballastBytes)
 		swarming.before = debug.SetGCPercent(swarmGCPercent)
 		if swarming.before < 0 || swarming.before > swarmGCPercent {
@@ -37,7 +38,8 @@ func CollectSeldom() (restore func()) {
 	return func() {
 		swarming.Lock()
 		defer swarming.Unlock()
-		if swarming.count--; swarming.count == 0 {
+		swarming.count--
+		if swarming.count == 0 {
 			swarming.ballast = nil
 			debug.SetGCPercent(swarming.before)
 		}

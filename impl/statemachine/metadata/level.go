@@ -43,7 +43,8 @@ func (l *Levels) record(body []byte) protocol.Status {
 		l.Proposed, l.Holders = body[0], 0
 	}
 	if all := uint8(1)<<body[2] - 1; l.Enabled < l.Proposed {
-		if l.Holders |= 1 << body[1]; l.Holders&all == all {
+		l.Holders |= 1 << body[1]
+		if l.Holders&all == all {
 			l.Enabled = l.Proposed
 		}
 	}

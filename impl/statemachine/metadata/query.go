@@ -20,7 +20,8 @@ type Figures func(wire.GroupID) PartitionFigures
 // SetFigures lends the machine the figures of the partitions for answers to questions. Without
 // any, all are zero.
 func (m *Machine) SetFigures(figures Figures) {
-	if m.figures = nil; figures == nil {
+	m.figures = nil
+	if figures == nil {
 		return
 	}
 	m.figures = func(id wire.GroupID) PartitionFigures {

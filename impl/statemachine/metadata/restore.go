@@ -55,7 +55,8 @@ func (m *Machine) restore(r *reader) error {
 	end := size - snapshotChecksumBytes
 	tail := reader{left: r.left[end:]}
 	want, got := wire.ChecksumOf(r.left[:end]), wire.Checksum{Lo: tail.u64(), Hi: tail.u64()}
-	if r.left = r.left[:end]; string(r.left[:len(levelsMagic)]) == levelsMagic {
+	r.left = r.left[:end]
+	if string(r.left[:len(levelsMagic)]) == levelsMagic {
 		r.bytes(int64(len(levelsMagic)))
 		m.levels = Levels{Enabled: max(r.u8(), 1), Proposed: r.u8(), Holders: r.u8()}
 	}

@@ -18,7 +18,8 @@ import (
 func (p *Process) checkDirectory() (err error) {
 	c := &p.config
 	disk, name, id := p.disk, c.Directory, c.Identity
-	if p.level, err = datadir.Level(disk); err != nil {
+	p.level, err = datadir.Level(disk)
+	if err != nil {
 		return err
 	}
 	if err := datadir.CheckLevel(name, p.level, c.LevelMax); err != nil {

@@ -138,7 +138,8 @@ func (p *Process) OpenStorage() (err error) {
 	if err := datadir.Exists(c.Directory); err != nil {
 		return fmt.Errorf("%s: %w that %s made", c.Wording.Directory, err, c.Wording.Format)
 	}
-	if p.lock, err = LockDirectory(c.Directory); err != nil {
+	p.lock, err = LockDirectory(c.Directory)
+	if err != nil {
 		return err
 	}
 	if err := p.openDisk(); err != nil {
@@ -147,7 +148,8 @@ func (p *Process) OpenStorage() (err error) {
 	if err := p.checkDirectory(); err != nil {
 		return fmt.Errorf("%s: %w", c.Wording.Directory, err)
 	}
-	if p.lockFile, err = takeLockFile(c.Directory); err != nil {
+	p.lockFile, err = takeLockFile(c.Directory)
+	if err != nil {
 		return err
 	}
 	options := c.Storage

@@ -81,7 +81,8 @@ func (p *Parser) skip(depth int) error {
 			if length < 0 && p.partial {
 				return errShort
 			}
-			if p.at += length; length < 0 {
+			p.at += length
+			if length < 0 {
 				p.at = len(p.text)
 			}
 		case b == '#' && strings.HasPrefix(p.text[p.at:], "#_"):

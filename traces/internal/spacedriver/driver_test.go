@@ -130,7 +130,8 @@ func (n *node) look(s *model.State) error {
 			break
 		}
 		moved, err := n.log.Move(checkpoints)
-		if n.counts.moved += moved; err != nil {
+		n.counts.moved += moved
+		if err != nil {
 			return err
 		}
 	}

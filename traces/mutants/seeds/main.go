@@ -113,7 +113,8 @@ func count(simulators []simulator, from, to uint64) mutants.Seeds {
 			if failure == "" {
 				continue
 			}
-			if found.Failed++; found.Failed == 1 {
+			found.Failed++
+			if found.Failed == 1 {
 				found.Seed, found.Simulator, found.Failure = seed, s.name, failure
 			}
 			break

@@ -78,7 +78,8 @@ func (t *tool) benchNode() *cobra.Command {
 		if err := checkNodeFlags(command, o, *clients, *rows, *scale); err != nil {
 			return err
 		}
-		if o.Program, err = serveLine(*profiles); err != nil {
+		o.Program, err = serveLine(*profiles)
+		if err != nil {
 			return t.Fail(err)
 		}
 		o.Warm, o.Log = o.Counted/4, t.Stderr

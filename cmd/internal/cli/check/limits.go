@@ -84,7 +84,8 @@ func (f *checkFlags) validateLimits(command *cobra.Command) error {
 // search seeks and renames. finish copies a saved search to stdout and removes those files.
 func (l *limits) throughFiles(stdout io.Writer) (finish func() error, err error) {
 	var remove func()
-	if l.resume, remove, err = input.Spool(l.resume); err != nil {
+	l.resume, remove, err = input.Spool(l.resume)
+	if err != nil {
 		return nil, fmt.Errorf("--resume: %w", err)
 	}
 	if l.save != cli.Dash {

@@ -56,7 +56,8 @@ type folder struct {
 
 func readFolder(dir string, libraries []string) (f folder, err error) {
 	f = folder{dir: dir, cfgs: map[string]string{}}
-	if f.modules, err = readModules(dir); err != nil {
+	f.modules, err = readModules(dir)
+	if err != nil {
 		return f, fmt.Errorf("--spec: %w", err)
 	}
 	if len(f.modules) == 0 {
@@ -137,7 +138,8 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 	q, path := question{argument: argument}, argument
 	if !isFile(argument) {
 		var err error
-		if q.cfg, err = manifest.Lookup(argument); err != nil && f.cfgs[argument] == "" {
+		q.cfg, err = manifest.Lookup(argument)
+		if err != nil && f.cfgs[argument] == "" {
 			if f.dir != "" && len(f.cfgs) > 0 {
 				err = fmt.Errorf("--cfg %s: %s has no such cfg; %s", argument, f.dir,
 					suggest.Hint(argument, slices.Sorted(maps.Keys(f.cfgs))))
@@ -158,14 +160,16 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 	}
 	var err error
 	if module != "" || q.cfg.Module == "" {
-		if q.cfg.Module, err = f.moduleOf(manifest, q, path, module); err != nil {
+		q.cfg.Module, err = f.moduleOf(manifest, q, path, module)
+		if err != nil {
 			return q, err
 		}
 	}
 	if f.dir == "" {
 		return q, nil
 	}
-	if q.differs, err = spec.DiffersFromEmbedded(f.modules, q.cfg.Module); err != nil {
+	q.differs, err = spec.DiffersFromEmbedded(f.modules, q.cfg.Module)
+	if err != nil {
 		return q, fmt.Errorf("--spec %s has no file %s.tla, which cfg %s needs", f.dir, q.cfg.Module,
 			q.cfg.Name)
 	}
@@ -272,7 +276,8 @@ func (q *question) set(assignment string) error {
 		}
 		value = int(n)
 	}
-	if q.cfg.Config.Constants, err = constants.With(name, value); err != nil {
+	q.cfg.Config.Constants, err = constants.With(name, value)
+	if err != nil {
 		return err
 	}
 	q.cfg = spec.Cfg{

@@ -31,7 +31,8 @@ type checker struct {
 // the exit status is then that of bad input.
 func (c *checker) run(command *cobra.Command, files []string) (err error) {
 	ctx, report := command.Context(), c.env.NewReport("lin check", c.json)
-	if report.Part, err = cli.PartOf(command); err != nil {
+	report.Part, err = cli.PartOf(command)
+	if err != nil {
 		return err
 	}
 	if files, err = cli.Share(report.Part, files, "files"); err != nil {
@@ -125,7 +126,8 @@ const (
 
 func (c *checker) row(ctx context.Context, file string, result *lin.Result) verify.Check {
 	row := verify.HistoryCheck(file, result.Report)
-	if row.Reproduce = c.command(file, result.Source); c.json {
+	row.Reproduce = c.command(file, result.Source)
+	if c.json {
 		row.History, _ = result.MarshalJSON() // It has no errors.
 	}
 	row.Detail = result.Source.Describe() + "\n" + result.Details()

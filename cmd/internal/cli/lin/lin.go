@@ -154,7 +154,8 @@ func (c *checker) parse() (err error) {
 	f, load := c.flags, &c.load
 	load.Model = modelAliases[strings.ToLower(f.model)]
 	if load.Model == "" {
-		if load.Model, err = pick("model", f.model, lin.AllModels()...); err != nil {
+		load.Model, err = pick("model", f.model, lin.AllModels()...)
+		if err != nil {
 			return err
 		}
 	}
@@ -173,7 +174,8 @@ func (c *checker) parse() (err error) {
 		return errors.New("--initial and --initial-unknown cannot be combined; choose one")
 	}
 	if f.initial != "" {
-		if c.check.Initial, err = lin.ParseValue(f.initial); err != nil {
+		c.check.Initial, err = lin.ParseValue(f.initial)
+		if err != nil {
 			return fmt.Errorf("--initial: %w", err)
 		}
 	}
@@ -185,7 +187,8 @@ func (c *checker) parse() (err error) {
 		lin.FormatJepsenEtcd: lin.Register, lin.FormatPorcupineKV: lin.KV,
 	}[load.Format]
 	memory, err := units.ParseSizeIn(f.memory, bytesMiB)
-	switch load.MemoryMaxBytes = uint64(memory); {
+	load.MemoryMaxBytes = uint64(memory)
+	switch {
 	case err != nil:
 		return fmt.Errorf("--memory %s: %w", f.memory, err)
 	case memory < bytesMiB || memory > memoryMiBMax*bytesMiB:

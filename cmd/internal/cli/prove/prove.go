@@ -77,7 +77,8 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 	if q.options.Seed < 0 || int64(q.options.Seed) > limitMax {
 		return nil, nil, fmt.Errorf("--seed %d: expected 0 to %d", q.options.Seed, int64(limitMax))
 	}
-	if q.options.Only, err = regexp.Compile(q.only); err != nil {
+	q.options.Only, err = regexp.Compile(q.only)
+	if err != nil {
 		return nil, nil, fmt.Errorf("--only: %w", err)
 	}
 	if files, err = readModules(q.folder); err != nil {

@@ -50,7 +50,8 @@ func join(ctx context.Context, shards []shard) []runner.Check {
 	unfinished := runner.Count(checks)[runner.Undecided] > 0
 	for _, name := range slices.Sorted(maps.Keys(first.Whole.Coverage)) {
 		c := judgeCoverage(name, shards)
-		if c.Reproduce = first.Whole.Command; c.Status == runner.Failed && unfinished {
+		c.Reproduce = first.Whole.Command
+		if c.Status == runner.Failed && unfinished {
 			c.Status = runner.Undecided // The unfinished work might have reached the rest.
 		}
 		checks = append(checks, c)

@@ -48,7 +48,8 @@ func Command(env *cli.Env) *cobra.Command {
 		}
 		report.Begin = time.Now().Add(-time.Duration(slowest * float64(time.Second)))
 		for _, c := range checks {
-			if c.Minor = len(checks) > rowsMax; !*asJSON {
+			c.Minor = len(checks) > rowsMax
+			if !*asJSON {
 				c = printable(c)
 			}
 			report.Add(c)

@@ -167,7 +167,8 @@ func (f *nodesFlags) options(command *cobra.Command) (nodes.Options, error) {
 	}
 	for i, name := range o.Only {
 		var err error
-		if o.Only[i], err = suggest.Pick("fault", name, nodes.FeatureNames()); err != nil {
+		o.Only[i], err = suggest.Pick("fault", name, nodes.FeatureNames())
+		if err != nil {
 			return o, cli.Usage(command, "--only: %v", err)
 		}
 	}

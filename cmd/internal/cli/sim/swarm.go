@@ -77,7 +77,8 @@ type swarms struct {
 
 func newSwarms(command *cobra.Command, report *cli.Report, from, to uint64) (s swarms, err error) {
 	s.report, s.total, report.Details = report, to-from+1, true
-	if report.Part, err = cli.PartOf(command); err == nil {
+	report.Part, err = cli.PartOf(command)
+	if err == nil {
 		s.first, s.last, err = report.Range(from, to, "seeds")
 	}
 	return s, err

@@ -114,7 +114,8 @@ func Command(env *cli.Env) *cobra.Command {
 func (t *tester) prepare(command *cobra.Command) (*vsrtest.Schedule, error) {
 	first, last, err := units.ParseSeeds(t.seeds)
 	if err == nil {
-		if t.part, err = cli.PartOf(command); err == nil {
+		t.part, err = cli.PartOf(command)
+		if err == nil {
 			first, last, err = t.part.Range(first, last, "seeds")
 		}
 	}

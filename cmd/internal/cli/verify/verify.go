@@ -52,7 +52,8 @@ func Command(env *cli.Env) *cobra.Command {
 		report := env.NewReport("verify", *asJSON)
 		report.Minor, report.Quiet = *verbose, !*verbose
 		sizes := verify.Default
-		switch report.Set = "default"; {
+		report.Set = "default"
+		switch {
 		case *quick && *full:
 			return cli.Usage(command, "both --quick and --full are given; choose one")
 		case *quick:
@@ -61,7 +62,8 @@ func Command(env *cli.Env) *cobra.Command {
 			report.Set, sizes = "full", verify.Full
 		}
 		var err error
-		if report.Part, err = cli.PartOf(command); err != nil {
+		report.Part, err = cli.PartOf(command)
+		if err != nil {
 			return err
 		}
 		return run(command.Context(), env, report, sizes())

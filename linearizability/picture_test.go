@@ -39,7 +39,8 @@ func TestPictureOfAViolationShowsTheConflict(t *testing.T) {
 	for _, label := range []string{
 		`write(&#34;b&#34;)`, `read() -&gt; &#34;a&#34;`, `write(&#34;c&#34;) -&gt; ?`,
 		`<div class="name">client 1000002</div>`, "[4, 5] step", "[6, ...] step",
-		"misses the earlier effect</h1>", "smallest witness, 3 operations", "operations 1 to 5 of 5",
+		"<h1>This history is not linearizable</h1>",
+		"misses the earlier effect</p>", "smallest witness, 3 operations", "operations 1 to 5 of 5",
 	} {
 		requireLabel(t, page, label)
 	}

@@ -46,7 +46,11 @@ func Check(
 		tools, err = tlc.Locate(ctx)
 	}
 	_, noSolver := errors.AsType[*Unavailable](err)
-	_, noParser := errors.AsType[*tlc.Unavailable](err)
+	parser, noParser := errors.AsType[*tlc.Unavailable](err)
+	if noParser {
+		err = fmt.Errorf("the TLA+ parser is not available: %s; it needs Java 11 or newer, and Maven "+
+			"once, as from `apt-get install default-jre-headless maven`", parser.Reason)
+	}
 	switch {
 	case (noSolver || noParser) && Required():
 		c.Fail("%s=1 requires the proofs: %v", EnvRequire, err)
@@ -74,32 +78,63 @@ func (r *Result) report(c *runner.Check, solver *Solver) {
 	switch {
 	case len(r.Open) > 0:
 		r.reportOpen(c)
+	case r.Obligations == 0:
+		c.Reason = "--only matches no obligation; their names have the form Action/Conjunct"
 	case r.Left > 0:
-		c.Reason = fmt.Sprintf("%d obligations were not selected, so nothing is proved", r.Left)
+		c.Reason = fmt.Sprintf("Z3 proved all that --only selects (%s); the proof is incomplete "+
+			"without the other %d", count(r.Obligations, "obligation"), r.Left)
 	case r.Contradiction != "":
 		c.Fail("the proof is vacuous: %s", r.Contradiction)
+	case r.Doubt != "":
+		c.Reason = "Z3 proved every obligation, but " + r.Doubt
 	default:
-		c.Status = runner.Passed
-		c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
-			solver.Version, strings.Join(r.Properties, ", "))
-		if len(r.Axioms) > 0 {
-			c.Detail += "assumed: " + strings.Join(r.Axioms, ", ") + "\n"
-		}
-		if len(r.Disabled) > 0 {
-			c.Detail += "never enabled in Scope: " + strings.Join(r.Disabled, ", ") + "\n"
-		}
+		r.reportPass(c, solver)
+	}
+	for _, override := range r.Overrides {
+		c.Detail = strings.TrimSuffix(c.Detail, "\n") + "\nScope overrides " + override + "\n"
+	}
+	c.Detail = strings.TrimPrefix(c.Detail, "\n")
+}
+
+// count returns a number with its noun.
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+func (r *Result) reportPass(c *runner.Check, solver *Solver) {
+	c.Status = runner.Passed
+	c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
+		solver.Version, strings.Join(r.Properties, ", "))
+	if len(r.Axioms) > 0 {
+		c.Detail += "assumed: " + count(len(r.Axioms), "axiom") + "\n"
+	}
+	for _, axiom := range r.Axioms {
+		c.Detail += "  " + axiom.Name + ", tested on sets of up to " +
+			count(axiom.Size, "element") + "\n"
+	}
+	if len(r.Disabled) > 0 {
+		c.Detail += "never enabled in Scope: " + strings.Join(r.Disabled, ", ") + "\n"
 	}
 }
 
 func (r *Result) reportOpen(c *runner.Check) {
 	c.Figures["open"] = float64(len(r.Open))
 	first := r.Open[0]
-	advice := "it may need an axiom, a lemma or a stronger invariant"
+	advice := "the invariant may be too weak, or the step may need a lemma or a fact of SetFacts"
 	if first.hasList {
 		advice = "check what " + first.usesList() + " lists"
 	}
-	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and the search found no small "+
-		"counterexample; %s", first.claim(), advice)
+	search := "the formulas are too large to search for a counterexample"
+	if first.searched > 0 {
+		search = "no counterexample with sets of up to " + count(first.searched, "element")
+	}
+	if !first.tooLarge {
+		search += " (--size raises that)"
+	}
+	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and %s; %s", first.claim(), search, advice)
 	if first.AtLimit {
 		c.Reason = fmt.Sprintf("Z3 reached its limit before it proved that %s; "+
 			"list fewer hypotheses in %s, or raise --limit", first.claim(), first.usesList())
@@ -132,11 +167,12 @@ func (o *Obligation) claim() string {
 	return o.Action + " keeps " + o.Goal
 }
 
-func (o *Obligation) refutation() string {
+func (o *Open) refutation() string {
 	switch {
+	case o.cause != "":
+		return "an expression of " + o.Goal + " has no value: " + o.cause
 	case o.Defined:
-		return o.Goal + " can read outside a function's domain, divide by 0, choose from nothing " +
-			"or call itself"
+		return "an expression of " + o.Goal + " has no value"
 	case o.Action == defAxioms:
 		return "the axiom " + o.Goal + " is false; an assumption about constants belongs in Scope"
 	case o.Action == "":

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // defined is the goal of an obligation that an action's expressions have values.
@@ -28,7 +29,9 @@ type Obligation struct {
 	unfolded []string
 	step     *step
 	hasList  bool // Whether a Uses list selects the hypotheses.
-	hasState bool // Whether the hypotheses describe a state.
+	// variables and choices are the unknowns of a counterexample, besides the constants.
+	variables []string
+	choices   []choice
 }
 
 // Name returns Action/Goal, with "defined" for the action of a [Obligation.Defined] one.
@@ -110,6 +113,7 @@ func (y *system) obligations() []*Obligation {
 	known := knowledge{formulas: map[string]smt{}}
 	isDefined := func(x *expr, goal string, formula smt, k knowledge) {
 		o := &Obligation{Goal: goal, Defined: true, place: x, formula: logic.Prune(formula)}
+		o.choices = y.choicesOf(goal)
 		all = append(all, y.assume(o, k))
 	}
 	isDefined(inductive[0], defScope, y.scope.defined, known)
@@ -141,6 +145,21 @@ func (y *system) obligations() []*Obligation {
 	return all
 }
 
+// choicesOf returns the choices of all steps of an action. It returns nil if two with one key
+// differ in their types, because a search cannot tell those apart.
+func (y *system) choicesOf(action string) (all []choice) {
+	for _, st := range slices.Concat(y.initial, y.steps) {
+		if st.action == action {
+			all = append(all, st.choices...)
+		}
+	}
+	all = lists.Distinct(all, func(c choice) smt { return c.symbol })
+	if len(lists.Distinct(all, func(c choice) string { return c.key })) < len(all) {
+		return nil
+	}
+	return all
+}
+
 // keeps returns the obligations that the invariant holds after a step.
 func (y *system) keeps(st *step, known knowledge) (all []*Obligation) {
 	add := func(x *expr, formula smt) {
@@ -168,9 +187,12 @@ func (y *system) keeps(st *step, known knowledge) (all []*Obligation) {
 func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 	o.given = []smt{y.scope.expr}
 	if o.step != nil {
-		o.given = append(o.given, o.step.guard)
+		o.given, o.choices = append(o.given, o.step.guard), o.step.choices
 	}
-	o.known, o.hasState = slices.Clone(o.given), o.Action != defInit && len(known.order) > 0
+	o.known = slices.Clone(o.given)
+	if o.Action != defInit && len(known.order) > 0 {
+		o.variables = y.variables
+	}
 	list := o.usesList()
 	o.hasList = y.module.definitions[list] != nil
 	wanted := []string{defShapes, o.Goal}

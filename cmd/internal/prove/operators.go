@@ -101,7 +101,7 @@ func (t *translator) builtIn(x *expr, s scope) value {
 	case "$IfThenElse":
 		return t.conditional(x.args[0], x.args[1], s, func() value { return t.translate(x.args[2], s) })
 	case "$Case":
-		return t.cases(x.args, s)
+		return t.cases(x, x.args, s)
 	case "'":
 		s.primed = true
 		return t.translate(x.args[0], s)
@@ -115,6 +115,9 @@ func (t *translator) builtIn(x *expr, s scope) value {
 		return t.quantifier(x, x.bindings, s)
 	case "$SubsetOf", "$FcnConstructor", "$BoundedChoose":
 		return t.binder(x, s)
+	case "STRING":
+		x.refuse("STRING is outside the subset of TLA+ that can be proved; name processes by " +
+			"numbers, as in `C \\in SUBSET Int`, or list the strings")
 	}
 	operator := strict[x.name]
 	if operator == nil {
@@ -127,7 +130,7 @@ func (t *translator) builtIn(x *expr, s scope) value {
 	}
 	result := operator(operands)
 	if precondition := preconditions[x.name]; precondition != nil {
-		defined = append(defined, precondition(operands))
+		defined = append(defined, t.needs(x, precondition(operands)))
 	}
 	return value{result, logic.And(defined...)}
 }
@@ -182,15 +185,15 @@ func (t *translator) conditional(test, then *expr, s scope, otherwise func() val
 }
 
 // cases takes the first arm that applies, as TLC does.
-func (t *translator) cases(arms []*expr, s scope) value {
+func (t *translator) cases(x *expr, arms []*expr, s scope) value {
 	if len(arms) == 0 {
-		return value{logic.Undefined(), logic.False}
+		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
 	test, then := arms[0].args[0], arms[0].args[1]
 	if test.kind == kindString { // SANY's form of OTHER.
 		return t.translate(then, s)
 	}
-	return t.conditional(test, then, s, func() value { return t.cases(arms[1:], s) })
+	return t.conditional(test, then, s, func() value { return t.cases(x, arms[1:], s) })
 }
 
 func (t *translator) record(x *expr, s scope) value {
@@ -214,7 +217,7 @@ func (t *translator) except(x *expr, s scope) value {
 		}
 		key := t.translate(path[0], s)
 		part := update(logic.Apply(old, key.expr), path[1:], to)
-		defined := logic.And(key.defined, logic.InDomain(old, key.expr), part.defined)
+		defined := logic.And(key.defined, t.needs(x, logic.InDomain(old, key.expr)), part.defined)
 		return value{logic.Except(old, key.expr, part.expr), defined}
 	}
 	for _, pair := range x.args[1:] {
@@ -286,15 +289,16 @@ func (t *translator) binder(x *expr, s scope) value {
 	case x.is("$FcnConstructor"):
 		return value{logic.Function(set.expr, f), defined}
 	case f == nil:
-		return value{logic.Undefined(), logic.False}
+		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
 	if below := t.order(x, set.expr, s); below != nil {
 		nonempty := logic.Exists(set.expr, func(smt) smt { return logic.True })
-		defined = logic.And(defined, nonempty, logic.IsOrder(set.expr, below))
+		defined = logic.And(defined, t.needs(x, nonempty), t.needs(x, logic.IsOrder(set.expr, below)))
 		return value{logic.Best(set.expr, below), defined}
 	}
 	test := logic.Bind(logic.ElementSort(set.expr), f)
-	return value{logic.Choose(set.expr, test), logic.And(defined, logic.Exists(set.expr, f))}
+	defined = logic.And(defined, t.needs(x, logic.Exists(set.expr, f)))
+	return value{logic.Choose(set.expr, test), defined}
 }
 
 // order returns LAMBDA y, x : p, if choice has the form CHOOSE x \in S : \A y \in S : p and S is

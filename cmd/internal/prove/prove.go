@@ -21,8 +21,8 @@ const (
 	// DefaultLimit is the solver's resource limit for one obligation. The hardest one of VSR needs
 	// between 0.6 and 9.5 million, depending on the seed.
 	DefaultLimit = 20_000_000
-	// vacuityLimit is the limit for an attempt to derive FALSE from hypotheses.
-	vacuityLimit = 100_000
+	// DefaultSize is the most elements of a set or sequence in a search.
+	DefaultSize = 6
 	// searchesMax is the number of open obligations for which a counterexample is sought.
 	searchesMax = 4
 )
@@ -31,6 +31,7 @@ const (
 type Options struct {
 	Seed    int
 	Limit   int            // 0 stands for [DefaultLimit].
+	Size    int            // 0 stands for [DefaultSize].
 	Workers int            // The number of solvers that run at once.
 	Only    *regexp.Regexp // If not nil, selects obligations by name.
 	Bugs    []string       // Replaces the value of the constant Bugs.
@@ -39,7 +40,9 @@ type Options struct {
 
 // Result is what [Prove] found.
 type Result struct {
-	Properties, Axioms []string // The conjuncts of Safety and of Axioms.
+	Properties []string // The conjuncts of Safety.
+	Axioms     []Axiom  // They are tested only if every obligation is proved.
+	Overrides  []string // The definitions whose values Scope replaces.
 	// Obligations counts those that were selected, Left those that were not.
 	Obligations, Left int
 	// Resources is the most that the solver used for an obligation that it proved.
@@ -47,6 +50,8 @@ type Result struct {
 	Open      []Open
 	// Contradiction is not empty if the proof is vacuous. It names what cannot hold.
 	Contradiction string
+	// Doubt is not empty if the premises were neither confirmed nor refuted. It has the remedy.
+	Doubt string
 	// Disabled lists the actions that can never happen.
 	Disabled []string
 }
@@ -58,22 +63,26 @@ type Open struct {
 	AtLimit bool
 	// Counterexample is a state or step that violates the obligation, in TLA+. It may be empty.
 	Counterexample string
+
+	cause    string // The line and the reason, if an expression has no value in Counterexample.
+	searched int    // The size of the largest sets that the search tried.
+	tooLarge bool   // Whether larger sets were beyond the search.
 }
 
 // Prove checks the proof in a module. Its error is an *[InputError] if the module is at fault.
 func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result, err error) {
 	defer catch(&err)
 	y := newSystem(m, m.bugs(o.Bugs))
-	names := func(list string) []string {
-		return lists.Map(y.listed(list), func(x *expr) string { return x.name })
+	r = &Result{
+		Properties: lists.Map(y.listed(defSafety), func(x *expr) string { return x.name }),
+		Overrides:  y.overrides,
 	}
-	r = &Result{Properties: names(defSafety), Axioms: names(defAxioms)}
 	all := y.obligations()
 	selected := lists.Filter(all, func(ob *Obligation) bool {
 		return o.Only == nil || o.Only.MatchString(ob.Name())
 	})
 	r.Obligations, r.Left = len(selected), len(all)-len(selected)
-	o.Limit = cmp.Or(o.Limit, DefaultLimit)
+	o.Limit, o.Size = cmp.Or(o.Limit, DefaultLimit), cmp.Or(o.Size, DefaultSize)
 	answers, err := solver.decide(ctx, selected, o)
 	if err != nil {
 		return nil, err
@@ -86,14 +95,10 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 		}
 	}
 	if len(r.Open) == 0 && r.Left == 0 {
-		r.Open, err = y.falseAxiom(ctx, solver)
-		if err != nil || len(r.Open) > 0 {
-			return r, err
-		}
-		return r, y.findVacuity(ctx, solver, all, o, r)
+		return r, y.checkPremises(ctx, solver, all, o, r)
 	}
 	for i := range r.Open[:min(len(r.Open), searchesMax)] {
-		r.Open[i].Counterexample, err = y.counterexample(ctx, solver, r.Open[i].Obligation, searchBounds)
+		err = y.refute(ctx, solver, &r.Open[i], o.Size)
 		if err != nil || r.Open[i].Counterexample != "" {
 			break
 		}
@@ -146,33 +151,4 @@ func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]an
 		})
 	}
 	return answers, group.Wait()
-}
-
-// findVacuity tries to derive FALSE from the hypotheses of each step. A proof from contradictory
-// hypotheses would show nothing.
-func (y *system) findVacuity(
-	ctx context.Context, solver *Solver, all []*Obligation, o Options, r *Result,
-) error {
-	var attempts []*Obligation
-	for _, ob := range all {
-		if ob.Goal == defShapes && !ob.Defined || ob.Goal == r.Properties[0] && ob.step == nil {
-			attempt := *ob
-			attempt.given, attempt.formula, attempt.unfolded = ob.known, logic.False, nil
-			attempts = append(attempts, &attempt)
-		}
-	}
-	o.Limit, o.Dump = vacuityLimit, ""
-	answers, err := solver.decide(ctx, attempts, o)
-	possible := map[string]bool{}
-	for i, attempt := range attempts {
-		possible[attempt.Action] = possible[attempt.Action] || answers[i].verdict != unsat
-	}
-	r.Disabled = lists.Filter(y.actions, func(action string) bool { return !possible[action] })
-	switch {
-	case !possible[defInit]:
-		r.Contradiction = "no state satisfies both Scope and Init"
-	case !possible[""]:
-		r.Contradiction = "Axioms contradicts Scope or the invariant"
-	}
-	return err
 }

@@ -46,7 +46,8 @@ func TestOnlyACompleteProofPasses(t *testing.T) {
 		text    string
 	}{
 		{Options{}, runner.Passed, "for all constants in Scope: Consistent"},
-		{Options{Only: regexp.MustCompile("^Learn/")}, runner.Undecided, "were not selected"},
+		{Options{Only: regexp.MustCompile("^Learn/")}, runner.Undecided, "Z3 proved all that --only"},
+		{Options{Only: regexp.MustCompile("^Lean/")}, runner.Undecided, "matches no obligation"},
 		{Options{Only: regexp.MustCompile("^Learn/Shapes"), Limit: 1}, runner.Undecided, "its limit"},
 	} {
 		got, err := verdict(t, m, c.options)
@@ -97,7 +98,7 @@ func changedCounter(t *testing.T, old, replacement string) (*runner.Check, error
 func TestEachFlawOfAProofIsReported(t *testing.T) {
 	long(t)
 	t.Parallel()
-	const undefined, safety = "Step can read outside a function's domain", "Safety == Bounded"
+	const undefined, safety = "an expression of Step has no value: M.tla:", "Safety == Bounded"
 	for name, c := range map[string]struct {
 		old, replacement string
 		status           runner.Status
@@ -134,7 +135,10 @@ func TestEachFlawOfAProofIsReported(t *testing.T) {
 		"false axiom": {
 			safety, safety + "\nEven == N % 2 = 0\nAxioms == Even", runner.Failed, "axiom Even is false",
 		},
-		"disabled action": {"x < N", "x > N", runner.Passed, "never enabled in Scope: Step"},
+		"disabled action": {
+			"Next == Step", "Stop == x > N /\\ UNCHANGED <<x, log>>\nNext == Step \\/ Stop",
+			runner.Passed, "never enabled in Scope: Stop",
+		},
 		"short Uses list": {
 			safety, "Fits == Len(log) <= N\nFitsUses == Counts\nSafety == Fits", runner.Undecided,
 			"FitsUses",
@@ -187,6 +191,17 @@ func TestAMissingSolverSkipsTheProofUnlessItIsRequired(t *testing.T) {
 		assert.Equal(t, want, c.Status)
 		assert.Contains(t, c.Reason, "apt-get install z3")
 	}
+}
+
+func TestMissingJavaSkipsTheProofWithTheInstallCommand(t *testing.T) {
+	t.Setenv(EnvSolver, findSolver(t).Path)
+	for _, name := range []string{"PATH", "JAVA_HOME", EnvRequire} {
+		t.Setenv(name, "")
+	}
+	c := &runner.Check{}
+	require.NoError(t, Check(t.Context(), twoPhase(t), "TwoPhase", Options{}, c))
+	assert.Equal(t, runner.Skipped, c.Status)
+	assert.Contains(t, c.Reason, "apt-get install default-jre-headless")
 }
 
 func TestTLCConfirmsTheFactsAboutSets(t *testing.T) {

@@ -150,6 +150,9 @@ func choose(st step, name string, set smt) ([]step, smt) {
 	}
 	logic.RequireFiniteMembers(set)
 	key := name + " " + strconv.Itoa(len(st.choices))
+	if st.action == defInit { // A witness has the choices of Init and of a step at once.
+		key += " " + defInit
+	}
 	member := logic.Symbol(key, logic.ElementSort(set))
 	st.choices = append(slices.Clone(st.choices), choice{name, key, member, set})
 	return given(st, logic.Member(member, set)), member

@@ -27,6 +27,8 @@ const (
 type system struct {
 	*translator
 	scope     value          // What is assumed of the constants.
+	fixed     map[string]smt // The values that replace those of Scope.
+	overrides []string       // The definitions to which Scope gives values, with their lines.
 	unknown   []string       // The constants that have no fixed value.
 	shapes    map[string]smt // The set of the possible values of each variable.
 	variables []string       // In the order of Shapes.
@@ -38,7 +40,10 @@ type system struct {
 }
 
 // newSystem translates a module. The values in fixed replace those that Scope gives.
-func newSystem(m *Module, fixed map[string]smt) *system {
+func newSystem(m *Module, fixed map[string]smt) *system { return translateSystem(m, fixed, nil) }
+
+// translateSystem is [newSystem]. It adds to hazards, unless that is nil.
+func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system {
 	for _, name := range []string{defInit, defNext, defShapes, defInductive, defSafety} {
 		if m.definitions[name] == nil || len(m.definitions[name].params) > 0 {
 			panic(&InputError{m.name + ".tla", "a proof needs a definition " + name + " == ..."})
@@ -48,6 +53,7 @@ func newSystem(m *Module, fixed map[string]smt) *system {
 		translator: &translator{module: m, constants: map[string]smt{}, memo: map[memoKey]value{}},
 		shapes:     map[string]smt{}, defined: map[string][]smt{},
 	}
+	y.fixed, y.hazards = fixed, hazards
 	y.readScope(fixed)
 	y.readShapes()
 	y.readNamed()
@@ -97,6 +103,10 @@ func (y *system) declare(c *expr, name string, fixed smt) {
 	default:
 		y.constants[name] = logic.Unknown(name, right)
 		y.unknown = append(y.unknown, name)
+	}
+	if left := c.args[0]; left.kind == kindDefined {
+		body := left.def.body
+		y.overrides = append(y.overrides, name+" == "+body.name+" ("+body.where+")")
 	}
 	clear(y.memo) // An earlier conjunct may have used the definition that name replaces.
 }

@@ -101,6 +101,7 @@ type translator struct {
 	named     []string
 	memo      map[memoKey]value
 	calls     []*definition // Those whose bodies are being translated.
+	hazards   *hazards      // Not nil only in a translation that explains a counterexample.
 }
 
 func (t *translator) translate(x *expr, s scope) value {
@@ -153,7 +154,7 @@ func (t *translator) call(x, body *expr, inner scope) value {
 		return t.translate(body, inner)
 	}
 	if slices.Contains(t.calls, x.def) {
-		return value{logic.Undefined(), logic.False}
+		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
 	t.calls = append(t.calls, x.def)
 	defer func() { t.calls = t.calls[:len(t.calls)-1] }()

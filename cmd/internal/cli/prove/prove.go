@@ -27,6 +27,9 @@ A failure shows a small counterexample to induction. This needs Java and z3.`
 // limitMax is the largest resource limit that Z3 accepts.
 const limitMax = 1<<32 - 1
 
+// sizeMax is the largest value of --size.
+const sizeMax = 20
+
 type request struct {
 	folder, only string
 	options      prove.Options
@@ -55,6 +58,8 @@ func Command(env *cli.Env) *cobra.Command {
 	flags.IntVar(&q.options.Seed, "seed", 0, "the solver's random seed")
 	flags.IntVar(&q.options.Limit, "limit", prove.DefaultLimit,
 		"the solver's resource limit for each obligation")
+	flags.IntVar(&q.options.Size, "size", prove.DefaultSize,
+		"the most elements of a set in a search for an example or a counterexample")
 	flags.StringVar(&q.options.Dump, "dump", "", "write the solver's input files to this `folder`")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
@@ -76,6 +81,9 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 	}
 	if q.options.Seed < 0 || int64(q.options.Seed) > limitMax {
 		return nil, nil, fmt.Errorf("--seed %d: expected 0 to %d", q.options.Seed, int64(limitMax))
+	}
+	if q.options.Size < 1 || q.options.Size > sizeMax {
+		return nil, nil, fmt.Errorf("--size %d: expected 1 to %d", q.options.Size, sizeMax)
 	}
 	q.options.Only, err = regexp.Compile(q.only)
 	if err != nil {
@@ -184,6 +192,7 @@ func (q *request) command(module string) string {
 		{"only", q.only, ""},
 		{"seed", fmt.Sprint(q.options.Seed), "0"},
 		{"limit", fmt.Sprint(q.options.Limit), fmt.Sprint(prove.DefaultLimit)},
+		{"size", fmt.Sprint(q.options.Size), fmt.Sprint(prove.DefaultSize)},
 	} {
 		if flag[1] != flag[2] {
 			line += " --" + flag[0] + " " + cli.ShellWord(flag[1])

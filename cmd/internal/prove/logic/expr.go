@@ -223,6 +223,38 @@ func Named(name string, lambda *Expr, args ...*Expr) *Expr {
 // IsClosed reports whether the term has no free variable.
 func (t *Expr) IsClosed() bool { return len(t.free) == 0 }
 
+// walk visits each part of the terms once.
+func walk(list []*Expr, seen map[*Expr]bool, visit func(*Expr)) {
+	for _, t := range list {
+		if !seen[t] {
+			seen[t] = true
+			visit(t)
+			walk(t.args, seen, visit)
+		}
+	}
+}
+
+// Symbols returns the names of the symbols in the terms.
+func Symbols(list ...*Expr) map[string]bool {
+	names := map[string]bool{}
+	walk(list, map[*Expr]bool{}, func(t *Expr) {
+		if t.op == opSymbol {
+			names[t.name] = true
+		}
+	})
+	return names
+}
+
+// Extremes returns the lowest and the highest of 0 and the literal numbers in a term.
+func Extremes(t *Expr) (low, high int64) {
+	walk([]*Expr{t}, map[*Expr]bool{}, func(t *Expr) {
+		if t.op == opLiteral && t.sort == intSort {
+			low, high = min(low, t.number), max(high, t.number)
+		}
+	})
+	return low, high
+}
+
 func substitute(t *Expr, values map[*Expr]*Expr) *Expr {
 	done := map[*Expr]*Expr{}
 	var visit func(t *Expr) *Expr

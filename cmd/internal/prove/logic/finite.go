@@ -19,11 +19,12 @@ const (
 // wherever [Finite.Bounds] holds, with two exceptions. A quantifier over Int, Nat or Seq(S) sees
 // small values only. CHOOSE takes the first element that fits.
 type Finite struct {
-	size   int
-	known  map[string]*Expr
-	bounds []*Expr
-	memo   map[finiteKey]*Expr
-	budget int
+	size    int
+	known   map[string]*Expr
+	bounds  []*Expr
+	memo    map[finiteKey]*Expr
+	budget  int
+	partial bool // Whether a result rests on the small members of an infinite set.
 }
 
 type finiteKey struct {
@@ -42,6 +43,12 @@ func NewFinite(size int, known map[string]*Expr) *Finite {
 
 // Bounds says that every value so far has fitted into its expansion.
 func (f *Finite) Bounds() *Expr { return And(f.bounds...) }
+
+// Work returns the number of terms that the expansion has visited.
+func (f *Finite) Work() int { return expansionMax - f.budget }
+
+// IsExact reports whether no result so far rests on the small members of an infinite set alone.
+func (f *Finite) IsExact() bool { return !f.partial }
 
 // Expand returns the explicit value of a closed term. It fails if that is too much work.
 func (f *Finite) Expand(t *Expr) *Expr { return f.expand(t, nil) }
@@ -116,9 +123,12 @@ func (f *Finite) expandNew(t *Expr, env *environment) *Expr {
 	case opNamed:
 		return f.call(t.args[0], nil, mapped(t.args[1:], expand)...)
 	case opExists, opChoose, opBest, opFilter, opFlatMap, opFunction, opSeq, opSelect:
-		return f.binder(t, expand(t.args[0]), func(args ...*Expr) *Expr {
+		result := f.binder(t, expand(t.args[0]), func(args ...*Expr) *Expr {
 			return f.call(t.args[1], env, args...)
 		})
+		isWitnessed := t.op == opExists && result == True
+		f.partial = f.partial || !isWitnessed && !IsFinite(t.args[0])
+		return result
 	}
 	return f.operator(t, mapped(t.args, expand))
 }

@@ -9,12 +9,14 @@ import (
 	"log/slog"
 	"os"
 
-	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 	"github.com/viewstamp/viewstamp/replicate"
+
+	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 )
 
 type machine struct{ state peer.Digest }
 
+//nolint:unparam // The interface has a result, and the other peers return none either.
 func (m *machine) Apply(c replicate.Command) []byte {
 	m.state.Apply(c.Data)
 	return nil

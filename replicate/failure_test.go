@@ -63,7 +63,12 @@ func TestClusterRecoversAfterAllNodesHaveDiverged(t *testing.T) {
 	for i := range 3 {
 		c.open(i, newCounter)
 	}
-	assert.NotEqual(t, countAt(c, 0), countAt(c, 1))
+	// A node may have stopped before its snapshot was durable, so the states need not differ now.
+	for i := range 3 {
+		before := countAt(c, i)
+		c.submit(i, "")
+		assert.Equal(t, before+1, countAt(c, i), "node %d serves again", i)
+	}
 }
 
 func TestSnapshotsOfDifferentVersionsAreNotCompared(t *testing.T) {

@@ -75,7 +75,7 @@ var defects = []defect{
 	},
 	{
 		name: "start_view_change_is_a_vote",
-		old:  `true; m.Kind == "DoViewChange" {`, new: "true; true {",
+		old:  `if m.Kind == "DoViewChange" {`, new: "if true {",
 	},
 	{
 		name: "vote_omits_uncommitted",

@@ -190,10 +190,11 @@ func (r *replica) onCommit(from int, m message) {
 }
 
 func (r *replica) execute(commit int) {
+	isPrimary := r.leads()
 	for ; r.commit < min(commit, len(r.log)); r.commit++ {
 		q := r.log[r.commit]
 		r.executed[q.Client] = q.Number
-		if r.leads() {
+		if isPrimary {
 			r.replies = append(r.replies, q)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -71,9 +72,9 @@ func TestRequestsWaitForNoLockThatAllShare(t *testing.T) { //nolint:paralleltest
 		var running sync.WaitGroup
 		for range 4 {
 			running.Go(func() {
-				for range 100 {
+				for range 10 {
 					shared.Lock()
-					runtime.Gosched() // to one who waits
+					pause(time.Millisecond) // The others park, which spinning would not show.
 					shared.Unlock()
 				}
 			})

@@ -46,7 +46,8 @@ func (m *Mesh) listen() {
 
 // receive reads from one connection until its end.
 func (m *Mesh) receive(conn net.Conn) {
-	defer context.AfterFunc(m.done, func() { _ = conn.Close() })()
+	plain := conn // The variable conn changes below, while the mesh may be closing.
+	defer context.AfterFunc(m.done, func() { _ = plain.Close() })()
 	defer func() { _ = conn.Close() }()
 	if m.config.ServerTLS != nil {
 		conn = tls.Server(conn, m.config.ServerTLS)

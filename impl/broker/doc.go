@@ -1,4 +1,4 @@
-// Package broker, which serves the project itself, contains a node's logic above replication: which
+// Package broker serves the project itself. It contains a node's logic above replication: which
 // groups it hosts, how requests are routed, how clients log in, and which ops the cluster proposes
 // by itself. The server (package node) and the simulator (package sim/nodes) both run it, each with
 // its own environment ([Surroundings]).

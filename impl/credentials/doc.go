@@ -1,4 +1,4 @@
-// Package credentials, which serves the project itself, creates and verifies password hashes and
+// Package credentials serves the project itself. It creates and verifies password hashes and
 // personal access tokens.
 //
 // Use [HashPassword] to hash a password, [CheckHash] to validate the form of a hash, and

@@ -1,4 +1,4 @@
-// Package datadir, which serves the project itself, defines the layout of a node's data directory.
+// Package datadir serves the project itself. It defines the layout of a node's data directory.
 // docs/reference/formats.md lists its files. The superblock is written via superblock.tmp.
 //
 // Paths are clean, use slashes, and are relative to the data directory. Apart from the root, each

@@ -1,5 +1,4 @@
-// Package statemachine, which serves the project itself, defines the services that a group
-// replicates.
+// Package statemachine serves the project itself. It defines the services that a group replicates.
 //
 // A service implements [Machine] and [Snapshotter], and optionally [Querier]. [Sessions] puts a
 // client table in front of a state machine to deduplicate requests (R18). [Register] is a simple

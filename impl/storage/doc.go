@@ -1,5 +1,5 @@
-// Package storage, which serves the project itself, is this module's interface to a disk. [Disk]
-// and [File] are the interfaces, and [Directory] implements them on the operating system. Package
+// Package storage serves the project itself. It is this module's interface to a disk. [Disk] and
+// [File] are the interfaces, and [Directory] implements them on the operating system. Package
 // memdisk implements them in memory, with fault injection. This package knows nothing of records,
 // checksums or formats.
 //

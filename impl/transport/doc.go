@@ -1,4 +1,4 @@
-// Package transport, which serves the project itself, carries frames over TCP, between replicas and
+// Package transport serves the project itself. It carries frames over TCP, between replicas and
 // from clients. It also limits the resources that a peer can use.
 //
 // A [Mesh] connects a node to the other nodes. Each node dials every other one and writes only to

@@ -1,5 +1,5 @@
-// Package canonical, which serves the project itself, writes the values of Go models as canonical
-// text, so that a model's state can be compared with TLC's byte for byte. Package model/tlc/tlaval
+// Package canonical serves the project itself. It writes the values of Go models as canonical text,
+// so that a model's state can be compared with TLC's byte for byte. Package model/tlc/tlaval
 // defines the text and writes it for TLC's values.
 //
 // In short: a record or function is [key:value,...], sorted by the text of the key. A sequence is a

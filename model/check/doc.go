@@ -1,4 +1,4 @@
-// Package check, which serves the project itself, model checks the cfgs of spec/manifest.json and
+// Package check serves the project itself. It model checks the cfgs of spec/manifest.json and
 // compares the results with the manifest.
 //
 // [Go] explores the Go model of a cfg, and [TLC] runs TLC on the module. For a clean cfg both must

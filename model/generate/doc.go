@@ -1,4 +1,4 @@
-// Package generate, which serves the project itself, turns paths of the VSR model into traces for
+// Package generate serves the project itself. It turns paths of the VSR model into traces for
 // model-based testing. Package traces/replay then checks that the production code takes each legal
 // step and refuses the others.
 //

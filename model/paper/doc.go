@@ -1,4 +1,4 @@
-// Package paper, which serves the project itself, is the Go model of spec/Paper.tla: Viewstamped
+// Package paper serves the project itself. It is the Go model of spec/Paper.tla: Viewstamped
 // Replication as the paper describes it, with normal case, view change, client table, state
 // transfer and recovery.
 //

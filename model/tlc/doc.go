@@ -1,4 +1,4 @@
-// Package tlc, which serves the project itself, runs TLC, the TLA+ model checker, and parses its
+// Package tlc serves the project itself. It runs TLC, the TLA+ model checker, and parses its
 // output.
 //
 // [Locate] finds Java and TLC's jar. [Tools.Check] runs TLC and returns the verdict, the counts and

@@ -1,4 +1,4 @@
-// Package vsr, which serves the project itself, is the Go model of spec/VSR.tla: Viewstamped
+// Package vsr serves the project itself. It is the Go model of spec/VSR.tla: Viewstamped
 // Replication with the same variables, actions, invariants and mutants as the specification. Each
 // file holds one sub-protocol, like each TLA+ module.
 //

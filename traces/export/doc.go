@@ -1,5 +1,4 @@
-// Package export, which serves the project itself, converts a trace for other tools and for
-// reading:
+// Package export serves the project itself. It converts a trace for other tools and for reading:
 //
 //   - [WriteITF]: the Informal Trace Format of the TLA+ tools
 //   - [WriteShiViz]: a ShiViz log with vector clocks

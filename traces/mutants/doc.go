@@ -1,4 +1,4 @@
-// Package mutants, which serves the project itself, does mutation testing: it breaks the production
+// Package mutants serves the project itself. It does mutation testing: it breaks the production
 // code on purpose and requires that a check fails.
 //
 // A mutant is a small change to one or two places below impl/ or internal/runtime/, kept as a

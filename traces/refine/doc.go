@@ -1,6 +1,6 @@
-// Package refine, which serves the project itself, model checks the production core. It drives
-// replicas ([vsr.Replica]) through all interleavings within bounds, and checks that each step
-// refines model/vsr.
+// Package refine serves the project itself. It model checks the production core. It drives replicas
+// ([vsr.Replica]) through all interleavings within bounds, and checks that each step refines
+// model/vsr.
 //
 // A state consists of every replica with its disk and pending I/O, the deliverable messages, and
 // the matching states of the model ([conform.Belief], the mapping that trace validation uses). The

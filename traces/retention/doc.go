@@ -1,4 +1,4 @@
-// Package retention, which serves the project itself, is a model-based test of a partition's state
+// Package retention serves the project itself. It is a model-based test of a partition's state
 // machine. A [Group] drives impl/statemachine/partition along walks of model/retention, and reports
 // a difference as a [Mismatch]. A [partition.Defect] can be enabled as a negative control.
 //

@@ -1,5 +1,5 @@
-// Package scenario, which serves the project itself, runs scenario files, which list commands and
-// their expected output. The commands act on production cores (see [impl/sim]) or on production
+// Package scenario serves the project itself. It runs scenario files, which list commands and their
+// expected output. The commands act on production cores (see [impl/sim]) or on production
 // write-ahead logs.
 //
 // # Format

@@ -1,4 +1,4 @@
-// Package sessions, which serves the project itself, is a model-based test of the client table. A
+// Package sessions serves the project itself. It is a model-based test of the client table. A
 // [Group] drives impl/clienttable along walks of model/sessions, and reports a difference as a
 // [Mismatch]. [Maker] selects the table, so that a mutant can serve as a negative control.
 //

@@ -1,4 +1,4 @@
-// Package house, which serves the project itself, is the repository lint: the rules that no stock
+// Package house serves the project itself. It is the repository lint: the rules that no stock
 // linter has. They cover file sizes, TLA+ line length, package comments, vocabulary, map order,
 // side effects in headers, the names shared by spec, model, trace format and manual, and the links
 // and paths in documents.

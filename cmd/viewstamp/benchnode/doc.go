@@ -1,5 +1,5 @@
-// Package benchnode, which serves the project itself, benchmarks a local cluster of three real
-// nodes against other replicated logs and against the bare disk. It reports results and applies no
+// Package benchnode serves the project itself. It benchmarks a local cluster of three real nodes
+// against other replicated logs and against the bare disk. It reports results and applies no
 // threshold.
 //
 // [Load] drives a target with closed-loop clients, and [Run] compares the targets. Every target

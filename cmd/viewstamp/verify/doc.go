@@ -1,4 +1,4 @@
-// Package verify, which serves the project itself, defines the checks of "viewstamp verify" and the
+// Package verify serves the project itself. It defines the checks of "viewstamp verify" and the
 // jobs that run them.
 //
 // [Plan] lists the sections at one of three sizes: [Quick], [Default] or [Full]. [Run] runs

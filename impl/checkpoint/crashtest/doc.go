@@ -1,4 +1,4 @@
-// Package crashtest, which serves the project itself, is test support: it checks that checkpoints
+// Package crashtest serves the project itself. It is test support: it checks that checkpoints
 // survive a crash at any disk operation. Pass [Subjects] to the fault matrix
 // (impl/storage/faultmatrix). The subjects are append, roll, retention, checkpoint and boot, each
 // with a check of what must survive.

@@ -1,4 +1,4 @@
-// Package clienttest, which serves the project itself, is test support: a fake cluster for tests of
+// Package clienttest serves the project itself. It is test support: a fake cluster for tests of
 // clients and commands. It speaks the client protocol on loopback sockets.
 //
 // All its nodes share one in-memory state of streams, topics, messages, offsets and client table,

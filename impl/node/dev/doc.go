@@ -1,4 +1,4 @@
-// Package dev, which serves the project itself, runs a local cluster for "viewstamp dev", with one
+// Package dev serves the project itself. It runs a local cluster for "viewstamp dev", with one
 // ordinary server process for each node. It creates their directories, configurations and
 // addresses.
 //

@@ -1,4 +1,4 @@
-// Package nodes, which serves the project itself, is the deterministic simulator of whole nodes. It
+// Package nodes serves the project itself. It is the deterministic simulator of whole nodes. It
 // runs the server's real broker, hosts and storage on in-memory disks, with virtual time and a
 // virtual network. Package sim simulates cores alone.
 //

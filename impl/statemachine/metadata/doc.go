@@ -1,4 +1,4 @@
-// Package metadata, which serves the project itself, is the state machine of a cluster's metadata:
+// Package metadata serves the project itself. It is the state machine of a cluster's metadata:
 // streams, topics with their partitions and options, consumer groups, users, permissions and access
 // tokens.
 //

@@ -1,4 +1,4 @@
-// Package faultmatrix, which serves the project itself, is test support: it checks crash safety by
+// Package faultmatrix serves the project itself. It is test support: it checks crash safety by
 // injecting a fault at every storage operation of an action. Only tests and the verify command use
 // it.
 //

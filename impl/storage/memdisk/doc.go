@@ -1,4 +1,4 @@
-// Package memdisk, which serves the project itself, is test support: an in-memory storage.Disk for
+// Package memdisk serves the project itself. It is test support: an in-memory storage.Disk for
 // tests and the simulator. It models killed processes, power loss, torn writes, failed syncs and
 // corruption.
 //

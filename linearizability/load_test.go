@@ -290,8 +290,7 @@ func TestOneHistoryGetsOneVerdictInEveryFormat(t *testing.T) {
 		{FormatJepsenText, "", textForm, "\r\n", ""},
 		{FormatJepsenLog, "begin\n", logForm, "\nnoise\n", ""},
 	}
-	seen := map[Verdict]bool{}
-	rapid.Check(t, func(t *rapid.T) {
+	verdictOf := func(t *rapid.T) Verdict {
 		entries := drawEntries(t)
 		if !slices.ContainsFunc(entries, func(e spelling) bool { return e.f != "read" }) {
 			t.Skip("reads alone do not tell a register from a set")
@@ -318,8 +317,13 @@ func TestOneHistoryGetsOneVerdictInEveryFormat(t *testing.T) {
 		var own bytes.Buffer
 		require.NoError(t, WriteHistory(&own, first.Source.History))
 		require.Equal(t, first.Verdict, checkText(t, own.String(), LoadOptions{}, CheckOptions{}).Verdict)
-		seen[first.Verdict] = true
-	})
+		return first.Verdict
+	}
+	rapid.Check(t, func(t *rapid.T) { verdictOf(t) })
+	seen := map[Verdict]bool{}
+	for seed := range 60 { // A few random histories can miss a verdict, so these are fixed.
+		seen[rapid.Custom(verdictOf).Example(seed)] = true
+	}
 	assert.Len(t, seen, 3, "every verdict occurs")
 }
 

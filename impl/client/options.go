@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -49,6 +51,8 @@ type Options struct {
 
 	// failedPings maps an address to the time at which its node last failed a ping.
 	failedPings *sync.Map
+	// pings has the pings that are under way, by address.
+	pings *singleflight.Group
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 }
@@ -73,7 +77,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.failedPings, o.nodes = &sync.Map{}, &sync.Map{}
+	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

@@ -61,9 +61,16 @@ func (o *Options) pingAll(address string) (timedOut bool) {
 	return timedOut
 }
 
-// pingTimesOut reports whether a ping gets no answer in time. Any other failure counts as an
-// answer, because a busy node may refuse connections.
+// pingTimesOut reports whether a ping gets no answer in time. Callers share a ping that is under
+// way, because a connection for each slow request would add to the load of a busy node.
 func (o *Options) pingTimesOut(address string) bool {
+	result, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
+	timedOut, _ := result.(bool)
+	return timedOut
+}
+
+// ping counts any failure but a timeout as an answer, because a busy node may refuse connections.
+func (o *Options) ping(address string) (timedOut bool) {
 	deadline := time.Now().Add(3 * o.probeDelay())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()

@@ -109,7 +109,7 @@ func (b *Broker) partitionUpdater(ctx context.Context, desc metadata.Group) func
 // committed ops proposes the next deletion.
 func (g *Group) proposeRetention() {
 	k := &g.retention
-	k.soon = k.soon || (g.runtime.Ticks()+uint64(g.id))%k.every == 0
+	k.soon = k.soon || g.runtime.Every(k.every)
 	if k.machine == nil || !k.soon {
 		return
 	}

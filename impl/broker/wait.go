@@ -60,6 +60,9 @@ func (g *Group) noteArrivals() {
 	if a.pending.Swap(pending) < pending || changed {
 		a.wake()
 	}
+	if !summary.Leads && a.any() { // Only a tick tells them of a pending op.
+		g.runtime.Hurry()
+	}
 }
 
 // cannotServe reports that this node is shutting down, or would not learn of new messages.

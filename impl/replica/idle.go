@@ -28,6 +28,23 @@ func (h *Host) Idle() bool {
 // its next input.
 func (h *Host) Sleep(wake func()) { h.wake = wake }
 
+// Skip counts ticks that the caller has held back, at less cost than [Host.Tick]. Call Tick next,
+// which does the work that has become due; see [vsr.Replica.Skip].
+func (h *Host) Skip(ticks int) {
+	h.checkpoints.wait = max(h.checkpoints.wait-ticks, 0)
+	if h.files.held > 0 {
+		h.files.age += ticks
+	}
+	for range ticks {
+		h.tickTransfer()
+		h.tickRepair()
+		if h.progress.unconfirmed && !h.divergence.halted {
+			h.askForConfirmation()
+		}
+	}
+	h.core.Skip(ticks)
+}
+
 func (h *Host) wakeIfAsleep() {
 	if wake := h.wake; wake != nil {
 		h.wake = nil

@@ -143,9 +143,8 @@ func (r *Replica) countGrant(from wire.ReplicaID) {
 	}
 }
 
-// tickStall counts how long a primary has waited to execute its next op, or for its read round.
-func (r *Replica) tickStall() {
-	var now awaited
+// awaits returns the op that a primary must execute next, or else its open read round.
+func (r *Replica) awaits() (now awaited) {
 	switch {
 	case !r.isPrimary():
 	case r.commitMin < r.log.head() || len(r.appending) > 0:
@@ -153,7 +152,12 @@ func (r *Replica) tickStall() {
 	case len(r.reads.asked) > 0:
 		now.round = r.reads.round
 	}
-	p := &r.preVote
+	return now
+}
+
+// tickStall counts how long a primary has waited for the same work.
+func (r *Replica) tickStall() {
+	p, now := &r.preVote, r.awaits()
 	if now == (awaited{}) || now != p.awaited {
 		p.awaited, p.stalled = now, 0
 	} else {

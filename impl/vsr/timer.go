@@ -86,6 +86,13 @@ func (t *timer) fired() bool {
 	return t.left <= 0
 }
 
+// skip counts some ticks, but leaves the last one of the interval to fired.
+func (t *timer) skip(ticks int) {
+	if t.running && t.left > 1 {
+		t.left = max(t.left-ticks, 1)
+	}
+}
+
 // timers holds a replica's timers. Most run according to the status. prepare runs while the
 // pipeline is not empty, reads during a read round (R19), transfer during a fetch, and preVote
 // during a pre-vote. ask limits the rate of RequestStartView.
@@ -127,6 +134,25 @@ func (t *timers) rearm(r *Replica) {
 	case r.status == StatusRecovering:
 		t.probe.restart(r)
 		t.probe.soon()
+	}
+}
+
+// Skip counts ticks that the host has held back since the last [Tick]. Whatever has become due in
+// them happens at the next Tick. The host need not know when in that time each input came: only a
+// primary that has waited for the same op throughout comes closer to sending it again.
+func (r *Replica) Skip(ticks int) {
+	t, p := &r.timers, &r.preVote
+	t.ask.left -= ticks
+	if r.transition != nil || r.status != StatusNormal {
+		return
+	}
+	for _, running := range [...]*timer{&t.commit, &t.heartbeat, &t.repair, &t.transfer, &t.preVote} {
+		running.skip(ticks)
+	}
+	if p.awaited != (awaited{}) && p.awaited == r.awaits() {
+		p.stalled += ticks
+		t.prepare.skip(ticks)
+		t.reads.skip(ticks)
 	}
 }
 

@@ -8,8 +8,8 @@
 // One failure detector serves all groups (peers.go), and routes messages around a broken link
 // (relay.go). Each group steers its view away from nodes that are down or shutting down, and
 // towards its preferred node (steer.go). A [Schedule] ticks only the groups that are awake
-// (sleep.go). The group [First] never sleeps, because its ticks drive the detector and the cluster
-// clock (clock.go).
+// (schedule.go, sleep.go). The group [First] never sleeps, because its ticks drive the detector and
+// the cluster clock (clock.go).
 //
 // The first group also orders the versions of the member list (members.go). Each group then moves
 // to the new voters by itself (change.go).

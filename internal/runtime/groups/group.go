@@ -41,11 +41,13 @@ type Group struct {
 
 	host    *replica.Host
 	pending map[callKey]Call
-	ticks   uint64
-	timers  vsr.Timers
-	sleep   sleep
-	target  target
-	change  change
+	// ticks counts all ticks, and batch those that passed in the last call of Tick.
+	ticks  uint64
+	batch  int
+	timers vsr.Timers
+	sleep  sleep
+	target target
+	change change
 
 	// announceDue makes the primary tell the backups its commit number after the current event.
 	announceDue bool
@@ -119,6 +121,10 @@ func (g *Group) Host() *replica.Host { return g.host }
 // Ticks returns how many ticks the group has had.
 func (g *Group) Ticks() uint64 { return g.ticks }
 
+// Every reports whether a period has ended in the last call of [Group.Tick]. The periods of
+// different groups end at different ticks.
+func (g *Group) Every(ticks uint64) bool { return (g.ticks+uint64(g.id))%ticks < uint64(g.batch) }
+
 // Send implements replica.Network.
 func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) { g.node.send(to, m) }
 
@@ -133,10 +139,14 @@ func (g *Group) announce() {
 	}
 }
 
-// Tick lets one tick pass, for the host too.
+// Tick lets one tick pass, together with those that the schedule has held back.
 func (g *Group) Tick() {
 	n := g.node
-	g.ticks++
+	if g.sleep.owed > 0 {
+		g.host.Skip(g.sleep.owed)
+	}
+	g.batch, g.sleep.owed = 1+g.sleep.owed, 0
+	g.ticks += uint64(g.batch)
 	if !g.preVotes && n.Holds(failoverLevel) {
 		g.preVotes = true
 		g.host.EnablePreVote()
@@ -151,7 +161,7 @@ func (g *Group) Tick() {
 	}
 	g.service.Tick()
 	g.announce()
-	if g.ticks%sweepTicks == 0 {
+	if g.ticks%sweepTicks < uint64(g.batch) {
 		expiry := n.config.ticks(n.config.Deadline)
 		maps.DeleteFunc(g.pending, func(_ callKey, c Call) bool { return g.ticks-c.since > expiry })
 	}

@@ -1,12 +1,8 @@
 package groups
 
 import (
-	"slices"
-
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/detector"
 )
 
 // Ticks and heartbeats for each of thousands of idle groups would keep a node busy. The
@@ -19,27 +15,6 @@ import (
 // Any input wakes a replica. So does a change in the node's failure detector or WAL that ends its
 // condition for sleep. A replica that is awake follows the ordinary protocol.
 
-// Schedule selects the groups of one shard that need a tick. Use it in the shard's event loop only.
-// The zero value has no groups.
-type Schedule struct {
-	groups, awake []*Group
-	// alarms are primaries whose services want to be woken, in the order of their alarms.
-	alarms []*Group
-	// misplaced are primaries that belong on another node. One is moved in each tick.
-	misplaced []*Group
-	ticks     uint64
-	// stale reports that a group has been removed. seen is what the last pass over all groups saw.
-	stale bool
-	seen  conditions
-}
-
-// conditions are the node-wide inputs of a schedule.
-type conditions struct {
-	up, candidates      detector.Nodes
-	demands, rebalances uint64
-	list                *members.List
-}
-
 // sleep is a group's part in its schedule.
 type sleep struct {
 	schedule *Schedule
@@ -51,58 +26,9 @@ type sleep struct {
 	granted   uint32
 	// alarm is the schedule's tick at which the service's alarm is due, or 0.
 	alarm uint64
-}
-
-// Add includes a group that the shard has adopted, until that group is closed.
-func (s *Schedule) Add(g *Group) {
-	g.sleep.schedule = s
-	s.groups, s.awake = append(s.groups, g), append(s.awake, g)
-}
-
-// Due lets one tick pass. Call [Group.Tick] on each group of the result, and do not keep it.
-func (s *Schedule) Due() []*Group {
-	s.ticks++
-	if len(s.groups) > 0 {
-		s.review(s.groups[0].node)
-	}
-	for len(s.alarms) > 0 && s.alarms[0].sleep.alarm <= s.ticks {
-		g := s.alarms[0]
-		s.alarms, g.sleep.alarm = s.alarms[1:], 0
-		g.service.Alarm()
-		g.Wake()
-	}
-	if len(s.misplaced) > 0 {
-		s.misplaced[0].moveToPreferred()
-		s.misplaced = s.misplaced[1:]
-	}
-	s.awake = slices.DeleteFunc(s.awake, func(g *Group) bool { return g.host == nil || g.trySleep() })
-	return s.awake
-}
-
-// Awake returns how many groups got the last tick or have woken since.
-func (s *Schedule) Awake() int { return len(s.awake) }
-
-// review passes over all groups if the conditions have changed.
-func (s *Schedule) review(n *Node) {
-	list := n.Members()
-	candidates, _ := n.candidates(list.Target().Voters)
-	now := conditions{
-		n.peers.Verdict().Up, candidates, n.storage.Demands(), n.peers.rebalances.Load(), list,
-	}
-	if now == s.seen && !s.stale {
-		return
-	}
-	s.groups = slices.DeleteFunc(s.groups, func(g *Group) bool { return g.host == nil })
-	rebalance := now.rebalances != s.seen.rebalances && len(s.misplaced) == 0
-	s.seen, s.stale = now, false
-	for _, g := range s.groups {
-		if g.sleep.asleep && !g.maySleep() {
-			g.Wake()
-		}
-		if rebalance && g.sleep.at.Leads && g.preferred() != n.config.Replica {
-			s.misplaced = append(s.misplaced, g)
-		}
-	}
+	// owed counts the ticks that the schedule has held back. hurried ends that at the next tick.
+	owed    int
+	hurried bool
 }
 
 // Wake makes the group get ticks again. A backup needs a new grant afterwards.
@@ -169,8 +95,12 @@ func (g *Group) observe() vsr.Standing {
 // reportIdle lets a backup ask whether it may sleep. The grant also serves it as a heartbeat.
 func (g *Group) reportIdle() {
 	now := g.observe()
-	g.sleep.idleTicks++
-	due := g.sleep.idleTicks%g.timers.CommitTicks == 0 && g.id != First
+	if g.sleep.idleTicks == 0 { // The state may have changed at the very end of the batch.
+		g.sleep.idleTicks++
+		return
+	}
+	g.sleep.idleTicks += g.batch
+	due := g.sleep.idleTicks%g.timers.CommitTicks < g.batch && g.id != First
 	if due && now.Status == vsr.StatusNormal && !now.Leads && !g.host.Progress().Halted {
 		g.sendIdle(now.Primary)
 	}
@@ -188,6 +118,9 @@ func (g *Group) sendIdle(to wire.ReplicaID) {
 func (g *Group) hear(m wire.Message) bool {
 	g.sleep.granted &^= 1 << m.From() // The sender is awake, and will report again.
 	g.noteTarget(m)
+	if !isRoutine(m) {
+		g.Hurry()
+	}
 	c, is := m.(*wire.Commit)
 	if !is || c.Kind != wire.CommitIdle {
 		return false

@@ -1,0 +1,41 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+func TestAwakePartitionsGetTheirTicksInBatches(t *testing.T) {
+	t.Parallel()
+	const ticks = 1000
+	w, c := idleWorld(t)
+	heartbeats := map[wire.GroupID]int{}
+	w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
+		commit, is := m.(*wire.Commit)
+		if is && commit.Kind != wire.CommitIdle && to == (commit.Replica+1)%3 {
+			heartbeats[commit.Group]++
+		}
+		return is && commit.Kind == wire.CommitIdle // Without grants no new group sleeps.
+	}
+	require.Zero(t, c.do(protocol.OperationCreateTopic,
+		&protocol.CreateTopic{Stream: stream, Name: "many", Partitions: 100}))
+	w.pass(calmTicks)
+	clear(heartbeats)
+	g := w.processes[0].Group(partitions + 1).runtime
+	first, view, visits := g.Ticks(), g.Host().Standing().View, 0
+	for range ticks {
+		before := g.Ticks()
+		if w.pass(1); g.Ticks() != before {
+			visits++
+		}
+	}
+	assert.Less(t, visits, ticks/2)
+	assert.InDelta(t, ticks, g.Ticks()-first, 10, "no tick is lost")
+	assert.Greater(t, heartbeats[g.ID()], ticks/35, "a heartbeat is due after 20 to 30 ticks")
+	assert.Equal(t, view, g.Host().Standing().View)
+}

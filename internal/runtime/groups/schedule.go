@@ -88,8 +88,8 @@ func (s *Schedule) collectDue() {
 	s.awake = awake
 }
 
-// holdsBack reports whether a group's ticks wait for a later batch. Its place among the awake groups
-// spreads the batches over time.
+// holdsBack reports whether a group's ticks wait for a later batch. Its place among the awake
+// groups spreads the batches over time.
 func (s *Schedule) holdsBack(g *Group, place int) bool {
 	if g.id == First || g.sleep.hurried || g.target.unsettled > 0 || g.change.hasTurn {
 		return false

@@ -51,7 +51,7 @@ type Options struct {
 
 	// failedPings maps an address to the time at which its node last failed a ping.
 	failedPings *sync.Map
-	// pings has the pings that are under way, by address.
+	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map

@@ -61,8 +61,8 @@ func (o *Options) pingAll(address string) (timedOut bool) {
 	return timedOut
 }
 
-// pingTimesOut reports whether a ping gets no answer in time. Callers share a ping that is under
-// way, because a connection for each slow request would add to the load of a busy node.
+// pingTimesOut reports whether a ping gets no answer in time. Callers share a ping that is in
+// flight, because a connection for each slow request would add to the load of a busy node.
 func (o *Options) pingTimesOut(address string) bool {
 	result, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
 	timedOut, _ := result.(bool)

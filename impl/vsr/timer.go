@@ -138,8 +138,8 @@ func (t *timers) rearm(r *Replica) {
 }
 
 // Skip counts ticks that the host has held back since the last [Tick]. Whatever has become due in
-// them happens at the next Tick. The host need not know when in that time each input came: only a
-// primary that has waited for the same op throughout comes closer to sending it again.
+// them happens at the next Tick. A timer that an input has restarted meanwhile can fire early, by
+// at most that many ticks. The retransmission of prepares and read rounds never comes early.
 func (r *Replica) Skip(ticks int) {
 	t, p := &r.timers, &r.preVote
 	t.ask.left -= ticks

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 func TestAwakePartitionsGetTheirTicksInBatches(t *testing.T) {
@@ -38,4 +39,26 @@ func TestAwakePartitionsGetTheirTicksInBatches(t *testing.T) {
 	assert.InDelta(t, ticks, g.Ticks()-first, 10, "no tick is lost")
 	assert.Greater(t, heartbeats[g.ID()], ticks/35, "a heartbeat is due after 20 to 30 ticks")
 	assert.Equal(t, view, g.Host().Standing().View)
+}
+
+// The primary's node stays up, so only the timers of the group can end its view (R26).
+func TestAPrimaryThatCannotCommitIsReplacedDespiteBatches(t *testing.T) {
+	t.Parallel()
+	const id = partitions + 1
+	w, c := idleWorld(t)
+	deaf := wire.NoReplica
+	w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
+		commit, is := m.(*wire.Commit)
+		return is && commit.Kind == wire.CommitIdle || to == deaf && m.GroupID() == id
+	}
+	require.Zero(t, c.do(protocol.OperationCreateTopic,
+		&protocol.CreateTopic{Stream: stream, Name: "many", Partitions: 100}))
+	w.pass(calmTicks)
+	for _, p := range w.processes { // The world stays at feature level 1.
+		p.Group(id).Host().EnablePreVote()
+	}
+	deaf = w.processes[0].Group(id).Host().Standing().Primary
+	w.processes[deaf].Group(id).Host().Request(&wire.Request{Operation: members.OperationChange})
+	w.pass(800) // The primary waits 450 ticks, and the backups then up to 225.
+	assert.NotEqual(t, deaf, w.processes[(deaf+1)%3].Group(id).Host().Standing().Primary)
 }

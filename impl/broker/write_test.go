@@ -6,20 +6,23 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/segment"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Two of the three nodes forward the send. A poll reads it from the segments, which verifies the
-// checksum that the partition has taken from the request.
+// Two of the three nodes forward the send. A poll verifies only the messages, so the test also
+// scans the segments. That verifies the checksum which the partition has taken from the request.
 func TestALargeSendReusesItsHashInTheSegment(t *testing.T) {
 	t.Parallel()
 	w, _ := withTopic(t)
 	logged := map[wire.Op]wire.Operation{}
+	var newest wire.PrepareHeader
 	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
 		if p, is := m.(*wire.Prepare); is && partition.Sends(p.Header.Operation) {
-			logged[p.Header.Op] = p.Header.Operation
+			logged[p.Header.Op], newest = p.Header.Operation, p.Header
 			large := p.Header.Operation == partition.OperationSendHashed
 			require.Equal(t, len(p.Body) > hashedSendBytes, large)
 		}
@@ -35,6 +38,12 @@ func TestALargeSendReusesItsHashInTheSegment(t *testing.T) {
 		require.Equal(t, 3+2*i, count)
 	}
 	require.Len(t, logged, 6)
+	for _, p := range w.processes {
+		config := segment.DefaultConfig(datadir.Segments(newest.Group), newest.Group)
+		intact, err := segment.NewestOp(p.disk, config)
+		require.NoError(t, err)
+		require.Equal(t, newest.Op, intact)
+	}
 }
 
 func TestAClientCannotClaimThatItsSendIsHashed(t *testing.T) {

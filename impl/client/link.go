@@ -281,8 +281,8 @@ func readFrameInto(r io.Reader, buffer []byte) ([]byte, error) {
 }
 
 // refused handles a node that does not accept the request, or cannot say whether it committed. The
-// link follows a hint to another node if there is one. Otherwise it pauses and retries, and after
-// Options.Patience it tries the next node anyway.
+// link follows a hint to another node if there is one. After a refused login it tries the next
+// node. Otherwise it pauses and retries, and after Options.Patience it tries the next node anyway.
 func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 	if l.fixed {
 		return l.session.GiveUp()
@@ -306,6 +306,12 @@ func (l *link) refused(ctx context.Context, why protocol.Status) Output {
 			l.moves++
 			return l.move(to)
 		}
+	}
+	if !l.session.Ready() && l.moves < movesMax && len(l.known) > 1 { // A login gets no hint.
+		l.moves++
+		l.close()
+		l.wait(ctx, l.options.Pause)
+		return l.session.Disconnected()
 	}
 	if !stay && time.Since(l.refusedAt) > l.options.Patience {
 		l.close()

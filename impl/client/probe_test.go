@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/client"
+	"github.com/viewstamp/viewstamp/impl/client/clienttest"
+	"github.com/viewstamp/viewstamp/impl/protocol"
 )
 
 // stoppable is a connection whose writes go nowhere once its node has stopped.
@@ -74,4 +76,33 @@ func TestSeveralStoppedNodesAreFoundAtOnce(t *testing.T) {
 	first, _ := pinged.Load(addresses[0])
 	second, _ := pinged.Load(addresses[1])
 	require.WithinDuration(t, first.(time.Time), second.(time.Time), time.Second)
+}
+
+// A client that is not logged in cannot ask for a better node, and must not wait for Patience.
+func TestARefusedLoginIsTriedAtTheNextNode(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 3)
+	cluster.Inject(clienttest.Fault{Code: protocol.CodeLogin, Status: protocol.StatusNotAccepted})
+	var dialed []string
+	open(t, cluster, func(o *client.Options) {
+		o.Patience, o.Silence = time.Hour, time.Hour
+		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+			dialed = append(dialed, address)
+			return new(net.Dialer).DialContext(ctx, "tcp", address)
+		}
+	})
+	require.Greater(t, len(dialed), 1)
+	require.Equal(t, cluster.Addresses()[:2], dialed[:2])
+}
+
+// The link to a partition's primary gives up at a refusal. Its next request must log in again, and
+// not wait for a reply that it has had already.
+func TestARequestAfterARefusedLoginLogsInAgain(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 1)
+	c := open(t, cluster, func(o *client.Options) { o.Silence = time.Hour })
+	shop(t, c)
+	cluster.Inject(clienttest.Fault{Code: protocol.CodeLogin, Status: protocol.StatusNotAccepted})
+	_, err := c.Send(t.Context(), orders, messages(t, "a"), false)
+	require.NoError(t, err)
 }

@@ -296,10 +296,11 @@ func (s *Session) GiveUp() Output {
 	if o.inFlight && !o.readOnly() {
 		outcome = o.end(Unknown)
 	}
-	// Drop the connection if a late reply could arrive in place of the next one.
+	// Drop the connection if a late reply could arrive in place of the next one. Drop it during a
+	// login too, because nobody would repeat one that was refused.
 	late := o.inFlight || outcome.Verdict == Unknown && s.phase != offline
 	out := Output{Done: s.finish(outcome)}
-	if late {
+	if late || s.phase == registering {
 		out.Drop = s.drop().Drop
 	}
 	return out

@@ -279,7 +279,8 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 		Cluster: e.cluster, Replica: e.replica, Hears: number("hears"), Links: number("links"),
 		Leaving: flag("leaving"), DiskStalled: flag("stalled"), DiskShort: flag("short"),
 		DiskTicks: number("disk"), Blames: number("blames"),
-		Late: number("late"), Echo: rapid.Uint64().Draw(t, "echo"),
+		Late: number("late"), Unsteady: number("unsteady"),
+		Echo:  rapid.Uint64().Draw(t, "echo"),
 		Clock: rapid.Uint64().Draw(t, "clock"), Members: rapid.Uint64().Draw(t, "members"),
 		GroupsLeft: rapid.Uint32().Draw(t, "groups left"),
 	}

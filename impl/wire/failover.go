@@ -25,8 +25,9 @@ type Heartbeat struct {
 	Hears, Links uint8
 	// Blames has the nodes that the sender has seen to fail repeatedly, or to have a slow disk.
 	Blames uint8
-	// Late has the peers to which the sender's round trips keep taking long.
-	Late uint8
+	// Late has the peers to which the sender's round trips keep taking long. Unsteady has those
+	// whose round trips are often long, or whose heartbeats have gaps.
+	Late, Unsteady uint8
 	// Leaving reports that the sender is shutting down, and wants to lead no group.
 	Leaving bool
 	// DiskStalled reports that a write to the sender's disk has not returned in time.
@@ -76,6 +77,7 @@ const (
 	heartbeatClock     = 136
 	heartbeatMembers   = 144
 	heartbeatLeft      = 152
+	heartbeatUnsteady  = 156
 	heartbeatEcho      = 160
 
 	relayOrigin    = 128
@@ -85,7 +87,7 @@ const (
 
 var (
 	preVoteReserved   = []span{{137, 256}}
-	heartbeatReserved = []span{{offsetView, offsetView + 4}, {156, 160}, {168, 256}}
+	heartbeatReserved = []span{{offsetView, offsetView + 4}, {157, 160}, {168, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
 
@@ -130,7 +132,7 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 	putFlag(frame, heartbeatStalled, m.DiskStalled)
 	putFlag(frame, heartbeatShort, m.DiskShort)
 	frame[heartbeatDiskTicks], frame[heartbeatBlames] = m.DiskTicks, m.Blames
-	frame[heartbeatLate] = m.Late
+	frame[heartbeatLate], frame[heartbeatUnsteady] = m.Late, m.Unsteady
 	putU64(frame, heartbeatClock, m.Clock)
 	putU64(frame, heartbeatEcho, m.Echo)
 	putU64(frame, heartbeatMembers, m.Members)
@@ -149,7 +151,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		Leaving: frame[heartbeatLeaving] == 1, DiskStalled: frame[heartbeatStalled] == 1,
 		DiskShort: frame[heartbeatShort] == 1, Clock: getU64(frame, heartbeatClock),
 		DiskTicks: frame[heartbeatDiskTicks], Blames: frame[heartbeatBlames],
-		Late: frame[heartbeatLate], Echo: getU64(frame, heartbeatEcho),
+		Late: frame[heartbeatLate], Unsteady: frame[heartbeatUnsteady], Echo: getU64(frame, heartbeatEcho),
 		Members: getU64(frame, heartbeatMembers), GroupsLeft: getU32(frame, heartbeatLeft),
 	}, nil
 }

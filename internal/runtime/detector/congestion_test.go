@@ -67,3 +67,37 @@ func TestAShortQueueIsCongestionButDistanceIsNot(t *testing.T) {
 		assert.Equal(t, tc.congested, c.at(2).Congested, name)
 	}
 }
+
+// vary lets 20 s pass, in which the round trips of some links follow a pattern, one per interval.
+// It returns every node that node 0 has found congested.
+func (c *cluster) vary(patterns map[[2]wire.ReplicaID][]int) (ever Nodes) {
+	for step := range 100 {
+		for ends, ticks := range patterns {
+			c.nodes[ends[0]].RoundTrip(ends[1], ticks[step%len(ticks)])
+			c.nodes[ends[1]].RoundTrip(ends[0], ticks[step%len(ticks)])
+		}
+		c.pass(times.Interval)
+		ever |= c.at(0).Congested
+	}
+	return ever
+}
+
+func TestAQueueThatEmptiesAtTimesIsCongestion(t *testing.T) {
+	t.Parallel()
+	mostly, rarely := []int{0, 15, 25, 15}, []int{0, 0, 0, 50}
+	assert.Equal(t, Only(2),
+		newCluster().vary(map[[2]wire.ReplicaID][]int{{0, 2}: mostly, {1, 2}: mostly}))
+	assert.Zero(t, newCluster().vary(map[[2]wire.ReplicaID][]int{{0, 2}: rarely, {1, 2}: rarely}))
+}
+
+func TestNoNodeBecomesCongestedWhileAllLinksAreUnsteady(t *testing.T) {
+	t.Parallel()
+	mostly, often := []int{0, 15, 25, 15}, []int{0, 15, 0, 15}
+	patterns := map[[2]wire.ReplicaID][]int{{0, 2}: mostly, {1, 2}: mostly, {0, 1}: often}
+	assert.Zero(t, newCluster().vary(patterns))
+
+	c := newCluster()
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: mostly, {1, 2}: mostly})
+	c.vary(patterns)
+	assert.Equal(t, Only(2), c.at(0).Congested, "a congested node stays so")
+}

@@ -55,9 +55,10 @@ type history struct {
 	// blame, which decays with time.
 	working, blame int
 	// gaps grows with each missed heartbeat, and decays with time.
-	gaps int
-	// late counts since a round trip was last short, and congested how long the node has been so.
-	late, congested int
+	gaps   int
+	delays delays
+	// congested counts how long the node has been so.
+	congested int
 }
 
 // New returns the detector of a node. Call [Detector.Start] before the first tick.
@@ -133,7 +134,7 @@ func (d *Detector) Tick(connected Nodes, mayRelay bool) bool {
 		}
 		d.judge(node, relay, &now)
 	}
-	now.Congested = d.congested(&now)
+	d.judgeCongestion(&now)
 	if now == *d.Verdict() {
 		return false
 	}
@@ -179,7 +180,7 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	ended := h.met && !routed && min(h.disconnected, h.silent) > c.Interval/2
 	up := h.unrouted <= c.graceTicks() && !ended && (routed || d.Verdict().Up.Has(node))
 	now.Up.AddIf(up, node)
-	now.Late.AddIf(d.isLate(node, routed) && up, node)
+	d.judgeDelays(node, routed, now)
 
 	h.bypassed = since(h.bypassed, linked || !routed)
 	switch {
@@ -197,7 +198,8 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	}
 
 	// While two nodes connect, their link can come and go within a few ticks. That is no failure.
-	works := routed && !now.Stalled.Has(node)
+	// Neither is a short loss of the route while all links are bad.
+	works := (routed || up && !d.Verdict().Steady) && !now.Stalled.Has(node)
 	if !works && h.working > c.Interval/2 && !now.Leaving.Has(node) {
 		h.blame = min(h.blame+c.memoryTicks(), 3*c.memoryTicks())
 	}

@@ -44,6 +44,7 @@ func (c *cluster) pass(ticks int) {
 			report := c.reports[from]
 			report.Hears, report.Links = uint8(d.Verdict().Hears), uint8(d.Verdict().Links)
 			report.Blames, report.Late = uint8(d.Verdict().Blames), uint8(d.Verdict().Late)
+			report.Unsteady = uint8(d.Verdict().Unsteady)
 			for to, peer := range c.nodes {
 				if !c.cut[[2]wire.ReplicaID{from, wire.ReplicaID(to)}] {
 					peer.Heard(from)
@@ -68,7 +69,7 @@ func (c *cluster) at(node int) *Verdict { return c.nodes[node].Verdict() }
 func TestAHealthyClusterIsUpAndStable(t *testing.T) {
 	t.Parallel()
 	direct := [7]wire.ReplicaID{0, 1, 2, 3, 4, 5, 6}
-	assert.Equal(t, &Verdict{Hears: 0b110, Links: 0b110, Up: 0b111, Via: direct},
+	assert.Equal(t, &Verdict{Hears: 0b110, Links: 0b110, Up: 0b111, Steady: true, Via: direct},
 		newCluster().at(0))
 }
 
@@ -214,4 +215,24 @@ func TestShortOutagesOfAllLinksBlameNoNode(t *testing.T) {
 		c.pass(times.Interval)
 		require.Zero(t, c.at(0).Blames)
 	}
+}
+
+func TestAShortLossOfTheRouteIsNoFailureWhileAllLinksAreBad(t *testing.T) {
+	t.Parallel()
+	c := newCluster()
+	for range 3 {
+		for range 3 { // Each link loses a heartbeat.
+			c.isolate(true, true)
+			c.cut[[2]wire.ReplicaID{0, 1}], c.cut[[2]wire.ReplicaID{1, 0}] = true, true
+			c.pass(times.Interval)
+			clear(c.cut)
+			c.pass(2 * times.Interval)
+		}
+		c.isolate(true, true)
+		c.pass(times.Timeout * 2 / 3)
+		require.Equal(t, Only(1), c.at(0).Links)
+		c.isolate(false, false)
+		c.pass(2 * times.Interval)
+	}
+	assert.Zero(t, c.at(0).Blames)
 }

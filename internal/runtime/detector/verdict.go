@@ -28,6 +28,10 @@ type Verdict struct {
 	// Late has the peers to which round trips keep taking long. Congested has the nodes that such
 	// round trips keep from a majority, unlike other nodes.
 	Late, Congested Nodes
+	// Unsteady has the peers whose round trips are often long, or whose heartbeats have gaps. Steady
+	// reports that some node reaches a majority over links that are neither late nor unsteady.
+	Unsteady Nodes
+	Steady   bool
 	// Blames has the nodes that this node has seen to fail repeatedly, and the slow ones.
 	// Unstable has these, and those that a majority of the nodes blames.
 	Blames, Unstable Nodes

@@ -103,7 +103,8 @@ func (n *Node) watchPeers(g *Group) {
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
 		Hears: p.announced.Hears, Links: p.announced.Links, Blames: p.announced.Blames,
-		Late: p.announced.Late, Members: list.Version, GroupsLeft: n.members.groupsLeft.Load(),
+		Late: p.announced.Late, Unsteady: p.announced.Unsteady,
+		Members: list.Version, GroupsLeft: n.members.groupsLeft.Load(),
 	}
 	if own != p.announced {
 		p.Report(self, new(own))
@@ -120,7 +121,7 @@ func (n *Node) watchPeers(g *Group) {
 	}
 	n.watchClocks(now)
 	own.Hears, own.Links, own.Blames = uint8(now.Hears), uint8(now.Links), uint8(now.Blames)
-	own.Late = uint8(now.Late)
+	own.Late, own.Unsteady = uint8(now.Late), uint8(now.Unsteady)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
 		n.sendHeartbeats(own)

@@ -37,6 +37,14 @@ func TestWhatAClientIsToldOfItsRequest(t *testing.T) {
 		"unknown if a copy had no answer": {func(w *world) {
 			w.loses = func(from, to wire.ReplicaID, m wire.Message) bool {
 				if isReply(from, to, m) { // The later copies are refused.
+					w.processes[0].down = true
+				}
+				return isReply(from, to, m)
+			}
+		}, protocol.StatusNotCommitted, 2},
+		"unknown if the node loses its quorum meanwhile": {func(w *world) {
+			w.loses = func(from, to wire.ReplicaID, m wire.Message) bool {
+				if isReply(from, to, m) {
 					w.processes[0].down, w.processes[2].down = true, true
 				}
 				return isReply(from, to, m)

@@ -46,6 +46,8 @@ type checkpoints struct {
 	wait int
 	// inFlight counts the checkpoints that are being taken or installed.
 	inFlight int
+	// ticket is the host's place in the storage's checkpointLine, or 0.
+	ticket uint64
 }
 
 // restore loads the boot's snapshot into the state machine and the client table.
@@ -227,6 +229,7 @@ const checkpointRetryTicks = 4 * retryTicks
 func (h *Host) onCheckpoint(done *checkpointDone) {
 	c, job := &h.checkpoints, done.job
 	c.inFlight--
+	h.leaveLine()
 	h.stream.trimDue = true
 	if done.failed || job.id.Op < c.prepare.Op {
 		c.wait = checkpointRetryTicks
@@ -275,11 +278,12 @@ func (h *Host) tickCheckpoints() {
 	}
 	switch need := h.storage.takeBlocking(h.group); {
 	case need != (wal.Need{}) && c.applied.Op > c.prepare.Op:
-		h.takeCheckpoint()
+		h.joinLine()
 	case need.State: // A new record does not help if only ops hold the file.
 		h.counters.Repeated++
 		h.step(vsr.RepeatState{})
 	}
+	h.advanceInLine()
 }
 
 // Checkpoint returns the op that the newest durable checkpoint covers, zero if there is none.

@@ -197,6 +197,8 @@ func (s *Storage) removeAll(directory string) error {
 //
 // Errors: disk errors. The files are closed anyway.
 func (h *Host) Close() error {
+	h.leaveLine()
+	h.takeEarly()
 	h.hold(0)
 	h.trimStash(0)
 	for i := range bodiesMax {

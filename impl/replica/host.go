@@ -117,6 +117,7 @@ type Host struct {
 	bodies      bodies
 	walReads    walReads
 	stashed     int64 // This host's part of Storage.stashedBytes.
+	early       early
 	checkpoints checkpoints
 	files       files
 	stream      stream
@@ -251,7 +252,7 @@ func (h *Host) Tick() {
 // Receive handles a message from another replica. wire.Decode must have verified the frame, and the
 // transport its sender (R20). The host keeps the message.
 func (h *Host) Receive(m wire.Message) {
-	if h.divergence.halted {
+	if h.divergence.halted || h.keepsEarly(m) {
 		return
 	}
 	if h.dropsForSpace(m) || h.storage.outrunBy(m) {
@@ -301,6 +302,7 @@ func (h *Host) Complete(done Completion) {
 		h.run()
 	case done.input != nil:
 		h.step(done.input)
+		h.receiveEarly()
 	}
 }
 

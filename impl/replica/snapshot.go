@@ -114,9 +114,19 @@ func (s *Storage) release(g *group, op wire.Op) {
 	wake.Up(s.walQueue.wake)
 }
 
-// groupsPerFile is the number of groups for which the WAL may keep one file beyond
-// Options.LiveFiles.
-const groupsPerFile = 128
+// For each so many groups, the WAL may keep so many bytes beyond Options.LiveFiles.
+const (
+	groupsPerShare = 128
+	shareBytes     = 64 << 20
+)
+
+// liveFiles returns how many files the WAL may have before it asks for checkpoints. Each round
+// costs every group in the oldest file a write, so many groups get more space. The caller holds
+// s.mu.
+func (s *Storage) liveFiles() int {
+	extra := int64(len(s.groups)/groupsPerShare) * shareBytes
+	return s.options.LiveFiles + int(extra/s.options.Log.FileBytes)
+}
 
 // releaseLog releases the WAL files that checkpoints cover. If the WAL stays short of space, it
 // moves the uncovered ops out of the oldest file, and asks the groups that hold that file for a
@@ -167,8 +177,7 @@ func (s *Storage) releaseLog() error {
 	for _, g := range s.groups {
 		g.blocking = wal.Need{Checkpoint: dense || knownDense && g.blocking.Checkpoint}
 	}
-	// Each round costs every group in the oldest file a write, so many groups get more files.
-	if n := s.options.LiveFiles; pressed || n > 0 && s.log.Files() > n+len(s.groups)/groupsPerFile {
+	if pressed || s.options.LiveFiles > 0 && s.log.Files() > s.liveFiles() {
 		for id, need := range s.log.Blocking(bases) {
 			if g := s.holder(id); g != nil {
 				s.awaited[g.config.Group] = pressed

@@ -43,6 +43,7 @@ type Storage struct {
 	stateQueue stateQueue
 	dataQueue  dataQueue
 	stall      stallWatch
+	line       checkpointLine
 	// tailBytes counts the executed messages that are not in segments yet, cachedBytes the prepares
 	// that hosts keep in memory, and stashedBytes those that wait for their predecessors.
 	tailBytes, cachedBytes, stashedBytes atomic.Int64

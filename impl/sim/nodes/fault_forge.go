@@ -40,7 +40,7 @@ func (p *process) forge(h *replica.Host, of *testbed.Packet, m wire.Message) {
 		p.garble(h, *chunk)
 	}
 	forged := s.forgeryOf(m, &before)
-	if forged == nil {
+	if forged == nil || h.InTransition() { // The host would judge it later, in another state.
 		return
 	}
 	s.result.Injected["forge"]++

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -12,14 +13,19 @@ import (
 // the change until the new voters have started a view, and a committed change cannot be undone. So
 // the primary first prepares a no-op, and proposes the change only if the new voters acknowledge
 // that promptly. A node gives only a few of its primaries a turn at once, which keeps each pause
-// short.
+// short. A learner likewise fetches only a few groups at once, because the voters must serve it.
 
 const (
-	// turnsMax bounds the groups that one node moves at a time.
-	turnsMax = 32
-	// turnTicks is how long each of the two steps of a turn may take. It is also the pause after a
-	// turn that has failed.
+	// movesMax bounds the groups that the cluster moves at a time. Each voter has an equal share.
+	movesMax = 14
+	// fetchesMax bounds the groups that a learner fetches at a time.
+	fetchesMax = 8
+	// turnTicks is how long the no-op of a turn may take. It is also the pause after a turn that has
+	// failed.
 	turnTicks = 100
+	// workTicks is how long a move or a fetch keeps its turn. A slow one must keep it for long, or an
+	// overloaded node would start more and more of them.
+	workTicks = 1000
 )
 
 // change is a group's part in a change of members.
@@ -27,10 +33,12 @@ type change struct {
 	// list is the one that the host has.
 	list *members.List
 
-	// hasTurn reports that the group counts towards turnsMax. until is the tick at which the turn's
-	// step fails, or else before which no turn begins.
+	// hasTurn reports that the group counts towards movesMax or fetchesMax. until is the tick at which
+	// the turn's step fails, or else before which no turn begins.
 	hasTurn bool
 	until   uint64
+	// fetching reports that the turn is a learner's, and admitted that such a turn has begun.
+	fetching, admitted bool
 	// The turn began in a view, with the log's head at an op. current has the nodes that have
 	// acknowledged a later op in that view, and so hold the whole log. proposed is set after the
 	// change.
@@ -85,6 +93,7 @@ func (g *Group) tickChange() {
 	}
 	if c.settled.Load() <= uint32(epoch) && g.host.Settled() {
 		c.settled.Store(uint32(epoch) + 1)
+		g.announceDue = g.announceDue || now.Leads // The old primary's turn ends when it hears of it.
 	}
 	// Only a list that this node has executed shows that the group was not deleted before it (R22).
 	due := now.Leads && epoch < target.Number && g.node.follows(c.list) && !g.host.Ended()
@@ -93,16 +102,27 @@ func (g *Group) tickChange() {
 		if due && g.ticks >= c.until {
 			g.beginTurn(now, target)
 		}
-	case g.ticks >= c.until, !c.proposed && (!due || now.View != c.view),
-		c.proposed && c.settled.Load() > uint32(members.EpochOf(c.view))+1:
+	case c.fetching:
+		if c.caughtUp.Load() || g.ticks >= c.until {
+			g.endTurn()
+		}
+	case g.ticks >= c.until, !c.proposed && !due, c.interrupted(now.View), c.proposed && c.moved():
 		g.endTurn()
 	case !c.proposed && g.suffice(c.current, target):
-		c.proposed, c.until = true, g.ticks+turnTicks
+		c.proposed, c.until = true, g.ticks+workTicks
 		g.host.Request(&wire.Request{
 			Operation: members.OperationChange, Number: wire.RequestNumber(g.firstView(target)),
 		})
 	}
 }
+
+// interrupted reports that the turn's view has ended otherwise than by the proposed change.
+func (c *change) interrupted(now wire.View) bool {
+	return now != c.view && (!c.proposed || members.EpochOf(now) == members.EpochOf(c.view))
+}
+
+// moved reports that the replica has seen a commit in an epoch after that of the turn.
+func (c *change) moved() bool { return c.settled.Load() > uint32(members.EpochOf(c.view))+1 }
 
 // suffice reports whether some nodes include all new voters of an epoch, and a view-change quorum.
 func (g *Group) suffice(nodes members.Nodes, target members.Epoch) bool {
@@ -120,19 +140,45 @@ func (g *Group) beginTurn(now vsr.Standing, target members.Epoch) {
 	if !g.suffice(verdict.Up&^verdict.Leaving&^verdict.Stalled, target) {
 		return
 	}
-	if n.members.turns.Add(1) > turnsMax {
-		n.members.turns.Add(-1)
+	if !g.takeTurn(movesMax/max(g.voters(now.View).Count(), 1), turnTicks) {
 		return
 	}
-	c.hasTurn, c.until, c.proposed = true, g.ticks+turnTicks, false
+	c.proposed = false
 	c.view, c.op, c.current = now.View, now.Head, members.Only(n.config.Replica)
 	g.host.Request(&wire.Request{Operation: members.OperationChange})
+}
+
+// takeTurn gives the group a turn for some ticks, unless the node has given too many.
+func (g *Group) takeTurn(limit int, ticks uint64) bool {
+	turns := &g.node.members.turns
+	if int(turns.Add(1)) > limit {
+		turns.Add(-1)
+		return false
+	}
+	g.change.hasTurn, g.change.until = true, g.ticks+ticks
+	return true
+}
+
+// waitsToFetch reports whether a learner's replica must still wait for its turn, and otherwise
+// begins that turn. Its host gets no ticks or messages meanwhile. To the protocol the node is down,
+// which no quorum notices.
+func (g *Group) waitsToFetch() bool {
+	c, self := &g.change, g.node.config.Replica
+	if c.admitted || g.id == First || !c.list.Changing() || c.hasTurn {
+		return false
+	}
+	if slices.ContainsFunc(c.list.Epochs, func(e members.Epoch) bool { return e.Voters.Has(self) }) {
+		return false
+	}
+	c.admitted = g.takeTurn(fetchesMax, workTicks)
+	c.fetching = c.admitted
+	return !c.admitted
 }
 
 func (g *Group) endTurn() {
 	if c := &g.change; c.hasTurn {
 		g.node.members.turns.Add(-1)
-		c.hasTurn = false
+		c.hasTurn, c.fetching = false, false
 		if g.ticks < c.until {
 			c.until = 0
 		} else {

@@ -35,7 +35,7 @@ func (e *Event) Handle() {
 	g.Wake()
 	g.updateMembers()
 	switch reply, isReply := e.message.(*wire.Reply); {
-	case g.host == nil: // The group was closed while the event waited.
+	case g.host == nil || g.waitsToFetch(): // The group may have been closed while the event waited.
 		if e.message == nil {
 			g.Refuse(e.call)
 		}

@@ -152,6 +152,9 @@ func (g *Group) Tick() {
 		g.host.EnablePreVote()
 	}
 	g.updateMembers()
+	if g.waitsToFetch() {
+		return
+	}
 	g.host.Tick()
 	if g.sleep.schedule != nil {
 		n.watchPeers(g)

@@ -86,8 +86,8 @@
 //
 // A host takes a checkpoint every Config.CheckpointOps ops, and when the WAL asks for one. Once the
 // WAL has more than Options.LiveFiles files, or is half full, each group that holds its oldest file
-// takes a checkpoint. A group with nothing new to cover rewrites its state record instead. The
-// phases are:
+// takes a checkpoint, a few at a time. A group with nothing new to cover rewrites its state record
+// instead. The phases are:
 //
 //	host         captures the state at an op
 //	data queue   appends the messages up to that op to the segments, and syncs them

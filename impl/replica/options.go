@@ -39,7 +39,7 @@ type Options struct {
 	// predecessor.
 	PrepareBytes int64
 	// LiveFiles, if not zero, is how many files the WAL may have before it asks for checkpoints.
-	// Otherwise it asks only when it is half full.
+	// Otherwise it asks only when it is half full. Each 128 groups add 64 MiB to that limit.
 	LiveFiles int
 	// SegmentFiles bounds the segment files that stay open between a write and its sync; 64 if
 	// zero, none if negative. Beyond it a file is synced after each write.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // Displaced records the ops that a replica knew to be committed when it replaced its log.
@@ -87,6 +88,9 @@ func (r *Replica) FateOf(d *Displaced) Fate {
 
 // FateIn returns the fate of the ops in the log of a StartView.
 func (d *Displaced) FateIn(m *wire.StartView) Fate {
+	if members.Opens(m.View) && len(m.Headers) == 0 { // It only names an epoch; see tellEpoch.
+		return FateUnknown
+	}
 	if l := logOfView(m); m.View >= d.Before && l.sound() {
 		return d.fateIn(l)
 	}

@@ -98,10 +98,10 @@ func (r *Replica) requestPrepares() {
 	from, ok := r.firstMissing()
 	switch {
 	case hole:
-		r.rotation.begin(r.view, r.logUnderRepair().base.Op)
+		r.rotation.begin(r.rotationView(), r.logUnderRepair().base.Op)
 		r.requestBelow()
 	case ok:
-		r.rotation.begin(r.view, from)
+		r.rotation.begin(r.rotationView(), from)
 	default:
 		return
 	}

@@ -23,6 +23,16 @@ func (t *peerRotation) begin(view wire.View, op wire.Op) {
 	t.view, t.op = view, op
 }
 
+// rotationView returns the view that the rotation belongs to. After a change of voters, a
+// primary-elect may have more peers than it can ask before its view change times out. It therefore
+// goes on in its next view where it has stopped.
+func (r *Replica) rotationView() wire.View {
+	if r.epoch > 0 && r.primaryOf(r.view) == r.config.Replica {
+		return r.epoch.First()
+	}
+	return r.view
+}
+
 // repairPeer returns the peer to ask, a different one at each attempt (R9). A backup asks its
 // primary first, because the primary holds every body of its log (R13).
 func (r *Replica) repairPeer() wire.ReplicaID {

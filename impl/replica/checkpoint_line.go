@@ -38,7 +38,8 @@ func (h *Host) advanceInLine() {
 	s.mu.Lock()
 	places := uint64(2 + len(s.groups)/groupsPerCheckpoint)
 	s.mu.Unlock()
-	if c.ticket <= s.line.returned.Load()+places {
+	// In a full WAL, the checkpoints in flight may wait for the space that a later one frees.
+	if c.ticket <= s.line.returned.Load()+places || s.Full() {
 		if h.Cover() || c.inFlight == 0 { // None is needed any more, or none is possible now.
 			h.leaveLine()
 		}

@@ -12,8 +12,8 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // not count as congested.
 //
 // Under overload or packet loss all links are bad at times, and some node stands out by chance.
-// Avoiding it would only add view changes. A node therefore becomes congested only while another
-// has steady links to a majority.
+// Avoiding it would only add view changes. A mild delay therefore counts only while some node has
+// steady links to a majority.
 
 // roundTrips is what the detector has measured of one peer, in ticks.
 type roundTrips struct{ last, shortest int }
@@ -27,53 +27,59 @@ func (d *Detector) RoundTrip(peer wire.ReplicaID, ticks int) {
 	d.roundTrips[peer].Store(&measured)
 }
 
-// isLong reports whether the last round trip has waited in a queue. Distance excuses two and a half
-// intervals at most, because a link may have been congested from the start.
-func (r *roundTrips) isLong(c Times) bool {
-	return r != nil && r.last > min(r.shortest, c.Interval*5/2)+c.Interval/2
+// exceeds reports whether the last round trip has waited in a queue for more than some ticks.
+// Distance excuses only so much, because a link may have been congested from the start.
+func (r *roundTrips) exceeds(ticks int, c Times) bool {
+	return r != nil && r.last > min(r.shortest+ticks, 3*c.Interval)
 }
 
-// delays weighs the ticks in which the last round trip to a peer was long against the other ticks.
-// late grows if over half of them are long, and unsteady if over a fifth are.
-type delays struct{ late, unsteady int }
+// delays counts the ticks in which the last round trip to a peer was long.
+type delays struct {
+	// severe counts since a round trip last waited for at most an interval.
+	severe int
+	// These weigh waits of over half an interval against shorter ones. mild grows if over half of the
+	// round trips wait so long, and unsteady if over a fifth do.
+	mild, unsteady int
+}
 
-func (s *delays) note(long bool, c Times) {
-	if long {
-		s.late, s.unsteady = min(s.late+1, 4*c.linkTicks()), min(s.unsteady+4, 4*c.Timeout)
+func (s *delays) note(r *roundTrips, c Times) {
+	s.severe = since(s.severe, !r.exceeds(c.Interval, c))
+	if r.exceeds(c.Interval/2, c) {
+		s.mild, s.unsteady = min(s.mild+1, 4*c.linkTicks()), min(s.unsteady+4, 4*c.Timeout)
 	} else {
-		s.late, s.unsteady = max(s.late-1, 0), max(s.unsteady-1, 0)
+		s.mild, s.unsteady = max(s.mild-1, 0), max(s.unsteady-1, 0)
 	}
 }
 
 // judgeDelays adds the quality of a link to a verdict. Time without a route does not count, because
 // nothing is measured then.
 func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
-	c, h := d.times, &d.nodes[peer]
+	c, h, before := d.times, &d.nodes[peer], d.Verdict()
 	if routed {
-		h.delays.note(d.roundTrips[peer].Load().isLong(c), c)
+		h.delays.note(d.roundTrips[peer].Load(), c)
 	}
-	if now.Up.Has(peer) {
-		now.Late.AddIf(h.delays.late > c.linkTicks(), peer)
-		repeatedGaps := h.gaps > c.memoryTicks()/gapsPerMemory
-		now.Unsteady.AddIf(h.delays.unsteady > 2*c.linkTicks() || repeatedGaps, peer)
+	if !now.Up.Has(peer) {
+		return
 	}
+	standsOut := before.Steady || before.Congested&(Only(peer)|Only(d.self)) != 0
+	now.Late.AddIf(h.delays.severe > c.linkTicks() || standsOut && h.delays.mild > c.linkTicks(), peer)
+	repeatedGaps := h.gaps > c.memoryTicks()/gapsPerMemory
+	now.Unsteady.AddIf(h.delays.unsteady > 2*c.linkTicks() || repeatedGaps, peer)
 }
 
-// judgeCongestion finds the nodes that late round trips keep from a majority.
+// judgeCongestion finds the nodes that late round trips keep from a majority. If no node reaches a
+// majority promptly, avoiding some would gain nothing.
 func (d *Detector) judgeCongestion(now *Verdict) {
-	var delayed, prompt Nodes
+	var congested, prompt Nodes
 	for node := range now.Up.All {
 		late, unsteady := d.badLinksOf(node, now)
 		reached := now.Up | Nodes(d.reports[node].Load().Links)
 		prompt.AddIf(d.isMajority(reached&^late), node)
-		delayed.AddIf(!prompt.Has(node) && late != 0, node)
+		congested.AddIf(!prompt.Has(node) && late != 0, node)
 		now.Steady = now.Steady || d.isMajority(reached&^late&^unsteady)
 	}
-	switch {
-	case now.Steady:
-		now.Congested = delayed
-	case prompt != 0:
-		now.Congested = delayed & d.Verdict().Congested
+	if prompt != 0 {
+		now.Congested = congested
 	}
 }
 

@@ -16,9 +16,9 @@ func tryWrite(conn syscall.RawConn, parts [][]byte) (n int) {
 	return n
 }
 
-// retransmitMin is the shortest retransmission timeout. It exceeds the 40 ms by which a receiver
+// retransmitFloor is the shortest retransmission timeout. It exceeds the 40 ms by which a receiver
 // may delay its acknowledgement.
-const retransmitMin = 50 * time.Millisecond
+const retransmitFloor = 50 * time.Millisecond
 
 // tuneLink sets the options of a socket that a link is about to connect.
 //
@@ -34,6 +34,6 @@ func tuneLink(conn syscall.RawConn, unacknowledged time.Duration) error {
 			int(unacknowledged.Milliseconds()))
 		_ = unix.SetsockoptInt(int(descriptor), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, congestedBytes)
 		_ = unix.SetsockoptInt(int(descriptor), unix.IPPROTO_TCP, unix.TCP_RTO_MIN_US,
-			int(retransmitMin.Microseconds()))
+			int(retransmitFloor.Microseconds()))
 	})
 }

@@ -151,7 +151,8 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		Leaving: frame[heartbeatLeaving] == 1, DiskStalled: frame[heartbeatStalled] == 1,
 		DiskShort: frame[heartbeatShort] == 1, Clock: getU64(frame, heartbeatClock),
 		DiskTicks: frame[heartbeatDiskTicks], Blames: frame[heartbeatBlames],
-		Late: frame[heartbeatLate], Unsteady: frame[heartbeatUnsteady], Echo: getU64(frame, heartbeatEcho),
+		Late: frame[heartbeatLate], Unsteady: frame[heartbeatUnsteady],
+		Echo:    getU64(frame, heartbeatEcho),
 		Members: getU64(frame, heartbeatMembers), GroupsLeft: getU32(frame, heartbeatLeft),
 	}, nil
 }

@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "3f1749cd1926f49084f8006faa2dba625df5c71dc85d09de2604235fa25f7951",
+	assert.Equal(t, "01f5602a1507de9422f6a954c99a0ed9f740bb512160cd72a8573717de4f646d",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -135,6 +135,7 @@ func (c *checker) restored(p *process, group wire.GroupID, id wire.PrepareID) {
 			"no replica executed", p.ID, group, id)
 	}
 	w.done[p.ID] = id.Op
+	p.noteReached(group, id.Op)
 }
 
 // executed is called after a host has executed an op: each boot executes each op once, in
@@ -149,6 +150,7 @@ func (c *checker) executed(
 		return
 	}
 	w.done[p.ID] = h.Op
+	p.noteReached(group, h.Op)
 	got := executed{checksum: h.Checksum}
 	c.bytes = c.bytes[:0]
 	for i := range answers {

@@ -83,6 +83,13 @@ func (c *checker) adopted(p *process, group wire.GroupID) {
 	*last = p.disks
 }
 
+// noteReached records that a process has executed an op, or restored a checkpoint.
+func (p *process) noteReached(group wire.GroupID, op wire.Op) {
+	if group == keeper {
+		p.reached = max(p.reached, op)
+	}
+}
+
 // returned demands that a new disk says that the catalogue is back no sooner than that is where any
 // replica was at the loss: else a group of the old disk could count as new (R16).
 func (c *checker) returned(p *process) {
@@ -91,9 +98,10 @@ func (c *checker) returned(p *process) {
 	}
 	p.returning = false
 	c.s.result.Brokers[brokerReturned]++
-	if done := c.groups[keeper].done[p.ID]; done < p.formattedAt {
+	// A crash can hide the report until the next boot, which begins again at its checkpoint.
+	if p.reached < p.formattedAt {
 		c.s.fail(FailBoot, "process %d: reports the metadata as restored at op %d, but op %d "+
-			"was executed before its disk was lost", p.ID, done, p.formattedAt)
+			"was executed before its disk was lost", p.ID, p.reached, p.formattedAt)
 	}
 }
 

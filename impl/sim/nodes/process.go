@@ -23,6 +23,8 @@ type process struct {
 	replicas int
 	// formattedAt is how far anybody had executed the catalogue when the disk was new.
 	formattedAt wire.Op
+	// reached is the last op of the metadata that any boot on this disk has executed.
+	reached wire.Op
 	// owes is how far each group was committed then; nil once the process has been ready since.
 	owes []wire.Op
 	// returning says that the disk has not said since that the catalogue is back on it.
@@ -115,7 +117,7 @@ func (p *process) joinWith(list *members.List) {
 func (p *process) format(replicas int, write func(seed uint64) error) {
 	p.disks++
 	p.replicas = replicas
-	p.formattedAt = wire.Op(len(p.s.check.groups[keeper].log))
+	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[keeper].log)), 0
 	p.owes = p.s.check.committedOps()
 	p.fullUntil, p.owedUntil, p.hurt, p.suspect = 0, 0, hurt{}, false
 	p.rotten = false

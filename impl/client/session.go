@@ -297,7 +297,7 @@ func (s *Session) GiveUp() Output {
 		outcome = o.end(Unknown)
 	}
 	// Drop the connection if a late reply could arrive in place of the next one. Drop it during a
-	// login too, because nobody would repeat one that was refused.
+	// login too, because the next request would not repeat a refused one.
 	late := o.inFlight || outcome.Verdict == Unknown && s.phase != offline
 	out := Output{Done: s.finish(outcome)}
 	if late || s.phase == registering {

@@ -59,6 +59,8 @@ type searcher struct {
 	steps   uint64
 	memory  uint64
 	deepest *order
+	// collisions counts the comparisons of states that differ.
+	collisions uint64
 }
 
 // search decides whether the candidates, all of one partition, can be ordered: by a descent if
@@ -105,9 +107,26 @@ func (s *searcher) model(empty *order) porcupine.Model {
 		Hash:  func(state any) uint64 { return s.hash(state.(*order)) },
 	}
 	if m := s.spec.machine; m != nil {
-		model.Equal = func(a, b any) bool { return m.same(a.(*order).state, b.(*order).state) }
+		model.Equal = func(a, b any) bool {
+			same := m.same(a.(*order).state, b.(*order).state)
+			if !same {
+				s.countCollision()
+			}
+			return same
+		}
 	}
 	return model
+}
+
+// collisionsPerStep is how many comparisons of different states count as one step. Without a good
+// hash, each step compares its state with many others, and steps alone would not bound the time.
+const collisionsPerStep = 64
+
+func (s *searcher) countCollision() {
+	s.collisions++
+	if s.collisions%collisionsPerStep == 0 {
+		s.steps++
+	}
 }
 
 func (s *searcher) hash(o *order) uint64 {

@@ -22,6 +22,9 @@ type call struct {
 	// applied reports that the log has the command of a Submit. After an error it is set only at the
 	// end of the run, and the command may be an equal one of another such call.
 	applied bool
+	// changedAt is the moment of the entry that settle has given to an undecided call. It is 0 if there
+	// is none, or if the entry left the state as it was.
+	changedAt int64
 }
 
 func (c *call) method() string {
@@ -148,6 +151,9 @@ func (cs *calls) settle() {
 			cs.sim.failDefect("the command %s was applied twice, or after ErrNotApplied",
 				quote(e.command.Data))
 			return
+		}
+		if !bytes.Equal(e.snapshot, cs.sim.reference.snapshotAfter(i)) {
+			unused[at].changedAt = e.moment
 		}
 		unused = slices.Delete(unused, at, at+1)
 	}

@@ -77,6 +77,37 @@ func (o *operation) suspicion() string {
 	return ""
 }
 
+// inLogOrder returns the history in which each unknown outcome takes effect where its command changed
+// the state, or never. If that history is linearizable, so is the one that the clients saw, whose
+// search is exponential in the number of unknown outcomes.
+func inLogOrder(history []*operation) (operations []porcupine.Operation) {
+	for _, o := range history {
+		narrowed, moment := o.Operation, int64(0)
+		if o.err != nil {
+			for _, c := range o.calls {
+				moment = max(moment, c.changedAt)
+			}
+			if moment == 0 {
+				continue
+			}
+			narrowed.Call, narrowed.Return = moment, moment
+		}
+		operations = append(operations, narrowed)
+	}
+	return operations
+}
+
+func search(
+	model porcupine.Model, operations []porcupine.Operation, shrinkSteps uint64,
+) (*lin.Result, error) {
+	source, err := lin.NewSource(model, operations)
+	if err != nil {
+		return nil, err
+	}
+	return source.Check(context.Background(),
+		lin.CheckOptions{Workers: 1, StepsMax: virtual.HistorySteps, ShrinkStepsMax: shrinkSteps})
+}
+
 // checkHistory returns the failure of a history, or "" if it is linearizable.
 func checkHistory(model porcupine.Model, history []*operation, total *counts) (failure string) {
 	var operations []porcupine.Operation
@@ -94,12 +125,10 @@ func checkHistory(model porcupine.Model, history []*operation, total *counts) (f
 	}
 	// The search calls Step on a goroutine of its own, where a panic would end the whole program.
 	panicked := guardStep(&model)
-	source, err := lin.NewSource(model, operations)
-	if err != nil {
-		return fmt.Sprint("Test.Model is unusable: ", err)
+	result, err := search(model, inLogOrder(kept), 1) // Its witness is never shown.
+	if err != nil || result.Verdict != lin.Linearizable {
+		result, err = search(model, operations, lin.DefaultShrinkStepsMax)
 	}
-	result, err := source.Check(context.Background(),
-		lin.CheckOptions{Workers: 1, StepsMax: virtual.HistorySteps})
 	switch {
 	case *panicked != "":
 		return *panicked

@@ -13,6 +13,8 @@ import (
 // entry is a command with what the reference made of it.
 type entry struct {
 	command engine.Command
+	// moment is when the first node applied the command.
+	moment int64
 	outcome
 	// claimed reports that a Submit has returned this entry's result.
 	claimed bool
@@ -58,7 +60,8 @@ func (r *reference) add(c engine.Command) {
 		r.twin = s.newMachine("a restored copy")
 		r.twin.restoreChecked(len(r.log))
 	}
-	r.log = append(r.log, entry{command: c})
+	s.moment++
+	r.log = append(r.log, entry{command: c, moment: s.moment})
 	e := &r.log[len(r.log)-1]
 	e.outcome = outcome{r.machine.apply(), r.machine.snapshot()}
 	s.counts.commands++

@@ -50,7 +50,7 @@ type simulation struct {
 	reference reference
 	calls     calls
 	history   []*operation
-	// moment orders the calls and returns of the history.
+	// moment orders the calls and returns of the history, and the entries of the log.
 	moment int64
 
 	// began is the time of tick 0, and ticked that of the current tick.

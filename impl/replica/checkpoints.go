@@ -107,6 +107,9 @@ func (s *Storage) recordOps() int { return max(4, int(s.options.Log.FileBytes)/w
 // stateOps returns how many headers a state record has at most, unless more are uncommitted.
 func (s *Storage) stateOps() int { return s.recordOps() / 4 }
 
+// stateOpsMin returns how many headers a shortened state record has at least.
+func (s *Storage) stateOpsMin() int { return min(s.stateOps(), 4) }
+
 // full reports that the host accepts no new ops. Either the WAL is full, or so many ops are above
 // the checkpoint that their headers would fill half a file.
 func (h *Host) full() bool {

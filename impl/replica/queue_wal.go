@@ -178,9 +178,14 @@ func (s *Storage) isFar(p *wire.Prepare, executed wire.Op) bool {
 }
 
 // storeState queues a state record, which is always synced (R2). It shortens the record to fit into
-// a WAL file, however far the log is above its checkpoint.
+// a WAL file, however far the log is above its checkpoint. It shortens the record further in a WAL
+// that is short of space, because the headers of many lagging groups could fill that WAL (R17).
 func (s *Storage) storeState(g *group, state *vsr.StateRecord) {
-	state = state.Within(s.stateOps())
+	headers := s.stateOps()
+	if s.walQueue.pressed.Load() {
+		headers = s.stateOpsMin()
+	}
+	state = state.Within(headers)
 	kept := *state // A copy, because the core reuses the slices.
 	kept.Headers, kept.Doubtful = slices.Clone(state.Headers), slices.Clone(state.Doubtful)
 	s.walQueue.submit(logJob{

@@ -255,7 +255,7 @@ func (s *Storage) replay(b *Boot, c GroupConfig, records []wal.Recovered) error 
 		aboveBase := record.Op > max(r.Base.Op, r.LogBase.Op)
 		b.Shortened = b.Shortened || appended && aboveBase && !r.InLog(record.ID())
 	}
-	if solo || len(r.Headers) >= s.stateOps() {
+	if solo || len(r.Headers) >= s.stateOpsMin() {
 		s.closeHole(r, c.Group)
 	}
 	if solo {

@@ -90,3 +90,34 @@ func TestALongWALIsReleasedInStepsBetweenAppends(t *testing.T) {
 	require.Equal(t, files, filesInSteps)
 	require.Greater(t, batchesInSteps, batches, "each step is followed by a look at the queue")
 }
+
+// The backup learns the headers of all groups before it has their bodies. Those headers alone are
+// larger than its WAL.
+func TestTheHeadersOfManyLaggingGroupsDoNotFillAWAL(t *testing.T) {
+	t.Parallel()
+	const groups, ops = 24, 30
+	c := newCluster(t, vsr.PolicyPersisted, groups)
+	backup := c.processes[2]
+	c.options = func(o *replica.Options) {
+		o.Log.FileBytes = 16 << 20
+		if o.Incarnation.Hi == uint64(backup.id)+1 {
+			o.Log.FileBytes, o.Log.FilesMax = 32<<10, 6
+		}
+	}
+	c.boot()
+	c.ticks(20)
+	backup.kill(false)
+	for group := range wire.GroupID(groups) {
+		session := c.register(group)
+		for number := 1; number < ops; number++ {
+			c.request(write(group, session, number, 1, 1))
+		}
+	}
+	backup.boot()
+	behind := func(h *replica.Host) bool { return h.Standing().CommitMin < ops }
+	hosts := slices.Collect(maps.Values(backup.hosts))
+	for tick := 0; tick < 3000 && slices.ContainsFunc(hosts, behind); tick++ {
+		c.ticks(1)
+	}
+	require.False(t, slices.ContainsFunc(hosts, behind))
+}

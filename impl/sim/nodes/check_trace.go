@@ -64,6 +64,9 @@ func (s *simulation) recorder(p *process, group wire.GroupID) func(vsr.Event) {
 	}
 	id := strconv.FormatUint(uint64(group), 10)
 	return func(e vsr.Event) {
+		if s.options.Trace != nil && p.Members != nil && p.Members.Current().Version > 0 {
+			s.options.Trace, s.result.TraceEnded = nil, true // The model of traces has fixed voters.
+		}
 		if s.options.Trace != nil {
 			s.options.Trace.RecordOf(id, p.ID, e)
 		}

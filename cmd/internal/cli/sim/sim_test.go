@@ -2,7 +2,9 @@ package sim_test
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -67,4 +69,17 @@ func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 		require.Contains(t, text, "sim/swarm")
 		require.Equal(t, whole, strings.Contains(text, "sim/nodes"), flags)
 	}
+}
+
+func TestTheTraceOfARunEndsAtItsFirstChangeOfMembers(t *testing.T) {
+	t.Parallel()
+	ended := 0
+	for seed := 1; seed <= 6; seed++ {
+		path := filepath.Join(t.TempDir(), "run.jsonl")
+		_, _, stderr := program.Do(t, "sim", "nodes", "--seeds", strconv.Itoa(seed), "--only", "member",
+			"--ticks", "600", "--trace", path)
+		require.FileExists(t, path, stderr)
+		ended += strings.Count(stderr, "the trace ends at the run's first change of members")
+	}
+	require.Positive(t, ended)
 }

@@ -46,3 +46,30 @@ func TestGroupsTakeTurnsWhenTheWALAsksForCheckpoints(t *testing.T) {
 	c.ticks(groups)
 	require.Equal(t, groups-1, covered())
 }
+
+func TestNoGroupWaitsForItsTurnInAFullWAL(t *testing.T) {
+	t.Parallel()
+	const groups = 10
+	c := soloCluster(t, groups)
+	c.options = func(o *replica.Options) { o.Log.FileBytes, o.Log.FilesMax = 256<<10, 4 }
+	c.boot()
+	p := c.processes[0]
+	var session wire.SessionNumber
+	for group := range wire.GroupID(groups) {
+		session = c.register(group)
+	}
+	p.still = replica.LaneState
+	for n := 1; !p.storage.Full(); n++ {
+		require.Less(t, n, 20)
+		large := write(groups-1, session, n, 1, 0)
+		large.Body = append(large.Body, make([]byte, 200<<10)...)
+		p.hosts[groups-1].Request(large)
+		c.settle()
+	}
+	c.ticks(10)
+	p.still = 0
+	c.settle()
+	for group := range wire.GroupID(groups - 1) {
+		require.NotZero(t, p.hosts[group].Checkpoint().Op, "group %d", group)
+	}
+}

@@ -101,3 +101,13 @@ func TestNoNodeBecomesCongestedWhileAllLinksAreUnsteady(t *testing.T) {
 	c.vary(patterns)
 	assert.Equal(t, Only(2), c.at(0).Congested, "a congested node stays so")
 }
+
+func TestASevereDelayIsCongestionEvenWhileAllLinksAreUnsteady(t *testing.T) {
+	t.Parallel()
+	always, often := []int{2 * times.Interval}, []int{0, 15, 0, 15}
+	c := newCluster()
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: often, {1, 2}: often, {0, 1}: often})
+	assert.False(t, c.at(0).Steady)
+	assert.Equal(t, Only(2),
+		c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: always, {1, 2}: always, {0, 1}: often}))
+}

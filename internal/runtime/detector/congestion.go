@@ -33,6 +33,17 @@ func (r *roundTrips) exceeds(ticks int, c Times) bool {
 	return r != nil && r.last > min(r.shortest+ticks, 3*c.Interval)
 }
 
+// roundTripsOnRoute returns what is measured of a peer, or nil. The way through a relay is longer
+// than the link, by at most twice the way to that relay.
+func (d *Detector) roundTripsOnRoute(peer wire.ReplicaID) *roundTrips {
+	measured, relay := d.roundTrips[peer].Load(), d.Verdict().Via[peer]
+	detour := d.roundTrips[relay].Load()
+	if measured == nil || relay == peer || detour == nil {
+		return measured
+	}
+	return &roundTrips{last: measured.last, shortest: measured.shortest + 2*detour.shortest}
+}
+
 // delays counts the ticks in which the last round trip to a peer was long.
 type delays struct {
 	// severe counts since a round trip last waited for at most an interval.
@@ -56,7 +67,7 @@ func (s *delays) note(r *roundTrips, c Times) {
 func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
 	c, h, before := d.times, &d.nodes[peer], d.Verdict()
 	if routed {
-		h.delays.note(d.roundTrips[peer].Load(), c)
+		h.delays.note(d.roundTripsOnRoute(peer), c)
 	}
 	if !now.Up.Has(peer) {
 		return

@@ -111,3 +111,18 @@ func TestASevereDelayIsCongestionEvenWhileAllLinksAreUnsteady(t *testing.T) {
 	assert.Equal(t, Only(2),
 		c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: always, {1, 2}: always, {0, 1}: often}))
 }
+
+func TestTheDetourThroughARelayIsNoQueue(t *testing.T) {
+	t.Parallel()
+	const link = 15
+	c := newCluster()
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 1}: {link}, {0, 2}: {link}, {1, 2}: {link}})
+	c.cut[[2]wire.ReplicaID{2, 0}] = true
+	c.pass(times.Timeout)
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: {2 * link}})
+	assert.Equal(t, wire.ReplicaID(1), c.at(0).Via[2])
+	assert.Zero(t, c.at(0).Late)
+
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: {4 * link}})
+	assert.Equal(t, Only(2), c.at(0).Late, "a queue on the detour still counts")
+}

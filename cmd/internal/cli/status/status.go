@@ -41,7 +41,8 @@ func Command(env *cli.Env) *cobra.Command {
 			`Show the nodes whose listen.admin addresses are given, and what keeps any from being ready.
 Without an argument, the addresses are those in VIEWSTAMP_ADMIN, or else 127.0.0.1:7102.
 LAG is the number of committed ops, over all groups, that a node has not executed.`,
-			"Exit status: 0 all nodes of the cluster were given and are ready; 1 otherwise; 2 wrong usage.",
+			"Exit status: 0 all nodes were given, are ready and report no problem; 1 otherwise;\n"+
+				"2 wrong usage.",
 			"viewstamp status node0:7102 node1:7102 node2:7102"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())
@@ -135,12 +136,13 @@ func table(env *cli.Env, answers []answer) {
 }
 
 // showMembers prints the newest member list, if a change is in progress or a member is unreachable.
-// "viewstamp member list" cannot do that without a quorum.
+// "viewstamp member list" cannot do that without a quorum. Of equal lists it prints that of the node
+// which reaches the most members, because a node that is cut off blames the others.
 func showMembers(env *cli.Env, answers []answer) {
 	var newest *members.Report
 	for _, a := range answers {
 		report := cmp.Or(a.Status, &node.Status{}).Members
-		if report != nil && (newest == nil || report.Version > newest.Version) {
+		if report != nil && (newest == nil || isBetter(report, newest)) {
 			newest = report
 		}
 	}
@@ -149,6 +151,18 @@ func showMembers(env *cli.Env, answers []answer) {
 		fmt.Fprintln(env.Stdout)
 		member.Table(env, newest)
 	}
+}
+
+func isBetter(report, than *members.Report) bool {
+	reached := func(r *members.Report) (count int) {
+		for _, m := range r.Members {
+			if m.Reachable {
+				count++
+			}
+		}
+		return count
+	}
+	return cmp.Or(cmp.Compare(report.Version, than.Version), reached(report)-reached(than)) > 0
 }
 
 // state is how well a node works, with its role unless that is voter.

@@ -17,6 +17,9 @@ func (b *Broker) Arriving(from wire.ReplicaID) { b.runtime.Arriving(from) }
 // heartbeat timeout, and has not returned. It never blocks.
 func (b *Broker) DiskStalled() bool { return b.runtime.DiskStalled() }
 
+// Degraded reports that this node refuses clients, because it keeps pausing or its disk is slow.
+func (b *Broker) Degraded() bool { return b.runtime.Degraded() }
+
 // Reaches reports whether this node and another can exchange messages, directly or by way of a
 // third. A node reaches itself.
 func (b *Broker) Reaches(node wire.ReplicaID) bool { return b.runtime.Reaches(node) }

@@ -128,6 +128,9 @@ func (s *Status) reasons() (lines []string) {
 	if s.DiskStalled {
 		lines = append(lines, process.DiskStalledText)
 	}
+	if s.Degraded {
+		lines = append(lines, "the node keeps pausing or its disk is slow, so it refuses clients")
+	}
 	named := 0
 	for i := range s.Groups {
 		g := &s.Groups[i]

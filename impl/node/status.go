@@ -37,11 +37,13 @@ type Status struct {
 	// StorageFull reports that sends are refused until there is free space again.
 	StorageFull bool `json:"storage_full"`
 	// DiskStalled reports that a read, write or sync of the WAL has not returned in time.
-	DiskStalled bool           `json:"disk_stalled"`
-	Disk        DiskStatus     `json:"disk"`
-	Peers       []PeerStatus   `json:"peers"`
-	Groups      []GroupStatus  `json:"groups"`
-	Recovery    RecoveryStatus `json:"recovery"`
+	DiskStalled bool `json:"disk_stalled"`
+	// Degraded reports that the node refuses clients, because it keeps pausing or its disk is slow.
+	Degraded bool           `json:"degraded"`
+	Disk     DiskStatus     `json:"disk"`
+	Peers    []PeerStatus   `json:"peers"`
+	Groups   []GroupStatus  `json:"groups"`
+	Recovery RecoveryStatus `json:"recovery"`
 	// Members has each node's addresses and role, and the progress of a change.
 	Members *members.Report `json:"members,omitempty"`
 }
@@ -163,6 +165,7 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 		Members:     report,
 		StorageFull: n.storageFull(), Groups: []GroupStatus{}, Peers: []PeerStatus{},
 		SetAside: n.storage.SetAside(), DiskStalled: n.broker.DiskStalled(),
+		Degraded: n.broker.Degraded(),
 	}
 	s.Disk.FreeBytes, s.Disk.TotalBytes = diskSpace(n.config.DataDir)
 	s.Disk.ReserveBytes = n.reserved.Load()

@@ -12,6 +12,8 @@ type stallWatch struct {
 	ticks   atomic.Int64
 	// sum is meanWeight times the moving average of the ticks that a piece of work has taken.
 	sum atomic.Int64
+	// idle counts the ticks without work.
+	idle atomic.Int64
 }
 
 const (
@@ -25,6 +27,7 @@ func (w *stallWatch) begin() { w.working.Store(true) }
 
 func (w *stallWatch) end() {
 	w.working.Store(false)
+	w.idle.Store(0)
 	took, sum := min(w.ticks.Swap(0), meanTicksMax), w.sum.Load()
 	w.sum.Store(sum - sum/meanWeight + took)
 }
@@ -32,8 +35,11 @@ func (w *stallWatch) end() {
 func (w *stallWatch) tick(queued bool) {
 	if queued || w.working.Load() {
 		w.ticks.Add(1)
-	} else {
-		w.ticks.Store(0)
+		return
+	}
+	w.ticks.Store(0)
+	if w.idle.Add(1) == RestTicks { // An idle disk would otherwise count as slow forever.
+		w.sum.Store(0)
 	}
 }
 

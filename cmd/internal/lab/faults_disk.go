@@ -3,9 +3,11 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 )
 
@@ -26,32 +28,94 @@ func (c *cluster) mountImage(image string, n *node) error {
 	return c.try("mount", "-o", "loop", image, n.directory)
 }
 
-// frozenDisk lets no write of the minority complete, as on a network volume that hangs.
-func frozenDisk(c *cluster) {
+// serveFromImages gives each node of the minority a disk of its own, and starts the load.
+func (c *cluster) serveFromImages() {
 	c.needsPrograms("fsfreeze")
 	for _, n := range c.minority() {
 		c.makeImage(n.directory + ".image")
 		c.needs("loop devices", c.mountImage(n.directory+".image", n))
 	}
-	thaw := func() {
-		for _, n := range c.minority() {
-			_ = c.try("fsfreeze", "--unfreeze", n.directory) // It fails if the disk is not frozen.
-		}
-	}
-	c.cleanups = append(c.cleanups, thaw)
+	c.cleanups = append(c.cleanups, c.thaw)
 	c.serve()
-	c.endure(func() {
-		for _, n := range c.minority() {
-			c.run("fsfreeze", "--freeze", n.directory)
-		}
-	}, nil)
+}
+
+func (c *cluster) freeze() {
+	for _, n := range c.minority() {
+		c.run("fsfreeze", "--freeze", n.directory)
+	}
+}
+
+func (c *cluster) thaw() {
+	for _, n := range c.minority() {
+		_ = c.try("fsfreeze", "--unfreeze", n.directory) // It fails if the disk is not frozen.
+	}
+}
+
+// expectUnready fails the trial if a node of the minority hides its fault.
+func (c *cluster) expectUnready(fault string) {
 	for _, n := range c.minority() {
 		if c.status(n).ready {
-			c.failf("%s reports ready although its disk is frozen", n.name)
+			c.failf("%s reports ready although %s", n.name, fault)
 		}
 	}
-	thaw()
+}
+
+// frozenDisk lets no write of the minority complete, as on a network volume that hangs.
+func frozenDisk(c *cluster) {
+	c.serveFromImages()
+	c.endure(c.freeze, nil)
+	c.expectUnready("its disk is frozen")
+	c.thaw()
 	c.finish()
+}
+
+// endureWaits lets the disks of the minority hang and work in turn. No wait counts as a stall.
+func (c *cluster) endureWaits(hang, work time.Duration) {
+	c.serveFromImages()
+	c.endure(func() {}, func() {
+		c.freeze()
+		c.sleep(hang)
+		c.thaw()
+		c.sleep(work)
+	})
+	c.expectUnready("its disk keeps hanging")
+	c.finish()
+}
+
+func stallingDisk(c *cluster) { c.endureWaits(800*time.Millisecond, 4*time.Second) }
+
+func slowDisk(c *cluster) { c.endureWaits(600*time.Millisecond, 0) }
+
+// fullDisk lets another program take all space on the disks of the minority, also what is freed.
+func fullDisk(c *cluster) {
+	c.serveFromImages()
+	var fillers []*os.File
+	for _, n := range c.minority() {
+		filler, err := os.Create(filepath.Join(n.directory, "filler"))
+		c.must(err)
+		fillers = append(fillers, filler)
+	}
+	c.endure(func() {}, func() {
+		for _, filler := range fillers {
+			fillDisk(filler)
+		}
+		c.sleep(time.Second)
+	})
+	c.expectUnready("its disk is full")
+	for _, filler := range fillers {
+		c.must(errors.Join(filler.Close(), os.Remove(filler.Name())))
+	}
+	c.finish()
+}
+
+// fillDisk extends a file until its file system has no block left.
+func fillDisk(file *os.File) {
+	for bytes := int64(imageBytes); bytes >= 4096; {
+		info, err := file.Stat()
+		if err != nil || syscall.Fallocate(int(file.Fd()), 0, info.Size(), bytes) != nil {
+			bytes /= 2
+		}
+	}
 }
 
 // loseOneCopy lets the smallest quorum acknowledge writes, and then harms the directory of one of

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -34,6 +35,19 @@ func crashLoop(c *cluster) {
 		c.start(c.minority()...)
 		c.sleep(2 * time.Second)
 	})
+	c.finish()
+}
+
+// pausing stops the minority again and again, each time too briefly for a timeout.
+func pausing(c *cluster) {
+	c.serve()
+	c.endure(func() {}, func() {
+		c.signal(syscall.SIGSTOP, c.minority()...)
+		c.sleep(600 * time.Millisecond)
+		c.signal(syscall.SIGCONT, c.minority()...)
+		c.sleep(1500 * time.Millisecond)
+	})
+	c.expectUnready("it keeps pausing")
 	c.finish()
 }
 

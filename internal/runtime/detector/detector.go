@@ -39,6 +39,8 @@ type Detector struct {
 	roundTrips [vsr.ReplicaCountMax]atomic.Pointer[roundTrips]
 	verdict    atomic.Pointer[Verdict]
 	nodes      [vsr.ReplicaCountMax]history
+	// symptom is for how many more ticks this node remembers its own pause or slow write.
+	symptom int
 }
 
 // history is what the detector remembers of one node. All numbers are ticks.
@@ -59,6 +61,9 @@ type history struct {
 	delays delays
 	// congested counts how long the node has been so.
 	congested int
+	// waiting counts how long the node's disk has been slow. waits grows with each such wait, and
+	// decays with time.
+	waiting, waits int
 }
 
 // New returns the detector of a node. Call [Detector.Start] before the first tick.
@@ -135,6 +140,7 @@ func (d *Detector) Tick(connected Nodes, mayRelay bool) bool {
 		d.judge(node, relay, &now)
 	}
 	d.judgeCongestion(&now)
+	d.judgeSelf(&now)
 	if now == *d.Verdict() {
 		return false
 	}
@@ -206,36 +212,14 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	h.working, h.blame = since(h.working, !works), max(h.blame-1, 0)
 	// When all links slow down at once, a node stands out until the other reports arrive.
 	h.congested = since(h.congested, !d.Verdict().Congested.Has(node))
-	slow := d.hasSlowDisk(node) || h.congested > c.Interval/2
+	slow := d.hasSlowDisk(node, now) || h.congested > c.Interval/2
 	if d.missesHeartbeats(h, now.Links.Has(node)) || slow {
 		h.blame = max(h.blame, 2*c.memoryTicks())
 	}
 	now.Blames.AddIf(h.blame > c.memoryTicks(), node)
-	now.Unstable.AddIf(now.Blames.Has(node) || d.blamedByMajority(node), node)
-}
-
-// gapsPerMemory is how many missed heartbeats within the detector's memory are harmless.
-const gapsPerMemory = 8
-
-// missesHeartbeats counts the gaps in what arrives from a node, and reports whether they are
-// frequent. An outage that is too short to end the link still stops each group that the node leads.
-// If most links have such gaps, as under packet loss, moving the primaries would gain nothing.
-func (d *Detector) missesHeartbeats(h *history, linked bool) bool {
-	c := d.times
-	if linked && h.silent == c.Interval*3/2 {
-		h.gaps = min(h.gaps+c.memoryTicks()/gapsPerMemory, c.memoryTicks()*3/2)
-	}
-	h.gaps = max(h.gaps-1, 0)
-	if h.gaps <= c.memoryTicks() {
-		return false
-	}
-	steadier := 0
-	for other := range d.members.All {
-		if d.Verdict().Up.Has(other) && slowFactor*d.nodes[other].gaps < h.gaps {
-			steadier++
-		}
-	}
-	return 2*steadier > d.members.Count()
+	// To a node that keeps pausing or losing its links, all others seem to fail.
+	credible := node == d.self || !d.blamedByMajority(d.self)
+	now.Unstable.AddIf(credible && now.Blames.Has(node) || d.blamedByMajority(node), node)
 }
 
 // blamedByMajority reports whether most nodes blame the given one. This node may know less than
@@ -248,23 +232,4 @@ func (d *Detector) blamedByMajority(node wire.ReplicaID) bool {
 		}
 	}
 	return 2*blamers > d.members.Count()
-}
-
-// slowFactor is how many times worse than those of the majority a disk or a link must be for blame.
-const slowFactor = 4
-
-// hasSlowDisk reports whether a node's writes take long, while those of most nodes do not. If all
-// disks are slow, as under heavy load, moving the primaries would gain nothing.
-func (d *Detector) hasSlowDisk(node wire.ReplicaID) bool {
-	ticks := int(d.reports[node].Load().DiskTicks)
-	if ticks < d.times.Interval/2 {
-		return false
-	}
-	faster := 0
-	for other := range d.members.All {
-		if d.Verdict().Up.Has(other) && slowFactor*int(d.reports[other].Load().DiskTicks) < ticks {
-			faster++
-		}
-	}
-	return 2*faster > d.members.Count()
 }

@@ -174,7 +174,7 @@ func TestADiskCountsAsSlowOnlyBesideFasterOnes(t *testing.T) {
 		for node := range c.reports {
 			c.reports[node].DiskTicks = ticks[node]
 		}
-		c.pass(2 * times.Interval)
+		c.pass(2 * times.Timeout)
 		assert.Equal(t, want, c.at(0).Unstable)
 	}
 }

@@ -33,8 +33,12 @@ type Verdict struct {
 	Unsteady Nodes
 	Steady   bool
 	// Blames has the nodes that this node has seen to fail repeatedly, and the slow ones.
-	// Unstable has these, and those that a majority of the nodes blames.
+	// Unstable has those that a majority of the nodes blames. It has Blames too, unless a majority
+	// blames this node.
 	Blames, Unstable Nodes
+	// Degraded reports that a majority blames this node, and that it has lately paused or waited for
+	// its disk.
+	Degraded bool
 	// Bypassed has the peers whose link has lately been broken while a relay could reach them.
 	Bypassed Nodes
 	// Via has, for each node, the node to send its messages to: itself, or one that relays.
@@ -42,11 +46,14 @@ type Verdict struct {
 }
 
 // Candidates returns the voters that may lead groups, and whether they are a view-change quorum.
-// Unstable nodes count only if the others are too few.
+// Unstable nodes count only if the others are too few. So do nodes that are short of space, which
+// are worse, because they refuse all new data.
 func (v *Verdict) Candidates(voters Nodes) (Nodes, bool) {
 	able, quorum := voters&v.Up&^v.Leaving&^v.Stalled, vsr.QuorumsOf(voters.Count()).ViewChange
-	if stable := able &^ v.Unstable; stable.Count() >= quorum {
-		return stable, true
+	for _, avoided := range [...]Nodes{v.Short | v.Unstable, v.Short, v.Unstable} {
+		if rest := able &^ avoided; avoided != 0 && rest.Count() >= quorum {
+			return rest, true
+		}
 	}
 	return able, able.Count() >= quorum
 }

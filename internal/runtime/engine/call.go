@@ -19,6 +19,7 @@ var (
 	errSessionEnded = errors.New("its session was evicted before the reply arrived")
 	errSkipped      = errors.New("this node has fetched a snapshot in place of applying it")
 	errDiskFull     = errors.New("the primary's disk or log is full")
+	errDegraded     = errors.New("this node keeps pausing or its disk is slow; use another node")
 )
 
 // call is the context of one call. It ends with the caller's context or with the node. Most calls
@@ -58,6 +59,15 @@ func (c *call) Done() <-chan struct{} {
 
 func (e *Engine) pause(c *call) { e.env.Clock.Wait(c, nil, refusedTicks*e.config.Tick) }
 
+// mustEnd returns why a call cannot go on, or nil. A degraded node refuses requests for many
+// seconds, in which another node would answer.
+func (e *Engine) mustEnd(c *call) error {
+	if err := c.Err(); err != nil || !e.node.Degraded() {
+		return err
+	}
+	return errDegraded
+}
+
 // Submit applies a command at most once, and returns its result. Each error wraps [ErrNotApplied],
 // [ErrUnknown] or [ErrResultLost].
 func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err error) {
@@ -86,7 +96,8 @@ func (e *Engine) Submit(ctx context.Context, command []byte) (result []byte, err
 
 func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, error) {
 	held, status := false, uint32(0) // held reports that a log may hold a copy of the request.
-	for c.Err() == nil {
+	var ended error
+	for ended = c.Err(); ended == nil; ended = e.mustEnd(c) {
 		if s.number == 0 {
 			status = e.register(c, s)
 			continue
@@ -116,11 +127,11 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 	switch {
 	case held:
 		e.sessions.reset(s)
-		return nil, fmt.Errorf("%w: %w", ErrUnknown, c.Err())
+		return nil, fmt.Errorf("%w: %w", ErrUnknown, ended)
 	case status == replica.StatusDiskFull:
-		return nil, fmt.Errorf("%w: %w: %w", ErrNotApplied, errDiskFull, c.Err())
+		return nil, fmt.Errorf("%w: %w: %w", ErrNotApplied, errDiskFull, ended)
 	}
-	return nil, fmt.Errorf("%w: %w", ErrNotApplied, c.Err())
+	return nil, fmt.Errorf("%w: %w", ErrNotApplied, ended)
 }
 
 // result returns the result of a command that was applied. A large one is not in the reply, so the
@@ -167,9 +178,12 @@ func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any
 	defer c.end()
 	var index wire.Op
 	if linearizable {
-		index = e.readIndex(c)
+		index, err = e.readIndex(c)
 	}
-	if err := e.readAt(c, index, f); err != nil {
+	if err == nil {
+		err = e.readAt(c, index, f)
+	}
+	if err != nil {
 		e.counters.readsFailed.Add(1)
 		return fmt.Errorf("read: %w", err)
 	}
@@ -191,18 +205,17 @@ func (e *Engine) readAt(c *call, op wire.Op, f func(machine any)) error {
 	}
 }
 
-// readIndex asks the primary for an op that covers all completed commands. The result means nothing
-// if the call has ended.
-func (e *Engine) readIndex(c *call) wire.Op {
-	for c.Err() == nil {
+// readIndex asks the primary for an op that covers all completed commands.
+func (e *Engine) readIndex(c *call) (op wire.Op, ended error) {
+	for ended = c.Err(); ended == nil; ended = e.mustEnd(c) {
 		reply := e.group.Ask(c, &wire.Request{
 			Client: e.reader, Number: wire.RequestNumber(e.reads.Add(1)), Code: codeReadIndex,
 			Operation: wire.OperationNonReplicated,
 		})
 		if reply.Status == 0 {
-			return reply.Op
+			return reply.Op, nil
 		}
 		e.pause(c)
 	}
-	return 0
+	return 0, ended
 }

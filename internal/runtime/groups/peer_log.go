@@ -11,7 +11,7 @@ type peerLog struct {
 	met                              detector.Nodes
 	lost, stalled, relayed, unstable detector.Nodes
 	late                             detector.Nodes
-	noQuorum                         bool
+	noQuorum, degraded               bool
 }
 
 // differs records whether a node is in a set, and reports whether that is a change.
@@ -30,6 +30,11 @@ func (n *Node) logPeers(now *detector.Verdict) {
 		return // This node closes its links, so the verdict says nothing about its peers.
 	}
 	defer n.logQuorum(now)
+	if now.Degraded && !told.degraded {
+		n.config.Log.Warn("this node keeps pausing or its disk is slow, so clients should use the " +
+			"other nodes; check the load of its machine, and its disk")
+	}
+	told.degraded = now.Degraded
 	nodes := n.Members().Nodes()
 	heard := now.Hears
 	if n.Members().Changing() { // A node that joins is heard a moment before it hears this one.
@@ -60,8 +65,8 @@ func (n *Node) logPeers(now *detector.Verdict) {
 		}
 		unstable := now.Unstable.Has(node)
 		if differs(&told.unstable, node, unstable) && unstable {
-			log.Warn("this node keeps losing a peer, or that peer is slow; it prefers other " +
-				"nodes as primaries for a while")
+			log.Warn("this node keeps losing a peer, or that peer or its disk is slow; it prefers " +
+				"other nodes as primaries for a while")
 		}
 		if bypassed := now.Bypassed.Has(node); differs(&told.relayed, node, bypassed) && bypassed {
 			log.Warn("the link to a peer is broken, so another node relays; check the network",

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"math"
 	"slices"
 	"sync/atomic"
 
@@ -33,6 +34,8 @@ type peers struct {
 	// its clock.
 	announced wire.Heartbeat
 	diskTicks uint8
+	// tickedAt is the node's own time at the last tick.
+	tickedAt uint64
 	// leftTicks counts since Leave, and stableTicks since a node last came up or went down.
 	leftTicks   int
 	stableTicks uint64
@@ -72,8 +75,21 @@ func (n *Node) hearHeartbeat(from wire.ReplicaID, m wire.Message) bool {
 // of a clock, and measures nothing.
 func (n *Node) timeRoundTrip(peer wire.ReplicaID, echo uint64) {
 	if now := n.clock.Clock.Now(); echo != 0 && echo <= now {
-		n.peers.RoundTrip(peer, int((now-echo)/uint64(max(n.config.Tick.Microseconds(), 1))))
+		n.peers.RoundTrip(peer, n.ticksIn(now-echo))
 	}
+}
+
+// timeTick lets the detector notice that this process has paused.
+func (n *Node) timeTick() {
+	before, now := n.peers.tickedAt, n.clock.Clock.Now()
+	if before != 0 && before <= now {
+		n.peers.Elapsed(n.ticksIn(now - before))
+	}
+	n.peers.tickedAt = now
+}
+
+func (n *Node) ticksIn(microseconds uint64) int {
+	return int(microseconds / uint64(max(n.config.Tick.Microseconds(), 1)))
 }
 
 // Arriving notes that part of a large frame has arrived from a peer. That is a sign of life, also
@@ -96,9 +112,10 @@ func (n *Node) watchPeers(g *Group) {
 	}
 	due := g.ticks%uint64(g.timers.CommitTicks) == 0
 	if due { // The average changes too often to send a heartbeat each time.
-		_, mean := n.storage.Latency()
-		p.diskTicks = uint8(mean)
+		pending, mean := n.storage.Latency()
+		p.diskTicks = uint8(min(max(pending, mean), math.MaxUint8))
 	}
+	n.timeTick()
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
@@ -203,10 +220,17 @@ func (n *Node) reached() (all detector.Nodes) {
 	return all
 }
 
-// PassedOver reports that a node's disk hangs or its links are congested, and that the other nodes
-// can go on without it. Such a node refuses clients.
+// Degraded reports that this node refuses clients because it keeps pausing or its disk is slow.
+func (n *Node) Degraded() bool { return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica) }
+
+// PassedOver reports that a node would delay its clients, and that the other nodes can go on
+// without it. Such a node refuses clients. Its disk hangs or its links are congested; or it is this
+// node, and is degraded or drops new data for lack of space.
 func (n *Node) PassedOver(node wire.ReplicaID) bool {
-	if now := n.peers.Verdict(); !(now.Stalled | now.Congested&now.Unstable).Has(node) {
+	now := n.peers.Verdict()
+	unfit := now.Stalled | now.Congested&now.Unstable
+	unfit.AddIf(now.Degraded || n.storage.Space() == replica.SpaceCritical, n.config.Replica)
+	if !unfit.Has(node) {
 		return false
 	}
 	nodes, quorum := n.candidates(n.Members().Target().Voters)

@@ -22,8 +22,8 @@ type call struct {
 	// applied reports that the log has the command of a Submit. After an error it is set only at the
 	// end of the run, and the command may be an equal one of another such call.
 	applied bool
-	// changedAt is the moment of the entry that settle has given to an undecided call. It is 0 if there
-	// is none, or if the entry left the state as it was.
+	// changedAt is the moment of the entry that settle has given to an undecided call. It is 0 if
+	// there is none, or if the entry left the state as it was.
 	changedAt int64
 }
 

@@ -77,9 +77,9 @@ func (o *operation) suspicion() string {
 	return ""
 }
 
-// inLogOrder returns the history in which each unknown outcome takes effect where its command changed
-// the state, or never. If that history is linearizable, so is the one that the clients saw, whose
-// search is exponential in the number of unknown outcomes.
+// inLogOrder returns the history in which each unknown outcome takes effect where its command
+// changed the state, or never. If that history is linearizable, so is the one that the clients saw,
+// whose search is exponential in the number of unknown outcomes.
 func inLogOrder(history []*operation) (operations []porcupine.Operation) {
 	for _, o := range history {
 		narrowed, moment := o.Operation, int64(0)

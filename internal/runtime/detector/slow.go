@@ -7,7 +7,8 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // node with the majority. If all nodes are slow, as under heavy load, avoiding one gains nothing.
 
 const (
-	// slowFactor is how many times worse than those of the majority a disk or a link must be for blame.
+	// slowFactor is how many times worse than those of the majority a disk or a link must be for
+	// blame.
 	slowFactor = 4
 	// gapsPerMemory is how many short gaps between heartbeats within the detector's memory are
 	// harmless.

@@ -221,7 +221,9 @@ func (n *Node) reached() (all detector.Nodes) {
 }
 
 // Degraded reports that this node refuses clients because it keeps pausing or its disk is slow.
-func (n *Node) Degraded() bool { return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica) }
+func (n *Node) Degraded() bool {
+	return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica)
+}
 
 // PassedOver reports that a node would delay its clients, and that the other nodes can go on
 // without it. Such a node refuses clients. Its disk hangs or its links are congested; or it is this

@@ -136,8 +136,8 @@ func table(env *cli.Env, answers []answer) {
 }
 
 // showMembers prints the newest member list, if a change is in progress or a member is unreachable.
-// "viewstamp member list" cannot do that without a quorum. Of equal lists it prints that of the node
-// which reaches the most members, because a node that is cut off blames the others.
+// "viewstamp member list" cannot do that without a quorum. Of equal lists it prints that of the
+// node which reaches the most members, because a node that is cut off blames the others.
 func showMembers(env *cli.Env, answers []answer) {
 	var newest *members.Report
 	for _, a := range answers {

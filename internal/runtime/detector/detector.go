@@ -15,6 +15,9 @@ const memoryTimeouts = 20
 type Times struct {
 	// Interval is the period of heartbeats. A peer is down at most Timeout after it has failed.
 	Interval, Timeout int
+	// Pause is the longest pause of this node that its clients do not mind. A wait for the disk may be
+	// a third as long.
+	Pause int
 }
 
 // linkTicks is the silence that ends a link. It is shorter than the timeout, so that a relay can

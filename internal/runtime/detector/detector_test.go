@@ -10,7 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
-var times = Times{Interval: 20, Timeout: 150}
+var times = Times{Interval: 20, Timeout: 150, Pause: 30}
 
 // cluster is detectors that exchange heartbeats as brokers do: at each interval and each change.
 type cluster struct {

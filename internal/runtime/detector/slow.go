@@ -72,7 +72,7 @@ func (d *Detector) diskStandsOut(node wire.ReplicaID) bool {
 
 // Elapsed notes, before a tick, how many ticks the clock has advanced since the last one.
 func (d *Detector) Elapsed(ticks int) {
-	if ticks > d.times.Interval*3/2 {
+	if ticks > d.times.Pause {
 		d.symptom = symptomTimeouts * d.times.Timeout
 	}
 }
@@ -81,7 +81,7 @@ func (d *Detector) Elapsed(ticks int) {
 // it outlasts a restart or a repaired network.
 func (d *Detector) judgeSelf(now *Verdict) {
 	d.symptom = max(d.symptom-1, 0)
-	if d.diskStandsOut(d.self) {
+	if d.diskStandsOut(d.self) && 3*int(d.reports[d.self].Load().DiskTicks) >= d.times.Pause {
 		d.symptom = symptomTimeouts * d.times.Timeout
 	}
 	now.Degraded = d.symptom > 0 && d.blamedByMajority(d.self)

@@ -51,8 +51,12 @@ func TestAFewLongGapsMakeANodeUnstable(t *testing.T) {
 	assert.Equal(t, Only(2), c.at(0).Unstable)
 	assert.False(t, c.at(2).Degraded, "the network may be the cause")
 
-	c.nodes[2].Elapsed(times.Interval * 3)
-	c.nodes[0].Elapsed(times.Interval * 3)
+	c.nodes[2].Elapsed(times.Pause)
+	c.pass(1)
+	assert.False(t, c.at(2).Degraded, "the pause is harmless")
+
+	c.nodes[2].Elapsed(times.Pause + 1)
+	c.nodes[0].Elapsed(times.Pause + 1)
 	c.pass(1)
 	assert.True(t, c.at(2).Degraded)
 	assert.False(t, c.at(0).Degraded, "no majority blames it")

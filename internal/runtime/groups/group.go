@@ -82,7 +82,10 @@ func (g *Group) Start(config replica.Config, machine statemachine.Machine) (err 
 	}
 	if g.id == First {
 		n.peers.timers = g.timers
-		times := detector.Times{Interval: g.timers.CommitTicks, Timeout: g.timers.HeartbeatTicks}
+		times := detector.Times{
+			Interval: g.timers.CommitTicks, Timeout: g.timers.HeartbeatTicks,
+			Pause: n.ticksIn(uint64(harmlessPause.Microseconds())),
+		}
 		n.peers.Start(times, config.Members.Nodes())
 	}
 	g.shard.Adopt(g)

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -78,6 +79,9 @@ func (n *Node) timeRoundTrip(peer wire.ReplicaID, echo uint64) {
 		n.peers.RoundTrip(peer, n.ticksIn(now-echo))
 	}
 }
+
+// harmlessPause does not shrink with the tick, because the noise of a busy machine does not either.
+const harmlessPause = 300 * time.Millisecond
 
 // timeTick lets the detector notice that this process has paused.
 func (n *Node) timeTick() {

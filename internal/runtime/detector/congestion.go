@@ -30,7 +30,7 @@ func (d *Detector) RoundTrip(peer wire.ReplicaID, ticks int) {
 // exceeds reports whether the last round trip has waited in a queue for more than some ticks.
 // Distance excuses only so much, because a link may have been congested from the start.
 func (r *roundTrips) exceeds(ticks int, c Times) bool {
-	return r != nil && r.last > min(r.shortest+ticks, 3*c.Interval)
+	return r != nil && r.last > min(r.shortest+ticks, 3*c.slowTicks())
 }
 
 // roundTripsOnRoute returns what is measured of a peer, or nil. The way through a relay is longer
@@ -54,8 +54,8 @@ type delays struct {
 }
 
 func (s *delays) note(r *roundTrips, c Times) {
-	s.severe = since(s.severe, !r.exceeds(c.Interval, c))
-	if r.exceeds(c.Interval/2, c) {
+	s.severe = since(s.severe, !r.exceeds(c.slowTicks(), c))
+	if r.exceeds(c.slowTicks()/2, c) {
 		s.mild, s.unsteady = min(s.mild+1, 4*c.linkTicks()), min(s.unsteady+4, 4*c.Timeout)
 	} else {
 		s.mild, s.unsteady = max(s.mild-1, 0), max(s.unsteady-1, 0)

@@ -15,10 +15,13 @@ const memoryTimeouts = 20
 type Times struct {
 	// Interval is the period of heartbeats. A peer is down at most Timeout after it has failed.
 	Interval, Timeout int
-	// Pause is the longest pause of this node that its clients do not mind. A wait for the disk may be
-	// a third as long.
+	// Pause is the longest pause of a node that its clients do not mind.
 	Pause int
 }
+
+// slowTicks is the unit of the limits beyond which a link, a disk or a process is slow. It is an
+// interval, unless the ticks are so short that the noise of a busy machine would exceed that.
+func (c Times) slowTicks() int { return max(c.Interval, c.Pause*2/3) }
 
 // linkTicks is the silence that ends a link. It is shorter than the timeout, so that a relay can
 // replace a broken link before any view changes.

@@ -21,7 +21,7 @@ const (
 // frequent. A longer gap counts more, so that three which almost end the link are too many.
 func (d *Detector) missesHeartbeats(h *history, linked bool) bool {
 	c := d.times
-	switch short := c.Interval * 3 / 2; {
+	switch short := c.slowTicks() * 3 / 2; {
 	case linked && h.silent == short:
 		h.gaps += c.memoryTicks() / gapsPerMemory
 	case linked && h.silent > short:
@@ -58,7 +58,7 @@ func (d *Detector) hasSlowDisk(node wire.ReplicaID, now *Verdict) bool {
 // diskStandsOut reports whether a node's writes take long, while those of most nodes do not.
 func (d *Detector) diskStandsOut(node wire.ReplicaID) bool {
 	ticks := int(d.reports[node].Load().DiskTicks)
-	if ticks < d.times.Interval/2 {
+	if ticks < d.times.slowTicks()/2 {
 		return false
 	}
 	faster := 0
@@ -81,7 +81,7 @@ func (d *Detector) Elapsed(ticks int) {
 // it outlasts a restart or a repaired network.
 func (d *Detector) judgeSelf(now *Verdict) {
 	d.symptom = max(d.symptom-1, 0)
-	if d.diskStandsOut(d.self) && 3*int(d.reports[d.self].Load().DiskTicks) >= d.times.Pause {
+	if d.diskStandsOut(d.self) {
 		d.symptom = symptomTimeouts * d.times.Timeout
 	}
 	now.Degraded = d.symptom > 0 && d.blamedByMajority(d.self)

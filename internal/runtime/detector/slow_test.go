@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // waitForDisk lets node 2 report a write that takes 0.8 s, and then 4 s without one.
@@ -88,5 +90,34 @@ func TestANodeWithoutSpaceLeadsOnlyIfTheOthersAreTooFew(t *testing.T) {
 		nodes, quorum := verdict.Candidates(0b111)
 		assert.Equal(t, tc.want, nodes, name)
 		assert.True(t, quorum, name)
+	}
+}
+
+func TestShortTicksDoNotMakeTheNoiseOfAMachineSlow(t *testing.T) {
+	t.Parallel()
+	for name, disturb := range map[string]func(*cluster){
+		"round trips": func(c *cluster) {
+			for _, ticks := range []int{0, 2 * times.Interval} {
+				c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: {ticks}, {1, 2}: {ticks}})
+			}
+		},
+		"disk": func(c *cluster) {
+			c.reports[2].DiskTicks = uint8(2 * times.Interval)
+			c.pass(2 * times.Timeout)
+		},
+		"gaps": func(c *cluster) {
+			for range 3 {
+				c.silence()
+			}
+		},
+	} {
+		for pause, want := range map[int]Nodes{times.Pause: Only(2), 5 * times.Pause: 0} {
+			c := newCluster()
+			for _, d := range c.nodes {
+				d.times.Pause = pause
+			}
+			disturb(c)
+			assert.Equal(t, want, c.at(0).Unstable, "%s, with a pause of %d ticks", name, pause)
+		}
 	}
 }

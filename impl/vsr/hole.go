@@ -131,7 +131,7 @@ func (r *Replica) descend() {
 		return
 	}
 	slices.Reverse(headers)
-	extended := log{base: base, headers: slices.Concat(headers, l.headers)}
+	extended := l.extendedDown(base, headers)
 	if r.merged != nil {
 		r.merged.log = extended
 	} else {

@@ -58,3 +58,24 @@ func TestAHoleKeepsAHeaderWhoseBodyFindsNoRoom(t *testing.T) {
 	require.Equal(t, wire.Bits{false}, r.newVote().Nack)
 	require.NotNil(t, r.Step(LeaveView{}).StoreSuperblock)
 }
+
+// A new node may fetch hundreds of thousands of ops, one message each, while its log also grows.
+func TestClosingAHoleCopiesEachHeaderOnlyAFewTimes(t *testing.T) {
+	t.Parallel()
+	const ops = 1000
+	chain := chainOf(2 * ops)
+	r := rebooted(t, Recovered{})
+	adopts(r, chain[ops-2].Header.ID(), logOf(chain[ops-1:ops]), ops)
+	copied := 0
+	for i := range ops - 1 {
+		before := r.log.at(ops)
+		below := chain[ops-2-i]
+		r.Step(Receive{Message: &wire.RepairPrepare{View: 3, Replica: 2, Prepare: *below}})
+		r.log.headers = append(r.log.headers, chain[ops+i].Header)
+		if r.log.at(ops) != before {
+			copied += len(r.log.headers)
+		}
+	}
+	require.Equal(t, logOf(chain[:2*ops-1]), r.log.headers)
+	require.Less(t, copied, 20*ops)
+}

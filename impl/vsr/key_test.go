@@ -55,7 +55,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 		reflect.TypeFor[merged](): {
 			"log": inKey, "commit": inKey, "open": inKey, "blocked": inKey, "voters": inKey,
 		},
-		reflect.TypeFor[log]():     {"base": inKey, "headers": inKey},
+		reflect.TypeFor[log]():     {"base": inKey, "headers": inKey, "spare": "unused memory"},
 		reflect.TypeFor[journal](): {"base": "the checkpoint's op", "stored": inKey},
 		reflect.TypeFor[transfer](): {
 			"stage": inKey, "target": inKey, "sender": inKey, "snapshot": inKey, "total": inKey,

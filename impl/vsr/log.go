@@ -18,6 +18,8 @@ import (
 type log struct {
 	base    wire.PrepareID
 	headers []wire.PrepareHeader
+	// spare is unused memory before the headers; see extendedDown.
+	spare []wire.PrepareHeader
 }
 
 // head returns the highest op; zero if the log is empty.
@@ -82,6 +84,28 @@ func (l log) over(other log) log {
 	}
 	below := other.headers[:l.base.Op-other.base.Op]
 	return log{base: other.base, headers: slices.Concat(below, l.headers)}
+}
+
+// extendedDown returns the log with more headers below it. Like append, it may reuse the log's
+// memory. Repair adds one op at a time, so copying the log each time would take quadratic time. A
+// copy therefore leaves space at both ends.
+func (l log) extendedDown(base wire.PrepareID, below []wire.PrepareHeader) log {
+	if !l.hasSpare(len(below)) {
+		extra := len(l.headers) / 2
+		size := extra + len(below)
+		l.spare = make([]wire.PrepareHeader, size, size+len(l.headers)+extra)
+		copy(l.spare[size:cap(l.spare)], l.headers)
+	}
+	start, end := len(l.spare)-len(below), len(l.spare)+len(l.headers)
+	copy(l.spare[start:], below)
+	return log{base: base, headers: l.spare[start:end], spare: l.spare[:start]}
+}
+
+// hasSpare reports whether n more headers fit directly before the first. An append may have moved
+// the headers away from the spare memory.
+func (l log) hasSpare(n int) bool {
+	size := len(l.spare)
+	return size >= n && len(l.headers) > 0 && &l.spare[:size+1][size] == &l.headers[0]
 }
 
 // clone returns a copy that shares nothing that changes.

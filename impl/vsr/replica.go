@@ -286,6 +286,7 @@ func (r *Replica) Clone() *Replica {
 	}
 	if r.merged != nil {
 		m := *r.merged // repair extends its log
+		m.log.spare = nil
 		c.merged = &m
 	}
 	return &c

@@ -39,6 +39,8 @@ type operator struct {
 	// kills makes each step kill a node. steps counts the steps so far.
 	kills bool
 	steps int
+	// longest is the longest send of all steps.
+	longest time.Duration
 }
 
 // step runs "viewstamp member". The victims of the kills take turns, and one kill in two waits
@@ -73,8 +75,10 @@ func (o *operator) step(leaving *process, args ...string) {
 	took := time.Since(began)
 	o.load.advance()
 	o.ready()
-	o.t.Logf("%-7s to %d nodes in %4.1f s; the longest send so far took %.2f s", args[1], len(o.nodes),
-		took.Seconds(), time.Duration(o.load.longest.Load()).Seconds())
+	longest := time.Duration(o.load.longest.Swap(0))
+	o.longest = max(o.longest, longest)
+	o.t.Logf("%-7s to %d nodes in %4.1f s; the longest send took %.2f s", args[1], len(o.nodes),
+		took.Seconds(), longest.Seconds())
 }
 
 // cycle grows the cluster to five nodes, shrinks it to three, and replaces each of those.
@@ -116,7 +120,8 @@ func BenchmarkPause(b *testing.B) {
 	c := newCluster(b).format()
 	o := &operator{cluster: c, load: c.startLoad(partitionCount())}
 	o.cycle()
-	b.ReportMetric(time.Duration(o.load.longest.Load()).Seconds(), "s-longest-send")
+	afterLastStep := time.Duration(o.load.longest.Load())
+	b.ReportMetric(max(o.longest, afterLastStep).Seconds(), "s-longest-send")
 }
 
 // stored is the part of a release's cluster.json that this test needs.

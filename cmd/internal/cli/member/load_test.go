@@ -31,7 +31,7 @@ type load struct {
 	stop     func()
 	// acknowledged counts the sends to each partition.
 	acknowledged []atomic.Uint64
-	// longest is the longest time that a send has taken.
+	// longest is the longest time that a send has taken since the last step of the operator.
 	longest atomic.Int64
 }
 

@@ -62,3 +62,24 @@ func TestAPrimaryThatCannotCommitIsReplacedDespiteBatches(t *testing.T) {
 	w.pass(800) // The primary waits 450 ticks, and the backups then up to 225.
 	assert.NotEqual(t, deaf, w.processes[(deaf+1)%3].Group(id).Host().Standing().Primary)
 }
+
+// Hundreds of view changes at once would make each of them slow.
+func TestOnlyAFewPartitionsReturnToTheirPreferredNodeAtOnce(t *testing.T) {
+	t.Parallel()
+	const many = 90
+	w, c := idleWorld(t)
+	require.Zero(t, c.do(protocol.OperationCreateTopic,
+		&protocol.CreateTopic{Stream: stream, Name: "many", Partitions: many}))
+	w.pass(calmTicks)
+	w.processes[2].boot()
+	w.pass(3 * calmTicks)
+	require.Zero(t, w.primaries()[2])
+	mostWithoutPrimary := 0
+	for range 2 * rebalance / tick {
+		w.pass(1)
+		led := w.primaries()
+		mostWithoutPrimary = max(mostWithoutPrimary, many+partitions-led[0]-led[1]-led[2])
+	}
+	assert.Equal(t, [3]int{33, 33, 33}, w.primaries())
+	assert.LessOrEqual(t, mostWithoutPrimary, 4, "the share of one node among three")
+}

@@ -14,6 +14,7 @@ import (
 // the primary first prepares a no-op, and proposes the change only if the new voters acknowledge
 // that promptly. A node gives only a few of its primaries a turn at once, which keeps each pause
 // short. A learner likewise fetches only a few groups at once, because the voters must serve it.
+// Moves to a preferred node (steer.go) take the same turns.
 
 const (
 	// movesMax bounds the groups that the cluster moves at a time. Each voter has an equal share.
@@ -28,17 +29,26 @@ const (
 	workTicks = 1000
 )
 
+// turn is the purpose for which a group counts towards movesMax or fetchesMax.
+type turn uint8
+
+const (
+	noTurn turn = iota
+	turnToChange
+	turnToFetch
+	turnToHandOver
+)
+
 // change is a group's part in a change of members.
 type change struct {
 	// list is the one that the host has.
 	list *members.List
 
-	// hasTurn reports that the group counts towards movesMax or fetchesMax. until is the tick at which
-	// the turn's step fails, or else before which no turn begins.
-	hasTurn bool
-	until   uint64
-	// fetching reports that the turn is a learner's, and admitted that such a turn has begun.
-	fetching, admitted bool
+	turn turn
+	// until is the tick at which the turn's step fails, or else before which no turn begins.
+	until uint64
+	// admitted reports that a learner's turn to fetch has begun.
+	admitted bool
 	// The turn began in a view, with the log's head at an op. current has the nodes that have
 	// acknowledged a later op in that view, and so hold the whole log. proposed is set after the
 	// change.
@@ -52,6 +62,8 @@ type change struct {
 	caughtUp atomic.Bool
 	settled  atomic.Uint32
 }
+
+func (c *change) hasTurn() bool { return c.turn != noTurn }
 
 // updateMembers gives the host the node's list.
 func (g *Group) updateMembers() {
@@ -70,19 +82,19 @@ func (g *Group) finished(epoch members.EpochNumber) bool {
 // changeIsDue reports whether the group must stay awake for a change of members.
 func (g *Group) changeIsDue() bool {
 	list := g.node.Members()
-	return list != g.change.list || g.change.hasTurn ||
+	return list != g.change.list || g.change.hasTurn() ||
 		list.Changing() && !g.finished(list.Target().Number)
 }
 
 func (c *change) noteAcknowledgement(m *wire.PrepareOK) {
-	c.current.AddIf(c.hasTurn && m.View == c.view && m.Op > c.op, m.Replica)
+	c.current.AddIf(c.hasTurn() && m.View == c.view && m.Op > c.op, m.Replica)
 }
 
 // tickChange records the replica's progress, and lets a primary take its turn.
 func (g *Group) tickChange() {
 	c, now := &g.change, g.observe()
 	epoch, target := members.EpochOf(now.View), c.list.Target()
-	if !c.list.Changing() && !c.hasTurn {
+	if !c.list.Changing() && !c.hasTurn() {
 		if now.Leads && epoch == target.Number && members.Worn(now.View) {
 			g.node.noteWorn(epoch)
 		}
@@ -98,17 +110,23 @@ func (g *Group) tickChange() {
 	// Only a list that this node has executed shows that the group was not deleted before it (R22).
 	due := now.Leads && epoch < target.Number && g.node.follows(c.list) && !g.host.Ended()
 	switch {
-	case !c.hasTurn:
+	case !c.hasTurn():
 		if due && g.ticks >= c.until {
 			g.beginTurn(now, target)
 		}
-	case c.fetching:
-		if c.caughtUp.Load() || g.ticks >= c.until {
+	case g.ticks >= c.until:
+		g.endTurn()
+	case c.turn == turnToFetch:
+		if c.caughtUp.Load() {
 			g.endTurn()
 		}
-	case g.ticks >= c.until, !c.proposed && !due, c.interrupted(now.View), c.proposed && c.moved():
+	case c.turn == turnToHandOver:
+		if g.target.unsettled == 0 {
+			g.endTurn()
+		}
+	case !c.proposed && !due, c.interrupted(now.View), c.proposed && c.moved():
 		g.endTurn()
-	case !c.proposed && g.suffice(c.current, target):
+	case !c.proposed && g.suffice(c.current, target) && !g.awaitsPreferred(target):
 		c.proposed, c.until = true, g.ticks+workTicks
 		g.host.Request(&wire.Request{
 			Operation: members.OperationChange, Number: wire.RequestNumber(g.firstView(target)),
@@ -130,6 +148,15 @@ func (g *Group) suffice(nodes members.Nodes, target members.Epoch) bool {
 	return added&^nodes == 0 && canStartView(nodes, target.Voters)
 }
 
+// awaitsPreferred reports whether the preferred node may still acknowledge the no-op in the first
+// half of the turn. If another node led the first view, the group would pause again for a move.
+func (g *Group) awaitsPreferred(target members.Epoch) bool {
+	c := &g.change
+	candidates, _ := g.node.candidates(target.Voters)
+	expected := candidates &^ c.current
+	return expected.Has(preferredOf(g.id, target.Voters)) && g.ticks+turnTicks/2 < c.until
+}
+
 func canStartView(nodes, voters members.Nodes) bool {
 	return (nodes & voters).Count() >= vsr.QuorumsOf(voters.Count()).ViewChange
 }
@@ -140,7 +167,7 @@ func (g *Group) beginTurn(now vsr.Standing, target members.Epoch) {
 	if !g.suffice(verdict.Up&^verdict.Leaving&^verdict.Stalled, target) {
 		return
 	}
-	if !g.takeTurn(movesMax/max(g.voters(now.View).Count(), 1), turnTicks) {
+	if !g.takeTurn(turnToChange, turnTicks) {
 		return
 	}
 	c.proposed = false
@@ -149,13 +176,17 @@ func (g *Group) beginTurn(now vsr.Standing, target members.Epoch) {
 }
 
 // takeTurn gives the group a turn for some ticks, unless the node has given too many.
-func (g *Group) takeTurn(limit int, ticks uint64) bool {
+func (g *Group) takeTurn(purpose turn, ticks uint64) bool {
+	limit := fetchesMax
+	if purpose != turnToFetch {
+		limit = movesMax / max(g.voters(g.sleep.at.View).Count(), 1)
+	}
 	turns := &g.node.members.turns
 	if int(turns.Add(1)) > limit {
 		turns.Add(-1)
 		return false
 	}
-	g.change.hasTurn, g.change.until = true, g.ticks+ticks
+	g.change.turn, g.change.until = purpose, g.ticks+ticks
 	return true
 }
 
@@ -164,21 +195,20 @@ func (g *Group) takeTurn(limit int, ticks uint64) bool {
 // which no quorum notices.
 func (g *Group) waitsToFetch() bool {
 	c, self := &g.change, g.node.config.Replica
-	if c.admitted || g.id == First || !c.list.Changing() || c.hasTurn {
+	if c.admitted || g.id == First || !c.list.Changing() || c.hasTurn() {
 		return false
 	}
 	if slices.ContainsFunc(c.list.Epochs, func(e members.Epoch) bool { return e.Voters.Has(self) }) {
 		return false
 	}
-	c.admitted = g.takeTurn(fetchesMax, workTicks)
-	c.fetching = c.admitted
+	c.admitted = g.takeTurn(turnToFetch, workTicks)
 	return !c.admitted
 }
 
 func (g *Group) endTurn() {
-	if c := &g.change; c.hasTurn {
+	if c := &g.change; c.hasTurn() {
 		g.node.members.turns.Add(-1)
-		c.hasTurn, c.fetching = false, false
+		c.turn = noTurn
 		if g.ticks < c.until {
 			c.until = 0
 		} else {

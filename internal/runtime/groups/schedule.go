@@ -25,7 +25,7 @@ type Schedule struct {
 	due []*Group
 	// alarms are primaries whose services want to be woken, in the order of their alarms.
 	alarms []*Group
-	// misplaced are primaries that belong on another node. One is moved in each tick.
+	// misplaced are primaries that belong on another node. At most one moves in each tick.
 	misplaced []*Group
 	ticks     uint64
 	// stale reports that a group has been removed. seen is what the last pass over all groups saw.
@@ -58,8 +58,7 @@ func (s *Schedule) Due() []*Group {
 		g.service.Alarm()
 		g.Wake()
 	}
-	if len(s.misplaced) > 0 {
-		s.misplaced[0].moveToPreferred()
+	if len(s.misplaced) > 0 && s.misplaced[0].moveToPreferred() {
 		s.misplaced = s.misplaced[1:]
 	}
 	s.collectDue()
@@ -91,7 +90,7 @@ func (s *Schedule) collectDue() {
 // holdsBack reports whether a group's ticks wait for a later batch. Its place among the awake
 // groups spreads the batches over time.
 func (s *Schedule) holdsBack(g *Group, place int) bool {
-	if g.id == First || g.sleep.hurried || g.target.unsettled > 0 || g.change.hasTurn {
+	if g.id == First || g.sleep.hurried || g.target.unsettled > 0 || g.change.hasTurn() {
 		return false
 	}
 	batch := min(1+len(s.awake)/groupsPerTick, g.timers.CommitTicks/2)

@@ -84,20 +84,24 @@ func (g *Group) Place() {
 }
 
 // moveToPreferred lets a primary hand over to the preferred node, if the replica there is up to
-// date.
-func (g *Group) moveToPreferred() {
-	if g.host == nil || g.id == First {
-		return
+// date. It reports false if the group must wait for a turn.
+func (g *Group) moveToPreferred() (done bool) {
+	if g.host == nil || g.id == First || g.change.hasTurn() {
+		return true
 	}
 	now, c, preferred := g.observe(), &g.target, g.preferred()
 	keepsUp := c.preferredHolds > 0 && c.preferredHolds+preferredLagOps >= now.Head
 	current := keepsUp || g.sleep.granted&(1<<preferred) != 0
 	if now.Leads && current && g.preferredIsFit() {
+		if !g.takeTurn(turnToHandOver, workTicks) {
+			return false
+		}
 		voters := g.voters(now.View)
 		n := max(voters.Count(), 1)
 		c.view = now.View + wire.View((voters.Place(preferred)+n-voters.Place(now.Primary))%n)
 		g.Wake()
 	}
+	return true
 }
 
 // noteTarget looks in a message for a reason to leave the view, or to stay in it.

@@ -99,6 +99,11 @@ func (h *Host) planCheckpoint() {
 		every = streamOps
 	}
 	h.checkpoints.next = h.checkpoints.prepare.Op + wire.Op(every)
+	// A replica that has lost its snapshot may still get every op, from its WAL or by repair. It then
+	// fetches no checkpoint, so only its own can replace the snapshot.
+	if lost := h.repair.snapshot; lost > 0 {
+		h.checkpoints.next = min(h.checkpoints.next, lost)
+	}
 }
 
 // recordOps returns how many headers fit into a WAL file.

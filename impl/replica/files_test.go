@@ -224,6 +224,29 @@ func TestExecutionWaitsForASlowDiskInsteadOfFillingMemory(t *testing.T) {
 	c.agree()
 }
 
+// The peers have released nothing, so repair brings every op and no state transfer begins.
+func TestALostSnapshotIsWrittenAgainAfterAReplayOfTheLog(t *testing.T) {
+	t.Parallel()
+	c := newPartitions(t, -1, nil)
+	c.send(3)
+	c.ticks(60)
+	p := c.processes[2]
+	p.hosts[1].Cover()
+	c.ticks(5)
+	require.NoError(t, p.disk.Rot(p.file(datadir.Snapshots(1), ".snapshot", 0), 150, 1))
+	p.kill(false)
+	p.boot()
+	require.True(t, p.hosts[1].Progress().Corrupt)
+	c.ticks(300)
+	require.Zero(t, p.hosts[1].Counters().Installed)
+	require.False(t, p.hosts[1].Progress().Corrupt)
+	p.kill(true)
+	p.boot()
+	require.False(t, p.hosts[1].Progress().Corrupt)
+	c.ticks(300)
+	c.agree()
+}
+
 func TestABackupWithAStalledWALDropsPreparesAndCatchesUp(t *testing.T) {
 	t.Parallel()
 	const room = 5

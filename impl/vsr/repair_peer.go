@@ -43,6 +43,13 @@ func (r *Replica) repairPeer() wire.ReplicaID {
 	return peers.At(uint64(peers.Place(first) + r.rotation.asked))
 }
 
+// rotateTo makes a peer the next one that repair asks.
+func (r *Replica) rotateTo(peer wire.ReplicaID) {
+	for r.peers().Has(peer) && r.repairPeer() != peer {
+		r.rotation.asked++
+	}
+}
+
 // peers returns the other members. Learners and removed voters serve repair too: after a change
 // they may be the only ones that have an op (R30).
 func (r *Replica) peers() members.Nodes { return r.nodes &^ members.Only(r.config.Replica) }

@@ -92,3 +92,33 @@ func TestTheSecondAttemptOfAViewAsksAnotherPeer(t *testing.T) {
 	}
 	require.Equal(t, []wire.ReplicaID{2, 0}, asked)
 }
+
+// A primary-elect stores its merged log at the first offer, and fetches at the second. Its view
+// change may time out before it has asked all other peers in between (R21).
+func TestAPrimaryElectReturnsToThePeerThatOfferedACheckpoint(t *testing.T) {
+	t.Parallel()
+	for _, peer := range []wire.ReplicaID{0, 2} {
+		r, chain := running(t, 1), chainOf(2)
+		checkpoint := chain[1].Header.ID()
+		r.Step(Receive{Message: &wire.DoViewChange{View: 1, Replica: peer, Commit: 2, Base: checkpoint}})
+		r.Step(SuperblockStored{Superblock: Superblock{View: 1}})
+		nextAsked := func() wire.ReplicaID {
+			for range 2 * DefaultTimers().RepairTicks {
+				for _, m := range r.Step(Tick{}).Messages {
+					if m.Message.Command() == wire.CommandRequestPrepares {
+						return m.To
+					}
+				}
+			}
+			return wire.NoReplica
+		}
+		if nextAsked() != peer {
+			require.Equal(t, peer, nextAsked())
+		}
+		require.NotNil(t, r.Step(offerOf(peer, checkpoint)).StoreState)
+		r.Step(StateStored{LogView: 1})
+		r.Step(SuperblockStored{Superblock: Superblock{View: 1, LogView: 1}})
+		require.Equal(t, peer, nextAsked())
+		require.Len(t, questions(r.Step(offerOf(peer, checkpoint))), 1)
+	}
+}

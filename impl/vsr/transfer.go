@@ -216,7 +216,7 @@ func (r *Replica) onOffer(m *wire.CheckpointChunk) {
 // StartTransfer.
 func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 	if r.merged != nil && r.logView != r.view {
-		r.adoptMerged()
+		r.adoptMerged(from)
 		return
 	}
 	action := EventStartTransfer
@@ -236,7 +236,10 @@ func (r *Replica) startTransfer(target wire.PrepareID, from wire.ReplicaID) {
 
 // adoptMerged makes the log that a primary-elect is repairing durable before its view starts,
 // because it needs ops that all others have released. Spec TransferLog MergeVotes.
-func (r *Replica) adoptMerged() {
+//
+// The transfer begins at the next offer, so repair returns to the peer that has made this one. It
+// may be the only peer with a checkpoint, and a round through the others can outlast the view.
+func (r *Replica) adoptMerged(offeredBy wire.ReplicaID) {
 	if len(r.merged.open) > 0 {
 		return // an op is undecided
 	}
@@ -246,6 +249,7 @@ func (r *Replica) adoptMerged() {
 		adopted.log = r.log.clone()
 		r.merged, r.vote = &adopted, vote
 		r.commitMax = max(r.commitMax, m.commit)
+		r.rotateTo(offeredBy)
 	})
 }
 

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "5090d817c818c1a7 cb19cf5c3a95377b 5b4b3bca31a5cd0d 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "5090d817c818c1a7 cb19cf5c3a95377b f2cbcb63ae6a8326 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

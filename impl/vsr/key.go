@@ -60,7 +60,7 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 			k.id(p.Header.ID())
 		}
 	}
-	k.number(uint64(len(r.filling)))
+	k.number(uint64(r.highestDropped), uint64(len(r.filling)))
 	for _, id := range r.filling {
 		k.id(id)
 	}

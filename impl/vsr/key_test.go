@@ -35,6 +35,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"svcFrom": inKey, "votes": inKey, "vote": inKey, "merged": inKey,
 			"startView": inKey, "timers": inKey, "reads": inKey,
 			"queue": inKey, "stash": inKey, "preVote": inKey,
+			"highestDropped": inKey,
 		},
 		reflect.TypeFor[preVote](): {
 			"enabled": inKey, "suspicion": inKey, "granted": inKey,

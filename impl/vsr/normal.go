@@ -173,9 +173,10 @@ func (r *Replica) admit(m *wire.Prepare) {
 	case RefuseDuplicate:
 		r.sendPrepareOK(m.Header.ID())
 	case RefuseGap:
-		r.learnCommitFrom(&m.Header) // repair asks only for ops that are known to be committed
+		r.learnCommitFrom(&m.Header) // repair asks for the ops that are known to be committed
 		r.timers.repair.soon()
 		if next, _ := r.next(); !r.stash.keep(m, next) {
+			r.noteDropped(m.Header.Op)
 			r.refuse(RefusePrepare, m)
 		}
 	case RefuseReleased:

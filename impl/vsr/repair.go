@@ -41,7 +41,8 @@ func (r *Replica) firstMissing() (wire.Op, bool) {
 			return op, true
 		}
 	}
-	if next, _ := r.next(); next <= r.commitMax && !r.mutantRepairsOnlyCommitted() {
+	known := max(r.commitMax, r.highestDropped)
+	if next, _ := r.next(); next <= known && !r.mutantRepairsOnlyCommitted() {
 		return next, true
 	}
 	return r.lowestFaulty()
@@ -118,7 +119,8 @@ func (r *Replica) requestFrom(from wire.Op) {
 		Replica: r.config.Replica, FromOp: from,
 	}
 	wanted := r.log
-	last := max(r.repairHead(), r.commitMax)
+	// Beyond the head and commit max, ask for one op at a time: memory is short (noteDropped).
+	last := max(r.repairHead(), r.commitMax, from)
 	if r.merged != nil {
 		wanted, last = r.merged.log, r.merged.log.head()
 	}

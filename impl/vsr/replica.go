@@ -52,6 +52,8 @@ type Replica struct {
 	appending []appending
 	// stash are prepares that came before their predecessor (stash.go).
 	stash stash
+	// highestDropped is the highest op of this view that the stash had no memory for, or 0.
+	highestDropped wire.Op
 	// filling are bodies that are being stored for ops whose headers are known (repair.go).
 	filling []wire.PrepareID
 	// pipeline is the primary's log above commitMax, op order (normal.go).

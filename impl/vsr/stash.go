@@ -71,7 +71,19 @@ func (r *Replica) TrimStash(limitBytes int) (bytes int) {
 			bytes += len(p.Body)
 		} else if p != nil {
 			*slot = nil
+			r.noteDropped(p.Header.Op)
 		}
 	}
 	return bytes
+}
+
+// noteDropped makes repair fetch the ops up to one that the stash had no memory for.
+//
+// Retransmission alone is too slow. It sends the whole pipeline at once, and the backup drops most
+// of it again. Each new prepare then arrives behind a gap too, so the group would commit only an op
+// or two for each timeout, for as long as the load lasts.
+func (r *Replica) noteDropped(op wire.Op) {
+	if next, _ := r.next(); op < next+stashOps {
+		r.highestDropped = max(r.highestDropped, op)
+	}
 }

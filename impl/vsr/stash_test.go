@@ -81,3 +81,42 @@ func TestStashIsBoundedInOpsAndBytes(t *testing.T) {
 		})
 	}
 }
+
+// The primary retransmits its whole pipeline at once, which a backup without memory drops again.
+func TestABackupAsksForDroppedPreparesOneAtATime(t *testing.T) {
+	t.Parallel()
+	for name, bodyBytes := range map[string]int{"trimmed": 1, "too large": stashBytes + 1} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, chain := running(t, 1), chainOf(3)
+			chain[2].Body = make([]byte, bodyBytes)
+			chain[2].Seal()
+			r.Step(Receive{Message: chain[2]})
+			r.TrimStash(0)
+			for _, p := range chain {
+				sent := r.Step(Tick{}).Messages
+				require.Len(t, sent, 1)
+				require.Equal(t, wire.ReplicaID(0), sent[0].To)
+				require.Equal(t, &wire.RequestPrepares{
+					Replica: 1, FromOp: p.Header.Op, ToOp: p.Header.Op,
+					Wanted: []wire.Checksum{wire.AnyPrepare},
+				}, sent[0].Message)
+				r.Step(Receive{Message: &wire.RepairPrepare{Prepare: *p}})
+				r.Step(PrepareStored{ID: p.Header.ID()})
+			}
+			require.Empty(t, r.Step(Tick{}).Messages)
+		})
+	}
+}
+
+func TestABackupAsksForNoDroppedPrepareOfAnEarlierView(t *testing.T) {
+	t.Parallel()
+	r := running(t, 1)
+	r.Step(Receive{Message: chainOf(2)[1]})
+	r.TrimStash(-1)
+	require.False(t, r.Idle())
+	r.Step(Receive{Message: &wire.StartView{View: 2, Replica: 2}})
+	r.Step(StateStored{LogView: 2})
+	r.Step(SuperblockStored{Superblock: Superblock{View: 2, LogView: 2}})
+	require.True(t, r.Idle())
+}

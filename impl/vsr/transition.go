@@ -131,6 +131,7 @@ func (r *Replica) takeEffect() {
 	clear(r.votes)
 	r.vote = nil
 	r.below = nil
+	r.highestDropped = 0
 	if !r.mutantKeepsFetch() {
 		r.dropTransfer()
 	}

@@ -93,6 +93,11 @@ func (l *List) Add(a Address, replaces Nodes) (*List, error) {
 		if m := l.Member(old); l.Role(m) == RoleLearner && m.Mesh != a.Mesh {
 			return nil, fmt.Errorf("node %d is a learner, expected a voter; remove it first", old)
 		}
+		other := l.find(func(m Member) bool { return m.Replaces.Has(old) && m.Mesh != a.Mesh })
+		if other != nil {
+			return nil, fmt.Errorf("node %d at %s is already replacing node %d; to choose another "+
+				"replacement, first remove node %[1]d", other.Node, other.Mesh, old)
+		}
 	}
 	if known := l.At(a.Mesh); known != nil {
 		return l.addAgain(known, a, replaces)
@@ -126,14 +131,26 @@ func (l *List) addAgain(known *Member, a Address, replaces Nodes) (*List, error)
 	case known.Address != a, replaces.Has(known.Node), votesAlready:
 		return nil, fmt.Errorf("node %d has the address %s, expected that of a new node", known.Node,
 			a.Mesh)
-	case !known.Leaving && known.Replaces == pending:
+	case !known.Leaving && known.Replaces&l.Target().Voters == pending:
 		return l, nil
 	}
 	next := l.next()
-	m := next.Member(known.Node)
-	m.Leaving, m.Replaces = false, pending
+	next.keep(known.Node)
+	next.Member(known.Node).Replaces = pending
 	return next, nil
 }
+
+// keep takes a node's removal back, in a list that is not published yet. The node is a learner
+// until it proposes its promotion.
+func (l *List) keep(node wire.ReplicaID) {
+	l.Member(node).Leaving = false
+	for voter := range l.Target().Voters.All {
+		l.Member(voter).Replaces &^= Only(node)
+	}
+}
+
+// leave marks a member for removal, after which it replaces no other.
+func (m *Member) leave() { m.Leaving, m.Replaces = true, 0 }
 
 // Promote makes a learner that has caught up a voter.
 func (l *List) Promote(node wire.ReplicaID) (*List, error) {
@@ -142,11 +159,12 @@ func (l *List) Promote(node wire.ReplicaID) (*List, error) {
 		return l, nil
 	}
 	next := l.next()
-	next.Member(node).Replaces = 0
+	next.Member(node).Replaces &= l.Target().Voters
 	return next.withVoters(l.Target().Voters&^m.Replaces | Only(node))
 }
 
-// Remove makes a node leave. A learner that no epoch needs leaves at once.
+// Remove makes a node leave. A learner that no epoch needs leaves at once. Removing the new node
+// of an unfinished replacement keeps the old one.
 func (l *List) Remove(node wire.ReplicaID) (*List, error) {
 	m, voters := l.Member(node), l.Target().Voters
 	switch {
@@ -157,10 +175,14 @@ func (l *List) Remove(node wire.ReplicaID) (*List, error) {
 	case voters == Only(node):
 		return nil, fmt.Errorf("node %d is the only voter; add another node first", node)
 	case voters.Has(node):
-		return l.next().withVoters(voters &^ Only(node))
+		next := l.next()
+		for old := range (m.Replaces & l.Nodes()).All {
+			next.keep(old)
+		}
+		return next.withVoters(voters &^ Only(node))
 	}
 	next := l.next()
-	next.Member(node).Leaving = true
+	next.Member(node).leave()
 	next.dropLeft()
 	return next, nil
 }
@@ -212,7 +234,7 @@ func (l *List) withVoters(voters Nodes) (*List, error) {
 		return nil, errors.New("too many changes are unfinished; start the nodes that they wait for")
 	}
 	for old := range (target.Voters &^ voters).All {
-		l.Member(old).Leaving = true
+		l.Member(old).leave()
 	}
 	l.Epochs = append(l.Epochs, Epoch{Number: target.Number + 1, Voters: voters})
 	return l, nil

@@ -27,7 +27,7 @@ type Member struct {
 	Former string `json:"former,omitempty"`
 	// Leaving reports that the node is removed as soon as no epoch needs it.
 	Leaving bool `json:"leaving,omitempty"`
-	// Replaces has the voter that leaves when this node becomes one, if any.
+	// Replaces has the voter that leaves when this node becomes one, until it has left.
 	Replaces Nodes `json:"replaces,omitempty"`
 }
 

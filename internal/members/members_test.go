@@ -107,3 +107,33 @@ func TestARefusalNamesItsCause(t *testing.T) {
 		assert.ErrorContains(t, err, cause)
 	}
 }
+
+func TestRemovingAReplacementKeepsTheNodeThatItReplaces(t *testing.T) {
+	t.Parallel()
+	added := must(founders(3).Add(address(3), members.Only(0)))
+	promoted := must(added.Promote(3))
+	takenBack := must(must(promoted.Add(address(0), 0)).Promote(0))
+	for name, c := range map[string]struct {
+		list   *members.List
+		voters string
+	}{
+		"as a learner":                    {added, "0, 1, 2"},
+		"while it joins":                  {promoted, "0, 1, 2"},
+		"after the change":                {promoted.Retire(), "1, 2"},
+		"the old node was removed before": {must(must(added.Remove(0)).Promote(3)), "1, 2"},
+		"the old node was removed later":  {must(takenBack.Remove(0)), "1, 2"},
+	} {
+		final := must(must(c.list.Remove(3)).Promote(0)).Retire()
+		assert.Equal(t, c.voters, final.Target().Voters.String(), name)
+		assert.False(t, final.Changing(), name)
+	}
+}
+
+func TestANodeHasOneReplacementAtATime(t *testing.T) {
+	t.Parallel()
+	added := must(founders(3).Add(address(3), members.Only(0)))
+	for _, list := range []*members.List{added, must(added.Promote(3))} {
+		_, err := list.Add(address(4), members.Only(0))
+		assert.ErrorContains(t, err, "node 3 at host3:1 is already replacing node 0")
+	}
+}

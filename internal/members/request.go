@@ -82,7 +82,7 @@ type Status struct {
 	Address
 	Role      Role `json:"role"`
 	Reachable bool `json:"reachable"`
-	// Replaces is the voter that leaves when this learner has the data, or nil.
+	// Replaces is the member whose place this node is taking, or nil.
 	Replaces *int `json:"replaces,omitempty"`
 	// GroupsLeft counts the groups that the node still has to fetch, or to see in the target epoch.
 	// It is 0 for a node that has not reported any.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"time"
 
-	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
@@ -52,27 +52,31 @@ func Join(ctx context.Context, config Config, log *slog.Logger) error {
 	} else if formatted {
 		return nil
 	}
-	key, err := config.secret()
+	joining, err := config.joining(log)
 	if err != nil {
 		return err
 	}
-	meshTLS, err := new(certificates).open("mesh", config.Mesh.TLS)
-	if err != nil {
-		return err
-	}
-	mesh := transport.MeshConfig{Key: key, ClientTLS: meshTLS}
-	if config.Cluster.Name != "" {
-		mesh.Cluster = wire.ClusterIDOf(config.Cluster.Name)
-	}
-	list, err := process.AwaitMembership(ctx, process.Joining{
-		Mesh: mesh, Own: config.Cluster.Address, Via: config.joinAddresses(), Log: log,
-	})
+	list, err := process.AwaitMembership(ctx, joining)
 	if err != nil {
 		return fmt.Errorf("join the cluster: %w; check cluster.join, cluster.key and cluster.name", err)
 	}
 	log.Info("joining the cluster", "cluster", list.Cluster,
 		"replica", list.At(config.Cluster.Address).Node)
 	return process.FormatMember(config.DataDir, list, config.Cluster.Address)
+}
+
+// joining returns how this node asks the members in cluster.join for their list.
+func (c *Config) joining(log *slog.Logger) (j process.Joining, err error) {
+	j = process.Joining{Own: c.Cluster.Address, Via: c.joinAddresses(), Log: log}
+	if c.Cluster.Name != "" {
+		j.Mesh.Cluster = wire.ClusterIDOf(c.Cluster.Name)
+	}
+	j.Mesh.Key, err = c.secret()
+	if err != nil {
+		return j, err
+	}
+	j.Mesh.ClientTLS, err = new(certificates).open("mesh", c.Mesh.TLS)
+	return j, err
 }
 
 // identity returns what the data directory must have been formatted with.
@@ -90,7 +94,8 @@ func (c *Config) identity() (groups.Identity, error) {
 	case !formatted:
 		return id, fmt.Errorf("data_dir: %s is not formatted: the node must join first", c.DataDir)
 	case id.Cluster == "":
-		return id, invalidKey("cluster.name", "", "the name that data_dir was formatted with")
+		return id, invalidKey("cluster.name", "", "the name that data_dir was formatted with; a new "+
+			"node needs an empty data_dir instead")
 	}
 	return id, nil
 }
@@ -103,21 +108,40 @@ func (c *Config) founders() (all []members.Address) {
 }
 
 // ownAddress returns the addresses at which the node listens by default. The configuration comes
-// first, so that a node can move before the member list says so.
+// first, so that a node can move before the member list says so. The node warns if the two differ.
 func (n *Node) ownAddress() members.Address {
-	c := &n.config
+	c, listed := &n.config, n.listedAddress()
+	own := members.Address{Mesh: c.Cluster.Address, Client: listed.Client}
 	if c.Cluster.Join == "" {
-		return members.Address(c.Replicas[n.replica])
+		own = members.Address(c.Replicas[n.replica])
 	}
-	return members.Address{
-		Mesh: c.Cluster.Address, Client: n.process.Members().Member(n.replica).Client,
+	if listed.Mesh != own.Mesh {
+		n.log.Warn("the member list has another address for this node; correct the configuration, "+
+			"or run 'viewstamp member address'", "listed", listed.Mesh, "configured", own.Mesh)
 	}
+	return own
 }
 
-// warnOfUnlistedAddress reports a move that only the configuration or only the member list has.
-func (n *Node) warnOfUnlistedAddress(configured string) {
-	if listed := n.process.Members().Member(n.replica).Mesh; listed != configured {
-		n.log.Warn("the member list has another address for this node; correct the configuration, "+
-			"or run 'viewstamp member address'", "listed", listed, "configured", configured)
+// listTimeout bounds how long members that do not answer delay a start.
+const listTimeout = time.Second
+
+// listedAddress returns this node's addresses in the member list. They may have changed while the
+// node was down, so it asks the members in cluster.join. Without an answer the stored list counts.
+func (n *Node) listedAddress() members.Address {
+	stored := n.process.Members()
+	own := stored.Member(n.replica)
+	if n.config.Cluster.Join == "" {
+		return own.Address
 	}
+	joining, err := n.config.joining(n.log)
+	if err != nil { // Opening the mesh reports it.
+		return own.Address
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
+	defer cancel()
+	list, err := joining.NewestList(ctx)
+	if err == nil && list.Version > stored.Version && list.Has(own.Node, own.Since) {
+		own = list.Member(own.Node)
+	}
+	return own.Address
 }

@@ -171,7 +171,9 @@ func (c collection) members(report *members.Report) {
 	for _, m := range report.Members {
 		of := c.with("replica", m.Node)
 		of.with("role", m.Role).put("member", 1, "1 for each member, with its role.")
-		of.put("member_groups_left", float64(m.GroupsLeft),
-			"Groups that a member has yet to fetch, or to see with their new voters.")
+		if m.Reachable || !report.Changing { // Otherwise the count is unknown.
+			of.put("member_groups_left", float64(m.GroupsLeft),
+				"Groups that a member has yet to fetch, or to see with their new voters.")
+		}
 	}
 }

@@ -165,7 +165,6 @@ type listeners struct{ mesh, client, admin net.Listener }
 // listen opens all listeners, or none.
 func (n *Node) listen() (listeners, error) {
 	own := n.ownAddress()
-	n.warnOfUnlistedAddress(own.Mesh)
 	var l listeners
 	for _, socket := range []struct {
 		key, address, otherwise string

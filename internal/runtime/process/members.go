@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/datadir"
@@ -43,10 +44,9 @@ type Joining struct {
 //
 // Errors: the context ends; a member refuses the key or the cluster.
 func AwaitMembership(ctx context.Context, j Joining) (*members.List, error) {
-	j.Mesh.LevelMax = groups.LevelMax
 	logged := map[string]bool{}
 	for {
-		list, err := j.newestList(ctx)
+		list, err := j.NewestList(ctx)
 		var refused *transport.HandshakeError
 		switch {
 		case list != nil && list.At(j.Own) != nil:
@@ -68,12 +68,20 @@ func AwaitMembership(ctx context.Context, j Joining) (*members.List, error) {
 	}
 }
 
-// newestList asks every address, because a member may lag. It returns an error only without a list.
-func (j *Joining) newestList(ctx context.Context) (newest *members.List, err error) {
-	for _, address := range j.Via {
-		list, failure := transport.FetchMembers(ctx, j.Mesh, address)
-		if failure != nil {
-			err = cmp.Or(err, fmt.Errorf("ask %s: %w", address, failure))
+// NewestList asks all addresses at once, because a member may lag or hang. It returns an error only
+// without a list.
+func (j Joining) NewestList(ctx context.Context) (newest *members.List, err error) {
+	j.Mesh.LevelMax = groups.LevelMax
+	lists, failures := make([]*members.List, len(j.Via)), make([]error, len(j.Via))
+	var asking sync.WaitGroup
+	for i, address := range j.Via {
+		asking.Go(func() { lists[i], failures[i] = transport.FetchMembers(ctx, j.Mesh, address) })
+	}
+	asking.Wait()
+	for i, list := range lists {
+		if failures[i] != nil {
+			err = cmp.Or(err, fmt.Errorf("ask %s, which must be a member's mesh address: %w", j.Via[i],
+				failures[i]))
 		} else if newest == nil || list.Version > newest.Version {
 			newest = list
 		}

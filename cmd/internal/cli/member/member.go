@@ -150,8 +150,8 @@ func ask(
 		case protocol.StatusInvalidCommand:
 			return nil, fmt.Errorf("%w; the node runs an older release, so upgrade all nodes", err)
 		case protocol.StatusUnauthorized:
-			return nil, fmt.Errorf("%w; a list needs the permission read_servers, and a change needs "+
-				"manage_servers", err)
+			return nil, errors.New("not permitted: a list needs the permission read_servers, and a " +
+				"change needs manage_servers")
 		}
 	}
 	if err != nil {

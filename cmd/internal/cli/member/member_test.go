@@ -63,7 +63,8 @@ func TestChangeIsRefusedOrTakenBack(t *testing.T) {
 	assert.Contains(t, out, "learner, replaces 0")
 	c.refused(`"127.0.0.1" names 2 members`, "member", "remove", "127.0.0.1")
 	assert.NotContains(t, c.must("member", "remove", absent[0]), "learner")
-	c.refused("names 0 members", "member", "remove", absent[0])
+	c.refused("is no member", "member", "remove", absent[0])
+	c.refused("is no member", "member", "replace", "5", "--mesh", first.Mesh, "--client", first.Client)
 }
 
 func TestOtherCommandsKnowTheMembers(t *testing.T) {
@@ -125,6 +126,30 @@ func TestNodeMovesToAnotherAddress(t *testing.T) {
 	password := clitest.Write(t, "password", c.password)
 	c.offline("client", "stream", "create", "s", "--address", p.Client, "--password-file", password)
 	assert.EqualValues(t, 1, c.list().Epoch, "an address is no change of members")
+}
+
+func TestNodeLearnsOfAMoveThatWasAnnouncedWhileItWasDown(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t).format()
+	for range 2 {
+		p := c.joiner()
+		c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
+	}
+	p := c.nodes[2]
+	p.kill()
+	free, err := ports.Free(2)
+	require.NoError(t, err)
+	c.must("member", "address", "2", "--mesh", free[0], "--client", free[1])
+	c.eventually("the node in cluster.join has stored the new address", func() bool {
+		_, out, _ := c.execute("status", "--json", c.nodes[1].admin)
+		return strings.Contains(out, free[0])
+	})
+	p.identity = strings.Replace(p.identity, p.Mesh, free[0], 1)
+	p.Mesh, p.Client = free[0], free[1]
+	c.start(p)
+	c.ready()
+	assert.Contains(t, p.log(), "client="+p.Client)
+	assert.NotContains(t, p.log(), "another address for this node")
 }
 
 // With two voters, a node that no peer can dial would leave no quorum for the correction.

@@ -17,6 +17,8 @@ import (
 
 const expectedNode = "a node's number, mesh address or host, as 'viewstamp member list' shows it"
 
+const noMember = "is no member, or has left already; expected " + expectedNode
+
 // checkNode refuses arguments that are wrong for any cluster.
 func checkNode(command *cobra.Command, args []string, action members.Action) error {
 	if action == members.ActionAdd {
@@ -33,8 +35,12 @@ func checkNode(command *cobra.Command, args []string, action members.Action) err
 
 // findNode returns the number of the node that an argument names.
 func findNode(report *members.Report, name string) (int, error) {
-	if node, err := strconv.Atoi(name); err == nil {
+	node, err := strconv.Atoi(name)
+	switch {
+	case err == nil && report.Member(node) != nil:
 		return node, nil
+	case err == nil:
+		return 0, fmt.Errorf("node %d %s", node, noMember)
 	}
 	var found []int
 	for _, m := range report.Members {
@@ -44,7 +50,10 @@ func findNode(report *members.Report, name string) (int, error) {
 			found = append(found, m.Node)
 		}
 	}
-	if len(found) != 1 {
+	if len(found) == 0 {
+		return 0, fmt.Errorf("%.300q %s", name, noMember)
+	}
+	if len(found) > 1 {
 		return 0, fmt.Errorf("%.300q names %d members, expected %s", name, len(found), expectedNode)
 	}
 	return found[0], nil

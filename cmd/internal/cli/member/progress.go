@@ -35,8 +35,7 @@ func begin(
 		return nil, fmt.Errorf("%w; 'viewstamp member list' shows whether the change has begun", err)
 	}
 	// The client repeats a request whose answer is lost, and a removal may be complete by then.
-	hasLeft := r.Action == members.ActionRemove && before.Member(r.Node) != nil &&
-		report.Member(r.Node) == nil
+	hasLeft := r.Action == members.ActionRemove && report.Member(r.Node) == nil
 	if report.Refusal != "" && !hasLeft {
 		return nil, errors.New("the change is refused: " + report.Refusal)
 	}
@@ -81,8 +80,7 @@ func await(
 func isFinal(err error) bool {
 	var failure *client.Error
 	var login *client.LoginError
-	return errors.As(err, &login) || !errors.As(err, &failure) ||
-		failure.Outcome.Status == protocol.StatusUnauthorized
+	return errors.As(err, &login) || !errors.As(err, &failure)
 }
 
 // stage is what a change is doing or waiting for, and for how many groups.

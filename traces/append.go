@@ -10,7 +10,7 @@ import (
 
 // Append opens a trace for more events, or begins one where there is none: a recorder that was
 // killed goes on where it was. Half a line at the end is cut off. The trace is written in place,
-// and not compressed.
+// and not compressed. The first event with an epoch raises the file to [VersionEpochs].
 //
 // Errors: a file that is no trace, or one of another header; the file's. It is as it was then.
 func Append(path string, h Header) (*Writer, error) {
@@ -19,6 +19,7 @@ func Append(path string, h Header) (*Writer, error) {
 		return nil, fmt.Errorf("append to trace: %w", err)
 	}
 	w := newWriter(file, path)
+	w.inPlace = file
 	w.finish = func(bool) error { return file.Close() }
 	if err := w.resume(file, h); err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -28,7 +29,6 @@ func Append(path string, h Header) (*Writer, error) {
 
 // resume finds the end of what is there.
 func (t *Writer) resume(file *os.File, h Header) error {
-	h.Format, h.Version = Format, Version
 	reader, err := newReader(file, t.name) // Not decoded: only plain text can be extended.
 	var bad *FormatError
 	switch size, statErr := file.Seek(0, io.SeekEnd); {
@@ -46,11 +46,14 @@ func (t *Writer) resume(file *os.File, h Header) error {
 		return err
 	}
 	found := reader.Header()
+	if h.Version == VersionEpochs && h.Replicas == 0 { // The recorder no longer knows epoch 0.
+		h.Replicas, h.Order = found.Replicas, found.Order
+	}
 	if found.Source != h.Source || found.Replicas != h.Replicas || found.Order != h.Order {
 		return fmt.Errorf("append to trace %s: it is of %q, %d replicas, expected %q, %d",
 			t.name, found.Source, found.Replicas, h.Source, h.Replicas)
 	}
-	t.replicas, t.early, t.lines = found.Replicas, found.EarlyPrepare, 1
+	t.version, t.replicas, t.early, t.lines = found.Version, found.Replicas, found.EarlyPrepare, 1
 	end, err := endOf(file, &t.lines)
 	if err != nil {
 		return fmt.Errorf("append to trace %s: %w", t.name, err)
@@ -60,6 +63,26 @@ func (t *Writer) resume(file *os.File, h Header) error {
 	}
 	_, err = file.Seek(end, io.SeekStart)
 	return err
+}
+
+// raiseVersion turns a file of version 1 into one of version 2. A node cannot know in advance that
+// its members will change. The two headers differ in one byte, so a crash cannot tear the update.
+func (t *Writer) raiseVersion() error {
+	const start = `{"format":"` + Format + `","version":`
+	found := make([]byte, len(start)+1)
+	if t.inPlace != nil {
+		if _, err := t.inPlace.ReadAt(found, 0); err != nil {
+			return fmt.Errorf("read header of trace: %w", err)
+		}
+	}
+	if string(found) != start+"1" {
+		return t.at(wrong("a header of version 2 for an event with an epoch", "version 1"))
+	}
+	if _, err := t.inPlace.WriteAt([]byte("2"), int64(len(start))); err != nil {
+		return fmt.Errorf("raise version of trace: %w", err)
+	}
+	t.version = VersionEpochs
+	return nil
 }
 
 // endOf returns where the last whole line ends, and counts the lines that are not blank.

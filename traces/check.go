@@ -17,7 +17,7 @@ func wrong(want, got string) *FormatError {
 // checkHeader returns nil or what is wrong with a header of this version. The
 // format's name and version have been checked before.
 func checkHeader(h *Header) *FormatError {
-	if h.Replicas < 1 {
+	if unknown := h.Replicas == 0 && h.Version == VersionEpochs; h.Replicas < 1 && !unknown {
 		return wrong("replicas of at least 1", strconv.Itoa(h.Replicas))
 	}
 	for _, q := range []struct {
@@ -60,7 +60,15 @@ func checkHeader(h *Header) *FormatError {
 // checkEvent returns nil or what is wrong with the event that must be number step
 // of a trace with the given number of replicas.
 func checkEvent(e *Event, step, replicas int) *FormatError {
+	if e.Epoch != nil {
+		if bad := checkEpoch(e); bad != nil {
+			return bad
+		}
+		replicas = nodesMax
+	}
 	switch {
+	case replicas == 0:
+		return wrong("an epoch, because the header has no replicas", "none")
 	case e.Step == 0:
 		return wrong(fmt.Sprintf("step %d", step), "no step")
 	case e.Step != step:

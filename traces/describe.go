@@ -12,9 +12,9 @@ import (
 //
 // The pair after commit is commit_min/commit_max. Durable views are added where they
 // lag, hollow ops and doubt where there are any, and the group in front where it is
-// not the first one, "0".
+// not the first one, "0". The [EpochFields] come last.
 func Describe(e Event) string {
-	return describeStep(e) + " -> " + describeState(e.After)
+	return describeStep(e) + " -> " + describeState(e.After) + describeEpoch(e)
 }
 
 // describeStep is who did what: the part of an event before its effect.

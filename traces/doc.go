@@ -8,7 +8,7 @@
 // and [Writer] to stream one. [Diff] compares states, and [Describe] and [Show] print them. The
 // package does not check behaviour, and imports no other public package of this project.
 //
-// # Format, version 1
+// # Format
 //
 // A trace is UTF-8 text with one JSON object on each line: the header, then the events in the order
 // of the steps. A line has at most [LineMax] bytes. The writer ends every line with a newline, and
@@ -32,7 +32,7 @@
 // Header fields:
 //
 //	format          text     required: "viewstamp.trace"
-//	version         integer  required: 1; another version is refused
+//	version         integer  required: 1, or 2 if the members change; any other is refused
 //	source          text     model, sim, node, iggy.sim or a foreign recorder's name
 //	replicas        integer  required: replicas of each group, at least 1
 //	quorum          object   replication, view_change, nack: 0 (unknown) to replicas
@@ -122,9 +122,27 @@
 //
 // Checksums and incarnations are opaque: only their equality matters.
 //
+// # Version 2
+//
+// Version 2 adds changes of members. While a replica knows of a learner or of a later epoch than 0,
+// each of its events has the epoch of its view, between after and open:
+//
+//	"epoch":{"number":1,"first_view":16777216,"voters":[0,1,3]}
+//
+//	number          integer  32 bits: 0 for the voters that the cluster was formatted with
+//	first_view      integer  32 bits: the epoch's lowest view, at most after.view
+//	voters          list     ascending; absent if the replica does not know them
+//
+// Such an event may name the replicas 0 to 6. The primary of a view is the voter at the index
+// (view - first_view) modulo the number of voters. After epoch 0, the first view has no primary.
+//
+// The header's replicas and quorum describe epoch 0, and an event without an epoch means the same
+// as in version 1. If the recorder does not know epoch 0, replicas is 0 and every event has an
+// epoch.
+//
 // # Invariants
 //
-//   - Unknown fields are ignored, so that version 1 can grow. An absent optional field, or an empty
+//   - Unknown fields are ignored, so that a version can grow. An absent optional field, or an empty
 //     list, reads as zero or empty.
 //   - Malformed input gives one [FormatError] with its line, and never a panic.
 //   - Event n has step n, so a dropped, duplicated or swapped event is detected.

@@ -37,6 +37,8 @@ type Event struct {
 	Stutter bool `json:"stutter"`
 	// After is the state of the replica once the step is done.
 	After ReplicaState `json:"after"`
+	// Epoch is that of After.View. It is nil while the replica knows only the header's replicas.
+	Epoch *Epoch `json:"epoch,omitempty"`
 	// Open names the fields that this event does not say beside those of Header.Open:
 	// "view" is one of after, "args.op" one of args. Their values mean nothing.
 	Open []string `json:"open,omitempty"`

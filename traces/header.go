@@ -3,8 +3,13 @@ package traces
 // Format is the name that every trace states in its header line.
 const Format = "viewstamp.trace"
 
-// Version is the one version of the format that this package reads and writes.
-const Version = 1
+// The versions of the format that this package reads and writes.
+const (
+	// Version is that of a trace with fixed replicas.
+	Version = 1
+	// VersionEpochs is that of a trace whose events may have an [Epoch].
+	VersionEpochs = 2
+)
 
 // What recorded a trace (Header.Source). Foreign recorders may use other names.
 const (
@@ -25,12 +30,13 @@ const (
 // Header is the first line of a trace: what was recorded, and what a reader must
 // know to judge the events.
 type Header struct {
-	// Format and Version identify the format. [NewWriter] sets both.
+	// Format and Version identify the format. [NewWriter] sets both, but keeps [VersionEpochs].
 	Format  string `json:"format"`
 	Version int    `json:"version"`
 	// Source says what recorded the trace, for example [SourceModel].
 	Source string `json:"source"`
-	// Replicas is the number of replicas of each group, at least 1.
+	// Replicas is the number of replicas of each group, at least 1. With [VersionEpochs] it counts
+	// the voters of epoch 0, and is 0 if the recorder does not know them.
 	Replicas int    `json:"replicas"`
 	Quorum   Quorum `json:"quorum"`
 	// Seed is the seed of the run that made the trace.

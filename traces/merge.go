@@ -17,12 +17,17 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 	if len(recorded) == 0 {
 		return nil, errors.New("merge traces: none, expected at least one")
 	}
-	first := recorded[0].Header
+	// A node that joined after epoch 0 was retired does not know the replicas of that epoch.
+	knowsReplicas := func(t *Trace) bool { return t.Header.Replicas > 0 }
+	first := recorded[max(0, slices.IndexFunc(recorded, knowsReplicas))].Header
 	merged := &Trace{Header: first}
 	merged.Header.Order = ""
 	for _, t := range recorded {
-		switch h := t.Header; {
-		case h.Replicas != first.Replicas || h.Quorum != first.Quorum || h.Source != first.Source:
+		h := t.Header
+		merged.Header.Version = max(merged.Header.Version, h.Version)
+		otherSizes := knowsReplicas(t) && (h.Replicas != first.Replicas || h.Quorum != first.Quorum)
+		switch {
+		case otherSizes || h.Source != first.Source:
 			return nil, fmt.Errorf("merge trace %s: found source %q with %d replicas, expected %q with %d",
 				t.Path, h.Source, h.Replicas, first.Source, first.Replicas)
 		case h.EarlyPrepare != first.EarlyPrepare:

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"reflect"
-	"strconv"
 	"strings"
 )
 
@@ -28,9 +27,9 @@ func parseHeader(line []byte, h *Header) *FormatError {
 	case *id.Format != Format:
 		return wrong(`"format":`+quote(Format), quote(*id.Format))
 	case id.Version == nil:
-		return wrong("version "+strconv.Itoa(Version), "no version")
-	case id.Version.String() != strconv.Itoa(Version):
-		return wrong("version "+strconv.Itoa(Version),
+		return wrong("version 1 or 2", "no version")
+	case *id.Version != "1" && *id.Version != "2":
+		return wrong("version 1 or 2",
 			"version "+excerpt(id.Version.String())+", which this program does not know")
 	}
 	if bad := parseObject(line, "a header", h); bad != nil {
@@ -43,10 +42,14 @@ func parseHeader(line []byte, h *Header) *FormatError {
 
 // parseEvent decodes an event line. Presence is checked here only for the one field
 // whose zero is a value; the rest is left to checkEvent.
-func parseEvent(line []byte, e *Event) *FormatError {
+func parseEvent(line []byte, version int, e *Event) *FormatError {
 	var parsed struct {
 		Event
 		Replica *int `json:"replica"` // A pointer, so that a missing replica differs from replica 0.
+		Epoch   any  `json:"epoch"`   // Version 1 ignores this field, whatever its type.
+	}
+	if version == VersionEpochs {
+		parsed.Epoch = &parsed.Event.Epoch
 	}
 	if bad := parseObject(line, "an event", &parsed); bad != nil {
 		return bad
@@ -58,6 +61,9 @@ func parseEvent(line []byte, e *Event) *FormatError {
 	parsed.After.Hollow = nilIfEmpty(parsed.After.Hollow)
 	parsed.After.Pipeline = nilIfEmpty(parsed.After.Pipeline)
 	parsed.Open = nilIfEmpty(parsed.Open)
+	if epoch := parsed.Event.Epoch; epoch != nil {
+		epoch.Voters = nilIfEmpty(epoch.Voters)
+	}
 	*e = parsed.Event
 	e.Replica = *parsed.Replica
 	return nil

@@ -80,7 +80,7 @@ func (t *Reader) next() (Event, error) {
 		return Event{}, err
 	}
 	var event Event
-	bad := parseEvent(line, &event)
+	bad := parseEvent(line, t.header.Version, &event)
 	if bad == nil {
 		t.step++
 		event.blankLines = t.lines.Number() - t.step - 1

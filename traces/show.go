@@ -37,7 +37,8 @@ func Everything() Filter { return Filter{Replica: AllReplicas} }
 //	12 r1 BecomePrimary quorum={1,2}   status view_change -> normal, log_view 0 -> 1
 //
 // The first event of a replica shows the state in short instead, and the event that
-// a correct system must refuse is marked. Errors are w's.
+// a correct system must refuse is marked. The [EpochFields] follow where they change.
+// Errors are w's.
 func Show(w io.Writer, t *Trace, filter Filter) error {
 	out := bufio.NewWriter(w)
 	showHeader(out, t)
@@ -67,6 +68,7 @@ func EachChange(t *Trace, filter Filter, visit func(e Event, change string)) {
 		replica int
 	}
 	before := make(map[place]ReplicaState)
+	shownEpoch := make(map[place]string)
 	for _, e := range t.Events {
 		at := place{e.Group, e.Replica}
 		previous, known := before[at]
@@ -82,6 +84,10 @@ func EachChange(t *Trace, filter Filter, visit func(e Event, change string)) {
 		if known {
 			change = describeChange(previous, e.After)
 		}
+		if epoch := describeEpoch(e); epoch != "" && epoch != shownEpoch[at] {
+			shownEpoch[at] = epoch
+			change += ";" + epoch
+		}
 		visit(e, change)
 	}
 }
@@ -95,6 +101,7 @@ func showHeader(out io.Writer, t *Trace) {
 	}
 	fmt.Fprintf(out, " events=%d\nreplicas=%d replication=%d view_change=%d nack=%d\n",
 		len(t.Events), h.Replicas, h.Quorum.Replication, h.Quorum.ViewChange, h.Quorum.Nack)
+	showEpochs(out, t)
 	if h.Mutant == "" && h.Violates == "" {
 		return
 	}
@@ -106,6 +113,18 @@ func showHeader(out io.Writer, t *Trace) {
 		fmt.Fprintf(out, " violates=%s", token(h.Violates))
 	}
 	fmt.Fprintln(out)
+}
+
+// showEpochs prints the voters of each epoch that an event records.
+func showEpochs(out io.Writer, t *Trace) {
+	shown := map[uint32]bool{}
+	for i := range t.Events {
+		if e := t.Events[i].Epoch; e != nil && len(e.Voters) > 0 && !shown[e.Number] {
+			shown[e.Number] = true
+			fmt.Fprintf(out, "epoch=%d first_view=%d voters=%s\n", e.Number, e.FirstView,
+				list(e.Voters, "{", "}"))
+		}
+	}
 }
 
 func describeChange(previous, after ReplicaState) string {

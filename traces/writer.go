@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 )
 
@@ -18,6 +19,7 @@ var ErrClosed = errors.New("the trace writer is closed")
 type Writer struct {
 	out      *bufio.Writer
 	name     string
+	version  int
 	replicas int
 	early    bool
 	lines    int // Lines written, the header included.
@@ -25,6 +27,7 @@ type Writer struct {
 	encoder  *json.Encoder // Into line.
 	err      error         // Sticky.
 	finish   func(keep bool) error
+	inPlace  *os.File // Set by Append.
 }
 
 // NewWriter writes the header line, with format and version set. The writer
@@ -48,14 +51,17 @@ func newWriter(w io.Writer, name string) *Writer {
 }
 
 func (t *Writer) writeHeader(h Header) error {
-	h.Format, h.Version = Format, Version
+	h.Format = Format
+	if h.Version != VersionEpochs {
+		h.Version = Version
+	}
 	if h.Groups == nil {
 		h.Groups = []Group{}
 	}
 	if bad := checkHeader(&h); bad != nil {
 		return t.at(bad)
 	}
-	t.replicas, t.early = h.Replicas, h.EarlyPrepare
+	t.version, t.replicas, t.early = h.Version, h.Replicas, h.EarlyPrepare
 	return t.writeLine(h)
 }
 
@@ -75,6 +81,12 @@ func (t *Writer) Write(e Event) error {
 	if bad := checkEvent(&e, e.Step, t.replicas); bad != nil {
 		t.err = t.at(bad)
 		return t.err
+	}
+	if e.Epoch != nil && t.version != VersionEpochs {
+		t.err = t.raiseVersion()
+		if t.err != nil {
+			return t.err
+		}
 	}
 	if e.After.Hollow == nil {
 		e.After.Hollow = []uint64{}

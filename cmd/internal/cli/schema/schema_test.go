@@ -71,7 +71,9 @@ func TestSchemasNameEveryField(t *testing.T) {
 		"node-output": {vsrtest.Output{}, vsrtest.Message{}, vsrtest.Reply{}, vsrtest.State{}},
 		"schedule":    {vsrtest.Schedule{}, vsrtest.Step{}, vsrtest.Outage{}},
 		"states":      {vsrtest.State{}},
-		"trace":       {traces.Header{}, traces.Event{}, traces.Args{}, traces.ReplicaState{}},
+		"trace": {
+			traces.Header{}, traces.Event{}, traces.Args{}, traces.ReplicaState{}, traces.Epoch{},
+		},
 	} {
 		source, err := files.ReadFile(name + ".schema.json")
 		require.NoError(t, err)

@@ -24,8 +24,9 @@ type Report struct {
 	States int
 	// Mismatch is the event that nothing explains, or nil.
 	Mismatch *Mismatch
-	// Undecided says why a trace without a mismatch has not passed: a disk fault or an open field
-	// stopped the check of a group, or agreement was never checked. It is empty otherwise.
+	// Undecided says why a trace without a mismatch has not passed: a disk fault, an open field or a
+	// change of members stopped the check of a group, or agreement was never checked. It is empty
+	// otherwise.
 	Undecided string
 }
 
@@ -131,6 +132,11 @@ func (c *Checker) Add(e traces.Event) *Mismatch {
 	}
 	g := c.group(e.Group)
 	if g.abandoned {
+		return nil
+	}
+	if e.Epoch != nil {
+		c.giveUp(g, fmt.Sprintf("the members change at line %d, and the model has fixed voters",
+			e.Line()))
 		return nil
 	}
 	e = masked(e, c.open)

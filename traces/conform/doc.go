@@ -34,6 +34,11 @@
 // undecided if it is at a restart, if it shows a stored op as corrupt, or if a replica of the group
 // has had an untrusted log. The other groups are still checked. Any other mismatch is a violation.
 //
+// # Changes of members
+//
+// The model has fixed voters and no learners. The checker follows each group up to its first event
+// with an epoch, and the result is then undecided. Package partial can check the remaining events.
+//
 // # Long traces
 //
 // The checker sets aside ops that every replica has executed (history.go), and brings them back at

@@ -43,7 +43,8 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 // Open fields are left out of the comparison. The model cannot follow a trace that was imported,
 // begins in the middle or has no total order; such a trace is checked against invariants. A trace
 // is undecided if its end is missing, if agreement was never checked, or if a disk fault may
-// explain its first mismatch.
+// explain its first mismatch. From a change of members on, only invariants are checked, and the
+// trace is undecided unless it fails.
 //
 // Errors: a trace that cannot be read or checked at all.
 func ConformFile(path string) (_ Check, err error) {
@@ -57,8 +58,11 @@ func ConformFile(path string) (_ Check, err error) {
 
 // ConformReader is [ConformFile] for a trace that is already open. path names it in the result.
 func ConformReader(reader *traces.Reader, path string) (Check, error) {
-	if h := reader.Header(); h.Source == traces.SourceIggySim || h.Continues > 0 ||
-		h.Order == traces.OrderReplica {
+	h := reader.Header()
+	if h.Version == traces.VersionEpochs {
+		return conformEpochs(reader, path)
+	}
+	if isPartial(h) {
 		return conformPartial(reader, path)
 	}
 	c := conformCheck(path)
@@ -79,6 +83,55 @@ func ConformReader(reader *traces.Reader, path string) (Check, error) {
 	}
 	noteExplained(&c, report)
 	markCut(&c, report.Events, cut)
+	return c, nil
+}
+
+// isPartial reports whether a trace lacks steps, or an order, that the model needs.
+func isPartial(h traces.Header) bool {
+	return h.Source == traces.SourceIggySim || h.Continues > 0 || h.Order == traces.OrderReplica
+}
+
+// conformEpochs checks a trace whose members may change. The model follows it as far as it can, and
+// the invariants apply to all events.
+func conformEpochs(reader *traces.Reader, path string) (_ Check, err error) {
+	c, h := conformCheck(path), reader.Header()
+	var model *conform.Checker
+	if !isPartial(h) && h.Replicas >= 1 && h.Replicas <= vsr.NMax {
+		if otherQuorums(&c, h, path) {
+			return c, nil
+		}
+		if model, err = conform.New(h, path); err != nil {
+			return Check{}, err
+		}
+	}
+	invariants := partial.New(h, path)
+	cut, err := eachEvent(reader, func(e traces.Event) bool {
+		return (model == nil || model.Add(e) == nil) && invariants.Add(e) == nil
+	})
+	if err != nil {
+		return Check{}, err
+	}
+	report := conform.Report{Undecided: fmt.Sprintf(
+		"the model needs the merged traces of 1 to %d founding nodes, from their first boot", vsr.NMax)}
+	if model != nil {
+		report = model.Report()
+	}
+	v := invariants.Verdict()
+	if report.Mismatch != nil || report.Passed() && v.Rejection == nil && v.Events > 0 {
+		noteExplained(&c, report)
+		markCut(&c, report.Events, cut)
+		return c, nil
+	}
+	c, err = partialCheck(v, path, cut)
+	if err != nil || c.Status == Failed {
+		return c, err
+	}
+	reason := fmt.Sprintf("the model accepts %d events, and %d more were checked only against "+
+		"invariants: %s", report.Events, v.Events-report.Events, report.Undecided)
+	if c.Status == Undecided {
+		reason += "; " + c.Reason
+	}
+	c.Status, c.Reason = Undecided, OneLine(reason)
 	return c, nil
 }
 
@@ -156,13 +209,17 @@ func noteExplained(c *Check, report conform.Report) {
 
 // conformPartial checks a trace that the model cannot follow against invariants.
 func conformPartial(reader *traces.Reader, path string) (Check, error) {
-	c := conformCheck(path)
 	checker := partial.New(reader.Header(), path)
 	cut, err := eachEvent(reader, func(e traces.Event) bool { return checker.Add(e) == nil })
 	if err != nil {
 		return Check{}, err
 	}
-	v := checker.Verdict()
+	return partialCheck(checker.Verdict(), path, cut)
+}
+
+// partialCheck turns the verdict of the invariants into a check.
+func partialCheck(v partial.Verdict, path string, cut *traces.FormatError) (Check, error) {
+	c := conformCheck(path)
 	if v.Events == 0 && v.Rejection == nil {
 		return Check{}, nothing(path, cut)
 	}

@@ -14,6 +14,7 @@ type Checker struct {
 	path   string
 	total  bool // The order of events of different replicas means something.
 	groups map[string]*group
+	epochs *window[recordedEpoch] // By number.
 
 	events, gaps int
 	said         int // Fields of after that events said.
@@ -25,7 +26,7 @@ type Checker struct {
 func New(header traces.Header, path string) *Checker {
 	return &Checker{
 		header: header, path: path, total: header.Order != traces.OrderReplica,
-		groups: map[string]*group{},
+		groups: map[string]*group{}, epochs: newWindow[recordedEpoch](),
 	}
 }
 
@@ -93,6 +94,9 @@ type step struct {
 
 // judge checks what every event says, then what its kind says.
 func (s *step) judge() {
+	if s.c.header.Version == traces.VersionEpochs {
+		s.separateBoots()
+	}
 	if s.e.Says("status") {
 		recovering := s.e.After.Status == traces.StatusRecovering
 		if recovering && !s.r.recovering {
@@ -103,6 +107,9 @@ func (s *step) judge() {
 	before := s.r.view
 	s.views()
 	s.commitPoint()
+	if s.e.Epoch != nil {
+		s.epoch()
+	}
 	switch s.e.Action {
 	case iggysim.ActionPrepareQueued:
 		s.queued()

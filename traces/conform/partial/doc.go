@@ -12,6 +12,8 @@
 //   - If a trace begins in the middle of a run, nothing about earlier events.
 //   - After traces/iggysim.ActionGap, only each replica's view, which never decreases.
 //   - After a restart, shown by its own event or by status recovering, only that replica's view.
+//   - In a trace of version 2, nothing about a replica's other boots, because a new node may have
+//     the number of a removed one.
 //   - If only each replica's own events are ordered (traces.OrderReplica), no order between
 //     replicas. Checks that need one count as open.
 //

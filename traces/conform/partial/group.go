@@ -85,7 +85,8 @@ func newGroup(plane string, needed int) *group {
 
 // replica is what is known of one replica of a group.
 type replica struct {
-	last string // Where its last event stands.
+	last        string // Where its last event stands.
+	incarnation string
 
 	view, logView           uint32
 	viewKnown, logViewKnown bool

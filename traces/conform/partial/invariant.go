@@ -16,7 +16,8 @@ const (
 	// view, and they are equal in normal status (R1, R2). Defect: view_back.
 	MonotoneViews Invariant = iota + 1
 	// OnePrimary: only the replica that a view names acts as its primary, in normal status, and
-	// messages to a primary go to that one. Defect: second_primary.
+	// messages to a primary go to that one. All replicas give an epoch the same voters, and a majority
+	// of these elects its primaries (R30). Defect: second_primary.
 	OnePrimary
 	// QueuedInOrder: a primary queues one op after the other, each with the one before as its
 	// parent. Defect: parent_changed.

@@ -75,7 +75,7 @@ func (s *step) value(field string) string {
 		"args.acknowledged": args.Acknowledged, "args.needed": args.Needed,
 		"args.reached": args.Reached, "args.client": args.Client, "args.request": args.Request,
 		"args.operation": args.Operation, "args.view": args.View, "args.old_view": args.OldView,
-		"args.commit": args.Commit,
+		"args.commit": args.Commit, "args.quorum": args.Quorum, "epoch": epochText(s.e.Epoch),
 	}
 	switch {
 	case field == "args.from" && args.From != nil:

@@ -28,7 +28,9 @@ func (s *step) views() {
 	if s.e.Says("view") && s.e.Says("log_view") {
 		s.require(MonotoneViews, after.LogView <= after.View, "log_view",
 			fmt.Sprintf("at most %d", after.View), "the view of the same event")
-		if s.e.Says("status") && after.Status == traces.StatusNormal {
+		// A replica that enters an epoch abandons its transfer before it sets its new status.
+		entering := s.e.Epoch != nil && s.e.Action == traces.EventAbandonTransfer
+		if s.e.Says("status") && after.Status == traces.StatusNormal && !entering {
 			equal(s, MonotoneViews, "log_view", after.LogView, after.View,
 				"the view of the same event, in normal status")
 		}
@@ -48,12 +50,18 @@ func (s *step) role() {
 	equal(s, OnePrimary, "role", s.e.Args.Role, want, s.primaryText())
 }
 
-// primary is the replica that the event's view names.
+// primary is the replica that the event's view names, or -1 if it names none.
 func (s *step) primary() int {
-	return int(uint64(s.e.After.View) % uint64(max(1, s.c.header.Replicas)))
+	if primary, known := s.e.Primary(s.c.header.Replicas); known {
+		return primary
+	}
+	return -1
 }
 
 func (s *step) primaryText() string {
+	if s.e.Epoch != nil {
+		return fmt.Sprintf("the epoch of view %d has %s", s.e.After.View, epochText(s.e.Epoch))
+	}
 	return fmt.Sprintf("replica %d is the primary of view %d of %d replicas", s.primary(),
 		s.e.After.View, s.c.header.Replicas)
 }

@@ -82,6 +82,9 @@ func Fits(t *traces.Trace) error {
 	}
 	n := t.Header.Replicas
 	switch s := shapeOf(t); {
+	case t.Header.Version == traces.VersionEpochs:
+		return bad(1, "a trace with changes of members",
+			"one without: the module has fixed voters; have Go check it")
 	case n < 1 || n > ReplicasMax:
 		return bad(1, fmt.Sprintf("%d replicas", n),
 			fmt.Sprintf("1 to %d: the module has no other number", ReplicasMax))

@@ -61,7 +61,8 @@ the model must allow. Fields listed as open are not compared. A trace that was i
 begins in the middle or that has no total order is checked against invariants instead.
 
 The result is undecided if the file is truncated, if agreement could never be checked, or if
-the header has lossy_disks and a disk fault may explain the mismatch.
+the header has lossy_disks and a disk fault may explain the mismatch. From a change of members
+on, only invariants are checked, and the result is undecided unless one is broken.
 
 --engine tlc checks a viewstamp.trace with TLC instead of the Go model. It takes at most 1,000
 requests and 20,000 events without open fields. --engine both fails if the verdicts differ.

@@ -9,6 +9,8 @@
  * @property {string} action
  * @property {Record<string, string>} args
  * @property {number} view
+ * @property {number[]} voters those of the view
+ * @property {number} primary that of the view, or -1 if it has none
  * @property {string} status
  * @property {(op: string) => boolean} holds whether the replica has that body after the step
  */
@@ -25,10 +27,9 @@
 /**
  * @param {Step[]} steps
  * @param {Arrow[]} recorded
- * @param {number} replicas
  * @returns {Arrow[]} replies, acknowledgements, and the broadcasts that a replica never acted on
  */
-export function impliedArrows(steps, recorded, replicas) {
+export function impliedArrows(steps, recorded) {
   /** @type {Arrow[]} */
   const arrows = [];
   /** Acknowledgements that wait for their op's commit. @type {Map<string, Arrow[]>} */
@@ -47,7 +48,8 @@ export function impliedArrows(steps, recorded, replicas) {
     ]),
   );
   for (const s of steps) {
-    const primary = s.view % replicas;
+    const { primary } = s;
+    if (primary < 0) continue;
     /** @type {(to: number, text: string, fate?: string) => Arrow} */
     const send = (to, text, fate) => {
       arrows.push({ from: s.replica, to, sent: s.number, received: 0, text, fate });
@@ -55,7 +57,7 @@ export function impliedArrows(steps, recorded, replicas) {
     };
     /** @type {(text: string, action: string, op?: string) => void} */
     const broadcast = (text, action, op = "") => {
-      for (let r = 0; r < replicas; r++) {
+      for (const r of s.voters) {
         const acted = (last.get(`${r} ${action} ${s.group} ${s.view} ${op}`) ?? 0) > s.number;
         if (r !== s.replica && !acted) send(r, text, "lost");
       }
@@ -70,7 +72,7 @@ export function impliedArrows(steps, recorded, replicas) {
     ) {
       send(primary, `DoViewChange view=${s.view}`, "unused");
     }
-    if (s.status !== "normal") continue;
+    if (s.status !== "normal" || !s.voters.includes(s.replica)) continue; // No learner counts.
     if (/^(Walk|Pipeline)Execute$/.test(s.action) && s.replica === primary)
       send(-1, `Reply op=${s.args.op}`);
     if (

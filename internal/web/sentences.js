@@ -42,16 +42,18 @@ const members = (set) =>
 /**
  * @param {Action} e
  * @param {number} view the replica's view after the action
- * @param {number} replicas
+ * @param {number} leader the primary of that view
  * @param {string} [message] what the replica received, if that is known
  * @returns {Sentence}
  */
-export function sentenceOf(e, view, replicas, message) {
+export function sentenceOf(e, view, leader, message) {
   const { args } = e,
     r = `r${e.replica}`,
     op = args.op ? `op ${args.op}` : "an op";
-  const primary = `r${view % replicas}`,
+  const primary = `r${leader}`,
     leads = r === primary;
+  const cause = Number(args.epoch) > 0 ? `enters epoch ${args.epoch} or times out,` : "times out";
+  const role = args.voters && !args.voters.includes(`${e.replica}`) ? "learner" : "backup";
   /** @type {Record<string, string>} */
   const texts = {
     ClientRequest: `${r} numbers ${message ?? "a request"} as ${op} and sends it to the backups in a Prepare.`,
@@ -63,7 +65,7 @@ export function sentenceOf(e, view, replicas, message) {
     PipelineExecute: `${r} executes ${op} from its pipeline and replies to the client.`,
     StallTruncate: `${r} takes its waiting commit walk for a fault, and deletes ${op} from its log.`,
     RepairPrepare: `${r} receives the missing body of ${op} and stores it.`,
-    StartViewChange: `${r} times out and asks for view ${view} with StartViewChange.`,
+    StartViewChange: `${r} ${cause} and asks for view ${view} with StartViewChange.`,
     ReceiveStartViewChange: `${r} hears of view ${view}, leaves its old view and tells the others.`,
     SendDoViewChange:
       `A quorum has left the old view, so ${r} votes in view ${view}: it ` +
@@ -72,10 +74,10 @@ export function sentenceOf(e, view, replicas, message) {
       `${r} chooses the log of view ${view} from the votes of ` +
       `${members(args.quorum ?? "") || "a quorum"}.`,
     BecomePrimary: `${r} becomes the primary of view ${view} and sends its log in a StartView.`,
-    ReceiveStartView: `${r} adopts the log of view ${view} and becomes a backup of ${primary}.`,
+    ReceiveStartView: `${r} adopts the log of view ${view} and becomes a ${role} of ${primary}.`,
     Restart: `${r} restarts in view ${view} with the log on its disk, and must recover.`,
     AnswerProbe: `${r} answers the probe${args.to ? ` of r${args.to}` : ""} with its log.`,
-    Recover: `${r} adopts the log that answers its probe, and is a backup of view ${view} again.`,
+    Recover: `${r} adopts the log that answers its probe, and is a ${role} of view ${view} again.`,
     Admit: `${r} ${(lookUp(ADMISSIONS, args.class) ?? "classifies OP").replace("OP", () => op)}.`,
     Refuse: `${r} ignores ${message ?? "a message"}: ${lookUp(REFUSALS, args.reason) ?? args.reason ?? "no reason"}.`,
     Read: `${r} answers a read.`,

@@ -302,7 +302,7 @@ export function sentencesOf(f, before) {
       sentenceOf(
         e,
         f.replicas[e.replica].view,
-        f.replicas.length,
+        f.replicas[e.replica].view % f.replicas.length,
         e.args.request ? `request ${letter(Number(e.args.request))}` : what,
       ),
   );

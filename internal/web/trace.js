@@ -12,7 +12,7 @@ import { legend, strip } from "./strip.js";
  */
 
 /**
- * @type {{replicas: number, offset: number, groups: string[], fields: string[],
+ * @type {{replicas: number, founders: number, offset: number, groups: string[], fields: string[],
  *   events: [number, number, string, boolean, Record<string, string>, ...string[]][],
  *   messages: [number, number, number, number, string][],
  *   failures?: {step: number, title: string, why: string}[],
@@ -41,6 +41,7 @@ const argsText = (args) =>
     .map((pair) => pair.join("="))
     .join(" ");
 
+const founders = Array.from({ length: data.founders }, (_, r) => r);
 /** @type {Row[]} */
 const steps = data.events.map(([group, replica, action, stutter, args, ...state], i) => ({
   number: i + 1,
@@ -52,6 +53,8 @@ const steps = data.events.map(([group, replica, action, stutter, args, ...state]
   state,
   arrows: [],
   view: Number(state[FIELD.view]),
+  voters: args.epoch ? (args.voters?.match(/\d+/g) ?? []).map(Number) : founders,
+  primary: args.epoch ? Number(args.primary ?? -1) : Number(state[FIELD.view]) % data.founders,
   status: state[FIELD.status],
   holds: (op) =>
     Number(op) <= Number(state[FIELD.op_head]) && !state[FIELD.hollow].split(/\D/).includes(op),
@@ -68,7 +71,7 @@ const recorded = data.messages.map(([from, to, sent, received, text]) => ({
   text,
 }));
 /** @type {Arrow[]} */
-const messages = [...recorded, ...impliedArrows(steps, recorded, data.replicas)];
+const messages = [...recorded, ...impliedArrows(steps, recorded)];
 for (const m of messages) for (const end of [m.sent, m.received]) steps[end - 1]?.arrows.push(m);
 /** @type {Map<number, Row>} */
 const latest = new Map();
@@ -279,7 +282,7 @@ function drawStep(s, row) {
     ),
     svg("rect", { x, y: y - 10, width: w, height: 20, rx: 5 }),
     svg("text", { x: x + 6, y: y + 4 }, name, svg("tspan", { dx: 5 }, rest)),
-    svg("title", {}, sentenceOf(s, s.view, data.replicas).text),
+    svg("title", {}, sentenceOf(s, s.view, s.primary).text),
   );
 }
 
@@ -317,6 +320,13 @@ function choose(number, quiet) {
   detail(s);
 }
 
+/** @type {(s: Row) => string} */
+function roleOf(s) {
+  if (s.status !== "normal") return s.status.replace("_", " ");
+  if (s.replica === s.primary) return "primary";
+  return s.voters.includes(s.replica) ? "backup" : "learner";
+}
+
 /** The logs of all replicas, aligned around the ops of the acting one. @type {(now: (Row | undefined)[], actor: Row) => HTMLElement[]} */
 function drawLogs(now, actor) {
   const LENGTH = 8;
@@ -327,12 +337,6 @@ function drawLogs(now, actor) {
     const known =
       s && ["op_head", "commit_min", "commit_max"].every((field) => s.state[FIELD[field]]);
     const hollow = new Set(s?.state[FIELD.hollow].match(/\d+/g));
-    const role =
-      s?.status === "normal"
-        ? s.view % data.replicas === r
-          ? "primary"
-          : "backup"
-        : s?.status.replace("_", " ");
     return html(
       "div",
       { class: "log" },
@@ -340,7 +344,7 @@ function drawLogs(now, actor) {
         "div",
         {},
         html("b", {}, `r${r}`),
-        html("span", { class: "hint" }, s ? ` ${role}, view ${s.view}` : " no step yet"),
+        html("span", { class: "hint" }, s ? ` ${roleOf(s)}, view ${s.view}` : " no step yet"),
       ),
       !s
         ? ""
@@ -413,7 +417,7 @@ const entryKeys = (text) =>
 /** @type {(s: Row) => void} */
 function detail(s) {
   const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
-  const sentence = sentenceOf(s, s.view, data.replicas),
+  const sentence = sentenceOf(s, s.view, s.primary),
     name = (/** @type {number} */ r) => (r < 0 ? "the client" : `r${r}`);
   const arrows = s.arrows.map((m) => {
     const incoming = m.received === s.number,

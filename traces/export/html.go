@@ -37,6 +37,7 @@ type pageData struct {
 	Page
 
 	Replicas int      `json:"replicas"`
+	Founders int      `json:"founders"` // The number of voters in an event without an epoch.
 	Groups   []string `json:"groups"`
 	Fields   []string `json:"fields"`
 	// Events are [group, replica, action, stutter, arguments, state...]: group is an index of
@@ -71,8 +72,8 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 		return fmt.Errorf("write page: %w", err)
 	}
 	data := pageData{
-		Page: p, Replicas: t.Header.Replicas, Groups: groupsOf(t), References: references,
-		Events: [][]any{}, Messages: [][]any{},
+		Page: p, Replicas: t.Replicas(), Founders: t.Header.Replicas, Groups: groupsOf(t),
+		References: references, Events: [][]any{}, Messages: [][]any{},
 	}
 	name := func(field traces.Field) string { return field.Name }
 	data.Fields = lists.Map(traces.StateFields(traces.ReplicaState{}), name)
@@ -82,7 +83,7 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 	}
 	for _, e := range t.Events {
 		args := map[string]string{}
-		for _, field := range traces.ArgFields(e.Args) {
+		for _, field := range argsOf(e) {
 			args[field.Name] = field.Value
 		}
 		event := []any{number[e.Group], e.Replica, e.Action, e.Stutter, args}
@@ -127,7 +128,7 @@ func pageTitle(t *traces.Trace) (title, about string) {
 	if t.Path == "" && h.Violates != "" {
 		title = "A counterexample to " + h.Violates
 	}
-	about = fmt.Sprintf("%d events of %d replicas, source %s, seed %d", len(t.Events), h.Replicas,
+	about = fmt.Sprintf("%d events of %d replicas, source %s, seed %d", len(t.Events), t.Replicas(),
 		h.Source, h.Seed)
 	if h.Mutant != "" {
 		about += ", counterexample of mutant " + h.Mutant

@@ -87,6 +87,11 @@ type place struct {
 	replica int
 }
 
+// argsOf lists the arguments of an event, followed by its epoch, voters and primary.
+func argsOf(e traces.Event) []traces.Field {
+	return append(traces.ArgFields(e.Args), traces.EpochFields(e)...)
+}
+
 func itfInt[N int | uint32 | uint64](n N) itfObject {
 	return itfObject{"#bigint": fmt.Sprint(n)}
 }
@@ -97,7 +102,7 @@ func itfInts(numbers []uint64) []itfObject {
 
 func itfAction(e traces.Event) itfObject {
 	args := [][2]any{}
-	for _, field := range traces.ArgFields(e.Args) {
+	for _, field := range argsOf(e) {
 		args = append(args, [2]any{field.Name, field.Value})
 	}
 	return itfObject{

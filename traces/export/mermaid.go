@@ -31,9 +31,9 @@ func WriteMermaid(w io.Writer, t *traces.Trace, filter traces.Filter) error {
 		fmt.Fprint(out, "  participant client\n")
 	}
 	participants := map[place]string{}
-	hosts := hostNames(t)
+	hosts, replicas := hostNames(t), t.Replicas()
 	for g, group := range groupsOf(t) {
-		for r := range t.Header.Replicas {
+		for r := range replicas {
 			at := place{group, r}
 			participants[at] = fmt.Sprintf("g%dr%d", g, r)
 			fmt.Fprintf(out, "  participant %s as %s\n", participants[at], mermaidText(hosts(at)))

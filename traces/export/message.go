@@ -36,13 +36,13 @@ type Message struct {
 // Messages finds the messages of a trace, in the order in which they were received.
 func Messages(t *traces.Trace) []Message {
 	var all []Message
-	couriers := map[string]*courier{}
+	couriers, replicas := map[string]*courier{}, t.Replicas()
 	for _, e := range t.Events {
 		c := couriers[e.Group]
 		if c == nil {
 			c = &courier{
-				replicas: t.Header.Replicas, sent: map[letter]int{}, last: map[int]int{},
-				commitMax: map[int]uint64{},
+				replicas: replicas, founders: t.Header.Replicas, sent: map[letter]int{},
+				last: map[int]int{}, commitMax: map[int]uint64{},
 			}
 			couriers[e.Group] = c
 		}
@@ -65,6 +65,7 @@ type letter struct {
 // courier knows which step of a group sent what.
 type courier struct {
 	replicas  int
+	founders  int // The replicas of the header.
 	sent      map[letter]int
 	last      map[int]int    // The latest step of each replica.
 	commitMax map[int]uint64 // Of each replica.
@@ -163,7 +164,10 @@ func (c *courier) sender(e traces.Event) int {
 	if e.Args.From != nil {
 		return *e.Args.From
 	}
-	return int(e.After.View) % max(c.replicas, 1)
+	if primary, known := e.Primary(c.founders); known {
+		return primary
+	}
+	return e.Replica // No message is drawn.
 }
 
 // deliver is the message of the first letter that was sent. If none was but the event names

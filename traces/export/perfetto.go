@@ -37,13 +37,14 @@ type traceEvent struct {
 // Source: the Trace Event Format of Chrome.
 func WritePerfetto(w io.Writer, t *traces.Trace) error {
 	p := perfetto{groups: map[string]int{}, spans: map[place]*traceEvent{}}
+	replicas := t.Replicas()
 	for i, group := range groupsOf(t) {
 		p.groups[group] = i + 1
 		p.add(traceEvent{
 			Name: "process_name", Phase: "M", PID: i + 1,
 			Args: map[string]any{"name": "group " + group},
 		})
-		for r := range t.Header.Replicas {
+		for r := range replicas {
 			p.add(traceEvent{
 				Name: "thread_name", Phase: "M", PID: i + 1, TID: r + 1,
 				Args: map[string]any{"name": fmt.Sprintf("r%d", r)},
@@ -107,7 +108,7 @@ func (p *perfetto) end(span *traceEvent, step int) {
 // step is a slice within its span, and the counters after it.
 func (p *perfetto) step(e traces.Event) {
 	args := map[string]any{"step": e.Step, "after": e.After}
-	for _, field := range traces.ArgFields(e.Args) {
+	for _, field := range argsOf(e) {
 		args[field.Name] = field.Value
 	}
 	category := "action"

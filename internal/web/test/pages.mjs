@@ -418,6 +418,21 @@ describe("the trace page", { skip }, () => {
     assert.ok((await text("#detail .failure")).includes(why));
   });
 
+  it("names the primary and the learners of a later epoch", async () => {
+    const event = (step, replica, action) => ({
+      step,
+      replica,
+      action,
+      after: { status: "normal", view: 102, log_view: 102 },
+      epoch: { number: 1, first_view: 100, voters: [1, 2, 4] },
+    });
+    const events = [event(1, 4, "BecomePrimary"), event(2, 0, "ReceiveStartView")];
+    await visit(["trace", "show", rewritten([{ ...lines()[0], version: 2 }, ...events])], "#2");
+    assert.match(await text("#sentence"), /becomes a learner of r4/);
+    assert.match(await text("#detail"), /r0 learner.*r4 primary/);
+    assert.match(await text("#detail"), /StartView view=102 from r4/);
+  });
+
   it("opens at the first view change, hides stutters, draws the quorum and searches", async () => {
     await visit(["trace", "show", run]);
     const events = lines().slice(1),

@@ -97,7 +97,7 @@ func (f showFlags) validate(command *cobra.Command, file string) error {
 
 // fits refuses a filter for what the trace does not have.
 func (f showFlags) fits(command *cobra.Command, trace *traces.Trace) error {
-	last := trace.Header.Replicas - 1
+	last := trace.Replicas() - 1
 	r := f.filter.Replica
 	if command.Flags().Changed("replica") && (r < 0 || r > last) {
 		return cli.Usage(command, "--replica %d: the trace has replicas 0 to %d", r, last)

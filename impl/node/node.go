@@ -95,7 +95,7 @@ func start(
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
 	direct := n.process.WALIsDirect()
-	n.trace, err = openRecorder(config, n.process.Members, n.storage.Served(), log)
+	n.trace, err = openRecorder(config, n.process.Members(), n.storage.Served(), log)
 	if err != nil {
 		return nil, err
 	}

@@ -31,9 +31,6 @@ type recorder struct {
 	// half is the size limit of one file.
 	half int64
 	log  *slog.Logger
-	// members returns the member list. The specification of traces has a fixed set of replicas, so the
-	// recording ends when the members change.
-	members func() *members.List
 
 	mu     sync.Mutex
 	to     *traces.Writer
@@ -41,26 +38,18 @@ type recorder struct {
 	writes int   // Events written so far.
 }
 
-var errMembersChanged = errors.New("traces cover only clusters whose members have never changed")
-
 // sizeCheckEvents is the number of events between two checks of the file's size.
 const sizeCheckEvents = 1024
 
 // openRecorder continues or creates the configured file. It returns nil if none is configured. If
 // the node has served before, a new file's header records that earlier steps are missing.
-func openRecorder(
-	c Config, list func() *members.List, served bool, log *slog.Logger,
-) (*recorder, error) {
+func openRecorder(c Config, list *members.List, served bool, log *slog.Logger) (*recorder, error) {
 	if c.Trace.File == "" {
-		return nil, nil
-	}
-	if list().Version > 0 {
-		log.Warn("nothing is recorded", "file", c.Trace.File, "reason", errMembersChanged)
 		return nil, nil
 	}
 	r := &recorder{
 		replica: c.Cluster.Replica, path: c.Trace.File, half: int64(c.Trace.Max) / 2, log: log,
-		header: record.NodeHeader(len(list().Members), c.Trace.Spec), members: list,
+		header: record.NodeHeader(list.Voters(0).Count(), c.Trace.Spec),
 	}
 	if served {
 		r.header.Continues = 1 // The true number of earlier steps is unknown.
@@ -96,12 +85,6 @@ func (r *recorder) of(group wire.GroupID) func(vsr.Event) {
 
 func (r *recorder) write(e traces.Event) {
 	if r.to == nil {
-		return
-	}
-	if r.members().Version > 0 {
-		r.log.Warn("recording ends", "file", r.path, "reason", errMembersChanged)
-		_ = r.to.Close() // Each event has been flushed.
-		r.to = nil
 		return
 	}
 	r.last = max(r.last+1, time.Now().UnixNano())

@@ -5,6 +5,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -15,8 +16,28 @@ func Event(replica int, e vsr.Event) traces.Event {
 	return traces.Event{
 		Group: Group, Replica: replica, Action: action,
 		Stutter: e.Stutter || !traces.ValidAction(action),
-		Args:    args(&e), After: State(e.After),
+		Args:    args(&e), After: State(e.After), Epoch: epoch(replica, &e),
 	}
+}
+
+// epoch returns nil while the replica deals only with the voters of epoch 0. A new address alone
+// therefore leaves a trace within the model.
+func epoch(replica int, e *vsr.Event) *traces.Epoch {
+	if e.Members == nil {
+		return nil
+	}
+	involved := e.Members.Nodes() | members.Only(wire.ReplicaID(replica))
+	involved.AddIf(e.HasFrom, e.From) // The list may have dropped a learner since it sent a message.
+	involved.AddIf(e.HasTo, e.To)
+	if e.Members.Target().Number == 0 && involved == e.Voters {
+		return nil
+	}
+	number := members.EpochOf(e.After.View)
+	epoch := &traces.Epoch{Number: uint32(number), FirstView: uint32(number.First())}
+	for voter := range e.Voters.All {
+		epoch.Voters = append(epoch.Voters, int(voter))
+	}
+	return epoch
 }
 
 func args(e *vsr.Event) traces.Args {

@@ -50,10 +50,14 @@ func Header(seed uint64, replicas int, spec string) traces.Header {
 
 // NodeHeader returns the header of what one process records of its groups, each under the number
 // that its ID is. A replica among several says nothing of the order of the others' events.
+// replicas counts the voters of epoch 0, and is 0 if that epoch is retired.
 func NodeHeader(replicas int, spec string) traces.Header {
 	h := Header(0, replicas, spec)
 	h.Source, h.Groups, h.Checkpoints, h.EarlyPrepare = traces.SourceNode, nil, true, true
-	if replicas > 1 {
+	if replicas == 0 {
+		h.Version, h.Quorum = traces.VersionEpochs, traces.Quorum{}
+	}
+	if replicas != 1 {
 		h.Order = traces.OrderReplica
 	}
 	return h

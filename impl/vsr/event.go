@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // Trace validation checks that the specification allows every step of a real replica. For that, the
@@ -70,6 +71,10 @@ type Event struct {
 	Class       Admission
 	Reason      Refusal
 	After       State
+	// Members is the list that the replica acts on, or nil if the list has never changed. Voters are
+	// then those of After.View, which the list may have retired.
+	Members *members.List
+	Voters  members.Nodes
 }
 
 // emit records an event with the state after it.
@@ -78,6 +83,9 @@ func (r *Replica) emit(e Event) {
 		return
 	}
 	e.After = r.State()
+	if list := r.config.Members; list != nil && list.Version > 0 {
+		e.Members, e.Voters = list, r.votersOf(r.view)
+	}
 	r.out.Events = append(r.out.Events, e)
 }
 

@@ -41,6 +41,9 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
 	h.Groups, h.Checkpoints, h.EarlyPrepare = nil, !p.modelled, true
+	if p.votersMin > 0 {
+		h.Version = traces.VersionEpochs
+	}
 	h.LossyDisks = slices.ContainsFunc(p.rates.On(), func(name string) bool {
 		return !slices.Contains(modelled, name)
 	})
@@ -64,9 +67,6 @@ func (s *simulation) recorder(p *process, group wire.GroupID) func(vsr.Event) {
 	}
 	id := strconv.FormatUint(uint64(group), 10)
 	return func(e vsr.Event) {
-		if s.options.Trace != nil && p.Members != nil && p.Members.Current().Version > 0 {
-			s.options.Trace, s.result.TraceEnded = nil, true // The model of traces has fixed voters.
-		}
 		if s.options.Trace != nil {
 			s.options.Trace.RecordOf(id, p.ID, e)
 		}

@@ -95,9 +95,6 @@ type Result struct {
 	// Faults are those that happened, in order; only of scenarios and of what [Shrink] returns.
 	Faults []Fault
 
-	// TraceEnded reports that [Options.Trace] ends early, at the first change of members.
-	TraceEnded bool
-
 	options Options
 }
 

@@ -109,10 +109,6 @@ func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, er
 	if err = errors.Join(err, options.Trace.Err()); err != nil {
 		return nil, multierr.Append(err, writer.Abort())
 	}
-	if result.TraceEnded {
-		fmt.Fprintln(t.Stderr, "viewstamp: the trace ends at the run's first change of members, "+
-			"because the model of traces has fixed voters")
-	}
 	return result, writer.Close()
 }
 

@@ -1,0 +1,82 @@
+package verify
+
+import (
+	"errors"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// recordChanges returns the trace of a simulated run in which the members change.
+func recordChanges(t *testing.T, seed uint64) *traces.Trace {
+	t.Helper()
+	options := nodes.Options{
+		Seed: seed, Groups: 2, Clients: 2, Only: []string{"member", "wipe", "power_loss", "partition"},
+	}
+	header, err := nodes.TraceHeader(options, "")
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "run.jsonl")
+	w, err := traces.Create(path, header)
+	require.NoError(t, err)
+	options.Trace = record.New(w, record.Options{})
+	_, err = nodes.Run(options)
+	require.NoError(t, errors.Join(err, w.Close()))
+	trace, err := traces.ReadFile(t.Context(), path)
+	require.NoError(t, err)
+	return trace
+}
+
+func TestASoundRunWithChangesOfMembersIsUndecided(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(4) {
+		trace := recordChanges(t, seed+1)
+		check, err := ConformFile(trace.Path)
+		require.NoError(t, err)
+		require.Equal(t, Undecided, check.Status, check.Reason)
+		require.Regexp(t, `accepts [1-9]\d* events, and [1-9]\d* more`, check.Reason)
+		require.Len(t, trace.Events, int(check.Figures[FigureEvents]))
+	}
+}
+
+func TestAWrongStepFailsBeforeAndAfterAChangeOfMembers(t *testing.T) {
+	t.Parallel()
+	sound := recordChanges(t, 1)
+	for reason, tc := range map[string]struct {
+		action string
+		after  bool
+		tamper func(*traces.Event)
+	}{
+		"no step of the model": {"PrimaryCommit", false, func(e *traces.Event) { e.After.CommitMax++ }},
+		"SameOutcome":          {"WalkExecute", true, func(e *traces.Event) { e.Args.Op = 1 }},
+		"SameOutcome: args":    {"TakeCheckpoint", true, func(e *traces.Event) { e.Args.Op = 1 }},
+		"MonotoneViews":        {"WalkExecute", true, func(e *traces.Event) { e.After.LogView = 0 }},
+		"OnePrimary: replica": {"PrimaryCommit", true, func(e *traces.Event) {
+			e.Replica = (e.Replica + 1) % 7
+		}},
+		"OnePrimary: args.quorum": {"MergeVotes", true, func(e *traces.Event) {
+			e.Args.Quorum = []int{0, 1, 2, 3, 4, 5, 6}
+		}},
+		"OnePrimary: epoch": {"WalkExecute", true, func(e *traces.Event) {
+			e.Epoch = &traces.Epoch{Voters: []int{6}}
+		}},
+	} {
+		bad := &traces.Trace{Header: sound.Header, Events: slices.Clone(sound.Events)}
+		at := slices.IndexFunc(bad.Events, func(e traces.Event) bool {
+			return e.Action == tc.action && (!tc.after || e.Epoch != nil && e.Epoch.Number > 0)
+		})
+		require.Positive(t, at, reason)
+		tc.tamper(&bad.Events[at])
+		require.NoError(t, traces.WriteFile(sound.Path, bad))
+		check, err := ConformFile(sound.Path)
+		require.NoError(t, err)
+		require.Equal(t, Failed, check.Status, reason)
+		require.Contains(t, check.Reason, reason)
+		require.Equal(t, at+1, check.Step)
+	}
+}

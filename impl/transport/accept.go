@@ -64,7 +64,8 @@ func (m *Mesh) receive(conn net.Conn) {
 		return
 	} else if err != nil {
 		m.stats.handshakes.Add(1)
-		m.config.Log.Warn("connection refused", "address", conn.RemoteAddr().String(), "reason", err)
+		m.config.Log.Warn("an incoming mesh connection has failed its handshake",
+			"address", conn.RemoteAddr().String(), "reason", err)
 		return
 	}
 	from := theirs.replica

@@ -17,7 +17,8 @@ func (b *Broker) Arriving(from wire.ReplicaID) { b.runtime.Arriving(from) }
 // heartbeat timeout, and has not returned. It never blocks.
 func (b *Broker) DiskStalled() bool { return b.runtime.DiskStalled() }
 
-// Degraded reports that this node refuses clients, because it keeps pausing or its disk is slow.
+// Degraded reports that this node refuses clients, because it keeps pausing, its disk is slow or
+// its links keep failing.
 func (b *Broker) Degraded() bool { return b.runtime.Degraded() }
 
 // Reaches reports whether this node and another can exchange messages, directly or by way of a

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
@@ -129,7 +130,7 @@ func (s *Status) reasons() (lines []string) {
 		lines = append(lines, process.DiskStalledText)
 	}
 	if s.Degraded {
-		lines = append(lines, "the node keeps pausing or its disk is slow, so it refuses clients")
+		lines = append(lines, "the node "+groups.DegradedReasons+", so it refuses clients")
 	}
 	named := 0
 	for i := range s.Groups {

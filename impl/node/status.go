@@ -38,7 +38,8 @@ type Status struct {
 	StorageFull bool `json:"storage_full"`
 	// DiskStalled reports that a read, write or sync of the WAL has not returned in time.
 	DiskStalled bool `json:"disk_stalled"`
-	// Degraded reports that the node refuses clients, because it keeps pausing or its disk is slow.
+	// Degraded reports that the node refuses clients, because it keeps pausing, its disk is slow or
+	// its links keep failing.
 	Degraded bool           `json:"degraded"`
 	Disk     DiskStatus     `json:"disk"`
 	Peers    []PeerStatus   `json:"peers"`

@@ -280,6 +280,7 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 		Leaving: flag("leaving"), DiskStalled: flag("stalled"), DiskShort: flag("short"),
 		DiskTicks: number("disk"), Blames: number("blames"),
 		Late: number("late"), Unsteady: number("unsteady"),
+		Interrupted: number("interrupted"), Jittery: number("jittery"),
 		Echo:  rapid.Uint64().Draw(t, "echo"),
 		Clock: rapid.Uint64().Draw(t, "clock"), Members: rapid.Uint64().Draw(t, "members"),
 		GroupsLeft: rapid.Uint32().Draw(t, "groups left"),

@@ -28,6 +28,9 @@ type Heartbeat struct {
 	// Late has the peers to which the sender's round trips keep taking long. Unsteady has those
 	// whose round trips are often long, or whose heartbeats have gaps.
 	Late, Unsteady uint8
+	// Interrupted has the peers whose links with the sender are broken or hold up messages right now.
+	// Jittery has those whose links have lately been interrupted, or had several short delays.
+	Interrupted, Jittery uint8
 	// Leaving reports that the sender is shutting down, and wants to lead no group.
 	Leaving bool
 	// DiskStalled reports that a write to the sender's disk has not returned in time.
@@ -66,19 +69,21 @@ const (
 	preVoteGroup   = 128
 	preVoteGranted = 136
 
-	heartbeatHears     = 128
-	heartbeatLinks     = 129
-	heartbeatLeaving   = 130
-	heartbeatStalled   = 131
-	heartbeatShort     = 132
-	heartbeatDiskTicks = 133
-	heartbeatBlames    = 134
-	heartbeatLate      = 135
-	heartbeatClock     = 136
-	heartbeatMembers   = 144
-	heartbeatLeft      = 152
-	heartbeatUnsteady  = 156
-	heartbeatEcho      = 160
+	heartbeatHears       = 128
+	heartbeatLinks       = 129
+	heartbeatLeaving     = 130
+	heartbeatStalled     = 131
+	heartbeatShort       = 132
+	heartbeatDiskTicks   = 133
+	heartbeatBlames      = 134
+	heartbeatLate        = 135
+	heartbeatClock       = 136
+	heartbeatMembers     = 144
+	heartbeatLeft        = 152
+	heartbeatUnsteady    = 156
+	heartbeatInterrupted = 157
+	heartbeatJittery     = 158
+	heartbeatEcho        = 160
 
 	relayOrigin    = 128
 	relayTo        = 129
@@ -87,7 +92,7 @@ const (
 
 var (
 	preVoteReserved   = []span{{137, 256}}
-	heartbeatReserved = []span{{offsetView, offsetView + 4}, {157, 160}, {168, 256}}
+	heartbeatReserved = []span{{offsetView, offsetView + 4}, {159, 160}, {168, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
 
@@ -133,6 +138,7 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 	putFlag(frame, heartbeatShort, m.DiskShort)
 	frame[heartbeatDiskTicks], frame[heartbeatBlames] = m.DiskTicks, m.Blames
 	frame[heartbeatLate], frame[heartbeatUnsteady] = m.Late, m.Unsteady
+	frame[heartbeatInterrupted], frame[heartbeatJittery] = m.Interrupted, m.Jittery
 	putU64(frame, heartbeatClock, m.Clock)
 	putU64(frame, heartbeatEcho, m.Echo)
 	putU64(frame, heartbeatMembers, m.Members)
@@ -152,6 +158,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		DiskShort: frame[heartbeatShort] == 1, Clock: getU64(frame, heartbeatClock),
 		DiskTicks: frame[heartbeatDiskTicks], Blames: frame[heartbeatBlames],
 		Late: frame[heartbeatLate], Unsteady: frame[heartbeatUnsteady],
+		Interrupted: frame[heartbeatInterrupted], Jittery: frame[heartbeatJittery],
 		Echo:    getU64(frame, heartbeatEcho),
 		Members: getU64(frame, heartbeatMembers), GroupsLeft: getU32(frame, heartbeatLeft),
 	}, nil

@@ -93,6 +93,22 @@ func flappingNode(c *cluster) {
 	c.finish()
 }
 
+// looseCable unplugs the minority again and again, each time too briefly to end a link.
+func looseCable(c *cluster) {
+	c.serve()
+	c.endure(func() {}, func() {
+		for _, n := range c.minority() {
+			c.unplug(n.machine)
+		}
+		c.sleep(400 * time.Millisecond)
+		for _, n := range c.minority() {
+			c.plug(n.machine)
+		}
+		c.sleep(time.Second)
+	})
+	c.finish()
+}
+
 // star leaves only the links of the last node.
 func star(c *cluster) {
 	c.serve()
@@ -104,6 +120,18 @@ func star(c *cluster) {
 func chain(c *cluster) {
 	c.serve()
 	c.endure(func() { c.keepLinks(func(a, b *node) bool { return a.id+1 == b.id }) }, nil)
+	c.finish()
+}
+
+// tail leaves the majority its links, and attaches the minority to it as a chain.
+func tail(c *cluster) {
+	c.serve()
+	c.endure(func() {
+		c.keepLinks(func(a, b *node) bool {
+			return a.id+1 == b.id || slices.Contains(c.majority(), a) && slices.Contains(c.majority(), b)
+		})
+	}, nil)
+	c.awaitReady(c.majority()...)
 	c.finish()
 }
 
@@ -167,13 +195,40 @@ func congestedOutbound(c *cluster) {
 	})
 }
 
-// closedToClients closes the client port of the minority, which stays healthy for its peers.
-func closedToClients(c *cluster) {
+// endureRule applies a rule of nftables to the packets that arrive at the minority.
+func (c *cluster) endureRule(rule string) {
 	c.serve()
 	c.endure(func() {
 		for _, n := range c.minority() {
-			c.run(n.machine.command("nft", fmt.Sprintf("add rule ip lab in tcp dport %d drop",
-				clientPort))...)
+			c.run(n.machine.command("nft", "add rule ip lab in "+rule)...)
+		}
+	}, nil)
+	c.finish()
+}
+
+// closedToClients closes the client port of the minority, which stays healthy for its peers.
+func closedToClients(c *cluster) { c.endureRule(fmt.Sprintf("tcp dport %d drop", clientPort)) }
+
+// atRandom matches a share of the packets.
+func atRandom(percent int) string { return fmt.Sprint("numgen random mod 100 < ", percent) }
+
+// resets keeps ending the connections that peers open to the minority.
+func resets(c *cluster) { c.endureRule(toMesh + " " + atRandom(3) + " reject with tcp reset") }
+
+// lossyCard loses packets that arrive at the minority, also those of clients.
+func lossyCard(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(30)))
+}
+
+// lossyLinks loses packets between the minority and its peers, in both directions.
+func lossyLinks(c *cluster) {
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.drop(n, atRandom(15), c.nodes...)
+		}
+		for _, n := range c.majority() {
+			c.drop(n, atRandom(15), c.minority()...)
 		}
 	}, nil)
 	c.finish()
@@ -182,7 +237,7 @@ func closedToClients(c *cluster) {
 // losePackets drops a share of the packets on every link between nodes, in each direction.
 func (c *cluster) losePackets(percent int) {
 	for _, n := range c.nodes {
-		c.drop(n, fmt.Sprint("numgen random mod 100 < ", percent), c.nodes...)
+		c.drop(n, atRandom(percent), c.nodes...)
 	}
 }
 

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "5090d817c818c1a7 cb19cf5c3a95377b f2cbcb63ae6a8326 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "f73d164b311f4c25 3eeb1565e18b610c 567d3cb6738bae02 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "01f5602a1507de9422f6a954c99a0ed9f740bb512160cd72a8573717de4f646d",
+	assert.Equal(t, "94e9d8d2455b1bf0e0c2d24f4bd8cd1ea803b6e5621a0cbbf6c3c56a6d7ad2e9",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

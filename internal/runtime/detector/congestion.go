@@ -99,18 +99,24 @@ func (d *Detector) isMajority(nodes Nodes) bool { return 2*nodes.Count() > d.mem
 // badLinksOf returns the peers whose links with a node are late or unsteady, according to either
 // end.
 func (d *Detector) badLinksOf(node wire.ReplicaID, now *Verdict) (late, unsteady Nodes) {
-	reportOf := func(node wire.ReplicaID) (late, unsteady Nodes) {
+	return d.atEitherEnd(node, now, now.Late, func(m *wire.Heartbeat) uint8 { return m.Late }),
+		d.atEitherEnd(node, now, now.Unsteady, func(m *wire.Heartbeat) uint8 { return m.Unsteady })
+}
+
+// atEitherEnd returns the peers that a node has in one field of its heartbeat, and those that have
+// the node in theirs. own is this node's present value of the field.
+func (d *Detector) atEitherEnd(
+	node wire.ReplicaID, now *Verdict, own Nodes, field func(*wire.Heartbeat) uint8,
+) Nodes {
+	reportOf := func(node wire.ReplicaID) Nodes {
 		if node == d.self {
-			return now.Late, now.Unsteady
+			return own
 		}
-		report := d.reports[node].Load()
-		return Nodes(report.Late), Nodes(report.Unsteady)
+		return Nodes(field(d.reports[node].Load()))
 	}
-	late, unsteady = reportOf(node)
+	peers := reportOf(node)
 	for other := range now.Up.All {
-		lateThere, unsteadyThere := reportOf(other)
-		late.AddIf(lateThere.Has(node), other)
-		unsteady.AddIf(unsteadyThere.Has(node), other)
+		peers.AddIf(reportOf(other).Has(node), other)
 	}
-	return late, unsteady
+	return peers
 }

@@ -23,6 +23,9 @@ type Times struct {
 // interval, unless the ticks are so short that the noise of a busy machine would exceed that.
 func (c Times) slowTicks() int { return max(c.Interval, c.Pause*2/3) }
 
+// gapTicks is the silence that shows a missed heartbeat.
+func (c Times) gapTicks() int { return c.slowTicks() * 3 / 2 }
+
 // linkTicks is the silence that ends a link. It is shorter than the timeout, so that a relay can
 // replace a broken link before any view changes.
 func (c Times) linkTicks() int { return max(2*c.Interval, min(3*c.Interval, c.Timeout/2)) }
@@ -45,8 +48,10 @@ type Detector struct {
 	roundTrips [vsr.ReplicaCountMax]atomic.Pointer[roundTrips]
 	verdict    atomic.Pointer[Verdict]
 	nodes      [vsr.ReplicaCountMax]history
-	// symptom is for how many more ticks this node remembers its own pause or slow write.
-	symptom int
+	// symptom is for how many more ticks this node remembers its own pause, slow write or interrupted
+	// link.
+	symptom       int
+	interruptions interruptions
 }
 
 // history is what the detector remembers of one node. All numbers are ticks.
@@ -65,8 +70,11 @@ type history struct {
 	// gaps grows with each missed heartbeat, and decays with time.
 	gaps   int
 	delays delays
-	// congested counts how long the node has been so.
-	congested int
+	// flowing counts since the link was last interrupted. jitter grows with each of its delays, and
+	// decays with time.
+	flowing, jitter int
+	// congested and remote count how long the node has been so.
+	congested, remote int
 	// waiting counts how long the node's disk has been slow. waits grows with each such wait, and
 	// decays with time.
 	waiting, waits int
@@ -146,6 +154,7 @@ func (d *Detector) Tick(connected Nodes, mayRelay bool) bool {
 		d.judge(node, relay, &now)
 	}
 	d.judgeCongestion(&now)
+	d.judgeOwnLinks(&now)
 	d.judgeSelf(&now)
 	if now == *d.Verdict() {
 		return false
@@ -219,23 +228,22 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	// When all links slow down at once, a node stands out until the other reports arrive.
 	h.congested = since(h.congested, !d.Verdict().Congested.Has(node))
 	slow := d.hasSlowDisk(node, now) || h.congested > c.Interval/2
-	if d.missesHeartbeats(h, now.Links.Has(node)) || slow {
+	h.remote = since(h.remote, !d.isRemote(node, now))
+	if d.missesHeartbeats(h, now.Links.Has(node)) || slow || h.remote > c.linkTicks() {
 		h.blame = max(h.blame, 2*c.memoryTicks())
 	}
 	now.Blames.AddIf(h.blame > c.memoryTicks(), node)
 	// To a node that keeps pausing or losing its links, all others seem to fail.
-	credible := node == d.self || !d.blamedByMajority(d.self)
-	now.Unstable.AddIf(credible && now.Blames.Has(node) || d.blamedByMajority(node), node)
+	credible := node == d.self || !d.isAtFault(d.self)
+	now.Unstable.AddIf(credible && now.Blames.Has(node) || d.isAtFault(node), node)
 }
 
-// blamedByMajority reports whether most nodes blame the given one. This node may know less than
+// isAtFault reports whether a node blames itself, or most nodes do. This node may know less than
 // they do, because it has just restarted or because a fast clock has shortened its memory.
-func (d *Detector) blamedByMajority(node wire.ReplicaID) bool {
-	blamers := 0
-	for other := range d.members.All {
-		if d.Verdict().Up.Has(other) && Nodes(d.reports[other].Load().Blames).Has(node) {
-			blamers++
-		}
+func (d *Detector) isAtFault(node wire.ReplicaID) bool {
+	var blamers Nodes
+	for other := range (d.members & d.Verdict().Up).All {
+		blamers.AddIf(Nodes(d.reports[other].Load().Blames).Has(node), other)
 	}
-	return 2*blamers > d.members.Count()
+	return blamers.Has(node) || d.isMajority(blamers)
 }

@@ -22,8 +22,9 @@ type cluster struct {
 	ticks int
 }
 
-func newCluster() *cluster {
-	const count = 3
+func newCluster() *cluster { return newClusterOf(3) }
+
+func newClusterOf(count int) *cluster {
 	c := &cluster{reports: make([]wire.Heartbeat, count), cut: map[[2]wire.ReplicaID]bool{}}
 	for node := range wire.ReplicaID(count) {
 		c.nodes = append(c.nodes, New(node))
@@ -42,9 +43,7 @@ func (c *cluster) pass(ticks int) {
 				continue
 			}
 			report := c.reports[from]
-			report.Hears, report.Links = uint8(d.Verdict().Hears), uint8(d.Verdict().Links)
-			report.Blames, report.Late = uint8(d.Verdict().Blames), uint8(d.Verdict().Late)
-			report.Unsteady = uint8(d.Verdict().Unsteady)
+			d.Verdict().Describe(&report)
 			for to, peer := range c.nodes {
 				if !c.cut[[2]wire.ReplicaID{from, wire.ReplicaID(to)}] {
 					peer.Heard(from)
@@ -208,7 +207,7 @@ func TestShortOutagesOfAllLinksBlameNoNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster()
 	for round := range 60 {
-		link := [2]wire.ReplicaID{wire.ReplicaID(1 + round%2), 0}
+		link := [][2]wire.ReplicaID{{1, 0}, {2, 0}, {1, 2}, {2, 1}, {0, 1}, {0, 2}}[round%6]
 		c.cut[link] = true
 		c.pass(times.Interval)
 		c.cut[link] = false

@@ -11,7 +11,8 @@
 //	up        the peer has had a route within the timeout
 //	congested the node's round trips to a majority take long, unlike those of another node
 //	unstable  the peer has lost its route or stalled twice within a short time, it keeps
-//	          missing heartbeats, it is congested, or its disk is much slower than the others
+//	          missing heartbeats, it is congested, its links keep being interrupted, well
+//	          connected nodes cannot reach it, or its disk is much slower than the others
 //
 // The package is deterministic. It reads no clock, starts no goroutine and sends nothing.
 package detector

@@ -13,7 +13,7 @@ const (
 	// gapsPerMemory is how many short gaps between heartbeats within the detector's memory are
 	// harmless.
 	gapsPerMemory = 8
-	// symptomTimeouts is for how many timeouts a node remembers its own pause or slow write.
+	// symptomTimeouts is for how many timeouts a node remembers a symptom of its own.
 	symptomTimeouts = 4
 )
 
@@ -21,7 +21,7 @@ const (
 // frequent. A longer gap counts more, so that three which almost end the link are too many.
 func (d *Detector) missesHeartbeats(h *history, linked bool) bool {
 	c := d.times
-	switch short := c.slowTicks() * 3 / 2; {
+	switch short := c.gapTicks(); {
 	case linked && h.silent == short:
 		h.gaps += c.memoryTicks() / gapsPerMemory
 	case linked && h.silent > short:
@@ -84,5 +84,5 @@ func (d *Detector) judgeSelf(now *Verdict) {
 	if d.diskStandsOut(d.self) {
 		d.symptom = symptomTimeouts * d.times.Timeout
 	}
-	now.Degraded = d.symptom > 0 && d.blamedByMajority(d.self)
+	now.Degraded = d.symptom > 0 && d.isAtFault(d.self)
 }

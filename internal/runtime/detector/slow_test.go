@@ -51,7 +51,9 @@ func TestAFewLongGapsMakeANodeUnstable(t *testing.T) {
 	assert.Zero(t, c.at(0).Unstable)
 	c.silence()
 	assert.Equal(t, Only(2), c.at(0).Unstable)
-	assert.False(t, c.at(2).Degraded, "the network may be the cause")
+	assert.True(t, c.at(2).Degraded)
+	c.pass(symptomTimeouts * times.Timeout)
+	assert.False(t, c.at(2).Degraded, "the network has been repaired")
 
 	c.nodes[2].Elapsed(times.Pause)
 	c.pass(1)

@@ -32,17 +32,27 @@ type Verdict struct {
 	// reports that some node reaches a majority over links that are neither late nor unsteady.
 	Unsteady Nodes
 	Steady   bool
+	// Interrupted has the peers whose links are broken or hold up messages right now. Jittery has
+	// those whose links have lately been interrupted, or had several short delays.
+	Interrupted, Jittery Nodes
 	// Blames has the nodes that this node has seen to fail repeatedly, and the slow ones.
-	// Unstable has those that a majority of the nodes blames. It has Blames too, unless a majority
-	// blames this node.
+	// Unstable has the nodes at fault: those that blame themselves, or that a majority blames. It has
+	// Blames too, unless this node is at fault.
 	Blames, Unstable Nodes
-	// Degraded reports that a majority blames this node, and that it has lately paused or waited for
-	// its disk.
+	// Degraded reports that this node is at fault, and that it has lately paused, waited for its disk,
+	// or had a link interrupted.
 	Degraded bool
 	// Bypassed has the peers whose link has lately been broken while a relay could reach them.
 	Bypassed Nodes
 	// Via has, for each node, the node to send its messages to: itself, or one that relays.
 	Via [vsr.ReplicaCountMax]wire.ReplicaID
+}
+
+// Describe puts into a heartbeat the conclusions that the other nodes need.
+func (v *Verdict) Describe(m *wire.Heartbeat) {
+	m.Hears, m.Links, m.Blames = uint8(v.Hears), uint8(v.Links), uint8(v.Blames)
+	m.Late, m.Unsteady = uint8(v.Late), uint8(v.Unsteady)
+	m.Interrupted, m.Jittery = uint8(v.Interrupted), uint8(v.Jittery)
 }
 
 // Candidates returns the voters that may lead groups, and whether they are a view-change quorum.

@@ -19,7 +19,7 @@ var (
 	errSessionEnded = errors.New("its session was evicted before the reply arrived")
 	errSkipped      = errors.New("this node has fetched a snapshot in place of applying it")
 	errDiskFull     = errors.New("the primary's disk or log is full")
-	errDegraded     = errors.New("this node keeps pausing or its disk is slow; use another node")
+	errDegraded     = errors.New("this node " + groups.DegradedReasons + "; use another node")
 )
 
 // call is the context of one call. It ends with the caller's context or with the node. Most calls

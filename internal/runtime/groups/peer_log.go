@@ -31,8 +31,8 @@ func (n *Node) logPeers(now *detector.Verdict) {
 	}
 	defer n.logQuorum(now)
 	if now.Degraded && !told.degraded {
-		n.config.Log.Warn("this node keeps pausing or its disk is slow, so clients should use the " +
-			"other nodes; check the load of its machine, and its disk")
+		n.config.Log.Warn("this node " + DegradedReasons + ", so clients should use the " +
+			"other nodes; check the load of its machine, its disk and its network")
 	}
 	told.degraded = now.Degraded
 	nodes := n.Members().Nodes()

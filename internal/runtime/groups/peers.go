@@ -123,26 +123,24 @@ func (n *Node) watchPeers(g *Group) {
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
-		Hears: p.announced.Hears, Links: p.announced.Links, Blames: p.announced.Blames,
-		Late: p.announced.Late, Unsteady: p.announced.Unsteady,
 		Members: list.Version, GroupsLeft: n.members.groupsLeft.Load(),
 	}
-	if own != p.announced {
+	before := p.Verdict()
+	before.Describe(&own)
+	if own != *p.LastReport(self) {
 		p.Report(self, new(own))
 	}
 	var connected detector.Nodes
 	for node := range list.Nodes().All {
 		connected.AddIf(n.env.Network.Connected(node), node)
 	}
-	before := p.Verdict()
 	changed := p.Tick(connected, n.Holds(failoverLevel))
 	now := p.Verdict()
 	if changed {
 		n.logPeers(now)
 	}
 	n.watchClocks(now)
-	own.Hears, own.Links, own.Blames = uint8(now.Hears), uint8(now.Links), uint8(now.Blames)
-	own.Late, own.Unsteady = uint8(now.Late), uint8(now.Unsteady)
+	now.Describe(&own)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
 		n.sendHeartbeats(own)
@@ -224,7 +222,10 @@ func (n *Node) reached() (all detector.Nodes) {
 	return all
 }
 
-// Degraded reports that this node refuses clients because it keeps pausing or its disk is slow.
+// DegradedReasons completes "this node" in messages about a node that is degraded.
+const DegradedReasons = "keeps pausing, has a slow disk or has links that keep failing"
+
+// Degraded reports that this node refuses clients for one of the [DegradedReasons].
 func (n *Node) Degraded() bool {
 	return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica)
 }

@@ -66,6 +66,8 @@ type walQueue struct {
 	// needSpace is set when a write of the state queue found the disk full. mayRelease is set when a
 	// checkpoint or state record may have made old WAL files unnecessary.
 	needSpace, mayRelease bool
+	// releasePause is the number of ticks for which mayRelease waits; see [Storage.releasePause].
+	releasePause int
 	// releaseCut is set if a release stopped at its limit. It continues after the next append.
 	releaseCut bool
 	// broken is a fatal error that a host has reported. The next Work returns it.
@@ -129,8 +131,13 @@ func (l *walQueue) ready() bool {
 	defer l.mu.Unlock()
 	appends := len(l.jobs) > 0 || l.retry && len(l.held) > 0
 	syncs := len(l.awaitingSync) > 0 || l.syncDue || l.markerDue()
-	freesSpace := l.needSpace || l.mayRelease || l.releaseCut
+	freesSpace := l.needSpace || l.releaseDue() || l.releaseCut
 	return appends || syncs || freesSpace || len(l.reads) > 0 || l.broken != nil
+}
+
+// releaseDue reports whether to look for files to release. The caller holds the lock.
+func (l *walQueue) releaseDue() bool {
+	return l.mayRelease && (l.releasePause == 0 || len(l.held) > 0)
 }
 
 // markerDue reports whether the WAL has been idle long enough for a sync marker. The caller holds
@@ -147,7 +154,8 @@ func (l *walQueue) tick(bounds wal.Bounds) {
 	if len(l.held) > 0 && l.ticks%retryTicks == 0 {
 		l.retry = true
 	}
-	if l.syncDue || l.retry || l.markerDue() {
+	l.releasePause = max(l.releasePause-1, 0)
+	if l.syncDue || l.retry || l.markerDue() || l.releaseDue() {
 		wake.Up(l.wake)
 	}
 }
@@ -201,7 +209,7 @@ func (s *Storage) workLog() ([]Completion, error) {
 	defer s.logMu.Unlock()
 	l := &s.walQueue
 	l.mu.Lock()
-	mustSync, release, needSpace := len(l.awaitingSync) > 0 || l.syncDue, l.mayRelease, l.needSpace
+	mustSync, release, needSpace := len(l.awaitingSync) > 0 || l.syncDue, l.releaseDue(), l.needSpace
 	switch {
 	case mustSync:
 	case release:

@@ -128,6 +128,16 @@ func (s *Storage) liveFiles() int {
 	return s.options.LiveFiles + int(extra/s.options.Log.FileBytes)
 }
 
+// releasePause returns the ticks until the next release. Each checkpoint and state record asks for
+// one, which takes a pass over all groups and holds up the appends. With many groups, a pass that
+// has gained nothing is therefore not repeated at once. The caller holds s.mu.
+func (s *Storage) releasePause(gained int) int {
+	if gained > 0 {
+		return 0
+	}
+	return min(2*(len(s.groups)/groupsPerShare), retryTicks)
+}
+
 // releaseLog releases the WAL files that checkpoints cover. If the WAL stays short of space, it
 // moves the uncovered ops out of the oldest file, and asks the groups that hold that file for a
 // checkpoint or a state record.
@@ -193,6 +203,7 @@ func (s *Storage) releaseLog() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.released, l.moved = l.released+released, l.moved+moved
+	l.releasePause = s.releasePause(released + moved)
 	l.releaseCut = s.options.Log.ReleaseMax > 0 && released >= s.options.Log.ReleaseMax
 	l.mayRelease = l.mayRelease || released > 0 && tight // There may be more to move.
 	if released > 0 && len(l.held) > 0 {

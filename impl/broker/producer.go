@@ -54,9 +54,13 @@ func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.
 	return reply, held
 }
 
-// Overlaps reports whether a frame is a numbered send. Such a send keeps no state in the
-// connection, so a [Session.Fork] can serve it beside others.
+// Overlaps reports whether a frame is a numbered send, or a numbered session's query for the
+// roster. Neither keeps state in the connection, so a [Session.Fork] can serve it beside others.
 func (s *Session) Overlaps(frame []byte) bool {
+	if s.numbered && wire.OperationOf(frame) == wire.OperationNonReplicated {
+		query, ok := wire.RequestOfHeader(frame) // That query has no body.
+		return ok && protocol.Code(query.Code) == protocol.CodeClusterMetadata
+	}
 	return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
 }
 

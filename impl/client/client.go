@@ -146,7 +146,7 @@ func (c *Client) doOnMain(ctx context.Context, r Request) Outcome {
 	outcome := c.main.do(ctx, r)
 	if outcome.Verdict == Succeeded && r.Code != protocol.CodeClusterMetadata &&
 		r.Code != protocol.CodeLogout {
-		c.refreshRoster(ctx, c.main)
+		c.refreshRoster(ctx, c.main.do)
 	}
 	return outcome
 }

@@ -48,7 +48,15 @@ func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
 	}
 }
 
-// pipeline is [link.do] for a numbered send that runs concurrently with others. It makes one
+// share is [link.do] without holding up other requests, unless the link must log in first.
+func (l *link) share(ctx context.Context, r Request) Outcome {
+	if outcome, tried := l.pipeline(ctx, r); tried {
+		return outcome
+	}
+	return l.do(ctx, r)
+}
+
+// pipeline is [link.do] for a repeatable request that runs concurrently with others. It makes one
 // attempt. If the link is not logged in, it sends nothing and returns false.
 func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	if ctx.Err() != nil || !l.slots.TryAcquire(1) && l.slots.Acquire(ctx, 1) != nil {

@@ -29,14 +29,14 @@ func (c *Client) Roster(ctx context.Context) (protocol.Roster, error) {
 	return roster, err
 }
 
-// refreshRoster asks for the roster if that is due, over a link whose node has just answered.
-func (c *Client) refreshRoster(ctx context.Context, l *link) {
+// refreshRoster asks for the roster if that is due, in the way that a request has just succeeded.
+func (c *Client) refreshRoster(ctx context.Context, do func(context.Context, Request) Outcome) {
 	now, due := time.Since(c.opened), c.rosterDue.Load()
 	if int64(now) < due || !c.rosterDue.CompareAndSwap(due, int64(now+rosterLife)) {
 		return
 	}
 	var roster protocol.Roster
-	outcome := l.do(ctx, Request{Code: protocol.CodeClusterMetadata})
+	outcome := do(ctx, Request{Code: protocol.CodeClusterMetadata})
 	if found, err := decodeReply(outcome, &roster); found && err == nil {
 		c.rememberRoster(roster)
 	}

@@ -27,15 +27,13 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
 		}
 		began := time.Now()
-		outcome, tried := Outcome{}, false
-		if tries == 0 && r.Code == protocol.CodeSendNumbered {
-			outcome, tried = l.pipeline(ctx, r)
+		do := l.do
+		if r.Code == protocol.CodeSendNumbered {
+			do = l.share
 		}
-		if !tried {
-			outcome = l.do(ctx, r)
-		}
+		outcome := do(ctx, r)
 		if outcome.Verdict == Succeeded {
-			c.refreshRoster(ctx, l)
+			c.refreshRoster(ctx, do)
 			return outcome
 		}
 		repeatable := outcome.Verdict == Unknown && r.Repeat

@@ -136,3 +136,43 @@ func TestAPipelinedSendWithoutAReplyEnds(t *testing.T) {
 		})
 	}
 }
+
+// tapped is a connection that shows each request to a function.
+type tapped struct {
+	net.Conn
+	see func(*wire.Request)
+}
+
+func (o tapped) Write(frame []byte) (int, error) {
+	if request, ok := wire.RequestOfHeader(frame[:wire.HeaderBytes]); ok {
+		o.see(request)
+	}
+	return o.Conn.Write(frame)
+}
+
+// One partition's change of primary must not pause the other partitions of a connection.
+func TestSendsGoOnThroughARefreshOfTheRosterWhileAnotherSendWaits(t *testing.T) {
+	t.Parallel()
+	var left, refreshes atomic.Int32
+	lost := make(chan struct{})
+	count := func(r *wire.Request) {
+		if protocol.Code(r.Code) == protocol.CodeClusterMetadata {
+			refreshes.Add(1)
+		}
+	}
+	send := pipelined(t, client.Options{Timeout: time.Hour, Silence: time.Hour},
+		func(conn net.Conn) net.Conn {
+			return tapped{losing{conn, &left, func() { close(lost) }}, count}
+		})
+	left.Store(1)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	var waiting errgroup.Group
+	waiting.Go(func() error { return send(ctx, 0) })
+	<-lost
+	for refreshes.Store(0); refreshes.Load() == 0; time.Sleep(10 * time.Millisecond) {
+		require.NoError(t, send(ctx, 1))
+	}
+	cancel()
+	require.ErrorIs(t, waiting.Wait(), context.Canceled)
+}

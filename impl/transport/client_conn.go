@@ -35,6 +35,8 @@ type clientConn struct {
 	// forks serve pipelined requests; each has a token in slots while it does.
 	forks sync.WaitGroup
 	slots chan struct{}
+	// pipelines reports that the client has sent a request before the last one was answered.
+	pipelines bool
 
 	mu, writing sync.Mutex
 	busy        int       // Frames that have been read and are not answered yet.
@@ -207,7 +209,7 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 			c.forks.Wait()
 			c.idle = nil // The request may change the login.
 			err = c.answer(done, conn, session, frame)
-		case len(c.slots) > 0 || reader.in.Buffered() > 0 || len(frame) > readBytes:
+		case c.expectsMore(reader.in) || len(frame) > readBytes:
 			c.fork(done, conn, pipelined, frame, func() {})
 		default: // A goroutine would cost a small request much, and no other request is waiting.
 			err = c.answer(done, conn, session, frame)
@@ -217,6 +219,13 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 		}
 	}
 	return nil
+}
+
+// expectsMore reports whether a request may arrive while the present one is served. A client that
+// has pipelined once will do so again, and one slow request must not hold up its others.
+func (c *clientConn) expectsMore(in *bufio.Reader) bool {
+	c.pipelines = c.pipelines || in.Buffered() > 0
+	return c.pipelines || len(c.slots) > 0
 }
 
 // broken counts why a connection ended, and says so where its other end can still hear it.

@@ -221,6 +221,32 @@ type overlapping struct{ *stubborn }
 func (o overlapping) Overlaps(frame []byte) bool { return len(frame) > len(request(0)) }
 func (o overlapping) Fork() transport.Session    { return o.stubborn }
 
+func TestASlowRequestDoesNotHoldUpAConnectionThatHasPipelined(t *testing.T) {
+	t.Parallel()
+	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{}, 8)}
+	defer close(session.release)
+	_, address := openServer(t, overlapping{session}, transport.ServerLimits{})
+	conn, small := dial(t, address), request(1)
+	earlier := slices.Concat(small, small, request(0)) // The last one waits until no other runs.
+	_, err := conn.Write(earlier)
+	require.NoError(t, err)
+	for range 3 {
+		<-session.entered
+		session.release <- struct{}{}
+	}
+	_, err = io.ReadFull(conn, earlier)
+	require.NoError(t, err)
+	for range 2 {
+		_, err = conn.Write(small)
+		require.NoError(t, err)
+		select {
+		case <-session.entered:
+		case <-time.After(patience):
+			require.FailNow(t, "a request waits for the one before it")
+		}
+	}
+}
+
 func TestServerOverlapsPipelinedRequests(t *testing.T) {
 	t.Parallel()
 	session := &stubborn{entered: make(chan struct{}, 8), release: make(chan struct{})}

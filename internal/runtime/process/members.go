@@ -80,8 +80,8 @@ func (j Joining) NewestList(ctx context.Context) (newest *members.List, err erro
 	asking.Wait()
 	for i, list := range lists {
 		if failures[i] != nil {
-			err = cmp.Or(err, fmt.Errorf("ask %s, which must be a member's mesh address: %w", j.Via[i],
-				failures[i]))
+			err = cmp.Or(err, fmt.Errorf("ask %s, where a member must listen for its peers: %w",
+				j.Via[i], failures[i]))
 		} else if newest == nil || list.Version > newest.Version {
 			newest = list
 		}

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -71,15 +72,16 @@ func TestASwarmHasWholeProcessesUnlessAFlagShapesItsCores(t *testing.T) {
 	}
 }
 
-func TestTheTraceOfARunEndsAtItsFirstChangeOfMembers(t *testing.T) {
+func TestTheTraceOfARunGoesOnAfterAChangeOfMembers(t *testing.T) {
 	t.Parallel()
-	ended := 0
+	laterEvents := 0
 	for seed := 1; seed <= 6; seed++ {
 		path := filepath.Join(t.TempDir(), "run.jsonl")
 		_, _, stderr := program.Do(t, "sim", "nodes", "--seeds", strconv.Itoa(seed), "--only", "member",
 			"--ticks", "600", "--trace", path)
-		require.FileExists(t, path, stderr)
-		ended += strings.Count(stderr, "the trace ends at the run's first change of members")
+		trace, err := os.ReadFile(path)
+		require.NoError(t, err, stderr)
+		laterEvents += strings.Count(string(trace), `"first_view"`)
 	}
-	require.Positive(t, ended)
+	require.Positive(t, laterEvents)
 }

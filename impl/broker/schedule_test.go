@@ -83,3 +83,30 @@ func TestOnlyAFewPartitionsReturnToTheirPreferredNodeAtOnce(t *testing.T) {
 	assert.Equal(t, [3]int{33, 33, 33}, w.primaries())
 	assert.LessOrEqual(t, mostWithoutPrimary, 4, "the share of one node among three")
 }
+
+// A flapping primary that hands over may be cut off just then. It would return with a later view,
+// and end the one that the others have started meanwhile.
+func TestAnUnstableNodeHandsNoPartitionOver(t *testing.T) {
+	t.Parallel()
+	w, _ := idleWorld(t)
+	w.processes[2].boot()
+	w.pass(3 * calmTicks)
+	w.loses = func(_, _ wire.ReplicaID, m wire.Message) bool {
+		commit, is := m.(*wire.Commit)
+		return is && commit.Kind == wire.CommitAlive
+	}
+	w.pass(1)
+	passWith := func(blames uint8) {
+		for range 2 * rebalance / tick {
+			for _, p := range w.processes {
+				p.Receive((p.id+1)%3, &wire.Heartbeat{Hears: 0b111, Blames: blames})
+				p.Receive((p.id+2)%3, &wire.Heartbeat{Hears: 0b111, Blames: blames})
+			}
+			w.pass(1)
+		}
+	}
+	passWith(0b011) // With two unstable nodes, all three may lead.
+	assert.Zero(t, w.primaries()[2])
+	passWith(0)
+	assert.Equal(t, [3]int{3, 3, 3}, w.primaries())
+}

@@ -2,9 +2,9 @@ package detector
 
 import "github.com/viewstamp/viewstamp/impl/wire"
 
-// A message is relayed only once. A node at the end of a chain of links may still reach a quorum, and
-// so keep its primaries, while well connected nodes cannot reach it. The nodes in between reach both
-// sides, so they must rule it out.
+// A message is relayed only once. A node at the end of a chain of links may still reach a quorum,
+// and so keep its primaries, while well connected nodes cannot reach it. The nodes in between reach
+// both sides, so they must rule it out.
 
 // neighboursOf returns a node together with the peers to which it has links.
 func (d *Detector) neighboursOf(node wire.ReplicaID, now *Verdict) Nodes {

@@ -92,7 +92,10 @@ func (g *Group) moveToPreferred() (done bool) {
 	now, c, preferred := g.observe(), &g.target, g.preferred()
 	keepsUp := c.preferredHolds > 0 && c.preferredHolds+preferredLagOps >= now.Head
 	current := keepsUp || g.sleep.granted&(1<<preferred) != 0
-	if now.Leads && current && g.preferredIsFit() {
+	// A primary that hands over leaves its view alone. If it is cut off just then, its later view ends
+	// that of the others when it returns.
+	stable := !g.node.peers.Verdict().Unstable.Has(g.node.config.Replica)
+	if now.Leads && stable && current && g.preferredIsFit() {
 		if !g.takeTurn(turnToHandOver, workTicks) {
 			return false
 		}

@@ -60,8 +60,7 @@ func (r *Replica) AppendKey(dst []byte) []byte {
 			k.id(p.Header.ID())
 		}
 	}
-	// One number holds both, so that highestDropped changes no key while it is 0.
-	k.number(uint64(r.highestDropped)<<32 | uint64(len(r.filling)))
+	k.number(uint64(r.highestDropped), uint64(len(r.filling)))
 	for _, id := range r.filling {
 		k.id(id)
 	}

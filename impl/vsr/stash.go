@@ -83,7 +83,7 @@ func (r *Replica) TrimStash(limitBytes int) (bytes int) {
 // of it again. Each new prepare then arrives behind a gap too, so the group would commit only an op
 // or two for each timeout, for as long as the load lasts.
 func (r *Replica) noteDropped(op wire.Op) {
-	if next, _ := r.next(); op < next+stashOps {
+	if next, _ := r.next(); op >= next && op < next+stashOps {
 		r.highestDropped = max(r.highestDropped, op)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // For each connection, the broker opens a session in a partition's client table. That session
@@ -54,12 +55,13 @@ func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.
 	return reply, held
 }
 
-// Overlaps reports whether a frame is a numbered send, or a numbered session's query for the
+// Overlaps reports whether a frame is a numbered send, or an unordered query for the
 // roster. Neither keeps state in the connection, so a [Session.Fork] can serve it beside others.
 func (s *Session) Overlaps(frame []byte) bool {
 	if s.numbered && wire.OperationOf(frame) == wire.OperationNonReplicated {
-		query, ok := wire.RequestOfHeader(frame) // That query has no body.
-		return ok && protocol.Code(query.Code) == protocol.CodeClusterMetadata
+		query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])
+		return ok && protocol.Code(query.Code) == protocol.CodeClusterMetadata &&
+			string(frame[wire.HeaderBytes:]) == members.UnorderedRoster
 	}
 	return s.numbered && wire.OperationOf(frame) == protocol.OperationSendNumbered
 }

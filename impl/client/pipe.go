@@ -13,8 +13,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lazy"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // With one request at a time, a connection carries one send for each round trip. Numbered sends are
@@ -50,6 +52,9 @@ func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
 
 // share is [link.do] without holding up other requests, unless the link must log in first.
 func (l *link) share(ctx context.Context, r Request) Outcome {
+	if r.Code == protocol.CodeClusterMetadata {
+		r.Body = []byte(members.UnorderedRoster)
+	}
 	if outcome, tried := l.pipeline(ctx, r); tried {
 		return outcome
 	}

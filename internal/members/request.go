@@ -125,3 +125,7 @@ func (r *Request) Done(report *Report) (bool, error) {
 	}
 	return r.Action != ActionRemove || old == nil, nil
 }
+
+// UnorderedRoster is the body of a client's query for the roster whose reply may overtake those of
+// its sends. Nodes of earlier releases ignore the body, and answer in order.
+const UnorderedRoster = "unordered"

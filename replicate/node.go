@@ -41,7 +41,7 @@ func (n *Node[M]) engine() *engine.Engine { return (*engine.Engine)(n) }
 // Submit replicates a command, and returns the result of its Apply. It retries until the context
 // ends, also across a change of primary, and the command is applied at most once. Without a quorum
 // it waits, so give the context a deadline. On a node that keeps pausing, has a slow disk or has
-// links that keep failing, it fails early while other nodes can serve. So does [Node.Read].
+// slow or failing links, it fails early while other nodes can serve. So does [Node.Read].
 //
 // Errors: [ErrNotApplied], [ErrUnknown], [ErrResultLost].
 func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {

@@ -18,7 +18,7 @@ func (b *Broker) Arriving(from wire.ReplicaID) { b.runtime.Arriving(from) }
 func (b *Broker) DiskStalled() bool { return b.runtime.DiskStalled() }
 
 // Degraded reports that this node refuses clients, because it keeps pausing, its disk is slow or
-// its links keep failing.
+// its links are slow or failing.
 func (b *Broker) Degraded() bool { return b.runtime.Degraded() }
 
 // Reaches reports whether this node and another can exchange messages, directly or by way of a

@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"syscall"
 	"time"
 
 	"golang.org/x/sync/singleflight"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A client cannot tell a slow node from a dead one, so timeouts decide when it tries another node.
@@ -91,7 +93,10 @@ func orElse(d *time.Duration, byDefault time.Duration) {
 }
 
 func (o *Options) dial(ctx context.Context, address string) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: dialLimit}
+	dialer := &net.Dialer{Timeout: dialLimit, Control: func(_, _ string, raw syscall.RawConn) error {
+		socket.RetransmitSooner(raw)
+		return nil
+	}}
 	if o.TLS == nil {
 		return dialer.DialContext(ctx, "tcp", address)
 	}

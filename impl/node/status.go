@@ -39,7 +39,7 @@ type Status struct {
 	// DiskStalled reports that a read, write or sync of the WAL has not returned in time.
 	DiskStalled bool `json:"disk_stalled"`
 	// Degraded reports that the node refuses clients, because it keeps pausing, its disk is slow or
-	// its links keep failing.
+	// its links are slow or failing.
 	Degraded bool           `json:"degraded"`
 	Disk     DiskStatus     `json:"disk"`
 	Peers    []PeerStatus   `json:"peers"`

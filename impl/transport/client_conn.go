@@ -131,6 +131,10 @@ type recycler interface{ Recycle(reply []byte) }
 func (c *clientConn) run() {
 	defer c.server.forget(c)
 	defer func() { _ = c.conn.Close() }()
+	if tcp, ok := c.conn.(*net.TCPConn); ok {
+		raw, _ := tcp.SyscallConn() // It fails only for a zero TCPConn.
+		socket.RetransmitSooner(raw)
+	}
 	conn := socket.Wrap(c.conn)
 	if c.server.config.TLS != nil {
 		secure := tls.Server(conn, c.server.config.TLS)

@@ -42,8 +42,9 @@ type link struct {
 	stop      context.CancelFunc
 	listed    atomic.Pointer[[]string] // The peer's addresses in the member list.
 	connected atomic.Bool
-	wake      chan struct{} // Tells the link's goroutine to write.
-	back      chan struct{} // Tells it that the peer has connected, so that a dial should succeed.
+	conn      atomic.Pointer[net.Conn] // The last connection, which may be closed.
+	wake      chan struct{}            // Tells the link's goroutine to write.
+	back      chan struct{}            // Tells it that the peer has connected, so that a dial should succeed.
 
 	mu     sync.Mutex
 	outbox outbox
@@ -239,6 +240,7 @@ func (l *link) session(address string) (reached bool, err error) {
 	l.mesh.mu.Unlock()
 	l.mesh.stats.dialed.Add(1)
 	l.mesh.config.Log.Info("connected to replica", "replica", l.to, "address", address)
+	l.conn.Store(&conn)
 	l.use(conn)
 	defer l.use(nil)
 	// Nothing is sent here after the handshake: a read returns when the other end has gone.

@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // MeshConfig says who a process is among the replicas, and how much it bears.
@@ -189,6 +190,17 @@ func (m *Mesh) Queue(to wire.ReplicaID, head, body []byte) bool {
 func (m *Mesh) Connected(to wire.ReplicaID) bool {
 	l := m.link(to)
 	return to == m.config.Replica || l != nil && l.connected.Load()
+}
+
+// Packets returns how many packets the present connection to a peer has delivered and lost. Both
+// counts are 0 without a connection, and on other systems than Linux.
+func (m *Mesh) Packets(to wire.ReplicaID) (delivered, lost int) {
+	if l := m.link(to); l != nil {
+		if conn := l.conn.Load(); conn != nil {
+			return socket.Packets(*conn)
+		}
+	}
+	return 0, 0
 }
 
 // Close ends all connections and waits for their goroutines.

@@ -16,24 +16,18 @@ func tryWrite(conn syscall.RawConn, parts [][]byte) (n int) {
 	return n
 }
 
-// retransmitFloor is the shortest retransmission timeout. It exceeds the 40 ms by which a receiver
-// may delay its acknowledgement.
-const retransmitFloor = 50 * time.Millisecond
-
 // tuneLink sets the options of a socket that a link is about to connect.
 //
 // A machine that vanishes sends no reset, and the kernel would retransmit to it for ten minutes or
 // more. With a limit on unacknowledged data, the link dials again, and resolves the name again.
 //
-// The kernel would also buffer megabytes that no frame can overtake any more. And it would wait
-// 200 ms before it retransmits, so that three losses in a row would look like a failed node.
+// The kernel would also buffer megabytes that no frame can overtake any more.
 func tuneLink(conn syscall.RawConn, unacknowledged time.Duration) error {
+	socket.RetransmitSooner(conn)
 	return conn.Control(func(descriptor uintptr) {
 		// A kernel or sandbox without these options still gives a working link.
 		_ = unix.SetsockoptInt(int(descriptor), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT,
 			int(unacknowledged.Milliseconds()))
 		_ = unix.SetsockoptInt(int(descriptor), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, congestedBytes)
-		_ = unix.SetsockoptInt(int(descriptor), unix.IPPROTO_TCP, unix.TCP_RTO_MIN_US,
-			int(retransmitFloor.Microseconds()))
 	})
 }

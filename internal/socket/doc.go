@@ -1,4 +1,5 @@
-// Package socket makes the reads and writes of a TCP connection cheaper.
+// Package socket makes the reads and writes of a TCP connection cheaper, and its recovery from lost
+// packets faster.
 //
 // Package net tells the scheduler of each system call, although its sockets never block. That wakes
 // the runtime's monitor thread. If the kernel then runs the receiver first, the monitor also starts

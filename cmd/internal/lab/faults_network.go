@@ -220,6 +220,16 @@ func lossyCard(c *cluster) {
 	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(30)))
 }
 
+// dyingCard loses so many packets that retransmissions cannot hide it.
+func dyingCard(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(50)))
+}
+
+// lossyClients loses only the packets that clients send to the minority, which no peer notices.
+func lossyClients(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport %d %s drop", clientPort, atRandom(30)))
+}
+
 // lossyLinks loses packets between the minority and its peers, in both directions.
 func lossyLinks(c *cluster) {
 	c.serve()

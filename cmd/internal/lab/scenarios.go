@@ -37,6 +37,8 @@ var scenarios = []scenario{
 	{"closed-to-clients", threeAndFive, closedToClients, true},
 	{"resets", threeAndFive, resets, false},
 	{"lossy-card", threeAndFive, lossyCard, false},
+	{"dying-card", threeAndFive, dyingCard, false},
+	{"lossy-clients", threeAndFive, lossyClients, true},
 	{"lossy-links", threeAndFive, lossyLinks, false},
 	{"loss-10", threeAndFive, tenPercentLoss, false},
 	{"loss-20", threeAndFive, twentyPercentLoss, false},

@@ -53,9 +53,9 @@ type delays struct {
 	mild, unsteady int
 }
 
-func (s *delays) note(r *roundTrips, c Times) {
+func (s *delays) note(r *roundTrips, losesPackets bool, c Times) {
 	s.severe = since(s.severe, !r.exceeds(c.slowTicks(), c))
-	if r.exceeds(c.slowTicks()/2, c) {
+	if losesPackets || r.exceeds(c.slowTicks()/2, c) {
 		s.mild, s.unsteady = min(s.mild+1, 4*c.linkTicks()), min(s.unsteady+4, 4*c.Timeout)
 	} else {
 		s.mild, s.unsteady = max(s.mild-1, 0), max(s.unsteady-1, 0)
@@ -66,8 +66,9 @@ func (s *delays) note(r *roundTrips, c Times) {
 // nothing is measured then.
 func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
 	c, h, before := d.times, &d.nodes[peer], d.Verdict()
+	h.losses.tick(c)
 	if routed {
-		h.delays.note(d.roundTripsOnRoute(peer), c)
+		h.delays.note(d.roundTripsOnRoute(peer), h.losses.frequent(c), c)
 	}
 	if !now.Up.Has(peer) {
 		return
@@ -75,7 +76,8 @@ func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
 	standsOut := before.Steady || before.Congested&(Only(peer)|Only(d.self)) != 0
 	now.Late.AddIf(h.delays.severe > c.linkTicks() || standsOut && h.delays.mild > c.linkTicks(), peer)
 	repeatedGaps := h.gaps > c.memoryTicks()/gapsPerMemory
-	now.Unsteady.AddIf(h.delays.unsteady > 2*c.linkTicks() || repeatedGaps, peer)
+	repeatedDelays := h.delays.unsteady > 2*c.linkTicks()
+	now.Unsteady.AddIf(repeatedDelays || repeatedGaps || h.losses.unsteady > 0, peer)
 }
 
 // judgeCongestion finds the nodes that late round trips keep from a majority. If no node reaches a

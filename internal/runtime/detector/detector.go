@@ -36,8 +36,8 @@ func (c Times) graceTicks() int { return max(c.Timeout-c.Interval-c.linkTicks(),
 
 func (c Times) memoryTicks() int { return memoryTimeouts * c.Timeout }
 
-// Detector is the failure detector of one node. One goroutine at a time calls [Detector.Tick]. Any
-// goroutine may call the other methods.
+// Detector is the failure detector of one node. One goroutine at a time calls [Detector.Tick],
+// [Detector.Elapsed], [Detector.Packets] and [Detector.Probes]. Any goroutine may call the others.
 type Detector struct {
 	self    wire.ReplicaID
 	members Nodes
@@ -70,6 +70,7 @@ type history struct {
 	// gaps grows with each missed heartbeat, and decays with time.
 	gaps   int
 	delays delays
+	losses losses
 	// flowing counts since the link was last interrupted. jitter grows with each of its delays, and
 	// decays with time.
 	flowing, jitter int

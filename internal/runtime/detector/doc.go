@@ -9,7 +9,7 @@
 //	          this node
 //	route     the link, or else a third node that has links to both
 //	up        the peer has had a route within the timeout
-//	congested the node's round trips to a majority take long, unlike those of another node
+//	congested the node's links to a majority are slow or lose packets, unlike those of another node
 //	unstable  the peer has lost its route or stalled twice within a short time, it keeps
 //	          missing heartbeats, it is congested, its links keep being interrupted, well
 //	          connected nodes cannot reach it, or its disk is much slower than the others

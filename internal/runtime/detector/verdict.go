@@ -25,11 +25,11 @@ type Verdict struct {
 	// Leaving, Stalled and Short have the nodes that last reported a shutdown, a disk that does not
 	// answer, and little disk space.
 	Leaving, Stalled, Short Nodes
-	// Late has the peers to which round trips keep taking long. Congested has the nodes that such
-	// round trips keep from a majority, unlike other nodes.
+	// Late has the peers to which round trips keep taking long or losing packets. Congested has the
+	// nodes that such round trips keep from a majority, unlike other nodes.
 	Late, Congested Nodes
-	// Unsteady has the peers whose round trips are often long, or whose heartbeats have gaps. Steady
-	// reports that some node reaches a majority over links that are neither late nor unsteady.
+	// Unsteady has the peers whose round trips are often long, or whose links have gaps or losses.
+	// Steady reports that some node has links to a majority that are neither late nor unsteady.
 	Unsteady Nodes
 	Steady   bool
 	// Interrupted has the peers whose links are broken or hold up messages right now. Jittery has

@@ -30,11 +30,11 @@ func (n *Node) logPeers(now *detector.Verdict) {
 		return // This node closes its links, so the verdict says nothing about its peers.
 	}
 	defer n.logQuorum(now)
-	if now.Degraded && !told.degraded {
+	if n.isDegraded(now) && !told.degraded {
 		n.config.Log.Warn("this node " + DegradedReasons + ", so clients should use the " +
 			"other nodes; check the load of its machine, its disk and its network")
 	}
-	told.degraded = now.Degraded
+	told.degraded = n.isDegraded(now)
 	nodes := n.Members().Nodes()
 	heard := now.Hears
 	if n.Members().Changing() { // A node that joins is heard a moment before it hears this one.
@@ -61,7 +61,8 @@ func (n *Node) logPeers(now *detector.Verdict) {
 			log.Warn("the disk of a peer does not answer, so other nodes take over its primaries")
 		}
 		if late := now.Late.Has(node); differs(&told.late, node, late) && late {
-			log.Warn("round trips to a peer keep taking long; check the network and the load")
+			log.Warn("round trips to a peer keep taking long, or lose packets; " +
+				"check the network and the load")
 		}
 		unstable := now.Unstable.Has(node)
 		if differs(&told.unstable, node, unstable) && unstable {

@@ -92,6 +92,21 @@ func (n *Node) timeTick() {
 	n.peers.tickedAt = now
 }
 
+// PacketCounter is a [Network] that retransmits lost packets, and counts them.
+type PacketCounter interface {
+	Packets(to wire.ReplicaID) (delivered, lost int)
+}
+
+// countPackets lets the detector notice a link that loses packets.
+func (n *Node) countPackets(nodes detector.Nodes) {
+	if network, counts := n.env.Network.(PacketCounter); counts {
+		for node := range nodes.All {
+			delivered, lost := network.Packets(node)
+			n.peers.Packets(node, delivered, lost)
+		}
+	}
+}
+
 func (n *Node) ticksIn(microseconds uint64) int {
 	return int(microseconds / uint64(max(n.config.Tick.Microseconds(), 1)))
 }
@@ -120,6 +135,7 @@ func (n *Node) watchPeers(g *Group) {
 		p.diskTicks = uint8(min(max(pending, mean), math.MaxUint8))
 	}
 	n.timeTick()
+	n.countPackets(list.Nodes())
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
@@ -143,7 +159,9 @@ func (n *Node) watchPeers(g *Group) {
 	now.Describe(&own)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
-		n.sendHeartbeats(own)
+		n.sendHeartbeats(own, n.Members().Nodes())
+	} else if probed := p.Probes(g.ticks); probed != 0 {
+		n.sendHeartbeats(own, probed)
 	}
 	p.stableTicks++
 	if now.Up != before.Up || now.Stalled != before.Stalled {
@@ -153,10 +171,10 @@ func (n *Node) watchPeers(g *Group) {
 	}
 }
 
-// sendHeartbeats reports to every peer directly, which tests the link, and also along the route.
-func (n *Node) sendHeartbeats(own wire.Heartbeat) {
+// sendHeartbeats reports to some peers directly, which tests the link, and also along the route.
+func (n *Node) sendHeartbeats(own wire.Heartbeat, to detector.Nodes) {
 	own.Clock = n.clock.Clock.Now() // The node's own time, not the cluster's.
-	for node := range n.Members().Nodes().All {
+	for node := range to.All {
 		if node == own.Replica {
 			continue
 		}
@@ -223,11 +241,15 @@ func (n *Node) reached() (all detector.Nodes) {
 }
 
 // DegradedReasons completes "this node" in messages about a node that is degraded.
-const DegradedReasons = "keeps pausing, has a slow disk or has links that keep failing"
+const DegradedReasons = "keeps pausing, has a slow disk or has slow or failing links"
 
 // Degraded reports that this node refuses clients for one of the [DegradedReasons].
 func (n *Node) Degraded() bool {
-	return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica)
+	return n.isDegraded(n.peers.Verdict()) && n.PassedOver(n.config.Replica)
+}
+
+func (n *Node) isDegraded(now *detector.Verdict) bool {
+	return now.Degraded || (now.Congested & now.Unstable).Has(n.config.Replica)
 }
 
 // PassedOver reports that a node would delay its clients, and that the other nodes can go on

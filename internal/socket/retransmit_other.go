@@ -1,0 +1,14 @@
+//go:build !linux
+
+package socket
+
+import (
+	"net"
+	"syscall"
+)
+
+// RetransmitSooner leaves the socket's options as they are on this system.
+func RetransmitSooner(syscall.RawConn) {}
+
+// Packets counts nothing on this system.
+func Packets(net.Conn) (delivered, lost int) { return 0, 0 }

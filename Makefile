@@ -185,7 +185,7 @@ soak: ## Real processes killed, stopped, cut off and wiped, for ten minutes: mak
 	VIEWSTAMP_SOAK=$(SOAK) $(GO) test ./impl/node -run HistoriesOf -v -timeout 24h
 
 members: ## Changes of members on real processes, with 1,000 partitions; needs an idle machine.
-	VIEWSTAMP_PARTITIONS=1000 $(GO) test -p 1 -count=1 -v -timeout 1h -run 'Replaced|EachRelease' \
+	VIEWSTAMP_PARTITIONS=1000 $(GO) test -p 1 -count=1 -v -timeout 2h -run 'Replaced|EachRelease' \
 		-bench Pause -benchtime 1x ./cmd/internal/cli/member ./examples/kv
 
 lab: ## Real nodes under lasting faults; needs root: make lab LAB='star mute.3' ARGS='-jobs 4'

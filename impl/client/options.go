@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"net"
 	"sync"
-	"syscall"
 	"time"
 
 	"golang.org/x/sync/singleflight"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A client cannot tell a slow node from a dead one, so timeouts decide when it tries another node.
@@ -36,7 +34,8 @@ type Options struct {
 	Timeout time.Duration
 	// Silence is how long the client waits for a reply before it tries another node. The silent node
 	// may still execute the request. The default is 5 s. A node that does not answer a ping either
-	// is abandoned after 2 s, or after two fifths of a longer Silence.
+	// is abandoned after 2 s, or after two fifths of a longer Silence. On Linux, so is a node whose
+	// connection keeps stalling on lost packets, a little sooner.
 	Silence time.Duration
 	// Pause is the wait between two attempts, with jitter. After failed connections it doubles, up
 	// to PauseMax. The defaults are 50 ms and 500 ms.
@@ -55,12 +54,11 @@ type Options struct {
 	failedPings *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
+	// stalls maps an address to the [stalls] of its node.
+	stalls *sync.Map
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 }
-
-// dialLimit is the timeout of the default dialer.
-const dialLimit = 2 * time.Second
 
 func (o *Options) withDefaults() error {
 	if len(o.Addresses) == 0 {
@@ -80,6 +78,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
 	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
+	o.stalls = &sync.Map{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}
@@ -90,20 +89,6 @@ func orElse(d *time.Duration, byDefault time.Duration) {
 	if *d <= 0 {
 		*d = byDefault
 	}
-}
-
-func (o *Options) dial(ctx context.Context, address string) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: dialLimit, Control: func(_, _ string, raw syscall.RawConn) error {
-		socket.RetransmitSooner(raw)
-		return nil
-	}}
-	if o.TLS == nil {
-		return dialer.DialContext(ctx, "tcp", address)
-	}
-	secured := tls.Dialer{NetDialer: dialer, Config: o.TLS}
-	ctx, cancel := context.WithTimeout(ctx, dialLimit)
-	defer cancel()
-	return secured.DialContext(ctx, "tcp", address)
 }
 
 // login returns the body of a Register.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A node that has stopped keeps its connections open, and looks like one that is working on a slow
@@ -22,23 +23,57 @@ func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, 500*time
 
 var errSilent = errors.New("the node did not answer a ping")
 
-// silent reports whether a node has failed a ping lately.
-func (o *Options) silent(address string) bool {
+// silent reports whether a node has just failed a ping. No link then connects to it.
+func (o *Options) silent(address string) bool { return o.failedWithin(address, 2) }
+
+// suspect reports whether a node has failed a ping lately. New routes then prefer other nodes, so
+// that the client does not alternate between two bad ones.
+func (o *Options) suspect(address string) bool { return o.failedWithin(address, memoryDelays) }
+
+func (o *Options) failedWithin(address string, probeDelays int) bool {
 	failed, found := o.failedPings.Load(address)
 	at, _ := failed.(time.Time)
-	return found && time.Since(at) < 2*o.probeDelay()
+	return found && time.Since(at) < time.Duration(probeDelays)*o.probeDelay()
 }
 
-// watch breaks the pending I/O on a connection if its node fails a ping, until stop is called.
+// watch breaks the pending I/O on a connection if its node fails a ping or keeps stalling, until
+// stop is called.
 func (o *Options) watch(conn net.Conn, address string) (stop func()) {
 	var stopped atomic.Bool
-	timer := time.AfterFunc(o.probeDelay(), func() {
-		if (o.silent(address) || o.pingAll(address)) && !stopped.Load() {
+	timer := time.AfterFunc(o.probeDelay()/checksPerDelay, func() {
+		if o.awaitFailure(conn, address, &stopped) && !stopped.Load() {
 			o.failedPings.Store(address, time.Now())
 			_ = conn.SetDeadline(time.Unix(1, 0)) // It fails only if the connection is closed.
 		}
 	})
 	return func() { stopped.Store(true); timer.Stop() }
+}
+
+// awaitFailure returns true once a node has failed, or false some time after the watch has stopped.
+func (o *Options) awaitFailure(conn net.Conn, address string, stopped *atomic.Bool) bool {
+	pingFailed := make(chan struct{})
+	ping := func() {
+		if o.silent(address) || o.pingAll(address) {
+			close(pingFailed)
+		}
+	}
+	for check := 1; !stopped.Load(); check++ {
+		if check == checksPerDelay {
+			go ping()
+		}
+		if socket.Retransmitting(conn) && o.keepsStalling(address) {
+			o.failedPings.Store(address, time.Now())
+			if check >= checksToGiveUp {
+				return true
+			}
+		}
+		select {
+		case <-pingFailed:
+			return true
+		case <-time.After(o.probeDelay() / checksPerDelay):
+		}
+	}
+	return false
 }
 
 // pingAll reports whether the ping of one node times out. If so, it has also noted which of the

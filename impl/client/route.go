@@ -115,7 +115,7 @@ func (c *Client) link(address string) (*link, error) {
 }
 
 // address returns the address of a partition's primary, and remembers it. If the primary is at the
-// address to avoid, or has just failed a ping, it returns that of another node.
+// address to avoid, or has failed a ping lately, it returns that of another node.
 func (c *Client) address(ctx context.Context, at route, tries int, avoid string) string {
 	c.mu.Lock()
 	address := c.routes[at]
@@ -124,7 +124,11 @@ func (c *Client) address(ctx context.Context, at route, tries int, avoid string)
 		return address
 	}
 	address = c.find(ctx, at, tries)
-	unreachable := func(node string) bool { return node == avoid || c.options.silent(node) }
+	failed := c.options.suspect
+	if tries >= len(c.candidates()) { // The nodes that have not failed are of no use either.
+		failed = c.options.silent
+	}
+	unreachable := func(node string) bool { return node == avoid || failed(node) }
 	if unreachable(address) {
 		others := slices.DeleteFunc(c.candidates(), unreachable)
 		if len(others) > 0 {

@@ -42,6 +42,9 @@ func Wrap(conn net.Conn) net.Conn {
 	return c
 }
 
+// NetConn returns the wrapped connection.
+func (c *rawConn) NetConn() net.Conn { return c.Conn }
+
 func (c *rawConn) Read(p []byte) (int, error)  { return c.in.move(p, c.Conn.Read) }
 func (c *rawConn) Write(p []byte) (int, error) { return c.out.move(p, c.Conn.Write) }
 

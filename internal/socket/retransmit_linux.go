@@ -47,19 +47,27 @@ func replaceBBR(socket int) {
 // A packet is lost if it was retransmitted, and the receiver did not report a duplicate. Both
 // counts are 0 if the kernel does not tell.
 func Packets(conn net.Conn) (delivered, lost int) {
-	if secure, ok := conn.(interface{ NetConn() net.Conn }); ok {
-		conn = secure.NetConn()
+	info := infoOf(conn)
+	return int(info.Delivered), int(info.Total_retrans) - int(info.Dsack_dups)
+}
+
+// Retransmitting reports whether the oldest unacknowledged packet has timed out repeatedly. That is
+// not so if the receiver is merely slow to read.
+func Retransmitting(conn net.Conn) bool { return infoOf(conn).Retransmits >= 2 }
+
+// infoOf returns the kernel's state of a TCP connection, or zeros.
+func infoOf(conn net.Conn) (info unix.TCPInfo) {
+	switch conn := conn.(type) {
+	case interface{ NetConn() net.Conn }:
+		return infoOf(conn.NetConn())
+	case *net.TCPConn:
+		raw, _ := conn.SyscallConn() // It fails only for a zero TCPConn.
+		_ = raw.Control(func(descriptor uintptr) {
+			got, err := unix.GetsockoptTCPInfo(int(descriptor), unix.IPPROTO_TCP, unix.TCP_INFO)
+			if err == nil {
+				info = *got
+			}
+		})
 	}
-	tcp, ok := conn.(*net.TCPConn)
-	if !ok {
-		return 0, 0
-	}
-	raw, _ := tcp.SyscallConn() // It fails only for a zero TCPConn.
-	_ = raw.Control(func(descriptor uintptr) {
-		info, err := unix.GetsockoptTCPInfo(int(descriptor), unix.IPPROTO_TCP, unix.TCP_INFO)
-		if err == nil {
-			delivered, lost = int(info.Delivered), int(info.Total_retrans)-int(info.Dsack_dups)
-		}
-	})
-	return delivered, lost
+	return info
 }

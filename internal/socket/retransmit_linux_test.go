@@ -66,11 +66,11 @@ func TestPacketsCountsWhatTheReceiverDrops(t *testing.T) {
 	require.NoError(t, err)
 	require.Eventually(t, func() bool {
 		delivered, lost := socket.Packets(sender)
-		return delivered == before && lost > 0
+		return delivered == before && lost > 0 && socket.Retransmitting(socket.Wrap(sender))
 	}, time.Minute, 10*time.Millisecond)
 	requireTTL(0)
 	require.Eventually(t, func() bool {
 		delivered, _ := socket.Packets(tls.Client(sender, nil))
-		return delivered > before
+		return delivered > before && !socket.Retransmitting(sender)
 	}, time.Minute, 10*time.Millisecond)
 }

@@ -12,3 +12,6 @@ func RetransmitSooner(syscall.RawConn) {}
 
 // Packets counts nothing on this system.
 func Packets(net.Conn) (delivered, lost int) { return 0, 0 }
+
+// Retransmitting is always false on this system.
+func Retransmitting(net.Conn) bool { return false }

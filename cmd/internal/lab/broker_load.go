@@ -51,7 +51,7 @@ func (broker) startLoad(c *cluster, groups int) load {
 	for _, p := range l.partitions {
 		producer := connect(c, nil)
 		l.repeat(ctx, writePause, writeTimeout, func(ctx context.Context, i int) {
-			p.produce(ctx, producer, fmt.Sprintf("%s message %d", p.name, i))
+			p.produce(ctx, producer, fmt.Sprintf("%s message %d", p.name, i)+c.padding)
 		})
 	}
 	for _, n := range c.nodes {

@@ -32,6 +32,8 @@ type cluster struct {
 	machines []*machine
 	// settings override the workload's configuration, as key=value.
 	settings []string
+	// padding lengthens each message of the broker's load.
+	padding  string
 	load     load
 	cleanups []func()
 }

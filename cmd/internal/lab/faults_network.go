@@ -196,11 +196,13 @@ func congestedOutbound(c *cluster) {
 }
 
 // endureRule applies a rule of nftables to the packets that arrive at the minority.
-func (c *cluster) endureRule(rule string) {
+func (c *cluster) endureRule(rules ...string) {
 	c.serve()
 	c.endure(func() {
 		for _, n := range c.minority() {
-			c.run(n.machine.command("nft", "add rule ip lab in "+rule)...)
+			for _, rule := range rules {
+				c.run(n.machine.command("nft", "add rule ip lab in "+rule)...)
+			}
 		}
 	}, nil)
 	c.finish()
@@ -214,35 +216,6 @@ func atRandom(percent int) string { return fmt.Sprint("numgen random mod 100 < "
 
 // resets keeps ending the connections that peers open to the minority.
 func resets(c *cluster) { c.endureRule(toMesh + " " + atRandom(3) + " reject with tcp reset") }
-
-// lossyCard loses packets that arrive at the minority, also those of clients.
-func lossyCard(c *cluster) {
-	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(30)))
-}
-
-// dyingCard loses so many packets that retransmissions cannot hide it.
-func dyingCard(c *cluster) {
-	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(50)))
-}
-
-// lossyClients loses only the packets that clients send to the minority, which no peer notices.
-func lossyClients(c *cluster) {
-	c.endureRule(fmt.Sprintf("tcp dport %d %s drop", clientPort, atRandom(30)))
-}
-
-// lossyLinks loses packets between the minority and its peers, in both directions.
-func lossyLinks(c *cluster) {
-	c.serve()
-	c.endure(func() {
-		for _, n := range c.minority() {
-			c.drop(n, atRandom(15), c.nodes...)
-		}
-		for _, n := range c.majority() {
-			c.drop(n, atRandom(15), c.minority()...)
-		}
-	}, nil)
-	c.finish()
-}
 
 // losePackets drops a share of the packets on every link between nodes, in each direction.
 func (c *cluster) losePackets(percent int) {

@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"cmp"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -175,11 +176,13 @@ func since(ticks int, happened bool) int {
 // relayFor returns a peer that has links to both this node and the given one, or else that node
 // itself. It prefers a peer without recent trouble.
 func (d *Detector) relayFor(node wire.ReplicaID, now *Verdict) wire.ReplicaID {
+	var relays, lossless Nodes
+	for relay := range (now.Links &^ Only(node)).All {
+		relays.AddIf(Nodes(d.reports[relay].Load().Links).Has(node), relay)
+		lossless.AddIf(relays.Has(relay) && d.avoidsLoss(node, relay), relay)
+	}
 	fallback := node
-	for relay := range d.members.All {
-		if relay == node || !now.Links.Has(relay) || !Nodes(d.reports[relay].Load().Links).Has(node) {
-			continue
-		}
+	for relay := range cmp.Or(lossless, relays).All {
 		if h := &d.nodes[relay]; h.blame == 0 && h.avoidLink == 0 {
 			return relay
 		}
@@ -209,6 +212,8 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	case !up:
 		h.avoidLink = 0
 	case h.bypassed > 2*c.Interval: // A new link may have to wait one interval for a heartbeat.
+		h.avoidLink = c.memoryTicks()
+	case d.avoidsLoss(node, relay) && d.isLate(node):
 		h.avoidLink = c.memoryTicks()
 	default:
 		h.avoidLink = max(h.avoidLink-1, 0)

@@ -58,6 +58,22 @@ func (l *losses) tick(c Times) {
 
 func (l *losses) frequent(c Times) bool { return l.weight > lossesTolerated*c.lossTicks() }
 
+// avoidsLoss reports whether the link to a peer has lost packets lately, while both links of the
+// way through a relay are steady.
+func (d *Detector) avoidsLoss(peer, relay wire.ReplicaID) bool {
+	if relay == peer || d.nodes[peer].losses.unsteady == 0 {
+		return false
+	}
+	late, unsteady := d.badLinksOf(relay, d.Verdict())
+	return (late|unsteady)&(Only(d.self)|Only(peer)) == 0
+}
+
+// isLate reports whether either end finds the link to a peer late.
+func (d *Detector) isLate(peer wire.ReplicaID) bool {
+	late, _ := d.badLinksOf(d.self, d.Verdict())
+	return late.Has(peer)
+}
+
 // Probes returns the peers to which the node should send an additional heartbeat at this tick. It
 // spares a link whose loss is beyond doubt, because such a link has little bandwidth left.
 func (d *Detector) Probes(tick uint64) Nodes {

@@ -72,3 +72,19 @@ func TestANodeDoesNotProbeALinkWhoseLossIsBeyondDoubt(t *testing.T) {
 	c.lose(map[[2]wire.ReplicaID]int{{0, 2}: 30})
 	assert.Equal(t, Only(1), c.nodes[0].Probes(0))
 }
+
+func TestALossyLinkIsBypassedOnlyOverSteadyOnes(t *testing.T) {
+	t.Parallel()
+	for lossOfRelay, via := range map[int]wire.ReplicaID{0: 1, 30: 2} {
+		c := newCluster()
+		c.lose(map[[2]wire.ReplicaID]int{{0, 2}: 30, {1, 2}: lossOfRelay})
+		assert.Equal(t, via, c.at(0).Via[2], "the relay loses %d %%", lossOfRelay)
+	}
+}
+
+func TestTheWayAroundALossyLinkAvoidsOtherLossyOnes(t *testing.T) {
+	t.Parallel()
+	c := newClusterOf(5)
+	c.lose(map[[2]wire.ReplicaID]int{{2, 0}: 30, {2, 1}: 30})
+	assert.Equal(t, []wire.ReplicaID{3, 3}, c.at(2).Via[:2])
+}

@@ -42,7 +42,7 @@ type Verdict struct {
 	// Degraded reports that this node is at fault, and that it has lately paused, waited for its disk,
 	// or had a link interrupted.
 	Degraded bool
-	// Bypassed has the peers whose link has lately been broken while a relay could reach them.
+	// Bypassed has the peers whose link has lately been broken or lossy while a relay reached them.
 	Bypassed Nodes
 	// Via has, for each node, the node to send its messages to: itself, or one that relays.
 	Via [vsr.ReplicaCountMax]wire.ReplicaID

@@ -52,7 +52,7 @@ func (n *Node) logPeers(now *detector.Verdict) {
 				log.Info("a peer has shut down")
 			case now.Deaf.Has(node):
 				log.Warn("lost a peer: its messages arrive, but it does not hear this node; check " +
-					"the firewall of its mesh port")
+					"the firewall of its mesh port, and the path's MTU")
 			default:
 				log.Warn("lost a peer")
 			}
@@ -70,7 +70,8 @@ func (n *Node) logPeers(now *detector.Verdict) {
 				"other nodes as primaries for a while")
 		}
 		if bypassed := now.Bypassed.Has(node); differs(&told.relayed, node, bypassed) && bypassed {
-			log.Warn("the link to a peer is broken, so another node relays; check the network",
+			log.Warn("the link to a peer is broken or lossy, so another node relays; "+
+				"check the network",
 				"relay", now.Via[node])
 		}
 	}

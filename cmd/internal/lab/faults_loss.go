@@ -1,0 +1,78 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"strings"
+)
+
+// In these scenarios the network loses some packets of the minority, and delivers the others.
+
+// lossyCard loses packets that arrive at the minority, also those of clients.
+func lossyCard(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(30)))
+}
+
+// dyingCard loses so many packets that retransmissions cannot hide it.
+func dyingCard(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(50)))
+}
+
+// lossyClients loses only the packets that clients send to the minority, which no peer notices.
+func lossyClients(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport %d %s drop", clientPort, atRandom(30)))
+}
+
+// lossyLinks loses packets between the minority and its peers, in both directions.
+func lossyLinks(c *cluster) {
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.drop(n, atRandom(15), c.nodes...)
+		}
+		for _, n := range c.majority() {
+			c.drop(n, atRandom(15), c.minority()...)
+		}
+	}, nil)
+	c.finish()
+}
+
+// dyingClients loses so many packets of clients that these must leave the minority by themselves.
+func dyingClients(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport %d %s drop", clientPort, atRandom(60)))
+}
+
+// dyingLink loses half of the packets that one healthy node sends to the minority.
+func dyingLink(c *cluster) { c.endureFromOnePeer(atRandom(50)) }
+
+// policedLink limits the packet rate from one healthy node to the minority.
+func policedLink(c *cluster) { c.endureFromOnePeer("limit rate over 30/second") }
+
+func (c *cluster) endureFromOnePeer(dropped string) {
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.drop(n, dropped, c.majority()[0])
+		}
+	}, nil)
+	c.finish()
+}
+
+// smallMTU drops large packets without an ICMP error. Handshakes, pings and heartbeats are small.
+func smallMTU(c *cluster) { c.endureSmallMTU(fmt.Sprint("tcp dport != ", adminPort)) }
+
+// smallMTUOfClients does so only on the client port, which no peer notices.
+func smallMTUOfClients(c *cluster) { c.endureSmallMTU(fmt.Sprint("tcp dport ", clientPort)) }
+
+func (c *cluster) endureSmallMTU(match string) {
+	c.padding = strings.Repeat("x", 2000)
+	c.endureRule(match + " meta length > 1400 drop")
+}
+
+// deadPath drops half of the connections by their ephemeral port, as if one of two equal-cost paths
+// had failed.
+func deadPath(c *cluster) {
+	const rule = "tcp dport != %d tcp %[2]s & 2 == 2 tcp %[2]s > 30000 drop"
+	c.endureRule(fmt.Sprintf(rule, adminPort, "sport"), fmt.Sprintf(rule, adminPort, "dport"))
+}

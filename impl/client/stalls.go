@@ -1,0 +1,58 @@
+package client
+
+import (
+	"sync"
+	"time"
+)
+
+// A path may lose large packets, those of one connection, or most of all packets. A small ping on a
+// new connection can still pass. A link that waits long therefore also asks the kernel whether it
+// keeps retransmitting. Enough such stalls, of one request or of several, count as a failed ping.
+
+const (
+	// checksPerDelay is how often in a probe delay a waiting link looks for a stall.
+	checksPerDelay = 3
+	// stallsMax is the number of stalls at which new requests avoid a node.
+	stallsMax = 4
+	// checksToGiveUp is how long a request in flight still waits then, since leaving would make its
+	// outcome unknown.
+	checksToGiveUp = 3 * checksPerDelay
+	// memoryDelays is for how many probe delays the client remembers a stall or a failed ping.
+	memoryDelays = 20
+)
+
+// stalls counts the recent stalls of the connections to one node.
+type stalls struct {
+	mu    sync.Mutex
+	count int
+	last  time.Time
+}
+
+// note records a stall, and reports whether there have been too many. Concurrent requests see the
+// same stall, so only one counts for each check.
+func (s *stalls) note(now time.Time, probeDelay time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch since := now.Sub(s.last); {
+	case since > memoryDelays*probeDelay:
+		s.count, s.last = 1, now
+	case since >= probeDelay/checksPerDelay:
+		s.count, s.last = s.count+1, now
+	}
+	return s.count >= stallsMax
+}
+
+// keepsStalling notes a stall at a node, and reports whether the client should leave it. That helps
+// only if the client knows another node that has not failed lately.
+func (o *Options) keepsStalling(address string) bool {
+	entry, _ := o.stalls.LoadOrStore(address, &stalls{})
+	if counted, _ := entry.(*stalls); !counted.note(time.Now(), o.probeDelay()) {
+		return false
+	}
+	for key := range o.nodes.Range {
+		if other, _ := key.(string); other != address && !o.suspect(other) {
+			return true
+		}
+	}
+	return false
+}

@@ -160,7 +160,8 @@ func (c *Client) joinPrimary(ctx context.Context) {
 		return
 	}
 	defer c.main.slots.Release(pipeDepth)
-	if to != c.main.address {
+	// A return to a node that the client has just left would make the next request slow too.
+	if to != c.main.address && !c.options.suspect(to) {
 		c.main.move(to) // No request is in flight, so the output is empty.
 	}
 }

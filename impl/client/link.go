@@ -145,6 +145,9 @@ func (l *link) connect(ctx context.Context) Output {
 	conn, err := net.Conn(nil), errSilent
 	if !l.options.silent(address) {
 		conn, err = l.options.Dial(ctx, address)
+		if e, is := errors.AsType[net.Error](err); is && e.Timeout() && ctx.Err() == nil {
+			l.options.failedPings.Store(address, time.Now()) // A ping would have timed out too.
+		}
 	}
 	if err != nil {
 		l.noteError(fmt.Errorf("connect to %s: %w", address, err))

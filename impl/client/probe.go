@@ -51,25 +51,24 @@ func (o *Options) watch(conn net.Conn, address string) (stop func()) {
 
 // awaitFailure returns true once a node has failed, or false some time after the watch has stopped.
 func (o *Options) awaitFailure(conn net.Conn, address string, stopped *atomic.Bool) bool {
-	pingFailed := make(chan struct{})
-	ping := func() {
-		if o.silent(address) || o.pingAll(address) {
-			close(pingFailed)
-		}
-	}
+	// A ping that times out also finds the other silent nodes, so its result is worth the wait.
+	pingFailed, pingPassed := make(chan bool, 1), false
 	for check := 1; !stopped.Load(); check++ {
 		if check == checksPerDelay {
-			go ping()
+			go func() { pingFailed <- o.silent(address) || o.pingAll(address) }()
 		}
 		if socket.Retransmitting(conn) && o.keepsStalling(address) {
 			o.failedPings.Store(address, time.Now())
-			if check >= checksToGiveUp {
+			if pingPassed && check >= checksToGiveUp {
 				return true
 			}
 		}
 		select {
-		case <-pingFailed:
-			return true
+		case failed := <-pingFailed:
+			if failed {
+				return true
+			}
+			pingPassed = true
 		case <-time.After(o.probeDelay() / checksPerDelay):
 		}
 	}

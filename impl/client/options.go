@@ -54,8 +54,8 @@ type Options struct {
 	failedPings *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
-	// stalls maps an address to the [stalls] of its node.
-	stalls *sync.Map
+	// stalls counts the recent waits for retransmissions.
+	stalls *stalls
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 }
@@ -78,7 +78,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
 	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
-	o.stalls = &sync.Map{}
+	o.stalls = &stalls{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

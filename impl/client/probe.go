@@ -53,12 +53,17 @@ func (o *Options) watch(conn net.Conn, address string) (stop func()) {
 func (o *Options) awaitFailure(conn net.Conn, address string, stopped *atomic.Bool) bool {
 	// A ping that times out also finds the other silent nodes, so its result is worth the wait.
 	pingFailed, pingPassed := make(chan bool, 1), false
+	stalled := false // This request has made the node count as silent.
 	for check := 1; !stopped.Load(); check++ {
 		if check == checksPerDelay {
-			go func() { pingFailed <- o.silent(address) || o.pingAll(address) }()
+			if o.silent(address) && !stalled {
+				return true
+			}
+			go func() { pingFailed <- o.pingAll(address) }()
 		}
 		if socket.Retransmitting(conn) && o.keepsStalling(address) {
 			o.failedPings.Store(address, time.Now())
+			stalled = true
 			if pingPassed && check >= checksToGiveUp {
 				return true
 			}

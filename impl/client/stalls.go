@@ -13,7 +13,7 @@ const (
 	// checksPerDelay is how often in a probe delay a waiting link looks for a stall.
 	checksPerDelay = 3
 	// stallsMax is the number of stalls at which new requests avoid a node.
-	stallsMax = 4
+	stallsMax = 3
 	// checksToGiveUp is how long a request in flight still waits then, since leaving would make its
 	// outcome unknown.
 	checksToGiveUp = 3 * checksPerDelay
@@ -21,7 +21,8 @@ const (
 	memoryDelays = 20
 )
 
-// stalls counts the recent stalls of the connections to one node.
+// stalls counts the recent stalls of all connections together. A client that moves from one bad
+// path to another thus leaves that at its first stall.
 type stalls struct {
 	mu    sync.Mutex
 	count int
@@ -45,8 +46,7 @@ func (s *stalls) note(now time.Time, probeDelay time.Duration) bool {
 // keepsStalling notes a stall at a node, and reports whether the client should leave it. That helps
 // only if the client knows another node that has not failed lately.
 func (o *Options) keepsStalling(address string) bool {
-	entry, _ := o.stalls.LoadOrStore(address, &stalls{})
-	if counted, _ := entry.(*stalls); !counted.note(time.Now(), o.probeDelay()) {
+	if !o.stalls.note(time.Now(), o.probeDelay()) {
 		return false
 	}
 	for key := range o.nodes.Range {

@@ -42,9 +42,10 @@ type link struct {
 	stop      context.CancelFunc
 	listed    atomic.Pointer[[]string] // The peer's addresses in the member list.
 	connected atomic.Bool
-	conn      atomic.Pointer[net.Conn] // The last connection, which may be closed.
-	wake      chan struct{}            // Tells the link's goroutine to write.
-	back      chan struct{}            // Tells it that the peer has connected, so that a dial should succeed.
+	wake      chan struct{} // Tells the link's goroutine to write.
+	back      chan struct{} // Tells it that the peer has connected, so that a dial should succeed.
+	// conn is the last connection, which may be closed.
+	conn atomic.Pointer[net.Conn]
 
 	mu     sync.Mutex
 	outbox outbox

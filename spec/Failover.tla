@@ -7,7 +7,8 @@
 (* With PreVote = TRUE, three rules end that:                                           *)
 (*  - A replica that times out stays in its view until a view-change quorum, itself     *)
 (*    included, answers that it has timed out too.                                      *)
-(*  - A primary that cannot commit stops its heartbeats.                                *)
+(*  - A primary that cannot commit stops its heartbeats. It still answers the pre-vote  *)
+(*    of a backup that lacks its commit number.                                         *)
 (*  - Two nodes without a working link send by way of a node that has a link to both.   *)
 (*                                                                                      *)
 (* The rules only disable StartViewChange or delay messages, so each behaviour is still *)
@@ -21,19 +22,22 @@ EXTENDS Naturals, FiniteSets
 
 CONSTANTS N,       \* Replicas are 0..N-1, and view v is led by v % N.
           PreVote, \* BOOLEAN: the three rules apply, as they do at feature level 2.
+          Lag,     \* BOOLEAN: backups may have missed a committed op when the faults begin.
           Bugs     \* Deliberate defects.
 BugNames ==
     { "leaves_alone",           \* R26: a replica that times out starts a view change at once
       "stalled_primary_beats",  \* R26: a primary that cannot commit keeps its heartbeats
+      "commit_withheld",        \* R26: only heartbeats carry the commit number
       "no_relay" }              \* R27: no node passes on the messages of others
-ASSUME N \in 3..5 /\ PreVote \in BOOLEAN /\ Bugs \subseteq BugNames
+ASSUME N \in 3..5 /\ PreVote \in BOOLEAN /\ Lag \in BOOLEAN /\ Bugs \subseteq BugNames
 
 VARIABLES
   hears,    \* hears[r] has the other replicas whose messages reach r directly.
   hung,     \* The replicas whose disks complete no write.
+  behind,   \* The backups of view 0 that lack an op, and do not know that it is committed.
   view,
   changing  \* The replicas in status view_change. The others are in status normal.
-vars == <<hears, hung, view, changing>>
+vars == <<hears, hung, behind, view, changing>>
 
 Bug(b) == b \in Bugs
 Replicas == 0..N-1
@@ -58,12 +62,16 @@ Healthy == UNION { Around(h) : h \in { x \in Working :
 Init ==
     /\ hears \in [Replicas -> SUBSET Replicas] /\ \A r \in Replicas : r \notin hears[r]
     /\ hung \in SUBSET Replicas /\ Healthy # {}
+    /\ behind \in IF Lag THEN SUBSET (Replicas \ {0}) ELSE {{}}
+    /\ N - Cardinality(behind) >= ReplicationQuorum
     /\ view = [r \in Replicas |-> 0] /\ changing = {}
 
 -----------------------------------------------------------------------------
 \* The replicas that can take part in view v together with r.
 Partners(r, v) == { s \in Working : view[s] <= v /\ Exchanges(r, s) }
-CanCommit(p) == p \in Working /\ Cardinality(Partners(p, view[p])) >= ReplicationQuorum
+\* A backup acknowledges nothing beyond a gap in its log.
+CanCommit(p) ==
+    p \in Working /\ Cardinality(Partners(p, view[p]) \ behind) >= ReplicationQuorum
 \* A replica votes only when it has heard that a quorum has left the old view.
 CanVote(r, v) ==
     Cardinality({ s \in Working : view[s] <= v /\ Reaches(s, r) }) >= ViewChangeQuorum
@@ -82,7 +90,7 @@ TimedOut(r) ==
 Enter(r, v, change) ==
     /\ r \in Working /\ view' = [view EXCEPT ![r] = v]
     /\ changing' = IF change THEN changing \cup {r} ELSE changing \ {r}
-    /\ UNCHANGED <<hears, hung>>
+    /\ behind' = behind \ {r} /\ UNCHANGED <<hears, hung>>
 
 \* Leave(r): r has timed out, and a quorum has granted its pre-vote.
 \* Go: model/internal/failover step; impl/vsr Replica.onPreVote.
@@ -110,19 +118,29 @@ Follow(r, p) ==
     /\ view[p] > view[r] \/ (view[p] = view[r] /\ r \in changing)
     /\ Enter(r, view[p], FALSE)
 
+\* CatchUp(r): r learns the commit number of primary 0, and repairs its log. The number
+\* comes with a heartbeat, or as the answer to a pre-vote.
+\* Go: model/internal/failover step; impl/vsr Replica.tellCommit.
+CatchUp(r) ==
+    /\ r \in behind /\ view[0] = 0 /\ Exchanges(r, 0)
+    /\ SendsHeartbeats(0) \/ (TimedOut(r) /\ ~Bug("commit_withheld"))
+    /\ Enter(r, 0, FALSE)
+
 Next ==
-    \/ \E r \in Replicas : Leave(r) \/ Start(r)
+    \/ \E r \in Replicas : Leave(r) \/ Start(r) \/ CatchUp(r)
     \/ \E r \in Replicas, s \in Replicas : Join(r, s) \/ Follow(r, s)
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 \* ViewStaysPut, R26: no healthy replica passes a view whose primary is healthy.
+\* With Lag, primary 0 may have stalled already, so its view may end.
 \* Mutant leaves_alone breaks it.
 ViewStaysPut ==
-    \A r \in Healthy : \A v \in 0..N : v < view[r] => Primary(v) \notin Healthy
+    \A r \in Healthy : \A v \in 0..N :
+        v < view[r] => Primary(v) \notin Healthy \/ (Lag /\ v = 0)
 
 \* Serves, R26 and R27: when no step is left, a primary can commit. Views only rise, so
 \* every behaviour ends in such a state.
-\* Mutants stalled_primary_beats and no_relay break it.
+\* Mutants stalled_primary_beats, commit_withheld and no_relay break it.
 Serves == ~ENABLED Next => \E p \in Replicas : IsPrimary(p) /\ CanCommit(p)
 =============================================================================

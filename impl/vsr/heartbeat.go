@@ -14,10 +14,14 @@ func (r *Replica) sendCommit() {
 	if r.abdicates() {
 		return
 	}
-	r.broadcast(&wire.Commit{
+	r.broadcast(r.newCommit())
+}
+
+func (r *Replica) newCommit() *wire.Commit {
+	return &wire.Commit{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 		Replica: r.config.Replica, Commit: r.commitMax,
-	})
+	}
 }
 
 // announce sends a primary's heartbeat at once.
@@ -31,10 +35,7 @@ func (r *Replica) announce() {
 // acknowledge an op that it has released, so the primary may have no other way to commit it (R11).
 // Spec TransferLog ReceiveCommit.
 func (r *Replica) sendCommitPoint() {
-	r.send(r.primaryOf(r.view), &wire.Commit{
-		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
-		Replica: r.config.Replica, Commit: r.commitMax,
-	})
+	r.send(r.primaryOf(r.view), r.newCommit())
 }
 
 // adoptCommit raises the primary's commit max to the commit number that a backup has sent. Spec

@@ -105,6 +105,7 @@ func (r *Replica) beginPreVote() {
 	r.preVote.granted = 0
 	r.broadcast(&wire.PreVote{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view, Replica: r.config.Replica,
+		Commit: r.commitMax,
 	})
 	r.countGrant(r.config.Replica)
 }
@@ -125,6 +126,7 @@ func (r *Replica) onPreVote(m *wire.PreVote) {
 		}
 		r.refuse(RefuseStale, m)
 	case !r.wantsViewChange() && !stranded:
+		r.tellCommit(m)
 		r.refuse(RefuseStatus, m)
 	case !m.Granted:
 		r.send(m.From(), &wire.PreVote{
@@ -133,6 +135,17 @@ func (r *Replica) onPreVote(m *wire.PreVote) {
 		})
 	case m.View == r.view:
 		r.countGrant(m.From())
+	}
+}
+
+// tellCommit sends the commit number of a stalled primary to a backup that lacks it.
+//
+// The primary retransmits only uncommitted ops, and a backup repairs only ops that it knows to be
+// committed. Without heartbeats, a backup could thus miss an op forever, and acknowledge none after
+// it. The two may be the only healthy replicas. Spec Failover CatchUp.
+func (r *Replica) tellCommit(m *wire.PreVote) {
+	if r.isPrimary() && r.abdicates() && !m.Granted && m.Commit < r.commitMax {
+		r.send(m.From(), r.newCommit())
 	}
 }
 

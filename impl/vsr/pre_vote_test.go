@@ -1,6 +1,7 @@
 package vsr
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -130,4 +131,33 @@ func TestARetransmittedPrepareIsNoHeartbeat(t *testing.T) {
 	v.sentDuring(timeoutTicks)
 	v.Step(Receive{Message: prepare})
 	assert.True(t, v.wantsViewChange())
+}
+
+// Replica 2 has acknowledged op 1, and is gone. Replica 1 has missed that op and all heartbeats.
+func TestAStalledPrimaryLetsABackupCatchUp(t *testing.T) {
+	t.Parallel()
+	primary := newVoter(t, 0, 3, Recovered{Formatted: true})
+	backup := newVoter(t, 1, 3, Recovered{Formatted: true})
+	for client := range uint64(2) {
+		request := &wire.Request{Client: wire.ClientID{Lo: client + 1}, Number: 1, Operation: 200}
+		prepare := primary.Step(Receive{Message: request}).StorePrepares[0].Prepare
+		primary.Step(PrepareStored{ID: prepare.Header.ID()})
+	}
+	first := primary.log.at(1).ID()
+	primary.Step(Receive{Message: &wire.PrepareOK{Replica: 2, Op: 1, PrepareChecksum: first.Checksum}})
+	primary.Step(Executed{ID: first})
+	primary.sentDuring(stallHeartbeats * timeoutTicks)
+	require.True(t, primary.abdicates())
+
+	sent := map[wire.Command]int{}
+	for range 5 * timeoutTicks {
+		for _, question := range slices.Clone(backup.Step(Tick{}).Messages) {
+			sent[question.Message.Command()]++
+			for _, answer := range primary.Step(Receive{Message: question.Message}).Messages {
+				backup.Step(Receive{Message: answer.Message})
+			}
+		}
+	}
+	assert.Positive(t, sent[wire.CommandRequestPrepares])
+	assert.True(t, backup.wantsViewChange(), "the answers must not replace the heartbeats")
 }

@@ -127,7 +127,7 @@
 //
 // PreVote (42), no body.
 //
-//	128 group 8 | 136 granted 1
+//	128 group 8 | 136 granted 1 | 144 commit 8
 //
 // Heartbeat (43), no body, view zero.
 //

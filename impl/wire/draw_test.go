@@ -265,7 +265,7 @@ func drawChunk(t *rapid.T, e envelope, id PrepareID) *CheckpointChunk {
 func drawFailover(t *rapid.T, e envelope, c Command) Message {
 	flag := func(name string) bool { return rapid.Bool().Draw(t, name) }
 	number := func(name string) uint8 { return rapid.Uint8().Draw(t, name) }
-	preVote := &PreVote{e.cluster, e.group, e.view, e.replica, flag("granted")}
+	preVote := &PreVote{e.cluster, e.group, e.view, e.replica, flag("granted"), Op(number("commit"))}
 	if c == CommandPreVote {
 		return preVote
 	}

@@ -13,6 +13,8 @@ type PreVote struct {
 	Replica ReplicaID
 	// Granted marks the answer. A replica that wants to stay does not answer.
 	Granted bool
+	// Commit is the asking replica's commit number, and 0 in a grant.
+	Commit Op
 }
 
 // Heartbeat is a node's periodic report to the failure detector of another node (R27). It names no
@@ -68,6 +70,7 @@ func (m *Relay) Fits() bool { return HeaderBytes+bodyBytes(m) <= MaxFrameBytes }
 const (
 	preVoteGroup   = 128
 	preVoteGranted = 136
+	preVoteCommit  = 144
 
 	heartbeatHears       = 128
 	heartbeatLinks       = 129
@@ -91,7 +94,7 @@ const (
 )
 
 var (
-	preVoteReserved   = []span{{137, 256}}
+	preVoteReserved   = []span{{137, 144}, {152, 256}}
 	heartbeatReserved = []span{{offsetView, offsetView + 4}, {159, 160}, {168, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
@@ -118,6 +121,7 @@ func checkHeaderOnly(frame []byte, reserved []span, flags ...int) *FrameError {
 func putPreVote(frame []byte, m *PreVote) {
 	putGroup(frame, preVoteGroup, m.Group)
 	putFlag(frame, preVoteGranted, m.Granted)
+	putOp(frame, preVoteCommit, m.Commit)
 }
 
 func getPreVote(frame []byte) (Message, *FrameError) {
@@ -128,6 +132,7 @@ func getPreVote(frame []byte) (Message, *FrameError) {
 	return &PreVote{
 		Cluster: clusterOf(frame), Group: getGroup(frame, preVoteGroup), View: viewOf(frame),
 		Replica: replicaOf(frame), Granted: frame[preVoteGranted] == 1,
+		Commit: getOp(frame, preVoteCommit),
 	}, nil
 }
 

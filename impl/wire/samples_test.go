@@ -292,7 +292,7 @@ func readSamples() []sample {
 }
 
 func failoverSamples() []sample {
-	preVote := &PreVote{sampleCluster, sampleGroup, 6, 2, true}
+	preVote := &PreVote{sampleCluster, sampleGroup, 6, 2, true, 9}
 	heartbeat := &Heartbeat{
 		Cluster: sampleCluster, Replica: 2, Hears: 0b11, Links: 0b10, Leaving: true,
 		DiskStalled: true, DiskShort: true, DiskTicks: 9, Blames: 1, Clock: 0x77, Members: 5,
@@ -300,7 +300,8 @@ func failoverSamples() []sample {
 	}
 	relay := &Relay{Cluster: sampleCluster, Replica: 2, Origin: 2, To: 1, Message: preVote}
 	return []sample{
-		{preVote, shared(42, 256, 6, 2, place{128, sampleGroup}, place{136, uint8(1)}), nil},
+		{preVote, shared(42, 256, 6, 2, place{128, sampleGroup}, place{136, uint8(1)},
+			place{144, preVote.Commit}), nil},
 		{heartbeat, shared(43, 256, 0, 2, place{128, uint8(3)}, place{129, uint8(2)},
 			place{130, uint8(1)}, place{131, uint8(1)}, place{132, uint8(1)},
 			place{133, uint8(9)}, place{134, uint8(1)}, place{136, heartbeat.Clock},

@@ -36,6 +36,8 @@ const (
 	lastingPartial = "lasting_partial_partition"
 	// lastingLag counts the runs in which a healthy node first misses some ops.
 	lastingLag = "lasting_lag"
+	// lastingRoughOnset counts the runs in which the faults begin in an unsettled cluster.
+	lastingRoughOnset = "lasting_rough_onset"
 )
 
 var lastingKinds = []lastingKind{
@@ -52,7 +54,7 @@ const congestedTicksMax = 500
 
 // lastingNames lists what the phase counts in [Result].Injected.
 func lastingNames() []string {
-	names := []string{lastingPartial, lastingLag}
+	names := []string{lastingPartial, lastingLag, lastingRoughOnset}
 	for _, kind := range lastingKinds {
 		names = append(names, string(kind))
 	}
@@ -80,6 +82,8 @@ type lastingFaults struct {
 	partial, unnoticed bool
 	// The healthy node lagging receives nothing before the tick lagsUntil.
 	lagging, lagsUntil int
+	// roughOnset reports that other trouble comes first (lasting_onset.go).
+	roughOnset bool
 }
 
 // drawLastingFaults chooses a healthy view-change quorum, and a fault for every other node.
@@ -109,6 +113,7 @@ func drawLastingFaults(random random, nodes members.Nodes) lastingFaults {
 		f.lagging, f.lagsUntil = order[quorum-1], random.Between(100, 500)
 	}
 	f.unnoticed = random.Chance(1, 2)
+	f.roughOnset = random.Chance(1, 2)
 	return f
 }
 

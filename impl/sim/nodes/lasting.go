@@ -36,6 +36,8 @@ type lastingPhase struct {
 	steadySince, rounds int
 	// nextRound is when the next round of requests begins, or 0 during a round.
 	nextRound int
+	// draining reports that the rounds wait for the ops which a rough onset has left in flight.
+	draining bool
 }
 
 // hasLastingPhase reports whether the run can tolerate a faulty node, and promises to.
@@ -44,11 +46,15 @@ func (s *simulation) hasLastingPhase() bool {
 	return s.plan.lasting && vsr.QuorumsOf(nodes).ViewChange < nodes
 }
 
-// runLastingPhase injects the lasting faults into a settled cluster, and returns once the healthy
-// quorum has served steadily or the run has failed.
+// runLastingPhase injects the lasting faults, and returns once the healthy quorum has served
+// steadily or the run has failed.
 func (s *simulation) runLastingPhase() {
 	if s.operator != nil { // The members may be others than at the start.
 		s.lastingFaults = drawLastingFaults(s.chances.lasting, s.nodes())
+	}
+	s.plan.space.cutOff = false // It would cut the links of idle groups within the healthy quorum.
+	if s.lastingFaults.roughOnset {
+		s.runRoughOnset()
 	}
 	phase := &lastingPhase{faults: s.lastingFaults, views: map[wire.GroupID]wire.View{}}
 	s.lasting = phase
@@ -56,8 +62,8 @@ func (s *simulation) runLastingPhase() {
 	phase.watchViews(s)
 	phase.firstViews, phase.steadySince = maps.Clone(phase.views), s.schedule.Now
 	phase.nextRound = s.schedule.Now + s.chances.lasting.Between(1, roundPauseMax)
+	phase.draining = phase.faults.roughOnset
 	s.healedChunks = 0
-	s.plan.space.cutOff = false // It would cut the links of idle groups within the healthy quorum.
 	for began := s.schedule.Now; s.result.Failure == nil; {
 		phase.faults.apply(s)
 		s.tick()
@@ -113,14 +119,22 @@ func (s *simulation) preferredView(group wire.GroupID) wire.View {
 	return epoch.ViewLedBy(preferred)
 }
 
+// beginRound makes each client send some more requests.
+func (s *simulation) beginRound() {
+	for _, c := range s.clients {
+		c.answered = 0
+	}
+}
+
 // watchClients begins and ends the rounds of requests. It returns what the round still lacks.
 func (l *lastingPhase) watchClients(s *simulation) string {
+	if l.draining {
+		return l.watchOpsInFlight(s)
+	}
 	if l.nextRound > 0 {
 		if s.schedule.Now >= l.nextRound {
 			l.nextRound = 0
-			for _, c := range s.clients {
-				c.answered = 0
-			}
+			s.beginRound()
 		}
 		return "all clients were answered"
 	}

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -15,11 +16,12 @@ type ActionKind uint8
 const (
 	Leave ActionKind = iota + 1
 	Start
+	CatchUp
 	Join
 	Follow
 )
 
-var actionNames = scaffold.Names[ActionKind]{"", "Leave", "Start", "Join", "Follow"}
+var actionNames = scaffold.Names[ActionKind]{"", "Leave", "Start", "CatchUp", "Join", "Follow"}
 
 // Action is an action with the replica that takes it. Only Join and Follow have a sender.
 type Action struct {
@@ -32,7 +34,7 @@ func (a Action) Name() string { return actionNames.Of(a.Kind) }
 
 // String returns the label, as in Join(2,0).
 func (a Action) String() string {
-	if a.Kind == Leave || a.Kind == Start {
+	if a.Kind != Join && a.Kind != Follow {
 		return scaffold.Label(a.Name(), scaffold.Number(a.Replica))
 	}
 	return scaffold.Label(a.Name(), scaffold.Number(a.Replica), scaffold.Number(a.Sender))
@@ -40,7 +42,8 @@ func (a Action) String() string {
 
 func (c Config) actions() (all []Action) {
 	for r := range uint8(c.N) {
-		all = append(all, Action{Kind: Leave, Replica: r}, Action{Kind: Start, Replica: r})
+		all = append(all, Action{Kind: Leave, Replica: r}, Action{Kind: Start, Replica: r},
+			Action{Kind: CatchUp, Replica: r})
 		for s := range uint8(c.N) {
 			all = append(all, Action{Join, r, s}, Action{Follow, r, s})
 		}
@@ -70,8 +73,20 @@ func (c Config) initial() (all []State) {
 	for _, s := range networks {
 		for s.Hung = 0; s.Hung < 1<<c.N; s.Hung++ {
 			if now := (cluster{c, s}); now.healthy() != 0 {
-				all = append(all, s)
+				all = append(all, c.lags(s)...)
 			}
+		}
+	}
+	return all
+}
+
+// lags returns a state with each choice of backups that have missed a committed op.
+func (c Config) lags(s State) (all []State) {
+	for s.Behind = 0; s.Behind < 1<<c.N; s.Behind++ {
+		now := cluster{c, s}
+		committed := c.N-bits.OnesCount8(s.Behind) >= now.replicationQuorum()
+		if s.Behind == 0 || c.Lag && committed && !in(s.Behind, 0) {
+			all = append(all, s)
 		}
 	}
 	return all
@@ -94,18 +109,24 @@ func (c *cluster) step(a Action) (State, bool) {
 		enabled = in(c.Changing, r) && c.primary(view) == r && in(c.voters(view), r) &&
 			c.isViewChangeQuorum(c.voters(view)&entered)
 		t.Changing &^= 1 << r
+	case CatchUp:
+		told := c.sendsHeartbeats(0) || c.timedOut(r) && !c.has("commit_withheld")
+		enabled = in(c.Behind, r) && c.View[0] == 0 && c.exchanges(r, 0) && told
 	case Follow:
 		behind := c.View[s] > view || c.View[s] == view && in(c.Changing, r)
 		enabled = c.isPrimary(s) && behind && c.reaches(s, r)
 		t.View[r], t.Changing = c.View[s], t.Changing&^(1<<r)
 	}
+	t.Behind &^= 1 << r
 	return t, enabled && c.working(r)
 }
 
 func (c *cluster) viewStaysPut() bool {
 	healthy := c.healthy()
 	passedHealthy := c.where(func(r uint8) bool {
-		return scaffold.Exists(c.View[r], func(v uint8) bool { return in(healthy, c.primary(v)) })
+		return scaffold.Exists(c.View[r], func(v uint8) bool {
+			return in(healthy, c.primary(v)) && (!c.Lag || v > 0)
+		})
 	})
 	return healthy&passedHealthy == 0
 }

@@ -14,12 +14,15 @@ const replicasMax = 5
 type Bug string
 
 // Bugs returns all mutants, in the order of BugNames.
-func Bugs() []Bug { return []Bug{"leaves_alone", "stalled_primary_beats", "no_relay"} }
+func Bugs() []Bug {
+	return []Bug{"leaves_alone", "stalled_primary_beats", "commit_withheld", "no_relay"}
+}
 
 // Config holds the constants of Failover.tla.
 type Config struct {
 	N       int
 	PreVote bool
+	Lag     bool
 	Bugs    []Bug
 }
 
@@ -33,12 +36,13 @@ func (c Config) has(b Bug) bool { return slices.Contains(c.Bugs, b) }
 
 // State is a state of Failover.tla. Bit r of a set stands for replica r.
 type State struct {
-	Hears, View    [replicasMax]uint8
-	Hung, Changing uint8
+	Hears, View            [replicasMax]uint8
+	Hung, Behind, Changing uint8
 }
 
 func (c Config) appendCanonical(dst []byte, s State) []byte {
 	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{Name: "behind", Value: scaffold.Bits(s.Behind)},
 		{Name: "changing", Value: scaffold.Bits(s.Changing)},
 		{Name: "hears", Value: scaffold.Function(0, s.Hears[:c.N], scaffold.Bits)},
 		{Name: "hung", Value: scaffold.Bits(s.Hung)},
@@ -47,7 +51,7 @@ func (c Config) appendCanonical(dst []byte, s State) []byte {
 }
 
 func appendKey(dst []byte, s State) []byte {
-	return append(append(append(dst, s.Hears[:]...), s.View[:]...), s.Hung, s.Changing)
+	return append(append(append(dst, s.Hears[:]...), s.View[:]...), s.Hung, s.Behind, s.Changing)
 }
 
 func in(set, r uint8) bool { return set&(1<<r) != 0 }
@@ -102,7 +106,8 @@ func (c *cluster) partners(r, v uint8) uint8 {
 }
 
 func (c *cluster) canCommit(p uint8) bool {
-	return c.working(p) && bits.OnesCount8(c.partners(p, c.View[p])) >= c.replicationQuorum()
+	acknowledging := c.partners(p, c.View[p]) &^ c.Behind
+	return c.working(p) && bits.OnesCount8(acknowledging) >= c.replicationQuorum()
 }
 
 func (c *cluster) canVote(r, v uint8) bool {

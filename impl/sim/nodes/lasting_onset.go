@@ -36,7 +36,7 @@ func (s *simulation) runRoughOnset() {
 		s.beginRound()
 	}
 	s.cutClients(true)
-	for range s.ticks(random.Between(0, blackoutTicksMax)) {
+	for range s.ticks(random.Pick(random.IntN(blackoutTicksMax), blackoutTicksMax)) {
 		s.blockLinks(func(int) bool { return true })
 	}
 }

@@ -140,6 +140,11 @@ func (l *link) drive(ctx context.Context, out Output) Outcome {
 // connect dials the next node. If that fails, it backs off.
 func (l *link) connect(ctx context.Context) Output {
 	l.follow()
+	if !l.fixed {
+		if i := slices.Index(l.known, l.options.substituteFor(ctx, l.address)); i >= 0 {
+			l.next = i
+		}
+	}
 	address := l.known[l.next%len(l.known)]
 	l.next++
 	conn, err := net.Conn(nil), errSilent

@@ -87,29 +87,62 @@ func (o *Options) pingAll(address string) (timedOut bool) {
 	o.nodes.Range(func(key, _ any) bool {
 		if other, _ := key.(string); other != address {
 			others.Go(func() {
-				if o.pingTimesOut(other) {
+				if o.sharedPing(other).timedOut {
 					o.failedPings.Store(other, time.Now())
 				}
 			})
 		}
 		return true
 	})
-	if timedOut = o.pingTimesOut(address); timedOut {
+	if timedOut = o.sharedPing(address).timedOut; timedOut {
 		others.Wait()
 	}
 	return timedOut
 }
 
-// pingTimesOut reports whether a ping gets no answer in time. Callers share a ping that is in
-// flight, because a connection for each slow request would add to the load of a busy node.
-func (o *Options) pingTimesOut(address string) bool {
-	result, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
-	timedOut, _ := result.(bool)
-	return timedOut
+// substituteFor returns the node to use instead of a silent one: the first to answer a ping. The
+// next node in turn may have a bad path too, and it would take seconds to leave that one.
+//
+// It returns "" if the given node is not silent, or if no other answers within the probe delay.
+func (o *Options) substituteFor(ctx context.Context, address string) string {
+	if !o.silent(address) {
+		return ""
+	}
+	first, pinged := make(chan string, 1), false
+	var once sync.Once
+	for key := range o.nodes.Range {
+		if other, _ := key.(string); !o.suspect(other) {
+			pinged = true
+			go func() {
+				if o.sharedPing(other).answered {
+					once.Do(func() { first <- other })
+				}
+			}()
+		}
+	}
+	if pinged {
+		select {
+		case other := <-first:
+			return other
+		case <-ctx.Done():
+		case <-time.After(o.probeDelay()):
+		}
+	}
+	return ""
 }
 
-// ping counts any failure but a timeout as an answer, because a busy node may refuse connections.
-func (o *Options) ping(address string) (timedOut bool) {
+// pingResult has neither field set if the connection was refused or closed, as by a busy node.
+type pingResult struct{ answered, timedOut bool }
+
+// sharedPing lets callers share a ping that is in flight, because a connection for each slow
+// request would add to the load of a busy node.
+func (o *Options) sharedPing(address string) pingResult {
+	shared, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
+	result, _ := shared.(pingResult)
+	return result
+}
+
+func (o *Options) ping(address string) pingResult {
 	deadline := time.Now().Add(3 * o.probeDelay())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
@@ -123,5 +156,5 @@ func (o *Options) ping(address string) (timedOut bool) {
 		}))
 		_, err = readFrame(conn)
 	}
-	return err != nil && !time.Now().Before(deadline)
+	return pingResult{answered: err == nil, timedOut: err != nil && !time.Now().Before(deadline)}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/client/clienttest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // stoppable is a connection whose writes go nowhere once its node has stopped.
@@ -105,4 +106,44 @@ func TestARequestAfterARefusedLoginLogsInAgain(t *testing.T) {
 	cluster.Inject(clienttest.Fault{Code: protocol.CodeLogin, Status: protocol.StatusNotAccepted})
 	_, err := c.Send(t.Context(), orders, messages(t, "a"), false)
 	require.NoError(t, err)
+}
+
+// Node 0 has stopped. Node 1 is next in turn and passes a ping, but its path is slow.
+func TestAClientMovesToTheNodeThatAnswersFirst(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 5)
+	addresses := cluster.Addresses()
+	var stopped, usedSlowNode atomic.Bool
+	c := open(t, cluster, func(o *client.Options) {
+		o.Addresses, o.Silence, o.Timeout = addresses, 10*time.Second, time.Minute
+		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			switch {
+			case err != nil:
+			case address == addresses[0]:
+				conn = stoppable{conn, &stopped}
+			case address == addresses[1]:
+				conn = slowPath{conn, &usedSlowNode}
+			}
+			return conn, err
+		}
+	})
+	cluster.SetPrimary(2, 2)
+	stopped.Store(true)
+	require.NoError(t, c.Ping(t.Context()))
+	require.False(t, usedSlowNode.Load())
+}
+
+// slowPath delays each write, and notes one that is longer than a ping.
+type slowPath struct {
+	net.Conn
+	used *atomic.Bool
+}
+
+func (s slowPath) Write(b []byte) (int, error) {
+	if len(b) > wire.HeaderBytes {
+		s.used.Store(true)
+	}
+	<-time.After(2 * time.Second)
+	return s.Conn.Write(b)
 }

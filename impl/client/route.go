@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -21,7 +22,7 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 	uncertain, lastStatus := false, protocol.StatusOK
 	var unanswered outage
 	for tries := 0; ; tries++ {
-		address := c.address(ctx, at, tries, unanswered.lasting())
+		address := c.address(ctx, at, tries, unanswered)
 		l, err := c.link(address)
 		if err != nil {
 			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
@@ -114,16 +115,18 @@ func (c *Client) link(address string) (*link, error) {
 	return l, nil
 }
 
-// address returns the address of a partition's primary, and remembers it. If the primary is at the
-// address to avoid, or has failed a ping lately, it returns that of another node.
-func (c *Client) address(ctx context.Context, at route, tries int, avoid string) string {
+// address returns the address of a partition's primary, and remembers it. If the primary has a
+// lasting outage, or has failed a ping lately, it returns that of another node.
+func (c *Client) address(ctx context.Context, at route, tries int, unanswered outage) string {
+	avoid := unanswered.lasting()
 	c.mu.Lock()
 	address := c.routes[at]
 	c.mu.Unlock()
 	if address != "" && address != avoid {
 		return address
 	}
-	address = c.find(ctx, at, tries)
+	substitute := c.options.substituteFor(ctx, unanswered.address)
+	address = c.find(ctx, at, tries, substitute)
 	failed := c.options.suspect
 	if tries >= len(c.candidates()) { // The nodes that have not failed are of no use either.
 		failed = c.options.silent
@@ -132,7 +135,7 @@ func (c *Client) address(ctx context.Context, at route, tries int, avoid string)
 	if unreachable(address) {
 		others := slices.DeleteFunc(c.candidates(), unreachable)
 		if len(others) > 0 {
-			address = others[tries%len(others)]
+			address = cmp.Or(substitute, others[tries%len(others)])
 		}
 	}
 	c.mu.Lock()
@@ -143,10 +146,14 @@ func (c *Client) address(ctx context.Context, at route, tries int, avoid string)
 
 // find asks the cluster which node has the primary. Without an answer, as from Apache Iggy's nodes,
 // it returns another known node at each attempt.
-func (c *Client) find(ctx context.Context, at route, tries int) string {
+func (c *Client) find(ctx context.Context, at route, tries int, substitute string) string {
 	var found protocol.PrimaryFound
 	asked := &protocol.FindPrimary{Stream: at.stream, Topic: at.topic, Partition: at.partition}
-	_, err := c.metadata(ctx, protocol.CodeFindPrimary, asked, &found)
+	var err error
+	// When one path has failed, that of the main link may be bad too.
+	if substitute == "" || !c.findAt(ctx, substitute, asked, &found) {
+		_, err = c.metadata(ctx, protocol.CodeFindPrimary, asked, &found)
+	}
 	if err == nil && found.Address != "" && found.TCP != 0 {
 		address := hostPort(found.Address, found.TCP)
 		if !slices.Contains(c.addresses(), address) { // A node has joined or moved.
@@ -156,6 +163,22 @@ func (c *Client) find(ctx context.Context, at route, tries int) string {
 	}
 	known := append(c.addresses(), c.options.Addresses...)
 	return known[tries%len(known)]
+}
+
+// findAt asks one node for the primary, and reports whether it has answered.
+func (c *Client) findAt(
+	ctx context.Context, address string, asked *protocol.FindPrimary, found *protocol.PrimaryFound,
+) bool {
+	r, err := request(protocol.CodeFindPrimary, asked)
+	if err != nil {
+		return false
+	}
+	l, err := c.link(address)
+	if err != nil {
+		return false
+	}
+	_, err = decodeReply(l.do(ctx, r), found)
+	return err == nil
 }
 
 func (c *Client) forget(at route) {

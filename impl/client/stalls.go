@@ -11,7 +11,7 @@ import (
 
 const (
 	// checksPerDelay is how often in a probe delay a waiting link looks for a stall.
-	checksPerDelay = 3
+	checksPerDelay = 4
 	// stallsMax is the number of stalls at which new requests avoid a node.
 	stallsMax = 3
 	// checksToGiveUp is how long a request in flight still waits then, since leaving would make its

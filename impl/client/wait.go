@@ -71,7 +71,7 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 	requests, cancel := context.WithCancel(c.closing)
 	defer func() { time.AfterFunc(c.options.probeDelay(), cancel) }()
 	at := consumers[0].of.route()
-	primary := c.address(ctx, at, 0, "")
+	primary := c.address(ctx, at, 0, outage{})
 	first := c.beginWait(requests, primary, *body, until)
 	var second <-chan Outcome
 	delay := c.options.probeDelay()

@@ -51,9 +51,9 @@ func Packets(conn net.Conn) (delivered, lost int) {
 	return int(info.Delivered), int(info.Total_retrans) - int(info.Dsack_dups)
 }
 
-// Retransmitting reports whether the oldest unacknowledged packet has timed out repeatedly. That is
-// not so if the receiver is merely slow to read.
-func Retransmitting(conn net.Conn) bool { return infoOf(conn).Retransmits >= 2 }
+// Retransmitting reports whether the oldest unacknowledged packet has timed out. That is not so if
+// the receiver is merely slow to read.
+func Retransmitting(conn net.Conn) bool { return infoOf(conn).Retransmits > 0 }
 
 // infoOf returns the kernel's state of a TCP connection, or zeros.
 func infoOf(conn net.Conn) (info unix.TCPInfo) {

@@ -1,6 +1,11 @@
 package nodes
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+)
 
 // In a settled cluster all logs are equal, so a healthy quorum has nothing to recover from. Real
 // faults also begin in the middle of other trouble. A rough onset leaves gaps in logs, unfinished
@@ -55,7 +60,8 @@ func (l *lastingPhase) watchOpsInFlight(s *simulation) string {
 			continue
 		}
 		for _, h := range p.hosts {
-			if now := h.Standing(); now.CommitMin < now.Head && !s.gone(h.Group()) {
+			now := h.Standing()
+			if now.CommitMin < now.Head && !s.gone(h.Group()) && !l.servedByFaultyPrimary(s, h) {
 				return fmt.Sprintf("process %d, group %d has not executed its log", p.ID, h.Group())
 			}
 		}
@@ -63,6 +69,19 @@ func (l *lastingPhase) watchOpsInFlight(s *simulation) string {
 	l.draining = false
 	s.cutClients(false)
 	return "the ops in flight were executed"
+}
+
+// servedByFaultyPrimary reports whether a faulty node leads a replica's group, and has executed its
+// log. Such a primary keeps its view while it reaches a quorum, which need not include the replica.
+func (l *lastingPhase) servedByFaultyPrimary(s *simulation, of *replica.Host) bool {
+	serves := func(h *replica.Host) bool {
+		now := h.Standing()
+		return h.Group() == of.Group() && now.Leads && now.View >= l.views[h.Group()] &&
+			now.CommitMin == now.Head
+	}
+	return slices.ContainsFunc(s.processes, func(p *process) bool {
+		return p.Up && l.faults.nodes[p.ID].kind != healthy && slices.ContainsFunc(p.hosts, serves)
+	})
 }
 
 // ticks lets a tick pass after each of n iterations, or until the run has failed.

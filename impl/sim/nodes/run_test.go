@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "f73d164b311f4c25 0b0360880f918b1a b37319211ebec9a9 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "f73d164b311f4c25 0b0360880f918b1a ee9625d210b7df5c 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

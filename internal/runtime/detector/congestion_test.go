@@ -126,3 +126,21 @@ func TestTheDetourThroughARelayIsNoQueue(t *testing.T) {
 	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: {4 * link}})
 	assert.Equal(t, Only(2), c.at(0).Late, "a queue on the detour still counts")
 }
+
+// Node 4 has failed more often than the congested nodes 1 and 3, but its links are good now.
+func TestPresentCongestionOutweighsPastFailures(t *testing.T) {
+	t.Parallel()
+	c := newClusterOf(5)
+	c.cut[[2]wire.ReplicaID{0, 2}] = true
+	for peer := range wire.ReplicaID(5) {
+		for congested := range (Nodes(0b01010) &^ Only(peer)).All {
+			c.nodes[peer].RoundTrip(congested, times.Timeout)
+			c.nodes[congested].RoundTrip(peer, times.Timeout)
+		}
+	}
+	c.nodes[0].nodes[4].blame = 3 * times.memoryTicks()
+	c.pass(2 * times.Timeout)
+	assert.Equal(t, wire.ReplicaID(4), c.at(0).Via[2])
+	candidates, _ := c.at(0).Candidates(0b11111)
+	assert.Equal(t, Nodes(0b10101), candidates)
+}

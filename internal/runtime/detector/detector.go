@@ -174,15 +174,18 @@ func since(ticks int, happened bool) int {
 }
 
 // relayFor returns a peer that has links to both this node and the given one, or else that node
-// itself. It prefers a peer without recent trouble.
+// itself. It prefers a peer whose links are good now, and then one without recent trouble. A late
+// relay would make the nodes at both ends look congested.
 func (d *Detector) relayFor(node wire.ReplicaID, now *Verdict) wire.ReplicaID {
-	var relays, lossless Nodes
+	var relays, prompt, lossless Nodes
 	for relay := range (now.Links &^ Only(node)).All {
 		relays.AddIf(Nodes(d.reports[relay].Load().Links).Has(node), relay)
+		late := d.Verdict().Late.Has(relay) || Nodes(d.reports[relay].Load().Late).Has(node)
+		prompt.AddIf(relays.Has(relay) && !late, relay)
 		lossless.AddIf(relays.Has(relay) && d.avoidsLoss(node, relay), relay)
 	}
 	fallback := node
-	for relay := range cmp.Or(lossless, relays).All {
+	for relay := range cmp.Or(lossless, prompt, relays).All {
 		if h := &d.nodes[relay]; h.blame == 0 && h.avoidLink == 0 {
 			return relay
 		}

@@ -19,6 +19,33 @@ func dyingCard(c *cluster) {
 	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(50)))
 }
 
+// failingCard loses so many packets that links and new connections work only now and then.
+func failingCard(c *cluster) {
+	c.endureRule(fmt.Sprintf("tcp dport != %d %s drop", adminPort, atRandom(75)))
+}
+
+// dyingSender loses packets that the minority sends, to peers and to clients.
+func dyingSender(c *cluster) { c.endureLossOfSent(65, c.nodes...) }
+
+// dyingReplies loses only those to clients, whose kernels cannot see a lost reply.
+func dyingReplies(c *cluster) { c.endureLossOfSent(65) }
+
+// endureLossOfSent loses packets from the minority to the clients and to some nodes. The receivers
+// drop them, because a sender would notice a drop of its own.
+func (c *cluster) endureLossOfSent(percent int, to ...*node) {
+	c.serve()
+	c.endure(func() {
+		for _, n := range c.minority() {
+			c.run("nft", fmt.Sprintf("add rule ip lab in ip saddr %s tcp sport != %d %s drop",
+				n.machine.address, adminPort, atRandom(percent)))
+		}
+		for _, n := range to {
+			c.drop(n, atRandom(percent), c.minority()...)
+		}
+	}, nil)
+	c.finish()
+}
+
 // lossyClients loses only the packets that clients send to the minority, which no peer notices.
 func lossyClients(c *cluster) {
 	c.endureRule(fmt.Sprintf("tcp dport %d %s drop", clientPort, atRandom(30)))

@@ -162,9 +162,12 @@ func newAddress(c *cluster) {
 	c.finish()
 }
 
-// congest limits the messages between nodes on one end of each cable of the minority to less than
-// the load needs. They still arrive, but later and later. Clients are not affected.
-func (c *cluster) congest(tc func(m *machine, object, verb string) []string) {
+// betweenNodes matches, for a filter of tc, the packets that toMesh matches.
+var betweenNodes = fmt.Sprint("ip dport ", meshPort, " 0xffff")
+
+// congest limits some packets on one end of each cable of the minority to less than the load needs.
+// They still arrive, but later and later.
+func (c *cluster) congest(match, rate string, tc func(m *machine, object, verb string) []string) {
 	c.needsPrograms("tc")
 	shape := func(object, verb, rest string) {
 		for _, n := range c.minority() {
@@ -173,27 +176,29 @@ func (c *cluster) congest(tc func(m *machine, object, verb string) []string) {
 		}
 	}
 	shape("qdisc", "add", "root handle 1: htb")
-	shape("class", "add", "parent 1: classid 1:1 htb rate 200kbit")
+	shape("class", "add", "parent 1: classid 1:1 htb rate "+rate)
 	c.serve()
 	c.endure(func() {
-		shape("filter", "add",
-			fmt.Sprint("parent 1: protocol ip u32 match ip dport ", meshPort, " 0xffff flowid 1:1"))
+		shape("filter", "add", "parent 1: protocol ip u32 match "+match+" flowid 1:1")
 	}, nil)
 	shape("qdisc", "delete", "root")
 	c.finish()
 }
 
-func congestedInbound(c *cluster) {
-	c.congest(func(m *machine, object, verb string) []string {
-		return []string{"tc", object, verb, "dev", m.name}
-	})
+func tcInbound(m *machine, object, verb string) []string {
+	return []string{"tc", object, verb, "dev", m.name}
 }
 
-func congestedOutbound(c *cluster) {
-	c.congest(func(m *machine, object, verb string) []string {
-		return m.command("tc", object, verb, "dev", "eth0")
-	})
+func tcOutbound(m *machine, object, verb string) []string {
+	return m.command("tc", object, verb, "dev", "eth0")
 }
+
+func congestedInbound(c *cluster) { c.congest(betweenNodes, "200kbit", tcInbound) }
+
+func congestedOutbound(c *cluster) { c.congest(betweenNodes, "200kbit", tcOutbound) }
+
+// congestedCard also delays the replies to clients, and those to their pings.
+func congestedCard(c *cluster) { c.congest("ip dst 0.0.0.0/0", "400kbit", tcOutbound) }
 
 // endureRule applies a rule of nftables to the packets that arrive at the minority.
 func (c *cluster) endureRule(rules ...string) {

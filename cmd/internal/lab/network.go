@@ -29,7 +29,11 @@ func (c *cluster) buildNetwork() {
 	c.needs("network bridges", c.try("ip", "link", "add", "bridge0", "up", "type", "bridge"))
 	c.run("ip", "address", "add", "10.77.0.254/24", "dev", "bridge0")
 	c.run("ip", "link", "set", "lo", "up")
+	c.needs("nftables", c.try("nft", addFilter))
 }
+
+// addFilter creates the chain whose rules drop arriving packets.
+const addFilter = "add table ip lab; add chain ip lab in { type filter hook input priority 0; }"
 
 func (c *cluster) hostsFile() string { return filepath.Join(c.Scratch, "hosts") }
 
@@ -52,8 +56,7 @@ func (c *cluster) addMachine() *machine {
 	c.run(m.command("ip", "address", "add", m.address+"/24", "dev", "eth0")...)
 	c.run(m.command("ip", "link", "set", "eth0", "up")...)
 	c.run(m.command("ip", "link", "set", "lo", "up")...)
-	c.needs("nftables", c.try(m.command("nft",
-		"add table ip lab; add chain ip lab in { type filter hook input priority 0; }")...))
+	c.needs("nftables", c.try(m.command("nft", addFilter)...))
 	return m
 }
 
@@ -98,6 +101,7 @@ func (c *cluster) keepLinks(keeps func(a, b *node) bool) {
 
 // heal ends all dropping of packets.
 func (c *cluster) heal() {
+	c.run("nft", "flush chain ip lab in")
 	for _, n := range c.nodes {
 		c.run(n.machine.command("nft", "flush chain ip lab in")...)
 	}

@@ -24,14 +24,14 @@ func (h *Host) keepsEarly(m wire.Message) bool {
 		return false
 	}
 	bytes := int64(wire.HeaderBytes)
-	switch m := m.(type) { //nolint:gochecksumtype // No view change waits for the others.
+	switch m := m.(type) { //nolint:gochecksumtype // No failover waits for the others.
 	case *wire.Prepare:
 		bytes = int64(m.Header.Size)
 	case *wire.StartView:
 		bytes += int64(len(m.Headers)) * wire.HeaderBytes
 	case *wire.DoViewChange:
 		bytes += int64(len(m.Headers)) * wire.HeaderBytes
-	case *wire.StartViewChange, *wire.Commit:
+	case *wire.StartViewChange, *wire.Commit, *wire.ConfirmView:
 	default:
 		return false
 	}

@@ -9,20 +9,44 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
-// No tick passes after the request, so the primary repeats nothing.
-func TestAPrepareWaitsForTheViewThatIsBeingStored(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, vsr.PolicyPersisted, 1)
-	c.boot()
-	session := c.register(0)
+// failOverToASlowBackup kills the primary. The next one leads, while its backup still stores the
+// view. The tests then let no tick pass, so the primary repeats nothing.
+func failOverToASlowBackup(t *testing.T, c *cluster) (primary, backup *process) {
+	t.Helper()
 	c.ticks(30) // The backups learn of the commit.
 	c.processes[0].kill(false)
-	primary, backup := c.processes[1], c.processes[2]
+	primary, backup = c.processes[1], c.processes[2]
 	c.until = func() bool { return primary.hosts[0].Standing().Leads }
 	c.primary(0)
 	c.until, backup.still = nil, replica.LaneState
 	c.settle()
 	require.True(t, backup.hosts[0].InTransition())
+	return primary, backup
+}
+
+// Each login begins with such a read.
+func TestAReadWaitsForTheViewThatIsBeingStored(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	c.register(0)
+	primary, backup := failOverToASlowBackup(t, c)
+
+	var answers []vsr.Refusal
+	primary.hosts[0].Read(vsr.ReadLinearizable, func(r vsr.Refusal) { answers = append(answers, r) })
+	c.settle()
+	require.Empty(t, answers)
+	backup.still = 0
+	c.settle()
+	require.Equal(t, []vsr.Refusal{0}, answers)
+}
+
+func TestAPrepareWaitsForTheViewThatIsBeingStored(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, vsr.PolicyPersisted, 1)
+	c.boot()
+	session := c.register(0)
+	primary, backup := failOverToASlowBackup(t, c)
 
 	c.replies = nil
 	primary.hosts[0].Request(write(0, session, 1, 1, 7))

@@ -42,6 +42,7 @@ func TestAnOperationOfALaterReleaseEndsNoProcess(t *testing.T) {
 	r := run(t, nodes.Options{
 		Seed: 1, Replicas: 3, Groups: 2, Clients: 8, Scripted: true,
 		Faults: []nodes.Fault{{Tick: 1400, Kind: "kill_all"}},
+		Only:   []string{"kill_all"}, // The lasting phase would add kills of its own.
 	})
 	require.True(t, r.Passed, r.String())
 	assert.Positive(t, r.Chores["unknown"])

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "f73d164b311f4c25 0b0360880f918b1a ee9625d210b7df5c 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "83be8d67145c28f7 fc48123ea0bf57e1 8650dd5912849377 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "94e9d8d2455b1bf0e0c2d24f4bd8cd1ea803b6e5621a0cbbf6c3c56a6d7ad2e9",
+	assert.Equal(t, "7e218386abb855d23dd533fb1a6ad6ae21fdb26b555fba9a7a1c0fa734bb66a2",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

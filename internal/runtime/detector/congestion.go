@@ -51,11 +51,17 @@ type delays struct {
 	// These weigh waits of over half an interval against shorter ones. mild grows if over half of the
 	// round trips wait so long, and unsteady if over a fifth do.
 	mild, unsteady int
+	// age counts since the peer's latest heartbeat arrived.
+	latest *wire.Heartbeat
+	age    int
 }
 
 func (s *delays) note(r *roundTrips, losesPackets bool, c Times) {
 	s.severe = since(s.severe, !r.exceeds(c.slowTicks(), c))
-	if losesPackets || r.exceeds(c.slowTicks()/2, c) {
+	// A growing queue also holds up the next measurement. That round trip began at most an interval
+	// after the last, so it is longer by at least the time that it is overdue.
+	overdue := max(s.age-c.Interval, 0)
+	if losesPackets || r.exceeds(c.slowTicks()/2-overdue, c) {
 		s.mild, s.unsteady = min(s.mild+1, 4*c.linkTicks()), min(s.unsteady+4, 4*c.Timeout)
 	} else {
 		s.mild, s.unsteady = max(s.mild-1, 0), max(s.unsteady-1, 0)
@@ -67,6 +73,9 @@ func (s *delays) note(r *roundTrips, losesPackets bool, c Times) {
 func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
 	c, h, before := d.times, &d.nodes[peer], d.Verdict()
 	h.losses.tick(c)
+	latest := d.reports[peer].Load()
+	h.delays.age = since(h.delays.age, latest != h.delays.latest || !routed)
+	h.delays.latest = latest
 	if routed {
 		h.delays.note(d.roundTripsOnRoute(peer), h.losses.frequent(c), c)
 	}
@@ -83,14 +92,16 @@ func (d *Detector) judgeDelays(peer wire.ReplicaID, routed bool, now *Verdict) {
 // judgeCongestion finds the nodes that late round trips keep from a majority. If no node reaches a
 // majority promptly, avoiding some would gain nothing.
 func (d *Detector) judgeCongestion(now *Verdict) {
-	var congested, prompt Nodes
+	var congested, prompt, steady Nodes
 	for node := range now.Up.All {
 		late, unsteady := d.badLinksOf(node, now)
 		reached := now.Up | Nodes(d.reports[node].Load().Links)
 		prompt.AddIf(d.isMajority(reached&^late), node)
 		congested.AddIf(!prompt.Has(node) && late != 0, node)
-		now.Steady = now.Steady || d.isMajority(reached&^late&^unsteady)
+		steady.AddIf(d.isMajority(reached&^late&^unsteady), node)
 	}
+	now.Steady = steady != 0
+	now.Impaired = now.Steady && !steady.Has(d.self)
 	if prompt != 0 {
 		now.Congested = congested
 	}

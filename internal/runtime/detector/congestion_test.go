@@ -73,8 +73,11 @@ func TestAShortQueueIsCongestionButDistanceIsNot(t *testing.T) {
 func (c *cluster) vary(patterns map[[2]wire.ReplicaID][]int) (ever Nodes) {
 	for step := range 100 {
 		for ends, ticks := range patterns {
-			c.nodes[ends[0]].RoundTrip(ends[1], ticks[step%len(ticks)])
-			c.nodes[ends[1]].RoundTrip(ends[0], ticks[step%len(ticks)])
+			for i, peer := range ends {
+				d := c.nodes[ends[1-i]]
+				d.Report(peer, new(*d.LastReport(peer))) // The echo comes in a heartbeat, maybe relayed.
+				d.RoundTrip(peer, ticks[step%len(ticks)])
+			}
 		}
 		c.pass(times.Interval)
 		ever |= c.at(0).Congested
@@ -143,4 +146,35 @@ func TestPresentCongestionOutweighsPastFailures(t *testing.T) {
 	assert.Equal(t, wire.ReplicaID(4), c.at(0).Via[2])
 	candidates, _ := c.at(0).Candidates(0b11111)
 	assert.Equal(t, Nodes(0b10101), candidates)
+}
+
+// Bytes keep arriving from node 2, but its heartbeats are stuck behind them.
+func TestAnOverdueHeartbeatCountsAsASlowRoundTrip(t *testing.T) {
+	t.Parallel()
+	c := newCluster()
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 1}: {0}, {0, 2}: {0}, {1, 2}: {0}})
+	c.isolate(false, true)
+	trickle := func(ticks int) {
+		for range ticks {
+			c.nodes[0].Heard(2)
+			c.nodes[1].Heard(2)
+			c.pass(1)
+		}
+	}
+	trickle(times.linkTicks())
+	assert.Zero(t, c.at(0).Congested)
+	trickle(2 * times.Interval)
+	assert.Equal(t, Only(2), c.at(0).Congested)
+}
+
+func TestOnlyANodeWithWorseLinksThanOthersIsImpaired(t *testing.T) {
+	t.Parallel()
+	often := []int{0, 15, 0, 0}
+	c := newCluster()
+	assert.Zero(t, c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: often, {1, 2}: often}), "congested")
+	assert.True(t, c.at(2).Impaired)
+	assert.False(t, c.at(0).Impaired)
+
+	c.vary(map[[2]wire.ReplicaID][]int{{0, 2}: often, {1, 2}: often, {0, 1}: often})
+	assert.False(t, c.at(2).Impaired, "no node is better")
 }

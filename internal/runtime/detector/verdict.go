@@ -30,8 +30,9 @@ type Verdict struct {
 	Late, Congested Nodes
 	// Unsteady has the peers whose round trips are often long, or whose links have gaps or losses.
 	// Steady reports that some node has links to a majority that are neither late nor unsteady.
-	Unsteady Nodes
-	Steady   bool
+	// Impaired reports that another node has such links, but this one does not.
+	Unsteady         Nodes
+	Steady, Impaired bool
 	// Interrupted has the peers whose links are broken or hold up messages right now. Jittery has
 	// those whose links have lately been interrupted, or had several short delays.
 	Interrupted, Jittery Nodes

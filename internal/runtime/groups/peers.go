@@ -240,6 +240,10 @@ func (n *Node) reached() (all detector.Nodes) {
 	return all
 }
 
+// Impaired reports that this node's links are worse than those of another node. That shows before
+// the node is degraded, and may pass, so it is only advice for clients that look for a node.
+func (n *Node) Impaired() bool { return n.peers.Verdict().Impaired }
+
 // DegradedReasons completes "this node" in messages about a node that is degraded.
 const DegradedReasons = "keeps pausing, has a slow disk or has slow or failing links"
 

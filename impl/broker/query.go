@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // A query changes nothing, so it enters no log. This file sends each query to where its answer is:
@@ -17,7 +18,7 @@ import (
 func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, error) {
 	code := protocol.Code(m.Code).Query()
 	if code == protocol.CodePing {
-		return s.answer(m, protocol.StatusOK, nil), nil
+		return s.answer(m, s.broker.pingStatus(m.Body), nil), nil
 	}
 	strict := protocol.Code(m.Code).IsLinearizable()
 	switch {
@@ -49,6 +50,14 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 		return s.refuse(m, status), nil
 	}
 	return s.answer(m, protocol.StatusOK, answer), nil
+}
+
+// pingStatus refuses only a ping that asks for this node's health.
+func (b *Broker) pingStatus(body []byte) protocol.Status {
+	if string(body) == members.HealthPing && (b.cannotServe() || b.runtime.Impaired()) {
+		return protocol.StatusNotAccepted
+	}
+	return protocol.StatusOK
 }
 
 // lookUp answers a query about the metadata or this node.

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"syscall"
 	"time"
@@ -16,6 +17,33 @@ const (
 	// redialDelay is how long an attempt to connect stays the only one.
 	redialDelay = 250 * time.Millisecond
 )
+
+// connect opens the connection of a link. It gives up early on a node that is slower than others.
+func (o *Options) connect(ctx context.Context, address string) (net.Conn, error) {
+	if o.silent(address) {
+		return nil, errSilent
+	}
+	// After a success, attempt ends only with ctx, because a dialer may tie the connection to it.
+	attempt, cancel := context.WithCancel(ctx)
+	slow := time.AfterFunc(o.probeDelay(), func() {
+		if !o.Unnumbered && o.leave(address) { // An unnumbered client needs the primary itself.
+			cancel()
+		}
+	})
+	defer slow.Stop()
+	conn, err := o.Dial(attempt, address)
+	if err == nil || ctx.Err() != nil {
+		return conn, err
+	}
+	if attempt.Err() != nil {
+		o.failedPings.Store(address, time.Now())
+		return nil, errSilent
+	}
+	if e, is := errors.AsType[net.Error](err); is && e.Timeout() {
+		o.failedPings.Store(address, time.Now()) // A ping would have timed out too.
+	}
+	return nil, err
+}
 
 // dial is the default of [Options.Dial].
 func (o *Options) dial(ctx context.Context, address string) (net.Conn, error) {

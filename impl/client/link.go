@@ -141,19 +141,11 @@ func (l *link) drive(ctx context.Context, out Output) Outcome {
 func (l *link) connect(ctx context.Context) Output {
 	l.follow()
 	if !l.fixed {
-		if i := slices.Index(l.known, l.options.substituteFor(ctx, l.address)); i >= 0 {
-			l.next = i
-		}
+		l.skipFaultyNodes(ctx)
 	}
 	address := l.known[l.next%len(l.known)]
 	l.next++
-	conn, err := net.Conn(nil), errSilent
-	if !l.options.silent(address) {
-		conn, err = l.options.Dial(ctx, address)
-		if e, is := errors.AsType[net.Error](err); is && e.Timeout() && ctx.Err() == nil {
-			l.options.failedPings.Store(address, time.Now()) // A ping would have timed out too.
-		}
-	}
+	conn, err := l.options.connect(ctx, address)
 	if err != nil {
 		l.noteError(fmt.Errorf("connect to %s: %w", address, err))
 		l.failures++
@@ -167,6 +159,15 @@ func (l *link) connect(ctx context.Context) Output {
 	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, 64<<10), address
 	l.refusedAt, l.pipe = time.Time{}, newPipe(conn, l.reader)
 	return l.session.Connected()
+}
+
+// skipFaultyNodes makes a substitute for the last node the next one, unless that is one already.
+func (l *link) skipFaultyNodes(ctx context.Context) {
+	wanted := l.known[l.next%len(l.known)]
+	chosen := l.options.substitutesFor(ctx, l.address).choose(wanted)
+	if i := slices.Index(l.known, chosen); i >= 0 && chosen != wanted {
+		l.next = i
+	}
 }
 
 // backoff returns the pause after connection failures. It is zero until every node was tried once.
@@ -236,7 +237,7 @@ func (l *link) limit(ctx context.Context) func() {
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	unwatch := func() {}
 	if !held {
-		unwatch = l.options.watch(conn, l.address)
+		unwatch = l.options.watch(l.pipe, l.address, l.session.movable())
 	}
 	return func() { stop(); unwatch(); _ = conn.SetDeadline(time.Time{}) }
 }

@@ -35,7 +35,8 @@ type Options struct {
 	// Silence is how long the client waits for a reply before it tries another node. The silent node
 	// may still execute the request. The default is 5 s. A node that does not answer a ping either
 	// is abandoned after 2 s, or after two fifths of a longer Silence. On Linux, so is a node whose
-	// connection keeps stalling on lost packets, a little sooner.
+	// connection keeps stalling on lost packets. A request that is safe to repeat leaves such a node
+	// sooner, and also one that reports bad health.
 	Silence time.Duration
 	// Pause is the wait between two attempts, with jitter. After failed connections it doubles, up
 	// to PauseMax. The defaults are 50 ms and 500 ms.
@@ -52,8 +53,12 @@ type Options struct {
 
 	// failedPings maps an address to the time at which its node last failed a ping.
 	failedPings *sync.Map
+	// left maps an address to the time at which the client last left its node for a better one.
+	left *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
+	// surveys maps the address of a node that has just failed to its survey.
+	surveys *sync.Map
 	// stalls counts the recent waits for retransmissions.
 	stalls *stalls
 	// nodes has the addresses of the roster as its keys.
@@ -78,7 +83,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
 	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
-	o.stalls = &stalls{}
+	o.left, o.surveys, o.stalls = &sync.Map{}, &sync.Map{}, &stalls{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

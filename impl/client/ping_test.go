@@ -24,7 +24,7 @@ func TestSlowRequestsShareOnePing(t *testing.T) {
 		}
 		var requests sync.WaitGroup
 		for range 50 {
-			requests.Go(func() { assert.True(t, o.sharedPing("node").timedOut) })
+			requests.Go(func() { assert.Equal(t, pingTimedOut, o.sharedPing("node")) })
 		}
 		requests.Wait()
 		assert.EqualValues(t, 1, dials.Load())

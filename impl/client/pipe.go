@@ -41,6 +41,7 @@ type pipe struct {
 	waiting map[wire.RequestNumber]chan []byte
 	broken  error
 	heard   time.Time // When the last frame arrived.
+	loss    lossRate
 }
 
 func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
@@ -117,7 +118,7 @@ func (l *link) guard(ctx context.Context) (stop func()) {
 	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
 	deadline, _ := ctx.Deadline()
 	timer := time.AfterFunc(min(lazy.Grace, l.options.Silence, deadline.Sub(began)), func() {
-		defer l.options.watch(p.conn, l.address)()
+		defer l.options.watch(p, l.address, !l.options.Unnumbered)()
 		for err := error(nil); p.fail(err) == nil; {
 			p.mu.Lock()
 			left := l.options.Silence - min(time.Since(began), time.Since(p.heard))

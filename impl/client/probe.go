@@ -1,22 +1,19 @@
 package client
 
 import (
-	"context"
 	"errors"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A node that has stopped keeps its connections open, and looks like one that is working on a slow
 // request. A link that waits long therefore pings the node on a connection of its own. If the ping
 // times out too, the link gives up, and all links of the client avoid that node for a while.
 // The link pings the other nodes at the same time, so that it does not move to a second such node.
+//
+// Giving up can leave the outcome of a request unknown. A request without that risk leaves on less
+// evidence: its connection keeps stalling, its ping is slow, or its node reports bad health.
 
 // probeDelay is how long a link waits before it pings. The ping may take three times as long.
 func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, 500*time.Millisecond) }
@@ -24,137 +21,98 @@ func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, 500*time
 var errSilent = errors.New("the node did not answer a ping")
 
 // silent reports whether a node has just failed a ping. No link then connects to it.
-func (o *Options) silent(address string) bool { return o.failedWithin(address, 2) }
+func (o *Options) silent(address string) bool { return o.within(2, o.failedPings, address) }
 
-// suspect reports whether a node has failed a ping lately. New routes then prefer other nodes, so
-// that the client does not alternate between two bad ones.
-func (o *Options) suspect(address string) bool { return o.failedWithin(address, memoryDelays) }
+// suspect reports whether a node has lately failed a ping, or was left for a better one. New routes
+// then prefer other nodes, so that the client does not alternate between two bad ones.
+func (o *Options) suspect(address string) bool {
+	return o.within(memoryDelays, o.failedPings, address) || o.within(memoryDelays, o.left, address)
+}
 
-func (o *Options) failedWithin(address string, probeDelays int) bool {
-	failed, found := o.failedPings.Load(address)
-	at, _ := failed.(time.Time)
+// within reports whether the time that a map has for a node is so recent.
+func (o *Options) within(probeDelays int, times *sync.Map, address string) bool {
+	stored, found := times.Load(address)
+	at, _ := stored.(time.Time)
 	return found && time.Since(at) < time.Duration(probeDelays)*o.probeDelay()
 }
 
-// watch breaks the pending I/O on a connection if its node fails a ping or keeps stalling, until
-// stop is called.
-func (o *Options) watch(conn net.Conn, address string) (stop func()) {
-	var stopped atomic.Bool
-	timer := time.AfterFunc(o.probeDelay()/checksPerDelay, func() {
-		if o.awaitFailure(conn, address, &stopped) && !stopped.Load() {
-			o.failedPings.Store(address, time.Now())
-			_ = conn.SetDeadline(time.Unix(1, 0)) // It fails only if the connection is closed.
-		}
-	})
-	return func() { stopped.Store(true); timer.Stop() }
+// watcher decides when one read or write has waited long enough for its node.
+type watcher struct {
+	options *Options
+	pipe    *pipe
+	address string
+	// movable reports that the request can continue at another node without any risk.
+	movable bool
+	// stopped reports that the I/O has ended, and gaveUp that the watcher has ended it.
+	stopped, gaveUp atomic.Bool
 }
 
-// awaitFailure returns true once a node has failed, or false some time after the watch has stopped.
-func (o *Options) awaitFailure(conn net.Conn, address string, stopped *atomic.Bool) bool {
+// watch breaks the pending I/O of a link if its node fails, until stop is called.
+func (o *Options) watch(p *pipe, address string, movable bool) (stop func()) {
+	w := &watcher{options: o, pipe: p, address: address, movable: movable}
+	timer := time.AfterFunc(o.checkPeriod(), func() {
+		if w.awaitFailure() && !w.stopped.Load() {
+			w.gaveUp.Store(true)
+			_ = p.conn.SetDeadline(time.Unix(1, 0)) // It fails only if the connection is closed.
+		}
+	})
+	return func() { w.stopped.Store(true); timer.Stop() }
+}
+
+// awaitFailure returns true once the node has failed, or false some time after the watch has
+// stopped.
+func (w *watcher) awaitFailure() bool {
+	o := w.options
 	// A ping that times out also finds the other silent nodes, so its result is worth the wait.
-	pingFailed, pingPassed := make(chan bool, 1), false
+	pingFailed, pinging, pingPassed := make(chan bool, 1), false, false
 	stalled := false // This request has made the node count as silent.
-	for check := 1; !stopped.Load(); check++ {
-		if check == checksPerDelay {
-			if o.silent(address) && !stalled {
-				return true
-			}
-			go func() { pingFailed <- o.pingAll(address) }()
-		}
-		if socket.Retransmitting(conn) && o.keepsStalling(address) {
-			o.failedPings.Store(address, time.Now())
+	for check := 1; !w.stopped.Load(); check++ {
+		if w.pipe.stalls() && o.keepsStalling(w.address) {
+			o.failedPings.Store(w.address, time.Now())
 			stalled = true
-			if pingPassed && check >= checksToGiveUp {
+			if w.movable || pingPassed && check >= checksToGiveUp {
 				return true
 			}
 		}
+		switch {
+		case check%checksPerDelay != 0:
+		case pinging:
+			if w.movable && o.leave(w.address) {
+				return true
+			}
+		case o.silent(w.address) && !stalled:
+			return true
+		default: // One ping can pass a lossy path by chance, so they repeat.
+			pinging = true
+			go func() { pingFailed <- w.failsPing(check == checksPerDelay) }()
+		}
+		nextCheck := time.After(o.checkPeriod())
 		select {
 		case failed := <-pingFailed:
 			if failed {
 				return true
 			}
-			pingPassed = true
-		case <-time.After(o.probeDelay() / checksPerDelay):
+			pinging, pingPassed = false, true
+			<-nextCheck
+		case <-nextCheck:
 		}
 	}
 	return false
 }
 
-// pingAll reports whether the ping of one node times out. If so, it has also noted which of the
-// other known nodes are silent.
-func (o *Options) pingAll(address string) (timedOut bool) {
-	var others sync.WaitGroup
-	o.nodes.Range(func(key, _ any) bool {
-		if other, _ := key.(string); other != address {
-			others.Go(func() {
-				if o.sharedPing(other).timedOut {
-					o.failedPings.Store(other, time.Now())
-				}
-			})
-		}
+// failsPing pings the node, and reports whether the request should leave it.
+func (w *watcher) failsPing(first bool) bool {
+	o, ping := w.options, w.options.sharedPing
+	if first {
+		ping = o.pingAll
+	}
+	result := ping(w.address)
+	switch {
+	case w.stopped.Load() && !w.gaveUp.Load():
+		return false
+	case result == pingTimedOut:
+		o.failedPings.Store(w.address, time.Now())
 		return true
-	})
-	if timedOut = o.sharedPing(address).timedOut; timedOut {
-		others.Wait()
 	}
-	return timedOut
-}
-
-// substituteFor returns the node to use instead of a silent one: the first to answer a ping. The
-// next node in turn may have a bad path too, and it would take seconds to leave that one.
-//
-// It returns "" if the given node is not silent, or if no other answers within the probe delay.
-func (o *Options) substituteFor(ctx context.Context, address string) string {
-	if !o.silent(address) {
-		return ""
-	}
-	first, pinged := make(chan string, 1), false
-	var once sync.Once
-	for key := range o.nodes.Range {
-		if other, _ := key.(string); !o.suspect(other) {
-			pinged = true
-			go func() {
-				if o.sharedPing(other).answered {
-					once.Do(func() { first <- other })
-				}
-			}()
-		}
-	}
-	if pinged {
-		select {
-		case other := <-first:
-			return other
-		case <-ctx.Done():
-		case <-time.After(o.probeDelay()):
-		}
-	}
-	return ""
-}
-
-// pingResult has neither field set if the connection was refused or closed, as by a busy node.
-type pingResult struct{ answered, timedOut bool }
-
-// sharedPing lets callers share a ping that is in flight, because a connection for each slow
-// request would add to the load of a busy node.
-func (o *Options) sharedPing(address string) pingResult {
-	shared, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
-	result, _ := shared.(pingResult)
-	return result
-}
-
-func (o *Options) ping(address string) pingResult {
-	deadline := time.Now().Add(3 * o.probeDelay())
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
-	defer cancel()
-	conn, err := o.Dial(ctx, address)
-	if err == nil {
-		defer func() { _ = conn.Close() }()
-		_ = conn.SetDeadline(deadline) // If this or the write fails, so does the read.
-		_, _ = conn.Write(wire.AppendClientRequest(nil, &wire.Request{
-			Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
-			Code: uint32(protocol.CodePing),
-		}))
-		_, err = readFrame(conn)
-	}
-	return pingResult{answered: err == nil, timedOut: err != nil && !time.Now().Before(deadline)}
+	return result == pingUnhealthy && w.movable && o.leave(w.address)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/client/clienttest"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // stoppable is a connection whose writes go nowhere once its node has stopped.
@@ -141,9 +142,51 @@ type slowPath struct {
 }
 
 func (s slowPath) Write(b []byte) (int, error) {
-	if len(b) > wire.HeaderBytes {
+	if len(b) > wire.HeaderBytes+len(members.HealthPing) {
 		s.used.Store(true)
 	}
 	<-time.After(2 * time.Second)
+	return s.Conn.Write(b)
+}
+
+// The partition's primary at node 1 fails, and the path of the main link to node 0 becomes slow.
+func TestAClientAsksASubstituteForThePrimary(t *testing.T) {
+	t.Parallel()
+	cluster := start(t, 5)
+	addresses := cluster.Addresses()
+	var stopped, usedSlowNode atomic.Bool
+	c := open(t, cluster, func(o *client.Options) {
+		o.Silence, o.Timeout = 10*time.Second, time.Minute
+		o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			if address == addresses[0] && err == nil {
+				conn = slowingPath{slowPath{conn, &usedSlowNode}, &stopped}
+			}
+			return conn, err
+		}
+	})
+	shop(t, c)
+	cluster.SetPrimary(0, 1)
+	_, err := c.Send(t.Context(), orders, messages(t, "a"), false)
+	require.NoError(t, err)
+
+	stopped.Store(true)
+	cluster.SetPrimary(2, 2)
+	cluster.Stop(1)
+	_, err = c.Send(t.Context(), orders, messages(t, "b"), true)
+	require.NoError(t, err)
+	require.False(t, usedSlowNode.Load())
+}
+
+// slowingPath becomes a slowPath at some time.
+type slowingPath struct {
+	slowPath
+	slow *atomic.Bool
+}
+
+func (s slowingPath) Write(b []byte) (int, error) {
+	if s.slow.Load() {
+		return s.slowPath.Write(b)
+	}
 	return s.Conn.Write(b)
 }

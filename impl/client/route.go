@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -20,9 +19,9 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 	ctx, cancel := c.withDefaultTimeout(ctx)
 	defer cancel()
 	uncertain, lastStatus := false, protocol.StatusOK
-	var unanswered outage
+	var last outage
 	for tries := 0; ; tries++ {
-		address := c.address(ctx, at, tries, unanswered)
+		address := c.address(ctx, at, tries, last)
 		l, err := c.link(address)
 		if err != nil {
 			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
@@ -54,7 +53,7 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 		if outcome.Status != 0 {
 			lastStatus = outcome.Status
 		}
-		unanswered.note(address, began, outcome)
+		last.note(address, began, outcome)
 		c.forget(at)
 		l.wait(ctx, c.options.Pause)
 	}
@@ -64,7 +63,8 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 // for so long works, but the client cannot reach it. Another node then forwards the requests.
 const detourDelay = 2 * time.Second
 
-// outage records since when the attempts of one request at one address have had no answer.
+// outage records where the last attempt of a request has failed. since is when the attempts there
+// began to have no answer, or zero if the last one had.
 type outage struct {
 	address string
 	since   time.Time
@@ -73,15 +73,15 @@ type outage struct {
 func (o *outage) note(address string, began time.Time, outcome Outcome) {
 	switch {
 	case outcome.Status != 0 || outcome.Eviction != 0:
-		*o = outage{}
-	case address != o.address:
+		*o = outage{address: address}
+	case address != o.address || o.since.IsZero():
 		*o = outage{address, began}
 	}
 }
 
 // lasting returns the address that needs a detour, or "".
 func (o *outage) lasting() string {
-	if o.address == "" || time.Since(o.since) < detourDelay {
+	if o.since.IsZero() || time.Since(o.since) < detourDelay {
 		return ""
 	}
 	return o.address
@@ -116,17 +116,18 @@ func (c *Client) link(address string) (*link, error) {
 }
 
 // address returns the address of a partition's primary, and remembers it. If the primary has a
-// lasting outage, or has failed a ping lately, it returns that of another node.
-func (c *Client) address(ctx context.Context, at route, tries int, unanswered outage) string {
-	avoid := unanswered.lasting()
+// lasting outage, has failed a ping lately or is worse than the substitutes, it returns that of
+// another node.
+func (c *Client) address(ctx context.Context, at route, tries int, last outage) string {
+	avoid := last.lasting()
 	c.mu.Lock()
 	address := c.routes[at]
 	c.mu.Unlock()
 	if address != "" && address != avoid {
 		return address
 	}
-	substitute := c.options.substituteFor(ctx, unanswered.address)
-	address = c.find(ctx, at, tries, substitute)
+	better := c.options.substitutesFor(ctx, last.address)
+	address = c.find(ctx, at, tries, better)
 	failed := c.options.suspect
 	if tries >= len(c.candidates()) { // The nodes that have not failed are of no use either.
 		failed = c.options.silent
@@ -135,9 +136,10 @@ func (c *Client) address(ctx context.Context, at route, tries int, unanswered ou
 	if unreachable(address) {
 		others := slices.DeleteFunc(c.candidates(), unreachable)
 		if len(others) > 0 {
-			address = cmp.Or(substitute, others[tries%len(others)])
+			address = others[tries%len(others)]
 		}
 	}
+	address = better.choose(address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.routes[at] = address
@@ -146,12 +148,12 @@ func (c *Client) address(ctx context.Context, at route, tries int, unanswered ou
 
 // find asks the cluster which node has the primary. Without an answer, as from Apache Iggy's nodes,
 // it returns another known node at each attempt.
-func (c *Client) find(ctx context.Context, at route, tries int, substitute string) string {
+func (c *Client) find(ctx context.Context, at route, tries int, better substitutes) string {
 	var found protocol.PrimaryFound
 	asked := &protocol.FindPrimary{Stream: at.stream, Topic: at.topic, Partition: at.partition}
 	var err error
 	// When one path has failed, that of the main link may be bad too.
-	if substitute == "" || !c.findAt(ctx, substitute, asked, &found) {
+	if len(better) == 0 || !c.findAt(ctx, better[0], asked, &found) {
 		_, err = c.metadata(ctx, protocol.CodeFindPrimary, asked, &found)
 	}
 	if err == nil && found.Address != "" && found.TCP != 0 {

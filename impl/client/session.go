@@ -165,6 +165,19 @@ func (s *Session) Ready() bool { return s.phase == ready }
 // Busy reports whether a request is pending.
 func (s *Session) Busy() bool { return s.pending != nil }
 
+// movable reports whether the end of the connection would cost only a new login. It would neither
+// make the outcome of the pending request unknown, nor execute that request twice.
+func (s *Session) movable() bool {
+	o := s.pending
+	switch {
+	case s.config.Unnumbered: // The session would end too.
+		return false
+	case o == nil || !o.inFlight:
+		return true
+	}
+	return o.readOnly() || o.deduplicated() || o.Code == protocol.CodeSendNumbered
+}
+
 // Number returns the session's number, 0 before the first login.
 func (s *Session) Number() wire.SessionNumber { return s.session }
 

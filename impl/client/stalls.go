@@ -3,6 +3,8 @@ package client
 import (
 	"sync"
 	"time"
+
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A path may lose large packets, those of one connection, or most of all packets. A small ping on a
@@ -14,12 +16,40 @@ const (
 	checksPerDelay = 4
 	// stallsMax is the number of stalls at which new requests avoid a node.
 	stallsMax = 3
-	// checksToGiveUp is how long a request in flight still waits then, since leaving would make its
+	// checksToGiveUp is how long a request in flight still waits then, if leaving would make its
 	// outcome unknown.
 	checksToGiveUp = 3 * checksPerDelay
 	// memoryDelays is for how many probe delays the client remembers a stall or a failed ping.
 	memoryDelays = 20
+	// segmentsPerLoss is the most segments for each retransmission on a lossy connection.
+	segmentsPerLoss = 4
 )
+
+func (o *Options) checkPeriod() time.Duration { return o.probeDelay() / checksPerDelay }
+
+// lossRate finds the loss of replies, which only the node retransmits. Acknowledgements take the
+// same path, so the client retransmits often too, though rarely just when it looks.
+type lossRate struct {
+	// sent and retransmitted are the connection's counts when high was last decided.
+	sent, retransmitted uint32
+	high                bool
+}
+
+// update takes the present counts of segments, and reports whether many recent ones were repeated.
+func (r *lossRate) update(sent, retransmitted uint32) bool {
+	if recent := sent - r.sent; recent >= segmentsPerLoss {
+		repeated := retransmitted - r.retransmitted
+		*r = lossRate{sent, retransmitted, repeated > 1 && repeated >= recent/segmentsPerLoss}
+	}
+	return r.high
+}
+
+// stalls reports whether lost packets are the likely reason why a request is waiting.
+func (p *pipe) stalls() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.loss.update(socket.Segments(p.conn)) || socket.Retransmitting(p.conn)
+}
 
 // stalls counts the recent stalls of all connections together. A client that moves from one bad
 // path to another thus leaves that at its first stall.

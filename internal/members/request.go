@@ -129,3 +129,7 @@ func (r *Request) Done(report *Report) (bool, error) {
 // UnorderedRoster is the body of a client's query for the roster whose reply may overtake those of
 // its sends. Nodes of earlier releases ignore the body, and answer in order.
 const UnorderedRoster = "unordered"
+
+// HealthPing is the body of a client's ping that a node refuses if another would serve it better.
+// Nodes of earlier releases ignore the body.
+const HealthPing = "health"

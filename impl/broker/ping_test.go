@@ -1,0 +1,41 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+func TestANodeWithFailingLinksRefusesOnlyAPingForItsHealth(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3, func(w *world) { w.scheduled = true })
+	w.pass(calmTicks)
+	w.enableLevel2()
+	w.pass(calmTicks)
+	ping := func(node int, body string) protocol.Status {
+		request := wire.AppendClientRequest(nil, &wire.Request{
+			Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
+			Code: uint32(protocol.CodePing), Body: []byte(body),
+		})
+		frame, err := w.processes[node].Open("test").Serve(t.Context(), request)
+		require.NoError(t, err)
+		from, err := wire.DecodeFromNode(frame)
+		require.NoError(t, err)
+		return protocol.Status(from.Reply.Status)
+	}
+	assert.Zero(t, ping(2, members.HealthPing))
+
+	w.loses = func(from, to wire.ReplicaID, _ wire.Message) bool { return from == 2 || to == 2 }
+	for _, ticks := range []int{50, 200} {
+		w.pass(ticks)
+		assert.Equal(t, ticks == 50, w.processes[2].runtime.ReachesQuorum())
+		assert.Equal(t, protocol.StatusNotAccepted, ping(2, members.HealthPing))
+		assert.Zero(t, ping(2, ""))
+		assert.Zero(t, ping(0, members.HealthPing))
+	}
+}

@@ -98,8 +98,8 @@ func (a availability) mayBeOverload(busy float64) bool {
 // problems is empty if the figures keep the promise.
 func (a availability) problems() (problems []string) {
 	if a.Resumed > resumeMax {
-		problems = append(problems, fmt.Sprintf("%s took no write until %.1f s after the fault, "+
-			"expected at most %s", a.SlowestGroup, a.Resumed.Seconds(), resumeMax))
+		problems = append(problems, fmt.Sprintf("the first stall of %s ended %.1f s after the "+
+			"fault, expected at most %s", a.SlowestGroup, a.Resumed.Seconds(), resumeMax))
 	}
 	if a.Down > downMax {
 		problems = append(problems, fmt.Sprintf("%s was down for %.1f %% of the time, expected at "+

@@ -22,7 +22,7 @@ const (
 	suffixLive    = ".wal"
 	suffixSpare   = ".spare"
 	nameTemporary = "new.tmp"
-	// sparesMax is how many released files are kept for reuse. Creating a spare stalls all writes,
+	// sparesMax is how many released files are kept for reuse. Creating a spare slows all writes,
 	// so a busy log must not lose one at each checkpoint. sparesWanted is how many spares must exist
 	// before prepares may take one. That leaves one for a state record, and one whose space a
 	// snapshot can use.
@@ -65,7 +65,7 @@ func (l *Log) roll(reserve reserve) error {
 	}
 	l.diskFull = false
 	for len(l.spares) < sparesWanted {
-		err := l.makeSpare()
+		err := l.makeSpareQuickly()
 		if err == nil {
 			continue
 		}
@@ -115,11 +115,18 @@ func (l *Log) addFile(f storage.File, first Sequence) {
 // makeSpare creates a file that reads as zeros. A crash leaves it under its temporary name, or as a
 // spare. After ErrFull the file is removed.
 func (l *Log) makeSpare() error {
+	if l.hasLargeBatches() { // Writing zeros would cost more than it saves in syncs.
+		return l.makeSpareWith(storage.Reserve)
+	}
+	return l.makeSpareWith(storage.File.Allocate)
+}
+
+func (l *Log) makeSpareWith(allocate func(storage.File, int64) error) error {
 	name := l.path(nameTemporary)
 	if err := l.disk.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := l.fill(name); err != nil {
+	if err := l.fill(name, allocate); err != nil {
 		if errors.Is(err, storage.ErrFull) {
 			if removed := l.disk.Remove(name); removed != nil && !errors.Is(removed, fs.ErrNotExist) {
 				return removed
@@ -143,17 +150,13 @@ func (l *Log) nextSpare() string {
 	return spareName(l.spareNext - 1)
 }
 
-func (l *Log) fill(name string) (err error) {
+func (l *Log) fill(name string, allocate func(storage.File, int64) error) (err error) {
 	f, err := l.disk.Create(name)
 	if err != nil {
 		return err
 	}
 	// A failed close can be the only sign of a lost write, so it must not be dropped.
 	defer multierr.AppendInvoke(&err, multierr.Close(f))
-	allocate := storage.File.Allocate
-	if l.hasLargeBatches() { // Writing zeros would cost more than it saves in syncs.
-		allocate = storage.Reserve
-	}
 	if err := allocate(f, l.config.FileBytes); err != nil {
 		return err
 	}

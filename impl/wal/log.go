@@ -81,6 +81,7 @@ type Log struct {
 	syncedOffset int64    // The last file is durable up to this offset.
 	spares       []string // Names of spare files, each with a first sector of zeros.
 	spareNext    uint64
+	zeroing      zeroing
 	failure      error
 	diskFull     bool   // The disk was full at the last roll, or in a write since.
 	memory       []byte // The buffer for the next batch.
@@ -205,6 +206,9 @@ func (l *Log) append(records []Record, reserve reserve, mode writeMode) (Sequenc
 	case reserve == reservePrepare &&
 		(l.exceeds(len(l.files), reserve) || l.records+len(records) > l.config.RecordsMax):
 		return 0, fmt.Errorf("append to log: %w", ErrFull)
+	}
+	if err := l.continueZeroing(); err != nil {
+		return 0, fmt.Errorf("append to log: %w", err)
 	}
 	if err := l.write(records, 0, reserve, mode); err != nil {
 		return 0, fmt.Errorf("append to log: %w", err)

@@ -81,7 +81,7 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
 	}
 	l.moves, l.refusedAt = 0, time.Time{}
-	if l.conn != nil && (l.options.silent(l.address) || l.pipe.fail(nil) != nil) {
+	if l.conn != nil && l.unfit() {
 		l.close()
 		l.session.Disconnected()
 	}
@@ -90,6 +90,12 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		outcome.Cause = l.cause(ctx, outcome)
 	}
 	return outcome
+}
+
+// unfit reports whether a new request must not use the present connection.
+func (l *link) unfit() bool {
+	o := l.options
+	return l.pipe.fail(nil) != nil || o.silent(l.address) || o.leavesLossy(l.pipe, l.address)
 }
 
 // cause returns the local reason for a request's failure: the end of the context, the connection's

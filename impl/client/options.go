@@ -57,10 +57,12 @@ type Options struct {
 	left *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
-	// surveys maps the address of a node that has just failed to its survey.
+	// surveys maps the surveyKey of a node that has just failed to its survey.
 	surveys *sync.Map
 	// stalls counts the recent waits for retransmissions.
 	stalls *stalls
+	// lossy has the nodes whose paths have lately lost packets.
+	lossy *lossyNodes
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 }
@@ -84,6 +86,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Patience, 2*time.Second)
 	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
 	o.left, o.surveys, o.stalls = &sync.Map{}, &sync.Map{}, &stalls{}
+	o.lossy = &lossyNodes{left: map[string]time.Time{}}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

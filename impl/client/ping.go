@@ -2,16 +2,22 @@ package client
 
 import (
 	"context"
+	"net"
 	"sync"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A ping uses a connection of its own, and needs no login. It therefore tests a node and the path
 // to it even while the cluster has no primary.
+
+// pingRounds is how often a client that has lately seen loss repeats a ping on its connection. One
+// exchange would pass a second lossy node by chance.
+const pingRounds = 8
 
 type pingResult uint8
 
@@ -19,7 +25,7 @@ const (
 	// pingClosed means that the connection was refused or closed, as by a busy node.
 	pingClosed pingResult = iota
 	pingHealthy
-	// pingUnhealthy means that the node has answered, and advises against itself.
+	// pingUnhealthy means that the node has answered, but advises against itself or has a lossy path.
 	pingUnhealthy
 	pingTimedOut
 )
@@ -69,6 +75,21 @@ func (o *Options) exchangePing(ctx context.Context, address string) (pingResult,
 		return pingClosed, err
 	}
 	defer func() { _ = conn.Close() }()
+	deadline, _ := ctx.Deadline()
+	_ = conn.SetDeadline(deadline) // If this fails, so does the read.
+	rounds, began := 1, time.Now()
+	if o.sawLoss() {
+		rounds = pingRounds
+	}
+	for round := 1; ; round++ {
+		result, err := o.pingOn(conn)
+		if result != pingHealthy || round == rounds || time.Since(began) > 2*o.checkPeriod() {
+			return result, err
+		}
+	}
+}
+
+func (o *Options) pingOn(conn net.Conn) (pingResult, error) {
 	request := wire.Request{
 		Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
 		Code: uint32(protocol.CodePing),
@@ -76,9 +97,7 @@ func (o *Options) exchangePing(ctx context.Context, address string) (pingResult,
 	if !o.Unnumbered { // Apache Iggy's ping has no body.
 		request.Body = []byte(members.HealthPing)
 	}
-	deadline, _ := ctx.Deadline()
-	_ = conn.SetDeadline(deadline) // If this or the write fails, so does the read.
-	_, _ = conn.Write(wire.AppendClientRequest(nil, &request))
+	_, _ = conn.Write(wire.AppendClientRequest(nil, &request)) // If it fails, so does the read.
 	frame, err := readFrame(conn)
 	if err != nil {
 		return pingClosed, err
@@ -87,7 +106,8 @@ func (o *Options) exchangePing(ctx context.Context, address string) (pingResult,
 	if err != nil || from.Reply == nil {
 		return pingClosed, err
 	}
-	if protocol.Status(from.Reply.Status) == protocol.StatusNotAccepted {
+	_, retransmitted := socket.Segments(conn)
+	if protocol.Status(from.Reply.Status) == protocol.StatusNotAccepted || retransmitted > 0 {
 		return pingUnhealthy, nil
 	}
 	return pingHealthy, nil

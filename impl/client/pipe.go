@@ -42,6 +42,7 @@ type pipe struct {
 	broken  error
 	heard   time.Time // When the last frame arrived.
 	loss    lossRate
+	sampled time.Time // When loss was last updated.
 }
 
 func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
@@ -70,7 +71,7 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	}
 	defer l.slots.Release(1)
 	p := l.pipe
-	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil || l.options.silent(l.address) {
+	if l.conn == nil || !l.session.Ready() || l.unfit() {
 		return Outcome{}, false
 	}
 	defer l.guard(ctx)()

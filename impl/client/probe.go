@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A node that has stopped keeps its connections open, and looks like one that is working on a slow
@@ -13,7 +15,7 @@ import (
 // The link pings the other nodes at the same time, so that it does not move to a second such node.
 //
 // Giving up can leave the outcome of a request unknown. A request without that risk leaves on less
-// evidence: its connection keeps stalling, its ping is slow, or its node reports bad health.
+// evidence: its connection stalls or is lossy, its ping is slow, or its node reports bad health.
 
 // probeDelay is how long a link waits before it pings. The ping may take three times as long.
 func (o *Options) probeDelay() time.Duration { return max(o.Silence/10, 500*time.Millisecond) }
@@ -26,7 +28,8 @@ func (o *Options) silent(address string) bool { return o.within(2, o.failedPings
 // suspect reports whether a node has lately failed a ping, or was left for a better one. New routes
 // then prefer other nodes, so that the client does not alternate between two bad ones.
 func (o *Options) suspect(address string) bool {
-	return o.within(memoryDelays, o.failedPings, address) || o.within(memoryDelays, o.left, address)
+	return o.within(memoryDelays, o.failedPings, address) ||
+		o.within(memoryDelays, o.left, address) || o.lossy.has(address)
 }
 
 // within reports whether the time that a map has for a node is so recent.
@@ -67,7 +70,10 @@ func (w *watcher) awaitFailure() bool {
 	pingFailed, pinging, pingPassed := make(chan bool, 1), false, false
 	stalled := false // This request has made the node count as silent.
 	for check := 1; !w.stopped.Load(); check++ {
-		if w.pipe.stalls() && o.keepsStalling(w.address) {
+		if w.movable && o.leavesLossy(w.pipe, w.address) {
+			return true
+		}
+		if socket.Retransmitting(w.pipe.conn) && o.keepsStalling(w.address) {
 			o.failedPings.Store(w.address, time.Now())
 			stalled = true
 			if w.movable || pingPassed && check >= checksToGiveUp {
@@ -80,7 +86,7 @@ func (w *watcher) awaitFailure() bool {
 			if w.movable && o.leave(w.address) {
 				return true
 			}
-		case o.silent(w.address) && !stalled:
+		case o.silent(w.address) && !stalled && (w.movable || !o.lossy.has(w.address)):
 			return true
 		default: // One ping can pass a lossy path by chance, so they repeat.
 			pinging = true

@@ -3,8 +3,6 @@ package client
 import (
 	"sync"
 	"time"
-
-	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
 // A path may lose large packets, those of one connection, or most of all packets. A small ping on a
@@ -21,35 +19,9 @@ const (
 	checksToGiveUp = 3 * checksPerDelay
 	// memoryDelays is for how many probe delays the client remembers a stall or a failed ping.
 	memoryDelays = 20
-	// segmentsPerLoss is the most segments for each retransmission on a lossy connection.
-	segmentsPerLoss = 4
 )
 
 func (o *Options) checkPeriod() time.Duration { return o.probeDelay() / checksPerDelay }
-
-// lossRate finds the loss of replies, which only the node retransmits. Acknowledgements take the
-// same path, so the client retransmits often too, though rarely just when it looks.
-type lossRate struct {
-	// sent and retransmitted are the connection's counts when high was last decided.
-	sent, retransmitted uint32
-	high                bool
-}
-
-// update takes the present counts of segments, and reports whether many recent ones were repeated.
-func (r *lossRate) update(sent, retransmitted uint32) bool {
-	if recent := sent - r.sent; recent >= segmentsPerLoss {
-		repeated := retransmitted - r.retransmitted
-		*r = lossRate{sent, retransmitted, repeated > 1 && repeated >= recent/segmentsPerLoss}
-	}
-	return r.high
-}
-
-// stalls reports whether lost packets are the likely reason why a request is waiting.
-func (p *pipe) stalls() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.loss.update(socket.Segments(p.conn)) || socket.Retransmitting(p.conn)
-}
 
 // stalls counts the recent stalls of all connections together. A client that moves from one bad
 // path to another thus leaves that at its first stall.
@@ -73,12 +45,25 @@ func (s *stalls) note(now time.Time, probeDelay time.Duration) bool {
 	return s.count >= stallsMax
 }
 
-// keepsStalling notes a stall at a node, and reports whether the client should leave it. That helps
-// only if the client knows another node that has not failed lately.
-func (o *Options) keepsStalling(address string) bool {
-	if !o.stalls.note(time.Now(), o.probeDelay()) {
-		return false
+// sawLoss reports whether a request has stalled lately, or the client avoids a node for its loss.
+func (o *Options) sawLoss() bool {
+	for key := range o.nodes.Range {
+		if address, _ := key.(string); o.lossy.has(address) {
+			return true
+		}
 	}
+	o.stalls.mu.Lock()
+	defer o.stalls.mu.Unlock()
+	return time.Since(o.stalls.last) <= memoryDelays*o.probeDelay()
+}
+
+// keepsStalling notes a stall at a node, and reports whether the client should leave it.
+func (o *Options) keepsStalling(address string) bool {
+	return o.stalls.note(time.Now(), o.probeDelay()) && o.hasAlternative(address)
+}
+
+// hasAlternative reports whether the client knows another node that has not failed lately.
+func (o *Options) hasAlternative(address string) bool {
 	for key := range o.nodes.Range {
 		if other, _ := key.(string); other != address && !o.suspect(other) {
 			return true

@@ -58,13 +58,3 @@ func TestASecondAttemptToConnectOvertakesAStalledOne(t *testing.T) {
 		assert.ErrorIs(t, err, io.EOF, "the late connection is closed")
 	})
 }
-
-func TestOnlyFrequentRecentRetransmissionsAreAHighLossRate(t *testing.T) {
-	t.Parallel()
-	var r lossRate
-	assert.False(t, r.update(10_000, 100), "a busy connection with some loss")
-	assert.False(t, r.update(10_004, 101), "a single retransmission")
-	assert.True(t, r.update(10_012, 105), "the long good past does not count")
-	assert.True(t, r.update(10_012, 105), "a client sends nothing while it waits for a lost reply")
-	assert.False(t, r.update(10_100, 105), "the path has recovered")
-}

@@ -28,6 +28,13 @@ type survey struct {
 	found substitutes
 }
 
+// surveyKey says which callers may share a survey. One that has found the failed node fit is
+// outdated once that node is silent.
+type surveyKey struct {
+	failed string
+	silent bool
+}
+
 // substitutesFor returns the substitutes for a node at which a request has failed. There are none
 // if that node is as good as the others. Callers share a result for one probe delay, so that their
 // retries do not flood the cluster with pings.
@@ -35,13 +42,14 @@ func (o *Options) substitutesFor(ctx context.Context, failed string) substitutes
 	if failed == "" {
 		return nil
 	}
-	stored, shared := o.surveys.LoadOrStore(failed, &survey{done: make(chan struct{})})
+	key := surveyKey{failed, o.silent(failed)}
+	stored, shared := o.surveys.LoadOrStore(key, &survey{done: make(chan struct{})})
 	s, _ := stored.(*survey)
 	if !shared {
 		go func() {
 			s.found = o.findSubstitutes(failed)
 			close(s.done)
-			time.AfterFunc(o.probeDelay(), func() { o.surveys.Delete(failed) })
+			time.AfterFunc(o.probeDelay(), func() { o.surveys.Delete(key) })
 		}()
 	}
 	select {

@@ -15,10 +15,12 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// pingedNode answers one ping on each connection.
+// pingedNode answers pings.
 type pingedNode struct {
 	// delay is how long it takes to connect.
-	delay     time.Duration
+	delay time.Duration
+	// lag delays each answer on a connection except the first.
+	lag       time.Duration
 	unhealthy bool
 	// healthyFor postpones unhealthy.
 	healthyFor time.Duration
@@ -64,8 +66,13 @@ func (n pingedNode) dial(ctx context.Context, age time.Duration) (net.Conn, erro
 	}
 	client, node := net.Pipe()
 	go func() {
-		_, _ = readFrame(node)
-		_, _ = node.Write(wire.AppendClientReply(nil, reply))
+		for lag := time.Duration(0); ; lag = n.lag {
+			if _, err := readFrame(node); err != nil {
+				return
+			}
+			<-time.After(lag)
+			_, _ = node.Write(wire.AppendClientReply(nil, reply))
+		}
 	}()
 	return client, nil
 }
@@ -88,6 +95,30 @@ func TestSubstitutesArePromptAndHealthy(t *testing.T) {
 			}
 		})
 		assert.Equal(t, len(tc.nodes), dials, "%s: the retries share their pings", name)
+	}
+}
+
+func TestASilentNodeGetsANewSurvey(t *testing.T) {
+	t.Parallel()
+	withNodes(t, []pingedNode{nearNode, fartherNode}, func(o *Options) {
+		assert.Empty(t, o.substitutesFor(context.Background(), "a"))
+		o.failedPings.Store("a", time.Now())
+		assert.Equal(t, substitutes{"b"}, o.substitutesFor(context.Background(), "a"))
+	})
+}
+
+func TestAfterLossOneLuckyAnswerMakesNoSubstitute(t *testing.T) {
+	t.Parallel()
+	lucky := pingedNode{lag: 100 * time.Millisecond}
+	for name, notice := range map[string]func(*Options){
+		"a stall":      func(o *Options) { o.keepsStalling("a") },
+		"a lossy node": func(o *Options) { o.lossy.add("a", 3) },
+	} {
+		withNodes(t, []pingedNode{muteNode, lucky, nearNode}, func(o *Options) {
+			assert.Equal(t, substitutes{"b", "c"}, o.findSubstitutes("a"), name)
+			notice(o)
+			assert.Equal(t, substitutes{"c"}, o.findSubstitutes("a"), name)
+		})
 	}
 }
 

@@ -93,6 +93,42 @@ func flappingNode(c *cluster) {
 	c.finish()
 }
 
+// rotatingCut lets the minority hear only one healthy node, which changes every 6 s. A relay then
+// always reaches it.
+func rotatingCut(c *cluster) {
+	c.serve()
+	turn := 0
+	c.endure(func() {}, func() {
+		c.heal()
+		for i, peer := range c.majority() {
+			if i == turn%len(c.majority()) {
+				continue
+			}
+			for _, n := range c.minority() {
+				c.drop(n, "", peer)
+			}
+		}
+		turn++
+		c.sleep(6 * time.Second)
+	})
+	c.finish()
+}
+
+// briefCuts keeps one healthy node after the other from hearing the minority, each for just long
+// enough to end the link.
+func briefCuts(c *cluster) {
+	c.serve()
+	turn := 0
+	c.endure(func() {}, func() {
+		c.drop(c.majority()[turn%len(c.majority())], "", c.minority()...)
+		turn++
+		c.sleep(750 * time.Millisecond)
+		c.heal()
+		c.sleep(5250 * time.Millisecond)
+	})
+	c.finish()
+}
+
 // looseCable unplugs the minority again and again, each time too briefly to end a link.
 func looseCable(c *cluster) {
 	c.serve()

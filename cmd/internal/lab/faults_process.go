@@ -40,15 +40,25 @@ func crashLoop(c *cluster) {
 
 // pausing stops the minority again and again, each time too briefly for a timeout.
 func pausing(c *cluster) {
+	c.endurePauses(600*time.Millisecond, 1500*time.Millisecond)
+	c.expectUnready("it keeps pausing")
+	c.finish()
+}
+
+// rarePauses gives the failure detector less evidence.
+func rarePauses(c *cluster) {
+	c.endurePauses(520*time.Millisecond, 6*time.Second)
+	c.finish()
+}
+
+func (c *cluster) endurePauses(stopped, running time.Duration) {
 	c.serve()
 	c.endure(func() {}, func() {
 		c.signal(syscall.SIGSTOP, c.minority()...)
-		c.sleep(600 * time.Millisecond)
+		c.sleep(stopped)
 		c.signal(syscall.SIGCONT, c.minority()...)
-		c.sleep(1500 * time.Millisecond)
+		c.sleep(running)
 	})
-	c.expectUnready("it keeps pausing")
-	c.finish()
 }
 
 // gatedWriter blocks while its mutex is held.

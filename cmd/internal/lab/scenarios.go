@@ -26,6 +26,8 @@ var scenarios = []scenario{
 	{"cut-off", threeAndFive, cutOff, false},
 	{"flapping-link", threeAndFive, flappingLink, false},
 	{"flapping-node", threeAndFive, flappingNode, false},
+	{"rotating-cut", threeAndFive, rotatingCut, false},
+	{"brief-cuts", threeAndFive, briefCuts, false},
 	{"loose-cable", threeAndFive, looseCable, false},
 	{"star", threeAndFive, star, false},
 	{"chain", []int{5}, chain, false}, // A chain of three is a star.
@@ -57,6 +59,7 @@ var scenarios = []scenario{
 	{"slow-disk", threeAndFive, slowDisk, false},
 	{"full-disk", threeAndFive, fullDisk, true},
 	{"pausing", threeAndFive, pausing, false},
+	{"rare-pauses", threeAndFive, rarePauses, false},
 	{"killed", threeAndFive, killed, false},
 	{"crash-loop", threeAndFive, crashLoop, false},
 	{"blocked-log", threeAndFive, blockedLog, false},

@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "83be8d67145c28f7 fc48123ea0bf57e1 8650dd5912849377 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "0e3fd076274754eb fc48123ea0bf57e1 22becefa2887cecd 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

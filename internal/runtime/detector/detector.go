@@ -62,6 +62,8 @@ type history struct {
 	// silent counts since something arrived directly, unrouted since the node had a route, and
 	// disconnected since this node had a connection to it.
 	silent, unrouted, disconnected int
+	// unlinked counts since the node had a link. unreliable is how much longer the last break counts.
+	unlinked, unreliable int
 	// bypassed counts how long only a relay has reached the node. avoidLink is how much longer a
 	// relay is preferred even if the link works.
 	bypassed, avoidLink int
@@ -157,6 +159,7 @@ func (d *Detector) Tick(connected Nodes, mayRelay bool) bool {
 	}
 	d.judgeCongestion(&now)
 	d.judgeOwnLinks(&now)
+	d.judgeBreaks(&now)
 	d.judgeSelf(&now)
 	if now == *d.Verdict() {
 		return false
@@ -238,7 +241,7 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	h.congested = since(h.congested, !d.Verdict().Congested.Has(node))
 	slow := d.hasSlowDisk(node, now) || h.congested > c.Interval/2
 	h.remote = since(h.remote, !d.isRemote(node, now))
-	if d.missesHeartbeats(h, now.Links.Has(node)) || slow || h.remote > c.linkTicks() {
+	if d.missesHeartbeats(node, now.Links.Has(node)) || slow || h.remote > c.linkTicks() {
 		h.blame = max(h.blame, 2*c.memoryTicks())
 	}
 	now.Blames.AddIf(h.blame > c.memoryTicks(), node)

@@ -48,10 +48,19 @@ func (c *cluster) pass(ticks int) {
 				if !c.cut[[2]wire.ReplicaID{from, wire.ReplicaID(to)}] {
 					peer.Heard(from)
 					peer.Report(from, &report)
+				} else if c.relays(from, peer.self) {
+					peer.Report(from, &report)
 				}
 			}
 		}
 	}
+}
+
+// relays reports whether a node's route to another leads through a third, and works.
+func (c *cluster) relays(from, to wire.ReplicaID) bool {
+	via := c.nodes[from].Verdict().Via[to]
+	broken := c.cut[[2]wire.ReplicaID{from, via}] || c.cut[[2]wire.ReplicaID{via, to}]
+	return via != to && !broken && !c.dead.Has(via)
 }
 
 // isolate cuts or restores the links of node 2.
@@ -148,7 +157,7 @@ func TestANodeThatKeepsFailingLeadsOnlyIfItMust(t *testing.T) {
 	nodes, quorum := c.at(0).Candidates(0b111)
 	assert.Equal(t, Nodes(0b101), nodes)
 	assert.True(t, quorum)
-	c.pass(times.memoryTicks())
+	c.pass(2 * times.memoryTicks()) // The blame for the gaps and for the lost route adds up.
 	assert.Zero(t, c.at(0).Unstable)
 }
 

@@ -18,12 +18,15 @@ const (
 )
 
 // missesHeartbeats counts the gaps in what arrives from a node, and reports whether they are
-// frequent. A longer gap counts more, so that three which almost end the link are too many.
-func (d *Detector) missesHeartbeats(h *history, linked bool) bool {
-	c := d.times
+// frequent. A longer gap counts more, so that three which almost end the link are too many. Two
+// suffice if most nodes see them, because the cause is then the node and not one link.
+func (d *Detector) missesHeartbeats(node wire.ReplicaID, linked bool) bool {
+	c, h := d.times, &d.nodes[node]
 	switch short := c.gapTicks(); {
 	case linked && h.silent == short:
 		h.gaps += c.memoryTicks() / gapsPerMemory
+	case linked && h.silent > short && d.mostNodesMiss(node):
+		h.gaps += c.memoryTicks() / (2 * c.Interval)
 	case linked && h.silent > short:
 		h.gaps += c.memoryTicks() / (4 * c.Interval)
 	}
@@ -38,6 +41,16 @@ func (d *Detector) missesHeartbeats(h *history, linked bool) bool {
 		}
 	}
 	return 2*steadier > d.members.Count()
+}
+
+// mostNodesMiss reports whether a node's links to a majority are interrupted, on a network that is
+// good otherwise.
+func (d *Detector) mostNodesMiss(node wire.ReplicaID) bool {
+	var missing Nodes
+	for other := range (d.members & d.Verdict().Up).All {
+		missing.AddIf(Nodes(d.reports[other].Load().Interrupted).Has(node), other)
+	}
+	return d.Verdict().Steady && d.isMajority(missing)
 }
 
 // hasSlowDisk counts a node's waits for its disk, and reports the one that is too many: the second

@@ -43,10 +43,9 @@ func (c *cluster) silence() {
 	c.pass(400)
 }
 
-func TestAFewLongGapsMakeANodeUnstable(t *testing.T) {
+func TestTwoLongGapsMakeANodeUnstable(t *testing.T) {
 	t.Parallel()
 	c := newCluster()
-	c.silence()
 	c.silence()
 	assert.Zero(t, c.at(0).Unstable)
 	c.silence()

@@ -20,6 +20,31 @@ func (n *Node) send(to wire.ReplicaID, m wire.Message) bool {
 	return n.env.Network.Send(to, m)
 }
 
+// rerouteTicks is how long the other end of a broken link needs to change its route too.
+const rerouteTicks = 4
+
+// primaryRoute is the way on which a group has last sent to its primary.
+type primaryRoute struct {
+	primary, via wire.ReplicaID
+	// wait counts down to the repeat of the requests that took an earlier way.
+	wait int
+}
+
+// tick takes the present route, and reports whether to repeat the forwarded requests now. Those on
+// a broken link would otherwise wait for up to a further [RetryPause].
+func (r *primaryRoute) tick(primary, via wire.ReplicaID) (repeat bool) {
+	switch {
+	case primary != r.primary: // The start of the next view repeats them.
+		*r = primaryRoute{primary: primary, via: via}
+	case via != r.via:
+		r.via, r.wait = via, rerouteTicks
+	case r.wait > 0:
+		r.wait--
+		return r.wait == 0
+	}
+	return false
+}
+
 // receiveRelay takes a relayed message that is for this node, or passes it on.
 func (n *Node) receiveRelay(from wire.ReplicaID, m *wire.Relay) {
 	self := n.config.Replica

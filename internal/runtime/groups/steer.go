@@ -35,6 +35,7 @@ type target struct {
 	// stranded reports that the group has kept a primary which this node cannot reach for as long as
 	// a view change may take. Other nodes then reach it. Any goroutine may read it.
 	stranded atomic.Bool
+	route    primaryRoute
 }
 
 // watchPreferred notes that a view has started, whose predecessor here was g.target.started.
@@ -145,7 +146,8 @@ func (g *Group) steer() {
 			g.host.SuspectPrimary()
 		}
 	}
-	if len(g.pending) > 0 && !g.node.ReachesQuorum() {
+	rerouted := c.route.tick(now.Primary, g.node.Relay(now.Primary))
+	if len(g.pending) > 0 && (rerouted || !g.node.ReachesQuorum()) {
 		g.abandonAttempts(now.View + 1)
 	}
 	if now.Status == vsr.StatusNormal && now.View != c.started {

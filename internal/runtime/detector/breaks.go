@@ -15,9 +15,9 @@ func (d *Detector) judgeBreaks(now *Verdict) {
 		h := &d.nodes[peer]
 		h.unlinked = since(h.unlinked, now.Links.Has(peer))
 		// If the peer itself has failed, the others need a moment to report that.
-		breaking.AddIf(h.met && h.unlinked > c.Interval/2 && h.unlinked <= 2*c.Interval, peer)
+		breaking.AddIf(h.met && h.unlinked > c.Interval/2 && h.unlinked <= c.Timeout, peer)
 		switch {
-		case !now.Up.Has(peer):
+		case !now.Up.Has(peer) && h.unlinked <= c.Timeout: // The peer has failed, and not the link.
 			h.unreliable = 0
 		case h.bypassed > 0 && h.working > c.linkTicks(): // A new peer may have a relay before its link.
 			h.unreliable = c.memoryTicks()

@@ -57,6 +57,23 @@ func TestBriefBreaksCountToo(t *testing.T) {
 	assert.Equal(t, Only(0), c.at(1).Unstable)
 }
 
+// Node 0 has no route to node 1 while that link connects again.
+func TestABreakCountsAfterItsRelayHasFailed(t *testing.T) {
+	t.Parallel()
+	c := newCluster()
+	c.cut[[2]wire.ReplicaID{1, 0}] = true
+	c.pass(2 * times.Timeout)
+	c.closed[0] = Only(1)
+	c.pass(2 * times.Timeout)
+	c.cut[[2]wire.ReplicaID{2, 0}] = true
+	c.pass(4 * times.Interval)
+	assert.False(t, c.at(0).Up.Has(1))
+	c.closed[0] = 0
+	delete(c.cut, [2]wire.ReplicaID{1, 0})
+	c.pass(times.Timeout)
+	assert.True(t, c.at(0).Blames.Has(0))
+}
+
 func TestAFailedPeerIsNoFurtherBrokenLink(t *testing.T) {
 	t.Parallel()
 	for name, fail := range map[string]func(*cluster){

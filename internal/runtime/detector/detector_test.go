@@ -20,6 +20,8 @@ type cluster struct {
 	cut   map[[2]wire.ReplicaID]bool
 	dead  Nodes
 	ticks int
+	// closed has, for each node, the living peers to which it has no connection.
+	closed [7]Nodes
 }
 
 func newCluster() *cluster { return newClusterOf(3) }
@@ -39,7 +41,8 @@ func (c *cluster) pass(ticks int) {
 		c.ticks++
 		for i, d := range c.nodes {
 			from := wire.ReplicaID(i)
-			if c.dead.Has(from) || !d.Tick(^c.dead, true) && c.ticks%times.Interval != 0 {
+			connected := ^(c.dead | c.closed[from])
+			if c.dead.Has(from) || !d.Tick(connected, true) && c.ticks%times.Interval != 0 {
 				continue
 			}
 			report := c.reports[from]

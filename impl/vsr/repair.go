@@ -103,6 +103,7 @@ func (r *Replica) requestPrepares() {
 		r.requestBelow()
 	case ok:
 		r.rotation.begin(r.rotationView(), from)
+		r.beginAtHolder(from)
 	default:
 		return
 	}

@@ -50,6 +50,26 @@ func (r *Replica) rotateTo(peer wire.ReplicaID) {
 	}
 }
 
+// beginAtHolder lets a primary-elect first ask a replica whose vote shows that it has an op. Each
+// peer without the op would delay the view by a timeout. Level 1 keeps its order of peers, on which
+// recorded schedules depend.
+func (r *Replica) beginAtHolder(op wire.Op) {
+	if r.merged == nil || r.rotation.asked > 0 || !r.preVote.enabled {
+		return
+	}
+	id := r.merged.log.at(op).ID()
+	for _, vote := range r.votes {
+		if vote == nil || vote == r.vote {
+			continue
+		}
+		present := logOfVote(vote).contains(id) && vote.Present.Get(int(op-vote.Base.Op-1))
+		if present || op <= vote.Base.Op {
+			r.rotateTo(vote.Replica)
+			return
+		}
+	}
+}
+
 // peers returns the other members. Learners and removed voters serve repair too: after a change
 // they may be the only ones that have an op (R30).
 func (r *Replica) peers() members.Nodes { return r.nodes &^ members.Only(r.config.Replica) }

@@ -1,0 +1,37 @@
+package vsr
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+func TestAPrimaryElectFirstAsksAVoterThatHasTheBody(t *testing.T) {
+	t.Parallel()
+	headers := []wire.PrepareHeader{{Op: 1, Checksum: wire.Checksum{Lo: 1}}}
+	others := []wire.PrepareHeader{{Op: 1, Checksum: wire.Checksum{Lo: 2}}}
+	inTurn, voterFirst := []wire.ReplicaID{3, 4, 0, 1}, []wire.ReplicaID{0, 1, 3, 4}
+	for name, tc := range map[string]struct {
+		vote wire.DoViewChange
+		want []wire.ReplicaID
+	}{
+		"in its suffix":    {wire.DoViewChange{Headers: headers, Present: wire.Bits{true}}, voterFirst},
+		"below its suffix": {wire.DoViewChange{Base: headers[0].ID()}, voterFirst},
+		"only the header":  {wire.DoViewChange{Headers: headers, Present: wire.Bits{false}}, inTurn},
+		"another prepare":  {wire.DoViewChange{Headers: others, Present: wire.Bits{true}}, inTurn},
+	} {
+		v := newVoter(t, 2, 5, Recovered{Formatted: true})
+		v.view, v.status, v.merged = 2, StatusViewChange, &merged{log: log{headers: headers}}
+		v.votes[0] = &tc.vote
+		for range tc.want {
+			v.requestPrepares()
+		}
+		var asked []wire.ReplicaID
+		for _, e := range v.out.Messages {
+			asked = append(asked, e.To)
+		}
+		assert.Equal(t, tc.want, asked, name)
+	}
+}

@@ -150,6 +150,7 @@ func (d *Detector) Tick(connected Nodes, mayRelay bool) bool {
 		now.Stalled.AddIf(report.DiskStalled, node)
 		now.Short.AddIf(report.DiskShort, node)
 	}
+	d.judgeRemoteness(&now)
 	for node := range d.members.All {
 		relay := node
 		if mayRelay && node != self {
@@ -240,8 +241,7 @@ func (d *Detector) judge(node, relay wire.ReplicaID, now *Verdict) {
 	// When all links slow down at once, a node stands out until the other reports arrive.
 	h.congested = since(h.congested, !d.Verdict().Congested.Has(node))
 	slow := d.hasSlowDisk(node, now) || h.congested > c.Interval/2
-	h.remote = since(h.remote, !d.isRemote(node, now))
-	if d.missesHeartbeats(node, now.Links.Has(node)) || slow || h.remote > c.linkTicks() {
+	if d.missesHeartbeats(node, now.Links.Has(node)) || slow {
 		h.blame = max(h.blame, 2*c.memoryTicks())
 	}
 	now.Blames.AddIf(h.blame > c.memoryTicks(), node)

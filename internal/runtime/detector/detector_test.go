@@ -27,12 +27,18 @@ type cluster struct {
 func newCluster() *cluster { return newClusterOf(3) }
 
 func newClusterOf(count int) *cluster {
+	c := newIdleCluster(count)
+	c.pass(times.Timeout)
+	return c
+}
+
+// newIdleCluster returns a cluster before its first tick.
+func newIdleCluster(count int) *cluster {
 	c := &cluster{reports: make([]wire.Heartbeat, count), cut: map[[2]wire.ReplicaID]bool{}}
 	for node := range wire.ReplicaID(count) {
 		c.nodes = append(c.nodes, New(node))
 		c.nodes[node].Start(times, members.Below(count))
 	}
-	c.pass(times.Timeout)
 	return c
 }
 

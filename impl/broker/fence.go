@@ -210,25 +210,36 @@ func (s *Session) settle(ctx context.Context, g *Group, d requirement) bool {
 		if reply.Status != uint32(statusStale) {
 			return reply.Status == 0
 		}
-		d.Challenge = s.catchUp(ctx, g, stamp, reply)
+		challenge, possible := s.catchUp(ctx, g, stamp, reply)
+		if !possible {
+			break
+		}
+		d.Challenge = challenge
 	}
 	return false
 }
 
 // catchUp raises the floor after a primary has refused a stamp as stale, or pauses if the reply has
 // nothing new. If the reply has a challenge, catchUp reads the latest revision and returns the
-// challenge, for the caller to answer. Otherwise it returns 0.
-func (s *Session) catchUp(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) uint64 {
+// challenge, for the caller to answer. Otherwise it returns 0. It reports false if it has learned
+// nothing, and cannot because this node is cut off from the metadata.
+func (s *Session) catchUp(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) (
+	challenge uint64, possible bool,
+) {
+	meta := s.broker.meta.group
 	g.gate.raised.raise(stale.Commit)
 	if stale.Timestamp != 0 {
-		reply := s.readStrictly(ctx, s.broker.meta.group, codeRevision, nil)
+		reply := s.readStrictly(ctx, meta, codeRevision, nil)
 		if reply.Status == 0 && len(reply.Body) == 8 {
 			g.gate.raised.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
-			return stale.Timestamp
+			return stale.Timestamp, true
+		}
+		if meta.runtime.CutOff() {
+			return 0, false
 		}
 	}
 	if g.floor() <= stamp {
 		s.pause(ctx)
 	}
-	return 0
+	return 0, true
 }

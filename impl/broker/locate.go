@@ -104,8 +104,7 @@ func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
 		t, status := s.locate(ctx, m, strict)
 		// A copy may commit in the group that had the request before, so its outcome is unknown.
 		if holder != nil && (status != protocol.StatusOK || t.group != holder) {
-			delete(s.writers, holder.id) // The request's number may have been used.
-			return t, &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
+			return t, s.unknownOutcome(holder)
 		}
 		if status != protocol.StatusOK || t.group == nil {
 			return t, &wire.Reply{Status: uint32(status)}
@@ -117,10 +116,21 @@ func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
 		if held {
 			holder = t.group
 		}
-		if challenge := s.catchUp(ctx, t.group, t.stamp, reply); challenge != 0 {
+		switch challenge, possible := s.catchUp(ctx, t.group, t.stamp, reply); {
+		case !possible && holder != nil:
+			return t, s.unknownOutcome(holder)
+		case !possible:
+			return t, &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
+		case challenge != 0:
 			s.settle(ctx, t.group, requirement{Challenge: challenge}) // The next attempt shows a failure.
 		}
 	}
+}
+
+// unknownOutcome gives up a request of which a group's log may hold a copy.
+func (s *Session) unknownOutcome(holder *Group) *wire.Reply {
+	delete(s.writers, holder.id) // The request's number may have been used.
+	return &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
 }
 
 // locate finds a request's partition, and checks that the client may use it. This node's metadata

@@ -121,7 +121,7 @@ func (c *metadataCopy) reach(ctx context.Context, op wire.Op) error {
 		if c.clock.Wait(ctx, more, groups.RetryPause) {
 			continue
 		}
-		if ctx.Err() != nil || !c.group.broker.runtime.ReachesQuorum() {
+		if ctx.Err() != nil || c.group.runtime.CutOff() {
 			return cmp.Or(ctx.Err(), errBehind)
 		}
 	}

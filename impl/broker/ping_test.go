@@ -11,31 +11,32 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
+func (w *world) ping(node int, body string) protocol.Status {
+	request := wire.AppendClientRequest(nil, &wire.Request{
+		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
+		Code: uint32(protocol.CodePing), Body: []byte(body),
+	})
+	frame, err := w.processes[node].Open("test").Serve(w.t.Context(), request)
+	require.NoError(w.t, err)
+	from, err := wire.DecodeFromNode(frame)
+	require.NoError(w.t, err)
+	return protocol.Status(from.Reply.Status)
+}
+
 func TestANodeWithFailingLinksRefusesOnlyAPingForItsHealth(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 3, func(w *world) { w.scheduled = true })
 	w.pass(calmTicks)
 	w.enableLevel2()
 	w.pass(calmTicks)
-	ping := func(node int, body string) protocol.Status {
-		request := wire.AppendClientRequest(nil, &wire.Request{
-			Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
-			Code: uint32(protocol.CodePing), Body: []byte(body),
-		})
-		frame, err := w.processes[node].Open("test").Serve(t.Context(), request)
-		require.NoError(t, err)
-		from, err := wire.DecodeFromNode(frame)
-		require.NoError(t, err)
-		return protocol.Status(from.Reply.Status)
-	}
-	assert.Zero(t, ping(2, members.HealthPing))
+	assert.Zero(t, w.ping(2, members.HealthPing))
 
 	w.loses = func(from, to wire.ReplicaID, _ wire.Message) bool { return from == 2 || to == 2 }
 	for _, ticks := range []int{50, 200} {
 		w.pass(ticks)
 		assert.Equal(t, ticks == 50, w.processes[2].runtime.ReachesQuorum())
-		assert.Equal(t, protocol.StatusNotAccepted, ping(2, members.HealthPing))
-		assert.Zero(t, ping(2, ""))
-		assert.Zero(t, ping(0, members.HealthPing))
+		assert.Equal(t, protocol.StatusNotAccepted, w.ping(2, members.HealthPing))
+		assert.Zero(t, w.ping(2, ""))
+		assert.Zero(t, w.ping(0, members.HealthPing))
 	}
 }

@@ -54,7 +54,8 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 
 // pingStatus refuses only a ping that asks for this node's health.
 func (b *Broker) pingStatus(body []byte) protocol.Status {
-	if string(body) == members.HealthPing && (b.cannotServe() || b.runtime.Impaired()) {
+	unhealthy := b.cannotServe() || b.runtime.Impaired() || b.meta.group.runtime.CutOff()
+	if string(body) == members.HealthPing && unhealthy {
 		return protocol.StatusNotAccepted
 	}
 	return protocol.StatusOK

@@ -78,14 +78,17 @@ func (g *Group) Attempt(ctx context.Context, request *wire.Request, held bool) (
 			pause = min(2*pause, RetryPause)
 			n.clock.Wait(ctx, nil, pause)
 		}
-		cutOff := !n.ReachesQuorum() || g.target.stranded.Load()
-		if held && (ctx.Err() != nil || cutOff) { // Another node may know the outcome.
+		if held && (ctx.Err() != nil || g.CutOff()) { // Another node may know the outcome.
 			return g.ReplyTo(request, StatusUnknown), true
 		} else if ctx.Err() != nil {
 			return g.ReplyTo(request, replica.StatusNotAccepted), false
 		}
 	}
 }
+
+// CutOff reports that a request should not wait at this node for the group. The node reaches no
+// quorum, or the group keeps a primary that only other nodes reach. Any goroutine may call it.
+func (g *Group) CutOff() bool { return !g.node.ReachesQuorum() || g.target.stranded.Load() }
 
 // expectsPrimary reports whether a refused request should wait here for the next view. A node that
 // is passed over would refuse it in that view too.

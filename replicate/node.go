@@ -68,8 +68,8 @@ type Status struct {
 	// Primary is the primary's [Member].Node, or -1 if this node reaches none. It is a hint and no
 	// lock: two nodes can briefly both take themselves for the primary.
 	Primary int
-	// Ready reports that the node reaches a primary and has caught up. The next node may then be
-	// restarted or replaced.
+	// Ready reports that the node reaches a primary and has caught up, and that no broken link makes
+	// its quorum depend on one relaying node. The next node may then be restarted or replaced.
 	Ready bool
 	// View rises with each change of primary.
 	View uint64

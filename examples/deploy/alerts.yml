@@ -15,8 +15,26 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The node has no connection to replica {{ $labels.replica }}.
+      - alert: ViewstampLinkBroken
+        expr: viewstamp_mesh_relayed == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The link to replica {{ $labels.replica }} needs a relay. Repair it before you restart a node.
+      - alert: ViewstampPeerUnstable
+        expr: viewstamp_mesh_unstable == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Replica {{ $labels.replica }} keeps failing or is slow. Check its load, disk and network.
+      - alert: ViewstampNodeRefusesClients
+        expr: viewstamp_degraded + viewstamp_disk_stalled > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The node pauses, or its disk or links are slow. Its /readyz has the reason.
       - alert: ViewstampNoPrimary
-        expr: viewstamp_normal == 0
+        expr: max by (job, group) (viewstamp_normal) == 0
         for: 1m
         labels: {severity: critical}
         annotations:

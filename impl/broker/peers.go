@@ -1,10 +1,6 @@
 package broker
 
-import (
-	"time"
-
-	"github.com/viewstamp/viewstamp/impl/wire"
-)
+import "github.com/viewstamp/viewstamp/impl/wire"
 
 // The runtime's failure detector knows which nodes are reachable. These methods expose it to the
 // server, which feeds it from the network and reports it to operators.
@@ -24,14 +20,6 @@ func (b *Broker) Degraded() bool { return b.runtime.Degraded() }
 // Reaches reports whether this node and another can exchange messages, directly or by way of a
 // third. A node reaches itself.
 func (b *Broker) Reaches(node wire.ReplicaID) bool { return b.runtime.Reaches(node) }
-
-// Relay returns the node through which this node sends to another. If the link between the two
-// works, or no node can relay, that is the other node itself.
-func (b *Broker) Relay(node wire.ReplicaID) wire.ReplicaID { return b.runtime.Relay(node) }
-
-// ClockOffset returns how far a peer's wall clock was ahead of this node's at its last heartbeat.
-// It is zero below feature level 2.
-func (b *Broker) ClockOffset(of wire.ReplicaID) time.Duration { return b.runtime.ClockOffset(of) }
 
 // Leave makes the node hand its primaries over to other nodes, and take no new ones for two view
 // change timeouts. It goes on as a backup. [Group.HandedOver] reports the progress.

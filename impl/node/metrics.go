@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // metrics exports the node's state to Prometheus. It reads the state at each scrape, so that
@@ -81,7 +82,9 @@ func (c collection) group(g GroupStatus, s Status) {
 	// A replica without a quorum stays in status normal (R26), and must not look as if it served.
 	normal := g.Status == vsr.StatusNormal.String() && g.NotReady != string(broker.UnreadyNoPrimary)
 	c.put("view", float64(g.View), "View of a group's replica.")
-	c.put("primary", boolValue(normal && g.Primary == s.Replica),
+	// A replica whose disk hangs cannot store the view that has replaced its own.
+	leads := normal && g.Primary == s.Replica && g.NotReady != string(groups.UnreadyPassedOver)
+	c.put("primary", boolValue(leads),
 		"1 if this replica is the group's primary, and reaches a quorum.")
 	c.put("normal", boolValue(normal), "1 if the replica is in status normal under a working primary.")
 	c.put("untrusted", boolValue(g.Untrusted), "1 if the log may lack acknowledged ops.")
@@ -134,9 +137,13 @@ func (c collection) transport(n *Node, s Status) {
 			"1 if this node and a replica can exchange messages.")
 		c.with("replica", p.Replica).put("mesh_relayed", boolValue(p.Relay != nil),
 			"1 if a third node relays the messages to a replica.")
+		c.with("replica", p.Replica).put("mesh_unstable", boolValue(p.Unstable),
+			"1 if a replica keeps failing or is slow, so that others are preferred as primaries.")
 		c.with("replica", p.Replica).put("clock_offset_seconds", p.ClockOffset,
 			"How far a replica's wall clock is ahead of this node's.")
 	}
+	c.put("degraded", boolValue(s.Degraded),
+		"1 if the node refuses clients because of its pauses, its slow disk or its links.")
 	for _, side := range []*certificates{&n.meshTLS, &n.clientTLS} {
 		if side.current.Load() != nil {
 			c.with("section", side.section).put("certificate_expiry_timestamp_seconds",

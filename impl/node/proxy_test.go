@@ -50,6 +50,14 @@ func (p *proxies) cut(replica int, apart bool) {
 	}
 }
 
+// cutLink separates two replicas from each other, or joins them again.
+func (p *proxies) cutLink(a, b int, apart bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.to[[2]int{a, b}].cut(apart)
+	p.to[[2]int{b, a}].cut(apart)
+}
+
 // proxy copies bytes both ways, unless it is cut: then it closes what there is and what comes.
 type proxy struct {
 	listener net.Listener

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/clocks"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
@@ -108,15 +109,33 @@ func (s *Status) Problems() []string {
 		lines = append(lines, "not ready")
 	}
 	for _, p := range s.Peers {
-		if !p.Connected {
-			lines = append(lines, fmt.Sprintf("no connection to node %d", p.Replica))
-		} else if p.Relay != nil {
-			lines = append(lines, fmt.Sprintf("the link to node %d is broken or was so lately; "+
-				"node %d relays", p.Replica, *p.Relay))
-		}
+		lines = append(lines, p.problems()...)
 	}
 	for _, file := range s.SetAside {
 		lines = append(lines, "acknowledged writes were lost: see "+file)
+	}
+	return lines
+}
+
+func (p PeerStatus) problems() (lines []string) {
+	if !p.Connected {
+		return []string{fmt.Sprintf("no connection to node %d", p.Replica)}
+	}
+	if p.Relay != nil {
+		lines = append(lines, fmt.Sprintf("the link to node %d is broken or was so lately; "+
+			"node %d relays", p.Replica, *p.Relay))
+	}
+	switch offset := time.Duration(p.ClockOffset * float64(time.Second)); {
+	case p.Unstable: // Its late heartbeats can look like a clock that is behind.
+		lines = append(lines, fmt.Sprintf("node %d keeps failing or is slow, or did so in the last "+
+			"minute; check the load of its machine, its disk and its network", p.Replica))
+	case offset.Abs() > clocks.Tolerance:
+		direction := "ahead of"
+		if offset < 0 {
+			direction = "behind"
+		}
+		lines = append(lines, fmt.Sprintf("the clock of node %d is %s %s this node's; "+
+			"synchronize them", p.Replica, offset.Abs().Round(time.Second), direction))
 	}
 	return lines
 }
@@ -132,10 +151,14 @@ func (s *Status) reasons() (lines []string) {
 	if s.Degraded {
 		lines = append(lines, "the node "+groups.DegradedReasons+", so it refuses clients")
 	}
+	if s.SoleRelay != nil {
+		lines = append(lines, fmt.Sprintf("a link to a peer is broken, and no quorum would be left "+
+			"without node %d; repair the link before you restart that node", *s.SoleRelay))
+	}
 	named := 0
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		if g.Ready {
+		if g.Ready || g.NotReady == string(groups.UnreadyPassedOver) { // The node's reason is above.
 			continue
 		}
 		if named++; named > reasonsMax {

@@ -24,7 +24,8 @@ type Status struct {
 	Replica  wire.ReplicaID `json:"replica"`
 	Replicas int            `json:"replicas"`
 	// Ready reports that the node holds the data of all its groups, that each group has a primary,
-	// and that the disk is not full. The next node may be restarted or replaced.
+	// that the disk is not full, and that there is no SoleRelay. The next node may be restarted or
+	// replaced.
 	Ready bool `json:"ready"`
 	// Serving reports that clients can use the node, even if it is still fetching data: the metadata
 	// has a primary with a quorum, and the WAL takes writes. A node that refuses only sends serves.
@@ -40,7 +41,11 @@ type Status struct {
 	DiskStalled bool `json:"disk_stalled"`
 	// Degraded reports that the node refuses clients, because it keeps pausing, its disk is slow or
 	// its links are slow or failing.
-	Degraded bool           `json:"degraded"`
+	Degraded bool `json:"degraded"`
+	// SoleRelay is a node that must not be restarted, because a broken link of this node would then
+	// leave no quorum.
+	SoleRelay *wire.ReplicaID `json:"sole_relay,omitempty"`
+
 	Disk     DiskStatus     `json:"disk"`
 	Peers    []PeerStatus   `json:"peers"`
 	Groups   []GroupStatus  `json:"groups"`
@@ -83,6 +88,9 @@ type PeerStatus struct {
 	Connected bool `json:"connected"`
 	// Relay is the node that passes their messages on, if their own link is broken.
 	Relay *wire.ReplicaID `json:"relay,omitempty"`
+	// Unstable reports that the peer keeps failing or is slow, so that other nodes are preferred as
+	// primaries.
+	Unstable bool `json:"unstable"`
 	// ClockOffset is how many seconds the peer's wall clock is ahead of this node's.
 	ClockOffset float64 `json:"clock_offset_seconds"`
 }
@@ -170,11 +178,6 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	}
 	s.Disk.FreeBytes, s.Disk.TotalBytes = diskSpace(n.config.DataDir)
 	s.Disk.ReserveBytes = n.reserved.Load()
-	for _, m := range report.Members {
-		if id := wire.ReplicaID(m.Node); id != n.replica {
-			s.Peers = append(s.Peers, n.peerStatus(id))
-		}
-	}
 	readiness := n.broker.Readiness()
 	err = n.process.Each(ctx, func(hosted *groups.Group) {
 		g := n.broker.Group(hosted.ID())
@@ -193,6 +196,7 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 		s.Groups = append(s.Groups, status)
 		if g.ID() == metadata.MetadataGroup {
 			s.Serving = g.Serving() && !n.storage.Full()
+			s.addPeers(hosted.Node())
 		}
 	})
 	if err != nil {
@@ -213,18 +217,30 @@ func (n *Node) status(ctx context.Context, lags bool) (Status, error) {
 	for i := range s.Groups {
 		s.Remaining.add(&s.Groups[i])
 	}
-	s.Ready = s.Serving && !s.StorageFull && !s.DiskStalled && s.Remaining.Groups == 0
+	s.Ready = s.Serving && !s.StorageFull && !s.DiskStalled && s.Remaining.Groups == 0 &&
+		s.SoleRelay == nil
 	return s, nil
 }
 
-func (n *Node) peerStatus(id wire.ReplicaID) PeerStatus {
-	status := PeerStatus{
-		Replica: id, Connected: n.broker.Reaches(id), ClockOffset: n.broker.ClockOffset(id).Seconds(),
+// addPeers adds what the failure detector knows of the other members.
+func (s *Status) addPeers(runtime *groups.Node) {
+	for _, m := range s.Members.Members {
+		id := wire.ReplicaID(m.Node)
+		if id == s.Replica {
+			continue
+		}
+		peer := PeerStatus{
+			Replica: id, Connected: runtime.Reaches(id), Unstable: runtime.Unstable(id),
+			ClockOffset: runtime.ClockOffset(id).Seconds(),
+		}
+		if relay := runtime.Relay(id); relay != id {
+			peer.Relay = &relay
+		}
+		s.Peers = append(s.Peers, peer)
 	}
-	if relay := n.broker.Relay(id); relay != id {
-		status.Relay = &relay
+	if relay, found := runtime.SoleRelay(); found {
+		s.SoleRelay = &relay
 	}
-	return status
 }
 
 func groupStatus(g *broker.Group, unready broker.Unready) GroupStatus {

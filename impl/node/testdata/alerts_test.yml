@@ -5,6 +5,10 @@ tests:
     input_series:
       - {series: 'up{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_mesh_connected{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_mesh_relayed{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_mesh_unstable{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_degraded{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_disk_stalled{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_normal{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_groups_not_ready{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_view{job="viewstamp"}', values: 3x30}
@@ -33,6 +37,10 @@ tests:
     input_series:
       - {series: 'up{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_mesh_connected{job="viewstamp"}', values: 0x30}
+      - {series: 'viewstamp_mesh_relayed{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_mesh_unstable{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_degraded{job="viewstamp"}', values: 1x30}
+      - {series: 'viewstamp_disk_stalled{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_normal{job="viewstamp"}', values: 0x30}
       - {series: 'viewstamp_groups_not_ready{job="viewstamp"}', values: 1x30}
       - {series: 'viewstamp_view{job="viewstamp"}', values: 0+1x30}
@@ -55,4 +63,11 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 25m
-        exp_samples: [{labels: '{}', value: 14}]
+        exp_samples: [{labels: '{}', value: 17}]
+  - name: one node without a primary raises no alert for the group
+    interval: 1m
+    input_series:
+      - {series: 'viewstamp_normal{job="viewstamp", instance="a", group="1"}', values: 0x30}
+      - {series: 'viewstamp_normal{job="viewstamp", instance="b", group="1"}', values: 1x30}
+    alert_rule_test:
+      - {alertname: ViewstampNoPrimary, eval_time: 25m, exp_alerts: []}

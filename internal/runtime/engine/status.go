@@ -38,8 +38,9 @@ func (c *counters) countSubmit(err error) {
 func (e *Engine) publishStatus() {
 	host := e.group.Host()
 	now, counted := host.Standing(), host.Counters()
+	_, needsRelay := e.node.SoleRelay()
 	status := Status{
-		Primary: -1, Ready: e.group.Unready() == "", View: uint64(now.View),
+		Primary: -1, Ready: e.group.Unready() == "" && !needsRelay, View: uint64(now.View),
 		Committed: uint64(now.CommitMax), Applied: uint64(now.CommitMin),
 	}
 	if e.node.Serves(now) {

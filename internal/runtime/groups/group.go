@@ -115,6 +115,9 @@ func (g *Group) Close() error {
 // ID returns the group's number. Any goroutine may call it.
 func (g *Group) ID() wire.GroupID { return g.id }
 
+// Node returns the node that hosts the group.
+func (g *Group) Node() *Node { return g.node }
+
 // Service returns the group's service. Any goroutine may call it.
 func (g *Group) Service() Service { return g.service }
 

@@ -244,6 +244,9 @@ func (n *Node) reached() (all detector.Nodes) {
 // the node is degraded, and may pass, so it is only advice for clients that look for a node.
 func (n *Node) Impaired() bool { return n.peers.Verdict().Impaired }
 
+// Unstable reports that a node keeps failing or is slow, so that others are preferred as primaries.
+func (n *Node) Unstable(node wire.ReplicaID) bool { return n.peers.Verdict().Unstable.Has(node) }
+
 // DegradedReasons completes "this node" in messages about a node that is degraded.
 const DegradedReasons = "keeps pausing, has a slow disk or has slow or failing links"
 

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
 // Unready is the reason why a replica does not hold, or cannot serve, the data of its group. It is
@@ -10,12 +11,13 @@ type Unready string
 
 // The reasons. A replica reports the first one that applies.
 const (
-	UnreadyHalted    Unready = "halted"     // The group went on without an op that it has executed.
-	UnreadyCorrupt   Unready = "corrupt"    // A segment or the snapshot is not repaired yet.
-	UnreadyNoPrimary Unready = "no_primary" // It reaches no primary, or as primary no quorum.
-	UnreadyJoining   Unready = "joining"    // It has not learned yet how far the group has come.
-	UnreadyFetching  Unready = "fetching"   // Ops or a checkpoint remain to be fetched.
-	UnreadyReplaying Unready = "replaying"  // It has not executed the log that it adopted.
+	UnreadyHalted     Unready = "halted"      // The group went on without an op that it has executed.
+	UnreadyCorrupt    Unready = "corrupt"     // A segment or the snapshot is not repaired yet.
+	UnreadyPassedOver Unready = "passed_over" // Its node refuses clients, unlike a quorum.
+	UnreadyNoPrimary  Unready = "no_primary"  // It reaches no primary, or as primary no quorum.
+	UnreadyJoining    Unready = "joining"     // It has not learned yet how far the group has come.
+	UnreadyFetching   Unready = "fetching"    // Ops or a checkpoint remain to be fetched.
+	UnreadyReplaying  Unready = "replaying"   // It has not executed the log that it adopted.
 )
 
 // Unready judges the group's replica. A ready replica holds every committed op that it acknowledged
@@ -27,6 +29,8 @@ func (g *Group) Unready() Unready {
 		return UnreadyHalted
 	case progress.Corrupt:
 		return UnreadyCorrupt
+	case g.node.PassedOver(g.node.config.Replica):
+		return UnreadyPassedOver
 	case !g.node.Serves(now):
 		return UnreadyNoPrimary
 	case progress.Unconfirmed:
@@ -45,4 +49,10 @@ func (g *Group) Unready() Unready {
 func (n *Node) Serves(at vsr.Standing) bool {
 	return at.Status == vsr.StatusNormal && n.Reaches(at.Primary) && !n.PassedOver(n.config.Replica) &&
 		(at.Primary != n.config.Replica || n.ReachesQuorum())
+}
+
+// SoleRelay returns a peer that must not be restarted, because a broken link of this node would
+// then leave no quorum. This node is not ready while it has one.
+func (n *Node) SoleRelay() (relay wire.ReplicaID, found bool) {
+	return n.peers.SoleRelay(n.Members().Target().Voters)
 }

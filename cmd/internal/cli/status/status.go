@@ -121,7 +121,8 @@ func table(env *cli.Env, answers []answer) {
 				lag += int64(op)
 			}
 			for _, g := range s.Groups {
-				if g.Status == "normal" && g.Primary == s.Replica && g.NotReady != "no_primary" {
+				deposed := g.NotReady == "no_primary" || g.NotReady == "passed_over"
+				if g.Status == "normal" && g.Primary == s.Replica && !deposed {
 					primaries++
 				}
 				lag, bytes, messages = lag-int64(g.CommitMin), bytes+g.Bytes, messages+int64(g.Messages)

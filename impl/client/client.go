@@ -41,7 +41,7 @@ type Client struct {
 	links  map[string]*link
 	// idleWaitLinks are the connections for [Client.Wait] that are not in use.
 	idleWaitLinks []*link
-	routes        map[route]string
+	routes        map[route]routed
 	roster        protocol.Roster
 	// senders are the producer sessions of each partition that the client has sent to.
 	senders map[route]*senders
@@ -62,7 +62,7 @@ func Open(ctx context.Context, options Options) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{
-		options: options, links: map[string]*link{}, routes: map[route]string{},
+		options: options, links: map[string]*link{}, routes: map[route]routed{},
 		senders: map[route]*senders{}, opened: time.Now(),
 	}
 	main, err := newLink(&c.options, append([]string(nil), options.Addresses...), false)

@@ -55,6 +55,11 @@ type Options struct {
 	failedPings *sync.Map
 	// left maps an address to the time at which the client last left its node for a better one.
 	left *sync.Map
+	// unanswered maps an address to the time at which its node last left a partition's request
+	// without an answer, or a route's check without a healthy one.
+	unanswered *sync.Map
+	// slowPings maps an address to the time at which its node last answered a ping late.
+	slowPings *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
 	// surveys maps the surveyKey of a node that has just failed to its survey.
@@ -86,6 +91,7 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Patience, 2*time.Second)
 	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
 	o.left, o.surveys, o.stalls = &sync.Map{}, &sync.Map{}, &stalls{}
+	o.unanswered, o.slowPings = &sync.Map{}, &sync.Map{}
 	o.lossy = &lossyNodes{left: map[string]time.Time{}}
 	if o.Dial == nil {
 		o.Dial = o.dial

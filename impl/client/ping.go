@@ -19,6 +19,9 @@ import (
 // exchange would pass a second lossy node by chance.
 const pingRounds = 8
 
+// slowPingChecks is after how many check periods the answer to a ping is late.
+const slowPingChecks = 3
+
 type pingResult uint8
 
 const (
@@ -59,12 +62,16 @@ func (o *Options) sharedPing(address string) pingResult {
 }
 
 func (o *Options) ping(address string) pingResult {
-	deadline := time.Now().Add(3 * o.probeDelay())
+	began := time.Now()
+	deadline := began.Add(3 * o.probeDelay())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	result, err := o.exchangePing(ctx, address)
 	if err != nil && !time.Now().Before(deadline) {
 		return pingTimedOut
+	}
+	if time.Since(began) > slowPingChecks*o.checkPeriod() {
+		o.slowPings.Store(address, time.Now())
 	}
 	return result
 }

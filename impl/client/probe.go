@@ -32,6 +32,15 @@ func (o *Options) suspect(address string) bool {
 		o.within(memoryDelays, o.left, address) || o.lossy.has(address)
 }
 
+// hesitationDelays is for how many probe delays the client remembers a late answer to a ping.
+const hesitationDelays = 60
+
+// hesitated reports whether a node has lately answered a ping late, as after a pause. A request
+// that waits at such a node looks for substitutes after half of the probe delay.
+func (o *Options) hesitated(address string) bool {
+	return o.within(hesitationDelays, o.slowPings, address)
+}
+
 // within reports whether the time that a map has for a node is so recent.
 func (o *Options) within(probeDelays int, times *sync.Map, address string) bool {
 	stored, found := times.Load(address)
@@ -80,7 +89,9 @@ func (w *watcher) awaitFailure() bool {
 				return true
 			}
 		}
-		switch {
+		switch early := w.movable && check == checksPerDelay/2 && o.hesitated(w.address); {
+		case early && o.leave(w.address):
+			return true
 		case check%checksPerDelay != 0:
 		case pinging:
 			if w.movable && o.leave(w.address) {

@@ -54,6 +54,9 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 			lastStatus = outcome.Status
 		}
 		last.note(address, began, outcome)
+		if !last.since.IsZero() {
+			c.options.unanswered.Store(address, time.Now())
+		}
 		c.forget(at)
 		l.wait(ctx, c.options.Pause)
 	}
@@ -120,9 +123,7 @@ func (c *Client) link(address string) (*link, error) {
 // another node.
 func (c *Client) address(ctx context.Context, at route, tries int, last outage) string {
 	avoid := last.lasting()
-	c.mu.Lock()
-	address := c.routes[at]
-	c.mu.Unlock()
+	address := c.cachedAddress(at)
 	if address != "" && address != avoid {
 		return address
 	}
@@ -142,7 +143,7 @@ func (c *Client) address(ctx context.Context, at route, tries int, last outage) 
 	address = better.choose(address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.routes[at] = address
+	c.routes[at] = routedTo(address)
 	return address
 }
 
@@ -150,7 +151,7 @@ func (c *Client) address(ctx context.Context, at route, tries int, last outage) 
 // it returns another known node at each attempt.
 func (c *Client) find(ctx context.Context, at route, tries int, better substitutes) string {
 	var found protocol.PrimaryFound
-	asked := &protocol.FindPrimary{Stream: at.stream, Topic: at.topic, Partition: at.partition}
+	asked := at.findPrimary()
 	var err error
 	// When one path has failed, that of the main link may be bad too.
 	if len(better) == 0 || !c.findAt(ctx, better[0], asked, &found) {

@@ -153,6 +153,25 @@ func TestOnlyAMovableRequestLeavesItsNodeEarly(t *testing.T) {
 	}
 }
 
+func TestANodeThatHasAnsweredLateIsLeftSoonerTheNextTime(t *testing.T) {
+	t.Parallel()
+	const ms = time.Millisecond
+	for healthyFor, want := range map[time.Duration]time.Duration{
+		8 * time.Second: 375 * ms, time.Minute: 1125 * ms,
+	} {
+		withNodes(t, []pingedNode{slowNode, nearNode}, func(o *Options) {
+			require.Equal(t, pingHealthy, o.ping("a"))
+			<-time.After(healthyFor)
+			conn, _ := net.Pipe()
+			began := time.Now()
+			stop := o.watch(newPipe(conn, nil), "a", true)
+			_, _ = readFrame(conn)
+			stop()
+			assert.WithinDuration(t, began.Add(want), time.Now(), 10*ms, "after %s", healthyFor)
+		})
+	}
+}
+
 func TestASlowAttemptToConnectEndsOnlyIfAnotherNodeIsBetter(t *testing.T) {
 	t.Parallel()
 	for other, want := range map[pingedNode]error{nearNode: errSilent, slowNode: nil} {

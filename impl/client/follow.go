@@ -1,0 +1,80 @@
+package client
+
+import (
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+)
+
+// Every node forwards requests, so a route still works after its primary has moved. It then costs
+// a hop, and a fault of either node stalls the partition. The client therefore checks the routes
+// that are in use, in the background, and returns to the primary.
+
+const (
+	// A new route is checked soon, because a new partition is still moving to its preferred node. The
+	// time between two checks then doubles.
+	routeCheckMin, routeCheckMax = time.Second, 32 * time.Second
+	// troubleDelays is for how many probe delays a failure keeps the client from returning to a node.
+	// A ping can pass a path that stalls requests, so each return may cost another stall.
+	troubleDelays = 600
+)
+
+// routed is the node that gets the requests of a partition.
+type routed struct {
+	address string
+	// checkDue is when to look for the primary again, and checkAfter the wait that led up to that.
+	checkDue   time.Time
+	checkAfter time.Duration
+}
+
+func routedTo(address string) routed {
+	return routed{address, time.Now().Add(routeCheckMin), routeCheckMin}
+}
+
+// cachedAddress returns the node of a route, or "". It starts a check of the route if one is due.
+func (c *Client) cachedAddress(at route) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r, found := c.routes[at]
+	// Apache Iggy's nodes forward nothing, and do not know the query.
+	if found && !c.options.Unnumbered && time.Until(r.checkDue) <= 0 {
+		r.checkAfter = min(2*r.checkAfter, routeCheckMax)
+		r.checkDue = time.Now().Add(r.checkAfter)
+		c.routes[at] = r
+		go c.followPrimary(at, r.address)
+	}
+	return r.address
+}
+
+// followPrimary moves a route to its primary, if that node is healthy and the route has not changed
+// meanwhile.
+func (c *Client) followPrimary(at route, from string) {
+	var found protocol.PrimaryFound
+	_, err := c.metadata(c.closing, protocol.CodeFindPrimary, at.findPrimary(), &found)
+	if err != nil || found.Address == "" || found.TCP == 0 {
+		return
+	}
+	o, primary := &c.options, hostPort(found.Address, found.TCP)
+	if primary == from || o.troubled(primary) {
+		return
+	}
+	if o.sharedPing(primary) != pingHealthy {
+		o.unanswered.Store(primary, time.Now())
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.routes[at].address == from {
+		c.routes[at] = routedTo(primary)
+	}
+}
+
+// troubled reports whether a node has failed this client too recently for a return.
+func (o *Options) troubled(address string) bool {
+	return o.within(troubleDelays, o.unanswered, address) || o.lossy.has(address) ||
+		o.within(troubleDelays, o.failedPings, address) || o.within(troubleDelays, o.left, address)
+}
+
+func (at route) findPrimary() *protocol.FindPrimary {
+	return &protocol.FindPrimary{Stream: at.stream, Topic: at.topic, Partition: at.partition}
+}

@@ -41,9 +41,11 @@ func (c *cluster) serveFromImages() {
 
 func (c *cluster) freeze() {
 	for _, n := range c.minority() {
-		c.run("fsfreeze", "--freeze", n.directory)
+		c.freezeDisk(n)
 	}
 }
+
+func (c *cluster) freezeDisk(n *node) { c.run("fsfreeze", "--freeze", n.directory) }
 
 func (c *cluster) thaw() {
 	for _, n := range c.minority() {

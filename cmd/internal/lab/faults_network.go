@@ -159,6 +159,20 @@ func chain(c *cluster) {
 	c.finish()
 }
 
+// shortChain cuts node 2 off, and leaves the others a chain of links. Its ends are the primary of
+// the metadata and the successor of node 2, and no relay joins them.
+func shortChain(c *cluster) {
+	c.serve()
+	next := map[int]int{0: 1, 1: 4, 4: 3}
+	c.endure(func() {
+		c.keepLinks(func(a, b *node) bool {
+			id, found := next[a.id]
+			return found && id == b.id
+		})
+	}, nil)
+	c.finish()
+}
+
 // tail leaves the majority its links, and attaches the minority to it as a chain.
 func tail(c *cluster) {
 	c.serve()

@@ -38,6 +38,24 @@ func crashLoop(c *cluster) {
 	c.finish()
 }
 
+// rebootLoop lets the machines of the minority vanish without a reset, for 4 s in every 10 s.
+func rebootLoop(c *cluster) {
+	c.serve()
+	c.endure(func() {}, func() {
+		for _, n := range c.minority() {
+			c.unplug(n.machine)
+		}
+		c.kill(c.minority()...)
+		c.sleep(4 * time.Second)
+		for _, n := range c.minority() {
+			c.plug(n.machine)
+		}
+		c.start(c.minority()...)
+		c.sleep(6 * time.Second)
+	})
+	c.finish()
+}
+
 // pausing stops the minority again and again, each time too briefly for a timeout.
 func pausing(c *cluster) {
 	c.endurePauses(600*time.Millisecond, 1500*time.Millisecond)

@@ -31,6 +31,7 @@ var scenarios = []scenario{
 	{"loose-cable", threeAndFive, looseCable, false},
 	{"star", threeAndFive, star, false},
 	{"chain", []int{5}, chain, false}, // A chain of three is a star.
+	{"short-chain", []int{5}, shortChain, false},
 	{"tail", []int{5}, tail, false},
 	{"new-address", threeAndFive, newAddress, false},
 	{"slow-link", threeAndFive, slowLink, true},
@@ -62,6 +63,10 @@ var scenarios = []scenario{
 	{"rare-pauses", threeAndFive, rarePauses, false},
 	{"killed", threeAndFive, killed, false},
 	{"crash-loop", threeAndFive, crashLoop, false},
+	{"reboot-loop", threeAndFive, rebootLoop, false},
+	{"frozen-and-deaf", []int{5}, frozenAndDeaf, false},
+	{"frozen-relay", []int{5}, frozenRelay, false},
+	{"stalls-and-pauses", []int{5}, stallsAndPauses, false},
 	{"blocked-log", threeAndFive, blockedLog, false},
 	{"closed-log", []int{3}, closedLog, true},
 	{"descriptors", threeAndFive, descriptors, true},

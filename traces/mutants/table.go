@@ -21,7 +21,7 @@ var tableHead string
 
 // columns of the table; the last is the only one that is measured.
 var columns = []string{
-	"mutant", "rules", "file", "what it breaks", "like", "layer", "caught by", "s",
+	"mutant", "rules", "what it breaks", "like", "layer", "caught by", "s",
 }
 
 // Table returns the text of the table. seconds says how long each mutant took; one that is not
@@ -38,7 +38,6 @@ func Table(patches []Patch, seconds map[string]float64) string {
 		}
 		row([]string{
 			p.link(), strings.Join(p.Rules, " "),
-			lists.Join(p.Changes, " ", func(c Change) string { return c.File }),
 			escape(p.Breaks), escape(p.Like), p.Layer.String(),
 			"`" + strings.TrimPrefix(p.Catch.String(), "go ") + "`", took,
 		})

@@ -13,7 +13,7 @@ import (
 const (
 	// A new route is checked soon, because a new partition is still moving to its preferred node. The
 	// time between two checks then doubles.
-	routeCheckMin, routeCheckMax = time.Second, 32 * time.Second
+	firstRouteCheck, longestRouteCheck = time.Second, 32 * time.Second
 	// troubleDelays is for how many probe delays a failure keeps the client from returning to a node.
 	// A ping can pass a path that stalls requests, so each return may cost another stall.
 	troubleDelays = 600
@@ -28,7 +28,7 @@ type routed struct {
 }
 
 func routedTo(address string) routed {
-	return routed{address, time.Now().Add(routeCheckMin), routeCheckMin}
+	return routed{address, time.Now().Add(firstRouteCheck), firstRouteCheck}
 }
 
 // cachedAddress returns the node of a route, or "". It starts a check of the route if one is due.
@@ -38,7 +38,7 @@ func (c *Client) cachedAddress(at route) string {
 	r, found := c.routes[at]
 	// Apache Iggy's nodes forward nothing, and do not know the query.
 	if found && !c.options.Unnumbered && time.Until(r.checkDue) <= 0 {
-		r.checkAfter = min(2*r.checkAfter, routeCheckMax)
+		r.checkAfter = min(2*r.checkAfter, longestRouteCheck)
 		r.checkDue = time.Now().Add(r.checkAfter)
 		c.routes[at] = r
 		go c.followPrimary(at, r.address)

@@ -26,13 +26,14 @@ const reasonsMax = 10
 
 // unreadyText explains each reason to an operator.
 var unreadyText = map[broker.Unready]string{
-	broker.UnreadyHalted:    "halted: the group has lost ops that this replica executed; see the log",
-	broker.UnreadyCorrupt:   "a segment or snapshot is corrupt, and is not repaired yet",
-	broker.UnreadyNoPrimary: "no primary with a quorum can be reached",
-	broker.UnreadyJoining:   "waiting to learn from the other replicas how long the log is",
-	broker.UnreadyFetching:  "fetching data from the other replicas",
-	broker.UnreadyReplaying: "executing the log",
-	broker.UnreadyStarting:  "starting the replicas of partitions",
+	broker.UnreadyHalted:     "halted: the group has lost ops that this replica executed; see the log",
+	broker.UnreadyCorrupt:    "a segment or snapshot is corrupt, and is not repaired yet",
+	broker.UnreadyNoPrimary:  "no primary with a quorum can be reached",
+	groups.UnreadyPassedOver: "this node refuses clients",
+	broker.UnreadyJoining:    "waiting to learn from the other replicas how long the log is",
+	broker.UnreadyFetching:   "fetching data from the other replicas",
+	broker.UnreadyReplaying:  "executing the log",
+	broker.UnreadyStarting:   "starting the replicas of partitions",
 }
 
 // serveReady reports whether the node holds the data of all its groups, so that the next node may
@@ -155,10 +156,10 @@ func (s *Status) reasons() (lines []string) {
 		lines = append(lines, fmt.Sprintf("a link to a peer is broken, and no quorum would be left "+
 			"without node %d; repair the link before you restart that node", *s.SoleRelay))
 	}
-	named := 0
+	named, nodeAtFault := 0, len(lines) > 0
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		if g.Ready || g.NotReady == string(groups.UnreadyPassedOver) { // The node's reason is above.
+		if g.Ready || nodeAtFault && g.NotReady == string(groups.UnreadyPassedOver) {
 			continue
 		}
 		if named++; named > reasonsMax {

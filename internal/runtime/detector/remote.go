@@ -53,8 +53,8 @@ func (d *Detector) remoteNodes(now *Verdict) (remote Nodes) {
 	return remote
 }
 
-// aroundHub returns the hub and its neighbours whose disks answer. The hub is the node with the most
-// such neighbours. Of equal nodes it is the one with the most routes, and then the lowest.
+// aroundHub returns the hub and its neighbours whose disks answer. The hub is the node with the
+// most such neighbours. Of equal nodes it is the one with the most routes, and then the lowest.
 func (d *Detector) aroundHub(nodes Nodes, now *Verdict) (core Nodes) {
 	mostRoutes := 0
 	for node := range nodes.All {

@@ -80,7 +80,7 @@ func TestInEveryPartialPartitionAllPrimariesReachEachOther(t *testing.T) {
 	}
 	for count := 3; count <= vsr.ReplicaCountMax; count++ {
 		graphs := uint32(1) << (count * (count - 1) / 2)
-		random := rand.New(rand.NewPCG(1, 1))
+		random := rand.New(rand.NewPCG(1, 1)) //nolint:forbidigo // It is seeded.
 		for links := range min(graphs, graphsMax) {
 			if graphs > graphsMax { // In a denser graph, nearly all nodes reach each other.
 				links = random.Uint32N(graphs) & (random.Uint32() | random.Uint32())

@@ -24,7 +24,8 @@ func TestNodesThatNeedOneRelayForAQuorumNameIt(t *testing.T) {
 		"a node is cut off": {3, []link{{1, 2}}, nil},
 		"a ring":            {5, []link{{0, 1}, {1, 2}, {2, 3}, {3, 4}, {0, 4}}, nil},
 		"two triangles that share a node": {
-			5, []link{{0, 1}, {0, 2}, {1, 2}, {2, 3}, {2, 4}, {3, 4}},
+			5,
+			[]link{{0, 1}, {0, 2}, {1, 2}, {2, 3}, {2, 4}, {3, 4}},
 			map[int]wire.ReplicaID{0: 2, 1: 2, 3: 2, 4: 2},
 		},
 		"a triangle with a tail": {

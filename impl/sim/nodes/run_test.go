@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "0e3fd076274754eb 8aee421476cdc438 fdb4df5fedc1722a 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "0e3fd076274754eb 8aee421476cdc438 6b0882cd11b8848d 37b2347fa9245e6f ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.

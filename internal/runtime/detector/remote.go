@@ -11,7 +11,7 @@ import (
 // group falls behind on the metadata, and cannot serve its own clients. The nodes in between must
 // therefore rule one end out.
 //
-// They choose the best connected node as the hub. The hub and its neighbours are a quorum, reach
+// They choose the best connected node as the hub. The hub and its neighbours are a majority, reach
 // each other and agree on the choice. Any other node may lead only if all nodes reach it.
 
 // neighboursOf returns a node together with the peers to which it has links.

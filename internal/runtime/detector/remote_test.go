@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"testing"
 
@@ -55,12 +56,20 @@ func linkedBy(count int, links uint32) *cluster {
 	return c
 }
 
-// lastingPrimaries returns the nodes whose views no quorum asks to end. It returns false if no node
-// has links to such a quorum.
-func (c *cluster) lastingPrimaries() (lasting Nodes, promised bool) {
+// hasLinkedQuorum reports whether one of the running nodes has links to a view-change quorum.
+func (c *cluster) hasLinkedQuorum(running Nodes) bool {
+	for node := range running.All {
+		if (c.at(int(node)).Links&running).Count()+1 >= vsr.QuorumsOf(len(c.nodes)).ViewChange {
+			return true
+		}
+	}
+	return false
+}
+
+// lastingPrimaries returns the nodes whose views no quorum asks to end.
+func (c *cluster) lastingPrimaries() (lasting Nodes) {
 	voters, quorum := members.Below(len(c.nodes)), vsr.QuorumsOf(len(c.nodes)).ViewChange
 	for primary := range voters.All {
-		promised = promised || c.at(int(primary)).Links.Count()+1 >= quorum
 		asking := 0
 		for node := range c.nodes {
 			if candidates, enough := c.at(node).Candidates(voters); enough && !candidates.Has(primary) {
@@ -69,12 +78,13 @@ func (c *cluster) lastingPrimaries() (lasting Nodes, promised bool) {
 		}
 		lasting.AddIf(asking < quorum, primary)
 	}
-	return lasting, promised
+	return lasting
 }
 
-func TestInEveryPartialPartitionAllPrimariesReachEachOther(t *testing.T) {
-	t.Parallel()
-	graphsMax := uint32(1024) // That is all graphs of up to five nodes, and a sample of larger ones.
+// eachPartialPartition visits all graphs of up to five nodes and a sample of larger ones. A short
+// test samples those of five too.
+func eachPartialPartition(visit func(c *cluster, name string)) {
+	graphsMax := uint32(1024)
 	if testing.Short() {
 		graphsMax = 64
 	}
@@ -85,16 +95,21 @@ func TestInEveryPartialPartitionAllPrimariesReachEachOther(t *testing.T) {
 			if graphs > graphsMax { // In a denser graph, nearly all nodes reach each other.
 				links = random.Uint32N(graphs) & (random.Uint32() | random.Uint32())
 			}
-			c := linkedBy(count, links)
-			lasting, promised := c.lastingPrimaries()
-			if !promised {
-				continue
-			}
-			require.NotZero(t, lasting, "%d nodes with the links %b", count, links)
-			for node := range lasting.All {
-				require.Zero(t, lasting&^c.at(int(node)).Up,
-					"%d nodes with the links %b: primaries that node %d does not reach", count, links, node)
-			}
+			visit(linkedBy(count, links), fmt.Sprintf("%d nodes with the links %b", count, links))
 		}
 	}
+}
+
+func TestInEveryPartialPartitionAllPrimariesReachEachOther(t *testing.T) {
+	t.Parallel()
+	eachPartialPartition(func(c *cluster, name string) {
+		if !c.hasLinkedQuorum(members.Below(len(c.nodes))) {
+			return
+		}
+		lasting := c.lastingPrimaries()
+		require.NotZero(t, lasting, name)
+		for node := range lasting.All {
+			require.Zero(t, lasting&^c.at(int(node)).Up, "%s: out of reach of node %d", name, node)
+		}
+	})
 }

@@ -9,16 +9,19 @@ import (
 // would then restart the relay, which can leave the other nodes without a quorum.
 
 // SoleRelay returns a peer whose stop would leave no voter with links to a view-change quorum, if a
-// broken link of this node is the reason. It returns none while a voter is down, because that
-// already forbids a restart.
+// broken link of this node is the reason.
 func (d *Detector) SoleRelay(voters Nodes) (relay wire.ReplicaID, found bool) {
-	now := d.Verdict()
+	now, quorum := d.Verdict(), vsr.QuorumsOf(voters.Count()).ViewChange
 	broken := voters & now.Bypassed &^ now.Links
-	if broken == 0 || !voters.Has(d.self) || voters&^now.Up != 0 {
+	if broken == 0 || !voters.Has(d.self) {
 		return 0, false
 	}
-	quorum := vsr.QuorumsOf(voters.Count()).ViewChange
-	for peer := range (voters & now.Links).All {
+	// A voter that is out of reach forbids the restart itself, so a well connected node stays ready.
+	wellConnected := (voters & d.neighboursOf(d.self, now)).Count() >= quorum
+	if wellConnected && voters&^now.Up != 0 {
+		return 0, false
+	}
+	for peer := range now.Links.All {
 		if !d.someNodeLinks(quorum, voters&^Only(peer), now) {
 			return peer, true
 		}
@@ -26,9 +29,10 @@ func (d *Detector) SoleRelay(voters Nodes) (relay wire.ReplicaID, found bool) {
 	return 0, false
 }
 
-// someNodeLinks reports whether one of the nodes has links to so many of them, itself included.
+// someNodeLinks reports whether one of the nodes is up, and has links to so many of them. It counts
+// itself.
 func (d *Detector) someNodeLinks(count int, nodes Nodes, now *Verdict) bool {
-	for node := range nodes.All {
+	for node := range (nodes & now.Up).All {
 		if (d.neighboursOf(node, now) & nodes).Count() >= count {
 			return true
 		}

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 )
@@ -53,4 +55,33 @@ func TestNodesThatNeedOneRelayForAQuorumNameIt(t *testing.T) {
 			assert.False(t, found, "%s: node %d has its links again", name, node)
 		}
 	}
+}
+
+func TestInEveryPartialPartitionARestartIsSafeIfAllOthersAreReady(t *testing.T) {
+	t.Parallel()
+	eachPartialPartition(func(c *cluster, name string) {
+		voters := members.Below(len(c.nodes))
+		if !c.hasLinkedQuorum(voters) {
+			return
+		}
+		var ready Nodes
+		for node := range voters.All {
+			_, needsRelay := c.nodes[node].SoleRelay(voters)
+			reachesQuorum := c.at(int(node)).Up.Count() >= vsr.QuorumsOf(voters.Count()).Replication
+			ready.AddIf(reachesQuorum && !needsRelay, node)
+		}
+		for restarted := range voters.All {
+			if others := voters &^ Only(restarted); others&^ready == 0 {
+				require.True(t, c.hasLinkedQuorum(others), "%s: without node %d", name, restarted)
+			}
+		}
+	})
+}
+
+func TestALearnerCanBeTheSoleRelay(t *testing.T) {
+	t.Parallel()
+	const voters, learner = 0b011, 2
+	relay, found := linkedBy(3, 0b110).nodes[0].SoleRelay(voters)
+	assert.True(t, found)
+	assert.EqualValues(t, learner, relay)
 }

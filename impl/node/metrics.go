@@ -10,9 +10,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/transport"
-	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
 // metrics exports the node's state to Prometheus. It reads the state at each scrape, so that
@@ -80,11 +78,9 @@ func boolValue(b bool) float64 {
 func (c collection) group(g GroupStatus, s Status) {
 	c = c.with("group", uint64(g.Group))
 	// A replica without a quorum stays in status normal (R26), and must not look as if it served.
-	normal := g.Status == vsr.StatusNormal.String() && g.NotReady != string(broker.UnreadyNoPrimary)
+	normal := g.serving && g.NotReady != string(broker.UnreadyNoPrimary)
 	c.put("view", float64(g.View), "View of a group's replica.")
-	// A replica whose disk hangs cannot store the view that has replaced its own.
-	leads := normal && g.Primary == s.Replica && g.NotReady != string(groups.UnreadyPassedOver)
-	c.put("primary", boolValue(leads),
+	c.put("primary", boolValue(normal && g.Primary == s.Replica),
 		"1 if this replica is the group's primary, and reaches a quorum.")
 	c.put("normal", boolValue(normal), "1 if the replica is in status normal under a working primary.")
 	c.put("untrusted", boolValue(g.Untrusted), "1 if the log may lack acknowledged ops.")

@@ -12,7 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/clocks"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
@@ -110,33 +109,15 @@ func (s *Status) Problems() []string {
 		lines = append(lines, "not ready")
 	}
 	for _, p := range s.Peers {
-		lines = append(lines, p.problems()...)
+		if !p.Connected {
+			lines = append(lines, fmt.Sprintf("no connection to node %d", p.Replica))
+		} else if p.Relay != nil {
+			lines = append(lines, fmt.Sprintf("the link to node %d is broken or was so lately; "+
+				"node %d relays", p.Replica, *p.Relay))
+		}
 	}
 	for _, file := range s.SetAside {
 		lines = append(lines, "acknowledged writes were lost: see "+file)
-	}
-	return lines
-}
-
-func (p PeerStatus) problems() (lines []string) {
-	if !p.Connected {
-		return []string{fmt.Sprintf("no connection to node %d", p.Replica)}
-	}
-	if p.Relay != nil {
-		lines = append(lines, fmt.Sprintf("the link to node %d is broken or was so lately; "+
-			"node %d relays", p.Replica, *p.Relay))
-	}
-	switch offset := time.Duration(p.ClockOffset * float64(time.Second)); {
-	case p.Unstable: // Its late heartbeats can look like a clock that is behind.
-		lines = append(lines, fmt.Sprintf("node %d keeps failing or is slow, or did so in the last "+
-			"minute; check the load of its machine, its disk and its network", p.Replica))
-	case offset.Abs() > clocks.Tolerance:
-		direction := "ahead of"
-		if offset < 0 {
-			direction = "behind"
-		}
-		lines = append(lines, fmt.Sprintf("the clock of node %d is %s %s this node's; "+
-			"synchronize them", p.Replica, offset.Abs().Round(time.Second), direction))
 	}
 	return lines
 }

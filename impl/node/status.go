@@ -135,6 +135,8 @@ type GroupStatus struct {
 	Messages uint64          `json:"messages"`
 	Bytes    int64           `json:"bytes"`
 
+	// serving reports that requests can reach a primary from here.
+	serving bool
 	refused map[replica.Refusal]uint64
 	// appended counts all messages that the partition ever had.
 	appended uint64
@@ -256,6 +258,7 @@ func groupStatus(g *broker.Group, unready broker.Unready) GroupStatus {
 		Diverged: host.Refused(vsr.RefuseDivergence), refused: make(map[replica.Refusal]uint64),
 	}
 	progress := host.Progress()
+	s.serving = g.Serving()
 	s.Ready, s.NotReady, s.MissingOps = unready == "", string(unready), progress.Missing
 	if progress.Transfer > 0 {
 		s.Transfer = &TransferStatus{progress.Transfer, progress.Fetched, progress.Total}

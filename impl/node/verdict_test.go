@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-
-	"github.com/viewstamp/viewstamp/impl/node"
 )
 
 // awaitUnready waits until /readyz fails with a reason, and returns all that it says.
@@ -58,24 +56,10 @@ func TestAPausingNodeIsNamedAsTheFaultAndNotItsGroups(t *testing.T) {
 	})
 	assert.NotZero(t, p.metric(pausing, "viewstamp_degraded"))
 	assert.NotContains(t, p.awaitUnready(pausing, "keeps pausing"), "no primary")
+	assert.Zero(t, p.metric(pausing, `viewstamp_normal{group="1"}`), "it must not mask the others")
 	assert.Equal(t, "passed_over", p.group(pausing, 1).NotReady)
 
 	p.eventually("a peer reports the node", func() bool {
 		return p.metric(0, `viewstamp_mesh_unstable{replica="2"}`) == 1
 	})
-	status := p.status(0)
-	assert.Contains(t, strings.Join(status.Problems(), "\n"), "node 2 keeps failing")
-}
-
-func TestAClockThatDiffersIsAProblem(t *testing.T) {
-	t.Parallel()
-	status := node.Status{Ready: true, Peers: []node.PeerStatus{
-		{Replica: 1, Connected: true, ClockOffset: -3600},
-		{Replica: 2, Connected: true, ClockOffset: 0.4},
-		{Replica: 3, Connected: true, ClockOffset: 5},
-	}}
-	assert.Equal(t, []string{
-		"the clock of node 1 is 1h0m0s behind this node's; synchronize them",
-		"the clock of node 3 is 5s ahead of this node's; synchronize them",
-	}, status.Problems())
 }

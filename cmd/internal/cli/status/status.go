@@ -57,9 +57,11 @@ LAG is the number of committed ops, over all groups, that a node has not execute
 			asking.Go(func() { answers[i] = ask(ctx, address) })
 		}
 		asking.Wait()
-		found := problems(answers)
+		found, warned := problems(answers), warnings(answers)
 		if *asJSON {
-			report := map[string]any{"ready": len(found) == 0, "nodes": answers, "problems": found}
+			report := map[string]any{
+				"ready": len(found) == 0, "nodes": answers, "problems": found, "warnings": warned,
+			}
 			if err := json.NewEncoder(env.Stdout).Encode(report); err != nil {
 				return env.Fail(fmt.Errorf("write JSON: %w", err))
 			}
@@ -67,6 +69,9 @@ LAG is the number of committed ops, over all groups, that a node has not execute
 			table(env, answers)
 			for _, problem := range found {
 				fmt.Fprintln(env.Stdout, cli.Escape(problem))
+			}
+			for _, warning := range warned {
+				fmt.Fprintln(env.Stdout, "warning:", warning)
 			}
 			showMembers(env, answers)
 		}

@@ -49,3 +49,21 @@ func TestStatusNamesWhatKeepsAClusterFromBeingReady(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(out), &report))
 	assert.Len(t, report.Problems, 2)
 }
+
+func TestStatusWarnsOfClocksAndUnstableNodesButSucceeds(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"replica": 0, "replicas": 1, "ready": true, "peers": [
+			{"replica": 1, "connected": true, "clock_offset_seconds": -3600},
+			{"replica": 2, "connected": true, "clock_offset_seconds": 5},
+			{"replica": 3, "connected": true, "clock_offset_seconds": -3, "unstable": true},
+			{"replica": 4, "connected": true, "clock_offset_seconds": 0.4}]}`)
+	}))
+	t.Cleanup(server.Close)
+	status, out, _ := program.Do(t, "status", "--timeout", "1m", server.Listener.Addr().String())
+	assert.Zero(t, status)
+	assert.Contains(t, out, "warning: node 0: the clock of node 1 is 1h0m0s behind this node's")
+	assert.Contains(t, out, "warning: node 0: the clock of node 2 is 5s ahead of this node's")
+	assert.Contains(t, out, "warning: node 0: node 3 keeps failing")
+	assert.NotContains(t, out, "node 4")
+}

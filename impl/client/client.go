@@ -42,7 +42,9 @@ type Client struct {
 	// idleWaitLinks are the connections for [Client.Wait] that are not in use.
 	idleWaitLinks []*link
 	routes        map[route]routed
-	roster        protocol.Roster
+	// checksRoute reports that the check of a route is in flight.
+	checksRoute bool
+	roster      protocol.Roster
 	// senders are the producer sessions of each partition that the client has sent to.
 	senders map[route]*senders
 }

@@ -37,11 +37,19 @@ func (c *Client) cachedAddress(at route) string {
 	defer c.mu.Unlock()
 	r, found := c.routes[at]
 	// Apache Iggy's nodes forward nothing, and do not know the query.
-	if found && !c.options.Unnumbered && time.Until(r.checkDue) <= 0 {
+	due := found && !c.options.Unnumbered && time.Until(r.checkDue) <= 0
+	// Many routes can be due at once, and their checks would hold up the main link.
+	if due && !c.checksRoute {
+		c.checksRoute = true
 		r.checkAfter = min(2*r.checkAfter, longestRouteCheck)
 		r.checkDue = time.Now().Add(r.checkAfter)
 		c.routes[at] = r
-		go c.followPrimary(at, r.address)
+		go func() {
+			c.followPrimary(at, r.address)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.checksRoute = false
+		}()
 	}
 	return r.address
 }

@@ -69,3 +69,20 @@ func TestACheckDoesNotUndoANewerRoute(t *testing.T) {
 	c.followPrimary(followed, outdated)
 	assert.Equal(t, "newer:1", c.cachedAddress(followed))
 }
+
+func TestOnlyOneRouteIsCheckedAtATime(t *testing.T) {
+	t.Parallel()
+	c, outdated, _ := withOutdatedRoute(t)
+	require.NoError(t, c.main.slots.Acquire(t.Context(), pipeDepth)) // The first check cannot end.
+	defer c.main.slots.Release(pipeDepth)
+	begun := 0
+	for partition := range uint32(100) {
+		at := route{followed.stream, followed.topic, partition}
+		c.routes[at] = routed{address: outdated}
+		c.cachedAddress(at)
+		if !c.routes[at].checkDue.IsZero() {
+			begun++
+		}
+	}
+	assert.Equal(t, 1, begun)
+}

@@ -151,7 +151,7 @@ func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fen
 	var asked members.Nodes
 	var waiters [members.NodesMax]*groups.Waiter
 	for to := range voters.All {
-		if b.Reaches(to) {
+		if b.runtime.Reaches(to) {
 			request := s.newRead(codeFence, body)
 			request.Cluster, request.Group = b.cluster, g.id
 			waiters[to] = groups.NewWaiter()

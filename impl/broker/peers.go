@@ -17,10 +17,6 @@ func (b *Broker) DiskStalled() bool { return b.runtime.DiskStalled() }
 // its links are slow or failing.
 func (b *Broker) Degraded() bool { return b.runtime.Degraded() }
 
-// Reaches reports whether this node and another can exchange messages, directly or by way of a
-// third. A node reaches itself.
-func (b *Broker) Reaches(node wire.ReplicaID) bool { return b.runtime.Reaches(node) }
-
 // Leave makes the node hand its primaries over to other nodes, and take no new ones for two view
 // change timeouts. It goes on as a backup. [Group.HandedOver] reports the progress.
 func (b *Broker) Leave() { b.runtime.Leave() }

@@ -133,7 +133,7 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 		if summary.Primary == id && b.runtime.Serves(summary) {
 			member.Role = protocol.RolePrimary
 		}
-		if !b.Reaches(id) || b.runtime.PassedOver(id) {
+		if !b.runtime.Reaches(id) || b.runtime.PassedOver(id) {
 			member.Health = protocol.Unreachable
 		}
 		roster.Members = append(roster.Members, member)

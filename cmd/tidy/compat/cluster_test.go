@@ -24,8 +24,10 @@ type ledger struct {
 	RootPassword string `json:"root_password"`
 	WALFile      string `json:"wal_file"`
 	WALMax       string `json:"wal_max"`
-	User         struct{ Name, Password, Token string }
-	Topics       []struct {
+	// MembersChanged reports that the directories have a member list, with the release's ports.
+	MembersChanged bool `json:"members_changed"`
+	User           struct{ Name, Password, Token string }
+	Topics         []struct {
 		Stream, Name string
 		Messages     []int // By partition.
 		Options      []string
@@ -121,6 +123,10 @@ func (c cluster) serve() cluster {
 		"VIEWSTAMP_PASSWORD="+c.ledger.RootPassword)
 	for attempt := 0; c.run("client", "stream", "list").status != 0; attempt++ {
 		require.Less(t, attempt, 3, "the cluster does not answer")
+	}
+	for i := 0; c.ledger.MembersChanged && i < 3; i++ {
+		moved := c.run("member", "address", strconv.Itoa(i), "--mesh", mesh[i], "--client", clients[i])
+		require.Zero(t, moved.status, moved.stderr)
 	}
 	return c
 }

@@ -71,7 +71,7 @@ func TestTheStoredBackupOfEachReleaseRestoresWhole(t *testing.T) {
 		require.Zero(t, restore.status, restore.stderr)
 		name := regexp.MustCompile(`cluster.name = "(.*)"`).FindStringSubmatch(restore.stdout)
 		require.NotNil(t, name, restore.stdout)
-		c.ledger.Cluster = name[1]
+		c.ledger.Cluster, c.ledger.MembersChanged = name[1], false
 		c = c.serve()
 		assert.Empty(t, c.lostData())
 		topic := c.ledger.Topics[0]
@@ -90,13 +90,33 @@ func TestTheRecordedStatesOfEachReleaseOpenWhole(t *testing.T) {
 	})
 }
 
+// withExampleReplica returns a program whose folder has the example replica in Go, as "node".
+func withExampleReplica(t *testing.T) program {
+	t.Helper()
+	p := newProgram(t)
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-o",
+		filepath.Join(p.dir, "node"), root+"/examples/go").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return p
+}
+
+// A schedule with an outage has version 2. The paper's protocol stalls under this one.
+func TestTheSavedOutageOfEachReleaseReplays(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "outage.schedule.json", func(t *testing.T, _, file string) {
+		p := withExampleReplica(t)
+		stalled := p.run("test", "--exec", "./node", "--replay", p.copyIn(file, nil))
+		assert.Equal(t, 1, stalled.status, stalled.stderr)
+		assert.Contains(t, stalled.stdout, "progress-with-one-way-cut")
+		cut := p.run("test", "--exec", "./node", "--replay", p.copyIn(file, cutShort))
+		assert.Equal(t, 2, cut.status, "the negative control")
+	})
+}
+
 func TestTheSavedScheduleOfEachReleaseReplays(t *testing.T) {
 	t.Parallel()
 	forEachStored(t, "failure.schedule.json", func(t *testing.T, _, file string) {
-		p := newProgram(t)
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-o",
-			filepath.Join(p.dir, "node"), root+"/examples/go").CombinedOutput()
-		require.NoError(t, err, "%s", out)
+		p := withExampleReplica(t)
 		schedule := p.copyIn(file, nil)
 		broken := p.run("test", "--exec", "./node transfer_truncates", "--replay", schedule)
 		assert.Equal(t, 1, broken.status, broken.stderr)
@@ -135,6 +155,21 @@ func TestTheStoredTraceAndHistoryOfEachReleaseOpenWhole(t *testing.T) {
 		assert.Equal(t, len(lines(t, history))-2, // Without the header and the end mark.
 			figure(t, p.run("lin", "check", "--json", p.copyIn(history, nil)), "operations"))
 		assert.NotZero(t, p.run("lin", "check", p.copyIn(history, cutShort)).status)
+	})
+}
+
+// A trace with a change of members has version 2. It need not pass, because the release could
+// check it only against invariants, but it must not be rejected.
+func TestTheStoredTraceWithEpochsOfEachReleaseOpensWhole(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "members.trace.jsonl.zst", func(t *testing.T, _, file string) {
+		p := newProgram(t)
+		verdict := p.run("trace", "conform", p.copyIn(file, nil))
+		assert.Contains(t, []int{0, 3}, verdict.status, "%s%s", verdict.stdout, verdict.stderr)
+		shown := p.run("trace", "show", p.copyIn(file, nil)).stdout
+		assert.Contains(t, shown, "epoch=1")
+		assert.NotEqual(t, shown, p.run("trace", "show", p.copyIn(file, cutShort)).stdout,
+			"the negative control")
 	})
 }
 

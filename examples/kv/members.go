@@ -15,11 +15,16 @@ import (
 
 // Only a service whose nodes change needs this file.
 //
-// PUT /members?add=ADDRESS, ?remove=NODE or both change the members. A new node needs no -format:
+// PUT /members?add=ADDRESS, ?remove=NODE or both change the members. A caller of that route can
+// destroy the cluster, so clients must not reach it. It is served only at the address of -admin.
+// A new node needs no -format:
 //
 //	kv -join 127.0.0.1:7003 -dir data3 -http 127.0.0.1:8003 127.0.0.1:7000
 
-var own = flag.String("join", "", "this node's address, to join the cluster of the given peers")
+var (
+	own   = flag.String("join", "", "this node's address, to join the cluster of the given peers")
+	admin = flag.String("admin", "", "address for changes of members, which only operators may reach")
+)
 
 func foundOrJoin(config *replicate.Config, peers []string) {
 	if *own == "" {
@@ -30,9 +35,16 @@ func foundOrJoin(config *replicate.Config, peers []string) {
 }
 
 func serveMembers(node *replicate.Node[store]) {
-	http.HandleFunc("PUT /members", func(w http.ResponseWriter, r *http.Request) {
-		change(node, w, r)
+	const route = "PUT /members"
+	http.HandleFunc(route, func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "members change only at the address of -admin", http.StatusForbidden)
 	})
+	if *admin == "" {
+		return
+	}
+	routes := http.NewServeMux()
+	routes.HandleFunc(route, func(w http.ResponseWriter, r *http.Request) { change(node, w, r) })
+	go func() { check(http.ListenAndServe(*admin, routes)) }()
 }
 
 // change answers with the members when the change is complete.

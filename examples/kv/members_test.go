@@ -23,6 +23,7 @@ import (
 // member is a process that joins, and may be removed.
 type member struct {
 	peer, http string
+	admin      string
 	args       []string
 	running    *exec.Cmd
 	ended      chan struct{}
@@ -48,7 +49,7 @@ func (m *member) kill() {
 // put asks a node for a change. The list is nil if that has failed.
 func (m *member) put(tb testing.TB, query string) (list []replicate.Member) {
 	tb.Helper()
-	url := "http://" + m.http + "/members?" + query
+	url := "http://" + m.admin + "/members?" + query
 	request, err := http.NewRequestWithContext(tb.Context(), http.MethodPut, url, nil)
 	require.NoError(tb, err)
 	response, err := (&http.Client{Timeout: time.Minute}).Do(request)
@@ -75,11 +76,23 @@ func (o *operator) eventually(holds func() bool) {
 }
 
 func (o *operator) newMember() *member {
-	n := len(o.free) / 2
-	m := &member{peer: o.free[n+o.steps], http: o.free[o.steps]}
-	m.args = []string{"-dir", o.tb.TempDir(), "-http", m.http}
+	n := len(o.free) / 3
+	m := &member{peer: o.free[n+o.steps], http: o.free[o.steps], admin: o.free[2*n+o.steps]}
+	m.args = []string{"-dir", o.tb.TempDir(), "-http", m.http, "-admin", m.admin}
 	o.nodes = append(o.nodes, m)
 	return m
+}
+
+// found formats and starts the first node.
+func (o *operator) found() *member {
+	first := o.newMember()
+	args := first.args
+	first.args = slices.Concat(args, []string{"-format", "new", first.peer})
+	first.start(o.tb)
+	<-first.ended
+	first.args = slices.Concat(args, []string{first.peer})
+	first.start(o.tb)
+	return first
 }
 
 // step adds a node, removes one, or both. It repeats its request until the members are as expected.
@@ -150,17 +163,11 @@ func (o *operator) areVoters(list []replicate.Member) bool {
 func cycle(tb testing.TB, kills bool) *recorder {
 	tb.Helper()
 	const steps = 10
-	free, err := ports.Free(2 * steps)
+	free, err := ports.Free(3 * steps)
 	require.NoError(tb, err)
 	r := &recorder{web: http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 8}}}
 	o := &operator{tb: tb, kills: kills, free: free, writes: r}
-	first := o.newMember()
-	args := first.args
-	first.args = slices.Concat(args, []string{"-format", "new", first.peer})
-	first.start(tb)
-	<-first.ended
-	first.args = append(args, first.peer)
-	first.start(tb)
+	o.found()
 	stop := r.load(free[:steps])
 	defer stop()
 	o.awaitWrites()
@@ -178,6 +185,22 @@ func cycle(tb testing.TB, kills bool) *recorder {
 		require.True(tb, r.call(o.nodes[key%3].http, request{key: strconv.Itoa(key)}))
 	}
 	return r
+}
+
+func TestAClientCannotChangeTheMembers(t *testing.T) {
+	t.Parallel()
+	free, err := ports.Free(4)
+	require.NoError(t, err)
+	o := &operator{tb: t, free: free[:3]}
+	node := o.found()
+	o.eventually(func() bool { return len(node.put(t, "")) == 1 })
+	url := "http://" + node.http + "/members?add=" + free[3]
+	o.eventually(func() bool {
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, url, nil)
+		response, err := http.DefaultClient.Do(request)
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusForbidden
+	})
+	require.Len(t, node.put(t, ""), 1)
 }
 
 func TestHistoryIsLinearizableWhileAllNodesAreReplaced(t *testing.T) {

@@ -2,13 +2,13 @@ package recovery
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/recovery"
 )
 
 // changing answers each query with a part of a newer checkpoint.
@@ -24,9 +24,7 @@ func (c *changing) Query(context.Context, protocol.Code, []byte) ([]byte, error)
 
 func TestABackupStartsAGroupAgainOnlyAFewTimes(t *testing.T) {
 	t.Parallel()
-	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
-	require.NoError(t, err)
-	defer func() { require.NoError(t, file.Close()) }()
-	require.ErrorContains(t, new(manifest).fetch(t.Context(), &changing{}, file, 1, 0),
+	fill := func(b *recovery.Backup) error { return fetch(t.Context(), &changing{}, b, 1) }
+	require.ErrorContains(t, recovery.Create(filepath.Join(t.TempDir(), "backup"), "c", fill, nil),
 		"its checkpoint changed 5 times")
 }

@@ -171,7 +171,26 @@ func TestARebuildWarnsOnlyIfWritesCanBeMissing(t *testing.T) {
 	}
 	assert.NotContains(t, report(directory), "LOST")
 	assert.NotContains(t, report(three...), "LOST")
-	assert.Contains(t, report(three[:2]...), "MAY BE LOST: later writes")
+	assert.NotContains(t, report(three[:2]...), "LOST", "each quorum includes one of the two")
+	assert.Contains(t, report(three[0]), "MAY BE LOST: later writes")
+
+	// The blank directories have the numbers of two voters, but not what those acknowledged.
+	for _, replaces := range []bool{true, false} {
+		given := []string{three[0], t.TempDir(), t.TempDir()}
+		for i := 1; i < 3; i++ {
+			id := broker.Identity{Cluster: s.ID, Replica: i, Replicas: 3, Replaces: replaces}
+			require.NoError(t, node.Format(given[i], id))
+		}
+		assert.Contains(t, report(given...), "MAY BE LOST: later writes")
+		assert.Contains(t, report(given...), given[2]+" is blank")
+		assert.NotContains(t, report(three[0], three[1], given[2]), "LOST")
+	}
+
+	// A corrupt copy is as little a witness as a blank one.
+	for _, corrupt := range three[1:] {
+		require.NoError(t, os.RemoveAll(filepath.Join(corrupt, datadir.Snapshots(1))))
+	}
+	assert.Contains(t, report(three...), "MAY BE LOST: later writes")
 
 	logs, err := filepath.Glob(filepath.Join(directory, datadir.Log, "*.wal"))
 	require.NoError(t, err)
@@ -192,8 +211,9 @@ func TestAPurgeWorksAfterTheMetadataHasLostOne(t *testing.T) {
 	stop()
 	require.NoError(t, os.RemoveAll(filepath.Join(directory, datadir.Snapshots(0))))
 
-	s, _, err := recovery.Salvage([]string{directory, older}, nil)
+	s, report, err := recovery.Salvage([]string{directory, older}, nil)
 	require.NoError(t, err)
+	assert.Contains(t, report[0], "LOST: ops that only "+directory+" had")
 	c = restore(t, s)
 	require.Equal(t, []string{"later"}, read(t, c))
 	require.NoError(t, c.PurgeStream(t.Context(), orders.Stream))

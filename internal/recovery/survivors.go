@@ -1,0 +1,168 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/storage/overlay"
+	"github.com/viewstamp/viewstamp/impl/superblock"
+	"github.com/viewstamp/viewstamp/impl/wal"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+)
+
+// Survivor is the data directory of a stopped node.
+type Survivor struct {
+	Name string
+	// Files is the directory, which cannot be written.
+	Files *storage.ReadOnly
+
+	storage *replica.Storage
+	// record is the superblock as it was found, and identity its entry for the node.
+	record   superblock.Record
+	identity superblock.VsrState
+	members  memberlist.Stored
+	// isBlank is the result of [Survivor.blank].
+	isBlank bool
+}
+
+// Groups returns the groups of which the directory has a replica.
+func (s *Survivor) Groups() (ids []wire.GroupID) {
+	for _, g := range s.record.Groups {
+		if g.Group != datadir.Identity {
+			ids = append(ids, g.Group)
+		}
+	}
+	return ids
+}
+
+// Copy is what one directory holds of one group.
+type Copy struct {
+	replica.Remains
+	From *Survivor
+}
+
+// Survivors are the data directories that are left of one cluster. The zero value has none.
+type Survivors struct {
+	All     []*Survivor
+	Cluster wire.ClusterID
+
+	open []io.Closer
+	// witnesses has an entry for each group that [Survivors.Replay] has read.
+	witnesses map[wire.GroupID]witnesses
+}
+
+// Add locks a directory, and runs the recovery of its WAL in memory. It refuses a directory with a
+// higher feature level than levelMax.
+func (v *Survivors) Add(name string, levelMax uint8) error {
+	if err := datadir.Check(name, os.O_RDONLY); err != nil {
+		return err
+	}
+	lock, err := process.LockDirectory(name)
+	if err != nil {
+		return err
+	}
+	v.open = append(v.open, lock)
+	shared, err := process.ExcludeOtherHosts(name, false)
+	if err != nil {
+		return err
+	}
+	v.open = append(v.open, shared)
+	files, err := storage.OpenReadOnly(name)
+	if err != nil {
+		return err
+	}
+	disk := overlay.New(files)
+	v.open = append(v.open, files, disk)
+	level, _ := datadir.Level(disk) // The next call lists the same directory.
+	outcome, err := superblock.Read(disk, datadir.Superblock, datadir.Log)
+	if err := cmp.Or(err, datadir.CheckLevel("it", level, levelMax)); err != nil {
+		return err
+	}
+	found, _ := outcome.(superblock.Present) // Else replica.Open says what is wrong.
+	v.Cluster = cmp.Or(v.Cluster, found.Record.Cluster, wire.ClusterID{Lo: 1})
+	if len(v.All) > 0 && cmp.Or(found.Record.Cluster, v.Cluster) != v.Cluster {
+		return fmt.Errorf("it belongs to another cluster than %s: omit one", v.All[0].Name)
+	}
+	s := &Survivor{Name: name, Files: files, record: found.Record}
+	s.identity, _ = found.Record.Find(datadir.Identity)
+	s.members, _ = memberlist.Read(disk) // Only the report's last lines depend on it.
+	s.storage, err = replica.Open(disk, replica.Options{
+		Cluster: v.Cluster, Incarnation: wire.Incarnation{Lo: ^uint64(0)},
+		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30},
+	})
+	if err == nil {
+		s.isBlank = s.blank()
+		v.All = append(v.All, s)
+	}
+	return err
+}
+
+// Close unlocks the directories.
+func (v *Survivors) Close() {
+	for _, c := range slices.Backward(v.open) {
+		_ = c.Close() // Nothing was written.
+	}
+}
+
+// Replay passes the copies of a group to replay, until that returns no error. Like a view change,
+// it prefers the latest log view and then the longest log (R12). persisted is the group's policy.
+//
+// It reports whether a copy was usable. The note continues the group's line in a report: it names
+// the copies that are corrupt, and the ops that only other copies than the chosen one had.
+func (v *Survivors) Replay(
+	group wire.GroupID, persisted bool, replay func(Copy) error,
+) (usable bool, note string) {
+	var copies []Copy
+	corrupt := map[*Survivor]bool{}
+	passOver := func(from *Survivor, err error) {
+		corrupt[from] = true
+		note += fmt.Sprintf("; the copy in %s is corrupt (%v)", from.Name, err)
+	}
+	for _, from := range v.All {
+		if remains, found, err := from.storage.Salvage(group); err != nil {
+			passOver(from, err)
+		} else if found {
+			copies = append(copies, Copy{remains, from})
+		}
+	}
+	slices.SortStableFunc(copies, func(a, b Copy) int {
+		return cmp.Or(cmp.Compare(b.LogView, a.LogView), cmp.Compare(b.Last, a.Last),
+			cmp.Compare(b.Snapshot.Prepare.Op, a.Snapshot.Prepare.Op))
+	})
+	for i, c := range copies {
+		if err := replay(c); err != nil {
+			passOver(c.From, err)
+			continue
+		}
+		v.noteWitnesses(group, persisted, corrupt)
+		return true, note + v.leftBehind(group, copies, i)
+	}
+	v.noteWitnesses(group, persisted, corrupt)
+	return false, note
+}
+
+// Next returns the op of a copy's log that follows an executed one. It takes the body from any
+// directory, and returns nil if none has it intact. The op executed may be zero, or one that was
+// skipped; its checksum is then zero.
+func (v *Survivors) Next(group wire.GroupID, c *Copy, executed wire.PrepareID) *wire.Prepare {
+	for _, from := range v.All {
+		p, err := from.storage.Read(group, c.Log[executed.Op+1])
+		if err == nil && (executed.Checksum.IsZero() || p.Header.Parent == executed.Checksum) {
+			return p
+		}
+	}
+	return nil
+}
+
+// LostOps is the part of a report for a log that ends before a missing op.
+func LostOps(missing, last wire.Op) string {
+	return fmt.Sprintf("; LOST: ops %d to %d, because op %[1]d has no copy", missing, last)
+}

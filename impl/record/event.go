@@ -82,7 +82,7 @@ func State(s vsr.State) traces.ReplicaState {
 		OpHead: uint64(s.OpHead), HeadChecksum: hex(wire.Uint128(s.HeadChecksum)),
 		Contiguous: uint64(s.Contiguous), CommitMin: uint64(s.CommitMin),
 		CommitMax: uint64(s.CommitMax), Incarnation: hex(wire.Uint128(s.Incarnation)),
-		Stop: s.Stop.String(),
+		Stop: s.Stop.String(), InDoubt: s.Untrusted,
 	}
 	for _, op := range s.Hollow {
 		state.Hollow = append(state.Hollow, uint64(op))

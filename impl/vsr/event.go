@@ -102,6 +102,8 @@ type State struct {
 	PipelineFirst, PipelineLast wire.Op // both zero if there is none
 	Incarnation                 wire.Incarnation
 	Stop                        StopReason
+	// Untrusted is set while the log may lack ops that the replica acknowledged (R15).
+	Untrusted bool
 }
 
 // State returns the projection of the replica as it is now.
@@ -111,7 +113,7 @@ func (r *Replica) State() State {
 		ViewDurable: r.view, LogViewDurable: r.logView, // transition.go: durable by construction
 		OpHead: r.log.head(), HeadChecksum: r.log.headChecksum(), Contiguous: r.log.head(),
 		CommitMin: r.commitMin, CommitMax: r.commitMax,
-		Incarnation: r.config.Incarnation, Stop: r.walkStop(),
+		Incarnation: r.config.Incarnation, Stop: r.walkStop(), Untrusted: r.untrusted,
 	}
 	for op := r.commitMin + 1; op <= r.log.head(); op++ { // executed ops are not hollow
 		if !r.log.has(op) || !r.holds(op) {

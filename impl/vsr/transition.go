@@ -111,6 +111,11 @@ func (r *Replica) onSuperblockStored(stored Superblock) {
 }
 
 func (r *Replica) takeEffect() {
+	// This emits an event, so it comes first. Until apply has run, the replica has the new view with
+	// the old status, and no event may show that state.
+	if !r.mutantKeepsFetch() {
+		r.dropTransfer()
+	}
 	r.giveUpReads() // of the view that ends
 	r.dropQueue()
 	t := r.transition
@@ -132,9 +137,6 @@ func (r *Replica) takeEffect() {
 	r.vote = nil
 	r.below = nil
 	r.highestDropped = 0
-	if !r.mutantKeepsFetch() {
-		r.dropTransfer()
-	}
 	t.apply(r)
 	r.timers.rearm(r)
 }

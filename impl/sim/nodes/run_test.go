@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "7e218386abb855d23dd533fb1a6ad6ae21fdb26b555fba9a7a1c0fa734bb66a2",
+	assert.Equal(t, "8e44568f9ce0d1ebb3272975e7fe9543c2deb4adb960f01b319807b8438890d6",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

@@ -11,6 +11,13 @@
 (*    of a backup that lacks its commit number.                                         *)
 (*  - Two nodes without a working link send by way of a node that has a link to both.   *)
 (*                                                                                      *)
+(* With LaterViews = TRUE, two more rules cover replicas that are in different views:   *)
+(*  - A replica grants any request from a later view, because the asking replica can    *)
+(*    never return.                                                                     *)
+(*  - During a view change, a grant counts only if its sender has joined that view.     *)
+(* The server has all five rules. Without the last two, ViewStaysPut holds only for up  *)
+(* to four replicas.                                                                    *)
+(*                                                                                      *)
 (* The rules only disable StartViewChange or delay messages, so each behaviour is still *)
 (* one of module VSR, and its safety results hold.                                      *)
 (*                                                                                      *)
@@ -24,12 +31,25 @@ CONSTANTS N,       \* Replicas are 0..N-1, and view v is led by v % N.
           PreVote, \* BOOLEAN: the three rules apply, as they do at feature level 2.
           Lag,     \* BOOLEAN: backups may have missed a committed op when the faults begin.
           Bugs     \* Deliberate defects.
+
+\* A cfg sets the next three like any constant. They are definitions so that a cfg may
+\* also leave them out.
+LaterViews == FALSE
+\* TRUE: when the faults begin, view 1 has started, and some replicas have not heard of it.
+Split == FALSE
+\* The networks that the initial state chooses from: "any", "two_way" or "ring".
+Network == "any"
+
 BugNames ==
     { "leaves_alone",           \* R26: a replica that times out starts a view change at once
       "stalled_primary_beats",  \* R26: a primary that cannot commit keeps its heartbeats
       "commit_withheld",        \* R26: only heartbeats carry the commit number
+      "refuses_later_view",     \* R26: a replica grants only if it has timed out itself
+      "counts_any_grant",       \* R26: a view change ends on grants from earlier views
       "no_relay" }              \* R27: no node passes on the messages of others
-ASSUME N \in 3..5 /\ PreVote \in BOOLEAN /\ Lag \in BOOLEAN /\ Bugs \subseteq BugNames
+ASSUME /\ N \in 3..9 /\ {PreVote, Lag, LaterViews, Split} \subseteq BOOLEAN
+       /\ ~(Lag /\ Split) /\ Bugs \subseteq BugNames
+       /\ Network \in {"any", "two_way", "ring"} /\ (Network = "ring" => N = 9)
 
 VARIABLES
   hears,    \* hears[r] has the other replicas whose messages reach r directly.
@@ -59,12 +79,32 @@ Around(h) == { r \in Working : r = h \/ Linked(h, r) }
 Healthy == UNION { Around(h) : h \in { x \in Working :
                                         Cardinality(Around(x)) >= ViewChangeQuorum } }
 
+\* Five replicas have a million networks, so their cfgs take only those whose links work
+\* both ways or not at all. Nine replicas have too many even of those. The ring is one in
+\* which each primary is out of the reach of some replica that reaches a quorum:
+\*
+\*          .- 4 - 5 -.   .- 2
+\*     0 - 8           1 -
+\*          '- 7 - 6 -'   '- 3
+Ring == { {8, 4}, {4, 5}, {5, 1}, {1, 6}, {6, 7}, {7, 8}, {8, 0}, {1, 2}, {1, 3} }
+Pairs == { pair \in SUBSET Replicas : Cardinality(pair) = 2 }
+Over(links) == [r \in Replicas |-> { s \in Replicas : {r, s} \in links }]
+Networks ==
+    CASE Network = "any" -> [Replicas -> SUBSET Replicas]
+      [] Network = "two_way" -> { Over(links) : links \in SUBSET Pairs }
+      [] Network = "ring" -> { Over(Ring) }
+
+\* The choices of the replicas that begin in view 1. A quorum has started it.
+Ahead == IF Split THEN { q \in SUBSET Replicas : 1 \in q /\ Cardinality(q) >= ViewChangeQuorum }
+         ELSE {{}}
+
 Init ==
-    /\ hears \in [Replicas -> SUBSET Replicas] /\ \A r \in Replicas : r \notin hears[r]
+    /\ hears \in Networks /\ \A r \in Replicas : r \notin hears[r]
     /\ hung \in SUBSET Replicas /\ Healthy # {}
     /\ behind \in IF Lag THEN SUBSET (Replicas \ {0}) ELSE {{}}
     /\ N - Cardinality(behind) >= ReplicationQuorum
-    /\ view = [r \in Replicas |-> 0] /\ changing = {}
+    /\ view \in { [r \in Replicas |-> IF r \in q THEN 1 ELSE 0] : q \in Ahead }
+    /\ changing = {}
 
 -----------------------------------------------------------------------------
 \* The replicas that can take part in view v together with r.
@@ -92,9 +132,17 @@ Enter(r, v, change) ==
     /\ changing' = IF change THEN changing \cup {r} ELSE changing \ {r}
     /\ behind' = behind \ {r} /\ UNCHANGED <<hears, hung>>
 
+\* s grants the pre-vote of r.
+Grants(s, r) ==
+    /\ view[s] <= view[r] /\ Exchanges(r, s)
+    /\ TimedOut(s) \/ (LaterViews /\ view[s] < view[r] /\ ~Bug("refuses_later_view"))
+\* r counts the grant of s. The code knows view[s] from the StartViewChange of s.
+Counted(s, r) ==
+    LaterViews /\ r \in changing => view[s] = view[r] \/ Bug("counts_any_grant")
+
 \* Leave(r): r has timed out, and a quorum has granted its pre-vote.
 \* Go: model/internal/failover step; impl/vsr Replica.onPreVote.
-Granting(r) == { s \in Replicas : view[s] <= view[r] /\ Exchanges(r, s) /\ TimedOut(s) }
+Granting(r) == { s \in Replicas : Grants(s, r) /\ Counted(s, r) }
 Leave(r) ==
     /\ TimedOut(r) /\ view[r] < N
     /\ ~PreVote \/ Bug("leaves_alone") \/ Cardinality(Granting(r)) >= ViewChangeQuorum
@@ -133,14 +181,15 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 \* ViewStaysPut, R26: no healthy replica passes a view whose primary is healthy.
-\* With Lag, primary 0 may have stalled already, so its view may end.
-\* Mutant leaves_alone breaks it.
+\* With Lag, primary 0 may have stalled already, so its view may end. With Split, view 0
+\* has ended, and view 1 may end on the grants of the replicas that have not heard of it.
+\* Mutants leaves_alone and counts_any_grant break it.
 ViewStaysPut ==
     \A r \in Healthy : \A v \in 0..N :
-        v < view[r] => Primary(v) \notin Healthy \/ (Lag /\ v = 0)
+        v < view[r] => Primary(v) \notin Healthy \/ (Lag /\ v = 0) \/ (Split /\ v <= 1)
 
 \* Serves, R26 and R27: when no step is left, a primary can commit. Views only rise, so
 \* every behaviour ends in such a state.
-\* Mutants stalled_primary_beats, commit_withheld and no_relay break it.
+\* Mutants stalled_primary_beats, commit_withheld, refuses_later_view and no_relay break it.
 Serves == ~ENABLED Next => \E p \in Replicas : IsPrimary(p) /\ CanCommit(p)
 =============================================================================

@@ -133,9 +133,21 @@ func (r *Replica) onPreVote(m *wire.PreVote) {
 			Cluster: r.config.Cluster, Group: r.config.Group, View: m.View,
 			Replica: r.config.Replica, Granted: true,
 		})
-	case m.View == r.view:
+	case m.View == r.view && r.grantCounts(m.From()):
 		r.countGrant(m.From())
 	}
+}
+
+// grantCounts reports whether a replica's grant is a reason to leave this view. Spec Failover
+// Counted.
+//
+// A replica in an earlier view grants without having tried this one. For example, replica 4 cannot
+// reach replica 1, and enters view 1 first. If its StartViewChange is lost, the others grant its
+// next request, and it skips a view that they could have started. During a view change, a grant
+// therefore counts only if its sender has joined that view change. That strands no replica, because
+// StartViewChange is repeated until the others have joined.
+func (r *Replica) grantCounts(from wire.ReplicaID) bool {
+	return r.status != StatusViewChange || r.svcFrom.has(uint8(from))
 }
 
 // tellCommit sends the commit number of a stalled primary to a backup that lacks it.

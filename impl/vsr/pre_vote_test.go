@@ -96,6 +96,18 @@ func TestAReplicaInALaterViewGetsGrants(t *testing.T) {
 	assert.True(t, v.grants(&wire.PreVote{Replica: 2, View: 1}))
 }
 
+func TestDuringAViewChangeOnlyTheGrantsOfThoseWhoJoinedCount(t *testing.T) {
+	t.Parallel()
+	v := newVoter(t, 2, 3, Recovered{Formatted: true})
+	v.Step(SuperblockStored{Superblock: *v.Step(LeaveView{}).StoreSuperblock})
+	v.Step(SuspectPrimary{})
+	v.grant(0)
+	require.False(t, v.InTransition(), "replica 0 may still be in view 0")
+	v.Step(Receive{Message: &wire.StartViewChange{View: 1, Replica: 0}})
+	v.grant(0)
+	assert.True(t, v.InTransition())
+}
+
 func TestAPrimaryWithoutProgressStopsItsHeartbeats(t *testing.T) {
 	t.Parallel()
 	stallTicks := stallHeartbeats*DefaultTimers().HeartbeatTicks + 2

@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/journal"
@@ -64,6 +65,12 @@ func hostConfig(cfg spec.Cfg) (host.Config, error) {
 	return plainConfig[host.Config](offByDefault(cfg, "Appends"))
 }
 
+func failoverConfig(cfg spec.Cfg) (failover.Config, error) {
+	cfg = offByDefault(offByDefault(cfg, "LaterViews"), "Split")
+	return configOf(byDefault(cfg, "Network", failover.NetworkAny),
+		func(r *reader, c *failover.Config) { c.Network = r.text("Network") })
+}
+
 func membershipConfig(cfg spec.Cfg) (membership.Config, error) {
 	return configOf(cfg, func(r *reader, c *membership.Config) { c.Plan = r.text("Plan") })
 }
@@ -98,10 +105,13 @@ func VSRConfig(cfg spec.Cfg) (vsr.Config, error) {
 }
 
 // offByDefault sets a constant to FALSE if the cfg, like all older ones, leaves it out.
-func offByDefault(cfg spec.Cfg, name string) spec.Cfg {
+func offByDefault(cfg spec.Cfg, name string) spec.Cfg { return byDefault(cfg, name, false) }
+
+// byDefault sets a constant if the cfg leaves it out.
+func byDefault(cfg spec.Cfg, name string, value any) spec.Cfg {
 	given := cfg.Config.Constants
 	if !slices.ContainsFunc(given, func(c spec.Constant) bool { return c.Name == name }) {
-		cfg.Config.Constants = append(slices.Clip(given), spec.Constant{Name: name, Value: false})
+		cfg.Config.Constants = append(slices.Clip(given), spec.Constant{Name: name, Value: value})
 	}
 	return cfg
 }

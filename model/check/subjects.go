@@ -35,7 +35,7 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
-	"Failover":         plain(plainConfig[failover.Config], failover.Model, failover.ActionCalls),
+	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":             plain(hostConfig, host.Model, host.ActionCalls),

@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -56,42 +55,6 @@ func ActionCalls(c Config) []scaffold.ActionCall {
 	return lists.Map(lists.Map(c.actions(), Action.String), scaffold.Call)
 }
 
-// initial returns each choice of links and hung disks that leaves a healthy quorum.
-func (c Config) initial() (all []State) {
-	networks := []State{{}}
-	for r := range uint8(c.N) {
-		var longer []State
-		for _, s := range networks {
-			for s.Hears[r] = 0; s.Hears[r] < 1<<c.N; s.Hears[r]++ {
-				if !in(s.Hears[r], r) {
-					longer = append(longer, s)
-				}
-			}
-		}
-		networks = longer
-	}
-	for _, s := range networks {
-		for s.Hung = 0; s.Hung < 1<<c.N; s.Hung++ {
-			if now := (cluster{c, s}); now.healthy() != 0 {
-				all = append(all, c.lags(s)...)
-			}
-		}
-	}
-	return all
-}
-
-// lags returns a state with each choice of backups that have missed a committed op.
-func (c Config) lags(s State) (all []State) {
-	for s.Behind = 0; s.Behind < 1<<c.N; s.Behind++ {
-		now := cluster{c, s}
-		committed := c.N-bits.OnesCount8(s.Behind) >= now.replicationQuorum()
-		if s.Behind == 0 || c.Lag && committed && !in(s.Behind, 0) {
-			all = append(all, s)
-		}
-	}
-	return all
-}
-
 // step returns the state after an action, and whether the action is enabled.
 func (c *cluster) step(a Action) (State, bool) {
 	r, s, t := a.Replica, a.Sender, c.State
@@ -125,7 +88,7 @@ func (c *cluster) viewStaysPut() bool {
 	healthy := c.healthy()
 	passedHealthy := c.where(func(r uint8) bool {
 		return scaffold.Exists(c.View[r], func(v uint8) bool {
-			return in(healthy, c.primary(v)) && (!c.Lag || v > 0)
+			return in(healthy, c.primary(v)) && (!c.Lag || v > 0) && (!c.Split || v > 1)
 		})
 	})
 	return healthy&passedHealthy == 0
@@ -141,7 +104,7 @@ func (c *cluster) serves(actions []Action) bool {
 func Model(c Config) explore.Model[State, Action] {
 	actions := c.actions()
 	return explore.Model[State, Action]{
-		Name: "Failover", Key: appendKey, Canonical: c.appendCanonical, Init: c.initial,
+		Name: "Failover", Key: c.appendKey, Canonical: c.appendCanonical, Init: c.initial,
 		Next: func(s State, yield func(Action, State)) {
 			now := cluster{c, s}
 			for _, a := range actions {

@@ -7,37 +7,62 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 )
 
-// replicasMax bounds the constant N.
-const replicasMax = 5
+const (
+	// replicasMax bounds the constant N.
+	replicasMax = 9
+	// enumeratedMax bounds N if the initial state chooses among networks, which are too many beyond.
+	enumeratedMax = 5
+)
 
 // Bug is a mutant, by its name in BugNames of Failover.tla, where each is explained.
 type Bug string
 
 // Bugs returns all mutants, in the order of BugNames.
 func Bugs() []Bug {
-	return []Bug{"leaves_alone", "stalled_primary_beats", "commit_withheld", "no_relay"}
+	return []Bug{
+		"leaves_alone", "stalled_primary_beats", "commit_withheld", "refuses_later_view",
+		"counts_any_grant", "no_relay",
+	}
 }
 
 // Config holds the constants of Failover.tla.
 type Config struct {
-	N       int
-	PreVote bool
-	Lag     bool
-	Bugs    []Bug
+	N          int
+	PreVote    bool
+	Lag        bool
+	LaterViews bool
+	Split      bool
+	Network    string
+	Bugs       []Bug
 }
 
 // Validate returns an error for the first constant that the model does not support.
 func (c Config) Validate() error {
-	return scaffold.First("Failover",
-		scaffold.In("N", c.N, 3, replicasMax), scaffold.Known(c.Bugs, Bugs()))
+	size := scaffold.In("N", c.N, 3, enumeratedMax)
+	if c.Network == networkRing {
+		size = scaffold.In("N", c.N, replicasMax, replicasMax)
+	}
+	known := []string{NetworkAny, networkTwoWay, networkRing}
+	return scaffold.First("Failover", size, scaffold.Known(c.Bugs, Bugs()),
+		scaffold.Refuse(!slices.Contains(known, c.Network), "Network is %q, expected one of %q",
+			c.Network, known),
+		scaffold.Refuse(c.Lag && c.Split, "Lag and Split are both TRUE, expected at most one"))
 }
 
 func (c Config) has(b Bug) bool { return slices.Contains(c.Bugs, b) }
 
-// State is a state of Failover.tla. Bit r of a set stands for replica r.
+// set is a set of replicas. Bit r stands for replica r.
+type set uint16
+
+func in(replicas set, r uint8) bool { return replicas&(1<<r) != 0 }
+
+func (s set) count() int { return bits.OnesCount16(uint16(s)) }
+
+// State is a state of Failover.tla.
 type State struct {
-	Hears, View            [replicasMax]uint8
-	Hung, Behind, Changing uint8
+	Hears                  [replicasMax]set
+	View                   [replicasMax]uint8
+	Hung, Behind, Changing set
 }
 
 func (c Config) appendCanonical(dst []byte, s State) []byte {
@@ -50,11 +75,19 @@ func (c Config) appendCanonical(dst []byte, s State) []byte {
 	})
 }
 
-func appendKey(dst []byte, s State) []byte {
-	return append(append(append(dst, s.Hears[:]...), s.View[:]...), s.Hung, s.Behind, s.Changing)
+// appendKey identifies a state. Saved searches hold hashes of keys, so the key of up to five
+// replicas must keep its bytes. More replicas have a single network, which the key can omit.
+func (c Config) appendKey(dst []byte, s State) []byte {
+	for _, heard := range s.Hears[:enumeratedMax] {
+		dst = append(dst, byte(heard))
+	}
+	dst = append(dst, s.View[:max(c.N, enumeratedMax)]...)
+	dst = append(dst, byte(s.Hung), byte(s.Behind), byte(s.Changing))
+	if c.N > enumeratedMax {
+		dst = append(dst, byte(s.Hung>>8), byte(s.Behind>>8), byte(s.Changing>>8))
+	}
+	return dst
 }
-
-func in(set, r uint8) bool { return set&(1<<r) != 0 }
 
 // cluster evaluates the definitions of the module in one state. Each method has the name of its
 // definition.
@@ -63,14 +96,19 @@ type cluster struct {
 	State
 }
 
-func (c *cluster) where(holds func(r uint8) bool) uint8 {
-	return scaffold.Where[uint8](uint8(c.N), holds)
+func (c *cluster) where(holds func(r uint8) bool) (replicas set) {
+	for r := range uint8(c.N) {
+		if holds(r) {
+			replicas |= 1 << r
+		}
+	}
+	return replicas
 }
 
 func (c *cluster) replicationQuorum() int { return (c.N + 1) / 2 }
 
-func (c *cluster) isViewChangeQuorum(set uint8) bool {
-	return bits.OnesCount8(set) >= c.N-c.replicationQuorum()+1
+func (c *cluster) isViewChangeQuorum(replicas set) bool {
+	return replicas.count() >= c.N-c.replicationQuorum()+1
 }
 
 func (c *cluster) primary(v uint8) uint8 { return v % uint8(c.N) }
@@ -91,7 +129,7 @@ func (c *cluster) reaches(a, b uint8) bool {
 
 func (c *cluster) exchanges(a, b uint8) bool { return c.reaches(a, b) && c.reaches(b, a) }
 
-func (c *cluster) healthy() (all uint8) {
+func (c *cluster) healthy() (all set) {
 	for h := range uint8(c.N) {
 		around := c.where(func(r uint8) bool { return c.working(r) && (r == h || c.linked(h, r)) })
 		if c.working(h) && c.isViewChangeQuorum(around) {
@@ -101,13 +139,13 @@ func (c *cluster) healthy() (all uint8) {
 	return all
 }
 
-func (c *cluster) partners(r, v uint8) uint8 {
+func (c *cluster) partners(r, v uint8) set {
 	return c.where(func(s uint8) bool { return c.working(s) && c.View[s] <= v && c.exchanges(r, s) })
 }
 
 func (c *cluster) canCommit(p uint8) bool {
 	acknowledging := c.partners(p, c.View[p]) &^ c.Behind
-	return c.working(p) && bits.OnesCount8(acknowledging) >= c.replicationQuorum()
+	return c.working(p) && acknowledging.count() >= c.replicationQuorum()
 }
 
 func (c *cluster) canVote(r, v uint8) bool {
@@ -116,7 +154,7 @@ func (c *cluster) canVote(r, v uint8) bool {
 	}))
 }
 
-func (c *cluster) voters(v uint8) uint8 {
+func (c *cluster) voters(v uint8) set {
 	return c.partners(c.primary(v), v) & c.where(func(r uint8) bool { return c.canVote(r, v) })
 }
 
@@ -141,8 +179,15 @@ func (c *cluster) timedOut(r uint8) bool {
 	return !c.canStart(c.View[r])
 }
 
-func (c *cluster) granting(r uint8) uint8 {
-	return c.where(func(s uint8) bool {
-		return c.View[s] <= c.View[r] && c.exchanges(r, s) && c.timedOut(s)
-	})
+func (c *cluster) grants(s, r uint8) bool {
+	earlier := c.LaterViews && c.View[s] < c.View[r] && !c.has("refuses_later_view")
+	return c.View[s] <= c.View[r] && c.exchanges(r, s) && (earlier || c.timedOut(s))
+}
+
+func (c *cluster) counted(s, r uint8) bool {
+	return !c.LaterViews || !in(c.Changing, r) || c.View[s] == c.View[r] || c.has("counts_any_grant")
+}
+
+func (c *cluster) granting(r uint8) set {
+	return c.where(func(s uint8) bool { return c.counted(s, r) && c.grants(s, r) })
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
+	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
@@ -60,6 +61,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Host":             namesOf(host.Bugs()),
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),
+		"Durable":          namesOf(durable.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),
 		"Membership":       namesOf(membership.Bugs()),

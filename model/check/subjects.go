@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
+	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
@@ -36,6 +37,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
+	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":             plain(hostConfig, host.Model, host.ActionCalls),

@@ -36,6 +36,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Host", "model/internal/host", "ActionKind", ""},
 	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"Failover", "model/internal/failover", "ActionKind", ""},
+	{"Durable", "model/internal/durable", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},
 	{"Levels", "model/internal/levels", "ActionKind", ""},

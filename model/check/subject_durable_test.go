@@ -1,0 +1,14 @@
+package check
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestClaimsOfDurable(t *testing.T) {
+	t.Parallel()
+	outcome, err := Claims(t.Context(), "Durable", Options{})
+	require.NoError(t, err)
+	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+}

@@ -1,0 +1,243 @@
+package durable
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
+// Bug is a mutant, by its name in BugNames of Durable.tla, where each is explained.
+type Bug string
+
+// Bugs returns all mutants, in the order of BugNames.
+func Bugs() []Bug {
+	return []Bug{
+		"replays_applied", "replay_skips_table", "index_stored_apart", "checkpoint_unsynced",
+		"boot_never_restores", "state_is_at_checkpoint",
+	}
+}
+
+const opsMax = 7
+
+// Config holds the constants of Durable.tla.
+type Config struct {
+	MaxOp, Retry int
+	Bugs         []Bug
+}
+
+// Validate returns an error for the first constant that the model does not support.
+func (c Config) Validate() error {
+	return scaffold.First("Durable", scaffold.In("MaxOp", c.MaxOp, 2, opsMax),
+		scaffold.In("Retry", c.Retry, 2, c.MaxOp), scaffold.Known(c.Bugs, Bugs()))
+}
+
+func (c Config) has(b Bug) bool { return slices.Contains(c.Bugs, b) }
+
+const running, loading, refused = "running", "loading", "refused"
+
+// Machine is the state of the machine, in memory or on disk.
+type Machine struct {
+	// Applied counts how often each op has been applied. Ops count from 1.
+	Applied [opsMax + 1]uint8
+	Index   uint8
+}
+
+// State is a state of Durable.tla, which explains the fields. Bit n of a table stands for request n.
+type State struct {
+	Phase                           string
+	Op, Table, Skip                 uint8
+	Machine, Disk                   Machine
+	SavedOp, SavedTable, SavedIndex uint8
+	SavedState                      bool
+}
+
+func (c Config) appendCanonical(dst []byte, s State) []byte {
+	counts := func(m Machine) string {
+		return scaffold.Function(1, m.Applied[1:c.MaxOp+1], scaffold.Number)
+	}
+	return scaffold.AppendRecord(dst, []scaffold.Field{
+		{Name: "applied", Value: counts(s.Machine)},
+		{Name: "diskApplied", Value: counts(s.Disk)},
+		{Name: "diskIndex", Value: scaffold.Number(s.Disk.Index)},
+		{Name: "index", Value: scaffold.Number(s.Machine.Index)},
+		{Name: "op", Value: scaffold.Number(s.Op)},
+		{Name: "phase", Value: strconv.Quote(s.Phase)},
+		{Name: "savedIndex", Value: scaffold.Number(s.SavedIndex)},
+		{Name: "savedOp", Value: scaffold.Number(s.SavedOp)},
+		{Name: "savedState", Value: scaffold.Bool(s.SavedState)},
+		{Name: "savedTable", Value: scaffold.Bits(s.SavedTable)},
+		{Name: "skip", Value: scaffold.Number(s.Skip)},
+		{Name: "table", Value: scaffold.Bits(s.Table)},
+	})
+}
+
+// ActionKind names an action of Durable.tla.
+type ActionKind uint8
+
+// The actions, in the order of Durable!Next.
+const (
+	Execute ActionKind = iota + 1
+	WriteBack
+	Checkpoint
+	Install
+	Crash
+	Load
+)
+
+var actionNames = scaffold.Names[ActionKind]{
+	"", "Execute", "WriteBack", "Checkpoint", "Install", "Crash", "Load",
+}
+
+// Action is an action with its arguments. Only Install has some.
+type Action struct {
+	Kind                  ActionKind
+	CheckpointOp, StateOp uint8
+}
+
+// Name returns the action's name without arguments.
+func (a Action) Name() string { return actionNames.Of(a.Kind) }
+
+// String returns the label, as in Install(1, 2).
+func (a Action) String() string {
+	if a.Kind != Install {
+		return a.Name()
+	}
+	return scaffold.Label(a.Name(), scaffold.Number(a.CheckpointOp), scaffold.Number(a.StateOp))
+}
+
+func (c Config) actions() []Action {
+	all := []Action{{Kind: Execute}, {Kind: WriteBack}, {Kind: Checkpoint}}
+	for _, checkpoint := range scaffold.Range(1, c.MaxOp) {
+		for _, state := range scaffold.Range(1, c.MaxOp) {
+			all = append(all, Action{Install, checkpoint, state})
+		}
+	}
+	return append(all, Action{Kind: Crash}, Action{Kind: Load})
+}
+
+// ActionCalls returns the TLA+ call of every action, for the comparison with TLC.
+func ActionCalls(c Config) []scaffold.ActionCall {
+	return lists.Map(lists.Map(c.actions(), Action.String), scaffold.Call)
+}
+
+// request returns the bit of an op's request.
+func (c Config) request(op uint8) uint8 {
+	if int(op) == c.Retry {
+		return 1 << 1
+	}
+	return 1 << op
+}
+
+// machineAt returns the right state after an op.
+func (c Config) machineAt(op uint8) (m Machine) {
+	for _, o := range scaffold.Range(1, int(op)) {
+		if int(o) != c.Retry {
+			m.Applied[o], m.Index = 1, o
+		}
+	}
+	return m
+}
+
+// step returns the state after an action, and whether the action is enabled.
+func (c Config) step(s State, a Action) (t State, enabled bool) {
+	t = s
+	switch a.Kind {
+	case Execute:
+		return c.execute(s)
+	case WriteBack:
+		t.Disk = s.Machine
+		if c.has("index_stored_apart") {
+			t.Disk.Index = s.Disk.Index
+		}
+		return t, s.Disk.Applied != s.Machine.Applied
+	case Checkpoint:
+		if !c.has("checkpoint_unsynced") {
+			t.Disk = s.Machine
+		}
+		t.SavedOp, t.SavedTable, t.SavedIndex, t.SavedState = s.Op, s.Table, s.Skip, false
+		return t, s.Phase == running && s.Op > s.SavedOp
+	case Install:
+		t.Phase, t.SavedOp, t.SavedTable = loading, a.CheckpointOp, 0
+		for _, op := range scaffold.Range(1, int(a.CheckpointOp)) {
+			t.SavedTable |= c.request(op)
+		}
+		t.SavedIndex, t.SavedState = c.machineAt(a.StateOp).Index, true
+		return t, s.Phase == running && s.Op < a.CheckpointOp && a.CheckpointOp <= a.StateOp
+	case Crash:
+		t.Phase, t.Op, t.Table, t.Machine, t.Skip = loading, 0, 0, s.Disk, s.Disk.Index
+		return t, s.Phase != refused
+	case Load:
+		return c.load(s), s.Phase == loading
+	}
+	return s, false
+}
+
+func (c Config) execute(s State) (t State, enabled bool) {
+	if s.Phase != running || int(s.Op) == c.MaxOp {
+		return s, false
+	}
+	t = s
+	t.Op++
+	has := t.Op <= s.Skip
+	if !has || !c.has("replay_skips_table") {
+		t.Table |= c.request(t.Op)
+	}
+	if s.Table&c.request(t.Op) == 0 && (!has || c.has("replays_applied")) {
+		t.Machine.Applied[t.Op]++
+		t.Machine.Index, t.Skip = t.Op, t.Op
+	}
+	return t, true
+}
+
+func (c Config) load(s State) State {
+	t := s
+	t.Phase, t.Op, t.Table = running, s.SavedOp, s.SavedTable
+	switch {
+	case s.Skip >= s.SavedIndex || s.Op == 0 && c.has("boot_never_restores"):
+	case !s.SavedState:
+		t.Phase = refused
+	case c.has("state_is_at_checkpoint"):
+		t.Machine, t.Skip = c.machineAt(s.SavedIndex), s.SavedOp
+	default:
+		t.Machine, t.Skip = c.machineAt(s.SavedIndex), s.SavedIndex
+	}
+	return t
+}
+
+func (c Config) exactlyOnce(s *State) bool {
+	return s.Phase != running || scaffold.ExistsIn(s.Op, uint8(c.MaxOp), func(op uint8) bool {
+		return s.Machine.Applied == c.machineAt(op).Applied
+	})
+}
+
+// Model returns the model of Durable.tla.
+func Model(c Config) explore.Model[State, Action] {
+	actions := c.actions()
+	return explore.Model[State, Action]{
+		Name: "Durable", Key: c.appendCanonical, Canonical: c.appendCanonical,
+		Init: func() []State { return []State{{Phase: running}} },
+		Next: func(s State, yield func(Action, State)) {
+			for _, a := range actions {
+				if t, enabled := c.step(s, a); enabled {
+					yield(a, t)
+				}
+			}
+		},
+		Always: []explore.Property[State]{
+			scaffold.Holds("ExactlyOnce", "the state lacks a request, or has one twice", c.exactlyOnce),
+			scaffold.Holds("AlwaysStarts", "the machine is behind a checkpoint that lacks the state",
+				func(s *State) bool { return s.Phase != refused }),
+		},
+		Sometimes: []explore.Goal[State]{
+			{Name: "BootsAhead", Reached: func(s State) bool {
+				return s.Phase == loading && s.Op == 0 && s.SavedOp > 0 && s.Skip > s.SavedIndex
+			}},
+			{Name: "BootsBehind", Reached: func(s State) bool {
+				return s.Phase == loading && s.Op == 0 && s.Skip > 0 && s.Skip < s.SavedIndex
+			}},
+		},
+	}
+}

@@ -1,0 +1,136 @@
+------------------------------- MODULE Durable -------------------------------
+(* Exactly-once execution for a state machine that keeps its state on disk (R18). Such a *)
+(* machine and the node's checkpoint become durable at different times. After a crash    *)
+(* the machine can be ahead of the checkpoint or behind it. The rules:                   *)
+(*  - The machine stores the index of each command in one transaction with its effects.  *)
+(*  - The node replays all ops after its checkpoint through the client table. It passes  *)
+(*    a command to the machine only if its index is above the machine's.                 *)
+(*  - A node's own checkpoint has no copy of the state. So the machine syncs first.      *)
+(*  - A peer sends its checkpoint together with its present state, which may be ahead of *)
+(*    that checkpoint. The node restores that state unless its machine has come as far.  *)
+(*                                                                                       *)
+(* Abstractions:                                                                         *)
+(*  - There is one node, and the committed log is given. Each op has one request, whose  *)
+(*    index is the op. The op Retry repeats the request of op 1.                         *)
+(*  - The state counts how often each op has been applied. Results are left out.         *)
+(*  - A checkpoint and a Restore are one step each. Transfer.tla has the checkpoint's    *)
+(*    phases.                                                                            *)
+EXTENDS Naturals
+
+CONSTANTS MaxOp,
+          Retry,
+          Bugs   \* Deliberate defects.
+BugNames ==
+    { "replays_applied",       \* R18: a replay passes every command to the machine
+      "replay_skips_table",    \* R18: commands that the machine has bypass the client table
+      "index_stored_apart",    \* R18: the machine's effects are durable before its index
+      "checkpoint_unsynced",   \* R18: a checkpoint does not wait for the machine's sync
+      "boot_never_restores",   \* R18: a boot accepts a machine that is behind the checkpoint
+      "state_is_at_checkpoint" } \* R18: a restored state is taken to end at the checkpoint's op
+ASSUME MaxOp \in Nat /\ Retry \in 2..MaxOp /\ Bugs \subseteq BugNames
+
+VARIABLES
+  phase,       \* "running", "loading" a checkpoint, or "refused" to start.
+  op,          \* The last op that the client table has executed.
+  table,       \* The requests that the client table has executed.
+  skip,        \* The node passes no command up to this index to the machine.
+  applied,     \* The machine's state.
+  index,       \* The index that the machine keeps with its state.
+  diskApplied, \* What a power cut leaves of applied.
+  diskIndex,   \* What it leaves of index.
+  savedOp,     \* The op of the node's checkpoint.
+  savedTable,  \* The client table in the checkpoint.
+  savedIndex,  \* The index that the machine must have for the checkpoint to be usable.
+  savedState   \* Whether the checkpoint has a copy of the state at savedIndex.
+machine == <<applied, index>>
+disk == <<diskApplied, diskIndex>>
+saved == <<savedOp, savedTable, savedIndex, savedState>>
+vars == <<phase, op, table, skip, machine, disk, saved>>
+
+Bug(b) == b \in Bugs
+Ops == 1..MaxOp
+Request(o) == IF o = Retry THEN 1 ELSE o
+\* The index of the last command up to an op, and the right state at an index.
+IndexAt(o) == IF o = Retry THEN o - 1 ELSE o
+StateAt(i) == [o \in Ops |-> IF o <= i /\ o # Retry THEN 1 ELSE 0]
+
+Init ==
+    /\ phase = "running" /\ op = 0 /\ table = {} /\ skip = 0
+    /\ applied = StateAt(0) /\ index = 0 /\ diskApplied = StateAt(0) /\ diskIndex = 0
+    /\ savedOp = 0 /\ savedTable = {} /\ savedIndex = 0 /\ savedState = FALSE
+
+-----------------------------------------------------------------------------
+\* Execute: the client table decides on the next op, and the machine applies a new command.
+\* Go: model/internal/durable execute; internal/runtime/engine Applier.Run.
+Execute ==
+    LET o       == op + 1
+        has     == o <= skip
+        applies == Request(o) \notin table /\ (~has \/ Bug("replays_applied"))
+    IN /\ phase = "running" /\ o <= MaxOp /\ op' = o
+       /\ table' = IF has /\ Bug("replay_skips_table") THEN table ELSE table \cup {Request(o)}
+       /\ IF applies THEN applied' = [applied EXCEPT ![o] = @ + 1] /\ index' = o /\ skip' = o
+          ELSE UNCHANGED <<machine, skip>>
+       /\ UNCHANGED <<phase, disk, saved>>
+
+\* WriteBack: the machine's state becomes durable without a request of the node.
+\* Go: model/internal/durable step.
+WriteBack ==
+    /\ diskApplied # applied /\ diskApplied' = applied
+    /\ diskIndex' = IF Bug("index_stored_apart") THEN diskIndex ELSE index
+    /\ UNCHANGED <<phase, op, table, skip, machine, saved>>
+
+\* Checkpoint: the machine syncs, and the node takes a checkpoint without a copy of the state.
+\* Go: model/internal/durable step; internal/runtime/engine Applier.sync.
+Checkpoint ==
+    /\ phase = "running" /\ op > savedOp
+    /\ IF Bug("checkpoint_unsynced") THEN UNCHANGED disk
+       ELSE diskApplied' = applied /\ diskIndex' = index
+    /\ savedOp' = op /\ savedTable' = table /\ savedIndex' = skip /\ savedState' = FALSE
+    /\ UNCHANGED <<phase, op, table, skip, machine>>
+
+\* Install: the node stores a peer's checkpoint of op c, with the peer's state after op s.
+\* Go: model/internal/durable step; impl/replica Host.export.
+Install(c, s) ==
+    /\ phase = "running" /\ op < c /\ c <= s /\ phase' = "loading"
+    /\ savedOp' = c /\ savedTable' = { Request(o) : o \in 1..c }
+    /\ savedIndex' = IndexAt(s) /\ savedState' = TRUE
+    /\ UNCHANGED <<op, table, skip, machine, disk>>
+
+\* Crash: the node loses power, and opens its machine again.
+\* Go: model/internal/durable step.
+Crash ==
+    /\ phase # "refused" /\ phase' = "loading" /\ op' = 0 /\ table' = {}
+    /\ applied' = diskApplied /\ index' = diskIndex /\ skip' = diskIndex
+    /\ UNCHANGED <<disk, saved>>
+
+\* Load: the node continues from its checkpoint, and restores the state only if it must.
+\* Go: model/internal/durable load; internal/runtime/engine Applier.Load.
+Load ==
+    LET keeps == skip >= savedIndex \/ (op = 0 /\ Bug("boot_never_restores"))
+    IN /\ phase = "loading" /\ op' = savedOp /\ table' = savedTable
+       /\ phase' = IF keeps \/ savedState THEN "running" ELSE "refused"
+       /\ IF keeps \/ ~savedState THEN UNCHANGED <<machine, skip>>
+          ELSE /\ applied' = StateAt(savedIndex) /\ index' = savedIndex
+               /\ skip' = IF Bug("state_is_at_checkpoint") THEN savedOp ELSE savedIndex
+       /\ UNCHANGED <<disk, saved>>
+
+Next ==
+    \/ Execute
+    \/ WriteBack
+    \/ Checkpoint
+    \/ \E c \in Ops, s \in Ops : Install(c, s)
+    \/ Crash
+    \/ Load
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+\* ExactlyOnce, R18: the state has each request up to the node's op, and none twice.
+\* Mutants replays_applied, replay_skips_table, index_stored_apart, boot_never_restores and
+\* state_is_at_checkpoint break it.
+ExactlyOnce ==
+    phase = "running" => \E i \in 0..MaxOp : i >= op /\ applied = StateAt(i)
+
+\* AlwaysStarts, R18: no crash leaves the machine behind a checkpoint that lacks the state.
+\* Mutant checkpoint_unsynced breaks it.
+AlwaysStarts == phase # "refused"
+=============================================================================

@@ -61,7 +61,7 @@ linters:
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:
-          files: ["**/impl/**", "**/internal/runtime/**"]
+          files: ["**/impl/**", "**/internal/runtime/**", "${config-path}/internal/recovery/**"]
           deny:
             - {pkg: github.com/viewstamp/viewstamp/model, desc: model and impl meet in traces only}
         traces:
@@ -85,6 +85,7 @@ linters:
           files:
             - "${config-path}/internal/**"
             - "!${config-path}/internal/runtime/**"
+            - "!${config-path}/internal/recovery/**"
             - "!${config-path}/internal/members/**"
           allow:
             - github.com/viewstamp/viewstamp/internal
@@ -155,7 +156,7 @@ linters:
     rules:
       # Where real time is the matter: the node, its network, its clients, the tools.
       # Elsewhere each use of it gives its reason in a nolint comment.
-      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|runtime/process))/'
+      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|recovery|runtime/process))/'
         linters: [forbidigo]
       - {path: '^examples/kv/(members|process)_test\.go$', linters: [forbidigo]}
       # These packages keep the names that model/storage released.

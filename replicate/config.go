@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
@@ -37,15 +38,19 @@ type Config struct {
 	// peers.
 	TLS *tls.Config
 	// Version names the format of your snapshots. Nodes compare snapshots only if their versions are
-	// equal, so change it in an upgrade that changes what Snapshot writes.
+	// equal, so change it in an upgrade that changes what Snapshot writes. [Node.LowestVersion]
+	// tells when all members have been upgraded.
 	Version string
 	// Log receives the node's events. The default is slog.Default. If its handler blocks, the
 	// node drops records and goes on.
 	Log *slog.Logger
+	// ConcurrentReads lets the functions of reads run concurrently with each other. They still never
+	// overlap with a method of the machine.
+	ConcurrentReads bool
 }
 
 // clusterPrefix keeps the library and the broker out of each other's directories and connections.
-const clusterPrefix = "replicate/"
+const clusterPrefix = recovery.LibraryPrefix
 
 func (c *Config) identity() groups.Identity {
 	return groups.Identity{Cluster: clusterPrefix + c.Cluster, Replica: c.Self, Replicas: len(c.Peers)}

@@ -10,7 +10,8 @@
 // The package forwards commands to the primary, retries them, and applies each at most once. It
 // acknowledges a command when a quorum has synced it. It also takes snapshots, brings a lagging or
 // empty node up to date, and replaces a failed primary. Three nodes tolerate the loss of one, and
-// five the loss of two.
+// five the loss of two. The state lives in memory, or on disk if the machine is a [Durable].
+// [Node.Backup], [Recover] and [Restore] lead from the loss of more nodes to a new cluster.
 //
 // Package replicatetest tests your machine and client code under simulated faults.
 // docs/tutorial/replicate.md shows both packages, and examples/kv is a complete service.

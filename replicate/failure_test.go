@@ -115,7 +115,7 @@ func (u *unwritable) Snapshot(w io.Writer) error {
 	return u.counter.Snapshot(w)
 }
 
-func TestErrorOfSnapshotStopsTheNodeAndLosesNothing(t *testing.T) {
+func TestCloseReturnsTheErrorOfItsSnapshotAndLosesNothing(t *testing.T) {
 	t.Parallel()
 	c := formatted[*counter](t, 1)
 	node, err := replicate.Open(c.configs[0], func() *unwritable { return &unwritable{} })

@@ -8,17 +8,22 @@ import (
 // Machine is the replicated state. Its methods and the functions of reads never run concurrently,
 // so it needs no lock. Its methods must not call the [Node].
 //
-// An error or a panic in a method stops the node.
+// A slow method only makes callers wait. A node whose Apply has not returned for 3 s is not ready,
+// and gives up the primary's role. A failed Snapshot is tried again. Any other error, or a panic,
+// stops the node.
+//
+// If a machine is an [io.Closer], the node closes it when it stops, or replaces the machine.
 type Machine interface {
 	// Apply executes a committed command and returns its result. It must be deterministic: the result
 	// and the new state depend only on the old state and the command. A command that is invalid gets a
 	// result too. Apply may keep the command's data, and reuse the memory of the result.
 	Apply(Command) []byte
 	// Snapshot writes the whole state. Equal states must give equal bytes, because nodes compare their
-	// snapshots. So write a map in sorted order: encoding/json does, and encoding/gob does not. The
-	// writer is buffered. Commands and reads wait meanwhile, unless the machine is a [Freezer].
+	// snapshots. So write a map in sorted order: encoding/json does, and encoding/gob does not. A
+	// [Digester] or a [Durable] is free of that rule. The writer is buffered. Commands and reads wait
+	// meanwhile, unless the machine is a [Freezer].
 	Snapshot(io.Writer) error
-	// Restore reads what Snapshot wrote. It is always called on a new machine.
+	// Restore reads what Snapshot wrote. It is called on a new machine, except for a [Durable].
 	Restore(io.Reader) error
 }
 
@@ -31,6 +36,42 @@ type Freezer interface {
 	Freeze() (write func(io.Writer) error)
 }
 
+// Digester is a [Machine] whose snapshots may differ between nodes with equal states, as copies of
+// a database file do. Nodes compare its digests in their place.
+type Digester interface {
+	Machine
+	// StateDigest returns a checksum of the state's contents, or nil to skip the comparison. Commands
+	// wait meanwhile, so keep the digest of a large state up to date in Apply.
+	StateDigest() []byte
+}
+
+// Durable is a [Machine] that keeps its state on disk. It stores the [Command].Index of its last
+// command in the same transaction as that command's effects. A crash may lose its last
+// transactions, but no part of one.
+//
+// [Open] makes such a machine once. It restores nothing, and applies only the commands above the
+// machine's index. The node takes a snapshot only for a peer or a backup, and compares states only
+// if the machine is a [Digester]. examples/boltkv is a complete one.
+//
+// Its snapshots must include the index. Restore is called on the running machine, and must replace
+// the whole state and the index in one step, for example by renaming a file.
+//
+// The machine's files belong to one data directory. Keep them outside of it, and remove them
+// whenever that directory is emptied.
+type Durable interface {
+	Machine
+	// ApplyBatch applies commands in order, and returns a result for each. The node calls it in place
+	// of Apply. Nodes divide the commands into batches differently, so the division must have no
+	// effect. An error stops the node: return one only if the disk fails.
+	ApplyBatch([]Command) ([][]byte, error)
+	// AppliedIndex returns the index of the last command in the state, or 0 if there is none.
+	AppliedIndex() (uint64, error)
+	// Sync makes the state survive a power cut. The node then drops the commands from its log.
+	Sync() error
+	// Close releases the machine's files. The node calls it once, after all other calls.
+	Close() error
+}
+
 // Command is one committed call of [Node.Submit]. It is equal on all nodes.
 type Command struct {
 	Data []byte
@@ -40,4 +81,6 @@ type Command struct {
 	// the clock. It is only as right as the nodes' clocks, and can briefly lag after the primary has
 	// been suspended for 2 s or more.
 	Time time.Time
+	// Index identifies the command. It is above 0 and rises with each command, with gaps.
+	Index uint64
 }

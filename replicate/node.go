@@ -17,7 +17,8 @@ var (
 	ErrUnknown = engine.ErrUnknown
 	// ErrResultLost means that the command has taken effect. A result above 4 KiB comes from this
 	// node's own Apply. It is lost if the call ends before that, or if the node skips the command by
-	// fetching a snapshot.
+	// fetching a snapshot. With a [Durable], that also holds for a small result if the primary has
+	// restarted since it applied the command.
 	ErrResultLost = engine.ErrResultLost
 )
 
@@ -51,8 +52,9 @@ func (n *Node[M]) Submit(ctx context.Context, command []byte) ([]byte, error) {
 // Read calls f with a state that has every command which completed before the call, on any node.
 // Reads are linearizable, do not depend on clocks, and write nothing to disk.
 //
-// f runs on the caller's goroutine, and holds up the node until it returns. It must not change the
-// state, keep references into it, or call the node. After an error f has not been called.
+// f runs on the caller's goroutine, and commands wait at this node until it returns. It must not
+// change the state, keep references into it, or call the node. After an error f has not been
+// called.
 func (n *Node[M]) Read(ctx context.Context, f func(M)) error {
 	return n.engine().Read(ctx, true, func(machine any) { f(machine.(M)) })
 }
@@ -68,8 +70,9 @@ type Status struct {
 	// Primary is the primary's [Member].Node, or -1 if this node reaches none. It is a hint and no
 	// lock: two nodes can briefly both take themselves for the primary.
 	Primary int
-	// Ready reports that the node reaches a primary and has caught up, and that no broken link makes
-	// its quorum depend on one relaying node. The next node may then be restarted or replaced.
+	// Ready reports that the node reaches a primary and has caught up, that its machine is not stuck,
+	// and that no broken link makes its quorum depend on one relaying node. The next node may then be
+	// restarted or replaced.
 	Ready bool
 	// View rises with each change of primary.
 	View uint64
@@ -91,6 +94,35 @@ func (n *Node[M]) Watch(ctx context.Context) iter.Seq[Status] {
 	}
 }
 
+// Lead runs work that only the primary should do, such as expiring leases. Each time this node
+// becomes the primary, Lead calls work with a context that ends when the node loses that role.
+// Calls of work never overlap. Lead returns when its own context ends or the node stops, after work
+// has returned.
+//
+// The role is no lock: work can briefly run on two nodes, as after a pause of the old primary. Let
+// it change the state only by commands that Apply checks.
+//
+// Errors: the context's; [ErrStopped].
+func (n *Node[M]) Lead(ctx context.Context, work func(context.Context)) error {
+	return n.engine().Lead(ctx, work)
+}
+
+// HandOver gives the primary's role to another node, and returns once this node knows that another
+// one has it. The node goes on as a backup, and may become the primary again later.
+//
+// Errors: the context's, if too few other nodes run; [ErrStopped]; the node is the only voter.
+func (n *Node[M]) HandOver(ctx context.Context) error { return n.engine().HandOver(ctx) }
+
+// LowestVersion returns the lowest Config.Version among the members, learners included. Use it to
+// begin with a new kind of command only when all nodes can apply it. Runs of digits compare as
+// numbers and all else by bytes, so "v1.9" is below "v1.10". It waits for a new report of each
+// member, which takes up to a second.
+//
+// Errors: the context's, with the members that have not reported; [ErrStopped].
+func (n *Node[M]) LowestVersion(ctx context.Context) (string, error) {
+	return n.engine().LowestVersion(ctx)
+}
+
 // Metrics returns the node's gauges and counters. The name of a counter ends in _total. To publish
 // them, pass them to expvar.Func or to your metrics library.
 func (n *Node[M]) Metrics() map[string]float64 { return n.engine().Metrics() }
@@ -99,6 +131,7 @@ func (n *Node[M]) Metrics() map[string]float64 { return n.engine().Metrics() }
 // itself if its disk or its state machine fails, or if it has diverged.
 func (n *Node[M]) Wait() error { return n.engine().Wait() }
 
-// Close hands the primary's role over, ends the pending calls, takes a snapshot and unlocks the
-// directory. It returns the failure that has stopped the node, if any. It may be called repeatedly.
+// Close hands the primary's role over, ends the pending calls, takes a snapshot, closes the machine
+// and unlocks the directory. It returns the failure that has stopped the node, if any. It may be
+// called repeatedly.
 func (n *Node[M]) Close() error { return n.engine().Close() }

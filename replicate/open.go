@@ -61,10 +61,15 @@ func Format(config Config, origin Origin) error {
 	return reword(err)
 }
 
-const tick = 10 * time.Millisecond
+const (
+	tick = 10 * time.Millisecond
+	// shutdownPatience bounds each phase of a shutdown.
+	shutdownPatience = 10 * time.Second
+)
 
 // Open starts a node from its directory. newMachine must return a new state machine in its initial
-// state at each call.
+// state at each call. For a [Durable] it is called once, and returns the machine with the state
+// that its files have. If Open fails after that call, it closes the machine.
 //
 // Open restores the last snapshot and listens, but does not wait for the other nodes. Calls of the
 // node wait until there is a primary.
@@ -86,7 +91,7 @@ func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
 	})
 	if err := s.start(engine.Adapt[Command](newMachine)); err != nil {
 		defer stopLog()
-		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, nil))
+		return nil, errors.Join(reword(fmt.Errorf("open: %w", err)), s.process.Close(nil, s.release))
 	}
 	return (*Node[M])(s.engine), nil
 }
@@ -103,7 +108,7 @@ func processConfig(c *Config, id groups.Identity) process.Config {
 			Log:          wal.Config{FileBytes: 7 << 20, FilesMax: 1024, ReleaseMax: 2},
 			PrepareBytes: 32 << 20, ScrubTicks: int(6 * time.Hour / tick),
 		},
-		Shards: 1, InboxBytes: 32 << 20, Tick: tick, Shutdown: 10 * time.Second, Log: c.Log,
+		Shards: 1, InboxBytes: 32 << 20, Tick: tick, Shutdown: shutdownPatience, Log: c.Log,
 		Wording: process.Wording{
 			Directory: "Config.Dir", Cluster: "Config.Cluster", Place: "Config.Self, Config.Peers",
 			Format: "Format", NameSource: "Format was given", Unfinished: "call Format again",
@@ -134,6 +139,7 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 			Cluster: p.Members().Cluster, Replica: wire.ReplicaID(c.Self), Tick: tick, Log: c.Log,
 		},
 		Machine: newMachine, Version: c.Version, Close: s.close,
+		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() },
 		Host: replica.Config{Seed: p.Seed(), Gather: true},
 	}, p.Storage(), p.Environment())
 	// The peers take an open port for a live node, so the restore comes first.
@@ -165,18 +171,36 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	return nil
 }
 
+// release closes the machine, unless a call of it does not return.
+func (s *server) release() error {
+	if s.engine == nil {
+		return nil
+	}
+	closed := make(chan error, 1)
+	s.engine.Release(func(err error) { closed <- err })
+	if s.engine.Stuck() && s.engine.Failure() != nil {
+		return nil // The failure says so.
+	}
+	patience, cancel := context.WithTimeout(context.Background(), shutdownPatience)
+	defer cancel()
+	select {
+	case err := <-closed:
+		return err
+	case <-patience.Done():
+		return fmt.Errorf("the state machine is stuck: a method or the function of a read has not "+
+			"returned for %s, so the machine is not closed yet", shutdownPatience)
+	}
+}
+
 // shutDown runs once: at Close, or when the process has failed.
 func (s *server) shutDown() error {
 	running := s.process.Context()
 	err := s.process.Close(func(context.Context) error {
 		s.engine.Stop(reword(context.Cause(running)))
 		return nil
-	}, func() error {
-		s.engine.Release()
-		return nil
-	})
-	if failure := s.engine.Failure(); failure != nil && !errors.Is(failure, ErrDiverged) {
-		err = failure // The storage would present it as an error of the disk.
+	}, s.release)
+	if failure := s.engine.Failure(); failure != nil && !errors.Is(err, failure) {
+		err = errors.Join(failure, err)
 	}
 	if errors.Is(err, ErrRemoved) {
 		s.config.Log.Info("the node has stopped", "reason", err)

@@ -146,6 +146,7 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 	allowed := strings.Fields(`
 		impl/checkpoint impl/clienttable impl/datadir impl/internal/u128 impl/internal/witness
 		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
+		impl/storage/overlay internal/recovery
 		impl/vsr impl/wal impl/wire internal/labclock internal/lazy internal/lists internal/members
 		internal/socket internal/wake replicate
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)

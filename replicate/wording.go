@@ -12,6 +12,7 @@ const samePeers = "; Config.Peers must list the same nodes in the same order on 
 var libraryWords = strings.NewReplacer(
 	"'viewstamp format --replace'", "Format and LostDisk",
 	"'viewstamp format'", "Format",
+	"'viewstamp backup create'", "Node.Backup or Recover",
 	"(format --replace)", "(Format with LostDisk)",
 	"format them without --replace", "call Format with NewCluster",
 	"'viewstamp give-up --help'", "'After a lost quorum' in docs/how-to/run-the-library.md",

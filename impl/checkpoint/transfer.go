@@ -29,6 +29,12 @@ func Size(p []byte) (uint64, bool) {
 	return size, true
 }
 
+// Encode returns the bytes of a snapshot as [Write] stores them, and the pairing with them.
+func Encode(s Snapshot) ([]byte, wire.PrepareID) {
+	content, sum := s.encode()
+	return content, wire.PrepareID{Op: s.Prepare.Op, Checksum: sum}
+}
+
 // Decode reads a snapshot that came from another replica, and returns the pairing with it.
 //
 // Errors: the bytes are no snapshot of this cluster and group.

@@ -62,7 +62,13 @@ func (h *Host) restore(boot *Boot) error {
 		h.config.Log.Error("a snapshot is corrupt; this replica cannot serve its partition until "+
 			"another replica has sent one", "group", h.config.Group, "file", boot.lost.File)
 	}
+	if m := h.stream.machine; m != nil {
+		if err := m.Boot(s); err != nil {
+			return err
+		}
+	}
 	if s != nil {
+		h.stream.lastApplied = s.Prepare.Op
 		if err := h.restoreSnapshot(s); err != nil {
 			return fmt.Errorf("snapshot at op %d: %w", s.Prepare.Op, err)
 		}
@@ -144,7 +150,7 @@ func (h *Host) executed(header *wire.PrepareHeader) {
 	c.bytes += int64(header.BodyBytes())
 	due := header.Op >= c.next || c.bytes >= h.storage.options.Log.FileBytes
 	if h.stream.machine != nil {
-		due = h.stream.machine.Executed(header)
+		due = h.stream.machine.Executed(header) || h.stream.checkpointDue
 	}
 	if due && c.inFlight == 0 && c.wait == 0 {
 		h.takeCheckpoint()
@@ -167,6 +173,10 @@ func (h *Host) segmented() statemachine.Segmented {
 func (h *Host) takeCheckpoint() {
 	c := &h.checkpoints
 	if c.atChange { // Without the change's header, a log would not show that it has ended (R30).
+		return
+	}
+	h.stream.checkpointDue = h.machineIsAhead()
+	if h.stream.checkpointDue {
 		return
 	}
 	if m := h.segmented(); m != nil {
@@ -217,9 +227,11 @@ func (h *Host) takeCheckpoint() {
 
 // Cover reports whether a durable checkpoint covers every executed op. If not, it begins one,
 // unless one is in flight. Call it repeatedly until it reports true, for example before a shutdown.
+// It also reports true if a streaming state machine can take no checkpoint before the next view.
 func (h *Host) Cover() bool {
 	c := &h.checkpoints
-	if c.applied.Op <= c.prepare.Op {
+	waitsForView := h.machineIsAhead() && len(h.executes) == 0 && h.Stop() == vsr.StopNotNormal
+	if c.applied.Op <= c.prepare.Op || waitsForView {
 		return true
 	}
 	if c.inFlight == 0 {
@@ -233,7 +245,8 @@ func (h *Host) Cover() bool {
 const checkpointRetryTicks = 4 * retryTicks
 
 // onCheckpoint continues when the superblock refers to a checkpoint, or when the checkpoint has
-// failed because the disk was full or a newer one was installed.
+// failed because the disk was full, the state machine's snapshot failed, or a newer one was
+// installed.
 func (h *Host) onCheckpoint(done *checkpointDone) {
 	c, job := &h.checkpoints, done.job
 	c.inFlight--
@@ -241,8 +254,10 @@ func (h *Host) onCheckpoint(done *checkpointDone) {
 	h.stream.trimDue = true
 	if done.failed || job.id.Op < c.prepare.Op {
 		c.wait = checkpointRetryTicks
+		h.stream.checkpointDue = h.stream.machine != nil && c.applied.Op > c.prepare.Op
 		return
 	}
+	h.stream.checkpointDue = false
 	c.prepare, c.ref, h.repair.snapshot = job.snapshot.Prepare, job.id, 0
 	if f := &h.files; f.store != nil {
 		layout, _ := f.machine.Layout(job.snapshot.State) // It was made or verified here.
@@ -280,9 +295,11 @@ func (h *Host) tickCheckpoints() {
 	}
 	// The next checkpoint may be due as soon as the last one ends. No op may come to trigger it,
 	// because a host whose checkpoint is too old accepts none.
-	if c.wait == 0 && c.applied.Op >= c.next {
+	if c.wait == 0 && (c.applied.Op >= c.next || h.stream.checkpointDue) {
 		h.takeCheckpoint()
-		return
+		if !h.machineIsAhead() {
+			return
+		}
 	}
 	switch need := h.storage.takeBlocking(h.group); {
 	case need != (wal.Need{}) && c.applied.Op > c.prepare.Op:

@@ -103,7 +103,7 @@
 // corrupt segment is repaired with the same messages, without the core (repair.go).
 //
 // The state machine of package replicate chooses the ops of its checkpoints itself, and has its
-// state streamed to and from a file (stream.go).
+// state streamed to and from a file (stream.go). It runs outside the event loop (stream_apply.go).
 //
 // # Full disk
 //

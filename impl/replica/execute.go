@@ -54,7 +54,7 @@ const answerBytes = 96
 func (h *Host) execute() (bodyBytes int) {
 	id := h.executes[0]
 	next, available := h.nextBody(id)
-	if !available {
+	if !available || h.awaitsMachine(next) {
 		return 0
 	}
 	h.executes = slices.Delete(h.executes, 0, 1) // in place: the core hands out one at a time
@@ -102,6 +102,9 @@ func (h *Host) execute() (bodyBytes int) {
 	h.inputs = append(h.inputs, done)
 	h.bodies.executed(p)
 	h.executed(&p.Header)
+	if h.stream.machine != nil { // It has done the work elsewhere.
+		return 0
+	}
 	return len(p.Body)
 }
 

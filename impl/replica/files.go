@@ -104,9 +104,10 @@ func (h *Host) writeTail() {
 	})
 }
 
-// throttled reports that execution must wait for the data queue. The ops stay in the WAL meanwhile.
+// throttled reports that execution must wait for the data queue or for a streaming state machine.
+// The ops stay in the WAL meanwhile.
 func (h *Host) throttled() bool {
-	return h.stream.pauses > 0 ||
+	return h.stream.pauses > 0 || h.stream.applying ||
 		h.files.writing && h.storage.tailBytes.Load() > h.storage.options.TailBytes
 }
 
@@ -154,4 +155,7 @@ func (h *Host) tickFiles() {
 	h.tickRepair()
 	h.trim()
 	h.trimStates()
+	if h.ticks%retryTicks == 0 {
+		h.applyWhileStalled()
+	}
 }

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -11,38 +12,60 @@ import (
 
 // A large state does not fit into memory twice, and takes too long to serialize in the event loop.
 // A streaming state machine therefore keeps its snapshot in a state file, and the checkpoint's
-// snapshot has only the file's manifest. The data queue writes, sends, receives and restores the
-// file. In a state transfer the file follows the snapshot, as a partition's segments do.
+// snapshot has only the file's manifest. The state machine writes and restores the file on
+// goroutines of its own, and the data queue sends and receives it. In a state transfer the file
+// follows the snapshot, as a partition's segments do.
 
 // streamOps is how many ops may lie above the checkpoint of a streaming state machine before the
 // host takes one by itself. At twice that number it refuses requests. Each op takes about 400 bytes
 // of memory.
 const streamOps = 3 << 16
 
-// streaming is a state machine whose snapshots are state files. Its Restore takes a manifest.
+// streaming is a state machine that runs outside the event loop, and whose snapshots are state
+// files. Its slow methods return at once. It does their work in the order of the calls, and then
+// calls done on the host's goroutine. After a failure that stops the node it never does.
 type streaming interface {
 	Files() statefile.Store
+	// Boot loads the checkpoint of a boot, or nil, before it returns.
+	Boot(*checkpoint.Snapshot) error
+	// Apply applies a prefix of some committed ops, at least one (stream_apply.go). Execute then
+	// returns their results.
+	Apply(ops []*wire.Prepare, done func(last wire.Op))
 	// Executed is called after each op, and reports whether a checkpoint is due.
 	Executed(*wire.PrepareHeader) (due bool)
-	// Capture begins a snapshot after an op. The data queue calls step until it returns a manifest or
-	// an error. Unless the state is frozen, no op may execute meanwhile.
-	Capture(wire.Op) (step func() (*statefile.Manifest, error), frozen bool)
-	// Load does the slow part of the next Restore, on the data queue.
-	Load(*statefile.Manifest) error
+	// Capture takes a snapshot of the state after the last op that was applied. Later ops may be
+	// applied meanwhile. The manifest is nil if the snapshot has failed.
+	Capture(done func(*statefile.Manifest))
+	// Export writes a state file for a checkpoint that has none. The state may be of a later op.
+	Export(of statefile.Header, done func(*statefile.Manifest))
+	// Load replaces the state by that of an installed checkpoint.
+	Load(s *checkpoint.Snapshot, done func())
 }
 
-// stream is a host's side of its state files. machine is nil for other state machines.
+// stream is a host's side of a streaming state machine. machine is nil for other state machines.
 type stream struct {
 	machine streaming
-	// manifest is that of the newest durable checkpoint, and scrubbed the next block to verify.
+	// manifest is that of the newest durable checkpoint.
 	manifest statefile.Manifest
+	// scrubbed is the offset of the next block to verify.
 	scrubbed int64
-	// pauses counts the jobs of the data queue that read or replace the state, for which execution
-	// must wait.
+	// exported is the state file that was last written for a peer, or nil.
+	exported *statefile.Manifest
+	// exporting is set while such a file is being written.
+	exporting bool
+
+	// lastApplied is the last op in the machine's state. The host may not have executed it yet.
+	lastApplied wire.Op
+	// applying is set from the choice of the next ops until the machine has applied them.
+	applying bool
+	// pauses counts the captures and loads that no further op may overtake.
 	pauses int
-	// trimDue reports that a file may have become obsolete, and trimmedPins is the number of pins at
-	// the last trim.
-	trimDue     bool
+	// checkpointDue is set while a checkpoint waits for the machine, or for its next attempt.
+	checkpointDue bool
+
+	// trimDue reports that a file may have become obsolete.
+	trimDue bool
+	// trimmedPins is the number of pins at the last trim.
 	trimmedPins int
 }
 
@@ -56,35 +79,61 @@ func (h *Host) streamLimit() wire.Op {
 	return base + 2*streamOps
 }
 
-// writeState writes the state file of a checkpoint, and then passes the checkpoint on.
-func (h *Host) writeState(job *checkpointJob) {
-	step, frozen := h.stream.machine.Capture(job.snapshot.Prepare.Op)
-	if !frozen {
-		h.stream.pauses++
-	}
-	h.continueState(job, step, frozen)
+// afterTrim calls write once no trim is on the data queue, which would remove a new state file. The
+// caller must count as a checkpoint in flight, so that no further trim begins.
+func (h *Host) afterTrim(write func()) {
+	h.offload(func() error { return nil }, func(error) { write() })
 }
 
-func (h *Host) continueState(
-	job *checkpointJob, step func() (*statefile.Manifest, error), frozen bool,
-) {
-	var manifest *statefile.Manifest
-	h.offload(func() (err error) { manifest, err = step(); return err }, func(err error) {
-		if manifest == nil && err == nil {
-			h.continueState(job, step, frozen)
-			return
-		}
-		if !frozen {
-			h.stream.pauses--
-		}
-		if err != nil {
-			h.config.Log.Error("the disk has no space for a snapshot; free some", "reason", err)
-			h.onCheckpoint(&checkpointDone{job: job, failed: true})
-			return
-		}
-		job.snapshot.State = manifest.Encode()
-		h.storage.takeCheckpoint(job)
+// writeState captures the state of a checkpoint, and then passes the checkpoint on.
+func (h *Host) writeState(job *checkpointJob) {
+	s := &h.stream
+	s.pauses++
+	h.afterTrim(func() {
+		s.pauses--
+		s.machine.Capture(func(manifest *statefile.Manifest) {
+			// An install may have replaced the state since the checkpoint began.
+			if manifest == nil || manifest.Op != job.snapshot.Prepare.Op {
+				h.onCheckpoint(&checkpointDone{job: job, failed: true})
+				return
+			}
+			job.snapshot.State = manifest.Encode()
+			h.storage.takeCheckpoint(job)
+		})
 	})
+}
+
+// export gives a pinned checkpoint the state file that it lacks, and then answers the first
+// request. The peer gets the checkpoint's client table with the machine's present state. It replays
+// the ops between the two without applying them (spec/Durable.tla Install).
+func (h *Host) export(p *pin, snapshot checkpoint.Snapshot, asked vsr.ReadChunk) {
+	s := &h.stream
+	serve := func(manifest *statefile.Manifest) {
+		snapshot.State, p.manifest, p.idle = manifest.Encode(), *manifest, 0
+		p.content, p.ref = checkpoint.Encode(snapshot)
+		h.readPinned(p, asked)
+	}
+	switch {
+	case s.exported != nil && s.exported.Op == p.prepare.Op:
+		serve(s.exported)
+	case s.exporting || p.prepare != h.checkpoints.prepare:
+		h.unpin(p) // The peer asks again.
+	default:
+		s.exporting = true
+		h.checkpoints.inFlight++ // This also keeps the log that the peer needs next.
+		h.afterTrim(func() {
+			s.machine.Export(p.manifest.Header, func(manifest *statefile.Manifest) {
+				h.checkpoints.inFlight--
+				s.exporting, s.exported, s.trimDue = false, manifest, true
+				if manifest == nil {
+					h.unpin(p)
+					return
+				}
+				serve(manifest)
+				h.run()
+			})
+		})
+	}
 }
 
 // adoptState records the manifest of the newest durable checkpoint.
@@ -95,18 +144,15 @@ func (h *Host) adoptState(state []byte) {
 	}
 }
 
-// loadState restores an installed checkpoint on the data queue, and then finishes the install.
+// loadState lets the machine restore an installed checkpoint, and then finishes the install.
 func (h *Host) loadState(job *checkpointJob) {
-	manifest := h.stream.manifest
+	s := &h.stream
 	h.checkpoints.inFlight++
-	h.stream.pauses++
-	h.offload(func() error { return h.stream.machine.Load(&manifest) }, func(err error) {
-		if err != nil {
-			h.storage.breakDown(err)
-			return
-		}
+	s.pauses++
+	s.machine.Load(&job.snapshot, func() {
 		h.checkpoints.inFlight--
-		h.stream.pauses--
+		s.pauses--
+		s.lastApplied = job.snapshot.Prepare.Op
 		h.installed(job)
 	})
 }
@@ -120,6 +166,7 @@ func (h *Host) sendState(p *pin, at int64, answer vsr.ChunkRead) {
 	}, func(error) {
 		if unread != nil {
 			h.counters.Unreadable++
+			h.stream.exported = nil
 			h.unpin(p)
 			h.checkSnapshot(p.ref, unread)
 		}

@@ -92,6 +92,10 @@ func (h *Host) load(p *pin, asked vsr.ReadChunk) {
 			h.step(vsr.ChunkRead{ReadChunk: asked})
 			return
 		}
+		if p.manifest.Omitted {
+			h.export(p, snapshot, asked)
+			return
+		}
 		p.content = content
 		h.readPinned(p, asked)
 	})

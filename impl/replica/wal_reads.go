@@ -2,7 +2,6 @@ package replica
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
@@ -140,20 +139,23 @@ func (h *Host) storedFrom(first wire.PrepareID) []wire.PrepareID {
 	ids := []wire.PrepareID{first}
 	last := min(h.core.Standing().CommitMax, first.Op+readAheadOps-1)
 	for op := first.Op + 1; op <= last; op++ {
-		stored := h.core.StoredAt(op)
-		i := slices.IndexFunc(stored, func(c wire.Checksum) bool {
-			return h.core.InLog(wire.PrepareID{Op: op, Checksum: c})
-		})
-		if i < 0 {
-			break
-		}
-		id := wire.PrepareID{Op: op, Checksum: stored[i]}
-		if h.bodies.get(id) != nil {
+		id, stored := h.storedInLog(op)
+		if !stored || h.bodies.get(id) != nil {
 			break
 		}
 		ids = append(ids, id)
 	}
 	return ids
+}
+
+// storedInLog returns the prepare that the log has at an op, if its body is stored.
+func (h *Host) storedInLog(op wire.Op) (id wire.PrepareID, stored bool) {
+	for _, checksum := range h.core.StoredAt(op) {
+		if id := (wire.PrepareID{Op: op, Checksum: checksum}); h.core.InLog(id) {
+			return id, true
+		}
+	}
+	return id, false
 }
 
 // keepReadAhead takes the ops that were read for execution. It keeps an error only for the first,

@@ -18,7 +18,7 @@ var (
 	causeSnapshot = cause{
 		"Snapshot writes different bytes for the same state.",
 		"Write maps in sorted order: encoding/json does, and encoding/gob does not. Snapshot must not " +
-			"change the state.",
+			"change the state. If the bytes cannot be equal, implement replicate.Digester.",
 	}
 	causeRandom = cause{
 		"Apply is not deterministic: copies that got the same commands differ.",
@@ -38,11 +38,22 @@ var (
 	causeRestore = cause{
 		"A machine that was restored from a snapshot differs from the original.",
 		"Snapshot must write every field that Apply uses, and Restore must set it. encoding/json omits " +
-			"unexported fields. A Read of the snapshot may return fewer bytes than asked.",
+			"unexported fields. A Read of the snapshot may return fewer bytes than asked. The Restore " +
+			"of a Durable must remove the old state.",
 	}
 	causeFreeze = cause{
 		"The function of Freeze did not write the state as of Freeze.",
 		"Later commands run before the function does. Freeze must copy whatever Apply changes in place.",
+	}
+	causeReopen = cause{
+		"After a crash, the machine's state is not the one that AppliedIndex names.",
+		"Store the index in the same transaction as the effects of its command, and load all of the " +
+			"state in Test.Open.",
+	}
+	causeBatch = cause{
+		"A batch of commands has another effect than the same commands one by one.",
+		"In ApplyBatch, each command must see the changes of those before it, and its result must stay " +
+			"intact until the call returns.",
 	}
 	causeRead = cause{
 		"A read changed the state.",
@@ -66,7 +77,12 @@ func (m *machine) diagnose() cause {
 	if m.applied > 0 {
 		want.result = r.log[m.applied-1].result
 	}
-	repeat := func(restored bool) (fresh *machine, got outcome) {
+	var fresh *machine
+	defer func() { fresh.close() }()
+	repeat := func(restored bool) (got outcome) {
+		if fresh != nil {
+			fresh.close()
+		}
 		fresh, got.result = m.sim.newMachine("a new copy"), want.result
 		if restored {
 			fresh.restore(m.restoredAt)
@@ -75,16 +91,16 @@ func (m *machine) diagnose() cause {
 			got.result = fresh.apply()
 		}
 		got.snapshot = fresh.snapshot()
-		return fresh, got
+		return got
 	}
-	fresh, first := repeat(false)
+	first := repeat(false)
 	for range experiments {
 		if !bytes.Equal(fresh.snapshot(), first.snapshot) {
 			return causeSnapshot
 		}
 	}
 	for range experiments {
-		if _, again := repeat(false); !again.equal(first) {
+		if again := repeat(false); !again.equal(first) {
 			return causeRandom
 		}
 	}
@@ -95,9 +111,15 @@ func (m *machine) diagnose() cause {
 		return causeClock
 	}
 	for i := 0; m.restored && i < experiments; i++ {
-		if _, again := repeat(true); !again.equal(want) {
+		if again := repeat(true); !again.equal(want) {
 			return causeRestore
 		}
+	}
+	if m.restored && m.applied == m.restoredAt && m.user.Durable() { // It had another state before.
+		return causeRestore
+	}
+	if m.batched {
+		return causeBatch
 	}
 	return causeOutside
 }
@@ -105,6 +127,9 @@ func (m *machine) diagnose() cause {
 // report fails the run because a copy differs from the reference after a number of commands.
 func (m *machine) report(found cause, commands int, got, want outcome) {
 	what, ours, theirs := "snapshot", got.snapshot, want.snapshot
+	if m.user.StateDigest != nil {
+		what = "digest"
+	}
 	if !bytes.Equal(got.result, want.result) {
 		what, ours, theirs = "result", got.result, want.result
 	}
@@ -121,7 +146,7 @@ func (m *machine) describe() string {
 	r, text := &m.sim.reference, ""
 	if m.restored {
 		text = fmt.Sprintf("  %s began with the snapshot after %d commands: %s\n", m.name, m.restoredAt,
-			quote(r.snapshotAfter(m.restoredAt)))
+			quote(r.imageAfter(m.restoredAt)))
 	}
 	if m.applied > m.restoredAt {
 		text += fmt.Sprintf("  command %d: %s\n", m.applied, quote(r.log[m.applied-1].command.Data))

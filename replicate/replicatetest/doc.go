@@ -20,8 +20,13 @@
 // between two disk operations. They lose power, which tears unsynced writes. They pause, hand over
 // and shut down, and lose their disks, one at a time. The network delays, reorders, repeats and
 // drops messages, and is partitioned in one or both directions. Snapshots are frequent, and lagging
-// nodes fetch them. In half of the runs, nodes are also added, removed and replaced. Then all
+// nodes fetch them. In half of the runs, nodes are also added, removed and replaced. Machines are
+// slow or hang for seconds, the writer of a snapshot fails, and Restore gets short reads. Then all
 // faults end.
+//
+// A [replicate.Durable] gets a real directory from [Test].Open. A crash leaves its files as they
+// are between two calls, without its Close. A power cut may take them back to its last Sync. Errors
+// of its disk stop the node.
 //
 // # Checks
 //
@@ -30,6 +35,9 @@
 //     snapshot. One copy runs in another time zone.
 //   - Snapshots. A machine that is restored from a snapshot must behave like the original. The
 //     function of a [replicate.Freezer] must write the state as of Freeze.
+//     For a [replicate.Digester], its digest is compared in place of its snapshot.
+//   - Files. After a crash, a Durable must have the state that its index names, and all that it had
+//     at its last Sync. A batch must have the effect of its commands one by one.
 //   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
 //     once, returns the result of that Apply, and is not applied after [replicate.ErrNotApplied].
 //   - Progress. After the faults, all nodes must catch up, and all operations must end.
@@ -52,7 +60,8 @@
 // Clients run one at a time, and switch only within a call of a node or of Sleep. Neither clients
 // nor machines may start goroutines: one that calls a node ends the test binary with a panic. No
 // data race shows. Clocks never differ, and disks neither fill up nor corrupt data. All nodes run
-// the same version of the machine.
+// the same version of the machine. No crash hits a Durable within a method, and nothing checks that
+// its Sync reaches the disk.
 //
 // All copies share one process. So a machine passes although it depends on the host name, the
 // environment, files, the Go version or the architecture (the size of int, floating-point results).

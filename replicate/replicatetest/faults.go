@@ -7,12 +7,15 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
 )
 
+// stuckTicksMax is the longest time for which a machine hangs. A node gives up its role after 300.
+const stuckTicksMax = 500
+
 // faults has the rates that the seed has chosen. The zero value has no faults.
 type faults struct {
 	network testbed.NetworkRates
 	// rate is how often each kind of fault hits a node, per testbed.RateTicks.
 	rate int
-	// slowPercent of the disk jobs are slow.
+	// slowPercent of the disk jobs and of the commands are slow.
 	slowPercent int
 	// No fault of a node or a link begins before the tick quietUntil.
 	quietUntil int
@@ -65,12 +68,50 @@ func (s *simulation) Count(kind string) {
 // Healed implements testbed.Injector.
 func (s *simulation) Healed() bool { return s.faults == faults{} }
 
-// diskTicks lets commands run between a Freeze and the writing of its snapshot.
+// diskTicks returns how long a job of an I/O queue takes.
 func (s *simulation) diskTicks(queue replica.Lane) int {
 	if queue == replica.LaneData || s.random.Chance(s.faults.slowPercent, 100) {
 		return s.random.Skewed(16)
 	}
 	return 1
+}
+
+// stand lets time pass within a call of the node's machine. A boot takes no time.
+func (b *boot) stand(ticks int) {
+	if s := b.sim; b.lifetime != nil && ticks > 0 {
+		s.tasks.Wait(b.lifetime, nil, s.schedule.Now, s.schedule.Now+ticks)
+	}
+}
+
+// delayCommand makes some commands slow.
+func (b *boot) delayCommand() {
+	s := b.sim
+	if s.random.Chance(s.faults.slowPercent, 100) {
+		b.stand(s.random.Skewed(16))
+	}
+	b.stand(b.stuckUntil - s.schedule.Now)
+}
+
+// delayState is the time of a call that handles the whole state.
+func (b *boot) delayState() { b.stand(b.sim.random.Skewed(16)) }
+
+// failsSnapshot reports whether the writer of a snapshot fails.
+func (b *boot) failsSnapshot() bool {
+	fails := !b.sim.Healed() && b.sim.random.Chance(1, 16)
+	if fails {
+		b.sim.counts.failedCalls++
+	}
+	return fails
+}
+
+// failStorage rarely returns an error of the machine's own disk, which stops the node.
+func (b *boot) failStorage() error {
+	if !b.sim.random.Chance(b.sim.faults.rate/3, testbed.RateTicks) {
+		return nil
+	}
+	b.sim.counts.failedCalls++
+	b.doomed = true
+	return errInjected
 }
 
 // injectFaults is called at each tick of the first phase.
@@ -94,6 +135,9 @@ func (s *simulation) injectFaults() {
 		s.loseDisk(n)
 	case due():
 		s.isolateOnlyCopy()
+	case due() && n.Up:
+		s.counts.stuck++
+		n.boot.stuckUntil = s.schedule.Now + s.random.Between(100, stuckTicksMax)
 	}
 }
 

@@ -2,9 +2,9 @@ package replicatetest
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
@@ -16,11 +16,14 @@ type entry struct {
 	// moment is when the first node applied the command.
 	moment int64
 	outcome
+	// image is the snapshot after the command, if the outcome has a digest in its place.
+	image []byte
 	// claimed reports that a Submit has returned this entry's result.
 	claimed bool
 }
 
-// outcome is the result of a command, and the snapshot after it.
+// outcome is the result of a command, and the snapshot after it. For a Digester the digest stands
+// in for the snapshot.
 type outcome struct{ result, snapshot []byte }
 
 func (o outcome) equal(other outcome) bool {
@@ -32,7 +35,8 @@ func (o outcome) equal(other outcome) bool {
 type reference struct {
 	sim     *simulation
 	machine *machine
-	initial []byte
+	// initial describes the machine before the first command.
+	initial entry
 	log     []entry
 	// twin is restored far more often than a node, so that it meets rare states.
 	twin *machine
@@ -40,30 +44,51 @@ type reference struct {
 
 func (r *reference) start() {
 	r.machine = r.sim.newMachine("the first copy")
-	r.initial = r.machine.snapshot()
+	r.initial.snapshot, r.initial.image = r.machine.snapshot(), r.machine.imageOfDigester()
 	r.twin = r.sim.newMachine("a second copy")
-	r.twin.compare(outcome{snapshot: r.twin.snapshot()}, outcome{snapshot: r.initial})
+	r.twin.compare(outcome{snapshot: r.twin.snapshot()}, r.initial.outcome)
 }
 
-// snapshotAfter returns the snapshot after a number of commands.
-func (r *reference) snapshotAfter(commands int) []byte {
+func (r *reference) after(commands int) *entry {
 	if commands == 0 {
-		return r.initial
+		return &r.initial
 	}
-	return r.log[commands-1].snapshot
+	return &r.log[commands-1]
+}
+
+// snapshotAfter returns the snapshot, or the digest, after a number of commands.
+func (r *reference) snapshotAfter(commands int) []byte { return r.after(commands).snapshot }
+
+// imageAfter returns what Snapshot wrote after a number of commands.
+func (r *reference) imageAfter(commands int) []byte {
+	if r.machine.user.StateDigest != nil {
+		return r.after(commands).image
+	}
+	return r.snapshotAfter(commands)
+}
+
+// restoreTwin restores the last snapshot. A machine on disk first gets an earlier one, so that the
+// second Restore has a state to replace.
+func (r *reference) restoreTwin() {
+	r.twin.close()
+	r.twin = r.sim.newMachine("a restored copy")
+	if r.twin.user.Durable() {
+		r.twin.restoreChecked(r.sim.random.IntN(len(r.log) + 1))
+	}
+	r.twin.restoreChecked(len(r.log))
 }
 
 // add appends a command that no node has applied before.
 func (r *reference) add(c engine.Command) {
 	s, before := r.sim, r.snapshotAfter(len(r.log))
 	if s.random.Chance(1, 8) {
-		r.twin = s.newMachine("a restored copy")
-		r.twin.restoreChecked(len(r.log))
+		r.restoreTwin()
 	}
 	s.moment++
 	r.log = append(r.log, entry{command: c, moment: s.moment})
 	e := &r.log[len(r.log)-1]
 	e.outcome = outcome{r.machine.apply(), r.machine.snapshot()}
+	e.image = r.machine.imageOfDigester()
 	s.counts.commands++
 	if bytes.Equal(e.snapshot, before) {
 		e.snapshot = before // This saves memory.
@@ -88,6 +113,7 @@ func (r *reference) replay(name string) {
 	for m.applied < len(r.log) && !r.sim.failed() {
 		m.applyChecked()
 	}
+	m.close()
 }
 
 // machine is one copy of the user's machine. After a failure it calls no more of the user's code.
@@ -102,12 +128,46 @@ type machine struct {
 	// writing reports that a snapshot has been begun and is not written yet. The user's Snapshot must
 	// not be called meanwhile.
 	writing bool
+	// directory has the files of a machine from Test.Open.
+	directory string
+	// batched reports that the machine has applied several commands in one call.
+	batched bool
+	closed  bool
 }
 
-func (s *simulation) newMachine(name string) *machine {
+func (s *simulation) newMachine(name string) *machine { return s.openMachine(name, nil) }
+
+// openMachine makes a copy of the user's machine, whose directory begins with some files.
+func (s *simulation) openMachine(name string, found files) *machine {
 	m := &machine{sim: s, name: name, user: &engine.Machine{}}
-	m.guard("Test.New", func() error { m.user = s.app.newMachine(); return nil })
+	if s.app.open == nil {
+		m.guard("Test.New", func() error { m.user = s.app.newMachine(); return nil })
+		if m.user.Durable() {
+			s.fail("Test.New returned a replicate.Durable. Set Test.Open instead, which gets a " +
+				"directory for each copy.")
+		}
+		return m
+	}
+	m.directory = s.makeDirectory(found)
+	m.guard("Test.Open", func() error {
+		opened, err := s.app.open(m.directory)
+		if err == nil {
+			m.user = opened
+		}
+		return err
+	})
 	return m
+}
+
+// close ends a copy that is not needed any more.
+func (m *machine) close() {
+	if m.user.Close != nil && !m.closed {
+		m.guard("Close", m.user.Close)
+	}
+	m.closed = true
+	if m.directory != "" {
+		_ = os.RemoveAll(m.directory) // The end of the test tries again.
+	}
 }
 
 // guard calls the user's code, and fails the run for a panic or an error.
@@ -128,31 +188,110 @@ func (m *machine) guard(method string, call func() error) {
 
 // apply applies the next command of the log.
 func (m *machine) apply() (result []byte) {
-	c := m.sim.reference.log[m.applied].command
-	c.Data = bytes.Clone(c.Data)
-	m.applied++
+	if m.user.Durable() {
+		return m.applyBatch(1)[0]
+	}
+	c := m.next()
 	m.guard("Apply", func() error { result = bytes.Clone(m.user.Apply(c)); return nil })
 	return result
 }
 
-func (m *machine) snapshot() []byte {
+// next takes the next command of the log.
+func (m *machine) next() engine.Command {
+	c := m.sim.reference.log[m.applied].command
+	c.Data = bytes.Clone(c.Data)
+	m.applied++
+	return c
+}
+
+// applyBatch applies the next commands of the log to a machine on disk, in one call.
+func (m *machine) applyBatch(n int) [][]byte {
+	commands, results := make([]engine.Command, n), make([][]byte, n)
+	for i := range commands {
+		commands[i] = m.next()
+	}
+	m.batched = m.batched || n > 1
+	m.guard("ApplyBatch", func() error {
+		returned, err := m.user.ApplyBatch(commands)
+		if err == nil && len(returned) != n {
+			return fmt.Errorf("it returned %d results, expected %d", len(returned), n)
+		}
+		for i := 0; i < n && err == nil; i++ {
+			results[i] = bytes.Clone(returned[i])
+		}
+		return err
+	})
+	m.checkIndex("ApplyBatch")
+	return results
+}
+
+func (m *machine) index() (index uint64) {
+	m.guard("AppliedIndex", func() (err error) { index, err = m.user.AppliedIndex(); return err })
+	return index
+}
+
+// checkIndex requires a machine on disk to know its last command.
+func (m *machine) checkIndex(after string) {
+	if got, want := m.index(), m.sim.reference.after(m.applied).command.Index; got != want {
+		m.sim.fail("AppliedIndex is %d after %s, expected %d.\n%sStore the Index of each batch's last "+
+			"command, also if that command changes nothing, and include it in snapshots.", got, after, want,
+			m.describe())
+	}
+}
+
+// snapshot returns what two copies with equal states must agree on.
+func (m *machine) snapshot() (state []byte) {
+	if m.user.StateDigest == nil {
+		return m.image()
+	}
+	m.guard("StateDigest", func() error { state = bytes.Clone(m.user.StateDigest()); return nil })
+	return state
+}
+
+// image returns what Snapshot writes.
+func (m *machine) image() []byte {
 	var written bytes.Buffer
 	m.guard("Snapshot", func() error { return m.user.Snapshot(&written) })
 	return written.Bytes()
 }
 
-// restore restores the reference's snapshot after a number of commands.
-func (m *machine) restore(commands int) {
-	m.applied, m.restoredAt, m.restored = commands, commands, true
-	snapshot := bytes.NewReader(m.sim.reference.snapshotAfter(commands))
-	m.guard("Restore", func() error { return m.user.Restore(shortReader{snapshot}) })
+func (m *machine) imageOfDigester() []byte {
+	if m.user.StateDigest == nil {
+		return nil
+	}
+	return m.image()
 }
 
-// shortReader returns fewer bytes than asked, as a node's reader does at the end of a block.
-type shortReader struct{ from io.Reader }
+// restore restores the reference's snapshot after a number of commands.
+func (m *machine) restore(commands int) {
+	m.restoreImage(commands, m.sim.reference.imageAfter(commands))
+}
+
+func (m *machine) restoreImage(commands int, image []byte) {
+	m.applied, m.restoredAt, m.restored = commands, commands, true
+	m.guard("Restore", func() error { return m.user.Restore(&shortReader{rest: image}) })
+	if m.user.Durable() {
+		m.checkIndex("Restore")
+	}
+}
+
+// shortReader returns fewer bytes than asked, as a node's reader does at the end of a block. The
+// first reads are of 1, 2, 3 and more bytes, so that they are short behind a bufio.Reader too.
+type shortReader struct {
+	rest  []byte
+	reads int
+}
 
 // Read implements io.Reader.
-func (r shortReader) Read(p []byte) (int, error) { return r.from.Read(p[:(len(p)+1)/2]) }
+func (r *shortReader) Read(p []byte) (int, error) {
+	if len(r.rest) == 0 {
+		return 0, io.EOF
+	}
+	r.reads++
+	n := copy(p[:min((len(p)+1)/2, r.reads)], r.rest)
+	r.rest = r.rest[n:]
+	return n, nil
+}
 
 func (m *machine) applyChecked() []byte {
 	want := m.sim.reference.log[m.applied].outcome
@@ -177,93 +316,4 @@ func (m *machine) compare(got, want outcome) {
 	if !m.sim.failed() && !got.equal(want) {
 		m.report(m.diagnose(), m.applied, got, want)
 	}
-}
-
-// replicaMachine is the machine of a node. Its snapshots begin with the number of applied commands,
-// so that a restored copy knows its place in the reference's log.
-type replicaMachine struct{ *machine }
-
-// newMachine implements engine.Config.Machine.
-func (b *boot) newMachine() *engine.Machine {
-	m := &replicaMachine{b.sim.newMachine(fmt.Sprint("node ", b.ID))}
-	b.machine = m
-	adapted := &engine.Machine{
-		Value: m.user.Value, Apply: m.execute, Restore: m.load,
-		Snapshot: func(w io.Writer) error { return m.save(w, m.applied, m.snapshot()) },
-	}
-	if m.user.Freeze != nil {
-		adapted.Freeze = m.freeze
-	}
-	return adapted
-}
-
-func (m *replicaMachine) execute(c engine.Command) []byte {
-	s, r := m.sim, &m.sim.reference
-	if s.failed() {
-		return nil
-	}
-	if m.applied == len(r.log) {
-		r.add(c)
-	}
-	first := r.log[m.applied].command
-	if first.Op != c.Op || !first.Time.Equal(c.Time) || !bytes.Equal(first.Data, c.Data) {
-		s.failDefect("a committed command is lost: %s applied %s at op %d, where another node applied "+
-			"%s at op %d", m.name, quote(c.Data), c.Op, quote(first.Data), first.Op)
-	}
-	return m.applyChecked()
-}
-
-func (m *replicaMachine) freeze() func(io.Writer) error {
-	var write func(io.Writer) error
-	m.guard("Freeze", func() error { write = m.user.Freeze(); return nil })
-	m.writing = true
-	frozenAt := m.applied
-	return func(w io.Writer) error {
-		var written bytes.Buffer
-		m.guard("The function of Freeze", func() error { return write(&written) })
-		m.writing = false
-		got, want := written.Bytes(), m.sim.reference.snapshotAfter(frozenAt)
-		if !m.sim.failed() && !bytes.Equal(got, want) {
-			m.report(causeFreeze, frozenAt, outcome{snapshot: got}, outcome{snapshot: want})
-		}
-		return m.save(w, frozenAt, got)
-	}
-}
-
-func (*replicaMachine) save(w io.Writer, commands int, snapshot []byte) error {
-	_, err := w.Write(append(binary.AppendUvarint(nil, uint64(commands)), snapshot...))
-	return err
-}
-
-func (m *replicaMachine) load(from io.Reader) error {
-	stored, err := io.ReadAll(from)
-	if err != nil {
-		return err
-	}
-	r := &m.sim.reference
-	commands, size := binary.Uvarint(stored)
-	if size <= 0 || commands > uint64(len(r.log)) {
-		return fmt.Errorf("no machine has written the snapshot %s", quote(stored))
-	}
-	m.sim.counts.restores++
-	m.restore(int(commands))
-	m.compareSnapshot(stored[size:])
-	m.compareSnapshot(m.snapshot())
-	return nil
-}
-
-// checkRead finds a read that has changed the state.
-func (m *replicaMachine) checkRead() {
-	if m.writing {
-		return
-	}
-	got, want := m.snapshot(), m.sim.reference.snapshotAfter(m.applied)
-	if m.sim.failed() || bytes.Equal(got, want) {
-		return
-	}
-	found := m.diagnose()
-	if found == causeOutside {
-		found = causeRead
-	}
-	m.report(found, m.applied, outcome{snapshot: got}, outcome{snapshot: want})
 }

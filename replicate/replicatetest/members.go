@@ -50,6 +50,7 @@ func (s *simulation) Install(id int, list *members.List) {
 }
 
 func (n *node) join(list *members.List) {
+	n.machineFiles = machineFiles{}
 	if err := n.Join(n.sim.random.Uint64(), list); err != nil {
 		n.sim.failDefect("node %d cannot join: %v", n.ID, err)
 	}

@@ -34,7 +34,8 @@ type node struct {
 	// replaced reports that the disk replaces a lost one, and that the node has not been ready since.
 	replaced bool
 	// boot is the latest one, which may be over.
-	boot *boot
+	boot         *boot
+	machineFiles machineFiles
 }
 
 // boot is one incarnation of a node. It is the engine's event loop and network.
@@ -49,6 +50,8 @@ type boot struct {
 	machine  *replicaMachine
 	lifetime context.Context //nolint:containedctx // It ends with the boot.
 	cancel   context.CancelFunc
+	// stuckUntil is the tick before which the machine applies no command.
+	stuckUntil int
 	// doomed reports that the process is dead, and that the simulator has yet to crash it.
 	doomed, over bool
 }
@@ -56,6 +59,7 @@ type boot struct {
 // format gives the node the disk of a new cluster.
 func (n *node) format() {
 	s := n.sim
+	n.machineFiles = machineFiles{}
 	state := groups.Identity{Cluster: clusterName, Replica: n.ID, Replicas: len(s.computers)}.State()
 	err := n.ReplaceDisk(s.random.Uint64(), state)
 	if err == nil {
@@ -83,11 +87,16 @@ func (n *node) Restart() {
 	n.boot, n.Up, n.PausedUntil = b, true, 0
 	b.lifetime, b.cancel = context.WithCancel(context.Background())
 	for _, task := range b.engine.Tasks() {
-		s.tasks.Spawn(func() {
-			defer s.recoverDefect()
-			b.check(task(b.lifetime))
-		})
+		s.spawn(func() { b.check(task(b.lifetime)) })
 	}
+}
+
+// spawn stands in for a goroutine of a node.
+func (s *simulation) spawn(run func()) {
+	s.tasks.Spawn(func() {
+		defer s.recoverDefect()
+		run()
+	})
 }
 
 func (b *boot) open() (err error) {
@@ -108,6 +117,7 @@ func (b *boot) open() (err error) {
 		},
 		Machine: b.newMachine, Host: replica.Config{Seed: s.random.Uint64(), Gather: true},
 		BlockBytes: s.blockBytes, SnapshotSpacing: s.snapshotSpacing, Close: b.close,
+		Go:     s.spawn,
 		OnCall: func(c engine.Call) func([]byte, error) { return s.calls.begin(b, c) },
 	}, b.storage, groups.Environment{
 		Clock: s, Network: b, Disk: b.Disk, Shard: func(wire.GroupID) groups.Shard { return b },
@@ -140,7 +150,8 @@ func (n *node) Stop() {
 	b.over = true
 	b.engine.Stop(errCrashed)
 	b.cancel()
-	b.engine.Release()
+	b.keepFiles()
+	b.engine.Release(func(error) {}) // The machine's guard has reported any error.
 	n.Disk.Inject(nil)
 	n.sim.counts.transfers += int(b.group.Host().Counters().Installed)
 }
@@ -237,7 +248,10 @@ func (b *boot) Offer(e groups.Event) bool {
 }
 
 // Do implements groups.Shard. A task runs only between two iterations of the event loop.
-func (*boot) Do(ctx context.Context, f func()) error {
+func (b *boot) Do(ctx context.Context, f func()) error {
+	for b.Paused() && !b.over && !b.sim.ended {
+		b.stand(1)
+	}
 	if ctx.Err() == nil {
 		f()
 	}

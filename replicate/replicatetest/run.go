@@ -19,10 +19,14 @@ import (
 
 const defaultSeeds, shortSeeds = 100, 10
 
-// Test describes an application. New and Client are required.
+// Test describes an application. Client is required, and either New or Open.
 type Test[M replicate.Machine] struct {
 	// New returns a new machine in its initial state, as for [replicate.Open].
 	New func() M
+	// Open takes the place of New for a [replicate.Durable]. It returns a machine that keeps all its
+	// files in a directory. The directory is empty, or has what a crash has left. The simulator copies
+	// the files to crash a machine, so real syncs are not needed, and only slow the test down.
+	Open func(directory string) (M, error)
 	// Client does one operation of the application, which may have several calls. Each client calls it
 	// again and again. It must take all randomness from Client.Rand.
 	Client func(*Client[M])
@@ -81,6 +85,8 @@ func Run[M replicate.Machine](t *testing.T, test Test[M]) {
 // application is a [Test] without its type parameter.
 type application struct {
 	newMachine func() *engine.Machine
+	// open is nil unless the test has an Open.
+	open func(directory string) (*engine.Machine, error)
 	// operation returns the function that does one operation as a client.
 	operation func(*client) func()
 	setup     func()
@@ -93,7 +99,9 @@ type application struct {
 
 func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 	switch m := test.Model; {
-	case test.New == nil:
+	case test.New != nil && test.Open != nil:
+		return nil, errors.New("Test.New and Test.Open are both set, expected one of them")
+	case test.New == nil && test.Open == nil:
 		return nil, errors.New("Test.New is nil, expected the machine's constructor")
 	case test.Client == nil:
 		return nil, errors.New("Test.Client is nil, expected a function that submits commands")
@@ -102,13 +110,23 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 	case m != nil && (m.Init == nil || m.Step == nil && m.StepContext == nil):
 		return nil, errors.New("Test.Model lacks Init or Step, expected both")
 	}
-	return &application{
+	app := &application{
 		newMachine: engine.Adapt[replicate.Command](test.New), setup: test.Setup, model: test.Model,
 		operation: func(c *client) func() {
 			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
 			return func() { test.Client(handle) }
 		},
-	}, nil
+	}
+	if test.Open != nil {
+		app.open = func(directory string) (*engine.Machine, error) {
+			m, err := test.Open(directory)
+			if err != nil {
+				return nil, err
+			}
+			return engine.Adapt[replicate.Command](func() M { return m })(), nil
+		}
+	}
+	return app, nil
 }
 
 var namedSeed = regexp.MustCompile(`/\^?seed=(\d+)\$?$`)
@@ -155,6 +173,11 @@ type counts struct {
 	commands, changes, reads, unknown                          int
 	crashes, powerLosses, lostDisks, partitions, pauses, views int
 	restores, transfers, epochs                                int
+	// stuck counts the machines that hung, and failedCalls the calls that a fault made fail.
+	stuck, failedCalls int
+	// reopened counts the machines that found commands in their files, and unsyncedLost the power cuts
+	// that took a machine's files back to its last Sync.
+	reopened, unsyncedLost int
 	// completed counts the recorded operations that returned no error.
 	completed int
 	// suspensions counts how often user code has waited for the clock.
@@ -174,7 +197,7 @@ func (c *counts) vacuous(hasModel bool) error {
 	case c.changes == 0:
 		return fmt.Errorf("no state was checked, because none of %d commands changed what Snapshot "+
 			"writes; submit commands that Apply accepts, and write the whole state "+
-			"(encoding/json omits unexported fields)", c.commands)
+			"(encoding/json omits unexported fields), or cover it with StateDigest", c.commands)
 	case hasModel && c.completed == 0:
 		return errors.New("Test.Model checked nothing, because no operation of Client.Record " +
 			"succeeded; wrap the calls of Test.Client in c.Record")
@@ -185,10 +208,15 @@ func (c *counts) vacuous(hasModel bool) error {
 func (c *counts) summary(hasModel bool) string {
 	text := fmt.Sprintf("seeds passed: %d; %d commands, %d reads, %d unknown outcomes\n"+
 		"faults: %d crashes (%d with power loss), %d lost disks, %d partitions, %d pauses, "+
-		"%d changes of voters\n"+
+		"%d changes of voters, %d stuck machines, %d failed calls\n"+
 		"recoveries: %d views, %d restored snapshots (%d fetched from a peer)\n",
 		c.seeds, c.commands, c.reads, c.unknown, c.crashes, c.powerLosses, c.lostDisks, c.partitions,
-		c.pauses, c.epochs, c.views, c.restores, c.transfers)
+		c.pauses, c.epochs, c.stuck, c.failedCalls, c.views, c.restores, c.transfers)
+	if c.reopened+c.unsyncedLost > 0 {
+		text += fmt.Sprintf("files: %d machines reopened, %d taken back to their last Sync\n"+
+			"not checked: whether Sync reaches the disk, and a crash within a method\n", c.reopened,
+			c.unsyncedLost)
+	}
 	text += c.suspensionNote()
 	if c.zoneUnchecked {
 		text += "not checked: other time zones, because the test calls t.Parallel\n"

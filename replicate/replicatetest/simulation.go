@@ -47,6 +47,9 @@ type simulation struct {
 	// snapshotSpacing and blockBytes are the same on all nodes.
 	snapshotSpacing, blockBytes int64
 
+	// directory has the files of all machines, or is empty if there are none.
+	directory string
+
 	reference reference
 	calls     calls
 	history   []*operation
@@ -200,6 +203,11 @@ func (s *simulation) end() {
 		}
 		if n.Disk != nil {
 			n.Disk.Discard()
+		}
+	}
+	for _, m := range []*machine{s.reference.machine, s.reference.twin} {
+		if m != nil {
+			m.close()
 		}
 	}
 }

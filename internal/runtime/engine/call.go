@@ -2,7 +2,6 @@ package engine
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +16,7 @@ const refusedTicks = 2
 
 var (
 	errSessionEnded = errors.New("its session was evicted before the reply arrived")
-	errSkipped      = errors.New("this node has fetched a snapshot in place of applying it")
+	errSkipped      = errors.New("this node got it with a snapshot in place of applying it")
 	errDiskFull     = errors.New("the primary's disk or log is full")
 	errDegraded     = errors.New("this node " + groups.DegradedReasons + "; use another node")
 )
@@ -134,18 +133,20 @@ func (e *Engine) submit(c *call, s *session, request wire.Request) ([]byte, erro
 	return nil, fmt.Errorf("%w: %w", ErrNotApplied, ended)
 }
 
-// result returns the result of a command that was applied. A large one is not in the reply, so the
-// call waits until this node has applied the command too.
+// result returns the result of a command that was applied. If the reply lacks it, the call waits
+// until this node has applied the command too.
 func (e *Engine) result(c *call, s *session, reply *wire.Reply) ([]byte, error) {
 	if len(reply.Body) > 0 && reply.Body[0] == resultFollows {
 		return bytes.Clone(reply.Body[1:]), nil // The client table may share the body.
 	}
-	err := e.readAt(c, reply.Op, func(any) {})
-	if result := e.sessions.takeResult(s); result != nil {
+	cause := errSkipped
+	if !e.state.await(c, reply.Op) {
+		cause = c.Err()
+	}
+	if result, kept := e.sessions.takeResult(s); kept {
 		return result, nil
 	}
-	e.sessions.reset(s) // The result could otherwise arrive during the next command.
-	return nil, fmt.Errorf("%w: %w", ErrResultLost, cmp.Or(err, errSkipped))
+	return nil, fmt.Errorf("%w: %w", ErrResultLost, cause)
 }
 
 // register tries to open a session, and returns the status of the reply. A Register without an
@@ -158,6 +159,7 @@ func (e *Engine) register(c *call, s *session) uint32 {
 	number, _, _, ok := replica.ParseSessionBody(reply.Body)
 	if reply.Status == 0 && ok {
 		s.number = number
+		e.sessions.opened(s)
 		return 0
 	}
 	if reply.Status != groups.StatusUnknown && !groups.Refused(reply) {
@@ -193,16 +195,12 @@ func (e *Engine) Read(ctx context.Context, linearizable bool, f func(machine any
 
 // readAt calls f once the state has reached an op, unless the call ends first.
 func (e *Engine) readAt(c *call, op wire.Op, f func(machine any)) error {
-	for {
-		if err := cmp.Or(c.Err(), e.Failure()); err != nil {
-			return err
-		}
-		changed := e.state.read(op, f)
-		if changed == nil {
-			return nil
-		}
-		e.env.Clock.Wait(c, changed, 0)
+	if err := e.state.takeTurnAt(c, op, e.config.ConcurrentReads); err != nil {
+		return err
 	}
+	defer e.state.endTurn()
+	f(e.state.applier.machine.Value)
+	return nil
 }
 
 // readIndex asks the primary for an op that covers all completed commands.

@@ -5,14 +5,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A node needs long to fetch and restore a large state. If its peers took a snapshot meanwhile,
-// they would release the ops that it needs next, and it would have to start again, perhaps forever.
-// So a node reports that it is catching up, and its peers then skip their scheduled snapshots. A
-// host still takes a checkpoint when its WAL or its list of ops reaches a limit.
+// A node needs long to fetch a large state, and even a small one can be slow to restore. If its
+// peers took a snapshot meanwhile, they would release the ops that it needs next, and it would have
+// to start again, perhaps forever. So a node reports that it is catching up, and its peers then
+// skip their scheduled snapshots. A host still takes a checkpoint when its WAL or its list of ops
+// reaches a limit.
 
 const (
-	// largeBlocks is the size of a state file from which its transfer takes noticeable time.
-	largeBlocks = 64
 	// farBehindOps is how many ops a node must lack to count as catching up without a transfer.
 	farBehindOps = 1024
 	// catchUpTicks is how long a peer's report counts. A node that replays a long log has few ticks,
@@ -46,11 +45,8 @@ func (e *Engine) noteCatchUp(peer wire.ReplicaID, catchingUp bool) {
 	}
 }
 
-// keepsLogForPeer reports whether a scheduled snapshot of a state of this size must be skipped.
-func (e *Engine) keepsLogForPeer(stateBytes int64) bool {
-	if stateBytes <= largeBlocks*e.config.BlockBytes {
-		return false
-	}
+// keepsLogForPeer reports whether a scheduled snapshot must be skipped.
+func (e *Engine) keepsLogForPeer() bool {
 	for _, until := range e.catchUp.until {
 		if until > e.group.Ticks() {
 			return true

@@ -33,7 +33,7 @@ type digest struct {
 	Sum wire.Checksum
 }
 
-// report is the body of a codeDigests. Unused entries are zero.
+// report is the body of a codeDigests, up to the version (versions.go). Unused entries are zero.
 type report struct {
 	Version wire.Checksum
 	Digests [digestsKept]digest
@@ -55,6 +55,15 @@ type digests struct {
 	warned wire.Op
 }
 
+// useVersion chooses the nodes to compare with. A machine's own digest is not comparable with that
+// of another machine's snapshot.
+func (d *digests) useVersion(version string, m *Machine) {
+	if m.StateDigest != nil {
+		version += "\x00StateDigest"
+	}
+	d.version = wire.ChecksumOf([]byte(version))
+}
+
 func (d *digests) add(newest digest) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -65,9 +74,11 @@ func (d *digests) add(newest digest) {
 // receiveDigests ignores a node whose snapshots have another format.
 func (e *Engine) receiveDigests(from wire.ReplicaID, body []byte) {
 	var r report
-	if _, err := binary.Decode(body, binary.LittleEndian, &r); err != nil {
+	size, err := binary.Decode(body, binary.LittleEndian, &r)
+	if err != nil {
 		return
 	}
+	e.versions.note(from, body[size:])
 	e.noteCatchUp(from, r.CatchingUp)
 	if r.Version != e.digests.version {
 		clear(r.Digests[:])
@@ -84,7 +95,7 @@ func (e *Engine) compareDigests() {
 	d.unsent = false
 	d.mu.Unlock()
 	changed := e.watchCatchUp()
-	if changed || due && (own[0].Op > 0 || e.catchUp.own) {
+	if changed || due {
 		e.sendDigests(report{d.version, own, e.catchUp.own})
 	}
 	for _, mine := range slices.Backward(own[:]) {
@@ -96,6 +107,7 @@ func (e *Engine) compareDigests() {
 
 func (e *Engine) sendDigests(r report) {
 	body, _ := binary.Append(nil, binary.LittleEndian, r) // Its size is fixed.
+	body = append(body, versionFollows+e.config.Version...)
 	m := &wire.Request{
 		Cluster: wire.ClusterIDOf(e.config.Cluster), Client: e.reader, Number: 1, Code: codeDigests,
 		Operation: wire.OperationNonReplicated, Body: body,
@@ -130,9 +142,9 @@ func (e *Engine) judge(mine digest) {
 	}
 }
 
-const divergedRemedy = "make Apply and Snapshot deterministic; then, if a majority still runs, " +
-	"empty this directory and format it with LostDisk; otherwise keep it, and see " +
-	"docs/how-to/run-the-library.md"
+const divergedRemedy = "make Apply and Snapshot deterministic, or implement Digester; then, if a " +
+	"majority still runs, empty this directory and format it with LostDisk; otherwise keep it, and " +
+	"see docs/how-to/run-the-library.md"
 
 func (e *Engine) markDiverged() error {
 	f, err := e.env.Disk.Create(divergedMarker)

@@ -1,7 +1,7 @@
 // Package engine is the core of package replicate: one group of the runtime that runs a user's
-// state machine. Like package groups, it starts no goroutine and gets its clock, network, disk,
-// event loop and blocking waits from a [groups.Environment]. A real process and the simulator run
-// the same code.
+// state machine. Like package groups, it gets its clock, network, disk, event loop and blocking
+// waits from a [groups.Environment]. Config.Go starts the goroutines that call the state machine. A
+// real process and the simulator run the same code.
 //
 // # Driving an engine
 //
@@ -24,9 +24,9 @@
 //	host.Complete(done)                  for each completion of that work
 //
 // At a crash it calls [Engine.Stop], resumes the waiting coroutines so that their calls return, and
-// calls [Engine.Release]. Release ends the coroutine of an unfinished snapshot, which closes a file
-// but writes nothing. [Engine.Failure] reports a panic of the state machine or a divergence. It
-// also reports an error of the disk during a snapshot or a restore, and wraps that error.
+// calls [Engine.Release]. An unfinished snapshot then closes its file,
+// but writes nothing more. [Engine.Failure] reports a panic of the state machine or a divergence.
+// It also reports an error of the disk during a snapshot or a restore, and wraps that error.
 //
 // # Clients
 //
@@ -45,8 +45,10 @@
 //   - A command is applied at most once, and [ErrNotApplied] is returned only if no log can hold it
 //     (R18).
 //   - A linearizable read sees every command that completed before the read began (R19).
+//   - The event loop never calls the user's code, and never waits for it (state.go).
 //   - The methods of the user's state machine and the functions of reads never overlap. Only a
-//     frozen snapshot is written concurrently.
+//     frozen snapshot is written concurrently, and reads overlap if Config.ConcurrentReads is set.
+//   - A machine on disk gets each command exactly once, across crashes (spec/Durable.tla).
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.
 package engine

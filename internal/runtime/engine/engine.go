@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -47,8 +46,12 @@ type Config struct {
 	Machine func() *Machine
 	// Version names the format of the state machine's snapshots.
 	Version string
+	// ConcurrentReads lets the functions of reads overlap with each other.
+	ConcurrentReads bool
+	// Go starts a goroutine that may call the state machine.
+	Go func(func())
 	// Host may set the seed, the limits and the observers of the group's host. The engine fills in the
-	// GroupConfig, and the timers and sessions if they are zero.
+	// GroupConfig and the sessions, and the timers if they are zero.
 	Host replica.Config
 	// Close is what [Engine.Close] calls.
 	Close func() error
@@ -80,6 +83,8 @@ type Engine struct {
 	sessions sessions
 	digests  digests
 	catchUp  catchUp
+	stall    stall
+	versions versions
 	// reader is the client of this node's linearizable reads, and reads numbers them.
 	reader wire.ClientID
 	reads  atomic.Uint64
@@ -87,6 +92,9 @@ type Engine struct {
 	// running ends when the node stops. Its cause wraps [ErrStopped].
 	running context.Context
 	stop    context.CancelCauseFunc
+	// alive ends at [Engine.Release]. Between the two ends, the node takes its last snapshot.
+	alive   context.Context
+	release context.CancelFunc
 	// failure is why the state can no longer be trusted. failed is closed when it is set.
 	failure atomic.Pointer[error]
 	failed  chan struct{}
@@ -95,7 +103,10 @@ type Engine struct {
 	status   Status
 	// statusChanged is closed and replaced when the primary or the readiness changes.
 	statusChanged chan struct{}
-	counters      counters
+	// term is nil unless this node is the primary. termBegan is closed and replaced for each term.
+	term      *term
+	termBegan chan struct{}
+	counters  counters
 }
 
 // New returns an engine that drops all messages until [Engine.Start].
@@ -106,11 +117,14 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	e := &Engine{
 		config: config, env: env, log: config.Log, storage: storage, failed: make(chan struct{}),
 		status: Status{Primary: -1}, statusChanged: make(chan struct{}),
+		termBegan: make(chan struct{}),
 	}
 	e.running, e.stop = context.WithCancelCause(context.Background())
+	e.alive, e.release = context.WithCancel(context.Background())
 	e.state.engine, e.state.files = e, statefile.Store{Disk: env.Disk, Group: groups.First}
+	e.state.applier, e.state.queued = NewApplier(config.Machine), make(chan struct{}, 1)
+	e.state.applier.header.BlockBytes = config.BlockBytes
 	e.sessions.freed, e.sessions.byClient = make(chan struct{}, 1), map[wire.ClientID]*session{}
-	e.digests.version = wire.ChecksumOf([]byte(config.Version))
 	env.Network = gatedNetwork{env.Network, e}
 	e.node = groups.New(config.Config, storage, env)
 	e.group = e.node.NewGroup(groups.First, service{e})
@@ -118,18 +132,16 @@ func New(config Config, storage *replica.Storage, env groups.Environment) *Engin
 	return e
 }
 
-// Start restores the state machine from the newest checkpoint, and boots the group.
+// Start restores the state machine from the newest checkpoint, and boots the group. Call
+// [Engine.Release] also after an error.
 func (e *Engine) Start() error {
 	if err := cmp.Or(e.refuseDiverged(), e.node.Load()); err != nil {
 		return err
 	}
-	e.state.current = e.config.Machine()
 	host := e.config.Host
 	host.GroupConfig = e.node.GroupConfig(groups.First, vsr.PolicyPersisted)
 	host.Timers = cmp.Or(host.Timers, groups.Timers())
-	host.Sessions = cmp.Or(host.Sessions, clienttable.Config{
-		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
-	})
+	host.Sessions = sessionsConfig()
 	// A burst of calls opens many sessions at once, and a refused Register waits for whole ticks.
 	host.Limits.Registers = cmp.Or(host.Limits.Registers, sessionsMax)
 	// Appends wait while the prepares of a repair are read from the WAL, and the log can be long.
@@ -137,7 +149,11 @@ func (e *Engine) Start() error {
 	// A backup must repair faster than new ops come, and asks for at most one window in a tick.
 	host.Limits.RepairOps = cmp.Or(host.Limits.RepairOps, 256)
 	host.Confirm = true
-	return e.group.Start(host, &e.state)
+	if err := e.group.Start(host, &e.state); err != nil {
+		return err
+	}
+	e.config.Go(e.state.work)
+	return nil
 }
 
 // Runtime returns the node that takes the messages of the other nodes.
@@ -179,6 +195,10 @@ func (e *Engine) awaitFailure(ctx context.Context) error {
 // fail stops the node because its state can no longer be trusted. It returns its argument.
 func (e *Engine) fail(cause error) error {
 	if e.failure.CompareAndSwap(nil, &cause) {
+		if p := panicked(cause); p != nil {
+			e.log.Error("the state machine has panicked, so the node stops; correct the method and "+
+				"restart", "method", p.method, "op", p.op, "panic", p.value, "stack", p.stack)
+		}
 		e.Stop(cause)
 		close(e.failed)
 	}
@@ -203,8 +223,15 @@ func (e *Engine) Stop(cause error) {
 	}
 }
 
-// Release abandons a snapshot that was being written.
-func (e *Engine) Release() { e.state.abandon() }
+// Release ends the boot, after [Engine.Stop]. The engine begins no further write. It closes the
+// state machine once that is idle, and then calls closed with the error of that Close.
+func (e *Engine) Release(closed func(error)) {
+	e.release()
+	e.config.Go(func() { closed(e.state.close()) })
+}
+
+// Stuck reports whether a call of the state machine had outlasted its patience at the last tick.
+func (e *Engine) Stuck() bool { return e.stall.stuck.Load() != nil }
 
 // Close stops the node through Config.Close.
 func (e *Engine) Close() error { return e.config.Close() }
@@ -215,8 +242,8 @@ func (e *Engine) Wait() error {
 	return e.Close()
 }
 
-// gatedNetwork sends nothing after a failure. The host would otherwise reply to a command whose
-// Apply has panicked.
+// gatedNetwork sends nothing after a failure. The host would otherwise reply with the results of a
+// state that has diverged.
 type gatedNetwork struct {
 	groups.Network
 	engine *Engine
@@ -268,6 +295,7 @@ func (s service) Serve(m *wire.Request) {
 func (s service) Tick() {
 	s.engine.node.Follow(s.engine.group.Host().ExecutedMembers())
 	s.engine.compareDigests()
+	s.engine.checkMachine()
 	s.engine.publishStatus()
 }
 

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"sync"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
@@ -13,6 +14,9 @@ const (
 	sessionsMax = 1024
 	// sessionsKept is the capacity of the client table. Snapshots store it.
 	sessionsKept = 8 * sessionsMax
+	// openingMax bounds the sessions that a node opens at once. Each Register takes an op of its own.
+	// In a burst of calls, most callers are served sooner by a session that another has finished with.
+	openingMax = 16
 )
 
 // session is an entry in the client table. It has at most one command in flight.
@@ -23,46 +27,83 @@ type session struct {
 	client wire.ClientID
 	number wire.SessionNumber // It is 0 until the Register is answered.
 	last   wire.RequestNumber
-	// result is that of the command in flight, if it is too large for a reply. sessions.mu guards it.
-	result []byte
+
+	// opening reports that the session counts towards openingMax. sessions.mu guards it and the rest.
+	opening bool
+	// result is what this node's own machine returned for the request resultOf.
+	result   []byte
+	resultOf wire.RequestNumber
 }
 
 // sessions is the pool of a node's sessions.
 type sessions struct {
-	mu    sync.Mutex
-	idle  []*session
-	inUse int
+	mu sync.Mutex
+	// idle are the unused sessions that are open, and unopened the other unused ones.
+	idle, unopened []*session
+	// inUse counts the sessions of callers, and opening those among them that began unopened.
+	inUse, opening int
 	// byClient has the sessions that have a client.
 	byClient map[wire.ClientID]*session
 	// freed has a value when a waiting caller may find a session.
 	freed chan struct{}
 }
 
-// take returns a session, or nil if all are in use.
-func (p *sessions) take() *session {
+// take returns a session, or nil if the caller must wait for one.
+func (p *sessions) take() (s *session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.inUse == sessionsMax {
+	if !p.available() {
 		return nil
 	}
+	if s = pop(&p.idle); s == nil {
+		s = cmp.Or(pop(&p.unopened), &session{})
+		s.opening = true
+		p.opening++
+	}
 	p.inUse++
-	if p.inUse < sessionsMax { // Several sessions may have been freed for one signal.
+	if p.available() { // Several sessions may have been freed for one signal.
 		wake.Up(p.freed)
 	}
-	if len(p.idle) == 0 {
-		return &session{}
-	}
-	s := p.idle[len(p.idle)-1]
-	p.idle = p.idle[:len(p.idle)-1]
 	return s
+}
+
+func (p *sessions) available() bool {
+	return p.inUse < sessionsMax && (len(p.idle) > 0 || p.opening < openingMax)
+}
+
+func pop(stack *[]*session) (s *session) {
+	if n := len(*stack); n > 0 {
+		s, *stack = (*stack)[n-1], (*stack)[:n-1]
+	}
+	return s
+}
+
+// opened lets another caller open a session.
+func (p *sessions) opened(s *session) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.endOpening(s)
+}
+
+func (p *sessions) endOpening(s *session) {
+	if s.opening {
+		s.opening = false
+		p.opening--
+	}
+	wake.Up(p.freed)
 }
 
 func (p *sessions) put(s *session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inUse--
-	p.idle = append(p.idle, s)
-	wake.Up(p.freed)
+	s.result = nil
+	if s.number == 0 {
+		p.unopened = append(p.unopened, s)
+	} else {
+		p.idle = append(p.idle, s)
+	}
+	p.endOpening(s)
 }
 
 // bind gives a new session its client.
@@ -78,23 +119,21 @@ func (p *sessions) reset(s *session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.byClient, s.client)
-	*s = session{}
+	*s = session{opening: s.opening}
 }
 
-// keepResult copies a large result if its client is a session of this node.
-func (p *sessions) keepResult(client wire.ClientID, result []byte) {
+// keepResult copies a result if its client is a session of this node.
+func (p *sessions) keepResult(client wire.ClientID, number wire.RequestNumber, result []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if s := p.byClient[client]; s != nil {
-		s.result = bytes.Clone(result)
+		s.result, s.resultOf = bytes.Clone(result), number
 	}
 }
 
-// takeResult returns what keepResult has kept for a session, or nil.
-func (p *sessions) takeResult(s *session) []byte {
+// takeResult returns what keepResult has kept for a session's last command.
+func (p *sessions) takeResult(s *session) (result []byte, kept bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	result := s.result
-	s.result = nil
-	return result
+	return s.result, s.resultOf == s.last
 }

@@ -1,294 +1,331 @@
 package engine
 
 import (
-	"bytes"
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io"
-	"math/bits"
-	"runtime/debug"
 	"sync"
-	"time"
+	"sync/atomic"
 
-	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
-// Command has the fields of replicate.Command.
-type Command = struct {
-	Data []byte
-	Op   uint64
-	Time time.Time
-}
+// The user's code may take any time, so it never runs on the event loop. The host queues jobs here,
+// and one worker goroutine does them in order. The queue is short: the host has at most one run of
+// ops, one snapshot, one export and one load in it. Reads run on the goroutines of their callers,
+// and take turns with the worker.
 
-// Machine is one instance of the user's state machine.
-type Machine struct {
-	// Value is what reads get.
-	Value    any
-	Apply    func(Command) []byte
-	Snapshot func(io.Writer) error
-	Restore  func(io.Reader) error
-	// Freeze is nil unless the state machine is a replicate.Freezer.
-	Freeze func() func(io.Writer) error
-}
-
-// Adapt converts a constructor of replicate.Machine. C is replicate.Command.
-func Adapt[C ~Command, M interface {
-	Apply(C) []byte
-	Snapshot(io.Writer) error
-	Restore(io.Reader) error
-}](newMachine func() M) func() *Machine {
-	return func() *Machine {
-		m := newMachine()
-		adapted := &Machine{
-			Value: m, Snapshot: m.Snapshot, Restore: m.Restore,
-			Apply: func(c Command) []byte { return m.Apply(C(c)) },
-		}
-		if freezer, is := any(m).(interface{ Freeze() func(io.Writer) error }); is {
-			adapted.Freeze = freezer.Freeze
-		}
-		return adapted
-	}
-}
-
-// The first byte of a stored result.
-const resultFollows, resultTooLarge = 1, 2
-
-// Replicas can compare only snapshots of the same op, so the schedule of snapshots is a function of
-// the log. Each op has a position, which grows with the bytes, the ops and the time of the log. A
-// snapshot is due when the position passes a multiple of the spacing. The spacing is a power of two
-// that follows the size of the state, so that writing snapshots costs about as much as writing the
-// log. Replicas whose spacings differ for a while still share the multiples of the larger one.
-const (
-	opPosition = 8 << 10
-	// spacingMin is 32 MiB of commands, 4,096 ops or 67 s.
-	spacingMin = 32 << 20
-	// spacingMax bounds the ops that a host keeps in memory, and that a boot applies again.
-	spacingMax = 1 << 30
-)
+// The first byte of a stored result. A result is absent if it is too large for the client table, or
+// if this node's machine had the command before its boot.
+const resultFollows, resultAbsent = 1, 2
 
 // state presents the user's state machine to the host, as a streaming one.
 type state struct {
 	engine *Engine
 	files  statefile.Store
 
-	// mu is held during each call of the state machine in the event loop, and during each read.
-	mu      sync.Mutex
-	current *Machine
-	applied wire.Op
-	// busy counts the jobs of the data queue that use the state machine, for which reads must wait.
-	busy int
-	// changed is closed when applied or busy changes. It is nil while no read waits.
-	changed chan struct{}
-	// manifest is that of the last snapshot, and loaded reports that Load has done its Restore.
-	manifest statefile.Manifest
-	loaded   bool
-	// logBytes and position are those of the op applied.
-	logBytes, position uint64
+	// turns guards the applier.
+	turns   turns
+	applier *Applier
+	// awaitsTurn is set while the worker waits for a read or a backup.
+	awaitsTurn atomic.Bool
+	// snapshots is held from the capture of a snapshot until it is written, and while the machine is
+	// replaced or closed. It is taken before turns.
+	snapshots turns
 
-	// stepping is held during a step of writing.
-	stepping sync.Mutex
-	writing  *statefile.Writing
+	mu   sync.Mutex
+	jobs []func()
+	// queued has a value when the worker may find a job.
+	queued chan struct{}
+	// applied is the last op in the machine's state. It changes only during a turn.
+	applied wire.Op
+	// changed is closed when applied changes. It is nil while no read waits.
+	changed chan struct{}
+
+	// unexecuted are the ops that the machine has applied and the host has not executed, oldest
+	// first. They belong to the event loop.
+	unexecuted []appliedOp
 }
 
-func (s *state) wakeReads() {
+// appliedOp is what the host needs to execute an op that the machine has applied.
+type appliedOp struct {
+	id wire.PrepareID
+	// results are those of the op's remaining commands, as the client table stores them.
+	results [][]byte
+	// snapshotDue reports that the schedule has a snapshot after this op.
+	snapshotDue bool
+}
+
+// enqueue gives the worker a job.
+func (s *state) enqueue(job func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.jobs = append(s.jobs, job)
+	wake.Up(s.queued)
+}
+
+// work is the worker. It ends with the boot.
+func (s *state) work() {
+	e := s.engine
+	for e.env.Clock.Wait(e.alive, s.queued, 0) {
+		s.mu.Lock()
+		jobs := s.jobs
+		s.jobs = nil
+		s.mu.Unlock()
+		for _, job := range jobs {
+			job()
+		}
+	}
+}
+
+// inTurn calls use during an exclusive turn of the worker, and reports whether that succeeded. An
+// error of use stops the node, before any read can see the state.
+func (s *state) inTurn(use func() error) bool {
+	e := s.engine
+	s.awaitsTurn.Store(true)
+	taken := s.turns.take(e.alive, e.env.Clock, false)
+	s.awaitsTurn.Store(false)
+	if !taken {
+		return false
+	}
+	defer s.turns.end()
+	if e.alive.Err() != nil || e.Failure() != nil {
+		return false
+	}
+	if err := use(); err != nil {
+		_ = e.fail(err)
+		return false
+	}
+	s.publishApplied()
+	return true
+}
+
+// finish runs the end of a job on the event loop.
+func (s *state) finish(done func()) {
+	e := s.engine
+	_ = e.env.Shard(e.group.ID()).Do(e.alive, func() { // It fails only when the boot is over.
+		if e.Failure() == nil {
+			done()
+		}
+	})
+}
+
+func (s *state) publishApplied() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.applied = s.applier.last.Op
 	if s.changed != nil {
 		close(s.changed)
 		s.changed = nil
 	}
 }
 
-// read calls f if the state has reached an op. Otherwise it returns a channel to wait for.
-func (s *state) read(op wire.Op, f func(any)) <-chan struct{} {
+func (s *state) lastApplied() wire.Op {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.applied >= op && s.busy == 0 && s.engine.Failure() == nil {
-		f(s.current.Value)
-		return nil
-	}
-	if s.changed == nil {
-		s.changed = make(chan struct{})
-	}
-	return s.changed
+	return s.applied
 }
 
-// guard calls a method of the user's state machine, and turns a panic into an error.
-func (s *state) guard(method string, op wire.Op, call func() error) (err error) {
-	defer func() {
-		if value := recover(); value != nil {
-			err = s.engine.fail(fmt.Errorf("%s panicked at op %d: %v", method, op, value))
-			s.engine.log.Error("the state machine has panicked, so the node stops; correct the method "+
-				"and restart", "method", method, "op", op, "panic", value, "stack", string(debug.Stack()))
+// await waits until the state has reached an op, and reports false if the context ends first.
+func (s *state) await(ctx context.Context, op wire.Op) bool {
+	for {
+		s.mu.Lock()
+		reached := s.applied >= op
+		if !reached && s.changed == nil {
+			s.changed = make(chan struct{})
 		}
-	}()
-	if err := call(); err != nil {
-		return fmt.Errorf("%s failed at op %d: %w", method, op, err)
+		changed := s.changed
+		s.mu.Unlock()
+		if reached || !s.engine.env.Clock.Wait(ctx, changed, 0) {
+			return reached
+		}
 	}
-	return nil
 }
 
-// Execute implements statemachine.Machine. It copies the command and the result, because the host
-// keeps the first for repair and the second for retries.
-func (s *state) Execute(p *wire.Prepare) []byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	e := s.engine
-	if e.Failure() != nil || p.Header.Operation != operationApply { // Others change the members.
-		return nil
+// takeTurnAt gives a caller a turn at a state that has reached an op. The caller ends it with
+// [state.endTurn].
+func (s *state) takeTurnAt(c *call, op wire.Op, shared bool) error {
+	for c.Err() == nil && s.await(c, op) && s.turns.take(c, s.engine.env.Clock, shared) {
+		usable := c.Err() == nil && s.engine.Failure() == nil
+		if usable && s.applier.last.Op >= op { // A fetched checkpoint can be a little older.
+			return nil
+		}
+		s.turns.end()
 	}
-	c := Command{
-		Data: bytes.Clone(p.Body), Op: uint64(p.Header.Op),
-		Time: time.UnixMicro(int64(p.Header.Timestamp)).UTC(),
-	}
-	var result []byte
-	if s.guard("Apply", p.Header.Op, func() error { result = s.current.Apply(c); return nil }) != nil {
-		return nil
-	}
-	e.counters.applied.Add(1)
-	if len(result) > keptResultBytes {
-		e.sessions.keepResult(p.Header.Client, result)
-		e.group.AnnounceSoon() // A backup may be waiting to apply the command.
-		return []byte{resultTooLarge}
-	}
-	return append(append(make([]byte, 0, 1+len(result)), resultFollows), result...)
+	return c.Err()
 }
 
-// Executed notes the end of an op, and reports whether a snapshot is due.
-func (s *state) Executed(h *wire.PrepareHeader) (due bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	before := s.position
-	s.applied = h.Op
-	s.logBytes += uint64(h.BodyBytes())
-	s.position = s.logBytes + opPosition*uint64(h.Op) + h.Timestamp/2
-	s.wakeReads()
-	size := uint64(1) << bits.Len64(uint64(s.manifest.Bytes))
-	spacing := max(uint64(s.engine.config.SnapshotSpacing), min(size, spacingMax))
-	first := before == 0 // The position has jumped to the time of the first op.
-	scheduled := !first && before/spacing != s.position/spacing
-	return scheduled && !s.engine.keepsLogForPeer(s.manifest.Bytes)
+func (s *state) endTurn() {
+	if s.awaitsTurn.Load() {
+		s.applier.watch.steps.Add(1)
+	}
+	s.turns.end()
 }
 
 // Files returns the state files.
 func (s *state) Files() statefile.Store { return s.files }
 
-// Capture begins a snapshot of the state after an op.
-func (s *state) Capture(op wire.Op) (step func() (*statefile.Manifest, error), frozen bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	e, write := s.engine, s.current.Snapshot
-	frozen = s.current.Freeze != nil
-	if frozen && e.Failure() == nil { // A panic is a failure too.
-		_ = s.guard("Freeze", op, func() error { write = s.current.Freeze(); return nil })
+// Boot makes the machine, and loads the checkpoint of the boot.
+func (s *state) Boot(from *checkpoint.Snapshot) error {
+	if from == nil {
+		from = &checkpoint.Snapshot{}
 	}
-	if err := e.Failure(); err != nil {
-		return func() (*statefile.Manifest, error) { return nil, err }, false
+	err := s.applier.open()
+	if err == nil && s.applier.machine.Durable() {
+		err = s.claimMachine()
 	}
-	if !frozen {
-		s.busy++
+	if err == nil {
+		err = s.load(from)
 	}
-	header := statefile.Header{
-		BlockBytes: e.config.BlockBytes, Op: op, LogBytes: s.logBytes, Position: s.position,
-	}
-	writing := s.files.Begin(header, func(w io.Writer) error {
-		return s.guard("Snapshot", op, func() error { return write(w) })
-	})
-	s.writing = writing
-	return func() (*statefile.Manifest, error) { return s.step(writing, frozen) }, frozen
-}
-
-func (s *state) step(writing *statefile.Writing, frozen bool) (*statefile.Manifest, error) {
-	s.stepping.Lock()
-	manifest, err := writing.Step()
-	s.stepping.Unlock()
-	if manifest == nil && err == nil {
-		return nil, nil
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.writing = nil
-	if !frozen {
-		s.busy--
-		s.wakeReads()
-	}
-	if err != nil && !errors.Is(err, storage.ErrFull) {
-		return nil, s.engine.fail(err)
-	}
-	if err == nil && manifest.Op >= s.manifest.Op { // A transfer may have overtaken the snapshot.
-		s.manifest = *manifest
-		s.engine.counters.snapshotBytes.Store(uint64(manifest.Bytes))
-		s.engine.digests.add(digest{manifest.Op, manifest.Digest()})
-	}
-	return manifest, err
-}
-
-func (s *state) abandon() {
-	if !s.stepping.TryLock() { // The data queue is stuck in a step.
-		return
-	}
-	defer s.stepping.Unlock()
-	if !s.mu.TryLock() { // The event loop or a read is stuck in the state machine.
-		return
-	}
-	writing := s.writing
-	s.mu.Unlock()
-	if writing != nil {
-		writing.Abandon()
-	}
-}
-
-// Load replaces the state machine by a new one that has restored a state file. It drops the old one
-// first, so that the two states need not fit into memory together.
-func (s *state) Load(manifest *statefile.Manifest) error {
-	s.mu.Lock()
-	s.busy++
-	s.current = nil
-	s.mu.Unlock()
-	var restored *Machine
-	reader := s.files.NewReader(manifest)
-	err := s.guard("Restore", manifest.Op, func() error {
-		restored = s.engine.config.Machine()
-		return restored.Restore(reader)
-	})
-	if unread := reader.Err(); errors.Is(unread, statefile.ErrCorrupt) {
-		err = fmt.Errorf("%w: empty the directory and format it with LostDisk", unread)
-	}
-	if err = cmp.Or(err, reader.Err()); err != nil {
+	if err != nil {
 		return s.engine.fail(err)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.busy--
-	s.current, s.manifest, s.loaded = restored, *manifest, true
-	s.applied, s.logBytes, s.position = manifest.Op, manifest.LogBytes, manifest.Position
-	s.engine.counters.snapshotBytes.Store(uint64(manifest.Bytes))
-	s.wakeReads()
+	s.engine.digests.useVersion(s.engine.config.Version, s.applier.machine)
+	s.publishApplied()
 	return nil
 }
 
-// Restore implements statemachine.Snapshotter, for a manifest.
-func (s *state) Restore(snapshot []byte) error {
-	manifest, err := statefile.Decode(bytes.Clone(snapshot))
-	if err == nil && !s.loaded { // The completion of Load has come through the host.
-		err = s.Load(&manifest)
+// claimMachine refuses files that a machine has filled together with another data directory. They
+// may be of another cluster, or newer than a restored backup, so their index means nothing here.
+func (s *state) claimMachine() error {
+	claimed, err := s.files.HasMachine()
+	switch {
+	case err != nil || claimed:
+		return err
+	case s.applier.index > 0:
+		return fmt.Errorf("the machine has applied commands up to index %d, but not with this "+
+			"directory: remove the machine's files whenever you format, join or restore a directory",
+			s.applier.index)
 	}
-	s.loaded = false
+	return s.files.MarkMachine()
+}
+
+func (s *state) load(from *checkpoint.Snapshot) error {
+	err := s.applier.Load(from, s.files)
+	switch {
+	case errors.Is(err, statefile.ErrCorrupt):
+		return fmt.Errorf("%w: empty the directory and format it with LostDisk", err)
+	case errors.Is(err, ErrBehind):
+		return fmt.Errorf("%w: if the machine's files are lost or old, remove them, empty the "+
+			"directory and format it with LostDisk", err)
+	case err == nil && from.Prepare.Op > 0:
+		manifest, _ := statefile.Decode(from.State) // Load has decoded it too.
+		s.engine.counters.snapshotBytes.Store(uint64(manifest.Bytes))
+	}
 	return err
 }
 
-// AppendSnapshot implements statemachine.Snapshotter. It appends the manifest of the last snapshot,
-// because the present state has none until [state.Capture] has written its file.
-func (s *state) AppendSnapshot(dst []byte) []byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return append(dst, s.manifest.Encode()...)
+// Load replaces the state by that of a fetched checkpoint.
+func (s *state) Load(from *checkpoint.Snapshot, done func()) {
+	e := s.engine
+	s.enqueue(func() {
+		if !s.snapshots.take(e.alive, e.env.Clock, false) {
+			return
+		}
+		defer s.snapshots.end()
+		if s.inTurn(func() error { return s.load(from) }) {
+			s.finish(func() { s.unexecuted = nil; done() })
+		}
+	})
 }
 
-// Checksum implements statemachine.Machine. It identifies the state of the last snapshot.
-func (s *state) Checksum() wire.Checksum {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.manifest.Digest()
+// Apply applies the first of some committed ops.
+func (s *state) Apply(ops []*wire.Prepare, done func(last wire.Op)) {
+	s.enqueue(func() {
+		var applied []appliedOp
+		var announce bool
+		if !s.inTurn(func() (err error) { applied, announce, err = s.run(ops); return err }) {
+			return
+		}
+		s.finish(func() {
+			s.unexecuted = append(s.unexecuted, applied...)
+			done(applied[len(applied)-1].id.Op)
+			if announce { // A backup may be waiting to apply a command whose result is absent.
+				s.engine.group.Host().Announce()
+			}
+		})
+	})
+}
+
+// run applies ops, and reports whether a result is absent.
+func (s *state) run(ops []*wire.Prepare) (applied []appliedOp, absent bool, err error) {
+	e, first := s.engine, ops[0].Header.Op
+	last := s.applier.last
+	if first != last.Op+1 || last.Op > 0 && ops[0].Header.Parent != last.Checksum {
+		return nil, false, errOtherHistory(last.Op)
+	}
+	applied = make([]appliedOp, len(ops))
+	stateBytes, durable := e.counters.snapshotBytes.Load(), s.applier.machine.Durable()
+	spacing := spacingFor(e.config.SnapshotSpacing, int64(stateBytes))
+	taken, due, err := s.applier.Run(ops, spacing, func(r *request, result []byte, wasApplied bool) {
+		var stored []byte
+		if wasApplied && len(result) <= keptResultBytes {
+			stored = append(append(make([]byte, 0, 1+len(result)), resultFollows), result...)
+		} else {
+			stored, absent = []byte{resultAbsent}, true
+		}
+		op := &applied[wire.Op(r.Op)-first]
+		op.results = append(op.results, stored)
+		if wasApplied {
+			e.counters.applied.Add(1)
+		}
+		// A primary with a machine on disk may lack even a small result.
+		if wasApplied && (durable || len(result) > keptResultBytes) {
+			e.sessions.keepResult(r.client, r.number, result)
+		}
+	})
+	for i := range taken {
+		applied[i].id = ops[i].Header.ID()
+	}
+	applied[taken-1].snapshotDue = due
+	return applied[:taken], absent, err
+}
+
+// errOtherHistory can occur only beyond the fault model, when a group goes on without a committed
+// op.
+func errOtherHistory(op wire.Op) error {
+	return fmt.Errorf("%w: it has applied an op %d that the cluster's log lacks; was a disk restored "+
+		"from an older copy? Keep a copy of this directory, then empty it and format it with LostDisk",
+		ErrDiverged, op)
+}
+
+// Execute implements statemachine.Machine. It returns the result that [state.Apply] has kept.
+func (s *state) Execute(p *wire.Prepare) (result []byte) {
+	op := &s.unexecuted[0]
+	if p.Header.Operation == operationApply && len(op.results) > 0 { // Executed checks the op.
+		result, op.results = op.results[0], op.results[1:]
+	}
+	return result
+}
+
+// Executed notes the end of an op, and reports whether a snapshot is due.
+func (s *state) Executed(h *wire.PrepareHeader) (due bool) {
+	op := s.unexecuted[0]
+	s.unexecuted[0], s.unexecuted = appliedOp{}, s.unexecuted[1:]
+	if op.id != h.ID() {
+		_ = s.engine.fail(errOtherHistory(op.id.Op))
+	}
+	return op.snapshotDue && !s.engine.keepsLogForPeer()
+}
+
+// Restore implements statemachine.Snapshotter. [state.Boot] or [state.Load] has done the work.
+func (*state) Restore([]byte) error { return nil }
+
+// AppendSnapshot implements statemachine.Snapshotter. [state.Capture] supplies the manifest later.
+func (*state) AppendSnapshot(dst []byte) []byte { return dst }
+
+// Checksum implements statemachine.Machine. Nodes compare their states by digests instead.
+func (*state) Checksum() wire.Checksum { return wire.Checksum{} }
+
+// close closes the machine as soon as no other call uses it.
+func (s *state) close() error {
+	clock := s.engine.env.Clock
+	s.snapshots.take(context.Background(), clock, false)
+	defer s.snapshots.end()
+	s.turns.take(context.Background(), clock, false)
+	defer s.turns.end()
+	return s.applier.Close()
 }

@@ -20,6 +20,7 @@ type counters struct {
 	submitted, notApplied, unknown, applied atomic.Uint64
 	reads, readsFailed                      atomic.Uint64
 	snapshots, snapshotBytes, mismatches    atomic.Uint64
+	snapshotsFailed                         atomic.Uint64
 	transfers, transferBytes, missingOps    atomic.Uint64
 }
 
@@ -39,9 +40,10 @@ func (e *Engine) publishStatus() {
 	host := e.group.Host()
 	now, counted := host.Standing(), host.Counters()
 	_, needsRelay := e.node.SoleRelay()
+	serves, applied := e.group.Unready() == "" && !e.Stuck(), e.state.lastApplied()
 	status := Status{
-		Primary: -1, Ready: e.group.Unready() == "" && !needsRelay, View: uint64(now.View),
-		Committed: uint64(now.CommitMax), Applied: uint64(now.CommitMin),
+		Primary: -1, Ready: serves && !needsRelay, View: uint64(now.View),
+		Committed: uint64(max(now.CommitMax, applied)), Applied: uint64(applied),
 	}
 	if e.node.Serves(now) {
 		status.Primary = int(now.Primary)
@@ -57,6 +59,7 @@ func (e *Engine) publishStatus() {
 		e.statusChanged = make(chan struct{})
 	}
 	e.status = status
+	e.updateTerm(serves && status.Primary == int(e.config.Replica), status.View)
 }
 
 // changed reports whether a watcher must hear of a status. A view with the same primary counts,
@@ -120,6 +123,8 @@ func (e *Engine) Metrics() map[string]float64 {
 		"snapshots_total":           float64(c.snapshots.Load()),
 		"snapshot_bytes":            float64(c.snapshotBytes.Load()),
 		"snapshot_mismatches_total": float64(c.mismatches.Load()),
+		"snapshots_failed_total":    float64(c.snapshotsFailed.Load()),
+		"machine_stuck":             truth(e.Stuck()),
 		"transfers_total":           float64(c.transfers.Load()),
 		"transfer_bytes_total":      float64(c.transferBytes.Load()),
 		"wal_batches_total":         float64(batches),

@@ -8,9 +8,13 @@
 // A state file is durable before the snapshot that has its manifest is written. It is removed only
 // after that snapshot (R17).
 //
+// A state machine that keeps its state on disk needs no state file for a checkpoint of its own. It
+// writes one only for a peer (spec/Durable.tla).
+//
 // # Files
 //
-//	OP-DIGEST.state  the state after op OP (20 decimal digits)
+//	OP-DIGEST.state  the state for the checkpoint of op OP (20 decimal digits)
+//	machine          empty; a state machine that keeps its state on disk has used the directory
 //	new.tmp          a state file that is being written
 //	incoming.tmp     a state file that is being fetched
 //
@@ -20,12 +24,14 @@
 //
 //	offset  bytes
 //	     0      4  magic "VSSF"
-//	     4      2  version   1
+//	     4      2  version   1, or 2 if the index or the flags are not zero
 //	     6      2  zero
 //	     8      8  bytes of a block; the last one may be shorter
 //	    16      8  op
 //	    24      8  bytes of the file
 //	    32      8  bytes of the bodies of all ops up to op
 //	    40      8  position of op in the schedule of snapshots
-//	    48         checksums of the blocks, 16 bytes each
+//	    48      8  only in version 2: index of the last command in the state
+//	    56      8  only in version 2: flags; 1 means that there is no state file
+//	               checksums of the blocks, 16 bytes each
 package statefile

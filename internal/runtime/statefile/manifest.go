@@ -9,11 +9,12 @@ import (
 )
 
 const (
-	magic   = "VSSF"
-	version = 1
-	// headerAt is the offset of the [Header], and sumsAt that of the checksums.
-	headerAt, sumsAt = 8, 48
-	sumBytes         = 16
+	magic = "VSSF"
+	// versionPlain has neither an index nor flags, and is written whenever both are zero.
+	versionPlain, versionIndexed = 1, 2
+	// flagOmitted marks a manifest without a file.
+	flagOmitted = 1
+	sumBytes    = 16
 )
 
 // Header is the fixed part of a manifest.
@@ -28,27 +29,61 @@ type Header struct {
 // Manifest describes a state file. The zero value describes an empty one.
 type Manifest struct {
 	Header
+	// Index is that of the last command in the state, which may be of a later op than Header.Op. It
+	// is 0 if the state ends at Header.Op, and the state machine records no index.
+	Index uint64
+	// Omitted reports that there is no state file, because the state machine has the state on disk.
+	Omitted bool
+
 	sums []byte
 }
 
+// extension follows the header in versionIndexed.
+type extension struct{ Index, Flags uint64 }
+
 // Encode returns the stored form.
 func (m *Manifest) Encode() []byte {
+	more := extension{Index: m.Index}
+	if m.Omitted {
+		more.Flags = flagOmitted
+	}
+	version, parts := uint32(versionIndexed), []any{m.Header, more}
+	if more == (extension{}) {
+		version, parts = versionPlain, parts[:1]
+	}
 	b := binary.LittleEndian.AppendUint32([]byte(magic), version)
-	b, _ = binary.Append(b, binary.LittleEndian, m.Header) // Its size is fixed.
+	for _, part := range parts {
+		b, _ = binary.Append(b, binary.LittleEndian, part) // Its size is fixed.
+	}
 	return append(b, m.sums...)
 }
 
 // Decode reads the stored form. The manifest shares memory with b.
 func Decode(b []byte) (m Manifest, err error) {
-	if len(b) < sumsAt || string(b[:len(magic)]) != magic {
-		return m, errors.New("the snapshot has no manifest of a state file")
+	errNone := errors.New("the snapshot has no manifest of a state file")
+	const versionAt, headerAt = len(magic), len(magic) + 4
+	if len(b) < headerAt || string(b[:versionAt]) != magic {
+		return m, errNone
 	}
-	if found := binary.LittleEndian.Uint32(b[len(magic):]); found != version {
-		return m, fmt.Errorf("the state file has version %d, expected %d: run a newer release", found,
-			version)
+	var more extension
+	parts := []any{&m.Header, &more}
+	switch version := binary.LittleEndian.Uint32(b[versionAt:]); version {
+	case versionPlain:
+		parts = parts[:1]
+	case versionIndexed:
+	default:
+		return m, fmt.Errorf("the state file has version %d, expected %d or %d: run a newer release",
+			version, versionPlain, versionIndexed)
 	}
-	_, _ = binary.Decode(b[headerAt:], binary.LittleEndian, &m.Header) // b is long enough.
-	m.sums = b[sumsAt:]
+	m.sums = b[headerAt:]
+	for _, part := range parts {
+		n, err := binary.Decode(m.sums, binary.LittleEndian, part)
+		if err != nil {
+			return Manifest{}, errNone
+		}
+		m.sums = m.sums[n:]
+	}
+	m.Index, m.Omitted = more.Index, more.Flags&flagOmitted != 0
 	sane := m.BlockBytes > 0 && m.BlockBytes <= wire.MaxBodyBytes && m.Bytes >= 0 && m.Bytes < 1<<56
 	if !sane || (m.Bytes+m.BlockBytes-1)/m.BlockBytes*sumBytes != int64(len(m.sums)) {
 		return Manifest{}, fmt.Errorf("the manifest has %d bytes of checksums for %d bytes in blocks "+

@@ -2,9 +2,11 @@ package statefile_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/hex"
 	"io"
 	"path"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -32,19 +34,12 @@ func stateOf(size int) []byte {
 	return state
 }
 
-func begin(s statefile.Store, op wire.Op, state []byte) *statefile.Writing {
+func write(s statefile.Store, op wire.Op, state []byte) (*statefile.Manifest, error) {
 	header := statefile.Header{BlockBytes: blockBytes, Op: op, LogBytes: 3, Position: 4}
-	return s.Begin(header, func(w io.Writer) error {
+	return s.Write(context.Background(), statefile.Manifest{Header: header}, func(w io.Writer) error {
 		_, _ = w.Write(state) // A careless state machine drops the error.
 		return nil
 	})
-}
-
-func write(s statefile.Store, op wire.Op, state []byte) (m *statefile.Manifest, err error) {
-	for writing := begin(s, op, state); m == nil && err == nil; {
-		m, err = writing.Step()
-	}
-	return m, err
 }
 
 func TestStateOfAnySizeSurvivesAPowerLossAndATransfer(t *testing.T) {
@@ -108,11 +103,9 @@ func TestTrimKeepsOnlyTheStatesOfSnapshotsAndPins(t *testing.T) {
 		require.NoError(t, err)
 		names = append(names, path.Base(s.Path(m)))
 	}
-	abandoned := begin(s, 4, stateOf(10*blockBytes))
-	m, err := abandoned.Step()
-	require.NoError(t, err)
-	require.Nil(t, m)
-	abandoned.Abandon()
+	failed := statefile.Manifest{Header: statefile.Header{BlockBytes: blockBytes, Op: 4}}
+	_, err := s.Write(t.Context(), failed, func(io.Writer) error { return io.ErrShortWrite })
+	require.ErrorIs(t, err, io.ErrShortWrite)
 	_, err = disk.Create(path.Join(datadir.Snapshots(0), "00000000000000000003.snapshot"))
 	require.NoError(t, err)
 
@@ -135,7 +128,15 @@ func TestManifestKeepsItsLayoutAndRefusesOthers(t *testing.T) {
 		_, err := statefile.Decode(stored[:size])
 		require.Error(t, err, "%d bytes", size)
 	}
-	stored[4] = 2
+	stored[4] = 3
 	_, err = statefile.Decode(stored)
-	require.ErrorContains(t, err, "version 2, expected 1")
+	require.ErrorContains(t, err, "version 3, expected 1 or 2")
+
+	omitted := statefile.Manifest{Header: statefile.Header{BlockBytes: 1}, Index: 5, Omitted: true}
+	stored = omitted.Encode()
+	assert.Equal(t, "5653534602000000"+"0100000000000000"+strings.Repeat("00", 32)+
+		"0500000000000000"+"0100000000000000", hex.EncodeToString(stored))
+	decoded, err := statefile.Decode(stored)
+	require.NoError(t, err)
+	assert.Equal(t, stored, decoded.Encode())
 }

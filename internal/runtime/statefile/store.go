@@ -1,6 +1,7 @@
 package statefile
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -17,13 +18,15 @@ import (
 const (
 	suffix                = ".state"
 	nameNew, nameIncoming = "new.tmp", "incoming.tmp"
+	nameMachine           = "machine"
 	opDigits              = 20
 )
 
 // ErrCorrupt reports a block that is missing or fails its checksum.
 var ErrCorrupt = errors.New("a block is missing or fails its checksum")
 
-// Store is the state files of one group. Use it from one goroutine at a time.
+// Store is the state files of one group. One goroutine may write a state file while another
+// reads or receives one.
 type Store struct {
 	Disk  storage.Disk
 	Group wire.GroupID
@@ -133,6 +136,38 @@ func (s Store) Trim(pinned []wire.Op, fetching bool) error {
 		}
 	}
 	return nil
+}
+
+// Copy verifies a state file from another source, such as a backup, and stores it.
+//
+// Errors: [ErrCorrupt]; those of the source and of the disk.
+func (s Store) Copy(m *Manifest, from io.Reader) error {
+	header := Manifest{Header: m.Header, Index: m.Index}
+	header.Bytes = 0
+	copied, err := s.Write(context.Background(), header, func(w io.Writer) error {
+		_, err := io.Copy(w, from)
+		return err
+	})
+	if err == nil && (copied.Bytes != m.Bytes || copied.Digest() != m.Digest()) {
+		return ErrCorrupt
+	}
+	return err
+}
+
+// HasMachine reports whether [Store.MarkMachine] has been called for this directory.
+func (s Store) HasMachine() (bool, error) {
+	names, err := s.Disk.List(datadir.Segments(s.Group))
+	return slices.Contains(names, nameMachine), err
+}
+
+// MarkMachine durably records that a state machine which keeps its state on disk uses this
+// directory.
+func (s Store) MarkMachine() error {
+	f, err := s.recreate(nameMachine)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close(), s.Disk.SyncDir(datadir.Segments(s.Group)))
 }
 
 // Reader reads a state file from its start.

@@ -53,9 +53,10 @@ func (ts *Tasks) Spawn(run func()) {
 }
 
 func (ts *Tasks) resume(t *Task) {
+	parent := ts.running // A task may spawn another.
 	ts.running = t
 	t.resume()
-	ts.running = nil
+	ts.running = parent
 }
 
 // Wake resumes each task whose wait is over at a tick, and reports whether there was one.

@@ -45,7 +45,8 @@ type Machine struct {
 	Index   uint8
 }
 
-// State is a state of Durable.tla, which explains the fields. Bit n of a table stands for request n.
+// State is a state of Durable.tla, which explains the fields. Bit n of a table stands for request
+// n.
 type State struct {
 	Phase                           string
 	Op, Table, Skip                 uint8

@@ -1,0 +1,366 @@
+package engine
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"math/bits"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/checkpoint"
+	"github.com/viewstamp/viewstamp/impl/clienttable"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
+)
+
+// Replicas can compare only snapshots of the same op, so the schedule of snapshots is a function of
+// the log. Each op has a position, which grows with the bytes, the ops and the time of the log. A
+// snapshot is due when the position passes a multiple of the spacing. The spacing is a power of two
+// that follows the size of the state, so that writing snapshots costs about as much as writing the
+// log. Replicas whose spacings differ for a while still share the multiples of the larger one.
+const (
+	opPosition = 8 << 10
+	// spacingMin is 32 MiB of commands, 4,096 ops or 67 s.
+	spacingMin = 32 << 20
+	// spacingMax bounds the ops that a host keeps in memory, and that a boot applies again.
+	spacingMax = 1 << 30
+)
+
+// runRequestsMax and runBytesMax bound a run of several ops. No caller gets its result, and no read
+// its turn, before the whole run is applied. One op alone has up to as many requests.
+const runRequestsMax, runBytesMax = 256, CommandBytesMax
+
+// ErrBehind reports a machine whose files lack commands that the node's log no longer has.
+var ErrBehind = errors.New("the checkpoint has no copy of the state, and the machine lacks it")
+
+// sessionsConfig is the client table of every node. Snapshots store it.
+func sessionsConfig() clienttable.Config {
+	return clienttable.Config{
+		Shape: clienttable.Numbered, Capacity: sessionsKept, Ring: 1, ReplyBytes: 1 + keptResultBytes,
+	}
+}
+
+// Applier feeds a log to the user's state machine, so that each command takes effect exactly once
+// (R18, spec/Durable.tla). A node and a disaster recovery both use it. It is not safe for
+// concurrent use, and after an error the state cannot be trusted.
+type Applier struct {
+	newMachine func() *Machine
+	// machine is nil before the first Load, and after Close.
+	machine *Machine
+	// unused reports that the machine has neither applied nor restored anything.
+	unused bool
+	// index is that of the last command in the machine's state, or 0 if that is not known.
+	index uint64
+
+	// table decides which requests are commands. It runs ahead of the host's table, and has no
+	// results. It passes the commands to collector.
+	table     *statemachine.Sessions
+	collector collector
+	// last is the last op that the table has executed, and timestamp is that op's time.
+	last      wire.PrepareID
+	timestamp uint64
+	// header has the place of last in the schedule of snapshots.
+	header statefile.Header
+
+	// watch hears of each call of the machine.
+	watch watch
+}
+
+// NewApplier returns an applier without a machine. Call [Applier.Load] first.
+func NewApplier(newMachine func() *Machine) *Applier {
+	return &Applier{newMachine: newMachine, header: statefile.Header{BlockBytes: vsr.ChunkBytes}}
+}
+
+// Last returns the last op that the applier has executed, and its timestamp.
+func (a *Applier) Last() (wire.PrepareID, uint64) { return a.last, a.timestamp }
+
+// Ahead reports whether the machine has commands of later ops than [Applier.Last].
+func (a *Applier) Ahead() bool { return opOf(a.index) > a.last.Op }
+
+// call runs a method of the machine.
+func (a *Applier) call(m *method, op wire.Op, f func() error) error {
+	a.watch.begin(m)
+	defer a.watch.begin(nil)
+	return guard(m.name, op, f)
+}
+
+// open makes the machine, unless there is one.
+func (a *Applier) open() error {
+	if a.machine != nil {
+		return nil
+	}
+	a.unused, a.index = true, 0
+	err := a.call(&methodNew, a.last.Op, func() error { a.machine = a.newMachine(); return nil })
+	if err != nil {
+		return err
+	}
+	return a.readIndex()
+}
+
+func (a *Applier) readIndex() error {
+	if !a.machine.Durable() {
+		return nil
+	}
+	return a.call(&methodAppliedIndex, a.last.Op, func() (err error) {
+		a.index, err = a.machine.AppliedIndex()
+		return err
+	})
+}
+
+// Close closes the machine, if it has such a method.
+func (a *Applier) Close() error {
+	m := a.machine
+	a.machine = nil
+	if m == nil || m.Close == nil {
+		return nil
+	}
+	return a.call(&methodClose, a.last.Op, m.Close)
+}
+
+// Load continues from a checkpoint, which has op 0 for an empty log. It restores the checkpoint's
+// state file, unless a machine on disk has come as far.
+//
+// Errors: [ErrBehind]; statefile.ErrCorrupt; those of the disk and of the machine.
+func (a *Applier) Load(s *checkpoint.Snapshot, files statefile.Store) error {
+	a.table = statemachine.NewSessions(&a.collector, sessionsConfig())
+	a.last, a.timestamp = s.Prepare, s.Timestamp
+	manifest := statefile.Manifest{Omitted: true} // Every machine has the empty state.
+	if s.Prepare.Op > 0 {
+		var err error
+		if manifest, err = statefile.Decode(s.State); err != nil {
+			return err
+		}
+		if err := a.table.RestoreParts(nil, s.Clients); err != nil {
+			return err
+		}
+	}
+	a.header.Op, a.header.LogBytes = s.Prepare.Op, manifest.LogBytes
+	a.header.Position = manifest.Position
+	// The old machine goes first, so that the two states need not fit into memory together.
+	if a.machine != nil && !a.machine.Durable() && !a.unused {
+		if err := a.Close(); err != nil {
+			return err
+		}
+	}
+	if err := a.open(); err != nil || s.Prepare.Op == 0 || a.has(&manifest) {
+		return err
+	}
+	if manifest.Omitted {
+		return fmt.Errorf("%w: it needs a Durable machine with index %d, and found index %d", ErrBehind,
+			manifest.Index, a.index)
+	}
+	return a.restore(&manifest, files.NewReader(&manifest))
+}
+
+// has reports whether the machine has all commands of a checkpoint. If a state file names no index,
+// only a command of a later op shows that.
+func (a *Applier) has(m *statefile.Manifest) bool {
+	if m.Index == 0 && !m.Omitted {
+		return opOf(a.index) > m.Op
+	}
+	return a.machine.Durable() && a.index >= m.Index
+}
+
+func (a *Applier) restore(m *statefile.Manifest, from *statefile.Reader) error {
+	a.unused = false
+	err := a.call(&methodRestore, m.Op, func() error {
+		return a.machine.Restore(watchedReader{from, &a.watch})
+	})
+	if errors.Is(from.Err(), statefile.ErrCorrupt) {
+		return from.Err()
+	}
+	if err = cmp.Or(err, from.Err()); err != nil {
+		return err
+	}
+	a.index = m.Index
+	if err := a.readIndex(); err != nil || m.Index == 0 || a.index == m.Index {
+		return err
+	}
+	return fmt.Errorf("AppliedIndex is %d after Restore, expected %d: the snapshot must include the "+
+		"index", a.index, m.Index)
+}
+
+// request is a command with the caller that waits for its result.
+type request struct {
+	Command
+	client wire.ClientID
+	number wire.RequestNumber
+}
+
+// collector stands behind the applier's client table, and lists the commands that it lets through.
+type collector struct{ requests []request }
+
+// Execute implements statemachine.Machine. It copies the command, because the host keeps the
+// prepare for repair.
+func (c *collector) Execute(p *wire.Prepare) []byte {
+	h := &p.Header
+	if h.Operation != operationApply { // Others change the members.
+		return nil
+	}
+	index := uint64(h.Op) << indexBits
+	if n := len(c.requests); n > 0 {
+		index = max(index, c.requests[n-1].Index+1)
+	}
+	c.requests = append(c.requests, request{Command{
+		Data: bytes.Clone(p.Body), Op: uint64(h.Op), Index: index,
+		Time: time.UnixMicro(int64(h.Timestamp)).UTC(),
+	}, h.Client, h.Request})
+	return nil
+}
+
+// Checksum implements statemachine.Machine.
+func (*collector) Checksum() wire.Checksum { return wire.Checksum{} }
+
+// AppendSnapshot implements statemachine.Snapshotter. A collector has no state between two runs.
+func (*collector) AppendSnapshot(dst []byte) []byte { return dst }
+
+// Restore implements statemachine.Snapshotter.
+func (*collector) Restore([]byte) error { return nil }
+
+// spacingFor returns the distance of two snapshots of a size.
+func spacingFor(least, stateBytes int64) uint64 {
+	return max(uint64(least), min(uint64(1)<<bits.Len64(uint64(stateBytes)), spacingMax))
+}
+
+// outcome hears what became of a command. If the machine already had the command, applied is false
+// and there is no result. The result is valid only during the call.
+type outcome func(r *request, result []byte, applied bool)
+
+// Replay applies all of some ops, which must follow [Applier.Last].
+func (a *Applier) Replay(ops []*wire.Prepare) error {
+	for len(ops) > 0 {
+		taken, _, err := a.Run(ops, spacingMax, func(*request, []byte, bool) {})
+		if err != nil {
+			return err
+		}
+		ops = ops[taken:]
+	}
+	return nil
+}
+
+// Run applies the first ops, at least one, which must follow [Applier.Last]. It ends early at an op
+// after which a snapshot is due, and then reports that.
+func (a *Applier) Run(
+	ops []*wire.Prepare, spacing uint64, done outcome,
+) (taken int, due bool, err error) {
+	requests, size := 0, 0
+	for ; taken < len(ops) && !due; taken++ {
+		p := ops[taken]
+		requests, size = requests+wire.RequestsOf(p), size+len(p.Body)
+		if taken > 0 && (requests > runRequestsMax || size > runBytesMax) {
+			break
+		}
+		a.table.Decide(p, func(*wire.Prepare, clienttable.Answer) {})
+		due = a.advance(&p.Header, spacing)
+	}
+	commands := a.collector.requests
+	defer func() { clear(commands); a.collector.requests = commands[:0] }()
+	had := 0
+	for ; had < len(commands) && commands[had].Index <= a.index; had++ {
+		done(&commands[had], nil, false)
+	}
+	if had == len(commands) {
+		return taken, due, nil
+	}
+	a.unused, a.index = false, commands[len(commands)-1].Index
+	if a.machine.Durable() {
+		return taken, due, a.applyBatch(commands[had:], done)
+	}
+	return taken, due, a.applyEach(commands[had:], done)
+}
+
+// advance moves to the next op, and reports whether a snapshot is due after it.
+func (a *Applier) advance(op *wire.PrepareHeader, spacing uint64) (due bool) {
+	h, before := &a.header, a.header.Position
+	a.last, a.timestamp = op.ID(), op.Timestamp
+	h.Op, h.LogBytes = op.Op, h.LogBytes+uint64(op.BodyBytes())
+	h.Position = h.LogBytes + opPosition*uint64(op.Op) + op.Timestamp/2
+	first := before == 0 // The position has jumped to the time of the first op.
+	return !first && before/spacing != h.Position/spacing
+}
+
+func (a *Applier) applyEach(requests []request, done outcome) error {
+	for i := range requests {
+		r := &requests[i]
+		var result []byte
+		err := a.call(&methodApply, wire.Op(r.Op), func() error {
+			result = a.machine.Apply(r.Command)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		done(r, result, true)
+	}
+	return nil
+}
+
+func (a *Applier) applyBatch(requests []request, done outcome) error {
+	commands := make([]Command, len(requests))
+	for i := range requests {
+		commands[i] = requests[i].Command
+	}
+	var results [][]byte
+	err := a.call(&methodApplyBatch, wire.Op(commands[0].Op), func() (err error) {
+		results, err = a.machine.ApplyBatch(commands)
+		if err == nil && len(results) != len(requests) {
+			err = fmt.Errorf("it returned %d results, expected %d", len(results), len(requests))
+		}
+		return err
+	})
+	for i := 0; i < len(requests) && err == nil; i++ {
+		done(&requests[i], results[i], true)
+	}
+	return err
+}
+
+// manifest begins the manifest of the present state. It names the index only if a reader needs
+// that, so that the snapshots of other machines keep the format that earlier releases read.
+func (a *Applier) manifest() statefile.Manifest {
+	m := statefile.Manifest{Header: a.header}
+	if a.machine.Durable() || a.Ahead() {
+		m.Index = a.index
+	}
+	return m
+}
+
+// sync makes the state of a machine on disk durable, and returns the manifest of a checkpoint that
+// relies on it.
+func (a *Applier) sync() (statefile.Manifest, error) {
+	m := a.manifest()
+	m.Omitted = true
+	return m, a.call(&methodSync, a.last.Op, a.machine.Sync)
+}
+
+// digest returns the machine's own digest. It is nil if the machine has none.
+func (a *Applier) digest() (sum []byte, err error) {
+	if a.machine.StateDigest != nil {
+		err = a.call(&methodStateDigest, a.last.Op, func() error {
+			sum = bytes.Clone(a.machine.StateDigest())
+			return nil
+		})
+	}
+	return sum, err
+}
+
+// capture returns the function that writes the present state. The caller must call it once. If the
+// state is frozen, the applier may be used meanwhile.
+func (a *Applier) capture() (write func(io.Writer) error, frozen bool, err error) {
+	m, op := a.machine, a.last.Op
+	if m.Freeze == nil {
+		return func(w io.Writer) error {
+			return a.call(&methodSnapshot, op, func() error {
+				return m.Snapshot(watchedWriter{w, &a.watch})
+			})
+		}, false, nil
+	}
+	var thaw func(io.Writer) error
+	err = a.call(&methodFreeze, op, func() error { thaw = m.Freeze(); return nil })
+	return func(w io.Writer) error {
+		return guard(methodSnapshot.name, op, func() error { return thaw(w) })
+	}, true, err
+}

@@ -1,0 +1,120 @@
+package engine
+
+import (
+	"fmt"
+	"io"
+	"runtime/debug"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Command has the fields of replicate.Command.
+type Command = struct {
+	Data  []byte
+	Op    uint64
+	Time  time.Time
+	Index uint64
+}
+
+// indexBits is the width of a command's place among those of its op, which is the low part of its
+// index. An op has at most clienttable.BatchMax commands.
+const indexBits = 16
+
+// opOf returns the op of the command with an index.
+func opOf(index uint64) wire.Op { return wire.Op(index >> indexBits) }
+
+// Machine is one instance of the user's state machine. The functions after Restore may be nil.
+type Machine struct {
+	// Value is what reads get.
+	Value    any
+	Apply    func(Command) []byte
+	Snapshot func(io.Writer) error
+	Restore  func(io.Reader) error
+
+	Freeze      func() func(io.Writer) error
+	StateDigest func() []byte
+	Close       func() error
+	// ApplyBatch, AppliedIndex and Sync are set together, for a replicate.Durable.
+	ApplyBatch   func([]Command) ([][]byte, error)
+	AppliedIndex func() (uint64, error)
+	Sync         func() error
+}
+
+// Durable reports whether the machine keeps its state on disk.
+func (m *Machine) Durable() bool { return m.AppliedIndex != nil }
+
+// durable has the methods that replicate.Durable adds to replicate.Machine, except Close.
+type durable[C any] interface {
+	ApplyBatch([]C) ([][]byte, error)
+	AppliedIndex() (uint64, error)
+	Sync() error
+}
+
+// Adapt converts a constructor of replicate.Machine. C is replicate.Command.
+func Adapt[C ~Command, M interface {
+	Apply(C) []byte
+	Snapshot(io.Writer) error
+	Restore(io.Reader) error
+}](newMachine func() M) func() *Machine {
+	return func() *Machine {
+		m := newMachine()
+		adapted := &Machine{
+			Value: m, Snapshot: m.Snapshot, Restore: m.Restore,
+			Apply: func(c Command) []byte { return m.Apply(C(c)) },
+		}
+		if freezer, is := any(m).(interface{ Freeze() func(io.Writer) error }); is {
+			adapted.Freeze = freezer.Freeze
+		}
+		if digester, is := any(m).(interface{ StateDigest() []byte }); is {
+			adapted.StateDigest = digester.StateDigest
+		}
+		if closer, is := any(m).(io.Closer); is {
+			adapted.Close = closer.Close
+		}
+		if d, is := any(m).(durable[C]); is {
+			adapted.AppliedIndex, adapted.Sync = d.AppliedIndex, d.Sync
+			adapted.ApplyBatch = func(commands []Command) ([][]byte, error) {
+				converted := make([]C, len(commands))
+				for i, c := range commands {
+					converted[i] = C(c)
+				}
+				return d.ApplyBatch(converted)
+			}
+		}
+		return adapted
+	}
+}
+
+// methodError is an error or a panic of the user's state machine.
+type methodError struct {
+	method string
+	op     wire.Op
+	// err is nil after a panic, which has a value and a stack instead.
+	err   error
+	value any
+	stack string
+}
+
+func (e *methodError) Error() string {
+	if e.err == nil {
+		return fmt.Sprintf("%s panicked at op %d: %v", e.method, e.op, e.value)
+	}
+	return fmt.Sprintf("%s failed at op %d: %v", e.method, e.op, e.err)
+}
+
+func (e *methodError) Unwrap() error { return e.err }
+
+// guard calls a method of the user's state machine, and returns its error or panic as a
+// [methodError].
+func guard(method string, op wire.Op, call func() error) (err error) {
+	defer func() {
+		if value := recover(); value != nil {
+			err = &methodError{method: method, op: op, value: value, stack: string(debug.Stack())}
+		}
+	}()
+	if err := call(); err != nil {
+		return &methodError{method: method, op: op, err: err}
+	}
+	return nil
+}

@@ -1,0 +1,116 @@
+package engine
+
+import (
+	"fmt"
+	"io"
+	"sync/atomic"
+	"time"
+)
+
+// The event loop never waits for the state machine, so a machine that hangs would leave its node
+// looking healthy. As primary, that node would answer no command. Each tick therefore checks that
+// the machine makes progress. A node whose machine does not is unready, and gives up its role.
+
+const (
+	// commandPatience is for the calls that each command waits for. It is twice the heartbeat
+	// timeout, so that a node gives up its role later for a slow call than for a crash.
+	commandPatience = 3 * time.Second
+	// statePatience is for the calls that handle the whole state. An encoder may work for long before
+	// it writes its first byte, and all nodes take a snapshot at the same op.
+	statePatience = time.Minute
+)
+
+// method is a kind of call that the node may have to wait for.
+type method struct {
+	name     string
+	patience time.Duration
+}
+
+var (
+	methodApply        = method{"Apply", commandPatience}
+	methodApplyBatch   = method{"ApplyBatch", commandPatience}
+	methodRead         = method{"the function of a read, or a backup", commandPatience}
+	methodNew          = method{"the machine's constructor", statePatience}
+	methodAppliedIndex = method{"AppliedIndex", statePatience}
+	methodSnapshot     = method{"Snapshot", statePatience}
+	methodFreeze       = method{"Freeze", statePatience}
+	methodRestore      = method{"Restore", statePatience}
+	methodSync         = method{"Sync", statePatience}
+	methodStateDigest  = method{"StateDigest", statePatience}
+	methodClose        = method{"Close", statePatience}
+)
+
+// watch shows the event loop what the machine is doing.
+type watch struct {
+	// running is the call in progress, or nil.
+	running atomic.Pointer[method]
+	// steps counts the signs of progress: a call begins or ends, or reads or writes a snapshot.
+	steps atomic.Uint64
+}
+
+func (w *watch) begin(m *method) {
+	w.running.Store(m)
+	w.steps.Add(1)
+}
+
+type watchedReader struct {
+	from  io.Reader
+	watch *watch
+}
+
+// Read implements io.Reader.
+func (r watchedReader) Read(p []byte) (int, error) {
+	r.watch.steps.Add(1)
+	return r.from.Read(p)
+}
+
+type watchedWriter struct {
+	to    io.Writer
+	watch *watch
+}
+
+// Write implements io.Writer.
+func (w watchedWriter) Write(p []byte) (int, error) {
+	w.watch.steps.Add(1)
+	return w.to.Write(p)
+}
+
+// stall is the event loop's judgement of the machine.
+type stall struct {
+	// steps is the last count of the watch, and ticks is for how long it has stood still. Time in
+	// which the whole process did not run has no ticks.
+	steps, ticks uint64
+	// stuck is the call that has outlasted its patience, or nil. Any goroutine may read it.
+	stuck atomic.Pointer[method]
+}
+
+// checkMachine runs at each tick.
+func (e *Engine) checkMachine() {
+	s, w := &e.stall, &e.state.applier.watch
+	running, steps := w.running.Load(), w.steps.Load()
+	if running == nil && e.state.awaitsTurn.Load() {
+		running = &methodRead
+	}
+	s.ticks++
+	if running == nil || steps != s.steps {
+		s.steps, s.ticks = steps, 0
+	}
+	if running == nil || time.Duration(s.ticks)*e.config.Tick < running.patience {
+		if s.stuck.Swap(nil) != nil {
+			e.log.Info("the state machine makes progress again")
+		}
+		return
+	}
+	if s.stuck.Swap(running) == nil {
+		e.log.Error("the state machine is stuck; other nodes take over if they can", "in", running.name,
+			"for", running.patience)
+	}
+	e.node.Leave()
+	if e.running.Err() != nil { // A shutdown would wait in vain for its last snapshot.
+		_ = e.fail(running.stuck())
+	}
+}
+
+func (m *method) stuck() error {
+	return fmt.Errorf("the state machine is stuck: %s has not returned for %s", m.name, m.patience)
+}

@@ -1,0 +1,83 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+)
+
+// turns is a readers-writer lock whose waiters keep their deadlines. It serves them in order of
+// arrival, so neither reads nor commands starve. It waits through a [groups.Clock], which the usual
+// semaphores cannot.
+type turns struct {
+	mu sync.Mutex
+	// holders is the number of shared holders, or -1 for an exclusive one.
+	holders int
+	waiting []*turn
+}
+
+type turn struct {
+	shared  bool
+	granted chan struct{}
+}
+
+// admit adds a holder if the present ones allow it.
+func (t *turns) admit(shared bool) bool {
+	switch {
+	case shared && t.holders >= 0:
+		t.holders++
+	case t.holders == 0:
+		t.holders = -1
+	default:
+		return false
+	}
+	return true
+}
+
+// try takes an exclusive turn if that needs no wait.
+func (t *turns) try() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.waiting) == 0 && t.admit(false)
+}
+
+// take waits for a turn, and reports false if the context ends first.
+func (t *turns) take(ctx context.Context, clock groups.Clock, shared bool) bool {
+	t.mu.Lock()
+	if len(t.waiting) == 0 && t.admit(shared) {
+		t.mu.Unlock()
+		return true
+	}
+	mine := &turn{shared, make(chan struct{})}
+	t.waiting = append(t.waiting, mine)
+	t.mu.Unlock()
+	if clock.Wait(ctx, mine.granted, 0) {
+		return true
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if i := slices.Index(t.waiting, mine); i >= 0 {
+		t.waiting = slices.Delete(t.waiting, i, i+1)
+	} else { // The turn came just as the context ended.
+		t.holders = max(t.holders-1, 0)
+	}
+	t.grant()
+	return false
+}
+
+// end ends a turn.
+func (t *turns) end() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.holders = max(t.holders-1, 0)
+	t.grant()
+}
+
+func (t *turns) grant() {
+	for len(t.waiting) > 0 && t.admit(t.waiting[0].shared) {
+		close(t.waiting[0].granted)
+		t.waiting[0], t.waiting = nil, t.waiting[1:]
+	}
+}

@@ -1,0 +1,145 @@
+package replicate_test
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// restored returns a new cluster from a backup. Its nodes are not open yet.
+func restored[M replicate.Machine](t *testing.T, size int, file string) *cluster[M] {
+	t.Helper()
+	c := formatted[M](t, size)
+	for i := range c.configs {
+		c.configs[i].Cluster, c.configs[i].Dir = "restored", t.TempDir()
+		require.NoError(t, replicate.Restore(c.configs[i], file))
+	}
+	return c
+}
+
+func TestBackupStartsANewClusterOfAnotherSize(t *testing.T) {
+	t.Parallel()
+	c, file := started(t, 3, newCounter), filepath.Join(t.TempDir(), "backup")
+	for range 5 {
+		c.submit(0, "")
+	}
+	require.NoError(t, c.nodes[1].Backup(c.ctx, file))
+	c.submit(0, "")
+	require.ErrorContains(t, c.nodes[1].Backup(c.ctx, file), "exists")
+	require.ErrorContains(t, replicate.Restore(c.configs[0], file), "expected a new name")
+
+	next := restored[*counter](t, 2, file)
+	next.open(0, newCounter)
+	next.open(1, newCounter)
+	assert.Equal(t, "6", next.submit(1, ""))
+	require.ErrorContains(t, replicate.Restore(next.configs[0], file), "another process uses it")
+}
+
+func TestBackupBeforeTheFirstCommandRestores(t *testing.T) {
+	t.Parallel()
+	c, file := started(t, 1, newCounter), filepath.Join(t.TempDir(), "backup")
+	require.NoError(t, c.nodes[0].Backup(c.ctx, file))
+	next := restored[*counter](t, 1, file)
+	next.open(0, newCounter)
+	assert.Equal(t, "1", next.submit(0, ""))
+}
+
+func TestDamagedBackupIsRefusedAndLeavesNothing(t *testing.T) {
+	t.Parallel()
+	c, file := started(t, 1, newCounter), filepath.Join(t.TempDir(), "backup")
+	c.submit(0, "")
+	require.NoError(t, c.nodes[0].Backup(c.ctx, file))
+	whole, err := os.ReadFile(file)
+	require.NoError(t, err)
+	config := c.configs[0]
+	config.Cluster, config.Dir = "restored", filepath.Join(t.TempDir(), "new")
+	for _, at := range []int{0, 15, 100, len(whole) / 2, len(whole) - 40, len(whole) - 1} {
+		whole[at] ^= 1
+		require.NoError(t, os.WriteFile(file, whole, 0o600))
+		require.Error(t, replicate.Restore(config, file), "byte %d", at)
+		assert.NoDirExists(t, config.Dir)
+		whole[at] ^= 1
+	}
+}
+
+// loseQuorum submits commands, and returns what a kill leaves of node 0. That node has them all.
+func loseQuorum[M replicate.Machine](c *cluster[M], commands int) replicate.Config {
+	c.t.Helper()
+	for range commands {
+		c.submit(0, "")
+	}
+	require.NoError(c.t, c.nodes[0].Read(c.ctx, func(M) {}))
+	survivor := c.killedCopy(0)
+	c.closeAll()
+	return survivor
+}
+
+func TestRestartedSurvivorShowsItsCommands(t *testing.T) {
+	t.Parallel()
+	const commands = 150
+	c := started(t, 3, newCounter)
+	c.configs[0] = loseQuorum(c, commands)
+	c.open(0, newCounter)
+	c.eventually(func() (shown bool) { // No later prepare records the last one as committed.
+		err := c.nodes[0].ReadLocal(c.ctx, func(m *counter) { shown = m.Count >= commands-1 })
+		return err == nil && shown
+	})
+	c.open(1, newCounter)
+	assert.Equal(t, strconv.Itoa(commands+1), c.submit(0, ""), "none is applied twice")
+	assert.Equal(t, commands+1, countAt(c, 0))
+}
+
+func TestRecoverKeepsEachCommandOfASurvivor(t *testing.T) {
+	t.Parallel()
+	c, file := started(t, 3, newCounter), filepath.Join(t.TempDir(), "backup")
+	_, err := replicate.Recover(c.configs[0], newCounter, file)
+	require.ErrorContains(t, err, "another process uses it")
+	survivor := loseQuorum(c, 100)
+	report, err := replicate.Recover(survivor, newCounter, file)
+	require.NoError(t, err)
+	assert.Regexp(t, `^kept up to op \d+ of \S+\nMAY BE LOST: later`, strings.Join(report, "\n"))
+	next := restored[*counter](t, 1, file)
+	next.open(0, newCounter)
+	assert.Equal(t, "101", next.submit(0, ""))
+
+	report, err = replicate.Recover(c.configs[0], newCounter, file+"2", c.configs[1].Dir,
+		c.configs[2].Dir)
+	require.NoError(t, err)
+	assert.NotContains(t, strings.Join(report, "\n"), "LOST")
+	survivor.Cluster = "another"
+	_, err = replicate.Recover(survivor, newCounter, file+"3")
+	require.ErrorContains(t, err, "check Config.Dir and Config.Cluster")
+}
+
+func TestRecoverContinuesAMachineOnDisk(t *testing.T) {
+	t.Parallel()
+	files, file := &volume{}, filepath.Join(t.TempDir(), "backup")
+	c := started(t, 1, files.open)
+	c.submit(0, "")
+	require.NoError(t, c.nodes[0].Close())
+	older := c.killedCopy(0)
+	c.open(0, files.open)
+	c.submit(0, "")
+	behind := files.copy()
+	survivor := loseQuorum(c, 3)
+
+	_, err := replicate.Recover(survivor, new(volume).open, file)
+	require.ErrorContains(t, err, "that node's Config and machine")
+	for name, from := range map[string]struct {
+		config replicate.Config
+		files  *volume
+	}{"behind its log": {survivor, behind}, "ahead of its log": {older, files}} {
+		_, err = replicate.Recover(from.config, from.files.open, file+name)
+		require.NoError(t, err)
+		next := restored[onDisk](t, 1, file+name)
+		next.open(0, new(volume).open)
+		assert.Equal(t, "6", next.submit(0, ""), name)
+	}
+}

@@ -1,0 +1,153 @@
+package replicatetest_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/replicate"
+	"github.com/viewstamp/viewstamp/replicate/replicatetest"
+)
+
+// filed is a store that writes its state to a file at each Sync, and after some of its batches.
+type filed struct {
+	*store
+	file  string
+	index uint64
+}
+
+// contents is a file or a snapshot. Padding makes the snapshots of equal states differ.
+type contents struct {
+	Values  map[string]string
+	Index   uint64
+	Padding string
+}
+
+func openFiled(directory, mistake string) (getter, error) {
+	f := &filed{store: newStore(mistake), file: filepath.Join(directory, "state")}
+	file, err := os.Open(f.file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return f, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return f, errors.Join(f.Restore(file), file.Close())
+}
+
+func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err error) {
+	before := maps.Clone(f.values)
+	for _, c := range commands {
+		if f.mistake == "batch reads old state" {
+			f.values = maps.Clone(before)
+		}
+		results = append(results, f.Apply(c))
+	}
+	stored, last := f.index, commands[len(commands)-1].Index
+	f.index = last
+	if f.mistake == "index stored apart" {
+		f.index = stored
+		defer func() { f.index = last }()
+	}
+	if commands[0].Op%3 == 0 {
+		err = f.save()
+	}
+	return results, err
+}
+
+func (f *filed) save() error {
+	text, _ := json.Marshal(contents{Values: f.values, Index: f.index})
+	return os.WriteFile(f.file, text, 0o600)
+}
+
+func (f *filed) Sync() error {
+	if f.mistake == "no sync" {
+		return nil
+	}
+	return f.save()
+}
+
+func (f *filed) Snapshot(w io.Writer) error {
+	c := contents{f.values, f.index, f.file[len(f.file)-9:]}
+	if f.mistake == "snapshot without index" {
+		c.Index = 0
+	}
+	return json.NewEncoder(w).Encode(c)
+}
+
+func (f *filed) Restore(r io.Reader) error {
+	var c contents
+	err := json.NewDecoder(r).Decode(&c)
+	if f.mistake == "restore merges" {
+		maps.Copy(c.Values, f.values)
+	}
+	f.values, f.index = c.Values, c.Index
+	return err
+}
+
+func (f *filed) StateDigest() []byte           { return fmt.Append(nil, f.values) }
+func (f *filed) AppliedIndex() (uint64, error) { return f.index, nil }
+func (*filed) Close() error                    { return nil }
+
+func filedTest(mistake string) replicatetest.Test[getter] {
+	test := storeTest(mistake)
+	test.New, test.Open = nil, func(dir string) (getter, error) { return openFiled(dir, mistake) }
+	return test
+}
+
+func TestTheCorrectMachineOnDiskPasses(t *testing.T) {
+	t.Parallel()
+	test := filedTest("")
+	test.Seeds = max(5, *seeds)
+	replicatetest.Run(t, test)
+}
+
+func TestEachMistakeOfAMachineOnDiskIsFoundAndNamed(t *testing.T) {
+	t.Parallel()
+	for mistake, named := range map[string]string{
+		"index stored apart":     "not the one that AppliedIndex names",
+		"no sync":                "when Sync returned",
+		"snapshot without index": "after Restore, expected",
+		"restore merges":         "restored from a snapshot differs",
+		"batch reads old state":  "than the same commands one by one",
+	} {
+		t.Run(mistake, func(t *testing.T) {
+			t.Parallel()
+			failure := ""
+			for seed := uint64(0); seed < 20 && failure == ""; seed++ {
+				failure = replicatetest.Seed(t, filedTest(mistake), seed, replicatetest.Controls{}).Failure
+			}
+			assert.Regexp(t, named, failure)
+		})
+	}
+}
+
+// counted counts the frozen states that are not written yet. A store holds a transaction for each.
+type counted struct {
+	freezer
+	pending *int
+}
+
+func (c counted) Freeze() func(io.Writer) error {
+	*c.pending++
+	write := c.freezer.Freeze()
+	return func(w io.Writer) error { *c.pending--; return write(w) }
+}
+
+func TestEachFreezeIsWritten(t *testing.T) {
+	t.Parallel()
+	pending := 0
+	replicatetest.Run(t, test{
+		Seeds: max(10, *seeds), Client: submit,
+		New: func() getter { return counted{freezer{newStore("")}, &pending} },
+	})
+	require.Zero(t, pending)
+}

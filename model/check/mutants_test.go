@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/journal"
@@ -63,6 +64,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Failover":         namesOf(failover.Bugs()),
 		"Durable":          namesOf(durable.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
+		"MemberList":       namesOf(memberlist.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),
 		"Membership":       namesOf(membership.Bugs()),
 		"Levels":           namesOf(levels.Bugs()),

@@ -14,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
+	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
@@ -39,6 +40,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
+	"MemberList":       plain(plainConfig[memberlist.Config], memberlist.Model, memberlist.ActionCalls),
 	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),
 	"Host":             plain(hostConfig, host.Model, host.ActionCalls),
 	"Idle":             plain(plainConfig[idle.Config], idle.Model, idle.ActionCalls),

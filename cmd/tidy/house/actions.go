@@ -38,6 +38,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Failover", "model/internal/failover", "ActionKind", ""},
 	{"Durable", "model/internal/durable", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
+	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},
 	{"Levels", "model/internal/levels", "ActionKind", ""},
 	{"Membership", "model/internal/membership", "ActionKind", ""},

@@ -1,0 +1,172 @@
+package memberlist
+
+import "github.com/viewstamp/viewstamp/model/internal/scaffold"
+
+// Each function here changes a copy of the state, and reports whether its action is enabled.
+
+// step returns the state after an action, and whether the action is enabled.
+func (c Config) step(s *State, a Action) (t State, enabled bool) {
+	t = *s
+	d, n := a.Directory, a.Other
+	switch a.Kind {
+	case Meet:
+		if s.dials(d, n) || s.dials(n, d) {
+			t = c.meet(s, d, n)
+			enabled = t != *s
+		}
+	case Found:
+		enabled = c.found(&t, d)
+	case Add, Promote, Remove, Retire:
+		enabled = c.change(&t, a)
+	case Join:
+		enabled = c.join(&t, d, n)
+	case Replace:
+		isFounder := int(n) < c.FounderCount && c.FounderCount > 1
+		if enabled = isFounder && s.At[n] == 0 && c.formatBlank(&t, n); enabled {
+			t.Directories[t.Formatted].Source = s.Current
+		}
+	case Lose:
+		isCurrent := func(d uint8) bool { return s.Directories[d].Meant == s.Current }
+		enabled = c.Losses && s.atAddress(d) && isCurrent(d) && s.Lost&s.directories(isCurrent) == 0
+		t.Lost, t.At[s.node(d)] = s.Lost|only(d), 0
+	case Reinstall:
+		backsAlone := func(voters Set) bool { return voters.has(s.node(d)) && voters.count() <= 2 }
+		enabled = s.runs(d) && !backsAlone(s.list(d).Voters) && !backsAlone(s.list(d).Old) &&
+			c.install(&t, only(d))
+	case Reformat:
+		peers := s.directories(func(d uint8) bool { return s.runs(d) && s.node(d) != 0 })
+		expectFounder := s.directories(func(d uint8) bool { return s.list(d).Members.has(0) })
+		enabled = c.FounderCount == 1 && peers != 0 && expectFounder.includes(peers) &&
+			c.install(&t, peers)
+	case CreateGroup, AdoptLog, Execute, Rejoin:
+		enabled = c.groupStep(&t, a)
+	}
+	return t, enabled
+}
+
+func (s *State) holdsNewest(d uint8) bool {
+	own := &s.Directories[d]
+	return d != 0 && own.Source == s.Current && own.Version == s.Newest[s.Current]
+}
+
+func (s *State) leads(d uint8) bool {
+	voters := s.newest().Voters
+	return s.atAddress(d) && s.Directories[d].Meant == s.Current && s.holdsNewest(d) &&
+		voters.has(s.node(d)) && s.Named.has(d) == s.Founded.has(s.Current) &&
+		(s.answering(d)&voters).count() >= voters.quorum()
+}
+
+func (s *State) serves() bool { return s.Current == 1 || s.Founded.has(s.Current) }
+
+func (c Config) found(s *State, d uint8) bool {
+	if !s.leads(d) || s.Founded.has(s.Current) {
+		return false
+	}
+	isDialed := s.directories(func(e uint8) bool { return s.dials(e, d) }) != 0
+	isClaimed := s.Claimed.has(d)
+	if s.isFounding(d) && (isDialed && !isClaimed || isClaimed && !c.has("founds_when_claimed")) {
+		return false
+	}
+	s.Founded, s.Named = s.Founded|only(s.Current), s.Named|only(d)
+	return true
+}
+
+func (c Config) change(s *State, a Action) bool {
+	if !s.leads(a.Directory) || !s.serves() || int(s.Newest[s.Current]) == c.MaxVersion {
+		return false
+	}
+	list, enabled := c.nextList(s, a)
+	s.Newest[s.Current]++
+	s.Lists[s.Current][s.Newest[s.Current]] = list
+	s.Directories[a.Directory].Version++
+	return enabled
+}
+
+func (c Config) nextList(s *State, a Action) (next List, enabled bool) {
+	now, n := s.newest(), a.Other
+	switch a.Kind { //nolint:exhaustive // The others change no list.
+	case Add:
+		n = uint8(now.Members.count())
+		isUnused := scaffold.ForAllIn(0, s.Newest[s.Current],
+			func(v uint8) bool { return !s.Lists[s.Current][v].Members.has(n) })
+		return List{now.Members | only(n), now.Voters, now.Old}, int(n) < c.NodeCount && isUnused
+	case Promote:
+		caughtUp := s.answering(a.Directory).has(n) && s.holdsNewest(s.At[n])
+		return List{now.Members, now.Voters | only(n), now.Voters},
+			now.Old == 0 && (now.Members &^ now.Voters).has(n) &&
+				(caughtUp || c.has("promotes_absent_node"))
+	case Remove:
+		return List{now.Members, now.Voters &^ only(n), now.Voters},
+			now.Old == 0 && now.Voters.has(n) && now.Voters != only(n)
+	}
+	holders := now.Voters & scaffold.Where[Set](uint8(nodesMax),
+		func(n uint8) bool { return s.holdsNewest(s.At[n]) })
+	return List{now.Members &^ (now.Old &^ now.Voters), now.Voters, 0},
+		now.Old != 0 && (holders.count() >= now.Voters.quorum() || c.has("retires_before_quorum"))
+}
+
+func (c Config) formatBlank(s *State, n uint8) bool {
+	if !s.serves() || int(s.Formatted) == c.MaxDirectory || s.At[n] != 0 && !c.Copies {
+		return false
+	}
+	s.Formatted++
+	d := s.Formatted
+	s.Replacing |= only(d)
+	s.Directories[d].Node, s.Directories[d].Meant = n, s.Current
+	if s.At[n] == 0 {
+		s.At[n] = d
+	}
+	return true
+}
+
+func (c Config) join(s *State, e, n uint8) bool {
+	if !s.runs(e) || !s.peers(e).has(n) || !c.backed(s, e, n) || !c.formatBlank(s, n) {
+		return false
+	}
+	s.takeList(s.Formatted, e)
+	return true
+}
+
+func (c Config) install(s *State, staying Set) bool {
+	haveMet := s.directories(func(d uint8) bool { return s.recorded(d).includes(s.peers(d)) })
+	if !c.Reinstalls || s.Current != 1 || int(s.Formatted)+c.FounderCount > c.MaxDirectory ||
+		!haveMet.includes(staying) {
+		return false
+	}
+	s.Current, s.Lost = 2, s.directories(func(d uint8) bool { return !staying.has(d) })
+	s.Named, s.Founded = s.Named&staying, 0
+	for _, d := range scaffold.Members(s.Lost) {
+		s.Directories[d].Version, s.Directories[d].Known = 0, [nodesMax]uint8{}
+	}
+	for n := range uint8(c.NodeCount) {
+		if int(n) < c.FounderCount {
+			s.Formatted++
+			founder := &s.Directories[s.Formatted]
+			founder.Node, founder.Meant, founder.Source, s.At[n] = n, 2, 2, s.Formatted
+		} else if !staying.has(s.At[n]) {
+			s.At[n] = 0
+		}
+	}
+	return true
+}
+
+func (c Config) groupStep(s *State, a Action) (enabled bool) {
+	d, own := a.Directory, &s.Directories[a.Directory]
+	hasAdopted := own.Adopted != c.unknown()
+	switch a.Kind { //nolint:exhaustive // The others change no group.
+	case CreateGroup:
+		s.LastGroup++
+		return int(s.LastGroup) <= c.MaxGroup
+	case AdoptLog:
+		enabled = c.MaxGroup > 0 && s.Replacing.has(d) && !s.claims(d) && !hasAdopted
+		own.Adopted = s.LastGroup
+	case Execute:
+		enabled = own.Executed < s.LastGroup && (hasAdopted || !s.Replacing.has(d))
+		own.Executed++
+	case Rejoin:
+		enabled = hasAdopted && own.UpTo == c.unknown() &&
+			(own.Executed >= own.Adopted || c.has("rejoins_unexecuted"))
+		own.UpTo = own.Executed
+	}
+	return enabled && s.atAddress(d)
+}

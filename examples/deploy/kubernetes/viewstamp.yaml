@@ -39,7 +39,8 @@ spec:
   replicas: 3 # At most 7. Remove the members before you lower it.
   serviceName: viewstamp-pods
   podManagementPolicy: Parallel # After a full stop, no pod becomes ready without a quorum.
-  minReadySeconds: 10
+  updateStrategy:
+    type: OnDelete # A rolling update would stop a pod while another is down. Use roll.sh.
   selector:
     matchLabels: {app.kubernetes.io/name: viewstamp}
   volumeClaimTemplates:

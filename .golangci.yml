@@ -56,8 +56,11 @@ linters:
             - slices
             - github.com/viewstamp/viewstamp/impl/wire
         model:
-          # The test of the cores is in an internal package, which traces cannot import.
-          files: ["**/model/**", "!**/model/internal/membership/cores_*test.go"]
+          # These tests of the code are in internal packages, which traces cannot import.
+          files:
+            - "**/model/**"
+            - "!**/model/internal/membership/cores_*test.go"
+            - "!**/model/internal/memberlist/code_test.go"
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:

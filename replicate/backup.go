@@ -15,9 +15,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/overlay"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/statefile"
 )
 
@@ -118,7 +120,11 @@ func restore(c *Config, file string) error {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		return states, datadir.PinLevel(disk, groups.LevelMax)
+		// Nodes that start from different backups must not found one cluster.
+		list := members.Founders(id.Cluster, c.founders())
+		list.Origin = b.ID
+		return states, cmp.Or(datadir.PinLevel(disk, groups.LevelMax),
+			memberlist.Write(disk, memberlist.Stored{List: list}))
 	}
 	return recovery.Restore(id, fill, c.Dir)
 }

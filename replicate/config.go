@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/recovery"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
@@ -33,6 +34,9 @@ type Config struct {
 	// Key is a secret that the nodes prove to each other. It is required unless all addresses are on
 	// loopback, or TLS verifies client certificates. It encrypts nothing.
 	Key []byte
+	// AcceptedKey is a second secret that this node accepts from its peers. It lets you change Key
+	// node by node.
+	AcceptedKey []byte
 	// TLS, if it is set, encrypts the connections between nodes. It is used both to accept and to
 	// dial, so it needs a certificate for the node's host name, and RootCAs that accept those of the
 	// peers.
@@ -41,6 +45,10 @@ type Config struct {
 	// equal, so change it in an upgrade that changes what Snapshot writes. [Node.LowestVersion]
 	// tells when all members have been upgraded.
 	Version string
+	// FeatureLevel, if it is set, is a level that this node requires of its peers from now on. A new
+	// cluster has the highest level without it. Set it to 3 once all nodes of a cluster of release
+	// 0.3.0 are upgraded; the cluster then gets an identity. That cannot be undone.
+	FeatureLevel int
 	// Log receives the node's events. The default is slog.Default. If its handler blocks, the
 	// node drops records and goes on.
 	Log *slog.Logger
@@ -54,6 +62,13 @@ const clusterPrefix = recovery.LibraryPrefix
 
 func (c *Config) identity() groups.Identity {
 	return groups.Identity{Cluster: clusterPrefix + c.Cluster, Replica: c.Self, Replicas: len(c.Peers)}
+}
+
+func (c *Config) founders() (all []members.Address) {
+	for _, peer := range c.Peers {
+		all = append(all, members.Address{Mesh: peer})
+	}
+	return all
 }
 
 // identify returns the identity that the directory must have. Without Peers it is read from there.
@@ -111,6 +126,9 @@ func (c *Config) checkSecurity() error {
 	if t := c.TLS; t != nil && len(t.Certificates) == 0 && t.GetCertificate == nil &&
 		t.GetConfigForClient == nil {
 		return errors.New("Config.TLS has no certificate, expected this node's")
+	}
+	if len(c.Key) == 0 && len(c.AcceptedKey) > 0 {
+		return errors.New("Config.Key is empty, expected a secret, because AcceptedKey is a second one")
 	}
 	verifies := c.TLS != nil && c.TLS.ClientAuth == tls.RequireAndVerifyClientCert &&
 		c.TLS.ClientCAs != nil

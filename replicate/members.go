@@ -119,7 +119,7 @@ func join(ctx context.Context, c *Config, own string, via []string) error {
 	if _, formatted, err := process.Identify(c.Dir); err != nil || formatted {
 		return err
 	}
-	mesh := transport.MeshConfig{Key: c.Key, ClientTLS: c.TLS}
+	mesh := transport.MeshConfig{Key: c.Key, AcceptedKey: c.AcceptedKey, ClientTLS: c.TLS}
 	if c.Cluster != "" {
 		mesh.Cluster = wire.ClusterIDOf(clusterPrefix + c.Cluster)
 	}

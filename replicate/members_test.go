@@ -27,6 +27,7 @@ func (c *cluster[M]) join(via int, newMachine func() M, change func(address stri
 	c.nodes = append(c.nodes, nil)
 	c.configs = append(c.configs, replicate.Config{
 		Dir: filepath.Join(filepath.Dir(c.configs[0].Dir), strconv.Itoa(i)),
+		Key: c.configs[via].Key, TLS: c.configs[via].TLS,
 		Log: slog.New(slog.NewTextHandler(&c.log, nil)).With("node", i),
 	})
 	var changing sync.WaitGroup

@@ -17,7 +17,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
@@ -53,7 +52,11 @@ func Format(config Config, origin Origin) error {
 	}
 	id := config.identity()
 	id.Replaces = origin == LostDisk
-	err := process.Format(config.Dir, id, groups.LevelMax)
+	level := uint8(groups.LevelMax)
+	if id.Replaces { // Its peers may run an earlier release. It learns of a higher level from them.
+		level = groups.MembersLevel
+	}
+	err := process.Format(config.Dir, id, level)
 	if errors.Is(err, superblock.ErrFormatted) {
 		return fmt.Errorf("format %s: %w: open it, or empty it to discard its data", config.Dir,
 			ErrFormatted)
@@ -82,6 +85,10 @@ func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
 	if newMachine == nil {
 		return nil, errors.New("open: newMachine is nil, expected a constructor")
 	}
+	if config.FeatureLevel < 0 || config.FeatureLevel > groups.LevelMax {
+		return nil, fmt.Errorf("open: Config.FeatureLevel is %d, expected 0 to %d", config.FeatureLevel,
+			groups.LevelMax)
+	}
 	var stopLog func()
 	config.Log, stopLog = queueLog(cmp.Or(config.Log, slog.Default()))
 	s := &server{config: config, process: process.New(processConfig(&config, id))}
@@ -97,12 +104,9 @@ func Open[M Machine](config Config, newMachine func() M) (*Node[M], error) {
 }
 
 func processConfig(c *Config, id groups.Identity) process.Config {
-	var founders []members.Address
-	for _, peer := range c.Peers {
-		founders = append(founders, members.Address{Mesh: peer})
-	}
 	return process.Config{
-		Directory: c.Dir, Identity: id, Founders: founders, LevelMax: groups.LevelMax,
+		Directory: c.Dir, Identity: id, Founders: c.founders(), LevelMax: groups.LevelMax,
+		LevelMin: uint8(c.FeatureLevel),
 		Storage: replica.Options{
 			// A new WAL has four files. It grows with the distance between snapshots.
 			Log:          wal.Config{FileBytes: 7 << 20, FilesMax: 1024, ReleaseMax: 2},
@@ -156,7 +160,7 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	}
 	node := s.engine.Runtime()
 	err = p.OpenMesh(transport.MeshConfig{
-		Listener: listener, Key: c.Key, ServerTLS: c.TLS, ClientTLS: c.TLS,
+		Listener: listener, Key: c.Key, AcceptedKey: c.AcceptedKey, ServerTLS: c.TLS, ClientTLS: c.TLS,
 		Receive: node.Receive, Arriving: node.Arriving,
 		Limits: transport.MeshLimits{QueueBytes: 32 << 20},
 	})
@@ -166,6 +170,9 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	p.Start(node)
 	for _, task := range s.engine.Tasks() {
 		p.Go(task)
+	}
+	if len(c.Peers) > 0 {
+		p.Go(func(ctx context.Context) error { return node.AnnounceAddress(ctx, own) })
 	}
 	context.AfterFunc(p.Context(), func() { _ = s.close() }) // Close and Wait return the error.
 	return nil

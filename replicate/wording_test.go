@@ -102,8 +102,8 @@ func TestNodeOnADirectoryOfAnEarlierClusterSuspectsItself(t *testing.T) {
 	c.configs[0].Dir = earlier
 	c.open(0, newCounter)
 	line := c.awaitLog(0, "a data directory is refused")
-	assert.Contains(t, line, "refused by most peers, its own directory is the wrong one")
-	assert.Contains(t, line, "LostDisk")
+	assert.Contains(t, line, "the peer is not of this node's cluster")
+	assert.Contains(t, line, "left over from an earlier cluster")
 }
 
 func TestLogOfAClusterOfLostDisksNamesTheOrigin(t *testing.T) {

@@ -112,7 +112,7 @@ groups:
         expr: viewstamp_set_aside_files > 0
         labels: {severity: critical}
         annotations:
-          summary: Acknowledged writes were lost. See set-aside/ in the data directory.
+          summary: Acknowledged writes were lost, or a replica has diverged. See set-aside/ in the data directory.
       - alert: ViewstampCertificateExpiring
         expr: viewstamp_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

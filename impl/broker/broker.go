@@ -47,6 +47,10 @@ type Broker struct {
 	started uint64
 	// iggy is set if the data directory was formatted for the Iggy profile.
 	iggy bool
+	// sessionsMax is the capacity of a client table by this node's configuration. Start sets it.
+	sessionsMax int
+	// received has the peers' digests that compareDigests has not taken yet.
+	received digestInbox
 }
 
 // New returns a broker without groups. It drops all messages until Start. The storage must be that
@@ -60,7 +64,7 @@ func New(config Config, storage *replica.Storage, env Surroundings) *Broker {
 		Cluster: config.Cluster, Replica: config.Replica, Founders: config.founders(),
 		Tick: config.Tick, Deadline: config.Deadline, Rebalance: config.Rebalance,
 		BeforeRetire: b.fenceDeletions, LingerTicks: lingerTicks, OnReply: config.OnReply,
-		Log: config.Log,
+		MayFound: b.mayFound, SessionsMax: func() int { return b.sessionsMax }, Log: config.Log,
 	}, storage, groups.Environment{
 		Clock: env.Clock, Network: env.Network, Disk: env.Disk, Random: env.Random,
 		Members: env.Members,
@@ -101,6 +105,7 @@ func (b *Broker) Start() error {
 func (b *Broker) Tasks() []func(context.Context) error {
 	return []func(context.Context) error{
 		b.reconcile, b.reportMembers, b.handOver, b.bootstrap, b.runtime.KeepMembers,
+		b.compareDigests,
 	}
 }
 
@@ -113,7 +118,7 @@ func (b *Broker) Group(id wire.GroupID) *Group { return groupOf(b.runtime.Group(
 
 // host starts a group's replica.
 func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) error {
-	config := b.config.Host(g.id)
+	config := b.hostConfig(g.id)
 	config.GroupConfig = b.runtime.GroupConfig(g.id, policy)
 	config.Confirm, config.Log = !b.current, b.config.Log
 	config.Grows, config.LastGroup = grows, b.meta.machine.LastGroup
@@ -132,6 +137,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		g.gate.executedView = h.View
 		g.count(h)
 		g.advanced(h.Op)
+		g.noteExecuted(wire.PrepareID{Op: h.Op, Checksum: h.Checksum})
 	}
 	config.OnRestore = func(id wire.PrepareID) {
 		if onRestore != nil {
@@ -141,6 +147,7 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 			b.meta.revisions.restored(id.Op)
 		}
 		g.advanced(id.Op)
+		g.digests.executed = id
 	}
 	g.query = g.checkedQuery(queryOf(machine))
 	g.retention.machine, _ = machine.(retainer)

@@ -37,6 +37,7 @@ type Group struct {
 	stopped   stopped
 	traffic   Traffic
 	arrivals  arrivals
+	digests   digests
 	// members tracks the members of consumer groups. Only the metadata group has it.
 	members *memberTracker
 }
@@ -113,13 +114,19 @@ func (g *Group) advanced(op wire.Op) {
 // service attaches the broker to one group of the runtime.
 type service struct{ group *Group }
 
-// Intercept implements [groups.Service]. Each node answers a fence itself.
+// Intercept implements [groups.Service]. Each node answers a fence itself, and takes digests.
 func (s service) Intercept(c groups.Call) bool {
-	isFence := s.group.isMetadata() && protocol.Code(c.Request().Code) == codeFence
-	if isFence {
+	switch code := protocol.Code(c.Request().Code); {
+	case !s.group.isMetadata():
+		return false
+	case code == codeFence:
 		s.group.onFence(c)
+	case code == codeDigests:
+		s.group.broker.received.add(c.From(), c.Request().Body)
+	default:
+		return false
 	}
-	return isFence
+	return true
 }
 
 // Serve implements [groups.Service].

@@ -28,8 +28,8 @@ type leveled interface {
 	RequireLevel(uint8)
 }
 
-// proposeInitialLevel proposes this build's highest level for a new cluster, unless a connected
-// node lacks it. Call it in the metadata's event loop.
+// proposeInitialLevel proposes this build's highest level and the identity for a new cluster, unless
+// a connected node lacks that level. Call it in the metadata's event loop.
 func (b *Broker) proposeInitialLevel() {
 	c, level := b.meta, metadata.LevelMax()
 	// A primary that is still executing its log cannot tell whether the cluster is new.
@@ -46,6 +46,9 @@ func (b *Broker) proposeInitialLevel() {
 		}
 	}
 	c.group.propose(metadata.OperationLevel, b.levelBody(level, wire.NoReplica))
+	// The founding follows the level in the log, and does not wait for a founder that starts late.
+	// A build without the level exits at the first of the two.
+	b.runtime.ProposeFounding()
 }
 
 // levelBody returns the body of a [metadata.OperationLevel]. Learners must hold a level too,

@@ -12,7 +12,6 @@ import (
 	"github.com/viewstamp/viewstamp/impl/credentials"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
-	"github.com/viewstamp/viewstamp/impl/statemachine"
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
@@ -63,7 +62,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	}
 	register := *m
 	// The body is replaced, so that no password enters the log.
-	register.UserID, register.Body = user, []byte(statemachine.SparingRegister)
+	register.UserID, register.Body = user, b.registerBody(true)
 	register.Number = cmp.Or(m.Number, clienttable.Unnumbered)
 	reply := *b.meta.group.runtime.Register(ctx, &register)
 	reply.Number = m.Number
@@ -92,6 +91,9 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return nil, err
 	}
 	reply.Body = body
+	if s.numbered { // Apache Iggy's clients get that field as their own server leaves it.
+		return b.named(wire.AppendClientReply(nil, &reply)), nil
+	}
 	return wire.AppendClientReply(nil, &reply), nil
 }
 

@@ -17,7 +17,9 @@ import (
 // serveQuery answers a request that enters no log.
 func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, error) {
 	code := protocol.Code(m.Code).Query()
-	if code == protocol.CodePing {
+	if code == protocol.CodePing && string(m.Body) == members.IdentityPing {
+		return s.broker.named(s.answer(m, protocol.StatusOK, nil)), nil
+	} else if code == protocol.CodePing {
 		return s.answer(m, s.broker.pingStatus(m.Body), nil), nil
 	}
 	strict := protocol.Code(m.Code).IsLinearizable()

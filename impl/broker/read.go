@@ -63,6 +63,10 @@ type offloader interface {
 // evaluate answers a query from the state machine's current state. A poll does not return expired
 // messages. A poll that reads files calls answer later, unless the group is removed by then.
 func (g *Group) evaluate(user, code uint32, body []byte, answer func([]byte, protocol.Status)) {
+	if g.Host().Differs() {
+		answer(nil, protocol.StatusNotAccepted)
+		return
+	}
 	machine, query := g.retention.machine, g.query
 	// A partition that cannot start a view answers from a copy that has executed all ops which are
 	// known to be committed.

@@ -85,6 +85,7 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.Status {
 	reply := g.runtime.Register(ctx, &wire.Request{
 		Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
+		Body: s.broker.registerBody(false),
 	})
 	session, _, _, ok := replica.ParseSessionBody(reply.Body)
 	switch {

@@ -263,6 +263,9 @@ func (l *link) read(ctx context.Context) Output {
 		buffer = o.reply
 	}
 	frame, err := readFrameInto(l.reader, *buffer)
+	if err == nil && !l.session.Ready() {
+		err = l.options.checkCluster(ctx, l.address, frame)
+	}
 	if err != nil {
 		return l.lost(ctx, err)
 	}

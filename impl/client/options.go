@@ -70,6 +70,8 @@ type Options struct {
 	lossy *lossyNodes
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
+	// cluster is the cluster whose nodes the client uses.
+	cluster *clusterIdentity
 }
 
 func (o *Options) withDefaults() error {
@@ -93,6 +95,7 @@ func (o *Options) withDefaults() error {
 	o.left, o.surveys, o.stalls = &sync.Map{}, &sync.Map{}, &stalls{}
 	o.unanswered, o.slowPings = &sync.Map{}, &sync.Map{}
 	o.lossy = &lossyNodes{left: map[string]time.Time{}}
+	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
 		o.Dial = o.dial
 	}

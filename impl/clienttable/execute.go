@@ -275,6 +275,15 @@ func (t *Table) resize(m *Message) Result {
 	return done
 }
 
+// SetCapacity is a Resize that is part of the next op, and returns the sessions that it has ended.
+// Every replica must call it before the same op.
+func (t *Table) SetCapacity(capacity int) []Ended {
+	if capacity == t.capacity {
+		return nil
+	}
+	return t.resize(&Message{Kind: Resize, Capacity: capacity}).Ended
+}
+
 // ended is the end of the row's session.
 func (w *row) ended(end End) Ended {
 	return Ended{Client: w.Client, Session: w.Session, End: end}

@@ -42,10 +42,16 @@ type Identity struct {
 	ReplacedUpTo wire.GroupID `json:"replaced_up_to"`
 	// Removed reports that this replica is no longer a member.
 	Removed bool `json:"removed,omitempty"`
+	// ClusterID is the cluster's random identity. It is empty below feature level 3.
+	ClusterID string `json:"cluster_id,omitempty"`
 }
 
 func (r *Report) takeMembers(stored memberlist.Stored) {
 	if stored.List == nil {
+		return
+	}
+	r.Identity.ClusterID = stored.List.ID
+	if stored.List.Version == 0 && stored.List.Founded() { // The configuration has these members.
 		return
 	}
 	for node := range stored.List.Nodes().All {

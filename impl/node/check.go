@@ -102,6 +102,14 @@ func (c *Config) checkSecrets() error {
 	if c.Cluster.Key != "" && c.Cluster.KeyFile != "" {
 		return invalidKey("cluster.key_file", c.Cluster.KeyFile, "no value when cluster.key is set")
 	}
+	if c.Cluster.AcceptedKey != "" && c.Cluster.AcceptedKeyFile != "" {
+		return invalidKey("cluster.accepted_key_file", c.Cluster.AcceptedKeyFile,
+			"no value when cluster.accepted_key is set")
+	}
+	hasKey := c.Cluster.Key != "" || c.Cluster.KeyFile != ""
+	if !hasKey && (c.Cluster.AcceptedKey != "" || c.Cluster.AcceptedKeyFile != "") {
+		return invalidKey("cluster.key", "", "a secret, since cluster.accepted_key is a second one")
+	}
 	if c.Users.RootPassword != "" && c.Users.RootPasswordFile != "" {
 		return invalidKey("users.root_password_file", c.Users.RootPasswordFile,
 			"no value when users.root_password is set")
@@ -112,7 +120,7 @@ func (c *Config) checkSecrets() error {
 			return fmt.Errorf("key %q: expected certificate and key, or neither", name+".tls")
 		}
 	}
-	authenticated := c.Cluster.Key != "" || c.Cluster.KeyFile != "" || c.Mesh.TLS.Authority != ""
+	authenticated := hasKey || c.Mesh.TLS.Authority != ""
 	if authenticated || len(c.Replicas) == 1 && c.Cluster.Join == "" {
 		return nil
 	}
@@ -191,10 +199,15 @@ func (c *Config) checkRanges() error {
 	return nil
 }
 
-// secret returns the cluster's key.
-func (c *Config) secret() ([]byte, error) {
-	key, err := orFile("cluster.key_file", c.Cluster.Key, c.Cluster.KeyFile)
-	return []byte(key), err
+// keys returns the key that this node proves, and the second one that it accepts.
+func (c *Config) keys() (key, accepted []byte, err error) {
+	first, err := orFile("cluster.key_file", c.Cluster.Key, c.Cluster.KeyFile)
+	if err != nil {
+		return nil, nil, err
+	}
+	second, err := orFile("cluster.accepted_key_file", c.Cluster.AcceptedKey,
+		c.Cluster.AcceptedKeyFile)
+	return []byte(first), []byte(second), err
 }
 
 // rootPassword returns the initial password of the root user, or "" if none is configured.

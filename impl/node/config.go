@@ -39,6 +39,10 @@ type ClusterConfig struct {
 	// holds it instead.
 	Key     string `toml:"key"`
 	KeyFile string `toml:"key_file"`
+	// AcceptedKey is a second secret that this node accepts from its peers while the key is being
+	// changed. AcceptedKeyFile names a file that holds it instead.
+	AcceptedKey     string `toml:"accepted_key"`
+	AcceptedKeyFile string `toml:"accepted_key_file"`
 	// Join has the mesh addresses of some members, separated by commas, and Address this node's own. A
 	// node with both joins a running cluster if its directory is empty, and needs no Name or Replica.
 	Join    string `toml:"join"`

@@ -71,11 +71,13 @@ func (c *Config) joining(log *slog.Logger) (j process.Joining, err error) {
 	if c.Cluster.Name != "" {
 		j.Mesh.Cluster = wire.ClusterIDOf(c.Cluster.Name)
 	}
-	j.Mesh.Key, err = c.secret()
+	j.Mesh.Key, j.Mesh.AcceptedKey, err = c.keys()
 	if err != nil {
 		return j, err
 	}
-	j.Mesh.ClientTLS, err = new(certificates).open("mesh", c.Mesh.TLS)
+	var files certificates
+	_, err = files.open("mesh", c.Mesh.TLS)
+	j.Mesh.ClientTLS = files.current.Load()
 	return j, err
 }
 
@@ -139,8 +141,7 @@ func (n *Node) listedAddress() members.Address {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
-	list, err := joining.NewestList(ctx)
-	if err == nil && list.Version > stored.Version && list.Has(own.Node, own.Since) {
+	if list := joining.NewerList(ctx, stored); list.Has(own.Node, own.Since) {
 		own = list.Member(own.Node)
 	}
 	return own.Address

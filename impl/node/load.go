@@ -44,7 +44,8 @@ func LoadConfig(file string, environment, settings []string) (Config, error) {
 		if err := decode(content, &config); err != nil {
 			return Config{}, fmt.Errorf("read configuration: %s: %w", file, err)
 		}
-		if config.Cluster.Key+config.Users.RootPassword != "" && input.Exposed(file) {
+		secrets := config.Cluster.Key + config.Cluster.AcceptedKey + config.Users.RootPassword
+		if secrets != "" && input.Exposed(file) {
 			config.secretsFile = file
 		}
 	}

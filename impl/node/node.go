@@ -194,7 +194,7 @@ func (l listeners) close() error {
 
 // openMesh starts the connections to the other nodes. On failure it closes all listeners.
 func (n *Node) openMesh(l listeners) error {
-	key, err := n.config.secret()
+	key, accepted, err := n.config.keys()
 	if err != nil {
 		return multierr.Append(err, l.close())
 	}
@@ -203,8 +203,8 @@ func (n *Node) openMesh(l listeners) error {
 		return multierr.Append(err, l.close())
 	}
 	err = n.process.OpenMesh(transport.MeshConfig{
-		Listener: l.mesh, Key: key,
-		ServerTLS: meshTLS, ClientTLS: meshTLS, RenewedTLS: n.meshTLS.current.Load,
+		Listener: l.mesh, Key: key, AcceptedKey: accepted,
+		ServerTLS: meshTLS, ClientTLS: n.meshTLS.current.Load(), RenewedTLS: n.meshTLS.current.Load,
 		Receive: n.receive, Arriving: n.broker.Arriving,
 		Limits: transport.MeshLimits{
 			QueueFrames: n.config.Mesh.QueueFrames, QueueBytes: n.config.meshBytes(),

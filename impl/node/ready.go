@@ -25,7 +25,7 @@ const reasonsMax = 10
 
 // unreadyText explains each reason to an operator.
 var unreadyText = map[broker.Unready]string{
-	broker.UnreadyHalted:     "halted: the group has lost ops that this replica executed; see the log",
+	broker.UnreadyHalted:     "halted: this replica's state is not that of its group; see the log",
 	broker.UnreadyCorrupt:    "a segment or snapshot is corrupt, and is not repaired yet",
 	broker.UnreadyNoPrimary:  "no primary with a quorum can be reached",
 	groups.UnreadyPassedOver: "this node refuses clients",
@@ -117,7 +117,11 @@ func (s *Status) Problems() []string {
 		}
 	}
 	for _, file := range s.SetAside {
-		lines = append(lines, "acknowledged writes were lost: see "+file)
+		if strings.HasSuffix(file, "-differs.halted") {
+			lines = append(lines, "a replica's state differs from that of its peers: see "+file)
+		} else {
+			lines = append(lines, "acknowledged writes were lost: see "+file)
+		}
 	}
 	return lines
 }

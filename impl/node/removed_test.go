@@ -54,7 +54,7 @@ func TestProcessDisksAreFreedOfRemovedTopics(t *testing.T) {
 		files, err := filepath.Glob(filepath.Join(p.dirs[i], "groups", "*", "*", "*"))
 		require.NoError(t, err)
 		for _, file := range files {
-			assert.Regexp(t, `groups/(0{16}/|f{16}/incoming/directory-)`, file)
+			assert.Regexp(t, `groups/(0{16}/|f{16}/incoming/)`, file)
 		}
 		p.stop(i)
 	}

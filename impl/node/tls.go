@@ -33,12 +33,15 @@ func (c *certificates) open(section string, files TLSConfig) (*tls.Config, error
 	if files.Certificate == "" {
 		return nil, nil
 	}
+	if err := c.load(); err != nil {
+		return nil, err
+	}
 	return &tls.Config{
-		MinVersion: tls.VersionTLS13,
+		MinVersion: tls.VersionTLS13, ClientAuth: c.current.Load().ClientAuth,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 			return c.current.Load(), nil
 		},
-	}, c.load()
+	}, nil
 }
 
 // load reads the PEM files, or changes nothing. With an authority, both ends must show a
@@ -102,7 +105,8 @@ func (n *Node) Reload() {
 func (n *Node) warnOfSecrets() {
 	c := &n.config
 	for _, file := range []string{
-		c.secretsFile, c.Cluster.KeyFile, c.Users.RootPasswordFile, c.Mesh.TLS.Key, c.Clients.TLS.Key,
+		c.secretsFile, c.Cluster.KeyFile, c.Cluster.AcceptedKeyFile, c.Users.RootPasswordFile,
+		c.Mesh.TLS.Key, c.Clients.TLS.Key,
 	} {
 		if input.Exposed(file) {
 			n.log.Warn("other users can access a file that holds a secret; run chmod o-rw", "file", file)

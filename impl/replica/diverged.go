@@ -23,6 +23,8 @@ import (
 
 const (
 	suffixPrepares, suffixHalted = ".prepares", ".halted"
+	// suffixDiffers names the marker of [Host.HaltAsDiffering].
+	suffixDiffers = "-differs" + suffixHalted
 	// unverifiedMax bounds the replaced logs that wait for repair to show their fate.
 	unverifiedMax = 4
 )
@@ -34,6 +36,8 @@ type divergence struct {
 	// refused is the core's count of logs that lack a committed op.
 	refused        uint64
 	halted, warned bool
+	// differs reports that the replica is halted because its state is not that of its peers.
+	differs bool
 }
 
 // SetAside lists the files in which this directory records lost ops, relative to the directory. An
@@ -184,21 +188,42 @@ func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
 	return true
 }
 
-// halt takes the replica out of its group, permanently.
+// halt takes the replica out of its group, because the group has lost ops that it has executed.
 func (h *Host) halt() {
+	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that this "+
+		"replica has executed")
+}
+
+// HaltAsDiffering permanently takes a replica out of its group whose state is not that of its peers
+// after the same ops (R33).
+func (h *Host) HaltAsDiffering() {
+	h.haltAsDiffering()
+	h.run()
+}
+
+func (h *Host) haltAsDiffering() {
+	h.divergence.differs = h.divergence.differs || !h.divergence.halted
+	h.haltWith(suffixDiffers, "the state of this replica differs from that of the other voters")
+}
+
+// Differs reports that the replica is halted by [Host.HaltAsDiffering], in this boot or an earlier
+// one. Its state must not be read.
+func (h *Host) Differs() bool { return h.divergence.differs }
+
+// haltWith halts the replica, and creates the marker file with a suffix.
+func (h *Host) haltWith(suffix, cause string) {
 	if h.divergence.halted {
 		return
 	}
 	h.divergence.halted = true
-	name := asideName(h.config.Group, suffixHalted)
+	name := asideName(h.config.Group, suffix)
 	if _, err := h.storage.writeAside(name, h.config.Group, nil); err != nil {
 		h.storage.breakDown(fmt.Errorf("halt diverged group %d: %w", h.config.Group, err))
 	}
 	if h.core.Standing().Leads {
 		h.inputs = append(h.inputs, vsr.LeaveView{}) // It must refuse requests from now on.
 	}
-	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that this "+
-		"replica has executed. The replica is halted and keeps its data; copy the data "+
+	h.config.Log.Error(cause+". The replica is halted and keeps its data; copy the data "+
 		"directory, then rebuild the node with 'viewstamp format --replace'",
 		"group", h.config.Group, "executed_op", h.core.Standing().CommitMin, "file", name)
 }

@@ -227,6 +227,8 @@ func NewHost(
 	h.report(h.core.BootEvents())
 	if slices.Contains(storage.SetAside(), asideName(config.Group, suffixHalted)) {
 		h.halt()
+	} else if slices.Contains(storage.SetAside(), asideName(config.Group, suffixDiffers)) {
+		h.haltAsDiffering()
 	}
 	return h, nil
 }

@@ -128,7 +128,7 @@ func (s *Storage) append(batch []logJob) (appended, held []logJob, err error) {
 	case !errors.Is(err, wal.ErrFull) && !errors.Is(err, wal.ErrTooLarge):
 		return nil, nil, err
 	case len(records) == 1 && errors.Is(err, wal.ErrTooLarge):
-		return nil, nil, err
+		return nil, nil, fmt.Errorf("%w; this node needs WAL files as large as those of the others", err)
 	}
 	for _, job := range batch {
 		if mustWait(held, &job) {

@@ -59,8 +59,8 @@ func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable
 	execute, also := s.table.Execute, s.table.ExecuteAlso
 	err := wire.EachRequest(p, func(q *wire.Prepare) {
 		m := MessageOf(&q.Header)
-		if m.Kind == clienttable.Register && string(q.Body) == SparingRegister {
-			s.spareHolders(m.Client)
+		if m.Kind == clienttable.Register {
+			s.beforeRegister(m.Client, q.Body)
 		}
 		yield(q, s.decide(q, execute(q.Header.Op, m)))
 		execute = also
@@ -74,6 +74,32 @@ func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable
 // only if the table has no other. A Register without a body, as in the logs of earlier releases,
 // evicts the least recently used session.
 const SparingRegister = "\x01"
+
+// The capacity decides whom a Register evicts, so a replica must not take it from a local setting.
+// From feature level 3 on, each Register therefore names the capacity with which it is executed. Its
+// body is one byte, which is 1 for a [SparingRegister] and otherwise 0, and then the capacity in
+// four bytes, little-endian.
+const sizedRegisterBytes = 5
+
+// SizedRegister returns the body of a Register that first gives the client table a capacity.
+func SizedRegister(sparing bool, capacity int) []byte {
+	body := []byte{0}
+	if sparing {
+		body = []byte(SparingRegister)
+	}
+	return binary.LittleEndian.AppendUint32(body, uint32(capacity))
+}
+
+// beforeRegister does what the body of a Register asks for.
+func (s *Sessions) beforeRegister(client wire.ClientID, body []byte) {
+	if len(body) == sizedRegisterBytes {
+		s.end(s.table.SetCapacity(int(binary.LittleEndian.Uint32(body[1:]))))
+		body = body[:1]
+	}
+	if string(body) == SparingRegister {
+		s.spareHolders(client)
+	}
+}
 
 func (s *Sessions) spareHolders(client wire.ClientID) {
 	machine, holds := s.machine.(SessionHolder)

@@ -56,27 +56,22 @@ func (m *Mesh) receive(conn net.Conn) {
 	theirs, err := self.accept(conn, m.config.Limits.Handshake, func(from wire.ReplicaID) error {
 		return m.checkCertificate(conn, from)
 	})
-	if err == nil && self.exchangesLists(theirs) {
-		err = m.exchangeLists(conn, theirs.replica, false)
+	if err == nil {
+		err = m.beIntroduced(conn, self, theirs)
 	}
 	<-m.pending
-	if errors.Is(err, errJoining) {
-		return
-	} else if err != nil {
-		m.stats.handshakes.Add(1)
-		m.config.Log.Warn("an incoming mesh connection has failed its handshake",
-			"address", conn.RemoteAddr().String(), "reason", err)
+	if err != nil {
+		m.noteFailedAccept(conn, err)
 		return
 	}
 	from := theirs.replica
-	if theirs.hasRoster && m.self.hasRoster && m.beIntroduced(conn, from) != nil {
-		m.stats.handshakes.Add(1)
-		return
-	}
 	m.stats.accepted.Add(1)
 	m.replace(from, conn)
 	if l := m.link(from); l != nil {
 		wake.Up(l.back)
+	}
+	if theirs.revision > 0 {
+		defer m.sendPulses(conn)()
 	}
 	err = m.read(from, conn)
 	m.config.Log.Debug("connection from replica ended", "replica", from, "reason", err)
@@ -85,6 +80,39 @@ func (m *Mesh) receive(conn net.Conn) {
 		delete(m.accepted, from)
 	}
 	m.mu.Unlock()
+}
+
+// noteFailedAccept counts and logs a handshake that has ended without a connection.
+func (m *Mesh) noteFailedAccept(conn net.Conn, reason error) {
+	if errors.Is(reason, errJoining) || asksForRetry(reason) {
+		return
+	}
+	m.stats.handshakes.Add(1)
+	if _, logged := errors.AsType[loggedError](reason); !logged {
+		m.config.Log.Warn("an incoming mesh connection has failed its handshake",
+			"address", conn.RemoteAddr().String(), "reason", reason)
+	}
+}
+
+// keepClientAuth returns a configuration whose GetConfigForClient cannot drop the verification of
+// peers' certificates. Package tls uses that function's result in place of the whole configuration,
+// and the verification may be all that keeps other machines out.
+func keepClientAuth(outer *tls.Config) *tls.Config {
+	if outer == nil || outer.GetConfigForClient == nil ||
+		outer.ClientAuth != tls.RequireAndVerifyClientCert {
+		return outer
+	}
+	kept := outer.Clone()
+	kept.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		inner, err := outer.GetConfigForClient(hello)
+		if inner == nil || err != nil {
+			return inner, err
+		}
+		inner = inner.Clone()
+		inner.ClientAuth, inner.ClientCAs = outer.ClientAuth, cmp.Or(inner.ClientCAs, outer.ClientCAs)
+		return inner, nil
+	}
+	return kept
 }
 
 // checkCertificate verifies that a dialer's certificate names the host of the replica that it

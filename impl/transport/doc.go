@@ -1,8 +1,8 @@
 // Package transport serves the project itself. It carries frames over TCP, between replicas and
 // from clients. It also limits the resources that a peer can use.
 //
-// A [Mesh] connects a node to the other nodes. Each node dials every other one and writes only to
-// the connections that it dialed, so two nodes never have to agree on which connection to use. A
+// A [Mesh] connects a node to the other nodes. Each node dials every other one and sends frames only
+// on the connections that it dialed, so two nodes never have to agree on which connection to use. A
 // [Server] accepts clients and serves the requests of a connection in order. The exception is a run
 // of requests that the session allows to overlap ([Pipelined]); their replies come in any order,
 // and those that are ready together share a write.
@@ -32,12 +32,13 @@
 //	listener -> dialer   verdict 1
 //
 //	hello: magic 8 | cluster 16 | replica 1 | to 1 | replica_count 1
-//	       | lowest level 1 | highest level 1 | has roster 1 | member list 1 | zero 1 | nonce 32
+//	       | lowest level 1 | highest level 1 | has roster 1 | member list 1 | revision 1 | nonce 32
 //	proof: HMAC-SHA256(key, "viewstamp mesh dialer" or "viewstamp mesh listener",
 //	       hello of the dialer, hello of the listener)
 //
 // Two nodes connect only if their ranges of feature levels overlap (R25). They may then exchange
 // their member lists (members.go), and the identities of their directories (introduce.go).
+// Afterwards the listener sends only pulses, which show that it is still there (pulse.go).
 //
 // Both nonces are fresh and each proof names its side, so a proof cannot be replayed or reflected.
 // The key authenticates only the endpoints. To protect the bytes in transit use TLS, which wraps

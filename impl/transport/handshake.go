@@ -13,6 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 const (
@@ -72,12 +73,18 @@ type identity struct {
 	cluster wire.ClusterID
 	replica wire.ReplicaID
 	count   int
-	key     []byte
-	levels  *levels
+	// key is what this process proves. A peer may prove acceptedKey instead, unless that is empty.
+	key, acceptedKey []byte
+	levels           *levels
 	// hasRoster reports that the process can identify its data directory.
 	hasRoster bool
 	list      listState
 }
+
+// revision is the highest revision of the handshake that this build has. Release 0.3.0 sends 0. If
+// both nodes have revision 1, they always exchange their lists, with the members that answer them
+// (members.go), and the listener sends pulses (pulse.go).
+const revision = 1
 
 // levels is the range of feature levels in which a node can work with a peer (R25).
 type levels struct {
@@ -88,7 +95,13 @@ type levels struct {
 }
 
 // RequireLevel refuses nodes without a feature level from now on, and sends them nothing more.
-func (m *Mesh) RequireLevel(level uint8) { m.self.levels.min.Store(uint32(level)) }
+// A lower level than before has no effect.
+func (m *Mesh) RequireLevel(level uint8) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	lowest := &m.self.levels.min
+	lowest.Store(max(lowest.Load(), uint32(level)))
+}
 
 // PeerLevel returns the highest feature level of a node, or 0 if it is not connected.
 func (m *Mesh) PeerLevel(of wire.ReplicaID) uint8 {
@@ -101,7 +114,7 @@ func (m *Mesh) PeerLevel(of wire.ReplicaID) uint8 {
 func (id identity) hello(to wire.ReplicaID) []byte {
 	return hello{
 		id.cluster, id.replica, to, id.count, uint8(id.levels.min.Load()), id.levels.max, id.hasRoster,
-		id.list,
+		id.list, revision,
 	}.encode()
 }
 
@@ -116,6 +129,7 @@ type hello struct {
 	// hasRoster offers the exchange of cards. Release 0.2.0 ignores it.
 	hasRoster bool
 	list      listState
+	revision  uint8
 }
 
 // encode draws a fresh nonce.
@@ -127,7 +141,7 @@ func (h hello) encode() []byte {
 	if h.hasRoster {
 		b[29] = 1
 	}
-	b[30] = byte(h.list)
+	b[30], b[31] = byte(h.list), h.revision
 	b = b[:helloBytes]
 	_, _ = rand.Read(b[helloBytes-nonceBytes:]) // It never fails; the program ends if it does.
 	return b
@@ -141,12 +155,13 @@ func decodeHello(b []byte) (hello, Verdict) {
 		cluster: u128.Get[wire.ClusterID](b[8:]),
 		replica: wire.ReplicaID(b[24]), to: wire.ReplicaID(b[25]), count: int(b[26]),
 		levelMin: b[27], levelMax: b[28], hasRoster: b[29] == 1, list: listState(b[30]),
+		revision: b[31],
 	}, VerdictWelcome
 }
 
 // check says whether the other end belongs here.
 func (id identity) check(h hello) Verdict {
-	fixed := !id.exchangesLists(h) // Otherwise the lists decide who is a member.
+	fixed := !id.membersChanged(h) // Otherwise the lists decide who is a member.
 	joins := !fixed && (h.replica == wire.NoReplica || id.replica == wire.NoReplica)
 	nameless := joins && (h.cluster.IsZero() || id.cluster.IsZero())
 	switch {
@@ -156,7 +171,8 @@ func (id identity) check(h hello) Verdict {
 		return VerdictLevel
 	case fixed && h.count != id.count:
 		return VerdictCount
-	case fixed && int(h.replica) >= id.count || h.replica == id.replica:
+	case fixed && int(h.replica) >= id.count || h.replica == id.replica,
+		id.list != listNone && h.replica >= members.NodesMax && h.replica != wire.NoReplica:
 		return VerdictReplica
 	case h.to != id.replica && !joins:
 		return VerdictAddressee
@@ -166,12 +182,18 @@ func (id identity) check(h hello) Verdict {
 	return VerdictWelcome
 }
 
-func (id identity) proof(label string, dialer, listener []byte) []byte {
-	mac := hmac.New(sha256.New, id.key)
+func proof(key []byte, label string, dialer, listener []byte) []byte {
+	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte(label))
 	mac.Write(dialer)
 	mac.Write(listener)
 	return mac.Sum(nil)
+}
+
+// accepts reports whether a peer's proof is one of this node's key, or of its second accepted key.
+func (id identity) accepts(given []byte, label string, dialer, listener []byte) bool {
+	return hmac.Equal(given, proof(id.key, label, dialer, listener)) ||
+		len(id.acceptedKey) > 0 && hmac.Equal(given, proof(id.acceptedKey, label, dialer, listener))
 }
 
 // dial shows the listener who we are, and checks that it is replica to of our cluster. It returns
@@ -204,10 +226,10 @@ func (id identity) dial(conn net.Conn, to wire.ReplicaID, limit time.Duration) (
 	if verdict != VerdictWelcome {
 		return hello{}, &HandshakeError{verdict}
 	}
-	if !hmac.Equal(answer[helloBytes:], id.proof(labelListener, mine, theirs)) {
+	if !id.accepts(answer[helloBytes:], labelListener, mine, theirs) {
 		return hello{}, &HandshakeError{VerdictProof}
 	}
-	if _, err := conn.Write(id.proof(labelDialer, mine, theirs)); err != nil {
+	if _, err := conn.Write(proof(id.key, labelDialer, mine, theirs)); err != nil {
 		return hello{}, err
 	}
 	if err := readVerdict(conn); err != nil {
@@ -248,20 +270,20 @@ func (id identity) accept(
 	if verdict != VerdictWelcome {
 		return hello{}, refuse(conn, verdict)
 	}
-	if err := check(h.replica); err != nil && !id.exchangesLists(h) { // The exchange checks later.
+	if err := check(h.replica); err != nil && !id.membersChanged(h) { // It is checked again later.
 		return hello{}, fmt.Errorf("%w: %w", refuse(conn, VerdictReplica), err)
 	}
 	mine := id.hello(h.replica)
 	answer := append([]byte{byte(VerdictWelcome)}, mine...)
-	answer = append(answer, id.proof(labelListener, theirs, mine)...)
+	answer = append(answer, proof(id.key, labelListener, theirs, mine)...)
 	if _, err := conn.Write(answer); err != nil {
 		return hello{}, err
 	}
-	proof := make([]byte, proofBytes)
-	if _, err := io.ReadFull(conn, proof); err != nil {
+	given := make([]byte, proofBytes)
+	if _, err := io.ReadFull(conn, given); err != nil {
 		return hello{}, err
 	}
-	if !hmac.Equal(proof, id.proof(labelDialer, theirs, mine)) {
+	if !id.accepts(given, labelDialer, theirs, mine) {
 		return hello{}, refuse(conn, VerdictProof)
 	}
 	if _, err := conn.Write([]byte{byte(VerdictWelcome)}); err != nil {

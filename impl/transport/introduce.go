@@ -1,76 +1,184 @@
 package transport
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/internal/wake"
 )
 
-// The hello shows which replica a node claims to be, but not whether it has that replica's data. If
-// both hellos offer it, the two nodes then exchange the cards of their rosters (R29). The dialer
-// sends its card, and the listener answers with its own and one byte, which is 1 for a welcome.
+// The hello shows which replica a node claims to be. It shows neither that the node is of this
+// cluster nor that it has that replica's data. The two nodes therefore exchange their member lists
+// (members.go) and the cards of their rosters, and believe nothing until they have both (R29, R31).
+// The dialer sends its card first. The listener answers with its own, and with one of the bytes
+// below.
+const (
+	cardRefused = iota
+	cardWelcome
+	// cardNotDialed stands for [roster.ErrNotDialed]. Release 0.3.0 takes it for a refusal.
+	cardNotDialed
+)
 
 // errNotAdmitted is the dialer's error if only the listener knows the reason.
 var errNotAdmitted = errors.New("the peer does not admit this process; see the peer's log")
 
-// introduce is the dialer's part of the exchange.
-func (m *Mesh) introduce(conn net.Conn, to wire.ReplicaID) error {
-	if err := conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake)); err != nil {
+// introduce is the dialer's part.
+func (m *Mesh) introduce(conn net.Conn, l *link, self identity, theirs hello) error {
+	meeting, err := m.beginIntroduction(conn, self, theirs, true)
+	if err != nil {
 		return err
 	}
-	sent := m.config.Roster.Card(to)
-	if _, err := conn.Write(sent.Encode()); err != nil {
-		return err
+	if !theirs.hasRoster || !self.hasRoster {
+		return cmp.Or(m.admitList(conn, meeting), conn.SetDeadline(time.Time{}))
 	}
+	sent := m.config.Roster.Card(l.to)
 	var answer [roster.CardBytes + 1]byte
-	if _, err := io.ReadFull(conn, answer[:]); err != nil {
-		return err
+	if _, err = conn.Write(sent.Encode()); err == nil {
+		_, err = io.ReadFull(conn, answer[:])
+	}
+	if err != nil {
+		return m.endedEarly(conn, theirs, meeting, err)
 	}
 	received := roster.Decode([roster.CardBytes]byte(answer[:]))
-	meeting := roster.Meeting{Peer: to, Sent: sent, Received: received, Dialed: true}
-	if answer[roster.CardBytes] != 1 {
-		return m.refused(conn, to, meeting.Refusal(errNotAdmitted))
-	}
-	if err := m.admit(conn, meeting); err != nil {
+	meeting.Cards = &roster.Meeting{Peer: l.to, Sent: sent, Received: received, AtAddress: true}
+	if err := m.admitList(conn, meeting); err != nil {
 		return err
 	}
-	return conn.SetDeadline(time.Time{})
+	l.presence.boot.Store(received.Boot)
+	switch answer[roster.CardBytes] {
+	case cardWelcome:
+		err = m.admitDirectory(conn, *meeting.Cards)
+	case cardNotDialed:
+		err = roster.ErrNotDialed
+	default:
+		err = m.refused(conn, l.to, meeting.Cards.Refusal(errNotAdmitted))
+	}
+	return cmp.Or(err, conn.SetDeadline(time.Time{}))
 }
 
 // beIntroduced is the listener's part.
-func (m *Mesh) beIntroduced(conn net.Conn, from wire.ReplicaID) error {
-	if err := conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake)); err != nil {
+func (m *Mesh) beIntroduced(conn net.Conn, self identity, theirs hello) error {
+	meeting, err := m.beginIntroduction(conn, self, theirs, false)
+	if err != nil {
 		return err
+	}
+	if !theirs.hasRoster || !self.hasRoster {
+		return cmp.Or(m.admitDialer(conn, meeting), conn.SetDeadline(time.Time{}))
 	}
 	var received [roster.CardBytes]byte
 	if _, err := io.ReadFull(conn, received[:]); err != nil {
-		return err
+		if m.checkCertificate(conn, theirs.replica) != nil {
+			return err
+		}
+		return m.endedEarly(conn, theirs, meeting, err)
 	}
-	sent := m.config.Roster.Card(from)
-	refusal := m.admit(conn, roster.Meeting{Peer: from, Sent: sent, Received: roster.Decode(received)})
-	answer := append(sent.Encode(), 0)
+	sent := m.config.Roster.Card(theirs.replica)
+	meeting.Cards = &roster.Meeting{Peer: theirs.replica, Sent: sent, Received: roster.Decode(received)}
+	refusal, verdict := m.admitDialer(conn, meeting), byte(cardRefused)
 	if refusal == nil {
-		answer[roster.CardBytes] = 1
+		verdict = cardWelcome
+	} else if errors.Is(refusal, roster.ErrNotDialed) {
+		verdict = cardNotDialed
 	}
-	if _, err := conn.Write(answer); err != nil || refusal != nil {
-		return errors.Join(refusal, err)
-	}
-	return conn.SetDeadline(time.Time{})
+	_, err = conn.Write(append(sent.Encode(), verdict))
+	return cmp.Or(refusal, err, conn.SetDeadline(time.Time{}))
 }
 
-// admit asks the roster, and ends the connections that its decision has outdated.
-func (m *Mesh) admit(conn net.Conn, meeting roster.Meeting) error {
+// beginIntroduction limits the time for the introduction, and exchanges the lists.
+func (m *Mesh) beginIntroduction(
+	conn net.Conn, self identity, theirs hello, dialed bool,
+) (meeting admission.Meeting, err error) {
+	meeting.Peer.Node = theirs.replica
+	err = conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake))
+	if err == nil && self.exchangesLists(theirs) {
+		meeting, err = m.exchangeLists(conn, theirs, dialed)
+	}
+	return meeting, err
+}
+
+// endedEarly handles a connection that has ended before the cards. Release 0.3.0 hangs up there if
+// one of the two nodes is no member, so its list may tell this node of its removal.
+func (m *Mesh) endedEarly(
+	conn net.Conn, theirs hello, meeting admission.Meeting, cause error,
+) error {
+	if theirs.revision > 0 {
+		return cause
+	}
+	return cmp.Or(m.admitList(conn, meeting), cause)
+}
+
+// admitDialer decides on a peer that has dialed this node.
+func (m *Mesh) admitDialer(conn net.Conn, meeting admission.Meeting) error {
+	from := meeting.Peer.Node
+	if m.checkCertificate(conn, from) != nil {
+		if meeting.Peer.List != nil && m.gate.IsStranger(meeting) {
+			m.noteStranger(from)
+		}
+		return &HandshakeError{VerdictReplica} // The dials of this node will bring a newer list.
+	}
+	if err := m.admitList(conn, meeting); err != nil {
+		if errors.Is(err, admission.ErrStranger) {
+			m.noteStranger(from)
+		}
+		return err
+	}
+	l := m.link(from)
+	if l == nil {
+		return &HandshakeError{VerdictReplica}
+	}
+	if meeting.Cards == nil {
+		return nil
+	}
+	meeting.Cards.AtAddress = l.presence.boot.Load() == meeting.Cards.Received.Boot
+	meeting.Cards.Rival = !meeting.Cards.AtAddress && l.connected.Load()
+	if meeting.Cards.Rival && l.presence.isQuiet() {
+		// The peer's machine may have vanished without a reset. The next dial shows who is there.
+		m.hangUpDialed(from)
+		return roster.ErrNotDialed
+	}
+	err := m.admitDirectory(conn, *meeting.Cards)
+	if errors.Is(err, roster.ErrNotDialed) {
+		wake.Up(l.back)
+	}
+	return err
+}
+
+// admitList lets the gate decide on a peer's member list, if it has sent one.
+func (m *Mesh) admitList(conn net.Conn, meeting admission.Meeting) error {
+	if meeting.Peer.List == nil {
+		return nil
+	}
+	err := m.gate.Admit(meeting)
+	if errors.Is(err, admission.ErrNoMember) {
+		return &HandshakeError{VerdictReplica}
+	} else if err != nil {
+		return m.refused(conn, meeting.Peer.Node, err)
+	}
+	return nil
+}
+
+// admitDirectory asks the roster, and ends the connections that its decision has outdated.
+func (m *Mesh) admitDirectory(conn net.Conn, meeting roster.Meeting) error {
 	stale, err := m.config.Roster.Admit(meeting)
 	m.hangUp(stale)
 	if err != nil {
 		return m.refused(conn, meeting.Peer, err)
 	}
 	return nil
+}
+
+// noteStranger reports a dialer that has the cluster's name and key, but is not of this cluster.
+func (m *Mesh) noteStranger(from wire.ReplicaID) {
+	if m.config.Stranger != nil {
+		m.config.Stranger(from)
+	}
 }
 
 // relaysForStranger reports whether a message was relayed from a directory that this node would not
@@ -82,11 +190,31 @@ func (m *Mesh) relaysForStranger(message wire.Message) bool {
 
 // refused logs why two nodes do not connect, and returns the reason.
 func (m *Mesh) refused(conn net.Conn, peer wire.ReplicaID, reason error) error {
-	if !errors.Is(reason, roster.ErrOutdated) {
-		m.config.Log.Error("a data directory is refused", "replica", peer,
-			"address", conn.RemoteAddr().String(), "reason", reason)
+	if asksForRetry(reason) {
+		return reason
 	}
-	return reason
+	m.config.Log.Error("a data directory is refused", "replica", peer,
+		"address", conn.RemoteAddr().String(), "reason", reason)
+	return loggedError{reason}
+}
+
+// loggedError is a refusal that is in the log already.
+type loggedError struct{ error }
+
+func (e loggedError) Unwrap() error { return e.error }
+
+// asksForRetry reports whether a refusal is a normal step towards a connection.
+func asksForRetry(reason error) bool {
+	return errors.Is(reason, roster.ErrOutdated) || errors.Is(reason, roster.ErrNotDialed)
+}
+
+// hangUpDialed ends the established connection to a peer, so that its link dials again.
+func (m *Mesh) hangUpDialed(peer wire.ReplicaID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if conn := m.dialed[peer]; conn != nil {
+		_ = conn.Close() // Its reader ends either way.
+	}
 }
 
 // hangUp ends the established connections to and from some peers.

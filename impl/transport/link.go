@@ -45,7 +45,8 @@ type link struct {
 	wake      chan struct{} // Tells the link's goroutine to write.
 	back      chan struct{} // Tells it that the peer has connected, so that a dial should succeed.
 	// conn is the last connection, which may be closed.
-	conn atomic.Pointer[net.Conn]
+	conn     atomic.Pointer[net.Conn]
+	presence presence
 
 	mu     sync.Mutex
 	outbox outbox
@@ -226,16 +227,17 @@ func (l *link) session(address string) (reached bool, err error) {
 	defer func() { _ = conn.Close() }()
 	self := l.mesh.identity()
 	theirs, err := self.dial(conn, l.to, l.mesh.config.Limits.Handshake)
-	if err == nil && self.exchangesLists(theirs) {
-		err = l.mesh.exchangeLists(conn, l.to, true)
-	}
-	if err == nil && theirs.hasRoster && l.mesh.self.hasRoster {
-		err = l.mesh.introduce(conn, l.to)
+	if err == nil {
+		err = l.mesh.introduce(conn, l, self, theirs)
 	}
 	if err != nil {
-		l.mesh.stats.handshakes.Add(1)
+		if !asksForRetry(err) {
+			l.mesh.stats.handshakes.Add(1)
+		}
 		return false, err
 	}
+	l.presence.hear()
+	l.presence.pulses.Store(theirs.revision > 0)
 	l.mesh.mu.Lock()
 	l.mesh.dialed[l.to] = conn
 	l.mesh.mu.Unlock()
@@ -244,10 +246,9 @@ func (l *link) session(address string) (reached bool, err error) {
 	l.conn.Store(&conn)
 	l.use(conn)
 	defer l.use(nil)
-	// Nothing is sent here after the handshake: a read returns when the other end has gone.
 	l.mesh.running.Go(func() {
 		defer cancel()
-		_, _ = conn.Read(make([]byte, 1))
+		l.awaitEnd(conn)
 	})
 	return true, l.write(ctx, conn)
 }

@@ -12,16 +12,23 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 )
 
 // Two nodes may have different versions of the member list, and each may lack the other in its own
-// (R30). If either has a later version than 0, they therefore exchange their lists after the
-// proofs, and only then decide whether both are members. The dialer sends first:
+// (R30). They therefore exchange their lists after the proofs, and only then decide whether both are
+// members. With release 0.3.0 they do so only if either list has a later version than 0, and without
+// the last byte. The dialer sends first:
 //
-//	the version of the list that added the sender 8 | size 4 | list
+//	the version of the list that added the sender 8 | size 4 | list | flags 1
+//
+// The flags have bit N for each member N that answers the sender, and flagMetQuorum.
 //
 // A node that waits to be added has no number yet. It sends an empty list, and only reads the
 // answer.
+
+// flagMetQuorum stands for [admission.Listing].HasMetQuorum.
+const flagMetQuorum = 1 << members.NodesMax
 
 // listState is what a hello says of the sender's member list.
 type listState uint8
@@ -33,9 +40,14 @@ const (
 	listChanged
 )
 
+// membersChanged reports whether this node or the sender of a hello has a later list than version 0.
+func (id identity) membersChanged(h hello) bool {
+	return id.list != listNone && h.list != listNone && max(id.list, h.list) == listChanged
+}
+
 // exchangesLists reports whether the handshake with the sender of a hello goes on with the lists.
 func (id identity) exchangesLists(h hello) bool {
-	return id.list != listNone && h.list != listNone && max(id.list, h.list) == listChanged
+	return id.membersChanged(h) || id.list != listNone && h.list != listNone && h.revision > 0
 }
 
 // identity returns what this node says of itself in one handshake.
@@ -50,106 +62,121 @@ func (m *Mesh) identity() identity {
 	return id
 }
 
-func writeList(conn net.Conn, since uint64, list *members.List) error {
+func writeListing(conn net.Conn, to hello, l admission.Listing) error {
 	var encoded []byte
-	if list != nil {
-		encoded = list.Encode()
+	if l.List != nil {
+		encoded = l.List.Encode()
 	}
-	b := binary.LittleEndian.AppendUint64(nil, since)
-	_, err := conn.Write(append(binary.LittleEndian.AppendUint32(b, uint32(len(encoded))), encoded...))
+	b := binary.LittleEndian.AppendUint64(nil, l.Since)
+	b = append(binary.LittleEndian.AppendUint32(b, uint32(len(encoded))), encoded...)
+	if to.revision > 0 {
+		flags := byte(l.Answering)
+		if l.HasMetQuorum {
+			flags |= flagMetQuorum
+		}
+		b = append(b, flags)
+	}
+	_, err := conn.Write(b)
 	return err
 }
 
-func readList(conn net.Conn) (since uint64, list *members.List, err error) {
+func readListing(conn net.Conn, from hello) (l admission.Listing, err error) {
 	var head [12]byte
 	if _, err := io.ReadFull(conn, head[:]); err != nil {
-		return 0, nil, err
+		return l, err
 	}
-	since, size := binary.LittleEndian.Uint64(head[:]), binary.LittleEndian.Uint32(head[8:])
-	if size == 0 {
-		return since, nil, nil
-	}
+	l.Node, l.Since = from.replica, binary.LittleEndian.Uint64(head[:])
+	size := binary.LittleEndian.Uint32(head[8:])
 	if size > members.BytesMax {
-		return 0, nil, fmt.Errorf("a member list of %d bytes, expected at most %d", size,
-			members.BytesMax)
+		return l, fmt.Errorf("a member list of %d bytes, expected at most %d", size, members.BytesMax)
 	}
-	encoded := make([]byte, size)
-	if _, err := io.ReadFull(conn, encoded); err != nil {
-		return 0, nil, err
+	rest := make([]byte, size, size+1)
+	if from.revision > 0 {
+		rest = rest[:size+1]
 	}
-	list, err = members.Decode(encoded)
-	return since, list, err
+	if _, err := io.ReadFull(conn, rest); err != nil {
+		return l, err
+	}
+	if from.revision > 0 {
+		flags := rest[size]
+		l.Answering, l.HasMetQuorum = members.Nodes(flags&^flagMetQuorum), flags&flagMetQuorum != 0
+	}
+	if size > 0 {
+		l.List, err = members.Decode(rest[:size])
+	}
+	return l, err
 }
 
 // errJoining ends the connection of a node that has only asked for the list.
 var errJoining = errors.New("the node waits to be added")
 
-// exchangeLists does either side's part, and refuses a peer that is no member by the newer list.
-func (m *Mesh) exchangeLists(conn net.Conn, peer wire.ReplicaID, dialed bool) error {
+// exchangeLists does either side's part.
+func (m *Mesh) exchangeLists(conn net.Conn, peer hello, dialed bool) (admission.Meeting, error) {
 	store := m.config.Members
-	err := conn.SetDeadline(time.Now().Add(m.config.Limits.Handshake))
-	if err == nil && dialed {
-		err = writeList(conn, store.Since(), store.Current())
+	meeting := admission.Meeting{Own: admission.Listing{
+		Node: m.config.Replica, Since: store.Since(), List: store.Current(), Answering: m.answering(),
+		HasMetQuorum: m.config.Roster != nil && m.config.Roster.HasMetQuorum(),
+	}}
+	var err error
+	if dialed {
+		err = writeListing(conn, peer, meeting.Own)
 	}
-	if err != nil {
-		return err
+	if err == nil {
+		meeting.Peer, err = readListing(conn, peer)
 	}
-	since, theirs, err := readList(conn)
 	if err == nil && !dialed {
-		err = writeList(conn, store.Since(), store.Current())
+		err = writeListing(conn, peer, meeting.Own)
 	}
-	switch {
-	case err != nil:
-		return err
-	case theirs == nil:
-		return errJoining
-	case !dialed && m.checkCertificate(conn, peer) != nil:
-		return &HandshakeError{VerdictReplica} // The dials of this node will bring the newer list.
-	case len(store.Current().Members) > 1: // A node without peers has made every version itself.
-		if err := store.Adopt(theirs); err != nil {
-			return err
-		}
+	if err == nil && (meeting.Peer.List == nil || peer.replica == wire.NoReplica) {
+		err = errJoining
 	}
-	if store.Removed() || !store.Current().Has(peer, since) {
-		return &HandshakeError{VerdictReplica}
-	}
-	return conn.SetDeadline(time.Time{})
+	return meeting, err
 }
 
 // FetchMembers asks the node at an address for its member list. The configuration needs only the
-// key, the settings for TLS, the highest level, and the cluster unless that is unknown.
+// keys, the settings for TLS, the highest level, and the cluster unless that is unknown.
 func FetchMembers(ctx context.Context, config MeshConfig, address string) (*members.List, error) {
+	listing, err := FetchListing(ctx, config, address)
+	return listing.List, err
+}
+
+// FetchListing is [FetchMembers] with the members that answer the asked node.
+func FetchListing(
+	ctx context.Context, config MeshConfig, address string,
+) (listing admission.Listing, err error) {
 	config.Limits = config.Limits.withDefaults()
 	conn, err := config.dial(ctx, address)
 	if err != nil {
-		return nil, err
+		return listing, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	defer func() { _ = conn.Close() }() // Nothing is left to send.
 	id := identity{
 		cluster: config.Cluster, replica: wire.NoReplica, key: config.Key,
-		levels: &levels{max: config.LevelMax}, list: listChanged,
+		acceptedKey: config.AcceptedKey, levels: &levels{max: config.LevelMax}, list: listChanged,
 	}
-	_, err = id.dial(conn, wire.NoReplica, config.Limits.Handshake)
+	theirs, err := id.dial(conn, wire.NoReplica, config.Limits.Handshake)
 	if err == nil {
 		err = conn.SetDeadline(time.Now().Add(config.Limits.Handshake))
 	}
 	if err == nil {
-		err = writeList(conn, 0, nil)
+		err = writeListing(conn, theirs, admission.Listing{})
 	}
-	if err != nil {
-		return nil, err
+	if err == nil {
+		listing, err = readListing(conn, theirs)
 	}
-	_, list, err := readList(conn)
-	if err == nil && list == nil {
+	if err == nil && listing.List == nil {
 		err = errors.New("the node has sent no member list")
 	}
-	return list, err
+	return listing, err
 }
 
 // follow starts a link to each new member, and ends those to the nodes that have left. An
 // established connection outlasts a change of address, because the peer may not have moved yet.
 func (m *Mesh) follow(list *members.List) {
+	if list.Founded() {
+		m.RequireLevel(members.FoundingLevel)
+	}
 	for node := range wire.ReplicaID(members.NodesMax) {
 		l, member := m.link(node), list.Member(node)
 		if l != nil && !list.Has(node, l.since) {

@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 	"github.com/viewstamp/viewstamp/internal/socket"
@@ -33,6 +34,9 @@ type MeshConfig struct {
 	// Key is the secret of the cluster. Without one anybody who reaches the listener can
 	// speak for a replica, unless TLS asks for certificates.
 	Key []byte
+	// AcceptedKey, if it is set, is a second secret that a peer may prove in place of Key. It lets the
+	// nodes change their key one at a time.
+	AcceptedKey []byte
 	// ServerTLS and ClientTLS wrap the connections, if they are set: both or neither.
 	ServerTLS, ClientTLS *tls.Config
 	// RenewedTLS, if it is set, returns what replaces ClientTLS for the next connection.
@@ -54,6 +58,9 @@ type MeshConfig struct {
 	// Members, if it is set, decides who the peers are. Addresses then only adds to its addresses, and
 	// may be empty.
 	Members *memberlist.Store
+	// Stranger, if it is set, is called for each dialer that has the cluster's name and key, but is of
+	// another cluster (R31). It must not block.
+	Stranger func(from wire.ReplicaID)
 }
 
 // MeshLimits bound what one peer may cost. Zero fields stand for the defaults.
@@ -97,6 +104,7 @@ func (l MeshLimits) withDefaults() MeshLimits {
 type Mesh struct {
 	config MeshConfig
 	self   identity
+	gate   *admission.Gate        // It is nil without MeshConfig.Members.
 	links  []atomic.Pointer[link] // by replica; nil for this one, and for those that are no members
 	stats  meshCounters
 
@@ -128,13 +136,14 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 	case (config.ServerTLS == nil) != (config.ClientTLS == nil):
 		return nil, errors.New("open mesh: TLS for one direction, expected both or neither")
 	}
-	config.Limits = config.Limits.withDefaults()
+	config.Limits, config.ServerTLS = config.Limits.withDefaults(), keepClientAuth(config.ServerTLS)
 	done, stop := context.WithCancel(context.Background())
 	m := &Mesh{
 		config: config, done: done, stop: stop,
 		self: identity{
 			cluster: config.Cluster, replica: config.Replica, count: count, key: config.Key,
-			levels: &levels{max: config.LevelMax}, hasRoster: config.Roster != nil,
+			acceptedKey: config.AcceptedKey, levels: &levels{max: config.LevelMax},
+			hasRoster: config.Roster != nil,
 		},
 		links:    make([]atomic.Pointer[link], max(count, members.NodesMax)),
 		pending:  make(chan struct{}, config.Limits.Pending),
@@ -144,6 +153,7 @@ func OpenMesh(config MeshConfig) (*Mesh, error) {
 	m.RequireLevel(config.LevelMin)
 	m.self.levels.peers[config.Replica].Store(uint32(config.LevelMax))
 	if config.Members != nil {
+		m.gate = admission.NewGate(config.Replica, config.Members)
 		config.Members.OnChange(m.follow)
 	} else {
 		for r, address := range config.Addresses {

@@ -129,6 +129,10 @@ func AppendClientReply(dst []byte, m *Reply) []byte {
 	})
 }
 
+// NameCluster writes a cluster's identity into a frame made by [AppendClientReply], where
+// Reply.Cluster shows it to the client.
+func NameCluster(frame []byte, id ClusterID) { putU128(frame, offsetCluster, Uint128(id)) }
+
 // AppendClientReplyHeader is [AppendClientReply] without the body, which the caller sends next.
 func AppendClientReplyHeader(dst []byte, m *Reply) []byte {
 	bare, start := *m, len(dst)

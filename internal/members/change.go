@@ -38,20 +38,25 @@ func CheckAddress(address string) error {
 // next returns a copy with the next version.
 func (l *List) next() *List {
 	return &List{
-		Version: l.Version + 1, Cluster: l.Cluster, Iggy: l.Iggy,
+		Version: l.Version + 1, Cluster: l.Cluster, Iggy: l.Iggy, Founding: l.Founding,
 		Members: slices.Clone(l.Members), Epochs: slices.Clone(l.Epochs),
 	}
 }
 
-// Succeed reports whether a proposed list is the next version after the executed one, which is nil
-// for version 0. It then records the highest group so far in the epoch that the proposal has added.
+// Succeed reports whether a proposed list follows the executed one, which is nil at first. The
+// proposal must be the next version, or the first founding of the same version. Succeed then
+// completes it: it keeps an earlier founding, and records the highest group so far in the epoch that
+// the proposal has added.
 func (l *List) Succeed(executed *List, lastGroup wire.GroupID) bool {
-	version, target := uint64(0), EpochNumber(0)
+	version, target, founding := uint64(0), EpochNumber(0), Founding{}
 	if executed != nil {
-		version, target = executed.Version, executed.Target().Number
+		version, target, founding = executed.Version, executed.Target().Number, executed.Founding
 	}
 	if l.Version != version+1 {
-		return false
+		return l.Version == version && l.Founded() && !founding.Founded()
+	}
+	if founding.Founded() {
+		l.Founding = founding
 	}
 	if last := &l.Epochs[len(l.Epochs)-1]; last.Number > target {
 		last.LastGroup = lastGroup

@@ -33,11 +33,12 @@ type Member struct {
 
 // List is one version of a cluster's members.
 type List struct {
-	// Version is 0 for the members that the cluster was formatted with. That list is not stored.
+	// Version is 0 for the members that the cluster was formatted with.
 	Version uint64 `json:"version"`
 	// Cluster is the cluster's name, and Iggy its profile. A node that joins is formatted with them.
 	Cluster string `json:"cluster"`
 	Iggy    bool   `json:"iggy,omitempty"`
+	Founding
 	// Members rise by node.
 	Members []Member `json:"members"`
 	// Epochs are those that are not retired, in ascending order. There is at least one.
@@ -199,5 +200,5 @@ func (l *List) check() error {
 			return fmt.Errorf("epoch %d: expected voters that are members", e.Number)
 		}
 	}
-	return nil
+	return l.Founding.check()
 }

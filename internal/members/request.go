@@ -74,6 +74,14 @@ type Report struct {
 	// Changing reports that a node is still learning, or that an earlier epoch is not retired.
 	Changing bool     `json:"changing"`
 	Members  []Status `json:"members"`
+	// ClusterID and SessionsMax are the cluster's [Founding]. They are empty below feature level 3.
+	ClusterID   string `json:"cluster_id,omitempty"`
+	SessionsMax int    `json:"sessions_max,omitempty"`
+	// Survives is how many more voters may fail, whichever they are, with the links and disks as they
+	// are now. It is -1 if the cluster takes no writes, and nil in the report of release 0.3.0.
+	Survives *int `json:"survives,omitempty"`
+	// Blocked is why a change in progress cannot take its next step, or is empty.
+	Blocked string `json:"blocked,omitempty"`
 }
 
 // Status is one member in a [Report].
@@ -87,6 +95,8 @@ type Status struct {
 	// GroupsLeft counts the groups that the node still has to fetch, or to see in the target epoch.
 	// It is 0 for a node that has not reported any.
 	GroupsLeft int `json:"groups_left"`
+	// Problem completes "the node" for a reachable member with a faulty disk or link, or is empty.
+	Problem string `json:"problem,omitempty"`
 }
 
 // Member returns the status of a node, or nil.
@@ -133,3 +143,7 @@ const UnorderedRoster = "unordered"
 // HealthPing is the body of a client's ping that a node refuses if another would serve it better.
 // Nodes of earlier releases ignore the body.
 const HealthPing = "health"
+
+// IdentityPing is the body of a client's ping whose reply names the node's cluster. Nodes of earlier
+// releases ignore the body.
+const IdentityPing = "identity"

@@ -93,7 +93,13 @@ func (v *Survivors) Add(name string, levelMax uint8) error {
 	}
 	s := &Survivor{Name: name, Files: files, record: found.Record}
 	s.identity, _ = found.Record.Find(datadir.Identity)
-	s.members, _ = memberlist.Read(disk) // Only the report's last lines depend on it.
+	s.members, _ = memberlist.Read(disk) // A directory whose list is corrupt may still have its logs.
+	for _, other := range v.All {
+		if a, b := s.members.List, other.members.List; a != nil && b != nil && a.Contradicts(b) {
+			return fmt.Errorf("it belongs to another cluster of the same name than %s: omit one",
+				other.Name)
+		}
+	}
 	s.storage, err = replica.Open(disk, replica.Options{
 		Cluster: v.Cluster, Incarnation: wire.Incarnation{Lo: ^uint64(0)},
 		Log: wal.Config{FileBytes: 64 << 10, FilesMax: 1 << 20, RecordsMax: 1 << 30},

@@ -118,6 +118,9 @@ func Open(name string) (*Source, error) {
 	s.Close = b.Close
 	s.origin = fmt.Sprintf("backup %s of cluster %q from %s", b.ID, b.Cluster,
 		b.Time.Format(time.RFC3339))
+	if s.clusterID != "" {
+		s.origin += " (cluster id " + s.clusterID + ")"
+	}
 	return s, nil
 }
 

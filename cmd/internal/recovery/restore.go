@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/recovery"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 var metadataGroup = metadata.Group{ID: metadata.MetadataGroup}
@@ -27,6 +28,8 @@ type Source struct {
 	// Close releases the source's files.
 	Close func()
 
+	// clusterID is the identity of the cluster that the state is from, if that had one.
+	clusterID string
 	origin    string
 	cluster   wire.ClusterID
 	catalogue *metadata.Machine
@@ -43,6 +46,9 @@ func newSource(
 	}
 	defer p.Close()
 	s := &Source{ID: id, cluster: cluster, read: read}
+	if list, err := members.Decode(p.Snapshot.Members); err == nil {
+		s.clusterID = list.ID
+	}
 	s.catalogue = metadata.New(metadata.DefaultLimits())
 	return s, cmp.Or(s.catalogue.Restore(p.Snapshot.State),
 		datadir.CheckLevel("the data", s.catalogue.Levels().Proposed, metadata.LevelMax()))

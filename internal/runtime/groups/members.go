@@ -26,6 +26,9 @@ const codeList = 0x4000_0140
 // surveyTicks is how often a node looks at its groups during a change.
 const surveyTicks = 10
 
+// spreadTicks is how often a node sends the list to a silent peer that may lack it.
+const spreadTicks = 100
+
 // membership is a node's part in changes of members.
 type membership struct {
 	store *memberlist.Store
@@ -68,7 +71,7 @@ func (n *Node) follows(list *members.List) bool { return n.members.followed.Load
 func (n *Node) hear(list *members.List) {
 	for {
 		known := n.members.heard.Load()
-		if known != nil && known.Version >= list.Version {
+		if known != nil && !list.Supersedes(known) {
 			return
 		}
 		if n.members.heard.CompareAndSwap(known, list) {
@@ -97,8 +100,14 @@ func (n *Node) noteVersion(peer wire.ReplicaID, version uint64) {
 }
 
 // spreadList sends the list to the peers that are behind. Without it they may not even know the
-// voters of the first group.
+// voters of the first group. A peer that knows only outdated addresses sends no heartbeat, so now
+// and then the list also goes to each peer whose last heartbeat had an older version.
 func (n *Node) spreadList() {
+	if list := n.Members(); list.Version > 0 && n.Group(First).ticks%spreadTicks == 0 {
+		for peer := range (list.Nodes() &^ members.Only(n.config.Replica)).All {
+			n.noteVersion(peer, n.peers.LastReport(peer).Members)
+		}
+	}
 	for peer := range members.Nodes(n.members.behind.Swap(0)).All {
 		n.send(peer, &wire.Request{
 			Cluster: n.cluster, Client: wire.ClientID{Lo: 1}, Operation: wire.OperationNonReplicated,
@@ -130,10 +139,14 @@ func (n *Node) KeepMembers(ctx context.Context) error {
 			return memberlist.ErrRemoved
 		}
 		list := n.Members()
+		if list.ID != logged.ID {
+			n.config.Log.Info("the cluster has its identity", "cluster_id", list.ID)
+		}
 		if list.Version != logged.Version {
 			n.logMembers(list)
-			logged, m.surveys = list, 0
+			m.surveys = 0
 		}
+		logged = list
 		if next := n.nextList(ctx, list); next != nil {
 			n.propose(next)
 		}
@@ -174,12 +187,15 @@ func (n *Node) nextList(ctx context.Context, list *members.List) (next *members.
 		return nil
 	}
 	if promoted, err := list.Promote(n.config.Replica); err == nil && promoted != list {
-		if learning == 0 && n.checkQuorum(promoted) == nil {
+		if learning == 0 && n.health(list).CheckChange(list, promoted) == nil {
 			return promoted
 		}
 	}
-	if len(list.Epochs) > 1 && unsettled == 0 && n.hasLingered(list) && n.mayRetire(ctx) {
-		return list.Retire()
+	if len(list.Epochs) == 1 || unsettled > 0 || !n.hasLingered(list) {
+		return nil
+	}
+	if retired := list.Retire(); n.health(list).CheckChange(list, retired) == nil && n.mayRetire(ctx) {
+		return retired
 	}
 	return nil
 }

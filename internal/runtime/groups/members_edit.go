@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/tolerance"
 )
 
 // Several operators and nodes may edit the member list at once. The log takes only the first
@@ -32,17 +33,14 @@ func (g *Group) serveList(m *wire.Request) bool {
 		return false
 	case m.Code == codeReadList:
 		g.host.Ask(m, vsr.ReadLinearizable, func() ([]byte, uint32) {
-			if list := g.host.ExecutedMembers(); list != nil {
+			if list := g.host.ExecutedMembers(); list != nil && list.Version > 0 {
 				return list.Encode(), 0
 			}
 			return nil, 0
 		})
 	case m.Code == codeProposeList:
-		// While the log is stuck, a copy of each attempt would fill the queue.
-		if now := g.host.Standing(); now.Leads && g.node.members.proposed.passed(now) {
-			g.host.Request(&wire.Request{Operation: members.OperationList, Body: m.Body})
-			g.node.members.proposed = proposal{now.View, now.Head + 1}
-			g.AnnounceSoon()
+		if g.mayProposeList() {
+			g.proposeList(m.Body)
 		}
 		g.Deliver(g.ReplyTo(m, 0))
 	default:
@@ -107,8 +105,8 @@ func (n *Node) EditMembers(ctx context.Context, request members.Request) (*membe
 			return n.report(list), nil
 		}
 		next, err := request.Apply(list)
-		if err == nil && next.Target().Voters != list.Target().Voters {
-			err = n.checkQuorum(next)
+		if err == nil && next != list {
+			err = n.health(list).CheckChange(list, next)
 		}
 		if err != nil {
 			report := n.report(list)
@@ -124,22 +122,45 @@ func (n *Node) EditMembers(ctx context.Context, request members.Request) (*membe
 	}
 }
 
+// AnnounceAddress is a task for a founder whose configuration gives its mesh address. If the stored
+// list has another one, the task corrects the list, because a node that has joined later knows no
+// configured addresses. The former address is no news: a move is announced before the restart.
+func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
+	list := n.Members()
+	own := list.Member(n.config.Replica)
+	if list.Version == 0 || own.Mesh == mesh || own.Former == mesh {
+		return nil
+	}
+	report, err := n.EditMembers(ctx, members.Request{
+		Action: members.ActionAddress, Node: int(own.Node), Address: members.Address{Mesh: mesh},
+	})
+	if err == nil && report.Refusal != "" {
+		n.config.Log.Warn("the member list keeps another address for this node", "listed", own.Mesh,
+			"configured", mesh, "reason", report.Refusal)
+	}
+	return nil // The only error is the end of the context.
+}
+
 // hasLeft reports whether the node that a request names has left between two lists.
 func hasLeft(before, now *members.List, request members.Request) bool {
 	m := before.Member(wire.ReplicaID(request.Node))
 	return !now.Has(m.Node, m.Since)
 }
 
-// checkQuorum refuses a list whose voters could not start a view now.
-func (n *Node) checkQuorum(list *members.List) error {
-	voters := list.Target().Voters
+// health returns what this node knows of the members of a list.
+func (n *Node) health(list *members.List) *tolerance.Health {
 	verdict := n.peers.Verdict()
-	healthy := voters & n.reached() &^ verdict.Stalled &^ verdict.Leaving
-	if canStartView(healthy, voters) {
-		return nil
+	h := &tolerance.Health{
+		Up: n.reached() & list.Nodes() &^ verdict.Leaving, Stalled: verdict.Stalled, Full: verdict.Short,
 	}
-	return fmt.Errorf("the voters would be %v, and too few of them are healthy for a quorum; first "+
-		"start or remove node %v", voters, voters&^healthy)
+	for node := range list.Nodes().All {
+		h.Links[node] = members.Nodes(n.peers.LastReport(node).Links)
+	}
+	h.Links[n.config.Replica] = verdict.Links
+	if !n.Holds(failoverLevel) { // Nodes of that level report no links.
+		h.AssumeLinks()
+	}
+	return h
 }
 
 // Report describes the members as this node has stored them. It does not wait.
@@ -148,7 +169,12 @@ func (n *Node) Report() *members.Report { return n.report(n.Members()) }
 func (n *Node) report(list *members.List) *members.Report {
 	r := &members.Report{
 		Node: int(n.config.Replica), Version: list.Version, Epoch: list.Target().Number,
-		Changing: list.Changing(),
+		Changing: list.Changing(), ClusterID: list.ID, SessionsMax: list.SessionsMax,
+	}
+	health := n.health(list)
+	r.Survives = new(health.Survives(list))
+	if err := health.CheckProgress(list); err != nil {
+		r.Blocked = err.Error()
 	}
 	for range n.All {
 		r.Groups++
@@ -157,6 +183,7 @@ func (n *Node) report(list *members.List) *members.Report {
 		m := &list.Members[i]
 		status := members.Status{
 			Node: int(m.Node), Address: m.Address, Role: list.Role(m), Reachable: n.Reaches(m.Node),
+			Problem: health.Problem(m.Node),
 		}
 		for old := range m.Replaces.All {
 			status.Replaces = new(int(old))

@@ -23,7 +23,7 @@ import (
 const First wire.GroupID = 0
 
 // LevelMax is the highest feature level whose messages the runtime has.
-const LevelMax = 2
+const LevelMax = 3
 
 // Config identifies a node and sets its times.
 type Config struct {
@@ -36,6 +36,11 @@ type Config struct {
 	// BeforeRetire, if it is set, runs before this node proposes to retire the earlier epochs, and
 	// reports whether it may.
 	BeforeRetire func(context.Context) bool
+	// MayFound reports, in the event loop of the first group, whether the cluster may get its identity.
+	// If it is nil, that is so once this node holds [members.FoundingLevel].
+	MayFound func() bool
+	// SessionsMax, if it is set, returns the setting that this node proposes with the identity.
+	SessionsMax func() int
 	// LingerTicks is the least time for which a voter that leaves stays a member.
 	LingerTicks int
 	// Tick is the time between two ticks of a group.
@@ -68,7 +73,7 @@ type Node struct {
 	storage *replica.Storage
 
 	groups   sync.Map // From wire.GroupID to *Group.
-	replaced replaced
+	replaced Replaced
 	peers    peers
 	clock    *clusterClock
 	members  membership
@@ -83,7 +88,7 @@ type Node struct {
 func New(config Config, storage *replica.Storage, env Environment) *Node {
 	n := &Node{
 		config: config, env: env, cluster: wire.ClusterIDOf(config.Cluster), storage: storage,
-		replaced:  replaced{upTo: groupsBefore(storage.Groups())},
+		replaced:  Replaced{UpTo: groupsBefore(storage.Groups())},
 		clock:     newClusterClock(env.Clock, &config),
 		formatted: int(identityIn(storage.Groups()).ReplicaCount),
 	}
@@ -111,8 +116,10 @@ func (n *Node) Load() error {
 func (n *Node) HoldLevel(level uint8) { n.level.Store(uint32(level)) }
 
 // Holds reports whether the node is pinned to a feature level, so that it may send that level's
-// messages.
-func (n *Node) Holds(level uint8) bool { return n.level.Load() >= uint32(level) }
+// messages. Storing the cluster's identity pins the node too.
+func (n *Node) Holds(level uint8) bool {
+	return n.level.Load() >= uint32(level) || level <= members.FoundingLevel && n.Members().Founded()
+}
 
 // Group returns a group that is hosted here, or nil.
 func (n *Node) Group(id wire.GroupID) *Group {
@@ -133,7 +140,7 @@ func (n *Node) Unlist(id wire.GroupID) { n.groups.Delete(id) }
 func (n *Node) GroupConfig(id wire.GroupID, policy vsr.Policy) replica.GroupConfig {
 	config := replica.GroupConfig{
 		Group: id, Replica: n.config.Replica, ReplicaCount: n.formatted, Policy: policy,
-		Fresh: n.replaced.fresh(id), Members: n.Members(),
+		Fresh: n.replaced.Fresh(id), Members: n.Members(),
 	}
 	if epoch, later := config.Members.Birth(id); later {
 		config.Born = epoch.ViewLedBy(preferredOf(id, epoch.Voters))

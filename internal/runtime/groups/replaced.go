@@ -19,7 +19,7 @@ const allGroups = ^wire.GroupID(0)
 // RejoinPause is how often a node with a replaced directory should call [Node.Restored].
 const RejoinPause = 50 * time.Millisecond
 
-// replaced records which groups may have had a log on the disk that this directory replaces. In
+// Replaced records which groups may have had a log on the disk that this directory replaces. In
 // those groups the replica joins no quorum until it holds the log of a current view (R16). All
 // other groups are new here, as they are in the directory of a new cluster.
 //
@@ -29,21 +29,21 @@ const RejoinPause = 50 * time.Millisecond
 // loss.
 //
 // Mutants broker_replaced_is_fresh, broker_replaced_back_too_early.
-type replaced struct {
-	// upTo is the last group that may have had a log here: 0 for none, allGroups while unknown.
-	upTo wire.GroupID
+type Replaced struct {
+	// UpTo is the last group that may have had a log here: 0 for none, allGroups while unknown.
+	UpTo wire.GroupID
 	// view and head identify the adopted log of the first group, if adopted is set.
 	view    wire.View
 	head    wire.Op
 	adopted bool
 }
 
-// fresh reports whether a group is new to this directory.
-func (r *replaced) fresh(id wire.GroupID) bool { return r.upTo == 0 || id > r.upTo }
+// Fresh reports whether a group is new to this directory.
+func (r *Replaced) Fresh(id wire.GroupID) bool { return r.UpTo == 0 || id > r.UpTo }
 
-// restored reports whether the replica has executed a whole log that it held in a normal view. That
+// Restored reports whether the replica has executed a whole log that it held in a normal view. That
 // log contains every op that the lost disk can have executed.
-func (r *replaced) restored(at vsr.Standing) bool {
+func (r *Replaced) Restored(at vsr.Standing) bool {
 	if at.Wiped || at.Status != vsr.StatusNormal {
 		return false
 	}
@@ -53,7 +53,7 @@ func (r *replaced) restored(at vsr.Standing) bool {
 	return at.CommitMin >= r.head
 }
 
-// groupsBefore reads replaced.upTo from the superblock.
+// groupsBefore reads Replaced.UpTo from the superblock.
 func groupsBefore(groups []superblock.GroupState) wire.GroupID {
 	return wire.GroupID(identityIn(groups).CommitMax)
 }
@@ -69,12 +69,12 @@ func Replaces(groups []superblock.GroupState) bool { return groupsBefore(groups)
 
 // Rejoining reports whether the directory replaces a lost one, and [Node.Rejoin] is still due. One
 // goroutine must make all calls of Rejoining and Rejoin, and start all groups.
-func (n *Node) Rejoining() bool { return n.replaced.upTo == allGroups }
+func (n *Node) Rejoining() bool { return n.replaced.UpTo == allGroups }
 
 // Restored reports whether it is time for [Node.Rejoin]. Call it in the event loop of the first
 // group.
 func (n *Node) Restored() bool {
-	return n.Rejoining() && n.replaced.restored(n.Group(First).host.Standing())
+	return n.Rejoining() && n.replaced.Restored(n.Group(First).host.Standing())
 }
 
 // Rejoin durably records that groups above last are new to this directory. last is the highest
@@ -92,6 +92,6 @@ func (n *Node) Rejoin(last wire.GroupID) error {
 	case err != nil:
 		return fmt.Errorf("record that the replaced disk has rejoined: %w", err)
 	}
-	n.replaced.upTo = last
+	n.replaced.UpTo = last
 	return nil
 }

@@ -32,9 +32,9 @@ func TestGroupsThatAreNewToADirectory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := replaced{upTo: groupsBefore([]superblock.GroupState{{}, tc.state})}
+			r := Replaced{UpTo: groupsBefore([]superblock.GroupState{{}, tc.state})}
 			for group, want := range tc.fresh {
-				assert.Equal(t, want, r.fresh(group), "group %d", group)
+				assert.Equal(t, want, r.Fresh(group), "group %d", group)
 			}
 		})
 	}
@@ -72,11 +72,11 @@ func TestWhenTheFirstGroupIsBackOnAReplacedDisk(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var r replaced
+			var r Replaced
 			for _, standing := range tc.before {
-				assert.False(t, r.restored(standing))
+				assert.False(t, r.Restored(standing))
 			}
-			assert.Equal(t, tc.want, r.restored(tc.at))
+			assert.Equal(t, tc.want, r.Restored(tc.at))
 		})
 	}
 }

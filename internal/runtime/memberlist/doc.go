@@ -5,12 +5,13 @@
 // executed. A [Store] therefore makes each list durable before the node can see it.
 //
 // The list lies in two files with equal contents, members.a and members.b, next to the roster. A
-// node whose members have never changed has neither. Numbers are little-endian:
+// founder has neither until the cluster has an identity (R31) or its members change. Numbers are
+// little-endian:
 //
 //	offset  bytes
 //	     0     16  checksum of the rest
 //	    16      4  "VSML"
-//	    20      4  version of the format, 1
+//	    20      4  version of the format: 1, or 2 if the list has the cluster's identity
 //	    24      8  the version of the list that added this node
 //	    32         the list, as JSON
 package memberlist

@@ -15,7 +15,9 @@ import (
 )
 
 const (
-	magic         = "VSML\x01\x00\x00\x00" // With the version of the format.
+	// The magic numbers end with the version of the format. Version 2 has a founding in its list.
+	magic, magicFounded = "VSML\x01\x00\x00\x00", "VSML\x02\x00\x00\x00"
+
 	checksumBytes = 16
 	headerBytes   = 32
 )
@@ -39,7 +41,11 @@ func checksumOf(b []byte) []byte {
 }
 
 func (s Stored) encode() []byte {
-	b := append(binary.LittleEndian.AppendUint64([]byte(magic), s.Since), s.List.Encode()...)
+	b := []byte(magic)
+	if s.List.Founded() {
+		b = []byte(magicFounded)
+	}
+	b = append(binary.LittleEndian.AppendUint64(b, s.Since), s.List.Encode()...)
 	return append(checksumOf(b), b...)
 }
 
@@ -47,7 +53,7 @@ func decode(b []byte) (s Stored, err error) {
 	if len(b) < headerBytes || !slices.Equal(b[:checksumBytes], checksumOf(b[checksumBytes:])) {
 		return s, errors.New("its checksum does not match")
 	}
-	if string(b[checksumBytes:][:len(magic)]) != magic {
+	if found := string(b[checksumBytes:][:len(magic)]); found != magic && found != magicFounded {
 		return s, errors.New("it has the format of another release")
 	}
 	s.Since = binary.LittleEndian.Uint64(b[checksumBytes+len(magic):])
@@ -69,7 +75,7 @@ func Read(disk storage.Disk) (newest Stored, err error) {
 		if unread != nil {
 			err = fmt.Errorf("read the member list %s: %w; empty the directory, and let the node join "+
 				"the cluster again", path.Join(folder, name), unread)
-		} else if newest.List == nil || s.List.Version > newest.List.Version {
+		} else if newest.List == nil || s.List.Supersedes(newest.List) {
 			newest = s
 		}
 	}
@@ -96,8 +102,14 @@ func readCopy(disk storage.Disk, name string) (Stored, error) {
 	return decode(b)
 }
 
-// Write durably replaces both copies, one after the other.
+// Write durably replaces both copies, one after the other. For a list with a founding it first pins
+// the directory to that feature level, because an earlier build would ignore the founding (R25).
 func Write(disk storage.Disk, s Stored) error {
+	if s.List.Founded() {
+		if err := datadir.PinLevel(disk, members.FoundingLevel); err != nil {
+			return fmt.Errorf("store the member list: %w", err)
+		}
+	}
 	for _, name := range copies {
 		if err := writeCopy(disk, path.Join(folder, name), s.encode()); err != nil {
 			return fmt.Errorf("store the member list: %w", err)

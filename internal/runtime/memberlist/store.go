@@ -53,10 +53,17 @@ func (s *Store) Load() error {
 	if !stored.List.Has(s.self, stored.Since) {
 		return ErrRemoved
 	}
-	if stored.List.Version > 0 || s.Current() == nil {
-		s.current.Store(stored.List)
-	}
+	s.current.Store(s.withConfiguredAddresses(stored.List))
 	return nil
+}
+
+// withConfiguredAddresses returns a list as this node uses it. Version 0 has the addresses of the
+// node's own configuration, if that names any, and not those of the node that proposed the founding.
+func (s *Store) withConfiguredAddresses(list *members.List) *members.List {
+	if current := s.Current(); current != nil && list.Version == 0 {
+		return current.WithFounding(list.Founding)
+	}
+	return list
 }
 
 // Current returns the newest list that is stored, and that has this node.
@@ -76,17 +83,18 @@ func (s *Store) OnChange(f func(*members.List)) {
 	f(s.Current())
 }
 
-// Adopt stores a list that has been committed, unless the store has that version or a later one. It
-// blocks for as long as the disk does, and may be called again after an error.
+// Adopt stores a list that has been committed, if that supersedes the current one. It blocks for as
+// long as the disk does, and may be called again after an error.
 func (s *Store) Adopt(list *members.List) error {
-	if list.Version <= s.Current().Version {
+	if !list.Supersedes(s.Current()) {
 		return nil // A disk that hangs must not hold up the callers that change nothing.
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if list.Version <= s.Current().Version || s.Removed() {
+	if !list.Supersedes(s.Current()) || s.Removed() {
 		return nil
 	}
+	list = s.withConfiguredAddresses(list)
 	if err := Write(s.disk, Stored{list, s.Since()}); err != nil {
 		return err
 	}

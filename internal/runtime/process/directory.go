@@ -10,6 +10,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 )
 
 // checkDirectory refuses a data directory that this process cannot serve. It changes nothing. A
@@ -76,7 +78,13 @@ func (p *Process) checkFiles(record superblock.Record) error {
 // checkIdentity refuses the directory of another replica.
 func (p *Process) checkIdentity(groups []superblock.GroupState) error {
 	want := p.config.Identity.State().VsrState
+	// A directory that has joined a changed cluster does not know how many founders there were.
+	stored, _ := memberlist.Read(p.disk) // loadMembers reports an error.
+	joined := stored.List != nil && stored.List.Version > 0
 	for _, g := range groups {
+		if joined && g.ReplicaCount == members.NodesMax {
+			want.ReplicaCount = g.ReplicaCount
+		}
 		if g.Replica != want.Replica || g.ReplicaCount != want.ReplicaCount {
 			return fmt.Errorf("it belongs to replica %d of %d, expected replica %d of %d (%s)",
 				g.Replica, g.ReplicaCount, want.Replica, want.ReplicaCount, p.config.Wording.Place)

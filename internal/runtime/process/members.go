@@ -18,6 +18,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 )
@@ -40,21 +41,23 @@ type Joining struct {
 	Log *slog.Logger
 }
 
-// AwaitMembership asks the members for their list until it has this node's address.
+// AwaitMembership asks the members for their list until it has this node's address, and no other
+// process answers there.
 //
 // Errors: the context ends; a member refuses the key or the cluster.
 func AwaitMembership(ctx context.Context, j Joining) (*members.List, error) {
 	logged := map[string]bool{}
 	for {
-		list, err := j.NewestList(ctx)
-		var refused *transport.HandshakeError
-		switch {
-		case list != nil && list.At(j.Own) != nil:
-			return list, nil
-		case list != nil:
-			err = fmt.Errorf("no member has the address %s; add it", j.Own)
-		case errors.As(err, &refused):
+		listings, err := j.ask(ctx)
+		if _, refused := errors.AsType[*transport.HandshakeError](err); refused {
 			return nil, err
+		}
+		var list *members.List
+		if err == nil {
+			list, err = admission.ListToJoin(j.Own, listings)
+		}
+		if err == nil {
+			return list, nil
 		}
 		if ctx.Err() == nil && !logged[err.Error()] && len(logged) < 16 {
 			logged[err.Error()] = true
@@ -68,26 +71,37 @@ func AwaitMembership(ctx context.Context, j Joining) (*members.List, error) {
 	}
 }
 
-// NewestList asks all addresses at once, because a member may lag or hang. It returns an error only
-// without a list.
-func (j Joining) NewestList(ctx context.Context) (newest *members.List, err error) {
+// NewerList returns the newest list of the members that supersedes a stored one, or else that one.
+func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.List {
+	listings, _ := j.ask(ctx) // The members may all be down.
+	for _, l := range listings {
+		if l.List.Supersedes(stored) && l.List.Version > 0 {
+			stored = l.List
+		}
+	}
+	return stored
+}
+
+// ask asks all addresses at once, because a member may lag or hang. It returns an error only if none
+// has answered.
+func (j Joining) ask(ctx context.Context) (answers []admission.Listing, err error) {
 	j.Mesh.LevelMax = groups.LevelMax
-	lists, failures := make([]*members.List, len(j.Via)), make([]error, len(j.Via))
+	listings, failures := make([]admission.Listing, len(j.Via)), make([]error, len(j.Via))
 	var asking sync.WaitGroup
 	for i, address := range j.Via {
-		asking.Go(func() { lists[i], failures[i] = transport.FetchMembers(ctx, j.Mesh, address) })
+		asking.Go(func() { listings[i], failures[i] = transport.FetchListing(ctx, j.Mesh, address) })
 	}
 	asking.Wait()
-	for i, list := range lists {
+	for i, listing := range listings {
 		if failures[i] != nil {
 			err = cmp.Or(err, fmt.Errorf("ask %s, where a member must listen for its peers: %w",
 				j.Via[i], failures[i]))
-		} else if newest == nil || list.Version > newest.Version {
-			newest = list
+		} else {
+			answers = append(answers, listing)
 		}
 	}
-	if newest != nil {
-		return newest, nil
+	if len(answers) > 0 {
+		return answers, nil
 	}
 	return nil, err
 }
@@ -101,7 +115,7 @@ func FormatMember(directory string, list *members.List, own string) error {
 	}
 	level := uint8(groups.MembersLevel)
 	if list.Version == 0 {
-		id.Replicas, level = len(list.Members), 1
+		id.Replicas, level = len(list.Members), 1 // Storing a list with an identity raises the level.
 	}
 	if len(list.Members) == 1 {
 		id.Replicas = 1 // The identity's check refuses it.

@@ -14,7 +14,8 @@ import (
 // OpenMesh connects to the other nodes. The caller sets the listener, the security settings, the
 // limits and the callbacks. The process fills in the rest.
 //
-// Errors: the roster cannot be read, or the configuration is invalid. The listener then stays open.
+// Errors: the roster cannot be read, or the configuration is invalid; the listener then stays open.
+// Another cluster claims the address of a new node (claims.go).
 func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 	id := p.config.Identity
 	mesh.Cluster, mesh.Replica = wire.ClusterIDOf(id.Cluster), wire.ReplicaID(id.Replica)
@@ -34,16 +35,21 @@ func (p *Process) OpenMesh(mesh transport.MeshConfig) (err error) {
 	if err != nil {
 		return fmt.Errorf("data directory %s: %w", p.config.Directory, err)
 	}
-	mesh.Roster = p.roster
+	mesh.Roster, mesh.Stranger = p.roster, p.noteStranger
+	p.claims.upheld = make(chan error, 1)
+	p.claims.isNew.Store(p.isFounding())
 	p.mesh, err = transport.OpenMesh(mesh)
-	return err
+	if err != nil {
+		return err
+	}
+	return p.awaitClaims()
 }
 
 // checkSecurity applies to a stored member list what the caller has checked of its configuration.
 func (p *Process) checkSecurity(mesh *transport.MeshConfig) error {
 	verifies := mesh.ServerTLS != nil && mesh.ServerTLS.ClientAuth == tls.RequireAndVerifyClientCert
 	p.meshAddress, p.authenticates = mesh.Listener.Addr().String(), len(mesh.Key) > 0 || verifies
-	if list := p.Members(); list.Version > 0 && len(list.Members) > 1 {
+	if list := p.Members(); len(list.Members) > 1 {
 		for _, m := range list.Members {
 			if err := p.checkPeer(m.Mesh); err != nil {
 				return err

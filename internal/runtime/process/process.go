@@ -36,6 +36,8 @@ type Config struct {
 	Founders []members.Address
 	// LevelMax is the highest feature level of this build.
 	LevelMax uint8
+	// LevelMin is a level to which the boot pins the directory, unless that has a higher one.
+	LevelMin uint8
 	// Storage sets sizes and limits. The process fills in the cluster, the incarnation, the identity
 	// of the page cache, and DataLane.
 	Storage replica.Options
@@ -100,6 +102,7 @@ type Process struct {
 	walQueue sync.Mutex
 	mesh     *transport.Mesh
 	roster   *roster.Roster
+	claims   claims
 	node     Node // It is nil until Start.
 	// meshAddress is where the mesh listens. authenticates reports that a peer must prove who it is.
 	meshAddress   string
@@ -160,6 +163,12 @@ func (p *Process) OpenStorage() (err error) {
 	p.lockFile, err = takeLockFile(c.Directory)
 	if err != nil {
 		return err
+	}
+	if c.LevelMin > p.level {
+		if err := datadir.PinLevel(p.disk, c.LevelMin); err != nil {
+			return fmt.Errorf("data directory %s: record feature level %d: %w", c.Directory, c.LevelMin, err)
+		}
+		p.level = c.LevelMin
 	}
 	if err := p.loadMembers(); err != nil {
 		return fmt.Errorf("%s: %s: %w", c.Wording.Directory, c.Directory, err)

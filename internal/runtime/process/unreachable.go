@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
 )
 
 // dialPatience is how long dials may fail for a passing cause, such as a restart of the peer,
@@ -92,6 +93,8 @@ func (d *dialWarnings) explainDial(reason error) (text string, patience time.Dur
 	switch {
 	case errors.As(reason, &refusal):
 		return "", 0
+	case errors.Is(reason, roster.ErrNotDialed):
+		return prefix + "it has not reached this node at its address yet", dialPatience
 	case errors.As(reason, &name):
 		return prefix + "its name does not resolve; check its mesh address under " +
 			d.wording.Peers, 0

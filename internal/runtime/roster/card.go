@@ -57,8 +57,13 @@ var (
 		"node knows for it; " + whoseDirectory)
 	ErrOwnDirectory = errors.New("the peer knows another data directory for this replica; " +
 		whoseDirectory)
-	ErrTwins = errors.New("two processes run on copies of one data directory; stop the one that " +
-		"is not at the replica's address")
+	ErrPlaceTaken = errors.New("another process answers at this replica's address, and keeps its " +
+		"place; stop the second process, which runs on a copy of the member's configuration or " +
+		"directory")
+	// ErrNotDialed asks for another handshake after the listener has dialed the member's address. It
+	// is no fault, unless it lasts.
+	ErrNotDialed = errors.New("a new data directory is admitted only once it has answered at its " +
+		"member's address; check that the peers reach this node there")
 	// ErrOutdated asks for another handshake. It is no fault.
 	ErrOutdated = errors.New("this node's generation has changed during the handshake")
 )

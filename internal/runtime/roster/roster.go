@@ -34,13 +34,6 @@ type Roster struct {
 	// a disk that hangs does not stop the handshakes that change nothing.
 	writing, mu sync.Mutex
 	directories [vsr.ReplicaCountMax]Directory
-	processes   [vsr.ReplicaCountMax]processes
-}
-
-// processes are the boots that have spoken for one peer.
-type processes struct {
-	// current has connected last, and previous before it. dialed answers at the peer's address.
-	current, previous, dialed uint64
 }
 
 // Open reads the roster of a data directory, and gives the directory an identity if it has none. On
@@ -69,18 +62,33 @@ func Open(disk storage.Disk, config Config) (*Roster, error) {
 func (r *Roster) Card(to wire.ReplicaID) Card {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	met, nodes := 0, r.config.Members()
-	for node := range nodes.All {
-		if r.directories[node].ID != 0 && node != r.config.Self {
-			met++
-		}
-	}
+	nodes := r.config.Members()
 	own := r.directories[r.config.Self]
 	settling := min(vsr.QuorumsOf(nodes.Count()).ViewChange, nodes.Count()-1)
 	return Card{
 		Own: own, Known: r.directories[to], Boot: r.config.Boot,
-		Claims: r.config.Replaces && met < settling && own.ID != 0,
+		Claims: r.config.Replaces && r.met(nodes) < settling && own.ID != 0,
 	}
+}
+
+// HasMetQuorum reports whether this node has admitted enough peers to start a view with them. Its
+// directory may then hold a log.
+func (r *Roster) HasMetQuorum() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	nodes := r.config.Members()
+	met := r.met(nodes)
+	return met > 0 && met+1 >= vsr.QuorumsOf(nodes.Count()).ViewChange
+}
+
+// met counts the peers among some nodes whose directories are recorded. The caller holds mu.
+func (r *Roster) met(nodes detector.Nodes) (count int) {
+	for node := range nodes.All {
+		if r.directories[node].ID != 0 && node != r.config.Self {
+			count++
+		}
+	}
+	return count
 }
 
 // Own returns the identifier of this node's directory, or 0 if it has none.
@@ -108,24 +116,38 @@ type Meeting struct {
 	Peer wire.ReplicaID
 	// Sent is the card that this node has given the peer, and Received the peer's.
 	Sent, Received Card
-	// Dialed reports that this node has opened the connection, to the peer's address.
-	Dialed bool
+	// AtAddress reports that the peer's process has answered a dial of this node to the member's
+	// address, in this handshake or an earlier one.
+	AtAddress bool
+	// Rival reports that this node is connected to another process at the member's address.
+	Rival bool
+}
+
+// Acquainted reports whether this node has admitted the peer's directory before. The peer's record
+// of this node shows nothing, because a node of another cluster admits any replacement.
+func (m Meeting) Acquainted() bool {
+	return m.Sent.Known.ID != 0 && m.Sent.Known.ID == m.Received.Own.ID
 }
 
 // Admit decides whether two nodes may exchange messages, and durably records what has changed. It
 // returns the peers whose other connections must end, because they rest on an outdated card.
 //
-// Errors: [ErrPeerDirectory], [ErrOwnDirectory], [ErrTwins], [ErrOutdated]; those of the disk.
+// Errors: [ErrPeerDirectory], [ErrOwnDirectory], [ErrPlaceTaken], [ErrNotDialed], [ErrOutdated];
+// those of the disk.
 func (r *Roster) Admit(m Meeting) (stale detector.Nodes, err error) {
 	now := r.Card(m.Peer)
 	own, peer, err := m.decide(now)
-	if err == nil && (own != now.Own || peer != now.Known) {
-		stale, err = r.update(m)
+	switch {
+	case err != nil:
+		return 0, err
+	case m.Rival:
+		return 0, ErrPlaceTaken
+	case peer.ID != now.Known.ID && !m.AtAddress:
+		return 0, ErrNotDialed
+	case own == now.Own && peer == now.Known:
+		return 0, nil
 	}
-	if err != nil {
-		return stale, err
-	}
-	return stale, r.noteProcess(m)
+	return r.update(m)
 }
 
 // decide returns the directories of this node and the peer after a meeting. now is the card that
@@ -204,23 +226,5 @@ func (r *Roster) record(replica wire.ReplicaID, directory Directory) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.directories[replica] = directory
-	return nil
-}
-
-// noteProcess refuses a process that returns after another has taken its place, unless it answers
-// at the peer's address. A process that has ended does not return, so both are running.
-func (r *Roster) noteProcess(m Meeting) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	p, boot := &r.processes[m.Peer], m.Received.Boot
-	if m.Dialed {
-		p.dialed = boot
-	}
-	if boot == p.previous && boot != p.dialed {
-		return ErrTwins
-	}
-	if boot != p.current {
-		p.previous, p.current = p.current, boot
-	}
 	return nil
 }

@@ -68,14 +68,14 @@ func (c *cluster) losePower(n *node) *node {
 func handshake(dialer, listener *node) (detector.Nodes, error) {
 	dialers, listeners := dialer.Card(listener.config.Self), listener.Card(dialer.config.Self)
 	_, err := listener.Admit(roster.Meeting{
-		Peer: dialer.config.Self, Sent: listeners,
+		Peer: dialer.config.Self, Sent: listeners, AtAddress: true,
 		Received: roster.Decode([roster.CardBytes]byte(dialers.Encode())),
 	})
 	if err != nil {
 		return 0, err
 	}
 	return dialer.Admit(roster.Meeting{
-		Peer: listener.config.Self, Sent: dialers, Received: listeners, Dialed: true,
+		Peer: listener.config.Self, Sent: dialers, Received: listeners, AtAddress: true,
 	})
 }
 
@@ -141,16 +141,32 @@ func TestAReplacementMeetsAllPeersAgainAfterARaise(t *testing.T) {
 	require.False(t, replacement.Card(0).Claims)
 }
 
-func TestOfTwoProcessesOnOneDirectoryTheOneAtTheAddressStays(t *testing.T) {
+func TestASecondProcessIsRefusedWhileTheFirstAnswers(t *testing.T) {
 	t.Parallel()
 	c, nodes := newCluster(t, 3)
-	require.NoError(t, meet(nodes[0], nodes[2]))
-	twin := c.boot(nodes[2])
-	require.NoError(t, meet(twin, nodes[0]), "so far it looks like a restart")
-	for range 2 {
-		require.NoError(t, meet(nodes[2], nodes[0]))
-		require.ErrorIs(t, meet(twin, nodes[0]), roster.ErrTwins)
+	for name, second := range map[string]*node{
+		"a copy of the directory": c.boot(nodes[2]), "an empty directory": c.format(2, true),
+	} {
+		_, err := nodes[0].Admit(roster.Meeting{
+			Peer: 2, Sent: nodes[0].Card(2), Received: second.Card(0), Rival: true,
+		})
+		require.ErrorIs(t, err, roster.ErrPlaceTaken, name)
 	}
+	require.NoError(t, meet(nodes[2], nodes[0]))
+}
+
+func TestOnlyADirectoryAtTheMembersAddressIsRecorded(t *testing.T) {
+	t.Parallel()
+	c, nodes := newCluster(t, 3)
+	dialsFromElsewhere := func(dialer, listener *node) error {
+		_, err := listener.Admit(roster.Meeting{
+			Peer: 2, Sent: listener.Card(2), Received: dialer.Card(listener.config.Self),
+		})
+		return err
+	}
+	require.ErrorIs(t, dialsFromElsewhere(c.format(2, true), nodes[0]), roster.ErrNotDialed)
+	require.ErrorIs(t, dialsFromElsewhere(c.format(2, false), c.format(0, false)), roster.ErrNotDialed)
+	require.NoError(t, dialsFromElsewhere(c.boot(nodes[2]), nodes[0]), "a member that has moved")
 }
 
 func TestAnErasedDirectoryIsBlank(t *testing.T) {

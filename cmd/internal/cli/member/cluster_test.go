@@ -4,11 +4,14 @@ package member_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,6 +31,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/status"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/meshtest"
 	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
@@ -44,7 +48,8 @@ var viewstamp = clitest.WithGroup(func(env *cli.Env) []*cobra.Command {
 
 func TestMain(m *testing.M) {
 	if os.Getenv(serveVariable) != "" {
-		os.Exit(viewstamp.Run(context.Background(), os.Args[1:], os.Stdout, os.Stderr))
+		ctx, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM) // It ends with the process.
+		os.Exit(viewstamp.Run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 	}
 	os.Exit(m.Run())
 }
@@ -55,8 +60,13 @@ type process struct {
 	admin, dir string
 	// identity is the part of its configuration that says which node it is.
 	identity string
-	running  *exec.Cmd
-	ended    chan struct{}
+	// settings are further keys, as key=value. program replaces this build, if it is set.
+	settings []string
+	program  string
+	// proxy stands at the mesh address, if the cluster has proxies.
+	proxy   *meshtest.Proxy
+	running *exec.Cmd
+	ended   chan struct{}
 }
 
 // cluster is the processes that are members, or about to be, from the oldest to the newest.
@@ -65,6 +75,11 @@ type cluster struct {
 	home, name, key, password string
 	walFile                   string
 	nodes                     []*process
+	// settings and program are those of each process that is made from now on.
+	settings []string
+	program  string
+	// proxies puts each such process behind a proxy.
+	proxies bool
 }
 
 func newCluster(tb testing.TB) *cluster {
@@ -75,11 +90,16 @@ func newCluster(tb testing.TB) *cluster {
 }
 
 func (c *cluster) newProcess() *process {
-	free, err := ports.Free(3)
+	free, err := ports.Free(4)
 	require.NoError(c.t, err)
 	dir, err := os.MkdirTemp(c.home, "node")
 	require.NoError(c.t, err)
 	p := &process{Address: members.Address{Mesh: free[0], Client: free[1]}, admin: free[2], dir: dir}
+	p.settings, p.program = slices.Clone(c.settings), c.program
+	if c.proxies {
+		p.proxy = meshtest.NewProxy(c.t, p.Mesh, free[3])
+		p.settings = append(p.settings, "listen.mesh="+free[3])
+	}
 	c.t.Cleanup(func() {
 		p.kill()
 		if log := p.log(); c.t.Failed() {
@@ -105,11 +125,40 @@ func (c *cluster) found(n int, prepare func(replica int, dir string)) {
 }
 
 // format starts a new cluster of one node.
-func (c *cluster) format() *cluster {
-	c.found(1, func(_ int, dir string) {
-		c.offline("format", "--cluster", c.name, "--replica", "0", "--replicas", "1", dir)
-	})
+func (c *cluster) format() *cluster { return c.formatAll(1) }
+
+// formatAll starts a new cluster of n nodes.
+func (c *cluster) formatAll(n int) *cluster {
+	c.found(n, func(replica int, dir string) { c.formatAs(replica, n, dir) })
 	return c
+}
+
+func (c *cluster) formatAs(replica, replicas int, dir string) {
+	c.offline("format", "--cluster", c.name, "--replica", fmt.Sprint(replica), "--replicas",
+		fmt.Sprint(replicas), dir)
+}
+
+// add starts a node, and waits until it is a voter.
+func (c *cluster) add() *process {
+	p := c.joiner()
+	c.must("member", "add", "--mesh", p.Mesh, "--client", p.Client)
+	return p
+}
+
+// replace starts a node in place of another, and waits until that has stopped.
+func (c *cluster) replace(old *process) *process {
+	p := c.joiner()
+	c.must("member", "replace", old.Mesh, "--mesh", p.Mesh, "--client", p.Client)
+	require.Zero(c.t, c.awaitExit(old))
+	c.forget(old)
+	return p
+}
+
+// useTLS gives all later processes a certificate of one private authority.
+func (c *cluster) useTLS() {
+	files := meshtest.NewAuthority(c.t)
+	c.settings = append(c.settings, "mesh.tls.certificate="+files.Certificate,
+		"mesh.tls.key="+files.Key, "mesh.tls.authority="+files.Authority)
 }
 
 // joiner starts a node that knows only the key and the address of the newest member.
@@ -128,7 +177,11 @@ func (c *cluster) start(p *process) {
 	require.NoError(c.t, os.WriteFile(p.dir+".toml", []byte(config), 0o600))
 	log, err := os.OpenFile(p.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	require.NoError(c.t, err)
-	command, ended := exec.Command(os.Args[0], "serve", "--config", p.dir+".toml"), make(chan struct{})
+	args := []string{"serve", "--config", p.dir + ".toml"}
+	for _, setting := range p.settings {
+		args = append(args, "--set", setting)
+	}
+	command, ended := exec.Command(cmp.Or(p.program, os.Args[0]), args...), make(chan struct{})
 	command.Stderr, command.Env = log, []string{serveVariable + "=1"}
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	require.NoError(c.t, command.Start())
@@ -147,6 +200,18 @@ func (p *process) kill() {
 		_ = p.running.Process.Kill() // It may have ended by itself.
 		<-p.ended
 	}
+}
+
+// restart stops a node gracefully, and starts it again.
+func (c *cluster) restart(p *process) {
+	require.NoError(c.t, p.running.Process.Signal(syscall.SIGTERM))
+	require.Zero(c.t, c.awaitExit(p))
+	c.start(p)
+}
+
+// logs waits until a node has logged a text.
+func (c *cluster) logs(p *process, text string) {
+	c.eventually("a node logs "+text, func() bool { return strings.Contains(p.log(), text) })
 }
 
 // awaitExit returns the exit status of a node that stops by itself.
@@ -228,6 +293,14 @@ func (c *cluster) ready() {
 		_, admins := c.addresses()
 		exit, _, _ := c.execute(append([]string{"status"}, admins...)...)
 		return exit == 0
+	})
+}
+
+// awaitReady waits until one node is ready, whatever the others are.
+func (c *cluster) awaitReady(p *process) {
+	c.eventually("the node is ready", func() bool {
+		response, err := http.Get("http://" + p.admin + "/readyz")
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 	})
 }
 

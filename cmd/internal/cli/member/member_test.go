@@ -98,7 +98,7 @@ func TestOtherCommandsKnowTheMembers(t *testing.T) {
 		next, dirs := newCluster(t), []string{t.TempDir(), t.TempDir()}
 		out := c.offline(append(args, dirs...)...)
 		assert.NotContains(t, out, "only other nodes")
-		next.name = regexp.MustCompile(`cluster.name = "(.*)"`).FindStringSubmatch(out)[1]
+		next.name = restoredName(out)
 		next.found(2, func(replica int, dir string) {
 			require.NoError(t, os.CopyFS(dir, os.DirFS(dirs[replica])))
 		})
@@ -107,6 +107,11 @@ func TestOtherCommandsKnowTheMembers(t *testing.T) {
 		require.Len(t, next.list().Members, 2)
 		next.must("member", "remove", "0")
 	}
+}
+
+// restoredName returns the cluster's name from the output of a restore or a rebuild.
+func restoredName(out string) string {
+	return regexp.MustCompile(`cluster.name = "(.*)"`).FindStringSubmatch(out)[1]
 }
 
 func TestNodeMovesToAnotherAddress(t *testing.T) {

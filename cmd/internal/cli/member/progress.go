@@ -106,9 +106,18 @@ func stageOf(report *members.Report) stage {
 		case !m.Reachable:
 			return stage{fmt.Sprintf("waiting for node %d; start it with cluster.address = %q and "+
 				"cluster.join", m.Node, m.Mesh), report.Groups}
+		case report.Blocked != "":
+			return stage{fmt.Sprintf("node %d cannot become a voter yet: %s", m.Node, report.Blocked),
+				m.GroupsLeft}
+		case m.Problem != "":
+			return stage{fmt.Sprintf("node %d is to fetch the data, but %s", m.Node, m.Problem),
+				m.GroupsLeft}
 		default:
 			return stage{fmt.Sprintf("node %d is fetching the data%s", m.Node, noteOn(down)), m.GroupsLeft}
 		}
+	}
+	if report.Blocked != "" {
+		return stage{"the change cannot end yet: " + report.Blocked, left}
 	}
 	return stage{"the groups are moving to the new voters" + noteOn(down), left}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/tolerance"
 )
 
 func show(env *cli.Env, report *members.Report, asJSON bool) error {
@@ -33,7 +34,12 @@ func Table(env *cli.Env, report *members.Report) {
 			row(m.Node, role, m.Mesh, m.Client, reachable, left)
 		}
 	})
-	fmt.Fprintln(env.Stdout, summary(report))
+	for _, m := range report.Members {
+		if m.Problem != "" {
+			fmt.Fprintln(env.Stdout, "node", m.Node, cli.Escape(m.Problem))
+		}
+	}
+	fmt.Fprintln(env.Stdout, cli.Escape(summary(report)))
 }
 
 func summary(report *members.Report) string {
@@ -46,10 +52,20 @@ func summary(report *members.Report) string {
 			reachable++
 		}
 	}
-	switch tolerated := (voters - 1) / 2; {
+	healthy := tolerance.Losses(voters)
+	tolerated := healthy
+	if report.Survives != nil {
+		tolerated = *report.Survives
+	}
+	switch {
 	case reachable < voters:
 		return fmt.Sprintf("node %d reaches only %d of the %d voters; restore the others before you "+
 			"stop a node", report.Node, reachable, voters)
+	case tolerated < 0:
+		return "the cluster takes no writes until its disks and links are repaired"
+	case tolerated < healthy:
+		return fmt.Sprintf("the cluster survives the loss of only %d of its %d voters until its disks "+
+			"and links are repaired", tolerated, voters)
 	case tolerated == 0:
 		return "the cluster stops if one node fails; three voters would survive that"
 	default:

@@ -49,7 +49,7 @@ func level(env *cli.Env) *cobra.Command {
 			`Show the feature level that the cluster uses, and the highest level of each node. Nodes can
 go back to an older release as long as it has the cluster's level. --enable ends an upgrade,
 and cannot be undone. It needs the user root, and all nodes must run.`,
-			exitHelp, "viewstamp level", "viewstamp level --enable 2"),
+			exitHelp, "viewstamp level", "viewstamp level --enable 3"),
 	}
 	want := command.Flags().Uint8("enable", 0, "enable this level, and wait until it is in use")
 	run := func(ctx context.Context, c *client.Client, _ []string) error {

@@ -75,6 +75,9 @@ func (t *tool) show(r inspect.Report) {
 	default:
 		line("identity    replica %d of %d%s", id.Replica, id.Replicas, id.Replaced())
 	}
+	if r.Identity != nil && r.Identity.ClusterID != "" {
+		line("cluster id  %s", r.Identity.ClusterID)
+	}
 	line("wal         %d batches with %d valid records, corrupt: %t",
 		r.Log.Batches, r.Log.Records, r.Log.Damaged)
 	lines("discard", r.Log.Discarded)

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -13,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/node"
+	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -76,8 +78,8 @@ too: it recovers from its write-ahead log at the next start. SIGHUP reloads the 
 
 Environment variables such as VIEWSTAMP_LOG_LEVEL override the configuration file, and --set
 overrides both.`,
-			`Exit status: 0 stopped cleanly by a signal; 1 the server could not start, or stopped on an
-error; 2 wrong usage, an invalid configuration, or a crash.`,
+			`Exit status: 0 stopped cleanly by a signal, or removed from its cluster; 1 the server could not
+start, or stopped on an error; 2 wrong usage, an invalid configuration, or a crash.`,
 			"viewstamp serve --example > node.toml",
 			"viewstamp serve --config node.toml",
 			"viewstamp serve --config node.toml --trace steps.jsonl",
@@ -147,7 +149,10 @@ func (t *tool) runNode(ctx context.Context, config node.Config) error {
 		return err
 	}
 	n, err := node.Start(config, log)
-	if err != nil {
+	if errors.Is(err, memberlist.ErrRemoved) { // A failure would make a supervisor restart it forever.
+		log.Info("stopped", "reason", err)
+		return nil
+	} else if err != nil {
 		return err
 	}
 	go func() {

@@ -205,6 +205,7 @@ func size(bytes int64) string {
 // problems lists what keeps the cluster from being ready, one line each.
 func problems(answers []answer) []string {
 	lines, seen, first := []string{}, make(map[wire.ReplicaID]bool), (*node.Status)(nil)
+	firstID := ""
 	for _, a := range answers {
 		s := a.Status
 		if s == nil {
@@ -214,6 +215,12 @@ func problems(answers []answer) []string {
 		if first = cmp.Or(first, s); s.Cluster != first.Cluster {
 			lines = append(lines, fmt.Sprintf("%s: cluster %q, expected %q", a.Address, s.Cluster,
 				first.Cluster))
+		}
+		if id := cmp.Or(s.Members, &members.Report{}).ClusterID; id != "" {
+			if firstID = cmp.Or(firstID, id); id != firstID {
+				lines = append(lines, fmt.Sprintf("%s: another cluster, with the identity %s and not %s",
+					a.Address, id, firstID))
+			}
 		}
 		seen[s.Replica] = true
 		for _, reason := range s.Problems() {

@@ -1,0 +1,61 @@
+package broker
+
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/statemachine"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// Replicas that execute one log with different settings end in different states. The only setting
+// that execution reads is the capacity of the client table. A node's own value therefore counts only
+// until the cluster has agreed on one, together with its identity (R33). Other settings, such as
+// that for retention, only decide what a primary proposes.
+
+// mayFound reports whether all nodes can execute the founding. Call it in the metadata's event loop.
+func (b *Broker) mayFound() bool { return b.meta.machine.Levels().Enabled >= members.FoundingLevel }
+
+// warnOfSettings tells the operator once if the cluster's setting overrides this node's.
+func (b *Broker) warnOfSettings() {
+	if agreed := b.Members().SessionsMax; agreed != 0 && agreed != b.sessionsMax {
+		b.config.Log.Warn("clients.sessions_max is only the initial value, and this node uses the "+
+			"cluster's", "configured", b.sessionsMax, "cluster", agreed)
+	}
+}
+
+// named puts the cluster's identity into a reply, so that a client can tell the nodes of two clusters
+// apart (R31). A cluster that has no identity yet goes by its name.
+func (b *Broker) named(reply []byte) []byte {
+	id := b.cluster
+	if list := b.Members(); list.Founded() {
+		id = wire.ClusterIDOf(list.ID)
+	}
+	wire.NameCluster(reply, id)
+	return reply
+}
+
+// hostConfig returns a host's configuration with the cluster's settings in place of this node's.
+func (b *Broker) hostConfig(id wire.GroupID) replica.Config {
+	config := b.config.Host(id)
+	config.Sessions = cmp.Or(config.Sessions, replica.DefaultSessions())
+	if id == metadata.MetadataGroup {
+		b.sessionsMax = config.Sessions.Capacity
+	}
+	config.Sessions.Capacity = cmp.Or(b.Members().SessionsMax, config.Sessions.Capacity)
+	return config
+}
+
+// registerBody returns the body of a Register. A sparing one keeps the sessions of the members of
+// consumer groups.
+func (b *Broker) registerBody(sparing bool) []byte {
+	if capacity := b.Members().SessionsMax; capacity > 0 {
+		return statemachine.SizedRegister(sparing, capacity)
+	}
+	if sparing {
+		return []byte(statemachine.SparingRegister)
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// A mistyped address may lead to a node of another cluster with the same password, which would then
+// acknowledge the client's messages. So each reply to a login names its cluster, and the client uses
+// the nodes of one cluster only (R31).
+//
+// A cluster that is restored from a backup has another identity at the same addresses. The client
+// follows it once no node that it knows answers for the old one.
+
+// errOtherCluster ends a connection before the client has sent a request on it.
+var errOtherCluster = errors.New("it is a node of another cluster; check the addresses of the " +
+	"client, and those that 'viewstamp member list' shows")
+
+// identifyLimit is how long a node may take to name its cluster.
+const identifyLimit = time.Second
+
+// clusterIdentity is the cluster that a client uses. Any goroutine may call its methods.
+type clusterIdentity struct {
+	mu sync.Mutex
+	// id is zero until a node has named its cluster. Nodes of release 0.3.0 name none.
+	id wire.ClusterID
+	// confirmed has the addresses at which a login has shown that identity.
+	confirmed []string
+}
+
+// checkCluster refuses the reply to a login if the node at an address is of another cluster.
+func (o *Options) checkCluster(ctx context.Context, address string, frame []byte) error {
+	found, c := clusterIn(frame), o.cluster
+	if found.IsZero() {
+		return nil
+	}
+	c.mu.Lock()
+	used, confirmed := c.id, slices.Clone(c.confirmed)
+	c.mu.Unlock()
+	if !used.IsZero() && found != used && !o.hasReplaced(ctx, found, used, address, confirmed) {
+		return errOtherCluster
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.id != found && c.id != used {
+		return errOtherCluster // Another connection has decided meanwhile.
+	} else if c.id != found {
+		c.id, c.confirmed = found, nil
+	}
+	if !slices.Contains(c.confirmed, address) {
+		c.confirmed = append(c.confirmed, address)
+	}
+	return nil
+}
+
+// hasReplaced reports whether the cluster that was found at an address has taken the place of the
+// used one. No known node may answer for the used cluster. That cluster could also be merely down,
+// so the found one must stand where the used one stood, or at most of the client's own addresses.
+func (o *Options) hasReplaced(
+	ctx context.Context, found, used wire.ClusterID, address string, confirmed []string,
+) bool {
+	known := slices.Concat(o.Addresses, confirmed, o.rosterAddresses())
+	slices.Sort(known)
+	known = slices.Compact(known)
+
+	ctx, cancel := context.WithTimeout(ctx, identifyLimit)
+	defer cancel()
+	ids := make([]wire.ClusterID, len(known))
+	var asking sync.WaitGroup
+	for i, other := range known {
+		asking.Go(func() {
+			if ids[i] = o.identify(ctx, other); ids[i] == used {
+				cancel()
+			}
+		})
+	}
+	asking.Wait()
+
+	ownAddresses := 0
+	for i, id := range ids {
+		if id == found && slices.Contains(o.Addresses, known[i]) {
+			ownAddresses++
+		}
+	}
+	return !slices.Contains(ids, used) &&
+		(slices.Contains(confirmed, address) || 2*ownAddresses > len(o.Addresses))
+}
+
+// rosterAddresses returns the addresses of the last roster.
+func (o *Options) rosterAddresses() (all []string) {
+	for key := range o.nodes.Range {
+		address, _ := key.(string)
+		all = append(all, address)
+	}
+	return all
+}
+
+// identify returns the cluster of the node at an address, or zero if it names none in time.
+func (o *Options) identify(ctx context.Context, address string) wire.ClusterID {
+	conn, err := o.Dial(ctx, address)
+	if err != nil {
+		return wire.ClusterID{}
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	_, _ = conn.Write(wire.AppendClientRequest(nil, &wire.Request{ // If it fails, so does the read.
+		Client: wire.ClientID(random128()), Operation: wire.OperationNonReplicated,
+		Code: uint32(protocol.CodePing), Body: []byte(members.IdentityPing),
+	}))
+	frame, err := readFrame(conn)
+	if err != nil {
+		return wire.ClusterID{}
+	}
+	return clusterIn(frame)
+}
+
+// clusterIn returns the cluster that a node's frame names, or zero.
+func clusterIn(frame []byte) wire.ClusterID {
+	from, err := wire.DecodeFromNode(frame)
+	if err != nil || from.Reply == nil {
+		return wire.ClusterID{}
+	}
+	return from.Reply.Cluster
+}

@@ -1,0 +1,48 @@
+package admission
+
+import (
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// A cluster may have grown from one node. If that node loses its disk and is formatted as at its
+// installation, it needs no peer for a quorum, so no refusal stops it. It would serve as a second
+// cluster at a member's address. Its only evidence is that the former peers keep dialing it (R31).
+
+// claimLife is how long a dial counts. Peers dial at least every 2 s, so one lost dial ends no claim.
+const claimLife = 10 * time.Second
+
+// Claims counts the nodes of other clusters that have proved the key, and expect their own member at
+// this node's address. Any goroutine may call its methods.
+type Claims struct {
+	mu sync.Mutex
+	// last has the time of each claimant's last dial, by the number that it has in its own cluster.
+	last [members.NodesMax]time.Time
+}
+
+// Note records a dial, and returns the present claimants.
+func (c *Claims) Note(from wire.ReplicaID, now time.Time) (claimants members.Nodes) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last[from] = now
+	for node, at := range c.last {
+		claimants.AddIf(now.Sub(at) < claimLife, wire.ReplicaID(node))
+	}
+	return claimants
+}
+
+// CheckClaimants returns an error if a node must not serve. A node that has never served gives way
+// to any claimant, which costs nothing. Later it gives way only to more nodes than its own cluster
+// has, so that one leftover machine cannot stop it.
+func CheckClaimants(claimants members.Nodes, own *members.List, isNew bool) error {
+	if claimants == 0 || !isNew && claimants.Count() <= len(own.Members) {
+		return nil
+	}
+	return fmt.Errorf("node %v of another cluster with this name and key expects a member at this "+
+		"node's address; if this node has lost its disk, empty its directory and let it join that "+
+		"cluster; otherwise stop the nodes of the earlier cluster", claimants)
+}

@@ -1,0 +1,140 @@
+package admission
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+)
+
+// The reasons why a node does not connect to a peer.
+var (
+	// ErrStranger is wrapped by each refusal of a peer that is not known to be of this cluster.
+	ErrStranger = errors.New("the peer is not of this node's cluster")
+	// ErrNotBacked refuses a list that is not [Backed].
+	ErrNotBacked = errors.New("a node that joins, or replaces a lost disk, believes a member list " +
+		"only when a quorum of its voters runs; start the other nodes")
+	// ErrNoMember refuses a peer of this cluster if one of the two nodes has been removed.
+	ErrNoMember = errors.New("one of the two nodes is no member any more")
+)
+
+// strangerRemedy is the same on both sides, because one refusal does not show which side is wrong.
+const strangerRemedy = "stop the node that is left over from an earlier cluster of this name, or " +
+	"that was formatted as new by mistake; if it is to be a member, let it join on an empty directory"
+
+// Gate takes the member lists of a node's peers. Any goroutine may call its methods.
+type Gate struct {
+	self  wire.ReplicaID
+	store *memberlist.Store
+
+	mu sync.Mutex
+	// unbacked has, for each peer, the last listing that this node has refused as not [Backed].
+	unbacked [members.NodesMax]Listing
+}
+
+// NewGate returns the gate of the node that has a store.
+func NewGate(self wire.ReplicaID, store *memberlist.Store) *Gate {
+	return &Gate{self: self, store: store}
+}
+
+// Meeting is what two nodes have told each other in one handshake.
+type Meeting struct {
+	// Own is the listing that this node has sent, and Peer the one that it has received.
+	Own, Peer Listing
+	// Cards is nil if the peer has sent no card.
+	Cards *roster.Meeting
+}
+
+// Admit checks that a peer is of this node's cluster, stores its list if that is newer, and checks
+// that both nodes are members by the newer list.
+//
+// Errors: [ErrStranger], [ErrNotBacked], [ErrNoMember]; those of the disk.
+func (g *Gate) Admit(m Meeting) error {
+	own, peer := m.Own.List, m.Peer
+	if err := g.recognize(m); errors.Is(err, ErrNotBacked) {
+		return err
+	} else if err != nil {
+		return fmt.Errorf("%w: %w", ErrStranger, err)
+	}
+	if len(own.Members) > 1 { // A node without peers has made every version itself.
+		if err := g.store.Adopt(peer.List); err != nil {
+			return err
+		}
+	}
+	if g.store.Removed() || !g.store.Current().Has(peer.Node, peer.Since) {
+		return ErrNoMember
+	}
+	return nil
+}
+
+// IsStranger reports whether [Gate.Admit] would refuse a peer with [ErrStranger]. It stores nothing.
+func (g *Gate) IsStranger(m Meeting) bool {
+	err := g.recognize(m)
+	return err != nil && !errors.Is(err, ErrNotBacked)
+}
+
+// recognize returns why a peer may be of another cluster, or nil.
+func (g *Gate) recognize(m Meeting) error {
+	own, peer, cards := m.Own.List, m.Peer, m.Cards
+	switch {
+	case own.Contradicts(peer.List):
+		return fmt.Errorf("it has %s, and this node has %s; %s", describe(peer.List), describe(own),
+			strangerRemedy)
+	case own.Founded() && peer.List.Founded(), cards != nil && cards.Acquainted():
+		return nil
+	case cards != nil:
+		return g.recognizeUnacquainted(m)
+	case own.Role(own.Member(g.self)) == members.RoleLeaving:
+		// Release 0.3.0 hangs up on a removed node before the cards. This node expects its removal.
+		return nil
+	}
+	return errors.New("it has hung up before it named its data directory; see its log")
+}
+
+// recognizeUnacquainted judges a peer to which neither an identity nor a directory ties this node.
+func (g *Gate) recognizeUnacquainted(m Meeting) error {
+	own, peer, cards := m.Own.List, m.Peer, m.Cards
+	if err := cards.Refusal(nil); err != nil {
+		return err
+	}
+	if own.Founded() && peer.HasMetQuorum || peer.List.Founded() && m.Own.HasMetQuorum {
+		return errors.New("the two nodes have never met, and the one without an identity may hold a " +
+			"log; " + strangerRemedy)
+	}
+	newer := own
+	if peer.List.Supersedes(own) {
+		newer = peer.List
+	}
+	if !newer.Has(g.self, g.store.Since()) || !newer.Has(peer.Node, peer.Since) {
+		return fmt.Errorf("the two nodes have never met, and version %d of the member list lacks one "+
+			"of them; %s", newer.Version, strangerRemedy)
+	}
+	isReplacement := cards.Sent.Claims || cards.Sent.Own.Generation > 0
+	if newer != own && isReplacement && !g.isBacked(peer) {
+		return ErrNotBacked
+	}
+	return nil
+}
+
+// isBacked counts the earlier listings of other peers too, because two voters that run may have no
+// link to each other.
+func (g *Gate) isBacked(peer Listing) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.unbacked[peer.Node] = peer
+	return Backed(peer.List, g.self, g.unbacked[:])
+}
+
+func describe(list *members.List) string {
+	if list.Founded() {
+		return "the identity " + list.ID
+	}
+	if list.Origin != "" {
+		return fmt.Sprintf("the data of backup %q", list.Origin)
+	}
+	return fmt.Sprintf("version %d of a member list without an identity", list.Version)
+}

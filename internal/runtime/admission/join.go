@@ -1,0 +1,42 @@
+package admission
+
+import (
+	"fmt"
+
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// ListToJoin returns the list with which an empty directory at a mesh address may be formatted,
+// given the answers of some members. Its error says what the node waits for.
+func ListToJoin(address string, listings []Listing) (*members.List, error) {
+	var newest *members.List
+	reason := fmt.Errorf("no member has the address %s; add it", address)
+	for _, l := range listings {
+		own := l.List.At(address)
+		switch {
+		case own == nil:
+		case !Backed(l.List, own.Node, listings):
+			reason = ErrNotBacked
+		case newest == nil || l.List.Supersedes(newest):
+			newest = l.List
+		case l.List.Contradicts(newest):
+			return nil, fmt.Errorf("the asked nodes are of two clusters, with %s and with %s; stop the "+
+				"nodes of the earlier one", describe(newest), describe(l.List))
+		}
+	}
+	if newest == nil {
+		return nil, reason
+	}
+	own := newest.At(address)
+	for _, l := range listings {
+		switch {
+		case l.List.ID != newest.ID:
+		case l.List.Version > newest.Version && l.List.At(address) == nil && newest.Founded():
+			return nil, fmt.Errorf("the member at %s has been removed; add it again", address)
+		case l.List.Has(own.Node, own.Since) && l.Answering.Has(own.Node):
+			return nil, fmt.Errorf("node %d runs at %s, and keeps its place; a new node needs an "+
+				"address of its own", own.Node, address)
+		}
+	}
+	return newest, nil
+}

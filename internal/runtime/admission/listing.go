@@ -1,0 +1,45 @@
+package admission
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// Listing is what a node tells another of its cluster's members.
+type Listing struct {
+	// Node is the sender's number, and Since the version of the list that added the sender.
+	Node  wire.ReplicaID
+	Since uint64
+	// List is nil if the sender waits to be added, and has only asked for the list.
+	List *members.List
+	// Answering has the members that answer the sender at their addresses, and the sender itself. It
+	// is empty if the sender runs release 0.3.0, which does not tell.
+	Answering members.Nodes
+	// HasMetQuorum is [roster.Roster.HasMetQuorum] of the sender.
+	HasMetQuorum bool
+}
+
+// Backed reports whether a list is held by a cluster that still runs, and not only by a machine that
+// was left over. The senders of that list and the members that answer them must be enough voters for
+// a blank directory in the place of self to recover from. That is a view-change quorum, or all other
+// voters if there are fewer.
+func Backed(list *members.List, self wire.ReplicaID, listings []Listing) bool {
+	var running members.Nodes
+	for _, l := range listings {
+		if l.List == nil || l.List.ID != list.ID || l.List.Version != list.Version {
+			continue
+		}
+		if l.Answering == 0 {
+			return true
+		}
+		running |= l.Answering
+	}
+	return slices.ContainsFunc(list.Epochs, func(e members.Epoch) bool {
+		others := e.Voters &^ members.Only(self)
+		needed := min(vsr.QuorumsOf(e.Voters.Count()).ViewChange, others.Count())
+		return needed > 0 && (running&others).Count() >= needed
+	})
+}

@@ -1,0 +1,68 @@
+package process
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
+)
+
+// A node that is formatted as a cluster of its own may stand at the address of a member that has
+// lost its disk (R31). This file stops such a node when the member's peers dial it.
+
+// foundingPause is how long a cluster of one node listens before it serves for the first time. It
+// is longer than the longest pause between two dials of a peer, which is 2 s.
+const foundingPause = 2500 * time.Millisecond
+
+// claims is what a process knows of other clusters that expect a member at its address.
+type claims struct {
+	admission.Claims
+	// isNew is set from the boot until the end of the founding pause, if that is due.
+	isNew atomic.Bool
+	// upheld receives the reason why this node must not serve.
+	upheld chan error
+}
+
+// isFounding reports whether the directory is that of a cluster of one node that has never served.
+func (p *Process) isFounding() bool {
+	list := p.Members()
+	unused := !p.storage.Served() || p.level >= members.FoundingLevel && !list.Founded()
+	return len(list.Members) == 1 && list.Version == 0 && unused
+}
+
+// awaitClaims makes the founding pause, if that is due, and lets a later claim stop the process. A
+// node that authenticates no peer makes no pause. It can have peers only on loopback, and
+// experiments there should start at once.
+func (p *Process) awaitClaims() error {
+	if p.claims.isNew.Load() && p.authenticates {
+		select {
+		case err := <-p.claims.upheld:
+			return err
+		case <-time.After(foundingPause):
+		}
+	}
+	p.claims.isNew.Store(false)
+	p.Go(func(ctx context.Context) error {
+		select {
+		case err := <-p.claims.upheld:
+			return err
+		case <-ctx.Done():
+			return nil
+		}
+	})
+	return nil
+}
+
+// noteStranger implements [transport.MeshConfig].Stranger.
+func (p *Process) noteStranger(from wire.ReplicaID) {
+	claimants := p.claims.Note(from, time.Now())
+	if err := admission.CheckClaimants(claimants, p.Members(), p.claims.isNew.Load()); err != nil {
+		select {
+		case p.claims.upheld <- err:
+		default: // One reason is enough.
+		}
+	}
+}

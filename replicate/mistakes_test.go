@@ -1,0 +1,207 @@
+package replicate_test
+
+import (
+	"context"
+	"crypto/tls"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/meshtest"
+	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/replicate"
+)
+
+// These tests make the ordinary mistakes of an operator.
+
+// grow adds a node that has the key and the TLS settings of node 0, and returns its index.
+func grow(c *cluster[*counter]) int {
+	c.t.Helper()
+	return c.join(0, newCounter, func(a string) error { return c.nodes[0].AddMember(c.ctx, a) })
+}
+
+// formatAgain stops a node and formats its directory as at the installation.
+func formatAgain(c *cluster[*counter], i int) {
+	c.t.Helper()
+	_ = c.nodes[i].Close() // It may have been removed.
+	require.NoError(c.t, os.RemoveAll(c.configs[i].Dir))
+	require.NoError(c.t, replicate.Format(c.configs[i], replicate.NewCluster))
+}
+
+func TestAMachineOfAnEarlierClusterDisturbsNoNode(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	c.submit(0, "old")
+	c.join(1, newCounter, func(a string) error { return c.nodes[1].ReplaceMember(c.ctx, 0, a) })
+	for i := range 3 {
+		formatAgain(c, i)
+	}
+	c.open(1, newCounter)
+	c.awaitLog(1, "the peer is not of this node's cluster")
+	c.open(0, newCounter)
+	c.open(2, newCounter)
+	for i := range 3 {
+		c.submit(i, "new")
+		assert.Len(t, c.nodes[i].Members(), 3)
+	}
+	assert.Equal(t, 3, countAt(c, 0))
+}
+
+func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
+	t.Parallel()
+	c := formatted[*counter](t, 1)
+	c.configs[0].Key = []byte("key")
+	c.open(0, newCounter)
+	grow(c)
+	formatAgain(c, 0)
+	for range 2 {
+		_, err := replicate.Open(c.configs[0], newCounter)
+		require.ErrorContains(t, err, "expects a member at this node's address")
+	}
+}
+
+func TestJoinWaitsWhileTheMemberAtItsAddressRuns(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	for i := range 3 {
+		c.await(i, ready)
+	}
+	c.submit(2, "")
+	copied, peers := replicate.Config{Dir: t.TempDir(), Log: c.configs[0].Log}, c.configs[0].Peers
+	ctx, cancel := context.WithCancel(c.ctx)
+	go func() { c.awaitLog(0, "keeps its place"); cancel() }()
+	require.ErrorIs(t, replicate.Join(ctx, copied, peers[2], peers...), context.Canceled)
+	assert.NoFileExists(t, filepath.Join(copied.Dir, "superblock.a"))
+}
+
+func TestTheKeyChangesNodeByNode(t *testing.T) {
+	t.Parallel()
+	c := formatted[*counter](t, 2) // Neither node can serve without the other.
+	for i := range 2 {
+		c.configs[i].Key = []byte("old")
+		c.open(i, newCounter)
+	}
+	for _, keys := range [][2]string{{"old", "new"}, {"new", "old"}, {"new", ""}} {
+		for i := range 2 {
+			require.NoError(t, c.nodes[i].Close())
+			c.configs[i].Key, c.configs[i].AcceptedKey = []byte(keys[0]), []byte(keys[1])
+			c.open(i, newCounter)
+			c.submit(i, "")
+		}
+	}
+}
+
+func TestGetConfigForClientCannotDropTheVerificationOfPeers(t *testing.T) {
+	t.Parallel()
+	c, verifying := formatted[*counter](t, 2), meshtest.NewAuthority(t).Config(t)
+	careless := verifying.Clone()
+	careless.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		return &tls.Config{Certificates: verifying.Certificates, MinVersion: tls.VersionTLS13}, nil
+	}
+	c.configs[0].TLS = careless
+	c.open(0, newCounter)
+
+	anonymous := verifying.Clone()
+	anonymous.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		return &tls.Certificate{}, nil
+	}
+	c.configs[1].TLS = anonymous
+	c.open(1, newCounter)
+	c.awaitLog(0, "didn't provide a certificate")
+	assert.False(t, c.nodes[0].Status().Ready)
+
+	require.NoError(t, c.nodes[1].Close())
+	c.configs[1].TLS = careless
+	c.open(1, newCounter)
+	c.submit(1, "")
+	grow(c)
+}
+
+// rejoin gives a founder an empty directory by Join, with a configuration.
+func rejoin(c *cluster[*counter], i int, config replicate.Config) {
+	c.t.Helper()
+	require.NoError(c.t, c.nodes[i].Close())
+	require.NoError(c.t, os.RemoveAll(config.Dir))
+	peers := c.configs[i].Peers
+	require.NoError(c.t, replicate.Join(c.ctx, config, peers[i], peers[0]))
+}
+
+// Open has no Peers to check here, so it must check the stored list. No node runs, and Open fails
+// before it dials the other machine.
+func TestAFounderThatHasJoinedNeedsAKeyBeyondLoopback(t *testing.T) {
+	t.Parallel()
+	own, err := ports.Free(1)
+	require.NoError(t, err)
+	dir := t.TempDir()
+	list := members.Founders("replicate/test", []members.Address{{Mesh: own[0]}, {Mesh: "far.invalid:1"}})
+	require.NoError(t, process.FormatMember(dir, list, own[0]))
+	_, err = replicate.Open(replicate.Config{Dir: dir}, newCounter)
+	require.ErrorContains(t, err, "other machines can reach far.invalid:1")
+}
+
+func TestAFounderJoinsAfterALostDiskAndKeepsItsPeers(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	grow(c)
+	rejoin(c, 1, c.configs[1])
+	c.open(1, newCounter)
+	c.submit(1, "")
+}
+
+func TestTheFoundersMayMoveAfterANodeHasJoined(t *testing.T) {
+	t.Parallel()
+	c := started(t, 3, newCounter)
+	joined := grow(c)
+	c.closeAll()
+	moved, err := ports.Free(3)
+	require.NoError(t, err)
+	for i := range 3 {
+		c.configs[i].Peers = moved
+		c.open(i, newCounter)
+	}
+	c.open(joined, newCounter)
+	c.submit(joined, "")
+	require.Eventually(t, func() bool { return c.nodes[joined].Members()[2].Address == moved[2] },
+		patience, 10*time.Millisecond)
+}
+
+func TestNodesThatAreRestoredFromTwoBackupsRefuseEachOther(t *testing.T) {
+	t.Parallel()
+	old, c := started(t, 1, newCounter), formatted[*counter](t, 2)
+	for i := range c.configs {
+		old.submit(0, "")
+		file := filepath.Join(t.TempDir(), "backup")
+		require.NoError(t, old.nodes[0].Backup(old.ctx, file))
+		require.NoError(t, os.RemoveAll(c.configs[i].Dir))
+		c.configs[i].Cluster = "restored"
+		require.NoError(t, replicate.Restore(c.configs[i], file))
+		c.open(i, newCounter)
+	}
+	c.awaitLog(0, "the data of backup")
+	assert.False(t, c.nodes[0].Status().Ready)
+}
+
+func TestAClusterOfTheLastReleaseGetsAnIdentityAtTheLevelThatItsNodesRequire(t *testing.T) {
+	t.Parallel()
+	c := formatted[*counter](t, 2)
+	for i, config := range c.configs { // That release pins a new directory to level 2.
+		require.NoError(t, os.Rename(filepath.Join(config.Dir, "feature-level-3"),
+			filepath.Join(config.Dir, "feature-level-2")))
+		c.open(i, newCounter)
+	}
+	c.submit(0, "")
+	c.closeAll()
+	require.NoFileExists(t, filepath.Join(c.configs[0].Dir, "feature-level-3"))
+	for i := range c.configs {
+		c.configs[i].FeatureLevel = 3
+		c.open(i, newCounter)
+	}
+	c.awaitLog(1, "the cluster has its identity")
+	assert.Equal(t, 1, countAt(c, 1))
+}

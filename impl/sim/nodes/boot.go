@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/clienttable"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
@@ -153,6 +154,27 @@ func (p *process) open(f forecast) error {
 	return nil
 }
 
+// configuredCapacity returns the process's own setting for the client table. Once the process has
+// the cluster's value, its own must no longer matter, so each boot then has another (R33).
+func (p *process) configuredCapacity() int {
+	capacity := p.s.plan.shape.capacity
+	if p.broker.Members().Founded() {
+		return 1 + (capacity+p.ID+p.Boot)%(2*capacity)
+	}
+	return capacity
+}
+
+// configuredLimits returns the process's own limits for batches. In one run of three, each process
+// has smaller ones than the process before it.
+func (p *process) configuredLimits() vsr.Limits {
+	limits := p.s.plan.limits
+	if o := &p.s.options; !o.Calm && o.Seed%3 == 2 && limits.Pipeline > 0 {
+		limits.Pipeline = max(1, limits.Pipeline-p.ID)
+		limits.BatchRequests = max(min(limits.BatchRequests, 2), limits.BatchRequests>>p.ID)
+	}
+	return limits
+}
+
 // config is that of a host which is about to boot.
 func (p *process) config(group wire.GroupID) replica.Config {
 	s := p.s
@@ -161,10 +183,10 @@ func (p *process) config(group wire.GroupID) replica.Config {
 	return replica.Config{
 		Timers: s.plan.timers, Seed: s.options.Seed*replicasMax + uint64(p.ID),
 		Sessions: clienttable.Config{
-			Shape: clienttable.Numbered, Capacity: s.plan.shape.capacity, Ring: 4, ReplyBytes: 512,
+			Shape: clienttable.Numbered, Capacity: p.configuredCapacity(), Ring: 4, ReplyBytes: 512,
 		},
 		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
-		Limits: s.plan.limits, Gather: s.plan.gathers,
+		Limits: p.configuredLimits(), Gather: s.plan.gathers,
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
 		Suffix:    s.plan.shape.suffix,
 		OnEvent:   s.recorder(p, group),

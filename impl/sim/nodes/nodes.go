@@ -213,6 +213,7 @@ func (s *simulation) tick() {
 	}
 	if s.operator != nil {
 		s.operator.Tick()
+		s.injectStranger()
 	}
 	for _, p := range s.processes {
 		p.tick()

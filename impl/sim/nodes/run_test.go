@@ -41,7 +41,7 @@ func TestTheBytesOfARunAreThoseOfItsSeed(t *testing.T) {
 	for seed := range uint64(4) {
 		digests += fmt.Sprintf("%016x ", run(t, nodes.Options{Seed: seed, Ticks: 600}).Digest)
 	}
-	assert.Equal(t, "538b062e643e1a3d 8aee421476cdc438 919a5d082c745766 37b2347fa9245e6f ", digests)
+	assert.Equal(t, "89e25b217767336d 47127ab0a2c422e4 b1d8e37c65ab1c09 0f7c19ed2e7db554 ", digests)
 }
 
 // As the digests, for the bytes of a trace. To record a run changes nothing of it.
@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "7ead6091dabcd9599428ea7a2f31112b9d8bedae49a2efc005fd47be3be76c61",
+	assert.Equal(t, "92c7d90a36280b43e64e9238423ae6b59ee95e44d063923e7207185f372d7930",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

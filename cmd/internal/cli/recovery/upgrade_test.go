@@ -1,7 +1,7 @@
 package recovery_test
 
 import (
-	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,27 +10,28 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
+	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 )
 
-// buildRelease builds a released commit from the git history.
-func buildRelease(t *testing.T, commit string) string {
-	t.Helper()
-	archive, err := exec.CommandContext(t.Context(), "git", "-c", "safe.directory=*", "-C", root,
-		"archive", commit).Output()
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skipf("this test needs git and the commit %s in the history: %v", commit, err)
+// Each release with feature levels and this build serve together under load, up and back down. No
+// send fails.
+func TestRollingUpgradeAndDowngrade(t *testing.T) {
+	t.Parallel()
+	for commit, level := range map[string]int{"dee009b": 1, "101d85c7": 2} {
+		t.Run(commit, func(t *testing.T) {
+			next := drill(t)
+			upgradeAndDowngrade(t, clitest.BuildRelease(t, commit), next, level)
+		})
 	}
-	require.NoError(t, err, "CI needs a clone with the full history")
-	unpack := exec.CommandContext(t.Context(), "tar", "-x")
-	unpack.Dir, unpack.Stdin = t.TempDir(), bytes.NewReader(archive)
-	require.NoError(t, unpack.Run())
-	return build(t, "release-"+commit, unpack.Dir, "-trimpath", "-buildvcs=false")
 }
 
-// Release 0.2.0 and this build serve together under load, up and back down. No send fails.
-func TestRollingUpgradeAndDowngrade(t *testing.T) {
-	next := drill(t)
-	old := buildRelease(t, "dee009b")
+// upgradeAndDowngrade takes a cluster from a program with a level to one with the highest level.
+func upgradeAndDowngrade(t *testing.T, old, next string, level int) {
+	t.Helper()
+	highest := fmt.Sprint(metadata.LevelMax())
+	tooOld := fmt.Sprintf("needs feature level %s, but this build has only level %d", highest, level)
 	c := startCluster(t, old)
 	load := c.startLoad()
 	roll := func(program string, nodes ...int) {
@@ -43,18 +44,20 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 		}
 	}
 	roll(next, 0, 1)
-	c.refused("start node 2 with a release that has it", "level", "--enable", "2")
+	c.refused("start node 2 with a release that has it", "level", "--enable", highest)
 	c.must("client", "stream", "create", " mixed ", "--address", c.clients[0])
 	roll(next, 2)
 	c.must("client", "stream", "create", " upgraded ")
-	assert.Contains(t, c.must("level"), "enabled   level 1\nrequired  level 1\n")
+	assert.Contains(t, c.must("level"),
+		fmt.Sprintf("enabled   level %d\nrequired  level %[1]d\n", level))
 	roll(old, 2, 1, 0)
 	roll(next, 0, 1, 2)
 
-	assert.Contains(t, c.must("level", "--enable", "2"), "enabled   level 2\n")
+	assert.Contains(t, c.must("level", "--enable", highest), "enabled   level "+highest)
+	c.logs(0, "the cluster has its identity")
 	c.refused("cannot be lowered", "level", "--enable", "1")
 	c.must("client", "stream", "create", " gated ")
-	roll(next, 0) // A failover by the rules of level 2.
+	roll(next, 0) // A failover by the rules of the new level.
 	for _, address := range c.clients {
 		list := c.must("client", "--json", "stream", "list", "--address", address)
 		for _, name := range []string{`" mixed "`, `" upgraded "`, `" gated "`} {
@@ -63,19 +66,18 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 	}
 
 	// The old build refuses its directory, a backup of the cluster, and with a new disk the peers.
-	out, status := c.runAs(nil, next, "backup", "create", "level2")
+	out, status := c.runAs(nil, next, "backup", "create", "upgraded")
 	require.Zero(t, status, out)
-	c.refused("needs feature level 2, but this build has only level 1", "backup", "verify", "level2")
+	c.refused(tooOld, "backup", "verify", "upgraded")
 	c.stop(2)
-	c.refused("needs feature level 2, but this build has only level 1", "serve", "--config",
-		c.config(2))
+	c.refused(tooOld, "serve", "--config", c.config(2))
 	require.NoError(t, os.RemoveAll(c.dirs[2]))
 	c.format(2, "--replace")
 	c.start(2, old)
 	c.logs(2, "no feature level in common")
 	assert.False(t, c.isReady(2))
 	roll(next, 2)
-	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-2"))
+	assert.FileExists(t, filepath.Join(c.dirs[2], "feature-level-"+highest))
 	load.stop()
 	c.holds(load.acknowledged())
 }
@@ -83,7 +85,7 @@ func TestRollingUpgradeAndDowngrade(t *testing.T) {
 // Release 0.1.0 has an older handshake, so the upgrade stops all nodes.
 func TestUpgradeFromTheFirstRelease(t *testing.T) {
 	current := drill(t)
-	released := buildRelease(t, "42e5bda")
+	released := clitest.BuildRelease(t, "42e5bda")
 	c := startCluster(t, released)
 	c.program = current
 	load := c.startOldLoad(released)

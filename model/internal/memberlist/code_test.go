@@ -1,0 +1,302 @@
+package memberlist
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/datadir"
+	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/admission"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
+	store "github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/roster"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
+// These tests visit every state of some small configurations. In each they build the production
+// code's lists, rosters and gates, and require that these decide as the model does.
+
+// comparison is the comparison at one configuration.
+type comparison struct {
+	Config
+	t *testing.T
+	// compared counts the decisions of each kind. done has the inputs of those that have been made.
+	compared map[ActionKind]int
+	done     map[string]bool
+}
+
+// errDiffers reports a decision of the code that is not the model's.
+var errDiffers = errors.New("the code and the model differ")
+
+func differ(what string, code, model any) error {
+	if code == model {
+		return nil
+	}
+	return fmt.Errorf("%w: %s is %v in the code, and %v in the model", errDiffers, what, code, model)
+}
+
+func addressOf(n uint8) members.Address {
+	return members.Address{Mesh: fmt.Sprint("node", n, ":1")}
+}
+
+// realList returns a version of an installation's list, as the code's own changes produce it.
+func (c *comparison) realList(s *State, installation, version uint8) (*members.List, error) {
+	var founders []members.Address
+	for n := range uint8(c.FounderCount) {
+		founders = append(founders, addressOf(n))
+	}
+	list := members.Founders("name", founders)
+	for v := uint8(1); v <= version; v++ {
+		before, after := s.Lists[installation][v-1], s.Lists[installation][v]
+		changed := func(a, b Set) wire.ReplicaID { return members.Nodes(a ^ b).At(0) }
+		var err error
+		switch {
+		case after.Members&^before.Members != 0:
+			list, err = list.Add(addressOf(uint8(changed(before.Members, after.Members))), 0)
+		case after.Voters&^before.Voters != 0:
+			list, err = list.Promote(changed(before.Voters, after.Voters))
+		case after.Voters != before.Voters:
+			list, err = list.Remove(changed(before.Voters, after.Voters))
+		default:
+			list = list.Retire()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func (c *comparison) listOf(s *State, d uint8) *members.List {
+	list, err := c.realList(s, s.Directories[d].Source, s.Directories[d].Version)
+	require.NoError(c.t, err)
+	if s.Named.has(d) {
+		return list.WithFounding(members.Founding{ID: fmt.Sprintf("%032x", s.identity(d))})
+	}
+	return list
+}
+
+// directory is the production code on one directory of the model.
+type directory struct {
+	store   *store.Store
+	roster  *roster.Roster
+	listing admission.Listing
+}
+
+func (c *comparison) open(s *State, d uint8) directory {
+	disk, list, self := memdisk.New(1), c.listOf(s, d), wire.ReplicaID(s.node(d))
+	since := list.Member(self).Since
+	require.NoError(c.t, store.Write(disk, store.Stored{List: list, Since: since}))
+	recorded := s.Directories[d].Known
+	recorded[self] = d
+	for n, k := range recorded {
+		if k != 0 {
+			name := fmt.Sprintf("directory-%d-%d-%016x", n, s.generation(k), k)
+			file, err := disk.Create(path.Join(datadir.Incoming(datadir.Identity), name))
+			require.NoError(c.t, err)
+			require.NoError(c.t, file.Close())
+		}
+	}
+	opened := directory{store: store.New(disk, self, nil)}
+	require.NoError(c.t, opened.store.Load())
+	var err error
+	opened.roster, err = roster.Open(disk, roster.Config{
+		Self: self, Members: func() members.Nodes { return opened.store.Current().Nodes() },
+		Replaces: s.claims(d), Boot: uint64(d),
+	})
+	require.NoError(c.t, err)
+	opened.listing = admission.Listing{
+		Node: self, Since: since, List: list, Answering: members.Nodes(s.answering(d)),
+		HasMetQuorum: opened.roster.HasMetQuorum(),
+	}
+	return opened
+}
+
+// isNew reports whether no decision has been compared yet for these directories in such a state.
+func (c *comparison) isNew(s *State, a Action, directories ...uint8) bool {
+	key := []byte{byte(a.Kind), a.Directory, a.Other, byte(s.Replacing)}
+	for _, d := range directories {
+		own := s.Directories[d]
+		key = append(key, own.Node, s.identity(d), byte(s.answering(d)), s.At[own.Node])
+		key = append(key, own.Known[:]...)
+		for _, l := range s.Lists[own.Source][:own.Version+1] {
+			key = append(key, byte(l.Members), byte(l.Voters), byte(l.Old), own.Version)
+		}
+	}
+	isNew := !c.done[string(key)]
+	c.done[string(key)] = true
+	return isNew
+}
+
+// compareMeet compares one side of a handshake, also if it changes nothing in the model.
+func (c *comparison) compareMeet(s *State, d, e uint8) error {
+	own, peer, want := c.open(s, d), c.open(s, e), c.meet(s, d, e)
+	cards := roster.Meeting{
+		Peer: peer.listing.Node, Sent: own.roster.Card(peer.listing.Node),
+		Received:  peer.roster.Card(own.listing.Node),
+		AtAddress: s.atAddress(e) && c.wantsToMeet(s, e, d),
+	}
+	err := admission.NewGate(own.listing.Node, own.store).Admit(admission.Meeting{
+		Own: own.listing, Peer: peer.listing, Cards: &cards,
+	})
+	if err == nil {
+		_, _ = own.roster.Admit(cards) // The record shows the outcome.
+	}
+	isClaimed := s.Claimed.has(d) || s.isFounding(d) && errors.Is(err, admission.ErrStranger) &&
+		admission.CheckClaimants(members.Only(peer.listing.Node), own.listing.List, true) != nil
+	differences := errors.Join(
+		differ("the claim", isClaimed, want.Claimed.has(d)),
+		differ("the removal", own.store.Removed(), !want.runs(d)),
+		differ("the record", own.roster.Card(peer.listing.Node).Known.ID, uint64(want.known(d, e))))
+	if own.store.Removed() {
+		return differences
+	}
+	return errors.Join(differences, differ("the list", string(own.store.Current().Encode()),
+		string(c.listOf(&want, d).Encode())))
+}
+
+// compareJoin compares whether an empty directory believes the node that it has asked. The code also
+// waits while the member answers, which the model leaves out.
+func (c *comparison) compareJoin(s *State, e, n uint8) error {
+	listing := c.open(s, e).listing
+	_, err := admission.ListToJoin(addressOf(n).Mesh, []admission.Listing{listing})
+	believes := s.peers(e).has(n) && c.backed(s, e, n)
+	return differ("the join", err == nil, believes && !s.answering(e).has(n))
+}
+
+// compareChange compares the newest list with the one that the code's changes have produced.
+func (c *comparison) compareChange(t *State) error {
+	list, err := c.realList(t, t.Current, t.Newest[t.Current])
+	if err != nil {
+		return errors.Join(errDiffers, err)
+	}
+	got := List{Members: Set(list.Nodes()), Voters: Set(list.Target().Voters)}
+	if len(list.Epochs) > 1 {
+		got.Old = Set(list.Epochs[0].Voters)
+	}
+	return errors.Join(differ("the list", got, t.newest()),
+		differ("the version", list.Version, uint64(t.Newest[t.Current])))
+}
+
+// compareFound checks that the log takes the first founding of a version, and no second one.
+func (c *comparison) compareFound(s, t *State, d uint8) error {
+	before, founded := c.listOf(s, d), c.listOf(t, d)
+	second := before.WithFounding(members.Founding{ID: fmt.Sprintf("%032x", 9)})
+	return errors.Join(differ("the first founding", founded.Succeed(before, 0), true),
+		differ("the second founding", second.Succeed(founded, 0), false))
+}
+
+// compareRejoin compares when a replacement may rejoin, and which groups are new to it then. The
+// creation of group N is op N of the log.
+func (c *comparison) compareRejoin(s *State, d uint8) error {
+	own := s.Directories[d]
+	var replaced groups.Replaced
+	at := vsr.Standing{Status: vsr.StatusNormal, Head: wire.Op(own.Adopted)}
+	replaced.Restored(at)
+	at.Head, at.CommitMin = wire.Op(s.LastGroup), wire.Op(own.Executed)
+	t, enabled := c.step(s, Action{Kind: Rejoin, Directory: d})
+	if err := differ("the rejoin", replaced.Restored(at), enabled); err != nil || !enabled {
+		return err
+	}
+	replaced.UpTo = wire.GroupID(own.Executed)
+	isNew := func(group int) bool { return replaced.Fresh(wire.GroupID(group)) }
+	return differ("which groups are new", true, scaffold.ForAllIn(1, c.MaxGroup,
+		func(group int) bool { return isNew(group) == (group > int(t.Directories[d].UpTo)) }))
+}
+
+// compare compares the decision behind an action, if the code has one to make in a state.
+func (c *comparison) compare(s *State, a Action) error {
+	t, enabled := c.step(s, a)
+	d, other := a.Directory, a.Other
+	own := &s.Directories[d]
+	var err error
+	switch {
+	case a.Kind == Meet && (s.dials(d, other) || s.dials(other, d)) && c.isNew(s, a, d, other):
+		err = c.compareMeet(s, d, other)
+	case a.Kind == Join && s.runs(d) && other != s.node(d) && c.isNew(s, a, d):
+		err = c.compareJoin(s, d, other)
+	case a.Kind == Found && enabled:
+		err = c.compareFound(s, &t, d)
+	case a.Kind >= Add && a.Kind <= Retire && enabled:
+		err = c.compareChange(&t)
+	case a.Kind == Rejoin && s.atAddress(d) && own.Adopted != c.unknown() && own.UpTo == c.unknown():
+		err = c.compareRejoin(s, d)
+	default:
+		return nil
+	}
+	c.compared[a.Kind]++
+	return err
+}
+
+// compareAll returns the first difference in the state graph, and adds to the counts.
+func compareAll(t *testing.T, config Config, compared map[ActionKind]int) error {
+	t.Helper()
+	c := comparison{config, t, compared, map[string]bool{}}
+	model, actions, seen := Model(config), config.actions(), map[string]bool{}
+	for queue := model.Init(); len(queue) > 0; queue = queue[1:] {
+		s := queue[0]
+		for _, a := range actions {
+			if err := c.compare(&s, a); err != nil {
+				return fmt.Errorf("%v in %s: %w", a, config.appendCanonical(nil, s), err)
+			}
+		}
+		model.Next(s, func(_ Action, next State) {
+			if key := string(config.appendKey(nil, next)); !seen[key] {
+				seen[key] = true
+				queue = append(queue, next)
+			}
+		})
+	}
+	return nil
+}
+
+var (
+	copied = Config{
+		NodeCount: 2, FounderCount: 2, MaxDirectory: 3, MaxVersion: 1, MaxGroup: 1, Copies: true,
+		Losses: true,
+	}
+	reinstalled = Config{
+		NodeCount: 3, FounderCount: 2, MaxDirectory: 6, MaxVersion: 3, Reinstalls: true,
+	}
+	reformatted = Config{
+		NodeCount: 3, FounderCount: 1, MaxDirectory: 4, MaxVersion: 3, Reinstalls: true,
+	}
+)
+
+func TestTheCodeDecidesAsTheModelDoes(t *testing.T) {
+	t.Parallel()
+	compared := map[ActionKind]int{}
+	configs := []Config{copied, reinstalled, reformatted}
+	if testing.Short() {
+		configs[1].MaxVersion = 1
+	}
+	for _, config := range configs {
+		require.NoError(t, compareAll(t, config, compared))
+	}
+	for _, kind := range []ActionKind{Meet, Found, Add, Promote, Remove, Retire, Join, Rejoin} {
+		assert.Positive(t, compared[kind], actionNames.Of(kind))
+	}
+	t.Log(compared)
+}
+
+// The negative control. The code decides on a claim by timing, and on a promotion or a retirement by
+// the state of its groups, so the three mutants of those guards are not among these.
+func TestTheCodeDiffersFromEachMutantOfADecision(t *testing.T) {
+	t.Parallel()
+	for bug, config := range map[Bug]Config{
+		"adopts_any_list": reinstalled, "believes_lone_machine": reinstalled,
+		"names_used_directory": reinstalled, "records_any_dialer": copied,
+		"rejoins_unexecuted": copied,
+	} {
+		config.Bugs = []Bug{bug}
+		assert.ErrorIs(t, compareAll(t, config, map[ActionKind]int{}), errDiffers, bug)
+	}
+}

@@ -57,8 +57,9 @@ compat: ## Compare this tree with each release: names, commands and stored data.
 mutants: ## Check that each patch mutant compiles.
 	@$(GOTEST) -run=EachPatch ./traces/mutants
 
-examples: ## Test the example replicas in Python and Go, and find their planted bugs.
+examples: ## Test the example replicas in Python and Go, and the library on bbolt.
 	@VIEWSTAMP_EXAMPLES=ci $(GOTEST) ./examples/go
+	@$(GO) -C examples/boltkv test -short ./...
 
 examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
 	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
@@ -146,9 +147,10 @@ lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
 	bin/golangci-lint run $(PACKAGES)
 
-lint-peers: ## The same linters on the benchmark's peers, which are a module of their own.
+lint-peers: ## The same linters on the benchmark's peers and examples/boltkv, which are modules.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
 	cd bench/peers && ../../bin/golangci-lint run ./...
+	cd examples/boltkv && ../../bin/golangci-lint run ./...
 
 tidy: ## House rules; `go run ./cmd/tidy -rules` lists them.
 	@$(GO) run ./cmd/tidy

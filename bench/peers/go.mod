@@ -83,6 +83,7 @@ require (
 	github.com/prometheus/common v0.72.0 // indirect
 	github.com/prometheus/procfs v0.22.0 // indirect
 	github.com/viewstamp/viewstamp v0.0.0
+	github.com/viewstamp/viewstamp/examples/boltkv v0.0.0
 	go.etcd.io/etcd/api/v3 v3.7.3 // indirect
 	go.etcd.io/etcd/client/pkg/v3 v3.7.3 // indirect
 	go.etcd.io/etcd/pkg/v3 v3.7.3 // indirect
@@ -98,6 +99,8 @@ require (
 )
 
 replace github.com/viewstamp/viewstamp => ../..
+
+replace github.com/viewstamp/viewstamp/examples/boltkv => ../../examples/boltkv
 
 // raft-boltdb imports go-metrics/compat, which the version that raft requires no longer has.
 replace github.com/hashicorp/go-metrics => github.com/hashicorp/go-metrics v0.6.1

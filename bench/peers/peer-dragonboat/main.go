@@ -1,5 +1,5 @@
 // Command peer-dragonboat is dragonboat with one shard, without sessions and without snapshots. Its
-// log is tan, or Pebble with --opt pebble.
+// log is tan, or Pebble with --opt pebble. With --opt store its machine is on disk.
 package main
 
 import (
@@ -14,6 +14,10 @@ import (
 	"github.com/lni/dragonboat/v4/plugin/tan"
 	sm "github.com/lni/dragonboat/v4/statemachine"
 
+	"github.com/viewstamp/viewstamp/examples/boltkv/store"
+	"github.com/viewstamp/viewstamp/replicate"
+
+	"github.com/viewstamp/viewstamp/bench/peers/internal/ondisk"
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
 )
 
@@ -39,6 +43,26 @@ func (*machine) RecoverFromSnapshot(io.Reader, []sm.SnapshotFile, <-chan struct{
 	return errNoSnapshots
 }
 
+// storeMachine is an on-disk state machine that applies each batch in one transaction.
+type storeMachine struct{ *store.Store }
+
+func (m storeMachine) Open(<-chan struct{}) (uint64, error) { return m.AppliedIndex() }
+
+func (m storeMachine) Update(entries []sm.Entry) ([]sm.Entry, error) {
+	commands := make([]replicate.Command, len(entries))
+	for i, e := range entries {
+		commands[i] = replicate.Command{Data: e.Cmd, Index: e.Index}
+	}
+	_, err := m.ApplyBatch(commands)
+	return entries, err
+}
+
+func (m storeMachine) Lookup(any) (any, error)     { return m.AppliedIndex() }
+func (storeMachine) PrepareSnapshot() (any, error) { return nil, errNoSnapshots }
+
+func (storeMachine) SaveSnapshot(any, io.Writer, <-chan struct{}) error   { return errNoSnapshots }
+func (storeMachine) RecoverFromSnapshot(io.Reader, <-chan struct{}) error { return errNoSnapshots }
+
 // silent discards the log, which reports each refused dial while the other replicas start.
 type silent struct{}
 
@@ -51,6 +75,10 @@ func (silent) Panicf(format string, args ...any) { log.Panicf(format, args...) }
 
 func main() {
 	c := peer.Flags()
+	var onDisk storeMachine
+	if ondisk.Wanted(c) {
+		onDisk.Store = ondisk.Open(&c)
+	}
 	logger.SetLoggerFactory(func(string) logger.ILogger { return silent{} })
 	settings := config.NodeHostConfig{
 		NodeHostDir: c.Dir, RTTMillisecond: 50, RaftAddress: c.Peers[c.ID-1],
@@ -60,18 +88,24 @@ func main() {
 	}
 	host := peer.Must(dragonboat.NewNodeHost(settings))
 	members := map[uint64]dragonboat.Target{1: c.Peers[0], 2: c.Peers[1], 3: c.Peers[2]}
-	newMachine := func(uint64, uint64) sm.IStateMachine { return &machine{} }
-	peer.Check(host.StartReplica(members, false, newMachine, config.Config{
+	replica := config.Config{
 		ReplicaID: uint64(c.ID), ShardID: shard, ElectionRTT: 40, HeartbeatRTT: 4,
 		CheckQuorum: true, PreVote: true,
-	}))
+	}
+	if ondisk.Wanted(c) {
+		newMachine := func(uint64, uint64) sm.IOnDiskStateMachine { return onDisk }
+		peer.Check(host.StartOnDiskReplica(members, false, newMachine, replica))
+	} else {
+		newMachine := func(uint64, uint64) sm.IStateMachine { return &machine{} }
+		peer.Check(host.StartReplica(members, false, newMachine, replica))
+	}
 	leading := func() bool {
 		leader, _, known, err := host.GetLeaderID(shard)
 		return err == nil && known && leader == uint64(c.ID)
 	}
 	session := host.GetNoOPSession(shard)
 	peer.Serve(c, leading, func(r peer.Request) {
-		proposal, err := host.Propose(session, r.Payload, 10*time.Second)
+		proposal, err := host.Propose(session, ondisk.Command(c, r.Payload), 10*time.Second)
 		if err != nil {
 			r.Reply(false)
 			return

@@ -18,8 +18,9 @@ import (
 	"time"
 )
 
-// kv is the workload of package replicate: examples/kv, which has one group.
-type kv struct{}
+// kv is a workload of package replicate, which has one group. example is a folder of examples with
+// the flags and routes of examples/kv.
+type kv struct{ example string }
 
 const (
 	// kvKeys is the number of values, each of which has one writer.
@@ -28,12 +29,21 @@ const (
 	kvTimeout = 1500 * time.Millisecond
 )
 
-func (kv) build(ctx context.Context, folder, _ string) (programs, error) {
-	p := programs{Server: filepath.Join(folder, "kv"), Environment: []string{"KV_KEY=lab-key"}}
-	out, err := exec.CommandContext(ctx, "go", "build", "-o", p.Server,
-		"github.com/viewstamp/viewstamp/examples/kv").CombinedOutput()
+func (w kv) build(ctx context.Context, folder, _ string) (programs, error) {
+	server, err := filepath.Abs(filepath.Join(folder, w.example))
+	p := programs{Server: server, Environment: []string{"KV_KEY=lab-key"}}
 	if err != nil {
-		return p, fmt.Errorf("build examples/kv, which needs the source tree: %w: %s", err, out)
+		return p, err
+	}
+	out, err := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}",
+		"github.com/viewstamp/viewstamp").Output()
+	if err == nil { // The example may be a module of its own.
+		source := filepath.Join(strings.TrimSpace(string(out)), "examples", w.example)
+		out, err = exec.CommandContext(ctx, "go", "-C", source, "build", "-o", p.Server).CombinedOutput()
+	}
+	if err != nil {
+		return p, fmt.Errorf("build examples/%s, which needs the source tree: %w: %s", w.example, err,
+			out)
 	}
 	return p, nil
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // scenario is one kind of fault.
@@ -102,6 +103,12 @@ func allTrials() (trials []trial) {
 		if !s.brokerOnly && slices.Contains(s.sizes, 3) {
 			s.title = "kv-" + s.title
 			trials = append(trials, trial{s, "kv", 3})
+		}
+	}
+	for _, s := range scenarios { // Only a power cut treats a machine on disk differently.
+		if strings.HasPrefix(s.title, "power-") {
+			s.title = "boltkv-" + s.title
+			trials = append(trials, trial{s, "boltkv", 3})
 		}
 	}
 	return append(trials, trial{scenario{title: "kubernetes", run: kubernetes}, "kubernetes", 3})

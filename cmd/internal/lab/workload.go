@@ -25,7 +25,9 @@ type workload interface {
 	startLoad(c *cluster, groups int) load
 }
 
-var workloads = map[string]workload{"broker": broker{}, "kv": kv{}, "kubernetes": podBroker{}}
+var workloads = map[string]workload{
+	"broker": broker{}, "kv": kv{"kv"}, "boltkv": kv{"boltkv"}, "kubernetes": podBroker{},
+}
 
 // programs are the paths of a workload's builds.
 type programs struct {

@@ -17,14 +17,23 @@ var libraries = []peerKind{
 	{"dboat", "peer-dragonboat", ""},
 }
 
+// stores are the libraries that can apply a batch to a machine on disk, each with the same store.
+var stores = []peerKind{
+	{"replicate", "peer-replicate", "store"},
+	{"hraft", "peer-hraft", "store"},
+	{"dboat", "peer-dragonboat", "store"},
+}
+
 // measureLibrary compares package replicate with the fastest other library at each client count.
-func measureLibrary(ctx context.Context, o Options, clients []int) (lines []Line, err error) {
+func measureLibrary(
+	ctx context.Context, row string, kinds []peerKind, o Options, clients []int,
+) (lines []Line, err error) {
 	b, err := newBench(o)
 	if err != nil {
 		return nil, err
 	}
 	defer multierr.AppendInvoke(&err, multierr.Close(b))
-	for _, kind := range libraries {
+	for _, kind := range kinds {
 		if err := b.startPeer(ctx, kind); err != nil {
 			return nil, fmt.Errorf("%s: %w", kind.title, err)
 		}
@@ -39,7 +48,7 @@ func measureLibrary(ctx context.Context, o Options, clients []int) (lines []Line
 			return cmp.Compare(a.Share, b.Share)
 		})
 		lines = append(lines,
-			Line{fmt.Sprint("library/", count), best.Share, "x " + best.Name, ">= 1.2", o.Rounds, all})
+			Line{fmt.Sprint(row, "/", count), best.Share, "x " + best.Name, ">= 1.2", o.Rounds, all})
 	}
 	return lines, nil
 }

@@ -33,14 +33,14 @@ func (l Line) Met() bool {
 // Rows returns the names that [Measure] accepts.
 func Rows() []string {
 	return []string{
-		"small", "large", "nats", "library", "polls", "replicated", "delivery", "waiting", "memory",
-		"catchup", "idle", "create",
+		"small", "large", "nats", "library", "store", "polls", "replicated", "delivery", "waiting",
+		"memory", "catchup", "idle", "create",
 	}
 }
 
-// Measure runs one workload on new clusters. Clients are the client counts of "small" and
-// "library". Scale multiplies the amounts of data and the numbers of partitions in the workloads
-// without a peer.
+// Measure runs one workload on new clusters. Clients are the client counts of "small",
+// "library" and "store". Scale multiplies the amounts of data and the numbers of partitions in the
+// workloads without a peer.
 func Measure(ctx context.Context, row string, o Options, clients []int, scale float64) (
 	[]Line, error,
 ) {
@@ -54,7 +54,9 @@ func Measure(ctx context.Context, row string, o Options, clients []int, scale fl
 	case "nats":
 		o.against, o.Bytes, o.messages = &peerKind{"nats", "peer-nats", "256"}, 256, 1000
 	case "library":
-		return measureLibrary(ctx, o, clients)
+		return measureLibrary(ctx, row, libraries, o, clients)
+	case "store":
+		return measureLibrary(ctx, row, stores, o, clients)
 	case "polls":
 		return measurePolls(ctx, o, scaled(200))
 	case "replicated":

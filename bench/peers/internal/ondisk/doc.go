@@ -1,0 +1,2 @@
+// Package ondisk gives the peers one store on disk, that of examples/boltkv, for --opt store.
+package ondisk

@@ -94,6 +94,7 @@ func check(ctx context.Context, h *History, spec *specification, options CheckOp
 	started := now()
 	options = options.withDefaults(spec)
 	options.Order = options.Order && len(h.Operations) <= OrderOperationsMax
+	spec = spec.withTies(clientOrderOf(h), options)
 	partitions := partitionsOf(h)
 	for i := range partitions {
 		if options.NilReadUnknown && h.Model == Register {
@@ -102,12 +103,17 @@ func check(ctx context.Context, h *History, spec *specification, options CheckOp
 			})
 		}
 	}
-	searched := searchPartitions(func() StopReason { return endedBy(ctx) }, spec, partitions, options)
+	ended := func() StopReason { return endedBy(ctx) }
+	searched := searchPartitions(ended, spec, partitions, options)
 	report := Report{Operations: len(h.Operations), Partitions: searched.reports, spec: spec}
 	report.decide()
 	if report.Verdict == Violation && !options.SkipWitness {
 		report.Witness = searched.witnessOf(slices.IndexFunc(report.Partitions,
 			func(p PartitionReport) bool { return p.Verdict == Violation }))
+	}
+	if report.Verdict == Linearizable && spec.ties != nil {
+		report.checkAcrossKeys(ended, partitions, options)
+		report.tiesPartial = spec.ties.partial.Load()
 	}
 	if report.Verdict == Linearizable && options.Order {
 		searched.findOrders()

@@ -80,7 +80,7 @@ func (s *shrinker) conflict(operations []*Operation) *Conflict {
 	if len(operations) > conflictOperationsMax {
 		return nil
 	}
-	for _, pair := range precedences(operations) {
+	for _, pair := range precedences(operations, s.spec.ties) {
 		if s.judge(overlapping(operations, pair)) == Linearizable {
 			first, second := *pair.first, *pair.second
 			return &Conflict{Kind: conflictKind(&first, &second), First: &first, Second: &second}
@@ -97,11 +97,11 @@ func (p precedence) gap() int64 { return p.second.Call - p.first.Return }
 
 // precedences lists who returned before whom was called: pairs with an answer at
 // their end first, since people look for it; the closest of those before others.
-func precedences(operations []*Operation) []precedence {
+func precedences(operations []*Operation, ties *clientOrder) []precedence {
 	var pairs []precedence
 	for _, b := range operations {
 		for _, a := range operations {
-			if !a.Open && a.Return < b.Call {
+			if ties.precedes(a, b) {
 				pairs = append(pairs, precedence{first: a, second: b})
 			}
 		}
@@ -130,6 +130,9 @@ func compareBool(a, b bool) int {
 func overlapping(operations []*Operation, pair precedence) []candidate {
 	moved := *pair.second
 	moved.Call = pair.first.Return
+	if moved.Client == pair.first.Client {
+		moved.Client = -1 // Or else the two would be tied.
+	}
 	result := recorded(operations)
 	for i := range result {
 		if result[i].operation == pair.second {

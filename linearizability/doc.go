@@ -38,6 +38,9 @@
 // machine.go) cuts the search. A descent in linear memory looks for an order (descend.go), and
 // Porcupine decides where it finds none. Tests compare each method with Porcupine or brute force.
 //
+// A client's operation precedes its next one even if a coarse clock gives the return and the call
+// one time. client_order.go adds that constraint to each method.
+//
 // A witness is a subset of one key's operations. It may show a write as pending if the violation
 // does not need that write's result. shrink.go and machine.go explain which operations may be
 // dropped without making the witness misleading.

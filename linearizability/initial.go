@@ -29,7 +29,8 @@ func checkFromAnyInitial(
 	started := now()
 	whole := Report{Operations: len(h.Operations), spec: spec}
 	options.Order = options.Order && len(h.Operations) <= OrderOperationsMax
-	for _, p := range partitionsOf(h) {
+	partitions := partitionsOf(h)
+	for _, p := range partitions {
 		part := &History{Model: h.Model, Unit: h.Unit}
 		part.Operations = lists.Map(p.operations, func(o *Operation) Operation { return *o })
 		var best Report
@@ -44,12 +45,14 @@ func checkFromAnyInitial(
 			}
 		}
 		whole.Partitions = append(whole.Partitions, best.Partitions...)
+		whole.tiesPartial = whole.tiesPartial || best.tiesPartial
 		if best.Verdict == Violation {
 			whole.Witness, whole.spec = best.Witness, best.spec
 			break
 		}
 	}
 	whole.decide()
+	whole.tiesPartial = whole.tiesPartial || clientOrderOf(h).entangled(partitions) != nil
 	whole.Seconds = now().Sub(started).Seconds()
 	return whole
 }

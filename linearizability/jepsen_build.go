@@ -272,6 +272,9 @@ func (b *assembler) fill(c *call, in *invocation, o *Operation) (f *fault) {
 		return b.drain(in, o)
 	case o.Kind == Txn:
 		f = b.fillTransaction(c, in, o)
+	case o.Kind == generateID && in.ok && in.output.Kind == edn.Nil:
+		f = mismatch(in.output, "the id that the :generate returned")
+		f.at, f.remedy = int(c.returnLine), "record an operation without a result as :fail or :info"
 	case o.Kind == generateID:
 		if in.ok {
 			o.Output.Value = elementOf(in.output)

@@ -43,9 +43,16 @@ func (j *jepsen) finish() error {
 		r.model = cmp.Or(r.model, KV)
 	}
 	keys, conceivable := j.detectKeys()
+	given := r
 	r.keys = cmp.Or(r.keys, keys)
 	if err := j.detectModel(&r); err != nil {
 		return err
+	}
+	if given.model == "" && j.options.Custom == nil {
+		j.source.detected = append(j.source.detected, "--model "+string(r.model))
+	}
+	if given.keys == "" && r.keys != KeysNone {
+		j.source.detected = append(j.source.detected, "--keys "+string(r.keys))
 	}
 	h, err := j.build(r, &j.source.Counts)
 	if err != nil {
@@ -64,11 +71,7 @@ func (j *jepsen) finish() error {
 	if other := r; conceivable != "" && j.options.Keys == "" && r.model != MultiRegister {
 		other.keys = conceivable
 		offer("--keys "+string(conceivable), 0, other)
-		if r.model == Register || r.model == KV {
-			j.source.doubts = append(j.source.doubts, "each pair or map was read as one value; if it "+
-				"holds a key, use --keys "+string(conceivable)+", or --model multi-register for a map "+
-				"of several keys")
-		}
+		j.source.guesses = append(j.source.guesses, describeGuess(r, conceivable))
 	}
 	if other := r; r.model == Register && j.failedCAS {
 		other.mismatch = !r.mismatch

@@ -8,8 +8,9 @@ import (
 
 // detectKeys finds the layout of the keys. With keys in the values even a read is invoked with
 // one, as in [KEY nil], which a register of pairs or maps never has. If all writes have pairs or
-// maps but the reads decide nothing, that layout is only conceivable.
-func (j *jepsen) detectKeys() (found, conceivable Keys) {
+// maps but the reads decide nothing, the layout is a guess, and other is the alternative.
+func (j *jepsen) detectKeys() (found, other Keys) {
+	var conceivable Keys
 	var parser edn.Parser
 	fields, bare, others := false, false, false
 	for c := range j.calls() {
@@ -54,7 +55,7 @@ func (j *jepsen) detectKeys() (found, conceivable Keys) {
 	case others:
 		return KeysNone, ""
 	case conceivable != "" && !bare:
-		return conceivable, ""
+		return conceivable, KeysNone
 	}
 	return KeysNone, conceivable
 }
@@ -181,4 +182,23 @@ func (b *assembler) takePair(c *call, in *invocation, o *Operation) *fault {
 		return f
 	}
 	return nil
+}
+
+// describeGuess returns the note for a layout that was guessed, with the flag for the other one.
+func describeGuess(r reading, other Keys) string {
+	switch {
+	case r.keys == KeysIndependent:
+		return "a guess: each pair was read as [KEY VALUE]; if a pair is one value, or names the " +
+			"owner of one lock, use --keys none"
+	case r.keys != KeysNone:
+		return "a guess: each map was read as a key and a value; if it is one value, use --keys none"
+	case r.model == Mutex:
+		return "a guess: all operations were read as those of one lock; if a value names the lock, " +
+			"use --keys " + string(other)
+	case r.model == Register || r.model == KV:
+		return "a guess: each pair or map was read as one value; if it holds a key, use --keys " +
+			string(other) + ", or --model multi-register for a map of several keys"
+	}
+	return "a guess: each pair or map was read as one value; if it holds a key, use --keys " +
+		string(other)
 }

@@ -81,7 +81,8 @@ type LoadOptions struct {
 	Model  Model
 	// Custom replaces Model with a model of the caller's.
 	Custom *CustomModel
-	// Keys applies to Jepsen's formats.
+	// Keys applies to Jepsen's formats. In the package's own format, KeysField confirms that the
+	// operations without a key are an object of their own.
 	Keys Keys
 	// FailedCAS is the meaning of a :fail of a compare-and-set.
 	FailedCAS FailedCAS
@@ -121,6 +122,10 @@ type Source struct {
 	// failed are the writes that Jepsen marked :fail, and finals the calls of its final reads.
 	failed []Operation
 	finals map[int64]bool
+	// guesses are notes for every verdict: readings that the file does not force.
+	guesses []string
+	// detected lists the flags, with their values, that were taken from the content of the file.
+	detected []string
 	// doubts are notes for a violation: properties of the file that may have caused it.
 	doubts []string
 	// unread names the first few ignored fields that could change the meaning of an operation.

@@ -32,7 +32,9 @@ func (m *machine) same(a, b any) bool {
 }
 
 // moves prepares the candidates, which are sorted by call, and the empty order.
-func (m *machine) moves(candidates []candidate) ([]move, *order) {
+func (m *machine) moves(
+	candidates []candidate, after map[*Operation][]*Operation,
+) ([]move, *order) {
 	type request struct {
 		kind  Kind
 		input Input
@@ -41,8 +43,10 @@ func (m *machine) moves(candidates []candidate) ([]move, *order) {
 	answered := lists.Count(candidates, func(c candidate) bool { return !c.operation.Open })
 	for i, c := range candidates {
 		o := c.operation
-		result[i] = move{operation: o, reads: o.Kind == Read, answered: int32(answered)}
-		if r := (request{o.Kind, o.Input}); o.Open && m.twins {
+		result[i] = move{
+			operation: o, reads: o.Kind == Read, answered: int32(answered), after: after[o],
+		}
+		if r := (request{o.Kind, o.Input}); o.Open && m.twins && after[o] == nil {
 			result[i].twin, last[r] = last[r], o
 		}
 	}

@@ -35,6 +35,8 @@ type specification struct {
 	longFrom int
 	// admit, if set, checks what the table of fields cannot express.
 	admit func(all []Operation) *fault
+	// ties is the order of the tied operations of the history being checked, or nil if it has none.
+	ties *clientOrder
 }
 
 func (s *specification) searchable() bool { return s.step != nil || s.machine != nil }

@@ -128,6 +128,8 @@ type move struct {
 	answered int32
 	// twin is the interchangeable pending operation of a machine that must go first.
 	twin *Operation
+	// after lists the operations of the same client that must go first although their times overlap.
+	after []*Operation
 }
 
 // survey is what all operations of a partition together say about its values.
@@ -193,14 +195,17 @@ func (s *survey) move(o *Operation) move {
 
 // moves prepares the candidates, and the empty order.
 func moves(spec *specification, candidates []candidate) ([]move, *order) {
+	after := spec.ties.predecessors(candidates)
 	if spec.machine != nil {
-		return spec.machine.moves(candidates)
+		return spec.machine.moves(candidates, after)
 	}
 	s := surveyOf(spec, candidates)
 	result := make([]move, len(candidates))
 	var inTurn []*move
 	for i, c := range candidates {
 		result[i] = s.move(c.operation)
+		result[i].after = after[c.operation]
+		result[i].inTurn = result[i].inTurn && result[i].after == nil // It may have to wait.
 		if result[i].inTurn {
 			inTurn = append(inTurn, &result[i])
 		}
@@ -217,6 +222,9 @@ func moves(spec *specification, candidates []candidate) ([]move, *order) {
 // extend puts the move's operation behind the order, if it is possible there and if
 // the search has to try it.
 func (o *order) extend(spec *specification, m *move) (order, bool) {
+	if !o.hasAll(m.after) {
+		return order{}, false
+	}
 	if spec.machine != nil {
 		return spec.machine.extend(o, m)
 	}

@@ -58,6 +58,9 @@ func (l *loader) readOwn(text io.Reader, fallback Model) error {
 			got:      fmt.Sprintf("%q", r.header.Model),
 		})
 	}
+	if r.first != nil && l.options.Model == "" && l.options.Custom == nil { // There is no header.
+		l.source.detected = []string{"--model " + string(r.header.Model)}
+	}
 	// One growing slice would copy each operation several times.
 	const chunkOperations = 4096
 	var full [][]Operation
@@ -82,7 +85,22 @@ func (l *loader) readOwn(text io.Reader, fallback Model) error {
 	l.source.History = &History{
 		Model: r.header.Model, Unit: r.header.Unit, Operations: slices.Concat(append(full, chunk)...),
 	}
+	if l.options.Keys != KeysField {
+		l.source.noteMissingKeys()
+	}
 	return l.validate()
+}
+
+// noteMissingKeys adds a guess if only some operations have a key. The others are then an object of
+// their own, but the recorder may just have left their keys out.
+func (s *Source) noteMissingKeys() {
+	operations := s.History.Operations
+	first := slices.IndexFunc(operations, func(o Operation) bool { return o.Key == "" })
+	if first >= 0 && slices.ContainsFunc(operations, func(o Operation) bool { return o.Key != "" }) {
+		s.guesses = append(s.guesses, fmt.Sprintf("a guess: the operations without a key, the first on "+
+			"line %d, were read as those of one more object, so they were not compared with the others; "+
+			"give them their keys, or confirm it with --keys field", operations[first].Line))
+	}
 }
 
 // validate checks the history that was read, unless its model is the caller's.

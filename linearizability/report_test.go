@@ -31,7 +31,8 @@ func TestANamedLockThatIsHeldTwiceNeverPassesSilently(t *testing.T) {
 func TestALockOperationThatReturnsFalseHadNoEffect(t *testing.T) {
 	t.Parallel()
 	assert.Equal(t, "linearizable\nformat jepsen-txt, model mutex\n"+
-		"2 operations: 1 ok, 0 of unknown outcome, 1 failed (no effect)\n",
+		"2 operations: 1 ok, 0 of unknown outcome, 1 failed (no effect)\n"+
+		"detected: --model mutex (give the flag to override it)\n",
 		reportOf(t, sequential("acquire nil | true", "1 acquire nil | false")))
 	assert.Contains(t, reportOf(t, sequential(
 		"lock [1 nil]", "unlock [1 nil] | [1 false]", "1 lock [1 nil]")), "violation")

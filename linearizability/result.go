@@ -58,6 +58,13 @@ func (s *Source) Check(ctx context.Context, options CheckOptions) (*Result, erro
 			"operation's key or result, or says that it failed",
 			plural(len(s.unread), "field", "fields"), strings.Join(s.unread, ", "))
 	}
+	if r.Verdict == Linearizable && r.tiesPartial {
+		r.addNote("several clients have a return and their next call at one and the same time; the " +
+			"order of each was checked, but not of all together; a finer clock would settle that")
+	}
+	for _, guess := range s.guesses {
+		r.addNote("%s", guess)
+	}
 	if r.Witness != nil && len(s.failed) > 0 {
 		r.noteFailedWrite()
 	}

@@ -133,10 +133,14 @@ func (s *Source) Describe() string {
 	return text
 }
 
-// Details lists the notes, the first operation that cannot be ordered, and the witness.
+// Details lists what was detected, the notes, the first operation that cannot be ordered, and the
+// witness.
 func (r *Result) Details() string {
 	const listedMax = 50
 	var b strings.Builder
+	if flags := r.Source.detected; len(flags) > 0 {
+		fmt.Fprintf(&b, "detected: %s (give the flag to override it)\n", strings.Join(flags, " "))
+	}
 	for _, note := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", note)
 	}

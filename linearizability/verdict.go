@@ -95,6 +95,8 @@ type Report struct {
 	Witness *Witness
 
 	spec *specification
+	// tiesPartial is set if a pass has not covered the ties of several clients together.
+	tiesPartial bool
 }
 
 // Linearized sums the longest orders of all partitions: how far the search came.
@@ -130,7 +132,9 @@ func (r Report) Progress() string {
 	return fmt.Sprintf("%d of %d operations ordered", r.Linearized(), r.Searched())
 }
 
-// Witness is a subset of one key's operations that is a violation by itself.
+// Witness is a subset of one key's operations that is a violation by itself. It has operations of
+// several keys, and an empty Key, only if the order within clients that share a timestamp
+// contradicts the keys' orders together.
 type Witness struct {
 	Key string
 	// Operations are sorted by call. A write whose result the violation does not need may be shown

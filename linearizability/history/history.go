@@ -205,7 +205,8 @@ type Operation struct {
 	// Client is the sequential process that issued the request, from 0. A client whose request
 	// stays pending must continue under another number.
 	Client int
-	// ID distinguishes the requests of one client. Their order does not matter.
+	// ID distinguishes the requests of one client. If a client's ids rise with time, they also order
+	// its operations that begin and end at one and the same time.
 	ID uint64
 	// Key names the object. It may be empty.
 	Key string
@@ -215,7 +216,8 @@ type Operation struct {
 	Input  Input
 	Output Output
 	// Call and Return bound the operation: the closed interval [Call, Return], in the history's
-	// unit. Return is 0 if Open is set.
+	// unit. Return is 0 if Open is set. A client's operation precedes its next one even if the two
+	// intervals touch.
 	Call, Return int64
 	// Open marks a pending operation, one that never returned. It may take effect at any moment
 	// from Call on, or never.

@@ -99,7 +99,8 @@ func checkCommand(env *cli.Env) *cobra.Command {
 	set.StringVar(&f.from, "from", auto, "the format")
 	set.StringVar(&f.keys, "keys", auto, "where a Jepsen history has its keys:\n"+
 		"independent ([KEY VALUE] pairs), field (:key),\n"+
-		"map ({:key KEY :value VALUE} or {KEY VALUE}) or none")
+		"map ({:key KEY :value VALUE} or {KEY VALUE}) or none;\n"+
+		"in JSON lines, field confirms that only some operations have a key")
 	set.StringVar(&f.initial, "initial", "",
 		"initial `VALUE` of a register, kv key or counter, in JSON or EDN")
 	set.BoolVar(&f.initialUnknown, "initial-unknown", false,

@@ -31,6 +31,8 @@ func TestHistoriesGetTheirExitStatus(t *testing.T) {
 		"nil-read-after-write.edn":        "with --nil-read unknown",
 		"register-starts-at-zero.edn":     "instead of --initial",
 		"many-timeouts-then-bad-read.edn": "smallest witness, 1 operation:",
+		"own-write-unseen-same-ms.jsonl":  "had returned before",
+		"read-lacks-key.jsonl":            "confirm it with --keys field",
 		"set-one-lost.edn":                "lost element 50",
 		"history-txt.txt":                 "format jepsen-txt, model register",
 		"only-failures.edn":               "0 ok, 1 of unknown outcome, 2 failed",
@@ -44,6 +46,12 @@ func TestHistoriesGetTheirExitStatus(t *testing.T) {
 		assert.Equal(t, columns[2], strconv.Itoa(status), "%s\n%s%s", row, stdout, stderr)
 		assert.Contains(t, stdout, says[columns[0]])
 	}
+}
+
+func TestAGuessedLayoutIsNamedWithItsFlag(t *testing.T) {
+	t.Parallel()
+	program.Expect(t, "lin check "+histories+"lock-owner-pairs.edn", cli.StatusPassed,
+		"a guess: each pair was read as [KEY VALUE]", "with --keys none the history is not linearizable")
 }
 
 func TestTheLibrarysSampleHistoriesAreChecked(t *testing.T) {

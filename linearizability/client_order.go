@@ -1,0 +1,195 @@
+package linearizability
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
+
+// Intervals are closed, so two operations overlap if one returns at the time at which the other is
+// called. That is right for two clients. One client, though, called its next operation after the
+// return of the last, even if a coarse clock gives both events one time. For example, this read
+// must see the write:
+//
+//	client 0: write 1 [0, 5]
+//	client 0: read    [5, 9]
+//
+// Such operations are tied. Intervals cannot express the ties of two clients at one time, because
+// neither client's operations precede the other's. So the search takes ties as a further
+// constraint, and the direct methods check one client's ties at a time.
+
+// clientOrder is the order of the tied operations of a history.
+type clientOrder struct {
+	// ranks has a number for each tied operation. Of two operations of one client, the one with the
+	// lower rank came first. Equal ranks mean that the order is unknown.
+	ranks map[identity]int
+	// partial is set if a limit kept a check from covering the ties of several clients together.
+	partial atomic.Bool
+}
+
+// clientOrderOf returns nil if no operations are tied.
+func clientOrderOf(h *History) *clientOrder {
+	if !mayHaveTies(h.Operations) {
+		return nil
+	}
+	byClient := map[int][]*Operation{}
+	for _, o := range lists.Pointers(h.Operations) {
+		byClient[o.Client] = append(byClient[o.Client], o)
+	}
+	c := &clientOrder{ranks: map[identity]int{}}
+	for _, operations := range byClient {
+		c.rank(operations)
+	}
+	if len(c.ranks) == 0 {
+		return nil
+	}
+	return c
+}
+
+// mayHaveTies is a quick test that rules out ties in most histories.
+func mayHaveTies(operations []Operation) bool {
+	lastEnd := map[int]int64{}
+	for i := range operations {
+		o := &operations[i]
+		if end, seen := lastEnd[o.Client]; seen && o.Call <= end {
+			return true
+		}
+		lastEnd[o.Client] = endOf(o)
+	}
+	return false
+}
+
+func byInterval(a, b *Operation) int { return cmp.Or(cmp.Compare(a.Call, b.Call), byReturn(a, b)) }
+
+// orderWithinClient returns a function that orders the operations of one client, and reorders them.
+//
+// Times do not order operations that begin and end at one and the same time. Their ids do if the
+// client's ids rise with time, and their lines do if its lines rise. If both rise, they must agree.
+func orderWithinClient(operations []*Operation) func(a, b *Operation) int {
+	byID := func(a, b *Operation) int { return cmp.Compare(a.ID, b.ID) }
+	byLine := func(a, b *Operation) int { return cmp.Compare(a.Line, b.Line) }
+	slices.SortFunc(operations, func(a, b *Operation) int {
+		return cmp.Or(byLine(a, b), byInterval(a, b), byID(a, b))
+	})
+	linesRise := slices.IsSortedFunc(operations, byInterval)
+	agree := slices.IsSortedFunc(operations, byID)
+	slices.SortFunc(operations, byID)
+	switch idsRise := slices.IsSortedFunc(operations, byInterval); {
+	case idsRise && (agree || !linesRise):
+		return byID
+	case linesRise && !idsRise:
+		return func(a, b *Operation) int { return cmp.Or(byInterval(a, b), byLine(a, b)) }
+	}
+	return byInterval
+}
+
+// rank ranks the tied operations of one client, unless it has several operations at a time.
+func (c *clientOrder) rank(operations []*Operation) {
+	order := orderWithinClient(operations)
+	slices.SortFunc(operations, order)
+	ranks, rank := map[identity]int{}, 0
+	for i := 1; i < len(operations); i++ {
+		a, b := operations[i-1], operations[i]
+		if b.Call < endOf(a) {
+			return
+		}
+		before := rank
+		if order(a, b) < 0 {
+			rank++
+		}
+		if b.Call == endOf(a) {
+			ranks[identityOf(a)], ranks[identityOf(b)] = before, rank
+		}
+	}
+	maps.Copy(c.ranks, ranks)
+}
+
+// chain is the operations of one client that are tied at one time. Each group precedes the next.
+// A group has several operations only if their order is unknown.
+type chain struct {
+	time   int64
+	groups [][]*Operation
+}
+
+// chains returns the chains among some operations, by time and then by client. c may be nil.
+func (c *clientOrder) chains(operations []*Operation) (all []chain) {
+	if c == nil {
+		return nil
+	}
+	tied := filter(operations, func(o *Operation) bool {
+		_, ranked := c.ranks[identityOf(o)]
+		return ranked
+	})
+	rank := func(o *Operation) int { return c.ranks[identityOf(o)] }
+	slices.SortStableFunc(tied, func(a, b *Operation) int {
+		return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(rank(a), rank(b)))
+	})
+	var last *chain // The chain that ends with the previous operation.
+	for i := 1; i < len(tied); i++ {
+		a, b := tied[i-1], tied[i]
+		if a.Client != b.Client || a.Open || a.Return != b.Call {
+			last = nil
+			continue
+		}
+		if last == nil || last.time != b.Call {
+			all = append(all, chain{b.Call, [][]*Operation{{a}}})
+			last = &all[len(all)-1]
+		}
+		if rank(a) < rank(b) {
+			last.groups = append(last.groups, nil)
+		}
+		last.groups[len(last.groups)-1] = append(last.groups[len(last.groups)-1], b)
+	}
+	all = slices.DeleteFunc(all, func(ch chain) bool { return len(ch.groups) < 2 })
+	slices.SortStableFunc(all, func(a, b chain) int { return cmp.Compare(a.time, b.time) })
+	return all
+}
+
+// predecessors returns, for each tied candidate, the operations that a search must place first.
+func (c *clientOrder) predecessors(candidates []candidate) map[*Operation][]*Operation {
+	if c == nil {
+		return nil
+	}
+	var timed []*Operation // A question may lift an operation's end, and with it its ties.
+	for _, x := range candidates {
+		if x.until <= endOf(x.operation) {
+			timed = append(timed, x.operation)
+		}
+	}
+	before := map[*Operation][]*Operation{}
+	for _, ch := range c.chains(timed) {
+		for i, group := range ch.groups[1:] {
+			for _, o := range group {
+				before[o] = ch.groups[i]
+			}
+		}
+	}
+	return before
+}
+
+// hasAll reports whether the operations are in the order. One that returned before another was
+// called stands before it, which ends the walk.
+func (o *order) hasAll(operations []*Operation) bool {
+	for _, wanted := range operations {
+		at := o
+		for at.last != nil && at.last != wanted && endOf(at.last) >= wanted.Call {
+			at = at.before
+		}
+		if at.last != wanted {
+			return false
+		}
+	}
+	return true
+}
+
+// precedes reports whether a had returned before b was called. c may be nil.
+func (c *clientOrder) precedes(a, b *Operation) bool {
+	if a.Open || a.Return != b.Call || c == nil || a.Client != b.Client {
+		return !a.Open && a.Return < b.Call
+	}
+	first, ranked := c.ranks[identityOf(a)]
+	return ranked && first < c.ranks[identityOf(b)]
+}

@@ -1,0 +1,259 @@
+package linearizability
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+)
+
+// tieSteps bounds, in steps for each operation, a search that only adds ties to a pass.
+// tieStepsMin is its bound for a short history, and tieMemoryBytes bounds its memory.
+const (
+	tieSteps       = 64
+	tieStepsMin    = 300_000
+	tieMemoryBytes = 256 << 20
+)
+
+func tieLimits(operations int, options CheckOptions) limits {
+	return limits{
+		steps:       tieStepsMin + tieSteps*uint64(operations),
+		memoryBytes: min(options.MemoryMaxBytes, tieMemoryBytes),
+	}
+}
+
+// withTies returns the specification whose methods keep the order of tied operations.
+func (s *specification) withTies(ties *clientOrder, options CheckOptions) *specification {
+	if ties == nil {
+		return s
+	}
+	tied := *s
+	tied.ties = ties
+	if s.long == nil || s.model == uniqueIDs { // The order of ids does not matter.
+		return &tied
+	}
+	tied.long = func(operations []*Operation, bounds longBounds) (longResult, bool) {
+		found, applies := s.long(operations, bounds)
+		if !applies || found.verdict != Linearizable {
+			return found, applies
+		}
+		turns := inTurns(ties.chains(operations))
+		for _, chains := range turns {
+			found, applies = s.long(separated(operations, chains), bounds)
+			if !applies || found.verdict != Linearizable {
+				found.witness = originals(found.witness, operations)
+				return found, applies
+			}
+			found.order = nil // It lists copies, and may break the ties of another turn.
+		}
+		if len(turns) > 1 {
+			found = tied.searchTies(operations, bounds, tieLimits(len(operations), options))
+		}
+		return found, true
+	}
+	return &tied
+}
+
+// inTurns splits chains, which are sorted by time, into lists with at most one chain for each time.
+func inTurns(chains []chain) (turns [][]chain) {
+	turn := 0
+	for i, ch := range chains {
+		turn++
+		if i == 0 || chains[i-1].time != ch.time {
+			turn = 0
+		}
+		if turn == len(turns) {
+			turns = append(turns, nil)
+		}
+		turns[turn] = append(turns[turn], ch)
+	}
+	return turns
+}
+
+// separated returns copies of the operations on a finer clock, on which the groups of each chain
+// do not overlap. Nothing else is ordered that was not before. There is at most one chain for each
+// time. For example, with write [0, 5] and read [5, 9] in a chain, time 5 becomes four times: the
+// other calls, the write's return, the read's call, and the other returns.
+func separated(operations []*Operation, chains []chain) []*Operation {
+	var times []int64
+	for _, o := range operations {
+		times = append(times, o.Call, o.Return)
+	}
+	times = slices.Compact(slices.Sorted(slices.Values(times)))
+	longest := slices.MaxFunc(chains, func(a, b chain) int { return len(a.groups) - len(b.groups) })
+	width := 2 * len(longest.groups)
+	finer := func(time int64, offset int) int64 {
+		i, _ := slices.BinarySearch(times, time)
+		return int64(i)*int64(width) + int64(offset)
+	}
+	copies := make(map[*Operation]*Operation, len(operations))
+	for _, o := range operations {
+		c := *o
+		c.Call = finer(o.Call, 0)
+		if !o.Open {
+			c.Return = finer(o.Return, width-1)
+		}
+		copies[o] = &c
+	}
+	for _, ch := range chains {
+		for i, group := range ch.groups {
+			for _, o := range group {
+				if i > 0 {
+					copies[o].Call = finer(ch.time, 2*i)
+				}
+				if i < len(ch.groups)-1 {
+					copies[o].Return = finer(ch.time, 2*i+1)
+				}
+			}
+		}
+	}
+	result := lists.Map(operations, func(o *Operation) *Operation { return copies[o] })
+	slices.SortFunc(result, byCall)
+	return result
+}
+
+// originals gives the operations of a witness their real times again.
+func originals(witness, operations []*Operation) []*Operation {
+	byIdentity := make(map[identity]*Operation, len(operations))
+	for _, o := range operations {
+		byIdentity[identityOf(o)] = o
+	}
+	restored := lists.Map(witness, func(c *Operation) *Operation {
+		o := byIdentity[identityOf(c)]
+		if c.Open && !o.Open {
+			return pendingCopy(o)
+		}
+		return o
+	})
+	slices.SortFunc(restored, byCall)
+	return restored
+}
+
+// searchTies decides operations that a direct method has passed with the ties of each client alone.
+// If the search does not decide them, the pass stands and is marked as partial.
+func (s *specification) searchTies(operations []*Operation, b longBounds, l limits) longResult {
+	var found outcome
+	if s.searchable() {
+		found = search(b.ended, s, reduce(s, operations), l)
+	}
+	switch found.verdict { //nolint:exhaustive // The other verdicts decide nothing.
+	case Violation:
+		return longResult{verdict: Violation, witness: operations}
+	case Linearizable:
+		return longResult{verdict: Linearizable, order: found.deepest.effective}
+	}
+	s.ties.partial.Store(true)
+	return longResult{verdict: Linearizable}
+}
+
+// entangled returns the operations of the keys that cannot be checked one by one, or nil.
+//
+// Each key is an object of its own only as long as intervals express all order. The ties of two
+// clients at one time can close a cycle through two keys. Here each read may precede the other
+// client's write, but not both:
+//
+//	client 0: write x [0, 5], read y -> null [5, 9]
+//	client 1: write y [0, 5], read x -> null [5, 9]
+func (c *clientOrder) entangled(partitions []partition) []*Operation {
+	if c == nil || len(partitions) < 2 {
+		return nil
+	}
+	var all []*Operation
+	for _, p := range partitions {
+		all = append(all, p.operations...)
+	}
+	chains, keys, crosses := c.chains(all), map[string]bool{}, false
+	for i, ch := range chains {
+		if i > 0 && chains[i-1].time == ch.time || i+1 < len(chains) && chains[i+1].time == ch.time {
+			for _, o := range slices.Concat(ch.groups...) {
+				keys[o.Key], crosses = true, crosses || o.Key != ch.groups[0][0].Key
+			}
+		}
+	}
+	if !crosses {
+		return nil
+	}
+	all = filter(all, func(o *Operation) bool { return keys[o.Key] })
+	slices.SortFunc(all, byCall)
+	return all
+}
+
+// checkAcrossKeys searches the entangled keys as one object, after each key has passed.
+func (r *Report) checkAcrossKeys(ended func() StopReason, all []partition, options CheckOptions) {
+	operations := r.spec.ties.entangled(all)
+	if operations == nil || r.spec.model == uniqueIDs {
+		return
+	}
+	if !r.spec.searchable() || len(operations) > OrderOperationsMax {
+		r.spec.ties.partial.Store(true)
+		return
+	}
+	whole := &specification{
+		model: r.spec.model, opaque: true, ties: r.spec.ties, machine: r.spec.product(operations),
+	}
+	found := search(ended, whole, reduce(whole, operations), tieLimits(len(operations), options))
+	if found.verdict == Undecided {
+		r.spec.ties.partial.Store(true)
+	}
+	if found.verdict != Violation {
+		return
+	}
+	r.Verdict = Violation
+	if !options.SkipWitness {
+		s := &shrinker{
+			ended: ended, spec: whole, memory: options.MemoryMaxBytes,
+			stepsLeft: options.ShrinkStepsMax, stepsEach: conflictSteps,
+		}
+		r.Witness = s.machineWitness("", operations, options.ShrinkStepsMax)
+		r.Witness.Conflict, r.Witness.state = nil, ""
+		r.Witness.Reason = fmt.Sprintf("each key has an order, but no order of the keys %q together "+
+			"keeps the order of each client", lists.Unique(lists.Map(r.Witness.pointers(), keyOf)))
+	}
+}
+
+func keyOf(o *Operation) string { return shorten(o.Key) }
+
+// product returns a machine whose state is a slice with the state of each key of the operations.
+func (s *specification) product(operations []*Operation) *machine {
+	one := cmp.Or(s.machine, &machine{
+		initial: s.initial,
+		step:    func(state any, o *Operation) (bool, any) { return s.step(state.(Value), o) },
+		hash:    func(state any) uint64 { return xxh3.HashString(state.(Value).Text) },
+		bytes:   func(state any) uint64 { return uint64(len(state.(Value).Text)) },
+	})
+	index := map[string]int{}
+	for _, o := range operations {
+		if _, known := index[o.Key]; !known {
+			index[o.Key] = len(index)
+		}
+	}
+	// sum weights the states by their position if factor is above 1.
+	sum := func(measure func(any) uint64, states any, factor uint64) (total uint64) {
+		for i := 0; measure != nil && i < len(index); i++ {
+			total = total*factor + measure(states.([]any)[i])
+		}
+		return total
+	}
+	const slotBytes, hashFactor = 16, 31
+	return &machine{
+		initial: slices.Repeat([]any{one.initial}, len(index)),
+		step: func(state any, o *Operation) (bool, any) {
+			possible, next := one.step(state.([]any)[index[o.Key]], o)
+			if !possible {
+				return false, state
+			}
+			states := slices.Clone(state.([]any))
+			states[index[o.Key]] = next
+			return true, states
+		},
+		equal: func(a, b any) bool { return slices.EqualFunc(a.([]any), b.([]any), one.same) },
+		hash:  func(state any) uint64 { return sum(one.hash, state, hashFactor) },
+		bytes: func(state any) uint64 {
+			return slotBytes*uint64(len(index)) + sum(one.bytes, state, 1)
+		},
+		describe: func(any) string { return "" },
+	}
+}

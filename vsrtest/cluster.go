@@ -69,8 +69,8 @@ type cluster struct {
 	// cost is the work of the nodes, counted in steps with a short log.
 	cost  int
 	crash *Finding
-	// stuck is missing progress after step faultSteps. omission is a missing reply or catch-up
-	// there, which does not end the run.
+	// stuck is missing progress after step faultSteps. omission is a missing catch-up there, which
+	// does not end the run.
 	stuck, omission *Finding
 	faultSteps      int
 	undecided       string

@@ -200,12 +200,18 @@ type Coverage struct {
 	HighestView int `json:"highest_view"`
 	// NotTested names what the runs never reached.
 	NotTested []string `json:"not_tested"`
+	// NotChecked names each rule that the runs could not check, or only in part, with the reason.
+	NotChecked []string `json:"not_checked"`
 	// Delivered counts the delivered messages by kind.
 	Delivered map[string]int `json:"delivered"`
 
 	diskless bool // A restart should lead to a recovery.
 	replicas int
 	clients  int // The most that a run may have.
+	// applied is set once a state has reported what its state machine applied.
+	applied bool
+	// safetyOnly is set if deviations are ignored.
+	safetyOnly bool
 }
 
 // Result is the outcome of [Run] or [Replay].
@@ -229,14 +235,14 @@ func (r Result) Passed() bool {
 	return r.Failure() == nil && r.Undecided == "" && r.Coverage.Committed > 0
 }
 
-func (r *Result) add(c *cluster, directed bool) {
+func (r *Result) add(c *cluster, directed, safetyOnly bool) {
 	r.Undecided = cmp.Or(r.Undecided, c.undecided)
 	v, counts := &r.Coverage, c.checker.Counts
 	v.Runs++
 	if directed {
 		v.Directed++
 	}
-	v.diskless = c.schedule.Recovery == Diskless
+	v.diskless, v.safetyOnly = c.schedule.Recovery == Diskless, safetyOnly
 	v.replicas, v.clients = len(c.nodes), max(v.clients, c.clientLimit)
 	v.LongestLog, v.HighestView = max(v.LongestLog, c.longestLog), max(v.HighestView, c.highestView)
 	switch o := c.schedule.Outage; {
@@ -261,11 +267,12 @@ func (r *Result) add(c *cluster, directed bool) {
 	}
 	for _, e := range c.events {
 		v.Replies += len(e.Replies)
+		v.applied = v.applied || e.State.Applied != nil
 		if e.Step.Type == Deliver {
 			v.Delivered[e.Step.Kind]++
 		}
 	}
-	v.NotTested = v.gaps()
+	v.NotTested, v.NotChecked = v.gaps(), v.uncheckedRules()
 }
 
 // String is the report: the failures, then the coverage.
@@ -340,5 +347,8 @@ func (v Coverage) String() string {
 		v.Lost, v.Duplicated, v.Partitions, v.Restarts, v.Outages, v.OneWayCuts)
 	fmt.Fprintf(&b, "delivered:  %s\n", cmp.Or(strings.Join(kinds, ", "), "nothing"))
 	fmt.Fprintf(&b, "not tested: %s\n", strings.Join(v.gaps(), ", "))
+	for _, rule := range v.NotChecked {
+		fmt.Fprintf(&b, "unchecked:  %s\n", rule)
+	}
 	return b.String()
 }

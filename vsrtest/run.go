@@ -153,7 +153,7 @@ func Replay(ctx context.Context, newNode func() Node, s Schedule, o Options) (Re
 	s.Settle = true
 	c := t.replay(s, 0)
 	var result Result
-	result.add(c, false)
+	result.add(c, false, o.SafetyOnly)
 	if !settle && c.checker.Deviation != nil && !o.SafetyOnly && c.checker.Violation == nil {
 		c.stuck = nil // The schedule was saved for its deviation.
 	}

@@ -32,7 +32,7 @@ func (s *search) run() (Result, error) {
 	o := s.options
 	for i, end := 0, o.Seeds; i < end && s.broken == nil && !s.done(); i++ {
 		c, script := s.tester.run(o.FirstSeed + uint64(i))
-		s.result.add(c, script != "")
+		s.result.add(c, script != "", s.options.SafetyOnly)
 		if o.Progress != nil {
 			o.Progress(i + 1)
 		}

@@ -106,6 +106,50 @@ func TestABackupMustCatchUpInAnIdleGroup(t *testing.T) {
 	require.Equal(t, "catch-up", result.Deviation.Rule)
 }
 
+// reporting returns correct nodes whose outputs a function changes.
+func reporting(change func(v *variant, in vsrtest.Input, out *vsrtest.Output)) func() vsrtest.Node {
+	return func() vsrtest.Node { return &reporter{change: change} }
+}
+
+type reporter struct {
+	variant
+	change func(v *variant, in vsrtest.Input, out *vsrtest.Output)
+}
+
+func (r *reporter) Handle(in vsrtest.Input) (vsrtest.Output, error) {
+	out, err := r.variant.Handle(in)
+	r.change(&r.variant, in, &out)
+	return out, err
+}
+
+func TestWithoutExecutedTheCommitNumberMustNotGoBack(t *testing.T) {
+	t.Parallel()
+	result, err := vsrtest.Run(t.Context(),
+		reporting(func(v *variant, _ vsrtest.Input, out *vsrtest.Output) {
+			v.lowersCommit, v.logsRepeats, v.compacts = true, false, false
+			out.State.Executed, out.State.Applied = nil, nil
+		}), vsrtest.Options{FirstSeed: 1, Seeds: 60})
+	require.NoError(t, err)
+	require.NotNil(t, result.Violation)
+	require.Equal(t, "at-most-once", result.Violation.Rule)
+	require.Contains(t, result.Violation.Message, `report "executed"`)
+	require.Contains(t, result.String(), `unchecked:  at-most-once, agreement: checked on the log`)
+}
+
+func TestAClientWithoutAReplyIsMissingProgress(t *testing.T) {
+	t.Parallel()
+	result, err := vsrtest.Run(t.Context(),
+		reporting(func(_ *variant, in vsrtest.Input, out *vsrtest.Output) {
+			if in.Type == vsrtest.Request {
+				out.Replies = nil
+			}
+		}), vsrtest.Options{FirstSeed: 1, Seeds: 60, SafetyOnly: true})
+	require.NoError(t, err)
+	require.NotNil(t, result.Violation)
+	require.Equal(t, "reply-again", result.Violation.Rule)
+	require.Contains(t, result.String(), "--safety-only ignores them")
+}
+
 func TestADefectOfLongLogsIsFound(t *testing.T) {
 	t.Parallel()
 	result, err := vsrtest.Run(t.Context(), tampered(func(v *variant, in vsrtest.Input) bool {

@@ -94,9 +94,6 @@ func (p *phase) serve(requests int) bool {
 	p.earlier = ""
 	for left := requests; left > 0; left-- {
 		x := p.idleClient(p.clientLimit)
-		if x == nil { // Every client lacks a reply, which p.omission reports.
-			break
-		}
 		s := Step{Type: Request, Client: x.name, Number: x.next()}
 		last := left == 1 || p.omission != nil
 		if !last { // A request that the primary answers at once needs no round.
@@ -293,7 +290,7 @@ func (p *phase) missing(requests []Step) *Finding {
 	}
 	for _, s := range requests {
 		if !p.client(s.Client).answered {
-			return found(Deviation, ruleReply, "request %s is executed everywhere, but its client "+
+			return found(Liveness, ruleReply, "request %s is executed everywhere, but its client "+
 				"has no reply", Entry(s.Client, s.Number))
 		}
 	}

@@ -97,10 +97,8 @@ func TestPlantedBugsAreFoundAndShrunk(t *testing.T) {
 					o.Recovery = vsrtest.Durable
 				case "no_recovery_retry":
 					o.Recovery, class = vsrtest.Diskless, vsrtest.Liveness
-				case "client_table_keeps_dropped", "no_retransmission", "no_heartbeat":
+				case "client_table_keeps_dropped", "no_retransmission", "no_heartbeat", "no_cached_reply":
 					class = vsrtest.Liveness
-				case "no_cached_reply":
-					class = vsrtest.Deviation
 				}
 				s := settings{o.Recovery == vsrtest.Durable, bug}
 				result, err := vsrtest.Run(t.Context(), nodes(t, s), o)

@@ -27,6 +27,7 @@ var (
 // Remedies for a correct replica whose adapter reports too little.
 const (
 	hintApplied  = `; if execution skips a repeat, report "applied"`
+	hintExecuted = `; if execution does not go back with "commit", report "executed"`
 	hintLogStart = `; if a checkpoint replaces ops, report "log_start"`
 )
 
@@ -50,9 +51,15 @@ func (c *Checker) safety(x *change) *Finding {
 func (c *Checker) execution(x *change) *Finding {
 	now, before, l := x.State.LastExecuted(), x.before.LastExecuted(), x.r.log
 	recovers := x.Restart || x.State.Status == Recovering || x.before.Status == Recovering
-	if now < before && x.State.Executed != nil && !recovers {
+	switch {
+	case now >= before || recovers:
+	case x.State.Executed != nil:
 		return x.broke(AtMostOnce, "went back from executed=%d to executed=%d without a restart, "+
 			"so it will execute op %d again", before, now, now+1)
+	case x.State.Applied == nil && x.State.Commit < before:
+		// Only the commit number says what has been executed. With "applied", a repeat shows there.
+		return x.broke(AtMostOnce, "went back from commit=%d to commit=%d without a restart, "+
+			"so it will execute op %d again%s", x.before.Commit, x.State.Commit, now+1, hintExecuted)
 	}
 	if now > len(l) && x.State.Status == Normal {
 		return x.broke(Survival, "has executed op %d, but its log ends at op %d%s", now, len(l),

@@ -1,0 +1,38 @@
+package vsrtest
+
+import (
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/states"
+)
+
+// uncheckedRules returns a line for each reason why a rule could not have been broken in the runs.
+// A replica that reports less is checked less, and a pass must not hide that.
+func (v Coverage) uncheckedRules() []string {
+	lines := []string{}
+	add := func(applies bool, reason string, rules ...states.Rule) {
+		if applies {
+			names := lists.Join(rules, ", ", func(r states.Rule) string { return r.Name })
+			lines = append(lines, names+": "+reason)
+		}
+	}
+	add(!v.applied, `checked on the log and the op numbers only; report "applied" to check what `+
+		`the state machine has executed`, states.AtMostOnce, states.Agreement)
+	add(v.Replies == 0, `no answer had "replies"`, states.ReplyAfterCommit, ruleReply)
+	add(v.ViewChanges == 0, "no view change completed", states.Survival, states.ViewStart)
+	add(v.Outages == 0, "no run took a minority down", ruleMinority)
+	add(v.OneWayCuts == 0, "no run had such a cut; see --one-way", ruleOneWay)
+	if v.safetyOnly {
+		add(true, "--safety-only ignores them", states.PrimaryAppends, states.ClientTable,
+			states.BackupFollows, states.CommitInView, ruleCatchUp, states.VoteBinds, states.ViewStart,
+			states.RecoversFirst, states.KeepsLog)
+		return lines
+	}
+	add(v.applied, `a replica that reports "applied" may log a request twice`, states.ClientTable)
+	add(v.Restarts == 0, "no replica restarted; see --recovery", states.RecoversFirst)
+	add(v.Delivered["PrepareOK"] == 0, `checked in part, because no message had the "kind" PrepareOK`,
+		states.BackupFollows, states.KeepsLog)
+	add(v.Delivered["DoViewChange"] == 0,
+		`checked in part, because no message had the "kind" DoViewChange`,
+		states.VoteBinds, states.ViewStart)
+	return lines
+}

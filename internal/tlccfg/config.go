@@ -38,15 +38,19 @@ const (
 	Postcondition = "POSTCONDITION"
 )
 
+// Alias is the keyword that names how TLC shows the states of a counterexample.
+const Alias = "ALIAS"
+
 // keywords maps each spelling of a keyword to its singular.
 var keywords = map[string]string{
 	"ACTION_CONSTRAINT": "ACTION_CONSTRAINT", "ACTION_CONSTRAINTS": "ACTION_CONSTRAINT",
-	"ALIAS": "ALIAS", "CHECK_DEADLOCK": "CHECK_DEADLOCK", "CONSTANT": "CONSTANT",
+	"ALIAS": Alias, "CHECK_DEADLOCK": "CHECK_DEADLOCK", "CONSTANT": "CONSTANT",
 	"CONSTANTS": "CONSTANT", "CONSTRAINT": "CONSTRAINT", "CONSTRAINTS": "CONSTRAINT",
 	"INIT": "INIT", "INVARIANT": Invariant, "INVARIANTS": Invariant, "NEXT": "NEXT",
 	"POSTCONDITION": Postcondition, "POSTCONDITIONS": Postcondition, "PROPERTIES": Property,
 	"PROPERTY": Property, "SPECIFICATION": "SPECIFICATION", "SYMMETRY": "SYMMETRY",
 	"TYPE": "TYPE", "TYPE_CONSTRAINT": "TYPE_CONSTRAINT", "VIEW": "VIEW",
+	"_PERIODIC": "_PERIODIC", "_POSSIBLE": "_POSSIBLE", "_RL_REWARD": "_RL_REWARD",
 }
 
 var token = regexp.MustCompile(`\\\*[^\n]*|\(\*|"(?:[^"\\\n]|\\.)*"|<-|-?[A-Za-z0-9_!]+|\S`)
@@ -116,23 +120,32 @@ func (c Config) ChecksDeadlock() bool {
 // Only returns the configuration with no other invariants, properties and postconditions than
 // the named ones, and without the deadlock check.
 func (c Config) Only(names ...string) Config {
+	return Parse(c.without([]string{Invariant, Property, Postcondition, "CHECK_DEADLOCK"}, names) +
+		"\nCHECK_DEADLOCK FALSE\n")
+}
+
+// Without returns the configuration without the sections of a keyword.
+func (c Config) Without(keyword string) Config { return Parse(c.without([]string{keyword}, nil)) }
+
+// without blanks all words of some sections but the kept ones, so that lines keep their numbers.
+func (c Config) without(keywords, kept []string) string {
 	text := []byte(c.text)
 	blank := func(w word) { copy(text[w.at:], strings.Repeat(" ", len(w.text))) }
 	for _, s := range c.Sections {
-		if !slices.Contains([]string{Invariant, Property, Postcondition, "CHECK_DEADLOCK"}, s.Keyword) {
+		if !slices.Contains(keywords, s.Keyword) {
 			continue
 		}
-		kept := false
+		empty := true
 		for _, w := range s.words {
-			if slices.Contains(names, w.text) {
-				kept = true
+			if slices.Contains(kept, w.text) {
+				empty = false
 			} else {
 				blank(w)
 			}
 		}
-		if !kept {
+		if empty {
 			blank(s.keyword)
 		}
 	}
-	return Parse(string(text) + "\nCHECK_DEADLOCK FALSE\n")
+	return string(text)
 }

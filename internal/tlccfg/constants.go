@@ -47,6 +47,16 @@ func (c Config) Constants() (all []Constant) {
 	return all
 }
 
+// Replacements returns the definitions that stand to the right of a <-.
+func (c Config) Replacements() (names []string) {
+	for _, k := range c.Constants() {
+		if k.sign.text == "<-" {
+			names = append(names, k.value[len(k.value)-1].text)
+		}
+	}
+	return names
+}
+
 // valueLength counts the words of the first value: an atom or a set, perhaps after [MODULE].
 func valueLength(words []word) int {
 	depth := 0

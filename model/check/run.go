@@ -37,6 +37,8 @@ type Options struct {
 	Config string
 	// ClassPath lists further jars and folders in which TLC looks for modules and Java classes.
 	ClassPath []string
+	// Dir is the folder against which TLC resolves the relative paths in Files.
+	Dir string
 	// Walks, if not nil, has TLC walk randomly instead of visiting every state.
 	Walks *Walks
 	// Log, if not nil, gets what the modules print, and TLC's warnings and progress. It applies to

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
@@ -34,7 +35,11 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		outcome.skip(o)
 		return outcome, nil
 	}
-	run, err := runTLC(ctx, tools, cfg, bugs, o)
+	var run *tlc.Outcome
+	tree, doubt, err := inspect(ctx, tools, cfg, o)
+	if err == nil {
+		run, err = runTLC(ctx, tools, cfg, bugs, o)
+	}
 	if ctx.Err() != nil {
 		outcome.interrupt(ctx)
 		return outcome, nil
@@ -45,7 +50,7 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	}
 	f := foundByTLC(cfg.Module, run)
 	if o.Walks != nil {
-		return walkedByTLC(cfg, f, o.Walks.Count), nil
+		return walkedByTLC(cfg, run, f, o.Walks.Count), nil
 	}
 	outcome.record(cfg, f)
 	// Distributed TLC reports the level of some late state, not the depth. After the violation of a
@@ -61,9 +66,9 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 		p = loose
 	}
 	outcome.Status, outcome.Reason = judge(cfg, f, p)
-	if outcome.Status == Passed {
+	if outcome.Status == Passed && f.counterexample == nil {
 		config := tlccfg.Parse(cmp.Or(o.Config, cfg.Config.String()))
-		outcome.Status, outcome.Reason = judgeOwn(config.Checked(), unsound(config, run, f))
+		outcome.weigh(evidence{config, run, o.Workers, cfg.Module, tree}, doubt, o.Log)
 	}
 	if c := f.counterexample; c != nil && c.Property == tlc.Deadlock {
 		outcome.Reason += "; if the bounds end the behaviours, add CHECK_DEADLOCK FALSE to the cfg"
@@ -72,28 +77,36 @@ func TLC(ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options) (Outcom
 	return outcome, nil
 }
 
-// unsound says why a run without a violation proves nothing, or returns "".
-func unsound(config tlccfg.Config, run *tlc.Outcome, f found) string {
-	if f.counterexample != nil || !run.Temporal {
-		return ""
+// inspect parses a user's modules before TLC runs on them. It returns no tree for the embedded
+// modules, nor for copies that must have the manifest's figures. doubt, if not empty, says why the
+// run cannot pass.
+func inspect(
+	ctx context.Context, tools *tlc.Tools, cfg spec.Cfg, o Options,
+) (tree *sany.Tree, doubt string, err error) {
+	if o.Files == nil || cfg.Distinct > 0 || !cfg.IsClean() {
+		return nil, "", nil
 	}
-	if keyword := hidesLiveness(config); keyword != "" {
-		return "TLC found no violation, but under " + keyword + " it can miss one of a temporal " +
-			"property; check those properties in a cfg without " + keyword
+	job := tlc.Job{Files: o.Files, Module: cfg.Module, ClassPath: o.ClassPath}
+	text, err := tools.Export(ctx, job)
+	if err == nil {
+		tree, err = sany.Read(text)
 	}
-	return ""
+	if err != nil { // TLC describes a mistake in the modules better.
+		return nil, "it is not known which features the modules use: " + err.Error(), nil
+	}
+	doubt, err = checkTranslations(ctx, tools, job, tree)
+	return tree, doubt, err
 }
 
-// hidesLiveness returns a keyword of the cfg under which TLC can miss a temporal violation, or "".
-// A constraint ends behaviours early, and TLC then discards them as unfair. Symmetry merges
-// states that a cycle must tell apart.
-func hidesLiveness(config tlccfg.Config) string {
-	for _, keyword := range []string{"SYMMETRY", "CONSTRAINT", "ACTION_CONSTRAINT"} {
-		if len(config.Names(keyword)) > 0 {
-			return keyword
-		}
+// weigh lets a run without a violation pass only if there is evidence for that. log may be nil.
+func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
+	o.Status, o.Reason, o.Detail = e.judge()
+	switch {
+	case doubt != "":
+		o.Status, o.Reason, o.Detail = Undecided, "TLC found no violation, but "+doubt, ""
+	case o.Status == Passed && e.tree != nil && e.hasDefects() && log != nil:
+		log(defectWarning)
 	}
-	return ""
 }
 
 // failedRun returns the outcome of a run without a verdict, with all that TLC said about it.
@@ -109,7 +122,10 @@ func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 }
 
 // walkedByTLC is the outcome of TLC's simulation mode.
-func walkedByTLC(cfg spec.Cfg, f found, walks int) Outcome {
+func walkedByTLC(cfg spec.Cfg, run *tlc.Outcome, f found, walks int) Outcome {
+	if run.TemporalViolation {
+		f.counterexample = nil
+	}
 	o := sampled("simulate", cfg, f)
 	o.Engine = EngineTLC
 	delete(o.Figures, FigureDepth)
@@ -118,6 +134,12 @@ func walkedByTLC(cfg spec.Cfg, f found, walks int) Outcome {
 		o.Status = Undecided
 		o.Reason = fmt.Sprintf("no property failed in %d random walks, which do not visit every state",
 			walks)
+	}
+	if run.TemporalViolation {
+		delete(o.Figures, "walks")
+		o.Reason = "TLC stopped its walks at what it takes for a violation of " + run.Property +
+			", but a simulation reports such violations falsely too " +
+			"(https://github.com/tlaplus/tlaplus/issues/204); check temporal properties without --simulate"
 	}
 	return o
 }
@@ -167,7 +189,7 @@ func runOwnTLC(
 	job := tlc.Job{
 		Files: o.Files, Module: cfg.Module, Config: cmp.Or(o.Config, cfg.Config.String()),
 		Workers: o.Workers, Short: cfg.Distinct > 0 && cfg.Distinct <= shortStatesMax,
-		Server: o.Server, ClassPath: o.ClassPath, Walks: (*tlc.Walks)(o.Walks),
+		Server: o.Server, ClassPath: o.ClassPath, Dir: o.Dir, Walks: (*tlc.Walks)(o.Walks),
 		Printed: o.Log, Log: o.Log,
 	}
 	if job.Files == nil {

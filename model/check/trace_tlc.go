@@ -17,6 +17,10 @@ import (
 func counterexampleOfTLC(module string, run *tlc.Outcome) *Counterexample {
 	c := &Counterexample{Property: run.Property, States: len(run.Trace)}
 	switch {
+	case run.TraceCut:
+		c.States++
+		c.Reason = fmt.Sprintf("TLC cannot show that state, because another step from state %d has an "+
+			"evaluation error", len(run.Trace))
 	case run.Stuttering:
 		c.Reason = "the behaviour then stutters forever"
 	case run.BackTo > 0:
@@ -53,6 +57,8 @@ func traceText(c *Counterexample, run *tlc.Outcome) string {
 		}
 	}
 	switch {
+	case run.TraceCut:
+		fmt.Fprintf(&text, "%4d  (TLC does not show it)\n", c.States)
 	case run.Stuttering:
 		fmt.Fprintf(&text, "      stuttering: stays in state %d forever\n", c.States)
 	case run.BackTo > 0:

@@ -90,7 +90,7 @@ public final class Distributed {
     String unsupported = unsupported((Tool) app.tool);
     if (unsupported != null) {
       MP.printError(EC.GENERAL, "distributed TLC cannot check " + unsupported
-          + "; remove that from the cfg, or check it on one machine");
+          + "; check this cfg on one machine");
       return EC.ExitStatus.ERROR_CONFIG_PARSE;
     }
     for (ExprNode assumption : app.tool.getAssumptions()) {

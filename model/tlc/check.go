@@ -41,10 +41,31 @@ func (t *Tools) check(
 			job.Workers = 1
 		case name != "" && job.Server == nil && !slices.Contains(job.lazy, name):
 			job.lazy = append(job.lazy, name)
+		case lacksAlias(job, err):
+			job.Config = tlccfg.Parse(job.Config).Without(tlccfg.Alias).String()
+			if job.Log != nil {
+				job.Log("warning: this TLC does not know ALIAS, so a counterexample shows the variables")
+			}
+		case err == nil && outcome.TraceCut && job.workers() > 1 && outcome.Distinct <= repeatStatesMax:
+			job.Workers = 1
 		default:
+			if outcome != nil && job.workers() > 1 && len(outcome.Trace) > 1 {
+				outcome.TraceCut = false // The depth of several workers is no evidence.
+			}
 			return outcome, err
 		}
 	}
+}
+
+// repeatStatesMax is the size up to which a run is repeated with one worker, to learn whether its
+// counterexample lacks the last state. That takes a few seconds.
+const repeatStatesMax = 20_000
+
+// lacksAlias reports whether a run has failed because TLC is older than ALIAS. That keyword changes
+// no verdict.
+func lacksAlias(job Job, err error) bool {
+	failure, failed := errors.AsType[*RunError](err)
+	return failed && unknownKeyword(tlccfg.Parse(job.Config), failure.Message) == tlccfg.Alias
 }
 
 var earlyValue = regexp.MustCompile(`The (?:invariant|property) of (\w+) is equal to FALSE` +
@@ -82,7 +103,7 @@ func (t *Tools) run(
 		return nil, err
 	}
 	defer func() { err = multierr.Append(err, f.remove()) }()
-	f.classPath = job.ClassPath
+	f.classPath, f.workDir = job.ClassPath, job.Dir
 
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -106,6 +127,7 @@ func (t *Tools) run(
 	v.nameTemporal()
 	outcome = &v.outcome
 	outcome.Status = v.status(ended.status)
+	outcome.TraceCut = job.Server == nil && v.isTraceCut()
 	outcome.CPUSeconds = ended.cpuSeconds
 	outcome.Output = ended.stdout + ended.stderr
 	if outcome.Status == Failed {
@@ -158,6 +180,9 @@ func (j Job) arguments(f folder, dump bool) []string {
 			"-depth", strconv.Itoa(w.Steps), "-seed", strconv.FormatInt(int64(w.Seed), 10))
 	} else {
 		arguments = append(arguments, "-seed", "1")
+	}
+	if j.Short { // By default TLC zeroes a quarter of the heap for its fingerprints.
+		arguments = append(arguments, "-fpmem", "0.01")
 	}
 	if j.Coverage {
 		arguments = append(arguments, "-coverage", "1")

@@ -62,8 +62,8 @@ func undistributable(config tlccfg.Config) string {
 			what = "loses states under a VIEW with a CONSTRAINT"
 		}
 		if what != "" {
-			return fmt.Sprintf("configuration line %d: distributed TLC %s; remove it, or check it on one "+
-				"machine", s.Line, what)
+			return fmt.Sprintf("configuration line %d: distributed TLC %s; check this cfg on one machine",
+				s.Line, what)
 		}
 	}
 	return ""

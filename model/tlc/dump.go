@@ -6,7 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
+
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
@@ -30,13 +33,14 @@ const dumpLineMax = 64 << 20
 // edge to it.
 type dump struct {
 	graph    *explore.Graph
+	sink     sink                      // The graph, or something that also notes what goes into it.
 	states   map[int64]explore.StateID // By fingerprint.
 	byState  map[explore.StateID]int64 // The reverse.
 	pending  []pendingEdge
 	edges    int // As written: TLC writes an edge once for each way to take it.
 	initials int
 
-	byOperator map[string]string
+	byOperator map[string]string // Nil accepts every action.
 	parser     tlaval.Parser
 	label      []byte
 	canonical  []byte
@@ -49,12 +53,13 @@ type pendingEdge struct {
 	line     int
 }
 
-// readDump reads a dump to its end.
-//
-// Errors name the line: an edge from or to a state that is not there, an action
-// that byOperator lacks, a value that cannot be read, two states with one
-// canonical text, a dump that breaks off.
-func readDump(r io.Reader, byOperator map[string]string, keepText bool) (*dump, error) {
+// sink receives the states and edges of a dump.
+type sink interface {
+	AddState(canonical []byte, initial bool) explore.StateID
+	AddEdge(from, to explore.StateID, label string)
+}
+
+func newDump(byOperator map[string]string, keepText bool) *dump {
 	d := &dump{
 		graph:      explore.NewGraph(),
 		states:     make(map[int64]explore.StateID),
@@ -64,6 +69,25 @@ func readDump(r io.Reader, byOperator map[string]string, keepText bool) (*dump, 
 	if keepText {
 		d.graph.KeepText()
 	}
+	d.sink = d.graph
+	return d
+}
+
+func (d *dump) readFile(path string) (err error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer multierr.AppendInvoke(&err, multierr.Close(file))
+	return d.read(file)
+}
+
+// read reads a dump to its end.
+//
+// Errors name the line: an edge from or to a state that is not there, an action
+// that byOperator lacks, a value that cannot be read, two states with one
+// canonical text, a dump that breaks off.
+func (d *dump) read(r io.Reader) error {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(make([]byte, 1<<20), dumpLineMax)
 	number, ended := 0, false
@@ -78,17 +102,17 @@ func readDump(r io.Reader, byOperator map[string]string, keepText bool) (*dump, 
 			continue // Of interest to a program that draws.
 		}
 		if err := d.readLine(line, number); err != nil {
-			return nil, fmt.Errorf("dump line %d: %w", number, err)
+			return fmt.Errorf("dump line %d: %w", number, err)
 		}
 	}
 	if err := lines.Err(); err != nil {
-		return nil, fmt.Errorf("dump line %d: %w", number+1, err)
+		return fmt.Errorf("dump line %d: %w", number+1, err)
 	}
 	if !ended {
-		return nil, fmt.Errorf(
+		return fmt.Errorf(
 			"dump line %d: the dump is truncated, expected a closing brace", number)
 	}
-	return d, d.resolve()
+	return d.resolve()
 }
 
 var (
@@ -173,7 +197,7 @@ func (d *dump) addState(fingerprint int64, initial bool) error {
 		return fmt.Errorf("state %d: a second time, expected each state once", fingerprint)
 	}
 	d.canonical = state.AppendCanonical(d.canonical[:0])
-	id := d.graph.AddState(d.canonical, initial)
+	id := d.sink.AddState(d.canonical, initial)
 	if other, ok := d.byState[id]; ok {
 		return fmt.Errorf("state %d: same canonical text as state %d: %.200s",
 			fingerprint, other, d.canonical)
@@ -188,7 +212,7 @@ func (d *dump) addState(fingerprint int64, initial bool) error {
 // addEdge adds the edge whose action is in d.label.
 func (d *dump) addEdge(from, to int64, line int) error {
 	label, ok := d.byOperator[string(d.label)]
-	if !ok {
+	if !ok && d.byOperator != nil {
 		return fmt.Errorf("action %.80q: expected one of the wrapper's", d.label)
 	}
 	d.edges++
@@ -198,7 +222,7 @@ func (d *dump) addEdge(from, to int64, line int) error {
 		d.pending = append(d.pending, pendingEdge{from: from, to: to, label: label, line: line})
 		return nil
 	}
-	d.graph.AddEdge(fromID, toID, label)
+	d.sink.AddEdge(fromID, toID, label)
 	return nil
 }
 
@@ -215,7 +239,7 @@ func (d *dump) resolve() error {
 			return fmt.Errorf("dump line %d: %s joins states %d and %d: the dump has no state %d",
 				e.line, e.label, e.from, e.to, missing)
 		}
-		d.graph.AddEdge(from, to, e.label)
+		d.sink.AddEdge(from, to, e.label)
 	}
 	return nil
 }

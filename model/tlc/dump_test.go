@@ -2,6 +2,7 @@ package tlc
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -181,4 +182,9 @@ func BenchmarkReadDump(b *testing.B) {
 		require.NoError(b, err)
 		require.Len(b, d.states, 20_000)
 	}
+}
+
+func readDump(r io.Reader, byOperator map[string]string, keepText bool) (*dump, error) {
+	d := newDump(byOperator, keepText)
+	return d, d.read(r)
 }

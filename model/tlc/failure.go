@@ -42,7 +42,7 @@ func (v *verdict) failure(ended exit) string {
 			continue
 		}
 		if text := oneLine(withoutWrapping(m.text)); text != "" && m.code != codePositions {
-			return innermost(positions) + text + v.aboutPostcondition(text)
+			return innermost(positions) + text + v.aboutVersion(text)
 		}
 	}
 	if v.vacuous() {
@@ -55,16 +55,32 @@ func (v *verdict) failure(ended exit) string {
 		ended.words, lastLine(ended.stdout))
 }
 
-// aboutPostcondition explains the errors of a TLC that is older than the keyword POSTCONDITION. It
-// returns "" for other errors.
-func (v *verdict) aboutPostcondition(failure string) string {
-	for _, s := range v.config.Sections {
-		// Such a TLC stops at the keyword, or takes it for one more name of the section before it.
-		atKeyword := strings.Contains(failure, fmt.Sprintf("file at line %d It was expecting a keyword",
-			s.Line)) || strings.Contains(failure, " POSTCONDITION specified in the configuration")
-		if s.Keyword == tlccfg.Postcondition && atKeyword {
-			return " This TLC does not know POSTCONDITION: remove it, or name a tla2tools.jar 1.8 from " +
-				"https://github.com/tlaplus/tlaplus/releases in " + EnvTools
+const useNewer = "name a current tla2tools.jar from " +
+	"https://github.com/tlaplus/tlaplus/releases in " + EnvTools
+
+// unknownRegister matches the error of a TLC that is older than a named register.
+var unknownRegister = regexp.MustCompile(`TLCGet\("?([a-z]\w*)"?\) was undefined`)
+
+// aboutVersion explains an error that shows that TLC is too old. It returns "" for other errors.
+func (v *verdict) aboutVersion(failure string) string {
+	if keyword := unknownKeyword(v.config, failure); keyword != "" {
+		return " This TLC does not know " + keyword + ": " + useNewer
+	}
+	if match := unknownRegister.FindStringSubmatch(failure); match != nil {
+		return fmt.Sprintf(" This TLC does not know the register %q: %s", match[1], useNewer)
+	}
+	return ""
+}
+
+// unknownKeyword returns the keyword of the configuration that TLC has failed on, or "". An older
+// TLC stops at a newer keyword, or takes it for one more name of the section before it.
+func unknownKeyword(config tlccfg.Config, failure string) string {
+	for _, s := range config.Sections {
+		isNewer := s.Keyword == tlccfg.Postcondition || s.Keyword == tlccfg.Alias || s.Keyword[0] == '_'
+		atKeyword := regexp.MustCompile(fmt.Sprintf(`file at line (%d|%d) It was expecting `+
+			`(a keyword|= or <-)| %sS? specified in the configuration`, s.Line, s.Line+1, s.Keyword))
+		if isNewer && atKeyword.MatchString(failure) {
+			return s.Keyword
 		}
 	}
 	return ""
@@ -93,7 +109,8 @@ var sanyProgress = regexp.MustCompile(`^(Parsing file|Semantic processing of mod
 func (v *verdict) badInput(exitStatus int) bool {
 	return exitStatus == exitBadModule || exitStatus == exitBadConfig ||
 		slices.ContainsFunc(v.errors, func(m message) bool {
-			return m.code == codeParseFailed || strings.Contains(m.text, "ConfigFileException")
+			return m.code == codeParseFailed || strings.Contains(m.text, "ConfigFileException") ||
+				unknownRegister.MatchString(m.text)
 		})
 }
 
@@ -113,8 +130,7 @@ func whereToGet(failure string) string {
 		return remedy + " It belongs to TLAPS: see the folder library of " +
 			"https://github.com/tlaplus/tlapm"
 	case match[1] == "TLCExt" || match[1] == "Json":
-		return " It comes with newer builds of TLC: name a tla2tools.jar 1.8 from " +
-			"https://github.com/tlaplus/tlaplus/releases in " + EnvTools + ". If you use none of its " +
+		return " It comes with newer builds of TLC: " + useNewer + ". If you use none of its " +
 			"operators, it is enough to name a folder with " + match[1] + ".tla with --library"
 	case match[1] == "Apalache" || match[1] == "Variants":
 		return remedy + " It belongs to https://github.com/apalache-mc/apalache"

@@ -48,6 +48,9 @@ type Job struct {
 	// ClassPath lists further jars and folders with modules, or with Java classes that override
 	// operators.
 	ClassPath []string
+	// Dir, if not empty, is the folder against which the modules' relative paths are resolved, as
+	// when they read a trace from a JSON file. Modules are still taken from Files only.
+	Dir string
 	// Walks, if not nil, replaces the search by random walks.
 	Walks *Walks
 	// Server, if not nil, makes [Tools.Check] leave the search to workers in other processes.
@@ -98,6 +101,8 @@ type folder struct {
 	path string
 	// classPath is what the run needs besides the jars of the tools.
 	classPath []string
+	// workDir is Java's working directory, if that is not path.
+	workDir string
 }
 
 const (

@@ -3,9 +3,6 @@ package tlc
 import (
 	"context"
 	"fmt"
-	"os"
-
-	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/model/explore"
 )
@@ -33,7 +30,8 @@ func (t *Tools) Graph(
 	var graph *explore.Graph
 	byOperator := labels(actions)
 	then := func(f folder, o *Outcome) error {
-		dump, err := readDumpFile(f.join(dumpName), byOperator, job.KeepText)
+		dump := newDump(byOperator, job.KeepText)
+		err := dump.readFile(f.join(dumpName))
 		if err == nil {
 			err = dump.matches(o)
 		}
@@ -135,13 +133,4 @@ func (o *Outcome) relabel(byOperator map[string]string) error {
 		}
 	}
 	return nil
-}
-
-func readDumpFile(path string, byOperator map[string]string, keepText bool) (d *dump, err error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer multierr.AppendInvoke(&err, multierr.Close(file))
-	return readDump(file, byOperator, keepText)
 }

@@ -10,8 +10,8 @@ import (
 type Status uint8
 
 const (
-	// Clean says that TLC visited every reachable state and found no violation. After
-	// [Job.Walks] it says only that the walks found none.
+	// Clean says that TLC found no violation. It has visited every reachable state unless the job
+	// had [Job.Walks] or [Outcome.Queued] is above 0.
 	Clean Status = iota + 1
 	// Violated says that TLC found a behavior that breaks a property.
 	Violated
@@ -44,6 +44,11 @@ type Outcome struct {
 	Distinct  int
 	Generated int
 	Depth     int
+	// Queued counts the states whose successors TLC had not computed when it ended. A clean run
+	// has some only if the module ended the search, as with TLCSet("exit", TRUE).
+	Queued int
+	// Version is how TLC names its version, such as "2.18 of Day Month 20??" or "2026.04.29.135030".
+	Version string
 
 	// Trace is the counterexample, from an initial state on; nil if Clean. Of a
 	// run that Failed it is what led to the failure, if TLC said that much.
@@ -55,6 +60,11 @@ type Outcome struct {
 	Stuttering bool
 	// Temporal says that a property needed TLC's liveness checker.
 	Temporal bool
+	// TemporalViolation says that the liveness checker has found the violation.
+	TemporalViolation bool
+	// TraceCut says that Trace lacks its last state, the one that breaks the invariant. TLC could
+	// not print it, because another step from the state before it has an evaluation error.
+	TraceCut bool
 
 	// Actions has one entry for each action, in TLC's order, if the job asked for
 	// Coverage.

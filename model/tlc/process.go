@@ -2,6 +2,7 @@ package tlc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,7 +44,7 @@ func (t *Tools) java(
 	options := append(slices.Clone(tuning), "-Dfile.encoding=UTF-8",
 		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(f.classPath...), class)
 	cmd := exec.CommandContext(ctx, t.Java, append(options, args...)...)
-	cmd.Dir = f.path
+	cmd.Dir = cmp.Or(f.workDir, f.path)
 	cmd.WaitDelay = killedWaitMax
 	var stdoutTail, stderrTail tail
 	cmd.Stderr = &stderrTail

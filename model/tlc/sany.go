@@ -1,6 +1,7 @@
 package tlc
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -17,38 +18,72 @@ import (
 //
 // Errors: a *[RunError] that names the first mistake's file and line; the
 // context's cause; else that of the operating system.
-func (t *Tools) SANY(ctx context.Context, files map[string][]byte, module string) (err error) {
-	if err := (Job{Files: files, Module: module}).validate(); err != nil {
-		return fmt.Errorf("prepare SANY: %w", err)
+func (t *Tools) SANY(ctx context.Context, files map[string][]byte, module string) error {
+	return t.parse(ctx, Job{Files: files, Module: module})
+}
+
+// Export returns SANY's syntax tree of a job's module, as XML. It uses the job's Files, Module and
+// ClassPath. Its errors are those of [Tools.SANY].
+func (t *Tools) Export(ctx context.Context, job Job) ([]byte, error) {
+	output, ended, err := t.runParser(ctx, job, "tla2sany.xml.XMLExporter", "-o")
+	if err != nil {
+		return nil, err
 	}
-	f, err := t.newFolder(files, "")
+	// After a semantic error the exporter may still write a tree, from which the faulty definition
+	// is missing, and exit with 0. So any other output means that the parser must be asked.
+	start := bytes.Index(output, []byte("<?xml"))
+	if ended.status != 0 || start != 0 || strings.TrimSpace(ended.stderr) != "" {
+		if err := t.parse(ctx, job); err != nil {
+			return nil, err
+		}
+	}
+	if ended.status != 0 || start < 0 {
+		return nil, &RunError{
+			Module: job.Module, ExitStatus: ended.status,
+			Message: "SANY exported no syntax tree: " + firstLine(ended.stderr),
+		}
+	}
+	return output[start:], nil
+}
+
+// runParser runs a class of SANY on a job's module, and returns its standard output.
+func (t *Tools) runParser(
+	ctx context.Context, job Job, class string, args ...string,
+) (output []byte, ended exit, err error) {
+	if err := job.validate(); err != nil {
+		return nil, ended, fmt.Errorf("prepare SANY: %w", err)
+	}
+	f, err := t.newFolder(job.Files, "")
+	if err != nil {
+		return nil, ended, err
+	}
+	defer func() { err = multierr.Append(err, f.remove()) }()
+	f.classPath = job.ClassPath
+	read := func(stdout io.Reader) {
+		output, _ = io.ReadAll(stdout) // If it breaks off, the sign of success is missing.
+	}
+	ended, err = t.java(ctx, f, shortRun, read, class, append(args, job.Module+".tla")...)
+	if err != nil {
+		return nil, ended, fmt.Errorf("parse module %s: %w", job.Module, err)
+	}
+	return []byte(f.withoutPath(string(output))), ended, nil
+}
+
+func (t *Tools) parse(ctx context.Context, job Job) error {
+	output, ended, err := t.runParser(ctx, job, "tla2sany.SANY")
 	if err != nil {
 		return err
 	}
-	defer func() { err = multierr.Append(err, f.remove()) }()
-
-	var said []string
-	read := func(stdout io.Reader) {
-		output, _ := io.ReadAll(stdout) // If it breaks off, the line that tells of success is missing.
-		for line := range strings.SplitSeq(string(output), "\n") {
-			said = append(said, strings.TrimRight(line, "\r"))
-		}
-	}
-	ended, err := t.java(ctx, f, shortRun, read, "tla2sany.SANY", module+".tla")
-	if err != nil {
-		return fmt.Errorf("parse module %s: %w", module, err)
-	}
+	said := strings.Split(strings.ReplaceAll(string(output)+"\n"+ended.stderr, "\r", ""), "\n")
 	message, failed := sanyFailure(said)
 	if !failed {
 		// The exit status is 0 in spite of errors, so success must be said in words.
-		if ended.status == 0 && slices.Contains(said, "Semantic processing of module "+module) {
+		if ended.status == 0 && slices.Contains(said, "Semantic processing of module "+job.Module) {
 			return nil
 		}
 		message = fmt.Sprintf("SANY ended with %s: %s", ended.words, firstLine(ended.stderr))
 	}
-	return &RunError{
-		Module: module, ExitStatus: ended.status, Message: f.withoutPath(message), BadInput: failed,
-	}
+	return &RunError{Module: job.Module, ExitStatus: ended.status, Message: message, BadInput: failed}
 }
 
 var (

@@ -40,6 +40,7 @@ var (
 	// such as "line 304, col 17 to line 304, col 29 of module AtomicViewChange".
 	unnamed  = regexp.MustCompile(`^line \d+, col \d+ to line \d+, col \d+ of module `)
 	figures  = regexp.MustCompile(`([\d,]+) states generated, ([\d,]+) distinct states found`)
+	queued   = regexp.MustCompile(`([\d,]+) states left on queue`)
 	walked   = regexp.MustCompile(`([\d,]+) states (?:generated|checked)`)
 	depth    = regexp.MustCompile(`graph search is ([\d,]+)`)
 	initial  = regexp.MustCompile(`: ([\d,]+) (?:distinct )?states? generated`)
@@ -77,6 +78,8 @@ func (v *verdict) onMessage(m message) {
 		headline, state, _ := strings.Cut(m.text, "\n")
 		v.violated(headline)
 		v.step("", state)
+	case codeTemporalViolated:
+		o.TemporalViolation = true
 	case codeDeadlock:
 		o.Property = Deadlock
 	case codeState:
@@ -95,6 +98,9 @@ func (v *verdict) onMessage(m message) {
 		counts(depth, m.text, &o.Depth)
 	case codeFigures:
 		counts(figures, m.text, &o.Generated, &o.Distinct)
+		counts(queued, m.text, &o.Queued)
+	case codeVersion:
+		_, o.Version, _ = strings.Cut(oneLine(m.text), "Version ")
 	case codeActionCoverage:
 		v.covered(m.text)
 	}
@@ -192,6 +198,16 @@ func parseCount(text string) int {
 func (v *verdict) vacuous() bool {
 	return v.complete && !v.walks && v.outcome.Distinct == 0 &&
 		len(v.config.Names("INIT", "SPECIFICATION")) > 0
+}
+
+// isTraceCut reports whether a counterexample ends before the state that breaks the invariant. To
+// print the last step, TLC computes the successors of the state before it again. If
+// another successor has no value, it silently stops (https://github.com/tlaplus/tlaplus/issues/810).
+// With one worker, the depth of the search is the length of the whole counterexample.
+func (v *verdict) isTraceCut() bool {
+	o := &v.outcome
+	return o.Status == Violated && !v.walks && len(v.errors) > 0 &&
+		v.errors[0].code == codeInvariantViolated && len(o.Trace) < o.Depth
 }
 
 // nameTemporal says which properties the violated temporal one may be.

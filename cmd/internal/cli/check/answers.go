@@ -2,6 +2,7 @@ package check
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,7 +39,7 @@ type answers struct {
 }
 
 func (a *answers) answer(ctx context.Context, q question) error {
-	options := check.Options{Workers: runtime.GOMAXPROCS(0)}
+	options := check.Options{Workers: cmp.Or(a.f.own.workers, runtime.GOMAXPROCS(0))}
 	if a.f.engine != verify.EngineTLC {
 		began := time.Now()
 		outcome, err := a.byGo(ctx, q, options)
@@ -55,7 +56,7 @@ func (a *answers) answer(ctx context.Context, q question) error {
 
 func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error {
 	o.Files, o.Config, o.ClassPath = a.dir.modules, q.text, a.dir.classPath
-	o.Server, o.Log = a.server, a.log
+	o.Server, o.Log, o.Dir = a.server, a.log, a.dir.dir
 	if a.f.own.simulate {
 		o.Walks = &a.f.own.walks
 	}
@@ -161,7 +162,9 @@ func (a *answers) reproduce(q question, engine string) string {
 	for _, library := range a.f.own.libraries {
 		line += " --library " + cli.ShellWord(library)
 	}
-	for _, name := range []string{"bug", "spec", "module", "replay", "walks", "steps", "seed"} {
+	for _, name := range []string{
+		"bug", "spec", "module", "replay", "walks", "steps", "seed", "workers",
+	} {
 		if flag := a.command.Flags().Lookup(name); flag.Changed && (name != "bug" || a.f.cfg != "") {
 			line += " --" + name + " " + cli.ShellWord(flag.Value.String())
 		}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -17,11 +18,15 @@ import (
 	"github.com/viewstamp/viewstamp/spec"
 )
 
+// workersMax is the largest value of --workers. It only catches a slip of the finger.
+const workersMax = 1024
+
 // ownFlags ask a question that the manifest does not answer.
 type ownFlags struct {
 	set, libraries       []string
 	spec, module, replay string
 	simulate, keepGoing  bool
+	workers              int
 	walks                check.Walks
 }
 
@@ -32,6 +37,7 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 		"with --spec: also take modules from this folder or jar; may be repeated")
 	flags.BoolVar(&o.keepGoing, "keep-going", false,
 		"after a violation, let TLC search for those of other properties however long it takes")
+	flags.IntVar(&o.workers, "workers", 0, "number of threads for one search (default all CPUs)")
 	flags.StringVar(&o.module, "module", "", "the module of --cfg FILE, if it cannot be inferred")
 	flags.StringVar(&o.replay, "replay", "", "follow this ITF trace in the model; do not search")
 	flags.BoolVar(&o.simulate, "simulate", false, "walk randomly instead of visiting every state")
@@ -46,7 +52,7 @@ func (o *ownFlags) flags(flags *pflag.FlagSet) {
 func (f checkFlags) isOwn(command *cobra.Command) bool {
 	return isFile(f.cfg) || slices.ContainsFunc([]string{
 		"set", "spec", "library", "module", "replay", "simulate", "walks", "steps", "seed", "serve",
-		"keep-going",
+		"keep-going", "workers",
 	}, command.Flags().Changed)
 }
 
@@ -61,11 +67,16 @@ func (f *checkFlags) validateOwn(command *cobra.Command) error {
 	} {
 		if changed(flag) {
 			return cli.Usage(command, "--%s checks the embedded cfgs as they are; it cannot be "+
-				"combined with --set, --spec, --simulate, --replay, --serve or a cfg file", flag)
+				"combined with --set, --spec, --simulate, --replay, --serve, --workers or a cfg file", flag)
 		}
 	}
 	one := f.cfg != "" || f.bug != ""
 	switch {
+	case changed("workers") && (o.workers < 1 || o.workers > workersMax):
+		return cli.Usage(command, "--workers %d: expected 1 to %d", o.workers, workersMax)
+	case changed("workers") && (sampling || changed("serve")):
+		return cli.Usage(command, "--workers has no effect with --simulate, --replay or --serve; "+
+			"leave it out")
 	case len(o.libraries) > 0 && o.spec == "":
 		return cli.Usage(command, "--library needs --spec DIR")
 	case !one && (o.spec == "" || o.replay != ""), one && f.all:
@@ -164,7 +175,7 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 	ctx, stop := f.limits.within(command.Context())
 	defer stop()
 	a := answers{f: f, dir: dir, command: command, report: t.ownReport(f, dir, questions)}
-	a.report.Part, a.server, a.log = f.part, server, t.logTLC
+	a.report.Part, a.server, a.log = f.part, server, warningOnce(t.logTLC)
 	a.alone = len(questions) == 1 && f.part.Shard == nil
 	if f.engine != verify.EngineGo {
 		a.tlc = verify.FindTLC(ctx)
@@ -183,6 +194,18 @@ func (t *tool) checkOwn(command *cobra.Command, f checkFlags, manifest *spec.Man
 			a.refused[0])
 	}
 	return verdict
+}
+
+// warningOnce returns a log that drops a warning which it has shown before, as for an earlier cfg.
+func warningOnce(log func(line string)) func(line string) {
+	var shown sync.Map
+	return func(line string) {
+		if !strings.HasPrefix(line, "warning: ") {
+			log(line)
+		} else if _, repeated := shown.LoadOrStore(line, true); !repeated {
+			log(line)
+		}
+	}
 }
 
 // warnOfSkipped names the cfg files below the folder of --spec that are not among its cfgs.

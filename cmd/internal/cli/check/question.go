@@ -154,7 +154,7 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 		}
 	}
 	if path != "" {
-		if err := q.read(path); err != nil {
+		if err := q.read(path, f.dir != ""); err != nil {
 			return q, err
 		}
 	}
@@ -180,13 +180,15 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 }
 
 // read takes the cfg from a file. It keeps the manifest's expectations if the file equals theirs.
-func (q *question) read(path string) error {
+func (q *question) read(path string, ownModules bool) error {
 	text, err := input.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("--cfg: %w", err)
 	}
 	text = string(unixText([]byte(text)))
-	if strings.TrimSpace(text) == "" {
+	if strings.TrimSpace(text) == "" && ownModules {
+		text = "\n" // It asks for the assumptions only. No text at all would stand for no file.
+	} else if strings.TrimSpace(text) == "" {
 		return fmt.Errorf("--cfg %s: the file is empty, expected a TLC configuration", path)
 	}
 	config, err := parseConfig(path, text)

@@ -90,6 +90,54 @@ func TestOwnSpecsGetTheirVerdictsWithAllThatTLCKnows(t *testing.T) {
 	}
 }
 
+func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]struct {
+		status int
+		text   string
+	}{
+		"features --cfg Plain":                {cli.StatusPassed, "issues/1332"},
+		"features --cfg View":                 {cli.StatusPassed, "assumed: states with the same Parity"},
+		"features --cfg Level":                {cli.StatusPassed, "a state outside of Shallow"},
+		"features --cfg Stored":               {cli.StatusPassed, "4 states"},
+		"features --cfg Register --workers 1": {cli.StatusPassed, "outside of Counted"},
+		"assume-only --cfg Sums":              {cli.StatusPassed, "checked: the assumptions"},
+		"assume-only --cfg Comment":           {cli.StatusPassed, "checked: the assumptions"},
+		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
+		"fresh-pluscal":                       {cli.StatusPassed, "states"},
+
+		"features --cfg Register --workers 2": {cli.StatusUndecided, "add --workers 1"},
+		"features --cfg ViewLive":             {cli.StatusUndecided, "under VIEW"},
+		"features --cfg Clock":                {cli.StatusUndecided, `uses TLCGet("duration")`},
+		"features --cfg Random":               {cli.StatusUndecided, "M.tla:15 uses RandomElement"},
+		"features --cfg Pairs":                {cli.StatusUndecided, "issues/1302"},
+		"features --cfg NoSpec":               {cli.StatusUndecided, "the module has variables"},
+		"features --cfg Type":                 {cli.StatusUndecided, "what a pass means with TYPE"},
+		"stops-early":                         {cli.StatusUndecided, "TLC stopped after"},
+		"except-lost":                         {cli.StatusUndecided, "Slots.tla:7 applies Tail"},
+		"unsummed-pluscal":                    {cli.StatusUndecided, "may be stale"},
+
+		"simulate-liveness --simulate --walks 20": {cli.StatusUndecided, "issues/204"},
+
+		"last-step":           {cli.StatusFailed, "Idle is violated in state 2"},
+		"stale-pluscal":       {cli.StatusUsage, "has changed since its translation"},
+		"newer-tlc":           {cli.StatusUsage, `does not know the register "config"`},
+		"trace-postcondition": {cli.StatusUsage, "does not know POSTCONDITION: name a current"},
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			if os.Getenv(tlc.EnvTools) != "" {
+				t.Skip("these are the results of the pinned TLC")
+			}
+			words := strings.Fields(line)
+			status, text := checkSpec(t, words[0], words[1:]...)
+			require.Equal(t, want.status, status, text)
+			assert.Contains(t, text, want.text)
+			assert.LessOrEqual(t, strings.Count(text, "issues/1332"), 1)
+		})
+	}
+}
+
 func TestTheCounterexampleOfAnOwnSpecIsInTheJSONAndTheITF(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "lasso.itf.json")

@@ -1,0 +1,45 @@
+---- MODULE Lock ----
+(* --algorithm Lock {
+  variable locked = FALSE;
+  process (p \in {1, 2}) {
+    take: await ~locked;
+          locked := TRUE;
+    inside: locked := FALSE;
+  }
+} *)
+\* BEGIN TRANSLATION (chksum(pcal) = "2e4ddd73" /\ chksum(tla) = "5ee33f85")
+VARIABLES locked, pc
+
+vars == << locked, pc >>
+
+ProcSet == ({1, 2})
+
+Init == (* Global variables *)
+        /\ locked = FALSE
+        /\ pc = [self \in ProcSet |-> "take"]
+
+take(self) == /\ pc[self] = "take"
+              /\ ~locked
+              /\ locked' = TRUE
+              /\ pc' = [pc EXCEPT ![self] = "inside"]
+
+inside(self) == /\ pc[self] = "inside"
+                /\ locked' = FALSE
+                /\ pc' = [pc EXCEPT ![self] = "Done"]
+
+p(self) == take(self) \/ inside(self)
+
+(* Allow infinite stuttering to prevent deadlock on termination. *)
+Terminating == /\ \A self \in ProcSet: pc[self] = "Done"
+               /\ UNCHANGED vars
+
+Next == (\E self \in {1, 2}: p(self))
+           \/ Terminating
+
+Spec == Init /\ [][Next]_vars
+
+Termination == <>(\A self \in ProcSet: pc[self] = "Done")
+
+\* END TRANSLATION 
+Exclusive == ~(pc[1] = "inside" /\ pc[2] = "inside")
+====

@@ -1,0 +1,97 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/sany"
+	"github.com/viewstamp/viewstamp/internal/tlccfg"
+)
+
+// TLC visits each state once. That covers all behaviours only if the steps from a state, and the
+// truth of a property in it, depend on nothing but the state.
+
+// The modules all of whose operators depend on their arguments alone, and such operators of the
+// other standard modules. Printing, and writing a file or a register, do not change a result.
+var (
+	pureModules = []string{
+		"Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "Bags", "Json",
+	}
+	pureOperators = []string{
+		":>", "@@", "Any", "Assert", "Permutations", "Print", "PrintT", "SortSeq", "TLCEval", "ToString",
+		"AssertEq", "AssertError", "TLCCache", "TLCFP", "TLCModelValue", "TLCNoOp",
+	}
+)
+
+// The keywords whose definitions decide which states TLC visits or whether a state is right, and
+// those whose definitions only bound the search.
+var (
+	decidingKeywords = []string{
+		"SPECIFICATION", "INIT", "NEXT", "CONSTANT", "VIEW", "SYMMETRY", tlccfg.Invariant,
+		tlccfg.Property,
+	}
+	boundingKeywords = []string{"CONSTRAINT", "ACTION_CONSTRAINT"}
+)
+
+// unsoundOperator returns the first use of an operator whose value is not a function of the state,
+// or "". Assumptions, ALIAS and POSTCONDITION may use any operator, since they steer nothing.
+func (e evidence) unsoundOperator() (reason string) {
+	all := e.roots(slices.Concat(decidingKeywords, boundingKeywords)...)
+	// A register that only an assumption writes is a constant.
+	written := false
+	e.walk(func(n *sany.Node) bool {
+		written = written || e.tree.Operator(n).Standard() == "TLCSet" && registerOf(n) == ""
+		return true
+	}, all...)
+	for _, bounds := range []bool{false, true} {
+		keywords := decidingKeywords
+		if bounds {
+			keywords = boundingKeywords
+		}
+		e.walk(func(n *sany.Node) bool {
+			operator := e.tree.Operator(n)
+			if problem := e.impurity(n, operator, bounds, written); problem != "" {
+				reason = cmp.Or(reason, fmt.Sprintf("TLC found no violation, but %s uses %s", n.Where(),
+					problem))
+			}
+			return operator.Standard() != "TLCSet" && operator.Standard() != "PrintT"
+		}, e.roots(keywords...)...)
+	}
+	return reason
+}
+
+// registerOf returns the name in a call such as TLCGet("level"), or "" for a numbered register.
+func registerOf(call *sany.Node) string {
+	if operands := call.Operands(); len(operands) > 0 {
+		return operands[0].Find("StringValue").Text
+	}
+	return ""
+}
+
+// impurity describes a call that can hide a violation, or returns "". bounds says that the call is
+// part of a constraint, and written that the search writes to numbered registers.
+func (e evidence) impurity(call, operator *sany.Node, bounds, written bool) string {
+	name, register := operator.Standard(), registerOf(call)
+	switch {
+	case name == "" || !operator.IsDefinition(), slices.Contains(pureOperators, name),
+		slices.Contains(pureModules, operator.Body().Module()):
+	case name == "TLCSet" && register == "exit" && e.run.Temporal:
+		return `TLCSet("exit"), after which TLC may skip its last check of the temporal properties`
+	case name == "TLCSet":
+	case name != "TLCGet":
+		return name + ", whose value does not follow from the state, so the search saw only a sample " +
+			"of the behaviours; use \\E or a constant to cover them all"
+	case register == "config", register == "spec", register == "revision":
+	case register == "level" && bounds, register == "" && !written:
+	case register != "":
+		return fmt.Sprintf("TLCGet(%q), whose value depends on the search and not on the state; "+
+			"count in a variable, or bound the search with a CONSTRAINT on the state", register)
+	case !bounds:
+		return "TLCGet of a register that the search writes, so its value does not follow from the " +
+			"state; keep the value in a variable"
+	case e.workers > 1:
+		return "TLCGet of a register that each worker writes for itself; add --workers 1"
+	}
+	return ""
+}

@@ -1,0 +1,82 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/sany"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+// TLC checks the TLA+ translation of a PlusCal algorithm, and not the algorithm. If the algorithm
+// has changed since its translation, the verdict is about an older one.
+
+var (
+	algorithmStart = regexp.MustCompile(`--(fair\s+)?algorithm\b`)
+	// translation has the rest of the first line, with any checksums, and the translation itself.
+	translation = regexp.MustCompile(`(?s)\\\* *BEGIN TRANSLATION([^\n]*)\n(.*?)\\\* *END TRANSLATION`)
+	checksum    = regexp.MustCompile(`(?i)ch(?:ec)?ksum\(p(?:lus)?cal\)\s*(?:=\s*"(\w+)"|\\in STRING)`)
+)
+
+// checkTranslations translates each algorithm of a job's modules again. A translation that is
+// certainly stale is an error. If one cannot be shown to be fresh, doubt says why.
+func checkTranslations(
+	ctx context.Context, tools *tlc.Tools, job tlc.Job, tree *sany.Tree,
+) (doubt string, err error) {
+	for _, module := range tree.Modules() {
+		text := string(job.Files[module+".tla"])
+		old := translation.FindStringSubmatch(text)
+		start := algorithmStart.FindStringSubmatch(text)
+		if old == nil || start == nil {
+			continue
+		}
+		oldSum := checksum.FindStringSubmatch(old[1])
+		if oldSum != nil && oldSum[1] == "" {
+			continue // With "\in STRING" the author says that the two may differ.
+		}
+		fresh, err := tools.Translate(ctx, module, []byte(text))
+		if failure, ok := errors.AsType[*tlc.RunError](err); ok {
+			doubt = fmt.Sprintf("the algorithm in %s.tla cannot be translated, so its translation may be "+
+				"stale: %s", module, failure.Message)
+			continue
+		} else if err != nil {
+			return "", err
+		}
+		now := translation.FindStringSubmatch(string(fresh))
+		if now == nil || slices.Equal(tokensOf(old[2]), tokensOf(now[2])) {
+			continue
+		}
+		remedy := "translate it again with 'java -cp tla2tools.jar pcal.trans " + module + ".tla'"
+		// Some translators give every fair algorithm the same checksum.
+		switch newSum := checksum.FindStringSubmatch(now[1]); {
+		case oldSum != nil && newSum != nil && oldSum[1] != newSum[1]:
+			return "", &tlc.RunError{Module: job.Module, BadInput: true, Message: module +
+				".tla: the PlusCal algorithm has changed since its translation; " + remedy}
+		case oldSum == nil || newSum == nil || start[1] != "":
+			doubt = "the translation in " + module + ".tla is not what the algorithm translates to, " +
+				"so it may be stale; " + remedy
+		}
+	}
+	return doubt, nil
+}
+
+var (
+	comment = regexp.MustCompile(`\\\*[^\n]*|(?s:\(\*.*?\*\))`)
+	token   = regexp.MustCompile(`"[^"\n]*"|\w+|[^\s\w]`)
+	// variableList matches the lists whose order differs between versions of the translator.
+	variableList = regexp.MustCompile(`(VARIABLES|vars == <<|UNCHANGED <<)\s*(\w+(?:\s*,\s*\w+)*)`)
+)
+
+// tokensOf returns the tokens of a translation, without what does not change its meaning.
+func tokensOf(text string) []string {
+	text = variableList.ReplaceAllStringFunc(comment.ReplaceAllString(text, " "), func(s string) string {
+		parts := variableList.FindStringSubmatch(s)
+		names := token.FindAllString(parts[2], -1)
+		return parts[1] + " " + strings.Join(slices.Sorted(slices.Values(names)), " ")
+	})
+	return token.FindAllString(text, -1)
+}

@@ -18,6 +18,8 @@ const (
 	Engine = "z3"
 	// FigureObligations is the number of proved obligations in a check's figures.
 	FigureObligations = "obligations"
+	// FigureConfirmed is the number of instances on which TLC has confirmed a proof.
+	FigureConfirmed = "confirmed_instances"
 	// Suffix ends the name of the module that has the proof for another module.
 	Suffix = "Proof"
 	// openShownMax is the number of open obligations that a check lists.
@@ -66,10 +68,18 @@ func Check(
 		return err
 	}
 	result, err := Prove(ctx, solver, m, o)
+	if err == nil && result.isProved() {
+		result.confirmation, err = result.system.confirm(ctx, tools, solver, o)
+	}
 	if err == nil {
 		result.report(c, solver)
 	}
 	return err
+}
+
+// isProved reports whether the solver's part of the check has passed.
+func (r *Result) isProved() bool {
+	return len(r.Open) == 0 && r.Left == 0 && r.Contradiction == "" && r.Doubt == ""
 }
 
 func (r *Result) report(c *runner.Check, solver *Solver) {
@@ -87,6 +97,8 @@ func (r *Result) report(c *runner.Check, solver *Solver) {
 		c.Fail("the proof is vacuous: %s", r.Contradiction)
 	case r.Doubt != "":
 		c.Reason = "Z3 proved every obligation, but " + r.Doubt
+	case r.confirmation.objection != nil:
+		r.confirmation.objection.report(c)
 	default:
 		r.reportPass(c, solver)
 	}
@@ -108,12 +120,20 @@ func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 	c.Status = runner.Passed
 	c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
 		solver.Version, strings.Join(r.Properties, ", "))
+	r.confirmation.report(c)
 	if len(r.Axioms) > 0 {
 		c.Detail += "assumed: " + count(len(r.Axioms), "axiom") + "\n"
 	}
 	for _, axiom := range r.Axioms {
 		c.Detail += "  " + axiom.Name + ", tested on sets of up to " +
-			count(axiom.Size, "element") + "\n"
+			count(axiom.Size, "element")
+		if !axiom.AnyNumbers {
+			c.Detail += ", and on small numbers only"
+		}
+		c.Detail += "\n"
+	}
+	for _, name := range r.system.outsiders {
+		c.Detail += "assumed: " + name + " has the type of the set that it is chosen outside of\n"
 	}
 	if len(r.Disabled) > 0 {
 		c.Detail += "never enabled in Scope: " + strings.Join(r.Disabled, ", ") + "\n"

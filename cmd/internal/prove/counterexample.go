@@ -17,8 +17,11 @@ func searchBounds(sizeMax int) (bounds []bound) {
 	for size := 1; size <= sizeMax; size++ {
 		bounds = append(bounds, bound{size: size})
 	}
-	return slices.Insert(bounds, min(smallSize, sizeMax), bound{1, 5}, bound{1, 6}, bound{1, 7},
-		bound{1, 8})
+	var manyProcesses []bound
+	for first := int64(5); first <= 8; first++ {
+		manyProcesses = append(manyProcesses, bound{size: 1, first: first})
+	}
+	return slices.Insert(bounds, min(smallSize, sizeMax), manyProcesses...)
 }
 
 // refute looks for a state, or a step, that violates an obligation although everything that the

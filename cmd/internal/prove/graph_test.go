@@ -18,7 +18,7 @@ const invariantStride = 50
 
 // graph explores the translation. It also requires that the invariant, the axioms and the
 // properties hold in a sample of the states, and in one state that enables each action.
-func (in *interpreter) graph() spec.GoldenGraph {
+func (in *cfgInterpreter) graph() spec.GoldenGraph {
 	g, ids := explore.NewGraph(), map[string]explore.StateID{}
 	type entry struct {
 		id    explore.StateID
@@ -26,7 +26,7 @@ func (in *interpreter) graph() spec.GoldenGraph {
 	}
 	var queue []entry
 	add := func(state valuation, initial bool) explore.StateID {
-		text := in.canonical(state)
+		text := in.text(state)
 		if _, seen := ids[text]; !seen {
 			ids[text] = g.AddState([]byte(text), initial)
 			queue = append(queue, entry{ids[text], state})
@@ -40,13 +40,13 @@ func (in *interpreter) graph() spec.GoldenGraph {
 	for i := 0; i < len(queue); i++ {
 		sampled := i%invariantStride == 0
 		for _, e := range in.successors(queue[i].state) {
-			g.AddEdge(queue[i].id, add(e.to, false), e.label)
+			g.AddEdge(queue[i].id, add(e.to, false), in.label(e))
 			sampled = sampled || !taken[e.action]
 			taken[e.action] = true
 		}
 		if sampled {
 			require.Empty(in.t, in.violated(queue[i].state, defInductive, defAxioms, defSafety),
-				in.canonical(queue[i].state))
+				in.text(queue[i].state))
 		}
 	}
 	states, edges, perAction := g.Counts()

@@ -1,46 +1,31 @@
 package prove
 
 import (
-	"fmt"
-	"maps"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/lists"
-	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
-// evaluationSize bounds the quantifiers over Int and Seq(S) when a test evaluates a formula.
-const evaluationSize = 2
-
-// valuation gives explicit values to constants, variables and choices.
-type valuation map[string]smt
-
-func (v valuation) evaluator() *logic.Finite { return logic.NewFinite(evaluationSize, v) }
-
-// interpreter runs the formulas of a proof with the constants of a cfg. They are the formulas that
-// the solver gets: the constants stay unknown in the translation.
-type interpreter struct {
-	*system
-	t      *testing.T
-	values valuation // Of the constants.
+// cfgInterpreter runs the formulas of a proof with the constants of a cfg.
+type cfgInterpreter struct {
+	interpreter
+	t *testing.T
 }
 
-// edge is a step to a state, which includes the history variables.
-type edge struct {
-	action, label string
-	to            valuation
+func newInterpreter(t *testing.T, y *system) *cfgInterpreter {
+	t.Helper()
+	return &cfgInterpreter{interpreter{system: y, values: valuation{}, workMax: math.MaxInt}, t}
 }
 
 // interpret returns nil if the constants of the cfg are outside the proof's Scope.
-func interpret(t *testing.T, m *Module, cfg spec.Cfg) *interpreter {
+func interpret(t *testing.T, m *Module, cfg spec.Cfg) *cfgInterpreter {
 	t.Helper()
-	in := &interpreter{system: newSystem(m, m.bugs(cfg.Bugs())), t: t, values: valuation{}}
+	in := newInterpreter(t, newSystem(m, m.bugs(cfg.Bugs())))
 	for _, name := range in.unknown {
 		if d := m.definitions[name]; d != nil { // A cfg may leave it out.
 			in.values[name] = in.translate(d.body, scope{}).expr
@@ -66,39 +51,9 @@ func interpret(t *testing.T, m *Module, cfg spec.Cfg) *interpreter {
 	return in
 }
 
-func (in *interpreter) initialStates() []edge { return in.take(in.initial, in.values) }
-
-func (in *interpreter) successors(from valuation) []edge { return in.take(in.steps, from) }
-
-func (in *interpreter) take(steps []step, from valuation) (edges []edge) {
-	known := maps.Clone(from)
-	var pick func(st step, rest []choice)
-	pick = func(st step, rest []choice) {
-		e := known.evaluator()
-		if len(rest) > 0 {
-			for _, member := range e.Members(rest[0].set) {
-				known[rest[0].key] = member
-				pick(st, rest[1:])
-			}
-			return
-		}
-		if e.Expand(st.guard) != logic.True {
-			return
-		}
-		to := maps.Clone(in.values)
-		for _, name := range in.variables {
-			to[name] = e.Expand(st.next.values[name])
-		}
-		edges = append(edges, edge{st.action, in.label(st, e), to})
-	}
-	for _, st := range steps {
-		pick(st, st.choices)
-	}
-	return edges
-}
-
 // label returns the call of the step's action, as the golden files have it.
-func (in *interpreter) label(st step, e *logic.Finite) string {
+func (in *cfgInterpreter) label(taken edge) string {
+	st, e := taken.step, taken.from.evaluator()
 	if st.call == nil {
 		return st.action
 	}
@@ -108,21 +63,15 @@ func (in *interpreter) label(st step, e *logic.Finite) string {
 	return st.action + "(" + strings.Join(args, ",") + ")"
 }
 
-// canonical returns the text of a state without its history variables, as TLC's graphs have it.
-func (in *interpreter) canonical(state valuation) string {
-	var text strings.Builder
-	for _, name := range in.variables {
-		if !slices.Contains(in.history, name) {
-			fmt.Fprintf(&text, "/\\ %s = %s\n", name, logic.Format(state[name]))
-		}
-	}
-	parsed, err := tlaval.ParseState([]byte(text.String()))
-	require.NoError(in.t, err, text.String())
-	return string(parsed.AppendCanonical(nil))
+// text returns a state without its history variables, as the graphs of the cfgs have it.
+func (in *cfgInterpreter) text(state valuation) string {
+	return in.canonical(state, lists.Filter(in.variables, func(name string) bool {
+		return !slices.Contains(in.history, name)
+	}))
 }
 
 // violated returns the first conjunct of these lists that is false or undefined in a state, or "".
-func (in *interpreter) violated(state valuation, names ...string) string {
+func (in *cfgInterpreter) violated(state valuation, names ...string) string {
 	e := state.evaluator()
 	for _, list := range names {
 		for _, x := range in.listed(list) {

@@ -14,7 +14,7 @@ import (
 
 // firstViolated follows the shortest counterexample of a mutant's cfg through the translation. It
 // returns the first conjunct of the invariant that fails on the way, or "".
-func (in *interpreter) firstViolated(cfg spec.Cfg) string {
+func (in *cfgInterpreter) firstViolated(cfg spec.Cfg) string {
 	outcome, err := check.Go(in.t.Context(), cfg, check.Options{Workers: 1})
 	require.NoError(in.t, err)
 	require.NotNil(in.t, outcome.Counterexample)
@@ -24,7 +24,7 @@ func (in *interpreter) firstViolated(cfg spec.Cfg) string {
 		for _, e := range edges {
 			next = append(next, in.successors(e.to)...)
 		}
-		edges = slices.DeleteFunc(next, func(e edge) bool { return e.label != step.Label })
+		edges = slices.DeleteFunc(next, func(e edge) bool { return in.label(e) != step.Label })
 		require.NotEmpty(in.t, edges, "the translation lacks the step %s", step.Label)
 		for _, e := range edges {
 			if name := in.violated(e.to, defInductive); name != "" {

@@ -63,6 +63,7 @@ var strict = map[string]func(x []smt) smt{
 	},
 	"SUBSET":         unary(logic.Powerset),
 	"Cardinality":    unary(logic.Card),
+	"IsFiniteSet":    unary(isFiniteSet),
 	"$SetEnumerate":  variadic(logic.Listed),
 	"$CartesianProd": variadic(logic.Product),
 	"$SetOfFcns":     binary(logic.Functions),
@@ -78,6 +79,13 @@ var strict = map[string]func(x []smt) smt{
 	"Head":       func(x []smt) smt { return logic.Apply(x[0], one) },
 	"Tail":       func(x []smt) smt { return logic.SubSeq(x[0], logic.Int(2), logic.Len(x[0])) },
 	"SubSeq":     func(x []smt) smt { return logic.SubSeq(x[0], x[1], x[2]) },
+}
+
+// isFiniteSet is TRUE for a set whose form shows that it is finite. It fails for any other.
+func isFiniteSet(set smt) smt {
+	logic.ElementSort(set)
+	logic.RequireFinite(set)
+	return logic.True
 }
 
 // preconditions tell when the partial operators of strict are defined.
@@ -190,11 +198,14 @@ func (t *translator) cases(x *expr, arms []*expr, s scope) value {
 		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
 	test, then := arms[0].args[0], arms[0].args[1]
-	if test.kind == kindString { // SANY's form of OTHER.
+	if test.isOther() {
 		return t.translate(then, s)
 	}
 	return t.conditional(test, then, s, func() value { return t.cases(x, arms[1:], s) })
 }
+
+// isOther reports whether the test of a CASE arm is OTHER, which SANY writes as a string.
+func (x *expr) isOther() bool { return x.kind == kindString }
 
 func (t *translator) record(x *expr, s scope) value {
 	fields, defined := map[string]smt{}, logic.True
@@ -247,7 +258,7 @@ func (t *translator) selectSeq(x *expr, s scope) value {
 	items := logic.Image(logic.Domain(seq.expr), func(i smt) smt { return logic.Apply(seq.expr, i) })
 	f, defined := over(value{items, seq.defined}, func(item smt) value {
 		s.lexical = test.within
-		return t.translate(test.expr, s.bind(test.params[0], item))
+		return t.translate(test.expr, s.bind(test.def.params[0], item))
 	})
 	return value{logic.SelectSeq(seq.expr, f), defined}
 }
@@ -262,6 +273,7 @@ func (t *translator) quantifier(x *expr, bindings []binding, s scope) value {
 		return v
 	}
 	set := t.translate(bindings[0].to, s)
+	t.unbounded = t.unbounded || !logic.IsFinite(set.expr)
 	f, defined := over(set, func(member smt) value {
 		return t.quantifier(x, bindings[1:], s.bind(bindings[0].id, member))
 	})
@@ -291,6 +303,7 @@ func (t *translator) binder(x *expr, s scope) value {
 	case f == nil:
 		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
+	t.unbounded = t.unbounded || !logic.IsFinite(set.expr)
 	if below := t.order(x, set.expr, s); below != nil {
 		nonempty := logic.Exists(set.expr, func(smt) smt { return logic.True })
 		defined = logic.And(defined, t.needs(x, nonempty), t.needs(x, logic.IsOrder(set.expr, below)))

@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,13 +12,6 @@ import (
 
 // vacuityLimit is the limit for an attempt to derive FALSE from hypotheses.
 const vacuityLimit = 100_000
-
-// Axiom is an assumed fact.
-type Axiom struct {
-	Name string
-	// Size is that of the largest sets on which the axiom held. It is 0 if no test had a state.
-	Size int
-}
 
 // checkPremises examines what the obligations assume. Anything follows from a false axiom or from
 // a Scope that cannot hold, so the proof counts only if this finds nothing.
@@ -42,59 +36,8 @@ func (y *system) checkPremises(
 		return err
 	}
 	for _, axiom := range r.Axioms {
-		if axiom.Size == 0 {
-			r.Doubt = "the axiom " + axiom.Name + " could not be tested on any state in Scope; " +
-				"let Scope allow smaller constants too, or raise --size"
-		}
+		r.Doubt = cmp.Or(r.Doubt, axiom.doubt())
 	}
-	return nil
-}
-
-// testAxiom looks for constants in Scope and variables of the right shapes that violate an axiom.
-func (y *system) testAxiom(
-	ctx context.Context, solver *Solver, x *expr, sizeMax int, r *Result,
-) error {
-	axiom := y.formula(x, scope{})
-	symbols := logic.Symbols(axiom.expr, axiom.defined)
-	read := lists.Filter(y.variables, func(name string) bool { return symbols[name] })
-	premise := logic.And(y.scope.expr, axiom.defined)
-	for _, name := range read {
-		premise = logic.And(premise, logic.Member(y.now.values[name], y.shapes[name]))
-	}
-	violation, tested := y.ask(logic.And(premise, logic.Not(axiom.expr)), read, nil), 0
-	for size := 1; size <= sizeMax; size++ {
-		if tested == 0 { // A test shows nothing unless some state of this size is in Scope.
-			some, err := y.search(ctx, solver, y.ask(premise, read, nil), bound{size: size})
-			if err != nil {
-				return err
-			}
-			if some.tooLarge {
-				break
-			}
-			if some.example == nil {
-				continue
-			}
-		}
-		found, err := y.search(ctx, solver, violation, bound{size: size})
-		if err != nil {
-			return err
-		}
-		if found.example != nil {
-			found.example.shrink(violation)
-			o := &Obligation{Goal: x.name, Action: defAxioms, variables: read}
-			text, err := y.describe(found.example, o)
-			r.Open = append(r.Open, Open{Obligation: o, Counterexample: text})
-			return err
-		}
-		if found.exhausted {
-			tested = size
-		}
-		// Each successful proof pays for these tests.
-		if found.tooLarge || found.costly && size >= smallSize {
-			break
-		}
-	}
-	r.Axioms = append(r.Axioms, Axiom{x.name, tested})
 	return nil
 }
 

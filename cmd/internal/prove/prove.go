@@ -25,6 +25,9 @@ const (
 	DefaultSize = 6
 	// searchesMax is the number of open obligations for which a counterexample is sought.
 	searchesMax = 4
+	// A second attempt at an obligation gets 1/retryShare of the limit. Its steps take longer, and
+	// each run on a wrong invariant pays for one such attempt.
+	retryShare = 10
 )
 
 // Options change how a proof is checked. The zero value checks all of it, on one core.
@@ -36,6 +39,12 @@ type Options struct {
 	Only    *regexp.Regexp // If not nil, selects obligations by name.
 	Bugs    []string       // Replaces the value of the constant Bugs.
 	Dump    string         // If not empty, a folder for the solver's input files.
+	// States is the most states of each instance on which TLC confirms the proof. 0 stands for
+	// [DefaultStates], and a negative number leaves the proof unconfirmed.
+	States int
+
+	// modelBased lets the solver instantiate quantifiers from candidate models too.
+	modelBased bool
 }
 
 // Result is what [Prove] found.
@@ -54,6 +63,10 @@ type Result struct {
 	Doubt string
 	// Disabled lists the actions that can never happen.
 	Disabled []string
+
+	system *system
+	// confirmation is what TLC found. It stays empty unless the solver's part is complete.
+	confirmation confirmation
 }
 
 // Open is an obligation that is not proved, or an axiom that is false.
@@ -75,7 +88,7 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 	y := newSystem(m, m.bugs(o.Bugs))
 	r = &Result{
 		Properties: lists.Map(y.listed(defSafety), func(x *expr) string { return x.name }),
-		Overrides:  y.overrides,
+		Overrides:  y.overrides, system: y,
 	}
 	all := y.obligations()
 	selected := lists.Filter(all, func(ob *Obligation) bool {
@@ -84,6 +97,9 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 	r.Obligations, r.Left = len(selected), len(all)-len(selected)
 	o.Limit, o.Size = cmp.Or(o.Limit, DefaultLimit), cmp.Or(o.Size, DefaultSize)
 	answers, err := solver.decide(ctx, selected, o)
+	if err == nil {
+		err = solver.retry(ctx, selected, answers, o)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -124,6 +140,24 @@ func (m *Module) bugs(names []string) map[string]smt {
 	return map[string]smt{"Bugs": logic.Listed(lists.Map(names, logic.Text)...)}
 }
 
+// retry gives the open obligations to model-based instantiation, which finds terms that no trigger
+// supplies, and replaces the answers that improve. An attempt without success uses its whole limit,
+// so retry stops at the first one: the proof is then incomplete anyway.
+func (s *Solver) retry(ctx context.Context, all []*Obligation, answers []answer, o Options) error {
+	o.Limit, o.Dump, o.modelBased = max(o.Limit/retryShare, 1), "", true
+	for i := range all {
+		if answers[i].verdict == unsat {
+			continue
+		}
+		again, err := s.decide(ctx, all[i:i+1], o)
+		if err != nil || again[0].verdict != unsat {
+			return err
+		}
+		answers[i] = again[0]
+	}
+	return nil
+}
+
 // decide returns the solver's answer for each obligation.
 func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]answer, error) {
 	answers := make([]answer, len(all))
@@ -139,7 +173,8 @@ func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]an
 			if err != nil {
 				return err
 			}
-			q := query{script: proofOptions + script, seed: o.Seed, limit: o.Limit, check: proofCheck}
+			script = proofOptions(o.modelBased) + script
+			q := query{script: script, seed: o.Seed, limit: o.Limit, check: proofCheck}
 			if o.Dump != "" {
 				name := fmt.Sprintf("%d-%s.smt2", i, strings.ReplaceAll(obligation.Name(), "/", "-"))
 				if err := os.WriteFile(filepath.Join(o.Dump, name), []byte(q.text()), 0o644); err != nil {

@@ -115,7 +115,7 @@ func TestRandomExpressionsHaveTheValuesThatTLCComputes(t *testing.T) {
 		body += fmt.Sprintf("E%d == %s\n", k, texts[k])
 	}
 	y := newSystem(parseFiles(t, moduleFiles(body), "M"), nil)
-	state := (&interpreter{system: y, t: t, values: valuation{}}).initialStates()[0].to
+	state := newInterpreter(t, y).initialStates()[0].to
 	invariants, undefined := "", 0
 	for k := range count {
 		v, e := y.translate(y.module.definitions[fmt.Sprint("E", k)].body, scope{}), state.evaluator()

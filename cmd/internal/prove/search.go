@@ -12,6 +12,8 @@ const (
 	// searchLimit is the solver's resource limit for one search.
 	searchLimit = 10_000_000
 	searchCheck = "(check-sat-using (then simplify bit-blast sat))"
+	// integerSearchLimit is lower, because a unit of arithmetic takes longer than one of SAT.
+	integerSearchLimit = 1_000_000
 	// A cheap search stays within these. One more element can cost ten times as much.
 	cheapVisits, cheapResources = 10_000, 300_000
 )
@@ -23,6 +25,8 @@ type bound struct {
 	// first, if not 0, is the value of the first constant. That is usually the number of processes,
 	// and a mistake in the size of a quorum may show only with many.
 	first int64
+	// anyNumbers lifts the limit on the unknown numbers. Intervals must still fit into size.
+	anyNumbers bool
 }
 
 // question asks for values of some unknowns that satisfy a formula.
@@ -75,9 +79,11 @@ func (y *system) search(ctx context.Context, solver *Solver, q question, b bound
 	if err != nil {
 		return finding{tooLarge: true}, nil //nolint:nilerr // The formula is beyond the search.
 	}
-	a, err := solver.run(ctx, query{
-		script: search.Script, limit: searchLimit, check: searchCheck, after: search.Request,
-	})
+	run := query{script: search.Script, limit: searchLimit, check: searchCheck, after: search.Request}
+	if b.anyNumbers {
+		run.limit, run.check = integerSearchLimit, proofCheck
+	}
+	a, err := solver.run(ctx, run)
 	result := finding{
 		exhausted: a.verdict == unsat, tooLarge: a.verdict == unknown,
 		costly: visits > cheapVisits || a.resources > cheapResources,
@@ -112,6 +118,9 @@ func (y *system) expand(q question, b bound) (search *logic.Search, visits int, 
 	}
 	q.state.store(finite, known)
 	all := []smt{finite.Expand(q.formula)}
+	if b.anyNumbers {
+		return logic.NewIntegerSearch(logic.And(all[0], finite.Bounds()), explicit), finite.Work(), nil
+	}
 	size := int64(b.size)
 	low, high := logic.Extremes(y.scope.expr)
 	small := logic.Interval(

@@ -70,12 +70,13 @@ type answer struct {
 	output    string
 }
 
-// For a proof, Z3 instantiates quantifiers by their triggers only. That is predictable, and an
-// attempt without success usually ends at once.
-const (
-	proofOptions = "(set-option :auto_config false)(set-option :smt.mbqi false)\n"
-	proofCheck   = "(check-sat-using smt)"
-)
+const proofCheck = "(check-sat-using smt)"
+
+// proofOptions returns the solver's settings for a proof. At first Z3 instantiates quantifiers by
+// their triggers only. That is predictable, and an attempt without success usually ends at once.
+func proofOptions(modelBased bool) string {
+	return fmt.Sprintf("(set-option :auto_config false)(set-option :smt.mbqi %t)\n", modelBased)
+}
 
 var resourceCount = regexp.MustCompile(`(?m)^\(:rlimit (\d+)\)$`)
 

@@ -30,6 +30,8 @@ type splitter struct {
 	initial bool
 	// actions has the name of each action, even if the scope disables it.
 	actions []string
+	// entered has the actions, and the definitions through which Next chooses among them.
+	entered map[string]*definition
 	// defined has, for each action, the formulas which say that its expressions are defined.
 	defined map[string][]smt
 }
@@ -77,10 +79,19 @@ func (p *splitter) split(x *expr, s scope, st step) []step {
 	if !x.isConjunction() && !p.assigns(x, s, st, nil) {
 		return given(st, p.value(x, s, st))
 	}
-	if body, inner := p.unfold(x, s); body != nil {
+	if body, inner := p.open(x, s); body != nil {
 		return p.split(body, inner, p.enter(x, s, st))
 	}
 	return p.splitBuiltIn(x, s, st)
+}
+
+// open is [translator.unfold] for a part of an action that assigns variables.
+func (p *splitter) open(x *expr, s scope) (*expr, scope) {
+	if d := p.callee(x, s); d != nil && d.recursive {
+		x.refuse("%s is recursive and assigns variables, which the prover cannot follow; "+
+			"use \\E or a function instead", d.name)
+	}
+	return p.unfold(x, s)
 }
 
 // enter names the step after the first definition that is more than a choice among others.
@@ -93,6 +104,7 @@ func (p *splitter) enter(x *expr, s scope, st step) step {
 		body = body.args[0]
 	}
 	st.action = x.name
+	p.entered[x.name] = x.def
 	if !body.isDisjunction() || !offersActions(body) {
 		st.call, st.scope = x, s
 		if !slices.Contains(p.actions, x.name) {
@@ -125,6 +137,8 @@ func (p *splitter) splitBuiltIn(x *expr, s scope, st step) (steps []step) {
 		c := p.value(x.args[0], s, st)
 		steps = slices.Concat(
 			p.each(given(st, c), x.args[1], s), p.each(given(st, logic.Not(c)), x.args[2], s))
+	case x.is("$Case"):
+		steps = p.cases(x, x.args, s, st)
 	case x.is("$BoundedExists"):
 		for _, b := range x.bindings {
 			chosen, member := choose(st, b.name, p.value(b.to, s, st))
@@ -138,7 +152,25 @@ func (p *splitter) splitBuiltIn(x *expr, s scope, st step) (steps []step) {
 		steps = p.unchanged(x.args[0], s, st)
 	default:
 		x.refuse("cannot tell what this assigns; use x' = e, x' \\in S or UNCHANGED, " +
-			"combined by /\\, \\/, \\E and IF")
+			"combined by /\\, \\/, \\E, IF and CASE")
+	}
+	return steps
+}
+
+// cases takes the first arm that applies, as TLC does.
+func (p *splitter) cases(x *expr, arms []*expr, s scope, st step) []step {
+	if len(arms) == 0 {
+		p.require(st, p.needs(x, logic.False))
+		return nil
+	}
+	test, then := arms[0].args[0], arms[0].args[1]
+	if test.isOther() {
+		return p.split(then, s, st)
+	}
+	c := p.value(test, s, st)
+	steps := p.each(given(st, c), then, s)
+	for _, rest := range given(st, logic.Not(c)) {
+		steps = append(steps, p.cases(x, arms[1:], s, rest)...)
 	}
 	return steps
 }
@@ -165,7 +197,7 @@ func (p *splitter) assign(st step, name string, to smt) step {
 }
 
 func (p *splitter) unchanged(x *expr, s scope, st step) []step {
-	if body, inner := p.unfold(x, s); body != nil {
+	if body, inner := p.open(x, s); body != nil {
 		return p.unchanged(body, inner, st)
 	}
 	name := p.variable(x, s)
@@ -190,12 +222,12 @@ func (p *splitter) unchanged(x *expr, s scope, st step) []step {
 func (p *splitter) variable(x *expr, s scope) string {
 	for x.kind == kindParameter || x.kind == kindDeclared {
 		body, inner := p.unfold(x, s)
-		if body == nil {
+		if body == nil || len(x.args) > 0 {
 			break
 		}
 		x, s = body, inner
 	}
-	if x.kind != kindDeclared || p.shapes[x.name] == nil {
+	if !p.module.isVariable(x) {
 		return ""
 	}
 	return x.name
@@ -224,16 +256,17 @@ func (p *splitter) assigns(x *expr, s scope, st step, calls []*definition) bool 
 	if x.is("UNCHANGED") || p.assigned(x, s, st) != "" {
 		return true
 	}
-	if x.kind == kindDefined {
-		if x.def.recursive && slices.Contains(calls, x.def) {
+	if d := p.callee(x, s); d != nil && d.recursive {
+		if slices.Contains(calls, d) {
 			return false
 		}
-		calls = append(calls, x.def)
+		calls = append(calls, d)
 	}
 	if body, inner := p.unfold(x, s); body != nil {
 		return p.assigns(body, inner, st, calls)
 	}
-	if x.isConjunction() || x.isDisjunction() || x.is("$IfThenElse", "$BoundedExists") {
+	if x.isConjunction() || x.isDisjunction() ||
+		x.is("$IfThenElse", "$Case", "$Pair", "$BoundedExists") {
 		return slices.ContainsFunc(x.args, func(arg *expr) bool { return p.assigns(arg, s, st, calls) })
 	}
 	return false

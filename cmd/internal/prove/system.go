@@ -30,13 +30,16 @@ type system struct {
 	fixed     map[string]smt // The values that replace those of Scope.
 	overrides []string       // The definitions to which Scope gives values, with their lines.
 	unknown   []string       // The constants that have no fixed value.
+	outsiders []string       // The unknown constants that are defined as CHOOSE v : v \notin S.
 	shapes    map[string]smt // The set of the possible values of each variable.
-	variables []string       // In the order of Shapes.
+	variables []string       // Each after those that its set in Shapes reads.
 	history   []string       // The variables that only the proof has.
 	initial   []step
 	steps     []step
 	actions   []string         // Of Next, in order.
 	defined   map[string][]smt // For Init and each action.
+	// entered has the actions, and the definitions through which Next chooses among them.
+	entered map[string]*definition
 }
 
 // newSystem translates a module. The values in fixed replace those that Scope gives.
@@ -55,6 +58,7 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 	}
 	y.fixed, y.hazards = fixed, hazards
 	y.readScope(fixed)
+	y.readOutsiders()
 	y.readShapes()
 	y.readNamed()
 	y.readSteps()
@@ -63,17 +67,27 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 
 func (y *system) readScope(fixed map[string]smt) {
 	y.scope = total(logic.True)
-	for _, c := range y.module.conjuncts(defScope) {
+	all := y.module.conjuncts(defScope)
+	for i, c := range all {
 		if name := y.constantOf(c); name != "" {
+			isUse := func(x *expr) bool { return x.id == c.args[0].id }
+			for _, earlier := range append(all[:i:i], c.args[1]) {
+				if earlier.reaches(isUse) {
+					earlier.refuse("Scope uses %s before it gives it its values; reorder the conjuncts", name)
+				}
+			}
 			y.declare(c, name, fixed[name])
 			if fixed[name] != nil {
 				continue
 			}
 		}
-		v := y.translate(c, scope{})
-		y.scope.defined = logic.And(y.scope.defined, logic.Implies(y.scope.expr, v.defined))
-		y.scope.expr = logic.And(y.scope.expr, v.expr)
+		y.assumeOfConstants(y.formula(c, scope{}))
 	}
+}
+
+func (y *system) assumeOfConstants(v value) {
+	y.scope.defined = logic.And(y.scope.defined, logic.Implies(y.scope.expr, v.defined))
+	y.scope.expr = logic.And(y.scope.expr, v.expr)
 }
 
 // constantOf returns the constant to which a conjunct of Scope gives its values, or "". As in a
@@ -85,8 +99,8 @@ func (y *system) constantOf(c *expr) string {
 	left := c.args[0]
 	literal := left.kind == kindDefined &&
 		(left.def.body.is("TRUE", "FALSE") || left.def.body.kind == kindNumber)
-	if len(left.args) > 0 || y.constants[left.name] != nil ||
-		slices.Contains(y.module.variables, left.name) || left.kind != kindDeclared && !literal {
+	if len(left.args) > 0 || y.constants[left.name] != nil || !y.module.owns(left) ||
+		y.module.isVariable(left) || left.kind != kindDeclared && !literal {
 		return ""
 	}
 	return left.name
@@ -108,40 +122,81 @@ func (y *system) declare(c *expr, name string, fixed smt) {
 		body := left.def.body
 		y.overrides = append(y.overrides, name+" == "+body.name+" ("+body.where+")")
 	}
-	clear(y.memo) // An earlier conjunct may have used the definition that name replaces.
 }
 
+// readOutsiders declares a constant for each definition such as None == CHOOSE v : v \notin S that
+// the proof uses. A cfg gives it a model value. Here it has the type of the members of S.
+func (y *system) readOutsiders() {
+	for _, name := range slices.Sorted(maps.Keys(y.module.definitions)) {
+		d := y.module.definitions[name]
+		if len(d.params) > 0 || !d.body.is("$UnboundedChoose") || !d.body.args[0].is(`\notin`) ||
+			d.body.args[0].args[0].id != d.body.bindings[0].id || !y.uses(d) {
+			continue
+		}
+		set := y.translate(d.body.args[0].args[1], scope{})
+		sort := set.expr.Sort()
+		if sort != logic.Integers().Sort() && sort != logic.Listed(logic.Text("")).Sort() {
+			d.body.refuse("%s can stand only for a value outside a set of numbers or strings; "+
+				"use <<>> and <<x>> for another optional value", name)
+		}
+		y.constants[name] = logic.Symbol(name, logic.ElementSort(set.expr))
+		y.unknown, y.outsiders = append(y.unknown, name), append(y.outsiders, name)
+		y.assumeOfConstants(value{logic.Not(logic.Member(y.constants[name], set.expr)), set.defined})
+	}
+}
+
+// uses reports whether the specification or a claim of the proof depends on a definition.
+func (y *system) uses(d *definition) bool {
+	roots := append([]string{defInit, defNext}, renamable...)
+	return slices.ContainsFunc(roots, func(name string) bool {
+		root := y.module.definitions[name]
+		return root != nil && root.body.reaches(func(x *expr) bool { return x.def == d })
+	})
+}
+
+// readShapes gives each variable the set of the first conjunct x \in S or x \subseteq S that it can
+// use. S may read other variables, as in i \in 1..Len(s), so they must get their sets first. All
+// conjuncts of Shapes are proved, whether or not they give a variable its set.
 func (y *system) readShapes() {
-	now := &state{map[string]smt{}}
-	for _, c := range y.module.conjuncts(defShapes) {
-		y.readShape(c, now)
-	}
-	for _, name := range slices.Sorted(slices.Values(y.module.variables)) {
-		if now.values[name] == nil {
-			y.module.definitions[defShapes].body.refuse("Shapes needs a conjunct %s \\in set", name)
+	y.now = &state{map[string]smt{}}
+	lacksSet := func(x *expr) bool { return y.module.isVariable(x) && y.shapes[x.name] == nil }
+	all := flattened(y.module.definitions[defShapes].body)
+	for before := -1; before < len(y.variables); {
+		before = len(y.variables)
+		for _, c := range all {
+			if c.is(`\in`, `\subseteq`) && lacksSet(c.args[0]) && !c.args[1].reaches(lacksSet) {
+				y.readShape(c)
+			}
 		}
 	}
-	y.now = now
+	for _, name := range y.module.variables {
+		if y.shapes[name] == nil {
+			y.module.definitions[defShapes].body.refuse("Shapes needs a conjunct %s \\in set, whose "+
+				"set does not depend on %[1]s", name)
+		}
+	}
 }
 
-func (y *system) readShape(c *expr, now *state) {
-	defer c.locate()
-	if c.kind == kindDefined && len(c.args) == 0 && !c.def.recursive { // Such as TypeOK.
-		for _, inner := range c.def.body.conjuncts() {
-			y.readShape(inner, now)
+// flattened returns the conjuncts of x. It replaces a name such as TypeOK by its own conjuncts.
+func flattened(x *expr) (all []*expr) {
+	for _, c := range x.conjuncts() {
+		if c.kind == kindDefined && len(c.args) == 0 && !c.def.recursive {
+			all = append(all, flattened(c.def.body)...)
+		} else {
+			all = append(all, c)
 		}
-		return
 	}
-	if !c.is(`\in`, `\subseteq`) || c.args[0].kind != kindDeclared ||
-		!slices.Contains(y.module.variables, c.args[0].name) || now.values[c.args[0].name] != nil {
-		c.refuse("Shapes needs one conjunct `x \\in set` for each variable x, and no other")
-	}
+	return all
+}
+
+func (y *system) readShape(c *expr) {
+	defer c.locate()
 	name, shape := c.args[0].name, y.translate(c.args[1], scope{}).expr
 	if c.is(`\subseteq`) {
 		shape = logic.Powerset(shape)
 	}
 	y.variables = append(y.variables, name)
-	y.shapes[name], now.values[name] = shape, logic.Unknown(name, shape)
+	y.shapes[name], y.now.values[name] = shape, logic.Unknown(name, shape)
 }
 
 func (y *system) readNamed() {
@@ -171,7 +226,10 @@ func (y *system) readSteps() {
 	for i, st := range y.initial {
 		y.initial[i] = y.record(first, st, y.module.definitions[defHistory+defInit], scope{})
 	}
-	later := &splitter{translator: y.translator, shapes: y.shapes, defined: y.defined}
+	y.entered = map[string]*definition{}
+	later := &splitter{
+		translator: y.translator, shapes: y.shapes, defined: y.defined, entered: y.entered,
+	}
 	y.steps = later.split(y.module.definitions[defNext].body, scope{}, start(defNext))
 	for i, st := range y.steps {
 		d, s := y.historyOf(st)

@@ -55,7 +55,8 @@ type names struct {
 	id     string
 	bound  smt
 	expr   *expr
-	params []string // If expr is the body of an operator.
+	def    *definition // If expr is the body of an operator.
+	primed bool        // Whether bound was translated with the variables' next values.
 	within lexical
 	next   *names
 }
@@ -83,7 +84,7 @@ func (n *names) find(id string) *names {
 }
 
 func (s scope) bind(id string, t smt) scope {
-	s.local = &names{id: id, bound: t, next: s.local}
+	s.local = &names{id: id, bound: t, primed: s.primed, next: s.local}
 	return s
 }
 
@@ -101,7 +102,9 @@ type translator struct {
 	named     []string
 	memo      map[memoKey]value
 	calls     []*definition // Those whose bodies are being translated.
-	hazards   *hazards      // Not nil only in a translation that explains a counterexample.
+	// unbounded is set once a quantifier or CHOOSE over an infinite set has been translated.
+	unbounded bool
+	hazards   *hazards // Not nil only in a translation that explains a counterexample.
 }
 
 func (t *translator) translate(x *expr, s scope) value {
@@ -131,13 +134,16 @@ func (t *translator) translateNew(x *expr, s scope) value {
 	case kindOperator:
 		x.refuse("the operator %s cannot be an argument here", x.name)
 	}
-	if t.isTopLevel(x, s) && slices.Contains(t.named, x.name) {
+	if t.isFolded(x, s) {
 		return t.fold(x, s)
 	}
 	if body, inner := t.unfold(x, s); body != nil {
-		return t.call(x, body, inner)
+		return t.call(x, t.callee(x, s), body, inner)
 	}
 	if name := s.local.find(x.id); name != nil {
+		if x.id == "@" && name.primed != s.primed {
+			x.refuse("@ cannot be primed; write the expression that it stands for")
+		}
 		return total(name.bound)
 	}
 	return total(t.declared(x, s))
@@ -147,16 +153,39 @@ func (t *translator) isTopLevel(x *expr, s scope) bool {
 	return x.kind == kindDefined && s.local.find(x.id) == nil
 }
 
+// isFolded reports whether x calls a definition that Named lists, and that [translator.fold] can
+// translate. A fold passes the values of its arguments, and a value cannot be primed. So
+// Changed(v) == v' # v is translated like any other definition.
+func (t *translator) isFolded(x *expr, s scope) bool {
+	if !t.isTopLevel(x, s) || !slices.Contains(t.named, x.name) || t.isOverridden(x) {
+		return false
+	}
+	return len(x.args) == 0 || !x.def.body.reaches(func(y *expr) bool { return y.is("'") })
+}
+
+// isOverridden reports whether x uses a definition to which Scope has given a value.
+func (t *translator) isOverridden(x *expr) bool {
+	return t.constants[x.name] != nil && t.module.owns(x)
+}
+
+// callee returns the definition that x calls, also through an operator parameter, or nil.
+func (t *translator) callee(x *expr, s scope) *definition {
+	if target := t.target(x, s); target != nil {
+		return target.def
+	}
+	return nil
+}
+
 // call translates the body that x stands for. A recursive call has no value, so a proof must show
 // that evaluation never reaches it.
-func (t *translator) call(x, body *expr, inner scope) value {
-	if x.kind != kindDefined || !x.def.recursive {
+func (t *translator) call(x *expr, d *definition, body *expr, inner scope) value {
+	if d == nil || !d.recursive {
 		return t.translate(body, inner)
 	}
-	if slices.Contains(t.calls, x.def) {
+	if slices.Contains(t.calls, d) {
 		return value{logic.Undefined(), t.needs(x, logic.False)}
 	}
-	t.calls = append(t.calls, x.def)
+	t.calls = append(t.calls, d)
 	defer func() { t.calls = t.calls[:len(t.calls)-1] }()
 	return t.translate(body, inner)
 }
@@ -168,8 +197,10 @@ func (t *translator) unfold(x *expr, s scope) (*expr, scope) {
 	switch x.kind {
 	case kindLet:
 		for _, d := range x.locals {
-			inner.local = &names{id: d.id, expr: d.body, params: d.params, next: inner.local}
-			inner.local.within = inner.lexical
+			inner.local = &names{id: d.id, expr: d.body, def: d, next: inner.local}
+		}
+		for n := inner.local; n != s.local; n = n.next { // RECURSIVE lets one use a later one.
+			n.within = inner.lexical
 		}
 		return x.args[0], inner
 	case kindInstance:
@@ -183,8 +214,8 @@ func (t *translator) unfold(x *expr, s scope) (*expr, scope) {
 		return nil, s
 	}
 	inner.lexical = target.within
-	for i, id := range target.params {
-		inner.local = t.closure(id, x.args[i], s, inner.local)
+	for i, arg := range x.args {
+		inner.local = t.closure(target.def.params[i], arg, s, inner.local)
 	}
 	return target.expr, inner
 }
@@ -196,10 +227,10 @@ func (t *translator) target(x *expr, s scope) *names {
 		return s.instance.find(x.id)
 	case !t.isTopLevel(x, s):
 		return s.local.find(x.id)
-	case t.constants[x.name] != nil && t.module.definitions[x.name] == x.def:
+	case t.isOverridden(x):
 		return nil
 	}
-	return &names{expr: x.def.body, params: x.def.params, within: lexical{instance: s.instance}}
+	return &names{expr: x.def.body, def: x.def, within: lexical{instance: s.instance}}
 }
 
 // closure binds id to an argument, which is translated where it is used.
@@ -220,6 +251,10 @@ func (t *translator) closure(id string, arg *expr, s scope, next *names) *names 
 }
 
 func (t *translator) declared(x *expr, s scope) smt {
+	if !t.module.owns(x) {
+		x.refuse("the prover cannot tell what %s stands for here; move the INSTANCE or definition "+
+			"that uses it out of its LET", x.name)
+	}
 	if c := t.constants[x.name]; c != nil {
 		return c
 	}
@@ -247,7 +282,7 @@ func (t *translator) fold(x *expr, s scope) value {
 		defined = append(defined, arg.defined)
 		inner = inner.bind(id, v)
 	}
-	body := t.call(x, x.def.body, inner)
+	body := t.call(x, x.def, x.def.body, inner)
 	lambda := logic.Lambda(variables, body.expr)
 	if !lambda.IsClosed() {
 		x.refuse("%s cannot be Named, because it depends on a parameter of an INSTANCE", x.name)

@@ -30,7 +30,7 @@ func (t *translator) needs(x *expr, condition smt) smt {
 // hazard says what x does when it has no value.
 func (x *expr) hazard() string {
 	switch {
-	case x.kind == kindDefined:
+	case x.kind != kindBuiltIn:
 		return "calls " + x.name + " recursively, which the prover cannot follow; " +
 			"use a quantifier or Cardinality instead"
 	case x.is("$RcdSelect"):

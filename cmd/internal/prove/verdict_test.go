@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -43,18 +44,20 @@ Count(S) == IF S = {} THEN 0 ELSE 1 + Count(S \ {CHOOSE n \in S : TRUE})
 Counted == Count(ready) >= 0
 Divide(n) == 1 \div n >= 0 /\ UNCHANGED <<ready, done>>
 Dividing == \E n \in Nodes : Divide(n)
-Vast == done => \A k \in 1..4000000 : k > 0`
+Vast == done => \A k \in 1..4000000 : k > 0
+Low == \A n \in ready : n < 100
+Square == \A n \in Nat : n * n # 1000000
+Handful == Cardinality(ready) < 50
+Late == Nodes \in SUBSET (IF Careful THEN {} ELSE {1}) /\ Careful \in BOOLEAN`
 
 // replaced returns the module in which each key stands for the definition that its value names.
 func replaced(m *Module, changes map[string]string) *Module {
-	changed := &Module{name: m.name, variables: m.variables, definitions: map[string]*definition{}}
-	for name, d := range m.definitions {
-		changed.definitions[name] = d
-	}
+	changed := new(*m)
+	changed.definitions = maps.Clone(m.definitions)
 	for name, other := range changes {
 		d := m.definitions[other]
 		if name != defScope {
-			d = &definition{name: name, body: &expr{kind: kindDefined, name: other, id: d.id, def: d}}
+			d = &definition{name: name, body: d.call()}
 		}
 		changed.definitions[name] = d
 	}
@@ -88,7 +91,10 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		"axiom in a large Scope": {
 			changes{defScope: "Seven", defAxioms: "OneIsAll"}, runner.Undecided, "no constants and",
 		},
-		"untested axiom": {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
+		"untested axiom":                {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
+		"axiom false of a large number": {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
+		"axiom false of a bound number": {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
+		"axiom about a large set":       {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
 		"true axiom": {
 			changes{defAxioms: "Meet"}, runner.Passed, "assumed: 1 axiom\n  Meet, tested on sets of up to",
 		},
@@ -108,5 +114,7 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		})
 	}
 	_, err := verdict(t, replaced(m, changes{defScope: "Strings"}), Options{})
-	assert.ErrorContains(t, err, "SUBSET Int")
+	require.ErrorContains(t, err, "SUBSET Int")
+	_, err = verdict(t, replaced(m, changes{defScope: "Late"}), Options{})
+	assert.ErrorContains(t, err, "Scope uses Careful before it gives it its values")
 }

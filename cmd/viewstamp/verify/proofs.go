@@ -2,10 +2,10 @@ package verify
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
-	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
@@ -14,19 +14,24 @@ const proofCost = 30
 
 // planProofs returns the section that checks the proof modules, if the sizes include it.
 func planProofs(sizes Sizes) []Section {
-	if sizes.proofs == nil {
+	if sizes.proofStates == 0 {
 		return nil
 	}
 	files := spec.Files()
 	var all []Job
-	for _, module := range lists.Filter(prove.Proved(files), sizes.proofs) {
-		job := runner.NewJob("prove/"+module, prove.Engine, "viewstamp prove "+module,
+	for _, module := range prove.Proved(files) {
+		reproduce := fmt.Sprintf("viewstamp prove %s --confirm %d", module, sizes.proofStates)
+		job := runner.NewJob("prove/"+module, prove.Engine, reproduce,
 			func(ctx context.Context, c *Check) error {
 				needed, err := spec.ModuleFiles(module + prove.Suffix)
 				if err != nil {
 					return err
 				}
-				return prove.Check(ctx, needed, module, prove.Options{}, c)
+				err = prove.Check(ctx, needed, module, prove.Options{States: sizes.proofStates}, c)
+				if c.Status == Passed && c.Figures[prove.FigureConfirmed] == 0 {
+					c.Status, c.Reason = Undecided, "TLC has confirmed the proof on no instance"
+				}
+				return err
 			})
 		job.Cost = proofCost
 		all = append(all, job)

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"hash/fnv"
 	"slices"
 
@@ -56,7 +57,8 @@ type Sizes struct {
 	// Partitions and Sessions are the walks at each bound of those two model-based tests.
 	Partitions, Sessions uint64
 
-	proofs func(module string) bool // Selects the proofs that Z3 checks; nil selects none.
+	// proofStates is the most states of an instance on which TLC confirms a proof. 0 omits the proofs.
+	proofStates int
 }
 
 // liveGraphMax is the largest state graph that TLC writes, in distinct states.
@@ -65,7 +67,7 @@ const liveGraphMax = 20_000
 // Full returns the sizes of "viewstamp verify --full".
 func Full() Sizes {
 	return Sizes{
-		proofs:      func(string) bool { return true },
+		proofStates: prove.DefaultStates,
 		Clean:       func(c spec.Cfg) bool { return c.IsClean() && c.Tier == spec.TierCI },
 		CleanTLC:    func(c spec.Cfg) bool { return c.IsClean() && c.TierTLC == spec.TierCI },
 		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() },
@@ -93,7 +95,7 @@ func Default() Sizes {
 	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
 	small := func(c spec.Cfg) bool { return c.Golden && c.Distinct <= 1500 }
 	s.Graphs = cheapest(1, small, quick.Graphs)
-	s.proofs = func(module string) bool { return module != "Membership" } // No code rests on it.
+	s.proofStates = 300
 	s.Judges, s.ModelCoverage = false, true
 	s.Core = func(c refine.Cfg) bool {
 		return c.Verify && c.Name != "core-210" && c.Name != "core-transfer-200" // The largest two.

@@ -1,7 +1,7 @@
 package prove
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,13 +16,18 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
 const help = `Have Z3 check the inductive invariant in MODULEProof.tla, or in every proof module.
-A failure shows a small counterexample to induction. This needs Java and z3.`
+A failure shows a small counterexample to induction. This needs Java and z3.
+
+TLC then confirms the proof on up to three small instances of Scope. It checks the invariant, the
+axioms and the properties on your own text, and the prover's translation must take the same steps
+as TLC. If TLC cannot run any instance, the report says that the proof is unconfirmed.`
 
 // limitMax is the largest resource limit that Z3 accepts.
 const limitMax = 1<<32 - 1
@@ -30,8 +35,12 @@ const limitMax = 1<<32 - 1
 // sizeMax is the largest value of --size.
 const sizeMax = 20
 
+// statesMax is the largest value of --confirm. The states of an instance are kept in memory.
+const statesMax = 100_000
+
 type request struct {
 	folder, only string
+	states       int // The value of --confirm.
 	options      prove.Options
 }
 
@@ -60,6 +69,8 @@ func Command(env *cli.Env) *cobra.Command {
 		"the solver's resource limit for each obligation")
 	flags.IntVar(&q.options.Size, "size", prove.DefaultSize,
 		"the most elements of a set in a search for an example or a counterexample")
+	flags.IntVar(&q.states, "confirm", prove.DefaultStates,
+		"the most `states` of each instance that TLC checks; 0 leaves the proof unconfirmed")
 	flags.StringVar(&q.options.Dump, "dump", "", "write the solver's input files to this `folder`")
 	asJSON := cli.JSONFlag(flags)
 	command.RunE = func(command *cobra.Command, args []string) error {
@@ -85,6 +96,10 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 	if q.options.Size < 1 || q.options.Size > sizeMax {
 		return nil, nil, fmt.Errorf("--size %d: expected 1 to %d", q.options.Size, sizeMax)
 	}
+	if q.states < 0 || q.states > statesMax {
+		return nil, nil, fmt.Errorf("--confirm %d: expected 0 to %d", q.states, statesMax)
+	}
+	q.options.States = cmp.Or(q.states, -1)
 	q.options.Only, err = regexp.Compile(q.only)
 	if err != nil {
 		return nil, nil, fmt.Errorf("--only: %w", err)
@@ -137,11 +152,11 @@ func readModules(folder string) (map[string][]byte, error) {
 		if !moduleFile.MatchString(entry.Name()) {
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(folder, entry.Name()))
+		text, err := input.ReadFile(filepath.Join(folder, entry.Name()))
 		if err != nil {
 			return nil, fmt.Errorf("--spec: %w", err)
 		}
-		files[entry.Name()] = bytes.TrimPrefix(text, []byte("\ufeff"))
+		files[entry.Name()] = []byte(strings.ReplaceAll(text, "\r\n", "\n"))
 	}
 	return files, nil
 }
@@ -193,6 +208,7 @@ func (q *request) command(module string) string {
 		{"seed", fmt.Sprint(q.options.Seed), "0"},
 		{"limit", fmt.Sprint(q.options.Limit), fmt.Sprint(prove.DefaultLimit)},
 		{"size", fmt.Sprint(q.options.Size), fmt.Sprint(prove.DefaultSize)},
+		{"confirm", fmt.Sprint(q.states), fmt.Sprint(prove.DefaultStates)},
 	} {
 		if flag[1] != flag[2] {
 			line += " --" + flag[0] + " " + cli.ShellWord(flag[1])

@@ -1,11 +1,13 @@
 package prove_test
 
 import (
+	"archive/zip"
 	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -32,6 +34,7 @@ func TestProveRefusesBadArguments(t *testing.T) {
 		"Reads":                          "Merge, Paper",
 		"--bug no_nonce":                 "need a module",
 		"VSR --limit 0":                  "--limit 0: expected 1 to",
+		"VSR --confirm -1":               "--confirm -1: expected 0 to",
 		"VSR --only (":                   "--only: ",
 		"--spec ../check/testdata/specs": "found no proof",
 		"--spec prove.go":                "expected a folder",
@@ -42,11 +45,11 @@ func TestProveRefusesBadArguments(t *testing.T) {
 	}
 }
 
-func TestProveReadsModulesAsEditorsSaveThem(t *testing.T) {
+func needTools(t *testing.T) {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("long; make test-full runs it")
 	}
-	t.Parallel()
 	_, err := prove.LocateSolver(t.Context())
 	if err == nil {
 		_, err = tlc.Locate(t.Context())
@@ -54,6 +57,67 @@ func TestProveReadsModulesAsEditorsSaveThem(t *testing.T) {
 	if err != nil && !prove.Required() {
 		t.Skipf("SKIPPED: %v", err)
 	}
+}
+
+func TestEachSampleProofGetsItsVerdict(t *testing.T) {
+	t.Parallel()
+	needTools(t)
+	const confirmed = "confirmed by TLC on"
+	for folder, want := range map[string]struct {
+		status int
+		text   string
+	}{
+		"local_instance_leaders": {cli.StatusFailed, "Lead does not keep None"},
+		"named_instance":         {cli.StatusFailed, "Next does not keep Claim"},
+		"payload_reply":          {cli.StatusFailed, "Next does not keep Claim"},
+		"named_primed_param":     {cli.StatusFailed, "Next does not keep Claim"},
+		"named_override":         {cli.StatusFailed, "Next does not keep Claim"},
+		"axiom_number":           {cli.StatusFailed, "the axiom Small is false"},
+		"recursive_arg":          {cli.StatusFailed, "recursively"},
+		"outsider_as_number":     {cli.StatusFailed, "TLC finds that Shapes is false in state 1"},
+
+		"duplicate_next":        {cli.StatusUsage, "MProof.tla:3: Operator Next already defined"},
+		"proof_of_other_module": {cli.StatusUsage, "does not extend M"},
+		"other_next":            {cli.StatusUsage, "not about the one in M.tla:5"},
+		"recursive_action":      {cli.StatusUsage, "Down is recursive and assigns variables"},
+
+		"payload_true":     {cli.StatusPassed, confirmed},
+		"needs_mbqi":       {cli.StatusPassed, "N = 3: all 16 states"},
+		"own_safety":       {cli.StatusPassed, confirmed},
+		"renamed_safety":   {cli.StatusPassed, "in Scope: Small"},
+		"dependent_typeok": {cli.StatusPassed, confirmed},
+		"label":            {cli.StatusPassed, confirmed},
+		"choose_none":      {cli.StatusPassed, "assumed: None has the type"},
+		"case_action":      {cli.StatusPassed, confirmed},
+		"is_finite":        {cli.StatusPassed, confirmed},
+	} {
+		t.Run(folder, func(t *testing.T) {
+			t.Parallel()
+			status, text := proveWith(t, "--spec", filepath.Join("testdata", folder))
+			assert.Equal(t, want.status, status, text)
+			assert.Contains(t, text, want.text)
+		})
+	}
+}
+
+func TestALibraryInTLAToolsIsFound(t *testing.T) { //nolint:paralleltest // It sets the environment.
+	needTools(t)
+	folder := t.TempDir()
+	require.NoError(t, os.CopyFS(folder, os.DirFS(filepath.Join("testdata", "label"))))
+	library, err := os.ReadFile(filepath.Join(folder, "M.tla"))
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(filepath.Join(folder, "M.tla")))
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	require.NoError(t, w.AddFS(fstest.MapFS{"M.tla": {Data: library}}))
+	require.NoError(t, w.Close())
+	t.Setenv(tlc.EnvTools, clitest.Write(t, "library.jar", archive.String()))
+	program.Expect(t, "prove --spec "+folder, cli.StatusPassed, "confirmed by TLC on 1 instance")
+}
+
+func TestProveReadsModulesAsEditorsSaveThem(t *testing.T) {
+	t.Parallel()
+	needTools(t)
 	const module = "---- MODULE MProof ----\nEXTENDS Naturals\nVARIABLE x \\* größe\nInit == x = 0\n" +
 		"Next == x' = x + 1\nShapes == x \\in Nat\nInductive == Shapes\nSafety == Shapes\n====\n"
 	for _, c := range []struct {
@@ -73,7 +137,7 @@ func TestProveReadsModulesAsEditorsSaveThem(t *testing.T) {
 		folder := filepath.Join(t.TempDir(), "my spec")
 		require.NoError(t, os.Mkdir(folder, 0o755))
 		require.NoError(t, os.WriteFile(filepath.Join(folder, "MProof.tla"), []byte(c.module), 0o644))
-		status, text := proveWith(t, "--spec", folder)
+		status, text := proveWith(t, "--spec", folder, "--confirm", "20")
 		assert.Equal(t, c.status, status, text)
 		assert.Contains(t, text, c.text)
 	}

@@ -106,7 +106,7 @@ func (f *Finite) count(all []entry) *Expr {
 }
 
 func (f *Finite) equal(a, b *Expr) *Expr {
-	if a == b || a.sort.isScalar() {
+	if a == b || a.sort.IsScalar() {
 		return Equal(a, b)
 	}
 	f.spend(1)
@@ -136,7 +136,7 @@ func (f *Finite) equal(a, b *Expr) *Expr {
 
 // either returns IF c THEN a ELSE b.
 func (f *Finite) either(c, a, b *Expr) *Expr {
-	if c.op == opLiteral || a == b || a.sort.isScalar() {
+	if c.op == opLiteral || a == b || a.sort.IsScalar() {
 		return Ite(c, a, b)
 	}
 	f.spend(1)

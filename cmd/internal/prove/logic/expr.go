@@ -245,6 +245,14 @@ func Symbols(list ...*Expr) map[string]bool {
 	return names
 }
 
+// Counts reports whether a term depends on the size of an unknown set or sequence.
+func Counts(t *Expr) (counts bool) {
+	walk([]*Expr{t}, map[*Expr]bool{}, func(t *Expr) {
+		counts = counts || t.op == opCard || t.op == opLen
+	})
+	return counts
+}
+
 // Extremes returns the lowest and the highest of 0 and the literal numbers in a term.
 func Extremes(t *Expr) (low, high int64) {
 	walk([]*Expr{t}, map[*Expr]bool{}, func(t *Expr) {

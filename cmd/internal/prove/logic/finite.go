@@ -1,6 +1,7 @@
 package logic
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 )
@@ -17,7 +18,7 @@ const (
 // A symbol with a known value has that value, and if all symbols have one the result is a literal.
 // Any other symbol becomes a value of bounded size with unknown scalars. The expansion is exact
 // wherever [Finite.Bounds] holds, with two exceptions. A quantifier over Int, Nat or Seq(S) sees
-// small values only. CHOOSE takes the first element that fits.
+// small values only. CHOOSE takes the first element that fits, and of literal numbers the least.
 type Finite struct {
 	size    int
 	known   map[string]*Expr
@@ -25,6 +26,8 @@ type Finite struct {
 	memo    map[finiteKey]*Expr
 	budget  int
 	partial bool // Whether a result rests on the small members of an infinite set.
+	// ambiguous is set once a CHOOSE has had several witnesses.
+	ambiguous bool
 }
 
 type finiteKey struct {
@@ -49,6 +52,10 @@ func (f *Finite) Work() int { return expansionMax - f.budget }
 
 // IsExact reports whether no result so far rests on the small members of an infinite set alone.
 func (f *Finite) IsExact() bool { return !f.partial }
+
+// IsAmbiguous reports whether a result may depend on which of several witnesses CHOOSE takes. It
+// is exact only if all symbols have known values.
+func (f *Finite) IsAmbiguous() bool { return f.ambiguous }
 
 // Expand returns the explicit value of a closed term. It fails if that is too much work.
 func (f *Finite) Expand(t *Expr) *Expr { return f.expand(t, nil) }
@@ -205,7 +212,10 @@ func (f *Finite) binder(t, over *Expr, body func(args ...*Expr) *Expr) *Expr {
 }
 
 func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *Expr {
-	chosen := blank(t.sort)
+	chosen, witnesses := blank(t.sort), 0
+	slices.SortStableFunc(all, func(a, b entry) int {
+		return cmp.Compare(a.value.number, b.value.number)
+	})
 	for _, e := range slices.Backward(all) {
 		fits := []*Expr{e.when}
 		if t.op == opChoose {
@@ -216,7 +226,11 @@ func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *E
 			}
 		}
 		chosen = f.either(And(fits...), e.value, chosen)
+		if And(fits...) == True {
+			witnesses++
+		}
 	}
+	f.ambiguous = f.ambiguous || witnesses > 1
 	return chosen
 }
 
@@ -236,7 +250,7 @@ func (f *Finite) symbol(t *Expr, args []*Expr) *Expr {
 		}
 		return value
 	}
-	if slices.ContainsFunc(args, func(arg *Expr) bool { return !arg.sort.isScalar() }) {
+	if slices.ContainsFunc(args, func(arg *Expr) bool { return !arg.sort.IsScalar() }) {
 		fail("a search among small values needs functions whose arguments are numbers or strings")
 	}
 	return f.unknown(t.name, t.sort, args)

@@ -325,3 +325,21 @@ func orders(below, a, b, c *Expr) *Expr {
 	total := Or(Call(below, a, b), Call(below, b, a))
 	return And(total, Implies(And(Call(below, a, b), Call(below, b, c)), Call(below, a, c)))
 }
+
+// Skolemize replaces the variable of each \E that a closed formula asserts by a new symbol, which
+// fresh must return. The result can hold if and only if the formula can.
+func Skolemize(t *Expr, fresh func(*Sort) *Expr) *Expr {
+	inParts := func(op string) []*Expr {
+		return mapped(operandsOf(op, t), func(part *Expr) *Expr { return Skolemize(part, fresh) })
+	}
+	switch {
+	case t.op == opExists:
+		x := fresh(t.args[0].sort.elem)
+		return And(Member(x, t.args[0]), Skolemize(Call(t.args[1], x), fresh))
+	case len(operandsOf(opAnd, t)) > 1:
+		return And(inParts(opAnd)...)
+	case len(operandsOf(opOr, t)) > 1:
+		return Or(inParts(opOr)...)
+	}
+	return t
+}

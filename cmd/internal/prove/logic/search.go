@@ -12,7 +12,7 @@ import (
 
 // Search asks a solver for values that make an expanded formula true. It writes numbers and strings
 // as short bit vectors, which makes the question one for a SAT solver. A sum can then overflow, so
-// the caller must check the answer.
+// the caller must check the answer. [NewIntegerSearch] uses unbounded integers instead.
 type Search struct {
 	// Script asserts the formula. Request, after the answer sat, prints what Read needs.
 	Script, Request string
@@ -20,7 +20,7 @@ type Search struct {
 	values   []*Expr
 	scalars  []*Expr // The unknown scalars of values.
 	texts    []*Expr // The string literals. Each is written as its index.
-	width    int
+	width    int     // Of a bit vector, or 0 for integers.
 	names    map[*Expr]string
 	commands strings.Builder
 }
@@ -31,12 +31,21 @@ var bitVectorOps = map[string]string{
 }
 
 // NewSearch prepares the search. The formula and the values come from [Finite.Expand].
-func NewSearch(formula *Expr, values []*Expr) *Search {
+func NewSearch(formula *Expr, values []*Expr) *Search { return newSearch(formula, values, true) }
+
+// NewIntegerSearch is [NewSearch] among all numbers. It is slower, and a formula with a product
+// of unknowns may get no answer.
+func NewIntegerSearch(formula *Expr, values []*Expr) *Search {
+	return newSearch(formula, values, false)
+}
+
+func newSearch(formula *Expr, values []*Expr, bitVectors bool) *Search {
 	s := &Search{values: values, names: map[*Expr]string{}}
 	s.scalars = unknownScalars(values)
 	largest := s.survey(append([]*Expr{formula}, s.scalars...), map[*Expr]bool{})
-	// Two further bits hold the sign and the carry of a sum.
-	s.width = min(bits.Len64(max(largest, uint64(len(s.texts)), 7))+2, 64)
+	if bitVectors { // Two further bits hold the sign and the carry of a sum.
+		s.width = min(bits.Len64(max(largest, uint64(len(s.texts)), 7))+2, 64)
+	}
 	assertion := "(assert " + s.show(formula) + ")\n"
 	for _, scalar := range s.scalars {
 		s.Request += "(eval " + s.show(scalar) + " :completion true)\n"
@@ -47,7 +56,7 @@ func NewSearch(formula *Expr, values []*Expr) *Search {
 
 func unknownScalars(values []*Expr) (scalars []*Expr) {
 	for _, t := range values {
-		if !t.sort.isScalar() {
+		if !t.sort.IsScalar() {
 			scalars = append(scalars, unknownScalars(t.args)...)
 		} else if t.op != opLiteral {
 			scalars = append(scalars, t)
@@ -80,18 +89,20 @@ func (s *Search) show(t *Expr) string {
 	if s.names[t] != "" {
 		return s.names[t]
 	}
-	sort, number := fmt.Sprintf("(_ BitVec %d)", s.width), t.number
+	sort, op := "Int", t.op
+	if s.width > 0 {
+		sort, op = fmt.Sprintf("(_ BitVec %d)", s.width), cmp.Or(bitVectorOps[t.op], t.op)
+	}
 	if t.sort == boolSort {
 		sort = "Bool"
 	}
 	switch {
 	case t.op == opLiteral && t.sort == boolSort:
 		return strconv.FormatBool(t == True)
+	case t.op == opLiteral && t.sort == textSort:
+		return s.numeral(int64(slices.Index(s.texts, t)))
 	case t.op == opLiteral:
-		if t.sort == textSort {
-			number = int64(slices.Index(s.texts, t))
-		}
-		return fmt.Sprintf("(_ bv%d %d)", uint64(number)<<(64-s.width)>>(64-s.width), s.width)
+		return s.numeral(t.number)
 	}
 	name := "t" + strconv.Itoa(len(s.names))
 	s.names[t] = name
@@ -99,7 +110,7 @@ func (s *Search) show(t *Expr) string {
 		fmt.Fprintf(&s.commands, "(declare-const %s %s)\n", name, sort)
 		return name
 	}
-	parts := []string{cmp.Or(bitVectorOps[t.op], t.op)}
+	parts := []string{op}
 	for _, arg := range t.args {
 		parts = append(parts, s.show(arg))
 	}
@@ -108,7 +119,25 @@ func (s *Search) show(t *Expr) string {
 	return name
 }
 
-var scalarValue = regexp.MustCompile(`(?m)^(true|false|#b[01]+|#x[0-9a-f]+)$`)
+func (s *Search) numeral(n int64) string {
+	if s.width == 0 {
+		return newPrinter().literal(Int(n))
+	}
+	return fmt.Sprintf("(_ bv%d %d)", uint64(n)<<(64-s.width)>>(64-s.width), s.width)
+}
+
+// number is the inverse of numeral. It returns 0 for a truth value, and the nearest int64 for a
+// number that is too large. The caller checks the answer anyway.
+func (s *Search) number(text string) int64 {
+	if s.width == 0 {
+		n, _ := strconv.ParseInt(strings.NewReplacer("(", "", " ", "", ")", "").Replace(text), 10, 64)
+		return n
+	}
+	vector, _ := strconv.ParseUint("0"+text[1:], 0, 64)
+	return int64(vector) << (64 - s.width) >> (64 - s.width)
+}
+
+var scalarValue = regexp.MustCompile(`(?m)^(true|false|#b[01]+|#x[0-9a-f]+|\d+|\(- \d+\))$`)
 
 // Read returns the values with literals for their scalars, from the output of the request.
 func (s *Search) Read(output string) ([]*Expr, error) {
@@ -119,9 +148,7 @@ func (s *Search) Read(output string) ([]*Expr, error) {
 	}
 	literals := map[*Expr]*Expr{}
 	for i, scalar := range s.scalars {
-		vector, _ := strconv.ParseUint("0"+found[i][1:], 0, 64) // It fails only for a truth value.
-		n := int64(vector) << (64 - s.width) >> (64 - s.width)
-		switch {
+		switch n := s.number(found[i]); {
 		case scalar.sort == boolSort:
 			literals[scalar] = Bool(found[i] == "true")
 		case scalar.sort == intSort:

@@ -274,3 +274,17 @@ func Stored(value, shape *Expr) *Expr {
 	RequireFinite(part)
 	return value
 }
+
+// Size returns a number itself, the number of elements of a finite set or a sequence, and nil for
+// any other term.
+func Size(t *Expr) *Expr {
+	switch {
+	case t.sort == intSort:
+		return t
+	case t.sort.kind == kindSeq:
+		return Len(t)
+	case t.sort.kind == kindSet && IsFinite(t):
+		return Card(t)
+	}
+	return nil
+}

@@ -41,7 +41,10 @@ const (
 // Sort is the type of a term. Equal sorts are one pointer.
 //
 // A tuple of two or more values is a record with the fields "1", "2" and so on. If only some
-// records of a sort have a field f, the sort has a further field "f?" that tells which do.
+// records of a sort have a field f, the sort has a further field "f?" that tells which do. A
+// record without the field holds the undefined value of the field's sort there, so that equal
+// records have equal parts. A conversion must keep that: the undefined value of one sort does not
+// convert to the undefined value of another.
 type Sort struct {
 	kind   string
 	key    *Sort // Of a function.
@@ -100,7 +103,8 @@ func tupleFields(n int) []string {
 
 func (s *Sort) isTuple() bool { return s.kind == kindRecord && s.fields[0] == "1" }
 
-func (s *Sort) isScalar() bool { return s == boolSort || s == intSort || s == textSort }
+// IsScalar reports whether the values are numbers, truth values or strings.
+func (s *Sort) IsScalar() bool { return s == boolSort || s == intSort || s == textSort }
 
 // isPlain reports whether the solver knows when two values of the sort are equal.
 func (s *Sort) isPlain() bool {
@@ -204,10 +208,13 @@ func As(t *Expr, want *Sort) *Expr {
 	}
 	values := make([]*Expr, len(want.fields))
 	for i, name := range want.fields {
-		if t.sort.field(name) != nil {
-			values[i] = As(Field(t, name), want.sorts[i])
-		} else {
+		switch own := t.sort.field(name); {
+		case own == nil:
 			values[i] = missingField(t.sort, name, want.sorts[i])
+		case own == want.sorts[i]:
+			values[i] = Field(t, name)
+		default:
+			values[i] = Ite(HasField(t, name), As(Field(t, name), want.sorts[i]), undefined(want.sorts[i]))
 		}
 	}
 	return record(want.fields, values)
@@ -230,7 +237,9 @@ func asSet(t *Expr, want *Sort) *Expr {
 	case t.op == opRecords && want.elem.kind == kindRecord:
 		sets := map[string]*Expr{}
 		for i, name := range want.elem.fields {
-			if own := slices.Index(t.sort.elem.fields, name); own >= 0 {
+			own, flag := slices.Index(t.sort.elem.fields, name), slices.Index(t.sort.elem.fields, name+"?")
+			// Only this function gives a set of records a flag, and always a literal one.
+			if own >= 0 && (flag < 0 || t.args[flag] == Listed(True)) {
 				sets[name] = As(t.args[own], setSort(want.elem.sorts[i]))
 			} else {
 				sets[name] = Listed(missingField(t.sort.elem, name, want.elem.sorts[i]))

@@ -1,0 +1,6 @@
+---- MODULE M ----
+EXTENDS Integers
+VARIABLE x
+Init == x = 0
+Next == x' = x - 1
+====

@@ -1,0 +1,6 @@
+---- MODULE MProof ----
+EXTENDS M
+Shapes == x \in Nat
+Inductive == Shapes
+Safety == Shapes
+====

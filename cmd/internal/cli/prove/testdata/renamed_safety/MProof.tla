@@ -1,0 +1,6 @@
+---- MODULE MProof ----
+EXTENDS M
+ProofScope == TRUE
+Shapes == TypeOK
+Inductive == Shapes
+====

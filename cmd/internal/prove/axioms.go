@@ -1,0 +1,146 @@
+package prove
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+)
+
+// Axiom is an assumed fact.
+type Axiom struct {
+	Name string
+	// Size is that of the largest sets on which the axiom held. It is 0 if no test had a state.
+	Size int
+	// AnyNumbers is set if the axiom also held for numbers of any magnitude, in smaller sets.
+	AnyNumbers bool
+
+	// threshold is the largest number in an axiom about the size of a set or sequence, or 0.
+	threshold int64
+}
+
+// doubt says why the tests show too little of the axiom, or returns "".
+func (a Axiom) doubt() string {
+	switch {
+	case a.Size == 0:
+		return "the axiom " + a.Name + " could not be tested on any state in Scope; " +
+			"let Scope allow smaller constants too, or raise --size"
+	case a.threshold > int64(max(a.Size, smallSize)):
+		return fmt.Sprintf("the axiom %s has both a size and the number %d, and was tested on sets of "+
+			"up to %s only; state it for any number, as SetFacts does, or move it to Scope or Inductive",
+			a.Name, a.threshold, count(a.Size, "element"))
+	}
+	return ""
+}
+
+// axiomTest has the questions that test one axiom.
+type axiomTest struct {
+	*system
+	solver *Solver
+	axiom  smt
+	// premise says that the constants are in Scope, and that the variables in read have their shapes.
+	premise smt
+	read    []string
+}
+
+// testAxiom looks for constants in Scope and variables of the right shapes that violate an axiom.
+func (y *system) testAxiom(
+	ctx context.Context, solver *Solver, x *expr, sizeMax int, r *Result,
+) error {
+	v := y.formula(x, scope{})
+	t := axiomTest{
+		system: y, solver: solver, axiom: v.expr, premise: logic.And(y.scope.expr, v.defined),
+	}
+	symbols := logic.Symbols(v.expr, v.defined)
+	for _, name := range slices.Backward(y.variables) { // A shape may read earlier variables.
+		if symbols[name] {
+			maps.Copy(symbols, logic.Symbols(y.shapes[name]))
+			t.read = slices.Insert(t.read, 0, name)
+		}
+	}
+	for _, name := range t.read {
+		t.premise = logic.And(t.premise, logic.Member(y.now.values[name], y.shapes[name]))
+	}
+	result := Axiom{Name: x.name}
+	if logic.Counts(v.expr) {
+		_, result.threshold = logic.Extremes(v.expr)
+	}
+	violation, err := t.run(ctx, sizeMax, &result)
+	if violation == nil {
+		r.Axioms = append(r.Axioms, result)
+		return err
+	}
+	o := &Obligation{Goal: x.name, Action: defAxioms, variables: t.read}
+	text, err := y.describe(violation, o)
+	r.Open = append(r.Open, Open{Obligation: o, Counterexample: text})
+	return err
+}
+
+// run tries ever larger sets of small numbers, and then small sets of any numbers. It returns the
+// first violation, or notes in result what it has covered.
+func (t axiomTest) run(ctx context.Context, sizeMax int, result *Axiom) (*instance, error) {
+	smallest, err := t.smallestSize(ctx, sizeMax)
+	if err != nil || smallest == 0 {
+		return nil, err
+	}
+	q := t.ask(logic.And(t.premise, logic.Not(t.axiom)), t.read, nil)
+	for size := smallest; size <= sizeMax; size++ {
+		found, err := t.search(ctx, t.solver, q, bound{size: size})
+		if err != nil {
+			return nil, err
+		}
+		if found.example != nil {
+			found.example.shrink(q)
+			return found.example, nil
+		}
+		if found.exhausted {
+			result.Size = size
+		}
+		// Each successful proof pays for these tests.
+		if found.tooLarge || found.costly && size >= smallSize {
+			break
+		}
+	}
+	return t.withAnyNumbers(ctx, max(smallest, 2), result) // Two elements can be compared.
+}
+
+// smallestSize returns the least size at which some state is in Scope, or 0. A test at a smaller
+// size would show nothing.
+func (t axiomTest) smallestSize(ctx context.Context, sizeMax int) (int, error) {
+	for size := 1; size <= sizeMax; size++ {
+		some, err := t.search(ctx, t.solver, t.ask(t.premise, t.read, nil), bound{size: size})
+		if err != nil || some.tooLarge {
+			return 0, err
+		}
+		if some.example != nil {
+			return size, nil
+		}
+	}
+	return 0, nil
+}
+
+// withAnyNumbers finds what small numbers cannot, such as that x < 100 is false. The variables of
+// the axiom's outer quantifiers become unknowns too, so \A n \in Nat : n < 100 fails as well.
+func (t axiomTest) withAnyNumbers(ctx context.Context, size int, result *Axiom) (*instance, error) {
+	var witnesses []choice
+	negation := logic.Skolemize(logic.Not(t.axiom), func(sort *logic.Sort) smt {
+		key := "witness " + strconv.Itoa(len(witnesses))
+		witnesses = append(witnesses, choice{key: key, symbol: logic.Symbol(key, sort)})
+		return witnesses[len(witnesses)-1].symbol
+	})
+	q := t.ask(logic.And(t.premise, negation), t.read, witnesses)
+	found, err := t.search(ctx, t.solver, q, bound{size: size, anyNumbers: true})
+	result.AnyNumbers = found.exhausted
+	if found.example == nil {
+		return nil, err
+	}
+	// An inner quantifier over Nat has seen small numbers only, and may hold for a larger one.
+	if _, exact := found.example.evaluate(q.formula, nil); !exact {
+		return nil, nil //nolint:nilnil // There is no violation to report.
+	}
+	found.example.shrink(q)
+	return found.example, nil
+}

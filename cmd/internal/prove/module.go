@@ -1,0 +1,152 @@
+package prove
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/sany"
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+// Module is a parsed module, with everything that it extends.
+type Module struct {
+	name        string
+	definitions map[string]*definition
+	// variables and constants are the names that the module declares, sorted.
+	variables, constants []string
+	// symbols has SANY's number for each name. A module that is instantiated may use the same
+	// names for other things.
+	symbols map[string]string
+	files   map[string][]byte
+	tree    *sany.Tree
+}
+
+// Parse reads a module through SANY. The keys of files are names like VSR.tla.
+func Parse(
+	ctx context.Context, tools *tlc.Tools, files map[string][]byte, module string,
+) (*Module, error) {
+	text, err := tools.Export(ctx, tlc.Job{Files: files, Module: module})
+	if err != nil {
+		return nil, explainMistake(files, err)
+	}
+	tree, err := sany.Read(text)
+	if err != nil {
+		return nil, fmt.Errorf("parse module %s: %w", module, err)
+	}
+	for _, name := range sany.StandardModules {
+		if files[name+".tla"] != nil && slices.Contains(tree.Modules(), name) {
+			return nil, &InputError{name + ".tla", "a standard module has this name, and TLC replaces " +
+				"its operators by built-in ones; rename the module, or delete the file if it is a copy"}
+		}
+	}
+	m := newModule(tree, files, module)
+	return m, m.checkSubject()
+}
+
+// explainMistake adds to a failure of SANY what its own message lacks.
+func explainMistake(files map[string][]byte, failure error) error {
+	run, ok := errors.AsType[*tlc.RunError](failure)
+	if !ok {
+		return failure
+	}
+	for _, name := range renamable {
+		if strings.Contains(run.Message, "Operator "+name+" already defined") {
+			run.Message += "; leave the second definition out, or name it " + renamed + name
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if !run.BadInput && len(bytes.TrimSpace(files[name])) == 0 {
+			return &InputError{name, "the file is empty; write a module into it, or delete it"}
+		}
+	}
+	return failure
+}
+
+// A specification may itself define a name that has a fixed meaning in a proof, such as Safety.
+// The proof module can then put the prefix renamed before that name.
+const renamed = "Proof"
+
+var renamable = []string{
+	defScope, defAxioms, defNamed, defInductive, defSafety, defLemmas, defStepLemmas,
+}
+
+func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module {
+	m := &Module{
+		name: module, definitions: map[string]*definition{}, symbols: tree.Symbols(module),
+		files: files, tree: tree,
+	}
+	r := reader{m.tree, map[string]*definition{}}
+	for _, name := range slices.Sorted(maps.Keys(m.symbols)) {
+		switch e := m.tree.Entry(m.symbols[name]); {
+		case e.Standard() != "":
+		case e.IsDefinition():
+			m.definitions[name] = r.definition(m.symbols[name])
+		case e.IsVariable():
+			m.variables = append(m.variables, name)
+		default:
+			m.constants = append(m.constants, name)
+		}
+	}
+	for _, name := range renamable {
+		if d := m.definitions[renamed+name]; d != nil {
+			m.definitions[name] = d
+		}
+	}
+	return m
+}
+
+// checkSubject refuses a module MProof that is not about the module M beside it. A proof that was
+// copied from another one may still extend the other's module.
+func (m *Module) checkSubject() error {
+	subject, isProof := strings.CutSuffix(m.name, Suffix)
+	if !isProof || m.files[subject+".tla"] == nil {
+		return nil
+	}
+	remedy := "; begin the proof with EXTENDS " + subject + ", or name it after its own module"
+	theirs := m.tree.Symbols(subject)
+	if !slices.Contains(m.tree.Modules(), subject) {
+		return &InputError{m.name + ".tla", "the module does not extend " + subject + remedy}
+	}
+	for _, name := range []string{defInit, defNext} {
+		if d := m.definitions[name]; d != nil && theirs[name] != "" &&
+			m.origin(d.source) != m.origin(m.tree.Entry(theirs[name])) {
+			return &InputError{d.source.Where(), fmt.Sprintf(
+				"the proof is about this %s, and not about the one in %s%s", name,
+				m.tree.Entry(theirs[name]).Where(), remedy)}
+		}
+	}
+	return nil
+}
+
+// origin returns the place of the text that a definition stands for. It looks through instances
+// and through definitions such as Next == I!Next.
+func (m *Module) origin(d *sany.Node) string {
+	body := d.Body()
+	for seen := map[*sany.Node]bool{}; !seen[d]; body = d.Body() {
+		seen[d] = true
+		if used := m.tree.Operator(body); used.IsDefinition() && len(used.Find("params").Children) == 0 {
+			d = used
+		}
+	}
+	return body.Where() + ":" + body.Find("location", "column", "begin").Text
+}
+
+// conjuncts returns the conjuncts of a definition, or nil if there is none of that name.
+func (m *Module) conjuncts(name string) []*expr {
+	if m.definitions[name] == nil {
+		return nil
+	}
+	return m.definitions[name].body.conjuncts()
+}
+
+// owns reports whether the symbol of x is the one that the module knows by that name.
+func (m *Module) owns(x *expr) bool { return x.id != "" && m.symbols[x.name] == x.id }
+
+func (m *Module) isVariable(x *expr) bool {
+	return m.owns(x) && slices.Contains(m.variables, x.name)
+}

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -111,7 +112,7 @@ func (e evidence) unchecked() string {
 	case e.tree == nil || len(e.assumptions()) == 0:
 		return "the cfg has no SPECIFICATION and the module has no ASSUME, so nothing was checked"
 	}
-	for _, id := range e.tree.Symbols(e.module) {
+	for _, id := range slices.Sorted(maps.Values(e.tree.Symbols(e.module))) {
 		if e.tree.Entry(id).IsVariable() {
 			return "the module has variables, but only its assumptions were checked; give the cfg a " +
 				"SPECIFICATION, or INIT and NEXT"

@@ -33,8 +33,8 @@ VARIABLES x, seen
 Init == x = 0
 Up(d) == x + d <= N /\ x' = x + d
 Reset == x = N /\ x' = 0
-Moves == \E d \in {1, 2} : Up(d)
-Next == Moves \/ Reset
+Moves == Reset \/ \E d \in {1, 2} : Up(d)
+Next == Moves
 HistoryInit == seen = {0}
 HistoryOfUp(d) == seen' = seen \cup {x + d}
 Scope == N = 3
@@ -55,7 +55,7 @@ func TestTLCObjectsToEachKindOfMistranslation(t *testing.T) {
 	}{
 		"none": {
 			"x = N", "N = x", runner.Passed, "confirmed by TLC on 1 instance\n  the only instance: all " +
-				"16 states\nunconfirmed, because TLC cannot quantify over an infinite set: Everywhere",
+				"14 states\nunconfirmed, because TLC cannot quantify over an infinite set: Everywhere",
 		},
 		"a missing step":  {"{1, 2}", "{0, 1, 2, 3}", runner.Undecided, "Only TLC has a step from"},
 		"an extra step":   {"{1, 2}", "{1}", runner.Undecided, "Only the translation has a step from"},

@@ -3,7 +3,6 @@ package check
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -111,12 +110,6 @@ func (e evidence) unchecked() string {
 			"were checked in no state"
 	case e.tree == nil || len(e.assumptions()) == 0:
 		return "the cfg has no SPECIFICATION and the module has no ASSUME, so nothing was checked"
-	}
-	for _, id := range slices.Sorted(maps.Values(e.tree.Symbols(e.module))) {
-		if e.tree.Entry(id).IsVariable() {
-			return "the module has variables, but only its assumptions were checked; give the cfg a " +
-				"SPECIFICATION, or INIT and NEXT"
-		}
 	}
 	return ""
 }

@@ -111,7 +111,6 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"features --cfg Clock":                {cli.StatusUndecided, `uses TLCGet("duration")`},
 		"features --cfg Random":               {cli.StatusUndecided, "M.tla:15 uses RandomElement"},
 		"features --cfg Pairs":                {cli.StatusUndecided, "issues/1302"},
-		"features --cfg NoSpec":               {cli.StatusUndecided, "the module has variables"},
 		"features --cfg Type":                 {cli.StatusUndecided, "what a pass means with TYPE"},
 		"stops-early":                         {cli.StatusUndecided, "TLC stopped after"},
 		"except-lost":                         {cli.StatusUndecided, "Slots.tla:7 applies Tail"},
@@ -119,10 +118,11 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 
 		"simulate-liveness --simulate --walks 20": {cli.StatusUndecided, "issues/204"},
 
-		"last-step":           {cli.StatusFailed, "Idle is violated in state 2"},
-		"stale-pluscal":       {cli.StatusUsage, "has changed since its translation"},
-		"newer-tlc":           {cli.StatusUsage, `does not know the register "config"`},
-		"trace-postcondition": {cli.StatusUsage, "does not know POSTCONDITION: name a current"},
+		"features --cfg NoSpec": {cli.StatusUsage, "did not specify the initial state"},
+		"last-step":             {cli.StatusFailed, "Idle is violated in state 2"},
+		"stale-pluscal":         {cli.StatusUsage, "has changed since its translation"},
+		"newer-tlc":             {cli.StatusUsage, `does not know the register "config"`},
+		"trace-postcondition":   {cli.StatusUsage, "does not know POSTCONDITION: name a current"},
 	} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()

@@ -44,7 +44,7 @@ var knownKeywords = map[string]keywordUse{
 
 	"CONSTRAINT":        {soundForSafety, "not covered: what follows a state outside of %s"},
 	"ACTION_CONSTRAINT": {soundForSafety, "not covered: what follows a step outside of %s"},
-	"SYMMETRY":          {soundForSafety, "assumed: the module and its properties are symmetric in %s"},
+	"SYMMETRY":          {soundForSafety, "assumed: the module and properties are symmetric in %s"},
 	"VIEW": {
 		soundForSafety, "assumed: states with the same %s have the same future and the same properties",
 	},

@@ -41,7 +41,7 @@ func (e evidence) unsoundOperator() (reason string) {
 	// A register that only an assumption writes is a constant.
 	written := false
 	e.walk(func(n *sany.Node) bool {
-		written = written || e.tree.Operator(n).Standard() == "TLCSet" && registerOf(n) == ""
+		written = written || e.tree.Operator(n).Standard() == "TLCSet" && e.registerOf(n) == ""
 		return true
 	}, all...)
 	for _, bounds := range []bool{false, true} {
@@ -61,18 +61,34 @@ func (e evidence) unsoundOperator() (reason string) {
 	return reason
 }
 
-// registerOf returns the name in a call such as TLCGet("level"), or "" for a numbered register.
-func registerOf(call *sany.Node) string {
+// registerOf returns the name in a call such as TLCGet("level"), or "" for a numbered register. It
+// returns "?" if the argument is anything but a literal, a sum, or a definition of one.
+func (e evidence) registerOf(call *sany.Node) string {
+	argument, seen := &sany.Node{}, map[*sany.Node]bool{}
 	if operands := call.Operands(); len(operands) > 0 {
-		return operands[0].Find("StringValue").Text
+		argument = operands[0]
 	}
-	return ""
+	for ; !seen[argument]; argument = e.tree.Operator(argument).Body() {
+		seen[argument] = true
+		switch operator := e.tree.Operator(argument); {
+		case argument.Tag() == "StringNode":
+			return argument.Find("StringValue").Text
+		case argument.Tag() == "NumeralNode", operator.Standard() == "+":
+			return ""
+		case !operator.IsDefinition():
+			return "?"
+		}
+	}
+	return "?"
 }
 
 // impurity describes a call that can hide a violation, or returns "". bounds says that the call is
 // part of a constraint, and written that the search writes to numbered registers.
 func (e evidence) impurity(call, operator *sany.Node, bounds, written bool) string {
-	name, register := operator.Standard(), registerOf(call)
+	name, register := operator.Standard(), ""
+	if name == "TLCGet" || name == "TLCSet" {
+		register = e.registerOf(call)
+	}
 	switch {
 	case name == "" || !operator.IsDefinition(), slices.Contains(pureOperators, name),
 		slices.Contains(pureModules, operator.Body().Module()):

@@ -73,7 +73,8 @@ var (
 
 // tokensOf returns the tokens of a translation, without what does not change its meaning.
 func tokensOf(text string) []string {
-	text = variableList.ReplaceAllStringFunc(comment.ReplaceAllString(text, " "), func(s string) string {
+	text = comment.ReplaceAllString(text, " ")
+	text = variableList.ReplaceAllStringFunc(text, func(s string) string {
 		parts := variableList.FindStringSubmatch(s)
 		names := token.FindAllString(parts[2], -1)
 		return parts[1] + " " + strings.Join(slices.Sorted(slices.Values(names)), " ")

@@ -103,7 +103,10 @@ func (t *Tools) run(
 		return nil, err
 	}
 	defer func() { err = multierr.Append(err, f.remove()) }()
-	f.classPath, f.workDir = job.ClassPath, job.Dir
+	f.classPath = job.ClassPath
+	if job.Server == nil { // A server hands out the files of its working directory.
+		f.workDir = job.Dir
+	}
 
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

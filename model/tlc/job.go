@@ -49,7 +49,7 @@ type Job struct {
 	// operators.
 	ClassPath []string
 	// Dir, if not empty, is the folder against which the modules' relative paths are resolved, as
-	// when they read a trace from a JSON file. Modules are still taken from Files only.
+	// when they read a trace from a JSON file. It has no effect with Server.
 	Dir string
 	// Walks, if not nil, replaces the search by random walks.
 	Walks *Walks

@@ -201,8 +201,8 @@ func (v *verdict) vacuous() bool {
 }
 
 // isTraceCut reports whether a counterexample ends before the state that breaks the invariant. To
-// print the last step, TLC computes the successors of the state before it again. If
-// another successor has no value, it silently stops (https://github.com/tlaplus/tlaplus/issues/810).
+// print the last step, TLC computes the successors of the state before it again. If another
+// successor has no value, it silently stops (https://github.com/tlaplus/tlaplus/issues/810).
 // With one worker, the depth of the search is the length of the whole counterexample.
 func (v *verdict) isTraceCut() bool {
 	o := &v.outcome

@@ -211,4 +211,3 @@ func translateAll(m *Module) (y *system, all []*Obligation, err error) {
 	y = newSystem(m, nil)
 	return y, y.obligations(), nil
 }
-

@@ -100,7 +100,7 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 	}
 }
 
-func TestALibraryInTLAToolsIsFound(t *testing.T) { //nolint:paralleltest // It sets the environment.
+func TestALibraryInTLAToolsIsFound(t *testing.T) {
 	needTools(t)
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS(filepath.Join("testdata", "label"))))

@@ -18,7 +18,7 @@ import (
 var (
 	algorithmStart = regexp.MustCompile(`--(fair\s+)?algorithm\b`)
 	// translation has the rest of the first line, with any checksums, and the translation itself.
-	translation = regexp.MustCompile(`(?s)\\\* *BEGIN TRANSLATION([^\n]*)\n(.*?)\\\* *END TRANSLATION`)
+	translation = regexp.MustCompile(`(?s)BEGIN TRANSLATION([^\n]*)\n(.*?)[^\n]*END TRANSLATION`)
 	checksum    = regexp.MustCompile(`(?i)ch(?:ec)?ksum\(p(?:lus)?cal\)\s*(?:=\s*"(\w+)"|\\in STRING)`)
 )
 
@@ -51,7 +51,8 @@ func checkTranslations(
 			continue
 		}
 		remedy := "translate it again with 'java -cp tla2tools.jar pcal.trans " + module + ".tla'"
-		// Some translators give every fair algorithm the same checksum.
+		// Checksums count only now, because they differ between versions of the translator. Some
+		// versions also give every fair algorithm the same one.
 		switch newSum := checksum.FindStringSubmatch(now[1]); {
 		case oldSum != nil && newSum != nil && oldSum[1] != newSum[1]:
 			return "", &tlc.RunError{Module: job.Module, BadInput: true, Message: module +

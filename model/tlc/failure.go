@@ -103,7 +103,7 @@ func (v *verdict) detail() string {
 	return strings.Join(lines, "\n")
 }
 
-var sanyProgress = regexp.MustCompile(`^(Parsing file|Semantic processing of module) `)
+var sanyProgress = regexp.MustCompile(`^(\*+ SANY2|Parsing file|Semantic processing of module) `)
 
 // badInput reports whether TLC refused the modules or the configuration.
 func (v *verdict) badInput(exitStatus int) bool {

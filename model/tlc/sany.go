@@ -30,9 +30,13 @@ func (t *Tools) Export(ctx context.Context, job Job) ([]byte, error) {
 		return nil, err
 	}
 	// After a semantic error the exporter may still write a tree, from which the faulty definition
-	// is missing, and exit with 0. So any other output means that the parser must be asked.
+	// is missing, and exit with 0. So if it says more than its progress, the parser must be asked.
 	start := bytes.Index(output, []byte("<?xml"))
-	if ended.status != 0 || start != 0 || strings.TrimSpace(ended.stderr) != "" {
+	said := strings.Split(string(output[:max(start, 0)])+"\n"+ended.stderr, "\n")
+	isUnusual := func(line string) bool {
+		return strings.TrimSpace(line) != "" && !sanyProgress.MatchString(line)
+	}
+	if ended.status != 0 || start < 0 || slices.ContainsFunc(said, isUnusual) {
 		if err := t.parse(ctx, job); err != nil {
 			return nil, err
 		}

@@ -99,8 +99,11 @@ func TestTheKeyChangesNodeByNode(t *testing.T) {
 
 func TestGetConfigForClientCannotDropTheVerificationOfPeers(t *testing.T) {
 	t.Parallel()
-	c, verifying := formatted[*counter](t, 2), meshtest.NewAuthority(t).Config(t)
-	careless := verifying.Clone()
+	files, err := meshtest.NewAuthority(t.TempDir(), "127.0.0.1")
+	require.NoError(t, err)
+	verifying, err := files.Config()
+	require.NoError(t, err)
+	c, careless := formatted[*counter](t, 2), verifying.Clone()
 	careless.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		return &tls.Config{Certificates: verifying.Certificates, MinVersion: tls.VersionTLS13}, nil
 	}

@@ -7,34 +7,21 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"math/big"
 	"net"
 	"os"
 	"path/filepath"
-	"testing"
 	"time"
-
-	"github.com/stretchr/testify/require"
 )
 
-// Files names the PEM files of a node at 127.0.0.1, and of the authority that has signed it.
+// Files names the PEM files of a node, and of the authority that has signed it.
 type Files struct{ Certificate, Key, Authority string }
 
-// NewAuthority makes an authority, and a certificate that serves all nodes on loopback.
-func NewAuthority(tb testing.TB) Files {
-	tb.Helper()
-	dir := tb.TempDir()
-	write := func(name, kind string, der []byte, err error) string {
-		require.NoError(tb, err)
-		path := filepath.Join(dir, name)
-		text := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
-		require.NoError(tb, os.WriteFile(path, text, 0o600))
-		return path
-	}
-	authorityPublic, authorityKey, err := ed25519.GenerateKey(nil)
-	require.NoError(tb, err)
-	nodePublic, nodeKey, err := ed25519.GenerateKey(nil)
-	require.NoError(tb, err)
+// NewAuthority makes an authority in a folder, and one certificate for some host names and addresses.
+func NewAuthority(folder string, hosts ...string) (Files, error) {
+	authorityPublic, authorityKey, _ := ed25519.GenerateKey(nil) // It fails only with a given reader.
+	nodePublic, nodeKey, _ := ed25519.GenerateKey(nil)
 	authority := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "authority"}, IsCA: true,
 		NotAfter: time.Now().Add(24 * time.Hour), BasicConstraintsValid: true,
@@ -42,9 +29,21 @@ func NewAuthority(tb testing.TB) Files {
 	}
 	node := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "node"},
-		NotAfter: authority.NotAfter, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		KeyUsage:    x509.KeyUsageDigitalSignature,
+		NotAfter: authority.NotAfter, KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
+	for _, host := range hosts {
+		if address := net.ParseIP(host); address != nil {
+			node.IPAddresses = append(node.IPAddresses, address)
+		} else {
+			node.DNSNames = append(node.DNSNames, host)
+		}
+	}
+	var failures []error
+	write := func(name, kind string, der []byte, err error) string {
+		path, text := filepath.Join(folder, name), pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
+		failures = append(failures, err, os.WriteFile(path, text, 0o600))
+		return path
 	}
 	var files Files
 	der, err := x509.CreateCertificate(rand.Reader, authority, authority, authorityPublic, authorityKey)
@@ -53,20 +52,28 @@ func NewAuthority(tb testing.TB) Files {
 	files.Certificate = write("node.pem", "CERTIFICATE", der, err)
 	der, err = x509.MarshalPKCS8PrivateKey(nodeKey)
 	files.Key = write("node.key", "PRIVATE KEY", der, err)
-	return files
+	return files, errors.Join(failures...)
 }
 
-// Config returns the settings of a node that accepts only peers of the same authority.
-func (f Files) Config(tb testing.TB) *tls.Config {
-	tb.Helper()
+// Settings returns the broker's settings for these files, each as key=value.
+func (f Files) Settings() []string {
+	return []string{
+		"mesh.tls.certificate=" + f.Certificate, "mesh.tls.key=" + f.Key,
+		"mesh.tls.authority=" + f.Authority,
+	}
+}
+
+// Config returns the library's settings for a node that accepts only peers of the same authority.
+func (f Files) Config() (*tls.Config, error) {
 	certificate, err := tls.LoadX509KeyPair(f.Certificate, f.Key)
-	require.NoError(tb, err)
+	if err != nil {
+		return nil, err
+	}
 	authority, err := os.ReadFile(f.Authority)
-	require.NoError(tb, err)
 	pool := x509.NewCertPool()
-	require.True(tb, pool.AppendCertsFromPEM(authority))
+	pool.AppendCertsFromPEM(authority)
 	return &tls.Config{
 		Certificates: []tls.Certificate{certificate}, RootCAs: pool, ClientCAs: pool,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS13,
-	}
+	}, err
 }

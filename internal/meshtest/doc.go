@@ -1,3 +1,3 @@
-// Package meshtest has what tests put between real nodes on loopback: certificates of a private
-// authority, and a TCP proxy.
+// Package meshtest serves the tests and the lab that run real nodes. It chooses the features of a
+// run by seed, and has what two of them need: certificates of a private authority, and a TCP proxy.
 package meshtest

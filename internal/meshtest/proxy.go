@@ -5,9 +5,6 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"testing"
-
-	"github.com/stretchr/testify/require"
 )
 
 // Proxy passes TCP connections on to a node, as the sidecar of a service mesh does.
@@ -15,16 +12,19 @@ type Proxy struct {
 	upstream string
 	// generation counts the calls of Vanish. A connection works only in the generation of its accept.
 	generation atomic.Int64
+	stop       context.CancelFunc
 	running    sync.WaitGroup
 }
 
-// NewProxy listens at an address until the test ends.
-func NewProxy(tb testing.TB, address, upstream string) *Proxy {
-	tb.Helper()
+// NewProxy listens at an address until [Proxy.Close].
+func NewProxy(address, upstream string) (*Proxy, error) {
 	listener, err := net.Listen("tcp", address)
-	require.NoError(tb, err)
-	p := &Proxy{upstream: upstream}
+	if err != nil {
+		return nil, err
+	}
 	ctx, stop := context.WithCancel(context.Background())
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
+	p := &Proxy{upstream: upstream, stop: stop}
 	p.running.Go(func() {
 		for {
 			conn, err := listener.Accept()
@@ -34,12 +34,13 @@ func NewProxy(tb testing.TB, address, upstream string) *Proxy {
 			p.running.Go(func() { p.carry(ctx, conn) })
 		}
 	})
-	tb.Cleanup(func() {
-		stop()
-		_ = listener.Close() // The test is over.
-		p.running.Wait()
-	})
-	return p
+	return p, nil
+}
+
+// Close ends all connections.
+func (p *Proxy) Close() {
+	p.stop()
+	p.running.Wait()
 }
 
 // Vanish makes the node's machine vanish for the present connections. The proxy keeps them open and
@@ -48,7 +49,7 @@ func (p *Proxy) Vanish() { p.generation.Add(1) }
 
 func (p *Proxy) carry(ctx context.Context, down net.Conn) {
 	born := p.generation.Load()
-	up, err := net.Dial("tcp", p.upstream)
+	up, err := new(net.Dialer).DialContext(ctx, "tcp", p.upstream)
 	if err != nil {
 		_ = down.Close() // The dialer sees the end.
 		return

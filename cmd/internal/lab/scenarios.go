@@ -111,6 +111,7 @@ func allTrials() (trials []trial) {
 			trials = append(trials, trial{s, "boltkv", 3})
 		}
 	}
+	trials = append(trials, operationTrials()...)
 	return append(trials, trial{scenario{title: "kubernetes", run: kubernetes}, "kubernetes", 3})
 }
 

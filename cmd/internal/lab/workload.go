@@ -27,6 +27,7 @@ type workload interface {
 
 var workloads = map[string]workload{
 	"broker": broker{}, "kv": kv{"kv"}, "boltkv": kv{"boltkv"}, "kubernetes": podBroker{},
+	"members": changingBroker{}, "operations": changingBroker{withRelease: true},
 }
 
 // programs are the paths of a workload's builds.
@@ -34,6 +35,8 @@ type programs struct {
 	Server string
 	// ClockAhead is the server with the build tag clockahead. It is empty if there is none.
 	ClockAhead string
+	// Release is the server of the last release. It is empty if there is none.
+	Release string
 	// Environment has the variables that the server needs, as NAME=VALUE.
 	Environment []string
 }

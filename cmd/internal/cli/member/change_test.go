@@ -131,6 +131,8 @@ type stored struct {
 	RootPassword string `json:"root_password"`
 	WALFile      string `json:"wal_file"`
 	Topics       []struct{ Stream, Name string }
+	// MembersChanged reports that the directories have a member list.
+	MembersChanged bool `json:"members_changed"`
 }
 
 func TestStoredClusterOfEachReleaseChangesItsMembers(t *testing.T) {
@@ -152,8 +154,14 @@ func TestStoredClusterOfEachReleaseChangesItsMembers(t *testing.T) {
 			})
 			c.ready()
 			before := c.messages(s)
-			c.refused("viewstamp level --enable 2", "member", "remove", "2")
-			c.must("level", "--enable", "2")
+			if s.MembersChanged { // The stored list has the ports of the run that made it.
+				for i, p := range c.nodes {
+					c.must("member", "address", fmt.Sprint(i), "--mesh", p.Mesh, "--client", p.Client)
+				}
+			} else {
+				c.refused("viewstamp level --enable 2", "member", "remove", "2")
+				c.must("level", "--enable", "2")
+			}
 			(&operator{cluster: c, load: c.startLoad(partitionCount()), kills: true}).cycle()
 			require.Equal(t, before, c.messages(s))
 		})

@@ -97,7 +97,9 @@ func (c *cluster) newProcess() *process {
 	p := &process{Address: members.Address{Mesh: free[0], Client: free[1]}, admin: free[2], dir: dir}
 	p.settings, p.program = slices.Clone(c.settings), c.program
 	if c.proxies {
-		p.proxy = meshtest.NewProxy(c.t, p.Mesh, free[3])
+		p.proxy, err = meshtest.NewProxy(p.Mesh, free[3])
+		require.NoError(c.t, err)
+		c.t.Cleanup(p.proxy.Close)
 		p.settings = append(p.settings, "listen.mesh="+free[3])
 	}
 	c.t.Cleanup(func() {
@@ -156,9 +158,9 @@ func (c *cluster) replace(old *process) *process {
 
 // useTLS gives all later processes a certificate of one private authority.
 func (c *cluster) useTLS() {
-	files := meshtest.NewAuthority(c.t)
-	c.settings = append(c.settings, "mesh.tls.certificate="+files.Certificate,
-		"mesh.tls.key="+files.Key, "mesh.tls.authority="+files.Authority)
+	files, err := meshtest.NewAuthority(c.t.TempDir(), "127.0.0.1")
+	require.NoError(c.t, err)
+	c.settings = append(c.settings, files.Settings()...)
 }
 
 // joiner starts a node that knows only the key and the address of the newest member.

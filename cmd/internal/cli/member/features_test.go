@@ -4,7 +4,6 @@ package member_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,66 +15,26 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/internal/ports"
+	"github.com/viewstamp/viewstamp/internal/meshtest"
 )
-
-// Features that work alone have failed together: no node could join a cluster with TLS. So one test
-// takes a cluster through all operations, and its seed chooses the features.
 
 // featuresVariable names one seed to run in place of the usual ones.
 const featuresVariable = "VIEWSTAMP_FEATURES"
 
-// lastRelease is the commit with which a cluster begins if it is to be upgraded.
-const lastRelease = "101d85c7"
-
-// features are the choices of one run.
-type features struct {
-	// tls uses a private authority. The nodes then have no key, unless the last release needs one.
-	tls bool
-	// settings gives the nodes other settings than the default, and than each other.
-	settings bool
-	proxies  bool
-	// learner keeps a member that has not started.
-	learner bool
-	// release begins with the last release, and keeps one of its nodes until the upgrade.
-	release bool
-}
-
-// pairwise has one bit for each feature. Any two bits take all four pairs of values in these runs.
-var pairwise = []uint{0b11111, 0b00000, 0b00111, 0b11001, 0b01010, 0b10100}
-
-// featuresOf returns one of the pairwise runs for the first seeds, and a random choice after them.
-func featuresOf(seed int) features {
-	bits := rand.New(rand.NewPCG(uint64(seed), 0)).Uint()
-	if seed >= 1 && seed <= len(pairwise) {
-		bits = pairwise[seed-1]
-	}
-	return features{bits&1 != 0, bits&2 != 0, bits&4 != 0, bits&8 != 0, bits&16 != 0}
-}
-
-func TestTheUsualSeedsHaveEveryPairOfFeatures(t *testing.T) {
-	t.Parallel()
-	for a := range 5 {
-		for b := range a {
-			seen := map[[2]uint]bool{}
-			for _, bits := range pairwise {
-				seen[[2]uint{bits >> a & 1, bits >> b & 1}] = true
-			}
-			assert.Len(t, seen, 4, "features %d and %d", a, b)
-		}
-	}
-}
+// features takes a cluster with some features through all operations.
+type features struct{ meshtest.Features }
 
 func TestEveryPairOfFeaturesMeetsEachOperation(t *testing.T) {
 	long(t)
-	seeds := []int{1, 2, 3, 4, 5, 6}
+	first, last := 1, meshtest.PairwiseSeeds
 	if seed, err := strconv.Atoi(os.Getenv(featuresVariable)); err == nil {
-		seeds = []int{seed}
+		first, last = seed, seed
 	}
-	release := clitest.BuildRelease(t, lastRelease)
-	for _, seed := range seeds {
+	release := clitest.BuildRelease(t, meshtest.LastRelease)
+	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			f := featuresOf(seed)
+			f := features{meshtest.FeaturesOf(seed)}
 			t.Logf("%+v", f)
 			f.run(t, release)
 		})
@@ -86,17 +45,14 @@ func TestEveryPairOfFeaturesMeetsEachOperation(t *testing.T) {
 func (f features) newCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := newCluster(t)
-	c.proxies = f.proxies
-	if f.tls {
+	c.proxies = f.Proxies
+	if f.TLS {
 		c.useTLS()
 	}
-	if f.tls && !f.release {
+	if !f.HasKey() {
 		c.key = ""
 	}
-	if f.settings {
-		c.settings = append(c.settings, "clients.sessions_max=16", "batches.pipeline=2",
-			"mesh.keepalive=2s", "run.shards=3")
-	}
+	c.settings = append(c.settings, f.FounderSettings()...)
 	return c
 }
 
@@ -111,7 +67,7 @@ func (c *cluster) addLearner() string {
 func (f features) run(t *testing.T, release string) {
 	t.Helper()
 	c := f.newCluster(t)
-	if f.release {
+	if f.Release {
 		c.program = release
 	}
 	load := c.formatAll(3).startLoad(2)
@@ -125,23 +81,18 @@ func (f features) run(t *testing.T, release string) {
 		}
 	}
 	learner := ""
-	if f.learner {
+	if f.Learner {
 		learner = c.addLearner()
 	}
 	upgrade(c.nodes[1:]...)
 
-	if f.settings && !f.release { // Below level 3, all nodes need the same capacity.
-		c.settings = append(c.settings, "clients.sessions_max=8192")
-	}
-	if f.settings {
-		c.settings = append(c.settings, "batches.pipeline=8", "run.shards=1", "run.tick=15ms")
-	}
+	c.settings = append(c.settings[:len(c.settings)-len(f.FounderSettings())], f.JoinerSettings()...)
 	c.add()
 	c.replace(c.nodes[1])
 	load.advance()
 
 	upgrade(c.nodes[0])
-	if f.learner && f.release { // A level needs all members.
+	if f.Learner && f.Release { // A level needs all members.
 		c.refused("start node", "level", "--enable", "3")
 		c.must("member", "remove", learner)
 	}

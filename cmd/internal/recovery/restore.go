@@ -14,8 +14,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/recovery"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/recovery"
 )
 
 var metadataGroup = metadata.Group{ID: metadata.MetadataGroup}

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fakeKubectl answers each look at the pods with the next paragraph of the file "pods", and logs each
-// deletion with the number of that paragraph.
+// fakeKubectl answers each look at the pods with the next paragraph of the file "pods", and logs
+// each deletion with the number of that paragraph.
 const fakeKubectl = `#!/bin/sh
 cd "$(dirname "$0")"
 case "$1 $2" in

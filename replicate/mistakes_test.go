@@ -142,7 +142,8 @@ func TestAFounderThatHasJoinedNeedsAKeyBeyondLoopback(t *testing.T) {
 	own, err := ports.Free(1)
 	require.NoError(t, err)
 	dir := t.TempDir()
-	list := members.Founders("replicate/test", []members.Address{{Mesh: own[0]}, {Mesh: "far.invalid:1"}})
+	addresses := []members.Address{{Mesh: own[0]}, {Mesh: "far.invalid:1"}}
+	list := members.Founders("replicate/test", addresses)
 	require.NoError(t, process.FormatMember(dir, list, own[0]))
 	_, err = replicate.Open(replicate.Config{Dir: dir}, newCounter)
 	require.ErrorContains(t, err, "other machines can reach far.invalid:1")

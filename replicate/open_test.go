@@ -148,7 +148,7 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
 		impl/storage/overlay internal/recovery
 		impl/vsr impl/wal impl/wire internal/labclock internal/lazy internal/lists internal/members
-		internal/socket internal/tolerance internal/wake replicate
+		internal/socket internal/runtime/tolerance internal/wake replicate
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", format, ".")

@@ -76,7 +76,8 @@ type digestInbox struct {
 
 func (in *digestInbox) add(from wire.ReplicaID, body []byte) {
 	list := make([]digest, len(body)/binary.Size(digest{}))
-	if _, err := binary.Decode(body, binary.LittleEndian, list); err != nil || from >= members.NodesMax {
+	_, err := binary.Decode(body, binary.LittleEndian, list)
+	if err != nil || from >= members.NodesMax {
 		return
 	}
 	in.mu.Lock()

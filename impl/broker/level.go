@@ -28,8 +28,8 @@ type leveled interface {
 	RequireLevel(uint8)
 }
 
-// proposeInitialLevel proposes this build's highest level and the identity for a new cluster, unless
-// a connected node lacks that level. Call it in the metadata's event loop.
+// proposeInitialLevel proposes this build's highest level and the identity for a new cluster,
+// unless a connected node lacks that level. Call it in the metadata's event loop.
 func (b *Broker) proposeInitialLevel() {
 	c, level := b.meta, metadata.LevelMax()
 	// A primary that is still executing its log cannot tell whether the cluster is new.

@@ -11,11 +11,12 @@ import (
 )
 
 // Replicas that execute one log with different settings end in different states. The only setting
-// that execution reads is the capacity of the client table. A node's own value therefore counts only
-// until the cluster has agreed on one, together with its identity (R33). Other settings, such as
-// that for retention, only decide what a primary proposes.
+// that execution reads is the capacity of the client table. A node's own value therefore counts
+// only until the cluster has agreed on one, together with its identity (R33). Other settings, such
+// as that for retention, only decide what a primary proposes.
 
-// mayFound reports whether all nodes can execute the founding. Call it in the metadata's event loop.
+// mayFound reports whether all nodes can execute the founding. Call it in the metadata's event
+// loop.
 func (b *Broker) mayFound() bool { return b.meta.machine.Levels().Enabled >= members.FoundingLevel }
 
 // warnOfSettings tells the operator once if the cluster's setting overrides this node's.
@@ -26,8 +27,8 @@ func (b *Broker) warnOfSettings() {
 	}
 }
 
-// named puts the cluster's identity into a reply, so that a client can tell the nodes of two clusters
-// apart (R31). A cluster that has no identity yet goes by its name.
+// named puts the cluster's identity into a reply, so that a client can tell the nodes of two
+// clusters apart (R31). A cluster that has no identity yet goes by its name.
 func (b *Broker) named(reply []byte) []byte {
 	id := b.cluster
 	if list := b.Members(); list.Founded() {

@@ -13,8 +13,8 @@ import (
 )
 
 // A mistyped address may lead to a node of another cluster with the same password, which would then
-// acknowledge the client's messages. So each reply to a login names its cluster, and the client uses
-// the nodes of one cluster only (R31).
+// acknowledge the client's messages. So each reply to a login names its cluster, and the client
+// uses the nodes of one cluster only (R31).
 //
 // A cluster that is restored from a backup has another identity at the same addresses. The client
 // follows it once no node that it knows answers for the old one.

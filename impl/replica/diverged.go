@@ -178,8 +178,8 @@ func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
 			group, d.Committed(), err))
 		return false
 	}
-	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that this "+
-		"replica knows to be committed; was a disk restored from an older copy? The prepares "+
+	h.config.Log.Error("acknowledged writes are lost: the group continued without ops that "+
+		"this replica knows to be committed; was a disk restored from an older copy? The prepares "+
 		"are kept in a file",
 		"group", group, "committed_op", d.Committed(), "prepares", kept, "file", name)
 	if fate == vsr.FateExecutedLost {

@@ -76,9 +76,9 @@ func (s *Sessions) Decide(p *wire.Prepare, yield func(*wire.Prepare, clienttable
 const SparingRegister = "\x01"
 
 // The capacity decides whom a Register evicts, so a replica must not take it from a local setting.
-// From feature level 3 on, each Register therefore names the capacity with which it is executed. Its
-// body is one byte, which is 1 for a [SparingRegister] and otherwise 0, and then the capacity in
-// four bytes, little-endian.
+// From feature level 3 on, each Register therefore names the capacity with which it is executed.
+// Its body is one byte, which is 1 for a [SparingRegister] and otherwise 0, and then the capacity
+// in four bytes, little-endian.
 const sizedRegisterBytes = 5
 
 // SizedRegister returns the body of a Register that first gives the client table a capacity.

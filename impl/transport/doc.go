@@ -1,11 +1,11 @@
 // Package transport serves the project itself. It carries frames over TCP, between replicas and
 // from clients. It also limits the resources that a peer can use.
 //
-// A [Mesh] connects a node to the other nodes. Each node dials every other one and sends frames only
-// on the connections that it dialed, so two nodes never have to agree on which connection to use. A
-// [Server] accepts clients and serves the requests of a connection in order. The exception is a run
-// of requests that the session allows to overlap ([Pipelined]); their replies come in any order,
-// and those that are ready together share a write.
+// A [Mesh] connects a node to the other nodes. Each node dials every other one and sends frames
+// only on the connections that it dialed, so two nodes never have to agree on which connection to
+// use. A [Server] accepts clients and serves the requests of a connection in order. The exception
+// is a run of requests that the session allows to overlap ([Pipelined]); their replies come in any
+// order, and those that are ready together share a write.
 //
 // The package checks only a frame's size, its checksums and, in the mesh, its sender. Sending never
 // blocks: a full queue drops the frame and counts it. Frames for a disconnected peer are dropped

@@ -80,7 +80,9 @@ func (m *Mesh) beIntroduced(conn net.Conn, self identity, theirs hello) error {
 		return m.endedEarly(conn, theirs, meeting, err)
 	}
 	sent := m.config.Roster.Card(theirs.replica)
-	meeting.Cards = &roster.Meeting{Peer: theirs.replica, Sent: sent, Received: roster.Decode(received)}
+	meeting.Cards = &roster.Meeting{
+		Peer: theirs.replica, Sent: sent, Received: roster.Decode(received),
+	}
 	refusal, verdict := m.admitDialer(conn, meeting), byte(cardRefused)
 	if refusal == nil {
 		verdict = cardWelcome

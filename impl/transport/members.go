@@ -16,9 +16,9 @@ import (
 )
 
 // Two nodes may have different versions of the member list, and each may lack the other in its own
-// (R30). They therefore exchange their lists after the proofs, and only then decide whether both are
-// members. With release 0.3.0 they do so only if either list has a later version than 0, and without
-// the last byte. The dialer sends first:
+// (R30). They therefore exchange their lists after the proofs, and only then decide whether both
+// are members. With release 0.3.0 they do so only if either list has a later version than 0, and
+// without the last byte. The dialer sends first:
 //
 //	the version of the list that added the sender 8 | size 4 | list | flags 1
 //
@@ -40,7 +40,8 @@ const (
 	listChanged
 )
 
-// membersChanged reports whether this node or the sender of a hello has a later list than version 0.
+// membersChanged reports whether this node or the sender of a hello has a later list than version
+// 0.
 func (id identity) membersChanged(h hello) bool {
 	return id.list != listNone && h.list != listNone && max(id.list, h.list) == listChanged
 }

@@ -45,8 +45,8 @@ func (l *List) next() *List {
 
 // Succeed reports whether a proposed list follows the executed one, which is nil at first. The
 // proposal must be the next version, or the first founding of the same version. Succeed then
-// completes it: it keeps an earlier founding, and records the highest group so far in the epoch that
-// the proposal has added.
+// completes it: it keeps an earlier founding, and records the highest group so far in the epoch
+// that the proposal has added.
 func (l *List) Succeed(executed *List, lastGroup wire.GroupID) bool {
 	version, target, founding := uint64(0), EpochNumber(0), Founding{}
 	if executed != nil {

@@ -8,7 +8,8 @@ import (
 // A name and a key do not identify a cluster, because a playbook installs the next cluster with the
 // same ones. A cluster therefore agrees once on a random identity, and on the settings that
 // execution depends on (R31). The first group's log orders that agreement like a change of members,
-// but the list keeps its version. The addresses of version 0 thus still come from the configuration.
+// but the list keeps its version. The addresses of version 0 thus still come from the
+// configuration.
 
 // FoundingLevel is the feature level from which a cluster has a [Founding].
 const FoundingLevel = 3

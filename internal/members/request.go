@@ -144,6 +144,6 @@ const UnorderedRoster = "unordered"
 // Nodes of earlier releases ignore the body.
 const HealthPing = "health"
 
-// IdentityPing is the body of a client's ping whose reply names the node's cluster. Nodes of earlier
-// releases ignore the body.
+// IdentityPing is the body of a client's ping whose reply names the node's cluster. Nodes of
+// earlier releases ignore the body.
 const IdentityPing = "identity"

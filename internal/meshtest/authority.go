@@ -18,13 +18,14 @@ import (
 // Files names the PEM files of a node, and of the authority that has signed it.
 type Files struct{ Certificate, Key, Authority string }
 
-// NewAuthority makes an authority in a folder, and one certificate for some host names and addresses.
+// NewAuthority makes an authority in a folder, and one certificate for some host names and
+// addresses.
 func NewAuthority(folder string, hosts ...string) (Files, error) {
 	authorityPublic, authorityKey, _ := ed25519.GenerateKey(nil) // It fails only with a given reader.
 	nodePublic, nodeKey, _ := ed25519.GenerateKey(nil)
 	authority := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "authority"}, IsCA: true,
-		NotAfter: time.Now().Add(24 * time.Hour), BasicConstraintsValid: true,
+		NotAfter: time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageCertSign,
 	}
 	node := &x509.Certificate{
@@ -46,7 +47,8 @@ func NewAuthority(folder string, hosts ...string) (Files, error) {
 		return path
 	}
 	var files Files
-	der, err := x509.CreateCertificate(rand.Reader, authority, authority, authorityPublic, authorityKey)
+	der, err := x509.CreateCertificate(rand.Reader, authority, authority, authorityPublic,
+		authorityKey)
 	files.Authority = write("authority.pem", "CERTIFICATE", der, err)
 	der, err = x509.CreateCertificate(rand.Reader, node, authority, nodePublic, authorityKey)
 	files.Certificate = write("node.pem", "CERTIFICATE", der, err)

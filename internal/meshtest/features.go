@@ -28,7 +28,7 @@ const PairwiseSeeds = 6
 
 // FeaturesOf returns the choices of a seed. Beyond [PairwiseSeeds] they are random.
 func FeaturesOf(seed int) Features {
-	bits := rand.New(rand.NewPCG(uint64(seed), 0)).Uint()
+	bits := rand.New(rand.NewPCG(uint64(seed), 0)).Uint() //nolint:forbidigo // The seed is given.
 	if seed >= 1 && seed <= PairwiseSeeds {
 		bits = [PairwiseSeeds]uint{0b11111, 0b00000, 0b00111, 0b11001, 0b01010, 0b10100}[seed-1]
 	}
@@ -43,7 +43,9 @@ func (f Features) FounderSettings() []string {
 	if !f.Settings {
 		return nil
 	}
-	return []string{"clients.sessions_max=64", "batches.pipeline=2", "mesh.keepalive=2s", "run.shards=3"}
+	return []string{
+		"clients.sessions_max=64", "batches.pipeline=2", "mesh.keepalive=2s", "run.shards=3",
+	}
 }
 
 // JoinerSettings returns those of a node that joins before the upgrade is complete.

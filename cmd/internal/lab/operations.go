@@ -90,8 +90,8 @@ func (o *operator) awaitIdentity() (id string) {
 	return id
 }
 
-// recoverWith stops the cluster, and lets a command write new directories for the founders' machines.
-// The new cluster must have another identity, and every write.
+// recoverWith stops the cluster, and lets a command write new directories for the founders'
+// machines. The new cluster must have another identity, and every write.
 func (o *operator) recoverWith(suffix string, command ...string) {
 	before := o.awaitIdentity()
 	o.stop(o.running()...)

@@ -44,7 +44,8 @@ func (w changingBroker) build(ctx context.Context, folder, given string) (p prog
 	return p, err
 }
 
-// operator runs the commands of an operator, and is the workload that configures the nodes for them.
+// operator runs the commands of an operator, and is the workload that configures the nodes for
+// them.
 type operator struct {
 	changingBroker
 	*cluster

@@ -13,11 +13,12 @@ import (
 // installation, it needs no peer for a quorum, so no refusal stops it. It would serve as a second
 // cluster at a member's address. Its only evidence is that the former peers keep dialing it (R31).
 
-// claimLife is how long a dial counts. Peers dial at least every 2 s, so one lost dial ends no claim.
+// claimLife is how long a dial counts. Peers dial at least every 2 s, so one lost dial ends no
+// claim.
 const claimLife = 10 * time.Second
 
-// Claims counts the nodes of other clusters that have proved the key, and expect their own member at
-// this node's address. Any goroutine may call its methods.
+// Claims counts the nodes of other clusters that have proved the key, and expect their own member
+// at this node's address. Any goroutine may call its methods.
 type Claims struct {
 	mu sync.Mutex
 	// last has the time of each claimant's last dial, by the number that it has in its own cluster.

@@ -71,7 +71,8 @@ func (g *Gate) Admit(m Meeting) error {
 	return nil
 }
 
-// IsStranger reports whether [Gate.Admit] would refuse a peer with [ErrStranger]. It stores nothing.
+// IsStranger reports whether [Gate.Admit] would refuse a peer with [ErrStranger]. It stores
+// nothing.
 func (g *Gate) IsStranger(m Meeting) bool {
 	err := g.recognize(m)
 	return err != nil && !errors.Is(err, ErrNotBacked)

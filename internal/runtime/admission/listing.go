@@ -22,10 +22,10 @@ type Listing struct {
 	HasMetQuorum bool
 }
 
-// Backed reports whether a list is held by a cluster that still runs, and not only by a machine that
-// was left over. The senders of that list and the members that answer them must be enough voters for
-// a blank directory in the place of self to recover from. That is a view-change quorum, or all other
-// voters if there are fewer.
+// Backed reports whether a list is held by a cluster that still runs, and not only by a machine
+// that was left over. The senders of that list and the members that answer them must be enough
+// voters for a blank directory in the place of self to recover from. That is a view-change quorum,
+// or all other voters if there are fewer.
 func Backed(list *members.List, self wire.ReplicaID, listings []Listing) bool {
 	var running members.Nodes
 	for _, l := range listings {

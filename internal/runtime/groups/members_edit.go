@@ -8,7 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/tolerance"
+	"github.com/viewstamp/viewstamp/internal/runtime/tolerance"
 )
 
 // Several operators and nodes may edit the member list at once. The log takes only the first

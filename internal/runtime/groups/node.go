@@ -36,8 +36,8 @@ type Config struct {
 	// BeforeRetire, if it is set, runs before this node proposes to retire the earlier epochs, and
 	// reports whether it may.
 	BeforeRetire func(context.Context) bool
-	// MayFound reports, in the event loop of the first group, whether the cluster may get its identity.
-	// If it is nil, that is so once this node holds [members.FoundingLevel].
+	// MayFound reports, in the event loop of the first group, whether the cluster may get its
+	// identity. If it is nil, that is so once this node holds [members.FoundingLevel].
 	MayFound func() bool
 	// SessionsMax, if it is set, returns the setting that this node proposes with the identity.
 	SessionsMax func() int

@@ -58,7 +58,8 @@ func (s *Store) Load() error {
 }
 
 // withConfiguredAddresses returns a list as this node uses it. Version 0 has the addresses of the
-// node's own configuration, if that names any, and not those of the node that proposed the founding.
+// node's own configuration, if that names any, and not those of the node that proposed the
+// founding.
 func (s *Store) withConfiguredAddresses(list *members.List) *members.List {
 	if current := s.Current(); current != nil && list.Version == 0 {
 		return current.WithFounding(list.Founding)

@@ -82,8 +82,8 @@ func (j Joining) NewerList(ctx context.Context, stored *members.List) *members.L
 	return stored
 }
 
-// ask asks all addresses at once, because a member may lag or hang. It returns an error only if none
-// has answered.
+// ask asks all addresses at once, because a member may lag or hang. It returns an error only if
+// none has answered.
 func (j Joining) ask(ctx context.Context) (answers []admission.Listing, err error) {
 	j.Mesh.LevelMax = groups.LevelMax
 	listings, failures := make([]admission.Listing, len(j.Via)), make([]error, len(j.Via))

@@ -10,8 +10,8 @@
 // view-change quorum of peers has recorded it. It cannot adopt a log before then (R16).
 //
 // A copy of a member's configuration on an empty machine looks like a replacement too. A node
-// therefore records a directory only if it has answered at the member's address, and admits no second
-// process while it is connected to one there (R32).
+// therefore records a directory only if it has answered at the member's address, and admits no
+// second process while it is connected to one there (R32).
 //
 // A roster is a set of empty files, one for each replica, named directory-REPLICA-GENERATION-ID. A
 // name cannot be torn, and needs no checksum. The files lie in a folder that release 0.2.0 accepts

@@ -163,8 +163,8 @@ func (c *comparison) compareMeet(s *State, d, e uint8) error {
 		string(c.listOf(&want, d).Encode())))
 }
 
-// compareJoin compares whether an empty directory believes the node that it has asked. The code also
-// waits while the member answers, which the model leaves out.
+// compareJoin compares whether an empty directory believes the node that it has asked. The code
+// also waits while the member answers, which the model leaves out.
 func (c *comparison) compareJoin(s *State, e, n uint8) error {
 	listing := c.open(s, e).listing
 	_, err := admission.ListToJoin(addressOf(n).Mesh, []admission.Listing{listing})
@@ -287,8 +287,8 @@ func TestTheCodeDecidesAsTheModelDoes(t *testing.T) {
 	t.Log(compared)
 }
 
-// The negative control. The code decides on a claim by timing, and on a promotion or a retirement by
-// the state of its groups, so the three mutants of those guards are not among these.
+// The negative control. The code decides on a claim by timing, and on a promotion or a retirement
+// by the state of its groups, so the three mutants of those guards are not among these.
 func TestTheCodeDiffersFromEachMutantOfADecision(t *testing.T) {
 	t.Parallel()
 	for bug, config := range map[Bug]Config{

@@ -5,8 +5,6 @@ import (
 	"os"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/viewstamp/viewstamp/cmd/internal/release"
 )
 
@@ -18,6 +16,8 @@ func BuildRelease(t *testing.T, commit string) string {
 	if errors.Is(err, release.ErrNoHistory) && os.Getenv("CI") == "" {
 		t.Skip(err)
 	}
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	return program
 }

@@ -140,7 +140,7 @@ func TestAClientFollowsAClusterThatIsRestoredAtItsAddresses(t *testing.T) {
 	out := c.offline("backup", "restore", "--from", p.dir+".backup", p.dir)
 	p.settings = append(p.settings, "cluster.name="+restoredName(out))
 	c.start(p)
-	c.eventually("the restored cluster has an identity", func() bool { return c.list().ClusterID != "" })
+	c.eventually("the new cluster has an identity", func() bool { return c.list().ClusterID != "" })
 	assert.NotEqual(t, before, c.list().ClusterID)
 	offset, err := send(t.Context(), producer, partition("t", 0), "second")
 	require.NoError(t, err)

@@ -107,11 +107,11 @@ func stageOf(report *members.Report) stage {
 			return stage{fmt.Sprintf("waiting for node %d; start it with cluster.address = %q and "+
 				"cluster.join", m.Node, m.Mesh), report.Groups}
 		case report.Blocked != "":
-			return stage{fmt.Sprintf("node %d cannot become a voter yet: %s", m.Node, report.Blocked),
-				m.GroupsLeft}
+			text := fmt.Sprintf("node %d cannot become a voter yet: %s", m.Node, report.Blocked)
+			return stage{text, m.GroupsLeft}
 		case m.Problem != "":
-			return stage{fmt.Sprintf("node %d is to fetch the data, but %s", m.Node, m.Problem),
-				m.GroupsLeft}
+			text := fmt.Sprintf("node %d is to fetch the data, but %s", m.Node, m.Problem)
+			return stage{text, m.GroupsLeft}
 		default:
 			return stage{fmt.Sprintf("node %d is fetching the data%s", m.Node, noteOn(down)), m.GroupsLeft}
 		}

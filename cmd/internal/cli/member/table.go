@@ -6,7 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/tolerance"
+	"github.com/viewstamp/viewstamp/internal/runtime/tolerance"
 )
 
 func show(env *cli.Env, report *members.Report, asJSON bool) error {

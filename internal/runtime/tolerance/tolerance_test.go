@@ -9,7 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/tolerance"
+	"github.com/viewstamp/viewstamp/internal/runtime/tolerance"
 )
 
 func address(node int) members.Address { return members.Address{Mesh: fmt.Sprint("n", node, ":1")} }

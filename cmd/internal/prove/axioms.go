@@ -18,7 +18,7 @@ type Axiom struct {
 	// AnyNumbers is set if the axiom also held for numbers of any magnitude, in smaller sets.
 	AnyNumbers bool
 
-	// threshold is the largest number in an axiom about the size of a set or sequence, or 0.
+	// threshold is the largest number in an axiom whose test depends on the size of a set, or 0.
 	threshold int64
 }
 
@@ -29,7 +29,7 @@ func (a Axiom) doubt() string {
 		return "the axiom " + a.Name + " could not be tested on any state in Scope; " +
 			"let Scope allow smaller constants too, or raise --size"
 	case a.threshold > int64(max(a.Size, smallSize)):
-		return fmt.Sprintf("the axiom %s has both a size and the number %d, and was tested on sets of "+
+		return fmt.Sprintf("the axiom %s has the number %d, but was tested on sets of "+
 			"up to %s only; state it for any number, as SetFacts does, or move it to Scope or Inductive",
 			a.Name, a.threshold, count(a.Size, "element"))
 	}
@@ -65,9 +65,6 @@ func (y *system) testAxiom(
 		t.premise = logic.And(t.premise, logic.Member(y.now.values[name], y.shapes[name]))
 	}
 	result := Axiom{Name: x.name}
-	if logic.Counts(v.expr) {
-		_, result.threshold = logic.Extremes(v.expr)
-	}
 	violation, err := t.run(ctx, sizeMax, &result)
 	if violation == nil {
 		r.Axioms = append(r.Axioms, result)
@@ -134,6 +131,9 @@ func (t axiomTest) withAnyNumbers(ctx context.Context, size int, result *Axiom) 
 	q := t.ask(logic.And(t.premise, negation), t.read, witnesses)
 	found, err := t.search(ctx, t.solver, q, bound{size: size, anyNumbers: true})
 	result.AnyNumbers = found.exhausted
+	if found.sized || logic.Counts(t.axiom) {
+		_, result.threshold = logic.Extremes(t.axiom)
+	}
 	if found.example == nil {
 		return nil, err
 	}

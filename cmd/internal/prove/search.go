@@ -65,6 +65,8 @@ type finding struct {
 	exhausted bool // No values within the bound satisfy the formula.
 	tooLarge  bool // The search ran out of resources, so a larger one would too.
 	costly    bool // The search was not cheap.
+	// sized is set if the bound has limited the length of a sequence or the ends of an interval.
+	sized bool
 }
 
 // search looks for an answer within a bound.
@@ -75,7 +77,7 @@ func (y *system) search(ctx context.Context, solver *Solver, q question, b bound
 		}
 		q.values = slices.Replace(slices.Clone(q.values), 0, 1, logic.Int(b.first))
 	}
-	search, visits, err := y.expand(q, b)
+	search, finite, err := y.expand(q, b)
 	if err != nil {
 		return finding{tooLarge: true}, nil //nolint:nilerr // The formula is beyond the search.
 	}
@@ -86,7 +88,8 @@ func (y *system) search(ctx context.Context, solver *Solver, q question, b bound
 	a, err := solver.run(ctx, run)
 	result := finding{
 		exhausted: a.verdict == unsat, tooLarge: a.verdict == unknown,
-		costly: visits > cheapVisits || a.resources > cheapResources,
+		costly: finite.Work() > cheapVisits || a.resources > cheapResources,
+		sized:  finite.Bounds() != logic.True,
 	}
 	if err != nil || a.verdict != sat {
 		return result, err
@@ -106,11 +109,11 @@ func (y *system) search(ctx context.Context, solver *Solver, q question, b bound
 }
 
 // expand prepares a search in which the numbers are small too, or near those that Scope names.
-// It also returns the number of terms that it visited.
-func (y *system) expand(q question, b bound) (search *logic.Search, visits int, err error) {
+// It also returns the expansion that it has used.
+func (y *system) expand(q question, b bound) (_ *logic.Search, finite *logic.Finite, err error) {
 	defer logic.Catch(&err)
 	known := map[string]smt{}
-	finite := logic.NewFinite(b.size, known)
+	finite = logic.NewFinite(b.size, known)
 	var explicit []smt
 	for i, value := range q.values {
 		known[q.names[i]] = finite.Expand(value)
@@ -119,7 +122,7 @@ func (y *system) expand(q question, b bound) (search *logic.Search, visits int, 
 	q.state.store(finite, known)
 	all := []smt{finite.Expand(q.formula)}
 	if b.anyNumbers {
-		return logic.NewIntegerSearch(logic.And(all[0], finite.Bounds()), explicit), finite.Work(), nil
+		return logic.NewIntegerSearch(logic.And(all[0], finite.Bounds()), explicit), finite, nil
 	}
 	size := int64(b.size)
 	low, high := logic.Extremes(y.scope.expr)
@@ -128,7 +131,7 @@ func (y *system) expand(q question, b bound) (search *logic.Search, visits int, 
 	for _, n := range logic.Numbers(explicit) {
 		all = append(all, logic.Member(n, small))
 	}
-	return logic.NewSearch(logic.And(append(all, finite.Bounds())...), explicit), finite.Work(), nil
+	return logic.NewSearch(logic.And(append(all, finite.Bounds())...), explicit), finite, nil
 }
 
 // store adds the values of a state, which may be nil, to those that an expansion knows.

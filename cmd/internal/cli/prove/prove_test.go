@@ -81,8 +81,11 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"other_next":            {cli.StatusUsage, "not about the one in M.tla:5"},
 		"recursive_action":      {cli.StatusUsage, "Down is recursive and assigns variables"},
 
+		"axiom_index": {cli.StatusUndecided, "the axiom Idle has the number 100"},
+
 		"payload_true":     {cli.StatusPassed, confirmed},
 		"needs_mbqi":       {cli.StatusPassed, "N = 3: all 16 states"},
+		"values":           {cli.StatusPassed, "all 2 states\n"},
 		"own_safety":       {cli.StatusPassed, confirmed},
 		"renamed_safety":   {cli.StatusPassed, "in Scope: Small"},
 		"dependent_typeok": {cli.StatusPassed, confirmed},

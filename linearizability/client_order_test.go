@@ -92,7 +92,7 @@ func hasOrder(spec *specification, left []Operation, states map[string]any, inOr
 func TestTiesGetTheVerdictOfTryingEveryOrder(t *testing.T) {
 	t.Parallel()
 	for _, model := range []Model{Register, Set, Queue, Mutex} {
-		random, spec, byTies := rand.New(rand.NewPCG(1, 2)), specifications[model], 0
+		random, spec, byTies := newSource(1).rand, specifications[model], 0
 		var initial any = spec.initial
 		if spec.machine != nil {
 			initial = spec.machine.initial

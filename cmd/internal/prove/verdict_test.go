@@ -91,10 +91,10 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		"axiom in a large Scope": {
 			changes{defScope: "Seven", defAxioms: "OneIsAll"}, runner.Undecided, "no constants and",
 		},
-		"untested axiom":          {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
-		"axiom false of 100":      {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
-		"axiom false of 1000":     {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
-		"axiom about a large set": {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
+		"untested axiom": {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
+		"axiom of 100":   {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
+		"axiom of 1000":  {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
+		"axiom of 50":    {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
 		"true axiom": {
 			changes{defAxioms: "Meet"}, runner.Passed, "assumed: 1 axiom\n  Meet, tested on sets of up to",
 		},

@@ -208,10 +208,10 @@ func As(t *Expr, want *Sort) *Expr {
 	}
 	values := make([]*Expr, len(want.fields))
 	for i, name := range want.fields {
-		switch own := t.sort.field(name); {
-		case own == nil:
+		switch t.sort.field(name) {
+		case nil:
 			values[i] = missingField(t.sort, name, want.sorts[i])
-		case own == want.sorts[i]:
+		case want.sorts[i]:
 			values[i] = Field(t, name)
 		default:
 			values[i] = Ite(HasField(t, name), As(Field(t, name), want.sorts[i]), undefined(want.sorts[i]))

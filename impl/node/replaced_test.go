@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -57,8 +58,20 @@ func TestProcessWithAReplacedDiskVotesForNobodyUntilItIsBack(t *testing.T) {
 	}
 	require.NoError(t, c.createTopic("later", 1, "persisted"))
 	p.kill(third)
+	lists, err := filepath.Glob(filepath.Join(p.dirs[lost], "groups/*/incoming/members.?"))
+	require.NoError(t, err)
+	list, err := os.ReadFile(lists[0])
+	require.NoError(t, err)
 	p.replace(lost)
 	p.start(behind)
+	p.start(lost)
+	p.awaitLog(lost, "believes a member list only when a quorum of its voters runs") // R31.
+
+	// The new disk gets the member list, as if a quorum had run for a moment.
+	p.kill(lost)
+	for _, file := range lists {
+		require.NoError(t, os.WriteFile(file, list, 0o600))
+	}
 	for range 2 {
 		p.kill(lost)
 		p.start(lost)
@@ -90,7 +103,7 @@ func TestProcessWithAReplacedDiskVotesForNobodyUntilItIsBack(t *testing.T) {
 	p.kill(third) // the new disk is one of the two now
 	elsewhere := newTester(p.clients[lost:lost+1], rootPassword)
 	require.NoError(t, elsewhere.createTopic("new", 1, "persisted"))
-	_, err := elsewhere.send("new", 0, "new-0-0")
+	_, err = elsewhere.send("new", 0, "new-0-0")
 	require.NoError(t, err)
 	assert.False(t, p.groupAt(lost, 3).Wiped)
 	p.kill(lost)

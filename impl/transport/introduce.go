@@ -195,6 +195,10 @@ func (m *Mesh) refused(conn net.Conn, peer wire.ReplicaID, reason error) error {
 	if asksForRetry(reason) {
 		return reason
 	}
+	if errors.Is(reason, admission.ErrNotBacked) { // Nothing need be wrong with either directory.
+		m.config.Log.Warn("this node waits for more of its peers", "replica", peer, "reason", reason)
+		return loggedError{reason}
+	}
 	m.config.Log.Error("a data directory is refused", "replica", peer,
 		"address", conn.RemoteAddr().String(), "reason", reason)
 	return loggedError{reason}

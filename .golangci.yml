@@ -61,6 +61,7 @@ linters:
             - "**/model/**"
             - "!**/model/internal/membership/cores_*test.go"
             - "!**/model/internal/memberlist/code_test.go"
+            - "!**/model/internal/fitness/detector_test.go"
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/lazy"
 )
 
@@ -27,8 +26,6 @@ import (
 type Client struct {
 	options Options
 	main    *link
-	// slowChange reports that the last change of the metadata took long.
-	slowChange atomic.Bool
 	// rosterDue is when the roster is asked for again, as the time since opened.
 	rosterDue atomic.Int64
 	opened    time.Time
@@ -132,16 +129,7 @@ func (c *Client) metadata(
 	if closed {
 		return false, Outcome{Verdict: Failed, Code: code, Cause: errClosed}.Err()
 	}
-	if code.Operation() == wire.OperationNonReplicated {
-		return decodeReply(c.doOnMain(ctx, r), reply)
-	}
-	if c.slowChange.Swap(false) && !c.options.Unnumbered { // An unnumbered session would end.
-		c.joinPrimary(ctx)
-	}
-	began := time.Now()
-	outcome := c.doOnMain(ctx, r)
-	c.slowChange.Store(time.Since(began) > c.options.probeDelay())
-	return decodeReply(outcome, reply)
+	return decodeReply(c.doOnMain(ctx, r), reply)
 }
 
 func (c *Client) doOnMain(ctx context.Context, r Request) Outcome {
@@ -151,21 +139,6 @@ func (c *Client) doOnMain(ctx context.Context, r Request) Outcome {
 		c.refreshRoster(ctx, c.main.do)
 	}
 	return outcome
-}
-
-// joinPrimary moves the main link to the metadata's primary, if that is known. A node with a
-// flapping link to its peers refuses nothing and answers every ping, but delays what it forwards.
-func (c *Client) joinPrimary(ctx context.Context) {
-	roster, err := c.Roster(ctx)
-	to := primaryOf(roster)
-	if err != nil || to == "" || c.main.slots.Acquire(ctx, pipeDepth) != nil {
-		return
-	}
-	defer c.main.slots.Release(pipeDepth)
-	// A return to a node that the client has just left would make the next request slow too.
-	if to != c.main.address && !c.options.suspect(to) {
-		c.main.move(to) // No request is in flight, so the output is empty.
-	}
 }
 
 // primaryOf returns the address of the metadata's primary, or "" if the roster has no healthy one.

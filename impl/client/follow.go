@@ -4,31 +4,30 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // Every node forwards requests, so a route still works after its primary has moved. It then costs
 // a hop, and a fault of either node stalls the partition. The client therefore checks the routes
 // that are in use, in the background, and returns to the primary.
 
-const (
-	// A new route is checked soon, because a new partition is still moving to its preferred node. The
-	// time between two checks then doubles.
-	firstRouteCheck, longestRouteCheck = time.Second, 32 * time.Second
-	// troubleDelays is for how many probe delays a failure keeps the client from returning to a node.
-	// A ping can pass a path that stalls requests, so each return may cost another stall.
-	troubleDelays = 600
-)
+// A new route is checked soon, because a new partition is still moving to its preferred node. The
+// time between two checks then doubles.
+const firstRouteCheck, longestRouteCheck = time.Second, 32 * time.Second
 
 // routed is the node that gets the requests of a partition.
 type routed struct {
 	address string
+	// chosen is when the route was chosen. A later failure of the node ends the route.
+	chosen time.Time
 	// checkDue is when to look for the primary again, and checkAfter the wait that led up to that.
 	checkDue   time.Time
 	checkAfter time.Duration
 }
 
 func routedTo(address string) routed {
-	return routed{address, time.Now().Add(firstRouteCheck), firstRouteCheck}
+	now := time.Now()
+	return routed{address, now, now.Add(firstRouteCheck), firstRouteCheck}
 }
 
 // cachedAddress returns the node of a route, or "". It starts a check of the route if one is due.
@@ -36,8 +35,11 @@ func (c *Client) cachedAddress(at route) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r, found := c.routes[at]
+	if !found || c.options.failedSince(r.address, r.chosen) {
+		return ""
+	}
 	// Apache Iggy's nodes forward nothing, and do not know the query.
-	due := found && !c.options.Unnumbered && time.Until(r.checkDue) <= 0
+	due := !c.options.Unnumbered && time.Until(r.checkDue) <= 0
 	// Many routes can be due at once, and their checks would hold up the main link.
 	if due && !c.checksRoute {
 		c.checksRoute = true
@@ -63,11 +65,11 @@ func (c *Client) followPrimary(at route, from string) {
 		return
 	}
 	o, primary := &c.options, hostPort(found.Address, found.TCP)
-	if primary == from || o.troubled(primary) {
+	if primary == from || o.avoids(primary) || o.loginRefused.Load() {
 		return
 	}
-	if o.sharedPing(primary) != pingHealthy {
-		o.unanswered.Store(primary, time.Now())
+	if !c.servesAt(primary) {
+		o.noteFailure(primary)
 		return
 	}
 	c.mu.Lock()
@@ -77,10 +79,15 @@ func (c *Client) followPrimary(at route, from string) {
 	}
 }
 
-// troubled reports whether a node has failed this client too recently for a return.
-func (o *Options) troubled(address string) bool {
-	return o.within(troubleDelays, o.unanswered, address) || o.lossy.has(address) ||
-		o.within(troubleDelays, o.failedPings, address) || o.within(troubleDelays, o.left, address)
+// servesAt reports whether the client can log in at a node, and that node reports good health. The
+// route must not move before the login: if the password has changed, only old sessions still work.
+func (c *Client) servesAt(address string) bool {
+	l, err := c.link(address)
+	if err != nil {
+		return false
+	}
+	ping := Request{Code: protocol.CodePing, Body: []byte(members.HealthPing)}
+	return l.do(c.closing, ping).Verdict == Succeeded
 }
 
 func (at route) findPrimary() *protocol.FindPrimary {

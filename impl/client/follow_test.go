@@ -29,7 +29,7 @@ func withOutdatedRoute(t *testing.T) (c *Client, outdated, primary string) {
 	require.NoError(t, err)
 	t.Cleanup(c.Close)
 	outdated, primary = cluster.Addresses()[0], cluster.Addresses()[1]
-	require.Equal(t, outdated, c.address(t.Context(), followed, 0, outage{}))
+	require.Equal(t, outdated, c.address(t.Context(), followed, 0, ""))
 	cluster.SetPrimary(0, 1)
 	return c, outdated, primary
 }
@@ -38,28 +38,42 @@ func TestARouteInUseFollowsItsPrimary(t *testing.T) {
 	t.Parallel()
 	c, _, primary := withOutdatedRoute(t)
 	require.Eventually(t, func() bool {
-		return c.address(t.Context(), followed, 0, outage{}) == primary
+		return c.address(t.Context(), followed, 0, "") == primary
 	}, 30*time.Second, 10*time.Millisecond)
 }
 
 func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 	t.Parallel()
-	minuteAgo := time.Now().Add(-time.Minute)
-	for name, fail := range map[string]func(o *Options, node string){
-		"no answer":     func(o *Options, node string) { o.unanswered.Store(node, minuteAgo) },
-		"a failed ping": func(o *Options, node string) { o.failedPings.Store(node, minuteAgo) },
-		"a slow node":   func(o *Options, node string) { o.left.Store(node, minuteAgo) },
-		"a lossy path":  func(o *Options, node string) { o.lossy.add(node, 3) },
-		"a closed port": func(o *Options, _ string) {
-			o.Dial = func(context.Context, string) (net.Conn, error) { return nil, syscall.ECONNREFUSED }
+	for name, fail := range map[string]func(c *Client, node string){
+		"an earlier failure": func(c *Client, node string) { c.options.noteFailure(node) },
+		"a closed port": func(c *Client, _ string) {
+			c.options.Dial = func(context.Context, string) (net.Conn, error) {
+				return nil, syscall.ECONNREFUSED
+			}
 		},
+		"a changed password": func(c *Client, _ string) { c.options.Password = "outdated" },
 	} {
 		c, outdated, primary := withOutdatedRoute(t)
-		fail(&c.options, primary)
+		fail(c, primary)
 		c.followPrimary(followed, outdated)
-		assert.Equal(t, outdated, c.cachedAddress(followed), name)
-		assert.True(t, c.options.troubled(primary), name)
+		assert.Equal(t, outdated, c.routes[followed].address, name)
+		assert.True(t, c.options.avoids(primary), name)
 	}
+}
+
+func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
+	t.Parallel()
+	c, outdated, primary := withOutdatedRoute(t)
+	c.options.noteFailure(outdated)
+	assert.Equal(t, primary, c.address(t.Context(), followed, 0, ""))
+}
+
+func TestAnAvoidedPrimaryIsUsedOnlyIfTheOthersAreOfNoUse(t *testing.T) {
+	t.Parallel()
+	c, _, primary := withOutdatedRoute(t)
+	c.options.noteFailure(primary)
+	assert.NotEqual(t, primary, c.unlessAvoided(primary, 2))
+	assert.Equal(t, primary, c.unlessAvoided(primary, 3))
 }
 
 func TestACheckDoesNotUndoANewerRoute(t *testing.T) {

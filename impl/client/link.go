@@ -81,7 +81,7 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		return Outcome{Verdict: Failed, Code: r.Code, Cause: context.Cause(ctx)}
 	}
 	l.moves, l.refusedAt = 0, time.Time{}
-	if l.conn != nil && l.unfit() {
+	if l.conn != nil && l.pipe.fail(nil) != nil {
 		l.close()
 		l.session.Disconnected()
 	}
@@ -90,12 +90,6 @@ func (l *link) do(ctx context.Context, r Request) Outcome {
 		outcome.Cause = l.cause(ctx, outcome)
 	}
 	return outcome
-}
-
-// unfit reports whether a new request must not use the present connection.
-func (l *link) unfit() bool {
-	o := l.options
-	return l.pipe.fail(nil) != nil || o.silent(l.address) || o.leavesLossy(l.pipe, l.address)
 }
 
 // cause returns the local reason for a request's failure: the end of the context, the connection's
@@ -118,6 +112,9 @@ func (l *link) drive(ctx context.Context, out Output) Outcome {
 	for {
 		if out.LoggedIn != nil {
 			l.failures, l.lastErr = 0, nil
+		}
+		if out.LoggedIn != nil || out.LoginFailed != nil {
+			l.options.loginRefused.Store(out.LoginFailed != nil)
 		}
 		if out.Drop {
 			l.close()
@@ -147,13 +144,16 @@ func (l *link) drive(ctx context.Context, out Output) Outcome {
 func (l *link) connect(ctx context.Context) Output {
 	l.follow()
 	if !l.fixed {
-		l.skipFaultyNodes(ctx)
+		if i := slices.Index(l.known, l.options.substituteFor(ctx, l.address)); i >= 0 {
+			l.next = i
+		}
 	}
 	address := l.known[l.next%len(l.known)]
 	l.next++
 	conn, err := l.options.connect(ctx, address)
 	if err != nil {
 		l.noteError(fmt.Errorf("connect to %s: %w", address, err))
+		l.address = address // The next race is about this node.
 		l.failures++
 		if l.fixed && l.failures >= len(l.known) {
 			return l.session.GiveUp()
@@ -165,15 +165,6 @@ func (l *link) connect(ctx context.Context) Output {
 	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, 64<<10), address
 	l.refusedAt, l.pipe = time.Time{}, newPipe(conn, l.reader)
 	return l.session.Connected()
-}
-
-// skipFaultyNodes makes a substitute for the last node the next one, unless that is one already.
-func (l *link) skipFaultyNodes(ctx context.Context) {
-	wanted := l.known[l.next%len(l.known)]
-	chosen := l.options.substitutesFor(ctx, l.address).choose(wanted)
-	if i := slices.Index(l.known, chosen); i >= 0 && chosen != wanted {
-		l.next = i
-	}
 }
 
 // backoff returns the pause after connection failures. It is zero until every node was tried once.
@@ -229,7 +220,8 @@ func (l *link) lost(ctx context.Context, err error) Output {
 }
 
 // limit bounds one read or write. It sets the connection's deadline, and also interrupts the I/O if
-// the context ends or the node fails a ping. The returned function removes these bounds.
+// the context ends or the request should leave its node.
+// The returned function removes these bounds.
 func (l *link) limit(ctx context.Context) func() {
 	until, held := time.Now().Add(l.options.Silence), l.waits && l.session.Ready()
 	if held {
@@ -240,12 +232,17 @@ func (l *link) limit(ctx context.Context) func() {
 	}
 	conn := l.conn
 	_ = conn.SetDeadline(until) // If this fails, so does the read or write.
-	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	stop := context.AfterFunc(ctx, func() { interrupt(conn) })
 	unwatch := func() {}
 	if !held {
-		unwatch = l.options.watch(l.pipe, l.address, l.session.movable())
+		unwatch = l.options.watch(l.address, l.session.movable(), func() { interrupt(conn) })
 	}
 	return func() { stop(); unwatch(); _ = conn.SetDeadline(time.Time{}) }
+}
+
+// interrupt ends the pending reads and writes of a connection with a timeout.
+func interrupt(conn net.Conn) {
+	_ = conn.SetDeadline(time.Unix(1, 0)) // It fails only if the connection is closed.
 }
 
 func (l *link) write(ctx context.Context, frame []byte) Output {

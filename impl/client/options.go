@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -34,15 +35,14 @@ type Options struct {
 	Timeout time.Duration
 	// Silence is how long the client waits for a reply before it tries another node. The silent node
 	// may still execute the request. The default is 5 s. A node that does not answer a ping either
-	// is abandoned after 2 s, or after two fifths of a longer Silence. On Linux, so is a node whose
-	// connection keeps stalling on lost packets. A request that is safe to repeat leaves such a node
-	// sooner, and also one that reports bad health.
+	// is abandoned after 2 s, or after two fifths of a longer Silence. A request that is safe to
+	// repeat leaves sooner, if another node answers a ping first.
 	Silence time.Duration
 	// Pause is the wait between two attempts, with jitter. After failed connections it doubles, up
 	// to PauseMax. The defaults are 50 ms and 500 ms.
 	Pause, PauseMax time.Duration
-	// Patience is how long a node may refuse a request before the client tries another. The default
-	// is 2 s.
+	// Patience is how long a node may refuse a request, or keep ending its connection, before the
+	// client tries another. The default is 2 s.
 	Patience time.Duration
 	// Unnumbered is for Apache Iggy's nodes; see [SessionConfig].
 	Unnumbered bool
@@ -51,23 +51,14 @@ type Options struct {
 	// Dial opens a connection; by default TCP, then TLS if that is set.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
-	// failedPings maps an address to the time at which its node last failed a ping.
-	failedPings *sync.Map
-	// left maps an address to the time at which the client last left its node for a better one.
-	left *sync.Map
-	// unanswered maps an address to the time at which its node last left a partition's request
-	// without an answer, or a route's check without a healthy one.
-	unanswered *sync.Map
-	// slowPings maps an address to the time at which its node last answered a ping late.
-	slowPings *sync.Map
+	// failures maps an address to the time at which its node last failed the client.
+	failures *sync.Map
 	// pings has the pings that are in flight, by address.
 	pings *singleflight.Group
-	// surveys maps the surveyKey of a node that has just failed to its survey.
-	surveys *sync.Map
-	// stalls counts the recent waits for retransmissions.
-	stalls *stalls
-	// lossy has the nodes whose paths have lately lost packets.
-	lossy *lossyNodes
+	// races maps a raceKey to the race that is in flight or has just ended.
+	races *sync.Map
+	// loginRefused reports that the cluster has refused the last login, as after a change of password.
+	loginRefused *atomic.Bool
 	// nodes has the addresses of the roster as its keys.
 	nodes *sync.Map
 	// cluster is the cluster whose nodes the client uses.
@@ -91,10 +82,8 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.failedPings, o.pings, o.nodes = &sync.Map{}, &singleflight.Group{}, &sync.Map{}
-	o.left, o.surveys, o.stalls = &sync.Map{}, &sync.Map{}, &stalls{}
-	o.unanswered, o.slowPings = &sync.Map{}, &sync.Map{}
-	o.lossy = &lossyNodes{left: map[string]time.Time{}}
+	o.failures, o.races, o.nodes = &sync.Map{}, &sync.Map{}, &sync.Map{}
+	o.pings, o.loginRefused = &singleflight.Group{}, &atomic.Bool{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
 		o.Dial = o.dial

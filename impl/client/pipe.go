@@ -41,8 +41,6 @@ type pipe struct {
 	waiting map[wire.RequestNumber]chan []byte
 	broken  error
 	heard   time.Time // When the last frame arrived.
-	loss    lossRate
-	sampled time.Time // When loss was last updated.
 }
 
 func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
@@ -71,7 +69,7 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	}
 	defer l.slots.Release(1)
 	p := l.pipe
-	if l.conn == nil || !l.session.Ready() || l.unfit() {
+	if l.conn == nil || !l.session.Ready() || p.fail(nil) != nil {
 		return Outcome{}, false
 	}
 	defer l.guard(ctx)()
@@ -119,7 +117,7 @@ func (l *link) guard(ctx context.Context) (stop func()) {
 	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
 	deadline, _ := ctx.Deadline()
 	timer := time.AfterFunc(min(lazy.Grace, l.options.Silence, deadline.Sub(began)), func() {
-		defer l.options.watch(p, l.address, !l.options.Unnumbered)()
+		defer l.options.watch(l.address, !l.options.Unnumbered, func() { interrupt(p.conn) })()
 		for err := error(nil); p.fail(err) == nil; {
 			p.mu.Lock()
 			left := l.options.Silence - min(time.Since(began), time.Since(p.heard))

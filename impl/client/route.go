@@ -21,7 +21,7 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 	uncertain, lastStatus := false, protocol.StatusOK
 	var last outage
 	for tries := 0; ; tries++ {
-		address := c.address(ctx, at, tries, last)
+		address := c.address(ctx, at, tries, last.address)
 		l, err := c.link(address)
 		if err != nil {
 			return Outcome{Verdict: Failed, Code: r.Code, Cause: err}
@@ -54,17 +54,13 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 			lastStatus = outcome.Status
 		}
 		last.note(address, began, outcome)
-		if !last.since.IsZero() {
-			c.options.unanswered.Store(address, time.Now())
+		if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
+			c.options.noteFailure(address) // It may answer pings, but the request does not get through.
 		}
 		c.forget(at)
 		l.wait(ctx, c.options.Pause)
 	}
 }
-
-// detourDelay is longer than a failover. A node that is still the primary after it has not answered
-// for so long works, but the client cannot reach it. Another node then forwards the requests.
-const detourDelay = 2 * time.Second
 
 // outage records where the last attempt of a request has failed. since is when the attempts there
 // began to have no answer, or zero if the last one had.
@@ -80,14 +76,6 @@ func (o *outage) note(address string, began time.Time, outcome Outcome) {
 	case address != o.address || o.since.IsZero():
 		*o = outage{address, began}
 	}
-}
-
-// lasting returns the address that needs a detour, or "".
-func (o *outage) lasting() string {
-	if o.since.IsZero() || time.Since(o.since) < detourDelay {
-		return ""
-	}
-	return o.address
 }
 
 // retryable reports whether a request failed without effect, for a reason that another node or a
@@ -118,45 +106,39 @@ func (c *Client) link(address string) (*link, error) {
 	return l, nil
 }
 
-// address returns the address of a partition's primary, and remembers it. If the primary has a
-// lasting outage, has failed a ping lately or is worse than the substitutes, it returns that of
-// another node.
-func (c *Client) address(ctx context.Context, at route, tries int, last outage) string {
-	avoid := last.lasting()
-	address := c.cachedAddress(at)
-	if address != "" && address != avoid {
+// address returns the node for a partition's request, and remembers it. failed is the node of the
+// last attempt, or "". If that node has a substitute, the substitute forwards the requests until
+// the route is next checked.
+func (c *Client) address(ctx context.Context, at route, tries int, failed string) string {
+	if address := c.cachedAddress(at); address != "" {
 		return address
 	}
-	better := c.options.substitutesFor(ctx, last.address)
-	address = c.find(ctx, at, tries, better)
-	failed := c.options.suspect
-	if tries >= len(c.candidates()) { // The nodes that have not failed are of no use either.
-		failed = c.options.silent
+	address := c.options.substituteFor(ctx, failed)
+	if address == "" {
+		address = c.unlessAvoided(c.find(ctx, at, tries), tries)
 	}
-	unreachable := func(node string) bool { return node == avoid || failed(node) }
-	if unreachable(address) {
-		others := slices.DeleteFunc(c.candidates(), unreachable)
-		if len(others) > 0 {
-			address = others[tries%len(others)]
-		}
-	}
-	address = better.choose(address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.routes[at] = routedTo(address)
 	return address
 }
 
+// unlessAvoided returns the primary, or another node if the client avoids the primary. After as
+// many attempts as there are nodes, the others have proved to be of no use either.
+func (c *Client) unlessAvoided(primary string, tries int) string {
+	if all := c.candidates(); c.options.avoids(primary) && tries < len(all) {
+		if others := slices.DeleteFunc(all, c.options.avoids); len(others) > 0 {
+			return others[tries%len(others)]
+		}
+	}
+	return primary
+}
+
 // find asks the cluster which node has the primary. Without an answer, as from Apache Iggy's nodes,
 // it returns another known node at each attempt.
-func (c *Client) find(ctx context.Context, at route, tries int, better substitutes) string {
+func (c *Client) find(ctx context.Context, at route, tries int) string {
 	var found protocol.PrimaryFound
-	asked := at.findPrimary()
-	var err error
-	// When one path has failed, that of the main link may be bad too.
-	if len(better) == 0 || !c.findAt(ctx, better[0], asked, &found) {
-		_, err = c.metadata(ctx, protocol.CodeFindPrimary, asked, &found)
-	}
+	_, err := c.metadata(ctx, protocol.CodeFindPrimary, at.findPrimary(), &found)
 	if err == nil && found.Address != "" && found.TCP != 0 {
 		address := hostPort(found.Address, found.TCP)
 		if !slices.Contains(c.addresses(), address) { // A node has joined or moved.
@@ -166,22 +148,6 @@ func (c *Client) find(ctx context.Context, at route, tries int, better substitut
 	}
 	known := append(c.addresses(), c.options.Addresses...)
 	return known[tries%len(known)]
-}
-
-// findAt asks one node for the primary, and reports whether it has answered.
-func (c *Client) findAt(
-	ctx context.Context, address string, asked *protocol.FindPrimary, found *protocol.PrimaryFound,
-) bool {
-	r, err := request(protocol.CodeFindPrimary, asked)
-	if err != nil {
-		return false
-	}
-	l, err := c.link(address)
-	if err != nil {
-		return false
-	}
-	_, err = decodeReply(l.do(ctx, r), found)
-	return err == nil
 }
 
 func (c *Client) forget(at route) {

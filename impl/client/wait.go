@@ -2,7 +2,7 @@ package client
 
 import (
 	"context"
-	"math/rand/v2"
+	"errors"
 	"slices"
 	"time"
 
@@ -13,14 +13,15 @@ import (
 // so it gets one of its own, and the client's other requests go on.
 //
 // A node that has frozen looks like one that has no new messages. Pings would cost every idle
-// consumer a steady stream of requests. Instead, a wait that lasts is repeated at a second node,
-// which sees the same messages and the same failover.
+// consumer a steady stream of requests. Instead, the waits themselves race: one that lasts is
+// repeated until a majority of the nodes holds it, and the first answer ends it. A faulty minority
+// thus leaves at least one wait at a node that sees the new messages.
 
 const (
 	// waitLimit is how long one request waits.
 	waitLimit = 2 * time.Minute
-	// secondDelayMax bounds the pause between two attempts to wait at a second node.
-	secondDelayMax = 2 * time.Second
+	// repeatDelayMax bounds the pause between two attempts to wait at a further node.
+	repeatDelayMax = 2 * time.Second
 )
 
 // Wait blocks until one of the consumers may have new messages. Poll each of them afterwards. It
@@ -71,69 +72,86 @@ func (c *Client) waitAtNodes(ctx context.Context, consumers []*Consumer) bool {
 	requests, cancel := context.WithCancel(c.closing)
 	defer func() { time.AfterFunc(c.options.probeDelay(), cancel) }()
 	at := consumers[0].of.route()
-	primary := c.address(ctx, at, 0, outage{})
-	first := c.beginWait(requests, primary, *body, until)
-	var second <-chan Outcome
+	primary := c.address(ctx, at, 0, "")
+	untried := c.nodesAfter(primary)
+	// missing is how many further nodes must hold the wait for a majority.
+	missing, ended := (len(untried)+1)/2, make(chan endedWait, len(untried)+1)
+	begin := func(address string) {
+		go func() { ended <- endedWait{address, c.waitAt(requests, address, *body, until)} }()
+	}
+	begin(primary)
 	delay := c.options.probeDelay()
-	for secondDue := time.After(delay); ; {
+	for repeat := time.After(delay); ; {
 		select {
 		case <-ctx.Done():
 			return false
-		case <-secondDue:
-			if other := c.otherNode(primary); other != "" {
-				second = c.beginWait(requests, other, *body, until)
-			} else {
-				secondDue = time.After(delay)
+		case <-repeat:
+			for ; missing > 0; missing-- {
+				begin(untried[0])
+				untried = untried[1:]
 			}
-		case outcome := <-first:
-			if retryable(outcome) && ctx.Err() == nil {
+		case e := <-ended:
+			if e.address == primary && retryable(e.outcome) && ctx.Err() == nil {
 				c.forget(at)
 			}
-			return outcome.Verdict == Succeeded
-		case outcome := <-second:
-			if outcome.Verdict == Succeeded {
-				return true
+			if e.address == primary || e.outcome.Verdict == Succeeded {
+				return e.outcome.Verdict == Succeeded
 			}
-			delay = min(2*delay, secondDelayMax) // That node is down, or cannot wait.
-			secondDue = time.After(delay)
+			missing, untried = missing+1, append(untried, e.address) // It is down, or cannot wait.
+			delay = min(2*delay, repeatDelayMax)
+			repeat = time.After(delay)
 		}
 	}
 }
 
-// otherNode returns a random node other than the given one, or "" if there is none.
-func (c *Client) otherNode(address string) string {
-	others := slices.DeleteFunc(c.addresses(), func(other string) bool {
-		return other == address || c.options.silent(other)
-	})
-	if len(others) == 0 {
-		return ""
-	}
-	return others[rand.N(len(others))]
+// endedWait is the outcome of the wait at one node.
+type endedWait struct {
+	address string
+	outcome Outcome
 }
 
-// beginWait sends a wait to a node, and returns the channel for its outcome.
-func (c *Client) beginWait(
+// nodesAfter returns the other nodes of the roster in turn, with the avoided ones last. The order
+// is stable, so that the next wait finds its connections logged in.
+func (c *Client) nodesAfter(address string) []string {
+	all := c.addresses()
+	if i := slices.Index(all, address); i >= 0 {
+		all = slices.Concat(all[i+1:], all[:i])
+	}
+	var preferred, avoided []string
+	for _, other := range all {
+		if c.options.avoids(other) {
+			avoided = append(avoided, other)
+		} else {
+			preferred = append(preferred, other)
+		}
+	}
+	return append(preferred, avoided...)
+}
+
+var errNoLogin = errors.New("the cluster has refused the last login")
+
+// waitAt sends a wait to one node, and returns its outcome.
+func (c *Client) waitAt(
 	ctx context.Context, address string, body protocol.Wait, until time.Time,
-) <-chan Outcome {
-	ended := make(chan Outcome, 1)
-	go func() {
-		ctx, cancel := context.WithDeadline(ctx, until.Add(c.options.Silence))
-		defer cancel()
-		body.Milliseconds = uint32(max(time.Until(until).Milliseconds(), 0) + 1)
-		r, err := request(protocol.CodeWait, &body)
-		var l *link
-		if err == nil {
-			l, err = c.takeWaitLink(address)
-		}
-		if err != nil {
-			ended <- Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: err}
-			return
-		}
-		outcome := l.do(ctx, r)
-		c.returnWaitLink(l)
-		ended <- outcome
-	}()
-	return ended
+) Outcome {
+	ctx, cancel := context.WithDeadline(ctx, until.Add(c.options.Silence))
+	defer cancel()
+	body.Milliseconds = uint32(max(time.Until(until).Milliseconds(), 0) + 1)
+	r, err := request(protocol.CodeWait, &body)
+	if err != nil {
+		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: err}
+	}
+	l, err := c.takeWaitLink(address)
+	if err != nil {
+		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: err}
+	}
+	defer c.returnWaitLink(l)
+	// Open sessions outlive a change of password, so the consumer can go on polling. Its waits must
+	// not keep trying the old password, because the nodes would throttle all logins of the user.
+	if !l.session.Ready() && c.options.loginRefused.Load() {
+		return Outcome{Verdict: Failed, Code: protocol.CodeWait, Cause: errNoLogin}
+	}
+	return l.do(ctx, r)
 }
 
 // waitBody returns the request for some consumers, or nil if no request can express the wait.

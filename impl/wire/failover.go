@@ -25,14 +25,15 @@ type Heartbeat struct {
 	// Hears has one bit for each node from which the sender has recently received directly. Links
 	// has those of them that also hear the sender.
 	Hears, Links uint8
-	// Blames has the nodes that the sender has seen to fail repeatedly, or to have a slow disk.
+	// Blames has the nodes that the sender has repeatedly found unfit.
 	Blames uint8
-	// Late has the peers to which the sender's round trips keep taking long. Unsteady has those
-	// whose round trips are often long, or whose heartbeats have gaps.
+	// Late and Unsteady have the peers whose round trips keep being long, or often are. Only release
+	// 0.3.0 sets and reads them.
 	Late, Unsteady uint8
-	// Interrupted has the peers whose links with the sender are broken or hold up messages right now.
-	// Jittery has those whose links have lately been interrupted, or had several short delays.
-	Interrupted, Jittery uint8
+	// Interrupted has the peers whose routes from the sender are broken or hold up messages right now.
+	Interrupted uint8
+	// Jittery has the peers whose links with the sender have lately been broken or late.
+	Jittery uint8
 	// Leaving reports that the sender is shutting down, and wants to lead no group.
 	Leaving bool
 	// DiskStalled reports that a write to the sender's disk has not returned in time.

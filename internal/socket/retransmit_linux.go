@@ -51,17 +51,6 @@ func Packets(conn net.Conn) (delivered, lost int) {
 	return int(info.Delivered), int(info.Total_retrans) - int(info.Dsack_dups)
 }
 
-// Retransmitting reports whether the oldest unacknowledged packet has timed out. That is not so if
-// the receiver is merely slow to read.
-func Retransmitting(conn net.Conn) bool { return infoOf(conn).Retransmits > 0 }
-
-// Segments returns how many segments with data a TCP connection has sent, and how many of these
-// were retransmissions. Unlike [Packets], it also shows lost acknowledgements.
-func Segments(conn net.Conn) (sent, retransmitted uint32) {
-	info := infoOf(conn)
-	return info.Data_segs_out, info.Total_retrans
-}
-
 // infoOf returns the kernel's state of a TCP connection, or zeros.
 func infoOf(conn net.Conn) (info unix.TCPInfo) {
 	switch conn := conn.(type) {

@@ -65,12 +65,12 @@ func TestPacketsCountsWhatTheReceiverDrops(t *testing.T) {
 	_, err = io.WriteString(sender, "text")
 	require.NoError(t, err)
 	require.Eventually(t, func() bool {
-		delivered, lost := socket.Packets(sender)
-		return delivered == before && lost > 0 && socket.Retransmitting(socket.Wrap(sender))
+		delivered, lost := socket.Packets(socket.Wrap(sender))
+		return delivered == before && lost > 0
 	}, time.Minute, 10*time.Millisecond)
 	requireTTL(0)
 	require.Eventually(t, func() bool {
 		delivered, _ := socket.Packets(tls.Client(sender, nil))
-		return delivered > before && !socket.Retransmitting(sender)
+		return delivered > before
 	}, time.Minute, 10*time.Millisecond)
 }

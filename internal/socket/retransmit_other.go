@@ -12,9 +12,3 @@ func RetransmitSooner(syscall.RawConn) {}
 
 // Packets counts nothing on this system.
 func Packets(net.Conn) (delivered, lost int) { return 0, 0 }
-
-// Retransmitting is always false on this system.
-func Retransmitting(net.Conn) bool { return false }
-
-// Segments counts nothing on this system.
-func Segments(net.Conn) (sent, retransmitted uint32) { return 0, 0 }

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
+	"github.com/viewstamp/viewstamp/model/internal/fitness"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
@@ -63,6 +64,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),
 		"Durable":          namesOf(durable.Bugs()),
+		"Fitness":          namesOf(fitness.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),

@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
+	"github.com/viewstamp/viewstamp/model/internal/fitness"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/idle"
 	"github.com/viewstamp/viewstamp/model/internal/levels"
@@ -39,6 +40,7 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
+	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"MemberList":       plain(plainConfig[memberlist.Config], memberlist.Model, memberlist.ActionCalls),
 	"Clocks":           plain(plainConfig[clocks.Config], clocks.Model, clocks.ActionCalls),

@@ -9,11 +9,8 @@ import (
 	"time"
 )
 
-// The verdict under a lasting fault of a minority.
-const (
-	resumeMax = 5 * time.Second
-	downMax   = 0.05
-)
+// resumeMax is the time within which writes must resume after a lasting fault of a minority begins.
+const resumeMax = 5 * time.Second
 
 // A machine whose processors are saturated stalls writes by itself. A miss of the verdict is then
 // undecided, unless it is far beyond what such a machine causes.
@@ -95,15 +92,15 @@ func (a availability) mayBeOverload(busy float64) bool {
 	return busy >= saturated && a.Resumed <= resumeMaxSaturated && a.Down <= downMaxSaturated
 }
 
-// problems is empty if the figures keep the promise.
-func (a availability) problems() (problems []string) {
+// problems is empty if the figures keep the promise, which allows a share of downtime.
+func (a availability) problems(allowed float64) (problems []string) {
 	if a.Resumed > resumeMax {
 		problems = append(problems, fmt.Sprintf("the first stall of %s ended %.1f s after the "+
 			"fault, expected at most %s", a.SlowestGroup, a.Resumed.Seconds(), resumeMax))
 	}
-	if a.Down > downMax {
+	if a.Down > allowed {
 		problems = append(problems, fmt.Sprintf("%s was down for %.1f %% of the time, expected at "+
-			"most %.0f %%", a.WorstGroup, 100*a.Down, 100*downMax))
+			"most %.0f %%", a.WorstGroup, 100*a.Down, 100*allowed))
 	}
 	return problems
 }

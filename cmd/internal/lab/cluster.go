@@ -275,7 +275,14 @@ func (c *cluster) endure(inject, step func()) { c.judge("", c.observe(inject, st
 
 // judge gives the verdict on figures of the last observation, or of the time right after it.
 func (c *cluster) judge(prefix string, a availability) {
-	for _, problem := range a.problems() {
+	allowed, promised := promiseFor(c.Name)
+	if !promised {
+		if c.result.Verdict == passed {
+			c.result.Verdict = measured
+		}
+		return
+	}
+	for _, problem := range a.problems(allowed) {
 		if !a.mayBeOverload(c.result.Busy) {
 			c.failf("%s%s", prefix, problem)
 			continue

@@ -302,7 +302,7 @@ func noQuorum(c *cluster) {
 	c.serve()
 	c.Hold = 2 * resumeMax
 	cutAll := func() { c.keepLinks(func(_, _ *node) bool { return false }) }
-	if len(c.observe(cutAll, nil).problems()) == 0 {
+	if len(c.observe(cutAll, nil).problems(downMax)) == 0 {
 		c.failf("the lab did not notice that no write could succeed")
 	}
 	c.notef("negative control: must be down")

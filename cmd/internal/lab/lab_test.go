@@ -4,6 +4,7 @@ package main
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,7 +45,7 @@ func TestTheVerdictOnAvailability(t *testing.T) {
 		}
 		a := measure(map[string][]time.Time{"group": successes}, from, from.Add(40*time.Second))
 		assert.InDelta(t, tc.resumed, a.Resumed.Seconds(), 0.01, name)
-		assert.Equal(t, tc.passes, len(a.problems()) == 0, name)
+		assert.Equal(t, tc.passes, len(a.problems(downMax)) == 0, name)
 	}
 }
 
@@ -145,4 +146,17 @@ func TestTheManualDescribesEveryScenario(t *testing.T) {
 	for _, s := range allTrials() {
 		assert.Contains(t, string(page), "`"+strings.TrimPrefix(s.title, "kv-")+"`")
 	}
+}
+
+func TestEachScenarioHasThePromiseOfItsKind(t *testing.T) {
+	t.Parallel()
+	_, err := selectTrials(slices.Concat(degrading, losingClientPackets))
+	require.NoError(t, err, "the lists name only scenarios that exist")
+	for name, want := range map[string]float64{"killed.3": 0.05, "kv-pausing.3": 0.10} {
+		down, promised := promiseFor(name)
+		assert.InDelta(t, want, down, 0, name)
+		assert.True(t, promised, name)
+	}
+	_, promised := promiseFor("lossy-clients.5")
+	assert.False(t, promised)
 }

@@ -37,6 +37,7 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Idle", "model/internal/idle", "ActionKind", ""},
 	{"Failover", "model/internal/failover", "ActionKind", ""},
 	{"Durable", "model/internal/durable", "ActionKind", ""},
+	{"Fitness", "model/internal/fitness", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},

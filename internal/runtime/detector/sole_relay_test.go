@@ -14,7 +14,6 @@ import (
 
 func TestNodesThatNeedOneRelayForAQuorumNameIt(t *testing.T) {
 	t.Parallel()
-	type link = [2]wire.ReplicaID
 	for name, tc := range map[string]struct {
 		nodes int
 		links []link

@@ -249,14 +249,6 @@ type gatedNetwork struct {
 	engine *Engine
 }
 
-// Packets implements [groups.PacketCounter].
-func (g gatedNetwork) Packets(to wire.ReplicaID) (delivered, lost int) {
-	if network, counts := g.Network.(groups.PacketCounter); counts {
-		return network.Packets(to)
-	}
-	return 0, 0
-}
-
 // Send implements [groups.Network].
 func (g gatedNetwork) Send(to wire.ReplicaID, m wire.Message) bool {
 	return g.engine.failure.Load() == nil && g.Network.Send(to, m)

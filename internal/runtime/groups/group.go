@@ -84,9 +84,9 @@ func (g *Group) Start(config replica.Config, machine statemachine.Machine) (err 
 		n.peers.timers = g.timers
 		times := detector.Times{
 			Interval: g.timers.CommitTicks, Timeout: g.timers.HeartbeatTicks,
-			Pause: n.ticksIn(uint64(harmlessPause.Microseconds())),
+			Slow: n.ticksIn(uint64(detector.Slow.Microseconds())),
 		}
-		n.peers.Start(times, config.Members.Nodes())
+		n.peers.Start(times, config.Members.Nodes(), config.Members.Target().Voters)
 	}
 	g.shard.Adopt(g)
 	n.groups.Store(g.id, g)

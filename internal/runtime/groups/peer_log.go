@@ -10,7 +10,6 @@ type peerLog struct {
 	// met has the peers that this node has heard in this boot.
 	met                              detector.Nodes
 	lost, stalled, relayed, unstable detector.Nodes
-	late                             detector.Nodes
 	noQuorum, degraded               bool
 }
 
@@ -30,11 +29,11 @@ func (n *Node) logPeers(now *detector.Verdict) {
 		return // This node closes its links, so the verdict says nothing about its peers.
 	}
 	defer n.logQuorum(now)
-	if n.isDegraded(now) && !told.degraded {
+	if now.Degraded && !told.degraded {
 		n.config.Log.Warn("this node " + DegradedReasons + ", so clients should use the " +
 			"other nodes; check the load of its machine, its disk and its network")
 	}
-	told.degraded = n.isDegraded(now)
+	told.degraded = now.Degraded
 	nodes := n.Members().Nodes()
 	heard := now.Hears
 	if n.Members().Changing() { // A node that joins is heard a moment before it hears this one.
@@ -60,17 +59,13 @@ func (n *Node) logPeers(now *detector.Verdict) {
 		if differs(&told.stalled, node, stalled) && stalled {
 			log.Warn("the disk of a peer does not answer, so other nodes take over its primaries")
 		}
-		if late := now.Late.Has(node); differs(&told.late, node, late) && late {
-			log.Warn("round trips to a peer keep taking long, or lose packets; " +
-				"check the network and the load")
-		}
 		unstable := now.Unstable.Has(node)
 		if differs(&told.unstable, node, unstable) && unstable {
 			log.Warn("this node keeps losing a peer, or that peer or its disk is slow; it prefers " +
 				"other nodes as primaries for a while")
 		}
 		if bypassed := now.Bypassed.Has(node); differs(&told.relayed, node, bypassed) && bypassed {
-			log.Warn("the link to a peer is broken or lossy, so another node relays; "+
+			log.Warn("the link to a peer is broken or late, so another node relays; "+
 				"check the network",
 				"relay", now.Via[node])
 		}

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -26,7 +25,6 @@ type peers struct {
 	leaving atomic.Bool
 	// rebalances counts the periods of Config.Rebalance in which the same nodes were up.
 	rebalances atomic.Uint64
-	lostViews  [vsr.ReplicaCountMax]lostViews
 
 	// timers are those of the first group.
 	timers vsr.Timers
@@ -80,9 +78,6 @@ func (n *Node) timeRoundTrip(peer wire.ReplicaID, echo uint64) {
 	}
 }
 
-// harmlessPause does not shrink with the tick, because the noise of a busy machine does not either.
-const harmlessPause = 300 * time.Millisecond
-
 // timeTick lets the detector notice that this process has paused.
 func (n *Node) timeTick() {
 	before, now := n.peers.tickedAt, n.clock.Clock.Now()
@@ -90,21 +85,6 @@ func (n *Node) timeTick() {
 		n.peers.Elapsed(n.ticksIn(now - before))
 	}
 	n.peers.tickedAt = now
-}
-
-// PacketCounter is a [Network] that retransmits lost packets, and counts them.
-type PacketCounter interface {
-	Packets(to wire.ReplicaID) (delivered, lost int)
-}
-
-// countPackets lets the detector notice a link that loses packets.
-func (n *Node) countPackets(nodes detector.Nodes) {
-	if network, counts := n.env.Network.(PacketCounter); counts {
-		for node := range nodes.All {
-			delivered, lost := network.Packets(node)
-			n.peers.Packets(node, delivered, lost)
-		}
-	}
 }
 
 func (n *Node) ticksIn(microseconds uint64) int {
@@ -121,7 +101,7 @@ func (n *Node) watchPeers(g *Group) {
 		return
 	}
 	p, self, list := &n.peers, n.config.Replica, g.change.list
-	p.SetMembers(list.Nodes())
+	p.SetMembers(list.Nodes(), list.Target().Voters)
 	n.spreadList()
 	p.leftTicks++
 	// After two timeouts the node takes primaries again, since it may be the only one that can.
@@ -135,7 +115,6 @@ func (n *Node) watchPeers(g *Group) {
 		p.diskTicks = uint8(min(max(pending, mean), math.MaxUint8))
 	}
 	n.timeTick()
-	n.countPackets(list.Nodes())
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
@@ -159,9 +138,7 @@ func (n *Node) watchPeers(g *Group) {
 	now.Describe(&own)
 	if due || own != p.announced || now.Via != before.Via {
 		p.announced = own
-		n.sendHeartbeats(own, n.Members().Nodes())
-	} else if probed := p.Probes(g.ticks); probed != 0 {
-		n.sendHeartbeats(own, probed)
+		n.sendHeartbeats(own)
 	}
 	p.stableTicks++
 	if now.Up != before.Up || now.Stalled != before.Stalled {
@@ -171,10 +148,10 @@ func (n *Node) watchPeers(g *Group) {
 	}
 }
 
-// sendHeartbeats reports to some peers directly, which tests the link, and also along the route.
-func (n *Node) sendHeartbeats(own wire.Heartbeat, to detector.Nodes) {
+// sendHeartbeats reports to each peer directly, which tests the link, and also along the route.
+func (n *Node) sendHeartbeats(own wire.Heartbeat) {
 	own.Clock = n.clock.Clock.Now() // The node's own time, not the cluster's.
-	for node := range to.All {
+	for node := range n.Members().Nodes().All {
 		if node == own.Replica {
 			continue
 		}
@@ -240,9 +217,9 @@ func (n *Node) reached() (all detector.Nodes) {
 	return all
 }
 
-// Impaired reports that this node's links are worse than those of another node. That shows before
-// the node is degraded, and may pass, so it is only advice for clients that look for a node.
-func (n *Node) Impaired() bool { return n.peers.Verdict().Impaired }
+// Impaired reports that this node is unfit right now, unlike a majority. That shows before the node
+// is degraded, and may pass, so it is only advice for clients that look for a node.
+func (n *Node) Impaired() bool { return n.peers.Verdict().Unfit.Has(n.config.Replica) }
 
 // Unstable reports that a node keeps failing or is slow, so that others are preferred as primaries.
 func (n *Node) Unstable(node wire.ReplicaID) bool { return n.peers.Verdict().Unstable.Has(node) }
@@ -252,19 +229,15 @@ const DegradedReasons = "keeps pausing, has a slow disk or has slow or failing l
 
 // Degraded reports that this node refuses clients for one of the [DegradedReasons].
 func (n *Node) Degraded() bool {
-	return n.isDegraded(n.peers.Verdict()) && n.PassedOver(n.config.Replica)
-}
-
-func (n *Node) isDegraded(now *detector.Verdict) bool {
-	return now.Degraded || (now.Congested & now.Unstable).Has(n.config.Replica)
+	return n.peers.Verdict().Degraded && n.PassedOver(n.config.Replica)
 }
 
 // PassedOver reports that a node would delay its clients, and that the other nodes can go on
-// without it. Such a node refuses clients. Its disk hangs or its links are congested; or it is this
-// node, and is degraded or drops new data for lack of space.
+// without it. Such a node refuses clients. Its disk hangs, or it is unstable and unfit; or it is
+// this node, and is degraded or drops new data for lack of space.
 func (n *Node) PassedOver(node wire.ReplicaID) bool {
 	now := n.peers.Verdict()
-	unfit := now.Stalled | now.Congested&now.Unstable
+	unfit := now.Stalled | now.Unfit&now.Unstable
 	unfit.AddIf(now.Degraded || n.storage.Space() == replica.SpaceCritical, n.config.Replica)
 	if !unfit.Has(node) {
 		return false

@@ -26,8 +26,6 @@ type target struct {
 	view, started wire.View
 	// preferredHolds is the last op that the preferred node has acknowledged to this primary, or 0.
 	preferredHolds wire.Op
-	// preferredSince is the rebalance in which the preferred node last became primary.
-	preferredSince uint64
 	// unsettled counts the ticks without a usable primary. changing reports that one is expected
 	// soon, so that refused requests should wait for it. Any goroutine may read changing.
 	unsettled int
@@ -36,21 +34,6 @@ type target struct {
 	// a view change may take. Other nodes then reach it. Any goroutine may read it.
 	stranded atomic.Bool
 	route    primaryRoute
-}
-
-// watchPreferred notes that a view has started, whose predecessor here was g.target.started.
-func (g *Group) watchPreferred(primary wire.ReplicaID) {
-	peers, c := &g.node.peers, &g.target
-	now := peers.rebalances.Load()
-	previous := g.primaryOf(c.started)
-	switch preferred := g.preferred(); {
-	case preferred == wire.NoReplica:
-	case primary == preferred:
-		c.preferredSince = now
-	case members.EpochOf(c.started) != members.EpochOf(g.sleep.at.View):
-	case previous == preferred && !peers.Verdict().Leaving.Has(preferred):
-		peers.lostViews[preferred].note(c.preferredSince, now)
-	}
 }
 
 // voters returns the voters of a view. There are none if its epoch is retired.
@@ -69,9 +52,7 @@ func (g *Group) preferred() wire.ReplicaID { return preferredOf(g.id, g.voters(g
 // preferredIsFit reports whether a move to the preferred node is likely to last.
 func (g *Group) preferredIsFit() bool {
 	nodes, _ := g.node.candidates(g.voters(g.sleep.at.View))
-	peers, preferred := &g.node.peers, g.preferred()
-	return (nodes &^ peers.Verdict().Unstable).Has(preferred) &&
-		!peers.lostViews[preferred].avoided(peers.rebalances.Load())
+	return (nodes &^ g.node.peers.Verdict().Unstable).Has(g.preferred())
 }
 
 // Place sends an empty group to its preferred node before its first request. Call it before
@@ -151,7 +132,6 @@ func (g *Group) steer() {
 		g.abandonAttempts(now.View + 1)
 	}
 	if now.Status == vsr.StatusNormal && now.View != c.started {
-		g.watchPreferred(now.Primary)
 		c.started, c.preferredHolds = now.View, 0
 		g.abandonAttempts(now.View)
 	}

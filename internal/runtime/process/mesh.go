@@ -84,11 +84,6 @@ func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 // Connected implements [groups.Network].
 func (w network) Connected(to wire.ReplicaID) bool { return w.process.mesh.Connected(to) }
 
-// Packets is [transport.Mesh.Packets].
-func (w network) Packets(to wire.ReplicaID) (delivered, lost int) {
-	return w.process.mesh.Packets(to)
-}
-
 // PeerLevel is [transport.Mesh.PeerLevel].
 func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.process.mesh.PeerLevel(of) }
 

@@ -1,0 +1,95 @@
+package detector
+
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// A node can be up and still stall the groups that it leads. Its links may be congested or lose
+// packets, its process may pause, or its disk may be slow. One test covers all of these, because it
+// asks only whether the node could commit an op without delay right now.
+
+// updateDisks returns the nodes that are up, and whose disks are prompt.
+func (d *Detector) updateDisks(now *Verdict) (prompt Nodes) {
+	for node := range d.members.All {
+		short := int(d.LastReport(node).DiskTicks) <= d.times.queueTicks()
+		d.slowDisks[node] = since(d.slowDisks[node], short)
+		prompt.AddIf(d.slowDisks[node] <= d.times.standingTicks(), node)
+	}
+	return prompt & now.Up &^ now.Stalled
+}
+
+// fitNodes returns the nodes whose disks are prompt, that have prompt routes to a majority, and
+// that are not remote. Spec Fitness Fit.
+func (d *Detector) fitNodes(promptDisks Nodes, now *Verdict) (fit Nodes) {
+	for node := range (promptDisks &^ d.remoteNodes(promptDisks, now)).All {
+		fit.AddIf(d.isMajority(d.promptPeersOf(node, now)), node)
+	}
+	return fit
+}
+
+// promptPeersOf returns a node together with the peers to which it has a route that neither end
+// finds late. Both ends count, because the report of a faulty node may be old.
+func (d *Detector) promptPeersOf(node wire.ReplicaID, now *Verdict) Nodes {
+	prompt := (now.Up | d.neighboursOf(node, now)) &^ d.lateAt(node, now)
+	for peer := range now.Up.All {
+		if d.lateAt(peer, now).Has(node) {
+			prompt &^= Only(peer)
+		}
+	}
+	return prompt
+}
+
+// lateAt returns the peers that a node finds late.
+func (d *Detector) lateAt(node wire.ReplicaID, now *Verdict) Nodes {
+	if node == d.self {
+		return now.Late
+	}
+	return Nodes(d.LastReport(node).Interrupted)
+}
+
+// remoteNodes returns those of some nodes that have no link to the hub, and no route to some voter
+// among them. Spec Fitness Remote.
+//
+// A message is relayed only once, so the ends of a chain of links do not reach each other. Each end
+// may still reach a majority. But a node that misses the primary of the first group falls behind on
+// the metadata, and cannot serve its own clients. The nodes in between must therefore rule one end
+// out. They choose the best connected node as the hub. The hub and its neighbours are a majority,
+// reach each other and agree on the choice. Any other node may lead only if all nodes reach it.
+func (d *Detector) remoteNodes(nodes Nodes, now *Verdict) (remote Nodes) {
+	var linked Nodes
+	for node := range nodes.All {
+		// A node without any link is about to go down.
+		linked.AddIf(d.neighboursOf(node, now) != Only(node), node)
+	}
+	core := d.aroundHub(linked, now.Stalled|now.Up&^nodes, now)
+	if !d.isMajority(core) {
+		return 0
+	}
+	for node := range (linked &^ core).All {
+		for other := range (linked & d.voters).All {
+			remote.AddIf(d.neighboursOf(node, now)&d.neighboursOf(other, now) == 0, node)
+		}
+	}
+	return remote
+}
+
+// aroundHub returns the hub and its neighbours, without those that have slow disks. The hub is the
+// node with the most voters among these. Of equal nodes it is the one with routes to the most
+// voters, and then the lowest. Spec Fitness Hub.
+func (d *Detector) aroundHub(nodes, slowDisks Nodes, now *Verdict) (core Nodes) {
+	mostLinks, mostRoutes := 0, 0
+	for node := range nodes.All {
+		near := d.neighboursOf(node, now) &^ slowDisks
+		var reached Nodes
+		for neighbour := range (near & nodes).All {
+			reached |= d.neighboursOf(neighbour, now)
+		}
+		links, routes := (near & d.voters).Count(), (reached & d.voters).Count()
+		if cmp.Or(links-mostLinks, routes-mostRoutes) > 0 {
+			core, mostLinks, mostRoutes = near, links, routes
+		}
+	}
+	return core
+}

@@ -1,0 +1,84 @@
+package detector
+
+import "github.com/viewstamp/viewstamp/impl/wire"
+
+// A lapse is a time in which a node is unfit. One lapse says little, but a node that has had two is
+// likely to have more, and should leave its groups to the others. If most nodes are unfit, as under
+// overload, avoiding some gains nothing. A lapse therefore counts only while a majority is fit.
+
+// lapsesMax is how many lapses a penalty holds. A repaired node thus leads again within two
+// memories.
+const lapsesMax = 3
+
+// penalty is a leaky bucket of one node's lapses. Each adds one memory, and the bucket drains in
+// real time. The node is blamed while it holds more than one memory. With the default tick, lapses
+// at 0 s and 10 s leave 50 s in the bucket, so the node is blamed from 10 s to 30 s.
+type penalty struct {
+	// ticks is the content of the bucket.
+	ticks int
+	// due counts down to the moment at which a lapse is added. It is 0 if there is none.
+	due int
+	// excused is for how many more ticks the node may be unfit without a further lapse.
+	excused int
+}
+
+// tick lets one tick pass. Spec Fitness Lapse.
+func (p *penalty) tick(unfit bool, c Times) {
+	p.ticks, p.excused = max(p.ticks-1, 0), max(p.excused-1, 0)
+	switch {
+	case p.due > 0:
+		p.due--
+		if p.due == 0 {
+			p.ticks = min(p.ticks+c.memoryTicks(), lapsesMax*c.memoryTicks())
+		}
+	case unfit && p.excused == 0:
+		// If all nodes become slow at once, one stands out until the other heartbeats arrive. So the
+		// lapse waits for an interval. It counts again after each timeout for which it lasts. A node that
+		// has failed is down by then, and has had only one.
+		p.due, p.excused = c.Interval, c.Timeout
+	}
+}
+
+// excuse gives a node time to restore its links, after it was down or most nodes were unfit.
+func (p *penalty) excuse(c Times) { p.excused = max(p.excused, c.linkTicks()) }
+
+// updatePenalties adds to a verdict which nodes are unfit, and which are unstable.
+func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
+	c, majorityIsFit := d.times, d.isMajority(fit)
+	if majorityIsFit {
+		now.Unfit = now.Up &^ fit
+	}
+	for node := range d.members.All {
+		p := &d.penalties[node]
+		if !majorityIsFit {
+			p.due = 0
+		}
+		if !majorityIsFit || !now.Up.Has(node) || now.Leaving.Has(node) {
+			p.excuse(c)
+		}
+		p.tick(now.Unfit.Has(node), c)
+		now.Blames.AddIf(p.ticks > c.memoryTicks(), node)
+		now.Unstable.AddIf(d.isAtFault(node, now), node)
+	}
+	// A node at fault has an outdated view of the others, so it defers to the majority.
+	atFault := now.Unstable.Has(d.self)
+	if !atFault {
+		now.Unstable |= now.Blames
+	}
+
+	d.recovering = max(d.recovering-1, 0)
+	if d.penalties[d.self].due > 0 {
+		d.recovering = c.recoveryTicks()
+	}
+	now.Degraded = atFault && d.recovering > 0
+}
+
+// isAtFault reports whether a node blames itself, or a majority does. This node may know less than
+// they do, because it has just restarted or because a fast clock has shortened its memory.
+func (d *Detector) isAtFault(node wire.ReplicaID, now *Verdict) bool {
+	var blamers Nodes
+	for other := range now.Up.All {
+		blamers.AddIf(Nodes(d.LastReport(other).Blames).Has(node), other)
+	}
+	return blamers.Has(node) || d.isMajority(blamers)
+}

@@ -1,0 +1,158 @@
+package detector
+
+import (
+	"cmp"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+)
+
+// Two nodes have a link if each has lately heard the other. If they have none, a third node with
+// links to both relays their messages. It also does so if their link is late, and its own are not.
+// A link or a relay is a route, and a peer that has been without one for too long is down.
+
+// unmeasured stands for the round trip to a peer before the first echo.
+const unmeasured = -1
+
+// route is what the detector remembers of the way to one node.
+type route struct {
+	// met reports that the node has had a route in this boot.
+	met bool
+	// silent counts the ticks since something arrived directly from the node.
+	silent int
+	// report is the node's heartbeat at the last tick, and reportAge counts the ticks since it came.
+	report    *wire.Heartbeat
+	reportAge int
+	// disconnected counts the ticks since this node had a connection to it.
+	disconnected int
+	// unrouted counts the ticks since the node had a link or a relay.
+	unrouted int
+	// worse counts the ticks for which the link has been worse than a relay.
+	worse int
+	// avoidLink is for how many more ticks a relay is preferred even if the link works.
+	avoidLink int
+	// distance is the shortest round trip of late, and distanceLife for how many more ticks it holds.
+	// It expires because a node or its path can move.
+	distance, distanceLife int
+	// queued counts the ticks for which round trips have been much longer than the distance.
+	queued int
+}
+
+// since advances a count of the ticks since something last happened.
+func since(ticks int, happened bool) int {
+	if happened {
+		return 0
+	}
+	return ticks + 1
+}
+
+// updateLinks adds to a verdict whom this node hears, and to whom it has links.
+func (d *Detector) updateLinks(connected Nodes, now *Verdict) {
+	heard := Nodes(d.heard.Swap(0))
+	for peer := range (d.members &^ Only(d.self)).All {
+		r := &d.routes[peer]
+		r.silent = since(r.silent, heard.Has(peer))
+		r.disconnected = since(r.disconnected, connected.Has(peer))
+		now.Hears.AddIf(r.silent <= d.times.linkTicks(), peer)
+		now.Deaf.AddIf(now.Hears.Has(peer) && !Nodes(d.LastReport(peer).Hears).Has(d.self), peer)
+	}
+	now.Links = now.Hears &^ now.Deaf & connected
+}
+
+// neighboursOf returns a node together with the peers to which it has links.
+func (d *Detector) neighboursOf(node wire.ReplicaID, now *Verdict) Nodes {
+	if node == d.self {
+		return now.Links | Only(node)
+	}
+	return Nodes(d.LastReport(node).Links) | Only(node)
+}
+
+// relayFor returns a peer that has links to both this node and the given one, or else that node
+// itself. It prefers a relay whose two links are prompt, and reports whether it has found one.
+// Among those it prefers one without a penalty.
+func (d *Detector) relayFor(node wire.ReplicaID, now *Verdict) (relay wire.ReplicaID, prompt bool) {
+	var relays, prompts, proven Nodes
+	before := d.Verdict()
+	for peer := range (now.Links &^ Only(node)).All {
+		report := d.LastReport(peer)
+		badFirstHop := (before.Late | before.Bypassed).Has(peer)
+		badSecondHop := Nodes(report.Interrupted | report.Jittery).Has(node)
+		relays.AddIf(Nodes(report.Links).Has(node), peer)
+		prompts.AddIf(relays.Has(peer) && !badFirstHop && !badSecondHop, peer)
+		proven.AddIf(d.penalties[peer].ticks == 0, peer)
+	}
+	for peer := range cmp.Or(prompts&proven, prompts, relays).All {
+		return peer, prompts != 0
+	}
+	return node, false
+}
+
+// updateRoute adds to a verdict whether a node is up, how to reach it, and whether it is late.
+func (d *Detector) updateRoute(node wire.ReplicaID, mayRelay bool, now *Verdict) {
+	if node == d.self {
+		now.Up |= Only(node)
+		return
+	}
+	c, r := d.times, &d.routes[node]
+	relay, promptRelay := node, false
+	if mayRelay {
+		relay, promptRelay = d.relayFor(node, now)
+	}
+	linked := now.Links.Has(node)
+	routed := linked || relay != node
+	r.met = r.met || routed
+	r.unrouted = since(r.unrouted, routed)
+
+	// The kernel closes the connections of a process that has ended, so no timeout is needed. Half an
+	// interval is enough to replace a connection that was merely reset.
+	ended := r.met && !routed && min(r.disconnected, r.silent) > c.Interval/2
+	up := routed || d.Verdict().Up.Has(node) && r.unrouted <= c.graceTicks() && !ended
+	now.Up.AddIf(up, node)
+
+	worse := routed && !linked || promptRelay && d.Verdict().Late.Has(node)
+	r.worse = since(r.worse, !worse)
+	switch {
+	case !up:
+		r.avoidLink, r.distanceLife = 0, 0
+		d.roundTrips[node].Store(unmeasured)
+	case r.worse > 2*c.Interval: // Each end of a new link may wait one interval for a heartbeat.
+		r.avoidLink = c.memoryTicks()
+	default:
+		r.avoidLink = max(r.avoidLink-1, 0)
+	}
+	now.Bypassed.AddIf(r.avoidLink > 0, node)
+	now.Via[node] = node
+	// One end may notice a bad link before the other, and requests need both directions.
+	avoided := r.avoidLink > 0 || Nodes(d.LastReport(node).Jittery).Has(d.self)
+	if !linked || avoided && promptRelay {
+		now.Via[node] = relay
+	}
+	// A route that must use a bad link again, for lack of a better one, is not to be relied on.
+	unreliable := d.routes[now.Via[node]].avoidLink > 0
+	now.Late.AddIf(d.updateDelay(node, now.Via[node]) || !routed || unreliable, node)
+}
+
+// updateDelay reports whether the route to a peer is late. via is its first hop.
+func (d *Detector) updateDelay(peer, via wire.ReplicaID) (late bool) {
+	c, r := d.times, &d.routes[peer]
+	report, roundTrip := d.LastReport(peer), int(d.roundTrips[peer].Load())
+	r.report, r.reportAge = report, since(r.reportAge, report != r.report)
+	// A peer whose timers run slowly still answers, but it would lose every view that it leads.
+	overdue := r.reportAge > max(c.linkTicks(), c.slowTicks())
+	r.queued = since(r.queued, r.updateDistance(roundTrip, c) <= c.queueTicks())
+	congested := r.queued > c.standingTicks()
+	return overdue || congested || max(d.routes[via].silent, roundTrip) > c.slowTicks()
+}
+
+// updateDistance takes the last round trip at each tick, and returns how much of it was spent in
+// queues. For example, if a peer moves from 10 ms to 300 ms away without going down, its round
+// trips seem queued for 290 ms until the old distance expires, after at most one memory.
+func (r *route) updateDistance(roundTrip int, c Times) (queued int) {
+	if roundTrip == unmeasured {
+		return 0
+	}
+	r.distanceLife--
+	if roundTrip <= r.distance || r.distanceLife <= 0 {
+		r.distance, r.distanceLife = roundTrip, c.memoryTicks()
+	}
+	return roundTrip - r.distance
+}

@@ -1,0 +1,54 @@
+package detector
+
+import "time"
+
+// This file has every threshold of the detector. The examples are for the default tick of 10 ms.
+
+// Slow is the longest delay that the detector tolerates. It exceeds the round trip between any two
+// continents, so distance alone makes no node late. It does not shrink with the tick, because the
+// noise of a busy machine does not either.
+const Slow = 400 * time.Millisecond
+
+const (
+	// memoryTimeouts is for how many timeouts a lapse or a broken link counts (30 s). A node or link
+	// that has worked for a shorter time is likely to fail again.
+	memoryTimeouts = 20
+	// recoveryTimeouts is for how many timeouts an unstable node must be fit before it takes clients
+	// again (6 s). That is much shorter than the memory, because a client can leave a node more
+	// cheaply than a group can, and a rolling restart waits for each node to be ready.
+	recoveryTimeouts = 4
+)
+
+// Times are the detector's periods, in ticks.
+type Times struct {
+	// Interval is the period of heartbeats (0.2 s).
+	Interval int
+	// Timeout is the protocol's heartbeat timeout (1.5 s). A failed peer is down within that time.
+	Timeout int
+	// Slow is the constant [Slow].
+	Slow int
+}
+
+// slowTicks is the limit for a silence, a round trip or a pause (0.4 s). With long ticks, it leaves
+// a heartbeat time to be one interval late.
+func (c Times) slowTicks() int { return max(c.Slow, 2*c.Interval) }
+
+// queueTicks is the limit for one wait for a disk, or in the queues of a route (0.2 s). A request
+// has at least two such waits: behind the write or message in flight, and for its own.
+func (c Times) queueTicks() int { return c.slowTicks() / 2 }
+
+// standingTicks is how long such a wait must be seen before it counts (0.3 s). That takes two
+// heartbeats in a row, because a single one may have met a busy processor.
+func (c Times) standingTicks() int { return c.Interval * 3 / 2 }
+
+// linkTicks is the silence that ends a link (0.6 s). It is shorter than the timeout, so that a
+// relay can replace a broken link before any view changes.
+func (c Times) linkTicks() int { return max(2*c.Interval, min(3*c.Interval, c.Timeout/2)) }
+
+// graceTicks is how long a peer stays up without a route (0.7 s). Nodes have last heard a failed
+// peer up to one interval apart, and a view change needs the verdict of the last of them.
+func (c Times) graceTicks() int { return max(c.Timeout-c.Interval-c.linkTicks(), 0) }
+
+func (c Times) memoryTicks() int { return memoryTimeouts * c.Timeout }
+
+func (c Times) recoveryTicks() int { return recoveryTimeouts * c.Timeout }

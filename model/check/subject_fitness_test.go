@@ -1,0 +1,14 @@
+package check
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestClaimsOfFitness(t *testing.T) {
+	t.Parallel()
+	outcome, err := Claims(t.Context(), "Fitness", Options{})
+	require.NoError(t, err)
+	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+}

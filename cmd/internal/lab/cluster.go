@@ -204,7 +204,14 @@ func (c *cluster) serve() {
 	c.boot()
 	c.startLoad(2 * len(c.nodes))
 	for _, n := range c.minority() {
-		c.await(n.name+" leads a group", func() bool { return c.status(n).leads > 0 })
+		leads := func() bool { return c.status(n).leads > 0 }
+		// On an overloaded machine, the logins of all clients can make the first node unstable. It gets
+		// groups back at the first rebalance after its penalty has drained.
+		if !c.within(patience, leads) {
+			c.notef("%s lost its groups before the fault", n.name)
+			c.within(patience, leads)
+		}
+		c.await(n.name+" leads a group", leads)
 	}
 }
 

@@ -118,12 +118,12 @@ func TestAChangeThatCannotWorkIsRefusedOrTakenBack(t *testing.T) {
 	require.NoError(t, c.nodes[2].Close())
 	require.Eventually(t, func() bool { return !node.Members()[2].Reachable }, patience, patience/1000)
 	for text, err := range map[string]error{
-		"start or remove node 2": node.RemoveMember(c.ctx, 1),
-		"node 5 is no member":    node.RemoveMember(c.ctx, 5),
-		"node -1 is no member":   node.ReplaceMember(c.ctx, -1, "localhost:1"),
-		"expected HOST:PORT":     node.AddMember(c.ctx, "nowhere"),
-		"node 1 has the address": node.MoveMember(c.ctx, 0, c.configs[0].Peers[1]),
-		"set Config.Key":         node.AddMember(c.ctx, "node.invalid:1"),
+		"repair or remove node 2": node.RemoveMember(c.ctx, 1),
+		"node 5 is no member":     node.RemoveMember(c.ctx, 5),
+		"node -1 is no member":    node.ReplaceMember(c.ctx, -1, "localhost:1"),
+		"expected HOST:PORT":      node.AddMember(c.ctx, "nowhere"),
+		"node 1 has the address":  node.MoveMember(c.ctx, 0, c.configs[0].Peers[1]),
+		"set Config.Key":          node.AddMember(c.ctx, "node.invalid:1"),
 	} {
 		require.ErrorIs(t, err, replicate.ErrRefused, text)
 		require.ErrorContains(t, err, text)

@@ -167,7 +167,8 @@ func (b *Broker) digestRound(ctx context.Context, list *members.List, round uint
 		}
 		d.lastOp = op
 		newest, repeats := d.ownDigests()[0], (round+uint64(g.id))%digestRepeatRounds == 0
-		if newest.After.Op > 0 && (newest != d.sent || repeats) {
+		// An outvoted replica is silent, or it would outvote a peer once the other voters have left.
+		if newest.After.Op > 0 && !d.outvoted && (newest != d.sent || repeats) {
 			unsent, d.sent = append(unsent, newest), newest
 		}
 	}
@@ -242,5 +243,6 @@ func (g *Group) withdraw() {
 		host.LeaveView()
 	default:
 		host.HaltAsDiffering()
+		g.runtime.Wake() // Its ticks tell the peers that it has halted.
 	}
 }

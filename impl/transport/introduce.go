@@ -145,6 +145,10 @@ func (m *Mesh) admitDialer(conn net.Conn, meeting admission.Meeting) error {
 		m.hangUpDialed(from)
 		return roster.ErrNotDialed
 	}
+	if _, moved := l.abandoned(); moved && !meeting.Cards.AtAddress && !meeting.Cards.Rival {
+		wake.Up(l.back) // The machine that a member has left may have a copy of its directory.
+		return roster.ErrNotDialed
+	}
 	err := m.admitDirectory(conn, *meeting.Cards)
 	if errors.Is(err, roster.ErrNotDialed) {
 		wake.Up(l.back)

@@ -41,6 +41,7 @@ type link struct {
 	done      context.Context
 	stop      context.CancelFunc
 	listed    atomic.Pointer[[]string] // The peer's addresses in the member list.
+	reachedAt atomic.Pointer[string]   // The address of the last connection.
 	connected atomic.Bool
 	wake      chan struct{} // Tells the link's goroutine to write.
 	back      chan struct{} // Tells it that the peer has connected, so that a dial should succeed.
@@ -63,6 +64,7 @@ type link struct {
 func newLink(m *Mesh, to wire.ReplicaID, addresses ...string) *link {
 	l := &link{mesh: m, to: to, wake: make(chan struct{}, 1), back: make(chan struct{}, 1)}
 	l.listed.Store(&addresses)
+	l.reachedAt.Store(new(""))
 	return l
 }
 
@@ -244,6 +246,7 @@ func (l *link) session(address string) (reached bool, err error) {
 	l.mesh.stats.dialed.Add(1)
 	l.mesh.config.Log.Info("connected to replica", "replica", l.to, "address", address)
 	l.conn.Store(&conn)
+	l.reachedAt.Store(&address)
 	l.use(conn)
 	defer l.use(nil)
 	l.mesh.running.Go(func() {

@@ -200,8 +200,29 @@ func (m *Mesh) follow(list *members.List) {
 // was formatted with, so that a cluster whose nodes have all moved can still find a quorum.
 func (l *link) addresses() []string {
 	listed, configured := *l.listed.Load(), l.mesh.config.Addresses
-	if l.since == 0 && int(l.to) < len(configured) && !slices.Contains(listed, configured[l.to]) {
-		return append(slices.Clone(listed), configured[l.to])
+	if l.since != 0 || int(l.to) >= len(configured) || slices.Contains(listed, configured[l.to]) {
+		return listed
 	}
-	return listed
+	if left, moved := l.abandoned(); moved && left == configured[l.to] {
+		return listed
+	}
+	return append(slices.Clone(listed), configured[l.to])
+}
+
+// abandoned returns the address that the peer has left for good, if it has moved.
+func (l *link) abandoned() (address string, moved bool) {
+	if store := l.mesh.config.Members; store != nil {
+		if member := store.Current().Member(l.to); member != nil && member.Arrived {
+			return member.Former, true
+		}
+	}
+	return "", false
+}
+
+// ReachedAt returns the address at which this node is connected to a peer, or "" if it is not.
+func (m *Mesh) ReachedAt(peer wire.ReplicaID) string {
+	if l := m.link(peer); l != nil && l.connected.Load() {
+		return *l.reachedAt.Load()
+	}
+	return ""
 }

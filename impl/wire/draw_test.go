@@ -278,6 +278,7 @@ func drawFailover(t *rapid.T, e envelope, c Command) Message {
 	return &Heartbeat{
 		Cluster: e.cluster, Replica: e.replica, Hears: number("hears"), Links: number("links"),
 		Leaving: flag("leaving"), DiskStalled: flag("stalled"), DiskShort: flag("short"),
+		Halted:    flag("halted"),
 		DiskTicks: number("disk"), Blames: number("blames"),
 		Late: number("late"), Unsteady: number("unsteady"),
 		Interrupted: number("interrupted"), Jittery: number("jittery"),

@@ -51,6 +51,8 @@ type Heartbeat struct {
 	// sender has not finished the change that this list has begun (R30).
 	Members    uint64
 	GroupsLeft uint32
+	// Halted reports that the sender's replica of some group has halted. It needs feature level 3.
+	Halted bool
 }
 
 // Relay carries a message between two nodes that have no working link, by way of a third (R27).
@@ -87,6 +89,7 @@ const (
 	heartbeatUnsteady    = 156
 	heartbeatInterrupted = 157
 	heartbeatJittery     = 158
+	heartbeatHalted      = 159
 	heartbeatEcho        = 160
 
 	relayOrigin    = 128
@@ -96,7 +99,7 @@ const (
 
 var (
 	preVoteReserved   = []span{{137, 144}, {152, 256}}
-	heartbeatReserved = []span{{offsetView, offsetView + 4}, {159, 160}, {168, 256}}
+	heartbeatReserved = []span{{offsetView, offsetView + 4}, {168, 256}}
 	relayReserved     = []span{{offsetView, offsetView + 4}, {130, 136}, {144, 256}}
 )
 
@@ -142,6 +145,7 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 	putFlag(frame, heartbeatLeaving, m.Leaving)
 	putFlag(frame, heartbeatStalled, m.DiskStalled)
 	putFlag(frame, heartbeatShort, m.DiskShort)
+	putFlag(frame, heartbeatHalted, m.Halted)
 	frame[heartbeatDiskTicks], frame[heartbeatBlames] = m.DiskTicks, m.Blames
 	frame[heartbeatLate], frame[heartbeatUnsteady] = m.Late, m.Unsteady
 	frame[heartbeatInterrupted], frame[heartbeatJittery] = m.Interrupted, m.Jittery
@@ -153,7 +157,7 @@ func putHeartbeat(frame []byte, m *Heartbeat) {
 
 func getHeartbeat(frame []byte) (Message, *FrameError) {
 	refused := checkHeaderOnly(frame, heartbeatReserved, heartbeatLeaving, heartbeatStalled,
-		heartbeatShort)
+		heartbeatShort, heartbeatHalted)
 	if refused != nil {
 		return nil, refused
 	}
@@ -167,6 +171,7 @@ func getHeartbeat(frame []byte) (Message, *FrameError) {
 		Interrupted: frame[heartbeatInterrupted], Jittery: frame[heartbeatJittery],
 		Echo:    getU64(frame, heartbeatEcho),
 		Members: getU64(frame, heartbeatMembers), GroupsLeft: getU32(frame, heartbeatLeft),
+		Halted: frame[heartbeatHalted] == 1,
 	}, nil
 }
 

@@ -208,9 +208,24 @@ func (l *List) Move(node wire.ReplicaID, a Address) (*List, error) {
 	next := l.next()
 	next.Member(node).Address = a
 	if a.Mesh != m.Mesh {
-		next.Member(node).Former = m.Mesh
+		next.Member(node).Former, next.Member(node).Arrived = m.Mesh, false
 	}
 	return next, nil
+}
+
+// Moving returns the members that have a new mesh address, and have not been reached there.
+func (l *List) Moving() (nodes Nodes) {
+	for _, m := range l.Members {
+		nodes.AddIf(l.Founded() && m.Former != "" && !m.Arrived, m.Node)
+	}
+	return nodes
+}
+
+// Arrive records that a node which is [List.Moving] has been reached at its new address.
+func (l *List) Arrive(node wire.ReplicaID) *List {
+	next := l.next()
+	next.Member(node).Arrived = true
+	return next
 }
 
 // Renew adds an epoch with the same voters, for a group that has used many views.

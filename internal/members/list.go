@@ -25,6 +25,9 @@ type Member struct {
 	// Former is the mesh address before the last move. Peers try it too, because the new one may be
 	// wrong, and the quorum that corrects it may need this node.
 	Former string `json:"former,omitempty"`
+	// Arrived reports that a peer has reached the node at Mesh since its last move. What answers at
+	// Former is then a copy that the move has left behind. Only a list with a founding sets it.
+	Arrived bool `json:"arrived,omitempty"`
 	// Leaving reports that the node is removed as soon as no epoch needs it.
 	Leaving bool `json:"leaving,omitempty"`
 	// Replaces has the voter that leaves when this node becomes one, until it has left.
@@ -69,7 +72,7 @@ func (l *List) Member(node wire.ReplicaID) *Member {
 
 // MeshAddresses returns where peers look for a member.
 func (l *List) MeshAddresses(m *Member) []string {
-	if m.Former == "" || l.At(m.Former) != nil {
+	if m.Former == "" || m.Arrived || l.At(m.Former) != nil {
 		return []string{m.Mesh}
 	}
 	return []string{m.Mesh, m.Former}

@@ -31,6 +31,9 @@ type Request struct {
 	Action Action `json:"action"`
 	Node   int    `json:"node"`
 	Address
+	// Configured reports that the node runs at the address already, because its configuration says so.
+	// The list then keeps no former address, so that the configuration can move the node back.
+	Configured bool `json:"-"`
 }
 
 // Apply returns the list after the request's change, or the same list if that has begun already.
@@ -50,7 +53,11 @@ func (r *Request) Apply(l *List) (*List, error) {
 	case ActionReplace:
 		return l.Add(r.Address, Only(node))
 	case ActionAddress:
-		return l.Move(node, r.Address)
+		next, err := l.Move(node, r.Address)
+		if err == nil && next != l && r.Configured {
+			next.Member(node).Former = ""
+		}
+		return next, err
 	}
 	return nil, fmt.Errorf("the action is %.40q, expected list, add, remove, replace or address",
 		r.Action)

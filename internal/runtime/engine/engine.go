@@ -249,6 +249,14 @@ type gatedNetwork struct {
 	engine *Engine
 }
 
+// ReachedAt implements [groups.Addressed].
+func (g gatedNetwork) ReachedAt(peer wire.ReplicaID) string {
+	if network, is := g.Network.(groups.Addressed); is {
+		return network.ReachedAt(peer)
+	}
+	return ""
+}
+
 // Send implements [groups.Network].
 func (g gatedNetwork) Send(to wire.ReplicaID, m wire.Message) bool {
 	return g.engine.failure.Load() == nil && g.Network.Send(to, m)

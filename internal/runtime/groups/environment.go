@@ -47,6 +47,12 @@ type Network interface {
 	Connected(to wire.ReplicaID) bool
 }
 
+// Addressed is a [Network] that finds the nodes by their mesh addresses.
+type Addressed interface {
+	// ReachedAt returns the address at which a node is connected, or "" if it is not.
+	ReachedAt(wire.ReplicaID) string
+}
+
 // Shard is an event loop. During one iteration, nothing else happens to any of its groups.
 type Shard interface {
 	// Adopt adds a group before any later event. The group then gets ticks, and its host gets

@@ -151,7 +151,7 @@ func (n *Node) KeepMembers(ctx context.Context) error {
 			n.propose(next)
 		}
 		pause := surveyTicks * n.config.Tick
-		if err == nil && !list.Changing() && !m.isWorn(list) {
+		if err == nil && !list.Changing() && !m.isWorn(list) && list.Moving() == 0 {
 			pause = 0
 		}
 		n.clock.Wait(ctx, m.store.Changed, pause)
@@ -172,6 +172,13 @@ func (n *Node) logMembers(list *members.List) {
 
 // nextList returns the version that this node can propose now, or nil.
 func (n *Node) nextList(ctx context.Context, list *members.List) (next *members.List) {
+	if network, is := n.env.Network.(Addressed); is {
+		for node := range list.Moving().All {
+			if network.ReachedAt(node) == list.Member(node).Mesh {
+				return list.Arrive(node)
+			}
+		}
+	}
 	if !list.Changing() {
 		n.members.groupsLeft.Store(0)
 		if n.members.isWorn(list) {

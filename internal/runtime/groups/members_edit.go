@@ -133,6 +133,7 @@ func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 	}
 	report, err := n.EditMembers(ctx, members.Request{
 		Action: members.ActionAddress, Node: int(own.Node), Address: members.Address{Mesh: mesh},
+		Configured: true,
 	})
 	if err == nil && report.Refusal != "" {
 		n.config.Log.Warn("the member list keeps another address for this node", "listed", own.Mesh,
@@ -154,7 +155,9 @@ func (n *Node) health(list *members.List) *tolerance.Health {
 		Up: n.reached() & list.Nodes() &^ verdict.Leaving, Stalled: verdict.Stalled, Full: verdict.Short,
 	}
 	for node := range list.Nodes().All {
-		h.Links[node] = members.Nodes(n.peers.LastReport(node).Links)
+		report := n.peers.LastReport(node)
+		h.Links[node] = members.Nodes(report.Links)
+		h.Halted.AddIf(report.Halted, node)
 	}
 	h.Links[n.config.Replica] = verdict.Links
 	if !n.Holds(failoverLevel) { // Nodes of that level report no links.

@@ -23,6 +23,8 @@ type peers struct {
 	*detector.Detector
 	// leaving reports that this node is shutting down.
 	leaving atomic.Bool
+	// haltSeen is set at each tick of a halted replica.
+	haltSeen atomic.Bool
 	// rebalances counts the periods of Config.Rebalance in which the same nodes were up.
 	rebalances atomic.Uint64
 
@@ -33,6 +35,8 @@ type peers struct {
 	// its clock.
 	announced wire.Heartbeat
 	diskTicks uint8
+	// halted is haltSeen over the last view change timeout. The halted group may be deleted.
+	halted bool
 	// tickedAt is the node's own time at the last tick.
 	tickedAt uint64
 	// leftTicks counts since Leave, and stableTicks since a node last came up or went down.
@@ -114,11 +118,15 @@ func (n *Node) watchPeers(g *Group) {
 		pending, mean := n.storage.Latency()
 		p.diskTicks = uint8(min(max(pending, mean), math.MaxUint8))
 	}
+	if g.ticks%uint64(g.timers.ViewChangeStatusTicks) == 0 {
+		p.halted = p.haltSeen.Swap(false)
+	}
 	n.timeTick()
 	own := wire.Heartbeat{
 		Cluster: n.cluster, Replica: self, Leaving: p.leaving.Load(), DiskTicks: p.diskTicks,
 		DiskStalled: n.DiskStalled(), DiskShort: n.storage.Space() != replica.SpaceAmple,
 		Members: list.Version, GroupsLeft: n.members.groupsLeft.Load(),
+		Halted: list.Founded() && (p.halted || p.haltSeen.Load()),
 	}
 	before := p.Verdict()
 	before.Describe(&own)

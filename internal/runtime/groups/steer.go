@@ -109,6 +109,9 @@ func (g *Group) noteTarget(m wire.Message) {
 // steer leaves the view if there is a reason and a quorum for the next one.
 func (g *Group) steer() {
 	now, c := g.observe(), &g.target
+	if g.host.Progress().Halted {
+		g.node.peers.haltSeen.Store(true)
+	}
 	nodes, quorum := g.node.candidates(g.voters(now.View))
 	leaves := nodes&(1<<now.Primary) == 0 || now.View < c.view
 	c.unsettled++

@@ -94,8 +94,8 @@ func (j Joining) ask(ctx context.Context) (answers []admission.Listing, err erro
 	asking.Wait()
 	for i, listing := range listings {
 		if failures[i] != nil {
-			err = cmp.Or(err, fmt.Errorf("ask %s, where a member must listen for its peers: %w",
-				j.Via[i], failures[i]))
+			err = cmp.Or(err, fmt.Errorf("ask %s, where a member must listen for its peers, and use TLS "+
+				"only if this node does: %w", j.Via[i], failures[i]))
 		} else {
 			answers = append(answers, listing)
 		}

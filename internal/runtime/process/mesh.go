@@ -84,6 +84,9 @@ func (w network) Send(to wire.ReplicaID, m wire.Message) bool {
 // Connected implements [groups.Network].
 func (w network) Connected(to wire.ReplicaID) bool { return w.process.mesh.Connected(to) }
 
+// ReachedAt is [transport.Mesh.ReachedAt].
+func (w network) ReachedAt(peer wire.ReplicaID) string { return w.process.mesh.ReachedAt(peer) }
+
 // PeerLevel is [transport.Mesh.PeerLevel].
 func (w network) PeerLevel(of wire.ReplicaID) uint8 { return w.process.mesh.PeerLevel(of) }
 

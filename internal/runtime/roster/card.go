@@ -62,8 +62,8 @@ var (
 		"directory")
 	// ErrNotDialed asks for another handshake after the listener has dialed the member's address. It
 	// is no fault, unless it lasts.
-	ErrNotDialed = errors.New("a new data directory is admitted only once it has answered at its " +
-		"member's address; check that the peers reach this node there")
+	ErrNotDialed = errors.New("a new or moved data directory is admitted only once it has answered " +
+		"at its member's address; check that the peers reach this node there")
 	// ErrOutdated asks for another handshake. It is no fault.
 	ErrOutdated = errors.New("this node's generation has changed during the handshake")
 )

@@ -21,11 +21,16 @@ type Health struct {
 	Up members.Nodes
 	// Stalled has the members whose disk does not answer.
 	Stalled members.Nodes
+	// Halted has the members on which the replica of some group has halted.
+	Halted members.Nodes
 	// Full has the members that are too short of disk space to take new data.
 	Full members.Nodes
 	// Links has, for each member, the peers to which it reports a direct connection.
 	Links [members.NodesMax]members.Nodes
 }
+
+// mute returns the members that run, and cannot vote in all groups.
+func (h *Health) mute() members.Nodes { return h.Stalled | h.Halted }
 
 // AssumeLinks gives all members links to each other.
 func (h *Health) AssumeLinks() {
@@ -46,7 +51,7 @@ func (h *Health) neighbours(node wire.ReplicaID, among members.Nodes) members.No
 // cluster is a set of voters, and the members that remain to relay between them.
 type cluster struct{ voters, nodes members.Nodes }
 
-// reach returns the voters with a working disk that a node reaches, directly or through one relay.
+// reach returns the working voters that a node reaches, directly or through one relay.
 func (h *Health) reach(node wire.ReplicaID, c cluster) (found members.Nodes) {
 	running := c.nodes & h.Up
 	if !running.Has(node) {
@@ -55,13 +60,13 @@ func (h *Health) reach(node wire.ReplicaID, c cluster) (found members.Nodes) {
 	for relay := range h.neighbours(node, running).All {
 		found |= h.neighbours(relay, running)
 	}
-	return found & c.voters &^ h.Stalled
+	return found & c.voters &^ h.mute()
 }
 
 // connected returns the voters that reach a view-change quorum.
 func (h *Health) connected(c cluster) (found members.Nodes) {
 	quorum := vsr.QuorumsOf(c.voters.Count()).ViewChange
-	for node := range (c.voters &^ h.Stalled).All {
+	for node := range (c.voters &^ h.mute()).All {
 		found.AddIf(h.reach(node, c).Count() >= quorum, node)
 	}
 	return found
@@ -101,14 +106,14 @@ func (h *Health) CheckChange(now, next *members.List) error {
 	if before.voters == after.voters && now.Nodes()&^next.Nodes() == 0 {
 		return nil // The step takes no node away.
 	}
-	unhealthy := after.voters &^ (h.Up &^ h.Stalled)
+	unhealthy := after.voters &^ (h.Up &^ h.mute())
 	healthy, quorum := after.voters&^unhealthy, vsr.QuorumsOf(after.voters.Count()).ViewChange
 	// A voter that is cut off already does not hold up the step, but a new voter must not begin so.
 	cutOff := healthy & (h.connected(before) | ^before.voters) &^ h.connected(after)
 	switch {
 	case before.voters != after.voters && healthy.Count() < quorum:
 		return fmt.Errorf("the voters would be %v, and too few of them are healthy for a quorum; first "+
-			"start or remove node %v", after.voters, unhealthy)
+			"start, repair or remove node %v", after.voters, unhealthy)
 	case cutOff != 0:
 		return fmt.Errorf("the voters would be %v, and node %v would reach no quorum of them; first "+
 			"repair its links to the others", after.voters, cutOff)
@@ -137,7 +142,7 @@ func (h *Health) CheckProgress(list *members.List) error {
 	return nil
 }
 
-// Problem completes "the node" for a member that runs and has a faulty disk or link. It is empty
+// Problem completes "the node" for a member that runs and has a faulty disk, replica or link. It is empty
 // for any other.
 func (h *Health) Problem(node wire.ReplicaID) string {
 	unlinked := h.Up &^ h.neighbours(node, h.Up)
@@ -146,6 +151,8 @@ func (h *Health) Problem(node wire.ReplicaID) string {
 		return ""
 	case h.Stalled.Has(node):
 		return "has a disk that does not answer"
+	case h.Halted.Has(node):
+		return "has a replica that has halted; see its log"
 	case h.Full.Has(node):
 		return "has a full disk"
 	case unlinked != 0:

@@ -72,7 +72,7 @@ func TestARemovalIsRefusedIfTheRestWouldNotServe(t *testing.T) {
 
 	down := healthy(3)
 	down.Up &^= members.Only(2)
-	require.ErrorContains(t, remove(down, 0), "first start or remove node 2")
+	require.ErrorContains(t, remove(down, 0), "first start, repair or remove node 2")
 	require.NoError(t, remove(down, 2))
 
 	full := healthy(3)

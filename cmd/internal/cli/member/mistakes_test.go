@@ -6,14 +6,17 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/cli/clitest"
 	"github.com/viewstamp/viewstamp/impl/client"
 	"github.com/viewstamp/viewstamp/impl/protocol"
+	"github.com/viewstamp/viewstamp/internal/meshtest"
 	"github.com/viewstamp/viewstamp/internal/ports"
 )
 
@@ -101,7 +104,7 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 	// While the member is down, the copy formats its directory. No peer finds it at the address.
 	member.kill()
 	c.logs(copied, "msg=serving")
-	c.logs(copied, "a new data directory is admitted only once")
+	c.logs(copied, "is admitted only once it has answered")
 	c.start(member)
 	c.ready()
 	c.logs(c.nodes[0], "another process answers at this replica's address")
@@ -111,6 +114,57 @@ func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
 	}
 	c.ready()
 	load.verify()
+}
+
+func TestTheCopyThatAMoveLeavesBehindTakesNoPlace(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t).formatAll(3)
+	c.eventually("the cluster has an identity", func() bool { return c.list().ClusterID != "" })
+	old, moved := c.nodes[2], c.newProcess()
+	c.must("member", "address", "2", "--mesh", moved.Mesh, "--client", moved.Client)
+	old.kill()
+	require.NoError(t, os.CopyFS(moved.dir, os.DirFS(old.dir)))
+	moved.identity = fmt.Sprintf("address = %q\njoin = %q\n", moved.Mesh, c.nodes[0].Mesh)
+	c.start(moved)
+	for _, p := range c.nodes[:2] {
+		c.logs(p, "version=2") // A peer has reached it there.
+	}
+	moved.kill()
+	c.start(old)
+	c.logs(old, "is admitted only once it has answered")
+	assert.False(t, c.list().Members[2].Reachable)
+
+	c.start(moved)
+	c.forget(old)
+	c.ready()
+}
+
+// Release 0.3.0 lets replicas with different capacities diverge, so one halts after the upgrade.
+func TestAHaltedVoterDoesNotCountAsHealthy(t *testing.T) {
+	long(t)
+	c := newCluster(t)
+	c.program = clitest.BuildRelease(t, meshtest.LastRelease)
+	c.found(3, func(replica int, dir string) {
+		c.formatAs(replica, 3, dir)
+		c.nodes[2].settings = []string{"clients.sessions_max=2"}
+	})
+	c.ready()
+	for i := range 6 {
+		c.must("client", "stream", "create", fmt.Sprint("stream", i))
+	}
+	for _, p := range c.nodes {
+		p.program = ""
+		c.restart(p)
+		c.ready()
+	}
+	c.must("level", "--enable", "3")
+	c.eventually("node 2 has halted", func() bool {
+		return strings.Contains(c.list().Members[2].Problem, "halted")
+	})
+	assert.Contains(t, c.must("member", "list"), "survives the loss of only 0")
+	c.refused("repair or remove node 2", "member", "remove", "1")
+	c.must("member", "remove", "2")
+	c.must("client", "stream", "create", "later")
 }
 
 func TestAClientSendsNothingToANodeOfAnotherCluster(t *testing.T) {

@@ -62,10 +62,10 @@ func summary(report *members.Report) string {
 		return fmt.Sprintf("node %d reaches only %d of the %d voters; restore the others before you "+
 			"stop a node", report.Node, reachable, voters)
 	case tolerated < 0:
-		return "the cluster takes no writes until its disks and links are repaired"
+		return "the cluster takes no writes until its faults are repaired"
 	case tolerated < healthy:
-		return fmt.Sprintf("the cluster survives the loss of only %d of its %d voters until its disks "+
-			"and links are repaired", tolerated, voters)
+		return fmt.Sprintf("the cluster survives the loss of only %d of its %d voters until its faults "+
+			"are repaired", tolerated, voters)
 	case tolerated == 0:
 		return "the cluster stops if one node fails; three voters would survive that"
 	default:

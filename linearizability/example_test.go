@@ -33,6 +33,7 @@ func Example() {
 	fmt.Print(result.Details())
 	// Output:
 	// violation
+	// detected: --model register (give the flag to override it)
 	// first operation that cannot be ordered: process 1's read() -> 1 (line 5 to line 6)
 	// smallest witness, 3 operations:
 	//   line 1 to line 2  process 0: write(1)

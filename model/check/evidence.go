@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tlcdefects"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
@@ -147,6 +148,16 @@ func (e evidence) unknownName() string {
 					", which is neither a known keyword nor a definition of the module"
 			}
 		}
+	}
+	return ""
+}
+
+// knownDefect names a trigger of a defect of TLC in what the run evaluated, or returns "".
+func (e evidence) knownDefect() string {
+	run := tlcdefects.Run{Version: e.run.Version, Temporal: e.run.Temporal, Tree: e.tree, Walk: e.walk}
+	roots := append(e.roots(slices.Concat(decidingKeywords, boundingKeywords)...), e.assumptions()...)
+	if trigger := run.Trigger(roots...); trigger != "" {
+		return "TLC found no violation, but " + trigger
 	}
 	return ""
 }

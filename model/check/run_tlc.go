@@ -9,6 +9,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
+	"github.com/viewstamp/viewstamp/internal/tlcdefects"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
@@ -104,8 +105,8 @@ func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
 	switch {
 	case doubt != "":
 		o.Status, o.Reason, o.Detail = Undecided, "TLC found no violation, but "+doubt, ""
-	case o.Status == Passed && e.tree != nil && e.hasDefects() && log != nil:
-		log(defectWarning)
+	case o.Status == Passed && e.tree != nil && tlcdefects.Has(e.run.Version) && log != nil:
+		log(tlcdefects.Warning)
 	}
 }
 

@@ -17,6 +17,8 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/sany"
+	"github.com/viewstamp/viewstamp/internal/tlcdefects"
 	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
@@ -154,7 +156,25 @@ func (h *harness) run(ctx context.Context, tools *tlc.Tools, c *confirmation) er
 	default:
 		h.compare(steps, outcome, c)
 	}
+	if c.objection != nil && outcome != nil {
+		h.doubtTLC(outcome.Version, c.objection)
+	}
 	return nil
+}
+
+// doubtTLC makes an objection undecided if a known defect of TLC may be its cause.
+func (h *harness) doubtTLC(version string, o *objection) {
+	var roots []*sany.Node
+	for _, name := range append([]string{defInit, defNext}, h.claims...) {
+		if d := h.module.definitions[name]; d != nil {
+			roots = append(roots, d.source)
+		}
+	}
+	tree := h.module.tree
+	run := tlcdefects.Run{Version: version, Tree: tree, Walk: tree.Walk}
+	if trigger := run.Trigger(roots...); trigger != "" {
+		o.claim, o.reason = "", o.reason+"; "+trigger
+	}
 }
 
 func (h *harness) explore(

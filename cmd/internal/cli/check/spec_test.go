@@ -114,6 +114,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"features --cfg Type":                 {cli.StatusUndecided, "what a pass means with TYPE"},
 		"stops-early":                         {cli.StatusUndecided, "TLC stopped after"},
 		"except-lost":                         {cli.StatusUndecided, "Slots.tla:7 applies Tail"},
+		"except-nested":                       {cli.StatusUndecided, "Logs.tla:7 applies Tail"},
 		"unsummed-pluscal":                    {cli.StatusUndecided, "may be stale"},
 
 		"simulate-liveness --simulate --walks 20": {cli.StatusUndecided, "issues/204"},

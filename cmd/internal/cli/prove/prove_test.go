@@ -82,6 +82,7 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"recursive_action":      {cli.StatusUsage, "Down is recursive and assigns variables"},
 
 		"axiom_index": {cli.StatusUndecided, "the axiom Idle has the number 100"},
+		"except_lost": {cli.StatusUndecided, "issues/1145"},
 
 		"payload_true":     {cli.StatusPassed, confirmed},
 		"needs_mbqi":       {cli.StatusPassed, "N = 3: all 16 states"},

@@ -52,7 +52,7 @@ BugNames ==
       "snapshot_loses_slots",            \* R17: rows are packed at a restart
       "snapshot_loses_ring",             \* R17: a snapshot holds the newest reply only
       "eviction_order_by_local_time",    \* R18: each replica chooses its own victim
-      "capacity_of_own_config",          \* R18: replicas differ in capacity
+      "capacity_of_own_config",          \* R18, R33: replicas differ in capacity
       "session_from_counter_not_op",     \* R18: a row counts its sessions: 1, 2, ...
       "old_register_accepted",           \* R18: a late Register of a lower number rebinds
       "register_not_idempotent",         \* R18: so does a duplicate

@@ -65,13 +65,14 @@ func TestAWaitThatLastsIsHeldByAMajority(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var waiting sync.WaitGroup
 		waiting.Go(func() { assert.ErrorIs(t, c.Wait(ctx, consumer), context.Canceled) })
-		assert.Eventually(t, func() bool {
+		held := assert.Eventually(t, func() bool {
 			mu.Lock()
 			defer mu.Unlock()
 			return len(holders) >= majority
 		}, 30*time.Second, 10*time.Millisecond, "%d nodes", nodes)
 		cancel()
 		waiting.Wait()
+		require.True(t, held)
 	}
 }
 

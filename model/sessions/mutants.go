@@ -19,7 +19,7 @@ const (
 	// EvictionOrderByLocalTime (R18): each replica chooses its own victim. Breaks
 	// TablesEqual.
 	EvictionOrderByLocalTime Bug = "eviction_order_by_local_time"
-	// CapacityOfOwnConfig (R18): replicas differ in capacity. Breaks TablesEqual.
+	// CapacityOfOwnConfig (R18, R33): replicas differ in capacity. Breaks TablesEqual.
 	CapacityOfOwnConfig Bug = "capacity_of_own_config"
 	// SessionFromCounterNotOp (R18): a row counts its sessions: 1, 2, .... Breaks
 	// DeadStaysDead.

@@ -190,8 +190,8 @@ func (h *Host) recordLoss(d *vsr.Displaced, fate vsr.Fate) bool {
 
 // halt takes the replica out of its group, because the group has lost ops that it has executed.
 func (h *Host) halt() {
-	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that this "+
-		"replica has executed")
+	h.haltWith(suffixHalted, "acknowledged writes are lost: the group continued without ops that "+
+		"this replica has executed")
 }
 
 // HaltAsDiffering permanently takes a replica out of its group whose state is not that of its peers

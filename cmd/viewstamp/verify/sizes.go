@@ -2,10 +2,10 @@ package verify
 
 import (
 	"cmp"
-	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"hash/fnv"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/mutants"
 	"github.com/viewstamp/viewstamp/traces/refine"

@@ -142,8 +142,8 @@ func (h *Health) CheckProgress(list *members.List) error {
 	return nil
 }
 
-// Problem completes "the node" for a member that runs and has a faulty disk, replica or link. It is empty
-// for any other.
+// Problem completes "the node" for a member that runs and has a faulty disk, replica or link. It
+// is empty for any other.
 func (h *Health) Problem(node wire.ReplicaID) string {
 	unlinked := h.Up &^ h.neighbours(node, h.Up)
 	switch {

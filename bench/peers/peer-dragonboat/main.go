@@ -13,7 +13,6 @@ import (
 	"github.com/lni/dragonboat/v4/logger"
 	"github.com/lni/dragonboat/v4/plugin/tan"
 	sm "github.com/lni/dragonboat/v4/statemachine"
-
 	"github.com/viewstamp/viewstamp/examples/boltkv/store"
 	"github.com/viewstamp/viewstamp/replicate"
 

@@ -12,7 +12,6 @@ import (
 	"github.com/hashicorp/raft"
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 	wal "github.com/hashicorp/raft-wal"
-
 	"github.com/viewstamp/viewstamp/examples/boltkv/store"
 	"github.com/viewstamp/viewstamp/replicate"
 

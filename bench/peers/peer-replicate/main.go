@@ -18,7 +18,6 @@ import (
 
 type machine struct{ state peer.Digest }
 
-//nolint:unparam // The interface has a result, and the other peers return none either.
 func (m *machine) Apply(c replicate.Command) []byte {
 	m.state.Apply(c.Data)
 	return nil

@@ -72,8 +72,9 @@ func TestAnAvoidedPrimaryIsUsedOnlyIfTheOthersAreOfNoUse(t *testing.T) {
 	t.Parallel()
 	c, _, primary := withOutdatedRoute(t)
 	c.options.noteFailure(primary)
-	assert.NotEqual(t, primary, c.unlessAvoided(primary, 2))
-	assert.Equal(t, primary, c.unlessAvoided(primary, 3))
+	assert.NotEqual(t, primary, c.unlessAvoided(primary, 1))
+	assert.Equal(t, primary, c.unlessAvoided(primary, 2))
+	assert.NotEqual(t, primary, c.unlessAvoided(primary, 3), "the primary may be of no use too")
 }
 
 func TestACheckDoesNotUndoANewerRoute(t *testing.T) {

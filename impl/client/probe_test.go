@@ -76,6 +76,10 @@ func TestSeveralStoppedNodesAreFoundAtOnce(t *testing.T) {
 	stopped.Store(true)
 	require.NoError(t, c.Ping(t.Context()))
 	first, _ := pinged.Load(addresses[0])
+	require.Eventually(t, func() bool { // The race may end before each of its pings has begun.
+		_, found := pinged.Load(addresses[1])
+		return found
+	}, 30*time.Second, time.Millisecond)
 	second, _ := pinged.Load(addresses[1])
 	require.WithinDuration(t, first.(time.Time), second.(time.Time), time.Second)
 }

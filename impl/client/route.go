@@ -123,15 +123,14 @@ func (c *Client) address(ctx context.Context, at route, tries int, failed string
 	return address
 }
 
-// unlessAvoided returns the primary, or another node if the client avoids the primary. After as
-// many attempts as there are nodes, the others have proved to be of no use either.
+// unlessAvoided returns the primary, unless the client avoids it. The attempts then go round the
+// other nodes, and the primary comes last in each round.
 func (c *Client) unlessAvoided(primary string, tries int) string {
-	if all := c.candidates(); c.options.avoids(primary) && tries < len(all) {
-		if others := slices.DeleteFunc(all, c.options.avoids); len(others) > 0 {
-			return others[tries%len(others)]
-		}
+	if !c.options.avoids(primary) {
+		return primary
 	}
-	return primary
+	round := append(slices.DeleteFunc(c.candidates(), c.options.avoids), primary)
+	return round[tries%len(round)]
 }
 
 // find asks the cluster which node has the primary. Without an answer, as from Apache Iggy's nodes,

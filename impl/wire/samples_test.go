@@ -297,7 +297,6 @@ func failoverSamples() []sample {
 		Cluster: sampleCluster, Replica: 2, Hears: 0b11, Links: 0b10, Leaving: true,
 		DiskStalled: true, DiskShort: true, DiskTicks: 9, Blames: 1, Clock: 0x77, Members: 5,
 		GroupsLeft: 12, Late: 2, Unsteady: 3, Interrupted: 4, Jittery: 5, Echo: 0x66,
-		Halted: true,
 	}
 	relay := &Relay{Cluster: sampleCluster, Replica: 2, Origin: 2, To: 1, Message: preVote}
 	return []sample{
@@ -309,7 +308,7 @@ func failoverSamples() []sample {
 			place{144, heartbeat.Members}, place{152, heartbeat.GroupsLeft},
 			place{135, heartbeat.Late}, place{156, heartbeat.Unsteady},
 			place{157, heartbeat.Interrupted}, place{158, heartbeat.Jittery},
-			place{159, uint8(1)},
+			place{159, uint8(0)},
 			place{160, heartbeat.Echo}), nil},
 		{relay, shared(44, 512, 0, 2, place{128, uint8(2)}, place{129, uint8(1)},
 			place{136, relay.Directory}), Encode(preVote)},

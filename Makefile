@@ -46,7 +46,8 @@ verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SH
 	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
 
 test: ## The tests, shuffled, without their long variants.
-	@$(GOTEST) -short -shuffle=on $(PACKAGES)
+	@# The tests of real processes mostly wait, so more of them run at once than two cores suggest.
+	@$(GOTEST) -short -shuffle=on -parallel=4 $(PACKAGES)
 
 test-full: ## The tests with their long variants.
 	@$(GOTEST) -timeout=30m -shuffle=on $(PACKAGES)

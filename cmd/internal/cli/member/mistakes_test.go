@@ -89,7 +89,7 @@ func TestAFounderThatIsFormattedAgainFoundsNoSecondCluster(t *testing.T) {
 }
 
 func TestACopyOfAMembersConfigurationTakesNoPlace(t *testing.T) {
-	t.Parallel()
+	long(t)
 	c := grown(t)
 	load, member := c.startLoad(2), c.nodes[2]
 	elsewhere, err := ports.Free(1)

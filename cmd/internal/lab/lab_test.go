@@ -3,7 +3,6 @@
 package main
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -139,13 +138,23 @@ func TestTheSummaryFailsWithAnyScenario(t *testing.T) {
 		"skipped b: needs FUSE\nfailed c: lost; logs in logs/c\n1 passed, 1 failed, 1 skipped\n")
 }
 
-func TestTheManualDescribesEveryScenario(t *testing.T) {
+func TestTheCatalogueDescribesExactlyTheScenarios(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/reference/checks.md")
-	require.NoError(t, err)
+	var used []string
 	for _, s := range allTrials() {
-		assert.Contains(t, string(page), "`"+strings.TrimPrefix(s.title, "kv-")+"`")
+		assert.NotEmpty(t, s.description(), s.name())
+		used = append(used, s.description())
 	}
+	for _, entry := range catalogue {
+		assert.Contains(t, used, entry.description, "no scenario is named %s", entry.title)
+	}
+
+	selected, err := selectTrials([]string{"kv-mute"})
+	require.NoError(t, err)
+	var out strings.Builder
+	describe(&out, selected)
+	assert.Regexp(t, `^kv-mute\.3 +the minority receives from its peers, but cannot send\n`,
+		out.String())
 }
 
 func TestEachScenarioHasThePromiseOfItsKind(t *testing.T) {

@@ -58,6 +58,7 @@ func runParent(ctx context.Context) (status int, err error) {
 	server := flag.String("server", "", "test this broker, such as an older release")
 	jobs := flag.Int("jobs", runtime.NumCPU(), "how many scenarios run at once")
 	list := flag.Bool("list", false, "print the names of the scenarios")
+	explain := flag.Bool("describe", false, "print what happens in each scenario")
 	check := flag.Bool("check", false, "only check that this machine can run the lab")
 	flag.Parse()
 	selected, err := selectTrials(flag.Args())
@@ -66,6 +67,9 @@ func runParent(ctx context.Context) (status int, err error) {
 		return 0, err
 	case *jobs < 1 || j.Hold < 2*resumeMax:
 		return 0, fmt.Errorf("expected -jobs of at least 1, and -hold of at least %s", 2*resumeMax)
+	case *explain:
+		describe(os.Stdout, selected)
+		return 0, nil
 	case *list:
 		for _, t := range selected {
 			fmt.Println(t.name())

@@ -46,4 +46,103 @@
 // dropped without making the witness misleading.
 //
 // Equal options and seeds generate equal histories, and equal histories give equal files.
+//
+// # Values and fields
+//
+// Values keep their type: 4, "4" and :4 differ. A list equals a vector of the same elements, and
+// the order within a set or map does not matter. 1.0 equals 1 in JSON but not in EDN. An #inst in
+// RFC 3339, a #uuid, a decimal such as 1.50M and the keywords of a map such as #:a{:b 1} are
+// compared by meaning. Characters, symbols and ratios are compared by spelling.
+//
+// If several operations of one client begin and end at one time, their ids order them if the
+// client's ids rise with time, and otherwise their lines do. If ids and lines disagree, those
+// operations count as concurrent.
+//
+// If only some operations have a key, the others are one more object. A note says so, unless --keys
+// field confirms it.
+//
+// Letter case does not matter in field names and kinds, and a register or kv takes get and read, or
+// put, set and write, alike. Other fields are skipped, and the report counts them by name. The
+// verdict does not depend on them, so a pass names them in a note. The reader knows only common
+// names, and refuses a field in these cases:
+//
+//   - It looks like a missing key, output or return, as end_time or retrun do.
+//   - It says that a completed operation failed, as "ok":false or "error":"timeout" do.
+//   - It repeats the key or an argument with another value.
+//
+// In Go, only Load and LoadFrom are this tolerant. ReadFile and Reader refuse unknown fields.
+//
+// # Models of the broker
+//
+// The project's own tests use three more models. S is a string, and N a whole number.
+//
+//   - offsets: store_offset takes {"offset":N}. get_offset returns {"offset":N} or null.
+//     delete_offset returns {"ok":true} or false.
+//   - metadata: create takes {"name":S} and returns {"id":N}, which is null if the name exists.
+//     delete takes {"name":S} and returns {"ok":true}, or false if the name does not exist. lookup
+//     takes {"name":S} and returns {"id":N} or null. name_of takes {"id":N} and returns {"name":S}
+//     or null.
+//   - sessions: execute takes {"session":S,"request":N} and returns {"position":N}, which is null
+//     if the request was refused as old. count returns {"count":N}.
+//
+// # Jepsen and Maelstrom
+//
+// The report counts every entry that is not checked. An unknown :f is refused unless --ignore names
+// it. The report also counts the values that the model does not use: the argument of a read, the
+// result of an :incr, a lock's fencing token, a result with :info, and fields other than :index and
+// :node. The verdict says nothing about them. A completion that contradicts its invocation is
+// refused. So is a Kafka offset that is neither a whole number nor nil, and a successful :generate
+// without an id.
+//
+// :final-read and :strong-read are reads of a register or a set. :set, :del, :inc and :dec stand
+// for :write, :delete, :incr and :decr. The completion of a write repeats its value, or has nil,
+// :ok or "OK". That of a :cas may be true, or false if it found another value. A lock's operation
+// that completes with false, such as a try-lock, counts as failed.
+//
+// A :drain dequeues until it finds the queue empty, and returns the elements. It is not atomic. The
+// checker lets each element leave, and the queue be empty, at any moment during the drain, so the
+// order within one drain is not checked. A drain with :info may have removed any number of
+// elements; its value is counted and not used. A witness shows a whole drain even if it needs only
+// some elements.
+//
+// Maelstrom's broadcast, g-set and counter workloads promise only convergence. The exit status is
+// still about linearizability, and a note says whether the final reads are right. Final reads are
+// those with :final? true or :f :final-read. Without such marks, they are the reads with which
+// processes ended after the last acknowledged add. An element that a read lacks is called "late" if
+// the last read has it, and "lost" otherwise. If only some final reads lack it, the report names a
+// process that it never reaches.
+//
+// :k stands for :key. Inside a map, :v and :val stand for :value, :old and :expected for :from, and
+// :new for :to; further fields are counted and not checked. With --keys independent or --keys map,
+// a read, a :delete or a lock's operation may have its key alone as its value, as in :f :acquire,
+// :value "a". --model multi-register reads {1 3, 2 4} as one atomic read or write of several keys.
+//
+// The layout is detected from a read, a :delete or a lock's operation that names its key, such as
+// [1 nil], {1 nil} or {:key 1}, or from a :cas in a map. Otherwise the layout is a guess. If every
+// value is a pair, its first part is taken for the key. Other pairs and maps are taken for plain
+// values, and :acquire "a" for an operation on the only lock. A note names each guess and the flag
+// for the other reading, and a second note says if that reading changes the verdict. Pass --keys
+// independent if your locks have plain names. The report's line "detected" gives the model and the
+// layout that were taken from the file.
+//
+// # Results
+//
+// After the verdict, the checker tries the alternatives with a short search, and prints a note for
+// each one that changes the verdict. For --initial it tries the first value that was read, and then
+// --initial-unknown. --failed-cas and --keys are compared only up to 100,000 operations. Knossos's
+// own test files assume --initial 0 --nil-read unknown.
+//
+// Several clients may each have a return and their next call at one and the same time. Only a
+// search can check their orders together, and across keys. Where the model has no search, or a
+// short one does not decide, the checker covers each client's order alone, and a pass says so in a
+// note.
+//
+// A violation is reported for one key, unless it needs the order of such clients across keys. The
+// first operation that cannot be ordered is the one whose return turns that key's history into a
+// violation. If the search for it runs out of steps, a later one may be named; for kafka it is the
+// last operation of the witness. The witness is a subset of the operations that shows this
+// violation, and the explanation describes it. It is called smallest if shrinking it ran to the
+// end. A result that came after the first operation's may be shown as "?". A queue's witness can
+// lack the first operation: a dequeue that was the last chance to remove one of the witness's
+// elements, and did not. If a limit stops the search, the witness may show a later violation.
 package linearizability

@@ -16,4 +16,34 @@
 // Package replicatetest tests your machine and client code under simulated faults.
 // docs/tutorial/replicate.md shows both packages, and examples/kv is a complete service.
 // docs/how-to/run-the-library.md describes operation and limits.
+//
+// # Metrics
+//
+// [Node.Metrics] returns these gauges and counters:
+//
+//   - ready, primary: 1 if the node is ready, or is the primary.
+//   - nodes_reachable: the nodes that this one reaches, itself included; alert below the cluster's
+//     size.
+//   - members, voters, members_changing: the size of the cluster, and 1 while a change of members
+//     is unfinished.
+//   - view: rises with each change of primary.
+//   - op_committed, op_applied, ops_missing: the node's progress, and the ops that it must still
+//     fetch.
+//   - submits_total, submits_not_applied_total, submits_unknown_total: calls of Submit at this
+//     node.
+//   - commands_applied_total: commands that the machine has applied since the start.
+//   - machine_stuck: 1 while the machine is stuck; alert on it.
+//   - reads_total, reads_failed_total: reads that were served, and that failed.
+//   - snapshots_total, snapshot_bytes: snapshots taken, and the size of the last.
+//   - snapshots_failed_total: snapshots that returned an error or found no space; each is tried
+//     again, and the log grows meanwhile.
+//   - snapshot_mismatches_total: snapshots that differ from a peer's; alert above 0.
+//   - transfers_total, transfer_bytes_total: snapshots and bytes fetched from peers.
+//   - wal_batches_total, wal_syncs_total: writes and syncs of the log.
+//   - disk_full, disk_stalled: 1 if the disk is full, or a write, sync or read of the log has not
+//     returned for 1 s; alert on both.
+//
+// A machine is stuck if Apply, or a read that commands wait for, has not returned for 3 s. The
+// limit is a minute for the other methods, and starts again at each read or write of a snapshot.
+// The function that Freeze returns has no limit.
 package replicate

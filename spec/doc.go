@@ -29,4 +29,17 @@
 // In this folder the following command prints the same hash:
 //
 //	sha256sum CommitWalk.tla Normal.tla ... ViewChange.tla | sha256sum
+//
+// # Fields of the manifest
+//
+// manifest.json lists one file for each module. An unknown field, an unlisted cfg or a CONSTRAINT
+// in a cfg is an error.
+//
+//   - expect: ["clean"], or the properties of which one must be violated.
+//   - distinct, depth: for a clean cfg: its states, and the states on its longest shortest path.
+//   - counterexample: for a mutant: the states of the shortest counterexample.
+//   - mutant, seed: the enabled mutant, and the public issue that it reproduces.
+//   - tier, tier_tlc: when the Go model and TLC run it: ci, nightly, or for TLC never.
+//   - golden: the cfg has a golden file.
+//   - unbroken: beside the cfgs: the reason for each invariant that no mutant violates.
 package spec

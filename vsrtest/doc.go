@@ -18,4 +18,66 @@
 // [Replay] plays again.
 //
 // docs/reference/node-protocol.md defines the inputs, the outputs and the rules.
+//
+// # From the spec to the checker
+//
+// An implementation reports states, and no action names or message contents. The checker therefore
+// does not search the spec's states. It keeps the history that the spec's guards read, and
+// evaluates each guard in its weakest safe form. For example, a new log is accepted if some quorum
+// of votes could have produced it. Tests tie the two together: the checker accepts random walks of
+// the model, and rejects each mutant's counterexample. The exception is the client table, which a
+// state does not show; that defect appears as missing progress.
+//
+// # Runs
+//
+// The remainder of the seed divided by 4 selects the steps with faults:
+//
+//   - 0: a directed schedule.
+//   - 1: random faults.
+//   - 2: the adversary; every second such run is long.
+//   - 3: a calm group, the adversary or random faults, and then an outage.
+//
+// Seeds 1 to 52 play each directed schedule exactly. Later seeds mix random steps in, and let the
+// adversary go on.
+//
+// With random faults, each seed draws its own rates of loss, duplication, reordering, requests,
+// timeouts and restarts. Partitions isolate a minority, cut one direction or cut single links.
+//
+// The adversary reads the replicas' states and needs no message names. It elects one primary after
+// another within bare quorums, and prefers the replicas that know least. Deposed primaries
+// therefore keep their uncommitted ops and get further requests. It stops each exchange of messages
+// part of the way. It sorts old messages by kind and by how the sender's state then compares with
+// the receiver's state now, and delivers one from the class that the run has tried least.
+//
+// Long runs commit ops of one client in few steps until the log is almost 16, 32, 50, 64, 100, 128,
+// 256 or 1,024 ops long. The adversary plays there, and again beyond that length. Seeds 1 to 200
+// reach all these lengths. The lengths grow in proportion to --steps.
+//
+// An outage takes a minority down until the others have made progress. They must become normal in
+// one view with a running primary, and execute the outstanding requests and then 2, 70 or 300 new
+// ones. The seeds take turns through the minorities, beginning with the primary and the next
+// primary. Up to five replicas, 60 seeds cover every minority. With --recovery diskless, a
+// recovering replica counts as one of the f failures.
+//
+// Under a one-way cut, a timeout goes only to a replica that is not normal, to a backup that has
+// not heard from its primary, and to a primary that has not heard from a quorum.
+//
+// In the fault-free phase, the messages in flight are lost, and no later message is. Each round
+// repeats the outstanding requests to all replicas, ticks all replicas, and delivers messages in
+// order. Timeouts are sent only while the replicas are not all normal in one view, at least three
+// rounds apart. Once they are, ticks and repeated requests alone must get every committed or
+// outstanding request executed everywhere, and then one new request. The run fails after 100 rounds
+// without progress, or 100 for each replica while the views differ. An outage has the same rounds
+// and limits.
+//
+// # Failures
+//
+// The test stops at a violation or a crash. After a deviation it looks for the harm: the adversary
+// goes on from that step in many ways, and then up to 200 more seeds run. --safety-only hides
+// deviations, but still follows them.
+//
+// --keep-going runs all seeds and reports each distinct fault once. Safety violations count as one
+// fault if they begin with a deviation from the same rule. Crashes count as one if their stack
+// traces end in the same line. Other failures count by their rule. The files of the second fault
+// get the suffix -2, and so on.
 package vsrtest

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the crate viewstamped-replication 0.9.0 (Apache-2.0): make interop-crate.
 # It needs cargo, builds in out/interop, and leaves the report and schedule of each seed there.
-# It succeeds if it finds what docs/explain/paper-protocol.md documents.
+# It succeeds if it finds what README.md in this folder documents.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 if ! command -v cargo >/dev/null; then

@@ -37,4 +37,60 @@
 //
 //   - A request to a partition sees every metadata operation that was acknowledged before it began
 //     (R22). Mutants broker_purge_after_send and broker_acknowledges_unfenced break it.
+//
+// # Polls at a backup
+//
+// A backup answers a poll without catching up first. The backup tells the primary which messages it
+// has. After a quorum has confirmed its view, the primary names the offsets that the poll returns,
+// and the backup reads exactly those from its own replica. If the backup lacks any of them, the
+// primary sends the messages instead. This needs feature level 2.
+//
+// # The fence
+//
+// docs/explain/sessions-and-reads.md explains stamps, floors and the fence. A deleted partition has
+// no primary that the fence could ask. The deletion waits until too few nodes still run the
+// partition to commit anything: with three nodes, two must have stopped it. A node counts only
+// after it has checkpointed the deletion, because a restart would otherwise start the partition
+// again.
+//
+// Two more steps make requests linearizable across the metadata and the partitions. A read waits
+// for the writes that the primary took under a lower floor. And a refusal that reveals a revision
+// waits for the same fence as the revision itself.
+//
+// If a topic, its consumer groups or any user change about once per round trip, requests to that
+// topic are routed again and again, and may time out.
+//
+// # The Iggy profile
+//
+// docs/reference/iggy.md has the limits and defaults of the two profiles. Their replies differ too:
+//
+//   - Options in replies: by default as sent; in the Iggy profile in their canonical kinds; a 0 is
+//     reported as derived.
+//   - Unknown option, invalid value: by default error 4; in the Iggy profile 4041, 4042.
+//   - messages_required_to_save, preallocation: by default up to 2^32-1, any; in the Iggy profile
+//     up to 2^24, 64 GiB when a topic is created.
+//   - Create or delete 0 partitions: by default error 2019; in the Iggy profile 2015.
+//   - Delete an expired token: by default error 20; in the Iggy profile succeeds.
+//   - Segments of an empty partition: by default 0; in the Iggy profile 1.
+//   - Topics of an unknown stream: by default an error; in the Iggy profile an empty list.
+//   - A consumer group of an unknown topic: by default an empty reply; in the Iggy profile an
+//     error.
+//
+// These differences apply only to Iggy's clients. viewstamp's own client always gets the default.
+//
+//   - Unknown name of a stream, topic, consumer group: by default 1010, 2011, 5003; in the Iggy
+//     profile 1009, 2010, 5000.
+//   - Unreadable request; too many topics: by default 4; 2099; in the Iggy profile 3; 2021.
+//   - Send, store or delete an offset, with an unknown target: by default the error names what is
+//     missing; in the Iggy profile 20; 5000 for a consumer group.
+//   - Get an offset, with an unknown target: by default an error; in the Iggy profile an empty
+//     reply; 3007 for a partition.
+//   - Store or delete an offset without a partition: by default partition 0; in the Iggy profile 6.
+//   - Sync, poll, store of a non-member: by default 5006; in the Iggy profile an empty reply, a
+//     request to sync, 5009.
+//   - A write before the login: by default 40; in the Iggy profile an eviction.
+//   - Turn of balanced sends: by default one for each connection; in the Iggy profile one for each
+//     topic and node.
+//   - A member that sends nothing: by default stays until clients.idle; in the Iggy profile is
+//     removed after about 38 s.
 package broker

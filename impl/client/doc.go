@@ -31,4 +31,33 @@
 //	             |-----> connection lost, session over: uncertain; log in again, and the
 //	             |       reply (born, watermark) shows whether it was executed
 //	             '-----> GiveUp: failed if no copy can be in a log, else unknown
+//
+// # Consumers
+//
+// The messages of a poll belong to the application. [Consumer.Borrow] is the faster exception: it
+// reuses their memory after its callback has returned.
+//
+// A consumer that has read everything waits at a node, and does not poll. [Consumer.Next] and
+// [Client.Wait] do so with the request protocol.Wait. The wait ends with a new message, a failover
+// or the node's shutdown, and after 2 minutes at most. It also ends with any change of topics,
+// consumer groups or permissions, also for other topics. The consumer then polls. After half a
+// second it also waits at a majority of the nodes, so a minority that freezes does not hide new
+// messages. Against release 0.2.0 or Apache Iggy, consumers poll at their interval instead.
+//
+// If a partition is deleted and created again, or purged in the Iggy profile, a [Consumer] returns
+// one error and then starts over. If a partition has lost messages that a Consumer has read, as in
+// a restore, its next linearizable poll returns [ErrAhead]. It then starts over, behind its stored
+// offset or at the first message.
+//
+// Logins never evict a group member from the client table while the table holds any other session.
+// The client logs in again when an idle session was evicted.
+//
+// # Leaving a node
+//
+// If a path loses only large packets, pings pass. The client then waits for Options.Silence, and
+// tries the node again after a minute.
+//
+// After a node has failed the client, also by a restart, the client does not follow a primary to
+// that node for one to two minutes. Another node forwards the requests, which adds a hop. Metadata
+// requests stay with that other node while it serves.
 package client

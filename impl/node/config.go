@@ -190,7 +190,7 @@ func DefaultConfig() Config {
 }
 
 // clientBytes and meshBytes are the shares of run.memory for requests and for the queue to each
-// peer. docs/explain/storage.md lists all shares.
+// peer. The package comment lists all shares.
 func (c *Config) clientBytes() int64 {
 	return c.share(c.Clients.MemoryMax, DefaultConfig().Clients.MemoryMax, 5)
 }

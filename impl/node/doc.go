@@ -15,4 +15,44 @@
 //   - An unformatted directory is refused, never taken for a fresh one (R16).
 //   - An operator's mistake gets a one-line error that names the key, file or address, and what was
 //     expected.
+//
+// # Memory
+//
+// Each queue has a share of run.memory, over all partitions:
+//
+//   - Requests of clients: a fifth. Beyond it, the node refuses requests, and clients send them
+//     again.
+//   - The queue to each peer; prepares that wait for a shard; those that wait for the WAL: an
+//     eighth each. Beyond it, the node drops prepares, and the backup repairs them later.
+//   - Prepares that wait for a missing predecessor: a sixteenth. Beyond it, they are dropped.
+//   - Prepares that wait to be executed: a sixteenth, and half as much read ahead. Beyond it,
+//     execution reads them from the WAL.
+//   - Executed messages that wait for their segment: a sixteenth, and one op of each partition.
+//     Beyond it, execution waits for the disk.
+//
+// Password hashes take 19 MiB each, and get another eighth: two at once by default, and at least
+// one. Further logins wait. The shares for clients and for each peer are at least twice
+// clients.request_max.
+//
+// The server also makes run.memory the garbage collector's limit, unless GOMEMLIMIT is set. If the
+// live heap needs more, that limit follows it, so that the node does not spend its time collecting.
+//
+// Below a run.memory of 256 MiB, the queues keep a minimum size that clients.request_max sets.
+//
+// # File descriptors
+//
+// A node divides its limit of open files at startup. The WAL and about 200 fixed uses come first.
+// Segments that wait for their sync get a quarter of the rest, and clients get what remains, up to
+// clients.connections_max. The admin port keeps its newest 32 connections. With a limit that is too
+// low for that, the node warns and admits 24 clients. If the process or the system still runs out,
+// a file operation waits up to 30 seconds for a descriptor before it fails.
+//
+// # Disk reserve
+//
+// A node's heartbeats report a shortage of space, so that no primary prepares a send that a quorum
+// cannot store. With half of the reserve gone, its backups drop sends and large state transfers.
+//
+// Inodes count as space, eight for one storage.wal_file. So the reserve also has 24 empty files,
+// unless the limit of open files is too low, and the node reports storage_full below 8 free inodes
+// beside them.
 package node

@@ -105,6 +105,19 @@
 // The state machine of package replicate chooses the ops of its checkpoints itself, and has its
 // state streamed to and from a file (stream.go). It runs outside the event loop (stream_apply.go).
 //
+// A replica stores new prepares while the chunks of a checkpoint arrive. Otherwise the primary
+// could run ahead for as long as the transfer takes. Prepares wait only during the install. A
+// server acknowledges them once it holds all earlier ops.
+//
+// A boot reads the whole WAL, so the WAL asks for checkpoints as soon as it has a third file. Each
+// round costs every group in the oldest file a write, so it allows another 64 MiB for each 128
+// groups. The asked groups take turns, so that state transfers do not wait behind a whole round.
+// Two checkpoints are in flight at a time, and one more for each 32 groups. In a full WAL no group
+// waits. Up to seven released files stay on the disk as spares.
+//
+// The files and records of a deleted partition stay until a checkpoint of the metadata covers the
+// deletion, because a restart would host the group again. Group numbers are never reused.
+//
 // # Full disk
 //
 // When the WAL or the disk is full, the storage keeps the records that it has accepted and reports
@@ -113,6 +126,82 @@
 // refuses requests if its headers above the checkpoint would fill half a WAL file. A boot takes the
 // space that it needs from the WAL's spare files.
 //
-// docs/explain/storage.md explains why the WAL never stays full (spec/LogSpace.tla). A half-full
-// index and a full disk ask for checkpoints as a half-full WAL does.
+// The mechanisms below keep the WAL from staying full (spec/LogSpace.tla). A half-full index and a
+// full disk ask for checkpoints as a half-full WAL does.
+//
+// The WAL releases its oldest file first, and only when no group needs it. One idle group, or one
+// op that cannot commit, could therefore block all groups. Five mechanisms prevent that:
+//
+//  1. The WAL asks the groups that hold its oldest file for a checkpoint. A group with nothing new
+//     to cover rewrites its state record.
+//  2. Records that no checkpoint can cover are copied to the head of the WAL. A copied state record
+//     describes the present log, since a verbatim copy would cut off later ops.
+//  3. Prepares are refused before the space runs out. The WAL's reserve lets a view change write
+//     its state records, and that view change may be what commits or drops the blocking op.
+//  4. When space is short, a replica that cannot execute stores only the ops that it needs next.
+//  5. A prepare that waits for space would block a change of view, repair and state transfer. A
+//     replica therefore drops it when it changes its view, or when it is a backup that lacks a
+//     committed op. It has not acknowledged that prepare, so to the others this is a lost message.
+//
+// spec/JournalGroups.tla derives the size of the WAL's reserve, and spec/Host.tla specifies
+// mechanisms 4 and 5.
+//
+// # Small requests
+//
+// Each op costs a WAL record on every replica and two messages for each backup. A primary therefore
+// collects the requests that arrive before its previous op has committed, and gives them one op. If
+// the backups are slow, the next tick ends the wait. A request to an idle group is prepared in the
+// event-loop iteration in which it arrives. Collecting stops at 64 KiB, because copying large
+// requests into one op costs more than it saves.
+//
+// # Lagging backups
+//
+// A quorum commits without the slowest backup. If the primary released its log at each checkpoint,
+// a backup that had missed one recent op would need a state transfer. The primary therefore delays
+// the release until its backups have acknowledged the checkpoint's op. The delay ends after 300
+// ticks, at the next checkpoint, or when the WAL needs the space. The primary never slows down for
+// a backup, so one that falls behind by more than a checkpoint interval still needs a transfer.
+//
+// # Messages during a change of view
+//
+// While the core makes a new view or log durable, the host keeps up to 32 messages, and delivers
+// them afterwards. It drops further ones, which their senders retransmit.
+//
+// # Registers
+//
+// A Register takes a whole op. If many wait in a slow log, their clients give up and send new ones,
+// and the log executes little else. A primary therefore queues only as many Registers as its
+// pipeline holds ops, and refuses the others for the moment.
+//
+// # The witness
+//
+// The node syncs the witness of the WAL's end when the WAL begins a file or goes idle, before a
+// checkpoint, and at a clean shutdown. If the witness is missing or corrupt, the boot compares the
+// log with the superblock, the checkpoints and the segments.
+//
+// # Ops that a quorum has lost
+//
+// If a quorum loses an op, a view can start without it. A replica that still has the op cannot undo
+// that view, but it does not drop the op silently. It compares what it knows to be committed with
+// each log that it adopts. If that log begins further up, it asks for the log with which the view
+// began, and compares again when repair has reached its own ops. On a mismatch it sets its prepares
+// aside in a file, or halts if it has executed them.
+//
+// # State records
+//
+//   - A state record lists only prepares that are already in the WAL. Otherwise a full disk or a
+//     torn write could leave a header without a body, which an untrusted log could not nack.
+//   - It leaves out committed headers if it would exceed a quarter of a file, or if the WAL is
+//     short of space. The headers of many lagging groups could otherwise fill the WAL. Recovery
+//     finds those headers by following parent checksums through the stored prepares.
+//   - Every group starts with a state record, so that recovery can tell which damage concerns it.
+//
+// # State transfer
+//
+// A replica fetches only the segment bytes that it lacks. Its progress survives a change of sender
+// or checkpoint. For a persisted topic it also survives a restart. A replicated topic cuts its
+// segments back to the checkpoint at boot, because its group may have lost the later ops.
+//
+// The sender pins the checkpoint until five seconds after the last request. It keeps the snapshot
+// in memory and deletes no segment, so newer checkpoints do not interrupt the transfer.
 package replica

@@ -62,4 +62,27 @@
 // carried the body. That request consists of the origin and of the body from byte 48 on. The
 // batch's checksum covers the rest of its header, the origin, the body's first 48 bytes and then
 // the request's checksum. A file may contain both versions.
+//
+// # Failed write-backs
+//
+// Linux records a failed write-back in the file's inode, and may evict the inode of a closed file.
+// A later sync would then succeed although the data is gone. So every file stays open from a write
+// until its sync. A node that has no descriptor to spare for a segment syncs it before it closes
+// it.
+//
+// # Use in the server
+//
+// A partition keeps executed messages in memory until it has 2 MiB of them, or for half a second.
+// If over 100 partitions of a node hold such messages, that time grows with their number, up to 5
+// s. A separate I/O queue then appends them to the segments and starts the kernel's write-back, so
+// a checkpoint has little left to sync. A poll of messages in memory is answered at once. A poll
+// that reads a segment captures the state and goes to one of 16 reader goroutines, so it never
+// holds up the event loop.
+//
+// If no consumer has polled a replica for a minute, appends of 512 KiB or more bypass the page
+// cache. A consumer that comes later reads those messages from the disk.
+//
+// Hashing a body again for its segment would cost a tenth of a node's CPU time. For a send above 1
+// KiB, the segment's checksum therefore covers the hash that the request already has. A read hashes
+// the bytes.
 package segment

@@ -40,6 +40,10 @@
 // untrusted flag. A file with that flag, or with the last batch before a reboot, is kept until
 // every group has a newer state record.
 //
+// A boot erases damage at the end of the WAL. An unreadable batch before the end stays until its
+// file is recycled. Recovery cannot tell it from new damage, so each boot until then makes the logs
+// untrusted again.
+//
 // # Invariants
 //
 //   - Batch sequence numbers are consecutive. Each batch records its predecessor's checksum and the
@@ -115,4 +119,23 @@
 // A client that knew a boot's incarnation could craft a body that looks like a batch. Recovery
 // would accept it if both indexes of the enclosing batch were corrupt. Incarnations are never sent
 // to clients.
+//
+// # Speed
+//
+// A batch bypasses the page cache if it is about to be synced, or if it has 128 KiB or more. That
+// needs direct I/O from the file system; the node logs wal_direct at startup. Large batches are
+// written from huge pages, unless Linux has transparent huge pages set to never.
+//
+// A host keeps only the newest prepares in memory. It reads older ones from the WAL when it catches
+// up or repairs a peer. The WAL's I/O queue does those reads between its appends, so a slow read
+// delays the writes as a slow sync does.
+//
+// The files have a fixed size and are recycled. A new file is filled with zeros, so that syncs
+// write no metadata. Filling a whole file would stall all groups, on all nodes at about the same
+// time. A running node therefore reserves the file's space, and each following append zeroes 4 MiB
+// of it. While batches average more than 128 KiB, the zeros would cost more than they save, and the
+// node omits them.
+//
+// On btrfs the node disables copy-on-write for WAL files. A snapshot of the file system enables it
+// again for one overwrite of each block.
 package wal

@@ -8,4 +8,18 @@
 // itself. A member that is no voter of a group's epoch is a learner in that group.
 //
 // The package does no I/O. docs/explain/membership.md explains the design.
+//
+// # Views and epochs
+//
+// A view has 32 bits in frames, in the WAL, in the superblock and in the client protocol. Its upper
+// bits give the epoch, so each comparison of views also orders the epochs. Epoch 0 has the first
+// 16,777,216 views. Each epoch from 1 to 65,280 has the next 65,536.
+//
+// A cluster can change its voters 65,280 times. A group that cannot start a view uses up views, and
+// without a view it can never commit a change. After epoch 0, its view changes therefore take
+// longer the more of them have failed.
+//
+// Node numbers run from 0 to 6. A new node may get the number of a removed one, but only after
+// every epoch in which that number voted is retired. The new node neither votes nor abstains in
+// those epochs. An address belongs to the member list, and changing it needs no epoch.
 package members

@@ -12,4 +12,20 @@
 // with TLC's.
 //
 // docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
+//
+// # Tests of the trusted code
+//
+// Each risk has a test:
+//
+//   - The translation omits or adds a step. Its state graphs must equal TLC's, in states and
+//     labelled edges.
+//   - An operator is translated wrongly. Random expressions must have TLC's values, and Z3 must
+//     prove no other value.
+//   - A name, an instance or a record is translated wrongly. Random modules must take TLC's steps,
+//     and Z3 must prove nothing that TLC refutes.
+//   - The hypotheses contradict each other. The axioms and the invariant must hold in a reachable
+//     state that enables each action in scope.
+//   - A fact about sets is false. TLC checks each on all small sets.
+//   - The invariant is blind to defects. It must fail on the counterexample of each safety mutant
+//     in scope.
 package prove

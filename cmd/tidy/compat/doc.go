@@ -1,6 +1,50 @@
 // Package compat serves the project itself. It checks that this tree keeps the promises of every
 // release in releases.txt. It consists of tests; `make compat` runs them, in every run of CI.
 //
-// docs/reference/compatibility.md lists the checks, and describes how to accept a difference in
-// allowed.txt and how to add a release.
+// docs/reference/compatibility.md states the promises.
+//
+// # Checks
+//
+// A cfg keeps its state graph, because new protocol behaviour goes behind a new constant. A saved
+// search records a hash of its TLA+ modules without their comments. It resumes if that hash is the
+// current one, or one that a release wrote.
+//
+// Each check has a negative control.
+//
+//   - Go API. apidiff compares each package with the release's source from the git history. Without
+//     that history the test is skipped, except in CI.
+//   - New names. Each importable package and exported name that the last release lacks must be
+//     listed in additions.txt, because it becomes permanent.
+//   - Field names. Each struct of the release with JSON or TOML names must have a successor with
+//     all those names.
+//   - Command line. Commands, flags, defaults and configuration keys are compared with a record of
+//     the release.
+//   - Output. A list of command lines must give the recorded exit statuses, JSON fields and field
+//     types.
+//   - Admin port. A running node must serve the recorded routes, /status fields and metrics.
+//   - Cluster. Three nodes serve the release's data directories with every message, offset, user
+//     and token. From 0.3.0 on, the members of that cluster have changed.
+//   - Library. Three nodes of the library, of which one has replaced another, open the release's
+//     directories with every command.
+//   - Backup. The release's backup restores to a cluster with the same messages and offsets.
+//   - Files. The release's trace, history and recorded states pass with all their records. Its
+//     saved schedule shows the same violation. A saved search of each module resumes to the right
+//     state count.
+//   - State graphs. Each released cfg keeps its number of states and its depth.
+//
+// verify and bench take too long for the list of command lines, so only the check of field names
+// covers their JSON output.
+//
+// A test that finds a difference prints it as one line. To accept a new default or version
+// constant, add that line with its reason to allowed.txt.
+//
+// # Add a release
+//
+//  1. Add the commit and version to releases.txt, and to the table in
+//     docs/reference/compatibility.md. Empty additions.txt.
+//  2. Create testdata/COMMIT with data that the release wrote, laid out like the folder of the
+//     previous release.
+//  3. Record its surface: go test ./cmd/tidy/compat -binary PATH_TO_RELEASE -record COMMIT.
+//  4. Add the value of spec.MeaningSHA256 for each module to releasedHashes in
+//     model/check/identity.go.
 package compat

@@ -42,6 +42,10 @@
 // Their history must be linearizable across metadata and partitions (workload_planes.go). One seed
 // in 16 is dedicated to that workload.
 //
+// New kinds of fault belong in this package. The simulator of cores stays as it is, because
+// recorded results depend on the order of its random draws. In one run of six, one node's whole WAL
+// is smaller than one WAL file of the others.
+//
 // # Second phase: liveness
 //
 // All faults heal. Each group must then answer its clients, reach one view and agree on one state.
@@ -59,6 +63,8 @@
 //
 // The faults then heal once more, and all nodes must catch up. Finally the clients' histories of
 // values, messages, offsets and names must be linearizable.
+//
+// To pass, no view may change for 700 ticks, and no view may rise by more than six for each node.
 //
 // # Further checks
 //
@@ -109,4 +115,22 @@
 //     nothing.
 //   - TestEachDefectIsCaught is the negative control, with mutants of the host
 //     (report_before_flush, execute_twice, no_sessions, local_reads) and of the core.
+//
+// # Changes of members
+//
+// viewstamp sim nodes and replicatetest run the whole runtime with an operator, which adds,
+// removes, replaces and moves nodes among the other faults, and does not wait for a change to end.
+// The flag --only member,kill selects such runs. At most one node of such a run loses data, and
+// only if three voters always remain. In sim nodes, the final members then go through the phase
+// with lasting faults.
+//
+// make members runs real processes under load: one node grows to five and shrinks to three, and
+// each of those is replaced, with a SIGKILL in every step. It does so for the broker with 1,000
+// partitions, for the stored cluster of each release, and for examples/kv. It then measures the
+// pauses without the kills.
+//
+// # Numbered logins
+//
+// Only a client without numbered logins, as Apache Iggy's are, may skip a request number. A
+// partition may leave such a group member only after its commit or a timeout.
 package nodes

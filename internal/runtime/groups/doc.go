@@ -27,4 +27,50 @@
 //   - A request is forwarded at most once.
 //   - A caller is told that its request was not accepted only if no log can contain it (R18).
 //     Mutant broker_retry_not_accepted breaks this.
+//
+// # Sleep and failover
+//
+// An idle partition gets no ticks and sends no heartbeats. A backup whose state has not changed for
+// 200 ms reports its commit number, and sleeps if the primary confirms it. The primary sleeps once
+// it has confirmed that number to each backup that it can reach. Any message or request wakes a
+// replica.
+//
+// A shard with many awake partitions gives each its ticks in batches of up to 100 ms. A partition
+// gets every tick at once while it changes its view or its members, and on a backup where a
+// consumer waits.
+//
+// The view change skips a view whose primary is on a node that the detector rules out. A request
+// that waits at another node is sent again as soon as the new view starts. A node without a quorum
+// ends its waiting requests at once, so that their clients move. A node that reaches a quorum but
+// not a group's primary, as in a chain of links, ends the requests to that group after about 3 s.
+// If that is the metadata group, it also ends the requests to partitions that need newer metadata.
+//
+// The n voters take turns as primary, in the order of their node numbers. Group g prefers the voter
+// at place (g - 1) mod n in that order, and gets there by ordinary view changes: at its creation,
+// and after each minute in which no node has come or gone. A primary hands over only if both nodes
+// are stable and the preferred replica is up to date, and only a few do so at a time. The metadata
+// group has no preferred node, except during a change of members.
+//
+// These times are for the default tick. A shorter tick does not lower the detector's limits of 0.4
+// s and 0.2 s, because the noise of a busy machine would exceed them. At feature level 1 there is
+// no pre-vote and no relay, and a heartbeat does not report whom its sender hears.
+//
+// # Changes of members
+//
+// No node directs a change, so a crash cannot leave one half done. The metadata's log orders the
+// versions of the member list. Each node also stores the newest version in a file, and passes it to
+// peers that have an older one: without it, they might not know the voters of the metadata itself.
+//
+//  1. An operator's request adds a learner to the list, or names a voter that leaves.
+//  2. A learner fetches eight groups at a time. Once it has caught up in all, it proposes the next
+//     version, with an epoch in which it votes.
+//  3. The primary of each group prepares a no-op. If every new voter acknowledges that within a
+//     second, the primary prepares the change. It waits half that time for the group's preferred
+//     node, so that this node can lead the first view. The cluster moves at most 14 groups at a
+//     time. A group keeps its turn until it has committed in the new epoch, or for 10 s.
+//  4. A node that has seen a commit of the new epoch in every group proposes to retire the older
+//     epochs. That version drops the nodes which only they needed.
+//
+// A group that is created meanwhile begins in the new epoch. A cluster adds an epoch with the same
+// voters by itself when a group has used half of its epoch's views.
 package groups

@@ -15,4 +15,19 @@
 //   - Only one process uses a data directory. A second one is refused ([ErrBusy]).
 //   - An unformatted directory is refused, never taken for a fresh one (R16).
 //   - A directory of another cluster or node is refused before anything in it is changed.
+//
+// # Shards
+//
+// A shard is an event loop for some of the groups. It has two workers, and only the one that holds
+// the shard's lock touches its groups. A worker that has finished an iteration writes and reads the
+// WAL itself, unless another is already doing so. The second worker handles messages and ticks
+// meanwhile, so no timer waits for the WAL. Superblock and snapshot writes have an I/O queue and a
+// goroutine of their own. A third I/O queue writes, transfers and repairs segments.
+//
+// The frames that an iteration produces leave in one write for each peer. The worker makes that
+// write itself if it is small and the socket's buffer has space; otherwise the peer's goroutine
+// does.
+//
+// A worker writes the WAL itself because handing each write to another goroutine and back adds a
+// noticeable delay on a fast disk.
 package process

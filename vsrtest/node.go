@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/viewstamp/viewstamp/internal/child"
 	"github.com/viewstamp/viewstamp/internal/states"
 )
 
@@ -156,7 +157,7 @@ type NodeError struct {
 // Error names the replica, its last input and the cause.
 func (e *NodeError) Error() string {
 	return fmt.Sprintf("replica %d, seed %d, step %d: %v\nlast input: %s", e.Replica, e.Schedule.Seed,
-		len(e.Schedule.Steps), e.Err, excerpt(e.Input.appendJSON(nil)))
+		len(e.Schedule.Steps), e.Err, child.Excerpt(e.Input.appendJSON(nil)))
 }
 
 // Unwrap returns the cause.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/child"
 )
 
 // Recovery is the failure model for restarts.
@@ -83,7 +85,8 @@ func (t *tester) note(c *cluster) {
 	}
 	t.errors++
 	broke, ok := errors.AsType[*NodeError](c.err)
-	if !ok || broke.Input.Type == Init || errors.Is(c.err, errNoAnswer) || t.errors >= errorsMax {
+	if !ok || broke.Input.Type == Init || errors.Is(c.err, child.ErrNoAnswer) ||
+		t.errors >= errorsMax {
 		t.broken = cmp.Or(t.broken, c.err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/child"
 	"github.com/viewstamp/viewstamp/internal/states"
 )
 
@@ -83,12 +84,13 @@ func (s Schedule) Write(w io.Writer) error {
 // ReadSchedule reads what [Schedule.Write] wrote.
 func ReadSchedule(r io.Reader) (Schedule, error) {
 	var s Schedule
-	text, err := io.ReadAll(io.LimitReader(r, lineMax+1))
+	text, err := io.ReadAll(io.LimitReader(r, child.LineMax+1))
 	switch {
 	case err != nil:
 		return s, err
-	case len(text) > lineMax:
-		return s, fmt.Errorf("the file is larger than %d MiB, the limit for a schedule", lineMax>>20)
+	case len(text) > child.LineMax:
+		return s, fmt.Errorf("the file is larger than %d MiB, the limit for a schedule",
+			child.LineMax>>20)
 	}
 	if err := states.Decode(text, &s); err != nil {
 		return s, fmt.Errorf("%w; expected a schedule that 'viewstamp test' saved", err)

@@ -1,0 +1,4 @@
+// Package child talks to another program, which answers each line of its standard input with one
+// line of standard output. It bounds the wait for an answer, keeps the end of the program's
+// standard error, and ends the program together with its own children.
+package child

@@ -55,8 +55,8 @@ func (a *answers) answer(ctx context.Context, q question) error {
 }
 
 func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error {
-	o.Files, o.Config, o.ClassPath = a.dir.modules, q.text, a.dir.classPath
-	o.Server, o.Log, o.Dir = a.server, a.log, a.dir.dir
+	o.Files, o.Config, o.ClassPath = a.dir.Modules, q.text, a.dir.ClassPath
+	o.Server, o.Log, o.Dir = a.server, a.log, a.dir.Dir
 	if a.f.own.simulate {
 		o.Walks = &a.f.own.walks
 	}
@@ -75,7 +75,7 @@ func (a *answers) byTLC(ctx context.Context, q question, o check.Options) error 
 	case failed && failure.BadInput:
 		outcome.Status, a.refused = check.Undecided, append(a.refused, outcome.Err)
 	case failed:
-		if hint := a.dir.aboutOverrides(failure.Detail); hint != "" {
+		if hint := a.dir.AboutOverrides(failure.Detail); hint != "" {
 			outcome.Reason += " " + hint
 		}
 	case outcome.Counterexample != nil && outcome.Err == nil && q.cfg.IsClean() &&

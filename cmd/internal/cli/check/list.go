@@ -96,15 +96,15 @@ func (t *tool) listFolder(manifest *spec.Manifest, f checkFlags) error {
 	dir, err := readFolder(f.own.spec, f.own.libraries)
 	wanted := f.own.module
 	if err == nil && wanted != "" {
-		wanted, err = suggest.Pick("module", wanted, dir.own)
+		wanted, err = suggest.Pick("module", wanted, dir.Own)
 	}
 	if err != nil {
 		return err
 	}
 	t.warnOfSkipped(dir)
 	cfgs, assignments := []folderCfg{}, map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(dir.cfgs)) {
-		text, err := input.ReadFile(dir.cfgs[name])
+	for _, name := range slices.Sorted(maps.Keys(dir.Cfgs)) {
+		text, err := input.ReadFile(dir.Cfgs[name])
 		if err != nil {
 			return fmt.Errorf("--spec: %w", err)
 		}
@@ -114,7 +114,7 @@ func (t *tool) listFolder(manifest *spec.Manifest, f checkFlags) error {
 		}
 		config := tlccfg.Parse(text)
 		c := folderCfg{
-			Name: name, Path: dir.cfgs[name], Module: q.cfg.Module, Constants: map[string]string{},
+			Name: name, Path: dir.Cfgs[name], Module: q.cfg.Module, Constants: map[string]string{},
 			Invariants: append([]string{}, config.Names(tlccfg.Invariant)...),
 			Properties: append([]string{}, config.Names(tlccfg.Property)...),
 		}

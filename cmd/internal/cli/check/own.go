@@ -114,7 +114,7 @@ func (f checkFlags) questions(
 		}
 		if len(all) > 1 {
 			return nil, fmt.Errorf("--set, --serve and the flags that write a counterexample need one "+
-				"cfg, but %s has %d; choose one with --cfg", dir.dir, len(dir.cfgs))
+				"cfg, but %s has %d; choose one with --cfg", dir.Dir, len(dir.Cfgs))
 		}
 		argument = all[0].argument
 	} else if f.cfg == "" {
@@ -226,7 +226,7 @@ func (t *tool) warnOfSkipped(dir folder) {
 // ownReport starts the report, and warns where the user may believe that other modules are checked.
 func (t *tool) ownReport(f checkFlags, dir folder, questions []question) *cli.Report {
 	var report *cli.Report
-	if dir.dir == "" {
+	if dir.Dir == "" {
 		module := questions[0].cfg.Module
 		report = t.newReport(f, module)
 		for _, up := range []string{".", "../.."} { // Beside the cfg, or as exported.
@@ -238,10 +238,10 @@ func (t *tool) ownReport(f checkFlags, dir folder, questions []question) *cli.Re
 		}
 	} else {
 		report = t.NewReport("check", f.json)
-		report.Spec = &cli.Spec{Source: dir.dir, Modules: map[string]string{}}
+		report.Spec = &cli.Spec{Source: dir.Dir, Modules: map[string]string{}}
 		var differs []string
 		for _, q := range questions {
-			report.Spec.Modules[q.cfg.Module] = spec.SHA256Of(dir.modules, q.cfg.Module)
+			report.Spec.Modules[q.cfg.Module] = spec.SHA256Of(dir.Modules, q.cfg.Module)
 			if q.isOfEmbeddedModule() {
 				differs = append(differs, q.differs...)
 			}

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/specdir"
 	"github.com/viewstamp/viewstamp/internal/input"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
@@ -43,51 +44,19 @@ func (q *question) isOfEmbeddedModule() bool {
 }
 
 // folder is the modules and cfg files of --spec. The zero value stands for the embedded spec.
-type folder struct {
-	dir     string
-	modules map[string][]byte // By file name, with those of the libraries.
-	own     []string          // The names of the modules in dir.
-	cfgs    map[string]string // The path of each cfg, by its name.
-	// classPath is where TLC looks for Java classes and for modules in jars.
-	classPath []string
-	// uncompiled names the library modules whose Java overrides are there only as source.
-	uncompiled []string
-}
+type folder struct{ specdir.Folder }
 
-func readFolder(dir string, libraries []string) (f folder, err error) {
-	f = folder{dir: dir, cfgs: map[string]string{}}
-	f.modules, err = readModules(dir)
-	if err != nil {
-		return f, fmt.Errorf("--spec: %w", err)
-	}
-	if len(f.modules) == 0 {
-		return f, fmt.Errorf("--spec %s: found no .tla file, expected a folder of modules; "+
-			"'viewstamp spec export DIR' writes one", dir)
-	}
-	f.own = lists.Map(slices.Sorted(maps.Keys(f.modules)), stem)
-	for _, pattern := range []string{"*.cfg", "cfg/*.cfg", "cfg/*/*.cfg"} {
-		for _, path := range glob(dir, pattern) {
-			name := stem(path)
-			if _, taken := f.cfgs[name]; taken { // Each file must be checked, so it needs a name.
-				name = path
-			}
-			f.cfgs[name] = path
-		}
-	}
-	for _, library := range append([]string{dir}, libraries...) {
-		if err := f.addLibrary(library); err != nil {
-			return f, err
-		}
-	}
-	return f, nil
+func readFolder(dir string, libraries []string) (folder, error) {
+	read, err := specdir.Read(dir, libraries)
+	return folder{read}, err
 }
 
 // skippedCfgs returns the cfg files at any depth that readFolder has not taken. It leaves out
 // hidden folders and those that cannot be read.
 func (f folder) skippedCfgs() (paths []string) {
-	taken := slices.Collect(maps.Values(f.cfgs))
-	_ = fs.WalkDir(os.DirFS(f.dir), ".", func(name string, entry fs.DirEntry, err error) error {
-		path := filepath.Join(f.dir, name)
+	taken := slices.Collect(maps.Values(f.Cfgs))
+	_ = fs.WalkDir(os.DirFS(f.Dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		path := filepath.Join(f.Dir, name)
 		switch {
 		case err != nil, entry.IsDir() && name != "." && strings.HasPrefix(entry.Name(), "."):
 			return fs.SkipDir
@@ -99,39 +68,13 @@ func (f folder) skippedCfgs() (paths []string) {
 	return paths
 }
 
-// glob returns the paths in a folder that match a pattern. The folder's name is no pattern.
-func glob(dir, pattern string) []string {
-	names, _ := fs.Glob(os.DirFS(dir), pattern) // Only a malformed pattern is an error.
-	return lists.Map(names, func(name string) string { return filepath.Join(dir, name) })
-}
-
-// readModules returns the modules of a folder by file name.
-func readModules(dir string) (map[string][]byte, error) {
-	modules := map[string][]byte{}
-	for _, path := range glob(dir, "*.tla") {
-		text, err := input.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		if tlaName.MatchString(stem(path)) {
-			modules[filepath.Base(path)] = unixText([]byte(text))
-		}
-	}
-	return modules, nil
-}
-
-func stem(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
-
 // isFile tells a path from the name of a cfg.
 func isFile(argument string) bool {
 	return argument == input.Stdin || strings.ContainsAny(argument, `./\`)
 }
 
-var (
-	tlaName = regexp.MustCompile(`^\w*[A-Za-z]\w*$`)
-	// Spec is Init /\ [][Next]_vars in every module, so this common form means the same.
-	initNext = regexp.MustCompile(`(?m)^\s*INIT\s+Init\s+NEXT\s+Next\b`)
-)
+// Spec is Init /\ [][Next]_vars in every module, so this common form means the same.
+var initNext = regexp.MustCompile(`(?m)^\s*INIT\s+Init\s+NEXT\s+Next\b`)
 
 // ask resolves the value of --cfg. module may be empty.
 func (f folder) ask(manifest *spec.Manifest, argument, module string) (question, error) {
@@ -139,22 +82,22 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 	if !isFile(argument) {
 		var err error
 		q.cfg, err = manifest.Lookup(argument)
-		if err != nil && f.cfgs[argument] == "" {
-			if f.dir != "" && len(f.cfgs) > 0 {
-				err = fmt.Errorf("--cfg %s: %s has no such cfg; %s", argument, f.dir,
-					suggest.Hint(argument, slices.Sorted(maps.Keys(f.cfgs))))
+		if err != nil && f.Cfgs[argument] == "" {
+			if f.Dir != "" && len(f.Cfgs) > 0 {
+				err = fmt.Errorf("--cfg %s: %s has no such cfg; %s", argument, f.Dir,
+					suggest.Hint(argument, slices.Sorted(maps.Keys(f.Cfgs))))
 			}
 			return q, err
 		}
-		if path = f.cfgs[argument]; path == "" {
-			path = f.cfgs[q.cfg.Name]
+		if path = f.Cfgs[argument]; path == "" {
+			path = f.Cfgs[q.cfg.Name]
 		}
-		if f.dir != "" && f.cfgs[argument] != "" && !slices.Contains(f.own, q.cfg.Module) {
+		if f.Dir != "" && f.Cfgs[argument] != "" && !slices.Contains(f.Own, q.cfg.Module) {
 			q.cfg = spec.Cfg{} // The user's cfg only shares its name with an embedded one.
 		}
 	}
 	if path != "" {
-		if err := q.read(path, f.dir != ""); err != nil {
+		if err := q.read(path, f.Dir != ""); err != nil {
 			return q, err
 		}
 	}
@@ -165,12 +108,12 @@ func (f folder) ask(manifest *spec.Manifest, argument, module string) (question,
 			return q, err
 		}
 	}
-	if f.dir == "" {
+	if f.Dir == "" {
 		return q, nil
 	}
-	q.differs, err = spec.DiffersFromEmbedded(f.modules, q.cfg.Module)
+	q.differs, err = spec.DiffersFromEmbedded(f.Modules, q.cfg.Module)
 	if err != nil {
-		return q, fmt.Errorf("--spec %s has no file %s.tla, which cfg %s needs", f.dir, q.cfg.Module,
+		return q, fmt.Errorf("--spec %s has no file %s.tla, which cfg %s needs", f.Dir, q.cfg.Module,
 			q.cfg.Name)
 	}
 	if len(q.differs) > 0 { // The manifest's figures are those of other modules.
@@ -193,7 +136,7 @@ func (q *question) read(path string, ownModules bool) error {
 	}
 	config, err := parseConfig(path, text)
 	if err != nil || config.String() != q.cfg.Config.String() {
-		q.cfg = spec.Cfg{Name: stem(path), Module: q.cfg.Module, Expect: []string{spec.Clean}}
+		q.cfg = spec.Cfg{Name: specdir.Stem(path), Module: q.cfg.Module, Expect: []string{spec.Clean}}
 		q.cfg.Config, q.text, q.unreadable = config, text, err
 	}
 	return nil
@@ -204,18 +147,18 @@ func (q *question) read(path string, ownModules bool) error {
 // constants.
 func (f folder) moduleOf(manifest *spec.Manifest, q question, path, flag string) (string, error) {
 	modules := spec.Modules()
-	if f.dir != "" {
-		modules = f.own
+	if f.Dir != "" {
+		modules = f.Own
 	}
 	if flag != "" {
 		return suggest.Pick("module", flag, modules)
 	}
-	for _, name := range []string{stem(path), filepath.Base(filepath.Dir(path))} {
+	for _, name := range []string{specdir.Stem(path), filepath.Base(filepath.Dir(path))} {
 		if slices.Contains(modules, name) {
 			return name, nil
 		}
 	}
-	if f.dir != "" && len(modules) == 1 {
+	if f.Dir != "" && len(modules) == 1 {
 		return modules[0], nil
 	}
 	best, most := "", 0
@@ -314,7 +257,7 @@ func (f folder) questions(
 ) ([]question, error) {
 	var selected []question
 	smallest := map[string]question{}
-	for _, name := range slices.Sorted(maps.Keys(f.cfgs)) {
+	for _, name := range slices.Sorted(maps.Keys(f.Cfgs)) {
 		q, err := f.ask(manifest, name, module)
 		if err != nil {
 			return nil, err
@@ -332,7 +275,7 @@ func (f folder) questions(
 		selected = append(selected, smallest[module])
 	}
 	if len(selected) == 0 {
-		return nil, fmt.Errorf("--spec %s: found no cfg file to check; name one with --cfg", f.dir)
+		return nil, fmt.Errorf("--spec %s: found no cfg file to check; name one with --cfg", f.Dir)
 	}
 	return selected, nil
 }

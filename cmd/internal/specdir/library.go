@@ -1,4 +1,4 @@
-package check
+package specdir
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 
 // addLibrary makes the modules of a folder or a jar available to the modules of --spec. The jars
 // in a folder count too. Of two modules with one name, the one that was added first is used.
-func (f *folder) addLibrary(path string) error {
+func (f *Folder) addLibrary(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return fmt.Errorf("--library: %w; expected a folder of modules or a jar", err)
@@ -23,7 +23,7 @@ func (f *folder) addLibrary(path string) error {
 		if filepath.Ext(path) != ".jar" {
 			return fmt.Errorf("--library %s: found a file, expected a folder of modules or a jar", path)
 		}
-		f.classPath = append(f.classPath, absolute)
+		f.ClassPath = append(f.ClassPath, absolute)
 		return nil
 	}
 	modules, err := readModules(path)
@@ -36,22 +36,22 @@ func (f *folder) addLibrary(path string) error {
 			"such as CommunityModules/modules", path)
 	}
 	for name, text := range modules {
-		if _, taken := f.modules[name]; !taken {
-			f.modules[name] = text
+		if _, taken := f.Modules[name]; !taken {
+			f.Modules[name] = text
 		}
 	}
 	for _, source := range glob(path, "tlc2/overrides/*.java") {
 		if _, err := os.Stat(strings.TrimSuffix(source, ".java") + ".class"); err != nil {
-			f.uncompiled = append(f.uncompiled, stem(source))
+			f.uncompiled = append(f.uncompiled, Stem(source))
 		}
 	}
-	f.classPath = append(append(f.classPath, absolute), jars...)
+	f.ClassPath = append(append(f.ClassPath, absolute), jars...)
 	return nil
 }
 
-// aboutOverrides returns a hint if TLC's account of an error leads through a module whose Java
+// AboutOverrides returns a hint if TLC's account of an error leads through a module whose Java
 // overrides are not compiled, or "". Some operators of CommunityModules work only as overrides.
-func (f *folder) aboutOverrides(detail string) string {
+func (f *Folder) AboutOverrides(detail string) string {
 	for _, module := range f.uncompiled {
 		position := regexp.MustCompile(`(?m)\d (in|of module) ` + regexp.QuoteMeta(module) + `$`)
 		if position.MatchString(detail) {

@@ -15,10 +15,14 @@ import { legend, strip } from "./strip.js";
  * @type {{replicas: number, founders: number, offset: number, groups: string[], fields: string[],
  *   events: [number, number, string, boolean, Record<string, string>, ...string[]][],
  *   messages: [number, number, number, number, string][],
- *   failures?: {step: number, title: string, why: string}[],
+ *   lanes?: string[], failures?: {step: number, title: string, why: string}[],
  *   references: import("./references.js").References}}
  */
 const data = JSON.parse(byId("data").textContent ?? "");
+/** A run of a user's own spec names its lanes. It has no views, logs or known messages. */
+const isVSR = !data.lanes;
+/** @type {(replica: number) => string} */
+const laneName = (replica) => data.lanes?.[replica] ?? `r${replica}`;
 const ROW = 28,
   GUTTER = 50,
   MARGIN = 30,
@@ -52,15 +56,17 @@ const steps = data.events.map(([group, replica, action, stutter, args, ...state]
   args,
   state,
   arrows: [],
-  view: Number(state[FIELD.view]),
+  view: isVSR ? Number(state[FIELD.view]) : 0,
   voters: args.epoch ? (args.voters?.match(/\d+/g) ?? []).map(Number) : founders,
   primary: args.epoch ? Number(args.primary ?? -1) : Number(state[FIELD.view]) % data.founders,
-  status: state[FIELD.status],
+  status: isVSR ? state[FIELD.status] : "normal",
   holds: (op) =>
     Number(op) <= Number(state[FIELD.op_head]) && !state[FIELD.hollow].split(/\D/).includes(op),
   words: (
-    `${labelOf(i + 1)} r${replica} ${action} ${argsText(args)} view=${state[FIELD.view]} ` +
-    `status=${state[FIELD.status]} group=${data.groups[group]}`
+    `${labelOf(i + 1)} ${laneName(replica)} ${action} ${argsText(args)} ` +
+    (isVSR
+      ? `view=${state[FIELD.view]} status=${state[FIELD.status]} group=${data.groups[group]}`
+      : state.join(" "))
   ).toLowerCase(),
 }));
 const recorded = data.messages.map(([from, to, sent, received, text]) => ({
@@ -71,7 +77,7 @@ const recorded = data.messages.map(([from, to, sent, received, text]) => ({
   text,
 }));
 /** @type {Arrow[]} */
-const messages = [...recorded, ...impliedArrows(steps, recorded)];
+const messages = isVSR ? [...recorded, ...impliedArrows(steps, recorded)] : [];
 for (const m of messages) for (const end of [m.sent, m.received]) steps[end - 1]?.arrows.push(m);
 /** @type {Map<number, Row>} */
 const latest = new Map();
@@ -92,6 +98,9 @@ const shown = {
   matches: /** @type {number[]} */ ([]),
 };
 
+/** @type {(s: Row) => {text: string, topic: string}} */
+const sentenceFor = (s) =>
+  isVSR ? sentenceOf(s, s.view, s.primary) : { text: `${s.args.line}: ${s.args.step}`, topic: "" };
 /** @type {(view: number) => number} */
 const hue = (view) => [210, 275, 165, 45, 240, 100][view % 6]; // Red is for failures.
 const lanes = () => data.replicas + clients / 2;
@@ -173,7 +182,11 @@ function draw() {
   );
   byId("heads").replaceChildren(
     ...Array.from({ length: data.replicas + clients }, (_, i) => i - clients).map((r) =>
-      html("span", { style: `left:${laneX(r) - scroll.scrollLeft}px` }, r < 0 ? "client" : `r${r}`),
+      html(
+        "span",
+        { style: `left:${laneX(r) - scroll.scrollLeft}px` },
+        r < 0 ? "client" : laneName(r),
+      ),
     ),
   );
   const place = shown.matches.indexOf(shown.chosen) + 1;
@@ -282,7 +295,7 @@ function drawStep(s, row) {
     ),
     svg("rect", { x, y: y - 10, width: w, height: 20, rx: 5 }),
     svg("text", { x: x + 6, y: y + 4 }, name, svg("tspan", { dx: 5 }, rest)),
-    svg("title", {}, sentenceOf(s, s.view, s.primary).text),
+    svg("title", {}, sentenceFor(s).text),
   );
 }
 
@@ -374,7 +387,7 @@ function drawFields(now, actor) {
     html(
       "thead",
       {},
-      html("tr", {}, html("td", {}), ...now.map((_, r) => html("th", {}, `r${r}`))),
+      html("tr", {}, html("td", {}), ...now.map((_, r) => html("th", {}, laneName(r)))),
     ),
     html(
       "tbody",
@@ -386,7 +399,7 @@ function drawFields(now, actor) {
           html("th", {}, name),
           ...now.map((s) => {
             const value = s?.state[f] ?? "",
-              old = s === actor ? (actor.before?.state[f] ?? value) : value;
+              old = isVSR && s === actor ? (actor.before?.state[f] ?? value) : value;
             return old === value
               ? html("td", { title: value }, value === '""' ? "" : brief(value))
               : html(
@@ -417,7 +430,7 @@ const entryKeys = (text) =>
 /** @type {(s: Row) => void} */
 function detail(s) {
   const now = Array.from({ length: data.replicas }, (_, r) => stateAt(s.number, r));
-  const sentence = sentenceOf(s, s.view, s.primary),
+  const sentence = sentenceFor(s),
     name = (/** @type {number} */ r) => (r < 0 ? "the client" : `r${r}`);
   const arrows = s.arrows.map((m) => {
     const incoming = m.received === s.number,
@@ -448,17 +461,15 @@ function detail(s) {
           { class: "failure" },
           html("b", {}, `✕ ${f.title}`),
           ...f.why.split("\n").map((line) => html("p", {}, line)),
-          ...entryKeys(f.why),
+          ...(isVSR ? entryKeys(f.why) : []),
           // The title of a violated property begins with its name.
           html("p", { class: "sources" }, ...linksOf(data.references, f.title.split(" ")[0])),
         ),
       ),
-    html("h3", {}, "Logs after this step"),
-    ...drawLogs(now, s),
-    legend(false),
+    ...(isVSR ? [html("h3", {}, "Logs after this step"), ...drawLogs(now, s), legend(false)] : []),
     ...(arrows.length > 0 ? [html("h3", {}, "Messages"), html("ul", {}, ...arrows)] : []),
-    html("h3", {}, "All fields"),
-    html("p", { class: "args" }, argsText(s.args)),
+    html("h3", {}, isVSR ? "All fields" : "Values in the latest line of each node"),
+    isVSR ? html("p", { class: "args" }, argsText(s.args)) : "",
     drawFields(now, s),
   );
 }
@@ -485,7 +496,7 @@ function drawShortcuts() {
   /** @type {Map<number, Row>} */
   const firstOf = new Map();
   for (const s of steps)
-    if (s.group === shown.group && !firstOf.has(s.view)) firstOf.set(s.view, s);
+    if (isVSR && s.group === shown.group && !firstOf.has(s.view)) firstOf.set(s.view, s);
   byId("views").replaceChildren(
     ...failures.map((f, i) =>
       html(
@@ -522,6 +533,7 @@ const opening = () =>
 byId("group").replaceChildren(
   ...data.groups.map((name, i) => html("option", { value: i }, `group ${name}`)),
 );
+if (!isVSR) byId("key").textContent = "The steps run down, in an order that the spec allows.";
 byId("group").hidden = data.groups.length < 2;
 byId("finer-label").hidden = !steps.some((s) => s.stutter);
 byId("tools").onsubmit = (e) => {

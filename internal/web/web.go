@@ -2,7 +2,10 @@ package web
 
 import (
 	"embed"
+	"encoding/json"
 	"fmt"
+	"html"
+	"io"
 	"io/fs"
 	"regexp"
 	"strings"
@@ -26,6 +29,23 @@ func Inline(names ...string) string {
 		all = append(all, text...)
 	}
 	return moduleSyntax.ReplaceAllString(string(all), "")
+}
+
+// WriteTracePage writes the trace page, which needs no other file. trace.js describes its data.
+func WriteTracePage(w io.Writer, title, about string, data any) error {
+	text, err := json.Marshal(data) // It escapes <, so no text of a trace ends the script.
+	if err != nil {
+		return fmt.Errorf("write page: %w", err)
+	}
+	_, err = strings.NewReplacer(
+		"{{title}}", html.EscapeString(title), "{{about}}", html.EscapeString(about),
+		"{{data}}", string(text), "/*css*/", Inline("shared.css", "trace.css"), "/*js*/",
+		Inline("dom.js", "strip.js", "sentences.js", "references.js", "arrows.js", "trace.js"),
+	).WriteString(w, Inline("trace.html"))
+	if err != nil {
+		return fmt.Errorf("write page: %w", err)
+	}
+	return nil
 }
 
 // Passage is a rule, a TLA+ definition or a Go function, with its place in the repository.

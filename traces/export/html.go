@@ -1,9 +1,7 @@
 package export
 
 import (
-	"encoding/json"
 	"fmt"
-	"html"
 	"io"
 	"slices"
 	"strings"
@@ -98,24 +96,12 @@ func (p Page) Write(w io.Writer, t *traces.Trace) error {
 	for _, m := range Messages(t) {
 		data.Messages = append(data.Messages, []any{m.From, m.To, m.Sent, m.Received, m.Text})
 	}
-	text, err := json.Marshal(data) // It escapes <, so no text of a trace ends the script.
-	if err != nil {
-		return fmt.Errorf("write page: %w", err)
-	}
 	title, about := pageTitle(t)
 	if p.Offset == 1 {
 		about += fmt.Sprintf("; step 1 is the initial state, so the events are steps 2 to %d",
 			len(t.Events)+1)
 	}
-	_, err = strings.NewReplacer(
-		"{{title}}", html.EscapeString(title), "{{about}}", html.EscapeString(about),
-		"{{data}}", string(text), "/*css*/", web.Inline("shared.css", "trace.css"), "/*js*/",
-		web.Inline("dom.js", "strip.js", "sentences.js", "references.js", "arrows.js", "trace.js"),
-	).WriteString(w, web.Inline("trace.html"))
-	if err != nil {
-		return fmt.Errorf("write page: %w", err)
-	}
-	return nil
+	return web.WriteTracePage(w, title, about, data)
 }
 
 // pageTitle is the heading of the page and the line under it.

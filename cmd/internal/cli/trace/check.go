@@ -18,19 +18,32 @@ const rowsMax = 25
 func (t *tool) traceReplay() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "replay FILE|FOLDER...",
-		Short: "check that the production code follows traces of the model",
+		Short: "check that the production code, or your program, follows generated traces",
 		Long: cli.Long(
 			`Model-based testing: drive the production protocol code through traces from 'trace gen',
 and compare the state of every replica after each step. The code must follow a trace of the
 correct model to its end. It must refuse a mutant's counterexample at the faulty step.
 
+With --spec and --exec, drive your own program through behaviours from 'trace gen --spec'. The
+program reads {"action":"Grant","args":[...]} on each line of its input, and answers each with
+a line {"state":{...}} that has any of the spec's variables. The action Init starts a new run.
+An input that the spec forbids must change nothing. The first failure is shrunk.
+
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace gen --cfg ci-111 --cover walks --out walks",
-			"viewstamp trace replay walks"),
+			"viewstamp trace replay walks",
+			`viewstamp trace replay --spec myspec --exec "python3 adapter.py" behaviours`),
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())
+	var own ownReplay
+	own.declare(command)
 	command.RunE = func(command *cobra.Command, args []string) error {
+		if isOwn, err := own.isGiven(command); err != nil {
+			return err
+		} else if isOwn {
+			return t.replayOwn(command, args, &own, *asJSON)
+		}
 		replay := func(path string) (verify.Check, error) {
 			trace, err := traces.ReadFile(command.Context(), path)
 			if err != nil {
@@ -67,10 +80,19 @@ on, only invariants are checked, and the result is undecided unless one is broke
 --engine tlc checks a viewstamp.trace with TLC instead of the Go model. It takes at most 1,000
 requests and 20,000 events without open fields. --engine both fails if the verdicts differ.
 
+With --spec, check the logs of your own system against your own TLA+ spec. This needs a JDK.
+The files are the logs of one run, such as one for each node, and have no header. A line has
+an action, any of its arguments and any part of the state after the step:
+
+  {"action":"Grant","args":["n3",null],"state":{"votedFor":{"n3":"n1"}}}
+
+A "clock" (Lamport or vector) or a "time" orders the lines. Other fields are ignored.
+
 A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for standard input.`,
 			"viewstamp trace conform recorded.states.jsonl",
 			"viewstamp sim run --seed 7 --trace run.jsonl",
-			"viewstamp trace conform --engine both run.jsonl"),
+			"viewstamp trace conform --engine both run.jsonl",
+			"viewstamp trace conform --spec myspec n1.jsonl n2.jsonl n3.jsonl"),
 		Args: cli.Some("FILE or FOLDER"),
 	}
 	asJSON := cli.JSONFlag(command.Flags())
@@ -80,7 +102,14 @@ A folder stands for its *.jsonl, *.jsonl.gz and *.jsonl.zst files, and - for sta
 		"for recorded states, ignore deviations from the paper's protocol")
 	html := command.Flags().String("html", "",
 		"draw one trace into this web page, with the rejected step marked")
+	var own ownConform
+	own.declare(command)
 	command.RunE = func(command *cobra.Command, args []string) error {
+		if isOwn, err := own.isGiven(command); err != nil {
+			return err
+		} else if isOwn {
+			return t.conformOwn(command, args, &own, *html, *asJSON)
+		}
 		if *html != "" {
 			if files, err := traceFiles(args); err == nil && len(files) > 1 || *engine != verify.EngineGo {
 				return cli.Usage(command, "--html draws one trace; give one file, and remove --engine")

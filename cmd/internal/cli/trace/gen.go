@@ -48,7 +48,11 @@ the production code. --cover selects the traces:
 Only module VSR has the trace format. For other modules only goals are available, and the
 traces are written in the Informal Trace Format (ITF) of the TLA+ tools.
 
-Except for mutants, the command prints how often each action, rule and goal was covered.`,
+Except for mutants, the command prints how often each action, rule and goal was covered.
+
+With --spec, generate behaviours of your own TLA+ spec for 'trace replay --exec'. They take
+every edge of a graph of up to 5,000 edges, and are walks that cover the actions of a larger
+one. They also offer inputs that the spec forbids. --cfg and --cover are then optional.`,
 			"viewstamp trace gen --cfg ci-110 --cover edges --out edges",
 			"viewstamp trace gen --cfg ci-111 --cover walks --count 500 --seed 7 --out walks",
 			"viewstamp trace gen --cfg ci-111 --cover goals --out goals",
@@ -56,7 +60,8 @@ Except for mutants, the command prints how often each action, rule and goal was 
 			"viewstamp trace gen --cfg transfer-all-views --goal ElectTransfers --out elect",
 			`viewstamp trace gen --cfg ci-111 --goal "a nack drops an op" --count 5 --out nacks`,
 			"viewstamp trace gen --cfg all --cover mutants --out mutants",
-			"viewstamp trace gen --cfg bug-no_nonce --cover mutants --out mutants"),
+			"viewstamp trace gen --cfg bug-no_nonce --cover mutants --out mutants",
+			"viewstamp trace gen --spec myspec --out behaviours"),
 		Args: cli.None,
 	}
 	flags := command.Flags()
@@ -69,7 +74,16 @@ Except for mutants, the command prints how often each action, rule and goal was 
 	flags.Uint64Var(&g.seed, "seed", 1, "seed of the first walk; the others follow")
 	flags.StringVar(&g.out, "out", "", "output folder; it must not contain traces")
 	asJSON := cli.JSONFlag(flags)
-	command.RunE = func(command *cobra.Command, _ []string) error { return g.run(command, *asJSON) }
+	g.own.declare(flags)
+	flags.IntVar(&g.steps, "steps", 40, "with --spec: number of steps in a walk")
+	command.RunE = func(command *cobra.Command, _ []string) error {
+		if isOwn, err := g.own.isGiven(command, []string{"steps"}, []string{"goal"}); err != nil {
+			return err
+		} else if isOwn {
+			return g.runOwn(command, *asJSON)
+		}
+		return g.run(command, *asJSON)
+	}
 	return command
 }
 
@@ -83,6 +97,8 @@ type generation struct {
 	tracesDone, eventDone int
 	bar                   *cli.Progress
 	coverage              generate.Coverage
+	own                   ownSpec
+	steps                 int
 }
 
 // errEnough ends a generation that has written what was asked for.

@@ -23,7 +23,8 @@ func Command(env *cli.Env) *cobra.Command {
 
 Trace validation checks code against the model: 'conform' decides whether the model accepts
 a recorded trace. Model-based testing goes the other way: 'gen' writes traces of the model,
-and 'replay' checks that the production code follows them.
+and 'replay' checks that the production code follows them. With --spec, these three commands
+check your own system against your own TLA+ spec.
 
 An input may be plain, gzip or zstd, and may be a pipe or - for standard input.`,
 			"viewstamp sim run --seed 7 --trace run.jsonl",

@@ -1,0 +1,125 @@
+package stepper
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/steplog"
+)
+
+const (
+	// causesMax is the number of guards or values that an explanation lists.
+	causesMax = 3
+	// mergedMax is the number of causes from which those are picked. Many are repetitions.
+	mergedMax = 100
+)
+
+// Compare is positive if the attempts of o came further than those of other.
+func (o Obstacle) Compare(other Obstacle) int {
+	return cmp.Or(cmp.Compare(o.Stage, other.Stage), cmp.Compare(o.Progress, other.Progress))
+}
+
+// Merge returns the obstacle that came further, or the causes of both.
+func (o Obstacle) Merge(other Obstacle) Obstacle {
+	if order := o.Compare(other); order < 0 {
+		return other
+	} else if order == 0 && len(o.Causes) < mergedMax {
+		o.Causes = slices.Concat(o.Causes, other.Causes)
+	}
+	return o
+}
+
+// Explanation says why a logged step does not fit.
+type Explanation struct {
+	// Summary is one clause.
+	Summary string
+	// Details has a line for each value that a guard read, and for each further guard.
+	Details []string
+}
+
+// Explain puts an obstacle into words. who is "the log" or "the program".
+func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation {
+	if len(o.Causes) == 0 {
+		return Explanation{Summary: "the spec has no such step"}
+	}
+	switch first := o.Causes[0]; {
+	case o.Stage == StageInvariant:
+		return Explanation{Summary: "the state then breaks the invariant " + first.Invariant}
+	case o.Stage == StageField:
+		name, logged := follow(e.State, first.Path)
+		same := lists.Filter(o.Causes, func(c Cause) bool { return slices.Equal(c.Path, first.Path) })
+		return Explanation{Summary: fmt.Sprintf("%s has %s = %s, but the spec has %s", who, name,
+			steplog.Brief(logged), alternatives(same, func(c Cause) string {
+				return steplog.Brief(c.Offered)
+			}))}
+	case first.Outcome == "":
+		return Explanation{Summary: fmt.Sprintf("%v offers no such arguments in this state; the "+
+			"nearest: %s", first.Place, alternatives(o.Causes, func(c Cause) string {
+			args, _ := c.Offered.([]any)
+			return steplog.Call{Action: e.Action, Args: args}.Label()
+		}))}
+	}
+	return s.explainGuards(o.Causes)
+}
+
+func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
+	guards := lists.Distinct(causes, func(c Cause) Place { return c.Place })
+	for i, c := range guards[:min(len(guards), causesMax)] {
+		kind := "set"
+		if c.Outcome == "false" || c.Outcome == "true" {
+			kind = "guard"
+		}
+		text := fmt.Sprintf("the %s at %v is %s: %.300s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+		if i == 0 {
+			e.Summary = text
+		} else {
+			e.Details = append(e.Details, "in another branch, "+text)
+		}
+		var values []string
+		for _, operand := range c.Operands {
+			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)
+			if value != steplog.Brief(name) { // A model value only repeats its name.
+				values = append(values, "  "+name+" = "+value)
+			}
+		}
+		e.Details = append(e.Details, lists.Unique(values)...)
+	}
+	return e
+}
+
+func alternatives(causes []Cause, text func(Cause) string) string {
+	texts := lists.Unique(lists.Map(causes, text))
+	if len(texts) > causesMax {
+		texts = append(texts[:causesMax], "others")
+	}
+	return strings.Join(texts, " or ")
+}
+
+// follow returns the logged value at a path, and the path as text, such as votes["n1"]. Positions
+// in arrays are shown from 1, as in TLA+.
+func follow(value any, path []any) (name string, _ any) {
+	for i, key := range path {
+		object, _ := value.(map[string]any)
+		array, _ := value.([]any)
+		text, isKey := key.(string)
+		index, _ := json.Number(fmt.Sprint(key)).Int64()
+		switch {
+		case isKey && i == 0:
+			name, value = text, object[text]
+		case isKey:
+			name, value = name+"["+steplog.Brief(text)+"]", object[text]
+		default:
+			for _, wrapper := range []string{"#tup", "#set"} {
+				if inner, ok := object[wrapper].([]any); ok {
+					array = inner
+				}
+			}
+			name, value = fmt.Sprintf("%s[%d]", name, index+1), array[index]
+		}
+	}
+	return name, value
+}

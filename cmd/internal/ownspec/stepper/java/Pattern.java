@@ -1,0 +1,173 @@
+package tlc2.tool.impl;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import tlc2.value.impl.*;
+
+/**
+ * A logged JSON value. It has no TLA+ type and may be partial, so it fits several of TLC's values.
+ * pattern.go writes the words that the constructor reads, and lists their kinds.
+ */
+final class Pattern {
+  private final char kind;
+
+  /** The text of a scalar or a key. */
+  final String text;
+
+  /** The elements of a list, or the keys of a map in turn with their values. */
+  final Pattern[] parts;
+
+  Pattern(Iterator<String> words) {
+    String word = words.next();
+    kind = word.charAt(0);
+    text = URLDecoder.decode(word.substring(1), StandardCharsets.UTF_8);
+    parts = new Pattern["ahm".indexOf(kind) < 0 ? 0 : Integer.parseInt(text)];
+    for (int i = 0; i < parts.length; i++) {
+      parts[i] = new Pattern(words);
+    }
+  }
+
+  boolean isUnknown() {
+    return kind == '_';
+  }
+
+  boolean fits(Value v) {
+    switch (kind) {
+      case '_':
+        return true;
+      case 'l':
+        return (v instanceof IntValue || v instanceof BoolValue) && text.equals(Json.value(v));
+      case 's':
+        return text.equals(Json.name(v));
+      case 'k':
+        return text.equals(Json.keyText(v));
+      case 'h':
+        return areAmong(Json.members(v));
+      case 'm':
+        return fitsMap(Json.function(v));
+      default:
+        return fitsArray(v);
+    }
+  }
+
+  private boolean fitsMap(FcnRcdValue function) {
+    for (int i = 0; function != null && i < parts.length; i += 2) {
+      if (!hasEntry(function, i)) {
+        return false;
+      }
+    }
+    return function != null;
+  }
+
+  /** Reports whether a function has an entry that fits the key parts[i] and its value. */
+  private boolean hasEntry(FcnRcdValue function, int i) {
+    Value[] keys = Json.keys(function);
+    for (int k = 0; k < keys.length; k++) {
+      if (parts[i].fits(keys[k]) && parts[i + 1].fits(function.values[k])) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean fitsArray(Value v) {
+    FcnRcdValue function = Json.function(v);
+    if (function == null) {
+      Value[] members = Json.members(v);
+      return members != null && areAmong(members) && cover(members);
+    }
+    boolean fit = isAsLong(function);
+    for (int i = 0; fit && i < parts.length; i++) {
+      fit = parts[i].fits(function.values[i]);
+    }
+    return fit;
+  }
+
+  private boolean isAsLong(FcnRcdValue function) {
+    Value[] keys = Json.keys(function);
+    return keys.length == parts.length && (Json.countsFrom(1, keys) || Json.countsFrom(0, keys));
+  }
+
+  /** Reports whether each part fits a member. Both often have one order, so it starts there. */
+  private boolean areAmong(Value[] members) {
+    for (int i = 0; members != null && i < parts.length; i++) {
+      boolean found = false;
+      for (int k = 0; !found && k < members.length; k++) {
+        found = parts[i].fits(members[(i + k) % members.length]);
+      }
+      if (!found) {
+        return false;
+      }
+    }
+    return members != null;
+  }
+
+  /** Reports whether each member has a part of its own. This is bipartite matching. */
+  private boolean cover(Value[] members) {
+    int[] memberOf = new int[parts.length];
+    Arrays.fill(memberOf, -1);
+    for (int m = 0; m < members.length; m++) {
+      if (!augment(members, m, memberOf, new boolean[parts.length])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean augment(Value[] members, int m, int[] memberOf, boolean[] tried) {
+    for (int k = 0; k < parts.length; k++) {
+      int i = (m + k) % parts.length;
+      if (!tried[i] && parts[i].fits(members[m])) {
+        tried[i] = true;
+        if (memberOf[i] < 0 || augment(members, memberOf[i], memberOf, tried)) {
+          memberOf[i] = m;
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Rates how near a value is: 100 if it fits, and otherwise the number of entries that do. */
+  int nearness(Value v) {
+    if (fits(v)) {
+      return 100;
+    }
+    FcnRcdValue function = kind == 'm' ? Json.function(v) : null;
+    int count = 0;
+    for (int i = 0; function != null && i < parts.length; i += 2) {
+      count += hasEntry(function, i) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /**
+   * Narrows a value that does not fit down to the first part that does not. It returns that part,
+   * and appends the way there to path, as keys and indexes of the logged JSON.
+   */
+  Value misfit(Value v, List<String> path) {
+    FcnRcdValue function = Json.function(v);
+    if (function == null) {
+      return v;
+    }
+    for (int i = 0; kind == 'a' && isAsLong(function) && i < parts.length; i++) {
+      if (!parts[i].fits(function.values[i])) {
+        path.add(String.valueOf(i));
+        return parts[i].misfit(function.values[i], path);
+      }
+    }
+    Value[] keys = Json.keys(function);
+    for (int i = 0; kind == 'm' && i < parts.length && parts[i].kind == 'k'; i += 2) {
+      for (int k = 0; k < keys.length; k++) {
+        if (parts[i].fits(keys[k]) && !parts[i + 1].fits(function.values[k])) {
+          path.add(Json.string(parts[i].text));
+          return parts[i + 1].misfit(function.values[k], path);
+        }
+      }
+    }
+    return v;
+  }
+}

@@ -1,0 +1,251 @@
+package tlc2.tool.impl;
+
+import java.io.*;
+import java.nio.charset.StandardCharsets;
+import java.util.*;
+import tla2sany.semantic.*;
+import tlc2.tool.*;
+import tlc2.util.Context;
+import tlc2.util.FP64;
+import tlc2.value.impl.Value;
+import util.SimpleFilenameToStream;
+import util.UniqueString;
+
+/**
+ * Loads a specification into TLC's evaluator, and answers each line of input with a line of JSON.
+ * It is in TLC's package because Walk needs a method that is not public.
+ */
+public final class Stepper {
+  /** An answer lists at most this many initial states. */
+  private static final int INITIAL_MAX = 100_000;
+
+  /** Recursive operators need a deep stack. Only the part that is used takes memory. */
+  private static final long STACK_BYTES = 256L << 20;
+
+  private final Tool tool;
+  private final Syntax syntax;
+
+  /** Every state that an answer has named. Its index is its number. */
+  private final List<TLCState> states = new ArrayList<>();
+
+  /** The number of each state, by its fingerprint. */
+  private final Map<Long, Integer> numbers = new HashMap<>();
+
+  /** For each state that was checked, the first invariant that it breaks, or "". */
+  private final Map<Integer, String> broken = new HashMap<>();
+
+  /** The walk that is in progress, or null. */
+  private Walk walk;
+
+  /** The arguments are the folder, the module and the name of the cfg. */
+  public static void main(String[] args) throws InterruptedException {
+    PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    System.setOut(System.err); // TLC and the specification print there.
+    Thread thread = new Thread(null, () -> serve(args, answers), "stepper", STACK_BYTES);
+    thread.start();
+    thread.join();
+    System.exit(0);
+  }
+
+  private static void serve(String[] args, PrintStream answers) {
+    try {
+      Stepper stepper = new Stepper(args);
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      answers.println("{}");
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        try {
+          stepper.walk = null;
+          answers.println(stepper.answer(new Request(line)));
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+          answers.println(failure(e, stepper.walk == null ? null : stepper.walk.current));
+        }
+      }
+    } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
+      answers.println(failure(e, null));
+    }
+  }
+
+  private static String failure(Throwable e, SemanticNode at) {
+    String message = e.getMessage() == null ? e.toString() : e.getMessage();
+    return Json.object("error", Json.string(message), "place", at == null ? null : Json.place(at));
+  }
+
+  private Stepper(String[] args) {
+    FP64.Init(0);
+    tool = new FastTool(args[1], args[2], new SimpleFilenameToStream(args[0]));
+    syntax = new Syntax(tool);
+    ExprNode[] assumptions = tool.getAssumptions();
+    for (int i = 0; i < assumptions.length; i++) {
+      if (!tool.getAssumptionIsAxiom()[i] && !tool.isValid(assumptions[i])) {
+        throw new IllegalArgumentException("the assumption at " + assumptions[i] + " is false");
+      }
+    }
+  }
+
+  private String answer(Request request) {
+    Set<String> steps = new LinkedHashSet<>();
+    boolean isPartial = false;
+    switch (request.verb) {
+      case "show":
+        return Json.object("state", show(states.get(request.from)));
+      case "init":
+        isPartial = !initial(request, steps);
+        break;
+      case "stay":
+        if (admit(states.get(request.from), request) >= 0) {
+          steps.add(Json.object("to", request.from));
+        }
+        break;
+      default:
+        TLCState from = states.get(request.from);
+        walk = new Walk(tool, syntax, from, request, path -> step(from, path, request, steps));
+        walk.run();
+    }
+    return Json.object(
+        "steps", Json.array(steps), "partial", isPartial, "obstacle", request.obstacles.json());
+  }
+
+  /** Lists the initial states that fit, and reports whether those are all of them. */
+  private boolean initial(Request request, Set<String> steps) {
+    try {
+      tool.getInitStates(
+          state -> {
+            requireComplete(state);
+            int number = admit(state.copy(), request);
+            if (number >= 0) {
+              boolean isOutside = request.labels && !tool.isInModel(state);
+              steps.add(Json.object("to", number, "outside", isOutside));
+            }
+            if (steps.size() > INITIAL_MAX) {
+              throw new IllegalStateException("too many initial states");
+            }
+            return null;
+          });
+    } catch (RuntimeException e) { // TLC may have wrapped the exception above.
+      if (steps.size() <= INITIAL_MAX) {
+        throw e;
+      }
+    }
+    return steps.size() <= INITIAL_MAX;
+  }
+
+  private void step(TLCState from, Walk.Path path, Request request, Set<String> steps) {
+    int number = request.from;
+    boolean isOutside = false;
+    if (!request.waives) {
+      requireComplete(path.next);
+      number = admit(path.next, request);
+      if (number < 0) {
+        return;
+      }
+      isOutside =
+          request.labels && !(tool.isInModel(path.next) && tool.isInActions(from, path.next));
+    } else if (!request.labels && path.next != null && path.next.allAssigned()) {
+      number = numberOf(path.next);
+    }
+    steps.add(
+        Json.object(
+            "to", number,
+            "outside", isOutside,
+            "args", request.labels ? Json.values(walk.arguments(path)) : null,
+            "with", request.labels ? Json.named(path.choices) : null,
+            "calls", Json.array(path.calls),
+            "waived", Json.array(path.waived)));
+  }
+
+  private static void requireComplete(TLCState state) {
+    for (OpDeclNode variable : state.getVars()) {
+      if (state.lookup(variable.getName()) == null) {
+        throw new IllegalArgumentException(
+            "the variable " + variable.getName() + " gets no value; assign it or add UNCHANGED");
+      }
+    }
+  }
+
+  /** Returns the number of a state that fits the logged fields and the invariants, or else -1. */
+  private int admit(TLCState state, Request request) {
+    if (!fieldsFit(state, request)) {
+      return -1;
+    }
+    int number = numberOf(state);
+    if (request.ignoresInvariants) {
+      return number;
+    }
+    String invariant = broken.computeIfAbsent(number, n -> brokenInvariant(state));
+    if (invariant.isEmpty()) {
+      return number;
+    }
+    request.obstacles.add(
+        Obstacles.INVARIANT, 0, () -> Json.object("invariant", Json.string(invariant)));
+    return -1;
+  }
+
+  private int numberOf(TLCState state) {
+    return numbers.computeIfAbsent(
+        state.fingerPrint(),
+        fingerprint -> {
+          states.add(state);
+          return states.size() - 1;
+        });
+  }
+
+  private String brokenInvariant(TLCState state) {
+    Action[] invariants = tool.getInvariants();
+    for (int i = 0; i < invariants.length; i++) {
+      if (walk != null) {
+        walk.current = invariants[i].pred;
+      }
+      if (!tool.isValid(invariants[i], state)) {
+        return tool.getInvNames()[i];
+      }
+    }
+    return "";
+  }
+
+  private boolean fieldsFit(TLCState state, Request request) {
+    Pattern[] fields = request.fields;
+    int nearness = 0;
+    int firstWrong = -1;
+    for (int i = 0; i < fields.length && (firstWrong < 0 || request.explains); i += 2) {
+      Value v = valueOf(fields[i].text, state);
+      nearness += request.explains ? fields[i + 1].nearness(v) : 0;
+      if (firstWrong < 0 && !fields[i + 1].fits(v)) {
+        firstWrong = i;
+      }
+    }
+    if (firstWrong >= 0) {
+      String name = fields[firstWrong].text;
+      Pattern logged = fields[firstWrong + 1];
+      request.obstacles.add(
+          Obstacles.FIELD,
+          nearness,
+          () -> {
+            List<String> path = new ArrayList<>(List.of(Json.string(name)));
+            Value part = logged.misfit(valueOf(name, state), path);
+            return Json.object("path", Json.array(path), "offered", Json.value(part));
+          });
+    }
+    return firstWrong < 0;
+  }
+
+  /** Returns the value of a variable or a state function. */
+  private Value valueOf(String name, TLCState state) {
+    OpDefNode function = tool.getSpecProcessor().getRootModule().getOpDef(name);
+    if (function == null) {
+      return (Value) state.lookup(UniqueString.uniqueStringOf(name));
+    }
+    Object meaning = tool.lookup(function, Context.Empty, false); // The cfg may replace it.
+    return meaning instanceof OpDefNode
+        ? (Value) tool.eval(((OpDefNode) meaning).getBody(), Context.Empty, state)
+        : (Value) meaning;
+  }
+
+  private static String show(TLCState state) {
+    Map<String, Value> values = new TreeMap<>();
+    for (OpDeclNode variable : state.getVars()) {
+      values.put(variable.getName().toString(), (Value) state.lookup(variable.getName()));
+    }
+    return Json.named(values);
+  }
+}

@@ -1,0 +1,413 @@
+package tlc2.tool.impl;
+
+import static tlc2.tool.ToolGlobals.*;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import tla2sany.semantic.*;
+import tlc2.tool.*;
+import tlc2.tool.coverage.CostModel;
+import tlc2.util.Context;
+import tlc2.value.impl.*;
+
+/**
+ * Finds the steps of Next from one state that go through a call of one action, the target.
+ *
+ * <p>TLC can list all successors of a state, but it cannot say which call with which arguments led
+ * to each, or which guard was false. So this class follows the conjunctions, choices and calls of
+ * Next itself, in TLC's order, and has TLC evaluate all other formulas. Quantifiers and guards on
+ * the way to the target stay in force. Each result is therefore a step of Next.
+ */
+final class Walk {
+  /** One way through Next, as far as it has come. A change makes a copy. */
+  static final class Path {
+    /** The primed variables that have a value so far. It is null if the path is stuck. */
+    TLCState next = TLCState.Empty.createEmpty();
+
+    /** The number of formulas that held. */
+    int progress;
+
+    /** The names of the actions that were called, as JSON. */
+    List<String> calls = List.of();
+
+    /** The places of the false guards that were passed over, as JSON. */
+    List<String> waived = List.of();
+
+    /** The first value of each name that the target has bound with \E. */
+    Map<String, Value> choices = Map.of();
+
+    /** The call of the target. It is null until the path has reached one. */
+    OpApplNode call;
+
+    /** The context of that call. */
+    Context context;
+
+    Path with(Consumer<Path> change) {
+      Path p = new Path();
+      p.next = next;
+      p.progress = progress;
+      p.calls = calls;
+      p.waived = waived;
+      p.choices = choices;
+      p.call = call;
+      p.context = context;
+      change.accept(p);
+      return p;
+    }
+  }
+
+  /** Where a formula stands in relation to the call of the target. */
+  private enum Role {
+    /** The formula must lead to the call. */
+    TOWARDS,
+    /** The formula is part of the target's definition. */
+    INSIDE,
+    /** The formula is a conjunct beside the call. */
+    BESIDE
+  }
+
+  private static final CostModel NO_COSTS = CostModel.DO_NOT_RECORD;
+
+  private final Tool tool;
+  private final Syntax syntax;
+  private final TLCState state;
+  private final Request request;
+  private final Consumer<Path> found;
+
+  /** The formula that TLC was last asked about, for the message of an error. */
+  SemanticNode current;
+
+  Walk(Tool tool, Syntax syntax, TLCState state, Request request, Consumer<Path> found) {
+    this.tool = tool;
+    this.syntax = syntax;
+    this.state = state;
+    this.request = request;
+    this.found = found;
+  }
+
+  void run() {
+    Action next = tool.getNextStateSpec();
+    Role role = request.target.isEmpty() ? Role.INSIDE : Role.TOWARDS;
+    walk(next.pred, next.con, role, new Path(), this::finish);
+  }
+
+  private void finish(Path p) {
+    for (int i = 0; i < request.choices.length; i += 2) {
+      if (!p.choices.containsKey(request.choices[i].text)) {
+        return; // The path went through another branch than the logged one.
+      }
+    }
+    if (p.call == null || argumentsFit(p, true)) {
+      found.accept(p);
+    }
+  }
+
+  /** Calls then for each way in which a formula can hold after the path p. */
+  private void walk(SemanticNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    if (role == Role.TOWARDS && !syntax.reaches(node, request.target)) {
+      return;
+    }
+    if (node instanceof SubstInNode) {
+      Context inner = c;
+      for (Subst s : ((SubstInNode) node).getSubsts()) {
+        inner = inner.cons(s.getOp(), tool.getVal(s.getExpr(), c, false));
+      }
+      walk(Syntax.body(node), inner, role, p, then);
+    } else if (Syntax.body(node) != null) {
+      walk(Syntax.body(node), c, role, p, then);
+    } else if (node instanceof OpApplNode) {
+      apply((OpApplNode) node, c, role, p, then);
+    } else {
+      evaluate(node, c, role, p, then);
+    }
+  }
+
+  private void apply(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    ExprOrOpArgNode[] operands = node.getArgs();
+    int opcode = Syntax.opcode(node);
+    if (opcode == OPCODE_cl || opcode == OPCODE_land) {
+      if (role != Role.TOWARDS) {
+        conjoin(operands, 0, -1, c, role, p, then);
+      }
+      for (int i = 0; role == Role.TOWARDS && i < operands.length; i++) {
+        if (syntax.reaches(operands[i], request.target)) {
+          conjoin(operands, 0, i, c, Role.BESIDE, p, then);
+        }
+      }
+    } else if (syntax.definition(node) != null && (Syntax.isAction(node) || request.explains)) {
+      call(node, c, role, p, then);
+    } else if (!Syntax.isAction(node)) {
+      evaluate(node, c, role, p, then);
+    } else if (opcode == OPCODE_dl || opcode == OPCODE_lor) {
+      for (SemanticNode operand : operands) {
+        walk(operand, c, role, p, then);
+      }
+    } else if (opcode == OPCODE_be) {
+      exists(node, c, role, p, then);
+    } else if (opcode == OPCODE_ite || opcode == OPCODE_case) {
+      branch(node, c, role, p, then);
+    } else {
+      evaluate(node, c, role, p, then);
+    }
+  }
+
+  /** Walks the conjuncts from i on. The one at index towards must lead to the target. */
+  private void conjoin(
+      SemanticNode[] all, int i, int towards, Context c, Role role, Path p, Consumer<Path> then) {
+    if (i == all.length) {
+      then.accept(p);
+      return;
+    }
+    Consumer<Path> rest = q -> conjoin(all, i + 1, towards, c, role, q, then);
+    walk(all[i], c, i == towards ? Role.TOWARDS : role, p, rest);
+  }
+
+  private void call(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    boolean isTarget = role == Role.TOWARDS && Syntax.name(node).equals(request.target);
+    Path called = p.with(q -> q.calls = append(p.calls, Json.string(Syntax.name(node))));
+    if (isTarget) {
+      called.call = node;
+      called.context = c;
+      if (!argumentsFit(called, false)) {
+        return;
+      }
+    }
+    OpDefNode definition = syntax.definition(node);
+    Context inner = tool.getOpContext(definition, node.getArgs(), c, true);
+    walk(definition.getBody(), inner, isTarget ? Role.INSIDE : role, called, then);
+  }
+
+  private void exists(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    current = node;
+    IContextEnumerator all = tool.contexts(node, c, state, p.next, EvalControl.Clear, NO_COSTS);
+    SemanticNode body = node.getArgs()[0];
+    String outcome = "empty";
+    for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
+      Path chosen = role == Role.INSIDE ? choose(node, bound, p) : p;
+      if (chosen == null) {
+        outcome = outcome == null ? null : "without the logged choice";
+        continue;
+      }
+      outcome = null;
+      if (role != Role.TOWARDS || request.explains || mayFit(body, bound, p)) {
+        walk(body, bound, role, chosen, then);
+      }
+    }
+    if (outcome != null) {
+      SemanticNode[] sets = node.getBdedQuantBounds();
+      blame(sets.length == 1 ? outcome : "false", sets.length == 1 ? sets[0] : node, c, p);
+    }
+  }
+
+  /** Adds the names that a quantifier has bound. It returns null if the log has other values. */
+  private Path choose(OpApplNode quantifier, Context bound, Path p) {
+    if (!request.labels && request.choices.length == 0) {
+      return p;
+    }
+    Map<String, Value> choices = new TreeMap<>(p.choices);
+    for (FormalParamNode[] names : quantifier.getBdedQuantSymbolLists()) {
+      for (FormalParamNode name : names) {
+        choices.putIfAbsent(name.getName().toString(), (Value) bound.lookup(name));
+      }
+    }
+    for (int i = 0; i < request.choices.length; i += 2) {
+      Value v = choices.get(request.choices[i].text);
+      if (v != null && !request.choices[i + 1].fits(v)) {
+        return null;
+      }
+    }
+    return p.with(q -> q.choices = choices);
+  }
+
+  /**
+   * Looks ahead to the calls of the target, and compares those arguments that are bound already.
+   * For example, in \E i \in S : \E j \in T : A(i, j), only the logged i needs the loop over T.
+   */
+  private boolean mayFit(SemanticNode node, Context c, Path p) {
+    if (!syntax.reaches(node, request.target)) {
+      return false;
+    }
+    if (node instanceof OpApplNode && syntax.definition((OpApplNode) node) != null) {
+      ExprOrOpArgNode[] operands = ((OpApplNode) node).getArgs();
+      boolean isTarget = Syntax.name((OpApplNode) node).equals(request.target);
+      for (int i = 0; isTarget && i < Math.min(operands.length, request.args.length); i++) {
+        if (Syntax.isBound(operands[i], c) && !request.args[i].isUnknown()) {
+          Value v = valueOf(operands[i], c, p);
+          if (v != null && !request.args[i].fits(v)) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+    return syntax.parts(node).stream().anyMatch(part -> mayFit(part, c, p));
+  }
+
+  /** Takes the branch of an IF or the first arm of a CASE whose condition holds. */
+  private void branch(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    for (SemanticNode[] arm : Syntax.arms(node)) {
+      if (arm[0] == null || holds(arm[0], c, p)) {
+        if (role == Role.TOWARDS && arm[0] != null && !syntax.reaches(arm[1], request.target)) {
+          blame("true", arm[0], c, p);
+        }
+        walk(arm[1], c, role, p, then);
+        return;
+      }
+      if (role == Role.TOWARDS && syntax.reaches(arm[1], request.target)) {
+        blame("false", arm[0], c, p);
+      }
+    }
+    evaluate(node, c, role, p, then); // TLC reports that no arm applies.
+  }
+
+  private boolean holds(SemanticNode condition, Context c, Path p) {
+    current = condition;
+    Value v = tool.eval(condition, c, state, p.next, EvalControl.Clear, NO_COSTS);
+    if (!(v instanceof BoolValue)) {
+      throw new IllegalArgumentException("the condition is " + v + ", expected TRUE or FALSE");
+    }
+    return ((BoolValue) v).val;
+  }
+
+  /** Has TLC evaluate a formula, which may give values to primed variables. */
+  private void evaluate(SemanticNode node, Context c, Role role, Path p, Consumer<Path> then) {
+    current = node;
+    StateVec results = new StateVec(1);
+    Action next = tool.getNextStateSpec();
+    tool.getNextStates(
+        next, node, ActionItemList.Empty, c, state, p.next.copy(), results, NO_COSTS);
+    if (results.size() == 0) {
+      blame("false", node, c, p);
+      if (request.waives && role == Role.INSIDE) {
+        passOver(node, p, then);
+      }
+    }
+    for (int i = 0; i < results.size(); i++) {
+      // TLC repeats a result for each disjunct of a guard that holds.
+      if (i == 0 || !isSame(results.elementAt(i), results.elementAt(i - 1))) {
+        Path longer = p.with(q -> q.progress++);
+        longer.next = results.elementAt(i);
+        then.accept(longer);
+      }
+    }
+  }
+
+  private static boolean isSame(TLCState a, TLCState b) {
+    return Arrays.stream(a.getVars()).allMatch(v -> a.lookup(v.getName()) == b.lookup(v.getName()));
+  }
+
+  /**
+   * Goes on after a false guard. A guard that reads no variable, such as m.type = "vote", is never
+   * waived: it says which arguments belong to the action, and not when the action may occur.
+   */
+  private void passOver(SemanticNode guard, Path p, Consumer<Path> then) {
+    if (Syntax.isAction(guard)) {
+      giveUp(waive(guard, p));
+    } else if (((LevelNode) guard).getLevel() == LevelConstants.VariableLevel) {
+      try {
+        then.accept(waive(guard, p));
+      } catch (RuntimeException e) { // The guard protected an expression such as Head(queue).
+        giveUp(waive(guard, p));
+      }
+    }
+  }
+
+  private static Path waive(SemanticNode guard, Path p) {
+    return p.with(q -> q.waived = append(p.waived, Json.place(guard)));
+  }
+
+  private void giveUp(Path p) {
+    found.accept(p.with(q -> q.next = null));
+  }
+
+  /** An argument with a primed variable may have no value until the path is complete. */
+  private boolean argumentsFit(Path p, boolean isComplete) {
+    ExprOrOpArgNode[] operands = p.call.getArgs();
+    if (request.args.length > 0 && request.args.length != operands.length) {
+      return false; // Another definition has the same name.
+    }
+    boolean fit = true;
+    for (int i = 0; fit && i < request.args.length; i++) {
+      if (!request.args[i].isUnknown()) {
+        Value v = valueOf(operands[i], p.context, p);
+        fit = v == null ? !isComplete : request.args[i].fits(v);
+      }
+    }
+    if (!fit && request.explains) {
+      Value[] values = arguments(p);
+      int nearness = 0;
+      for (int i = 0; i < values.length; i++) {
+        nearness += values[i] == null ? 0 : request.args[i].nearness(values[i]);
+      }
+      // Any call that was reached came further than a guard on the way to it.
+      request.obstacles.add(
+          Obstacles.CALL,
+          1_000_000 + nearness,
+          () -> Json.object("place", Json.place(p.call), "offered", Json.values(values)));
+    }
+    return fit;
+  }
+
+  /** Returns the arguments of the target on a path. */
+  Value[] arguments(Path p) {
+    SemanticNode[] operands = p.call == null ? new SemanticNode[0] : p.call.getArgs();
+    return Arrays.stream(operands).map(x -> valueOf(x, p.context, p)).toArray(Value[]::new);
+  }
+
+  /** Returns the value of an expression, or null if it has none at this point of the path. */
+  private Value valueOf(SemanticNode node, Context c, Path p) {
+    try {
+      TLCState next = p.next == null ? TLCState.Empty : p.next;
+      return node instanceof OpArgNode
+          ? null
+          : tool.eval(node, c, state, next, EvalControl.Clear, NO_COSTS);
+    } catch (RuntimeException e) {
+      return null;
+    }
+  }
+
+  /** Notes that a formula has ended a path, because it is false, for example. */
+  private void blame(String outcome, SemanticNode node, Context c, Path p) {
+    boolean isCalled = p.call != null || request.target.isEmpty();
+    request.obstacles.add(
+        isCalled ? Obstacles.GUARD : Obstacles.CALL,
+        p.progress,
+        () -> {
+          List<String> values = new ArrayList<>();
+          describe(node, c, p, values);
+          return Json.object(
+              "place", Json.place(node),
+              "outcome", Json.string(outcome),
+              "operands", Json.array(values));
+        });
+  }
+
+  /** Collects the values of the names and entries that a formula reads, such as term[n]. */
+  private void describe(SemanticNode node, Context c, Path p, List<String> values) {
+    if (!(node instanceof OpApplNode)) {
+      return;
+    }
+    OpApplNode application = (OpApplNode) node;
+    Value v = Syntax.isLookup(application) ? valueOf(node, c, p) : null;
+    if (v != null) {
+      values.add(Json.object("place", Json.place(node), "value", Json.value(v)));
+      return;
+    }
+    for (SemanticNode set : application.getBdedQuantBounds()) {
+      describe(set, c, p, values);
+    }
+    for (SemanticNode operand : application.getArgs()) {
+      describe(operand, c, p, values);
+    }
+  }
+
+  private static List<String> append(List<String> list, String element) {
+    List<String> longer = new ArrayList<>(list);
+    longer.add(element);
+    return longer;
+  }
+}

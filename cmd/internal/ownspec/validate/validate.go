@@ -1,0 +1,251 @@
+package validate
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/internal/steplog"
+)
+
+// Options say what the logs leave open.
+type Options struct {
+	// Unlogged lists the actions that may occur without a line.
+	Unlogged []string
+	// Gap is the largest number of such steps in a row.
+	Gap int
+	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
+	Skew *time.Duration
+	// Patience is how long the search may go on without explaining a further line.
+	Patience time.Duration
+	// Progress is told how many steps have been explained. It must not be nil.
+	Progress func(done, total int)
+}
+
+// Result is the verdict on the logs of one run.
+type Result struct {
+	Status runner.Status
+	// Reason says in one line why the logs have not passed.
+	Reason string
+	// Details has further lines for people.
+	Details []string
+	// Steps counts the lines that are steps.
+	Steps int
+	// Explained lists the steps that were explained, in the order of the behaviour that was found.
+	Explained []Entry
+	// Blocked lists the lines that could have come next, with the culprits first.
+	Blocked []Blocked
+	// Worth is what the logs have covered.
+	Worth Worth
+}
+
+// Entry is a line of a log with the node that it belongs to.
+type Entry struct {
+	*steplog.Event
+	// Lane is the name of the node, or else of the file.
+	Lane string
+}
+
+// validator is one call of Run.
+type validator struct {
+	spec    *stepper.Stepper
+	options Options
+	logs    []*steplog.Log
+	streams []steplog.Stream
+	// total counts the events of all streams.
+	total int
+	// unloggedSteps has an event for each action that may occur without a line.
+	unloggedSteps []*steplog.Event
+	answers       map[question][]stepper.Step
+	result        *Result
+}
+
+// Run validates the logs of one run of a system. An error means that TLC could not evaluate the
+// specification, or that the evaluator was interrupted or has reached a limit.
+func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, error) {
+	v := &validator{
+		spec: spec, options: options, logs: logs, streams: steplog.Streams(logs),
+		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
+	}
+	v.total = lists.Sum(v.streams, func(s steplog.Stream) int { return len(s.Events) })
+	v.result.Steps, v.result.Worth = v.total, worthOf(spec.Outline, logs)
+	for _, action := range options.Unlogged {
+		v.unloggedSteps = append(v.unloggedSteps, &steplog.Event{Call: steplog.Call{Action: action}})
+	}
+	if !v.result.Worth.constrains {
+		v.undecided(`the logs constrain nothing: no step has an "action" of the spec or a value in ` +
+			`"state"`)
+		v.result.Details = v.result.Worth.aboutLines()
+		return v.result, nil
+	}
+	starts, isPartial, err := v.starts()
+	if err != nil || len(starts) == 0 {
+		return v.result, err
+	}
+	if err := v.decide(starts); err != nil {
+		return nil, err
+	}
+	if isPartial && v.result.Status == runner.Failed {
+		v.undecided("only the first %d initial states were tried; begin the log with "+
+			`{"action":"Init","state":{...}}. From those: %s`, len(starts), v.result.Reason)
+	}
+	return v.result, nil
+}
+
+func (v *validator) undecided(format string, args ...any) {
+	v.result.Status, v.result.Reason = runner.Undecided, fmt.Sprintf(format, args...)
+}
+
+// starts returns a point for each initial state that fits every Init line. If there is none, it
+// records the rejection.
+func (v *validator) starts() (starts []*point, isPartial bool, err error) {
+	var lines []*steplog.Event
+	for _, log := range v.logs {
+		lines = append(lines, lists.Filter(log.Events, func(e *steplog.Event) bool {
+			return e.IsInitial
+		})...)
+	}
+	if len(lines) == 0 {
+		lines = []*steplog.Event{{}}
+	}
+	answer, err := v.spec.Initial(stepper.Query{State: lines[0].State, Explain: true})
+	isPartial = answer.Partial
+	for i, line := range lines {
+		if i > 0 && err == nil {
+			answer, err = v.spec.Keep(answer.Steps, line.State)
+		}
+		if err != nil {
+			return nil, false, err
+		}
+		if len(answer.Steps) > 0 {
+			continue
+		}
+		why := v.spec.Explain(answer.Obstacle, line, "the log").Summary
+		if answer.Obstacle.Stage == 0 {
+			return nil, false, errors.New("no state satisfies the spec's initial predicate")
+		} else if line.File == "" {
+			return nil, false, fmt.Errorf("the spec has no sound initial state: %s", why)
+		}
+		v.result.Status = runner.Failed
+		v.result.Reason = fmt.Sprintf("%s: no initial state fits: %s", line.Where(), why)
+		if isPartial {
+			v.undecided("%s; not all initial states were tried", v.result.Reason)
+		}
+		return nil, false, nil
+	}
+	at := make([]int, len(v.streams))
+	return lists.Map(answer.Steps, func(step stepper.Step) *point {
+		return &point{state: step.To, at: at}
+	}), isPartial, nil
+}
+
+// A rejection in the order of the wall clocks is followed by a search in any order. That search may
+// have no end, so it gets this many points beyond one for each line, and this much patience.
+const (
+	anyOrderPoints   = 20_000
+	anyOrderPatience = 5 * time.Second
+)
+
+// decide searches, and records the verdict.
+func (v *validator) decide(starts []*point) error {
+	s := &search{validator: v, skew: v.options.Skew, budget: pointsMax, patience: v.options.Patience}
+	trustsClocks := s.skew == nil && v.hasOnlyWallClocks()
+	if trustsClocks {
+		s.skew = new(time.Duration)
+	}
+	if err := s.run(starts); err != nil {
+		return err
+	}
+	v.follow(s.furthest[0])
+	if s.isAccepted() {
+		v.result.Details = v.result.Worth.Lines()
+		return nil
+	}
+	if err := s.blame(); err != nil {
+		return err
+	}
+	if !s.isExhausted {
+		v.undecided("the search gave up after %d of %d steps; log clocks, arguments or more state, or "+
+			"raise --time. It was stuck at %s", s.furthest[0].done, v.total, v.result.Reason)
+		return nil
+	}
+	for k, stream := range v.streams {
+		if len(v.streams) > 1 && stream.Log.CutAt > 0 && s.reach[k] == len(stream.Events) {
+			v.undecided("%s:%d is cut off, and the lost step may explain %s", stream.Log.Path,
+				stream.Log.CutAt, v.result.Reason)
+			return nil
+		}
+	}
+	if trustsClocks {
+		return v.doubtClocks(starts)
+	}
+	return nil
+}
+
+// hasOnlyWallClocks reports whether wall clocks are the best evidence of the order of the streams.
+func (v *validator) hasOnlyWallClocks() bool {
+	return lists.Count(v.streams, func(s steplog.Stream) bool {
+		return slices.ContainsFunc(s.Events, func(e *steplog.Event) bool {
+			return e.Clock.Logical == nil && !e.Clock.Wall.IsZero()
+		})
+	}) > 1
+}
+
+// doubtClocks revises a rejection that has assumed exact wall clocks.
+func (v *validator) doubtClocks(starts []*point) error {
+	s := &search{validator: v, budget: v.total + anyOrderPoints, patience: anyOrderPatience}
+	if err := s.run(starts); err != nil {
+		return err
+	}
+	switch {
+	case s.isAccepted():
+		v.undecided("the logs fit only in another order than that of their times; add --skew %v if the "+
+			"clocks may differ so much, or --skew 0s if they agree. By the times: %s",
+			skewOf(s.furthest[0]), v.result.Reason)
+	case !s.isExhausted:
+		v.result.Details = append(v.result.Details, "this verdict assumes that the nodes' "+
+			"clocks agree; if they do not, say by how much with --skew")
+	}
+	return nil
+}
+
+// skewOf returns a difference between clocks that allows the order of a behaviour.
+func skewOf(end *point) (skew time.Duration) {
+	var earliest time.Time // Of the later events.
+	for p := end; p.before != nil; p = p.before {
+		switch t := p.move.event.Clock.Wall; {
+		case t.IsZero():
+		case earliest.IsZero(), t.Before(earliest):
+			earliest = t
+		default:
+			skew = max(skew, t.Sub(earliest))
+		}
+	}
+	return skew.Truncate(time.Millisecond) + time.Millisecond
+}
+
+// follow records the behaviour that ends at a point.
+func (v *validator) follow(end *point) {
+	for p := end; p.before != nil; p = p.before {
+		if p.move.stream != unlogged {
+			v.result.Explained = append(v.result.Explained, v.entry(p.move))
+		}
+		if len(p.calls) > 0 || p.state != p.before.state {
+			for _, action := range v.spec.LeavesAmong(p.calls) {
+				v.result.Worth.Occurred[action]++
+			}
+		}
+	}
+	slices.Reverse(v.result.Explained)
+}
+
+func (v *validator) entry(m move) Entry {
+	if m.event.Node != "" {
+		return Entry{m.event, m.event.Node}
+	}
+	return Entry{m.event, v.streams[m.stream].Name}
+}

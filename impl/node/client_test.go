@@ -176,13 +176,49 @@ func (c *tester) createTopic(
 	return err
 }
 
-// send appends messages, at most once, and returns the offset of the first.
-func (c *tester) send(stream string, partition uint32, messages ...string) (
+// send appends messages once, and returns the offset of the first. A stall of the machine's disk
+// can cause a view change in any test, and leave the outcome unknown. send then looks for the
+// messages, and repeats them if they are missing.
+func (c *tester) send(stream string, partition uint32, messages ...string) (uint64, error) {
+	id := wire.Uint128{Lo: rand.Uint64() | 1, Hi: rand.Uint64()}
+	for {
+		offset, err := c.sendWithID(stream, partition, id, messages)
+		if !errors.Is(err, client.ErrUnknown) {
+			return offset, err
+		}
+		if offset, found, err := c.find(stream, partition, id); found || err != nil {
+			return offset, err
+		}
+	}
+}
+
+// trySend makes one attempt to append a message, whose outcome may be unknown.
+func (c *tester) trySend(stream string, partition uint32, message string) (uint64, error) {
+	return c.sendWithID(stream, partition, wire.Uint128{}, []string{message})
+}
+
+// find returns the offset of the first message with an ID.
+func (c *tester) find(stream string, partition uint32, id wire.Uint128) (uint64, bool, error) {
+	for from := uint64(0); ; {
+		messages, err := c.pollMessages(protocol.CodePoll.Linearizable(), stream, partition, from, 1000)
+		if err != nil || len(messages) == 0 {
+			return 0, false, err
+		}
+		for _, m := range messages {
+			if m.ID == id {
+				return m.Offset, true, nil
+			}
+			from = m.Offset + 1
+		}
+	}
+}
+
+func (c *tester) sendWithID(stream string, partition uint32, id wire.Uint128, messages []string) (
 	uint64, error,
 ) {
 	var b batch.Builder
 	for _, m := range messages {
-		if err := b.Append(batch.Message{Payload: []byte(m)}); err != nil {
+		if err := b.Append(batch.Message{ID: id, Payload: []byte(m)}); err != nil {
 			return 0, err
 		}
 	}
@@ -201,22 +237,10 @@ func (c *tester) send(stream string, partition uint32, messages ...string) (
 	return reply.Confirmations[0].BaseOffset, nil
 }
 
-// sendOnce appends a message; where the outcome is unknown it looks whether it is there, at the
-// end, and sends it again if not. There must be no other producer.
+// sendOnce appends a message to partition 0.
 func (c *tester) sendOnce(stream string, message string) error {
-	for {
-		_, err := c.send(stream, 0, message)
-		if !errors.Is(err, client.ErrUnknown) {
-			return err
-		}
-		messages, err := c.pollStrictly(stream, 0, 1<<20)
-		if err != nil {
-			return err
-		}
-		if n := len(messages); n > 0 && messages[n-1] == message {
-			return nil
-		}
-	}
+	_, err := c.send(stream, 0, message)
+	return err
 }
 
 // primaryOf returns the port at which the client is told to find the primary of partition 0; 0
@@ -247,6 +271,17 @@ func (c *tester) pollStrictly(stream string, partition, count uint32) ([]string,
 func (c *tester) pollAs(
 	code protocol.Code, stream string, partition uint32, from uint64, count uint32,
 ) ([]string, error) {
+	messages, err := c.pollMessages(code, stream, partition, from, count)
+	var payloads []string
+	for _, m := range messages {
+		payloads = append(payloads, string(m.Payload))
+	}
+	return payloads, err
+}
+
+func (c *tester) pollMessages(
+	code protocol.Code, stream string, partition uint32, from uint64, count uint32,
+) ([]batch.Message, error) {
 	payload, err := c.do(code, &protocol.Poll{
 		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.ID(1)},
 		Stream:   protocol.Named(stream), Topic: protocol.Named(topicName),
@@ -260,14 +295,14 @@ func (c *tester) pollAs(
 	if err := protocol.Decode(payload, &reply); err != nil {
 		return nil, err
 	}
-	var messages []string
+	var messages []batch.Message
 	for rest := reply.Batches; len(rest) > 0; {
 		b, behind, err := batch.DecodeFirst(rest)
 		if err != nil {
 			return nil, err
 		}
 		for m := range b.Messages() {
-			messages = append(messages, string(m.Payload))
+			messages = append(messages, m)
 		}
 		rest = behind
 	}

@@ -209,7 +209,7 @@ func (l *link) addresses() []string {
 	return append(slices.Clone(listed), configured[l.to])
 }
 
-// abandoned returns the address that the peer has left for good, if it has moved.
+// abandoned returns the address that the peer has left permanently, if it has moved.
 func (l *link) abandoned() (address string, moved bool) {
 	if store := l.mesh.config.Members; store != nil {
 		if member := store.Current().Member(l.to); member != nil && member.Arrived {

@@ -102,9 +102,8 @@ func (d *Detector) updateRoute(node wire.ReplicaID, mayRelay bool, now *Verdict)
 	r.met = r.met || routed
 	r.unrouted = since(r.unrouted, routed)
 
-	// The kernel closes the connections of a process that has ended, so no timeout is needed. Half an
-	// interval is enough to replace a connection that was merely reset.
-	ended := r.met && !routed && min(r.disconnected, r.silent) > c.Interval/2
+	// The kernel closes the connections of a process that has ended, so no timeout is needed.
+	ended := r.met && !routed && min(r.disconnected, r.silent) > c.reconnectTicks()
 	up := routed || d.Verdict().Up.Has(node) && r.unrouted <= c.graceTicks() && !ended
 	now.Up.AddIf(up, node)
 
@@ -114,7 +113,7 @@ func (d *Detector) updateRoute(node wire.ReplicaID, mayRelay bool, now *Verdict)
 	case !up:
 		r.avoidLink, r.distanceLife = 0, 0
 		d.roundTrips[node].Store(unmeasured)
-	case r.worse > 2*c.Interval: // Each end of a new link may wait one interval for a heartbeat.
+	case r.worse > c.bypassTicks():
 		r.avoidLink = c.memoryTicks()
 	default:
 		r.avoidLink = max(r.avoidLink-1, 0)

@@ -49,6 +49,14 @@ func (c Times) linkTicks() int { return max(2*c.Interval, min(3*c.Interval, c.Ti
 // peer up to one interval apart, and a view change needs the verdict of the last of them.
 func (c Times) graceTicks() int { return max(c.Timeout-c.Interval-c.linkTicks(), 0) }
 
+// reconnectTicks is how long a peer stays up after its connections have closed (0.1 s). That is
+// enough to replace a connection that was merely reset.
+func (c Times) reconnectTicks() int { return c.Interval / 2 }
+
+// bypassTicks is how long a link may be worse than a relay before it is bypassed (0.4 s). Each end
+// of a new link may wait one interval for a heartbeat.
+func (c Times) bypassTicks() int { return 2 * c.Interval }
+
 func (c Times) memoryTicks() int { return memoryTimeouts * c.Timeout }
 
 func (c Times) recoveryTicks() int { return recoveryTimeouts * c.Timeout }

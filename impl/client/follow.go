@@ -35,7 +35,7 @@ func (c *Client) cachedAddress(at route) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r, found := c.routes[at]
-	if !found || c.options.failedSince(r.address, r.chosen) {
+	if !found || c.options.selector.FailedSince(r.address, r.chosen) {
 		return ""
 	}
 	// Apache Iggy's nodes forward nothing, and do not know the query.
@@ -65,11 +65,11 @@ func (c *Client) followPrimary(at route, from string) {
 		return
 	}
 	o, primary := &c.options, hostPort(found.Address, found.TCP)
-	if primary == from || o.avoids(primary) || o.loginRefused.Load() {
+	if primary == from || o.selector.Avoids(primary) || o.loginRefused.Load() {
 		return
 	}
 	if !c.servesAt(primary) {
-		o.noteFailure(primary)
+		o.selector.NoteFailure(primary)
 		return
 	}
 	c.mu.Lock()

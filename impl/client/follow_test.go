@@ -45,7 +45,7 @@ func TestARouteInUseFollowsItsPrimary(t *testing.T) {
 func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 	t.Parallel()
 	for name, fail := range map[string]func(c *Client, node string){
-		"an earlier failure": func(c *Client, node string) { c.options.noteFailure(node) },
+		"an earlier failure": func(c *Client, node string) { c.options.selector.NoteFailure(node) },
 		"a closed port": func(c *Client, _ string) {
 			c.options.Dial = func(context.Context, string) (net.Conn, error) {
 				return nil, syscall.ECONNREFUSED
@@ -57,21 +57,21 @@ func TestARouteDoesNotReturnToANodeThatHasFailed(t *testing.T) {
 		fail(c, primary)
 		c.followPrimary(followed, outdated)
 		assert.Equal(t, outdated, c.routes[followed].address, name)
-		assert.True(t, c.options.avoids(primary), name)
+		assert.True(t, c.options.selector.Avoids(primary), name)
 	}
 }
 
 func TestAFailureOfANodeEndsAllRoutesToIt(t *testing.T) {
 	t.Parallel()
 	c, outdated, primary := withOutdatedRoute(t)
-	c.options.noteFailure(outdated)
+	c.options.selector.NoteFailure(outdated)
 	assert.Equal(t, primary, c.address(t.Context(), followed, 0, ""))
 }
 
 func TestAnAvoidedPrimaryIsUsedOnlyIfTheOthersAreOfNoUse(t *testing.T) {
 	t.Parallel()
 	c, _, primary := withOutdatedRoute(t)
-	c.options.noteFailure(primary)
+	c.options.selector.NoteFailure(primary)
 	assert.NotEqual(t, primary, c.unlessAvoided(primary, 1))
 	assert.Equal(t, primary, c.unlessAvoided(primary, 2))
 	assert.NotEqual(t, primary, c.unlessAvoided(primary, 3), "the primary may be of no use too")

@@ -45,7 +45,7 @@ func (o *Options) checkCluster(ctx context.Context, address string, frame []byte
 	used, confirmed := c.id, slices.Clone(c.confirmed)
 	c.mu.Unlock()
 	if !used.IsZero() && found != used && !o.hasReplaced(ctx, found, used, address, confirmed) {
-		o.noteFailure(address) // It answers pings, so no race would show that.
+		o.selector.NoteFailure(address) // It answers pings, so no race would show that.
 		return errOtherCluster
 	}
 	c.mu.Lock()

@@ -235,7 +235,7 @@ func (l *link) limit(ctx context.Context) func() {
 	stop := context.AfterFunc(ctx, func() { interrupt(conn) })
 	unwatch := func() {}
 	if !held {
-		unwatch = l.options.watch(l.address, l.session.movable(), func() { interrupt(conn) })
+		unwatch = l.options.selector.Watch(l.address, l.session.movable(), func() { interrupt(conn) })
 	}
 	return func() { stop(); unwatch(); _ = conn.SetDeadline(time.Time{}) }
 }

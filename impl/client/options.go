@@ -12,10 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/singleflight"
-
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/selector"
 )
 
 // A client cannot tell a slow node from a dead one, so timeouts decide when it tries another node.
@@ -51,12 +50,8 @@ type Options struct {
 	// Dial opens a connection; by default TCP, then TLS if that is set.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
-	// failures maps an address to the time at which its node last failed the client.
-	failures *sync.Map
-	// pings has the pings that are in flight, by address.
-	pings *singleflight.Group
-	// races maps a raceKey to the race that is in flight or has just ended.
-	races *sync.Map
+	// selector decides when a request leaves its node, and remembers which nodes to avoid.
+	selector *selector.Selector
 	// loginRefused reports that the cluster has refused the last login, as after a change of password.
 	loginRefused *atomic.Bool
 	// nodes has the addresses of the roster as its keys.
@@ -82,8 +77,8 @@ func (o *Options) withDefaults() error {
 	orElse(&o.Pause, 50*time.Millisecond)
 	orElse(&o.PauseMax, 500*time.Millisecond)
 	orElse(&o.Patience, 2*time.Second)
-	o.failures, o.races, o.nodes = &sync.Map{}, &sync.Map{}, &sync.Map{}
-	o.pings, o.loginRefused = &singleflight.Group{}, &atomic.Bool{}
+	o.selector = selector.New(environment{o}, o.probeDelay())
+	o.nodes, o.loginRefused = &sync.Map{}, &atomic.Bool{}
 	o.cluster = &clusterIdentity{}
 	if o.Dial == nil {
 		o.Dial = o.dial

@@ -7,39 +7,23 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/selector"
 )
 
 // A ping uses a connection of its own, and needs no login. It therefore tests a node and the path
 // to it even while the cluster has no primary.
 
-type pingResult uint8
-
-const (
-	// pingRefused means that the node advises against itself, or has closed the connection.
-	pingRefused pingResult = iota + 1
-	pingHealthy
-	pingTimedOut
-)
-
-// sharedPing lets callers share a ping that is in flight, because a connection for each slow
-// request would add to the load of a busy node.
-func (o *Options) sharedPing(address string) pingResult {
-	shared, _, _ := o.pings.Do(address, func() (any, error) { return o.ping(address), nil })
-	result, _ := shared.(pingResult)
-	return result
-}
-
-func (o *Options) ping(address string) pingResult {
-	deadline := time.Now().Add(o.pingLimit())
+func (o *Options) ping(address string, limit time.Duration) selector.PingResult {
+	deadline := time.Now().Add(limit)
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	switch {
 	case o.reportsHealth(ctx, address):
-		return pingHealthy
+		return selector.Healthy
 	case time.Now().Before(deadline):
-		return pingRefused
+		return selector.Refused
 	}
-	return pingTimedOut
+	return selector.TimedOut
 }
 
 func (o *Options) reportsHealth(ctx context.Context, address string) bool {

@@ -117,7 +117,7 @@ func (l *link) guard(ctx context.Context) (stop func()) {
 	p, began, stopped := l.pipe, time.Now(), make(chan struct{})
 	deadline, _ := ctx.Deadline()
 	timer := time.AfterFunc(min(lazy.Grace, l.options.Silence, deadline.Sub(began)), func() {
-		defer l.options.watch(l.address, !l.options.Unnumbered, func() { interrupt(p.conn) })()
+		defer l.options.selector.Watch(l.address, !l.options.Unnumbered, func() { interrupt(p.conn) })()
 		for err := error(nil); p.fail(err) == nil; {
 			p.mu.Lock()
 			left := l.options.Silence - min(time.Since(began), time.Since(p.heard))

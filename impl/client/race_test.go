@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/selector"
 )
 
 // pingedNode answers pings.
@@ -90,7 +91,7 @@ func TestTheFirstHealthyNodeToAnswerIsTheSubstitute(t *testing.T) {
 		"there is no other one": {[]pingedNode{muteNode}, "", "", 0},
 	} {
 		dials := withNodes(t, tc.nodes, func(o *Options) {
-			o.noteFailure(tc.avoided)
+			o.selector.NoteFailure(tc.avoided)
 			var callers sync.WaitGroup
 			for range 10 {
 				callers.Go(func() {
@@ -98,9 +99,9 @@ func TestTheFirstHealthyNodeToAnswerIsTheSubstitute(t *testing.T) {
 				})
 			}
 			callers.Wait()
-			assert.Equal(t, tc.want != "", o.avoids("a"), name)
-			<-time.After(avoidance)
-			assert.False(t, o.avoids("a"), name)
+			assert.Equal(t, tc.want != "", o.selector.Avoids("a"), name)
+			<-time.After(selector.Avoidance)
+			assert.False(t, o.selector.Avoids("a"), name)
 		})
 		assert.Equal(t, tc.pings, dials, "%s: the callers share their pings", name)
 	}
@@ -110,7 +111,7 @@ func TestAFailureOutdatesARaceThatTheNodeHasWon(t *testing.T) {
 	t.Parallel()
 	withNodes(t, []pingedNode{nearNode, fartherNode}, func(o *Options) {
 		assert.Empty(t, o.substituteFor(context.Background(), "a"))
-		o.noteFailure("a")
+		o.selector.NoteFailure("a")
 		assert.Equal(t, "b", o.substituteFor(context.Background(), "a"))
 	})
 }
@@ -135,14 +136,14 @@ func TestOnlyAMovableRequestLeavesItsNodeEarly(t *testing.T) {
 		for movable, want := range map[bool]time.Duration{true: tc.movable, false: tc.other} {
 			withNodes(t, tc.nodes, func(o *Options) {
 				began, left := time.Now(), make(chan struct{})
-				stop := o.watch("a", movable, func() { close(left) })
+				stop := o.selector.Watch("a", movable, func() { close(left) })
 				select {
 				case <-left:
 				case <-time.After(stays):
 				}
 				stop()
 				assert.WithinDuration(t, began.Add(want), time.Now(), 10*ms, "%s, movable %v", name, movable)
-				assert.Equal(t, want != stays, o.avoids("a"), name)
+				assert.Equal(t, want != stays, o.selector.Avoids("a"), name)
 			})
 		}
 	}
@@ -176,4 +177,17 @@ func TestARequestIsMovableUnlessItCouldBeLostOrDuplicated(t *testing.T) {
 			assert.Equal(t, want && !unnumbered, s.movable(), code)
 		}
 	}
+}
+
+func TestSlowRequestsShareOnePing(t *testing.T) {
+	t.Parallel()
+	dials := withNodes(t, []pingedNode{muteNode}, func(o *Options) {
+		var requests sync.WaitGroup
+		for range 50 {
+			requests.Add(1)
+			o.selector.Watch("a", false, requests.Done)
+		}
+		requests.Wait()
+	})
+	assert.Equal(t, 1, dials)
 }

@@ -55,7 +55,7 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 		}
 		last.note(address, began, outcome)
 		if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
-			c.options.noteFailure(address) // It may answer pings, but the request does not get through.
+			c.options.selector.NoteFailure(address) // It may answer pings, but the request does not get through.
 		}
 		c.forget(at)
 		l.wait(ctx, c.options.Pause)
@@ -126,10 +126,10 @@ func (c *Client) address(ctx context.Context, at route, tries int, failed string
 // unlessAvoided returns the primary, unless the client avoids it. The attempts then go round the
 // other nodes, and the primary comes last in each round.
 func (c *Client) unlessAvoided(primary string, tries int) string {
-	if !c.options.avoids(primary) {
+	if !c.options.selector.Avoids(primary) {
 		return primary
 	}
-	round := append(slices.DeleteFunc(c.candidates(), c.options.avoids), primary)
+	round := append(slices.DeleteFunc(c.candidates(), c.options.selector.Avoids), primary)
 	return round[tries%len(round)]
 }
 

@@ -119,7 +119,7 @@ func (c *Client) nodesAfter(address string) []string {
 	}
 	var preferred, avoided []string
 	for _, other := range all {
-		if c.options.avoids(other) {
+		if c.options.selector.Avoids(other) {
 			avoided = append(avoided, other)
 		} else {
 			preferred = append(preferred, other)

@@ -19,6 +19,8 @@ type connected struct {
 	paused bool
 	// served counts the connections that a process still serves.
 	served int
+	// selection chooses its nodes in the lasting phase.
+	selection *selection
 }
 
 // connectedTicks is how long such a client waits for a frame: longer than a process lets it.
@@ -29,7 +31,7 @@ func (c *client) newConnected(token string) *connected {
 		Version: protocol.Version{Protocol: protocol.ProtocolVersion, Library: "sim", Release: "1"},
 		Token:   token,
 	})
-	return &connected{session: library.NewSession(library.SessionConfig{
+	return &connected{selection: newSelection(c), session: library.NewSession(library.SessionConfig{
 		Client: wire.ClientID{Hi: 2, Lo: uint64(c.place) + 1}, Login: login, Unnumbered: c.unnumbered(),
 	})}
 }
@@ -49,6 +51,7 @@ func (c *client) submit() {
 		r.Code = protocol.CodeOf(c.request.Operation)
 		r.Body = c.addressed(r.Code)
 	}
+	c.connected.selection.movable = c.reading || c.group == keeper && c.actor == nil
 	c.follow(c.connected.session.Submit(r), nil)
 	if c.busy && c.connected.connection == nil {
 		c.connect()
@@ -102,7 +105,14 @@ func (c *client) persist() {
 // connect tries the next process.
 func (c *client) connect() {
 	s, k := c.s, c.connected
-	c.target = s.nextTarget(c.target)
+	target, decided := s.nextTarget(c.target), true
+	if s.lasting != nil {
+		target, decided = k.selection.nextTarget()
+	}
+	if !decided {
+		return
+	}
+	c.target = target
 	c.sendAt = s.schedule.Now + s.chances.clients.Between(1, 10)
 	if p := s.computers[c.target]; p.Up && !s.network.ClientsCut[p.ID] {
 		k.connection = p.accept(c)
@@ -139,6 +149,7 @@ func (c *client) onFrame(frame []byte, last bool) {
 // follow does what the session says, after a reply if there was one.
 func (c *client) follow(out library.Output, reply *wire.Reply) {
 	s, k := c.s, c.connected
+	k.selection.unwatch()
 	if out.LoginFailed != nil {
 		s.fail(FailReply, "client %d: %v", c.place, out.LoginFailed)
 		return
@@ -156,6 +167,9 @@ func (c *client) follow(out library.Output, reply *wire.Reply) {
 	case out.Send != nil:
 		k.paused, c.sendAt = false, s.schedule.Now+connectedTicks
 		k.connection.carry(toProcess, out.Send)
+		if s.lasting != nil {
+			k.selection.watch()
+		}
 	case out.Pause != 0:
 		k.paused, c.sendAt = true, s.schedule.Now+s.chances.clients.Between(1, 30)
 	}

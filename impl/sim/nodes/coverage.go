@@ -107,12 +107,14 @@ const (
 	brokerReturned     = "catalogue_back" // on a new disk
 	brokerRelayed      = "relayed"        // a hop of a message between two nodes without a link
 	brokerAsleep       = "asleep"         // a tick of a process that passes over a group
+	brokerPingRefused  = "ping_refused"   // a node advises a client against itself
+	brokerLeft         = "client_left"    // the client's rule ends a wait for a node
 )
 
 var brokerNames = []string{
 	brokerPassedOn, brokerLogin, brokerRouted, brokerNotCommitted, brokerUnknown, brokerEvicted,
 	brokerProposed, brokerAbsent, brokerReturned, brokerAsleep, brokerRelayed,
-	brokerHandover, brokerGap,
+	brokerHandover, brokerGap, brokerPingRefused, brokerLeft,
 }
 
 // kindNames are the kinds of reads at level linearizable.

@@ -59,7 +59,8 @@
 // stays put for a time, and views may rise only by a bound (lasting.go). Runs of fewer than three
 // nodes, runs below the highest feature level (plan_level.go) and runs with Options.Only skip this.
 //
-// In half of these runs the faults begin in an unsettled cluster (lasting_onset.go).
+// In half of these runs the faults begin in an unsettled cluster (lasting_onset.go). Clients with a
+// connection choose their nodes by the rule of the Go client (client_selector.go).
 //
 // The faults then heal once more, and all nodes must catch up. Finally the clients' histories of
 // values, messages, offsets and names must be linearizable.

@@ -30,6 +30,8 @@ const (
 // lastingPhase is the state of that phase.
 type lastingPhase struct {
 	faults lastingFaults
+	// began is the tick at which the faults began.
+	began int
 	// firstViews are the groups' views at the start, views the highest since, at the healthy nodes.
 	firstViews, views map[wire.GroupID]wire.View
 	// steadySince is the tick of the last view change, and rounds counts the rounds since.
@@ -56,7 +58,9 @@ func (s *simulation) runLastingPhase() {
 	if s.lastingFaults.roughOnset {
 		s.runRoughOnset()
 	}
-	phase := &lastingPhase{faults: s.lastingFaults, views: map[wire.GroupID]wire.View{}}
+	phase := &lastingPhase{
+		faults: s.lastingFaults, began: s.schedule.Now, views: map[wire.GroupID]wire.View{},
+	}
 	s.lasting = phase
 	phase.faults.begin(s)
 	phase.watchViews(s)
@@ -64,7 +68,7 @@ func (s *simulation) runLastingPhase() {
 	phase.nextRound = s.schedule.Now + s.chances.lasting.Between(1, roundPauseMax)
 	phase.draining = phase.faults.roughOnset
 	s.healedChunks = 0
-	for began := s.schedule.Now; s.result.Failure == nil; {
+	for s.result.Failure == nil {
 		phase.faults.apply(s)
 		s.tick()
 		phase.watchViews(s)
@@ -73,7 +77,7 @@ func (s *simulation) runLastingPhase() {
 		if steady && phase.rounds >= steadyRounds {
 			break
 		}
-		if took := s.schedule.Now - began; took > s.patience() {
+		if took := s.schedule.Now - phase.began; took > s.patience() {
 			s.fail(FailStalled, "%d ticks with a healthy quorum (%s): %s, and a view last changed "+
 				"at tick %d; %s", took, &phase.faults, owed, phase.steadySince, s.states())
 		}

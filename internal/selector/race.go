@@ -1,0 +1,122 @@
+package selector
+
+import "sync"
+
+// A race finds the first node to report good health. It pings each group of nodes a head start
+// after the one before, or as soon as all earlier pings have failed.
+
+// raceKey says which callers may share a race. One that a node has won is outdated once that node
+// is avoided.
+type raceKey struct {
+	current string
+	avoided bool
+}
+
+// FindSubstitute calls done with the node to use instead of the current one, or with "" if none is
+// better. Callers share a result for a head start, so that their retries do not flood the cluster.
+func (s *Selector) FindSubstitute(current string, done func(substitute string)) {
+	key := raceKey{current, s.Avoids(current)}
+	substitute, created := findOrCreate(&s.mu, s.races, key)
+	substitute.then(done)
+	if !created {
+		return
+	}
+	r := &race{selector: s, groups: s.startingOrder(current)}
+	r.winner.then(func(winner string) {
+		if winner == current {
+			winner = ""
+		}
+		if winner != "" {
+			s.NoteFailure(current)
+		}
+		s.environment.After(s.headStart(), func() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			delete(s.races, key)
+		})
+		substitute.resolve(winner)
+	})
+	r.start(0)
+}
+
+// startingOrder returns the groups of nodes in a race. Nodes that are avoided come last.
+func (s *Selector) startingOrder(current string) [][]string {
+	var others, avoided []string
+	for _, address := range s.environment.Nodes() {
+		switch {
+		case address == current:
+		case s.Avoids(address):
+			avoided = append(avoided, address)
+		default:
+			others = append(others, address)
+		}
+	}
+	switch {
+	case len(others)+len(avoided) == 0:
+		return nil
+	case s.Avoids(current):
+		return [][]string{others, {current}, avoided}
+	}
+	return [][]string{{current}, others, avoided}
+}
+
+// race is one search for a better node.
+type race struct {
+	selector *Selector
+	// groups are the nodes in the order in which they start.
+	groups [][]string
+	// winner becomes the first healthy node, or "" if none answers in time.
+	winner future[string]
+
+	// mu guards the fields below.
+	mu sync.Mutex
+	// next is the index of the group that starts next. It is past the groups once the race is over.
+	next int
+	// inFlight counts the pings that have not failed.
+	inFlight int
+}
+
+// start pings a group, unless it has already started or the race is over.
+func (r *race) start(group int) {
+	r.mu.Lock()
+	due := group == r.next
+	if due {
+		r.next++
+	}
+	if due && group < len(r.groups) {
+		r.inFlight += len(r.groups[group])
+	}
+	idle := r.inFlight == 0
+	r.mu.Unlock()
+
+	switch {
+	case !due:
+	case group >= len(r.groups):
+		r.winner.resolve("")
+	case idle:
+		r.start(group + 1)
+	default:
+		r.selector.environment.After(r.selector.headStart(), func() { r.start(group + 1) })
+		for _, address := range r.groups[group] {
+			r.selector.ping(address).then(func(result PingResult) { r.onPing(address, result) })
+		}
+	}
+}
+
+// onPing ends the race if the node is healthy. Otherwise it may let the next group start early.
+func (r *race) onPing(address string, result PingResult) {
+	r.mu.Lock()
+	if result == Healthy {
+		r.next = len(r.groups) + 1
+	} else {
+		r.inFlight--
+	}
+	idle, next := r.inFlight == 0, r.next
+	r.mu.Unlock()
+
+	if result == Healthy {
+		r.winner.resolve(address)
+	} else if idle {
+		r.start(next)
+	}
+}

@@ -1,0 +1,57 @@
+package selector
+
+import "sync/atomic"
+
+// Watch calls leave if a request should give up on its node, until stop is called. It checks after
+// each probe delay. A request that is not movable would end with an unknown outcome, so it stays
+// unless the node does not answer at all.
+func (s *Selector) Watch(address string, movable bool, leave func()) (stop func()) {
+	w := &watch{selector: s, address: address, movable: movable, leave: leave}
+	cancel := s.environment.After(s.probeDelay, w.check)
+	return func() {
+		w.stopped.Store(true)
+		cancel()
+	}
+}
+
+// watch is a request that waits for a node.
+type watch struct {
+	selector *Selector
+	address  string
+	// movable reports that the request is safe to repeat at another node.
+	movable bool
+	// leave makes the request give up on its node.
+	leave func()
+	// stopped is set once the request has ended.
+	stopped atomic.Bool
+}
+
+func (w *watch) check() {
+	if w.stopped.Load() {
+		return
+	}
+	ping := w.selector.ping(w.address)
+	if !w.movable {
+		ping.then(w.leaveIfSilent)
+		return
+	}
+	w.selector.FindSubstitute(w.address, func(substitute string) {
+		if substitute == "" {
+			ping.then(w.leaveIfSilent)
+		} else if !w.stopped.Load() {
+			w.leave()
+		}
+	})
+}
+
+// leaveIfSilent leaves a node that has ignored its ping. Otherwise it schedules the next check.
+func (w *watch) leaveIfSilent(result PingResult) {
+	if result != TimedOut {
+		w.selector.environment.After(w.selector.probeDelay, w.check)
+		return
+	}
+	w.selector.NoteFailure(w.address)
+	if !w.stopped.Load() {
+		w.leave()
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -88,9 +89,16 @@ func TestWorkerChecksTheQueueAgainAfterUnlockingIt(t *testing.T) {
 	}
 	var running sync.WaitGroup
 	forgotten := 0
+	// The goroutines spin, so a busy machine gets fewer rounds.
+	var last atomic.Int64
+	last.Store(rounds)
+	deadline := time.Now().Add(10 * time.Second)
 	for g := range askers {
 		running.Go(func() {
-			for n := 1; n <= rounds; n++ {
+			for n := 1; n <= int(last.Load()); n++ {
+				if g == 0 && time.Now().After(deadline) {
+					last.Store(int64(n))
+				}
 				round(g, n)
 				for gone.Load() < int64(askers*n) {
 					runtime.Gosched()

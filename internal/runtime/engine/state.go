@@ -103,14 +103,22 @@ func (s *state) inTurn(use func() error) bool {
 	return true
 }
 
+// lendingShard is an event loop that another goroutine can run while it is idle.
+type lendingShard interface{ TryDo(f func()) bool }
+
 // finish runs the end of a job on the event loop.
 func (s *state) finish(done func()) {
 	e := s.engine
-	_ = e.env.Shard(e.group.ID()).Do(e.alive, func() { // It fails only when the boot is over.
+	unlessFailed := func() {
 		if e.Failure() == nil {
 			done()
 		}
-	})
+	}
+	shard := e.env.Shard(e.group.ID())
+	if lender, is := shard.(lendingShard); is && e.alive.Err() == nil && lender.TryDo(unlessFailed) {
+		return
+	}
+	_ = shard.Do(e.alive, unlessFailed) // It fails only when the boot is over.
 }
 
 func (s *state) publishApplied() {

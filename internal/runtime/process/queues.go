@@ -16,6 +16,7 @@ const DiskStalledText = "the disk does not answer: a read, write or sync has not
 // startShards starts the workers of all shards, and a goroutine for each other I/O queue.
 func (p *Process) startShards() {
 	for _, s := range p.shards {
+		s.setWALReady(func() bool { return p.storage.Ready(replica.LaneLog) })
 		ticker := time.NewTicker(s.tick)
 		for range workers {
 			p.work.Go(func() error {

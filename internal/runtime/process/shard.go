@@ -62,6 +62,9 @@ type Shard struct {
 
 	mu       sync.Mutex // It guards the rest.
 	lastTick time.Time
+	// walReady reports whether the WAL's queue has work. It is nil unless the workers run, because
+	// the storage may be closed after they have returned.
+	walReady func() bool
 	groups   map[wire.GroupID]hosted
 	// schedule has the groups that need ticks, and working the hosts with executions left over.
 	schedule groups.Schedule
@@ -132,6 +135,30 @@ func (s *Shard) Do(ctx context.Context, f func()) error {
 	}
 }
 
+// TryDo runs f in an iteration on the calling goroutine, if the shard is idle, and reports whether
+// it has. That saves the two wake-ups of [Shard.Do]. The iteration can run other work of the
+// shard's groups, so the caller must hold no lock that they take.
+func (s *Shard) TryDo(f func()) bool {
+	if !s.mu.TryLock() {
+		return false
+	}
+	walReady := s.walReady
+	if walReady == nil || s.pending.Load() > 0 { // Earlier events go first.
+		s.mu.Unlock()
+		return false
+	}
+	if s.iterateAndUnlock(f) || walReady() { // The caller must not wait for the disk.
+		s.wakeWorker()
+	}
+	return true
+}
+
+func (s *Shard) setWALReady(walReady func() bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.walReady = walReady
+}
+
 // Adopt implements [groups.Shard].
 func (s *Shard) Adopt(g *groups.Group) {
 	s.inbox <- event{call: func() {
@@ -152,6 +179,7 @@ func (s *Shard) Drop(g *groups.Group) {
 func (s *Shard) run(
 	ctx context.Context, ticks <-chan time.Time, wal <-chan struct{}, serveWAL func() error,
 ) error {
+	defer s.setWALReady(nil)
 	for {
 		ticked := false
 		select {
@@ -181,6 +209,10 @@ func (s *Shard) run(
 // iterate runs do and some left-over executions under the lock. It reports whether more work waits.
 func (s *Shard) iterate(do func()) bool {
 	s.mu.Lock()
+	return s.iterateAndUnlock(do)
+}
+
+func (s *Shard) iterateAndUnlock(do func()) bool {
 	s.busy.Store(true)
 	do()
 	left := s.work()

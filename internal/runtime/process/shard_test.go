@@ -49,6 +49,30 @@ func TestTwoWorkersKeepTheOrderOfEvents(t *testing.T) {
 	assert.Positive(t, served.Load(), "a worker serves the WAL after an iteration")
 }
 
+func TestACallerRunsOnlyAnIdleShardWhoseWorkersRun(t *testing.T) {
+	t.Parallel()
+	s, calls, walReady := newShard(time.Millisecond), 0, false
+	call := func() { calls++ }
+	assert.False(t, s.TryDo(call), "before the start")
+
+	s.setWALReady(func() bool { return walReady })
+	assert.True(t, s.TryDo(func() { assert.False(t, s.TryDo(call), "during an iteration") }))
+	assert.Empty(t, s.wake)
+	walReady = true
+	assert.True(t, s.TryDo(call))
+	assert.Len(t, s.wake, 1, "a worker must write the WAL")
+
+	require.True(t, s.offer(event{call: func() {}}))
+	assert.False(t, s.TryDo(call), "before an earlier event")
+	s.iterate(s.take)
+
+	ctx, stop := context.WithCancel(t.Context())
+	stop()
+	startWorkers(ctx, s, nil, func() error { return nil })()
+	assert.False(t, s.TryDo(call), "after the end")
+	assert.Equal(t, 1, calls)
+}
+
 // Concurrent callers must not leave an event in the inbox without waking a worker.
 func TestNoEventWaitsForAnother(t *testing.T) {
 	t.Parallel()

@@ -22,9 +22,11 @@ type cluster struct {
 	delay map[link]int
 	// dead nodes have closed their connections. paused nodes neither tick nor receive.
 	dead, paused Nodes
-	ticks        int
-	tickedAt     [7]int
-	inFlight     []packet
+	// reset has the nodes to which no peer has a connection.
+	reset    Nodes
+	ticks    int
+	tickedAt [7]int
+	inFlight []packet
 }
 
 // packet is a heartbeat on its way.
@@ -71,7 +73,7 @@ func (c *cluster) pass(ticks int) {
 			d := c.nodes[node]
 			d.Elapsed(c.ticks - c.tickedAt[node])
 			c.tickedAt[node] = c.ticks
-			if d.Tick(^c.dead, true) || c.ticks%times.Interval == 0 {
+			if d.Tick(^c.dead&^c.reset, true) || c.ticks%times.Interval == 0 {
 				c.broadcast(node)
 			}
 		}

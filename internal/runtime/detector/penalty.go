@@ -66,8 +66,12 @@ func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
 		now.Unstable |= now.Blames
 	}
 
+	// A new blame follows a lapse, which only the peers may have seen. A blame that this node learns
+	// of while it is excused, as just after its boot, may be old.
+	own := &d.penalties[d.self]
+	newBlame := atFault && !d.Verdict().Unstable.Has(d.self) && own.excused == 0
 	d.recovering = max(d.recovering-1, 0)
-	if d.penalties[d.self].due > 0 {
+	if own.due > 0 || newBlame {
 		d.recovering = c.recoveryTicks()
 	}
 	now.Degraded = atFault && d.recovering > 0

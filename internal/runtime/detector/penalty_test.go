@@ -55,6 +55,26 @@ func TestWhateverItsCauseTheSecondLapseMakesANodeUnstable(t *testing.T) {
 	}
 }
 
+// The heartbeats that report a lapse need the very connections that are reset.
+func TestANodeIsDegradedByLapsesThatOnlyItsPeersSee(t *testing.T) {
+	t.Parallel()
+	c := newCluster()
+	for range 2 {
+		c.reset = Only(2)
+		c.isolate(true, false)
+		c.pass(5)
+		c.reset = 0
+		c.pass(2)
+		c.isolate(false, false)
+		c.pass(200)
+	}
+	require.Equal(t, Only(2), c.at(0).Blames)
+	require.Zero(t, c.at(2).Blames)
+	assert.True(t, c.at(2).Degraded)
+	c.pass(times.recoveryTicks())
+	assert.False(t, c.at(2).Degraded)
+}
+
 func TestRareLapsesAreForgiven(t *testing.T) {
 	t.Parallel()
 	for name, fault := range faults {

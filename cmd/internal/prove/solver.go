@@ -89,6 +89,9 @@ func (q query) text() string {
 func (s *Solver) run(ctx context.Context, q query) (answer, error) {
 	cmd := exec.CommandContext(ctx, s.Path, "-in")
 	cmd.Stdin = strings.NewReader(q.text())
+	// Most runs are so short that page faults take a third of their time. Huge pages avoid many of
+	// those. A setting of the user's comes later, and so prevails. Other C libraries ignore it.
+	cmd.Env = append([]string{"GLIBC_TUNABLES=glibc.malloc.hugetlb=1"}, os.Environ()...)
 	// The exit status is not 0 if q.after fails for lack of a model, so the output decides.
 	output, err := cmd.CombinedOutput()
 	if ctx.Err() != nil {

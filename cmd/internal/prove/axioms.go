@@ -18,7 +18,7 @@ type Axiom struct {
 	// AnyNumbers is set if the axiom also held for numbers of any magnitude, in smaller sets.
 	AnyNumbers bool
 
-	// threshold is the largest number in an axiom whose test depends on the size of a set, or 0.
+	// threshold is the largest size that the axiom's numbers point to, or 0 if it counts nothing.
 	threshold int64
 }
 
@@ -29,7 +29,7 @@ func (a Axiom) doubt() string {
 		return "the axiom " + a.Name + " could not be tested on any state in Scope; " +
 			"let Scope allow smaller constants too, or raise --size"
 	case a.threshold > int64(max(a.Size, smallSize)):
-		return fmt.Sprintf("the axiom %s has the number %d, but was tested on sets of "+
+		return fmt.Sprintf("the axiom %s involves the number %d, but was tested on sets of "+
 			"up to %s only; state it for any number, as SetFacts does, or move it to Scope or Inductive",
 			a.Name, a.threshold, count(a.Size, "element"))
 	}
@@ -132,7 +132,7 @@ func (t axiomTest) withAnyNumbers(ctx context.Context, size int, result *Axiom) 
 	found, err := t.search(ctx, t.solver, q, bound{size: size, anyNumbers: true})
 	result.AnyNumbers = found.exhausted
 	if found.sized || logic.Counts(t.axiom) {
-		_, result.threshold = logic.Extremes(t.axiom)
+		result.threshold = logic.Threshold(t.axiom)
 	}
 	if found.example == nil {
 		return nil, err

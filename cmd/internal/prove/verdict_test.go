@@ -48,6 +48,8 @@ Vast == done => \A k \in 1..4000000 : k > 0
 Low == \A n \in ready : n < 100
 Square == \A n \in Nat : n * n # 1000000
 Handful == Cardinality(ready) < 50
+Sum == Cardinality(ready) - 3 - 3 <= 3
+Third == Cardinality(ready) \div 3 <= 3
 Late == Nodes \in SUBSET (IF Careful THEN {} ELSE {1}) /\ Careful \in BOOLEAN`
 
 // replaced returns the module in which each key stands for the definition that its value names.
@@ -91,10 +93,12 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		"axiom in a large Scope": {
 			changes{defScope: "Seven", defAxioms: "OneIsAll"}, runner.Undecided, "no constants and",
 		},
-		"untested axiom": {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
-		"axiom of 100":   {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
-		"axiom of 1000":  {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
-		"axiom of 50":    {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
+		"untested axiom":   {changes{defAxioms: "Vast"}, runner.Undecided, "Vast could not be tested"},
+		"axiom of 100":     {changes{defAxioms: "Low"}, runner.Failed, "axiom Low is false"},
+		"axiom of 1000":    {changes{defAxioms: "Square"}, runner.Failed, "Square is false"},
+		"axiom of 50":      {changes{defAxioms: "Handful"}, runner.Undecided, "the number 50"},
+		"axiom of a sum":   {changes{defAxioms: "Sum"}, runner.Undecided, "the number 9"},
+		"axiom of a third": {changes{defAxioms: "Third"}, runner.Undecided, "the number 9"},
 		"true axiom": {
 			changes{defAxioms: "Meet"}, runner.Passed, "assumed: 1 axiom\n  Meet, tested on sets of up to",
 		},

@@ -81,7 +81,7 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"other_next":            {cli.StatusUsage, "not about the one in M.tla:5"},
 		"recursive_action":      {cli.StatusUsage, "Down is recursive and assigns variables"},
 
-		"axiom_index": {cli.StatusUndecided, "the axiom Idle has the number 100"},
+		"axiom_index": {cli.StatusUndecided, "the axiom Idle involves the number 100"},
 		"except_lost": {cli.StatusUndecided, "issues/1145"},
 
 		"payload_true":     {cli.StatusPassed, confirmed},

@@ -82,7 +82,24 @@ func (e evidence) judge() (status Status, reason, detail string) {
 			}
 		}
 	}
-	return Passed, "", detail
+	return Passed, "", detail + e.assumedProgress()
+}
+
+// assumedProgress returns a line for the report if no behaviour may satisfy the specification. Its
+// temporal properties would then all hold. Some behaviour always satisfies weak and strong
+// fairness, but a condition such as []<>P can be impossible.
+func (e evidence) assumedProgress() (line string) {
+	if e.tree == nil || !e.run.Temporal {
+		return ""
+	}
+	e.walk(func(n *sany.Node) bool {
+		if name := e.tree.Operator(n).Standard(); name == "<>" || name == "~>" {
+			line = cmp.Or(line, "assumed: some behaviour satisfies the condition at "+n.Where()+
+				"; one does if a property that is always false, such as <>(x # x), is violated\n")
+		}
+		return true
+	}, e.roots("SPECIFICATION")...)
+	return line
 }
 
 func (e evidence) hasBehaviours() bool {

@@ -104,6 +104,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"assume-only --cfg Sums":              {cli.StatusPassed, "checked: the assumptions"},
 		"assume-only --cfg Comment":           {cli.StatusPassed, "checked: the assumptions"},
 		"alias":                               {cli.StatusPassed, "does not know ALIAS"},
+		"impossible-spec":                     {cli.StatusPassed, "satisfies the condition at M.tla:7"},
 		"fresh-pluscal":                       {cli.StatusPassed, "states"},
 
 		"features --cfg Register --workers 2": {cli.StatusUndecided, "add --workers 1"},

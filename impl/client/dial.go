@@ -17,7 +17,8 @@ const dialLimit = 2 * time.Second
 func (o *Options) connect(ctx context.Context, address string) (net.Conn, error) {
 	// After a success, attempt ends only with ctx, because a dialer may tie the connection to it.
 	attempt, cancel := context.WithCancel(ctx)
-	defer o.selector.Watch(address, !o.Unnumbered, cancel)() // An unnumbered client needs the primary itself.
+	// An unnumbered client needs the primary itself.
+	defer o.selector.Watch(address, !o.Unnumbered, cancel)()
 	conn, err := o.Dial(attempt, address)
 	if err != nil && ctx.Err() == nil && attempt.Err() != nil {
 		return nil, errSilent

@@ -55,7 +55,8 @@ func (c *Client) partition(ctx context.Context, at route, r Request) Outcome {
 		}
 		last.note(address, began, outcome)
 		if !last.since.IsZero() && time.Since(last.since) > c.options.Patience {
-			c.options.selector.NoteFailure(address) // It may answer pings, but the request does not get through.
+			// The node may answer pings, but the request does not get through.
+			c.options.selector.NoteFailure(address)
 		}
 		c.forget(at)
 		l.wait(ctx, c.options.Pause)

@@ -192,9 +192,9 @@ func (c *tester) send(stream string, partition uint32, messages ...string) (uint
 	}
 }
 
-// trySend makes one attempt to append a message, whose outcome may be unknown.
-func (c *tester) trySend(stream string, partition uint32, message string) (uint64, error) {
-	return c.sendWithID(stream, partition, wire.Uint128{}, []string{message})
+// trySend makes one attempt to append a message to partition 0. Its outcome may be unknown.
+func (c *tester) trySend(stream, message string) (uint64, error) {
+	return c.sendWithID(stream, 0, wire.Uint128{}, []string{message})
 }
 
 // find returns the offset of the first message with an ID.

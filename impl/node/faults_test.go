@@ -78,7 +78,7 @@ func TestProcessCutOffAcknowledgesNothing(t *testing.T) {
 	there.limit = time.Second
 	_, err = there.pollStrictly("persisted", 0, 1)
 	require.ErrorContains(t, err, "not accepted", "nobody has confirmed the view")
-	_, err = there.trySend("persisted", 0, "lost or not")
+	_, err = there.trySend("persisted", "lost or not")
 	require.ErrorContains(t, err, "not accepted", "nobody else has it")
 	elsewhere := newTester(p.clients[other:other+1], rootPassword)
 	for n := range 10 {

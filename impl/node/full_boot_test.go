@@ -23,7 +23,7 @@ func TestAProcessBootsOnAFullDiskAndSaysSo(t *testing.T) {
 	ballast := filepath.Join(disk, "ballast")
 	acknowledged := map[uint64]string{}
 	send := func(text string) error {
-		offset, err := c.trySend("s", 0, text+strings.Repeat("x", 256<<10))
+		offset, err := c.trySend("s", text+strings.Repeat("x", 256<<10))
 		if err == nil {
 			acknowledged[offset] = text
 		}

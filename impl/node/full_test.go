@@ -32,7 +32,7 @@ func TestProcessWithAFullDisk(t *testing.T) {
 	c.limit = 200 * time.Millisecond
 	sent, refused := 1, 0
 	for refused < 3 {
-		_, err := c.trySend("persisted", 0, fmt.Sprintf("%s-%d", chunk, sent))
+		_, err := c.trySend("persisted", fmt.Sprintf("%s-%d", chunk, sent))
 		if err != nil {
 			refused++
 			continue
@@ -128,7 +128,7 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 				if sent >= 200 {
 					c.limit = time.Second
 				}
-				_, err := c.trySend("big", 0, chunk)
+				_, err := c.trySend("big", chunk)
 				require.True(t, err == nil || sent >= 200, "%v", err)
 			}
 			for _, i := range tc.ballast {
@@ -143,7 +143,7 @@ func TestFullDisksAreNoLockOut(t *testing.T) {
 				c := newTester(p.clients, rootPassword)
 				defer c.leave()
 				c.limit = time.Second
-				_, err := c.trySend("big", 0, "x")
+				_, err := c.trySend("big", "x")
 				return err != nil && slices.ContainsFunc(c.heard, func(r *wire.Reply) bool {
 					return r.Status == uint32(protocol.StatusDiskFull)
 				})

@@ -105,7 +105,7 @@ func (p *inside) sendInto(t *testing.T) (wait func() error) {
 	p.client.heard = nil
 	sent := make(chan error, 1)
 	go func() {
-		_, err := p.client.trySend("s", 0, "held")
+		_, err := p.client.trySend("s", "held")
 		sent <- err
 	}()
 	<-p.disk.Waiting

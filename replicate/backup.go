@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -192,6 +193,9 @@ func (r *salvage) run(c *Config, file string, others []string) ([]string, error)
 		report = append([]string{fmt.Sprintf("kept up to op %d of %s%s%s", last.Op,
 			time.UnixMicro(int64(timestamp)).UTC().Format(time.RFC3339Nano), r.lost, note)},
 			r.survivors.Risks()...)
+		if r.applier.Ahead() {
+			report = slices.Insert(report, 1, "also kept the later commands that the machine's files have")
+		}
 		return r.applier.Backup(context.Background(), to)
 	})
 	return report, err

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"testing"
@@ -126,6 +127,48 @@ func TestMachineOnDiskMustBelongToItsDirectory(t *testing.T) {
 	require.ErrorContains(t, err, "it needs a Durable machine")
 	_, err = replicate.Open(formatted[onDisk](t, 1).configs[0], files.open)
 	require.ErrorContains(t, err, "remove the machine's files")
+}
+
+// withoutSync has a Sync that is not that of a Durable.
+type withoutSync struct{ onDisk }
+
+func (withoutSync) Sync() {}
+
+func TestMachineThatIsAlmostDurableIsRefused(t *testing.T) {
+	t.Parallel()
+	open := func() withoutSync { return withoutSync{new(volume).open()} }
+	_, err := replicate.Open(formatted[withoutSync](t, 1).configs[0], open)
+	require.ErrorContains(t, err, "add the method Sync() error")
+}
+
+// storesOp takes a command's op for its index.
+type storesOp struct{ onDisk }
+
+func (d storesOp) ApplyBatch(commands []replicate.Command) ([][]byte, error) {
+	results, err := d.onDisk.ApplyBatch(commands)
+	d.Index = commands[len(commands)-1].Op
+	return results, err
+}
+
+func TestMachineThatStoresAWrongIndexStopsItsNode(t *testing.T) {
+	t.Parallel()
+	c := formatted[storesOp](t, 1)
+	node, err := replicate.Open(c.configs[0], func() storesOp { return storesOp{new(volume).open()} })
+	require.NoError(t, err)
+	defer func() { _ = node.Close() }()
+	_, err = node.Submit(c.ctx, nil)
+	require.Error(t, err)
+	require.ErrorContains(t, node.Wait(), "store the Index of each batch's last command")
+}
+
+func TestMachineFilesInTheDataDirectoryAreRefusedAtOnce(t *testing.T) {
+	t.Parallel()
+	config := formatted[onDisk](t, 1).configs[0]
+	_, err := replicate.Open(config, func() onDisk {
+		assert.NoError(t, os.WriteFile(filepath.Join(config.Dir, "db"), nil, 0o600))
+		return new(volume).open()
+	})
+	require.ErrorContains(t, err, "keep the machine's files outside of Config.Dir")
 }
 
 func TestMachineInMemoryMovesToDisk(t *testing.T) {

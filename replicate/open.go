@@ -10,8 +10,10 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/viewstamp/viewstamp/impl/datadir"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/transport"
@@ -138,17 +140,28 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	} else if err != nil {
 		return err
 	}
+	var durable atomic.Bool
+	makeMachine := func() *engine.Machine {
+		m := newMachine()
+		durable.Store(m.Durable())
+		return m
+	}
 	s.engine = engine.New(engine.Config{
 		Config: groups.Config{
 			Cluster: p.Members().Cluster, Replica: wire.ReplicaID(c.Self), Tick: tick, Log: c.Log,
 		},
-		Machine: newMachine, Version: c.Version, Close: s.close,
+		Machine: makeMachine, Version: c.Version, Close: s.close,
 		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() },
 		Host: replica.Config{Seed: p.Seed(), Gather: true},
 	}, p.Storage(), p.Environment())
 	// The peers take an open port for a live node, so the restore comes first.
 	if err := s.engine.Start(); err != nil {
 		return cmp.Or(s.engine.Failure(), err)
+	}
+	if durable.Load() { // The next start would refuse files that the machine has put there.
+		if err := datadir.Check(c.Dir, os.O_RDONLY); err != nil {
+			return fmt.Errorf("%w: keep the machine's files outside of Config.Dir", err)
+		}
 	}
 	own, source := p.Members().Member(wire.ReplicaID(c.Self)).Mesh, "the node's address"
 	if len(c.Peers) > 0 {

@@ -23,6 +23,8 @@ type filed struct {
 	*store
 	file  string
 	index uint64
+	// restored is set from a Restore until the next batch.
+	restored bool
 }
 
 // contents is a file or a snapshot. Padding makes the snapshots of equal states differ.
@@ -45,6 +47,7 @@ func openFiled(directory, mistake string) (getter, error) {
 
 func (f *filed) ApplyBatch(commands []replicate.Command) (results [][]byte, err error) {
 	before := maps.Clone(f.values)
+	f.restored = false
 	for _, c := range commands {
 		if f.mistake == "batch reads old state" {
 			f.values = maps.Clone(before)
@@ -69,7 +72,7 @@ func (f *filed) save() error {
 }
 
 func (f *filed) Sync() error {
-	if f.mistake == "no sync" {
+	if f.mistake == "no sync" && !f.restored || f.mistake == "restore in memory" && f.restored {
 		return nil
 	}
 	return f.save()
@@ -89,7 +92,7 @@ func (f *filed) Restore(r io.Reader) error {
 	if f.mistake == "restore merges" {
 		maps.Copy(c.Values, f.values)
 	}
-	f.values, f.index = c.Values, c.Index
+	f.values, f.index, f.restored = c.Values, c.Index, true
 	return err
 }
 
@@ -116,6 +119,7 @@ func TestEachMistakeOfAMachineOnDiskIsFoundAndNamed(t *testing.T) {
 		"index stored apart":     "not the one that AppliedIndex names",
 		"no sync":                "when Sync returned",
 		"snapshot without index": "after Restore, expected",
+		"restore in memory":      "after Restore and Sync",
 		"restore merges":         "restored from a snapshot differs",
 		"batch reads old state":  "than the same commands one by one",
 	} {
@@ -128,6 +132,14 @@ func TestEachMistakeOfAMachineOnDiskIsFoundAndNamed(t *testing.T) {
 			assert.Regexp(t, named, failure)
 		})
 	}
+}
+
+func TestOpenMustReturnADurable(t *testing.T) {
+	t.Parallel()
+	test := filedTest("")
+	test.Open = func(string) (getter, error) { return newStore(""), nil }
+	failure := replicatetest.Seed(t, test, 0, replicatetest.Controls{}).Failure
+	assert.Contains(t, failure, "no replicate.Durable")
 }
 
 // counted counts the frozen states that are not written yet. A store holds a transaction for each.

@@ -76,6 +76,21 @@ func (r *reference) restoreTwin() {
 		r.twin.restoreChecked(r.sim.random.IntN(len(r.log) + 1))
 	}
 	r.twin.restoreChecked(len(r.log))
+	if r.twin.user.Durable() {
+		r.twin.checkFilesAfterRestore()
+	}
+}
+
+// checkFilesAfterRestore finds a Restore that changes only memory. On a node, the next batch would
+// often hide that.
+func (m *machine) checkFilesAfterRestore() {
+	m.guard("Sync", m.user.Sync)
+	reopened := m.sim.openMachine("a copy of the files", m.sim.readFiles(m.directory))
+	defer reopened.close()
+	if got, want := reopened.index(), m.index(); got != want {
+		m.sim.fail("The files have index %d after Restore and Sync, expected %d.\nRestore must replace "+
+			"the state in the files too.", got, want)
+	}
 }
 
 // add appends a command that no node has applied before.
@@ -142,6 +157,9 @@ func (s *simulation) openMachine(name string, found files) *machine {
 	m := &machine{sim: s, name: name, user: &engine.Machine{}}
 	if s.app.open == nil {
 		m.guard("Test.New", func() error { m.user = s.app.newMachine(); return nil })
+		if m.user.Incomplete != nil {
+			s.fail("%v.", m.user.Incomplete)
+		}
 		if m.user.Durable() {
 			s.fail("Test.New returned a replicate.Durable. Set Test.Open instead, which gets a " +
 				"directory for each copy.")
@@ -156,6 +174,11 @@ func (s *simulation) openMachine(name string, found files) *machine {
 		}
 		return err
 	})
+	if !s.failed() && !m.user.Durable() {
+		s.fail("Test.Open returned a machine that is no replicate.Durable, so a node would apply its "+
+			"commands again at each start. To see what it lacks, compile:\n"+
+			"var _ replicate.Durable = *new(%T)", m.user.Value)
+	}
 	return m
 }
 

@@ -55,6 +55,8 @@ type Applier struct {
 	unused bool
 	// index is that of the last command in the machine's state, or 0 if that is not known.
 	index uint64
+	// indexChecked is set once the machine has reported the right index after several commands.
+	indexChecked bool
 
 	// table decides which requests are commands. It runs ahead of the host's table, and has no
 	// results. It passes the commands to collector.
@@ -97,6 +99,9 @@ func (a *Applier) open() error {
 	err := a.call(&methodNew, a.last.Op, func() error { a.machine = a.newMachine(); return nil })
 	if err != nil {
 		return err
+	}
+	if a.machine.Incomplete != nil {
+		return a.machine.Incomplete
 	}
 	return a.readIndex()
 }
@@ -315,7 +320,21 @@ func (a *Applier) applyBatch(requests []request, done outcome) error {
 	for i := 0; i < len(requests) && err == nil; i++ {
 		done(&requests[i], results[i], true)
 	}
+	if err == nil && !a.indexChecked {
+		a.indexChecked, err = len(commands) > 1, a.checkIndex()
+	}
 	return err
+}
+
+// checkIndex finds a machine that stores the wrong index, such as the op or that of a batch's first
+// command. Otherwise only a restart would show that, by applying commands twice.
+func (a *Applier) checkIndex() error {
+	want := a.index
+	if err := a.readIndex(); err != nil || a.index == want {
+		return err
+	}
+	return fmt.Errorf("AppliedIndex is %d after ApplyBatch, expected %d: store the Index of each "+
+		"batch's last command", a.index, want)
 }
 
 // manifest begins the manifest of the present state. It names the index only if a reader needs

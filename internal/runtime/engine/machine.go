@@ -39,6 +39,10 @@ type Machine struct {
 	ApplyBatch   func([]Command) ([][]byte, error)
 	AppliedIndex func() (uint64, error)
 	Sync         func() error
+
+	// Incomplete is not nil if the machine was meant to be a replicate.Durable, and lacks a method.
+	// As a machine in memory it would apply its commands again at each start.
+	Incomplete error
 }
 
 // Durable reports whether the machine keeps its state on disk.
@@ -51,6 +55,24 @@ type durable[C any] interface {
 	Sync() error
 }
 
+// missingMethod returns an error if a machine that is not durable has ApplyBatch and one of the
+// other two methods. One method alone may be the application's own.
+func missingMethod[C any](m any) error {
+	_, appliesBatch := m.(interface {
+		ApplyBatch([]C) ([][]byte, error)
+	})
+	_, hasIndex := m.(interface{ AppliedIndex() (uint64, error) })
+	_, hasSync := m.(interface{ Sync() error })
+	if !appliesBatch || hasIndex == hasSync {
+		return nil
+	}
+	missing := "Sync() error"
+	if hasSync {
+		missing = "AppliedIndex() (uint64, error)"
+	}
+	return fmt.Errorf("%T has ApplyBatch, but is no Durable: add the method %s", m, missing)
+}
+
 // Adapt converts a constructor of replicate.Machine. C is replicate.Command.
 func Adapt[C ~Command, M interface {
 	Apply(C) []byte
@@ -61,7 +83,8 @@ func Adapt[C ~Command, M interface {
 		m := newMachine()
 		adapted := &Machine{
 			Value: m, Snapshot: m.Snapshot, Restore: m.Restore,
-			Apply: func(c Command) []byte { return m.Apply(C(c)) },
+			Apply:      func(c Command) []byte { return m.Apply(C(c)) },
+			Incomplete: missingMethod[C](m),
 		}
 		if freezer, is := any(m).(interface{ Freeze() func(io.Writer) error }); is {
 			adapted.Freeze = freezer.Freeze

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
@@ -115,6 +116,10 @@ func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 	o.Status, o.Reason = Failed, err.Error()
 	if failure, ok := errors.AsType[*tlc.RunError](err); ok {
 		o.Detail = failure.Detail
+		// A quantifier over an infinite set is correct TLA+, so the error shows only a limit of TLC.
+		if strings.Contains(failure.Message, "non-enumerable") {
+			o.Status = Undecided
+		}
 	}
 	if run != nil && len(run.Trace) > 0 {
 		o.Counterexample = counterexampleOfTLC(module, run)

@@ -113,6 +113,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"features --cfg Random":               {cli.StatusUndecided, "M.tla:15 uses RandomElement"},
 		"features --cfg Pairs":                {cli.StatusUndecided, "issues/1302"},
 		"features --cfg Type":                 {cli.StatusUndecided, "what a pass means with TYPE"},
+		"infinite-bound":                      {cli.StatusUndecided, "non-enumerable"},
 		"stops-early":                         {cli.StatusUndecided, "TLC stopped after"},
 		"except-lost":                         {cli.StatusUndecided, "Slots.tla:7 applies Tail"},
 		"except-nested":                       {cli.StatusUndecided, "Logs.tla:7 applies Tail"},

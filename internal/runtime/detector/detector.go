@@ -28,6 +28,8 @@ type Detector struct {
 	penalties [vsr.ReplicaCountMax]penalty
 	// slowDisks counts the ticks for which each node has reported long writes.
 	slowDisks [vsr.ReplicaCountMax]int
+	// settling is for how many more ticks no node lapses by being unfit, because most nodes were.
+	settling int
 	// recovering is for how many more ticks this node remembers its own lapse or pause.
 	recovering int
 }

@@ -5,6 +5,10 @@ import "github.com/viewstamp/viewstamp/impl/wire"
 // A lapse is a time in which a node is unfit. One lapse says little, but a node that has had two is
 // likely to have more, and should leave its groups to the others. If most nodes are unfit, as under
 // overload, avoiding some gains nothing. A lapse therefore counts only while a majority is fit.
+//
+// The loss of a node's last route is a lapse too, and needs only a majority that still has routes.
+// The node may go down without ever having been late. It may also have been a relay, so that its
+// failure leaves no majority fit.
 
 // lapsesMax is how many lapses a penalty holds. A repaired node thus leads again within two
 // memories.
@@ -20,6 +24,8 @@ type penalty struct {
 	due int
 	// excused is for how many more ticks the node may be unfit without a further lapse.
 	excused int
+	// routeLost reports that the lapse which is due includes the loss of the node's last route.
+	routeLost bool
 }
 
 // tick lets one tick pass. Spec Fitness Lapse.
@@ -39,24 +45,40 @@ func (p *penalty) tick(unfit bool, c Times) {
 	}
 }
 
-// excuse gives a node time to restore its links, after it was down or most nodes were unfit.
+// excuse gives a node time to restore its links.
 func (p *penalty) excuse(c Times) { p.excused = max(p.excused, c.linkTicks()) }
+
+// cancel drops a lapse that has not been added yet.
+func (p *penalty) cancel() {
+	if p.due > 0 {
+		p.due, p.excused = 0, 0
+	}
+}
 
 // updatePenalties adds to a verdict which nodes are unfit, and which are unstable.
 func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
-	c, majorityIsFit := d.times, d.isMajority(fit)
+	var routed Nodes
+	for node := range now.Up.All {
+		routed.AddIf(node == d.self || d.routes[node].unrouted == 0, node)
+	}
+	c, majorityIsFit, majorityIsRouted := d.times, d.isMajority(fit), d.isMajority(routed)
+	d.settling = max(d.settling-1, 0)
 	if majorityIsFit {
 		now.Unfit = now.Up &^ fit
+	} else {
+		d.settling = c.linkTicks()
 	}
 	for node := range d.members.All {
-		p := &d.penalties[node]
-		if !majorityIsFit {
-			p.due = 0
+		p, r := &d.penalties[node], &d.routes[node]
+		lostRoute := r.met && r.unrouted == 1
+		p.routeLost = lostRoute || p.routeLost && p.due > 0
+		if !majorityIsRouted || !majorityIsFit && !p.routeLost {
+			p.cancel()
 		}
-		if !majorityIsFit || !now.Up.Has(node) || now.Leaving.Has(node) {
+		if !majorityIsRouted || !now.Up.Has(node) && !lostRoute || now.Leaving.Has(node) {
 			p.excuse(c)
 		}
-		p.tick(now.Unfit.Has(node), c)
+		p.tick(now.Unfit.Has(node) && d.settling == 0 || lostRoute, c)
 		now.Blames.AddIf(p.ticks > c.memoryTicks(), node)
 		now.Unstable.AddIf(d.isAtFault(node, now), node)
 	}
@@ -69,7 +91,7 @@ func (d *Detector) updatePenalties(fit Nodes, now *Verdict) {
 	// A new blame follows a lapse, which only the peers may have seen. A blame that this node learns
 	// of while it is excused, as just after its boot, may be old.
 	own := &d.penalties[d.self]
-	newBlame := atFault && !d.Verdict().Unstable.Has(d.self) && own.excused == 0
+	newBlame := atFault && !d.Verdict().Unstable.Has(d.self) && own.excused+d.settling == 0
 	d.recovering = max(d.recovering-1, 0)
 	if own.due > 0 || newBlame {
 		d.recovering = c.recoveryTicks()

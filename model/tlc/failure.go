@@ -59,7 +59,7 @@ const useNewer = "name a current tla2tools.jar from " +
 	"https://github.com/tlaplus/tlaplus/releases in " + EnvTools
 
 // unknownRegister matches the error of a TLC that is older than a named register.
-var unknownRegister = regexp.MustCompile(`TLCGet\("?([a-z]\w*)"?\) was undefined`)
+var unknownRegister = regexp.MustCompile(`TLCGet\("?([a-z]\w*|-D[\w.]+)"?\) was undefined`)
 
 // aboutVersion explains an error that shows that TLC is too old. It returns "" for other errors.
 func (v *verdict) aboutVersion(failure string) string {

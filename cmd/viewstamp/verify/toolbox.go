@@ -54,7 +54,7 @@ func (t Toolbox) Check(ctx context.Context, cfg spec.Cfg, o check.Options) check
 		outcome.Name, outcome.Engine = "check/"+cfg.Name, EngineTLC
 		outcome.Reason, outcome.Err = err.Error(), err
 	}
-	if err != nil || t.status == Failed {
+	if err != nil && outcome.Status != check.Undecided || t.status == Failed {
 		outcome.Status = check.Failed
 	}
 	return outcome

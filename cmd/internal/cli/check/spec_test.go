@@ -125,6 +125,7 @@ func TestAPassOfAnOwnSpecNeedsEvidence(t *testing.T) {
 		"last-step":             {cli.StatusFailed, "Idle is violated in state 2"},
 		"stale-pluscal":         {cli.StatusUsage, "has changed since its translation"},
 		"newer-tlc":             {cli.StatusUsage, `does not know the register "config"`},
+		"java-property":         {cli.StatusUsage, `does not know the register "-Dtlc2`},
 		"trace-postcondition":   {cli.StatusUsage, "does not know POSTCONDITION: name a current"},
 	} {
 		t.Run(line, func(t *testing.T) {

@@ -31,9 +31,6 @@ func line(action, node, source, more string) string {
 
 func TestTheElectionIsCheckedInBothDirections(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts Java and builds a program")
-	}
 	spec := start(t, stepper.Source{Path: election})
 	t.Run("the culprit is told from a node that waits for it", func(t *testing.T) {
 		result := check(t, spec, validate.Options{},

@@ -49,14 +49,22 @@ func TestEachFormOfNextAndEachKindOfValueIsFollowed(t *testing.T) {
 			`{"n":1,"forbidden":true}`:       "the log has n = 1, but the spec has 0",
 			`{"action":"Init","n":1} "Add"`:  "n1:2: no initial state fits",
 
-			`{"action":"C!Step","with":{"k":2},"n":1}`:       "the log has n = 1, but the spec has 2",
-			`{"action":"C!Step","with":{"k":3}}`:             "is without the logged choice: 1..2",
-			`{"state":{"Values":{"set":[{"a":1},{"a":1}]}}}`: `Values["set"]`,
+			`{"action":"C!Step","with":{"k":2},"n":1}`: "the log has n = 1, but the spec has 2",
+			`{"action":"C!Step","with":{"k":3}}`:       "is without the logged choice: 1..2",
+
+			`{"action":"Push","state":{"Values":{"zero":{"#tup":[false,false]}}}}`: `[0] = false`,
+			`{"state":{"Values":{"set":[{"a":1},{"a":1}]}}}`:                       `Values["set"]`,
 		} {
 			result := check(t, spec, validate.Options{}, startAtZero+log)
 			assert.Equal(t, runner.Failed, result.Status, log)
 			assert.Contains(t, result.Reason, want, log)
 		}
+	})
+	t.Run("a large set equals itself in any order", func(t *testing.T) {
+		spec := start(t, stepper.Source{Path: "testdata/grow"})
+		result := check(t, spec, validate.Options{}, "Add(70)\nAdd(60)\nAdd(60)\nAdd(3)\n"+
+			`{"action":"Add","args":[65],"state":{"Size":43,"HasAll":true}}`)
+		assert.Equal(t, runner.Passed, result.Status, result.Reason)
 	})
 	t.Run("a log that constrains nothing is undecided", func(t *testing.T) {
 		for _, log := range []string{"", startAtZero, "Next", `{"queue":{"1":null}}`, `{"msg":"hi"}`} {
@@ -99,9 +107,6 @@ func coversEdges(t *testing.T, spec *stepper.Stepper) {
 	require.NoError(t, err)
 	assert.Equal(t, "Sound", summary.Broken)
 	assert.Positive(t, summary.Forbidden)
-	if testing.Short() {
-		return
-	}
 	tools, err := tlc.Locate(t.Context())
 	require.NoError(t, err)
 	config := strings.Replace(spec.Config.String(), "INVARIANT", "CONSTRAINT", 1)

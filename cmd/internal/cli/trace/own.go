@@ -89,6 +89,7 @@ func (o *ownSpec) do(command *cobra.Command, args []string, report *cli.Report, 
 	err = o.evaluate(ctx, spec, job)
 	report.Bar.Clear()
 	c := ownCheck(command, args, spec)
+	c.Seconds = time.Since(report.Begin).Seconds()
 	_, isUnavailable := errors.AsType[*tlc.Unavailable](err)
 	switch {
 	case ctx.Err() != nil:

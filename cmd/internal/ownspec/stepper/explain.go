@@ -2,9 +2,9 @@ package stepper
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -51,7 +51,9 @@ func (s *Stepper) Explain(o Obstacle, e *steplog.Event, who string) Explanation 
 		return Explanation{Summary: "the state then breaks the invariant " + first.Invariant}
 	case o.Stage == StageField:
 		name, logged := follow(e.State, first.Path)
-		same := lists.Filter(o.Causes, func(c Cause) bool { return slices.Equal(c.Path, first.Path) })
+		same := lists.Filter(o.Causes, func(c Cause) bool {
+			return steplog.Text(c.Path) == steplog.Text(first.Path)
+		})
 		return Explanation{Summary: fmt.Sprintf("%s has %s = %s, but the spec has %s", who, name,
 			steplog.Brief(logged), alternatives(same, func(c Cause) string {
 				return steplog.Brief(c.Offered)
@@ -99,27 +101,20 @@ func alternatives(causes []Cause, text func(Cause) string) string {
 	return strings.Join(texts, " or ")
 }
 
-// follow returns the logged value at a path, and the path as text, such as votes["n1"]. Positions
-// in arrays are shown from 1, as in TLA+.
-func follow(value any, path []any) (name string, _ any) {
-	for i, key := range path {
+// follow returns the logged value at a path, and the path as text, such as votes["n1"].
+func follow(state map[string]any, path []any) (name string, value any) {
+	name = fmt.Sprint(path[0])
+	value = state[name]
+	for _, part := range path[1:] {
 		object, _ := value.(map[string]any)
-		array, _ := value.([]any)
-		text, isKey := key.(string)
-		index, _ := json.Number(fmt.Sprint(key)).Int64()
-		switch {
-		case isKey && i == 0:
-			name, value = text, object[text]
-		case isKey:
-			name, value = name+"["+steplog.Brief(text)+"]", object[text]
-		default:
-			for _, wrapper := range []string{"#tup", "#set"} {
-				if inner, ok := object[wrapper].([]any); ok {
-					array = inner
-				}
-			}
-			name, value = fmt.Sprintf("%s[%d]", name, index+1), array[index]
+		position, isInArray := part.(map[string]any)
+		if !isInArray {
+			name, value = name+"["+steplog.Brief(part)+"]", object[fmt.Sprint(part)]
+			continue
 		}
+		array, _ := cmp.Or(object["#tup"], object["#set"], value).([]any)
+		index, _ := strconv.Atoi(fmt.Sprint(position["index"])) // Java has written an int.
+		name, value = name+"["+steplog.Brief(position["key"])+"]", array[index]
 	}
 	return name, value
 }

@@ -39,7 +39,9 @@ func (o *Outline) LeavesAmong(calls []string) []string {
 func ReadOutline(ctx context.Context, tools *tlc.Tools, spec *Spec) (*Outline, error) {
 	job := tlc.Job{Files: spec.Modules, Module: spec.Module, ClassPath: spec.ClassPath}
 	text, err := tools.Export(ctx, job)
-	if err != nil {
+	if err != nil && strings.Contains(err.Error(), "Cannot find source file") {
+		return nil, fmt.Errorf("%w Name the folder or jar that has it with --library", err)
+	} else if err != nil {
 		return nil, err
 	}
 	tree, err := sany.Read(text)

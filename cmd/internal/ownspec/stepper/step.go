@@ -83,7 +83,8 @@ type Cause struct {
 		Place Place
 		Value any
 	}
-	// Path leads through the logged state to the value that differs, by keys and indexes.
+	// Path leads through the logged state to the value that differs. A part is the key of an
+	// object, or has the "index" in an array and the "key" that it stands for in the specification.
 	Path []any
 	// Offered is the specification's value at Path, or the arguments of the call.
 	Offered any

@@ -57,6 +57,20 @@ func (p *point) after(m move, step stepper.Step) *point {
 	return next
 }
 
+// successors returns the point after each step, with those last that leave the state as it is. A
+// line usually reports a change: if Receive is logged without its message, a new one is likelier.
+func (p *point) successors(m move, steps []stepper.Step) []*point {
+	var changed, unchanged []*point
+	for _, step := range steps {
+		if step.To == p.state {
+			unchanged = append(unchanged, p.after(m, step))
+		} else {
+			changed = append(changed, p.after(m, step))
+		}
+	}
+	return append(changed, unchanged...)
+}
+
 func (p *point) key() string {
 	key := binary.AppendUvarint(nil, uint64(p.state))
 	for _, count := range p.at {
@@ -163,9 +177,7 @@ func (s *search) run(starts []*point) error {
 			if err != nil {
 				return err
 			}
-			for _, step := range steps {
-				top.pending = append(top.pending, top.from.after(top.moves[0], step))
-			}
+			top.pending = top.from.successors(top.moves[0], steps)
 			top.moves = top.moves[1:]
 		default:
 			stack = stack[:len(stack)-1]

@@ -47,10 +47,28 @@ final class Pattern {
       case 'h':
         return areAmong(Json.members(v));
       case 'm':
-        return fitsMap(Json.function(v));
+        return v instanceof RecordValue ? fitsRecord((RecordValue) v) : fitsMap(Json.function(v));
       default:
         return fitsArray(v);
     }
+  }
+
+  /** This is fitsMap without a copy. A logged message is compared with each one in the network. */
+  private boolean fitsRecord(RecordValue record) {
+    for (int i = 0; i < parts.length; i += 2) {
+      boolean found = false;
+      for (int k = 0; !found && k < record.names.length; k++) {
+        boolean isField =
+            parts[i].kind == 'k'
+                ? parts[i].text.equals(record.names[k].toString())
+                : parts[i].fits(new StringValue(record.names[k]));
+        found = isField && parts[i + 1].fits(record.values[k]);
+      }
+      if (!found) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean fitsMap(FcnRcdValue function) {
@@ -146,7 +164,7 @@ final class Pattern {
 
   /**
    * Narrows a value that does not fit down to the first part that does not. It returns that part,
-   * and appends the way there to path, as keys and indexes of the logged JSON.
+   * and appends the way there to path, as Cause in step.go describes it.
    */
   Value misfit(Value v, List<String> path) {
     FcnRcdValue function = Json.function(v);
@@ -155,7 +173,7 @@ final class Pattern {
     }
     for (int i = 0; kind == 'a' && isAsLong(function) && i < parts.length; i++) {
       if (!parts[i].fits(function.values[i])) {
-        path.add(String.valueOf(i));
+        path.add(Json.object("index", i, "key", Json.value(Json.keys(function)[i])));
         return parts[i].misfit(function.values[i], path);
       }
     }

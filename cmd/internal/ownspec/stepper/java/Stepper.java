@@ -25,11 +25,7 @@ public final class Stepper {
   private final Tool tool;
   private final Syntax syntax;
 
-  /** Every state that an answer has named. Its index is its number. */
-  private final List<TLCState> states = new ArrayList<>();
-
-  /** The number of each state, by its fingerprint. */
-  private final Map<Long, Integer> numbers = new HashMap<>();
+  private final States states = new States();
 
   /** For each state that was checked, the first invariant that it breaks, or "". */
   private final Map<Integer, String> broken = new HashMap<>();
@@ -142,7 +138,7 @@ public final class Stepper {
       isOutside =
           request.labels && !(tool.isInModel(path.next) && tool.isInActions(from, path.next));
     } else if (!request.labels && path.next != null && path.next.allAssigned()) {
-      number = numberOf(path.next);
+      number = states.numberOf(path.next);
     }
     steps.add(
         Json.object(
@@ -168,7 +164,7 @@ public final class Stepper {
     if (!fieldsFit(state, request)) {
       return -1;
     }
-    int number = numberOf(state);
+    int number = states.numberOf(state);
     if (request.ignoresInvariants) {
       return number;
     }
@@ -179,15 +175,6 @@ public final class Stepper {
     request.obstacles.add(
         Obstacles.INVARIANT, 0, () -> Json.object("invariant", Json.string(invariant)));
     return -1;
-  }
-
-  private int numberOf(TLCState state) {
-    return numbers.computeIfAbsent(
-        state.fingerPrint(),
-        fingerprint -> {
-          states.add(state);
-          return states.size() - 1;
-        });
   }
 
   private String brokenInvariant(TLCState state) {

@@ -30,10 +30,10 @@ final class Syntax {
     return ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
   }
 
-  /** Reports whether an expression is a parameter or a bound variable that has a value in c. */
-  static boolean isBound(SemanticNode node, Context c) {
+  /** Returns what a parameter or a bound variable stands for in c, and null for anything else. */
+  static Object binding(SemanticNode node, Context c) {
     SymbolNode symbol = node instanceof OpApplNode ? ((OpApplNode) node).getOperator() : null;
-    return symbol instanceof FormalParamNode && c.lookup(symbol) != null;
+    return symbol instanceof FormalParamNode && symbol.getArity() == 0 ? c.lookup(symbol) : null;
   }
 
   /** Reports whether an expression is a name, a primed name, a field or an entry of a function. */
@@ -116,6 +116,19 @@ final class Syntax {
       callees.put(node, names);
     }
     return names.contains(action);
+  }
+
+  /** Returns the calls in the text of a formula that are, or lead to, a call of an action. */
+  List<OpApplNode> firstCalls(SemanticNode node, String action) {
+    if (!reaches(node, action)) {
+      return List.of();
+    }
+    if (node instanceof OpApplNode && definition((OpApplNode) node) != null) {
+      return List.of((OpApplNode) node);
+    }
+    List<OpApplNode> calls = new ArrayList<>();
+    parts(node).forEach(part -> calls.addAll(firstCalls(part, action)));
+    return calls;
   }
 
   private void collect(SemanticNode node, Set<String> names, Set<SemanticNode> seen) {

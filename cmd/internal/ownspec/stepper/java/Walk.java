@@ -185,6 +185,8 @@ final class Walk {
     current = node;
     IContextEnumerator all = tool.contexts(node, c, state, p.next, EvalControl.Clear, NO_COSTS);
     SemanticNode body = node.getArgs()[0];
+    boolean looksAhead = role == Role.TOWARDS && !request.explains;
+    List<OpApplNode> calls = looksAhead ? syntax.firstCalls(body, request.target) : null;
     String outcome = "empty";
     for (Context bound = all.nextElement(); bound != null; bound = all.nextElement()) {
       Path chosen = role == Role.INSIDE ? choose(node, bound, p) : p;
@@ -193,7 +195,7 @@ final class Walk {
         continue;
       }
       outcome = null;
-      if (role != Role.TOWARDS || request.explains || mayFit(body, bound, p)) {
+      if (!looksAhead || mayFit(calls, bound, p)) {
         walk(body, bound, role, chosen, then);
       }
     }
@@ -227,24 +229,22 @@ final class Walk {
    * Looks ahead to the calls of the target, and compares those arguments that are bound already.
    * For example, in \E i \in S : \E j \in T : A(i, j), only the logged i needs the loop over T.
    */
-  private boolean mayFit(SemanticNode node, Context c, Path p) {
-    if (!syntax.reaches(node, request.target)) {
-      return false;
-    }
-    if (node instanceof OpApplNode && syntax.definition((OpApplNode) node) != null) {
-      ExprOrOpArgNode[] operands = ((OpApplNode) node).getArgs();
-      boolean isTarget = Syntax.name((OpApplNode) node).equals(request.target);
-      for (int i = 0; isTarget && i < Math.min(operands.length, request.args.length); i++) {
-        if (Syntax.isBound(operands[i], c) && !request.args[i].isUnknown()) {
-          Value v = valueOf(operands[i], c, p);
-          if (v != null && !request.args[i].fits(v)) {
-            return false;
-          }
+  private boolean mayFit(List<OpApplNode> calls, Context c, Path p) {
+    for (OpApplNode call : calls) {
+      ExprOrOpArgNode[] operands = call.getArgs();
+      boolean fit = true;
+      if (Syntax.name(call).equals(request.target) && operands.length == request.args.length) {
+        for (int i = operands.length - 1; fit && i >= 0; i--) {
+          Object meaning = request.args[i].isUnknown() ? null : Syntax.binding(operands[i], c);
+          Value v = meaning instanceof LazyValue ? valueOf(operands[i], c, p) : (Value) meaning;
+          fit = v == null || request.args[i].fits(v);
         }
       }
-      return true;
+      if (fit) {
+        return true;
+      }
     }
-    return syntax.parts(node).stream().anyMatch(part -> mayFit(part, c, p));
+    return false;
   }
 
   /** Takes the branch of an IF or the first arm of a CASE whose condition holds. */

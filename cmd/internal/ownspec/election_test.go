@@ -39,11 +39,19 @@ func TestTheElectionIsCheckedInBothDirections(t *testing.T) {
 			line("Grant", "n3", "n2", "")+line("Grant", "n3", "n1", ""))
 		require.Equal(t, runner.Failed, result.Status)
 		assert.Regexp(t, `^n3:2: Grant.* is false: m.term > term\[n\]`, result.Reason)
-		assert.Contains(t, result.Details, `  votedFor[n] = "n2"`)
+		assert.Contains(t, result.Reason, `votedFor[n] is "n2"`)
 		assert.Contains(t, result.Details, `n1:2: Count("n1", {"src":"n3"}) only waits for n3:2`)
 		var page strings.Builder
 		require.NoError(t, validate.WritePage(&page, spec.Module, result))
 		assert.Contains(t, page.String(), `"lanes":["n1","n2","n3"]`)
+	})
+	t.Run("a node may wait for the culprit's second wrong step", func(t *testing.T) {
+		result := check(t, spec, validate.Options{},
+			line("Timeout", "n1", "", "")+line("Count", "n1", "n3", ""),
+			line("Timeout", "n2", "", ""),
+			line("Timeout", "n3", "", "")+line("Grant", "n3", "n2", "")+line("Grant", "n3", "n1", ""))
+		assert.Regexp(t, `^n3:2: Grant`, result.Reason)
+		assert.Contains(t, result.Details, `n1:2: Count("n1", {"src":"n3"}) only waits for n3:2`)
 	})
 	t.Run("clocks decide the order", func(t *testing.T) { ordersByClocks(t, spec) })
 	t.Run("a lost last line leaves the verdict open", func(t *testing.T) {

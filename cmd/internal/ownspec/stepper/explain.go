@@ -35,9 +35,9 @@ func (o Obstacle) Merge(other Obstacle) Obstacle {
 
 // Explanation says why a logged step does not fit.
 type Explanation struct {
-	// Summary is one clause.
+	// Summary is one line.
 	Summary string
-	// Details has a line for each value that a guard read, and for each further guard.
+	// Details has a line for each further guard.
 	Details []string
 }
 
@@ -76,19 +76,21 @@ func (s *Stepper) explainGuards(causes []Cause) (e Explanation) {
 			kind = "guard"
 		}
 		text := fmt.Sprintf("the %s at %v is %s: %.300s", kind, c.Place, c.Outcome, s.Quote(c.Place))
+		var values []string
+		for _, operand := range c.Operands {
+			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)
+			if value != steplog.Brief(name) { // A model value only repeats its name.
+				values = append(values, name+" is "+value)
+			}
+		}
+		if len(values) > 0 {
+			text += "; " + strings.Join(lists.Unique(values), ", ")
+		}
 		if i == 0 {
 			e.Summary = text
 		} else {
 			e.Details = append(e.Details, "in another branch, "+text)
 		}
-		var values []string
-		for _, operand := range c.Operands {
-			name, value := s.Quote(operand.Place), steplog.Brief(operand.Value)
-			if value != steplog.Brief(name) { // A model value only repeats its name.
-				values = append(values, "  "+name+" = "+value)
-			}
-		}
-		e.Details = append(e.Details, lists.Unique(values)...)
 	}
 	return e
 }

@@ -21,6 +21,8 @@ import (
 const (
 	// experimentPoints bounds the search after a forced step.
 	experimentPoints = 300
+	// forcedMax bounds the steps of one node that an experiment forces.
+	forcedMax = 8
 	// recentSteps is the number of explained steps that a rejection lists.
 	recentSteps = 5
 )
@@ -92,30 +94,55 @@ func (s *search) examine(m move, shouldForce bool) (*Blocked, error) {
 		b.obstacle = b.obstacle.Merge(answer.Obstacle)
 	}
 	b.Explanation = s.spec.Explain(b.obstacle, m.event, "the log")
-	if !shouldForce {
-		return b, nil
+	var err error
+	if shouldForce {
+		b.reach, err = s.force(nearest, m)
 	}
-	forced, err := s.evaluate(question{m.event, nearest.state}, stepper.Query{Waive: true})
-	if err != nil {
-		return nil, err
+	return b, err
+}
+
+// force takes a blocked step at a point, and returns how far each stream then comes. A faulty node
+// often repeats its mistake before it sends what another one waits for, so its next blocked steps
+// are forced too.
+func (s *search) force(p *point, m move) (reach []int, err error) {
+	reach = slices.Clone(p.at)
+	for range forcedMax {
+		forced, err := s.evaluate(question{m.event, p.state}, stepper.Query{Waive: true})
+		if err != nil {
+			return reach, unlessUndefined(err)
+		}
+		slices.SortStableFunc(forced.Steps, func(a, b stepper.Step) int {
+			return len(a.Waived) - len(b.Waived)
+		})
+		// The last start skips the line, for a step that cannot even be forced.
+		starts := lists.Map(append(forced.Steps, stepper.Step{To: p.state}),
+			func(step stepper.Step) *point { return p.after(m, step) })
+		experiment := &search{
+			validator: s.validator, skew: s.skew, budget: experimentPoints, patience: s.patience,
+			isExperiment: true,
+		}
+		err = experiment.run(starts)
+		for k, count := range experiment.reach {
+			reach[k] = max(reach[k], count)
+		}
+		p = experiment.furthest[0]
+		ready := s.ready(p)
+		next := slices.IndexFunc(ready, func(other move) bool { return other.stream == m.stream })
+		if err != nil || len(forced.Steps) == 0 || !experiment.isExhausted || next < 0 {
+			return reach, unlessUndefined(err)
+		}
+		m = ready[next]
 	}
-	slices.SortStableFunc(forced.Steps, func(a, b stepper.Step) int {
-		return len(a.Waived) - len(b.Waived)
-	})
-	// The last start skips the line, for a step that cannot even be forced.
-	starts := lists.Map(append(forced.Steps, stepper.Step{To: nearest.state}),
-		func(step stepper.Step) *point { return nearest.after(m, step) })
-	experiment := &search{
-		validator: s.validator, skew: s.skew, budget: experimentPoints, patience: s.patience,
-		isExperiment: true,
+	return reach, nil
+}
+
+// unlessUndefined drops the error of a formula without a value. The spec need not be defined in a
+// state that it cannot reach, so that only ends an experiment.
+func unlessUndefined(err error) error {
+	if errors.Is(err, stepper.ErrUndefined) {
+		return nil
 	}
-	// The spec need not be defined in a state that it cannot reach. Such an error ends the
-	// experiment, and what it has reached so far still counts.
-	if err := experiment.run(starts); err != nil && !errors.Is(err, stepper.ErrUndefined) {
-		return nil, err
-	}
-	b.reach = experiment.reach
-	return b, nil
+	return err
 }
 
 // describe puts the rejection into words.

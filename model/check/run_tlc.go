@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/sany"
 	"github.com/viewstamp/viewstamp/internal/tlccfg"
@@ -111,13 +111,16 @@ func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
 	}
 }
 
+// infiniteSet matches TLC's errors about a set that it cannot list. Such a set is correct TLA+, so
+// the error shows only a limit of TLC.
+var infiniteSet = regexp.MustCompile(`non-enumerable|cannot be enumerated`)
+
 // failedRun returns the outcome of a run without a verdict, with all that TLC said about it.
 func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 	o.Status, o.Reason = Failed, err.Error()
 	if failure, ok := errors.AsType[*tlc.RunError](err); ok {
 		o.Detail = failure.Detail
-		// A quantifier over an infinite set is correct TLA+, so the error shows only a limit of TLC.
-		if strings.Contains(failure.Message, "non-enumerable") {
+		if infiniteSet.MatchString(failure.Message) {
 			o.Status = Undecided
 		}
 	}

@@ -17,7 +17,7 @@ func wrong(want, got string) *FormatError {
 // checkHeader returns nil or what is wrong with a header of this version. The
 // format's name and version have been checked before.
 func checkHeader(h *Header) *FormatError {
-	if unknown := h.Replicas == 0 && h.Version == VersionEpochs; h.Replicas < 1 && !unknown {
+	if unknown := h.Replicas == 0 && h.Version >= VersionEpochs; h.Replicas < 1 && !unknown {
 		return wrong("replicas of at least 1", strconv.Itoa(h.Replicas))
 	}
 	for _, q := range []struct {
@@ -58,8 +58,14 @@ func checkHeader(h *Header) *FormatError {
 }
 
 // checkEvent returns nil or what is wrong with the event that must be number step
-// of a trace with the given number of replicas.
-func checkEvent(e *Event, step, replicas int) *FormatError {
+// of a trace with the given version and number of replicas.
+func checkEvent(e *Event, step, version, replicas int) *FormatError {
+	if bad := checkChoices(e.Choices); bad != nil {
+		return bad
+	}
+	if version == VersionChoices && e.Action == EventFault {
+		replicas = nodesMax // A fault may strike a node that has joined since.
+	}
 	if e.Epoch != nil {
 		if bad := checkEpoch(e); bad != nil {
 			return bad

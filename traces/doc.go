@@ -32,7 +32,7 @@
 // Header fields:
 //
 //	format          text     required: "viewstamp.trace"
-//	version         integer  required: 1, or 2 if the members change; any other is refused
+//	version         integer  required: 1, 2 or 3; see below; any other is refused
 //	source          text     model, sim, node, iggy.sim or a foreign recorder's name
 //	replicas        integer  required: replicas of each group, at least 1
 //	quorum          object   replication, view_change, nack: 0 (unknown) to replicas
@@ -139,6 +139,56 @@
 // The header's replicas and quorum describe epoch 0, and an event without an epoch means the same
 // as in version 1. If the recorder does not know epoch 0, replicas is 0 and every event has an
 // epoch.
+//
+// # Version 3
+//
+// Version 3 records every choice of a replica, so that it can be validated against spec/Core.tla.
+// It has all of version 2, and sets checkpoints and early_prepare as they apply. Each event of a
+// replica has an object choices, between epoch and open; [Choices] describes its fields. The fields
+// base, checkpoint and wiped belong to the state after the event. Every event needs an incarnation,
+// and no field may be open. These events of the earlier versions have further choices:
+//
+//	ClientRequest     parent, change
+//	PrimaryCommit     quorum
+//	SendDoViewChange  head, log_base, log_view, commit, untrusted, stored, faulty, nacked, detached
+//	MergeVotes        head, log_base, blank, open, abstention
+//	Read              linearizable
+//	Restart           replicated, born, snapshot, stored, faulty, doubtful, detached
+//
+// A replica's first event is Create or Restart. The following events are new. They are marked as
+// stutters, because VSR.tla lacks them. Each has the name of its action in Core.tla, except that
+// ConfirmView stands for both ConfirmReads and ConfirmToWiped. Two are no actions. BeginRound shows
+// which reads a ConfirmView covers, and StoreView that the write of a change of view has completed.
+//
+//	event             args                   choices
+//	Create                                   replicated, born
+//	BeginAppend       op, checksum
+//	DropAppends
+//	Acknowledge       op, checksum
+//	BeginExecute      op, checksum
+//	BeginFill         op, checksum
+//	RefuseFill        op, checksum
+//	LoseBody          op, checksum
+//	ReceiveRead
+//	BeginRound                               round
+//	ConfirmView       view, to, incarnation  round
+//	ReceiveProbe      view, from, incarnation
+//	BeginViewChange   view                   voters
+//	StoreView
+//	Abstain           view                   voters
+//	BeginAdopt        view, op, commit       voters, head
+//	BeginLead         view, op, commit       voters, head
+//	BeginAdoptMerged  view, op, commit       voters, head
+//	BeginEpoch        view, op, commit       voters, head
+//	AdoptMerged
+//	EnterEpoch
+//	BeginInstall      op, checksum
+//
+// Whoever injects a fault into a disk records it, before any event that shows its effect. The
+// replica is the node, and the reason is one of [FaultLog] and the constants after it:
+//
+//	{"step":9,"group":"","replica":1,"action":"Fault","args":{"reason":"log"},"stutter":true,
+//	 "after":{},"open":["status"]}
 //
 // # Invariants
 //

@@ -9,6 +9,8 @@ const (
 	Version = 1
 	// VersionEpochs is that of a trace whose events may have an [Epoch].
 	VersionEpochs = 2
+	// VersionChoices is that of a trace whose events also have [Choices], and that records faults.
+	VersionChoices = 3
 )
 
 // What recorded a trace (Header.Source). Foreign recorders may use other names.
@@ -30,7 +32,7 @@ const (
 // Header is the first line of a trace: what was recorded, and what a reader must
 // know to judge the events.
 type Header struct {
-	// Format and Version identify the format. [NewWriter] sets both, but keeps [VersionEpochs].
+	// Format and Version identify the format. [NewWriter] sets both, but keeps a later version.
 	Format  string `json:"format"`
 	Version int    `json:"version"`
 	// Source says what recorded the trace, for example [SourceModel].

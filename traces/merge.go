@@ -33,6 +33,9 @@ func Merge(recorded ...*Trace) (*Trace, error) {
 		case h.EarlyPrepare != first.EarlyPrepare:
 			return nil, fmt.Errorf("merge trace %s: found early_prepare %t, expected %t as in the "+
 				"first trace: record all nodes with one version", t.Path, h.EarlyPrepare, first.EarlyPrepare)
+		case (h.Version == VersionChoices) != (first.Version == VersionChoices):
+			return nil, fmt.Errorf("merge trace %s: found version %d, expected %d as in the first "+
+				"trace: record all nodes with one version", t.Path, h.Version, first.Version)
 		case h.Continues > 0:
 			return nil, fmt.Errorf("merge trace %s: it begins after %d events or more, expected "+
 				"a trace that starts at its first event", t.Path, h.Continues)

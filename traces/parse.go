@@ -27,9 +27,9 @@ func parseHeader(line []byte, h *Header) *FormatError {
 	case *id.Format != Format:
 		return wrong(`"format":`+quote(Format), quote(*id.Format))
 	case id.Version == nil:
-		return wrong("version 1 or 2", "no version")
-	case *id.Version != "1" && *id.Version != "2":
-		return wrong("version 1 or 2",
+		return wrong("version 1, 2 or 3", "no version")
+	case *id.Version != "1" && *id.Version != "2" && *id.Version != "3":
+		return wrong("version 1, 2 or 3",
 			"version "+excerpt(id.Version.String())+", which this program does not know")
 	}
 	if bad := parseObject(line, "a header", h); bad != nil {
@@ -47,9 +47,13 @@ func parseEvent(line []byte, version int, e *Event) *FormatError {
 		Event
 		Replica *int `json:"replica"` // A pointer, so that a missing replica differs from replica 0.
 		Epoch   any  `json:"epoch"`   // Version 1 ignores this field, whatever its type.
+		Choices any  `json:"choices"` // Versions 1 and 2 ignore this one.
 	}
-	if version == VersionEpochs {
+	if version >= VersionEpochs {
 		parsed.Epoch = &parsed.Event.Epoch
+	}
+	if version >= VersionChoices {
+		parsed.Choices = &parsed.Event.Choices
 	}
 	if bad := parseObject(line, "an event", &parsed); bad != nil {
 		return bad

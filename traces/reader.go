@@ -84,7 +84,7 @@ func (t *Reader) next() (Event, error) {
 	if bad == nil {
 		t.step++
 		event.blankLines = t.lines.Number() - t.step - 1
-		bad = checkEvent(&event, t.step, t.header.Replicas)
+		bad = checkEvent(&event, t.step, t.header.Version, t.header.Replicas)
 	}
 	if bad != nil {
 		return Event{}, t.at(bad)

@@ -52,7 +52,7 @@ func newWriter(w io.Writer, name string) *Writer {
 
 func (t *Writer) writeHeader(h Header) error {
 	h.Format = Format
-	if h.Version != VersionEpochs {
+	if h.Version != VersionEpochs && h.Version != VersionChoices {
 		h.Version = Version
 	}
 	if h.Groups == nil {
@@ -78,11 +78,11 @@ func (t *Writer) Write(e Event) error {
 		return t.err
 	}
 	e.Step = t.lines // The header is line 1.
-	if bad := checkEvent(&e, e.Step, t.replicas); bad != nil {
+	if bad := checkEvent(&e, e.Step, t.version, t.replicas); bad != nil {
 		t.err = t.at(bad)
 		return t.err
 	}
-	if e.Epoch != nil && t.version != VersionEpochs {
+	if e.Epoch != nil && t.version < VersionEpochs {
 		t.err = t.raiseVersion()
 		if t.err != nil {
 			return t.err

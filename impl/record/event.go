@@ -17,6 +17,7 @@ func Event(replica int, e vsr.Event) traces.Event {
 		Group: Group, Replica: replica, Action: action,
 		Stutter: e.Stutter || !traces.ValidAction(action),
 		Args:    args(&e), After: State(e.After), Epoch: epoch(replica, &e),
+		Choices: choices(e.Choices),
 	}
 }
 

@@ -74,8 +74,15 @@ func (r *Recorder) RecordOf(group string, replica int, e vsr.Event) {
 	}
 	event := Event(replica, e)
 	event.Group = group
-	if err := r.to.Write(event); err != nil {
-		r.err = fmt.Errorf("record %s of replica %d: %w", e.Action, replica, err)
+	r.write(event)
+}
+
+func (r *Recorder) write(e traces.Event) {
+	if r.err != nil {
+		return
+	}
+	if err := r.to.Write(e); err != nil {
+		r.err = fmt.Errorf("record %s of replica %d: %w", e.Action, e.Replica, err)
 	}
 }
 

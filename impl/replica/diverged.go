@@ -230,7 +230,7 @@ func (h *Host) haltWith(suffix, cause string) {
 
 // sendTo sends a message to another replica, unless the replica is halted or must withhold it.
 func (h *Host) sendTo(to wire.ReplicaID, m wire.Message) {
-	if !h.divergence.halted && !h.withholds(m) {
+	if !h.divergence.halted {
 		h.network.Send(h.config.Group, to, m)
 	}
 }

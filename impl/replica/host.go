@@ -11,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
 )
 
 // The core does no I/O: each step only returns the work to be done. The Host does that work. It
@@ -47,6 +48,8 @@ type Config struct {
 	Suffix int
 	// OnEvent, if not nil, receives each event of the core.
 	OnEvent func(vsr.Event)
+	// RecordChoices is that of [vsr.Config], for the events of OnEvent.
+	RecordChoices bool
 	// OnExecute, if not nil, receives each executed op with one answer for each of its requests, in
 	// order. The answers are valid only during the call.
 	OnExecute func(*wire.PrepareHeader, []clienttable.Answer)
@@ -210,15 +213,15 @@ func NewHost(
 		storage.forget(config.Group)
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)
 	}
-	h.core, err = vsr.New(vsr.Config{
+	h.core, err = vsr.New(coreconfig.Server(vsr.Config{
 		Cluster: storage.options.Cluster, Group: config.Group, Replica: config.Replica,
 		ReplicaCount: config.ReplicaCount, Policy: config.Policy, Timers: config.Timers,
 		Incarnation: storage.options.Incarnation, Seed: config.Seed, Suffix: config.Suffix,
 		RecordEvents: config.OnEvent != nil, Defects: config.Core,
-		Limits:       withDefaults(config.Limits, storage.bodyMax()),
-		EarlyPrepare: true, CommitFromPrepare: true, Gather: config.Gather,
+		Limits: withDefaults(config.Limits, storage.bodyMax()),
+		Gather: config.Gather, RecordChoices: config.RecordChoices && config.OnEvent != nil,
 		Members: config.Members, Born: config.Born,
-	}, boot.Recovered)
+	}), boot.Recovered)
 	if err != nil {
 		storage.forget(config.Group)
 		return nil, fmt.Errorf("host group %d: %w", config.Group, err)

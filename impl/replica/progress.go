@@ -9,8 +9,7 @@ import (
 )
 
 // A replica in status normal may still lack much of its group's data. An operator must know that
-// before stopping another node, and the replica must not count towards a quorum for ops that it
-// cannot use. This file tracks how far the replica has caught up.
+// before stopping another node. This file tracks how far the replica has caught up.
 
 // Progress reports how far a replica is from holding all data of its group.
 type Progress struct {
@@ -36,9 +35,7 @@ type progress struct {
 	// confirmedBy has one bit for each peer that has confirmed the view of a new primary.
 	confirmedBy uint8
 	corrupt     bool
-	// held caches [vsr.Replica.HeldThrough].
-	held  wire.Op
-	ticks int
+	ticks       int
 	// repairedAt is the time at which repair last delivered an op.
 	repairedAt uint64
 }
@@ -59,27 +56,11 @@ func (h *Host) Progress() Progress {
 // adopted records the target once a change of view or log has taken effect. A backup may have been
 // sent the log with which the view began long ago, so it also waits for a commit number.
 func (h *Host) adopted() {
-	h.progress.held = 0
 	if now := h.core.Standing(); now.Status == vsr.StatusNormal {
 		h.progress.target, h.progress.unconfirmed = now.Head, !now.Leads
 		h.config.Log.Info("view started", "group", h.config.Group, "view", now.View,
 			"primary", now.Primary, "op", now.Head)
 	}
-}
-
-// withholds reports whether a message is a PrepareOK for an op above one that is missing here.
-//
-// An op is of use only with all ops before it. If a replica that is still fetching those counted
-// towards the replication quorum, the loss of one other disk could make an acknowledged op
-// unreadable. To the protocol a withheld message is a lost one: the primary sends the prepare again
-// (R3, R10; spec/Host.tla Acknowledge).
-func (h *Host) withholds(m wire.Message) bool {
-	ok, is := m.(*wire.PrepareOK)
-	if !is {
-		return false
-	}
-	h.progress.held = h.core.HeldThrough(h.progress.held)
-	return ok.Op > h.progress.held
 }
 
 // askForConfirmation lets the primary of a new, empty log ask whether its view is still current.

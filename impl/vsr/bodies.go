@@ -113,4 +113,5 @@ func (r *Replica) onPrepareLost(id wire.PrepareID) {
 		r.timers.repair.startIfStopped(r)
 		r.timers.repair.soon()
 	}
+	r.record(eventLoseBody, id)
 }

@@ -83,6 +83,7 @@ func (r *Replica) commitWalk() {
 	h := r.log.at(r.commitMin + 1)
 	r.executing, r.handed, r.handedAt = true, h.ID(), h.Timestamp
 	r.out.Executes = append(r.out.Executes, r.handed)
+	r.record(eventBeginExecute, r.handed)
 }
 
 // onExecuted records the result of the op that the state machine was given. If a view change began

@@ -91,6 +91,11 @@ type Config struct {
 	// CommitFromPrepare makes a backup learn the commit number from each Prepare, and not only from
 	// heartbeats. VRR 4.1, step 6.
 	CommitFromPrepare bool
+	// AcknowledgeInOrder makes a backup acknowledge no op above one that it lacks (R3). An op is of
+	// use only with all ops before it. If a replica that is still fetching those counted towards the
+	// replication quorum, the loss of one other disk could make an acknowledged op unreadable. The
+	// primary sends the prepare again, and the backup acknowledges it then (R10).
+	AcknowledgeInOrder bool
 	// Gather makes a primary collect small requests although its pipeline is not full, so that
 	// they share an op. The host sends [PrepareGathered] when [Replica.Gathered] holds and no
 	// further input is waiting. It has no effect unless Limits.BatchRequests is above 1.
@@ -99,6 +104,10 @@ type Config struct {
 	Seed uint64
 	// RecordEvents fills Output.Events.
 	RecordEvents bool
+	// RecordChoices adds the events and the [Choices] that validation against spec/Core.tla needs.
+	// That specification has the server's options, so it requires RecordEvents, EarlyPrepare and
+	// AcknowledgeInOrder.
+	RecordChoices bool
 	// Defects switches on built-in mutants, for negative controls. It is zero in a server.
 	Defects Defects
 }
@@ -115,6 +124,9 @@ func (c *Config) validate() error {
 	}
 	if int(c.Replica) >= c.ReplicaCount {
 		return fmt.Errorf("replica %d: expected 0 to %d", c.Replica, c.ReplicaCount-1)
+	}
+	if c.RecordChoices && !(c.RecordEvents && c.EarlyPrepare && c.AcknowledgeInOrder) {
+		return errors.New("RecordChoices: expected RecordEvents, EarlyPrepare and AcknowledgeInOrder")
 	}
 	if c.Suffix == 0 {
 		c.Suffix = DefaultSuffix

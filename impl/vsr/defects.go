@@ -4,7 +4,7 @@ import "fmt"
 
 // Defects is a set of built-in mutants: rules broken on purpose, so that a test can show that the
 // checkers notice. Each corresponds to a mutant in spec/Replica.tla, spec/MergeVote.tla,
-// spec/Merge.tla or spec/Transfer.tla.
+// spec/Merge.tla, spec/Transfer.tla or spec/CoreState.tla.
 type Defects uint16
 
 // The defects that a core can have.
@@ -41,6 +41,10 @@ const (
 	DefectAnswerBeforeStore
 	// DefectNackFaulty nacks an op whose stored body is corrupt (R12).
 	DefectNackFaulty
+	// DefectLearnerAcknowledges counts a learner's acknowledgement towards a commit (R30).
+	DefectLearnerAcknowledges
+	// DefectEnterUncommitted enters the next epoch before the change is known to be committed (R30).
+	DefectEnterUncommitted
 )
 
 var defectNames = []struct {
@@ -61,6 +65,8 @@ var defectNames = []struct {
 	{DefectLoose, "loose"},
 	{DefectAnswerBeforeStore, "answer_before_store"},
 	{DefectNackFaulty, "nack_faulty"},
+	{DefectLearnerAcknowledges, "learner_acknowledges"},
+	{DefectEnterUncommitted, "enter_uncommitted"},
 }
 
 // ParseDefect returns the defect of a mutant's name.
@@ -128,6 +134,12 @@ func (r *Replica) mutantAcceptsAnyCheckpoint() bool { return r.has(DefectLoose) 
 
 // mutantAnswersBeforeStore: the answer to a probe omits prepares that are sent but not stored.
 func (r *Replica) mutantAnswersBeforeStore() bool { return r.has(DefectAnswerBeforeStore) }
+
+// mutantCountsLearners: a learner's PrepareOK counts like a voter's.
+func (r *Replica) mutantCountsLearners() bool { return r.has(DefectLearnerAcknowledges) }
+
+// mutantEntersUncommitted: a change of voters takes effect as soon as it is in the log.
+func (r *Replica) mutantEntersUncommitted() bool { return r.has(DefectEnterUncommitted) }
 
 func (r *Replica) has(defect Defects) bool { return r.config.Defects.Has(defect) }
 

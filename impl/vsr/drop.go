@@ -1,5 +1,7 @@
 package vsr
 
+import "github.com/viewstamp/viewstamp/impl/wire"
+
 // Writes that wait for space in a full WAL delay every view change and repair, although only those
 // may be able to free space. The host breaks that deadlock by dropping the writes.
 
@@ -34,4 +36,5 @@ func (r *Replica) onAppendsDropped() {
 		r.transition.dropped = len(r.appending)
 	}
 	r.appending = nil
+	r.record(eventDropAppends, wire.PrepareID{})
 }

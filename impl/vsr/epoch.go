@@ -146,7 +146,8 @@ func (r *Replica) followChange() {
 // answers the requests before the change. VRR 7.1; spec Enter.
 func (r *Replica) advanceEpoch() {
 	head := r.log.head()
-	if r.status != StatusNormal || r.commitMax < head || !r.ends(r.log, r.view) {
+	uncommitted := r.commitMax < head && !r.mutantEntersUncommitted()
+	if r.status != StatusNormal || uncommitted || !r.ends(r.log, r.view) {
 		return
 	}
 	next, _ := r.endsWithChange(r.log)
@@ -169,18 +170,20 @@ func (r *Replica) enterEpoch(opening log, v wire.View) {
 		}
 		if voter {
 			r.enteredViewChange(ActionStartViewChange, v, wire.NoReplica)
+		} else {
+			r.record(eventEnterEpoch, wire.PrepareID{})
 		}
 	})
 	if voter {
 		r.transition.view = v
 	}
+	r.recordTransition(eventBeginEpoch, opening.head())
 }
 
 // beginInEpoch makes a group that was created after a change enter its first epoch. The voters of
 // earlier epochs never had the group, so its opening log is empty.
 func (r *Replica) beginInEpoch() {
 	if born := r.config.Born; r.epochOf(born) > r.epoch && !r.lost.wiped {
-		r.status = StatusRecovering
 		r.enterEpoch(log{}, born)
 	}
 }
@@ -257,7 +260,9 @@ func (r *Replica) crossesEpochs(m wire.Message) bool {
 	case *wire.StartViewChange, *wire.DoViewChange:
 		r.compareEpochs(m)
 		allowed = ofVoter && forVoter && (r.epochOf(m.InView()) <= r.epoch || r.lost.wiped)
-	case *wire.PrepareOK, *wire.ConfirmViewOK:
+	case *wire.PrepareOK:
+		allowed = ofVoter || r.mutantCountsLearners()
+	case *wire.ConfirmViewOK:
 		allowed = ofVoter
 	case *wire.ConfirmView:
 		allowed = forVoter

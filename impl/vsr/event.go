@@ -75,6 +75,8 @@ type Event struct {
 	// then those of After.View, which the list may have retired.
 	Members *members.List
 	Voters  members.Nodes
+	// Choices is nil unless [Config].RecordChoices is set.
+	Choices *Choices
 }
 
 // emit records an event with the state after it.
@@ -85,6 +87,9 @@ func (r *Replica) emit(e Event) {
 	e.After = r.State()
 	if list := r.config.Members; list != nil && list.Version > 0 {
 		e.Members, e.Voters = list, r.votersOf(r.view)
+	}
+	if r.config.RecordChoices {
+		r.addChoices(&e)
 	}
 	r.out.Events = append(r.out.Events, e)
 }

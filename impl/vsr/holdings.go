@@ -55,6 +55,12 @@ func (r *Replica) HeldThrough(earlier wire.Op) wire.Op {
 	return op
 }
 
+// isAboveMissing reports whether an earlier op is neither executed nor stored here.
+func (r *Replica) isAboveMissing(op wire.Op) bool {
+	r.heldThrough = r.HeldThrough(r.heldThrough)
+	return op > r.heldThrough
+}
+
 // Corrupt returns the ops of the log whose body was stored here and can no longer be read, in
 // ascending order. State.Hollow does not tell them from bodies that never arrived.
 func (r *Replica) Corrupt() []wire.Op {

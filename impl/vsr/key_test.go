@@ -24,6 +24,7 @@ func TestEachFieldIsInTheKeyOrDecidesNothing(t *testing.T) {
 			"asked":         "only sets a timer, which an explorer expires itself",
 			"answeredBytes": "only sets that timer too",
 			"rotation":      "an explorer sets it with the timer that it expires",
+			"heldThrough":   "only shortens a scan",
 			"refused":       "a metric", "outcomes": "a metric", "transfers": "a metric",
 			"status": inKey, "view": inKey, "logView": inKey, "log": inKey, "journal": inKey,
 			"missing": inKey, "untrusted": inKey, "lost": inKey, "checkpoint": inKey, "rebase": inKey,

@@ -167,6 +167,7 @@ func (r *Replica) admit(m *wire.Prepare) {
 	switch class {
 	case AdmitNext:
 		r.appendPrepare(m, nil)
+		r.record(eventBeginAppend, m.Header.ID())
 		r.admitStashed()
 	case AdmitFill:
 		r.fill(m)
@@ -222,11 +223,11 @@ func (r *Replica) onPrepareStored(id wire.PrepareID) {
 		if r.isPrimary() {
 			r.onOwnPrepareStored(&stored)
 		} else {
-			r.sendPrepareOK(p.Header.ID())
 			r.emit(Event{
 				Action: ActionReceivePrepare, Op: p.Header.Op, Checksum: p.Header.Checksum,
 				View: p.Header.View,
 			})
+			r.sendPrepareOK(p.Header.ID())
 			r.learnCommitFrom(&p.Header) // only now, so that no execution delays the write
 		}
 		r.commitWalk()
@@ -264,6 +265,10 @@ func (r *Replica) sendPrepareOK(id wire.PrepareID) {
 	if !r.isBackup() || !r.log.contains(id) || !r.journal.has(id) {
 		return
 	}
+	if r.config.AcknowledgeInOrder && r.isAboveMissing(id.Op) {
+		return
+	}
+	r.record(eventAcknowledge, id)
 	r.send(r.primaryOf(r.view), &wire.PrepareOK{
 		Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 		Replica: r.config.Replica, Op: id.Op, PrepareChecksum: id.Checksum,
@@ -295,12 +300,13 @@ func (r *Replica) commitPipeline() {
 		if r.mutantHasSecondDriver() {
 			r.mutantCheckPipelineHead()
 		}
-		id := r.pipeline[0].id
+		id, choices := r.pipeline[0].id, r.commitChoices(r.pipeline[0].oks)
 		r.commitMax = max(r.commitMax, id.Op)
 		r.pipeline = slices.Delete(r.pipeline, 0, 1)
 		r.timers.prepare.progress()
 		r.emit(Event{
 			Action: ActionPrimaryCommit, Op: id.Op, Checksum: id.Checksum, View: r.view,
+			Choices: choices,
 		})
 	}
 }

@@ -85,6 +85,7 @@ func (r *Replica) onReadRequest(in ReadRequest) {
 	case r.reads.waiting() >= r.config.Limits.Reads:
 		r.refuseRead(in.ID, RefuseTooManyReads)
 	default:
+		r.record(eventReceiveRead, wire.PrepareID{})
 		r.reads.next = append(r.reads.next, waitingRead{id: in.ID, index: r.readIndex()})
 		if r.reads.oks == 0 {
 			r.beginRound()
@@ -115,6 +116,7 @@ func (r *Replica) beginRound() {
 	s.asked, s.next = s.next, s.asked[:0]
 	r.timers.reads.restart(r)
 	r.broadcast(r.confirmView())
+	r.recordRound()
 	r.finishRound() // A group of one already has its quorum.
 }
 
@@ -156,6 +158,7 @@ func (r *Replica) onConfirmView(m *wire.ConfirmView) {
 			Cluster: r.config.Cluster, Group: r.config.Group, View: r.view,
 			Replica: r.config.Replica, Incarnation: m.Incarnation, Round: m.Round,
 		})
+		r.recordConfirmation(m)
 	}
 }
 
@@ -207,7 +210,10 @@ func (r *Replica) answerReads() {
 
 func (r *Replica) answerRead(ready ReadReady) {
 	r.out.ReadsReady = append(r.out.ReadsReady, ready)
-	r.emit(Event{Action: EventRead, Stutter: true, Op: ready.Op, View: r.view})
+	r.emit(Event{
+		Action: EventRead, Stutter: true, Op: ready.Op, View: r.view,
+		Choices: r.readChoices(ready.Level),
+	})
 }
 
 // giveUpReads refuses all waiting reads when the view ends, because their indexes may be stale.

@@ -38,6 +38,7 @@ func (r *Replica) recover(stored Recovered) error {
 	}
 	r.learnVoters()
 	if stored.Formatted && r.isVoter() {
+		r.create()
 		return nil
 	}
 	if r.peers() == 0 && stored.Wiped {
@@ -56,6 +57,14 @@ func (r *Replica) recover(stored Recovered) error {
 	r.status = StatusRecovering
 	r.emit(Event{Action: ActionRestart, View: r.view, Incarnation: r.config.Incarnation})
 	return nil
+}
+
+// create starts a voter of epoch 0 on new storage. Spec Core Create.
+func (r *Replica) create() {
+	if r.epochOf(r.config.Born) > r.epoch {
+		r.status = StatusRecovering // The group has no view 0; see beginInEpoch.
+	}
+	r.record(eventCreate, wire.PrepareID{})
 }
 
 // log returns the stored log above the newest snapshot, after checking its hash chain. A crash
@@ -141,6 +150,7 @@ func (r *Replica) onRequestStartView(m *wire.RequestStartView) {
 	case m.View > r.view:
 		r.refuse(RefuseNewer, m)
 	case !m.Incarnation.IsZero():
+		r.recordProbe(m)
 		r.onProbe(m)
 	case m.Head > 0 && m.View == r.view:
 		r.send(m.From(), r.newStartView(r.commitMax)) // a backup that needs newer headers

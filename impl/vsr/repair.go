@@ -246,6 +246,7 @@ func (r *Replica) fill(p *wire.Prepare) {
 	r.out.StorePrepares = append(r.out.StorePrepares, StorePrepare{
 		LogView: r.logView, Fill: true, Early: r.lacksBelow(p.Header.Op), Prepare: p,
 	})
+	r.record(eventBeginFill, p.Header.ID())
 }
 
 // lacksBelow reports whether an unexecuted op below the given one is neither stored nor being
@@ -284,6 +285,7 @@ func (r *Replica) onFillRefused(id wire.PrepareID) {
 	if !known && id.Op <= r.commitMax && r.log.contains(id) {
 		r.missing.maybeAcked = append(r.missing.maybeAcked, id)
 	}
+	r.record(eventRefuseFill, id)
 }
 
 // onFilled acknowledges a repaired op and resumes the walk. A primary-elect checks on its next tick

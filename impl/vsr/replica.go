@@ -54,6 +54,8 @@ type Replica struct {
 	stash stash
 	// highestDropped is the highest op of this view that the stash had no memory for, or 0.
 	highestDropped wire.Op
+	// heldThrough is the last result of HeldThrough since the view or the log changed, or 0.
+	heldThrough wire.Op
 	// filling are bodies that are being stored for ops whose headers are known (repair.go).
 	filling []wire.PrepareID
 	// pipeline is the primary's log above commitMax, op order (normal.go).

@@ -250,7 +250,9 @@ func (r *Replica) adoptMerged(offeredBy wire.ReplicaID) {
 		r.merged, r.vote = &adopted, vote
 		r.commitMax = max(r.commitMax, m.commit)
 		r.rotateTo(offeredBy)
+		r.record(eventAdoptMerged, wire.PrepareID{})
 	})
+	r.recordTransition(eventBeginAdoptMerged, m.commit)
 }
 
 func (r *Replica) requestChunk() {
@@ -343,6 +345,7 @@ func (r *Replica) advanceTransfer() {
 	r.out.InstallCheckpoint = &InstallCheckpoint{
 		Checkpoint: t.target, Snapshot: t.snapshot, Total: t.total,
 	}
+	r.record(eventBeginInstall, t.target)
 }
 
 // onCheckpointInstalled continues a transfer with the state record over the new base.

@@ -66,4 +66,5 @@ func (r *Replica) raiseHead(m *wire.StartView, l log) {
 		return
 	}
 	r.enterViewWithLog(m.View, l, func(r *Replica) { r.adopt(EventRaiseHead, m) })
+	r.recordTransition(eventBeginAdopt, m.Commit)
 }

@@ -35,6 +35,7 @@ const (
 // enterView begins a transition to view v that keeps the log.
 func (r *Replica) enterView(v wire.View, apply func(*Replica)) {
 	r.transition = &transition{phase: phaseDraining, view: v, apply: apply}
+	r.recordTransition(eventBeginViewChange, 0)
 }
 
 // enterViewWithLog begins a transition to view v and log view v, with log l.
@@ -107,6 +108,7 @@ func (r *Replica) onSuperblockStored(stored Superblock) {
 	if t == nil || t.phase != phaseStoringSuperblock || t.superblock(r) != stored {
 		r.violated("SuperblockStored reports a write that was asked for", "superblock=%+v", stored)
 	}
+	r.record(eventStoreView, wire.PrepareID{})
 	r.takeEffect()
 }
 
@@ -137,6 +139,7 @@ func (r *Replica) takeEffect() {
 	r.vote = nil
 	r.below = nil
 	r.highestDropped = 0
+	r.heldThrough = 0
 	t.apply(r)
 	r.timers.rearm(r)
 }

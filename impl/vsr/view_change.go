@@ -246,7 +246,7 @@ func (r *Replica) acceptMerge(votes []*wire.DoViewChange, m Merge, allDecided bo
 	}
 	r.emit(Event{
 		Action: ActionMergeVotes, Quorum: r.merged.voters, Op: r.merged.log.head(),
-		Commit: m.Commit, View: r.view,
+		Commit: m.Commit, View: r.view, Choices: r.mergeChoices(votes),
 	})
 	r.requestPrepares()
 	r.timers.repair.restart(r)
@@ -309,6 +309,7 @@ func (r *Replica) startMergedView() {
 	r.dropTransfer() // repair finished first
 	m := r.merged
 	r.enterViewWithLog(r.view, m.log, func(r *Replica) { r.becomePrimary(m) })
+	r.recordTransition(eventBeginLead, m.commit)
 }
 
 // becomePrimary puts the uncommitted ops of the new log into the pipeline and broadcasts StartView.
@@ -392,6 +393,7 @@ func (r *Replica) onStartView(m *wire.StartView) {
 		return
 	}
 	r.enterViewWithLog(m.View, l, func(r *Replica) { r.adopt(action, m) })
+	r.recordTransition(eventBeginAdopt, m.Commit)
 }
 
 // adopt makes the replica a backup of the view of m, after the new log is durable. It acknowledges

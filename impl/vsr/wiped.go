@@ -66,6 +66,7 @@ func (r *Replica) abstain(m *wire.StartViewChange) {
 		Cluster: r.config.Cluster, Group: r.config.Group, View: m.View, Replica: r.config.Replica,
 		Untrusted: true,
 	})
+	r.recordAbstention(m.View)
 }
 
 // isBlank reports whether a vote has no log, as that of a replica that abstains. Spec MergeVote

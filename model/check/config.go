@@ -8,6 +8,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
+	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/host"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
@@ -59,6 +60,12 @@ func configOf[C interface{ Validate() error }](cfg spec.Cfg, rest func(*reader, 
 // plainConfig is configOf for a model that has no other fields.
 func plainConfig[C interface{ Validate() error }](cfg spec.Cfg) (C, error) {
 	return configOf(cfg, func(*reader, *C) {})
+}
+
+func coreConfig(cfg spec.Cfg) (core.Config, error) {
+	return configOf(cfg, func(r *reader, c *core.Config) {
+		c.Faults = read(r, "Faults", r.constants.Set)
+	})
 }
 
 func hostConfig(cfg spec.Cfg) (host.Config, error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
+	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
@@ -60,6 +61,7 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Retention":        namesOf(retention.Bugs()),
 		"Planes":           namesOf(planes.Bugs()),
 		"ConsumerGroups":   namesOf(consumergroups.Bugs()),
+		"Core":             namesOf(core.Bugs()),
 		"Host":             namesOf(host.Bugs()),
 		"Idle":             namesOf(idle.Bugs()),
 		"Failover":         namesOf(failover.Bugs()),

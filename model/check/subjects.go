@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
+	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
 	"github.com/viewstamp/viewstamp/model/internal/failover"
 	"github.com/viewstamp/viewstamp/model/internal/fitness"
@@ -38,6 +39,7 @@ import (
 var subjects = map[string]func(spec.Cfg) (subject, error){
 	"AtomicViewChange": plain(atomicConfig, atomic.Model, atomic.ActionCalls),
 	"ConsumerGroups":   plain(MembersConfig, consumergroups.Model, consumergroups.ActionCalls),
+	"Core":             plain(coreConfig, core.Model, core.ActionCalls),
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),

@@ -9,7 +9,7 @@ import (
 )
 
 // Controls break the cluster or a check on purpose.
-type Controls struct{ LostDiskIsNew, LocalIsOrdered bool }
+type Controls struct{ LostDiskIsNew, LocalIsOrdered, Validated bool }
 
 // Outcome is what one seed has shown. Vacuous is the error for a run that checked nothing.
 type Outcome struct {
@@ -25,6 +25,9 @@ func Seed[M replicate.Machine](t *testing.T, test Test[M], seed uint64, controls
 	app, err := adapt(test)
 	require.NoError(t, err)
 	app.lostDiskIsNew, app.localIsOrdered = controls.LostDiskIsNew, controls.LocalIsOrdered
+	if controls.LostDiskIsNew { // The validator would forestall the check that is under test.
+		app.validates = controls.Validated
+	}
 	var total counts
 	failure, hasModel := runSeed(t, app, seed, &total), test.Model != nil
 	return Outcome{failure, total.vacuous(hasModel), total.digest, total.summary(hasModel)}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // editTicks is how long the operator waits for a node to answer.
@@ -35,6 +36,7 @@ func (s *simulation) buildNodes() {
 func (s *simulation) AddComputer() {
 	n := &node{sim: s}
 	s.cluster.Add(&n.Node, n)
+	n.OnFailedRead = func() { n.recordFault(traces.FaultRead) }
 	s.computers = append(s.computers, n)
 }
 
@@ -51,6 +53,7 @@ func (s *simulation) Install(id int, list *members.List) {
 
 func (n *node) join(list *members.List) {
 	n.machineFiles = machineFiles{}
+	n.recordFault(traces.FaultDisk)
 	if err := n.Join(n.sim.random.Uint64(), list); err != nil {
 		n.sim.failDefect("node %d cannot join: %v", n.ID, err)
 	}

@@ -51,8 +51,12 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 		{mistake: "unknown is retried", named: "the log has it twice"},
 		{mistake: "unknown is failure", named: "reported ErrNotApplied, but the log has its command"},
 		{
-			mistake: "lost disk is new", controls: replicatetest.Controls{LostDiskIsNew: true},
-			named: "a defect of viewstamp",
+			mistake: "lost disk is new", named: "has taken part in the group before",
+			controls: replicatetest.Controls{LostDiskIsNew: true, Validated: true},
+		},
+		{
+			mistake: "lost disk is new", named: "a defect of viewstamp",
+			controls: replicatetest.Controls{LostDiskIsNew: true},
 		},
 		{
 			mistake: "local read", controls: replicatetest.Controls{LocalIsOrdered: true},

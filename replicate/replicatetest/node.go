@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 const (
@@ -60,6 +61,7 @@ type boot struct {
 func (n *node) format() {
 	s := n.sim
 	n.machineFiles = machineFiles{}
+	n.recordFault(traces.FaultDisk)
 	state := groups.Identity{Cluster: clusterName, Replica: n.ID, Replicas: len(s.computers)}.State()
 	err := n.ReplaceDisk(s.random.Uint64(), state)
 	if err == nil {
@@ -115,7 +117,8 @@ func (b *boot) open() (err error) {
 			Cluster: clusterName, Replica: wire.ReplicaID(b.ID), Tick: tick,
 			Log: slog.New(slog.DiscardHandler),
 		},
-		Machine: b.newMachine, Host: replica.Config{Seed: s.random.Uint64(), Gather: true},
+		Machine:    b.newMachine,
+		Host:       s.validator.observing(b.ID, replica.Config{Seed: s.random.Uint64(), Gather: true}),
 		BlockBytes: s.blockBytes, SnapshotSpacing: s.snapshotSpacing, Close: b.close,
 		Go:     s.spawn,
 		OnCall: func(c engine.Call) func([]byte, error) { return s.calls.begin(b, c) },

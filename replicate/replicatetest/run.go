@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -95,6 +96,8 @@ type application struct {
 	// The negative controls of this package set these. The first formats a lost disk as a new one, and
 	// the second requires of ReadLocal what holds only for Read.
 	lostDiskIsNew, localIsOrdered bool
+	// validates is set if each step of each node is validated against the specification.
+	validates bool
 }
 
 func adapt[M replicate.Machine](test Test[M]) (*application, error) {
@@ -112,6 +115,7 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 	}
 	app := &application{
 		newMachine: engine.Adapt[replicate.Command](test.New), setup: test.Setup, model: test.Model,
+		validates: os.Getenv("REPLICATETEST_VALIDATE") != "",
 		operation: func(c *client) func() {
 			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
 			return func() { test.Client(handle) }
@@ -178,6 +182,8 @@ type counts struct {
 	// reopened counts the machines that found commands in their files, and unsyncedLost the power cuts
 	// that took a machine's files back to its last Sync.
 	reopened, unsyncedLost int
+	// validated counts the steps of nodes that the specification allows.
+	validated int
 	// completed counts the recorded operations that returned no error.
 	completed int
 	// suspensions counts how often user code has waited for the clock.
@@ -212,6 +218,9 @@ func (c *counts) summary(hasModel bool) string {
 		"recoveries: %d views, %d restored snapshots (%d fetched from a peer)\n",
 		c.seeds, c.commands, c.reads, c.unknown, c.crashes, c.powerLosses, c.lostDisks, c.partitions,
 		c.pauses, c.epochs, c.stuck, c.failedCalls, c.views, c.restores, c.transfers)
+	if c.validated > 0 {
+		text += fmt.Sprintf("protocol: %d steps validated against the specification\n", c.validated)
+	}
 	if c.reopened+c.unsyncedLost > 0 {
 		text += fmt.Sprintf("files: %d machines reopened, %d taken back to their last Sync\n"+
 			"not checked: whether Sync reaches the disk, and a crash within a method\n", c.reopened,

@@ -52,6 +52,7 @@ type simulation struct {
 
 	reference reference
 	calls     calls
+	validator validator
 	history   []*operation
 	// moment orders the calls and returns of the history, and the entries of the log.
 	moment int64
@@ -73,7 +74,7 @@ func newSimulation(t *testing.T, app *application, seed uint64, total *counts) *
 		snapshotSpacing: 512 << 10 << r.IntN(4), blockBytes: int64(r.Pick(512, 4096)),
 		began: time.Now(), //nolint:forbidigo // It is simulated.
 	}
-	s.ticked, s.reference.sim, s.calls.sim = s.began, s, s
+	s.ticked, s.reference.sim, s.calls.sim, s.validator.sim = s.began, s, s, s
 	s.buildCluster()
 	s.buildNodes()
 	return s
@@ -93,6 +94,7 @@ func (s *simulation) run() {
 	}
 	defer s.recoverDefect()
 	s.reference.start()
+	s.validator.start(len(s.computers))
 	s.nodes = slices.Clone(s.computers)
 	for _, n := range s.nodes {
 		n.format()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // Report says how far the model explains a trace.
@@ -52,6 +53,10 @@ type Checker struct {
 	lossy bool
 	// needsChecksum is set by a commit or an open field, hasChecksum by the checksum of an op.
 	needsChecksum, hasChecksum bool
+	// core validates a trace of version 3, and is nil for any other (core.go).
+	core *corecheck.Checker
+	// basic validates such a trace against VSR.tla too. It is nil if the run has further features.
+	basic *Checker
 }
 
 // checker holds the explanations of one group's events so far.
@@ -78,6 +83,9 @@ type checker struct {
 // Errors: a [traces.FormatError] if the trace cannot be checked at all, such as one of another
 // number of replicas than the model has.
 func New(header traces.Header, path string) (*Checker, error) {
+	if header.Version == traces.VersionChoices {
+		return newForCore(header, path)
+	}
 	bad := func(got, want string) error {
 		return &traces.FormatError{Path: path, Line: 1, Got: got, Want: want}
 	}
@@ -129,6 +137,9 @@ func Quorums(header traces.Header, path string) error {
 func (c *Checker) Add(e traces.Event) *Mismatch {
 	if c.report.Mismatch != nil {
 		return c.report.Mismatch
+	}
+	if c.core != nil {
+		return c.addToCore(&e)
 	}
 	g := c.group(e.Group)
 	if g.abandoned {
@@ -205,6 +216,10 @@ func (c *Checker) Judge(e traces.Event) string {
 // Report says how far the model explains the events so far.
 func (c *Checker) Report() Report {
 	report := c.report
+	if c.core != nil {
+		report.Groups = c.core.Groups()
+		return report
+	}
 	report.Groups = len(c.groups)
 	if report.Undecided == "" && c.needsChecksum && !c.hasChecksum {
 		report.Undecided = "agreement was never checked: no event gives the checksum of an op; " +

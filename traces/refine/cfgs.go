@@ -2,6 +2,7 @@ package refine
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/suggest"
@@ -21,7 +22,7 @@ type Cfg struct {
 }
 
 // Cfgs are the searches: those against VSR.tla, the quickest first, and those beyond.
-func Cfgs() []Cfg { return append(vsrCfgs(), transferCfgs()...) }
+func Cfgs() []Cfg { return slices.Concat(vsrCfgs(), transferCfgs(), serverCfgs()) }
 
 func vsrCfgs() []Cfg {
 	return []Cfg{

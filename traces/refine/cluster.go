@@ -33,13 +33,16 @@ type next struct {
 // initial returns the state of a freshly formatted cluster.
 func (s *system) initial() *cluster {
 	c := &cluster{transfer: s.transfer}
+	var boots outcome
 	for r := range s.bounds.Replicas {
 		n := &member{id: r}
-		s.boot(n, &outcome{})
+		s.boot(n, &boots)
 		c.members = append(c.members, s.intern(n))
 	}
 	c.belief = s.firstBelief()
-	if s.bounds.beyondVSR() {
+	if s.bounds.Server {
+		c.belief = s.firstCoreBelief(boots.events)
+	} else if s.bounds.beyondVSR() {
 		c.history = &history{}
 	}
 	n := next{cluster: c, system: s}

@@ -69,6 +69,14 @@
 // A view change may wait for a body that a vote showed and whose disk was then lost. Only the next
 // view ends that wait, and it does not count as a stall.
 //
+// # The server's configuration
+//
+// With Bounds.Server the cores have the server's options (internal/runtime/coreconfig) and the
+// pre-vote. Core.tla then replaces both modules and the checks of lost disks: each event must be a
+// step of it, and its invariants must hold. A view still ends by [vsr.LeaveView], at any time.
+// That includes every time at which a pre-vote could end it. The search has no reads, no corruption
+// and no change of voters; only the simulators validate those.
+//
 // # Memoization
 //
 // A core is deterministic, so each stimulus runs once for each state of a replica

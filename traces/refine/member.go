@@ -96,6 +96,9 @@ func (s *system) step(m *member, in stimulus) *outcome {
 		s.crash(m, n, in.arg, out)
 	case kindWipe:
 		n.disk = disk{wiped: s.bounds.Host != ForgottenMark}
+		if s.bounds.Server {
+			out.events = append(out.events, record.Fault(n.id, traces.FaultDisk))
+		}
 		s.crash(m, n, 0, out)
 	default:
 		n.core = m.core.Clone()
@@ -185,7 +188,7 @@ func (s *system) finishAll(n *member, out *outcome) {
 // isSent reports whether a write is that of a prepare which the primary has sent already. Its end
 // remains a choice, because backups can act on the prepare before it (R23).
 func (s *system) isSent(n *member, w write) bool {
-	return s.bounds.EarlyPrepare && w.prepare != nil && !w.prepare.Fill && n.core.Standing().Leads
+	return s.bounds.sendsEarly() && w.prepare != nil && !w.prepare.Fill && n.core.Standing().Leads
 }
 
 // crash boots n from m's disk, on which the first writes of those under way have landed.
@@ -214,6 +217,9 @@ func (s *system) boot(n *member, out *outcome) {
 	}
 	n.core = core
 	s.note(n.id, core.BootEvents(), out)
+	if s.bounds.Server {
+		s.input(n, vsr.EnablePreVote{}, out)
+	}
 	core.ForgetTime()
 }
 

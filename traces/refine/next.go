@@ -136,7 +136,7 @@ func (c *cluster) wrong() string {
 		}
 	}
 	if c.belief != nil {
-		if c.belief.broken != "" {
+		if c.belief.broken != "" || c.belief.core != nil { // Core.tla has Agreement.
 			return c.belief.broken
 		}
 		return c.disagreement()

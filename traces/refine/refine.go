@@ -30,9 +30,12 @@ type Bounds struct {
 	Checkpoints, Chunks, Retain, Suffix int
 	// Wipes is how many disks are lost (R16).
 	Wipes int
-	// EarlyPrepare runs the cores as the server does: with that option of [vsr.Config] (R23) and
-	// with CommitFromPrepare. It excludes Checkpoints, because Transfer.tla lacks the rule.
+	// EarlyPrepare runs the cores with that option of [vsr.Config] (R23) and with CommitFromPrepare.
+	// It excludes Checkpoints, because Transfer.tla lacks the rule.
 	EarlyPrepare bool
+	// Server runs the cores with all options of the server and with the pre-vote. Each step is then
+	// validated against Core.tla, which allows every other bound (server.go).
+	Server bool
 	// Defects breaks rules of the core on purpose.
 	Defects vsr.Defects
 	// Host breaks a rule of the explored hosts on purpose.
@@ -43,6 +46,9 @@ type Bounds struct {
 
 // beyondVSR reports whether replicas do what VSR.tla knows nothing of.
 func (b Bounds) beyondVSR() bool { return b.Checkpoints > 0 || b.Wipes > 0 }
+
+// sendsEarly reports whether a primary sends a prepare while it writes it (R23).
+func (b Bounds) sendsEarly() bool { return b.EarlyPrepare || b.Server }
 
 // String is the bounds as the reports name them.
 func (b Bounds) String() string {
@@ -56,6 +62,9 @@ func (b Bounds) String() string {
 	}
 	if b.EarlyPrepare {
 		text += " early"
+	}
+	if b.Server {
+		text += " server"
 	}
 	if b.Full {
 		text += " unreduced"
@@ -121,7 +130,7 @@ func expected(b Bounds) []string {
 	var names []string
 	for _, kind := range model.LiveActions(model.Config{
 		N: b.Replicas, MaxRequest: b.Requests, MaxView: b.Views, MaxCrash: b.Crashes, Drivers: model.Walk,
-		EarlyPrepare: b.EarlyPrepare,
+		EarlyPrepare: b.sendsEarly(),
 	}) {
 		if name := kind.String(); b.Replicas > 1 || !slices.Contains(ofOthers, name) {
 			names = append(names, name)
@@ -169,7 +178,7 @@ func newSystem(bounds Bounds) (*system, error) {
 	if _, err := vsr.New(s.config(&member{boots: 1}), vsr.Recovered{Formatted: true}); err != nil {
 		return nil, fmt.Errorf("explore %v: %w", bounds, err)
 	}
-	if bounds.EarlyPrepare && bounds.Checkpoints > 0 {
+	if bounds.EarlyPrepare && bounds.Checkpoints > 0 && !bounds.Server {
 		return nil, fmt.Errorf("explore %v: Transfer.tla has no EarlyPrepare; leave out that or the "+
 			"checkpoints", bounds)
 	}
@@ -183,7 +192,7 @@ func newSystem(bounds Bounds) (*system, error) {
 
 // firstBelief is what the model says at the beginning; nil if it has not this many replicas.
 func (s *system) firstBelief() *belief {
-	if s.bounds.Replicas > model.NMax || s.bounds.beyondVSR() {
+	if s.bounds.Replicas > model.NMax || s.bounds.beyondVSR() || s.bounds.Server {
 		return nil
 	}
 	states := conform.Begin(s.bounds.Replicas)

@@ -8,7 +8,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
 	"github.com/viewstamp/viewstamp/traces/conform"
+	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // system holds what the states of one search share: each state of a replica, each message and
@@ -102,7 +104,7 @@ func (m *message) text() string {
 const period = 1
 
 func (s *system) config(n *member) vsr.Config {
-	return vsr.Config{
+	config := vsr.Config{
 		Replica: wire.ReplicaID(n.id), ReplicaCount: s.bounds.Replicas,
 		Timers: vsr.Timers{
 			PrepareTicks: period, CommitTicks: period, HeartbeatTicks: period,
@@ -114,6 +116,11 @@ func (s *system) config(n *member) vsr.Config {
 		RecordEvents: true, Defects: s.bounds.Defects,
 		EarlyPrepare: s.bounds.EarlyPrepare, CommitFromPrepare: s.bounds.EarlyPrepare,
 	}
+	if s.bounds.Server {
+		config = coreconfig.Server(config)
+		config.RecordChoices = true
+	}
+	return config
 }
 
 func (s *system) request(number int) *wire.Request {
@@ -158,6 +165,8 @@ func (s *system) cover(e vsr.Event) {
 // belief is what the model says, and what it says after each outcome.
 type belief struct {
 	states conform.Belief
+	// core takes the place of states with Bounds.Server.
+	core   *corecheck.Checker
 	hash   xxh3.Uint128
 	broken string
 
@@ -175,6 +184,10 @@ func (s *system) explain(b *belief, out *outcome) *belief {
 	if next, known := b.after[out]; known {
 		return next
 	}
+	if b.core != nil {
+		b.after[out] = s.internBelief(b.validated(out.events))
+		return b.after[out]
+	}
 	next := &belief{states: b.states, after: map[*outcome]*belief{}}
 	for _, e := range out.events {
 		after, mismatch := next.states.Explain(e)
@@ -190,14 +203,18 @@ func (s *system) explain(b *belief, out *outcome) *belief {
 }
 
 func (s *system) internBelief(b *belief) *belief {
-	b.hash = xxh3.Hash128(append(b.states.AppendKey(nil), b.broken...))
+	if b.core != nil {
+		b.hash = xxh3.Hash128(b.core.AppendKey([]byte(b.broken)))
+	} else {
+		b.hash = xxh3.Hash128(append(b.states.AppendKey(nil), b.broken...))
+	}
 	s.mutex.Lock()
 	known, ok := s.beliefs[b.hash]
 	s.mutex.Unlock()
 	if ok {
 		return known
 	}
-	if b.broken == "" {
+	if b.broken == "" && b.core == nil {
 		b.broken = s.brokenInvariant(b.states)
 	}
 	s.mutex.Lock()

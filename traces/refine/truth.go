@@ -18,6 +18,9 @@ func (d *disk) untrue(m wire.Message) string {
 			return fmt.Sprintf("R1: StartViewChange of view %d, durable is %d", c.View, view)
 		}
 	case *wire.DoViewChange:
+		if d.wiped && c.Untrusted && c.LogView == 0 && len(c.Headers) == 0 {
+			return "" // An abstention promises nothing (R16).
+		}
 		if c.View > view || c.LogView != d.logView {
 			return fmt.Sprintf("R1: DoViewChange of view %d, log view %d, durable are %d and %d",
 				c.View, c.LogView, view, d.logView)

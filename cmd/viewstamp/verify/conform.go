@@ -44,7 +44,8 @@ func ConformTrace(t *traces.Trace) (Check, error) {
 // begins in the middle or has no total order; such a trace is checked against invariants. A trace
 // is undecided if its end is missing, if agreement was never checked, or if a disk fault may
 // explain its first mismatch. From a change of members on, only invariants are checked, and the
-// trace is undecided unless it fails.
+// trace is undecided unless it fails. A trace of version 3 is validated against Core.tla, which has
+// disk faults and changes of members, so it is undecided only if its end is missing.
 //
 // Errors: a trace that cannot be read or checked at all.
 func ConformFile(path string) (_ Check, err error) {
@@ -82,6 +83,9 @@ func ConformReader(reader *traces.Reader, path string) (Check, error) {
 		return Check{}, nothing(path, cut)
 	}
 	noteExplained(&c, report)
+	if h.Version == traces.VersionChoices && report.Mismatch == nil {
+		c.Detail = "Core.tla allows every step, with the recorded state and its invariants after each"
+	}
 	markCut(&c, report.Events, cut)
 	return c, nil
 }

@@ -13,7 +13,13 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// recordChanges returns the trace of a simulated run in which the members change.
+var stuttersOfVersion2 = []string{
+	"Admit", "Read", traces.EventTakeCheckpoint, traces.EventStartTransfer,
+	traces.EventResumeTransfer, traces.EventAbandonTransfer, traces.EventInstall,
+	traces.EventRaiseHead, traces.EventRepairHeader,
+}
+
+// recordChanges returns the trace of a simulated run in which the members change, in version 2.
 func recordChanges(t *testing.T, seed uint64) *traces.Trace {
 	t.Helper()
 	options := nodes.Options{
@@ -29,10 +35,18 @@ func recordChanges(t *testing.T, seed uint64) *traces.Trace {
 	require.NoError(t, errors.Join(err, w.Close()))
 	trace, err := traces.ReadFile(t.Context(), path)
 	require.NoError(t, err)
+	trace.Header.Version = traces.VersionEpochs
+	trace.Events = slices.DeleteFunc(trace.Events, func(e traces.Event) bool {
+		return e.Stutter && !slices.Contains(stuttersOfVersion2, e.Action)
+	})
+	for i := range trace.Events {
+		trace.Events[i].Choices = nil
+	}
+	require.NoError(t, traces.WriteFile(path, trace))
 	return trace
 }
 
-func TestASoundRunWithChangesOfMembersIsUndecided(t *testing.T) {
+func TestASoundRunWithChangesOfMembersIsUndecidedInVersion2(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		trace := recordChanges(t, seed+1)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/tamper"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	lin "github.com/viewstamp/viewstamp/linearizability"
 	"github.com/viewstamp/viewstamp/model/check"
@@ -209,6 +210,27 @@ func catchWithRareFaults(
 	return "", nil
 }
 
+// catchWithChangesOfMembers is catchDefect for a defect of epochs, which only whole nodes have.
+func catchWithChangesOfMembers(
+	ctx context.Context, c *Check, defect vsr.Defects, seedsMax uint64,
+) (by string, err error) {
+	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
+		result, err := nodes.Run(nodes.Options{
+			Seed: seed, Ticks: 600, Replicas: 3, Groups: 2, Clients: 6, Only: []string{"member"},
+			Core: defect, Judge: JudgeNodes,
+		})
+		if err != nil {
+			return "", err
+		}
+		c.Figures[FigureSeeds]++
+		c.Figures[FigureTicks] += float64(result.Ticks)
+		if !result.Passed {
+			return fmt.Sprintf("seed %d of whole nodes: the run fails: %s", seed, result.Failure.Kind), nil
+		}
+	}
+	return "", nil
+}
+
 // catchDefect returns what noticed a defect first, or an empty string. It searches within
 // defectBounds, or else simulates seeds until a run fails or the model rejects its trace.
 func catchDefect(
@@ -228,6 +250,9 @@ func catchDefect(
 	}
 	if defect == vsr.DefectNackFaulty {
 		return catchWithRareFaults(ctx, c, defect, seedsMax)
+	}
+	if defect.Has(vsr.DefectLearnerAcknowledges | vsr.DefectEnterUncommitted) {
+		return catchWithChangesOfMembers(ctx, c, defect, seedsMax)
 	}
 	for seed := uint64(1); seed <= seedsMax && ctx.Err() == nil; seed++ {
 		options := recordOptions(seed)

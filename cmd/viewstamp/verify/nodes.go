@@ -13,11 +13,13 @@ import (
 
 // Nodes is the job that runs a range of seeds of the simulator of whole processes. With coverage
 // it also demands that the range as a whole has seen everything that it should see. The detail
-// is what it has seen. progress may be nil.
+// is what it has seen. progress may be nil. Without options.Judge, [JudgeNodes] validates each run.
 func Nodes(
 	from, to uint64, options nodes.Options, coverage bool, progress func(seeds.Progress),
 ) Job {
-	options.Judge = JudgeNodes
+	if options.Judge == nil {
+		options.Judge = JudgeNodes
+	}
 	single := options
 	single.Seed = from
 	job := Job{
@@ -31,13 +33,30 @@ func Nodes(
 		})
 }
 
-// JudgeNodes holds the events of a run of whole processes against the model.
+// JudgeNodes validates the events of a run of whole processes against the specification.
 func JudgeNodes(h traces.Header) (nodes.Judge, error) {
 	c, err := conform.New(h, "")
 	if err != nil {
 		return nil, err
 	}
 	return c.Judge, nil
+}
+
+// judgeModelledNodes is [JudgeNodes] for the runs that stay within VSR.tla. It skips the others.
+func judgeModelledNodes(h traces.Header) (nodes.Judge, error) {
+	if h.Checkpoints {
+		return nil, nil
+	}
+	return JudgeNodes(h)
+}
+
+// nodesOptions are those of the whole nodes in a run of verify. Only a full one validates each run.
+func nodesOptions(sizes *Sizes) nodes.Options {
+	options := nodes.Options{Ticks: nodes.DefaultTicks}
+	if !sizes.Judges {
+		options.Judge = judgeModelledNodes
+	}
+	return options
 }
 
 // NodesRun is one run of whole processes as a check. Its detail says what the seed chose.

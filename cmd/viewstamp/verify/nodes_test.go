@@ -18,33 +18,32 @@ import (
 func TestTheModelSeesWhatNoOtherCheckOfWholeProcessesDoes(t *testing.T) {
 	t.Parallel()
 	options := nodes.Options{Core: vsr.DefectNoNonce, Judge: JudgeNodes}
-	const knownToFail = 121 // After a change of the simulator, the search finds a later seed.
+	const knownToFail = 1 // After a change of the simulator, the search finds a later seed.
 	for options.Seed = knownToFail; options.Seed <= 1000; options.Seed++ {
-		// The model judges few seeds. A run of one tick shows which, at a small part of the cost.
-		probe, err := nodes.Run(nodes.Options{Seed: options.Seed, Ticks: 1})
-		require.NoError(t, err)
-		if !probe.Chosen.Modelled {
-			continue
-		}
 		judged, err := nodes.Run(options)
 		require.NoError(t, err)
 		if judged.Passed || judged.Failure.Kind != nodes.FailConform {
 			continue
 		}
-		require.True(t, judged.Chosen.Modelled)
 		require.Contains(t, judged.Failure.Text, "no step of the model explains")
-		options.Judge = nil
-		alone, err := nodes.Run(options)
+		unjudged := options
+		unjudged.Judge = nil
+		alone, err := nodes.Run(unjudged)
 		require.NoError(t, err)
-		require.True(t, alone.Passed, alone.String())
-		return
+		if alone.Passed {
+			return
+		}
 	}
 	require.Fail(t, "no seed fails")
 }
 
 func TestWholeProcessesConformToTheModel(t *testing.T) {
 	t.Parallel()
-	checks := do(t, Nodes(1, 40, nodes.Options{Ticks: 600}, true, nil))
+	options := nodes.Options{Ticks: 600}
+	if testing.Short() {
+		options.Judge = judgeModelledNodes
+	}
+	checks := do(t, Nodes(1, 40, options, true, nil))
 	require.Equal(t, []string{"sim/nodes", "sim/nodes-coverage"}, names(checks))
 	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
 	require.Contains(t, checks[0].Detail, "WalkExecute=")
@@ -64,8 +63,8 @@ func TestTheTraceOfASoundRunOfWholeProcessesIsNotRejected(t *testing.T) {
 	}{
 		"without faults it is explained": {calm, 0, Passed},
 		"from its middle it is held":     {calm, 1, Passed},
-		"with a lost disk it is undecided": {
-			nodes.Options{Seed: 1, Replicas: 3, Only: []string{"wipe"}, Ticks: 400}, 0, Undecided,
+		"with a lost disk it is explained": {
+			nodes.Options{Seed: 1, Replicas: 3, Only: []string{"wipe"}, Ticks: 400}, 0, Passed,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -93,7 +93,9 @@ func Default() Sizes {
 	s, quick := Full(), Quick()
 	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
 	s.MutantsTLC = cheapest(2, s.MutantsTLC, quick.MutantsTLC)
-	small := func(c spec.Cfg) bool { return c.Golden && c.Distinct <= 1500 }
+	small := func(c spec.Cfg) bool { // TLC needs seconds even for the smallest graph of Core.
+		return c.Golden && c.Distinct <= 1500 && c.Module != "Core"
+	}
 	s.Graphs = cheapest(1, small, quick.Graphs)
 	s.proofStates = 300
 	s.Judges, s.ModelCoverage = false, true

@@ -17,6 +17,7 @@ import (
 // start boots the process from its disk. It may die in the middle of that, too.
 func (p *process) start() {
 	s := p.s
+	p.recordLostCache()
 	p.withoutSuperblock()
 	if s.result.Failure != nil {
 		return
@@ -188,8 +189,8 @@ func (p *process) config(group wire.GroupID) replica.Config {
 		Core: s.options.Core, NoPreflight: s.plan.shape.noPreflight,
 		Limits: p.configuredLimits(), Gather: s.plan.gathers,
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
-		Suffix:    s.plan.shape.suffix,
-		OnEvent:   s.recorder(p, group),
+		Suffix:  s.plan.shape.suffix,
+		OnEvent: s.recorder(p, group), RecordChoices: true,
 		OnRestore: func(id wire.PrepareID) { s.check.restored(p, group, id) },
 		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
 			s.check.executed(p, group, h, answers)

@@ -41,9 +41,7 @@ func TraceHeader(options Options, spec string) (traces.Header, error) {
 func header(o Options, p plan, spec string) traces.Header {
 	h := record.Header(o.Seed, p.shape.replicas, spec)
 	h.Groups, h.Checkpoints, h.EarlyPrepare = nil, !p.modelled, true
-	if p.votersMin > 0 {
-		h.Version = traces.VersionEpochs
-	}
+	h.Version = traces.VersionChoices
 	h.LossyDisks = slices.ContainsFunc(p.rates.On(), func(name string) bool {
 		return !slices.Contains(modelled, name)
 	})
@@ -75,11 +73,45 @@ func (s *simulation) recorder(p *process, group wire.GroupID) func(vsr.Event) {
 		}
 		event := record.Event(p.ID, e)
 		event.Group = id
-		s.events++
-		event.Step = s.events
-		s.result.Actions[event.Action]++
-		if wrong := s.judge(event); wrong != "" {
-			s.fail(FailConform, "group %s: %s", id, wrong)
+		s.validate(event)
+	}
+}
+
+// validate gives the judge an event, and fails the run if the specification does not allow it.
+func (s *simulation) validate(event traces.Event) {
+	s.events++
+	event.Step = s.events
+	s.result.Actions[event.Action]++
+	if wrong := s.judge(event); wrong != "" {
+		s.fail(FailConform, "%s", wrong)
+	}
+}
+
+// recordFault tells the trace and the judge that a fault has struck the process's disk. Without
+// such a record, the specification lets a replica lose nothing that it has stored.
+func (p *process) recordFault(fault string) {
+	s := p.s
+	if s.options.Trace != nil {
+		s.options.Trace.RecordFault(p.ID, fault)
+	}
+	if s.judge != nil {
+		s.validate(record.Fault(p.ID, fault))
+	}
+}
+
+// pageCache identifies the page cache of a process's disk. A reboot or a new mount empties it.
+type pageCache struct{ kernel, mount uint64 }
+
+func (p *process) pageCache() pageCache { return pageCache{p.Kernel, p.mount} }
+
+// recordLostCache records the loss of the page cache since the last boot, if there was one.
+func (p *process) recordLostCache() {
+	if p.cache != (pageCache{}) && p.cache != p.pageCache() {
+		p.recordFault(traces.FaultCache)
+		if p.hurt.hidden {
+			p.hurt.hidden = false
+			p.recordFault(traces.FaultLog)
 		}
 	}
+	p.cache = p.pageCache()
 }

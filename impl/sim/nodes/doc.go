@@ -83,8 +83,9 @@
 // flipped bit and a valid checksum (fault_misuse.go). It calls the WAL in random order, continues
 // after a failed sync, and floods it with copies (fault_misuse_log.go).
 //
-// One storm run in seven stays within the trace model: no checkpoints and no untrusted logs.
-// Options.Judge can validate the trace of such a run.
+// Options.Judge validates every event of a run, up to that final damage, against spec/Core.tla. The
+// simulator tells it of each fault that can destroy stored data (check_trace.go). One storm run in
+// seven has no checkpoints and no untrusted logs, and is validated against VSR.tla too.
 //
 // # The fault atlas
 //

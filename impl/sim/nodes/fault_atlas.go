@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // atlas says where faults may go that take away what a replica acknowledged. The protocol
@@ -150,6 +151,7 @@ func (p *process) wiped() bool {
 // rot takes note that the log of a process has rotted.
 func (p *process) rot() {
 	p.hurt.elsewhere, p.latent, p.rotten = true, true, true
+	p.recordFault(traces.FaultLog)
 }
 
 // rejoin takes note that the replicas of a process on a new disk hold logs of the others again,

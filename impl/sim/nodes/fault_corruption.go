@@ -17,6 +17,9 @@ type hurt struct {
 	batches int
 	// elsewhere says that the log has lost anything else than ends.
 	elsewhere bool
+	// hidden reports that the disk has dropped or misplaced a write which the page cache still has.
+	// Boots find that write until the cache is lost.
+	hidden bool
 	// erased reports that the end of the log has become zeros since the last boot.
 	erased bool
 	// lasting reports that a boot has found damage which it does not erase. Each later boot then

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/superblock"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // inject decides whether a fault happens, and counts it. There are none once all is healed. A
@@ -145,6 +146,9 @@ func (s *simulation) rotFile(p *process) {
 		p.hurt.segments, repairable = true, true
 		s.result.Injected["rot_segment"]++
 	}
+	if repairable {
+		p.recordFault(traces.FaultSnapshot)
+	}
 	if !repairable || chance.Chance(2, 3) {
 		p.Crash(false)
 	}
@@ -205,7 +209,7 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 		if struck || op.Kind != memdisk.OperationWrite || path.Dir(op.Path) != datadir.Log {
 			return nil
 		}
-		struck = true
+		struck, p.hurt.hidden = true, true
 		p.owedUntil = p.tape.newest.Sequence + 2 // The one behind that which is being written.
 		return &fault
 	}

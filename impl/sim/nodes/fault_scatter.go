@@ -6,6 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/nodes/internal/walread"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // Rot at all processes, each at other ops. No log is whole then, and no op is lost (R12, R14).
@@ -102,6 +103,7 @@ func (p *process) rotRecord(chance random, batches []walread.Batch, x walread.Re
 		p.rotAt(at.Path, x.Offset+int64(chance.IntN(int(x.Bytes))))
 	}
 	p.hurt.elsewhere = true
+	p.recordFault(traces.FaultLog)
 	p.s.result.Injected[kind]++
 	p.s.result.Injected[rotScattered]++
 	return true

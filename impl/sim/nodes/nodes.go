@@ -153,7 +153,7 @@ func (s *simulation) giveBack() {
 
 // start boots all processes.
 func (s *simulation) start() error {
-	if s.options.Judge != nil && s.plan.modelled {
+	if s.options.Judge != nil {
 		var err error
 		s.judge, err = s.options.Judge(header(s.options, s.plan, ""))
 		if err != nil {
@@ -179,7 +179,7 @@ func (s *simulation) start() error {
 
 // fail ends the run; the first failure counts.
 func (s *simulation) fail(kind, format string, args ...any) {
-	if s.result.Failure == nil {
+	if s.result.Failure == nil && !s.options.ignores(kind) {
 		s.result.Failure = &Failure{
 			Kind: kind, Tick: s.schedule.Now, Text: fmt.Sprintf(format, args...),
 		}

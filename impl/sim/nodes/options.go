@@ -46,8 +46,8 @@ type Options struct {
 	Writes bool
 	// Trace records the events of all replicas, if not nil.
 	Trace *record.Recorder
-	// Judge, if not nil, makes what judges the events of a run that has nothing which the model of
-	// traces lacks: the seed decides which runs are such ([Chosen]).
+	// Judge, if not nil, makes the validator of the run's events. The header has version 3, so the
+	// events include the core's choices and the faults of the disks. It may return nil for no judge.
 	Judge func(traces.Header) (Judge, error)
 	// Defects and Core break rules on purpose; a check should then fail.
 	Defects replica.Defects
@@ -58,6 +58,15 @@ type Options struct {
 
 	// takeDown asks for the faults that chance decides on, in the result.
 	takeDown bool
+	// judgeAlone switches the other checks off, to show what the judge finds by itself.
+	judgeAlone bool
+}
+
+// ignores reports whether a run goes on after a failure of a kind. It cannot go on once a process
+// has stopped for good.
+func (o *Options) ignores(kind string) bool {
+	fatal := []string{FailConform, FailContradiction, FailBoot, FailStorage, FailStalled, FailInternal}
+	return o.judgeAlone && !slices.Contains(fatal, kind)
 }
 
 // Break switches a defect of the host or of the core on. Errors: there is none of that name.

@@ -12,6 +12,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // process is one process with its disk, its storage and its broker.
@@ -39,8 +40,10 @@ type process struct {
 	latent bool
 	// rotten says that its log has rotted, or lost a write, and that nobody has seen since that it
 	// misses no body.
-	rotten  bool
-	mount   uint64 // changes when the volume is detached
+	rotten bool
+	mount  uint64 // changes when the volume is detached
+	// cache is the page cache that the last boot ran with.
+	cache   pageCache
 	storage *replica.Storage
 	life    *life
 	broker  *broker.Broker
@@ -85,6 +88,7 @@ type process struct {
 func newProcess(s *simulation) *process {
 	p := &process{s: s, mount: 1, fast: s.chances.shape.Chance(1, 2)}
 	s.cluster.Add(&p.Node, p)
+	p.OnFailedRead = func() { p.recordFault(traces.FaultRead) }
 	s.computers = append(s.computers, p)
 	return p
 }
@@ -115,6 +119,9 @@ func (p *process) joinWith(list *members.List) {
 
 // format forgets what was known of the last disk, and lets write make the next one.
 func (p *process) format(replicas int, write func(seed uint64) error) {
+	if p.disks > 0 {
+		p.recordFault(traces.FaultDisk)
+	}
 	p.disks++
 	p.replicas = replicas
 	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[keeper].log)), 0

@@ -115,7 +115,8 @@ type Chosen struct {
 	Replicas, Groups, Clients int
 	// Faults are the kinds that are switched on.
 	Faults []string
-	// Modelled says that the model of traces has all that happens in the run.
+	// Modelled reports that the run uses only the features of VSR.tla. A judge can then validate it
+	// against that module as well as against Core.tla.
 	Modelled bool
 	Season   Season
 }

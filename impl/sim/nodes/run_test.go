@@ -56,7 +56,7 @@ func TestTheTraceOfASeedHasThePinnedHash(t *testing.T) {
 	options.Trace = record.New(w, record.Options{})
 	assert.Equal(t, unrecorded.Digest, run(t, options).Digest)
 	require.NoError(t, w.Close())
-	assert.Equal(t, "92c7d90a36280b43e64e9238423ae6b59ee95e44d063923e7207185f372d7930",
+	assert.Equal(t, "a843d7c48be8547209c05dd1cc36aceb9c2d4005e364aa3c91c01452bfc9ff60",
 		fmt.Sprintf("%x", hash.Sum(nil)))
 }
 

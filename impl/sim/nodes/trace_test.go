@@ -2,9 +2,11 @@ package nodes_test
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -68,7 +70,7 @@ func eachField(prefix string, v reflect.Value, visit func(name string, value ref
 func newConstantFields() constantFields {
 	fields := constantFields{}
 	whole := traces.Event{
-		Epoch: &traces.Epoch{}, Origin: &traces.Origin{},
+		Epoch: &traces.Epoch{}, Origin: &traces.Origin{}, Choices: &traces.Choices{},
 		Args: traces.Args{From: new(0), To: new(0)},
 	}
 	eachField("", reflect.ValueOf(whole), func(name string, _ reflect.Value) {
@@ -95,8 +97,13 @@ func (c constantFields) observe(e traces.Event) {
 // A field that the recorder forgets stays zero, and the validator believes it.
 func TestEachFieldOfAnEventTakesMoreThanOneValue(t *testing.T) {
 	t.Parallel()
-	const seedsMax = 40
+	const seedsMax = 300
 	constant := newConstantFields()
+	if testing.Short() { // Some choices need rare faults.
+		maps.DeleteFunc(constant, func(name string, _ any) bool {
+			return strings.HasPrefix(name, "Choices.")
+		})
+	}
 	for seed := uint64(1); seed <= seedsMax && len(constant) > 0; seed++ {
 		for _, e := range recordedEvents(t, nodes.Options{Seed: seed, Ticks: 600}) {
 			constant.observe(e)

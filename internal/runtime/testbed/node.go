@@ -29,9 +29,11 @@ type Process interface {
 
 // Node is one computer of a cluster.
 type Node struct {
-	ID   int
-	Disk *memdisk.Disk
-	Up   bool
+	// OnFailedRead, if not nil, is called when [Node.FailOperation] makes a read fail.
+	OnFailedRead func()
+	ID           int
+	Disk         *memdisk.Disk
+	Up           bool
 	// Boot counts the crashes, and Kernel changes when the power is lost.
 	Boot   int
 	Kernel uint64

@@ -72,6 +72,9 @@ func (n *Node) FailOperation(dies bool, operations int, hit *bool) {
 		if hit != nil {
 			*hit = true
 		}
+		if op.Kind == memdisk.OperationRead && n.OnFailedRead != nil {
+			n.OnFailedRead()
+		}
 		partial := !fault.After && fault.Bytes > 0 && int64(fault.Bytes) < op.Bytes
 		if partial && op.Kind == memdisk.OperationWrite {
 			config.Injector.Count("torn_write")

@@ -94,7 +94,7 @@ type step struct {
 
 // judge checks what every event says, then what its kind says.
 func (s *step) judge() {
-	if s.c.header.Version == traces.VersionEpochs {
+	if s.c.header.Version >= traces.VersionEpochs {
 		s.separateBoots()
 	}
 	if s.e.Says("status") {

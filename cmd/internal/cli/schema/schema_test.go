@@ -72,7 +72,12 @@ func TestSchemasNameEveryField(t *testing.T) {
 		"schedule":    {vsrtest.Schedule{}, vsrtest.Step{}, vsrtest.Outage{}},
 		"states":      {vsrtest.State{}},
 		"trace": {
-			traces.Header{}, traces.Event{}, traces.Args{}, traces.ReplicaState{}, traces.Epoch{},
+			traces.Header{},
+			traces.Event{},
+			traces.Args{},
+			traces.ReplicaState{},
+			traces.Epoch{},
+			traces.Choices{},
 		},
 	} {
 		source, err := files.ReadFile(name + ".schema.json")

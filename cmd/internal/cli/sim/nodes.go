@@ -36,9 +36,9 @@ With at least %d seeds and no flag but --ticks, missing coverage is a failure to
 of fault, message, commit stall and log merge outcome must occur in some run. Rare events are
 required from %d seeds on.
 
-A seed marked "modelled" has no checkpoint and no untrusted log, so each of its events is
-validated against the model. The model has no disks that lose data. For a trace with such
-disks, 'trace conform' is undecided where a disk fault may explain a mismatch.
+Every step of every replica is validated against the specification Core.tla, and a step that
+it does not allow fails the run. A seed marked "modelled" has no checkpoint and no untrusted
+log, and is validated against VSR.tla too.
 
 --season selects a workload profile: storm (frequent mixed faults), rush (high load),
 cramped (many groups in a small write-ahead log), flooded (large ops that fill it) or
@@ -95,7 +95,7 @@ scattered (corruption on every server, at different ops).`,
 
 // traceNodes runs a seed and writes its trace, also if the run fails: then it is wanted most.
 func (t *tool) traceNodes(options nodes.Options, file string) (*nodes.Result, error) {
-	header, err := nodes.TraceHeader(options, spec.SHA256("VSR"))
+	header, err := nodes.TraceHeader(options, spec.SHA256("Core"))
 	if err != nil {
 		return nil, err
 	}

@@ -73,9 +73,9 @@ viewstamp.trace is for this project's production protocol. Each line names an ac
 the model must allow. Fields listed as open are not compared. A trace that was imported, that
 begins in the middle or that has no total order is checked against invariants instead.
 
-The result is undecided if the file is truncated, if agreement could never be checked, or if
-the header has lossy_disks and a disk fault may explain the mismatch. From a change of members
-on, only invariants are checked, and the result is undecided unless one is broken.
+A truncated file is undecided. Version 3, which 'sim nodes' records, is validated against
+Core.tla. Versions 1 and 2 are validated against VSR.tla, and are also undecided if agreement
+could never be checked, if a disk fault may explain the mismatch, or once the members change.
 
 --engine tlc checks a viewstamp.trace with TLC instead of the Go model. It takes at most 1,000
 requests and 20,000 events without open fields. --engine both fails if the verdicts differ.

@@ -1,0 +1,234 @@
+package vsr
+
+import (
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// The events of event.go leave much to guess, such as which acknowledgements a commit counted, or
+// which writes were in flight at a crash. With Config.RecordChoices the core records every choice
+// that spec/Core.tla leaves open, so that one state of the specification follows from each event.
+// Each function here copies the message or the state that the core really uses.
+
+// The events that exist only with Config.RecordChoices. Package traces documents them.
+const (
+	eventCreate           Action = "Create"
+	eventBeginAppend      Action = "BeginAppend"
+	eventDropAppends      Action = "DropAppends"
+	eventAcknowledge      Action = "Acknowledge"
+	eventBeginExecute     Action = "BeginExecute"
+	eventBeginFill        Action = "BeginFill"
+	eventRefuseFill       Action = "RefuseFill"
+	eventLoseBody         Action = "LoseBody"
+	eventReceiveRead      Action = "ReceiveRead"
+	eventBeginRound       Action = "BeginRound"
+	eventConfirmView      Action = "ConfirmView"
+	eventReceiveProbe     Action = "ReceiveProbe"
+	eventBeginViewChange  Action = "BeginViewChange"
+	eventStoreView        Action = "StoreView"
+	eventAbstain          Action = "Abstain"
+	eventBeginAdoptMerged Action = "BeginAdoptMerged"
+	eventAdoptMerged      Action = "AdoptMerged"
+	eventBeginLead        Action = "BeginLead"
+	eventBeginAdopt       Action = "BeginAdopt"
+	eventBeginEpoch       Action = "BeginEpoch"
+	eventEnterEpoch       Action = "EnterEpoch"
+	eventBeginInstall     Action = "BeginInstall"
+)
+
+// Choices is the part of an [Event] that only [Config].RecordChoices fills. Fields that do not
+// apply to the event are zero.
+type Choices struct {
+	// Base is the op below the first header of the log, after the event.
+	Base wire.Op
+	// Checkpoint is the last op that is released, after the event.
+	Checkpoint wire.Op
+	// Wiped is set after the event if the replica has lost its disk and has not rejoined (R16).
+	Wiped bool
+	// Policy is the group's policy, at a boot.
+	Policy Policy
+	// Born is [Config].Born, at a boot.
+	Born wire.View
+	// Snapshot identifies the prepare at the checkpoint, at a boot.
+	Snapshot wire.Checksum
+	// Parent identifies the prepare before a new one.
+	Parent wire.Checksum
+	// Change is the view that a new prepare names if it changes the voters (R30).
+	Change wire.View
+	// Voters are those of Event.View, if that may be of another epoch than the replica's view.
+	Voters members.Nodes
+	// Head identifies the last prepare of the log that is voted with, merged or being adopted.
+	Head wire.Checksum
+	// LogBase is the op below the first header of a vote or a merged log.
+	LogBase wire.Op
+	// LogView is the log view of a vote.
+	LogView wire.View
+	// Commit is the commit number of a vote.
+	Commit wire.Op
+	// Untrusted is set if a vote calls its log untrusted.
+	Untrusted bool
+	// Quorum are the replicas whose acknowledgements a commit counts.
+	Quorum []int
+	// Blank are the replicas whose votes in a merge are blank.
+	Blank []int
+	// Open are the ops that a merge leaves undecided.
+	Open []wire.Op
+	// Abstention is set in a merge if the feature level lets a wiped replica abstain.
+	Abstention bool
+	// Round is the round of confirmations that a primary begins, or that a replica answers.
+	Round uint64
+	// Linearizable is set if the read that is answered is not a local one.
+	Linearizable bool
+	// Stored are the readable bodies: of a boot all, and of a vote those above its commit number.
+	Stored []wire.Checksum
+	// Faulty are the corrupt bodies of a boot or a vote.
+	Faulty []wire.Checksum
+	// Doubtful are the other missing bodies of a boot that may have been acknowledged.
+	Doubtful []wire.Checksum
+	// Nacked are the ops that a vote nacks.
+	Nacked []wire.Checksum
+	// Detached are the detached prepares of a boot or a vote (R14).
+	Detached []wire.Checksum
+}
+
+// addChoices completes an event with the choices that the replica's state shows.
+func (r *Replica) addChoices(e *Event) {
+	if e.Choices == nil {
+		e.Choices = new(Choices)
+	}
+	c := e.Choices
+	c.Base, c.Checkpoint, c.Wiped = r.log.base.Op, r.checkpoint.Op, r.lost.wiped
+	switch e.Action { //nolint:exhaustive // The state shows no choice of the others.
+	case eventCreate, ActionRestart:
+		r.describeBoot(c)
+	case ActionSendDoViewChange:
+		describeVote(c, r.vote)
+	case ActionClientRequest:
+		h := &r.appending[len(r.appending)-1].prepare.Header
+		c.Parent = h.Parent
+		if v, is := r.changeIn(h); is {
+			c.Change = v
+		}
+	}
+}
+
+func (r *Replica) describeBoot(c *Choices) {
+	c.Policy, c.Born, c.Snapshot = r.config.Policy, r.config.Born, r.checkpoint.Checksum
+	for _, checksums := range r.journal.stored {
+		c.Stored = append(c.Stored, checksums...)
+	}
+	for _, id := range r.missing.faulty {
+		c.Faulty = append(c.Faulty, id.Checksum)
+	}
+	for _, id := range r.missing.maybeAcked {
+		c.Doubtful = append(c.Doubtful, id.Checksum)
+	}
+	c.Detached = checksumsOf(r.detached)
+}
+
+func describeVote(c *Choices, vote *wire.DoViewChange) {
+	c.Head, c.LogBase, c.LogView = logOfVote(vote).headChecksum(), vote.Base.Op, vote.LogView
+	c.Commit, c.Untrusted, c.Detached = vote.Commit, vote.Untrusted, checksumsOf(vote.Detached)
+	for i := range vote.Headers {
+		h := &vote.Headers[i]
+		if h.Op <= vote.Commit {
+			continue // A merge decides only the ops above the commit number.
+		}
+		if vote.Present.Get(i) {
+			c.Stored = append(c.Stored, h.Checksum)
+		}
+		if vote.Faulty.Get(i) {
+			c.Faulty = append(c.Faulty, h.Checksum)
+		}
+		if vote.Nack.Get(i) {
+			c.Nacked = append(c.Nacked, h.Checksum)
+		}
+	}
+}
+
+func checksumsOf(headers []wire.PrepareHeader) (checksums []wire.Checksum) {
+	for i := range headers {
+		checksums = append(checksums, headers[i].Checksum)
+	}
+	return checksums
+}
+
+// commitChoices returns the choices of a commit, or nil if none are recorded.
+func (r *Replica) commitChoices(oks replicaSet) *Choices {
+	if !r.config.RecordChoices {
+		return nil
+	}
+	return &Choices{Quorum: oks.members()}
+}
+
+// mergeChoices returns the choices of the merge that has just been accepted, or nil.
+func (r *Replica) mergeChoices(votes []*wire.DoViewChange) *Choices {
+	if !r.config.RecordChoices {
+		return nil
+	}
+	var blank replicaSet
+	for _, vote := range votes {
+		if isBlank(vote) {
+			blank.add(uint8(vote.Replica))
+		}
+	}
+	return &Choices{
+		Head: r.merged.log.headChecksum(), LogBase: r.merged.log.base.Op, Blank: blank.members(),
+		Open: r.merged.open, Abstention: r.preVote.enabled,
+	}
+}
+
+// readChoices returns the choices of an answered read, or nil.
+func (r *Replica) readChoices(level ReadLevel) *Choices {
+	if !r.config.RecordChoices {
+		return nil
+	}
+	return &Choices{Linearizable: level == ReadLinearizable}
+}
+
+// record records a step that is about one prepare, or about none.
+func (r *Replica) record(action Action, id wire.PrepareID) {
+	if r.config.RecordChoices {
+		r.emit(Event{Action: action, Op: id.Op, Checksum: id.Checksum, View: r.view})
+	}
+}
+
+// recordTransition records that the write of r.transition begins. commit comes with its log.
+func (r *Replica) recordTransition(action Action, commit wire.Op) {
+	if t := r.transition; r.config.RecordChoices {
+		r.emit(Event{
+			Action: action, View: t.view, Op: t.log.head(), Commit: commit,
+			Choices: &Choices{Head: t.log.headChecksum(), Voters: r.votersOf(t.view)},
+		})
+	}
+}
+
+func (r *Replica) recordAbstention(v wire.View) {
+	if r.config.RecordChoices {
+		r.emit(Event{Action: eventAbstain, View: v, Choices: &Choices{Voters: r.votersOf(v)}})
+	}
+}
+
+func (r *Replica) recordRound() {
+	if r.config.RecordChoices {
+		r.emit(Event{Action: eventBeginRound, View: r.view, Choices: &Choices{Round: r.reads.round}})
+	}
+}
+
+func (r *Replica) recordConfirmation(m *wire.ConfirmView) {
+	if r.config.RecordChoices {
+		r.emit(Event{
+			Action: eventConfirmView, View: m.View, To: m.From(), HasTo: true,
+			Incarnation: m.Incarnation, Choices: &Choices{Round: m.Round},
+		})
+	}
+}
+
+func (r *Replica) recordProbe(m *wire.RequestStartView) {
+	if r.config.RecordChoices {
+		r.emit(Event{
+			Action: eventReceiveProbe, View: r.view, From: m.From(), HasFrom: true,
+			Incarnation: m.Incarnation,
+		})
+	}
+}

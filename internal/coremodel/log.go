@@ -1,0 +1,183 @@
+package coremodel
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+)
+
+type (
+	// Op is a position in a log. The first is 1.
+	Op = uint64
+	// View is a view number.
+	View = uint32
+)
+
+// Entry is a prepare. Its checksum covers its parent, so an entry also stands for the whole log
+// that ends with it. The empty log is nil. Entries are immutable, and are compared by address.
+type Entry struct {
+	// Op is the entry's position.
+	Op Op
+	// View is the view whose primary prepared the entry.
+	View View
+	// Change is the view in which new voters begin, or 0 for an ordinary op (R30).
+	Change View
+	// Parent is the log before the entry.
+	Parent *Entry
+	// jump is an ancestor that lets Prefix take logarithmic time (a skew-binary jump pointer).
+	jump *Entry
+}
+
+// Len returns the number of ops in the log.
+func (e *Entry) Len() Op {
+	if e == nil {
+		return 0
+	}
+	return e.Op
+}
+
+// extended returns the log with one more entry.
+func (e *Entry) extended(view, change View) *Entry {
+	next := &Entry{Op: e.Len() + 1, View: view, Change: change, Parent: e, jump: e}
+	if e != nil && e.jump != nil && e.Op-e.jump.Op == e.jump.Op-e.jump.jump.Len() {
+		next.jump = e.jump.jump
+	}
+	return next
+}
+
+// Prefix returns the log up to an op, or the whole log if it is shorter.
+func (e *Entry) Prefix(op Op) *Entry {
+	for e.Len() > op {
+		if e.jump.Len() >= op {
+			e = e.jump
+		} else {
+			e = e.Parent
+		}
+	}
+	return e
+}
+
+// Has reports whether another log is a prefix of this one.
+func (e *Entry) Has(prefix *Entry) bool { return e.Prefix(prefix.Len()) == prefix }
+
+// Above returns the entries of the log above an op.
+func (e *Entry) Above(op Op) Set {
+	entries := make(Set, e.Len()-min(op, e.Len()))
+	for i := len(entries) - 1; i >= 0; i-- {
+		entries[i], e = e, e.Parent
+	}
+	return entries
+}
+
+// change returns the view that the last entry names, or 0.
+func (e *Entry) change() View {
+	if e == nil {
+		return 0
+	}
+	return e.Change
+}
+
+// Set is a set of entries, sorted by op and view. A view has one prepare for each op.
+type Set []*Entry
+
+func compareEntries(a, b *Entry) int {
+	if a.Op != b.Op {
+		return cmp.Compare(a.Op, b.Op)
+	}
+	return cmp.Compare(a.View, b.View)
+}
+
+// SetOf sorts a list of entries in place, and removes duplicates.
+func SetOf(entries []*Entry) Set {
+	slices.SortFunc(entries, compareEntries)
+	return slices.Compact(entries)
+}
+
+// Has reports whether an entry is in the set.
+func (s Set) Has(e *Entry) bool {
+	if e == nil {
+		return false
+	}
+	i, found := slices.BinarySearchFunc(s, e, compareEntries)
+	return found && s[i] == e
+}
+
+// Where returns a new set of the entries that satisfy a condition.
+func (s Set) Where(keep func(*Entry) bool) Set {
+	var kept Set
+	for _, e := range s {
+		if keep(e) {
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
+// Above returns the entries above an op. The result shares memory with s.
+func (s Set) Above(op Op) Set {
+	i, _ := slices.BinarySearchFunc(s, op, func(e *Entry, op Op) int {
+		if e.Op <= op {
+			return -1
+		}
+		return 1
+	})
+	return s[i:]
+}
+
+// Lacking returns the ops of a log above an op whose entries are not in the set, in ascending
+// order.
+func (s Set) Lacking(log *Entry, above Op) []Op {
+	var ops []Op
+	s = s[:len(s)-len(s.Above(log.Len()))]
+	for e := log; e.Len() > above; e = e.Parent {
+		found := false
+		for ; len(s) > 0 && s[len(s)-1].Op >= e.Op; s = s[:len(s)-1] {
+			found = found || s[len(s)-1] == e
+		}
+		if !found {
+			ops = append(ops, e.Op)
+		}
+	}
+	slices.Reverse(ops)
+	return ops
+}
+
+func (s Set) all(holds func(*Entry) bool) bool {
+	return !slices.ContainsFunc(s, func(e *Entry) bool { return !holds(e) })
+}
+
+func (s *Set) add(e *Entry) {
+	if i, found := slices.BinarySearchFunc(*s, e, compareEntries); !found {
+		*s = slices.Insert(*s, i, e)
+	}
+}
+
+func (s *Set) remove(e *Entry) {
+	if i, found := slices.BinarySearchFunc(*s, e, compareEntries); found {
+		*s = slices.Delete(*s, i, i+1)
+	}
+}
+
+// ReplicasMax bounds the replicas of a group, learners included.
+const ReplicasMax = 7
+
+// Replicas is a set of replicas, one bit for each.
+type Replicas uint8
+
+// Only returns the set of one replica.
+func Only(replica int) Replicas { return 1 << replica }
+
+// Has reports whether a replica is in the set.
+func (s Replicas) Has(replica int) bool { return s&Only(replica) != 0 }
+
+// Count returns the size of the set.
+func (s Replicas) Count() int { return bits.OnesCount8(uint8(s)) }
+
+// Members returns the replicas in ascending order.
+func (s Replicas) Members() []int {
+	var members []int
+	for ; s != 0; s &= s - 1 {
+		members = append(members, bits.TrailingZeros8(uint8(s)))
+	}
+	return members
+}

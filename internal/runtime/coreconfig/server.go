@@ -1,0 +1,9 @@
+package coreconfig
+
+import "github.com/viewstamp/viewstamp/impl/vsr"
+
+// Server returns a configuration with the options that change the protocol's steps.
+func Server(c vsr.Config) vsr.Config {
+	c.EarlyPrepare, c.CommitFromPrepare, c.AcknowledgeInOrder = true, true, true
+	return c
+}

@@ -1,0 +1,264 @@
+package core
+
+import (
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/coremodel"
+)
+
+// A guard of internal/coremodel accepts or refuses one choice. This file lists the choices that the
+// quantifiers of Core.tla range over. The list may have choices that the guard refuses.
+
+type (
+	step  = coremodel.Step
+	entry = coremodel.Entry
+	op    = coremodel.Op
+	view  = coremodel.View
+)
+
+// candidates calls try with each completion of a step that has only its action and its replica.
+func (c *Config) candidates(s *State, next step, try func(step)) {
+	r := &s.Replicas[next.Replica]
+	withEntries := func(entries []*entry) {
+		for _, next.Entry = range entries {
+			try(next)
+		}
+	}
+	switch next.Kind { //nolint:exhaustive // The other two functions have the rest.
+	case coremodel.BeginAppend:
+		withEntries(s.In(r.View).Tip.Above(r.Tip.Len()))
+	case coremodel.Acknowledge, coremodel.LoseBody:
+		withEntries(r.Stored)
+	case coremodel.BeginFill:
+		if r.Merged != nil {
+			withEntries(r.Merged.Log.Above(0))
+		} else {
+			withEntries(r.Log.Above(0))
+		}
+	case coremodel.StoreFill, coremodel.RefuseFill:
+		withEntries(r.Filling)
+	case coremodel.TakeCheckpoint:
+		if c.Checkpoints {
+			withEntries(r.Log.Above(0))
+		}
+	case coremodel.StartTransfer:
+		withEntries(s.Checkpoints)
+	case coremodel.Commit:
+		next.Quorum = s.Acknowledgers(r.View, r.CommitMax+1)
+		if !s.Bugs.LearnerAcknowledges {
+			next.Quorum &= s.VotersOf(r.View)
+		}
+		try(next)
+	case coremodel.LearnCommit:
+		for next.Commit = r.CommitMax + 1; next.Commit <= s.In(r.View).Commit; next.Commit++ {
+			try(next)
+		}
+	case coremodel.ConfirmReads:
+		for next.Reads = 1; next.Reads <= len(s.In(r.View).Reads); next.Reads++ {
+			try(next)
+		}
+	case coremodel.ReceiveProbe, coremodel.ConfirmToWiped:
+		for next.Peer = range c.N {
+			peer := &s.Replicas[next.Peer]
+			probes := next.Kind == coremodel.ReceiveProbe
+			if peer.Status == coremodel.Recovering && peer.HasAnswer(r.View) != probes &&
+				(probes || peer.Wiped) {
+				try(next)
+			}
+		}
+	default:
+		c.boundedCandidates(s, next, try)
+	}
+}
+
+// boundedCandidates has the actions that a counter bounds.
+func (c *Config) boundedCandidates(s *State, next step, try func(step)) {
+	r, u := &s.Replicas[next.Replica], &s.used
+	mayStrike := r.Status != "" && r.Status != coremodel.Blank && u.faults < c.MaxFault &&
+		(u.victims|coremodel.Only(next.Replica)).Count() <= c.MaxVictim
+	switch next.Kind { //nolint:exhaustive // The other two functions have the rest.
+	case coremodel.Request:
+		for next.View = 0; next.View < c.views() && u.requests < c.MaxRequest; next.View++ {
+			if next.View == 0 || next.View == s.First(next.View)+1 {
+				try(next)
+			}
+		}
+	case coremodel.ReceiveRead:
+		if u.reads < c.MaxRead {
+			try(next)
+		}
+	case coremodel.Restart:
+		if u.restarts < c.MaxRestart || s.isFreeBoot(next.Replica) {
+			c.reports(s, r, func(report *coremodel.Report) {
+				next.Report = report
+				try(next)
+			})
+		}
+	case coremodel.Damage:
+		for bit, name := range faultNames {
+			next.Fault = 1 << bit
+			if mayStrike && r.Faults&next.Fault == 0 && slices.Contains(c.Faults, name) {
+				try(next)
+			}
+		}
+	case coremodel.Wipe:
+		if mayStrike && slices.Contains(c.Faults, faultDisk) {
+			try(next)
+		}
+	default:
+		c.viewCandidates(s, next, try)
+	}
+}
+
+// viewCandidates has the actions that change a view or a log, and those without a choice.
+func (c *Config) viewCandidates(s *State, next step, try func(step)) {
+	r := &s.Replicas[next.Replica]
+	switch next.Kind { //nolint:exhaustive // The others have no choice.
+	case coremodel.BeginViewChange, coremodel.Abstain:
+		for next.View = range c.views() {
+			try(next)
+		}
+	case coremodel.RepairHeaders, coremodel.SendVote, coremodel.AdoptMerged, coremodel.Adopt,
+		coremodel.EnterEpoch:
+		c.withBases(next, try)
+	case coremodel.Lead:
+		known := max(r.CommitMax, r.Pending.Commit)
+		for next.Commit = known; next.Commit <= max(known, c.lastBase()); next.Commit++ {
+			c.withBases(next, try)
+		}
+	case coremodel.Merge:
+		c.merges(s, next, try)
+	case coremodel.BeginAdoptMerged:
+		if c.Checkpoints {
+			try(next)
+		}
+	case coremodel.BeginAdopt:
+		c.adoptions(s, next, try)
+	case coremodel.BeginEpoch:
+		logs := append([]*entry{nil, r.Log}, s.In(s.Span).Logs...)
+		for _, next.Entry = range distinct(logs) {
+			for next.View = s.Span; next.View < c.views(); next.View++ {
+				try(next)
+			}
+		}
+	default:
+		try(next)
+	}
+}
+
+// lastBase returns the highest op at which a log may begin. Spec Bases.
+func (c *Config) lastBase() op {
+	if c.Checkpoints {
+		return op(c.MaxRequest)
+	}
+	return 0
+}
+
+func (c *Config) withBases(next step, try func(step)) {
+	for next.Base = range c.lastBase() + 1 {
+		try(next)
+	}
+}
+
+func (c *Config) merges(s *State, next step, try func(step)) {
+	r := &s.Replicas[next.Replica]
+	if !r.Voted || s.Primary(r.View) != next.Replica {
+		return
+	}
+	var voted, blank coremodel.Replicas
+	for _, vote := range s.In(r.View).Votes {
+		voted |= coremodel.Only(vote.From)
+		if vote.IsBlank() {
+			blank |= coremodel.Only(vote.From)
+		}
+	}
+	next.Abstention = true
+	for _, next.Quorum = range subsets(voted) {
+		for _, next.Blank = range subsets(next.Quorum & blank) {
+			var logs []*entry
+			for _, m := range s.Merges(next.Replica, s.Ballot(r.View, next.Quorum, next.Blank), true) {
+				logs = append(logs, m.Log)
+			}
+			for _, next.Entry = range distinct(logs) {
+				c.withBases(next, try)
+			}
+		}
+	}
+}
+
+func (c *Config) adoptions(s *State, next step, try func(step)) {
+	r := &s.Replicas[next.Replica]
+	for _, m := range s.Views {
+		if m.Starts == 0 || m.View == r.View && r.Status == coremodel.Normal && !c.Checkpoints {
+			continue
+		}
+		next.View = m.View
+		for _, next.Entry = range prefixes(m.Tip) {
+			for next.Commit = range m.Commit + 1 {
+				try(next)
+			}
+		}
+	}
+}
+
+// reports is CoreRecovery!Reports.
+func (c *Config) reports(s *State, r *coremodel.Replica, try func(*coremodel.Report)) {
+	var b coremodel.Report
+	for _, m := range s.Views {
+		if len(m.Logs) == 0 || m.View > max(r.LogView, r.Pending.LogView) {
+			continue
+		}
+		b.LogView = m.View
+		for _, b.Log = range distinct(append(prefixes(m.Tip), prefixes(s.Committed)...)) {
+			for b.Base = range min(c.lastBase(), b.Log.Len(), s.Committed.Len()) + 1 {
+				for _, b.Checkpoint = range prefixes(b.Log.Prefix(b.Base)) {
+					withBodies(r, b, try)
+				}
+			}
+		}
+	}
+}
+
+// withBodies completes a report that has its log and its checkpoint. Spec Report.
+func withBodies(r *coremodel.Replica, b coremodel.Report, try func(*coremodel.Report)) {
+	written := r.Written.Above(b.Checkpoint.Len())
+	views := distinct([]view{r.Promised, r.View, r.Pending.View, r.Pending.LogView})
+	for chosen := range 1 << len(written) {
+		b.Stored = written.Where(func(e *entry) bool { return chosen>>slices.Index(written, e)&1 != 0 })
+		for _, b.Untrusted = range distinct([]bool{false, r.Untrusted || r.Faults != 0}) {
+			marked := b.Log.Above(0).Where(func(e *entry) bool {
+				return !b.Stored.Has(e) && r.MayHaveAcked(&b, e)
+			})
+			b.Faulty = marked.Where(func(e *entry) bool { return r.Stored.Has(e) || r.Faulty.Has(e) })
+			b.Doubtful = marked.Where(func(e *entry) bool { return !b.Faulty.Has(e) })
+			b.Detached = b.Stored.Above(b.Base).Where(func(e *entry) bool {
+				return b.Untrusted && !b.Log.Has(e)
+			})
+			for _, b.Wiped = range distinct([]bool{false, r.Wiped}) {
+				for _, b.View = range views {
+					try(&b)
+				}
+			}
+		}
+	}
+}
+
+func prefixes(log *entry) []*entry { return append(log.Above(0), nil) }
+
+func distinct[T comparable](values []T) []T {
+	var kept []T
+	for _, value := range values {
+		if !slices.Contains(kept, value) {
+			kept = append(kept, value)
+		}
+	}
+	return kept
+}
+
+func subsets(set coremodel.Replicas) []coremodel.Replicas {
+	all := []coremodel.Replicas{0}
+	for subset := set; subset != 0; subset = (subset - 1) & set {
+		all = append(all, subset)
+	}
+	return all
+}

@@ -1,0 +1,190 @@
+package core
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/viewstamp/viewstamp/internal/coremodel"
+	"github.com/viewstamp/viewstamp/internal/lists"
+	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/scaffold"
+)
+
+// Bug is a mutant, by its name in BugNames of CoreState.tla.
+type Bug string
+
+// Bugs returns all mutants, in the order of BugNames.
+func Bugs() []Bug { return scaffold.BugsOf[coremodel.Bugs, Bug]() }
+
+// Config holds the constants of CoreState.tla, which explains them.
+type Config struct {
+	N, Founders, Leavers, Born             int
+	Replicated, Checkpoints                bool
+	Faults                                 []string
+	MaxEpoch, MaxView, MaxRequest, MaxRead int
+	MaxRestart, MaxFault, MaxVictim        int
+	Bugs                                   []Bug
+}
+
+// faultNames has the name of each bit of [coremodel.Faults].
+var faultNames = []string{"log", "cache", "snapshot", "read"}
+
+const faultDisk = "disk"
+
+// Validate returns an error for the first constant that the model does not support.
+func (c Config) Validate() error {
+	const most = 9 // Canonical functions rely on single digits.
+	unknownFault := slices.ContainsFunc(c.Faults, func(name string) bool {
+		return name != faultDisk && !slices.Contains(faultNames, name)
+	})
+	return scaffold.First("Core",
+		scaffold.In("N", c.N, 1, coremodel.ReplicasMax), scaffold.In("Founders", c.Founders, 1, c.N),
+		scaffold.In("Leavers", c.Leavers, 0, c.N-1), scaffold.In("MaxEpoch", c.MaxEpoch, 0, 1),
+		scaffold.In("MaxView", c.MaxView, c.MaxEpoch, (most+1)/max(1, c.MaxEpoch+1)-1),
+		scaffold.In("MaxRequest", c.MaxRequest, 0, most), scaffold.In("MaxRead", c.MaxRead, 0, most),
+		scaffold.In("MaxRestart", c.MaxRestart, 0, most), scaffold.In("MaxFault", c.MaxFault, 0, most),
+		scaffold.In("MaxVictim", c.MaxVictim, 0, c.N),
+		scaffold.Refuse(c.Born != 0 && (c.MaxEpoch == 0 || c.Born != c.MaxView+2),
+			"Born is %d, expected 0 or the second view of epoch 1", c.Born),
+		scaffold.Refuse(unknownFault, "Faults is %q, expected a subset of FaultNames", c.Faults),
+		scaffold.Known(c.Bugs, Bugs()),
+	)
+}
+
+// views returns the number of views in all epochs.
+func (c *Config) views() view { return view((c.MaxEpoch + 1) * (c.MaxView + 1)) }
+
+// State is a state of Core.tla.
+type State struct {
+	*coremodel.State
+	// used counts towards the bounds.
+	used used
+}
+
+type used struct {
+	requests, reads, restarts, faults int
+	victims                           coremodel.Replicas
+}
+
+func appendKey(dst []byte, s State) []byte {
+	u := s.used
+	return s.AppendKey(append(dst, byte(u.requests), byte(u.reads), byte(u.restarts), byte(u.faults),
+		byte(u.victims)))
+}
+
+// Action is one labelled step. The label leaves out the choices, as Core!Next does.
+type Action struct {
+	// Kind is the action of the module.
+	Kind coremodel.Kind
+	// Replica takes the step.
+	Replica int
+}
+
+// Name returns the action's name without its argument.
+func (a Action) Name() string { return a.Kind.String() }
+
+// String returns the label, as in Merge(1).
+func (a Action) String() string { return scaffold.Label(a.Name(), strconv.Itoa(a.Replica)) }
+
+// actions returns every action of every replica, in the order of Core!Next.
+func (c *Config) actions() (all []Action) {
+	for replica := range c.N {
+		for _, kind := range coremodel.Kinds() {
+			all = append(all, Action{kind, replica})
+		}
+	}
+	return all
+}
+
+// ActionCalls returns the TLA+ call of every action, for the comparison with TLC.
+func ActionCalls(c Config) []scaffold.ActionCall {
+	return lists.Map(lists.Map(c.actions(), Action.String), scaffold.Call)
+}
+
+// Model returns the model of Core.tla. It panics on a configuration that Validate refuses.
+func Model(c Config) explore.Model[State, Action] {
+	scaffold.MustValidate(c)
+	span := coremodel.View(c.MaxView + 1)
+	constants := &coremodel.Config{
+		Replicated: c.Replicated, FirstSpan: span, Span: span, Born: coremodel.View(c.Born),
+		Voters: map[coremodel.View]coremodel.Replicas{0: 1<<c.Founders - 1, span: 1<<c.N - 1<<c.Leavers},
+		Bugs:   scaffold.Switches[coremodel.Bugs](c.Bugs),
+	}
+	actions := c.actions()
+	return explore.Model[State, Action]{
+		Name: "Core",
+		Init: func() []State { return []State{{State: coremodel.New(constants)}} },
+		Next: func(s State, yield func(Action, State)) {
+			next := s.Clone() // A refused step changes nothing, so one copy serves until a step is taken.
+			try := func(step coremodel.Step) {
+				if next.Apply(&step) == "" {
+					yield(Action{step.Kind, step.Replica}, State{next, s.after(&step)})
+					next = s.Clone()
+				}
+			}
+			for _, a := range actions {
+				c.candidates(&s, coremodel.Step{Kind: a.Kind, Replica: a.Replica}, try)
+			}
+		},
+		Key: appendKey, Canonical: c.appendCanonical, Format: c.format,
+		Always: invariants(), Sometimes: c.goals(),
+	}
+}
+
+// isFreeBoot reports whether a boot is the first of a learner, which MaxRestart does not count.
+func (s *State) isFreeBoot(replica int) bool {
+	return s.Replicas[replica].Status == "" && !s.VotersOf(0).Has(replica)
+}
+
+// after returns the counters after a step from s.
+func (s *State) after(step *coremodel.Step) used {
+	u := s.used
+	switch step.Kind { //nolint:exhaustive // No bound counts the others.
+	case coremodel.Request:
+		u.requests++
+	case coremodel.ReceiveRead:
+		u.reads++
+	case coremodel.Restart:
+		if !s.isFreeBoot(step.Replica) {
+			u.restarts++
+		}
+	case coremodel.Damage, coremodel.Wipe:
+		u.faults++
+		u.victims |= coremodel.Only(step.Replica)
+	}
+	return u
+}
+
+func invariants() []explore.Property[State] {
+	return lists.Map(coremodel.Invariants(), func(name string) explore.Property[State] {
+		return explore.Property[State]{Name: name, Check: func(s State) error {
+			for _, violation := range s.Violations() {
+				if violation.Invariant == name {
+					return errors.New(violation.Reason)
+				}
+			}
+			return nil
+		}}
+	})
+}
+
+// goals are situations that show that the bounds let the features act.
+func (c *Config) goals() []explore.Goal[State] {
+	var goals scaffold.Goals[State]
+	add := func(possible bool, name string, holds func(r *coremodel.Replica) bool) {
+		goals.Add(possible, name, func(s *State) bool {
+			return scaffold.Exists(c.N, func(replica int) bool { return holds(&s.Replicas[replica]) })
+		})
+	}
+	add(c.MaxRequest > 0, "Executed", func(r *coremodel.Replica) bool { return r.CommitMin > 0 })
+	add(c.MaxView > 0, "LaterViewStarted", func(r *coremodel.Replica) bool {
+		return r.Status == coremodel.Normal && r.View > 0
+	})
+	add(c.MaxRequest > 0 && c.Checkpoints && c.N > 1, "Installing",
+		func(r *coremodel.Replica) bool { return r.Installing != nil })
+	add(c.MaxRequest > 0 && c.MaxEpoch > 0, "LaterEpochStarted", func(r *coremodel.Replica) bool {
+		return r.Status == coremodel.Normal && int(r.View) > c.MaxView
+	})
+	return goals
+}

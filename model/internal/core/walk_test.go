@@ -1,0 +1,150 @@
+package core
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/coremodel"
+)
+
+var allFaults = []string{"log", "cache", "snapshot", "read", "disk"}
+
+// largeBounds have all features at once, which no search can finish.
+func largeBounds() []Config {
+	everything := Config{
+		Checkpoints: true, Faults: allFaults, MaxView: 4, MaxRequest: 5, MaxRead: 3, MaxRestart: 6,
+		MaxFault: 4, MaxVictim: 1,
+	}
+	var all []Config
+	for _, shape := range []struct{ nodes, founders, leavers, epochs int }{
+		{3, 3, 0, 0}, {4, 3, 1, 1}, {2, 2, 0, 1}, {5, 5, 0, 0}, {4, 4, 1, 1}, {7, 5, 1, 1},
+	} {
+		c := everything
+		c.N, c.Founders, c.Leavers, c.MaxEpoch = shape.nodes, shape.founders, shape.leavers, shape.epochs
+		all = append(all, c)
+		c.Replicated = true
+		all = append(all, c)
+	}
+	return all
+}
+
+// weights keep a walk from using up its views, boots and faults before anything has committed.
+// They have the actions that are not of the usual weight.
+var weights = map[coremodel.Kind]int{
+	coremodel.BeginViewChange: 2, coremodel.Restart: 2, coremodel.Damage: 2, coremodel.Wipe: 1,
+	coremodel.Request: 30, coremodel.DropAppends: 10, coremodel.RefuseFill: 30,
+	coremodel.AbandonTransfer: 20, coremodel.TakeCheckpoint: 20, coremodel.LoseBody: 10,
+	coremodel.ReceiveRead: 5, coremodel.Acknowledge: 30,
+}
+
+const usualWeight = 100
+
+// randomStep takes one random step. It first draws an action, so that one with many choices is no
+// more likely than another. It reports false if no step changes the state.
+func randomStep(c *Config, s *State, random *rand.Rand) (coremodel.Step, bool) {
+	actions, before := c.actions(), string(appendKey(nil, *s))
+	for range 50 * len(actions) {
+		a := actions[random.IntN(len(actions))]
+		weight, unusual := weights[a.Kind]
+		if a.Kind == coremodel.BeginViewChange && isLeftBehind(s, a.Replica) {
+			unusual = false
+		}
+		if unusual && random.IntN(usualWeight) >= weight {
+			continue
+		}
+		var choices []coremodel.Step
+		c.candidates(s, coremodel.Step{Kind: a.Kind, Replica: a.Replica}, func(step coremodel.Step) {
+			if step.Report != nil {
+				step.Report = new(*step.Report)
+			}
+			choices = append(choices, step)
+		})
+		random.Shuffle(len(choices), func(i, j int) { choices[i], choices[j] = choices[j], choices[i] })
+		for _, step := range choices {
+			if used := s.after(&step); s.Apply(&step) == "" {
+				if s.used = used; string(appendKey(nil, *s)) != before {
+					return step, true
+				}
+			}
+		}
+	}
+	return coremodel.Step{}, false
+}
+
+// isLeftBehind reports whether a view change is in progress that a replica has not joined.
+func isLeftBehind(s *State, replica int) bool {
+	last := s.Views[len(s.Views)-1]
+	return last.Left != 0 && last.Starts == 0 && s.Replicas[replica].View < last.View
+}
+
+// walk takes random steps until an invariant fails, and returns the failure with the steps.
+func walk(
+	c Config, seed uint64, taken map[coremodel.Kind]int,
+) (broken []coremodel.Violation, path string) {
+	const stepsMax = 400
+	random := rand.New(rand.NewPCG(seed, 0)) //nolint:forbidigo // The seed determines the walk.
+	s := Model(c).Init()[0]
+	var labels []string
+	for range stepsMax {
+		step, ok := randomStep(&c, &s, random)
+		if !ok {
+			break
+		}
+		taken[step.Kind]++
+		labels = append(labels, Action{step.Kind, step.Replica}.String())
+		if broken = s.Violations(); broken != nil {
+			if s.ViolationsAfter(&step) == nil {
+				broken[0].Reason += "; the validator's check after one step misses it"
+			}
+			break
+		}
+	}
+	return broken, strings.Join(labels, " ")
+}
+
+func TestRandomWalksWithAllFeaturesKeepTheInvariants(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("it takes hundreds of walks")
+	}
+	const walks = uint64(50)
+	taken := map[coremodel.Kind]int{}
+	for _, c := range largeBounds() {
+		for seed := range walks {
+			broken, path := walk(c, seed, taken)
+			require.Empty(t, broken, "%+v, seed %d: %s", c, seed, path)
+		}
+	}
+	t.Log(taken)
+	for _, kind := range coremodel.Kinds() {
+		assert.Positive(t, taken[kind], "no walk takes %s", kind)
+	}
+}
+
+// The validator checks only what a step can have changed. That must find each mutant at the same
+// step as a check of the whole state.
+func TestRandomWalksFindEachMutant(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("some mutants need hundreds of walks")
+	}
+	for _, bug := range Bugs() {
+		t.Run(string(bug), func(t *testing.T) {
+			t.Parallel()
+			for seed := range uint64(400) {
+				c := largeBounds()[2*(seed%2)]
+				c.Bugs = []Bug{bug}
+				if broken, _ := walk(c, seed, map[coremodel.Kind]int{}); broken != nil {
+					t.Log(seed, broken[0])
+					require.NotContains(t, broken[0].Reason, "misses it")
+					return
+				}
+			}
+			assert.Fail(t, "no walk breaks an invariant")
+		})
+	}
+}

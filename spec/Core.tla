@@ -1,0 +1,82 @@
+--------------------------------- MODULE Core ---------------------------------
+(* The production core as the server runs it, for one to seven replicas: early          *)
+(* prepares, checkpoints and state transfer, reads, corrupt and untrusted logs, lost    *)
+(* disks, both policies, learners and epochs. VSR, Merge, Transfer, Reads and           *)
+(* Membership each detail one of these and leave out the others.                        *)
+(*                                                                                      *)
+(* This module exists so that every recorded run can be validated. Its actions have the *)
+(* grain of the core's events. It has no proof, and could repeat a mistake of the code. *)
+(* So the invariants below are checked after every event of a run, in searches at the   *)
+(* smallest bounds, and on random walks at larger ones.                                 *)
+(*                                                                                      *)
+(* Read CoreState first.                                                                *)
+EXTENDS CoreNormal, CoreViewChange, CoreTransfer, CoreRecovery
+
+Init ==
+  /\ rep = [r \in Replicas |-> NewReplica]
+  /\ msgs = [v \in Views |-> IF v = 0 THEN [Silence EXCEPT !.logs = {<<>>}] ELSE Silence]
+  /\ checkpoints = {} /\ committed = <<>> /\ stale_read = FALSE
+  /\ used = [requests |-> 0, reads |-> 0, restarts |-> 0, faults |-> 0, victims |-> {}]
+
+Next ==
+  \E r \in Replicas :
+    \/ Request(r) \/ BeginAppend(r) \/ StoreAppend(r) \/ DropAppends(r)
+    \/ Acknowledge(r) \/ Commit(r) \/ LearnCommit(r) \/ BeginExecute(r)
+    \/ Execute(r) \/ BeginFill(r) \/ StoreFill(r) \/ RefuseFill(r)
+    \/ RepairHeaders(r) \/ ReceiveRead(r) \/ ConfirmReads(r) \/ AnswerRead(r)
+    \/ BeginViewChange(r) \/ EnterViewChange(r) \/ SendVote(r) \/ Abstain(r)
+    \/ Merge(r) \/ BeginAdoptMerged(r) \/ AdoptMerged(r) \/ BeginLead(r)
+    \/ Lead(r) \/ BeginAdopt(r) \/ Adopt(r) \/ BeginEpoch(r)
+    \/ EnterEpoch(r) \/ TakeCheckpoint(r) \/ StartTransfer(r) \/ AbandonTransfer(r)
+    \/ BeginInstall(r) \/ Install(r) \/ Create(r) \/ Restart(r)
+    \/ ReceiveProbe(r) \/ ConfirmToWiped(r) \/ Damage(r) \/ LoseBody(r)
+    \/ Wipe(r)
+
+Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+\* What a replica executes, or takes for committed, is a prefix of the one committed log.
+\* Mutant enter_uncommitted.
+Agreement ==
+  \A r \in Replicas :
+    LET R == rep[r]
+    IN /\ R.commit_max <= Len(committed) /\ Has(committed, Prefix(R.log, R.commit_max))
+       /\ Has(committed, R.executing)
+
+\* A checkpoint covers only executed ops. Those, and the ops below a base, are committed.
+\* Mutant any_checkpoint.
+InOrder ==
+  \A r \in Replicas :
+    LET R == rep[r]
+    IN /\ R.checkpoint <= Smaller(R.base, R.commit_min)
+       /\ Larger(R.base, R.commit_min) <= Smaller(R.commit_max, Len(R.log))
+
+\* A view starts once, with one log. It therefore has one prepare for each op.
+\* Mutant created_twice.
+OneStart == \A v \in Views : msgs[v].starts <= 1 /\ Cardinality(msgs[v].logs) <= 1
+
+\* A replication quorum of its voters keeps each committed op, apart from what faults destroy.
+\* Mutant learner_acknowledges.
+Durable ==
+  \A e \in Above(committed, 0) :
+    LET Keeps(R) == e \in R.stored \/ Len(e) <= R.checkpoint \/ R.struck
+    IN Cardinality({ r \in Voters(ViewOf(e)) : Keeps(rep[r]) }) >= ReplicationQuorum(ViewOf(e))
+
+\* The log of a view has every op that was committed in an earlier view or epoch.
+\* Mutant lone_vote.
+KeepsCommitted ==
+  \A u, v \in Views :
+    u < v => \A log \in msgs[v].logs : Has(log, Prefix(committed, msgs[u].commit))
+
+\* No replica nacks a committed op that it has acknowledged, whatever its disk has lost since.
+\* Mutant damage_is_trusted.
+NacksAreTrue ==
+  \A u, v \in Views :
+    u < v => \A m \in msgs[v].votes :
+      LET acked == Prefix(committed, Smaller(msgs[u].commit, msgs[u].acks[m.from]))
+      IN \A e \in Above(acked, m.commit) : ~Nacks(m, e)
+
+\* A linearizable read sees every op that was committed before it arrived.
+\* Mutant read_too_early.
+FreshReads == ~stale_read
+===============================================================================

@@ -1,0 +1,174 @@
+----------------------------- MODULE CoreRecovery -----------------------------
+(* Faults, boots and the way back into a view in Core. A boot reports what it finds,    *)
+(* and MayBoot says which reports are possible. A report cannot excuse itself: each     *)
+(* loss needs a fault that can cause it, and must show in the report.                   *)
+(*                                                                                      *)
+(*  - A trusted boot may lose writes in flight, and bodies that it marks.               *)
+(*  - An untrusted boot may also lose headers and its log view, but no view that the    *)
+(*    replica has acted in.                                                             *)
+(*  - A wiped boot has lost everything.                                                 *)
+EXTENDS CoreNormal
+
+LosesPrepares(faults) == "log" \in faults \/ ("cache" \in faults /\ Replicated)
+
+Strike(r, R) ==
+  /\ IsUp(rep[r]) /\ used.faults < MaxFault /\ Cardinality(used.victims \cup {r}) <= MaxVictim
+  /\ Put(r, R, msgs)
+  /\ used' = [used EXCEPT !.faults = @ + 1, !.victims = @ \cup {r}]
+  /\ UNCHANGED <<checkpoints, committed, stale_read>>
+
+\* Damage(r): a fault strikes a disk.  It shows at a later read or boot.
+\* Go: internal/coremodel State.damage.
+Damage(r) ==
+  \E f \in Faults \ (rep[r].faults \cup {"disk"}) :
+    Strike(r, [rep[r] EXCEPT !.faults = @ \cup {f}, !.struck = @ \/ f # "cache" \/ Replicated])
+
+\* LoseBody(r): a replica cannot read a stored body, and marks it.  R14.
+\* Go: internal/coremodel State.loseBody; impl/vsr Replica.onPrepareLost.
+LoseBody(r) ==
+  LET R == rep[r] IN
+  /\ R.faults \cap {"log", "read"} # {}
+  /\ \E e \in R.stored :
+       Step(r, [R EXCEPT !.stored = @ \ {e},
+                         !.faulty = IF Knows(R, e) \/ Has(R.pending.log, e) THEN @ \cup {e} ELSE @],
+            msgs)
+
+\* Wipe(r): a replica's disk is replaced with an empty one.  R16.
+\* Go: internal/coremodel State.wipe.
+Wipe(r) ==
+  /\ "disk" \in Faults
+  /\ Strike(r, [NewReplica EXCEPT !.status = "blank", !.untrusted = TRUE, !.wiped = TRUE,
+                                  !.struck = TRUE])
+
+\* Create(r): a voter of epoch 0 boots for the first time, from newly formatted storage.
+\* Go: internal/coremodel State.create; impl/vsr Replica.create.
+Create(r) ==
+  LET R == rep[r] IN
+  /\ R.status = "" \/ (R.status = "blank" /\ Bug("created_twice"))
+  /\ r \in Voters(0)
+  /\ Step(r, [R EXCEPT !.status = IF Born = 0 THEN "normal" ELSE "recovering",
+                       !.untrusted = FALSE, !.wiped = FALSE],
+          IF Born = 0 /\ Leads(r, 0) THEN [msgs EXCEPT ![0].starts = @ + 1] ELSE msgs)
+
+-----------------------------------------------------------------------------
+\* What a replica in state R may find at a boot. A report b has the fields of Reports below.
+
+\* The report is consistent, and invents no data.
+ShapeOK(R, b) ==
+  /\ b.log_view <= b.view /\ (b.wiped => b.untrusted)
+  /\ b.base >= Len(b.checkpoint) /\ Has(b.log, b.checkpoint) /\ Settled(b.log, b.base)
+  /\ \A e \in b.stored : Len(e) > Len(b.checkpoint) /\ e \in R.written
+  /\ \A e \in b.detached : b.untrusted /\ e \in b.stored /\ ~Has(b.log, e)
+
+\* Only the superblock holds a view safely (R1). One that a boot took from a state record, and
+\* that the replica has not acted in, can be lost with that record.
+ViewOK(R, b) ==
+  /\ b.view >= R.promised
+  /\ b.view > R.view => b.view \in {R.pending.view, R.pending.log_view}
+  /\ b.view < R.view => "log" \in R.faults
+  /\ b.wiped => R.wiped \/ R.status = ""
+  /\ R.wiped => b.wiped \/ ChangesLog(R.pending)
+
+CheckpointOK(R, b) ==
+  /\ Len(b.checkpoint) < R.checkpoint => "snapshot" \in R.faults
+  /\ Len(b.checkpoint) > R.commit_min => b.checkpoint \in {R.executing, R.installing}
+  /\ ChangeOf(b.checkpoint) = 0
+
+FindsPending(R, b) ==
+  ChangesLog(R.pending) /\ b.log_view = R.pending.log_view /\ b.log = R.pending.log
+\* The boot finds the log of holding H again, with some of the appends that were in flight.
+Holding(R) == [log_view |-> R.log_view, log |-> R.log, base |-> R.base,
+               had |-> R.stored \cup R.faulty \cup R.doubtful]
+KeepsLog(R, H, b) ==
+  /\ b.log_view = H.log_view /\ Has(b.log, H.log)
+  /\ \A e \in Above(b.log, Len(H.log)) : ViewOf(e) = H.log_view /\ e \in R.written
+\* What remains is a log of the same or an earlier view, or just the checkpoint (R2, R15).
+LosesPart(R, b) ==
+  LET view == msgs[b.log_view] IN
+  /\ b.log_view <= R.log_view /\ view.logs # {}
+  /\ IF Has(view.tip, b.log) THEN Has(b.log, StartOf(b.log_view))
+     ELSE b.log = b.checkpoint
+  /\ LosesPrepares(R.faults) /\ (b.log_view < R.log_view => "log" \in R.faults)
+  /\ b.untrusted \/ Bug("damage_is_trusted")
+\* Repair can supply the one record that cut a log short. The next boot then finds the log whole.
+RegainsTrust(R, b) == R.untrusted /\ ~b.untrusted /\ ~FindsPending(R, b)
+LogOK(R, b) ==
+  IF RegainsTrust(R, b) THEN R.intact # <<>> /\ KeepsLog(R, R.intact[1], b)
+  ELSE FindsPending(R, b) \/ KeepsLog(R, Holding(R), b) \/ LosesPart(R, b)
+
+\* The missing bodies of a log that the replica must not nack after the boot (R12, R15).
+MayBeAcked(R, b) ==
+  LET missing == Above(b.log, b.base) \ b.stored
+      Of(H) == { e \in missing : e \in H.had \/ Len(e) <= H.base }
+  IN IF RegainsTrust(R, b) /\ R.intact # <<>> THEN Of(R.intact[1])
+     ELSE IF R.untrusted \/ b.untrusted THEN missing ELSE Of(Holding(R))
+BodiesOK(R, b) ==
+  /\ (Above(b.log, Len(b.checkpoint)) \cap R.stored) \ b.stored # {} => LosesPrepares(R.faults)
+  /\ MayBeAcked(R, b) \subseteq b.faulty \cup b.doubtful
+
+MayBoot(R, b) ==
+  ShapeOK(R, b) /\ ViewOK(R, b) /\ CheckpointOK(R, b) /\ LogOK(R, b) /\ BodiesOK(R, b)
+
+\* The reports that a search tries. A real boot may be more cautious: it may distrust its log
+\* without a fault, mark more bodies, or call itself wiped at its first boot.
+Report(R, v, log_view, log, checkpoint, base, stored, untrusted, wiped) ==
+  LET b == [view |-> v, log_view |-> log_view, log |-> log, checkpoint |-> checkpoint,
+            base |-> base, stored |-> stored, faulty |-> {}, doubtful |-> {},
+            detached |-> { e \in stored : untrusted /\ Len(e) > base /\ ~Has(log, e) },
+            untrusted |-> untrusted, wiped |-> wiped]
+      faulty == MayBeAcked(R, b) \cap (R.stored \cup R.faulty)
+  IN [b EXCEPT !.faulty = faulty, !.doubtful = MayBeAcked(R, b) \ faulty]
+Reports(R) ==
+  UNION { UNION { UNION {
+    { Report(R, v, log_view, log, checkpoint, base, stored, untrusted, wiped) :
+        v \in {R.promised, R.view, R.pending.view, R.pending.log_view},
+        base \in Bases(Len(checkpoint), Len(log)),
+        stored \in SUBSET { e \in R.written : Len(e) > Len(checkpoint) },
+        untrusted \in {FALSE, R.untrusted \/ R.faults # {}}, wiped \in {FALSE, R.wiped} }
+    : checkpoint \in IF Checkpoints THEN Prefixes(log) ELSE {<<>>} }
+    : log \in Prefixes(msgs[log_view].tip) \cup Prefixes(committed) }
+    : log_view \in { v \in Views : msgs[v].logs # {} } }
+
+\* Restart(r): a replica boots from what its disk holds, and is recovering.  A learner's first
+\* boot is such a step too.  R1, R2, R14, R15, R16.
+\* Go: internal/coremodel State.restart; impl/vsr Replica.recover.
+Restart(r) ==
+  LET R == rep[r]
+      free == R.status = "" /\ r \notin Voters(0) IN
+  /\ free \/ used.restarts < MaxRestart
+  /\ \E b \in Reports(R) :
+       /\ MayBoot(R, b)
+       /\ Put(r, [NewReplica EXCEPT
+                    !.status = "recovering", !.view = b.view, !.promised = R.promised,
+                    !.log_view = b.log_view, !.log = b.log, !.tip = b.log, !.base = b.base,
+                    !.written = R.written, !.stored = b.stored, !.faulty = b.faulty,
+                    !.doubtful = b.doubtful, !.detached = b.detached, !.untrusted = b.untrusted,
+                    !.wiped = b.wiped, !.checkpoint = Len(b.checkpoint),
+                    !.commit_min = Len(b.checkpoint), !.commit_max = b.base,
+                    !.struck = R.struck,
+                    !.intact = IF ~b.untrusted \/ FindsPending(R, b) THEN <<>>
+                               ELSE IF R.untrusted \/ b.wiped THEN R.intact
+                               ELSE <<Holding(R)>>], msgs)
+       /\ checkpoints' = (checkpoints \cup {b.checkpoint}) \ {<<>>}
+  /\ used' = [used EXCEPT !.restarts = IF free THEN @ ELSE @ + 1]
+  /\ UNCHANGED <<committed, stale_read>>
+
+\* ReceiveProbe(r): the primary receives the first probe of a recovering replica.  Its answer
+\* must have every prepare that it has sent by now.  R4, R23.
+\* Go: internal/coremodel State.receiveProbe; impl/vsr Replica.onProbe.
+ReceiveProbe(r) ==
+  /\ IsPrimary(r)
+  /\ \E q \in Replicas :
+       /\ rep[q].status = "recovering" /\ \A a \in rep[q].answers : a.view # rep[r].view
+       /\ LET answer == [view |-> rep[r].view, op |-> Len(rep[r].tip)]
+          IN Step(q, [rep[q] EXCEPT !.answers = @ \cup {answer}], msgs)
+
+\* ConfirmToWiped(r): a voter confirms its view to a wiped replica that was offered it.  R16.
+\* Go: internal/coremodel State.confirmToWiped; impl/vsr Replica.onConfirmView.
+ConfirmToWiped(r) ==
+  /\ MayConfirm(r)
+  /\ \E q \in Replicas :
+       /\ rep[q].wiped /\ \E a \in rep[q].answers : a.view = rep[r].view
+       /\ LET confirmation == [from |-> r, view |-> rep[r].view]
+          IN Step(q, [rep[q] EXCEPT !.confirmations = @ \cup {confirmation}], msgs)
+===============================================================================

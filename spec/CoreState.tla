@@ -1,0 +1,169 @@
+------------------------------- MODULE CoreState ------------------------------
+(* The constants, variables and helpers of Core, which specifies the production core    *)
+(* with all its features at once. CoreNormal, CoreViewChange, CoreTransfer and          *)
+(* CoreRecovery add the actions.                                                        *)
+(*                                                                                      *)
+(* A log is a sequence of [view, change]. A prepare's checksum covers its parent, so a  *)
+(* prepare, or entry, is written as the whole log that ends with it. Its op is its      *)
+(* length. A replica knows only the headers above its base; the rest of its log is a    *)
+(* ghost.                                                                               *)
+(*                                                                                      *)
+(* Abstractions:                                                                        *)
+(*  - msgs[v] summarizes the messages of view v. It only grows, except for the reads    *)
+(*    that wait. That covers loss, delay, duplication and reordering.                   *)
+(*  - A write takes two steps: one begins it, and one completes it. A restart may find  *)
+(*    any write that has begun.                                                         *)
+(*  - Timeouts, pre-votes, queues and windows only decide when a step is taken, so they *)
+(*    are left out. So is the source of a repaired body, which its checksum identifies. *)
+(*  - A replica that has crashed takes no step until it restarts.                       *)
+(*  - A vote, a boot and a new primary may take an op for committed because a header    *)
+(*    says so. Headers have no commit number here, so those guards read the ghost       *)
+(*    committed.                                                                        *)
+EXTENDS Naturals, Sequences, FiniteSets
+
+CONSTANTS N,           \* Replicas are 0..N-1, learners included.
+          Founders,    \* The voters of epoch 0 are 0..Founders-1.
+          Leavers,     \* The voters of epoch 1 are Leavers..N-1.
+          Born,        \* The view in which the group begins: 0, or the second view of epoch 1.
+          Replicated,  \* TRUE: an acknowledgement promises only that the OS has the op.
+          Checkpoints, \* TRUE: replicas take checkpoints, and send suffixes of their logs.
+          Faults,      \* The faults that may strike, a subset of FaultNames.
+          MaxEpoch,    \* The last epoch, 0 or 1.
+          MaxView,     \* An epoch has MaxView + 1 views.
+          MaxRequest,  \* Prepares in one behaviour.
+          MaxRead,     \* Linearizable reads in one behaviour.
+          MaxRestart,  \* Boots in one behaviour, without the first of each replica.
+          MaxFault,    \* Faults in one behaviour.
+          MaxVictim,   \* Replicas that faults strike; less than any replication quorum.
+          Bugs         \* The enabled mutants, a subset of BugNames.
+
+BugNames ==
+  { "learner_acknowledges", \* R30: a commit counts the acknowledgement of a learner
+    "enter_uncommitted",    \* R30: a replica enters an epoch before the change is committed
+    "lone_vote",            \* R12: a primary-elect merges without a quorum
+    "damage_is_trusted",    \* R15: a log that has lost a part is still trusted
+    "created_twice",        \* R16: a replica with a new disk starts as if the group were new
+    "read_too_early",       \* R19: a read does not wait for the ops that it must see
+    "any_checkpoint" }      \* R21: a replica installs whatever checkpoint a peer has
+
+\* What each fault can destroy. Without a fault, a replica keeps every completed write.
+FaultNames ==
+  { "log",      \* Corruption of the WAL: bodies, headers and the log view.
+    "cache",    \* Loss of the page cache: prepares, and only if Replicated.
+    "snapshot", \* Corruption of a snapshot: the checkpoint.
+    "read",     \* A failed read: a body, until the next boot.
+    "disk" }    \* A replaced disk: everything.
+
+ASSUME /\ N \in 1..7 /\ Founders \in 1..N /\ Leavers \in 0..N-1 /\ MaxEpoch \in 0..1
+       /\ Faults \subseteq FaultNames /\ Bugs \subseteq BugNames
+
+VARIABLES rep,         \* The state of each replica; see NewReplica.
+          msgs,        \* The messages of each view; see Silence.
+          checkpoints, \* The entries at which some replica has had a checkpoint.
+          committed,   \* Ghost: the longest log that a primary has committed.
+          stale_read,  \* Ghost: a read has missed an op that was committed before it came.
+          used         \* Counts towards the bounds.
+vars == <<rep, msgs, checkpoints, committed, stale_read, used>>
+
+Replicas == 0..N-1
+Bug(b) == b \in Bugs
+Larger(a, b) == IF a > b THEN a ELSE b
+Smaller(a, b) == IF a < b THEN a ELSE b
+
+\* A change of view or log that is being written. kind is the action that completes it.
+Idle == [kind |-> "", view |-> 0, log_view |-> 0, log |-> <<>>, commit |-> 0]
+
+\* The empty log also stands for "no entry".
+NewReplica ==
+  [status |-> "",         \* "" before the first boot, and "blank" after the loss of the disk.
+                          \* Otherwise "normal", "view_change" or "recovering".
+   view |-> 0,
+   promised |-> 0,        \* The last view that the replica has acted in (R1).
+   log_view |-> 0,
+   log |-> <<>>,
+   base |-> 0,            \* The op below the first header that the replica knows.
+   tip |-> <<>>,          \* The log with the entries that are being appended.
+   written |-> {},        \* The bodies whose write to this disk has ever begun.
+   filling |-> {},        \* The repaired bodies that are being written.
+   stored |-> {},         \* The readable bodies above the checkpoint.
+   faulty |-> {},         \* The bodies of the log that were stored and are lost (R14).
+   doubtful |-> {},       \* Other missing bodies that may have been acknowledged (R15).
+   refused |-> {},        \* Committed bodies that found no space in this boot.
+   detached |-> {},       \* Bodies that an untrusted boot found outside the log (R14).
+   untrusted |-> FALSE,   \* The log may lack acknowledged ops (R15).
+   intact |-> <<>>,       \* Ghost: <<what an untrusted replica held when last trusted>>.
+   wiped |-> FALSE,       \* The disk was lost, and no log is adopted yet (R16).
+   checkpoint |-> 0,
+   commit_min |-> 0,
+   commit_max |-> 0,
+   executing |-> <<>>,    \* The entry that the state machine was given.
+   fetching |-> <<>>,     \* The checkpoint that is being fetched.
+   installing |-> <<>>,   \* The checkpoint that is being installed.
+   pending |-> Idle,
+   voted |-> FALSE,
+   merged |-> <<>>,       \* <<>>, or a primary-elect's <<[log, base, commit, open]>>.
+   answers |-> {},        \* [view, op]: a primary got a probe of this boot after sending op.
+   confirmations |-> {},  \* [from, view]: sent to this boot of a wiped replica.
+   abstained |-> 0,       \* The highest view in which this boot has abstained.
+   faults |-> {},         \* The faults that no boot has accounted for yet.
+   struck |-> FALSE]      \* Ghost: a fault that can destroy an op has struck this replica.
+
+Silence ==
+  [left |-> {},           \* The replicas that have announced the change to this view.
+   votes |-> {},
+   logs |-> {},           \* The logs that were chosen for the view.
+   starts |-> 0,          \* How often the view has started.
+   tip |-> <<>>,          \* Its log, with every prepare that the primary has sent.
+   commit |-> 0,          \* The highest commit number of a replica that is normal in it.
+   acks |-> [r \in Replicas |-> 0], \* The highest op that each replica has acknowledged.
+   reads |-> <<>>]        \* [index, confirmed, committed] of each read that waits.
+
+-----------------------------------------------------------------------------
+\* Epochs (R30). After epoch 0, the first view of an epoch has no primary. Its log is the
+\* opening log, which ends with the change of voters.
+Span == MaxView + 1
+Views == 0..(MaxEpoch + 1) * Span - 1
+First(v) == v - (v % Span)
+Opens(v) == v > 0 /\ v = First(v)
+Voters(v) == IF v < Span THEN 0..Founders-1 ELSE Leavers..N-1
+Leads(r, v) == /\ r \in Voters(v) /\ ~Opens(v)
+               /\ Cardinality({ q \in Voters(v) : q < r }) = (v % Span) % Cardinality(Voters(v))
+
+Rules == INSTANCE MergeVote WITH Policy <- "persisted", Bugs <- {}
+ReplicationQuorum(v) == Rules!ReplicationQuorum(Cardinality(Voters(v)))
+ViewChangeQuorum(v)  == Rules!ViewChangeQuorum(Cardinality(Voters(v)))
+NackQuorum(v)        == Rules!NackQuorum(Cardinality(Voters(v)))
+
+Prefix(log, op) == SubSeq(log, 1, Smaller(op, Len(log)))
+Prefixes(log) == { Prefix(log, op) : op \in 0..Len(log) }
+Has(log, e) == Prefix(log, Len(e)) = e
+Above(log, op) == { Prefix(log, i) : i \in op+1..Len(log) }
+Parent(e) == Prefix(e, Len(e) - 1)
+ViewOf(e) == e[Len(e)].view
+\* The view in which new voters begin if the log ends with a change, and otherwise 0.
+ChangeOf(log) == IF log = <<>> THEN 0 ELSE log[Len(log)].change
+Ends(log, v) == First(ChangeOf(log)) > First(v)
+Settled(log, op) == op <= Len(log) /\ Has(committed, Prefix(log, op))
+StartOf(v) == CHOOSE log \in msgs[v].logs : TRUE
+\* The ops at which a log may begin.
+Bases(low, high) == IF Checkpoints THEN low..high ELSE {0}
+
+IsUp(R) == R.status \notin {"", "blank"}
+IsIdle(R) == R.pending.kind = ""
+ChangesLog(p) == p.kind \notin {"", "EnterViewChange"}
+IsPrimary(r) == rep[r].status = "normal" /\ Leads(r, rep[r].view)
+IsBackup(r) == rep[r].status = "normal" /\ ~Leads(r, rep[r].view)
+Knows(R, e) == Len(e) > R.base /\ Has(R.log, e)
+
+\* Repair completes the merged log of a primary-elect, or the log of a normal replica.
+IsRepairing(R) == R.merged # <<>> \/ R.status = "normal"
+UnderRepair(R) == IF R.merged # <<>> THEN R.merged[1] ELSE R
+
+\* Replica r takes the state R, and the messages become net. A replica in status normal may
+\* send its commit number at any time.
+Put(r, R, net) ==
+  /\ rep' = [rep EXCEPT ![r] = R]
+  /\ msgs' = IF R.status # "normal" THEN net
+             ELSE [net EXCEPT ![R.view].commit = Larger(@, R.commit_max)]
+Step(r, R, net) == Put(r, R, net) /\ UNCHANGED <<checkpoints, committed, stale_read, used>>
+===============================================================================

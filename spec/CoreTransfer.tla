@@ -1,0 +1,61 @@
+----------------------------- MODULE CoreTransfer -----------------------------
+(* Checkpoints and state transfer in Core. A checkpoint is named by the last entry that *)
+(* it covers. Transfer has the chunks and the order of the writes.                      *)
+EXTENDS CoreState
+
+\* R, whose checkpoint becomes e, takes the step.
+Release(r, R, e) ==
+  LET Kept(S) == { x \in S : Len(x) > Len(e) }
+  IN /\ Put(r, [R EXCEPT !.checkpoint = Len(e), !.base = Larger(@, Len(e)), !.stored = Kept(@),
+                         !.faulty = Kept(@), !.doubtful = Kept(@), !.refused = Kept(@)], msgs)
+     /\ checkpoints' = checkpoints \cup {e}
+     /\ UNCHANGED <<committed, stale_read, used>>
+
+\* TakeCheckpoint(r): a replica releases its log up to an executed op.  Only a header shows that
+\* an epoch has ended, so that op is no change of voters.  R17, R30.
+\* Go: internal/coremodel State.takeCheckpoint; impl/vsr Replica.onRebased.
+TakeCheckpoint(r) ==
+  LET R == rep[r] IN
+  /\ Checkpoints
+  /\ \E e \in Above(Prefix(R.log, R.commit_min), R.checkpoint) : ChangeOf(e) = 0 /\ Release(r, R, e)
+
+\* A checkpoint must be known to be committed, and be in the hash chain of the adopted log.
+MayInstall(R, e) ==
+  /\ IsIdle(R) /\ IsRepairing(R) /\ R.log_view = R.view /\ e \in checkpoints
+  /\ \/ /\ Len(e) > R.commit_min /\ Len(e) <= R.commit_max
+        /\ Len(e) >= UnderRepair(R).base /\ Has(UnderRepair(R).log, e)
+     \/ Bug("any_checkpoint")
+
+\* StartTransfer(r): a replica begins to fetch a checkpoint that a peer has had.  R21.
+\* Go: internal/coremodel State.startTransfer; impl/vsr Replica.startTransfer.
+StartTransfer(r) ==
+  LET R == rep[r] IN
+  /\ R.installing = <<>>
+  /\ \E e \in checkpoints : MayInstall(R, e) /\ Step(r, [R EXCEPT !.fetching = e], msgs)
+
+\* AbandonTransfer(r): a replica gives up a fetch, or the snapshot fails verification.  R21.
+\* Go: internal/coremodel State.abandonTransfer; impl/vsr Replica.dropTransfer.
+AbandonTransfer(r) ==
+  LET R == rep[r] IN
+  /\ R.fetching # <<>> \/ R.installing # <<>>
+  /\ Step(r, [R EXCEPT !.fetching = <<>>, !.installing = <<>>], msgs)
+
+\* BeginInstall(r): a replica begins to install the fetched checkpoint.  Unlike a fetch, an
+\* install outlasts a change of view.  R21.
+\* Go: internal/coremodel State.beginInstall; impl/vsr Replica.advanceTransfer.
+BeginInstall(r) ==
+  LET R == rep[r] IN
+  /\ R.fetching # <<>> /\ MayInstall(R, R.fetching)
+  /\ Step(r, [R EXCEPT !.fetching = <<>>, !.installing = R.fetching], msgs)
+
+\* Install(r): the checkpoint is durable, and replaces the execution of the ops up to it.  R21.
+\* Go: internal/coremodel State.install; impl/vsr Replica.finishTransfer.
+Install(r) ==
+  LET R == rep[r]
+      op == Len(R.installing) IN
+  /\ R.installing # <<>>
+  /\ Release(r, [R EXCEPT !.commit_min = op, !.executing = <<>>, !.installing = <<>>,
+                          !.merged = IF @ = <<>> THEN @
+                                     ELSE <<[@[1] EXCEPT !.base = Larger(@, op)]>>],
+             R.installing)
+===============================================================================

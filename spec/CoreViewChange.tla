@@ -1,0 +1,262 @@
+---------------------------- MODULE CoreViewChange ----------------------------
+(* The changes of view, log and epoch in Core. A replica keeps its old state until the  *)
+(* new one is durable (R1, R2). So each change has an action that begins the write, and *)
+(* one that puts it into effect.                                                        *)
+(*                                                                                      *)
+(* The merge follows the rules of MergeVote. It is restated here, because a vote of     *)
+(* Core can have any set of detached prepares, and the number of voters depends on the  *)
+(* epoch.                                                                               *)
+EXTENDS CoreState
+
+Begin(r, pending, net) == Step(r, [rep[r] EXCEPT !.pending = pending], net)
+Choose(v, log) == IF log \in msgs[v].logs THEN msgs
+                  ELSE [msgs EXCEPT ![v].logs = @ \cup {log}, ![v].tip = log]
+
+MayComplete(R, kind) == R.pending.kind = kind /\ R.tip = R.log /\ R.fetching = <<>>
+\* A new log may begin at any op that the replica knows to be committed.
+NewBases(R) == Bases(R.checkpoint,
+                     Smaller(Len(R.pending.log), Larger(R.commit_max, R.pending.commit)))
+
+InView(R, status) ==
+  [R EXCEPT !.status = status, !.view = R.pending.view, !.promised = R.pending.view,
+            !.pending = Idle, !.voted = FALSE, !.merged = <<>>, !.answers = {},
+            !.confirmations = {}]
+
+\* Adoption makes a log trusted. The replica must still never nack an op that it may have
+\* acknowledged, so the missing bodies of an untrusted log become doubtful. So do those of
+\* committed ops, whose marks may have been dropped below a base. R12, R15.
+WithLog(R, status, base) ==
+  LET p == R.pending
+      missing == Above(p.log, base) \ R.stored
+  IN [InView(R, status) EXCEPT
+        !.log_view = p.log_view, !.log = p.log, !.tip = p.log, !.base = base,
+        !.commit_max = Larger(@, p.commit), !.faulty = @ \cap missing,
+        !.doubtful = { e \in missing \ R.faulty :
+                         e \in R.doubtful \/ R.untrusted \/ Len(e) <= R.commit_max },
+        !.untrusted = FALSE, !.wiped = FALSE, !.detached = {}, !.abstained = 0,
+        !.refused = {}, !.intact = <<>>]
+
+\* BeginViewChange(r): a voter begins to write the next view, or one that another has
+\* announced.  It enters a later epoch this way only if a view there has a log.  R1, R16, R30.
+\* Go: internal/coremodel State.beginViewChange; impl/vsr Replica.enterView.
+BeginViewChange(r) ==
+  LET R == rep[r] IN
+  /\ IsUp(R) /\ IsIdle(R) /\ ~R.wiped
+  /\ \E v \in Views :
+       /\ v > R.view /\ v > First(Born) /\ r \in Voters(v)
+       /\ IF First(v) = First(R.view) THEN v = R.view + 1 \/ msgs[v].left # {}
+          ELSE /\ v = First(v) + 1
+               /\ \E u \in Views : u >= v /\ First(u) = First(v) /\ msgs[u].logs # {}
+       /\ Begin(r, [Idle EXCEPT !.kind = "EnterViewChange", !.view = v], msgs)
+
+\* EnterViewChange(r): the new view is durable, and the replica announces it.  R1.
+\* Go: internal/coremodel State.enterViewChange; impl/vsr Replica.enteredViewChange.
+EnterViewChange(r) ==
+  LET R == rep[r] IN
+  /\ MayComplete(R, "EnterViewChange")
+  /\ Step(r, InView(R, "view_change"), [msgs EXCEPT ![R.pending.view].left = @ \cup {r}])
+
+VoteOf(r, R, base) ==
+  LET commit == Larger(R.commit_min, base)
+      ops == Above(R.log, commit)
+  IN [from |-> r, log_view |-> R.log_view, log |-> R.log, base |-> base, commit |-> commit,
+      untrusted |-> R.untrusted, stored |-> ops \cap R.stored,
+      faulty |-> (ops \ R.stored) \cap R.faulty, detached |-> R.detached \cap R.stored,
+      nacked |-> IF R.untrusted THEN {}
+                 ELSE ops \ (R.stored \cup R.faulty \cup R.doubtful \cup R.refused)]
+
+\* SendVote(r): a voter sends its vote once a quorum has announced the view.  The vote may
+\* leave out committed ops.  R11, R12.
+\* Go: internal/coremodel State.sendVote; impl/vsr Replica.sendDoViewChange.
+SendVote(r) ==
+  LET R == rep[r] IN
+  /\ R.status = "view_change" /\ ~R.voted /\ IsIdle(R) /\ r \in msgs[R.view].left
+  /\ Cardinality(msgs[R.view].left) >= ViewChangeQuorum(R.view)
+  /\ \E base \in Bases(R.base, Len(R.log)) :
+       /\ Settled(R.log, base)
+       /\ Step(r, [R EXCEPT !.voted = TRUE],
+               [msgs EXCEPT ![R.view].votes = @ \cup {VoteOf(r, R, base)}])
+
+\* Abstain(r): a wiped voter sends a blank vote for a view that a quorum of the others has
+\* reached.  R16.
+\* Go: internal/coremodel State.abstain; impl/vsr Replica.abstain.
+Abstain(r) ==
+  LET R == rep[r]
+      blank == VoteOf(r, [NewReplica EXCEPT !.untrusted = TRUE], 0) IN
+  /\ R.status = "recovering" /\ R.wiped /\ IsIdle(R)
+  /\ \E v \in Views :
+       LET reached == UNION { msgs[u].left : u \in { u \in Views : u >= v /\ First(u) = First(v) } }
+       IN /\ r \in Voters(v) /\ msgs[v].left # {}
+          /\ Cardinality(reached \ {r}) >= ViewChangeQuorum(v)
+          /\ Step(r, [R EXCEPT !.abstained = Larger(@, v)],
+                  [msgs EXCEPT ![v].left = @ \cup {r}, ![v].votes = @ \cup {blank}])
+
+-----------------------------------------------------------------------------
+\* The merge of a set D of votes. R12, R14, R15.
+
+IsBlank(m) == m.untrusted /\ m.log_view = 0 /\ m.log = <<>> /\ m.detached = {}
+Nacks(m, e) == ~m.untrusted /\ (~Has(m.log, e) \/ e \in m.nacked)
+Count(D, Holds(_)) == Cardinality({ m \in D : Holds(m) })
+
+\* The winner has the longest log of the highest log view, trusted or not.
+Winners(D) ==
+  { top \in D : \A m \in D : \/ m.log_view < top.log_view
+                             \/ m.log_view = top.log_view /\ Len(m.log) <= Len(top.log) }
+
+\* The winner's log goes on with the ops that an untrusted log knows to be committed, and then
+\* with the detached prepares of the winner's log view.
+RECURSIVE Attached(_, _, _)
+Attached(D, log, v) ==
+  LET next == { e \in UNION { m.detached : m \in D } : Parent(e) = log /\ ViewOf(e) = v }
+  IN IF next = {} THEN log ELSE Attached(D, CHOOSE e \in next : TRUE, v)
+Continued(D, top) ==
+  LET ahead == { m \in D : m.untrusted /\ m.commit > Len(top.log) }
+      most == CHOOSE m \in ahead : \A x \in ahead : x.commit <= m.commit
+      extends == \E m \in ahead : m.base > Len(top.log) \/ Has(m.log, top.log)
+  IN Attached(D, IF extends THEN Prefix(most.log, most.commit) ELSE top.log, top.log_view)
+
+\* An op stays if its body exists. It is dropped if a nack quorum shows that it never committed.
+\* Once all have voted there are two last resorts, which MergeVote explains. Otherwise it is open.
+Fate(R, D, e) ==
+  LET held == e \in R.stored /\ (Has(R.log, e) \/ (R.merged # <<>> /\ Has(R.merged[1].log, e)))
+      losses == Count(D, LAMBDA m : e \in m.faulty)
+      last_resort == \/ Replicated /\ losses < ReplicationQuorum(R.view)
+                     \/ losses = 0 /\ \E m \in D : IsBlank(m)
+  IN CASE held \/ (\E m \in D : e \in m.stored \cup m.detached) -> "keep"
+       [] Count(D, LAMBDA m : Nacks(m, e)) >= NackQuorum(R.view) -> "drop"
+       [] Cardinality(D) = Cardinality(Voters(R.view)) /\ last_resort -> "drop"
+       [] OTHER -> "open"
+
+\* The voters of the earlier epoch have committed the opening log, so nacks say nothing about it.
+Decide(R, D, log) ==
+  LET opening == { e \in Above(log, 0) : ChangeOf(e) # 0 /\ First(ChangeOf(e)) = First(R.view) }
+      commit == Rules!Max({ m.commit : m \in D } \cup { Len(e) : e \in opening })
+      WithFate(l, fate) == { Len(e) : e \in { e \in Above(l, commit) : Fate(R, D, e) = fate } }
+      kept == Prefix(log, Rules!Min(WithFate(log, "drop") \cup {Len(log) + 1}) - 1)
+  IN [log |-> kept, base |-> 0, commit |-> commit, open |-> WithFate(kept, "open")]
+
+\* Merge(r): the primary-elect merges a quorum of trusted votes, or the votes of all.  It may
+\* merge again while an op is open.  R12, R15, R30.
+\* Go: internal/coremodel State.merge; impl/vsr Replica.acceptMerge.
+Merge(r) ==
+  LET R == rep[r] IN
+  /\ R.status = "view_change" /\ Leads(r, R.view) /\ R.voted /\ IsIdle(R)
+  /\ R.merged # <<>> => R.merged[1].open # {} /\ R.log_view # R.view
+  /\ \E D \in SUBSET msgs[R.view].votes :
+       LET voters == { m.from : m \in D } IN
+       /\ Cardinality(voters) = Cardinality(D) /\ r \in voters
+       /\ \/ Count(D, LAMBDA m : ~m.untrusted) >= ViewChangeQuorum(R.view)
+          \/ voters = Voters(R.view)
+          \/ Bug("lone_vote")
+       /\ \E m \in D : m.log_view >= First(R.view)
+       /\ \E top \in Winners(D) :
+            LET merged == Decide(R, D, Continued(D, top))
+                known == Larger(R.commit_max, merged.commit) IN
+            /\ Len(merged.log) >= known
+            /\ \E base \in Bases(R.checkpoint, known) :
+                 Step(r, [R EXCEPT !.merged = <<[merged EXCEPT !.base = base]>>], msgs)
+
+-----------------------------------------------------------------------------
+BeginMerged(r, kind) ==
+  LET R == rep[r]
+  IN Begin(r, [kind |-> kind, view |-> R.view, log_view |-> R.view, log |-> R.merged[1].log,
+               commit |-> R.merged[1].commit], Choose(R.view, R.merged[1].log))
+
+\* BeginAdoptMerged(r): a primary-elect that needs a state transfer first writes its merged
+\* log, because an install moves the base of the durable log.  R21.
+\* Go: internal/coremodel State.beginAdoptMerged; impl/vsr Replica.adoptMerged.
+BeginAdoptMerged(r) ==
+  LET R == rep[r] IN
+  /\ Checkpoints /\ R.merged # <<>> /\ R.log_view # R.view /\ IsIdle(R) /\ R.merged[1].open = {}
+  /\ BeginMerged(r, "AdoptMerged")
+
+\* AdoptMerged(r): the merged log is durable, and the view change goes on.
+\* Go: internal/coremodel State.adoptMerged; impl/vsr Replica.takeEffect.
+AdoptMerged(r) ==
+  LET R == rep[r] IN
+  /\ MayComplete(R, "AdoptMerged")
+  /\ \E base \in NewBases(R) :
+       Step(r, [WithLog(R, "view_change", base) EXCEPT
+                  !.merged = <<[R.merged[1] EXCEPT !.base = base]>>, !.voted = TRUE], msgs)
+
+\* BeginLead(r): the primary-elect has every header and body, and writes the merged log.  R13.
+\* Go: internal/coremodel State.beginLead; impl/vsr Replica.startMergedView.
+BeginLead(r) ==
+  LET R == rep[r] IN
+  /\ R.merged # <<>> /\ IsIdle(R) /\ R.fetching = <<>> /\ R.installing = <<>>
+  /\ R.merged[1].base <= R.commit_min
+  /\ Above(R.merged[1].log, Larger(R.merged[1].base, R.checkpoint)) \subseteq R.stored
+  /\ BeginMerged(r, "Lead")
+
+\* Lead(r): the merged log is durable, and the view starts.  R2, R13.
+\* Go: internal/coremodel State.lead; impl/vsr Replica.becomePrimary.
+Lead(r) ==
+  LET R == rep[r]
+      log == R.pending.log
+      known == Larger(R.commit_max, R.pending.commit) IN
+  /\ MayComplete(R, "Lead")
+  /\ \E base \in NewBases(R), commit \in known..(IF Checkpoints THEN Len(log) ELSE known) :
+       /\ base <= R.commit_min /\ (commit > known => Settled(log, commit))
+       /\ Step(r, [WithLog(R, "normal", base) EXCEPT !.commit_max = commit],
+               [msgs EXCEPT ![R.view].starts = @ + 1, ![R.view].acks[r] = Len(log)])
+
+\* A recovering replica adopts only an answer to its own probe, with every prepare that was sent
+\* before the probe (R4, R23). A wiped one also needs so many confirmations that the other voters
+\* cannot have formed a view-change quorum with it (R16).
+MayRecover(R, v, log) ==
+  LET confirmed == { q \in Replicas : Leads(q, v) \/ [from |-> q, view |-> v] \in R.confirmations }
+  IN /\ \E a \in R.answers : a.view = v /\ a.op <= Len(log)
+     /\ R.wiped => /\ v >= R.abstained /\ ~Ends(log, v)
+                   /\ Cardinality(confirmed) > Cardinality(Voters(v)) - ViewChangeQuorum(v)
+
+\* BeginAdopt(r): a replica begins to write a log that the primary of a started view has had.
+\* Within its own view, that log must be longer than its own.  R7, R11.
+\* Go: internal/coremodel State.beginAdopt; impl/vsr Replica.onStartView.
+BeginAdopt(r) ==
+  LET R == rep[r] IN
+  /\ IsUp(R) /\ IsIdle(R)
+  /\ \E v \in Views :
+       /\ v >= R.view /\ msgs[v].starts > 0 /\ ~Opens(v) /\ ~Leads(r, v)
+       /\ \E log \in Prefixes(msgs[v].tip) :
+            /\ Has(log, StartOf(v))
+            /\ R.status = "normal" /\ v = R.view =>
+                 Checkpoints /\ Len(log) > Len(R.log) /\ R.tip = R.log
+            /\ R.status = "recovering" => MayRecover(R, v, log)
+            /\ \E commit \in 0..Smaller(msgs[v].commit, Len(log)) :
+                 Begin(r, [kind |-> "Adopt", view |-> v, log_view |-> v, log |-> log,
+                           commit |-> commit], msgs)
+
+\* Adopt(r): the log is durable, and the replica is a backup of its view.  R2.
+\* Go: internal/coremodel State.adopt; impl/vsr Replica.adopt.
+Adopt(r) ==
+  /\ MayComplete(rep[r], "Adopt")
+  /\ \E base \in NewBases(rep[r]) : Step(r, WithLog(rep[r], "normal", base), msgs)
+
+\* BeginEpoch(r): a replica begins to write the opening log of a later epoch.  It knows that the
+\* change is committed, or another replica does.  A group that is born later opens with the
+\* empty log.  R30.
+\* Go: internal/coremodel State.beginEpoch; impl/vsr Replica.enterEpoch.
+BeginEpoch(r) ==
+  LET R == rep[r]
+      knows == R.status = "normal" /\ (R.commit_max >= Len(R.log) \/ Bug("enter_uncommitted"))
+      told == UNION { msgs[v].logs : v \in { v \in Views : Opens(v) } } IN
+  /\ IsUp(R) /\ IsIdle(R) /\ ~R.wiped
+  /\ \E log \in {<<>>} \cup told \cup (IF knows THEN {R.log} ELSE {}) :
+       LET named == IF log = <<>> THEN Born ELSE ChangeOf(log)
+           first == First(named) IN
+       /\ first > R.view
+       /\ \E v \in {first} \cup (IF r \in Voters(named) THEN {named} ELSE {}) :
+            Begin(r, [kind |-> "EnterEpoch", view |-> v, log_view |-> first, log |-> log,
+                      commit |-> Len(log)], Choose(first, log))
+
+\* EnterEpoch(r): the opening log is durable.  A voter announces the first view change, and a
+\* learner waits for a view to start.  R30.
+\* Go: internal/coremodel State.enterEpoch; impl/vsr Replica.takeEffect.
+EnterEpoch(r) ==
+  LET R == rep[r]
+      v == R.pending.view IN
+  /\ MayComplete(R, "EnterEpoch")
+  /\ \E base \in NewBases(R) :
+       Step(r, WithLog(R, "view_change", base),
+            IF Opens(v) THEN msgs ELSE [msgs EXCEPT ![v].left = @ \cup {r}])
+===============================================================================

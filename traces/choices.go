@@ -1,0 +1,93 @@
+package traces
+
+import (
+	"fmt"
+	"slices"
+)
+
+// EventFault is the action of an event that records an injected fault, from [VersionChoices] on.
+// The fault strikes a node, so the event has no group and no state. Args.Reason names the fault.
+const EventFault = "Fault"
+
+// The faults of a disk. Each explains only the losses that it can cause.
+const (
+	// FaultLog is corruption of the write-ahead log, or a write to it that the disk has dropped.
+	FaultLog = "log"
+	// FaultCache is the loss of the page cache, for example in a power loss.
+	FaultCache = "cache"
+	// FaultSnapshot is corruption of a snapshot, or of a file that it refers to.
+	FaultSnapshot = "snapshot"
+	// FaultRead is a read that fails.
+	FaultRead = "read"
+	// FaultDisk is the replacement of the disk with an empty one.
+	FaultDisk = "disk"
+)
+
+// Choices records what an event's other fields leave open, from [VersionChoices] on. The package
+// comment lists which events have which fields. Prepares are named by their checksums.
+type Choices struct {
+	// Base is the op below the first header of the log, after the event.
+	Base uint64 `json:"base,omitempty"`
+	// Checkpoint is the last op that is released, after the event.
+	Checkpoint uint64 `json:"checkpoint,omitempty"`
+	// Wiped is set after the event if the replica has lost its disk and has not rejoined (R16).
+	Wiped bool `json:"wiped,omitempty"`
+	// Replicated is set at a boot if the group has the policy replicated.
+	Replicated bool `json:"replicated,omitempty"`
+	// Born is the view in which the group began, at a boot, or 0 once that epoch is retired.
+	Born uint32 `json:"born,omitempty"`
+	// Snapshot is the prepare at the checkpoint, at a boot.
+	Snapshot string `json:"snapshot,omitempty"`
+	// Parent is the prepare before a new one.
+	Parent string `json:"parent,omitempty"`
+	// Change is the view that a new prepare names if it changes the voters (R30).
+	Change uint32 `json:"change,omitempty"`
+	// Voters are those of Args.View, if that may be of another epoch than the replica's view.
+	Voters []int `json:"voters,omitempty"`
+	// Head is the last prepare of the log that is voted with, merged or being adopted.
+	Head string `json:"head,omitempty"`
+	// LogBase is the op below the first header of a vote or a merged log.
+	LogBase uint64 `json:"log_base,omitempty"`
+	// LogView is the log view of a vote.
+	LogView uint32 `json:"log_view,omitempty"`
+	// Commit is the commit number of a vote.
+	Commit uint64 `json:"commit,omitempty"`
+	// Untrusted is set if a vote calls its log untrusted.
+	Untrusted bool `json:"untrusted,omitempty"`
+	// Quorum are the replicas whose acknowledgements a commit counts.
+	Quorum []int `json:"quorum,omitempty"`
+	// Blank are the replicas whose votes in a merge are blank.
+	Blank []int `json:"blank,omitempty"`
+	// Open are the ops that a merge leaves undecided.
+	Open []uint64 `json:"open,omitempty"`
+	// Abstention is set in a merge if the feature level lets a wiped replica abstain.
+	Abstention bool `json:"abstention,omitempty"`
+	// Round is the round of confirmations that a primary begins, or that a replica answers.
+	Round uint64 `json:"round,omitempty"`
+	// Linearizable is set if the read that is answered is not a local one.
+	Linearizable bool `json:"linearizable,omitempty"`
+	// Stored are the readable bodies: of a boot all, and of a vote those above its commit number.
+	Stored []string `json:"stored,omitempty"`
+	// Faulty are the corrupt bodies of a boot or a vote.
+	Faulty []string `json:"faulty,omitempty"`
+	// Doubtful are the other missing bodies of a boot that may have been acknowledged.
+	Doubtful []string `json:"doubtful,omitempty"`
+	// Nacked are the ops that a vote nacks.
+	Nacked []string `json:"nacked,omitempty"`
+	// Detached are the detached prepares of a boot or a vote (R14).
+	Detached []string `json:"detached,omitempty"`
+}
+
+// checkChoices returns nil or what is wrong with the choices of an event.
+func checkChoices(c *Choices) *FormatError {
+	if c == nil {
+		return nil
+	}
+	for _, replica := range slices.Concat(c.Voters, c.Quorum, c.Blank) {
+		if !inRange(replica, nodesMax) {
+			return wrong(fmt.Sprintf("replicas from 0 to %d in choices", nodesMax-1), fmt.Sprint(replica))
+		}
+	}
+	return checkTexts(slices.Concat([]string{c.Snapshot, c.Parent, c.Head},
+		c.Stored, c.Faulty, c.Doubtful, c.Nacked, c.Detached)...)
+}

@@ -1,0 +1,72 @@
+package conform
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/internal/coremodel"
+	"github.com/viewstamp/viewstamp/model/vsr"
+	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
+)
+
+// A trace of version 3 is validated against Core.tla, which has every feature of the server. If the
+// run stays within the features of VSR.tla, it must be a behaviour of that module too. VSR.tla has
+// a proof, so this second check ties the two specifications together on real runs.
+
+// newForCore returns the checker of a trace of version 3.
+func newForCore(header traces.Header, path string) (*Checker, error) {
+	if header.Replicas > coremodel.ReplicasMax || header.Replicas < 0 {
+		return nil, &traces.FormatError{
+			Path: path, Line: 1, Got: fmt.Sprintf("%d replicas", header.Replicas),
+			Want: fmt.Sprintf("at most %d: the specification has no larger group", coremodel.ReplicasMax),
+		}
+	}
+	c := &Checker{path: path, report: Report{Path: path, States: 1}}
+	c.core = corecheck.New(header.Replicas)
+	if header.Checkpoints || header.LossyDisks || header.Replicas < 1 || header.Replicas > vsr.NMax {
+		return c, nil
+	}
+	var err error
+	header.Version = traces.Version
+	c.basic, err = New(header, path)
+	return c, err
+}
+
+// addToCore is [Checker.Add] for a trace of version 3.
+func (c *Checker) addToCore(e *traces.Event) *Mismatch {
+	if why := c.core.Add(e); why != "" {
+		state := traces.Describe(traces.Event{
+			Group: e.Group, Replica: e.Replica, Action: "state", Stutter: true, After: c.core.State(e),
+		})
+		c.report.Mismatch = &Mismatch{
+			Path: c.path, Step: e.Step, Line: e.Line(), Event: traces.Describe(*e) + ": " + why,
+			Last: []string{state},
+		}
+		return c.report.Mismatch
+	}
+	if c.basic != nil && (!e.Stutter || slices.Contains(basicStutters, e.Action)) {
+		c.report.Mismatch = c.basic.Add(*e)
+		if c.report.Mismatch != nil {
+			return c.report.Mismatch
+		}
+	}
+	c.report.Events++
+	if e.Action != traces.EventFault {
+		c.report.Fields += traces.FieldsOfState
+		c.report.Compared += traces.FieldsOfState - 1 // The specification has no reason for a stop.
+	}
+	if e.Stutter {
+		c.report.Stutters++
+	}
+	if e.Action == traces.EventTakeCheckpoint {
+		c.report.Checkpoints++
+	}
+	if e.Action == traces.EventInstall {
+		c.report.Installs++
+	}
+	return nil
+}
+
+// basicStutters are the finer events that a trace of version 1 has too.
+var basicStutters = []string{"Admit", "Read", "Refuse"}

@@ -1,0 +1,46 @@
+package corecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// A search of real cores validates every path that it takes. It copies the checker at each step,
+// and takes two checkers with equal keys for one.
+
+// Clone returns a checker that accepts the same further events, independently of c.
+func (c *Checker) Clone() *Checker {
+	clone := &Checker{founders: c.founders, nodes: c.nodes, groups: map[string]*group{}}
+	for id, g := range c.groups {
+		copied, config := *g, *g.Config
+		config.Voters = maps.Clone(config.Voters)
+		copied.State, copied.entries = g.Clone(), maps.Clone(g.entries)
+		copied.Config = &config
+		for replica := range g.boots {
+			copied.boots[replica].waiting = slices.Clone(g.boots[replica].waiting)
+		}
+		clone.groups[id] = &copied
+	}
+	return clone
+}
+
+// AppendKey appends the identity of the checker's state, within the bounds of
+// [coremodel.State.AppendKey]. The voters and the policies must be the same in all states.
+func (c *Checker) AppendKey(dst []byte) []byte {
+	for _, n := range c.nodes {
+		dst = append(append(dst, n.incarnation...), 0, byte(n.faults))
+	}
+	for _, id := range slices.Sorted(maps.Keys(c.groups)) {
+		g := c.groups[id]
+		dst = g.AppendKey(append(append(dst, id...), 0))
+		for _, b := range g.boots {
+			dst = fmt.Appendf(dst, "%v", b)
+		}
+		for _, checksum := range slices.Sorted(maps.Keys(g.entries)) {
+			e := g.entries[checksum]
+			dst = append(append(dst, checksum...), byte(e.Op), byte(e.View))
+		}
+	}
+	return dst
+}

@@ -1,0 +1,53 @@
+package refine
+
+import (
+	"github.com/viewstamp/viewstamp/traces"
+	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
+)
+
+// VSR.tla and Transfer.tla each lack some of the server's features, so a search against one of them
+// must switch those off. With Bounds.Server the cores have the server's options, and each step is
+// validated against Core.tla, as a recorded trace is.
+
+// serverCfgs are the searches in the server's configuration.
+func serverCfgs() []Cfg {
+	return []Cfg{
+		{
+			Name:   "core-server-101",
+			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Crashes: 1, Checkpoints: 1, Suffix: 1},
+		},
+		{
+			Name: "core-server-walks", Walks: 100, Steps: 1000,
+			Bounds: Bounds{
+				Server: true, Replicas: 3, Requests: 8, Views: 6, Crashes: 4, Wipes: 1, Checkpoints: 4,
+				Chunks: 2, Suffix: 1,
+			},
+		},
+		{
+			Name:   "core-server-110",
+			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
+		},
+		{
+			Name:   "core-server-wipe-110",
+			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Wipes: 1},
+		},
+	}
+}
+
+// firstCoreBelief returns the state of Core.tla after the first boots.
+func (s *system) firstCoreBelief(boots []traces.Event) *belief {
+	b := &belief{core: corecheck.New(s.bounds.Replicas)}
+	return s.internBelief(b.validated(boots))
+}
+
+// validated returns the belief after some events, which Core.tla must allow.
+func (b *belief) validated(events []traces.Event) *belief {
+	next := &belief{core: b.core.Clone(), after: map[*outcome]*belief{}}
+	for i := range events {
+		if why := next.core.Add(&events[i]); why != "" {
+			next.broken = "no step of Core.tla: " + traces.Describe(events[i]) + ": " + why
+			break
+		}
+	}
+	return next
+}

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -87,14 +87,15 @@ func TestEachDefectIsCaught(t *testing.T) {
 	}
 }
 
-// A defect that joins the core must join the list here, or nothing runs it.
+// A defect that joins the core must join the list here, or be refused.
 func TestEveryDefectOfTheCoreIsRun(t *testing.T) {
 	t.Parallel()
-	_, err := vsr.ParseDefect("none of them")
-	require.Error(t, err)
-	_, list, found := strings.Cut(err.Error(), "expected one of ")
-	require.True(t, found, err.Error())
-	assert.Equal(t, list, fmt.Sprint(defectNames))
+	for _, name := range vsr.DefectNames() {
+		defect, err := vsr.ParseDefect(name)
+		require.NoError(t, err)
+		_, err = Options{Seed: 1, Defects: defect}.withDefaults()
+		assert.Equal(t, slices.Contains(defectNames, name), err == nil, "%s: %v", name, err)
+	}
 }
 
 // A local read that says it is linearizable is found out by what it shows, and by the history.

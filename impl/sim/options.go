@@ -87,6 +87,9 @@ func (o Options) EarlyPrepare() bool {
 
 // withDefaults fills in what is zero. Errors: an option out of range.
 func (o Options) withDefaults() (Options, error) {
+	if o.Defects&epochDefects != 0 {
+		return o, errors.New("a mutant of epochs has no effect on cores alone; run it with sim nodes")
+	}
 	if o.Ticks == 0 {
 		o.Ticks = DefaultTicks
 	}
@@ -164,3 +167,6 @@ var defectNames = []string{
 	"start_hollow", "longest_log", "wiped_votes", "wiped_any_view", "transfer_rewinds",
 	"view_change_keeps_transfer", "loose", "answer_before_store", "nack_faulty",
 }
+
+// epochDefects are the other mutants. They need a change of voters, which only whole nodes have.
+const epochDefects = vsr.DefectLearnerAcknowledges | vsr.DefectEnterUncommitted

@@ -65,7 +65,12 @@ linters:
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:
-          files: ["**/impl/**", "**/internal/runtime/**", "${config-path}/internal/recovery/**"]
+          files:
+            - "**/impl/**"
+            - "**/internal/runtime/**"
+            - "${config-path}/internal/recovery/**"
+            - "${config-path}/internal/testbed/**"
+            - "${config-path}/internal/virtual/**"
           deny:
             - {pkg: github.com/viewstamp/viewstamp/model, desc: model and impl meet in traces only}
         traces:
@@ -90,6 +95,8 @@ linters:
             - "${config-path}/internal/**"
             - "!${config-path}/internal/runtime/**"
             - "!${config-path}/internal/recovery/**"
+            - "!${config-path}/internal/testbed/**"
+            - "!${config-path}/internal/virtual/**"
             - "!${config-path}/internal/members/**"
           allow:
             - github.com/viewstamp/viewstamp/internal

@@ -3,7 +3,7 @@ package sim
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 // eventKind says what comes due.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 	"github.com/viewstamp/viewstamp/traces"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 const (

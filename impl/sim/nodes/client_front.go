@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
 // front is how the clients of a run come to the brokers.

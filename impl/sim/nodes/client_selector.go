@@ -9,8 +9,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
 	"github.com/viewstamp/viewstamp/internal/selector"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
 // In the first two phases, a client with a connection changes its node at random, which tests more

@@ -7,7 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
 // hastyCalls is the most calls that a hasty user makes of a log.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/broker"
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 // tickTime is how long a tick is to a process.

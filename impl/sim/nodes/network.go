@@ -7,7 +7,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
 // sealedClients is of how many clients one has its requests and replies in sealed frames, as they

@@ -3,8 +3,8 @@ package nodes
 import (
 	"math/rand/v2"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/testbed"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 // random is a source of chance of a run: equal seeds give equal runs.

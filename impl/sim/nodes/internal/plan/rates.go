@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/viewstamp/viewstamp/internal/runtime/testbed"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
 // Rates say how often each kind of fault happens. The comment gives the denominator.

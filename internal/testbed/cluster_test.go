@@ -9,7 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/storage/memdisk"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 // certain injects every fault that has a rate.

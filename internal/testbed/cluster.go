@@ -6,7 +6,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
-	"github.com/viewstamp/viewstamp/internal/runtime/virtual"
+	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
 // NodesMax is the number of computers that a cluster can have. Each runs the member of its number.

@@ -184,7 +184,7 @@
 //	EnterEpoch
 //	BeginInstall      op, checksum
 //
-// Whoever injects a fault into a disk records it, before any event that shows its effect. The
+// The test that injects a fault into a disk records it, before any event that shows its effect. The
 // replica is the node, and the reason is one of [FaultLog] and the constants after it:
 //
 //	{"step":9,"group":"","replica":1,"action":"Fault","args":{"reason":"log"},"stutter":true,

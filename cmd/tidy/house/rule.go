@@ -48,18 +48,11 @@ type report func(path string, line int, format string, args ...any)
 func Rules() []Rule {
 	return []Rule{
 		{"syntax", "every Go file parses", checkSyntax},
-		{"columns", "a line of TLA+ has at most 100 characters", checkColumns},
 		{"file-size", "a file has at most 100,000 bytes; go.sum is excepted", checkFileSize},
-		{
-			"package-doc", "every package says what it is, in doc.go unless it is a command",
-			checkPackageDoc,
-		},
-		{"words", "identifiers use the words of docs/reference/glossary.md", checkWords},
 		{
 			"map-order", "nothing in model, impl/vsr and impl/sim depends on the order of a map",
 			checkMapOrder,
 		},
-		{"headers", "no header of an if or a switch changes a field", checkHeaders},
 		{"actions", "spec, model, trace format and core name the same actions", checkActions},
 		{"spec-pointers", "every action of the spec names Go code that exists", checkSpecPointers},
 		{

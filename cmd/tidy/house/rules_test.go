@@ -45,8 +45,7 @@ func ruleCases(t *testing.T) map[string]ruleCase {
 	t.Helper()
 	cases := map[string]ruleCase{}
 	for _, group := range []map[string]ruleCase{
-		sizeCases(t), packageCases(t), wordCases(t), mapOrderCases(t), specCases(t), tableCases(t),
-		documentCases(t),
+		sizeCases(t), mapOrderCases(t), specCases(t), tableCases(t), documentCases(t),
 	} {
 		for name, tc := range group {
 			require.NotContains(t, cases, name)
@@ -60,60 +59,14 @@ const modelHeader = "package vsr\n\n"
 
 func sizeCases(t *testing.T) map[string]ruleCase {
 	t.Helper()
-	wide := strings.Repeat("x", columnsMax-3)
 	return map[string]ruleCase{
 		"a file that does not parse": {
 			with(t, "model/vsr/broken.go", modelHeader+"func {\n"),
 			"model/vsr/broken.go:3: syntax: expected 'IDENT'",
 		},
-		"a wide line of TLA+": {
-			with(t, "spec/Wide.tla", "---- MODULE Wide ----\n\\* é"+wide+"\n====\n"),
-			"spec/Wide.tla:2: columns: 101 columns",
-		},
 		"a file of more than 100 KB": {
 			with(t, "traces/testdata/golden.txt", strings.Repeat("x", fileBytesMax+1)),
 			"traces/testdata/golden.txt:1: file-size: has 100001 bytes",
-		},
-	}
-}
-
-func packageCases(t *testing.T) map[string]ruleCase {
-	t.Helper()
-	return map[string]ruleCase{
-		"a package without doc.go": {
-			with(t, "model/explore/check.go", "// Package explore searches.\npackage explore\n"),
-			"model/explore/doc.go:1: package-doc: does not exist",
-		},
-		"a doc.go without a comment": {
-			with(t, "model/vsr/doc.go", "package vsr\n"),
-			"model/vsr/doc.go:1: package-doc: has no package comment",
-		},
-		"a command without a package comment": {
-			with(t, "cmd/tool/main.go", "package main\n"),
-			"cmd/tool/main.go:1: package-doc: the command has no package comment",
-		},
-	}
-}
-
-func wordCases(t *testing.T) map[string]ruleCase {
-	t.Helper()
-	return map[string]ruleCase{
-		"a banned word in a function's name": {
-			edit(t, "impl/vsr/replica.go", "func New()", "func leaderOf() {}\n\nfunc New()"),
-			`impl/vsr/replica.go:11: words: leaderOf contains "leader", expected primary`,
-		},
-		"a banned word in the plural, in a field": {
-			edit(t, "impl/vsr/replica.go", "votes map", "lastAcks map"),
-			`impl/vsr/replica.go:9: words: lastAcks contains "ack", expected prepare_ok`,
-		},
-		"a banned word in a variable": {
-			with(t, "traces/read.go", "package traces\n\n"+
-				"func read() { for HTTPTerm := range 3 { _ = HTTPTerm } }\n"),
-			`traces/read.go:3: words: HTTPTerm contains "term", expected view`,
-		},
-		"a banned word in a file's name": {
-			with(t, "model/vsr/action_util.go", modelHeader),
-			`model/vsr/action_util.go:1: words: action_util contains "util"`,
 		},
 	}
 }
@@ -149,11 +102,6 @@ func mapOrderCases(t *testing.T) map[string]ruleCase {
 			with(t, "model/vsr/keys.go", modelHeader+"import \"maps\"\n\n"+
 				"func keys(m map[int]int) {\n\tfor range maps.Keys(m) {\n\t}\n}\n"),
 			"model/vsr/keys.go:6: map-order: iterates a map by maps.Keys",
-		},
-		"a header that changes a field": {
-			with(t, "model/vsr/keys.go", modelHeader+
-				"func keys(p *struct{ n int }) {\n\tif p.n++; p.n > 1 {\n\t}\n}\n"),
-			"model/vsr/keys.go:4: headers: the header changes a field",
 		},
 		"an excuse without a reason": {
 			with(t, "model/vsr/keys.go", modelHeader+

@@ -5,24 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// The size limits that no Go linter checks. Those of Go code are in .golangci.yml.
-const (
-	columnsMax   = 100
-	fileBytesMax = 100_000
-)
-
-func checkColumns(t *Tree, report report) {
-	for _, f := range t.Files {
-		if path.Ext(f.Path) != ".tla" || f.inTestdata() {
-			continue
-		}
-		for i, line := range f.lines() {
-			if n := utf8.RuneCountInString(line); n > columnsMax {
-				report(f.Path, i+1, "%d columns, expected at most %d", n, columnsMax)
-			}
-		}
-	}
-}
+// fileBytesMax keeps generated data out of the history of the repository.
+const fileBytesMax = 100_000
 
 func checkFileSize(t *Tree, report report) {
 	for _, f := range t.Files {

@@ -1,7 +1,6 @@
 package house
 
 import (
-	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -128,14 +127,4 @@ func (m *tlaModule) mutants() map[string]int {
 		found[text[start:end]] = 1 + strings.Count(text[:start], "\n")
 	}
 	return found
-}
-
-// allMutants returns the mutants of all modules, sorted.
-func (t *Tree) allMutants() []string {
-	var names []string
-	for _, m := range t.modules() {
-		names = slices.AppendSeq(names, maps.Keys(m.mutants()))
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }

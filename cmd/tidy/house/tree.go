@@ -161,3 +161,13 @@ func (t *Tree) exists(name string) bool {
 	name = path.Clean(name)
 	return t.byPath[name] != nil || t.folders[name]
 }
+
+// withinAny reports whether a path lies within one of the folders.
+func withinAny(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return within(name, folder) })
+}
+
+// within reports whether a path is that folder or lies below it.
+func within(name, folder string) bool {
+	return name == folder || strings.HasPrefix(name, folder+"/")
+}

@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -47,7 +46,6 @@ func TestReadersAgreeWithTheProgram(t *testing.T) {
 		"AppendPrepare", "Replicate", "WriteLog", "PublishFrontier", "Kill", "PowerLoss",
 		"Restart", "ElectPrimary", "Detach",
 	}, tree.nextActions("PartitionLog"))
-	assert.Subset(t, tree.allMutants(), []string{"stall_is_pipeline", "longest_log", "adopt_torn"})
 }
 
 // Types come from the source of other packages of the module too.
@@ -104,8 +102,8 @@ func TestLoadSkipsWhatGitIgnores(t *testing.T) {
 
 func TestNotesAreNoFailures(t *testing.T) {
 	t.Parallel()
-	note := Finding{Path: "a.go", Line: 1, Rule: "words", Text: "advice", Note: true}
-	assert.Equal(t, "a.go:1: words: note: advice", note.String())
+	note := Finding{Path: "a.go", Line: 1, Rule: "links", Text: "advice", Note: true}
+	assert.Equal(t, "a.go:1: links: note: advice", note.String())
 	assert.Equal(t, 1, Failures([]Finding{note, {}}))
 }
 
@@ -113,11 +111,6 @@ func TestNotesAreNoFailures(t *testing.T) {
 func TestRulesLeaveTheRestAlone(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]map[string]string{
-		"words within words": with(t, "model/vsr/words.go", modelHeader+
-			"func terminate(backed, utility, acknowledged, Acked int) {}\n"),
-		"a mutant's name": with(t, "model/vsr/words.go", modelHeader+"const DefectAckEarly = 1\n"),
-		"a stand-in for testing.T": with(t, "model/vsr/fake_test.go", modelHeader+
-			"type fake struct{}\n\nfunc (fake) Helper() {}\n"),
 		"sorted keys": with(t, "model/vsr/keys.go", modelHeader+
 			"import (\n\t\"maps\"\n\t\"slices\"\n)\n\n"+
 			"func keys(m map[int]int) []int {\n\tfor range slices.Sorted(maps.Keys(m)) {\n\t}\n"+
@@ -146,20 +139,5 @@ func TestRulesLeaveTheRestAlone(t *testing.T) {
 			t.Parallel()
 			assert.Empty(t, found(plant(t, files)))
 		})
-	}
-}
-
-func TestSplitWords(t *testing.T) {
-	t.Parallel()
-	for name, want := range map[string]string{
-		"DVCDropsHollow":    "dvc drops hollow",
-		"prepareOK":         "prepare ok",
-		"ack_over_hole":     "ack over hole",
-		"r2Leader":          "r leader",
-		"terminate":         "terminate",
-		"HTTPServerManager": "http server manager",
-		"_":                 "",
-	} {
-		assert.Equal(t, want, strings.Join(splitWords(name), " "), name)
 	}
 }

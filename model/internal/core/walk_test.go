@@ -66,7 +66,8 @@ func randomStep(c *Config, s *State, random *rand.Rand) (coremodel.Step, bool) {
 		random.Shuffle(len(choices), func(i, j int) { choices[i], choices[j] = choices[j], choices[i] })
 		for _, step := range choices {
 			if used := s.after(&step); s.Apply(&step) == "" {
-				if s.used = used; string(appendKey(nil, *s)) != before {
+				s.used = used
+				if string(appendKey(nil, *s)) != before {
 					return step, true
 				}
 			}

@@ -5,24 +5,31 @@ import "slices"
 // A node cannot serve until it has recovered its log. To shorten that wait, recovery verifies
 // batches on one goroutine and indexes them on another.
 
-// adoptQueueMax is the number of batches by which the scan may run ahead of the adopter.
+// adoptQueueMax is the number of batches by which the scan may run ahead of the adopter. The queue
+// evens out their speeds, and the bound limits the memory that it holds.
 const adoptQueueMax = 256
 
 // adopter adds batches to the index and the report, in order, while the scan verifies the next
 // ones. With small records, each of the two is about half of recovery's work.
 type adopter struct {
-	log    *Log
+	// log receives the batches in its index.
+	log *Log
+	// report receives their records.
 	report *Report
-	files  int
-	sized  bool
-	queue  chan *scannedBatch
-	done   chan struct{}
+	// fileCount is the number of live files.
+	fileCount int
+	// reportSized is set once report.Records has been preallocated.
+	reportSized bool
+	// queue has the batches that are verified and not yet adopted.
+	queue chan *scannedBatch
+	// done is closed when the adopter's goroutine has ended.
+	done chan struct{}
 }
 
 // newAdopter starts an adopter for a log with the given number of files.
 func newAdopter(l *Log, report *Report, files int) *adopter {
 	a := &adopter{
-		log: l, report: report, files: files,
+		log: l, report: report, fileCount: files,
 		queue: make(chan *scannedBatch, adoptQueueMax), done: make(chan struct{}),
 	}
 	go func() {
@@ -34,10 +41,11 @@ func newAdopter(l *Log, report *Report, files int) *adopter {
 	return a
 }
 
-// take queues a batch. It keeps the bodies only if the batch is damaged or has a state record.
-func (a *adopter) take(c scannedBatch) {
+// enqueue queues a batch. The scan reuses its buffer, so the bodies are copied if the report needs
+// them: if the batch is damaged or has a state record. Otherwise they are dropped.
+func (a *adopter) enqueue(c scannedBatch) {
 	isState := func(x indexEntry) bool { return x.Kind == KindState }
-	if c.absent != nil || slices.ContainsFunc(c.records, isState) {
+	if c.damagedBodies != nil || slices.ContainsFunc(c.records, isState) {
 		c.body = slices.Clone(c.body)
 	} else {
 		c.body = nil
@@ -45,22 +53,23 @@ func (a *adopter) take(c scannedBatch) {
 	a.queue <- &c
 }
 
-// wait returns when every queued batch is adopted. take must not be called afterwards.
+// wait returns when every queued batch is adopted. enqueue must not be called afterwards.
 func (a *adopter) wait() {
 	close(a.queue)
 	<-a.done
 }
 
-// adopt adopts a batch. On reaching the second file, it estimates the total number of records.
+// adopt adopts a batch. On reaching the second file, it preallocates the report, assuming that
+// every file has as many records as the first.
 func (a *adopter) adopt(c scannedBatch) {
-	if c.at.file > 0 && !a.sized {
-		a.sized = true
-		a.expect(a.log.records * a.files)
+	if c.at.file > 0 && !a.reportSized {
+		a.reportSized = true
+		a.growReport(a.log.records * a.fileCount)
 	}
 	a.log.adopt(c, a.report)
 }
 
-// expect preallocates the report for the given number of records.
-func (a *adopter) expect(records int) {
+// growReport preallocates the report for the given number of records.
+func (a *adopter) growReport(records int) {
 	a.report.Records = slices.Grow(a.report.Records, records-len(a.report.Records))
 }

@@ -15,43 +15,69 @@ const (
 	// SectorBytes is the unit that a disk writes atomically. Batches consist of whole sectors.
 	SectorBytes = 512
 
-	magic       = "VSJ3"
-	magic2      = "VSJ2" // Version 2 has no sealed records.
+	// magic begins every header. Its last character is the version of the format.
+	magic = "VSJ3"
+	// magic2 begins a header of version 2, which has no sealed records.
+	magic2 = "VSJ2"
+	// headerBytes is the size of a header.
 	headerBytes = 128
-	indexBytes  = 64
+	// indexBytes is the size of one entry of the index.
+	indexBytes = 64
 
-	offsetChecksum = 112 // In a header.
+	// offsetChecksum is where a header has its own checksum.
+	offsetChecksum = 112
 
-	flagUntrusted = 1 // Of a batch: the log before it is untrusted.
+	// flagUntrusted, in a header, says that the log before this batch is untrusted.
+	flagUntrusted = 1
 
-	flagFill           = 1 // Of a record.
+	// flagFill, in an index entry, is Head.Fill.
+	flagFill = 1
+	// flagStateUntrusted, in an index entry, is Head.InDoubt.
 	flagStateUntrusted = 2
 )
 
 // header is the header of a batch. Its layout is in doc.go.
 type header struct {
-	records             uint32
-	sequence            Sequence
-	syncedThrough       Sequence
-	size, flags         uint32
-	chain               wire.Checksum
-	incarnation, kernel wire.Uint128
-	file                Sequence
-	offset              int64
-	// checksumIndex covers the index, and checksumWhole the index and all bodies. Each has 64 bits.
-	// One pass over many small records is much faster than one for each, so recovery checks single
-	// bodies only if checksumWhole fails or is zero. encode decides when it is zero.
-	checksumIndex, checksumWhole uint64
+	// records is the number of records. A sync marker, a seal and the first batch of a boot have none.
+	records uint32
+	// sequence is the number of the batch.
+	sequence Sequence
+	// syncedThrough is the newest batch that was synced when this batch was written.
+	syncedThrough Sequence
+	// size is the length of the whole batch in bytes.
+	size uint32
+	// flags is flagUntrusted or zero.
+	flags uint32
+	// chain is the checksum of the previous batch's header.
+	chain wire.Checksum
+	// incarnation identifies the boot that wrote the batch.
+	incarnation wire.Uint128
+	// kernel identifies the page cache that the batch was written through, or is kernelSealed.
+	kernel wire.Uint128
+	// fileFirst names the file that the batch was written to, by that file's first sequence number.
+	fileFirst Sequence
+	// offset is the position in that file that the batch was written to.
+	offset int64
+	// checksumIndex is a 64-bit checksum of the index.
+	checksumIndex uint64
+	// checksumWhole is a 64-bit checksum of the index and all bodies, or zero if encode omitted it.
+	// One pass over many small records is much faster than one pass for each, so recovery checks
+	// single bodies only if this checksum fails or is zero.
+	checksumWhole uint64
 	// checksum covers the preceding bytes of the header.
 	checksum wire.Checksum
+	// version2 is set if the batch has version 2 of the format.
 	version2 bool
 }
 
 // indexEntry describes one record in the index of a batch.
 type indexEntry struct {
 	Head
+	// checksumBody is the checksum of the body, the prepare's identity if the body is a sealed frame,
+	// or checksumLost.
 	checksumBody wire.Checksum
-	size         uint32
+	// size is the length of the body in bytes.
+	size uint32
 }
 
 // indexSize returns how many bytes the header and index take at each end of a batch.
@@ -102,10 +128,10 @@ func encode(h header, records []Record, memory []byte) (header, []byte) {
 		putIndexEntry(b[headerBytes+i*indexBytes:], indexEntry{r.Head, r.ChecksumBody, uint32(len(body))})
 		at += len(body)
 	}
-	h.checksumIndex = halfOf(b[headerBytes:end])
+	h.checksumIndex = checksum64(b[headerBytes:end])
 	// A lost body has no bytes, so a checksum of the whole would hide the loss.
 	if len(records) != 1 && !lost && bodies <= len(records)*smallRecordBytes {
-		h.checksumWhole = halfOf(b[headerBytes:at])
+		h.checksumWhole = checksum64(b[headerBytes:at])
 	}
 	putHeader(b, h)
 	h.checksum = wire.ChecksumOf(b[:offsetChecksum])
@@ -115,10 +141,11 @@ func encode(h header, records []Record, memory []byte) (header, []byte) {
 	return h, b
 }
 
-// halfOf returns 64 bits of a checksum. They suffice to detect damage, and the header has no space
-// for more.
-func halfOf(b []byte) uint64 { return wire.ChecksumOf(b).Lo }
+// checksum64 returns 64 bits of a checksum. They suffice to detect damage, and the header has no
+// space for more.
+func checksum64(b []byte) uint64 { return wire.ChecksumOf(b).Lo }
 
+// putHeader encodes all of a header but its checksum.
 func putHeader(b []byte, h header) {
 	if copy(b, magic); h.version2 {
 		copy(b, magic2)
@@ -131,12 +158,13 @@ func putHeader(b []byte, h header) {
 	u128.Put(b[32:], h.chain)
 	u128.Put(b[48:], h.incarnation)
 	u128.Put(b[64:], h.kernel)
-	binary.LittleEndian.PutUint64(b[80:], uint64(h.file))
+	binary.LittleEndian.PutUint64(b[80:], uint64(h.fileFirst))
 	binary.LittleEndian.PutUint64(b[88:], uint64(h.offset))
 	binary.LittleEndian.PutUint64(b[96:], h.checksumIndex)
 	binary.LittleEndian.PutUint64(b[104:], h.checksumWhole)
 }
 
+// getHeader decodes a header without verifying it.
 func getHeader(b []byte) header {
 	return header{
 		records:       binary.LittleEndian.Uint32(b[4:]),
@@ -147,7 +175,7 @@ func getHeader(b []byte) header {
 		chain:         u128.Get[wire.Checksum](b[32:]),
 		incarnation:   u128.Get[wire.Uint128](b[48:]),
 		kernel:        u128.Get[wire.Uint128](b[64:]),
-		file:          Sequence(binary.LittleEndian.Uint64(b[80:])),
+		fileFirst:     Sequence(binary.LittleEndian.Uint64(b[80:])),
 		offset:        int64(binary.LittleEndian.Uint64(b[88:])),
 		checksumIndex: binary.LittleEndian.Uint64(b[96:]),
 		checksumWhole: binary.LittleEndian.Uint64(b[104:]),
@@ -235,8 +263,9 @@ func (h header) plausible(maxBytes int) bool {
 		2*(headerBytes+int64(h.records)*indexBytes) <= int64(h.size)
 }
 
+// decodeIndex verifies an index against its header, and decodes it.
 func decodeIndex(h header, index []byte) (header, []indexEntry, bool) {
-	if h.checksumIndex != halfOf(index) {
+	if h.checksumIndex != checksum64(index) {
 		return header{}, nil, false
 	}
 	all, _, ok := parseIndex(h, index)
@@ -257,12 +286,12 @@ func parseIndex(h header, index []byte) (all []indexEntry, bodies int, ok bool) 
 	return all, bodies, h.sequence > 0 && batchSize(len(all), bodies) == int(h.size)
 }
 
-// corruptEnd reports whether a sector without a valid index is the corrupt end of a batch of the
-// given file. A leftover in a recycled file names another file. A torn write leaves whole sectors,
-// so it explains only a valid header whose index continues in another sector.
-func corruptEnd(sector []byte, file Sequence) bool {
+// isCorruptBatchEnd reports whether a sector without a valid index is the corrupt end of a batch of
+// the given file. A leftover in a recycled file names another file. A torn write leaves whole
+// sectors, so it explains only a valid header whose index continues in another sector.
+func isCorruptBatchEnd(sector []byte, file Sequence) bool {
 	for _, b := range [...][]byte{sector, sector[max(0, len(sector)-headerBytes):]} {
-		if hasMagic(b) && getHeader(b).file == file {
+		if hasMagic(b) && getHeader(b).fileFirst == file {
 			h, valid := decodeHeader(b, fileBytesMax)
 			return !valid || indexSize(int(h.records)) <= SectorBytes
 		}

@@ -19,7 +19,7 @@ func sealBatch(b []byte) {
 	}
 	h := getHeader(b)
 	if end := indexSize(int(h.records) & 0xff); len(b) >= 2*end {
-		binary.LittleEndian.PutUint64(b[96:], halfOf(b[headerBytes:end]))
+		binary.LittleEndian.PutUint64(b[96:], checksum64(b[headerBytes:end]))
 		u128.Put(b[112:], wire.Uint128(wire.ChecksumOf(b[:112])))
 		copy(b[len(b)-end:], b[headerBytes:end])
 		copy(b[len(b)-headerBytes:], b[:headerBytes])
@@ -37,7 +37,7 @@ func FuzzDecodeBatch(f *testing.F) {
 		{record(KindPrepare, 4, "a body")},
 		{record(KindState, 4, ""), record(KindPrepare, 5, string(make([]byte, 900)))},
 	} {
-		_, b := encode(header{sequence: 7, syncedThrough: 6, file: 1, offset: 4096}, records,
+		_, b := encode(header{sequence: 7, syncedThrough: 6, fileFirst: 1, offset: 4096}, records,
 			make([]byte, 4096))
 		f.Add(b, false)
 		f.Add(b[:len(b)-SectorBytes], true)

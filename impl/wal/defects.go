@@ -54,9 +54,11 @@ func (s *scanner) setRecovery(r Recovery) error {
 	if err := first.run(); err != nil {
 		return err
 	}
-	s.limited, s.limit = true, first.covered
+	s.stopsAtFrontier, s.frontier = true, first.syncedThrough
 	return nil
 }
 
-// beyond reports whether the mutant RecoverToFrontier discards a batch.
-func (s *scanner) beyond(h header) bool { return s.limited && h.sequence > s.limit }
+// isBeyondFrontier reports whether the mutant RecoverToFrontier discards a batch.
+func (s *scanner) isBeyondFrontier(h header) bool {
+	return s.stopsAtFrontier && h.sequence > s.frontier
+}

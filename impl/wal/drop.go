@@ -9,6 +9,7 @@ import (
 // must never become part of the log again. This file removes those files in steps that a crash may
 // interrupt.
 
+// suffixDropped marks a file whose removal has begun.
 const suffixDropped = ".dropped"
 
 func droppedName(first Sequence) string {
@@ -20,7 +21,9 @@ func droppedName(first Sequence) string {
 //
 // drop renames the file first, so that the next boot can see the unfinished removal. A failed
 // directory sync can lose a change permanently. A power loss could then bring the file back after
-// the log had moved on, and the log would appear to have a gap.
+// the log had moved on, and the log would appear to have a gap. For example, the file that begins
+// with batch 90 is dropped, and the log goes on to batch 200 and releases its older files. If file
+// 90 came back, it would be the oldest, and the batches after it would be missing.
 //
 // Source: R14 (recovery syncs what it read).
 func (l *Log) drop(f *file) error {
@@ -30,6 +33,7 @@ func (l *Log) drop(f *file) error {
 	return l.dropName(f.first)
 }
 
+// dropName renames and removes a live file that is closed, and syncs the directory after each step.
 func (l *Log) dropName(first Sequence) error {
 	dropped := l.path(droppedName(first))
 	if err := l.disk.Rename(l.path(liveName(first)), dropped); err != nil {
@@ -44,10 +48,11 @@ func (l *Log) dropName(first Sequence) error {
 	return l.disk.SyncDir(l.config.Directory)
 }
 
-// dropAgain repeats the drops that a crash interrupted. Another crash in between leaves the file
-// after the end of the log, where it was. A file that the log has already passed or replaced must
-// not get its name back, so it is only removed.
-func (l *Log) dropAgain(found listing) error {
+// repeatDrops repeats the drops that a crash interrupted. It gives each file its live name back and
+// drops it again, because only a new rename is sure to reach the disk. Another crash in between
+// leaves the file after the end of the log, where it was. A file that the log has already passed or
+// replaced must not get its name back, so it is only removed.
+func (l *Log) repeatDrops(found listing) error {
 	for _, first := range found.dropped {
 		var err error
 		dropped := l.path(droppedName(first))

@@ -11,13 +11,13 @@ import (
 // After a failed write, the log does not know which bytes reached the disk. This file decides
 // whether the log can continue, which is possible only if the disk was full.
 
-// failedWrite handles the error of writing a batch at the end of the log.
+// handleFailedWrite handles the error of writing a batch at the end of the log.
 //
 // A copy-on-write file system can run out of space while it overwrites allocated blocks. The log is
 // then full, and usable again once there is space. Any part of the batch may have been written, and
 // recovery must not adopt it in place of the batch that gets its sequence later. Its headers are
 // therefore erased first. If that fails, or the error is another one, the log is poisoned.
-func (l *Log) failedWrite(f *file, batch []byte, cause error) error {
+func (l *Log) handleFailedWrite(f *file, batch []byte, cause error) error {
 	if !errors.Is(cause, storage.ErrFull) {
 		return l.poison(cause)
 	}

@@ -19,14 +19,17 @@ import (
 // This file moves on to the next file, and releases the oldest.
 
 const (
-	suffixLive    = ".wal"
-	suffixSpare   = ".spare"
+	// suffixLive marks a file that holds batches.
+	suffixLive = ".wal"
+	// suffixSpare marks a file that is ready to become live.
+	suffixSpare = ".spare"
+	// nameTemporary is the name of a spare while it is created.
 	nameTemporary = "new.tmp"
-	// sparesMax is how many released files are kept for reuse. Creating a spare slows all writes,
-	// so a busy log must not lose one at each checkpoint. sparesWanted is how many spares must exist
-	// before prepares may take one. That leaves one for a state record, and one whose space a
-	// snapshot can use.
-	sparesMax    = 7
+	// sparesMax is how many released files are kept for reuse. Creating a spare slows all writes, so a
+	// busy log must not lose one at each checkpoint.
+	sparesMax = 7
+	// sparesWanted is how many spares must exist before prepares may take one. That leaves one for a
+	// state record, and one whose space a snapshot can use.
 	sparesWanted = 3
 	// sparesKept is how many spares MakeRoom leaves, for the state record.
 	sparesKept = 1
@@ -36,9 +39,13 @@ const (
 type reserve uint8
 
 const (
-	reservePrepare reserve = iota + 1 // None.
-	reserveState                      // The last spare, and one file beyond FilesMax.
-	reserveAll                        // All: for a boot, and for writes that free the oldest file.
+	// reservePrepare uses no reserved space.
+	reservePrepare reserve = iota + 1
+	// reserveState may use the last spare, and one file beyond FilesMax.
+	reserveState
+	// reserveAll has no limit but the disk. It is for a boot, and for writes that free the oldest
+	// file.
+	reserveAll
 )
 
 func liveName(first Sequence) string { return fmt.Sprintf("%016x%s", uint64(first), suffixLive) }
@@ -60,7 +67,7 @@ func parseName(name, suffix string) (uint64, bool) {
 //
 // Errors: ErrFull, with nothing changed; disk errors, which poison the log.
 func (l *Log) roll(reserve reserve) error {
-	if l.exceeds(len(l.files)+1, reserve) {
+	if l.exceedsFileLimit(len(l.files)+1, reserve) {
 		return ErrFull
 	}
 	l.diskFull = false
@@ -108,7 +115,8 @@ func (l *Log) addFile(f storage.File, first Sequence) {
 		number += l.files[n-1].number
 	}
 	l.files = append(l.files, &file{
-		File: f, first: first, stale: true, number: number, highest: map[wire.GroupID]wire.Op{},
+		File: f, first: first, mayHaveOldData: true, number: number,
+		highestOps: map[wire.GroupID]wire.Op{},
 	})
 }
 
@@ -121,12 +129,13 @@ func (l *Log) makeSpare() error {
 	return l.makeSpareWith(storage.File.Allocate)
 }
 
+// makeSpareWith creates a spare, and gives it its space with the function allocate.
 func (l *Log) makeSpareWith(allocate func(storage.File, int64) error) error {
 	name := l.path(nameTemporary)
 	if err := l.disk.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := l.fill(name, allocate); err != nil {
+	if err := l.createAllocated(name, allocate); err != nil {
 		if errors.Is(err, storage.ErrFull) {
 			if removed := l.disk.Remove(name); removed != nil && !errors.Is(removed, fs.ErrNotExist) {
 				return removed
@@ -150,7 +159,8 @@ func (l *Log) nextSpare() string {
 	return spareName(l.spareNext - 1)
 }
 
-func (l *Log) fill(name string, allocate func(storage.File, int64) error) (err error) {
+// createAllocated creates and syncs a file of the configured size.
+func (l *Log) createAllocated(name string, allocate func(storage.File, int64) error) (err error) {
 	f, err := l.disk.Create(name)
 	if err != nil {
 		return err
@@ -165,15 +175,16 @@ func (l *Log) fill(name string, allocate func(storage.File, int64) error) (err e
 
 // hasLargeBatches reports whether the batches of the last file are large on average.
 func (l *Log) hasLargeBatches() bool {
-	return l.offset > largeBatchBytes*int64(l.newest.sequence+1-l.newest.file)
+	return l.offset > largeBatchBytes*int64(l.newest.sequence+1-l.newest.fileFirst)
 }
 
 // Gone, as a checkpoint for [Log.Release] and [Log.Blocking], marks a group that is deleted and
 // that no boot will recover. Its records hold no file back, and it needs no state record.
 const Gone = ^wire.Op(0)
 
-// exceeds reports whether a log of that many files is too long for a batch with the given reserve.
-func (l *Log) exceeds(files int, reserve reserve) bool {
+// exceedsFileLimit reports whether a log of that many files is too long for a batch with the given
+// reserve.
+func (l *Log) exceedsFileLimit(files int, reserve reserve) bool {
 	return reserve == reservePrepare && files > l.config.FilesMax ||
 		reserve == reserveState && files > l.config.FilesMax+1
 }
@@ -182,6 +193,9 @@ func (l *Log) exceeds(files int, reserve reserve) bool {
 // can no longer be read (R3). A file is no longer needed if both of these hold:
 //   - Each op in it is covered by its group's checkpoint, or has a later synced copy ([Log.Move]).
 //   - Each group in it has a later synced state record.
+//
+// For example, the oldest file has ops 1 to 50 of one group. It is released once that group's
+// checkpoint is at op 50 or later, and a later file has a synced state record of the group.
 //
 // Only a file with a successor can be released, so Release starts a second file if the only one
 // nearly fills the index.
@@ -194,14 +208,14 @@ func (l *Log) exceeds(files int, reserve reserve) bool {
 //
 // Source: R17; spec/Journal.tla Release, and RepeatState for what must come before.
 func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
-	if err := l.usable("release"); err != nil {
+	if err := l.checkUsable("release"); err != nil {
 		return 0, err
 	}
-	if err := l.leaveOnlyFile(); err != nil {
+	if err := l.rollIfOnlyFileFull(); err != nil {
 		return 0, fmt.Errorf("release log: %w", err)
 	}
 	released := 0
-	for len(l.files) > 1 && len(l.needs(checkpoints)) == 0 {
+	for len(l.files) > 1 && len(l.blockingGroups(checkpoints)) == 0 {
 		if err := l.releaseOldest(); err != nil {
 			return released, fmt.Errorf("release log: %w", l.poison(err))
 		}
@@ -213,12 +227,13 @@ func (l *Log) Release(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 	return released, nil
 }
 
-// stateSince reports whether the group has a synced state record in batch first or later.
-func (l *Log) stateSince(group wire.GroupID, first Sequence) bool {
+// hasStateSince reports whether the group has a synced state record in batch first or later.
+func (l *Log) hasStateSince(group wire.GroupID, first Sequence) bool {
 	state := l.states[group].sequence
 	return state >= first && state <= l.synced
 }
 
+// releaseOldest removes the oldest file from the log, and recycles it.
 func (l *Log) releaseOldest() error {
 	oldest := l.forgetOldest()
 	if err := oldest.Close(); err != nil {
@@ -252,7 +267,7 @@ func (l *Log) forgetOldest() *file {
 //
 // Source: R17.
 func (l *Log) MakeRoom() (int64, error) {
-	if err := l.usable("free space in"); err != nil {
+	if err := l.checkUsable("free space in"); err != nil {
 		return 0, err
 	}
 	if len(l.spares) <= sparesKept {

@@ -15,22 +15,31 @@ const pageOps = 64
 // An op can have several bodies: different prepares, or copies of one. The index holds the newest,
 // and each body links to the one before. That list ends at a file that the log no longer keeps.
 type index struct {
+	// pages has each page that holds at least one op.
 	pages map[pageKey]*page
-	ops   int // The number of ops that have a body.
-	// last caches the page of the most recent add, and lastKey its key.
-	last    *page
+	// ops is the number of ops that have a body.
+	ops int
+	// last caches the page of the most recent add, because the next op is usually in it. It is reset
+	// when any page is deleted.
+	last *page
+	// lastKey is the key of that page.
 	lastKey pageKey
 }
 
+// pageKey identifies a page of the index.
 type pageKey struct {
+	// group is the group whose ops the page holds.
 	group wire.GroupID
-	page  uint64 // The op divided by pageOps.
+	// page is the op divided by pageOps.
+	page uint64
 }
 
 // page holds the newest body of each of its ops.
 type page struct {
+	// newest is indexed by the op modulo pageOps. It is zero for an op without a body.
 	newest [pageOps]position
-	used   int
+	// used counts the entries of newest that are not zero. The page is deleted at zero.
+	used int
 }
 
 // position identifies a body by its file's number, from 1, and its index in that file's bodies. It

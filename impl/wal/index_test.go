@@ -93,9 +93,9 @@ func TestACopyCountsOnceItIsFlushed(t *testing.T) {
 	require.NoError(t, log.Sync())
 	oldest := log.files[0]
 	x := bodyKey{1, wire.PrepareID{Op: 1, Checksum: wire.Checksum{Lo: 1}}}
-	require.False(t, log.copied(oldest, x))
+	require.False(t, log.hasLaterCopy(oldest, x))
 	prepare(1, true)
-	require.False(t, log.copied(oldest, x), "only the system has it")
+	require.False(t, log.hasLaterCopy(oldest, x), "only the system has it")
 	require.NoError(t, log.Sync())
-	require.True(t, log.copied(oldest, x))
+	require.True(t, log.hasLaterCopy(oldest, x))
 }

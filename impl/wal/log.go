@@ -36,13 +36,17 @@ type Config struct {
 	Directory string
 	// FileBytes is the size of a file, a multiple of SectorBytes.
 	FileBytes int64
-	// FilesMax limits the live files. RecordsMax limits their records, and so the index in memory.
-	// Prepares are refused at these limits. State records may use one more file, and writes that
-	// free the oldest file have no limit.
-	FilesMax, RecordsMax int
-	// Incarnation identifies this boot of the process (R4). Kernel identifies the page cache, by the
-	// kernel's boot and the mount. It is zero if that is unknown.
-	Incarnation, Kernel wire.Uint128
+	// FilesMax limits the live files. Prepares are refused at this limit. State records may use one
+	// more file, and writes that free the oldest file have no limit.
+	FilesMax int
+	// RecordsMax limits the records in the live files, and so the index in memory. Only prepares are
+	// refused at this limit.
+	RecordsMax int
+	// Incarnation identifies this boot of the process (R4).
+	Incarnation wire.Uint128
+	// Kernel identifies the page cache, by the kernel's boot and the mount. It is zero if that is
+	// unknown.
+	Kernel wire.Uint128
 	// Recovery is RecoverVerified if zero. The other values are mutants for tests.
 	Recovery Recovery
 	// ReleaseMax, if it is positive, bounds the files that one call of [Log.Release] releases. Each
@@ -50,11 +54,13 @@ type Config struct {
 	ReleaseMax int
 }
 
-// DefaultConfig returns a server's limits.
+// DefaultConfig returns a server's limits: 4 GiB of files, and about a million records.
 func DefaultConfig(directory string) Config {
 	return Config{Directory: directory, FileBytes: 64 << 20, FilesMax: 64, RecordsMax: 1 << 20}
 }
 
+// check refuses limits with which a log cannot work. A log needs two files, because only a file
+// with a successor can be released.
 func (c Config) check() error {
 	switch {
 	case c.FileBytes < 4*SectorBytes || c.FileBytes%SectorBytes != 0 || c.FileBytes > fileBytesMax:
@@ -72,65 +78,101 @@ func (c Config) check() error {
 // Log is an open log. Only one goroutine at a time may call its methods, except that any goroutine
 // may call Read.
 type Log struct {
-	disk   storage.Disk
+	// disk holds the files.
+	disk storage.Disk
+	// config has the limits, and the identity of this boot.
 	config Config
 
-	newest       header // The header of the last batch.
-	offset       int64  // The end of that batch, in the last file.
-	synced       Sequence
-	syncedOffset int64    // The last file is durable up to this offset.
-	spares       []string // Names of spare files, each with a first sector of zeros.
-	spareNext    uint64
-	zeroing      zeroing
-	failure      error
-	diskFull     bool   // The disk was full at the last roll, or in a write since.
-	memory       []byte // The buffer for the next batch.
+	// newest is the header of the last batch.
+	newest header
+	// offset is where the next batch goes in the last file. A roll resets it.
+	offset int64
+	// synced is the newest batch that is known to be durable.
+	synced Sequence
+	// syncedOffset is the offset up to which the last file is durable. A roll resets it.
+	syncedOffset int64
+	// spares has the names of the spare files, in the order of use. Each begins with a sector of
+	// zeros.
+	spares []string
+	// spareNext is the number for the name of the next spare.
+	spareNext uint64
+	// zeroing is the progress in filling the newest spare with zeros.
+	zeroing zeroing
+	// failure is the error that poisoned or closed the log, or nil. It is never reset.
+	failure error
+	// diskFull is set if the disk was full at the last roll, or in a write since. Each roll tries
+	// again.
+	diskFull bool
+	// batchBuffer is the memory in which batches are encoded.
+	batchBuffer []byte
 
-	mu sync.RWMutex // Guards the fields below against Read.
+	// mu guards the fields below against Read.
+	mu sync.RWMutex
 	// files hold batches, oldest first; the last one is written to. Their numbers are consecutive.
-	files   []*file
-	index   index
-	states  map[wire.GroupID]newestState
+	files []*file
+	// index finds the bodies of an op.
+	index index
+	// states locates the newest state record of each group.
+	states map[wire.GroupID]newestState
+	// records is the number of records in all live files.
 	records int
 }
 
 // newestState is the batch and the size of a group's newest state record.
 type newestState struct {
+	// sequence is the batch that holds the record.
 	sequence Sequence
-	bytes    uint32
+	// bytes is the size of the record's body.
+	bytes uint32
 }
 
 // file is a live file.
 type file struct {
 	storage.File
+	// first is the sequence number of the file's first batch, and gives the file its name.
 	first Sequence
-	// stale is set if old data may follow the last batch. Each write then appends a sector of zeros.
-	stale bool
-	// number counts files from 1 on.
+	// mayHaveOldData is set if data from an earlier use may follow the last batch. Each write then
+	// appends a sector of zeros, which marks the end of the log.
+	mayHaveOldData bool
+	// number counts the files of this boot, from 1. Positions in the index refer to it.
 	number uint32
-	// highest is each group's highest op in the file; 0 if it has a state record only.
-	highest map[wire.GroupID]wire.Op
-	bodies  []location
-	absent  []bodyKey // Prepares whose bodies failed their checksums at boot.
+	// highestOps has each group's highest op in the file, or 0 if the group has only a state record.
+	highestOps map[wire.GroupID]wire.Op
+	// bodies lists the intact prepares, in the order in which they were written.
+	bodies []location
+	// lostBodies lists the prepares whose bodies failed their checksums at boot.
+	lostBodies []bodyKey
+	// records is the number of records of both kinds.
 	records int
-	marked  bool // Has a batch with flagUntrusted, or the last batch before a reboot.
-	moved   bool // [Log.Move] has copied its needed bodies.
+	// hasLossEvidence is set if the file has a batch with flagUntrusted, or the last batch before a
+	// reboot. It cannot be released until every group has a newer state record.
+	hasLossEvidence bool
+	// moved is set once [Log.Move] has copied the bodies that are still needed.
+	moved bool
 }
 
 // bodyKey identifies a prepare among those of all groups.
 type bodyKey struct {
+	// group is the prepare's group.
 	group wire.GroupID
-	id    wire.PrepareID
+	// id is its op and checksum.
+	id wire.PrepareID
 }
 
 // location is the identity of a body, and its place in a file.
 type location struct {
+	// group is the prepare's group.
 	group wire.GroupID
-	id    wire.PrepareID
+	// id is its op and checksum.
+	id wire.PrepareID
 	// older is the next older body of the same op. Its file may have been released.
-	older        position
+	older position
+	// checksumBody is copied from the index entry, so that a read can verify the body.
 	checksumBody wire.Checksum
-	offset, size uint32
+	// offset is where the body begins in the file.
+	offset uint32
+	// size is its length in bytes.
+	size uint32
 }
 
 // find returns the file that holds a body, and the body's location. The caller holds mu.
@@ -183,7 +225,7 @@ func (l *Log) Append(records ...Record) (Sequence, error) {
 
 // append checks and writes a batch. A batch with a prepare gets no reserve, whatever the argument.
 func (l *Log) append(records []Record, reserve reserve, mode writeMode) (Sequence, error) {
-	if err := l.usable("append to"); err != nil {
+	if err := l.checkUsable("append to"); err != nil {
 		return 0, err
 	}
 	bodies := 0
@@ -204,7 +246,7 @@ func (l *Log) append(records []Record, reserve reserve, mode writeMode) (Sequenc
 		return 0, fmt.Errorf("append to log: %w: %d bytes, expected at most %d",
 			ErrTooLarge, size, l.config.FileBytes)
 	case reserve == reservePrepare &&
-		(l.exceeds(len(l.files), reserve) || l.records+len(records) > l.config.RecordsMax):
+		(l.exceedsFileLimit(len(l.files), reserve) || l.records+len(records) > l.config.RecordsMax):
 		return 0, fmt.Errorf("append to log: %w", ErrFull)
 	}
 	if err := l.continueZeroing(); err != nil {
@@ -224,7 +266,8 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, mode writeM
 	}
 	size := int64(batchSize(len(records), bodies))
 	noSpaceInFile := len(l.files) == 0 || l.offset+size > l.config.FileBytes
-	// Only a file with a successor can be released, so one file's prepares must not fill the index.
+	// Only a file with a successor can be released, so one file's prepares must not fill the index. A
+	// file therefore ends once it has a quarter of RecordsMax.
 	tooManyRecords := !noSpaceInFile && 4*l.files[len(l.files)-1].records >= l.config.RecordsMax
 	if noSpaceInFile || reserve == reservePrepare && tooManyRecords {
 		if err := l.roll(reserve); err != nil {
@@ -235,18 +278,18 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, mode writeM
 	h, b := encode(header{
 		sequence: l.newest.sequence + 1, syncedThrough: l.synced, flags: flags,
 		chain: l.newest.checksum, incarnation: l.config.Incarnation, kernel: l.config.Kernel,
-		file: f.first, offset: l.offset, version2: l.newest.version2 && l.offset > 0,
+		fileFirst: f.first, offset: l.offset, version2: l.newest.version2 && l.offset > 0,
 	}, records, l.buffer(int(size)+SectorBytes))
-	if f.stale && l.offset+size < l.config.FileBytes {
+	if f.mayHaveOldData && l.offset+size < l.config.FileBytes {
 		b = b[:size+SectorBytes] // A sector of zeros marks the end of the log.
 	}
 	writeAt := f.WriteAt
 	// A large batch is synced soon in any case, and the way through the page cache costs a copy.
 	if mode == writeDirect || size >= largeBatchBytes {
-		writeAt = f.writeAround
+		writeAt = f.writeDirect
 	}
 	if _, err := writeAt(b, l.offset); err != nil {
-		return l.failedWrite(f, b[:size], err)
+		return l.handleFailedWrite(f, b[:size], err)
 	}
 	all := make([]indexEntry, len(records))
 	for i := range records {
@@ -258,9 +301,9 @@ func (l *Log) write(records []Record, flags uint32, reserve reserve, mode writeM
 }
 
 const (
-	// memoryMax limits the buffer that is kept between batches. Hosts end a batch at 4 MiB of
-	// bodies.
-	memoryMax = 6 << 20
+	// bufferBytesMax limits the buffer that is kept between batches. Hosts end a batch at 4 MiB of
+	// bodies, and the rest is for the indexes and the last body.
+	bufferBytesMax = 6 << 20
 	// largeBatchBytes is the size from which a batch's bytes cost more than its sync.
 	largeBatchBytes = 128 << 10
 )
@@ -268,18 +311,19 @@ const (
 // buffer returns memory for a batch, aligned for direct I/O. It is valid until the next call.
 func (l *Log) buffer(bytes int) []byte {
 	switch {
-	case bytes > memoryMax:
+	case bytes > bufferBytesMax:
 		return storage.Aligned(bytes)
-	case bytes <= len(l.memory):
+	case bytes <= len(l.batchBuffer):
 	case bytes >= largeBatchBytes:
-		l.memory = storage.Aligned(memoryMax)
+		l.batchBuffer = storage.Aligned(bufferBytesMax)
 	default:
-		l.memory = storage.Aligned(2 * bytes)
+		l.batchBuffer = storage.Aligned(2 * bytes)
 	}
-	return l.memory[:bytes]
+	return l.batchBuffer[:bytes]
 }
 
-func (f *file) writeAround(p []byte, offset int64) (int, error) {
+// writeDirect writes without the page cache, where the disk allows.
+func (f *file) writeDirect(p []byte, offset int64) (int, error) {
 	return storage.WriteAround(f.File, p, offset)
 }
 
@@ -298,26 +342,26 @@ func (l *Log) indexBatch(f *file, h header, records []indexEntry, damaged []bool
 		case KindPrepare:
 			highest = max(highest, x.Op)
 			if damaged != nil && damaged[i] {
-				f.absent = append(f.absent, bodyKey{x.Group, x.ID()})
+				f.lostBodies = append(f.lostBodies, bodyKey{x.Group, x.ID()})
 			} else {
 				l.indexBody(f, x, at)
 			}
 		}
 		if i+1 == len(records) || records[i+1].Group != x.Group {
-			f.highest[x.Group] = max(f.highest[x.Group], highest)
+			f.highestOps[x.Group] = max(f.highestOps[x.Group], highest)
 			highest = 0
 		}
 		at += int64(x.size)
 	}
 	f.records += len(records)
-	f.marked = f.marked || h.flags&flagUntrusted != 0
+	f.hasLossEvidence = f.hasLossEvidence || h.flags&flagUntrusted != 0
 	l.records += len(records)
 }
 
 // indexBody adds a body to the index.
 func (l *Log) indexBody(f *file, x *indexEntry, offset int64) {
 	if f.bodies == nil {
-		f.bodies = make([]location, 0, l.bodiesOf(f.number-1))
+		f.bodies = make([]location, 0, l.bodyCount(f.number-1))
 	}
 	at := position{f.number, uint32(len(f.bodies))}
 	f.bodies = append(f.bodies, location{
@@ -326,8 +370,8 @@ func (l *Log) indexBody(f *file, x *indexEntry, offset int64) {
 	})
 }
 
-// bodiesOf returns how many bodies a file has, or 0 if the file is not live.
-func (l *Log) bodiesOf(number uint32) int {
+// bodyCount returns how many bodies a file has, or 0 if the file is not live.
+func (l *Log) bodyCount(number uint32) int {
 	if at := number - l.files[0].number; int64(at) < int64(len(l.files)) {
 		return len(l.files[at].bodies)
 	}
@@ -341,7 +385,7 @@ func (l *Log) bodiesOf(number uint32) int {
 //
 // Source: spec/Journal.tla SyncWAL.
 func (l *Log) Sync() error {
-	if err := l.usable("sync"); err != nil {
+	if err := l.checkUsable("sync"); err != nil {
 		return err
 	}
 	if l.synced == l.newest.sequence {
@@ -386,7 +430,7 @@ func (l *Log) Newest() Sequence { return l.newest.sequence }
 // NewestPlace returns the file name, offset and size of the newest batch. An open log has at least
 // one batch.
 func (l *Log) NewestPlace() (name string, offset, bytes int64) {
-	return liveName(l.newest.file), l.newest.offset, int64(l.newest.size)
+	return liveName(l.newest.fileFirst), l.newest.offset, int64(l.newest.size)
 }
 
 // Close closes the files. It does not sync.
@@ -407,12 +451,14 @@ func (l *Log) Close() error {
 	return nil
 }
 
+// poison makes the log refuse all further work, and returns err.
 func (l *Log) poison(err error) error {
 	l.failure = err
 	return err
 }
 
-func (l *Log) usable(verb string) error {
+// checkUsable returns ErrPoisoned if the log is poisoned or closed. The verb is for the message.
+func (l *Log) checkUsable(verb string) error {
 	if l.failure == nil {
 		return nil
 	}

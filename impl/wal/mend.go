@@ -8,17 +8,21 @@ import (
 // A crash can leave empty sectors inside the log, where a later recovery could mistake them for its
 // end. This file overwrites those sectors at boot.
 
-// mend overwrites each empty sector at which the log does not end.
+// fillEmptySectors overwrites each empty sector at which the log does not end.
 //
 // An empty sector is the clean end of a log. But a lost write leaves one at the start of a gap, and
 // a power loss at the start of a batch that recovery adopts by its back index. If everything behind
 // it were corrupted afterwards, the log would seem to end there, and would be trusted. Such a batch
 // therefore gets its front index back, and such a gap gets a sector of ones.
 //
+// For example, a power loss zeroes the first sector of batch 8, and recovery adopts the batch by
+// its back index. Batch 9 is acknowledged, and then both are corrupted. Without this repair, the
+// next recovery would find zeros after batch 7 and report no damage.
+//
 // Source: R14, R15.
-func (l *Log) mend(s *scanner) error {
+func (l *Log) fillEmptySectors(s *scanner) error {
 	for _, c := range s.batches {
-		if c.front {
+		if c.frontValid {
 			continue
 		}
 		content, err := s.reader.load(c.at.file)
@@ -28,20 +32,20 @@ func (l *Log) mend(s *scanner) error {
 		b := content[c.at.offset:][:c.h.size]
 		back := b[len(b)-indexSize(int(c.h.records)):]
 		index, header := back[:len(back)-headerBytes], back[len(back)-headerBytes:]
-		if err := l.fillEmpty(s, c.at, slices.Concat(header, index)); err != nil {
+		if err := l.overwriteIfEmpty(s, c.at, slices.Concat(header, index)); err != nil {
 			return err
 		}
 	}
 	for _, at := range s.gaps {
-		if err := l.fillEmpty(s, at, bytes.Repeat([]byte{0xff}, SectorBytes)); err != nil {
+		if err := l.overwriteIfEmpty(s, at, bytes.Repeat([]byte{0xff}, SectorBytes)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// fillEmpty writes and syncs data at a position, if an empty sector lies there.
-func (l *Log) fillEmpty(s *scanner, at place, data []byte) error {
+// overwriteIfEmpty writes and syncs data at a position, if an empty sector lies there.
+func (l *Log) overwriteIfEmpty(s *scanner, at place, data []byte) error {
 	b, err := s.reader.load(at.file)
 	if err != nil || at.offset+SectorBytes > int64(len(b)) || !allZero(b[at.offset:][:SectorBytes]) {
 		return err

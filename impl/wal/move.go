@@ -11,9 +11,13 @@ import (
 // commits would hold the oldest file, and with it the whole log. Move compacts the log by copying
 // such ops to its end.
 
-// A batch of moved bodies has at most moveBytes, and at most a file's size divided by movesInFile.
-// A larger body gets a batch of its own.
-const moveBytes, movesInFile = 1 << 20, 8
+const (
+	// moveBytes limits the bodies in one batch of a move, and so the memory that a move needs.
+	moveBytes = 1 << 20
+	// moveBatchesPerFile limits such a batch to an eighth of a file, so that little space is wasted
+	// when it does not fit into the rest of a file. A larger body gets a batch of its own.
+	moveBatchesPerFile = 8
+)
 
 // checksumLost is the body checksum of an index entry whose body is lost. No real body has it.
 var checksumLost = wire.Checksum{Lo: 1}
@@ -35,7 +39,7 @@ var checksumLost = wire.Checksum{Lo: 1}
 //
 // Source: R17; spec/JournalGroups.tla Move, NoStall.
 func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
-	if err := l.usable("move bodies in"); err != nil {
+	if err := l.checkUsable("move bodies in"); err != nil {
 		return 0, err
 	}
 	if len(l.files) < 2 {
@@ -65,7 +69,7 @@ func (l *Log) Move(checkpoints map[wire.GroupID]wire.Op) (int, error) {
 			return moved, fmt.Errorf("move bodies in log: %w", err)
 		}
 		size := len(body) + 2*indexBytes
-		if bytes += size; bytes > min(moveBytes, int(l.config.FileBytes/movesInFile)) {
+		if bytes += size; bytes > min(moveBytes, int(l.config.FileBytes/moveBatchesPerFile)) {
 			if err := write(); err != nil {
 				return moved, err
 			}
@@ -86,21 +90,21 @@ func (l *Log) uncopied(f *file, checkpoints map[wire.GroupID]wire.Op) []bodyKey 
 	var all []bodyKey
 	listed := map[bodyKey]bool{}
 	add := func(x bodyKey) {
-		if x.id.Op > checkpoints[x.group] && !listed[x] && !l.copied(f, x) {
+		if x.id.Op > checkpoints[x.group] && !listed[x] && !l.hasLaterCopy(f, x) {
 			all, listed[x] = append(all, x), true
 		}
 	}
 	for i := range f.bodies {
 		add(bodyKey{f.bodies[i].group, f.bodies[i].id})
 	}
-	for _, x := range f.absent {
+	for _, x := range f.lostBodies {
 		add(x)
 	}
 	return all
 }
 
-// copied reports whether a later file has a synced copy of a body.
-func (l *Log) copied(f *file, x bodyKey) bool {
+// hasLaterCopy reports whether a later file has a synced copy of a body.
+func (l *Log) hasLaterCopy(f *file, x bodyKey) bool {
 	last := l.files[len(l.files)-1]
 	for at := l.index.newest(x.group, x.id.Op); at.file > f.number; {
 		g := l.files[at.file-l.files[0].number]

@@ -27,6 +27,10 @@ const fileBytesMax = 1 << 30
 // untrusted flag if anything was unreadable. It erases the damaged data only after that batch is
 // synced, so a crash cannot make an untrusted log look trusted.
 //
+// For example, batch 7 is intact and batch 8 is torn. Open writes an empty batch 8 with the
+// untrusted flag, syncs it, and then zeroes what is left of the old one. If it zeroed first and
+// crashed, the next boot would find a log that ends cleanly after batch 7.
+//
 // Errors: a foreign file or [*VersionError], with nothing changed; ErrFull if there is no space for
 // one batch; disk errors. Open recovers from any other content of the log's own files.
 //
@@ -47,8 +51,8 @@ func OpenChecked(
 		states: map[wire.GroupID]newestState{},
 	}
 	report := Report{
-		recorded: map[wire.GroupID]bool{}, settled: map[wire.GroupID]bool{},
-		syncedBy: map[wire.Uint128]Sequence{},
+		untrusted: map[wire.GroupID]bool{}, stateSinceReboot: map[wire.GroupID]bool{},
+		syncedThroughByBoot: map[wire.Uint128]Sequence{},
 	}
 	if err := config.check(); err != nil {
 		return nil, Report{}, fmt.Errorf("open log: %w", err)
@@ -62,8 +66,9 @@ func OpenChecked(
 	return l, report, nil
 }
 
+// open scans the files, fills in the report, and repairs the log.
 func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, error)) error {
-	found, err := l.names()
+	found, err := l.listFiles()
 	if err != nil {
 		return err
 	}
@@ -82,43 +87,42 @@ func (l *Log) open(report *Report, check func(Sequence, []Recovered) (string, er
 		return err
 	}
 	a := newAdopter(l, report, len(live))
-	s.adopt = a.take
+	s.adopt = a.enqueue
 	err = s.run()
 	a.wait()
 	if err != nil {
 		return err
 	}
-	if err := s.cutShort(l.config.FileBytes); err != nil {
+	if err := s.detectTruncation(l.config.FileBytes); err != nil {
 		return err
 	}
-	report.Contradiction, err = check(s.next-1, report.Records)
+	report.Contradiction, err = check(s.nextSequence-1, report.Records)
 	if err != nil {
 		return err
 	}
 	s.damaged = s.damaged || report.Contradiction != ""
-	report.Gap = s.missing
+	report.Gap = s.firstMissing
 	report.Batches, report.Discarded, report.Damaged = len(s.batches), s.discarded, s.damaged
-	last := s.last()
+	last := s.lastHeader()
 	report.SameKernel = last.sequence > 0 && !l.config.Kernel.IsZero() &&
 		last.kernel == l.config.Kernel
 	report.Sealed = last.kernel == kernelSealed
-	l.newest = header{sequence: s.next - 1, checksum: last.checksum, version2: last.version2}
+	l.newest = header{sequence: s.nextSequence - 1, checksum: last.checksum, version2: last.version2}
 	l.offset = s.end.offset
-	l.markRestarts(s.batches)
-	if err := l.dropAgain(found); err != nil {
+	l.markReboots(s.batches)
+	if err := l.repeatDrops(found); err != nil {
 		return err
 	}
-	return l.settle(s, live, found.spares)
+	return l.finishRecovery(s, live, found.spares)
 }
 
-// markRestarts marks each file that holds the last batch before a reboot. That batch is the
-// evidence that makes the logs of replicated groups untrusted, even of groups with no record left
-// (R15).
-func (l *Log) markRestarts(batches []*scannedBatch) {
+// markReboots marks each file that holds the last batch before a reboot. That batch is the evidence
+// that makes the logs of replicated groups untrusted, even of groups with no record left (R15).
+func (l *Log) markReboots(batches []*scannedBatch) {
 	next := header{incarnation: l.config.Incarnation, kernel: l.config.Kernel}
 	for i := len(batches) - 1; i >= 0; i-- {
-		if restartBetween(&batches[i].h, &next) {
-			l.files[batches[i].at.file].marked = true
+		if rebootBetween(&batches[i].h, &next) {
+			l.files[batches[i].at.file].hasLossEvidence = true
 		}
 		next = batches[i].h
 	}
@@ -126,12 +130,16 @@ func (l *Log) markRestarts(batches []*scannedBatch) {
 
 // listing holds the directory's files by kind, each kind sorted.
 type listing struct {
-	live, dropped []Sequence
-	spares        []string
+	// live has the first sequence number of each live file.
+	live []Sequence
+	// dropped has the same number for each file whose removal a crash interrupted.
+	dropped []Sequence
+	// spares has the names of the spare files.
+	spares []string
 }
 
-// names lists the directory, and refuses any file that does not belong to a log.
-func (l *Log) names() (found listing, err error) {
+// listFiles lists the directory, and refuses any file that does not belong to a log.
+func (l *Log) listFiles() (found listing, err error) {
 	names, err := l.disk.List(l.config.Directory)
 	if err != nil {
 		return listing{}, err
@@ -158,47 +166,47 @@ func (l *Log) names() (found listing, err error) {
 // adopt adds a scanned batch to the index and the report.
 func (l *Log) adopt(c scannedBatch, report *Report) {
 	if c.h.flags&flagUntrusted != 0 {
-		report.marked = true
-		for group := range report.recorded {
-			report.recorded[group] = true
+		report.sawUntrustedFlag = true
+		for group := range report.untrusted {
+			report.untrusted[group] = true
 		}
 	}
-	report.follow(c.h)
+	report.noteBatch(c.h)
 	at := 0
 	for i, x := range c.records {
 		r := Recovered{
 			Head: x.Head, Sequence: c.h.sequence, Incarnation: c.h.incarnation,
-			Present: c.absent == nil || !c.absent[i],
+			Present: c.damagedBodies == nil || !c.damagedBodies[i],
 		}
 		if x.Kind == KindState {
 			r.Body = slices.Clone(c.body[at : at+int(x.size)])
-			report.recorded[x.Group], report.settled[x.Group] = x.InDoubt, true
+			report.untrusted[x.Group], report.stateSinceReboot[x.Group] = x.InDoubt, true
 		} else if !r.Present {
 			r.Remains = slices.Clone(c.body[at:][:min(x.size, wire.HeaderBytes)])
 		}
 		report.Records = append(report.Records, r)
 		at += int(x.size)
 	}
-	l.indexBatch(l.files[c.at.file], c.h, c.records, c.absent)
+	l.indexBatch(l.files[c.at.file], c.h, c.records, c.damagedBodies)
 }
 
-// settle finishes recovery in three ordered steps: it syncs the adopted batches, durably records
-// any damage, and removes what was not adopted.
-func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
-	l.synced = s.next - 1
+// finishRecovery has three ordered steps: it syncs the adopted batches, durably records any damage,
+// and removes what was not adopted.
+func (l *Log) finishRecovery(s *scanner, live []Sequence, spares []string) error {
+	l.synced = s.nextSequence - 1
 	if len(s.files)+len(spares) > 0 { // Otherwise the directory may not exist yet.
-		if err := l.rewrite(s); err != nil {
+		if err := l.rewriteUnsynced(s); err != nil {
 			return err
 		}
-		if err := l.mend(s); err != nil {
+		if err := l.fillEmptySectors(s); err != nil {
 			return err
 		}
 		if err := l.removeSpares(live, spares); err != nil {
 			return err
 		}
 	}
-	beyond := l.keep(s)
-	if err := l.renew(s); err != nil {
+	beyond := l.detachFilesAfterEnd(s)
+	if err := l.renewLastFile(s); err != nil {
 		return err
 	}
 	flags := uint32(0)
@@ -211,8 +219,8 @@ func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 	if err := l.Sync(); err != nil {
 		return err
 	}
-	if s.cut {
-		if err := l.clearRest(s); err != nil {
+	if s.eraseTail {
+		if err := l.eraseTail(s); err != nil {
 			return err
 		}
 	}
@@ -229,7 +237,7 @@ func (l *Log) settle(s *scanner, live []Sequence, spares []string) error {
 // file, which must not come back with its first batches overwritten.
 func (l *Log) removeSpares(live []Sequence, names []string) error {
 	for i := 0; i < len(names) && len(live) > 0; i++ {
-		if err := l.retireAgain(names[i], live[0]); err != nil {
+		if err := l.repeatRetire(names[i], live[0]); err != nil {
 			return err
 		}
 	}
@@ -253,7 +261,7 @@ var ErrGone = errors.New("the write-ahead log is gone, and with it the writes th
 // Errors: [ErrGone]; a foreign file, as for [Open]; disk errors.
 func Begun(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	found, err := l.names()
+	found, err := l.listFiles()
 	if err != nil {
 		return fmt.Errorf("look for the log: %w", err)
 	}
@@ -272,7 +280,7 @@ func RemoveSpares(disk storage.Disk, directory string) error {
 		return err
 	}
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	found, err := l.names()
+	found, err := l.listFiles()
 	if err != nil {
 		return err
 	}
@@ -285,12 +293,13 @@ func RemoveSpares(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// rewrite rewrites and syncs the batches that no later batch records as synced. A sync alone is not
-// enough: a failed sync marks pages clean without writing them, and a second sync skips them.
-func (l *Log) rewrite(s *scanner) error {
+// rewriteUnsynced rewrites and syncs the batches that no later batch records as synced. A sync
+// alone is not enough: a failed sync marks pages clean without writing them, and a second sync
+// skips them.
+func (l *Log) rewriteUnsynced(s *scanner) error {
 	touched := map[int]bool{}
 	for _, c := range s.batches {
-		if c.h.sequence <= s.covered {
+		if c.h.sequence <= s.syncedThrough {
 			continue
 		}
 		b, err := s.reader.load(c.at.file)
@@ -312,8 +321,8 @@ func (l *Log) rewrite(s *scanner) error {
 	return l.disk.SyncDir(l.config.Directory)
 }
 
-// keep removes the files after the end of the log from l.files, and returns them.
-func (l *Log) keep(s *scanner) (beyond []*file) {
+// detachFilesAfterEnd removes the files after the end of the log from l.files, and returns them.
+func (l *Log) detachFilesAfterEnd(s *scanner) (beyond []*file) {
 	if len(l.files) == 0 {
 		return nil
 	}
@@ -322,11 +331,12 @@ func (l *Log) keep(s *scanner) (beyond []*file) {
 	return beyond
 }
 
-// renew replaces the last file if it has no batch, because a failed directory sync may have lost
-// its name. A batch in the file proves that the name was synced. renew also extends a short last
-// file to full size. After a truncation that is left to clearRest, once flagUntrusted is durable.
-func (l *Log) renew(s *scanner) error {
-	if len(l.files) == 0 || s.cut {
+// renewLastFile replaces the last file if it has no batch, because a failed directory sync may have
+// lost its name. A batch in the file proves that the name was synced. It also extends a short last
+// file to full size. If the tail must be erased, it does nothing: a short file is evidence of
+// damage, so eraseTail extends it only once flagUntrusted is durable.
+func (l *Log) renewLastFile(s *scanner) error {
+	if len(l.files) == 0 || s.eraseTail {
 		return nil
 	}
 	last := l.files[len(l.files)-1]
@@ -343,8 +353,8 @@ func (l *Log) renew(s *scanner) error {
 	return l.drop(last)
 }
 
-// clearRest overwrites the truncated data after the last batch with zeros.
-func (l *Log) clearRest(s *scanner) error {
+// eraseTail overwrites the truncated data after the last batch with zeros.
+func (l *Log) eraseTail(s *scanner) error {
 	f := l.files[len(l.files)-1]
 	if f.first != s.files[s.end.file].first {
 		return nil // The batch went into a new file.

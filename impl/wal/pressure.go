@@ -28,20 +28,20 @@ func (l *Log) Blocking(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]Ne
 	if len(l.files) < 2 {
 		return nil
 	}
-	return l.needs(checkpoints)
+	return l.blockingGroups(checkpoints)
 }
 
-// needs is Blocking for a log of at least two files.
-func (l *Log) needs(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]Need {
+// blockingGroups is Blocking for a log of at least two files.
+func (l *Log) blockingGroups(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]Need {
 	needs := map[wire.GroupID]Need{}
 	oldest, next := l.files[0], l.files[1].first
-	for group, op := range oldest.highest {
+	for group, op := range oldest.highestOps {
 		if checkpoints[group] == Gone {
 			continue
 		}
 		n := Need{
 			Checkpoint: op > checkpoints[group] && !oldest.moved,
-			State:      !l.stateSince(group, next),
+			State:      !l.hasStateSince(group, next),
 		}
 		if n != (Need{}) {
 			needs[group] = n
@@ -54,9 +54,9 @@ func (l *Log) needs(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]Need 
 			needs[x.group] = n
 		}
 	}
-	if oldest.marked {
+	if oldest.hasLossEvidence {
 		for group := range l.allGroups(checkpoints) {
-			if checkpoints[group] != Gone && !l.stateSince(group, next) {
+			if checkpoints[group] != Gone && !l.hasStateSince(group, next) {
 				n := needs[group]
 				n.State = true
 				needs[group] = n
@@ -66,16 +66,16 @@ func (l *Log) needs(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]Need 
 	return needs
 }
 
-// allGroups returns the groups that the caller lists, and those with a record in the log. A marked
-// file makes all of them untrusted until their next state record. That includes a group without
-// records, because all its records may be lost (R15).
+// allGroups returns the groups that the caller lists, and those with a record in the log. A file
+// with evidence of loss makes all of them untrusted until their next state record. That includes a
+// group without records, because all its records may be lost (R15).
 func (l *Log) allGroups(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]bool {
 	groups := map[wire.GroupID]bool{}
 	for group := range checkpoints {
 		groups[group] = true
 	}
 	for _, f := range l.files {
-		for group := range f.highest {
+		for group := range f.highestOps {
 			groups[group] = true
 		}
 	}
@@ -83,7 +83,8 @@ func (l *Log) allGroups(checkpoints map[wire.GroupID]wire.Op) map[wire.GroupID]b
 }
 
 // Pressed reports that the host should ask the blocking groups to free the oldest file. More than
-// half of the files or of the index are in use, or the disk is full.
+// half of the files or of the index are in use, or the disk is full. Asking at half leaves the
+// other half for the writes that arrive while the checkpoints are taken.
 //
 // Source: R17; spec/LogSpace.tla AsksOf.
 func (l *Log) Pressed() bool {
@@ -96,12 +97,12 @@ func (l *Log) Brimming() bool {
 	return len(l.files) >= l.config.FilesMax || 4*l.records > 3*l.config.RecordsMax
 }
 
-// leaveOnlyFile starts a second file if the only file takes more than three quarters of the index,
-// which state records and moves can cause. Only a file with a successor can be released, and a full
-// index refuses the prepare that would start one. On a full disk it does nothing.
+// rollIfOnlyFileFull starts a second file if the only file takes more than three quarters of the
+// index, which state records and moves can cause. Only a file with a successor can be released, and
+// a full index refuses the prepare that would start one. On a full disk it does nothing.
 //
 // Source: R17; spec/LogSpace.tla, where a log that is full has two files at least.
-func (l *Log) leaveOnlyFile() error {
+func (l *Log) rollIfOnlyFileFull() error {
 	if len(l.files) > 1 || 4*l.records <= 3*l.config.RecordsMax {
 		return nil
 	}
@@ -126,7 +127,7 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 		return true
 	}
 	if l.diskFull && files > 1 { // The last spare must hold what is moved, and the state records.
-		bytes, _ := l.needed(l.files[:1], checkpoints)
+		bytes, _ := l.liveSize(l.files[:1], checkpoints)
 		if 2*bytes > l.config.FileBytes {
 			return false
 		}
@@ -137,18 +138,20 @@ func (l *Log) Tight(checkpoints map[wire.GroupID]wire.Op) bool {
 }
 
 // Sparse reports that at least a quarter of the log is garbage, so moving the rest frees space.
-// The checkpoints are as in [Log.Release].
+// With less garbage, a move would copy more than three bytes for each byte that it frees. The
+// records that are still needed must also fit into half of the index, because each is indexed twice
+// until its old file is released. The checkpoints are as in [Log.Release].
 //
 // Source: R17; spec/LogSpace.tla Sparse.
 func (l *Log) Sparse(checkpoints map[wire.GroupID]wire.Op) bool {
 	files := len(l.files)
-	bytes, records := l.needed(l.files, checkpoints)
+	bytes, records := l.liveSize(l.files, checkpoints)
 	return 4*bytes <= 3*int64(files-1)*l.config.FileBytes && 2*records <= l.config.RecordsMax
 }
 
-// covered reports whether the checkpoints cover every op in a file.
-func (f *file) covered(checkpoints map[wire.GroupID]wire.Op) bool {
-	for group, op := range f.highest {
+// isCheckpointed reports whether the checkpoints cover every op in a file.
+func (f *file) isCheckpointed(checkpoints map[wire.GroupID]wire.Op) bool {
+	for group, op := range f.highestOps {
 		if op > checkpoints[group] {
 			return false
 		}
@@ -156,25 +159,25 @@ func (f *file) covered(checkpoints map[wire.GroupID]wire.Op) bool {
 	return true
 }
 
-// needed returns the bytes and records that moving the given files would write: their ops above the
-// checkpoints, and the newest state record of each group. It counts each op once, although a crash
-// after a move leaves two copies.
+// liveSize returns the bytes and records that moving the given files would write: their ops above
+// the checkpoints, and the newest state record of each group. It counts each op once, although a
+// crash after a move leaves two copies.
 //
 // Source: R17; spec/LogSpace.tla NeededOps.
-func (l *Log) needed(files []*file, checkpoints map[wire.GroupID]wire.Op) (int64, int) {
+func (l *Log) liveSize(files []*file, checkpoints map[wire.GroupID]wire.Op) (int64, int) {
 	bytes, records := int64(0), 0
 	for _, f := range files {
-		if f.moved || f.covered(checkpoints) {
+		if f.moved || f.isCheckpointed(checkpoints) {
 			continue
 		}
 		for i := range f.bodies {
 			b := &f.bodies[i]
-			if b.id.Op <= checkpoints[b.group] || l.copied(f, bodyKey{b.group, b.id}) {
+			if b.id.Op <= checkpoints[b.group] || l.hasLaterCopy(f, bodyKey{b.group, b.id}) {
 				continue
 			}
 			left := l.config.FileBytes - bytes%l.config.FileBytes
 			size := int64(b.size) + 2*indexBytes
-			if size > l.config.FileBytes/movesInFile { // It has a batch to itself.
+			if size > l.config.FileBytes/moveBatchesPerFile { // It has a batch to itself.
 				size = int64(batchSize(1, int(b.size)))
 			}
 			if size > left {

@@ -14,25 +14,31 @@ import (
 // one, so that disk time and checksum time overlap. At most one read is in flight, and the order of
 // reads is deterministic.
 type reader struct {
-	files  []liveFile
-	loaded int // The index of the file in content, or -1.
+	// files are the live files, oldest first.
+	files []liveFile
+	// loaded is the index of the file in content, or -1.
+	loaded int
 	// content is the whole file, whatever its length.
 	content []byte
 
 	// ahead is the read in flight; nil if there is none.
-	ahead *read
+	ahead *pendingRead
 	// spare is memory for the next read.
 	spare []byte
 	// stopped disables reading ahead.
 	stopped bool
 }
 
-// read is a file that is being read.
-type read struct {
-	file    int
+// pendingRead is a file that another goroutine is reading.
+type pendingRead struct {
+	// file is an index into reader.files.
+	file int
+	// content is the buffer, and holds the file once done is closed.
 	content []byte
-	err     error
-	done    chan struct{}
+	// err is the result of the read, once done is closed.
+	err error
+	// done is closed when the read has ended.
+	done chan struct{}
 }
 
 func newReader(files []liveFile) reader { return reader{files: files, loaded: -1} }
@@ -64,7 +70,7 @@ func (r *reader) load(i int) ([]byte, error) {
 
 // begin starts to read a file.
 func (r *reader) begin(i int) {
-	next := &read{file: i, content: r.spare, done: make(chan struct{})}
+	next := &pendingRead{file: i, content: r.spare, done: make(chan struct{})}
 	r.ahead, r.spare = next, nil
 	if next.content == nil {
 		if memory, ok := bufferPool.Get().(*[]byte); ok {
@@ -95,13 +101,13 @@ func (r *reader) stop() {
 // bufferPool holds the buffers of finished readers, for a process that recovers many small logs.
 var bufferPool sync.Pool
 
-// keptBytesMax limits a pooled buffer. A server has larger files, but recovers only once.
-const keptBytesMax = 8 << 20
+// pooledBytesMax limits a pooled buffer. A server has larger files, but recovers only once.
+const pooledBytesMax = 8 << 20
 
 // recycle returns a stopped reader's buffers to the pool. Results of load become invalid.
 func (r *reader) recycle() {
 	for _, memory := range [][]byte{r.content, r.spare} {
-		if memory != nil && cap(memory) <= keptBytesMax {
+		if memory != nil && cap(memory) <= pooledBytesMax {
 			bufferPool.Put(&memory)
 		}
 	}

@@ -34,8 +34,11 @@ func (k Kind) String() string { return lists.Name(kindNames[:], k, "kind") }
 // and the body once.
 type Record struct {
 	Head
-	// Body and Rest are stored and read as one body, so a caller with two parts need not join them.
-	Body, Rest []byte
+	// Body is the record's content, or its first part.
+	Body []byte
+	// Rest is stored directly after Body, so a caller with two parts need not join them. A read
+	// returns both as one body.
+	Rest []byte
 	// ChecksumBody is wire.ChecksumOf of the whole body, or zero to let Append compute it. A wrong
 	// value makes the body count as damaged. If the body is the sealed frame of the prepare, pass
 	// Checksum: the frame's own checksums then guard the record, and Append does not hash it.
@@ -47,7 +50,9 @@ func (r *Record) Bytes() int { return len(r.Body) + len(r.Rest) }
 
 // Head describes a record in the index of its batch.
 type Head struct {
-	Kind  Kind
+	// Kind says whether this is a prepare or a state record.
+	Kind Kind
+	// Group is the group that wrote the record.
 	Group wire.GroupID
 	// Op is a prepare's op, or the head of a state record's log.
 	Op wire.Op

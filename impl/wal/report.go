@@ -49,12 +49,17 @@ func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason")
 
 // Discard is a range of bytes that recovery did not adopt.
 type Discard struct {
-	File          string
-	Offset, Bytes int64
-	Reason        Reason
-	// Records counts the discarded records whose index verifies, and BodyBytes is the total size of
-	// their bodies.
-	Records   int
+	// File is the name of the file, without its directory.
+	File string
+	// Offset is where the range begins.
+	Offset int64
+	// Bytes is its length.
+	Bytes int64
+	// Reason says why it was not adopted.
+	Reason Reason
+	// Records counts the discarded records whose index verifies.
+	Records int
+	// BodyBytes is the total size of their bodies.
 	BodyBytes int64
 }
 
@@ -75,6 +80,7 @@ func (d *Discard) count(records []indexEntry) {
 // Recovered is a record that recovery adopted.
 type Recovered struct {
 	Head
+	// Sequence is the batch that holds the record.
 	Sequence Sequence
 	// Incarnation identifies the boot that wrote the batch.
 	Incarnation wire.Uint128
@@ -109,40 +115,51 @@ type Report struct {
 	// Sealed reports that the newest batch records a clean shutdown ([Log.Seal]).
 	Sealed bool
 
-	recorded map[wire.GroupID]bool // Untrusted by its newest state record or flagUntrusted.
-	marked   bool                  // flagUntrusted was seen; for groups without a state record.
+	// untrusted has an entry for each group with a state record. It is true if the group's newest
+	// state record is marked untrusted, or if a batch with flagUntrusted follows that record.
+	untrusted map[wire.GroupID]bool
+	// sawUntrustedFlag is set if any batch has flagUntrusted. It decides for the groups that have no
+	// state record.
+	sawUntrustedFlag bool
 
-	newest header // Of the batches adopted so far.
-	// syncedBy holds, for each incarnation, the newest batch that it recorded as synced.
-	syncedBy map[wire.Uint128]Sequence
-	// restarted reports a possible reboot between two batches. settled holds the groups that have
-	// written a state record since then.
-	restarted bool
-	settled   map[wire.GroupID]bool
+	// newest is the header of the last batch adopted so far.
+	newest header
+	// syncedThroughByBoot holds, for each incarnation, the newest batch that it recorded as synced.
+	syncedThroughByBoot map[wire.Uint128]Sequence
+	// sawReboot is set if the page cache may have been lost between two adopted batches.
+	sawReboot bool
+	// stateSinceReboot has the groups that wrote a state record after the latest such reboot.
+	stateSinceReboot map[wire.GroupID]bool
 }
 
-// restartBetween reports whether the page cache may have been lost between a batch and the next.
-func restartBetween(h, next *header) bool {
+// rebootBetween reports whether the page cache may have been lost between a batch and the next.
+func rebootBetween(h, next *header) bool {
 	if h.kernel == kernelSealed {
 		return false // A sealed log was fully synced.
 	}
 	return next.incarnation != h.incarnation && (next.kernel.IsZero() || next.kernel != h.kernel)
 }
 
-// follow records a possible reboot before a batch. Writes lost in that reboot count as possibly
-// missing until the group's next state record, however many process crashes come in between.
-func (r *Report) follow(h header) {
-	if r.newest.sequence > 0 && restartBetween(&r.newest, &h) {
-		r.restarted = true
-		clear(r.settled)
+// noteBatch records what the header of an adopted batch says about syncs and reboots.
+//
+// Writes lost in a reboot count as possibly missing until the group's next state record, however
+// many process crashes come in between. For example, boot 1 loses power, and boot 2 is killed
+// before it writes a state record. Boot 3 has the same page cache as boot 2, but must still treat
+// the group's log as untrusted.
+func (r *Report) noteBatch(h header) {
+	if r.newest.sequence > 0 && rebootBetween(&r.newest, &h) {
+		r.sawReboot = true
+		clear(r.stateSinceReboot)
 	}
 	r.newest = h
-	r.syncedBy[h.incarnation] = max(r.syncedBy[h.incarnation], h.syncedThrough)
+	r.syncedThroughByBoot[h.incarnation] = max(r.syncedThroughByBoot[h.incarnation], h.syncedThrough)
 }
 
 // Flushed reports whether the boot that wrote a record also wrote a later batch that records it as
 // synced. If it did not, a crash may have torn the record.
-func (r Report) Flushed(of *Recovered) bool { return of.Sequence <= r.syncedBy[of.Incarnation] }
+func (r Report) Flushed(of *Recovered) bool {
+	return of.Sequence <= r.syncedThroughByBoot[of.Incarnation]
+}
 
 // DiscardedBytes is the sum of the ranges that were not adopted.
 func (r Report) DiscardedBytes() int64 {
@@ -156,12 +173,12 @@ func (r Report) DiscardedBytes() int64 {
 // InDoubt reports whether a group's log is untrusted: it may lack ops that the replica acknowledged
 // (R15). Under the persisted policy, a reboot alone does not make it so.
 func (r Report) InDoubt(group wire.GroupID, persisted bool) bool {
-	recorded, known := r.recorded[group]
+	recorded, known := r.untrusted[group]
 	if !known {
-		recorded = r.marked
+		recorded = r.sawUntrustedFlag
 	}
 	rebootedNow := !r.SameKernel && !r.Sealed
-	rebootedSinceState := r.restarted && !r.settled[group]
+	rebootedSinceState := r.sawReboot && !r.stateSinceReboot[group]
 	return r.Damaged || recorded || !persisted && (rebootedNow || rebootedSinceState)
 }
 

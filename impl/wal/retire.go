@@ -22,7 +22,7 @@ var errNotCleared = errors.New("clear a released file")
 // retire turns a released file into a spare, or removes it if there are enough spares.
 func (l *Log) retire(name string) error {
 	spare := l.nextSpare()
-	if err := l.setAside(name, spare); errors.Is(err, errNotCleared) {
+	if err := l.renameToSpare(name, spare); errors.Is(err, errNotCleared) {
 		return errors.Join(l.disk.Remove(l.path(spare)), l.disk.SyncDir(l.config.Directory))
 	} else if err != nil {
 		return err
@@ -34,10 +34,10 @@ func (l *Log) retire(name string) error {
 	return nil
 }
 
-// setAside renames a live file to a spare, and then zeroes its first sector. The rename is synced
-// first, or a power loss could leave a live file without its first batch. The sector is synced
-// before the next release, so only the last released file can still have its first batch.
-func (l *Log) setAside(from, to string) error {
+// renameToSpare renames a live file to a spare, and then zeroes its first sector. The rename is
+// synced first, or a power loss could leave a live file without its first batch. The sector is
+// synced before the next release, so only the last released file can still have its first batch.
+func (l *Log) renameToSpare(from, to string) error {
 	if err := l.disk.Rename(l.path(from), l.path(to)); err != nil {
 		return err
 	}
@@ -47,6 +47,7 @@ func (l *Log) setAside(from, to string) error {
 	return l.clearStart(l.path(to))
 }
 
+// clearStart zeroes and syncs the first sector of a file.
 func (l *Log) clearStart(name string) (err error) {
 	f, err := l.disk.Open(name)
 	if err != nil {
@@ -61,25 +62,26 @@ func (l *Log) clearStart(name string) (err error) {
 	return f.Sync()
 }
 
-// retireAgain repeats the rename of a spare that still has its first batch. A failed directory sync
-// may have lost that rename permanently. A power loss would then bring the live file back after its
-// successors were released, and the log would seem to have a gap. A crash during the repeat leaves
-// the file just before the oldest one, where it was.
+// repeatRetire repeats the rename of a spare that still has its first batch. A failed directory
+// sync may have lost that rename permanently. A power loss would then bring the live file back
+// after its successors were released, and the log would seem to have a gap. A crash during the
+// repeat leaves the file just before the oldest one, where it was.
 //
 // Source: R14 (recovery syncs what it read), R17.
-func (l *Log) retireAgain(spare string, oldest Sequence) error {
-	first, err := l.wasFile(spare)
+func (l *Log) repeatRetire(spare string, oldest Sequence) error {
+	first, err := l.formerLiveFile(spare)
 	if err != nil || first == 0 || first >= oldest {
 		return err
 	}
 	if err := l.disk.Rename(l.path(spare), l.path(liveName(first))); err != nil {
 		return err
 	}
-	return l.setAside(liveName(first), spare)
+	return l.renameToSpare(liveName(first), spare)
 }
 
-// wasFile returns the live file that the first batch of a spare belonged to, or 0 without a batch.
-func (l *Log) wasFile(spare string) (first Sequence, err error) {
+// formerLiveFile returns the live file that the first batch of a spare belonged to, or 0 if the
+// spare has no such batch.
+func (l *Log) formerLiveFile(spare string) (first Sequence, err error) {
 	f, err := l.disk.Open(l.path(spare))
 	if err != nil {
 		return 0, err
@@ -90,7 +92,7 @@ func (l *Log) wasFile(spare string) (first Sequence, err error) {
 		return 0, err
 	}
 	if h, ok := decodeHeader(b, fileBytesMax); ok && h.offset == 0 {
-		return h.file, nil
+		return h.fileFirst, nil
 	}
 	return 0, nil
 }

@@ -14,52 +14,80 @@ import (
 
 // liveFile is a live file as recovery finds it.
 type liveFile struct {
-	file  storage.File
-	name  string
+	// file is the open file.
+	file storage.File
+	// name is its name, without the directory.
+	name string
+	// first is the sequence number in that name.
 	first Sequence
 }
 
 // place is a position in the log's files.
 type place struct {
-	file   int // Index into scanner.files.
+	// file is an index into scanner.files.
+	file int
+	// offset is a number of bytes from the start of that file.
 	offset int64
 }
 
 // scannedBatch is a batch of which at least one index verifies.
 type scannedBatch struct {
-	at      place
-	h       header
+	// at is where the batch begins.
+	at place
+	// h is its header.
+	h header
+	// records is its index.
 	records []indexEntry
-	// absent marks the bodies that fail their checksum; it is nil if the batch is intact.
-	absent []bool
-	// front and back report which copies of the index verify.
-	front, back bool
-	body        []byte // The bytes between the two indexes.
+	// damagedBodies has an entry for each record, which is true if the body fails its checksum. It is
+	// nil if all bodies and the padding after them are intact.
+	damagedBodies []bool
+	// frontValid is set if the header and index at the start of the batch verify.
+	frontValid bool
+	// backValid is set if the copy at its end does.
+	backValid bool
+	// body is the bytes between the two indexes. It points into the reader's buffer.
+	body []byte
 }
 
 // scanner reads the files of a log and decides which batches to adopt. It writes nothing.
 type scanner struct {
-	files  []liveFile
+	// files are the live files, oldest first.
+	files []liveFile
+	// reader loads their contents.
 	reader reader
 
-	// Results so far.
-	batches   []*scannedBatch // Adopted; without records and bodies.
-	adopt     func(scannedBatch)
+	// batches are the adopted batches, without their records and bodies.
+	batches []*scannedBatch
+	// adopt is called with each adopted batch, in order.
+	adopt func(scannedBatch)
+	// discarded lists the ranges that were not adopted.
 	discarded []Discard
-	damaged   bool
-	missing   Sequence // The first batch of the first gap.
-	gaps      []place  // Where each gap begins.
-	next      Sequence
-	covered   Sequence // The newest batch that a later one records as synced.
-	// coveredBy is the same, by the records of each boot alone.
-	coveredBy map[wire.Uint128]Sequence
-	end       place
-	cut       bool // Data after the end must be erased.
+	// damaged is set if the scan found a gap, a truncation, or a torn, orphaned or misdirected write.
+	// The log may then lack acknowledged records (R15).
+	damaged bool
+	// firstMissing is the first batch of the first gap, or 0 if there is no gap.
+	firstMissing Sequence
+	// gaps has the position at which each gap begins.
+	gaps []place
+	// nextSequence is the sequence number that would continue the log.
+	nextSequence Sequence
+	// syncedThrough is the newest batch known to have been synced. Each batch header records how far
+	// the log was synced when that batch was written.
+	syncedThrough Sequence
+	// syncedThroughByBoot has that value for each boot, from the headers that the boot wrote.
+	syncedThroughByBoot map[wire.Uint128]Sequence
+	// end is the position after the last adopted batch. It is set when the scan has found the end.
+	end place
+	// eraseTail is set if the bytes after the end of the log must be erased.
+	eraseTail bool
 
-	// Used only by the recovery mutants.
+	// servesTorn makes the scan ignore damaged bodies. Only the mutant RecoverTorn sets it.
 	servesTorn bool
-	limited    bool
-	limit      Sequence
+	// stopsAtFrontier makes the scan discard the batches after frontier. Only the mutant
+	// RecoverToFrontier sets it.
+	stopsAtFrontier bool
+	// frontier is the last batch that this mutant adopts.
+	frontier Sequence
 }
 
 // run scans the whole log. It follows the hash chain, skips a gap if later batches show that the
@@ -70,10 +98,10 @@ func (s *scanner) run() error {
 	s.reader = newReader(s.files)
 	defer s.reader.stop()
 	if len(s.files) == 0 {
-		s.next = 1
+		s.nextSequence = 1
 		return nil
 	}
-	s.next, s.coveredBy = s.files[0].first, map[wire.Uint128]Sequence{}
+	s.nextSequence, s.syncedThroughByBoot = s.files[0].first, map[wire.Uint128]Sequence{}
 	var at place
 	for {
 		c, found, err := s.batchAt(at)
@@ -81,17 +109,17 @@ func (s *scanner) run() error {
 			return err
 		}
 		switch {
-		case found && c.h.sequence == s.next && s.follows(c.h) && !s.beyond(c.h):
-			at = s.take(c)
+		case found && c.h.sequence == s.nextSequence && s.continuesChain(c.h) && !s.isBeyondFrontier(c.h):
+			at = s.accept(c)
 			continue
-		case at.file+1 < len(s.files) && s.files[at.file+1].first == s.next:
+		case at.file+1 < len(s.files) && s.files[at.file+1].first == s.nextSequence:
 			if err := s.classifyRest(at, false); err != nil {
 				return err
 			}
 			at = place{file: at.file + 1}
 			continue
 		}
-		resumed, found, err := s.resume(at)
+		resumed, found, err := s.findResumePoint(at)
 		if err != nil {
 			return err
 		}
@@ -99,25 +127,25 @@ func (s *scanner) run() error {
 			break
 		}
 		resumed.body = slices.Clone(resumed.body) // gap reuses the read buffer.
-		if err := s.gap(at, resumed.at); err != nil {
+		if err := s.recordGap(at, resumed.at); err != nil {
 			return err
 		}
-		s.next = resumed.h.sequence
-		at = s.take(resumed)
+		s.nextSequence = resumed.h.sequence
+		at = s.accept(resumed)
 	}
 	s.end = at
-	if len(s.batches) == 0 && s.next > 1 { // A release implies a batch that is missing (R15).
-		s.damaged, s.cut = true, true
+	if len(s.batches) == 0 && s.nextSequence > 1 { // A release implies a batch that is missing (R15).
+		s.damaged, s.eraseTail = true, true
 	}
 	for i := at.file; i < len(s.files); i++ {
 		if err := s.classifyRest(at, true); err != nil {
 			return err
 		}
-		s.cut = s.cut || i > s.end.file
+		s.eraseTail = s.eraseTail || i > s.end.file
 		at = place{file: i + 1}
 	}
 	for _, c := range s.batches {
-		s.unreadable(c)
+		s.reportDamagedParts(c)
 	}
 	slices.SortFunc(s.discarded, func(a, b Discard) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Offset, b.Offset))
@@ -125,65 +153,71 @@ func (s *scanner) run() error {
 	return nil
 }
 
-// cutShort records damage if the last file is too short and ends exactly at its last batch: any
-// later batches are lost (R15). An exactly full file of a smaller configured size looks the same.
-func (s *scanner) cutShort(fileBytes int64) error {
-	if len(s.files) == 0 || s.cut || s.end.offset >= fileBytes {
+// detectTruncation records damage if the last file is too short and ends exactly at its last batch:
+// any later batches are lost (R15). An exactly full file of a smaller configured size looks the
+// same.
+func (s *scanner) detectTruncation(fileBytes int64) error {
+	if len(s.files) == 0 || s.eraseTail || s.end.offset >= fileBytes {
 		return nil
 	}
 	b, err := s.reader.load(s.end.file)
 	if err == nil && int64(len(b)) <= s.end.offset {
-		s.damaged, s.cut = true, true
+		s.damaged, s.eraseTail = true, true
 		s.discard(s.end, fileBytes, TornTail)
 	}
 	return err
 }
 
-// last returns the header of the newest adopted batch.
-func (s *scanner) last() header {
+// lastHeader returns the header of the newest adopted batch.
+func (s *scanner) lastHeader() header {
 	if len(s.batches) == 0 {
 		return header{}
 	}
 	return s.batches[len(s.batches)-1].h
 }
 
-// follows reports whether a batch continues the hash chain. The first batch always does, because
-// its predecessor has been released.
-func (s *scanner) follows(h header) bool {
-	return len(s.batches) == 0 || h.chain == s.last().checksum
+// continuesChain reports whether a batch continues the hash chain. The first batch always does,
+// because its predecessor has been released.
+func (s *scanner) continuesChain(h header) bool {
+	return len(s.batches) == 0 || h.chain == s.lastHeader().checksum
 }
 
-// take adopts a batch and returns the position after it.
-func (s *scanner) take(c scannedBatch) place {
-	s.covered = max(s.covered, c.h.syncedThrough)
-	s.coveredBy[c.h.incarnation] = max(s.coveredBy[c.h.incarnation], c.h.syncedThrough)
+// accept adopts a batch and returns the position after it.
+func (s *scanner) accept(c scannedBatch) place {
+	s.syncedThrough = max(s.syncedThrough, c.h.syncedThrough)
+	boot := c.h.incarnation
+	s.syncedThroughByBoot[boot] = max(s.syncedThroughByBoot[boot], c.h.syncedThrough)
 	s.adopt(c)
 	c.records, c.body = nil, nil
 	s.batches = append(s.batches, &c)
-	s.next++
+	s.nextSequence++
 	return place{c.at.file, c.at.offset + int64(c.h.size)}
 }
 
-// unreadable records the parts of an adopted batch that fail their checksums: as corruption if the
-// boot that wrote the batch has synced it, and otherwise as a torn write. The sync of a later boot
-// proves nothing, because that boot may have adopted the batch torn.
-func (s *scanner) unreadable(c *scannedBatch) {
+// reportDamagedParts records the parts of an adopted batch that fail their checksums. They count as
+// corruption if the boot that wrote the batch has synced it, and otherwise as a torn write.
+//
+// The sync of a later boot proves nothing. For example, boot 1 tears a body of batch 5. Boot 2
+// adopts the batch, syncs it, and says so in batch 6. The body has never been intact on the disk.
+func (s *scanner) reportDamagedParts(c *scannedBatch) {
 	reason := Rot
-	if c.h.sequence > s.coveredBy[c.h.incarnation] {
+	if c.h.sequence > s.syncedThroughByBoot[c.h.incarnation] {
 		reason = TornTail
 	}
 	ends, size := int64(indexSize(int(c.h.records))), int64(c.h.size)
-	if !c.front {
+	if !c.frontValid {
 		s.discard(c.at, c.at.offset+ends, reason)
 	}
-	if c.absent != nil {
+	if c.damagedBodies != nil {
 		s.discard(place{c.at.file, c.at.offset + ends}, c.at.offset+size-ends, reason)
 	}
-	if !c.back {
+	if !c.backValid {
 		s.discard(place{c.at.file, c.at.offset + size - ends}, c.at.offset+size, reason)
 	}
 }
 
+// discard adds a range to the report. It extends the previous range if the two touch and have the
+// same reason.
 func (s *scanner) discard(from place, to int64, reason Reason) {
 	name := s.files[from.file].name
 	if n := len(s.discarded); n > 0 {
@@ -205,62 +239,63 @@ func (s *scanner) batchAt(at place) (scannedBatch, bool, error) {
 		return scannedBatch{}, false, err
 	}
 	b = b[at.offset:]
-	if c, ok := s.intact(b, at); ok {
+	if c, ok := s.decodeIntact(b, at); ok {
 		return c, true, nil
 	}
-	if h, records, ok := decodeFront(b); ok && s.belongs(h, at) {
-		c := scannedBatch{at: at, h: h, records: records, front: true}
-		c.back = sameEnds(b[:h.size], len(records))
-		return s.verify(c, b[:h.size])
+	if h, records, ok := decodeFront(b); ok && s.isInPlace(h, at) {
+		c := scannedBatch{at: at, h: h, records: records, frontValid: true}
+		c.backValid = indexesMatch(b[:h.size], len(records))
+		return s.verifyBodies(c, b[:h.size])
 	}
 	for end := 2 * SectorBytes; end <= len(b); end += SectorBytes {
 		if !hasMagic(b[end-headerBytes:]) {
 			continue
 		}
 		h, records, ok := decodeBack(b[:end])
-		if ok && int(h.size) == end && s.belongs(h, at) {
-			return s.verify(scannedBatch{at: at, h: h, records: records, back: true}, b[:end])
+		if ok && int(h.size) == end && s.isInPlace(h, at) {
+			return s.verifyBodies(scannedBatch{at: at, h: h, records: records, backValid: true}, b[:end])
 		}
 	}
 	return scannedBatch{}, false, nil
 }
 
-// intact is the fast path. In one pass it reads the batch at the start of b, if everything but
-// possibly its back index verifies.
-func (s *scanner) intact(b []byte, at place) (scannedBatch, bool) {
+// decodeIntact is the fast path. It reads the batch at the start of b in one pass, if the batch has
+// a checksum of the whole and everything but possibly its back index verifies.
+func (s *scanner) decodeIntact(b []byte, at place) (scannedBatch, bool) {
 	h, ok := decodeHeader(b, len(b))
-	if !ok || h.checksumWhole == 0 || !s.belongs(h, at) {
+	if !ok || h.checksumWhole == 0 || !s.isInPlace(h, at) {
 		return scannedBatch{}, false
 	}
 	b = b[:h.size]
 	end := indexSize(int(h.records))
 	records, bodies, ok := parseIndex(h, b[headerBytes:end])
-	if !ok || halfOf(b[headerBytes:end+bodies]) != h.checksumWhole {
+	if !ok || checksum64(b[headerBytes:end+bodies]) != h.checksumWhole {
 		return scannedBatch{}, false
 	}
 	if !allZero(b[end+bodies : len(b)-end]) {
 		return scannedBatch{}, false
 	}
 	return scannedBatch{
-		at: at, h: h, records: records, front: true, back: sameEnds(b, len(records)),
+		at: at, h: h, records: records, frontValid: true, backValid: indexesMatch(b, len(records)),
 		body: b[end : len(b)-end],
 	}, true
 }
 
-// sameEnds reports whether the back index equals the front index.
-func sameEnds(b []byte, records int) bool {
+// indexesMatch reports whether the back index equals the front index.
+func indexesMatch(b []byte, records int) bool {
 	end := indexSize(records)
 	return string(b[:headerBytes]) == string(b[len(b)-headerBytes:]) &&
 		string(b[headerBytes:end]) == string(b[len(b)-end:len(b)-headerBytes])
 }
 
-// belongs reports whether a batch is at the file and offset that its header records.
-func (s *scanner) belongs(h header, at place) bool {
-	return h.file == s.files[at.file].first && h.offset == at.offset
+// isInPlace reports whether a batch is at the file and offset that its header records.
+func (s *scanner) isInPlace(h header, at place) bool {
+	return h.fileFirst == s.files[at.file].first && h.offset == at.offset
 }
 
-// verify checks each body's checksum. It rejects the whole batch if a state record is damaged.
-func (s *scanner) verify(c scannedBatch, b []byte) (scannedBatch, bool, error) {
+// verifyBodies checks each body's checksum. It rejects the whole batch if a state record is
+// damaged.
+func (s *scanner) verifyBodies(c scannedBatch, b []byte) (scannedBatch, bool, error) {
 	ends, bodies := indexSize(len(c.records)), 0
 	c.body = b[ends : len(b)-ends]
 	for _, x := range c.records {
@@ -280,17 +315,24 @@ func (s *scanner) verify(c scannedBatch, b []byte) (scannedBatch, bool, error) {
 		return c, true, nil
 	}
 	if !whole || !padded {
-		c.absent = absent
+		c.damagedBodies = absent
 	}
 	return c, true, nil
 }
 
-// resume finds the batch at which the log continues after an unreadable range. That is the first
-// batch whose unbroken chain records its predecessor as synced. Such a record shows that the range
-// was once durable, so the damage is corruption and not a torn write.
+// findResumePoint finds the batch at which the log continues after an unreadable range. That is the
+// first batch whose unbroken chain records its predecessor as synced. Such a record shows that the
+// range was once durable, so the damage is corruption and not a torn write.
+//
+// For example, batch 5 is unreadable, and batches 6 and 7 are intact:
+//
+//   - If batch 7 says "synced through 5", then batch 5 was corrupted, and the log resumes at batch
+//     6.
+//   - If both say "synced through 4", a power loss may have torn batch 5. The log ends after batch
+//     4, and batches 6 and 7 are orphaned.
 //
 // Source: R14; spec/JournalBoot.tla Resumes.
-func (s *scanner) resume(from place) (scannedBatch, bool, error) {
+func (s *scanner) findResumePoint(from place) (scannedBatch, bool, error) {
 	var all []scannedBatch
 	for i := from.file; i < len(s.files); i++ {
 		found, err := s.laterBatches(from)
@@ -304,15 +346,15 @@ func (s *scanner) resume(from place) (scannedBatch, bool, error) {
 		return cmp.Compare(a.h.sequence, b.h.sequence)
 	})
 	for _, c := range all {
-		if reaches(all, c) {
+		if provesGapSynced(all, c) {
 			return s.batchAt(c.at) // Again, for its bodies.
 		}
 	}
 	return scannedBatch{}, false, nil
 }
 
-// reaches reports whether an unbroken chain from c records the batch before c as synced.
-func reaches(all []scannedBatch, c scannedBatch) bool {
+// provesGapSynced reports whether an unbroken chain from c records the batch before c as synced.
+func provesGapSynced(all []scannedBatch, c scannedBatch) bool {
 	for at := c; ; {
 		if at.h.syncedThrough >= c.h.sequence-1 {
 			return true
@@ -327,7 +369,8 @@ func reaches(all []scannedBatch, c scannedBatch) bool {
 	}
 }
 
-// laterBatches returns the batches with later sequence numbers in one file, from a position on.
+// laterBatches returns the readable batches of one file, from a position on, whose sequence numbers
+// are above nextSequence. They are the candidates for resuming after a gap.
 func (s *scanner) laterBatches(from place) ([]scannedBatch, error) {
 	b, err := s.reader.load(from.file)
 	if err != nil {
@@ -345,7 +388,7 @@ func (s *scanner) laterBatches(from place) ([]scannedBatch, error) {
 			offset += SectorBytes
 			continue
 		}
-		if c.h.sequence > s.next && !s.beyond(c.h) {
+		if c.h.sequence > s.nextSequence && !s.isBeyondFrontier(c.h) {
 			c.body = nil
 			all = append(all, c)
 		}
@@ -361,13 +404,13 @@ func (s *scanner) batchInSector(b []byte, at place) (scannedBatch, bool) {
 	if end > int64(len(b)) {
 		return scannedBatch{}, false
 	}
-	if h, records, ok := decodeFront(b[at.offset:]); ok && s.belongs(h, at) {
-		c, ok, _ := s.verify(scannedBatch{at: at, h: h, records: records}, b[at.offset:][:h.size])
+	if h, records, ok := decodeFront(b[at.offset:]); ok && s.isInPlace(h, at) {
+		c, ok, _ := s.verifyBodies(scannedBatch{at: at, h: h, records: records}, b[at.offset:][:h.size])
 		return c, ok
 	}
 	h, records, ok := decodeBack(b[:end])
-	if start := end - int64(h.size); ok && s.belongs(h, place{at.file, start}) {
-		c, ok, _ := s.verify(scannedBatch{
+	if start := end - int64(h.size); ok && s.isInPlace(h, place{at.file, start}) {
+		c, ok, _ := s.verifyBodies(scannedBatch{
 			at: place{at.file, start}, h: h, records: records,
 		}, b[start:end])
 		return c, ok
@@ -375,9 +418,10 @@ func (s *scanner) batchInSector(b []byte, at place) (scannedBatch, bool) {
 	return scannedBatch{}, false
 }
 
-// gap records the range between two positions as corruption.
-func (s *scanner) gap(from, to place) error {
-	s.damaged, s.missing, s.gaps = true, cmp.Or(s.missing, s.next), append(s.gaps, from)
+// recordGap records the range between two positions as corruption.
+func (s *scanner) recordGap(from, to place) error {
+	s.damaged, s.firstMissing = true, cmp.Or(s.firstMissing, s.nextSequence)
+	s.gaps = append(s.gaps, from)
 	for ; from.file < to.file; from = (place{file: from.file + 1}) {
 		b, err := s.reader.load(from.file)
 		if err != nil {
@@ -393,8 +437,8 @@ func (s *scanner) gap(from, to place) error {
 	return nil
 }
 
-// classifyRest classifies the remainder of a file, after the log has ended or moved to the next
-// file.
+// classifyRest gives a reason to every nonzero sector in the remainder of a file. end is true if
+// the log ends at or before from, and false if the log continues in the next file.
 //
 // Source: spec/JournalBoot.tla Misplaced.
 func (s *scanner) classifyRest(from place, end bool) error {
@@ -414,20 +458,20 @@ func (s *scanner) classifyRest(from place, end bool) error {
 		var reason Reason
 		switch {
 		case batch:
-			size, reason = extent(h, b[offset:]), s.leftover(h, at)
+			size, reason = survivingBytes(h, b[offset:]), s.classifyBatch(h, at)
 		case first: // Nonzero sectors directly after the end of the log.
 			reason = TornTail
 		default:
 			reason = s.classifyFragment(b[:offset+size], from.file)
-			if end && reason == StaleRecycled && corruptEnd(sector, s.files[from.file].first) {
+			if end && reason == StaleRecycled && isCorruptBatchEnd(sector, s.files[from.file].first) {
 				reason = TornTail // The zeros before it may be a lost write, and not the end.
 			}
 		}
 		switch reason {
 		case TornTail, Orphaned, Misdirected:
-			s.damaged, s.cut = true, s.cut || end
+			s.damaged, s.eraseTail = true, s.eraseTail || end
 		case ForeignIncarnation, BeyondFrontier:
-			s.cut = s.cut || end
+			s.eraseTail = s.eraseTail || end
 		case Rot, StaleRecycled:
 		}
 		first = first && !batch
@@ -438,9 +482,9 @@ func (s *scanner) classifyRest(from place, end bool) error {
 	return nil
 }
 
-// extent returns the length of the unadopted batch at the start of b. It stops where another batch
-// has overwritten it, because that batch is classified separately.
-func extent(h header, b []byte) int64 {
+// survivingBytes returns the length of the unadopted batch at the start of b. It stops where
+// another batch has overwritten it, because that batch is classified separately.
+func survivingBytes(h header, b []byte) int64 {
 	for at := SectorBytes; at < int(h.size); at += SectorBytes {
 		for _, within := range [...]int{0, SectorBytes - headerBytes} {
 			if other, ok := decodeHeader(b[at+within:], fileBytesMax); ok && other != h {
@@ -458,29 +502,30 @@ func (s *scanner) classifyFragment(b []byte, file int) Reason {
 	if !ok {
 		return StaleRecycled
 	}
-	return s.leftover(h, place{file, int64(len(b)) - int64(h.size)})
+	return s.classifyBatch(h, place{file, int64(len(b)) - int64(h.size)})
 }
 
-// leftover returns the reason why a batch with a valid index was not adopted.
-func (s *scanner) leftover(h header, at place) Reason {
-	if !s.belongs(h, at) {
-		if h.file >= s.files[0].first {
+// classifyBatch returns the reason why a batch with a valid index was not adopted.
+func (s *scanner) classifyBatch(h header, at place) Reason {
+	if !s.isInPlace(h, at) {
+		if h.fileFirst >= s.files[0].first {
 			return Misdirected
 		}
 		return StaleRecycled
 	}
-	if s.beyond(h) {
+	if s.isBeyondFrontier(h) {
 		return BeyondFrontier
 	}
 	switch {
-	case h.sequence > s.next:
+	case h.sequence > s.nextSequence:
 		return Orphaned
-	case h.sequence == s.next && s.follows(h):
+	case h.sequence == s.nextSequence && s.continuesChain(h):
 		return TornTail // It continues the chain, but its state record is damaged.
 	}
 	return ForeignIncarnation
 }
 
+// zeroSectors is what allZero compares with, since comparing strings is much faster than a loop.
 var zeroSectors [8 * SectorBytes]byte
 
 func allZero(b []byte) bool {

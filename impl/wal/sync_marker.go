@@ -13,8 +13,10 @@ import (
 // are durable. The marker itself is not synced.
 //
 // Recovery can tell corruption from a torn write only if a later batch shows that the damaged one
-// was synced. An idle log has no later batch, so the host calls Vouch when writes pause. The marker
-// is skipped if it would need a new file or reserved space.
+// was synced. An idle log has no later batch, so the host calls Vouch when writes pause. For
+// example, batch 9 is synced and acknowledged, and its header says "synced through 8". The marker,
+// batch 10, says "synced through 9". The marker is skipped if it would need a new file or reserved
+// space.
 //
 // Errors: ErrPoisoned; disk errors, which poison the log.
 //
@@ -24,7 +26,7 @@ func (l *Log) Vouch() error {
 		return err
 	}
 	fits := l.offset+int64(batchSize(0, 0)) <= l.config.FileBytes
-	if !fits || l.exceeds(len(l.files), reservePrepare) {
+	if !fits || l.exceedsFileLimit(len(l.files), reservePrepare) {
 		return nil
 	}
 	if err := l.write(nil, 0, reserveState, writeCached); err != nil && !errors.Is(err, ErrFull) {

@@ -13,7 +13,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// To recovery, a log in an unknown version of the format looks like damage. This file recognises
+// To recovery, a log in an unknown version of the format looks like damage. This file recognizes
 // such a log before anything is written, so that starting the wrong build destroys no data.
 
 // VersionError reports a log in another version of the format. Recovery must refuse such a log,
@@ -62,7 +62,7 @@ func otherVersion(b []byte) (version byte, found bool) {
 // Errors: a foreign file; [*VersionError]; disk errors.
 func Check(disk storage.Disk, directory string) error {
 	l := &Log{disk: disk, config: Config{Directory: directory}}
-	found, err := l.names()
+	found, err := l.listFiles()
 	if err != nil {
 		return fmt.Errorf("check log: %w", err)
 	}

@@ -8,6 +8,11 @@
 //  3. Only then reclaim space: segments below the partition's start, older snapshots ([Clean]) and,
 //     after a state record with the new base, the log below the checkpoint.
 //
+// For example, the superblock refers to the snapshot of op 100, and a checkpoint of op 200 begins.
+// A crash in phase 1 leaves snapshot 100 and the log from op 101. After phase 1 either snapshot
+// would do, and recovery takes 200. Only after phase 2 may snapshot 100 and ops 101 to 200 be
+// removed.
+//
 // At a boot, [Recover] checks the snapshots against the superblock. It never adopts a snapshot that
 // fails verification.
 //

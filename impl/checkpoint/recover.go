@@ -10,11 +10,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// MismatchError refuses a directory whose snapshots are not what the superblock names.
+// MismatchError reports that the snapshots of a directory do not match the superblock.
 type MismatchError struct {
+	// File is the path of the snapshot that is missing or was refused.
 	File string
-	Why  Why
-	// Expected is the superblock's pairing; zero if it has none.
+	// Why says what is wrong with it.
+	Why Why
+	// Expected is the checkpoint reference in the superblock, or zero if there is none.
 	Expected wire.PrepareID
 }
 
@@ -34,28 +36,35 @@ func IsDamage(err error) bool {
 
 // Discard is a file that recovery does not adopt.
 type Discard struct {
+	// File is the path of the file.
 	File string
-	Why  Why
+	// Why says why it is not adopted.
+	Why Why
 }
 
 // String returns the file in one line.
 func (d Discard) String() string { return d.File + " " + d.Why.String() }
 
-// Recovered is what a group starts from.
+// Recovered is the snapshot that a group starts from.
 type Recovered struct {
-	// Checkpoint is the pairing of the snapshot; zero: no checkpoint was ever taken.
+	// Checkpoint is the reference of the snapshot: its op and checksum. It is zero if no checkpoint
+	// was ever taken.
 	Checkpoint wire.PrepareID
-	Snapshot   Snapshot
-	// Newer: the superblock does not name it yet. The next update is to do so.
-	Newer     bool
+	// Snapshot is the decoded snapshot.
+	Snapshot Snapshot
+	// Newer is set if the superblock does not refer to this snapshot yet. The caller must store the
+	// reference with its next update.
+	Newer bool
+	// Discarded lists the files that were not adopted.
 	Discarded []Discard
 
+	// content is the snapshot's file, which Recover writes again if Newer is set.
 	content []byte
 }
 
-// Inspect says what [Recover] would adopt, and changes nothing.
+// Inspect returns what [Recover] would adopt, and changes nothing.
 //
-// Errors: [*MismatchError]; the disk's.
+// Errors: [*MismatchError]; disk errors.
 //
 // Source: R17; spec/JournalBoot.tla Boot.
 func Inspect(
@@ -65,7 +74,7 @@ func Inspect(
 	if err != nil {
 		return Recovered{}, fmt.Errorf("recover checkpoint of group %d: %w", group, err)
 	}
-	r, paired := Recovered{}, Missing
+	r, referencedWhy := Recovered{}, Missing
 	refuse := func(name string, why Why) (Recovered, error) {
 		return Recovered{}, &MismatchError{path.Join(directory, name), why, state.Checkpoint}
 	}
@@ -79,7 +88,7 @@ func Inspect(
 		if !ok {
 			return refuse(name, Foreign)
 		}
-		content, err := read(disk, file)
+		content, err := readFile(disk, file)
 		if err != nil {
 			return Recovered{}, fmt.Errorf("recover checkpoint of group %d: %w", group, err)
 		}
@@ -96,30 +105,33 @@ func Inspect(
 			why = Superseded
 		}
 		if op == state.Checkpoint.Op {
-			paired = why
+			referencedWhy = why
 		}
 		if why != 0 {
 			r.Discarded = append(r.Discarded, Discard{file, why})
 			continue
 		}
-		if !r.Checkpoint.IsZero() { // Names rise: this one is newer.
+		if !r.Checkpoint.IsZero() { // The names are sorted, so this snapshot is newer.
 			old := path.Join(directory, fileName(r.Checkpoint.Op))
 			r.Discarded = append(r.Discarded, Discard{old, Superseded})
 		}
 		r.Checkpoint, r.Snapshot, r.content = id, s, content
 	}
 	if r.Checkpoint.IsZero() && state.Checkpoint.Op > 0 {
-		return refuse(fileName(state.Checkpoint.Op), paired)
+		return refuse(fileName(state.Checkpoint.Op), referencedWhy)
 	}
 	r.Newer = r.Checkpoint.Op > state.Checkpoint.Op
 	return r, nil
 }
 
-// Recover finds the snapshot that counts: the newest that is complete, and not older than the
-// one that the superblock names. A newer one is made durable before anybody relies on it: its
-// name may be in the page cache only. What does not count is removed.
+// Recover adopts the newest complete snapshot that is not older than the one in the superblock, and
+// removes the others.
 //
-// Errors: those of [Inspect], with nothing changed; the disk's.
+// A snapshot that is newer than the superblock's reference comes from a checkpoint that a crash
+// interrupted. Its name may be only in the page cache, so Recover writes it again before the caller
+// relies on it.
+//
+// Errors: as for [Inspect], with nothing changed; disk errors.
 func Recover(
 	disk storage.Disk, directory string, group wire.GroupID, state superblock.VsrState,
 ) (Recovered, error) {
@@ -128,14 +140,14 @@ func Recover(
 		return Recovered{}, err
 	}
 	if r.Newer {
-		if err := replace(disk, directory, fileName(r.Checkpoint.Op), r.content); err != nil {
+		if err := replaceFile(disk, directory, fileName(r.Checkpoint.Op), r.content); err != nil {
 			return Recovered{}, fmt.Errorf("recover checkpoint of group %d: %w", group, err)
 		}
 	}
-	// The paired one stays beside a newer one until that is paired, too.
+	// The snapshot that the superblock refers to stays until the superblock refers to a newer one.
 	for _, d := range r.Discarded {
 		if d.File == path.Join(directory, fileName(state.Checkpoint.Op)) ||
-			d.File == path.Join(directory, nameTemporary) && r.Newer { // Gone by now.
+			d.File == path.Join(directory, nameTemporary) && r.Newer { // replaceFile has removed it.
 			continue
 		}
 		if err := disk.Remove(d.File); err != nil {

@@ -31,7 +31,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(p[:len(p)-1], true)
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		if seal && len(p) >= headerBytes { // noise alone never passes the checksum
-			u128.Put(p, wire.Uint128(wire.ChecksumOf(p[atMagic:])))
+			u128.Put(p, wire.Uint128(wire.ChecksumOf(p[offsetMagic:])))
 		}
 		if op, ok := parseName(string(p)); ok {
 			require.Equal(t, string(p), fileName(op))
@@ -100,7 +100,7 @@ func TestRecoverAdoptsOrRefuses(t *testing.T) {
 			t.Parallel()
 			disk := memdisk.New(1)
 			for op, content := range tc.files {
-				require.NoError(t, write(disk, path.Join("s", fileName(op)), content))
+				require.NoError(t, writeFile(disk, path.Join("s", fileName(op)), content))
 			}
 			state := superblock.VsrState{Cluster: wire.ClusterID{Lo: 7}, ReplicaCount: 1}
 			if tc.paired > 0 {

@@ -16,21 +16,25 @@ import (
 )
 
 const (
-	suffix        = ".snapshot"
+	// suffix ends the name of every snapshot.
+	suffix = ".snapshot"
+	// nameTemporary is the name of a snapshot while it is written.
 	nameTemporary = "new.tmp"
-	digits        = 20
+	// nameDigits is enough for any 64-bit op. Names are padded to it, so that they sort by op.
+	nameDigits = 20
 )
 
-func fileName(op wire.Op) string { return fmt.Sprintf("%0*d%s", digits, uint64(op), suffix) }
+func fileName(op wire.Op) string { return fmt.Sprintf("%0*d%s", nameDigits, uint64(op), suffix) }
 
+// parseName is the inverse of fileName.
 func parseName(name string) (wire.Op, bool) {
 	number, found := strings.CutSuffix(name, suffix)
 	n, err := strconv.ParseUint(number, 10, 64)
-	return wire.Op(n), found && err == nil && len(number) == digits
+	return wire.Op(n), found && err == nil && len(number) == nameDigits
 }
 
-// keepOnly removes all snapshots but one.
-func keepOnly(disk storage.Disk, directory string, keep wire.Op) error {
+// removeAllExcept removes every file of the directory except the snapshot for the op keep.
+func removeAllExcept(disk storage.Disk, directory string, keep wire.Op) error {
 	names, err := disk.List(directory)
 	if err != nil {
 		return err
@@ -50,13 +54,13 @@ func keepOnly(disk storage.Disk, directory string, keep wire.Op) error {
 	return disk.SyncDir(directory)
 }
 
-// replace gives a file content in one step: a crash leaves all of it, or what was there.
-func replace(disk storage.Disk, directory, name string, content []byte) error {
+// replaceFile replaces a file atomically and durably: a crash leaves the old content or the new.
+func replaceFile(disk storage.Disk, directory, name string, content []byte) error {
 	temporary := path.Join(directory, nameTemporary)
 	if err := disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := write(disk, temporary, content); err != nil {
+	if err := writeFile(disk, temporary, content); err != nil {
 		return err
 	}
 	if err := disk.Rename(temporary, path.Join(directory, name)); err != nil {
@@ -65,7 +69,8 @@ func replace(disk storage.Disk, directory, name string, content []byte) error {
 	return disk.SyncDir(directory)
 }
 
-func write(disk storage.Disk, name string, content []byte) (err error) {
+// writeFile creates a file and syncs its content, but not its name.
+func writeFile(disk storage.Disk, name string, content []byte) (err error) {
 	f, err := disk.Create(name)
 	if err != nil {
 		return err
@@ -77,7 +82,7 @@ func write(disk storage.Disk, name string, content []byte) (err error) {
 	return f.Sync()
 }
 
-func read(disk storage.Disk, name string) (content []byte, err error) {
+func readFile(disk storage.Disk, name string) (content []byte, err error) {
 	f, err := disk.Open(name)
 	if err != nil {
 		return nil, err

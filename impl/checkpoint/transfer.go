@@ -9,18 +9,20 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// HeadBytes is how many bytes of a snapshot [Size] looks at.
+// HeadBytes is how many bytes from the start of a snapshot [Size] needs.
 const HeadBytes = headerBytes
 
-// Size returns how many bytes the snapshot has that begins with p: what follows in a transfer is
-// not its own. False: p is too short, or no beginning of a snapshot.
+// Size returns the length of the snapshot that begins with p. In a state transfer other data
+// follows the snapshot, and the receiver must know where. Size returns false if p is too short or
+// does not begin a snapshot.
 func Size(p []byte) (uint64, bool) {
-	if len(p) < headerBytes || string(p[atMagic:atVersion]) != magic {
+	if len(p) < headerBytes || string(p[offsetMagic:offsetVersion]) != magic {
 		return 0, false
 	}
-	size := headerBytes + uint64(binary.LittleEndian.Uint16(p[atMembers:]))
-	for _, at := range []int{atState, atClients, atMark} {
+	size := headerBytes + uint64(binary.LittleEndian.Uint16(p[offsetMembersSize:]))
+	for _, at := range []int{offsetStateSize, offsetClientsSize, offsetMarkSize} {
 		part := binary.LittleEndian.Uint64(p[at:])
+		// The sizes are not verified yet. This bound of 256 TiB keeps their sum from overflowing.
 		if part > 1<<48 {
 			return 0, false
 		}
@@ -29,15 +31,14 @@ func Size(p []byte) (uint64, bool) {
 	return size, true
 }
 
-// Encode returns the bytes of a snapshot as [Write] stores them, and the pairing with them.
+// Encode returns the bytes of a snapshot as [Write] stores them, and their checkpoint reference.
 func Encode(s Snapshot) ([]byte, wire.PrepareID) {
 	content, sum := s.encode()
 	return content, wire.PrepareID{Op: s.Prepare.Op, Checksum: sum}
 }
 
-// Decode reads a snapshot that came from another replica, and returns the pairing with it.
-//
-// Errors: the bytes are no snapshot of this cluster and group.
+// Decode verifies a snapshot that came from another replica, and returns it with its checkpoint
+// reference. It fails unless the bytes are an intact snapshot of this cluster and group.
 func Decode(
 	p []byte, cluster wire.ClusterID, group wire.GroupID,
 ) (Snapshot, wire.PrepareID, error) {
@@ -56,9 +57,9 @@ func Decode(
 
 // Load returns the bytes of the snapshot at op, as they are sent to another replica.
 //
-// Errors: the disk's; fs.ErrNotExist if there is no such snapshot any more.
+// Errors: fs.ErrNotExist if a later checkpoint has removed the snapshot; disk errors.
 func Load(disk storage.Disk, directory string, op wire.Op) ([]byte, error) {
-	content, err := read(disk, path.Join(directory, fileName(op)))
+	content, err := readFile(disk, path.Join(directory, fileName(op)))
 	if err != nil {
 		return nil, fmt.Errorf("load snapshot at op %d: %w", op, err)
 	}

@@ -12,7 +12,9 @@
 //
 // [Log.Retain] and [Log.Purge] only move the start of the log, because the last durable checkpoint
 // may still need the files. Call [Log.Trim] to delete them once the superblock refers to the next
-// checkpoint (R17).
+// checkpoint (R17). For example, the checkpoint of op 100 covers offsets 0 to 999, and op 120
+// releases offsets 0 to 499. A crash now restarts from op 100, so the files must stay until a
+// checkpoint of op 120 or later is durable.
 //
 // A Log is not safe for concurrent use. It takes time from the ops, treats bodies as opaque, and
 // knows nothing of consumers.

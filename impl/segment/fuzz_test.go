@@ -19,7 +19,7 @@ func FuzzDecode(f *testing.F) {
 	b, _ = withOrigin(60).encode(nil, 5, sum)
 	f.Add(b, false)
 	var e extent
-	e.add(Batch{Op: 3, Messages: 2, Timestamp: 5}, link{group: 5, after: sum}, 100)
+	e.add(Batch{Op: 3, Messages: 2, Timestamp: 5}, chainLink{group: 5, checksum: sum}, 100)
 	f.Add(e.encode(5), false)
 	mark, err := Mark{Last: 0, Bytes: 81, Next: 2, Op: 3, Chain: sum}.AppendBinary(nil)
 	require.NoError(f, err)
@@ -27,13 +27,13 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(logName(3)), false)
 	f.Fuzz(func(t *testing.T, p []byte, seal bool) {
 		if seal && len(p) >= BatchHeaderBytes { // noise alone never passes the checksum
-			if string(p[atMagic:atSize]) == magicBatch {
-				binary.LittleEndian.PutUint32(p[atSize:], uint32(len(p)))
+			if string(p[offsetMagic:offsetSize]) == magicBatch {
+				binary.LittleEndian.PutUint32(p[offsetSize:], uint32(len(p)))
 			}
-			u128.Put(p, wire.ChecksumOf(p[atMagic:]))
+			u128.Put(p, wire.ChecksumOf(p[offsetMagic:]))
 		}
 		if b, l, reason := decode(p); reason == 0 {
-			again, _ := b.encode(nil, l.group, l.before)
+			again, _ := b.encode(nil, l.group, l.previous)
 			require.Equal(t, p, again)
 		}
 		if e, group, reason := decodeIndex(p); reason == 0 {

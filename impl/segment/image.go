@@ -7,31 +7,32 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
 
-// Image is the content of the segments that a mark covers, one after the other, as a replica
-// that lacks them fetches it (R21). Whoever opened it may read it until the files go: they stay
-// until the next checkpoint is trimmed.
+// Image is the content of all segments that a mark covers, concatenated. A replica that lacks the
+// segments fetches it (R21). It stays readable until a later checkpoint trims one of its files.
 type Image struct {
-	store  *Store
+	// store reads the files.
+	store *Store
+	// layout has the start and size of each segment.
 	layout Layout
 }
 
-// OpenImage finds the files that a mark covers. It verifies no more than [Check]: who receives an
-// image does that.
+// OpenImage finds the files that a mark covers. It verifies no more than [Check] does, because the
+// receiver of an image verifies every batch.
 //
-// Errors: those of Check.
+// Errors: as for Check.
 func OpenImage(disk storage.Disk, config Config, mark Mark) (*Image, error) {
-	segments, err := find(disk, config, mark)
+	segments, err := findSegments(disk, config, mark)
 	if err != nil {
 		return nil, fmt.Errorf("open image of group %d: %w", config.Group, err)
 	}
 	i := &Image{store: NewStore(disk, config)}
 	for _, s := range segments {
-		i.layout.Spans = append(i.layout.Spans, Span{Start: s.start, Bytes: s.covered})
+		i.layout.Spans = append(i.layout.Spans, Span{Start: s.start, Bytes: s.size})
 	}
 	return i, nil
 }
 
-// Bytes returns how large the image is.
+// Bytes returns the size of the image.
 func (i *Image) Bytes() int64 { return i.layout.Bytes() }
 
 // ReadAt implements io.ReaderAt.

@@ -14,21 +14,23 @@ import (
 
 // Errors of a log.
 var (
-	// ErrPoisoned: a write or flush failed earlier, and nobody knows what the disk holds.
+	// ErrPoisoned means that a write or sync failed earlier, so the disk's content is unknown.
 	ErrPoisoned = errors.New("an earlier write or sync failed")
-	// ErrReleased: the offset lies below the start: retention or a purge took it.
+	// ErrReleased means that retention or a purge has removed the offset.
 	ErrReleased = errors.New("offset released")
 )
 
 // Config sets up a log.
 type Config struct {
-	// Directory is the log's alone.
+	// Directory holds the log's files, and must hold nothing else.
 	Directory string
-	Group     wire.GroupID
-	// SegmentBytes is the size that a segment does not exceed, unless by a single batch. All
-	// replicas of the group have the same: it says where segments begin.
+	// Group is the partition's group. Each batch records it.
+	Group wire.GroupID
+	// SegmentBytes limits the size of a segment, except for one with a single larger batch. It decides
+	// where segments begin, so it must be the same on all replicas of the group.
 	SegmentBytes int64
-	// IndexBytes is the distance of the batches that an index names; the same everywhere, too.
+	// IndexBytes is the least distance between two indexed batches, and so about how much a read scans
+	// to find its offset. It should be the same on all replicas.
 	IndexBytes int64
 }
 
@@ -39,8 +41,8 @@ func DefaultConfig(directory string, group wire.GroupID) Config {
 	}
 }
 
-// Fits says whether a batch with so many bytes of body goes into a segment that has covered
-// bytes. What does not begins the next one, and so does the first batch of all.
+// Fits reports whether a batch with bodyBytes of body can be appended to a segment that has covered
+// bytes. If it cannot, or if covered is 0, the batch begins a new segment.
 func (c Config) Fits(covered, bodyBytes int64) bool {
 	return covered > 0 && covered+BatchHeaderBytes+bodyBytes <= c.SegmentBytes
 }
@@ -54,57 +56,66 @@ func (c Config) check() error {
 	return nil
 }
 
-// segment is one file and what is known of it.
+// segment is one segment file with its index.
 type segment struct {
 	extent
-	// file is open at most in the last segment.
+	// file is the open file, or nil. Only the last segment stays open between calls.
 	file storage.File
-	// dirty: batches, or a new length, are not flushed.
+	// dirty is set while the file has batches or a length that are not synced. Sync resets it.
 	dirty bool
-	// cached: the last run went through the page cache.
+	// cached is set if the last write went through the page cache. Closing the file then starts its
+	// write-back.
 	cached bool
-	// lost: a boot or a write found the file damaged. Its index and chain may be unknown.
-	lost bool
-	// found is the size that the file had when it was opened for writing, until the next append.
-	found int64
+	// damaged is set if a boot or a write found the file missing, short or corrupt. The index and the
+	// checksums of the extent may then be unknown. A repair resets it.
+	damaged bool
+	// sizeAtOpen is the size that the file had when it was opened for writing. The next append resets
+	// it to 0.
+	sizeAtOpen int64
 }
 
 // Log is the open log of a partition.
 type Log struct {
-	disk   storage.Disk
+	// disk holds the files.
+	disk storage.Disk
+	// config has the directory, the group and the sizes.
 	config Config
-	// segments are kept, in order of offsets; the last is the one that grows. released are
-	// waiting for Trim.
-	segments, released []*segment
-	mark               Mark
-	failure            error
-	unread             bool // See [Store.Unread].
-	// unsynced is nil in a log that is only read.
-	unsynced *unsynced
+	// segments are the readable segments, oldest first. Appends go to the last.
+	segments []*segment
+	// released are the segments below the start, whose files wait for Trim.
+	released []*segment
+	// mark describes the start and the end of the log.
+	mark Mark
+	// failure is the error that poisoned the log, or nil. It is never reset.
+	failure error
+	// unread is set while no consumer reads this replica; see [Store.Unread].
+	unread bool
+	// unsynced holds files open until their sync. It is nil in a read-only view.
+	unsynced *unsyncedFiles
 }
 
 func newLog(disk storage.Disk, config Config, mark Mark) *Log {
-	return &Log{disk: disk, config: config, mark: mark, unsynced: &unsynced{}}
+	return &Log{disk: disk, config: config, mark: mark, unsynced: &unsyncedFiles{}}
 }
 
-// Mark says how far the log reaches. A checkpoint takes it after Sync.
+// Mark returns how far the log reaches. A checkpoint must call Sync before it stores the mark.
 func (l *Log) Mark() Mark { return l.mark }
 
-// Bytes is the size of all segments that are kept.
+// Bytes returns the total size of the segments that are not released.
 func (l *Log) Bytes() int64 {
 	sum := int64(0)
 	for _, s := range l.segments {
-		sum += s.covered
+		sum += s.size
 	}
 	return sum
 }
 
-// Append writes a committed batch behind the others and returns once the operating system has
-// it. It does not flush. Body is not kept.
+// Append writes a committed batch at the end of the log, and returns once the operating system has
+// it. It does not sync, and keeps no reference to the body.
 //
-// Errors: a batch that does not continue the log, or is no batch: nothing is written.
-// storage.ErrFull leaves the log as it was; Append may be called again. ErrPoisoned after an
-// earlier failure. Any other error is the disk's, and poisons.
+// Errors: after an invalid batch, a batch that does not continue the log, or storage.ErrFull, the
+// log is unchanged and still usable. ErrPoisoned follows an earlier failure. Any other error is a
+// disk error, and poisons the log.
 func (l *Log) Append(b Batch) error {
 	_, err := l.AppendRun([]Batch{b})
 	return err
@@ -114,46 +125,47 @@ func (l *Log) Append(b Batch) error {
 // returns their number, which is at least 1 unless there is an error.
 func (l *Log) AppendRun(batches []Batch) (int, error) {
 	if l.failure != nil {
-		return 0, l.poisoned("append to segment")
+		return 0, l.poisonedError("append to segment")
 	}
 	if err := batches[0].check(l.mark); err != nil {
 		return 0, fmt.Errorf("append to segments of group %d: %w", l.config.Group, err)
 	}
-	s, err := l.room(batches[0])
+	s, err := l.segmentFor(batches[0])
 	if err != nil {
-		return 0, l.failed(fmt.Errorf("append to segment: %w", err))
+		return 0, l.poisonUnlessFull(fmt.Errorf("append to segment: %w", err))
 	}
-	run := l.newRun(batches, s.covered)
+	run := l.newRun(batches, s.size)
 	defer run.release()
 	content, after, sums := run.memory, l.mark, []wire.Checksum(nil)
 	for _, b := range batches {
-		if len(sums) > 0 && (len(content)+int(b.bytes()) > run.limit || b.check(after) != nil ||
-			!l.config.Fits(s.covered+int64(len(content)), b.bodyBytes())) {
+		if len(sums) > 0 && (len(content)+int(b.diskBytes()) > run.limit || b.check(after) != nil ||
+			!l.config.Fits(s.size+int64(len(content)), b.bodyBytes())) {
 			break
 		}
-		content = slices.Grow(content, int(b.bytes()))
+		content = slices.Grow(content, int(b.diskBytes()))
 		encoded, sum := b.encode(content[len(content):], l.config.Group, after.Chain)
 		content, sums = content[:len(content)+len(encoded)], append(sums, sum)
-		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.next(), b.Timestamp, sum
+		after.Op, after.Next, after.Timestamp, after.Chain = b.Op, b.nextOffset(), b.Timestamp, sum
 	}
 	s.dirty, s.cached = true, run.direct == nil
-	if err := run.write(s.file, content, s.covered); err != nil {
-		if back := l.undo(s); back != nil {
+	if err := run.write(s.file, content, s.size); err != nil {
+		if back := l.undoWrite(s); back != nil {
 			return 0, l.poison(errors.Join(err, back))
 		}
-		return 0, l.failed(fmt.Errorf("append to segment: %w", err))
+		return 0, l.poisonUnlessFull(fmt.Errorf("append to segment: %w", err))
 	}
 	for i, sum := range sums {
-		s.add(batches[i], link{l.config.Group, l.mark.Chain, sum}, l.config.IndexBytes)
-		l.follow(s)
+		s.add(batches[i], chainLink{l.config.Group, l.mark.Chain, sum}, l.config.IndexBytes)
+		l.advanceMark(s)
 	}
 	return len(sums), nil
 }
 
-// undo takes back what a failed write may have left: bytes, or a segment without any.
-func (l *Log) undo(s *segment) error {
-	if s.covered > 0 {
-		return s.file.Truncate(s.covered)
+// undoWrite removes what a failed write may have left. It truncates the file, or removes the
+// segment if the write was its first.
+func (l *Log) undoWrite(s *segment) error {
+	if s.size > 0 {
+		return s.file.Truncate(s.size)
 	}
 	l.segments = l.segments[:len(l.segments)-1]
 	s.dirty = false
@@ -163,21 +175,22 @@ func (l *Log) undo(s *segment) error {
 	return l.disk.Remove(l.path(logName(s.start)))
 }
 
-// follow makes the mark that of a log whose last segment is s.
-func (l *Log) follow(s *segment) {
-	l.mark.Last, l.mark.Bytes, l.mark.Next = s.start, s.covered, s.next
-	l.mark.Op, l.mark.Timestamp, l.mark.Chain = s.op, s.timestamp, s.after
+// advanceMark moves the end of the mark to the end of s, which is the last segment.
+func (l *Log) advanceMark(s *segment) {
+	l.mark.Last, l.mark.Bytes, l.mark.Next = s.start, s.size, s.next
+	l.mark.Op, l.mark.Timestamp, l.mark.Chain = s.op, s.timestamp, s.chainAfter
 }
 
-// room returns the segment that takes a batch: the last, or a new one where that is full.
-func (l *Log) room(b Batch) (*segment, error) {
+// segmentFor returns the segment to which a batch must be appended, open for writing. That is the
+// last segment, or a new one if the batch does not fit.
+func (l *Log) segmentFor(b Batch) (*segment, error) {
 	if n := len(l.segments); n > 0 {
 		last := l.segments[n-1]
-		if l.config.Fits(last.covered, b.bodyBytes()) {
+		if l.config.Fits(last.size, b.bodyBytes()) {
 			if err := l.reopen(last); err != nil {
 				return nil, err
 			}
-			return last, last.renewSize()
+			return last, last.forceSizeUpdate()
 		}
 		if err := l.closeFile(last); err != nil {
 			return nil, err
@@ -188,9 +201,9 @@ func (l *Log) room(b Batch) (*segment, error) {
 		return nil, err
 	}
 	s := &segment{extent: extent{start: l.mark.Next, next: l.mark.Next}, file: file, dirty: true}
-	s.found, err = file.Size()
+	s.sizeAtOpen, err = file.Size()
 	if err == nil {
-		err = s.renewSize()
+		err = s.forceSizeUpdate()
 	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -206,13 +219,14 @@ func (l *Log) openOrCreate(start uint64) (storage.File, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}
-	if err := l.unsynced.release(start, false); err != nil { // Of a file that was removed.
+	// A removed file of this name may still be held open.
+	if err := l.unsynced.release(start, false); err != nil {
 		return nil, err
 	}
 	return l.disk.Create(l.path(logName(start)))
 }
 
-// reopen opens a segment for writing, and notes it as lost if its file was removed or cut.
+// reopen opens a segment for writing, and marks it as damaged if its file was removed or truncated.
 func (l *Log) reopen(s *segment) (err error) {
 	if s.file != nil {
 		return nil
@@ -221,18 +235,21 @@ func (l *Log) reopen(s *segment) (err error) {
 	if err != nil {
 		return err
 	}
-	s.found, err = s.file.Size()
-	s.lost = s.lost || err == nil && s.found < s.covered
+	s.sizeAtOpen, err = s.file.Size()
+	s.damaged = s.damaged || err == nil && s.sizeAtOpen < s.size
 	return err
 }
 
-// renewSize cuts one byte off a file that is longer than its segment, so that the next sync records
-// the size. A failed sync of an earlier process can have left the size in the page cache alone, and
-// overwriting does not change it again. The rest stays, because a state transfer can use it.
-func (s *segment) renewSize() error {
-	found := s.found
-	s.found = 0
-	if found <= s.covered {
+// forceSizeUpdate cuts one byte off a file that is longer than its segment, so that the next sync
+// records the file's size. The rest stays, because a state transfer can use it.
+//
+// For example, an earlier process extended the file from 100 to 200 bytes, and its sync failed. The
+// page cache says 200 and the disk says 100. Replay writes the same bytes again, which does not
+// change the size, so a sync would leave the disk at 100.
+func (s *segment) forceSizeUpdate() error {
+	found := s.sizeAtOpen
+	s.sizeAtOpen = 0
+	if found <= s.size {
 		return nil
 	}
 	return s.file.Truncate(found - 1)
@@ -246,19 +263,21 @@ func (l *Log) segmentAt(start uint64) *segment {
 	return nil
 }
 
+// search returns the index of the segment that begins at an offset, or else of the next segment.
 func (l *Log) search(start uint64) (int, bool) {
 	return slices.BinarySearchFunc(l.segments, start, func(s *segment, o uint64) int {
 		return cmp.Compare(s.start, o)
 	})
 }
 
-// Sync returns once the disk has all that was appended, with the indexes and the names.
+// Sync makes all appended batches durable, with the indexes and the file names. On a full disk it
+// omits an index, which the next Open rebuilds.
 //
-// Errors: ErrPoisoned; the disk's, which poisons: a second flush may succeed without having
-// done anything. Where there is no room for an index there will be none.
+// Errors: ErrPoisoned; disk errors. They poison the log, because a second sync could succeed
+// without writing anything.
 func (l *Log) Sync() error {
 	if l.failure != nil {
-		return l.poisoned("sync segments")
+		return l.poisonedError("sync segments")
 	}
 	if err := l.unsynced.releaseAll(true); err != nil {
 		return l.poison(err)
@@ -270,7 +289,7 @@ func (l *Log) Sync() error {
 		}
 		changed = true
 		if err := l.reopen(s); err != nil {
-			return l.failed(err)
+			return l.poisonUnlessFull(err)
 		}
 		if err := s.file.Sync(); err != nil {
 			return l.poison(err)
@@ -294,20 +313,21 @@ func (l *Log) Sync() error {
 	return nil
 }
 
-// writeIndex replaces the index of a segment. A crash may leave any part of it: it verifies,
-// or is made anew.
+// writeIndex replaces the index file of a segment. A damaged segment gets none. The replacement
+// need not be atomic, because Open rebuilds an index that is missing or torn.
 func (l *Log) writeIndex(s *segment) error {
 	name := l.path(indexName(s.start))
-	if err := removeIfThere(l.disk, name); err != nil || s.lost {
+	if err := removeIfExists(l.disk, name); err != nil || s.damaged {
 		return err
 	}
 	err := l.writeFile(name, s.encode(l.config.Group))
 	if errors.Is(err, storage.ErrFull) {
-		return removeIfThere(l.disk, name)
+		return removeIfExists(l.disk, name)
 	}
 	return err
 }
 
+// writeFile creates a file and syncs its content, but not its name.
 func (l *Log) writeFile(name string, content []byte) (err error) {
 	f, err := l.disk.Create(name)
 	if err != nil {
@@ -320,7 +340,7 @@ func (l *Log) writeFile(name string, content []byte) (err error) {
 	return f.Sync()
 }
 
-// Close releases the files. It does not flush.
+// Close closes the files. It does not sync.
 func (l *Log) Close() error {
 	if l.unsynced == nil {
 		return nil
@@ -328,7 +348,7 @@ func (l *Log) Close() error {
 	return errors.Join(l.closeFiles(), l.unsynced.releaseAll(false))
 }
 
-// closeFiles closes the files that have no unsynced writes.
+// closeFiles calls closeFile for every segment.
 func (l *Log) closeFiles() error {
 	var err error
 	for _, s := range slices.Concat(l.segments, l.released) {
@@ -337,6 +357,8 @@ func (l *Log) closeFiles() error {
 	return err
 }
 
+// closeFile takes the open file from a segment. It closes the file, unless the file has unsynced
+// writes and must be held open until its sync.
 func (l *Log) closeFile(s *segment) error {
 	if s.file == nil {
 		return nil
@@ -354,24 +376,25 @@ func (l *Log) closeFile(s *segment) error {
 
 func (l *Log) path(name string) string { return path.Join(l.config.Directory, name) }
 
-// failed poisons, except where the disk was only full.
-func (l *Log) failed(err error) error {
+// poisonUnlessFull returns err, and poisons the log unless the disk was only full.
+func (l *Log) poisonUnlessFull(err error) error {
 	if errors.Is(err, storage.ErrFull) {
 		return err
 	}
 	return l.poison(err)
 }
 
+// poison makes the log refuse all further writes, and returns err.
 func (l *Log) poison(err error) error {
 	l.failure = err
 	return err
 }
 
-func (l *Log) poisoned(what string) error {
+func (l *Log) poisonedError(what string) error {
 	return fmt.Errorf("%s: %w: %w", what, ErrPoisoned, l.failure)
 }
 
-func removeIfThere(disk storage.Disk, name string) error {
+func removeIfExists(disk storage.Disk, name string) error {
 	if err := disk.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -11,25 +11,27 @@ import (
 // MarkBytes is the encoded size of a [Mark].
 const MarkBytes = 64
 
-// Mark says how far the segments of a partition reach: what a checkpoint says of them. The
-// zero Mark is that of a partition without batches.
+// Mark describes where the segments of a partition begin and end. A checkpoint stores it in place
+// of the messages. A partition that never had a batch has the zero Mark.
 type Mark struct {
-	// Start is the first offset that is kept, and the start of a segment.
+	// Start is the first offset that is kept. A segment begins there.
 	Start uint64
-	// Last is the start of the last segment, Bytes its size. Bytes is 0 if no segment is
-	// kept: Start, Last and Next are equal then.
-	Last  uint64
+	// Last is the offset at which the last segment begins.
+	Last uint64
+	// Bytes is the size of the last segment. It is 0 if no segment is kept, and Start, Last and Next
+	// are then equal.
 	Bytes int64
 	// Next is the offset of the next message.
 	Next uint64
-	// Op and Timestamp are those of the last batch.
-	Op        wire.Op
+	// Op is the op of the last batch, even if that batch has been released.
+	Op wire.Op
+	// Timestamp is the timestamp of that batch.
 	Timestamp uint64
-	// Chain is the checksum of the last batch.
+	// Chain is the checksum of that batch.
 	Chain wire.Checksum
 }
 
-// check returns what is wrong with a mark by itself.
+// check returns an error if the fields of a mark contradict each other.
 func (m Mark) check() error {
 	switch {
 	case m.Start > m.Last, m.Last > m.Next, m.Bytes < 0:
@@ -57,7 +59,7 @@ func (m Mark) AppendBinary(b []byte) ([]byte, error) {
 
 // UnmarshalBinary reads a mark from exactly 64 bytes.
 //
-// Errors: another length; a mark that no log has. m is unchanged then.
+// It fails, and leaves m unchanged, for another length or for fields that contradict each other.
 func (m *Mark) UnmarshalBinary(b []byte) error {
 	if len(b) != MarkBytes {
 		return fmt.Errorf("decode mark: %d bytes, expected %d", len(b), MarkBytes)

@@ -17,47 +17,56 @@ import (
 )
 
 const (
-	suffixLog   = ".log"
+	// suffixLog marks a file of batches.
+	suffixLog = ".log"
+	// suffixIndex marks the index of such a file.
 	suffixIndex = ".index"
-	digits      = 20
+	// nameDigits is enough for any 64-bit offset. Names are padded to it, so that they sort by offset.
+	nameDigits = 20
 )
 
-func logName(start uint64) string   { return fmt.Sprintf("%0*d%s", digits, start, suffixLog) }
-func indexName(start uint64) string { return fmt.Sprintf("%0*d%s", digits, start, suffixIndex) }
+func logName(start uint64) string   { return fmt.Sprintf("%0*d%s", nameDigits, start, suffixLog) }
+func indexName(start uint64) string { return fmt.Sprintf("%0*d%s", nameDigits, start, suffixIndex) }
 
-// opening is an Open under way. Until settle it only reads.
-type opening struct {
+// opener is the state of one call of Open. It first reads the directory and decides what to change,
+// so that a refused directory is left untouched. Only applyChanges writes.
+type opener struct {
 	*Log
+	// report is the result for the caller.
 	report Report
 	// spans, if known, describe the segments, so that a damaged one need not fail the Open.
 	spans []Span
-	// keep leaves what lies above the mark.
-	keep bool
-	// logs and indexes are the starts of the files that are there, sorted.
-	logs, indexes []uint64
-	// incoming are the names of files that a Receive has not finished.
+	// keepTail leaves the bytes after the mark in place; see Store.Keep.
+	keepTail bool
+	// logs has the start offset of each segment file in the directory, sorted.
+	logs []uint64
+	// indexes has the start offset of each index file, sorted.
+	indexes []uint64
+	// incoming has the names of the files that an interrupted Receive has left.
 	incoming []string
-	// stale are the starts of segments whose files go, renew those of which only the index
-	// is made anew.
+	// stale has the start offsets of the segments whose files must be removed.
 	stale []uint64
-	renew []*segment
+	// reindex has the segments whose index files must be rebuilt.
+	reindex []*segment
 }
 
-// Open opens the log as a checkpoint has it, and removes what lies behind and below: ops above
-// the checkpoint are appended again, by who replays the write-ahead log. It returns when the
-// disk has it so. Sealed segments whose index verifies and describes them are not read, but for
-// their last batch: damage in them shows when they are read, or scanned.
+// Open restores the log to a checkpoint's mark, and syncs the result. It removes the data before
+// the mark's start and after its end. Replaying the write-ahead log appends the later ops again.
 //
-// Errors, with nothing changed: [*LostError] where the files lack what the mark covers; a file
-// that is none of a log. Else the disk's; then a later Open finds the same.
+// If the index of a segment is valid, Open reads only that segment's last batch. Damage elsewhere
+// in the segment is found by a later read or scan.
+//
+// Errors: [*LostError] if the files lack data that the mark covers, or a foreign file, with nothing
+// changed; disk errors, after which Open may be called again.
 //
 // Source: R14, R17.
 func Open(disk storage.Disk, config Config, mark Mark) (*Log, Report, error) {
 	return open(disk, config, Layout{Mark: mark}, false)
 }
 
+// open implements [Open] and [Store.Open].
 func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Report, error) {
-	o := &opening{Log: newLog(disk, config, layout.Mark), spans: layout.Spans, keep: keep}
+	o := &opener{Log: newLog(disk, config, layout.Mark), spans: layout.Spans, keepTail: keep}
 	err := errors.Join(config.check(), layout.Mark.check())
 	if err == nil {
 		err = o.open()
@@ -69,11 +78,10 @@ func open(disk storage.Disk, config Config, layout Layout, keep bool) (*Log, Rep
 	return o.Log, o.report, nil
 }
 
-// Check refuses what [Open] would refuse. It reads no more than that does, and changes nothing.
-//
-// Errors: those of Open.
+// Check returns the error with which [Open] would refuse a directory. It reads no more than Open
+// does, and changes nothing.
 func Check(disk storage.Disk, config Config, mark Mark) error {
-	if _, err := find(disk, config, mark); err != nil {
+	if _, err := findSegments(disk, config, mark); err != nil {
 		return fmt.Errorf("check segments of group %d: %w", config.Group, err)
 	}
 	return nil
@@ -82,10 +90,10 @@ func Check(disk storage.Disk, config Config, mark Mark) error {
 // NewestOp returns the op of the last intact batch in a partition's newest segment that has one,
 // whatever a checkpoint covers, or 0. It changes nothing.
 //
-// Errors: a file that is none of a log; the disk's.
+// Errors: a foreign file; disk errors.
 func NewestOp(disk storage.Disk, config Config) (wire.Op, error) {
-	o := &opening{Log: newLog(disk, config, Mark{})}
-	if err := o.names(); err != nil {
+	o := &opener{Log: newLog(disk, config, Mark{})}
+	if err := o.listFiles(); err != nil {
 		return 0, err
 	}
 	for _, start := range slices.Backward(o.logs) {
@@ -103,12 +111,12 @@ func NewestOp(disk storage.Disk, config Config) (wire.Op, error) {
 	return 0, nil
 }
 
-// find returns the segments that a mark covers, and changes nothing.
-func find(disk storage.Disk, config Config, mark Mark) ([]*segment, error) {
-	o := &opening{Log: newLog(disk, config, mark), keep: true}
+// findSegments returns the segments that a mark covers, and changes nothing.
+func findSegments(disk storage.Disk, config Config, mark Mark) ([]*segment, error) {
+	o := &opener{Log: newLog(disk, config, mark), keepTail: true}
 	err := errors.Join(config.check(), mark.check())
 	if err == nil {
-		err = o.names()
+		err = o.listFiles()
 	}
 	if err == nil {
 		err = o.adopt()
@@ -116,15 +124,16 @@ func find(disk storage.Disk, config Config, mark Mark) ([]*segment, error) {
 	return o.segments, multierr.Append(err, o.Close())
 }
 
-func (o *opening) open() error {
-	if err := o.names(); err != nil {
+// open adopts the segments that the mark covers, classifies all other files, and removes them.
+func (o *opener) open() error {
+	if err := o.listFiles(); err != nil {
 		return err
 	}
 	if err := o.adopt(); err != nil {
 		return err
 	}
 	for _, start := range o.logs {
-		if err := o.judge(start); err != nil {
+		if err := o.classifyFile(start); err != nil {
 			return err
 		}
 	}
@@ -140,11 +149,11 @@ func (o *opening) open() error {
 	slices.SortStableFunc(o.report.Discarded, func(a, b Discard) int {
 		return strings.Compare(a.File, b.File)
 	})
-	return o.settle()
+	return o.applyChanges()
 }
 
-// names lists the directory. Whatever is not the log's is refused.
-func (o *opening) names() error {
+// listFiles lists the directory, and refuses any file that does not belong to a log.
+func (o *opener) listFiles() error {
 	names, err := o.disk.List(o.config.Directory)
 	if err != nil {
 		return err
@@ -168,17 +177,18 @@ func (o *opening) names() error {
 func parseName(name, suffix string) (uint64, bool) {
 	number, found := strings.CutSuffix(name, suffix)
 	n, err := strconv.ParseUint(number, 10, 64)
-	return n, found && err == nil && len(number) == digits
+	return n, found && err == nil && len(number) == nameDigits
 }
 
-// adopt finds the segments that the mark covers, from its start to its end.
-func (o *opening) adopt() error {
+// adopt opens the segments from the mark's start to its end, and checks that each continues the
+// previous one.
+func (o *opener) adopt() error {
 	if o.mark.Bytes == 0 {
 		return nil
 	}
 	before, chained := wire.Checksum{}, false
 	for at := o.mark.Start; ; {
-		s, err := o.find(at, before, chained)
+		s, err := o.openSegment(at, before, chained)
 		if i := len(o.segments); i < len(o.spans) && o.spans[i].Start == at {
 			s, err = o.salvage(o.spans[i], s, err)
 		}
@@ -187,56 +197,58 @@ func (o *opening) adopt() error {
 		}
 		o.segments = append(o.segments, s)
 		o.report.Segments++
-		o.report.Bytes += s.covered
+		o.report.Bytes += s.size
 		switch {
-		case at == o.mark.Last && (s.after != o.mark.Chain || s.next != o.mark.Next):
-			return o.lost(at, s.covered, Forked)
+		case at == o.mark.Last && (s.chainAfter != o.mark.Chain || s.next != o.mark.Next):
+			return o.lostError(at, s.size, Forked)
 		case at == o.mark.Last:
 			return nil
 		case s.next > o.mark.Last:
-			return o.lost(at, 0, Forked)
+			return o.lostError(at, 0, Forked)
 		}
-		at, before, chained = s.next, s.after, !s.lost
+		at, before, chained = s.next, s.chainAfter, !s.damaged
 	}
 }
 
-// salvage replaces a segment that find has refused as damaged with one that waits for repair.
-func (o *opening) salvage(span Span, found *segment, err error) (*segment, error) {
+// salvage takes the result of openSegment. If that reports damage, it returns a placeholder with
+// the checkpoint's description of the segment, which waits for repair.
+func (o *opener) salvage(span Span, found *segment, err error) (*segment, error) {
 	if !IsDamage(err) {
 		return found, err
 	}
-	o.renew = slices.DeleteFunc(o.renew, func(s *segment) bool { return s.start == span.Start })
-	s := &segment{lost: true, extent: extent{
-		start: span.Start, next: span.Next, covered: span.Bytes, timestamp: span.Timestamp,
+	o.reindex = slices.DeleteFunc(o.reindex, func(s *segment) bool { return s.start == span.Start })
+	s := &segment{damaged: true, extent: extent{
+		start: span.Start, next: span.Next, size: span.Bytes, timestamp: span.Timestamp,
 	}}
 	if s.start == o.mark.Last {
-		s.op, s.after = o.mark.Op, o.mark.Chain
+		s.op, s.chainAfter = o.mark.Op, o.mark.Chain
 	}
 	return s, nil
 }
 
 // IsDamage reports whether an error of [Open] or [Check] is about damage that a [Store] can repair.
-// Intact files of another history are not: somebody has mixed up directories.
+// Intact files with other batches are not damage: they suggest that directories were mixed up.
 func IsDamage(err error) bool {
 	var lost *LostError
 	return errors.As(err, &lost) && lost.Reason != Forked && lost.Reason != Unchained
 }
 
-func (o *opening) lost(start uint64, position int64, reason Reason) error {
+func (o *opener) lostError(start uint64, position int64, reason Reason) error {
 	return &LostError{o.path(logName(start)), position, reason}
 }
 
-// find opens one segment that the mark covers.
-func (o *opening) find(start uint64, before wire.Checksum, chained bool) (*segment, error) {
+// openSegment opens one segment that the mark covers. If chained is set, the segment must continue
+// the batch whose checksum is before.
+func (o *opener) openSegment(start uint64, before wire.Checksum, chained bool) (*segment, error) {
 	file, err := o.disk.Open(o.path(logName(start)))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, o.lost(start, 0, Missing)
+		return nil, o.lostError(start, 0, Missing)
 	}
 	if err != nil {
 		return nil, err
 	}
 	s := &segment{file: file}
-	if err := o.fill(s, start, before, chained); err != nil {
+	if err := o.loadExtent(s, start, before, chained); err != nil {
 		return nil, multierr.Append(err, file.Close())
 	}
 	if start != o.mark.Last {
@@ -245,8 +257,9 @@ func (o *opening) find(start uint64, before wire.Checksum, chained bool) (*segme
 	return s, nil
 }
 
-// fill finds out what a segment has: by its index if it can be trusted, else by a scan.
-func (o *opening) fill(s *segment, start uint64, before wire.Checksum, chained bool) error {
+// loadExtent fills in the extent of a segment from its index. If the index is unusable, it scans
+// the segment and schedules a new index.
+func (o *opener) loadExtent(s *segment, start uint64, before wire.Checksum, chained bool) error {
 	size, err := s.file.Size()
 	if err != nil {
 		return err
@@ -258,28 +271,28 @@ func (o *opening) fill(s *segment, start uint64, before wire.Checksum, chained b
 		end = o.spans[i].Bytes
 	}
 	if size < end || size == 0 {
-		return o.lost(start, size, Short)
+		return o.lostError(start, size, Short)
 	}
-	if end < size && !o.keep {
-		if err := o.judgeTail(s.file, start, end, size); err != nil {
+	if end < size && !o.keepTail {
+		if err := o.classifyTail(s.file, start, end, size); err != nil {
 			return err
 		}
 	}
-	reason, err := o.byIndex(s, start, end)
+	reason, err := o.loadFromIndex(s, start, end)
 	if err != nil {
 		return err
 	}
-	if reason == 0 && chained && s.before != before {
-		return o.lost(start, 0, Unchained)
+	if reason == 0 && chained && s.chainBefore != before {
+		return o.lostError(start, 0, Unchained)
 	}
 	if reason == 0 {
 		return nil
 	}
 	o.discard(indexName(start), 0, 0, reason)
 	s.extent = extent{start: start, next: start}
-	o.renew = append(o.renew, s)
+	o.reindex = append(o.reindex, s)
 	w := &walker{
-		file: s.file, group: o.config.Group, end: end, offset: start, chain: before, chained: chained,
+		file: s.file, group: o.config.Group, end: end, offset: start, chain: before, chainKnown: chained,
 	}
 	for !w.done() {
 		b, link, reason, err := w.next()
@@ -287,17 +300,18 @@ func (o *opening) fill(s *segment, start uint64, before wire.Checksum, chained b
 			return err
 		}
 		if reason != 0 {
-			return o.lost(start, w.at, reason)
+			return o.lostError(start, w.at, reason)
 		}
 		s.add(b, link, o.config.IndexBytes)
 	}
-	o.report.Scanned += w.bytes
+	o.report.Scanned += w.bytesRead
 	return nil
 }
 
-// byIndex takes what the index says, if it describes the segment: the same group and start,
-// exactly so many bytes, of which the last batch is the one that it names.
-func (o *opening) byIndex(s *segment, start uint64, end int64) (Reason, error) {
+// loadFromIndex takes the extent from the index file, or returns the reason why it cannot. The
+// index must have the segment's group, start and size, and must describe the batch that the segment
+// ends with.
+func (o *opener) loadFromIndex(s *segment, start uint64, end int64) (Reason, error) {
 	content, reason, err := o.readIndex(start)
 	if err != nil || reason != 0 {
 		return reason, err
@@ -306,16 +320,16 @@ func (o *opening) byIndex(s *segment, start uint64, end int64) (Reason, error) {
 	if reason != 0 {
 		return reason, nil
 	}
-	if group != o.config.Group || e.start != start || e.covered != end {
+	if group != o.config.Group || e.start != start || e.size != end {
 		return IndexStale, nil
 	}
-	last := make([]byte, end-e.last)
-	if _, err := s.file.ReadAt(last, e.last); err != nil && !errors.Is(err, io.EOF) {
+	last := make([]byte, end-e.lastPosition)
+	if _, err := s.file.ReadAt(last, e.lastPosition); err != nil && !errors.Is(err, io.EOF) {
 		return 0, err
 	}
 	o.report.Scanned += int64(len(last))
 	b, l, reason := decode(last)
-	if reason != 0 || l.group != group || l.after != e.after || b.next() != e.next ||
+	if reason != 0 || l.group != group || l.checksum != e.chainAfter || b.nextOffset() != e.next ||
 		b.Op != e.op || b.Timestamp != e.timestamp {
 		return IndexStale, nil
 	}
@@ -323,7 +337,7 @@ func (o *opening) byIndex(s *segment, start uint64, end int64) (Reason, error) {
 	return 0, nil
 }
 
-func (o *opening) readIndex(start uint64) (content []byte, reason Reason, err error) {
+func (o *opener) readIndex(start uint64) (content []byte, reason Reason, err error) {
 	f, err := o.disk.Open(o.path(indexName(start)))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, IndexMissing, nil

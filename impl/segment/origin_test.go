@@ -26,7 +26,7 @@ func TestAKnownRequestChecksumGivesTheSameBytes(t *testing.T) {
 		got, _, reason := decode(computed)
 		require.Zero(t, reason)
 		require.Equal(t, b, got)
-		require.Equal(t, "VSB2", string(computed[atMagic:atSize]))
+		require.Equal(t, "VSB2", string(computed[offsetMagic:offsetSize]))
 
 		b.Request = wire.ChecksumOf(slices.Concat(b.Origin, b.Body[StampBytes:]))
 		reused, _ := b.encode(nil, 1, wire.Checksum{})

@@ -11,11 +11,12 @@ import (
 	"go.uber.org/multierr"
 )
 
-// Read returns batches in memory of their own: from the one that holds offset on, as long as
-// their bodies fit into bytesMax, but at least one. Behind the last message there is none.
+// Read returns copies of the batches from the one that holds offset on. It returns as many as have
+// bodies that fit into bytesMax, but at least one. It returns none for an offset after the last
+// message.
 //
-// Errors: ErrReleased below the start; [*LostError] where a batch does not verify, with those
-// before it returned; else the disk's. None changes the log.
+// Errors: ErrReleased for an offset below the start; [*LostError] for a batch that does not verify,
+// together with the batches before it; disk errors. None of them poisons the log.
 func (l *Log) Read(offset uint64, bytesMax int64) ([]Batch, error) {
 	var found []Batch
 	sum := int64(0)
@@ -31,10 +32,10 @@ func (l *Log) Read(offset uint64, bytesMax int64) ([]Batch, error) {
 	return found, err
 }
 
-// Find returns the offset of the first message of the first batch at or after a timestamp;
-// Mark().Next if all are older.
+// Find returns the offset of the first batch at or after a timestamp, or Mark().Next if all batches
+// are older.
 //
-// Errors: [*LostError]; the disk's. None changes the log.
+// Errors: [*LostError]; disk errors. Neither poisons the log.
 func (l *Log) Find(timestamp uint64) (uint64, error) {
 	i, _ := slices.BinarySearchFunc(l.segments, timestamp, func(s *segment, t uint64) int {
 		return cmp.Compare(s.timestamp, t)
@@ -43,7 +44,7 @@ func (l *Log) Find(timestamp uint64) (uint64, error) {
 		return l.mark.Next, nil
 	}
 	found := l.mark.Next
-	err := l.visit(l.segments[i].start, func(s *segment) int64 { return s.byTime(timestamp) }, nil,
+	err := l.visit(l.segments[i].start, func(s *segment) int64 { return s.seekTime(timestamp) }, nil,
 		func(b Batch) bool {
 			if b.Timestamp < timestamp {
 				return true
@@ -54,18 +55,18 @@ func (l *Log) Find(timestamp uint64) (uint64, error) {
 	return found, err
 }
 
-// Scan visits all batches from the start on and verifies each. A body is valid until visit
-// returns; visit returns false to end the scan.
+// Scan verifies and visits every batch, until visit returns false. A body is valid only until visit
+// returns.
 //
-// Errors: [*LostError]; the disk's. None changes the log.
+// Errors: [*LostError]; disk errors. Neither poisons the log.
 func (l *Log) Scan(visit func(Batch) bool) error {
 	return l.visit(l.mark.Start, func(*segment) int64 { return 0 }, nil, visit)
 }
 
-// From visits the batches from the one that holds offset on and verifies each. A body is valid
-// until visit returns; visit returns false to end. Behind the last message there is none.
+// From is [Log.Scan] from the batch that holds offset. It visits nothing for an offset after the
+// last message.
 //
-// Errors: as Read. None changes the log.
+// Errors: as for [Log.Read].
 func (l *Log) From(offset uint64, visit func(Batch) bool) error {
 	return l.FromChecked(offset, nil, visit)
 }
@@ -77,8 +78,8 @@ func (l *Log) FromChecked(offset uint64, intact, visit func(Batch) bool) error {
 	if offset < l.mark.Start {
 		return l.releasedError(offset)
 	}
-	return l.visit(offset, func(s *segment) int64 { return s.byOffset(offset) }, intact,
-		func(b Batch) bool { return b.next() <= offset || visit(b) })
+	return l.visit(offset, func(s *segment) int64 { return s.seekOffset(offset) }, intact,
+		func(b Batch) bool { return b.nextOffset() <= offset || visit(b) })
 }
 
 func (l *Log) releasedError(offset uint64) error {
@@ -86,8 +87,8 @@ func (l *Log) releasedError(offset uint64) error {
 		offset, l.config.Group, ErrReleased, l.mark.Start)
 }
 
-// visit walks from the segment that holds offset to the last, in the first of them from a
-// position on.
+// visit walks from the segment that holds offset to the end of the log. The function from returns
+// the position at which to begin in that first segment.
 func (l *Log) visit(
 	offset uint64, from func(*segment) int64, intact, visit func(Batch) bool,
 ) error {
@@ -100,7 +101,7 @@ func (l *Log) visit(
 	}
 	position := from(l.segments[first])
 	for _, s := range l.segments[first:] {
-		more, err := l.visitOne(s, position, intact, visit)
+		more, err := l.visitSegment(s, position, intact, visit)
 		if err != nil || !more {
 			return err
 		}
@@ -109,18 +110,20 @@ func (l *Log) visit(
 	return nil
 }
 
-// windows are memory for what a visit reads first, and for a batch on its way to a file.
-var windows = sync.Pool{New: func() any { return new([]byte) }}
+// bufferPool holds the buffers for reading batches and for encoding them.
+var bufferPool = sync.Pool{New: func() any { return new([]byte) }}
 
-func takeWindow() *[]byte {
-	return windows.Get().(*[]byte) //nolint:forcetypeassert // nothing else is there
+func takeBuffer() *[]byte {
+	return bufferPool.Get().(*[]byte) //nolint:forcetypeassert // The pool has no other type.
 }
 
-func (l *Log) visitOne(
+// visitSegment visits the batches of one segment from a position on. It returns false if visit has
+// ended the walk.
+func (l *Log) visitSegment(
 	s *segment, position int64, intact, visit func(Batch) bool,
 ) (more bool, err error) {
 	file := s.file
-	if s.lost && position == 0 {
+	if s.damaged && position == 0 {
 		return false, &LostError{l.path(logName(s.start)), 0, Damaged}
 	}
 	if file == nil {
@@ -131,11 +134,11 @@ func (l *Log) visitOne(
 		}
 		defer multierr.AppendInvoke(&err, multierr.Close(file))
 	}
-	w := &walker{file: file, group: l.config.Group, intact: intact, at: position, end: s.covered}
-	window := takeWindow()
-	defer func() { *window = w.window; windows.Put(window) }()
+	w := &walker{file: file, group: l.config.Group, intact: intact, at: position, end: s.size}
+	window := takeBuffer()
+	defer func() { *window = w.window; bufferPool.Put(window) }()
 	w.window = (*window)[:0]
-	w.begin(s, position)
+	w.expectAt(s, position)
 	for !w.done() {
 		b, _, reason, err := w.next()
 		if err != nil {
@@ -148,19 +151,20 @@ func (l *Log) visitOne(
 			return false, nil
 		}
 	}
-	if w.chain != s.after {
+	if w.chain != s.chainAfter {
 		return false, &LostError{l.path(logName(s.start)), w.at, Forked}
 	}
 	return true, nil
 }
 
-// begin tells a walk what must come first, as the index has it.
-func (w *walker) begin(s *segment, position int64) {
-	w.offset, w.chain, w.chained = s.start, s.before, true
+// expectAt tells a walker what the batch at a position must continue. The position is 0 or has an
+// index entry. An entry has no checksum, so the chain is known only at position 0.
+func (w *walker) expectAt(s *segment, position int64) {
+	w.offset, w.chain, w.chainKnown = s.start, s.chainBefore, true
 	if position > 0 {
-		i, _ := slices.BinarySearchFunc(s.places, position, func(p place, at int64) int {
+		i, _ := slices.BinarySearchFunc(s.entries, position, func(p indexEntry, at int64) int {
 			return cmp.Compare(p.position, at)
 		})
-		w.offset, w.timestamp, w.chained = s.places[i].offset, s.places[i].timestamp, false
+		w.offset, w.timestamp, w.chainKnown = s.entries[i].offset, s.entries[i].timestamp, false
 	}
 }

@@ -9,14 +9,15 @@ import (
 	"github.com/viewstamp/viewstamp/impl/storage"
 )
 
-// suffixIncoming is behind the name of a segment that is being received.
+// suffixIncoming is appended to the name of a segment while it is received.
 const suffixIncoming = ".incoming"
 
-// ImageError refuses an image that is not what its mark says.
+// ImageError reports that the bytes from another replica are not those that the mark describes.
 type ImageError struct {
-	// Position is where in the image, in bytes.
+	// Position is where the problem was found, in bytes.
 	Position int64
-	Reason   Reason
+	// Reason says what is wrong there.
+	Reason Reason
 }
 
 // Error names position and reason.
@@ -25,23 +26,24 @@ func (e *ImageError) Error() string {
 		e.Position, e.Reason)
 }
 
-// Receive makes the segments of an image those of the directory: bytes from up to, and not
-// including, to of what another replica has read from [OpenImage] with this mark. All of it is
-// verified before any file is replaced. A file that is replaced goes on as before, and is only
-// longer: equal histories have equal segments. So the checkpoint that was in force is still
-// whole, and the new one is as soon as it is paired; then [Open] with its mark.
+// Receive stores the segments of another replica. The bytes of image in the range [from, to) must
+// be what that replica read from [OpenImage] with the same mark.
 //
-// Errors, with nothing replaced: [*ImageError]; storage.ErrFull. Else the disk's, with the
-// checkpoint in force still whole.
+// Receive verifies the whole image before it replaces any file. Replicas have identical segments,
+// so a replacement only makes a file longer, and the current checkpoint stays complete. Once the
+// superblock refers to the new checkpoint, call [Open] with its mark.
+//
+// Errors: [*ImageError] or storage.ErrFull, with nothing replaced; disk errors, with the current
+// checkpoint still complete.
 //
 // Source: R21; spec/Transfer.tla.
 func Receive(
 	disk storage.Disk, config Config, mark Mark, image io.ReaderAt, from, to int64,
 ) error {
-	r := &receiving{Log: newLog(disk, config, mark)}
+	r := &receiver{Log: newLog(disk, config, mark)}
 	err := errors.Join(config.check(), mark.check())
 	if err == nil {
-		err = r.clear()
+		err = r.removeIncoming()
 	}
 	if err == nil {
 		err = r.receive(image, from, to)
@@ -57,17 +59,19 @@ func Receive(
 	return nil
 }
 
-// receiving is a Receive under way.
-type receiving struct {
+// receiver is the state of one call of Receive.
+type receiver struct {
 	*Log
-	// starts are the segments that are written; the last is open, with so many bytes.
-	starts  []uint64
-	file    storage.File
-	covered int64
+	// starts has the start offset of each segment that was begun.
+	starts []uint64
+	// file is the last of them while it is written, and otherwise nil.
+	file storage.File
+	// size is how many bytes that segment has so far.
+	size int64
 }
 
-// clear removes what an earlier attempt has left.
-func (r *receiving) clear() error {
+// removeIncoming removes all files that are not completely received.
+func (r *receiver) removeIncoming() error {
 	names, err := r.disk.List(r.config.Directory)
 	if err != nil {
 		return err
@@ -82,7 +86,8 @@ func (r *receiving) clear() error {
 	return nil
 }
 
-func (r *receiving) receive(image io.ReaderAt, from, to int64) error {
+// receive verifies the image, writes it to temporary files, and checks that it ends at the mark.
+func (r *receiver) receive(image io.ReaderAt, from, to int64) error {
 	w := &walker{
 		file: image, group: r.config.Group, at: from, end: to, offset: r.mark.Start,
 	}
@@ -103,37 +108,37 @@ func (r *receiving) receive(image io.ReaderAt, from, to int64) error {
 	if n := len(r.starts); n > 0 {
 		last = r.starts[n-1]
 	}
-	ends := Mark{r.mark.Start, last, r.covered, w.offset, w.op, w.timestamp, w.chain}
-	if len(r.starts) == 0 { // Nothing is kept; what was before has left its traces.
+	ends := Mark{r.mark.Start, last, r.size, w.offset, w.op, w.timestamp, w.chain}
+	if len(r.starts) == 0 { // The image is empty, and cannot confirm the last batch.
 		ends.Op, ends.Timestamp, ends.Chain = r.mark.Op, r.mark.Timestamp, r.mark.Chain
 	}
 	if ends != r.mark {
 		return &ImageError{to - from, Forked}
 	}
-	return r.end()
+	return r.finishSegment()
 }
 
-// write puts a batch where its own replica has it.
-func (r *receiving) write(b Batch, content []byte) error {
-	if !r.config.Fits(r.covered, b.bodyBytes()) {
-		if err := r.end(); err != nil {
+// write appends a batch. It begins a new segment where the sender did, because both use Fits.
+func (r *receiver) write(b Batch, content []byte) error {
+	if !r.config.Fits(r.size, b.bodyBytes()) {
+		if err := r.finishSegment(); err != nil {
 			return err
 		}
 		file, err := r.disk.Create(r.path(logName(b.Offset) + suffixIncoming))
 		if err != nil {
 			return err
 		}
-		r.starts, r.file, r.covered = append(r.starts, b.Offset), file, 0
+		r.starts, r.file, r.size = append(r.starts, b.Offset), file, 0
 	}
-	if _, err := r.file.WriteAt(content, r.covered); err != nil {
+	if _, err := r.file.WriteAt(content, r.size); err != nil {
 		return err
 	}
-	r.covered += int64(len(content))
+	r.size += int64(len(content))
 	return nil
 }
 
-// end makes the open segment durable.
-func (r *receiving) end() error {
+// finishSegment syncs and closes the open segment, if there is one.
+func (r *receiver) finishSegment() error {
 	if r.file == nil {
 		return nil
 	}
@@ -142,8 +147,8 @@ func (r *receiving) end() error {
 	return errors.Join(file.Sync(), file.Close())
 }
 
-// rename gives all files their names, in the order of the offsets.
-func (r *receiving) rename() error {
+// rename gives the received files their final names, in the order of their offsets.
+func (r *receiver) rename() error {
 	for _, start := range r.starts {
 		name := r.path(logName(start))
 		if err := r.disk.Rename(name+suffixIncoming, name); err != nil {
@@ -156,7 +161,7 @@ func (r *receiving) rename() error {
 	return r.disk.SyncDir(r.config.Directory)
 }
 
-// abandon removes what was written.
-func (r *receiving) abandon() error {
-	return errors.Join(r.end(), r.clear())
+// abandon removes the files of a Receive that has failed.
+func (r *receiver) abandon() error {
+	return errors.Join(r.finishSegment(), r.removeIncoming())
 }

@@ -9,39 +9,41 @@ import (
 // Scrub verifies the next part of the log, and reports whether the pass over all segments has
 // ended. It leaves a damaged segment to [Store.Repair], and goes on with the next one.
 //
-// Errors: [*LostError]; the disk's.
+// Errors: [*LostError]; disk errors.
 func (s *Store) Scrub() (ended bool, err error) {
-	if s.scrubbed == nil {
-		s.scrubbed = newPrefix(0)
+	if s.scrubProgress == nil {
+		s.scrubProgress = newPrefix(0)
 	}
-	i := slices.IndexFunc(s.log.segments, func(o *segment) bool { return o.start >= s.scrubbed.start })
+	i := slices.IndexFunc(s.log.segments, func(o *segment) bool {
+		return o.start >= s.scrubProgress.start
+	})
 	if i < 0 {
-		s.scrubbed = nil
+		s.scrubProgress = nil
 		return true, nil
 	}
 	own := s.log.segments[i]
-	if own.start != s.scrubbed.start {
-		s.scrubbed = newPrefix(own.start)
+	if own.start != s.scrubProgress.start {
+		s.scrubProgress = newPrefix(own.start)
 	}
-	p := s.scrubbed
-	lacks, err := p.advance(s.log, own.covered, nil)
-	if err != nil || !lacks && p.covered < own.covered {
+	p := s.scrubProgress
+	lacks, err := p.advance(s.log, own.size, nil)
+	if err != nil || !lacks && p.size < own.size {
 		return false, err
 	}
-	s.scrubbed = newPrefix(own.start + 1)
+	s.scrubProgress = newPrefix(own.start + 1)
 	if i == len(s.log.segments)-1 {
-		s.scrubbed = nil
+		s.scrubProgress = nil
 	}
-	if lacks || !own.lost && p.after != own.after {
-		s.suspect(p)
-		err = &LostError{s.log.path(logName(own.start)), p.covered, Damaged}
+	if lacks || !own.damaged && p.chainAfter != own.chainAfter {
+		s.queueRepair(p)
+		err = &LostError{s.log.path(logName(own.start)), p.size, Damaged}
 	}
-	return s.scrubbed == nil, err
+	return s.scrubProgress == nil, err
 }
 
 // Damage returns an error for the first segment that [Store.Open] or a write found damaged.
 func (l *Log) Damage() error {
-	if i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.lost }); i >= 0 {
+	if i := slices.IndexFunc(l.segments, func(s *segment) bool { return s.damaged }); i >= 0 {
 		return &LostError{l.path(logName(l.segments[i].start)), 0, Damaged}
 	}
 	return nil
@@ -50,20 +52,23 @@ func (l *Log) Damage() error {
 // Suspect asks for the repair of the segment in which a read has failed.
 func (s *Store) Suspect(lost *LostError) {
 	if start, ok := parseName(path.Base(lost.File), suffixLog); ok {
-		s.suspect(newPrefix(start))
+		s.queueRepair(newPrefix(start))
 	}
 }
 
-func (s *Store) suspect(p *prefix) {
-	if !slices.ContainsFunc(s.damaged, func(o *prefix) bool { return o.start == p.start }) {
-		s.damaged = append(s.damaged, p)
+// queueRepair adds a segment to the repairs unless it is there already. p is the part of it that is
+// known to be intact.
+func (s *Store) queueRepair(p *prefix) {
+	if !slices.ContainsFunc(s.repairs, func(o *prefix) bool { return o.start == p.start }) {
+		s.repairs = append(s.repairs, p)
 	}
 }
 
-// Postpone makes Repair turn to another damaged segment, if there is one.
+// Postpone moves the current repair to the end of the queue, so that a segment which no peer can
+// supply does not block the others.
 func (s *Store) Postpone() {
-	if len(s.damaged) > 1 {
-		s.damaged = append(s.damaged[1:], s.damaged[0])
+	if len(s.repairs) > 1 {
+		s.repairs = append(s.repairs[1:], s.repairs[0])
 	}
 }
 
@@ -71,33 +76,33 @@ func (s *Store) Postpone() {
 // what [Store.ReadSegment] of another replica has returned for the place at. It returns the place
 // that another replica must supply next, if any, and whether all damage is repaired and synced.
 //
-// Errors: [*ImageError] if data is corrupt too; storage.ErrFull; the disk's.
+// Errors: [*ImageError] if data is corrupt too; storage.ErrFull; disk errors.
 func (s *Store) Repair(at Place, data []byte) (wanted *Place, done bool, err error) {
-	s.damaged = slices.DeleteFunc(s.damaged, func(p *prefix) bool {
+	s.repairs = slices.DeleteFunc(s.repairs, func(p *prefix) bool {
 		return s.log.segmentAt(p.start) == nil // Retention has dropped it.
 	})
-	if len(s.damaged) == 0 {
+	if len(s.repairs) == 0 {
 		return nil, true, nil
 	}
-	p := s.damaged[0]
+	p := s.repairs[0]
 	own := s.log.segmentAt(p.start)
-	if at != (Place{p.start, p.wanted()}) {
+	if at != (Place{p.start, p.nextWanted()}) {
 		data = nil
 	}
-	lacks, err := p.advance(s.log, own.covered, data)
+	needsPeer, err := p.advance(s.log, own.size, data)
 	var wrong *ImageError
-	if errors.As(err, &wrong) && wrong.Reason == Unchained || p.covered == own.covered &&
-		(p.next != own.next || p.after != own.after && !own.after.IsZero()) {
+	if errors.As(err, &wrong) && wrong.Reason == Unchained || p.size == own.size &&
+		(p.next != own.next || p.chainAfter != own.chainAfter && !own.chainAfter.IsZero()) {
 		*p = *newPrefix(p.start) // The local batches verify, but are not those of this log.
-		p.remote, lacks = true, true
+		p.ignoreLocal, needsPeer = true, true
 	}
-	if lacks {
-		return &Place{p.start, p.wanted()}, false, err
+	if needsPeer {
+		return &Place{p.start, p.nextWanted()}, false, err
 	}
-	if err != nil || p.covered < own.covered {
+	if err != nil || p.size < own.size {
 		return nil, false, err
 	}
-	own.extent, own.lost, own.dirty, s.damaged = p.extent, false, true, s.damaged[1:]
+	own.extent, own.damaged, own.dirty, s.repairs = p.extent, false, true, s.repairs[1:]
 	return nil, false, s.Update((*Log).Sync)
 }
 
@@ -105,8 +110,8 @@ func (s *Store) Repair(at Place, data []byte) (wanted *Place, done bool, err err
 // verifies them. It returns none if this log does not have that place.
 func (s *Store) ReadSegment(at Place, limit int) ([]byte, error) {
 	own := s.log.segmentAt(at.Start)
-	if own == nil || at.Position < 0 || at.Position >= own.covered {
+	if own == nil || at.Position < 0 || at.Position >= own.size {
 		return nil, nil
 	}
-	return s.log.readRaw(at, min(int64(limit), own.covered-at.Position))
+	return s.log.readRaw(at, min(int64(limit), own.size-at.Position))
 }

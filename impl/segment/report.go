@@ -7,41 +7,41 @@ import (
 	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
-// Reason says why a range of bytes was not adopted, or cannot be.
+// Reason says why a range of bytes was not adopted.
 type Reason uint8
 
 // The reasons.
 const (
-	// Missing: the checkpoint covers the file, and it is not there.
+	// Missing means that the checkpoint covers a file that does not exist.
 	Missing Reason = iota + 1
-	// Short: the file ends before the checkpoint does.
+	// Short means that the file ends before the data that the checkpoint covers.
 	Short
-	// Damaged: a batch does not verify.
+	// Damaged means that a batch fails its checksum.
 	Damaged
-	// Invalid: the checksum matches bytes that this package never writes.
+	// Invalid means that the checksum matches, but this package never writes such bytes.
 	Invalid
-	// Foreign: a batch of another group.
+	// Foreign means that a batch belongs to another group.
 	Foreign
-	// Unchained: a batch that verifies and does not continue the one before it.
+	// Unchained means that a batch is intact, but does not continue the previous one.
 	Unchained
-	// Forked: the batches verify, and the checkpoint counts on others.
+	// Forked means that the batches are intact, but are not those that the checkpoint describes.
 	Forked
-	// TornTail: behind the checkpoint, not readable: a write that a crash cut short.
+	// TornTail is unreadable data after the checkpoint: a write that a crash interrupted.
 	TornTail
-	// AboveCheckpoint: batches that verify, of ops above the checkpoint. The write-ahead log
-	// has them.
+	// AboveCheckpoint is intact batches of ops after the checkpoint. Replaying the write-ahead log
+	// writes them again.
 	AboveCheckpoint
-	// Released: below the checkpoint's start: a crash came between checkpoint and trim.
+	// Released is a segment below the checkpoint's start, left by a crash between checkpoint and trim.
 	Released
-	// IndexMissing: no index. It is made anew, as in the next three cases.
+	// IndexMissing means that a segment has no index. Open rebuilds it.
 	IndexMissing
-	// IndexDamaged: the index is torn, or does not verify.
+	// IndexDamaged means that the index is torn or corrupt. Open rebuilds it.
 	IndexDamaged
-	// IndexStale: the index verifies and does not describe the segment as it is.
+	// IndexStale means that the index is intact, but does not match the segment. Open rebuilds it.
 	IndexStale
-	// IndexOrphaned: an index without a segment.
+	// IndexOrphaned is an index without a segment.
 	IndexOrphaned
-	// Unfinished: a segment that was being received when a crash came. It is removed.
+	// Unfinished is a segment that was being received at a crash. Open removes it.
 	Unfinished
 )
 
@@ -68,9 +68,14 @@ func (r Reason) String() string { return lists.Name(reasonNames[:], r, "reason")
 
 // Discard is a range of bytes that recovery did not adopt.
 type Discard struct {
-	File          string
-	Offset, Bytes int64
-	Reason        Reason
+	// File is the path of the file.
+	File string
+	// Offset is where the range begins in the file.
+	Offset int64
+	// Bytes is its length. It is 0 for an index and for an unfinished file.
+	Bytes int64
+	// Reason says why the range was not adopted.
+	Reason Reason
 }
 
 // String returns the range in one line.
@@ -80,11 +85,12 @@ func (d Discard) String() string {
 
 // Report says what [Open] found.
 type Report struct {
-	// Segments and Bytes were adopted.
+	// Segments is the number of adopted segments.
 	Segments int
-	Bytes    int64
-	// Scanned is how many of the bytes were read to be sure of them: all where an index was
-	// of no use.
+	// Bytes is their total size.
+	Bytes int64
+	// Scanned is how many bytes were read to verify them. A segment without a usable index is read
+	// completely.
 	Scanned int64
 	// Discarded are the ranges that were not adopted, by file and offset.
 	Discarded []Discard
@@ -100,13 +106,15 @@ func (r Report) String() string {
 	return b.String()
 }
 
-// LostError says that the segments do not have what a checkpoint counts on. Only another
-// replica has it now.
+// LostError reports that the segments lack data which a checkpoint covers. Only another replica can
+// supply that data.
 type LostError struct {
+	// File is the path of the segment.
 	File string
-	// Position is where in the file, in bytes.
+	// Position is where in the file the problem was found, in bytes.
 	Position int64
-	Reason   Reason
+	// Reason says what is wrong there.
+	Reason Reason
 }
 
 // Error names file, position and reason.

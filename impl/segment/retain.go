@@ -5,30 +5,35 @@ import (
 	"slices"
 )
 
-// Retention says what a partition need not keep. A zero bound keeps everything.
+// Retention says which of a partition's oldest segments may be released.
 type Retention struct {
-	// Now is the time of the op that asks, Age how long a segment is kept after its last
-	// batch, both in the unit of the batches' timestamps.
-	Now, Age uint64
-	// Bytes bounds the size of all segments together.
+	// Now is the timestamp of the op that applies the retention.
+	Now uint64
+	// Age is how long a segment is kept after its last batch, in the unit of the timestamps. Zero
+	// means no limit.
+	Age uint64
+	// Bytes limits the total size of the segments. Zero means no limit.
 	Bytes int64
-	// Hold is the first offset that must stay, for a consumer that has not read it.
-	// 2^64-1 holds nothing.
+	// Hold is the first offset that must be kept, because a consumer has not read it yet. 2^64-1 holds
+	// nothing back.
 	Hold uint64
 }
 
-// Takes says whether the oldest segment may go: it ends before the offset next, with a batch of
-// that timestamp, and with it all segments have so many bytes.
+// Takes reports whether the oldest segment may be released. next is the offset after that segment,
+// timestamp belongs to its last batch, and bytes is the total size of all segments.
+//
+// For example, with Now 100 and Age 30, a segment of offsets 0 to 49 whose last batch has timestamp
+// 70 is released, unless Hold is below 50.
 func (r Retention) Takes(next, timestamp uint64, bytes int64) bool {
 	old := r.Age > 0 && r.Now > timestamp && r.Now-timestamp >= r.Age
 	much := r.Bytes > 0 && bytes > r.Bytes
 	return next <= r.Hold && (old || much)
 }
 
-// Retain moves the start over the oldest segments that need not be kept, and returns how many
-// went. The last segment always stays. Their files stay too, until Trim; they cannot be read.
+// Retain releases the oldest segments that r does not keep, and returns how many. The last segment
+// always stays. Released segments cannot be read, but their files stay until Trim.
 //
-// It is an op: all replicas call it at the same op, with the same bounds, and so agree.
+// All replicas must call it at the same op with the same r, so that their logs stay identical.
 func (l *Log) Retain(r Retention) int {
 	n, bytes := 0, l.Bytes()
 	for n < len(l.segments)-1 {
@@ -36,19 +41,20 @@ func (l *Log) Retain(r Retention) int {
 		if !r.Takes(s.next, s.timestamp, bytes) {
 			break
 		}
-		bytes -= s.covered
+		bytes -= s.size
 		n++
 	}
 	l.release(n)
 	return n
 }
 
-// Purge moves the start over everything: the next batch begins a segment. Offsets go on. It is
-// an op, as Retain.
+// Purge releases all segments. Offsets continue, and the next batch begins a new segment. Like
+// [Log.Retain], it must be called by all replicas at the same op.
 func (l *Log) Purge() { l.release(len(l.segments)) }
 
-// ReleaseBelow moves the start over the segments that end at or below an offset. It is an op,
-// as Retain: what an owner who counts segments by itself has decided to drop.
+// ReleaseBelow releases the segments that end at or below an offset. It is for a caller that
+// applies the retention itself. Like [Log.Retain], it must be called by all replicas at the same
+// op.
 func (l *Log) ReleaseBelow(offset uint64) {
 	n := 0
 	for n < len(l.segments) && l.segments[n].next <= offset {
@@ -57,24 +63,25 @@ func (l *Log) ReleaseBelow(offset uint64) {
 	l.release(n)
 }
 
-// Skip goes on behind a batch that need not be written, because an op has dropped it already.
-// All that lies before it is released with it. The mark is then that of a log which has
-// written and purged it.
+// Skip passes over a batch without writing it, because a later op has already released it. It
+// releases all earlier segments too. The mark is then the same as if the batch had been written and
+// purged.
 //
-// Errors: those of a batch that does not continue the log; nothing is changed.
+// It fails, and changes nothing, if the batch does not continue the log.
 func (l *Log) Skip(b Batch) error {
 	if err := b.check(l.mark); err != nil {
 		return fmt.Errorf("skip in segments of group %d: %w", l.config.Group, err)
 	}
 	l.Purge()
 	_, sum := b.encode(nil, l.config.Group, l.mark.Chain)
-	next := b.next()
+	next := b.nextOffset()
 	l.mark = Mark{
 		Start: next, Last: next, Next: next, Op: b.Op, Timestamp: b.Timestamp, Chain: sum,
 	}
 	return nil
 }
 
+// release moves the start of the log past its first n segments.
 func (l *Log) release(n int) {
 	if n == 0 {
 		return
@@ -88,17 +95,17 @@ func (l *Log) release(n int) {
 	l.mark.Start, l.mark.Last, l.mark.Bytes = l.mark.Next, l.mark.Next, 0
 }
 
-// Trim removes the files below the start. The caller has made the checkpoint that says so
-// durable, and paired it: until then a crash needs them (R17).
+// Trim removes the files of released segments. The superblock must already refer to a checkpoint
+// that does not cover them, because recovery needs them until then (R17).
 //
-// Errors: ErrPoisoned; the disk's, which poisons.
+// Errors: ErrPoisoned; disk errors, which poison the log.
 func (l *Log) Trim() error { return l.TrimBelow(l.mark.Start) }
 
-// TrimBelow is Trim for a checkpoint whose start is not the present one: ops have released more
-// since. What lies above its start stays until the next.
+// TrimBelow is Trim for a checkpoint with the given start. Segments that later ops have released
+// stay until the next checkpoint.
 func (l *Log) TrimBelow(start uint64) error {
 	if l.failure != nil {
-		return l.poisoned("trim segments")
+		return l.poisonedError("trim segments")
 	}
 	n := 0
 	for ; n < len(l.released) && l.released[n].next <= start; n++ {
@@ -120,13 +127,14 @@ func (l *Log) TrimBelow(start uint64) error {
 	return nil
 }
 
-// drop removes the files of a segment, the index first: alone it would be of no use.
+// drop removes the files of a segment. The index goes first, so that a crash leaves no index
+// without its segment.
 func (l *Log) drop(start uint64) error {
 	if err := l.unsynced.release(start, false); err != nil {
 		return err
 	}
-	if err := removeIfThere(l.disk, l.path(indexName(start))); err != nil {
+	if err := removeIfExists(l.disk, l.path(indexName(start))); err != nil {
 		return err
 	}
-	return removeIfThere(l.disk, l.path(logName(start)))
+	return removeIfExists(l.disk, l.path(logName(start)))
 }

@@ -8,9 +8,14 @@ import (
 // profits from. Without one, a large run of batches is written directly. Batches end anywhere, so
 // the partial pages at both ends of the run still go through the cache.
 const (
+	// pageBytes is the alignment of direct writes.
 	pageBytes = 4096
-	// cachedRunBytes and directRunBytes bound a run of several batches.
-	cachedRunBytes, directRunBytes = 128 << 10, 4 << 20
+	// cachedRunBytes limits a run of several batches through the page cache, which keeps pooled
+	// buffers small.
+	cachedRunBytes = 128 << 10
+	// directRunBytes limits a run that is written directly. It is larger, because each such write
+	// waits for the disk.
+	directRunBytes = 4 << 20
 	// directMinBytes is the size from which a run is worth waiting for the disk.
 	directMinBytes = 512 << 10
 )
@@ -20,10 +25,13 @@ var directMemory = make(chan []byte, 1)
 
 // run is one write of batches to a segment.
 type run struct {
-	memory []byte // Empty, for the batches.
-	limit  int
-	// One of these owns the memory.
-	window *[]byte
+	// memory is the empty buffer into which the batches are encoded.
+	memory []byte
+	// limit is the size at which the run ends, unless its first batch is larger.
+	limit int
+	// pooled owns the memory of a run through the page cache, and is nil otherwise.
+	pooled *[]byte
+	// direct owns the memory of a direct run, and is nil otherwise.
 	direct []byte
 }
 
@@ -31,11 +39,11 @@ type run struct {
 func (l *Log) newRun(batches []Batch, at int64) run {
 	bytes := int64(0)
 	for i := 0; l.unread && i < len(batches) && bytes < directMinBytes; i++ {
-		bytes += batches[i].bytes()
+		bytes += batches[i].diskBytes()
 	}
 	if bytes < directMinBytes {
-		window := takeWindow()
-		return run{memory: (*window)[:0], limit: cachedRunBytes, window: window}
+		window := takeBuffer()
+		return run{memory: (*window)[:0], limit: cachedRunBytes, pooled: window}
 	}
 	r := run{limit: directRunBytes - pageBytes}
 	select {
@@ -47,10 +55,12 @@ func (l *Log) newRun(batches []Batch, at int64) run {
 	return r
 }
 
+// write writes the encoded batches at a position. For example, a direct run for bytes 4,000 to
+// 13,000 writes 4,096 to 12,288 directly, and the two ends through the page cache.
 func (r *run) write(f storage.File, content []byte, at int64) (err error) {
 	head := int(-at & (pageBytes - 1))
 	if r.direct == nil {
-		*r.window = content
+		*r.pooled = content
 	} else if len(content) >= head+pageBytes {
 		end := head + (len(content)-head)&^(pageBytes-1)
 		if _, err = f.WriteAt(content[:head], at); err == nil {
@@ -64,9 +74,10 @@ func (r *run) write(f storage.File, content []byte, at int64) (err error) {
 	return err
 }
 
+// release returns the run's memory for reuse.
 func (r *run) release() {
 	if r.direct == nil {
-		windows.Put(r.window)
+		bufferPool.Put(r.pooled)
 		return
 	}
 	select {

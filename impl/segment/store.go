@@ -11,16 +11,21 @@ import (
 
 // Span is one segment as a checkpoint describes it.
 type Span struct {
-	// Start is the offset of the first message, and Next the offset after the last.
-	Start, Next uint64
-	Bytes       int64
-	// Timestamp is that of the last batch.
+	// Start is the offset of the first message.
+	Start uint64
+	// Next is the offset after the last message.
+	Next uint64
+	// Bytes is the size of the segment.
+	Bytes int64
+	// Timestamp is the timestamp of the last batch.
 	Timestamp uint64
 }
 
 // Layout describes the segments of a checkpoint, oldest first.
 type Layout struct {
-	Mark  Mark
+	// Mark says where the segments begin and end.
+	Mark Mark
+	// Spans has one entry for each segment.
 	Spans []Span
 }
 
@@ -42,22 +47,28 @@ type Store struct {
 	// fetch them. Set it only if an executed op survives every crash of the group.
 	Keep bool
 
-	// unsynced is that of each log which the store has had.
-	unsynced unsynced
+	// unsynced holds files open until their sync. It is shared by the successive logs of the store.
+	unsynced unsyncedFiles
 
-	log  *Log
+	// log is the writer's log. Open and Install replace it.
+	log *Log
+	// view is the reader's copy of log, which publish replaces after each change.
 	view atomic.Pointer[Log]
 
 	// fetched is the progress of a state transfer, by the start of each segment. It outlives a
 	// change of the target, because a later checkpoint only extends the segments of an earlier one.
 	fetched map[uint64]*prefix
-	// distrust makes a transfer ignore the local files, which belong to another history.
-	distrust bool
-	// installed reports that log is that of a transferred checkpoint which Open has not seen yet.
+	// ignoreLocal makes a transfer ignore the local files, because they belong to another history. A
+	// successful Install resets it.
+	ignoreLocal bool
+	// installed is set by Install and reset by the next Open, which then need not read the files.
 	installed atomic.Bool
 
-	scrubbed *prefix
-	damaged  []*prefix
+	// scrubProgress is the verified part of the segment that is being scrubbed. It is nil between
+	// passes.
+	scrubProgress *prefix
+	// repairs has the verified part of each damaged segment, in the order of repair.
+	repairs []*prefix
 }
 
 // NewStore returns a store without messages. It leaves the directory as it is.
@@ -68,13 +79,15 @@ func NewStore(disk storage.Disk, config Config) *Store {
 	return s
 }
 
-// LimitFiles bounds the files that stay open between a write and its sync. spare counts how many
-// more may, and stores can share it. Beyond it a file is synced after each write. Call it first.
+// LimitFiles limits the files that stay open between a write and its sync. spare is the number of
+// further files that may be held open, and several stores can share it. At zero, a file is synced
+// after each write. Call LimitFiles before any other method.
 func (s *Store) LimitFiles(spare *atomic.Int64) { s.unsynced.spare = spare }
 
 // View returns the log as the last completed call has left it. It is for reading only.
 func (s *Store) View() *Log { return s.view.Load() }
 
+// publish gives the reader a copy of the log's current state.
 func (s *Store) publish() {
 	view := &Log{disk: s.log.disk, config: s.log.config, mark: s.log.mark}
 	copies := make([]segment, len(s.log.segments))
@@ -112,8 +125,8 @@ func (s *Store) Update(change func(*Log) error) error {
 		err = s.log.poison(closed)
 	}
 	for _, one := range s.log.segments {
-		if one.lost {
-			s.suspect(newPrefix(one.start))
+		if one.damaged {
+			s.queueRepair(newPrefix(one.start))
 		}
 	}
 	s.publish()
@@ -140,39 +153,41 @@ func (s *Store) ReadImage(layout Layout, at int64, limit int) ([]byte, error) {
 // first position that is not here yet, and whether another replica must supply it.
 //
 // Fetch writes only verified batches, at the place where this replica would write the same bytes
-// itself. The checkpoint in force therefore stays complete (R21).
+// itself. The current checkpoint therefore stays complete (R21).
 //
-// Errors: [*ImageError]; storage.ErrFull, after which it may be called again; the disk's.
+// Errors: [*ImageError]; storage.ErrFull, after which it may be called again; disk errors.
 func (s *Store) Fetch(layout Layout, at int64, data []byte) (next int64, lacks bool, err error) {
 	for _, span := range layout.Spans {
 		p := s.prefixOf(span)
-		if p.covered < span.Bytes {
-			if at != next+p.wanted() {
+		if p.size < span.Bytes {
+			if at != next+p.nextWanted() {
 				data = nil
 			}
 			lacks, err = p.advance(s.log, span.Bytes, data)
 			var wrong *ImageError
 			if errors.As(err, &wrong) && wrong.Reason == Unchained {
-				s.fetched, s.distrust = map[uint64]*prefix{}, true
+				s.fetched, s.ignoreLocal = map[uint64]*prefix{}, true
 			}
-			return next + p.wanted(), lacks, err
+			return next + p.nextWanted(), lacks, err
 		}
 		next += span.Bytes
 	}
 	return next, false, nil
 }
 
+// prefixOf returns the progress of a transfer in one segment. A new prefix begins with what the
+// local log already has of that segment, if that can be trusted.
 func (s *Store) prefixOf(span Span) *prefix {
 	p := s.fetched[span.Start]
-	if p != nil && p.wanted() <= span.Bytes {
+	if p != nil && p.nextWanted() <= span.Bytes {
 		return p
 	}
 	p = newPrefix(span.Start)
-	p.remote, p.rewrite = s.distrust, true
-	if own := s.log.segmentAt(span.Start); own != nil && !own.lost && !s.distrust &&
-		own.covered <= span.Bytes {
+	p.ignoreLocal, p.rewrite = s.ignoreLocal, true
+	if own := s.log.segmentAt(span.Start); own != nil && !own.damaged && !s.ignoreLocal &&
+		own.size <= span.Bytes {
 		p.extent, p.dirty = own.extent, own.dirty
-		p.places = slices.Clip(p.places)
+		p.entries = slices.Clip(p.entries)
 	}
 	s.fetched[span.Start] = p
 	return p
@@ -181,20 +196,21 @@ func (s *Store) prefixOf(span Span) *prefix {
 // Install syncs the image that Fetch has completed and makes it the log. The files that it no
 // longer needs stay until the log is trimmed.
 //
-// Errors: [*ImageError], with the log unchanged; the disk's.
+// Errors: [*ImageError], with the log unchanged; disk errors.
 func (s *Store) Install(layout Layout) error {
 	next := &Log{disk: s.log.disk, config: s.log.config, mark: layout.Mark, unsynced: &s.unsynced}
 	after := layout.Mark.Chain
 	for _, span := range slices.Backward(layout.Spans) {
 		p := s.prefixOf(span)
-		if p.covered != span.Bytes {
-			return &ImageError{p.covered, Short}
+		if p.size != span.Bytes {
+			return &ImageError{p.size, Short}
 		}
-		if p.after != after || p.next != span.Next {
-			s.fetched, s.distrust = map[uint64]*prefix{}, true
-			return &ImageError{p.covered, Forked}
+		if p.chainAfter != after || p.next != span.Next {
+			s.fetched, s.ignoreLocal = map[uint64]*prefix{}, true
+			return &ImageError{p.size, Forked}
 		}
-		next.segments, after = append(next.segments, &segment{extent: p.extent, dirty: p.dirty}), p.before
+		next.segments = append(next.segments, &segment{extent: p.extent, dirty: p.dirty})
+		after = p.chainBefore
 	}
 	slices.Reverse(next.segments)
 	if err := errors.Join(next.Sync(), next.closeFiles()); err != nil {
@@ -206,12 +222,12 @@ func (s *Store) Install(layout Layout) error {
 			next.released = append(next.released, own)
 		}
 	}
-	for _, start := range slices.Sorted(maps.Keys(s.fetched)) { // Of earlier targets.
+	for _, start := range slices.Sorted(maps.Keys(s.fetched)) { // Fetched for an earlier target.
 		if start < next.mark.Start {
 			next.released = append(next.released, &segment{extent: s.fetched[start].extent})
 		}
 	}
-	s.log, s.distrust = next, false
+	s.log, s.ignoreLocal = next, false
 	clear(s.fetched)
 	s.publish()
 	s.installed.Store(true)

@@ -8,83 +8,96 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A walk reads so much at once, unless a batch is larger: little at first, since many want one
-// batch only, and then more and more.
+// A walk reads ahead. It begins with little, because many readers want only one batch, and reads
+// four times as much each time.
 const (
+	// windowFirstBytes is the size of the first read, unless the batch is larger.
 	windowFirstBytes = 16 << 10
-	windowBytes      = 256 << 10
+	// windowBytes is the size at which the reads stop growing.
+	windowBytes = 256 << 10
 )
 
-// walker reads the batches of a segment file one after the other and verifies each: its
-// checksum, its group, and that it continues the one before it.
+// walker reads the batches of a segment file in order. It verifies each batch's checksum and group,
+// and that the batch continues the previous one.
 type walker struct {
-	file  io.ReaderAt
+	// file is the source of the bytes.
+	file io.ReaderAt
+	// group is the group that every batch must belong to.
 	group wire.GroupID
-	// intact is that of [Log.FromChecked], or nil.
+	// intact may accept a batch without its checksum, as in [Log.FromChecked]. It may be nil.
 	intact func(Batch) bool
-	// at is the position of the next batch, end where the walk ends.
-	at, end int64
-	// offset is the one expected next, chain and timestamp those of the batch before. Where
-	// a walk begins in the middle the chain is not known.
-	offset    uint64
-	chain     wire.Checksum
-	chained   bool
+	// at is the position of the next batch.
+	at int64
+	// end is the position at which the walk ends.
+	end int64
+	// offset is the offset that the next batch must have.
+	offset uint64
+	// chain is the checksum of the previous batch.
+	chain wire.Checksum
+	// chainKnown is false until the first batch if the walk began without that checksum.
+	chainKnown bool
+	// timestamp is the least timestamp that the next batch may have.
 	timestamp uint64
-	op        wire.Op
+	// op is the least op that the next batch may have.
+	op wire.Op
 
-	window   []byte
+	// window is the bytes that were read last.
+	window []byte
+	// windowAt is their position in the file.
 	windowAt int64
-	// ahead is how much was read at once the last time.
-	ahead int64
-	bytes int64 // Read so far.
+	// readAhead is how much the last read asked for, unless its batch was larger.
+	readAhead int64
+	// bytesRead is the total size of all reads.
+	bytesRead int64
 }
 
-// done says whether the walk has reached its end.
+// done reports whether the walk has reached its end.
 func (w *walker) done() bool { return w.at >= w.end }
 
-// next returns the next batch, or the reason for which there is none. The body is valid until
-// the next call. Errors are the disk's.
-func (w *walker) next() (Batch, link, Reason, error) {
+// next returns the next batch, or the reason why there is none. The body is valid until the next
+// call. An error is a disk error.
+func (w *walker) next() (Batch, chainLink, Reason, error) {
 	header, err := w.load(BatchHeaderBytes)
 	if err != nil || header == nil {
-		return Batch{}, link{}, Short, err
+		return Batch{}, chainLink{}, Short, err
 	}
-	size := sizeOf(header)
+	size := declaredSize(header)
 	if size == 0 {
-		return Batch{}, link{}, Damaged, nil
+		return Batch{}, chainLink{}, Damaged, nil
 	}
 	whole, err := w.load(size)
 	if err != nil || whole == nil {
-		return Batch{}, link{}, Short, err
+		return Batch{}, chainLink{}, Short, err
 	}
 	b, l, reason := decodeChecked(whole, w.intact)
 	if reason == 0 {
-		reason = w.place(b, l)
+		reason = w.checkContinuity(b, l)
 	}
 	if reason != 0 {
-		return Batch{}, link{}, reason, nil
+		return Batch{}, chainLink{}, reason, nil
 	}
 	w.at += size
-	w.offset, w.timestamp, w.op, w.chain, w.chained = b.next(), b.Timestamp, b.Op, l.after, true
+	w.offset, w.timestamp, w.op = b.nextOffset(), b.Timestamp, b.Op
+	w.chain, w.chainKnown = l.checksum, true
 	return b, l, 0, nil
 }
 
 // raw returns the bytes of the batch that began at a position and was returned last.
 func (w *walker) raw(at int64) []byte { return w.window[at-w.windowAt : w.at-w.windowAt] }
 
-// place says whether a batch that verifies belongs here.
-func (w *walker) place(b Batch, l link) Reason {
+// checkContinuity returns the reason why an intact batch cannot come next, or zero if it can.
+func (w *walker) checkContinuity(b Batch, l chainLink) Reason {
 	switch {
 	case l.group != w.group:
 		return Foreign
 	case b.Offset != w.offset, b.Timestamp < w.timestamp, b.Op < w.op,
-		w.chained && l.before != w.chain:
+		w.chainKnown && l.previous != w.chain:
 		return Unchained
 	}
 	return 0
 }
 
-// load returns so many bytes from the position on, nil if the walk's end comes before.
+// load returns n bytes from the current position, or nil if the walk or the file ends before that.
 func (w *walker) load(n int64) ([]byte, error) {
 	if w.at+n > w.end {
 		return nil, nil
@@ -93,15 +106,15 @@ func (w *walker) load(n int64) ([]byte, error) {
 	if from >= 0 && from+n <= int64(len(w.window)) {
 		return w.window[from:][:n], nil
 	}
-	w.ahead = min(max(windowFirstBytes, 4*w.ahead), windowBytes)
-	size := min(max(n, w.ahead), w.end-w.at)
+	w.readAhead = min(max(windowFirstBytes, 4*w.readAhead), windowBytes)
+	size := min(max(n, w.readAhead), w.end-w.at)
 	w.window = slices.Grow(w.window[:0], int(size))[:size]
 	w.windowAt = w.at
 	read, err := w.file.ReadAt(w.window, w.at)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	w.bytes += int64(read)
+	w.bytesRead += int64(read)
 	w.window = w.window[:read]
 	if int64(read) < n {
 		return nil, nil

@@ -9,16 +9,17 @@ import (
 )
 
 // discard notes a range that is not adopted.
-func (o *opening) discard(name string, offset, bytes int64, reason Reason) {
+func (o *opener) discard(name string, offset, bytes int64, reason Reason) {
 	o.report.Discarded = append(o.report.Discarded, Discard{o.path(name), offset, bytes, reason})
 }
 
-// judge says of a segment file that the mark does not cover why it goes.
-func (o *opening) judge(start uint64) (err error) {
+// classifyFile schedules the removal of a segment file that the mark does not cover, and reports
+// why. With keepTail, a file after the mark stays.
+func (o *opener) classifyFile(start uint64) (err error) {
 	if slices.ContainsFunc(o.segments, func(s *segment) bool { return s.start == start }) {
 		return nil
 	}
-	if o.keep && start >= o.mark.Next {
+	if o.keepTail && start >= o.mark.Next {
 		return nil
 	}
 	o.stale = append(o.stale, start)
@@ -35,14 +36,15 @@ func (o *opening) judge(start uint64) (err error) {
 		o.discard(logName(start), 0, size, Released)
 		return nil
 	}
-	return o.judgeTail(f, start, 0, size)
+	return o.classifyTail(f, start, 0, size)
 }
 
-// judgeTail says of the bytes behind the mark which of them verify.
-func (o *opening) judgeTail(f storage.File, start uint64, from, size int64) error {
+// classifyTail reports the bytes of a file after the mark: intact batches as AboveCheckpoint, and
+// the rest as TornTail.
+func (o *opener) classifyTail(f storage.File, start uint64, from, size int64) error {
 	w := &walker{file: f, group: o.config.Group, at: from, end: size, offset: start}
 	if from > 0 {
-		w.offset, w.chain, w.chained = o.mark.Next, o.mark.Chain, true
+		w.offset, w.chain, w.chainKnown = o.mark.Next, o.mark.Chain, true
 	}
 	for !w.done() {
 		_, _, reason, err := w.next()
@@ -62,21 +64,21 @@ func (o *opening) judgeTail(f storage.File, start uint64, from, size int64) erro
 	return nil
 }
 
-// settle makes the disk agree with what was adopted: files that the mark does not cover go,
-// the last segment ends where the mark ends, indexes that were of no use are written anew.
-func (o *opening) settle() error {
+// applyChanges makes the directory match the mark. It removes the files that the mark does not
+// cover, rebuilds unusable indexes, and truncates the last segment.
+func (o *opener) applyChanges() error {
 	for _, start := range slices.Backward(o.stale) {
 		if err := o.drop(start); err != nil {
 			return err
 		}
 	}
-	for _, s := range o.renew {
+	for _, s := range o.reindex {
 		if err := o.writeIndex(s); err != nil {
 			return err
 		}
 	}
-	if n := len(o.segments); n > 0 && !o.keep {
-		if err := o.cut(o.segments[n-1]); err != nil {
+	if n := len(o.segments); n > 0 && !o.keepTail {
+		if err := o.truncateToMark(o.segments[n-1]); err != nil {
 			return err
 		}
 	}
@@ -85,23 +87,23 @@ func (o *opening) settle() error {
 			return err
 		}
 	}
-	if len(o.stale)+len(o.renew)+len(o.incoming) > 0 {
+	if len(o.stale)+len(o.reindex)+len(o.incoming) > 0 {
 		return o.disk.SyncDir(o.config.Directory)
 	}
 	return nil
 }
 
-// cut ends the last segment where the mark ends. What a crash left behind it must not become
-// the continuation of something else.
-func (o *opening) cut(s *segment) error {
+// truncateToMark ends the last segment where the mark ends. Otherwise the leftovers of a crash
+// could later appear to continue other batches.
+func (o *opener) truncateToMark(s *segment) error {
 	if err := o.reopen(s); err != nil {
 		return err
 	}
 	size, err := s.file.Size()
-	if err != nil || size <= s.covered {
+	if err != nil || size <= s.size {
 		return err
 	}
-	if err := s.file.Truncate(s.covered); err != nil {
+	if err := s.file.Truncate(s.size); err != nil {
 		return err
 	}
 	return s.file.Sync()

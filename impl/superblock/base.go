@@ -11,21 +11,25 @@ import (
 )
 
 const (
-	// headGroupsMax is how many groups the two copies hold themselves. Further ones are in a base.
+	// headGroupsMax is how many groups the two copies hold themselves. Further groups are in a base.
+	// It limits an ordinary update to 18 KiB for each copy.
 	headGroupsMax = 256
-	basePrefix    = "superblock.base-"
+	// basePrefix begins the names of the files of a base.
+	basePrefix = "superblock.base-"
 )
 
-// head is what each of the two copies holds: the name of a base, or 0, and the groups that have
-// changed since that base.
+// head is the content of each of the two copies. Without a base, its record has all groups. With a
+// base, it has only the groups that have changed since the base was written.
 type head struct {
 	Record
+	// base identifies the base, and is 0 if there is none.
 	base uint64
 }
 
-// baseOf returns the name of a base with this content. It is never 0.
-func baseOf(content []byte) uint64 { return wire.ChecksumOf(content).Lo | 1 }
+// baseID derives the identity of a base from its content. It is never 0.
+func baseID(content []byte) uint64 { return wire.ChecksumOf(content).Lo | 1 }
 
+// baseFiles returns the paths of the two copies of a base.
 func baseFiles(directory string, base uint64) [2]string {
 	name := path.Join(directory, fmt.Sprintf("%s%016x", basePrefix, base))
 	return [2]string{name + ".a", name + ".b"}
@@ -44,21 +48,22 @@ func overlay(groups, changes []GroupState) []GroupState {
 	return groups
 }
 
-// resolve adds the groups of its base to a copy. A copy without an intact base is damaged.
-func (c *copyOf) resolve(disk storage.Disk, directory string) error {
+// loadBase completes the record of a copy with the groups of its base. If neither file of the base
+// is intact, it marks the copy as damaged.
+func (c *fileCopy) loadBase(disk storage.Disk, directory string) error {
 	c.record = c.head.Record
-	if !c.good() || c.head.base == 0 {
+	if !c.valid() || c.head.base == 0 {
 		return nil
 	}
 	files := baseFiles(directory, c.head.base)
 	for i, name := range files {
-		base, err := readCopy(disk, name, &copyOf{})
+		base, err := readCopy(disk, name, &fileCopy{})
 		if err != nil {
 			return err
 		}
-		if base.good() && baseOf(base.content) == c.head.base {
+		if base.valid() && baseID(base.content) == c.head.base {
 			c.record.Groups = overlay(base.head.Groups, c.head.Groups)
-			c.base, c.baseFiles = base.content, []string{files[1-i], name}
+			c.baseContent, c.baseFiles = base.content, []string{files[1-i], name}
 			return nil
 		}
 	}
@@ -66,8 +71,12 @@ func (c *copyOf) resolve(disk storage.Disk, directory string) error {
 	return nil
 }
 
-// nextHead returns the head for a record. If the changes do not fit into the present head, or are
-// not given, it first writes both copies of a new base.
+// nextHead returns the head for the record next, which differs from the current record by changes.
+// It first writes both files of a new base if the changes do not fit into the current head, or if
+// none are given, as when groups are dropped.
+//
+// For example, with 1,000 groups in the base and 255 in the head, a change to one more group only
+// rewrites the head. A change to yet another writes a new base, and leaves the head empty.
 func (s *Store) nextHead(next Record, changes []GroupState) (head, error) {
 	h := head{Record: next}
 	if len(next.Groups) <= headGroupsMax {
@@ -78,12 +87,12 @@ func (s *Store) nextHead(next Record, changes []GroupState) (head, error) {
 		return h, nil
 	}
 	content := next.encode()
-	h.Groups, h.base = nil, baseOf(content)
+	h.Groups, h.base = nil, baseID(content)
 	files := baseFiles(s.directory, h.base)
 	return h, s.replaceFiles(content, files[:]...)
 }
 
-// removeBases removes the bases that the present head does not name.
+// removeBases removes the bases that the current head does not refer to.
 func (s *Store) removeBases() error {
 	names, err := s.disk.List(s.directory)
 	kept := baseFiles(s.directory, s.head.base)

@@ -17,31 +17,36 @@ import (
 
 // The names of the files, in the store's directory.
 const (
-	FileA         = "superblock.a"
-	FileB         = "superblock.b"
+	// FileA is the copy that an update replaces first.
+	FileA = "superblock.a"
+	// FileB is the copy that an update replaces second.
+	FileB = "superblock.b"
+	// fileTemporary is a copy while it is written.
 	fileTemporary = "superblock.tmp"
 	// FileLock is the empty file that a process locks before it formats or serves the directory.
 	FileLock = "lock"
 )
 
-// Outcome is what a directory says of its superblock: [Empty], [Present] or [Unreadable].
-// A lost superblock that counts as an empty one makes a replica forget its votes, so there
-// is no fourth value and no default (R16).
+// Outcome is the result of reading a superblock: [Empty], [Present] or [Unreadable]. A replica that
+// took a lost superblock for an empty one would forget its votes, so callers must handle all three
+// cases, and none is a default (R16).
 //
 //sumtype:decl
 type Outcome interface{ isOutcome() }
 
-// Empty says that nothing was ever written here. A fresh start.
+// Empty means that nothing was ever written to the directory.
 type Empty struct{}
 
-// Present has the newest complete record, or one that an update had begun to write.
+// Present holds the newest valid record. An update that a crash interrupted may have written it.
 type Present struct{ Record Record }
 
-// Unreadable says that something was written here that cannot be trusted. Booting is refused.
+// Unreadable means that the directory has been used, but has no superblock that can be trusted. The
+// node must refuse to boot.
 type Unreadable struct {
-	// Version is what the file says of itself; 0 if it does not say it.
+	// Version is the format version in the file, or 0 if the file has none.
 	Version uint16
-	Why     Why
+	// Why says what is wrong.
+	Why Why
 	// File is the path of the file, or of the directory for WhyMissing.
 	File string
 }
@@ -72,20 +77,21 @@ type Why uint8
 
 // The reasons.
 const (
-	// WhyMissing: no file of a superblock, in a directory that is not empty.
+	// WhyMissing means that the directory has files, but neither copy of the superblock.
 	WhyMissing Why = iota + 1
-	// WhyEmptyFile: a file without content, which no crash leaves behind.
+	// WhyEmptyFile means that the file has no content. No crash can cause this.
 	WhyEmptyFile
-	// WhyForeign: a file of something else: it does not begin as ours do. A rotten first sector of
-	// one of ours looks the same; what is to be done is the same too.
+	// WhyForeign means that the file does not begin with the magic. A superblock whose first sector is
+	// corrupt looks the same, and has the same remedy.
 	WhyForeign
-	// WhyOtherVersion: a record of another version of the format.
+	// WhyOtherVersion means that the record has a format version that this build cannot read.
 	WhyOtherVersion
-	// WhyDamaged: the checksum does not match, or the file is cut off before it has one.
+	// WhyDamaged means that the checksum does not match, that the file ends before its checksum, or
+	// that its base is lost.
 	WhyDamaged
-	// WhyInvalid: the checksum matches bytes that this package never writes.
+	// WhyInvalid means that the checksum matches, but this package never writes such bytes.
 	WhyInvalid
-	// WhyConflict: two records of one sequence that differ.
+	// WhyConflict means that the two copies have the same sequence number but different contents.
 	WhyConflict
 )
 
@@ -102,27 +108,37 @@ var whyNames = [...]string{
 // String returns the name in snake_case, fit for a metric's label.
 func (w Why) String() string { return lists.Name(whyNames[:], w, "why") }
 
-// copyOf is one of the two files.
-type copyOf struct {
-	file    string
+// fileCopy is what was read from one of the two copies, or from a file of a base.
+type fileCopy struct {
+	// file is the path.
+	file string
+	// missing is set if the file does not exist.
 	missing bool
+	// content is the bytes of the file.
 	content []byte
-	head    head
+	// head is the decoded content.
+	head head
+	// version is the format version in the file, or 0 if it has none.
 	version uint16
-	why     Why // Zero if the record is good.
-	// record includes the groups of the base, whose content and files follow, an intact file last.
-	record    Record
-	base      []byte
+	// why says what is wrong with the file, and is zero if nothing is.
+	why Why
+	// record is the head together with the groups of its base.
+	record Record
+	// baseContent is the content of the base, or nil without a base.
+	baseContent []byte
+	// baseFiles has the paths of the base's two files. The last one is known to be intact, so
+	// rewriting them in this order always leaves one intact.
 	baseFiles []string
 }
 
-func (c copyOf) good() bool { return !c.missing && c.why == 0 }
+func (c fileCopy) valid() bool { return !c.missing && c.why == 0 }
 
-// Read says what a directory holds. It changes nothing. In beside are directories of the
-// same owner, the WAL's say: a superblock counts as never written only where these hold
-// nothing either.
+// Read reads the superblock of a directory, and changes nothing.
 //
-// Errors are the disk's: a directory that cannot be read says nothing.
+// beside lists the node's other directories, such as the WAL's. The outcome is [Empty] only if
+// those are empty too, because a file in one of them shows that a superblock was lost.
+//
+// Errors: disk errors. A directory that cannot be read has no outcome.
 //
 // Source: R16; spec/JournalBoot.tla Outcome, with Mirror.
 func Read(disk storage.Disk, directory string, beside ...string) (Outcome, error) {
@@ -133,28 +149,29 @@ func Read(disk storage.Disk, directory string, beside ...string) (Outcome, error
 	return outcome, nil
 }
 
-func read(disk storage.Disk, directory string, beside []string) (Outcome, [2]copyOf, error) {
-	var copies [2]copyOf
+// read is Read, and also returns the two copies.
+func read(disk storage.Disk, directory string, beside []string) (Outcome, [2]fileCopy, error) {
+	var copies [2]fileCopy
 	for i, name := range []string{FileA, FileB} {
 		var err error
 		if copies[i], err = readCopy(disk, path.Join(directory, name), &copies[0]); err != nil {
 			return nil, copies, err
 		}
-		if err := copies[i].resolve(disk, directory); err != nil {
+		if err := copies[i].loadBase(disk, directory); err != nil {
 			return nil, copies, err
 		}
 	}
 	if copies[0].missing && copies[1].missing {
-		return absent(disk, directory, beside, copies)
+		return classifyMissing(disk, directory, beside, copies)
 	}
-	return judge(copies), copies, nil
+	return chooseCopy(copies), copies, nil
 }
 
-// absent tells a fresh directory from one whose superblock is gone. A temporary file is
-// what a crash leaves of the very first update.
-func absent(
-	disk storage.Disk, directory string, beside []string, copies [2]copyOf,
-) (Outcome, [2]copyOf, error) {
+// classifyMissing tells a fresh directory from one whose superblock is gone. A fresh directory may
+// have the lock file, and the temporary file that a crash in [Format] leaves.
+func classifyMissing(
+	disk storage.Disk, directory string, beside []string, copies [2]fileCopy,
+) (Outcome, [2]fileCopy, error) {
 	for _, d := range append([]string{directory}, beside...) {
 		names, err := disk.List(d)
 		if err != nil {
@@ -173,19 +190,21 @@ func absent(
 	return Empty{}, copies, nil
 }
 
-// judge says what two files amount to, of which at least one is there. Of two good ones the
-// newer counts: an update that no crash completed is as good as the one before it, since
-// nobody has spoken for either alone.
-func judge(copies [2]copyOf) Outcome {
+// chooseCopy returns the outcome for two copies, of which at least one exists.
+//
+// Of two valid copies it takes the newer. For example, a crash leaves update 8 in one copy and
+// update 7 in the other. Either is safe, because the replica has sent no message that depends on
+// update 8.
+func chooseCopy(copies [2]fileCopy) Outcome {
 	a, b := copies[0], copies[1]
 	for _, c := range copies {
-		// A newer program may have gone on from here: the other file may be older.
+		// A newer build may have made further updates, so the other copy may be out of date.
 		if !c.missing && c.why == WhyOtherVersion {
 			return Unreadable{Version: c.version, Why: c.why, File: c.file}
 		}
 	}
 	switch {
-	case a.good() && b.good():
+	case a.valid() && b.valid():
 		if a.record.Sequence == b.record.Sequence && string(a.content) != string(b.content) {
 			return Unreadable{Version: a.version, Why: WhyConflict, File: a.file}
 		}
@@ -193,9 +212,9 @@ func judge(copies [2]copyOf) Outcome {
 			return Present{b.record}
 		}
 		return Present{a.record}
-	case a.good():
+	case a.valid():
 		return Present{a.record}
-	case b.good():
+	case b.valid():
 		return Present{b.record}
 	case a.missing:
 		return Unreadable{Version: b.version, Why: b.why, File: b.file}
@@ -203,9 +222,9 @@ func judge(copies [2]copyOf) Outcome {
 	return Unreadable{Version: a.version, Why: a.why, File: a.file}
 }
 
-// readCopy reads one file. One that is longer than any record is read no further. What is
-// equal to the copy that was read before, as it mostly is, says the same.
-func readCopy(disk storage.Disk, name string, before *copyOf) (c copyOf, err error) {
+// readCopy reads and decodes one file. It stops one byte beyond the largest possible record. The
+// two copies are usually equal, so it reuses the decoding of previous if the bytes are the same.
+func readCopy(disk storage.Disk, name string, previous *fileCopy) (c fileCopy, err error) {
 	c.file = name
 	f, err := disk.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -226,8 +245,8 @@ func readCopy(disk storage.Disk, name string, before *copyOf) (c copyOf, err err
 		return c, err
 	}
 	c.content = c.content[:n]
-	if n > 0 && string(c.content) == string(before.content) {
-		c.head, c.version, c.why = before.head, before.version, before.why
+	if n > 0 && string(c.content) == string(previous.content) {
+		c.head, c.version, c.why = previous.head, previous.version, previous.why
 		return c, nil
 	}
 	c.head.Record, c.version, c.why = decode(c.content)

@@ -9,12 +9,14 @@ import (
 )
 
 const (
-	// Version is that of a record which holds all its groups, versionBased that of one with a base.
-	Version      = 1
+	// Version is the format version of a record that holds all its groups.
+	Version = 1
+	// versionBased is the format version of a record that refers to a base.
 	versionBased = 2
-	// GroupsMax bounds the groups of a record.
+	// GroupsMax limits the groups of a record, and so the 4.5 MiB that reading one can take.
 	GroupsMax = 1 << 16
 
+	// The layout of a record, as drawn in doc.go.
 	magic          = "VSSB"
 	headerBytes    = 64
 	groupBytes     = 72
@@ -27,11 +29,12 @@ const (
 	offsetReserved = 36
 	offsetBase     = 40
 	offsetChecksum = 48
-	offsetState    = 8 // In a group.
+	offsetState    = 8 // From the start of a group.
 )
 
 // GroupState is the state of the replica of one group.
 type GroupState struct {
+	// Group identifies the group.
 	Group wire.GroupID
 	VsrState
 }
@@ -40,12 +43,13 @@ type GroupState struct {
 type Record struct {
 	// Sequence counts the updates from 1.
 	Sequence uint64
-	Cluster  wire.ClusterID
-	// Groups rise by Group.
+	// Cluster is the cluster that all the groups belong to.
+	Cluster wire.ClusterID
+	// Groups is sorted by Group, without duplicates.
 	Groups []GroupState
 }
 
-// Find returns the state of a group, and whether it is there.
+// Find returns the state of a group, and whether the record has that group.
 func (r Record) Find(group wire.GroupID) (VsrState, bool) {
 	i, found := slices.BinarySearchFunc(r.Groups, group, compareGroup)
 	if !found {
@@ -64,7 +68,7 @@ func compareGroup(s GroupState, group wire.GroupID) int {
 	return 0
 }
 
-// encode returns the bytes of the record.
+// encode returns the bytes of a record without a base.
 func (r Record) encode() []byte { return head{Record: r}.encode() }
 
 func (r head) encode() []byte {
@@ -96,14 +100,14 @@ func checksum(b []byte) wire.Checksum {
 	return wire.ChecksumOf(covered)
 }
 
-// decode reads a record. Unless why is zero, version is what the bytes say of themselves,
-// 0 if they do not say it, and the record is empty.
+// decode verifies and decodes a record. If why is not zero, the record is empty. version is the
+// format version in the bytes, or 0 if they have none.
 func decode(b []byte) (r Record, version uint16, why Why) {
 	if len(b) == 0 {
 		return Record{}, 0, WhyEmptyFile
 	}
 	if len(b) < headerBytes {
-		version, why := torn(b)
+		version, why := classifyShortFile(b)
 		return Record{}, version, why
 	}
 	if string(b[:len(magic)]) != magic {
@@ -123,7 +127,7 @@ func decode(b []byte) (r Record, version uint16, why Why) {
 		state := b[at+offsetState:][:StateBytes]
 		if g.UnmarshalBinary(state) != nil || g.Cluster != r.Cluster ||
 			len(r.Groups) > 0 && r.Groups[len(r.Groups)-1].Group >= g.Group ||
-			!zero(b[at+offsetState+StateBytes:at+groupBytes]) {
+			!allZero(b[at+offsetState+StateBytes:at+groupBytes]) {
 			return Record{}, version, WhyInvalid
 		}
 		r.Groups = append(r.Groups, g)
@@ -131,10 +135,10 @@ func decode(b []byte) (r Record, version uint16, why Why) {
 	return r, version, 0
 }
 
-// torn says what is wrong with a file that is shorter than a header: it begins as ours do and is
-// cut off, or it is something else. Where the cut leaves a version, it counts as ever: a newer
-// program may have gone on from here (R16).
-func torn(b []byte) (version uint16, why Why) {
+// classifyShortFile says what is wrong with a file that is shorter than a header. It is either a
+// truncated superblock or a foreign file. An unknown version is reported even here, because a newer
+// build may have made further updates (R16).
+func classifyShortFile(b []byte) (version uint16, why Why) {
 	if n := min(len(b), len(magic)); string(b[:n]) != magic[:n] {
 		return 0, WhyForeign
 	}
@@ -148,10 +152,11 @@ func torn(b []byte) (version uint16, why Why) {
 	return version, WhyDamaged
 }
 
-// checkBytes verifies what can be said without looking at the groups.
+// checkBytes verifies the version, checksum, length and header of a record, but not its groups.
 func checkBytes(b []byte, version uint16) Why {
 	if expected := versionOf(binary.LittleEndian.Uint64(b[offsetBase:])); version != expected {
-		// A version of its own, or a damaged one? With ours in its place it may verify.
+		// The version may be unknown, or the field may be corrupt. It is corrupt if it holds a known
+		// version, or if the checksum matches once the expected version is put back.
 		ours := slices.Clone(b)
 		binary.LittleEndian.PutUint16(ours[offsetVersion:], expected)
 		if version == Version || version == versionBased || checkBytes(ours, expected) != WhyDamaged {
@@ -165,7 +170,7 @@ func checkBytes(b []byte, version uint16) Why {
 		return WhyDamaged
 	case groups > GroupsMax || len(b) != headerBytes+int(groups)*groupBytes:
 		return WhyInvalid
-	case !zero(b[offsetVersion+2 : offsetSequence]), !zero(b[offsetReserved:offsetBase]):
+	case !allZero(b[offsetVersion+2 : offsetSequence]), !allZero(b[offsetReserved:offsetBase]):
 		return WhyInvalid
 	case binary.LittleEndian.Uint64(b[offsetSequence:]) == 0:
 		return WhyInvalid
@@ -173,6 +178,6 @@ func checkBytes(b []byte, version uint16) Why {
 	return 0
 }
 
-func zero(b []byte) bool {
+func allZero(b []byte) bool {
 	return !slices.ContainsFunc(b, func(c byte) bool { return c != 0 })
 }

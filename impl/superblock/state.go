@@ -24,20 +24,24 @@ const (
 
 // VsrState is what one replica of one group must not forget.
 type VsrState struct {
-	Cluster      wire.ClusterID
-	Replica      wire.ReplicaID
+	// Cluster is the cluster that the replica belongs to.
+	Cluster wire.ClusterID
+	// Replica is the replica's number. It never changes.
+	Replica wire.ReplicaID
+	// ReplicaCount is above Replica, and never changes either.
 	ReplicaCount uint8
-	// View is the highest view that the replica has voted for or worked in, LogView the
-	// last view in which its log was decided (R1, R2).
-	View, LogView wire.View
-	// CommitMax is a lower bound of what is committed.
+	// View is the highest view that the replica has voted for or worked in (R1).
+	View wire.View
+	// LogView is the last view whose log the replica has adopted. It is at most View (R2).
+	LogView wire.View
+	// CommitMax is an op that is known to be committed. Later ops may be committed too.
 	CommitMax wire.Op
-	// Checkpoint is the op up to which a durable snapshot holds the state, with the
-	// snapshot's checksum: the pairing (R17). Zero if there is none.
+	// Checkpoint is the checkpoint reference: the op of a durable snapshot, and that snapshot's
+	// checksum (R17). It is zero if there is no checkpoint.
 	Checkpoint wire.PrepareID
 }
 
-// check returns what is wrong with the state by itself.
+// check returns an error if the fields of the state contradict each other.
 func (s VsrState) check() error {
 	switch {
 	case s.LogView > s.View:
@@ -67,8 +71,9 @@ func (s VsrState) append(b []byte) []byte {
 
 // UnmarshalBinary reads the state from exactly 58 bytes.
 //
-// Errors: another length; a state that AppendBinary cannot have been given: a log view
-// above the view, a replica beyond its count, half a checkpoint. s is unchanged then.
+// It fails, and leaves s unchanged, for another length or an invalid state: a log view above the
+// view, a replica number that is not below the count, or a checkpoint with only one of op and
+// checksum.
 func (s *VsrState) UnmarshalBinary(b []byte) error {
 	if len(b) != StateBytes {
 		return fmt.Errorf("decode state: %d bytes, expected %d", len(b), StateBytes)

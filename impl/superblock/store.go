@@ -15,20 +15,23 @@ import (
 
 // Errors of a store.
 var (
-	// ErrEmpty: there is no superblock to open; [Format] makes one.
+	// ErrEmpty means that there is no superblock to open. [Format] makes one.
 	ErrEmpty = errors.New("no superblock: expected a formatted directory")
-	// ErrFormatted: there is one already.
+	// ErrFormatted means that Format found a superblock.
 	ErrFormatted = errors.New("a superblock already exists: expected an empty directory")
-	// ErrPoisoned: an earlier write failed, and nobody knows what the disk holds. The next
-	// Open finds out.
+	// ErrPoisoned means that an earlier write failed, so the disk's content is unknown. The next Open
+	// finds out what it is.
 	ErrPoisoned = errors.New("an earlier write failed")
 )
 
-// ForeignError refuses the superblock of another cluster.
+// ForeignError reports that a superblock belongs to another cluster.
 type ForeignError struct {
+	// Directory holds the superblock.
 	Directory string
-	// Found is the cluster of the superblock, Expected ours.
-	Found, Expected wire.ClusterID
+	// Found is the cluster in the superblock.
+	Found wire.ClusterID
+	// Expected is the cluster that the caller asked for.
+	Expected wire.ClusterID
 }
 
 // Error names both clusters.
@@ -37,13 +40,16 @@ func (e *ForeignError) Error() string {
 		e.Directory, wire.Uint128(e.Found), wire.Uint128(e.Expected))
 }
 
-// RegressionError refuses a state that forgets what the superblock promises.
+// RegressionError reports an update that would take back what the superblock has promised.
 type RegressionError struct {
+	// Group is the group whose state was refused.
 	Group wire.GroupID
-	// Field is that of the VsrState: "view".
+	// Field names the field of the VsrState in snake_case, such as "log_view".
 	Field string
-	// From is durable, To was asked for.
-	From, To string
+	// From is the durable value.
+	From string
+	// To is the value that was refused.
+	To string
 }
 
 // Error names group, field and values.
@@ -54,25 +60,32 @@ func (e *RegressionError) Error() string {
 
 // Store is an open superblock. Use it from one goroutine at a time.
 type Store struct {
-	disk      storage.Disk
+	// disk holds the files.
+	disk storage.Disk
+	// directory is their directory.
 	directory string
-	record    Record
-	head      head  // What the two copies hold of the record.
-	failure   error // What poisoned the store.
+	// record is the last complete update, with all groups.
+	record Record
+	// head is the part of that record that the two copies hold.
+	head head
+	// failure is the error that poisoned the store, or nil. It is never reset.
+	failure error
 	// unmirrored is an update that reached the first copy before the disk was full, or nil.
 	unmirrored *update
 }
 
-// update is a record with the content of its copies.
+// update is a record that is being written.
 type update struct {
+	// record has all groups.
 	record Record
-	head   head
+	// head is the part of it that the two copies hold.
+	head head
 }
 
-// Format gives an empty directory its identity: a superblock without groups. A crash in
-// Format leaves the directory empty or formatted. beside is that of [Read].
+// Format writes the first superblock of an empty directory, which names the cluster and has no
+// groups. A crash leaves the directory empty or formatted. [Read] explains beside.
 //
-// Errors: ErrFormatted; [Unreadable]; the disk's. Nothing that was there is changed.
+// Errors: ErrFormatted; [Unreadable]; disk errors. No existing data is changed.
 func Format(
 	disk storage.Disk, directory string, cluster wire.ClusterID, beside ...string,
 ) (*Store, error) {
@@ -88,18 +101,20 @@ func Format(
 	case Empty:
 	}
 	s := &Store{disk: disk, directory: directory}
-	if err := s.replace(Record{Sequence: 1, Cluster: cluster}); err != nil {
+	if err := s.writeRecord(Record{Sequence: 1, Cluster: cluster}); err != nil {
 		return nil, fmt.Errorf("format superblock: %w", err)
 	}
 	return s, nil
 }
 
-// Open opens the superblock of a cluster. What it read may be in the page cache only, and
-// the last update may be half done, so it makes both copies equal and durable before it
-// returns: only after that may anybody speak for what is in it (R16).
+// Open opens the superblock of a cluster. [Read] explains beside.
 //
-// Errors: ErrEmpty, [Unreadable], [*ForeignError], with nothing changed; else the disk's,
-// with the newest record intact. beside is that of [Read].
+// What Open reads may be only in the page cache, and the last update may be half done. Open
+// therefore makes both copies equal and durable. Only then may the replica send messages that
+// depend on the record (R16).
+//
+// Errors: ErrEmpty, [Unreadable] or [*ForeignError], with nothing changed; disk errors, which leave
+// the newest record intact.
 //
 // Source: R16; spec/JournalBoot.tla Boot, whose mutant copies_left_unequal omits this.
 func Open(
@@ -122,28 +137,31 @@ func Open(
 		return nil, &ForeignError{Directory: directory, Found: record.Cluster, Expected: cluster}
 	}
 	s := &Store{disk: disk, directory: directory, record: record}
-	if err := s.settle(copies); err != nil {
+	if err := s.rewriteCopies(copies); err != nil {
 		return nil, fmt.Errorf("open superblock: %w", err)
 	}
 	return s, nil
 }
 
-// settle writes the record into both copies, first into the one that lacks it. Also where
-// both hold it already: a sync of the directory that failed in an earlier life of the
-// process leaves names in the page cache that count as clean and are not on the disk, and
-// only a new rename brings them there.
-func (s *Store) settle(copies [2]copyOf) error {
-	if !copies[1].good() || copies[1].record.Sequence < s.record.Sequence {
+// rewriteCopies writes the record into both copies. It begins with the older or damaged copy, so
+// that the newest record is intact throughout.
+//
+// It rewrites even copies that are equal. A directory sync that failed in an earlier process can
+// leave names in the page cache that are marked clean but are not on the disk. Only a new rename
+// makes them durable.
+func (s *Store) rewriteCopies(copies [2]fileCopy) error {
+	if !copies[1].valid() || copies[1].record.Sequence < s.record.Sequence {
 		copies[0], copies[1] = copies[1], copies[0]
 	}
 	newest := &copies[1]
 	s.head = newest.head
-	if err := s.replaceFiles(newest.base, newest.baseFiles...); err != nil {
+	if err := s.replaceFiles(newest.baseContent, newest.baseFiles...); err != nil {
 		return err
 	}
 	return s.replaceFiles(s.head.encode(), copies[0].file, newest.file)
 }
 
+// replaceFiles gives several files the same content, one after the other.
 func (s *Store) replaceFiles(content []byte, names ...string) error {
 	for _, name := range names {
 		if err := s.replaceFile(name, content); err != nil {
@@ -153,23 +171,26 @@ func (s *Store) replaceFiles(content []byte, names ...string) error {
 	return nil
 }
 
-// Record returns what the superblock holds. The groups are the store's: do not change them.
+// Record returns what the superblock holds. The caller must not change its groups.
 func (s *Store) Record() Record { return s.record }
 
-// Write makes the states of some groups durable, in one update for all of them; the states
-// of the others stay. A group that is new is added. It returns when both copies are
-// replaced: from then on messages may speak for the states (R1).
+// Write makes the states of some groups durable in one update. It adds groups that are new, and
+// keeps the states of the others. It returns when both copies are replaced, and the replicas may
+// then send messages that depend on the states (R1).
 //
-// Errors: [*RegressionError] if a view, log view or checkpoint would go backwards or the
-// replica would become another one; a state that is invalid by itself; more than GroupsMax
-// groups: nothing is written then. ErrPoisoned after an earlier failure. storage.ErrFull
-// leaves the record as it was, and Write may be called again; the next update may complete
-// the failed one. Any other error is the disk's; the store is poisoned, and the disk has the old
-// record or the new one.
+// Errors:
+//   - [*RegressionError] if a view, log view or checkpoint would go backwards, or the replica's
+//     number or count would change. Nothing is written then, nor for an invalid state or more than
+//     GroupsMax groups.
+//   - storage.ErrFull leaves [Store.Record] as it was, and Write may be called again. The next
+//     update may complete the failed one first.
+//   - ErrPoisoned after an earlier failure.
+//   - Any other error is a disk error. It poisons the store, and the disk has the old record or the
+//     new one.
 //
 // Source: spec/Journal.tla WriteSuperblock, MirrorSuperblock, SyncSuperblock.
 func (s *Store) Write(changes ...GroupState) error {
-	if err := s.prepare(); err != nil {
+	if err := s.readyForUpdate(); err != nil {
 		return fmt.Errorf("write superblock: %w", err)
 	}
 	next := Record{
@@ -185,18 +206,18 @@ func (s *Store) Write(changes ...GroupState) error {
 		return fmt.Errorf("write superblock: %d groups, expected at most %d",
 			len(next.Groups), GroupsMax)
 	}
-	if err := s.replace(next, changes...); err != nil {
+	if err := s.writeRecord(next, changes...); err != nil {
 		return fmt.Errorf("write superblock: %w", err)
 	}
 	return nil
 }
 
-// Drop takes groups out that exist no more and whose numbers nobody uses again, in one update:
-// what they promised is nobody's concern. Groups that are not there are passed over.
+// Drop removes deleted groups in one update, and ignores groups that the record does not have. The
+// promises of those groups are forgotten, so their numbers must never be used again.
 //
-// Errors: those of [Store.Write], with the same states.
+// Errors: as for [Store.Write].
 func (s *Store) Drop(groups ...wire.GroupID) error {
-	if err := s.prepare(); err != nil {
+	if err := s.readyForUpdate(); err != nil {
 		return fmt.Errorf("write superblock: %w", err)
 	}
 	groups = slices.Sorted(slices.Values(groups))
@@ -210,13 +231,13 @@ func (s *Store) Drop(groups ...wire.GroupID) error {
 	if len(next.Groups) == len(s.record.Groups) {
 		return nil
 	}
-	if err := s.replace(next); err != nil {
+	if err := s.writeRecord(next); err != nil {
 		return fmt.Errorf("write superblock: %w", err)
 	}
 	return nil
 }
 
-// set puts a state into the record.
+// set checks the state of a group, and adds it to the record or replaces the older state.
 func (r *Record) set(change GroupState) error {
 	if err := change.check(); err != nil {
 		return fmt.Errorf("write superblock: group %d: %w", change.Group, err)
@@ -230,15 +251,15 @@ func (r *Record) set(change GroupState) error {
 		r.Groups = slices.Insert(r.Groups, i, change)
 		return nil
 	}
-	if err := forward(r.Groups[i], change); err != nil {
+	if err := checkNoRegression(r.Groups[i], change); err != nil {
 		return err
 	}
 	r.Groups[i] = change
 	return nil
 }
 
-// forward refuses a step back.
-func forward(from, to GroupState) error {
+// checkNoRegression refuses a change of a group's state that goes backwards or changes the replica.
+func checkNoRegression(from, to GroupState) error {
 	back := func(field string, a, b any) error {
 		return &RegressionError{from.Group, field, fmt.Sprint(a), fmt.Sprint(b)}
 	}
@@ -258,9 +279,9 @@ func forward(from, to GroupState) error {
 	return nil
 }
 
-// replace writes both copies, one after the other, so that one of them is whole at every
-// moment. As long as the first is not touched a failure leaves everything as it was.
-func (s *Store) replace(next Record, changes ...GroupState) error {
+// writeRecord replaces both copies, one after the other, so that one of them is intact at every
+// moment. A failure before the first copy is replaced leaves the old record.
+func (s *Store) writeRecord(next Record, changes ...GroupState) error {
 	h, err := s.nextHead(next, changes)
 	if err != nil {
 		if !errors.Is(err, storage.ErrFull) {
@@ -275,9 +296,9 @@ func (s *Store) replace(next Record, changes ...GroupState) error {
 	return s.mirror()
 }
 
-// prepare returns the error that prevents an update. It first completes one that is half done,
-// because the first copy must not be touched while the second is older.
-func (s *Store) prepare() error {
+// readyForUpdate returns the error that prevents an update, if any. It first completes an update
+// that is half done, because the first copy must not be touched while the second is older.
+func (s *Store) readyForUpdate() error {
 	switch {
 	case s.failure != nil:
 		return fmt.Errorf("%w: %w", ErrPoisoned, s.failure)
@@ -310,8 +331,8 @@ func (s *Store) replaceCopy(name string, h head) error {
 	return err
 }
 
-// replaceFile gives a file new content in one step: a crash leaves the old or the new.
-// After ErrFull it has the old.
+// replaceFile replaces a file atomically and durably: a crash leaves the old content or the new.
+// After ErrFull the file has the old content.
 func (s *Store) replaceFile(name string, content []byte) error {
 	temporary := path.Join(s.directory, fileTemporary)
 	if err := s.disk.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -329,6 +350,7 @@ func (s *Store) replaceFile(name string, content []byte) error {
 	return s.disk.SyncDir(s.directory)
 }
 
+// writeFile creates a file and syncs its content, but not its name.
 func (s *Store) writeFile(name string, content []byte) (err error) {
 	f, err := s.disk.Create(name)
 	if err != nil {

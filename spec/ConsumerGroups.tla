@@ -262,7 +262,7 @@ RestartReplica ==
     /\ UNCHANGED <<log, checkpoint, ended, ids, dealt>>
 
 \* Poll(c, p): c gets messages of p, by what its node has executed.
-\* Go: model/consumergroups use; impl/broker Session.delivers.
+\* Go: model/consumergroups use; impl/broker Session.tryRecordPoll.
 Poll(c, p) ==
     LET g == group[Home(c)]
     IN /\ Handovers /\ <<c, p>> \notin g.polled
@@ -272,7 +272,7 @@ Poll(c, p) ==
        /\ UNCHANGED <<log, commit_min, table, checkpoint, restarts, ended, ids, dealt>>
 
 \* CommitOffset(c, p): c stores the offset of what it has polled.
-\* Go: model/consumergroups use; impl/broker Session.stored.
+\* Go: model/consumergroups use; impl/broker Session.recordStoredOffset.
 CommitOffset(c, p) ==
     /\ Handovers /\ <<c, p>> \in group[Home(c)].polled
     /\ group' = [group EXCEPT ![Home(c)].polled = @ \ {<<c, p>>}]

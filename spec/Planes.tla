@@ -149,7 +149,7 @@ ChangeView(n) ==
     /\ UNCHANGED <<metadata, nodes, floor, purged, fence>>
 
 \* ConfirmFloor(n): a new primary reads the metadata's head before it serves.
-\* Go: model/planes confirmFloor; impl/broker Session.catchUp.
+\* Go: model/planes confirmFloor; impl/broker Session.handleStale.
 ConfirmFloor(n) ==
     /\ n \in leading \ confirmed
     /\ confirmed' = confirmed \cup {n} /\ floor' = [floor EXCEPT ![n] = head]
@@ -157,7 +157,7 @@ ConfirmFloor(n) ==
 
 \* CommitOwnOp: the primary commits an op of its view: the next purge, if one is owed. No other
 \* log is eligible from then on.
-\* Go: model/planes commitOwnOp; impl/broker Group.meets.
+\* Go: model/planes commitOwnOp; impl/broker Group.enforce.
 CommitOwnOp ==
     /\ CanCommit(primary) /\ (purged < Purges(head) \/ eligible # {primary})
     /\ purged' = (IF purged < Purges(head) THEN purged + 1 ELSE purged)
@@ -175,7 +175,7 @@ FenceNode(n) ==
     /\ UNCHANGED <<metadata, nodes, group, confirmed, purged, anchored, request>>
 
 \* FencePrimary: the present primary raises its floor, in a view that has committed an op.
-\* Go: model/planes fencePrimary; impl/broker Session.anchor.
+\* Go: model/planes fencePrimary; impl/broker Session.fencePartition.
 FencePrimary ==
     /\ acknowledged < head /\ deletion = 0
     /\ CanCommit(primary) /\ primary \in confirmed
@@ -207,7 +207,7 @@ RouteRequest(n) ==
     /\ UNCHANGED <<metadata, nodes, floor, group, confirmed, purged, fence>>
 
 \* TakeRequest(n): a node that believes it leads puts the request into its log.
-\* Go: model/planes takeRequest; impl/broker Group.admits.
+\* Go: model/planes takeRequest; impl/broker Group.admit.
 Admits(n) ==
     /\ request.phase = "routed" /\ n \in confirmed /\ n \in Running
     /\ request.stamp >= Max(floor[n], executed[n]) \/ Bug("stamp_unchecked")

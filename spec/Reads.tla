@@ -323,7 +323,7 @@ ReceiveRead(p) ==
   /\ UNCHANGED <<replicaVars, viewNetwork, clock, ghosts>>
 
 \* AskIndex(r, p): backup r, of whatever view and status, asks p for the index of a read.
-\* Go: model/reads askIndex; impl/broker metadataCopy.reach (after readStrictly of CodePing).
+\* Go: model/reads askIndex; impl/broker metadataCopy.waitFor (after Session.synchronize).
 Indexed(r, v, index) ==
   [GivenUp EXCEPT !.label = "indexed", !.at = r, !.view = v, !.index = index,
                   !.floor = acknowledged, !.seen = Seen]

@@ -23,6 +23,7 @@ const (
 	// codeToken asks for the owner of a token's digest.
 	codeToken protocol.Code = 0x4000_0111
 
+	// credentialsFixedBytes is the size of the id and the reason together.
 	credentialsFixedBytes = 5
 )
 
@@ -37,15 +38,15 @@ func (s *Session) authenticate(ctx context.Context, given protocol.Credentials) 
 		digest := credentials.DigestOf(given.Token)
 		code, key = codeToken, digest[:]
 	}
-	reply := s.readStrictly(ctx, c.group, code, key)
+	reply := s.readLinearizably(ctx, c.group, code, key)
 	if reply.Status != 0 || len(reply.Body) < credentialsFixedBytes {
 		return 0, 0, errBehind
 	}
 	if code == codeUser {
-		from, hash := originOf(s.link.address, given.User), reply.Body[credentialsFixedBytes:]
-		right, err := c.verify(ctx, from, string(hash), given.Password)
+		from, hash := originOf(s.conn.address, given.User), reply.Body[credentialsFixedBytes:]
+		right, err := c.verifyPassword(ctx, from, string(hash), given.Password)
 		if errors.Is(err, errThrottled) {
-			s.broker.config.Log.Warn("login throttled after failures", "address", s.link.address,
+			s.broker.config.Log.Warn("login throttled after failures", "address", s.conn.address,
 				"user", given.User)
 		}
 		if err != nil || !right {
@@ -78,14 +79,15 @@ func (c *metadataCopy) credentials(code protocol.Code, key []byte) ([]byte, prot
 	return append(answer, found.Hash...), protocol.StatusOK
 }
 
-// verify compares a password with a hash. Hashing takes much memory, so only a few run at once.
+// verifyPassword compares a password with a hash. Hashing takes much memory, so only Config.Hashes
+// run at once. A recently verified password is found in a cache, and needs no hashing.
 //
 // Errors: the context ends; errThrottled, after a pause.
-func (c *metadataCopy) verify(
+func (c *metadataCopy) verifyPassword(
 	ctx context.Context, from origin, hash, password string,
 ) (bool, error) {
 	t, now := &c.throttle, func() time.Time { return time.UnixMicro(int64(c.clock.Now())) }
-	if t.allows(from, now(), &t.guesses, guessGap) {
+	if t.tryAcquire(from, now(), &t.guessesSpentUntil, guessGap) {
 		if c.passwords.Knows(hash, password, now()) {
 			return true, nil
 		}
@@ -94,11 +96,11 @@ func (c *metadataCopy) verify(
 		case <-ctx.Done():
 			return false, ctx.Err()
 		}
-		if t.allows(from, now(), &t.hashes, hashGap) {
+		if t.tryAcquire(from, now(), &t.hashesSpentUntil, hashGap) {
 			defer func() { <-c.hashing }()
 			right := c.passwords.Verify(hash, password, now())
 			if !right {
-				t.fail(from, now())
+				t.recordFailure(from, now())
 			}
 			return right, nil
 		}
@@ -108,35 +110,42 @@ func (c *metadataCopy) verify(
 	return false, errThrottled
 }
 
+// errThrottled refuses a login without checking its password; see throttle.go.
 var errThrottled = errors.New("too many failed logins")
 
-// token is the access token that a session has logged in with. It is zero after a password login.
-type token struct {
+// tokenLogin describes the access token that a session has logged in with. Its digest is zero after
+// a login with a password.
+type tokenLogin struct {
+	// digest identifies the token in the metadata.
 	digest credentials.Digest
-	// expires is the token's expiry as of metadata op checked, or 0 if it never expires.
-	expires, checked uint64
+	// expires is when the token expires, in microseconds since 1970, or 0 if it never does.
+	expires uint64
+	// checkedAt is the metadata op at which the token was last looked up. It is looked up again after
+	// each further op, which may have deleted it.
+	checkedAt uint64
 }
 
-// checkToken reports [protocol.StatusUnauthenticated] once the session's token has expired or was
-// deleted. Apache Iggy's clients expect a session to outlive the deletion.
+// checkToken returns [protocol.StatusUnauthenticated] once the session's token has expired or was
+// deleted. In the Iggy profile, a session of Apache Iggy's clients outlives the deletion, as they
+// expect.
 func (s *Session) checkToken(ctx context.Context) protocol.Status {
 	c, t := s.broker.meta, &s.token
-	if t.digest == (credentials.Digest{}) || s.number == 0 {
+	if t.digest == (credentials.Digest{}) || s.session == 0 {
 		return protocol.StatusOK
 	}
-	if c.op.Load() != t.checked {
-		var next token
+	if c.op.Load() != t.checkedAt {
+		var next tokenLogin
 		var found bool
-		if c.reach(ctx, s.seen) != nil || c.do(ctx, func() {
+		if c.waitFor(ctx, s.seen) != nil || c.do(ctx, func() {
 			next.expires, found = c.machine.TokenExpiry(t.digest)
-			next.checked = c.op.Load()
+			next.checkedAt = c.op.Load()
 		}) != nil {
 			return protocol.StatusNotAccepted
 		}
-		if !found && !s.iggy() {
+		if !found && !s.usesIggyStatuses() {
 			return protocol.StatusUnauthenticated
 		}
-		t.expires, t.checked = max(t.expires, next.expires), next.checked
+		t.expires, t.checkedAt = max(t.expires, next.expires), next.checkedAt
 	}
 	if t.expires != 0 && c.clock.Now() >= t.expires {
 		return protocol.StatusUnauthenticated
@@ -145,4 +154,4 @@ func (s *Session) checkToken(ctx context.Context) protocol.Status {
 }
 
 // LoggedIn reports whether the connection has a session.
-func (s *Session) LoggedIn() bool { return s.number != 0 }
+func (s *Session) LoggedIn() bool { return s.session != 0 }

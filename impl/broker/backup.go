@@ -19,19 +19,26 @@ import (
 // A backup must copy a consistent state of each group while the cluster keeps running. A checkpoint
 // is such a state. The node takes one that covers all acknowledged writes, and serves it in chunks.
 
-// exportChunk is how many bytes of a checkpoint one answer holds at most.
-const exportChunk = 1 << 20
+// exportChunkBytes limits the part of a checkpoint in one reply, and so the memory that a backup
+// takes.
+const exportChunkBytes = 1 << 20
 
 // export is a checkpoint that a backup is reading. Its segments are pinned until the last part is
 // sent or the connection ends, so that retention and purges cannot remove them meanwhile.
 type export struct {
-	group    wire.GroupID
-	op       wire.Op
+	// group is the group that the checkpoint belongs to.
+	group wire.GroupID
+	// op is the checkpoint's op, or 0 if the group has none.
+	op wire.Op
+	// snapshot is the content of its snapshot file, which is sent first.
 	snapshot []byte
-	image    *segment.Image
-	unpin    func()
+	// image is its segments, which follow. It is nil while no export is open.
+	image *segment.Image
+	// unpin releases the segments.
+	unpin func()
 }
 
+// close ends the export, if one is open.
 func (e *export) close() {
 	if e.image != nil {
 		_ = e.image.Close() // It was only read.
@@ -44,6 +51,9 @@ func (e *export) close() {
 
 // backup answers [protocol.CodeBackup]. A checkpoint holds password hashes or messages whatever
 // their permissions, so only root may read one.
+//
+// The body is a group and a position, 8 bytes each. The reply has the checkpoint's op, its size,
+// and the bytes from that position on.
 func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Status) {
 	if s.user != metadata.RootID {
 		return nil, protocol.StatusUnauthorized
@@ -63,7 +73,7 @@ func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Sta
 	head := uint64(len(e.snapshot))
 	size := head + uint64(e.image.Bytes())
 	answer := le.AppendUint64(le.AppendUint64(nil, uint64(e.op)), size)
-	chunk, err := e.read(min(at, size))
+	chunk, err := e.readChunk(min(at, size))
 	if err != nil || at+uint64(len(chunk)) >= size {
 		e.close() // After an error, the client's next attempt gets a newer checkpoint.
 	}
@@ -74,13 +84,13 @@ func (s *Session) backup(ctx context.Context, body []byte) ([]byte, protocol.Sta
 	return append(answer, chunk...), protocol.StatusOK
 }
 
-// read returns a part of the snapshot, or of the segments that follow it.
-func (e *export) read(at uint64) ([]byte, error) {
+// readChunk returns a part of the snapshot, or of the segments that follow it.
+func (e *export) readChunk(at uint64) ([]byte, error) {
 	head := uint64(len(e.snapshot))
 	if at < head {
-		return e.snapshot[at:min(head, at+exportChunk)], nil
+		return e.snapshot[at:min(head, at+exportChunkBytes)], nil
 	}
-	chunk := make([]byte, min(head+uint64(e.image.Bytes())-at, exportChunk))
+	chunk := make([]byte, min(head+uint64(e.image.Bytes())-at, exportChunkBytes))
 	_, err := e.image.ReadAt(chunk, int64(at-head))
 	return chunk, err
 }
@@ -99,7 +109,7 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 		}
 		return protocol.StatusNotAccepted
 	}
-	committed := s.readStrictly(ctx, g, codeSettle, nil)
+	committed := s.readLinearizably(ctx, g, codeRequire, nil)
 	if committed.Status != 0 {
 		return protocol.StatusNotAccepted
 	}
@@ -108,6 +118,7 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 		return protocol.StatusNotAccepted
 	}
 	e.unpin = host.PinSegments() // First, so that it covers the checkpoint that is found below.
+	// Ask for a checkpoint at each tick, until one includes the committed op.
 	var covered wire.Op
 	for ; ; s.pause(ctx) {
 		hosted := false
@@ -133,6 +144,7 @@ func (s *Session) openExport(ctx context.Context, id wire.GroupID) protocol.Stat
 	return protocol.StatusOK
 }
 
+// open loads the snapshot for an op, and opens the segments that it covers.
 func (e *export) open(b *Broker, id wire.GroupID, op wire.Op) (err error) {
 	var snapshot checkpoint.Snapshot
 	e.group, e.op = id, op

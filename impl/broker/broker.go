@@ -22,9 +22,13 @@ import (
 // Broker is the message service of one node, for one boot. It hosts a replica of each group, and
 // routes clients' requests to the groups. Its methods are safe for concurrent use.
 type Broker struct {
-	config  Config
-	env     Surroundings
+	// config is the caller's configuration, with defaults filled in.
+	config Config
+	// env is the caller's environment, except that its clock tells the cluster's time (R28).
+	env Surroundings
+	// cluster is derived from Config.Cluster, and is in every message between nodes.
 	cluster wire.ClusterID
+	// storage is the WAL, superblock and I/O queues that all groups share.
 	storage *replica.Storage
 
 	// runtime hosts the groups. Start adds the first, and then only reconcile changes them.
@@ -32,25 +36,29 @@ type Broker struct {
 	// unclaimed are the groups that the boot found on the disk, and whose creation the local
 	// metadata has not executed yet.
 	unclaimed []wire.GroupID
-	// followed is the metadata op up to which all groups are hosted. It is nil until there is one.
-	followed atomic.Pointer[wire.Op]
-	// current is set if the groups being started were created just now, and so are empty.
-	current bool
+	// hostedThrough is the metadata op whose partitions have all been started here. It is nil until
+	// reconcile has finished once.
+	hostedThrough atomic.Pointer[wire.Op]
+	// startsEmpty is set while reconcile starts partitions that were created just now, and so have no
+	// data on any node.
+	startsEmpty bool
 	// meta is this node's copy of the metadata.
-	meta      *metadataCopy
-	connected connected
-	// levelDue reports that reconcile has more to do for the feature level.
+	meta *metadataCopy
+	// connections lists the clients that are connected to this node.
+	connections connectionTable
+	// levelDue is set if reconcile must run again soon, to store or report a feature level.
 	levelDue bool
-	// nonce distinguishes this boot from others. It is below 2^32, and not 0.
+	// nonce is a random number for this boot, below 2^32 and not 0. It keeps a challenge (gate.go)
+	// from matching an answer that was meant for an earlier boot.
 	nonce uint64
-	// started is the time of the boot.
+	// started is the time of the boot, in microseconds since 1970.
 	started uint64
 	// iggy is set if the data directory was formatted for the Iggy profile.
 	iggy bool
 	// sessionsMax is the capacity of a client table by this node's configuration. Start sets it.
 	sessionsMax int
-	// received has the peers' digests that compareDigests has not taken yet.
-	received digestInbox
+	// digestInbox has the peers' digests that compareDigests has not taken yet.
+	digestInbox digestInbox
 }
 
 // New returns a broker without groups. It drops all messages until Start. The storage must be that
@@ -91,12 +99,13 @@ func (b *Broker) Start() error {
 	c.group = b.newGroup(metadata.MetadataGroup)
 	c.group.members = newMemberTracker(c.machine, b.config.ticks(b.config.MemberAbsence),
 		b.config.ticks(unnumberedAbsence))
-	if err := b.host(c.group, vsr.PolicyPersisted, b.config.Machines.Metadata(c.machine)); err != nil {
+	machine := b.config.Machines.Metadata(c.machine)
+	if err := b.startReplica(c.group, vsr.PolicyPersisted, machine); err != nil {
 		return err
 	}
 	c.revisions.pending = nil
 	b.unclaimed = b.storage.Strangers()
-	c.executed(c.group.Host().Sessions().Op())
+	c.publish(c.group.Host().Sessions().Op())
 	return nil
 }
 
@@ -104,7 +113,7 @@ func (b *Broker) Start() error {
 // is finished. After an error the process must end.
 func (b *Broker) Tasks() []func(context.Context) error {
 	return []func(context.Context) error{
-		b.reconcile, b.reportMembers, b.handOver, b.bootstrap, b.runtime.KeepMembers,
+		b.reconcile, b.reportMembers, b.watchHandovers, b.bootstrap, b.runtime.KeepMembers,
 		b.compareDigests,
 	}
 }
@@ -116,11 +125,12 @@ func (b *Broker) Receive(from wire.ReplicaID, m wire.Message) { b.runtime.Receiv
 // Group returns a group that this node hosts, or nil.
 func (b *Broker) Group(id wire.GroupID) *Group { return groupOf(b.runtime.Group(id)) }
 
-// host starts a group's replica.
-func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine) error {
+// startReplica starts a group's replica, with callbacks that tell the broker of each executed op
+// and each restored checkpoint.
+func (b *Broker) startReplica(g *Group, policy vsr.Policy, machine statemachine.Machine) error {
 	config := b.hostConfig(g.id)
 	config.GroupConfig = b.runtime.GroupConfig(g.id, policy)
-	config.Confirm, config.Log = !b.current, b.config.Log
+	config.Confirm, config.Log = !b.startsEmpty, b.config.Log
 	config.Grows, config.LastGroup = grows, b.meta.machine.LastGroup
 	_, isAuthorizer := machine.(authorizer)
 	onExecute, onRestore := config.OnExecute, config.OnRestore
@@ -130,13 +140,13 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		}
 		// An op without a client was proposed by the cluster itself, as for retention.
 		own := h.Client.IsZero() && h.Operation != wire.OperationBatch
-		g.retention.soon = g.retention.soon || own // There may be more to delete.
-		if own || isAuthorizer {                   // The other nodes wait for this op.
+		g.retention.checkDue = g.retention.checkDue || own // There may be more to delete.
+		if own || isAuthorizer {                           // The other nodes wait for this op.
 			g.runtime.AnnounceSoon()
 		}
 		g.gate.executedView = h.View
 		g.count(h)
-		g.advanced(h.Op)
+		g.onAdvance(h.Op)
 		g.noteExecuted(wire.PrepareID{Op: h.Op, Checksum: h.Checksum})
 	}
 	config.OnRestore = func(id wire.PrepareID) {
@@ -146,18 +156,18 @@ func (b *Broker) host(g *Group, policy vsr.Policy, machine statemachine.Machine)
 		if g.isMetadata() {
 			b.meta.revisions.restored(id.Op)
 		}
-		g.advanced(id.Op)
+		g.onAdvance(id.Op)
 		g.digests.executed = id
 	}
 	g.query = g.checkedQuery(queryOf(machine))
 	g.retention.machine, _ = machine.(retainer)
-	g.retention.every = max(b.config.ticks(b.config.Retention), 1)
+	g.retention.checkTicks = max(b.config.ticks(b.config.Retention), 1)
 	return g.runtime.Start(config, machine)
 }
 
-// remove stops a deleted group's replica, if there is one, and lets the storage delete its files.
-// op is a metadata op at which the group no longer exists.
-func (b *Broker) remove(ctx context.Context, id wire.GroupID, op wire.Op) error {
+// removeGroup stops a deleted group's replica, if there is one, and lets the storage delete its
+// files. op is a metadata op at which the group no longer exists.
+func (b *Broker) removeGroup(ctx context.Context, id wire.GroupID, op wire.Op) error {
 	if g := b.Group(id); g != nil {
 		b.runtime.Unlist(id)
 		var closed error

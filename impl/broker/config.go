@@ -14,42 +14,50 @@ import (
 
 // Config holds a broker's identity, timing and hooks. Optional fields are marked.
 type Config struct {
-	// Cluster is the cluster's name, and Replica this node's index into Addresses.
+	// Cluster is the cluster's name.
 	Cluster string
+	// Replica is this node's number. For a founding node, it is an index into Addresses.
 	Replica wire.ReplicaID
 	// Addresses are the client addresses of the nodes that the cluster was formatted with.
 	Addresses []Address
 	// Tick is the time between two ticks of a group.
 	Tick time.Duration
-	// Deadline limits how long a client waits for an answer. MemberAbsence limits how long a member
-	// of a consumer group keeps its partitions without a connection. Retention is the time between
-	// two checks of a partition for messages to delete.
-	Deadline, MemberAbsence, Retention time.Duration
+	// Deadline limits how long a client waits for an answer.
+	Deadline time.Duration
+	// MemberAbsence limits how long a member of a consumer group keeps its partitions without a
+	// connection.
+	MemberAbsence time.Duration
+	// Retention is the time between two checks of a partition for messages to delete.
+	Retention time.Duration
 	// Rebalance is how often primaries are moved to their preferred nodes. With 0 they are not spread
 	// over the nodes at all.
 	Rebalance time.Duration
 	// RootPassword, if not empty, becomes the root user's password in a new cluster.
 	RootPassword string
-	// Hashes is how many passwords may be hashed at once, with 19 MiB each; 0 is one.
+	// Hashes is how many passwords may be hashed at once, with 19 MiB each. Zero means one.
 	Hashes int
 	// Host returns the configuration for a group's host, each time one starts. The broker fills in
 	// the GroupConfig, and chains its own callbacks after those that are set.
 	Host func(wire.GroupID) replica.Config
-	// Machines may be nil.
+	// Machines builds the state machines. If it is nil, they are those of a server.
 	Machines Machines
 	// Describe fills in the process's statistics. It may be nil.
 	Describe func(*protocol.Stats)
 	// OnReply receives each reply of this node's hosts, even if no client waits for it. It may be
 	// nil.
 	OnReply func(*wire.Reply)
-	// OnCommit sees how long each op took that this node prepared and executed; it may be nil.
+	// OnCommit receives the time from prepare to execution of each op that this node prepared. It may
+	// be nil.
 	OnCommit func(time.Duration)
-	Log      *slog.Logger
+	// Log receives the messages for the operator.
+	Log *slog.Logger
 }
 
 // Address is the client address of a node.
 type Address struct {
+	// Host is a name or an IP address.
 	Host string
+	// Port is the TCP port.
 	Port uint16
 }
 

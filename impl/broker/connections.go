@@ -19,87 +19,101 @@ import (
 // that shared table of the node's connections.
 
 // iggySilence is how long an Apache Iggy client may send nothing and remain in its consumer groups,
-// in the Iggy profile. Its SDKs send a ping every 5 s.
+// in the Iggy profile. Its SDKs send a ping every 5 s, so this is seven missed pings.
 const iggySilence = 36 * time.Second
 
-// link is the part of a [Session] that other goroutines may read, under [connected].mu.
-type link struct {
-	id      uint32
+// connection is the part of a [Session] that other goroutines may read. The mutex of the
+// [connectionTable] guards the fields that change, except for the atomic one.
+type connection struct {
+	// id is the number under which the connection is listed to clients.
+	id uint32
+	// address is the client's network address.
 	address string
-	// client, session and user are zero before a login.
-	client  wire.ClientID
+	// client identifies the client that has logged in. It is zero before a login and after a logout.
+	client wire.ClientID
+	// session is the number of that client's session in the metadata group.
 	session wire.SessionNumber
-	user    uint32
-	// uncommitted has the last offset that a consumer group's poll returned, until it is stored.
+	// user is the user that it has logged in as.
+	user uint32
+	// uncommitted has, for each consumer group and partition, the last offset that a poll returned. An
+	// entry is deleted when the client stores that offset. A handover waits for this.
 	uncommitted map[metadata.Cursor]uint64
-	// active is the time of the last request of an Apache Iggy client, and 0 for other clients.
-	active atomic.Uint64
+	// lastActive is the time of the last request of an Apache Iggy client, in microseconds. It is 0
+	// for other clients.
+	lastActive atomic.Uint64
 }
 
-// connected is the table of this node's client connections.
-type connected struct {
-	mu    sync.Mutex
-	last  uint32
-	links map[uint32]*link
-	// clients has the links that are logged in.
-	clients map[wire.ClientID][]*link
+// connectionTable is the table of this node's client connections.
+type connectionTable struct {
+	// mu guards the table and its connections.
+	mu sync.Mutex
+	// lastID is the id of the newest connection.
+	lastID uint32
+	// byID has all open connections.
+	byID map[uint32]*connection
+	// byClient has the connections that are logged in. A client can have several.
+	byClient map[wire.ClientID][]*connection
 }
 
-func (c *connected) open(address string) *link {
+// open adds a connection that is not logged in yet.
+func (c *connectionTable) open(address string) *connection {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.links == nil {
-		c.links, c.clients = map[uint32]*link{}, map[wire.ClientID][]*link{}
+	if c.byID == nil {
+		c.byID, c.byClient = map[uint32]*connection{}, map[wire.ClientID][]*connection{}
 	}
-	c.last++
-	c.links[c.last] = &link{id: c.last, address: address}
-	return c.links[c.last]
+	c.lastID++
+	c.byID[c.lastID] = &connection{id: c.lastID, address: address}
+	return c.byID[c.lastID]
 }
 
-// bind records a login, or with a zero client its end. It reports whether the link was the last one
-// of its previous client.
-func (c *connected) bind(l *link, client wire.ClientID, session wire.SessionNumber, user uint32,
+// bind records a login, or a logout if client is zero. It reports whether the connection's previous
+// client now has no other connection.
+func (c *connectionTable) bind(
+	l *connection, client wire.ClientID, session wire.SessionNumber, user uint32,
 ) (last bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	others := slices.DeleteFunc(c.clients[l.client], func(other *link) bool { return other == l })
-	c.clients[l.client] = others
+	others := slices.DeleteFunc(c.byClient[l.client], func(other *connection) bool {
+		return other == l
+	})
+	c.byClient[l.client] = others
 	if len(others) == 0 {
-		delete(c.clients, l.client)
+		delete(c.byClient, l.client)
 	}
 	if l.client != client {
 		l.uncommitted = nil
-		l.active.Store(0)
+		l.lastActive.Store(0)
 	}
 	l.client, l.session, l.user = client, session, user
 	if !client.IsZero() {
-		c.clients[client] = append(c.clients[client], l)
+		c.byClient[client] = append(c.byClient[client], l)
 	}
 	return len(others) == 0
 }
 
-func (c *connected) close(l *link) {
+func (c *connectionTable) close(l *connection) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.links, l.id)
+	delete(c.byID, l.id)
 }
 
-// present reports whether a client is connected to this node, and has not been silent too long.
-func (b *Broker) present(client wire.ClientID) bool {
-	b.connected.mu.Lock()
-	defer b.connected.mu.Unlock()
-	return slices.ContainsFunc(b.connected.clients[client], func(l *link) bool {
-		active := l.active.Load()
+// isConnected reports whether a client is connected to this node, and has not been silent too long.
+func (b *Broker) isConnected(client wire.ClientID) bool {
+	b.connections.mu.Lock()
+	defer b.connections.mu.Unlock()
+	return slices.ContainsFunc(b.connections.byClient[client], func(l *connection) bool {
+		active := l.lastActive.Load()
 		return active == 0 || !b.meta.iggy.Load() ||
 			b.env.Clock.Now() < active+uint64(iggySilence.Microseconds())
 	})
 }
 
-// connections answers the requests for one or all connections of this node.
-func (s *Session) connections(ctx context.Context, code protocol.Code, body []byte) (
+// describeConnections answers the requests for one or all connections of this node.
+func (s *Session) describeConnections(ctx context.Context, code protocol.Code, body []byte) (
 	answer []byte, status protocol.Status,
 ) {
-	c, id := s.broker.meta, s.link.id
+	c, id := s.broker.meta, s.conn.id
 	if code == protocol.CodeGetClient {
 		if len(body) != 4 {
 			return nil, protocol.StatusInvalidCommand
@@ -108,7 +122,7 @@ func (s *Session) connections(ctx context.Context, code protocol.Code, body []by
 	}
 	var groups map[wire.ClientID][]protocol.Membership
 	var allowed protocol.Status
-	if c.reach(ctx, s.seen) != nil || c.do(ctx, func() {
+	if c.waitFor(ctx, s.seen) != nil || c.do(ctx, func() {
 		groups, allowed = c.machine.Memberships(), c.machine.Describe(s.user, &protocol.Stats{})
 	}) != nil {
 		return nil, protocol.StatusNotAccepted
@@ -116,11 +130,11 @@ func (s *Session) connections(ctx context.Context, code protocol.Code, body []by
 	if code != protocol.CodeGetMe && allowed != protocol.StatusOK {
 		return nil, allowed
 	}
-	all := &s.broker.connected
+	all := &s.broker.connections
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	for _, next := range slices.Sorted(maps.Keys(all.links)) {
-		l := all.links[next]
+	for _, next := range slices.Sorted(maps.Keys(all.byID)) {
+		l := all.byID[next]
 		d := protocol.ConnectionDetails{Connection: protocol.Connection{
 			ID: l.id, User: l.user, Transport: 1, Address: l.address, Groups: uint32(len(groups[l.client])),
 		}, Memberships: groups[l.client]}
@@ -136,13 +150,13 @@ func (s *Session) connections(ctx context.Context, code protocol.Code, body []by
 	return answer, protocol.StatusOK
 }
 
-// routing tells an Apache Iggy client where to send polls that commit, and offsets. It names this
-// node, which forwards to each partition's primary. One node then sees all that a member reads and
-// stores, which the handover of partitions relies on.
+// routing tells an Apache Iggy client where to send its offsets, and its polls that store one. It
+// names this node, which forwards to each partition's primary. One node then sees all that a member
+// reads and stores, which the handover of partitions relies on.
 func (s *Session) routing() []byte {
 	return protocol.MustAppend(nil, &protocol.Routing{
-		ConsumerSession: protocol.ConsumerSession{Client: s.client, Session: s.number, Seen: s.seen},
-		Node:            s.broker.rosterEntry(s.broker.config.Replica),
+		ConsumerSession: protocol.ConsumerSession{Client: s.client, Session: s.session, Seen: s.seen},
+		Node:            s.broker.nodeListEntry(s.broker.config.Replica),
 	})
 }
 
@@ -153,15 +167,15 @@ func (s *Session) attachConsumer(ctx context.Context, body []byte) protocol.Stat
 	if protocol.Decode(body, &to) != nil {
 		return protocol.StatusInvalidFormat
 	}
-	if s.broker.meta.reach(ctx, to.Seen) != nil {
+	if s.broker.meta.waitFor(ctx, to.Seen) != nil {
 		return protocol.StatusNotAccepted
 	}
-	all := &s.broker.connected
+	all := &s.broker.connections
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	for _, l := range all.clients[to.Client] {
+	for _, l := range all.byClient[to.Client] {
 		if l.session == to.Session && l.user == s.user {
-			s.member, s.memberLink, s.routes, s.seen = to.Client, l, nil, max(s.seen, to.Seen)
+			s.member, s.memberConn, s.routes, s.seen = to.Client, l, nil, max(s.seen, to.Seen)
 			return protocol.StatusOK
 		}
 	}

@@ -29,7 +29,7 @@ func (s *Session) syncGroup(ctx context.Context, m *wire.Request, strict bool) (
 		}
 	}
 	share, status := s.assignment(ctx, who)
-	if status == protocol.StatusMemberNotFound && s.iggy() || s.missing(status) {
+	if status == protocol.StatusMemberNotFound && s.usesIggyStatuses() || s.isIggyNotFound(status) {
 		return s.answer(m, protocol.StatusOK, nil), nil
 	}
 	if status != protocol.StatusOK {
@@ -43,7 +43,7 @@ func (s *Session) assignment(ctx context.Context, who protocol.GroupRef) (
 	share protocol.Assignment, status protocol.Status,
 ) {
 	c := s.broker.meta
-	if c.reach(ctx, s.seen) != nil {
+	if c.waitFor(ctx, s.seen) != nil {
 		return share, protocol.StatusNotAccepted
 	}
 	if c.do(ctx, func() { share, status = c.machine.Sync(s.user, s.member, who) }) != nil {
@@ -52,16 +52,16 @@ func (s *Session) assignment(ctx context.Context, who protocol.GroupRef) (
 	return share, status
 }
 
-// cachedAssignment is assignment, cached in the route.
+// cachedAssignment returns the result of assignment, and caches it in the route.
 func (s *Session) cachedAssignment(ctx context.Context, r *route, who protocol.GroupRef) (
 	protocol.Assignment, protocol.Status,
 ) {
-	if share, known := r.shares[who.Group]; known {
+	if share, known := r.assignments[who.Group]; known {
 		return share, protocol.StatusOK
 	}
 	share, status := s.assignment(ctx, who)
 	if status == protocol.StatusOK {
-		r.shares[who.Group] = share
+		r.assignments[who.Group] = share
 	}
 	return share, status
 }
@@ -73,7 +73,7 @@ func (s *Session) partitionToPoll(ctx context.Context, r *route, who protocol.Gr
 	asked protocol.Selector,
 ) (uint32, protocol.Status) {
 	share, status := s.cachedAssignment(ctx, r, who)
-	if status == protocol.StatusMemberNotFound && s.iggy() {
+	if status == protocol.StatusMemberNotFound && s.usesIggyStatuses() {
 		return resync, protocol.StatusOK
 	}
 	if status != protocol.StatusOK {

@@ -82,7 +82,7 @@ func TestALoginBindsTheConnectionUntilItsLogout(t *testing.T) {
 		reply, _ = register(t, s, other, number, body)
 		assert.Equal(t, protocol.StatusAlreadyLoggedIn, protocol.Status(reply.Status))
 		logout := wire.Request{
-			Client: other, Session: s.number, Number: 2, Operation: wire.OperationLogout,
+			Client: other, Session: s.session, Number: 2, Operation: wire.OperationLogout,
 		}
 		s.logout(t.Context(), &logout)
 		assert.True(t, s.LoggedIn(), "the logout of another client")
@@ -99,14 +99,14 @@ func TestATokenServesUntilItExpiresOrIsDeleted(t *testing.T) {
 	c := w.processes[0].connect()
 	digest, op, now := credentials.DigestOf("t"), c.broker.meta.op.Load(), w.Now()
 	for name, tc := range map[string]struct {
-		token token
+		token tokenLogin
 		want  protocol.Status
 	}{
-		"a password":  {token{expires: 1}, protocol.StatusOK},
-		"no expiry":   {token{digest, 0, op}, protocol.StatusOK},
-		"before":      {token{digest, now + 1, op}, protocol.StatusOK},
-		"at its time": {token{digest, now, op}, protocol.StatusUnauthenticated},
-		"deleted":     {token{digest, 0, op + 1}, protocol.StatusUnauthenticated},
+		"a password":  {tokenLogin{expires: 1}, protocol.StatusOK},
+		"no expiry":   {tokenLogin{digest, 0, op}, protocol.StatusOK},
+		"before":      {tokenLogin{digest, now + 1, op}, protocol.StatusOK},
+		"at its time": {tokenLogin{digest, now, op}, protocol.StatusUnauthenticated},
+		"deleted":     {tokenLogin{digest, 0, op + 1}, protocol.StatusUnauthenticated},
 	} {
 		c.token = tc.token
 		assert.Equal(t, tc.want, c.checkToken(t.Context()), name)

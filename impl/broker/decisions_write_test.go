@@ -36,7 +36,7 @@ func TestOnlyALargeSendIsMarkedAsHashed(t *testing.T) {
 		{protocol.OperationSend, partition.OperationSendHashed, hashedSendBytes + 1},
 		{protocol.OperationStoreOffset, protocol.OperationStoreOffset, hashedSendBytes + 1},
 	} {
-		m := new(Session).next(&writer{last: 4}, tc.given, 7, make([]byte, tc.bytes))
+		m := new(Session).nextRequest(&writer{last: 4}, tc.given, 7, make([]byte, tc.bytes))
 		assert.Equal(t, tc.want, m.Operation)
 		assert.Equal(t, wire.RequestNumber(5), m.Number)
 	}

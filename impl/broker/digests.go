@@ -20,49 +20,59 @@ import (
 // compare digests of each group's state, and a replica that is outvoted halts (R33).
 //
 // Checkpoints fall at other ops on each node, so they cannot be compared. A busy replica takes a
-// digest at fixed ops instead. A quiet one takes it at its last op, where its peers also rest.
+// digest at fixed ops instead. A quiet one takes it at its last op, where its peers also rest. For
+// example, a group that stops at op 5,000 is compared at ops 4,096 and 5,000.
 
 const (
 	// codeDigests is a request to a peer's metadata group whose body is a list of [digest]. It gets no
 	// reply.
 	codeDigests protocol.Code = 0x4000_0131
 	// digestOps is the distance between two digests of a busy group. A digest reads the whole client
-	// table, which takes about as long as 20 ops if the table is full.
+	// table, which takes about as long as 20 ops if the table is full. Digests therefore cost half a
+	// percent at most.
 	digestOps = 4096
 	// digestPause is the time between two rounds. A group is quiet after a round without an op.
 	digestPause = time.Second
 	// digestsKept is how many digests a replica may be ahead of a peer, and still be compared.
 	digestsKept = 4
-	// digestRepeatRounds is how often a digest is sent again, in case it was lost.
+	// digestRepeatRounds is the number of rounds after which an unchanged digest is sent again, in
+	// case it was lost. An idle group thus costs one digest a minute.
 	digestRepeatRounds = 60
 )
 
 // digest identifies the state of a group after a prepare. The prepare's checksum is part of the
 // comparison, because a replicated log that has lost power can have another prepare at the same op.
 type digest struct {
+	// Group is the group whose state this is.
 	Group wire.GroupID
+	// After is the last prepare that was executed.
 	After wire.PrepareID
+	// State is the checksum of the state machine and the client table.
 	State wire.Checksum
 }
 
 // digests is a group's part in the comparison.
 type digests struct {
-	// executed is the last prepare in the replica's state. It belongs to the group's event loop.
+	// executed is the last prepare that this replica has executed. It belongs to the group's event
+	// loop.
 	executed wire.PrepareID
-	// handedOver is set once an outvoted primary has left its view. It belongs to the event loop too.
-	handedOver bool
+	// steppedDown is set once an outvoted primary has left its view. It belongs to the event loop too.
+	steppedDown bool
 
+	// mu guards own.
 	mu sync.Mutex
-	// own has this replica's last digests, the newest first. mu guards it.
+	// own has this replica's last digests, the newest first.
 	own [digestsKept]digest
 
-	// The rest belongs to [Broker.compareDigests]. lastOp is the executed op of the previous round.
+	// lastOp is the executed op at the previous round. This field and those below belong to
+	// [Broker.compareDigests].
 	lastOp wire.Op
-	// sent is the last digest that the peers were sent. It is cleared to send that again.
+	// sent is the last digest that was sent to the peers. Clearing it makes the next round send it
+	// again.
 	sent digest
 	// peers has the newest digest of each peer that has not been compared yet.
 	peers [members.NodesMax]digest
-	// differing has the peers whose last comparable digest was not this replica's.
+	// differing has the peers whose state differed from this replica's at the last comparison.
 	differing members.Nodes
 	// outvoted is set once too many voters have differed, and stays set.
 	outvoted bool
@@ -70,10 +80,13 @@ type digests struct {
 
 // digestInbox holds what the peers have sent since the last round.
 type digestInbox struct {
-	mu     sync.Mutex
+	// mu guards byPeer.
+	mu sync.Mutex
+	// byPeer has each peer's digests, in the order of arrival.
 	byPeer [members.NodesMax][]digest
 }
 
+// add stores the digests of one message. It ignores a malformed message.
 func (in *digestInbox) add(from wire.ReplicaID, body []byte) {
 	list := make([]digest, len(body)/binary.Size(digest{}))
 	_, err := binary.Decode(body, binary.LittleEndian, list)
@@ -85,6 +98,7 @@ func (in *digestInbox) add(from wire.ReplicaID, body []byte) {
 	in.byPeer[from] = append(in.byPeer[from], list...)
 }
 
+// take empties the inbox, and returns what it held.
 func (in *digestInbox) take() (byPeer [members.NodesMax][]digest) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -151,8 +165,8 @@ func (b *Broker) compareDigests(ctx context.Context) error {
 	return nil
 }
 
-// digestRound sends before it judges, so that the peers learn of a difference even if this replica
-// halts.
+// digestRound sends this node's new digests, and then compares those of the peers. It sends first,
+// so that the peers learn of a difference even if this replica halts.
 func (b *Broker) digestRound(ctx context.Context, list *members.List, round uint64) {
 	var hosted []*Group
 	for g := range b.runtime.All {
@@ -173,7 +187,7 @@ func (b *Broker) digestRound(ctx context.Context, list *members.List, round uint
 		}
 	}
 	b.sendDigests(ctx, list, unsent)
-	for peer, received := range b.received.take() {
+	for peer, received := range b.digestInbox.take() {
 		for _, theirs := range received {
 			if g := b.Group(theirs.Group); g != nil {
 				g.digests.peers[peer] = theirs
@@ -181,7 +195,7 @@ func (b *Broker) digestRound(ctx context.Context, list *members.List, round uint
 		}
 	}
 	for _, g := range hosted {
-		g.judgeDigests(ctx, list)
+		g.compareWithPeers(ctx, list)
 	}
 }
 
@@ -201,9 +215,12 @@ func (b *Broker) sendDigests(ctx context.Context, list *members.List, all []dige
 	})
 }
 
-// judgeDigests compares the peers' digests with this replica's. It halts the replica if so many
-// voters differ that its state cannot be that of a majority. A learner cannot outvote a voter.
-func (g *Group) judgeDigests(ctx context.Context, list *members.List) {
+// compareWithPeers compares the peers' digests with this replica's. It halts the replica if so many
+// voters differ that no majority can share its state. A learner cannot outvote a voter.
+//
+// For example, of three voters a replica halts when both others differ from it. Of two voters, both
+// halt, because neither has a majority.
+func (g *Group) compareWithPeers(ctx context.Context, list *members.List) {
 	d, self, own := &g.digests, g.broker.config.Replica, g.digests.ownDigests()
 	before, found := d.differing, false
 	for peer := range list.Nodes().All {
@@ -233,13 +250,13 @@ func (g *Group) judgeDigests(ctx context.Context, list *members.List) {
 	}
 }
 
-// withdraw takes an outvoted replica out of its group. A primary first hands over, and halts in the
+// withdraw takes an outvoted replica out of its group. A primary first steps down, and halts in the
 // next round. Its backups may be asleep, and would not miss it until a request came.
 func (g *Group) withdraw() {
 	switch host := g.Host(); {
 	case host == nil, host.Progress().Halted:
-	case host.Standing().Leads && !g.digests.handedOver:
-		g.digests.handedOver = true
+	case host.Standing().Leads && !g.digests.steppedDown:
+		g.digests.steppedDown = true
 		host.LeaveView()
 	default:
 		host.HaltAsDiffering()

@@ -16,7 +16,9 @@ import (
 // Surroundings is a broker's environment. A server supplies the machine's resources, and the
 // simulator virtual ones.
 type Surroundings struct {
-	Clock   Clock
+	// Clock tells the time, and does all waiting.
+	Clock Clock
+	// Network leads to the other nodes.
 	Network Network
 	// Disk is the disk on which the storage was opened.
 	Disk storage.Disk
@@ -82,8 +84,10 @@ func (e *Event) Handle() { (*groups.Event)(e).Handle() }
 // Schedule selects the groups of one shard that need a tick. Use it in the shard's event loop only.
 // The zero value has no groups.
 type Schedule struct {
+	// runtime makes the selection.
 	runtime groups.Schedule
-	due     []*Group
+	// due is the last result of Due, whose memory is reused.
+	due []*Group
 }
 
 // Add includes a group that the shard has adopted, until the broker removes that group.

@@ -18,6 +18,10 @@ import (
 // metadata. So a client learns of a revision only after a fence, from which on no request with an
 // older stamp can be accepted and succeed (R22; gate.go explains stamps).
 //
+// For example, metadata op 40 revokes a user's right to send, and node 2 has executed only op 39.
+// If the administrator got the reply now, the user could still send through node 2. So the reply
+// waits until node 2 has heard of revision 40, or can no longer commit that user's requests.
+//
 // Usually every node confirms the revision, in one round. A node that does not answer may still be
 // the primary of a partition, so the fence then goes group by group:
 //   - For a partition that exists, its current primary raises its floor and commits an op in its
@@ -27,19 +31,24 @@ import (
 //     partition again.
 
 const (
-	// codeFence sends a [fence] to one node. The answer is one byte: 1 if the groups that were
-	// deleted up to its removal will never run there again.
+	// codeFence sends a [fence] to one node. The answer is one byte, which is 1 if the groups that
+	// were deleted up to fence.Removal will never run on that node again.
 	codeFence protocol.Code = 0x4000_0103
 	// codeRevision asks the metadata's primary for its latest revision, 8 bytes.
 	codeRevision protocol.Code = 0x4000_0104
-	// fenceTicks is how long a fence waits for all nodes before it goes group by group.
+	// fenceTicks is how long the first round of a fence waits for all nodes before it goes group by
+	// group. It is 100 ms by default: far more than a round trip, and a short delay if a node hangs.
 	fenceTicks = 10
 )
 
 // fence is the body of [codeFence].
 type fence struct {
-	Revision, Removal wire.Op
-	// Urgent asks for a checkpoint of the metadata that covers the removal.
+	// Revision is the latest revision that the sender has executed.
+	Revision wire.Op
+	// Removal is the latest of them that deleted a group.
+	Removal wire.Op
+	// Urgent asks the receiver to take a checkpoint of the metadata that covers Removal. It is set
+	// from the second round on, because no checkpoint is needed if all nodes answer.
 	Urgent bool
 }
 
@@ -47,7 +56,7 @@ type fence struct {
 // every earlier deletion. It reports false if the context ends first.
 func (s *Session) fenceOp(ctx context.Context, op wire.Op) bool {
 	c := s.broker.meta
-	if c.reach(ctx, op) != nil {
+	if c.waitFor(ctx, op) != nil {
 		return false
 	}
 	if c.revisions.latest.get() < op {
@@ -60,7 +69,7 @@ func (s *Session) fenceOp(ctx context.Context, op wire.Op) bool {
 			return nil, err
 		}
 		for _, g := range groups {
-			if c.revisions.of(g.ID) >= op {
+			if c.revisions.lastOf(g.ID) >= op {
 				ids = append(ids, g.ID)
 			}
 		}
@@ -72,53 +81,58 @@ func (s *Session) fenceOp(ctx context.Context, op wire.Op) bool {
 // 0 if the partition does not exist.
 func (s *Session) fenceRefusal(ctx context.Context, id wire.GroupID) bool {
 	g := s.broker.Group(id)
-	if id == 0 || g != nil && g.gate.fenced.get() >= s.broker.meta.revisions.of(id) {
+	if id == 0 || g != nil && g.gate.fencedThrough.get() >= s.broker.meta.revisions.lastOf(id) {
 		return s.fence(ctx, nil)
 	}
 	return s.fence(ctx, func() ([]wire.GroupID, error) { return []wire.GroupID{id}, nil })
 }
 
 // fence fences the deletions that this node has executed. If live is not nil, it also fences the
-// revisions of the groups that live returns. It reports false if the context ends first.
+// revisions of the existing partitions that live returns. It reports false if the context ends
+// first.
+//
+// Each round asks all voters. If all answer, everything is fenced. Otherwise the deletions need
+// enough nodes that have stopped them, and each existing partition is fenced through its primary.
 func (s *Session) fence(ctx context.Context, live func() ([]wire.GroupID, error)) bool {
 	b, r := s.broker, &s.broker.meta.revisions
 	latest := r.latest.get()
-	removal := r.removal.get()
+	removal := r.latestRemoval.get()
 	for round := 0; ctx.Err() == nil; round++ {
 		if round > 0 {
 			s.pause(ctx)
 		}
-		if latest <= r.fenced.get() || live == nil && removal <= r.removalFenced.get() {
+		if latest <= r.fencedThrough.get() || live == nil && removal <= r.removalsFencedThrough.get() {
 			return true
 		}
 		list := b.executedMembers()
 		answered, stopped := s.announceFence(ctx, list.Needed(), fence{latest, removal, round > 0}, round)
 		if answered == list.Needed() {
-			r.fenced.raise(latest)
+			r.fencedThrough.raise(latest)
 			return true
 		}
-		if blocks(stopped, list) {
-			r.removalFenced.raise(removal)
+		if leavesNoQuorum(stopped, list) {
+			r.removalsFencedThrough.raise(removal)
 		}
-		if removal > r.removalFenced.get() {
+		if removal > r.removalsFencedThrough.get() {
 			continue
 		}
 		if live == nil {
 			return true
 		}
 		ids, err := live()
-		unfenced := func(id wire.GroupID) bool { return !s.anchor(ctx, id) }
-		if err == nil && !slices.ContainsFunc(ids, unfenced) && r.removal.get() == removal {
+		unfenced := func(id wire.GroupID) bool { return !s.fencePartition(ctx, id) }
+		if err == nil && !slices.ContainsFunc(ids, unfenced) && r.latestRemoval.get() == removal {
 			return true
 		}
-		latest, removal = r.latest.get(), r.removal.get() // A group may have been deleted meanwhile.
+		// A group may have been deleted meanwhile.
+		latest, removal = r.latest.get(), r.latestRemoval.get()
 	}
 	return false
 }
 
-// blocks reports whether the nodes that have stopped a group leave it no replication quorum, in any
-// epoch that it may be in (R30).
-func blocks(stopped members.Nodes, list *members.List) bool {
+// leavesNoQuorum reports whether the nodes that have not stopped a group are too few for a
+// replication quorum, in every epoch that the group may be in (R30).
+func leavesNoQuorum(stopped members.Nodes, list *members.List) bool {
 	return !slices.ContainsFunc(list.Epochs, func(e members.Epoch) bool {
 		return (e.Voters &^ stopped).Count() >= vsr.QuorumsOf(e.Voters.Count()).Replication
 	})
@@ -140,7 +154,8 @@ func (s *Session) pause(ctx context.Context) {
 }
 
 // announceFence sends a fence to the voters. It returns those that have answered in time, and those
-// of them that have stopped the deleted groups. Later rounds wait longer, for a slow network.
+// of them that have stopped the deleted groups. The timeout doubles with each round, up to eight
+// times fenceTicks, so that a slow network still gets an answer through.
 func (s *Session) announceFence(ctx context.Context, voters members.Nodes, f fence, round int) (
 	answered, stopped members.Nodes,
 ) {
@@ -175,42 +190,45 @@ func (g *Group) onFence(call groups.Call) {
 		g.runtime.Refuse(call)
 		return
 	}
-	r.heard.raise(f.Revision)
-	// A boot begins at the metadata's checkpoint, and runs each group that the checkpoint has.
-	covered := g.Host().Checkpoint().Op >= min(f.Removal, r.removal.get())
+	r.announced.raise(f.Revision)
+	// A restart begins at the metadata's checkpoint, and starts every group that the checkpoint lists.
+	// So a deleted group is stopped permanently only if the checkpoint covers its deletion.
+	covered := g.Host().Checkpoint().Op >= min(f.Removal, r.latestRemoval.get())
 	if !covered && f.Urgent {
 		g.Host().Cover()
 	}
 	reply := g.refusal(m, protocol.StatusOK)
 	reply.Body = []byte{0}
-	if covered && r.followed.get() >= f.Removal {
+	if covered && r.stoppedThrough.get() >= f.Removal {
 		reply.Body[0] = 1
 	}
 	g.runtime.Answer(call, reply)
 }
 
-// anchor fences one partition through its present primary.
-func (s *Session) anchor(ctx context.Context, id wire.GroupID) bool {
+// fencePartition fences the last revision of one partition through its current primary, and reports
+// whether that has succeeded.
+func (s *Session) fencePartition(ctx context.Context, id wire.GroupID) bool {
 	g := s.broker.Group(id)
 	if g == nil {
 		return false // It is being started, or has been deleted.
 	}
-	revision := s.broker.meta.revisions.of(id)
-	if g.gate.fenced.get() < revision && s.settle(ctx, g, requirement{Anchor: true}) {
-		g.gate.fenced.raise(revision)
+	revision := s.broker.meta.revisions.lastOf(id)
+	if g.gate.fencedThrough.get() < revision && s.requireOfPrimary(ctx, g, requirement{Anchor: true}) {
+		g.gate.fencedThrough.raise(revision)
 	}
-	return g.gate.fenced.get() >= revision
+	return g.gate.fencedThrough.get() >= revision
 }
 
-// settle asks a partition's primary to meet a requirement, and reports whether it has.
-func (s *Session) settle(ctx context.Context, g *Group, d requirement) bool {
+// requireOfPrimary asks a partition's primary to meet a requirement, and reports whether it has. It
+// answers the primary's challenge on the way, if there is one.
+func (s *Session) requireOfPrimary(ctx context.Context, g *Group, d requirement) bool {
 	for ctx.Err() == nil {
 		stamp := g.floor()
-		reply := s.readStamped(ctx, g, stamp, codeSettle, d.encode())
+		reply := s.readStamped(ctx, g, stamp, codeRequire, d.encode())
 		if reply.Status != uint32(statusStale) {
 			return reply.Status == 0
 		}
-		challenge, possible := s.catchUp(ctx, g, stamp, reply)
+		challenge, possible := s.handleStale(ctx, g, stamp, reply)
 		if !possible {
 			break
 		}
@@ -219,19 +237,21 @@ func (s *Session) settle(ctx context.Context, g *Group, d requirement) bool {
 	return false
 }
 
-// catchUp raises the floor after a primary has refused a stamp as stale, or pauses if the reply has
-// nothing new. If the reply has a challenge, catchUp reads the latest revision and returns the
-// challenge, for the caller to answer. Otherwise it returns 0. It reports false if it has learned
-// nothing, and cannot because this node is cut off from the metadata.
-func (s *Session) catchUp(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) (
+// handleStale prepares the next attempt after a primary has refused a stamp as stale. It raises
+// this node's floor to the primary's, and pauses for a tick if that changes nothing.
+//
+// If the reply has a challenge, handleStale reads the latest revision from the metadata's primary.
+// It then returns the challenge, which the caller must answer, and otherwise 0. possible is false
+// if that read failed because this node is cut off from the metadata.
+func (s *Session) handleStale(ctx context.Context, g *Group, stamp wire.Op, stale *wire.Reply) (
 	challenge uint64, possible bool,
 ) {
 	meta := s.broker.meta.group
-	g.gate.raised.raise(stale.Commit)
+	g.gate.highestSeen.raise(stale.Commit)
 	if stale.Timestamp != 0 {
-		reply := s.readStrictly(ctx, meta, codeRevision, nil)
+		reply := s.readLinearizably(ctx, meta, codeRevision, nil)
 		if reply.Status == 0 && len(reply.Body) == 8 {
-			g.gate.raised.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
+			g.gate.highestSeen.raise(wire.Op(binary.LittleEndian.Uint64(reply.Body)))
 			return stale.Timestamp, true
 		}
 		if meta.runtime.CutOff() {

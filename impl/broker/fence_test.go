@@ -167,7 +167,7 @@ func TestAReadWaitsForWritesThatOlderMetadataAllowed(t *testing.T) {
 func TestAClientCannotSendTheCodesOfNodes(t *testing.T) {
 	t.Parallel()
 	_, c := withTopic(t)
-	for _, code := range []protocol.Code{codeFence, codeSettle, codeRevision} {
+	for _, code := range []protocol.Code{codeFence, codeRequire, codeRevision} {
 		_, status := c.poll(code.Linearizable())
 		assert.Equal(t, protocol.StatusInvalidCommand, status)
 	}

@@ -150,7 +150,7 @@ func (p *process) tick() {
 			}
 		}
 	}
-	require.NoError(t, p.follow(t.Context()))
+	require.NoError(t, p.applyChanges(t.Context()))
 }
 
 func (w *world) Now() uint64 { return uint64(w.now.Microseconds()) }
@@ -237,7 +237,7 @@ func (c *client) do(operation wire.Operation, body protocol.Body) protocol.Statu
 		c.last++
 	}
 	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
-		Client: c.client, Session: c.number, Number: max(c.last, 1), Operation: operation,
+		Client: c.client, Session: c.session, Number: max(c.last, 1), Operation: operation,
 		Body: protocol.MustAppend(nil, body),
 	}))
 	require.NoError(c.t, err)

@@ -18,26 +18,39 @@ import (
 // it only in the event loop of its shard.
 type Group struct {
 	handle
+	// runtime is the runtime's side of the group, which has the host and the pending requests.
 	runtime *groups.Group
-	broker  *Broker
-	id      wire.GroupID
-	shard   Shard
+	// broker is the broker that hosts the group.
+	broker *Broker
+	// id is the group's number.
+	id wire.GroupID
+	// shard is its event loop.
+	shard Shard
 
 	// query answers a user's query from the state machine.
 	query func(user, code uint32, body []byte) ([]byte, protocol.Status)
 
-	// acknowledged is the last write that this node has acknowledged, and executed the last op that
-	// this replica has executed. balancedSends counts the balanced sends to the topic whose first
-	// partition this is. Any goroutine may use the three.
-	acknowledged, executed highest[wire.Op]
-	balancedSends          atomic.Uint32
+	// acknowledged is the op of the last write that this node has acknowledged to a client. Any
+	// goroutine may use this field and the next two.
+	acknowledged maxRegister[wire.Op]
+	// executed is the last op that this replica has executed.
+	executed maxRegister[wire.Op]
+	// balancedSends counts this node's balanced sends to a topic, in the Iggy profile. Only the
+	// topic's first partition uses it.
+	balancedSends atomic.Uint32
 
-	gate      gate
+	// gate checks the stamps of requests.
+	gate gate
+	// retention decides which messages to delete.
 	retention retention
-	stopped   stopped
-	traffic   Traffic
-	arrivals  arrivals
-	digests   digests
+	// stalledFork serves local reads while the group cannot start a view. Each executed op resets it.
+	stalledFork stalledFork
+	// traffic has the counters for the node's metrics.
+	traffic Traffic
+	// arrivals wakes the sessions that wait for new messages.
+	arrivals arrivals
+	// digests compares this replica's state with those of its peers.
+	digests digests
 	// members tracks the members of consumer groups. Only the metadata group has it.
 	members *memberTracker
 }
@@ -92,22 +105,23 @@ func (g *Group) HandedOver() bool { return g.runtime.HandedOver() }
 
 func (g *Group) isMetadata() bool { return g.id == metadata.MetadataGroup }
 
+// refusal returns a reply that has a status and no body.
 func (g *Group) refusal(m *wire.Request, status protocol.Status) *wire.Reply {
 	return g.runtime.ReplyTo(m, uint32(status))
 }
 
-// advanced runs when the state machine has reached an op, by execution or from a checkpoint.
-func (g *Group) advanced(op wire.Op) {
+// onAdvance runs when the state machine has reached an op, by execution or from a checkpoint.
+func (g *Group) onAdvance(op wire.Op) {
 	if g.isMetadata() {
 		g.broker.revise(op)
-		g.broker.meta.executed(op) // Partitions may have changed.
+		g.broker.meta.publish(op) // Partitions may have changed.
 	}
 	next := g.retention.counters.next.Load()
 	g.retention.updateCounters()
 	if g.retention.counters.next.Load() != next {
 		g.arrivals.wake()
 	}
-	g.stopped = stopped{}
+	g.stalledFork = stalledFork{}
 	g.executed.raise(op)
 }
 
@@ -122,7 +136,7 @@ func (s service) Intercept(c groups.Call) bool {
 	case code == codeFence:
 		s.group.onFence(c)
 	case code == codeDigests:
-		s.group.broker.received.add(c.From(), c.Request().Body)
+		s.group.broker.digestInbox.add(c.From(), c.Request().Body)
 	default:
 		return false
 	}
@@ -133,7 +147,7 @@ func (s service) Intercept(c groups.Call) bool {
 func (s service) Serve(m *wire.Request) {
 	g, reads := s.group, m.Operation == wire.OperationNonReplicated
 	switch {
-	case !g.admits(m):
+	case !g.admit(m):
 	case reads && g.isMetadata() && protocol.Code(m.Code) == codeHoldsLevel:
 		g.propose(metadata.OperationLevel, m.Body)
 		g.runtime.Deliver(g.refusal(m, protocol.StatusOK))
@@ -154,7 +168,9 @@ func (s service) Tick() {
 }
 
 // Busy implements [groups.Service].
-func (s service) Busy() bool { return s.group.retention.machine != nil && s.group.retention.soon }
+func (s service) Busy() bool {
+	return s.group.retention.machine != nil && s.group.retention.checkDue
+}
 
 // Suspend implements [groups.Service]. A primary whose messages will expire sets an alarm.
 func (s service) Suspend() (may bool, alarmTicks uint64) {
@@ -162,14 +178,14 @@ func (s service) Suspend() (may bool, alarmTicks uint64) {
 	if k.machine == nil {
 		return true, 0
 	}
-	if operation, _ := k.due(s.group.broker); operation != 0 {
+	if operation, _ := k.nextOp(s.group.broker); operation != 0 {
 		return false, 0
 	}
 	if expiryOf(k.desc.Options) != 0 && k.counters.messages.Load() > 0 {
-		return true, k.every
+		return true, k.checkTicks
 	}
 	return true, 0
 }
 
 // Alarm implements [groups.Service].
-func (s service) Alarm() { s.group.retention.soon = true }
+func (s service) Alarm() { s.group.retention.checkDue = true }

@@ -21,28 +21,35 @@ import (
 // The handover ends when the old owner has stored the offset of all that it polled. Only the old
 // owner's node knows that, so it reports to the metadata's primary, which proposes the end. The
 // primary ends a handover by itself after Config.MemberAbsence.
+//
+// For example, member A has polled offsets 10 to 19 when its partition is assigned to B. B's polls
+// return nothing until A has stored offset 19. The handover is then called drained, and B continues
+// at offset 20.
 
 const (
 	// codeDrained reports handovers that can end. Its body is a [metadata.HandoversBody].
 	codeDrained protocol.Code = 0x4000_0120
 	// statusHandover tells a partition's new owner to wait. No client sees it.
 	statusHandover protocol.Status = 0x4000_0120
-	// handoverTicks is how long one request of the new owner waits. An old owner that has nothing to
-	// store needs less.
+	// handoverTicks is how long the new owner's request waits before it returns without messages. It
+	// is 250 ms by default, which is enough to end a handover whose old owner has nothing to store.
 	handoverTicks = 25
-	// handoverBytesMax bounds one message.
+	// handoverBytesMax limits one report or op to 1,024 handovers.
 	handoverBytesMax = 1024 * metadata.HandoverBytes
 )
 
-// delivers records what a consumer group's poll is about to return. It reports false if the
-// partition may have been reassigned since the poll was routed. This node may then have reported
-// the handover as drained, so the poll must be routed again.
-func (s *Session) delivers(t target, answer []byte) bool {
+// tryRecordPoll records the last offset in a poll's reply. A handover of the partition then waits
+// until the consumer has stored that offset.
+//
+// It returns false if the partition may have been reassigned since the poll was routed. The caller
+// must then drop the reply and route the poll again: this node may already have reported that the
+// old owner is finished, and both owners would process the same messages.
+func (s *Session) tryRecordPoll(t target, answer []byte) bool {
 	if s.numbered || t.cursor.Partition == 0 {
 		return true
 	}
 	offset, found := partition.Reached(answer)
-	all, l := &s.broker.connected, s.memberLink
+	all, l := &s.broker.connections, s.memberConn
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if t.group.floor() > t.stamp {
@@ -57,31 +64,33 @@ func (s *Session) delivers(t target, answer []byte) bool {
 	return true
 }
 
-// stored records the reply to a request that may have stored a consumer group's offset.
-func (s *Session) stored(t target, reply *wire.Reply) {
+// recordStoredOffset looks at the reply to a write. If the write has stored a consumer group's
+// offset for all that the member has polled, a handover of that partition may end.
+func (s *Session) recordStoredOffset(t target, reply *wire.Reply) {
 	var result protocol.Result
-	if t.stores == nil || protocol.Decode(reply.Body, &result) != nil || len(result.Rejections) > 0 {
+	if t.storedOffset == nil || protocol.Decode(reply.Body, &result) != nil ||
+		len(result.Rejections) > 0 {
 		return
 	}
-	all, l := &s.broker.connected, s.memberLink
+	all, l := &s.broker.connections, s.memberConn
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	if *t.stores >= l.uncommitted[t.cursor] {
+	if *t.storedOffset >= l.uncommitted[t.cursor] {
 		delete(l.uncommitted, t.cursor)
 		s.broker.meta.wakeHandovers()
 	}
 }
 
-// wakeHandovers makes [Broker.handOver] check again, if a handover is pending.
+// wakeHandovers makes [Broker.watchHandovers] check again, if a handover is pending.
 func (c *metadataCopy) wakeHandovers() {
 	if c.handingOver.Load() {
 		wake.Up(c.handovers)
 	}
 }
 
-// handOver reports drained handovers until the context ends. It repeats a report until the log has
-// ended the handover.
-func (b *Broker) handOver(ctx context.Context) error {
+// watchHandovers reports drained handovers until the context ends. It repeats a report until the
+// log has ended the handover.
+func (b *Broker) watchHandovers(ctx context.Context) error {
 	sender := reader{client: b.runtime.DrawClient()}
 	for ctx.Err() == nil {
 		limit := groups.RetryPause
@@ -94,20 +103,22 @@ func (b *Broker) handOver(ctx context.Context) error {
 	return nil
 }
 
+// reportDrained tells the metadata's primary of each handover whose old owner is connected to this
+// node and has stored all that it polled.
 func (b *Broker) reportDrained(ctx context.Context, sender *reader) {
 	var drained map[metadata.Cursor]metadata.Handover
 	if b.meta.do(ctx, func() { drained = b.meta.machine.Handovers() }) != nil {
 		return
 	}
-	b.connected.mu.Lock()
+	b.connections.mu.Lock()
 	maps.DeleteFunc(drained, func(cursor metadata.Cursor, h metadata.Handover) bool {
-		links := b.connected.clients[h.From]
-		return len(links) == 0 || slices.ContainsFunc(links, func(l *link) bool {
+		links := b.connections.byClient[h.From]
+		return len(links) == 0 || slices.ContainsFunc(links, func(l *connection) bool {
 			_, uncommitted := l.uncommitted[cursor]
 			return uncommitted
 		})
 	})
-	b.connected.mu.Unlock()
+	b.connections.mu.Unlock()
 	for body := range slices.Chunk(metadata.HandoversBody(drained), handoverBytesMax) {
 		round, end := b.env.Clock.WithTimeout(ctx, groups.RetryPause)
 		b.tellPrimary(round, sender, codeDrained, body)
@@ -121,16 +132,16 @@ func (g *Group) endHandovers(leads bool) {
 	body := a.drained
 	a.drained = nil
 	if !leads {
-		a.began = nil
+		a.handoverStarts = nil
 		return
 	}
-	if g.runtime.Ticks()%a.every == 0 {
+	if g.runtime.Ticks()%a.checkTicks == 0 {
 		late, began := a.machine.Handovers(), map[metadata.Handover]uint64{}
 		maps.DeleteFunc(late, func(_ metadata.Cursor, h metadata.Handover) bool {
-			began[h] = cmp.Or(a.began[h], g.runtime.Ticks())
-			return g.runtime.Ticks()-began[h] < a.absence
+			began[h] = cmp.Or(a.handoverStarts[h], g.runtime.Ticks())
+			return g.runtime.Ticks()-began[h] < a.absenceTicks
 		})
-		a.began, body = began, append(body, metadata.HandoversBody(late)...)
+		a.handoverStarts, body = began, append(body, metadata.HandoversBody(late)...)
 	}
 	for some := range slices.Chunk(body, handoverBytesMax) {
 		g.Host().Request(&wire.Request{Operation: metadata.OperationEndHandovers, Body: some})

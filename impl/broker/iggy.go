@@ -22,20 +22,26 @@ import (
 
 // Apache Iggy's numbers that have no other use here.
 const (
-	codeOldLogin      protocol.Code = 38
+	// codeOldLogin is the login of an older protocol, which is refused with an eviction.
+	codeOldLogin protocol.Code = 38
+	// codeOldTokenLogin is the same with an access token.
 	codeOldTokenLogin protocol.Code = 44
-	codeFlush         protocol.Code = 102
-	// operationTruncate is in the reply to a DeleteSegments. SDKs read a result only under it.
-	operationTruncate   wire.Operation  = 68
+	// codeFlush asks for a sync of a partition, and is refused as unavailable.
+	codeFlush protocol.Code = 102
+	// operationTruncate is the operation in the reply to a DeleteSegments. Apache Iggy's SDKs read the
+	// result only if the reply has this number.
+	operationTruncate wire.Operation = 68
+	// statusTooManyTopics is Apache Iggy's number for [protocol.StatusTooManyTopics].
 	statusTooManyTopics protocol.Status = 2021
 )
 
-// iggy reports whether the client gets Apache Iggy's statuses.
-func (s *Session) iggy() bool { return !s.numbered && s.broker.meta.iggy.Load() }
+// usesIggyStatuses reports whether this is an Apache Iggy client on a cluster with the Iggy
+// profile.
+func (s *Session) usesIggyStatuses() bool { return !s.numbered && s.broker.meta.iggy.Load() }
 
-// status returns a status as the client knows it.
-func (s *Session) status(status protocol.Status) protocol.Status {
-	if !s.iggy() {
+// clientStatus translates a status to the number that this client expects.
+func (s *Session) clientStatus(status protocol.Status) protocol.Status {
+	if !s.usesIggyStatuses() {
 		return status
 	}
 	switch status { //nolint:exhaustive // The others are the same.
@@ -53,18 +59,20 @@ func (s *Session) status(status protocol.Status) protocol.Status {
 	return status
 }
 
-// missing reports whether an Iggy client's request names an object that does not exist.
-func (s *Session) missing(status protocol.Status) bool {
-	status = s.status(status)
-	return s.iggy() && (status == protocol.StatusStreamIDNotFound ||
+// isIggyNotFound reports whether the client uses Apache Iggy's statuses, and the status says that a
+// stream, topic, partition or consumer group does not exist.
+func (s *Session) isIggyNotFound(status protocol.Status) bool {
+	status = s.clientStatus(status)
+	return s.usesIggyStatuses() && (status == protocol.StatusStreamIDNotFound ||
 		status == protocol.StatusTopicIDNotFound || status == protocol.StatusPartitionNotFound ||
 		status == protocol.StatusGroupIDNotFound)
 }
 
-// trim removes the bytes that follow the last field of a request. Apache Iggy ignores them, and its
-// Node SDK sends some. In a request about a user they are options, and users have none: trim then
-// reports false.
-func (s *Session) trim(m *wire.Request) bool {
+// trimBody removes the bytes that follow the last field of an Apache Iggy client's request. Apache
+// Iggy ignores them, and its Node SDK sends some. It returns false if the request creates or
+// updates a user. There such bytes are options, which users do not have, and the caller must refuse
+// the request.
+func (s *Session) trimBody(m *wire.Request) bool {
 	code := protocol.CodeOf(m.Operation) | protocol.Code(m.Code) // One of them is 0.
 	if body := protocol.RequestOf(code); body != nil && !s.numbered {
 		var refused *protocol.BodyError
@@ -83,7 +91,7 @@ func (s *Session) adaptResult(reply *wire.Reply) {
 		return
 	}
 	for i := range result.Rejections {
-		result.Rejections[i].Status = s.status(result.Rejections[i].Status)
+		result.Rejections[i].Status = s.clientStatus(result.Rejections[i].Status)
 	}
 	result.Payload = s.adaptUsers(protocol.CodeOf(reply.Operation), result.Payload)
 	reply.Body = protocol.MustAppend(nil, &result)
@@ -128,7 +136,7 @@ func (s *Session) awaitCounters(ctx context.Context) {
 }
 
 // diagnostics answers [protocol.CodeSnapshot] with a ZIP archive of the node's statistics and its
-// roster. It runs no program and reads no file, whichever kinds of reports are requested.
+// list of nodes. It runs no program and reads no file, whichever kinds of reports are requested.
 func (s *Session) diagnostics(ctx context.Context, body []byte) ([]byte, protocol.Status) {
 	if len(body) < 2 || len(body) < 2+int(body[1]) {
 		return nil, protocol.StatusInvalidFormat
@@ -152,7 +160,8 @@ func (s *Session) diagnostics(ctx context.Context, body []byte) ([]byte, protoco
 	return archive.Bytes(), protocol.StatusOK
 }
 
-// FormattedForIggy reports whether the groups of a superblock have an identity with Iggy set.
+// FormattedForIggy reports whether the groups of a superblock belong to a directory that was
+// formatted for the Iggy profile.
 func FormattedForIggy(groups []superblock.GroupState) bool {
 	return slices.ContainsFunc(groups, func(g superblock.GroupState) bool {
 		return g.Group == datadir.Identity && g.View == 1

@@ -64,7 +64,7 @@ func (c *sdk) exchange(code protocol.Code, body []byte) wire.FromNode {
 		m.Operation, m.Code = wire.OperationNonReplicated, uint32(code)
 	default:
 		c.last++
-		m.Session, m.Number = max(c.number, 1), c.last
+		m.Session, m.Number = max(c.session, 1), c.last
 	}
 	frame, _ := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, m))
 	from, err := wire.DecodeFromNode(frame)

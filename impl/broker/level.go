@@ -15,13 +15,15 @@ import (
 
 // During a rolling upgrade, nodes run different builds, and none may use an operation, message or
 // format that another cannot read. The metadata therefore records a feature level (R25). A level is
-// first proposed, then each node commits to it and reports that, and only then is it enabled.
+// first proposed, then each node commits to it and reports that, and only then is it enabled. For
+// example, nodes 0 and 1 may report level 3 while node 2 is down. Level 2 stays in effect until
+// node 2 has reported too.
 
 // codeHoldsLevel asks the metadata's primary to propose its body as a [metadata.OperationLevel].
 const codeHoldsLevel protocol.Code = 0x4000_0130
 
-// leveled is a [Network] whose peers may run other builds.
-type leveled interface {
+// levelNetwork is a [Network] whose peers may run other builds.
+type levelNetwork interface {
 	// PeerLevel returns the highest feature level of a node, or 0 if the node is not connected.
 	PeerLevel(wire.ReplicaID) uint8
 	// RequireLevel ends all sending to nodes that lack a level.
@@ -38,7 +40,7 @@ func (b *Broker) proposeInitialLevel() {
 	if !isNew || c.machine.Levels().Proposed >= level {
 		return
 	}
-	if network, ok := b.env.Network.(leveled); ok {
+	if network, ok := b.env.Network.(levelNetwork); ok {
 		for node := range b.runtime.Members().Nodes().All {
 			if has := network.PeerLevel(node); has != 0 && has < level {
 				return
@@ -51,8 +53,9 @@ func (b *Broker) proposeInitialLevel() {
 	b.runtime.ProposeFounding()
 }
 
-// levelBody returns the body of a [metadata.OperationLevel]. Learners must hold a level too,
-// because they execute the log.
+// levelBody returns the body of a [metadata.OperationLevel]: the level, the node that holds it, and
+// the nodes that must hold it. Those are given as a count until the members have changed, and then
+// as a bit set with the high bit set. Learners must hold a level too, because they execute the log.
 func (b *Broker) levelBody(level uint8, holder wire.ReplicaID) []byte {
 	list := b.runtime.Members()
 	if list.Version == 0 {
@@ -77,7 +80,7 @@ func (b *Broker) holdLevel(l metadata.Levels) (again bool, err error) {
 		} else if err != nil {
 			return false, fmt.Errorf("record feature level %d: %w", l.Proposed, err)
 		}
-		if network, ok := b.env.Network.(leveled); ok {
+		if network, ok := b.env.Network.(levelNetwork); ok {
 			network.RequireLevel(l.Proposed)
 		}
 		b.runtime.HoldLevel(l.Proposed)
@@ -103,19 +106,21 @@ func (b *Broker) reportLevel(level uint8, holder wire.ReplicaID) {
 
 // level answers [protocol.CodeLevel]. It proposes a level only if every node is connected and has
 // it, because a node without the level would have to stop.
+//
+// The reply has the enabled level, the proposed level, and the highest level of each node.
 func (s *Session) level(ctx context.Context, body []byte) ([]byte, protocol.Status) {
 	b := s.broker
 	if len(body) > 0 && s.user != metadata.RootID {
 		return nil, protocol.StatusUnauthorized
 	}
-	if !s.synchronize(ctx, true) || b.meta.reach(ctx, s.seen) != nil {
+	if !s.synchronize(ctx, true) || b.meta.waitFor(ctx, s.seen) != nil {
 		return nil, protocol.StatusNotAccepted
 	}
 	l, lowest := b.meta.levels.Load(), metadata.LevelMax()
 	answer := []byte{l.Enabled, l.Proposed}
 	for id := range b.runtime.Members().Nodes().All {
 		has := metadata.LevelMax()
-		if network, ok := b.env.Network.(leveled); ok {
+		if network, ok := b.env.Network.(levelNetwork); ok {
 			has = network.PeerLevel(id)
 		}
 		answer, lowest = append(answer, has), min(lowest, has)

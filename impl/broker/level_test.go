@@ -27,9 +27,9 @@ func TestABuildWithoutAProposedLevelStopsAndDoesNotConfirmIt(t *testing.T) {
 		Header: wire.PrepareHeader{Operation: metadata.OperationLevel},
 		Body:   []byte{200, byte(wire.NoReplica), 1},
 	})
-	p.meta.executed(0)
+	p.meta.publish(0)
 	head := p.meta.group.Host().Standing().Head
-	require.ErrorContains(t, p.follow(t.Context()),
+	require.ErrorContains(t, p.applyChanges(t.Context()),
 		"the cluster needs feature level 200, but this build has only level")
 	assert.Zero(t, p.meta.group.Host().Unprepared())
 	assert.Equal(t, head, p.meta.group.Host().Standing().Head)

@@ -15,33 +15,42 @@ import (
 // stale. This file does so, and retries when the partition's primary finds the routing stale
 // (gate.go).
 
-// target is a routed request: its group, and its body with any consumer group's name replaced by
-// the id. group is nil for a member's poll of a partition that it does not own.
+// target is the result of routing a request to a partition.
 type target struct {
+	// group is the partition's group at this node. It is nil if routing failed, and for a member's
+	// poll of a partition that it does not own.
 	group *Group
 	// desc is the partition as the metadata described it when the request was routed.
 	desc metadata.Group
+	// body is the request's body, with the name of a consumer group replaced by its id.
 	body []byte
-	// stamp is the partition's floor at that time.
+	// stamp is the partition's floor when the request was routed.
 	stamp wire.Op
 	// producer is the session of a numbered send, or the one that an attach opens.
 	producer writer
-	// cursor is set in a consumer group's request, and stores if it stores an offset. handover is the
-	// generation of the handover that the request has to wait for.
-	cursor   metadata.Cursor
-	stores   *uint64
+	// cursor identifies the consumer group and the partition. It is zero unless the request comes from
+	// a consumer group.
+	cursor metadata.Cursor
+	// storedOffset is the offset that such a request stores, or nil.
+	storedOffset *uint64
+	// handover is the generation of the handover that the request must wait for, or 0.
 	handover uint64
 }
 
 // addressing holds the fields of a request that select its partition.
 type addressing struct {
+	// topic names the stream and the topic.
 	topic protocol.TopicRef
-	// to is set in a send, and selector in other requests.
-	to       *protocol.Partitioning
+	// to says how a send chooses its partition. It is nil in other requests.
+	to *protocol.Partitioning
+	// selector names the partition in those other requests.
 	selector protocol.Selector
-	// consumer is a part of body, which is encoded again if the consumer is renamed.
+	// consumer points into body, so that a consumer group's name can be replaced. It is nil in a send
+	// or an attach.
 	consumer *protocol.Consumer
-	body     protocol.Body
+	// body is the decoded request.
+	body protocol.Body
+	// producer is the session that a numbered send or an attach names.
 	producer writer
 }
 
@@ -92,10 +101,12 @@ func parseAddressing(m *wire.Request) (a addressing, ok bool) {
 	return a, ok
 }
 
-// dispatch routes a request to its partition and calls send, and repeats both while the primary
-// finds the stamp stale. held tells send whether a log may hold an earlier copy of the request, and
-// send returns whether one may now. If dispatch refuses the request itself, the reply has only a
-// status.
+// dispatch routes a request to its partition and calls send. It repeats both while the primary
+// finds the stamp stale. If dispatch refuses the request itself, the reply has only a status.
+//
+// An earlier attempt that timed out may have left a copy of the request in the partition's log. The
+// argument held tells send so, and send's second result says whether that is possible now. While it
+// is, dispatch never reports that the request was not accepted.
 func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
 	send func(t target, held bool) (*wire.Reply, bool),
 ) (target, *wire.Reply) {
@@ -116,13 +127,14 @@ func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
 		if held {
 			holder = t.group
 		}
-		switch challenge, possible := s.catchUp(ctx, t.group, t.stamp, reply); {
+		switch challenge, possible := s.handleStale(ctx, t.group, t.stamp, reply); {
 		case !possible && holder != nil:
 			return t, s.unknownOutcome(holder)
 		case !possible:
 			return t, &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
 		case challenge != 0:
-			s.settle(ctx, t.group, requirement{Challenge: challenge}) // The next attempt shows a failure.
+			// If this fails, the next attempt gets the challenge again.
+			s.requireOfPrimary(ctx, t.group, requirement{Challenge: challenge})
 		}
 	}
 }
@@ -133,17 +145,20 @@ func (s *Session) unknownOutcome(holder *Group) *wire.Reply {
 	return &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
 }
 
-// locate finds a request's partition, and checks that the client may use it. This node's metadata
-// may be stale, so before it refuses, locate catches up with the metadata's primary and tries again
-// (R19). If that primary does not answer, only a request that is not strict is refused on local
-// knowledge.
+// locate finds a request's partition, and checks that the client may use it. strict is set for a
+// write or a linearizable read.
+//
+// This node's metadata may be stale: a topic that another node has just created may seem not to
+// exist. So before locate refuses, it catches up with the metadata's primary and tries again (R19).
+// If that primary does not answer, a strict request fails as not accepted, and any other gets the
+// local refusal.
 func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 	target, protocol.Status,
 ) {
 	c, rotation := s.broker.meta, s.roundRobin
 	for checked, waits := false, 0; ctx.Err() == nil; s.roundRobin = rotation {
-		s.seen = max(s.seen, c.revisions.heard.get())
-		t, status, err := s.locateHere(ctx, m)
+		s.seen = max(s.seen, c.revisions.announced.get())
+		t, status, err := s.locateLocally(ctx, m)
 		switch {
 		case err != nil:
 			return t, protocol.StatusNotAccepted
@@ -151,17 +166,17 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 			return t, status
 		case t.group != nil:
 			t.stamp = t.group.floor()
-			if uint64(t.stamp) > s.version { // The route is too old.
+			if uint64(t.stamp) > s.routesOp { // The route is older than the floor.
 				s.seen = max(s.seen, t.stamp)
 				continue
 			}
-			if strict && !s.prepare(ctx, t) {
+			if strict && !s.awaitPurges(ctx, t) {
 				return t, protocol.StatusNotAccepted
 			}
 			return t, status
-		case status == statusHandover && t.handover != s.awaited:
+		case status == statusHandover && t.handover != s.timedOutHandover:
 			if waits++; waits >= handoverTicks {
-				s.awaited = t.handover
+				s.timedOutHandover = t.handover
 			}
 			s.pause(ctx)
 		case !checked:
@@ -180,8 +195,9 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 	return target{}, protocol.StatusNotAccepted
 }
 
-// synchronize makes the session see what the metadata's primary has committed, and reports whether
-// the primary has answered. Unless strict, it does not wait long.
+// synchronize raises the session's seen op to what the metadata's primary has committed, and
+// reports whether the primary has answered. Unless strict is set, it gives up after one retry
+// pause.
 func (s *Session) synchronize(ctx context.Context, strict bool) bool {
 	if !strict {
 		var cancel context.CancelFunc
@@ -192,43 +208,46 @@ func (s *Session) synchronize(ctx context.Context, strict bool) bool {
 	return status == protocol.StatusOK
 }
 
-// prepare makes sure that a partition has carried out the purges and deletions of its route before
-// it gets a request, and that no deleted partition of the same name still takes any. It costs a
-// round only once after each such change.
-func (s *Session) prepare(ctx context.Context, t target) bool {
+// awaitPurges waits until a partition has executed the purges and segment deletions in its
+// description, and until no deleted partition of the same name still accepts requests. It costs a
+// round trip only once after each such change.
+//
+// For example, a client purges a topic and then sends. The purge is an op of the metadata, which
+// the partition carries out later. Without this wait the send could come first, and be purged.
+func (s *Session) awaitPurges(ctx context.Context, t target) bool {
 	gate := &t.group.gate
-	if gate.opened.get() == 0 {
+	if !gate.predecessorsFenced.Load() {
 		if !s.fence(ctx, nil) {
 			return false
 		}
-		gate.opened.raise(1)
+		gate.predecessorsFenced.Store(true)
 	}
-	if t.desc.Purges > gate.purges.get() || t.desc.Below > gate.below.get() {
-		if !s.settle(ctx, t.group, requirement{Purges: t.desc.Purges, Below: t.desc.Below}) {
+	if t.desc.Purges > gate.purgesDone.get() || t.desc.Below > gate.truncatedBelow.get() {
+		if !s.requireOfPrimary(ctx, t.group, requirement{Purges: t.desc.Purges, Below: t.desc.Below}) {
 			return false
 		}
-		gate.purges.raise(t.desc.Purges)
-		gate.below.raise(t.desc.Below)
+		gate.purgesDone.raise(t.desc.Purges)
+		gate.truncatedBelow.raise(t.desc.Below)
 	}
 	return true
 }
 
-// locateHere is locate with only this node's copy of the metadata.
-func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
+// locateLocally is locate with only this node's copy of the metadata.
+func (s *Session) locateLocally(ctx context.Context, m *wire.Request) (
 	target, protocol.Status, error,
 ) {
 	a, ok := parseAddressing(m)
 	if !ok {
 		return target{}, protocol.StatusInvalidFormat, nil
 	}
-	r, err := s.find(ctx, a.topic)
+	r, err := s.findRoute(ctx, a.topic)
 	if err != nil {
 		return target{}, 0, err
 	}
 	t := target{body: m.Body, producer: a.producer}
 	t.desc, _ = r.partition(a.selector.Partition)
 	place, status := s.choosePartition(ctx, r, &a)
-	if status != protocol.StatusOK || place == resync && a.polls() {
+	if status != protocol.StatusOK || place == resync && a.isGroupPoll() {
 		return t, status, nil
 	}
 	may := r.poll
@@ -246,8 +265,8 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 	case m.Group != 0 && m.Group != t.desc.ID:
 		return t, protocol.StatusPartitionReplaced, nil
 	}
-	if a.ofGroup() {
-		if status, err = s.asGroup(ctx, r, &a, &t); err != nil || status != protocol.StatusOK {
+	if a.isConsumerGroup() {
+		if status, err = s.checkConsumerGroup(ctx, r, &a, &t); err != nil || status != protocol.StatusOK {
 			return t, status, err
 		}
 		t.body = protocol.MustAppend(nil, a.body)
@@ -259,15 +278,15 @@ func (s *Session) locateHere(ctx context.Context, m *wire.Request) (
 	return t, protocol.StatusOK, nil
 }
 
-// ofGroup reports whether the request comes from a consumer group.
-func (a *addressing) ofGroup() bool {
+// isConsumerGroup reports whether the request comes from a consumer group.
+func (a *addressing) isConsumerGroup() bool {
 	return a.consumer != nil && a.consumer.Kind == protocol.Group
 }
 
-// polls reports whether the request is a poll of a consumer group.
-func (a *addressing) polls() bool {
+// isGroupPoll reports whether the request is a poll of a consumer group.
+func (a *addressing) isGroupPoll() bool {
 	_, is := a.body.(*protocol.Poll)
-	return is && a.ofGroup()
+	return is && a.isConsumerGroup()
 }
 
 // changesOffset reports whether the request stores or deletes an offset.
@@ -279,6 +298,7 @@ func (a *addressing) changesOffset() bool {
 	return false
 }
 
+// group returns the consumer group that the request comes from.
 func (a *addressing) group() protocol.GroupRef {
 	return protocol.GroupRef{Stream: a.topic.Stream, Topic: a.topic.Topic, Group: a.consumer.ID}
 }
@@ -289,19 +309,22 @@ func (s *Session) choosePartition(
 ) (uint32, protocol.Status) {
 	switch {
 	case a.to != nil:
-		return s.choose(r, *a.to), protocol.StatusOK
-	case a.changesOffset() && !a.selector.Given && s.iggy():
+		return s.partitionToSend(r, *a.to), protocol.StatusOK
+	case a.changesOffset() && !a.selector.Given && s.usesIggyStatuses():
 		return 0, protocol.StatusInvalidIdentifier
-	case a.polls() && len(r.groups) > 0:
+	case a.isGroupPoll() && len(r.groups) > 0:
 		return s.partitionToPoll(ctx, r, a.group(), a.selector)
 	}
 	return a.selector.Partition, protocol.StatusOK
 }
 
-// asGroup replaces the name of a consumer group by its id. Only the member that a partition is
-// assigned to may change the group's offset in it. During a handover only the old owner may, and
-// the new owner may not poll. Outside the Iggy profile, any client may while the group is empty.
-func (s *Session) asGroup(ctx context.Context, r *route, a *addressing, t *target) (
+// checkConsumerGroup replaces the name of a consumer group by its id, and checks that the member
+// may use the partition:
+//
+//   - Only the member that the partition is assigned to may poll it or change the group's offset.
+//   - During a handover, only the old owner may change the offset, and the new owner must wait.
+//   - Outside the Iggy profile, any client may change the offset while the group has no members.
+func (s *Session) checkConsumerGroup(ctx context.Context, r *route, a *addressing, t *target) (
 	protocol.Status, error,
 ) {
 	who := a.group()
@@ -310,11 +333,11 @@ func (s *Session) asGroup(ctx context.Context, r *route, a *addressing, t *targe
 	}
 	t.cursor = metadata.Cursor{Partition: t.desc.ID, ConsumerGroup: a.consumer.ID.ID}
 	if store, is := a.body.(*protocol.StoreOffset); is {
-		t.stores = &store.Offset
+		t.storedOffset = &store.Offset
 	}
 	h, pending := r.handovers[t.cursor]
-	if pending && h.From == s.member || !a.changesOffset() && !a.polls() {
-		return protocol.StatusOK, nil // The old owner's poll was answered with resync before.
+	if pending && h.From == s.member || !a.changesOffset() && !a.isGroupPoll() {
+		return protocol.StatusOK, nil // A poll of the old owner never gets here: it gets resync.
 	}
 	share, status := s.cachedAssignment(ctx, r, who)
 	c := s.broker.meta

@@ -23,8 +23,8 @@ import (
 // Version is the server name that nodes report to clients.
 const Version = "viewstamp"
 
-// protocolMin is the oldest version of the client protocol that is served, and the newest is
-// protocol.ProtocolVersion's minor version.
+// protocolMin is the oldest version of the client protocol that is served. The newest is the last
+// patch of protocol.ProtocolVersion. The low 10 bits of a version are its patch number.
 const protocolMin = protocol.ProtocolVersion
 
 // login authenticates the client and registers its session in the metadata group.
@@ -45,7 +45,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	if err != nil {
 		return s.evict(m.Client, wire.EvictedMalformedLogin)
 	}
-	if s.number != 0 && m.Client != s.client {
+	if s.session != 0 && m.Client != s.client {
 		return s.refuse(m, protocol.StatusAlreadyLoggedIn), nil
 	}
 	if b.config.RootPassword != "" { // A new cluster sets it just after it becomes ready.
@@ -56,7 +56,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	case err != nil:
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	case why != 0:
-		b.config.Log.Info("login refused", "address", s.link.address, "user", given.User,
+		b.config.Log.Info("login refused", "address", s.conn.address, "user", given.User,
 			"reason", why.String())
 		return s.evict(m.Client, why)
 	}
@@ -75,7 +75,7 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 	}
 	s.bind(m.Client, number, user)
 	s.seen, s.numbered = max(s.seen, wire.Op(number)), m.Number > 0
-	s.token = (token{checked: math.MaxUint64})
+	s.token = (tokenLogin{checkedAt: math.MaxUint64})
 	if given.Token != "" {
 		s.token.digest = credentials.DigestOf(given.Token)
 	}
@@ -91,15 +91,15 @@ func (s *Session) login(ctx context.Context, m *wire.Request) ([]byte, error) {
 		return nil, err
 	}
 	reply.Body = body
-	if s.numbered { // Apache Iggy's clients get that field as their own server leaves it.
-		return b.named(wire.AppendClientReply(nil, &reply)), nil
+	if s.numbered { // Apache Iggy's server leaves that field empty.
+		return b.withClusterID(wire.AppendClientReply(nil, &reply)), nil
 	}
 	return wire.AppendClientReply(nil, &reply), nil
 }
 
 // logout ends the client's session. It also succeeds if there is none.
 func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
-	if s.number == 0 || m.Client != s.client {
+	if s.session == 0 || m.Client != s.client {
 		return s.answer(m, protocol.StatusOK, nil)
 	}
 	c, request := s.broker.meta, *m
@@ -110,8 +110,8 @@ func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
 		protocol.StatusInvalidSession {
 		return s.refuse(m, protocol.Status(reply.Status))
 	}
-	// The client may have left consumer groups (R22).
-	caughtUp := s.synchronize(ctx, true) && c.reach(ctx, s.seen) == nil
+	// The logout may have reassigned the client's partitions, which must be fenced (R22).
+	caughtUp := s.synchronize(ctx, true) && c.waitFor(ctx, s.seen) == nil
 	if !caughtUp || !s.fenceOp(ctx, min(before+1, s.seen)) {
 		return s.refuse(m, protocol.StatusNotCommitted)
 	}
@@ -122,12 +122,13 @@ func (s *Session) logout(ctx context.Context, m *wire.Request) []byte {
 // bind sets the login of the connection; zeros end it. It reports whether the previous client has
 // no other connection to this node.
 func (s *Session) bind(client wire.ClientID, number wire.SessionNumber, user uint32) bool {
-	s.client, s.number, s.user, s.routes = client, number, user, nil
-	s.member, s.memberLink, s.writers = client, s.link, make(map[wire.GroupID]*writer)
-	return s.broker.connected.bind(s.link, client, number, user)
+	s.client, s.session, s.user, s.routes = client, number, user, nil
+	s.member, s.memberConn, s.writers = client, s.conn, make(map[wire.GroupID]*writer)
+	return s.broker.connections.bind(s.conn, client, number, user)
 }
 
-// rootPause is the time between two attempts to set the root user's password.
+// rootPause is the time between two attempts to set the root user's password. It gives the previous
+// attempt time to commit.
 const rootPause = 200 * time.Millisecond
 
 // bootstrap prepares a new cluster when this replica is the primary of the metadata. It proposes

@@ -19,16 +19,21 @@ import (
 // times within Config.MemberAbsence. The primary logs out a member that no node has reported for
 // that long, which reassigns its partitions. A new primary restarts all these timeouts, so a view
 // change never removes a member.
+//
+// For example, a member is last reported at 0 s and the limit is 30 s. It is logged out just after
+// 30 s. If the primary changes at 20 s, that becomes 50 s.
 
 const (
 	// codeMembers reports connected members to the metadata's primary. Its body is their client ids,
 	// 16 bytes each. Only nodes can send it.
 	codeMembers protocol.Code = 0x4000_0101
-	// reportsPerAbsence is how often a node reports its members within the allowed absence.
+	// reportsPerAbsence is how often a node reports its members within the shortest allowed absence,
+	// so that a lost or late report removes no member.
 	reportsPerAbsence = 4
-	// membersPerReport bounds one message.
+	// membersPerReport limits one message to 64 KiB.
 	membersPerReport = 4096
-	clientBytes      = 16
+	// clientBytes is the size of an encoded client id.
+	clientBytes = 16
 	// unnumberedAbsence replaces a longer Config.MemberAbsence for Apache Iggy's clients. They never
 	// resume a session, so the time only has to cover a late report of their node.
 	unnumberedAbsence = 2 * time.Second
@@ -60,7 +65,7 @@ func (b *Broker) presentMembers(ctx context.Context) []wire.ClientID {
 	}) != nil {
 		return nil
 	}
-	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return !b.present(client) })
+	return slices.DeleteFunc(all, func(client wire.ClientID) bool { return !b.isConnected(client) })
 }
 
 func compareClients(a, b wire.ClientID) int {
@@ -88,24 +93,31 @@ func (b *Broker) tellPrimary(ctx context.Context, sender *reader, code protocol.
 // memberTracker is the metadata primary's record of which members are connected. It belongs to the
 // metadata's event loop.
 type memberTracker struct {
+	// machine is the metadata, which lists the members.
 	machine *metadata.Machine
-	// absence is how many ticks a member may be absent, and every is the ticks between two checks.
-	absence, every uint64
-	// heard is the tick of each member's last report, or of the first check that found the member.
-	heard map[wire.ClientID]uint64
-	// brief replaces absence for Apache Iggy's clients.
-	brief uint64
-	// drained are the reported handovers to end. began has the tick at which each was first seen.
+	// absenceTicks is how long a member may go unreported.
+	absenceTicks uint64
+	// checkTicks is the time between two checks.
+	checkTicks uint64
+	// lastHeard has the tick of each member's last report, or of the first check that found the
+	// member. It is cleared when this replica is not the primary.
+	lastHeard map[wire.ClientID]uint64
+	// iggyAbsenceTicks replaces absenceTicks for Apache Iggy's clients.
+	iggyAbsenceTicks uint64
+	// drained has the encoded handovers that nodes have reported. The next tick proposes their end,
+	// and clears it.
 	drained []byte
-	began   map[metadata.Handover]uint64
+	// handoverStarts has the tick at which this primary first saw each pending handover.
+	handoverStarts map[metadata.Handover]uint64
 }
 
 func newMemberTracker(machine *metadata.Machine, absence, brief uint64) *memberTracker {
 	absence = max(absence, reportsPerAbsence)
 	brief = min(absence, max(brief, reportsPerAbsence))
 	return &memberTracker{
-		machine: machine, absence: absence, brief: brief, every: brief / reportsPerAbsence,
-		heard: make(map[wire.ClientID]uint64),
+		machine: machine, absenceTicks: absence, iggyAbsenceTicks: brief,
+		checkTicks: brief / reportsPerAbsence,
+		lastHeard:  make(map[wire.ClientID]uint64),
 	}
 }
 
@@ -113,34 +125,34 @@ func newMemberTracker(machine *metadata.Machine, absence, brief uint64) *memberT
 func (a *memberTracker) recordReport(body []byte, now uint64) {
 	for ; len(body) >= clientBytes; body = body[clientBytes:] {
 		client := u128.Get[wire.ClientID](body)
-		a.heard[client] = now
+		a.lastHeard[client] = now
 	}
 }
 
-// absent lists the members that no node has reported for too long. It lists a member again only
-// after another such period. A replica that is not the primary forgets all reports.
-func (a *memberTracker) absent(leads bool, now uint64, unnumbered func(wire.ClientID) bool) (
+// takeAbsent returns the members that no node has reported for too long, and restarts their
+// timeouts. On a replica that is not the primary, it forgets all reports.
+func (a *memberTracker) takeAbsent(leads bool, now uint64, unnumbered func(wire.ClientID) bool) (
 	gone []wire.ClientID,
 ) {
 	if !leads {
-		clear(a.heard)
+		clear(a.lastHeard)
 		return nil
 	}
-	if now%a.every != 0 {
+	if now%a.checkTicks != 0 {
 		return nil
 	}
 	members := a.machine.MayBeMembers()
-	maps.DeleteFunc(a.heard, func(client wire.ClientID, _ uint64) bool {
+	maps.DeleteFunc(a.lastHeard, func(client wire.ClientID, _ uint64) bool {
 		_, still := members[client]
 		return !still
 	})
 	for _, client := range slices.SortedFunc(maps.Keys(members), compareClients) {
-		heard, known := a.heard[client]
+		heard, known := a.lastHeard[client]
 		switch {
 		case !known:
-			a.heard[client] = now
-		case now-heard > a.absence, now-heard > a.brief && unnumbered(client):
-			a.heard[client] = now
+			a.lastHeard[client] = now
+		case now-heard > a.absenceTicks, now-heard > a.iggyAbsenceTicks && unnumbered(client):
+			a.lastHeard[client] = now
 			gone = append(gone, client)
 		}
 	}
@@ -149,14 +161,14 @@ func (a *memberTracker) absent(leads bool, now uint64, unnumbered func(wire.Clie
 
 // endAbsent ends the sessions of absent members.
 func (g *Group) endAbsent() {
-	if a := g.members; a == nil || len(a.heard)+len(a.machine.MayBeMembers()) == 0 {
+	if a := g.members; a == nil || len(a.lastHeard)+len(a.machine.MayBeMembers()) == 0 {
 		return
 	}
 	leads, table := g.Host().Standing().Leads, g.Host().Sessions().Table()
 	g.endHandovers(leads)
-	for _, client := range g.members.absent(leads, g.runtime.Ticks(), table.IsUnnumbered) {
+	for _, client := range g.members.takeAbsent(leads, g.runtime.Ticks(), table.IsUnnumbered) {
 		session, owner, found := table.SessionOf(client)
-		if !found || g.broker.present(client) {
+		if !found || g.broker.isConnected(client) {
 			continue
 		}
 		g.Host().Request(&wire.Request{

@@ -45,16 +45,16 @@ func TestWhoIsAbsent(t *testing.T) {
 		if now%10 == 5 {
 			a.recordReport(spoken, now)
 		}
-		if gone := a.absent(true, now, numbered); gone != nil {
+		if gone := a.takeAbsent(true, now, numbered); gone != nil {
 			absent[now] = gone
 		}
 	}
 	assert.Equal(t, map[uint64][]wire.ClientID{60: {two}}, absent)
-	assert.Empty(t, a.absent(false, 100, numbered))
+	assert.Empty(t, a.takeAbsent(false, 100, numbered))
 	for now := uint64(101); now <= 150; now++ {
-		assert.Empty(t, a.absent(true, now, numbered), "a new primary has heard of nobody yet")
+		assert.Empty(t, a.takeAbsent(true, now, numbered), "a new primary has heard of nobody yet")
 	}
-	assert.Len(t, a.absent(true, 160, numbered), 2)
+	assert.Len(t, a.takeAbsent(true, 160, numbered), 2)
 	m.SessionEnded(two)
 	assert.NotContains(t, m.MayBeMembers(), two)
 }

@@ -28,41 +28,51 @@ var errBehind = errors.New("this replica has not caught up")
 // metadataCopy is this node's copy of the metadata: streams, topics, partitions and users. Use its
 // state machine only in the metadata's event loop. Other goroutines get there through do.
 type metadataCopy struct {
-	clock   Clock
-	random  io.Reader
-	group   *Group
+	// clock tells the cluster's time.
+	clock Clock
+	// random supplies salts and tokens.
+	random io.Reader
+	// group is the metadata group.
+	group *Group
+	// machine is its state machine.
 	machine *metadata.Machine
-	// op is the last op that this node has executed. more is closed and replaced after each op, to
-	// wake the callers of reach.
-	op   atomic.Uint64
-	mu   sync.Mutex
-	more chan struct{}
-	// partitions caches lists of partitions as of op. It belongs to the event loop.
+	// op is the last op that this node has executed.
+	op atomic.Uint64
+	// mu guards advanced.
+	mu sync.Mutex
+	// advanced is closed and replaced after each op, to wake the callers of waitFor.
+	advanced chan struct{}
+	// partitions caches the partitions of each topic until the next op. It belongs to the event loop.
 	partitions map[protocol.TopicRef]partitionList
 	// revisions records which ops affect which partitions.
 	revisions revisions
-	// changed is signalled when partitions may have been created or deleted.
+	// changed wakes reconcile after each op, because partitions may have been created or deleted.
 	changed chan struct{}
-	// iggy and handingOver copy the state machine's flags for other goroutines. handovers is
-	// signalled when a pending handover may be drained.
-	iggy, handingOver atomic.Bool
-	handovers         chan struct{}
+	// iggy is set if the cluster has the Iggy profile.
+	iggy atomic.Bool
+	// handingOver is set while any handover is pending.
+	handingOver atomic.Bool
+	// handovers wakes watchHandovers when a pending handover may be drained.
+	handovers chan struct{}
 	// levels copies the state machine's feature levels for other goroutines.
 	levels atomic.Pointer[metadata.Levels]
 	// members copies the host's executed member list, which is nil until the members have changed.
 	members atomic.Pointer[members.List]
 	// bootstrapped is closed when this node has nothing more to propose for a new cluster.
 	bootstrapped chan struct{}
-	// hashing bounds how many passwords are hashed at once.
+	// hashing is a semaphore that bounds how many passwords are hashed at once.
 	hashing chan struct{}
 	// passwords caches recently verified passwords, to save their hashing.
 	passwords *credentials.Memory
-	throttle  throttle
+	// throttle slows down the logins of clients that have failed often.
+	throttle throttle
 }
 
-// The size of the password cache, and the lifetime of its entries.
 const (
-	passwordsMax  = 1024
+	// passwordsMax bounds the memory of the password cache.
+	passwordsMax = 1024
+	// passwordsKept is the lifetime of its entries. It is long enough that clients which reconnect
+	// after a failover share one hash.
 	passwordsKept = 5 * time.Minute
 )
 
@@ -75,17 +85,19 @@ func newMetadataCopy(env Surroundings, hashes int) *metadataCopy {
 		clock: env.Clock, random: env.Random, passwords: passwords,
 
 		machine: metadata.New(metadata.DefaultLimits()), changed: make(chan struct{}, 1),
-		more: make(chan struct{}), handovers: make(chan struct{}, 1), bootstrapped: make(chan struct{}),
-		hashing:    make(chan struct{}, max(1, hashes)),
-		partitions: map[protocol.TopicRef]partitionList{},
+		advanced: make(chan struct{}), handovers: make(chan struct{}, 1),
+		bootstrapped: make(chan struct{}),
+		hashing:      make(chan struct{}, max(1, hashes)),
+		partitions:   map[protocol.TopicRef]partitionList{},
 	}
 }
 
 // do runs f in the metadata's event loop, and waits for it.
 func (c *metadataCopy) do(ctx context.Context, f func()) error { return c.group.shard.Do(ctx, f) }
 
-// executed publishes a newly executed op to other goroutines.
-func (c *metadataCopy) executed(op wire.Op) {
+// publish makes the state after an op visible to other goroutines, and wakes those that wait for
+// it.
+func (c *metadataCopy) publish(op wire.Op) {
 	clear(c.partitions)
 	c.iggy.Store(c.machine.Iggy())
 	if host := c.group.Host(); host != nil { // It is nil while the boot restores a snapshot.
@@ -98,22 +110,22 @@ func (c *metadataCopy) executed(op wire.Op) {
 	c.wakeHandovers()
 	c.mu.Lock()
 	c.op.Store(uint64(op))
-	close(c.more)
-	c.more = make(chan struct{})
+	close(c.advanced)
+	c.advanced = make(chan struct{})
 	c.mu.Unlock()
 	wake.Up(c.changed)
 }
 
-// reach waits until this node has executed an op. Sessions call it so that a client never sees
+// waitFor waits until this node has executed an op. Sessions call it so that a client never sees
 // metadata older than its login, or than a result that it has received. It gives up if the context
 // ends or the node reaches no quorum.
-func (c *metadataCopy) reach(ctx context.Context, op wire.Op) error {
+func (c *metadataCopy) waitFor(ctx context.Context, op wire.Op) error {
 	for {
 		if c.op.Load() >= uint64(op) {
 			return nil
 		}
 		c.mu.Lock()
-		more := c.more
+		more := c.advanced
 		c.mu.Unlock()
 		if c.op.Load() >= uint64(op) {
 			return nil

@@ -21,9 +21,10 @@ import (
 type Traffic struct {
 	// Bytes counts the bodies of all ops.
 	Bytes uint64
-	// Commits counts the ops that the replica prepared as primary, and CommitTime sums how long they
-	// took from then until they were executed. Both stay zero without Config.OnCommit.
-	Commits    uint64
+	// Commits counts the ops that the replica prepared as primary. It stays zero without
+	// Config.OnCommit.
+	Commits uint64
+	// CommitTime is the total time that those ops took from prepare to execution.
 	CommitTime time.Duration
 }
 
@@ -70,7 +71,7 @@ func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
 	if !decoded || len(result.Rejections) > 0 {
 		return
 	}
-	attributes := []any{"change", code.String(), "by_user", s.user, "address", s.link.address}
+	attributes := []any{"change", code.String(), "by_user", s.user, "address", s.conn.address}
 	for _, field := range []string{"Stream", "Topic", "Group", "User", "Name", "Options", "Count"} {
 		value := reflect.Indirect(reflect.ValueOf(body).Elem().FieldByName(field))
 		if !value.IsValid() || value.IsZero() {
@@ -87,11 +88,11 @@ func (s *Session) audit(m *wire.Request, reply *wire.Reply) {
 	if u, is := body.(*protocol.UpdateUser); is && u.Status != nil {
 		attributes = append(attributes, "active", *u.Status == protocol.UserActive)
 	} else if u, is := body.(*protocol.UpdatePermissions); is {
-		all := unset.ReplaceAllString(fmt.Sprintf("%+v", u.Permissions), "")
+		all := notGranted.ReplaceAllString(fmt.Sprintf("%+v", u.Permissions), "")
 		attributes = append(attributes, "permissions", fmt.Sprintf("%.2000s", all))
 	}
 	s.broker.config.Log.Info("administrative change", attributes...)
 }
 
-// unset matches the permissions that are not granted in a printed [protocol.Permissions].
-var unset = regexp.MustCompile(` ?\w+:(false|\[\])|:true|GlobalPermissions:|&`)
+// notGranted matches the permissions that are not granted in a printed [protocol.Permissions].
+var notGranted = regexp.MustCompile(` ?\w+:(false|\[\])|:true|GlobalPermissions:|&`)

@@ -12,15 +12,16 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
-// The runtime changes the nodes of a cluster (R30). The broker decides who may ask for that, tells
-// clients the nodes' addresses, and keeps a deleted partition from outliving its voters' fence.
+// The runtime changes the nodes of a cluster (R30). The broker decides who may ask for a change,
+// and tells clients the nodes' addresses. It also fences deleted partitions before their voters
+// leave.
 
-// lingerTicks is how long a node that leaves keeps serving. A client that knows no other node
-// learns the new ones from it meanwhile.
+// lingerTicks is how long a node that leaves keeps serving: 5 s by default. A client that knows no
+// other node learns the new ones from it meanwhile.
 const lingerTicks = 500
 
-// guarded is a [Network] that may lack the means to authenticate another node.
-type guarded interface {
+// checkingNetwork is a [Network] that may lack the means to authenticate another node.
+type checkingNetwork interface {
 	// CheckPeer refuses a mesh address that this node could not safely connect to.
 	CheckPeer(address string) error
 }
@@ -46,7 +47,7 @@ func (b *Broker) MemberReport() *members.Report { return b.runtime.Report() }
 //
 // Errors: no quorum has answered before the context ended. The change may still begin.
 func (b *Broker) EditMembers(ctx context.Context, r members.Request) (*members.Report, error) {
-	if refusal := b.refusesEdit(r); refusal != "" {
+	if refusal := b.editRefusal(r); refusal != "" {
 		report := b.runtime.Report()
 		report.Refusal = refusal
 		return report, nil
@@ -54,12 +55,13 @@ func (b *Broker) EditMembers(ctx context.Context, r members.Request) (*members.R
 	return b.runtime.EditMembers(ctx, r)
 }
 
-func (b *Broker) refusesEdit(r members.Request) string {
+// editRefusal returns the reason why the broker refuses a change of members, or "" if it does not.
+func (b *Broker) editRefusal(r members.Request) string {
 	if r.Action != members.ActionList && b.meta.levels.Load().Enabled < groups.MembersLevel {
 		return "the cluster has feature level 1, and a change of members needs level 2; upgrade all " +
 			"nodes, and enable the level with 'viewstamp level --enable 2'"
 	}
-	if network, ok := b.env.Network.(guarded); ok && members.CheckAddress(r.Mesh) == nil {
+	if network, ok := b.env.Network.(checkingNetwork); ok && members.CheckAddress(r.Mesh) == nil {
 		if err := network.CheckPeer(r.Mesh); err != nil {
 			return err.Error()
 		}
@@ -78,7 +80,7 @@ func (s *Session) editMembers(ctx context.Context, body []byte, strict bool) (
 		return nil, protocol.StatusInvalidFormat
 	}
 	changes, allowed := r.Action != members.ActionList, false
-	if changes && !s.synchronize(ctx, true) || b.meta.reach(ctx, s.seen) != nil ||
+	if changes && !s.synchronize(ctx, true) || b.meta.waitFor(ctx, s.seen) != nil ||
 		b.meta.do(ctx, func() { allowed = b.meta.machine.MayUseServers(s.user, changes) }) != nil {
 		return nil, protocol.StatusNotAccepted
 	}
@@ -94,13 +96,13 @@ func (s *Session) editMembers(ctx context.Context, body []byte, strict bool) (
 	}
 	if changes && report.Refusal == "" {
 		b.config.Log.Info("administrative change", "change", "member_"+string(r.Action),
-			"by_user", s.user, "address", s.link.address, "version", report.Version)
+			"by_user", s.user, "address", s.conn.address, "version", report.Version)
 	}
 	answer, _ := json.Marshal(report) // No field can fail.
 	return answer, protocol.StatusOK
 }
 
-// addressOf returns the client address of a node, which is empty if that is no member.
+// addressOf returns the client address of a node. It is empty if the node is not a member.
 func (b *Broker) addressOf(node wire.ReplicaID) Address {
 	m := b.runtime.Members().Member(node)
 	if m == nil {
@@ -111,6 +113,7 @@ func (b *Broker) addressOf(node wire.ReplicaID) Address {
 	return Address{Host: host, Port: uint16(port)}
 }
 
+// addresses returns the client addresses of all members.
 func (b *Broker) addresses() (all []Address) {
 	for node := range b.runtime.Members().Nodes().All {
 		all = append(all, b.addressOf(node))

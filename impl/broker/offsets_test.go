@@ -30,7 +30,7 @@ func storeOf(who protocol.Consumer, offset uint64) *protocol.StoreOffset {
 func (c *client) pollAs(who protocol.Consumer, autoCommit bool) (int, protocol.Status) {
 	c.t.Helper()
 	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
-		Client: c.client, Session: c.number, Number: 1, Operation: wire.OperationNonReplicated,
+		Client: c.client, Session: c.session, Number: 1, Operation: wire.OperationNonReplicated,
 		Code: uint32(protocol.CodePoll.Linearizable()),
 		Body: protocol.MustAppend(nil, &protocol.Poll{
 			Consumer: who, Stream: stream, Topic: topic.Topic, Partition: protocol.InPartition(0),

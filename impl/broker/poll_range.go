@@ -17,6 +17,10 @@ import (
 // The asked node returns no later message, even if it has one. That message could have been written
 // after the client lost its permission. If the node lacks part of the range, the primary sends the
 // messages in the same reply.
+//
+// For example, a client asks a backup that has offsets 0 to 99 for ten messages from offset 80. The
+// primary names 80 to 89, and the backup reads them. For ten from offset 95, a primary that has 100
+// to 104 sends all ten itself.
 
 const (
 	// codePollRange asks a partition's primary for a [pollRange]. Its body is a [rangeAsker] followed
@@ -25,27 +29,36 @@ const (
 	// pollRangeLevel is the feature level from which all nodes know that code.
 	pollRangeLevel = 2
 
+	// rangeAskerBytes is the encoded size of a rangeAsker.
 	rangeAskerBytes = 9
-	pollRangeBytes  = 20
-	// A [protocol.PollReply] has its newest offset at pollCurrentAt, and its batches at pollBatchesAt.
+	// pollRangeBytes is the encoded size of a pollRange.
+	pollRangeBytes = 20
+	// pollCurrentAt is where an encoded [protocol.PollReply] has the partition's newest offset.
 	pollCurrentAt = 4
+	// pollBatchesAt is where its batches begin.
 	pollBatchesAt = 16
 )
 
-// rangeAsker describes the asked node, whose replica has all messages below Next.
+// rangeAsker describes the node that the client has asked.
 type rangeAsker struct {
-	Next    uint64
+	// Next is the offset after the last message that this node has.
+	Next uint64
+	// Replica is the node's number.
 	Replica wire.ReplicaID
 }
 
-// pollRange is the primary's decision. Current is the offset of its newest message.
+// pollRange is the primary's decision which messages a poll returns.
 type pollRange struct {
-	From, Current uint64
-	Count         uint32
+	// From is the offset of the first of them.
+	From uint64
+	// Current is the offset of the primary's newest message.
+	Current uint64
+	// Count is how many are returned.
+	Count uint32
 }
 
-// ranger is a state machine that can resolve a poll without reading its messages.
-type ranger interface {
+// rangeResolver is a state machine that can resolve a poll without reading its messages.
+type rangeResolver interface {
 	PollRange(ask *protocol.Poll) (from uint64, count uint32, known bool)
 }
 
@@ -69,7 +82,8 @@ func (s *Session) pollLinearizably(ctx context.Context, t target) *wire.Reply {
 	return s.readStamped(ctx, t.group, t.stamp, protocol.CodePoll, t.body)
 }
 
-// nameRange answers [codePollRange] at the primary, after the round. Spec NameRange.
+// nameRange answers [codePollRange] at the primary, after a quorum has confirmed the view. It is
+// the action NameRange of the spec.
 func (g *Group) nameRange(m *wire.Request, answer func([]byte, protocol.Status)) {
 	var asker rangeAsker
 	if _, err := binary.Decode(m.Body, binary.LittleEndian, &asker); err != nil {
@@ -78,7 +92,7 @@ func (g *Group) nameRange(m *wire.Request, answer func([]byte, protocol.Status))
 	}
 	poll := m.Body[rangeAskerBytes:]
 	var ask protocol.Poll
-	machine, resolves := g.retention.machine.(ranger)
+	machine, resolves := g.retention.machine.(rangeResolver)
 	if resolves && asker.Replica != g.broker.config.Replica && protocol.Decode(poll, &ask) == nil {
 		from, count, known := machine.PollRange(&ask)
 		if known && count > 0 && from+uint64(count) <= asker.Next {
@@ -91,8 +105,8 @@ func (g *Group) nameRange(m *wire.Request, answer func([]byte, protocol.Status))
 	g.evaluate(m.UserID, uint32(protocol.CodePoll), poll, answer)
 }
 
-// readRange returns the answer for a range that the primary of a view has named, or nil if this
-// node's replica cannot give it. Spec ReadRange.
+// readRange returns the reply for a range that the primary of a view has named, or nil if this
+// node's replica cannot supply it. It is the action ReadRange of the spec.
 func (s *Session) readRange(ctx context.Context, g *Group, view wire.View, r pollRange) []byte {
 	poll := pollOfRange(r.From, r.Count)
 	reply := s.evaluateHere(ctx, g, protocol.CodePoll, poll, func() protocol.Status {

@@ -16,7 +16,7 @@ import (
 func (c *client) query(code protocol.Code, body protocol.Body) *wire.Reply {
 	c.t.Helper()
 	frame, err := c.Serve(c.t.Context(), wire.AppendClientRequest(nil, &wire.Request{
-		Client: c.client, Session: c.number, Operation: wire.OperationNonReplicated,
+		Client: c.client, Session: c.session, Operation: wire.OperationNonReplicated,
 		Code: uint32(code.Linearizable()), Body: protocol.MustAppend(nil, body),
 	}))
 	require.NoError(c.t, err)

@@ -14,6 +14,10 @@ import (
 // deduplicates only the broker's own resends. A client that resends on another connection needs a
 // session of its own in the partition: it opens one with an attach, and numbers its sends. The
 // client table then executes each number once (R18).
+//
+// For example, a producer sends number 7 through node 0, which crashes before it replies. The
+// producer sends number 7 again through node 1. If the first copy was committed, the second only
+// gets its reply.
 
 // attach answers [protocol.CodeAttach].
 func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]byte, error) {
@@ -43,7 +47,8 @@ func (s *Session) producer(t target) writer {
 // sendNumbered appends a batch in its producer's session.
 func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.Reply, bool) {
 	w := s.producer(t)
-	request := s.next(&w, protocol.OperationSend, t.stamp, t.body[protocol.NumberedSendPrefixBytes:])
+	send := t.body[protocol.NumberedSendPrefixBytes:]
+	request := s.nextRequest(&w, protocol.OperationSend, t.stamp, send)
 	reply, held := t.group.runtime.Attempt(ctx, request, held)
 	switch {
 	case reply.Status != uint32(protocol.StatusInvalidSession):
@@ -55,8 +60,8 @@ func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.
 	return reply, held
 }
 
-// Overlaps reports whether a frame is a numbered send, or an unordered query for the
-// roster. Neither keeps state in the connection, so a [Session.Fork] can serve it beside others.
+// Overlaps reports whether a frame is a numbered send, or an unordered query for the list of nodes.
+// Neither keeps state in the connection, so a [Session.Fork] can serve it beside others.
 func (s *Session) Overlaps(frame []byte) bool {
 	if s.numbered && wire.OperationOf(frame) == wire.OperationNonReplicated {
 		query, ok := wire.RequestOfHeader(frame[:min(len(frame), wire.HeaderBytes)])

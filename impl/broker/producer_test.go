@@ -16,7 +16,7 @@ func TestAQueryForTheRosterOvertakesSendsOnlyIfItAsksTo(t *testing.T) {
 	_, c := withTopic(t)
 	for body, overlaps := range map[string]bool{"": false, members.UnorderedRoster: true} {
 		query := wire.AppendClientRequest(nil, &wire.Request{
-			Client: c.client, Session: c.number, Number: 1, Operation: wire.OperationNonReplicated,
+			Client: c.client, Session: c.session, Number: 1, Operation: wire.OperationNonReplicated,
 			Code: uint32(protocol.CodeClusterMetadata), Body: []byte(body),
 		})
 		require.Equal(t, overlaps, c.Overlaps(query))

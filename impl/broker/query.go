@@ -18,7 +18,7 @@ import (
 func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, error) {
 	code := protocol.Code(m.Code).Query()
 	if code == protocol.CodePing && string(m.Body) == members.IdentityPing {
-		return s.broker.named(s.answer(m, protocol.StatusOK, nil)), nil
+		return s.broker.withClusterID(s.answer(m, protocol.StatusOK, nil)), nil
 	} else if code == protocol.CodePing {
 		return s.answer(m, s.broker.pingStatus(m.Body), nil), nil
 	}
@@ -26,7 +26,7 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 	switch {
 	case code == codeOldLogin || code == codeOldTokenLogin:
 		return s.evict(m.Client, wire.EvictedMalformedLogin)
-	case s.number == 0 || m.Client != s.client:
+	case s.session == 0 || m.Client != s.client:
 		return s.refuse(m, protocol.StatusUnauthenticated), nil
 	case code == codeFlush:
 		return s.refuse(m, protocol.StatusFeatureUnavailable), nil
@@ -35,7 +35,7 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 	}
 	switch code { //nolint:exhaustive // lookUp answers the others.
 	case protocol.CodeClusterMetadata:
-		return s.roster(ctx, m)
+		return s.nodeList(ctx, m)
 	case protocol.CodeFindPrimary:
 		return s.findPrimary(ctx, m)
 	case protocol.CodeAttach:
@@ -54,7 +54,8 @@ func (s *Session) serveQuery(ctx context.Context, m *wire.Request) ([]byte, erro
 	return s.answer(m, protocol.StatusOK, answer), nil
 }
 
-// pingStatus refuses only a ping that asks for this node's health.
+// pingStatus returns the status for a ping. An ordinary ping always succeeds. A health ping fails
+// if clients should use another node.
 func (b *Broker) pingStatus(body []byte) protocol.Status {
 	unhealthy := b.cannotServe() || b.runtime.Impaired() || b.meta.group.runtime.CutOff()
 	if string(body) == members.HealthPing && unhealthy {
@@ -73,7 +74,7 @@ func (s *Session) lookUp(ctx context.Context, code protocol.Code, body []byte, s
 	case protocol.CodeAttachConsumer:
 		return nil, s.attachConsumer(ctx, body)
 	case protocol.CodeGetMe, protocol.CodeGetClient, protocol.CodeListClients:
-		return s.connections(ctx, code, body)
+		return s.describeConnections(ctx, code, body)
 	case protocol.CodeLevel:
 		return s.level(ctx, body)
 	case protocol.CodeMembers:
@@ -95,7 +96,7 @@ func (s *Session) lookUp(ctx context.Context, code protocol.Code, body []byte, s
 	answer, status := s.queryMetadata(ctx, code, body, strict)
 	// The answer may reveal a deletion, which must be fenced first (R22).
 	needsFence := strict && status == protocol.StatusOK
-	if needsFence && (s.broker.meta.reach(ctx, s.seen) != nil || !s.fence(ctx, nil)) {
+	if needsFence && (s.broker.meta.waitFor(ctx, s.seen) != nil || !s.fence(ctx, nil)) {
 		status = protocol.StatusNotAccepted
 	}
 	return s.adaptUsers(code, answer), status
@@ -108,11 +109,11 @@ func (s *Session) queryMetadata(ctx context.Context, code protocol.Code, body []
 ) {
 	c := s.broker.meta
 	if strict {
-		reply := s.readStrictly(ctx, c.group, code, body)
+		reply := s.readLinearizably(ctx, c.group, code, body)
 		s.seen = max(s.seen, reply.Op)
 		return reply.Body, protocol.Status(reply.Status)
 	}
-	if c.reach(ctx, s.seen) != nil {
+	if c.waitFor(ctx, s.seen) != nil {
 		return nil, protocol.StatusNotAccepted
 	}
 	answer, status, err := c.query(ctx, s.user, code, body)
@@ -122,8 +123,8 @@ func (s *Session) queryMetadata(ctx context.Context, code protocol.Code, body []
 	return answer, status
 }
 
-// roster answers with the list of nodes, and marks the metadata's primary.
-func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
+// nodeList answers with the list of nodes, and marks the metadata's primary.
+func (s *Session) nodeList(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
 	summary, err := b.statusOf(ctx, b.meta.group)
 	if err != nil {
@@ -131,7 +132,7 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 	}
 	roster := protocol.Roster{Name: b.config.Cluster}
 	for id := range b.runtime.Members().Nodes().All {
-		member := b.rosterEntry(id)
+		member := b.nodeListEntry(id)
 		if summary.Primary == id && b.runtime.Serves(summary) {
 			member.Role = protocol.RolePrimary
 		}
@@ -143,8 +144,8 @@ func (s *Session) roster(ctx context.Context, m *wire.Request) ([]byte, error) {
 	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &roster)), nil
 }
 
-// rosterEntry describes a node as a healthy backup.
-func (b *Broker) rosterEntry(id wire.ReplicaID) protocol.Member {
+// nodeListEntry describes a node as a healthy backup.
+func (b *Broker) nodeListEntry(id wire.ReplicaID) protocol.Member {
 	at := b.addressOf(id)
 	return protocol.Member{
 		Name: "replica-" + strconv.Itoa(int(id)), Address: at.Host, TCP: at.Port,
@@ -159,7 +160,7 @@ func (s *Session) findPrimary(ctx context.Context, m *wire.Request) ([]byte, err
 	if protocol.Decode(m.Body, &ask) != nil {
 		return s.refuse(m, protocol.StatusInvalidFormat), nil
 	}
-	r, err := s.find(ctx, protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic})
+	r, err := s.findRoute(ctx, protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic})
 	if err != nil {
 		return s.refuse(m, protocol.StatusNotAccepted), nil
 	}
@@ -201,7 +202,7 @@ func (s *Session) stats(ctx context.Context) (*protocol.Stats, protocol.Status) 
 	}
 	s.awaitCounters(ctx)
 	var status protocol.Status
-	if c.reach(ctx, s.seen) != nil ||
+	if c.waitFor(ctx, s.seen) != nil ||
 		c.do(ctx, func() { status = c.machine.Describe(s.user, stats) }) != nil {
 		return &protocol.Stats{}, protocol.StatusNotAccepted
 	}

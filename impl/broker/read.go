@@ -18,8 +18,10 @@ import (
 
 // reader numbers a session's strict reads, so that a late answer cannot match a later read.
 type reader struct {
+	// client is a random id for the reads. It is drawn at the first read.
 	client wire.ClientID
-	last   wire.RequestNumber
+	// last is the number of the last read.
+	last wire.RequestNumber
 }
 
 // authorizer is a state machine that checks users' permissions, as the metadata's does.
@@ -93,6 +95,7 @@ func (g *Group) evaluate(user, code uint32, body []byte, answer func([]byte, pro
 
 // filePoller is a state machine whose polls can read files on another goroutine.
 type filePoller interface {
+	// PollLater returns a function that does the poll, or nil if the poll needs no file.
 	PollLater(body []byte) func() ([]byte, error)
 }
 
@@ -132,9 +135,9 @@ func (g *Group) read(m *wire.Request) {
 			g.members.drained = append(g.members.drained, m.Body...)
 		}
 		switch code := protocol.Code(m.Code); {
-		case g.outdated(m):
+		case g.isOutdated(m):
 			answer(nil, statusStale)
-		case code == codeSettle:
+		case code == codeRequire:
 			answer(nil, protocol.StatusOK)
 		case code == codePollRange:
 			g.nameRange(m, answer)
@@ -161,20 +164,20 @@ func (s *Session) newRead(code protocol.Code, body []byte) *wire.Request {
 	}
 }
 
-// readStrictly sends a linearizable read to a group's primary.
-func (s *Session) readStrictly(ctx context.Context, g *Group, code protocol.Code, body []byte,
+// readLinearizably sends a linearizable read to a group's primary.
+func (s *Session) readLinearizably(ctx context.Context, g *Group, code protocol.Code, body []byte,
 ) *wire.Reply {
 	return s.askRead(ctx, g, s.newRead(code, body))
 }
 
-// readStamped is readStrictly for a partition. stamp is the op of the metadata that has routed the
-// read. If the primary knows of a later change, it answers statusStale, and the read is routed
+// readStamped is readLinearizably for a partition, with the stamp that routing gave the read. If
+// the primary knows of a later revision, it answers statusStale, and the caller must route the read
 // again.
 func (s *Session) readStamped(
 	ctx context.Context, g *Group, stamp wire.Op, code protocol.Code, body []byte,
 ) *wire.Reply {
 	request := s.newRead(code, body)
-	request.Timestamp = stamped | uint64(stamp)
+	request.Timestamp = stampFlag | uint64(stamp)
 	return s.askRead(ctx, g, request)
 }
 
@@ -243,7 +246,7 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 			return s.readStamped(ctx, t.group, t.stamp, code, t.body), false
 		}
 		reply := s.pollLinearizably(ctx, t)
-		if reply.Status == 0 && !s.delivers(t, reply.Body) {
+		if reply.Status == 0 && !s.tryRecordPoll(t, reply.Body) {
 			reply = &wire.Reply{Status: uint32(statusStale)}
 		}
 		return reply, false
@@ -251,7 +254,7 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 	switch status := protocol.Status(reply.Status); {
 	case status == statusHandover: // The member gets no messages until the partition is handed over.
 		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: t.desc.Partition})
-	case code == protocol.CodeGetOffset && s.missing(status) &&
+	case code == protocol.CodeGetOffset && s.isIggyNotFound(status) &&
 		status != protocol.StatusPartitionNotFound:
 		// Apache Iggy's clients expect "none stored" for a missing stream, topic or consumer group.
 	case status != protocol.StatusOK:
@@ -263,5 +266,5 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 			return s.refuse(m, refused), nil
 		}
 	}
-	return s.answerApart(m, reply.Body), nil // Each read has an answer of its own.
+	return s.answerApart(m, reply.Body), nil // No other reply shares this body.
 }

@@ -17,29 +17,31 @@ type Unready = groups.Unready
 
 // The reasons. A replica reports the first one that applies.
 const (
-	// UnreadyHalted: the group went on without an op that the replica has executed.
+	// UnreadyHalted means that the group went on without an op that the replica has executed.
 	UnreadyHalted = groups.UnreadyHalted
-	// UnreadyCorrupt: a segment or the snapshot is not repaired yet.
+	// UnreadyCorrupt means that a segment or the snapshot is not repaired yet.
 	UnreadyCorrupt = groups.UnreadyCorrupt
-	// UnreadyNoPrimary: the replica reaches no primary, or as primary no quorum.
+	// UnreadyNoPrimary means that the replica reaches no primary, or is the primary and reaches no
+	// quorum.
 	UnreadyNoPrimary = groups.UnreadyNoPrimary
-	// UnreadyJoining: the replica has not learned yet how far the group has come.
+	// UnreadyJoining means that the replica has not learned yet how far the group has come.
 	UnreadyJoining = groups.UnreadyJoining
-	// UnreadyFetching: ops or a checkpoint remain to be fetched.
+	// UnreadyFetching means that ops or a checkpoint remain to be fetched.
 	UnreadyFetching = groups.UnreadyFetching
-	// UnreadyReplaying: the replica has not executed the log that it adopted.
+	// UnreadyReplaying means that the replica has not executed the log that it adopted.
 	UnreadyReplaying = groups.UnreadyReplaying
-	// UnreadyStarting: of the metadata, not all partitions are hosted yet.
+	// UnreadyStarting is reported for the metadata group until all partitions are hosted.
 	UnreadyStarting Unready = "starting"
 )
 
-// Readiness returns a function that judges one group, in an event-loop iteration of its shard.
+// Readiness returns a function that checks one group. Call that function in the group's event loop.
 //
-// The process is ready if all groups are ready that its shards have after this call. It then holds
-// every committed op that it acknowledged before it started, also on a disk that was replaced, and
-// it knows of no op that it lacks (R16).
+// The process is ready if every group is ready that its shards host after this call. It then holds
+// every committed op that it acknowledged before it started, even on a replaced disk, and knows of
+// no op that it lacks (R16).
 func (b *Broker) Readiness() func(*Group) Unready {
-	followed := b.followed.Load() // First: each group that it covers has been handed to its shard.
+	// Load this first: every partition that it covers has then been handed to its shard.
+	followed := b.hostedThrough.Load()
 	return func(g *Group) Unready {
 		unready := g.runtime.Unready()
 		if unready == "" && g.isMetadata() && !covers(followed, g.Host().Progress()) {
@@ -55,21 +57,22 @@ func (g *Group) Serving() bool {
 	return g.broker.runtime.Serves(g.Host().Standing()) && !g.Host().Progress().Halted
 }
 
-// covers reports whether the hosted groups are those of the metadata at its target or later.
+// covers reports whether the partitions have been started up to the op that the metadata replica
+// must catch up to.
 func covers(followed *wire.Op, progress replica.Progress) bool {
 	return followed != nil && *followed >= progress.Target
 }
 
-// catchingUp reports whether the metadata may still execute the creation of a partition that has
-// been filled since. Call it in an event-loop iteration of the metadata's shard.
+// catchingUp reports whether the metadata replica is still executing old ops. A partition that such
+// an op creates may already have data on other nodes. Call it in the metadata's event loop.
 func (b *Broker) catchingUp() bool {
 	host := b.meta.group.Host()
 	progress := host.Progress()
 	return host.Standing().Status != vsr.StatusNormal || progress.Unconfirmed ||
-		!covers(b.followed.Load(), progress)
+		!covers(b.hostedThrough.Load(), progress)
 }
 
-// checkedQuery makes a group's host aware of corruption that a query finds.
+// checkedQuery wraps a query function, so that the host looks for corruption after a failed query.
 func (g *Group) checkedQuery(
 	query func(user, code uint32, body []byte) ([]byte, protocol.Status),
 ) func(user, code uint32, body []byte) ([]byte, protocol.Status) {

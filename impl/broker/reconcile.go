@@ -24,7 +24,8 @@ import (
 // and stopping replicas does I/O, so it cannot happen while the metadata executes an op. A
 // background task follows the executed metadata instead.
 
-// pollBytes is how much a poll returns, unless a single batch is larger.
+// pollBytes limits the messages in the reply to a poll, unless a single batch is larger. It bounds
+// the memory that one consumer takes.
 const pollBytes = 4 << 20
 
 // reconcile starts and stops the replicas of partitions to match the executed metadata, until the
@@ -39,14 +40,14 @@ func (b *Broker) reconcile(ctx context.Context) error {
 		if b.env.Clock.Wait(ctx, b.meta.changed, again); ctx.Err() != nil {
 			return nil
 		}
-		if err := b.follow(ctx); err != nil {
+		if err := b.applyChanges(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// follow applies the metadata's changes since the last call.
-func (b *Broker) follow(ctx context.Context) error {
+// applyChanges starts and stops partitions for the metadata's changes since the last call.
+func (b *Broker) applyChanges(ctx context.Context) error {
 	now, err := b.takeChanges(ctx)
 	if err != nil {
 		return nil // The node is stopping.
@@ -67,7 +68,7 @@ func (b *Broker) follow(ctx context.Context) error {
 	if err := b.storeMembers(ctx, &now); err != nil || ctx.Err() != nil {
 		return err
 	}
-	b.current = !now.catchingUp
+	b.startsEmpty = !now.catchingUp
 	var created []replica.GroupConfig
 	for _, change := range now.changes {
 		if change.Kind == metadata.GroupCreated {
@@ -83,15 +84,15 @@ func (b *Broker) follow(ctx context.Context) error {
 		}
 	}
 	for _, id := range now.gone {
-		if err := b.remove(ctx, id, now.op); err != nil {
+		if err := b.removeGroup(ctx, id, now.op); err != nil {
 			return err
 		}
 	}
 	if !b.runtime.Rejoining() {
-		b.followed.Store(&now.op)
+		b.hostedThrough.Store(&now.op)
 		b.runtime.Follow(now.members)
 	}
-	b.meta.revisions.followed.raise(now.op)
+	b.meta.revisions.stoppedThrough.raise(now.op)
 	return nil
 }
 
@@ -113,9 +114,11 @@ func (b *Broker) storeMembers(ctx context.Context, now *groupChanges) error {
 
 // groupChanges is the work that the executed metadata has for reconcile.
 type groupChanges struct {
+	// changes lists the partitions that were created, changed or removed, in order.
 	changes []metadata.Change
-	// op is the last executed op, and last the highest group that was ever created.
-	op   wire.Op
+	// op is the last executed op.
+	op wire.Op
+	// last is the highest group that was ever created.
 	last wire.GroupID
 	// members is the member list as of that op, or nil.
 	members *members.List
@@ -128,9 +131,9 @@ type groupChanges struct {
 	gone []wire.GroupID
 }
 
-// takeChanges collects the changes from the metadata. A deleted group that is still on the disk was
-// removed in an earlier boot. A group above the last is kept, because the metadata has not executed
-// its creation yet.
+// takeChanges collects the changes from the metadata, and the groups that an earlier boot deleted
+// without removing their files. A group on the disk whose number is above the last created one is
+// kept, because the metadata has not executed its creation yet.
 //
 // Errors: the context ends.
 func (b *Broker) takeChanges(ctx context.Context) (now groupChanges, err error) {
@@ -148,6 +151,7 @@ func (b *Broker) takeChanges(ctx context.Context) (now groupChanges, err error) 
 	return now, err
 }
 
+// applyChange starts, stops or updates one partition.
 func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wire.Op) error {
 	id := change.Group.ID
 	switch change.Kind {
@@ -156,13 +160,13 @@ func (b *Broker) applyChange(ctx context.Context, change metadata.Change, op wir
 			"topic", change.Group.Topic, "partition", change.Group.Partition)
 		g := b.newGroup(id)
 		b.partitionUpdater(ctx, change.Group)(&g.retention)
-		if b.current {
+		if b.startsEmpty {
 			g.runtime.Place()
 		}
-		return b.host(g, policyOf(change.Group.Options), b.newPartition(change.Group))
+		return b.startReplica(g, policyOf(change.Group.Options), b.newPartition(change.Group))
 	case metadata.GroupRemoved:
 		b.config.Log.Debug("partition removed", "group", id)
-		return b.remove(ctx, id, op)
+		return b.removeGroup(ctx, id, op)
 	case metadata.GroupChanged:
 		b.updatePartition(ctx, change.Group)
 	}
@@ -178,6 +182,7 @@ func policyOf(options metadata.TopicOptions) vsr.Policy {
 	return vsr.PolicyReplicated
 }
 
+// newPartition returns the state machine for a partition.
 func (b *Broker) newPartition(g metadata.Group) statemachine.Machine {
 	limit := pollBytes
 	if b.meta.iggy.Load() {

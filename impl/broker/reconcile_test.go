@@ -29,7 +29,7 @@ func TestAGroupThatTheMetadataIsYetToCreateIsKept(t *testing.T) {
 	w, _ := withTopic(t)
 	p := w.processes[2]
 	p.boot()
-	require.NoError(t, p.follow(t.Context()))
+	require.NoError(t, p.applyChanges(t.Context()))
 	require.Nil(t, p.Group(firstPartition))
 	require.Equal(t, []wire.GroupID{firstPartition}, p.storage.Strangers())
 	w.pass(200)

@@ -15,8 +15,8 @@ import (
 // ResetRootPassword gives the root user a new password without the current one, and returns that
 // user's name. No client request can call it. Only a program that runs a node can.
 //
-// The log gets an ordinary change of password, which names the stored hash in place of a verified
-// one. So the reset works at every feature level.
+// A logged change of password names the hash that it replaces. The reset reads that hash instead of
+// verifying a password, and submits an ordinary change. So it works at every feature level.
 //
 // Errors: the cluster's profile does not allow the password; the context ends, and the change may
 // still take effect.
@@ -75,9 +75,9 @@ func (s *Session) readRoot(ctx context.Context) (name, hash string, err error) {
 	if status != protocol.StatusOK || protocol.Decode(answer, &root) != nil {
 		return "", "", errBehind
 	}
-	reply := s.readStrictly(ctx, s.broker.meta.group, codeUser, []byte(root.Name))
+	reply := s.readLinearizably(ctx, s.broker.meta.group, codeUser, []byte(root.Name))
 	if reply.Status != 0 || len(reply.Body) < credentialsFixedBytes {
 		return "", "", errBehind
 	}
-	return root.Name, string(reply.Body[credentialsFixedBytes:]), s.broker.meta.reach(ctx, s.seen)
+	return root.Name, string(reply.Body[credentialsFixedBytes:]), s.broker.meta.waitFor(ctx, s.seen)
 }

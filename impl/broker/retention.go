@@ -33,22 +33,36 @@ type retainer interface {
 // retention is a partition's state for deleting messages. Except for counters, it belongs to the
 // event loop. In the metadata group, machine is nil.
 type retention struct {
+	// machine is the partition's state machine.
 	machine retainer
 	// desc is the partition's current description in the metadata.
 	desc metadata.Group
 	// keepsUnread is set if retention keeps the newest segment, and every message that a consumer
 	// with a stored offset has not read.
 	keepsUnread bool
-	// deleted reports whether a consumer group was deleted. It is nil if none was.
-	deleted func(id uint32) bool
-	// every is the number of ticks between two checks. soon requests a check at the next tick.
-	every    uint64
-	soon     bool
+	// isDeletedGroup reports whether a consumer group of the topic was deleted. It is nil if none was.
+	isDeletedGroup func(id uint32) bool
+	// checkTicks is the number of ticks between two checks.
+	checkTicks uint64
+	// checkDue requests a check at the next tick, and keeps the group awake until then.
+	checkDue bool
+	// counters are the statistics after the last executed op.
 	counters counters
 }
 
 // counters are a partition's statistics at this node. Any goroutine may read them.
-type counters struct{ segments, next, bytes, messages, purges atomic.Uint64 }
+type counters struct {
+	// segments is the number of segments.
+	segments atomic.Uint64
+	// next is the offset of the next message.
+	next atomic.Uint64
+	// bytes is the size of the stored data.
+	bytes atomic.Uint64
+	// messages is the number of stored messages.
+	messages atomic.Uint64
+	// purges is the number of purges that the partition has executed.
+	purges atomic.Uint64
+}
 
 // updateCounters publishes the state machine's current statistics.
 func (k *retention) updateCounters() {
@@ -98,9 +112,9 @@ func (b *Broker) partitionUpdater(ctx context.Context, desc metadata.Group) func
 		_ = c.do(ctx, func() { deleted <- c.machine.DeletedGroup(desc.ID) })
 	}
 	return func(k *retention) {
-		k.desc, k.soon, k.keepsUnread = desc, true, desc.Options.KeepUnread || c.iggy.Load()
+		k.desc, k.checkDue, k.keepsUnread = desc, true, desc.Options.KeepUnread || c.iggy.Load()
 		if len(deleted) > 0 {
-			k.deleted = <-deleted
+			k.isDeletedGroup = <-deleted
 		}
 	}
 }
@@ -109,27 +123,28 @@ func (b *Broker) partitionUpdater(ctx context.Context, desc metadata.Group) func
 // committed ops proposes the next deletion.
 func (g *Group) proposeRetention() {
 	k := &g.retention
-	k.soon = k.soon || g.runtime.Every(k.every)
-	if k.machine == nil || !k.soon {
+	k.checkDue = k.checkDue || g.runtime.Every(k.checkTicks)
+	if k.machine == nil || !k.checkDue {
 		return
 	}
 	summary := g.Host().Standing()
 	catchingUp := summary.CommitMin != summary.CommitMax
-	if catchingUp || summary.Leads && !g.passed(g.gate.proposed) {
+	if catchingUp || summary.Leads && !g.hasCommitted(g.gate.proposalBarrier) {
 		return // Try again at the next tick.
 	}
-	k.soon = false
+	k.checkDue = false
 	if !summary.Leads {
 		return
 	}
-	operation, body := k.due(g.broker)
+	operation, body := k.nextOp(g.broker)
 	if operation != 0 {
 		g.propose(operation, body)
 	}
 }
 
-// due returns the next op that the partition needs, or 0 if there is none.
-func (k *retention) due(b *Broker) (wire.Operation, []byte) {
+// nextOp returns the next op that the partition needs, or 0 if there is none. A topic's size limit
+// is divided equally among its partitions.
+func (k *retention) nextOp(b *Broker) (wire.Operation, []byte) {
 	now := b.runtime.Reached()
 	age, bytes := expiryOf(k.desc.Options), k.desc.Options.MaxBytes
 	if bytes == metadata.Unlimited {
@@ -140,30 +155,31 @@ func (k *retention) due(b *Broker) (wire.Operation, []byte) {
 	case operation != 0:
 		return operation, body
 	case !k.keepsUnread && k.machine.WouldExpire(now, age):
-		return partition.OperationExpire, b.expiringAt(now, partition.ExpireBody(age))
+		return partition.OperationExpire, b.withExpiryTime(now, partition.ExpireBody(age))
 	case k.machine.WouldRetain(now, age, bytes, k.keepsUnread):
 		retain := partition.RetainBody(age, bytes, k.keepsUnread)
-		return partition.OperationRetain, b.expiringAt(now, retain)
+		return partition.OperationRetain, b.withExpiryTime(now, retain)
 	}
-	return k.staleOffset()
+	return k.nextOffsetDeletion()
 }
 
-// expiringAt appends the time of expiry to the body of an op. The op would otherwise act on its own
-// timestamp, which can be ahead, because timestamps never fall.
-func (b *Broker) expiringAt(now uint64, body []byte) []byte {
+// withExpiryTime appends the current time to the body of an op that expires messages. The op would
+// otherwise use its own timestamp, and timestamps never decrease. For example, after a primary
+// whose clock was a day ahead, every op would expire messages a day early.
+func (b *Broker) withExpiryTime(now uint64, body []byte) []byte {
 	if b.meta.levels.Load().Enabled < groups.ClockLevel {
 		return body
 	}
 	return binary.LittleEndian.AppendUint64(body, now)
 }
 
-// staleOffset returns the op that deletes an offset of a deleted consumer group, or 0. That offset
-// would otherwise count against the partition's limit, and hold messages back, forever.
-func (k *retention) staleOffset() (wire.Operation, []byte) {
-	if k.deleted == nil {
+// nextOffsetDeletion returns the op that deletes an offset of a deleted consumer group, or 0. That
+// offset would otherwise count against the partition's limit, and hold messages back, forever.
+func (k *retention) nextOffsetDeletion() (wire.Operation, []byte) {
+	if k.isDeletedGroup == nil {
 		return 0, nil
 	}
-	group, found := k.machine.FindGroup(k.deleted)
+	group, found := k.machine.FindGroup(k.isDeletedGroup)
 	if !found {
 		return 0, nil
 	}
@@ -209,8 +225,9 @@ const codeSegmentsEnd protocol.Code = 0x4000_0100
 
 // withOffset returns the body of a DeleteSegments for the metadata's log. "The oldest n segments"
 // would delete more each time it was carried out, so the partition's primary first converts the
-// count to an offset. A malformed request or an unknown partition gets offset 0, and is refused
-// when it executes.
+// count to an offset. For example, if segments begin at offsets 0, 100 and 200, "two segments"
+// becomes "below offset 200". A malformed request or an unknown partition gets offset 0, and is
+// refused when it executes.
 //
 // Errors: the partition does not answer in time.
 func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
@@ -220,7 +237,7 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 	}
 	topic := protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic}
 	_, got := s.queryMetadata(ctx, protocol.CodePing, nil, true) // Catch up with the primary.
-	r, err := s.find(ctx, topic)
+	r, err := s.findRoute(ctx, topic)
 	if err != nil || got != protocol.StatusOK {
 		return nil, errBehind
 	}
@@ -229,10 +246,10 @@ func (s *Session) withOffset(ctx context.Context, body []byte) ([]byte, error) {
 		return metadata.WithGroup(metadata.WithOffset(body, 0), 0), nil
 	}
 	g := s.broker.Group(where.ID)
-	if g == nil || !s.prepare(ctx, target{group: g, desc: where}) {
+	if g == nil || !s.awaitPurges(ctx, target{group: g, desc: where}) {
 		return nil, errBehind
 	}
-	reply := s.readStrictly(ctx, g, codeSegmentsEnd,
+	reply := s.readLinearizably(ctx, g, codeSegmentsEnd,
 		binary.LittleEndian.AppendUint32(nil, ask.Segments))
 	if reply.Status != 0 || len(reply.Body) != 8 {
 		return nil, errBehind

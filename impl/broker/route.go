@@ -16,17 +16,27 @@ import (
 // route is a session's cached view of one topic: partitions, permissions and consumer groups.
 type route struct {
 	partitionList
-	send, poll       protocol.Status
-	consumerGroups   map[protocol.Identifier]uint32
-	unknownConsumers map[protocol.Identifier]protocol.Status
-	shares           map[protocol.Identifier]protocol.Assignment // by consumer group
-	handovers        map[metadata.Cursor]metadata.Handover
+	// send is StatusOK if the user may send to the topic, and otherwise the refusal.
+	send protocol.Status
+	// poll is StatusOK if the user may poll the topic, and otherwise the refusal.
+	poll protocol.Status
+	// consumerGroups has the id of each consumer group that a request has named.
+	consumerGroups map[protocol.Identifier]uint32
+	// unknownGroups has the refusal for each name that was not found.
+	unknownGroups map[protocol.Identifier]protocol.Status
+	// assignments has this member's partitions in each consumer group.
+	assignments map[protocol.Identifier]protocol.Assignment
+	// handovers has the pending handovers of all topics.
+	handovers map[metadata.Cursor]metadata.Handover
 }
 
 // partitionList has the partitions of a topic. Sessions share it, and must not change it.
 type partitionList struct {
-	groups  []metadata.Group // by partition
-	missing protocol.Status  // the status for a partition beyond groups
+	// groups is indexed by the partition's number.
+	groups []metadata.Group
+	// missing is the status for a partition beyond groups. It says whether the stream, the topic or
+	// only the partition does not exist.
+	missing protocol.Status
 }
 
 // listPartitions runs in the metadata's event loop. It keeps the list until the next op, because
@@ -46,23 +56,23 @@ func (c *metadataCopy) listPartitions(ref protocol.TopicRef) partitionList {
 	return list
 }
 
-// find returns the route to a topic, from the cache if that is current.
-func (s *Session) find(ctx context.Context, ref protocol.TopicRef) (*route, error) {
+// findRoute returns the route to a topic, from the cache if that is current.
+func (s *Session) findRoute(ctx context.Context, ref protocol.TopicRef) (*route, error) {
 	c := s.broker.meta
-	if err := c.reach(ctx, s.seen); err != nil {
+	if err := c.waitFor(ctx, s.seen); err != nil {
 		return nil, err
 	}
 	version := c.op.Load()
-	if s.routes == nil || s.version != version {
-		s.routes, s.version = make(map[protocol.TopicRef]*route), version
+	if s.routes == nil || s.routesOp != version {
+		s.routes, s.routesOp = make(map[protocol.TopicRef]*route), version
 	}
 	if r := s.routes[ref]; r != nil {
 		return r, nil
 	}
 	r := &route{
-		consumerGroups:   make(map[protocol.Identifier]uint32),
-		unknownConsumers: make(map[protocol.Identifier]protocol.Status),
-		shares:           make(map[protocol.Identifier]protocol.Assignment),
+		consumerGroups: make(map[protocol.Identifier]uint32),
+		unknownGroups:  make(map[protocol.Identifier]protocol.Status),
+		assignments:    make(map[protocol.Identifier]protocol.Assignment),
 	}
 	err := c.do(ctx, func() {
 		r.handovers = c.machine.Handovers()
@@ -90,8 +100,9 @@ func (r *route) partition(p uint32) (metadata.Group, protocol.Status) {
 	return metadata.Group{}, protocol.StatusPartitionNotFound
 }
 
-// choose picks the partition of a send.
-func (s *Session) choose(r *route, to protocol.Partitioning) uint32 {
+// partitionToSend picks the partition of a send: the one that it names, one by the hash of its key,
+// or the next in rotation.
+func (s *Session) partitionToSend(r *route, to protocol.Partitioning) uint32 {
 	count := uint64(max(len(r.groups), 1))
 	switch to.Kind {
 	case protocol.ToPartition:
@@ -103,11 +114,11 @@ func (s *Session) choose(r *route, to protocol.Partitioning) uint32 {
 		return uint32(xxh3.Hash(to.Key) % count)
 	case protocol.Balanced:
 	}
-	if s.iggy() && len(r.groups) > 0 { // This node's connections share one rotation.
-		if first := s.broker.Group(r.groups[0].ID); first != nil && s.ticket == 0 {
-			s.ticket = first.balancedSends.Add(1)
+	if s.usesIggyStatuses() && len(r.groups) > 0 { // This node's connections share one rotation.
+		if first := s.broker.Group(r.groups[0].ID); first != nil && s.balancedTicket == 0 {
+			s.balancedTicket = first.balancedSends.Add(1)
 		}
-		return uint32(uint64(max(s.ticket, 1)-1) % count)
+		return uint32(uint64(max(s.balancedTicket, 1)-1) % count)
 	}
 	s.roundRobin++
 	return uint32(uint64(s.roundRobin) % count)
@@ -122,7 +133,7 @@ func (s *Session) resolveConsumerGroup(ctx context.Context, r *route, ref protoc
 		who.ID = protocol.ID(id)
 		return protocol.StatusOK, nil
 	}
-	if status, known := r.unknownConsumers[who.ID]; known {
+	if status, known := r.unknownGroups[who.ID]; known {
 		return status, nil
 	}
 	var id uint32
@@ -136,7 +147,7 @@ func (s *Session) resolveConsumerGroup(ctx context.Context, r *route, ref protoc
 	case err != nil:
 		return 0, err
 	case status != protocol.StatusOK:
-		r.unknownConsumers[who.ID] = status
+		r.unknownGroups[who.ID] = status
 		return status, nil
 	}
 	r.consumerGroups[who.ID] = id

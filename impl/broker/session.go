@@ -22,43 +22,59 @@ var errEnded = errors.New("the session has ended")
 
 // Session is the state of one client connection. Use it from one goroutine at a time.
 type Session struct {
+	// broker is the broker that the client is connected to.
 	broker *Broker
-	link   *link
+	// conn is the session's entry in the table of connections.
+	conn *connection
 
-	// client, user and number are those of the login; number is 0 before it.
+	// client is the id under which the client has logged in.
 	client wire.ClientID
-	user   uint32
-	number wire.SessionNumber
+	// user is the user that it has logged in as.
+	user uint32
+	// session is the number of its session in the metadata group. It is 0 before a login and after a
+	// logout.
+	session wire.SessionNumber
 	// numbered is set if the login had a request number, as this project's clients send and Apache
 	// Iggy's do not. Such a client logs in again when its session is gone.
 	numbered bool
-	token    token
-	// member is the client whose consumer groups the connection uses, and memberLink its connection.
-	// They are the connection's own unless it has attached to another.
-	member     wire.ClientID
-	memberLink *link
-	// awaited is the generation of the last handover that a request has waited for in vain.
-	awaited uint64
+	// token is the access token of the login, if it used one.
+	token tokenLogin
+	// member is the client whose consumer groups the connection uses. It equals client unless the
+	// connection has attached to another one.
+	member wire.ClientID
+	// memberConn is the connection of that member.
+	memberConn *connection
+	// timedOutHandover is the generation of the last handover that a request has waited for in vain.
+	// Later requests do not wait for that handover again.
+	timedOutHandover uint64
 	// seen is the last metadata op that the client may have observed. The session never answers from
 	// older metadata.
 	seen wire.Op
 
-	routes     map[protocol.TopicRef]*route
-	writers    map[wire.GroupID]*writer
-	reader     reader
-	version    uint64 // The metadata op at which routes was filled.
+	// routes caches the topics that the client has used. A login or a further metadata op resets it.
+	routes map[protocol.TopicRef]*route
+	// writers has the connection's session in each partition that it has written to. A login resets
+	// it.
+	writers map[wire.GroupID]*writer
+	// reader numbers the linearizable reads.
+	reader reader
+	// routesOp is the metadata op at which routes was filled.
+	routesOp uint64
+	// roundRobin counts the balanced sends, and the polls that leave the partition to the broker.
 	roundRobin uint32
 	// export is the checkpoint that a backup is reading.
 	export export
-	// ticket is the current send's number from its topic's rotation, or 0.
-	ticket uint32
-	// body is the body of the current reply, if it is kept apart from its header.
-	body []byte
+	// balancedTicket is the current send's place in its topic's rotation, in the Iggy profile. It is 0
+	// until it is drawn, and a send that is routed again keeps it.
+	balancedTicket uint32
+	// replyBody is the body of the current reply, if it is kept apart from its header. ServeParts
+	// takes it.
+	replyBody []byte
 }
 
 // Open begins the session of a connection; remote is its address, for the log.
 func (b *Broker) Open(remote string) *Session {
-	return &Session{broker: b, link: b.connected.open(remote)}
+	return &Session{broker: b, conn: b.connections.open(remote)}
 }
 
 // Serve answers one frame, within Config.Deadline. A [protocol.CodeWait] has a limit of its own.
@@ -73,10 +89,11 @@ func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
 // poll's large body behind the header. Any other reply is whole, and body is nil.
 func (s *Session) ServeParts(ctx context.Context, frame []byte) (reply, body []byte, err error) {
 	reply, err = s.serve(ctx, frame)
-	body, s.body = s.body, nil
+	body, s.replyBody = s.replyBody, nil
 	return reply, body, err
 }
 
+// serve decodes a frame, checks the login, and passes the request on by its kind.
 func (s *Session) serve(ctx context.Context, frame []byte) ([]byte, error) {
 	message, err := wire.Decode(frame)
 	if err != nil {
@@ -89,8 +106,8 @@ func (s *Session) serve(ctx context.Context, frame []byte) ([]byte, error) {
 	connection := ctx
 	ctx, cancel := s.broker.env.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	defer cancel()
-	if !s.numbered && s.number != 0 {
-		s.link.active.Store(s.broker.env.Clock.Now())
+	if !s.numbered && s.session != 0 {
+		s.conn.lastActive.Store(s.broker.env.Clock.Now())
 	}
 	if request.Operation != wire.OperationRegister {
 		if status := s.checkToken(ctx); status == protocol.StatusUnauthenticated {
@@ -100,30 +117,32 @@ func (s *Session) serve(ctx context.Context, frame []byte) ([]byte, error) {
 		}
 	}
 	switch {
-	case !s.trim(request):
+	case !s.trimBody(request):
 		return s.refuse(request, protocol.StatusUnknownOption), nil
 	case request.Operation == wire.OperationRegister:
 		return s.login(ctx, request)
-	case s.mayWait(request):
+	case s.isWait(request):
 		return s.wait(connection, request), nil
 	case request.Operation == wire.OperationNonReplicated:
 		return s.serveQuery(ctx, request)
 	case request.Operation == wire.OperationLogout:
 		return s.logout(ctx, request), nil
-	case s.number == 0 && s.iggy():
+	case s.session == 0 && s.usesIggyStatuses():
 		return s.evict(request.Client, wire.EvictedNoSession)
-	case s.number == 0 || request.Client != s.client:
+	case s.session == 0 || request.Client != s.client:
 		return s.refuse(request, protocol.StatusUnauthenticated), nil
 	case protocol.PlaneOf(request.Operation) == protocol.PlanePartition:
-		return s.partition(ctx, request)
+		return s.submitToPartition(ctx, request)
 	case protocol.PlaneOf(request.Operation) == protocol.PlaneMetadata:
-		return s.metadata(ctx, request)
+		return s.submitMetadata(ctx, request)
 	}
 	return s.evict(request.Client, wire.EvictedInvalidOperation)
 }
 
 // Refuse answers a frame of which only the header was read, because the frame is too large or no
 // memory is free for it. It returns nil if the header is not that of a request.
+//
+// tooLarge says which of the two it is.
 func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 	request, ok := wire.RequestOfHeader(header)
 	if !ok {
@@ -146,27 +165,27 @@ func (s *Session) Refuse(header []byte, tooLarge bool) []byte {
 func (s *Session) Close() {
 	b := s.broker
 	logout := &wire.Request{
-		Cluster: b.cluster, Client: s.client, Session: s.number, Number: math.MaxUint64 - 1,
+		Cluster: b.cluster, Client: s.client, Session: s.session, Number: math.MaxUint64 - 1,
 		UserID: s.user, Operation: wire.OperationLogout,
 	}
 	if s.bind(wire.ClientID{}, 0, 0) && logout.Session != 0 && !s.numbered {
 		b.meta.group.Ask(logout, groups.NewWaiter())
 	}
-	b.connected.close(s.link)
+	b.connections.close(s.conn)
 	s.export.close()
 }
 
 // apartBytes is the size from which a copy of a body costs more than a vectored write.
 const apartBytes = 32 << 10
 
-// answerApart is answer for a body that nothing else refers to. It returns only the header of a
-// large reply, and leaves the body for ServeParts.
+// answerApart is like answer, for a body that the caller gives up. For a large body it returns only
+// the header, and leaves the body for ServeParts.
 func (s *Session) answerApart(m *wire.Request, body []byte) []byte {
 	if len(body) < apartBytes {
 		defer buffers.Put(body) // The frame is a copy.
 		return s.answer(m, protocol.StatusOK, body)
 	}
-	s.body = body
+	s.replyBody = body
 	return wire.AppendClientReplyHeader(nil, s.replyTo(m, protocol.StatusOK, body))
 }
 
@@ -178,10 +197,11 @@ func (s *Session) answer(m *wire.Request, status protocol.Status, body []byte) [
 func (s *Session) replyTo(m *wire.Request, status protocol.Status, body []byte) *wire.Reply {
 	return &wire.Reply{
 		Replica: s.broker.config.Replica, Client: m.Client, Number: m.Number, Operation: m.Operation,
-		RequestChecksum: m.RequestChecksum, Status: uint32(s.status(status)), Body: body,
+		RequestChecksum: m.RequestChecksum, Status: uint32(s.clientStatus(status)), Body: body,
 	}
 }
 
+// refuse returns a reply that has only a status.
 func (s *Session) refuse(m *wire.Request, status protocol.Status) []byte {
 	return s.answer(m, status, nil)
 }
@@ -192,10 +212,10 @@ func (s *Session) evict(client wire.ClientID, why wire.EvictionReason) ([]byte, 
 		fmt.Errorf("%w: %s", errEnded, why)
 }
 
-// metadata submits an operation to the metadata group, in the client's own session.
-func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error) {
+// submitMetadata submits an operation to the metadata group, in the client's own session.
+func (s *Session) submitMetadata(ctx context.Context, m *wire.Request) ([]byte, error) {
 	b := s.broker
-	if s.numbered && s.evicted(ctx) {
+	if s.numbered && s.isEvicted(ctx) {
 		// An eviction frame would leave the outcome unknown. This copy has entered no log.
 		return s.refuse(m, protocol.StatusInvalidSession), nil
 	}
@@ -224,13 +244,15 @@ func (s *Session) metadata(ctx context.Context, m *wire.Request) ([]byte, error)
 	return wire.AppendClientReply(nil, &reply), nil
 }
 
-// evicted reports whether this replica knows that the client table has dropped the session.
-func (s *Session) evicted(ctx context.Context) bool {
+// isEvicted reports whether this replica knows that the client table has dropped the session. The
+// table must have executed the session's Register, or the session would only be missing because
+// this replica lags.
+func (s *Session) isEvicted(ctx context.Context) bool {
 	c, gone := s.broker.meta, false
 	err := c.do(ctx, func() {
 		table := c.group.Host().Sessions().Table()
 		_, _, found := table.SessionOf(s.client)
-		gone = !found && table.Op() >= wire.Op(s.number)
+		gone = !found && table.Op() >= wire.Op(s.session)
 	})
 	return err == nil && gone
 }
@@ -240,7 +262,7 @@ func (s *Session) admit(ctx context.Context, m *wire.Request) (*wire.Request, st
 	admitted := *m
 	admitted.UserID = s.user
 	var token string
-	err := s.broker.meta.reach(ctx, s.seen) // The profile is known then.
+	err := s.broker.meta.waitFor(ctx, s.seen) // The profile is known then.
 	if err == nil {
 		admitted.Body, token, err = s.broker.meta.admit(ctx, m)
 	}

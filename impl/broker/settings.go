@@ -15,8 +15,8 @@ import (
 // only until the cluster has agreed on one, together with its identity (R33). Other settings, such
 // as that for retention, only decide what a primary proposes.
 
-// mayFound reports whether all nodes can execute the founding. Call it in the metadata's event
-// loop.
+// mayFound reports whether all nodes can execute the op that gives the cluster its identity. Call
+// it in the metadata's event loop.
 func (b *Broker) mayFound() bool { return b.meta.machine.Levels().Enabled >= members.FoundingLevel }
 
 // warnOfSettings tells the operator once if the cluster's setting overrides this node's.
@@ -27,9 +27,9 @@ func (b *Broker) warnOfSettings() {
 	}
 }
 
-// named puts the cluster's identity into a reply, so that a client can tell the nodes of two
-// clusters apart (R31). A cluster that has no identity yet goes by its name.
-func (b *Broker) named(reply []byte) []byte {
+// withClusterID puts the cluster's identity into a reply, so that a client can tell the nodes of
+// two clusters apart (R31). A cluster that has no identity yet goes by its name.
+func (b *Broker) withClusterID(reply []byte) []byte {
 	id := b.cluster
 	if list := b.Members(); list.Founded() {
 		id = wire.ClusterIDOf(list.ID)
@@ -49,8 +49,8 @@ func (b *Broker) hostConfig(id wire.GroupID) replica.Config {
 	return config
 }
 
-// registerBody returns the body of a Register. A sparing one keeps the sessions of the members of
-// consumer groups.
+// registerBody returns the body of a Register op. If sparing is set, a full client table does not
+// evict the members of consumer groups to admit the new session.
 func (b *Broker) registerBody(sparing bool) []byte {
 	if capacity := b.Members().SessionsMax; capacity > 0 {
 		return statemachine.SizedRegister(sparing, capacity)

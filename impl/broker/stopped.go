@@ -10,24 +10,27 @@ import (
 // start a view would therefore serve nothing above its checkpoint. Local reads of such a partition
 // use a fork of the state machine, which has executed the ops that are known to be committed.
 
-// stopped caches that fork, with the view in which it was made.
-type stopped struct {
+// stalledFork caches that fork.
+type stalledFork struct {
+	// fork is the state machine, or nil if none was needed since the last executed op.
 	fork *partition.Machine
+	// view is the view in which it was made. Another view needs a new fork.
 	view wire.View
 }
 
-// committedFork returns the fork, or nil unless the group is a partition that has stopped.
+// committedFork returns the fork, or nil unless the group is a partition that cannot start a view.
 func (g *Group) committedFork() *partition.Machine {
 	if g.Host().Stop() != vsr.StopNotNormal || !g.Host().Stalled() {
 		return nil
 	}
 	machine, ok := g.Host().Sessions().Machine().(*partition.Machine)
-	if view := g.Host().Standing().View; ok && (g.stopped.fork == nil || g.stopped.view != view) {
-		g.stopped = stopped{machine.Fork(), view}
-		sessions := g.Host().Sessions().Fork(g.stopped.fork)
+	view := g.Host().Standing().View
+	if ok && (g.stalledFork.fork == nil || g.stalledFork.view != view) {
+		g.stalledFork = stalledFork{machine.Fork(), view}
+		sessions := g.Host().Sessions().Fork(g.stalledFork.fork)
 		for _, p := range g.Host().Unexecuted() {
 			sessions.Execute(p)
 		}
 	}
-	return g.stopped.fork
+	return g.stalledFork.fork
 }

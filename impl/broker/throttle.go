@@ -10,21 +10,33 @@ import (
 // A password costs a slow hash, so wrong ones could take all of a node's CPU time. An origin that
 // has failed often is therefore throttled, until it has not failed for failuresKept. All throttled
 // origins share two budgets. The logins of other origins use neither.
+//
+// For example, a host tries five wrong passwords for one user. Further attempts for that user share
+// one hash a second with all other throttled origins. Other users of that host log in as usual
+// until the host has 25 failures.
 const (
-	userFailures = 5  // Of one user name from one host.
-	hostFailures = 25 // Of one host, apart from those of user names that are already throttled.
+	// userFailures is how often one user name may fail from one host. It allows for typing errors.
+	userFailures = 5
+	// hostFailures is how often one host may fail, which limits a host that tries many names. Failures
+	// of a throttled name do not count, so one client with an old password cannot throttle the others
+	// on its host.
+	hostFailures = 25
+	// failuresKept is how long after its last failure an origin is forgotten.
 	failuresKept = time.Minute
-	originsMax   = 1 << 14
+	// originsMax bounds the memory. At this size, all origins are forgotten.
+	originsMax = 1 << 14
 
-	// hashGap is the time between two hashes. guessGap is the time between two lookups in the cache
-	// of verified passwords, which are cheap but also test a guess.
-	hashGap  = time.Second
+	// hashGap is the time between two hashes for throttled origins.
+	hashGap = time.Second
+	// guessGap is the time between two of their lookups in the cache of verified passwords. A lookup
+	// is cheap, but also tests a guess.
 	guessGap = 20 * time.Millisecond
 )
 
 // origin is where a login comes from. With an empty user it stands for the whole host.
 type origin struct{ host, user string }
 
+// originOf returns the origin of a login from a network address.
 func originOf(address, user string) origin {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
@@ -39,19 +51,27 @@ func originOf(address, user string) origin {
 	return origin{host, user}
 }
 
+// failures is the record of one origin.
 type failures struct {
+	// count is the number of failures. It restarts after failuresKept without one.
 	count int
-	last  time.Time
+	// last is the time of the last failure.
+	last time.Time
 }
 
 // throttle counts failed logins. Its zero value is ready for use by several goroutines.
 type throttle struct {
-	mu     sync.Mutex
+	// mu guards all fields.
+	mu sync.Mutex
+	// failed has the origins that have failed.
 	failed map[origin]failures
-	// hashes and guesses are the times up to which each budget is spent.
-	hashes, guesses time.Time
+	// hashesSpentUntil is the time up to which the budget for hashes is used.
+	hashesSpentUntil time.Time
+	// guessesSpentUntil is the time up to which the budget for lookups is used.
+	guessesSpentUntil time.Time
 }
 
+// count returns the recent failures of an origin. The caller holds mu.
 func (t *throttle) count(o origin, now time.Time) int {
 	if f := t.failed[o]; now.Sub(f.last) < failuresKept {
 		return f.count
@@ -59,8 +79,10 @@ func (t *throttle) count(o origin, now time.Time) int {
 	return 0
 }
 
-// allows reports whether a login may take a step that costs gap. A budget holds one second.
-func (t *throttle) allows(o origin, now time.Time, spent *time.Time, gap time.Duration) bool {
+// tryAcquire reports whether a login may do one hash or lookup. An origin that is not throttled
+// always may. A throttled one takes gap from a token bucket that holds one second, and refills in
+// real time. So a gap of 20 ms allows a burst of 50.
+func (t *throttle) tryAcquire(o origin, now time.Time, spent *time.Time, gap time.Duration) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.count(o, now) < userFailures && t.count(origin{host: o.host}, now) < hostFailures {
@@ -76,8 +98,8 @@ func (t *throttle) allows(o origin, now time.Time, spent *time.Time, gap time.Du
 	return true
 }
 
-// fail counts a wrong password.
-func (t *throttle) fail(o origin, now time.Time) {
+// recordFailure counts a wrong password.
+func (t *throttle) recordFailure(o origin, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.failed == nil || len(t.failed) >= originsMax {

@@ -15,16 +15,16 @@ func TestThrottleBoundsTheHashesOfFailingOrigins(t *testing.T) {
 	// wrong offers a wrong password every millisecond for ten seconds, and counts the hashes.
 	wrong := func(from func(int) origin) (hashes int) {
 		for i := range 10_000 {
-			if now = now.Add(time.Millisecond); th.allows(from(i), now, &th.hashes, hashGap) {
+			if now = now.Add(time.Millisecond); th.tryAcquire(from(i), now, &th.hashesSpentUntil, hashGap) {
 				hashes++
-				th.fail(from(i), now)
+				th.recordFailure(from(i), now)
 			}
 		}
 		return hashes
 	}
 	free := func(o origin) bool {
-		th.allows(o, now, &th.hashes, hashGap) // It spends the budget of a throttled origin.
-		return th.allows(o, now, &th.hashes, hashGap)
+		th.tryAcquire(o, now, &th.hashesSpentUntil, hashGap) // A throttled origin spends its budget.
+		return th.tryAcquire(o, now, &th.hashesSpentUntil, hashGap)
 	}
 	assert.Equal(t, userFailures+10, wrong(func(i int) origin {
 		return originOf(fmt.Sprint("a:", i), "root")

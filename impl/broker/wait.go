@@ -26,23 +26,27 @@ type arrivals struct {
 	// changes counts the events that end all waits for the group. For a partition that is a view
 	// change. For the metadata it is a revision, or a change in whether this node can serve.
 	changes atomic.Uint64
-	// pending is the head of a backup that has not executed its whole log, and 0 otherwise.
+	// pending is the head of the log on a backup that has not executed all of it, and 0 otherwise.
+	// Those ops may already be committed at the primary.
 	pending atomic.Uint64
-	// seen belongs to the event loop.
-	seen waitPremises
+	// seen is the state at the last tick. It belongs to the event loop.
+	seen waitConditions
 }
 
-// waitPremises is the state whose change ends all waits.
-type waitPremises struct {
-	view        wire.View
-	revision    wire.Op
+// waitConditions is the state whose change ends all waits.
+type waitConditions struct {
+	// view is a partition's view.
+	view wire.View
+	// revision is the metadata's latest revision.
+	revision wire.Op
+	// cannotServe is the result of [Broker.cannotServe]. Only the metadata group tracks it.
 	cannotServe bool
 }
 
 // noteArrivals wakes the group's waiting sessions if its state has changed. It runs on each tick.
 func (g *Group) noteArrivals() {
 	a, summary := &g.arrivals, g.Host().Standing()
-	var now waitPremises
+	var now waitConditions
 	var pending uint64
 	if g.isMetadata() {
 		now.revision, now.cannotServe = g.broker.meta.revisions.latest.get(), g.broker.cannotServe()
@@ -60,7 +64,7 @@ func (g *Group) noteArrivals() {
 	if a.pending.Swap(pending) < pending || changed {
 		a.wake()
 	}
-	if !summary.Leads && a.any() { // Only a tick tells them of a pending op.
+	if !summary.Leads && a.any() { // Only a tick tells the waiters of a pending op.
 		g.runtime.Hurry()
 	}
 }
@@ -68,16 +72,18 @@ func (g *Group) noteArrivals() {
 // cannotServe reports that this node is shutting down, or would not learn of new messages.
 func (b *Broker) cannotServe() bool { return b.runtime.Leaving() || !b.runtime.ReachesQuorum() }
 
-// awaited is a partition that a session waits for.
-type awaited struct {
-	group  *Group
+// awaitedPartition is a partition that a session waits for.
+type awaitedPartition struct {
+	// group is the partition.
+	group *Group
+	// offset is the first offset that the client has not read.
 	offset uint64
 }
 
-// mayWait reports whether a request is a wait of the client that has logged in.
-func (s *Session) mayWait(m *wire.Request) bool {
+// isWait reports whether a request is a wait of the client that has logged in.
+func (s *Session) isWait(m *wire.Request) bool {
 	return m.Operation == wire.OperationNonReplicated &&
-		protocol.Code(m.Code).Query() == protocol.CodeWait && s.number != 0 && m.Client == s.client
+		protocol.Code(m.Code).Query() == protocol.CodeWait && s.session != 0 && m.Client == s.client
 }
 
 // wait answers [protocol.CodeWait]. The context has no deadline yet.
@@ -121,7 +127,8 @@ func (s *Session) wait(ctx context.Context, m *wire.Request) []byte {
 	return s.answer(m, protocol.StatusOK, nil)
 }
 
-func viewChanges(partitions []awaited) (sum uint64) {
+// viewChanges returns a sum that changes whenever one of the partitions changes its view.
+func viewChanges(partitions []awaitedPartition) (sum uint64) {
 	for _, p := range partitions {
 		sum += p.group.arrivals.changes.Load()
 	}
@@ -130,16 +137,16 @@ func viewChanges(partitions []awaited) (sum uint64) {
 
 // findAwaited returns the partitions of a wait, if the user may poll them.
 func (s *Session) findAwaited(ctx context.Context, ask *protocol.Wait) (
-	[]awaited, protocol.Status,
+	[]awaitedPartition, protocol.Status,
 ) {
-	r, err := s.find(ctx, protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic})
+	r, err := s.findRoute(ctx, protocol.TopicRef{Stream: ask.Stream, Topic: ask.Topic})
 	if err != nil {
 		return nil, protocol.StatusNotAccepted
 	}
 	if len(r.groups) > 0 && len(ask.Positions) > len(r.groups) {
 		return nil, protocol.StatusInvalidFormat // Each position costs memory for the whole wait.
 	}
-	var partitions []awaited
+	var partitions []awaitedPartition
 	for _, position := range ask.Positions {
 		desc, status := r.partition(position.Partition)
 		g := s.broker.Group(desc.ID)
@@ -151,18 +158,22 @@ func (s *Session) findAwaited(ctx context.Context, ask *protocol.Wait) (
 		case g == nil: // The partition is being started.
 			return nil, protocol.StatusNotAccepted
 		}
-		partitions = append(partitions, awaited{g, position.Offset})
+		partitions = append(partitions, awaitedPartition{g, position.Offset})
 	}
 	return partitions, protocol.StatusOK
 }
 
-// lookForArrivals reports whether a partition has an awaited message, and otherwise whether one may
-// commit without a signal. A backup learns of the last commit only with the next heartbeat, so it
-// asks the primary about the ops that it has not executed.
-func (s *Session) lookForArrivals(ctx context.Context, partitions []awaited) (
+// lookForArrivals reports whether a partition has an awaited message. Otherwise, unsure reports
+// whether one may commit without a signal, so that the caller must look again after a pause.
+//
+// For example, a backup has stored op 8, and the primary commits it a moment later. The backup
+// would learn of that only with the next heartbeat, so it asks the primary.
+func (s *Session) lookForArrivals(ctx context.Context, partitions []awaitedPartition) (
 	arrived, unsure bool,
 ) {
-	executed := func(p awaited) bool { return p.group.retention.counters.next.Load() > p.offset }
+	executed := func(p awaitedPartition) bool {
+		return p.group.retention.counters.next.Load() > p.offset
+	}
 	if slices.ContainsFunc(partitions, executed) {
 		return true, false
 	}
@@ -171,7 +182,7 @@ func (s *Session) lookForArrivals(ctx context.Context, partitions []awaited) (
 			continue
 		}
 		poll := pollOfRange(p.offset, 1)
-		reply := s.readStrictly(ctx, p.group, protocol.CodePoll, poll)
+		reply := s.readLinearizably(ctx, p.group, protocol.CodePoll, poll)
 		if reply.Status == 0 && len(reply.Body) > pollBatchesAt {
 			return true, false
 		}

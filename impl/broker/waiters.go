@@ -10,7 +10,9 @@ import (
 // waiters is a set of channels to signal when something changes. One channel can be in many sets,
 // so a goroutine can wait for any of many groups. It is safe for concurrent use.
 type waiters struct {
-	mu  sync.Mutex
+	// mu guards all.
+	mu sync.Mutex
+	// all has the channels, in the order in which they were added.
 	all list.List
 }
 
@@ -26,6 +28,7 @@ func (w *waiters) add(signal chan struct{}) (remove func()) {
 	}
 }
 
+// any reports whether the set has a channel.
 func (w *waiters) any() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

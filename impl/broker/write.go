@@ -18,14 +18,17 @@ const hashedSendBytes = 1024
 
 // writer is a session in a partition's client table.
 type writer struct {
-	client  wire.ClientID
-	session wire.SessionNumber // 0 until its Register is answered
-	last    wire.RequestNumber
+	// client is the session's id in that table.
+	client wire.ClientID
+	// session is its number, or 0 until its Register is answered.
+	session wire.SessionNumber
+	// last is the number of its last request that was executed.
+	last wire.RequestNumber
 }
 
-// partition submits an operation to a partition, and translates the reply for the client.
-func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error) {
-	s.ticket = 0
+// submitToPartition submits an operation to a partition, and translates the reply for the client.
+func (s *Session) submitToPartition(ctx context.Context, m *wire.Request) ([]byte, error) {
+	s.balancedTicket = 0
 	_, reply := s.dispatch(ctx, m, true, func(t target, held bool) (*wire.Reply, bool) {
 		if m.Operation == protocol.OperationSendNumbered {
 			return s.sendNumbered(ctx, t, held)
@@ -34,12 +37,12 @@ func (s *Session) partition(ctx context.Context, m *wire.Request) ([]byte, error
 	})
 	response := *reply
 	switch status := protocol.Status(response.Status); {
-	case status == statusHandover, status == protocol.StatusMemberNotFound && s.iggy():
+	case status == statusHandover, status == protocol.StatusMemberNotFound && s.usesIggyStatuses():
 		response.Status = uint32(protocol.StatusNotAssigned)
-	case s.missing(status) && s.status(status) != protocol.StatusGroupIDNotFound:
+	case s.isIggyNotFound(status) && s.clientStatus(status) != protocol.StatusGroupIDNotFound:
 		response.Status = uint32(protocol.StatusResourceNotFound)
 	default:
-		response.Status = uint32(s.status(status))
+		response.Status = uint32(s.clientStatus(status))
 	}
 	if !s.numbered && m.Operation == protocol.OperationStoreOffset && tooManyOffsets(reply) {
 		response.Body = protocol.Reject(nil, protocol.StatusTooManyOffsets)
@@ -65,15 +68,15 @@ func (s *Session) write(ctx context.Context, t target, operation wire.Operation,
 			return g.refusal(&wire.Request{Operation: operation}, status), false
 		}
 	}
-	request := s.next(w, operation, t.stamp, t.body)
+	request := s.nextRequest(w, operation, t.stamp, t.body)
 	reply, held := g.runtime.Attempt(ctx, request, held)
 	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others are unknown outcomes.
 	case protocol.StatusOK:
 		w.last++
 		g.acknowledged.raise(reply.Op)
-		s.stored(t, reply)
+		s.recordStoredOffset(t, reply)
 	case statusStale, protocol.StatusNotAccepted, protocol.StatusDiskFull,
-		protocol.StatusMessagesTooLarge: // The number is unused, and serves again.
+		protocol.StatusMessagesTooLarge: // The number was not used, so the next request takes it.
 	default: // The client table may have evicted the session, so the outcome is unknown.
 		delete(s.writers, g.id)
 		reply = g.refusal(request, protocol.StatusNotCommitted)
@@ -98,12 +101,12 @@ func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.St
 	return protocol.StatusOK
 }
 
-// next returns the next request of a writer.
-func (s *Session) next(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
+// nextRequest returns the next request of a writer.
+func (s *Session) nextRequest(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
 ) *wire.Request {
 	m := &wire.Request{
 		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
-		UserID: s.user, Body: body, Timestamp: stamped | uint64(stamp),
+		UserID: s.user, Body: body, Timestamp: stampFlag | uint64(stamp),
 	}
 	m.HashBody()
 	if operation == protocol.OperationSend && len(body) > hashedSendBytes {

@@ -50,7 +50,7 @@ func TestAClientCannotClaimThatItsSendIsHashed(t *testing.T) {
 	t.Parallel()
 	_, c := withTopic(t)
 	_, err := c.Serve(t.Context(), wire.AppendClientRequest(nil, &wire.Request{
-		Client: c.client, Session: c.number, Number: 9, Body: []byte("x"),
+		Client: c.client, Session: c.session, Number: 9, Body: []byte("x"),
 		Operation: partition.OperationSendHashed,
 	}))
 	require.ErrorIs(t, err, errEnded)

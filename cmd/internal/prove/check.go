@@ -45,6 +45,7 @@ func Check(
 	solver, err := LocateSolver(ctx)
 	var tools *tlc.Tools
 	if err == nil {
+		defer solver.Close()
 		tools, err = tlc.Locate(ctx)
 	}
 	_, noSolver := errors.AsType[*Unavailable](err)

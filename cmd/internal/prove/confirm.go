@@ -81,7 +81,7 @@ func (y *system) confirm(
 	group.SetLimit(max(o.Workers, 1))
 	for i, values := range instances {
 		h := &harness{y, values, cmp.Or(o.States, DefaultStates), claims}
-		group.Go(func() error { return h.run(ctx, tools, &parts[i]) })
+		group.Go(func() error { return h.runPooled(ctx, o.Pooled, tools, &parts[i]) })
 	}
 	err = group.Wait()
 	for _, part := range parts {
@@ -123,6 +123,18 @@ var beyondTLC = regexp.MustCompile(`(?i)enumera|overflow|too (many|big|large|dee
 
 func (h *harness) searchTime() time.Duration {
 	return time.Duration(max(h.statesMax, DefaultStates)) * timePerState
+}
+
+// runPooled is [harness.run] on a shared JVM, if pooled is not nil. Earlier runs can affect such a
+// JVM, so any result but a confirmation comes from a second run on a new one.
+func (h *harness) runPooled(ctx context.Context, pooled, tools *tlc.Tools, c *confirmation) error {
+	if pooled != nil {
+		if err := h.run(ctx, pooled, c); err != nil || len(c.confirmed) > 0 {
+			return err
+		}
+		*c = confirmation{}
+	}
+	return h.run(ctx, tools, c)
 }
 
 // run checks one instance, and writes what it finds into c.

@@ -37,6 +37,7 @@ func findSolver(t *testing.T) *Solver {
 		t.Skip("SKIPPED: ", err)
 	}
 	require.NoError(t, err)
+	t.Cleanup(solver.Close)
 	return solver
 }
 

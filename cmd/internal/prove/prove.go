@@ -15,6 +15,7 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
+	"github.com/viewstamp/viewstamp/model/tlc"
 )
 
 const (
@@ -42,6 +43,8 @@ type Options struct {
 	// States is the most states of each instance on which TLC confirms the proof. 0 stands for
 	// [DefaultStates], and a negative number leaves the proof unconfirmed.
 	States int
+	// Pooled, if not nil, are tools from [tlc.Tools.Pooled], whose JVMs confirm the proof.
+	Pooled *tlc.Tools
 
 	// modelBased lets the solver instantiate quantifiers from candidate models too.
 	modelBased bool
@@ -173,8 +176,9 @@ func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]an
 			if err != nil {
 				return err
 			}
-			script = proofOptions(o.modelBased) + script
-			q := query{script: script, seed: o.Seed, limit: o.Limit, check: proofCheck}
+			q := query{
+				script: script, seed: o.Seed, limit: o.Limit, check: proofCheck, modelBased: o.modelBased,
+			}
 			if o.Dump != "" {
 				name := fmt.Sprintf("%d-%s.smt2", i, strings.ReplaceAll(obligation.Name(), "/", "-"))
 				if err := os.WriteFile(filepath.Join(o.Dump, name), []byte(q.text()), 0o644); err != nil {

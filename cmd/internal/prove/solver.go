@@ -2,12 +2,14 @@ package prove
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // EnvSolver is the environment variable that names the z3 program, if it is not the one in PATH.
@@ -27,10 +29,17 @@ func (u *Unavailable) Error() string {
 		"; install it with `apt-get install z3` or `pip install z3-solver`"
 }
 
-// Solver is the Z3 program.
-type Solver struct{ Path, Version string }
+// Solver is the Z3 program. Its methods may be called concurrently.
+type Solver struct {
+	Path, Version string
 
-// LocateSolver finds Z3. Its error is an *[Unavailable].
+	mutex sync.Mutex
+	// idle has the processes that have answered their last query. Starting a process costs more
+	// than most obligations, so the next query takes one of these.
+	idle []*process
+}
+
+// LocateSolver finds Z3. Its error is an *[Unavailable]. The caller must call [Solver.Close].
 func LocateSolver(ctx context.Context) (*Solver, error) {
 	name := os.Getenv(EnvSolver)
 	if name == "" {
@@ -45,7 +54,7 @@ func LocateSolver(ctx context.Context) (*Solver, error) {
 	if err != nil || version == nil {
 		return nil, &Unavailable{path + " --version does not print a version of Z3"}
 	}
-	return &Solver{path, string(version[1])}, nil
+	return &Solver{Path: path, Version: string(version[1])}, nil
 }
 
 // The solver's answers.
@@ -62,6 +71,9 @@ type query struct {
 	limit  int    // Of Z3's resource count, which does not depend on the machine's speed or load.
 	check  string // The command that asks for the answer.
 	after  string // Commands whose output is wanted if the answer is sat.
+	// modelBased lets Z3 instantiate quantifiers from candidate models. Otherwise it uses their
+	// triggers only. That is predictable, and an attempt without success usually ends at once.
+	modelBased bool
 }
 
 type answer struct {
@@ -72,37 +84,58 @@ type answer struct {
 
 const proofCheck = "(check-sat-using smt)"
 
-// proofOptions returns the solver's settings for a proof. At first Z3 instantiates quantifiers by
-// their triggers only. That is predictable, and an attempt without success usually ends at once.
-func proofOptions(modelBased bool) string {
-	return fmt.Sprintf("(set-option :auto_config false)(set-option :smt.mbqi %t)\n", modelBased)
-}
-
 var resourceCount = regexp.MustCompile(`(?m)^\(:rlimit (\d+)\)$`)
 
+// text returns the solver's input. Options outlast (reset), so each query sets all that any sets.
 func (q query) text() string {
-	return fmt.Sprintf("(set-option :smt.random_seed %d)(set-option :sat.random_seed %[1]d)\n%s"+
+	return fmt.Sprintf("(set-option :smt.random_seed %d)(set-option :sat.random_seed %[1]d)\n"+
+		"(set-option :auto_config false)(set-option :smt.mbqi %t)(set-option :rlimit 0)\n%s"+
 		"(set-option :rlimit %d)\n%s\n(get-info :rlimit)\n%s\n",
-		q.seed, q.script, q.limit, q.check, q.after)
+		q.seed, q.modelBased, q.script, q.limit, q.check, q.after)
 }
 
 func (s *Solver) run(ctx context.Context, q query) (answer, error) {
-	cmd := exec.CommandContext(ctx, s.Path, "-in")
-	cmd.Stdin = strings.NewReader(q.text())
-	// Most runs are so short that page faults take a third of their time. Huge pages avoid many of
-	// those. A setting of the user's comes later, and so prevails. Other C libraries ignore it.
-	cmd.Env = append([]string{"GLIBC_TUNABLES=glibc.malloc.hugetlb=1"}, os.Environ()...)
-	// The exit status is not 0 if q.after fails for lack of a model, so the output decides.
-	output, err := cmd.CombinedOutput()
-	if ctx.Err() != nil {
-		return answer{}, context.Cause(ctx)
+	p, err := s.take()
+	if err != nil {
+		return answer{}, err
 	}
-	verdict, rest, _ := strings.Cut(strings.ReplaceAll(string(output), "\r", ""), "\n")
+	output, err := p.ask(ctx, q.text())
+	verdict, rest, _ := strings.Cut(strings.ReplaceAll(output, "\r", ""), "\n")
 	count := resourceCount.FindStringSubmatchIndex(rest)
-	if count == nil || verdict != unsat && verdict != sat && verdict != unknown {
-		return answer{}, fmt.Errorf("run %s: it printed %.200q (%v), expected its verdict",
-			s.Path, output, err) //nolint:errorlint // The error may be nil.
+	if err == nil && (count == nil || verdict != unsat && verdict != sat && verdict != unknown) {
+		err = errors.New("expected its verdict")
 	}
+	if err != nil {
+		p.stop()
+		if ctx.Err() != nil {
+			return answer{}, context.Cause(ctx)
+		}
+		return answer{}, fmt.Errorf("run %s: it printed %.200q: %w", s.Path, output, err)
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.idle = append(s.idle, p)
 	resources, _ := strconv.Atoi(rest[count[2]:count[3]]) // The pattern has only digits.
 	return answer{verdict, resources, rest[count[1]:]}, nil
+}
+
+// take returns an idle process, or a new one.
+func (s *Solver) take() (*process, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	last := len(s.idle) - 1
+	if last < 0 {
+		return startProcess(s.Path)
+	}
+	p := s.idle[last]
+	s.idle = s.idle[:last]
+	return p, nil
+}
+
+// Close ends the solver's processes. No query may be running.
+func (s *Solver) Close() {
+	for _, p := range s.idle {
+		p.stop()
+	}
+	s.idle = nil
 }

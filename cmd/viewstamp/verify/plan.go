@@ -48,7 +48,6 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 			section("client table model", Sessions(sizes.Sessions)),
 		},
 		planTLC(sizes, models, manifest),
-		planProofs(sizes),
 		// Only this section depends on the source tree. It is last, so that the shards of all
 		// other sections are the same with and without the tree.
 		[]Section{named("code mutants", "", FindCodeMutants().Section(sizes.CodeMutants))},
@@ -96,6 +95,7 @@ func planTLC(sizes Sizes, models *Models, manifest *spec.Manifest) []Section {
 		named("TLC mutants", "",
 			MutantSection("mutants/tlc", EngineTLC, manifest.Select(sizes.MutantsTLC), models.ByTLC)),
 	}
+	sections = append(sections, planProofs(sizes, models)...)
 	if models.TLC.tools == nil {
 		return sections
 	}

@@ -13,7 +13,7 @@ import (
 const proofCost = 30
 
 // planProofs returns the section that checks the proof modules, if the sizes include it.
-func planProofs(sizes Sizes) []Section {
+func planProofs(sizes Sizes, models *Models) []Section {
 	if sizes.proofStates == 0 {
 		return nil
 	}
@@ -27,7 +27,8 @@ func planProofs(sizes Sizes) []Section {
 				if err != nil {
 					return err
 				}
-				err = prove.Check(ctx, needed, module, prove.Options{States: sizes.proofStates}, c)
+				options := prove.Options{States: sizes.proofStates, Pooled: models.pooled}
+				err = prove.Check(ctx, needed, module, options, c)
 				if c.Status == Passed && c.Figures[prove.FigureConfirmed] == 0 {
 					c.Status, c.Reason = Undecided, "TLC has confirmed the proof on no instance"
 				}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"go.uber.org/multierr"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 	"github.com/viewstamp/viewstamp/cmd/internal/prove"
@@ -163,8 +164,15 @@ func readModules(folder string) (map[string][]byte, error) {
 
 func (q *request) run(
 	ctx context.Context, report *cli.Report, files map[string][]byte, modules []string,
-) error {
+) (err error) {
 	q.options.Workers = runtime.GOMAXPROCS(0)
+	if len(modules) > 1 { // A shared JVM starts slowly, and pays off from the second module on.
+		if tools, missing := tlc.Locate(ctx); missing == nil { // Each check reports a missing TLC.
+			var release func() error
+			q.options.Pooled, release = tools.Pooled()
+			defer multierr.AppendFunc(&err, release)
+		}
+	}
 	report.Spec = &cli.Spec{Source: cli.SpecEmbedded, Modules: map[string]string{}}
 	if q.folder != "" {
 		report.Spec.Source = q.folder

@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
-	"sync"
-	"sync/atomic"
 )
 
 // The operators. Those that SMT-LIB has too carry its name.
@@ -68,46 +66,8 @@ type Expr struct {
 	id     uint64
 	free   []*Expr // The free variables, in the order of their first occurrence.
 	height int     // The number of variables on the deepest path of nested lambdas.
-}
-
-type exprKey struct {
-	op, name, args string
-	number         int64
-	sort           *Sort
-}
-
-var (
-	internLock sync.Mutex
-	interned   = map[exprKey]*Expr{}
-	serial     atomic.Uint64
-)
-
-func intern(t Expr) *Expr {
-	key := exprKey{t.op, t.name, identify(t.args), t.number, t.sort}
-	internLock.Lock()
-	defer internLock.Unlock()
-	if known := interned[key]; known != nil {
-		return known
-	}
-	made := &Expr{op: t.op, name: t.name, number: t.number, args: t.args, sort: t.sort}
-	made.id = serial.Add(1)
-	var bound []*Expr
-	if t.op == opLambda {
-		bound = t.args[:len(t.args)-1]
-	}
-	for _, arg := range t.args {
-		made.height = max(made.height, arg.height+len(bound))
-		for _, v := range arg.free {
-			if !slices.Contains(bound, v) && !slices.Contains(made.free, v) {
-				made.free = append(made.free, v)
-			}
-		}
-	}
-	if t.op == opVariable {
-		made.free = []*Expr{made}
-	}
-	interned[key] = made
-	return made
+	home   *table  // The table that has the term.
+	next   *Expr   // Another term of that table with the same hash.
 }
 
 // identify returns a map key for a list of terms.
@@ -169,7 +129,9 @@ func Symbol(name string, sort *Sort, args ...*Expr) *Expr {
 
 // Variable returns a variable that no other term has.
 func Variable(sort *Sort) *Expr {
-	return intern(Expr{op: opVariable, sort: sort, number: int64(serial.Add(1))})
+	v := &Expr{op: opVariable, sort: sort, id: serial.Add(1)}
+	v.free, v.home = []*Expr{v}, &table{age: v.id}
+	return v
 }
 
 // Lambda binds variables in a body. It names them by their height, which no lambda in the body

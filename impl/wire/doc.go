@@ -75,6 +75,7 @@
 // PrepareOK (7), no body.
 //
 //	128 parent 16 | 144 prepare_checksum 16 | 160 op 8 | 168 commit 8 | 200 group 8
+//	208 backlog 4
 //
 // Commit (9), no body.
 //

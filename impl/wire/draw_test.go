@@ -179,6 +179,7 @@ func drawMessage(t *rapid.T, c Command) Message {
 			PrepareChecksum: Checksum(drawUint128(t, "prepare_checksum")),
 			Parent:          Checksum(drawUint128(t, "parent")),
 			Commit:          drawOp(t, "commit", 0, 1<<63),
+			Backlog:         rapid.Uint32().Draw(t, "backlog"),
 		}
 	case CommandCommit:
 		return &Commit{e.cluster, e.group, e.view, e.replica, op, CommitKind(op % 4)}

@@ -101,6 +101,9 @@ type PrepareOK struct {
 	Parent          Checksum
 	// Commit is the sender's commit max; the primary adopts it (R11).
 	Commit Op
+	// Backlog counts the committed ops that the sender has not executed. The protocol ignores it. It
+	// needs feature level 3, and is 0 below that level.
+	Backlog uint32
 }
 
 // Commit is the primary's heartbeat: everything up to Commit is committed.

@@ -143,10 +143,11 @@ const (
 	prepareOKOp       = 160
 	prepareOKCommit   = 168
 	prepareOKGroup    = 200
+	prepareOKBacklog  = 208
 )
 
 // The first span is Apache Iggy's timestamp, request and operation: the checksum implies them.
-var prepareOKReserved = []span{{176, 200}, {208, 256}}
+var prepareOKReserved = []span{{176, 200}, {212, 256}}
 
 func putPrepareOK(frame []byte, m *PrepareOK) {
 	putU128(frame, prepareOKParent, Uint128(m.Parent))
@@ -154,6 +155,7 @@ func putPrepareOK(frame []byte, m *PrepareOK) {
 	putOp(frame, prepareOKOp, m.Op)
 	putOp(frame, prepareOKCommit, m.Commit)
 	putGroup(frame, prepareOKGroup, m.Group)
+	putU32(frame, prepareOKBacklog, m.Backlog)
 }
 
 func getPrepareOK(frame []byte) (Message, *FrameError) {
@@ -172,6 +174,7 @@ func getPrepareOK(frame []byte) (Message, *FrameError) {
 		PrepareChecksum: Checksum(getU128(frame, prepareOKChecksum)),
 		Parent:          Checksum(getU128(frame, prepareOKParent)),
 		Commit:          getOp(frame, prepareOKCommit),
+		Backlog:         getU32(frame, prepareOKBacklog),
 	}
 	if refused := checkOp(m.Op); refused != nil {
 		return nil, refused

@@ -177,7 +177,8 @@ func normalSamples() []sample {
 			sampleBatchBody(),
 		},
 		{ok, shared(7, 256, 6, 2, place{128, ok.Parent}, place{144, ok.PrepareChecksum},
-			place{160, uint64(21)}, place{168, uint64(20)}, place{200, sampleGroup}), nil},
+			place{160, uint64(21)}, place{168, uint64(20)}, place{200, sampleGroup},
+			place{208, uint32(0)}), nil},
 		{commit, shared(9, 256, 6, 2, place{152, uint64(20)}, place{168, sampleGroup},
 			place{176, uint8(0)}), nil},
 	}

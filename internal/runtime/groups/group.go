@@ -132,7 +132,12 @@ func (g *Group) Ticks() uint64 { return g.ticks }
 func (g *Group) Every(ticks uint64) bool { return (g.ticks+uint64(g.id))%ticks < uint64(g.batch) }
 
 // Send implements replica.Network.
-func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) { g.node.send(to, m) }
+func (g *Group) Send(_ wire.GroupID, to wire.ReplicaID, m wire.Message) {
+	if ok, is := m.(*wire.PrepareOK); is {
+		g.reportBacklog(ok)
+	}
+	g.node.send(to, m)
+}
 
 // AnnounceSoon makes a primary tell its backups what is committed, without waiting for the next
 // prepare or heartbeat. Use it when other nodes wait for an op.

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"math"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
@@ -17,14 +18,19 @@ import (
 //     restarted, or if this replica is the primary and hands over, at a shutdown or to the group's
 //     preferred node. Each of these moves the view by less than one round of the nodes.
 
-// preferredLagOps is how far the preferred node's replica may lag for the primary to hand over.
-const preferredLagOps = 16
+const (
+	// preferredLagOps is how far the preferred node's replica may lag for the primary to hand over.
+	preferredLagOps = 16
+	// backlogLevel is the feature level from which an acknowledgement reports its sender's backlog.
+	backlogLevel = 3
+)
 
 // target is where a group's view is heading.
 type target struct {
 	// view is the lowest view in which the replica stays, and started the last that it saw start.
 	view, started wire.View
-	// preferredHolds is the last op that the preferred node has acknowledged to this primary, or 0.
+	// preferredHolds is the last op that the preferred node has acknowledged to this primary, less the
+	// backlog that it has reported. It is 0 before the first acknowledgement.
 	preferredHolds wire.Op
 	// unsettled counts the ticks without a usable primary. changing reports that one is expected
 	// soon, so that refused requests should wait for it. Any goroutine may read changing.
@@ -89,13 +95,25 @@ func (g *Group) moveToPreferred() (done bool) {
 	return true
 }
 
+// reportBacklog completes an acknowledgement with the number of ops that wait for execution here.
+//
+// A new primary answers nothing until it has executed its log. A node whose disk is slow, but still
+// fit, can store each op in time and yet fall hundreds of ops behind. Its groups would lose their
+// view each time that they return to it.
+func (g *Group) reportBacklog(m *wire.PrepareOK) {
+	if g.host != nil && g.node.Holds(backlogLevel) {
+		backlog := m.Commit - min(g.host.Standing().CommitMin, m.Commit)
+		m.Backlog = uint32(min(backlog, math.MaxUint32))
+	}
+}
+
 // noteTarget looks in a message for a reason to leave the view, or to stay in it.
 func (g *Group) noteTarget(m wire.Message) {
 	switch m := m.(type) { //nolint:gochecksumtype // No other message is a reason.
 	case *wire.PrepareOK:
 		g.change.noteAcknowledgement(m)
 		if m.Replica == g.preferred() {
-			g.target.preferredHolds = m.Op
+			g.target.preferredHolds = m.Op - min(wire.Op(m.Backlog), m.Op)
 		}
 	case *wire.RequestStartView:
 		g.target.preferredHolds = 0

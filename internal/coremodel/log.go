@@ -14,7 +14,8 @@ type (
 )
 
 // Entry is a prepare. Its checksum covers its parent, so an entry also stands for the whole log
-// that ends with it. The empty log is nil. Entries are immutable, and are compared by address.
+// that ends with it. The empty log is nil. Entries are compared by address. Only
+// [State.Forget] changes one.
 type Entry struct {
 	// Op is the entry's position.
 	Op Op
@@ -22,10 +23,12 @@ type Entry struct {
 	View View
 	// Change is the view in which new voters begin, or 0 for an ordinary op (R30).
 	Change View
-	// Parent is the log before the entry.
+	// Parent is the log before the entry. It skips the ops that are forgotten.
 	Parent *Entry
 	// jump is an ancestor that lets Prefix take logarithmic time (a skew-binary jump pointer).
 	jump *Entry
+	// ancestors counts the entries that Parent leads through.
+	ancestors int
 }
 
 // Len returns the number of ops in the log.
@@ -38,11 +41,28 @@ func (e *Entry) Len() Op {
 
 // extended returns the log with one more entry.
 func (e *Entry) extended(view, change View) *Entry {
-	next := &Entry{Op: e.Len() + 1, View: view, Change: change, Parent: e, jump: e}
-	if e != nil && e.jump != nil && e.Op-e.jump.Op == e.jump.Op-e.jump.jump.Len() {
-		next.jump = e.jump.jump
-	}
+	next := &Entry{Op: e.Len() + 1, View: view, Change: change}
+	next.link(e)
 	return next
+}
+
+// link makes the entry follow a log.
+func (e *Entry) link(parent *Entry) {
+	e.Parent, e.jump, e.ancestors = parent, parent, parent.size()
+	if parent == nil || parent.jump == nil {
+		return
+	}
+	if far := parent.jump.jump; parent.size()-parent.jump.size() == parent.jump.size()-far.size() {
+		e.jump = far
+	}
+}
+
+// size counts the entries of the log that are not forgotten.
+func (e *Entry) size() int {
+	if e == nil {
+		return 0
+	}
+	return e.ancestors + 1
 }
 
 // Prefix returns the log up to an op, or the whole log if it is shorter.
@@ -62,7 +82,7 @@ func (e *Entry) Has(prefix *Entry) bool { return e.Prefix(prefix.Len()) == prefi
 
 // Above returns the entries of the log above an op.
 func (e *Entry) Above(op Op) Set {
-	entries := make(Set, e.Len()-min(op, e.Len()))
+	entries := make(Set, e.size()-e.Prefix(op).size())
 	for i := len(entries) - 1; i >= 0; i-- {
 		entries[i], e = e, e.Parent
 	}

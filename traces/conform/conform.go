@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/corecheck"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // Report says how far the model explains a trace.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/viewstamp/viewstamp/internal/corecheck"
 	"github.com/viewstamp/viewstamp/internal/coremodel"
 	"github.com/viewstamp/viewstamp/model/vsr"
 	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // A trace of version 3 is validated against Core.tla, which has every feature of the server. If the

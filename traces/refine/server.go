@@ -1,8 +1,8 @@
 package refine
 
 import (
+	"github.com/viewstamp/viewstamp/internal/corecheck"
 	"github.com/viewstamp/viewstamp/traces"
-	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // VSR.tla and Transfer.tla each lack some of the server's features, so a search against one of them

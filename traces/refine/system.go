@@ -8,9 +8,9 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/corecheck"
 	"github.com/viewstamp/viewstamp/internal/runtime/coreconfig"
 	"github.com/viewstamp/viewstamp/traces/conform"
-	"github.com/viewstamp/viewstamp/traces/internal/corecheck"
 )
 
 // system holds what the states of one search share: each state of a replica, each message and

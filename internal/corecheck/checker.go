@@ -12,6 +12,8 @@ import (
 
 // Checker takes the events of one trace in their order. It is not safe for concurrent use.
 type Checker struct {
+	// Margin is how many ops the checker remembers around each replica's checkpoint and log.
+	Margin coremodel.Op
 	// founders are the voters of epoch 0, or none if the header does not know them.
 	founders coremodel.Replicas
 	// groups has each group that has had an event, by its ID.
@@ -37,13 +39,19 @@ type group struct {
 	boots [coremodel.ReplicasMax]boot
 	// unknown is a checksum in the present event that no ClientRequest has introduced.
 	unknown string
+	// created is set once a replica has booted in the first view of a new group.
+	created bool
+	// kept counts the prepares and views that the last call of forget has left.
+	kept int
+	// hasForgotten is set once a prepare was dropped from entries.
+	hasForgotten bool
 }
 
 // boot has the names by which messages refer to one boot of a replica.
 type boot struct {
 	// incarnation identifies the boot.
 	incarnation string
-	// earlier are the incarnations of the replica's earlier boots.
+	// earlier are the incarnations of the replica's last earlier boots, at most bootsKept.
 	earlier []string
 	// wiped is set if the boot began as that of a wiped replica.
 	wiped bool
@@ -57,7 +65,7 @@ type boot struct {
 
 // New returns a checker for a trace whose epoch 0 has so many voters, at most seven.
 func New(replicas int) *Checker {
-	return &Checker{founders: 1<<replicas - 1, groups: map[string]*group{}}
+	return &Checker{Margin: defaultMargin, founders: 1<<replicas - 1, groups: map[string]*group{}}
 }
 
 // Groups returns how many groups have had an event.
@@ -74,26 +82,35 @@ func (c *Checker) State(e *traces.Event) traces.ReplicaState {
 // Add returns why the specification does not allow the next event, or "". After a rejection the
 // checker must get no further event.
 func (c *Checker) Add(e *traces.Event) string {
+	wrong, _ := c.Try(e)
+	return wrong
+}
+
+// Try is [Checker.Add] for an event that may have come too early. If the specification does not
+// enable the event, taken is false. The checker can then get other events, and this one again.
+func (c *Checker) Try(e *traces.Event) (wrong string, taken bool) {
 	switch {
 	case !namesOnlyNodes(e):
-		return fmt.Sprintf("the event names a replica outside 0 to %d", coremodel.ReplicasMax-1)
+		return fmt.Sprintf("the event names a replica outside 0 to %d", coremodel.ReplicasMax-1), false
 	case e.Action == traces.EventFault:
-		return c.inject(e.Replica, e.Args.Reason)
+		return c.inject(e.Replica, e.Args.Reason), true
 	case e.Choices == nil:
-		return "the event has no choices, which each event of version 3 must record"
+		return "the event has no choices, which each event of version 3 must record", false
 	}
 	g := c.group(e)
 	if wrong := g.learnConstants(e); wrong != "" {
-		return wrong
+		return wrong, false
 	}
 	step, wrong := g.take(e)
 	if wrong != "" {
-		return wrong
+		return wrong, false
 	}
 	if isBoot(e) {
 		c.booted(g, e)
 	}
-	return g.check(e, &step)
+	wrong = g.check(e, &step)
+	g.forget(c.Margin)
+	return wrong, true
 }
 
 func isBoot(e *traces.Event) bool {
@@ -157,10 +174,12 @@ func (g *group) damage(replica int, faults coremodel.Faults) {
 // once, as it starts, and may boot a group from that reading much later.
 func (c *Checker) booted(g *group, e *traces.Event) {
 	n, last := &c.nodes[e.Replica], &g.boots[e.Replica]
+	recent := last.earlier[max(len(last.earlier)+1-bootsKept, 0):]
 	*last = boot{
 		incarnation: e.After.Incarnation, wiped: e.Choices.Wiped,
-		earlier: append(slices.Clip(last.earlier), last.incarnation),
+		earlier: append(slices.Clip(recent), last.incarnation),
 	}
+	g.created = g.created || e.Action == "Create"
 	if n.incarnation != e.After.Incarnation {
 		*n = node{incarnation: e.After.Incarnation}
 	}
@@ -170,7 +189,11 @@ func (c *Checker) booted(g *group, e *traces.Event) {
 // learnConstants binds the voters of an epoch when an event first names them. All later events must
 // agree with those, and with the group's policy and first view.
 func (g *group) learnConstants(e *traces.Event) string {
-	otherBirth := e.Choices.Born != g.Born && e.Choices.Born != 0 // A node forgets retired epochs.
+	// A node forgets retired epochs, and reports 0 for a group that began in one.
+	if isBoot(e) && g.Born == 0 && !g.created {
+		g.Born = e.Choices.Born
+	}
+	otherBirth := e.Choices.Born != g.Born && e.Choices.Born != 0
 	if isBoot(e) && (e.Choices.Replicated != g.Replicated || otherBirth) {
 		return "the replica boots with another policy or first view than the group has"
 	}
@@ -213,7 +236,7 @@ func (g *group) take(e *traces.Event) (step coremodel.Step, wrong string) {
 	case wrong != "":
 		return step, wrong
 	case g.unknown != "":
-		return step, fmt.Sprintf("no primary has sent the prepare %q", g.unknown)
+		return step, g.describeUnknown()
 	case step.Kind == 0:
 		return step, ""
 	case step.Kind == g.Replicas[e.Replica].Pending.Kind && !g.boots[e.Replica].isDurable:

@@ -99,7 +99,7 @@ func (g *group) compareState(e *traces.Event) string {
 	d.compareOps("pipeline", want.Pipeline, got.Pipeline)
 	d.compareEntries("head_checksum", r.Log, g.entry(got.HeadChecksum))
 	if g.unknown != "" {
-		return fmt.Sprintf("no primary has sent the prepare %q", g.unknown)
+		return g.describeUnknown()
 	}
 	return d.String()
 }

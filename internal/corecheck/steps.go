@@ -132,8 +132,13 @@ func (g *group) reportOf(e *traces.Event) *coremodel.Report {
 	}
 }
 
-// hostRound marks a ConfirmView by which a host, and no read, asks whether its view is current.
-const hostRound = math.MaxUint64
+// These rounds mark a ConfirmView that no read waits for.
+const (
+	// hostRound is used by a host that asks whether its view is current.
+	hostRound = math.MaxUint64
+	// readinessRound is used by a node's readiness probe. It names no boot of a replica.
+	readinessRound = math.MaxUint64 - 1
+)
 
 // answer completes a step that answers a probe or a ConfirmView. A request of an earlier boot of
 // its sender has no effect, so the step is then addressed to the replica itself.
@@ -147,7 +152,8 @@ func (g *group) answer(e *traces.Event, step *coremodel.Step) string {
 		return "the event does not name the replica and the boot that have asked"
 	case e.Args.View != view:
 		return fmt.Sprintf("the replica answers for view %d, and is in view %d", e.Args.View, view)
-	case slices.Contains(g.boots[*peer].earlier, e.Args.Incarnation):
+	case e.Choices.Round == readinessRound,
+		slices.Contains(g.boots[*peer].earlier, e.Args.Incarnation):
 		step.Peer = e.Replica
 		return ""
 	case e.Args.Incarnation != g.boots[*peer].incarnation:

@@ -151,7 +151,9 @@ func (n *next) resend(r int) {
 		}
 		n.take(out)
 		for _, question := range out.sent {
-			if question.asks() {
+			// The server withholds an acknowledgement above a missing op. Once it has that op, only a
+			// repeated prepare makes it send the acknowledgement.
+			if question.asks() || n.system.bounds.Server && n.isHeld(question) {
 				n.answer(question)
 			}
 		}

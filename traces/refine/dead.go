@@ -17,9 +17,7 @@ func (n *next) dead(m *message) bool {
 	normal := at.Status == vsr.StatusNormal
 	switch c := m.content.(type) {
 	case *wire.Prepare:
-		op := c.Header.Op
-		held := same && normal && op <= at.OpHead && !slices.Contains(at.Hollow, op)
-		return at.View > view || held
+		return at.View > view || n.isHeld(m)
 	case *wire.Commit:
 		return at.View > view || c.Commit == 0 || final && c.Commit <= at.CommitMax
 	case *wire.PrepareOK:
@@ -47,6 +45,17 @@ func (n *next) dead(m *message) bool {
 	case *wire.Request, *wire.Reply, *wire.PreVote, *wire.Heartbeat, *wire.Relay:
 	}
 	return false
+}
+
+// isHeld reports whether a message is a prepare that its receiver has stored in that view.
+func (n *next) isHeld(m *message) bool {
+	prepare, is := m.content.(*wire.Prepare)
+	if !is {
+		return false
+	}
+	at, op := &n.members[m.to].state, prepare.Header.Op
+	return at.View == prepare.InView() && at.Status == vsr.StatusNormal && op <= at.OpHead &&
+		!slices.Contains(at.Hollow, op)
 }
 
 // idle reports whether a message changes nothing at its receiver as it is now.

@@ -99,7 +99,8 @@
 //   - Timers that only send fire in every state until they add no message. A timer that would also
 //     change its replica is a choice (Expire with TimerNone).
 //   - RequestPrepares, RequestStartView and RequestCheckpoint are answered at once and not kept. A
-//     replica that still needs the answer asks again.
+//     replica that still needs the answer asks again. With Bounds.Server, the same holds for a
+//     repeated Prepare that its receiver has stored.
 //   - A StartViewChange is counted as soon as its receiver is in that view change, which only
 //     enables more steps.
 //   - A message is dropped if its receiver will never act on it, or if it is retransmitted while

@@ -41,8 +41,7 @@
 //   - Order. A Read sees every call that returned before it began. Each Submit is applied at most
 //     once, returns the result of that Apply, and is not applied after [replicate.ErrNotApplied].
 //   - Protocol. The specification of the protocol, spec/Core.tla, must allow every step of every
-//     node. A failure of this check is a defect of viewstamp. It runs only if the environment
-//     variable REPLICATETEST_VALIDATE is set.
+//     node. A failure of this check is a defect of viewstamp.
 //   - Progress. After the faults, all nodes must catch up, and all operations must end.
 //   - Linearizability, if [Test] has a Model: see [Client.Record].
 //   - Whatever the clients assert with Client.T.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -96,7 +95,7 @@ type application struct {
 	// The negative controls of this package set these. The first formats a lost disk as a new one, and
 	// the second requires of ReadLocal what holds only for Read.
 	lostDiskIsNew, localIsOrdered bool
-	// validates is set if each step of each node is validated against the specification.
+	// validates is set unless a negative control tests a check that the validator would forestall.
 	validates bool
 }
 
@@ -115,7 +114,7 @@ func adapt[M replicate.Machine](test Test[M]) (*application, error) {
 	}
 	app := &application{
 		newMachine: engine.Adapt[replicate.Command](test.New), setup: test.Setup, model: test.Model,
-		validates: os.Getenv("REPLICATETEST_VALIDATE") != "",
+		validates: true,
 		operation: func(c *client) func() {
 			handle := &Client[M]{T: c.sim.t, ID: c.id, Rand: c.sim.newSource(), client: c}
 			return func() { test.Client(handle) }

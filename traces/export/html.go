@@ -65,6 +65,7 @@ func WriteHTML(w io.Writer, t *traces.Trace) error {
 
 // Write is [WriteHTML] with the failures and the numbering of p.
 func (p Page) Write(w io.Writer, t *traces.Trace) error {
+	t = withFaultsInGroups(t)
 	references, err := web.References(viewstamp.Sources())
 	if err != nil {
 		return fmt.Errorf("write page: %w", err)

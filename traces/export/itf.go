@@ -28,6 +28,7 @@ type itfObject = map[string]any
 //
 // Source: Apalache, ADR 015.
 func WriteITF(w io.Writer, t *traces.Trace) error {
+	t = withFaultsInGroups(t)
 	states := []itfObject{{
 		"#meta": itfObject{"index": 0}, "replicas": itfObject{"#map": [][2]any{}},
 		"action": itfObject{

@@ -19,6 +19,7 @@ var longHex = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{8,}\b`)
 //
 // Errors are w's.
 func WriteMermaid(w io.Writer, t *traces.Trace, filter traces.Filter) error {
+	t = withFaultsInGroups(t)
 	out := bufio.NewWriter(w)
 	fmt.Fprint(out, "sequenceDiagram\n")
 	messages := map[int][]Message{}

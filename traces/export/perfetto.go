@@ -36,6 +36,7 @@ type traceEvent struct {
 //
 // Source: the Trace Event Format of Chrome.
 func WritePerfetto(w io.Writer, t *traces.Trace) error {
+	t = withFaultsInGroups(t)
 	p := perfetto{groups: map[string]int{}, spans: map[place]*traceEvent{}}
 	replicas := t.Replicas()
 	for i, group := range groupsOf(t) {

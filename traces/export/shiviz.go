@@ -25,6 +25,7 @@ const ShiVizParser = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`
 //
 // Source: the input format of ShiViz.
 func WriteShiViz(w io.Writer, t *traces.Trace) error {
+	t = withFaultsInGroups(t)
 	clocks, hosts := vectorClocks(t), hostNames(t)
 	out := bufio.NewWriter(w)
 	fmt.Fprintf(out, "%s\n\n", ShiVizParser)

@@ -55,6 +55,11 @@ type Config struct {
 	// ConcurrentReads lets the functions of reads run concurrently with each other. They still never
 	// overlap with a method of the machine.
 	ConcurrentReads bool
+	// TraceFile, if it is set, is a file outside of Dir in which the node records each step of the
+	// protocol. Set it from the node's first start, and validate the files of all nodes with
+	// "viewstamp trace merge" and "viewstamp trace conform". Recording slows the node down, so use it
+	// in tests. At 512 MiB the file is renamed to *.old, and a new one begins.
+	TraceFile string
 }
 
 // clusterPrefix keeps the library and the broker out of each other's directories and connections.

@@ -22,6 +22,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/runtime/engine"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/tracefile"
 )
 
 // Origin tells [Format] why a node has no data.
@@ -128,6 +129,7 @@ type server struct {
 	config  Config
 	process *process.Process
 	engine  *engine.Engine
+	trace   *tracefile.Recorder
 	close   func() error
 }
 
@@ -139,6 +141,9 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 		return fmt.Errorf("%s: %w: check Config.Dir, or call Format", c.Dir, ErrNotFormatted)
 	} else if err != nil {
 		return err
+	}
+	if err := s.openTrace(); err != nil {
+		return fmt.Errorf("%w: check Config.TraceFile", err)
 	}
 	var durable atomic.Bool
 	makeMachine := func() *engine.Machine {
@@ -152,7 +157,7 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 		},
 		Machine: makeMachine, Version: c.Version, Close: s.close,
 		ConcurrentReads: c.ConcurrentReads, Go: func(f func()) { go f() },
-		Host: replica.Config{Seed: p.Seed(), Gather: true},
+		Host: s.trace.Observe(groups.First, replica.Config{Seed: p.Seed(), Gather: true}),
 	}, p.Storage(), p.Environment())
 	// The peers take an open port for a live node, so the restore comes first.
 	if err := s.engine.Start(); err != nil {
@@ -191,8 +196,20 @@ func (s *server) start(newMachine func() *engine.Machine) error {
 	return nil
 }
 
-// release closes the machine, unless a call of it does not return.
-func (s *server) release() error {
+func (s *server) openTrace() (err error) {
+	s.trace, err = tracefile.Open(tracefile.Config{
+		Path: s.config.TraceFile, MaxBytes: tracefile.DefaultMaxBytes, Log: s.config.Log,
+		Replica: s.config.Self, Founders: s.process.Members().Voters(0).Count(),
+		Served: s.process.Storage().Served(),
+	})
+	return err
+}
+
+// release runs when the event loop has ended.
+func (s *server) release() error { return errors.Join(s.closeMachine(), s.trace.Close()) }
+
+// closeMachine closes the machine, unless a call of it does not return.
+func (s *server) closeMachine() error {
 	if s.engine == nil {
 		return nil
 	}

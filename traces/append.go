@@ -46,7 +46,7 @@ func (t *Writer) resume(file *os.File, h Header) error {
 		return err
 	}
 	found := reader.Header()
-	if h.Version == VersionEpochs && h.Replicas == 0 { // The recorder no longer knows epoch 0.
+	if h.Version >= VersionEpochs && h.Replicas == 0 { // The recorder no longer knows epoch 0.
 		h.Replicas, h.Order = found.Replicas, found.Order
 	}
 	if found.Source != h.Source || found.Replicas != h.Replicas || found.Order != h.Order {

@@ -66,6 +66,7 @@ func main() {
 	flag.IntVar(&config.Self, "self", 0, "this node's index among the peers")
 	directory := flag.String("dir", "", "directory for the store and the node's data")
 	flag.StringVar(&config.Listen, "listen", "", "address for peers, if not the one that they dial")
+	flag.StringVar(&config.TraceFile, "trace", "", "record the protocol's steps in this file")
 	clients := flag.String("http", "127.0.0.1:8000", "address for clients")
 	format := flag.String("format", "", "format the directory and exit: new or lost")
 	flag.Parse()

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/buffers"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/tracefile"
 )
 
 // The broker does no I/O of its own, so that the simulator can run it too. This file gives it the
@@ -51,11 +53,19 @@ func (s shard) Offer(e broker.Event) bool { return s.Shard.Offer(groups.Event(e)
 func (n *Node) hostConfig(group wire.GroupID) replica.Config {
 	sessions := replica.DefaultSessions()
 	sessions.Capacity = n.config.Clients.SessionsMax
-	return replica.Config{
+	return n.trace.Observe(group, replica.Config{
 		Limits: n.config.Batches.limits(), Timers: groups.Timers(),
-		Seed: n.process.Seed() ^ uint64(group), Sessions: sessions,
-		OnEvent: n.trace.of(group), Gather: true,
-	}
+		Seed: n.process.Seed() ^ uint64(group), Sessions: sessions, Gather: true,
+	})
+}
+
+func (n *Node) openTrace(log *slog.Logger) (*tracefile.Recorder, error) {
+	c := &n.config
+	return tracefile.Open(tracefile.Config{
+		Path: c.Trace.File, MaxBytes: int64(c.Trace.Max), Spec: c.Trace.Spec, Log: log,
+		Replica: c.Cluster.Replica, Founders: n.process.Members().Voters(0).Count(),
+		Served: n.storage.Served(),
+	})
 }
 
 // session adapts a broker session to the transport, and measures each request's latency.

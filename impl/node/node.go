@@ -19,6 +19,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/runtime/process"
+	"github.com/viewstamp/viewstamp/internal/tracefile"
 )
 
 // This file starts a node. The order matters: it opens the storage and binds every port before the
@@ -44,7 +45,7 @@ type Node struct {
 	// confirmed is, for each peer, the uptime until which its answer to a probe counts.
 	confirmed [vsr.ReplicaCountMax]atomic.Int64
 
-	trace   *recorder
+	trace   *tracefile.Recorder
 	server  *transport.Server
 	admin   *admin
 	started time.Time
@@ -95,9 +96,8 @@ func start(
 		c.RequestMax = min(wire.MaxBodyBytes, c.MemoryMax-wire.HeaderBytes)
 	}
 	direct := n.process.WALIsDirect()
-	n.trace, err = openRecorder(config, n.process.Members(), n.storage.Served(), log)
-	if err != nil {
-		return nil, err
+	if n.trace, err = n.openTrace(log); err != nil {
+		return nil, fmt.Errorf("trace.file: %w", err)
 	}
 	n.broker = n.newBroker(password)
 	listeners, err := n.listen()

@@ -49,7 +49,7 @@ func (n *Node) close() error {
 		defer context.AfterFunc(n.process.Context(), n.server.GiveUp)()
 	}
 	return n.process.Close(n.server.Shutdown, func() error {
-		err := n.trace.close()
+		err := n.trace.Close()
 		if n.admin != nil {
 			err = multierr.Append(err, n.admin.close())
 		}

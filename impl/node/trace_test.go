@@ -13,6 +13,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/internal/tracemerge"
 	"github.com/viewstamp/viewstamp/traces"
 	"github.com/viewstamp/viewstamp/traces/conform"
 )
@@ -50,14 +51,7 @@ func TestProcessTracesConform(t *testing.T) {
 	for i := range 3 {
 		p.stop(i)
 	}
-	var recorded []*traces.Trace
-	for i := range 3 {
-		trace, err := traces.ReadFile(t.Context(), file(i))
-		require.NoError(t, err)
-		recorded = append(recorded, trace)
-	}
-	merged, err := traces.Merge(recorded...)
-	require.NoError(t, err)
+	merged := mergeTraces(t, file(0), file(1), file(2))
 	report, err := conform.Trace(merged)
 	require.NoError(t, err)
 	require.True(t, report.Passed(), "%v", report.Mismatch)
@@ -92,6 +86,23 @@ func TestProcessTracesConform(t *testing.T) {
 	assert.False(t, report.Passed())
 }
 
+func mergeTraces(t *testing.T, paths ...string) *traces.Trace {
+	t.Helper()
+	files, err := tracemerge.Open(paths)
+	require.NoError(t, err)
+	defer func() { assert.NoError(t, tracemerge.Close(files)) }()
+	merged := &traces.Trace{}
+	merged.Header, err = tracemerge.Header(files)
+	require.NoError(t, err)
+	result, err := tracemerge.Merge(t.Context(), merged.Header, files, func(e traces.Event) error {
+		merged.Events = append(merged.Events, e)
+		return nil
+	})
+	require.NoError(t, err)
+	require.Empty(t, result.Obstacles)
+	return merged
+}
+
 // flood sends so many messages to a topic, each an op, by many clients at once.
 func flood(t *testing.T, p *processes, topic string, messages int) {
 	t.Helper()
@@ -111,12 +122,11 @@ func flood(t *testing.T, p *processes, topic string, messages int) {
 	require.NoError(t, wg.Wait())
 }
 
-// The header of an older version's file does not fit the events of this one (R23).
+// The header of an earlier release's file does not fit the events of this one.
 func TestProcessTraceOfAnOlderVersionIsSetAside(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "steps.jsonl")
 	header := record.NodeHeader(1, "")
-	header.EarlyPrepare = false
 	require.NoError(t, traces.WriteFile(file, &traces.Trace{Header: header}))
 	p := newProcessesAs(t, 1, layout{more: func(int) string {
 		return fmt.Sprintf("[trace]\nfile = %q\n", file)
@@ -128,7 +138,7 @@ func TestProcessTraceOfAnOlderVersionIsSetAside(t *testing.T) {
 	assert.Empty(t, old.Events)
 	now, err := traces.ReadFile(t.Context(), file)
 	require.NoError(t, err)
-	assert.True(t, now.Header.EarlyPrepare)
+	assert.Equal(t, traces.VersionChoices, now.Header.Version)
 }
 
 // A recording has a bound: the newest events are kept, and it says that others were before.

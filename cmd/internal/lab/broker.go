@@ -78,7 +78,15 @@ storage = {wal_file = "4 MiB", wal_max = "128 MiB"}
 	for _, setting := range c.settings {
 		arguments = append(arguments, "--set", setting)
 	}
-	return arguments
+	return append(arguments, traceArguments(c, n)...)
+}
+
+// traceArguments returns the arguments that let the server record a node's steps.
+func traceArguments(c *cluster, n *node) []string {
+	if c.traceOf(n) == "" {
+		return nil
+	}
+	return []string{"--trace", c.traceOf(n)}
 }
 
 var adminClient = http.Client{

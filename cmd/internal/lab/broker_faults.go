@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/client"
 	server "github.com/viewstamp/viewstamp/impl/node"
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // slowLink sends messages of 15 MB beside the load, while each node can send 100 Mbit/s.
@@ -144,6 +145,7 @@ func failedWriteBack(c *cluster) {
 	}
 
 	c.stop(n)
+	c.recordFault(n, traces.FaultSnapshot)
 	c.run("umount", n.directory)
 	c.must(c.mountImage(image, n))
 	c.start(n)

@@ -30,6 +30,9 @@ type cluster struct {
 
 	nodes    []*node
 	machines []*machine
+	// started has each node that has run, also if it has been replaced since.
+	started   []*node
+	recording recording
 	// settings override the workload's configuration, as key=value.
 	settings []string
 	// padding lengthens each message of the broker's load.
@@ -68,12 +71,15 @@ func (c *cluster) guarded(do func()) {
 }
 
 func (c *cluster) runTrial() {
-	old, err := filepath.Glob(filepath.Join(c.Logs, "*.log"))
-	c.must(err)
-	for _, name := range old {
-		c.must(os.Remove(name))
+	for _, pattern := range []string{"*.log", "*.jsonl"} {
+		old, err := filepath.Glob(filepath.Join(c.Logs, pattern))
+		c.must(err)
+		for _, name := range old {
+			c.must(os.Remove(name))
+		}
 	}
 	c.must(os.MkdirAll(c.Logs, 0o755))
+	var err error
 	c.journal, err = os.Create(filepath.Join(c.Logs, "lab.log"))
 	c.must(err)
 	c.buildNetwork()
@@ -84,11 +90,13 @@ func (c *cluster) runTrial() {
 	trials, err := selectTrials([]string{c.Name})
 	c.must(err)
 	c.workload = workloads[trials[0].workload]
+	c.beginRecording()
 	for id := range trials[0].nodes {
 		c.nodes = append(c.nodes, c.newNode(id, fmt.Sprint("node", id)))
 	}
 	c.publishNames()
 	trials[0].run(c)
+	c.validate()
 }
 
 func (c *cluster) logf(format string, args ...any) {

@@ -42,6 +42,13 @@
 // stall may be the machine's. A miss is then UNDECIDED, and counts as skipped. It still fails if
 // writes resume after more than 15 s, or a group is down for more than half of the time.
 //
+// # Validation
+//
+// Each node records its steps, and the lab adds the faults that it injects into disks. At the end
+// it merges the traces by their messages, and fails unless spec/Core.tla allows every step. The
+// column STEPS counts them. It validates no cluster with nodes of a release, and none that was
+// restored or rebuilt; the summary then says so.
+//
 // # Kubernetes
 //
 // The scenario kubernetes runs the pods of the StatefulSet, and needs a static BusyBox. Each topic

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // imageBytes is the size of a node's own disk.
@@ -155,6 +157,7 @@ func (c *cluster) erase(n *node) {
 	for _, entry := range entries {
 		c.must(os.RemoveAll(filepath.Join(n.directory, entry.Name())))
 	}
+	c.newTrace(n)
 }
 
 // blankVolume formats an empty volume as if the node were new, as an init container does.
@@ -162,6 +165,7 @@ func blankVolume(c *cluster) {
 	c.loseOneCopy(func(n *node) {
 		c.erase(n)
 		c.workload.format(c, n, false)
+		c.expectRefusal(n)
 	})
 }
 
@@ -174,5 +178,6 @@ func lostWAL(c *cluster) {
 		info, err := os.Stat(newest)
 		c.must(err)
 		c.must(os.WriteFile(newest, make([]byte, info.Size()), 0o600))
+		c.recordFault(n, traces.FaultLog)
 	})
 }

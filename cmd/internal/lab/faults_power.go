@@ -7,6 +7,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/viewstamp/viewstamp/traces"
 )
 
 // holdPerCut is how much of the flag -hold stands for one power cut.
@@ -53,6 +55,7 @@ func (p *powerSupply) cut(nodes ...*node) {
 	}
 	for _, n := range nodes {
 		c.kill(n)
+		c.recordFault(n, traces.FaultCache)
 		c.run("umount", n.directory)
 		c.await("the disk is released", func() bool { return p.disks[n].unmount() == nil })
 		c.must(p.attach(n))

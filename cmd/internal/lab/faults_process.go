@@ -181,6 +181,7 @@ func oldDirectory(c *cluster) {
 	for _, n := range old {
 		c.unplug(n.machine)
 		c.kill(n)
+		c.expectRefusal(n)
 		replacement := c.newNode(n.id, n.name+"-new")
 		c.nodes[n.id] = replacement
 		c.publishNames()

@@ -59,7 +59,7 @@ func (w kv) format(c *cluster, n *node, replaces bool) {
 func (kv) arguments(c *cluster, n *node) []string {
 	arguments := []string{
 		fmt.Sprint("-self=", n.id), "-dir=" + n.directory, fmt.Sprint("-http=:", clientPort),
-		fmt.Sprint("-listen=:", meshPort),
+		fmt.Sprint("-listen=:", meshPort), "-trace=" + c.traceOf(n),
 	}
 	for id := range c.nodes {
 		arguments = append(arguments, net.JoinHostPort(hostName(id), strconv.Itoa(meshPort)))

@@ -28,6 +28,8 @@ type job struct {
 	// Name is that of a trial. Without one, the child only checks that it can build a network.
 	Name     string
 	Programs programs
+	// OtherServer is set if Programs.Server was not built from this tree.
+	OtherServer bool
 	// Hold is how long a lasting fault lasts.
 	Hold time.Duration
 	// Scratch is removed after the run, and Logs stays.
@@ -61,6 +63,7 @@ func runParent(ctx context.Context) (status int, err error) {
 	explain := flag.Bool("describe", false, "print what happens in each scenario")
 	check := flag.Bool("check", false, "only check that this machine can run the lab")
 	flag.Parse()
+	j.OtherServer = *server != ""
 	selected, err := selectTrials(flag.Args())
 	switch {
 	case err != nil:

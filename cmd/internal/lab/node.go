@@ -27,6 +27,8 @@ type node struct {
 	namespaces uintptr
 	// stderr takes the node's log. It is the file logName unless a scenario sets another.
 	stderr *os.File
+	// trace is the file for the steps of the present data directory.
+	trace string
 
 	process *os.Process
 	// ended is closed when the process has exited.
@@ -39,6 +41,7 @@ func (c *cluster) newNode(id int, name string) *node {
 		program: []string{c.Programs.Server},
 	}
 	c.must(os.Mkdir(n.directory, 0o750))
+	c.newTrace(n)
 	var err error
 	n.stderr, err = os.OpenFile(c.logName(n), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	c.must(err)
@@ -65,6 +68,9 @@ func (c *cluster) start(nodes ...*node) {
 		command.SysProcAttr = &syscall.SysProcAttr{Cloneflags: n.namespaces}
 		command.Env = append([]string{"PATH=" + os.Getenv("PATH")}, c.Programs.Environment...)
 		c.must(command.Start())
+		if !slices.Contains(c.started, n) {
+			c.started = append(c.started, n)
+		}
 		ended := make(chan struct{})
 		n.process, n.ended = command.Process, ended
 		go func() {

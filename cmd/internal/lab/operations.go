@@ -38,6 +38,7 @@ func (o *operator) operate() {
 	for _, n := range founders {
 		if o.features.Release {
 			n.program = []string{o.Programs.Release}
+			o.omitRecording("the release's traces have no choices")
 		}
 	}
 	o.boot()
@@ -95,6 +96,8 @@ func (o *operator) awaitIdentity() (id string) {
 func (o *operator) recoverWith(suffix string, command ...string) {
 	before := o.awaitIdentity()
 	o.stop(o.running()...)
+	o.validate()
+	o.omitRecording("a restored or rebuilt cluster, which does not begin empty")
 	founders := o.nodes[:o.founders]
 	for _, n := range founders {
 		n.directory = filepath.Join(o.Scratch, n.name+"-"+suffix)

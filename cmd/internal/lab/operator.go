@@ -134,7 +134,7 @@ storage = {wal_file = "4 MiB", wal_max = "128 MiB"}
 	for _, setting := range settings {
 		arguments = append(arguments, "--set", setting)
 	}
-	return arguments
+	return append(arguments, traceArguments(o.cluster, n)...)
 }
 
 // addNode adds a machine whose node will join when it is started.

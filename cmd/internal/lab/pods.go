@@ -61,9 +61,10 @@ func (s statefulSet) provision(n *node) {
 		s.must(os.WriteFile(file, []byte(text+"\n"), s.pod().Volumes[0].Secret.Mode))
 		s.must(os.Chown(file, 0, s.pod().Security.VolumeGroup))
 	}
-	s.replaceVolume(n)
+	s.run("install", "-d", inRoot("traces"))
+	s.must(syscall.Mount(s.traceFolder(), inRoot("traces"), "", syscall.MS_BIND, ""))
 	n.alias, n.namespaces = s.podHost(n), syscall.CLONE_NEWPID
-	n.program = s.inContainer(n, slices.Concat(s.container().Command, s.container().Args)...)
+	s.replaceVolume(n)
 	s.publishNames()
 }
 
@@ -81,7 +82,15 @@ func (s statefulSet) volume(n *node) string {
 	return filepath.Join(n.directory, s.mountPath("data"))
 }
 
+// replaceVolume gives a pod an empty volume, and a new trace.
 func (s statefulSet) replaceVolume(n *node) {
+	s.newTrace(n)
+	command := slices.Concat(s.container().Command, s.container().Args)
+	if s.traceOf(n) != "" {
+		setting := "VIEWSTAMP_TRACE_FILE=/traces/" + filepath.Base(n.trace)
+		command = slices.Concat([]string{"env", setting}, command)
+	}
+	n.program = s.inContainer(n, command...)
 	s.must(os.RemoveAll(s.volume(n)))
 	s.run("install", "-d", "--mode=2775", fmt.Sprint("--group=", s.pod().Security.VolumeGroup),
 		s.volume(n))

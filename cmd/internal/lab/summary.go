@@ -34,6 +34,8 @@ type result struct {
 	Busy float64
 	// Verified counts the acknowledged writes that were looked for at the end.
 	Verified int
+	// Validated counts the recorded steps that the specification allows.
+	Validated int
 	// Notes are further figures. Problems are the reasons for a failure or a skip.
 	Notes, Problems []string
 }
@@ -44,7 +46,7 @@ func (r result) reasons() string { return strings.Join(r.Problems, "; ") }
 // counts.
 func summarize(out io.Writer, results []result, logs string) int {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "SCENARIO\tVERDICT\tRESUMED\tDOWN\tVIEW CHANGES\tCPU\tWRITES\tNOTES")
+	fmt.Fprintln(table, "SCENARIO\tVERDICT\tRESUMED\tDOWN\tVIEW CHANGES\tCPU\tWRITES\tSTEPS\tNOTES")
 	counts := make(map[verdict]int)
 	for _, r := range results {
 		counts[r.Verdict]++
@@ -53,7 +55,7 @@ func summarize(out io.Writer, results []result, logs string) int {
 			figures = fmt.Sprintf("%.1f s\t%.1f %%\t%d\t%.0f %%", a.Resumed.Seconds(), 100*a.Down,
 				r.ViewChanges, 100*r.Busy)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%s\n", r.Name, r.Verdict, figures, r.Verified,
+		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%s\n", r.Name, r.Verdict, figures, r.Verified, r.Validated,
 			strings.Join(r.Notes, "; "))
 	}
 	_ = table.Flush() // A terminal that takes no text cannot be told so.

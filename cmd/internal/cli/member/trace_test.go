@@ -32,7 +32,6 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 		c.name, node.Mesh, node.Client))
 	c.must("client", "stream", "create", "first")
 
-	// A new address leaves the trace within the model.
 	free, err := ports.Free(1)
 	require.NoError(t, err)
 	c.must("member", "address", "0", "--mesh", free[0])
@@ -59,8 +58,7 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 
 	merged := filepath.Join(c.home, "merged.jsonl")
 	tool.Expect(t, "trace merge --out "+merged+" "+strings.Join(files, " "), 0, "of 3 traces")
-	tool.Expect(t, "trace conform "+merged, 3, "the members change at line")
-	tool.Expect(t, "trace conform "+files[2], 3, "the model accepts 0 events")
+	tool.Expect(t, "trace conform "+merged, 0, "Core.tla allows every step")
 	tool.Expect(t, "trace show --replica 1 "+merged, 0, "epoch=1 voters={1} primary=1")
 	tool.Expect(t, "trace show "+merged, 0, fmt.Sprintf("epoch=2 voters={%s} primary=%[1]s", last))
 	tool.Expect(t, "trace export --to mermaid "+merged, 0, "g0r1->>g0r"+last)
@@ -78,5 +76,5 @@ func TestNodesRecordAcrossChangesOfMembers(t *testing.T) {
 		}
 	}
 	require.NoError(t, traces.WriteFile(merged, bad))
-	tool.Expect(t, "trace conform "+merged, 1, "SameOutcome")
+	tool.Expect(t, "trace conform "+merged, 1, "op want")
 }

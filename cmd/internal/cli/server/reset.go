@@ -40,7 +40,7 @@ confirm the change; 2 wrong usage or an invalid configuration.`,
 		if err != nil {
 			return err
 		}
-		config.Trace.Spec = spec.SHA256("VSR")
+		config.Trace.Spec = spec.SHA256("Core")
 		passwords, err := client.ReadPasswords(t.Env, command, "new password")
 		if err != nil {
 			return err

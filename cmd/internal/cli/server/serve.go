@@ -111,7 +111,7 @@ start, or stopped on an error; 2 wrong usage, an invalid configuration, or a cra
 		if *trace != "" {
 			config.Trace.File = *trace
 		}
-		config.Trace.Spec = spec.SHA256("VSR")
+		config.Trace.Spec = spec.SHA256("Core")
 		if *profile != "" {
 			out, err := os.Create(*profile)
 			if err != nil {

@@ -1,11 +1,16 @@
 package trace
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/tracemerge"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -14,11 +19,15 @@ func (t *tool) traceMerge() *cobra.Command {
 		Use:   "merge --out FILE FILE...",
 		Short: "merge the traces of a cluster's servers into one",
 		Long: cli.LongWithStatus(
-			`Merge the traces that 'viewstamp serve --trace' wrote on each server, ordered by event
-time. The trace of a single server is not enough for validation against the model.
+			`Merge the traces that the nodes of a cluster have recorded, with 'viewstamp serve --trace' or
+the library. The trace of a single node is not enough for validation against the specification.
 
-The servers must share one clock, as they do on one machine. With clock skew the order can be
-wrong, and 'viewstamp trace conform' may then reject a correct run.`,
+The merge puts each event after those whose messages it uses, so the nodes need no shared clock.
+If the specification allows no such order, the merge says what each node would do next, and
+'viewstamp trace conform' rejects the result. If a replica has had several data directories with
+a file each, name its files in that order.
+
+Traces of release 0.3.0 and earlier are ordered by time, and do need a shared clock.`,
 			`Exit status: 0 done; 1 the traces do not belong together, or the output cannot be written;
 2 wrong usage or bad input; 3 interrupted.`,
 			"viewstamp trace merge --out run.jsonl node0.jsonl node1.jsonl node2.jsonl",
@@ -27,30 +36,85 @@ wrong, and 'viewstamp trace conform' may then reject a correct run.`,
 	}
 	out := command.Flags().String("out", "",
 		"write the merged trace to this file; - is standard output")
-	command.RunE = func(command *cobra.Command, args []string) error {
+	command.RunE = func(command *cobra.Command, args []string) (err error) {
 		if *out == "" {
 			return cli.Usage(command, "missing --out, expected a file or -")
 		}
 		if err := t.Outputs(command, args, "out"); err != nil {
 			return err
 		}
-		var recorded []*traces.Trace
-		for _, file := range args {
-			trace, err := traces.ReadFile(command.Context(), file)
-			if err != nil {
-				return err
-			}
-			recorded = append(recorded, trace)
+		files, err := tracemerge.Open(args)
+		if err != nil {
+			return err
 		}
-		merged, err := traces.Merge(recorded...)
+		defer func() { err = cmp.Or(err, tracemerge.Close(files)) }()
+		header, err := tracemerge.Header(files)
 		if err != nil {
 			return t.Fail(err)
 		}
-		if err := t.WriteTrace(*out, merged); err != nil {
-			return t.Fail(err)
+		if header.Version != traces.VersionChoices {
+			return t.mergeByTime(command.Context(), files, *out)
 		}
-		fmt.Fprintf(t.Stdout, "merged %d events of %d traces\n", len(merged.Events), len(recorded))
-		return nil
+		return t.mergeByMessages(command.Context(), header, files, *out)
 	}
 	return command
+}
+
+func (t *tool) mergeByMessages(
+	ctx context.Context, header traces.Header, files []tracemerge.File, out string,
+) error {
+	writer, err := t.CreateTrace(out, header)
+	if err != nil {
+		return t.Fail(err)
+	}
+	var writeErr error
+	result, err := tracemerge.Merge(ctx, header, files, func(e traces.Event) error {
+		writeErr = writer.Write(e)
+		return writeErr
+	})
+	if err != nil && writeErr == nil {
+		return cmp.Or(err, writer.Abort())
+	}
+	if err := writer.Close(); err != nil {
+		return t.Fail(err)
+	}
+	if result.Obstacles != nil {
+		fmt.Fprintf(t.Stderr, "viewstamp: warning: %s\n", result.Rejection())
+	}
+	fmt.Fprintf(t.Stdout, "merged %d events of %d traces\n", result.Events, len(files))
+	return nil
+}
+
+func (t *tool) mergeByTime(ctx context.Context, files []tracemerge.File, out string) error {
+	var recorded []*traces.Trace
+	for _, f := range files {
+		trace, err := readEvents(ctx, f)
+		if err != nil {
+			return err
+		}
+		recorded = append(recorded, trace)
+	}
+	merged, err := traces.Merge(recorded...)
+	if err != nil {
+		return t.Fail(err)
+	}
+	if err := t.WriteTrace(out, merged); err != nil {
+		return t.Fail(err)
+	}
+	fmt.Fprintf(t.Stdout, "merged %d events of %d traces\n", len(merged.Events), len(recorded))
+	return nil
+}
+
+func readEvents(ctx context.Context, f tracemerge.File) (*traces.Trace, error) {
+	trace := &traces.Trace{Header: f.Reader.Header(), Path: f.Path}
+	for ctx.Err() == nil {
+		e, err := f.Reader.Next()
+		if errors.Is(err, io.EOF) {
+			return trace, nil
+		} else if err != nil {
+			return nil, err
+		}
+		trace.Events = append(trace.Events, e)
+	}
+	return nil, context.Cause(ctx)
 }

@@ -30,7 +30,7 @@ An input may be plain, gzip or zstd, and may be a pipe or - for standard input.`
 			"viewstamp sim run --seed 7 --trace run.jsonl",
 			"viewstamp trace conform run.jsonl"),
 		t.traceGen(), t.traceReplay(), t.traceConform(), t.traceImport(),
-		t.traceShow(), t.traceExport(), t.traceMerge())
+		t.traceShow(), t.traceExport(), t.traceMerge(), t.traceFault())
 }
 
 // traceSuffixes end the names of trace files in a folder.

@@ -1,0 +1,59 @@
+package tracefile
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// A replica may lose stored data only after a recorded fault. The node cannot make that record
+// itself, because it would then excuse its own defects.
+
+// Faults returns the names of the faults that [AppendFault] takes.
+func Faults() []string {
+	return []string{
+		traces.FaultCache, traces.FaultLog, traces.FaultSnapshot, traces.FaultRead, traces.FaultDisk,
+	}
+}
+
+// ErrNoEvents is returned by [AppendFault] for a trace whose node has not taken a step.
+var ErrNoEvents = errors.New("the trace has no event, so its node has nothing to lose")
+
+// AppendFault records in a node's trace that a fault has struck its disk. The node must not run.
+func AppendFault(path, fault string) error {
+	if !slices.Contains(Faults(), fault) {
+		return fmt.Errorf("record fault: found %q, expected one of %v", fault, Faults())
+	}
+	header, replica, err := readOwner(path)
+	if err != nil {
+		return fmt.Errorf("record fault in %s: %w", path, err)
+	}
+	f := &file{path: path}
+	if f.to, err = traces.Append(path, header); err != nil {
+		return err
+	}
+	return errors.Join(f.write(record.Fault(replica, fault)), f.close())
+}
+
+// readOwner returns the header of one node's trace, and the number of that node.
+func readOwner(path string) (_ traces.Header, replica int, err error) {
+	reader, err := traces.Open(path)
+	if err != nil {
+		return traces.Header{}, 0, err
+	}
+	defer func() { err = errors.Join(err, reader.Close()) }()
+	h := reader.Header()
+	isMerged := h.Replicas != 1 && h.Order != traces.OrderReplica
+	if h.Version != traces.VersionChoices || h.Source != traces.SourceNode || isMerged {
+		return h, 0, errors.New("expected the file that one node has recorded, in version 3")
+	}
+	first, err := reader.Next()
+	if errors.Is(err, io.EOF) {
+		err = ErrNoEvents
+	}
+	return h, first.Replica, err
+}

@@ -1,0 +1,101 @@
+package tracefile
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// sizeCheckEvents is the number of events between two checks of the file's size.
+const sizeCheckEvents = 1024
+
+// file is a trace of bounded size. When it is larger than its limit, it is renamed to *.old, and a
+// new file continues it. One goroutine at a time may use it.
+type file struct {
+	path string
+	// header is that of a new file.
+	header traces.Header
+	// limit is the size in bytes at which the file is renamed.
+	limit int64
+	to    *traces.Writer
+	// lastAt is the time of the last event. Times strictly increase.
+	lastAt int64
+	// writes counts the events that this process has written.
+	writes int
+}
+
+// openFile continues or creates a file. It sets aside one that an earlier release has begun.
+func openFile(c *Config) (*file, error) {
+	f := &file{path: c.Path, header: record.NodeHeader(c.Founders, c.Spec), limit: c.MaxBytes / 2}
+	f.header.Version = traces.VersionChoices
+	if c.Served {
+		f.header.Continues = 1 // The true number of earlier steps is unknown.
+	}
+	var err error
+	if f.to, err = traces.Append(f.path, f.header); err != nil {
+		return nil, err
+	}
+	found, err := readHeader(f.path)
+	if err == nil && found.Version != traces.VersionChoices {
+		err = f.rotate(0)
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.abort())
+	}
+	return f, nil
+}
+
+func readHeader(path string) (traces.Header, error) {
+	reader, err := traces.Open(path)
+	if err != nil {
+		return traces.Header{}, err
+	}
+	return reader.Header(), reader.Close()
+}
+
+func (f *file) write(e traces.Event) error {
+	f.lastAt = max(f.lastAt+1, time.Now().UnixNano())
+	e.At = f.lastAt
+	err := errors.Join(f.to.Write(e), f.to.Flush())
+	f.writes++
+	if err == nil && f.writes%sizeCheckEvents == 0 {
+		err = f.rotate(f.limit)
+	}
+	return err
+}
+
+// rotate starts a new file if the current one is larger than limit, or is missing.
+func (f *file) rotate(limit int64) error {
+	info, err := os.Stat(f.path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist): // Another program has removed it.
+	case err != nil:
+		return err
+	case info.Size() <= limit:
+		return nil
+	}
+	header := f.header
+	header.Continues = max(header.Continues, f.to.Steps())
+	if err := f.to.Close(); err != nil {
+		return err
+	}
+	if info != nil {
+		if err := os.Rename(f.path, f.path+".old"); err != nil {
+			return err
+		}
+	}
+	next, err := traces.Append(f.path, header)
+	if err == nil {
+		f.to = next
+	}
+	return err
+}
+
+func (f *file) close() error { return f.to.Close() }
+
+// abort closes the file after an error.
+func (f *file) abort() error { return f.to.Abort() }

@@ -1,0 +1,28 @@
+package tracemerge
+
+import (
+	"errors"
+
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+// Open opens the traces of some nodes. The caller must [Close] them.
+func Open(paths []string) ([]File, error) {
+	var files []File
+	for _, path := range paths {
+		reader, err := traces.Open(path)
+		if err != nil {
+			return nil, errors.Join(err, Close(files))
+		}
+		files = append(files, File{Path: path, Reader: reader})
+	}
+	return files, nil
+}
+
+// Close closes the files that [Open] has returned.
+func Close(files []File) (err error) {
+	for _, f := range files {
+		err = errors.Join(err, f.Reader.Close())
+	}
+	return err
+}

@@ -1,0 +1,70 @@
+package replicate_test
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/internal/tracefile"
+	"github.com/viewstamp/viewstamp/internal/tracemerge"
+	"github.com/viewstamp/viewstamp/replicate"
+	"github.com/viewstamp/viewstamp/traces"
+)
+
+func validate(t *testing.T, paths []string) *tracemerge.Result {
+	t.Helper()
+	files, err := tracemerge.Open(paths)
+	require.NoError(t, err)
+	defer func() { assert.NoError(t, tracemerge.Close(files)) }()
+	header, err := tracemerge.Header(files)
+	require.NoError(t, err)
+	discard := func(traces.Event) error { return nil }
+	result, err := tracemerge.Merge(t.Context(), header, files, discard)
+	require.NoError(t, err)
+	return result
+}
+
+func TestTheSpecificationAllowsALostDiskOnlyIfItIsRecorded(t *testing.T) {
+	t.Parallel()
+	for _, recorded := range []bool{true, false} {
+		c := formatted[*counter](t, 3)
+		var paths []string
+		for i := range c.configs {
+			c.configs[i].TraceFile = c.configs[i].Dir + ".jsonl"
+			paths = append(paths, c.configs[i].TraceFile)
+			c.open(i, newCounter)
+		}
+		submitAtEach := func() {
+			for _, node := range slices.Backward(c.nodes) {
+				_, err := node.Submit(c.ctx, []byte("x"))
+				require.NoError(t, err)
+			}
+		}
+		submitAtEach()
+		require.NoError(t, c.nodes[2].Close())
+		if recorded {
+			require.NoError(t, tracefile.AppendFault(paths[2], traces.FaultDisk))
+		}
+		c.replaceDisk(2, newCounter)
+		submitAtEach()
+		c.closeAll()
+
+		if result := validate(t, paths); recorded {
+			assert.Empty(t, result.Obstacles)
+			assert.Greater(t, result.Allowed, 50)
+		} else {
+			assert.Contains(t, result.Rejection(), paths[2])
+		}
+	}
+}
+
+func TestATraceFileThatCannotBeWrittenIsNamed(t *testing.T) {
+	t.Parallel()
+	config := formatted[*counter](t, 1).configs[0]
+	config.TraceFile = filepath.Join(t.TempDir(), "missing", "trace.jsonl")
+	_, err := replicate.Open(config, newCounter)
+	require.ErrorContains(t, err, "check Config.TraceFile")
+}

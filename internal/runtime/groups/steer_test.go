@@ -1,0 +1,113 @@
+package groups
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+)
+
+func rebalancing(config *Config) { config.Rebalance = 2 * time.Second }
+
+func TestNewGroupsAreSpreadOverTheNodesOnlyIfTheClusterRebalances(t *testing.T) {
+	t.Parallel()
+	spread, plain := newCluster(t, 3, 4, rebalancing), newCluster(t, 3, 4)
+	for id, node := range []int{0, 0, 1, 2, 0} {
+		assert.True(t, spread.leads(node, wire.GroupID(id))(), "group %d", id)
+		assert.True(t, plain.leads(0, wire.GroupID(id))(), "group %d", id)
+	}
+}
+
+func TestASleepingGroupFailsOverAndReturnsToItsPreferredNode(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 2, rebalancing)
+	c.nodes[1].down = true
+	c.within(Timers().HeartbeatTicks, c.leads(2, 2))
+	c.nodes[1].down = false
+	c.pass(150)
+	assert.True(t, c.leads(2, 2)(), "the nodes have not been stable for a whole period")
+	c.within(4000, c.leads(1, 2))
+	c.pass(20)
+	assert.Zero(t, c.nodes[2].members.turns.Load())
+	assert.True(t, c.leads(0, First)())
+}
+
+func TestAPrimaryHandsOverOnlyToAStableNodeThatKeepsUp(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 3)
+	n, all := c.nodes[0], nodesOf(0, 1, 2)
+	g := n.Group(3)
+	for range preferredLagOps + 2 {
+		require.Zero(t, g.Ask(c.after(20), n.request(3)).Status)
+	}
+	for name, tc := range map[string]struct {
+		holds    wire.Op
+		granted  members.Nodes
+		unstable members.Nodes
+		want     wire.View
+	}{
+		"it lags by the limit":    {holds: 2, want: 2},
+		"it lags by more":         {holds: 1},
+		"it sleeps":               {granted: nodesOf(2), want: 2},
+		"another node sleeps":     {granted: nodesOf(1)},
+		"it is unstable":          {holds: 2, unstable: nodesOf(2)},
+		"the primary is unstable": {holds: 2, unstable: nodesOf(0)},
+	} {
+		n.assume(detector.Verdict{Up: all, Unstable: tc.unstable})
+		g.observe()
+		g.target.view, g.target.preferredHolds, g.sleep.granted = 0, tc.holds, uint32(tc.granted)
+		assert.True(t, g.moveToPreferred(), name)
+		assert.Equal(t, tc.want, g.target.view, name)
+		g.endTurn()
+	}
+}
+
+// R4: a primary that has restarted never leads its view again.
+func TestOnlyAProbeOfTheRestartedPrimaryEndsItsView(t *testing.T) {
+	t.Parallel()
+	g := newCluster(t, 3, First).nodes[1].Group(First)
+	boot := wire.Incarnation{Lo: 2}
+	g.noteTarget(&wire.RequestStartView{Replica: 2, Incarnation: boot})
+	g.noteTarget(&wire.RequestStartView{Replica: 0})
+	g.noteTarget(&wire.RequestStartView{Replica: 0, Incarnation: boot, View: 3})
+	assert.Zero(t, g.target.view)
+	g.noteTarget(&wire.RequestStartView{Replica: 0, Incarnation: boot})
+	assert.Equal(t, wire.View(1), g.target.view)
+}
+
+func TestANodeThatLeavesHandsOverAndStaysOutForTwoTimeouts(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 1)
+	n := c.nodes[0]
+	n.Leave()
+	assert.False(t, n.Group(First).HandedOver())
+	assert.False(t, n.Group(1).HandedOver())
+	c.pass(20)
+	for id := range wire.GroupID(2) {
+		assert.True(t, n.Group(id).HandedOver())
+		assert.True(t, c.leads(1, id)())
+	}
+	c.pass(2*Timers().ViewChangeStatusTicks - 20)
+	assert.True(t, n.Leaving())
+	c.pass(1)
+	assert.False(t, n.Leaving())
+}
+
+// R26: a node that is cut off does not raise its view, so its return disturbs no other node.
+func TestAnIsolatedBackupStaysInItsView(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, First)
+	c.cutLink(2, 0)
+	c.cutLink(2, 1)
+	c.pass(400)
+	g := c.nodes[2].Group(First)
+	assert.Zero(t, g.host.Standing().View)
+	assert.True(t, g.target.stranded.Load())
+	assert.False(t, g.expectsPrimary())
+	assert.False(t, c.nodes[1].Group(First).CutOff())
+}

@@ -14,50 +14,52 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// start boots the process from its disk. It may die in the middle of that, too.
+// start boots the process from its disk. It may inject a crash into the boot.
 func (p *process) start() {
 	s := p.s
 	p.recordLostCache()
-	p.withoutSuperblock()
+	p.replaceDiskWithoutSuperblock()
 	if s.result.Failure != nil {
 		return
 	}
-	f := foresee(p.Disk)
-	dies := s.possible(s.plan.rates.CrashInBoot) && p.mayDoubt() &&
-		s.inject(s.chances.faults, "crash_in_boot", p.Site(), s.plan.rates.CrashInBoot, 100)
-	// The witness of an erased end may be only in the page cache until a boot has read it.
-	keepsPower := dies && p.hurt.erased
+	f := predictRecovery(p.Disk)
+	dies := s.possible(s.plan.rates.CrashInBoot) && p.mayBecomeUntrusted() &&
+		s.inject(s.random.faults, "crash_in_boot", p.Site(), s.plan.rates.CrashInBoot, 100)
+	// If the end of the WAL was erased, the only evidence may be in the page cache. A crash before a
+	// boot has read it must therefore keep the power.
+	keepsPower := dies && p.damage.erased
 	if dies {
 		p.FailOperation(true, bootOperations, nil)
-	} else if dies = p.diesInRepair(f); dies {
-		p.Disk.Inject(p.strikeRepair(f))
+	} else if dies = p.crashesInRepair(f); dies {
+		p.Disk.Inject(p.repairFault(f))
 	}
 	var err error
 	p.Disk.EvictOnClose(!dies) // A process that dies does not close its files one by one.
-	s.guard(p, func() { err = p.open(f) })
+	s.guard(p, func() { err = p.bootAndCheck(f) })
 	p.Disk.EvictOnClose(true)
 	p.Disk.Inject(nil)
 	switch {
 	case dies && s.result.Failure == nil:
 		p.Up = true
-		p.Crash(!keepsPower && s.plan.atlas.mayLosePower(p) && s.chances.faults.Chance(1, 2))
+		p.Crash(!keepsPower && s.plan.atlas.mayLosePower(p) && s.random.faults.Chance(1, 2))
 	case err != nil:
-		p.refuses(err)
+		p.handleBootError(err)
 	}
 }
 
-// refuses ends a process that cannot boot its storage, or one of its groups.
-func (p *process) refuses(err error) {
+// handleBootError does what an operator would do when a process cannot start its storage or a
+// group. It fails the run if no injected fault explains the error.
+func (p *process) handleBootError(err error) {
 	switch s := p.s; {
 	case errors.Is(err, memberlist.ErrRemoved):
 		p.leave()
-	case p.suspect && s.result.Failure == nil:
+	case p.mayRefuseBoot && s.result.Failure == nil:
 		s.result.Injected["disk_replaced"]++
-		p.Crash(false) // if its other groups are running
+		p.Crash(false) // Its other groups may be running.
 		p.forget()
 		p.newDisk()
 		p.RestartAfter(1)
-	case errors.Is(err, storage.ErrFull): // it ends, and is started again
+	case errors.Is(err, storage.ErrFull): // The process exits, and is restarted.
 		p.Up = true
 		p.Crash(false)
 	default:
@@ -65,16 +67,19 @@ func (p *process) refuses(err error) {
 	}
 }
 
-// bootOperations and workOperations are about how many operations of the disk a boot has, and
-// a piece of work; a host has a few when a partition flushes its files or a part of a checkpoint
-// comes.
+// A crash is injected at a random one of the next disk operations. These constants estimate how
+// many there are, so that the crash can fall anywhere.
 const (
+	// bootOperations is the estimate for a boot.
 	bootOperations = 40
+	// workOperations is the estimate for one job of an I/O queue.
 	workOperations = 6
+	// hostOperations is the estimate for one step of a host, which uses the disk when a partition
+	// syncs its files or a chunk of a checkpoint arrives.
 	hostOperations = 3
 )
 
-// scrubTicks is the pause between two scrubs.
+// scrubTicks is the pause between two scrubs. It is short enough for several scrubs in a run.
 const scrubTicks = 400
 
 // liveFiles makes half of the runs that take checkpoints reclaim the WAL as promptly as a server.
@@ -97,7 +102,7 @@ func (p *process) logFileBytes() int {
 	return larger
 }
 
-// storageOptions are those of this boot.
+// storageOptions returns the options for this boot. The seed varies the limits.
 func (p *process) storageOptions() replica.Options {
 	s := p.s
 	return replica.Options{
@@ -116,42 +121,44 @@ func (p *process) storageOptions() replica.Options {
 	}
 }
 
-// host opens the storage and starts the broker, which hosts the groups that its catalogue has.
-func (p *process) host() error {
+// startBroker opens the storage and starts the broker, which hosts the groups that its metadata
+// lists.
+func (p *process) startBroker() error {
 	p.forget()
 	var err error
 	p.storage, err = replica.Open(p.Disk, p.storageOptions())
 	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
-	p.life = &life{p: p}
+	p.incarnation = &incarnation{p: p}
 	p.broker = p.newBroker()
 	if err := p.broker.Start(); err != nil {
 		return fmt.Errorf("boot broker: %w", err)
 	}
 	for _, task := range p.broker.Tasks() {
-		p.life.spawn(task)
+		p.incarnation.spawn(task)
 	}
-	p.life.booted = true
-	return p.life.err
+	p.incarnation.booted = true
+	return p.incarnation.err
 }
 
-// open boots, and compares what comes of it with what was there.
-func (p *process) open(f forecast) error {
-	if err := p.host(); err != nil {
+// bootAndCheck boots the process, and compares the result with what was on the disk.
+func (p *process) bootAndCheck(f expectedRecovery) error {
+	if err := p.startBroker(); err != nil {
 		return err
 	}
 	s := p.s
-	s.check.foreseen(p, f)
-	p.Up, p.joined, p.suspect, p.latent = true, true, p.suspect && p.awaitsGroup(), false
-	s.check.recovered(p)
-	s.check.returned(p)
-	p.hurt.copies, p.hurt.erased, p.bootedAt = 0, false, s.Now()
-	p.hurt.lasting = p.hurt.lasting || findsAgain(p.storage.Report())
-	if p.hurt.segments {
+	s.check.checkRecovery(p, f)
+	p.Up, p.joined, p.unseenDamage = true, true, false
+	p.mayRefuseBoot = p.mayRefuseBoot && p.awaitsGroup()
+	s.check.afterRecovery(p)
+	s.check.checkRejoin(p)
+	p.damage.superblockCorruptAt, p.damage.erased, p.bootedAt = 0, false, s.Now()
+	p.damage.lasting = p.damage.lasting || hasLastingDamage(p.storage.Report())
+	if p.damage.segments {
 		s.readAll(p, p.reader(), lin.LevelSerializable)
 	}
-	p.followBoot()
+	p.injectAfterBoot()
 	return nil
 }
 
@@ -176,11 +183,12 @@ func (p *process) configuredLimits() vsr.Limits {
 	return limits
 }
 
-// config is that of a host which is about to boot.
-func (p *process) config(group wire.GroupID) replica.Config {
+// hostConfig returns the configuration for a host that is about to boot, with the checker's
+// callbacks.
+func (p *process) hostConfig(group wire.GroupID) replica.Config {
 	s := p.s
-	s.check.stillKnown(p, group)
-	s.check.booting(p, group)
+	s.check.checkInSuperblock(p, group)
+	s.check.noteBoot(p, group)
 	return replica.Config{
 		Timers: s.plan.timers, Seed: s.options.Seed*replicasMax + uint64(p.ID),
 		Sessions: clienttable.Config{
@@ -191,9 +199,9 @@ func (p *process) config(group wire.GroupID) replica.Config {
 		CheckpointOps: s.plan.shape.checkpointOps, ChunkBytes: s.plan.shape.chunkBytes,
 		Suffix:  s.plan.shape.suffix,
 		OnEvent: s.recorder(p, group), RecordChoices: true,
-		OnRestore: func(id wire.PrepareID) { s.check.restored(p, group, id) },
+		OnRestore: func(id wire.PrepareID) { s.check.onRestore(p, group, id) },
 		OnExecute: func(h *wire.PrepareHeader, answers []clienttable.Answer) {
-			s.check.executed(p, group, h, answers)
+			s.check.onExecute(p, group, h, answers)
 		},
 	}
 }

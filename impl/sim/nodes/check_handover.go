@@ -15,13 +15,20 @@ import (
 // history. Partition 1 changes hands as they join and leave its consumer group. A handover must
 // wait for the old owner's commit (ConsumerGroups!HandoverAfterCommit).
 
-// member is an actor's part in that group. Its open request, if any, has the code open.
+// member is an actor's state as a member of that consumer group.
 type member struct {
+	// steps counts its requests. The first four create the topic and the group, send a message and
+	// join. Later ones are random.
 	steps int
-	open  protocol.Code
-	// offset is the last one polled. It is uncommitted if reader, the poll's connection, is not nil.
-	offset         uint64
-	asking, reader *connection
+	// pending is the code of its request in flight, or 0.
+	pending protocol.Code
+	// offset is the last offset that it has polled.
+	offset uint64
+	// pollConn is the connection of the poll in flight, or nil if that poll is not checked.
+	pollConn *connection
+	// uncommittedOn is the connection on which offset was polled. It is nil once the member begins to
+	// store that offset.
+	uncommittedOn *connection
 }
 
 // memberStep returns the next request about the shared topic.
@@ -35,56 +42,60 @@ func (c *client) memberStep() library.Request {
 	step := m.steps
 	m.steps++
 	if step > 3 {
-		step = 2 + c.s.chances.clients.IntN(8)
+		step = 2 + c.s.random.clients.IntN(8)
 	}
-	m.open, m.asking = protocol.CodeJoinGroup, nil
+	m.pending, m.pollConn = protocol.CodeJoinGroup, nil
 	switch step {
 	case 0:
-		m.open, body = protocol.CodeCreateTopic, &protocol.CreateTopic{
-			Stream: stream, Name: choreName, Partitions: 2, Options: []protocol.Option{persisted},
+		m.pending, body = protocol.CodeCreateTopic, &protocol.CreateTopic{
+			Stream: stream, Name: choreName, Partitions: 2, Options: []protocol.Option{persistedOption},
 		}
 	case 1:
-		m.open, body = protocol.CodeCreateGroup,
+		m.pending, body = protocol.CodeCreateGroup,
 			&protocol.CreateGroup{Stream: stream, Topic: name, Name: choreName}
 	case 2:
 		var b batch.Builder
 		_ = b.Append(batch.Message{Timestamp: 1, Payload: []byte{1}}) // It fits.
-		m.open, body = protocol.CodeSend, &protocol.Send{
+		m.pending, body = protocol.CodeSend, &protocol.Send{
 			Stream: stream, Topic: name, Messages: 1, Batch: b.Bytes(),
 			Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: 1},
 		}
 	case 5, 6, 7:
-		m.open, body = protocol.CodePoll, &protocol.Poll{
+		m.pending, body = protocol.CodePoll, &protocol.Poll{
 			Consumer: at.Consumer, Stream: stream, Topic: name, Partition: at.Partition,
 			Strategy: protocol.FromLast, Count: 1,
 		}
 		if c.connected.served == 1 { // Apache Iggy's clients never have one id on two connections.
-			m.asking = c.connected.connection
+			m.pollConn = c.connected.connection
 		}
 	case 8:
-		m.open, m.reader = protocol.CodeStoreOffset, nil
+		m.pending, m.uncommittedOn = protocol.CodeStoreOffset, nil
 		body = &protocol.StoreOffset{GetOffset: at, Offset: m.offset, Quorum: true}
 	case 9:
-		m.open = protocol.CodeLeaveGroup
+		m.pending = protocol.CodeLeaveGroup
 	}
-	return library.Request{Code: m.open, Body: protocol.MustAppend(nil, body)}
+	return library.Request{Code: m.pending, Body: protocol.MustAppend(nil, body)}
 }
 
-func (m *member) done(o *library.Outcome) {
+// finish records the outcome of the pending request.
+func (m *member) finish(o *library.Outcome) {
 	var reply protocol.PollReply
-	if m.open == protocol.CodePoll && protocol.Decode(o.Payload, &reply) == nil && reply.Count > 0 {
-		m.offset, m.reader = reply.Current, m.asking
+	if m.pending == protocol.CodePoll && protocol.Decode(o.Payload, &reply) == nil && reply.Count > 0 {
+		m.offset, m.uncommittedOn = reply.Current, m.pollConn
 	}
-	m.open = 0
+	m.pending = 0
 }
 
-// handedOver checks the handovers that an op has ended. A timeout lasts at least the absence
-// divided by the speed of the fastest clock.
-func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
+// checkHandovers checks the handovers that an op has ended. One that ends before the old owner has
+// stored its offset must have timed out.
+//
+// For example, with an allowed absence of 400 ticks and a clock that runs twice as fast, a timeout
+// takes at least 200 ticks.
+func (c *checker) checkHandovers(m *metadata.Machine, op *wire.PrepareHeader) {
 	s, began := c.s, map[metadata.Handover]int{}
-	topic := protocol.TopicRef{Stream: protocol.Named(crossplane.Stream), Topic: it}
+	topic := protocol.TopicRef{Stream: protocol.Named(crossplane.Stream), Topic: choreID}
 	shared, _ := m.FindPartition(topic, 1)
-	for _, h := range m.Handovers() { //nolint:maporder // Each by itself.
+	for _, h := range m.Handovers() { //nolint:maporder // The entries are independent.
 		if h.Partition == shared.ID {
 			began[h] = cmp.Or(c.handovers[h], s.schedule.Now)
 		}
@@ -95,10 +106,10 @@ func (c *checker) handedOver(m *metadata.Machine, op *wire.PrepareHeader) {
 		}
 		s.result.Brokers[brokerHandover]++
 		from := s.clients[clientOf(h.From)]
-		if reader := from.member.reader; reader != nil && reader == from.connected.connection &&
-			s.schedule.Now-at < s.plan.front.absenceTicks/s.fastestClock() {
+		if reader := from.member.uncommittedOn; reader != nil && reader == from.connected.connection &&
+			s.schedule.Now-at < s.plan.clients.absenceTicks/s.fastestClock() {
 			s.fail(FailExecution, "op %d takes a partition from client %d after %d ticks, although it "+
-				"has not stored the offset of what it polled", op.Op, from.place, s.schedule.Now-at)
+				"has not stored the offset of what it polled", op.Op, from.index, s.schedule.Now-at)
 		}
 	}
 	c.handovers = began

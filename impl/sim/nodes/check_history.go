@@ -12,70 +12,79 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// models are those of the histories, in the order in which they are judged.
+// models lists the models of the histories, in the order in which they are checked.
 var models = []lin.Model{lin.Register, lin.Partition, lin.Offsets, lin.Metadata}
 
 // unrecorded is the model of a request that is in no history.
 const unrecorded lin.Model = ""
 
-// history is what the clients saw, in steps: each call and each return is a step of its own.
+// history records the calls and returns that the clients saw, for the check of linearizability.
 type history struct {
+	// operations has one history for each model.
 	operations map[lin.Model][]lin.Operation
-	clock      int64
-	// named are the ids that answers showed.
-	named map[shownID]shownName
-	// subjects are what the operations are about.
+	// clock is the logical time. Each call and each return advances it by one.
+	clock int64
+	// names has the name that replies have shown for each stream id.
+	names map[streamID]streamName
+	// subjects caches the keys and request bodies of the operations.
 	subjects subjects
-	scratch  scratch
+	// scratch is memory for encoding and decoding.
+	scratch scratch
 	// planes is the history of the actors.
 	planes crossplane.History
 }
 
-// shownID is an id of a stream in the catalogue of a group.
-type shownID struct {
+// streamID identifies a stream.
+type streamID struct {
+	// group is the metadata group that has the stream.
 	group wire.GroupID
-	id    uint32
+	// id is the stream's id there.
+	id uint32
 }
 
-// shownName is the name that an id belongs to, and whether its creation was answered.
-type shownName struct {
-	name    string
+// streamName is what replies have shown about a stream id.
+type streamName struct {
+	// name is the stream's name.
+	name string
+	// created is set once a reply to a creation has returned the id.
 	created bool
 }
 
-// histories are the emptied operations of runs that are over, for the next ones: their memory.
-var histories sync.Pool
+// historyPool keeps the memory of finished runs' histories for the next runs.
+var historyPool sync.Pool
 
 func newHistory() history {
-	operations, ok := histories.Get().(map[lin.Model][]lin.Operation)
+	operations, ok := historyPool.Get().(map[lin.Model][]lin.Operation)
 	if !ok {
 		operations = make(map[lin.Model][]lin.Operation)
 	}
-	return history{operations: operations, named: make(map[shownID]shownName)}
+	return history{operations: operations, names: make(map[streamID]streamName)}
 }
 
-// giveBack ends the use of a history.
-func (h *history) giveBack() {
-	for model, of := range h.operations { //nolint:maporder // each by itself
+// release returns the history's memory to the pool.
+func (h *history) release() {
+	for model, of := range h.operations { //nolint:maporder // The entries are independent.
 		clear(of)
 		h.operations[model] = of[:0]
 	}
-	histories.Put(h.operations)
+	historyPool.Put(h.operations)
 	h.operations = nil
 }
 
-// moment returns the next step, from 1.
-func (h *history) moment() int64 {
+// nextStep advances the logical time and returns it. The first step is 1.
+func (h *history) nextStep() int64 {
 	h.clock++
 	return h.clock
 }
 
-// shows takes note of an id that an answer shows for a name, and returns what is wrong with it: an
-// id belongs to one name and to one creation. Nothing else ties two names together: each has a
-// history of its own, and together they are linearizable if each is.
-func (h *history) shows(group wire.GroupID, id uint32, name string, creation bool) string {
-	at := shownID{group, id}
-	of, known := h.named[at]
+// checkStreamID records that a reply shows an id for a name. It returns a description of the
+// violation if the id belongs to another name or to another creation, and otherwise "".
+//
+// Unique ids are the only thing that connects two names. With them checked here, each name can have
+// a history of its own.
+func (h *history) checkStreamID(group wire.GroupID, id uint32, name string, creation bool) string {
+	at := streamID{group, id}
+	of, known := h.names[at]
 	if !known {
 		of.name = name
 	}
@@ -86,27 +95,29 @@ func (h *history) shows(group wire.GroupID, id uint32, name string, creation boo
 		return fmt.Sprintf("a second creation was given the id %d", id)
 	}
 	of.created = of.created || creation
-	h.named[at] = of
+	h.names[at] = of
 	return ""
 }
 
+// add appends an operation to the history of its model.
 func (h *history) add(model lin.Model, o lin.Operation) {
 	if model == unrecorded {
 		return
 	}
 	of := h.operations[model]
-	if len(of) == cap(of) { // Each is large, and there are many: twice the room at once.
+	if len(of) == cap(of) { // Operations are large, so double the capacity.
 		of = slices.Grow(of, max(64, len(of)))
-		// The collector reads all of it, and a fresh page that is read first faults twice.
+		// Write the new memory now. The garbage collector would read it first, and each fresh page would
+		// then fault twice.
 		clear(of[len(of):cap(of)])
 	}
 	h.operations[model] = append(of, o)
 }
 
-// judge returns what is wrong with the histories, or why that could not be decided; both are
-// empty if all are linearizable.
-func (h *history) judge() (violation, undecided string, err error) {
-	if violation, undecided = h.judgePlanes(); violation != "" {
+// check checks all histories. It returns the violation, or the reason why the search was undecided.
+// Both are empty if all histories are linearizable.
+func (h *history) check() (violation, undecided string, err error) {
+	if violation, undecided = h.checkActors(); violation != "" {
 		return violation, "", nil
 	}
 	for _, model := range models {

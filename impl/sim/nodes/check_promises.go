@@ -9,14 +9,16 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// promises are the prepares that a replica has spoken for in the newest view in which it has: a
-// disk that has lost one of them must know that it may have (R15).
+// promises lists the prepares that a replica has acknowledged, or committed as primary. If its disk
+// loses one of them, the replica must know that its log is untrusted (R15).
 type promises struct {
+	// view is the newest view in which the replica has made a promise. A newer view resets ids.
 	view wire.View
-	ids  map[wire.Op]wire.Checksum
+	// ids has the checksum of each op promised in that view.
+	ids map[wire.Op]wire.Checksum
 }
 
-// add takes note of a promise.
+// add records a promise.
 func (p *promises) add(view wire.View, id wire.PrepareID) {
 	if p.ids == nil || view > p.view {
 		p.view, p.ids = view, map[wire.Op]wire.Checksum{}
@@ -26,12 +28,12 @@ func (p *promises) add(view wire.View, id wire.PrepareID) {
 	}
 }
 
-// promised takes note of what a process speaks for, and demands that it can be read: its disk is
-// one that keeps what it has flushed.
-func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wire.PrepareID) {
+// checkPromise records a promise, and requires that the process can read the prepare. It skips ops
+// that a checkpoint covers, or that a fault may have destroyed.
+func (c *checker) checkPromise(p *process, group wire.GroupID, view wire.View, id wire.PrepareID) {
 	w := c.groups[group]
 	w.promises[p.ID].add(view, id)
-	if c.s.options.Calm || p.dying || c.s.plan.atlas.excuses(p, group, id.Op) ||
+	if c.s.options.Calm || p.crashArmed || c.s.plan.atlas.mayLack(p, group, id.Op) ||
 		id.Op <= w.durable[p.ID].Checkpoint.Op {
 		return
 	}
@@ -41,28 +43,28 @@ func (c *checker) promised(p *process, group wire.GroupID, view wire.View, id wi
 	}
 }
 
-// served demands that the body which a process hands on is that of its header, whatever its disk
-// has made of it (R3).
-func (c *checker) served(p *process, group wire.GroupID, m *wire.Prepare) {
-	if c.s.plan.atlas.excuses(p, group, m.Header.Op) &&
+// checkSentBody requires that a body which a process sends matches its header, even if the
+// process's disk is corrupt (R3).
+func (c *checker) checkSentBody(p *process, group wire.GroupID, m *wire.Prepare) {
+	if c.s.plan.atlas.mayLack(p, group, m.Header.Op) &&
 		wire.ChecksumOf(m.Body) != m.Header.ChecksumBody {
 		c.s.fail(FailCorruption, "process %d, group %d: sent a body for op %d that does not "+
 			"match its header", p.ID, group, m.Header.Op)
 	}
 }
 
-// booted looks at what a process has come back with. It believes a replica that doubts its log,
-// and one that has lost its disk; any other must have the log in which it has made promises, up
-// to the newest of them (R15). Bodies may be gone where the log says so.
-func (c *checker) booted(p *process) {
-	c.stateFlushed(p)
+// checkBootedGroups checks the logs that a process has recovered.
+func (c *checker) checkBootedGroups(p *process) {
+	c.checkStateSynced(p)
 	for _, group := range p.groups() {
-		c.promisesKept(p, group)
+		c.checkPromisesKept(p, group)
 	}
 }
 
-// promisesKept is booted for one group.
-func (c *checker) promisesKept(p *process, group wire.GroupID) {
+// checkPromisesKept requires that a trusted log reaches the last op that the replica promised in
+// its log view (R15). It checks only the head, because the log may report a body as lost. An
+// untrusted or wiped replica may have lost anything, so its promises are forgotten.
+func (c *checker) checkPromisesKept(p *process, group wire.GroupID) {
 	made, now := &c.groups[group].promises[p.ID], p.state(group)
 	switch {
 	case now.Wiped && (p.disks == 1 || c.groups[group].durable[p.ID].ReplicaCount > 0):
@@ -75,7 +77,7 @@ func (c *checker) promisesKept(p *process, group wire.GroupID) {
 			"but its superblock has log view %d",
 			p.ID, group, now.LogView, c.groups[group].durable[p.ID].LogView)
 	case made.view != now.LogView:
-		return // of a log that another one has replaced
+		return // A later view has replaced the log of those promises.
 	}
 	for _, op := range slices.Sorted(maps.Keys(made.ids)) {
 		if op > max(now.Head, now.Checkpoint) {
@@ -86,10 +88,10 @@ func (c *checker) promisesKept(p *process, group wire.GroupID) {
 	}
 }
 
-// stateFlushed demands that the log of a process has the state records that its superblock speaks
-// of: they are flushed first (R2), and nothing else but rot takes them.
-func (c *checker) stateFlushed(p *process) {
-	if p.storage.Report().Damaged || p.hurt.elsewhere {
+// checkStateSynced requires that the WAL has a state record for each log view in the superblock.
+// That record is synced before the superblock is written (R2), so only corruption can remove it.
+func (c *checker) checkStateSynced(p *process) {
+	if p.storage.Report().Damaged || p.damage.beyondIndexes {
 		return
 	}
 	for _, state := range p.storage.Groups() {
@@ -103,8 +105,8 @@ func (c *checker) stateFlushed(p *process) {
 	}
 }
 
-// refused demands that a process whose superblock is gone says so, whatever else it has.
-func (c *checker) refused(p *process, err error) {
+// checkBootRefused requires that a boot without a superblock has failed for exactly that reason.
+func (c *checker) checkBootRefused(p *process, err error) {
 	var why superblock.Unreadable
 	if !errors.As(err, &why) {
 		c.s.fail(FailBoot, "process %d: booted without a readable superblock: %v", p.ID, err)

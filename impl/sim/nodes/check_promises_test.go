@@ -33,24 +33,24 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 	}{
 		"a trusted boot lacks a promised op": {FailPromise, true, func(s *simulation, p *process) {
 			s.check.groups[0].promises[p.ID].add(p.state(0).LogView, other)
-			s.check.booted(p)
+			s.check.checkBootedGroups(p)
 		}},
 		"a trusted boot is in an older log view": {FailMonotone, true, func(s *simulation, p *process) {
 			s.check.groups[0].durable[p.ID].LogView = 1 << 20
-			s.check.booted(p)
+			s.check.checkBootedGroups(p)
 		}},
 		"an op is promised that nobody can read": {FailPromise, false, func(s *simulation, p *process) {
-			s.check.promised(p, 0, 0, other)
+			s.check.checkPromise(p, 0, 0, other)
 		}},
 		"another body is handed on": {FailCorruption, true, func(s *simulation, p *process) {
-			s.check.served(p, 0, &wire.Prepare{Body: []byte("another")})
+			s.check.checkSentBody(p, 0, &wire.Prepare{Body: []byte("another")})
 		}},
 		"a wiped replica takes part": {FailBoot, true, func(s *simulation, p *process) {
 			s.check.groups[0].wiped[p.ID] = true
-			s.check.adopted(p, 0)
+			s.check.checkWiped(p, 0)
 		}},
 		"a process boots without its superblock": {FailBoot, true, func(s *simulation, p *process) {
-			s.check.refused(p, nil)
+			s.check.checkBootRefused(p, nil)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -58,7 +58,7 @@ func TestEachCheckOfAWitnessFails(t *testing.T) {
 			s, p := warmedUp(t)
 			s.plan.atlas.victims[p.ID] = tc.victim
 			require.Nil(t, s.result.Failure)
-			s.check.booted(p)
+			s.check.checkBootedGroups(p)
 			require.Nil(t, s.result.Failure)
 			tc.spoil(s, p)
 			require.NotNil(t, s.result.Failure)

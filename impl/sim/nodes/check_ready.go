@@ -5,7 +5,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// unready returns the first group of a process that is not ready, and why; "" if all are ready.
+// unready returns the first group of a process that is not ready, and the reason. The reason is ""
+// if all groups are ready.
 func (p *process) unready() (wire.GroupID, broker.Unready) {
 	judge := p.broker.Readiness()
 	for _, g := range p.hosted {
@@ -28,32 +29,33 @@ func (c *checker) committedOps() []wire.Op {
 	return ops
 }
 
-// readyHolds asserts that a process with a replaced disk reports ready only when it has again
-// everything that was committed when the old disk was lost (R16).
-func (c *checker) readyHolds(p *process) {
-	if p.owes == nil || c.s.lawless {
+// checkReadiness requires that a process with a replaced disk reports ready only once it has
+// executed everything that was committed when the old disk was lost (R16).
+func (c *checker) checkReadiness(p *process) {
+	if p.committedAtFormat == nil || c.s.expectsForks {
 		return
 	}
 	if _, why := p.unready(); why != "" {
 		return
 	}
-	for i, op := range p.owes {
+	for i, op := range p.committedAtFormat {
 		group := wire.GroupID(i)
-		if op > 0 && !c.s.gone(group) && (!p.has(group) || c.groups[group].done[p.ID] < op) {
+		if op > 0 && !c.s.gone(group) && (!p.has(group) || c.groups[group].executedThrough[p.ID] < op) {
 			c.s.fail(FailDurability, "process %d, group %d: reports ready without op %d, which was "+
 				"committed before its disk was replaced", p.ID, group, op)
 		}
 	}
-	p.owes = nil
+	p.committedAtFormat = nil
 }
 
-// holdsPrefix asserts that a replica which acknowledges an op has every committed op below it,
-// executed or on its disk (R3). A replica in an old view cannot have what a later view committed.
-func (c *checker) holdsPrefix(p *process, group wire.GroupID, ok *wire.PrepareOK) {
+// checkPrefixHeld requires that a replica which acknowledges an op also has the committed ops below
+// it (R3). It checks the lowest op that the replica has not executed. A replica in an old view is
+// excused from ops that a later view committed.
+func (c *checker) checkPrefixHeld(p *process, group wire.GroupID, ok *wire.PrepareOK) {
 	w := c.groups[group]
-	op := w.done[p.ID] + 1 // The lowest op that is not executed is the first that repair fetches.
-	if op < ok.Op && int(op) <= len(w.log) && w.log[op-1].view <= ok.View && !c.s.lawless {
+	op := w.executedThrough[p.ID] + 1 // Repair fetches this op first.
+	if op < ok.Op && int(op) <= len(w.log) && w.log[op-1].view <= ok.View && !c.s.expectsForks {
 		id := wire.PrepareID{Op: op, Checksum: w.log[op-1].checksum}
-		c.stored(p, group, id, "acknowledges a later op than")
+		c.checkStored(p, group, id, "acknowledges a later op than")
 	}
 }

@@ -17,24 +17,27 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// forecast is what R14 says of the bytes of a log, before a boot looks at them.
-type forecast struct {
-	// adopted counts batches, left those that lie where they belong and are not adopted.
-	adopted, left int
-	// superblock is the newer of its copies that can be read.
+// expectedRecovery is what R14 says that a boot must make of a disk. It is computed from the raw
+// bytes, without package wal's scanner.
+type expectedRecovery struct {
+	// adopted is the number of batches that the boot must adopt.
+	adopted int
+	// leftover is the number of batches that lie in their own place, but must not be adopted.
+	leftover int
+	// superblock is the newer readable copy of the superblock. It is zero if the copies are equal.
 	superblock superblock.Record
 }
 
-// foresee applies R14: a batch counts if it goes on with the chain, or if a chain from it on knows
-// that what is missing before it was flushed.
-func foresee(d *memdisk.Disk) forecast {
-	f := forecast{superblock: newerCopy(d)}
+// predictRecovery applies R14 to a disk. A batch is adopted if it continues the chain, or if later
+// batches show that the gap before it was once synced.
+func predictRecovery(d *memdisk.Disk) expectedRecovery {
+	f := expectedRecovery{superblock: newerCopy(d)}
 	var legible []walread.Batch
 	names := walread.LiveFiles(d)
 	for _, name := range names {
 		content := d.Contents(name, false)
 		for _, b := range batchesIn(name, content) {
-			f.left++
+			f.leftover++
 			if statesVerify(&b, content) {
 				legible = append(legible, b)
 			}
@@ -51,16 +54,17 @@ func foresee(d *memdisk.Disk) forecast {
 	for i := range legible {
 		b := &legible[i]
 		if b.Sequence == next && (before == "" || b.Chain == before) ||
-			b.Sequence > next && vouches(legible[i:]) {
+			b.Sequence > next && provesGapSynced(legible[i:]) {
 			next, before = b.Sequence+1, b.Checksum
 			f.adopted++
-			f.left--
+			f.leftover--
 		}
 	}
 	return f
 }
 
-// newerCopy reads each copy of the superblock by itself, if they differ (R16).
+// newerCopy returns the newer of the two copies of the superblock, if they differ. It reads each
+// copy with the other hidden, so that it does not depend on how package superblock chooses (R16).
 func newerCopy(d *memdisk.Disk) (newer superblock.Record) {
 	a := path.Join(datadir.Superblock, superblock.FileA)
 	b := path.Join(datadir.Superblock, superblock.FileB)
@@ -68,7 +72,7 @@ func newerCopy(d *memdisk.Disk) (newer superblock.Record) {
 		return newer
 	}
 	for _, name := range []string{a, b} {
-		outcome, _ := superblock.Read(without{d, name}, datadir.Superblock) // nil after an error
+		outcome, _ := superblock.Read(diskWithoutFile{d, name}, datadir.Superblock) // nil after an error
 		if one, ok := outcome.(superblock.Present); ok && one.Record.Sequence > newer.Sequence {
 			newer = one.Record
 		}
@@ -76,21 +80,22 @@ func newerCopy(d *memdisk.Disk) (newer superblock.Record) {
 	return newer
 }
 
-// without is a disk on which one file is not found.
-type without struct {
+// diskWithoutFile hides one file of a disk.
+type diskWithoutFile struct {
 	storage.Disk
+	// name is the path of the hidden file.
 	name string
 }
 
 // Open implements storage.Disk.
-func (d without) Open(name string) (storage.File, error) {
+func (d diskWithoutFile) Open(name string) (storage.File, error) {
 	if name == d.name {
 		return nil, fs.ErrNotExist
 	}
-	return d.Disk.Open(name) //nolint:wrapcheck // It stands for that disk.
+	return d.Disk.Open(name) //nolint:wrapcheck // This type only wraps the disk.
 }
 
-// batchesIn are the batches of a file of which one index at least lies where it belongs.
+// batchesIn returns the batches of a file that have at least one intact index in its own place.
 func batchesIn(name string, content []byte) (all []walread.Batch) {
 	const sector = memdisk.SectorBytes
 	for at := int64(0); at+sector <= int64(len(content)); at += sector {
@@ -108,7 +113,8 @@ func batchesIn(name string, content []byte) (all []walread.Batch) {
 	return all
 }
 
-// statesVerify says that no state record of the batch is damaged, which makes it illegible.
+// statesVerify reports whether all state records of a batch are intact. Recovery rejects the whole
+// batch otherwise.
 func statesVerify(b *walread.Batch, content []byte) bool {
 	return !slices.ContainsFunc(b.Records, func(x walread.Record) bool {
 		if x.Kind != wal.KindState {
@@ -121,8 +127,9 @@ func statesVerify(b *walread.Batch, content []byte) bool {
 	})
 }
 
-// vouches says that a chain from the first batch on knows the one before it to be flushed.
-func vouches(batches []walread.Batch) bool {
+// provesGapSynced reports whether the chain that begins with the first of the batches records that
+// batch's predecessor as synced.
+func provesGapSynced(batches []walread.Batch) bool {
 	last := &batches[0]
 	for i := range batches {
 		if batches[i].Chain == last.Checksum {
@@ -132,9 +139,9 @@ func vouches(batches []walread.Batch) bool {
 	return last.Synced+1 >= batches[0].Sequence
 }
 
-// foreseen demands that a boot has adopted no more and no less than R14 says, and that it calls
-// nothing a batch of this log which belongs elsewhere.
-func (c *checker) foreseen(p *process, f forecast) {
+// checkRecovery requires that a boot has adopted exactly the expected batches and the newer
+// superblock. The boot may report an orphaned or foreign batch only if the disk has a leftover one.
+func (c *checker) checkRecovery(p *process, f expectedRecovery) {
 	report := p.storage.Report()
 	if report.Batches != f.adopted {
 		c.s.fail(FailBoot, "process %d: recovery adopted %d batches, expected %d",
@@ -148,7 +155,7 @@ func (c *checker) foreseen(p *process, f forecast) {
 	}
 	for _, d := range report.Discarded {
 		c.s.result.Discards[d.Reason.String()]++
-		if f.left == 0 && (d.Reason == wal.ForeignIncarnation || d.Reason == wal.Orphaned) {
+		if f.leftover == 0 && (d.Reason == wal.ForeignIncarnation || d.Reason == wal.Orphaned) {
 			c.s.fail(FailBoot, "process %d: %s, but no remaining batch belongs there", p.ID, d)
 		}
 	}

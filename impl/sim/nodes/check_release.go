@@ -8,10 +8,10 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// released is called when files of a log have gone. It demands that the disk has a copy of each
-// prepare in them that no checkpoint covers (R17).
-func (c *checker) released(p *process) {
-	t := &p.tape
+// checkReleasedFiles runs after the WAL has released files. Each prepare in them must be covered by
+// a checkpoint, or have a synced copy in a remaining file (R17).
+func (c *checker) checkReleasedFiles(p *process) {
+	t := &p.wal
 	n := slices.IndexFunc(t.live, func(b walread.Batch) bool { return b.At.Path >= t.oldest })
 	if n < 0 {
 		n = len(t.live)
@@ -20,7 +20,7 @@ func (c *checker) released(p *process) {
 	t.live = t.live[n:]
 	for i := range gone {
 		for _, x := range gone[i].Records {
-			if x.Kind == wal.KindPrepare && p.has(x.Group) && !c.s.plan.atlas.excuses(p, x.Group, x.Op) &&
+			if x.Kind == wal.KindPrepare && p.has(x.Group) && !c.s.plan.atlas.mayLack(p, x.Group, x.Op) &&
 				x.Op > c.groups[x.Group].durable[p.ID].Checkpoint.Op && !p.onDisk(x.IsIn) {
 				c.s.fail(FailPromise, "process %d, group %d: released %s, but its disk has no "+
 					"copy of op %d", p.ID, x.Group, gone[i].At.Path, x.Op)
@@ -29,11 +29,11 @@ func (c *checker) released(p *process) {
 	}
 }
 
-// onDisk says whether the disk itself has a batch of the log that fits. One that was torn at its
-// start is whole for its end.
+// onDisk reports whether a live batch for which fits is true would survive a power loss. One intact
+// index is enough.
 func (p *process) onDisk(fits func(*walread.Batch) bool) bool {
-	for i := len(p.tape.live) - 1; i >= 0; i-- {
-		b := &p.tape.live[i]
+	for i := len(p.wal.live) - 1; i >= 0; i-- {
+		b := &p.wal.live[i]
 		if !fits(b) {
 			continue
 		}
@@ -45,9 +45,9 @@ func (p *process) onDisk(fits func(*walread.Batch) bool) bool {
 	return false
 }
 
-// copied demands that a body which a log has just written again is whole: a move must not give
-// what has rotted a checksum that fits (R14, R17).
-func (c *checker) copied(p *process, b *walread.Batch, x walread.Record) {
+// checkCopiedBody requires that a body which the WAL has copied is intact. A move must not give a
+// corrupt body a new, valid checksum (R14, R17).
+func (c *checker) checkCopiedBody(p *process, b *walread.Batch, x walread.Record) {
 	if _, err := wire.Decode(p.Disk.Contents(b.At.Path, false)[x.Offset:][:x.Bytes]); err != nil {
 		c.s.fail(FailCorruption, "process %d, group %d: writes a damaged copy of op %d: %v", p.ID,
 			x.Group, x.Op, err)

@@ -7,54 +7,63 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// serving is what a process has sent in answer to the question of repair that it is being asked.
-type serving struct {
-	asked           bool
-	prepares, bytes int
+// repairReply measures what a process sends in answer to one repair request.
+type repairReply struct {
+	// active is set while the process handles such a request.
+	active bool
+	// prepares counts the bodies that it has sent for the request.
+	prepares int
+	// bytes is their total size.
+	bytes int
 }
 
-// repairs demands that what a process serves to one replica at once is one body, or within the
-// bound (R9).
-func (c *checker) repairs(p *process, m *wire.RepairPrepare) {
-	if !p.serving.asked || len(m.Prepare.Body) == 0 {
+// checkRepairSize requires that the answer to one repair request is a single body, or stays within
+// the configured limit (R9).
+func (c *checker) checkRepairSize(p *process, m *wire.RepairPrepare) {
+	if !p.repairReply.active || len(m.Prepare.Body) == 0 {
 		return
 	}
-	p.serving.prepares++
-	p.serving.bytes += len(m.Prepare.Body)
+	p.repairReply.prepares++
+	p.repairReply.bytes += len(m.Prepare.Body)
 	most := c.s.plan.limits.RepairBytes
-	if most > 0 && p.serving.prepares > 1 && p.serving.bytes > most {
+	if most > 0 && p.repairReply.prepares > 1 && p.repairReply.bytes > most {
 		c.s.fail(FailBound, "process %d, group %d: answered one repair request with %d bytes, "+
-			"expected at most %d", p.ID, m.Group, p.serving.bytes, most)
+			"expected at most %d", p.ID, m.Group, p.repairReply.bytes, most)
 	}
 }
 
-// starving counts the questions of a primary for an uncommitted op, while it gets nothing.
-type starving struct {
-	view             wire.View
-	op               wire.Op
-	lacks, questions int
+// repairAttempts counts how often a primary has asked for an uncommitted op without progress.
+type repairAttempts struct {
+	// view is the primary's view.
+	view wire.View
+	// op is the op that it asks for.
+	op wire.Op
+	// doubtful is how many bodies it lacks.
+	doubtful int
+	// requests is the count. A change of any other field resets it.
+	requests int
 }
 
-// asksInVain demands that a primary which has lost an uncommitted body leaves its view when it has
-// asked everybody: only a merge can drop the op (R10).
-func (c *checker) asksInVain(p *process, m *wire.RequestPrepares, now vsr.Standing) {
+// checkPrimaryRepair requires that a primary which has lost an uncommitted body leaves its view
+// once it has asked all replicas. Only a view change can drop the op (R10).
+func (c *checker) checkPrimaryRepair(p *process, m *wire.RequestPrepares, now vsr.Standing) {
 	if !now.Leads || m.FromOp <= now.CommitMax {
 		return
 	}
-	was := &c.groups[m.Group].starving[p.ID]
-	if was.view != m.View || was.op != m.FromOp || was.lacks != now.Doubtful {
-		*was = starving{view: m.View, op: m.FromOp, lacks: now.Doubtful}
+	was := &c.groups[m.Group].repairAttempts[p.ID]
+	if was.view != m.View || was.op != m.FromOp || was.doubtful != now.Doubtful {
+		*was = repairAttempts{view: m.View, op: m.FromOp, doubtful: now.Doubtful}
 	}
-	was.questions++
-	if was.questions > len(c.s.computers)+1 {
+	was.requests++
+	if was.requests > len(c.s.computers)+1 {
 		c.s.fail(FailStalled, "process %d, group %d: stays the primary of view %d, and has asked %d "+
-			"times for op %d of its pipeline", p.ID, m.Group, m.View, was.questions, m.FromOp)
+			"times for op %d of its pipeline", p.ID, m.Group, m.View, was.requests, m.FromOp)
 	}
 }
 
-// asksForNext demands that a backup whose commit walk waits for a body does not ask for later ones
-// instead (R9).
-func (c *checker) asksForNext(p *process, m *wire.RequestPrepares, now vsr.Standing) {
+// checkRepairOrder requires that a backup which cannot execute its next op asks for that op's body
+// before any later one (R9).
+func (c *checker) checkRepairOrder(p *process, m *wire.RequestPrepares, now vsr.Standing) {
 	next := now.CommitMin + 1
 	for slices.Contains(c.groups[m.Group].changes, next) { // It is executed with the op after it.
 		next++

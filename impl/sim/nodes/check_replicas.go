@@ -17,147 +17,162 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
-// checker holds what all processes have done against what they may do. It believes disks,
-// executions, frames and replies.
+// checker checks the safety properties while a run goes on. Its evidence is what the disks hold,
+// what the hosts execute, and the frames and replies that the processes send.
 type checker struct {
-	// handovers has the tick at which each pending one began.
+	// handovers has the tick at which each pending handover of the shared topic began.
 	handovers map[metadata.Handover]int
-	s         *simulation
-	groups    []*watched
-	// answers counts what executing came to, by kind.
+	// s is the run.
+	s *simulation
+	// groups is indexed by the group's number.
+	groups []*groupRecord
+	// answers counts the results of executed requests, by kind.
 	answers [clienttable.NotAccepted + 1]int
-	// bytes is memory of the answers of one op.
-	bytes []byte
+	// answerBuffer is reused to hash the results of one op.
+	answerBuffer []byte
 }
 
-// watched is what is known of a group.
-type watched struct {
-	// exists, removed and purges are what the catalogue says of it, as far as anybody has executed
-	// that; removed is the op with which it is gone.
-	exists  bool
-	removed wire.Op
-	purges  uint64
-	// hostedOn is the last disk of each process that has had a host of it, firstBoot the boot with
-	// the first one on that disk.
-	hostedOn  [processesMax]uint64
+// groupRecord is everything that the checker has observed of one group. Its arrays are indexed by
+// process.
+type groupRecord struct {
+	// exists is set if the group exists, according to the furthest that any replica has executed the
+	// metadata.
+	exists bool
+	// removedAt is the metadata op that deleted the group, or 0.
+	removedAt wire.Op
+	// purges is how many purges the metadata has ordered for it.
+	purges uint64
+	// hostedOn is the number of the last disk on which each process has hosted the group, or 0.
+	hostedOn [processesMax]uint64
+	// firstBoot is the boot in which it first hosted the group on that disk.
 	firstBoot [processesMax]int
 	// wiped marks the processes that have lost their replica with a disk, and adopted no log since.
 	wiped [processesMax]bool
-	// log is the one log: what was executed at each op, op 1 first.
-	log []executed
-	// done is the highest op that each process has executed since its boot, polled where that was
-	// at its last poll.
-	done, polled [processesMax]wire.Op
-	// prepared is which prepare a view has at an op (one primary per view).
+	// log is the agreed log: what the first replica to get there executed at each op. Op 1 has index
+	// 0.
+	log []executedOp
+	// executedThrough is the last op that each process has executed in its current boot.
+	executedThrough [processesMax]wire.Op
+	// polledAt is the value of executedThrough at the process's last local poll.
+	polledAt [processesMax]wire.Op
+	// prepared has the checksum of the prepare that each view has sent for an op. A second, different
+	// one shows that the view had two primaries.
 	prepared map[viewOp]wire.Checksum
-	// needles are the first bytes of the frames of prepares: what a disk is searched for.
-	needles map[wire.PrepareID][]byte
+	// framePrefixes has the first bytes of each prepare's frame. The checker searches disks for them.
+	framePrefixes map[wire.PrepareID][]byte
 	// changes are the ops at which some view has prepared a change of voters.
 	changes []wire.Op
-	// found is where each process's disk had them.
-	found [processesMax]map[wire.PrepareID]memdisk.Found
-	// acknowledged is the highest op that a client was told of.
+	// foundAt caches where on each disk those bytes were last found.
+	foundAt [processesMax]map[wire.PrepareID]memdisk.Found
+	// acknowledged is the highest op that any reply to a client has shown.
 	acknowledged wire.Op
-	// said is the highest op that a prepare calls committed, scattered the highest that was when rot
-	// last struck all processes.
-	said, scattered wire.Op
-	// newest is the last request of each client that has reached a machine, places the requests of
-	// each op in the order in which they did, by op.
-	newest map[wire.ClientID]*request
-	places [][]request
-	// batches are the ops that several requests share.
+	// announcedCommit is the highest commit number that any prepare has carried.
+	announcedCommit wire.Op
+	// lastScatteredOp is the last committed op at the time of the last scattered corruption.
+	lastScatteredOp wire.Op
+	// lastRequests has each client's last request that reached a state machine.
+	lastRequests map[wire.ClientID]*request
+	// requestsByOp has the requests of each op, in the order of their execution. It is indexed by op.
+	requestsByOp [][]request
+	// batches tracks the ops that several requests share, for the coverage.
 	batches batches
-	// checkpoints are the pairings that superblocks had, by op.
+	// checkpoints has the checksum of the snapshot at each op that some superblock has referred to.
 	checkpoints map[wire.Op]wire.Checksum
-	// views are the highest that each process has spoken for, durable what its superblock said
-	// last.
-	views   [processesMax]wire.View
+	// views is the highest view in which each process has voted or acknowledged.
+	views [processesMax]wire.View
+	// durable is the group's state in each process's superblock, at the last check. A new disk resets
+	// it.
 	durable [processesMax]superblock.VsrState
-	// promises are what each process speaks for.
+	// promises has the ops that each process has promised to hold.
 	promises [processesMax]promises
-	heads    heads
-	starving [processesMax]starving
-	// messages are those that clients have seen of a trimmed partition, by offset.
+	// heads has the extent of each view's log.
+	heads viewHeads
+	// repairAttempts counts each process's fruitless repair requests as primary.
+	repairAttempts [processesMax]repairAttempts
+	// messages has the payload that clients have seen at each offset. Only a trimmed partition uses
+	// it.
 	messages map[uint64]string
 }
 
+// viewOp is an op in the log of one view.
 type viewOp struct {
 	view wire.View
 	op   wire.Op
 }
 
-// executed is what is compared of an op between replicas.
-type executed struct {
+// executedOp is the result of executing an op, which must be equal on all replicas.
+type executedOp struct {
+	// checksum identifies the prepare.
 	checksum wire.Checksum
 	// view is that of the first replica to execute the op. All later views have the op.
 	view wire.View
-	// answers stands for all bytes of the answers.
+	// answers is a hash of the results of the op's requests.
 	answers xxh3.Uint128
-	// state is the machine's and the client table's after the op; zero if nobody looked.
+	// state is the checksum of the state machine and the client table after the op. It is zero unless
+	// the op is a multiple of shape.stateEvery.
 	state wire.Checksum
 }
 
-// needleBytes are the checksums of header and body: no two prepares share them.
-const needleBytes = 32
+// framePrefixBytes covers the checksums of a frame's header and body, so no two prepares share it.
+const framePrefixBytes = 32
 
 func newChecker(s *simulation) checker {
 	c := checker{s: s}
 	for group := range wire.GroupID(len(s.plan.shape.policies)) {
-		c.groups = append(c.groups, newWatched())
-		c.groups[group].exists = group < s.plan.founded()
+		c.groups = append(c.groups, newGroupRecord())
+		c.groups[group].exists = group < s.plan.initialGroups()
 	}
 	return c
 }
 
-func newWatched() *watched {
-	w := &watched{
-		prepared: map[viewOp]wire.Checksum{}, needles: map[wire.PrepareID][]byte{},
-		checkpoints: map[wire.Op]wire.Checksum{}, newest: map[wire.ClientID]*request{},
-		heads: heads{}, messages: map[uint64]string{},
+func newGroupRecord() *groupRecord {
+	w := &groupRecord{
+		prepared: map[viewOp]wire.Checksum{}, framePrefixes: map[wire.PrepareID][]byte{},
+		checkpoints: map[wire.Op]wire.Checksum{}, lastRequests: map[wire.ClientID]*request{},
+		heads: viewHeads{}, messages: map[uint64]string{},
 	}
-	for i := range w.found {
-		w.found[i] = map[wire.PrepareID]memdisk.Found{}
+	for i := range w.foundAt {
+		w.foundAt[i] = map[wire.PrepareID]memdisk.Found{}
 	}
 	return w
 }
 
-// booting takes note that a process executes from its checkpoint on again.
-func (c *checker) booting(p *process, group wire.GroupID) {
-	c.groups[group].done[p.ID] = 0
+// noteBoot records that a process will execute a group's log again, from its checkpoint.
+func (c *checker) noteBoot(p *process, group wire.GroupID) {
+	c.groups[group].executedThrough[p.ID] = 0
 }
 
-// restored takes note that a process goes on from a checkpoint, which covers the one log up to an
-// op of it.
-func (c *checker) restored(p *process, group wire.GroupID, id wire.PrepareID) {
+// onRestore requires that a restored checkpoint ends at an op of the agreed log.
+func (c *checker) onRestore(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
 	if !p.ruined && (int(id.Op) > len(w.log) || w.log[id.Op-1].checksum != id.Checksum) {
 		c.s.fail(FailAgreement, "process %d, group %d: resumed from a checkpoint of %s, which "+
 			"no replica executed", p.ID, group, id)
 	}
-	w.done[p.ID] = id.Op
+	w.executedThrough[p.ID] = id.Op
 	p.noteReached(group, id.Op)
 }
 
-// executed is called after a host has executed an op: each boot executes each op once, in
-// order (R5), and all replicas the same ops with the same answers to the same state.
-func (c *checker) executed(
+// onExecute runs after a host has executed an op. Each boot must execute each op once, in order
+// (R5). All replicas must execute the same prepares, with the same results and the same state.
+func (c *checker) onExecute(
 	p *process, group wire.GroupID, h *wire.PrepareHeader, answers []clienttable.Answer,
 ) {
 	w := c.groups[group]
-	if h.Op != w.done[p.ID]+1 {
+	if h.Op != w.executedThrough[p.ID]+1 {
 		c.s.fail(FailExecution, "process %d, group %d: op %d is executed after op %d", p.ID, group,
-			h.Op, w.done[p.ID])
+			h.Op, w.executedThrough[p.ID])
 		return
 	}
-	w.done[p.ID] = h.Op
+	w.executedThrough[p.ID] = h.Op
 	p.noteReached(group, h.Op)
-	got := executed{checksum: h.Checksum}
-	c.bytes = c.bytes[:0]
+	got := executedOp{checksum: h.Checksum}
+	c.answerBuffer = c.answerBuffer[:0]
 	for i := range answers {
 		c.answers[answers[i].Kind]++
-		c.bytes = statemachine.AppendAnswer(c.bytes, answers[i])
+		c.answerBuffer = statemachine.AppendAnswer(c.answerBuffer, answers[i])
 	}
-	got.answers = xxh3.Hash128(c.bytes)
+	got.answers = xxh3.Hash128(c.answerBuffer)
 	c.executedBatch(p, w, h, answers)
 	if h.Op%c.s.plan.shape.stateEvery == 0 {
 		got.state = p.sessions(group).Checksum()
@@ -165,7 +180,7 @@ func (c *checker) executed(
 	if int(h.Op) > len(w.log) {
 		got.view = p.hostOf(group).Standing().View
 		w.log = append(w.log, got)
-		c.executedFirst(p, h)
+		c.onFirstExecution(p, h)
 		return
 	}
 	first := &w.log[h.Op-1]
@@ -184,12 +199,13 @@ func (c *checker) executed(
 	}
 }
 
-// executedFirst takes note of what an op has done that nobody had executed before.
-func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
-	c.timestampIsNotAhead(h)
+// onFirstExecution runs when the first replica has executed an op. It follows the metadata's
+// changes, and counts the op for the coverage.
+func (c *checker) onFirstExecution(p *process, h *wire.PrepareHeader) {
+	c.checkTimestamp(h)
 	if m, ok := p.sessions(h.Group).Machine().(*metadataMachine); ok {
-		c.catalogued(m.Machine, h.Op)
-		c.handedOver(m.Machine, h)
+		c.noteGroups(m.Machine, h.Op)
+		c.checkHandovers(m.Machine, h)
 	}
 	switch {
 	case h.Operation == wire.OperationLogout && h.Request == math.MaxUint64:
@@ -199,24 +215,25 @@ func (c *checker) executedFirst(p *process, h *wire.PrepareHeader) {
 	}
 }
 
-// inStep demands that the client table of a host stands at the op of its machine, also when a
-// checkpoint could not be put in place: else it would answer for what is not executed (R18, R21).
-func (c *checker) inStep(p *process, h *replica.Host) {
-	if table, machine := h.Sessions().Op(), c.groups[h.Group()].done[p.ID]; table != machine {
+// checkClientTable requires that a host's client table is at the same op as its state machine, even
+// after a failed install of a checkpoint. Otherwise the table would answer for requests that the
+// state lacks (R18, R21).
+func (c *checker) checkClientTable(p *process, h *replica.Host) {
+	table, machine := h.Sessions().Op(), c.groups[h.Group()].executedThrough[p.ID]
+	if table != machine {
 		c.s.fail(FailState, "process %d, group %d: its client table is at op %d, its state "+
 			"machine at op %d", p.ID, h.Group(), table, machine)
 	}
 }
 
-// sessions is the machine of a group behind its client table. A host that is being made has
-// none yet, and executes nothing.
+// sessions returns a group's client table, which wraps its state machine.
 func (p *process) sessions(group wire.GroupID) *statemachine.Sessions {
 	return p.hostOf(group).Sessions()
 }
 
-// written compares the superblock of a process with what it said before: view, log view, commit
-// point and checkpoint only rise (R1, R2, R17), but on a new disk.
-func (c *checker) written(p *process) {
+// checkSuperblock compares a process's superblock with its previous content. View, log view, commit
+// number and checkpoint must never decrease on one disk (R1, R2, R17).
+func (c *checker) checkSuperblock(p *process) {
 	for _, now := range p.storage.Groups() {
 		if now.Group == datadir.Identity {
 			continue
@@ -229,23 +246,23 @@ func (c *checker) written(p *process) {
 				p.ID, now.Group, now.VsrState, was)
 		}
 		if now.View > was.View || now.LogView > was.LogView || now.Checkpoint != was.Checkpoint {
-			p.staleUpdate(superblock.GroupState{Group: now.Group, VsrState: was})
+			p.checkStaleUpdate(superblock.GroupState{Group: now.Group, VsrState: was})
 		}
 		w.durable[p.ID] = now.VsrState
 		if now.LogView > was.LogView {
-			c.recorded(p, now.Group)
+			c.checkStateRecord(p, now.Group)
 		}
-		c.paired(p, now.Group, now.Checkpoint)
+		c.compareCheckpoint(p, now.Group, now.Checkpoint)
 	}
 	for group, w := range c.groups {
-		if c.groups[keeper].durable[p.ID].Checkpoint.Op < w.removed {
-			c.stillKnown(p, wire.GroupID(group))
+		if c.groups[metadataGroup].durable[p.ID].Checkpoint.Op < w.removedAt {
+			c.checkInSuperblock(p, wire.GroupID(group))
 		}
 	}
 }
 
-// paired compares the checkpoints of replicas at the same op: they are equal to the byte.
-func (c *checker) paired(p *process, group wire.GroupID, id wire.PrepareID) {
+// compareCheckpoint requires that all replicas' snapshots of one op are identical.
+func (c *checker) compareCheckpoint(p *process, group wire.GroupID, id wire.PrepareID) {
 	w := c.groups[group]
 	known, seen := w.checkpoints[id.Op]
 	if seen && known != id.Checksum {
@@ -255,21 +272,21 @@ func (c *checker) paired(p *process, group wire.GroupID, id wire.PrepareID) {
 	w.checkpoints[id.Op] = id.Checksum
 }
 
-// forgets takes note of a new disk.
-func (c *checker) forgets(p *process) {
+// forgetDisk forgets the superblock and the promises of a process that gets a new disk.
+func (c *checker) forgetDisk(p *process) {
 	for _, w := range c.groups {
 		w.durable[p.ID], w.promises[p.ID] = superblock.VsrState{}, promises{}
 	}
 }
 
-// sent checks a message as it leaves its process.
-func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
+// onSend checks a message at the moment at which a process sends it.
+func (c *checker) onSend(p *process, group wire.GroupID, m wire.Message) {
 	w := c.groups[group]
 	switch m := m.(type) {
 	case *wire.Prepare:
-		w.see(m)
-		w.said = max(w.said, m.Header.Commit)
-		w.heads.rise(m.Header.View, m.Header.Op)
+		w.notePrepare(m)
+		w.announcedCommit = max(w.announcedCommit, m.Header.Commit)
+		w.heads.notePrepared(m.Header.View, m.Header.Op)
 		at := viewOp{m.Header.View, m.Header.Op}
 		if known, ok := w.prepared[at]; ok && known != m.Header.Checksum {
 			c.s.fail(FailPrimary, "process %d, group %d: op %d of view %d is prepared a second "+
@@ -277,72 +294,72 @@ func (c *checker) sent(p *process, group wire.GroupID, m wire.Message) {
 		}
 		w.batches.sent(c.s.result, w, m)
 		w.prepared[at] = m.Header.Checksum
-		c.committedOwn(p, group, viewOp{m.Header.View, m.Header.Commit})
-		c.served(p, group, m)
+		c.checkPrimaryCommit(p, group, viewOp{m.Header.View, m.Header.Commit})
+		c.checkSentBody(p, group, m)
 	case *wire.Commit:
-		c.committedOwn(p, group, viewOp{m.View, m.Commit})
+		c.checkPrimaryCommit(p, group, viewOp{m.View, m.Commit})
 	case *wire.RepairPrepare:
-		w.see(&m.Prepare)
-		c.repairs(p, m)
+		w.notePrepare(&m.Prepare)
+		c.checkRepairSize(p, m)
 		w.batches.repaired(c.s.result, &m.Prepare)
-		c.served(p, group, &m.Prepare)
+		c.checkSentBody(p, group, &m.Prepare)
 	case *wire.PrepareOK:
-		c.stored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
-		c.promised(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
-		c.spoken(p, group, m.View, m.Command())
-		c.holdsPrefix(p, group, m)
+		c.checkStored(p, group, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum}, "promises")
+		c.checkPromise(p, group, m.View, wire.PrepareID{Op: m.Op, Checksum: m.PrepareChecksum})
+		c.checkViewMonotonic(p, group, m.View, m.Command())
+		c.checkPrefixHeld(p, group, m)
 	case *wire.StartViewChange:
-		c.durableFirst(p, group, m.View, m.Command())
-		c.spoken(p, group, m.View, m.Command())
+		c.checkViewDurable(p, group, m.View, m.Command())
+		c.checkViewMonotonic(p, group, m.View, m.Command())
 	case *wire.DoViewChange:
 		if p.state(group).Wiped && m.Untrusted && len(m.Headers) == 0 {
 			c.s.result.Hosts[hostAbstained]++ // A blank vote promises nothing (R16).
 			return
 		}
-		c.voted(p, group, m)
-		c.durableFirst(p, group, m.View, m.Command())
-		c.spoken(p, group, m.View, m.Command())
+		c.checkVote(p, group, m)
+		c.checkViewDurable(p, group, m.View, m.Command())
+		c.checkViewMonotonic(p, group, m.View, m.Command())
 	case *wire.StartView:
-		w.heads.started(m)
+		w.heads.noteStartView(m)
 		if !members.Opens(m.View) { // An opening log is committed, so it promises nothing.
-			c.durableFirst(p, group, m.View, m.Command())
+			c.checkViewDurable(p, group, m.View, m.Command())
 		}
 	case *wire.RequestPrepares:
-		c.asksInVain(p, m, p.state(group))
-		c.asksForNext(p, m, p.state(group))
+		c.checkPrimaryRepair(p, m, p.state(group))
+		c.checkRepairOrder(p, m, p.state(group))
 	case *wire.Request, *wire.Reply, *wire.RequestStartView,
 		*wire.ConfirmView, *wire.ConfirmViewOK, *wire.RequestCheckpoint, *wire.CheckpointChunk,
 		*wire.PreVote, *wire.Heartbeat, *wire.Relay:
 	}
 }
 
-// committedOwn requires that a primary has stored an op of its view that it reports as committed.
-// Sending the prepare promised nothing, because the primary was still writing it (R23).
-func (c *checker) committedOwn(p *process, group wire.GroupID, at viewOp) {
+// checkPrimaryCommit requires that a primary has stored an op of its view that it reports as
+// committed. Sending the prepare promised nothing, because the primary was still writing it (R23).
+func (c *checker) checkPrimaryCommit(p *process, group wire.GroupID, at viewOp) {
 	if checksum, sent := c.groups[group].prepared[at]; sent && c.leads(p, at.view) {
 		id := wire.PrepareID{Op: at.op, Checksum: checksum}
-		c.stored(p, group, id, "commits")
-		c.promised(p, group, at.view, id)
+		c.checkStored(p, group, id, "commits")
+		c.checkPromise(p, group, at.view, id)
 	}
 }
 
-// see keeps what a prepare's frame begins with.
-func (w *watched) see(p *wire.Prepare) {
+// notePrepare records the first bytes of a prepare's frame, and whether it changes the voters.
+func (w *groupRecord) notePrepare(p *wire.Prepare) {
 	id := p.Header.ID()
 	if _, is := members.Change(&p.Header); is && !slices.Contains(w.changes, id.Op) {
 		w.changes = append(w.changes, id.Op)
 	}
-	if w.needles[id] == nil {
-		w.needles[id] = wire.AppendPrepareHeader(nil, &p.Header)[:needleBytes]
+	if w.framePrefixes[id] == nil {
+		w.framePrefixes[id] = wire.AppendPrepareHeader(nil, &p.Header)[:framePrefixBytes]
 	}
 }
 
-// stored demands that a prepare which a process speaks for is on its disk as the group's policy
-// demands (R3).
-func (c *checker) stored(p *process, group wire.GroupID, id wire.PrepareID, verb string) {
-	needle := c.groups[group].needles[id]
-	if needle == nil || c.s.options.Calm || c.s.plan.atlas.excuses(p, group, id.Op) {
-		return // nobody has seen its bytes, or they may rot
+// checkStored requires that a prepare which a process vouches for is on its disk, as the group's
+// policy demands (R3). verb is for the message.
+func (c *checker) checkStored(p *process, group wire.GroupID, id wire.PrepareID, verb string) {
+	needle := c.groups[group].framePrefixes[id]
+	if needle == nil || c.s.options.Calm || c.s.plan.atlas.mayLack(p, group, id.Op) {
+		return // It was never sent, or a fault may have destroyed it.
 	}
 	if !c.holds(p, group, id, needle) {
 		c.s.fail(FailPromise, "process %d, group %d: %s op %d, but that prepare is not on its "+
@@ -350,36 +367,35 @@ func (c *checker) stored(p *process, group wire.GroupID, id wire.PrepareID, verb
 	}
 }
 
-// holds says whether a process has an op as the group's policy demands: in its log, or covered by
-// the checkpoint that its superblock names.
+// holds reports whether a process has an op in its WAL or in its durable checkpoint. Under the
+// persisted policy the bytes must be synced.
 //
-// Its bytes are compared each time that somebody speaks for it. Where they were the last time, or
-// where the newest ones are, is looked at first: that saves the search of a log that has not
-// changed in between, and decides nothing (memdisk.Holds).
+// The bytes are compared at every call. The search begins where they were last found, or else where
+// the previous search ended. That only saves time, and never changes the result (memdisk.Holds).
 func (c *checker) holds(p *process, group wire.GroupID, id wire.PrepareID, needle []byte) bool {
 	w := c.groups[group]
 	if id.Op <= w.durable[p.ID].Checkpoint.Op {
 		return true
 	}
-	near, known := w.found[p.ID][id]
+	near, known := w.foundAt[p.ID][id]
 	if !known {
-		near = p.newest
+		near = p.lastFound
 	}
 	if !p.Disk.Holds(datadir.Log, needle, !c.s.replicated(group), &near) {
 		return false
 	}
 	if !known {
-		p.newest = near
+		p.lastFound = near
 	}
-	w.found[p.ID][id] = near
+	w.foundAt[p.ID][id] = near
 	return true
 }
 
-// durableFirst demands that the view which a message speaks for is in the superblock (R1).
-func (c *checker) durableFirst(
+// checkViewDurable requires that a message's view is in the superblock before it is sent (R1).
+func (c *checker) checkViewDurable(
 	p *process, group wire.GroupID, view wire.View, command wire.Command,
 ) {
-	if p.dying {
+	if p.crashArmed {
 		return
 	}
 	outcome, err := superblock.Read(p.Disk, datadir.Superblock, datadir.Log)
@@ -394,9 +410,11 @@ func (c *checker) durableFirst(
 	}
 }
 
-// spoken demands that a process never speaks for a view below one that it left, unless it has
-// lost its disk.
-func (c *checker) spoken(p *process, group wire.GroupID, view wire.View, command wire.Command) {
+// checkViewMonotonic requires that a process never votes or acknowledges in a view below one that
+// it has reached, unless it has lost its disk.
+func (c *checker) checkViewMonotonic(
+	p *process, group wire.GroupID, view wire.View, command wire.Command,
+) {
 	w := c.groups[group]
 	if view < w.views[p.ID] && p.disks == 1 {
 		c.s.fail(FailMonotone, "process %d, group %d: sends %s of view %d after view %d", p.ID,
@@ -405,14 +423,14 @@ func (c *checker) spoken(p *process, group wire.GroupID, view wire.View, command
 	w.views[p.ID] = max(w.views[p.ID], view)
 }
 
-// replied checks that what a client is told has executed.
-func (c *checker) replied(p *process, m *wire.Reply) {
+// onReply requires that some replica has executed the op that a reply reports.
+func (c *checker) onReply(p *process, m *wire.Reply) {
 	switch {
 	case m.Status != 0:
 		c.s.result.Replies[statusName(m.Status)]++
 		return
 	case m.Operation == wire.OperationNonReplicated:
-		c.read(p, m)
+		c.checkRead(p, m)
 		return
 	}
 	w := c.groups[m.Group]
@@ -423,25 +441,25 @@ func (c *checker) replied(p *process, m *wire.Reply) {
 	}
 	w.acknowledged = max(w.acknowledged, m.Op)
 	if !c.s.options.Calm {
-		c.acknowledged(p, m)
+		c.checkQuorumStored(p, m)
 	}
 }
 
-// acknowledged demands that what a client is told is on the disks of a quorum as the policy
-// demands. Disks that may rot or were lost are believed.
-func (c *checker) acknowledged(p *process, m *wire.Reply) {
+// checkQuorumStored requires that an acknowledged op is on the disks of a replication quorum. A
+// disk that the atlas allows to have lost the op counts as having it.
+func (c *checker) checkQuorumStored(p *process, m *wire.Reply) {
 	w := c.groups[m.Group]
 	id := wire.PrepareID{Op: m.Op, Checksum: w.log[m.Op-1].checksum}
-	needle := w.needles[id]
+	needle := w.framePrefixes[id]
 	if needle == nil || c.s.gone(m.Group) {
 		return
 	}
-	// A disk that has not got it is searched to its end: those that never had it are asked last.
+	// Searching a disk that lacks the op is slow, so the disks that never had it come last.
 	holders, quorum := 0, c.s.fewestHolders(w.log[m.Op-1].view)
 	unlikely := make([]*process, 0, processesMax)
 	for _, other := range c.s.processes {
-		switch _, had := w.found[other.ID][id]; {
-		case c.s.plan.atlas.excuses(other, m.Group, id.Op), had && c.holds(other, m.Group, id, needle):
+		switch _, had := w.foundAt[other.ID][id]; {
+		case c.s.plan.atlas.mayLack(other, m.Group, id.Op), had && c.holds(other, m.Group, id, needle):
 			holders++
 		case !had:
 			unlikely = append(unlikely, other)

@@ -10,62 +10,71 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// watching tells the checker what reaches a machine: most requests change nothing when they are
-// executed a second time, so that no state and no answer would show it.
-type watching struct {
-	check   *checker
+// executionObserver tells the checker of each request that reaches a state machine. Most requests
+// change nothing when they are executed twice, so comparing states and results would miss that.
+type executionObserver struct {
+	// check is the run's checker.
+	check *checker
+	// process is the number of the process.
 	process int
-	group   wire.GroupID
-	at      placed // the last that was executed
+	// group is the machine's group.
+	group wire.GroupID
+	// last is the position of the last executed request.
+	last requestPosition
 }
 
-// placed is an op and the place in it of a request that reached the machine, from 0.
-type placed struct {
-	op    wire.Op
-	place int
+// requestPosition locates a request in the log.
+type requestPosition struct {
+	// op is the op that carries it.
+	op wire.Op
+	// index counts the requests of that op that reached the machine before it.
+	index int
 }
 
+// registerMachine is an observed map of registers.
 type registerMachine struct {
 	*statemachine.Register
-	watching
+	executionObserver
 }
 
 // Execute implements statemachine.Machine.
 func (m *registerMachine) Execute(p *wire.Prepare) []byte {
-	m.reached(&p.Header)
+	m.observe(&p.Header)
 	return m.Register.Execute(p)
 }
 
+// partitionMachine is an observed partition.
 type partitionMachine struct {
 	*partition.Machine
-	watching
-	// damaged says that its files may have rotted.
+	executionObserver
+	// damaged is set if its segment files may be corrupt.
 	damaged bool
 }
 
 // Execute implements statemachine.Machine.
 func (m *partitionMachine) Execute(p *wire.Prepare) []byte {
-	m.reached(&p.Header)
+	m.observe(&p.Header)
 	if o := p.Header.Operation; o == partition.OperationRetain || o == partition.OperationTruncate {
-		defer m.trimmed(p, m.Stats())
+		defer m.checkRetained(p, m.Stats())
 	}
 	return m.Machine.Execute(p)
 }
 
-// Restore implements statemachine.Snapshotter. The process may die while it opens the files of a
-// checkpoint that it has fetched, and which counts already (R21).
+// Restore implements statemachine.Snapshotter. It may inject a crash while the machine opens the
+// files of a fetched checkpoint, to which the superblock already refers (R21).
 func (m *partitionMachine) Restore(snapshot []byte) error {
 	s := m.check.s
 	p, rate := s.computers[m.process], s.plan.rates.CrashInRestore
-	if p.Up && !p.dying && p.mayDoubt() &&
-		s.inject(s.chances.moments, "crash_in_restore", p.Site(), rate, 100) {
-		p.strikeHost()
+	if p.Up && !p.crashArmed && p.mayBecomeUntrusted() &&
+		s.inject(s.random.timing, "crash_in_restore", p.Site(), rate, 100) {
+		p.armCrash()
 	}
-	return m.Machine.Restore(snapshot) //nolint:wrapcheck // It stands for that machine.
+	return m.Machine.Restore(snapshot) //nolint:wrapcheck // This type only wraps the machine.
 }
 
-// Query implements statemachine.Querier. A poll that cannot be answered shows no message: whoever
-// forgets to ask why must not take a part for the whole (R14).
+// Query implements statemachine.Querier. A poll that meets corruption must return no messages at
+// all. A caller that forgets to check for the error could otherwise take a part for the whole
+// (R14).
 func (m *partitionMachine) Query(code uint32, body []byte) []byte {
 	answer := m.Machine.Query(code, body)
 	var reply protocol.PollReply
@@ -77,55 +86,61 @@ func (m *partitionMachine) Query(code uint32, body []byte) []byte {
 	return answer
 }
 
+// metadataMachine is the observed metadata.
 type metadataMachine struct {
 	*metadata.Machine
-	watching
+	executionObserver
 }
 
 // Execute implements statemachine.Machine.
 func (m *metadataMachine) Execute(p *wire.Prepare) []byte {
-	m.reached(&p.Header)
+	m.observe(&p.Header)
 	return m.Machine.Execute(p)
 }
 
-// request identifies what a client has asked for.
+// request identifies a client's request.
 type request struct {
-	client  wire.ClientID
+	// client is the client's id.
+	client wire.ClientID
+	// session is the session in which it was sent.
 	session wire.SessionNumber
-	number  wire.RequestNumber
+	// number is its number in that session.
+	number wire.RequestNumber
 }
 
-// reached is called before a request is executed by a machine: each op reaches it once per boot, in
-// order (R5), a batch request by request. Each place of an op has one request at all processes, and
-// those of a client rise from place to place, so that none has two (R18).
-func (w *watching) reached(h *wire.PrepareHeader) {
+// observe runs before a state machine executes a request. It requires that:
+//
+//   - ops reach the machine in order (R5);
+//   - every process has the same request at each position of an op;
+//   - each client's requests have rising numbers, so that none is executed twice (R18).
+func (w *executionObserver) observe(h *wire.PrepareHeader) {
 	s := w.check.s
-	if h.Op < w.at.op {
+	if h.Op < w.last.op {
 		s.fail(FailExecution, "process %d, group %d: op %d reaches the state machine after op %d",
-			w.process, w.group, h.Op, w.at.op)
+			w.process, w.group, h.Op, w.last.op)
 	}
-	if h.Op == w.at.op {
-		w.at.place++
+	if h.Op == w.last.op {
+		w.last.index++
 	} else {
-		w.at = placed{op: h.Op}
+		w.last = requestPosition{op: h.Op}
 	}
 	of := w.check.groups[w.group]
 	asked := request{h.Client, h.Session, h.Request}
-	for int(h.Op) >= len(of.places) {
-		of.places = append(of.places, nil)
+	for int(h.Op) >= len(of.requestsByOp) {
+		of.requestsByOp = append(of.requestsByOp, nil)
 	}
-	places := &of.places[h.Op]
-	if w.at.place < len(*places) {
-		if (*places)[w.at.place] != asked {
+	places := &of.requestsByOp[h.Op]
+	if w.last.index < len(*places) {
+		if (*places)[w.last.index] != asked {
 			s.fail(FailAgreement, "process %d, group %d: op %d has a different request at "+
-				"position %d than on other replicas", w.process, w.group, h.Op, w.at.place)
+				"position %d than on other replicas", w.process, w.group, h.Op, w.last.index)
 		}
 		return
 	}
-	newest := of.newest[h.Client]
+	newest := of.lastRequests[h.Client]
 	if newest == nil {
 		newest = new(request)
-		of.newest[h.Client] = newest
+		of.lastRequests[h.Client] = newest
 	}
 	if !h.Client.IsZero() && // The cluster's own ops have no numbers.
 		cmp.Or(cmp.Compare(h.Session, newest.session), cmp.Compare(h.Request, newest.number)) <= 0 {
@@ -141,8 +156,8 @@ func (w *watching) reached(h *wire.PrepareHeader) {
 				"after %d", w.process, w.group, h.Op, h.Request, h.Client.Lo, newest.number)
 		}
 	}
-	if *places == nil { // Batches that follow one another are alike.
-		*places = make([]request, 0, len(of.places[h.Op-1]))
+	if *places == nil { // Consecutive ops tend to have the same size.
+		*places = make([]request, 0, len(of.requestsByOp[h.Op-1]))
 	}
 	*places, *newest = append(*places, asked), asked
 }

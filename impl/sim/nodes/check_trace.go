@@ -10,31 +10,31 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// Judge takes the events of a run, one after the other, and returns in one line what is wrong with
-// the last; nothing if nothing is.
+// Judge validates the events of a run, one at a time. It returns a line that describes the
+// violation, or "" if the specification allows the event.
 type Judge func(e traces.Event) string
 
-// modelled are the kinds of fault of which the model of traces knows what they come to. It has
-// no checkpoint, and no log that may lack what was acknowledged (R15).
-var modelled = []string{
+// modelledFaults lists the faults that VSR.tla can express. That module has no checkpoints and no
+// untrusted logs (R15). Only a run that is limited to these faults is validated against it.
+var modelledFaults = []string{
 	"lose", "duplicate", "delay", "corrupt", "partition", "clog", "filter", "skew", "kill",
 	"kill_all", "slow_disk", "full_disk", "pause", "leave_view", "overload",
 }
 
-// modelledClientsMax bounds how much a run does that is held against the model.
+// modelledClientsMax limits the clients of such a run, and so the cost of its validation.
 const modelledClientsMax = 24
 
 // modelledReplicasMax is the largest group that the model has.
 const modelledReplicasMax = 5
 
-// TraceHeader is the header of the trace of a run. spec is the hash of the specification's modules
-// that the trace is to be judged by. Errors: options out of range.
+// TraceHeader returns the header for the trace of a run. spec is the hash of the specification that
+// the trace will be validated against. It fails if an option is out of range.
 func TraceHeader(options Options, spec string) (traces.Header, error) {
 	options, err := options.withDefaults()
 	if err != nil {
 		return traces.Header{}, err
 	}
-	chances := newChances(options.Seed)
+	chances := newRandomSources(options.Seed)
 	return header(options, planFor(options, &chances), spec), nil
 }
 
@@ -43,14 +43,14 @@ func header(o Options, p plan, spec string) traces.Header {
 	h.Groups, h.Checkpoints, h.EarlyPrepare = nil, !p.modelled, true
 	h.Version = traces.VersionChoices
 	h.LossyDisks = slices.ContainsFunc(p.rates.On(), func(name string) bool {
-		return !slices.Contains(modelled, name)
+		return !slices.Contains(modelledFaults, name)
 	})
 	for i, policy := range p.shape.policies {
 		g := traces.Group{ID: strconv.Itoa(i), Plane: "partition", Durability: "persisted"}
 		if policy == vsr.PolicyReplicated {
 			g.Durability = "replicated"
 		}
-		if p.shape.workloads[i] == (catalogue{}) {
+		if p.shape.workloads[i] == (metadataWorkload{}) {
 			g.Plane = "metadata"
 		}
 		h.Groups = append(h.Groups, g)
@@ -58,7 +58,8 @@ func header(o Options, p plan, spec string) traces.Header {
 	return h
 }
 
-// recorder returns what takes the events of a replica; nil if nobody wants them.
+// recorder returns the callback for a replica's events, or nil if the run is neither traced nor
+// validated.
 func (s *simulation) recorder(p *process, group wire.GroupID) func(vsr.Event) {
 	if s.options.Trace == nil && s.judge == nil {
 		return nil
@@ -108,8 +109,8 @@ func (p *process) pageCache() pageCache { return pageCache{p.Kernel, p.mount} }
 func (p *process) recordLostCache() {
 	if p.cache != (pageCache{}) && p.cache != p.pageCache() {
 		p.recordFault(traces.FaultCache)
-		if p.hurt.hidden {
-			p.hurt.hidden = false
+		if p.damage.hidden {
+			p.damage.hidden = false
 			p.recordFault(traces.FaultLog)
 		}
 	}

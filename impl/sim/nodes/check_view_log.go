@@ -6,27 +6,30 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// heads are how far the log of each view goes: as its primary has handed it out, and what it has
-// prepared since. View 0 begins without a log.
-type heads map[wire.View]head
+// viewHeads records how far the log of each view reaches, by the StartView messages and prepares of
+// its primary. View 0 begins with an empty log, and has no StartView.
+type viewHeads map[wire.View]viewHead
 
-// head is the highest op of a view, and the highest that it has from the views before, if anybody
-// knows it.
-type head struct {
-	op, inherited wire.Op
-	begun         bool
+// viewHead is the extent of one view's log.
+type viewHead struct {
+	// op is the highest op that the primary has sent.
+	op wire.Op
+	// inherited is the highest op that an earlier view prepared. It is valid only if started is set.
+	inherited wire.Op
+	// started is set once the view's first StartView was seen.
+	started bool
 }
 
-// rise takes note of an op that a view has prepared.
-func (h heads) rise(view wire.View, op wire.Op) {
+// notePrepared records an op that a view has prepared.
+func (h viewHeads) notePrepared(view wire.View, op wire.Op) {
 	top := h[view]
 	top.op = max(top.op, op)
 	h[view] = top
 }
 
-// started takes note of a log that the primary of a view hands out. The first says what the view
-// has inherited.
-func (h heads) started(m *wire.StartView) {
+// noteStartView records the log in a StartView. The first one of a view shows what it has
+// inherited.
+func (h viewHeads) noteStartView(m *wire.StartView) {
 	top, inherited := h[m.View], m.Base.Op
 	top.op = max(top.op, m.Base.Op)
 	for i := range m.Headers {
@@ -35,21 +38,22 @@ func (h heads) started(m *wire.StartView) {
 			inherited = m.Headers[i].Op
 		}
 	}
-	if !top.begun {
-		top.begun, top.inherited = true, inherited
+	if !top.started {
+		top.started, top.inherited = true, inherited
 	}
 	h[m.View] = top
 }
 
-// voted demands that a vote has nothing in it, behind what its log view has inherited, but what was
-// prepared in that view (R2).
-func (c *checker) voted(p *process, group wire.GroupID, m *wire.DoViewChange) {
+// checkVote requires that a vote mixes no older log into that of its log view (R2). For example, if
+// view 5 began with ops 1 to 10, a vote with log view 5 must not have an op 11 that view 4
+// prepared.
+func (c *checker) checkVote(p *process, group wire.GroupID, m *wire.DoViewChange) {
 	if n := len(m.Headers); n > 0 && m.Headers[n-1].View > m.LogView {
 		c.s.fail(FailAgreement, "process %d, group %d: votes in log view %d with an op of view %d", p.ID,
 			group, m.LogView, m.Headers[n-1].View)
 	}
 	top := c.groups[group].heads[m.LogView]
-	if !top.begun || c.leads(p, m.LogView) {
+	if !top.started || c.leads(p, m.LogView) {
 		return
 	}
 	for i := range m.Headers {
@@ -61,19 +65,19 @@ func (c *checker) voted(p *process, group wire.GroupID, m *wire.DoViewChange) {
 	}
 }
 
-// leads says whether a process is the primary of a view.
+// leads reports whether a process is the primary of a view.
 func (c *checker) leads(p *process, view wire.View) bool {
 	return c.s.primaryOf(view) == p.ID
 }
 
-// withinView demands that a replica which boots has no more in its log than the primary of its log
-// view has handed out: what an earlier view stored is no part of it (R2). The primary itself may
-// have died before anybody heard of what it stored.
-func (c *checker) withinView(p *process) {
+// checkLogWithinView requires that a recovered log reaches no further than the primary of its log
+// view has sent. Any op beyond that is a leftover of an earlier view (R2). The primary itself is
+// excused, because it may have crashed between storing an op and sending it.
+func (c *checker) checkLogWithinView(p *process) {
 	for _, group := range p.groups() {
 		now, w := p.state(group), c.groups[group]
 		top := w.heads[now.LogView]
-		if now.Wiped || c.leads(p, now.LogView) || !top.begun && now.LogView > 0 {
+		if now.Wiped || c.leads(p, now.LogView) || !top.started && now.LogView > 0 {
 			continue
 		}
 		if now.Head > max(top.op, now.Checkpoint) {
@@ -84,15 +88,16 @@ func (c *checker) withinView(p *process) {
 	}
 }
 
-// behindRot demands that a log which has rotted goes on to its last prepare, if that says that all
-// is committed which cannot be read below it (R14).
-func (c *checker) behindRot(p *process) {
+// checkTailRecovered requires that recovery keeps the intact prepares after a corrupt part of the
+// log, if the last of them shows that the corrupt ops are committed (R14). For example, op 7 is
+// corrupt, and ops 8 and 9 are intact. If op 9 has commit number 7, the log must still end at op 9.
+func (c *checker) checkTailRecovered(p *process) {
 	for _, group := range p.groups() {
-		if !p.hurt.elsewhere || c.s.replicated(group) || c.s.fewestVoters() == 1 {
+		if !p.damage.beyondIndexes || c.s.replicated(group) || c.s.fewestVoters() == 1 {
 			continue
 		}
 		now := p.state(group)
-		tail := p.legibleTail(group, now.LogView)
+		tail := p.readableTail(group, now.LogView)
 		if n := len(tail); n > 0 && tail[n-1].Op <= tail[0].Commit+1 && now.Head < tail[0].Op {
 			c.s.fail(FailBoot, "process %d, group %d: its log ends at op %d, but it holds ops "+
 				"%d to %d, which record op %d as committed",
@@ -101,10 +106,10 @@ func (c *checker) behindRot(p *process) {
 	}
 }
 
-// legibleTail are the headers of the prepares that a log ends with, the newest first, as far as
-// they follow one another in a log view and can be read.
-func (p *process) legibleTail(group wire.GroupID, view wire.View) (tail []wire.PrepareHeader) {
-	for _, b := range slices.Backward(p.tape.live) {
+// readableTail returns the headers of the last prepares in a group's WAL, the newest first. It
+// stops at one that is unreadable, has another log view or breaks the hash chain.
+func (p *process) readableTail(group wire.GroupID, view wire.View) (tail []wire.PrepareHeader) {
+	for _, b := range slices.Backward(p.wal.live) {
 		if b.HasState(group, 0, false) {
 			return tail
 		}
@@ -112,7 +117,7 @@ func (p *process) legibleTail(group wire.GroupID, view wire.View) (tail []wire.P
 			if x.Group != group {
 				continue
 			}
-			if x.Fill { // It can be read in place of a record that is lost, and places nothing.
+			if x.Fill { // A fill supplies a body, but adds no op to the log.
 				return tail
 			}
 			content, header := p.Disk.Contents(b.At.Path, false), make([]byte, wire.HeaderBytes)

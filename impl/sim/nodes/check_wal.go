@@ -14,36 +14,40 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// tape is what the simulator knows of the log of a process: where it ends, and what of it the disk
-// must have, whatever the next boot finds.
-type tape struct {
-	// next is where the batch behind the newest will lie; newest is that one.
-	next   walread.Place
+// walRecord is the simulator's own record of a process's WAL: where it ends, and what must survive
+// a crash. Each boot rebuilds it from the disk.
+type walRecord struct {
+	// next is where the next batch will be written.
+	next walread.Place
+	// newest is the last batch.
 	newest walread.Batch
-	// live are the batches in the files that the log has, as they were written or a boot found them.
+	// live has the batches of all live files, as they were written or as a boot found them.
 	live []walread.Batch
 	// oldest is the path of the oldest file.
 	oldest string
-	// flushed is the checksum of the newest batch that a flush covered; empty if none did.
-	flushed   string
-	flushedAt uint64 // its sequence
-	flushes   int
-	// unflushed are the bytes of records that the disk had not got after the last work on the log.
-	unflushed int64
-	// rested counts the ticks of the process since the last work on the log.
-	rested int
-	// doubted are the groups that were in doubt at the last boot by what their log says, by the
-	// batch that was then the newest.
-	doubted map[wire.GroupID]uint64
-	// bootedAt is the newest batch of the last boot, stated the groups with a state record since.
-	bootedAt uint64
-	stated   []wire.GroupID
+	// syncedChecksum is the checksum of the newest synced batch, or empty if there is none.
+	syncedChecksum string
+	// syncedSequence is the sequence number of that batch.
+	syncedSequence uint64
+	// syncs is the storage's count of syncs when that batch was recorded.
+	syncs int
+	// unsyncedBytes is the size of the records that have been written since the last sync.
+	unsyncedBytes int64
+	// idleTicks counts the process's ticks since the last job on the WAL.
+	idleTicks int
+	// untrustedSince has the groups whose logs the last boot reported as untrusted. The value is the
+	// batch that was the newest when that began.
+	untrustedSince map[wire.GroupID]uint64
+	// bootSequence is the newest batch at the end of the last boot.
+	bootSequence uint64
+	// statesSinceBoot has the groups that have written a state record since then.
+	statesSinceBoot []wire.GroupID
 }
 
-// follow reads on to the newest batch. Where the log goes on in another file it demands that the
-// file before is flushed: no later flush would do it (R14).
-func (c *checker) follow(p *process) {
-	t := &p.tape
+// readNewBatches reads and checks the batches that were written since the last call. When the WAL
+// moves to another file, the previous file must be synced, because no later sync covers it (R14).
+func (c *checker) readNewBatches(p *process) {
+	t := &p.wal
 	for {
 		b, ok := walread.ReadBatch(t.next.Path, p.Disk.Contents(t.next.Path, false), t.next.Offset)
 		if !ok {
@@ -58,18 +62,18 @@ func (c *checker) follow(p *process) {
 			t.next = walread.Place{Path: name}
 			continue
 		}
-		c.appended(p, &b)
+		c.checkBatch(p, &b)
 		t.live = append(t.live, b)
 		t.newest, t.next = b, walread.Place{Path: b.At.Path, Offset: b.At.Offset + b.At.Bytes}
 	}
 }
 
-// appended demands that a batch calls the one before it flushed only if the disk has that, and
-// counts what the disk has not got (R14).
-func (c *checker) appended(p *process, b *walread.Batch) {
-	t := &p.tape
+// checkBatch checks a new batch. It may record its predecessor as synced only if that batch really
+// is on the disk (R14).
+func (c *checker) checkBatch(p *process, b *walread.Batch) {
+	t := &p.wal
 	if b.Synced == t.newest.Sequence {
-		t.unflushed = 0
+		t.unsyncedBytes = 0
 		stable, at := p.Disk.Contents(t.newest.At.Path, true), t.newest.At.Offset+walread.CheckedBytes
 		if b.At.Offset > 0 && !c.s.plan.atlas.mayLose(p) &&
 			!bytes.HasPrefix(stable[min(at, int64(len(stable))):], []byte(t.newest.Checksum)) {
@@ -78,9 +82,9 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 		}
 	}
 	for _, x := range b.Records {
-		t.unflushed += x.Bytes
-		if x.Kind == wal.KindState && !slices.Contains(t.stated, x.Group) {
-			t.stated = append(t.stated, x.Group)
+		t.unsyncedBytes += x.Bytes
+		if x.Kind == wal.KindState && !slices.Contains(t.statesSinceBoot, x.Group) {
+			t.statesSinceBoot = append(t.statesSinceBoot, x.Group)
 		}
 		if x.Kind == wal.KindState && !x.InDoubt {
 			c.groups[x.Group].wiped[p.ID] = false
@@ -89,10 +93,10 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 			c.s.fail(FailPromise, "process %d, group %d: batch %d has a checksum over all its "+
 				"bodies, but the body of op %d is lost", p.ID, x.Group, b.Sequence, x.Op)
 		}
-		if x.Fill && x.Bytes > 0 && p.hurt.elsewhere {
-			c.copied(p, b, x)
+		if x.Fill && x.Bytes > 0 && p.damage.beyondIndexes {
+			c.checkCopiedBody(p, b, x)
 		}
-		// A quarter of a file of headers, and which of them are in doubt.
+		// A state record has headers for at most a quarter of a file. The rest is for their flags.
 		if most := int64(p.logFileBytes() / 3); x.Kind == wal.KindState && x.Bytes > most {
 			c.s.fail(FailBound, "process %d, group %d: a state record of %d bytes, expected at most %d",
 				p.ID, x.Group, x.Bytes, most)
@@ -100,41 +104,41 @@ func (c *checker) appended(p *process, b *walread.Batch) {
 	}
 }
 
-// logged is called when the storage has done a piece of work on the log.
-func (c *checker) logged(p *process) {
+// afterLogWork runs the checks that are due after each job of the WAL's I/O queue.
+func (c *checker) afterLogWork(p *process) {
 	if c.s.options.Calm {
 		return
 	}
-	t := &p.tape
-	t.rested = 0
+	t := &p.wal
+	t.idleTicks = 0
 	most := int64(c.s.plan.space.bounds.UnflushedBytes)
-	if most > 0 && t.unflushed > most && !p.Disk.Flushed(t.newest.At.Path) {
+	if most > 0 && t.unsyncedBytes > most && !p.Disk.Flushed(t.newest.At.Path) {
 		c.s.fail(FailBound, "process %d: continues with %d unsynced bytes, expected at most %d",
-			p.ID, t.unflushed, most)
+			p.ID, t.unsyncedBytes, most)
 	}
-	c.follow(p)
-	if t.unflushed > most && p.Disk.Flushed(t.newest.At.Path) {
-		t.unflushed = 0
+	c.readNewBatches(p)
+	if t.unsyncedBytes > most && p.Disk.Flushed(t.newest.At.Path) {
+		t.unsyncedBytes = 0
 	}
-	if _, flushes := p.storage.Counts(); flushes > t.flushes {
-		t.flushes, t.flushed, t.flushedAt = flushes, t.newest.Checksum, t.newest.Sequence
+	if _, flushes := p.storage.Counts(); flushes > t.syncs {
+		t.syncs, t.syncedChecksum, t.syncedSequence = flushes, t.newest.Checksum, t.newest.Sequence
 	}
 	if oldest := walread.OldestFile(p.Disk); oldest != "" && oldest != t.oldest {
 		t.oldest = oldest
-		c.released(p)
-		c.doubtRecorded(p)
+		c.checkReleasedFiles(p)
+		c.checkEvidenceKept(p)
 		for group := range c.groups {
-			c.recorded(p, wire.GroupID(group))
+			c.checkStateRecord(p, wire.GroupID(group))
 		}
 	}
 }
 
-// rests demands that a log which has had nothing to do for a while does not end with a prepare, if
-// it has room for one more batch: a boot would take its rot for a tear (R14).
-func (c *checker) rests(p *process) {
-	t := &p.tape
-	t.rested++
-	if t.rested != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
+// checkSyncMarker runs at each tick. An idle WAL must not end with a prepare, if its file has space
+// for a sync marker. Recovery would take the corruption of that prepare for a torn write (R14).
+func (c *checker) checkSyncMarker(p *process) {
+	t := &p.wal
+	t.idleTicks++
+	if t.idleTicks != replica.RestTicks || p.storage.Ready(replica.LaneLog) {
 		return
 	}
 	extends := func(x walread.Record) bool { return x.Kind == wal.KindPrepare && !x.Fill }
@@ -145,27 +149,28 @@ func (c *checker) rests(p *process) {
 	}
 }
 
-// doubtRecorded demands that the files in which a boot has found a reason for doubt go only when
-// each group in doubt has a newer state record, which goes on with it or ends it (R15, R17).
-func (c *checker) doubtRecorded(p *process) {
-	t := &p.tape
-	if first, _ := walread.FileNumber(t.oldest); first <= t.bootedAt {
+// checkEvidenceKept runs after a release. The files that made a log untrusted at the last boot may
+// be released only once that group has a newer state record, which keeps or clears the flag (R15,
+// R17).
+func (c *checker) checkEvidenceKept(p *process) {
+	t := &p.wal
+	if first, _ := walread.FileNumber(t.oldest); first <= t.bootSequence {
 		return
 	}
 	for _, group := range p.groups() {
-		if _, doubted := t.doubted[group]; doubted && !slices.Contains(t.stated, group) {
+		if _, doubted := t.untrustedSince[group]; doubted && !slices.Contains(t.statesSinceBoot, group) {
 			c.s.fail(FailPromise, "process %d, group %d: booted with an untrusted log, but its "+
 				"WAL no longer records that", p.ID, group)
 		}
 	}
 }
 
-// recorded demands that the disk has a state record of the log view that the superblock of a
-// process names (R2), which no file takes along that goes (R17).
-func (c *checker) recorded(p *process, group wire.GroupID) {
+// checkStateRecord requires that the disk has a state record for the log view in the superblock
+// (R2). A release must never remove the last one (R17).
+func (c *checker) checkStateRecord(p *process, group wire.GroupID) {
 	view := c.groups[group].durable[p.ID].LogView
-	if view == 0 || p.dying || !p.has(group) || c.s.options.Calm ||
-		c.s.plan.atlas.excuses(p, group, logViewOp) {
+	if view == 0 || p.crashArmed || !p.has(group) || c.s.options.Calm ||
+		c.s.plan.atlas.mayLack(p, group, logViewOp) {
 		return
 	}
 	if !p.onDisk(func(b *walread.Batch) bool { return b.HasState(group, view, false) }) {
@@ -174,19 +179,19 @@ func (c *checker) recorded(p *process, group wire.GroupID) {
 	}
 }
 
-// recovered compares what a boot has made of its disk with the bytes there, and with what was
-// there before.
-func (c *checker) recovered(p *process) {
+// afterRecovery compares the result of a boot with the bytes on the disk, and with what was there
+// before the crash.
+func (c *checker) afterRecovery(p *process) {
 	all, broken := walread.Log(p.Disk)
-	p.tape.live = all
-	c.written(p)
-	c.booted(p)
-	c.mirrored(p)
-	c.snapshots(p)
-	c.segmentsCut(p)
-	c.withinView(p)
-	c.behindRot(p)
-	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Rot may bare an index that was cut.
+	p.wal.live = all
+	c.checkSuperblock(p)
+	c.checkBootedGroups(p)
+	c.checkSuperblockCopies(p)
+	c.checkSnapshots(p)
+	c.checkSegmentsTruncated(p)
+	c.checkLogWithinView(p)
+	c.checkTailRecovered(p)
+	if len(broken) > 0 && p.storage.Report().Gap == 0 { // Corruption can uncover a truncated batch.
 		b := &broken[0]
 		c.s.fail(FailBoot, "process %d: its log continues with batch %d at offset %d of %s, "+
 			"which does not follow the previous batch", p.ID, b.Sequence, b.At.Offset, b.At.Path)
@@ -195,21 +200,22 @@ func (c *checker) recovered(p *process) {
 		c.s.fail(FailBoot, "process %d: booted with an empty log", p.ID)
 		return
 	}
-	c.kept(p)
-	c.retired(p)
-	c.doubtKept(p, all)
+	c.checkSyncedBatchKept(p)
+	c.checkReleasedStaysGone(p)
+	c.checkStillUntrusted(p, all)
 	newest := all[len(all)-1]
-	p.tape = tape{
-		newest: newest, oldest: all[0].At.Path, doubted: p.tape.doubted, flushed: newest.Checksum,
-		flushedAt: newest.Sequence, bootedAt: newest.Sequence, live: all,
+	p.wal = walRecord{
+		newest: newest, oldest: all[0].At.Path, untrustedSince: p.wal.untrustedSince,
+		syncedChecksum: newest.Checksum,
+		syncedSequence: newest.Sequence, bootSequence: newest.Sequence, live: all,
 		next: walread.Place{Path: newest.At.Path, Offset: newest.At.Offset + newest.At.Bytes},
 	}
-	c.cleared(p, p.storage.Report().Discarded)
+	c.checkTailErased(p, p.storage.Report().Discarded)
 }
 
-// mirrored demands that both files of the superblock are equal, and flushed, before anybody speaks
-// for them (R16).
-func (c *checker) mirrored(p *process) {
+// checkSuperblockCopies requires that a boot leaves both copies of the superblock equal and synced
+// (R16).
+func (c *checker) checkSuperblockCopies(p *process) {
 	var content []byte
 	for i, file := range []string{superblock.FileA, superblock.FileB} {
 		name := path.Join(datadir.Superblock, file)
@@ -224,10 +230,12 @@ func (c *checker) mirrored(p *process) {
 	}
 }
 
-// snapshots demands that the snapshot which the superblock names is still there after a boot, and
-// that a newer one which the boot goes on from is flushed (R17). A crash may interrupt the scrub's
-// rewrite of the named one. The disk then has the same bytes, or the corruption that it had before.
-func (c *checker) snapshots(p *process) {
+// checkSnapshots requires that the snapshot in the superblock still exists after a boot, and that a
+// newer one which the boot adopted is synced (R17).
+//
+// The first need not be synced, because a crash may have interrupted a scrub that was rewriting it.
+// The disk then has the same bytes, or the corruption that it had before.
+func (c *checker) checkSnapshots(p *process) {
 	for _, group := range p.groups() {
 		paired := c.groups[group].durable[p.ID].Checkpoint.Op
 		for _, op := range []wire.Op{paired, p.hostOf(group).Checkpoint().Op} {
@@ -236,7 +244,7 @@ func (c *checker) snapshots(p *process) {
 			rewritten := op == paired &&
 				(c.s.plan.atlas.mayLose(p) || bytes.Equal(stable, p.Disk.Contents(name, false)))
 			if op > 0 && (stable == nil || !p.Disk.Flushed(name) && !rewritten) &&
-				!slices.Contains(p.hurt.removed, name) {
+				!slices.Contains(p.damage.removed, name) {
 				c.s.fail(FailDurableFirst, "process %d: booted, but %s is not on its disk",
 					p.ID, name)
 			}
@@ -244,12 +252,12 @@ func (c *checker) snapshots(p *process) {
 	}
 }
 
-// segmentsCut demands that the files of a replicated partition have nothing after a boot but what
-// its checkpoint covers (R17). Its group may have lost the later ops, and committed others.
-func (c *checker) segmentsCut(p *process) {
+// checkSegmentsTruncated requires that a boot removes all bytes after the checkpoint from a
+// replicated partition (R17). Its group may have lost those ops, and committed others.
+func (c *checker) checkSegmentsTruncated(p *process) {
 	for _, group := range p.groups() {
 		m, ok := p.sessions(group).Machine().(*partitionMachine)
-		if !ok || m.Segments() == nil || group == keeper || !p.s.replicated(group) {
+		if !ok || m.Segments() == nil || group == metadataGroup || !p.s.replicated(group) {
 			continue
 		}
 		there := 0
@@ -263,24 +271,25 @@ func (c *checker) segmentsCut(p *process) {
 	}
 }
 
-// retired demands that the disk has no file after a boot which the log has let go: a power loss
-// would bring it back. Rot may hide from a boot which file it was.
-func (c *checker) retired(p *process) {
-	was := p.tape.oldest
+// checkReleasedStaysGone requires that a boot has made the release of a file durable. Otherwise a
+// power loss would bring the file back. A corrupt WAL is excused, because the boot may not
+// recognize the file.
+func (c *checker) checkReleasedStaysGone(p *process) {
+	was := p.wal.oldest
 	if was == "" || was >= walread.OldestFile(p.Disk) {
 		return
 	}
 	_, legible := walread.ReadBatch(was, p.Disk.Contents(was, true), 0)
-	if legible && !p.hurt.elsewhere {
+	if legible && !p.damage.beyondIndexes {
 		c.s.fail(FailDurableFirst, "process %d: boots without %s, which its disk still has", p.ID, was)
 	}
 }
 
-// kept demands that the newest batch that a process had flushed is still in its log, or that it
-// doubts all groups: rot, or a cut, has taken it (R15).
-func (c *checker) kept(p *process) {
-	if p.tape.flushed == "" ||
-		p.Disk.Holds(datadir.Log, []byte(p.tape.flushed), false, nil) {
+// checkSyncedBatchKept requires that the last synced batch is still in the WAL. If corruption or a
+// truncation has removed it, every group's log must be untrusted (R15).
+func (c *checker) checkSyncedBatchKept(p *process) {
+	if p.wal.syncedChecksum == "" ||
+		p.Disk.Holds(datadir.Log, []byte(p.wal.syncedChecksum), false, nil) {
 		return
 	}
 	for _, group := range p.groups() {
@@ -292,13 +301,13 @@ func (c *checker) kept(p *process) {
 	}
 }
 
-// doubtKept demands that a group which was in doubt at the last boot is in doubt still, unless its
-// log has got a state record since (R15).
-func (c *checker) doubtKept(p *process, all []walread.Batch) {
+// checkStillUntrusted requires that a log which was untrusted at the last boot still is, unless its
+// group has written a state record since (R15).
+func (c *checker) checkStillUntrusted(p *process, all []walread.Batch) {
 	report, doubted := p.storage.Report(), map[wire.GroupID]uint64{}
 	newest := all[len(all)-1].Sequence
 	for _, group := range p.groups() {
-		since, was := p.tape.doubted[group]
+		since, was := p.wal.untrustedSince[group]
 		if !report.InDoubt(group, !c.s.replicated(group)) {
 			// A wiped replica is untrusted whatever its WAL reports (R16).
 			if was && !p.state(group).Wiped && !slices.ContainsFunc(all, func(b walread.Batch) bool {
@@ -309,24 +318,24 @@ func (c *checker) doubtKept(p *process, all []walread.Batch) {
 			}
 			continue
 		}
-		if p.state(group).Untrusted { // not of a group that is fresh
+		if p.state(group).Untrusted { // A new group is trusted whatever the WAL reports.
 			doubted[group] = newest
 		}
-		if was { // the batches behind that one may be gone, and their numbers in use again
+		if was { // Later batches may be gone, and their numbers reused.
 			doubted[group] = min(since, newest)
 		}
 	}
-	p.tape.doubted = doubted
+	p.wal.untrustedSince = doubted
 }
 
-// cleared demands that nothing is left behind the end of the log where the boot has cut it.
-func (c *checker) cleared(p *process, discarded []wal.Discard) {
-	newest := &p.tape.newest
+// checkTailErased requires that only zeros follow the end of a WAL that the boot has truncated.
+func (c *checker) checkTailErased(p *process, discarded []wal.Discard) {
+	newest := &p.wal.newest
 	cut := slices.ContainsFunc(discarded, func(d wal.Discard) bool {
 		return d.File == path.Base(newest.At.Path) && d.Offset >= newest.At.Offset &&
 			d.Reason != wal.Rot && d.Reason != wal.StaleRecycled
 	})
-	rest := p.Disk.Contents(newest.At.Path, false)[p.tape.next.Offset:]
+	rest := p.Disk.Contents(newest.At.Path, false)[p.wal.next.Offset:]
 	if cut && len(bytes.Trim(rest, "\x00")) > 0 {
 		c.s.fail(FailBoot, "process %d: data that recovery truncated is still present after "+
 			"batch %d in %s", p.ID, newest.Sequence, newest.At.Path)

@@ -48,30 +48,30 @@ func TestEachCheckOfALogFails(t *testing.T) {
 		"a batch does not follow the one before": {
 			want: FailBoot,
 			spoil: func(t *testing.T, s *simulation, p *process) {
-				unchain(t, p, p.tape.newest)
-				s.check.recovered(p)
+				unchain(t, p, p.wal.newest)
+				s.check.afterRecovery(p)
 			},
 		},
 		"what was flushed last is gone": {
 			want: FailPromise,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
-				p.tape.flushed = "of no batch here"
-				s.check.recovered(p)
+				p.wal.syncedChecksum = "of no batch here"
+				s.check.afterRecovery(p)
 			},
 		},
 		"a doubt ends with a boot": {
 			want: FailPromise,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
-				p.tape.doubted = map[wire.GroupID]uint64{0: p.tape.newest.Sequence}
-				s.check.recovered(p)
+				p.wal.untrustedSince = map[wire.GroupID]uint64{0: p.wal.newest.Sequence}
+				s.check.afterRecovery(p)
 			},
 		},
 		"what was cut stays": {
 			want: FailBoot,
 			spoil: func(t *testing.T, s *simulation, p *process) {
-				at := p.tape.next
+				at := p.wal.next
 				write(t, p, at.Path, at.Offset+1024, []byte("left over"))
-				s.check.cleared(p, []wal.Discard{
+				s.check.checkTailErased(p, []wal.Discard{
 					{File: path.Base(at.Path), Offset: at.Offset, Bytes: 9, Reason: wal.Orphaned},
 				})
 			},
@@ -81,7 +81,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			spoil: func(t *testing.T, s *simulation, p *process) {
 				at := path.Join(datadir.Superblock, superblock.FileB)
 				require.NoError(t, p.Disk.Rot(at, 40, 1))
-				s.check.recovered(p)
+				s.check.afterRecovery(p)
 			},
 		},
 		"a copy of the superblock is not flushed": {
@@ -89,32 +89,32 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			spoil: func(t *testing.T, s *simulation, p *process) {
 				at := path.Join(datadir.Superblock, superblock.FileA)
 				write(t, p, at, 0, p.Disk.Contents(at, false)[:1])
-				s.check.recovered(p)
+				s.check.afterRecovery(p)
 			},
 		},
 		"the log goes on, and is not flushed": {
 			want: FailPromise,
 			spoil: func(t *testing.T, s *simulation, p *process) {
-				write(t, p, p.tape.next.Path, p.tape.next.Offset+1024, []byte("more"))
-				f, err := p.Disk.Create(walread.FileName(p.tape.newest.Sequence + 1))
+				write(t, p, p.wal.next.Path, p.wal.next.Offset+1024, []byte("more"))
+				f, err := p.Disk.Create(walread.FileName(p.wal.newest.Sequence + 1))
 				require.NoError(t, err)
 				require.NoError(t, f.Allocate(1024))
-				s.check.follow(p)
+				s.check.readNewBatches(p)
 			},
 		},
 		"the log goes beyond its view": {
 			want: FailAgreement,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
-				s.check.groups[0].heads = heads{}
+				s.check.groups[0].heads = viewHeads{}
 				backup := (int(p.state(0).LogView) + 1) % len(s.processes)
-				s.check.withinView(s.processes[backup])
+				s.check.checkLogWithinView(s.processes[backup])
 			},
 		},
 		"a vote has an op of an older view": {
 			want: FailAgreement,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
-				s.check.groups[0].heads.started(&wire.StartView{View: 7, Base: wire.PrepareID{Op: 3}})
-				s.check.voted(p, 0, &wire.DoViewChange{
+				s.check.groups[0].heads.noteStartView(&wire.StartView{View: 7, Base: wire.PrepareID{Op: 3}})
+				s.check.checkVote(p, 0, &wire.DoViewChange{
 					View: 8, LogView: 7, Headers: []wire.PrepareHeader{{Op: 4, View: 6}},
 				})
 			},
@@ -123,7 +123,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			want: FailDurableFirst,
 			spoil: func(_ *testing.T, s *simulation, p *process) {
 				s.check.groups[0].durable[p.ID].LogView = 1 << 20
-				s.check.recorded(p, 0)
+				s.check.checkStateRecord(p, 0)
 			},
 		},
 	} {
@@ -131,7 +131,7 @@ func TestEachCheckOfALogFails(t *testing.T) {
 			t.Parallel()
 			s, p := warmedUp(t)
 			s.plan.atlas.victims[p.ID] = false
-			s.check.recovered(p)
+			s.check.afterRecovery(p)
 			require.Nil(t, s.result.Failure)
 			tc.spoil(t, s, p)
 			require.NotNil(t, s.result.Failure)
@@ -153,10 +153,10 @@ func TestASnapshotMayBeRewrittenWithTheSameBytes(t *testing.T) {
 	require.True(t, ok)
 	write(t, p, name, 0, p.Disk.Contents(name, false)[:1])
 	require.False(t, p.Disk.Flushed(name))
-	s.check.snapshots(p)
+	s.check.checkSnapshots(p)
 	require.Nil(t, s.result.Failure)
 	write(t, p, name, 0, []byte("other"))
-	s.check.snapshots(p)
+	s.check.checkSnapshots(p)
 	require.NotNil(t, s.result.Failure)
 }
 

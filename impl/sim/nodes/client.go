@@ -15,70 +15,91 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// client has one request of one group outstanding. It sends the same again, to another process
-// each time, until there is an answer (R18). When it hears that its session is over the outcome
-// is unknown: the request stays open in the history, and the client registers anew.
+// client is a simulated client of one group, with at most one request in flight. It resends the
+// request to one process after another until it gets an answer (R18). If its session has ended, the
+// outcome is unknown: the operation stays open in the history, and the client registers again.
 type client struct {
-	s     *simulation
-	place int
+	// s is the run.
+	s *simulation
+	// index is the client's position in simulation.clients.
+	index int
+	// group is the group that it uses.
 	group wire.GroupID
-	key   string // of the group
-	// target is the process that it believes to be the primary.
+	// key names that group in the history.
+	key string
+	// target is the process that it sends to.
 	target int
-	// registration is the number of its Registers, session what the last one gave.
+	// registration is the number of its last Register.
 	registration wire.RequestNumber
-	session      wire.SessionNumber
-	// born is the op that its row of the client table was created at.
-	born        wire.SessionNumber
-	number      wire.RequestNumber // of the last request
-	busy        bool
+	// session is its current session, or 0 if it has none.
+	session wire.SessionNumber
+	// born is the op that created its row in the client table. Replies from before that op belong to
+	// an evicted row.
+	born wire.SessionNumber
+	// number is the number of its last write.
+	number wire.RequestNumber
+	// busy is set while a request is in flight.
+	busy bool
+	// registering is set if that request is a Register.
 	registering bool
-	// reading says that what is outstanding is a read, the last of so many; it must show the op
-	// floor.
+	// reading is set if that request is a linearizable read.
 	reading bool
-	reads   wire.RequestNumber
-	floor   wire.Op
+	// reads is the number of its last read.
+	reads wire.RequestNumber
+	// readFloor is the highest op that was acknowledged when that read began. The reply must show it.
+	readFloor wire.Op
+	// request is the request in flight, or the last one.
 	request wire.Request
-	payload testbed.Payload // of the request
-	// operation is the outstanding request as the history has it; lives tells the clients of
-	// the history apart, as an open request is followed by others.
+	// payload is that request as the network carries it.
+	payload testbed.Payload
+	// operation is that request as the history records it.
 	operation lin.Operation
-	lives     int
-	model     lin.Model
-	sendAt    int // tick at which to send or begin
-	// seen are the values that it knows of a register's keys, known the highest offset that it
-	// was given by a partition, -1 before; in the catalogue the id of the stream that it created
-	// last, and knownName its name.
-	seen      []uint64
-	known     int64
+	// incarnation counts the operations that the client has left open. The history sees a new client
+	// after each, because a client cannot begin an operation while another is open.
+	incarnation int
+	// model is the history that the operation belongs to.
+	model lin.Model
+	// sendAt is the tick at which the client next begins or resends a request.
+	sendAt int
+	// seen has the last value that it saw for each key of a register group.
+	seen []uint64
+	// knownNumber is the highest offset that a partition has given it, or in the metadata the id of
+	// the last stream that it created. It is -1 before that.
+	knownNumber int64
+	// knownName is the name of that stream.
 	knownName string
-	// chore is the outstanding request if it is one, the last of so many.
-	chore  *chore
+	// chore is the request in flight if that is a chore, and otherwise nil.
+	chore *chore
+	// chores counts the chores that it has begun, and selects the next.
 	chores int
-	// refused counts how often the outstanding request was not accepted; view is the newest that a
-	// refusal has named.
-	refused int
-	view    wire.View
-	// answered counts requests that were begun and answered in the healed phase.
-	answered    int
+	// refusals counts how often the request in flight was not accepted. It sets the backoff.
+	refusals int
+	// view is the newest view that a refusal has reported.
+	view wire.View
+	// answered counts the requests that were both begun and answered after the faults healed. Each
+	// round of the lasting phase resets it.
+	answered int
+	// begunHealed is set if the request in flight was begun after the faults healed.
 	begunHealed bool
-	// connected is nil if it has no connection, and hands its requests to a group.
+	// connected is the state of a client that uses the client protocol. It is nil for a client that
+	// submits directly to a group.
 	connected *connected
 	// actor, if not nil, chooses the requests and keeps their history.
-	actor  *crossplane.Actor
+	actor *crossplane.Actor
+	// member is an actor's state in the shared consumer group.
 	member member
 }
 
 func newClient(s *simulation, place int) *client {
 	group := wire.GroupID(place % len(s.plan.shape.policies))
 	c := &client{
-		s: s, place: place, group: group, key: groupKey(group),
-		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), known: -1,
-		sendAt: s.chances.clients.Between(1, s.plan.shape.thinkTicks),
+		s: s, index: place, group: group, key: groupKey(group),
+		target: place % s.plan.shape.replicas, seen: make([]uint64, s.plan.shape.keys), knownNumber: -1,
+		sendAt: s.random.clients.Between(1, s.plan.shape.thinkTicks),
 	}
-	// The first has none: a ruin drives it.
-	if place > 0 && place <= s.plan.front.connections && s.workloadOf(group) != (register{}) {
-		c.connected = c.newConnected(token)
+	// The first client never has a connection, because loseQuorum controls it directly.
+	if place > 0 && place <= s.plan.clients.connections && s.workloadOf(group) != (register{}) {
+		c.connected = c.newConnected(rootToken)
 	}
 	return c
 }
@@ -86,19 +107,19 @@ func newClient(s *simulation, place int) *client {
 // unnumbered reports whether the client behaves as Apache Iggy's do: its Registers have no number,
 // and its request numbers have gaps. Such clients share the client tables with the others.
 func (c *client) unnumbered() bool {
-	return !c.s.options.Calm && (c.place%3 == 2) != (c.actor != nil)
+	return !c.s.options.Calm && (c.index%3 == 2) != (c.actor != nil)
 }
 
-// clientOf returns the place of the client that an id belongs to.
+// clientOf returns the index of the client that an id belongs to.
 func clientOf(id wire.ClientID) int { return int(id.Lo) - 1 }
 
-// tick begins or sends, when its time has come.
+// tick begins the next request, or resends the one in flight. It is called from the tick sendAt on.
 func (c *client) tick() {
-	if c.s.gone(c.group) || c.s.idles(c.group) {
+	if c.s.gone(c.group) || c.s.isIdle(c.group) {
 		return
 	}
 	if !c.busy {
-		if c.s.healed && (c.answered >= healedRequests || c.waits()) {
+		if c.s.healed && (c.answered >= healedRequests || c.waitsForTurn()) {
 			return
 		}
 		switch {
@@ -107,7 +128,7 @@ func (c *client) tick() {
 			return
 		case c.session == 0:
 			c.register()
-		case !c.s.options.Calm && !c.s.healed && c.s.chances.clients.Chance(1, logoutOdds):
+		case !c.s.options.Calm && !c.s.healed && c.s.random.clients.Chance(1, logoutOdds):
 			c.logout()
 			return
 		case c.wantsRead():
@@ -117,7 +138,7 @@ func (c *client) tick() {
 		}
 		c.payload = payloadOf(c.request.Client, new(c.request))
 	} else if c.connected != nil {
-		c.persist()
+		c.retry()
 		return
 	} else {
 		c.s.result.Resent++
@@ -126,24 +147,27 @@ func (c *client) tick() {
 	c.send()
 }
 
-// wantsRead says that the next thing is a read. After the faults the first of each client goes
-// through the log, which owes more than reads.
+// wantsRead decides whether the next request is a read. After the faults have healed, each client's
+// first request is a write, because only a write shows that the log makes progress.
 func (c *client) wantsRead() bool {
-	read := c.s.chances.clients.Chance(c.s.plan.shape.reads, 10)
+	read := c.s.random.clients.Chance(c.s.plan.shape.reads, 10)
 	return read && !(c.s.healed && c.answered == 0)
 }
 
-// waits says that others of the group come first. After the faults they take turns if they are
-// more than the table has rows: they would go on ending one another's sessions. As the least
-// recently used row is what is evicted, half the table may be in use at once, so that a
-// crowd is done within the time that a run has.
-func (c *client) waits() bool {
+// waitsForTurn reports whether other clients of the group must finish first, after the faults have
+// healed.
+//
+// Clients that outnumber the rows of the client table would keep evicting each other. They
+// therefore take turns, half a table at a time. For example, with 16 rows, only the first 8
+// unfinished clients send. The table evicts its least recently used row, so it never evicts one of
+// those.
+func (c *client) waitsForTurn() bool {
 	groups, capacity := len(c.s.plan.shape.policies), c.s.plan.shape.capacity
 	if (len(c.s.clients)+groups-1)/groups <= capacity {
 		return false
 	}
 	turns := max(1, capacity/2)
-	for _, other := range c.s.clients[:c.place] {
+	for _, other := range c.s.clients[:c.index] {
 		if other.group == c.group && (other.busy || other.answered < healedRequests) {
 			if turns--; turns == 0 {
 				return true
@@ -153,20 +177,22 @@ func (c *client) waits() bool {
 	return false
 }
 
+// send sends the request to the target, and sets the time for a resend.
 func (c *client) send() {
-	c.sendAt = c.s.schedule.Now + c.s.plan.shape.patience
-	c.s.request(c.place, c.target, c.payload)
+	c.sendAt = c.s.schedule.Now + c.s.plan.shape.resendTicks
+	c.s.request(c.index, c.target, c.payload)
 }
 
+// envelope returns a request with only the fields that identify the client.
 func (c *client) envelope() wire.Request {
 	return wire.Request{
-		Cluster: ClusterID, Group: c.group, Client: wire.ClientID{Lo: uint64(c.place) + 1},
-		UserID: user,
+		Cluster: ClusterID, Group: c.group, Client: wire.ClientID{Lo: uint64(c.index) + 1},
+		UserID: rootUser,
 	}
 }
 
-// user is who all clients are.
-const user = metadata.RootID
+// rootUser is the user of all clients except guests.
+const rootUser = metadata.RootID
 
 // register asks for a session.
 func (c *client) register() {
@@ -179,29 +205,31 @@ func (c *client) register() {
 	}
 }
 
-// logoutOdds is of how many things that a client does one is a Logout.
+// logoutOdds makes one request in so many a Logout. Sessions thus live long enough to be used.
 const logoutOdds = 100
 
-// logout ends the session. There is no answer: it may execute when the client has another (R18).
+// logout ends the session without waiting for the reply. The Logout may then be executed after the
+// client's next Register, and must not end that session (R18).
 func (c *client) logout() {
 	m := c.envelope()
 	m.Operation, m.Session, m.Number = wire.OperationLogout, c.session, c.number+1
-	c.s.request(c.place, c.target, payloadOf(m.Client, &m))
+	c.s.request(c.index, c.target, payloadOf(m.Client, &m))
 	c.session = 0
-	c.rest()
+	c.endRequest()
 }
 
-// backOff sends again after a refusal: soon to the primary of a newer view that it names, else to
-// the next process, and later each time, up to the patience that a client has with silence.
+// backOff schedules the resend after a refusal. If the refusal reports a newer view, the client
+// soon tries that view's primary. Otherwise it tries the next process, with exponential backoff:
+// after up to 4, 8, 16 ticks and so on, but never later than shape.resendTicks.
 func (c *client) backOff(m *wire.Reply) {
 	const doublingsMax = 6
 	if n := len(c.s.computers); m.View > c.view {
-		c.view, c.refused = m.View, 0
-		c.target = (c.s.primaryOf(m.View) + n - 1) % n // tick takes the next
+		c.view, c.refusals = m.View, 0
+		c.target = (c.s.primaryOf(m.View) + n - 1) % n // The resend goes to the process after target.
 	}
-	longest := min(4<<min(c.refused, doublingsMax), c.s.plan.shape.patience)
-	c.refused++
-	c.sendAt = c.s.schedule.Now + c.s.chances.clients.Between(1, longest)
+	longest := min(4<<min(c.refusals, doublingsMax), c.s.plan.shape.resendTicks)
+	c.refusals++
+	c.sendAt = c.s.schedule.Now + c.s.random.clients.Between(1, longest)
 }
 
 // begin chooses the next operation.
@@ -215,15 +243,15 @@ func (c *client) begin() {
 	c.request = c.envelope()
 	c.request.Session, c.request.Number = c.session, c.number
 	c.s.workloadOf(c.group).begin(c)
-	sum := xxh3.Hash128Seed(c.request.Body, uint64(c.request.Operation)) // Nobody else computes it.
+	sum := xxh3.Hash128Seed(c.request.Body, uint64(c.request.Operation)) // No process verifies it.
 	c.request.RequestChecksum = wire.Checksum{Lo: sum.Lo, Hi: sum.Hi}
 }
 
 // beginOperation begins an operation of the history.
 func (c *client) beginOperation() {
-	call := c.s.history.moment()
+	call := c.s.history.nextStep()
 	c.operation = lin.Operation{
-		Client: c.lives*clientsMax + c.place, ID: uint64(call), Call: call,
+		Client: c.incarnation*clientsMax + c.index, ID: uint64(call), Call: call,
 		Key: c.key,
 	}
 }
@@ -231,17 +259,17 @@ func (c *client) beginOperation() {
 // groupKey names a group in histories.
 func groupKey(group wire.GroupID) string { return "group-" + strconv.Itoa(int(group)) }
 
-// rest ends the outstanding request.
-func (c *client) rest() {
+// endRequest forgets the request in flight, and schedules the next after a pause.
+func (c *client) endRequest() {
 	c.busy, c.registering, c.reading = false, false, false
-	c.chore, c.refused = nil, 0
-	c.sendAt = c.s.schedule.Now + c.s.chances.clients.Between(1, c.s.plan.shape.thinkTicks)
+	c.chore, c.refusals = nil, 0
+	c.sendAt = c.s.schedule.Now + c.s.random.clients.Between(1, c.s.plan.shape.thinkTicks)
 }
 
-// onReply takes an answer to the outstanding request; others are of the past.
+// onReply handles a reply. It ignores those that do not match the request in flight.
 func (c *client) onReply(m *wire.Reply) {
 	if !c.registering && !c.reading && m.Status == 0 && wire.SessionNumber(m.Op) < c.born {
-		return // to a request of that number in an earlier life of the client (R18)
+		return // It answers the same number in an evicted row of this client (R18).
 	}
 	if !c.busy || m.Number != c.request.Number || m.Operation != c.request.Operation ||
 		m.Client != c.request.Client || m.Group != c.group ||
@@ -251,7 +279,7 @@ func (c *client) onReply(m *wire.Reply) {
 	if m.Status == uint32(protocol.StatusNotCommitted) && c.s.gone(c.group) {
 		return
 	}
-	if m.Status == 0 && c.place >= c.s.plan.front.stubborn {
+	if m.Status == 0 && c.index >= c.s.plan.clients.sticky {
 		c.target = int(m.Replica)
 	}
 	if c.reading {
@@ -265,24 +293,25 @@ func (c *client) onReply(m *wire.Reply) {
 		} else {
 			c.finish(m)
 		}
-	case replica.StatusNotAccepted, replica.StatusDiskFull: // elsewhere, or later
+	case replica.StatusNotAccepted, replica.StatusDiskFull: // The request entered no log.
 		c.backOff(m)
 	case replica.StatusInvalidSession, replica.StatusApplied, replica.StatusRefused:
 		if m.Status != replica.StatusInvalidSession {
 			c.s.fail(FailReply, "client %d: request %d of session %d has status %d, although no "+
-				"other request has its number", c.place, c.number, c.session, m.Status)
+				"other request has its number", c.index, c.number, c.session, m.Status)
 		}
-		c.unknown()
+		c.abandonRequest()
 	default:
-		c.s.fail(FailReply, "client %d: status %d", c.place, m.Status)
+		c.s.fail(FailReply, "client %d: status %d", c.index, m.Status)
 	}
 }
 
-// registered begins a session. The client table may have kept the row, with what executed.
+// registered begins a session. If the client table has kept the client's row, the request numbers
+// continue from the last executed one.
 func (c *client) registered(m *wire.Reply) {
 	session, born, watermark, ok := replica.ParseSessionBody(m.Body)
 	if !ok || session < c.session {
-		c.s.fail(FailReply, "client %d: session %d after %d", c.place, session, c.session)
+		c.s.fail(FailReply, "client %d: session %d after %d", c.index, session, c.session)
 		return
 	}
 	c.session, c.born = session, born
@@ -294,20 +323,21 @@ func (c *client) registered(m *wire.Reply) {
 		c.number = watermark
 	}
 	c.s.result.Sessions++
-	c.rest()
+	c.endRequest()
 }
 
-// unknown leaves the request open: its session is over, and with it what is known of it.
-func (c *client) unknown() {
+// abandonRequest leaves the operation open in the history. The session has ended, so the client can
+// never learn the outcome.
+func (c *client) abandonRequest() {
 	c.s.result.Unknown++
 	c.operation.Open = true
 	c.s.history.add(c.model, c.operation)
-	c.lives++
+	c.incarnation++
 	c.session = 0
-	c.rest()
+	c.endRequest()
 }
 
-// finish takes the result of the outstanding request.
+// finish decodes the result of a write, and records it.
 func (c *client) finish(m *wire.Reply) {
 	var wrong string
 	if c.chore != nil {
@@ -316,19 +346,19 @@ func (c *client) finish(m *wire.Reply) {
 		wrong = c.s.workloadOf(c.group).end(c, m.Body)
 	}
 	if wrong != "" {
-		c.s.fail(FailReply, "client %d, group %d: %s", c.place, c.group, wrong)
+		c.s.fail(FailReply, "client %d, group %d: %s", c.index, c.group, wrong)
 		return
 	}
-	c.answer()
+	c.recordAnswer()
 }
 
-// answer puts what was outstanding into the history, with its answer.
-func (c *client) answer() {
-	c.operation.Return = c.s.history.moment()
+// recordAnswer adds the finished operation to the history.
+func (c *client) recordAnswer() {
+	c.operation.Return = c.s.history.nextStep()
 	c.s.history.add(c.model, c.operation)
 	c.s.result.Operations++
 	if c.begunHealed {
 		c.answered++
 	}
-	c.rest()
+	c.endRequest()
 }

@@ -8,22 +8,24 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// connected is what a client has that speaks the client protocol: the session of the client
-// library, on a connection to the session of a broker. It logs in, and names its topic; the broker
-// finds the group and sends again on its behalf.
+// connected is the state of a client that speaks the client protocol. It runs the real client
+// library's session against a real broker session. It logs in and names its topic, and the broker
+// routes and retries for it.
 type connected struct {
+	// session is the client library's state machine.
 	session *library.Session
-	// connection is nil if it has none.
+	// connection is the current connection, or nil.
 	connection *connection
-	// paused says that the session wants to be asked again; else a frame is under way.
+	// paused is set if the session waits for a retry. Otherwise it waits for a frame.
 	paused bool
-	// served counts the connections that a process still serves.
+	// served counts this client's connections that a process still serves, including abandoned ones.
 	served int
 	// selection chooses its nodes in the lasting phase.
 	selection *selection
 }
 
-// connectedTicks is how long such a client waits for a frame: longer than a process lets it.
+// connectedTicks is how long such a client waits for a frame. It exceeds the broker's deadline, so
+// that the broker's own timeout normally comes first.
 const connectedTicks = deadlineTicks + 40
 
 func (c *client) newConnected(token string) *connected {
@@ -32,37 +34,37 @@ func (c *client) newConnected(token string) *connected {
 		Token:   token,
 	})
 	return &connected{selection: newSelection(c), session: library.NewSession(library.SessionConfig{
-		Client: wire.ClientID{Hi: 2, Lo: uint64(c.place) + 1}, Login: login, Unnumbered: c.unnumbered(),
+		Client: wire.ClientID{Hi: 2, Lo: uint64(c.index) + 1}, Login: login, Unnumbered: c.unnumbered(),
 	})}
 }
 
-// submit begins the next thing.
+// submit begins the next request.
 func (c *client) submit() {
 	var r library.Request
 	switch {
 	case c.actor != nil:
-		r = c.act()
+		r = c.nextAction()
 	case c.wantsRead():
 		c.beginRead()
 		r.Code = protocol.Code(c.request.Code).Linearizable()
-		r.Body = c.addressed(r.Code)
+		r.Body = c.bodyWithTopic(r.Code)
 	default:
 		c.begin()
 		r.Code = protocol.CodeOf(c.request.Operation)
-		r.Body = c.addressed(r.Code)
+		r.Body = c.bodyWithTopic(r.Code)
 	}
-	c.connected.selection.movable = c.reading || c.group == keeper && c.actor == nil
-	c.follow(c.connected.session.Submit(r), nil)
+	c.connected.selection.movable = c.reading || c.group == metadataGroup && c.actor == nil
+	c.apply(c.connected.session.Submit(r), nil)
 	if c.busy && c.connected.connection == nil {
 		c.connect()
 	}
 }
 
-// addressed is the body of the outstanding request with the client's topic in it.
-func (c *client) addressed(code protocol.Code) []byte {
+// bodyWithTopic returns the body of the request in flight, addressed to the client's topic by name.
+func (c *client) bodyWithTopic(code protocol.Code) []byte {
 	var body protocol.Body
 	var stream, topic *protocol.Identifier
-	switch code.Query() { //nolint:exhaustive // The others are the catalogue's.
+	switch code.Query() { //nolint:exhaustive // The others go to the metadata.
 	case protocol.CodeSend:
 		m := &protocol.Send{}
 		body, stream, topic = m, &m.Stream, &m.Topic
@@ -82,27 +84,28 @@ func (c *client) addressed(code protocol.Code) []byte {
 		return c.request.Body
 	}
 	if err := protocol.Decode(c.request.Body, body); err != nil {
-		panic(fmt.Sprintf("nodes: a body of client %d: %v", c.place, err))
+		panic(fmt.Sprintf("nodes: a body of client %d: %v", c.index, err))
 	}
 	*stream, *topic = groupsStream, protocol.Named(c.key)
 	return protocol.MustAppend(nil, body)
 }
 
-// persist goes on with a request that has no outcome yet: after a pause mostly at the same process.
-func (c *client) persist() {
+// retry continues a request that has no outcome yet. After a pause it stays on its connection three
+// times in four. After a timeout it always reconnects.
+func (c *client) retry() {
 	k := c.connected
 	c.s.result.Resent++
 	switch {
 	case k.connection == nil:
 		c.connect()
-	case k.paused && c.s.chances.clients.Chance(3, 4):
-		c.follow(k.session.Retry(), nil)
+	case k.paused && c.s.random.clients.Chance(3, 4):
+		c.apply(k.session.Retry(), nil)
 	default:
 		c.disconnect()
 	}
 }
 
-// connect tries the next process.
+// connect tries to connect to the next process.
 func (c *client) connect() {
 	s, k := c.s, c.connected
 	target, decided := s.nextTarget(c.target), true
@@ -113,45 +116,45 @@ func (c *client) connect() {
 		return
 	}
 	c.target = target
-	c.sendAt = s.schedule.Now + s.chances.clients.Between(1, 10)
+	c.sendAt = s.schedule.Now + s.random.clients.Between(1, 10)
 	if p := s.computers[c.target]; p.Up && !s.network.ClientsCut[p.ID] {
 		k.connection = p.accept(c)
-		c.follow(k.session.Connected(), nil)
+		c.apply(k.session.Connected(), nil)
 	}
 }
 
 func (c *client) disconnect() {
 	k := c.connected
-	k.connection.leave()
+	k.connection.close()
 	k.connection, c.sendAt = nil, c.s.schedule.Now+1
-	c.follow(k.session.Disconnected(), nil)
+	c.apply(k.session.Disconnected(), nil)
 }
 
-// onFrame takes what the process has sent; last says that it has closed the connection then.
+// onFrame handles a frame from the broker. last is set if the broker then closes the connection.
 func (c *client) onFrame(frame []byte, last bool) {
 	from, err := wire.DecodeFromNode(frame)
 	if err != nil {
-		c.s.fail(FailReply, "client %d: %v", c.place, err)
+		c.s.fail(FailReply, "client %d: %v", c.index, err)
 		return
 	}
 	if from.Eviction != nil {
 		c.s.result.Brokers[brokerEvicted]++
 	} else if protocol.Status(from.Reply.Status) == protocol.StatusNotCommitted {
 		c.s.result.Brokers[brokerNotCommitted]++
-		c.connected.connection.open++
+		c.connected.connection.unknownOutcomes++
 	}
-	c.follow(c.connected.session.Receive(frame), from.Reply)
+	c.apply(c.connected.session.Receive(frame), from.Reply)
 	if last && c.connected.connection != nil {
 		c.disconnect()
 	}
 }
 
-// follow does what the session says, after a reply if there was one.
-func (c *client) follow(out library.Output, reply *wire.Reply) {
+// apply carries out an output of the library's session. reply is the reply that caused it, or nil.
+func (c *client) apply(out library.Output, reply *wire.Reply) {
 	s, k := c.s, c.connected
 	k.selection.unwatch()
 	if out.LoginFailed != nil {
-		s.fail(FailReply, "client %d: %v", c.place, out.LoginFailed)
+		s.fail(FailReply, "client %d: %v", c.index, out.LoginFailed)
 		return
 	}
 	if out.LoggedIn != nil {
@@ -166,32 +169,32 @@ func (c *client) follow(out library.Output, reply *wire.Reply) {
 		c.disconnect()
 	case out.Send != nil:
 		k.paused, c.sendAt = false, s.schedule.Now+connectedTicks
-		k.connection.carry(toProcess, out.Send)
+		k.connection.send(toProcess, out.Send)
 		if s.lasting != nil {
 			k.selection.watch()
 		}
 	case out.Pause != 0:
-		k.paused, c.sendAt = true, s.schedule.Now+s.chances.clients.Between(1, 30)
+		k.paused, c.sendAt = true, s.schedule.Now+s.random.clients.Between(1, 30)
 	}
 }
 
-// conclude puts an outcome into the history. What has failed is in none: if it had an effect,
-// others see what nobody has done.
+// conclude records the outcome of a request. A failed request is left out of the history, so the
+// check fails if it had an effect after all.
 func (c *client) conclude(o *library.Outcome, reply *wire.Reply) {
 	switch {
 	case c.actor != nil:
-		c.acted(o)
+		c.finishAction(o)
 	case o.Verdict == library.Unknown:
 		c.s.result.Brokers[brokerUnknown]++
-		c.unknown()
+		c.abandonRequest()
 	case o.Verdict == library.Failed && !o.Rejected:
 		if !c.s.gone(c.group) {
-			c.s.fail(FailReply, "client %d, group %d: %v", c.place, c.group, o.Err())
+			c.s.fail(FailReply, "client %d, group %d: %v", c.index, c.group, o.Err())
 		}
-		c.rest()
+		c.endRequest()
 	case c.reading:
 		c.s.result.Brokers[brokerRouted]++
-		c.told(reply.Body)
+		c.finishRead(reply.Body)
 	default:
 		c.s.result.Brokers[brokerRouted]++
 		c.finish(reply)

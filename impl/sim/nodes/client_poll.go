@@ -9,9 +9,9 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// ask reads messages from some offset on, or what offset a consumer has stored.
-func (partitionLog) ask(c *client) uint32 {
-	chance, o := c.s.chances.clients, &c.operation
+// beginRead polls from a random offset, or asks for a consumer's stored offset.
+func (partitionLog) beginRead(c *client) uint32 {
+	chance, o := c.s.random.clients, &c.operation
 	if chance.IntN(3) == 0 {
 		o.Key += "." + consumerOf(chance.IntN(c.s.plan.shape.keys))
 		o.Kind, c.model = lin.GetOffset, lin.Offsets
@@ -19,21 +19,21 @@ func (partitionLog) ask(c *client) uint32 {
 		c.request.Body = protocol.MustAppend(nil, &ask)
 		return uint32(protocol.CodeGetOffset)
 	}
-	from := chance.IntN(int(c.known) + 2)
+	from := chance.IntN(int(c.knownNumber) + 2)
 	o.Kind, c.model = lin.Poll, lin.Partition
 	o.Input = lin.Input{Number: lin.Int(int64(from)), Max: lin.Int(pollMax)}
 	c.request.Body = pollBody(uint64(from), pollMax)
 	return uint32(protocol.CodePoll)
 }
 
-func (partitionLog) told(c *client, answer []byte) (wrong string) {
+func (partitionLog) endRead(c *client, answer []byte) (wrong string) {
 	o := &c.operation
 	if o.Kind == lin.Poll {
-		_, o.Output.Values, wrong = polled(answer)
+		_, o.Output.Values, wrong = decodePoll(answer)
 		return wrong
 	}
 	if len(answer) == 0 {
-		return "" // none is stored
+		return "" // No offset is stored.
 	}
 	var reply protocol.OffsetReply
 	if err := protocol.Decode(answer, &reply); err != nil {
@@ -43,7 +43,7 @@ func (partitionLog) told(c *client, answer []byte) (wrong string) {
 	return ""
 }
 
-// pollBody asks for messages from an offset on.
+// pollBody returns the body of a poll for at most so many messages from an offset.
 func pollBody(from uint64, most int) []byte {
 	ask := consumer("reader")
 	return protocol.MustAppend(nil, &protocol.Poll{
@@ -52,8 +52,9 @@ func pollBody(from uint64, most int) []byte {
 	})
 }
 
-// polled returns the messages that answer a poll and the offset of the first, or what is wrong.
-func polled(answer []byte) (first uint64, messages []string, wrong string) {
+// decodePoll returns the messages in a poll's reply and the offset of the first. wrong describes a
+// reply that is malformed or has a gap in its offsets.
+func decodePoll(answer []byte) (first uint64, messages []string, wrong string) {
 	var reply protocol.PollReply
 	if err := protocol.Decode(answer, &reply); err != nil {
 		return 0, nil, fmt.Sprintf("cannot decode a poll reply: %v", err)
@@ -79,35 +80,36 @@ func polled(answer []byte) (first uint64, messages []string, wrong string) {
 	return first, messages, ""
 }
 
-// pollMax is how many messages a poll asks for, pollFrom bounds where one of a single replica
-// begins.
 const (
-	pollMax  = 5
-	pollFrom = 32
+	// pollMax is how many messages a poll asks for. Few suffice, and keep the histories small.
+	pollMax = 5
+	// pollOffsetMax bounds the offset at which a local poll begins, so that the bodies can be cached.
+	pollOffsetMax = 32
 )
 
-// pollAgainOdds is of how many occasions one is taken to poll a replica that has executed nothing
-// since its last poll.
+// pollAgainOdds saves time: a replica that has executed nothing since its last poll is polled only
+// one time in so many.
 const pollAgainOdds = 8
 
-// pollSomewhere reads from one replica of a partition what it has executed, which may be old: it
-// is some beginning of the log, and never one shorter than what this boot has shown before.
+// pollSomewhere polls a random replica of a partition directly. The result may be stale. But it
+// must come from a prefix of the log that is no shorter than what this boot has shown before.
 func (s *simulation) pollSomewhere() {
-	chance := s.chances.clients
+	chance := s.random.clients
 	p, group := s.processes[chance.IntN(len(s.processes))], chance.IntN(len(s.plan.shape.workloads))
-	from := chance.IntN(pollFrom)
+	from := chance.IntN(pollOffsetMax)
 	if !p.has(wire.GroupID(group)) || s.workloadOf(wire.GroupID(group)) != (partitionLog{}) {
 		return
 	}
-	if w := s.check.groups[group]; w.polled[p.ID] != w.done[p.ID] || chance.Chance(1, pollAgainOdds) {
-		w.polled[p.ID] = w.done[p.ID]
+	w := s.check.groups[group]
+	if w.polledAt[p.ID] != w.executedThrough[p.ID] || chance.Chance(1, pollAgainOdds) {
+		w.polledAt[p.ID] = w.executedThrough[p.ID]
 		s.poll(p, wire.GroupID(group), uint64(from), pollMax, p.reader(), lin.LevelSerializable)
 	}
 }
 
-// pollBody is [pollBody], kept for the polls that come each tick.
+// pollBody is the function [pollBody] with a cache, because pollSomewhere runs at each tick.
 func (s *simulation) pollBody(from uint64, most int) []byte {
-	if from >= pollFrom || most != pollMax {
+	if from >= pollOffsetMax || most != pollMax {
 		return pollBody(from, most)
 	}
 	if s.pollBodies[from] == nil {
@@ -116,34 +118,35 @@ func (s *simulation) pollBody(from uint64, most int) []byte {
 	return s.pollBodies[from]
 }
 
-// readersEach bounds the boots of a process, each of which is a reader of its own.
-const readersEach = 1 << 20
+// readerIDsPerProcess exceeds the number of a process's boots, each of which is a separate reader
+// in the history.
+const readerIDsPerProcess = 1 << 20
 
-// reader is the client of the history that polls this boot.
-func (p *process) reader() int { return (p.ID+1)*readersEach + p.Boot }
+// reader returns the client number under which the history records the local polls of this boot.
+func (p *process) reader() int { return (p.ID+1)*readerIDsPerProcess + p.Boot }
 
-// poll asks a replica for messages and puts what it says into the history. It returns how many
-// there were.
+// poll polls a replica directly, adds the result to the history, and returns the number of
+// messages.
 func (s *simulation) poll(
 	p *process, group wire.GroupID, from uint64, most, reader int, level lin.Level,
 ) int {
 	answer, err := p.hostOf(group).Query(uint32(protocol.CodePoll), s.pollBody(from, most))
 	if err != nil {
-		if !p.hurt.segments {
+		if !p.damage.segments {
 			s.fail(FailReply, "process %d, group %d: %v", p.ID, group, err)
 		}
 		return 0
 	}
-	call := s.history.moment()
+	call := s.history.nextStep()
 	o := lin.Operation{
-		Client: reader, ID: uint64(call), Call: call, Return: s.history.moment(), Kind: lin.Poll,
+		Client: reader, ID: uint64(call), Call: call, Return: s.history.nextStep(), Kind: lin.Poll,
 		Key: groupKey(group),
 		Input: lin.Input{
 			Number: lin.Int(int64(from)), Max: lin.Int(int64(most)), Level: level,
 		},
 	}
 	var wrong string
-	_, o.Output.Values, wrong = polled(answer)
+	_, o.Output.Values, wrong = decodePoll(answer)
 	if wrong != "" {
 		s.fail(FailReply, "process %d, group %d: %s", p.ID, group, wrong)
 		return 0

@@ -5,57 +5,57 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Clients read at level linearizable, at any process: the primary answers when a round has
-// confirmed its view (R19). Such a read is no request of a session: it has a number of its own,
-// changes nothing, and may be sent again to anybody.
+// Clients send linearizable reads to any process. The primary answers once a quorum has confirmed
+// its view (R19). A read does not belong to the client's session: it has its own numbers, changes
+// nothing, and may be resent to any process.
 
-// readerOf is the client that reads of a place have: not the one of its session.
+// readerOf returns the id under which a client reads. It differs from the id of its session.
 func readerOf(place int) wire.ClientID { return wire.ClientID{Hi: 1, Lo: uint64(place) + 1} }
 
-// beginRead asks for something that the workload wants to know.
+// beginRead begins a read that the workload chooses.
 func (c *client) beginRead() {
 	c.busy, c.reading, c.begunHealed = true, true, c.s.healed
 	c.beginOperation()
 	c.reads++
-	c.floor = c.s.check.groups[c.group].acknowledged
+	c.readFloor = c.s.check.groups[c.group].acknowledged
 	c.request = c.envelope()
-	c.request.Client, c.request.Number = readerOf(c.place), c.reads
+	c.request.Client, c.request.Number = readerOf(c.index), c.reads
 	c.request.Operation = wire.OperationNonReplicated
-	c.request.Code = c.s.workloadOf(c.group).ask(c)
+	c.request.Code = c.s.workloadOf(c.group).beginRead(c)
 }
 
-// onReadReply takes the answer to the outstanding read: it shows every op that a client was told
-// of before the read began.
+// onReadReply handles the reply to a read. The reply must show every op that was acknowledged to
+// any client before the read began.
 func (c *client) onReadReply(m *wire.Reply) {
 	switch {
 	case m.Status == replica.StatusNotAccepted:
 		c.backOff(m)
 		return
 	case m.Status != 0:
-		c.s.fail(FailReply, "client %d: status %d of a read", c.place, m.Status)
+		c.s.fail(FailReply, "client %d: status %d of a read", c.index, m.Status)
 		return
-	case m.Op < c.floor:
+	case m.Op < c.readFloor:
 		c.s.fail(FailRead, "client %d, group %d: process %d shows op %d, but op %d was "+
-			"acknowledged before the read began", c.place, c.group, m.Replica, m.Op, c.floor)
+			"acknowledged before the read began", c.index, c.group, m.Replica, m.Op, c.readFloor)
 		return
 	}
 	w := c.s.check.groups[c.group]
 	w.acknowledged = max(w.acknowledged, m.Op)
-	c.told(m.Body)
+	c.finishRead(m.Body)
 }
 
-// told puts the answer to the outstanding read into the history.
-func (c *client) told(answer []byte) {
-	if wrong := c.s.workloadOf(c.group).told(c, answer); wrong != "" {
-		c.s.fail(FailReply, "client %d, group %d: %s", c.place, c.group, wrong)
+// finishRead decodes the result of a read, and records it.
+func (c *client) finishRead(answer []byte) {
+	if wrong := c.s.workloadOf(c.group).endRead(c, answer); wrong != "" {
+		c.s.fail(FailReply, "client %d, group %d: %s", c.index, c.group, wrong)
 		return
 	}
 	c.s.result.Reads[string(c.operation.Kind)]++
-	c.answer()
+	c.recordAnswer()
 }
 
-// read checks what a process tells of its state: some replica has come to that op.
-func (c *checker) read(p *process, m *wire.Reply) {
+// checkRead requires that some replica has executed the op that a read shows.
+func (c *checker) checkRead(p *process, m *wire.Reply) {
 	if int(m.Op) > len(c.groups[m.Group].log) {
 		c.s.fail(FailRead, "process %d, group %d: a read shows op %d, which no replica executed",
 			p.ID, m.Group, m.Op)

@@ -28,7 +28,9 @@ const (
 // selection is the state of a client that follows the rule. It implements [selector.Environment].
 // The address of a node is its number.
 type selection struct {
-	client   *client
+	// client is the client that the rule decides for.
+	client *client
+	// selector is the Go client's implementation of the rule.
 	selector *selector.Selector
 	// movable reports that the outstanding request is safe to repeat at another node.
 	movable bool
@@ -57,6 +59,7 @@ func (n *selection) watch() {
 	})
 }
 
+// unwatch ends the watch over the frame in flight, if there is one.
 func (n *selection) unwatch() {
 	if n.stopWatch != nil {
 		n.stopWatch()
@@ -126,18 +129,18 @@ func (n *selection) Ping(address string, limit time.Duration, done func(selector
 
 // servePing carries a ping to the process's broker, and its answer back.
 func (p *process) servePing(from *client, answer func(selector.PingResult)) {
-	s, life, arrived := p.s, p.life, make(chan struct{}, 1)
-	there := testbed.Packet{From: -1 - from.place, To: p.ID, Command: wire.CommandRequest}
+	s, life, arrived := p.s, p.incarnation, make(chan struct{}, 1)
+	there := testbed.Packet{From: -1 - from.index, To: p.ID, Command: wire.CommandRequest}
 	back := testbed.Packet{From: p.ID, To: there.From, Command: wire.CommandReply}
 	s.cluster.After(s.network.Delay(&there), func() { arrived <- struct{}{} })
-	session := p.broker.Open(fmt.Sprint("ping of client ", from.place))
+	session := p.broker.Open(fmt.Sprint("ping of client ", from.index))
 	life.spawn(func(ctx context.Context) error {
 		defer session.Close()
 		if !life.Wait(ctx, arrived, 0) {
 			return nil
 		}
 		frame, _ := session.Serve(ctx, wire.AppendClientRequest(nil, &wire.Request{
-			Client:    wire.ClientID{Hi: 3, Lo: uint64(from.place) + 1},
+			Client:    wire.ClientID{Hi: 3, Lo: uint64(from.index) + 1},
 			Operation: wire.OperationNonReplicated, Code: uint32(protocol.CodePing),
 			Body: []byte(members.HealthPing),
 		})) // An error only ends the connection.

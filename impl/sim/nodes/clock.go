@@ -27,18 +27,18 @@ func (p *process) wallClock() uint64 {
 	return now
 }
 
-// timestampIsNotAhead requires that no wrong clock has reached the log (R28).
-func (c *checker) timestampIsNotAhead(h *wire.PrepareHeader) {
+// checkTimestamp requires that no wrong clock has reached the log (R28).
+func (c *checker) checkTimestamp(h *wire.PrepareHeader) {
 	if now := c.s.Now(); h.Timestamp > now+timestampSlack {
 		c.s.fail(FailPromise, "group %d: op %d has timestamp %d, but the time is %d", h.Group, h.Op,
 			h.Timestamp, now)
 	}
 }
 
-// speed returns how many ticks pass in one for a node with a fast clock.
+// speed returns how many ticks a node with a fast clock has in each tick of the run: 2 to 4.
 func (f lastingFault) speed() int { return 2 + f.on%3 }
 
-// fastestClock returns the most ticks that can have passed in one for any process.
+// fastestClock returns the highest speed that any process's clock can have had so far.
 func (s *simulation) fastestClock() int {
 	fastest := 2 // The fault "skew".
 	for _, fault := range s.lastingFaults.nodes {

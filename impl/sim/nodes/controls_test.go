@@ -35,7 +35,7 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 	t.Parallel()
 	for want, spoil := range map[string]func(*simulation, *process){
 		"differs from the copy at process 0": func(s *simulation, p *process) {
-			p.rotAt(segmentFiles(p.Disk, 0)[0], 100)
+			p.flipBit(segmentFiles(p.Disk, 0)[0], 100)
 			s.compareSegments(p, 0)
 		},
 		"and has more": func(s *simulation, p *process) {
@@ -43,109 +43,112 @@ func TestEachCheckOfRoomAndOfPartitionsFails(t *testing.T) {
 			s.poll(p, 0, 0, pollMax, p.reader(), lin.LevelSerializable)
 		},
 		"has a different request at position 0": func(s *simulation, _ *process) {
-			w := watching{check: &s.check}
-			w.reached(&wire.PrepareHeader{Op: wire.Op(len(s.check.groups[0].places) - 1)})
+			w := executionObserver{check: &s.check}
+			w.observe(&wire.PrepareHeader{Op: wire.Op(len(s.check.groups[0].requestsByOp) - 1)})
 		},
 		"executes request 1 of session 1": func(s *simulation, _ *process) {
-			w := watching{check: &s.check}
-			w.reached(&wire.PrepareHeader{Op: 999, Client: wire.ClientID{Lo: 1}, Session: 1, Request: 1})
+			w := executionObserver{check: &s.check}
+			w.observe(&wire.PrepareHeader{Op: 999, Client: wire.ClientID{Lo: 1}, Session: 1, Request: 1})
 		},
 		"its WAL no longer records that": func(s *simulation, p *process) {
-			p.tape = tape{oldest: walread.FileName(9), bootedAt: 8, doubted: map[wire.GroupID]uint64{0: 8}}
-			s.check.doubtRecorded(p)
+			p.wal = walRecord{
+				oldest: walread.FileName(9), bootSequence: 8, untrustedSince: map[wire.GroupID]uint64{0: 8},
+			}
+			s.check.checkEvidenceKept(p)
 		},
 		"which its disk still has": func(s *simulation, p *process) {
-			p.tape.oldest = walread.FileName(1)
+			p.wal.oldest = walread.FileName(1)
 			_ = p.Disk.Rename(walread.FileName(1), walread.FileName(9))
-			s.check.retired(p)
+			s.check.checkReleasedStaysGone(p)
 		},
 		"has a checksum over all its bodies": func(s *simulation, p *process) {
-			s.check.appended(p, &walread.Batch{
+			s.check.checkBatch(p, &walread.Batch{
 				Vouches: true, Records: []walread.Record{{Kind: wal.KindPrepare}},
 			})
 		},
 		"a copy of its superblock has view 7": func(s *simulation, p *process) {
 			newer := []superblock.GroupState{{VsrState: superblock.VsrState{View: 7}}}
-			s.check.foreseen(p, forecast{superblock: superblock.Record{Groups: newer}})
+			s.check.checkRecovery(p, expectedRecovery{superblock: superblock.Record{Groups: newer}})
 		},
 		"has asked 5 times": func(s *simulation, p *process) {
 			for range 5 {
-				s.check.asksInVain(p, &wire.RequestPrepares{FromOp: 1}, vsr.Standing{Leads: true})
+				s.check.checkPrimaryRepair(p, &wire.RequestPrepares{FromOp: 1}, vsr.Standing{Leads: true})
 			}
 		},
 		"has no copy of op 999": func(s *simulation, p *process) {
-			p.tape.live = []walread.Batch{{Records: []walread.Record{{Kind: wal.KindPrepare, Op: 999}}}}
-			s.check.released(p)
+			p.wal.live = []walread.Batch{{Records: []walread.Record{{Kind: wal.KindPrepare, Op: 999}}}}
+			s.check.checkReleasedFiles(p)
 		},
 		"writes a damaged copy": func(s *simulation, p *process) {
-			s.check.copied(p, &p.tape.newest, walread.Record{Bytes: wire.HeaderBytes})
+			s.check.checkCopiedBody(p, &p.wal.newest, walread.Record{Bytes: wire.HeaderBytes})
 		},
 		"its state machine at op 0": func(s *simulation, p *process) {
-			s.check.booting(p, 0)
-			s.check.inStep(p, p.hosts[0])
+			s.check.noteBoot(p, 0)
+			s.check.checkClientTable(p, p.hosts[0])
 		},
 		"its log is idle": func(s *simulation, p *process) {
-			s.healed, p.tape.rested = true, -replica.RestTicks/2 // A calm tape stands still.
-			p.tape.newest.Records = []walread.Record{{Kind: wal.KindPrepare}}
+			s.healed, p.wal.idleTicks = true, -replica.RestTicks/2 // A calm tape stands still.
+			p.wal.newest.Records = []walread.Record{{Kind: wal.KindPrepare}}
 			s.tickUntil(func() bool { return false })
 		},
-		"without op 999": func(s *simulation, _ *process) { s.check.ledWith(999) },
+		"without op 999": func(s *simulation, _ *process) { s.check.checkPrimariesHave(999) },
 		"missing from its superblock": func(s *simulation, p *process) {
 			s.check.groups = append(s.check.groups, s.check.groups[0])
-			s.check.stillKnown(p, 1)
+			s.check.checkInSuperblock(p, 1)
 		},
 		"acts on a commit": func(_ *simulation, p *process) {
-			p.ignores(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
+			p.checkIgnored(p.hosts[0], &wire.Commit{Cluster: ClusterID, Commit: 999})
 		},
 		"received a log that lacks": func(_ *simulation, p *process) {
 			p.run(p.hosts[0], func() { p.hosts[0].Receive(&wire.StartView{Cluster: ClusterID, View: 3}) })
 		},
 		"its log ends at op": func(s *simulation, p *process) {
-			p.hurt.elsewhere, s.plan.shape.policies[0] = true, vsr.PolicyPersisted
+			p.damage.beyondIndexes, s.plan.shape.policies[0] = true, vsr.PolicyPersisted
 			s.tickUntil(func() bool { // A core hears later of a prepare than its disk has it.
-				p.tape.live, _ = walread.Log(p.Disk)
-				s.check.behindRot(p)
+				p.wal.live, _ = walread.Log(p.Disk)
+				s.check.checkTailRecovered(p)
 				return false
 			})
 		},
 		"participates as if the group were new": func(s *simulation, p *process) {
 			p.disks++
-			s.check.adopted(p, 0)
+			s.check.checkWiped(p, 0)
 		},
 		"has used 4 client ids": func(s *simulation, _ *process) {
-			(&connection{client: &client{s: s, group: 1}, open: 1}).bounded(4)
+			(&connection{client: &client{s: s, group: 1}, unknownOutcomes: 1}).checkClientIDs(4)
 		},
 		"reports the metadata as restored": func(s *simulation, p *process) {
-			p.disks, p.returning, p.formattedAt = 2, true, 1<<20
-			s.check.returned(p)
+			p.disks, p.rejoining, p.formattedAt = 2, true, 1<<20
+			s.check.checkRejoin(p)
 		},
 		"a purge recorded in the metadata is not applied": func(s *simulation, _ *process) {
 			s.check.groups[0].purges = 1
-			for s.heal(); s.result.Failure == nil && !s.settled(); {
+			for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
 				s.tick()
 			}
 		},
 		"its data is still kept": func(s *simulation, p *process) {
 			stranger := p.storage.Groups()[0]
-			stranger.Group, s.check.groups = 1, append(s.check.groups, newWatched())
+			stranger.Group, s.check.groups = 1, append(s.check.groups, newGroupRecord())
 			require.NoError(t, p.storage.Identify(stranger))
-			for s.heal(); s.result.Failure == nil && !s.settled(); {
+			for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
 				s.tick()
 			}
 		},
 		"does not refuse to go back": func(s *simulation, p *process) {
 			s.options.Calm = false
-			p.staleUpdate(p.storage.Groups()[0])
+			p.checkStaleUpdate(p.storage.Groups()[0])
 		},
 		"has lost the prepare record of op 999": func(_ *simulation, p *process) {
-			p.stillHolds([]wal.Recovered{{Head: wal.Head{Kind: wal.KindPrepare, Op: 999}, Present: true}})
+			absent := wal.Recovered{Head: wal.Head{Kind: wal.KindPrepare, Op: 999}, Present: true}
+			p.checkStillHolds([]wal.Recovered{absent})
 		},
 		"boots from a disk with nothing": func(_ *simulation, p *process) {
-			p.bootRuined(&ruin{name: "nothing", noticed: (*process).distrusts})
+			p.bootRuined(&ruin{name: "nothing", noticed: (*process).isUntrusted})
 		},
 		"refuses a disk with another version": func(_ *simulation, p *process) {
 			p.newerSuperblock()
-			p.bootRuined(&ruin{name: "another version", boots: true})
+			p.bootRuined(&ruin{name: "another version", mustBoot: true})
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -173,7 +176,7 @@ func TestATailBehindTheCheckpointOfAReplicatedPartitionFails(t *testing.T) {
 	require.Nil(t, s.result.Failure)
 	p := s.processes[1]
 	p.overwrite(segmentFiles(p.Disk, 1)[0], segmentBytes, []byte("a tail"))
-	s.check.segmentsCut(p)
+	s.check.checkSegmentsTruncated(p)
 	require.NotNil(t, s.result.Failure)
 	require.Contains(t, s.result.Failure.Text, "and its checkpoint covers")
 }
@@ -181,9 +184,9 @@ func TestATailBehindTheCheckpointOfAReplicatedPartitionFails(t *testing.T) {
 func TestAnOffsetKeepsItsMessage(t *testing.T) {
 	t.Parallel()
 	s, _ := withSegments(t)
-	require.Empty(t, s.clients[0].sees(3, "one"))
-	require.Empty(t, s.clients[1].sees(3, "one"))
-	require.Equal(t, `offset 3 has "two", but earlier had "one"`, s.clients[1].sees(3, "two"))
+	require.Empty(t, s.clients[0].checkMessage(3, "one"))
+	require.Empty(t, s.clients[1].checkMessage(3, "one"))
+	require.Equal(t, `offset 3 has "two", but earlier had "one"`, s.clients[1].checkMessage(3, "two"))
 }
 
 func TestALogIsTooSmallForMoreThanHalfItsIndexOrThreeQuartersOfItsFilesButOne(t *testing.T) {
@@ -195,7 +198,7 @@ func TestALogIsTooSmallForMoreThanHalfItsIndexOrThreeQuartersOfItsFilesButOne(t 
 		want               bool
 	}{{0, 6700, false}, {10, 6700, false}, {9, 6700, true}, {0, 6698, true}} {
 		s.plan.space.records, s.plan.shape.logFileBytes = tc.records, tc.fileBytes
-		require.Equal(t, tc.want, p.tooSmall(), "%+v", tc)
+		require.Equal(t, tc.want, p.walTooSmall(), "%+v", tc)
 	}
 }
 

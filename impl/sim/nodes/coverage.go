@@ -15,11 +15,12 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// SeldomSeeds is how many seeds see together what a hundred may miss.
+// SeldomSeeds is the number of seeds from which a swarm must cover even the rare events.
 const SeldomSeeds = 2000
 
-// seldom are those rows: each takes two faults in a row, or one at a rare moment.
-var seldom = []string{
+// rareRows lists the rows of the coverage that a hundred seeds may miss. Each needs two faults in a
+// row, or one at a rare moment.
+var rareRows = []string{
 	"rot_segment", "rot_inherited", "rot_oldest", "crash_when_full", "crash_in_restore", "refetched",
 	vsr.StopChecksumMismatch.String(), wal.Orphaned.String(), wal.Misdirected.String(),
 	wal.ForeignIncarnation.String(), "forked_segments", "foreign_segment", "foreign_partition",
@@ -27,8 +28,8 @@ var seldom = []string{
 	forgedOverrun, brokerEvicted, "delete_segments",
 }
 
-// NewCoverage returns the table of so many seeds with all counts at zero: everything that can
-// happen in a run; with the actions that are held against the model, if runs are judged.
+// NewCoverage returns an empty table of everything that a swarm of so many seeds should see happen.
+// If judged is set, it includes the actions of the specification.
 func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	var c coverage.Table
 	c.Expect("fault", slices.Concat(FeatureNames(), effectNames, lastingNames()))
@@ -44,7 +45,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	}
 	c.Expect("reply", statuses)
 	c.Expect("stop", coverage.Names(vsr.StopReasons()))
-	// An op stays open only if voters lost what nobody else holds.
+	// A view change waits for repair only if voters have lost an op that no other replica holds.
 	c.Expect("merge", coverage.Names(vsr.Outcomes()), vsr.OutcomeAwaitingRepair.String())
 	c.Expect("host", []string{
 		"checkpoint", "installed", "refetched", "state_repeated", "file_released",
@@ -62,7 +63,7 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	for _, r := range ruins {
 		ruined = append(ruined, r.name)
 	}
-	for _, chore := range slices.Concat(catalogueChores, partitionChores) {
+	for _, chore := range slices.Concat(metadataChores, partitionChores) {
 		operations = append(operations, chore.name)
 	}
 	for _, kind := range planes.Kinds() {
@@ -72,14 +73,14 @@ func NewCoverage(judged bool, seeds uint64) coverage.Table {
 	c.Expect("misuse", misuseNames)
 	c.Expect("operation", operations)
 	if judged {
-		// Apache Iggy's second driver, and what a defect does: the code has neither.
+		// These two actions model Apache Iggy's second driver and a defect. The code takes neither.
 		c.Expect("action", traces.Actions(), traces.ActionPipelineExecute,
 			traces.ActionStallTruncate)
 	}
 	c.Expect("refusal", coverage.Names(vsr.Refusals()), unexpectedRefusals()...)
 	for i := range c {
 		offer := c[i].Group == "forgery" && c[i].Name == wire.CommandCheckpointChunk.String()
-		if seeds < SeldomSeeds && (offer || slices.Contains(seldom, c[i].Name)) {
+		if seeds < SeldomSeeds && (offer || slices.Contains(rareRows, c[i].Name)) {
 			c[i].Expected = false
 		}
 	}
@@ -92,23 +93,23 @@ const hostStopped = "too_few_trusted"
 // hostAbstained counts the blank votes of wiped replicas.
 const hostAbstained = "abstained"
 
-// What brokers do.
+// The events that Result.Brokers counts.
 const (
-	brokerPassedOn     = "passed_on" // a request to the primary, or its reply back
-	brokerLogin        = "login"
-	brokerRouted       = "routed"        // a request of a connection has its answer
-	brokerNotCommitted = "not_committed" // it has none at the deadline
-	brokerUnknown      = "outcome_unknown"
-	brokerEvicted      = "evicted"
-	brokerProposed     = "proposed" // an op that drops messages
-	brokerAbsent       = "member_absent"
-	brokerHandover     = "handover_ended"
-	brokerGap          = "number_skipped"
-	brokerReturned     = "catalogue_back" // on a new disk
-	brokerRelayed      = "relayed"        // a hop of a message between two nodes without a link
-	brokerAsleep       = "asleep"         // a tick of a process that passes over a group
-	brokerPingRefused  = "ping_refused"   // a node advises a client against itself
-	brokerLeft         = "client_left"    // the client's rule ends a wait for a node
+	brokerPassedOn     = "passed_on"       // A request or reply was forwarded.
+	brokerLogin        = "login"           // A client logged in.
+	brokerRouted       = "routed"          // A request on a connection was answered.
+	brokerNotCommitted = "not_committed"   // The broker's deadline passed first.
+	brokerUnknown      = "outcome_unknown" // The client library gave a request up.
+	brokerEvicted      = "evicted"         // The broker sent an eviction.
+	brokerProposed     = "proposed"        // The broker proposed an op of its own.
+	brokerAbsent       = "member_absent"   // An absent member was logged out.
+	brokerHandover     = "handover_ended"  // A partition was handed over.
+	brokerGap          = "number_skipped"  // A client skipped a request number.
+	brokerReturned     = "catalogue_back"  // A replaced disk has the metadata again.
+	brokerRelayed      = "relayed"         // A message was sent to or by a relay.
+	brokerAsleep       = "asleep"          // A tick skipped at least one group.
+	brokerPingRefused  = "ping_refused"    // A node refused a health ping.
+	brokerLeft         = "client_left"     // A client gave up waiting for a node.
 )
 
 var brokerNames = []string{
@@ -117,7 +118,7 @@ var brokerNames = []string{
 	brokerHandover, brokerGap, brokerPingRefused, brokerLeft,
 }
 
-// kindNames are the kinds of reads at level linearizable.
+// kindNames returns the kinds of linearizable reads.
 func kindNames() []string {
 	var names []string
 	for _, kind := range []lin.Kind{lin.Read, lin.Poll, lin.GetOffset, lin.Lookup, lin.NameOf} {
@@ -126,7 +127,8 @@ func kindNames() []string {
 	return names
 }
 
-// effectNames are what faults came to.
+// effectNames lists the consequences of faults that the coverage counts, besides the faults
+// themselves.
 var effectNames = []string{
 	"killed", "power_lost", "torn_write", "corrupt_dropped", "overflow", "clogged", "filtered",
 	"disk_replaced", "rot_segment", "scattered_prepare", "scattered_state", "scattered_batch",
@@ -135,8 +137,8 @@ var effectNames = []string{
 	diedIn(vsr.StatusNormal), diedIn(vsr.StatusViewChange), diedIn(vsr.StatusRecovering),
 }
 
-// unexpectedRefusals are those that need not come: what hosts and the simulated clients do not
-// let a core see.
+// unexpectedRefusals returns the core's refusals that a swarm need not see. The hosts filter such
+// inputs, or the simulated clients never send them.
 func unexpectedRefusals() []string {
 	return coverage.Names([]vsr.Refusal{
 		vsr.RefuseCluster, vsr.RefuseGroup, vsr.RefuseSender, vsr.RefuseCommand, vsr.RefuseTooLarge,
@@ -144,7 +146,7 @@ func unexpectedRefusals() []string {
 	})
 }
 
-// Outcome is the run as a swarm sums it up.
+// Outcome returns the part of the result that a swarm sums up.
 func (r *Result) Outcome() seeds.Outcome {
 	o := seeds.Outcome{
 		Seed: r.Seed, Reproduce: r.Reproduce(), Chosen: r.Features, Undecided: r.Undecided,

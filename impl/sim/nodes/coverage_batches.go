@@ -8,36 +8,39 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// What can become of an op that several requests share: the names of the coverage.
+// The events that Result.Batches counts, for ops that several requests share.
 const (
-	batchPrepared = "prepared" // its primary sends it
-	batchExecuted = "executed" // the first time anywhere
-	// batchReplayed: a process executes it again after a boot, from its log.
+	// batchPrepared counts those that a primary has sent.
+	batchPrepared = "prepared"
+	// batchExecuted counts their first executions.
+	batchExecuted = "executed"
+	// batchReplayed counts their executions after a reboot.
 	batchReplayed = "replayed"
-	// batchRepaired: somebody who lacks it is sent it.
+	// batchRepaired counts how often one was sent as a repair.
 	batchRepaired = "repaired"
-	// batchBereaved: its primary dies before anybody has executed it; batchInherited: it is executed
-	// in a later view than that of its primary.
-	batchBereaved, batchInherited = "primary_died", "inherited"
-	// batchRepeats: it holds a request that executed before.
+	// batchPrimaryDied counts primaries that crashed before any replica had executed their last one.
+	batchPrimaryDied = "primary_died"
+	// batchInherited counts those that were first executed in a later view than their own.
+	batchInherited = "inherited"
+	// batchRepeats counts their requests that had been executed before.
 	batchRepeats = "repeats"
 )
 
 var batchNames = []string{
-	batchPrepared, batchExecuted, batchReplayed, batchRepaired, batchBereaved, batchInherited,
+	batchPrepared, batchExecuted, batchReplayed, batchRepaired, batchPrimaryDied, batchInherited,
 	batchRepeats,
 }
 
-// batches is what is known of the ops of a group that several requests share.
+// batches is what the coverage needs to know about a group's shared ops.
 type batches struct {
-	// newest is the highest that was prepared in each view, done the highest op that each process
-	// has ever executed.
+	// newest is the highest shared op that each view has prepared.
 	newest map[wire.View]wire.Op
-	done   [processesMax]wire.Op
+	// done is the highest op that each process has executed in any boot.
+	done [processesMax]wire.Op
 }
 
-// sent takes note of a prepare as it leaves its primary.
-func (b *batches) sent(r *Result, w *watched, p *wire.Prepare) {
+// sent counts a shared op when its primary first sends it.
+func (b *batches) sent(r *Result, w *groupRecord, p *wire.Prepare) {
 	h := &p.Header
 	if h.Operation != wire.OperationBatch {
 		return
@@ -52,15 +55,16 @@ func (b *batches) sent(r *Result, w *watched, p *wire.Prepare) {
 	r.Batches[batchPrepared]++
 }
 
+// repaired counts a shared op that is sent as a repair.
 func (b *batches) repaired(r *Result, p *wire.Prepare) {
 	if p.Header.Operation == wire.OperationBatch {
 		r.Batches[batchRepaired]++
 	}
 }
 
-// executedBatch counts what an executed op was.
+// executedBatch counts the execution of a shared op.
 func (c *checker) executedBatch(
-	p *process, w *watched, h *wire.PrepareHeader, answers []clienttable.Answer,
+	p *process, w *groupRecord, h *wire.PrepareHeader, answers []clienttable.Answer,
 ) {
 	seen, counts := w.batches.done[p.ID] >= h.Op, c.s.result.Batches
 	w.batches.done[p.ID] = max(w.batches.done[p.ID], h.Op)
@@ -84,7 +88,7 @@ func (c *checker) executedBatch(
 	}
 }
 
-// latestView is the view that a process is in; 0 while its hosts are being made.
+// latestView returns a process's view in a group, or 0 while that group's host is booting.
 func (p *process) latestView(group wire.GroupID) wire.View {
 	if !p.has(group) {
 		return 0
@@ -92,18 +96,18 @@ func (p *process) latestView(group wire.GroupID) wire.View {
 	return p.state(group).View
 }
 
-// dies takes note of a process that ends in the middle of batches.
-func (c *checker) dies(p *process) {
+// noteCrash counts the groups in which a crashing primary leaves a shared op unexecuted.
+func (c *checker) noteCrash(p *process) {
 	for _, h := range p.hosts {
 		w, standing := c.groups[h.Group()], h.Standing()
 		if standing.Leads && int(w.batches.newest[standing.View]) > len(w.log) {
-			c.s.result.Batches[batchBereaved]++
+			c.s.result.Batches[batchPrimaryDied]++
 		}
 	}
 }
 
-// drawLimits makes requests wait and share ops in some seeds: a short pipeline is full soon. It
-// draws last, so that it moves nothing else of the plan.
+// drawLimits chooses the limits of the pipeline and of batches. A short pipeline fills quickly, so
+// that requests wait and then share ops. The pinned digests depend on the order of the draws.
 func (p *plan) drawLimits(random random, calm bool) {
 	p.limits = vsr.Limits{
 		Pipeline:      random.Pick(1, 1, 2, 4, vsr.PipelineMax),
@@ -117,10 +121,10 @@ func (p *plan) drawLimits(random random, calm bool) {
 	}
 }
 
-// gather makes the clients so many at least: they share ops as only a crowd does. They have a table
-// that remembers them all, keys enough for the histories to be decided, and a log and chunks that
-// what they ask for fits into.
-func (p *plan) gather(clients int) {
+// growClients raises the number of clients to at least the given one, since only many clients make
+// large batches. It enlarges what they need too: the client table, the WAL's files, the chunks, and
+// the number of keys, so that the histories can still be decided.
+func (p *plan) growClients(clients int) {
 	s := &p.shape
 	if clients <= s.clients {
 		return
@@ -131,7 +135,7 @@ func (p *plan) gather(clients int) {
 	p.limits.BatchBytes = max(p.limits.BatchBytes, 4000)
 }
 
-func (p *plan) limitWords() string {
+func (p *plan) describeLimits() string {
 	l := &p.limits
 	return fmt.Sprintf("pipeline=%d queue=%d batch<=%d,%d gather=%t", l.Pipeline, l.Queue,
 		l.BatchRequests, l.BatchBytes, p.gathers)

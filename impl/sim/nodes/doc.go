@@ -74,9 +74,10 @@
 // log stays untrusted until a state record clears that, and the superblock must have both copies.
 // Recovery must adopt exactly what R14 prescribes (check_recovery.go).
 //
-// After a run has passed, the simulator damages disks beyond the fault atlas. Their boots must fail
-// or report the damage (fault_ruin.go). It may instead corrupt all copies of an op, or all state
-// records; then no view may start without the committed ops (fault_ruin_cluster.go).
+// After a run has passed, the simulator damages disks beyond the fault atlas, which is called a
+// ruin. Their boots must fail or report the damage (fault_ruin.go). It may instead corrupt all
+// copies of an op, or all state records; then no view may start without the committed ops
+// (fault_ruin_cluster.go).
 //
 // A correct host never reaches the guards of the layers below it, so the simulator also acts as a
 // faulty caller. It repeats an old superblock update, and restores a metadata snapshot with a
@@ -90,19 +91,20 @@
 // # The fault atlas
 //
 // The protocol guarantees nothing if a whole replication quorum loses what it acknowledged. A run's
-// fault atlas (fault_atlas.go) therefore names the faulty processes, one fewer than that quorum,
-// and only they may lose such data. All other faults, including the loss of unsynced data, affect
-// every process. If a group has the policy replicated, only the faulty processes lose power. Until
-// the replicas on a new disk have rejoined, a view-change quorum of the others keeps trusted logs,
-// except that a log which was corrupt earlier may be untrusted again after any boot.
+// fault atlas (fault_atlas.go) therefore names the faulty processes, or victims. They are one fewer
+// than that quorum, and only they may lose such data. All other faults, including the loss of
+// unsynced data, affect every process. If a group has the policy replicated, only the faulty
+// processes lose power. Until the replicas on a new disk have rejoined, a view-change quorum of the
+// others keeps trusted logs, except that a log which was corrupt earlier may be untrusted again
+// after any boot.
 //
 // The scattered profile has no fixed faulty processes. The atlas applies the same bound to each op,
 // and the disk checks exempt only the ops that were corrupted (fault_scatter.go).
 //
 // # Limits
 //
-// The simulator replaces package node (surroundings.go, life.go), so it tests neither sockets nor
-// real concurrency. It hashes no password: clients log in with a token (genesis.go).
+// The simulator replaces package node (surroundings.go, incarnation.go), so it tests neither
+// sockets nor real concurrency. It hashes no password: clients log in with a token (genesis.go).
 //
 // # Invariants
 //

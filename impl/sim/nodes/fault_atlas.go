@@ -13,30 +13,35 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// atlas says where faults may go that take away what a replica acknowledged. The protocol
-// promises nothing to clients if all of a replication quorum lose the same op, so at each op one
-// process fewer than that may be faulty. Either these are the same at all ops, the victims, and may
-// lose anything at all; or there are no victims, and they are those that rot strikes first at that
-// op. What takes away only what nobody acknowledged may happen everywhere: kills, torn and unsynced
-// writes, full disks, failed operations.
+// atlas decides which processes may lose data that they have acknowledged.
+//
+// The protocol guarantees nothing if a whole replication quorum loses the same op. So for each op,
+// one process fewer than that quorum may lose it: one of three, or two of five. Most runs choose
+// those processes at the start, as victims that may lose anything. A scattered run has no victims.
+// There the first processes that corruption hits at an op become faulty for that op.
+//
+// Faults that lose only unacknowledged data may hit every process: kills, torn and unsynced writes,
+// full disks and failed operations.
 type atlas struct {
+	// victims marks the processes that may lose anything.
 	victims [processesMax]bool
-	// faulty are the processes that have lost a record of an op; nil in a run with victims.
+	// faulty lists the processes that have lost each op. It is nil unless the run is scattered.
 	faulty map[groupOp][]int
-	// everywhere says that power may be lost by all processes, even at once: no group of the
-	// run is of the policy replicated, whose acknowledgements die with the power of a quorum.
-	everywhere bool
+	// powerLossEverywhere is set if all processes may lose power, even at once. That requires that no
+	// group has the policy replicated, which acknowledges before it syncs.
+	powerLossEverywhere bool
 }
 
-// groupOp is an op of a group; logViewOp stands for its state records, which hold its log view.
+// groupOp is an op of one group.
 type groupOp struct {
 	group wire.GroupID
 	op    wire.Op
 }
 
+// logViewOp, as the op of a groupOp, stands for the group's state records, which hold its log view.
 const logViewOp = 0
 
-// at is the op at which a process is faulty that loses the record.
+// groupOpOf returns the op that a process loses if it loses a record.
 func groupOpOf(x walread.Record) groupOp {
 	if x.Kind == wal.KindState {
 		return groupOp{x.Group, logViewOp}
@@ -44,9 +49,9 @@ func groupOpOf(x walread.Record) groupOp {
 	return groupOp{x.Group, x.Op}
 }
 
-// drawAtlas lets the seed choose the victims.
+// drawAtlas chooses the victims. replicated is the number of groups with that policy.
 func drawAtlas(r random, replicas int, replicated int) atlas {
-	a := atlas{everywhere: replicated == 0}
+	a := atlas{powerLossEverywhere: replicated == 0}
 	order := r.Perm(replicas)
 	for _, p := range order[:vsr.QuorumsOf(replicas).Replication-1] {
 		a.victims[p] = true
@@ -54,18 +59,19 @@ func drawAtlas(r random, replicas int, replicated int) atlas {
 	return a
 }
 
-// mayLose says whether a process may lose what it acknowledged: by rot, by a write that the
-// disk drops or puts elsewhere.
+// mayLose reports whether a process may lose acknowledged data, by corruption or by a lost or
+// misdirected write.
 func (a *atlas) mayLose(p *process) bool { return a.victims[p.ID] }
 
-// excuses says that the disk of a process need not have an op.
-func (a *atlas) excuses(p *process, group wire.GroupID, op wire.Op) bool {
+// mayLack reports whether a fault may have removed an op from a process's disk.
+func (a *atlas) mayLack(p *process, group wire.GroupID, op wire.Op) bool {
 	return a.victims[p.ID] || slices.Contains(a.faulty[groupOp{group, op}], p.ID)
 }
 
-// grant makes a process faulty at the ops of some records, if it may be at all of them, and reports
-// whether. An op that is not committed may have no other copy, and a person would have to help.
-func (a *atlas) grant(p *process, records []walread.Record) bool {
+// tryGrant makes a process faulty for the ops of all the given records, and reports whether it
+// could. It refuses if one of those ops has too many faulty processes already. It also refuses an
+// uncommitted op, which may have no other copy, so that only an operator could resolve its loss.
+func (a *atlas) tryGrant(p *process, records []walread.Record) bool {
 	tolerated := vsr.QuorumsOf(len(p.s.processes)).Replication - 1
 	if a.faulty == nil || tolerated == 0 {
 		return false
@@ -73,7 +79,7 @@ func (a *atlas) grant(p *process, records []walread.Record) bool {
 	var more []groupOp
 	for _, x := range records {
 		switch at := groupOpOf(x); {
-		case a.excuses(p, at.group, at.op), slices.Contains(more, at):
+		case a.mayLack(p, at.group, at.op), slices.Contains(more, at):
 		case len(a.faulty[at]) >= tolerated, int(at.op) > len(p.s.check.groups[at.group].log):
 			return false
 		default:
@@ -86,46 +92,49 @@ func (a *atlas) grant(p *process, records []walread.Record) bool {
 	return true
 }
 
-// mayLosePower says whether a process may lose what it did not flush. One that the disk owes a
-// write may not until later batches show the hole: nobody could tell a log that ends before the
-// lost write from one that never had it.
+// mayLosePower reports whether a process may lose its unsynced writes. It may not while its disk
+// hides a lost write. Until a later batch is synced, no recovery could tell the gap from the end of
+// the log.
 func (a *atlas) mayLosePower(p *process) bool {
-	return (a.everywhere || a.victims[p.ID]) && !p.owesWrite() && p.mayDoubt()
+	return (a.powerLossEverywhere || a.victims[p.ID]) && !p.hidesLostWrite() && p.mayBecomeUntrusted()
 }
 
-// mayLoseDisk says whether a process may lose its whole disk. A replica that has lost it takes
-// no part in quorums until the others are in a view (R16), which two are not without each other.
+// mayLoseDisk reports whether a process may lose its whole disk. A wiped replica joins no quorum
+// until the others have started a view (R16). That needs at least three voters.
 func (a *atlas) mayLoseDisk(p *process) bool {
 	return a.mayLose(p) && p.s.fewestVoters() > 2 && p.mayMissVote(1)
 }
 
-// mayDoubt reports whether the log of a process may become untrusted, by a torn write or
-// corruption. Untrusted votes make no quorum unless all replicas have voted (R15). Below feature
-// level 2 a wiped replica does not abstain, so a view-change quorum of the others must then stay
-// trusted. While the only copy of an op may be corrupt, a nack quorum must stay trusted (R12).
-func (p *process) mayDoubt() bool { return p.replaced || p.mayMissVote(0) }
+// mayBecomeUntrusted reports whether a fault may make a process's log untrusted, without taking
+// away the progress that the run requires.
+func (p *process) mayBecomeUntrusted() bool { return p.replaced || p.mayMissVote(0) }
 
-// mayRot says whether the log of a process may rot, which the op of no other log may survive.
-func (p *process) mayRot() bool {
-	before := p.rotten
-	p.rotten = true
-	defer func() { p.rotten = before }()
+// mayCorrupt reports whether a process's log may be corrupted. That is stricter than
+// mayBecomeUntrusted, because the log may hold the only copy of an op.
+func (p *process) mayCorrupt() bool {
+	before := p.unrepairedLog
+	p.unrepairedLog = true
+	defer func() { p.unrepairedLog = before }()
 	// Below feature level 2, no other log is untrusted while this disk is being replaced.
 	return p.replaced && p.s.plan.upgrade != upgradeDone || p.mayMissVote(0)
 }
 
-// mayMissVote says whether the vote of a process may be missing, given that so many disks are
-// about to be new.
+// mayMissVote reports whether the cluster can still change views if this process's vote is
+// untrusted too. replaced is the number of disks that are about to be replaced.
+//
+// Untrusted votes make no quorum unless all replicas have voted (R15). Below feature level 2 a
+// wiped replica does not abstain, so a view-change quorum of the others must then stay trusted.
+// While the only copy of an op may be corrupt, a nack quorum must stay trusted (R12).
 func (p *process) mayMissVote(replaced int) bool {
-	missing, rotten := 1, p.rotten
+	missing, rotten := 1, p.unrepairedLog
 	for _, other := range p.s.processes {
-		rotten = rotten || other.rotten
+		rotten = rotten || other.unrepairedLog
 		switch {
 		case other == p:
 		case other.replaced || other.wiped():
 			replaced++
 			missing++
-		case other.doubts():
+		case other.mayBeUntrusted():
 			missing++
 		}
 	}
@@ -135,41 +144,42 @@ func (p *process) mayMissVote(replaced int) bool {
 	return (allCanVote || missing <= n-quorums.ViewChange) && (!rotten || missing <= n-quorums.Nack)
 }
 
-// doubts says that a process may vote in doubt, or be in doubt about an op: nobody knows of one
-// that is down, or of a group that it does not host yet.
-func (p *process) doubts() bool {
-	relapses := p.hurt.lasting && p.s.plan.upgrade != upgradeDone
-	return !p.Up || p.latent || relapses || p.awaitsGroup() ||
+// mayBeUntrusted reports whether a process's next vote may be untrusted, or may be unable to nack
+// an op. It assumes so if the process is down, or does not host all groups yet.
+func (p *process) mayBeUntrusted() bool {
+	relapses := p.damage.lasting && p.s.plan.upgrade != upgradeDone
+	return !p.Up || p.unseenDamage || relapses || p.awaitsGroup() ||
 		slices.ContainsFunc(p.hosts, (*replica.Host).Doubts)
 }
 
-// wiped says that some replica takes no part in votes, as if its disk were new (R16).
+// wiped reports whether some replica of the process has lost its disk and holds no current log
+// (R16).
 func (p *process) wiped() bool {
 	return slices.ContainsFunc(p.hosts, (*replica.Host).Wiped)
 }
 
-// rot takes note that the log of a process has rotted.
-func (p *process) rot() {
-	p.hurt.elsewhere, p.latent, p.rotten = true, true, true
+// noteCorruption records that a fault has damaged the process's WAL.
+func (p *process) noteCorruption() {
+	p.damage.beyondIndexes, p.unseenDamage, p.unrepairedLog = true, true, true
 	p.recordFault(traces.FaultLog)
 }
 
-// rejoin takes note that the replicas of a process on a new disk hold logs of the others again,
-// and that those of one whose log has rotted miss no body of it.
-func (p *process) rejoin() {
-	if p.rotten && p.Up && !p.doubts() {
-		p.rotten = slices.ContainsFunc(p.hosts, func(h *replica.Host) bool {
+// updateRecovered runs at each tick, and clears the flags of damage that the process has repaired.
+// The atlas can then allow further faults.
+func (p *process) updateRecovered() {
+	if p.unrepairedLog && p.Up && !p.mayBeUntrusted() {
+		p.unrepairedLog = slices.ContainsFunc(p.hosts, func(h *replica.Host) bool {
 			now := h.Standing()
 			return now.Head != now.CommitMin
 		})
 	}
 	if p.replaced && len(p.hosts) > 0 {
-		p.replaced = p.returning || p.wiped() || p.hurt.segments || p.awaitsGroup()
+		p.replaced = p.rejoining || p.wiped() || p.damage.segments || p.awaitsGroup()
 	}
 }
 
-// words says where what may happen.
-func (a *atlas) words() string {
+// describe returns where data and power may be lost, for Result.Features.
+func (a *atlas) describe() string {
 	var victims []string
 	for i, victim := range a.victims {
 		if victim {
@@ -181,7 +191,7 @@ func (a *atlas) words() string {
 		where = strings.Join(victims, ",")
 	}
 	power := where
-	if a.everywhere {
+	if a.powerLossEverywhere {
 		power = "everywhere"
 	}
 	if a.faulty != nil {
@@ -190,8 +200,8 @@ func (a *atlas) words() string {
 	return fmt.Sprintf("loss:%s power_loss:%s", where, power)
 }
 
-// findsAgain reports whether the next boot may find the same damage as this one.
-func findsAgain(r wal.Report) bool {
+// hasLastingDamage reports whether the next boot may find the same damage as this one.
+func hasLastingDamage(r wal.Report) bool {
 	misdirected := func(d wal.Discard) bool { return d.Reason == wal.Misdirected }
 	return r.Gap > 0 || slices.ContainsFunc(r.Discarded, misdirected)
 }

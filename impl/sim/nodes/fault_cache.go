@@ -1,23 +1,26 @@
 package nodes
 
-// detachOrShutDown injects the two ends of a process that its kernel's boot id misjudges (R15).
+// detachOrShutDown injects the two faults for which the kernel's boot id is misleading (R15). A
+// detached volume loses the page cache without a reboot. A clean shutdown loses nothing despite
+// one.
 func (p *process) detachOrShutDown() {
 	const outOf = 10_000
 	s, r := p.s, &p.s.plan.rates
 	if s.possible(r.Detach) && p.Up && s.plan.atlas.mayLosePower(p) &&
-		s.inject(s.chances.moments, "detach", p.Site(), r.Detach, outOf) {
+		s.inject(s.random.timing, "detach", p.Site(), r.Detach, outOf) {
 		p.Crash(false)
 		p.mount++ // The page cache is lost, and the boot id stays.
 		p.Disk.PowerLoss(nil)
 	}
 	// After a clean shutdown any process may lose power. Its log must stay whole and trusted.
-	if s.possible(r.Shutdown) && p.Up && !p.latent && !p.owesWrite() && p.mayDoubt() &&
-		s.inject(s.chances.moments, "shutdown", p.Site(), r.Shutdown, outOf) {
+	if s.possible(r.Shutdown) && p.Up && !p.unseenDamage && !p.hidesLostWrite() &&
+		p.mayBecomeUntrusted() &&
+		s.inject(s.random.timing, "shutdown", p.Site(), r.Shutdown, outOf) {
 		p.runs++
 		if err := p.storage.Seal(); err != nil {
 			s.fail(FailStorage, "process %d: clean shutdown: %v", p.ID, err)
 		}
-		s.check.logged(p)
+		s.check.afterLogWork(p)
 		p.Crash(true)
 	}
 }

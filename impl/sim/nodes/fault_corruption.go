@@ -9,14 +9,16 @@ import (
 	"github.com/viewstamp/viewstamp/impl/superblock"
 )
 
-// hurt says what the log of a disk has lost, of which a boot may speak.
-type hurt struct {
-	// ends are the batches that have lost one of their ends.
+// damage records what faults have done to a process's disk. The checks use it to excuse what a boot
+// reports. A new disk resets it.
+type damage struct {
+	// ends has the batches that have lost one of their two indexes.
 	ends map[walread.Place]bool
-	// batches is how many were hit anywhere.
+	// batches counts the targeted corruptions of batches, up to corruptBatchesMax.
 	batches int
-	// elsewhere says that the log has lost anything else than ends.
-	elsewhere bool
+	// beyondIndexes is set if the WAL has lost more than single indexes, which recovery can do
+	// without.
+	beyondIndexes bool
 	// hidden reports that the disk has dropped or misplaced a write which the page cache still has.
 	// Boots find that write until the cache is lost.
 	hidden bool
@@ -25,41 +27,44 @@ type hurt struct {
 	// lasting reports that a boot has found damage which it does not erase. Each later boot then
 	// distrusts the log again, until the damaged file is released.
 	lasting bool
-	// copies is how many updates the superblock had when a copy of it rotted, plus one; 0 if both
-	// are whole. rotten is where each file of it rotted last. gone says that both are not whole.
-	copies int
-	rotten map[string]int64
-	gone   bool
-	// segments says that a file of a partition has rotted.
+	// superblockCorruptAt is one more than the storage's count of superblock updates when a copy was
+	// corrupted. It is 0 while both copies are intact.
+	superblockCorruptAt int
+	// lastCorruptByte has the offset that was last corrupted in each copy.
+	lastCorruptByte map[string]int64
+	// superblockLost is set if both copies are corrupt or removed.
+	superblockLost bool
+	// segments is set if a file of a partition was corrupted.
 	segments bool
-	// removed are the files of a partition that a fault has removed.
+	// removed has the paths of the segment and snapshot files that a fault has removed.
 	removed []string
 }
 
-// recentMax is how many of the newest batches may rot.
+// recentMax is how many of the newest batches count as recent. Their ops may still be uncommitted,
+// so their corruption is the most interesting.
 const recentMax = 8
 
-// rotMax bounds the batches of a disk that rot where it hurts: each costs its log the room of a
-// repair, and of a doubt, and a run has small logs.
-const rotMax = 2
+// corruptBatchesMax limits the targeted corruptions of one disk. Each makes the WAL store repairs
+// and state records, and the WALs of a run are small.
+const corruptBatchesMax = 2
 
-// endBytes are those of a batch's ends that are part of an index for sure.
+// endBytes is how many bytes at each end of a batch certainly belong to a header.
 const endBytes = 32
 
-// decay lets the newest that a victim has written rot: a batch of its log, or a copy of its
-// superblock; or takes the superblock away.
-func (s *simulation) decay(p *process) {
+// corruptRecentWrites may corrupt what a victim has written lately: a batch of its WAL, or one or
+// both copies of its superblock.
+func (s *simulation) corruptRecentWrites(p *process) {
 	const outOf = 10_000
-	r, chance := &s.plan.rates, s.chances.decay
+	r, chance := &s.plan.rates, s.random.corruption
 	if p.Up && s.inject(chance, "rot_end", p.Site(), r.RotEnd, outOf) {
-		p.rotEnd(chance)
+		p.corruptIndex(chance)
 	}
-	rots := s.possible(r.RotBatch) && p.Up && p.mayRot() && p.hurt.batches < rotMax
+	rots := s.possible(r.RotBatch) && p.Up && p.mayCorrupt() && p.damage.batches < corruptBatchesMax
 	if rots && s.inject(chance, "rot_batch", p.Site(), r.RotBatch, outOf) {
-		p.rotBatch(chance)
+		p.corruptBatch(chance)
 	}
-	if p.copiesWhole() && s.inject(chance, "rot_superblock", p.Site(), r.RotSuperblock, outOf) {
-		p.rotCopy(chance)
+	if p.copiesIntact() && s.inject(chance, "rot_superblock", p.Site(), r.RotSuperblock, outOf) {
+		p.corruptSuperblock(chance)
 	}
 	if s.possible(r.SuperblockGone) && p.joined && !p.replaced && s.plan.atlas.mayLoseDisk(p) &&
 		s.inject(chance, "superblock_gone", p.Site(), r.SuperblockGone, outOf) {
@@ -67,8 +72,8 @@ func (s *simulation) decay(p *process) {
 	}
 }
 
-// recent are the places of the newest batches of a log, oldest first.
-func (p *process) recent() []walread.Place {
+// recentBatches returns the places of the newest batches of the WAL, oldest first.
+func (p *process) recentBatches() []walread.Place {
 	all, _ := walread.Log(p.Disk)
 	var places []walread.Place
 	for _, b := range all[max(0, len(all)-recentMax):] {
@@ -77,114 +82,117 @@ func (p *process) recent() []walread.Place {
 	return places
 }
 
-// rotEnd flips a bit in the index at one end of a recent batch, of which the other end is whole.
-func (p *process) rotEnd(chance random) {
-	recent := p.recent()
+// corruptIndex flips a bit at one end of a recent batch, unless its other end is already corrupt.
+func (p *process) corruptIndex(chance random) {
+	recent := p.recentBatches()
 	if len(recent) == 0 {
 		return
 	}
 	at := recent[chance.IntN(len(recent))]
-	if p.hurt.ends[at] {
+	if p.damage.ends[at] {
 		return
 	}
-	if p.hurt.ends == nil {
-		p.hurt.ends = map[walread.Place]bool{}
+	if p.damage.ends == nil {
+		p.damage.ends = map[walread.Place]bool{}
 	}
-	p.hurt.ends[at] = true
+	p.damage.ends[at] = true
 	offset := at.Offset + int64(chance.IntN(endBytes))
 	if chance.Chance(1, 2) {
 		offset = at.Offset + at.Bytes - 1 - int64(chance.IntN(endBytes))
 	}
-	p.rotAt(at.Path, offset)
+	p.flipBit(at.Path, offset)
 }
 
-// rotBatch flips a bit anywhere in one of the two newest batches, or one in each of its sectors:
-// then nothing of it is left.
-func (p *process) rotBatch(chance random) {
-	recent := p.recent()
+// corruptBatch corrupts one of the two newest batches. It flips one bit anywhere, or one in each
+// sector.
+func (p *process) corruptBatch(chance random) {
+	recent := p.recentBatches()
 	if len(recent) == 0 {
 		return
 	}
 	at := recent[len(recent)-chance.Between(1, min(2, len(recent)))]
-	p.rot()
-	p.hurt.batches++
+	p.noteCorruption()
+	p.damage.batches++
 	if chance.Chance(1, 2) {
-		p.rotAt(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
+		p.flipBit(at.Path, at.Offset+int64(chance.IntN(int(at.Bytes))))
 		return
 	}
 	for sector := int64(0); sector < at.Bytes; sector += memdisk.SectorBytes {
 		within := min(memdisk.SectorBytes, at.Bytes-sector)
-		p.rotAt(at.Path, at.Offset+sector+int64(chance.IntN(int(within))))
+		p.flipBit(at.Path, at.Offset+sector+int64(chance.IntN(int(within))))
 	}
 }
 
-// rotAt flips a bit of a file, if it is still there by that name.
-func (p *process) rotAt(name string, offset int64) {
-	if err := p.Disk.Rot(name, offset, 1<<p.s.chances.decay.IntN(8)); err != nil {
+// flipBit flips a random bit of one byte in a file. If the file or the byte does not exist, it only
+// counts that.
+func (p *process) flipBit(name string, offset int64) {
+	if err := p.Disk.Rot(name, offset, 1<<p.s.random.corruption.IntN(8)); err != nil {
 		p.s.result.Injected["rot_beyond_end"]++
 	}
 }
 
-// copiesWhole reports whether both files of the superblock are whole: since one of them rotted
-// the process has booted, which makes them equal, or has written both.
-func (p *process) copiesWhole() bool {
-	if p.storage != nil && p.hurt.copies > 0 && p.storage.Updates() > p.hurt.copies {
-		p.hurt.copies = 0
+// copiesIntact reports whether both copies of the superblock are intact. A boot or an update
+// repairs a corrupt copy.
+func (p *process) copiesIntact() bool {
+	if p.storage != nil && p.damage.superblockCorruptAt > 0 &&
+		p.storage.Updates() > p.damage.superblockCorruptAt {
+		p.damage.superblockCorruptAt = 0
 	}
-	return p.hurt.copies == 0
+	return p.damage.superblockCorruptAt == 0
 }
 
-// rotCopy flips a bit of one of the two files of the superblock, which costs nothing (R16).
-func (p *process) rotCopy(chance random) {
+// corruptSuperblock flips a bit in one copy of the superblock, which must lose nothing (R16).
+func (p *process) corruptSuperblock(chance random) {
 	name := []string{superblock.FileA, superblock.FileB}[chance.IntN(2)]
-	p.hurt.copies = 1
+	p.damage.superblockCorruptAt = 1
 	if p.storage != nil {
-		p.hurt.copies = 1 + p.storage.Updates()
+		p.damage.superblockCorruptAt = 1 + p.storage.Updates()
 	}
-	p.rotWithin(path.Join(datadir.Superblock, name), chance)
+	p.corruptCopy(path.Join(datadir.Superblock, name), chance)
 }
 
-// copyBytes are the bytes of a superblock of which one rots. That of a new disk is shorter.
+// copyBytes is the part of a superblock in which a bit is flipped: its header and most of its first
+// group.
 const copyBytes = 128
 
-// rotWithin flips a bit of a copy of the superblock, if it is there. It leaves the byte that
-// rotted last alone: its bit, flipped back, would make the copy whole.
-func (p *process) rotWithin(name string, chance random) {
+// corruptCopy flips a bit in one copy of the superblock. It avoids the byte that it corrupted last,
+// because flipping the same bit again would repair the copy.
+func (p *process) corruptCopy(name string, chance random) {
 	offset := int64(chance.IntN(copyBytes))
 	if size := int64(len(p.Disk.Contents(name, false))); size > 0 {
 		offset %= size
-		if last, rotten := p.hurt.rotten[name]; rotten && last == offset {
+		if last, rotten := p.damage.lastCorruptByte[name]; rotten && last == offset {
 			offset = (offset + 1) % size
 		}
 	}
-	if p.hurt.rotten == nil {
-		p.hurt.rotten = map[string]int64{}
+	if p.damage.lastCorruptByte == nil {
+		p.damage.lastCorruptByte = map[string]int64{}
 	}
-	p.hurt.rotten[name] = offset
-	p.rotAt(name, offset)
+	p.damage.lastCorruptByte[name] = offset
+	p.flipBit(name, offset)
 }
 
-// loseSuperblock ends a process and takes both files of its superblock away, or lets both rot.
+// loseSuperblock kills a process, and removes or corrupts both copies of its superblock.
 func (p *process) loseSuperblock(chance random) {
 	p.Crash(false)
-	p.hurt.gone, p.replaced = true, true
+	p.damage.superblockLost, p.replaced = true, true
 	missing := chance.Chance(1, 2)
 	for _, name := range []string{superblock.FileA, superblock.FileB} {
 		at := path.Join(datadir.Superblock, name)
 		if !missing {
-			p.rotWithin(at, chance)
+			p.corruptCopy(at, chance)
 		} else if err := p.Disk.Remove(at); err != nil {
 			p.s.result.Injected["superblock_gone_already"]++
 		}
 	}
 }
 
-// withoutSuperblock starts a process whose superblock is gone: it must refuse, and gets an empty
-// disk, as an operator would give it one.
-func (p *process) withoutSuperblock() {
-	if !p.hurt.gone {
+// replaceDiskWithoutSuperblock does nothing unless the superblock is lost. It then requires that a
+// boot fails, and gives the process an empty disk, as an operator would.
+func (p *process) replaceDiskWithoutSuperblock() {
+	if !p.damage.superblockLost {
 		return
 	}
-	p.s.check.refused(p, p.host())
+	p.s.check.checkBootRefused(p, p.startBroker())
 	p.newDisk()
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// inject decides whether a fault happens, and counts it. There are none once all is healed. A
-// kind that is switched on and has not happened by the middle of the run happens then.
+// inject decides whether a fault happens, with a probability of rate in outOf, and counts it.
 func (s *simulation) inject(r random, kind string, at site, rate, outOf int) bool {
 	if !s.possible(rate) || !s.due(r, kind, at, rate, outOf) {
 		return false
@@ -34,10 +33,13 @@ func (i injector) Count(kind string) { i.s.result.Injected[kind]++ }
 // Healed implements testbed.Injector.
 func (i injector) Healed() bool { return i.s.healed }
 
-// possible says that a kind of fault with this rate can happen now.
+// possible reports whether a fault with this rate is enabled, and the faults have not healed yet.
 func (s *simulation) possible(rate int) bool { return !s.healed && rate != 0 }
 
-// due decides whether a fault happens that is counted if it takes effect.
+// due is inject for a caller that counts the fault only if it takes effect.
+//
+// An enabled fault that has not happened in the first half of the phase happens at its next
+// occasion. So with 1,500 ticks, even a rare fault is tried from tick 751 on.
 func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 	if !s.possible(rate) {
 		return false
@@ -50,12 +52,12 @@ func (s *simulation) due(r random, kind string, at site, rate, outOf int) bool {
 	return hit
 }
 
-// injectFaults begins what is bound to neither a frame nor work of the disk.
+// injectFaults injects this tick's faults that depend on neither a frame nor a job of the disk.
 func (s *simulation) injectFaults() {
 	const outOf = 10_000
-	r, chance, now := &s.plan.rates, s.chances.faults, s.schedule.Now
+	r, chance, now := &s.plan.rates, s.random.faults, s.schedule.Now
 	kill := r.Kill
-	if kill > 0 && now == s.plan.space.keeperCutAt { // before a checkpoint covers the creation
+	if kill > 0 && now == s.plan.space.metadataCutAt { // No checkpoint has the new group yet.
 		kill = outOf / 2
 	}
 	for _, p := range s.processes {
@@ -63,7 +65,7 @@ func (s *simulation) injectFaults() {
 		p.detachOrShutDown()
 	}
 	powerLossAll := 0
-	if s.plan.atlas.everywhere {
+	if s.plan.atlas.powerLossEverywhere {
 		powerLossAll = r.PowerLossAll
 	}
 	s.cluster.InjectCrashOfAll(r.KillAll, powerLossAll)
@@ -82,27 +84,27 @@ func (s *simulation) injectFaults() {
 		}
 	}
 	s.injectLoss()
-	s.scatterRot()
+	s.scatterCorruption()
 }
 
-// injectLoss lets a process lose something whose disk may.
+// injectLoss injects the faults that destroy acknowledged data, at the victims.
 func (s *simulation) injectLoss() {
 	const outOf = 10_000
-	r, chance := &s.plan.rates, s.chances.faults
+	r, chance := &s.plan.rates, s.random.faults
 	for _, p := range s.processes {
 		if !s.plan.atlas.mayLose(p) {
 			continue
 		}
-		if s.possible(r.Rot) && p.mayRot() && s.inject(chance, "rot", p.Site(), r.Rot, outOf) {
-			s.rot(p)
+		if s.possible(r.Rot) && p.mayCorrupt() && s.inject(chance, "rot", p.Site(), r.Rot, outOf) {
+			s.corruptLog(p)
 		}
-		s.decay(p)
-		s.rotTail(p)
-		s.rotAdoption(p)
-		s.rotOldest(p)
+		s.corruptRecentWrites(p)
+		s.corruptTail(p)
+		s.corruptOldState(p)
+		s.corruptOldest(p)
 		if s.possible(r.RotFile) && p.Up && s.plan.atlas.mayLoseDisk(p) &&
 			s.inject(chance, "rot_file", p.Site(), r.RotFile, outOf) {
-			s.rotFile(p)
+			s.corruptFile(p)
 		}
 		if s.possible(r.Wipe) && p.Up && s.plan.atlas.mayLoseDisk(p) &&
 			s.inject(chance, "wipe", p.Site(), r.Wipe, outOf) {
@@ -112,24 +114,24 @@ func (s *simulation) injectLoss() {
 	}
 }
 
-// rot flips a bit of the write-ahead log, in the page cache and on the disk.
-func (s *simulation) rot(p *process) {
-	name := p.logFile(s.chances.faults)
+// corruptLog flips a bit anywhere in the WAL, both in the page cache and on the disk.
+func (s *simulation) corruptLog(p *process) {
+	name := p.logFile(s.random.faults)
 	if name == "" {
 		return
 	}
-	p.rot()
-	offset := int64(s.chances.faults.Skewed(s.plan.shape.logFileBytes) - 1)
-	if err := p.Disk.Rot(name, offset, 1<<s.chances.faults.IntN(8)); err != nil {
+	p.noteCorruption()
+	offset := int64(s.random.faults.Skewed(s.plan.shape.logFileBytes) - 1)
+	if err := p.Disk.Rot(name, offset, 1<<s.random.faults.IntN(8)); err != nil {
 		s.result.Injected["rot_beyond_end"]++
 	}
 }
 
-// rotFile flips a bit in a copy of the superblock, in both, in a snapshot or in a file of a
-// partition. A partition's files may be hit while the process runs, and it must repair them. If the
-// boot refuses other damage, the process gets another disk.
-func (s *simulation) rotFile(p *process) {
-	chance, repairable := s.chances.faults, false
+// corruptFile corrupts one or both copies of the superblock, a snapshot or a segment file. A
+// partition's files may also be removed, or be hit while the process runs, and it must repair them.
+// If a boot refuses any other damage, the process gets a new disk.
+func (s *simulation) corruptFile(p *process) {
+	chance, repairable := s.random.faults, false
 	files := []string{superblock.FileA, superblock.FileB}
 	if chance.Chance(2, 3) {
 		files = files[chance.IntN(2):][:1]
@@ -138,12 +140,12 @@ func (s *simulation) rotFile(p *process) {
 	names, err := p.Disk.List(datadir.Snapshots(group))
 	if err == nil && len(names) > 0 && chance.Chance(1, 2) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
-		repairable = group != keeper
+		repairable = group != metadataGroup
 	}
 	names, err = p.Disk.List(datadir.Segments(group))
 	if err == nil && len(names) > 0 && chance.Chance(3, 4) {
 		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
-		p.hurt.segments, repairable = true, true
+		p.damage.segments, repairable = true, true
 		s.result.Injected["rot_segment"]++
 	}
 	if repairable {
@@ -152,9 +154,9 @@ func (s *simulation) rotFile(p *process) {
 	if !repairable || chance.Chance(2, 3) {
 		p.Crash(false)
 	}
-	p.replaced, p.suspect = true, p.suspect || !repairable
+	p.replaced, p.mayRefuseBoot = true, p.mayRefuseBoot || !repairable
 	if repairable && chance.Chance(1, 4) && p.Disk.Remove(files[0]) == nil {
-		p.hurt.removed = append(p.hurt.removed, files[0])
+		p.damage.removed = append(p.damage.removed, files[0])
 		return
 	}
 	for _, file := range files {
@@ -163,12 +165,12 @@ func (s *simulation) rotFile(p *process) {
 			offset = int64(chance.IntN(1 << 12))
 		}
 		for p.Disk.Rot(file, offset, 1<<chance.IntN(8)) != nil && offset > 0 {
-			offset /= 2 // it lies behind the end
+			offset /= 2 // The offset is beyond the end of the file.
 		}
 	}
 }
 
-// logFile returns one of the files of the write-ahead log, or "".
+// logFile returns the path of a random file of the WAL, or "" if there is none.
 func (p *process) logFile(r random) string {
 	names, err := p.Disk.List(datadir.Log)
 	if err != nil || len(names) == 0 {
@@ -177,17 +179,17 @@ func (p *process) logFile(r random) string {
 	return datadir.Log + "/" + names[r.IntN(len(names))]
 }
 
-// astray returns a fault for one piece of work of a victim's disk: it drops a write to the log,
-// or puts it elsewhere, and nobody notices until the page cache is gone.
-func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
+// strayWriteFault may return a fault for the next job on a victim's WAL: the disk loses a write, or
+// puts it in the wrong place. The page cache hides that until it is lost.
+func (p *process) strayWriteFault() func(memdisk.Operation) *memdisk.Fault {
 	s, r := p.s, &p.s.plan.rates
 	if !s.possible(r.LostWrite) && !s.possible(r.MisdirectedWrite) {
 		return nil
 	}
-	if !s.plan.atlas.mayLose(p) || p.owesWrite() || !p.mayRot() {
+	if !s.plan.atlas.mayLose(p) || p.hidesLostWrite() || !p.mayCorrupt() {
 		return nil
 	}
-	chance, fault := s.chances.faults, memdisk.Fault{}
+	chance, fault := s.random.faults, memdisk.Fault{}
 	switch {
 	case s.inject(chance, "lost_write", p.Site(), r.LostWrite, 1000):
 		fault.Lost = true
@@ -196,24 +198,25 @@ func (p *process) astray() func(memdisk.Operation) *memdisk.Fault {
 			Path:   p.logFile(chance),
 			Offset: int64(chance.IntN(s.plan.shape.logFileBytes/memdisk.SectorBytes)) * memdisk.SectorBytes,
 		}
-		if chance.Chance(1, 2) { // Mostly it is not far.
-			fault.Elsewhere.Path = p.tape.next.Path
+		if chance.Chance(1, 2) { // Half of them stay in the same file.
+			fault.Elsewhere.Path = p.wal.next.Path
 		}
 	default:
 		return nil
 	}
-	p.rot()
-	p.strayed = chance.Chance(1, 2)
+	p.noteCorruption()
+	p.losesPowerNext = chance.Chance(1, 2)
 	struck := false
 	return func(op memdisk.Operation) *memdisk.Fault {
 		if struck || op.Kind != memdisk.OperationWrite || path.Dir(op.Path) != datadir.Log {
 			return nil
 		}
-		struck, p.hurt.hidden = true, true
-		p.owedUntil = p.tape.newest.Sequence + 2 // The one behind that which is being written.
+		struck, p.damage.hidden = true, true
+		p.lostWriteVisibleAt = p.wal.newest.Sequence + 2 // The batch after the one that is being written.
 		return &fault
 	}
 }
 
-// owesWrite says that the disk has dropped a write, and has no later batch yet that shows it.
-func (p *process) owesWrite() bool { return p.tape.flushedAt < p.owedUntil }
+// hidesLostWrite reports whether the disk has lost a write, and no later batch that would reveal
+// the gap is synced yet.
+func (p *process) hidesLostWrite() bool { return p.wal.syncedSequence < p.lostWriteVisibleAt }

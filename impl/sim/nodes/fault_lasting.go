@@ -61,27 +61,41 @@ func lastingNames() []string {
 	return names
 }
 
-// lastingFault is the fault of one node. A recurring fault is on and off for so many ticks in turn.
+// lastingFault is the fault of one node.
 type lastingFault struct {
-	kind    lastingKind
-	on, off int
+	// kind is healthy if the node has no fault.
+	kind lastingKind
+	// on is the number of ticks for which a recurring fault is active. Other faults derive their
+	// strength from it.
+	on int
+	// off is the number of ticks until it is active again.
+	off int
 }
 
+// active reports whether a recurring fault is on at a tick.
 func (f lastingFault) active(now int) bool { return now%(f.on+f.off) < f.on }
 
 // lastingFaults are the faults of all nodes and links.
 type lastingFaults struct {
+	// nodes has the fault of each node.
 	nodes [processesMax]lastingFault
-	// cut has the links that never work, and flapping those that fail while their fault is active.
-	cut, flapping testbed.Links
-	linkFault     lastingFault
+	// cut has the links that never work.
+	cut testbed.Links
+	// flapping has the links that fail while linkFault is active.
+	flapping testbed.Links
+	// linkFault is the rhythm of the flapping links.
+	linkFault lastingFault
 	// hub is a healthy node whose links to all healthy nodes work.
 	hub int
-	// partial reports that links between the other healthy nodes fail. unnoticed reports that
-	// sockets stay connected over a failed link, as they do behind a firewall that drops packets.
-	partial, unnoticed bool
-	// The healthy node lagging receives nothing before the tick lagsUntil.
-	lagging, lagsUntil int
+	// partial is set if links between the healthy nodes other than the hub fail.
+	partial bool
+	// unnoticed is set if sockets stay connected over a failed link, as they do behind a firewall that
+	// drops packets.
+	unnoticed bool
+	// lagging is a healthy node that at first receives nothing.
+	lagging int
+	// lagsUntil is the tick at which that ends, or 0 if no node lags.
+	lagsUntil int
 	// roughOnset reports that other trouble comes first (lasting_onset.go).
 	roughOnset bool
 }
@@ -137,7 +151,7 @@ func (f *lastingFaults) begin(s *simulation) {
 	}
 }
 
-// cutLinksOf cuts the links that the fault of a node takes.
+// cutLinksOf cuts the links that a node's fault breaks.
 func (f *lastingFaults) cutLinksOf(node int, nodes members.Nodes, random random) {
 	kind := f.nodes[node].kind
 	for peer := range nodes.All {

@@ -20,11 +20,11 @@ import (
 // editTicks is how long the operator waits for a node to answer.
 const editTicks = 150
 
-// drawMembers lets the members change in half of the runs that have all it needs.
+// drawMembers enables changes of members in half of the runs that support them.
 func (p *plan) drawMembers(o *Options, random random) {
 	chosen := random.Chance(1, 2) && len(o.Only) == 0 || slices.Contains(o.Only, faultplan.Member)
 	able := !o.Calm && !p.modelled && p.upgrade == upgradeDone && p.season == SeasonStorm &&
-		p.hasCatalogue()
+		p.hasMetadata()
 	if !chosen || !able {
 		return
 	}
@@ -48,21 +48,21 @@ func (s *simulation) newOperator() *testbed.Operator {
 		addresses[i] = testbed.Address(i)
 	}
 	return testbed.NewOperator(s.cluster, testbed.OperatorConfig{
-		Software: software{s}, Random: s.chances.members, Rate: s.plan.rates.Member,
+		Software: software{s}, Random: s.random.members, Rate: s.plan.rates.Member,
 		Founders: members.Founders(clusterName, addresses), VotersMin: s.plan.votersMin,
 		VotersMax: replicasMax,
 	})
 }
 
-// software lets the operator act on the simulation.
+// software implements testbed.Software, through which the operator acts on the simulation.
 type software struct{ s *simulation }
 
 // AddComputer implements testbed.Software. The computer counts as having had a disk, because a new
 // member is formatted like one that has lost it.
 func (w software) AddComputer() { newProcess(w.s).disks = 1 }
 
-// Install implements testbed.Software. A new member becomes the victim if the last one has left,
-// and the others no longer depend on what that has lost.
+// Install implements testbed.Software. If the run's victim has left the cluster, the new member
+// becomes the victim. The others no longer depend on what the old one has lost.
 func (w software) Install(node int, list *members.List) {
 	s, p := w.s, w.s.computers[node]
 	if !slices.Contains(s.processes, p) {
@@ -86,7 +86,7 @@ func (w software) SwitchOff(node int) { w.s.computers[node].leave() }
 // Edit implements testbed.Software.
 func (w software) Edit(node int, r members.Request, done func(*members.Report)) {
 	p := w.s.computers[node]
-	l, b := p.life, p.broker
+	l, b := p.incarnation, p.broker
 	l.spawn(func(ctx context.Context) error {
 		l.Wait(ctx, nil, tickTime) // The rest runs like any other task.
 		ctx, cancel := l.WithTimeout(ctx, editTicks*tickTime)
@@ -97,7 +97,7 @@ func (w software) Edit(node int, r members.Request, done func(*members.Report)) 
 	})
 }
 
-// leave takes a process out of the run, after it has learnt of its removal or lost its disk since.
+// leave takes a process out of the run. It has learned of its removal, or lost its disk after it.
 func (p *process) leave() {
 	s := p.s
 	p.Crash(false)
@@ -116,7 +116,7 @@ func (s *simulation) nextTarget(after int) int {
 	}
 }
 
-// voters returns those of a view's epoch.
+// voters returns the voters of a view's epoch.
 func (s *simulation) voters(view wire.View) members.Nodes {
 	if s.operator == nil {
 		return members.Below(len(s.processes))
@@ -160,8 +160,8 @@ func (s *simulation) fewestVoters() int {
 	return s.plan.votersMin
 }
 
-// owedChange says what is missing of a change of members, or nothing.
-func (s *simulation) owedChange() string {
+// pendingChange describes an unfinished change of members, or returns "" if there is none.
+func (s *simulation) pendingChange() string {
 	if s.operator == nil || s.operator.Settled() {
 		return ""
 	}

@@ -10,10 +10,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Each layer guards against the one above it, and no fault of a disk or a link gets a sound host as
-// far as those guards. So the simulator plays a caller that errs, on the state that a run has made.
+// Each layer has guards against mistakes of the layer above. No fault of a disk or a link makes a
+// correct host reach them, so they would never be tested. The simulator therefore acts as a faulty
+// caller, on the state that a run has produced.
 
-// The misuses.
+// The events that Result.Misuses counts.
 const (
 	misuseStaleUpdate = "stale_update"
 	misuseFlippedBit  = "flipped_before_seal"
@@ -26,11 +27,11 @@ var misuseNames = []string{
 	misuseStaleUpdate, misuseFlippedBit, misuseRelease, misuseFailedFlush, misuseFlood,
 }
 
-// staleUpdate lets an update of the superblock come again after the next one. It must be refused;
-// the run goes on, and shows that it has changed nothing (R1, R2, R17).
-func (p *process) staleUpdate(stale superblock.GroupState) {
+// checkStaleUpdate repeats an old update of the superblock, which must be refused. The rest of the
+// run then shows that it has changed nothing (R1, R2, R17).
+func (p *process) checkStaleUpdate(stale superblock.GroupState) {
 	if stale.ReplicaCount == 0 || p.s.options.Calm {
-		return // There was none before, or nothing goes wrong.
+		return // There was no earlier update, or the run has no faults.
 	}
 	p.s.result.Misuses[misuseStaleUpdate]++
 	var back *superblock.RegressionError
@@ -41,20 +42,22 @@ func (p *process) staleUpdate(stale superblock.GroupState) {
 	}
 }
 
-// flipsEach is how many bits of a catalogue are tried when a run has passed.
-const flipsEach = 16
+// flippedBits is how many bits of the metadata's snapshot are tried after a run has passed. Each
+// costs a restore.
+const flippedBits = 16
 
-// flipCatalogue flips bits in the snapshot of the catalogue before it gets its checksum, as memory
-// may. A machine refuses such bytes, or has them: else its next checkpoint differs from that of the
-// replica which it took them from (R17, R21).
-func (p *process) flipCatalogue() {
+// flipSnapshotBits flips a bit in the metadata's snapshot before its checksum is computed, as
+// faulty memory could. A state machine must refuse such a snapshot, or encode exactly the same
+// bytes again. Otherwise its next checkpoint would differ from that of the replica which sent it
+// (R17, R21).
+func (p *process) flipSnapshotBits() {
 	const sealBytes = 16
-	own, ok := p.sessions(keeper).Machine().(*metadataMachine)
+	own, ok := p.sessions(metadataGroup).Machine().(*metadataMachine)
 	if !ok {
 		return
 	}
-	snapshot, chance := own.AppendSnapshot(nil), p.s.chances.space
-	for range flipsEach {
+	snapshot, chance := own.AppendSnapshot(nil), p.s.random.space
+	for range flippedBits {
 		flipped := bytes.Clone(snapshot[:len(snapshot)-sealBytes])
 		at := chance.IntN(len(flipped))
 		flipped[at] ^= 1 << chance.IntN(8)

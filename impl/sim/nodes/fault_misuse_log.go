@@ -10,31 +10,34 @@ import (
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
-// hastyCalls is the most calls that a hasty user makes of a log.
-const hastyCalls = 16
+// carelessCallsMax limits the random calls on one WAL. It allows each call about twice.
+const carelessCallsMax = 16
 
-// hastyUser has the write-ahead log that a run has left. It calls in any order, where a host
-// flushes before it releases and stops at the first failure. It names no checkpoint to a release,
-// so that whatever the log held must outlive a power loss (R2, R14, R17).
-type hastyUser struct {
-	p   *process
+// carelessCaller calls the WAL that a run has left, in random order. A host would sync before it
+// releases, and stop at the first failure. This caller reports no checkpoints to Release, so
+// everything that the WAL held must still survive a power loss (R2, R14, R17).
+type carelessCaller struct {
+	// p is the process whose WAL this is.
+	p *process
+	// log is that WAL.
 	log *wal.Log
-	// held is what the boot found; states has a state record for each group in it.
-	held   []wal.Recovered
+	// held has the records that the WAL had at the start.
+	held []wal.Recovered
+	// states has a new state record for each of their groups.
 	states []wal.Record
-	// failed says that a flush has.
-	failed bool
+	// syncFailed is set once a sync has failed. The WAL must refuse all later calls.
+	syncFailed bool
 }
 
-// misuseLog lets one loose on the log of a process that has ended.
+// misuseLog runs a carelessCaller on the WAL of a process, after the run has ended.
 func (p *process) misuseLog() {
-	u, chance := hastyUser{p: p}, p.s.chances.space
+	u, chance := carelessCaller{p: p}, p.s.random.space
 	p.Disk.Limit(0)
 	p.Kernel++
-	p.Disk.PowerLoss(nil) // What went astray shows now.
+	p.Disk.PowerLoss(nil) // This reveals any lost or misdirected write.
 	log, report, err := p.openLog()
 	if err != nil {
-		return // Its disk may lose anything.
+		return // The disk of this process may have lost anything.
 	}
 	u.log, u.held = log, report.Records
 	for i := range u.held {
@@ -44,10 +47,10 @@ func (p *process) misuseLog() {
 		}
 	}
 	calls := []func() error{
-		u.repeatStates, u.repeatStates, u.copyOldest, u.move, u.move, u.release, u.release, u.flush,
+		u.repeatStates, u.repeatStates, u.copyOldest, u.move, u.move, u.release, u.release, u.sync,
 	}
-	for range chance.Between(1, hastyCalls) {
-		failed := u.failed
+	for range chance.Between(1, carelessCallsMax) {
+		failed := u.syncFailed
 		if err := calls[chance.IntN(len(calls))](); failed && err == nil {
 			p.s.fail(FailStorage, "process %d: its log accepts work after a failed sync", p.ID)
 		}
@@ -55,24 +58,25 @@ func (p *process) misuseLog() {
 	_ = u.release() // It may be refused like any other.
 	p.Kernel++
 	p.Disk.PowerLoss(memdisk.Nothing)
-	p.stillHolds(u.held)
+	p.checkStillHolds(u.held)
 	u.flood()
 }
 
-func (u *hastyUser) repeatStates() error {
+// repeatStates appends a state record for each group, without a sync.
+func (u *carelessCaller) repeatStates() error {
 	_, err := u.log.Append(u.states...)
-	return err //nolint:wrapcheck // Nobody reads it.
+	return err //nolint:wrapcheck // The caller only tests for nil.
 }
 
 // copyOldest stores the prepares of the oldest file again, as repair may.
-func (u *hastyUser) copyOldest() error {
+func (u *carelessCaller) copyOldest() error {
 	err := u.repeatStates()
 	if err == nil {
 		err = u.log.Sync()
 	}
 	names := walread.LiveFiles(u.p.Disk)
 	if len(names) < 2 {
-		return err //nolint:wrapcheck // Nobody reads it.
+		return err //nolint:wrapcheck // The caller only tests for nil.
 	}
 	second, _ := walread.FileNumber(names[1])
 	for i := 0; err == nil && i < len(u.held) && uint64(u.held[i].Sequence) < second; i++ {
@@ -82,50 +86,51 @@ func (u *hastyUser) copyOldest() error {
 			_, err = u.log.Append(wal.Record{Head: head, Body: body})
 		}
 	}
-	return err //nolint:wrapcheck // Nobody reads it.
+	return err //nolint:wrapcheck // The caller only tests for nil.
 }
 
-// move moves all of the oldest file, or believes in checkpoints that are not paired yet.
-func (u *hastyUser) move() error {
-	hoped, sure := map[wire.GroupID]wire.Op{}, u.p.s.chances.space.Chance(1, 2)
+// move moves the oldest file. Half of the time it claims checkpoints that do not exist, so that
+// nothing is copied.
+func (u *carelessCaller) move() error {
+	hoped, sure := map[wire.GroupID]wire.Op{}, u.p.s.random.space.Chance(1, 2)
 	for i := range u.held {
 		if r := &u.held[i]; !sure {
 			hoped[r.Group] = max(hoped[r.Group], r.Op)
 		}
 	}
 	_, err := u.log.Move(hoped)
-	return err //nolint:wrapcheck // Nobody reads it.
+	return err //nolint:wrapcheck // The caller only tests for nil.
 }
 
-func (u *hastyUser) release() error {
+func (u *carelessCaller) release() error {
 	files, err := u.log.Release(nil)
 	u.p.s.result.Misuses[misuseRelease] += files
-	return err //nolint:wrapcheck // Nobody reads it.
+	return err //nolint:wrapcheck // The caller only tests for nil.
 }
 
-// flush fails in every other case, if there is anything to flush.
-func (u *hastyUser) flush() error {
-	if u.failed {
+// sync syncs the WAL. Half of the time it makes the disk fail, if the sync reaches the disk.
+func (u *carelessCaller) sync() error {
+	if u.syncFailed {
 		u.p.s.result.Misuses[misuseFailedFlush]++
-	} else if u.p.s.chances.space.Chance(1, 2) {
+	} else if u.p.s.random.space.Chance(1, 2) {
 		u.p.Disk.Inject(func(memdisk.Operation) *memdisk.Fault {
-			u.failed = true
+			u.syncFailed = true
 			return &memdisk.Fault{Err: testbed.ErrInjected}
 		})
 		defer u.p.Disk.Inject(nil)
 	}
-	return u.log.Sync() //nolint:wrapcheck // Nobody reads it.
+	return u.log.Sync() //nolint:wrapcheck // The caller only tests for nil.
 }
 
-// floodRecords is the size of the index of a log that is flooded: one with few records.
+// floodRecords is the limit of the index in flood. It is small, so that a few appends fill it.
 const floodRecords = 128
 
-// flood fills the index with copies of the last prepare, as deaths in the middle of moves do with
-// more. It is needed once: a boot must see that a move makes room, or the log is full for good
-// (R17; spec/LogSpace.tla Tight).
-func (u *hastyUser) flood() {
+// flood fills the WAL's index with copies of one prepare, as repeated crashes during moves do. Only
+// one copy is needed. After a boot the WAL must report that a move would free space, or it would
+// stay full permanently (R17; spec/LogSpace.tla Tight).
+func (u *carelessCaller) flood() {
 	p := u.p
-	if 3*len(u.held) > floodRecords || p.s.result.Failure != nil || !p.s.chances.names.Chance(1, 4) {
+	if 3*len(u.held) > floodRecords || p.s.result.Failure != nil || !p.s.random.brokers.Chance(1, 4) {
 		return
 	}
 	covered, last := map[wire.GroupID]wire.Op{}, wal.Record{}
@@ -146,7 +151,7 @@ func (u *hastyUser) flood() {
 		_, err = log.Append(u.states...)
 	}
 	if err != nil {
-		return // It has no prepare that can be read, or no room.
+		return // The WAL has no readable prepare, or no space.
 	}
 	for last.Fill = true; err == nil; {
 		_, err = log.Append(last, last, last, last)
@@ -166,12 +171,12 @@ func (u *hastyUser) flood() {
 	}
 }
 
-// stillHolds demands that a boot finds each of the prepares, and a state record of each group that
-// had one.
-func (p *process) stillHolds(held []wal.Recovered) {
+// checkStillHolds requires that a boot finds each intact prepare of held, and a state record for
+// each group that had one.
+func (p *process) checkStillHolds(held []wal.Recovered) {
 	type content struct {
 		group   wire.GroupID
-		prepare wire.PrepareID // zero for a state record
+		prepare wire.PrepareID // It is zero for a state record.
 	}
 	contentOf := func(r *wal.Recovered) content {
 		if r.Kind == wal.KindState {

@@ -9,33 +9,38 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Ruins of a whole cluster: rot of one op, or of the state records, at more processes than an atlas
-// allows. They strike the first group, if that has the policy persisted, when a run has passed.
+// These ruins corrupt one op, or all state records, on more processes than the atlas allows. They
+// hit the first group after a run has passed, if its policy is persisted. The cluster may then
+// stall, but it must not start a view that lacks committed ops.
 
 const (
-	lostQuorum, lostLogView = "lost_quorum", "lost_log_view_everywhere"
-	// clusterRuinOdds is of how many such runs one ends with each.
+	// lostQuorum counts the runs that end with [simulation.loseQuorum].
+	lostQuorum = "lost_quorum"
+	// lostLogView counts those that end with [simulation.loseLogViews].
+	lostLogView = "lost_log_view_everywhere"
+	// clusterRuinOdds gives each of the two to one run in so many. The other runs keep the ruins of
+	// single disks.
 	clusterRuinOdds = 8
-	// lostQuorumTicks is how long replicas have to do wrong: several view changes.
+	// lostQuorumTicks is how long the replicas are watched. It is enough for several view changes.
 	lostQuorumTicks = 400
 )
 
-// ruinCluster reports whether the run has had such an end.
+// ruinCluster may ruin the whole cluster, and reports whether it did.
 func (s *simulation) ruinCluster() bool {
 	var ruin func()
-	switch i := s.chances.decay.IntN(clusterRuinOdds); {
+	switch i := s.random.corruption.IntN(clusterRuinOdds); {
 	case len(s.processes) == 1 || s.replicated(0) || s.plan.season == SeasonScattered:
 		return false
 	case s.options.Core != 0: // Any defect turns off the refusal of a log that lacks an op.
 		return false
-	case i == 0 && len(s.check.groups) == 1: // A batch takes the records of others along.
+	case i == 0 && len(s.check.groups) == 1: // A lost batch would take other groups' records too.
 		ruin = s.loseLogViews
 	case i == 1:
 		ruin = s.loseQuorum
 	default:
 		return false
 	}
-	s.plan.space.idleAt, s.plan.space.cutOff, s.lawless = 0, false, true
+	s.plan.space.idleAt, s.plan.space.cutOff, s.expectsForks = 0, false, true
 	run, blocked := s.result, vsr.OutcomeBlocked.String()
 	s.result = newResult(s.options) // The figures of the run stay as they are.
 	ruin()
@@ -48,28 +53,33 @@ func (s *simulation) ruinCluster() bool {
 	return true
 }
 
-// loseQuorum lets an op commit at no more replicas than it must, and takes it from them all; one
-// keeps its header. Nobody owes progress then, but no view may begin without the op (R12, R15).
+// loseQuorum commits an op on the smallest quorum, and then corrupts it on all of that quorum. One
+// replica keeps its header. No view may start without the op (R12, R15).
+//
+// For example, of three replicas, 0 and 1 commit op 9 while 2 is cut off. Replica 0 then loses the
+// op's body, and replica 1 the whole batch. Replicas 1 and 2 have no trace of op 9, but must not
+// nack it together.
 func (s *simulation) loseQuorum() {
 	holders, w, c := s.cutToQuorum(), s.check.groups[0], s.clients[0]
-	// Two more requests: the batch of the second says that the first was flushed.
+	// Send two more requests. The batch of the second records that the first was synced.
 	s.plan.shape.reads, c.answered = 0, healedRequests-2
 	if !s.tickUntil(func() bool { return c.answered == healedRequests-1 }) {
 		return
 	}
 	lost, hasBody := w.acknowledged, len(c.request.Body) > 0
-	if !hasBody || !s.tickUntil(func() bool { return !c.isOwed() }) {
+	if !hasBody || !s.tickUntil(func() bool { return !c.awaitsAnswers() }) {
 		return
 	}
 	s.result.Ruins[lostQuorum]++
-	// The victims are one fewer than the holders, and may have lost more than is done to them here.
+	// The header must stay on a process that is no victim, because a victim may have lost it earlier.
+	// The holders outnumber the victims, so there is one.
 	witness := slices.IndexFunc(holders, func(p *process) bool { return !s.plan.atlas.mayLose(p) })
 	for i, p := range holders {
-		p.rotRecords(wal.KindPrepare, func(b *walread.Batch, x walread.Record) {
+		p.corruptRecords(wal.KindPrepare, func(b *walread.Batch, x walread.Record) {
 			if i == witness && x.Op == lost {
-				p.rotAt(b.At.Path, x.Offset+x.Bytes-1)
+				p.flipBit(b.At.Path, x.Offset+x.Bytes-1)
 			} else if i != witness && x.Op >= lost {
-				p.rotIndexes(b.At)
+				p.corruptIndexes(b.At)
 			}
 		})
 	}
@@ -77,21 +87,23 @@ func (s *simulation) loseQuorum() {
 	s.watchPrimaries(lost)
 }
 
-// watchPrimaries gives the replicas time to begin a view without an op.
+// watchPrimaries runs for lostQuorumTicks, and fails the run if a view starts without an op.
 func (s *simulation) watchPrimaries(op wire.Op) {
 	s.tickUntil(func() bool {
-		s.check.ledWith(op)
+		s.check.checkPrimariesHave(op)
 		return false
 	})
 }
 
-// loseLogViews takes the state records from all processes, and leaves them the prepares. Nobody
-// owes progress then, but no view may begin without what the last prepare calls committed (R14).
+// loseLogViews destroys the state records on all processes, and leaves their prepares. No view may
+// start without the ops that the last prepare records as committed (R14).
 func (s *simulation) loseLogViews() {
 	w := s.check.groups[0]
 	last := wire.PrepareID{Op: wire.Op(len(w.log)), Checksum: w.log[len(w.log)-1].checksum}
 	for _, p := range s.processes {
-		p.rotRecords(wal.KindState, func(b *walread.Batch, _ walread.Record) { p.rotIndexes(b.At) })
+		p.corruptRecords(wal.KindState, func(b *walread.Batch, _ walread.Record) {
+			p.corruptIndexes(b.At)
+		})
 	}
 	s.tick()
 	var committed wire.Op
@@ -107,13 +119,13 @@ func (s *simulation) loseLogViews() {
 		return
 	}
 	s.result.Ruins[lostLogView]++
-	for range 3 { // All have booted, so that they ask for a view in vain first.
+	for range 3 { // The first view changes after the boots fail, so allow more time.
 		s.watchPrimaries(committed)
 	}
 }
 
-// cutToQuorum lets the primary of the first group reach a replication quorum and no more, and
-// returns that.
+// cutToQuorum cuts the links between the smallest replication quorum around the first group's
+// primary and all other processes. It returns that quorum.
 func (s *simulation) cutToQuorum() []*process {
 	primary := int(s.processes[0].state(0).Primary)
 	ring := slices.Concat(s.processes[primary:], s.processes[:primary])
@@ -127,7 +139,8 @@ func (s *simulation) cutToQuorum() []*process {
 	return ring[:quorum]
 }
 
-// tickUntil reports whether something has come about within lostQuorumTicks, and no failure.
+// tickUntil runs until done returns true, for at most lostQuorumTicks. It reports whether that
+// happened without a failure.
 func (s *simulation) tickUntil(done func() bool) bool {
 	for range lostQuorumTicks {
 		if s.tick(); s.result.Failure != nil || done() {
@@ -137,24 +150,25 @@ func (s *simulation) tickUntil(done func() bool) bool {
 	return false
 }
 
-// rotRecords makes a victim of a process and ends it; rot sees each record of a kind that the first
-// group has in its log. It boots in the next tick.
-func (p *process) rotRecords(kind wal.Kind, rot func(*walread.Batch, walread.Record)) {
+// corruptRecords makes a process a victim and kills it. It calls corrupt for each of the first
+// group's records of one kind, and restarts the process at the next tick.
+func (p *process) corruptRecords(kind wal.Kind, corrupt func(*walread.Batch, walread.Record)) {
 	p.s.plan.atlas.victims[p.ID] = true
 	p.Crash(false)
-	p.rot()
-	for i := range p.tape.live {
-		for _, x := range p.tape.live[i].Records {
+	p.noteCorruption()
+	for i := range p.wal.live {
+		for _, x := range p.wal.live[i].Records {
 			if x.Kind == kind && x.Group == 0 {
-				rot(&p.tape.live[i], x)
+				corrupt(&p.wal.live[i], x)
 			}
 		}
 	}
 	p.RestartAfter(1)
 }
 
-// ledWith demands that whoever leads the first group has an op in the log that was acknowledged.
-func (c *checker) ledWith(op wire.Op) {
+// checkPrimariesHave requires that every primary of the first group has an acknowledged op in its
+// log.
+func (c *checker) checkPrimariesHave(op wire.Op) {
 	for _, p := range c.s.processes {
 		if p.Up && p.state(0).Leads && p.state(0).Head < op {
 			c.s.fail(FailDurability, "process %d, group 0: leads view %d without op %d, which was "+

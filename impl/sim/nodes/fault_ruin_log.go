@@ -11,10 +11,11 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Ruins of the write-ahead log: of a disk that has only said that it flushed, and of records of
+// These ruins damage the WAL. They imitate a disk that lied about its syncs, and records from
 // another history.
 
-// loseLogView takes all from the log since the log view in the superblock began, without a trace.
+// loseLogView erases the WAL without a trace, from the first state record of the superblock's log
+// view on.
 func (p *process) loseLogView() bool {
 	view := p.s.check.groups[0].durable[p.ID].LogView
 	all, _ := walread.Log(p.Disk)
@@ -22,13 +23,13 @@ func (p *process) loseLogView() bool {
 	return view > 0 && i > 0 && p.loseFrom(all[i].At)
 }
 
-// loseBatches leaves nothing in a log whose first files have been released.
+// loseBatches erases all batches of a WAL that has released its first files.
 func (p *process) loseBatches() bool {
 	oldest := walread.OldestFile(p.Disk)
 	return oldest != walread.FileName(1) && p.loseFrom(walread.Place{Path: oldest})
 }
 
-// loseFrom makes the log as if nothing had been written from a place on.
+// loseFrom erases the WAL from a place on, as if nothing had been written there.
 func (p *process) loseFrom(at walread.Place) bool {
 	for _, name := range walread.LiveFiles(p.Disk) {
 		if name > at.Path && p.Disk.Remove(name) != nil {
@@ -39,7 +40,7 @@ func (p *process) loseFrom(at walread.Place) bool {
 	return p.overwrite(at.Path, at.Offset, zeros[at.Offset:])
 }
 
-// overwrite changes a file behind the back of its process.
+// overwrite writes and syncs bytes of a file, bypassing the process. It reports success.
 func (p *process) overwrite(name string, offset int64, content []byte) bool {
 	f, err := p.Disk.Open(name)
 	if err != nil {
@@ -49,7 +50,7 @@ func (p *process) overwrite(name string, offset int64, content []byte) bool {
 	return errors.Join(err, f.Sync(), f.Close()) == nil
 }
 
-// forked is a prepare of the first group whose parent is of another history.
+// forked returns a prepare of the first group whose parent belongs to another history.
 func (p *process) forked(op wire.Op) *wire.Prepare {
 	forked := &wire.Prepare{Header: wire.PrepareHeader{
 		Cluster: ClusterID, View: p.state(0).LogView, Op: op, Parent: otherHistory,
@@ -59,7 +60,7 @@ func (p *process) forked(op wire.Op) *wire.Prepare {
 	return forked
 }
 
-// appendForked lets the log end with a prepare of the next op whose parent is not the head.
+// appendForked appends a prepare for the next op whose parent is not the log's head.
 func (p *process) appendForked() bool {
 	forked := p.forked(p.state(0).Head + 1)
 	h := &forked.Header
@@ -68,14 +69,14 @@ func (p *process) appendForked() bool {
 	}})
 }
 
-// appendForkedBase lets the log end with the state record of an empty log over another prepare than
-// the one that the snapshot covers.
+// appendForkedBase appends the state record of an empty log, whose base has the snapshot's op but
+// another checksum.
 func (p *process) appendForkedBase() bool {
 	snapshot, _, ok := p.onlySnapshot(0)
 	return ok && p.appendState(wire.PrepareID{Op: snapshot.Prepare.Op, Checksum: otherHistory})
 }
 
-// appendGap lets the log end with a state record that leaves out the op above its base.
+// appendGap appends a state record that lacks the op directly after its base.
 func (p *process) appendGap() bool {
 	snapshot, _, ok := p.onlySnapshot(0)
 	return ok && p.appendState(snapshot.Prepare, p.forked(snapshot.Prepare.Op+2).Header)
@@ -97,12 +98,12 @@ func (p *process) appendState(base wire.PrepareID, headers ...wire.PrepareHeader
 	return p.appendRecord(wal.Record{Body: body, Head: head})
 }
 
-// openLog opens the log as a boot of its own would, without hosts and with room to spare.
+// openLog opens the WAL as a new boot would, but without hosts and with a server's limits.
 func (p *process) openLog() (*wal.Log, wal.Report, error) {
 	return p.openLogOf(wal.DefaultConfig(datadir.Log).RecordsMax)
 }
 
-// openLogOf is openLog with an index of so many records.
+// openLogOf is openLog with a limit for the records in the index.
 func (p *process) openLogOf(records int) (*wal.Log, wal.Report, error) {
 	p.Boot++
 	options := p.storageOptions()
@@ -110,10 +111,10 @@ func (p *process) openLogOf(records int) (*wal.Log, wal.Report, error) {
 	config.Incarnation = wire.Uint128(options.Incarnation)
 	config.Kernel, config.FileBytes = options.Kernel, options.Log.FileBytes
 	config.RecordsMax = records
-	return wal.Open(p.Disk, config) //nolint:wrapcheck // It says what and where.
+	return wal.Open(p.Disk, config) //nolint:wrapcheck // The error names its cause.
 }
 
-// appendRecord writes a record behind the others.
+// appendRecord opens the WAL, and appends and syncs one record. It reports success.
 func (p *process) appendRecord(r wal.Record) bool {
 	log, _, err := p.openLog()
 	if err != nil {

@@ -14,13 +14,14 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Ruins of a partition: somebody has put back the wrong files, or the disk has mixed two up. All
-// their checksums verify.
+// These ruins give a partition the wrong files, as a faulty restore or a misdirected write could.
+// All checksums in those files are valid.
 
-// twin writes the batches that the checkpoint of a partition covers to another disk, as those of
-// another group if foreign, else with another first batch. It returns the paths of the segments,
-// oldest first: none if there is no such partition.
-func (p *process) twin(foreign bool) (other *memdisk.Disk, names []string) {
+// writeTwin copies the checkpointed batches of a partition to a new disk, with one difference. If
+// foreign is set, they belong to another group. Otherwise the first batch has another timestamp. It
+// returns the paths of the segments, oldest first, or none if the process has no suitable
+// partition.
+func (p *process) writeTwin(foreign bool) (other *memdisk.Disk, names []string) {
 	group, ok := p.partition()
 	if !ok {
 		return nil, nil
@@ -53,15 +54,15 @@ func (p *process) twin(foreign bool) (other *memdisk.Disk, names []string) {
 	return other, segmentFiles(other, group)
 }
 
-// partition returns a group that keeps all its messages, and that each boot hosts.
+// partition returns a partition that never deletes messages, and that has existed since the start.
 func (p *process) partition() (wire.GroupID, bool) {
-	i := slices.Index(p.s.plan.shape.workloads[:p.s.plan.founded()], workload(partitionLog{}))
+	i := slices.Index(p.s.plan.shape.workloads[:p.s.plan.initialGroups()], workload(partitionLog{}))
 	return wire.GroupID(max(i, 0)), i >= 0 && !p.s.gone(wire.GroupID(i))
 }
 
-// segmentFiles are the paths of a partition's files of messages, oldest first.
+// segmentFiles returns the paths of a partition's segment files, oldest first.
 func segmentFiles(d *memdisk.Disk, group wire.GroupID) (paths []string) {
-	names, _ := d.List(datadir.Segments(group)) // with an error there are none
+	names, _ := d.List(datadir.Segments(group)) // After an error the list is empty.
 	for _, name := range names {
 		if path.Ext(name) == ".log" {
 			paths = append(paths, path.Join(datadir.Segments(group), name))
@@ -70,11 +71,11 @@ func segmentFiles(d *memdisk.Disk, group wire.GroupID) (paths []string) {
 	return paths
 }
 
-// forkSegments replaces all segments by those of another history, or the first alone. The indexes
-// stay, or go.
+// forkSegments replaces the first segment, or all, by those of another history. It may remove their
+// indexes too.
 func (p *process) forkSegments() bool {
-	chance := p.s.chances.moments
-	other, names := p.twin(false)
+	chance := p.s.random.timing
+	other, names := p.writeTwin(false)
 	all, indexed := chance.Chance(1, 2), chance.Chance(1, 2)
 	for i, name := range names {
 		if (all || i == 0) && !p.overwrite(name, 0, other.Contents(name, false)) {
@@ -87,22 +88,23 @@ func (p *process) forkSegments() bool {
 	return len(names) > 0
 }
 
-// misdirectSegment puts the first half of another partition's first segment into this one's, where
-// no boot looks.
+// misdirectSegment overwrites the first half of a partition's first segment with that of another
+// partition. A boot does not read those bytes, so only a poll can notice.
 func (p *process) misdirectSegment() bool {
-	other, names := p.twin(true)
+	other, names := p.writeTwin(true)
 	return len(names) > 1 && p.s.plan.space.padding == 0 &&
 		p.overwrite(names[0], 0, other.Contents(names[0], false)[:segmentBytes/2])
 }
 
-// hidesFirstMessage says that a poll for it fails.
+// hidesFirstMessage reports whether a poll for the partition's first message fails.
 func (p *process) hidesFirstMessage() bool {
 	group, _ := p.partition()
 	_, err := p.hostOf(group).Query(uint32(protocol.CodePoll), pollBody(0, 1))
 	return err != nil
 }
 
-// renumberPartition lets the process take the directory of a partition for that of the next.
+// renumberPartition makes the next boot open a partition's directory under the next partition
+// number.
 func (p *process) renumberPartition() bool {
 	group, ok := p.partition()
 	if _, _, has := p.onlySnapshot(group); !ok || !has {

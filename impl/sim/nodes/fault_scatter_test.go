@@ -15,7 +15,7 @@ func TestTheAtlasLeavesEachOpACopyInEveryQuorum(t *testing.T) {
 	t.Parallel()
 	s := newSimulation(Options{Replicas: 5, Season: SeasonScattered})
 	require.NoError(t, s.start())
-	s.check.groups[0].log = make([]executed, 3)
+	s.check.groups[0].log = make([]executedOp, 3)
 	op := func(op wire.Op) walread.Record { return walread.Record{Kind: wal.KindPrepare, Op: op} }
 	state := func(head wire.Op) walread.Record { return walread.Record{Kind: wal.KindState, Op: head} }
 	for _, step := range []struct {
@@ -32,11 +32,11 @@ func TestTheAtlasLeavesEachOpACopyInEveryQuorum(t *testing.T) {
 		{"but at another op", 2, []walread.Record{op(3)}, true},
 		{"not what is uncommitted", 3, []walread.Record{op(4)}, false},
 	} {
-		granted := s.plan.atlas.grant(s.processes[step.process], step.records)
+		granted := s.plan.atlas.tryGrant(s.processes[step.process], step.records)
 		assert.Equal(t, step.granted, granted, step.name)
 	}
-	assert.True(t, s.plan.atlas.excuses(s.processes[2], 0, 3))
-	assert.False(t, s.plan.atlas.excuses(s.processes[2], 0, 2), "a refusal excuses nothing")
+	assert.True(t, s.plan.atlas.mayLack(s.processes[2], 0, 3))
+	assert.False(t, s.plan.atlas.mayLack(s.processes[2], 0, 2), "a refusal excuses nothing")
 }
 
 func TestAnIllegibleBatchTakesThoseAlongThatShareItsFlush(t *testing.T) {

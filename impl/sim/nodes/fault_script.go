@@ -11,18 +11,20 @@ import (
 
 // Fault is one fault of a run: a line of a scenario.
 type Fault struct {
+	// Tick is when the fault happens.
 	Tick int
 	// Kind is one of [FeatureNames].
 	Kind string
-	// Where is a process (p1) or a frame (prepare p0>p2, reply p0>c3); empty for the whole cluster.
-	// If there are several occasions for it in the tick, all but the first have their number (@2).
+	// Where names a process (p1) or a frame (prepare p0>p2, reply p0>c3). It is empty for the whole
+	// cluster. If the same fault could happen there several times in one tick, the second time has the
+	// suffix @2, and so on.
 	Where string
 }
 
 // site is where a fault may happen. The zero value is the whole cluster.
 type site = testbed.Site
 
-// describeSite returns a site as [Fault].Where has it.
+// describeSite formats a site as [Fault].Where.
 func describeSite(at site) string {
 	name := func(i int) string {
 		if i < 0 {
@@ -39,23 +41,25 @@ func describeSite(at site) string {
 	return fmt.Sprintf("%s %s>%s", at.Command, name(at.From), name(at.To))
 }
 
-// occasion is a kind of fault at a site.
+// occasion is a chance for a fault to happen.
 type occasion struct {
+	// kind is the name of the fault.
 	kind string
-	at   site
+	// at is where it would happen.
+	at site
 }
 
-// script takes down the faults of a run, and dictates them if the options do.
+// script records the faults of a run. In a scenario it also dictates them.
 type script struct {
-	// listed are the faults that happen, by tick; nil if chance decides.
+	// listed has the scenario's faults by tick. It is nil if the faults are random.
 	listed map[int][]Fault
-	// occasions counts those of the present tick.
+	// occasions counts how often each occasion has come up in the current tick.
 	occasions map[occasion]int
 }
 
-// newScript returns nil for a run whose faults nobody asks about.
+// newScript returns nil if the faults are neither recorded nor dictated.
 func newScript(o *Options) *script {
-	if !o.Scripted && !o.takeDown {
+	if !o.Scripted && !o.recordFaults {
 		return nil
 	}
 	s := &script{occasions: map[occasion]int{}}
@@ -68,7 +72,8 @@ func newScript(o *Options) *script {
 	return s
 }
 
-// scripted says whether a fault happens of which chance says so, or not.
+// scripted decides whether a fault happens, and records it. hit is the random decision, which a
+// scenario overrides.
 func (s *simulation) scripted(o occasion, hit bool) bool {
 	script, now := s.script, s.schedule.Now
 	script.occasions[o]++
@@ -88,19 +93,19 @@ func (s *simulation) scripted(o occasion, hit bool) bool {
 	return hit
 }
 
-// allow switches on the kinds of fault that a scenario lists, whatever its seed has chosen.
+// allow enables the kinds of fault that a scenario lists, whatever its seed has chosen.
 func (p *plan) allow(faults []Fault) {
 	for _, f := range faults {
 		p.switchOn([]string{f.Kind})
 	}
 }
 
-// switchOn gives kinds of fault that are off their lowest rate.
+// switchOn enables the named kinds of fault at their lowest rate, unless they are enabled already.
 func (p *plan) switchOn(names []string) {
 	for i := range faultplan.Features {
 		f := &faultplan.Features[i]
 		if rate := f.Rate(&p.rates); *rate == 0 && slices.Contains(names, f.Name) {
-			*rate, p.modelled = f.Base, p.modelled && slices.Contains(modelled, f.Name)
+			*rate, p.modelled = f.Base, p.modelled && slices.Contains(modelledFaults, f.Name)
 		}
 	}
 }

@@ -10,39 +10,46 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// space is what makes room scarce in a run: small bounds, and groups that leave their records in a
-// log which others go on filling (R17).
+// space is the seed's choice of what makes the WAL run short of space (R17). That is small limits,
+// and groups whose old records hold the oldest file while other groups keep writing.
 type space struct {
-	records int // of the log's index; 0: as in a server
-	bounds  wal.Bounds
-	// idleAt is the tick from which the clients of the groups from idleFrom on are silent, until all
-	// others have had their answers after the faults; 0: never.
-	idleAt   int
+	// records limits the WAL's index. Zero means a server's limit.
+	records int
+	// bounds limits the unsynced writes of replicated groups.
+	bounds wal.Bounds
+	// idleAt is the tick at which some groups become idle, or 0 if none does. They stay idle until the
+	// faults have healed and the other groups' clients are answered.
+	idleAt int
+	// idleFrom is the first of the idle groups. All later groups are idle too.
 	idleFrom wire.GroupID
-	// stagger, if not 0, is how many ticks apart they fall silent, the last first; the others are
-	// silent until then.
+	// stagger, if it is not 0, makes them become idle so many ticks apart, the last group first. The
+	// other groups begin only then. For example, with idleAt 20, stagger 5 and idleFrom 2, group 4 of
+	// five stops at tick 20, group 3 at 25 and group 2 at 30.
 	stagger int
-	// stateTicks is how much longer a snapshot or the superblock may take: the log fills meanwhile.
+	// stateTicks is the longest extra time that a write of a snapshot or the superblock takes. The WAL
+	// fills meanwhile.
 	stateTicks int
-	// padding is how many bytes a message may have beside those that tell it from others.
+	// padding is the most bytes that are added to a message to make it larger.
 	padding int
-	// cutOff says that their replicas hear nothing of one another for as long: what they have stored
-	// does not commit, and must not hold up the other groups.
+	// cutOff drops all messages of a group while it is idle. Its stored ops then cannot commit, and
+	// must not block the other groups.
 	cutOff bool
-	// creation is the op of the catalogue from which its clients create the last group, removal that
-	// from which they remove it; 0: none. churn says that their chores create and remove further
-	// groups. A run with a creation has neither of the others.
-	creation, removal wire.Op
-	churn             bool
-	// keeperCutAt is the tick from which the replicas of the catalogue hear nothing of one another,
-	// until the faults end; 0: never.
-	keeperCutAt int
+	// creation is the metadata op from which clients create the last group, or 0 if it exists from the
+	// start. A run with a creation has neither removal nor churn.
+	creation wire.Op
+	// removal is the metadata op from which clients delete the last group, or 0.
+	removal wire.Op
+	// churn lets the clients' chores create and delete further groups.
+	churn bool
+	// metadataCutAt is the tick from which all messages of the metadata group are dropped, until the
+	// faults heal. Zero means never.
+	metadataCutAt int
 }
 
-// keeper is the group of the catalogue, where there are several.
-const keeper wire.GroupID = 0
+// metadataGroup is the first group. It holds the metadata, unless all groups have another workload.
+const metadataGroup wire.GroupID = 0
 
-// drawSpace lets the seed choose.
+// drawSpace chooses the run's space.
 func (p *plan) drawSpace(random random) {
 	s, groups := &p.space, len(p.shape.policies)
 	s.bounds = replica.DefaultBounds()
@@ -66,14 +73,14 @@ func (p *plan) drawSpace(random random) {
 		s.idleFrom = wire.GroupID(groups - 1)
 		s.idleAt, s.cutOff = random.Pick(1, random.Skewed(DefaultTicks), random.Skewed(DefaultTicks)),
 			random.Chance(2, 3)
-	case !p.hasCatalogue():
+	case !p.hasMetadata():
 	case fate == 1:
 		s.removal = wire.Op(random.Between(2, 40))
 	case p.season == SeasonStorm:
 		s.creation = wire.Op(random.Between(2, 20))
 	}
-	if p.season == SeasonStorm && s.idleAt == 0 && p.hasCatalogue() && random.Chance(1, 3) {
-		s.churn, s.creation, s.records = true, 0, 0 // Further groups need further room.
+	if p.season == SeasonStorm && s.idleAt == 0 && p.hasMetadata() && random.Chance(1, 3) {
+		s.churn, s.creation, s.records = true, 0, 0 // Further groups need more space.
 		p.shape.logFiles = max(p.shape.logFiles, 16)
 	}
 	if p.season != SeasonRush {
@@ -87,20 +94,20 @@ func (p *plan) drawSpace(random random) {
 	}
 }
 
-func (s *space) words(repairBytes int) string {
+func (s *space) describe(repairBytes int) string {
 	return fmt.Sprintf("records=%d unflushed<=%d repair<=%d padding<=%d state<=%d idle_from=%d "+
 		"idle_at=%d stagger=%d cut_off=%t creation=%d removal=%d churn=%t keeper_cut_at=%d",
 		s.records, s.bounds.UnflushedBytes, repairBytes, s.padding, s.stateTicks, s.idleFrom, s.idleAt,
-		s.stagger, s.cutOff, s.creation, s.removal, s.churn, s.keeperCutAt)
+		s.stagger, s.cutOff, s.creation, s.removal, s.churn, s.metadataCutAt)
 }
 
-// lastGroup is the last one with clients: it may come late, or go.
+// lastGroup returns the last group that has clients. It may be created late, or deleted.
 func (s *simulation) lastGroup() wire.GroupID {
 	return wire.GroupID(len(s.plan.shape.policies) - 1)
 }
 
-// idles says that a group has no requests for now.
-func (s *simulation) idles(group wire.GroupID) bool {
+// isIdle reports whether a group's clients must send nothing now.
+func (s *simulation) isIdle(group wire.GroupID) bool {
 	space, from := &s.plan.space, s.plan.space.idleFrom
 	if space.idleAt == 0 {
 		return false
@@ -113,25 +120,25 @@ func (s *simulation) idles(group wire.GroupID) bool {
 		return false
 	}
 	return !s.healed || slices.ContainsFunc(s.clients, func(other *client) bool {
-		return other.group < from && other.isOwed()
+		return other.group < from && other.awaitsAnswers()
 	})
 }
 
-// isCutOff says that the replicas of a group hear nothing of one another for now.
+// isCutOff reports whether a group's messages are dropped now.
 func (s *simulation) isCutOff(group wire.GroupID) bool {
 	space := &s.plan.space
-	if group == keeper && space.keeperCutAt > 0 {
-		return !s.healed && s.schedule.Now >= space.keeperCutAt
+	if group == metadataGroup && space.metadataCutAt > 0 {
+		return !s.healed && s.schedule.Now >= space.metadataCutAt
 	}
 	if s.healed && s.operator != nil {
 		return false // A change of members needs every group.
 	}
-	return space.cutOff && group >= space.idleFrom && s.idles(group)
+	return space.cutOff && group >= space.idleFrom && s.isIdle(group)
 }
 
-// slowness returns how often in 1,000 times a lane is slow, and for how many ticks at least. A
-// flooded WAL is slow for long enough that the ops in its queue fill it, and most often while its
-// replica lacks a committed op.
+// slowness returns how many jobs in 1,000 of an I/O queue are slow, and their least delay in ticks.
+// A flooded WAL is slow for long enough that the queued ops fill it. That happens most often while
+// its replica lacks a committed op, which is when a full WAL is most dangerous.
 func (p *process) slowness(lane replica.Lane) (rate, least int) {
 	rate = p.s.plan.rates.SlowDisk
 	if lane != replica.LaneLog || p.s.plan.season != SeasonFlooded {
@@ -150,12 +157,14 @@ func lacksOp(h *replica.Host) bool {
 		now.CommitMin < min(now.CommitMax, now.Head) && now.Stop != vsr.StopAwaitingExecution
 }
 
-// tooSmall says that the groups which are cut off may take more of a log than it promises to get
-// around: half of its index, or three quarters of all its files but one (LogSpace.tla). The others
-// are owed nothing then until those can commit.
-func (p *process) tooSmall() bool {
+// walTooSmall reports whether the groups that are cut off may hold more of the WAL than it promises
+// to work around. That is half of its index, or three quarters of all files but one (LogSpace.tla).
+// The run must then reconnect those groups before it can require progress.
+func (p *process) walTooSmall() bool {
 	const (
-		opBytes    = 1000 // of the largest request, its places in the indexes and in a state record
+		// opBytes covers the largest request, its index entries and its header in a state record.
+		opBytes = 1000
+		// stateBytes is the smallest batch, which a state record needs.
 		stateBytes = 1024
 	)
 	plan, ops := &p.s.plan, 0

@@ -22,8 +22,11 @@ const strangerRate = 50
 
 // party is one side of a handshake.
 type party struct {
-	node   wire.ReplicaID
-	store  *memberlist.Store
+	// node is its number.
+	node wire.ReplicaID
+	// store has its member list.
+	store *memberlist.Store
+	// roster has the identities of the data directories that it knows.
 	roster *roster.Roster
 }
 
@@ -39,6 +42,7 @@ func openParty(
 	return party{node, store, opened}, err
 }
 
+// listing returns what the party says about itself in a handshake.
 func (p party) listing() admission.Listing {
 	return admission.Listing{
 		Node: p.node, Since: p.store.Since(), List: p.store.Current(),
@@ -87,7 +91,7 @@ func bootStranger(random random, node wire.ReplicaID, version uint64) (party, er
 
 // injectStranger lets a stranger dial a node, if that is due.
 func (s *simulation) injectStranger() {
-	random := s.chances.members
+	random := s.random.members
 	p := s.processes[random.IntN(len(s.processes))]
 	if !p.Up || !s.inject(random, "stranger", p.Site(), strangerRate, 10_000) {
 		return

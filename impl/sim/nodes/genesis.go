@@ -11,32 +11,35 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// A run does not spend its time on getting started: before its first op the catalogue has a token
-// to log in with, and for each group with clients a topic of one partition, named as the group is.
+// A run is too short to spend on its setup. So before the first op, the metadata already has an
+// access token, and a topic with one partition for each group that has clients.
 
 const (
-	// token is the root's: a password takes longer to hash than a run to end.
-	token = "a token of simulated clients"
-	// trimmedExpiry is the age at which the primary of a trimmed partition drops messages, in
-	// microseconds.
+	// rootToken is the root user's access token. Hashing a password would take longer than a whole
+	// run.
+	rootToken = "a token of simulated clients"
+	// trimmedExpiry is the age at which a trimmed partition's messages expire, in microseconds. That
+	// is 300 ticks, so messages expire several times in a run.
 	trimmedExpiry = 3_000_000
 )
 
+// groupsStream is the stream of those topics.
 var groupsStream = protocol.Named("groups")
 
-// founded is how many groups there are from the start, that of the catalogue included.
-func (p *plan) founded() wire.GroupID {
+// initialGroups returns how many groups exist from the start, including the metadata.
+func (p *plan) initialGroups() wire.GroupID {
 	if p.space.creation > 0 {
 		return wire.GroupID(len(p.shape.policies) - 1)
 	}
 	return wire.GroupID(len(p.shape.policies))
 }
 
-// topicOf creates the topic of a group. Groups get their numbers in the order of these.
+// topicOf returns the request that creates a group's topic. Groups are numbered in the order of
+// their creation.
 func (p *plan) topicOf(group wire.GroupID) *protocol.CreateTopic {
 	topic := &protocol.CreateTopic{Stream: groupsStream, Name: groupKey(group), Partitions: 1}
 	if p.shape.policies[group] == vsr.PolicyPersisted {
-		topic.Options = append(topic.Options, persisted)
+		topic.Options = append(topic.Options, persistedOption)
 	}
 	if p.shape.workloads[group] == (trimmedLog{}) {
 		topic.Options = append(topic.Options, protocol.NumberOption(protocol.OptionExpiry, trimmedExpiry))
@@ -44,10 +47,11 @@ func (p *plan) topicOf(group wire.GroupID) *protocol.CreateTopic {
 	return topic
 }
 
-var persisted = protocol.TextOption(protocol.OptionDurability, metadata.Persisted.String())
+// persistedOption gives a topic the policy persisted.
+var persistedOption = protocol.TextOption(protocol.OptionDurability, metadata.Persisted.String())
 
-// found puts a new catalogue where the run begins.
-func (p *plan) found(m *metadata.Machine) {
+// seedMetadata executes the setup on an empty metadata machine.
+func (p *plan) seedMetadata(m *metadata.Machine) {
 	execute := func(user uint32, operation wire.Operation, body []byte) {
 		var r protocol.Result
 		result := m.Execute(&wire.Prepare{
@@ -59,33 +63,33 @@ func (p *plan) found(m *metadata.Machine) {
 	}
 	if p.upgrade == upgradeDone {
 		for node := range p.shape.replicas {
-			execute(user, metadata.OperationLevel,
+			execute(rootUser, metadata.OperationLevel,
 				[]byte{metadata.LevelMax(), byte(node), byte(p.shape.replicas)})
 		}
 	}
-	if p.front.connections+p.front.actors > 0 {
-		execute(user, protocol.OperationCreateToken, tokenBody(token))
+	if p.clients.connections+p.clients.actors > 0 {
+		execute(rootUser, protocol.OperationCreateToken, tokenBody(rootToken))
 	}
 	if len(p.shape.policies) > 1 {
-		execute(user, protocol.OperationCreateStream,
+		execute(rootUser, protocol.OperationCreateStream,
 			protocol.MustAppend(nil, &protocol.CreateStream{Name: "groups"}))
 	}
-	for group := keeper + 1; group < p.founded(); group++ {
-		execute(user, protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
+	for group := metadataGroup + 1; group < p.initialGroups(); group++ {
+		execute(rootUser, protocol.OperationCreateTopic, protocol.MustAppend(nil, p.topicOf(group)))
 	}
-	if p.front.actors > 0 {
-		foundPlanes(execute)
+	if p.clients.actors > 0 {
+		seedActors(execute)
 	}
 }
 
-// Metadata implements broker.Machines. In a run without a catalogue another machine has the first
-// group, and the broker's stays as it was founded.
+// Metadata implements broker.Machines. In a run without a metadata workload, the first group gets
+// another state machine. The broker's metadata then never changes after the setup.
 func (p *process) Metadata(m *metadata.Machine) statemachine.Machine {
-	p.s.plan.found(m)
-	if p.s.plan.hasCatalogue() {
-		return &metadataMachine{Machine: m, watching: p.watching(keeper)}
+	p.s.plan.seedMetadata(m)
+	if p.s.plan.hasMetadata() {
+		return &metadataMachine{Machine: m, executionObserver: p.newObserver(metadataGroup)}
 	}
-	return p.machine(keeper, partition.Config{Disk: p.Disk, PollBytes: 4 << 20})
+	return p.machine(metadataGroup, partition.Config{Disk: p.Disk, PollBytes: 4 << 20})
 }
 
 // Partition implements broker.Machines.
@@ -93,23 +97,23 @@ func (p *process) Partition(config partition.Config) statemachine.Machine {
 	return p.machine(config.Segments.Group, config)
 }
 
-func (p *plan) hasCatalogue() bool { return p.shape.workloads[keeper] == catalogue{} }
+// hasMetadata reports whether the first group runs the metadata workload.
+func (p *plan) hasMetadata() bool { return p.shape.workloads[metadataGroup] == metadataWorkload{} }
 
-// machine returns a new one for a group that is not the catalogue's.
+// machine returns a new observed state machine for a register or a partition.
 func (p *process) machine(group wire.GroupID, config partition.Config) statemachine.Machine {
 	if p.s.workloadOf(group) == (register{}) {
-		return &registerMachine{
-			Register: statemachine.NewRegister().(*statemachine.Register), //nolint:forcetypeassert // it is
-			watching: p.watching(group),
-		}
+		machine, _ := statemachine.NewRegister().(*statemachine.Register) // It has no other type.
+		return &registerMachine{Register: machine, executionObserver: p.newObserver(group)}
 	}
 	config.Segments = segmentConfig(group)
 	config.Partition += p.renumbered
 	return &partitionMachine{
-		Machine: partition.New(config), watching: p.watching(group), damaged: p.hurt.segments,
+		Machine: partition.New(config), executionObserver: p.newObserver(group),
+		damaged: p.damage.segments,
 	}
 }
 
-func (p *process) watching(group wire.GroupID) watching {
-	return watching{check: &p.s.check, process: p.ID, group: group}
+func (p *process) newObserver(group wire.GroupID) executionObserver {
+	return executionObserver{check: &p.s.check, process: p.ID, group: group}
 }

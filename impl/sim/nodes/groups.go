@@ -10,33 +10,34 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Groups begin and end with ops of the catalogue, and each broker follows its own replica of that:
-// after a boot it hosts a group only when that has come as far again, and meanwhile the log has
-// records that no host answers for. The checker follows whoever executes an op first.
+// Ops of the metadata create and delete groups, and each broker follows its own replica of the
+// metadata. After a boot, a broker hosts a group only once it has executed that group's creation
+// again. Until then the WAL has records without a host. The checker follows the first replica that
+// executes each op.
 
-// catalogued takes note of the groups that a catalogue has after an op.
-func (c *checker) catalogued(m *metadata.Machine, op wire.Op) {
+// noteGroups records which groups exist after an op of the metadata.
+func (c *checker) noteGroups(m *metadata.Machine, op wire.Op) {
 	for wire.GroupID(len(c.groups)) <= m.LastGroup() {
-		c.groups = append(c.groups, newWatched())
+		c.groups = append(c.groups, newGroupRecord())
 	}
-	for id := keeper + 1; id <= m.LastGroup(); id++ {
-		if w := c.groups[id]; w.removed == 0 {
+	for id := metadataGroup + 1; id <= m.LastGroup(); id++ {
+		if w := c.groups[id]; w.removedAt == 0 {
 			as, exists := m.Group(id)
 			w.exists, w.purges = exists, as.Purges
 			if !exists {
-				w.removed = op
+				w.removedAt = op
 			}
 		}
 	}
 }
 
-// gone says that a group does not exist: some replica of the catalogue has executed its removal, or
-// none its creation.
+// gone reports whether a group does not exist: no replica of the metadata has executed its
+// creation, or one has executed its deletion.
 func (s *simulation) gone(group wire.GroupID) bool { return !s.check.groups[group].exists }
 
-// awaitsGroup says that a group was created which this process does not host yet.
+// awaitsGroup reports whether a group was created that this process does not host yet.
 func (p *process) awaitsGroup() bool {
-	for group := p.s.plan.founded(); int(group) < len(p.s.check.groups); group++ {
+	for group := p.s.plan.initialGroups(); int(group) < len(p.s.check.groups); group++ {
 		if !p.s.gone(group) && !p.has(group) {
 			return true
 		}
@@ -44,7 +45,7 @@ func (p *process) awaitsGroup() bool {
 	return false
 }
 
-// has says whether a process hosts a group now.
+// has reports whether a process hosts a group now.
 func (p *process) has(group wire.GroupID) bool {
 	return uint64(group) < uint64(len(p.hosted)) && p.hosted[group] != nil
 }
@@ -61,16 +62,16 @@ func (p *process) groups() []wire.GroupID {
 	return all
 }
 
-// identity is what the disk of a process is formatted with.
+// identity returns the identity that the process's disk is formatted with.
 func (p *process) identity() broker.Identity {
 	return broker.Identity{
 		Cluster: clusterName, Replica: p.ID, Replicas: p.replicas, Replaces: p.disks > 1,
 	}
 }
 
-// adopted demands that a replica which had a part on an earlier disk boots as wiped on a new one,
-// until it has adopted a log (R16).
-func (c *checker) adopted(p *process, group wire.GroupID) {
+// checkWiped runs when a process starts a group. If it hosted the group on an earlier disk, the
+// replica must boot as wiped until it has adopted a log (R16).
+func (c *checker) checkWiped(p *process, group wire.GroupID) {
 	last, wiped := &c.groups[group].hostedOn[p.ID], &c.groups[group].wiped[p.ID]
 	*wiped = *wiped || *last > 0 && *last < p.disks
 	if *wiped && !p.hostOf(group).Wiped() && !p.ruined {
@@ -85,18 +86,19 @@ func (c *checker) adopted(p *process, group wire.GroupID) {
 
 // noteReached records that a process has executed an op, or restored a checkpoint.
 func (p *process) noteReached(group wire.GroupID, op wire.Op) {
-	if group == keeper {
+	if group == metadataGroup {
 		p.reached = max(p.reached, op)
 	}
 }
 
-// returned demands that a new disk says that the catalogue is back no sooner than that is where any
-// replica was at the loss: else a group of the old disk could count as new (R16).
-func (c *checker) returned(p *process) {
-	if !p.returning || slices.Contains(p.storage.Groups(), p.identity().State()) {
+// checkRejoin runs until a new disk records that it holds the metadata again. By then it must have
+// executed every op that any replica had executed when the old disk was lost. Otherwise it could
+// take a group of the old disk for a new one (R16).
+func (c *checker) checkRejoin(p *process) {
+	if !p.rejoining || slices.Contains(p.storage.Groups(), p.identity().State()) {
 		return
 	}
-	p.returning = false
+	p.rejoining = false
 	c.s.result.Brokers[brokerReturned]++
 	// A crash can hide the report until the next boot, which begins again at its checkpoint.
 	if p.reached < p.formattedAt {
@@ -105,9 +107,10 @@ func (c *checker) returned(p *process) {
 	}
 }
 
-// stillKnown demands that a group is in the superblock, if it was there before: nothing of it goes
-// while a boot may ask for it (R17).
-func (c *checker) stillKnown(p *process, group wire.GroupID) {
+// checkInSuperblock requires that a group which was in the superblock still is. It may be removed
+// only once a checkpoint of the metadata covers its deletion, because a boot may host it until then
+// (R17).
+func (c *checker) checkInSuperblock(p *process, group wire.GroupID) {
 	same := func(g superblock.GroupState) bool { return g.Group == group }
 	if c.groups[group].durable[p.ID].ReplicaCount > 0 &&
 		!slices.ContainsFunc(p.storage.Groups(), same) {

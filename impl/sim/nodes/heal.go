@@ -16,78 +16,82 @@ import (
 )
 
 const (
-	// healTicksMax bounds the healed phase: the longest backoff of a repair, the probes of
-	// processes that all come back at once, and ten elections.
+	// healTicksMax limits how long the cluster may take to recover once the faults have healed. It
+	// covers the longest backoff of a repair, the probes of processes that all restart at once, and
+	// ten view changes.
 	healTicksMax = 6000
-	// chunkTicks is how long one part of a checkpoint may take: a checkpoint of many small parts
-	// takes longer than all the rest. healFactorMax bounds that.
-	chunkTicks    = 20
+	// chunkTicks is added to that limit for each chunk of a checkpoint that arrives. A transfer in
+	// many small chunks takes longer than everything else.
+	chunkTicks = 20
+	// healFactorMax caps the limit at this multiple of healTicksMax, so that an endless transfer still
+	// fails the run.
 	healFactorMax = 10
-	// healedRequests is how many requests, begun after the faults, each client must see
-	// answered.
+	// healedRequests is how many requests each client must begin and complete after the faults. The
+	// first is always a write, and the second may be a read.
 	healedRequests = 2
 )
 
-// heal ends all faults: every link works, every disk has room, every process is up within a
-// few ticks.
+// heal ends all faults. Every link works, every disk has free space, and every process restarts
+// within 20 ticks.
 func (s *simulation) heal() {
 	s.healed = true
 	s.healedAt, s.healedChunks = s.schedule.Now, 0
 	s.network.Heal()
 	shape := &s.plan.shape
-	shape.PacketMean, shape.laneTicks = min(shape.PacketMean, 2), min(shape.laneTicks, 3)
-	shape.patience = max(shape.patience, 100)
+	shape.PacketMean, shape.diskTicks = min(shape.PacketMean, 2), min(shape.diskTicks, 3)
+	shape.resendTicks = max(shape.resendTicks, 100)
 	for _, p := range s.processes {
 		p.PausedUntil, p.fullUntil, p.DeafUntil = 0, 0, 0
 		p.Disk.Limit(0)
 		if p.leaving { // Its shutdown ends. It may be the only node that can start a view.
 			p.Crash(false)
 		}
-		p.RestartAfter(s.chances.faults.Between(1, 20))
+		p.RestartAfter(s.random.faults.Between(1, 20))
 	}
 }
 
-// settle heals all faults, and waits until every node has caught up or the run has failed.
-func (s *simulation) settle() {
+// healAndWait heals all faults, and runs until every node has caught up or the run has failed.
+func (s *simulation) healAndWait() {
 	if s.result.Failure == nil {
 		s.heal()
 	}
-	for s.result.Failure == nil && !s.settled() {
+	for s.result.Failure == nil && !s.hasConverged() {
 		s.tick()
 	}
 }
 
-// patience is how many ticks a phase that requires progress may take.
-func (s *simulation) patience() int {
+// livenessTicks returns how many ticks a phase that requires progress may take.
+func (s *simulation) livenessTicks() int {
 	return min(healTicksMax+chunkTicks*s.healedChunks, healFactorMax*healTicksMax)
 }
 
-// settled reports whether all that is owed is done. If it is not within its time, the
-// run fails: rule R10, property NoStall.
-func (s *simulation) settled() bool {
-	patience := s.patience()
+// hasConverged reports whether all clients are answered and all replicas have caught up. It fails
+// the run if that takes longer than livenessTicks (R10; property NoStall).
+func (s *simulation) hasConverged() bool {
+	patience := s.livenessTicks()
 	if s.schedule.Now-s.healedAt < patience {
-		return !slices.ContainsFunc(s.clients, (*client).isOwed) && s.owed() == ""
+		return !slices.ContainsFunc(s.clients, (*client).awaitsAnswers) && s.missingProgress() == ""
 	}
-	if owed := s.owed(); owed != "" {
-		s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.states())
+	if owed := s.missingProgress(); owed != "" {
+		s.fail(FailStalled, "%d ticks after the last fault %s; %s", patience, owed, s.describeReplicas())
 	}
 	return s.result.Failure == nil
 }
 
-// isOwed says that a client has not had all its answers.
-func (c *client) isOwed() bool {
+// awaitsAnswers reports whether a client has yet to complete the requests that this phase requires.
+func (c *client) awaitsAnswers() bool {
 	return (c.busy || c.answered < healedRequests) && !c.s.gone(c.group)
 }
 
-// owed returns what is still owed, or nothing.
-func (s *simulation) owed() string {
-	if change := s.owedChange(); change != "" {
+// missingProgress describes the first thing that keeps the cluster from having converged, or
+// returns "".
+func (s *simulation) missingProgress() string {
+	if change := s.pendingChange(); change != "" {
 		return change
 	}
 	for _, c := range s.clients {
-		if c.isOwed() {
-			return fmt.Sprintf("client %d of group %d has %d of %d requests answered", c.place,
+		if c.awaitsAnswers() {
+			return fmt.Sprintf("client %d of group %d has %d of %d requests answered", c.index,
 				c.group, c.answered, healedRequests)
 		}
 	}
@@ -98,7 +102,7 @@ func (s *simulation) owed() string {
 		if p.awaitsGroup() {
 			return fmt.Sprintf("process %d: a group was created but is not hosted", p.ID)
 		}
-		if p.returning {
+		if p.rejoining {
 			return fmt.Sprintf("process %d: its new disk does not record the metadata as restored",
 				p.ID)
 		}
@@ -107,7 +111,7 @@ func (s *simulation) owed() string {
 				return fmt.Sprintf("process %d, group %d: the group was deleted but is still "+
 					"hosted", p.ID, group)
 			}
-			if how := p.lags(group); how != "" {
+			if how := p.describeLag(group); how != "" {
 				return fmt.Sprintf("process %d, group %d: %s", p.ID, group, how)
 			}
 		}
@@ -125,12 +129,12 @@ func (s *simulation) owed() string {
 	return ""
 }
 
-// unrepaired reads all segments of a process whose files were corrupted. It does not tell the hosts
-// what it finds: their scrub must.
+// unrepaired scans the segments of a process whose files were corrupted, and returns the first
+// error. It does not tell the hosts, because their own scrub must find the damage.
 func (p *process) unrepaired() error {
 	for _, h := range p.hosts {
 		m, ok := h.Sessions().Machine().(*partitionMachine)
-		if ok && p.hurt.segments && m.Segments() != nil {
+		if ok && p.damage.segments && m.Segments() != nil {
 			if err := m.Segments().Scan(func(segment.Batch) bool { return true }); err != nil {
 				return err //nolint:wrapcheck // It names the file.
 			}
@@ -139,15 +143,16 @@ func (p *process) unrepaired() error {
 	return nil
 }
 
-// agrees says that all processes have executed the whole log of one view of a group.
+// agrees reports whether all processes are in one view of a group, and have executed its whole log.
 func (s *simulation) agrees(group wire.GroupID) bool {
 	return !slices.ContainsFunc(s.processes, func(p *process) bool {
-		return !p.has(group) || p.lags(group) != ""
+		return !p.has(group) || p.describeLag(group) != ""
 	})
 }
 
-// lags says how a replica is not where that of process 0 is, or should be; nothing if it is.
-func (p *process) lags(group wire.GroupID) string {
+// describeLag says how a replica differs from the first process's, or what it has not executed. It
+// returns "" if the replica has caught up.
+func (p *process) describeLag(group wire.GroupID) string {
 	if !p.s.processes[0].has(group) {
 		return "not hosted by the first process"
 	}
@@ -165,8 +170,9 @@ func (p *process) lags(group wire.GroupID) string {
 	return ""
 }
 
-// states says in one line where the replicas stand; of several groups, of those that do not agree.
-func (s *simulation) states() string {
+// describeReplicas returns the state of the replicas in one line, for a failure's text. If there
+// are several groups, it omits those that agree.
+func (s *simulation) describeReplicas() string {
 	var b strings.Builder
 	for _, p := range s.processes {
 		if !p.Up {
@@ -189,10 +195,10 @@ func (s *simulation) states() string {
 	return b.String()
 }
 
-// finish judges the run as a whole.
+// finish completes the result, and runs the final checks: states, histories and ruins.
 func (s *simulation) finish() error {
 	r := s.result
-	r.Ticks, r.Digest, r.Weather = s.schedule.Now, s.digest.Sum64(), s.weathers.Sum64()
+	r.Ticks, r.Digest, r.Weather = s.schedule.Now, s.digest.Sum64(), s.linkDigest.Sum64()
 	for _, p := range s.processes {
 		p.collect()
 	}
@@ -213,13 +219,13 @@ func (s *simulation) finish() error {
 	}
 	for _, w := range s.check.groups {
 		r.Committed += len(w.log)
-		for _, requests := range w.places {
+		for _, requests := range w.requestsByOp {
 			r.Requests += len(requests)
 		}
 	}
 	if r.Failure == nil {
 		s.compareStates()
-		s.readAll(s.processes[0], (processesMax+1)*readersEach, lin.LevelLinearizable)
+		s.readAll(s.processes[0], (processesMax+1)*readerIDsPerProcess, lin.LevelLinearizable)
 	}
 	for _, c := range s.clients {
 		if c.busy && !c.registering && !c.reading {
@@ -228,7 +234,7 @@ func (s *simulation) finish() error {
 		}
 	}
 	if r.Failure == nil {
-		violation, undecided, err := s.history.judge()
+		violation, undecided, err := s.history.check()
 		if err != nil {
 			return err
 		}
@@ -247,8 +253,8 @@ func (s *simulation) finish() error {
 	return nil
 }
 
-// compareStates compares what the replicas have executed in the end, and demands that all that
-// a client was told of is among it.
+// compareStates requires that all replicas end in the same state, which includes every acknowledged
+// op.
 func (s *simulation) compareStates() {
 	for _, group := range s.processes[0].groups() {
 		want := s.processes[0].sessions(group).Checksum()
@@ -266,19 +272,19 @@ func (s *simulation) compareStates() {
 	}
 }
 
-// compareSegments demands that a partition has the same bytes in its files as at process 0, as far
-// as both have them: they may be at different checkpoints.
+// compareSegments requires that a partition's files have the same bytes as at the first process. It
+// compares only the common prefix, because the two may have written different amounts.
 func (s *simulation) compareSegments(p *process, group wire.GroupID) {
 	for _, name := range segmentFiles(p.Disk, group) {
-		a, b := p.written(group, name), s.processes[0].written(group, name)
+		a, b := p.segmentInUse(group, name), s.processes[0].segmentInUse(group, name)
 		if both := min(len(a), len(b)); !bytes.Equal(a[:both], b[:both]) {
 			s.fail(FailState, "process %d: %s differs from the copy at process 0", p.ID, name)
 		}
 	}
 }
 
-// written returns the part of a segment file that is in use. A crash may have torn the rest.
-func (p *process) written(group wire.GroupID, name string) []byte {
+// segmentInUse returns the part of a segment file that is in use. A crash may have torn the rest.
+func (p *process) segmentInUse(group wire.GroupID, name string) []byte {
 	m, ok := p.sessions(group).Machine().(*partitionMachine)
 	if !ok || m.Segments() == nil {
 		return nil
@@ -293,9 +299,10 @@ func (p *process) written(group wire.GroupID, name string) []byte {
 	return content
 }
 
-// readAll reads each partition of a process, from its first message to its last.
+// readAll polls each untrimmed partition of a process from its first message to its last, and adds
+// the results to the history.
 func (s *simulation) readAll(p *process, reader int, level lin.Level) {
-	const page = 500 // which fits into an answer
+	const page = 500 // So many messages fit into one reply.
 	for _, group := range p.groups() {
 		if s.workloadOf(group) == (partitionLog{}) {
 			for from, got := uint64(0), page; got == page; from += page {
@@ -305,7 +312,7 @@ func (s *simulation) readAll(p *process, reader int, level lin.Level) {
 	}
 }
 
-// checkVacuity fails a run that showed nothing.
+// checkVacuity fails a run that has tested nothing.
 func (s *simulation) checkVacuity() {
 	switch {
 	case s.result.Committed == 0:

@@ -14,9 +14,9 @@ import (
 func TestAProcessMayDieInATask(t *testing.T) {
 	t.Parallel()
 	s, p := warmedUp(t)
-	p.life.spawn(func(ctx context.Context) error {
-		p.life.Wait(ctx, nil, tickTime)
-		p.strikeHost()
+	p.incarnation.spawn(func(ctx context.Context) error {
+		p.incarnation.Wait(ctx, nil, tickTime)
+		p.armCrash()
 		for {
 			if err := p.Disk.SyncDir(datadir.Log); err != nil {
 				return err
@@ -36,8 +36,8 @@ func TestAViewStartsBesideAnUntrustedLogAndAWipedOne(t *testing.T) {
 	s.plan.atlas.victims = [processesMax]bool{true, true}
 	restart := func(p *process) { p.Crash(false); p.start() }
 	all, _ := walread.Log(p.Disk)
-	p.rot()
-	p.rotIndexes(all[1].At)
+	p.noteCorruption()
+	p.corruptIndexes(all[1].At)
 	restart(p)
 	require.True(t, p.state(0).Untrusted)
 	for p.state(0).Untrusted && s.result.Failure == nil {
@@ -51,7 +51,7 @@ func TestAViewStartsBesideAnUntrustedLogAndAWipedOne(t *testing.T) {
 	lost.newDisk()
 	lost.start()
 	require.True(t, lost.state(0).Wiped)
-	s.settle()
+	s.healAndWait()
 	require.Nil(t, s.result.Failure)
 	require.False(t, lost.state(0).Wiped)
 }

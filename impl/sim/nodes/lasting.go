@@ -18,9 +18,9 @@ const (
 	// steadyTicks is how long all views must stay put while clients are answered. It spans several
 	// periods of every recurring fault, and several rebalances.
 	steadyTicks = 700
-	// steadyRounds is how often each client must be answered in that time. roundPauseMax bounds the
-	// pause between two rounds, in which groups can fall asleep.
-	steadyRounds  = 2
+	// steadyRounds is how many rounds of requests must be answered in that time.
+	steadyRounds = 2
+	// roundPauseMax bounds the pause between two rounds. It is long enough for groups to fall asleep.
 	roundPauseMax = 400
 	// viewsPerNode bounds how far a group's view may rise in the phase, for each node. A failover or
 	// a move to the preferred node can pass over every node once.
@@ -29,13 +29,18 @@ const (
 
 // lastingPhase is the state of that phase.
 type lastingPhase struct {
+	// faults are the faults of this phase.
 	faults lastingFaults
 	// began is the tick at which the faults began.
 	began int
-	// firstViews are the groups' views at the start, views the highest since, at the healthy nodes.
-	firstViews, views map[wire.GroupID]wire.View
-	// steadySince is the tick of the last view change, and rounds counts the rounds since.
-	steadySince, rounds int
+	// firstViews has each group's highest view at the healthy nodes when the phase began.
+	firstViews map[wire.GroupID]wire.View
+	// views has each group's highest view at those nodes since then.
+	views map[wire.GroupID]wire.View
+	// steadySince is the tick of the last view change.
+	steadySince int
+	// rounds counts the rounds that have finished since then.
+	rounds int
 	// nextRound is when the next round of requests begins, or 0 during a round.
 	nextRound int
 	// draining reports that the rounds wait for the ops which a rough onset has left in flight.
@@ -52,7 +57,7 @@ func (s *simulation) hasLastingPhase() bool {
 // steadily or the run has failed.
 func (s *simulation) runLastingPhase() {
 	if s.operator != nil { // The members may be others than at the start.
-		s.lastingFaults = drawLastingFaults(s.chances.lasting, s.nodes())
+		s.lastingFaults = drawLastingFaults(s.random.lasting, s.nodes())
 	}
 	s.plan.space.cutOff = false // It would cut the links of idle groups within the healthy quorum.
 	if s.lastingFaults.roughOnset {
@@ -65,7 +70,7 @@ func (s *simulation) runLastingPhase() {
 	phase.faults.begin(s)
 	phase.watchViews(s)
 	phase.firstViews, phase.steadySince = maps.Clone(phase.views), s.schedule.Now
-	phase.nextRound = s.schedule.Now + s.chances.lasting.Between(1, roundPauseMax)
+	phase.nextRound = s.schedule.Now + s.random.lasting.Between(1, roundPauseMax)
 	phase.draining = phase.faults.roughOnset
 	s.healedChunks = 0
 	for s.result.Failure == nil {
@@ -77,9 +82,9 @@ func (s *simulation) runLastingPhase() {
 		if steady && phase.rounds >= steadyRounds {
 			break
 		}
-		if took := s.schedule.Now - phase.began; took > s.patience() {
+		if took := s.schedule.Now - phase.began; took > s.livenessTicks() {
 			s.fail(FailStalled, "%d ticks with a healthy quorum (%s): %s, and a view last changed "+
-				"at tick %d; %s", took, &phase.faults, owed, phase.steadySince, s.states())
+				"at tick %d; %s", took, &phase.faults, owed, phase.steadySince, s.describeReplicas())
 		}
 	}
 	s.lasting = nil
@@ -104,7 +109,7 @@ func (l *lastingPhase) watchViews(s *simulation) {
 			}
 			if existed && view > first+wire.View(viewsPerNode*len(s.processes)) {
 				s.fail(FailStalled, "group %d: its view rose from %d to %d despite a healthy quorum "+
-					"(%s); %s", group, first, view, &l.faults, s.states())
+					"(%s); %s", group, first, view, &l.faults, s.describeReplicas())
 			}
 		}
 	}
@@ -144,14 +149,14 @@ func (l *lastingPhase) watchClients(s *simulation) string {
 	}
 	// The clients of an idle group wait for the others, so one of those is the better report.
 	if i := slices.IndexFunc(s.clients, func(c *client) bool {
-		return c.isOwed() && !s.idles(c.group)
+		return c.awaitsAnswers() && !s.isIdle(c.group)
 	}); i >= 0 {
 		c := s.clients[i]
 		return fmt.Sprintf("client %d of group %d has %d of %d requests answered", i, c.group,
 			c.answered, healedRequests)
 	}
 	l.rounds++
-	l.nextRound = s.schedule.Now + s.chances.lasting.Between(1, roundPauseMax)
+	l.nextRound = s.schedule.Now + s.random.lasting.Between(1, roundPauseMax)
 	if l.rounds > steadyRounds {
 		l.nextRound += steadyTicks / 2 // Further rounds add little, and a crowd's rounds are costly.
 	}

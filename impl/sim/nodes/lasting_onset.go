@@ -23,7 +23,7 @@ const (
 // clients cut off, because a new request could hide that the ops in flight are stuck.
 func (s *simulation) runRoughOnset() {
 	s.result.Injected[lastingRoughOnset]++
-	random := s.chances.lasting
+	random := s.random.lasting
 	changeOdds := random.Pick(2, 10, 50)
 	s.network.NoticedAt = never
 	for range s.ticks(random.Between(10, turmoilTicksMax)) {
@@ -96,7 +96,7 @@ func (s *simulation) ticks(n int) func(yield func() bool) {
 // killIfUndamaged spares a node whose boot would find damage from the first phase. Its log would
 // become untrusted, and the promise of progress needs a quorum of trusted logs (R15).
 func (p *process) killIfUndamaged() {
-	if !p.latent && !p.hurt.lasting {
+	if !p.unseenDamage && !p.damage.lasting {
 		p.Crash(false)
 	}
 }

@@ -15,13 +15,13 @@ func runWithLastingFault(t *testing.T, kind lastingKind, level upgrade) *Failure
 	options, err := Options{Seed: 1, Replicas: 3, Groups: 3, Clients: 3, Calm: true}.withDefaults()
 	require.NoError(t, err)
 	s := newSimulation(options)
-	defer s.giveBack()
+	defer s.release()
 	s.plan.upgrade = level
 	s.lastingFaults = lastingFaults{hub: 1, linkFault: lastingFault{on: 1}, unnoticed: true}
 	s.lastingFaults.nodes[0] = lastingFault{kind: kind, on: 160, off: 100}
-	s.lastingFaults.cutLinksOf(0, members.Below(3), s.chances.lasting)
+	s.lastingFaults.cutLinksOf(0, members.Below(3), s.random.lasting)
 	require.NoError(t, s.start())
-	s.settle()
+	s.healAndWait()
 	require.Nil(t, s.result.Failure)
 	s.runLastingPhase()
 	return s.result.Failure

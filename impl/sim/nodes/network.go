@@ -10,36 +10,36 @@ import (
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
-// sealedClients is of how many clients one has its requests and replies in sealed frames, as they
-// are when a server passes them on to another. Those of the others are values, as between a
-// connection and its host, on all their ways.
-const sealedClients = 16
+// encodedClientsOneIn saves time. Only one client in so many has its requests and replies encoded
+// as frames, as a server does when it forwards them. Those of the others travel as Go values.
+const encodedClientsOneIn = 16
 
-// payloadOf packs a request of a client, or a reply to it.
+// payloadOf returns a client's request, or a reply to it, as the network carries it.
 func payloadOf(client wire.ClientID, m wire.Message) testbed.Payload {
-	if clientOf(client)%sealedClients == 0 {
+	if clientOf(client)%encodedClientsOneIn == 0 {
 		return testbed.Payload{Frame: testbed.Encode(m)}
 	}
 	return testbed.Payload{Plain: m}
 }
 
-// send puts a frame of a process on its way.
+// send adds a packet of a process to the run's digest, and passes it to the network.
 func (s *simulation) send(p testbed.Packet) {
 	s.result.Frames++
 	if p.Frame != nil {
-		_, _ = s.digest.Write(p.Frame.Bytes[:needleBytes]) // Its checksums stand for the rest.
+		_, _ = s.digest.Write(p.Frame.Bytes[:framePrefixBytes]) // The checksums cover the rest.
 	}
 	if s.network.Send(p) && p.Forwarded() {
 		s.result.Brokers[brokerPassedOn]++
 	}
 }
 
-// foldLinkChange adds a partition, clog or filter to the digest of the network's faults.
-func (s *simulation) foldLinkChange(kind string, numbers ...int) {
-	_, _ = fmt.Fprint(s.weathers, s.schedule.Now, kind, numbers) // It never fails.
+// hashLinkChange adds a partition, clog or filter to the digest of the network's faults.
+func (s *simulation) hashLinkChange(kind string, numbers ...int) {
+	_, _ = fmt.Fprint(s.linkDigest, s.schedule.Now, kind, numbers) // It never fails.
 }
 
-// decode returns what a frame says, nil if it was damaged on the way (R20).
+// decode returns the message in a packet, or nil if the packet was corrupted. The codec must refuse
+// exactly the corrupted packets (R20).
 func (s *simulation) decode(p *testbed.Packet) wire.Message {
 	m, err := p.Open()
 	switch {
@@ -78,31 +78,31 @@ func (p *process) Receive(packet *testbed.Packet) {
 	if p.forge(p.hostOf(m.GroupID()), packet, m); !p.Up {
 		return
 	}
-	p.serving = serving{asked: packet.Command == wire.CommandRequestPrepares}
+	p.repairReply = repairReply{active: packet.Command == wire.CommandRequestPrepares}
 	p.broker.Receive(wire.ReplicaID(from), m)
-	p.serving.asked = false
+	p.repairReply.active = false
 }
 
 // sendReply sends a reply to the client that waits for it.
 func (s *simulation) sendReply(p *process, m *wire.Reply) {
-	s.fold(m)
+	s.hashReply(m)
 	s.network.Send(testbed.Packet{
-		From: p.ID, To: -1 - s.clients[clientOf(m.Client)].place, Command: m.Command(),
+		From: p.ID, To: -1 - s.clients[clientOf(m.Client)].index, Command: m.Command(),
 		Payload: payloadOf(m.Client, m),
 	})
 }
 
-// fold takes into the digest who is told what.
-func (s *simulation) fold(m *wire.Reply) {
-	b := s.folded[:0]
+// hashReply adds a reply to the run's digest.
+func (s *simulation) hashReply(m *wire.Reply) {
+	b := s.hashBuffer[:0]
 	for _, word := range [...]uint64{
 		m.Client.Lo, uint64(m.Number), uint64(m.Op), uint64(m.View)<<32 | uint64(m.Status),
 		xxh3.Hash(m.Body),
 	} {
 		b = binary.LittleEndian.AppendUint64(b, word)
 	}
-	_, _ = s.digest.Write(b) // it never fails
-	s.folded = b
+	_, _ = s.digest.Write(b) // It never fails.
+	s.hashBuffer = b
 }
 
 func (s *simulation) receiveAtClient(p *testbed.Packet) {

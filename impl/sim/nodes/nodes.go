@@ -20,46 +20,69 @@ var ClusterID = wire.ClusterIDOf(clusterName)
 
 const clusterName = "simulated processes"
 
-// simulation is one run: processes, what is between them, and what is known of both.
+// simulation is the state of one run.
 type simulation struct {
-	options  Options
-	plan     plan
-	chances  chances
+	// options are the caller's options, with defaults filled in.
+	options Options
+	// plan is what the seed has chosen.
+	plan plan
+	// random has one random source for each purpose.
+	random randomSources
+	// schedule holds the future events, and the current tick.
 	schedule *testbed.Schedule
-	cluster  *testbed.Cluster
-	network  *testbed.Network
-	// computers are indexed by node. processes are those that are not vacant.
-	computers, processes []*process
+	// cluster is the simulated hardware.
+	cluster *testbed.Cluster
+	// network is the cluster's network.
+	network *testbed.Network
+	// computers has every process that the run has had, indexed by node number.
+	computers []*process
+	// processes has those that are members now.
+	processes []*process
 	// operator is nil if the members are fixed.
 	operator *testbed.Operator
-	clients  []*client
-	history  history
-	check    checker
-	healed   bool
+	// clients has the ordinary clients, and then the actors.
+	clients []*client
+	// history records what the clients have seen.
+	history history
+	// check checks the safety properties.
+	check checker
+	// healed is set from the end of the first phase on. No random fault is injected after that.
+	healed bool
 	// lasting is nil outside of the phase with lasting faults.
 	lasting *lastingPhase
 	// lastingFaults depend only on the seed and the members, so shrinking a run rarely changes them.
 	lastingFaults lastingFaults
-	// lawless says that a forgery or a ruin is at work: a replica may meet a log that is not the one.
-	lawless bool
-	script  *script // nil in most runs
-	// pollBodies are requests for messages, by where they begin.
-	pollBodies [pollFrom][]byte
-	// healedAt is when faults last healed, and healedChunks counts the parts of checkpoints since.
-	healedAt, healedChunks int
-	// stops are the ticks of hosts by where the commit walk stood, delivered the frames by command.
-	stops     [math.MaxUint8 + 1]int
+	// expectsForks is set during a forgery or a ruin. A replica may then meet a log that contradicts
+	// the agreed one, which would otherwise fail the run.
+	expectsForks bool
+	// script records or dictates the faults. It is nil in most runs.
+	script *script
+	// pollBodies caches the bodies of local polls, by their first offset.
+	pollBodies [pollOffsetMax][]byte
+	// healedAt is the tick at which the faults last healed.
+	healedAt int
+	// healedChunks counts the chunks of checkpoints that have arrived in the current phase.
+	healedChunks int
+	// stops counts the ticks of all hosts, by the reason why execution had stopped.
+	stops [math.MaxUint8 + 1]int
+	// delivered counts the delivered frames, by command.
 	delivered [math.MaxUint8 + 1]int
-	digest    digest
-	folded    []byte // memory of what goes into it
-	weathers  digest
-	result    *Result
-	// judge is nil if the run is not judged; events counts what it was told.
-	judge  Judge
+	// digest hashes the frames and replies that are sent. Tests pin it, to show that runs are
+	// deterministic.
+	digest digest
+	// hashBuffer is reused to add a reply to digest.
+	hashBuffer []byte
+	// linkDigest hashes the changes of the links.
+	linkDigest digest
+	// result collects the counters and the failure.
+	result *Result
+	// judge validates the events against the specification. It is nil if they are not validated.
+	judge Judge
+	// events counts the events that judge has seen.
 	events int
 }
 
-// digest folds everything that is sent.
+// digest is a running hash.
 type digest interface {
 	Write(p []byte) (int, error)
 	Sum64() uint64
@@ -69,15 +92,15 @@ type digest interface {
 // faults. In the second they heal, and all nodes must catch up. In the third a quorum is healthy
 // and must serve, while the other nodes keep their faults. At the end the history is checked.
 //
-// What is wrong is in the result. Errors: options out of range; a history that cannot be
-// checked.
+// A violation is reported in the result. Run returns an error only if an option is out of range, or
+// a history cannot be checked.
 func Run(options Options) (*Result, error) {
 	options, err := options.withDefaults()
 	if err != nil {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
 	s := newSimulation(options)
-	defer s.giveBack()
+	defer s.release()
 	if err := s.start(); err != nil {
 		return nil, fmt.Errorf("run simulation: %w", err)
 	}
@@ -85,10 +108,10 @@ func Run(options Options) (*Result, error) {
 		s.tick()
 	}
 	s.result.HealedAt = s.schedule.Now
-	s.settle()
+	s.healAndWait()
 	if s.result.Failure == nil && s.hasLastingPhase() {
 		s.runLastingPhase()
-		s.settle()
+		s.healAndWait()
 	}
 	if err := s.finish(); err != nil {
 		return nil, fmt.Errorf("run simulation of seed %d: %w", options.Seed, err)
@@ -101,49 +124,50 @@ var schedules = sync.Pool{New: func() any { return new(testbed.Schedule) }}
 
 func newSimulation(options Options) *simulation {
 	s := &simulation{
-		options: options, chances: newChances(options.Seed),
-		schedule: schedules.Get().(*testbed.Schedule), //nolint:forcetypeassert // It has no other.
-		digest:   xxh3.New(),
-		weathers: xxh3.New(), history: newHistory(), script: newScript(&options),
+		options: options, random: newRandomSources(options.Seed),
+		schedule:   schedules.Get().(*testbed.Schedule), //nolint:forcetypeassert // It has no other.
+		digest:     xxh3.New(),
+		linkDigest: xxh3.New(), history: newHistory(), script: newScript(&options),
 		result: newResult(options),
 	}
-	s.plan = planFor(options, &s.chances)
+	s.plan = planFor(options, &s.random)
 	s.plan.allow(options.Faults)
 	s.buildCluster()
 	s.operator = s.newOperator()
-	s.result.Features = s.plan.words(options.Scripted)
+	s.result.Features = s.plan.describe(options.Scripted)
 	s.result.Chosen = Chosen{
 		Replicas: s.plan.shape.replicas, Groups: len(s.plan.shape.policies),
 		Clients: s.plan.shape.clients, Faults: s.plan.rates.On(), Modelled: s.plan.modelled,
 		Season: s.plan.season,
 	}
-	s.lastingFaults = drawLastingFaults(s.chances.lasting, members.Below(s.plan.shape.replicas))
+	s.lastingFaults = drawLastingFaults(s.random.lasting, members.Below(s.plan.shape.replicas))
 	s.check = newChecker(s)
 	return s
 }
 
 // buildCluster makes the hardware that the plan describes. It has no nodes yet.
 func (s *simulation) buildCluster() {
-	shape, c := &s.plan.shape.Shape, &s.chances
-	shape.ClientsFillLinks, shape.KeepaliveTicks = s.plan.front.crowding, s.plan.front.keepaliveTicks
+	shape, c := &s.plan.shape.Shape, &s.random
+	shape.ClientsFillLinks = s.plan.clients.fillLinks
+	shape.KeepaliveTicks = s.plan.clients.keepaliveTicks
 	if s.plan.season == SeasonFlooded {
 		shape.ChunkLoss = 700 // The WAL fills before a state transfer succeeds.
 	}
 	s.cluster = testbed.New(testbed.Config{
 		Schedule: s.schedule, Shape: shape, Rates: &s.plan.rates.NetworkRates, Injector: injector{s},
-		Links: c.weather, Packets: c.packets, Faults: c.faults, Disks: c.disks,
+		Links: c.links, Packets: c.packets, Faults: c.faults, Disks: c.disks,
 		ReceiveAtClient: s.receiveAtClient,
 	})
 	s.network = &s.cluster.Network
-	s.network.OnChange = s.foldLinkChange
+	s.network.OnChange = s.hashLinkChange
 }
 
-// giveBack leaves the memory of a run that is over to the next ones.
-func (s *simulation) giveBack() {
+// release ends all tasks, and returns the run's memory to the pools.
+func (s *simulation) release() {
 	s.schedule.Reset()
-	s.history.giveBack()
+	s.history.release()
 	for _, p := range s.computers {
-		p.life.end()
+		p.incarnation.end()
 		if p.Disk != nil {
 			p.Disk.Discard()
 		}
@@ -151,7 +175,7 @@ func (s *simulation) giveBack() {
 	schedules.Put(s.schedule)
 }
 
-// start boots all processes.
+// start boots all processes, and creates the clients.
 func (s *simulation) start() error {
 	if s.options.Judge != nil {
 		var err error
@@ -171,13 +195,13 @@ func (s *simulation) start() error {
 	for i := range s.plan.shape.clients {
 		s.clients = append(s.clients, newClient(s, i))
 	}
-	for i := range s.plan.front.actors {
+	for i := range s.plan.clients.actors {
 		s.clients = append(s.clients, newActor(s, i))
 	}
 	return nil
 }
 
-// fail ends the run; the first failure counts.
+// fail ends the run with a failure. Only the first failure is kept.
 func (s *simulation) fail(kind, format string, args ...any) {
 	if s.result.Failure == nil && !s.options.ignores(kind) {
 		s.result.Failure = &Failure{
@@ -186,7 +210,7 @@ func (s *simulation) fail(kind, format string, args ...any) {
 	}
 }
 
-// guard runs what a process does: a contradiction inside fails the run.
+// guard runs code of a process. A panic there, such as a failed assertion, fails the run.
 func (s *simulation) guard(p *process, do func()) {
 	defer func() {
 		if contradiction := recover(); contradiction != nil {
@@ -196,15 +220,15 @@ func (s *simulation) guard(p *process, do func()) {
 	do()
 }
 
-// tick lets one tick of virtual time pass: what is due happens in random order, then the
-// processes' and clients' clocks move, then new faults begin.
+// tick advances virtual time by one tick. First the due events happen, in random order. Then the
+// processes and clients get their ticks, and finally new faults begin.
 func (s *simulation) tick() {
 	due := s.schedule.Next()
-	s.chances.begin(s.schedule.Now)
+	s.random.reseed(s.schedule.Now)
 	if s.script != nil {
 		clear(s.script.occasions)
 	}
-	s.chances.order.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
+	s.random.order.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
 	for i := range due {
 		if s.result.Failure != nil {
 			return
@@ -228,16 +252,17 @@ func (s *simulation) tick() {
 		s.network.ChangeLinks()
 		s.injectFaults()
 	} else if s.plan.season == SeasonCramped && s.plan.space.cutOff {
-		s.plan.space.cutOff = !slices.ContainsFunc(s.processes, (*process).tooSmall)
+		s.plan.space.cutOff = !slices.ContainsFunc(s.processes, (*process).walTooSmall)
 	}
 }
 
-// Now is the virtual time in microseconds.
+// Now returns the virtual time in microseconds.
 func (s *simulation) Now() uint64 {
 	return uint64(s.schedule.Now) * uint64(tickTime/time.Microsecond)
 }
 
-// replicated says whether a group's acknowledgements may die with the power of its quorum.
+// replicated reports whether a group has the policy replicated, under which a power loss can erase
+// acknowledged ops.
 func (s *simulation) replicated(group wire.GroupID) bool {
 	policies := s.plan.shape.policies
 	return int(group) < len(policies) && policies[group] == vsr.PolicyReplicated

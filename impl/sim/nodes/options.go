@@ -12,64 +12,73 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// Defaults of [Options].
+// The default length and the limits of a run.
 const (
+	// DefaultTicks is the default of Options.Ticks: 15 s of virtual time.
 	DefaultTicks = 1500
-	// What bounds a run: each group has a replica on each process.
+	// processesMax limits the processes. Each has a replica of every group.
 	processesMax = testbed.NodesMax
 	// replicasMax bounds the first nodes of a run, and the voters. One more node can be joining.
 	replicasMax = processesMax - 1
-	clientsMax  = 256
-	groupsMax   = 16
+	// clientsMax limits the ordinary clients.
+	clientsMax = 256
+	// groupsMax limits the groups that have clients.
+	groupsMax = 16
 )
 
 // Options says what to run. The zero value of each field is its default.
 type Options struct {
 	// Seed decides everything that is left to chance.
 	Seed uint64
-	// Ticks is the length of the phase with faults; [DefaultTicks].
+	// Ticks is the length of the phase with random faults. Zero means [DefaultTicks].
 	Ticks int
-	// Replicas, Groups and Clients: if zero, the seed chooses.
-	Replicas, Groups, Clients int
-	// Season is the kind of run. If empty the seed decides, or Groups, Clients and Only make it a
-	// storm. Calm has none.
+	// Replicas is the initial number of processes. If it is zero, the seed chooses.
+	Replicas int
+	// Groups is the number of groups with clients. If it is zero, the seed chooses.
+	Groups int
+	// Clients is the number of clients. If it is zero, the seed chooses.
+	Clients int
+	// Season is the profile of the run. If it is empty, the seed chooses, except that setting Groups,
+	// Clients or Only selects a storm. A calm run ignores it.
 	Season Season
-	// Workload is "register" or "partition" for all groups; if empty the seed chooses, and the first
-	// of several groups is a catalogue. With "planes" the seed chooses too, and further clients issue
-	// metadata operations and partition requests on one topic back to back.
+	// Workload is "register" or "partition" for all groups. If it is empty, the seed chooses, and the
+	// first of several groups holds the metadata. With "planes" the seed chooses too, and further
+	// clients issue metadata operations and partition requests on one topic back to back.
 	Workload string
-	// Only names the kinds of fault that may be switched on ([FeatureNames]); all if empty.
+	// Only lists the kinds of fault that may be enabled ([FeatureNames]). If it is empty, all may.
 	Only []string
-	// Calm switches all faults off, and the checks of [Options.LeavesOut].
+	// Calm disables all faults, and the checks that [Options.LeavesOut] names.
 	Calm bool
-	// Writes leaves out the clients' reads: all that they ask for goes through the log.
+	// Writes disables the clients' reads, so that every request goes through the log.
 	Writes bool
 	// Trace records the events of all replicas, if not nil.
 	Trace *record.Recorder
 	// Judge, if not nil, makes the validator of the run's events. The header has version 3, so the
 	// events include the core's choices and the faults of the disks. It may return nil for no judge.
 	Judge func(traces.Header) (Judge, error)
-	// Defects and Core break rules on purpose; a check should then fail.
+	// Defects breaks rules of the host on purpose. A check should then fail.
 	Defects replica.Defects
-	Core    vsr.Defects
-	// Scripted says that Faults happen and no others, each if there is an occasion for it.
+	// Core does the same for the protocol core.
+	Core vsr.Defects
+	// Scripted replaces the random faults by Faults.
 	Scripted bool
-	Faults   []Fault
+	// Faults lists the faults of a scenario. Each happens only if the run offers an occasion for it.
+	Faults []Fault
 
-	// takeDown asks for the faults that chance decides on, in the result.
-	takeDown bool
+	// recordFaults lists the random faults in the result, for [Shrink].
+	recordFaults bool
 	// judgeAlone switches the other checks off, to show what the judge finds by itself.
 	judgeAlone bool
 }
 
-// ignores reports whether a run goes on after a failure of a kind. It cannot go on once a process
-// has stopped for good.
+// ignores reports whether a run continues after a failure of a kind. It cannot continue once a
+// process has stopped permanently.
 func (o *Options) ignores(kind string) bool {
 	fatal := []string{FailConform, FailContradiction, FailBoot, FailStorage, FailStalled, FailInternal}
 	return o.judgeAlone && !slices.Contains(fatal, kind)
 }
 
-// Break switches a defect of the host or of the core on. Errors: there is none of that name.
+// Break enables a defect of the host or of the core. It fails if no defect has that name.
 func (o *Options) Break(name string) error {
 	if core, err := vsr.ParseDefect(name); err == nil {
 		o.Core |= core
@@ -83,10 +92,10 @@ func (o *Options) Break(name string) error {
 	return nil
 }
 
-// LeavesOut names the checks that a run with these options does without. Disks without faults are
-// not searched for each op that somebody speaks for: that a process can read what it promises, that
-// its disk has it as the group's policy demands, and that a quorum's disks have what a client was
-// told of.
+// LeavesOut names the checks that a run with these options skips. A calm run does not search the
+// disks for each acknowledged op. So it does not check that a process can read what it has
+// promised, that its disk holds that as the group's policy demands, or that a quorum's disks hold
+// what a client was told.
 func (o Options) LeavesOut() []string {
 	if o.Calm {
 		return []string{"promise_read", "promise_stored", "acknowledged_stored"}
@@ -94,13 +103,14 @@ func (o Options) LeavesOut() []string {
 	return nil
 }
 
-// Validate returns which option is out of range, in one line that begins with its name.
+// Validate returns an error if an option is out of range. The error is one line, which begins with
+// the option's name.
 func (o Options) Validate() error {
 	_, err := o.withDefaults()
 	return err
 }
 
-// withDefaults fills in what is zero. Errors: an option out of range.
+// withDefaults fills in the defaults, and validates the options.
 func (o Options) withDefaults() (Options, error) {
 	if o.Ticks == 0 {
 		o.Ticks = DefaultTicks
@@ -128,13 +138,13 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
-// Command is the command that runs the same seed again.
+// Command returns the command line that repeats a run with these options.
 func (o Options) Command() string {
 	verb := fmt.Sprintf("viewstamp sim nodes --seeds %d..%d", o.Seed, o.Seed)
 	return strings.Join(append([]string{verb}, o.settings()...), " --")
 }
 
-// settings are the options that are not the usual ones, each as a flag's name and its value.
+// settings returns the options that differ from their defaults, each as a flag's name and value.
 func (o Options) settings() (all []string) {
 	for _, flag := range []struct {
 		name         string

@@ -12,51 +12,79 @@ import (
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
-// shape is what a run is like apart from its faults.
+// shape is the seed's choice of a run's sizes and delays.
 type shape struct {
 	testbed.Shape
-	replicas      int
-	laneTicks     int // longest usual time until the disk serves a lane
-	clients       int
-	keys          int // of each group
-	thinkTicks    int // longest pause of a client between requests
-	reads         int // of 10 things that a client does
-	patience      int // ticks until a client sends again
-	capacity      int // of the client tables
-	policies      []vsr.Policy
-	workloads     []workload
-	checkpointOps int // ops between two checkpoints; negative: when the log fills
-	chunkBytes    int // of a checkpoint that is sent
-	suffix        int // headers in votes; 0: as the core likes
-	// A run fills many files of the write-ahead log, so that they must be let go and used again.
-	logFiles, logFileBytes int
-	// stateEvery is how many ops apart states are compared: it costs a snapshot.
-	stateEvery  wire.Op
-	noPreflight bool // every request that reaches a primary gets an op
+	// replicas is the initial number of processes.
+	replicas int
+	// diskTicks is the longest time that a job of an I/O queue takes, unless the disk is slow.
+	diskTicks int
+	// clients is the number of clients, without the actors.
+	clients int
+	// keys is the number of registers or consumers in each group.
+	keys int
+	// thinkTicks is a client's longest pause between two requests.
+	thinkTicks int
+	// reads is how many of 10 requests are reads.
+	reads int
+	// resendTicks is how long a client waits for a reply before it resends.
+	resendTicks int
+	// capacity is the number of rows in each client table.
+	capacity int
+	// policies has the durability policy of each group that has clients.
+	policies []vsr.Policy
+	// workloads has the workload of each of those groups.
+	workloads []workload
+	// checkpointOps is the number of ops between two checkpoints. If it is negative, a checkpoint is
+	// taken only when the WAL fills.
+	checkpointOps int
+	// chunkBytes is the size of a chunk in a state transfer.
+	chunkBytes int
+	// suffix is how many headers a vote carries. Zero means the core's default.
+	suffix int
+	// logFiles limits the files of a WAL.
+	logFiles int
+	// logFileBytes is their size. It is small, so that a run must release and recycle files.
+	logFileBytes int
+	// stateEvery is the number of ops between two comparisons of the replicas' states. Each costs a
+	// snapshot.
+	stateEvery wire.Op
+	// noPreflight gives an op to every request that reaches a primary, even to a duplicate.
+	noPreflight bool
 }
 
-// plan is what a seed has chosen.
+// plan is everything that a seed chooses before the run begins.
 type plan struct {
-	rates   faultplan.Rates
-	shape   shape
-	timers  vsr.Timers
-	limits  vsr.Limits
-	gathers bool // replica.Config.Gather
-	atlas   atlas
-	space   space
-	front   front
-	season  Season
-	// modelled says that the model of traces has all that happens in the run.
+	// rates says how often each kind of fault happens.
+	rates faultplan.Rates
+	// shape has the sizes and delays.
+	shape shape
+	// timers are the protocol's timeouts.
+	timers vsr.Timers
+	// limits are the limits of the pipeline, batches and repairs.
+	limits vsr.Limits
+	// gathers is replica.Config.Gather.
+	gathers bool
+	// atlas says which processes may lose acknowledged data.
+	atlas atlas
+	// space says what makes the WAL run short of space.
+	space space
+	// clients says how the clients reach the brokers.
+	clients clientPlan
+	// season is the run's profile.
+	season Season
+	// modelled is set if the run uses only the features of VSR.tla.
 	modelled bool
-	upgrade  upgrade
+	// upgrade says which nodes hold the highest feature level.
+	upgrade upgrade
 	// lasting reports that the run has a phase with lasting faults, if it has enough nodes.
 	lasting bool
 	// votersMin is the fewest voters that the operator leaves, or 0 if the members are fixed.
 	votersMin int
 }
 
-// planFor lets the seed's random source choose.
-func planFor(o Options, chances *chances) plan {
+// planFor draws the plan for a seed. The options override its choices.
+func planFor(o Options, chances *randomSources) plan {
 	random := chances.shape
 	pick := random.Pick
 	p := plan{timers: vsr.Timers{
@@ -64,7 +92,7 @@ func planFor(o Options, chances *chances) plan {
 		ViewChangeTicks: 20, ViewChangeStatusTicks: 100, ProbeTicks: 10,
 		RepairTicks: pick(10, 20),
 	}, shape: shape{replicas: pick(1, 2, 3, 3, 3, 3, 4, 5, 6)}}
-	p.shape.draw(random, chances.weather)
+	p.shape.draw(random, chances.links)
 	p.shape.reads = pick(0, 2, 5)
 	if o.Writes {
 		p.shape.reads = 0
@@ -91,18 +119,18 @@ func planFor(o Options, chances *chances) plan {
 		p.shape.policies = append(p.shape.policies, policy)
 		p.shape.workloads = append(p.shape.workloads, workloads[random.IntN(len(workloads))])
 	}
-	set(&groups, o.Groups)
+	override(&groups, o.Groups)
 	if o.focusesOnPlanes() {
 		groups = max(groups, 2)
 	}
-	set(&p.shape.clients, o.Clients)
-	set(&p.shape.replicas, o.Replicas)
-	if groups <= 2 { // each group needs room for its state records
+	override(&p.shape.clients, o.Clients)
+	override(&p.shape.replicas, o.Replicas)
+	if groups <= 2 { // Only few groups leave enough space for state records.
 		p.shape.logFiles = min(p.shape.logFiles, smallest)
 	}
 	p.shape.policies, p.shape.workloads = p.shape.policies[:groups], p.shape.workloads[:groups]
 	if groups > 1 {
-		p.shape.workloads[0], p.shape.policies[0] = catalogue{}, vsr.PolicyPersisted
+		p.shape.workloads[0], p.shape.policies[0] = metadataWorkload{}, vsr.PolicyPersisted
 	}
 	if w := workloadNamed(o.Workload); w != nil {
 		p.shape.workloads = slices.Repeat([]workload{w}, groups)
@@ -110,21 +138,21 @@ func planFor(o Options, chances *chances) plan {
 	p.atlas = drawAtlas(random, p.shape.replicas, p.replicated())
 	p.upgrade = upgradeOf(&o)
 	p.lasting = p.upgrade == upgradeDone && !o.Calm && len(o.Only) == 0
-	p.drawTrouble(&o, chances)
+	p.drawFaults(&o, chances)
 	p.drawMembers(&o, chances.members)
-	p.drawFront(chances.names, o.Calm)
-	p.drawActors(chances.names, &o)
+	p.drawClients(chances.brokers, o.Calm)
+	p.drawActors(chances.brokers, &o)
 	return p
 }
 
-// draw lets the seed choose the delays and the sizes. The pinned digests depend on the order.
+// draw chooses the delays and sizes. The pinned digests depend on the order of the draws.
 func (s *shape) draw(random, weather random) {
 	pick, between := random.Pick, random.Between
 	s.PacketMin, s.PacketMean, s.LinkCapacity = between(1, 3), between(0, 9), between(8, 64)
 	s.Mode = testbed.PartitionMode(between(1, int(testbed.ModeIsolate)))
 	s.Symmetric, s.PartitionTicks, s.WholeTicks = random.Chance(1, 2), between(20, 80), between(0, 60)
-	s.laneTicks, s.DoneTicks, s.RestartTicks = pick(1, 3, 8), pick(1, 1, 4), pick(20, 100, 300)
-	s.keys, s.thinkTicks, s.patience = between(1, 3), pick(1, 5, 20), pick(40, 80, 150)
+	s.diskTicks, s.DoneTicks, s.RestartTicks = pick(1, 3, 8), pick(1, 1, 4), pick(20, 100, 300)
+	s.keys, s.thinkTicks, s.resendTicks = between(1, 3), pick(1, 5, 20), pick(40, 80, 150)
 	s.capacity, s.clients = pick(3, 16, 16, 64), pick(1, 3, 3, 6, 12)
 	s.noPreflight = random.Chance(1, 4)
 	s.checkpointOps, s.chunkBytes = pick(8, 16, 64, -1), pick(100, 1000, 1<<20)
@@ -132,25 +160,25 @@ func (s *shape) draw(random, weather random) {
 	s.Unpartition, s.ClogTicks = weather.Pick(1, 1, 2, 5, 10), weather.Pick(50, 200, 200, 400)
 }
 
-// drawTrouble lets the seed choose what makes life hard in a run of that shape.
-func (p *plan) drawTrouble(o *Options, chances *chances) {
+// drawFaults chooses the faults, limits and load for a run of the plan's shape and profile.
+func (p *plan) drawFaults(o *Options, chances *randomSources) {
 	random := chances.shape
 	if o.Calm {
 		p.calm()
 	} else {
 		p.rates.Draw(random.Between, o.Only, false)
-		p.rates.Draw(chances.moments.Between, o.Only, true)
+		p.rates.Draw(chances.timing.Between, o.Only, true)
 	}
 	p.drawLimits(random, o.Calm)
 	if crowd := random.Pick(0, 0, 24, 48, 96); !o.Calm && o.Clients == 0 {
-		p.gather(crowd)
+		p.growClients(crowd)
 	}
 	switch p.season {
 	case SeasonRush:
-		p.hasten(chances.season, 8)
+		p.speedUp(chances.season, 8)
 		p.rush()
 	case SeasonCramped, SeasonFlooded:
-		p.hasten(chances.season, 1)
+		p.speedUp(chances.season, 1)
 	case SeasonScattered:
 		p.scatter(chances.season)
 	case SeasonStorm:
@@ -161,17 +189,17 @@ func (p *plan) drawTrouble(o *Options, chances *chances) {
 	if !o.Calm && !p.modelled {
 		p.drawSpace(chances.space)
 	}
-	if p.season != SeasonStorm { // What was asked for counts more than what the season likes.
-		set(&p.shape.clients, o.Clients)
+	if p.season != SeasonStorm { // The options override the profile.
+		override(&p.shape.clients, o.Clients)
 		p.rates.KeepOnly(o.Only)
 	}
-	if !o.Calm && len(p.rates.On()) == 0 { // The seed has chosen none of those that were asked for.
+	if !o.Calm && len(p.rates.On()) == 0 { // The seed has enabled none of the requested faults.
 		p.switchOn(o.Only)
 	}
 }
 
-// words says all of it; the rates only if chance decides on faults, and no script.
-func (p *plan) words(scripted bool) []string {
+// describe returns the plan as Result.Features. A scenario omits the rates, which it does not use.
+func (p *plan) describe(scripted bool) []string {
 	words := []string{"season=" + p.season.String()}
 	if p.upgrade != upgradeDone {
 		words = append(words, "upgrade="+string(p.upgrade))
@@ -188,51 +216,52 @@ func (p *plan) words(scripted bool) []string {
 		words = append(words, "modelled")
 	}
 	if p.space != (space{}) {
-		words = append(words, p.space.words(p.limits.RepairBytes))
+		words = append(words, p.space.describe(p.limits.RepairBytes))
 	}
-	return append(words, p.shape.words(len(p.shape.policies), p.replicated()),
+	return append(words, p.shape.describe(len(p.shape.policies), p.replicated()),
 		fmt.Sprintf("heartbeat=%d repair=%d", p.timers.HeartbeatTicks, p.timers.RepairTicks),
-		p.limitWords(), p.front.words(), p.atlas.words())
+		p.describeLimits(), p.clients.describe(), p.atlas.describe())
 }
 
-// keepToModel leaves out what the model of traces lacks, if anything remains.
+// keepToModel limits the run to the features of VSR.tla. It does nothing if no fault would remain,
+// or if the options ask for more.
 func (p *plan) keepToModel(only []string) {
-	lacks := func(name string) bool { return !slices.Contains(modelled, name) }
+	lacks := func(name string) bool { return !slices.Contains(modelledFaults, name) }
 	if p.shape.replicas > modelledReplicasMax || slices.ContainsFunc(only, lacks) ||
 		!slices.ContainsFunc(p.rates.On(), func(name string) bool { return !lacks(name) }) {
 		return
 	}
 	p.modelled = true
-	p.rates.KeepOnly(modelled)
+	p.rates.KeepOnly(modelledFaults)
 	if len(only) == 0 { // Few runs are modelled, and only they compare recovery with the model.
 		p.rates.Kill = max(p.rates.Kill, 6)
 	}
 	p.atlas = atlas{}
-	// A log that no run fills half: else it would ask for a checkpoint.
+	// The model has no checkpoints, so the WAL is too large for a run to fill half of it.
 	p.shape.checkpointOps, p.shape.logFiles, p.shape.logFileBytes = 1<<20, 64, 4<<20
 	p.shape.clients = min(p.shape.clients, modelledClientsMax)
-	p.shape.suffix = 1 << 20 // the model's votes carry whole logs
+	p.shape.suffix = 1 << 20 // The model's votes carry whole logs.
 }
 
-// set takes a number that somebody has asked for.
-func set(field *int, asked int) {
+// override sets a field to an option's value, unless that is zero.
+func override(field *int, asked int) {
 	if asked != 0 {
 		*field = asked
 	}
 }
 
-// calm is the shape of a run without faults: nothing waits longer than it must.
+// calm sets the shape of a run without faults, with the shortest delays.
 func (p *plan) calm() {
 	s := &p.shape
 	s.PacketMin, s.PacketMean, s.LinkCapacity = 1, 0, 1<<20
-	s.laneTicks, s.DoneTicks, s.RestartTicks, s.thinkTicks = 1, 1, 1, 1
-	s.keys, s.patience, s.capacity = max(3, s.clients/2), 200, max(64, 2*s.clients)
+	s.diskTicks, s.DoneTicks, s.RestartTicks, s.thinkTicks = 1, 1, 1, 1
+	s.keys, s.resendTicks, s.capacity = max(3, s.clients/2), 200, max(64, 2*s.clients)
 	s.stateEvery = 32
 	s.noPreflight, s.checkpointOps, s.chunkBytes, s.logFiles = false, 4096, 1<<20, 64
 	s.logFileBytes = 1 << 20
 }
 
-func (s *shape) words(groups, replicated int) string {
+func (s *shape) describe(groups, replicated int) string {
 	return fmt.Sprintf("replicas=%d groups=%d replicated=%d clients=%d keys=%d reads=%d/10 "+
 		"packet=%d+%d capacity=%d partition=%s symmetric=%t stable>=%d/%d unpartition=%d/100 "+
 		"clog<=%d lane<=%d done<=%d restart<=%d "+
@@ -241,12 +270,12 @@ func (s *shape) words(groups, replicated int) string {
 		replicated, s.clients, s.keys, s.reads,
 		s.PacketMin, s.PacketMean, s.LinkCapacity, s.Mode, s.Symmetric,
 		s.PartitionTicks, s.WholeTicks, s.Unpartition, s.ClogTicks,
-		s.laneTicks, s.DoneTicks, s.RestartTicks,
-		s.thinkTicks, s.patience, s.capacity, !s.noPreflight, s.checkpointOps,
+		s.diskTicks, s.DoneTicks, s.RestartTicks,
+		s.thinkTicks, s.resendTicks, s.capacity, !s.noPreflight, s.checkpointOps,
 		s.chunkBytes, s.logFiles, s.logFileBytes, s.workloads)
 }
 
-// replicated counts the groups of that policy.
+// replicated counts the groups that have the policy replicated.
 func (p *plan) replicated() int {
 	n := 0
 	for _, policy := range p.shape.policies {
@@ -257,7 +286,7 @@ func (p *plan) replicated() int {
 	return n
 }
 
-// FeatureNames lists the kinds of fault that a seed can switch on.
+// FeatureNames lists the kinds of fault that a seed can enable.
 func FeatureNames() []string {
 	return lists.Map(faultplan.Features, func(f faultplan.Feature) string { return f.Name })
 }

@@ -7,7 +7,7 @@ type upgrade string
 const (
 	upgradeNone    upgrade = "none"    // All nodes follow the rules of level 1.
 	upgradePartial upgrade = "partial" // Every other node holds the level.
-	upgradeDone    upgrade = "done"
+	upgradeDone    upgrade = "done"    // All nodes hold the level.
 )
 
 // upgradeOf leaves one seed in 20 at level 1, and another in the middle of the upgrade.

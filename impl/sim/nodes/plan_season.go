@@ -7,24 +7,24 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 )
 
-// Season is a kind of run whose settings have to come together: drawn one by one they hardly would.
+// Season is the profile of a run: a combination of settings that independent random choices would
+// almost never produce.
 type Season string
 
-// The seasons.
+// The profiles.
 const (
-	// SeasonStorm has its faults so close together that a group is without a primary half the time.
+	// SeasonStorm has faults so often that a group is without a primary half of the time.
 	SeasonStorm Season = "storm"
-	// SeasonRush has a fast network, all the clients that there can be, and time between its faults:
-	// they meet full batches, large checkpoints and replicas that are far behind.
+	// SeasonRush has a fast network, the most clients, and time between its faults. The faults then
+	// meet full batches, large checkpoints and replicas that are far behind.
 	SeasonRush Season = "rush"
-	// SeasonCramped has many groups in a log with few files or a small index, and most
-	// of them fall idle (R17).
+	// SeasonCramped has many groups in a WAL with few files or a small index. Most of the groups
+	// become idle (R17).
 	SeasonCramped Season = "cramped"
-	// SeasonScattered has no victims: the logs of all processes rot, each at
-	// other ops (R12, R14).
+	// SeasonScattered corrupts the logs of all processes, each at different ops (R12, R14).
 	SeasonScattered Season = "scattered"
-	// SeasonFlooded has large ops that fill a small WAL, and no crashes: a boot would end the stall of
-	// a replica whose prepares wait for space (R17).
+	// SeasonFlooded has large ops that fill a small WAL. It has no crashes, because a restart would
+	// hide that a replica is stuck waiting for space (R17).
 	SeasonFlooded Season = "flooded"
 )
 
@@ -33,9 +33,12 @@ var seasons = []Season{SeasonStorm, SeasonRush, SeasonCramped, SeasonScattered, 
 // String returns the name.
 func (s Season) String() string { return string(s) }
 
-// seasonOf goes by the seed itself, so that any 32 in a row have all seasons; a rush takes as long
-// as a dozen storms. Whoever names groups, clients or faults and no season gets a storm, or the
-// season without which a fault does not happen.
+// seasonOf returns the profile of a run. It depends on the seed's number, so that any 32
+// consecutive seeds have every profile. Only one of them is a rush, which takes as long as a dozen
+// storms.
+//
+// Options that set groups, clients or faults select a storm, unless they name a profile or a fault
+// that needs one.
 func seasonOf(o *Options) Season {
 	switch {
 	case o.Calm:
@@ -56,9 +59,9 @@ func seasonOf(o *Options) Season {
 	return SeasonStorm
 }
 
-// rush makes room for all clients.
+// rush sets up the largest number of clients, with limits that let them share ops.
 func (p *plan) rush() {
-	p.gather(clientsMax)
+	p.growClients(clientsMax)
 	s := &p.shape
 	s.keys, s.reads = clientsMax, min(s.reads, 1)
 	s.logFileBytes, s.chunkBytes = 256<<10, 64<<10
@@ -66,9 +69,10 @@ func (p *plan) rush() {
 	p.limits = vsr.Limits{Pipeline: 8, BatchRequests: clientsMax, Queue: clientsMax}
 }
 
-// flood keeps the faults that leave a replica behind or change its view.
+// flood sets up large ops in a small WAL. It keeps only the faults that leave a replica behind or
+// change its view.
 func (p *plan) flood(random random) {
-	p.gather(24)
+	p.growClients(24)
 	r, s := &p.rates, &p.shape
 	r.KeepOnly([]string{"clog", "filter"})
 	r.Lose, r.SlowDisk, r.Partition, r.LeaveView = 1, 1, 20, random.Pick(0, 10)
@@ -77,11 +81,12 @@ func (p *plan) flood(random random) {
 	p.space = space{bounds: p.space.bounds, padding: s.logFileBytes / 8}
 }
 
-// hasten lets nothing wait for long, and keeps fewer kinds of fault, so many times as seldom: a run
-// gets far enough to fill its log. The weather stays as it was drawn.
-func (p *plan) hasten(random random, seldom int) {
+// speedUp lets a run commit enough ops to fill its WAL. It minimizes the delays, disables most
+// kinds of fault, and divides the rates of the others by seldom. The faults of links keep their
+// rates.
+func (p *plan) speedUp(random random, seldom int) {
 	s := &p.shape
-	s.PacketMin, s.PacketMean, s.laneTicks, s.DoneTicks, s.thinkTicks = 1, 0, 1, 1, 1
+	s.PacketMin, s.PacketMean, s.diskTicks, s.DoneTicks, s.thinkTicks = 1, 0, 1, 1, 1
 	s.RestartTicks, s.LinkCapacity = min(s.RestartTicks, 100), 64
 	for i := range faultplan.Features {
 		r, f := &p.rates, &faultplan.Features[i]
@@ -91,7 +96,7 @@ func (p *plan) hasten(random random, seldom int) {
 		rate, stays := f.Rate(r), random.Chance(1, 3) || slices.Contains(faultplan.Always, f.Name)
 		switch cramped := p.season == SeasonCramped; {
 		case rate == &r.Partition || rate == &r.Clog || rate == &r.Filter:
-		case cramped && (rate == &r.Kill || rate == &r.PowerLoss): // Boots show what went too early.
+		case cramped && (rate == &r.Kill || rate == &r.PowerLoss): // Boots reveal early releases.
 			*rate = 2 * f.Base
 		case cramped && (rate == &r.CrashInMove || rate == &r.CrashWhenFull):
 			*rate = f.Base << random.Between(1, f.Doublings)
@@ -103,7 +108,7 @@ func (p *plan) hasten(random random, seldom int) {
 	}
 }
 
-// cramp leaves two groups busy in a small log, beside others that keep its oldest file.
+// cramp sets up a small WAL with two busy groups, and other groups that hold its oldest file.
 func (p *plan) cramp(random random) {
 	s, shape, groups := &p.space, &p.shape, len(p.shape.policies)
 	shape.logFiles, shape.logFileBytes = max(4, 2+groups/4), 32<<10
@@ -111,21 +116,21 @@ func (p *plan) cramp(random random) {
 	p.limits.Pipeline = min(p.limits.Pipeline, 2)
 	s.idleFrom, s.cutOff, s.records, s.removal = 2, true, 0, 0
 	switch random.Pick(0, 1, 1, 1, 2, 3, 3, 3, 4) {
-	case 0: // They have never had a record.
+	case 0: // The idle groups never write a record.
 		s.idleAt = 1
-	case 1: // They have filled the oldest file before the two begin; the index is full first.
+	case 1: // They fill the oldest file before the two begin, and the index is the first limit.
 		s.idleAt, s.stagger, s.records = 20, random.Between(3, 8), 64+6*groups
 		shape.logFiles, shape.logFileBytes, shape.checkpointOps = 16, 256<<10, -1
-	case 2: // No group is busy: the state records of boots fill the index.
+	case 2: // All groups are idle, and the state records of many boots fill the index.
 		s.idleFrom, s.idleAt, s.cutOff, s.records = 0, 1, false, max(48, 6*groups)
 		shape.logFileBytes, p.rates.Kill = 256<<10, 80
-	case 4: // All are busy, and the last one keeps the oldest file while it has no host.
-		s.idleAt, s.cutOff, s.creation, s.keeperCutAt = 0, false, 3, random.Between(30, 60)
+	case 4: // All are busy, and the last holds the oldest file while it has no host after a boot.
+		s.idleAt, s.cutOff, s.creation, s.metadataCutAt = 0, false, 3, random.Between(30, 60)
 		shape.checkpointOps, p.rates.LeaveView = -1, 400
-		if !p.hasCatalogue() {
+		if !p.hasMetadata() {
 			s.creation = 0
 		}
-	default: // Their state records are more than the reserve holds.
+	default: // The idle groups' state records need more than the reserved space.
 		s.idleAt, s.cutOff, s.stateTicks = DefaultTicks*2/3, random.Chance(1, 2), random.Pick(0, 12)
 	}
 }

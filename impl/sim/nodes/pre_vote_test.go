@@ -23,7 +23,7 @@ func TestAnUnannouncedViewIsNotSkipped(t *testing.T) {
 		s := newSimulation(options)
 		s.plan.upgrade = upgradeDone
 		require.NoError(t, s.start())
-		s.settle()
+		s.healAndWait()
 		for a := range 5 {
 			for b := range 5 {
 				s.network.Blocked[a][b] = a != b && !slices.Contains(links, [2]int{min(a, b), max(a, b)})
@@ -43,6 +43,6 @@ func TestAnUnannouncedViewIsNotSkipped(t *testing.T) {
 		}
 		require.Nil(t, s.result.Failure)
 		assert.EqualValues(t, 1, s.processes[2].hosts[0].Standing().View, "seed %d", seed)
-		s.giveBack()
+		s.release()
 	}
 }

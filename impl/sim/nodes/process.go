@@ -15,85 +15,108 @@ import (
 	"github.com/viewstamp/viewstamp/traces"
 )
 
-// process is one process with its disk, its storage and its broker.
+// process is one simulated node across all its boots and disks.
 type process struct {
 	testbed.Node
-	s     *simulation
-	disks uint64 // how many it has had
-	// replicas is the count that the disk was formatted with.
+	// s is the run.
+	s *simulation
+	// disks counts the disks that it has had, including the current one.
+	disks uint64
+	// replicas is the replica count that the disk was formatted with.
 	replicas int
-	// formattedAt is how far anybody had executed the catalogue when the disk was new.
+	// formattedAt is the last metadata op that any replica had executed when the disk was formatted.
 	formattedAt wire.Op
 	// reached is the last op of the metadata that any boot on this disk has executed.
 	reached wire.Op
-	// owes is how far each group was committed then; nil once the process has been ready since.
-	owes []wire.Op
-	// returning says that the disk has not said since that the catalogue is back on it.
-	returning bool
-	// joined says that the disk has been run on.
+	// committedAtFormat is the last committed op of each group at that time. It is nil once the
+	// process has reported ready.
+	committedAtFormat []wire.Op
+	// rejoining is set from the replacement of the disk until its superblock records that it holds the
+	// metadata again.
+	rejoining bool
+	// joined is set once the process has completed a boot.
 	joined bool
-	// replaced says that its disk is new, and that some of its replicas have not rejoined yet.
+	// replaced is set while the process recovers from a lost disk, superblock, snapshot or segment.
+	// The atlas counts its vote as missing meanwhile.
 	replaced bool
-	// suspect says that its superblock or a snapshot may have rotted since the last boot.
-	suspect bool
-	// latent says that its log has rotted, or lost a write, since the last boot: the next may doubt.
-	latent bool
-	// rotten says that its log has rotted, or lost a write, and that nobody has seen since that it
-	// misses no body.
-	rotten bool
-	mount  uint64 // changes when the volume is detached
+	// mayRefuseBoot is set if its superblock or a snapshot may be corrupt, so that a boot may fail. It
+	// is reset once a boot has started all groups.
+	mayRefuseBoot bool
+	// unseenDamage is set if its WAL was damaged since the last boot. The next boot may find that, and
+	// distrust the logs.
+	unseenDamage bool
+	// unrepairedLog is set from damage to its WAL until its replicas are trusted and have executed
+	// their whole logs.
+	unrepairedLog bool
+	// mount identifies the mount of its volume. It changes when the volume is detached.
+	mount uint64
 	// cache is the page cache that the last boot ran with.
-	cache   pageCache
+	cache pageCache
+	// storage is the storage of the current boot, or nil while the process is down.
 	storage *replica.Storage
-	life    *life
-	broker  *broker.Broker
-	// hosted are the broker's groups by their numbers, nil where it has none; hosts are theirs, in
-	// order.
+	// incarnation is the latest boot, which may be over.
+	incarnation *incarnation
+	// broker is the broker of the current boot, or nil.
+	broker *broker.Broker
+	// hosted is indexed by group number, and is nil for a group that the process does not host.
 	hosted []*broker.Group
-	hosts  []*replica.Host
-	// ruined says that the run is over, and its disk is not what the run has left (fault_ruin.go).
+	// hosts has the hosts of those groups, in the order in which they started.
+	hosts []*replica.Host
+	// ruined is set once the run is over, and a ruin has damaged the disk (fault_ruin.go).
 	ruined bool
-	// bootedAt is the time of its last boot: what was prepared since it may have in memory.
+	// bootSequence is the time of its last boot, in microseconds. It may still have later prepares in
+	// memory.
 	bootedAt uint64
-	// renumbered is added to the number of each of its partitions.
+	// renumbered is added to the number of each of its partitions. Only a ruin sets it.
 	renumbered uint32
-	// leaving says that its broker has handed over its groups, as before a shutdown.
+	// leaving is set if its broker has handed over its groups, as before a shutdown. A crash resets
+	// it.
 	leaving bool
-	// fullUntil is when its disk has room again; 0 if it has.
+	// fullUntil is the tick at which its full disk gets free space again, or 0 if it is not full.
 	fullUntil int
-	// dying says that an operation of its disk may fail now, and kill it: nobody else reads it.
-	// struck says that one has.
-	dying, struck bool
-	// fast says which way its clock is wrong, in runs with such clocks.
-	fast bool
-	// last is the message that was encoded last; nobody changes its frame. It was checked in the run
-	// lastRun of runs, which count what hosts were let do: the disk is the same until the next one.
-	last          wire.Message
-	lastFrame     *testbed.Frame
-	lastRun, runs int
-	// newest is where its log had what was looked for last.
-	newest memdisk.Found
-	// owedUntil is the batch whose flush shows a write that the disk dropped; 0 if it dropped none.
-	owedUntil uint64
-	// strayed says that it loses power as soon as that shows: until then the page cache hides it.
-	strayed bool
-	// hurt is what the disk has lost, tape what its log has.
-	hurt hurt
-	tape tape
-	// diesAt is when it dies again, soon after a boot; 0 if it does not.
-	diesAt  int
-	serving serving
+	// crashArmed is set during a step in which the process may crash, at a disk operation or a send.
+	// The checks must not read the disk meanwhile, because their reads would trigger the fault.
+	crashArmed bool
+	// crashTriggered is set once that has happened.
+	crashTriggered bool
+	// fastClock says whether the fault "skew" makes its clock fast or slow.
+	fastClock bool
+	// lastMessage is the last message that it has encoded. Most messages go to several peers.
+	lastMessage wire.Message
+	// lastFrame is the encoding of that message, which must not be changed.
+	lastFrame *testbed.Frame
+	// lastRun is the value of runs when that message was last checked.
+	lastRun int
+	// runs counts the steps of its hosts. Within one step, a message is checked only once.
+	runs int
+	// lastFound is where in the WAL the last search for a new prepare ended. The next search begins
+	// there.
+	lastFound memdisk.Found
+	// lostWriteVisibleAt is the batch whose sync reveals the last lost write, or 0 if none was lost.
+	lostWriteVisibleAt uint64
+	// losesPowerNext makes it lose power as soon as the atlas allows, so that the page cache stops
+	// hiding a lost or misdirected write.
+	losesPowerNext bool
+	// damage is what faults have done to its disk.
+	damage damage
+	// wal is the simulator's record of its WAL.
+	wal walRecord
+	// crashAt is the tick of a crash that is scheduled soon after a boot, or 0.
+	crashAt int
+	// repairReply measures its answer to the current repair request.
+	repairReply repairReply
 }
 
 func newProcess(s *simulation) *process {
-	p := &process{s: s, mount: 1, fast: s.chances.shape.Chance(1, 2)}
+	p := &process{s: s, mount: 1, fastClock: s.random.shape.Chance(1, 2)}
 	s.cluster.Add(&p.Node, p)
 	p.OnFailedRead = func() { p.recordFault(traces.FaultRead) }
 	s.computers = append(s.computers, p)
 	return p
 }
 
-// newDisk gives the process an empty disk, formatted. A node that is no member gets none.
+// newDisk gives the process a newly formatted disk. A node that is no longer a member leaves
+// instead.
 func (p *process) newDisk() {
 	if p.s.operator == nil || p.disks == 0 {
 		p.format(p.s.plan.shape.replicas, p.formatFounder)
@@ -104,6 +127,7 @@ func (p *process) newDisk() {
 	}
 }
 
+// formatFounder formats the disk for a member of the initial cluster.
 func (p *process) formatFounder(seed uint64) error {
 	err := p.ReplaceDisk(seed, p.identity().State())
 	if err == nil && p.s.plan.holdsLevel(p.ID) {
@@ -112,25 +136,26 @@ func (p *process) formatFounder(seed uint64) error {
 	return err
 }
 
+// joinWith formats the disk for a node that joins the cluster with the given member list.
 func (p *process) joinWith(list *members.List) {
 	replicas := testbed.Joining(p.ID, list).Replicas
 	p.format(replicas, func(seed uint64) error { return p.Join(seed, list) })
 }
 
-// format forgets what was known of the last disk, and lets write make the next one.
+// format forgets everything about the previous disk, and calls write to create the next.
 func (p *process) format(replicas int, write func(seed uint64) error) {
 	if p.disks > 0 {
 		p.recordFault(traces.FaultDisk)
 	}
 	p.disks++
 	p.replicas = replicas
-	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[keeper].log)), 0
-	p.owes = p.s.check.committedOps()
-	p.fullUntil, p.owedUntil, p.hurt, p.suspect = 0, 0, hurt{}, false
-	p.rotten = false
-	p.tape = tape{}
-	p.s.check.forgets(p)
-	p.returning, p.replaced = p.disks > 1, p.disks > 1
+	p.formattedAt, p.reached = wire.Op(len(p.s.check.groups[metadataGroup].log)), 0
+	p.committedAtFormat = p.s.check.committedOps()
+	p.fullUntil, p.lostWriteVisibleAt, p.damage, p.mayRefuseBoot = 0, 0, damage{}, false
+	p.unrepairedLog = false
+	p.wal = walRecord{}
+	p.s.check.forgetDisk(p)
+	p.rejoining, p.replaced = p.disks > 1, p.disks > 1
 	if err := write(p.s.options.Seed*31 + uint64(p.ID)*7 + p.disks); err != nil {
 		p.s.fail(FailInternal, "format the disk of process %d: %v", p.ID, err)
 	}
@@ -147,19 +172,20 @@ func (p *process) Restart() {
 // MayLosePower implements testbed.Process.
 func (p *process) MayLosePower() bool { return p.s.plan.atlas.mayLosePower(p) }
 
+// tick advances the clocks of the storage and the groups, and then runs the broker's tasks.
 func (p *process) tick() {
 	if p.fullUntil > 0 && p.s.schedule.Now >= p.fullUntil {
 		p.Disk.Limit(0)
 		p.fullUntil = 0
 	}
-	p.dieAgain()
+	p.crashIfDue()
 	if !p.Up || p.Paused() {
 		return
 	}
 	for range p.ticks() {
 		p.storage.Tick()
-		p.s.check.rests(p)
-		due := p.life.schedule.Due()
+		p.s.check.checkSyncMarker(p)
+		due := p.incarnation.schedule.Due()
 		if len(due) < len(p.hosts) {
 			p.s.result.Brokers[brokerAsleep]++
 		}
@@ -174,37 +200,38 @@ func (p *process) tick() {
 		p.s.stops[h.Stop()]++
 	}
 	if p.wake(); p.Up {
-		p.rejoin()
-		p.s.check.readyHolds(p)
+		p.updateRecovered()
+		p.s.check.checkReadiness(p)
 	}
 }
 
-// ticks is how many ticks pass for the process in one: none or two at times, if its clock is
-// wrong.
+// ticks returns how many ticks the process gets in this tick of the run. That is 1, unless its
+// clock is fast or slow.
 func (p *process) ticks() int {
 	switch fault := p.lastingFault(); {
 	case fault.kind == lastingFastClock:
 		return fault.speed()
 	case fault.kind == lastingSlowClock && p.s.schedule.Now%(2+fault.on%8) != 0:
 		return 0
-	case !p.s.inject(p.s.chances.faults, "skew", p.Site(), p.s.plan.rates.Skew, 1000):
+	case !p.s.inject(p.s.random.faults, "skew", p.Site(), p.s.plan.rates.Skew, 1000):
 		return 1
-	case p.fast:
+	case p.fastClock:
 		return 2
 	}
 	return 0
 }
 
-// run lets a host do something, and puts the work that it gives the storage into the calendar.
+// run runs one step of a host: do, and the executions that follow from it. It may inject a crash
+// into the step. Afterwards it checks the host, and schedules the disk's new jobs.
 func (p *process) run(h *replica.Host, do func()) {
 	if !p.Up || p.s.result.Failure != nil {
 		return
 	}
 	p.runs++
 	s := p.s
-	if s.possible(s.plan.rates.CrashInHost) && p.mayDoubt() &&
-		s.due(s.chances.faults, "crash_in_host", p.Site(), s.plan.rates.CrashInHost, 10_000) {
-		p.strikeHost()
+	if s.possible(s.plan.rates.CrashInHost) && p.mayBecomeUntrusted() &&
+		s.due(s.random.faults, "crash_in_host", p.Site(), s.plan.rates.CrashInHost, 10_000) {
+		p.armCrash()
 	}
 	diverged := h.Refused(vsr.RefuseDivergence)
 	s.guard(p, func() {
@@ -213,47 +240,47 @@ func (p *process) run(h *replica.Host, do func()) {
 			h.Work()
 		}
 	})
-	s.check.inStep(p, h)
-	if h.Refused(vsr.RefuseDivergence) > diverged && !s.lawless {
+	s.check.checkClientTable(p, h)
+	if h.Refused(vsr.RefuseDivergence) > diverged && !s.expectsForks {
 		s.fail(FailAgreement, "process %d, group %d: received a log that lacks committed ops", p.ID,
 			h.Group())
 	}
-	if !s.lawless && p.Up && len(p.storage.SetAside()) > 0 {
+	if !s.expectsForks && p.Up && len(p.storage.SetAside()) > 0 {
 		s.fail(FailDurability, "process %d: reports lost ops in %s", p.ID, p.storage.SetAside()[0])
 	}
-	if !p.diesStruck() {
-		p.serve()
+	if !p.crashIfTriggered() {
+		p.scheduleDisk()
 	}
 }
 
-// diesStruck ends what strikeHost began. If the fault has occurred, it crashes the process and
+// crashIfTriggered ends what armCrash began. If the fault has occurred, it crashes the process and
 // reports true.
-func (p *process) diesStruck() bool {
-	if !p.dying {
+func (p *process) crashIfTriggered() bool {
+	if !p.crashArmed {
 		return false
 	}
-	p.dying = false
-	if p.Disk.Inject(nil); p.struck {
+	p.crashArmed = false
+	if p.Disk.Inject(nil); p.crashTriggered {
 		p.s.result.Injected["crash_in_host"]++
-		p.Crash(p.s.plan.atlas.mayLosePower(p) && p.s.chances.faults.Chance(1, 2))
+		p.Crash(p.s.plan.atlas.mayLosePower(p) && p.s.random.faults.Chance(1, 2))
 	}
-	return p.struck
+	return p.crashTriggered
 }
 
-// strikeHost lets the process die while the running host sends messages, or at one of the next
-// operations of its disk.
-func (p *process) strikeHost() {
-	p.dying, p.struck = true, false
-	p.FailOperation(true, hostOperations, &p.struck)
+// armCrash makes the process crash during the current step, at its next send or at one of its next
+// disk operations.
+func (p *process) armCrash() {
+	p.crashArmed, p.crashTriggered = true, false
+	p.FailOperation(true, hostOperations, &p.crashTriggered)
 }
 
-// serve puts the lanes that are ready into the calendar.
-func (p *process) serve() { p.ScheduleWork(p.storage, p.diskTicks) }
+// scheduleDisk schedules the next job of each I/O queue that has work.
+func (p *process) scheduleDisk() { p.ScheduleWork(p.storage, p.diskTicks) }
 
-// diskTicks decides how long the disk takes for the next job of a lane.
+// diskTicks decides how long the disk takes for the next job of an I/O queue.
 func (p *process) diskTicks(lane replica.Lane) int {
-	s, chance := p.s, p.s.chances.disks
-	delay := chance.Between(1, s.plan.shape.laneTicks)
+	s, chance := p.s, p.s.random.disks
+	delay := chance.Between(1, s.plan.shape.diskTicks)
 	if lane == replica.LaneState && !s.healed {
 		delay += chance.Between(0, s.plan.space.stateTicks)
 	}
@@ -267,29 +294,29 @@ func (p *process) diskTicks(lane replica.Lane) int {
 	return delay
 }
 
-// Work implements testbed.Process. Whether the process dies in the middle of the job, or an
-// operation fails, is decided before.
+// Work implements testbed.Process. It decides first whether the process crashes in the middle of
+// the job, or a disk operation fails.
 func (p *process) Work(lane replica.Lane) {
 	s := p.s
 	if p.lastingFault().kind == lastingHungDisk {
 		p.WorkAfter(hungTicks, lane)
 		return
 	}
-	chance := s.chances.faults
-	dies := s.possible(s.plan.rates.CrashInWork) && p.mayDoubt() &&
+	chance := s.random.faults
+	dies := s.possible(s.plan.rates.CrashInWork) && p.mayBecomeUntrusted() &&
 		s.inject(chance, "crash_in_work", p.Site(), s.plan.rates.CrashInWork, 1000)
-	fails := !dies && s.possible(s.plan.rates.FailedOperation) && p.mayDoubt() &&
+	fails := !dies && s.possible(s.plan.rates.FailedOperation) && p.mayBecomeUntrusted() &&
 		s.inject(chance, "failed_operation", p.Site(), s.plan.rates.FailedOperation, 1000)
 	if dies || fails {
 		p.FailOperation(dies, workOperations, nil)
 	} else if lane == replica.LaneLog {
-		faults := p.astray()
+		faults := p.strayWriteFault()
 		if faults == nil {
-			faults = p.strikeRoom()
+			faults = p.reclaimFault()
 		}
 		p.Disk.Inject(faults)
 	} else {
-		p.Disk.Inject(p.strikeSnapshot())
+		p.Disk.Inject(p.snapshotFault())
 	}
 	var done []replica.Completion
 	var err error
@@ -299,7 +326,7 @@ func (p *process) Work(lane replica.Lane) {
 	case s.result.Failure != nil:
 		return
 	case errors.Is(err, testbed.ErrInjected) || dies:
-		p.Crash(dies && s.plan.atlas.mayLosePower(p) && chance.Chance(1, 2)) // an error is fatal
+		p.Crash(dies && s.plan.atlas.mayLosePower(p) && chance.Chance(1, 2)) // A disk error is fatal.
 		return
 	case err != nil:
 		s.fail(FailStorage, "process %d: %v", p.ID, err)
@@ -308,15 +335,15 @@ func (p *process) Work(lane replica.Lane) {
 	switch lane {
 	case replica.LaneData:
 	case replica.LaneState:
-		s.check.written(p)
+		s.check.checkSuperblock(p)
 	case replica.LaneLog:
-		s.check.logged(p)
-		if p.rotState() || p.losesUnflushed() || p.diesFull() {
+		s.check.afterLogWork(p)
+		if p.corruptNewState() || p.loseUnsynced() || p.crashWhenFull() {
 			return
 		}
 	}
 	p.Finish(done)
-	p.serve()
+	p.scheduleDisk()
 }
 
 // Hosts implements testbed.Process.
@@ -332,7 +359,7 @@ func (p *process) Complete(done replica.Completion) {
 func (p *process) Stop() {
 	s := p.s
 	s.result.Crashes++
-	s.check.dies(p)
+	s.check.noteCrash(p)
 	for _, h := range p.hosts {
 		s.result.Injected[diedIn(h.Standing().Status)]++
 	}
@@ -341,19 +368,20 @@ func (p *process) Stop() {
 	p.forget()
 }
 
-// forget takes the memory from a process.
+// forget discards everything that the process has in memory.
 func (p *process) forget() {
-	p.life.end()
+	p.incarnation.end()
 	p.storage, p.broker, p.hosted, p.hosts = nil, nil, nil, nil
 }
 
-// diedIn is what the death of a replica in a status is counted as.
+// diedIn returns the coverage row for the crash of a replica in a status.
 func diedIn(status vsr.Status) string { return "died_in_" + status.String() }
 
-// state returns where the replica of a group stands.
+// state returns the state of the process's replica of a group.
 func (p *process) state(group wire.GroupID) vsr.Standing { return p.hostOf(group).Standing() }
 
-// collect takes over what the hosts have counted, before they are gone.
+// collect adds the counters of the storage and the hosts to the result, before a crash discards
+// them.
 func (p *process) collect() {
 	if p.storage != nil {
 		p.s.result.Hosts["file_released"] += p.storage.Released()

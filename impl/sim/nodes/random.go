@@ -7,52 +7,69 @@ import (
 	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
-// random is a source of chance of a run: equal seeds give equal runs.
+// random is a seeded source of randomness. Equal seeds give equal runs.
 type random = testbed.Random
 
-// chances are the sources of a run, each for one purpose, so that what one purpose draws moves
-// no other: another mix of requests meets the same weather. A new one goes at the end.
-type chances struct {
-	shape   random // what the seed chooses for the whole run
-	weather random // when links are cut, clogged and filtered
-	packets random // what happens to single frames
-	faults  random // when processes and disks fail
-	disks   random // how long the disk and its completions take
-	order   random // in which order what is due at one tick happens
-	clients random // what clients ask for, and when
-	decay   random // what rots of what was written last
-	moments random // faults that follow one another closely
-	space   random // what makes room scarce
-	season  random // what a rush and a cramped log are like
-	names   random // who has a connection, what brokers draw, and when they are overloaded
-	lasting random // which faults never heal
-	members random // whether and how the members change
+// randomSources has one source for each purpose, so that the draws for one purpose do not shift the
+// others. For example, a change to the clients' requests leaves a seed's network partitions as they
+// were. A new source must come last, or every pinned seed changes.
+type randomSources struct {
+	// shape decides what holds for the whole run.
+	shape random
+	// links decides when links are cut, clogged and filtered.
+	links random
+	// packets decides what happens to single frames.
+	packets random
+	// faults decides when processes and disks fail.
+	faults random
+	// disks decides how long disk jobs and their completions take.
+	disks random
+	// order shuffles the events that are due at one tick.
+	order random
+	// clients decides what clients request, and when.
+	clients random
+	// corruption decides which recent writes are corrupted.
+	corruption random
+	// timing decides the faults that wait for a particular moment (fault_timed.go).
+	timing random
+	// space decides what makes the WAL run short of space.
+	space random
+	// season decides the details of the run's profile.
+	season random
+	// brokers decides which clients have connections, the brokers' random ids, and overload.
+	brokers random
+	// lasting decides the faults of the lasting phase.
+	lasting random
+	// members decides whether and how the members change.
+	members random
 
-	seed    uint64
+	// seed is the run's seed.
+	seed uint64
+	// sources has the generators behind all of the above, for reseed.
 	sources []*rand.PCG
 }
 
-func newChances(seed uint64) chances {
-	c := chances{seed: seed}
+func newRandomSources(seed uint64) randomSources {
+	c := randomSources{seed: seed}
 	next := func() *rand.Rand {
 		source := new(rand.PCG)
 		c.sources = append(c.sources, source)
-		return rand.New(source) //nolint:forbidigo // begin seeds it
+		return rand.New(source) //nolint:forbidigo // reseed seeds it.
 	}
 	for _, r := range []*random{
-		&c.shape, &c.weather, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.decay,
-		&c.moments, &c.space, &c.season, &c.names, &c.lasting, &c.members,
+		&c.shape, &c.links, &c.packets, &c.faults, &c.disks, &c.order, &c.clients, &c.corruption,
+		&c.timing, &c.space, &c.season, &c.brokers, &c.lasting, &c.members,
 	} {
 		*r = random{Random: virtual.Random{Rand: next()}, Whether: next()}
 	}
-	c.begin(0)
+	c.reseed(0)
 	return c
 }
 
-// begin seeds all sources for a tick. What one tick draws moves nothing in the next, so that a
-// fault is the same when an earlier one is left out ([Shrink]).
-func (c *chances) begin(tick int) {
-	const odd = 0x9e3779b97f4a7c15 // spreads small numbers over all bits
+// reseed seeds all sources for a tick. The draws of one tick thus do not shift those of the next,
+// and a fault stays the same when [Shrink] removes an earlier one.
+func (c *randomSources) reseed(tick int) {
+	const odd = 0x9e3779b97f4a7c15 // The golden ratio spreads small numbers over all bits.
 	for i, source := range c.sources {
 		source.Seed((c.seed+1)*odd, uint64(tick<<8+i+1)*odd)
 	}

@@ -8,39 +8,39 @@ import (
 
 // The kinds of [Failure].
 const (
-	FailAgreement     = "agreement"           // two prepares executed at one op
-	FailAnswer        = "answer"              // one op, two answers
-	FailExecution     = "execution"           // an op executed twice or out of order
-	FailState         = "state"               // equal logs, different states
-	FailDurability    = "durability"          // an acknowledged op is not where it must be
-	FailPromise       = "promise"             // a promised op is not on the disk
-	FailPrimary       = "primary"             // a view has two prepares at one op
-	FailMonotone      = "monotone"            // a view went back
-	FailDurableFirst  = "durable_before_send" // a message left before its view was stored
-	FailRead          = "read"                // a read shows what it must not, or too little
-	FailReply         = "reply"               // an answer that no request can have
-	FailCorruption    = "corruption"          // a damaged frame was taken for a good one
-	FailContradiction = "contradiction"       // a process found its own state impossible
-	FailBoot          = "boot"                // a process could not boot from its disk
-	FailStorage       = "storage"             // the storage failed, though no fault struck it
-	FailBound         = "bound"               // more at once than the configuration allows
-	FailHistory       = "history"             // what the clients saw is not linearizable
-	FailStalled       = "stalled"             // after the faults there was no progress
-	FailVacuous       = "vacuous"             // nothing was committed, injected or compared
-	FailConform       = "conform"             // an event that the model does not explain
-	FailInternal      = "internal"            // the simulator contradicts itself
+	FailAgreement     = "agreement"           // Replicas executed different prepares at one op.
+	FailAnswer        = "answer"              // One op had different results.
+	FailExecution     = "execution"           // An op was executed twice or out of order.
+	FailState         = "state"               // Equal logs gave different states.
+	FailDurability    = "durability"          // An acknowledged op is missing.
+	FailPromise       = "promise"             // A promised op is not on the disk.
+	FailPrimary       = "primary"             // A view has two prepares at one op.
+	FailMonotone      = "monotone"            // A view or a checkpoint went backwards.
+	FailDurableFirst  = "durable_before_send" // A message was sent before its view was stored.
+	FailRead          = "read"                // A read was stale, or showed too much.
+	FailReply         = "reply"               // A reply is impossible for its request.
+	FailCorruption    = "corruption"          // A corrupt or forged frame was accepted.
+	FailContradiction = "contradiction"       // A process panicked.
+	FailBoot          = "boot"                // A boot failed, or recovered the wrong state.
+	FailStorage       = "storage"             // The storage failed without an injected fault.
+	FailBound         = "bound"               // A configured limit was exceeded.
+	FailHistory       = "history"             // The clients' history is not linearizable.
+	FailStalled       = "stalled"             // The cluster made no progress in time.
+	FailVacuous       = "vacuous"             // Nothing was committed, injected or compared.
+	FailConform       = "conform"             // The specification does not allow an event.
+	FailInternal      = "internal"            // The simulator has a bug.
 )
 
-// Failure says what was wrong, and when.
+// Failure describes the first violation in a run.
 type Failure struct {
 	// Kind is one of the constants above.
 	Kind string
 	// Tick is the virtual time at which it was seen.
 	Tick int
-	// Text is one line.
+	// Text describes the violation in one line.
 	Text string
-	// AfterRun says that the run had passed: it is of a ruin or a misuse, which no scenario lists and
-	// no trace has.
+	// AfterRun is set if the run itself passed, and a ruin or a misuse failed afterwards. Scenarios
+	// and traces do not include those.
 	AfterRun bool
 }
 
@@ -52,49 +52,88 @@ func (f Failure) String() string {
 	return fmt.Sprintf("%s at tick %d: %s", f.Kind, f.Tick, f.Text)
 }
 
-// Result is what a run found and what it had to do with. Equal seeds and options give equal
-// results.
+// Result is the verdict and the statistics of a run. Equal seeds and options give equal results.
 type Result struct {
-	Seed   uint64
+	// Seed is the run's seed.
+	Seed uint64
+	// Passed is set if no check failed.
 	Passed bool
-	// Failure is the first thing that was wrong; nil if Passed.
+	// Failure is the first violation, or nil if the run passed.
 	Failure *Failure
-	// Ticks is the whole length of the run, HealedAt the tick at which the faults ended.
-	Ticks, HealedAt int
-	// Operations counts answered requests, Unknown those whose session ended before, Resent
-	// how often a request was sent again, Sessions how often one was given.
-	// Polls counts reads of a partition at one replica.
-	Operations, Unknown, Resent, Sessions, Polls int
-	// Committed counts ops of all groups that some replica executed, Requests those requests in
-	// them that reached a machine.
-	Committed, Requests int
-	Crashes             int
-	Restarts            int
-	Frames              int
+	// Ticks is the length of the whole run.
+	Ticks int
+	// HealedAt is the tick at which the random faults ended.
+	HealedAt int
+	// Operations counts the answered requests.
+	Operations int
+	// Unknown counts the requests whose outcome the client never learned.
+	Unknown int
+	// Resent counts how often a client sent a request again.
+	Resent int
+	// Sessions counts the sessions that clients have opened.
+	Sessions int
+	// Polls counts the direct polls of one replica.
+	Polls int
+	// Committed counts the ops of all groups that some replica has executed.
+	Committed int
+	// Requests counts the requests in those ops that reached a state machine.
+	Requests int
+	// Crashes counts the crashes of processes.
+	Crashes int
+	// Restarts counts their attempts to boot again.
+	Restarts int
+	// Frames counts the frames that were sent.
+	Frames int
 	// Comparisons counts executed ops that were compared with another execution.
 	Comparisons int
-	// Digest folds frames and replies as they were sent; Weather every change of the links.
-	Digest, Weather uint64
+	// Digest is a hash of the frames and replies, in the order in which they were sent.
+	Digest uint64
+	// Weather is a hash of the changes of the links.
+	Weather uint64
 	// Undecided says why the history was not decided; empty if it was.
 	Undecided string
-	// Features says in words what the seed chose, Chosen some of it for whoever wants less.
+	// Features describes everything that the seed chose.
 	Features []string
-	Chosen   Chosen
-	// Injected counts faults by kind, Delivered frames by kind of message, Replies refused
-	// requests by status, Answers what executing ops came to; Stops counts ticks by where the
-	// commit walk stood, Merges what votes came to, Refusals inputs that a core refused.
-	// Hosts counts checkpoints and what came of them, Batches what became of ops that several
-	// requests share, Reads those at level linearizable that were answered, by kind, Actions the
-	// events that were held against the model.
-	Injected, Delivered, Replies, Answers, Stops, Merges, Refusals, Hosts, Batches,
-	Reads, Actions map[string]int
-	// Discards counts what boots did not adopt, by reason, Ruins what a last boot had to refuse,
-	// Chores the operations outside of the histories that succeeded, Forgeries the frames of another
-	// history, Misuses what a layer had to bear of a caller that errs, Brokers what those have done.
-	Discards, Ruins, Chores, Forgeries, Misuses, Brokers map[string]int
-	// Faults are those that happened, in order; only of scenarios and of what [Shrink] returns.
+	// Chosen has the main choices as values.
+	Chosen Chosen
+	// Injected counts the faults and their effects, by kind.
+	Injected map[string]int
+	// Delivered counts the delivered frames, by kind of message.
+	Delivered map[string]int
+	// Replies counts the refused requests, by status.
+	Replies map[string]int
+	// Answers counts the results of executed requests, by kind.
+	Answers map[string]int
+	// Stops counts the ticks of hosts, by the reason why execution had stopped.
+	Stops map[string]int
+	// Merges counts the outcomes of merging the votes of a view change.
+	Merges map[string]int
+	// Refusals counts the inputs that a core refused, by reason.
+	Refusals map[string]int
+	// Hosts counts checkpoints, state transfers and other events of hosts and storage.
+	Hosts map[string]int
+	// Batches counts the events of ops that several requests share.
+	Batches map[string]int
+	// Reads counts the answered linearizable reads, by kind.
+	Reads map[string]int
+	// Actions counts the events that were validated against the specification, by action.
+	Actions map[string]int
+	// Discards counts the ranges of WALs that recovery discarded, by reason.
+	Discards map[string]int
+	// Ruins counts the damage that was done after the run, by kind.
+	Ruins map[string]int
+	// Chores counts the successful operations outside of the main histories.
+	Chores map[string]int
+	// Forgeries counts the frames of another history, by kind.
+	Forgeries map[string]int
+	// Misuses counts the faulty calls that a layer had to withstand.
+	Misuses map[string]int
+	// Brokers counts the events of the brokers and their clients.
+	Brokers map[string]int
+	// Faults lists the faults that happened, in order. It is set only for a scenario, and by [Shrink].
 	Faults []Fault
 
+	// options are the options of the run.
 	options Options
 }
 
@@ -110,18 +149,24 @@ func newResult(options Options) *Result {
 	}
 }
 
-// Chosen is what a seed chose, or was told.
+// Chosen has the main choices of a seed, or the options that overrode them.
 type Chosen struct {
-	Replicas, Groups, Clients int
-	// Faults are the kinds that are switched on.
+	// Replicas is the initial number of processes.
+	Replicas int
+	// Groups is the number of groups with clients.
+	Groups int
+	// Clients is the number of clients.
+	Clients int
+	// Faults lists the enabled kinds of fault.
 	Faults []string
 	// Modelled reports that the run uses only the features of VSR.tla. A judge can then validate it
 	// against that module as well as against Core.tla.
 	Modelled bool
-	Season   Season
+	// Season is the run's profile.
+	Season Season
 }
 
-// Reproduce returns the command that runs the same seed again, with the faults of chance.
+// Reproduce returns the command that runs the same seed again, with its random faults.
 func (r *Result) Reproduce() string { return r.options.Command() }
 
 // String returns a short summary in one line.

@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// scenarioHead begins the first line of a scenario that is no comment.
+// scenarioHead is the first word of a scenario, after any comments.
 const scenarioHead = "nodes"
 
-// where is the form of [Fault].Where.
-var where = regexp.MustCompile(`^((p\d+|[a-z_]+ [pc]\d+>[pc]\d+)( @\d+)?)?$`)
+// wherePattern matches a valid [Fault].Where.
+var wherePattern = regexp.MustCompile(`^((p\d+|[a-z_]+ [pc]\d+>[pc]\d+)( @\d+)?)?$`)
 
-// Scenario returns a run that [Shrink] has made, or that of a scenario, as the text that
-// [ParseScenario] reads. The format is in docs/how-to/debug-a-seed.md.
+// Scenario returns the text of the scenario that repeats this run, for [ParseScenario]. The result
+// must come from [Shrink] or from a scenario. docs/how-to/debug-a-seed.md describes the format.
 func (r *Result) Scenario() string {
 	var b strings.Builder
 	if r.Failure != nil {
@@ -33,7 +33,7 @@ func (r *Result) Scenario() string {
 	return b.String()
 }
 
-// String is the fault's line in a scenario.
+// String returns the fault's line in a scenario.
 func (f Fault) String() string {
 	return strings.TrimSpace(fmt.Sprintf("%d %s %s", f.Tick, f.Kind, f.Where))
 }
@@ -44,7 +44,7 @@ func wordsOf(line string) []string {
 	return strings.Fields(line)
 }
 
-// IsScenario says whether a text begins as a scenario of whole processes does.
+// IsScenario reports whether a text begins like a scenario of this simulator.
 func IsScenario(text string) bool {
 	for line := range strings.Lines(text) {
 		if words := wordsOf(line); len(words) > 0 {
@@ -56,7 +56,7 @@ func IsScenario(text string) bool {
 
 // ParseScenario returns the options of the run that a scenario describes.
 //
-// Errors, in one line: name, line, what is there and what was expected.
+// An error is one line with the name, the line number, what was found and what was expected.
 func ParseScenario(name, text string) (Options, error) {
 	if !IsScenario(text) {
 		return Options{}, fmt.Errorf("%s: expected a first line that begins with %q", name, scenarioHead)
@@ -78,6 +78,7 @@ func ParseScenario(name, text string) (Options, error) {
 	return o, nil
 }
 
+// parseHead parses the settings in the first line of a scenario.
 func (o *Options) parseHead(settings []string) error {
 	o.Scripted = true
 	numbers := map[string]*int{
@@ -115,6 +116,7 @@ func (o *Options) parseHead(settings []string) error {
 	return o.Validate()
 }
 
+// parseFault parses the line of one fault.
 func (o *Options) parseFault(words []string) error {
 	tick, err := strconv.Atoi(words[0])
 	if err != nil || tick < 0 || len(words) < 2 {
@@ -126,7 +128,7 @@ func (o *Options) parseFault(words []string) error {
 		return errors.New("a fault, expected none after faults=none")
 	case !slices.Contains(FeatureNames(), f.Kind):
 		return fmt.Errorf("%q: expected one of %s", f.Kind, strings.Join(FeatureNames(), ", "))
-	case !where.MatchString(f.Where):
+	case !wherePattern.MatchString(f.Where):
 		return fmt.Errorf("%q: expected a process such as p1, or a frame such as prepare p0>p1", f.Where)
 	}
 	o.Faults = append(o.Faults, f)

@@ -6,19 +6,20 @@ import (
 	"slices"
 )
 
-// ErrPasses says that a run does not fail, so that there is nothing to be shrunk.
+// ErrPasses means that the run does not fail, so there is nothing to shrink.
 var ErrPasses = errors.New("the run passes; find a failing seed with 'viewstamp sim nodes'")
 
-// Shrink looks for the smallest run that fails like the given one: fewer kinds of fault, groups,
-// clients, processes and ticks, and then fewer single faults, so that only [Result.Scenario] runs
-// it again. Each step keeps the kind of failure and whether it comes after the run, though not its
-// text.
+// Shrink looks for the smallest run that fails like the given one. It first reduces the kinds of
+// fault, the groups, clients, processes and ticks. It then removes single faults, so only
+// [Result.Scenario] can repeat the result. Each step keeps the failure's Kind and AfterRun, but its
+// text may change.
 //
-// tried is called after each run, if it is not nil. If ctx ends the smallest so far is returned.
+// tried is called after each run, if it is not nil. If ctx ends, Shrink returns the smallest run so
+// far.
 //
-// Errors: ErrPasses; options out of range.
+// Errors: ErrPasses; an option is out of range.
 func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result, error) {
-	options.takeDown = true
+	options.recordFaults = true
 	first, err := Run(options)
 	if err != nil {
 		return nil, err
@@ -26,7 +27,7 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 	if first.Failure == nil {
 		return nil, ErrPasses
 	}
-	if first.Chosen.Season != SeasonStorm { // Fewer groups, clients or faults would make it one.
+	if first.Chosen.Season != SeasonStorm { // Setting groups, clients or faults would select a storm.
 		options.Season = first.Chosen.Season
 	}
 	s := &shrinker{ctx: ctx, best: first, options: options, tried: tried}
@@ -45,15 +46,16 @@ func Shrink(ctx context.Context, options Options, tried func(runs int)) (*Result
 		changed = s.lower(func(o *Options) *int { return &o.Clients }, s.best.Chosen.Clients) || changed
 	}
 	o := s.options
-	o.Only = nil // The list says it.
+	o.Only = nil // The list of faults replaces it.
 	s.try(o)
 	return s.best, s.err
 }
 
-// runsMax bounds a search: a failure may need each of thousands of lost frames for its timing.
+// runsMax bounds the search, because a failure may depend on each of thousands of lost frames.
 const runsMax = 3000
 
-// thinOut leaves out single faults: all of a kind, then halves of the list, quarters, and so on.
+// thinOut removes single faults, and reports whether it could. It tries all faults of a kind, then
+// each half of the list, each quarter, and so on.
 func (s *shrinker) thinOut() (changed bool) {
 	try := func(faults []Fault) bool {
 		o := s.options
@@ -76,17 +78,23 @@ func (s *shrinker) thinOut() (changed bool) {
 	return changed
 }
 
-// shrinker is the search: what fails so far, and what it was asked for.
+// shrinker is the state of one search.
 type shrinker struct {
-	ctx     context.Context //nolint:containedctx // of one search
-	best    *Result
+	// ctx ends the search early.
+	ctx context.Context //nolint:containedctx // A shrinker lives for one call.
+	// best is the smallest failing run so far.
+	best *Result
+	// options are the options of that run.
 	options Options
-	tried   func(int)
-	runs    int
-	err     error
+	// tried is the caller's callback, or nil.
+	tried func(int)
+	// runs counts the runs that were tried.
+	runs int
+	// err is the error that ended the search, or nil.
+	err error
 }
 
-// try runs smaller options and keeps them if they fail alike.
+// try runs with smaller options, and keeps them if the run fails in the same way.
 func (s *shrinker) try(o Options) bool {
 	if s.err != nil || s.ctx.Err() != nil || s.runs >= runsMax {
 		return false
@@ -108,7 +116,7 @@ func (s *shrinker) try(o Options) bool {
 	return true
 }
 
-// dropFaults leaves out one kind of fault after the other.
+// dropFaults tries a run without faults, and then disables one kind of fault after another.
 func (s *shrinker) dropFaults() bool {
 	if s.options.Calm {
 		return false
@@ -131,7 +139,7 @@ func (s *shrinker) dropFaults() bool {
 	return changed
 }
 
-// lower tries the numbers below the one that failed, the smallest first.
+// lower tries each value of an option below the one that failed, the smallest first.
 func (s *shrinker) lower(field func(*Options) *int, failed int) bool {
 	for n := 1; n < failed; n++ {
 		o := s.options
@@ -143,7 +151,8 @@ func (s *shrinker) lower(field func(*Options) *int, failed int) bool {
 	return false
 }
 
-// lowerTicks ends the phase with faults right after the failure, or halves it.
+// lowerTicks shortens the phase with faults for as long as the run still fails. It ends the phase
+// just after the failure, or halves it.
 func (s *shrinker) lowerTicks() bool {
 	changed := false
 	for {

@@ -13,15 +13,15 @@ import (
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
-// deadlineTicks is how long a process lets the client of a connection wait: it asks three times.
+// deadlineTicks is the broker's Config.Deadline. It lets the broker send a request three times, 50
+// ticks apart.
 const deadlineTicks = 120
 
 var silent = slog.New(slog.DiscardHandler)
 
-// newBroker gives the broker of a server virtual surroundings. The life is its clock and its only
-// shard, the process its network.
+// newBroker returns a server's broker in a simulated environment.
 func (p *process) newBroker() *broker.Broker {
-	s, l := p.s, p.life
+	s, l := p.s, p.incarnation
 	var store *memberlist.Store
 	if s.operator != nil {
 		store = s.operator.Open(&p.Node)
@@ -30,9 +30,9 @@ func (p *process) newBroker() *broker.Broker {
 		Cluster: clusterName, Replica: wire.ReplicaID(p.ID), Tick: tickTime,
 		Addresses: make([]broker.Address, s.plan.shape.replicas),
 		Deadline:  deadlineTicks * tickTime, Retention: time.Second, Rebalance: 2 * time.Second,
-		MemberAbsence: time.Duration(s.plan.front.absenceTicks) * tickTime,
-		Host:          p.config, Machines: p, Log: silent,
-		OnReply: func(m *wire.Reply) { s.check.replied(p, m) },
+		MemberAbsence: time.Duration(s.plan.clients.absenceTicks) * tickTime,
+		Host:          p.hostConfig, Machines: p, Log: silent,
+		OnReply: func(m *wire.Reply) { s.check.onReply(p, m) },
 	}, p.storage, broker.Surroundings{
 		Clock: l, Network: p, Disk: p.Disk, Random: l, Members: store,
 		Shard: func(wire.GroupID) broker.Shard { return l },
@@ -40,38 +40,38 @@ func (p *process) newBroker() *broker.Broker {
 }
 
 // Adopt implements broker.Shard.
-func (l *life) Adopt(g *broker.Group) {
+func (l *incarnation) Adopt(g *broker.Group) {
 	p := l.p
 	for int(g.ID()) >= len(p.hosted) {
 		p.hosted = append(p.hosted, nil)
 	}
 	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
 	l.schedule.Add(g)
-	p.s.check.adopted(p, g.ID())
+	p.s.check.checkWiped(p, g.ID())
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++
-		p.suspect = p.suspect && p.awaitsGroup()
+		p.mayRefuseBoot = p.mayRefuseBoot && p.awaitsGroup()
 		if !p.s.options.Calm {
-			p.s.check.follow(p) // The boot of a group may write a state record.
+			p.s.check.readNewBatches(p) // The boot of a group may write a state record.
 		}
-		p.s.check.promisesKept(p, g.ID())
+		p.s.check.checkPromisesKept(p, g.ID())
 	}
 }
 
 // Drop implements broker.Shard.
-func (l *life) Drop(g *broker.Group) {
+func (l *incarnation) Drop(g *broker.Group) {
 	p := l.p
 	p.hosted[g.ID()] = nil
 	p.hosts = slices.DeleteFunc(p.hosts, func(h *replica.Host) bool { return h == g.Host() })
 	p.s.result.Hosts["group_removed"]++
 }
 
-// Offer implements broker.Shard. The turn is now, as the network has made it wait; or there is no
-// room.
-func (l *life) Offer(e broker.Event) bool {
+// Offer implements broker.Shard. It handles the event at once, because the simulated network has
+// already delayed it. It returns false to simulate a full queue.
+func (l *incarnation) Offer(e broker.Event) bool {
 	switch h := e.Group().Host(); {
 	case l.over:
-	case l.p.overloaded():
+	case l.p.injectOverload():
 		return false
 	case h == nil:
 		e.Handle()
@@ -86,25 +86,27 @@ func (l *life) Offer(e broker.Event) bool {
 	return true
 }
 
-// overloaded says that a queue of the process is full, or long.
-func (p *process) overloaded() bool {
-	return p.s.inject(p.s.chances.names, "overload", p.Site(), p.s.plan.rates.Overload, 1000)
+// injectOverload decides whether a queue of the process is full, or long.
+func (p *process) injectOverload() bool {
+	return p.s.inject(p.s.random.brokers, "overload", p.Site(), p.s.plan.rates.Overload, 1000)
 }
 
-// Do implements broker.Shard. The checks of a boot want it done at once.
-func (l *life) Do(ctx context.Context, f func()) error {
-	if l.booted && !l.over && l.p.overloaded() {
-		l.Wait(ctx, nil, time.Duration(l.p.s.chances.names.Skewed(2*deadlineTicks))*tickTime)
+// Do implements broker.Shard. It may delay f to simulate a long queue, but not during the boot,
+// whose checks expect all groups to have started.
+func (l *incarnation) Do(ctx context.Context, f func()) error {
+	if l.booted && !l.over && l.p.injectOverload() {
+		l.Wait(ctx, nil, time.Duration(l.p.s.random.brokers.Skewed(2*deadlineTicks))*tickTime)
 	}
 	if err := ctx.Err(); err != nil {
-		return err //nolint:wrapcheck // It is that of a context.
+		return err //nolint:wrapcheck // It is the context's error.
 	}
 	f()
 	return nil
 }
 
-// Offload lets a poll read its files when the tasks next go on, so that ops can come in between.
-func (l *life) Offload(work, done func()) bool {
+// Offload delays a poll's read of its files until the tasks next run, so that ops can come in
+// between.
+func (l *incarnation) Offload(work, done func()) bool {
 	l.offloaded = append(l.offloaded, work, done)
 	return true
 }
@@ -112,9 +114,9 @@ func (l *life) Offload(work, done func()) bool {
 // Send implements broker.Network.
 func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 	s, group := p.s, m.GroupID()
-	if p.dying { // The process dies among the messages of one step.
-		p.struck = true
-		if s.chances.faults.Chance(1, 2) {
+	if p.crashArmed { // The crash falls between the messages of one step.
+		p.crashTriggered = true
+		if s.random.faults.Chance(1, 2) {
 			return true
 		}
 	}
@@ -132,13 +134,13 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 		way.Payload = payloadOf(m.Client, m)
 	case *wire.Relay:
 		if m.Origin == m.Replica && !way.OfClient() {
-			p.checked(carried)
+			p.checkAndEncode(carried)
 		}
 		way.Frame = testbed.Encode(m)
 	default:
-		way.Frame = p.checked(m)
+		way.Frame = p.checkAndEncode(m)
 	}
-	if way.OfClient() && p.overloaded() {
+	if way.OfClient() && p.injectOverload() {
 		return false
 	}
 	if !s.isCutOff(group) {
@@ -147,15 +149,15 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 	return true
 }
 
-// checked returns the frame of a message of the protocol that the checker has seen.
-func (p *process) checked(m wire.Message) *testbed.Frame {
-	again := m == p.last // most go to several processes, as they are
+// checkAndEncode shows a protocol message to the checker, and returns its frame.
+func (p *process) checkAndEncode(m wire.Message) *testbed.Frame {
+	again := m == p.lastMessage // Most messages go to several processes.
 	if !again || p.lastRun != p.runs {
-		p.s.check.sent(p, m.GroupID(), m)
+		p.s.check.onSend(p, m.GroupID(), m)
 	}
 	if !again {
-		p.last, p.lastFrame = m, testbed.Encode(m)
-		p.rotInherited(m)
+		p.lastMessage, p.lastFrame = m, testbed.Encode(m)
+		p.corruptInherited(m)
 	}
 	p.lastRun = p.runs
 	return p.lastFrame
@@ -167,16 +169,16 @@ func (p *process) Connected(to wire.ReplicaID) bool { return p.s.network.Connect
 // Answer implements broker.Asker, for all clients without a connection.
 func (p *process) Answer(m *wire.Reply) { p.s.sendReply(p, m) }
 
-// wake lets the tasks of the broker go on.
+// wake runs the broker's tasks whose waits are over.
 func (p *process) wake() {
-	l, woken := p.life, false
+	l, woken := p.incarnation, false
 	p.s.guard(p, func() { woken = l.wake() })
 	switch {
-	case p.diesStruck(), l.over: // A task restores the snapshot of a group that it hosts.
+	case p.crashIfTriggered(), l.over: // A task that restores a snapshot can crash the process.
 	case l.err != nil:
-		p.refuses(l.err)
+		p.handleBootError(l.err)
 	case woken:
-		p.s.check.returned(p)
-		p.serve()
+		p.s.check.checkRejoin(p)
+		p.scheduleDisk()
 	}
 }

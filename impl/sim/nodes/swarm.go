@@ -6,8 +6,8 @@ import (
 	"github.com/viewstamp/viewstamp/impl/sim/seeds"
 )
 
-// Swarm runs the seeds from and to and all between with the same options, on all cores, and
-// sums up; see [seeds.Sum]. Errors: options out of range.
+// Swarm runs all seeds of an inclusive range with the same options, on all cores, and sums up their
+// results; see [seeds.Sum]. It fails if an option is out of range.
 func Swarm(
 	ctx context.Context, from, to uint64, options Options, progress func(seeds.Progress),
 ) (*seeds.Swarm, error) {

@@ -8,25 +8,26 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// workload is what the clients of a group ask of its machine.
+// workload generates the requests of one group's clients, and interprets the results.
 type workload interface {
-	// begin chooses what a client asks for: the request and its place in the history.
+	// begin chooses the next write. It fills in the client's request and operation.
 	begin(c *client)
-	// end takes the result of what the client asked for, and returns what is wrong with it.
+	// end decodes the result of that write into the operation. It returns a description of what is
+	// wrong with the result, or "".
 	end(c *client, result []byte) string
-	// ask chooses what a client reads: its place in the history, the body, and the code, which
-	// it returns; told takes the answer, and returns what is wrong with it.
-	ask(c *client) (code uint32)
-	told(c *client, answer []byte) string
-	// String is the name in words.
+	// beginRead is like begin for a linearizable read, and returns the read's code.
+	beginRead(c *client) (code uint32)
+	// endRead is like end for that read.
+	endRead(c *client, answer []byte) string
+	// String returns the workload's name.
 	String() string
 }
 
-// workloads are those of the groups that do not replicate the catalogue, which the first of
-// several groups does, as in a server.
+// workloads lists the workloads that a seed chooses from. The first of several groups holds the
+// metadata instead, as in a server.
 var workloads = []workload{register{}, partitionLog{}}
 
-// workloadNamed returns one of them, or nil.
+// workloadNamed returns the workload with a name, or nil.
 func workloadNamed(name string) workload {
 	for _, w := range workloads {
 		if w.String() == name {
@@ -36,7 +37,8 @@ func workloadNamed(name string) workload {
 	return nil
 }
 
-// workloadOf returns that of a group. One that a chore has created has no clients, and is purged.
+// workloadOf returns the workload of a group. A group that a chore has created has no clients. It
+// counts as trimmed, because chores purge it.
 func (s *simulation) workloadOf(group wire.GroupID) workload {
 	if int(group) >= len(s.plan.shape.workloads) {
 		return trimmedLog{}
@@ -44,18 +46,18 @@ func (s *simulation) workloadOf(group wire.GroupID) workload {
 	return s.plan.shape.workloads[group]
 }
 
-// register is one map of values: read, write, compare and set.
+// register is the workload for a map of values, with read, write and compare-and-set.
 type register struct{}
 
 // String returns the name.
 func (register) String() string { return "register" }
 
-// begin draws an operation. Values are unique, so that a read shows who wrote.
+// begin draws an operation. Each written value is unique, so a read shows which write it saw.
 func (register) begin(c *client) {
-	chance, o := c.s.chances.clients, &c.operation
+	chance, o := c.s.random.clients, &c.operation
 	key := uint64(chance.IntN(c.s.plan.shape.keys))
 	fresh := uint64(o.Call)
-	o.Key, c.model = c.numbered("", int(key)), lin.Register
+	o.Key, c.model = c.historyKey("", int(key)), lin.Register
 	switch chance.IntN(5) {
 	case 0:
 		o.Kind = lin.Read
@@ -77,28 +79,28 @@ func (register) end(c *client, result []byte) string {
 	if !ok || code == statemachine.ResultInvalid {
 		return "not a register result"
 	}
-	switch c.operation.Kind { //nolint:exhaustive // a register has three kinds
+	switch c.operation.Kind { //nolint:exhaustive // A register has three kinds.
 	case lin.Read:
 		c.operation.Output.Value = value(answer)
 	case lin.CAS:
 		c.operation.Output.OK = code == statemachine.ResultOK
-	default: // a write has no output
+	default: // A write has no output.
 	}
 	c.seen[c.request.Body[0]] = answer
 	return ""
 }
 
-func (register) ask(c *client) uint32 {
-	o, key := &c.operation, uint64(c.s.chances.clients.IntN(c.s.plan.shape.keys))
-	o.Key, c.model, o.Kind = c.numbered("", int(key)), lin.Register, lin.Read
+func (register) beginRead(c *client) uint32 {
+	o, key := &c.operation, uint64(c.s.random.clients.IntN(c.s.plan.shape.keys))
+	o.Key, c.model, o.Kind = c.historyKey("", int(key)), lin.Register, lin.Read
 	c.request.Body = statemachine.RegisterBody(key)
 	return statemachine.QueryRegister
 }
 
-func (r register) told(c *client, answer []byte) string { return r.end(c, answer) }
+func (r register) endRead(c *client, answer []byte) string { return r.end(c, answer) }
 
-// value is a register's value as the history has it: one that was never written holds null
-// there and 0 here.
+// value converts a register's value for the history. A register that was never written holds 0 in
+// the state machine, and null in the history.
 func value(v uint64) lin.Value {
 	if v == 0 {
 		return lin.Value{}

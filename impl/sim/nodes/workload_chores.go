@@ -11,53 +11,58 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// chore is a request that no model of histories has. It is held to what all others are beside
-// their history: it executes once, with the same answer and to the same state at each replica,
-// across checkpoints, boots and transfers.
+// chore is a request that no model of linearizability covers, such as creating a user. All other
+// checks apply to it. It must execute once, with the same result and the same state on each
+// replica, across checkpoints, boots and state transfers.
 type chore struct {
-	name      string
+	// name is its row in the coverage.
+	name string
+	// operation is the request's operation.
 	operation wire.Operation
-	body      func(c *client) []byte
+	// body returns the request's body for a client.
+	body func(c *client) []byte
 }
 
-// What the chores of the catalogue are about: names that no history has.
 const (
+	// choreName names every stream, topic, user and token of the chores. No history uses it.
 	choreName = "chores"
-	// choreHash has the form of the hash of a password, which is all that a machine looks at.
+	// choreHash looks like the hash of a password. The state machine checks only its form.
 	choreHash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$" +
 		"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 )
 
+// References to the objects of the chores.
 var (
-	it             = protocol.Named(choreName)
-	choreStream    = &protocol.StreamRef{Stream: it}
-	choreTopic     = &protocol.TopicRef{Stream: it, Topic: it}
-	choreGroup     = &protocol.GroupRef{Stream: it, Topic: it, Group: it}
-	chorePartition = &protocol.ChangePartitions{Stream: it, Topic: it, Count: 1}
+	choreID        = protocol.Named(choreName)
+	choreStream    = &protocol.StreamRef{Stream: choreID}
+	choreTopic     = &protocol.TopicRef{Stream: choreID, Topic: choreID}
+	choreGroup     = &protocol.GroupRef{Stream: choreID, Topic: choreID, Group: choreID}
+	chorePartition = &protocol.ChangePartitions{Stream: choreID, Topic: choreID, Count: 1}
 )
 
-// unknownChore is an operation of some later release. It has to be refused as it executes, and to
-// end no process, now or when a boot executes it again (iggy#4063).
+// unknownChore is an operation that a later release might add. Its execution must refuse it, and
+// must not crash the process, neither at first nor in a replay after a boot (iggy#4063).
 var unknownChore = chore{"unknown", 200, func(*client) []byte { return []byte("a new form") }}
 
-// catalogueChores are all operations of the catalogue, in an order in which each succeeds. Every
-// client goes through them, and they get in one another's way.
-var catalogueChores = []chore{
-	plain(protocol.OperationCreateStream, &protocol.CreateStream{Name: choreName}),
+// metadataChores has the operations of the metadata, in an order in which each succeeds. Every
+// client cycles through them, so the clients also make each other's requests fail.
+var metadataChores = []chore{
+	fixedChore(protocol.OperationCreateStream, &protocol.CreateStream{Name: choreName}),
 	{"create_topic", protocol.OperationCreateTopic, func(c *client) []byte {
 		return protocol.MustAppend(nil, &protocol.CreateTopic{
-			Stream: it, Partitions: c.s.churn(), Name: choreName, Options: []protocol.Option{persisted},
+			Stream: choreID, Partitions: c.s.partitionsToCreate(), Name: choreName,
+			Options: []protocol.Option{persistedOption},
 		})
 	}},
-	plain(protocol.OperationCreateGroup,
-		&protocol.CreateGroup{Stream: it, Topic: it, Name: choreName}),
-	plain(protocol.OperationJoinGroup, choreGroup),
+	fixedChore(protocol.OperationCreateGroup,
+		&protocol.CreateGroup{Stream: choreID, Topic: choreID, Name: choreName}),
+	fixedChore(protocol.OperationJoinGroup, choreGroup),
 	unknownChore,
-	plain(protocol.OperationCreateUser,
+	fixedChore(protocol.OperationCreateUser,
 		&protocol.CreateUser{Name: choreName, Password: choreHash, Status: protocol.UserActive}),
 	{"create_token", protocol.OperationCreateToken, func(c *client) []byte {
 		body := protocol.MustAppend(nil, &protocol.CreateToken{Name: choreName})
-		if c.connected != nil { // The broker makes the rest.
+		if c.connected != nil { // The broker adds the digest.
 			return body
 		}
 		digest := credentials.DigestOf(strconv.FormatInt(c.operation.Call, 10))
@@ -65,48 +70,50 @@ var catalogueChores = []chore{
 	}},
 	{"create_partitions", protocol.OperationCreatePartitions, func(c *client) []byte {
 		return protocol.MustAppend(nil, &protocol.ChangePartitions{
-			Stream: it, Topic: it, Count: c.s.churn(),
+			Stream: choreID, Topic: choreID, Count: c.s.partitionsToCreate(),
 		})
 	}},
-	plain(protocol.OperationUpdateStream, &protocol.UpdateStream{Stream: it, Name: choreName}),
-	plain(protocol.OperationUpdateTopic,
-		&protocol.UpdateTopic{Stream: it, Topic: it, Name: choreName}),
-	plain(protocol.OperationChangePassword,
-		&protocol.ChangePassword{User: it, Current: choreHash, New: choreHash}),
-	plain(protocol.OperationUpdatePermissions,
-		&protocol.UpdatePermissions{User: it, Permissions: &protocol.Permissions{}}),
-	plain(protocol.OperationUpdateUser,
-		&protocol.UpdateUser{User: it, Status: new(protocol.UserInactive)}),
+	fixedChore(protocol.OperationUpdateStream,
+		&protocol.UpdateStream{Stream: choreID, Name: choreName}),
+	fixedChore(protocol.OperationUpdateTopic,
+		&protocol.UpdateTopic{Stream: choreID, Topic: choreID, Name: choreName}),
+	fixedChore(protocol.OperationChangePassword,
+		&protocol.ChangePassword{User: choreID, Current: choreHash, New: choreHash}),
+	fixedChore(protocol.OperationUpdatePermissions,
+		&protocol.UpdatePermissions{User: choreID, Permissions: &protocol.Permissions{}}),
+	fixedChore(protocol.OperationUpdateUser,
+		&protocol.UpdateUser{User: choreID, Status: new(protocol.UserInactive)}),
 	{"delete_segments", protocol.OperationDeleteSegments, func(c *client) []byte {
-		body := protocol.MustAppend(nil, &protocol.DeleteSegments{Stream: it, Topic: it, Segments: 1})
+		body := protocol.MustAppend(nil,
+			&protocol.DeleteSegments{Stream: choreID, Topic: choreID, Segments: 1})
 		if c.connected != nil {
 			return body
 		}
 		return metadata.WithOffset(body, uint64(c.operation.Call))
 	}},
-	plain(protocol.OperationPurgeTopic, choreTopic),
-	plain(protocol.OperationPurgeStream, choreStream),
-	plain(protocol.OperationDeletePartitions, chorePartition),
-	plain(protocol.OperationLeaveGroup, choreGroup),
-	plain(protocol.OperationDeleteToken, &protocol.TokenRef{Name: choreName}),
-	plain(protocol.OperationDeleteUser, &protocol.UserRef{User: it}),
-	plain(protocol.OperationDeleteGroup, choreGroup),
-	plain(protocol.OperationDeleteTopic, choreTopic),
-	plain(protocol.OperationDeleteStream, choreStream),
+	fixedChore(protocol.OperationPurgeTopic, choreTopic),
+	fixedChore(protocol.OperationPurgeStream, choreStream),
+	fixedChore(protocol.OperationDeletePartitions, chorePartition),
+	fixedChore(protocol.OperationLeaveGroup, choreGroup),
+	fixedChore(protocol.OperationDeleteToken, &protocol.TokenRef{Name: choreName}),
+	fixedChore(protocol.OperationDeleteUser, &protocol.UserRef{User: choreID}),
+	fixedChore(protocol.OperationDeleteGroup, choreGroup),
+	fixedChore(protocol.OperationDeleteTopic, choreTopic),
+	fixedChore(protocol.OperationDeleteStream, choreStream),
 }
 
-// partitionChores are the operations of a partition that the cluster itself asks for.
+// partitionChores has the partition operations that a broker normally proposes itself.
 var partitionChores = []chore{
 	{"advance_offset", partition.OperationAdvanceOffset, func(c *client) []byte {
 		return protocol.MustAppend(nil, &protocol.StoreOffset{
-			GetOffset: consumer(choreName), Offset: uint64(max(c.known, 0)),
+			GetOffset: consumer(choreName), Offset: uint64(max(c.knownNumber, 0)),
 		})
 	}},
 	{"truncate", partition.OperationTruncate, func(c *client) []byte {
-		return partition.TruncateBody(uint64(c.s.chances.clients.IntN(int(c.known) + 2)))
+		return partition.TruncateBody(uint64(c.s.random.clients.IntN(int(c.knownNumber) + 2)))
 	}},
 	{"retain", partition.OperationRetain, func(c *client) []byte {
-		chance := c.s.chances.clients
+		chance := c.s.random.clients
 		const second = 1_000_000
 		return partition.RetainBody(uint64(chance.IntN(4)*second), uint64(chance.IntN(4)*segmentBytes),
 			chance.Chance(1, 2))
@@ -117,46 +124,50 @@ var partitionChores = []chore{
 	}},
 }
 
-// plain is a chore whose body is always the same.
-func plain(operation wire.Operation, body protocol.Body) chore {
+// fixedChore returns a chore whose body is always the same.
+func fixedChore(operation wire.Operation, body protocol.Body) chore {
 	bytes := protocol.MustAppend(nil, body)
 	return chore{protocol.OperationName(operation), operation, func(*client) []byte { return bytes }}
 }
 
-// beginChore makes the client's next chore its request in n of 8 cases, and reports whether it did.
+// beginChore makes the client's next chore its request, with a probability of n in 8. It reports
+// whether it did.
 func (c *client) beginChore(chores []chore, n int) bool {
-	if c.s.options.Calm || !c.s.chances.clients.Chance(n, 8) {
+	if c.s.options.Calm || !c.s.random.clients.Chance(n, 8) {
 		return false
 	}
 	next := &chores[c.chores%len(chores)]
 	c.chores++
-	if c.connected != nil && slices.Contains(unconnected, next.operation) {
+	if c.connected != nil && slices.Contains(directOnlyChores, next.operation) {
 		return false
 	}
-	c.take(next)
+	c.startChore(next)
 	return true
 }
 
-// unconnected are the chores that no connection has: a broker would hash passwords, or evict.
-var unconnected = []wire.Operation{
+// directOnlyChores lists the chores that are never sent on a connection. The broker would hash a
+// password for them, which is too slow, or evict the client.
+var directOnlyChores = []wire.Operation{
 	protocol.OperationCreateUser, protocol.OperationChangePassword, unknownChore.operation,
 }
 
-func (c *client) take(next *chore) {
+// startChore makes a chore the client's request.
+func (c *client) startChore(next *chore) {
 	c.chore, c.model = next, unrecorded
 	c.request.Operation, c.request.Body = next.operation, next.body(c)
 }
 
-// beginFate makes the creation or the removal of the last group the client's request, if that is
-// due, and reports whether it did.
-func (c *client) beginFate() bool {
+// beginGroupChange makes the creation or deletion of the last group the client's request, if that
+// is due. It reports whether it did.
+func (c *client) beginGroupChange() bool {
 	s := c.s
-	space, last, next := &s.plan.space, s.lastGroup(), wire.Op(len(s.check.groups[keeper].log)+1)
+	space, last := &s.plan.space, s.lastGroup()
+	next := wire.Op(len(s.check.groups[metadataGroup].log) + 1)
 	switch {
 	case space.creation > 0 && next >= space.creation && s.gone(last):
-		c.take(new(plain(protocol.OperationCreateTopic, s.plan.topicOf(last))))
+		c.startChore(new(fixedChore(protocol.OperationCreateTopic, s.plan.topicOf(last))))
 	case space.removal > 0 && next >= space.removal && !s.gone(last):
-		c.take(new(plain(protocol.OperationDeleteTopic,
+		c.startChore(new(fixedChore(protocol.OperationDeleteTopic,
 			&protocol.TopicRef{Stream: groupsStream, Topic: protocol.Named(groupKey(last))})))
 	default:
 		return false
@@ -164,12 +175,12 @@ func (c *client) beginFate() bool {
 	return true
 }
 
-// churnMax is at how many further groups chores stop to ask for more. The actors' shared topic
-// accounts for two of them.
+// churnMax is the number of further groups at which chores stop creating more, so that the WAL has
+// space for all. The actors' shared topic accounts for two of them.
 const churnMax = 5
 
-// churn is how many partitions a chore creates now.
-func (s *simulation) churn() uint32 {
+// partitionsToCreate returns how many partitions a chore should create now: 1 or 0.
+func (s *simulation) partitionsToCreate() uint32 {
 	further := 0
 	for _, w := range s.check.groups[s.lastGroup()+1:] {
 		if w.exists {
@@ -182,7 +193,8 @@ func (s *simulation) churn() uint32 {
 	return 0
 }
 
-// endChore counts a chore that came to what it is for, and returns what is wrong with its result.
+// endChore counts a chore that had its intended outcome. It returns a description of a malformed
+// result, or "".
 func (c *client) endChore(result []byte) string {
 	var r protocol.Result
 	if err := protocol.Decode(result, &r); err != nil {

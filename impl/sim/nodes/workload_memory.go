@@ -8,20 +8,23 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// subject is what is the same in all requests about one key of a group, and so is made once.
+// subject caches the strings and bodies for one key of a group, so that requests need not allocate
+// them.
 type subject struct {
-	// key is that of the history.
+	// key is the key in the history.
 	key string
-	// name is that of a stream, create and refer are the bodies that create it and that name it.
-	// Nobody changes them.
-	name          string
-	create, refer []byte
+	// name is the name of a stream. This field and those below are set only in the metadata.
+	name string
+	// create is the body that creates that stream. It must not be changed.
+	create []byte
+	// refer is the body that names the stream, as for its deletion. It must not be changed.
+	refer []byte
 }
 
-// subjects are those of each group, by number. A group has one workload, and so one sort of them.
+// subjects is indexed by group, and then by the number of the key.
 type subjects [groupsMax][]subject
 
-// at returns the place of one, which is zero until somebody fills it.
+// at returns the entry for a key. It is zero until the caller fills it in.
 func (s *subjects) at(group wire.GroupID, number int) *subject {
 	for len(s[group]) <= number {
 		s[group] = append(s[group], subject{})
@@ -29,8 +32,8 @@ func (s *subjects) at(group wire.GroupID, number int) *subject {
 	return &s[group][number]
 }
 
-// numbered returns the key that the history has for a register or a consumer.
-func (c *client) numbered(prefix string, number int) string {
+// historyKey returns the key in the history for a register or a consumer.
+func (c *client) historyKey(prefix string, number int) string {
 	of := c.s.history.subjects.at(c.group, number)
 	if of.key == "" {
 		of.key = c.key + "." + prefix + strconv.Itoa(number)
@@ -40,7 +43,7 @@ func (c *client) numbered(prefix string, number int) string {
 
 // anyStream chooses one of the streams that histories are about.
 func (c *client) anyStream() subject {
-	number := c.s.chances.clients.IntN(c.s.plan.shape.keys + 1)
+	number := c.s.random.clients.IntN(c.s.plan.shape.keys + 1)
 	of := c.s.history.subjects.at(c.group, number)
 	if of.key == "" {
 		name := "stream-" + strconv.Itoa(number)
@@ -53,15 +56,18 @@ func (c *client) anyStream() subject {
 	return *of
 }
 
-// scratch is memory for what a workload needs for a moment of each request.
+// scratch is memory that the workloads reuse for each request.
 type scratch struct {
-	result  protocol.Result
-	stream  protocol.StreamDetails
+	// result holds the last decoded result.
+	result protocol.Result
+	// stream holds the last decoded stream.
+	stream protocol.StreamDetails
+	// builder encodes the batch of a send.
 	builder batch.Builder
 }
 
-// decodeResult reads a result, which holds until the next call.
+// decodeResult decodes a result, which is valid until the next call.
 func (s *scratch) decodeResult(body []byte) (*protocol.Result, error) {
 	s.result = protocol.Result{Rejections: s.result.Rejections[:0]}
-	return &s.result, protocol.Decode(body, &s.result) //nolint:wrapcheck // It says what and where.
+	return &s.result, protocol.Decode(body, &s.result) //nolint:wrapcheck // It names the field.
 }

@@ -8,17 +8,17 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// catalogue is the metadata group: streams come and go.
-type catalogue struct{}
+// metadataWorkload creates, deletes and looks up streams. Half of its writes are chores.
+type metadataWorkload struct{}
 
 // String returns the name.
-func (catalogue) String() string { return "metadata" }
+func (metadataWorkload) String() string { return "metadata" }
 
-func (catalogue) begin(c *client) {
-	if c.beginFate() || c.beginChore(catalogueChores, 4) {
+func (metadataWorkload) begin(c *client) {
+	if c.beginGroupChange() || c.beginChore(metadataChores, 4) {
 		return
 	}
-	chance, o := c.s.chances.clients, &c.operation
+	chance, o := c.s.random.clients, &c.operation
 	stream := c.anyStream()
 	c.model, o.Key, o.Input.Value = lin.Metadata, stream.key, lin.Text(stream.name)
 	if chance.IntN(3) > 0 {
@@ -30,7 +30,7 @@ func (catalogue) begin(c *client) {
 	c.request.Body = stream.refer
 }
 
-func (catalogue) end(c *client, result []byte) string {
+func (metadataWorkload) end(c *client, result []byte) string {
 	o := &c.operation
 	r, err := c.s.history.scratch.decodeResult(result)
 	if err != nil {
@@ -41,7 +41,7 @@ func (catalogue) end(c *client, result []byte) string {
 		return ""
 	}
 	if len(r.Rejections) > 0 {
-		return "" // the name exists
+		return "" // A stream of that name exists.
 	}
 	stream := &c.s.history.scratch.stream
 	*stream = protocol.StreamDetails{}
@@ -49,30 +49,31 @@ func (catalogue) end(c *client, result []byte) string {
 		return fmt.Sprintf("cannot decode the reply to a stream's creation: %v", err)
 	}
 	o.Output.Number = lin.Int(int64(stream.ID))
-	c.known = int64(stream.ID)
+	c.knownNumber = int64(stream.ID)
 	c.knownName = o.Input.Value.Text
-	return c.s.history.shows(c.group, stream.ID, c.knownName, true)
+	return c.s.history.checkStreamID(c.group, stream.ID, c.knownName, true)
 }
 
-// ask looks for a stream by its name, or for the name of one that the client has created.
-func (catalogue) ask(c *client) uint32 {
-	chance, o := c.s.chances.clients, &c.operation
+// beginRead looks up a stream by its name, or asks for the name of the last one that the client
+// created.
+func (metadataWorkload) beginRead(c *client) uint32 {
+	chance, o := c.s.random.clients, &c.operation
 	c.model = lin.Metadata
-	name, who := c.knownName, protocol.ID(uint32(max(c.known, 0)))
-	if c.known < 0 || chance.IntN(2) == 0 {
+	name, who := c.knownName, protocol.ID(uint32(max(c.knownNumber, 0)))
+	if c.knownNumber < 0 || chance.IntN(2) == 0 {
 		name = "stream-" + strconv.Itoa(chance.IntN(c.s.plan.shape.keys+1))
 		o.Kind, o.Input.Value, who = lin.Lookup, lin.Text(name), protocol.Named(name)
 	} else {
-		o.Kind, o.Input.Number = lin.NameOf, lin.Int(c.known)
+		o.Kind, o.Input.Number = lin.NameOf, lin.Int(c.knownNumber)
 	}
 	o.Key += "." + name
 	c.request.Body = protocol.MustAppend(nil, &protocol.StreamRef{Stream: who})
 	return uint32(protocol.CodeGetStream)
 }
 
-func (catalogue) told(c *client, answer []byte) string {
+func (metadataWorkload) endRead(c *client, answer []byte) string {
 	if len(answer) == 0 {
-		return "" // there is none
+		return "" // The stream does not exist.
 	}
 	var stream protocol.StreamDetails
 	if err := protocol.Decode(answer, &stream); err != nil {
@@ -83,5 +84,5 @@ func (catalogue) told(c *client, answer []byte) string {
 	} else {
 		c.operation.Output.Number = lin.Int(int64(stream.ID))
 	}
-	return c.s.history.shows(c.group, stream.ID, stream.Name, false)
+	return c.s.history.checkStreamID(c.group, stream.ID, stream.Name, false)
 }

@@ -13,17 +13,19 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// partitionLog is the log of one partition: sends, and offsets that consumers store.
+// partitionLog is the workload for a partition that keeps all messages: sends, polls and consumer
+// offsets.
 type partitionLog struct{}
 
-// The numbers of the partition in a request, which a broker alone looks at ([client.addressed]).
+// A request names its partition by these numbers. Only a broker reads them, and a client with a
+// connection replaces them ([client.bodyWithTopic]).
 const (
 	streamOfLog    = 1
 	topicOfLog     = 1
 	partitionOfLog = 0
 )
 
-// segmentBytes is so small that each run has many files.
+// segmentBytes is small, so that each run has many segment files.
 const segmentBytes = 4096
 
 // String returns the name.
@@ -36,14 +38,14 @@ func segmentConfig(group wire.GroupID) segment.Config {
 }
 
 func (partitionLog) begin(c *client) {
-	chance, o := c.s.chances.clients, &c.operation
-	o.Key = c.numbered(consumerPrefix, chance.IntN(c.s.plan.shape.keys))
+	chance, o := c.s.random.clients, &c.operation
+	o.Key = c.historyKey(consumerPrefix, chance.IntN(c.s.plan.shape.keys))
 	c.model = lin.Offsets
 	switch kind := chance.IntN(8); {
-	case kind < 6 || c.known < 0:
+	case kind < 6 || c.knownNumber < 0:
 		c.beginSend()
 	case kind == 6:
-		offset := chance.IntN(int(c.known) + 1)
+		offset := chance.IntN(int(c.knownNumber) + 1)
 		o.Kind, o.Input.Number = lin.StoreOffset, lin.Int(int64(offset))
 		c.request.Operation = protocol.OperationStoreOffset
 		c.request.Body = protocol.MustAppend(nil, &protocol.StoreOffset{
@@ -58,12 +60,12 @@ func (partitionLog) begin(c *client) {
 	}
 }
 
-// beginSend asks for a message to be appended that is like no other.
+// beginSend begins the send of a unique message.
 func (c *client) beginSend() {
 	o := &c.operation
-	payload := strconv.FormatInt(o.Call, 10) + " of client " + strconv.Itoa(c.place)
+	payload := strconv.FormatInt(o.Call, 10) + " of client " + strconv.Itoa(c.index)
 	if most := c.s.plan.space.padding; most > 0 {
-		payload += strings.Repeat(".", c.s.chances.clients.IntN(most+1))
+		payload += strings.Repeat(".", c.s.random.clients.IntN(most+1))
 	}
 	o.Key, o.Kind, o.Input.Value = c.key, lin.Append, lin.Text(payload)
 	c.model = lin.Partition
@@ -78,7 +80,7 @@ func (partitionLog) end(c *client, result []byte) string {
 			return fmt.Sprintf("cannot decode a send's confirmation: %x", result)
 		}
 		o.Output.Number = lin.Int(int64(offset))
-		c.known = max(c.known, int64(offset))
+		c.knownNumber = max(c.knownNumber, int64(offset))
 		return ""
 	}
 	r, err := c.s.history.scratch.decodeResult(result)
@@ -93,7 +95,7 @@ func (partitionLog) end(c *client, result []byte) string {
 	return ""
 }
 
-// confirmedOffset is the offset that a send was given.
+// confirmedOffset returns the offset in the reply to a send.
 func confirmedOffset(result []byte) (offset uint64, ok bool) {
 	var r protocol.SendReply
 	if len(result) == 0 || protocol.Decode(result, &r) != nil || len(r.Confirmations) != 1 {
@@ -106,7 +108,7 @@ const consumerPrefix = "consumer-"
 
 func consumerOf(key int) string { return consumerPrefix + strconv.Itoa(key) }
 
-// consumer is whose offset a request is about.
+// consumer returns the fields of a request that name a consumer and its partition.
 func consumer(name string) protocol.GetOffset {
 	return protocol.GetOffset{
 		Consumer: protocol.Consumer{Kind: protocol.Single, ID: protocol.Named(name)},
@@ -115,14 +117,14 @@ func consumer(name string) protocol.GetOffset {
 	}
 }
 
-// sendBody is the body of a send of one message.
+// sendBody returns the body of a send with one message.
 func (s *scratch) sendBody(payload string) []byte {
 	b := &s.builder
 	b.Reset()
 	if err := b.Append(batch.Message{Timestamp: 1, Payload: []byte(payload)}); err != nil {
 		panic(fmt.Sprintf("nodes: a message of %d bytes: %v", len(payload), err))
 	}
-	const metadataBytes = 32 // What stands before the batch has no more.
+	const metadataBytes = 32 // The fields before the batch fit into this.
 	return protocol.MustAppend(make([]byte, 0, metadataBytes+b.Size()), &protocol.Send{
 		Stream: protocol.ID(streamOfLog), Topic: protocol.ID(topicOfLog),
 		Partitioning: protocol.Partitioning{Kind: protocol.ToPartition, Partition: partitionOfLog},

@@ -18,9 +18,10 @@ import (
 const (
 	// workloadPlanes is the [Options].Workload that gives every run actors.
 	workloadPlanes = "planes"
-	// guestToken is the access token of the restricted user, whose id is guestID.
-	guestToken        = "a token of the guest"
-	guestID    uint32 = 1
+	// guestToken is the access token of a user with few permissions.
+	guestToken = "a token of the guest"
+	// guestID is that user's id.
+	guestID uint32 = 1
 )
 
 // focusesOnPlanes reports whether a run is made for its actors: one seed in 16, unless the options
@@ -30,29 +31,29 @@ func (o *Options) focusesOnPlanes() bool {
 		o.Season == "" && o.Groups == 0 && o.Clients == 0 && len(o.Only) == 0
 }
 
-// drawActors gives actors to the storms whose catalogue may create further groups. A run that is
-// made for them is fast and has time between its faults, so that they finish many scripts.
+// drawActors adds actors to the storms that may create further groups. A run that focuses on actors
+// is fast and has time between its faults, so that they finish many scripts.
 func (p *plan) drawActors(random random, o *Options) {
 	if o.focusesOnPlanes() {
 		p.space.creation, p.space.idleAt, p.space.cutOff, p.space.stagger = 0, 0, false, 0
 		if !o.Calm && len(o.Only) == 0 {
-			p.hasten(random, 2)
+			p.speedUp(random, 2)
 		}
-		p.shape.thinkTicks = max(p.shape.thinkTicks, p.shape.clients) // The other clients leave room.
-	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasCatalogue() ||
+		p.shape.thinkTicks = max(p.shape.thinkTicks, p.shape.clients) // Slow the others down.
+	} else if o.Calm || p.modelled || p.season != SeasonStorm || !p.hasMetadata() ||
 		p.space.creation > 0 || p.space.idleAt > 0 || !p.space.churn && random.Chance(1, 3) {
 		return
 	}
-	p.front.actors = random.Pick(2, 3, 4, 6)
-	p.shape.capacity += 2 * p.front.actors
-	p.space.records, p.shape.logFiles = 0, max(p.shape.logFiles, 16) // Further groups need room.
+	p.clients.actors = random.Pick(2, 3, 4, 6)
+	p.shape.capacity += 2 * p.clients.actors
+	p.space.records, p.shape.logFiles = 0, max(p.shape.logFiles, 16) // For further groups.
 }
 
-// foundPlanes creates what the actors need, by executing operations as a user.
-func foundPlanes(execute func(user uint32, operation wire.Operation, body []byte)) {
-	execute(user, protocol.OperationCreateStream,
+// seedActors creates the stream, the user and the token that the actors need.
+func seedActors(execute func(user uint32, operation wire.Operation, body []byte)) {
+	execute(rootUser, protocol.OperationCreateStream,
 		protocol.MustAppend(nil, &protocol.CreateStream{Name: crossplane.Stream}))
-	execute(user, protocol.OperationCreateUser, protocol.MustAppend(nil, &protocol.CreateUser{
+	execute(rootUser, protocol.OperationCreateUser, protocol.MustAppend(nil, &protocol.CreateUser{
 		Name: crossplane.Guest, Password: choreHash, Status: protocol.UserActive,
 	}))
 	execute(guestID, protocol.OperationCreateToken, tokenBody(guestToken))
@@ -67,10 +68,10 @@ func tokenBody(token string) []byte {
 // newActor returns one of the actors; every third is a guest.
 func newActor(s *simulation, number int) *client {
 	c := &client{
-		s: s, place: len(s.clients), group: keeper, target: number % s.plan.shape.replicas,
+		s: s, index: len(s.clients), group: metadataGroup, target: number % s.plan.shape.replicas,
 		actor: &crossplane.Actor{History: &s.history.planes, ID: number, Guest: number%3 == 2},
 	}
-	secret := token
+	secret := rootToken
 	if c.actor.Guest {
 		secret = guestToken
 	}
@@ -78,35 +79,36 @@ func newActor(s *simulation, number int) *client {
 	return c
 }
 
-// act returns the next request of an actor.
-func (c *client) act() library.Request {
+// nextAction returns the next request of an actor.
+func (c *client) nextAction() library.Request {
 	c.busy, c.begunHealed = true, c.s.healed
-	if c.unnumbered() && !c.actor.Guest && c.s.chances.clients.Chance(1, 2) {
+	if c.unnumbered() && !c.actor.Guest && c.s.random.clients.Chance(1, 2) {
 		return c.memberStep()
 	}
-	return c.actor.Next(c.s.chances.clients.IntN)
+	return c.actor.Next(c.s.random.clients.IntN)
 }
 
-// acted takes the outcome of an actor's request. The next one follows at the next tick.
-func (c *client) acted(o *library.Outcome) {
-	if c.member.open != 0 {
-		c.member.done(o)
-		c.rest()
+// finishAction records the outcome of an actor's request. The next request follows at the next
+// tick.
+func (c *client) finishAction(o *library.Outcome) {
+	if c.member.pending != 0 {
+		c.member.finish(o)
+		c.endRequest()
 		c.sendAt = c.s.schedule.Now + 1
 		return
 	}
 	kind, err := c.actor.Done(o)
 	switch {
 	case err != nil:
-		c.s.fail(FailReply, "client %d: %v", c.place, err)
+		c.s.fail(FailReply, "client %d: %v", c.index, err)
 	case o.Verdict == library.Unknown:
 		c.s.result.Unknown++
-		c.rest()
+		c.endRequest()
 	default:
 		if kind != "" {
 			c.s.result.Chores[planesPrefix+string(kind)]++
 		}
-		c.answer()
+		c.recordAnswer()
 	}
 	c.sendAt = c.s.schedule.Now + 1
 }
@@ -114,8 +116,8 @@ func (c *client) acted(o *library.Outcome) {
 // planesPrefix marks the operations of actors among those that the coverage counts.
 const planesPrefix = "planes_"
 
-// judgePlanes is [history.judge] for the actors.
-func (h *history) judgePlanes() (violation, undecided string) {
+// checkActors is [history.judge] for the actors.
+func (h *history) checkActors() (violation, undecided string) {
 	operations := h.planes.Operations()
 	if len(operations) == 0 {
 		return "", ""

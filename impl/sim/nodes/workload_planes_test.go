@@ -33,15 +33,15 @@ func TestRegistersDoNotSwampASlowLog(t *testing.T) {
 	options, err := Options{Seed: 1, Replicas: 2, Groups: 2, Clients: 96, Calm: true}.withDefaults()
 	require.NoError(t, err)
 	s := newSimulation(options)
-	defer s.giveBack()
+	defer s.release()
 	s.plan.shape.workloads[1], s.plan.shape.PacketMin = partitionLog{}, 10
-	s.plan.shape.capacity, s.plan.front.connections = 1000, 24
+	s.plan.shape.capacity, s.plan.clients.connections = 1000, 24
 	s.plan.limits = vsr.Limits{Pipeline: 1, Queue: 64, BatchRequests: 4}
 	require.NoError(t, s.start())
 	for range 1000 {
 		s.tick()
 	}
-	for s.heal(); s.result.Failure == nil && !s.settled(); {
+	for s.heal(); s.result.Failure == nil && !s.hasConverged(); {
 		s.tick()
 	}
 	require.Nil(t, s.result.Failure)

@@ -9,8 +9,9 @@ import (
 	lin "github.com/viewstamp/viewstamp/linearizability"
 )
 
-// trimmedLog is a partition that drops its oldest messages, which the model of histories does not
-// know of. Its sends are in the history; a poll is held against what each offset was seen to have.
+// trimmedLog is the workload for a partition that deletes its oldest messages. The model of
+// linearizability has no deletion, so only its sends enter the history. Its polls must agree with
+// what any client has seen at each offset.
 type trimmedLog struct{ partitionLog }
 
 // String returns the name.
@@ -26,25 +27,26 @@ func (l trimmedLog) end(c *client, result []byte) string {
 	if wrong := l.partitionLog.end(c, result); wrong != "" {
 		return wrong
 	}
-	return c.sees(uint64(c.known), c.operation.Input.Value.Text)
+	return c.checkMessage(uint64(c.knownNumber), c.operation.Input.Value.Text)
 }
 
-func (trimmedLog) ask(c *client) uint32 {
+func (trimmedLog) beginRead(c *client) uint32 {
 	c.operation.Kind, c.model = lin.Poll, unrecorded
-	c.request.Body = pollBody(uint64(c.s.chances.clients.IntN(int(c.known)+2)), pollMax)
+	c.request.Body = pollBody(uint64(c.s.random.clients.IntN(int(c.knownNumber)+2)), pollMax)
 	return uint32(protocol.CodePoll)
 }
 
-func (trimmedLog) told(c *client, answer []byte) string {
-	first, messages, wrong := polled(answer)
+func (trimmedLog) endRead(c *client, answer []byte) string {
+	first, messages, wrong := decodePoll(answer)
 	for i := 0; i < len(messages) && wrong == ""; i++ {
-		wrong = c.sees(first+uint64(i), messages[i])
+		wrong = c.checkMessage(first+uint64(i), messages[i])
 	}
 	return wrong
 }
 
-// sees returns what is wrong with a message at an offset: another one was seen there.
-func (c *client) sees(offset uint64, payload string) string {
+// checkMessage records the payload at an offset. It returns a description of the violation if
+// another payload was seen there, and otherwise "".
+func (c *client) checkMessage(offset uint64, payload string) string {
 	seen := c.s.check.groups[c.group].messages
 	if before, known := seen[offset]; known && before != payload {
 		return fmt.Sprintf("offset %d has %q, but earlier had %q", offset, payload, before)
@@ -53,9 +55,9 @@ func (c *client) sees(offset uint64, payload string) string {
 	return ""
 }
 
-// trimmed demands that an op which drops segments has left the newest message, and, if it holds
-// back for consumers, all that lies behind the stored offset.
-func (m *partitionMachine) trimmed(p *wire.Prepare, before partition.Stats) {
+// checkRetained checks an op that deletes segments. It must keep the newest message. If it holds
+// messages back for consumers, it must also keep all that follow the stored offset.
+func (m *partitionMachine) checkRetained(p *wire.Prepare, before partition.Stats) {
 	kept := max(before.Next, 1) - 1
 	if p.Header.Operation == partition.OperationRetain && p.Body[16] == 1 {
 		var reply protocol.OffsetReply

@@ -12,48 +12,53 @@ type Rates struct {
 	Skew                          int // per 1,000 ticks of a process
 	Kill, PowerLoss               int // per 10,000 ticks and process
 	KillAll, PowerLossAll         int // per 10,000 ticks
-	CrashInWork                   int // per 1,000 times that a lane works
+	CrashInWork                   int // per 1,000 jobs of an I/O queue
 	CrashInBoot                   int // per 100 boots
 	CrashInHost                   int // per 10,000 calls of a host
-	FailedOperation               int // per 1,000 times that a lane works
-	SlowDisk                      int // per 1,000 times that a lane works
+	FailedOperation               int // per 1,000 jobs of an I/O queue
+	SlowDisk                      int // per 1,000 jobs of an I/O queue
 	FullDisk                      int // per 10,000 ticks
 	RotEnd, RotBatch              int // per 10,000 ticks, of a victim
 	RotSuperblock, SuperblockGone int // per 10,000 ticks, of a victim
 	Rot, RotFile, Wipe            int // per 10,000 ticks, of a victim
-	LostWrite, MisdirectedWrite   int // per 1,000 times that a victim's log works
+	LostWrite, MisdirectedWrite   int // per 1,000 jobs on a victim's WAL
 	Pause                         int // per 10,000 ticks
 	LeaveView                     int // per 10,000 ticks
 	RotTail, RotAdoption          int // per 10,000 ticks, of a victim
-	RotState                      int // per 100 state records that a victim flushes
+	RotState                      int // per 100 state records that a victim syncs
 	RotWaiting                    int // per 100 boots of a victim
 	CrashAgain, CrashInRepair     int // per 100 boots
-	PowerLossUnflushed            int // per 100 batches behind one that is not flushed
+	PowerLossUnflushed            int // per 100 batches that follow an unsynced one
 	Forge                         int // per 1,000 frames
 	RotOldest                     int // per 10,000 ticks, of a victim
 	RotInherited                  int // per 100 views that a victim starts with uncommitted ops
-	CrashInMove                   int // per 100 times that a log moves bodies
-	CrashInRelease                int // per 100 files that a log lets go
-	CrashWhenFull                 int // per 100 state records that pass prepares which wait for room
+	CrashInMove                   int // per 100 times that a WAL moves bodies
+	CrashInRelease                int // per 100 files that a WAL releases
+	CrashWhenFull                 int // per 100 state records that a full WAL syncs
 	CrashInRestore                int // per 100 checkpoints that a partition has fetched
 	CrashInSnapshot               int // per 1,000 snapshots
-	Overload                      int // per 1,000 turns, and requests that are passed on
+	Overload                      int // per 1,000 events and forwarded requests
 	RotScattered                  int // per 10,000 ticks
 	Detach, Shutdown              int // per 10,000 ticks and process
 	Member                        int // per 10,000 ticks
 }
 
-// Feature is a kind of fault that can be switched on by itself.
+// Feature is a kind of fault that a seed can enable by itself.
 type Feature struct {
+	// Name identifies it in options, results and the coverage.
 	Name string
+	// Rate returns its field of Rates.
 	Rate func(*Rates) *int
-	// The seed draws Base * 2^k, k from 0 to Doublings.
-	Base, Doublings int
-	// Late ones are drawn from a source of their own, so that they move nothing else of the plan.
+	// Base is its lowest rate.
+	Base int
+	// Doublings bounds the rate that a seed draws: Base * 2^k, for k from 0 to Doublings.
+	Doublings int
+	// Late features are drawn from a separate random source, so that they shift nothing else in the
+	// plan.
 	Late bool
 }
 
-// Features lists them all; the names appear in results and coverage.
+// Features lists all kinds of fault.
 var Features = []Feature{
 	{"lose", func(r *Rates) *int { return &r.Lose }, 5, 5, false},
 	{"duplicate", func(r *Rates) *int { return &r.Duplicate }, 5, 5, false},
@@ -100,7 +105,7 @@ var Features = []Feature{
 	{"crash_in_restore", func(r *Rates) *int { return &r.CrashInRestore }, 10, 2, true},
 	{"crash_in_snapshot", func(r *Rates) *int { return &r.CrashInSnapshot }, 5, 2, true},
 	{"overload", func(r *Rates) *int { return &r.Overload }, 2, 4, true},
-	{"rot_scattered", func(r *Rates) *int { return &r.RotScattered }, 0, 0, true}, // by its season
+	{"rot_scattered", func(r *Rates) *int { return &r.RotScattered }, 0, 0, true}, // See scatter.
 	{"detach", func(r *Rates) *int { return &r.Detach }, 5, 4, true},
 	{"shutdown", func(r *Rates) *int { return &r.Shutdown }, 3, 3, true},
 	{Member, func(r *Rates) *int { return &r.Member }, 0, 0, true},
@@ -119,7 +124,7 @@ func (r *Rates) Draw(between func(least, most int) int, only []string, late bool
 	if !late {
 		sure = Always[between(0, len(Always)-1)]
 	}
-	likely := between(1, 4) // of 5: some seeds have few features, some most of them
+	likely := between(1, 4) // In 5. Some seeds get few features, and some most.
 	for _, f := range Features {
 		if f.Late != late || f.Name == Member {
 			continue

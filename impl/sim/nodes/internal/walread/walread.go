@@ -12,50 +12,74 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// Place is where a batch lies.
+// Place is a range of bytes in a file.
 type Place struct {
-	Path          string
-	Offset, Bytes int64
+	// Path is the path of the file.
+	Path string
+	// Offset is where the range begins.
+	Offset int64
+	// Bytes is its length.
+	Bytes int64
 }
 
-// Batch is what a batch says of itself.
+// Batch is the header and the index of a batch.
 type Batch struct {
-	At       Place
+	// At is where the batch lies.
+	At Place
+	// Sequence is its number.
 	Sequence uint64
-	Synced   uint64 // the newest batch that it knows to be flushed
-	Boot     uint64 // which of its process wrote it
-	Marked   bool   // with the mark of doubt
-	Vouches  bool   // by one checksum for all its bodies
-	// Checksum is that of its header, Chain that of the batch before, as bytes.
-	Checksum, Chain string
-	Records         []Record
+	// Synced is the newest batch that was synced when this one was written.
+	Synced uint64
+	// Boot identifies the boot of the process that wrote it.
+	Boot uint64
+	// Marked is set if it has the untrusted flag.
+	Marked bool
+	// Vouches is set if it has one checksum over all its bodies.
+	Vouches bool
+	// Checksum is the checksum of its header, as bytes.
+	Checksum string
+	// Chain is the checksum of the previous batch's header.
+	Chain string
+	// Records is its index.
+	Records []Record
 }
 
-// Record is what an index says of a record, whose body may have rotted.
+// Record is one entry of an index. Its body is not verified.
 type Record struct {
-	Kind          wal.Kind
-	Group         wire.GroupID
-	Op            wire.Op
-	View          wire.View
-	InDoubt, Fill bool
-	Identity      uint64 // half of a prepare's checksum
-	// Offset is where in the file its body begins.
-	Offset, Bytes int64
-	Sum           uint64 // half of its checksum
+	// Kind tells a prepare from a state record.
+	Kind wal.Kind
+	// Group is the group that wrote it.
+	Group wire.GroupID
+	// Op is a prepare's op, or the head of a state record's log.
+	Op wire.Op
+	// View is the group's log view at the write.
+	View wire.View
+	// InDoubt is set in a state record whose log is untrusted.
+	InDoubt bool
+	// Fill is set in a prepare that only supplies a body.
+	Fill bool
+	// Identity is 64 bits of a prepare's checksum.
+	Identity uint64
+	// Offset is where in the file the body begins.
+	Offset int64
+	// Bytes is the size of the body.
+	Bytes int64
+	// Sum is 64 bits of the body's checksum.
+	Sum uint64
 }
 
-// The format.
+// The format, as package wal documents it.
 const (
 	Magic        = "VSJ3"
 	HeaderBytes  = 128
 	indexBytes   = 64
-	indexSum     = 96  // where in a header half of the index's checksum lies
-	CheckedBytes = 112 // so many bytes of a header does its checksum cover
+	indexSum     = 96  // The offset of the index's checksum in a header.
+	CheckedBytes = 112 // The bytes of a header that its checksum covers.
 	Suffix       = ".wal"
 )
 
-// ReadBatch reads the batch that begins at an offset of a file, by its first index. It reports
-// false if there is none that belongs there.
+// ReadBatch reads the batch that begins at an offset of a file, by its front index. It returns
+// false if no intact batch belongs there.
 func ReadBatch(name string, content []byte, offset int64) (Batch, bool) {
 	if offset+HeaderBytes > int64(len(content)) {
 		return Batch{}, false
@@ -69,7 +93,7 @@ func ReadBatch(name string, content []byte, offset int64) (Batch, bool) {
 	return b, b.read(h, content[index:][:indexBytes*recordsOf(h)])
 }
 
-// ReadEither is ReadBatch, by the index at the end of the batch if the first is illegible.
+// ReadEither is ReadBatch, but uses the back index if the front index is unreadable.
 func ReadEither(name string, content []byte, offset int64) (Batch, bool) {
 	if b, ok := ReadBatch(name, content, offset); ok {
 		return b, true
@@ -77,7 +101,7 @@ func ReadEither(name string, content []byte, offset int64) (Batch, bool) {
 	for end := offset + 2*memdisk.SectorBytes; end <= int64(len(content)); end += memdisk.SectorBytes {
 		h := content[end-HeaderBytes : end]
 		if binary.LittleEndian.Uint64(h[88:]) != uint64(offset) {
-			continue // as nearly all sectors do
+			continue // Nearly all sectors end here.
 		}
 		if b, ok := ReadEnd(name, content, offset, end); ok {
 			return b, true
@@ -106,7 +130,7 @@ func readHeader(h []byte, name string, offset int64) (Batch, bool) {
 	u64 := binary.LittleEndian.Uint64
 	file, named := FileNumber(name)
 	if !named || u64(h[80:]) != file || u64(h[88:]) != uint64(offset) {
-		return Batch{}, false // before the checksum, which costs more
+		return Batch{}, false // These tests are cheaper than the checksum.
 	}
 	sum := wire.ChecksumOf(h[:CheckedBytes])
 	if u64(h[CheckedBytes:]) != sum.Lo || u64(h[CheckedBytes+8:]) != sum.Hi {
@@ -119,7 +143,7 @@ func readHeader(h []byte, name string, offset int64) (Batch, bool) {
 	}, true
 }
 
-// read takes the index of a batch. It reports false if the index has rotted.
+// read decodes the index of a batch. It returns false if the index is corrupt.
 func (b *Batch) read(header, index []byte) bool {
 	if binary.LittleEndian.Uint64(header[indexSum:]) != wire.ChecksumOf(index).Lo {
 		return false
@@ -139,7 +163,7 @@ func (b *Batch) read(header, index []byte) bool {
 	return true
 }
 
-// FileNumber is the sequence that the name of a live file stands for.
+// FileNumber returns the sequence number in the name of a live file.
 func FileNumber(name string) (uint64, bool) {
 	digits, live := strings.CutSuffix(name[strings.LastIndexByte(name, '/')+1:], Suffix)
 	if !live {
@@ -149,14 +173,14 @@ func FileNumber(name string) (uint64, bool) {
 	return n, err == nil
 }
 
-// FileName is the path of the live file that begins with a sequence.
+// FileName returns the path of the live file that begins with a sequence number.
 func FileName(sequence uint64) string {
 	const zeros = "0000000000000000"
 	digits := strconv.FormatUint(sequence, 16)
 	return datadir.Log + "/" + zeros[len(digits):] + digits + Suffix
 }
 
-// LiveFiles are the paths of the files of a log that have batches, oldest first.
+// LiveFiles returns the paths of the live files, oldest first.
 func LiveFiles(d *memdisk.Disk) []string {
 	names, err := d.List(datadir.Log)
 	if err != nil {
@@ -171,9 +195,9 @@ func LiveFiles(d *memdisk.Disk) []string {
 	return names
 }
 
-// OldestFile is the first of LiveFiles; empty if there is none.
+// OldestFile returns the first of LiveFiles, or "" if there is none.
 func OldestFile(d *memdisk.Disk) string {
-	names, _ := d.List(datadir.Log) // with an error there are none
+	names, _ := d.List(datadir.Log) // After an error the list is empty.
 	for _, name := range names {
 		if strings.HasSuffix(name, Suffix) {
 			return datadir.Log + "/" + name
@@ -182,9 +206,8 @@ func OldestFile(d *memdisk.Disk) string {
 	return ""
 }
 
-// Log walks over the batches of a log in their order. Where one has no index that is legible,
-// or is missing, it goes on with the next that is. What it returns as broken are batches
-// that follow the one before them with another chain than its checksum.
+// Log returns the batches of a WAL in order. It skips a batch that is missing or has no readable
+// index. broken has the batches whose Chain is not the checksum of their predecessor.
 func Log(d *memdisk.Disk) (all, broken []Batch) {
 	names := LiveFiles(d)
 	next, before := uint64(0), ""
@@ -221,8 +244,8 @@ func Log(d *memdisk.Disk) (all, broken []Batch) {
 	return all, broken
 }
 
-// HasState says whether the batch has a state record of a group, of that log view at least, that
-// ends its doubt if trusted.
+// HasState reports whether the batch has a state record of a group with at least the given log
+// view. If trusted is set, the record must not be marked untrusted.
 func (b *Batch) HasState(group wire.GroupID, view wire.View, trusted bool) bool {
 	return slices.ContainsFunc(b.Records, func(x Record) bool {
 		return x.Kind == wal.KindState && x.Group == group && x.View >= view &&
@@ -230,7 +253,7 @@ func (b *Batch) HasState(group wire.GroupID, view wire.View, trusted bool) bool 
 	})
 }
 
-// IsIn says that a batch has a record of the same prepare.
+// IsIn reports whether a batch has a record of the same prepare.
 func (x Record) IsIn(b *Batch) bool {
 	return slices.ContainsFunc(b.Records, func(y Record) bool { return y.Identity == x.Identity })
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
 
-func newLife() *life {
-	return &life{p: &process{s: &simulation{schedule: new(testbed.Schedule)}}}
+func newLife() *incarnation {
+	return &incarnation{p: &process{s: &simulation{schedule: new(testbed.Schedule)}}}
 }
 
 // finish lets ticks pass until no task is left.
-func (l *life) finish(t *testing.T) {
+func (l *incarnation) finish(t *testing.T) {
 	t.Helper()
 	calendar := l.p.s.schedule
 	for ; l.tasks.Len() > 0; l.wake() {

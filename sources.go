@@ -5,7 +5,8 @@ import (
 	"io/fs"
 )
 
-//go:embed docs/reference/rules.md docs/reference/messages.md spec/*.tla impl/vsr/*.go
+//go:embed docs/reference/rules.md docs/reference/messages.md spec/actions.md
+//go:embed spec/*.tla impl/vsr/*.go
 var sources embed.FS
 
 // Sources returns the rules, the table of actions, the TLA+ modules and the protocol core, by their

@@ -145,4 +145,36 @@
 // end. A result that came after the first operation's may be shown as "?". A queue's witness can
 // lack the first operation: a dequeue that was the last chance to remove one of the witness's
 // elements, and did not. If a limit stops the search, the witness may show a later violation.
+//
+// # The JSON report
+//
+// With "lin check --json", the check of each file that could be read has the object history, with
+// these fields:
+//
+//   - path, format, model: how the file was read.
+//   - verdict, explanation, notes: linearizable, violation or undecided, and why.
+//   - counts, nemesis_events: ok, pending, failed, and ignored by description.
+//   - first, witness: operations with client, id, line, return_line, kind, input, output, call,
+//     return, text.
+//   - order: for each key, the client, id and line of its operations in a valid order. A drain
+//     appears once for each element and once for its end. Reads of nil are left out with --nil-read
+//     unknown.
+//   - keys_without_order: keys missing from order: all above 100,000 operations, and long or highly
+//     concurrent queues and partitions.
+//
+// # The Kafka workload
+//
+// In the Kafka workload, an operation of several sends or polls is refused. Offsets may have gaps,
+// and polls may lag. These are violations:
+//
+//   - An offset with two records, a record at two offsets, or a record that was not sent.
+//   - Offsets that contradict the order of the sends in time, or a record polled before its send.
+//   - A consumer that skips a record or goes back, unless it was reassigned or is subscribed.
+//   - An acknowledged record that no poll returned, below one that a poll did return.
+//
+// # Memory of the search
+//
+// The search first looks for an order, which takes about 200 bytes for each step that it tries. To
+// prove that no order exists is harder: that needs at least n²/8 bytes for n operations on one key,
+// unless a short part of the history shows the violation.
 package linearizability

@@ -42,4 +42,80 @@
 //   - tier, tier_tlc: when the Go model and TLC run it: ci, nightly, or for TLC never.
 //   - golden: the cfg has a golden file.
 //   - unbroken: beside the cfgs: the reason for each invariant that no mutant violates.
+//
+// # Add an action
+//
+//  1. Define it in the module of its sub-protocol. Start its comment with \* Name(r): who does
+//     what., which counterexamples print. Add the section of the paper, and Go: model/vsr Name;
+//     impl/vsr Replica.onName.
+//  2. Add it to Next in VSR.tla, and to FairStep if a live system keeps taking it.
+//  3. Add it to traces/action.go.
+//  4. Add its ActionKind, function and guard to model/vsr.
+//  5. Emit its event in impl/vsr, and give it a case in traces/replay.
+//  6. Add a row to actions.md.
+//
+// If the change gives the core a new step or a new choice, every simulated run fails until Core has
+// it too. Add it to the part of Core.tla and to internal/coremodel. Record it in choices.go, and
+// translate its event in internal/corecheck.
+//
+// # Add an invariant
+//
+// Define it in the module, and name a mutant that violates it in its comment. If it only guards a
+// definition, write No mutant: and the reason. List it under INVARIANTS in the cfgs. Add it under
+// the same name to the Go model, where it returns an error that describes the violation.
+//
+// # Add a mutant
+//
+//  1. Add its name to BugNames, with a comment such as R7: what goes wrong. Test Bug("name") where
+//     the defect acts.
+//  2. Add it to the Go model's list in the same order, and to that package's table of
+//     counterexamples.
+//  3. Add the smallest cfg that catches it, and a manifest entry. viewstamp check --cfg NAME prints
+//     the length of the counterexample. Set "tier_tlc": "nightly" if TLC needs more than a few
+//     seconds.
+//  4. Record all graphs with --write-golden. If it reports inadequate, add a small golden cfg whose
+//     graph the mutant changes.
+//  5. If production code can have the defect, add a patch to traces/testdata/mutants. The target
+//     mutants of the Makefile checks that it applies and compiles.
+//
+// If no cfg catches the mutant, either the bounds are too small or the rule is unnecessary.
+//
+// # Golden files
+//
+// A file in the folder golden identifies the labelled state graph of one cfg by its counts and a
+// digest. make golden writes it only if TLC and the Go model produce the same graph. The Go tests
+// then recompute the digest without Java.
+//
+// A golden file also has a hash of the modules, so a change to a module makes it stale. Comments do
+// not count. A test verifies that every mutant changes at least one golden graph.
+//
+// # Names of mutants' cfgs
+//
+// The cfg of a mutant is bug-NAME in VSR, or live-bug-NAME if it breaks liveness. Other modules put
+// a word in front, as in merge-bug-NAME. A second cfg for the same mutant appends a hyphen and a
+// word.
+//
+// # Why the abstractions are sound
+//
+// An abstraction may add behaviours to the real system, but must not remove any. Most modules share
+// the following ones. They are arguments and not proofs, unless they name a check.
+//
+//   - A message stays receivable until no replica can act on it. In the code, packets are lost,
+//     delayed and duplicated. The connection: each of these is a step taken late, twice or never.
+//   - No step is forced, and timeouts happen at any time. In the code, timers count ticks. The
+//     connection: what is safe at any time is safe when a timer fires.
+//   - One step picks a quorum from the votes sent. In the code, votes arrive one by one. The
+//     connection: every quorum is tried; traces record the one used.
+//   - A value and its durable copy are one variable. In the code, a write precedes the change. The
+//     connection: Journal checks the order; a crash before the send is a lost message.
+//   - A restart finds what was durable. In the code, a write can land without its completion being
+//     seen. The connection: Core has a step that begins each write.
+//   - Entries are equal if op, view and request are. In the code, prepares are equal if their
+//     checksums are. The connection: trace validation binds the two one to one.
+//   - Execution is one step in normal status. In the code, it can finish during a view change. The
+//     connection: the result counts once the replica is normal again.
+//   - Each request has its own op. In the code, requests can share an op. The connection: the
+//     shared op is one order of separate ops, with no crash between them.
+//   - A client learns of a commit at once. In the code, replies take time. The connection: the
+//     earlier moment makes the invariants stricter.
 package spec

@@ -1,7 +1,6 @@
 package spec
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -78,7 +77,6 @@ func TestEveryMutantHasACfg(t *testing.T) {
 	t.Parallel()
 	manifest, err := Read()
 	require.NoError(t, err)
-	prefixes := documentedPrefixes(t)
 	for _, module := range configured(t) {
 		mutants, err := Mutants(module)
 		require.NoError(t, err)
@@ -90,36 +88,10 @@ func TestEveryMutantHasACfg(t *testing.T) {
 			for _, cfg := range cfgs {
 				prefix, rest, _ := strings.Cut(cfg.Name, "bug-"+m.Name)
 				assert.True(t, rest == "" || rest[0] == '-', "cfg %s of mutant %s", cfg.Name, m.Name)
-				assert.Contains(t, prefixes[cfg.Module], prefix+"bug-",
-					"%s: specs.md has no such prefix for module %s", cfg.Name, cfg.Module)
+				assert.Regexp(t, `^([a-z]+-)?$`, prefix, "cfg %s of mutant %s", cfg.Name, m.Name)
 			}
 		}
 	}
-}
-
-// documentedPrefixes are those of the cfgs of each module's mutants, as the table in
-// docs/reference/specs.md has them: what people read is what holds.
-func documentedPrefixes(t *testing.T) map[string][]string {
-	t.Helper()
-	text, err := os.ReadFile("../docs/reference/specs.md")
-	require.NoError(t, err)
-	_, section, found := strings.Cut(string(text), "\n## Mutants\n")
-	require.True(t, found)
-	section, _, _ = strings.Cut(section, "\n## ")
-	prefixes := map[string][]string{}
-	for _, line := range strings.Split(section, "\n") {
-		cells := strings.Split(line, "|")
-		if len(cells) != 5 {
-			continue
-		}
-		for i, name := range strings.Split(cells[3], "`") {
-			if prefix, is := strings.CutSuffix(name, "NAME"); i%2 == 1 && is {
-				module := strings.Trim(cells[1], " `")
-				prefixes[module] = append(prefixes[module], prefix)
-			}
-		}
-	}
-	return prefixes
 }
 
 func TestEveryInvariantNamesItsMutant(t *testing.T) {

@@ -80,4 +80,17 @@
 // fault if they begin with a deviation from the same rule. Crashes count as one if their stack
 // traces end in the same line. Other failures count by their rule. The files of the second fault
 // get the suffix -2, and so on.
+//
+// # Accepted variations
+//
+//   - Normal case: batches; cumulative or single acknowledgements; buffered prepares; executing at
+//     commit or later; a backup that sees a quorum and commits; a primary that sends Prepare while
+//     it writes.
+//   - View change: more votes than a quorum; a quorum without the new primary; voting without
+//     waiting for StartViewChange; returning to the old view before a vote; a noop or queued
+//     requests in the new log; a lower commit from StartView, if the state has executed or applied.
+//   - State transfer: from any normal replica; reporting the old view, or the new view with any
+//     status, while the old log is kept.
+//   - Restart: losing commit and executed; resuming in the same view or by a view change; a primary
+//     that loses ops for whose commit it did not count itself, and then starts a view change.
 package vsrtest

@@ -47,11 +47,28 @@
 //
 // # The fence
 //
-// docs/explain/sessions-and-reads.md explains stamps, floors and the fence. A deleted partition has
-// no primary that the fence could ask. The deletion waits until too few nodes still run the
-// partition to commit anything: with three nodes, two must have stopped it. A node counts only
-// after it has checkpointed the deletion, because a restart would otherwise start the partition
-// again.
+// A revision is a metadata op that can make an earlier decision wrong: a purge, a deletion, a new
+// name, or a change of permissions or of a consumer group's members. A creation is none, because a
+// node checks with the metadata's primary before it refuses a request.
+//
+//  1. A node stamps each request with the latest revision of the partition that it has executed. If
+//     that includes a purge, the node first makes sure that the partition has committed the purge.
+//  2. The partition's primary has a floor: the highest revision that it knows of. It returns a
+//     request with a lower stamp, and the node catches up and routes the request again.
+//  3. Before a node acknowledges a revision, it runs a fence: it tells every node to raise its
+//     floor.
+//  4. A new primary may have missed a fence. It serves only after a linearizable read of the
+//     metadata's latest revision.
+//
+// Suppose that an op revokes a permission, and node 2 does not answer the fence. It may still lead
+// a partition, and accept that user's sends. So the revocation is acknowledged only when each
+// affected partition has a primary that knows of it, and that has committed an op in its own view.
+// Without that op, a later view change could still adopt node 2's log.
+//
+// A deleted partition has no primary that the fence could ask. The deletion waits until too few
+// nodes still run the partition to commit anything: with three nodes, two must have stopped it. A
+// node counts only after it has checkpointed the deletion, because a restart would otherwise start
+// the partition again.
 //
 // Two more steps make requests linearizable across the metadata and the partitions. A read waits
 // for the writes that the primary took under a lower floor. And a refusal that reveals a revision

@@ -55,4 +55,19 @@
 // Inodes count as space, eight for one storage.wal_file. So the reserve also has 24 empty files,
 // unless the limit of open files is too low, and the node reports storage_full below 8 free inodes
 // beside them.
+//
+// # One send, from socket to disk and back
+//
+//   - transport/client_conn.go: the connection's goroutine reads a frame.
+//   - Session.Serve in broker: checks login and permissions, and finds the partition's group.
+//   - process/shard.go: the request waits in the queue of the shard that runs the group.
+//   - groups/forward.go: forwards it to the primary's node, or calls Host.Request.
+//   - onRequest in vsr: assigns an op, and outputs a prepare to store and to broadcast.
+//   - replica/queue_wal.go: the record waits in the WAL's I/O queue, with those of other groups.
+//   - wal/log.go: writes one batch, and syncs it if a group's policy requires that.
+//   - onPrepareStored in vsr/normal.go: the op enters the log; each backup does steps 6 to 8 at the
+//     same time, and sends PrepareOK.
+//   - onPrepareOK, commitWalk: commits the op at a quorum, and outputs it for execution.
+//   - replica/execute.go: the client table filters duplicates, and the partition assigns offsets.
+//   - broker, transport: the reply returns to the waiting connection.
 package node

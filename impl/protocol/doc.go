@@ -120,4 +120,25 @@
 //     layout, [IggyUser].
 //   - The reply to a numbered login (R18) has two more fields: born u64 and watermark u64. Iggy's
 //     logins have no number, and their replies lack these fields.
+//
+// # Commands that differ from Apache Iggy's
+//
+// Every command of protocol 0.11.0 is served, with these exceptions:
+//
+//   - statistics, cluster metadata: nodes are named replica-N; cache metrics are empty.
+//   - snapshot: an uncompressed ZIP archive with one file, node.json, whatever the request selects.
+//   - me, client, clients: they show the connections of the node that is asked.
+//   - the old logins, flush: refused, as by Iggy.
+//   - poll, get an offset: reads are linearizable, so they need a quorum.
+//   - routing of polls and offsets: the route names the node that is asked; code 14 works only on
+//     that node.
+//
+// # Errors in Apache Iggy's SDKs
+//
+// The protocol carries only an error's code, so names and ids in an SDK's error text are blank or
+// 0.
+//
+// The SDK reports the login of a deactivated user as Unauthenticated, after one reconnect that
+// takes 5 s by default. Iggy's server gives the same answer to such a user's token, but answers a
+// password with InvalidCredentials.
 package protocol

@@ -175,6 +175,9 @@
 //
 // # The witness
 //
+// The node updates the witness after each sync of the WAL, before it acknowledges anything. The
+// update goes to the page cache, so it costs no second sync.
+//
 // The node syncs the witness of the WAL's end when the WAL begins a file or goes idle, before a
 // checkpoint, and at a clean shutdown. If the witness is missing or corrupt, the boot compares the
 // log with the superblock, the checkpoints and the segments.
@@ -200,8 +203,35 @@
 //
 // A replica fetches only the segment bytes that it lacks. Its progress survives a change of sender
 // or checkpoint. For a persisted topic it also survives a restart. A replicated topic cuts its
-// segments back to the checkpoint at boot, because its group may have lost the later ops.
+// segments back to the checkpoint at boot, because its group may have lost the later ops. A backup
+// pauses repair during a transfer, because repair would fetch the same messages again as prepares.
 //
 // The sender pins the checkpoint until five seconds after the last request. It keeps the snapshot
 // in memory and deletes no segment, so newer checkpoints do not interrupt the transfer.
+//
+// # A replica that lacks data
+//
+// A replica adopts the headers of a log first, and fetches bodies or a checkpoint afterwards. It is
+// in status normal meanwhile, although a replaced disk may hold no message yet. Two rules cover
+// that time:
+//
+//   - It acknowledges no op above one that it lacks. An op is of no use without those before it, so
+//     the replica would otherwise complete a quorum that one more lost disk could break.
+//   - Its node is not ready until it has executed the adopted log, which contains every committed
+//     op that the old disk had acknowledged.
+//
+// # Corruption on every replica
+//
+// Each replica may lose a different op, so that all logs are broken although every op has an intact
+// copy. Truncating each log at its first damage would lose committed ops. Three rules avoid that:
+//
+//  1. A log continues past a corrupt body if the header is intact, or if a later prepare records
+//     the op as committed.
+//  2. An intact prepare that the log cannot place is detached. The replica includes it in its vote,
+//     where it proves its body and can extend the merged log.
+//  3. Under persisted, no view starts with a log that ends below an op which a detached prepare
+//     records as committed. The group stops instead.
+//
+// A primary that loses the body of an uncommitted op, and cannot get it from a peer, leaves its
+// view, because only a merge can drop that op.
 package replica

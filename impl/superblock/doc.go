@@ -5,12 +5,14 @@
 //
 // # Two copies
 //
-// The files superblock.a and superblock.b are copies of the record; docs/explain/storage.md
-// describes an update. A replica may send messages that depend on an update only when both copies
-// are replaced (R1). [Open] makes them equal before it returns, so one damaged copy loses nothing
-// (R16). For example, a replica that voted in view 5 with only one copy replaced would return to
-// view 4 if that copy were corrupted, and could break its promise. Apache Iggy alternates between
-// its two files instead.
+// The files superblock.a and superblock.b are copies of the record. An update replaces one and
+// then the other, each by write, sync, rename and directory sync.
+//
+// A replica may send messages that depend on an update only when both copies are replaced (R1).
+// [Open] makes them equal before it returns, so one damaged copy loses nothing (R16). For example,
+// a replica that voted in view 5 with only one copy replaced would return to view 4 if that copy
+// were corrupted, and could break its promise. Apache Iggy alternates between its two files
+// instead.
 //
 // # Base
 //

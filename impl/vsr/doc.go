@@ -27,7 +27,7 @@
 // The core applies a change of view or log only after the host has stored it (R1 to R3;
 // transition.go), and meanwhile refuses messages that could change its state. The host needs no
 // ordering logic of its own. With [Config].EarlyPrepare the primary sends a Prepare while it stores
-// its copy (R23), and otherwise afterwards. docs/explain/architecture.md lists the stages.
+// its copy (R23), and otherwise afterwards. The last section lists the stages.
 //
 // # Half-broken replicas
 //
@@ -105,4 +105,31 @@
 // it: stash.go, queue.go, wiped.go, reads.go, checkpoint.go, suffix.go, hole.go, transfer.go.
 // Each handler names its action in spec/ and its section of VRR. Branches on functions named
 // mutant* break a rule on purpose, for negative controls (defects.go); skip them.
+//
+// # Principles
+//
+// The effects of one output are independent. If a message must follow a write, the core emits it in
+// the step that learns of the write's completion. The host may delay and reorder effects, provided
+// that it appends WAL records in the order requested.
+//
+// A change is durable before it is visible. An op enters the log when it is stored, not when it
+// arrives or is sent. A new view or log takes effect in memory only after these stages:
+//
+//	wanted -> pending writes drained -> state record stored -> superblock stored -> in effect
+//
+// A crash therefore leaves the old state or the new one, and the model needs only one variable for
+// a value and its durable copy.
+//
+// Waiting is level-triggered. On ticks, a replica checks whether it can vote, merge, start a view
+// or needs repair. No message has to arrive at the right moment, and a lost one costs one interval.
+//
+// The core has three kinds of failure. It panics on a broken internal invariant. New returns an
+// error for unusable stored state. Any input from outside that it does not act on becomes a typed
+// refusal, which is counted and traced.
+//
+// # Order of repair
+//
+// A backup that had no memory for an out-of-order prepare also asks for the uncommitted ops up to
+// that one, one at a time. A replica asks its peers in turn. From feature level 2 on, a
+// primary-elect begins with one whose vote shows the body.
 package vsr

@@ -18,7 +18,7 @@
 // Open adopts the batches that verify as a chain, and syncs them before it returns (R14). Its
 // [Report] gives a [Reason] for each range of bytes that it did not adopt. Each batch stores its
 // index twice, so recovery can usually identify the ops of a damaged batch.
-// docs/explain/storage-faults.md has the outcome for each kind of damage.
+// The last section has the outcome for each kind of damage.
 //
 // A state record has only one copy, which is why its damage loses the whole batch. Only a later
 // batch of the same boot can show that a damaged body was corrupted and not torn; see [Log.Vouch].
@@ -138,4 +138,39 @@
 //
 // On btrfs the node disables copy-on-write for WAL files. A snapshot of the file system enables it
 // again for one overwrite of each block.
+//
+// # Outcomes of a boot
+//
+// Each item gives the evidence on disk, what the node does, whether the log is trusted, and the
+// name of the finding.
+//
+//   - An unbroken chain of valid batches, then a clean end: adopt all, synced or not. The log is
+//     trusted.
+//   - The same under replicated, but the page cache may have been lost: adopt all. The log is
+//     untrusted.
+//   - Old batches in a recycled file: ignore. The log is trusted. Reported as stale_recycled.
+//   - A batch with a valid index and a damaged body: adopt the batch; repair that body from a peer.
+//     The log is trusted if the op keeps its place in the log; the op is never nacked. Reported as
+//     rot or torn_tail.
+//   - A batch with one damaged index: adopt it by the other index; restore the first index if its
+//     sector is empty. The log is trusted. Reported as rot or torn_tail.
+//   - An unreadable batch, and a later one shows that it was synced: read past it; repair what is
+//     missing. The log is untrusted. Reported as rot.
+//   - An unreadable batch, and nothing shows that it was synced: end the log before it. The log is
+//     untrusted. Reported as torn_tail.
+//   - A clean end, but a corrupt batch of this file behind it: end the log there; the zeros may be
+//     a lost write. The log is untrusted. Reported as torn_tail.
+//   - Valid batches after an unreadable one that was not synced: discard. The log is untrusted.
+//     Reported as orphaned.
+//   - A batch that names another position: discard. The log is untrusted. Reported as misdirected.
+//   - A valid batch of another boot that does not continue the chain: discard. The log is trusted.
+//     Reported as foreign_incarnation.
+//   - A clean end, but other files show that the log was longer: adopt all. The log is untrusted.
+//     Reported as an error in the log.
+//   - A superblock with a newer log view than the WAL: keep the view. The log is untrusted.
+//   - One superblock copy damaged: use the other, and restore it. The log is unchanged.
+//   - Both copies damaged, or an unknown format version: refuse to start. Reported as an error.
+//   - No identity in the directory: refuse to start. Reported as an error.
+//   - An empty directory from format --replace: rejoin as a wiped replica. The log is untrusted.
+//     Reported as wiped.
 package wal

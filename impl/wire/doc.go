@@ -139,4 +139,45 @@
 // Relay (44), view zero. Body: the whole frame of another message.
 //
 //	128 origin 1 | 129 to 1 | 136 directory 8
+//
+// # Add a message
+//
+// A message that changes the state of a replica is part of two actions in the specification: the
+// one that sends it, and the one that receives it. A message that only informs, such as a metric,
+// needs no change there. Each new message belongs to a feature level; see "Keep upgrades working"
+// in package internal/runtime/groups.
+//
+//   - impl/wire/command.go: add the name, and the number after the highest one.
+//   - the sub-protocol's file in impl/wire, such as reads.go or failover.go: add the struct and its
+//     codec.
+//   - message_methods.go, encode.go, decode.go: implement Message, and add a case to putFrame,
+//     bodyBytes and decode.
+//   - impl/wire/doc.go, samples_test.go: document the layout and add a sample.
+//   - draw_test.go, values_test.go: add a case to drawMessage, and the number and name to
+//     TestCommandNumbersAreUpstreams.
+//   - roundtrip_test.go: treat a message without a group or a view like Heartbeat in
+//     TestAccessorsNameTheSenderAndTheTarget.
+//   - impl/vsr/replica.go: add a case to Replica.onReceive; add a message between nodes to the case
+//     that refuses with RefuseCommand.
+//   - the sub-protocol's file in impl/vsr: for a message between the replicas of a group: write the
+//     handler, and send the message with Replica.send.
+//   - impl/vsr/epoch.go: if only voters may send or act on it, add a case to Replica.crossesEpochs;
+//     the linter does not check that switch.
+//   - groups/node.go, peers.go: for a message between nodes, such as Heartbeat: handle it in
+//     Node.dispatch, before the group is looked up; send it with Node.send, for example from
+//     watchPeers. Take the peers from Node.Members, because node numbers can have gaps.
+//   - impl/sim/coverage.go: exempt it in NewCoverage if the simulator of cores never sends it.
+//   - additions.txt: list each new exported name; make compat prints those that are missing.
+//   - docs/reference/messages.md: add a row.
+//
+// The first command writes the sample's frame to impl/wire/testdata. The linter reports the other
+// switches over messages, in the simulators and in traces. Its first run takes minutes, and a
+// search for Relay finds them too:
+//
+//	go test ./impl/wire -short -update
+//	go test -short ./impl/vsr ./impl/sim ./impl/sim/nodes ./internal/runtime/groups ./impl/broker
+//	make lint
+//
+// A new message or level changes the runs of the simulator of whole nodes. Copy the new digests
+// from the failures of that package into run_test.go.
 package wire

@@ -24,4 +24,42 @@
 //
 // "make picture" regenerates the README's picture. It needs Node.js, npm and Chromium, as "make
 // test-web" does. CHROMIUM names a browser that is not on PATH.
+//
+// # Controls of the playground
+//
+//   - Step (right arrow): executes a committed op, or else delivers the oldest message, or else
+//     lets time pass until a replica acts.
+//   - Back, the slider (left arrow, Home, End): shows an earlier step; acting there replaces the
+//     later steps.
+//   - Play, Pause (space): keeps stepping; stops at a violation and at the end of a lesson.
+//   - Send request (R): sends a write to the newest primary, or to a chosen replica; the client
+//     does not retry.
+//   - Deliver, Drop, Duplicate: acts on one message in flight.
+//   - Cut a link: loses all messages between two replicas, until pressed again.
+//   - Time out: makes a replica leave its view; a primary or a recovering replica fires its next
+//     timer.
+//   - Crash, Restart: stops a replica, and starts it from its disk.
+//   - Corrupt: only with the defect that nacks a corrupt op: corrupts the body of a replica's
+//     newest op.
+//   - Slow, Resume: pauses a replica's state machine, and resumes it.
+//
+// # Invariants of the playground
+//
+//   - CommitAgree: every op that a replica takes for committed is the one that a primary first
+//     committed there.
+//   - AckedDurable: a quorum holds each committed op; a wiped or corrupted disk still counts.
+//   - PrepareOKBacked: a replica holds each op that it acknowledged in its log view.
+//   - OneVote: no replica votes twice in one view.
+//   - Assertions: no assertion of the core has failed; a failure marks the replica as stopped and
+//     ends the session.
+//
+// # Marks of the trace page
+//
+//   - viewstamp trace show --html FILE marks the step that the header says must be refused. Its
+//     step numbers are those of trace show.
+//   - viewstamp check --html FILE marks the state that violates the property, and the first step
+//     that only the mutant allows; module VSR only. Its step numbers are the states of the printed
+//     counterexample; the initial state is 1 and has no row.
+//   - viewstamp trace conform --html FILE marks the rejected step, with the checker's reason. Its
+//     step numbers are event numbers; for recorded states, line numbers.
 package web

@@ -98,10 +98,10 @@ var passageKinds = []passageKind{
 var vsrModules = regexp.MustCompile(
 	`/(VSR|Normal|CommitWalk|Repair|ViewChange|Recovery|Failover)\.tla$`)
 
-// References returns the passages for each action in the table of docs/reference/messages.md, and
+// References returns the passages for each action in the table of spec/actions.md, and
 // for the other topics. It fails if a passage is not in sources.
 func References(sources fs.FS) (map[string][]Passage, error) {
-	table, err := fs.ReadFile(sources, "docs/reference/messages.md")
+	table, err := fs.ReadFile(sources, "spec/actions.md")
 	if err != nil {
 		return nil, fmt.Errorf("read the table of actions: %w", err)
 	}

@@ -54,7 +54,7 @@ func TestEveryActionHasASentence(t *testing.T) {
 
 func TestALinkWithoutATargetIsAnError(t *testing.T) {
 	t.Parallel()
-	_, err := web.References(fstest.MapFS{"docs/reference/messages.md": {
+	_, err := web.References(fstest.MapFS{"spec/actions.md": {
 		Data: []byte("| step | VRR |\n| a step | 4.1 | R99 | `A` | `A` | - | `A` | - |\n"),
 	}})
 	assert.ErrorContains(t, err, "A links to R99, which is not in docs/reference/rules.md")

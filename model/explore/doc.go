@@ -80,4 +80,36 @@
 //
 //	"states" | count u64 | per state, sorted by id: id [16], initial u8 (0 or 1)
 //	"edges"  | count u64 | per edge, sorted by hash: SHA-256(from [16], to [16], label)
+//
+// # Networks
+//
+// Network holds the messages in flight. Put one in the state, and add it to Key with AppendKey. It
+// reorders messages, and Next chooses the other faults:
+//
+//	for m := range s.net.All() {
+//		yield(action{"Receive", m.to}, s.handle(m)) // m stays in flight, so it can be duplicated.
+//		lost := s
+//		lost.net = s.net.Remove(m)
+//		yield(action{"Lose", m.to}, lost)
+//	}
+//
+// # Symmetry
+//
+// If the processes are interchangeable, Symmetric counts states that differ only in their numbering
+// as one. You supply the function that renumbers a state:
+//
+//	model = explore.Symmetric(model, 2, func(s state, to []int) state {
+//		t := s
+//		for p, at := range s.at {
+//			t.at[to[p]] = at
+//		}
+//		return t
+//	})
+//
+// A search of n processes shrinks by up to n! times. The reduction is wrong for a model that treats
+// one process differently, such as a protocol that picks its leader by number. The checker
+// therefore compares the steps and properties of each visited state with those of all its
+// renamings, and stops with an error if they differ. That test calls Next once for each renaming,
+// so symmetry saves memory rather than time. Liveness, refinement, walks and logs use the unreduced
+// model.
 package explore

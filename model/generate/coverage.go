@@ -20,7 +20,7 @@ type Coverage struct {
 	Goals map[string]int
 }
 
-// rules are those that each action is about, as in docs/reference/messages.md.
+// rules are those that each action is about, as in spec/actions.md.
 var rules = map[string][]string{
 	traces.ActionClientRequest:          {"R1", "R3"},
 	traces.ActionPrimaryStore:           {"R23"},

@@ -75,10 +75,10 @@ func TestAWalkTowardsAGoalEndsThere(t *testing.T) {
 	require.ErrorContains(t, err, "no walk of 5000 seeds")
 }
 
-// The rules of an action are those of the table in docs/reference/messages.md.
+// The rules of an action are those of the table in spec/actions.md.
 func TestRulesOfActionsAreThoseOfTheTable(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/reference/messages.md")
+	text, err := os.ReadFile("../../spec/actions.md")
 	require.NoError(t, err)
 	row := regexp.MustCompile("(?m)^\\|[^|]*\\|[^|]*\\| (R[^|]*) \\| `(\\w+)` \\|")
 	listed := map[string][]string{}

@@ -40,4 +40,65 @@
 //   - A verdict is clean only if TLC's exit status and output agree and at least one state was
 //     visited. A graph is returned only if it has as many states and edges as TLC counted.
 //   - An error is one line. For a mistake in a module, it names the module and line.
+//
+// # Known defects
+//
+// A pass of a user's modules with an older TLC is undecided if the syntax tree shows one of these
+// triggers. The numbers are issues of tlaplus/tlaplus.
+//
+//   - An EXCEPT is lost (1145): an operator of Sequences on [[i \in S |-> e] EXCEPT ...], also if
+//     that function is a part of a record or of another function.
+//   - An EXCEPT corrupts another value (1302): such an EXCEPT where S is a set of functions,
+//     records, tuples or sets.
+//   - ENABLED is wrong (725): a primed operator as the argument of SelectSeq, SortSeq or BagOfAll,
+//     under ENABLED, WF or SF, in a spec with an INSTANCE.
+//
+// Such a trigger also makes a proof undecided, instead of failed, if TLC objects to it.
+//
+// # When a user's spec passes
+//
+// Each item gives what is in use, then the verdict for invariants and action properties, and then
+// that for temporal properties.
+//
+//   - SPECIFICATION, INIT, NEXT, CONSTANT, CHECK_DEADLOCK, POSTCONDITION, ALIAS: pass; pass.
+//   - CONSTRAINT, ACTION_CONSTRAINT, SYMMETRY, VIEW: pass, with a line on what is assumed or not
+//     covered; undecided.
+//   - <> or ~> in the specification itself: pass; pass, with a line that says that some behaviour
+//     must satisfy that condition.
+//   - Operators whose value follows from their arguments, Print, TLCGet("config"), and registers
+//     that only an ASSUME writes: pass; pass.
+//   - In a constraint: TLCGet("level"), and with --workers 1 numbered registers: pass; undecided.
+//   - TLCSet("exit", TRUE): pass if the queue is empty; undecided.
+//   - Any other keyword or standard operator, such as RandomElement or TLCGet("duration"):
+//     undecided; undecided.
+//
+// ASSUME, POSTCONDITION and ALIAS may use any operator. The operators of other libraries are taken
+// on trust. These runs are undecided too:
+//
+//   - TLC has to list an infinite set, as in a library that lacks its Java overrides.
+//   - The cfg lists no invariant or property.
+//   - --simulate finds no violation, or one of a temporal property, which a simulation can report
+//     falsely.
+//   - A PlusCal translation without a checksum differs from what the algorithm translates to.
+//   - The module has the trigger of a known defect of the TLC that ran.
+//
+// # Distributed mode
+//
+//   - Needs: a JDK, 11 or newer, and TLC's jar on every machine.
+//   - Ports: The server listens at HOST only, on PORT and one random port. A worker listens on one
+//     random port, at the local address that leads to HOST. Both directions must be open, without
+//     NAT.
+//   - Connections: A worker connects only to HOST, and the server only to workers that joined. Java
+//     makes no name lookups.
+//   - Properties: Invariants, deadlock and assumptions are checked.
+//   - Refused: The mode examines a state only when it first reaches it. It would pass false
+//     temporal and action properties, so these are refused with exit status 2; Refines is one. So
+//     are ACTION_CONSTRAINT, POSTCONDITION, VIEW with CONSTRAINT, and formulas with TLCGet or
+//     TLCSet.
+//   - Capacity: Workers add CPUs. The queue and the fingerprints stay on the server, and spill to
+//     its TMPDIR.
+//   - Results: The number of distinct states is exact. The report has no depth, and a
+//     counterexample may not be the shortest.
+//   - Interruption: --time bounds a server or a worker. The search cannot be resumed. A worker that
+//     stops early exits with 3.
 package tlc

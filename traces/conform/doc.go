@@ -40,8 +40,9 @@
 //
 // # Changes of members
 //
-// The model has fixed voters and no learners. The checker follows each group up to its first event
-// with an epoch, and the result is then undecided. Package partial can check the remaining events.
+// VSR.tla has fixed voters and no learners. In a trace of version 2, the checker therefore follows
+// each group up to its first event with an epoch, and the result is then undecided. Package partial
+// can check the remaining events.
 //
 // # Long traces
 //
@@ -51,4 +52,10 @@
 //
 // Checksums are opaque. The first occurrence binds a checksum to a model entry, and the mapping
 // must stay one to one.
+//
+// # Imported logs
+//
+// A log of Apache Iggy may be coloured or gzipped, start in the middle, or lack lines. After a lost
+// line, only values that never decrease count as known. Checks that compare the times of two
+// servers count as not checked. The flag --replicas corrects a wrong guess of the cluster's size.
 package conform

@@ -5,4 +5,22 @@
 // jobs one at a time on an idle machine. A benchmark fails only on an error or a wrong
 // result, never on its speed. [StorageCosts] asserts the WAL counters that do not depend on
 // a clock, so "viewstamp verify" runs it too.
+//
+// # The benchmark of whole nodes
+//
+// "make bench-node" takes about nine minutes and 10 GB of disk, and its row waiting needs about
+// 25,000 open files. ROWS=small,large selects rows, and ARGS='--rounds 3 --turn 1s --scale 0.1'
+// shortens them. The cluster and its peer take turns of 2 s after a warm-up of 0.5 s. The command
+// also prints each system's p50 and p99, its servers' CPU time for each request, and the peak
+// memory of the largest. The row catchup counts all bytes that the other two nodes send meanwhile,
+// and divides them by the payload that the backup missed.
+//
+// For a CPU profile of each node, add ARGS='--profiles DIR'. For the peers and the library, set
+// VIEWSTAMP_PEER_PROFILES to a folder. "viewstamp serve --cpu-profile FILE" profiles any node until
+// it stops.
+//
+// The disk limits the rows large and nats. CPU time limits small with 64 clients, where sockets
+// take 30 % and the scheduler 19 %. In polls, allocation takes 28 %, because Poll gives each reply
+// memory of its own. In the library's row, system calls take 41 %, and the goroutine that calls
+// Apply takes 8 %, because it keeps a client table of its own.
 package bench

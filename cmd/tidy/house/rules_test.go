@@ -120,8 +120,8 @@ func documentCases(t *testing.T) map[string]ruleCase {
 			"README.md:3: links: the link spec/GONE.md leads to spec/GONE.md, which does not exist",
 		},
 		"a link to a heading that is not there": {
-			with(t, "README.md", "# Tiny\n\n[gone](docs/reference/messages.md#why)\n"),
-			"README.md:3: links: the link docs/reference/messages.md#why names",
+			with(t, "README.md", "# Tiny\n\n[gone](spec/actions.md#why)\n"),
+			"README.md:3: links: the link spec/actions.md#why names",
 		},
 		"a reference to nothing": {
 			with(t, "spec/README.md", "# Spec\n\n[it][it]\n\n[it]: ../model/gone/\n"),

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	tablePath   = "docs/reference/messages.md"
+	tablePath   = "spec/actions.md"
 	scenarioDir = "traces/testdata"
 )
 

@@ -137,4 +137,23 @@
 //
 // Only a client without numbered logins, as Apache Iggy's are, may skip a request number. A
 // partition may leave such a group member only after its commit or a timeout.
+//
+// # Scenarios of faults
+//
+// A scenario begins with a line such as "nodes seed=5 ticks=300", and goes on with lines such as
+// "100 kill p0".
+//
+// The nodes line takes the seed and flags of sim nodes: ticks=, replicas=, groups=, clients=,
+// season=, workload=, only=, defect=, faults=none and writes. Every other line is a fault, and no
+// other fault occurs:
+//
+//   - tick: when the fault occurs.
+//   - kind: any kind that --only accepts.
+//   - place: a node (p1), a frame being sent (prepare p0>p2, reply p0>c3), or nothing for the whole
+//     cluster.
+//   - @2: optional: the second opportunity in that tick.
+//
+// The seed still decides the clients' requests, delays, down times and which byte is corrupted. If
+// a listed fault has no opportunity to occur, a passing run is reported as undecided. A failure
+// marked "after the run" comes from the final damage and API misuse, which no trace records.
 package nodes

@@ -20,4 +20,24 @@
 // The package does no I/O of its own. Package transport calls it in each handshake.
 //
 // Source: R31; spec/MemberList.tla.
+//
+// # Who has a member's place
+//
+// A node with an empty directory cannot know whether the member's old directory is gone. Its peers
+// can, because they dial the member's address. They record a new directory only after it has
+// answered there. A copy of a member's configuration on another machine is therefore never
+// admitted, even while the member is down. While the member answers, the copy does not even format
+// its directory.
+//
+// # A cluster of one node
+//
+// A cluster may have grown from one node. If that node loses its disk and is formatted as at its
+// installation, it needs no peer for a quorum. So a new cluster of one node listens for 2.5 s
+// before it first serves. It exits if a node of another cluster with its name and key dials it
+// meanwhile. Later it exits only if two such nodes do, so that one leftover machine cannot stop it.
+// A node without a key or TLS, which can have peers only on loopback, does not wait.
+//
+// While the node is connected to a process there, it refuses every other process with that member's
+// number. Once a member has been reached at a new address, its peers admit it only there. The spec
+// has no such move.
 package admission

@@ -51,4 +51,10 @@
 //   - A machine on disk gets each command exactly once, across crashes (spec/Durable.tla).
 //   - After a panic of the state machine or a divergence, the node sends no message, returns no
 //     result and begins no snapshot.
+//
+// # Machines on disk (R18)
+//
+// A machine of the library that keeps its state on disk can be ahead of the node's checkpoint after
+// a crash. The node still replays every later op through the client table, but passes a command to
+// the machine only if its index is above the machine's. The machine syncs before each checkpoint.
 package engine

@@ -73,4 +73,41 @@
 //
 // A group that is created meanwhile begins in the new epoch. A cluster adds an epoch with the same
 // voters by itself when a group has used half of its epoch's views.
+//
+// # Keep upgrades working
+//
+// A cluster runs two releases during an upgrade, so a new message, operation or stored format needs
+// a feature level. If the last row of the table of levels in docs/how-to/upgrade.md says "the
+// release after", that level is not released yet: use it. Otherwise raise LevelMax in both
+// metadata/level.go and groups/node.go, add a row to that table, and update the level in the
+// commands and output of that page. Name the level with a constant, like failoverLevel in peers.go.
+//
+//   - A message between nodes: send it only if Node.Holds reports its level.
+//   - A message between replicas: the core in impl/vsr does not know the level, so give it an input
+//     that enables the message, like EnablePreVote. Declare the input in input.go, handle it in
+//     Replica.dispatch, and add a method to Host. Call that method once from Group.Tick, when
+//     Node.Holds reports the level. Add the core's new fields to key.go and to the list in
+//     key_test.go.
+//   - A new operation, which is a kind of request to a state machine: never change what a released
+//     one does. Add another, and use it only once Levels.Enabled has reached its level. Add it to
+//     the workloads of impl/sim/nodes.
+//
+// # Feature levels (R25)
+//
+// A feature level is a set of operations, messages and stored formats. Nodes use a level's
+// operations only once the metadata log records that all nodes hold it. A node sends a level's
+// messages once it holds the level itself, because it then has no contact with older builds. When a
+// node executes the proposal of a level, it:
+//
+//  1. exits if its build lacks the level;
+//  2. pins the level durably in its data directory, so that no older build starts there;
+//  3. stops sending to peers whose handshake lacks the level, and refuses their connections;
+//  4. and only then has the log record that it holds the level.
+//
+// Without the log's record, an old build skips an operation that the others execute. Without the
+// pin, a node can be downgraded after its confirmation. Without the handshake, an old build can
+// join on a replaced disk.
+//
+// The rule assumes that a node with a replaced disk pins the level again before it is downgraded,
+// and before another disk is replaced.
 package groups

@@ -56,4 +56,53 @@
 // requires that such a run executes the same ops everywhere, answers no stale read, and completes
 // its change. It has no corrupt bodies, no lost unsynced ops, no reused node numbers, and no group
 // that is created after a change.
+//
+// # The rules in full
+//
+//  1. A new node starts as a learner. A learner follows views like a backup, and starts no view
+//     change. Its acknowledgements, votes and confirmations never count. A primary proposes a
+//     change only when every new voter follows its view.
+//  2. A change is the last op of its epoch. It names a view of a later epoch. A primary whose log
+//     ends with a change prepares nothing more, and answers no linearizable read. Only the change's
+//     header shows that a log has ended, so no checkpoint ends at a change. A replica executes a
+//     change only together with the committed op after it.
+//  3. The old voters commit the change. While a change is in progress, replicas sync every op under
+//     both durability policies. Until it commits, a view change may drop the change like any other
+//     op.
+//  4. A node enters the new epoch with the headers. The log up to the committed change is the
+//     epoch's opening log. It counts as the log of the epoch's first view, which has no primary. A
+//     node adopts it with the bodies that it has, and passes it on to each node of an earlier
+//     epoch. Removed nodes do so too, and serve the bodies, because they may be the only ones that
+//     have them.
+//  5. The new voters begin with a view change. Each voter that enters votes for the view that the
+//     change names. The merge needs a best log from the new epoch, and never drops an op of the
+//     opening log. As always, the primary-elect fetches every body before it starts its view.
+//  6. A voter that missed the opening log is an ordinary laggard. It may adopt any started view of
+//     the epoch. It may also join the epoch's view changes with its old log, but only after it has
+//     heard that a view of the epoch has started. No timeout or StartViewChange takes it there. It
+//     could no longer adopt the opening log, and the voters that have that log might lose their
+//     disks.
+//  7. A replica without its disk never enters an epoch. It may have voted there already. It rejoins
+//     a running view under R16, as a voter or a learner, but only if that view's log does not end
+//     with a change. Removed nodes could otherwise readmit it to their last view, and it would
+//     enter the new epoch without the ops that it had acknowledged there. A blank directory cannot
+//     know whether it replaces a lost one, so every new node starts this way.
+//  8. Old nodes retire late. The new primary first prepares a no-op. A backup acknowledges an op
+//     only with all ops below it, so the no-op commits only when a replication quorum of the new
+//     voters holds the opening log. Only then may a removed node be erased. Until then, the fence
+//     of a deleted partition must stop the voters of both epochs.
+//
+// # The proof
+//
+// viewstamp prove shows Agreement and CommittedSurvive for any lists of voters, and any number of
+// nodes, epochs, views and ops. The other properties are only model checked. Within an epoch the
+// argument is that of MergeProof.tla. Two more steps join the epochs:
+//
+//  1. A change is the last op of its view (ChangeIsLast), and later views keep it. All views of an
+//     epoch that commit a change therefore commit the same log (ClosingLogIsFinal).
+//  2. Only that log opens a later epoch. The best log of a merge is of its epoch, so each view
+//     begins with the opening log (OpeningKept). The opening logs therefore extend each other
+//     (OneChain).
+//
+// The proof is about headers. HandedOver and Progress show that the bodies reach the new voters.
 package membership

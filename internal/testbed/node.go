@@ -57,6 +57,20 @@ var ioQueues = append(replica.Lanes(), replica.LaneData)
 // Site returns the node as the site of a fault.
 func (n *Node) Site() Site { return Site{Local: true, From: n.ID} }
 
+// Connected implements that method of groups.Network, for the software of the node.
+func (n *Node) Connected(to wire.ReplicaID) bool {
+	return int(to) == n.ID || n.cluster.Network.Connected(n.ID, int(to))
+}
+
+// PacketTo returns the packet in which the node sends a message to another, without its payload. A
+// relayed message keeps its own command, so that faults which select by command hit it too.
+func (n *Node) PacketTo(to wire.ReplicaID, m wire.Message) Packet {
+	if relay, ok := m.(*wire.Relay); ok {
+		m = relay.Message
+	}
+	return Packet{From: n.ID, To: int(to), Command: m.Command()}
+}
+
 // ReplaceDisk gives a node that is down an empty disk, and formats it with a first superblock.
 func (n *Node) ReplaceDisk(seed uint64, state superblock.GroupState) error {
 	if n.Disk != nil {

@@ -155,7 +155,7 @@ func (s *simulation) pickFaultyNode() *node {
 func (b *boot) shutDown() {
 	b.engine.Runtime().Leave()
 	b.sim.cluster.After(b.sim.random.Between(5, 30), func() {
-		if !b.over {
+		if !b.over() {
 			b.Crash(false)
 		}
 	})

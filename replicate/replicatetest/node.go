@@ -22,8 +22,6 @@ const (
 	clusterName = "replicatetest"
 	// Small WAL files make a boot fast, and get reused within a run. They limit a command.
 	walFileBytes, commandBytesMax = 128 << 10, 32 << 10
-	// roundsMax is far more work than one iteration of an event loop needs.
-	roundsMax = 100_000
 )
 
 var errCrashed = errors.New("the simulator has crashed it")
@@ -39,14 +37,13 @@ type node struct {
 	machineFiles machineFiles
 }
 
-// boot is one incarnation of a node. It is the engine's event loop and network.
+// boot is one incarnation of a node. It is the engine's network.
 type boot struct {
 	*node
-	engine   *engine.Engine
-	storage  *replica.Storage
-	group    *groups.Group
-	schedule groups.Schedule
-	inbox    []groups.Event
+	engine  *engine.Engine
+	storage *replica.Storage
+	shard   testbed.Shard
+	group   *groups.Group
 	// machine is the state machine that the engine has made last.
 	machine  *replicaMachine
 	lifetime context.Context //nolint:containedctx // It ends with the boot.
@@ -54,7 +51,7 @@ type boot struct {
 	// stuckUntil is the tick before which the machine applies no command.
 	stuckUntil int
 	// doomed reports that the process is dead, and that the simulator has yet to crash it.
-	doomed, over bool
+	doomed bool
 }
 
 // format gives the node the disk of a new cluster.
@@ -79,6 +76,7 @@ func (n *node) Restart() {
 		return
 	}
 	b := &boot{node: n}
+	b.shard.Stall = b.awaitResume
 	if err := b.open(); errors.Is(err, memberlist.ErrRemoved) {
 		n.leave()
 		return
@@ -123,11 +121,14 @@ func (b *boot) open() (err error) {
 		Go:     s.spawn,
 		OnCall: func(c engine.Call) func([]byte, error) { return s.calls.begin(b, c) },
 	}, b.storage, groups.Environment{
-		Clock: s, Network: b, Disk: b.Disk, Shard: func(wire.GroupID) groups.Shard { return b },
+		Clock: s, Network: b, Disk: b.Disk,
+		Shard:   func(wire.GroupID) groups.Shard { return &b.shard },
 		Members: s.operator.Open(&b.Node),
 		Random:  rand.NewChaCha8(seed), //nolint:forbidigo // It is seeded.
 	})
-	return b.engine.Start()
+	err = b.engine.Start()
+	b.group = b.engine.Runtime().Group(groups.First)
+	return err
 }
 
 // check fails the run for an error that no injected fault explains.
@@ -135,7 +136,7 @@ func (b *boot) check(err error) {
 	if errors.Is(err, memberlist.ErrRemoved) {
 		b.doomed = true // Its next boot is refused.
 	}
-	if err != nil && !b.doomed && !b.over {
+	if err != nil && !b.doomed && !b.over() {
 		b.sim.failDefect("node %d has stopped: %v", b.ID, err)
 	}
 }
@@ -150,7 +151,7 @@ func (b *boot) close() error {
 // Stop implements testbed.Process. Pending calls return when their clients next run.
 func (n *node) Stop() {
 	b := n.boot
-	b.over = true
+	b.shard.Stop()
 	b.engine.Stop(errCrashed)
 	b.cancel()
 	b.keepFiles()
@@ -162,11 +163,11 @@ func (n *node) Stop() {
 // MayLosePower implements testbed.Process. The library syncs before it acknowledges.
 func (*node) MayLosePower() bool { return true }
 
-func (b *boot) ready() bool { return !b.over && b.engine.Status().Ready }
+func (b *boot) ready() bool { return !b.over() && b.engine.Status().Ready }
 
 // running reports whether the node's event loop and disk make progress.
 func (b *boot) running() bool {
-	return !b.over && !b.doomed && !b.Paused()
+	return !b.over() && !b.doomed && !b.Paused()
 }
 
 func (b *boot) tick() {
@@ -174,7 +175,7 @@ func (b *boot) tick() {
 		return
 	}
 	b.storage.Tick()
-	for _, g := range b.schedule.Due() {
+	for _, g := range b.shard.Due() {
 		g.Tick()
 	}
 	if b.replaced && b.ready() && !b.engine.Runtime().Rejoining() {
@@ -185,22 +186,16 @@ func (b *boot) tick() {
 // iterate is one iteration of the event loop. It then schedules the work of the disk.
 func (b *boot) iterate() {
 	s := b.sim
-	if b.doomed && !b.over {
+	if b.doomed && !b.over() {
 		b.Crash(s.random.Chance(1, 2))
 	}
 	if !b.running() {
 		return
 	}
-	events, host := b.inbox, b.group.Host()
-	b.inbox = nil
-	for i := range events {
-		events[i].Handle()
-	}
-	for rounds := 0; host.Busy() && !s.failed(); rounds++ {
-		if rounds == roundsMax {
-			s.failDefect("the event loop of node %d never rests\n%s", b.ID, s.describeNodes())
-		}
-		host.Work()
+	b.shard.HandleQueued()
+	host := b.group.Host()
+	if !testbed.Drain(host, s.failed) {
+		s.failDefect("the event loop of node %d never rests\n%s", b.ID, s.describeNodes())
 	}
 	if view := int(host.Standing().LogView); view > s.view {
 		s.counts.views++
@@ -233,48 +228,22 @@ func (n *node) Receive(p *testbed.Packet) {
 	}
 }
 
-// Adopt implements groups.Shard.
-func (b *boot) Adopt(g *groups.Group) {
-	b.group = g
-	b.schedule.Add(g)
-}
+// over reports whether the node has crashed since this boot.
+func (b *boot) over() bool { return b.shard.Stopped() }
 
-// Drop implements groups.Shard. An engine never drops its group.
-func (*boot) Drop(*groups.Group) {}
-
-// Offer implements groups.Shard.
-func (b *boot) Offer(e groups.Event) bool {
-	if !b.over {
-		b.inbox = append(b.inbox, e)
-	}
-	return !b.over
-}
-
-// Do implements groups.Shard. A task runs only between two iterations of the event loop.
-func (b *boot) Do(ctx context.Context, f func()) error {
-	for b.Paused() && !b.over && !b.sim.ended {
+// awaitResume blocks a task while its node is paused.
+func (b *boot) awaitResume(context.Context) {
+	for b.Paused() && !b.over() && !b.sim.ended {
 		b.stand(1)
 	}
-	if ctx.Err() == nil {
-		f()
-	}
-	return ctx.Err()
-}
-
-// Connected implements groups.Network.
-func (b *boot) Connected(to wire.ReplicaID) bool {
-	return int(to) == b.ID || b.sim.cluster.Network.Connected(b.ID, int(to))
 }
 
 // Send implements groups.Network. Each message passes through the codec.
 func (b *boot) Send(to wire.ReplicaID, m wire.Message) bool {
-	if b.over || b.doomed || !b.Connected(to) {
+	if b.over() || b.doomed || !b.Connected(to) {
 		return false
 	}
-	p := testbed.Packet{From: b.ID, To: int(to), Command: m.Command()}
-	if relay, ok := m.(*wire.Relay); ok {
-		p.Command = relay.Message.Command()
-	}
+	p := b.PacketTo(to, m)
 	p.Frame = testbed.Encode(m)
 	counts := b.sim.counts
 	counts.digest = counts.digest*31 + binary.LittleEndian.Uint64(p.Frame.Bytes) // It is a checksum.

@@ -122,7 +122,7 @@ func (m *replicaMachine) sync() error {
 		return err
 	}
 	m.guard("Sync", m.user.Sync)
-	if !b.over {
+	if !b.over() {
 		b.machineFiles.synced, b.machineFiles.syncedCommands = m.sim.readFiles(m.directory), m.applied
 	}
 	return nil

@@ -217,7 +217,7 @@ func (s *simulation) end() {
 // pickEngine prefers a node that runs.
 func (s *simulation) pickEngine() *engine.Engine {
 	n := s.pickNode()
-	for tries := 0; n.boot.over && tries < 3; tries++ {
+	for tries := 0; n.boot.over() && tries < 3; tries++ {
 		n = s.pickNode()
 	}
 	return n.boot.engine
@@ -234,7 +234,7 @@ func (s *simulation) describeNodes() string {
 	lines := []string{"  members: " + string(s.operator.Members().Encode())}
 	for _, n := range s.nodes {
 		state := "down"
-		if !n.boot.over {
+		if !n.boot.over() {
 			state = fmt.Sprintf("%+v %s", n.boot.group.Host().Standing(), n.boot.group.Unready())
 		}
 		lines = append(lines, fmt.Sprintf("  node %d: %s", n.ID, state))

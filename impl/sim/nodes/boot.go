@@ -130,7 +130,7 @@ func (p *process) startBroker() error {
 	if err != nil {
 		return fmt.Errorf("boot storage: %w", err)
 	}
-	p.incarnation = &incarnation{p: p}
+	p.incarnation = newIncarnation(p)
 	p.broker = p.newBroker()
 	if err := p.broker.Start(); err != nil {
 		return fmt.Errorf("boot broker: %w", err)

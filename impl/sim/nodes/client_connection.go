@@ -77,7 +77,7 @@ func (p *process) accept(c *client) *connection {
 			k.checkClientIDs(k.incarnation.tasks.Running().Draws)
 			frame, err := session.Serve(ctx, k.frame)
 			k.closedByServer = err != nil
-			if !k.incarnation.over && !k.closedByClient {
+			if !k.incarnation.over() && !k.closedByClient {
 				k.send(toClient, frame)
 			}
 		}

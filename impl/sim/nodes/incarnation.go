@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/viewstamp/viewstamp/impl/broker"
+	"github.com/viewstamp/viewstamp/internal/testbed"
 	"github.com/viewstamp/viewstamp/internal/virtual"
 )
 
@@ -20,19 +20,26 @@ const never = virtual.Never
 type incarnation struct {
 	// p is the process.
 	p *process
-	// over is set once the process has crashed.
-	over bool
+	// shard runs the groups. It is stopped once the process has crashed.
+	shard testbed.Shard
 	// booted is set once the broker has started, and each task has run until its first wait.
 	booted bool
 	// tasks are the broker's background tasks and connections.
 	tasks virtual.Tasks
-	// schedule has the groups that need ticks.
-	schedule broker.Schedule
 	// offloaded has the steps of polls that read files, which the next wake runs.
 	offloaded []func()
 	// err is the first error that a task has returned. The process must then exit.
 	err error
 }
+
+func newIncarnation(p *process) *incarnation {
+	l := &incarnation{p: p}
+	l.shard = testbed.Shard{Full: p.injectOverload, Dispatch: p.handle, Stall: l.stall}
+	return l
+}
+
+// over reports whether the process has crashed since this boot.
+func (l *incarnation) over() bool { return l.shard.Stopped() }
 
 // spawn starts a task, and runs it until it waits.
 func (l *incarnation) spawn(run func(context.Context) error) {
@@ -49,7 +56,7 @@ func (l *incarnation) wake() (woken bool) {
 	now, steps := l.p.s.schedule.Now, l.offloaded
 	l.offloaded = nil
 	for _, step := range steps {
-		if !l.over {
+		if !l.over() {
 			step()
 			woken = true
 		}
@@ -59,10 +66,10 @@ func (l *incarnation) wake() (woken bool) {
 
 // end cancels all tasks and lets them return. Their actions no longer have any effect.
 func (l *incarnation) end() {
-	if l == nil || l.over {
+	if l == nil || l.over() {
 		return
 	}
-	l.over = true
+	l.shard.Stop()
 	l.tasks.End()
 }
 
@@ -113,7 +120,7 @@ type deadline struct {
 // Err implements context.Context.
 func (d *deadline) Err() error {
 	switch {
-	case d.incarnation.over:
+	case d.incarnation.over():
 		return context.Canceled
 	case d.incarnation.p.s.schedule.Now >= d.at:
 		return context.DeadlineExceeded

@@ -185,7 +185,7 @@ func (p *process) tick() {
 	for range p.ticks() {
 		p.storage.Tick()
 		p.s.check.checkSyncMarker(p)
-		due := p.incarnation.schedule.Due()
+		due := p.incarnation.shard.Due()
 		if len(due) < len(p.hosts) {
 			p.s.result.Brokers[brokerAsleep]++
 		}
@@ -236,8 +236,8 @@ func (p *process) run(h *replica.Host, do func()) {
 	diverged := h.Refused(vsr.RefuseDivergence)
 	s.guard(p, func() {
 		do()
-		for h.Busy() && s.result.Failure == nil {
-			h.Work()
+		if !testbed.Drain(h, func() bool { return s.result.Failure != nil }) {
+			s.fail(FailStalled, "process %d, group %d: its host never becomes idle", p.ID, h.Group())
 		}
 	})
 	s.check.checkClientTable(p, h)

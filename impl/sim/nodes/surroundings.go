@@ -9,6 +9,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/broker"
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
 	"github.com/viewstamp/viewstamp/internal/testbed"
 )
@@ -46,7 +47,7 @@ func (l *incarnation) Adopt(g *broker.Group) {
 		p.hosted = append(p.hosted, nil)
 	}
 	p.hosted[g.ID()], p.hosts = g, append(p.hosts, g.Host())
-	l.schedule.Add(g)
+	l.shard.Adopt(groups.Of(g))
 	p.s.check.checkWiped(p, g.ID())
 	if l.booted {
 		p.s.result.Hosts["group_hosted_late"]++
@@ -61,29 +62,33 @@ func (l *incarnation) Adopt(g *broker.Group) {
 // Drop implements broker.Shard.
 func (l *incarnation) Drop(g *broker.Group) {
 	p := l.p
+	l.shard.Drop(groups.Of(g))
 	p.hosted[g.ID()] = nil
 	p.hosts = slices.DeleteFunc(p.hosts, func(h *replica.Host) bool { return h == g.Host() })
 	p.s.result.Hosts["group_removed"]++
 }
 
-// Offer implements broker.Shard. It handles the event at once, because the simulated network has
-// already delayed it. It returns false to simulate a full queue.
-func (l *incarnation) Offer(e broker.Event) bool {
-	switch h := e.Group().Host(); {
-	case l.over:
-	case l.p.injectOverload():
-		return false
-	case h == nil:
+// Offer implements broker.Shard.
+func (l *incarnation) Offer(e broker.Event) bool { return l.shard.Offer(groups.Event(e)) }
+
+// Do implements broker.Shard.
+func (l *incarnation) Do(ctx context.Context, f func()) error { return l.shard.Do(ctx, f) }
+
+// handle handles an event as one step of its host. A backup that is short of space and lacks a
+// committed op must not accept later ops, which would take the space for the repair (R17).
+func (p *process) handle(e groups.Event) {
+	h := e.Group().Host()
+	if h == nil {
 		e.Handle()
-	default:
-		crowded := l.p.storage.Pressed() && lacksOp(h) && !l.p.s.check.awaitsChange(h)
-		storing := h.Unprepared()
-		if l.p.run(h, e.Handle); crowded && h.Unprepared() > storing { // R17
-			l.p.s.fail(FailBound, "process %d, group %d: the WAL is short of space, but the backup "+
-				"appends above an op that it lacks", l.p.ID, h.Group())
-		}
+		return
 	}
-	return true
+	mustRefuse := p.storage.Pressed() && lacksOp(h) && !p.s.check.awaitsChange(h)
+	queued := h.Unprepared()
+	p.run(h, e.Handle)
+	if mustRefuse && h.Unprepared() > queued {
+		p.s.fail(FailBound, "process %d, group %d: the WAL is short of space, but the backup "+
+			"appends above an op that it lacks", p.ID, h.Group())
+	}
 }
 
 // injectOverload decides whether a queue of the process is full, or long.
@@ -91,17 +96,12 @@ func (p *process) injectOverload() bool {
 	return p.s.inject(p.s.random.brokers, "overload", p.Site(), p.s.plan.rates.Overload, 1000)
 }
 
-// Do implements broker.Shard. It may delay f to simulate a long queue, but not during the boot,
-// whose checks expect all groups to have started.
-func (l *incarnation) Do(ctx context.Context, f func()) error {
-	if l.booted && !l.over && l.p.injectOverload() {
+// stall may delay a task's call into the shard, to simulate a long queue. It does not during the
+// boot, whose checks expect all groups to have started.
+func (l *incarnation) stall(ctx context.Context) {
+	if l.booted && l.p.injectOverload() {
 		l.Wait(ctx, nil, time.Duration(l.p.s.random.brokers.Skewed(2*deadlineTicks))*tickTime)
 	}
-	if err := ctx.Err(); err != nil {
-		return err //nolint:wrapcheck // It is the context's error.
-	}
-	f()
-	return nil
 }
 
 // Offload delays a poll's read of its files until the tasks next run, so that ops can come in
@@ -120,21 +120,16 @@ func (p *process) Send(to wire.ReplicaID, m wire.Message) bool {
 			return true
 		}
 	}
-	carried := m
-	relay, relayed := m.(*wire.Relay)
-	if relayed {
-		carried = relay.Message
-		s.result.Brokers[brokerRelayed]++
-	}
-	way := testbed.Packet{From: p.ID, To: int(to), Command: carried.Command()}
+	way := p.PacketTo(to, m)
 	switch m := m.(type) { //nolint:gochecksumtype // All others are of the protocol.
 	case *wire.Request:
 		way.Payload = payloadOf(m.Client, m)
 	case *wire.Reply:
 		way.Payload = payloadOf(m.Client, m)
 	case *wire.Relay:
+		s.result.Brokers[brokerRelayed]++
 		if m.Origin == m.Replica && !way.OfClient() {
-			p.checkAndEncode(carried)
+			p.checkAndEncode(m.Message)
 		}
 		way.Frame = testbed.Encode(m)
 	default:
@@ -163,9 +158,6 @@ func (p *process) checkAndEncode(m wire.Message) *testbed.Frame {
 	return p.lastFrame
 }
 
-// Connected implements broker.Network.
-func (p *process) Connected(to wire.ReplicaID) bool { return p.s.network.Connected(p.ID, int(to)) }
-
 // Answer implements broker.Asker, for all clients without a connection.
 func (p *process) Answer(m *wire.Reply) { p.s.sendReply(p, m) }
 
@@ -174,7 +166,7 @@ func (p *process) wake() {
 	l, woken := p.incarnation, false
 	p.s.guard(p, func() { woken = l.wake() })
 	switch {
-	case p.crashIfTriggered(), l.over: // A task that restores a snapshot can crash the process.
+	case p.crashIfTriggered(), l.over(): // A task that restores a snapshot can crash the process.
 	case l.err != nil:
 		p.handleBootError(l.err)
 	case woken:

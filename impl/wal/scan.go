@@ -126,7 +126,7 @@ func (s *scanner) run() error {
 		if !found {
 			break
 		}
-		resumed.body = slices.Clone(resumed.body) // gap reuses the read buffer.
+		resumed.body = slices.Clone(resumed.body) // recordGap reuses the read buffer.
 		if err := s.recordGap(at, resumed.at); err != nil {
 			return err
 		}

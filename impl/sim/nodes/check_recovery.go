@@ -32,29 +32,29 @@ type expectedRecovery struct {
 // batches show that the gap before it was once synced.
 func predictRecovery(d *memdisk.Disk) expectedRecovery {
 	f := expectedRecovery{superblock: newerCopy(d)}
-	var legible []walread.Batch
+	var readable []walread.Batch
 	names := walread.LiveFiles(d)
 	for _, name := range names {
 		content := d.Contents(name, false)
 		for _, b := range batchesIn(name, content) {
 			f.leftover++
 			if statesVerify(&b, content) {
-				legible = append(legible, b)
+				readable = append(readable, b)
 			}
 		}
 	}
-	if len(legible) == 0 {
+	if len(readable) == 0 {
 		return f
 	}
-	slices.SortStableFunc(legible, func(a, b walread.Batch) int {
+	slices.SortStableFunc(readable, func(a, b walread.Batch) int {
 		return cmp.Compare(a.Sequence, b.Sequence)
 	})
 	next, _ := walread.FileNumber(names[0])
 	before := ""
-	for i := range legible {
-		b := &legible[i]
+	for i := range readable {
+		b := &readable[i]
 		if b.Sequence == next && (before == "" || b.Chain == before) ||
-			b.Sequence > next && provesGapSynced(legible[i:]) {
+			b.Sequence > next && provesGapSynced(readable[i:]) {
 			next, before = b.Sequence+1, b.Checksum
 			f.adopted++
 			f.leftover--

@@ -96,8 +96,10 @@ type groupRecord struct {
 
 // viewOp is an op in the log of one view.
 type viewOp struct {
+	// view is the view whose primary prepared the op.
 	view wire.View
-	op   wire.Op
+	// op is its number.
+	op wire.Op
 }
 
 // executedOp is the result of executing an op, which must be equal on all replicas.

@@ -279,8 +279,8 @@ func (c *checker) checkReleasedStaysGone(p *process) {
 	if was == "" || was >= walread.OldestFile(p.Disk) {
 		return
 	}
-	_, legible := walread.ReadBatch(was, p.Disk.Contents(was, true), 0)
-	if legible && !p.damage.beyondIndexes {
+	_, readable := walread.ReadBatch(was, p.Disk.Contents(was, true), 0)
+	if readable && !p.damage.beyondIndexes {
 		c.s.fail(FailDurableFirst, "process %d: boots without %s, which its disk still has", p.ID, was)
 	}
 }

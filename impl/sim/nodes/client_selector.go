@@ -129,14 +129,14 @@ func (n *selection) Ping(address string, limit time.Duration, done func(selector
 
 // servePing carries a ping to the process's broker, and its answer back.
 func (p *process) servePing(from *client, answer func(selector.PingResult)) {
-	s, life, arrived := p.s, p.incarnation, make(chan struct{}, 1)
+	s, boot, arrived := p.s, p.incarnation, make(chan struct{}, 1)
 	there := testbed.Packet{From: -1 - from.index, To: p.ID, Command: wire.CommandRequest}
 	back := testbed.Packet{From: p.ID, To: there.From, Command: wire.CommandReply}
 	s.cluster.After(s.network.Delay(&there), func() { arrived <- struct{}{} })
 	session := p.broker.Open(fmt.Sprint("ping of client ", from.index))
-	life.spawn(func(ctx context.Context) error {
+	boot.spawn(func(ctx context.Context) error {
 		defer session.Close()
-		if !life.Wait(ctx, arrived, 0) {
+		if !boot.Wait(ctx, arrived, 0) {
 			return nil
 		}
 		frame, _ := session.Serve(ctx, wire.AppendClientRequest(nil, &wire.Request{

@@ -34,8 +34,10 @@ type atlas struct {
 
 // groupOp is an op of one group.
 type groupOp struct {
+	// group is the group.
 	group wire.GroupID
-	op    wire.Op
+	// op is an op of its log, or logViewOp.
+	op wire.Op
 }
 
 // logViewOp, as the op of a groupOp, stands for the group's state records, which hold its log view.

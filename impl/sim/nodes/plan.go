@@ -125,7 +125,7 @@ func planFor(o Options, chances *randomSources) plan {
 	}
 	override(&p.shape.clients, o.Clients)
 	override(&p.shape.replicas, o.Replicas)
-	if groups <= 2 { // Only few groups leave enough space for state records.
+	if groups <= 2 { // More groups need more files for their state records.
 		p.shape.logFiles = min(p.shape.logFiles, smallest)
 	}
 	p.shape.policies, p.shape.workloads = p.shape.policies[:groups], p.shape.workloads[:groups]
@@ -146,7 +146,7 @@ func planFor(o Options, chances *randomSources) plan {
 }
 
 // draw chooses the delays and sizes. The pinned digests depend on the order of the draws.
-func (s *shape) draw(random, weather random) {
+func (s *shape) draw(random, links random) {
 	pick, between := random.Pick, random.Between
 	s.PacketMin, s.PacketMean, s.LinkCapacity = between(1, 3), between(0, 9), between(8, 64)
 	s.Mode = testbed.PartitionMode(between(1, int(testbed.ModeIsolate)))
@@ -157,7 +157,7 @@ func (s *shape) draw(random, weather random) {
 	s.noPreflight = random.Chance(1, 4)
 	s.checkpointOps, s.chunkBytes = pick(8, 16, 64, -1), pick(100, 1000, 1<<20)
 	s.stateEvery, s.logFiles, s.logFileBytes = 8, pick(16, 24, 64), pick(32<<10, 64<<10)
-	s.Unpartition, s.ClogTicks = weather.Pick(1, 1, 2, 5, 10), weather.Pick(50, 200, 200, 400)
+	s.Unpartition, s.ClogTicks = links.Pick(1, 1, 2, 5, 10), links.Pick(50, 200, 200, 400)
 }
 
 // drawFaults chooses the faults, limits and load for a run of the plan's shape and profile.

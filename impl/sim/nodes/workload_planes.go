@@ -116,7 +116,7 @@ func (c *client) finishAction(o *library.Outcome) {
 // planesPrefix marks the operations of actors among those that the coverage counts.
 const planesPrefix = "planes_"
 
-// checkActors is [history.judge] for the actors.
+// checkActors is [history.check] for the actors.
 func (h *history) checkActors() (violation, undecided string) {
 	operations := h.planes.Operations()
 	if len(operations) == 0 {

@@ -18,16 +18,16 @@ import (
 // testBatchBytes is the size of the batches of [batchOf].
 const testBatchBytes = 2 * SectorBytes
 
-func testPrepare(group wire.GroupID, op wire.Op, bodyBytes int) Record {
+func testPrepare(op wire.Op, bodyBytes int) Record {
 	return Record{
-		Head: Head{Kind: KindPrepare, Group: group, Op: op, Checksum: wire.Checksum{Lo: 2, Hi: 2}},
+		Head: Head{Kind: KindPrepare, Group: 1, Op: op, Checksum: wire.Checksum{Lo: 2, Hi: 2}},
 		Body: bytes.Repeat([]byte{'x'}, bodyBytes),
 	}
 }
 
 // batchOf encodes a batch with two small prepares.
 func batchOf(h header) (header, []byte) {
-	records := []Record{testPrepare(1, 1, 10), testPrepare(1, 2, 10)}
+	records := []Record{testPrepare(1, 10), testPrepare(2, 10)}
 	return encode(h, records, make([]byte, testBatchBytes))
 }
 
@@ -214,12 +214,12 @@ func TestOnlySmallIntactRecordsShareOneChecksum(t *testing.T) {
 		h, _ := encode(header{sequence: 1}, records, make([]byte, 3*smallRecordBytes))
 		return h.checksumWhole != 0
 	}
-	small, lost := testPrepare(1, 1, smallRecordBytes), testPrepare(1, 2, 0)
+	small, lost := testPrepare(1, smallRecordBytes), testPrepare(2, 0)
 	lost.ChecksumBody = checksumLost
 	assert.True(t, shared())
 	assert.True(t, shared(small, small))
 	assert.False(t, shared(small))
-	assert.False(t, shared(small, testPrepare(1, 2, smallRecordBytes+1)))
+	assert.False(t, shared(small, testPrepare(2, smallRecordBytes+1)))
 	assert.False(t, shared(lost, small))
 }
 

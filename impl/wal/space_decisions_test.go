@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"io"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -35,7 +36,7 @@ func mustAppend(t *testing.T, l *Log, records ...Record) {
 }
 
 // fillingFile returns a prepare whose batch is as large as a file.
-func fillingFile(op wire.Op) Record { return testPrepare(1, op, testFileBytes-2*indexSize(1)) }
+func fillingFile(op wire.Op) Record { return testPrepare(op, testFileBytes-2*indexSize(1)) }
 
 func testState(bodyBytes int) Record {
 	return Record{Head: Head{Kind: KindState, Group: 1}, Body: make([]byte, bodyBytes)}
@@ -148,8 +149,8 @@ func TestAMoveIsDueOnlyIfItFreesEnough(t *testing.T) {
 func TestTheLiveSizeHasUncoveredOpsAndTheNewestStateRecord(t *testing.T) {
 	t.Parallel()
 	l := openSmall(t, smallConfig())
-	mustAppend(t, l, testPrepare(1, 1, 100), testPrepare(1, 2, 200), testState(5000))
-	mustAppend(t, l, testPrepare(1, 3, 1000), testState(0))
+	mustAppend(t, l, testPrepare(1, 100), testPrepare(2, 200), testState(5000))
+	mustAppend(t, l, testPrepare(3, 1000), testState(0))
 	const small, ownBatch, state = 2 * indexBytes, 3 * SectorBytes, 2 * SectorBytes
 	for checkpoint, want := range map[wire.Op][2]int{
 		0:    {100 + small + 200 + small + ownBatch + state, 4},
@@ -168,8 +169,9 @@ func TestEachKindOfBatchHasItsOwnLimitOfFiles(t *testing.T) {
 	for op := range wire.Op(3) {
 		mustAppend(t, l, fillingFile(op+1))
 	}
-	_, err := l.Append(testPrepare(1, 4, 0))
+	sequence, err := l.Append(testPrepare(4, 0))
 	require.ErrorIs(t, err, ErrFull)
+	assert.Zero(t, sequence)
 	mustAppend(t, l, large)
 	_, err = l.Append(large)
 	require.ErrorIs(t, err, ErrFull)
@@ -186,10 +188,10 @@ func TestAFileEndsAtAQuarterOfTheIndexAndPreparesAtAllOfIt(t *testing.T) {
 	config.RecordsMax, config.FilesMax = 8, 10
 	l := openSmall(t, config)
 	for i, files := range []int{1, 1, 2, 2, 3, 3, 4, 4} {
-		mustAppend(t, l, testPrepare(1, wire.Op(i+1), 0))
+		mustAppend(t, l, testPrepare(wire.Op(i+1), 0))
 		assert.Equal(t, files, l.Files())
 	}
-	_, err := l.Append(testPrepare(1, 9, 0))
+	_, err := l.Append(testPrepare(9, 0))
 	require.ErrorIs(t, err, ErrFull)
 	mustAppend(t, l, testState(0))
 	assert.Equal(t, 4, l.Files())
@@ -238,4 +240,27 @@ func TestTheBufferIsKeptUnlessABatchIsHuge(t *testing.T) {
 		assert.Len(t, l.buffer(tc.bytes), tc.bytes)
 		assert.Len(t, l.batchBuffer, tc.kept)
 	}
+}
+
+func TestAClosedLogRefusesWorkAndKeepsAnEarlierFailure(t *testing.T) {
+	t.Parallel()
+	closed, failed := openSmall(t, smallConfig()), openSmall(t, smallConfig())
+	cause := failed.poison(io.ErrShortWrite)
+	require.NoError(t, closed.Close())
+	require.NoError(t, failed.Close())
+	require.ErrorIs(t, closed.Sync(), ErrPoisoned)
+	assert.ErrorIs(t, failed.Sync(), cause)
+}
+
+// The count guards against a leak: a release panics if it exceeds the number of records.
+func TestTheIndexCountsEachOpOnce(t *testing.T) {
+	t.Parallel()
+	x := index{pages: map[pageKey]*page{}}
+	x.add(1, 5, position{1, 0})
+	x.add(1, 5, position{1, 1})
+	x.add(1, 6, position{1, 2})
+	x.remove(1, 5, position{1, 0})
+	assert.Equal(t, 2, x.ops)
+	x.remove(1, 5, position{1, 1})
+	assert.Equal(t, 1, x.ops)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/replica"
 )
 
@@ -105,4 +106,10 @@ func TestANodeWithoutAQuorumEndsItsWaitingRequests(t *testing.T) {
 	assert.Equal(t, StatusUnknown, n.Group(First).Ask(ctx, n.request(First)).Status)
 	assert.Equal(t, replica.StatusNotAccepted, n.Group(First).Ask(ctx, n.request(First)).Status)
 	assert.NoError(t, ctx.Err(), "neither has waited for its deadline")
+}
+
+// Clients see this number, and decide by it whether a request may be sent again.
+func TestAnUnknownOutcomeHasTheStatusOfTheClientProtocol(t *testing.T) {
+	t.Parallel()
+	assert.Equal(t, protocol.StatusNotCommitted, protocol.Status(StatusUnknown))
 }

@@ -202,3 +202,13 @@ func TestOldVotersRetireOnlyAfterTheLingerAndTheServicesConsent(t *testing.T) {
 	consents = true
 	c.within(50, c.hasVoters(nodesOf(0, 1)))
 }
+
+func TestAGroupKeepsItsTurnUntilItHasCommittedInTheNewEpoch(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, 1)
+	g := c.nodes[0].Group(1)
+	c.tasks.Spawn(func() { c.edit(members.Request{Action: members.ActionRemove, Node: 2}) })
+	c.within(turnTicks, func() bool { return g.change.proposed })
+	c.within(turnTicks, func() bool { return !g.change.hasTurn() })
+	assert.True(t, g.finished(1))
+}

@@ -111,3 +111,26 @@ func TestAnIsolatedBackupStaysInItsView(t *testing.T) {
 	assert.False(t, g.expectsPrimary())
 	assert.False(t, c.nodes[1].Group(First).CutOff())
 }
+
+func TestNeitherTheFirstGroupNorOneThatHasATurnHandsOver(t *testing.T) {
+	t.Parallel()
+	n := newCluster(t, 3, 3).nodes[0]
+	require.True(t, n.Group(3).takeTurn(turnToChange, turnTicks))
+	for id, moves := range map[wire.GroupID]bool{First: false, 2: true, 3: false} {
+		g := n.Group(id)
+		g.sleep.granted = uint32(nodesOf(1, 2))
+		assert.True(t, g.moveToPreferred())
+		assert.Equal(t, moves, g.change.turn == turnToHandOver, "group %d", id)
+	}
+}
+
+func TestARebalanceIsDueAfterEachPeriodWithoutAChangeOfNodes(t *testing.T) {
+	t.Parallel()
+	for ticks, want := range map[time.Duration]uint64{0: 0, 1: 100, 25: 4} {
+		c := newCluster(t, 1, First, func(config *Config) { config.Rebalance = ticks * testTick })
+		rebalances := &c.nodes[0].peers.rebalances
+		before := rebalances.Load()
+		c.pass(100)
+		assert.Equal(t, want, rebalances.Load()-before)
+	}
+}

@@ -37,7 +37,7 @@ var ErrStale = errors.New("spec changed, golden stale: run make golden")
 // ReadGolden returns the embedded golden file of a cfg. A stale one is returned
 // together with an error that wraps [ErrStale]; a cfg without one, or a file that
 // breaks the format, is another error.
-func ReadGolden(cfg Cfg) (Golden, error) { return readGolden(Files(), cfg) }
+func ReadGolden(cfg Cfg) (Golden, error) { return readGolden(storedFiles(), cfg) }
 
 func readGolden(files map[string][]byte, cfg Cfg) (Golden, error) {
 	golden, err := parseGoldenOf(files, cfg)

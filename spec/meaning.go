@@ -8,7 +8,7 @@ import (
 // MeaningSHA256 is [SHA256] of the modules without their comments, trailing spaces and blank
 // lines. Rewording a comment does not change it, so golden files and saved searches record
 // this hash. It is empty if there is no such module.
-func MeaningSHA256(module string) string { return meaningIn(Files(), module) }
+func MeaningSHA256(module string) string { return meaningIn(storedFiles(), module) }
 
 func meaningIn(all map[string][]byte, module string) string {
 	files, err := moduleFiles(all, module)

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -29,7 +30,11 @@ func Modules() []string {
 // those of this folder. Standard modules come with the model checker. The error names the modules
 // that exist.
 func ModuleFiles(module string) (map[string][]byte, error) {
-	return moduleFiles(Files(), module)
+	files, err := moduleFiles(storedFiles(), module)
+	for name, text := range files {
+		files[name] = bytes.Clone(text)
+	}
+	return files, err
 }
 
 func moduleFiles(all map[string][]byte, module string) (map[string][]byte, error) {

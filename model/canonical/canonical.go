@@ -6,21 +6,21 @@ import (
 	"strings"
 )
 
+// usualTextMax is the size of a buffer on the stack that holds most texts, in bytes.
+const usualTextMax = 512
+
 // Function is the canonical text of a function on from, ..., from+n-1, all below 10: text order is
 // then number order.
 func Function(from, n int, value func(i int) string) string {
-	var b strings.Builder
-	b.WriteByte('[')
+	text := append(make([]byte, 0, usualTextMax), '[')
 	for i := range n {
 		if i > 0 {
-			b.WriteByte(',')
+			text = append(text, ',')
 		}
-		b.WriteString(strconv.Itoa(from + i))
-		b.WriteByte(':')
-		b.WriteString(value(from + i))
+		text = append(strconv.AppendInt(text, int64(from+i), 10), ':')
+		text = append(text, value(from+i)...)
 	}
-	b.WriteByte(']')
-	return b.String()
+	return string(append(text, ']'))
 }
 
 // Set is the canonical text of a set: its elements in the order of their texts. It sorts them in

@@ -62,7 +62,7 @@ func enumerate[S any, A Action](
 		if !ok {
 			i = int32(len(g.states))
 			known[string(key)] = i
-			g.states = append(g.states, s)
+			g.states = append(doubledIfFull(g.states), s)
 			g.discovery = append(g.discovery, d)
 		}
 		return i
@@ -86,12 +86,21 @@ func enumerate[S any, A Action](
 			e := edge[A]{a, number(s, discovery{from: int32(i), edge: len(g.edges)})}
 			if _, ok := seen[e]; !ok {
 				seen[e] = struct{}{}
-				g.edges = append(g.edges, e)
+				g.edges = append(doubledIfFull(g.edges), e)
 			}
 		})
 	}
 	g.first = append(g.first, len(g.edges))
 	return g, nil
+}
+
+// doubledIfFull makes room for one more element. append grows a large slice by only a quarter, and
+// so copies each element about five times.
+func doubledIfFull[E any](list []E) []E {
+	if len(list) < cap(list) {
+		return list
+	}
+	return slices.Grow(list, len(list))
 }
 
 // out returns the range of the edges out of state i.

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
@@ -24,7 +25,7 @@ func stateID(canonical []byte) StateID {
 	return StateID(sum[:16])
 }
 
-func compareIDs(a, b StateID) int { return slices.Compare(a[:], b[:]) }
+func compareIDs(a, b StateID) int { return bytes.Compare(a[:], b[:]) }
 
 // Graph is a labelled state graph: a set of states, some of them initial, and a
 // set of labelled edges. States are identified by canonical text, so graphs of
@@ -91,11 +92,9 @@ func (g *Graph) AddEdge(from, to StateID, label string) {
 		g.labels = append(g.labels, label)
 		g.perLabel = append(g.perLabel, 0)
 	}
-	a := arc{from, to, no}
-	if _, ok := g.edges[a]; !ok {
-		g.edges[a] = struct{}{}
-		g.perLabel[no]++
-	}
+	before := len(g.edges)
+	g.edges[arc{from, to, no}] = struct{}{}
+	g.perLabel[no] += len(g.edges) - before
 }
 
 // Counts returns the number of states, of distinct labelled edges, and of the
@@ -174,6 +173,12 @@ func (g *Graph) sortedEdgeHashes() [][sha256.Size]byte {
 		text = append(append(text[:0], a.from[:]...), a.to[:]...)
 		hashes = append(hashes, sha256.Sum256(append(text, g.labels[a.label]...)))
 	}
-	slices.SortFunc(hashes, func(a, b [sha256.Size]byte) int { return slices.Compare(a[:], b[:]) })
+	slices.SortFunc(hashes, func(a, b [sha256.Size]byte) int {
+		// The first eight bytes nearly always decide, and they compare as one number.
+		if x, y := binary.BigEndian.Uint64(a[:]), binary.BigEndian.Uint64(b[:]); x != y {
+			return cmp.Compare(x, y)
+		}
+		return slices.Compare(a[:], b[:])
+	})
 	return hashes
 }

@@ -44,6 +44,9 @@ func AddModel[S any, A Action](
 		}
 		keyOf[id] = i
 	}
+	if len(g.states) == 0 && len(g.edges) == 0 { // Maps of the final size need not grow.
+		g.states, g.edges = make(map[StateID]bool, len(ids)), make(map[arc]struct{}, len(states.edges))
+	}
 	for i, id := range ids {
 		g.addState(id, i < states.initial)
 		if texts != nil {

@@ -24,6 +24,7 @@ type worker[S any, A Action] struct {
 	free    []*chunk[S]
 	actions map[A]int // Place in counts.
 	counts  []count[A]
+	last    int // The place in counts of the previous successor's action.
 
 	distinct    int
 	transitions int
@@ -38,6 +39,8 @@ type worker[S any, A Action] struct {
 type count[A Action] struct {
 	action     A
 	successors int
+	// follower is the place in counts of the action that came after this one the last time.
+	follower int
 }
 
 // violator is the violating state of smallest key that a worker has seen for one
@@ -91,15 +94,26 @@ func (w *worker[S, A]) expandState(fp uint64, s S) {
 
 // onStep takes one successor.
 func (w *worker[S, A]) onStep(a A, s S) {
+	w.last = w.placeOf(a)
+	w.counts[w.last].successors++
+	w.transitions++
+	w.offer(s)
+}
+
+// placeOf returns the place of an action in w.counts. Neighbouring states mostly enable the same
+// actions in the same order, so a guess usually saves the look-up in the map.
+func (w *worker[S, A]) placeOf(a A) int {
+	if len(w.counts) > 0 && w.counts[w.counts[w.last].follower].action == a {
+		return w.counts[w.last].follower
+	}
 	i, known := w.actions[a]
 	if !known {
 		i = len(w.counts)
 		w.actions[a] = i
 		w.counts = append(w.counts, count[A]{action: a})
 	}
-	w.counts[i].successors++
-	w.transitions++
-	w.offer(s)
+	w.counts[w.last].follower = i
+	return i
 }
 
 // offer visits s, the successor number w.step of w.parent, if it is new.

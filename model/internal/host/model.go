@@ -143,8 +143,10 @@ func Model(c Config) explore.Model[State, Action] {
 		Name: "Host",
 		Init: func() []State { return []State{{Role: absent}} },
 		Next: func(s State, yield func(Action, State)) {
+			var t State // It is on the heap, so all actions share it.
 			for _, a := range actions {
-				if t := s; steps[a.Kind](&t, a) {
+				t = s
+				if steps[a.Kind](&t, a) {
 					yield(a, t)
 				}
 			}

@@ -82,24 +82,25 @@ func (t *Tools) CheckLabelled(
 //
 // Errors: those of [Tools.Check]; a step that one side has and the other has not.
 func (t *Tools) CheckWrapper(ctx context.Context, job Job, actions []WrappedAction) error {
-	// One run takes the steps of both sides and holds each step against either.
-	wrapped, err := job.wrap(actions, "SPECIFICATION "+eitherSpec+
-		"\nPROPERTIES "+coversNext+" "+withinNext)
-	if err != nil {
-		return fmt.Errorf("prepare TLC: %w", err)
+	for _, side := range []struct{ lines, reason string }{
+		{"SPECIFICATION " + moduleSpec + "\nPROPERTY " + coversNext,
+			"Next has a step that no action of the wrapper has"},
+		{"SPECIFICATION " + wrapperSpec + "\nPROPERTY " + withinNext,
+			"an action of the wrapper has a step that Next does not allow"},
+	} {
+		wrapped, err := job.wrap(actions, side.lines)
+		if err != nil {
+			return fmt.Errorf("prepare TLC: %w", err)
+		}
+		outcome, err := t.check(ctx, wrapped, nil)
+		if err != nil {
+			return err
+		} else if outcome.Status != Clean {
+			return fmt.Errorf("check wrapper of module %s: %s: %s", job.Module, side.reason,
+				outcome.lastStep())
+		}
 	}
-	outcome, err := t.check(ctx, wrapped, nil)
-	if err != nil {
-		return err
-	}
-	if outcome.Status == Clean {
-		return nil
-	}
-	reason := "Next has a step that no action of the wrapper has"
-	if outcome.Property == withinNext {
-		reason = "an action of the wrapper has a step that Next does not allow"
-	}
-	return fmt.Errorf("check wrapper of module %s: %s: %s", job.Module, reason, outcome.lastStep())
+	return nil
 }
 
 // lastStep says what the last step of the trace did.

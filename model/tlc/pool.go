@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 
@@ -34,11 +35,17 @@ func (t *Tools) Pooled() (pooled *Tools, release func() error) {
 	return &clone, clone.pool.release
 }
 
+// quickSecondsMax is the CPU time after which a pool also gives short jobs to workers with Java's
+// optimizing compiler. For the first 100 small runs, that compiler costs more than it saves.
+const quickSecondsMax = 150
+
 // pool holds the idle workers.
 type pool struct {
 	mutex    sync.Mutex
 	idle     []*worker
 	disabled bool
+	// cpuSeconds is the time that all runs have taken so far.
+	cpuSeconds float64
 }
 
 // worker is a JVM that runs Worker.java.
@@ -47,6 +54,8 @@ type worker struct {
 	cmd    *exec.Cmd
 	stdin  io.Writer
 	stdout *bufio.Reader
+	// isQuick says that the JVM uses only its quick compiler.
+	isQuick bool
 }
 
 // take returns an idle or a new worker, or nil if the job needs a JVM of its own.
@@ -61,12 +70,14 @@ func (p *pool) take(ctx context.Context, t *Tools, job Job) *worker {
 	if p.disabled {
 		return nil
 	}
-	if last := len(p.idle) - 1; last >= 0 {
-		w := p.idle[last]
-		p.idle = p.idle[:last]
-		return w
+	isQuick := job.Short && p.cpuSeconds < quickSecondsMax
+	for i, w := range slices.Backward(p.idle) {
+		if w.isQuick == isQuick {
+			p.idle = slices.Delete(p.idle, i, i+1)
+			return w
+		}
 	}
-	w, err := t.startWorker(ctx)
+	w, err := t.startWorker(ctx, isQuick)
 	p.disabled = err != nil // The job's own JVM reports any error that concerns it too.
 	return w
 }
@@ -90,6 +101,7 @@ func (p *pool) run(
 		p.mutex.Lock()
 		defer p.mutex.Unlock()
 		p.idle = append(p.idle, w)
+		p.cpuSeconds += ended.cpuSeconds
 		return ended, nil
 	}
 	return ended, w.stop()
@@ -105,13 +117,19 @@ func (p *pool) release() (err error) {
 	return err
 }
 
-func (t *Tools) startWorker(ctx context.Context) (*worker, error) {
+func (t *Tools) startWorker(ctx context.Context, isQuick bool) (*worker, error) {
 	f, err := t.newFolder(map[string][]byte{"Worker.java": workerSource}, "")
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(t.Java, "-XX:+UseSerialGC", "-Xmn128m", "-Dfile.encoding=UTF-8",
-		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(), "Worker.java")
+	options := []string{"-XX:+UseSerialGC"}
+	if isQuick {
+		options = slices.Clone(shortRun)
+	}
+	// TLC asks for a full collection in each run, which would mark all that earlier runs have left.
+	options = append(options, "-Xmn128m", "-XX:+DisableExplicitGC")
+	cmd := exec.Command(t.Java, append(options, "-Dfile.encoding=UTF-8",
+		"-Djava.io.tmpdir="+f.join(scratchName), "-cp", t.classPath(), "Worker.java")...)
 	cmd.Dir = f.path
 	stdin, inErr := cmd.StdinPipe()
 	stdout, outErr := cmd.StdoutPipe()
@@ -121,7 +139,7 @@ func (t *Tools) startWorker(ctx context.Context) (*worker, error) {
 	if err != nil {
 		return nil, multierr.Append(err, f.remove())
 	}
-	w := &worker{folder: f, cmd: cmd, stdin: stdin, stdout: bufio.NewReader(stdout)}
+	w := &worker{folder: f, cmd: cmd, stdin: stdin, stdout: bufio.NewReader(stdout), isQuick: isQuick}
 	if _, err := w.answer(ctx, io.Discard); err != nil {
 		return nil, multierr.Append(err, w.stop())
 	}

@@ -24,7 +24,7 @@ const (
 	wrapperModule = "Graph"
 	wrapperNext   = "GraphNext"
 	wrapperSpec   = "GraphSpec"
-	eitherSpec    = "GraphEitherSpec"
+	moduleSpec    = "GraphModuleSpec"
 	coversNext    = "GraphCoversNext"
 	withinNext    = "GraphWithinNext"
 )
@@ -47,7 +47,7 @@ func Wrapper(module string, actions []WrappedAction) string {
 	}
 	fmt.Fprintf(&b, "%s == Init /\\ [][%s]_vars\n", wrapperSpec, wrapperNext)
 	fmt.Fprintf(&b, "\n\\* Whether %s is Next, in both directions.\n", wrapperNext)
-	fmt.Fprintf(&b, "%s == Init /\\ [][Next \\/ %s]_vars\n", eitherSpec, wrapperNext)
+	fmt.Fprintf(&b, "%s == Init /\\ [][Next]_vars\n", moduleSpec)
 	fmt.Fprintf(&b, "%s == [][%s]_vars\n", coversNext, wrapperNext)
 	fmt.Fprintf(&b, "%s == [][Next]_vars\n", withinNext)
 	b.WriteString("====\n")

@@ -22,7 +22,7 @@ GraphNext ==
 GraphSpec == Init /\ [][GraphNext]_vars
 
 \* Whether GraphNext is Next, in both directions.
-GraphEitherSpec == Init /\ [][Next \/ GraphNext]_vars
+GraphModuleSpec == Init /\ [][Next]_vars
 GraphCoversNext == [][GraphNext]_vars
 GraphWithinNext == [][Next]_vars
 ====

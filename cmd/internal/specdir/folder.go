@@ -42,6 +42,9 @@ func Read(dir string, libraries []string) (f Folder, err error) {
 			"'viewstamp spec export DIR' writes one", dir)
 	}
 	f.Own = lists.Map(slices.Sorted(maps.Keys(f.Modules)), Stem)
+	for _, name := range f.Own {
+		addAppended(f.Modules, f.Modules[name+".tla"])
+	}
 	for _, pattern := range []string{"*.cfg", "cfg/*.cfg", "cfg/*/*.cfg"} {
 		for _, path := range glob(dir, pattern) {
 			name := Stem(path)

@@ -108,6 +108,11 @@ func (v *Vocabulary) fill(e *Event, fields map[string]any) (err error) {
 	if err != nil || e.Action == "" && len(e.State) == 0 {
 		return err
 	}
+	return e.TakeOrigin(fields)
+}
+
+// TakeOrigin moves the node and the clocks from the fields of a line into the event.
+func (e *Event) TakeOrigin(fields map[string]any) (err error) {
 	if name, ok := take[string](fields, "node"); ok {
 		e.Node = name
 	} else if number, ok := take[json.Number](fields, "node"); ok {

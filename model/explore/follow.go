@@ -47,40 +47,81 @@ func ReadITF[S any, A Action](r io.Reader, m Model[S, A]) ([]Step[S, A], error) 
 // that Model.Canonical writes. An entry with an action is one step. An entry without one is one
 // step or none. Up to unlogged further steps may precede each entry.
 //
+// The entries are taken in their order. If that fails, their clocks go backwards and all of them
+// name their node, then the trace counts as one log for each node, as in [FollowLogs].
+//
 // If no behaviour fits, the error wraps [ErrNotABehaviour] and names the entry. If too many states
 // fit, it wraps [ErrTooLarge]. Other errors mean that the input is no trace of this model.
 func Follow[S any, A Action](
 	ctx context.Context, r io.Reader, m Model[S, A], unlogged int,
 ) (result *Followed[S, A], err error) {
+	return FollowLogs(ctx, []Log{{Reader: r}}, m, unlogged)
+}
+
+// Log is the recorded trace of one node.
+type Log struct {
+	// Name stands for the log in errors. It may be empty if there is only one log.
+	Name string
+	io.Reader
+}
+
+// FollowLogs is [Follow] for the logs of the nodes of one run. Each log keeps its own order. Among
+// the logs, it tries every order that the entries' Lamport or vector clocks allow. Entries that have
+// only wall-clock times are taken in the order of those times.
+func FollowLogs[S any, A Action](
+	ctx context.Context, logs []Log, m Model[S, A], unlogged int,
+) (result *Followed[S, A], err error) {
 	f := &validator[S, A]{model: m.Unreduced(), unlogged: unlogged, actions: map[string]bool{}}
 	defer catch(&err, func() []Step[S, A] { return f.current.path() })
-	now, err := f.begin()
+	initial, err := f.begin()
 	if err != nil {
 		return nil, fmt.Errorf("follow a trace in model %q: %w", m.Name, err)
 	}
-	records, isITF, err := readRecords(r)
-	if err != nil {
-		return nil, err
-	}
 	ignored := map[string]bool{}
-	entries := lists.Map(records, func(r itfObject) entry { return entryOf(r, f.variables, ignored) })
-	result = &Followed[S, A]{}
-	result.Unchecked, err = f.unchecked(entries, ignored, isITF)
+	files, err := readEntries[A](logs, f.variables, ignored)
 	if err != nil {
 		return nil, err
 	}
-	for i, e := range entries {
-		if e.label == "" && len(e.values) == 0 {
-			continue
+	if len(files) == 1 {
+		result, err = f.follow(ctx, initial, inFileOrder(files[0]), files, ignored)
+		if result == nil || !errors.Is(err, ErrNotABehaviour) {
+			return result, err
 		}
-		next, err := f.advance(ctx, now, e, result.Entries == 0, isITF)
+	}
+	streams, clockErr := byNode(files, ignored)
+	switch {
+	case len(files) == 1 && len(streams) <= 1:
+		return result, err
+	case clockErr != nil:
+		return nil, clockErr
+	}
+	return f.follow(ctx, initial, streams, files, ignored)
+}
+
+// follow validates the entries of some files, in the orders that their streams allow.
+func (f *validator[S, A]) follow(
+	ctx context.Context, initial []*candidate[S, A], streams []stream, files [][]entry,
+	ignored map[string]bool,
+) (result *Followed[S, A], err error) {
+	result, f.foreign = &Followed[S, A]{}, 0
+	result.Unchecked, err = f.unchecked(slices.Concat(files...), ignored)
+	if err != nil {
+		return nil, err
+	}
+	level := []position[S, A]{{at: make([]int, len(streams)), candidates: initial}}
+	for range lists.Sum(streams, func(s stream) int { return len(s) }) {
+		next, err := f.advanceAll(ctx, level, streams)
 		if err != nil {
-			result.Path = now[0].path()
-			return result, fmt.Errorf("state %d: %w", i+1, err)
+			if isOrderedByTime(streams) {
+				result.Unchecked = append(result.Unchecked, "other orders than that of the entries' times")
+			}
+			result.Path = level[0].candidates[0].path()
+			return result, err
 		}
-		now = next
+		level = next
 		result.Entries++
 	}
+	now := level[0].candidates
 	sound := slices.IndexFunc(now, func(c *candidate[S, A]) bool { return !c.broken })
 	result.Path = now[max(sound, 0)].path()
 	if f.foreign > 0 {
@@ -115,8 +156,7 @@ type validator[S any, A Action] struct {
 	// that were skipped because they are none of these.
 	actions map[string]bool
 	foreign int
-	// last is the previous entry, and current the candidate that the model is working on.
-	last    entry
+	// current is the candidate that the model is working on.
 	current *candidate[S, A]
 	err     error // Of the model's canonical text.
 }
@@ -138,16 +178,16 @@ func (f *validator[S, A]) begin() ([]*candidate[S, A], error) {
 // unchecked says what the trace leaves out or has in excess. It refuses a trace whose validation
 // would compare nothing, or would miss a variable through a slip in its name.
 func (f *validator[S, A]) unchecked(
-	entries []entry, ignored map[string]bool, isITF bool,
+	entries []entry, ignored map[string]bool,
 ) (clauses []string, err error) {
-	empty := lists.Count(entries, func(e entry) bool { return e.label == "" && len(e.values) == 0 })
+	empty := lists.Count(entries, entry.isEmpty)
 	fields := slices.Sorted(maps.Keys(ignored))
 	absent := lists.Filter(f.variables, func(name string) bool {
 		return !slices.ContainsFunc(entries, func(e entry) bool { return e.values[name] != nil })
 	})
 	known := cmp.Or(strings.Join(f.variables, ", "), "none, without Model.Canonical")
 	switch {
-	case empty == len(entries) && isITF && empty > 0:
+	case empty == len(entries) && empty > 0 && entries[0].isITF:
 		return nil, fmt.Errorf("no state has a variable of the model (%s): %w", known, ErrNotABehaviour)
 	case empty == len(entries):
 		return nil, fmt.Errorf("found no action and no variable of the model (%s); expected %s", known,
@@ -203,19 +243,21 @@ func (f *validator[S, A]) differing(c *candidate[S, A], e entry) []string {
 	return e.differing(state)
 }
 
-// advance returns the candidates after an entry.
+// errTooMany means that a trace leaves too much open.
+var errTooMany = fmt.Errorf("more than %d states fit the trace, so record more variables or "+
+	"actions: %w", candidates.Max, ErrTooLarge)
+
+// advance returns the candidates after an entry. last is the previous entry of its stream, or empty.
 func (f *validator[S, A]) advance(
-	ctx context.Context, now []*candidate[S, A], e entry, first, isITF bool,
+	ctx context.Context, now []*candidate[S, A], e, last entry,
 ) ([]*candidate[S, A], error) {
-	tooMany := fmt.Errorf("more than %d states fit the trace, so record more variables or actions: %w",
-		candidates.Max, ErrTooLarge)
 	for range f.unlogged {
 		size := len(now)
 		now = candidates.Advance(now, func(c *candidate[S, A]) []*candidate[S, A] {
 			return append([]*candidate[S, A]{c}, lists.Map(f.successors(c), f.judged)...)
 		}, f.key)
 		if len(now) > candidates.Max {
-			return nil, tooMany
+			return nil, errTooMany
 		} else if len(now) == size {
 			break
 		}
@@ -225,7 +267,7 @@ func (f *validator[S, A]) advance(
 		steps[c] = f.successors(c)
 	}
 	label := e.label
-	e, stays, moves := f.interpret(e, first, isITF)
+	e, stays, moves := f.interpret(e, last)
 	// The nearest miss explains a rejection.
 	var nearest []string
 	fit := func(c *candidate[S, A]) bool {
@@ -237,7 +279,7 @@ func (f *validator[S, A]) advance(
 	}
 	next := candidates.Advance(now, func(c *candidate[S, A]) (fitting []*candidate[S, A]) {
 		for _, step := range steps[c] {
-			if moves && (e.label == "" || e.names(step.Action.Name(), step.Action.String())) && fit(step) {
+			if moves && (e.label == "" || standsFor(e, step.Action)) && fit(step) {
 				fitting = append(fitting, f.judged(step))
 			}
 		}
@@ -250,7 +292,7 @@ func (f *validator[S, A]) advance(
 	case err != nil:
 		return nil, err
 	case len(next) > candidates.Max:
-		return nil, tooMany
+		return nil, errTooMany
 	case len(next) > 0:
 		return next, nil
 	case label != "" && moves && (nearest == nil || e.label == ""):
@@ -265,14 +307,14 @@ func (f *validator[S, A]) advance(
 
 // interpret says whether an entry may stand for no step, and whether for one. It drops a label that
 // is no claim about an action.
-func (f *validator[S, A]) interpret(e entry, first, isITF bool) (_ entry, stays, moves bool) {
+func (f *validator[S, A]) interpret(e, last entry) (_ entry, stays, moves bool) {
+	first, isITF := last.isEmpty(), e.isITF
 	name, _, _ := strings.Cut(e.label, "(")
 	known := f.actions[strings.TrimSpace(name)]
 	whole := len(e.values) > 0 && len(e.values) == len(f.variables)
-	repeated := whole && e.label == f.last.label && itfText(e.values) == itfText(f.last.values)
-	f.last = e
+	repeated := whole && e.label == last.label && itfText(e.values) == itfText(last.values)
 	switch {
-	case first && isITF && whole, first && !known && strings.HasPrefix(strings.ToLower(name), "init"):
+	case e.isForbidden, first && isITF && whole, first && !known && strings.HasPrefix(strings.ToLower(name), "init"):
 		e.label = ""
 		return e, true, false
 	case isITF && whole && !known && e.label != "": // Another tool has its own names for the steps.

@@ -18,9 +18,26 @@ import (
 type entry struct {
 	// label names the action, with or without its arguments. It may be empty.
 	label string
+	// action is the name in label. It is set only together with args.
+	action string
+	// args has a value for each argument. Nil is an unknown one.
+	args []any
+	// fields has values of the fields of the action's Go type.
+	fields itfObject
 	// values has the variables that the entry gives.
 	values itfObject
+	// isForbidden says that the system refused the action, so that its state is unchanged.
+	isForbidden bool
+	// isITF says that the entry is a state of the Informal Trace Format.
+	isITF bool
+	// place names the entry in a message.
+	place string
+	// record is the entry as it was read.
+	record itfObject
 }
+
+// isEmpty reports whether the entry says nothing about the model.
+func (e entry) isEmpty() bool { return e.label == "" && len(e.values) == 0 }
 
 // actionFields are the fields in which an entry may name its action.
 var actionFields = []string{itfAction, "mbt::actionTaken", "action", "event"}
@@ -84,7 +101,7 @@ func readJSONValues(text []byte) (values []any, err error) {
 
 // entryOf picks the action and the variables from a record. It adds the names of the other fields
 // to ignored.
-func entryOf(record itfObject, variables []string, ignored map[string]bool) entry {
+func entryOf[A Action](record itfObject, variables []string, ignored map[string]bool) entry {
 	fields := maps.Clone(record)
 	take := func(name string) any {
 		if slices.Contains(variables, name) {
@@ -96,15 +113,26 @@ func entryOf(record itfObject, variables []string, ignored map[string]bool) entr
 	if nested, ok := fields["state"].(itfObject); ok && take("state") != nil {
 		maps.Copy(fields, nested)
 	}
-	e := entry{values: itfObject{}}
+	e := entry{values: itfObject{}, fields: itfObject{}, record: record}
 	for _, name := range actionFields {
 		if label, ok := fields[name].(string); ok && e.label == "" && take(name) != nil {
 			e.label = label
 		}
 	}
-	if args, ok := fields["args"].([]any); ok && e.label != "" && !slices.Contains(variables, "args") {
-		delete(fields, "args")
-		e.label += "(" + lists.Join(args, ",", itfText) + ")"
+	if isForbidden, ok := fields["forbidden"].(bool); ok && take("forbidden") != nil {
+		e.isForbidden = isForbidden
+	}
+	for _, name := range []string{"args", "event_args", "with"} {
+		if e.label == "" || slices.Contains(variables, name) {
+			continue
+		}
+		if args, ok := fields[name].([]any); ok && name != "with" && e.action == "" {
+			delete(fields, name)
+			e.action, e.args = e.label, args
+			e.label += "(" + lists.Join(args, ",", argumentText) + ")"
+		} else if named, ok := fields[name].(itfObject); ok && takeFields[A](named, e.fields) {
+			delete(fields, name)
+		}
 	}
 	for name, value := range fields {
 		switch {
@@ -118,25 +146,17 @@ func entryOf(record itfObject, variables []string, ignored map[string]bool) entr
 	return e
 }
 
-// names reports whether the entry's label stands for an action. Spaces and quotes do not matter.
-func (e entry) names(name, label string) bool {
-	plain := plainLabel.Replace(e.label)
-	return e.label == name || plain == name || plain == plainLabel.Replace(label)
-}
-
-var plainLabel = strings.NewReplacer(" ", "", `"`, "", "()", "")
-
 // differing lists the variables to which the entry gives other values than the state has.
 func (e entry) differing(state itfObject) []string {
 	return lists.Filter(slices.Sorted(maps.Keys(e.values)), func(name string) bool {
-		return !fits(e.values[name], state[name])
+		return !e.fits(e.values[name], state[name])
 	})
 }
 
 // fits reports whether a recorded value agrees with the model's. Besides ITF it takes plain JSON:
 // an array for a set or for a function on 0..n-1, and an object for some fields of a record or
-// some entries of a function.
-func fits(recorded, value any) bool {
+// some entries of a function. docs/reference/own-specs.md lists the forms.
+func (e entry) fits(recorded, value any) bool {
 	if recorded == nil || itfText(recorded) == itfText(value) {
 		return true
 	}
@@ -144,11 +164,11 @@ func fits(recorded, value any) bool {
 	for _, pair := range itfEntries(value) {
 		entries[itfText(pair[0])] = pair[1]
 	}
-	has := func(key string, part any) bool { return entries[key] != nil && fits(part, entries[key]) }
+	has := func(key string, part any) bool { return entries[key] != nil && e.fits(part, entries[key]) }
 	switch recorded := recorded.(type) {
 	case []any:
 		if itfKind(value) == "#set" {
-			return setFits(recorded, itfMembers(value))
+			return e.setFits(recorded, itfMembers(value))
 		}
 		first := 1
 		if entries["0"] != nil {
@@ -161,6 +181,14 @@ func fits(recorded, value any) bool {
 		}
 		return itfKind(value) == "function" && len(recorded) == len(entries)
 	case itfObject:
+		if some, ok := recorded["#has"].([]any); ok && len(recorded) == 1 {
+			return itfKind(value) == "#set" && e.areAmong(some, itfMembers(value))
+		}
+		// In ITF, a map lists all of its entries.
+		if some := itfEntries(recorded); recorded["#map"] != nil && len(some) > 0 && !e.isITF {
+			asList := func(pair [2]any) any { return pair[:] }
+			return e.areAmong(lists.Map(some, asList), lists.Map(itfEntries(value), asList))
+		}
 		for _, key := range slices.Sorted(maps.Keys(recorded)) {
 			if !has(key, recorded[key]) {
 				return false
@@ -171,13 +199,23 @@ func fits(recorded, value any) bool {
 	return false
 }
 
+// areAmong reports whether each recorded value fits one of the model's values.
+func (e entry) areAmong(recorded, values []any) bool {
+	for _, r := range recorded {
+		if !slices.ContainsFunc(values, func(value any) bool { return e.fits(r, value) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // setFits reports whether each recorded member fits a member of the set, and the reverse.
-func setFits(recorded, members []any) bool {
+func (e entry) setFits(recorded, members []any) bool {
 	covered := make([]bool, len(members))
 	for _, r := range recorded {
 		found := false
 		for i, member := range members {
-			if fits(r, member) {
+			if e.fits(r, member) {
 				covered[i], found = true, true
 			}
 		}

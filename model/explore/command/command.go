@@ -86,7 +86,7 @@ func (r run[S, A]) check(ctx context.Context, stdout io.Writer) (int, error) {
 	search := r.exhaust
 	if r.simulate {
 		search = r.walk
-	} else if r.replay != "" {
+	} else if r.replay != nil {
 		search = r.follow
 	}
 	violation, status, err := search(ctx)
@@ -107,7 +107,7 @@ func (r run[S, A]) check(ctx context.Context, stdout io.Writer) (int, error) {
 		if err := r.export(violation.Path, stdout); err != nil {
 			return usage, err
 		}
-	case status == passed && len(r.model.Always) == 0 && r.replay == "":
+	case status == passed && len(r.model.Always) == 0 && r.replay == nil:
 		status = undecided
 		fmt.Fprintln(r.report, "the model has no invariant, so nothing was checked")
 	}
@@ -188,13 +188,20 @@ func (r run[S, A]) walk(ctx context.Context) (*explore.Violation[S, A], int, err
 }
 
 func (r run[S, A]) follow(ctx context.Context) (*explore.Violation[S, A], int, error) {
-	text, err := input.ReadFile(r.replay)
-	if err != nil {
-		return nil, usage, fmt.Errorf("--replay: %w", err)
+	logs := make([]explore.Log, len(r.replay))
+	for i, path := range r.replay {
+		text, err := input.ReadFile(path)
+		if err != nil {
+			return nil, usage, fmt.Errorf("--replay: %w", err)
+		}
+		logs[i].Reader = strings.NewReader(text)
+		if len(logs) > 1 {
+			logs[i].Name = path
+		}
 	}
-	followed, err := explore.Follow(ctx, strings.NewReader(text), r.model, r.unlogged)
+	followed, err := explore.FollowLogs(ctx, logs, r.model, r.unlogged)
 	if followed == nil {
-		return nil, usage, fmt.Errorf("--replay %s: %w", r.replay, err)
+		return nil, usage, fmt.Errorf("--replay %s: %w", strings.Join(r.replay, ", "), err)
 	}
 	for _, clause := range followed.Unchecked {
 		fmt.Fprintf(r.report, "not compared: %s\n", clause)
@@ -211,5 +218,5 @@ func (r run[S, A]) follow(ctx context.Context) (*explore.Violation[S, A], int, e
 		fmt.Fprintf(r.report, "%s: %v\n", r.model.Name, err)
 		return nil, undecided, nil
 	}
-	return nil, usage, fmt.Errorf("--replay %s: %w", r.replay, err)
+	return nil, usage, fmt.Errorf("--replay %s: %w", strings.Join(r.replay, ", "), err)
 }

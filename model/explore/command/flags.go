@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/viewstamp/viewstamp/internal/units"
@@ -18,7 +19,7 @@ type settings struct {
 	options                explore.Options
 	time, progress         time.Duration
 	tla, itf, mermaid      string
-	replay                 string
+	replay                 []string
 	simulate, deadlock     bool
 	walks, steps, unlogged int
 	seed                   uint64
@@ -39,13 +40,13 @@ func parse(flags *flag.FlagSet, args []string) (*settings, error) {
 	switch {
 	case flags.NArg() > 0:
 		return nil, fmt.Errorf("found the argument %q, expected only flags; see --help", flags.Arg(0))
-	case s.simulate && s.replay != "":
+	case s.simulate && s.replay != nil:
 		return nil, errors.New("--simulate and --replay cannot be combined; choose one")
-	case (s.simulate || s.replay != "") && (o.SaveTo+o.ResumeFrom != "" || o.MemoryMax != 0):
+	case (s.simulate || s.replay != nil) && (o.SaveTo+o.ResumeFrom != "" || o.MemoryMax != 0):
 		return nil, errors.New("--save, --resume and --memory apply only to the exhaustive search")
-	case (s.simulate || s.replay != "") && o.MaxDepth != 0:
+	case (s.simulate || s.replay != nil) && o.MaxDepth != 0:
 		return nil, errors.New("--depth bounds the exhaustive search; --steps bounds a random walk")
-	case s.replay == "" && s.unlogged != 0:
+	case s.replay == nil && s.unlogged != 0:
 		return nil, errors.New("--unlogged needs --replay")
 	case min(s.walks, s.steps) < 1 || min(o.Workers, o.MaxStates, o.MaxDepth, s.unlogged) < 0:
 		return nil, errors.New("--walks, --steps, --workers, --states, --depth and --unlogged need a " +
@@ -73,7 +74,13 @@ func (s *settings) define(flags *flag.FlagSet) {
 	flags.StringVar(&s.tla, "tla", "", "write the counterexample to this `file` as a TLA+ module")
 	flags.StringVar(&s.itf, "itf", "", "write the counterexample to this `file` as ITF")
 	flags.StringVar(&s.mermaid, "mermaid", "", "write the counterexample to this `file` as Mermaid")
-	flags.StringVar(&s.replay, "replay", "", "validate the trace in this `file`; do not search")
+	flags.Func("replay", "validate the trace in this `file`, and do not search; repeat it for the "+
+		"log of each node", func(path string) error {
+		if path != "" && !slices.Contains(s.replay, path) {
+			s.replay = append(s.replay, path)
+		}
+		return nil
+	})
 	flags.BoolVar(&s.simulate, "simulate", false, "walk randomly instead of visiting every state")
 	flags.IntVar(&s.walks, "walks", 10_000, "with --simulate: number of walks")
 	flags.IntVar(&s.steps, "steps", 100, "with --simulate: most steps in a walk")

@@ -1,0 +1,105 @@
+package explore
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/model/canonical"
+)
+
+// handoff passes a token between two nodes.
+type handoff struct {
+	from, to int
+	kind     string
+}
+
+func (handoff) Name() string { return "Pass" }
+
+func (h handoff) String() string {
+	return fmt.Sprintf(`Pass(%d, {"to":%d,"kind":%q})`, h.from, h.to, h.kind)
+}
+
+// tokenRing has the number of passes as its state. Node 0 holds the token first.
+func tokenRing() Model[int, handoff] {
+	return Model[int, handoff]{
+		Name: "ring",
+		Init: func() []int { return []int{0} },
+		Next: func(s int, yield func(handoff, int)) { yield(handoff{s % 2, 1 - s%2, "a,b"}, s+1) },
+		Key:  func(dst []byte, s int) []byte { return fmt.Append(dst, s) },
+		Canonical: func(dst []byte, s int) []byte {
+			near := canonical.Set([]string{fmt.Sprint(s), fmt.Sprint(s + 1)})
+			return fmt.Appendf(dst, `["last":[{0,1}:%d,{2}:0],"near":%s,"passes":%[1]d]`, s, near)
+		},
+	}
+}
+
+func TestAGoModelReadsTheLinesOfALogForTLA(t *testing.T) {
+	t.Parallel()
+	for line, fits := range map[string]bool{
+		`{"action":"Pass","args":[0,null]}`:                 true,
+		`{"action":"Pass","args":[1,null]}`:                 false,
+		`{"action":"Pass","args":[0]}`:                      false,
+		`{"action":"Pass","args":[null,{"kind":"a,b"}]}`:    true,
+		`{"event":"Pass","event_args":[null,{"to":0}]}`:     false,
+		`{"action":"Pass","args":{"From":0}}`:               true,
+		`{"action":"Pass","args":{"from":1}}`:               false,
+		`{"action":"Pass","with":{"kind":"a,b"}}`:           true,
+		`{"action":"Pass","with":{"kind":"c"}}`:             false,
+		`{"action":"Pass","forbidden":true,"passes":0}`:     true,
+		`{"action":"Pass","forbidden":true,"passes":1}`:     false,
+		`{"action":"Pass","near":{"#has":[2]}}`:             true,
+		`{"action":"Pass","near":{"#has":[0]}}`:             false,
+		`{"action":"Pass","last":{"#map":[[[1,0],1]]}}`:     true,
+		`{"action":"Pass","last":{"#map":[[[1,0],0]]}}`:     false,
+		`{"states":[{"last":{"#map":[[{"#set":[2]},0]]}}]}`: false,
+	} {
+		followed, err := Follow(t.Context(), strings.NewReader(line), tokenRing(), 0)
+		if fits {
+			require.NoError(t, err, line)
+			assert.NotContains(t, fmt.Sprint(followed.Unchecked), "fields", line)
+		} else {
+			assert.ErrorIs(t, err, ErrNotABehaviour, line)
+		}
+	}
+	unknown := strings.NewReader(`{"action":"Pass","args":{"sender":1}}`)
+	followed, err := Follow(t.Context(), unknown, tokenRing(), 0)
+	require.NoError(t, err)
+	assert.Contains(t, followed.Unchecked, `fields that are no variables of the model: ["args"]`)
+}
+
+func TestTheLogsOfNodesAreOrderedByTheirClocks(t *testing.T) {
+	t.Parallel()
+	pass := func(from int, clock string) string {
+		return fmt.Sprintf(`{"action":"Pass","args":[%d,null],"node":%[1]d,%s}`, from, clock)
+	}
+	for _, c := range []struct {
+		first, second, third string
+		fits                 bool
+	}{
+		{`"x":0`, `"x":0`, `"x":0`, true},
+		{`"clock":1`, `"clock":2`, `"clock":3`, true},
+		{`"clock":1`, `"clock":4`, `"clock":3`, false},
+		{`"vc":[1,0]`, `"vc":[0,1]`, `"vc":[2,0]`, true},
+		{`"vc":[1,0]`, `"vc":[2,1]`, `"vc":[2,0]`, false},
+		{`"time":1`, `"time":2`, `"time":3`, true},
+		{`"time":2`, `"time":1`, `"time":3`, false},
+	} {
+		n0, n1 := pass(0, c.first)+pass(0, c.third), pass(1, c.second)
+		logs := []Log{{"n1", strings.NewReader(n1)}, {"n0", strings.NewReader(n0)}}
+		followed, err := FollowLogs(t.Context(), logs, tokenRing(), 0)
+		if c.fits {
+			require.NoError(t, err, c)
+			assert.Len(t, followed.Path, 4, c)
+		} else {
+			require.ErrorIs(t, err, ErrNotABehaviour, c)
+			assert.Regexp(t, `^n[01]: state [12]: "Pass`, err.Error())
+		}
+	}
+	joined := pass(0, `"clock":1`) + pass(0, `"clock":3`) + pass(1, `"clock":2`)
+	_, err := Follow(t.Context(), strings.NewReader(joined), tokenRing(), 0)
+	assert.NoError(t, err, "one file with the logs of two nodes")
+}

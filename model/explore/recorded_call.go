@@ -1,0 +1,125 @@
+package explore
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/internal/steplog"
+)
+
+// An entry of a trace may give any part of an action's arguments. A model has no list of them, so
+// an array is compared with the text of the action, and an object with the fields of its Go type.
+
+// standsFor reports whether the entry stands for an action. Spaces and quotes do not matter.
+func standsFor[A Action](e entry, action A) bool {
+	name, label, plain := action.Name(), action.String(), plainLabel.Replace(e.label)
+	isCalled := e.label == name || plain == name || plain == plainLabel.Replace(label) ||
+		e.action == name && e.argumentsFit(label)
+	for _, field := range slices.Sorted(maps.Keys(e.fields)) {
+		value := reflect.ValueOf(action).FieldByName(field)
+		isCalled = isCalled && itfText(e.fields[field]) == scalarText(value)
+	}
+	return isCalled
+}
+
+var plainLabel = strings.NewReplacer(" ", "", `"`, "", "()", "")
+
+func argumentText(recorded any) string {
+	if recorded == nil {
+		return "_"
+	}
+	return itfText(recorded)
+}
+
+// argumentsFit reports whether each recorded argument fits the one in a label such as Send(1,{2}).
+func (e entry) argumentsFit(label string) bool {
+	_, list, _ := strings.Cut(strings.TrimSuffix(label, ")"), "(")
+	return slices.EqualFunc(e.args, splitArguments(list), func(recorded any, text string) bool {
+		return e.fits(recorded, argumentValue(strings.TrimSpace(text)))
+	})
+}
+
+// splitArguments splits a text at the commas that are outside of brackets and quotes.
+func splitArguments(list string) (texts []string) {
+	depth, start, isQuoted := 0, 0, false
+	for i := 0; i < len(list); i++ {
+		switch c := list[i]; {
+		case c == '"':
+			isQuoted = !isQuoted
+		case isQuoted && c == '\\':
+			i++
+		case isQuoted:
+		case strings.IndexByte("([{", c) >= 0:
+			depth++
+		case strings.IndexByte(")]}", c) >= 0:
+			depth--
+		case c == ',' && depth == 0:
+			texts, start = append(texts, list[start:i]), i+1
+		}
+	}
+	if list == "" {
+		return nil
+	}
+	return append(texts, list[start:])
+}
+
+// argumentValue reads an argument that is written as JSON or as canonical text. Any other text
+// stands for itself.
+func argumentValue(text string) any {
+	if value, size, err := steplog.Decode([]byte(text)); err == nil && size == len(text) {
+		return value
+	}
+	r := textReader{text: []byte(text)}
+	if value, err := r.itfValue(); err == nil && r.at == len(text) && len(text) > 1 {
+		return value
+	}
+	return text
+}
+
+// takeFields copies the named arguments that are fields of A, regardless of case, and that have the
+// field's kind. It reports whether all of them are.
+func takeFields[A Action](named, fields itfObject) (all bool) {
+	action := reflect.TypeFor[A]()
+	if action.Kind() != reflect.Struct {
+		return false
+	}
+	all = true
+	for _, name := range slices.Sorted(maps.Keys(named)) {
+		field, found := action.FieldByNameFunc(func(f string) bool { return strings.EqualFold(f, name) })
+		if found && len(field.Index) == 1 && isOfKind(named[name], reflect.Zero(field.Type)) {
+			fields[field.Name] = named[name]
+		} else if named[name] != nil {
+			all = false
+		}
+	}
+	return all
+}
+
+func isOfKind(recorded any, field reflect.Value) bool {
+	switch recorded.(type) {
+	case json.Number:
+		return field.CanInt() || field.CanUint()
+	case string:
+		return field.Kind() == reflect.String
+	case bool:
+		return field.Kind() == reflect.Bool
+	}
+	return false
+}
+
+// scalarText returns the itfText of a field that isOfKind has accepted.
+func scalarText(field reflect.Value) string {
+	switch {
+	case field.CanInt():
+		return fmt.Sprint(field.Int())
+	case field.CanUint():
+		return fmt.Sprint(field.Uint())
+	case field.Kind() == reflect.Bool:
+		return itfText(field.Bool())
+	}
+	return field.String()
+}

@@ -2,6 +2,8 @@ package stepper
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/viewstamp/viewstamp/internal/steplog"
 )
@@ -41,6 +43,9 @@ type Answer struct {
 type Step struct {
 	// To is the state after the step.
 	To State
+	// Class is the first state that is known to explain the same lines as To. It is To itself until
+	// [Stepper.UseSymmetry] has been called.
+	Class State
 	// Args has the arguments of the action.
 	Args []any
 	// With has the values that the action has chosen with \E.
@@ -117,6 +122,40 @@ func (s *Stepper) Keep(steps []Step, logged map[string]any) (kept Answer, err er
 		kept.Obstacle = kept.Obstacle.Merge(answer.Obstacle)
 	}
 	return kept, nil
+}
+
+// UseSymmetry lets states share a [Step.Class] if they differ only by a renaming of values that
+// neither the specification nor any of the events tells apart.
+func (s *Stepper) UseSymmetry(events []*steplog.Event) error {
+	texts, names := map[string]bool{}, map[string]any{}
+	for _, e := range events {
+		addStrings(texts, []any{e.Args, e.With, e.State})
+		for name := range e.State {
+			names[name] = nil
+		}
+	}
+	q := Query{State: names}
+	for _, text := range slices.Sorted(maps.Keys(texts)) {
+		q.Args = append(q.Args, text)
+	}
+	return s.ask(request("symmetry", 0, q), &struct{}{})
+}
+
+// addStrings adds the strings and the keys in a logged value to a set.
+func addStrings(texts map[string]bool, value any) {
+	switch value := value.(type) {
+	case string:
+		texts[value] = true
+	case []any:
+		for _, part := range value {
+			addStrings(texts, part)
+		}
+	case map[string]any:
+		for key, part := range value { //nolint:maporder // It only fills a set.
+			texts[key] = true
+			addStrings(texts, part)
+		}
+	}
 }
 
 // Show returns the value of each variable in a state, as a log would have it.

@@ -115,7 +115,7 @@ func (s *search) force(p *point, m move) (reach []int, err error) {
 			return len(a.Waived) - len(b.Waived)
 		})
 		// The last start skips the line, for a step that cannot even be forced.
-		starts := lists.Map(append(forced.Steps, stepper.Step{To: p.state}),
+		starts := lists.Map(append(forced.Steps, stepper.Step{To: p.state, Class: p.class}),
 			func(step stepper.Step) *point { return p.after(m, step) })
 		experiment := &search{
 			validator: s.validator, skew: s.skew, budget: experimentPoints, patience: s.patience,
@@ -162,6 +162,13 @@ func (s *search) describe() error {
 		}
 		say("%s: %s does not fit either, and may be the cause: %s", b.Where(), b.Label(), b.Summary)
 		r.Details = append(r.Details, b.Details...)
+	}
+	if s.isExhausted {
+		doubts, err := s.doubtEarlierLines()
+		if err != nil {
+			return err
+		}
+		r.Details = append(r.Details, doubts...)
 	}
 	say("%d of %d steps fit", len(r.Explained), r.Steps)
 	for _, e := range r.Explained[max(len(r.Explained)-recentSteps, 0):] {

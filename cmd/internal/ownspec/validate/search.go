@@ -21,6 +21,8 @@ const (
 // point is the end of a behaviour that explains the beginning of each stream.
 type point struct {
 	state stepper.State
+	// class stands for all states that explain the same lines.
+	class stepper.State
 	// at has the number of explained events of each stream.
 	at []int
 	// done is the sum of at.
@@ -46,7 +48,9 @@ const unlogged = -1
 
 // after returns the point to which a step leads.
 func (p *point) after(m move, step stepper.Step) *point {
-	next := &point{state: step.To, at: p.at, done: p.done, before: p, move: m, calls: step.Calls}
+	next := &point{
+		state: step.To, class: step.Class, at: p.at, done: p.done, before: p, move: m, calls: step.Calls,
+	}
 	if m.stream == unlogged {
 		next.gap = p.gap + 1
 		return next
@@ -57,8 +61,9 @@ func (p *point) after(m move, step stepper.Step) *point {
 	return next
 }
 
-// successors returns the point after each step, with those last that leave the state as it is. A
-// line usually reports a change: if Receive is logged without its message, a new one is likelier.
+// successors returns the point after each step, with the likeliest first. A line with an action
+// usually reports a change: if Receive is logged without its message, a new one is likelier. A line
+// that only has values needs no step if they hold already.
 func (p *point) successors(m move, steps []stepper.Step) []*point {
 	var changed, unchanged []*point
 	for _, step := range steps {
@@ -68,11 +73,14 @@ func (p *point) successors(m move, steps []stepper.Step) []*point {
 			changed = append(changed, p.after(m, step))
 		}
 	}
+	if m.event.Action == "" {
+		return append(unchanged, changed...)
+	}
 	return append(changed, unchanged...)
 }
 
 func (p *point) key() string {
-	key := binary.AppendUvarint(nil, uint64(p.state))
+	key := binary.AppendUvarint(nil, uint64(p.class))
 	for _, count := range p.at {
 		key = binary.AppendUvarint(key, uint64(count))
 	}
@@ -87,6 +95,9 @@ type question struct {
 
 // fitting returns the steps that an event can stand for in a state.
 func (s *search) fitting(q question) ([]stepper.Step, error) {
+	if q.event == s.doubted {
+		q.event = &steplog.Event{Call: steplog.Call{Action: q.event.Action}}
+	}
 	if s.isExperiment {
 		answer, err := s.evaluate(q, stepper.Query{IgnoreInvariants: true})
 		return answer.Steps, err
@@ -130,6 +141,10 @@ type search struct {
 	patience time.Duration
 	// isExperiment says that the search follows a forced step, which may well break an invariant.
 	isExperiment bool
+	// doubted is an event whose arguments and values the search ignores, or nil.
+	doubted *steplog.Event
+	// spared is the number of lines at the end that the search need not explain.
+	spared int
 
 	// seen has the smallest gap with which each point was entered.
 	seen map[string]int
@@ -151,7 +166,7 @@ type frame struct {
 }
 
 // isAccepted reports whether the search has found a behaviour for all lines.
-func (s *search) isAccepted() bool { return s.furthest[0].done == s.total }
+func (s *search) isAccepted() bool { return s.furthest[0].done >= s.total-s.spared }
 
 // run searches from some points, of which there must be at least one.
 func (s *search) run(starts []*point) error {

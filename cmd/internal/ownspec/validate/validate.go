@@ -60,8 +60,10 @@ type validator struct {
 	total int
 	// unloggedSteps has an event for each action that may occur without a line.
 	unloggedSteps []*steplog.Event
-	answers       map[question][]stepper.Step
-	result        *Result
+	// initial has a point for each initial state that fits.
+	initial []*point
+	answers map[question][]stepper.Step
+	result  *Result
 }
 
 // Run validates the logs of one run of a system. An error means that TLC could not evaluate the
@@ -82,10 +84,17 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 		v.result.Details = v.result.Worth.aboutLines()
 		return v.result, nil
 	}
-	starts, isPartial, err := v.starts()
+	events := slices.Concat(lists.Map(logs, func(l *steplog.Log) []*steplog.Event {
+		return l.Events
+	})...)
+	if err := spec.UseSymmetry(events); err != nil {
+		return nil, err
+	}
+	starts, isPartial, err := v.starts(events)
 	if err != nil || len(starts) == 0 {
 		return v.result, err
 	}
+	v.initial = starts
 	if err := v.decide(starts); err != nil {
 		return nil, err
 	}
@@ -102,13 +111,8 @@ func (v *validator) undecided(format string, args ...any) {
 
 // starts returns a point for each initial state that fits every Init line. If there is none, it
 // records the rejection.
-func (v *validator) starts() (starts []*point, isPartial bool, err error) {
-	var lines []*steplog.Event
-	for _, log := range v.logs {
-		lines = append(lines, lists.Filter(log.Events, func(e *steplog.Event) bool {
-			return e.IsInitial
-		})...)
-	}
+func (v *validator) starts(events []*steplog.Event) (starts []*point, isPartial bool, err error) {
+	lines := lists.Filter(events, func(e *steplog.Event) bool { return e.IsInitial })
 	if len(lines) == 0 {
 		lines = []*steplog.Event{{}}
 	}
@@ -139,7 +143,7 @@ func (v *validator) starts() (starts []*point, isPartial bool, err error) {
 	}
 	at := make([]int, len(v.streams))
 	return lists.Map(answer.Steps, func(step stepper.Step) *point {
-		return &point{state: step.To, at: at}
+		return &point{state: step.To, class: step.Class, at: at}
 	}), isPartial, nil
 }
 

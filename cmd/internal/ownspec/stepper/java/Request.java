@@ -5,7 +5,7 @@ import java.util.Iterator;
 
 /** One line of input, as step.go writes it. */
 final class Request {
-  /** One of init, step, stay and show. */
+  /** One of init, step, stay, show and symmetry. */
   final String verb;
 
   /** The number of the state that the request is about. */

@@ -4,54 +4,96 @@ import java.util.*;
 import tla2sany.semantic.OpDeclNode;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.*;
+import util.UniqueString;
 
-/** Numbers the states that answers have named. As in TLC, a fingerprint identifies a state. */
+/** Numbers the states that answers have named. As in TLC, a 64-bit hash identifies a state. */
 final class States {
-  /** Below this size, TLC's own way to sort a set is fast enough. */
-  private static final int LARGE_SET = 32;
-
   /** Each state, by its number. */
   private final List<TLCState> states = new ArrayList<>();
 
-  /** The number of each state, by its fingerprint. */
+  /** The hash of each variable, by the number of the state. */
+  private final List<long[]> hashes = new ArrayList<>();
+
+  /** The number of each state, by its hash. */
   private final Map<Long, Integer> numbers = new HashMap<>();
+
+  private final Hasher hasher = new Hasher(code -> code);
 
   TLCState get(int number) {
     return states.get(number);
   }
 
-  int numberOf(TLCState state) {
-    for (OpDeclNode variable : state.getVars()) {
-      Object v = state.lookup(variable.getName());
-      if (v instanceof SetEnumValue && ((SetEnumValue) v).elems.size() >= LARGE_SET) {
-        state.bind(variable.getName(), sorted((SetEnumValue) v));
+  /** Returns the number of a state. before is that of its predecessor, or -1. */
+  int numberOf(TLCState state, int before) {
+    OpDeclNode[] variables = state.getVars();
+    long[] each = new long[variables.length];
+    long whole = 0;
+    for (int i = 0; i < variables.length; i++) {
+      UniqueString name = variables[i].getName();
+      Value v = (Value) state.lookup(name);
+      Value old = before < 0 ? null : (Value) get(before).lookup(name);
+      if (v instanceof SetEnumValue && ((SetEnumValue) v).elems.size() >= Hasher.LARGE) {
+        v = sorted((SetEnumValue) v, old);
+        state.bind(name, v);
       }
+      each[i] = v == old ? hashes.get(before)[i] : hasher.hash(v);
+      whole = Hasher.pair(whole, each[i]);
     }
     return numbers.computeIfAbsent(
-        state.fingerPrint(),
-        fingerprint -> {
+        whole,
+        unused -> {
           states.add(state);
+          hashes.add(each);
           return states.size() - 1;
         });
   }
 
+  /** Returns a hash of the values that some formulas read in a state. */
+  long hashOf(int number, Uses uses) {
+    OpDeclNode[] variables = get(number).getVars();
+    long hash = 0;
+    for (int i = 0; i < variables.length; i++) {
+      if (uses.isIncomplete || uses.variables.contains(variables[i].getName())) {
+        hash = Hasher.pair(hash, hashes.get(number)[i]);
+      }
+    }
+    return hash;
+  }
+
   /**
-   * Sorts a set as TLC would. In a long log, a set of messages has thousands of members and gains
-   * one in each step. TLC then needs n log n comparisons, and Java's merge sort about n.
+   * Sorts a set as TLC would. For old \cup {m}, TLC lists the members of old and then m, and sorts
+   * all of them again. Here the members that the two sets begin with count as sorted.
    */
-  private static SetEnumValue sorted(SetEnumValue set) {
+  private static SetEnumValue sorted(SetEnumValue set, Value old) {
     if (set.isNormalized()) {
       return set;
     }
     Value[] members = set.elems.toArray();
-    boolean[] hasRepeats = {false};
-    Arrays.sort(
-        members,
-        (a, b) -> {
-          int order = a.compareTo(b);
-          hasRepeats[0] |= order == 0;
-          return order;
-        });
-    return new SetEnumValue(members, !hasRepeats[0]); // TLC removes the repeats.
+    int count = sharedPrefix(members, old);
+    Value[] added = Arrays.copyOfRange(members, count, members.length);
+    Arrays.sort(added, Value::compareTo);
+    for (Value member : added) {
+      int found = Arrays.binarySearch(members, 0, count, member, Value::compareTo);
+      if (found < 0) {
+        int place = -found - 1;
+        System.arraycopy(members, place, members, place + 1, count++ - place);
+        members[place] = member;
+      }
+    }
+    return new SetEnumValue(count == members.length ? members : Arrays.copyOf(members, count), true);
+  }
+
+  /** Returns the number of first members that are those of a sorted set. */
+  private static int sharedPrefix(Value[] members, Value old) {
+    if (!(old instanceof SetEnumValue) || !old.isNormalized()) {
+      return 0;
+    }
+    ValueVec sorted = ((SetEnumValue) old).elems;
+    int limit = Math.min(members.length, sorted.size());
+    int count = 0;
+    while (count < limit && members[count] == sorted.elementAt(count)) {
+      count++;
+    }
+    return count;
   }
 }

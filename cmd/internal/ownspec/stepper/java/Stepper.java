@@ -27,8 +27,16 @@ public final class Stepper {
 
   private final States states = new States();
 
-  /** For each state that was checked, the first invariant that it breaks, or "". */
-  private final Map<Integer, String> broken = new HashMap<>();
+  /** What each invariant uses. */
+  private final List<Uses> invariantUses = new ArrayList<>();
+
+  /**
+   * A hash of each invariant with the values for which it has held. Most steps leave the variables
+   * of most invariants as they are, and an invariant can cost far more than a step.
+   */
+  private final Set<Long> held = new HashSet<>();
+
+  private Symmetry symmetry = new Symmetry();
 
   /** The walk that is in progress, or null. */
   private Walk walk;
@@ -71,6 +79,9 @@ public final class Stepper {
     FP64.Init(0);
     tool = new FastTool(args[1], args[2], new SimpleFilenameToStream(args[0]));
     syntax = new Syntax(tool);
+    for (Action invariant : tool.getInvariants()) {
+      invariantUses.add(new Uses(tool).add(invariant));
+    }
     ExprNode[] assumptions = tool.getAssumptions();
     for (int i = 0; i < assumptions.length; i++) {
       if (!tool.getAssumptionIsAxiom()[i] && !tool.isValid(assumptions[i])) {
@@ -85,12 +96,15 @@ public final class Stepper {
     switch (request.verb) {
       case "show":
         return Json.object("state", show(states.get(request.from)));
+      case "symmetry":
+        symmetry = symmetryOf(request);
+        return "{}";
       case "init":
         isPartial = !initial(request, steps);
         break;
       case "stay":
-        if (admit(states.get(request.from), request) >= 0) {
-          steps.add(Json.object("to", request.from));
+        if (admit(states.get(request.from), request.from, request) >= 0) {
+          steps.add(Json.object("to", request.from, "class", classOf(request.from)));
         }
         break;
       default:
@@ -102,16 +116,32 @@ public final class Stepper {
         "steps", Json.array(steps), "partial", isPartial, "obstacle", request.obstacles.json());
   }
 
+  /** The request has the logged strings as arguments, and the logged names as fields. */
+  private Symmetry symmetryOf(Request request) {
+    Uses uses = new Uses(tool).add(tool.getNextStateSpec());
+    Arrays.stream(tool.getInvariants()).forEach(uses::add);
+    for (int i = 0; i < request.fields.length; i += 2) {
+      uses.add(tool.getSpecProcessor().getRootModule().getOpDef(request.fields[i].text));
+    }
+    Set<String> logged = new HashSet<>();
+    Arrays.stream(request.args).forEach(string -> logged.add(string.text));
+    return new Symmetry(uses, logged);
+  }
+
+  private int classOf(int number) {
+    return symmetry.representative(number, states.get(number));
+  }
+
   /** Lists the initial states that fit, and reports whether those are all of them. */
   private boolean initial(Request request, Set<String> steps) {
     try {
       tool.getInitStates(
           state -> {
             requireComplete(state);
-            int number = admit(state.copy(), request);
+            int number = admit(state.copy(), -1, request);
             if (number >= 0) {
               boolean isOutside = request.labels && !tool.isInModel(state);
-              steps.add(Json.object("to", number, "outside", isOutside));
+              steps.add(Json.object("to", number, "class", classOf(number), "outside", isOutside));
             }
             if (steps.size() > INITIAL_MAX) {
               throw new IllegalStateException("too many initial states");
@@ -131,18 +161,19 @@ public final class Stepper {
     boolean isOutside = false;
     if (!request.waives) {
       requireComplete(path.next);
-      number = admit(path.next, request);
+      number = admit(path.next, request.from, request);
       if (number < 0) {
         return;
       }
       isOutside =
           request.labels && !(tool.isInModel(path.next) && tool.isInActions(from, path.next));
     } else if (!request.labels && path.next != null && path.next.allAssigned()) {
-      number = states.numberOf(path.next);
+      number = states.numberOf(path.next, request.from);
     }
     steps.add(
         Json.object(
             "to", number,
+            "class", classOf(number),
             "outside", isOutside,
             "args", request.labels ? Json.values(walk.arguments(path)) : null,
             "with", request.labels ? Json.named(path.choices) : null,
@@ -159,16 +190,19 @@ public final class Stepper {
     }
   }
 
-  /** Returns the number of a state that fits the logged fields and the invariants, or else -1. */
-  private int admit(TLCState state, Request request) {
+  /**
+   * Returns the number of a state that fits the logged fields and the invariants, or else -1. before
+   * is the number of its predecessor, or -1.
+   */
+  private int admit(TLCState state, int before, Request request) {
     if (!fieldsFit(state, request)) {
       return -1;
     }
-    int number = states.numberOf(state);
+    int number = states.numberOf(state, before);
     if (request.ignoresInvariants) {
       return number;
     }
-    String invariant = broken.computeIfAbsent(number, n -> brokenInvariant(state));
+    String invariant = brokenInvariant(number);
     if (invariant.isEmpty()) {
       return number;
     }
@@ -177,15 +211,21 @@ public final class Stepper {
     return -1;
   }
 
-  private String brokenInvariant(TLCState state) {
+  /** Returns the first invariant that a state breaks, or "". */
+  private String brokenInvariant(int number) {
     Action[] invariants = tool.getInvariants();
     for (int i = 0; i < invariants.length; i++) {
+      long key = Hasher.pair(i, states.hashOf(number, invariantUses.get(i)));
+      if (held.contains(key)) {
+        continue;
+      }
       if (walk != null) {
         walk.current = invariants[i].pred;
       }
-      if (!tool.isValid(invariants[i], state)) {
+      if (!tool.isValid(invariants[i], states.get(number))) {
         return tool.getInvNames()[i];
       }
+      held.add(key);
     }
     return "";
   }

@@ -1,0 +1,46 @@
+package ownspec_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/stepper"
+	"github.com/viewstamp/viewstamp/cmd/internal/ownspec/validate"
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
+)
+
+func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
+	t.Parallel()
+	spec := start(t, stepper.Source{Path: "testdata/votes"})
+	t.Run("a billion states that differ by a renaming are few", func(t *testing.T) {
+		result := check(t, spec, validate.Options{}, strings.Repeat("Vote\n", 29)+"All")
+		assert.Equal(t, runner.Failed, result.Status)
+		assert.Contains(t, result.Reason, "n1:30: All does not fit")
+	})
+	t.Run("values that something tells apart are not renamed", func(t *testing.T) {
+		for _, last := range []string{
+			"Chaired", "Named", `{"forbidden":true,"voted":["v5"]}`,
+			`{"forbidden":true,"state":{"Chosen":false}}`, `{"forbidden":true,"state":{"Chosen":true}}`,
+		} {
+			result := check(t, spec, validate.Options{}, "Vote\n"+last)
+			assert.Equal(t, runner.Passed, result.Status, "%s: %s", last, result.Reason)
+		}
+	})
+	t.Run("an invariant is checked again when a variable that it reads changes", func(t *testing.T) {
+		result := check(t, spec, validate.Options{}, "Pick(2)\nVote\nPick(3)")
+		assert.Contains(t, result.Reason, "n1:3: Pick(3) does not fit: the state then breaks")
+	})
+	t.Run("a wrong value that fits its own line is found", func(t *testing.T) {
+		result := check(t, spec, validate.Options{},
+			`{"action":"Pick","picked":1} {"action":"Vote","args":["v1"]}`+"\nVote(v2)\nUse(2)")
+		require.Contains(t, result.Reason, "n1:3: Use(2) does not fit")
+		assert.Equal(t, []string{
+			"n1:1: Pick fits, but may be the cause; the later lines would fit if its values were " +
+				"others: the log has picked = 1, but the spec has 2",
+			"3 of 4 steps fit",
+		}, result.Details[:2])
+	})
+}

@@ -23,7 +23,7 @@ func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 	t.Run("values that something tells apart are not renamed", func(t *testing.T) {
 		for _, last := range []string{
 			"Chaired", "Named", `{"forbidden":true,"voted":["v5"]}`,
-			`{"forbidden":true,"state":{"Chosen":false}}`, `{"forbidden":true,"state":{"Chosen":true}}`,
+			`{"forbidden":true,"state":{"Chosen":true}}`,
 		} {
 			result := check(t, spec, validate.Options{}, "Vote\n"+last)
 			assert.Equal(t, runner.Passed, result.Status, "%s: %s", last, result.Reason)

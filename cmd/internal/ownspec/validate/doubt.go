@@ -48,7 +48,8 @@ func (s *search) doubtEarlierLines() (doubts []string, err error) {
 		}
 		without := &search{
 			validator: &quiet, skew: s.skew, budget: doubtPoints, patience: time.Until(deadline),
-			doubted: e, spared: max(s.total-s.furthest[0].done-confirmingLines, 0),
+			doubted: e, blank: &steplog.Event{Call: steplog.Call{Action: e.Action}},
+			spared: max(s.total-s.furthest[0].done-confirmingLines, 0),
 		}
 		if err := without.run(starts); unlessUndefined(err) != nil {
 			return nil, err

@@ -2,6 +2,7 @@ package validate
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -96,20 +97,31 @@ type question struct {
 // fitting returns the steps that an event can stand for in a state.
 func (s *search) fitting(q question) ([]stepper.Step, error) {
 	if q.event == s.doubted {
-		q.event = &steplog.Event{Call: steplog.Call{Action: q.event.Action}}
+		q.event = s.blank
 	}
 	if s.isExperiment {
 		answer, err := s.evaluate(q, stepper.Query{IgnoreInvariants: true})
 		return answer.Steps, err
 	}
-	if steps, known := s.answers[q]; known {
+	key := question{s.firstAlike(q.event), q.state}
+	if steps, known := s.answers[key]; known {
 		return steps, nil
 	}
 	answer, err := s.evaluate(q, stepper.Query{})
 	if len(s.answers) < pointsMax {
-		s.answers[q] = answer.Steps
+		s.answers[key] = answer.Steps
 	}
 	return answer.Steps, err
+}
+
+// firstAlike returns the first event that was seen to say the same, wherever and whenever it does.
+func (v *validator) firstAlike(e *steplog.Event) *steplog.Event {
+	if v.alike[e] == nil {
+		digest := sha256.Sum256([]byte(steplog.Text(e)))
+		v.eventsByText[digest] = cmp.Or(v.eventsByText[digest], e)
+		v.alike[e] = v.eventsByText[digest]
+	}
+	return v.alike[e]
 }
 
 // evaluate asks the specification about an event. options has the further settings of the query.
@@ -143,6 +155,8 @@ type search struct {
 	isExperiment bool
 	// doubted is an event whose arguments and values the search ignores, or nil.
 	doubted *steplog.Event
+	// blank is what the search takes in its place. It has only the action.
+	blank *steplog.Event
 	// spared is the number of lines at the end that the search need not explain.
 	spared int
 

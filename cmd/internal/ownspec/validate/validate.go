@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -63,7 +64,11 @@ type validator struct {
 	// initial has a point for each initial state that fits.
 	initial []*point
 	answers map[question][]stepper.Step
-	result  *Result
+	// alike has the results of firstAlike.
+	alike map[*steplog.Event]*steplog.Event
+	// eventsByText has the same events, by the digest of their text.
+	eventsByText map[[sha256.Size]byte]*steplog.Event
+	result       *Result
 }
 
 // Run validates the logs of one run of a system. An error means that TLC could not evaluate the
@@ -72,6 +77,7 @@ func Run(spec *stepper.Stepper, logs []*steplog.Log, options Options) (*Result, 
 	v := &validator{
 		spec: spec, options: options, logs: logs, streams: steplog.Streams(logs),
 		answers: map[question][]stepper.Step{}, result: &Result{Status: runner.Passed},
+		alike: map[*steplog.Event]*steplog.Event{}, eventsByText: map[[sha256.Size]byte]*steplog.Event{},
 	}
 	v.total = lists.Sum(v.streams, func(s steplog.Stream) int { return len(s.Events) })
 	v.result.Steps, v.result.Worth = v.total, worthOf(spec.Outline, logs)

@@ -11,7 +11,8 @@ All == voted = Voter /\ UNCHANGED <<voted, picked>>
 Chaired == Chair \in voted /\ UNCHANGED <<voted, picked>>
 Named == "v9" \in voted /\ UNCHANGED <<voted, picked>>
 Next == All \/ Chaired \/ Named \/ (\E v \in Voter : Vote(v)) \/ \E n \in 1..3 : Pick(n) \/ Use(n)
-Chosen == (CHOOSE v \in Voter : v \in voted => picked = 0) \in voted
+Other(taken) == CHOOSE v \in Voter : v \notin taken
+Chosen == Other({Other({}), Other({Other({})})}) \in voted
 Read == picked
 Bounded == Read < 3
 ====

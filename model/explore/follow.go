@@ -66,8 +66,8 @@ type Log struct {
 }
 
 // FollowLogs is [Follow] for the logs of the nodes of one run. Each log keeps its own order. Among
-// the logs, it tries every order that the entries' Lamport or vector clocks allow. Entries that have
-// only wall-clock times are taken in the order of those times.
+// the logs, it tries every order that the entries' Lamport or vector clocks allow. Entries that
+// have only wall-clock times are taken in the order of those times.
 func FollowLogs[S any, A Action](
 	ctx context.Context, logs []Log, m Model[S, A], unlogged int,
 ) (result *Followed[S, A], err error) {
@@ -247,7 +247,7 @@ func (f *validator[S, A]) differing(c *candidate[S, A], e entry) []string {
 var errTooMany = fmt.Errorf("more than %d states fit the trace, so record more variables or "+
 	"actions: %w", candidates.Max, ErrTooLarge)
 
-// advance returns the candidates after an entry. last is the previous entry of its stream, or empty.
+// advance returns the candidates after an entry. last is the one before it in its stream, if any.
 func (f *validator[S, A]) advance(
 	ctx context.Context, now []*candidate[S, A], e, last entry,
 ) ([]*candidate[S, A], error) {
@@ -314,7 +314,8 @@ func (f *validator[S, A]) interpret(e, last entry) (_ entry, stays, moves bool) 
 	whole := len(e.values) > 0 && len(e.values) == len(f.variables)
 	repeated := whole && e.label == last.label && itfText(e.values) == itfText(last.values)
 	switch {
-	case e.isForbidden, first && isITF && whole, first && !known && strings.HasPrefix(strings.ToLower(name), "init"):
+	case e.isForbidden, first && isITF && whole,
+		first && !known && strings.HasPrefix(strings.ToLower(name), "init"):
 		e.label = ""
 		return e, true, false
 	case isITF && whole && !known && e.label != "": // Another tool has its own names for the steps.

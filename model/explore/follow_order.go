@@ -53,8 +53,8 @@ func inFileOrder(entries []entry) []stream {
 	return []stream{lists.Map(steps, func(e entry) timedEntry { return timedEntry{entry: e} })}
 }
 
-// byNode divides files into streams, as for a TLA+ spec. It removes the fields that it has used from
-// ignored.
+// byNode divides files into streams, as for a TLA+ spec. It removes the fields that it has used
+// from ignored.
 func byNode(files [][]entry, ignored map[string]bool) ([]stream, error) {
 	entries := map[*steplog.Event]entry{}
 	logs := make([]*steplog.Log, len(files))

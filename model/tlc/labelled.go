@@ -82,13 +82,11 @@ func (t *Tools) CheckLabelled(
 //
 // Errors: those of [Tools.Check]; a step that one side has and the other has not.
 func (t *Tools) CheckWrapper(ctx context.Context, job Job, actions []WrappedAction) error {
-	for _, side := range []struct{ lines, reason string }{
-		{"SPECIFICATION " + moduleSpec + "\nPROPERTY " + coversNext,
-			"Next has a step that no action of the wrapper has"},
-		{"SPECIFICATION " + wrapperSpec + "\nPROPERTY " + withinNext,
-			"an action of the wrapper has a step that Next does not allow"},
+	for _, side := range []struct{ spec, property, reason string }{
+		{moduleSpec, coversNext, "Next has a step that no action of the wrapper has"},
+		{wrapperSpec, withinNext, "an action of the wrapper has a step that Next does not allow"},
 	} {
-		wrapped, err := job.wrap(actions, side.lines)
+		wrapped, err := job.wrap(actions, "SPECIFICATION "+side.spec+"\nPROPERTY "+side.property)
 		if err != nil {
 			return fmt.Errorf("prepare TLC: %w", err)
 		}

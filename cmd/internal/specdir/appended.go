@@ -11,7 +11,7 @@ var (
 )
 
 // addAppended adds the modules that follow the first module of a file. A current TLC finds such a
-// module, but the pinned one needs a file for each. A module that has its own file is left as it is.
+// module, but the pinned one needs a file for each. A module that has its own file is skipped.
 //
 // Each added text begins with empty lines, so that its line numbers are those of the original file.
 func addAppended(modules map[string][]byte, file []byte) {

@@ -38,7 +38,7 @@ final class Hasher {
     this.renaming = renaming;
   }
 
-  /** Returns a positive number that identifies a string or a model value, and 0 for other values. */
+  /** Returns a positive number that identifies a string or a model value, and 0 for others. */
   static long code(Value v) {
     if (v instanceof StringValue) {
       return STRING + ((StringValue) v).val.getTok();

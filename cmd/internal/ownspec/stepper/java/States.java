@@ -80,7 +80,7 @@ final class States {
         members[place] = member;
       }
     }
-    return new SetEnumValue(count == members.length ? members : Arrays.copyOf(members, count), true);
+    return new SetEnumValue(count < members.length ? Arrays.copyOf(members, count) : members, true);
   }
 
   /** Returns the number of first members that are those of a sorted set. */

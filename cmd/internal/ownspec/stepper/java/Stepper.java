@@ -191,8 +191,8 @@ public final class Stepper {
   }
 
   /**
-   * Returns the number of a state that fits the logged fields and the invariants, or else -1. before
-   * is the number of its predecessor, or -1.
+   * Returns the number of a state that fits the logged fields and the invariants, or else -1.
+   * before is the number of its predecessor, or -1.
    */
   private int admit(TLCState state, int before, Request request) {
     if (!fieldsFit(state, request)) {

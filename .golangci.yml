@@ -62,11 +62,15 @@ linters:
             - "!**/model/internal/membership/cores_*test.go"
             - "!**/model/internal/memberlist/code_test.go"
             - "!**/model/internal/fitness/detector_test.go"
+            - "!**/model/internal/failover/cores_test.go"
+            - "!**/model/internal/host/core_test.go"
+            - "!**/model/internal/idle/*_test.go"
           deny:
             - {pkg: github.com/viewstamp/viewstamp/impl, desc: model and impl meet in traces only}
         impl:
           files:
             - "**/impl/**"
+            - "!**/impl/broker/model_*_test.go" # They read the broker's unexported state.
             - "**/internal/runtime/**"
             - "${config-path}/internal/recovery/**"
             - "${config-path}/internal/testbed/**"
@@ -98,6 +102,9 @@ linters:
             - "!${config-path}/internal/testbed/**"
             - "!${config-path}/internal/virtual/**"
             - "!${config-path}/internal/members/**"
+            - "!${config-path}/internal/corecheck/**"
+            - "!${config-path}/internal/tracefile/**"
+            - "!${config-path}/internal/tracemerge/**"
           allow:
             - github.com/viewstamp/viewstamp/internal
           deny:

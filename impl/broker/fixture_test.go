@@ -36,6 +36,8 @@ type world struct {
 	underWay  []flight
 	// loses says whether a message is lost; nil loses none.
 	loses func(from, to wire.ReplicaID, m wire.Message) bool
+	// afterTick, if it is set, is called at the end of each tick.
+	afterTick func()
 	// scheduled runs the groups as a server does: with its timers, sleep and steering.
 	scheduled bool
 }
@@ -124,6 +126,9 @@ func (w *world) pass(ticks int) {
 			if !p.stopped {
 				p.tick()
 			}
+		}
+		if w.afterTick != nil {
+			w.afterTick()
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/impl/sim/nodes"
+	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -105,7 +106,16 @@ func TestEachFieldOfAnEventTakesMoreThanOneValue(t *testing.T) {
 		})
 	}
 	for seed := uint64(1); seed <= seedsMax && len(constant) > 0; seed++ {
-		for _, e := range recordedEvents(t, nodes.Options{Seed: seed, Ticks: 600}) {
+		options := nodes.Options{Seed: seed, Ticks: 600}
+		if _, lacksOpenOp := constant["Choices.Open"]; lacksOpenOp && len(constant) == 1 {
+			// Few merges leave an op open, and recording costs several times as much as a run.
+			options.Ticks, options.Season = 1500, "scattered"
+			merges := run(t, options).Merges
+			if merges[vsr.OutcomeBlocked.String()]+merges[vsr.OutcomeAwaitingRepair.String()] == 0 {
+				continue
+			}
+		}
+		for _, e := range recordedEvents(t, options) {
 			constant.observe(e)
 		}
 	}

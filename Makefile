@@ -45,6 +45,9 @@ quick: ## A small sample of verify.
 verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SHARD=2/8
 	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
 
+prove-liveness: ## The proofs that verify leaves out; needs Java and z3.
+	$(VIEWSTAMP) prove --confirm 300 CommitWalk Failover VSRLive
+
 test: ## The tests, shuffled, without their long variants.
 	@# The tests of real processes mostly wait, so more of them run at once than two cores suggest.
 	@$(GOTEST) -short -shuffle=on -parallel=4 $(PACKAGES)
@@ -210,5 +213,5 @@ MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.
 .PHONY: examples examples-defects examples-full interop interop-crate lint-python lint-shell
 .PHONY: bench-node lint-peers test-docs test-install test-slurm test-kubernetes test-systemd
 .PHONY: playground lint-web test-web picture
-.PHONY: verify-full test-full compat mutants lab members
+.PHONY: verify-full prove-liveness test-full compat mutants lab members
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

@@ -1,7 +1,7 @@
 ------------------------------ MODULE MergeProof ------------------------------
 (* An inductive invariant of Merge. It shows that no view loses a committed op,  *)
 (* for any number of replicas, views, ops and restarts, with log bases, and      *)
-(* within the limit on faults that Scope states. No log has a gap.               *)
+(* any number of faults if few are unrepaired at a time. No log has a gap.       *)
 (* `viewstamp prove Merge` checks it. The argument is that of VSRProof, except   *)
 (* that a replica can lose what it has acknowledged.                             *)
 EXTENDS Merge, SetFacts, Integers
@@ -13,29 +13,40 @@ DropsUnproved == Policy = "replicated" \/ Abstention
 \* relies on that knowledge. A base can erase it, and "replicated" needs it of a whole quorum.
 RotCounts == (DropsUnproved /\ Bases) \/ (Policy = "replicated" /\ MaxLoss + MaxWipe > 0)
 
-\* The limit on faults: fewer than a replication quorum lose data.
-WithinFaultLimit ==
-  /\ MaxLoss + MaxWipe + (IF RotCounts THEN MaxRot ELSE 0) < ReplicationQuorum(N)
-  /\ Together \/ MaxWipe = 0
-
 Scope == /\ N \in Nat \ {0} /\ Policy \in {"persisted", "replicated"} /\ Bugs = {}
          /\ Together \in BOOLEAN /\ OneSlot \in BOOLEAN /\ CommitKept \in BOOLEAN
          /\ SpareCopy \in BOOLEAN /\ Bases \in BOOLEAN /\ Abstention \in BOOLEAN /\ Gaps = FALSE
          /\ MaxOp \in Nat /\ MaxView \in Nat /\ MaxRequest \in Nat /\ MaxRot \in Nat
          /\ MaxRestart \in Nat /\ MaxPower \in Nat /\ MaxLoss \in Nat /\ MaxWipe \in Nat
-         /\ WithinFaultLimit
+         /\ Together \/ MaxWipe = 0
 
-VARIABLES damaged,  \* The replicas that have had a fault which counts towards the limit.
+VARIABLES damaged,  \* The replicas that have had a fault which counts towards the limit,
+                    \* and were not yet found to be repaired.
           top,      \* The highest view that a replica has entered.
           pioneers  \* The replicas that entered it first.
 
+\* The limit on faults: fewer than a replication quorum are damaged at any one time.
+FewDamaged == Cardinality(damaged) < ReplicationQuorum(N)
+ProofConstraint == FewDamaged
+
+\* A replica is repaired once it is normal and has each body of its log, and no view change still
+\* has a vote of it. Such a vote may show the damage, and could be merged with the vote of a
+\* replica that is damaged later. The stale view could then start without a committed op.
+Repaired(r) == /\ status[r] = "normal" /\ \A i \in 1..Len(bodies[r]) : bodies[r][i] = "stored"
+               /\ \A v \in Views : \A m \in votes[v] : m.replica # r
+Unrepaired == { r \in damaged : ~Repaired(r) }
+
+\* Each action that can make Repaired false first takes the repaired replicas out of damaged.
 HistoryInit == damaged = {} /\ top = 0 /\ pioneers = Replicas
-HistoryOfRot(r, i) == damaged' = IF RotCounts THEN damaged \cup {r} ELSE damaged
+HistoryOfRot(r, i) == damaged' = IF RotCounts THEN Unrepaired \cup {r} ELSE Unrepaired
 HistoryOfPowerLoss(r, c) ==
-  damaged' = IF count'.loss > count.loss THEN damaged \cup {r} ELSE damaged
-HistoryOfWipe(r) == damaged' = damaged \cup {r}
+  damaged' = IF count'.loss > count.loss THEN Unrepaired \cup {r} ELSE Unrepaired
+HistoryOfWipe(r) == damaged' = Unrepaired \cup {r}
+HistoryOfRestart(r) == damaged' = Unrepaired
+HistoryOfReceiveStartView(r, v) == damaged' = Unrepaired
 HistoryOfSendDoViewChange(S, v) ==
-  top' = Max({top, v}) /\ pioneers' = IF v > top THEN S ELSE pioneers
+  /\ top' = Max({top, v}) /\ pioneers' = (IF v > top THEN S ELSE pioneers)
+  /\ damaged' = Unrepaired
 
 Bodies == Seq({"stored", "hollow", "doubtful", "faulty", "below"})
 Shapes ==
@@ -131,9 +142,8 @@ QuorumOnTop ==
   Together => /\ Cardinality(pioneers) >= ViewChangeQuorum(N)
               /\ \A r \in pioneers : ViewOf(r) = top
 
-FewDamaged ==
-  /\ Cardinality(damaged) <= count.loss + count.wipe + IF RotCounts THEN count.rot ELSE 0
-  /\ Policy = "replicated" /\ ~RotCounts => damaged = {}
+\* With "replicated", corruption is free only if there is no other fault.
+NoneDamaged == Policy = "replicated" /\ ~RotCounts => damaged = {}
 
 BelowIsCommitted ==
   \A r \in Replicas : \A i \in 1..Len(headers[r]) :
@@ -194,8 +204,8 @@ StartsKeep ==
     Protected(v, i) /\ v < w => v \in started /\ i <= start_head[w] /\ Has(view_log[w], v, i)
 
 Inductive ==
-  /\ Shapes /\ Roles /\ QuorumOnTop /\ FewDamaged /\ BelowIsCommitted /\ DoubtWide
-  /\ StartsOnce /\ LogsAreCopies /\ VotesAreCopies /\ AcksTrue /\ CommitsTrue
+  /\ Shapes /\ Roles /\ QuorumOnTop /\ FewDamaged /\ NoneDamaged /\ BelowIsCommitted
+  /\ DoubtWide /\ StartsOnce /\ LogsAreCopies /\ VotesAreCopies /\ AcksTrue /\ CommitsTrue
   /\ CommitNumbersTrue /\ CommitsInOrder /\ LogsKeep /\ VotesKeep /\ MergeKeeps /\ StartsKeep
 
 Safety == CommittedKept /\ OneCommit
@@ -287,6 +297,7 @@ ShapesUsesInMergeVotes == VotesAreCopies /\ CanonicalIsBest
 RolesUses == StartsOnce
 QuorumOnTopUses == Roles /\ ViewsGrow /\ Roles'
 FewDamagedUses == Shapes
+NoneDamagedUses == Shapes
 BelowIsCommittedUses == Roles
 DoubtWideUses == Roles
 StartsOnceUses == Roles /\ ViewsGrow
@@ -333,7 +344,7 @@ CanonicalHasUses ==
   /\ ProtectedMayCommit /\ CanonicalIsBest /\ QuorumsMeet /\ OneSurvives /\ VotesAreCopies
   /\ VotesKeep /\ StartsKeep /\ "HasQuorum"
 NeverDroppedUses ==
-  /\ ProtectedMayCommit /\ VotesKeep /\ FewDamaged /\ QuorumsMeet /\ OneSurvives
+  /\ ProtectedMayCommit /\ VotesKeep /\ NoneDamaged /\ QuorumsMeet /\ OneSurvives
   /\ FewDoNotCover /\ VotesAreCopies /\ "Fate"
 ViewsGrowUses == Roles
 ViewsGrowUsesInReceiveStartView == QuorumOnTop /\ QuorumsOverlap

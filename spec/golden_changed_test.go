@@ -60,7 +60,7 @@ func TestAChangedWordIsFoundInTheModulesThatHaveIt(t *testing.T) {
 		}
 		assert.Equal(t, stale, found, "a word of %s", module)
 		// They have no graphs: TLC checks the first, follows traces by the second, and Z3 the rest.
-		proof := strings.HasSuffix(module, "Proof") || module == "SetFacts"
+		proof := strings.HasSuffix(module, "Proof") || module == "SetFacts" || module == "VSRLive"
 		if module == "Refinement" || module == "TraceVSR" || proof {
 			assert.Empty(t, stale)
 			continue

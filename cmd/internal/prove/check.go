@@ -20,6 +20,9 @@ const (
 	FigureObligations = "obligations"
 	// FigureConfirmed is the number of instances on which TLC has confirmed a proof.
 	FigureConfirmed = "confirmed_instances"
+	// FigureTheoremsConfirmed is the number of instances on which TLC has confirmed the theorems.
+	// Only a proof with theorems has it.
+	FigureTheoremsConfirmed = "instances_with_theorems"
 	// Suffix ends the name of the module that has the proof for another module.
 	Suffix = "Proof"
 	// openShownMax is the number of open obligations that a check lists.
@@ -121,7 +124,17 @@ func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 	c.Status = runner.Passed
 	c.Detail = fmt.Sprintf("proved by Z3 %s, for all constants in Scope: %s\n",
 		solver.Version, strings.Join(r.Properties, ", "))
+	for _, t := range r.system.theorems {
+		c.Figures[FigureTheoremsConfirmed] = float64(r.confirmation.theoremInstances)
+		c.Detail += "  and " + r.system.describeTheorem(t) + "\n"
+	}
+	if d := r.system.module.definitions[defLiveness]; d != nil && len(r.system.theorems) == 0 {
+		c.Detail += "not proved, because it has no rank: Liveness (" + d.body.where + ")\n"
+	}
 	r.confirmation.report(c)
+	if d := r.system.module.definitions[defConstraint]; d != nil {
+		c.Detail += "assumed of every state: " + defConstraint + " (" + d.body.where + ")\n"
+	}
 	if len(r.Axioms) > 0 {
 		c.Detail += "assumed: " + count(len(r.Axioms), "axiom") + "\n"
 	}
@@ -180,6 +193,8 @@ func (o *Obligation) claim() string {
 	switch {
 	case o.Defined:
 		return "each expression of " + o.Goal + " has a value"
+	case o.rule != nil:
+		return o.rule.holds
 	case o.Action == "":
 		return "Inductive implies " + o.Goal
 	case o.Action == defInit:
@@ -194,6 +209,8 @@ func (o *Open) refutation() string {
 		return "an expression of " + o.Goal + " has no value: " + o.cause
 	case o.Defined:
 		return "an expression of " + o.Goal + " has no value"
+	case o.rule != nil:
+		return o.rule.fails
 	case o.Action == defAxioms:
 		return "the axiom " + o.Goal + " is false; an assumption about constants belongs in Scope"
 	case o.Action == "":

@@ -49,6 +49,10 @@ type confirmation struct {
 	obstacle string
 	// unevaluated lists the claims that TLC cannot evaluate.
 	unevaluated []string
+	// theoremInstances counts the instances on which TLC has confirmed the theorems too.
+	theoremInstances int
+	// theoremObstacle says why TLC could not check the theorems on one of the confirmed instances.
+	theoremObstacle string
 	// objection is not nil if TLC contradicts the proof.
 	objection *objection
 }
@@ -87,6 +91,8 @@ func (y *system) confirm(
 	for _, part := range parts {
 		whole.confirmed = append(whole.confirmed, part.confirmed...)
 		whole.obstacle = cmp.Or(whole.obstacle, part.obstacle)
+		whole.theoremInstances += part.theoremInstances
+		whole.theoremObstacle = cmp.Or(whole.theoremObstacle, part.theoremObstacle)
 		if whole.objection == nil || whole.objection.claim == "" && part.objection != nil &&
 			part.objection.claim != "" {
 			whole.objection = part.objection
@@ -171,6 +177,9 @@ func (h *harness) run(ctx context.Context, tools *tlc.Tools, c *confirmation) er
 	if c.objection != nil && outcome != nil {
 		h.doubtTLC(outcome.Version, c.objection)
 	}
+	if len(c.confirmed) > 0 && len(h.theorems) > 0 {
+		return h.confirmTheorems(ctx, tools, c)
+	}
 	return nil
 }
 
@@ -181,6 +190,9 @@ func (h *harness) doubtTLC(version string, o *objection) {
 		if d := h.module.definitions[name]; d != nil {
 			roots = append(roots, d.source)
 		}
+	}
+	for _, t := range h.theorems {
+		roots = append(roots, t.place.def.source)
 	}
 	tree := h.module.tree
 	run := tlcdefects.Run{Version: version, Tree: tree, Walk: tree.Walk}
@@ -193,7 +205,7 @@ func (h *harness) explore(
 	ctx context.Context, tools *tlc.Tools,
 ) (steps map[string][]string, outcome *tlc.Outcome, err error) {
 	defer logic.Catch(&err)
-	return tools.Successors(ctx, h.job())
+	return tools.Successors(ctx, h.invariantJob())
 }
 
 // behaviour returns the states of TLC's counterexample.
@@ -243,6 +255,10 @@ func (f confirmation) report(c *runner.Check) {
 	}
 	if f.obstacle != "" {
 		c.Detail += "unconfirmed on another instance: " + f.obstacle + "\n"
+	}
+	if f.theoremObstacle != "" {
+		c.Detail += "unconfirmed on " + count(len(f.confirmed)-f.theoremInstances, "instance") +
+			": the theorems, because " + runner.OneLine(f.theoremObstacle) + "\n"
 	}
 	if len(f.unevaluated) > 0 {
 		c.Detail += "unconfirmed, because TLC cannot quantify over an infinite set: " +

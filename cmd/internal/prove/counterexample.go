@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,13 +28,7 @@ func searchBounds(sizeMax int) (bounds []bound) {
 // refute looks for a state, or a step, that violates an obligation although everything that the
 // obligation could use holds. It records what it finds in o.
 func (y *system) refute(ctx context.Context, solver *Solver, o *Open, sizeMax int) error {
-	// An axiom holds in every state, and one about all subsets is costly to expand.
-	known := slices.Clone(o.known)
-	for _, x := range y.listed(defAxioms) {
-		axiom := y.formula(x, scope{}).expr
-		known = slices.DeleteFunc(known, func(f smt) bool { return f == axiom })
-	}
-	q := y.ask(logic.And(append(known, logic.Not(o.formula))...), o.variables, o.choices)
+	q := y.askWhere(o.Obligation, logic.Not(o.formula))
 	for _, b := range searchBounds(sizeMax) {
 		if o.tooLarge && b.first == 0 {
 			continue
@@ -59,6 +54,17 @@ func (y *system) refute(ctx context.Context, solver *Solver, o *Open, sizeMax in
 	return nil
 }
 
+// askWhere asks for a state or step that satisfies a formula and all that an obligation could use.
+func (y *system) askWhere(o *Obligation, formula smt) question {
+	// An axiom holds in every state, and one about all subsets is costly to expand.
+	known := slices.Clone(o.known)
+	for _, x := range y.listed(defAxioms) {
+		axiom := y.formula(x, scope{}).expr
+		known = slices.DeleteFunc(known, func(f smt) bool { return f == axiom })
+	}
+	return y.ask(logic.And(append(known, formula)...), o.variables, o.choices)
+}
+
 func (y *system) describe(example *instance, o *Obligation) (text string, err error) {
 	defer logic.Catch(&err)
 	var lines []string
@@ -70,22 +76,45 @@ func (y *system) describe(example *instance, o *Obligation) (text string, err er
 	for _, name := range y.unknown {
 		lines = append(lines, fmt.Sprintf(`/\ %s = %s`, name, show(y.constants[name])))
 	}
+	claim := cmp.Or(o.rule, &ruleClaim{})
+	if len(claim.bound) > 0 {
+		lines = append(lines, `\* The variables that `+o.Goal+" binds:")
+	}
+	for _, c := range claim.bound {
+		lines = append(lines, fmt.Sprintf(`/\ %s = %s`, c.name, show(c.symbol)))
+	}
 	if len(o.variables) > 0 {
 		lines = append(lines, `\* A state that satisfies `+o.premise()+":")
 		for _, name := range o.variables {
 			lines = append(lines, fmt.Sprintf(`/\ %s = %s`, name, show(y.now.values[name])))
 		}
 	}
-	if o.step == nil {
-		return strings.Join(lines, "\n"), nil
+	if claim.rank != nil {
+		lines = append(lines, `\* `+o.Goal+hintRank+" = "+show(claim.rank))
 	}
-	var choices []string
+	if o.step != nil {
+		lines = append(lines, y.describeStep(o, show)...)
+	}
+	if claim.rankAfter != nil {
+		lines = append(lines, `\* `+o.Goal+hintRank+" = "+show(claim.rankAfter))
+	}
+	return strings.Join(lines, "\n"), nil
+}
+
+// describeStep returns the lines of a counterexample that show the state after its step.
+func (y *system) describeStep(o *Obligation, show func(smt) string) []string {
+	heading := `\* The state after ` + o.Action
 	for _, c := range o.step.choices {
-		choices = append(choices, ", "+c.name+" = "+show(c.symbol))
+		heading += ", " + c.name + " = " + show(c.symbol)
 	}
-	lines = append(lines, fmt.Sprintf(`\* The state after %s%s, which violates %s:`,
-		o.Action, strings.Join(choices, ""), o.Goal))
+	if o.rule == nil {
+		heading += ", which violates " + o.Goal
+	}
+	lines := []string{heading + ":"}
 	for _, name := range y.variables {
+		if o.step.next.values[name] == nil { // A fair action leaves out the history variables.
+			continue
+		}
 		after := show(o.step.next.values[name])
 		line := fmt.Sprintf(`/\ %s = %s`, name, after)
 		if len(o.variables) > 0 && after != show(y.now.values[name]) {
@@ -93,7 +122,7 @@ func (y *system) describe(example *instance, o *Obligation) (text string, err er
 		}
 		lines = append(lines, line)
 	}
-	return strings.Join(lines, "\n"), nil
+	return lines
 }
 
 // premise says what the first state of a counterexample satisfies.
@@ -101,6 +130,10 @@ func (o *Obligation) premise() string {
 	switch {
 	case o.Defined:
 		return "what is stated before " + o.Goal + ", and in which a part of it has no value"
+	case o.rule != nil && o.rule.rank != nil:
+		return defInductive + ", and in which " + o.Goal + " waits"
+	case o.rule != nil:
+		return defInductive
 	case o.Action == defAxioms:
 		return defShapes + " and violates " + o.Goal
 	case o.step == nil:

@@ -1,17 +1,40 @@
-// Package prove checks safety proofs of TLA+ specifications, for all values of their constants.
+// Package prove checks proofs about TLA+ specifications, for all values of their constants.
 //
 // A proof module extends a specification and states an inductive invariant. [Parse] reads both
 // through SANY, so there is no second copy of the protocol. [Prove] splits Next into steps,
 // translates each into the terms of package logic, and has Z3 prove that the step keeps each
 // conjunct of the invariant. If Z3 does not, Prove searches for a small counterexample.
 //
-// A proof trusts these files: module.go, syntax.go, translate.go, operators.go, steps.go, system.go
-// and obligations.go, and package logic without its triggers and its search. [Check] therefore has
-// TLC confirm each proof on small instances (confirm.go): instances.go chooses their constants,
-// harness.go writes the modules that TLC runs, and comparison.go compares the translation's steps
-// with TLC's.
+// The module may also state liveness theorems, each with a rank. theorem.go reads them, and
+// liveness.go has the proof rule with the argument for it.
 //
-// docs/reference/proof-modules.md describes the subset of TLA+ that they accept.
+// A proof trusts these files: module.go, syntax.go, translate.go, operators.go, steps.go,
+// system.go, obligations.go, theorem.go, liveness.go and enabled.go, and package logic without its
+// triggers and its search. docs/reference/proof-modules.md describes the subset of TLA+ that they
+// accept.
+//
+// # Searches
+//
+// A search expands a formula over small values and gives it to Z3 as a SAT problem. It tries ever
+// larger sets and sequences, up to [Options.Size] or until the formulas are too large. A quantifier
+// over Int or Seq(S) sees small values only. The search for a counterexample examines the first
+// four open obligations. If the first constant is a number, it also tries the values 5 to 8 for
+// that.
+//
+// The test of an axiom covers sets of up to three elements if it can, and goes on while it is
+// cheap. It counts only at a size that Scope allows. A second test takes sets of two elements and
+// numbers of any magnitude. An axiom whose numbers point to a larger size than was tested, such as
+// Cardinality(S) < 50, leaves the proof undecided.
+//
+// # Confirmation
+//
+// [Check] has TLC confirm each proof on small instances (confirm.go). instances.go chooses their
+// constants, harness.go writes the modules that TLC runs, and comparison.go compares the
+// translation's steps with TLC's. The translation runs much slower than TLC, so in a large protocol
+// only a sample of the states is compared. A state is left out if the steps differ and a CHOOSE in
+// them has several witnesses. With history variables, each step of Next must be a call of an
+// action. confirm_theorems.go has TLC search the same instances for a behaviour that violates a
+// theorem.
 //
 // # Tests of the trusted code
 //
@@ -28,4 +51,6 @@
 //   - A fact about sets is false. TLC checks each on all small sets.
 //   - The invariant is blind to defects. It must fail on the counterexample of each safety mutant
 //     in scope.
+//   - The liveness rule proves too much. It must fail for each random system in which the model
+//     checker finds a fair cycle, and for each liveness mutant in scope.
 package prove

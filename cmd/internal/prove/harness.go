@@ -31,11 +31,21 @@ type harness struct {
 	claims []string
 }
 
-// job returns the run. It panics with a [logic.Error] if TLC cannot be given this instance.
+// invariantJob returns the run that checks the claims.
+func (h *harness) invariantJob() tlc.Job {
+	checks := []string{"INIT ViewstampInit", "NEXT ViewstampNext"}
+	for i := range h.claims {
+		checks = append(checks, fmt.Sprintf("INVARIANT %s%d", claimPrefix, i))
+	}
+	return h.job(checks)
+}
+
+// job returns a run whose cfg has these lines. It panics with a [logic.Error] if TLC cannot be
+// given this instance.
 //
 // Each state gets a stuttering step too. That tells a state without successors from one whose
 // successors TLC had not computed when it stopped.
-func (h *harness) job() tlc.Job {
+func (h *harness) job(checks []string) tlc.Job {
 	module := []string{
 		"---- MODULE " + harnessModule + " ----", "EXTENDS " + h.module.name,
 		"ViewstampAid == INSTANCE " + valuesModule,
@@ -46,7 +56,7 @@ func (h *harness) job() tlc.Job {
 		fmt.Sprintf(`Budget(v) == TLCGet("distinct") >= %d \/ TLCGet("duration") >= %d => `+
 			`TLCSet("exit", TRUE)`, h.statesMax, int(h.searchTime().Seconds())),
 	}
-	config := []string{"INIT ViewstampInit", "NEXT ViewstampNext", "CHECK_DEADLOCK FALSE"}
+	config := append(slices.Clone(checks), "CHECK_DEADLOCK FALSE")
 	constants := slices.Concat(h.module.constants, slices.Sorted(maps.Keys(h.constants)))
 	for i, name := range lists.Unique(constants) {
 		if h.constants[name] == nil || slices.Contains(h.outsiders, name) {
@@ -60,7 +70,6 @@ func (h *harness) job() tlc.Job {
 	some := h.variables[0] // It makes each claim a predicate on states.
 	for i, name := range h.claims {
 		module = append(module, fmt.Sprintf("%s%d == %s = %[3]s => %s", claimPrefix, i, some, name))
-		config = append(config, fmt.Sprintf("INVARIANT %s%d", claimPrefix, i))
 	}
 	initial, next := defInit, defNext
 	if len(h.history) > 0 {
@@ -68,9 +77,13 @@ func (h *harness) job() tlc.Job {
 		initial, next = defInit+` /\ `+defHistory+defInit, c.copy(h.module.definitions[defNext])
 		module = append(module, c.definitions...)
 	}
-	module = append(module, "ViewstampInit == "+initial, fmt.Sprintf(
-		`ViewstampNext == ViewstampAid!Budget(%s) /\ (UNCHANGED <<%s>> \/ %s)`,
-		some, strings.Join(h.variables, ", "), next))
+	if h.module.definitions[defConstraint] != nil {
+		initial, next = initial+` /\ `+defConstraint, "("+next+` /\ `+defConstraint+"')"
+	}
+	all := "<<" + strings.Join(h.variables, ", ") + ">>"
+	module = append(module, "ViewstampInit == "+initial,
+		fmt.Sprintf(`ViewstampNext == ViewstampAid!Budget(%s) /\ (UNCHANGED %s \/ %s)`, some, all, next),
+		`ViewstampSpec == ViewstampInit /\ [][ViewstampNext]_`+all)
 	files := h.module.withoutAssumptions()
 	files[harnessModule+".tla"] = []byte(strings.Join(module, "\n") + "\n====\n")
 	files[valuesModule+".tla"] = []byte(strings.Join(values, "\n") + "\n====\n")

@@ -72,7 +72,7 @@ func explainMistake(files map[string][]byte, failure error) error {
 const renamed = "Proof"
 
 var renamable = []string{
-	defScope, defAxioms, defNamed, defInductive, defSafety, defLemmas, defStepLemmas,
+	defScope, defAxioms, defNamed, defInductive, defSafety, defLiveness, defLemmas, defStepLemmas,
 }
 
 func newModule(tree *sany.Tree, files map[string][]byte, module string) *Module {
@@ -136,12 +136,26 @@ func (m *Module) origin(d *sany.Node) string {
 	return body.Where() + ":" + body.Find("location", "column", "begin").Text
 }
 
-// conjuncts returns the conjuncts of a definition, or nil if there is none of that name.
-func (m *Module) conjuncts(name string) []*expr {
+// conjuncts returns the conjuncts of a definition, or nil if there is none of that name. A proof
+// can extend another, as in ProofLemmas == Lemmas /\ More, and then has the other's conjuncts too.
+func (m *Module) conjuncts(name string) (all []*expr) {
 	if m.definitions[name] == nil {
 		return nil
 	}
-	return m.definitions[name].body.conjuncts()
+	for _, c := range m.definitions[name].body.conjuncts() {
+		if c.isInherited(name) && c.def.source.Module() != m.name {
+			all = append(all, c.def.body.conjuncts()...)
+		} else {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// isInherited reports whether x uses a definition of that name in a proof module.
+func (x *expr) isInherited(name string) bool {
+	return x.kind == kindDefined && x.name == name && len(x.args) == 0 && !x.def.recursive &&
+		strings.HasSuffix(x.def.source.Module(), Suffix)
 }
 
 // owns reports whether the symbol of x is the one that the module knows by that name.

@@ -8,27 +8,37 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/model/check"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
 // firstViolated follows the shortest counterexample of a mutant's cfg through the translation. It
-// returns the first conjunct of the invariant that fails on the way, or "".
+// returns the first conjunct of the invariant, or obligation of a theorem, that fails on the way.
+// It returns "" if there is none, or if the counterexample goes beyond ProofConstraint.
 func (in *cfgInterpreter) firstViolated(cfg spec.Cfg) string {
 	outcome, err := check.Go(in.t.Context(), cfg, check.Options{Workers: 1})
 	require.NoError(in.t, err)
 	require.NotNil(in.t, outcome.Counterexample)
-	edges := in.initialStates()
+	edges, obligations := in.initialStates(), ruleObligations(in.system)
 	for _, step := range outcome.Counterexample.Steps[1:] {
 		var next []edge // One label can stand for several steps.
 		for _, e := range edges {
 			next = append(next, in.successors(e.to)...)
 		}
 		edges = slices.DeleteFunc(next, func(e edge) bool { return in.label(e) != step.Label })
+		if len(edges) == 0 && in.module.definitions[defConstraint] != nil {
+			return ""
+		}
 		require.NotEmpty(in.t, edges, "the translation lacks the step %s", step.Label)
 		for _, e := range edges {
 			if name := in.violated(e.to, defInductive); name != "" {
 				return e.action + "/" + name
+			}
+			for _, o := range obligations {
+				if o.failsIn(e.to) {
+					return o.Name()
+				}
 			}
 		}
 	}
@@ -38,7 +48,7 @@ func (in *cfgInterpreter) firstViolated(cfg spec.Cfg) string {
 // beyondTheProofs lists the mutants that the proofs need not refute.
 var beyondTheProofs = map[string][]string{
 	"VSR": {
-		// They break liveness only.
+		// They break liveness only, so VSRLiveProof must refute them.
 		"narrow_repair", "commit_number_not_sent", "fill_is_duplicate", "join_is_silent",
 		"prepare_ok_once", "repair_only_when_normal",
 		// They need LazyLogView or two commit drivers, which Scope excludes.
@@ -75,7 +85,7 @@ func TestTheInvariantFailsOnTheCounterexampleOfEachMutant(t *testing.T) {
 	t.Parallel()
 	manifest, err := spec.Read()
 	require.NoError(t, err)
-	for _, module := range Proved(spec.Files()) {
+	for _, module := range []string{"Membership", "Merge", "Paper", "VSR"} {
 		mutants, err := spec.Mutants(module)
 		require.NoError(t, err)
 		for _, mutant := range mutants {
@@ -94,6 +104,54 @@ func TestTheInvariantFailsOnTheCounterexampleOfEachMutant(t *testing.T) {
 				assert.True(t, slices.ContainsFunc(manifest.Cfgs, refutes), "no cfg in Scope refutes it")
 			})
 		}
+	}
+}
+
+// Each state on the way is reachable, so no better invariant could save the proof's hints.
+func TestAReachableStateRefutesEachLivenessMutantOfVSR(t *testing.T) {
+	long(t)
+	t.Parallel()
+	for _, c := range [][3]string{
+		{"VSRLive", "narrow_repair", "LiveRepair/Executes:enabled"},
+		{"VSRLive", "fill_is_duplicate", "LiveRepair/Executes:enabled"},
+		{"VSRLive", "commit_number_not_sent", "PrimaryCommit/CommitsSent"},
+		{"VSRLive", "prepare_ok_once", "ReceiveStartView/AcksSent"},
+		{"VSRLive", "same_view_sv", "ReceiveStartView/Executes:rank"},
+		{"VSRLive", "join_is_silent", "ReceiveStartViewChange/ChangesSent"},
+		{"VSRLive", "repair_only_when_normal", "LiveRepair/Starts:enabled"},
+		{"CommitWalk", "stall_is_pipeline", "StallTruncate/Walks:stays"},
+	} {
+		t.Run(c[1], func(t *testing.T) {
+			t.Parallel()
+			cfg, err := spec.Lookup("bug-" + c[1])
+			require.NoError(t, err)
+			in := interpret(t, proofOf(t, c[0]), cfg)
+			require.NotNil(t, in, "the cfg is outside Scope")
+			assert.Equal(t, c[2], in.firstViolated(cfg))
+		})
+	}
+}
+
+func TestTheSolverRefutesEachMutantOfFailover(t *testing.T) {
+	long(t)
+	t.Parallel()
+	refuted := map[string]string{
+		"leaves_alone": "Leave/Capped", "counts_any_grant": "Inductive/TurnLasts",
+		"stalled_primary_beats": "Inductive/ViewZeroEnds", "commit_withheld": "Inductive/ViewZeroEnds",
+		"refuses_later_view": "Inductive/SplitViewEnds", "no_relay": "Inductive/Close",
+	}
+	mutants, err := spec.Mutants("Failover")
+	require.NoError(t, err)
+	for _, mutant := range mutants {
+		t.Run(mutant.Name, func(t *testing.T) {
+			t.Parallel()
+			got, err := verdict(t, proofOf(t, "Failover"), Options{
+				Bugs: []string{mutant.Name}, Only: regexp.MustCompile("^" + refuted[mutant.Name] + "$"),
+				Limit: DefaultLimit / 20,
+			})
+			require.NoError(t, err)
+			assert.Equal(t, runner.Failed, got.Status, got.Reason)
+		})
 	}
 }
 

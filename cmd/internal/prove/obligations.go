@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -32,17 +33,20 @@ type Obligation struct {
 	// variables and choices are the unknowns of a counterexample, besides the constants.
 	variables []string
 	choices   []choice
+	// rule is not nil if Goal is a theorem.
+	rule *ruleClaim
 }
 
-// Name returns Action/Goal, with "defined" for the action of a [Obligation.Defined] one.
+// Name returns Action/Goal, with "defined" for the action of a [Obligation.Defined] one. For a
+// theorem, a colon and the part of the rule follow.
 func (o *Obligation) Name() string {
 	switch {
 	case o.Defined:
 		return defined + "/" + o.Goal
-	case o.Action == "":
-		return defInductive + "/" + o.Goal
+	case o.rule != nil:
+		return cmp.Or(o.Action, defInductive) + "/" + o.Goal + ":" + o.rule.part
 	}
-	return o.Action + "/" + o.Goal
+	return cmp.Or(o.Action, defInductive) + "/" + o.Goal
 }
 
 // usesList returns the name of the definition that lists the obligation's hypotheses.
@@ -111,7 +115,7 @@ func (y *system) formula(x *expr, s scope) value {
 }
 
 // obligations returns what proves Safety: Init implies Inductive, each step keeps it, it implies
-// Safety, and each expression has a value wherever it is evaluated.
+// Safety, and each expression has a value wherever it is evaluated. Those of the theorems follow.
 func (y *system) obligations() []*Obligation {
 	inductive := y.listed(defInductive)
 	if inductive[0].name != defShapes {
@@ -150,6 +154,9 @@ func (y *system) obligations() []*Obligation {
 	}
 	for _, st := range y.steps {
 		all = append(all, y.keeps(&st, known)...)
+	}
+	for _, t := range y.theorems {
+		all = append(all, y.eventually(t, known)...)
 	}
 	return all
 }
@@ -248,9 +255,13 @@ func (y *system) used(x *expr) string {
 
 // checkUses refuses a list that no obligation would read, such as one with a misspelt name.
 func (y *system) checkUses() {
+	actions := slices.Clone(y.actions)
+	for _, t := range y.theorems {
+		actions = append(actions, y.hints(t.place.name, hintDue)...)
+	}
 	for _, name := range slices.Sorted(maps.Keys(y.module.definitions)) {
 		goal, action, isList := strings.Cut(name, "UsesIn")
-		if isList && y.module.definitions[goal] != nil && !slices.Contains(y.actions, action) {
+		if isList && y.module.definitions[goal] != nil && !slices.Contains(actions, action) {
 			y.module.definitions[name].body.refuse("%s: Next has no action %s", name, action)
 		}
 	}

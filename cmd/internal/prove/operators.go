@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
@@ -31,6 +32,7 @@ var strict = map[string]func(x []smt) smt{
 	"BOOLEAN": func([]smt) smt { return logic.Listed(logic.False, logic.True) },
 	"Nat":     func([]smt) smt { return logic.Naturals() },
 	"Int":     func([]smt) smt { return logic.Integers() },
+	"STRING":  func([]smt) smt { return logic.Strings() },
 	`\lnot`:   unary(logic.Not),
 	`\equiv`:  func(x []smt) smt { return logic.Equal(logic.Not(x[0]), logic.Not(x[1])) },
 	"=":       binary(logic.Equal),
@@ -113,6 +115,8 @@ func (t *translator) builtIn(x *expr, s scope) value {
 	case "'":
 		s.primed = true
 		return t.translate(x.args[0], s)
+	case "ENABLED":
+		return t.enabled(x.args[0], s, nil)
 	case "$RcdConstructor", "$SetOfRcds":
 		return t.record(x, s)
 	case "$Except":
@@ -123,9 +127,6 @@ func (t *translator) builtIn(x *expr, s scope) value {
 		return t.quantifier(x, x.bindings, s)
 	case "$SubsetOf", "$FcnConstructor", "$BoundedChoose":
 		return t.binder(x, s)
-	case "STRING":
-		x.refuse("STRING is outside the subset of TLA+ that can be proved; name processes by " +
-			"numbers, as in `C \\in SUBSET Int`, or list the strings")
 	}
 	operator := strict[x.name]
 	if operator == nil {
@@ -148,8 +149,10 @@ func describe(operator string) string {
 	switch {
 	case strings.HasPrefix(operator, "$Unbounded"):
 		return `a bound variable without \in`
-	case strings.HasSuffix(operator, "FcnSpec"):
-		return "a definition of the form f[x \\in S] == ..."
+	case operator == "$RecursiveFcnSpec":
+		return "a recursive function"
+	case slices.Contains([]string{"[]", "<>", "~>", "$WF", "$SF"}, operator):
+		return "a temporal formula in the place of a predicate"
 	case operator == "UNCHANGED":
 		return "UNCHANGED anywhere but as a conjunct of an action"
 	}
@@ -246,11 +249,8 @@ func over(set value, body func(member smt) value) (f func(smt) smt, defined smt)
 	}
 	member := logic.Variable(logic.ElementSort(set.expr))
 	v := body(member)
-	abstract := func(t smt) func(smt) smt {
-		lambda := logic.Lambda([]smt{member}, t)
-		return func(x smt) smt { return logic.Call(lambda, x) }
-	}
-	return abstract(v.expr), logic.And(set.defined, logic.Forall(set.expr, abstract(v.defined)))
+	isDefined := logic.Forall(set.expr, logic.Abstract(member, v.defined))
+	return logic.Abstract(member, v.expr), logic.And(set.defined, isDefined)
 }
 
 func (t *translator) selectSeq(x *expr, s scope) value {
@@ -275,7 +275,7 @@ func (t *translator) quantifier(x *expr, bindings []binding, s scope) value {
 	set := t.translate(bindings[0].to, s)
 	t.unbounded = t.unbounded || !logic.IsFinite(set.expr)
 	f, defined := over(set, func(member smt) value {
-		return t.quantifier(x, bindings[1:], s.bind(bindings[0].id, member))
+		return t.quantifier(x, bindings[1:], s.bindMember(bindings[0], member))
 	})
 	switch x.name {
 	case "$BoundedExists":
@@ -288,12 +288,9 @@ func (t *translator) quantifier(x *expr, bindings []binding, s scope) value {
 
 // binder translates {x \in S : p}, [x \in S |-> e] and CHOOSE.
 func (t *translator) binder(x *expr, s scope) value {
-	if len(x.bindings) != 1 {
-		x.refuse("a function of several arguments is outside the subset; nest two functions")
-	}
 	set := t.translate(x.bindings[0].to, s)
 	f, defined := over(set, func(member smt) value {
-		return t.translate(x.args[0], s.bind(x.bindings[0].id, member))
+		return t.translate(x.args[0], s.bindMember(x.bindings[0], member))
 	})
 	switch {
 	case x.is("$SubsetOf"):
@@ -322,9 +319,9 @@ func (t *translator) order(choice *expr, set smt, s scope) smt {
 		return nil
 	}
 	x, y := logic.Variable(logic.ElementSort(set)), logic.Variable(logic.ElementSort(set))
-	s = s.bind(choice.bindings[0].id, x)
+	s = s.bindMember(choice.bindings[0], x)
 	if t.translate(all.bindings[0].to, s).expr != set {
 		return nil
 	}
-	return logic.Lambda([]smt{y, x}, t.translate(all.args[0], s.bind(all.bindings[0].id, y)).expr)
+	return logic.Lambda([]smt{y, x}, t.translate(all.args[0], s.bindMember(all.bindings[0], y)).expr)
 }

@@ -35,6 +35,13 @@ func (y *system) checkPremises(
 	if err := y.findWitness(ctx, solver, o.Size, r); err != nil || r.Doubt != "" {
 		return err
 	}
+	for _, ob := range all {
+		if ob.isSomeDue() && r.Doubt == "" {
+			if err := y.findWaiting(ctx, solver, ob, o.Size, r); err != nil {
+				return err
+			}
+		}
+	}
 	for _, axiom := range r.Axioms {
 		r.Doubt = cmp.Or(r.Doubt, axiom.doubt())
 	}
@@ -47,7 +54,8 @@ func (y *system) findVacuity(
 ) error {
 	var attempts []*Obligation
 	for _, ob := range all {
-		if ob.Goal == defShapes && !ob.Defined || ob.Goal == r.Properties[0] && ob.step == nil {
+		if ob.Goal == defShapes && !ob.Defined || ob.Goal == r.Properties[0] && ob.step == nil ||
+			ob.isSomeDue() {
 			attempt := *ob
 			attempt.given, attempt.formula, attempt.unfolded = ob.known, logic.False, nil
 			attempts = append(attempts, &attempt)
@@ -57,6 +65,9 @@ func (y *system) findVacuity(
 	answers, err := solver.decide(ctx, attempts, o)
 	possible := map[string]bool{}
 	for i, attempt := range attempts {
+		if attempt.isSomeDue() && answers[i].verdict == unsat {
+			r.Contradiction = attempt.Goal + " never waits: its premise cannot hold, or implies its goal"
+		}
 		possible[attempt.Action] = possible[attempt.Action] || answers[i].verdict != unsat
 	}
 	r.Disabled = lists.Filter(y.actions, func(action string) bool { return !possible[action] })
@@ -69,6 +80,29 @@ func (y *system) findVacuity(
 		r.Contradiction = "no action is ever enabled; check Scope, Axioms and the guards"
 	}
 	return err
+}
+
+// isSomeDue selects one obligation of each theorem. Its hypotheses describe a waiting state.
+func (o *Obligation) isSomeDue() bool { return o.rule != nil && o.rule.part == partSomeDue }
+
+// findWaiting looks for a state in which a theorem has something to promise. It sets r.Doubt if it
+// finds none.
+func (y *system) findWaiting(
+	ctx context.Context, solver *Solver, someDue *Obligation, sizeMax int, r *Result,
+) error {
+	q, size := y.askWhere(someDue, logic.True), 0
+	for tooLarge := false; size < sizeMax && !tooLarge; {
+		size++
+		found, err := y.search(ctx, solver, q, bound{size: size})
+		if err != nil || found.example != nil {
+			return err
+		}
+		tooLarge = found.tooLarge
+	}
+	r.Doubt = fmt.Sprintf("%s may be vacuous: a search among sets of up to %s found no state that "+
+		"satisfies the invariant and its premise, but not its goal; if there is one, let Scope allow "+
+		"smaller constants too, or raise --size", someDue.Goal, count(size, "element"))
+	return nil
 }
 
 // findWitness looks for constants in Scope and an initial state that satisfies the axioms and

@@ -14,10 +14,11 @@ import (
 	"github.com/viewstamp/viewstamp/model/tlc/tlaval"
 )
 
-func twoPhase(t *testing.T) map[string][]byte {
+// sample returns a module of testdata and its proof.
+func sample(t *testing.T, module string) map[string][]byte {
 	t.Helper()
 	files := map[string][]byte{}
-	for _, name := range []string{"TwoPhase.tla", "TwoPhaseProof.tla"} {
+	for _, name := range []string{module + ".tla", module + Suffix + ".tla"} {
 		text, err := os.ReadFile(filepath.Join("testdata", name))
 		require.NoError(t, err)
 		files[name] = text
@@ -39,7 +40,7 @@ func verdict(t *testing.T, m *Module, o Options) (*runner.Check, error) {
 
 func TestOnlyACompleteProofPasses(t *testing.T) {
 	t.Parallel()
-	m := parseFiles(t, twoPhase(t), "TwoPhaseProof")
+	m := parseFiles(t, sample(t, "TwoPhase"), "TwoPhaseProof")
 	for _, c := range []struct {
 		options Options
 		status  runner.Status
@@ -60,7 +61,7 @@ func TestOnlyACompleteProofPasses(t *testing.T) {
 func TestAWeakInvariantGetsACounterexampleOfTwoStates(t *testing.T) {
 	long(t)
 	t.Parallel()
-	files := edited(t, twoPhase(t), "TwoPhaseProof.tla", ` /\ Announced`, "")
+	files := edited(t, sample(t, "TwoPhase"), "TwoPhaseProof.tla", ` /\ Announced`, "")
 	got, err := verdict(t, parseFiles(t, files, "TwoPhaseProof"), Options{})
 	require.NoError(t, err)
 	assert.Equal(t, runner.Failed, got.Status)
@@ -160,7 +161,7 @@ func TestAModuleOutsideTheSubsetIsRefusedWithItsLine(t *testing.T) {
 	const safety = "Safety == Bounded"
 	for _, c := range [][3]string{
 		{"x < N", `\E k : k > x`, `M.tla:7: a bound variable without \in is outside the subset`},
-		{"x <= N", "ENABLED Step", "M.tla:12: ENABLED is outside the subset"},
+		{"x <= N", "<>(x = N)", "M.tla:12: a temporal formula in the place of a predicate is outside"},
 		{"x < N", `x = "a"`, "M.tla:7: a value of type Int meets one of type STRING"},
 		{"x <= N", "Cardinality(Nat) > 0", "M.tla:12: this set may be infinite"},
 		{"x' = x + 1", "x' > x", "M.tla:7: the next value of x is read where nothing has assigned it"},
@@ -187,7 +188,7 @@ func TestAMissingSolverSkipsTheProofUnlessItIsRequired(t *testing.T) {
 	for required, want := range map[string]runner.Status{"": runner.Skipped, "1": runner.Failed} {
 		t.Setenv(EnvRequire, required)
 		c := &runner.Check{}
-		require.NoError(t, Check(t.Context(), twoPhase(t), "TwoPhase", Options{}, c))
+		require.NoError(t, Check(t.Context(), sample(t, "TwoPhase"), "TwoPhase", Options{}, c))
 		assert.Equal(t, want, c.Status)
 		assert.Contains(t, c.Reason, "apt-get install z3")
 	}
@@ -199,7 +200,7 @@ func TestMissingJavaSkipsTheProofWithTheInstallCommand(t *testing.T) {
 		t.Setenv(name, "")
 	}
 	c := &runner.Check{}
-	require.NoError(t, Check(t.Context(), twoPhase(t), "TwoPhase", Options{}, c))
+	require.NoError(t, Check(t.Context(), sample(t, "TwoPhase"), "TwoPhase", Options{}, c))
 	assert.Equal(t, runner.Skipped, c.Status)
 	assert.Contains(t, c.Reason, "apt-get install default-jre-headless")
 }

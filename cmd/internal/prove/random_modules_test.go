@@ -158,7 +158,7 @@ func randomSystems(seed uint64, count int) map[string][]byte {
 func TestNothingThatTLCRefutesIsProvedOfRandomModules(t *testing.T) {
 	t.Parallel()
 	seed, count := uint64(1), 12
-	if n, err := strconv.ParseUint(os.Getenv("VIEWSTAMP_RANDOM_MODULES"), 10, 64); err == nil {
+	if n, ok := randomSeed(); ok {
 		seed, count = n, 100
 	}
 	solver, files := findSolver(t), randomSystems(seed, count)
@@ -204,6 +204,12 @@ func TestNothingThatTLCRefutesIsProvedOfRandomModules(t *testing.T) {
 	}
 	t.Logf("proved %d of %d true claims", proved, 2*count)
 	assert.Greater(t, proved, count/2) // The solver cannot count, so it misses many.
+}
+
+// randomSeed returns the seed that the environment asks for, if it does.
+func randomSeed() (seed uint64, ok bool) {
+	seed, err := strconv.ParseUint(os.Getenv("VIEWSTAMP_RANDOM_MODULES"), 10, 64)
+	return seed, err == nil
 }
 
 func translateAll(m *Module) (y *system, all []*Obligation, err error) {

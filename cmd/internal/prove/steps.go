@@ -26,8 +26,11 @@ type choice struct {
 // splitter splits Init or Next into steps. It reads from left to right, as TLC does.
 type splitter struct {
 	*translator
-	shapes  map[string]smt
 	initial bool
+	// quantified makes each choice a variable instead of a symbol. The caller must bind it.
+	quantified bool
+	// witnesses has values for some choices, by the names of their bound variables.
+	witnesses map[string]smt
 	// actions has the name of each action, even if the scope disables it.
 	actions []string
 	// entered has the actions, and the definitions through which Next chooses among them.
@@ -36,8 +39,21 @@ type splitter struct {
 	defined map[string][]smt
 }
 
+func (t *translator) newSplitter() *splitter {
+	return &splitter{translator: t, entered: map[string]*definition{}, defined: map[string][]smt{}}
+}
+
+// newStep returns a step that has no guard and has assigned nothing yet.
+func newStep(action string) step {
+	return step{action: action, guard: logic.True, next: &state{map[string]smt{}}}
+}
+
 func (p *splitter) require(st step, defined smt) {
-	p.defined[st.action] = append(p.defined[st.action], logic.Implies(st.guard, defined))
+	fails := logic.And(st.guard, logic.Not(defined))
+	if p.quantified {
+		fails = forSome(st.choices, fails)
+	}
+	p.defined[st.action] = append(p.defined[st.action], logic.Not(fails))
 }
 
 func (p *splitter) value(x *expr, s scope, st step) smt {
@@ -70,7 +86,7 @@ func (p *splitter) split(x *expr, s scope, st step) []step {
 		if x.is("=") {
 			return []step{p.assign(st, name, to)}
 		}
-		steps, member := choose(st, name, to)
+		steps, member := p.choose(st, name, to)
 		for i := range steps {
 			steps[i] = p.assign(steps[i], name, member)
 		}
@@ -141,11 +157,11 @@ func (p *splitter) splitBuiltIn(x *expr, s scope, st step) (steps []step) {
 		steps = p.cases(x, x.args, s, st)
 	case x.is("$BoundedExists"):
 		for _, b := range x.bindings {
-			chosen, member := choose(st, b.name, p.value(b.to, s, st))
+			chosen, member := p.choose(st, b.name, p.value(b.to, s, st))
 			if len(chosen) == 0 {
 				return nil
 			}
-			st, s = chosen[0], s.bind(b.id, member)
+			st, s = chosen[0], s.bindMember(b, member)
 		}
 		steps = p.split(x.args[0], s, st)
 	case x.is("UNCHANGED") && !p.initial:
@@ -176,16 +192,23 @@ func (p *splitter) cases(x *expr, arms []*expr, s scope, st step) []step {
 }
 
 // choose adds a constant for a member of the set to the step.
-func choose(st step, name string, set smt) ([]step, smt) {
+func (p *splitter) choose(st step, name string, set smt) ([]step, smt) {
 	if logic.IsUntyped(set) {
 		return nil, nil
 	}
 	logic.RequireFiniteMembers(set)
+	p.unbounded = p.unbounded || p.quantified && !logic.IsFinite(set)
+	if witness := p.witnesses[name]; witness != nil {
+		return given(st, logic.Member(witness, set)), witness
+	}
 	key := name + " " + strconv.Itoa(len(st.choices))
 	if st.action == defInit { // A witness has the choices of Init and of a step at once.
 		key += " " + defInit
 	}
 	member := logic.Symbol(key, logic.ElementSort(set))
+	if p.quantified {
+		member = logic.Variable(logic.ElementSort(set))
+	}
 	st.choices = append(slices.Clone(st.choices), choice{name, key, member, set})
 	return given(st, logic.Member(member, set)), member
 }

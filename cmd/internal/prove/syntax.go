@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/sany"
 )
 
@@ -35,6 +36,8 @@ type expr struct {
 type binding struct {
 	id, name string
 	to       *expr // Nil for a bound variable without a set.
+	// parts has the variables of a tuple such as <<a, b>> \in S. The binding then has no id.
+	parts []binding
 }
 
 type definition struct {
@@ -131,14 +134,31 @@ func (r reader) application(x *expr, e *sany.Node) {
 		if bound.Tag() == "bound" {
 			set, refs = r.expr(bound.Find("*")), refs[:len(refs)-1]
 		}
+		var variables []binding
 		for _, ref := range refs {
-			if ref.Tag() == "tuple" {
-				x.name = "a tuple of bound variables"
-				continue
+			if ref.Tag() != "tuple" {
+				name := r.tree.Entry(ref.ID()).Name()
+				variables = append(variables, binding{id: ref.ID(), name: name, to: set})
 			}
-			x.bindings = append(x.bindings, binding{ref.ID(), r.tree.Entry(ref.ID()).Name(), set})
 		}
+		if len(variables) < len(refs) {
+			variables = []binding{tupleOf(variables, set)}
+		}
+		x.bindings = append(x.bindings, variables...)
 	}
+	if x.is("$NonRecursiveFcnSpec") {
+		x.name = "$FcnConstructor"
+	}
+	if x.is("$FcnConstructor") && len(x.bindings) > 1 { // Its argument is a tuple.
+		sets := lists.Map(x.bindings, func(b binding) *expr { return b.to })
+		product := &expr{kind: kindBuiltIn, name: "$CartesianProd", where: x.where, args: sets}
+		x.bindings = []binding{tupleOf(x.bindings, product)}
+	}
+}
+
+func tupleOf(parts []binding, set *expr) binding {
+	names := lists.Join(parts, ", ", func(b binding) string { return b.name })
+	return binding{name: "<<" + names + ">>", to: set, parts: parts}
 }
 
 // reaches reports whether a part of x, or of a definition that x uses, matches.

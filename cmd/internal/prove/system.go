@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
+	"github.com/viewstamp/viewstamp/internal/lists"
 )
 
 // The definitions of a proof module that have a fixed meaning.
@@ -16,6 +17,8 @@ const (
 	defNamed      = "Named"
 	defInductive  = "Inductive"
 	defSafety     = "Safety"
+	defLiveness   = "Liveness"
+	defConstraint = "ProofConstraint" // Many specifications have a Constraint for TLC.
 	defLemmas     = "Lemmas"
 	defStepLemmas = "StepLemmas"
 	defInit       = "Init"
@@ -31,7 +34,6 @@ type system struct {
 	overrides []string       // The definitions to which Scope gives values, with their lines.
 	unknown   []string       // The constants that have no fixed value.
 	outsiders []string       // The unknown constants that are defined as CHOOSE v : v \notin S.
-	shapes    map[string]smt // The set of the possible values of each variable.
 	variables []string       // Each after those that its set in Shapes reads.
 	history   []string       // The variables that only the proof has.
 	initial   []step
@@ -40,6 +42,10 @@ type system struct {
 	defined   map[string][]smt // For Init and each action.
 	// entered has the actions, and the definitions through which Next chooses among them.
 	entered map[string]*definition
+	// theorems has the conjuncts of Liveness.
+	theorems []*theorem
+	// quantifiedSteps has the steps of Next with variables as choices, once a theorem needs them.
+	quantifiedSteps []step
 }
 
 // newSystem translates a module. The values in fixed replace those that Scope gives.
@@ -54,7 +60,7 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 	}
 	y := &system{
 		translator: &translator{module: m, constants: map[string]smt{}, memo: map[memoKey]value{}},
-		shapes:     map[string]smt{}, defined: map[string][]smt{},
+		defined:    map[string][]smt{},
 	}
 	y.fixed, y.hazards = fixed, hazards
 	y.readScope(fixed)
@@ -62,6 +68,7 @@ func translateSystem(m *Module, fixed map[string]smt, hazards *hazards) *system 
 	y.readShapes()
 	y.readNamed()
 	y.readSteps()
+	y.readTheorems()
 	return y
 }
 
@@ -147,7 +154,7 @@ func (y *system) readOutsiders() {
 
 // uses reports whether the specification or a claim of the proof depends on a definition.
 func (y *system) uses(d *definition) bool {
-	roots := append([]string{defInit, defNext}, renamable...)
+	roots := append([]string{defInit, defNext, defConstraint}, renamable...)
 	return slices.ContainsFunc(roots, func(name string) bool {
 		root := y.module.definitions[name]
 		return root != nil && root.body.reaches(func(x *expr) bool { return x.def == d })
@@ -159,22 +166,24 @@ func (y *system) uses(d *definition) bool {
 // conjuncts of Shapes are proved, whether or not they give a variable its set.
 func (y *system) readShapes() {
 	y.now = &state{map[string]smt{}}
-	lacksSet := func(x *expr) bool { return y.module.isVariable(x) && y.shapes[x.name] == nil }
+	shapes := map[string]smt{}
+	lacksSet := func(x *expr) bool { return y.module.isVariable(x) && shapes[x.name] == nil }
 	all := flattened(y.module.definitions[defShapes].body)
 	for before := -1; before < len(y.variables); {
 		before = len(y.variables)
 		for _, c := range all {
 			if c.is(`\in`, `\subseteq`) && lacksSet(c.args[0]) && !c.args[1].reaches(lacksSet) {
-				y.readShape(c)
+				shapes[c.args[0].name] = y.readShape(c)
 			}
 		}
 	}
 	for _, name := range y.module.variables {
-		if y.shapes[name] == nil {
+		if shapes[name] == nil {
 			y.module.definitions[defShapes].body.refuse("Shapes needs a conjunct %s \\in set, whose "+
 				"set does not depend on %[1]s", name)
 		}
 	}
+	y.shapes = shapes
 }
 
 // flattened returns the conjuncts of x. It replaces a name such as TypeOK by its own conjuncts.
@@ -189,48 +198,49 @@ func flattened(x *expr) (all []*expr) {
 	return all
 }
 
-func (y *system) readShape(c *expr) {
+// readShape declares the variable of a conjunct of Shapes, and returns its set.
+func (y *system) readShape(c *expr) smt {
 	defer c.locate()
 	name, shape := c.args[0].name, y.translate(c.args[1], scope{}).expr
 	if c.is(`\subseteq`) {
 		shape = logic.Powerset(shape)
 	}
 	y.variables = append(y.variables, name)
-	y.shapes[name], y.now.values[name] = shape, logic.Unknown(name, shape)
+	y.now.values[name] = logic.Unknown(name, shape)
+	return shape
 }
 
 func (y *system) readNamed() {
-	for _, set := range y.module.conjuncts(defNamed) {
-		isString := func(x *expr) bool { return x.kind == kindString }
-		if !set.is("$SetEnumerate") || slices.ContainsFunc(set.args, func(x *expr) bool {
-			return !isString(x) || y.module.definitions[x.name] == nil
-		}) {
+	isNoDefinition := func(x *expr) bool {
+		return x.kind != kindString || y.module.definitions[x.name] == nil
+	}
+	for sets := y.module.conjuncts(defNamed); len(sets) > 0; sets = sets[1:] {
+		switch set := sets[0]; {
+		case set.is(`\union`):
+			sets = append(sets, set.args...)
+		case set.isInherited(defNamed):
+			sets = append(sets, set.def.body)
+		case !set.is("$SetEnumerate") || slices.ContainsFunc(set.args, isNoDefinition):
 			set.refuse(`Named must list definitions as strings, like {"MayCommit"}`)
-		}
-		for _, x := range set.args {
-			y.named = append(y.named, x.name)
+		default:
+			y.named = append(y.named, lists.Map(set.args, func(x *expr) string { return x.name })...)
 		}
 	}
 	clear(y.memo)
 }
 
 func (y *system) readSteps() {
-	start := func(action string) step {
-		return step{action: action, guard: logic.True, next: &state{map[string]smt{}}}
-	}
-	first := &splitter{translator: y.translator, shapes: y.shapes, defined: y.defined, initial: true}
-	y.initial = first.split(y.module.definitions[defInit].body, scope{}, start(defInit))
+	first := &splitter{translator: y.translator, defined: y.defined, initial: true}
+	y.initial = first.split(y.module.definitions[defInit].body, scope{}, newStep(defInit))
 	for _, c := range y.module.conjuncts(defHistory + defInit) {
-		y.history = append(y.history, first.assigned(c, scope{}, start(defInit)))
+		y.history = append(y.history, first.assigned(c, scope{}, newStep(defInit)))
 	}
 	for i, st := range y.initial {
 		y.initial[i] = y.record(first, st, y.module.definitions[defHistory+defInit], scope{})
 	}
 	y.entered = map[string]*definition{}
-	later := &splitter{
-		translator: y.translator, shapes: y.shapes, defined: y.defined, entered: y.entered,
-	}
-	y.steps = later.split(y.module.definitions[defNext].body, scope{}, start(defNext))
+	later := &splitter{translator: y.translator, defined: y.defined, entered: y.entered}
+	y.steps = later.split(y.module.definitions[defNext].body, scope{}, newStep(defNext))
 	for i, st := range y.steps {
 		d, s := y.historyOf(st)
 		y.steps[i] = y.record(later, st, d, s)
@@ -291,6 +301,16 @@ func (y *system) record(p *splitter, st step, d *definition, s scope) step {
 		if st.next.values[name] == nil {
 			st = p.assign(st, name, y.now.values[name])
 		}
+	}
+	return y.constrain(p, st)
+}
+
+// constrain lets a step lead only to states that satisfy ProofConstraint, if there is one.
+func (y *system) constrain(p *splitter, st step) step {
+	if d := y.module.definitions[defConstraint]; d != nil {
+		v := y.formula(d.body, scope{next: st.next, primed: true})
+		p.require(st, v.defined)
+		st.guard = logic.And(st.guard, v.expr)
 	}
 	return st
 }

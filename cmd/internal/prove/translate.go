@@ -88,6 +88,21 @@ func (s scope) bind(id string, t smt) scope {
 	return s
 }
 
+// bindMember binds the variable of a quantifier to a member of its set, or the variables of a tuple
+// to the parts of that member.
+func (s scope) bindMember(b binding, member smt) scope {
+	if b.parts == nil {
+		return s.bind(b.id, member)
+	}
+	if logic.Len(member) != logic.Int(int64(len(b.parts))) {
+		b.to.refuse("the members of this set are not all tuples like %s", b.name)
+	}
+	for i, part := range b.parts {
+		s = s.bindMember(part, logic.Apply(member, logic.Int(int64(i+1))))
+	}
+	return s
+}
+
 type memoKey struct {
 	x *expr
 	s scope
@@ -99,9 +114,11 @@ type translator struct {
 	module    *Module
 	constants map[string]smt // Also the definitions that Scope gives a value.
 	now       *state
-	named     []string
-	memo      map[memoKey]value
-	calls     []*definition // Those whose bodies are being translated.
+	// shapes has the set of the possible values of each variable. It is nil until all have one.
+	shapes map[string]smt
+	named  []string
+	memo   map[memoKey]value
+	calls  []*definition // Those whose bodies are being translated.
 	// unbounded is set once a quantifier or CHOOSE over an infinite set has been translated.
 	unbounded bool
 	hazards   *hazards // Not nil only in a translation that explains a counterexample.

@@ -56,7 +56,8 @@ func (y *system) blame(o *Obligation, example *instance) string {
 	found := &hazards{}
 	all := translateSystem(y.module, y.fixed, found).obligations()
 	same := all[slices.IndexFunc(all, func(other *Obligation) bool {
-		return other.Defined && other.Goal == o.Goal && other.place == o.place
+		return other.Defined && other.Goal == o.Goal && other.Action == o.Action &&
+			other.place == o.place
 	})]
 	trial := &instance{example.size, maps.Clone(example.known)}
 	for i := range found.causes {

@@ -82,6 +82,7 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 		"large Scope":   {changes{defScope: "Seven"}, runner.Undecided, "raise --size"},
 		"large numbers": {changes{defScope: "High"}, runner.Passed, "AllReady"},
 		"fixed Scope":   {changes{defScope: "Twelve"}, runner.Passed, "AllReady"},
+		"strings":       {changes{defScope: "Strings"}, runner.Passed, "AllReady"},
 		"no action":     {changes{defNext: "Never"}, runner.Failed, "no action is ever enabled"},
 		"no first step": {changes{defNext: "Later"}, runner.Undecided, "enables an action"},
 		"axiom false of three": {
@@ -117,8 +118,6 @@ func TestAVerdictSaysWhatItRestsOn(t *testing.T) {
 			assert.Contains(t, got.Reason+got.Detail, c.text)
 		})
 	}
-	_, err := verdict(t, replaced(m, changes{defScope: "Strings"}), Options{})
-	require.ErrorContains(t, err, "SUBSET Int")
-	_, err = verdict(t, replaced(m, changes{defScope: "Late"}), Options{})
+	_, err := verdict(t, replaced(m, changes{defScope: "Late"}), Options{})
 	assert.ErrorContains(t, err, "Scope uses Careful before it gives it its values")
 }

@@ -12,14 +12,20 @@ import (
 // proofCost estimates the CPU seconds of one proof.
 const proofCost = 30
 
+// safetyProofs lists the proofs that the default sizes check. The others are those of liveness.
+var safetyProofs = []string{"Membership", "Merge", "Paper", "VSR"}
+
 // planProofs returns the section that checks the proof modules, if the sizes include it.
 func planProofs(sizes Sizes, models *Models) []Section {
 	if sizes.proofStates == 0 {
 		return nil
 	}
-	files := spec.Files()
+	modules := safetyProofs
+	if sizes.allProofs {
+		modules = prove.Proved(spec.Files())
+	}
 	var all []Job
-	for _, module := range prove.Proved(files) {
+	for _, module := range modules {
 		reproduce := fmt.Sprintf("viewstamp prove %s --confirm %d", module, sizes.proofStates)
 		job := runner.NewJob("prove/"+module, prove.Engine, reproduce,
 			func(ctx context.Context, c *Check) error {
@@ -31,6 +37,9 @@ func planProofs(sizes Sizes, models *Models) []Section {
 				err = prove.Check(ctx, needed, module, options, c)
 				if c.Status == Passed && c.Figures[prove.FigureConfirmed] == 0 {
 					c.Status, c.Reason = Undecided, "TLC has confirmed the proof on no instance"
+				}
+				if n, has := c.Figures[prove.FigureTheoremsConfirmed]; c.Status == Passed && has && n == 0 {
+					c.Status, c.Reason = Undecided, "TLC has confirmed the theorems on no instance"
 				}
 				return err
 			})

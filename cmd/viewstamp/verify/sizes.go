@@ -59,6 +59,8 @@ type Sizes struct {
 
 	// proofStates is the most states of an instance on which TLC confirms a proof. 0 omits the proofs.
 	proofStates int
+	// allProofs adds the proofs of liveness to those of safety.
+	allProofs bool
 }
 
 // liveGraphMax is the largest state graph that TLC writes, in distinct states.
@@ -68,6 +70,7 @@ const liveGraphMax = 20_000
 func Full() Sizes {
 	return Sizes{
 		proofStates: prove.DefaultStates,
+		allProofs:   true,
 		Clean:       func(c spec.Cfg) bool { return c.IsClean() && c.Tier == spec.TierCI },
 		CleanTLC:    func(c spec.Cfg) bool { return c.IsClean() && c.TierTLC == spec.TierCI },
 		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() },
@@ -97,7 +100,7 @@ func Default() Sizes {
 		return c.Golden && c.Distinct <= 1500 && c.Module != "Core"
 	}
 	s.Graphs = cheapest(1, small, quick.Graphs)
-	s.proofStates = 300
+	s.proofStates, s.allProofs = 300, false
 	s.Judges, s.ModelCoverage = false, true
 	s.Core = func(c refine.Cfg) bool {
 		return c.Verify && c.Name != "core-210" && c.Name != "core-transfer-200" // The largest two.

@@ -18,17 +18,20 @@ import (
 	"github.com/viewstamp/viewstamp/cmd/internal/prove"
 	"github.com/viewstamp/viewstamp/cmd/internal/runner"
 	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/internal/suggest"
 	"github.com/viewstamp/viewstamp/model/tlc"
 	"github.com/viewstamp/viewstamp/spec"
 )
 
-const help = `Have Z3 check the inductive invariant in MODULEProof.tla, or in every proof module.
-A failure shows a small counterexample to induction. This needs Java and z3.
+const help = `Have Z3 check the proof in MODULEProof.tla, or in every proof module: an inductive
+invariant for safety, and a rank for each liveness theorem. A failure shows a small
+counterexample. This needs Java and z3.
 
 TLC then confirms the proof on up to three small instances of Scope. It checks the invariant, the
-axioms and the properties on your own text, and the prover's translation must take the same steps
-as TLC. If TLC cannot run any instance, the report says that the proof is unconfirmed.`
+axioms, the properties and the theorems on your own text, and the prover's translation must take
+the same steps as TLC. If TLC cannot run any instance, the report says that the proof is
+unconfirmed.`
 
 // limitMax is the largest resource limit that Z3 accepts.
 const limitMax = 1<<32 - 1
@@ -48,17 +51,12 @@ type request struct {
 // Command returns "viewstamp prove".
 func Command(env *cli.Env) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "prove [MODULE]",
-		Short: "prove safety for any number of replicas",
+		Use:   "prove [MODULE...]",
+		Short: "prove safety and liveness for any number of replicas",
 		Long: cli.Long(help,
 			"viewstamp prove VSR",
 			"viewstamp prove --spec myspec"),
-		Args: func(command *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return nil
-			}
-			return cli.One("a module")(command, args)
-		},
+		Args: cobra.ArbitraryArgs,
 	}
 	var q request
 	flags := command.Flags()
@@ -113,13 +111,10 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 		return nil, nil, fmt.Errorf("--spec %s: found no proof, expected a file like MyModule%s.tla",
 			q.folder, prove.Suffix)
 	}
-	if len(args) == 1 {
-		name := strings.TrimSuffix(strings.TrimSuffix(args[0], ".tla"), prove.Suffix)
-		module, err := suggest.Pick("module with a proof", name, modules)
-		if err != nil {
+	if len(args) > 0 {
+		if modules, err = pick(args, modules); err != nil {
 			return nil, nil, err
 		}
-		modules = []string{module}
 	}
 	if len(modules) > 1 && (len(q.options.Bugs) > 0 || q.options.Dump != "") {
 		return nil, nil, fmt.Errorf("--bug and --dump need a module; name one of %s",
@@ -129,6 +124,19 @@ func (q *request) read(args []string) (files map[string][]byte, modules []string
 		err = os.MkdirAll(q.options.Dump, 0o755)
 	}
 	return files, modules, err
+}
+
+// pick returns the modules that the arguments name, each once.
+func pick(args, known []string) (modules []string, err error) {
+	for _, arg := range args {
+		name := strings.TrimSuffix(strings.TrimSuffix(arg, ".tla"), prove.Suffix)
+		module, err := suggest.Pick("module with a proof", name, known)
+		if err != nil {
+			return nil, err
+		}
+		modules = append(modules, module)
+	}
+	return lists.Unique(modules), nil
 }
 
 // moduleFile matches the names of the files that can be modules, and not an editor's backups.

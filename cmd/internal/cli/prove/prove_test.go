@@ -94,6 +94,7 @@ func TestEachSampleProofGetsItsVerdict(t *testing.T) {
 		"choose_none":      {cli.StatusPassed, "assumed: None has the type"},
 		"case_action":      {cli.StatusPassed, confirmed},
 		"is_finite":        {cli.StatusPassed, confirmed},
+		"tuples":           {cli.StatusPassed, "confirmed by TLC on 3 instances"},
 	} {
 		t.Run(folder, func(t *testing.T) {
 			t.Parallel()

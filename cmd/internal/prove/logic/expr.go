@@ -42,7 +42,7 @@ const (
 
 	opListed    = "listed"
 	opInterval  = "interval"
-	opIntegers  = "integers"
+	opAll       = "all" // Int or STRING.
 	opUnion     = "union"
 	opFilter    = "filter"
 	opFlatMap   = "flatmap" // The union of a lambda's values on a set.

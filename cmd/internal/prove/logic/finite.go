@@ -158,7 +158,7 @@ func (f *Finite) operator(t *Expr, args []*Expr) *Expr {
 		return f.has(entries(args[1]), args[0])
 	case opCard:
 		return f.count(entries(args[0]))
-	case opListed, opUnion, opInterval, opIntegers, opPowerset, opSeqs, opRecords, opFunctions:
+	case opListed, opUnion, opInterval, opAll, opPowerset, opSeqs, opRecords, opFunctions:
 		return bag(t.sort, f.enumerate(t, args))
 	}
 	return rebuild(t, args)
@@ -250,10 +250,22 @@ func (f *Finite) symbol(t *Expr, args []*Expr) *Expr {
 		}
 		return value
 	}
-	if slices.ContainsFunc(args, func(arg *Expr) bool { return !arg.sort.IsScalar() }) {
-		fail("a search among small values needs functions whose arguments are numbers or strings")
+	return f.unknown(t.name, t.sort, scalarsOf(args))
+}
+
+// scalarsOf returns the arguments of an unknown function, with each record or tuple taken apart.
+func scalarsOf(args []*Expr) (scalars []*Expr) {
+	for _, arg := range args {
+		switch {
+		case arg.sort.IsScalar():
+			scalars = append(scalars, arg)
+		case arg.op == opRecord:
+			scalars = append(scalars, scalarsOf(arg.args)...)
+		default:
+			fail("a search among small values needs functions whose arguments have no set or sequence")
+		}
 	}
-	return f.unknown(t.name, t.sort, args)
+	return scalars
 }
 
 // unknown returns a value of a sort whose scalars are symbols.
@@ -299,8 +311,13 @@ func (f *Finite) enumerate(t *Expr, args []*Expr) (all []entry) {
 		all = append(entries(args[0]), entries(args[1])...)
 	case opInterval:
 		all = f.interval(args[0], args[1])
-	case opIntegers:
+	case opAll:
 		all = f.interval(Int(-1), Int(int64(f.size+2)))
+		if t.sort.elem == textSort {
+			for i := range all {
+				all[i].value = Text("text " + strconv.Itoa(i))
+			}
+		}
 	case opPowerset:
 		all = f.subsets(t.sort.elem, entries(args[0]))
 	case opRecords:

@@ -146,7 +146,7 @@ func (t *Expr) isConstructed() bool {
 	switch t.op {
 	case opIte:
 		return t.args[1].isConstructed() || t.args[2].isConstructed()
-	case opRecord, opSeq, opFunction, opListed, opInterval, opIntegers, opUnion, opFilter,
+	case opRecord, opSeq, opFunction, opListed, opInterval, opAll, opUnion, opFilter,
 		opFlatMap, opPowerset, opSeqs, opRecords, opFunctions:
 		return true
 	}
@@ -163,13 +163,22 @@ func equalParts(a, b *Expr) *Expr {
 		return And(Equal(Len(a), Len(b)), Forall(Domain(a), same))
 	case kindFunction:
 		same := func(x *Expr) *Expr { return Equal(apply(a, x), apply(b, x)) }
-		return And(Equal(Domain(a), Domain(b)), Forall(Domain(a), same))
+		return And(Equal(Domain(a), Domain(b)), Forall(plainer(Domain(a), Domain(b)), same))
 	}
 	var fields []*Expr
 	for _, name := range a.sort.fields {
 		fields = append(fields, Equal(Field(a, name), Field(b, name)))
 	}
 	return And(fields...)
+}
+
+// plainer returns one of two equal domains, for a quantifier to range over. The solver rarely meets
+// a membership in the domain of an unknown function, so it would not instantiate one over that.
+func plainer(a, b *Expr) *Expr {
+	if a.op == opDomain {
+		return b
+	}
+	return a
 }
 
 // AtMost returns a <= b.

@@ -147,10 +147,15 @@ func cardFact(n *Expr) *Expr {
 
 func hasMember(set *Expr) *Expr { return Exists(set, func(*Expr) *Expr { return True }) }
 
+// remainderFact bounds a % b, and gives its value for a from -b to 2b-1, as in a ring of processes.
 func remainderFact(r *Expr) *Expr {
-	a, below := r.args[0], Interval(Int(0), Minus(r.args[1], Int(1)))
-	return And(Implies(Less(Int(0), r.args[1]), Member(r, below)),
-		Implies(Member(a, below), Equal(r, a)))
+	a, b := r.args[0], r.args[1]
+	below := Interval(Int(0), Minus(b, Int(1)))
+	facts := []*Expr{Implies(Less(Int(0), b), Member(r, below))}
+	for _, shifted := range []*Expr{a, Minus(a, b), Plus(a, b)} {
+		facts = append(facts, Implies(Member(shifted, below), Equal(r, shifted)))
+	}
+	return And(facts...)
 }
 
 func (l *lowering) nameOf(lambda *Expr, hint string) string {

@@ -34,7 +34,10 @@ func Interval(a, b *Expr) *Expr {
 }
 
 // Integers returns Int.
-func Integers() *Expr { return node(opIntegers, setSort(intSort)) }
+func Integers() *Expr { return node(opAll, setSort(intSort)) }
+
+// Strings returns STRING.
+func Strings() *Expr { return node(opAll, setSort(textSort)) }
 
 // Naturals returns Nat.
 func Naturals() *Expr {
@@ -140,7 +143,7 @@ func Member(x, set *Expr) *Expr {
 		return Or(mapped(set.args, func(y *Expr) *Expr { return Equal(x, y) })...)
 	case opInterval:
 		return And(AtMost(set.args[0], x), AtMost(x, set.args[1]))
-	case opIntegers:
+	case opAll:
 		return True
 	case opUnion:
 		return Or(mapped(set.args, in)...)
@@ -158,7 +161,8 @@ func Member(x, set *Expr) *Expr {
 		if sort.kind == kindSeq {
 			return And(Equal(Len(x), Card(set.args[0])), valuesIn(x, set.args[1]))
 		}
-		return And(Equal(Domain(x), set.args[0]), valuesIn(x, set.args[1]))
+		fits := func(key *Expr) *Expr { return Member(Apply(x, key), set.args[1]) }
+		return And(Equal(Domain(x), set.args[0]), Forall(plainer(Domain(x), set.args[0]), fits))
 	case opRecords:
 		var fields []*Expr
 		for i, name := range sort.fields {
@@ -206,7 +210,7 @@ func Card(set *Expr) *Expr {
 // and variables stand for finite sets only.
 func IsFinite(t *Expr) bool {
 	switch t.op {
-	case opIntegers, opSeqs:
+	case opAll, opSeqs:
 		return false
 	case opFilter, opSelect, opNamed:
 		return IsFinite(t.args[0])

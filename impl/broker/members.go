@@ -34,8 +34,9 @@ const (
 	membersPerReport = 4096
 	// clientBytes is the size of an encoded client id.
 	clientBytes = 16
-	// unnumberedAbsence replaces a longer Config.MemberAbsence for Apache Iggy's clients. They never
-	// resume a session, so the time only has to cover a late report of their node.
+	// unnumberedAbsence replaces a longer Config.MemberAbsence for Apache Iggy's clients. Their
+	// logins have no number, and they never resume a session. The time therefore only has to cover a
+	// late report of their node.
 	unnumberedAbsence = 2 * time.Second
 )
 

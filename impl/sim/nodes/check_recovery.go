@@ -22,7 +22,8 @@ import (
 type expectedRecovery struct {
 	// adopted is the number of batches that the boot must adopt.
 	adopted int
-	// leftover is the number of batches that lie in their own place, but must not be adopted.
+	// leftover is the number of batches that lie at the offset which they were written for, but must
+	// not be adopted.
 	leftover int
 	// superblock is the newer readable copy of the superblock. It is zero if the copies are equal.
 	superblock superblock.Record
@@ -95,7 +96,8 @@ func (d diskWithoutFile) Open(name string) (storage.File, error) {
 	return d.Disk.Open(name) //nolint:wrapcheck // This type only wraps the disk.
 }
 
-// batchesIn returns the batches of a file that have at least one intact index in its own place.
+// batchesIn returns the batches of a file that have at least one intact index at the offset which
+// it was written for. A misdirected write lands at another offset.
 func batchesIn(name string, content []byte) (all []walread.Batch) {
 	const sector = memdisk.SectorBytes
 	for at := int64(0); at+sector <= int64(len(content)); at += sector {

@@ -6,8 +6,9 @@
 // coverage (seeds.Swarm). [Shrink] reduces a failing seed to a scenario with few faults
 // ([ParseScenario]).
 //
-// A run has 1 to 6 processes. Each hosts replicas of several groups, which share its write-ahead
-// log (WAL) and superblock: the metadata, partitions and registers.
+// A run begins with 1 to 6 processes. Each hosts replicas of several groups, which share its
+// write-ahead log (WAL) and superblock: the metadata, partitions and registers. In one run of six,
+// one node's whole WAL is smaller than one WAL file of the others.
 //
 // # First phase: faults
 //
@@ -26,7 +27,7 @@
 //	           superblock copies, after which the boot is refused and the disk replaced; corruption
 //	           of the last batch or state record at a crash, or of a body before its execution
 //	members    nodes that are added, removed, replaced or moved, also while an earlier change is
-//	           unfinished (fault_members.go); such a run has no third phase, forgery or final damage
+//	           unfinished (fault_members.go); such a run has no forgery or final damage
 //	space      WALs with few files or a small index; a group that is idle or cut off
 //	           (fault_space.go), or is created or removed (groups.go) while the others continue
 //
@@ -43,8 +44,7 @@
 // in 16 is dedicated to that workload.
 //
 // New kinds of fault belong in this package. The simulator of cores stays as it is, because
-// recorded results depend on the order of its random draws. In one run of six, one node's whole WAL
-// is smaller than one WAL file of the others.
+// recorded results depend on the order of its random draws.
 //
 // # Second phase: liveness
 //
@@ -54,18 +54,17 @@
 //
 // A view-change quorum stays healthy, and each other node gets a fault that lasts: it is down,
 // deaf, mute or cut off; its links fail one way, flap or lag; its disk hangs or is slow; it crashes
-// or pauses repeatedly; or its clock runs fast or slow (fault_lasting.go). Links within the
-// quorum may fail too, except those of one node. All clients must be answered while every view
-// stays put for a time, and views may rise only by a bound (lasting.go). Runs of fewer than three
-// nodes, runs below the highest feature level (plan_level.go) and runs with Options.Only skip this.
+// or pauses repeatedly; its clock runs fast or slow; or its wall clock is ahead or was reset
+// (fault_lasting.go). Links within the quorum may fail too, except those of one node. All clients
+// must be answered while no view changes for 700 ticks, and no view may rise by more than six for
+// each node (lasting.go). Runs of fewer than three nodes, runs below the highest feature level
+// (plan_level.go) and runs with Options.Only skip this.
 //
 // In half of these runs the faults begin in an unsettled cluster (lasting_onset.go). Clients with a
 // connection choose their nodes by the rule of the Go client (client_selector.go).
 //
 // The faults then heal once more, and all nodes must catch up. Finally the clients' histories of
 // values, messages, offsets and names must be linearizable.
-//
-// To pass, no view may change for 700 ticks, and no view may rise by more than six for each node.
 //
 // # Further checks
 //
@@ -74,10 +73,10 @@
 // log stays untrusted until a state record clears that, and the superblock must have both copies.
 // Recovery must adopt exactly what R14 prescribes (check_recovery.go).
 //
-// After a run has passed, the simulator damages disks beyond the fault atlas, which is called a
-// ruin. Their boots must fail or report the damage (fault_ruin.go). It may instead corrupt all
-// copies of an op, or all state records; then no view may start without the committed ops
-// (fault_ruin_cluster.go).
+// After a run has passed, the simulator damages disks more than the protocol tolerates. The code
+// calls that damage a ruin. The boots must then fail or report the damage (fault_ruin.go). The
+// simulator may instead corrupt all copies of an op, or all state records; then no view may start
+// without the committed ops (fault_ruin_cluster.go).
 //
 // A correct host never reaches the guards of the layers below it, so the simulator also acts as a
 // faulty caller. It repeats an old superblock update, and restores a metadata snapshot with a
@@ -125,18 +124,20 @@
 // viewstamp sim nodes and replicatetest run the whole runtime with an operator, which adds,
 // removes, replaces and moves nodes among the other faults, and does not wait for a change to end.
 // The flag --only member,kill selects such runs. At most one node of such a run loses data, and
-// only if three voters always remain. In sim nodes, the final members then go through the phase
-// with lasting faults.
+// only if three voters always remain. In sim nodes without --only, the final members then go
+// through the phase with lasting faults.
 //
 // make members runs real processes under load: one node grows to five and shrinks to three, and
 // each of those is replaced, with a SIGKILL in every step. It does so for the broker with 1,000
 // partitions, for the stored cluster of each release, and for examples/kv. It then measures the
 // pauses without the kills.
 //
-// # Numbered logins
+// # Clients of Apache Iggy
 //
-// Only a client without numbered logins, as Apache Iggy's are, may skip a request number. A
-// partition may leave such a group member only after its commit or a timeout.
+// The Go client numbers its logins, so that it can resume a session. Apache Iggy's clients do not,
+// and the code calls them unnumbered. Only they may skip a request number. The broker may take a
+// partition from such a member of a consumer group only after the member has committed its offset,
+// or after a timeout.
 //
 // # Scenarios of faults
 //

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/record"
@@ -33,10 +34,23 @@ func AppendFault(path, fault string) error {
 		return fmt.Errorf("record fault in %s: %w", path, err)
 	}
 	f := &file{path: path}
-	if f.to, err = traces.Append(path, header); err != nil {
+	err = f.open(header)
+	if _, isEncoded := errors.AsType[*traces.FormatError](err); isEncoded {
+		return fmt.Errorf("record fault in %s: the file is compressed or converted, expected it as "+
+			"its node wrote it", path)
+	} else if err != nil {
 		return err
 	}
 	return errors.Join(f.write(record.Fault(replica, fault)), f.close())
+}
+
+// IsRecording reports whether a file has the steps of one node of several, in version 3.
+func IsRecording(path string) bool {
+	if info, err := os.Stat(path); path == "-" || err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	h, err := readHeader(path)
+	return err == nil && h.Version == traces.VersionChoices && h.Order == traces.OrderReplica
 }
 
 // readOwner returns the header of one node's trace, and the number of that node.

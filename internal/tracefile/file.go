@@ -2,11 +2,14 @@ package tracefile
 
 import (
 	"errors"
+	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/record"
+	"github.com/viewstamp/viewstamp/internal/runtime/process"
 	"github.com/viewstamp/viewstamp/traces"
 )
 
@@ -22,6 +25,8 @@ type file struct {
 	// limit is the size in bytes at which the file is renamed.
 	limit int64
 	to    *traces.Writer
+	// lock keeps out a second writer, whose events this one would overwrite. It may be nil.
+	lock io.Closer
 	// lastAt is the time of the last event. Times strictly increase.
 	lastAt int64
 	// writes counts the events that this process has written.
@@ -35,8 +40,7 @@ func openFile(c *Config) (*file, error) {
 	if c.Served {
 		f.header.Continues = 1 // The true number of earlier steps is unknown.
 	}
-	var err error
-	if f.to, err = traces.Append(f.path, f.header); err != nil {
+	if err := f.open(f.header); err != nil {
 		return nil, err
 	}
 	found, err := readHeader(f.path)
@@ -47,6 +51,38 @@ func openFile(c *Config) (*file, error) {
 		return nil, errors.Join(err, f.abort())
 	}
 	return f, nil
+}
+
+// open locks the file and continues it. A file system without locks can still take a trace.
+func (f *file) open(header traces.Header) error {
+	created, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return fmt.Errorf("append to trace: %w", err)
+	}
+	if err := created.Close(); err != nil {
+		return err
+	}
+	switch lock, err := process.LockDirectory(f.path); { // It takes a file as well.
+	case errors.Is(err, process.ErrBusy):
+		return fmt.Errorf("append to trace %s: a running node records in it; stop that node first",
+			f.path)
+	case err == nil:
+		f.lock = lock
+	}
+	to, err := traces.Append(f.path, header)
+	if err != nil {
+		return errors.Join(err, f.unlock())
+	}
+	f.to = to
+	return nil
+}
+
+func (f *file) unlock() error {
+	lock := f.lock
+	if f.lock = nil; lock == nil {
+		return nil
+	}
+	return lock.Close()
 }
 
 func readHeader(path string) (traces.Header, error) {
@@ -80,7 +116,7 @@ func (f *file) rotate(limit int64) error {
 	}
 	header := f.header
 	header.Continues = max(header.Continues, f.to.Steps())
-	if err := f.to.Close(); err != nil {
+	if err := f.close(); err != nil {
 		return err
 	}
 	if info != nil {
@@ -88,14 +124,10 @@ func (f *file) rotate(limit int64) error {
 			return err
 		}
 	}
-	next, err := traces.Append(f.path, header)
-	if err == nil {
-		f.to = next
-	}
-	return err
+	return f.open(header)
 }
 
-func (f *file) close() error { return f.to.Close() }
+func (f *file) close() error { return errors.Join(f.to.Close(), f.unlock()) }
 
 // abort closes the file after an error.
-func (f *file) abort() error { return f.to.Abort() }
+func (f *file) abort() error { return errors.Join(f.to.Abort(), f.unlock()) }

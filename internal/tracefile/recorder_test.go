@@ -73,7 +73,9 @@ func TestAFaultIsRecordedForTheNodeOfTheFile(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorIs(t, AppendFault(path, traces.FaultLog), ErrNoEvents)
 	r.record(record.Fault(2, traces.FaultRead))
+	require.ErrorContains(t, AppendFault(path, traces.FaultLog), "a running node records in it")
 	require.NoError(t, r.Close())
+	assert.True(t, IsRecording(path))
 
 	require.ErrorContains(t, AppendFault(path, "fire"), `found "fire"`)
 	require.NoError(t, AppendFault(path, traces.FaultLog))

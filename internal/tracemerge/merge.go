@@ -3,6 +3,7 @@ package tracemerge
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +16,9 @@ import (
 func Header(files []File) (traces.Header, error) {
 	var empty []*traces.Trace
 	for _, f := range files {
+		if err := checkIsWholeRecording(f); err != nil {
+			return traces.Header{}, fmt.Errorf("merge trace %s: %w", f.Path, err)
+		}
 		empty = append(empty, &traces.Trace{Header: f.Reader.Header(), Path: f.Path})
 	}
 	merged, err := traces.Merge(empty...)
@@ -22,6 +26,18 @@ func Header(files []File) (traces.Header, error) {
 		return traces.Header{}, err
 	}
 	return merged.Header, nil
+}
+
+func checkIsWholeRecording(f File) error {
+	switch h := f.Reader.Header(); {
+	case h.Version != traces.VersionChoices:
+	case h.Replicas != 1 && h.Order != traces.OrderReplica:
+		return errors.New("it has the events of all nodes already, expected the file of one node")
+	case h.Continues > 0:
+		return errors.New("it lacks its node's first steps: record each node in one file from its " +
+			"first boot, with a trace.max of at least twice the size of that file")
+	}
+	return nil
 }
 
 // Result is the outcome of a merge.
@@ -32,6 +48,10 @@ type Result struct {
 	Allowed int
 	// Obstacles say why it allows no further event. They are empty if it allows all.
 	Obstacles []string
+	// Gaps describes the files that are truncated, and the founders that have no file.
+	Gaps []string
+	// IsUndecided is set if the events that fell into those gaps might remove the obstacles.
+	IsUndecided bool
 }
 
 // Rejection describes the obstacles, one on each line.
@@ -62,6 +82,11 @@ func Merge(
 		return nil, err
 	}
 	m := &merger{checker: corecheck.New(header.Replicas), sources: sources, emit: emit}
+	for replica := range header.Replicas {
+		if !slices.ContainsFunc(sources, func(s *source) bool { return s.head.Replica == replica }) {
+			m.Gaps = append(m.Gaps, fmt.Sprintf("no file has an event of replica %d", replica))
+		}
+	}
 	for len(m.sources) > 0 {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -100,6 +125,7 @@ func (m *merger) choose() *source {
 // explainDeadlock lists the heads, of which none is enabled. One is wrong, and the others may only
 // wait for it. If the clocks are close, the wrong one is the earliest, so that comes first.
 func (m *merger) explainDeadlock() {
+	m.IsUndecided = len(m.Gaps) > 0
 	slices.SortFunc(m.sources, byTime)
 	for _, s := range m.sources {
 		wrong, _ := m.checker.Try(&s.head)
@@ -120,7 +146,7 @@ func (m *merger) take(s *source) error {
 	err := s.advance()
 	if s.hasEnded() {
 		m.sources = slices.DeleteFunc(m.sources, (*source).hasEnded)
-		m.ended = append(m.ended, s)
+		m.ended, m.Gaps = append(m.ended, s), append(m.Gaps, s.cuts...)
 	}
 	return err
 }

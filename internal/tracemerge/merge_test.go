@@ -48,9 +48,8 @@ func record(t *testing.T, options nodes.Options) *run {
 	return r
 }
 
-func (r *run) merge(t *testing.T) (*tracemerge.Result, *traces.Trace) {
+func (r *run) open(t *testing.T) (files []tracemerge.File) {
 	t.Helper()
-	var files []tracemerge.File
 	for i, events := range r.files {
 		var text bytes.Buffer
 		writer, err := traces.NewWriter(&text, r.header)
@@ -64,8 +63,13 @@ func (r *run) merge(t *testing.T) (*tracemerge.Result, *traces.Trace) {
 		require.NoError(t, err)
 		files = append(files, tracemerge.File{Path: fmt.Sprint("file", i), Reader: reader})
 	}
+	return files
+}
+
+func (r *run) merge(t *testing.T) (*tracemerge.Result, *traces.Trace) {
+	t.Helper()
 	merged := &traces.Trace{Header: r.header}
-	result, err := tracemerge.Merge(t.Context(), r.header, files, func(e traces.Event) error {
+	result, err := tracemerge.Merge(t.Context(), r.header, r.open(t), func(e traces.Event) error {
 		merged.Events = append(merged.Events, e)
 		return nil
 	})
@@ -108,6 +112,7 @@ func TestAWrongStateIsBlamedOnItsNodeAlone(t *testing.T) {
 	r.files[0][at].After.CommitMin++
 	result, merged := r.merge(t)
 	require.Len(t, result.Obstacles, 1)
+	assert.False(t, result.IsUndecided)
 	assert.Contains(t, result.Obstacles[0], fmt.Sprintf("file0:%d: ", at+2))
 	report, err := conform.Trace(merged)
 	require.NoError(t, err)
@@ -121,7 +126,29 @@ func TestATraceWithoutItsTailFailsAsIncomplete(t *testing.T) {
 	r.files[0] = r.files[0][:len(r.files[0])/2]
 	result, merged := r.merge(t)
 	assert.Contains(t, result.Rejection(), "file0 has no more events")
+	assert.True(t, result.IsUndecided)
+	assert.Contains(t, result.Gaps, fmt.Sprint("file0 is truncated in line ", len(r.files[0])+2))
 	report, err := conform.Trace(merged)
 	require.NoError(t, err)
 	assert.NotNil(t, report.Mismatch)
+}
+
+func TestAMissingFileIsNamed(t *testing.T) {
+	t.Parallel()
+	r := calmRun(t)
+	r.files = slices.DeleteFunc(r.files, func(f []traces.Event) bool { return f[0].Replica == 0 })
+	result, _ := r.merge(t)
+	assert.True(t, result.IsUndecided)
+	assert.Contains(t, result.Gaps, "no file has an event of replica 0")
+}
+
+func TestARepeatedOrMergedFileIsRefused(t *testing.T) {
+	t.Parallel()
+	r := calmRun(t)
+	_, err := tracemerge.Header(r.open(t)) // The simulator's header is that of a merged trace.
+	require.ErrorContains(t, err, "has the events of all nodes already")
+
+	r.files = append(r.files, r.files[1])
+	_, err = tracemerge.Merge(t.Context(), r.header, r.open(t), nil)
+	require.ErrorContains(t, err, "file3: it begins as file1 does")
 }

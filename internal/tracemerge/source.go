@@ -2,7 +2,9 @@ package tracemerge
 
 import (
 	"errors"
+	"fmt"
 	"io"
+	"reflect"
 
 	"github.com/viewstamp/viewstamp/impl/record"
 	"github.com/viewstamp/viewstamp/traces"
@@ -24,6 +26,8 @@ type source struct {
 	head traces.Event
 	// path is the file that head is from, or the last file once all have ended.
 	path string
+	// cuts describes the files that have ended inside a line.
+	cuts []string
 }
 
 // pending is a file whose first event has been read, and not taken.
@@ -35,17 +39,26 @@ type pending struct {
 // sourcesOf assigns each file that has an event to its replica.
 func sourcesOf(files []File) ([]*source, error) {
 	var sources []*source
+	var begun []pending
 	byReplica := map[int]*source{}
 	for _, f := range files {
-		first, ok, err := read(f.Reader)
-		if err != nil {
+		first, err := f.Reader.Next()
+		if cutLine(err) > 0 || errors.Is(err, io.EOF) {
+			continue
+		} else if err != nil {
 			return nil, err
 		}
-		switch s := byReplica[first.Replica]; {
-		case !ok:
-		case s != nil:
-			s.files = append(s.files, pending{File: f, first: &first})
-		default:
+		for _, earlier := range begun {
+			if reflect.DeepEqual(*earlier.first, first) {
+				return nil, fmt.Errorf("merge trace %s: it begins as %s does, expected each file once",
+					f.Path, earlier.Path)
+			}
+		}
+		next := pending{File: f, first: &first}
+		begun = append(begun, next)
+		if s := byReplica[first.Replica]; s != nil {
+			s.files = append(s.files, next)
+		} else {
 			s = &source{files: []pending{{File: f}}, head: first, path: f.Path}
 			sources, byReplica[first.Replica] = append(sources, s), s
 		}
@@ -53,16 +66,13 @@ func sourcesOf(files []File) ([]*source, error) {
 	return sources, nil
 }
 
-// read returns a file's next event. A process that was killed may have left half a line. It has
-// sent no message of that step, so the file ends before that line.
-func read(reader *traces.Reader) (e traces.Event, ok bool, err error) {
-	e, err = reader.Next()
+// cutLine returns the line in which a file has ended, or 0. A process that was killed may have left
+// half a line. It has sent no message of that step, so the events before that line are complete.
+func cutLine(err error) int {
 	if bad, is := errors.AsType[*traces.FormatError](err); is && bad.Truncated {
-		return e, false, nil
-	} else if errors.Is(err, io.EOF) {
-		return e, false, nil
+		return max(bad.Line, 1)
 	}
-	return e, err == nil, err
+	return 0
 }
 
 func (s *source) hasEnded() bool { return len(s.files) == 0 }
@@ -75,8 +85,10 @@ func (s *source) advance() error {
 		s.head, f.first = *f.first, nil
 		return nil
 	}
-	next, ok, err := read(f.Reader)
-	if ok || err != nil {
+	switch next, err := f.Reader.Next(); {
+	case cutLine(err) > 0:
+		s.cuts = append(s.cuts, fmt.Sprintf("%s is truncated in line %d", f.Path, cutLine(err)))
+	case !errors.Is(err, io.EOF):
 		s.head = next
 		return err
 	}

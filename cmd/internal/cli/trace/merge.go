@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/cli"
+	"github.com/viewstamp/viewstamp/internal/tracefile"
 	"github.com/viewstamp/viewstamp/internal/tracemerge"
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -28,8 +30,8 @@ If the specification allows no such order, the merge says what each node would d
 a file each, name its files in that order.
 
 Traces of release 0.3.0 and earlier are ordered by time, and do need a shared clock.`,
-			`Exit status: 0 done; 1 the traces do not belong together, or the output cannot be written;
-2 wrong usage or bad input; 3 interrupted.`,
+			`Exit status: 0 done; 1 the traces are incomplete or do not belong together, or the output
+cannot be written; 2 wrong usage or bad input; 3 interrupted.`,
 			"viewstamp trace merge --out run.jsonl node0.jsonl node1.jsonl node2.jsonl",
 			"viewstamp trace conform run.jsonl"),
 		Args: cli.Some("FILE"),
@@ -42,6 +44,10 @@ Traces of release 0.3.0 and earlier are ordered by time, and do need a shared cl
 		}
 		if err := t.Outputs(command, args, "out"); err != nil {
 			return err
+		}
+		if tracefile.IsRecording(*out) {
+			return cli.Usage(command, "--out %s is the recording of a node, which the merge would "+
+				"destroy; name another file", *out)
 		}
 		files, err := tracemerge.Open(args)
 		if err != nil {
@@ -75,11 +81,21 @@ func (t *tool) mergeByMessages(
 	if err != nil && writeErr == nil {
 		return cmp.Or(err, writer.Abort())
 	}
+	if err == nil && result.IsUndecided {
+		return t.Fail(errors.Join(fmt.Errorf("the traces are incomplete: %s; name the whole file of "+
+			"each node. Without the missing events, %s", strings.Join(result.Gaps, "; "),
+			result.Rejection()), writer.Abort()))
+	}
 	if err := writer.Close(); err != nil {
 		return t.Fail(err)
 	}
+	for _, gap := range result.Gaps {
+		fmt.Fprintf(t.Stderr, "viewstamp: warning: %s, so the merge may lack a part of the run\n", gap)
+	}
 	if result.Obstacles != nil {
-		fmt.Fprintf(t.Stderr, "viewstamp: warning: %s\n", result.Rejection())
+		fmt.Fprintf(t.Stderr, "viewstamp: warning: %s\nCheck that the files are those of all nodes "+
+			"of one run, and that 'viewstamp trace fault' has recorded each disk fault.\n",
+			result.Rejection())
 	}
 	fmt.Fprintf(t.Stdout, "merged %d events of %d traces\n", result.Events, len(files))
 	return nil

@@ -157,13 +157,15 @@ func (r *Result) reportPass(c *runner.Check, solver *Solver) {
 func (r *Result) reportOpen(c *runner.Check) {
 	c.Figures["open"] = float64(len(r.Open))
 	first := r.Open[0]
-	advice := "the invariant may be too weak, or the step may need a lemma or a fact of SetFacts"
+	advice := "the claim may be false for larger values, the invariant may be too weak, or the step " +
+		"may need a lemma or a fact of SetFacts"
 	if first.hasList {
 		advice = "check what " + first.usesList() + " lists"
 	}
 	search := "the formulas are too large to search for a counterexample"
 	if first.searched > 0 {
-		search = "no counterexample with sets of up to " + count(first.searched, "element")
+		search = "no counterexample with sets of up to " + count(first.searched, "element") +
+			" and small numbers"
 	}
 	if !first.tooLarge {
 		search += " (--size raises that)"

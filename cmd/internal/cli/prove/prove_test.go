@@ -31,7 +31,7 @@ func proveWith(t *testing.T, arguments ...string) (status int, text string) {
 func TestProveRefusesBadArguments(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"Reads":                          "Merge, Paper",
+		"Reads":                          "unknown module",
 		"--bug no_nonce":                 "need a module",
 		"VSR --limit 0":                  "--limit 0: expected 1 to",
 		"VSR --confirm -1":               "--confirm -1: expected 0 to",

@@ -90,11 +90,13 @@ LosesPart(R, b) ==
      ELSE b.log = b.checkpoint
   /\ LosesPrepares(R.faults) /\ (b.log_view < R.log_view => "log" \in R.faults)
   /\ b.untrusted \/ Bug("damage_is_trusted")
-\* Repair can supply the one record that cut a log short. The next boot then finds the log whole.
+\* Repair can supply the one record that cut a log short. The next boot then finds the log whole,
+\* and trusts it unless the disk has other damage.
+FindsIntact(R, b) == R.intact # <<>> /\ KeepsLog(R, R.intact[1], b)
 RegainsTrust(R, b) == R.untrusted /\ ~b.untrusted /\ ~FindsPending(R, b)
 LogOK(R, b) ==
-  IF RegainsTrust(R, b) THEN R.intact # <<>> /\ KeepsLog(R, R.intact[1], b)
-  ELSE FindsPending(R, b) \/ KeepsLog(R, Holding(R), b) \/ LosesPart(R, b)
+  IF RegainsTrust(R, b) THEN FindsIntact(R, b)
+  ELSE FindsPending(R, b) \/ KeepsLog(R, Holding(R), b) \/ FindsIntact(R, b) \/ LosesPart(R, b)
 
 \* The missing bodies of a log that the replica must not nack after the boot (R12, R15).
 MayBeAcked(R, b) ==

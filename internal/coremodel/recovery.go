@@ -194,6 +194,11 @@ func (r *Replica) keepsLog(logView View, log *Entry, b *Report) bool {
 	return b.LogView == logView && b.Log.Has(log) && b.Log.Above(log.Len()).all(wasAppended)
 }
 
+// findsIntact reports whether a boot finds the log that the replica had when it was last trusted.
+func (r *Replica) findsIntact(b *Report) bool {
+	return r.Intact != nil && r.keepsLog(r.Intact.LogView, r.Intact.Log, b)
+}
+
 // findsPending reports whether a boot finds the log that the replica was writing.
 func (r *Replica) findsPending(b *Report) bool {
 	return r.Pending.ChangesLog() && b.LogView == r.Pending.LogView && b.Log == r.Pending.Log
@@ -209,11 +214,11 @@ func (s *State) checkLog(r *Replica, b *Report) Refusal {
 	case r.findsPending(b):
 		return ""
 	case r.regainsTrust(b):
-		if r.Intact == nil || !r.keepsLog(r.Intact.LogView, r.Intact.Log, b) {
+		if !r.findsIntact(b) {
 			return "an untrusted log is trusted again, and is neither whole nor newly adopted"
 		}
 		return ""
-	case r.keepsLog(r.LogView, r.Log, b):
+	case r.keepsLog(r.LogView, r.Log, b), r.findsIntact(b):
 		return ""
 	case b.LogView > r.LogView || !isOfView:
 		return "the boot finds a log that the replica never had"

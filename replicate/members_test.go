@@ -75,7 +75,10 @@ func TestAClusterGrowsReplacesAllItsNodesAndShrinks(t *testing.T) {
 	}
 	submitAt(3, 4, 5)
 	for _, i := range []int{3, 4} {
-		require.NoError(t, c.nodes[5].RemoveMember(c.ctx, c.self(i).Node))
+		// The nodes have just started, and a change is refused until they have all their links.
+		require.EventuallyWithT(t, func(attempt *assert.CollectT) {
+			assert.NoError(attempt, c.nodes[5].RemoveMember(c.ctx, c.self(i).Node))
+		}, patience, 50*time.Millisecond)
 		require.Len(t, c.nodes[5].Members(), 5-i)
 		submitAt(5)
 	}

@@ -149,6 +149,8 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 		impl/storage/overlay internal/recovery
 		impl/vsr impl/wal impl/wire internal/labclock internal/lazy internal/lists internal/members
 		internal/socket internal/runtime/tolerance internal/wake replicate
+		impl/record internal/input internal/tracefile traces
+		github.com/klauspost/compress golang.org/x/text
 		github.com/zeebo/blake3 go.uber.org/multierr golang.org/x/sync golang.org/x/sys`)
 	const format = `{{with .Module}}{{if .Main}}{{$.ImportPath}}{{else}}{{.Path}}{{end}}{{end}}`
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", format, ".")

@@ -89,7 +89,9 @@ func TestAConnectionWithoutALoginGetsLittleMemoryAndTime(t *testing.T) {
 	p.eventually("all are refused", func() bool {
 		return strings.Contains(p.metrics(0), `viewstamp_client_requests_unread_total{reason="size"} 32`)
 	})
-	assert.Contains(t, p.metrics(0), "\nviewstamp_client_memory_bytes 0\n")
+	p.eventually("their memory is free", func() bool { // A connection counts before it ends.
+		return strings.Contains(p.metrics(0), "\nviewstamp_client_memory_bytes 0\n")
+	})
 	_, err := silent.Read(make([]byte, 1))
 	require.ErrorIs(t, err, io.EOF)
 	require.NoError(t, sendBytes(t, c, 1<<20))

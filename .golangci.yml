@@ -174,7 +174,7 @@ linters:
     rules:
       # Where real time is the matter: the node, its network, its clients, the tools.
       # Elsewhere each use of it gives its reason in a nolint comment.
-      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|recovery|runtime/process))/'
+      - path: '^(bench|cmd|impl/node|impl/transport|impl/client|internal/(lazy|ports|recovery|runtime/process|tracefile))/'
         linters: [forbidigo]
       - {path: '^examples/kv/(members|process)_test\.go$', linters: [forbidigo]}
       # These packages keep the names that model/storage released.

@@ -92,7 +92,9 @@ func (r *planesRun) require(allowed bool, kind planes.ActionKind, node int) {
 	}
 }
 
-func (r *planesRun) take(kind planes.ActionKind, node int) { r.require(r.try(kind, node), kind, node) }
+func (r *planesRun) take(kind planes.ActionKind, node int) {
+	r.require(r.try(kind, node), kind, node)
+}
 
 // number returns a variable of the model.
 func (r *planesRun) number(name string) (n int) {

@@ -79,7 +79,8 @@ func brokerOutcome(t *testing.T, at situation) (o outcome) {
 	}
 	w.pass(200)
 	w.loses = func(_, to wire.ReplicaID, m wire.Message) bool {
-		return to == 1 && (m.Command() != wire.CommandPrepare || len(created) > at.executed || !at.holdsNext)
+		isNext := m.Command() == wire.CommandPrepare && len(created) <= at.executed
+		return to == 1 && !(isNext && at.holdsNext)
 	}
 	for len(created) <= at.executed || len(created) < at.index {
 		write()

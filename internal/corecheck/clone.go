@@ -11,7 +11,9 @@ import (
 
 // Clone returns a checker that accepts the same further events, independently of c.
 func (c *Checker) Clone() *Checker {
-	clone := &Checker{Margin: c.Margin, founders: c.founders, nodes: c.nodes, groups: map[string]*group{}}
+	clone := &Checker{
+		Margin: c.Margin, founders: c.founders, nodes: c.nodes, groups: map[string]*group{},
+	}
 	for id, g := range c.groups {
 		copied, config := *g, *g.Config
 		config.Voters = maps.Clone(config.Voters)

@@ -55,8 +55,8 @@ func summarize(out io.Writer, results []result, logs string) int {
 			figures = fmt.Sprintf("%.1f s\t%.1f %%\t%d\t%.0f %%", a.Resumed.Seconds(), 100*a.Down,
 				r.ViewChanges, 100*r.Busy)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%s\n", r.Name, r.Verdict, figures, r.Verified, r.Validated,
-			strings.Join(r.Notes, "; "))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%s\n", r.Name, r.Verdict, figures, r.Verified,
+			r.Validated, strings.Join(r.Notes, "; "))
 	}
 	_ = table.Flush() // A terminal that takes no text cannot be told so.
 	for _, r := range results {

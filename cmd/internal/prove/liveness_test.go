@@ -92,7 +92,7 @@ func TestAMalformedTheoremIsRefusedWithItsLine(t *testing.T) {
 		{"[][Next]_vars", "[][Submit]_vars", "M.tla:12: a theorem can assume only Init"},
 		{"WF_vars(Work)", "WF_left(Work)", "M.tla:12: this subscript must have every variable"},
 		{"~Crash", "~Next", "M.tla:12: only an action of Next can stop"},
-		{"EndsDueWork", "EndsDueWrok", `M.tla:21: EndsDueWrok: Ends has no fair action "Wrok"`},
+		{"EndsDueWork", "EndsDueRest", `M.tla:21: EndsDueRest: Ends has no fair action "Rest"`},
 		{rank, "EndsRank(p) == left", "M.tla:20: Ends needs a definition EndsRank, with a parameter"},
 		{rank, "EndsRank == phase", "M.tla:20: a rank cannot have the type STRING"},
 		{rank, `EndsRank == [k \in 0..left |-> 1]`, "M.tla:20: the domain of a function in a rank"},

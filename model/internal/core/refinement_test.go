@@ -14,8 +14,9 @@ import (
 	"github.com/viewstamp/viewstamp/model/vsr"
 )
 
-// VSR.tla has a proof, and Core.tla has none. These tests show that Core refines VSR once its further
-// features are off: checkpoints, faults, reads and epochs by constants, and the rest by isBeyondVSR.
+// VSR.tla has a proof, and Core.tla has none. These tests show that Core refines VSR once its
+// further features are off: checkpoints, faults, reads and epochs by constants, and the rest by
+// isBeyondVSR.
 //
 // The two modules keep their messages in different forms, so the tests use no refinement mapping.
 // They track all states of VSR that fit the behaviour so far, and fail if none is left. A step of
@@ -37,7 +38,7 @@ type pair struct {
 // isBeyondVSR reports whether a step uses a freedom of Core that no constant takes away.
 func (f *refinement) isBeyondVSR(p *pair, next *step) bool {
 	r := &p.Replicas[next.Replica]
-	switch next.Kind { //nolint:exhaustive // VSR has all of the others.
+	switch next.Kind {
 	case coremodel.RefuseFill, coremodel.DropAppends: // The WAL is never full.
 		return true
 	case coremodel.BeginFill: // A repaired body comes from a replica that has stored it.

@@ -52,7 +52,9 @@ func newComparison(t *testing.T, seed uint64, taken map[ActionKind]int) *compari
 		random: rand.New(rand.NewPCG(seed, 0)), //nolint:forbidigo // The seed determines the run.
 	}
 	for id := range wire.ReplicaID(len(c.nodes)) {
-		c.nodes[id] = newNode(t, id, func(to wire.ReplicaID, m wire.Message) { c.send(packet{id, to, m}) })
+		c.nodes[id] = newNode(t, id, func(to wire.ReplicaID, m wire.Message) {
+			c.send(packet{id, to, m})
+		})
 	}
 	return c
 }

@@ -94,7 +94,9 @@ func (n *node) Now() uint64 {
 	return uint64((time.Hour + time.Duration(n.ticks)*tickLength).Microseconds())
 }
 
-func (*node) WithTimeout(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
+func (*node) WithTimeout(
+	ctx context.Context, _ time.Duration,
+) (context.Context, context.CancelFunc) {
 	return context.WithCancel(ctx)
 }
 

@@ -21,7 +21,7 @@ func TestProcessConsumerGroupsShareATopic(t *testing.T) {
 		return "[clients]\nmember_absence = \"1s\"\n"
 	}})
 	p.startAll()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 4*patience) // It outlasts the two waits below.
 	defer cancel()
 	open := func(at int) *client.Client {
 		c, err := client.Open(ctx, client.Options{

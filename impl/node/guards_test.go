@@ -77,6 +77,8 @@ func TestAConnectionWithoutALoginGetsLittleMemoryAndTime(t *testing.T) {
 		require.NoError(t, conn.SetDeadline(time.Now().Add(patience)))
 		return conn
 	}
+	const memory = "viewstamp_client_memory_bytes"
+	before := p.metric(0, memory) // A login that the client has repeated may still wait.
 	silent := dial()
 	header := wire.Encode(&wire.Request{
 		Client: wire.ClientID{Lo: 1}, Operation: wire.OperationRegister,
@@ -89,9 +91,7 @@ func TestAConnectionWithoutALoginGetsLittleMemoryAndTime(t *testing.T) {
 	p.eventually("all are refused", func() bool {
 		return strings.Contains(p.metrics(0), `viewstamp_client_requests_unread_total{reason="size"} 32`)
 	})
-	p.eventually("their memory is free", func() bool { // A connection counts before it ends.
-		return strings.Contains(p.metrics(0), "\nviewstamp_client_memory_bytes 0\n")
-	})
+	p.eventually("their memory is free", func() bool { return p.metric(0, memory) <= before })
 	_, err := silent.Read(make([]byte, 1))
 	require.ErrorIs(t, err, io.EOF)
 	require.NoError(t, sendBytes(t, c, 1<<20))

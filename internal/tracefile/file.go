@@ -79,9 +79,10 @@ func (f *file) open(header traces.Header) error {
 
 func (f *file) unlock() error {
 	lock := f.lock
-	if f.lock = nil; lock == nil {
+	if lock == nil {
 		return nil
 	}
+	f.lock = nil
 	return lock.Close()
 }
 

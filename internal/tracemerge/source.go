@@ -92,7 +92,8 @@ func (s *source) advance() error {
 		s.head = next
 		return err
 	}
-	if s.files = s.files[1:]; !s.hasEnded() {
+	s.files = s.files[1:]
+	if !s.hasEnded() {
 		s.head, s.path = record.Fault(s.head.Replica, traces.FaultDisk), s.files[0].Path
 		s.head.At = s.files[0].first.At
 	}

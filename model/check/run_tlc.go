@@ -111,16 +111,25 @@ func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
 	}
 }
 
-// infiniteSet matches TLC's errors about a set that it cannot list. Such a set is correct TLA+, so
-// the error shows only a limit of TLC.
-var infiniteSet = regexp.MustCompile(`non-enumerable|cannot be enumerated`)
+// limitOfTLC matches errors that say nothing about the specification. A set that TLC cannot list is
+// correct TLA+, and a search may need more memory than Java has.
+var limitOfTLC = regexp.MustCompile(
+	`non-enumerable|cannot be enumerated|ran out of memory|OutOfMemoryError`)
+
+// The exit statuses of a Java process that a signal has ended. Java catches SIGTERM.
+const exitKilled, exitTerminated = -1, 143
 
 // failedRun returns the outcome of a run without a verdict, with all that TLC said about it.
 func (o Outcome) failedRun(module string, run *tlc.Outcome, err error) Outcome {
 	o.Status, o.Reason = Failed, err.Error()
 	if failure, ok := errors.AsType[*tlc.RunError](err); ok {
 		o.Detail = failure.Detail
-		if infiniteSet.MatchString(failure.Message) {
+		switch {
+		case failure.ExitStatus == exitKilled || failure.ExitStatus == exitTerminated:
+			o.Status = Undecided
+			o.Reason = "a signal ended TLC before its verdict; check the machine's limits on memory " +
+				"and processor time"
+		case limitOfTLC.MatchString(failure.Message):
 			o.Status = Undecided
 		}
 	}

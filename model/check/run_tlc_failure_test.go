@@ -1,0 +1,27 @@
+package check
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/viewstamp/viewstamp/model/tlc"
+)
+
+func TestOnlyAnErrorInTheSpecificationFailsARunWithoutAVerdict(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		err  tlc.RunError
+		want Status
+	}{
+		"killed":     {tlc.RunError{ExitStatus: -1}, Undecided},
+		"terminated": {tlc.RunError{ExitStatus: 143}, Undecided},
+		"no memory":  {tlc.RunError{ExitStatus: 153, Message: "Java ran out of memory."}, Undecided},
+		"a wrong type": {
+			tlc.RunError{ExitStatus: 75, Message: "Attempted to compare integer 1 with non-integer"},
+			Failed,
+		},
+	} {
+		assert.Equal(t, tc.want, Outcome{}.failedRun("M", nil, &tc.err).Status, name)
+	}
+}

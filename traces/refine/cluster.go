@@ -39,11 +39,13 @@ func (s *system) initial() *cluster {
 		s.boot(n, &boots)
 		c.members = append(c.members, s.intern(n))
 	}
-	c.belief = s.firstBelief()
-	if s.bounds.Server {
+	switch {
+	case s.bounds.usesCore():
 		c.belief = s.firstCoreBelief(boots.events)
-	} else if s.bounds.beyondVSR() {
+	case s.transfer != nil:
 		c.history = &history{}
+	default:
+		c.belief = s.firstBelief()
 	}
 	n := next{cluster: c, system: s}
 	n.settle()
@@ -153,7 +155,7 @@ func (n *next) resend(r int) {
 		for _, question := range out.sent {
 			// The server withholds an acknowledgement above a missing op. Once it has that op, only a
 			// repeated prepare makes it send the acknowledgement.
-			if question.asks() || n.system.bounds.Server && n.isHeld(question) {
+			if question.asks() || n.system.bounds.usesCore() && question.carriesPrepare() {
 				n.answer(question)
 			}
 		}

@@ -26,9 +26,9 @@
 //   - Every action that the bounds allow is taken.
 //   - No message reports a view, log view or body that its sender's disk lacks (truth.go).
 //
-// # Checkpoints, state transfer and lost disks
+// # Checkpoints and state transfer
 //
-// VSR.tla has none of these. With Bounds.Checkpoints, replicas take, fetch and install checkpoints
+// VSR.tla has neither. With Bounds.Checkpoints, replicas take, fetch and install checkpoints
 // and release their logs, and Transfer.tla replaces VSR.tla. Each state, projected to that module's
 // variables, must satisfy its invariants (transfer.go). Each step must be a stutter or a sequence
 // of its actions (transfer_step.go).
@@ -59,23 +59,17 @@
 // (the resulting states are), the parts of a local checkpoint (Journal.tla covers them), and
 // replicas beyond the module's five.
 //
-// With Bounds.Wipes, replicas lose their disks (R16). Merge.tla models that for votes but has no
-// cluster, so only these properties are checked (lost.go):
-//
-//   - No replica votes twice in a view, or returns to a view below one of its earlier votes.
-//   - Replicas know and execute only what was committed.
-//   - A replication quorum, less one replica for each lost disk, holds every committed op.
-//
-// A view change may wait for a body that a vote showed and whose disk was then lost. Only the next
-// view ends that wait, and it does not count as a stall.
-//
 // # The server's configuration
 //
 // With Bounds.Server the cores have the server's options (internal/runtime/coreconfig) and the
-// pre-vote. Core.tla then replaces both modules and the checks of lost disks: each event must be a
-// step of it, and its invariants must hold. A view still ends by [vsr.LeaveView], at any time.
-// That includes every time at which a pre-vote could end it. The search has no reads, no corruption
-// and no change of voters; only the simulators validate those.
+// pre-vote. Core.tla then replaces both modules: each event must be a step of it, and its
+// invariants must hold. A view still ends by [vsr.LeaveView], at any time. That includes every time
+// at which a pre-vote could end it. The search has no reads, no corruption and no change of voters;
+// only the simulators validate those.
+//
+// Bounds.Wipes implies this configuration, and lets replicas lose their disks (R16). A view change
+// may then wait for a body that a vote showed and whose disk was lost. Only the next view ends that
+// wait, and it does not count as a stall.
 //
 // # Memoization
 //
@@ -100,7 +94,7 @@
 //     change its replica is a choice (Expire with TimerNone).
 //   - RequestPrepares, RequestStartView and RequestCheckpoint are answered at once and not kept. A
 //     replica that still needs the answer asks again. With Bounds.Server, the same holds for a
-//     repeated Prepare that its receiver has stored.
+//     repeated prepare that its receiver has stored.
 //   - A StartViewChange is counted as soon as its receiver is in that view change, which only
 //     enables more steps.
 //   - A message is dropped if its receiver will never act on it, or if it is retransmitted while

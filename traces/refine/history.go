@@ -1,7 +1,6 @@
 package refine
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -9,15 +8,13 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 )
 
-// history is what has happened in a search whose states no model of VSR.tla explains: the ghosts
-// of Transfer.tla. It is immutable; nil where a belief takes its place.
+// history has the history variables of Transfer.tla. It is immutable, and nil in a search against
+// another module.
 type history struct {
 	// committed are the prepares that a primary has committed, viewLogs the heads of the logs of
 	// the views, as far as they have come.
 	committed, viewLogs []wire.PrepareID
-	// votes are those that replicas have cast, if disks are lost.
-	votes  []cast
-	broken string
+	broken              string
 }
 
 // after returns the history after an outcome.
@@ -27,10 +24,7 @@ func (h *history) after(c *cluster, out *outcome) *history {
 	}
 	next := &history{
 		committed: h.committed[:len(h.committed):len(h.committed)],
-		viewLogs:  slices.Clone(h.viewLogs), broken: h.broken, votes: h.votes,
-	}
-	if c.transfer == nil {
-		next.count(out)
+		viewLogs:  slices.Clone(h.viewLogs), broken: h.broken,
 	}
 	for _, id := range out.committed {
 		switch n := wire.Op(len(next.committed)); {
@@ -49,7 +43,7 @@ func (h *history) after(c *cluster, out *outcome) *history {
 		next.viewLogs[at.state.LogView] = head(&at.footing)
 	}
 	if next.broken == h.broken && slices.Equal(next.committed, h.committed) &&
-		slices.Equal(next.viewLogs, h.viewLogs) && len(next.votes) == len(h.votes) {
+		slices.Equal(next.viewLogs, h.viewLogs) {
 		return h
 	}
 	return next
@@ -58,7 +52,7 @@ func (h *history) after(c *cluster, out *outcome) *history {
 // speaks reports whether a replica has the log of its log view from nobody else: it is that view's
 // primary, is about to be, or was it; what it had begun to prepare may land later.
 func (m *member) speaks(replicas int) bool {
-	return int(m.state.LogView)%replicas == m.id && !m.disk.wiped
+	return int(m.state.LogView)%replicas == m.id
 }
 
 // head is the identity of the last op of the log.
@@ -68,11 +62,7 @@ func (h *history) appendKey(dst []byte) []byte {
 	if h == nil {
 		return dst
 	}
-	dst = append(appendIDs(appendIDs(dst, h.committed), h.viewLogs), byte(len(h.votes)))
-	for _, v := range h.votes {
-		dst = append(dst, byte(v.replica), byte(v.view))
-		dst = binary.BigEndian.AppendUint64(dst, v.vote.Lo)
-	}
+	dst = appendIDs(appendIDs(dst, h.committed), h.viewLogs)
 	return append(dst, h.broken...)
 }
 
@@ -83,8 +73,6 @@ func (h *history) wrong(c *cluster) string {
 		return c.disagreement()
 	case h.broken != "":
 		return h.broken
-	case c.transfer != nil:
-		return c.transfer.broken(c)
 	}
-	return h.lost(c)
+	return c.transfer.broken(c)
 }

@@ -21,8 +21,7 @@ type member struct {
 	id    int
 	core  *vsr.Replica // never stepped: a step takes a clone
 	state vsr.State
-	// footing is there if the bounds have checkpoints or wipes, projected what Transfer.tla has of
-	// it if the search is held against that module.
+	// footing and its projection to Transfer.tla are set only in a search against that module.
 	footing   vsr.Footing
 	projected transfer.Replica
 	disk      disk
@@ -96,9 +95,7 @@ func (s *system) step(m *member, in stimulus) *outcome {
 		s.crash(m, n, in.arg, out)
 	case kindWipe:
 		n.disk = disk{wiped: s.bounds.Host != ForgottenMark}
-		if s.bounds.Server {
-			out.events = append(out.events, record.Fault(n.id, traces.FaultDisk))
-		}
+		out.events = append(out.events, record.Fault(n.id, traces.FaultDisk))
 		s.crash(m, n, 0, out)
 	default:
 		n.core = m.core.Clone()
@@ -217,7 +214,7 @@ func (s *system) boot(n *member, out *outcome) {
 	}
 	n.core = core
 	s.note(n.id, core.BootEvents(), out)
-	if s.bounds.Server {
+	if s.bounds.usesCore() {
 		s.input(n, vsr.EnablePreVote{}, out)
 	}
 	core.ForgetTime()
@@ -310,11 +307,9 @@ func (s *system) intern(n *member) *member {
 	} else {
 		key = n.core.AppendKey(key)
 		n.state = n.core.State()
-		if s.bounds.beyondVSR() {
+		if s.transfer != nil {
 			n.footing = n.core.Footing()
-			if s.transfer != nil {
-				n.projected = s.transfer.replica(n)
-			}
+			n.projected = s.transfer.replica(n)
 		}
 	}
 	n.hash = xxh3.Hash128(key)

@@ -28,7 +28,7 @@ type Bounds struct {
 	// as long as Chunks; a replica keeps Retain of them besides its newest. A StartView carries
 	// at least Suffix headers. Zero: none are taken, and logs are sent whole.
 	Checkpoints, Chunks, Retain, Suffix int
-	// Wipes is how many disks are lost (R16).
+	// Wipes is how many disks are lost (R16). Only Core.tla has that fault, so it implies Server.
 	Wipes int
 	// EarlyPrepare runs the cores with that option of [vsr.Config] (R23) and with CommitFromPrepare.
 	// It excludes Checkpoints, because Transfer.tla lacks the rule.
@@ -44,11 +44,11 @@ type Bounds struct {
 	Full bool
 }
 
-// beyondVSR reports whether replicas do what VSR.tla knows nothing of.
-func (b Bounds) beyondVSR() bool { return b.Checkpoints > 0 || b.Wipes > 0 }
+// usesCore reports whether the cores have the server's options, and are validated against Core.tla.
+func (b Bounds) usesCore() bool { return b.Server || b.Wipes > 0 }
 
 // sendsEarly reports whether a primary sends a prepare while it writes it (R23).
-func (b Bounds) sendsEarly() bool { return b.EarlyPrepare || b.Server }
+func (b Bounds) sendsEarly() bool { return b.EarlyPrepare || b.usesCore() }
 
 // String is the bounds as the reports name them.
 func (b Bounds) String() string {
@@ -178,7 +178,7 @@ func newSystem(bounds Bounds) (*system, error) {
 	if _, err := vsr.New(s.config(&member{boots: 1}), vsr.Recovered{Formatted: true}); err != nil {
 		return nil, fmt.Errorf("explore %v: %w", bounds, err)
 	}
-	if bounds.EarlyPrepare && bounds.Checkpoints > 0 && !bounds.Server {
+	if bounds.EarlyPrepare && bounds.Checkpoints > 0 && !bounds.usesCore() {
 		return nil, fmt.Errorf("explore %v: Transfer.tla has no EarlyPrepare; leave out that or the "+
 			"checkpoints", bounds)
 	}
@@ -192,7 +192,7 @@ func newSystem(bounds Bounds) (*system, error) {
 
 // firstBelief is what the model says at the beginning; nil if it has not this many replicas.
 func (s *system) firstBelief() *belief {
-	if s.bounds.Replicas > model.NMax || s.bounds.beyondVSR() || s.bounds.Server {
+	if s.bounds.Replicas > model.NMax {
 		return nil
 	}
 	states := conform.Begin(s.bounds.Replicas)

@@ -27,10 +27,6 @@ func serverCfgs() []Cfg {
 			Name:   "core-server-110",
 			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
 		},
-		{
-			Name:   "core-server-wipe-110",
-			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Wipes: 1},
-		},
 	}
 }
 

@@ -61,6 +61,13 @@ func (m *message) asks() bool {
 		command == wire.CommandRequestCheckpoint || command == wire.CommandConfirmView
 }
 
+// carriesPrepare reports whether a message is a prepare. A primary repeats one that it has
+// inherited from an earlier view as a RepairPrepare.
+func (m *message) carriesPrepare() bool {
+	command := m.content.Command()
+	return command == wire.CommandPrepare || command == wire.CommandRepairPrepare
+}
+
 // offers reports whether a message says which checkpoint its sender has. It is sent again as
 // often as it is asked for.
 func (m *message) offers() bool {
@@ -116,7 +123,7 @@ func (s *system) config(n *member) vsr.Config {
 		RecordEvents: true, Defects: s.bounds.Defects,
 		EarlyPrepare: s.bounds.EarlyPrepare, CommitFromPrepare: s.bounds.EarlyPrepare,
 	}
-	if s.bounds.Server {
+	if s.bounds.usesCore() {
 		config = coreconfig.Server(config)
 		config.RecordChoices = true
 	}

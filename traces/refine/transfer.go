@@ -31,7 +31,7 @@ const wide = 9
 
 func newTransferModel(s *system) (*transferModel, error) {
 	b := s.bounds
-	if b.Checkpoints == 0 || b.Wipes > 0 || b.Server {
+	if b.Checkpoints == 0 || b.usesCore() {
 		return nil, nil //nolint:nilnil // Documented: there is none.
 	}
 	drive, err := transfer.NewDrive(transfer.Config{

@@ -66,17 +66,17 @@ func TestADefectOfTransferIsFound(t *testing.T) {
 		{
 			"a replica without its disk adopts any view",
 			Bounds{Replicas: 3, Views: 1, Wipes: 1, Defects: vsr.DefectWipedAnyView},
-			"OneVote",
+			"too few voters have confirmed",
 		},
 		{
 			"a replica without its disk votes",
 			Bounds{Replicas: 3, Views: 1, Wipes: 1, Defects: vsr.DefectWipedVotes},
-			"OneVote",
+			"has lost its disk, and boots as if it had not",
 		},
 		{
 			"a new disk has no mark",
 			Bounds{Replicas: 3, Views: 1, Wipes: 1, Host: ForgottenMark},
-			"OneVote",
+			"has lost its disk, and boots as if it had not",
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -42,23 +42,6 @@ func JudgeNodes(h traces.Header) (nodes.Judge, error) {
 	return c.Judge, nil
 }
 
-// judgeModelledNodes is [JudgeNodes] for the runs that stay within VSR.tla. It skips the others.
-func judgeModelledNodes(h traces.Header) (nodes.Judge, error) {
-	if h.Checkpoints {
-		return nil, nil
-	}
-	return JudgeNodes(h)
-}
-
-// nodesOptions are those of the whole nodes in a run of verify. Only a full one validates each run.
-func nodesOptions(sizes *Sizes) nodes.Options {
-	options := nodes.Options{Ticks: nodes.DefaultTicks}
-	if !sizes.Judges {
-		options.Judge = judgeModelledNodes
-	}
-	return options
-}
-
 // NodesRun is one run of whole processes as a check. Its detail says what the seed chose.
 func NodesRun(r *nodes.Result) Check {
 	c := Check{

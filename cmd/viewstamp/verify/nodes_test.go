@@ -39,11 +39,7 @@ func TestTheModelSeesWhatNoOtherCheckOfWholeProcessesDoes(t *testing.T) {
 
 func TestWholeProcessesConformToTheModel(t *testing.T) {
 	t.Parallel()
-	options := nodes.Options{Ticks: 600}
-	if testing.Short() {
-		options.Judge = judgeModelledNodes
-	}
-	checks := do(t, Nodes(1, 40, options, true, nil))
+	checks := do(t, Nodes(1, 40, nodes.Options{Ticks: 600}, true, nil))
 	require.Equal(t, []string{"sim/nodes", "sim/nodes-coverage"}, names(checks))
 	require.Equal(t, Passed, checks[0].Status, checks[0].Reason)
 	require.Contains(t, checks[0].Detail, "WalkExecute=")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/cmd/internal/bench"
 	"github.com/viewstamp/viewstamp/impl/sim"
+	"github.com/viewstamp/viewstamp/impl/sim/nodes"
 	"github.com/viewstamp/viewstamp/internal/lists"
 	"github.com/viewstamp/viewstamp/spec"
 	"github.com/viewstamp/viewstamp/traces/refine"
@@ -38,7 +39,7 @@ func Plan(sizes Sizes, toolbox Toolbox) ([]Section, error) {
 			section("core simulator",
 				Swarm(1, sizes.Seeds, sim.Options{Faults: sim.FaultsSwarm}, sizes.Judges, nil)),
 			section("node simulator",
-				Nodes(1, sizes.NodesSeeds, nodesOptions(&sizes), sizes.Judges, nil)),
+				Nodes(1, sizes.NodesSeeds, nodes.Options{Ticks: nodes.DefaultTicks}, sizes.Judges, nil)),
 			section("scenarios", lists.Map(ScenarioFolders(), Scenarios)...),
 			section("linearizability", historyJobs(sizes)...),
 			named("storage faults", "", FaultMatrix(sizes.FaultStride)),

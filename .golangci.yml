@@ -62,6 +62,8 @@ linters:
             - "!**/model/internal/membership/cores_*test.go"
             - "!**/model/internal/memberlist/code_test.go"
             - "!**/model/internal/fitness/detector_test.go"
+            - "!**/model/internal/penalty/detector_test.go"
+            - "!**/model/internal/placement/code_test.go"
             - "!**/model/internal/failover/cores_test.go"
             - "!**/model/internal/host/core_test.go"
             - "!**/model/internal/idle/*_test.go"

@@ -1,7 +1,7 @@
 package wal
 
-// Recovery gives a [Reason] for all data that it finds and does not adopt. The reason decides whether
-// the log counts as damaged, and whether its tail must be erased.
+// Recovery gives a [Reason] for all data that it finds and does not adopt. The reason decides
+// whether the log counts as damaged, and whether its tail must be erased.
 
 // classifyRest gives a reason to every nonzero sector in the remainder of a file. end is true if
 // the log ends at or before from, and false if the log continues in the next file.

@@ -19,6 +19,8 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
+	"github.com/viewstamp/viewstamp/model/internal/penalty"
+	"github.com/viewstamp/viewstamp/model/internal/placement"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/journal"
 	"github.com/viewstamp/viewstamp/model/logspace"
@@ -67,6 +69,8 @@ func TestGoModelsHaveTheMutantsOfTheirModules(t *testing.T) {
 		"Failover":         namesOf(failover.Bugs()),
 		"Durable":          namesOf(durable.Bugs()),
 		"Fitness":          namesOf(fitness.Bugs()),
+		"Penalty":          namesOf(penalty.Bugs()),
+		"Placement":        namesOf(placement.Bugs()),
 		"Roster":           namesOf(roster.Bugs()),
 		"MemberList":       namesOf(memberlist.Bugs()),
 		"Clocks":           namesOf(clocks.Bugs()),

@@ -6,9 +6,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestClaimsOfFitness(t *testing.T) {
+func TestClaimsOfTheModulesOnWhoMayLead(t *testing.T) {
 	t.Parallel()
-	outcome, err := Claims(t.Context(), "Fitness", Options{})
-	require.NoError(t, err)
-	require.Equal(t, Passed, outcome.Status, outcome.Reason)
+	for _, module := range []string{"Fitness", "Penalty", "Placement"} {
+		outcome, err := Claims(t.Context(), module, Options{})
+		require.NoError(t, err)
+		require.Equal(t, Passed, outcome.Status, "%s: %s", module, outcome.Reason)
+	}
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/viewstamp/viewstamp/model/internal/levels"
 	"github.com/viewstamp/viewstamp/model/internal/memberlist"
 	"github.com/viewstamp/viewstamp/model/internal/membership"
+	"github.com/viewstamp/viewstamp/model/internal/penalty"
+	"github.com/viewstamp/viewstamp/model/internal/placement"
 	"github.com/viewstamp/viewstamp/model/internal/roster"
 	"github.com/viewstamp/viewstamp/model/internal/scaffold"
 	"github.com/viewstamp/viewstamp/model/journal"
@@ -43,6 +45,8 @@ var subjects = map[string]func(spec.Cfg) (subject, error){
 	"Failover":         plain(failoverConfig, failover.Model, failover.ActionCalls),
 	"Durable":          plain(plainConfig[durable.Config], durable.Model, durable.ActionCalls),
 	"Fitness":          plain(plainConfig[fitness.Config], fitness.Model, fitness.ActionCalls),
+	"Penalty":          plain(plainConfig[penalty.Config], penalty.Model, penalty.ActionCalls),
+	"Placement":        plain(plainConfig[placement.Config], placement.Model, placement.ActionCalls),
 	"Roster":           plain(plainConfig[roster.Config], roster.Model, roster.ActionCalls),
 	"MemberList": plain(plainConfig[memberlist.Config], memberlist.Model,
 		memberlist.ActionCalls),

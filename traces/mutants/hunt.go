@@ -35,6 +35,7 @@ var simulators = []struct{ folder, names string }{
 	{"impl/statemachine/", SimulatorNodes},
 	{"impl/broker/", SimulatorNodes},
 	{"internal/runtime/groups/", SimulatorNodes},
+	{"internal/runtime/placement/", SimulatorNodes},
 	{"impl/client/session", SimulatorNodes},
 	{"impl/wire/", SimulatorNodes},
 }

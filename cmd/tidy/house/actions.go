@@ -39,6 +39,8 @@ var actionKinds = []struct{ module, dir, typeName, prefix string }{
 	{"Failover", "model/internal/failover", "ActionKind", ""},
 	{"Durable", "model/internal/durable", "ActionKind", ""},
 	{"Fitness", "model/internal/fitness", "ActionKind", ""},
+	{"Penalty", "model/internal/penalty", "ActionKind", ""},
+	{"Placement", "model/internal/placement", "ActionKind", ""},
 	{"Roster", "model/internal/roster", "ActionKind", ""},
 	{"MemberList", "model/internal/memberlist", "ActionKind", ""},
 	{"Clocks", "model/internal/clocks", "ActionKind", ""},

@@ -8,7 +8,7 @@
 //
 //	routes.go   A peer is up if it has a link, or a third node can relay (spec/Failover.tla).
 //	fitness.go  A node is fit if it could serve as a primary without delay (spec/Fitness.tla).
-//	penalty.go  A node that keeps being unfit is unstable, and leads no group for a while.
+//	penalty.go  A node that keeps being unfit leads no group for a while (spec/Penalty.tla).
 //
 // times.go has all thresholds. The package is deterministic. It reads no clock, starts no goroutine
 // and sends nothing.

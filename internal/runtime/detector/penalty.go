@@ -28,7 +28,7 @@ type penalty struct {
 	routeLost bool
 }
 
-// tick lets one tick pass. Spec Fitness Lapse.
+// tick lets one tick pass. Spec Penalty Pass.
 func (p *penalty) tick(unfit bool, c Times) {
 	p.ticks, p.excused = max(p.ticks-1, 0), max(p.excused-1, 0)
 	switch {

@@ -210,6 +210,9 @@ func TestCandidatesAreTheBestNodesThatFormAQuorum(t *testing.T) {
 		"short is the worst":       {Verdict{Short: 0b100, Unstable: 0b010}, 0b011, true},
 		"all are unstable":         {Verdict{Unstable: 0b111}, 0b111, true},
 		"and one of them is unfit": {Verdict{Unstable: 0b111, Unfit: 0b001}, 0b110, true},
+		"a short one is out anyway": {
+			Verdict{Unstable: 0b1111, Unfit: 0b001, Short: 0b1000}, 0b110, true,
+		},
 	} {
 		tc.verdict.Up = 0b111
 		nodes, quorum := tc.verdict.Candidates(0b111)

@@ -53,12 +53,12 @@ func (v *Verdict) Describe(m *wire.Heartbeat) {
 // Candidates returns the voters that may lead groups, and whether they are a view-change quorum.
 // Unstable nodes count only if the others are too few. So do nodes that are short of space, which
 // are worse, because they refuse all new data. After trouble on all links, all nodes can be
-// unstable. Those that are still unfit are then avoided. Spec Fitness Candidates.
+// unstable. Those that are still unfit are then avoided. Spec Penalty Candidates.
 func (v *Verdict) Candidates(voters Nodes) (Nodes, bool) {
 	able, quorum := voters&v.Up&^v.Leaving&^v.Stalled, vsr.QuorumsOf(voters.Count()).ViewChange
 	unfit := v.Unstable & v.Unfit
 	for _, avoided := range [...]Nodes{v.Short | v.Unstable, v.Short, v.Unstable, unfit} {
-		if rest := able &^ avoided; avoided != 0 && rest.Count() >= quorum {
+		if rest := able &^ avoided; rest != able && rest.Count() >= quorum {
 			return rest, true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/placement"
 )
 
 // Each group moves to the target epoch of the member list by itself (R30). Its clients wait from
@@ -155,7 +156,7 @@ func (g *Group) awaitsPreferred(target members.Epoch) bool {
 	c := &g.change
 	candidates, _ := g.node.candidates(target.Voters)
 	expected := candidates &^ c.current
-	return expected.Has(preferredOf(g.id, target.Voters)) && g.ticks+turnTicks/2 < c.until
+	return expected.Has(placement.Preferred(g.id, target.Voters)) && g.ticks+turnTicks/2 < c.until
 }
 
 func canStartView(nodes, voters members.Nodes) bool {
@@ -221,9 +222,9 @@ func (g *Group) endTurn() {
 // firstView returns the view in which the new voters begin. Its primary is the preferred node if
 // that has the whole log, and otherwise another that has.
 func (g *Group) firstView(target members.Epoch) wire.View {
-	able, primary := g.change.current&target.Voters, preferredOf(g.id, target.Voters)
+	able, primary := g.change.current&target.Voters, placement.Preferred(g.id, target.Voters)
 	if !able.Has(primary) {
-		primary = preferredOf(g.id, able)
+		primary = placement.Preferred(g.id, able)
 	}
 	return target.ViewLedBy(primary)
 }

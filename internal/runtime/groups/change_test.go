@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/placement"
 )
 
 func TestAGroupHasMovedOnceItCommitsInALaterEpoch(t *testing.T) {
@@ -160,7 +161,7 @@ func TestRemovingAVoterMovesEveryGroupAndReturnsAllTurns(t *testing.T) {
 	for id := range wire.GroupID(last + 1) {
 		now := c.nodes[0].Group(id).host.Standing()
 		assert.Equal(t, members.EpochNumber(1), members.EpochOf(now.View))
-		assert.Equal(t, preferredOf(id, nodesOf(0, 1)), now.Primary, "group %d", id)
+		assert.Equal(t, placement.Preferred(id, nodesOf(0, 1)), now.Primary, "group %d", id)
 	}
 	for _, n := range c.nodes[:2] {
 		assert.Zero(t, n.members.turns.Load())

@@ -17,6 +17,7 @@ import (
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
 	"github.com/viewstamp/viewstamp/internal/runtime/memberlist"
+	"github.com/viewstamp/viewstamp/internal/runtime/placement"
 )
 
 // First is the group that every node hosts from its boot on. The broker keeps its metadata there.
@@ -143,7 +144,7 @@ func (n *Node) GroupConfig(id wire.GroupID, policy vsr.Policy) replica.GroupConf
 		Fresh: n.replaced.Fresh(id), Members: n.Members(),
 	}
 	if epoch, later := config.Members.Birth(id); later {
-		config.Born = epoch.ViewLedBy(preferredOf(id, epoch.Voters))
+		config.Born = epoch.ViewLedBy(placement.Preferred(id, epoch.Voters))
 	}
 	return config
 }

@@ -1,12 +1,12 @@
 package groups
 
 import (
-	"math"
 	"sync/atomic"
 
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
+	"github.com/viewstamp/viewstamp/internal/runtime/placement"
 )
 
 // The voters take turns as primaries, in the same order in every group. A group therefore chooses
@@ -18,12 +18,8 @@ import (
 //     restarted, or if this replica is the primary and hands over, at a shutdown or to the group's
 //     preferred node. Each of these moves the view by less than one round of the nodes.
 
-const (
-	// preferredLagOps is how far the preferred node's replica may lag for the primary to hand over.
-	preferredLagOps = 16
-	// backlogLevel is the feature level from which an acknowledgement reports its sender's backlog.
-	backlogLevel = 3
-)
+// backlogLevel is the feature level from which an acknowledgement reports its sender's backlog.
+const backlogLevel = 3
 
 // target is where a group's view is heading.
 type target struct {
@@ -47,25 +43,31 @@ func (g *Group) voters(v wire.View) members.Nodes { return g.node.Members().Vote
 
 func (g *Group) primaryOf(v wire.View) wire.ReplicaID { return g.voters(v).At(members.Used(v)) }
 
-// preferredOf spreads the primaries of the groups evenly over the voters.
-func preferredOf(id wire.GroupID, voters members.Nodes) wire.ReplicaID {
-	return voters.At(uint64(id - 1))
+// preferred returns the group's preferred node in its present epoch.
+func (g *Group) preferred() wire.ReplicaID {
+	return placement.Preferred(g.id, g.voters(g.sleep.at.View))
 }
 
-// preferred returns the group's preferred node in its present epoch.
-func (g *Group) preferred() wire.ReplicaID { return preferredOf(g.id, g.voters(g.sleep.at.View)) }
-
-// preferredIsFit reports whether a move to the preferred node is likely to last.
-func (g *Group) preferredIsFit() bool {
-	nodes, _ := g.node.candidates(g.voters(g.sleep.at.View))
-	return (nodes &^ g.node.peers.Verdict().Unstable).Has(g.preferred())
+// situation returns what decides about a move to the preferred node, as last observed.
+func (g *Group) situation() *placement.Situation {
+	voters, preferred := g.voters(g.sleep.at.View), g.preferred()
+	candidates, _ := g.node.candidates(voters)
+	return &placement.Situation{
+		Own:        g.sleep.at,
+		Voters:     voters,
+		Candidates: candidates,
+		Unstable:   g.node.peers.Verdict().Unstable,
+		Preferred:  preferred,
+		Reported:   g.target.preferredHolds,
+		Asleep:     g.sleep.granted&(1<<preferred) != 0,
+	}
 }
 
 // Place sends an empty group to its preferred node before its first request. Call it before
 // [Group.Start]. A group that is created in a later epoch than 0 begins at that node anyway.
 func (g *Group) Place() {
 	_, later := g.node.Members().Birth(g.id)
-	if g.node.config.Rebalance > 0 && !later && g.preferredIsFit() {
+	if g.node.config.Rebalance > 0 && !later && g.situation().Lasts() {
 		g.target.view = wire.View(g.preferred())
 		g.target.changing.Store(g.target.view > 0)
 	}
@@ -77,33 +79,23 @@ func (g *Group) moveToPreferred() (done bool) {
 	if g.host == nil || g.id == First || g.change.hasTurn() {
 		return true
 	}
-	now, c, preferred := g.observe(), &g.target, g.preferred()
-	keepsUp := c.preferredHolds > 0 && c.preferredHolds+preferredLagOps >= now.Head
-	current := keepsUp || g.sleep.granted&(1<<preferred) != 0
-	// A primary that hands over leaves its view alone. If it is cut off just then, its later view ends
-	// that of the others when it returns.
-	stable := !g.node.peers.Verdict().Unstable.Has(g.node.config.Replica)
-	if now.Leads && stable && current && g.preferredIsFit() {
-		if !g.takeTurn(turnToHandOver, workTicks) {
-			return false
-		}
-		voters := g.voters(now.View)
-		n := max(voters.Count(), 1)
-		c.view = now.View + wire.View((voters.Place(preferred)+n-voters.Place(now.Primary))%n)
-		g.Wake()
+	g.observe()
+	view, due := g.situation().HandOver()
+	if !due {
+		return true
 	}
+	if !g.takeTurn(turnToHandOver, workTicks) {
+		return false
+	}
+	g.target.view = view
+	g.Wake()
 	return true
 }
 
 // reportBacklog completes an acknowledgement with the number of ops that wait for execution here.
-//
-// A new primary answers nothing until it has executed its log. A node whose disk is slow, but still
-// fit, can store each op in time and yet fall hundreds of ops behind. Its groups would lose their
-// view each time that they return to it.
 func (g *Group) reportBacklog(m *wire.PrepareOK) {
 	if g.host != nil && g.node.Holds(backlogLevel) {
-		backlog := m.Commit - min(g.host.Standing().CommitMin, m.Commit)
-		m.Backlog = uint32(min(backlog, math.MaxUint32))
+		m.Backlog = placement.Backlog(m, g.host.Standing().CommitMin)
 	}
 }
 
@@ -113,7 +105,7 @@ func (g *Group) noteTarget(m wire.Message) {
 	case *wire.PrepareOK:
 		g.change.noteAcknowledgement(m)
 		if m.Replica == g.preferred() {
-			g.target.preferredHolds = m.Op - min(wire.Op(m.Backlog), m.Op)
+			g.target.preferredHolds = placement.Reported(m)
 		}
 	case *wire.RequestStartView:
 		g.target.preferredHolds = 0

@@ -10,6 +10,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/members"
 	"github.com/viewstamp/viewstamp/internal/runtime/detector"
+	"github.com/viewstamp/viewstamp/internal/runtime/placement"
 )
 
 func rebalancing(config *Config) { config.Rebalance = 2 * time.Second }
@@ -42,7 +43,7 @@ func TestAPrimaryHandsOverOnlyToAStableNodeThatKeepsUp(t *testing.T) {
 	c := newCluster(t, 3, 3)
 	n, all := c.nodes[0], nodesOf(0, 1, 2)
 	g := n.Group(3)
-	for range preferredLagOps + 2 {
+	for range placement.LagOps + 2 {
 		require.Zero(t, g.Ask(c.after(20), n.request(3)).Status)
 	}
 	for name, tc := range map[string]struct {

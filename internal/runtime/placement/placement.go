@@ -1,0 +1,70 @@
+package placement
+
+import (
+	"math"
+
+	"github.com/viewstamp/viewstamp/impl/vsr"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
+)
+
+// LagOps is how far the successor may lag for the primary to hand over. It is twice the default
+// pipeline, so that a successor which keeps up with a busy group qualifies.
+const LagOps = 16
+
+// Preferred spreads the primaries of the groups evenly over the voters.
+func Preferred(id wire.GroupID, voters members.Nodes) wire.ReplicaID {
+	return voters.At(uint64(id - 1))
+}
+
+// Backlog returns how many committed ops the sender of an acknowledgement has not executed.
+//
+// A new primary answers nothing until it has executed its log. A node whose disk is slow, but still
+// fit, can store each op in time and yet fall hundreds of ops behind. Its groups would lose their
+// view each time that they return to it. Spec Placement Acknowledge.
+func Backlog(ack *wire.PrepareOK, executed wire.Op) uint32 {
+	return uint32(min(ack.Commit-min(executed, ack.Commit), math.MaxUint32))
+}
+
+// Reported returns how far an acknowledgement shows its sender to be: its op, less the backlog.
+func Reported(ack *wire.PrepareOK) wire.Op {
+	return ack.Op - min(wire.Op(ack.Backlog), ack.Op)
+}
+
+// Situation is what a replica knows when it considers a move.
+type Situation struct {
+	// Own is the state of this replica.
+	Own vsr.Standing
+	// Voters are those of its view.
+	Voters members.Nodes
+	// Candidates are the nodes that the failure detector allows to lead.
+	Candidates members.Nodes
+	// Unstable are the nodes that keep lapsing. They are candidates only for lack of others.
+	Unstable members.Nodes
+	// Preferred is the successor's node.
+	Preferred wire.ReplicaID
+	// Reported is [Reported] for the successor's last acknowledgement in this view, or 0.
+	Reported wire.Op
+	// Asleep reports that the successor has been granted sleep, so it has executed every op.
+	Asleep bool
+}
+
+// Lasts reports whether a move to the preferred node is likely to last.
+func (s *Situation) Lasts() bool {
+	return (s.Candidates &^ s.Unstable).Has(s.Preferred)
+}
+
+// HandOver returns the next view that the successor leads, and whether this replica should leave
+// for that view now. Spec Placement HandOver.
+func (s *Situation) HandOver() (wire.View, bool) {
+	keepsUp := s.Asleep || s.Reported > 0 && s.Reported+LagOps >= s.Own.Head
+	// A primary that hands over leaves its view alone. If it is cut off just then, its later view ends
+	// that of the others when it returns.
+	stable := !s.Unstable.Has(s.Own.Primary)
+	if !s.Own.Leads || !stable || !keepsUp || !s.Lasts() {
+		return 0, false
+	}
+	n := max(s.Voters.Count(), 1)
+	steps := (s.Voters.Place(s.Preferred) + n - s.Voters.Place(s.Own.Primary)) % n
+	return s.Own.View + wire.View(steps), true
+}

@@ -62,7 +62,8 @@ Durable ==
     LET Keeps(R) == e \in R.stored \/ Len(e) <= R.checkpoint \/ R.struck
     IN Cardinality({ r \in Voters(ViewOf(e)) : Keeps(rep[r]) }) >= ReplicationQuorum(ViewOf(e))
 
-\* The log of a view has every op that was committed in an earlier view or epoch.
+\* The log of a view has every op that was committed in an earlier view or epoch, apart from
+\* those that a power loss has taken from all voters (Surviving).
 \* Mutant lone_vote.
 KeepsCommitted ==
   \A u, v \in Views :

@@ -10,7 +10,8 @@
 (*                                                                                      *)
 (* Abstractions:                                                                        *)
 (*  - msgs[v] summarizes the messages of view v. It only grows, except for the reads    *)
-(*    that wait. That covers loss, delay, duplication and reordering.                   *)
+(*    that wait, and commit numbers of lost ops. That covers loss, delay, duplication   *)
+(*    and reordering.                                                                   *)
 (*  - A write takes two steps: one begins it, and one completes it. A restart may find  *)
 (*    any write that has begun.                                                         *)
 (*  - Timeouts, pre-votes, queues and windows only decide when a step is taken, so they *)
@@ -34,7 +35,7 @@ CONSTANTS N,           \* Replicas are 0..N-1, learners included.
           MaxRead,     \* Linearizable reads in one behaviour.
           MaxRestart,  \* Boots in one behaviour, without the first of each replica.
           MaxFault,    \* Faults in one behaviour.
-          MaxVictim,   \* Replicas that faults strike; less than any replication quorum.
+          MaxVictim,   \* Replicas that faults strike. A quorum may only lose caches.
           Bugs         \* The enabled mutants, a subset of BugNames.
 
 BugNames ==
@@ -60,7 +61,7 @@ ASSUME /\ N \in 1..7 /\ Founders \in 1..N /\ Leavers \in 0..N-1 /\ MaxEpoch \in 
 VARIABLES rep,         \* The state of each replica; see NewReplica.
           msgs,        \* The messages of each view; see Silence.
           checkpoints, \* The entries at which some replica has had a checkpoint.
-          committed,   \* Ghost: the longest log that a primary has committed.
+          committed,   \* Ghost: the longest log that a primary has committed; see Surviving.
           stale_read,  \* Ghost: a read has missed an op that was committed before it came.
           used         \* Counts towards the bounds.
 vars == <<rep, msgs, checkpoints, committed, stale_read, used>>

@@ -135,6 +135,16 @@ Decide(R, D, log) ==
       kept == Prefix(log, Rules!Min(WithFate(log, "drop") \cup {Len(log) + 1}) - 1)
   IN [log |-> kept, base |-> 0, commit |-> commit, open |-> WithFate(kept, "open")]
 
+\* Under the replicated policy, a power loss at a quorum can take the newest committed ops. The
+\* group goes on without them, so they no longer count as committed. That is allowed only if all
+\* voters have voted, and none of them holds the first op that the merged log lacks.
+Surviving(voters, v, log) ==
+  LET Holds(R, e) == e \in R.stored \/ Len(e) <= R.checkpoint
+      lost == { e \in Above(committed, 0) :
+                  Has(log, Parent(e)) /\ ~Has(log, e) /\ \A q \in voters : ~Holds(rep[q], e) }
+  IN IF Replicated /\ voters = Voters(v) /\ lost # {} THEN Parent(CHOOSE e \in lost : TRUE)
+     ELSE committed
+
 \* Merge(r): the primary-elect merges a quorum of trusted votes, or the votes of all.  It may
 \* merge again while an op is open.  R12, R15, R30.
 \* Go: internal/coremodel State.merge; impl/vsr Replica.acceptMerge.
@@ -151,10 +161,15 @@ Merge(r) ==
        /\ \E m \in D : m.log_view >= First(R.view)
        /\ \E top \in Winners(D) :
             LET merged == Decide(R, D, Continued(D, top))
-                known == Larger(R.commit_max, merged.commit) IN
+                known == Larger(R.commit_max, merged.commit)
+                surviving == Surviving(voters, R.view, merged.log)
+                net == [v \in Views |-> [msgs[v] EXCEPT !.commit = Smaller(@, Len(surviving))]] IN
             /\ Len(merged.log) >= known
+            /\ committed' = surviving
             /\ \E base \in Bases(R.checkpoint, known) :
-                 Step(r, [R EXCEPT !.merged = <<[merged EXCEPT !.base = base]>>], msgs)
+                 Put(r, [R EXCEPT !.merged = <<[merged EXCEPT !.base = base]>>],
+                     IF surviving = committed THEN msgs ELSE net)
+  /\ UNCHANGED <<checkpoints, stale_read, used>>
 
 -----------------------------------------------------------------------------
 BeginMerged(r, kind) ==

@@ -47,9 +47,34 @@ func (s *State) merge(r *Replica, step *Step) Refusal {
 			return "the base is below the checkpoint, or is not known to be committed"
 		}
 		r.Merged = m.withBase(step.Base)
+		if s.Replicated && step.Quorum == s.VotersOf(r.View) {
+			s.giveUpLostOps(step.Quorum, m.Log)
+		}
 		return ""
 	}
 	return "the votes decide another log"
+}
+
+// giveUpLostOps shortens the committed log to its part in a merged log, if no voter holds the next
+// op. For example, all replicas acknowledge op 119 from their page caches, and then lose power. The
+// replicated policy allows the next view to give that number to another op. Spec Surviving.
+func (s *State) giveUpLostOps(voters Replicas, merged *Entry) {
+	var lost *Entry
+	for e := s.Committed; !merged.Has(e); e = e.Parent {
+		lost = e
+	}
+	if lost == nil {
+		return
+	}
+	for _, voter := range voters.Members() {
+		if r := &s.Replicas[voter]; r.Stored.Has(lost) || lost.Op <= r.Checkpoint {
+			return
+		}
+	}
+	s.Committed = lost.Parent
+	for _, view := range s.Views {
+		view.Commit = min(view.Commit, s.Committed.Len())
+	}
 }
 
 // Ballot returns one vote of each replica of a quorum that has sent one. A replica that lost its

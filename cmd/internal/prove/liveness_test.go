@@ -52,11 +52,7 @@ func TestEachFlawOfALivenessProofIsReported(t *testing.T) {
 	long(t)
 	t.Parallel()
 	const while = `EndsWhile == phase # "idle"`
-	for _, c := range []struct {
-		old, replacement string
-		status           runner.Status
-		text             string
-	}{
+	for _, c := range []flaw{
 		{"N \\in Nat", "N \\in 1..9", runner.Passed, "Work, Finish, once these stop: Crash"},
 		{`(phase = "queued" ~> phase = "idle")`, `[]<>(phase = "idle")`, runner.Passed, "and Ends"},
 		{"Liveness == Ends", "Liveness == Spec", runner.Passed, "not proved, because it has no rank"},
@@ -71,14 +67,7 @@ func TestEachFlawOfALivenessProofIsReported(t *testing.T) {
 		{`~> phase = "idle"`, "~> left >= 0", runner.Failed, "vacuous: Ends never waits"},
 		{`~> phase = "idle"`, `~> phase = "idle" \/ N < 900`, runner.Undecided, "Ends may be vacuous"},
 	} {
-		t.Run(c.text, func(t *testing.T) {
-			t.Parallel()
-			files := edited(t, moduleFiles(job), "M.tla", c.old, c.replacement)
-			got, err := verdict(t, parseFiles(t, files, "M"), Options{Size: 2})
-			require.NoError(t, err)
-			assert.Equal(t, c.status, got.Status, got.Reason)
-			assert.Contains(t, got.Reason+got.Detail, c.text)
-		})
+		c.assertReported(t, c.text, job, Options{Size: 2})
 	}
 }
 
@@ -86,7 +75,7 @@ func TestAMalformedTheoremIsRefusedWithItsLine(t *testing.T) {
 	long(t)
 	t.Parallel()
 	const rank = "EndsRank == left"
-	for _, c := range [][3]string{
+	assertRefused(t, job, [][3]string{
 		{"Ends == Spec => ", "Ends == ", "M.tla:17: Ends assumes no fairness"},
 		{`(phase = "queued" ~> phase = "idle")`, "[](left > 0)", "M.tla:17: Ends needs the form"},
 		{"[][Next]_vars", "[][Submit]_vars", "M.tla:12: a theorem can assume only Init"},
@@ -98,15 +87,7 @@ func TestAMalformedTheoremIsRefusedWithItsLine(t *testing.T) {
 		{rank, `EndsRank == [k \in 0..left |-> 1]`, "M.tla:20: the domain of a function in a rank"},
 		{rank, `EndsRank == {k \in Nat : k > left}`, "M.tla:20: this set may be infinite"},
 		{rank, rank + "\nProofConstraint == left < 5", "M.tla:18: a proof with ProofConstraint"},
-	} {
-		t.Run(c[2], func(t *testing.T) {
-			t.Parallel()
-			_, _, err := translateAll(parseFiles(t, edited(t, moduleFiles(job), "M.tla", c[0], c[1]), "M"))
-			var refusal *InputError
-			require.ErrorAs(t, err, &refusal)
-			assert.Contains(t, refusal.Error(), c[2])
-		})
-	}
+	})
 }
 
 // TLC gets a text without one assumption. That stands for a rule that proves too much.

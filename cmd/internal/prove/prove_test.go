@@ -90,21 +90,51 @@ Bounded == x <= N
 Inductive == Shapes /\ Counts /\ Bounded
 Safety == Bounded`
 
-func changedCounter(t *testing.T, old, replacement string) (*runner.Check, error) {
+// flaw is a change to the text of a correct proof, with the report that it must get.
+type flaw struct {
+	old, replacement string
+	status           runner.Status
+	text             string
+}
+
+func (f flaw) verdict(t *testing.T, body string, o Options) (*runner.Check, error) {
 	t.Helper()
-	files := edited(t, moduleFiles(counter), "M.tla", old, replacement)
-	return verdict(t, parseFiles(t, files, "M"), Options{})
+	files := edited(t, moduleFiles(body), "M.tla", f.old, f.replacement)
+	return verdict(t, parseFiles(t, files, "M"), o)
+}
+
+// assertReported runs a subtest that puts the flaw into the body of a module.
+func (f flaw) assertReported(t *testing.T, name, body string, o Options) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		got, err := f.verdict(t, body, o)
+		require.NoError(t, err)
+		assert.Equal(t, f.status, got.Status, got.Reason)
+		assert.Contains(t, got.Reason+got.Detail, f.text)
+	})
+}
+
+// assertRefused runs a subtest for each change to the body of a module. A change has the old text,
+// its replacement, and a part of the expected error.
+func assertRefused(t *testing.T, body string, changes [][3]string) {
+	t.Helper()
+	for _, c := range changes {
+		t.Run(c[2], func(t *testing.T) {
+			t.Parallel()
+			_, err := flaw{old: c[0], replacement: c[1]}.verdict(t, body, Options{})
+			var refusal *InputError
+			require.ErrorAs(t, err, &refusal)
+			assert.Contains(t, refusal.Error(), c[2])
+		})
+	}
 }
 
 func TestEachFlawOfAProofIsReported(t *testing.T) {
 	long(t)
 	t.Parallel()
 	const undefined, safety = "an expression of Step has no value: M.tla:", "Safety == Bounded"
-	for name, c := range map[string]struct {
-		old, replacement string
-		status           runner.Status
-		text             string
-	}{
+	for name, c := range map[string]flaw{
 		"none":          {"x < N", "N > x", runner.Passed, "Bounded"},
 		"initial state": {"x = 0", "x = 1", runner.Failed, "Init does not imply Counts"},
 		"step":          {"x < N", "x <= N", runner.Failed, "Step does not keep Bounded"},
@@ -145,13 +175,7 @@ func TestEachFlawOfAProofIsReported(t *testing.T) {
 			"FitsUses",
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			got, err := changedCounter(t, c.old, c.replacement)
-			require.NoError(t, err)
-			assert.Equal(t, c.status, got.Status, got.Reason)
-			assert.Contains(t, got.Reason+got.Detail, c.text)
-		})
+		c.assertReported(t, name, counter, Options{})
 	}
 }
 
@@ -159,7 +183,7 @@ func TestAModuleOutsideTheSubsetIsRefusedWithItsLine(t *testing.T) {
 	long(t)
 	t.Parallel()
 	const safety = "Safety == Bounded"
-	for _, c := range [][3]string{
+	assertRefused(t, counter, [][3]string{
 		{"x < N", `\E k : k > x`, `M.tla:7: a bound variable without \in is outside the subset`},
 		{"x <= N", "<>(x = N)", "M.tla:12: a temporal formula in the place of a predicate is outside"},
 		{"x < N", `x = "a"`, "M.tla:7: a value of type Int meets one of type STRING"},
@@ -172,15 +196,7 @@ func TestAModuleOutsideTheSubsetIsRefusedWithItsLine(t *testing.T) {
 		{safety, safety + "\nCountsUsesInStop == Bounded", "M.tla:15: CountsUsesInStop: Next has no"},
 		{safety, safety + "\nL == x < 0\nLUses == L\nLemmas == L", "M.tla:16: L cannot use L"},
 		{safety, safety + "\nHistoryOfStep == x' = 0", "M.tla:15: each conjunct of HistoryOfStep"},
-	} {
-		t.Run(c[2], func(t *testing.T) {
-			t.Parallel()
-			_, err := changedCounter(t, c[0], c[1])
-			var refusal *InputError
-			require.ErrorAs(t, err, &refusal)
-			assert.Contains(t, refusal.Error(), c[2])
-		})
-	}
+	})
 }
 
 func TestAMissingSolverSkipsTheProofUnlessItIsRequired(t *testing.T) {

@@ -23,10 +23,12 @@ type Obligation struct {
 	// Defined is true if the obligation is that Goal's expressions have values.
 	Defined bool
 
-	place    *expr
-	formula  smt   // What must follow.
-	given    []smt // From this.
-	known    []smt // All that could be given.
+	place   *expr
+	formula smt   // What must follow.
+	given   []smt // From this.
+	known   []smt // All that could be given.
+	// premises are those in known that a counterexample must satisfy: all but axioms and lemmas.
+	premises []smt
 	unfolded []string
 	step     *step
 	hasList  bool // Whether a Uses list selects the hypotheses.
@@ -64,10 +66,11 @@ func (o *Obligation) isTrivial() bool {
 		slices.Contains(o.given, o.formula)
 }
 
-func (o *Obligation) script() (text string, err error) {
+// script returns the solver's input. The function write is [logic.Script] or one like it.
+func (o *Obligation) script(write func([]smt, []string) string) (text string, err error) {
 	defer catch(&err)
 	defer o.place.locate()
-	return logic.Script(append(slices.Clone(o.given), logic.Not(o.formula)), o.unfolded), nil
+	return write(append(slices.Clone(o.given), logic.Not(o.formula)), o.unfolded), nil
 }
 
 // knowledge is what has been stated so far, in order. An obligation may use nothing else, so no
@@ -205,7 +208,8 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 	if o.step != nil {
 		o.given, o.choices = append(o.given, o.step.guard), o.step.choices
 	}
-	o.known = slices.Clone(o.given)
+	o.known, o.premises = slices.Clone(o.given), slices.Clone(o.given)
+	inductive := lists.Map(y.listed(defInductive), func(x *expr) string { return x.name })
 	if o.Action != defInit && len(known.order) > 0 {
 		o.variables = y.variables
 	}
@@ -218,9 +222,7 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 		case x.kind == kindString:
 			o.unfolded = append(o.unfolded, name)
 		case name == defInductive:
-			for _, c := range y.listed(defInductive) {
-				wanted = append(wanted, c.name)
-			}
+			wanted = append(wanted, inductive...)
 		case known.formulas[name] == nil && o.Action != defInit:
 			x.refuse("%s cannot use %s, which is not stated before it", o.Goal, name)
 		}
@@ -233,6 +235,9 @@ func (y *system) assume(o *Obligation, known knowledge) *Obligation {
 		before := !strings.HasSuffix(name, "'")
 		if before {
 			o.known = append(o.known, known.formulas[name])
+		}
+		if slices.Contains(inductive, name) {
+			o.premises = append(o.premises, known.formulas[name])
 		}
 		if slices.Contains(wanted, name) || before && !o.hasList {
 			o.given = append(o.given, known.formulas[name])

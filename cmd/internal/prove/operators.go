@@ -314,8 +314,10 @@ func (t *translator) binder(x *expr, s scope) value {
 // order returns LAMBDA y, x : p, if choice has the form CHOOSE x \in S : \A y \in S : p and S is
 // finite. Otherwise it returns nil.
 func (t *translator) order(choice *expr, set smt, s scope) smt {
-	all := choice.args[0]
-	if !all.is("$BoundedForall") || len(all.bindings) != 1 || !logic.IsFinite(set) {
+	conjuncts := choice.args[0].conjuncts()
+	all := conjuncts[0]
+	if len(conjuncts) > 1 || !all.is("$BoundedForall") || len(all.bindings) != 1 ||
+		!logic.IsFinite(set) {
 		return nil
 	}
 	x, y := logic.Variable(logic.ElementSort(set)), logic.Variable(logic.ElementSort(set))

@@ -4,13 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/viewstamp/viewstamp/cmd/internal/prove/logic"
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -26,9 +21,6 @@ const (
 	DefaultSize = 6
 	// searchesMax is the number of open obligations for which a counterexample is sought.
 	searchesMax = 4
-	// A second attempt at an obligation gets 1/retryShare of the limit. Its steps take longer, and
-	// each run on a wrong invariant pays for one such attempt.
-	retryShare = 10
 )
 
 // Options change how a proof is checked. The zero value checks all of it, on one core.
@@ -45,9 +37,6 @@ type Options struct {
 	States int
 	// Pooled, if not nil, are tools from [tlc.Tools.Pooled], whose JVMs confirm the proof.
 	Pooled *tlc.Tools
-
-	// modelBased lets the solver instantiate quantifiers from candidate models too.
-	modelBased bool
 }
 
 // Result is what [Prove] found.
@@ -83,6 +72,8 @@ type Open struct {
 	cause    string // The line and the reason, if an expression has no value in Counterexample.
 	searched int    // The size of the largest sets that the search tried.
 	tooLarge bool   // Whether larger sets were beyond the search.
+	// isSuspect is set if the search found a counterexample that the solver could not confirm.
+	isSuspect bool
 }
 
 // Prove checks the proof in a module. Its error is an *[InputError] if the module is at fault.
@@ -99,10 +90,7 @@ func Prove(ctx context.Context, solver *Solver, m *Module, o Options) (r *Result
 	})
 	r.Obligations, r.Left = len(selected), len(all)-len(selected)
 	o.Limit, o.Size = cmp.Or(o.Limit, DefaultLimit), cmp.Or(o.Size, DefaultSize)
-	answers, err := solver.decide(ctx, selected, o)
-	if err == nil {
-		err = solver.retry(ctx, selected, answers, o)
-	}
+	answers, err := solver.prove(ctx, selected, o)
 	if err != nil {
 		return nil, err
 	}
@@ -141,53 +129,4 @@ func (m *Module) bugs(names []string) map[string]smt {
 		}
 	}
 	return map[string]smt{"Bugs": logic.Listed(lists.Map(names, logic.Text)...)}
-}
-
-// retry gives the open obligations to model-based instantiation, which finds terms that no trigger
-// supplies, and replaces the answers that improve. An attempt without success uses its whole limit,
-// so retry stops at the first one: the proof is then incomplete anyway.
-func (s *Solver) retry(ctx context.Context, all []*Obligation, answers []answer, o Options) error {
-	o.Limit, o.Dump, o.modelBased = max(o.Limit/retryShare, 1), "", true
-	for i := range all {
-		if answers[i].verdict == unsat {
-			continue
-		}
-		again, err := s.decide(ctx, all[i:i+1], o)
-		if err != nil || again[0].verdict != unsat {
-			return err
-		}
-		answers[i] = again[0]
-	}
-	return nil
-}
-
-// decide returns the solver's answer for each obligation.
-func (s *Solver) decide(ctx context.Context, all []*Obligation, o Options) ([]answer, error) {
-	answers := make([]answer, len(all))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(max(o.Workers, 1))
-	for i, obligation := range all {
-		if obligation.isTrivial() {
-			answers[i].verdict = unsat
-			continue
-		}
-		group.Go(func() error {
-			script, err := obligation.script()
-			if err != nil {
-				return err
-			}
-			q := query{
-				script: script, seed: o.Seed, limit: o.Limit, check: proofCheck, modelBased: o.modelBased,
-			}
-			if o.Dump != "" {
-				name := fmt.Sprintf("%d-%s.smt2", i, strings.ReplaceAll(obligation.Name(), "/", "-"))
-				if err := os.WriteFile(filepath.Join(o.Dump, name), []byte(q.text()), 0o644); err != nil {
-					return fmt.Errorf("write an obligation: %w", err)
-				}
-			}
-			answers[i], err = s.run(ctx, q)
-			return err
-		})
-	}
-	return answers, group.Wait()
 }

@@ -37,6 +37,7 @@ var grammar = map[string][2][]string{
 	"int": {{"0", "1", "2", "3", "i", "j"}, {
 		"<int> + <int>", "<int> - <int>", "-<int>", "<int> * 2", `<int> \div <int>`, "<int> % <int>",
 		"Len(<seq>)", "Head(<seq>)", "<seq>[<int>]", "<fun>[<int>]", "<msg>.n", "Cardinality(<set>)",
+		`Cardinality(<set> \X {0, i})`, `Cardinality({$ \in {<int>, <int>} : <bool+>})`,
 		"Cardinality(<msgs>)", "IF <bool> THEN <int> ELSE <int>", "LET $ == <int> IN <int+>",
 		"CASE <bool> -> <int> [] <bool> -> <int>", "CASE <bool> -> <int> [] OTHER -> <int>",
 		`LET $s == <set> IN CHOOSE $ \in $s : \A $y \in $s : $y <= $`, "<<<int>, <int>>>[2]",
@@ -49,6 +50,7 @@ var grammar = map[string][2][]string{
 		"<set> = <set>", "<seq> = <seq>", "<seq> # <seq>", "<fun> = <fun>", "<msg> = <msg>",
 		`<int> \in <set>`, `<int> \notin <set>`, `<int> \in Nat`, `<set> \subseteq <set>`,
 		`<msg> \in <msgs>`, `<seq> \in Seq(<set>)`, `<msg>.kind = "a"`,
+		`\E $ \in <set> : 2 * $ = <int>`, `Cardinality(<set>) <= Cardinality(<set>)`,
 		`<fun> \in [{0} \cup <set> -> <set>]`,
 		`<seq> \in [1..<int> -> <set>]`, `<<<int>, <int>>> \in <set> \X <set>`,
 		`\A $ \in <set> : <bool+>`, `\E $ \in <set> : <bool+>`, `\E $ \in <msgs> : $.log = <seq>`,
@@ -151,13 +153,19 @@ func checkSolver(t *testing.T, y *system, texts []string) {
 		claims = append(claims, &Obligation{place: x, given: given, formula: logic.Not(truth)},
 			&Obligation{place: x, given: given, formula: truth})
 	}
-	answers, err := findSolver(t).decide(t.Context(), claims, Options{Limit: vacuityLimit, Workers: 2})
+	solver, o := findSolver(t), Options{Limit: vacuityLimit, Workers: 2}
+	answers, err := solver.decide(t.Context(), claims, o)
 	require.NoError(t, err)
 	proved := 0
 	for k, text := range texts {
 		assert.NotEqual(t, unsat, answers[2*k].verdict, "proved a false claim about %s", text)
 		if answers[2*k+1].verdict == unsat {
 			proved++
+		}
+		if strings.Contains(text, "Cardinality") { // Only the retries have all facts about it.
+			a, err := solver.proveInParts(t.Context(), claims[2*k], Options{Limit: 4 * vacuityLimit})
+			require.NoError(t, err)
+			assert.NotEqual(t, unsat, a.verdict, "counting proved a false claim about %s", text)
 		}
 	}
 	t.Logf("proved %d of %d true claims", proved, len(texts))

@@ -71,9 +71,7 @@ type query struct {
 	limit  int    // Of Z3's resource count, which does not depend on the machine's speed or load.
 	check  string // The command that asks for the answer.
 	after  string // Commands whose output is wanted if the answer is sat.
-	// modelBased lets Z3 instantiate quantifiers from candidate models. Otherwise it uses their
-	// triggers only. That is predictable, and an attempt without success usually ends at once.
-	modelBased bool
+	method method
 }
 
 type answer struct {
@@ -89,9 +87,9 @@ var resourceCount = regexp.MustCompile(`(?m)^\(:rlimit (\d+)\)$`)
 // text returns the solver's input. Options outlast (reset), so each query sets all that any sets.
 func (q query) text() string {
 	return fmt.Sprintf("(set-option :smt.random_seed %d)(set-option :sat.random_seed %[1]d)\n"+
-		"(set-option :auto_config false)(set-option :smt.mbqi %t)(set-option :rlimit 0)\n%s"+
-		"(set-option :rlimit %d)\n%s\n(get-info :rlimit)\n%s\n",
-		q.seed, q.modelBased, q.script, q.limit, q.check, q.after)
+		"(set-option :auto_config false)(set-option :smt.ematching %t)(set-option :smt.mbqi %t)\n"+
+		"(set-option :rlimit 0)\n%s(set-option :rlimit %d)\n%s\n(get-info :rlimit)\n%s\n",
+		q.seed, q.method != byModels, q.method != byTriggers, q.script, q.limit, q.check, q.after)
 }
 
 func (s *Solver) run(ctx context.Context, q query) (answer, error) {

@@ -16,9 +16,9 @@ const withoutTrigger = `(declare-fun f (Int) Int)(declare-fun g (Int) Int)(decla
 func TestAnAnswerDoesNotDependOnEarlierQueries(t *testing.T) {
 	t.Parallel()
 	queries := []query{
-		{script: withoutTrigger, limit: DefaultLimit, check: proofCheck, modelBased: true, seed: 3},
+		{script: withoutTrigger, limit: DefaultLimit, check: proofCheck, method: byBoth, seed: 3},
 		{script: withoutTrigger, limit: DefaultLimit, check: proofCheck},
-		{script: withoutTrigger, limit: 1, check: proofCheck, modelBased: true},
+		{script: withoutTrigger, limit: 1, check: proofCheck, method: byBoth},
 	}
 	var alone []answer
 	for _, q := range queries {

@@ -241,8 +241,8 @@ func (p *splitter) unchanged(x *expr, s scope, st step) []step {
 	return steps
 }
 
-// variable returns the variable that x stands for, or "".
-func (p *splitter) variable(x *expr, s scope) string {
+// argument returns what x stands for, if it is a parameter or an INSTANCE replaces it, and else x.
+func (p *splitter) argument(x *expr, s scope) (*expr, scope) {
 	for x.kind == kindParameter || x.kind == kindDeclared {
 		body, inner := p.unfold(x, s)
 		if body == nil || len(x.args) > 0 {
@@ -250,6 +250,12 @@ func (p *splitter) variable(x *expr, s scope) string {
 		}
 		x, s = body, inner
 	}
+	return x, s
+}
+
+// variable returns the variable that x stands for, or "".
+func (p *splitter) variable(x *expr, s scope) string {
+	x, _ = p.argument(x, s)
 	if !p.module.isVariable(x) {
 		return ""
 	}
@@ -261,7 +267,7 @@ func (p *splitter) assigned(x *expr, s scope, st step) string {
 	if !x.is("=", `\in`) {
 		return ""
 	}
-	left := x.args[0]
+	left, s := p.argument(x.args[0], s)
 	if !p.initial {
 		if !left.is("'") {
 			return ""

@@ -63,6 +63,30 @@ func operandsOf(op string, t *Expr) []*Expr {
 // Conjuncts returns the formulas whose conjunction t is.
 func Conjuncts(t *Expr) []*Expr { return operandsOf(opAnd, t) }
 
+// Split returns formulas whose conjunction is equivalent to t. It splits conjunctions, also under
+// \A and on the right of =>.
+func Split(t *Expr) (parts []*Expr) {
+	conjuncts, disjuncts := Conjuncts(t), operandsOf(opOr, t)
+	switch {
+	case len(conjuncts) > 1:
+		for _, c := range conjuncts {
+			parts = append(parts, Split(c)...)
+		}
+		return parts
+	case len(disjuncts) > 1:
+		last := len(disjuncts) - 1
+		others := Or(disjuncts[:last]...)
+		return mapped(Split(disjuncts[last]), func(part *Expr) *Expr { return Or(others, part) })
+	case t.op == opNot && t.args[0].op == opExists:
+		set, test := t.args[0].args[0], t.args[0].args[1]
+		x := Variable(set.sort.elem)
+		return mapped(Split(Not(Call(test, x))), func(part *Expr) *Expr {
+			return Forall(set, Abstract(x, part))
+		})
+	}
+	return []*Expr{t}
+}
+
 // Prune returns an equivalent formula without the parts that an earlier conjunct has decided.
 func Prune(t *Expr) *Expr { return prune(t, map[*Expr]bool{}) }
 
@@ -268,6 +292,10 @@ func exists(set, test *Expr) *Expr {
 			return And(nonempty, passes(set.args[0]))
 		}
 	}
+	if test.body() != True && !test.body().mentions(test.args[0]) {
+		// The solver would invent a witness for each value of the unused variable.
+		return And(hasMember(set), passes(Undefined()))
+	}
 	if x := onlyCandidate(test); x != nil {
 		return And(Member(x, set), passes(x))
 	}
@@ -275,14 +303,31 @@ func exists(set, test *Expr) *Expr {
 	return node(opExists, boolSort, set, test)
 }
 
-// onlyCandidate returns e if the test has a conjunct x = e, and else nil.
+// onlyCandidate returns the only value that can pass a test with a conjunct x = e, or k * x = e for
+// a literal k > 0. For any other test it returns nil.
 func onlyCandidate(test *Expr) *Expr {
 	x := test.args[0]
 	for _, c := range Conjuncts(test.body()) {
 		for i, side := range c.args {
-			if c.op == opEqual && side == x && !c.args[1-i].mentions(x) {
+			if c.op != opEqual || c.args[1-i].mentions(x) {
+				continue
+			}
+			if side == x {
 				return c.args[1-i]
 			}
+			if k := factorOf(x, side); k != nil {
+				return Div(c.args[1-i], k)
+			}
+		}
+	}
+	return nil
+}
+
+// factorOf returns k if t is k * x or x * k for a literal k > 0, and else nil.
+func factorOf(x, t *Expr) *Expr {
+	for i, k := range t.args {
+		if t.op == opTimes && t.args[1-i] == x && k.op == opLiteral && k.number > 0 {
+			return k
 		}
 	}
 	return nil

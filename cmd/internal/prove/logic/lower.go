@@ -13,13 +13,17 @@ const (
 
 // lowering turns terms into first-order terms. Sequences, finite sets and functions become unknown
 // sorts with unknown accessors. Each remaining constructor becomes a symbol with a fact that
-// defines it. The facts in this file are all that the solver knows of these sorts.
+// defines it. The facts in this file and in counting.go are all that the solver knows of them.
 type lowering struct {
 	unfold []string // The names whose definitions the solver gets.
 	done   map[*Expr]*Expr
 	names  map[*Expr]string // The symbol for each closed lambda, or named one.
 	stated map[*Expr]bool   // The symbols, without arguments, whose facts are stated.
 	facts  []*Expr
+	// counting adds the facts of counting.go.
+	counting bool
+	// inGoal is set while the goal of a [CountingScript] is lowered.
+	inGoal bool
 }
 
 func newLowering(unfold []string) *lowering {
@@ -58,6 +62,9 @@ func (l *lowering) lowerNew(t *Expr) *Expr {
 			return l.accessor("remainder", t, remainderFact)
 		}
 	case opCard:
+		if l.counting {
+			return l.count(t)
+		}
 		return l.accessor(t.op, t, cardFact)
 	case opLen:
 		return l.accessor(t.op, t, func(n *Expr) *Expr { return node(opAtMost, boolSort, Int(0), n) })
@@ -179,7 +186,13 @@ func (l *lowering) named(t *Expr) *Expr {
 func (l *lowering) define(t *Expr) *Expr {
 	lambda := Lambda(t.free, t)
 	application := Symbol(l.nameOf(lambda, "#"+t.op), t.sort, t.free...)
-	l.state(application, func(x *Expr) *Expr { return meaning(x, Call(lambda, x.args...)) })
+	l.state(application, func(x *Expr) *Expr {
+		value := Call(lambda, x.args...)
+		if l.counting && value.op == opFilter {
+			return And(meaning(x, value), complementFact(x, value))
+		}
+		return meaning(x, value)
+	})
 	return application
 }
 

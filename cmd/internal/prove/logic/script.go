@@ -9,7 +9,23 @@ import (
 // Script returns SMT-LIB commands that assert the formulas, and the facts about their terms. The
 // solver gets the definitions of the [Named] terms in unfold. Equal arguments give equal scripts.
 func Script(formulas []*Expr, unfold []string) string {
+	return newLowering(unfold).script(formulas)
+}
+
+// CountingScript is [Script] with further facts about the sizes of sets. The last formula must be
+// the negated goal.
+func CountingScript(formulas []*Expr, unfold []string) string {
 	l := newLowering(unfold)
+	walk(formulas, map[*Expr]bool{}, func(t *Expr) { l.counting = l.counting || t.op == opCard })
+	if l.counting {
+		l.inGoal = true
+		l.lower(formulas[len(formulas)-1])
+		l.inGoal = false
+	}
+	return l.script(formulas)
+}
+
+func (l *lowering) script(formulas []*Expr) string {
 	lowered := mapped(formulas, l.lower)
 	p := newPrinter()
 	for _, formula := range append(l.facts, lowered...) {

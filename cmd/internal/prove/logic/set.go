@@ -196,14 +196,31 @@ func Card(set *Expr) *Expr {
 		return atLeastZero(set.args[1])
 	case set.op == opInterval:
 		return atLeastZero(Plus(Minus(set.args[1], set.args[0]), Int(1)))
-	case set.op == opListed:
-		count := Int(0)
-		for i, x := range set.args {
-			count = Plus(count, Ite(Member(x, Listed(set.args[:i]...)), Int(0), Int(1)))
+	case set.op == opRecords:
+		count := Card(set.args[0])
+		for _, part := range set.args[1:] {
+			count = Times(count, Card(part))
 		}
 		return count
 	}
-	return node(opCard, intSort, set)
+	listed, ok := listedSuperset(set)
+	if !ok {
+		return node(opCard, intSort, set)
+	}
+	count := Int(0)
+	for i, x := range listed {
+		isLeftOut := Or(Member(x, Listed(listed[:i]...)), Not(Member(x, set)))
+		count = Plus(count, Ite(isLeftOut, Int(0), Int(1)))
+	}
+	return count
+}
+
+// listedSuperset returns terms among which are all members of a set, if its form lists such terms.
+func listedSuperset(set *Expr) (listed []*Expr, ok bool) {
+	for set.op == opFilter {
+		set = set.args[0]
+	}
+	return set.args, set.op == opListed
 }
 
 // IsFinite reports whether the form of t shows that it is, or contains, only finite sets. Symbols

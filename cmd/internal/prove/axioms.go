@@ -20,11 +20,16 @@ type Axiom struct {
 
 	// threshold is the largest size that the axiom's numbers point to, or 0 if it counts nothing.
 	threshold int64
+	// isSuspect is set if a test found a violation that the solver could not confirm.
+	isSuspect bool
 }
 
 // doubt says why the tests show too little of the axiom, or returns "".
 func (a Axiom) doubt() string {
 	switch {
+	case a.isSuspect:
+		return "the axiom " + a.Name + " may be false: it fails if its quantifiers over infinite sets " +
+			"see small values only; give them finite sets, or prove it under Lemmas"
 	case a.Size == 0:
 		return "the axiom " + a.Name + " could not be tested on any state in Scope; " +
 			"let Scope allow smaller constants too, or raise --size"
@@ -90,8 +95,9 @@ func (t axiomTest) run(ctx context.Context, sizeMax int, result *Axiom) (*instan
 			return nil, err
 		}
 		if found.example != nil {
-			found.example.shrink(q)
-			return found.example, nil
+			violation, err := realExample(ctx, t.solver, found.example, q, q.formula)
+			result.isSuspect = violation == nil
+			return violation, err
 		}
 		if found.exhausted {
 			result.Size = size
@@ -137,10 +143,5 @@ func (t axiomTest) withAnyNumbers(ctx context.Context, size int, result *Axiom) 
 	if found.example == nil {
 		return nil, err
 	}
-	// An inner quantifier over Nat has seen small numbers only, and may hold for a larger one.
-	if _, exact := found.example.evaluate(q.formula, nil); !exact {
-		return nil, nil //nolint:nilnil // There is no violation to report.
-	}
-	found.example.shrink(q)
-	return found.example, nil
+	return realExample(ctx, t.solver, found.example, q, q.formula)
 }

@@ -167,7 +167,9 @@ func (r *Result) reportOpen(c *runner.Check) {
 		search = "no counterexample with sets of up to " + count(first.searched, "element") +
 			" and small numbers"
 	}
-	if !first.tooLarge {
+	if first.isSuspect {
+		search = "a quantifier over an infinite set keeps it from confirming a small counterexample"
+	} else if !first.tooLarge {
 		search += " (--size raises that)"
 	}
 	c.Reason = fmt.Sprintf("Z3 found no proof that %s, and %s; %s", first.claim(), search, advice)

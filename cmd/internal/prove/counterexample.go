@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,16 +30,20 @@ func searchBounds(sizeMax int) (bounds []bound) {
 // obligation could use holds. It records what it finds in o.
 func (y *system) refute(ctx context.Context, solver *Solver, o *Open, sizeMax int) error {
 	q := y.askWhere(o.Obligation, logic.Not(o.formula))
+	violation := logic.And(logic.And(o.premises...), logic.Not(o.formula))
 	for _, b := range searchBounds(sizeMax) {
 		if o.tooLarge && b.first == 0 {
 			continue
 		}
 		found, err := y.search(ctx, solver, q, b)
+		if found.example != nil {
+			found.example, err = realExample(ctx, solver, found.example, q, violation)
+			o.isSuspect = o.isSuspect || found.example == nil
+		}
 		switch {
 		case err != nil:
 			return err
 		case found.example != nil:
-			found.example.shrink(q)
 			if o.Defined {
 				o.cause = y.blame(o.Obligation, found.example)
 			}
@@ -52,6 +57,54 @@ func (y *system) refute(ctx context.Context, solver *Solver, o *Open, sizeMax in
 		}
 	}
 	return nil
+}
+
+// realExample returns a shrunk copy of an answer to a question, or else the answer itself, if that
+// certainly satisfies a formula. Otherwise it returns nil.
+func realExample(
+	ctx context.Context, solver *Solver, found *instance, q question, formula smt,
+) (*instance, error) {
+	shrunk := &instance{found.size, maps.Clone(found.known)}
+	shrunk.shrink(q)
+	for _, example := range []*instance{shrunk, found} {
+		if holds, err := example.satisfies(ctx, solver, formula); err != nil || holds {
+			return example, err
+		}
+	}
+	return nil, nil //nolint:nilnil // There is no example to report.
+}
+
+// satisfies reports whether a formula certainly holds. The evaluation of a quantifier over Nat sees
+// small numbers only, and would find \E k \in Nat : k > 100 false. So the solver must prove each
+// conjunct that has such a quantifier, for the values of the instance.
+func (in *instance) satisfies(ctx context.Context, solver *Solver, formula smt) (bool, error) {
+	if holds, exact := in.evaluate(formula, nil); exact {
+		return holds, nil
+	}
+	scripts, err := in.remainders(formula)
+	if err != nil {
+		return false, nil //nolint:nilerr // The formula is too large to be confirmed.
+	}
+	for _, script := range scripts {
+		a, err := solver.run(ctx, query{
+			script: script, limit: integerSearchLimit, check: proofCheck, method: byBoth,
+		})
+		if err != nil || a.verdict != unsat {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// remainders returns a script for each conjunct of a formula that evaluation alone cannot confirm.
+func (in *instance) remainders(formula smt) (scripts []string, err error) {
+	defer logic.Catch(&err)
+	for _, c := range logic.Conjuncts(logic.NewFinite(in.size, in.known).Specialize(formula)) {
+		if c != logic.True {
+			scripts = append(scripts, logic.Script([]smt{logic.Not(c)}, nil))
+		}
+	}
+	return scripts, nil
 }
 
 // askWhere asks for a state or step that satisfies a formula and all that an obligation could use.

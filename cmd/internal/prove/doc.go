@@ -3,23 +3,24 @@
 // A proof module extends a specification and states an inductive invariant. [Parse] reads both
 // through SANY, so there is no second copy of the protocol. [Prove] splits Next into steps,
 // translates each into the terms of package logic, and has Z3 prove that the step keeps each
-// conjunct of the invariant. If Z3 does not, Prove searches for a small counterexample.
+// conjunct of the invariant (attempts.go). If Z3 does not, Prove searches for a small
+// counterexample.
 //
 // The module may also state liveness theorems, each with a rank. theorem.go reads them, and
 // liveness.go has the proof rule with the argument for it.
 //
 // A proof trusts these files: module.go, syntax.go, translate.go, operators.go, steps.go,
-// system.go, obligations.go, theorem.go, liveness.go and enabled.go, and package logic without its
-// triggers and its search. docs/reference/proof-modules.md describes the subset of TLA+ that they
-// accept.
+// system.go, obligations.go, attempts.go, theorem.go, liveness.go and enabled.go, and package logic
+// without its triggers and its search. docs/reference/proof-modules.md describes the subset of TLA+
+// that they accept.
 //
 // # Searches
 //
 // A search expands a formula over small values and gives it to Z3 as a SAT problem. It tries ever
 // larger sets and sequences, up to [Options.Size] or until the formulas are too large. A quantifier
-// over Int or Seq(S) sees small values only. The search for a counterexample examines the first
-// four open obligations. If the first constant is a number, it also tries the values 5 to 8 for
-// that.
+// over Int or Seq(S) sees small values only, so Z3 must confirm a counterexample that rests on one.
+// The search for a counterexample examines the first four open obligations. If the first constant
+// is a number, it also tries the values 5 to 8 for that.
 //
 // The test of an axiom covers sets of up to three elements if it can, and goes on while it is
 // cheap. It counts only at a size that Scope allows. A second test takes sets of two elements and

@@ -283,6 +283,7 @@ func (r *rule) addFor(action string, given, formula smt, st *step, claim ruleCla
 	inSets := lists.Map(claim.bound, func(c choice) smt { return logic.Member(c.symbol, c.set) })
 	given = logic.And(append(inSets, given)...)
 	o.given, o.known = append(o.given, given), append(o.known, given)
+	o.premises = append(o.premises, given)
 	o.choices = slices.Concat(claim.bound, o.choices)
 	r.all = append(r.all, o)
 }

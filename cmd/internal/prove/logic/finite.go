@@ -18,7 +18,8 @@ const (
 // A symbol with a known value has that value, and if all symbols have one the result is a literal.
 // Any other symbol becomes a value of bounded size with unknown scalars. The expansion is exact
 // wherever [Finite.Bounds] holds, with two exceptions. A quantifier over Int, Nat or Seq(S) sees
-// small values only. CHOOSE takes the first element that fits, and of literal numbers the least.
+// small values only. CHOOSE takes the first element that fits, and of literal numbers the least;
+// of the same literal witnesses it always takes the same one.
 type Finite struct {
 	size    int
 	known   map[string]*Expr
@@ -28,6 +29,8 @@ type Finite struct {
 	partial bool // Whether a result rests on the small members of an infinite set.
 	// ambiguous is set once a CHOOSE has had several witnesses.
 	ambiguous bool
+	// chosen has the text of the value that CHOOSE took, by the text of its set of witnesses.
+	chosen map[string]string
 }
 
 type finiteKey struct {
@@ -41,7 +44,10 @@ const expansionMax = 3_000_000
 // NewFinite returns an expansion in which unknown sequences and sets have at most size elements.
 // The values in known come from this package's Explicit functions, or from [Finite.Expand].
 func NewFinite(size int, known map[string]*Expr) *Finite {
-	return &Finite{size: size, known: known, memo: map[finiteKey]*Expr{}, budget: expansionMax}
+	return &Finite{
+		size: size, known: known, memo: map[finiteKey]*Expr{}, budget: expansionMax,
+		chosen: map[string]string{},
+	}
 }
 
 // Bounds says that every value so far has fitted into its expansion.
@@ -212,7 +218,8 @@ func (f *Finite) binder(t, over *Expr, body func(args ...*Expr) *Expr) *Expr {
 }
 
 func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *Expr {
-	chosen, witnesses := blank(t.sort), 0
+	chosen := blank(t.sort)
+	var witnesses []entry
 	slices.SortStableFunc(all, func(a, b entry) int {
 		return cmp.Compare(a.value.number, b.value.number)
 	})
@@ -226,12 +233,27 @@ func (f *Finite) choose(t *Expr, all []entry, body func(args ...*Expr) *Expr) *E
 			}
 		}
 		chosen = f.either(And(fits...), e.value, chosen)
-		if And(fits...) == True {
-			witnesses++
+		witnesses = append(witnesses, entry{And(fits...), e.value})
+	}
+	set := bag(setSort(t.sort), witnesses)
+	if len(set.args) <= 2 || And(conditions(entries(set))...) != True || len(Symbols(set)) > 0 {
+		return chosen
+	}
+	f.ambiguous = true
+	return f.chooseAgain(set, chosen)
+}
+
+// chooseAgain returns the member that an earlier CHOOSE took from the same literal witnesses, or
+// else first. In TLA+ the choice depends only on that set, and not on how it is written.
+func (f *Finite) chooseAgain(witnesses, first *Expr) *Expr {
+	key := Format(witnesses)
+	for _, e := range entries(witnesses) {
+		if Format(e.value) == f.chosen[key] {
+			return e.value
 		}
 	}
-	f.ambiguous = f.ambiguous || witnesses > 1
-	return chosen
+	f.chosen[key] = Format(first)
+	return first
 }
 
 func (f *Finite) selectSeq(s *Expr, passes func(args ...*Expr) *Expr) *Expr {

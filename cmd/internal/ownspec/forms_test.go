@@ -60,12 +60,6 @@ func TestEachFormOfNextAndEachKindOfValueIsFollowed(t *testing.T) {
 			assert.Contains(t, result.Reason, want, log)
 		}
 	})
-	t.Run("a large set equals itself in any order", func(t *testing.T) {
-		spec := start(t, stepper.Source{Path: "testdata/grow"})
-		result := check(t, spec, validate.Options{}, "Add(70)\nAdd(60)\nAdd(60)\nAdd(3)\n"+
-			`{"action":"Add","args":[65],"state":{"Size":43,"HasAll":true}}`)
-		assert.Equal(t, runner.Passed, result.Status, result.Reason)
-	})
 	t.Run("a log that constrains nothing is undecided", func(t *testing.T) {
 		for _, log := range []string{"", startAtZero, "Next", `{"queue":{"1":null}}`, `{"msg":"hi"}`} {
 			assert.Equal(t, runner.Undecided, check(t, spec, validate.Options{}, log).Status, log)

@@ -1,5 +1,6 @@
 package tlc2.tool.impl;
 
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
@@ -15,7 +16,7 @@ import tlc2.value.impl.*;
  */
 final class Hasher {
   /** A set or a function is large from this size on. */
-  static final int LARGE = 32;
+  private static final int LARGE = 32;
 
   /** Bounds the remembered hashes, which keep their values alive. */
   private static final int KNOWN_MAX = 1 << 20;
@@ -31,8 +32,21 @@ final class Hasher {
   /** The hashes of the parts of large values. */
   private final Map<Value, Long> known = new IdentityHashMap<>();
 
+  /** The last long sequence that began with a value. A log keeps its first entry as it grows. */
+  private final Map<Value, Sequence> sequences = new IdentityHashMap<>();
+
+  private static final class Sequence {
+    Value[] elements = {};
+
+    /** The sum that hashFunction would compute for the elements. */
+    long sum = FUNCTION;
+  }
+
   /** Maps the code of a string or a model value to the code under which it is hashed. */
   private final LongUnaryOperator renaming;
+
+  /** The number of values that were hashed, with all their parts. */
+  long count;
 
   Hasher(LongUnaryOperator renaming) {
     this.renaming = renaming;
@@ -59,6 +73,7 @@ final class Hasher {
   }
 
   long hash(Value v) {
+    count++;
     if (v instanceof IntValue) {
       return mix(NUMBER + ((IntValue) v).val);
     } else if (v instanceof BoolValue) {
@@ -67,6 +82,10 @@ final class Hasher {
       return mix(renaming.applyAsLong(code(v)));
     } else if (v instanceof SetEnumValue) {
       return hashSet(((SetEnumValue) v.normalize()).elems);
+    } else if (v instanceof LargeSet) {
+      return hashSet((LargeSet) v);
+    } else if (v instanceof TupleValue && v.size() >= LARGE) {
+      return hashSequence(((TupleValue) v).elems);
     } else if (v instanceof FcnRcdValue || v instanceof RecordValue || v instanceof TupleValue) {
       return hashFunction(Json.function(v));
     }
@@ -85,6 +104,18 @@ final class Hasher {
     return mix(sum);
   }
 
+  private long hashSet(LargeSet set) {
+    long sum = SET;
+    for (LargeSet.Chunk chunk : set.chunks) {
+      if (chunk.hasher != this) {
+        chunk.hashSum = Arrays.stream(chunk.members).mapToLong(v -> mix(SET + remembered(v))).sum();
+        chunk.hasher = this;
+      }
+      sum += chunk.hashSum;
+    }
+    return mix(sum);
+  }
+
   private long hashFunction(FcnRcdValue function) {
     Value[] keys = Json.keys(function);
     long sum = FUNCTION;
@@ -94,9 +125,35 @@ final class Hasher {
     return mix(sum);
   }
 
+  /** This is hashFunction, but it reads only the entries that differ from a similar sequence. */
+  private long hashSequence(Value[] elements) {
+    Sequence last = sequences.computeIfAbsent(elements[0], unused -> new Sequence());
+    Value[] before = last.elements; // Hashing a sequence inside this one may change last.
+    long sum = last.sum;
+    for (int i = 0; i < Math.max(elements.length, before.length); i++) {
+      Value added = i < elements.length ? elements[i] : null;
+      Value removed = i < before.length ? before[i] : null;
+      if (added != removed) {
+        sum += hashEntry(i + 1, added) - hashEntry(i + 1, removed);
+      }
+    }
+    last.elements = elements;
+    last.sum = sum;
+    return mix(sum);
+  }
+
+  private long hashEntry(int key, Value element) {
+    return element == null ? 0 : pair(hash(IntValue.gen(key)), remembered(element));
+  }
+
   /** Returns the hash of a part of a value that has the given size. */
   private long hashPart(Value part, int size) {
-    if (size < LARGE || part instanceof IntValue) {
+    return size < LARGE ? hash(part) : remembered(part);
+  }
+
+  /** Returns the hash of a value that will probably be met again. */
+  long remembered(Value part) {
+    if (part instanceof IntValue) {
       return hash(part);
     }
     Long hash = known.get(part);
@@ -104,6 +161,7 @@ final class Hasher {
       hash = hash(part);
       if (known.size() >= KNOWN_MAX) {
         known.clear();
+        sequences.clear();
       }
       known.put(part, hash);
     }

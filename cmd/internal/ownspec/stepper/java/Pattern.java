@@ -2,9 +2,7 @@ package tlc2.tool.impl;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.List;
+import java.util.*;
 import tlc2.value.impl.*;
 
 /**
@@ -34,6 +32,19 @@ final class Pattern {
     return kind == '_';
   }
 
+  /** Adds scalars that occur in every value that fits. As in MemberIndex, keys do not count. */
+  Set<String> addScalars(Set<String> scalars) {
+    if (kind == 'l' || kind == 's') {
+      scalars.add(text);
+    }
+    for (int i = 0; i < parts.length; i++) {
+      if (kind != 'm' || i % 2 == 1) {
+        parts[i].addScalars(scalars);
+      }
+    }
+    return scalars;
+  }
+
   boolean fits(Value v) {
     switch (kind) {
       case '_':
@@ -45,7 +56,7 @@ final class Pattern {
       case 'k':
         return text.equals(Json.keyText(v));
       case 'h':
-        return areAmong(Json.members(v));
+        return v instanceof LargeSet ? areAmong((LargeSet) v) : areAmong(Json.members(v));
       case 'm':
         return v instanceof RecordValue ? fitsRecord((RecordValue) v) : fitsMap(Json.function(v));
       default:
@@ -121,6 +132,16 @@ final class Pattern {
       }
     }
     return members != null;
+  }
+
+  private boolean areAmong(LargeSet set) {
+    for (Pattern part : parts) {
+      Value[] candidates = Json.members(set.narrow(part.addScalars(new HashSet<>())));
+      if (Arrays.stream(candidates).noneMatch(part::fits)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Reports whether each member has a part of its own. This is bipartite matching. */

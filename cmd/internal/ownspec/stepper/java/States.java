@@ -8,6 +8,9 @@ import util.UniqueString;
 
 /** Numbers the states that answers have named. As in TLC, a 64-bit hash identifies a state. */
 final class States {
+  /** A function with more entries is not searched for large sets. It is no function of nodes. */
+  private static final int PARTS_MAX = 32;
+
   /** Each state, by its number. */
   private final List<TLCState> states = new ArrayList<>();
 
@@ -18,6 +21,9 @@ final class States {
   private final Map<Long, Integer> numbers = new HashMap<>();
 
   private final Hasher hasher = new Hasher(code -> code);
+
+  /** The index of the large sets in each variable. */
+  private final Map<UniqueString, MemberIndex> indexes = new HashMap<>();
 
   TLCState get(int number) {
     return states.get(number);
@@ -32,8 +38,8 @@ final class States {
       UniqueString name = variables[i].getName();
       Value v = (Value) state.lookup(name);
       Value old = before < 0 ? null : (Value) get(before).lookup(name);
-      if (v instanceof SetEnumValue && ((SetEnumValue) v).elems.size() >= Hasher.LARGE) {
-        v = sorted((SetEnumValue) v, old);
+      if (v != old) {
+        v = withLargeSets(v, indexes.computeIfAbsent(name, unused -> new MemberIndex(hasher)));
         state.bind(name, v);
       }
       each[i] = v == old ? hashes.get(before)[i] : hasher.hash(v);
@@ -60,40 +66,22 @@ final class States {
     return hash;
   }
 
-  /**
-   * Sorts a set as TLC would. For old \cup {m}, TLC lists the members of old and then m, and sorts
-   * all of them again. Here the members that the two sets begin with count as sorted.
-   */
-  private static SetEnumValue sorted(SetEnumValue set, Value old) {
-    if (set.isNormalized()) {
-      return set;
+  /** Returns an equal value in which the large sets are LargeSets, also those in inbox[n]. */
+  private static Value withLargeSets(Value v, MemberIndex index) {
+    if (v instanceof SetEnumValue) {
+      return LargeSet.of((SetEnumValue) v, index);
     }
-    Value[] members = set.elems.toArray();
-    int count = sharedPrefix(members, old);
-    Value[] added = Arrays.copyOfRange(members, count, members.length);
-    Arrays.sort(added, Value::compareTo);
-    for (Value member : added) {
-      int found = Arrays.binarySearch(members, 0, count, member, Value::compareTo);
-      if (found < 0) {
-        int place = -found - 1;
-        System.arraycopy(members, place, members, place + 1, count++ - place);
-        members[place] = member;
-      }
+    Value[] parts = {};
+    if (v instanceof FcnRcdValue) {
+      parts = ((FcnRcdValue) v).values;
+    } else if (v instanceof RecordValue) {
+      parts = ((RecordValue) v).values;
+    } else if (v instanceof TupleValue) {
+      parts = ((TupleValue) v).elems;
     }
-    return new SetEnumValue(count < members.length ? Arrays.copyOf(members, count) : members, true);
-  }
-
-  /** Returns the number of first members that are those of a sorted set. */
-  private static int sharedPrefix(Value[] members, Value old) {
-    if (!(old instanceof SetEnumValue) || !old.isNormalized()) {
-      return 0;
+    for (int i = 0; parts.length <= PARTS_MAX && i < parts.length; i++) {
+      parts[i] = withLargeSets(parts[i], index); // Other states may share it. It stays equal.
     }
-    ValueVec sorted = ((SetEnumValue) old).elems;
-    int limit = Math.min(members.length, sorted.size());
-    int count = 0;
-    while (count < limit && members[count] == sorted.elementAt(count)) {
-      count++;
-    }
-    return count;
+    return v;
   }
 }

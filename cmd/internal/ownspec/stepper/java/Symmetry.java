@@ -1,7 +1,6 @@
 package tlc2.tool.impl;
 
 import java.util.*;
-import java.util.function.LongUnaryOperator;
 import tla2sany.semantic.OpDeclNode;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.*;
@@ -16,6 +15,9 @@ import tlc2.value.impl.*;
 final class Symmetry {
   /** A larger set has no symmetry here, because each of its members costs a hash of the state. */
   private static final int GROUP_MAX = 64;
+
+  /** Renaming ends at the first state with more values, because it reads all of each state. */
+  private static final int VALUES_MAX = 5000;
 
   /** The modules whose operators treat all model values alike. */
   private static final Set<String> IMPARTIAL_MODULES =
@@ -110,7 +112,8 @@ final class Symmetry {
     for (List<Long> group : groups) {
       Map<Long, Long> roles = new HashMap<>();
       for (long code : group) {
-        roles.put(code, hash(state, c -> c == code ? -1 : anonymous.getOrDefault(c, c)));
+        Hasher marked = new Hasher(c -> c == code ? -1 : anonymous.getOrDefault(c, c));
+        roles.put(code, hash(state, marked));
       }
       List<Long> byRole = new ArrayList<>(group);
       byRole.sort(Comparator.comparing(roles::get));
@@ -118,11 +121,15 @@ final class Symmetry {
         renaming.put(byRole.get(i), group.get(i));
       }
     }
-    return hash(state, c -> renaming.getOrDefault(c, c));
+    Hasher renamed = new Hasher(c -> renaming.getOrDefault(c, c));
+    long hash = hash(state, renamed);
+    if (renamed.count > VALUES_MAX) {
+      groups.clear();
+    }
+    return hash;
   }
 
-  private static long hash(TLCState state, LongUnaryOperator renaming) {
-    Hasher hasher = new Hasher(renaming);
+  private static long hash(TLCState state, Hasher hasher) {
     long hash = 0;
     for (OpDeclNode variable : state.getVars()) {
       hash = Hasher.pair(hash, hasher.hash((Value) state.lookup(variable.getName())));

@@ -43,6 +43,17 @@ final class Syntax {
     return isName || opcode == OPCODE_fa || opcode == OPCODE_rs || opcode == OPCODE_prime;
   }
 
+  /** Reports whether an expression is a name, or a part of it such as m.body[1]. */
+  static boolean isPartOf(SemanticNode node, SymbolNode name) {
+    if (!(node instanceof OpApplNode)) {
+      return false;
+    }
+    OpApplNode application = (OpApplNode) node;
+    int opcode = opcode(application);
+    return application.getOperator() == name
+        || (opcode == OPCODE_fa || opcode == OPCODE_rs) && isPartOf(application.getArgs()[0], name);
+  }
+
   /** Returns the formula inside a LET, a label or an INSTANCE, and null for other nodes. */
   static SemanticNode body(SemanticNode node) {
     if (node instanceof LetInNode) {

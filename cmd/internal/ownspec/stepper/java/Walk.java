@@ -2,11 +2,7 @@ package tlc2.tool.impl;
 
 import static tlc2.tool.ToolGlobals.*;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.*;
 import java.util.function.Consumer;
 import tla2sany.semantic.*;
 import tlc2.tool.*;
@@ -183,7 +179,7 @@ final class Walk {
 
   private void exists(OpApplNode node, Context c, Role role, Path p, Consumer<Path> then) {
     current = node;
-    IContextEnumerator all = tool.contexts(node, c, state, p.next, EvalControl.Clear, NO_COSTS);
+    IContextEnumerator all = bindings(node, c, role, p);
     SemanticNode body = node.getArgs()[0];
     boolean looksAhead = role == Role.TOWARDS && !request.explains;
     List<OpApplNode> calls = looksAhead ? syntax.firstCalls(body, request.target) : null;
@@ -203,6 +199,74 @@ final class Walk {
       SemanticNode[] sets = node.getBdedQuantBounds();
       blame(sets.length == 1 ? outcome : "false", sets.length == 1 ? sets[0] : node, c, p);
     }
+  }
+
+  /** Lists the values of a quantifier's names. Of a large set, it skips what cannot fit the log. */
+  private IContextEnumerator bindings(OpApplNode quantifier, Context c, Role role, Path p) {
+    List<Object> names = new ArrayList<>();
+    List<ValueEnumeration> values = new ArrayList<>();
+    ExprNode[] sets = quantifier.getBdedQuantBounds();
+    for (int i = 0; i < sets.length; i++) {
+      Value set = tool.eval(sets[i], c, state, p.next, EvalControl.Clear, NO_COSTS);
+      if (!(set instanceof Enumerable) || quantifier.isBdedQuantATuple()[i]) {
+        return tool.contexts(quantifier, c, state, p.next, EvalControl.Clear, NO_COSTS);
+      }
+      for (FormalParamNode name : quantifier.getBdedQuantSymbolLists()[i]) {
+        Enumerable narrowed = (Enumerable) set;
+        if (set instanceof LargeSet && !request.explains) {
+          narrowed = ((LargeSet) set).narrow(loggedScalars(name, quantifier, role, p));
+        }
+        names.add(name);
+        values.add(narrowed.elements());
+      }
+    }
+    return new ContextEnumerator(names.toArray(), values.toArray(new ValueEnumeration[0]), c);
+  }
+
+  /** Returns scalars that must occur in the value of a name that a quantifier binds. */
+  private Set<String> loggedScalars(SymbolNode name, OpApplNode quantifier, Role role, Path p) {
+    Set<String> scalars = new HashSet<>();
+    String text = name.getName().toString();
+    if (role == Role.TOWARDS) {
+      return scalarsInCalls(name, quantifier.getArgs()[0], List.of());
+    } else if (role == Role.BESIDE || p.choices.containsKey(text)) {
+      return scalars;
+    }
+    for (int i = 0; i < request.choices.length; i += 2) {
+      if (request.choices[i].text.equals(text)) {
+        request.choices[i + 1].addScalars(scalars);
+      }
+    }
+    return scalars;
+  }
+
+  /**
+   * Returns the scalars that each way from a formula to the target requires in the value of a name.
+   * For example, if the formula is A(m.src, m.term) and the line has A("n1", 7), then m has "n1"
+   * and 7. callers has the definitions on the way to the formula, which ends a recursion.
+   */
+  private Set<String> scalarsInCalls(SymbolNode name, SemanticNode node, List<OpDefNode> callers) {
+    Set<String> common = null;
+    for (OpApplNode call : syntax.firstCalls(node, request.target)) {
+      ExprOrOpArgNode[] operands = call.getArgs();
+      OpDefNode callee = syntax.definition(call);
+      Set<String> scalars = new HashSet<>();
+      for (int i = 0; i < operands.length; i++) {
+        if (!Syntax.isPartOf(operands[i], name) || callers.contains(callee)) {
+          continue;
+        } else if (!Syntax.name(call).equals(request.target)) {
+          SymbolNode parameter = callee.getParams()[i];
+          scalars.addAll(scalarsInCalls(parameter, callee.getBody(), append(callers, callee)));
+        } else if (operands.length == request.args.length) {
+          request.args[i].addScalars(scalars);
+        }
+      }
+      if (common != null) {
+        scalars.retainAll(common);
+      }
+      common = scalars;
+    }
+    return common == null ? Set.of() : common;
   }
 
   /** Adds the names that a quantifier has bound. It returns null if the log has other values. */
@@ -405,8 +469,8 @@ final class Walk {
     }
   }
 
-  private static List<String> append(List<String> list, String element) {
-    List<String> longer = new ArrayList<>(list);
+  private static <T> List<T> append(List<T> list, T element) {
+    List<T> longer = new ArrayList<>(list);
     longer.add(element);
     return longer;
   }

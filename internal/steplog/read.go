@@ -193,8 +193,8 @@ func arguments(logged any, params []string) ([]any, error) {
 		return nil, nil
 	case []any:
 		if len(logged) != len(params) && len(logged) > 0 {
-			return nil, fmt.Errorf("found %d arguments, expected %d; write null for an unknown one",
-				len(logged), len(params))
+			return nil, fmt.Errorf("found an array of length %d, expected %d; write null for an "+
+				"unknown argument", len(logged), len(params))
 		}
 		return logged, nil
 	case map[string]any:

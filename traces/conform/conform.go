@@ -90,8 +90,7 @@ func New(header traces.Header, path string) (*Checker, error) {
 		return &traces.FormatError{Path: path, Line: 1, Got: got, Want: want}
 	}
 	if n := header.Replicas; n < 1 || n > vsr.NMax {
-		return nil, bad(fmt.Sprintf("%d replicas", n),
-			fmt.Sprintf("1 to %d: the model has no other number", vsr.NMax))
+		return nil, bad(fmt.Sprint(n), fmt.Sprintf("1 to %d replicas", vsr.NMax))
 	}
 	config := vsr.Config{
 		N: header.Replicas, Drivers: vsr.Walk, EarlyPrepare: header.EarlyPrepare,
@@ -127,8 +126,8 @@ func Quorums(header traces.Header, path string) error {
 		return nil
 	}
 	return &traces.FormatError{
-		Path: path, Line: 1, Got: fmt.Sprintf("quorums %+v", header.Quorum),
-		Want: fmt.Sprintf("%+v: the model has no others", quorum),
+		Path: path, Line: 1, Got: fmt.Sprintf("%+v", header.Quorum),
+		Want: fmt.Sprintf("the model's quorums %+v", quorum),
 	}
 }
 
@@ -255,7 +254,7 @@ func Trace(t *traces.Trace) (Report, error) {
 	}
 	if len(t.Events) == 0 {
 		return c.Report(), &traces.FormatError{
-			Path: t.Path, Line: 1, Got: "no event", Want: "at least one: there is nothing to check",
+			Path: t.Path, Line: 1, Got: "no event", Want: "at least one event to check",
 		}
 	}
 	for _, e := range t.Events {

@@ -354,7 +354,7 @@ func TestTracesThatCannotBeCheckedAreRefused(t *testing.T) {
 	}{
 		"six replicas": {
 			traces.Trace{Header: traces.Header{Replicas: 6}, Events: []traces.Event{event}},
-			"t.jsonl:1: expected 1 to 5: the model has no other number, got 6 replicas",
+			"t.jsonl:1: expected 1 to 5 replicas, got 6",
 		},
 		"another quorum": {
 			traces.Trace{
@@ -363,12 +363,12 @@ func TestTracesThatCannotBeCheckedAreRefused(t *testing.T) {
 				},
 				Events: []traces.Event{event},
 			},
-			"t.jsonl:1: expected {Replication:2 ViewChange:2 Nack:2}: the model has no others, " +
-				"got quorums {Replication:1 ViewChange:3 Nack:3}",
+			"t.jsonl:1: expected the model's quorums {Replication:2 ViewChange:2 Nack:2}, " +
+				"got {Replication:1 ViewChange:3 Nack:3}",
 		},
 		"no event": {
 			traces.Trace{Header: traces.Header{Replicas: 3}},
-			"t.jsonl:1: expected at least one: there is nothing to check, got no event",
+			"t.jsonl:1: expected at least one event to check, got no event",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 func newForCore(header traces.Header, path string) (*Checker, error) {
 	if header.Replicas > coremodel.ReplicasMax || header.Replicas < 0 {
 		return nil, &traces.FormatError{
-			Path: path, Line: 1, Got: fmt.Sprintf("%d replicas", header.Replicas),
-			Want: fmt.Sprintf("at most %d: the specification has no larger group", coremodel.ReplicasMax),
+			Path: path, Line: 1, Got: fmt.Sprint(header.Replicas),
+			Want: fmt.Sprintf("at most %d replicas", coremodel.ReplicasMax),
 		}
 	}
 	c := &Checker{path: path, report: Report{Path: path, States: 1}}

@@ -281,6 +281,6 @@ func nothing(path string, cut *traces.FormatError) error {
 		return cut
 	}
 	return &traces.FormatError{
-		Path: path, Line: 1, Got: "no event", Want: "at least one: there is nothing to check",
+		Path: path, Line: 1, Got: "no event", Want: "at least one event to check",
 	}
 }

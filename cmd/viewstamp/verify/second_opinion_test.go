@@ -154,7 +154,7 @@ func TestATraceOfOtherQuorumsIsRejectedAndEndsNothing(t *testing.T) {
 	other.Header.Quorum = traces.Quorum{Replication: 1, ViewChange: 2, Nack: 2}
 	path := filepath.Join(t.TempDir(), "other.jsonl")
 	require.NoError(t, traces.WriteFile(path, other))
-	want := "other.jsonl:1: expected {Replication:2 ViewChange:2 Nack:2}: the model has no others"
+	want := "other.jsonl:1: expected the model's quorums {Replication:2 ViewChange:2 Nack:2}"
 
 	c, err := ConformFile(path)
 	require.NoError(t, err)

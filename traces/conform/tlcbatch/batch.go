@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/viewstamp/viewstamp/traces"
 )
@@ -77,32 +78,31 @@ var quorums = [ReplicasMax + 1]traces.Quorum{
 // of replicas or quorums that the module has not, checkpoints, fields left open, no event, too many
 // ([EventsMax]) or too long a log ([OpsMax]).
 func Fits(t *traces.Trace) error {
+	const useGo, cutOrUseGo = "; have Go check it", "; cut the trace, or have Go check it"
 	bad := func(line int, got, want string) error {
 		return &traces.FormatError{Path: t.Path, Line: line, Got: got, Want: want}
 	}
 	n := t.Header.Replicas
 	switch s := shapeOf(t); {
 	case t.Header.Version == traces.VersionEpochs:
-		return bad(1, "a trace with changes of members",
-			"one without: the module has fixed voters; have Go check it")
+		return bad(1, "one with changes of members"+useGo, "a trace with fixed voters for TLC")
 	case n < 1 || n > ReplicasMax:
-		return bad(1, fmt.Sprintf("%d replicas", n),
-			fmt.Sprintf("1 to %d: the module has no other number", ReplicasMax))
+		return bad(1, strconv.Itoa(n), fmt.Sprintf("1 to %d replicas", ReplicasMax))
 	case t.Header.Quorum != (traces.Quorum{}) && t.Header.Quorum != quorums[n]:
-		return bad(1, fmt.Sprintf("quorums %+v", t.Header.Quorum),
-			fmt.Sprintf("%+v: the module has no others", quorums[n]))
+		return bad(1, fmt.Sprintf("%+v", t.Header.Quorum),
+			fmt.Sprintf("the module's quorums %+v", quorums[n]))
 	case s.drivers != traces.CommitDriversWalk && s.drivers != traces.CommitDriversWalkAndPipeline:
 		return bad(1, "commit drivers "+s.drivers, "a shape of commit drivers that the module has")
 	case t.Header.Checkpoints:
-		return bad(1, "a trace with checkpoints", "one without: the module has none; have Go check it")
+		return bad(1, "one with checkpoints"+useGo, "a trace without checkpoints for TLC")
 	case len(t.Header.Open) > 0:
-		return bad(1, fmt.Sprintf("a trace that never says %v", t.Header.Open),
-			"all fields of the state, since TLC compares them all")
+		return bad(1, fmt.Sprintf("a trace that never says %v", t.Header.Open)+useGo,
+			"all fields of the state for TLC")
 	case len(t.Events) == 0:
-		return bad(1, "no event", "at least one: there is nothing to check")
+		return bad(1, "no event", "at least one event to check")
 	case len(t.Events) > EventsMax:
-		return bad(1, fmt.Sprintf("%d events", len(t.Events)),
-			fmt.Sprintf("at most %d for TLC: cut the trace, or have Go check it", EventsMax))
+		return bad(1, strconv.Itoa(len(t.Events))+cutOrUseGo,
+			fmt.Sprintf("at most %d events for TLC", EventsMax))
 	}
 	requests := 0
 	for _, e := range t.Events {
@@ -110,8 +110,7 @@ func Fits(t *traces.Trace) error {
 			continue
 		}
 		if requests++; requests > OpsMax {
-			return bad(e.Line(), "more requests", fmt.Sprintf(
-				"at most %d for TLC: cut the trace, or have Go check it", OpsMax))
+			return bad(e.Line(), "more"+cutOrUseGo, fmt.Sprintf("at most %d requests for TLC", OpsMax))
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package tlcbatch
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -27,15 +26,15 @@ func TestTracesThatCannotBeFollowedAreRefused(t *testing.T) {
 		trace *traces.Trace
 		want  string
 	}{
-		"six replicas": {of(traces.Header{Replicas: 6}), "run.jsonl:1: got 6 replicas"},
+		"six replicas": {of(traces.Header{Replicas: 6}), "run.jsonl:1: expected 1 to 5 replicas, got 6"},
 		"other quorums": {
 			of(traces.Header{Replicas: 3, Quorum: traces.Quorum{Replication: 3, ViewChange: 1}}),
 			"Replication:2 ViewChange:2 Nack:2",
 		},
 		"a partial trace": {of(traces.Header{Replicas: 3, Open: []string{"view"}}), "never says [view]"},
 		"other drivers":   {of(traces.Header{Replicas: 3, CommitDrivers: "two"}), "commit drivers two"},
-		"no event":        {traceOf(3), "no event"},
-		"too many events": {long(EventsMax+1, "Tick"), "20001 events"},
+		"no event":        {traceOf(3), "expected at least one event to check, got no event"},
+		"too many events": {long(EventsMax+1, "Tick"), "at most 20000 events for TLC, got 20001; cut"},
 		"too long a log":  {long(OpsMax+1, traces.ActionClientRequest), "at most 1000"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -43,9 +42,7 @@ func TestTracesThatCannotBeFollowedAreRefused(t *testing.T) {
 			_, err := batches([]*traces.Trace{traceOf(3, oneOp()...), tc.trace})
 			var format *traces.FormatError
 			require.ErrorAs(t, err, &format)
-			for _, part := range strings.Split(tc.want, "got ") {
-				assert.ErrorContains(t, err, strings.TrimSpace(part))
-			}
+			assert.ErrorContains(t, err, tc.want)
 		})
 	}
 	_, err := batches([]*traces.Trace{

@@ -92,7 +92,7 @@ func (b *batch) follow(
 		},
 	})
 	if err == nil && outcome.Status != tlc.Clean {
-		err = errors.New("a violation, expected none: the module checks no property")
+		err = errors.New("TLC reports a violation, although the module checks no property")
 	}
 	return reached, outcome, err
 }

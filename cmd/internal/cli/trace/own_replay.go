@@ -146,7 +146,7 @@ func (t *tool) reportFailure(
 	c.Status = runner.Failed
 	c.Reason = fmt.Sprintf("%s: %s: %s", last.Where(), last.Label(), failure.Summary)
 	c.Figures[runner.FigureCounterexample] = float64(len(failure.Inputs) - 1)
-	lines := append(slices.Clone(failure.Details), fmt.Sprintf("shrunk from %d to %d inputs:",
+	lines := append(slices.Clone(failure.Details), fmt.Sprintf("the inputs, shrunk from %d to %d:",
 		len(found.Inputs)-1, len(failure.Inputs)-1))
 	for i, input := range failure.Inputs[1:] {
 		line := fmt.Sprintf("  %d. %s", i+1, input.Label())

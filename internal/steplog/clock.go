@@ -32,6 +32,13 @@ func (c Clock) Precedes(d Clock) bool {
 	return c.Logical != nil && c.Rank() < d.Rank()
 }
 
+// MustPrecede reports whether c comes before d by the logical clocks, or by wall clocks that differ
+// by at most skew. If skew is nil, the wall clocks say nothing.
+func (c Clock) MustPrecede(d Clock, skew *time.Duration) bool {
+	return c.Precedes(d) ||
+		skew != nil && !c.Wall.IsZero() && !d.Wall.IsZero() && d.Wall.Sub(c.Wall) > *skew
+}
+
 // Rank is the sum of the logical clock. Events that are sorted by it are in a causal order.
 func (c Clock) Rank() (sum int64) {
 	for _, count := range c.Logical {

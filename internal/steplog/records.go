@@ -31,7 +31,7 @@ var label = regexp.MustCompile(`^\s*([\w!]*[A-Za-z][\w!]*)\s*(?:\((.*)\))?\s*$`)
 
 // readRecords splits a file into records. If the file breaks off, cutAt is the line at which.
 func readRecords(path string) (records []record, cutAt int, err error) {
-	text, isTruncated, err := readText(path)
+	text, isTruncated, err := ReadText(path)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -60,7 +60,8 @@ func readRecords(path string) (records []record, cutAt int, err error) {
 	}
 }
 
-func readText(path string) (text []byte, isTruncated bool, err error) {
+// ReadText returns the text of a log. isTruncated says that compressed data has ended early.
+func ReadText(path string) (text []byte, isTruncated bool, err error) {
 	file, err := input.Open(path)
 	if err != nil {
 		return nil, false, fmt.Errorf("read log: %w", err)

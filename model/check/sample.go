@@ -56,7 +56,7 @@ func Replay(cfg spec.Cfg, trace io.Reader) (Outcome, error) {
 		clear(o.Figures) // The reason names the state at which the model stopped.
 		o.Status, o.Reason, err = Failed, err.Error(), nil
 	}
-	if errors.Is(err, explore.ErrTooLarge) {
+	if errors.Is(err, explore.ErrTooLarge) || errors.Is(err, explore.ErrUndecided) {
 		clear(o.Figures)
 		o.Status, o.Reason, err = Undecided, err.Error(), nil
 	}

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/candidates"
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -16,6 +18,9 @@ import (
 
 // ErrNotABehaviour means that a trace has a state which the model cannot reach at that step.
 var ErrNotABehaviour = errors.New("the trace is not a behaviour of the model")
+
+// ErrUndecided means that logs were rejected for a reason that need not be the system's fault.
+var ErrUndecided = errors.New("the logs allow no verdict")
 
 // Followed is a behaviour of a model that fits a recorded trace.
 type Followed[S any, A Action] struct {
@@ -45,17 +50,19 @@ func ReadITF[S any, A Action](r io.Reader, m Model[S, A]) ([]Step[S, A], error) 
 // The trace is in the Informal Trace Format, or a sequence of JSON objects, or one action on each
 // line. An entry may name its action, with or without arguments, and may give any of the variables
 // that Model.Canonical writes. An entry with an action is one step. An entry without one is one
-// step or none. Up to unlogged further steps may precede each entry.
+// step or none. Up to unlogged further steps may precede each entry. A last line that is cut
+// off is left out.
 //
 // The entries are taken in their order. If that fails, their clocks go backwards and all of them
 // name their node, then the trace counts as one log for each node, as in [FollowLogs].
 //
 // If no behaviour fits, the error wraps [ErrNotABehaviour] and names the entry. If too many states
-// fit, it wraps [ErrTooLarge]. Other errors mean that the input is no trace of this model.
+// fit, it wraps [ErrTooLarge]. Other errors than these and [ErrUndecided] mean that the input is no
+// trace of this model.
 func Follow[S any, A Action](
 	ctx context.Context, r io.Reader, m Model[S, A], unlogged int,
 ) (result *Followed[S, A], err error) {
-	return FollowLogs(ctx, []Log{{Reader: r}}, m, unlogged)
+	return FollowLogs(ctx, []Log{{Reader: r}}, m, FollowOptions{Unlogged: unlogged})
 }
 
 // Log is the recorded trace of one node.
@@ -63,28 +70,46 @@ type Log struct {
 	// Name stands for the log in errors. It may be empty if there is only one log.
 	Name string
 	io.Reader
+	// IsTruncated says that the end of the text is known to be missing.
+	IsTruncated bool
+}
+
+// FollowOptions say what the logs of a run leave open.
+type FollowOptions struct {
+	// Unlogged is the largest number of further steps before each entry.
+	Unlogged int
+	// Skew is by how much the wall clocks of two nodes may differ. It is nil if that is unknown.
+	Skew *time.Duration
 }
 
 // FollowLogs is [Follow] for the logs of the nodes of one run. Each log keeps its own order. Among
-// the logs, it tries every order that the entries' Lamport or vector clocks allow. Entries that
-// have only wall-clock times are taken in the order of those times.
+// the logs, it tries every order that the entries' clocks allow. If the skew is unknown, entries
+// that have only wall-clock times are taken in the order of those times.
+//
+// The error wraps [ErrUndecided] if only another order fits, or if a line that is cut off may
+// explain a rejection in another log.
 func FollowLogs[S any, A Action](
-	ctx context.Context, logs []Log, m Model[S, A], unlogged int,
+	ctx context.Context, logs []Log, m Model[S, A], options FollowOptions,
 ) (result *Followed[S, A], err error) {
-	f := &validator[S, A]{model: m.Unreduced(), unlogged: unlogged, actions: map[string]bool{}}
+	f := &validator[S, A]{
+		model: m.Unreduced(), unlogged: options.Unlogged, skew: options.Skew, actions: map[string]bool{},
+	}
 	defer catch(&err, func() []Step[S, A] { return f.current.path() })
 	initial, err := f.begin()
 	if err != nil {
 		return nil, fmt.Errorf("follow a trace in model %q: %w", m.Name, err)
 	}
 	ignored := map[string]bool{}
-	files, err := readEntries[A](logs, f.variables, ignored)
+	files, err := readFiles[A](logs, f.variables, ignored)
 	if err != nil {
 		return nil, err
 	}
 	if len(files) == 1 {
-		result, err = f.follow(ctx, initial, inFileOrder(files[0]), files, ignored)
-		if result == nil || !errors.Is(err, ErrNotABehaviour) {
+		if result, err = f.newResult(files, ignored); err != nil {
+			return nil, err
+		}
+		err = f.follow(ctx, initial, inFileOrder(files[0]), result, math.MaxInt)
+		if !errors.Is(err, ErrNotABehaviour) {
 			return result, err
 		}
 	}
@@ -95,28 +120,42 @@ func FollowLogs[S any, A Action](
 	case clockErr != nil:
 		return nil, clockErr
 	}
-	return f.follow(ctx, initial, streams, files, ignored)
-}
-
-// follow validates the entries of some files, in the orders that their streams allow.
-func (f *validator[S, A]) follow(
-	ctx context.Context, initial []*candidate[S, A], streams []stream, files [][]entry,
-	ignored map[string]bool,
-) (result *Followed[S, A], err error) {
-	result, f.foreign = &Followed[S, A]{}, 0
-	result.Unchecked, err = f.unchecked(slices.Concat(files...), ignored)
-	if err != nil {
+	if result, err = f.newResult(files, ignored); err != nil {
 		return nil, err
 	}
+	return result, f.followStreams(ctx, initial, streams, result)
+}
+
+// newResult returns a result that says what of some files will not be compared.
+func (f *validator[S, A]) newResult(
+	files []logFile, ignored map[string]bool,
+) (*Followed[S, A], error) {
+	entries := lists.Map(files, func(file logFile) []entry { return file.entries })
+	clauses, err := f.unchecked(slices.Concat(entries...), ignored)
+	for _, file := range files {
+		if file.cut != "" {
+			clauses = append(clauses, file.cut+", which is cut off")
+		}
+	}
+	return &Followed[S, A]{Unchecked: clauses}, err
+}
+
+// follow validates entries in the orders that their streams allow, and completes the result. It
+// gives up after it has tried more than spare positions beyond one for each entry.
+func (f *validator[S, A]) follow(
+	ctx context.Context, initial []*candidate[S, A], streams []stream, result *Followed[S, A],
+	spare int,
+) error {
+	f.foreign, f.reach = 0, make([]int, len(streams))
 	level := []position[S, A]{{at: make([]int, len(streams)), candidates: initial}}
-	for range lists.Sum(streams, func(s stream) int { return len(s) }) {
+	for range lists.Sum(streams, func(s stream) int { return len(s.entries) }) {
 		next, err := f.advanceAll(ctx, level, streams)
+		if spare -= len(level) - 1; err == nil && spare < 0 {
+			err = errTooMany
+		}
 		if err != nil {
-			if isOrderedByTime(streams) {
-				result.Unchecked = append(result.Unchecked, "other orders than that of the entries' times")
-			}
 			result.Path = level[0].candidates[0].path()
-			return result, err
+			return err
 		}
 		level = next
 		result.Entries++
@@ -128,7 +167,7 @@ func (f *validator[S, A]) follow(
 		result.Unchecked = append(result.Unchecked,
 			fmt.Sprintf("labels that name no enabled action, beside whole states: %d", f.foreign))
 	}
-	return result, nil
+	return nil
 }
 
 // candidate is the end of a behaviour that fits the trace so far.
@@ -152,6 +191,10 @@ type validator[S any, A Action] struct {
 	model     Model[S, A]
 	unlogged  int
 	variables []string
+	// skew is by how much wall clocks may differ. If it is nil, they do not order the entries.
+	skew *time.Duration
+	// reach has the highest position that has fitted in each stream.
+	reach []int
 	// actions has the names of the actions that were enabled so far. foreign counts the labels
 	// that were skipped because they are none of these.
 	actions map[string]bool

@@ -1,9 +1,13 @@
 package explore
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -76,30 +80,71 @@ func TestTheLogsOfNodesAreOrderedByTheirClocks(t *testing.T) {
 	pass := func(from int, clock string) string {
 		return fmt.Sprintf(`{"action":"Pass","args":[%d,null],"node":%[1]d,%s}`, from, clock)
 	}
+	none, enough := time.Duration(0), time.Second
 	for _, c := range []struct {
 		first, second, third string
-		fits                 bool
+		skew                 *time.Duration
+		want                 error
 	}{
-		{`"x":0`, `"x":0`, `"x":0`, true},
-		{`"clock":1`, `"clock":2`, `"clock":3`, true},
-		{`"clock":1`, `"clock":4`, `"clock":3`, false},
-		{`"vc":[1,0]`, `"vc":[0,1]`, `"vc":[2,0]`, true},
-		{`"vc":[1,0]`, `"vc":[2,1]`, `"vc":[2,0]`, false},
-		{`"time":1`, `"time":2`, `"time":3`, true},
-		{`"time":2`, `"time":1`, `"time":3`, false},
+		{`"x":0`, `"x":0`, `"x":0`, nil, nil},
+		{`"clock":1`, `"clock":2`, `"clock":3`, nil, nil},
+		{`"clock":1`, `"clock":4`, `"clock":3`, nil, ErrNotABehaviour},
+		{`"vc":[1,0]`, `"vc":[0,1]`, `"vc":[2,0]`, nil, nil},
+		{`"vc":[1,0]`, `"vc":[2,1]`, `"vc":[2,0]`, nil, ErrNotABehaviour},
+		{`"time":1`, `"time":2`, `"time":3`, nil, nil},
+		{`"time":2`, `"time":1`, `"time":3`, nil, ErrUndecided},
+		{`"time":2`, `"time":1`, `"time":3`, &none, ErrNotABehaviour},
+		{`"time":2`, `"time":1`, `"time":3`, &enough, nil},
+		{`"time":1`, `"time":2,"passes":7`, `"time":3`, nil, ErrNotABehaviour},
 	} {
-		n0, n1 := pass(0, c.first)+pass(0, c.third), pass(1, c.second)
-		logs := []Log{{"n1", strings.NewReader(n1)}, {"n0", strings.NewReader(n0)}}
-		followed, err := FollowLogs(t.Context(), logs, tokenRing(), 0)
-		if c.fits {
-			require.NoError(t, err, c)
+		logs := []Log{
+			{Name: "n1", Reader: strings.NewReader(pass(1, c.second))},
+			{Name: "n0", Reader: strings.NewReader(pass(0, c.first) + pass(0, c.third))},
+		}
+		followed, err := FollowLogs(t.Context(), logs, tokenRing(), FollowOptions{Skew: c.skew})
+		require.ErrorIs(t, err, c.want, c)
+		switch {
+		case err == nil:
 			assert.Len(t, followed.Path, 4, c)
-		} else {
-			require.ErrorIs(t, err, ErrNotABehaviour, c)
-			assert.Regexp(t, `^n[01]: state [12]: "Pass`, err.Error())
+		case errors.Is(err, ErrUndecided):
+			assert.ErrorContains(t, err, "add --skew 1s")
+			assert.NotErrorIs(t, err, ErrNotABehaviour)
+		default:
+			assert.Regexp(t, `^n[01]: state [12]: `, err.Error())
 		}
 	}
 	joined := pass(0, `"clock":1`) + pass(0, `"clock":3`) + pass(1, `"clock":2`)
 	_, err := Follow(t.Context(), strings.NewReader(joined), tokenRing(), 0)
 	assert.NoError(t, err, "one file with the logs of two nodes")
+}
+
+func TestALastLineThatIsCutOffIsLeftOut(t *testing.T) {
+	t.Parallel()
+	const first, second = `{"action":"Pass","args":[0,null]}` + "\n", `{"action":"Pass"}` + "\n"
+	var packed bytes.Buffer
+	writer := gzip.NewWriter(&packed)
+	_, err := writer.Write([]byte(second + `{"act`))
+	require.NoError(t, errors.Join(err, writer.Flush()))
+	for _, log := range []Log{
+		{Reader: strings.NewReader(second + `{"act`)},
+		{Reader: strings.NewReader(second + "{\"act\x00\x00")},
+		{Reader: strings.NewReader("Pass\nPa"), IsTruncated: true},
+		{Reader: &packed},
+	} {
+		followed, err := FollowLogs(t.Context(), []Log{log}, tokenRing(), FollowOptions{})
+		require.NoError(t, err)
+		assert.Equal(t, 1, followed.Entries)
+		assert.Contains(t, followed.Unchecked, "line 2, which is cut off")
+	}
+	for other, want := range map[string]error{
+		`{"act`:                             ErrUndecided,
+		`{"action":"Other"}` + "\n" + `{"a`: ErrNotABehaviour, // The lost step cannot come next.
+	} {
+		logs := []Log{
+			{Name: "n0", Reader: strings.NewReader(first + first)},
+			{Name: "n1", Reader: strings.NewReader(other)},
+		}
+		_, err := FollowLogs(t.Context(), logs, tokenRing(), FollowOptions{})
+		assert.ErrorIs(t, err, want, other)
+	}
 }

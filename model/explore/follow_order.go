@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/viewstamp/viewstamp/internal/candidates"
 	"github.com/viewstamp/viewstamp/internal/lists"
@@ -17,50 +19,73 @@ import (
 // validator keeps its candidates for each position in the logs that their clocks allow.
 
 // stream is a sequence of entries whose order is known.
-type stream []timedEntry
+type stream struct {
+	entries []timedEntry
+	// cut is the cut of the file that the entries come from.
+	cut string
+}
 
 type timedEntry struct {
 	entry
 	clock steplog.Clock
 }
 
-// readEntries returns the entries of each log. It adds the names of unknown fields to ignored.
-func readEntries[A Action](
+// logFile is the content of one log.
+type logFile struct {
+	entries []entry
+	// cut names the line in which the log breaks off. It is empty if the log is whole.
+	cut string
+}
+
+// readFiles returns the entries of each log. It adds the names of unknown fields to ignored.
+func readFiles[A Action](
 	logs []Log, variables []string, ignored map[string]bool,
-) (files [][]entry, err error) {
+) (files []logFile, err error) {
 	for _, log := range logs {
 		prefix := ""
 		if log.Name != "" {
 			prefix = log.Name + ": "
 		}
-		records, isITF, err := readRecords(log.Reader)
+		values, cutAt, err := readValues(log)
+		if err != nil {
+			return nil, fmt.Errorf("%s%w", prefix, err)
+		} else if cutAt > 0 && len(values) == 0 && len(logs) == 1 {
+			return nil, fmt.Errorf("%sexpected %s: line %d is cut off, and no entry precedes it", prefix,
+				traceForms, cutAt)
+		}
+		records, isITF, err := recordsOf(values)
 		if err != nil {
 			return nil, fmt.Errorf("%s%w", prefix, err)
 		}
-		entries := make([]entry, len(records))
+		file := logFile{entries: make([]entry, len(records))}
 		for i, record := range records {
-			entries[i] = entryOf[A](record, variables, ignored)
-			entries[i].isITF, entries[i].place = isITF, fmt.Sprintf("%sstate %d", prefix, i+1)
+			e := entryOf[A](record, variables, ignored)
+			e.isITF, e.place = isITF, fmt.Sprintf("%sstate %d", prefix, i+1)
+			file.entries[i] = e
 		}
-		files = append(files, entries)
+		if cutAt > 0 {
+			file.cut = fmt.Sprintf("%sline %d", prefix, cutAt)
+		}
+		files = append(files, file)
 	}
 	return files, nil
 }
 
 // inFileOrder returns one stream that disregards nodes and clocks.
-func inFileOrder(entries []entry) []stream {
-	steps := lists.Filter(entries, func(e entry) bool { return !e.isEmpty() })
-	return []stream{lists.Map(steps, func(e entry) timedEntry { return timedEntry{entry: e} })}
+func inFileOrder(file logFile) []stream {
+	steps := lists.Filter(file.entries, func(e entry) bool { return !e.isEmpty() })
+	timed := lists.Map(steps, func(e entry) timedEntry { return timedEntry{entry: e} })
+	return []stream{{timed, file.cut}}
 }
 
 // byNode divides files into streams, as for a TLA+ spec. It removes the fields that it has used
 // from ignored.
-func byNode(files [][]entry, ignored map[string]bool) ([]stream, error) {
+func byNode(files []logFile, ignored map[string]bool) ([]stream, error) {
 	entries := map[*steplog.Event]entry{}
 	logs := make([]*steplog.Log, len(files))
 	for i, file := range files {
 		logs[i] = &steplog.Log{}
-		for _, e := range lists.Filter(file, func(e entry) bool { return !e.isEmpty() }) {
+		for _, e := range lists.Filter(file.entries, func(e entry) bool { return !e.isEmpty() }) {
 			fields := maps.Clone(e.record)
 			maps.DeleteFunc(fields, func(name string, _ any) bool { return e.values[name] != nil })
 			event := &steplog.Event{}
@@ -74,22 +99,18 @@ func byNode(files [][]entry, ignored map[string]bool) ([]stream, error) {
 		}
 	}
 	return lists.Map(steplog.Streams(logs), func(s steplog.Stream) stream {
-		return lists.Map(s.Events, func(e *steplog.Event) timedEntry {
+		timed := lists.Map(s.Events, func(e *steplog.Event) timedEntry {
 			return timedEntry{entries[e], e.Clock}
 		})
+		return stream{timed, files[slices.Index(logs, s.Log)].cut}
 	}), nil
 }
 
 func (e timedEntry) hasOnlyTime() bool { return e.clock.Logical == nil && !e.clock.Wall.IsZero() }
 
-func (e timedEntry) precedes(other timedEntry) bool {
-	return e.clock.Precedes(other.clock) ||
-		e.hasOnlyTime() && other.hasOnlyTime() && e.clock.Wall.Before(other.clock.Wall)
-}
-
 func isOrderedByTime(streams []stream) bool {
 	return lists.Count(streams, func(s stream) bool {
-		return slices.ContainsFunc(s, timedEntry.hasOnlyTime)
+		return slices.ContainsFunc(s.entries, timedEntry.hasOnlyTime)
 	}) > 1
 }
 
@@ -101,12 +122,13 @@ type position[S any, A Action] struct {
 }
 
 // isReady reports whether the next entry of stream k may be the next of all.
-func isReady(streams []stream, at []int, k int) bool {
-	if at[k] == len(streams[k]) {
+func (f *validator[S, A]) isReady(streams []stream, at []int, k int) bool {
+	if at[k] == len(streams[k].entries) {
 		return false
 	}
+	next := streams[k].entries[at[k]].clock
 	for other, s := range streams {
-		if at[other] < len(s) && s[at[other]].precedes(streams[k][at[k]]) {
+		if at[other] < len(s.entries) && s.entries[at[other]].clock.MustPrecede(next, f.skew) {
 			return false
 		}
 	}
@@ -121,12 +143,12 @@ func (f *validator[S, A]) advanceAll(
 	places := map[string]int{} // In next, by the text of the position.
 	for i, from := range level {
 		for k, s := range streams {
-			if !isReady(streams, from.at, k) {
+			if !f.isReady(streams, from.at, k) {
 				continue
 			}
-			e, last := s[from.at[k]].entry, entry{}
+			e, last := s.entries[from.at[k]].entry, entry{}
 			if from.at[k] > 0 {
-				last = s[from.at[k]-1].entry
+				last = s.entries[from.at[k]-1].entry
 			}
 			fitting, err := f.advance(ctx, from.candidates, e, last)
 			if err != nil {
@@ -143,6 +165,7 @@ func (f *validator[S, A]) advanceAll(
 			}
 			at := slices.Clone(from.at)
 			at[k]++
+			f.reach[k] = max(f.reach[k], at[k])
 			if place, known := places[fmt.Sprint(at)]; known {
 				next[place].candidates = lists.Distinct(append(next[place].candidates, fitting...), f.key)
 			} else {
@@ -156,4 +179,60 @@ func (f *validator[S, A]) advanceAll(
 		return nil, cmp.Or(rejection, errors.New("the entries' clocks contradict each other"))
 	}
 	return next, nil
+}
+
+// anyOrderPositions is the number of positions, beyond one for each entry, that a search for a
+// skew may try. A wrong log of several nodes could otherwise be tried in all of its orders.
+const anyOrderPositions = 20_000
+
+// followStreams validates the logs of several nodes. It revises a rejection that may be due to a
+// lost step, or to the assumption that wall clocks are exact.
+func (f *validator[S, A]) followStreams(
+	ctx context.Context, initial []*candidate[S, A], streams []stream, result *Followed[S, A],
+) error {
+	trustsClocks := f.skew == nil && isOrderedByTime(streams)
+	if trustsClocks {
+		f.skew = new(time.Duration)
+	}
+	rejection := f.follow(ctx, initial, streams, result, math.MaxInt)
+	if !errors.Is(rejection, ErrNotABehaviour) {
+		return rejection
+	}
+	for k, s := range streams {
+		if s.cut != "" && f.reach[k] == len(s.entries) {
+			return fmt.Errorf("%w: %s is cut off, and the lost step may explain %s", ErrUndecided, s.cut,
+				rejection.Error())
+		}
+	}
+	if !trustsClocks {
+		return rejection
+	}
+	// A small skew allows few orders, so it is tried first.
+	for skew, span := time.Millisecond, spanOf(streams); ; skew *= 10 {
+		f.skew = &skew
+		switch err := f.follow(ctx, initial, streams, &Followed[S, A]{}, anyOrderPositions); {
+		case err == nil:
+			return fmt.Errorf("%w: they fit only in another order than that of their times; add --skew "+
+				"%v if the clocks may differ so much, or --skew 0s if they agree. By the times: %s",
+				ErrUndecided, skew, rejection.Error())
+		case !errors.Is(err, ErrNotABehaviour) || skew > math.MaxInt64/10:
+			result.Unchecked = append(result.Unchecked, "other orders than that of the entries' times")
+			return rejection
+		case skew >= span:
+			return rejection
+		}
+	}
+}
+
+// spanOf returns the time from the first entry to the last.
+func spanOf(streams []stream) time.Duration {
+	var times []time.Time
+	for _, s := range streams {
+		for _, e := range s.entries {
+			if !e.clock.Wall.IsZero() {
+				times = append(times, e.clock.Wall)
+			}
+		}
+	}
+	return slices.MaxFunc(times, time.Time.Compare).Sub(slices.MinFunc(times, time.Time.Compare))
 }

@@ -48,7 +48,8 @@ func TestFollowRejectsWhatNoBehaviourFits(t *testing.T) {
 	for trace, want := range map[string]string{
 		`{"d":1}`:                            "found no action and no variable of the model (c)",
 		`{"action":"Increment","C":[9,9,9]}`: `expected the variable "c"`,
-		"{\"c\":[0,0,0]}\n{\"c\":":           "line 2",
+		"{\"c\":[0,0,0]}\n{\"c\":\n{}":       "line 2",
+		`{"states":[{"c":`:                   "line 1 is cut off",
 	} {
 		_, err := Follow(t.Context(), strings.NewReader(trace), threeCounters(9), 0)
 		assert.ErrorContains(t, err, want, trace)

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -45,22 +46,35 @@ var actionFields = []string{itfAction, "mbt::actionTaken", "action", "event"}
 const traceForms = "a trace in the Informal Trace Format, JSON objects with variables and an " +
 	`"action", or one action on each line`
 
-// readRecords reads a trace as JSON objects. isITF says that they were the states of ITF.
-func readRecords(r io.Reader) (records []itfObject, isITF bool, err error) {
-	text, err := io.ReadAll(input.Decode(r))
-	if err != nil {
-		return nil, false, err
+// readValues splits a log into JSON values or lines. If the log breaks off, cutAt is the line at
+// which.
+func readValues(log Log) (values []any, cutAt int, err error) {
+	text, err := io.ReadAll(input.Decode(log.Reader))
+	if err != nil && !errors.Is(err, input.ErrTruncated) {
+		return nil, 0, err
 	}
-	var values []any
+	if err != nil || log.IsTruncated {
+		text = text[:bytes.LastIndexByte(text, '\n')+1]
+		cutAt = 1 + bytes.Count(text, []byte("\n"))
+	}
+	text = bytes.TrimRight(text, " \t\r\n\x00") // A crash can leave zeros.
 	if start := bytes.TrimSpace(text); len(start) > 0 && !bytes.ContainsAny(start[:1], `{["`) {
 		for line := range strings.Lines(string(text)) {
 			if line = strings.TrimSpace(line); line != "" {
 				values = append(values, line)
 			}
 		}
-	} else if values, err = readJSONValues(text); err != nil {
-		return nil, false, fmt.Errorf("expected %s: %w", traceForms, err)
+		return values, cutAt, nil
 	}
+	values, brokenAt, err := readJSONValues(text)
+	if err != nil {
+		return nil, 0, fmt.Errorf("expected %s: %w", traceForms, err)
+	}
+	return values, cmp.Or(brokenAt, cutAt), nil
+}
+
+// recordsOf returns the values of a trace as objects. isITF says that they were the states of ITF.
+func recordsOf(values []any) (records []itfObject, isITF bool, err error) {
 	if len(values) == 1 {
 		document, _ := values[0].(itfObject)
 		if states, ok := document["states"].([]any); ok {
@@ -83,17 +97,20 @@ func readRecords(r io.Reader) (records []itfObject, isITF bool, err error) {
 	return records, isITF, nil
 }
 
-func readJSONValues(text []byte) (values []any, err error) {
+func readJSONValues(text []byte) (values []any, cutAt int, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber() // A float64 would round large numbers.
 	for {
 		var value any
 		if err := decoder.Decode(&value); errors.Is(err, io.EOF) {
-			return values, nil
+			return values, 0, nil
 		} else if err != nil {
 			rest := bytes.TrimLeft(text[decoder.InputOffset():], " \t\r\n")
 			line := 1 + bytes.Count(text[:len(text)-len(rest)], []byte("\n"))
-			return nil, fmt.Errorf("line %d: %w", line, err)
+			if errors.Is(err, io.ErrUnexpectedEOF) && !bytes.Contains(rest, []byte("\n")) {
+				return values, line, nil
+			}
+			return nil, 0, fmt.Errorf("line %d: %w", line, err)
 		}
 		values = append(values, value)
 	}

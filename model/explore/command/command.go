@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -14,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/viewstamp/viewstamp/internal/input"
+	"github.com/viewstamp/viewstamp/internal/steplog"
 	"github.com/viewstamp/viewstamp/model/explore"
 )
 
@@ -190,16 +191,17 @@ func (r run[S, A]) walk(ctx context.Context) (*explore.Violation[S, A], int, err
 func (r run[S, A]) follow(ctx context.Context) (*explore.Violation[S, A], int, error) {
 	logs := make([]explore.Log, len(r.replay))
 	for i, path := range r.replay {
-		text, err := input.ReadFile(path)
+		text, isTruncated, err := steplog.ReadText(path)
 		if err != nil {
 			return nil, usage, fmt.Errorf("--replay: %w", err)
 		}
-		logs[i].Reader = strings.NewReader(text)
+		logs[i] = explore.Log{Reader: bytes.NewReader(text), IsTruncated: isTruncated}
 		if len(logs) > 1 {
 			logs[i].Name = path
 		}
 	}
-	followed, err := explore.FollowLogs(ctx, logs, r.model, r.unlogged)
+	followed, err := explore.FollowLogs(ctx, logs, r.model,
+		explore.FollowOptions{Unlogged: r.unlogged, Skew: r.skew})
 	if followed == nil {
 		return nil, usage, fmt.Errorf("--replay %s: %w", strings.Join(r.replay, ", "), err)
 	}
@@ -214,7 +216,7 @@ func (r run[S, A]) follow(ctx context.Context) (*explore.Violation[S, A], int, e
 	case errors.Is(err, explore.ErrNotABehaviour):
 		fmt.Fprintf(r.report, "%s: %v\na behaviour that fits the entries before it:\n", r.model.Name, err)
 		return nil, failed, explore.PrintPath(r.report, r.model, followed.Path)
-	case errors.Is(err, explore.ErrTooLarge), ctx.Err() != nil:
+	case errors.Is(err, explore.ErrTooLarge), errors.Is(err, explore.ErrUndecided), ctx.Err() != nil:
 		fmt.Fprintf(r.report, "%s: %v\n", r.model.Name, err)
 		return nil, undecided, nil
 	}

@@ -27,6 +27,8 @@ func TestTheCommandLineOfAModel(t *testing.T) {
 		{"--hasty --itf DIR/x.json --tla DIR/Hasty.tla --mermaid -", 1, "sequenceDiagram"},
 		{"--hasty --replay DIR/x.json", 1, "Consistent is violated"},
 		{"--replay DIR/x.json", 1, `"DecideCommit" is not enabled`},
+		{"--hasty --replay DIR/x.json --skew 1s", 1, "Consistent is violated"},
+		{"--skew 1s", 2, "--skew needs --replay"},
 		{"--hasty --simulate", 1, "Consistent is violated"},
 		{"--simulate --walks 10", 3, "do not visit every state"},
 		{"--states 20 --save DIR/search", 3, "continue with --resume"},

@@ -23,6 +23,8 @@ type settings struct {
 	simulate, deadlock     bool
 	walks, steps, unlogged int
 	seed                   uint64
+	// skew is nil unless --skew is given.
+	skew *time.Duration
 }
 
 func parse(flags *flag.FlagSet, args []string) (*settings, error) {
@@ -48,6 +50,8 @@ func parse(flags *flag.FlagSet, args []string) (*settings, error) {
 		return nil, errors.New("--depth bounds the exhaustive search; --steps bounds a random walk")
 	case s.replay == nil && s.unlogged != 0:
 		return nil, errors.New("--unlogged needs --replay")
+	case s.skew != nil && (s.replay == nil || *s.skew < 0):
+		return nil, errors.New("--skew needs --replay, and a duration of at least 0")
 	case min(s.walks, s.steps) < 1 || min(o.Workers, o.MaxStates, o.MaxDepth, s.unlogged) < 0:
 		return nil, errors.New("--walks, --steps, --workers, --states, --depth and --unlogged need a " +
 			"positive number")
@@ -91,6 +95,11 @@ func (s *settings) define(flags *flag.FlagSet) {
 		"fail on a state without a successor, unless the model declares it final")
 	later.IntVar(&s.options.MaxDepth, "depth", 0, "stop as undecided after paths of so many states")
 	later.IntVar(&s.unlogged, "unlogged", 0, "with --replay: most unrecorded steps before an entry")
+	later.Func("skew", "with --replay: the wall clocks of two nodes differ by at most this `duration`",
+		func(text string) error {
+			s.skew = new(time.Duration)
+			return duration(s.skew)(text)
+		})
 	later.VisitAll(func(f *flag.Flag) {
 		if flags.Lookup(f.Name) == nil {
 			flags.Var(f.Value, f.Name, f.Usage)

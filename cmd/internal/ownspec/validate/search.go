@@ -255,7 +255,8 @@ func (s *search) ready(p *point) (ready []move) {
 		}
 	}
 	for _, m := range heads {
-		if !slices.ContainsFunc(heads, func(other move) bool { return s.precedes(other, m) }) {
+		precedes := func(other move) bool { return other.event.Clock.MustPrecede(m.event.Clock, s.skew) }
+		if !slices.ContainsFunc(heads, precedes) {
 			ready = append(ready, m)
 		}
 	}
@@ -267,14 +268,4 @@ func (s *search) ready(p *point) (ready []move) {
 				(p.at[b.stream]+1)*len(s.streams[a.stream].Events)))
 	})
 	return ready
-}
-
-// precedes reports whether the clocks require one event to come before another.
-func (s *search) precedes(a, b move) bool {
-	first, second := a.event.Clock, b.event.Clock
-	if first.Precedes(second) {
-		return true
-	}
-	return s.skew != nil && !first.Wall.IsZero() && !second.Wall.IsZero() &&
-		second.Wall.Sub(first.Wall) > *s.skew
 }

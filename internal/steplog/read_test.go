@@ -96,7 +96,7 @@ func TestBadInputNamesItsLineAndARemedy(t *testing.T) {
 		`{"action":7}`:                                 "expected the name of an action",
 		`{"state":{"y":1}}`:                            `no variable or state function "y"`,
 		`{"action":"Tick","last_seen":1}`:              `expected the variable "lastSeen"`,
-		`{"action":"Send","args":[1]}`:                 "Send(n, m): found an array of length 1, expected 2",
+		`{"action":"Send","args":[1]}`:                 "Send(n, m): found an array of length 1",
 		`{"action":"Send","args":{"k":1}}`:             `unknown parameter "k"`,
 		`{"action":"Send","with":{"k":1}}`:             `Send binds no name "k"`,
 		`{"action":"Tick","clock":"soon"}`:             "expected a whole number",

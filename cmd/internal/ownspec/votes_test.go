@@ -1,6 +1,7 @@
 package ownspec_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -19,6 +20,17 @@ func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 		result := check(t, spec, validate.Options{}, strings.Repeat("Vote\n", 29)+"All")
 		assert.Equal(t, runner.Failed, result.Status)
 		assert.Contains(t, result.Reason, "n1:30: All does not fit")
+	})
+	t.Run("values that only the lines after a rejection name are renamed", func(t *testing.T) {
+		log := strings.Repeat("Vote\n", 29) + "All\n" + votes(1, 30)
+		result := check(t, spec, validate.Options{}, log)
+		assert.Equal(t, runner.Failed, result.Status)
+		assert.Contains(t, result.Reason, "n1:30: All does not fit")
+	})
+	t.Run("a renaming before the horizon hides no behaviour after it", func(t *testing.T) {
+		// The first three votes can only be those of v28, v29 and v30.
+		result := check(t, spec, validate.Options{}, "Vote\nVote\nVote\n"+votes(1, 27)+"All")
+		assert.Equal(t, runner.Passed, result.Status, result.Reason)
 	})
 	t.Run("values that something tells apart are not renamed", func(t *testing.T) {
 		for _, last := range []string{
@@ -43,4 +55,12 @@ func TestLogsThatLeaveMuchOpenGetAVerdict(t *testing.T) {
 			"3 of 4 steps fit",
 		}, result.Details[:2])
 	})
+}
+
+// votes returns a line for the vote of each voter from first to last.
+func votes(first, last int) (log string) {
+	for i := first; i <= last; i++ {
+		log += fmt.Sprintf("Vote(v%d)\n", i)
+	}
+	return log
 }

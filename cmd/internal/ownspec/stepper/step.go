@@ -127,6 +127,34 @@ func (s *Stepper) Keep(steps []Step, logged map[string]any) (kept Answer, err er
 // UseSymmetry lets states share a [Step.Class] if they differ only by a renaming of values that
 // neither the specification nor any of the events tells apart.
 func (s *Stepper) UseSymmetry(events []*steplog.Event) error {
+	return s.ask(request("symmetry", 0, mentions(events)), &struct{}{})
+}
+
+// Window is the symmetry of some events. It is valid until the next [Stepper.UseSymmetry].
+type Window struct {
+	// Number identifies the window in the evaluator.
+	Number int
+	// Renames is false if the specification or the events tell all values apart.
+	Renames bool
+}
+
+// NewWindow finds the values that neither the specification nor some events tell apart.
+func (s *Stepper) NewWindow(events []*steplog.Event) (w Window, err error) {
+	err = s.ask(request("window", 0, mentions(events)), &w)
+	return w, err
+}
+
+// ClassIn returns the first state that is known to explain the same events of a window as a state.
+func (s *Stepper) ClassIn(w Window, state State) (State, error) {
+	var answer struct{ Class State }
+	query := Query{Call: steplog.Call{Args: []any{w.Number}}}
+	err := s.ask(request("class", state, query), &answer)
+	return answer.Class, err
+}
+
+// mentions returns a query with the strings of some events as arguments, and the names in their
+// states.
+func mentions(events []*steplog.Event) Query {
 	texts, names := map[string]bool{}, map[string]any{}
 	for _, e := range events {
 		addStrings(texts, []any{e.Args, e.With, e.State})
@@ -138,7 +166,7 @@ func (s *Stepper) UseSymmetry(events []*steplog.Event) error {
 	for _, text := range slices.Sorted(maps.Keys(texts)) {
 		q.Args = append(q.Args, text)
 	}
-	return s.ask(request("symmetry", 0, q), &struct{}{})
+	return q
 }
 
 // addStrings adds the strings and the keys in a logged value to a set.

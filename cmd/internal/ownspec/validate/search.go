@@ -159,6 +159,11 @@ type search struct {
 	blank *steplog.Event
 	// spared is the number of lines at the end that the search need not explain.
 	spared int
+	// horizon is the position near which the search renames more values (see horizon.go), or nil.
+	horizon *horizon
+	// stallMax is the number of points without progress after which the search gives up, if it has
+	// passed its horizon or has none. Zero is no limit.
+	stallMax int
 
 	// seen has the smallest gap with which each point was entered.
 	seen map[string]int
@@ -166,6 +171,8 @@ type search struct {
 	furthest []*point
 	// reach has the highest position that any point has had in each stream.
 	reach []int
+	// stall counts the points since the search last explained a further line.
+	stall int
 	// isExhausted is set once every point that can be reached has been tried.
 	isExhausted bool
 }
@@ -189,7 +196,7 @@ func (s *search) run(starts []*point) error {
 	deadline := time.Now().Add(s.patience)
 	for len(stack) > 0 {
 		switch top := &stack[len(stack)-1]; {
-		case s.isAccepted(), s.budget == 0, time.Now().After(deadline):
+		case s.isAccepted(), s.budget == 0, s.isStalled(), time.Now().After(deadline):
 			return nil
 		case len(top.pending) > 0:
 			p := top.pending[0]
@@ -197,6 +204,9 @@ func (s *search) run(starts []*point) error {
 			if p.done > s.furthest[0].done {
 				deadline = time.Now().Add(s.patience)
 				s.options.Progress(p.done, s.total)
+			}
+			if err := s.horizon.classify(s.validator, p); err != nil {
+				return err
 			}
 			if s.enter(p) {
 				stack = append(stack, frame{from: p, moves: s.moves(p)})
@@ -224,11 +234,12 @@ func (s *search) enter(p *point) bool {
 	}
 	s.seen[key] = p.gap
 	s.budget--
+	s.stall++
 	for k, count := range p.at {
 		s.reach[k] = max(s.reach[k], count)
 	}
 	if first := s.furthest[0]; p.done > first.done {
-		s.furthest = []*point{p}
+		s.furthest, s.stall = []*point{p}, 0
 	} else if p != first && len(s.furthest) < furthestMax && slices.Equal(p.at, first.at) {
 		s.furthest = append(s.furthest, p)
 	}

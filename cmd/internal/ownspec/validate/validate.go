@@ -162,12 +162,13 @@ const (
 
 // decide searches, and records the verdict.
 func (v *validator) decide(starts []*point) error {
-	s := &search{validator: v, skew: v.options.Skew, budget: pointsMax, patience: v.options.Patience}
-	trustsClocks := s.skew == nil && v.hasOnlyWallClocks()
+	skew := v.options.Skew
+	trustsClocks := skew == nil && v.hasOnlyWallClocks()
 	if trustsClocks {
-		s.skew = new(time.Duration)
+		skew = new(time.Duration)
 	}
-	if err := s.run(starts); err != nil {
+	s, err := v.searchWithHorizons(starts, skew)
+	if err != nil {
 		return err
 	}
 	v.follow(s.furthest[0])

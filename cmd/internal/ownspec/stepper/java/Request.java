@@ -5,7 +5,7 @@ import java.util.Iterator;
 
 /** One line of input, as step.go writes it. */
 final class Request {
-  /** One of init, step, stay, show and symmetry. */
+  /** One of init, step, stay, show, symmetry, window and class. */
   final String verb;
 
   /** The number of the state that the request is about. */

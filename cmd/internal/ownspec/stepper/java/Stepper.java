@@ -38,6 +38,9 @@ public final class Stepper {
 
   private Symmetry symmetry = new Symmetry();
 
+  /** The symmetries of parts of the logs, by their numbers. */
+  private final List<Symmetry> windows = new ArrayList<>();
+
   /** The walk that is in progress, or null. */
   private Walk walk;
 
@@ -98,7 +101,15 @@ public final class Stepper {
         return Json.object("state", show(states.get(request.from)));
       case "symmetry":
         symmetry = symmetryOf(request);
+        windows.clear();
         return "{}";
+      case "window":
+        windows.add(symmetryOf(request));
+        int last = windows.size() - 1;
+        return Json.object("number", last, "renames", windows.get(last).renames());
+      case "class":
+        Symmetry window = windows.get(Integer.parseInt(request.args[0].text));
+        return Json.object("class", window.representative(request.from, states.get(request.from)));
       case "init":
         isPartial = !initial(request, steps);
         break;

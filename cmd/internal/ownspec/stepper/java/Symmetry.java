@@ -91,6 +91,10 @@ final class Symmetry {
     return groups.get(groups.size() - 1);
   }
 
+  boolean renames() {
+    return !groups.isEmpty();
+  }
+
   /** Returns the number of the first state that is known to be a renaming of this one. */
   int representative(int number, TLCState state) {
     if (groups.isEmpty()) {

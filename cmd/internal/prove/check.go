@@ -22,7 +22,7 @@ const (
 	FigureConfirmed = "confirmed_instances"
 	// FigureTheoremsConfirmed is the number of instances on which TLC has confirmed the theorems.
 	// Only a proof with theorems has it.
-	FigureTheoremsConfirmed = "instances_with_theorems"
+	FigureTheoremsConfirmed = "theorem_instances"
 	// Suffix ends the name of the module that has the proof for another module.
 	Suffix = "Proof"
 	// openShownMax is the number of open obligations that a check lists.

@@ -135,7 +135,8 @@ func (h *harness) searchTime() time.Duration {
 // JVM, so any result but a confirmation comes from a second run on a new one.
 func (h *harness) runPooled(ctx context.Context, pooled, tools *tlc.Tools, c *confirmation) error {
 	if pooled != nil {
-		if err := h.run(ctx, pooled, c); err != nil || len(c.confirmed) > 0 {
+		err := h.run(ctx, pooled, c)
+		if err != nil || len(c.confirmed) > 0 && c.theoremObstacle == "" {
 			return err
 		}
 		*c = confirmation{}

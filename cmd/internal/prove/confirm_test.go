@@ -3,6 +3,7 @@ package prove
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -44,6 +45,23 @@ Bounded == x <= N
 Everywhere == \A k \in Nat : k \in seen => k <= N
 Inductive == Shapes /\ Known /\ Bounded /\ Everywhere
 Safety == Bounded`
+
+// TLC counts its time from the start of the JVM, and a search must still get all of its own.
+func TestAnOldSharedJVMSearchesAsFarAsANewOne(t *testing.T) {
+	long(t)
+	t.Parallel()
+	solver, tools := findSolver(t), findTools(t)
+	pooled, release := tools.Pooled()
+	t.Cleanup(func() { assert.NoError(t, release()) })
+	r, err := Prove(t.Context(), solver, parseFiles(t, moduleFiles(walker), "M"), Options{})
+	require.NoError(t, err)
+	for _, pause := range []time.Duration{0, DefaultStates*timePerState + time.Second} {
+		time.Sleep(pause)
+		c, err := r.system.confirm(t.Context(), tools, solver, Options{Pooled: pooled})
+		require.NoError(t, err)
+		assert.Equal(t, []string{"the only instance: all 14 states"}, c.confirmed)
+	}
+}
 
 func TestTLCObjectsToEachKindOfMistranslation(t *testing.T) {
 	t.Parallel()

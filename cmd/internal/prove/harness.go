@@ -48,13 +48,15 @@ func (h *harness) invariantJob() tlc.Job {
 func (h *harness) job(checks []string) tlc.Job {
 	module := []string{
 		"---- MODULE " + harnessModule + " ----", "EXTENDS " + h.module.name,
-		"ViewstampAid == INSTANCE " + valuesModule,
+		"ViewstampAid == INSTANCE " + valuesModule, "ASSUME ViewstampAid!Begin(0)",
 	}
 	values := []string{
 		"---- MODULE " + valuesModule + " ----", "EXTENDS Integers, TLC",
 		// TLC would evaluate a definition without a parameter once, in advance.
-		fmt.Sprintf(`Budget(v) == TLCGet("distinct") >= %d \/ TLCGet("duration") >= %d => `+
-			`TLCSet("exit", TRUE)`, h.statesMax, int(h.searchTime().Seconds())),
+		// Its duration counts from the start of the JVM, which earlier runs may have used.
+		`Begin(v) == TLCSet(1, TLCGet("duration"))`,
+		fmt.Sprintf(`Budget(v) == TLCGet("distinct") >= %d \/ TLCGet("duration") >= TLCGet(1) + %d `+
+			`=> TLCSet("exit", TRUE)`, h.statesMax, int(h.searchTime().Seconds())),
 	}
 	config := append(slices.Clone(checks), "CHECK_DEADLOCK FALSE")
 	constants := slices.Concat(h.module.constants, slices.Sorted(maps.Keys(h.constants)))

@@ -114,7 +114,8 @@ func (o *Outcome) weigh(e evidence, doubt string, log func(line string)) {
 // limitOfTLC matches errors that say nothing about the specification. A set that TLC cannot list is
 // correct TLA+, and a search may need more memory than Java has.
 var limitOfTLC = regexp.MustCompile(
-	`non-enumerable|cannot be enumerated|ran out of memory|OutOfMemoryError`)
+	`(non-?|not |not both |must be |is )enumerable|cannot be enumerated|` +
+		`ran out of memory|OutOfMemoryError`)
 
 // The exit statuses of a Java process that a signal has ended. Java catches SIGTERM.
 const exitKilled, exitTerminated = -1, 143

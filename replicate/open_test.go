@@ -148,6 +148,7 @@ func TestImporterLinksNoBrokerCheckerOrSimulator(t *testing.T) {
 		impl/replica impl/segment impl/statemachine impl/storage impl/superblock impl/transport
 		impl/storage/overlay internal/recovery
 		impl/vsr impl/wal impl/wire internal/labclock internal/lazy internal/lists internal/members
+		internal/buffers internal/exchange
 		internal/socket internal/runtime/tolerance internal/wake replicate
 		impl/record internal/input internal/tracefile traces
 		github.com/klauspost/compress golang.org/x/text

@@ -91,6 +91,9 @@ func (c *Consumer) Rewind() { c.from, c.uncommitted, c.last = c.options.From, fa
 
 // Poll returns the next messages, none if there are no new ones. The caller may keep them.
 // [Consumer.Borrow] is faster for a caller that does not.
+//
+// Each reply needs new memory. In a program with a small heap, large replies therefore start the
+// garbage collector every few polls. A higher GOGC makes such a program faster.
 func (c *Consumer) Poll(ctx context.Context) ([]Message, error) {
 	return c.poll(ctx, new(pollMemory))
 }

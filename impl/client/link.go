@@ -15,6 +15,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/buffers"
 	"github.com/viewstamp/viewstamp/internal/socket"
 )
 
@@ -67,6 +68,10 @@ func newLink(o *Options, known []string, fixed bool) (*link, error) {
 		fixed: fixed,
 	}, nil
 }
+
+// readBytes is the size of a link's read buffer. It holds the replies to many pipelined sends. The
+// start of a large reply is copied out of it, so a larger one would slow down polls.
+const readBytes = 16 << 10
 
 // movesMax is how often a request follows a hint to another node. After that it waits instead.
 const movesMax = 3
@@ -162,7 +167,7 @@ func (l *link) connect(ctx context.Context) Output {
 		return Output{}
 	}
 	conn = socket.Wrap(conn)
-	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, 64<<10), address
+	l.conn, l.reader, l.address = conn, bufio.NewReaderSize(conn, readBytes), address
 	l.refusedAt, l.pipe = time.Time{}, newPipe(conn, l.reader)
 	return l.session.Connected()
 }
@@ -276,7 +281,7 @@ func readFrame(r io.Reader) ([]byte, error) { return readFrameInto(r, nil) }
 // readFrameInto reads one frame, and overwrites the buffer with it if it fits. It grows the buffer
 // as bytes arrive, so that a false size in a header cannot allocate much memory.
 func readFrameInto(r io.Reader, buffer []byte) ([]byte, error) {
-	const step = 1 << 20
+	const step = 4 << 20 // A poll of 1,000 messages with 4 KB each needs no second step.
 	frame := slices.Grow(buffer[:0], wire.HeaderBytes+32)[:wire.HeaderBytes] // A send's reply fits.
 	if _, err := io.ReadFull(r, frame); err != nil {
 		return nil, err
@@ -287,7 +292,10 @@ func readFrameInto(r io.Reader, buffer []byte) ([]byte, error) {
 	}
 	for len(frame) < size {
 		at, end := len(frame), min(size, len(frame)+step)
-		frame = slices.Grow(frame, end-at)[:end]
+		if end > cap(frame) {
+			frame = append(buffers.New(min(size, 2*at+step)), frame...)
+		}
+		frame = frame[:end]
 		if _, err := io.ReadFull(r, frame[at:]); err != nil {
 			return nil, fmt.Errorf("frame of %d bytes: %w", size, err)
 		}

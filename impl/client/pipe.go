@@ -38,7 +38,7 @@ type pipe struct {
 	writing sync.Mutex // Guards writes, and the request numbers of the link's session.
 
 	mu      sync.Mutex
-	waiting map[wire.RequestNumber]chan []byte
+	waiting map[wire.RequestNumber]chan wire.FromNode
 	broken  error
 	heard   time.Time // When the last frame arrived.
 }
@@ -46,7 +46,7 @@ type pipe struct {
 func newPipe(conn net.Conn, reader *bufio.Reader) *pipe {
 	return &pipe{
 		conn: conn, reader: reader, reading: make(chan struct{}, 1),
-		waiting: map[wire.RequestNumber]chan []byte{},
+		waiting: map[wire.RequestNumber]chan wire.FromNode{},
 	}
 }
 
@@ -73,7 +73,7 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 		return Outcome{}, false
 	}
 	defer l.guard(ctx)()
-	reply := make(chan []byte, 1)
+	reply := make(chan wire.FromNode, 1)
 
 	// A copy of the session follows this one request, so that the usual rules decide its outcome.
 	p.writing.Lock()
@@ -93,8 +93,8 @@ func (l *link) pipeline(ctx context.Context, r Request) (Outcome, bool) {
 	p.writing.Unlock()
 
 	if out.Done == nil {
-		if frame := p.await(reply); frame != nil {
-			out = session.Receive(frame)
+		if from, arrived := p.await(reply); arrived {
+			out = session.receive(from)
 		}
 	}
 	if out.Done == nil && !out.Drop {
@@ -155,11 +155,11 @@ func (p *pipe) fail(err error) error {
 	return p.broken
 }
 
-// await returns a request's reply, or nil once the pipe is broken.
-func (p *pipe) await(reply chan []byte) []byte {
+// await returns a request's reply, or reports false once the pipe is broken.
+func (p *pipe) await(reply chan wire.FromNode) (wire.FromNode, bool) {
 	select {
-	case frame := <-reply:
-		return frame
+	case from := <-reply:
+		return from, true
 	case p.reading <- struct{}{}:
 		defer func() { <-p.reading }()
 	}
@@ -169,10 +169,10 @@ func (p *pipe) await(reply chan []byte) []byte {
 			err = p.deliver(frame)
 		}
 		if p.fail(err) != nil && len(reply) == 0 {
-			return nil
+			return wire.FromNode{}, false
 		}
 	}
-	return <-reply
+	return <-reply, true
 }
 
 // deliver hands a frame to the sender that waits for it, and ignores a duplicate. An eviction names
@@ -196,7 +196,7 @@ func (p *pipe) deliver(frame []byte) error {
 	}
 	if reply := p.waiting[number]; reply != nil {
 		delete(p.waiting, number)
-		reply <- frame
+		reply <- from
 	}
 	return nil
 }

@@ -16,9 +16,15 @@ import (
 // into it.
 func (s *Session) Receive(frame []byte) Output {
 	from, err := wire.DecodeFromNode(frame)
-	switch {
-	case err != nil:
+	if err != nil {
 		return s.drop()
+	}
+	return s.receive(from)
+}
+
+// receive is Receive for a frame that is already decoded.
+func (s *Session) receive(from wire.FromNode) Output {
+	switch {
 	case s.phase == offline:
 		return Output{}
 	case from.Eviction != nil:

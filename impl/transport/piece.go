@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/buffers"
 )
 
 // A mesh sends a large frame in pieces, so that small frames can go between them (outbox.go). The
@@ -68,7 +68,7 @@ func (r *meshReader) readPiece() ([]byte, error) {
 		return nil, err
 	}
 	if have+bytes > cap(r.partial) {
-		r.partial = slices.Grow(r.partial, min(whole, max(have+bytes, 2*have, 2*r.largest))-have)
+		r.partial = append(buffers.New(min(whole, max(have+bytes, 2*have, 2*r.largest))), r.partial...)
 	}
 	r.partial = r.partial[:have+bytes]
 	if _, err := io.ReadFull(r.in, r.partial[have:]); err != nil {

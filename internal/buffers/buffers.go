@@ -1,6 +1,10 @@
 package buffers
 
-import "sync"
+import (
+	"strings"
+	"sync"
+	"unsafe"
+)
 
 // minBytes is the size from which reuse pays.
 const minBytes = 32 << 10
@@ -16,7 +20,7 @@ func Get(n int) []byte {
 	if b, ok := pool.Get().(*[]byte); ok && n <= cap(*b) && cap(*b) <= 2*n {
 		return (*b)[:0]
 	}
-	return make([]byte, 0, n+n/16) // The next one may be slightly larger.
+	return New(n + n/16) // The next one may be slightly larger.
 }
 
 // Put offers a slice for reuse. Nothing may refer to its memory afterwards.
@@ -25,4 +29,18 @@ func Put(b []byte) {
 		large := b // Only this copy escapes, so a small slice costs no allocation.
 		pool.Put(&large)
 	}
+}
+
+// New returns an empty slice in new memory, with a capacity of n bytes. The bytes beyond its length
+// are arbitrary. Use it for memory that a read is about to fill, which make would clear first.
+func New(n int) []byte {
+	if n < minBytes {
+		return make([]byte, 0, n)
+	}
+	// A builder is the standard library's only way to memory that is not cleared. Its string is only
+	// used to find that memory, and is never read.
+	var b strings.Builder
+	b.Grow(n)
+	b.WriteByte(0)
+	return unsafe.Slice(unsafe.StringData(b.String()), n)[:0]
 }

@@ -1,6 +1,8 @@
 package buffers_test
 
 import (
+	"bytes"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,5 +18,19 @@ func TestABufferIsEmptyAndNeitherTooSmallNorFarTooLarge(t *testing.T) {
 		assert.GreaterOrEqual(t, cap(b), n)
 		assert.LessOrEqual(t, cap(b), 2*n)
 		buffers.Put(b[:n])
+	}
+}
+
+func TestNewMemoryIsEmptyAndItsOwn(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{0, 100, 32 << 10, 250_001} {
+		first, second := buffers.New(n), buffers.New(n)
+		assert.Empty(t, first)
+		assert.Equal(t, n, cap(first))
+		first = append(first, bytes.Repeat([]byte{1}, n)...)
+		second = append(second, bytes.Repeat([]byte{2}, n)...)
+		runtime.GC()
+		assert.Equal(t, n, bytes.Count(first, []byte{1}))
+		assert.Equal(t, n, bytes.Count(second, []byte{2}))
 	}
 }

@@ -76,7 +76,10 @@ func New(config Config, storage *replica.Storage, env Surroundings) *Broker {
 	}, storage, groups.Environment{
 		Clock: env.Clock, Network: env.Network, Disk: env.Disk, Random: env.Random,
 		Members: env.Members,
-		Shard:   func(id wire.GroupID) groups.Shard { return runtimeShard{env.Shard(id)} },
+		Shard: func(id wire.GroupID) groups.Shard {
+			loop, _ := env.loopOf(id)
+			return loop
+		},
 	})
 	env.Clock = b.runtime.Clock()
 	b.env, b.meta = env, newMetadataCopy(env, config.Hashes)

@@ -132,7 +132,7 @@ func TestALevelThatAFullDiskCannotRecordIsTriedAgain(t *testing.T) {
 // watchedShard calls before ahead of each function that it runs. An error of before is returned
 // after the function has run, as [Shard.Do] allows.
 type watchedShard struct {
-	Shard
+	groups.Shard
 	before func() error
 }
 

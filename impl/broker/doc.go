@@ -31,7 +31,7 @@
 //
 // Tasks and sessions block in [Clock] and in [Shard].Do. Hosts and storage need ticks and
 // completions as package replica describes; call [Group.Tick] on the groups that
-// [Schedule.Due] returns.
+// [Schedule.Due] returns. Those ticks also repeat requests, and end writes at their deadline.
 //
 // # Invariants
 //

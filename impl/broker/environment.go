@@ -24,6 +24,9 @@ type Surroundings struct {
 	Disk storage.Disk
 	// Shard returns the event loop of a group, the same one at each call.
 	Shard func(wire.GroupID) Shard
+	// Loop, if it is set, replaces Shard. It returns an event loop of the project's own runtime, which
+	// needs no adapter.
+	Loop func(wire.GroupID) groups.Shard
 	// Random supplies salts, tokens and the identifiers of clients. It never fails.
 	Random io.Reader
 	// Members has the node's member list. If it is nil, the broker keeps one itself.
@@ -60,6 +63,18 @@ type Shard interface {
 	Offer(e Event) bool
 	// Do runs f in the event loop and waits for it. Errors: the context ends; f may run even so.
 	Do(ctx context.Context, f func()) error
+}
+
+// loopOf returns the event loop of a group, and its readers if it has any.
+func (env *Surroundings) loopOf(id wire.GroupID) (loop groups.Shard, readers offloader) {
+	if env.Loop != nil {
+		loop = env.Loop(id)
+		readers, _ = loop.(offloader)
+		return loop, readers
+	}
+	shard := env.Shard(id)
+	readers, _ = shard.(offloader)
+	return runtimeShard{shard}, readers
 }
 
 // runtimeShard presents a [Shard] to the runtime.

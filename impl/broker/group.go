@@ -25,7 +25,9 @@ type Group struct {
 	// id is the group's number.
 	id wire.GroupID
 	// shard is its event loop.
-	shard Shard
+	shard groups.Shard
+	// readers reads files outside that loop. If it is nil, polls read them in the loop.
+	readers offloader
 
 	// query answers a user's query from the state machine.
 	query func(user, code uint32, body []byte) ([]byte, protocol.Status)
@@ -55,11 +57,12 @@ type Group struct {
 	members *memberTracker
 }
 
-// handle lets package node give the group to an event loop of the runtime.
+// handle lets the simulator give the group to an event loop of the runtime.
 type handle = groups.Handle
 
 func (b *Broker) newGroup(id wire.GroupID) *Group {
-	g := &Group{broker: b, id: id, shard: b.env.Shard(id)}
+	g := &Group{broker: b, id: id}
+	g.shard, g.readers = b.env.loopOf(id)
 	g.runtime = b.runtime.NewGroup(id, service{g})
 	g.handle = g.runtime.Handle()
 	return g

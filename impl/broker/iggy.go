@@ -73,8 +73,11 @@ func (s *Session) isIggyNotFound(status protocol.Status) bool {
 // updates a user. There such bytes are options, which users do not have, and the caller must refuse
 // the request.
 func (s *Session) trimBody(m *wire.Request) bool {
+	if s.numbered {
+		return true
+	}
 	code := protocol.CodeOf(m.Operation) | protocol.Code(m.Code) // One of them is 0.
-	if body := protocol.RequestOf(code); body != nil && !s.numbered {
+	if body := protocol.RequestOf(code); body != nil {
 		var refused *protocol.BodyError
 		if errors.As(protocol.Decode(m.Body, body), &refused) && refused.Field == "end" {
 			m.Body = m.Body[:refused.Offset]

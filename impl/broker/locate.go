@@ -101,48 +101,15 @@ func parseAddressing(m *wire.Request) (a addressing, ok bool) {
 	return a, ok
 }
 
-// dispatch routes a request to its partition and calls send. It repeats both while the primary
-// finds the stamp stale. If dispatch refuses the request itself, the reply has only a status.
-//
-// An earlier attempt that timed out may have left a copy of the request in the partition's log. The
-// argument held tells send so, and send's second result says whether that is possible now. While it
-// is, dispatch never reports that the request was not accepted.
-func (s *Session) dispatch(ctx context.Context, m *wire.Request, strict bool,
-	send func(t target, held bool) (*wire.Reply, bool),
-) (target, *wire.Reply) {
-	var holder *Group
-	for rotation := s.roundRobin; ; s.roundRobin = rotation { // A balanced send keeps its partition.
-		t, status := s.locate(ctx, m, strict)
-		// A copy may commit in the group that had the request before, so its outcome is unknown.
-		if holder != nil && (status != protocol.StatusOK || t.group != holder) {
-			return t, s.unknownOutcome(holder)
-		}
-		if status != protocol.StatusOK || t.group == nil {
-			return t, &wire.Reply{Status: uint32(status)}
-		}
-		reply, held := send(t, holder != nil)
-		if reply.Status != uint32(statusStale) {
-			return t, reply
-		}
-		if held {
-			holder = t.group
-		}
-		switch challenge, possible := s.handleStale(ctx, t.group, t.stamp, reply); {
-		case !possible && holder != nil:
-			return t, s.unknownOutcome(holder)
-		case !possible:
-			return t, &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
-		case challenge != 0:
-			// If this fails, the next attempt gets the challenge again.
-			s.requireOfPrimary(ctx, t.group, requirement{Challenge: challenge})
-		}
+// catchUp prepares the next attempt of a request that the primary has found stale. It reports false
+// if there can be none, because the context has ended or the metadata's primary is out of reach.
+func (s *Session) catchUp(ctx context.Context, t target, stale *wire.Reply) bool {
+	challenge, possible := s.handleStale(ctx, t.group, t.stamp, stale)
+	if possible && challenge != 0 {
+		// If this fails, the next attempt gets the challenge again.
+		s.requireOfPrimary(ctx, t.group, requirement{Challenge: challenge})
 	}
-}
-
-// unknownOutcome gives up a request of which a group's log may hold a copy.
-func (s *Session) unknownOutcome(holder *Group) *wire.Reply {
-	delete(s.writers, holder.id) // The request's number may have been used.
-	return &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
+	return possible && ctx.Err() == nil
 }
 
 // locate finds a request's partition, and checks that the client may use it. strict is set for a
@@ -152,11 +119,14 @@ func (s *Session) unknownOutcome(holder *Group) *wire.Reply {
 // exist. So before locate refuses, it catches up with the metadata's primary and tries again (R19).
 // If that primary does not answer, a strict request fails as not accepted, and any other gets the
 // local refusal.
+//
+// With a context that has ended, locate never waits. It succeeds only if the session's caches
+// suffice.
 func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 	target, protocol.Status,
 ) {
 	c, rotation := s.broker.meta, s.roundRobin
-	for checked, waits := false, 0; ctx.Err() == nil; s.roundRobin = rotation {
+	for checked, waits := false, 0; ; s.roundRobin = rotation {
 		s.seen = max(s.seen, c.revisions.announced.get())
 		t, status, err := s.locateLocally(ctx, m)
 		switch {
@@ -174,6 +144,8 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 				return t, protocol.StatusNotAccepted
 			}
 			return t, status
+		case ctx.Err() != nil:
+			return target{}, protocol.StatusNotAccepted
 		case status == statusHandover && t.handover != s.timedOutHandover:
 			if waits++; waits >= handoverTicks {
 				s.timedOutHandover = t.handover
@@ -192,7 +164,6 @@ func (s *Session) locate(ctx context.Context, m *wire.Request, strict bool) (
 			return t, status
 		}
 	}
-	return target{}, protocol.StatusNotAccepted
 }
 
 // synchronize raises the session's seen op to what the metadata's primary has committed, and

@@ -93,7 +93,12 @@ func newMetadataCopy(env Surroundings, hashes int) *metadataCopy {
 }
 
 // do runs f in the metadata's event loop, and waits for it.
-func (c *metadataCopy) do(ctx context.Context, f func()) error { return c.group.shard.Do(ctx, f) }
+func (c *metadataCopy) do(ctx context.Context, f func()) error {
+	if err := ctx.Err(); err != nil { // The shard might run f even so.
+		return err
+	}
+	return c.group.shard.Do(ctx, f)
+}
 
 // publish makes the state after an op visible to other goroutines, and wakes those that wait for
 // it.
@@ -130,7 +135,7 @@ func (c *metadataCopy) waitFor(ctx context.Context, op wire.Op) error {
 		if c.op.Load() >= uint64(op) {
 			return nil
 		}
-		if c.clock.Wait(ctx, more, groups.RetryPause) {
+		if ctx.Err() == nil && c.clock.Wait(ctx, more, groups.RetryPause) {
 			continue
 		}
 		if ctx.Err() != nil || c.group.runtime.CutOff() {

@@ -28,7 +28,7 @@ func TestAPollReadsNoFileInATurn(t *testing.T) {
 	w.pass(300) // The message moves to its segment.
 	p := w.processes[1]
 	g, shard := p.Group(firstPartition), &slowReads{process: p}
-	g.shard = shard
+	g.readers = shard
 	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
 		assert.Fail(t, "the turn uses the disk", "%v", op)
 		return nil

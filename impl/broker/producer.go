@@ -7,6 +7,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/internal/u128"
 	"github.com/viewstamp/viewstamp/impl/protocol"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 	"github.com/viewstamp/viewstamp/internal/members"
 )
 
@@ -24,7 +25,7 @@ func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]b
 	t, status := s.locate(ctx, m, strict)
 	var w writer
 	if status == protocol.StatusOK && !t.producer.client.IsZero() {
-		w = s.producer(t)
+		w = s.producer(t.producer)
 		status = s.register(ctx, t.group, &w)
 	}
 	if status != protocol.StatusOK {
@@ -34,30 +35,38 @@ func (s *Session) attach(ctx context.Context, m *wire.Request, strict bool) ([]b
 	return s.answer(m, protocol.StatusOK, protocol.MustAppend(nil, &attached)), nil
 }
 
+// producerName is the result of [Session.producer] for one producer and user.
+type producerName struct {
+	// given is the name that the client uses.
+	given wire.ClientID
+	// user is the user whose session it is.
+	user uint32
+	// inTable is the name in the client table.
+	inTable wire.ClientID
+}
+
 // producer returns the writer of a request's producer. Its name in the client table depends on the
 // user, so that no user can send in another's session.
-func (s *Session) producer(t target) writer {
-	w := t.producer
-	name := u128.Append(make([]byte, 0, clientBytes+4), w.client)
-	sum := wire.ChecksumOf(binary.LittleEndian.AppendUint32(name, s.user))
-	w.client = wire.ClientID{Lo: sum.Lo | 1, Hi: sum.Hi}
+func (s *Session) producer(w writer) writer {
+	last := &s.lastProducer
+	if last.given != w.client || last.user != s.user {
+		name := u128.Append(make([]byte, 0, clientBytes+4), w.client)
+		sum := wire.ChecksumOf(binary.LittleEndian.AppendUint32(name, s.user))
+		*last = producerName{w.client, s.user, wire.ClientID{Lo: sum.Lo | 1, Hi: sum.Hi}}
+	}
+	w.client = last.inTable
 	return w
 }
 
-// sendNumbered appends a batch in its producer's session.
-func (s *Session) sendNumbered(ctx context.Context, t target, held bool) (*wire.Reply, bool) {
-	w := s.producer(t)
-	send := t.body[protocol.NumberedSendPrefixBytes:]
-	request := s.nextRequest(&w, protocol.OperationSend, t.stamp, send)
-	reply, held := t.group.runtime.Attempt(ctx, request, held)
+// concludeNumbered tells a producer whose session has ended whether it may send the batch again.
+func (w *write) concludeNumbered(reply *wire.Reply, held bool) *wire.Reply {
 	switch {
 	case reply.Status != uint32(protocol.StatusInvalidSession):
+		return reply
 	case held: // An earlier copy may have been executed before the session ended.
-		reply = t.group.refusal(request, protocol.StatusNotCommitted)
-	default:
-		reply = t.group.refusal(request, protocol.StatusProducerExpired)
+		return w.target.group.refusal(w.original, protocol.StatusNotCommitted)
 	}
-	return reply, held
+	return w.target.group.refusal(w.original, protocol.StatusProducerExpired)
 }
 
 // Overlaps reports whether a frame is a numbered send, or an unordered query for the list of nodes.
@@ -75,5 +84,6 @@ func (s *Session) Overlaps(frame []byte) bool {
 func (s *Session) Fork() *Session {
 	fork := *s
 	fork.routes, fork.writers, fork.reader = nil, nil, reader{}
+	fork.requestHandle = exchange.NewHandle(requests{&fork})
 	return &fork
 }

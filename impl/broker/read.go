@@ -82,11 +82,10 @@ func (g *Group) evaluate(user, code uint32, body []byte, answer func([]byte, pro
 		answer(segmentsEnd(machine, g.retention.keepsUnread, body))
 		return
 	}
-	shard, offloads := g.shard.(offloader)
 	files, hasFiles := machine.(filePoller)
-	if offloads && hasFiles && protocol.Code(code).Query() == protocol.CodePoll {
+	if g.readers != nil && hasFiles && protocol.Code(code).Query() == protocol.CodePoll {
 		if read := files.PollLater(body); read != nil {
-			g.pollFiles(shard, read, answer)
+			g.pollFiles(read, answer)
 			return
 		}
 	}
@@ -101,13 +100,11 @@ type filePoller interface {
 
 // pollFiles runs read off the event loop. A failed read refuses the poll, so that the client asks
 // again.
-func (g *Group) pollFiles(
-	shard offloader, read func() ([]byte, error), answer func([]byte, protocol.Status),
-) {
+func (g *Group) pollFiles(read func() ([]byte, error), answer func([]byte, protocol.Status)) {
 	var polled []byte
 	var err error
 	start := g.retention.machine.Stats().Start
-	accepted := shard.Offload(func() { polled, err = read() }, func() {
+	accepted := g.readers.Offload(func() { polled, err = read() }, func() {
 		switch {
 		case g.Host() == nil: // The group was removed meanwhile.
 		case err == nil:
@@ -226,6 +223,48 @@ func (s *Session) evaluateHere(
 	return reply
 }
 
+// routeRead routes a read to its partition and evaluates it there. It repeats both while the stamp
+// is stale. If routing refuses the read, the reply has only a status.
+func (s *Session) routeRead(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
+	target, *wire.Reply,
+) {
+	for rotation := s.roundRobin; ; s.roundRobin = rotation { // A member's poll keeps its partition.
+		t, status := s.locate(ctx, m, strict)
+		if status != protocol.StatusOK || t.group == nil {
+			return t, &wire.Reply{Status: uint32(status)}
+		}
+		reply := s.readAt(ctx, t, code, strict)
+		if reply.Status != uint32(statusStale) {
+			return t, reply
+		}
+		if !s.catchUp(ctx, t, reply) {
+			return t, &wire.Reply{Status: uint32(protocol.StatusNotAccepted)}
+		}
+	}
+}
+
+// readAt evaluates a read that has been routed.
+func (s *Session) readAt(
+	ctx context.Context, t target, code protocol.Code, strict bool,
+) *wire.Reply {
+	if !strict {
+		reply := s.readLocally(ctx, t, code)
+		if reply.Status != uint32(protocol.StatusNotAccepted) {
+			return reply
+		}
+		// This node's segment may be corrupt, and the primary's intact.
+		return s.readStamped(ctx, t.group, t.stamp, code.Linearizable(), t.body)
+	}
+	if code != protocol.CodePoll {
+		return s.readStamped(ctx, t.group, t.stamp, code, t.body)
+	}
+	reply := s.pollLinearizably(ctx, t)
+	if reply.Status == 0 && !s.tryRecordPoll(t, reply.Body) {
+		return &wire.Reply{Status: uint32(statusStale)}
+	}
+	return reply
+}
+
 // read answers a poll, or a query for a stored offset.
 func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code, strict bool) (
 	[]byte, error,
@@ -233,24 +272,7 @@ func (s *Session) read(ctx context.Context, m *wire.Request, code protocol.Code,
 	// Apache Iggy's clients, whose logins have no number, cannot choose between a local and a strict
 	// read. They expect to read what was acknowledged.
 	strict = strict || !s.numbered
-	t, reply := s.dispatch(ctx, m, strict, func(t target, _ bool) (*wire.Reply, bool) {
-		if !strict {
-			reply := s.readLocally(ctx, t, code)
-			if reply.Status != uint32(protocol.StatusNotAccepted) {
-				return reply, false
-			}
-			// This node's segment may be corrupt, and the primary's intact.
-			return s.readStamped(ctx, t.group, t.stamp, code.Linearizable(), t.body), false
-		}
-		if code != protocol.CodePoll {
-			return s.readStamped(ctx, t.group, t.stamp, code, t.body), false
-		}
-		reply := s.pollLinearizably(ctx, t)
-		if reply.Status == 0 && !s.tryRecordPoll(t, reply.Body) {
-			reply = &wire.Reply{Status: uint32(statusStale)}
-		}
-		return reply, false
-	})
+	t, reply := s.routeRead(ctx, m, code, strict)
 	switch status := protocol.Status(reply.Status); {
 	case status == statusHandover: // The member gets no messages until the partition is handed over.
 		reply.Body = protocol.MustAppend(nil, &protocol.PollReply{Partition: t.desc.Partition})

@@ -10,18 +10,20 @@ import (
 	"github.com/viewstamp/viewstamp/impl/statemachine/metadata"
 	"github.com/viewstamp/viewstamp/impl/wire"
 	"github.com/viewstamp/viewstamp/internal/buffers"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 )
 
-// Each client connection has a Session, which runs on the connection's goroutine and may block.
-// This file decodes each frame, checks the login, and passes the request on by kind. It also
-// submits metadata operations.
+// Each client connection has a Session. This file checks the login of a request that is not a write
+// to a partition, and passes it on by kind. Such a request runs on a goroutine of the connection,
+// and may block. The file also submits metadata operations.
 
 // errEnded closes a connection after its client has been sent the reason.
 var errEnded = errors.New("the session has ended")
 
 // Session is the state of one client connection. Use it from one goroutine at a time.
 type Session struct {
+	requestHandle
 	// broker is the broker that the client is connected to.
 	broker *Broker
 	// conn is the session's entry in the table of connections.
@@ -56,6 +58,8 @@ type Session struct {
 	// writers has the connection's session in each partition that it has written to. A login resets
 	// it.
 	writers map[wire.GroupID]*writer
+	// lastProducer saves a hash for each numbered send. No producer has the name zero.
+	lastProducer producerName
 	// reader numbers the linearizable reads.
 	reader reader
 	// routesOp is the metadata op at which routes was filled.
@@ -67,53 +71,26 @@ type Session struct {
 	// balancedTicket is the current send's place in its topic's rotation, in the Iggy profile. It is 0
 	// until it is drawn, and a send that is routed again keeps it.
 	balancedTicket uint32
-	// replyBody is the body of the current reply, if it is kept apart from its header. ServeParts
+	// replyBody is the body of the current reply, if it is kept apart from its header. The reply
 	// takes it.
 	replyBody []byte
 }
 
 // Open begins the session of a connection; remote is its address, for the log.
 func (b *Broker) Open(remote string) *Session {
-	return &Session{broker: b, conn: b.connections.open(remote)}
+	s := &Session{broker: b, conn: b.connections.open(remote)}
+	s.requestHandle = exchange.NewHandle(requests{s})
+	return s
 }
 
-// Serve answers one frame, within Config.Deadline. A [protocol.CodeWait] has a limit of its own.
-//
-// After an error the caller must send the returned frame, if any, and close the connection.
-func (s *Session) Serve(ctx context.Context, frame []byte) ([]byte, error) {
-	reply, body, err := s.ServeParts(ctx, frame)
-	return append(reply, body...), err
-}
-
-// ServeParts is [Session.Serve] for a caller that can send a frame in two parts. It does not copy a
-// poll's large body behind the header. Any other reply is whole, and body is nil.
-func (s *Session) ServeParts(ctx context.Context, frame []byte) (reply, body []byte, err error) {
-	reply, err = s.serve(ctx, frame)
-	body, s.replyBody = s.replyBody, nil
-	return reply, body, err
-}
-
-// serve decodes a frame, checks the login, and passes the request on by its kind.
-func (s *Session) serve(ctx context.Context, frame []byte) ([]byte, error) {
-	message, err := wire.Decode(frame)
-	if err != nil {
-		return nil, fmt.Errorf("request refused: %w", err)
-	}
-	request, ok := message.(*wire.Request)
-	if !ok {
-		return nil, fmt.Errorf("request refused: a %s, expected a request", message.Command())
-	}
+// serve checks the login, and passes a request on by its kind.
+func (s *Session) serve(ctx context.Context, request *wire.Request) ([]byte, error) {
 	connection := ctx
 	ctx, cancel := s.broker.env.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	defer cancel()
-	if !s.numbered && s.session != 0 {
-		s.conn.lastActive.Store(s.broker.env.Clock.Now())
-	}
 	if request.Operation != wire.OperationRegister {
-		if status := s.checkToken(ctx); status == protocol.StatusUnauthenticated {
-			return s.refuse(request, status), fmt.Errorf("%w: its token is no longer valid", errEnded)
-		} else if status != protocol.StatusOK {
-			return s.refuse(request, status), nil
+		if refusal, err := s.refuseToken(ctx, request); refusal != nil {
+			return refusal, err
 		}
 	}
 	switch {
@@ -131,12 +108,23 @@ func (s *Session) serve(ctx context.Context, frame []byte) ([]byte, error) {
 		return s.evict(request.Client, wire.EvictedNoSession)
 	case s.session == 0 || request.Client != s.client:
 		return s.refuse(request, protocol.StatusUnauthenticated), nil
-	case protocol.PlaneOf(request.Operation) == protocol.PlanePartition:
-		return s.submitToPartition(ctx, request)
 	case protocol.PlaneOf(request.Operation) == protocol.PlaneMetadata:
 		return s.submitMetadata(ctx, request)
 	}
 	return s.evict(request.Client, wire.EvictedInvalidOperation)
+}
+
+// refuseToken returns the refusal of a request if the session's token is not known to be valid, and
+// nil otherwise. An invalid token also ends the connection.
+func (s *Session) refuseToken(ctx context.Context, m *wire.Request) ([]byte, error) {
+	status := s.checkToken(ctx)
+	if status == protocol.StatusOK {
+		return nil, nil
+	}
+	if status == protocol.StatusUnauthenticated {
+		return s.refuse(m, status), fmt.Errorf("%w: its token is no longer valid", errEnded)
+	}
+	return s.refuse(m, status), nil
 }
 
 // Refuse answers a frame of which only the header was read, because the frame is too large or no
@@ -179,7 +167,7 @@ func (s *Session) Close() {
 const apartBytes = 32 << 10
 
 // answerApart is like answer, for a body that the caller gives up. For a large body it returns only
-// the header, and leaves the body for ServeParts.
+// the header, and leaves the body in replyBody.
 func (s *Session) answerApart(m *wire.Request, body []byte) []byte {
 	if len(body) < apartBytes {
 		defer buffers.Put(body) // The frame is a copy.

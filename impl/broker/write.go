@@ -4,38 +4,192 @@ import (
 	"context"
 
 	"github.com/viewstamp/viewstamp/impl/protocol"
-	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/statemachine/partition"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 )
 
-// The broker may have to resend a write after a view change, and the partition must still execute
-// it once. Plain sends carry no number for that, so each connection opens a client-table session of
-// its own in each partition, and numbers its writes there (R18).
+// Sends are most of a broker's requests, and each spends most of its time waiting for a quorum. So
+// the connection only routes a write and submits it. The partition's event loop makes the reply.
 
-// hashedSendBytes is the size above which reusing a send's hash is worth the space in the segment.
-const hashedSendBytes = 1024
+// write is an operation on its way to a partition, and back to the client. It owns the session
+// until it has replied. No goroutine waits for it while the partition replicates it.
+type write struct {
+	// session is the client's session.
+	session *Session
+	// to takes the reply.
+	to exchange.Responder
+	// ctx ends at the request's deadline.
+	ctx context.Context
+	// cancel releases ctx.
+	cancel context.CancelFunc
+	// original is the client's request.
+	original *wire.Request
+	// operation is what the partition is asked to execute.
+	operation wire.Operation
+	// rotation is the session's roundRobin before the first routing, so that a balanced send keeps its
+	// partition when it is routed again.
+	rotation uint32
 
-// writer is a session in a partition's client table.
-type writer struct {
-	// client is the session's id in that table.
-	client wire.ClientID
-	// session is its number, or 0 until its Register is answered.
-	session wire.SessionNumber
-	// last is the number of its last request that was executed.
-	last wire.RequestNumber
+	// target is the result of the latest routing.
+	target target
+	// writer is the connection's session in the target's client table. It is nil for a numbered send.
+	writer *writer
+	// holder is the group whose log may hold a copy from an earlier routing, or nil. While it is set,
+	// the client is never told that the request was not accepted.
+	holder *Group
+	// result is the partition's reply, or the refusal, once the write has ended.
+	result *wire.Reply
 }
 
-// submitToPartition submits an operation to a partition, and translates the reply for the client.
-func (s *Session) submitToPartition(ctx context.Context, m *wire.Request) ([]byte, error) {
+// noWait is a context that has ended. Steps that would have to wait fail with it, and have no
+// effect.
+var noWait = func() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}()
+
+// isWrite reports whether a request is an operation for a partition, of the client that has logged
+// in.
+func (s *Session) isWrite(m *wire.Request) bool {
+	return protocol.PlaneOf(m.Operation) == protocol.PlanePartition && s.session != 0 &&
+		m.Client == s.client
+}
+
+// newWrite returns a write that must end within Config.Deadline.
+func (s *Session) newWrite(ctx context.Context, m *wire.Request, to exchange.Responder) *write {
+	w := &write{session: s, to: to, original: m, operation: m.Operation, rotation: s.roundRobin}
+	w.ctx, w.cancel = s.broker.env.Clock.WithTimeout(ctx, s.broker.config.Deadline)
 	s.balancedTicket = 0
-	_, reply := s.dispatch(ctx, m, true, func(t target, held bool) (*wire.Reply, bool) {
-		if m.Operation == protocol.OperationSendNumbered {
-			return s.sendNumbered(ctx, t, held)
+	return w
+}
+
+// begin submits a client's write at once if the session's caches suffice, as they do for all but
+// the first request after a change of the metadata. Otherwise it returns the work that may wait.
+func (w *write) begin() (rest func()) {
+	s := w.session
+	s.trimBody(w.original) // It refuses only requests about users.
+	if s.checkToken(noWait) == protocol.StatusOK && w.submit(noWait) == nil {
+		return nil
+	}
+	return func() {
+		if refusal, err := s.refuseToken(w.ctx, w.original); refusal != nil {
+			w.cancel()
+			w.to.Reply(exchange.Reply{Frame: refusal, Err: err})
+			return
 		}
-		return s.write(ctx, t, m.Operation, held)
+		w.submitOrRefuse()
+	}
+}
+
+// submitOrRefuse submits the write, and waits for whatever its routing needs.
+func (w *write) submitOrRefuse() {
+	if refusal := w.submit(w.ctx); refusal != nil {
+		w.to.Reply(w.finish(refusal))
+	}
+}
+
+// submit routes the write and hands it to the partition's event loop, which calls Conclude. If that
+// is not possible before the context ends, it returns a refusal.
+func (w *write) submit(ctx context.Context) (refusal *wire.Reply) {
+	s := w.session
+	s.roundRobin = w.rotation
+	t, status := s.locate(ctx, w.original, true)
+	// A copy may commit in the group that had the request before, so its outcome is unknown.
+	if w.holder != nil && t.group != w.holder {
+		status = protocol.StatusNotCommitted
+	}
+	if status != protocol.StatusOK || t.group == nil {
+		return &wire.Reply{Status: uint32(status)}
+	}
+	w.target = t
+	request, status := w.number(ctx)
+	if status != protocol.StatusOK {
+		return t.group.refusal(w.original, status)
+	}
+	submission := t.group.runtime.NewSubmission(w.ctx, request, w.holder != nil, w)
+	w.to.Watch(submission)
+	submission.Start()
+	return nil
+}
+
+// number returns the request for the partition's log, numbered in a session of its client table.
+func (w *write) number(ctx context.Context) (*wire.Request, protocol.Status) {
+	s, t := w.session, &w.target
+	if w.operation == protocol.OperationSendNumbered {
+		producer, send := s.producer(t.producer), t.body[protocol.NumberedSendPrefixBytes:]
+		return s.nextRequest(&producer, protocol.OperationSend, t.stamp, send), protocol.StatusOK
+	}
+	w.writer = s.writers[t.group.id]
+	if w.writer == nil { // This is the connection's first write to the partition.
+		w.writer = &writer{client: s.broker.runtime.DrawClient()}
+		s.writers[t.group.id] = w.writer
+	}
+	if w.writer.session == 0 { // After a timeout, this repeats the same Register.
+		if status := s.register(ctx, t.group, w.writer); status != protocol.StatusOK {
+			return nil, status
+		}
+	}
+	return s.nextRequest(w.writer, w.operation, t.stamp, t.body), protocol.StatusOK
+}
+
+// Conclude implements [groups.Caller]. It usually runs in the partition's event loop.
+func (w *write) Conclude(reply *wire.Reply, held bool) exchange.Flusher {
+	if w.writer == nil {
+		reply = w.concludeNumbered(reply, held)
+	} else {
+		reply = w.concludePlain(reply)
+	}
+	if reply.Status != uint32(statusStale) {
+		w.holder = nil // The submission has taken the earlier copies into account.
+		return w.to.Queue(w.finish(reply))
+	}
+	if held {
+		w.holder = w.target.group
+	}
+	w.routeAgain(reply)
+	return nil
+}
+
+// routeAgain submits a write that the primary has found stale, once the node has caught up.
+func (w *write) routeAgain(stale *wire.Reply) {
+	w.to.Go(func() {
+		if w.session.catchUp(w.ctx, w.target, stale) {
+			w.submitOrRefuse()
+		} else {
+			w.to.Reply(w.finish(&wire.Reply{Status: uint32(protocol.StatusNotAccepted)}))
+		}
 	})
-	response := *reply
+}
+
+// concludePlain advances the connection's writer, or gives it up if the outcome is unknown.
+func (w *write) concludePlain(reply *wire.Reply) *wire.Reply {
+	s, g := w.session, w.target.group
+	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others are unknown outcomes.
+	case protocol.StatusOK:
+		w.writer.last++
+		g.acknowledged.raise(reply.Op)
+		s.recordStoredOffset(w.target, reply)
+	case statusStale, protocol.StatusNotAccepted, protocol.StatusDiskFull,
+		protocol.StatusMessagesTooLarge: // The number was not used, so the next request takes it.
+	default: // The client table may have evicted the session, so the outcome is unknown.
+		delete(s.writers, g.id)
+		return g.refusal(w.original, protocol.StatusNotCommitted)
+	}
+	return reply
+}
+
+// finish ends the write, and translates its result for the client.
+func (w *write) finish(result *wire.Reply) exchange.Reply {
+	s, m := w.session, w.original
+	w.cancel()
+	if w.holder != nil { // The session refuses the request itself, but a log may hold a copy.
+		delete(s.writers, w.holder.id) // The request's number may have been used.
+		result = &wire.Reply{Status: uint32(protocol.StatusNotCommitted)}
+	}
+	w.result = result
+	response := *result
 	switch status := protocol.Status(response.Status); {
 	case status == statusHandover, status == protocol.StatusMemberNotFound && s.usesIggyStatuses():
 		response.Status = uint32(protocol.StatusNotAssigned)
@@ -44,75 +198,12 @@ func (s *Session) submitToPartition(ctx context.Context, m *wire.Request) ([]byt
 	default:
 		response.Status = uint32(s.clientStatus(status))
 	}
-	if !s.numbered && m.Operation == protocol.OperationStoreOffset && tooManyOffsets(reply) {
+	if !s.numbered && m.Operation == protocol.OperationStoreOffset && tooManyOffsets(result) {
 		response.Body = protocol.Reject(nil, protocol.StatusTooManyOffsets)
 	}
 	response.Operation = m.Operation
 	response.Client, response.Number, response.RequestChecksum = m.Client, m.Number, m.RequestChecksum
-	return wire.AppendClientReply(nil, &response), nil
-}
-
-// write executes an operation once in a partition's group. The argument held tells whether a log
-// may hold an earlier copy, and the result whether one may now.
-func (s *Session) write(ctx context.Context, t target, operation wire.Operation, held bool) (
-	*wire.Reply, bool,
-) {
-	g := t.group
-	w := s.writers[g.id]
-	if w == nil {
-		w = &writer{client: s.broker.runtime.DrawClient()}
-		s.writers[g.id] = w
-	}
-	if w.session == 0 { // After a timeout, this repeats the same Register.
-		if status := s.register(ctx, g, w); status != protocol.StatusOK {
-			return g.refusal(&wire.Request{Operation: operation}, status), false
-		}
-	}
-	request := s.nextRequest(w, operation, t.stamp, t.body)
-	reply, held := g.runtime.Attempt(ctx, request, held)
-	switch protocol.Status(reply.Status) { //nolint:exhaustive // The others are unknown outcomes.
-	case protocol.StatusOK:
-		w.last++
-		g.acknowledged.raise(reply.Op)
-		s.recordStoredOffset(t, reply)
-	case statusStale, protocol.StatusNotAccepted, protocol.StatusDiskFull,
-		protocol.StatusMessagesTooLarge: // The number was not used, so the next request takes it.
-	default: // The client table may have evicted the session, so the outcome is unknown.
-		delete(s.writers, g.id)
-		reply = g.refusal(request, protocol.StatusNotCommitted)
-	}
-	return reply, held
-}
-
-// register opens a writer's session. If it fails, the client's request has entered no log.
-func (s *Session) register(ctx context.Context, g *Group, w *writer) protocol.Status {
-	reply := g.runtime.Register(ctx, &wire.Request{
-		Client: w.client, Operation: wire.OperationRegister, UserID: s.user,
-		Body: s.broker.registerBody(false),
-	})
-	session, _, _, ok := replica.ParseSessionBody(reply.Body)
-	switch {
-	case reply.Status == replica.StatusDiskFull:
-		return protocol.StatusDiskFull
-	case reply.Status != 0 || !ok:
-		return protocol.StatusNotAccepted
-	}
-	w.session = session
-	return protocol.StatusOK
-}
-
-// nextRequest returns the next request of a writer.
-func (s *Session) nextRequest(w *writer, operation wire.Operation, stamp wire.Op, body []byte,
-) *wire.Request {
-	m := &wire.Request{
-		Client: w.client, Session: w.session, Number: w.last + 1, Operation: operation,
-		UserID: s.user, Body: body, Timestamp: stampFlag | uint64(stamp),
-	}
-	m.HashBody()
-	if operation == protocol.OperationSend && len(body) > hashedSendBytes {
-		m.Operation = partition.OperationSendHashed
-	}
-	return m
+	return exchange.Reply{Frame: wire.AppendClientReply(nil, &response)}
 }
 
 // autoCommit stores the offset of the last polled message, if the poll asks for that. It returns a
@@ -135,9 +226,11 @@ func (s *Session) autoCommit(ctx context.Context, t target, answer []byte) proto
 		},
 		Offset: offset, Quorum: true,
 	})
-	_, reply := s.dispatch(ctx, store, true, func(t target, held bool) (*wire.Reply, bool) {
-		return s.write(ctx, t, partition.OperationAdvanceOffset, held)
-	})
+	waiting := newWaitingResponder()
+	w := s.newWrite(ctx, store, waiting)
+	w.operation = partition.OperationAdvanceOffset
+	waiting.await(ctx, s.broker.env.Clock, w.submitOrRefuse)
+	reply := w.result
 	switch status := protocol.Status(reply.Status); {
 	case tooManyOffsets(reply):
 		return protocol.StatusTooManyOffsets

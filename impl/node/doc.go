@@ -59,15 +59,18 @@
 // # One send, from socket to disk and back
 //
 //   - transport/client_conn.go: the connection's goroutine reads a frame.
-//   - Session.Serve in broker: checks login and permissions, and finds the partition's group.
-//   - process/shard.go: the request waits in the queue of the shard that runs the group.
+//   - broker/write.go: checks login and permissions, and finds the partition's group.
+//   - process/shard.go: the request waits in the queue of the shard that runs the group. The
+//     connection's goroutine is already reading the next frame.
+//   - groups/submission.go: sends the request, and repeats it until its outcome is known.
 //   - groups/forward.go: forwards it to the primary's node, or calls Host.Request.
 //   - onRequest in vsr: assigns an op, and outputs a prepare to store and to broadcast.
 //   - replica/queue_wal.go: the record waits in the WAL's I/O queue, with those of other groups.
 //   - wal/log.go: writes one batch, and syncs it if a group's policy requires that.
-//   - onPrepareStored in vsr/normal.go: the op enters the log; each backup does steps 6 to 8 at the
+//   - onPrepareStored in vsr/normal.go: the op enters the log; each backup does steps 7 to 9 at the
 //     same time, and sends PrepareOK.
 //   - onPrepareOK, commitWalk: commits the op at a quorum, and outputs it for execution.
 //   - replica/execute.go: the client table filters duplicates, and the partition assigns offsets.
-//   - broker, transport: the reply returns to the waiting connection.
+//   - Conclude in broker/write.go: makes the client's reply, still in the event loop.
+//   - transport/client_replies.go: writes it after the iteration, without waiting for the client.
 package node

@@ -54,7 +54,7 @@ func waits(do func()) (sites [][]string) {
 
 // requestPath names the functions through which a request passes, as a stack trace shows them.
 var requestPath = []string{
-	"node.session.Serve", "transport.(*clientConn).serve",
+	"node.(*metered).Begin", "transport.(*clientConn).serve", "transport.(*replyQueue).Flush",
 	"process.(*Shard).handle", "process.(*Shard).complete",
 }
 

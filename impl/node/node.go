@@ -226,7 +226,7 @@ func (n *Node) openClients(l listeners) error {
 	n.server, err = transport.OpenServer(transport.ServerConfig{
 		Listener: l.client, TLS: clientsTLS, Log: n.log,
 		Open: func(remote net.Addr) transport.Session {
-			return session{n.broker.Open(remote.String()), &n.latencies, &n.waits}
+			return n.newConnection(remote.String())
 		},
 		Limits: transport.ServerLimits{
 			Connections: n.descriptors.clients,

@@ -69,9 +69,9 @@
 //
 // # Replies
 //
-// Each connection's goroutine writes its own replies. With 64 clients on a busy machine,
-// non-blocking writes from the event loop gained nothing measurable while the connection's
-// goroutine still waited for the outcome. A prototype without that wait was 14 to 20% faster, but
-// it had no resends, deadlines or slow clients, and each of those would need a second
-// implementation beside the goroutine's.
+// A connection has one goroutine, which reads. It begins a request and goes on reading, so no
+// goroutine waits while a send is replicated (package exchange). Whoever has the outcome queues the
+// reply, and then writes as much as the socket takes at once. Only a full socket or TLS needs a
+// goroutine for the rest. A request is in flight until its reply is written, and a connection has
+// at most 64 in flight. A client that does not read therefore stops only its own requests.
 package transport

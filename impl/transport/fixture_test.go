@@ -84,8 +84,8 @@ func request(body int) []byte {
 	})
 }
 
-// exchange sends a frame and reads one of the same size.
-func exchange(t *testing.T, conn net.Conn, frame []byte) []byte {
+// roundTrip sends a frame and reads one of the same size.
+func roundTrip(t *testing.T, conn net.Conn, frame []byte) []byte {
 	t.Helper()
 	_, err := conn.Write(frame)
 	require.NoError(t, err)

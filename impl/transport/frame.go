@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/buffers"
 )
 
 // firstBytes is how much memory a body gets before any of it has arrived, unless the connection has
@@ -61,6 +62,8 @@ type frameReader struct {
 	budget   *Budget
 	header   [wire.HeaderBytes]byte
 	largest  int // The size of the largest whole frame so far.
+	// deadline is the read deadline that expect has set last, or zero.
+	deadline time.Time
 }
 
 // next returns a whole frame, in memory of its own that the budget has been charged for: the
@@ -98,9 +101,28 @@ func (r *frameReader) expect(bytes int, limit time.Duration) error {
 	case r.in.Buffered() >= bytes:
 		return nil
 	case limit <= 0:
-		return r.conn.SetReadDeadline(time.Time{})
+		r.deadline = time.Time{}
+		return r.conn.SetReadDeadline(r.deadline)
 	}
-	return r.conn.SetReadDeadline(time.Now().Add(limit))
+	// Moving a deadline costs a part of a small request, so one that is slightly later will do.
+	now, slack := time.Now(), min(limit/16, deadlineSlack)
+	if left := r.deadline.Sub(now); limit <= left && left <= limit+slack {
+		return nil
+	}
+	r.deadline = now.Add(limit + slack)
+	return r.conn.SetReadDeadline(r.deadline)
+}
+
+// deadlineSlack is the most by which a read deadline is late. It is far below the usual limits.
+const deadlineSlack = 250 * time.Millisecond
+
+// await waits for the first byte of a frame. A limit of 0 is none.
+func (r *frameReader) await(limit time.Duration) error {
+	if err := r.expect(1, limit); err != nil {
+		return err
+	}
+	_, err := r.in.Peek(1)
+	return err
 }
 
 var errOldIggy = errors.New("the client speaks a protocol of Apache Iggy before 0.11.0; upgrade it")
@@ -114,10 +136,7 @@ func isOldIggy(first []byte) bool {
 
 // begin reads a header. A connection may be silent before it, not within it.
 func (r *frameReader) begin() error {
-	if err := r.expect(1, r.pace.Idle); err != nil {
-		return err
-	}
-	if _, err := r.in.Peek(1); err != nil {
+	if err := r.await(r.pace.Idle); err != nil {
 		return err
 	}
 	if first, _ := r.in.Peek(r.in.Buffered()); !r.begun && isOldIggy(first) {
@@ -138,7 +157,7 @@ func (r *frameReader) body(size int) (frame []byte, left int, err error) {
 	if !r.budget.Acquire(held) {
 		return nil, size - wire.HeaderBytes, errMemory
 	}
-	frame = append(make([]byte, 0, held), r.header[:]...)
+	frame = append(buffers.New(held), r.header[:]...)
 	for {
 		n, err := io.ReadFull(r.in, frame[len(frame):cap(frame)])
 		frame = frame[:len(frame)+n]
@@ -156,13 +175,13 @@ func (r *frameReader) body(size int) (frame []byte, left int, err error) {
 			return nil, size - len(frame), errMemory
 		}
 		held += more
-		frame = append(make([]byte, 0, held), frame...)
+		frame = append(buffers.New(held), frame...)
 	}
 }
 
 // skip reads what is left of a frame and forgets it.
 func (r *frameReader) skip(left int) error {
-	if err := r.conn.SetReadDeadline(time.Now().Add(r.pace.limit(left))); err != nil {
+	if err := r.expect(left, r.pace.limit(left)); err != nil {
 		return err
 	}
 	_, err := io.CopyN(io.Discard, r.in, int64(left))

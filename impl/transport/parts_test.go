@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/viewstamp/viewstamp/impl/transport"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 )
 
 // splitting answers each request with the request itself, followed by a fixed body.
@@ -22,9 +23,13 @@ type splitting struct {
 	body []byte
 }
 
-func (s splitting) ServeParts(_ context.Context, frame []byte) (reply, body []byte, err error) {
-	return frame, s.body, nil
+func (s splitting) Begin(_ context.Context, frame []byte, to exchange.Responder) func() {
+	return func() { to.Reply(exchange.Reply{Frame: frame, Body: s.body}) }
 }
+
+func (splitting) Order([]byte) exchange.Order { return exchange.Exclusive }
+
+func (s splitting) Fork(exchange.Session) exchange.Session { return s }
 
 // The larger body exceeds the socket's buffers, so the vectored write takes only a part of it.
 func TestAReplyInTwoPartsArrivesWhole(t *testing.T) {

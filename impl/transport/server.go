@@ -188,7 +188,7 @@ func (s *Server) admit(conn net.Conn) *clientConn {
 		return nil
 	}
 	s.stats.accepted.Add(1)
-	c := &clientConn{server: s, conn: conn}
+	c := newClientConn(s, conn)
 	s.conns[c] = struct{}{}
 	return c
 }
@@ -210,7 +210,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	err := s.config.Listener.Close()
 	s.mu.Lock()
 	for c := range s.conns {
-		c.wake()
+		c.requests.closeIfDrained()
 	}
 	s.mu.Unlock()
 	answered := make(chan struct{})

@@ -22,7 +22,7 @@ func TestServerAnswersFramesOfEachSize(t *testing.T) {
 	conn := dial(t, address)
 	for _, body := range []int{0, 1, 1000, 64<<10 - 256, 64 << 10, 1 << 20, 5 << 20} {
 		frame := request(body)
-		require.Equal(t, frame, exchange(t, conn, frame))
+		require.Equal(t, frame, roundTrip(t, conn, frame))
 	}
 	assert.Equal(t, uint64(7), server.Stats().Requests)
 	assert.Zero(t, server.Stats().MemoryBytes, "all memory is given back")
@@ -41,7 +41,7 @@ func TestServerSurvivesTruncatedFrames(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, conn.Close())
 		<-session.closed
-		require.Equal(t, request(3), exchange(t, other, request(3)))
+		require.Equal(t, request(3), roundTrip(t, other, request(3)))
 	}
 	assert.Equal(t, uint64(7), server.Stats().Broken, "all but the one that sent nothing")
 	assert.Zero(t, server.Stats().MemoryBytes)
@@ -65,7 +65,7 @@ func TestServerSurvivesRandomBytes(t *testing.T) {
 		ended(t, conn)
 		<-session.closed
 	}
-	require.Equal(t, request(3), exchange(t, other, request(3)))
+	require.Equal(t, request(3), roundTrip(t, other, request(3)))
 	assert.Zero(t, server.Stats().MemoryBytes)
 }
 
@@ -85,7 +85,7 @@ func TestServerRefusesOversizeDeclarations(t *testing.T) {
 			header := request(0)
 			header[48], header[49] = byte(declared), byte(declared>>8)
 			header[50], header[51] = byte(declared>>16), byte(declared>>24)
-			answer := exchange(t, conn, header)
+			answer := roundTrip(t, conn, header)
 			assert.Equal(t, byte(transport.RefusedSize), answer[61])
 			require.NoError(t, conn.(*net.TCPConn).CloseWrite())
 			ended(t, conn)
@@ -105,10 +105,10 @@ func TestServerEndsSlowSenders(t *testing.T) {
 	slow, other := dial(t, address), dial(t, address)
 	_, err := slow.Write(request(100)[:300])
 	require.NoError(t, err)
-	require.Equal(t, request(3), exchange(t, other, request(3)))
+	require.Equal(t, request(3), roundTrip(t, other, request(3)))
 	ended(t, slow)
 	assert.Equal(t, uint64(1), server.Stats().Broken)
-	require.Equal(t, request(3), exchange(t, other, request(3)))
+	require.Equal(t, request(3), roundTrip(t, other, request(3)))
 }
 
 func TestServerEndsIdleConnections(t *testing.T) {
@@ -143,7 +143,7 @@ func TestServerBoundsMemory(t *testing.T) {
 	_, err = conn.Read(answer)
 	require.NoError(t, err)
 	assert.Equal(t, byte(transport.RefusedMemory), answer[61])
-	require.Equal(t, request(1000), exchange(t, conn, request(1000)), "a small one fits")
+	require.Equal(t, request(1000), roundTrip(t, conn, request(1000)), "a small one fits")
 	assert.LessOrEqual(t, server.Stats().MemoryBytes, int64(1<<20))
 }
 
@@ -154,12 +154,12 @@ func TestServerHoldsAThousandIdleConnections(t *testing.T) {
 		dial(t, address)
 	}
 	conn := dial(t, address)
-	require.Equal(t, request(3), exchange(t, conn, request(3)))
+	require.Equal(t, request(3), roundTrip(t, conn, request(3)))
 	assert.Equal(t, 1001, server.Stats().Connections)
 	assert.Zero(t, server.Stats().MemoryBytes, "idle connections hold no frames")
 	ended(t, dial(t, address))
 	assert.Equal(t, uint64(1), server.Stats().TurnedAway)
-	require.Equal(t, request(3), exchange(t, conn, request(3)))
+	require.Equal(t, request(3), roundTrip(t, conn, request(3)))
 }
 
 // stubborn holds each request until it is told to answer.

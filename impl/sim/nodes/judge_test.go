@@ -181,8 +181,18 @@ var alterations = []alteration{
 	{"no choices", is(traces.ActionWalkExecute), func(e *traces.Event) { e.Choices = nil }},
 }
 
+// firstFit returns the index of the first event that fits, or -1. It skips a boot that finds a
+// checkpoint which the crash had interrupted, because the model lets a boot miss that one.
 func firstFit(events []traces.Event, fits func(*traces.Event) bool) int {
-	return slices.IndexFunc(events, func(e traces.Event) bool { return fits(&e) })
+	checkpoints := map[int]uint64{}
+	return slices.IndexFunc(events, func(e traces.Event) bool {
+		if e.Choices == nil {
+			return fits(&e)
+		}
+		interrupted := e.Action == traces.ActionRestart && e.Choices.Checkpoint > checkpoints[e.Replica]
+		checkpoints[e.Replica] = e.Choices.Checkpoint
+		return !interrupted && fits(&e)
+	})
 }
 
 func TestAnAlteredTraceIsRejectedAtTheAlteredLine(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 )
 
 // RetryPause is how long a request waits for a reply before it is sent again. The log executes it
@@ -16,8 +17,8 @@ const (
 	// StatusUnknown reports that a request may or may not take effect. The number is that of Apache
 	// Iggy's client protocol.
 	StatusUnknown uint32 = 57
-	// statusNewView tells a [Waiter] that the primary which got its request will not answer. No client
-	// sees it.
+	// statusNewView tells a [Submission] or a [Waiter] that the primary which got its request will not
+	// answer. No client sees it.
 	statusNewView uint32 = 0x4000_0101
 )
 
@@ -47,8 +48,8 @@ func (w *Waiter) Wait(ctx context.Context, clock Clock) *wire.Reply {
 	}
 }
 
-// Ask sends a request to the primary and waits for the reply. It repeats the request while no reply
-// comes, until the context ends. Call it outside the event loop.
+// Ask starts a [Submission] and waits for its reply, until the context ends. Call it outside the
+// event loop.
 //
 // The reply is a refusal only if no log can hold a copy of the request. Otherwise Ask waits for a
 // definite answer, and returns [StatusUnknown] if there is none.
@@ -58,32 +59,48 @@ func (g *Group) Ask(ctx context.Context, request *wire.Request) *wire.Reply {
 }
 
 // Attempt is [Group.Ask] for a request of which a log may already hold a copy, as held reports. It
-// returns whether a log may hold another copy than the one that was answered.
+// returns whether a log may hold another copy than the one that was answered. If the context has
+// already ended, it sends nothing.
 func (g *Group) Attempt(ctx context.Context, request *wire.Request, held bool) (*wire.Reply, bool) {
-	n := g.node
-	request.Cluster, request.Group = n.cluster, g.id
-	for pause := n.config.Tick; ; {
-		w := NewWaiter()
-		if !g.Offer(request, w) && !held {
-			return g.ReplyTo(request, replica.StatusNotAccepted), false
-		}
-		switch {
-		case !n.clock.Wait(ctx, w.answered, RetryPause), w.reply.Status == statusNewView:
-			held = true
-		case w.reply.Status == replica.StatusNotAccepted && g.expectsPrimary():
-			n.clock.Wait(ctx, nil, 2*n.config.Tick) // The next primary is about to start.
-		case !Refused(w.reply) || !held:
-			return w.reply, held
-		default: // A log may hold an earlier copy, so only a definite answer counts.
-			pause = min(2*pause, RetryPause)
-			n.clock.Wait(ctx, nil, pause)
-		}
-		if held && (ctx.Err() != nil || g.CutOff()) { // Another node may know the outcome.
-			return g.ReplyTo(request, StatusUnknown), true
-		} else if ctx.Err() != nil {
-			return g.ReplyTo(request, replica.StatusNotAccepted), false
+	result := &outcome{known: make(chan struct{})}
+	s := g.NewSubmission(context.Background(), request, held, result)
+	if ctx.Err() == nil {
+		s.Start()
+		if Await(ctx, g.node.clock, result.known) {
+			return result.reply, result.held
 		}
 	}
+	s.GiveUp()
+	<-result.known // The event loop may be storing its outcome just now.
+	return result.reply, result.held
+}
+
+// Await waits for a signal, and reports false if the context ends first. It waits in steps, because
+// a process's clock makes a short wait cheaper than one without a limit.
+func Await(ctx context.Context, clock Clock, signal <-chan struct{}) bool {
+	for !clock.Wait(ctx, signal, RetryPause) {
+		if ctx.Err() != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// outcome is the [Caller] of a goroutine that waits.
+type outcome struct {
+	// known is closed once the other fields are set.
+	known chan struct{}
+	// reply is the reply that Conclude was given.
+	reply *wire.Reply
+	// held reports whether a log may hold another copy.
+	held bool
+}
+
+// Conclude implements [Caller].
+func (o *outcome) Conclude(reply *wire.Reply, held bool) exchange.Flusher {
+	o.reply, o.held = reply, held
+	close(o.known)
+	return nil
 }
 
 // CutOff reports that a request should not wait at this node for the group. The node reaches no

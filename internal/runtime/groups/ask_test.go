@@ -40,7 +40,7 @@ func TestARequestIsRepeatedUntilItsOutcomeIsKnown(t *testing.T) {
 		"a refusal":     {script: []uint32{refused}, want: refused, arrivals: []int{0}},
 		"a full disk":   {script: []uint32{full}, want: full, arrivals: []int{0}},
 		"a lost reply":  {script: []uint32{silence, 0}, wantHeld: true, arrivals: []int{0, 50}},
-		"a new primary": {script: []uint32{statusNewView, 0}, wantHeld: true, arrivals: []int{0, 0}},
+		"a new primary": {script: []uint32{statusNewView, 0}, wantHeld: true, arrivals: []int{0, 1}},
 		"refusals after a lost reply": {
 			script: []uint32{silence, refused, full, 0}, wantHeld: true, arrivals: []int{0, 50, 52, 56},
 		},

@@ -2,8 +2,8 @@
 // both run on it, in a real process (package process) and in the simulator.
 //
 // A [Node] hosts one replica of each [Group]. A group passes a request to its host or forwards it
-// to the primary, and returns the reply (forward.go). [Group.Attempt] repeats a request until its
-// outcome is known (ask.go). What a request means is decided by the group's [Service].
+// to the primary, and returns the reply (forward.go). A [Submission] repeats a request until its
+// outcome is known, and [Group.Ask] waits for one. The group's [Service] gives requests a meaning.
 //
 // One failure detector serves all groups (peers.go), and routes messages around a broken link
 // (relay.go). Each group steers its view away from nodes that are down or shutting down, and

@@ -34,17 +34,30 @@ func (e *Event) Handle() {
 	}
 	g.Wake()
 	g.updateMembers()
+	submission, isSubmission := e.call.asker.(*Submission)
 	switch reply, isReply := e.message.(*wire.Reply); {
-	case g.host == nil || g.waitsToFetch(): // The group may have been closed while the event waited.
-		if e.message == nil {
-			g.Refuse(e.call)
-		}
+	case isSubmission:
+		g.admit(submission)
 	case e.message == nil:
-		g.route(e.call)
+		g.accept(e.call)
+	case !g.takesInput():
 	case isReply:
 		g.receiveReply(reply)
 	case !g.hear(e.message):
 		g.host.Receive(e.message)
 	}
 	g.announce()
+}
+
+// takesInput reports whether the group's replica runs. The group may have been closed while an
+// event waited.
+func (g *Group) takesInput() bool { return g.host != nil && !g.waitsToFetch() }
+
+// accept routes a request, or refuses it if the replica does not run.
+func (g *Group) accept(c Call) {
+	if g.takesInput() {
+		g.route(c)
+	} else {
+		g.Refuse(c)
+	}
 }

@@ -14,7 +14,8 @@ const pendingMax = 1 << 16
 
 // Asker waits at this node for the reply to a request.
 type Asker interface {
-	// Answer is called at most once for a request, in the event loop of its group. It must not block.
+	// Answer is called at most once for each copy of a request, in the event loop of its group. It
+	// must not block.
 	Answer(*wire.Reply)
 }
 
@@ -162,12 +163,15 @@ func (g *Group) ReplyTo(m *wire.Request, status uint32) *wire.Reply {
 }
 
 // abandonAttempts ends the wait for the requests that this node routed before a view, so that
-// [Group.Attempt] sends them again.
+// their submissions send them again.
 func (g *Group) abandonAttempts(before wire.View) {
 	for _, key := range g.pendingKeys() {
 		c := g.pending[key]
-		if _, retries := c.asker.(*Waiter); retries && c.view < before && !c.addressed {
-			g.Deliver(g.ReplyTo(c.request, statusNewView))
+		switch c.asker.(type) {
+		case *Submission, *Waiter: // Other askers pass their replies on to clients.
+			if c.view < before && !c.addressed {
+				g.Deliver(g.ReplyTo(c.request, statusNewView))
+			}
 		}
 	}
 }

@@ -41,6 +41,9 @@ type Group struct {
 
 	host    *replica.Host
 	pending map[callKey]Call
+	// submissions are the requests that this node repeats, oldest first. Each tick removes those that
+	// have ended.
+	submissions []*Submission
 	// ticks counts all ticks, and batch those that passed in the last call of Tick.
 	ticks  uint64
 	batch  int
@@ -109,6 +112,7 @@ func (g *Group) Close() error {
 		g.Answer(c, g.ReplyTo(c.request, StatusUnknown))
 	}
 	clear(g.pending)
+	g.endSubmissions()
 	return err
 }
 
@@ -164,6 +168,7 @@ func (g *Group) Tick() {
 	}
 	g.updateMembers()
 	if g.waitsToFetch() {
+		g.tickSubmissions()
 		return
 	}
 	g.host.Tick()
@@ -173,6 +178,7 @@ func (g *Group) Tick() {
 		g.steer()
 		g.tickChange()
 	}
+	g.tickSubmissions() // After steer, so that a new view gets its requests in the same tick.
 	g.service.Tick()
 	g.announce()
 	if g.ticks%sweepTicks < uint64(g.batch) {

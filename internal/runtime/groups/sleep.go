@@ -78,7 +78,7 @@ func (g *Group) maySleep() bool {
 		return false
 	case !candidates.Has(now.Primary), now.View < g.target.view: // A view change is due.
 		return false
-	case len(g.pending) > 0, g.service.Busy(), g.changeIsDue():
+	case len(g.pending) > 0, len(g.submissions) > 0, g.service.Busy(), g.changeIsDue():
 		return false
 	}
 	return g.host.Idle()

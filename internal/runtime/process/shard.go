@@ -3,6 +3,7 @@ package process
 import (
 	"context"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/replica"
 	"github.com/viewstamp/viewstamp/impl/transport"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/exchange"
 	"github.com/viewstamp/viewstamp/internal/runtime/groups"
 	"github.com/viewstamp/viewstamp/internal/wake"
 )
@@ -25,6 +27,9 @@ const (
 	// workers is the number of goroutines of a shard. They are interchangeable: while one writes the
 	// WAL for all groups of the process, the other handles the shard's events and ticks.
 	workers = 2
+	// flushesTogether is how many connections one goroutine writes to after an iteration. Starting the
+	// goroutine costs less than one such write, and a large op's replies can use several cores.
+	flushesTogether = 32
 )
 
 // event is a function to call, or else an input of a group.
@@ -74,6 +79,8 @@ type Shard struct {
 	lastHead, lastBody []byte
 	// unflushed is the mesh if this iteration has queued frames. They leave together at its end.
 	unflushed *transport.Mesh
+	// replies are the connections for which this iteration has queued replies.
+	replies []exchange.Flusher
 }
 
 func newShard(tick time.Duration) *Shard {
@@ -216,14 +223,34 @@ func (s *Shard) iterateAndUnlock(do func()) bool {
 	s.busy.Store(true)
 	do()
 	left := s.work()
-	mesh := s.unflushed
-	s.unflushed = nil
+	mesh, replies := s.unflushed, s.replies
+	s.unflushed, s.replies = nil, nil
 	s.busy.Store(false)
 	s.mu.Unlock()
 	if mesh != nil {
 		mesh.Flush()
 	}
+	flushReplies(replies)
 	return left || s.pending.Load() > 0
+}
+
+// FlushLater flushes a connection's replies after the current iteration. Call it in the event loop.
+func (s *Shard) FlushLater(replies exchange.Flusher) { s.replies = append(s.replies, replies) }
+
+// flushReplies writes a single reply itself, which saves a lone client a wake-up. It leaves more to
+// other goroutines, because this one may have to write the next op to the WAL.
+func flushReplies(replies []exchange.Flusher) {
+	if len(replies) == 1 {
+		replies[0].Flush()
+		return
+	}
+	for some := range slices.Chunk(replies, flushesTogether) {
+		go func() {
+			for _, connection := range some {
+				connection.Flush()
+			}
+		}()
+	}
 }
 
 // tickGroups lets one tick pass, however late it comes: time in which the process did not run must

@@ -1,0 +1,85 @@
+// Package exchange is the contract between a client's connection (package transport) and the
+// session that serves it (package broker).
+//
+// A send spends most of its time waiting for a quorum. A goroutine that waited for each one would
+// cost a wake-up and a timer for every request. So a session only begins a request, and returns.
+// The event loop that later has the outcome passes the reply to the request's [Responder].
+package exchange
+
+import "context"
+
+// Session serves the requests of one connection.
+type Session interface {
+	// Begin starts a request, and never waits. If the request needs work that may wait, Begin returns
+	// that work, and the caller must run it. The responder gets exactly one reply, possibly before
+	// Begin returns. Until then the request owns the frame and the session.
+	Begin(ctx context.Context, frame []byte, to Responder) (rest func())
+	// Order says how a frame is ordered with the other requests of its connection.
+	Order(frame []byte) Order
+	// Fork returns a session with the same login, for requests that are not [Exclusive]. spare is an
+	// earlier fork that is no longer used, or nil. The new fork may take over its caches.
+	Fork(spare Session) Session
+}
+
+// Order says which requests of a connection may be in flight together.
+type Order uint8
+
+const (
+	// Exclusive requests begin after all earlier ones are answered, and hold up all later ones.
+	Exclusive Order = iota + 1
+	// Overlapping requests run beside each other, and their replies come in any order.
+	Overlapping
+	// Held requests overlap too, but may take minutes. They end when the client closes the connection.
+	// All their work is in the function that Begin returns.
+	Held
+)
+
+// Reply is the answer to a request.
+type Reply struct {
+	// Frame is the whole reply, or only its header if Body is set. A nil frame sends nothing.
+	Frame []byte
+	// Body follows Frame. Keeping a large body apart saves a copy.
+	Body []byte
+	// Pooled allows the connection to give both slices to package buffers after the write.
+	Pooled bool
+	// Err, unless it is nil, closes the connection after the reply.
+	Err error
+}
+
+// Responder is the connection's side of one request. Any goroutine may call its methods.
+type Responder interface {
+	// Reply answers the request. It may wait for the client, so an event loop must not call it.
+	Reply(Reply)
+	// Queue answers the request without waiting. If it returns a flusher, the caller must call that
+	// soon. Replies that are queued before then share a write.
+	Queue(Reply) Flusher
+	// Go runs work that may wait, outside the event loop. It returns at once.
+	Go(work func())
+	// Watch names what the request now waits for. If the server stops, the connection gives that up.
+	Watch(Pending)
+}
+
+// Flusher writes queued output.
+type Flusher interface {
+	// Flush never waits.
+	Flush()
+}
+
+// Pending is a request that an event loop will answer.
+type Pending interface {
+	// GiveUp answers the request at once, with what is known of it. It has no effect on a request that
+	// is already answered.
+	GiveUp()
+}
+
+// Handle carries a [Session] inside a type of a public package, and adds no exported method to that
+// type. Embed it under an unexported alias, and get the session back with [Of].
+type Handle struct{ held Session }
+
+// NewHandle returns a handle that carries a session.
+func NewHandle(s Session) Handle { return Handle{s} }
+
+func (h Handle) exchangeSession() Session { return h.held }
+
+// Of returns the session of a value that embeds a [Handle].
+func Of(carrier interface{ exchangeSession() Session }) Session { return carrier.exchangeSession() }

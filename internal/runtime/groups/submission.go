@@ -1,0 +1,210 @@
+package groups
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/viewstamp/viewstamp/impl/replica"
+	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/exchange"
+)
+
+// A request or its reply can be lost, and the primary can change while the request waits. The
+// group's event loop therefore sends the request again until its outcome is known. The group's
+// ticks drive the resends and the deadline, so a request needs no goroutine and no timer.
+
+// nextViewTicks is the pause before a request is sent again that was refused during a view change.
+// The next primary is about to start, and a longer pause would add to the outage.
+const nextViewTicks = 2
+
+// Caller takes the outcome of a [Submission].
+type Caller interface {
+	// Conclude is called once, and must not wait. The reply is a refusal only if no log can hold a
+	// copy of the request. held reports whether a log may hold another copy than the one that was
+	// answered. The result is output that the caller has queued, or nil.
+	Conclude(reply *wire.Reply, held bool) exchange.Flusher
+}
+
+// Submission is a request that is sent until its outcome is known (R18).
+//
+// For example, the first copy gets no reply for 500 ms, and the primary refuses the second. The
+// first may still commit, so that refusal says nothing about the request. The submission goes on
+// until a copy is answered, or ends with [StatusUnknown].
+type Submission struct {
+	// group is the group that the request is for.
+	group *Group
+	// ctx ends the submission, at the group's next tick.
+	ctx context.Context
+
+	// mu guards the next four fields against GiveUp. It is never held during another call.
+	mu sync.Mutex
+	// caller gets the outcome. It is nil afterwards, so that its memory is free before the next tick.
+	caller Caller
+	// request is nil once the submission has ended.
+	request *wire.Request
+	// held is set once a log may hold a copy that will not be answered. It is never reset.
+	held bool
+	// unanswered is set while the newest copy has no reply.
+	unanswered bool
+
+	// due is the group's tick at which the next copy is sent. It belongs to the event loop.
+	due uint64
+	// pauseTicks doubles with each refusal of a held request, up to [RetryPause]. It belongs to the
+	// event loop.
+	pauseTicks uint64
+}
+
+// NewSubmission prepares a request for the group's primary. held says that a log may already hold a
+// copy of it. The event loop only calls ctx.Err. Any goroutine may call NewSubmission.
+func (g *Group) NewSubmission(
+	ctx context.Context, request *wire.Request, held bool, caller Caller,
+) *Submission {
+	request.Cluster, request.Group = g.node.cluster, g.id
+	return &Submission{group: g, ctx: ctx, caller: caller, request: request, held: held, pauseTicks: 1}
+}
+
+// Start hands the submission to the event loop. If the loop's queue is full, it ends at once.
+func (s *Submission) Start() {
+	if !s.group.shard.Offer(Event{group: s.group, call: Call{asker: s}}) {
+		s.GiveUp()
+	}
+}
+
+// GiveUp implements [exchange.Pending]. No further copy is sent. Call it outside the event loop.
+func (s *Submission) GiveUp() {
+	if output := s.end(nil); output != nil {
+		output.Flush()
+	}
+}
+
+// end tells the caller the outcome, unless the submission has ended before. Without a reply, the
+// outcome is unknown if a log may hold a copy, and a refusal otherwise.
+func (s *Submission) end(reply *wire.Reply) exchange.Flusher {
+	s.mu.Lock()
+	caller, request, held := s.caller, s.request, s.held || s.unanswered
+	s.caller, s.request = nil, nil
+	s.mu.Unlock()
+	switch {
+	case request == nil:
+		return nil
+	case reply == nil && held:
+		reply = s.group.ReplyTo(request, StatusUnknown)
+	case reply == nil:
+		reply = s.group.ReplyTo(request, replica.StatusNotAccepted)
+	}
+	return caller.Conclude(reply, held)
+}
+
+// endInLoop is end for the event loop, which flushes the caller's output after its iteration.
+func (s *Submission) endInLoop(reply *wire.Reply) {
+	output := s.end(reply)
+	if output == nil {
+		return
+	}
+	if shard, defers := s.group.shard.(laterFlusher); defers {
+		shard.FlushLater(output)
+	} else {
+		output.Flush()
+	}
+}
+
+// laterFlusher is a [Shard] that writes to sockets between its iterations.
+type laterFlusher interface {
+	// FlushLater flushes the output after the current iteration.
+	FlushLater(exchange.Flusher)
+}
+
+// admit takes a submission that has arrived in the event loop, and sends its first copy.
+func (g *Group) admit(s *Submission) {
+	if g.host == nil { // A closed group has no ticks, so nothing would repeat the request.
+		s.endInLoop(nil)
+		return
+	}
+	g.submissions = append(g.submissions, s)
+	s.send()
+}
+
+// send sends a copy of the request, unless the submission has ended.
+func (s *Submission) send() {
+	g := s.group
+	s.mu.Lock()
+	request := s.request
+	s.unanswered = true
+	s.mu.Unlock()
+	if request != nil {
+		s.due = g.now() + g.retryTicks()
+		g.accept(Call{request: request, asker: s})
+	}
+}
+
+// Answer implements [Asker]. It decides whether the reply to a copy is the request's outcome.
+func (s *Submission) Answer(m *wire.Reply) {
+	g := s.group
+	s.mu.Lock()
+	s.held = s.held || m.Status == statusNewView
+	s.unanswered = false
+	held := s.held
+	s.mu.Unlock()
+	switch {
+	case m.Status == statusNewView:
+		s.due = g.now()
+	case m.Status == replica.StatusNotAccepted && g.expectsPrimary():
+		s.due = g.now() + nextViewTicks
+	case !Refused(m) || !held:
+		s.endInLoop(m)
+	default: // A log may hold an earlier copy, so only a definite answer counts.
+		s.pauseTicks = min(2*s.pauseTicks, g.retryTicks())
+		s.due = g.now() + s.pauseTicks
+	}
+}
+
+// tick ends the submission or sends the next copy, if either is due.
+func (s *Submission) tick() {
+	g := s.group
+	due := g.now() >= s.due
+	s.mu.Lock()
+	ended := s.request == nil
+	s.held = s.held || due && s.unanswered
+	held := s.held
+	s.mu.Unlock()
+	switch {
+	case ended:
+	case s.ctx.Err() != nil:
+		s.endInLoop(nil)
+	case !due:
+	case held && g.CutOff(): // Another node may know the outcome.
+		s.endInLoop(nil)
+	default:
+		s.send()
+	}
+}
+
+func (s *Submission) hasEnded() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.request == nil
+}
+
+// tickSubmissions lets time pass for all submissions, and forgets those that have ended.
+func (g *Group) tickSubmissions() {
+	for _, s := range g.submissions {
+		s.tick()
+	}
+	g.submissions = slices.DeleteFunc(g.submissions, (*Submission).hasEnded)
+}
+
+// endSubmissions ends all submissions of a group that is closed.
+func (g *Group) endSubmissions() {
+	for _, s := range g.submissions {
+		s.endInLoop(nil)
+	}
+	g.submissions = nil
+}
+
+// now returns the group's tick, including the ticks that the schedule has held back.
+func (g *Group) now() uint64 { return g.ticks + uint64(g.sleep.owed) }
+
+// retryTicks returns [RetryPause] in ticks. The next tick can come at any moment, so a copy waits
+// for at least two.
+func (g *Group) retryTicks() uint64 { return max(g.node.config.ticks(RetryPause), 2) }

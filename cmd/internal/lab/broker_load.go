@@ -51,7 +51,11 @@ func (broker) startLoad(c *cluster, groups int) load {
 	for _, p := range l.partitions {
 		producer := connect(c, nil)
 		l.repeat(ctx, writePause, writeTimeout, func(ctx context.Context, i int) {
-			p.produce(ctx, producer, fmt.Sprintf("%s message %d", p.name, i)+c.padding)
+			text := fmt.Sprintf("%s message %d", p.name, i)
+			if i%(1+c.unpadded) == 0 {
+				text += c.padding
+			}
+			p.produce(ctx, producer, text)
 		})
 	}
 	for _, n := range c.nodes {

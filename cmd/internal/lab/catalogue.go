@@ -96,6 +96,7 @@ var catalogue = []struct{ title, description string }{
 		"disk with a volatile cache"},
 	{"power-all", "all nodes lose power once for each 8 s of -hold; only the persisted " +
 		"topic is checked"},
+	{"power-large", "as power-all, and every tenth send has 250 kB"},
 	{"power-replace", "a disk is replaced, and a minority of other nodes loses power before " +
 		"that node is back; all nodes must become ready, and keep the persisted " +
 		"topic"},

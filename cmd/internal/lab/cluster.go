@@ -35,8 +35,10 @@ type cluster struct {
 	recording recording
 	// settings override the workload's configuration, as key=value.
 	settings []string
-	// padding lengthens each message of the broker's load.
-	padding  string
+	// padding lengthens messages of the broker's load.
+	padding string
+	// unpadded is how many messages without padding follow each one with it.
+	unpadded int
 	load     load
 	cleanups []func()
 }

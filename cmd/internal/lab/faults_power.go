@@ -5,6 +5,7 @@ package main
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -94,6 +95,13 @@ func powerCutsOfAMinority(c *cluster) {
 func powerCutsOfAll(c *cluster) {
 	c.cutPower(len(c.nodes))
 	c.verify(true)
+}
+
+// powerCutsWithLargeSends mixes sends of 250 kB into the load. Their WAL batches have hundreds of
+// sectors, of which a cut can lose any. More of them would fill the small disks.
+func powerCutsWithLargeSends(c *cluster) {
+	c.padding, c.unpadded = strings.Repeat("x", 250_000), 9
+	powerCutsOfAll(c)
 }
 
 // powerCutsDuringAReplacement replaces one disk. Before its node is back, so many others lose power

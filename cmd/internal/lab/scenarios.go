@@ -78,6 +78,7 @@ var scenarios = []scenario{
 	{"write-back", []int{1}, failedWriteBack, true}, // Peers would repair the loss.
 	{"power-minority", threeAndFive, powerCutsOfAMinority, false},
 	{"power-all", threeAndFive, powerCutsOfAll, false},
+	{"power-large", []int{3}, powerCutsWithLargeSends, true},
 	{"power-replace", threeAndFive, powerCutsDuringAReplacement, false},
 	{"no-quorum", []int{3}, noQuorum, false},
 }
@@ -106,7 +107,7 @@ func allTrials() (trials []trial) {
 		}
 	}
 	for _, s := range scenarios { // Only a power cut treats a machine on disk differently.
-		if strings.HasPrefix(s.title, "power-") {
+		if strings.HasPrefix(s.title, "power-") && !s.brokerOnly {
 			s.title = "boltkv-" + s.title
 			trials = append(trials, trial{s, "boltkv", 3})
 		}

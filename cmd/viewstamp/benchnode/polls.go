@@ -73,7 +73,7 @@ func measurePolls(ctx context.Context, o Options, megabytes int) (lines []Line, 
 	return []Line{
 		{"polls", all[2].Share, "x nats", "", o.Rounds, all},
 		{"polls/backup", 1 / all[1].Share, "x primary", "", o.Rounds, nil},
-		{"polls/keeping", 1 / all[3].Share, "x primary", "", o.Rounds, nil},
+		{"polls/keeping", 1 / all[3].Share, "x primary", ">= 0.8", o.Rounds, nil},
 	}, nil
 }
 

@@ -109,8 +109,11 @@ func measureSends(ctx context.Context, row string, o Options, clients []int) (
 		switch row {
 		case "small":
 			line.Name, line.Goal = fmt.Sprint("small/", count), ">= 1"
+			if count == 64 {
+				line.Goal = ">= 1.1"
+			}
 		case "large":
-			line.Goal = ">= 0.55"
+			line.Goal = ">= 0.85"
 			return []Line{line, {"large/p99", all[0].Tail, "x p50", "<= 5", o.Rounds, nil}}, nil
 		}
 		lines = append(lines, line)

@@ -132,6 +132,8 @@ func (c *clientConn) serve(conn net.Conn, session Session) error {
 			}
 		case err != nil:
 			return c.broken(conn, session, err)
+		case anonymous:
+			c.begin(c.server.logins, open, requests, frame)
 		default:
 			c.begin(done, open, requests, frame)
 		}

@@ -2,6 +2,8 @@ package transport
 
 import (
 	"context"
+	"errors"
+	"os"
 	"runtime"
 	"sync"
 	"time"
@@ -183,6 +185,9 @@ func (t *requestTable) end(written []*request, err error) {
 	if err != nil && t.failure == nil {
 		t.failure = err
 		t.conn.close()
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			t.conn.server.stats.broken.Add(1)
+		}
 	}
 	t.free, t.lastReply = append(t.free, written...), now
 	t.closeIfDrainedLocked()

@@ -173,6 +173,7 @@ func TestAClientThatNeverReadsLosesItsConnection(t *testing.T) {
 	session.next(t).answer(exchange.Reply{Frame: make([]byte, 32<<20)})
 	<-session.closed
 	assert.Zero(t, server.Stats().Replies)
+	assert.EqualValues(t, 1, server.Stats().Broken)
 	assert.Zero(t, server.Stats().MemoryBytes)
 }
 
@@ -216,4 +217,24 @@ func TestNoRequestBeginsAfterAReplyThatEndsTheConnection(t *testing.T) {
 	<-session.closed
 	assert.Empty(t, session.begun)
 	assert.Zero(t, server.Stats().MemoryBytes)
+}
+
+// anonymous is a session whose login never completes.
+type anonymous struct{ *stubborn }
+
+func (anonymous) LoggedIn() bool { return false }
+
+// A login that the client has replaced on another connection gets no reply from the primary.
+func TestAShutdownWaitsForNoLogin(t *testing.T) {
+	t.Parallel()
+	session := &stubborn{entered: make(chan struct{})}
+	server, address := openServer(t, anonymous{session}, transport.ServerLimits{})
+	conn := dial(t, address)
+	send(t, conn, request(7))
+	<-session.entered
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	require.NoError(t, server.Shutdown(ctx))
+	require.NoError(t, ctx.Err())
+	expect(t, conn, request(7))
 }

@@ -107,6 +107,11 @@ type Server struct {
 	stop     context.CancelFunc
 	draining atomic.Bool
 	stats    serverCounters
+	// logins is the context of the requests of connections that have not logged in. It ends when a
+	// shutdown begins, because no request could follow the login.
+	logins context.Context
+	// endLogins ends that context.
+	endLogins context.CancelFunc
 
 	mu    sync.Mutex
 	conns map[*clientConn]struct{}
@@ -148,6 +153,7 @@ func OpenServer(config ServerConfig) (*Server, error) {
 		config: config, budget: NewBudget(config.Limits.MemoryBytes), done: done, stop: stop,
 		conns: map[*clientConn]struct{}{},
 	}
+	s.logins, s.endLogins = context.WithCancel(done)
 	s.running.Go(s.listen)
 	return s, nil
 }
@@ -207,6 +213,7 @@ func (s *Server) GiveUp() { s.stop() }
 // until the requests under way are answered, or until the context is done: then it closes all.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.draining.Store(true)
+	s.endLogins()
 	err := s.config.Listener.Close()
 	s.mu.Lock()
 	for c := range s.conns {

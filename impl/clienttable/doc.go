@@ -70,7 +70,7 @@
 // A larger reply is sent once and not stored, and a retry is answered with Gone. A Resize changes
 // the capacity, up to [SlotsMax].
 //
-// Lookups do not allocate. docs/reference/performance.md has the measured costs.
+// Lookups do not allocate.
 //
 // # Snapshot
 //

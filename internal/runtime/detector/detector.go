@@ -8,7 +8,7 @@ import (
 )
 
 // Detector is the failure detector of one node. One goroutine at a time calls [Detector.Tick],
-// [Detector.Elapsed] and [Detector.SetMembers]. Any goroutine may call the others.
+// [Detector.Elapsed], [Detector.Lags] and [Detector.SetMembers]. Any goroutine may call the others.
 type Detector struct {
 	self  wire.ReplicaID
 	times Times
@@ -32,6 +32,8 @@ type Detector struct {
 	settling int
 	// recovering is for how many more ticks this node remembers its own lapse or pause.
 	recovering int
+	// lateTicks counts this node's ticks in a row at whose pace one interval would end a link.
+	lateTicks int
 }
 
 // New returns the detector of a node. Call [Detector.Start] before the first tick.
@@ -93,7 +95,12 @@ func (d *Detector) Elapsed(ticks int) {
 	if ticks > d.times.slowTicks() {
 		d.recovering = d.times.recoveryTicks()
 	}
+	d.lateTicks = since(d.lateTicks, ticks*d.times.Interval < d.times.linkTicks())
 }
+
+// Lags reports that this node's timers have run too slowly for a whole interval. For example, it is
+// true after 20 ticks of 10 ms that have each taken 30 ms or more.
+func (d *Detector) Lags() bool { return d.lateTicks >= d.times.Interval }
 
 // Verdict returns the conclusions of the last tick. The caller must not change them.
 func (d *Detector) Verdict() *Verdict { return d.verdict.Load() }

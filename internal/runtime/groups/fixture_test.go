@@ -57,6 +57,8 @@ type testNode struct {
 	ahead time.Duration
 	// down stops the node, and queueFull makes its shard refuse events.
 	down, queueFull bool
+	// skippedTicks is how many ticks the node misses for each that it gets.
+	skippedTicks int
 	// sent has the messages that the node has sent, until a test resets it.
 	sent []flight
 }
@@ -152,7 +154,7 @@ func (c *cluster) pass(ticks int) {
 			}
 		}
 		for _, n := range c.nodes {
-			if !n.down {
+			if !n.down && c.now%(1+n.skippedTicks) == 0 {
 				n.tick()
 			}
 		}

@@ -144,7 +144,8 @@ func (n *Node) watchPeers(g *Group) {
 	}
 	n.watchClocks(now)
 	now.Describe(&own)
-	if due || own != p.announced || now.Via != before.Via {
+	// The peers notice lagging timers by the gaps between heartbeats, which further ones would hide.
+	if news := own != p.announced || now.Via != before.Via; due || news && !p.Lags() {
 		p.announced = own
 		n.sendHeartbeats(own)
 	}

@@ -172,3 +172,18 @@ func TestAMessageIsRelayedOnceAndOnlyBetweenMembers(t *testing.T) {
 		assert.Len(t, n.sent, tc.want, name)
 	}
 }
+
+// The heartbeats of such a node's groups come too rarely, so it would lose every view that it led.
+func TestANodeWhoseTimersLagIsUnstableEvenIfItsReportKeepsChanging(t *testing.T) {
+	t.Parallel()
+	for skipped, unstable := range map[int]bool{0: false, 1: false, 8: true} {
+		c := newCluster(t, 3, First)
+		slow := c.nodes[2]
+		slow.skippedTicks = skipped
+		for range 1000 {
+			slow.members.groupsLeft.Add(1)
+			c.pass(1)
+		}
+		assert.Equal(t, unstable, c.nodes[0].peers.Verdict().Unstable.Has(slow.id), skipped)
+	}
+}

@@ -131,7 +131,7 @@ func (s *simulation) corruptLog(p *process) {
 // partition's files may also be removed, or be hit while the process runs, and it must repair them.
 // If a boot refuses any other damage, the process gets a new disk.
 func (s *simulation) corruptFile(p *process) {
-	chance, repairable := s.random.faults, false
+	chance, repairable, ofCheckpoint := s.random.faults, false, false
 	files := []string{superblock.FileA, superblock.FileB}
 	if chance.Chance(2, 3) {
 		files = files[chance.IntN(2):][:1]
@@ -140,15 +140,17 @@ func (s *simulation) corruptFile(p *process) {
 	names, err := p.Disk.List(datadir.Snapshots(group))
 	if err == nil && len(names) > 0 && chance.Chance(1, 2) {
 		files = []string{path.Join(datadir.Snapshots(group), names[chance.IntN(len(names))])}
-		repairable = group != metadataGroup
+		repairable, ofCheckpoint = group != metadataGroup, true
 	}
 	names, err = p.Disk.List(datadir.Segments(group))
 	if err == nil && len(names) > 0 && chance.Chance(3, 4) {
 		files = []string{path.Join(datadir.Segments(group), names[chance.IntN(len(names))])}
-		p.damage.segments, repairable = true, true
+		p.damage.segments, repairable, ofCheckpoint = true, true, true
 		s.result.Injected["rot_segment"]++
 	}
-	if repairable {
+	// A boot refuses a corrupt snapshot of the metadata only if the superblock refers to it. If not,
+	// the boot drops a checkpoint that an earlier boot may have used.
+	if ofCheckpoint {
 		p.recordFault(traces.FaultSnapshot)
 	}
 	if !repairable || chance.Chance(2, 3) {

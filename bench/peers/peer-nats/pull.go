@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"log"
 	"sync"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/viewstamp/viewstamp/bench/peers/internal/peer"
@@ -39,13 +41,15 @@ func (p *pullers) pull() bool {
 			publish(p.js, make([]byte, pullMessages*pullMessageBytes), pullMessageBytes)
 		}
 	})
-	consumer, count := p.take(), 0
-	fetched := peer.Must(consumer.Fetch(pullMessages))
-	for range fetched.Messages() {
-		count++
+	consumer := p.take()
+	count, err := consumer.fetch()
+	// A new consumer may be on another server, whose subscription has not reached this one yet.
+	for tries := 0; errors.Is(err, nats.ErrNoResponders) && tries < 100; tries++ {
+		time.Sleep(10 * time.Millisecond)
+		count, err = consumer.fetch()
 	}
 	if count != pullMessages {
-		log.Print(count, " messages: ", fetched.Error())
+		log.Print(count, " messages: ", err)
 		return false
 	}
 	consumer.batches++
@@ -55,6 +59,15 @@ func (p *pullers) pull() bool {
 		p.idle = append(p.idle, consumer)
 	}
 	return true
+}
+
+// fetch reads one batch, and returns the number of its messages.
+func (p *puller) fetch() (count int, err error) {
+	fetched := peer.Must(p.Fetch(pullMessages))
+	for range fetched.Messages() {
+		count++
+	}
+	return count, fetched.Error()
 }
 
 func (p *pullers) take() *puller {

@@ -8,7 +8,7 @@
 //
 // # The benchmark of whole nodes
 //
-// "make bench-node" takes about nine minutes and 10 GB of disk, and its row waiting needs about
+// "make bench-node" takes about 20 minutes and 10 GB of disk, and its row waiting needs about
 // 25,000 open files. ROWS=small,large selects rows, and ARGS='--rounds 3 --turn 1s --scale 0.1'
 // shortens them. The cluster and its peer take turns of 2 s after a warm-up of 0.5 s. The command
 // also prints each system's p50 and p99, its servers' CPU time for each request, and the peak
@@ -19,8 +19,12 @@
 // VIEWSTAMP_PEER_PROFILES to a folder. "viewstamp serve --cpu-profile FILE" profiles any node until
 // it stops.
 //
-// The disk limits the rows large and nats. CPU time limits small with 64 clients, where sockets
-// take 30 % and the scheduler 19 %. In polls, allocation takes 28 %, because Poll gives each reply
-// memory of its own. In the library's row, system calls take 41 %, and the goroutine that calls
-// Apply takes 8 %, because it keeps a client table of its own.
+// The disk and CPU time together limit the rows large and nats. CPU time limits small with many
+// clients. With 256, a profile of the whole machine (perf record -a) gives the primary 41 %, the
+// clients 30 % and each backup 10 %. System calls on the clients' sockets take 21 % and hashing 5
+// %, and the rest is spread thinly. The peers have no login, routing or deduplication, and their
+// frames have a header of 13 bytes instead of 256.
+//
+// Poll gives each reply memory of its own. The benchmark's heap is small, so the garbage collector
+// then takes 40 % of the client's CPU time. With GOGC=800, Poll reaches 0.8 of Borrow.
 package bench

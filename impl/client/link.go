@@ -281,7 +281,8 @@ func readFrame(r io.Reader) ([]byte, error) { return readFrameInto(r, nil) }
 // readFrameInto reads one frame, and overwrites the buffer with it if it fits. It grows the buffer
 // as bytes arrive, so that a false size in a header cannot allocate much memory.
 func readFrameInto(r io.Reader, buffer []byte) ([]byte, error) {
-	const step = 4 << 20                                                     // A poll of 1,000 messages with 4 KB each needs no second step.
+	// A poll of 1,000 messages with 4 KB each needs no second step.
+	const step = 4 << 20
 	frame := slices.Grow(buffer[:0], wire.HeaderBytes+32)[:wire.HeaderBytes] // A send's reply fits.
 	if _, err := io.ReadFull(r, frame); err != nil {
 		return nil, err

@@ -58,6 +58,18 @@ var requestPath = []string{
 	"process.(*Shard).handle", "process.(*Shard).complete",
 }
 
+// isOfOneConnection reports whether a site releases a lock of one connection or one request. The
+// goroutine that reads the connection shares such locks only with those that answer it.
+func isOfOneConnection(site []string) bool {
+	owners := []string{
+		"transport.(*request", "transport.(*replyQueue)", "groups.(*Submission)", "lazy.(*timeout)",
+	}
+	at := slices.IndexFunc(site, func(f string) bool { return !strings.HasPrefix(f, "sync.") })
+	return at >= 0 && slices.ContainsFunc(owners, func(owner string) bool {
+		return strings.HasPrefix(site[at], owner)
+	})
+}
+
 // After a rename, a stale name would match no stack, and the test below would check less.
 func TestTheFunctionsOfTheRequestPathExist(t *testing.T) {
 	t.Parallel()
@@ -80,9 +92,11 @@ func TestRequestsWaitForNoLockThatAllShare(t *testing.T) { //nolint:paralleltest
 		if slices.Contains(site, "storage.(*Directory).open") {
 			return false // A poll opens its segment, and os.Root counts its users under a lock.
 		}
-		return strings.HasPrefix(site[0], "sync.") && slices.ContainsFunc(site, func(f string) bool {
-			return slices.Contains(requestPath, f)
-		})
+		if slices.Contains(site, "sync.(*Pool).pinSlow") {
+			return false // A pool registers itself again after a garbage collection.
+		}
+		return strings.HasPrefix(site[0], "sync.") && !isOfOneConnection(site) &&
+			slices.ContainsFunc(site, func(f string) bool { return slices.Contains(requestPath, f) })
 	}
 	for _, site := range waits(requests) {
 		assert.False(t, ofRequests(site), "%s", strings.Join(site, " < "))

@@ -11,6 +11,7 @@ BENCH ?= .
 FUZZTIME ?= 10s
 SOAK ?= 10m
 ROWS ?= all
+CLIENTS ?= 1,16,64,256
 OUT ?= out/playground
 # Binaries are not stamped with the state of git: they build in an export of the tree,
 # and in a clone that belongs to another user, too.
@@ -178,7 +179,8 @@ bench: ## Benchmarks (make bench BENCH=Append), then traces, histories and simul
 
 bench-node: ## Three nodes against etcd's Raft, NATS and an ideal log: ROWS=small ARGS='--rounds 3'
 	@$(GO) -C bench/peers mod download
-	@$(VIEWSTAMP) bench node --peers bench/peers --rows $(ROWS) $(ARGS)
+	@$(VIEWSTAMP) bench node --peers bench/peers --rows $(ROWS) \
+		$(if $(findstring --clients,$(ARGS)),,--clients $(CLIENTS)) $(ARGS)
 
 golden: ## Rewrite expected output; read the diff before you commit it.
 	$(GO) test $(GOLDEN) -update

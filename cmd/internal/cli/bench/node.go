@@ -21,7 +21,7 @@ import (
 )
 
 // benchClients are the closed loops of 'bench node'.
-var benchClients = []int{1, 16, 64, 256}
+var benchClients = []int{1, 16, 64}
 
 const nodeHelp = `Start three nodes on this machine. Each client sends messages to one
 partition and waits until a quorum has synced each one. The measurements alternate with a

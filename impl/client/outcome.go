@@ -78,13 +78,21 @@ func (o Outcome) reason() string {
 	case o.Eviction != 0:
 		return o.Eviction.String()
 	case o.Cause != nil && o.Status != 0:
-		return o.Status.String() + "; " + o.Cause.Error()
+		return o.statusReason() + "; " + o.Cause.Error()
 	case o.Cause != nil:
 		return o.Cause.Error()
 	case o.Status != 0:
-		return o.Status.String()
+		return o.statusReason()
 	}
 	return "no answer in time"
+}
+
+// statusReason returns the status as a reason.
+func (o Outcome) statusReason() string {
+	if o.Status == protocol.StatusNotCommitted { // Its own text would only repeat the verdict.
+		return "the node could not learn whether the request was committed"
+	}
+	return o.Status.String()
 }
 
 // Unwrap returns the cause, so that errors.Is finds a cancelled context.

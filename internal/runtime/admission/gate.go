@@ -103,8 +103,10 @@ func (g *Gate) recognizeUnacquainted(m Meeting) error {
 		return err
 	}
 	if own.Founded() && peer.HasMetQuorum || peer.List.Founded() && m.Own.HasMetQuorum {
+		// In a new cluster, nodes 0 and 1 may found it while node 2 has met only node 1. Node 0 then
+		// refuses node 2 until that has learned the identity from node 1.
 		return errors.New("the two nodes have never met, and the one without an identity may hold a " +
-			"log; " + strangerRemedy)
+			"log; in a new cluster, they connect within seconds; otherwise " + strangerRemedy)
 	}
 	newer := own
 	if peer.List.Supersedes(own) {

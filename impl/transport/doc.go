@@ -70,8 +70,8 @@
 // # Replies
 //
 // A connection has one goroutine, which reads. It begins a request and goes on reading, so no
-// goroutine waits while a send is replicated (package exchange). Whoever has the outcome queues the
-// reply, and then writes as much as the socket takes at once. Only a full socket or TLS needs a
+// goroutine waits while a send is replicated (package exchange). The partition's event loop queues
+// the reply, and then writes as much as the socket takes at once. Only a full socket or TLS needs a
 // goroutine for the rest. A request is in flight until its reply is written, and a connection has
 // at most 64 in flight. A client that does not read therefore stops only its own requests.
 package transport

@@ -35,7 +35,7 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 		mistake  string
 		controls replicatetest.Controls
 		freezes  bool
-		// named must be in every failure.
+		// named is a regular expression that every failure must match.
 		named string
 	}{
 		{mistake: "clock", named: "probably reads the clock"},
@@ -45,13 +45,15 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 		{mistake: "read changes state", named: "A read changed the state"},
 		{mistake: "gob", named: "Snapshot writes different bytes for the same state"},
 		{mistake: "single read", named: "Restore failed: unexpected end of JSON input"},
-		{mistake: "panic", named: "replicatetest_test.(*store).Apply"},
+		{mistake: "panic", named: `replicatetest_test\.\(\*store\)\.Apply`},
 		{mistake: "freeze without a copy", freezes: true, named: "the state as of Freeze"},
 		{mistake: "local read", named: "used ReadLocal"},
 		{mistake: "unknown is retried", named: "the log has it twice"},
 		{mistake: "unknown is failure", named: "reported ErrNotApplied, but the log has its command"},
 		{
-			mistake: "lost disk is new", named: "has taken part in the group before",
+			// The model refuses the first boot that is recorded, which may be a Create or a Restart.
+			mistake:  "lost disk is new",
+			named:    "has taken part in the group before|has lost its disk, and boots as if it had not",
 			controls: replicatetest.Controls{LostDiskIsNew: true, Validated: true},
 		},
 		{
@@ -72,7 +74,7 @@ func TestEachMistakeIsFoundAndNamed(t *testing.T) {
 			var failures []string
 			for seed := uint64(0); seed < seeds && (!testing.Short() || failures == nil); seed++ {
 				if failure := replicatetest.Seed(t, test, seed, tc.controls).Failure; failure != "" {
-					assert.Contains(t, failure, tc.named, "seed %d", seed)
+					assert.Regexp(t, tc.named, failure, "seed %d", seed)
 					failures = append(failures, failure)
 				}
 			}

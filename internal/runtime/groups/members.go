@@ -29,11 +29,17 @@ const surveyTicks = 10
 // spreadTicks is how often a node sends the list to a silent peer that may lack it.
 const spreadTicks = 100
 
+// recentLists is how many versions of the list a node remembers. An editor looks for its proposal
+// among them after 50 ms, and a whole change of members has fewer versions.
+const recentLists = 16
+
 // membership is a node's part in changes of members.
 type membership struct {
 	store *memberlist.Store
 	// heard is the newest committed list that has arrived. It may not be stored yet.
 	heard atomic.Pointer[members.List]
+	// recent has the committed lists that have arrived, at their version modulo its length.
+	recent [recentLists]atomic.Pointer[members.List]
 	// followed is the last version that the first group has executed, and whose groups are all hosted.
 	followed atomic.Uint64
 	// behind has the peers whose heartbeats have shown an older version.
@@ -69,6 +75,7 @@ func (n *Node) follows(list *members.List) bool { return n.members.followed.Load
 
 // hear hands a committed list to [Node.KeepMembers].
 func (n *Node) hear(list *members.List) {
+	n.members.recent[list.Version%recentLists].Store(list)
 	for {
 		known := n.members.heard.Load()
 		if known != nil && !list.Supersedes(known) {

@@ -14,6 +14,10 @@ import (
 // Several operators and nodes may edit the member list at once. The log takes only the first
 // successor of each version. So an editor reads the list from the first group's primary, proposes
 // its successor, and begins again until it reads a list that has its change.
+//
+// Another editor may take the change back before that read. For example, version 5 adds a node,
+// version 6 removes it, and the first editor reads version 6. It must not add the node again, so it
+// also ends if its node has seen the change in version 5. A node that lags may not have seen it.
 
 const (
 	// codeReadList asks for the list that the primary has executed. The reply to this linearizable
@@ -101,7 +105,7 @@ func (n *Node) EditMembers(ctx context.Context, request members.Request) (*membe
 		if err != nil {
 			return nil, err
 		}
-		if before != nil && request.Action == members.ActionRemove && hasLeft(before, list, request) {
+		if before != nil && (n.sawBegin(before, request) || hasLeft(before, list, request)) {
 			return n.report(list), nil
 		}
 		next, err := request.Apply(list)
@@ -142,8 +146,21 @@ func (n *Node) AnnounceAddress(ctx context.Context, mesh string) error {
 	return nil // The only error is the end of the context.
 }
 
-// hasLeft reports whether the node that a request names has left between two lists.
+// sawBegin reports whether this node has seen a request's change in the successor of a list.
+func (n *Node) sawBegin(before *members.List, request members.Request) bool {
+	seen := n.members.recent[(before.Version+1)%recentLists].Load()
+	if seen == nil || seen.Version != before.Version+1 {
+		return false
+	}
+	again, _ := request.Apply(seen) // After an error it is nil.
+	return again == seen || hasLeft(before, seen, request)
+}
+
+// hasLeft reports whether the node that a request removes has left between two lists.
 func hasLeft(before, now *members.List, request members.Request) bool {
+	if request.Action != members.ActionRemove {
+		return false
+	}
 	m := before.Member(wire.ReplicaID(request.Node))
 	return !now.Has(m.Node, m.Since)
 }

@@ -118,6 +118,39 @@ func TestAnEditIsRefusedIfItWouldLeaveNoQuorum(t *testing.T) {
 	assert.ErrorIs(t, err, ErrNoAnswer)
 }
 
+// An editor pauses between its proposal and its next read. Another edit fits into that pause.
+func TestAnEditThatIsTakenBackAtOnceIsNotMadeAgain(t *testing.T) {
+	t.Parallel()
+	add := func(node int) members.Request {
+		return members.Request{Action: members.ActionAdd, Address: addressOf(node)}
+	}
+	remove := func(node int) members.Request {
+		return members.Request{Action: members.ActionRemove, Node: node}
+	}
+	move := func(to members.Address) members.Request {
+		return members.Request{Action: members.ActionAddress, Node: 2, Address: to}
+	}
+	for _, tc := range []struct{ edit, back members.Request }{
+		{add(3), remove(3)},
+		{remove(2), add(2)},
+		{move(members.Address{Client: "new:1"}), move(addressOf(2))},
+	} {
+		c := newCluster(t, 3, First)
+		n, ended := c.nodes[0], false
+		c.tasks.Spawn(func() {
+			_, err := n.EditMembers(c.after(200), tc.edit)
+			assert.NoError(t, err)
+			ended = true
+		})
+		c.within(50, func() bool { return n.Members().Version == 1 })
+		restored, err := tc.back.Apply(n.Members())
+		require.NoError(t, err)
+		n.propose(restored)
+		c.within(200, func() bool { return ended })
+		assert.Equal(t, founders(3).Members, n.Members().Members, tc.edit.Action)
+	}
+}
+
 func TestAFounderCorrectsItsAddressOnceTheListHasChanged(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, First)

@@ -288,18 +288,30 @@ func (s *Storage) closeHole(r *vsr.Recovered, group wire.GroupID) {
 // cutTorn truncates a solo replica's log below a prepare that a state record lists but a crash
 // tore. This can happen under the replicated policy, where one sync covers both records. That
 // policy does not promise that the op survives, and no peer can supply it. The next write to the
-// log is a state record without the op. A torn copy from a move is harmless, because the original
-// file remains.
+// log is a state record without the op.
+//
+// A torn record does not show that its op is lost. For example, op 344 is torn while the cluster
+// has three nodes, a peer repairs it, and the cluster shrinks to this node. So an op stays if the
+// checkpoint covers it, or if another of its records verifies or was synced.
 func (s *Storage) cutTorn(r *vsr.Recovered, records []wal.Recovered) {
 	for i := range records {
 		torn := &records[i]
-		if torn.Present || torn.Fill || s.report.Flushed(torn) || !r.InLog(torn.ID()) {
+		if !s.isTorn(torn) || torn.Fill || torn.Op <= r.Base.Op || !r.InLog(torn.ID()) {
+			continue
+		}
+		keepsOp := func(o wal.Recovered) bool { return o.ID() == torn.ID() && !s.isTorn(&o) }
+		if slices.ContainsFunc(records, keepsOp) {
 			continue
 		}
 		r.Headers = r.Headers[:slices.IndexFunc(r.Headers, func(h wire.PrepareHeader) bool {
 			return h.Op == torn.Op
 		})]
 	}
+}
+
+// isTorn reports whether a record does not verify, and a crash can be the reason.
+func (s *Storage) isTorn(record *wal.Recovered) bool {
+	return !record.Present && !s.report.Flushed(record)
 }
 
 var errAlone = errors.New("unreadable, and a solo replica has no peer to repair it from: " +

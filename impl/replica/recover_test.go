@@ -16,6 +16,7 @@ import (
 	"github.com/viewstamp/viewstamp/impl/vsr"
 	"github.com/viewstamp/viewstamp/impl/wal"
 	"github.com/viewstamp/viewstamp/impl/wire"
+	"github.com/viewstamp/viewstamp/internal/members"
 )
 
 // soloCluster is one process with groups of one replica.
@@ -29,6 +30,12 @@ func soloCluster(t *testing.T, groups int) *cluster {
 // tearNext kills the process in the middle of the next write to its log: the index at the
 // batch's beginning lands, the body does not.
 func (p *process) tearNext(m *wire.Request) {
+	p.hosts[m.Group].Request(m)
+	p.tearQueued()
+}
+
+// tearQueued is tearNext for a write that the host has already queued.
+func (p *process) tearQueued() {
 	torn := errors.New("torn")
 	p.disk.Inject(func(op memdisk.Operation) *memdisk.Fault {
 		if op.Kind == memdisk.OperationWrite {
@@ -36,7 +43,6 @@ func (p *process) tearNext(m *wire.Request) {
 		}
 		return &memdisk.Fault{Err: torn}
 	})
-	p.hosts[m.Group].Request(m)
 	_, err := p.storage.Work(replica.LaneLog)
 	require.ErrorIs(p.c.t, err, torn)
 	p.disk.Inject(nil)
@@ -92,6 +98,45 @@ func TestASoloReplicaBootsOverWhatAStateRecordNamesAndADeathTore(t *testing.T) {
 	p.boot()
 	c.primary(0)
 	assert.Equal(t, uint64(3), p.value(1))
+}
+
+// A torn record stays in the WAL after a peer has repaired its op. If the cluster then shrinks to
+// this replica, the record must not end the log.
+func TestASoloReplicaKeepsAnOpThatWasTornAndRepaired(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []vsr.Policy{vsr.PolicyPersisted, vsr.PolicyReplicated} {
+		c := newCluster(t, policy, 1)
+		c.boot()
+		session, primary, last := c.register(0), c.processes[0], c.processes[1]
+		long := write(0, session, 1, 1, 2)
+		long.Body = append(long.Body, bytes.Repeat([]byte{7}, 4*memdisk.SectorBytes)...)
+		primary.hosts[0].Request(long)
+		primary.work()
+		for _, s := range c.sent {
+			if s.to == last.id {
+				last.hosts[0].Receive(s.message)
+			}
+		}
+		last.tearQueued()
+		c.settle()
+		last.boot()
+		c.ticks(100)
+		require.Zero(t, c.request(write(0, session, 2, 1, 3)).Status)
+		c.ticks(replica.RestTicks)
+		require.Equal(t, uint64(3), last.value(1))
+
+		for _, p := range c.processes {
+			p.kill(false)
+		}
+		c.config = func(config *replica.Config) {
+			config.Members = &members.List{
+				Members: []members.Member{{Node: 1}}, Epochs: []members.Epoch{{Voters: members.Only(1)}},
+			}
+		}
+		last.boot()
+		c.ticks(100)
+		assert.Equal(t, uint64(3), last.value(1), policy)
+	}
 }
 
 // The control: what was flushed and rots is refused, whatever lies behind it.

@@ -140,6 +140,9 @@ func (s *shell) follow(t *testing.T, b block) {
 		return
 	}
 	if program := b.options["needs"]; program != "" {
+		if program == "mvn" && testing.Short() {
+			t.Skip("these commands need Java; make test-full runs them")
+		}
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("these commands need %s", program)
 		}

@@ -20,6 +20,9 @@ var oneRun sync.Mutex
 // skip is a failure.
 func tools(t *testing.T) *tlc.Tools {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("needs Java; make test-full runs it")
+	}
 	found, err := tlc.Locate(t.Context())
 	if reason, unavailable := Unavailable(err); unavailable && !tlc.Required() {
 		t.Skip("SKIPPED: " + reason)

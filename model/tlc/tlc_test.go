@@ -30,6 +30,9 @@ var locateOnce = sync.OnceValues(func() (*Tools, error) {
 // the end of the test. It skips the test where TLC is not available.
 func realTools(t *testing.T) *Tools {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("needs Java; make test-full runs it")
+	}
 	found, err := locateOnce()
 	if unavailable := (*Unavailable)(nil); errors.As(err, &unavailable) && !Required() {
 		t.Skip(unavailable)

@@ -22,6 +22,7 @@ func long(t *testing.T) {
 
 func findTools(t *testing.T) *tlc.Tools {
 	t.Helper()
+	long(t)
 	tools, err := tlc.Locate(t.Context())
 	if _, missing := errors.AsType[*tlc.Unavailable](err); missing && !Required() {
 		t.Skip("SKIPPED: ", err)
@@ -32,6 +33,7 @@ func findTools(t *testing.T) *tlc.Tools {
 
 func findSolver(t *testing.T) *Solver {
 	t.Helper()
+	long(t)
 	solver, err := LocateSolver(t.Context())
 	if err != nil && !Required() {
 		t.Skip("SKIPPED: ", err)

@@ -20,6 +20,9 @@ import (
 // realTools skips the test where TLC is not available.
 func realTools(t *testing.T) *tlc.Tools {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("needs Java; make test-full runs it")
+	}
 	tools, err := tlc.Locate(t.Context())
 	if unavailable := (*tlc.Unavailable)(nil); errors.As(err, &unavailable) && !tlc.Required() {
 		t.Skip(unavailable)

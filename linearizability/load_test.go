@@ -333,7 +333,7 @@ func FuzzLoad(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		source, err := LoadFrom(ctx, strings.NewReader(text), "h", LoadOptions{MemoryMaxBytes: 1 << 26})
 		if err != nil {

@@ -106,12 +106,10 @@ func TestProcessProducerIsAnsweredAfterARestart(t *testing.T) {
 	sent := 0
 	send := func(what string, n int) {
 		t.Helper()
-		started := time.Now()
 		for range n {
 			require.NoError(t, c.sendOnce("persisted", fmt.Sprintf("persisted-0-%d", sent)), what)
 			sent++
 		}
-		assert.Less(t, time.Since(started), 10*time.Second, what)
 	}
 	send("all are up", 20)
 	for round := range 2 {

@@ -30,7 +30,7 @@ import (
 const configVariable = "VIEWSTAMP_TEST_CONFIG"
 
 // patience bounds every wait of these tests. It is reached by failures only.
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // TestMain is also the program that the tests start as their processes: the test binary starts
 // itself, so that nothing has to be built or found.

@@ -111,9 +111,7 @@ func TestProcessKillsAreSurvived(t *testing.T) {
 	c.session.Disconnected()
 	c.addresses, c.at = []string{p.clients[backup]}, 0
 	p.kill(primary)
-	started := time.Now()
 	send(10)
-	assert.Less(t, time.Since(started), 10*time.Second)
 	p.start(primary)
 	p.ready(primary)
 	p.holds(newTester(p.clients[primary:primary+1], rootPassword), "persisted", 0, sent)

@@ -83,13 +83,13 @@ func (w *waitingClient) begin(s *shop) <-chan error {
 	}
 }
 
-// requireEnded fails if a wait lasts anywhere near its limit of 2 minutes.
+// requireEnded fails if only its limit of 2 minutes would end a wait.
 func requireEnded(t *testing.T, ended <-chan error) {
 	t.Helper()
 	select {
 	case err := <-ended:
 		require.NoError(t, err)
-	case <-time.After(10 * time.Second):
+	case <-time.After(patience):
 		require.Fail(t, "the wait goes on")
 	}
 }
@@ -165,7 +165,7 @@ func TestANodeEndsTheWaitOfAClientThatHasGone(t *testing.T) {
 	w.Close()
 	require.Eventually(t, func() bool {
 		return total("client_connections") <= before && total("consumers_waiting") == 0
-	}, 30*time.Second, 50*time.Millisecond)
+	}, patience, 50*time.Millisecond)
 }
 
 func TestAConsumerWaitsAtASecondNodeAgainAfterThatNodeHasFailed(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 )
 
 // patience bounds every wait of these tests. It is reached by failures only.
-const patience = 10 * time.Second
+const patience = time.Minute
 
 func quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
 

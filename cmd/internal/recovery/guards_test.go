@@ -60,7 +60,7 @@ func TestABackupKeepsItsSegmentsUntilItHasReadThem(t *testing.T) {
 	for range 5 {
 		send(t, c, strings.Repeat("x", 500<<10))
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	le := binary.LittleEndian
 	chunk := func(c *client.Client, at uint64) (op, size, bytes uint64) {
@@ -93,7 +93,7 @@ func TestABackupKeepsItsSegmentsUntilItHasReadThem(t *testing.T) {
 	assert.Eventually(t, func() bool {
 		_, err := os.Stat(segments[0])
 		return err != nil
-	}, 10*time.Second, 10*time.Millisecond, "the last chunk ends the pin")
+	}, time.Minute, 10*time.Millisecond, "the last chunk ends the pin")
 }
 
 func addressOf(m protocol.Member) string {

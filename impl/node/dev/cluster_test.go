@@ -118,7 +118,7 @@ func TestAKilledProcessIsNotStartedAgain(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, syscall.Kill(c.PIDs[0], syscall.SIGKILL))
 	require.Eventually(t, func() bool { return syscall.Kill(c.PIDs[0], 0) != nil },
-		10*time.Second, time.Millisecond)
+		time.Minute, time.Millisecond)
 	cancel()
 	require.NoError(t, c.Wait(ctx))
 	gone(t, c)

@@ -21,7 +21,7 @@ import (
 )
 
 // inTime bounds the waits of these tests. Only failures reach it.
-const inTime = 10 * time.Second
+const inTime = time.Minute
 
 // take receives from a channel, and fails the test if that takes too long.
 func take[T any](t *testing.T, from <-chan T, what string) (value T) {

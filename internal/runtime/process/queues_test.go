@@ -92,7 +92,7 @@ func TestWorkerChecksTheQueueAgainAfterUnlockingIt(t *testing.T) {
 	// The goroutines spin, so a busy machine gets fewer rounds.
 	var last atomic.Int64
 	last.Store(rounds)
-	deadline := time.Now().Add(10 * time.Second)
+	deadline := time.Now().Add(inTime)
 	for g := range askers {
 		running.Go(func() {
 			for n := 1; n <= int(last.Load()); n++ {

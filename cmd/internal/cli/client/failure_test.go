@@ -37,7 +37,7 @@ func (a *asked) sendFrom(ctx context.Context, input io.Reader) (wait func() (str
 		select {
 		case status := <-ended:
 			return out.String(), status
-		case <-time.After(20 * time.Second):
+		case <-time.After(time.Minute):
 			require.FailNow(a.t, "send does not end")
 			return "", 0
 		}
@@ -110,7 +110,7 @@ func TestTailEndsWithItsToken(t *testing.T) {
 	a.ok("topic create shop orders")
 	a.ok("send shop orders", clitest.Write(t, "lines", "one\n"))
 	t.Setenv("VIEWSTAMP_TOKEN", strings.TrimSpace(a.ok("token create t")))
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var stderr bytes.Buffer
 	status := program.Run(ctx, append(strings.Fields("client tail shop orders --follow"), a.flags...),

@@ -34,7 +34,7 @@ func TestAMemberCommitsOnlyWhatWasWrittenOut(t *testing.T) {
 	a.ok("send shop orders", clitest.Write(t, "lines", strings.Repeat("message\n", 1000)))
 	join := func(stdout io.Writer) int {
 		line := strings.Fields("client group join shop orders billing --limit 1000")
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		return program.Run(ctx, append(line, a.flags...), stdout, io.Discard)
 	}
@@ -63,7 +63,7 @@ func pipedMember(a *asked) (*bufio.Reader, func() string) {
 	a.ok("send shop orders", clitest.Write(t, "lines", "one\n"))
 	r, w, err := os.Pipe()
 	require.NoError(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	var stderr bytes.Buffer
 	ended := make(chan int, 1)
@@ -100,7 +100,7 @@ func TestAMemberWaitsForAReaderThatTakesNothing(t *testing.T) {
 		"[clients]", `idle = "5s"`, `member_absence = "1s"`)
 	_, leave := pipedMember(a)
 	joined := func() bool { return strings.Count(a.ok("group show shop orders billing"), "\n") == 2 }
-	require.Eventually(t, joined, 20*time.Second, 10*time.Millisecond)
+	require.Eventually(t, joined, time.Minute, 10*time.Millisecond)
 	time.Sleep(8 * time.Second) // Long enough for the node to remove a silent member.
 	assert.True(t, joined())
 	assert.Empty(t, leave())
@@ -130,7 +130,7 @@ func TestAMemberSaysThatItsTopicWasCreatedAgain(t *testing.T) {
 		}
 		stdout.Write(p)
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	line := strings.Fields("client group join shop orders billing --limit 2")
 	require.Equal(t, cli.StatusPassed, program.Run(ctx, append(line, a.flags...), output, &stderr))

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -188,7 +187,7 @@ func TestAClientSendsThroughAnotherNodeIfItCannotReachThePrimary(t *testing.T) {
 	c.must("member", "address", "0", "--client", wrong[0])
 	c.must("client", "stream", "create", "load")
 	c.must("client", "topic", "create", "load", "t")
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	_, err = send(ctx, c.open(client.Options{}), partition("t", 0), "x")
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
 	"go.uber.org/multierr"
 )
 
@@ -19,11 +20,15 @@ const (
 	fetchTimeMax = 5 * time.Minute
 	// killedWaitMax bounds the wait for the output of a process that was killed.
 	killedWaitMax = 5 * time.Second
+	// lockRetry is the pause between two attempts to take the lock of the cache folder.
+	lockRetry = 100 * time.Millisecond
+	// lockName is the file in the cache folder that a process locks while it fetches.
+	lockName = "fetch.lock"
 )
 
-// fetch has Maven copy the artifact to jar, which lies in dir. The copy goes to
-// a folder of its own and takes its name only once its digest is right, so that
-// two processes may fetch at once and nobody sees half a jar.
+// fetch puts the artifact at jar, which lies in dir. Only one caller at a time runs Maven, because
+// Mavens that fill one local repository at once can corrupt each other's downloads. The other
+// callers wait, and then find the jar.
 func (s surroundings) fetch(ctx context.Context, dir, jar string) (err error) {
 	mvn, lookErr := s.lookPath("mvn")
 	if lookErr != nil {
@@ -33,6 +38,21 @@ func (s surroundings) fetch(ctx context.Context, dir, jar string) (err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return uncacheable(err)
 	}
+	lock := flock.New(filepath.Join(dir, lockName))
+	defer func() { err = multierr.Append(err, lock.Close()) }()
+	// Some network file systems have no locks. A fetch is then only at risk from a second one.
+	if _, err := lock.TryLockContext(ctx, lockRetry); err != nil && ctx.Err() != nil {
+		return fmt.Errorf("wait for another fetch of the jar: %w", context.Cause(ctx))
+	}
+	if _, err := os.Stat(jar); err == nil {
+		return nil
+	}
+	return copyArtifact(ctx, mvn, dir, jar)
+}
+
+// copyArtifact has Maven copy the artifact into a new folder in dir. The copy becomes jar only if
+// its digest is right, so no process sees half a jar.
+func copyArtifact(ctx context.Context, mvn, dir, jar string) (err error) {
 	fresh, err := os.MkdirTemp(dir, "fetch-")
 	if err != nil {
 		return uncacheable(err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gofrs/flock"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -149,14 +150,15 @@ func TestLocateRefusesAWrongJar(t *testing.T) {
 		require.ErrorContains(t, err, "remove the file to have it fetched again")
 		require.FileExists(t, filepath.Join(cache, "viewstamp", jarName), "it is not ours to remove")
 	})
-	t.Run("as it was fetched, and nothing is left in the cache", func(t *testing.T) {
+	t.Run("as it was fetched, and only the lock is left in the cache", func(t *testing.T) {
 		t.Parallel()
 		place, cache := stage{java: "java-17", mvn: "mvn-wrong"}.surroundings(t)
 		_, err := place.locate(t.Context())
 		require.ErrorIs(t, err, ErrWrongJar)
 		left, err := os.ReadDir(filepath.Join(cache, "viewstamp"))
 		require.NoError(t, err)
-		require.Empty(t, left)
+		require.Len(t, left, 1)
+		require.Equal(t, lockName, left[0].Name())
 	})
 	t.Run("when Maven says yes and copies nothing", func(t *testing.T) {
 		t.Parallel()
@@ -165,6 +167,24 @@ func TestLocateRefusesAWrongJar(t *testing.T) {
 		require.ErrorIs(t, err, fs.ErrNotExist)
 		require.ErrorContains(t, err, "check the fetched jar")
 	})
+}
+
+// Maven would fail here, so a fetch succeeds only if it never starts Maven.
+func TestAFetchWaitsForAnotherOneAndTakesItsJar(t *testing.T) {
+	t.Parallel()
+	place, _ := stage{mvn: "mvn-offline"}.surroundings(t)
+	dir := t.TempDir()
+	jar, other := filepath.Join(dir, jarName), flock.New(filepath.Join(dir, lockName))
+	require.NoError(t, other.Lock())
+	brief, cancel := context.WithTimeout(t.Context(), 3*lockRetry)
+	defer cancel()
+	require.ErrorContains(t, place.fetch(brief, dir, jar), "wait for another fetch")
+
+	ended := make(chan error, 1)
+	go func() { ended <- place.fetch(t.Context(), dir, jar) }()
+	require.NoError(t, os.WriteFile(jar, []byte("fetched by the other process"), 0o600))
+	require.NoError(t, other.Close())
+	require.NoError(t, <-ended)
 }
 
 func TestLocateTakesTheJarOfTheEnvironment(t *testing.T) {

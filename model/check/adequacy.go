@@ -156,7 +156,7 @@ func (s *typed[S, A]) firstDifference(
 	ctx context.Context, other subject, states int,
 ) (*Sight, error) {
 	mutated, ok := other.(*typed[S, A])
-	if !ok {
+	if !ok || mutated.module != s.module {
 		return nil, fmt.Errorf("compare model %s: the two models have different state types",
 			s.model.Name)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/viewstamp/viewstamp/model/atomic"
 	"github.com/viewstamp/viewstamp/model/consumergroups"
 	"github.com/viewstamp/viewstamp/model/explore"
+	"github.com/viewstamp/viewstamp/model/internal/boxed"
 	"github.com/viewstamp/viewstamp/model/internal/clocks"
 	"github.com/viewstamp/viewstamp/model/internal/core"
 	"github.com/viewstamp/viewstamp/model/internal/durable"
@@ -79,14 +80,14 @@ var modelled = slices.Sorted(maps.Keys(subjects))
 // their counterexamples are kept as text only.
 func plain[C, S any, A explore.Action, K ~scaffold.ActionCall](
 	configure func(spec.Cfg) (C, error), model func(C) explore.Model[S, A],
-	calls func(C) []K, extensions ...func(*typed[S, A], C),
+	calls func(C) []K, extensions ...func(*boxedSubject, C),
 ) func(spec.Cfg) (subject, error) {
 	return func(cfg spec.Cfg) (subject, error) {
 		config, err := configure(cfg)
 		if err != nil {
 			return nil, err
 		}
-		s := newTyped(model(config), calls(config))
+		s := newTyped(box(model(config)), calls(config))
 		for _, extend := range extensions {
 			extend(s, config)
 		}
@@ -101,19 +102,17 @@ func newTyped[S any, A explore.Action, K ~scaffold.ActionCall](m explore.Model[S
 	return s
 }
 
-func keepPartitionPath(
-	s *typed[partitionlog.PartitionState, partitionlog.PartitionAction], _ partitionlog.Config,
-) {
-	type step = explore.Step[partitionlog.PartitionState, partitionlog.PartitionAction]
-	s.keep = func(c *Counterexample, path []step) { c.Partition = path }
+func keepPartitionPath(s *boxedSubject, _ partitionlog.Config) {
+	s.keep = func(c *Counterexample, path []explore.Step[any, boxed.Action]) {
+		c.Partition = unboxPath[partitionlog.PartitionState, partitionlog.PartitionAction](path)
+	}
 }
 
-func spaceLiveness(s *typed[logspace.State, logspace.Action], config logspace.Config) {
-	s.liveness.fairness, s.liveness.properties = logspace.Fairness(config), logspace.Progress(config)
+func spaceLiveness(s *boxedSubject, config logspace.Config) {
+	s.liveness = boxLiveness(logspace.Fairness(config), logspace.Progress(config))
 	s.liveness.rounds = true // Before any op commits, state records alone may cycle through the log.
 }
 
-func membershipLiveness(s *typed[membership.State, membership.Action], config membership.Config) {
-	s.liveness.fairness = membership.Fairness(config)
-	s.liveness.properties = membership.Progress(config)
+func membershipLiveness(s *boxedSubject, config membership.Config) {
+	s.liveness = boxLiveness(membership.Fairness(config), membership.Progress(config))
 }

@@ -100,7 +100,7 @@ func FollowLogs[S any, A Action](
 		return nil, fmt.Errorf("follow a trace in model %q: %w", m.Name, err)
 	}
 	ignored := map[string]bool{}
-	files, err := readFiles[A](logs, f.variables, ignored)
+	files, err := readFiles(logs, actionType(m), f.variables, ignored)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"time"
 
@@ -38,8 +39,8 @@ type logFile struct {
 }
 
 // readFiles returns the entries of each log. It adds the names of unknown fields to ignored.
-func readFiles[A Action](
-	logs []Log, variables []string, ignored map[string]bool,
+func readFiles(
+	logs []Log, action reflect.Type, variables []string, ignored map[string]bool,
 ) (files []logFile, err error) {
 	for _, log := range logs {
 		prefix := ""
@@ -59,7 +60,7 @@ func readFiles[A Action](
 		}
 		file := logFile{entries: make([]entry, len(records))}
 		for i, record := range records {
-			e := entryOf[A](record, variables, ignored)
+			e := entryOf(record, action, variables, ignored)
 			e.isITF, e.place = isITF, fmt.Sprintf("%sstate %d", prefix, i+1)
 			file.entries[i] = e
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -118,7 +119,9 @@ func readJSONValues(text []byte) (values []any, cutAt int, err error) {
 
 // entryOf picks the action and the variables from a record. It adds the names of the other fields
 // to ignored.
-func entryOf[A Action](record itfObject, variables []string, ignored map[string]bool) entry {
+func entryOf(
+	record itfObject, action reflect.Type, variables []string, ignored map[string]bool,
+) entry {
 	fields := maps.Clone(record)
 	take := func(name string) any {
 		if slices.Contains(variables, name) {
@@ -147,7 +150,7 @@ func entryOf[A Action](record itfObject, variables []string, ignored map[string]
 			delete(fields, name)
 			e.action, e.args = e.label, args
 			e.label += "(" + lists.Join(args, ",", argumentText) + ")"
-		} else if named, ok := fields[name].(itfObject); ok && takeFields[A](named, e.fields) {
+		} else if named, ok := fields[name].(itfObject); ok && takeFields(action, named, e.fields) {
 			delete(fields, name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/viewstamp/viewstamp/internal/steplog"
+	"github.com/viewstamp/viewstamp/model/internal/boxed"
 )
 
 // An entry of a trace may give any part of an action's arguments. A model has no list of them, so
@@ -80,10 +81,21 @@ func argumentValue(text string) any {
 	return text
 }
 
-// takeFields copies the named arguments that are fields of A, regardless of case, and that have the
-// field's kind. It reports whether all of them are.
-func takeFields[A Action](named, fields itfObject) (all bool) {
-	action := reflect.TypeFor[A]()
+// actionType returns the Go type of a model's actions. The built-in models box their actions, so
+// the type is then that of a step out of an initial state.
+func actionType[S any, A Action](m Model[S, A]) reflect.Type {
+	found := reflect.TypeFor[A]()
+	if found == reflect.TypeFor[boxed.Action]() {
+		for _, s := range m.Init() {
+			m.Next(s, func(action A, _ S) { found = reflect.TypeOf(action) })
+		}
+	}
+	return found
+}
+
+// takeFields copies the named arguments that are fields of the type action, regardless of case, and
+// that have the field's kind. It reports whether all of them are.
+func takeFields(action reflect.Type, named, fields itfObject) (all bool) {
 	if action.Kind() != reflect.Struct {
 		return false
 	}

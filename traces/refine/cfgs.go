@@ -11,9 +11,9 @@ import (
 // Cfg is a search with a name and a place in the tiers of spec/manifest.json.
 type Cfg struct {
 	Name string
-	// Nightly: too long for each run.
+	// Nightly is set for a search of many minutes, which has its own suite in "make nightly".
 	Nightly bool
-	// Verify: part of a run of everything.
+	// Verify is set for a search that is part of "viewstamp verify --full".
 	Verify bool
 	Bounds Bounds
 	// Walks, if not zero, is the number of random walks that take the place of the search, and
@@ -37,7 +37,7 @@ func vsrCfgs() []Cfg {
 			Bounds: Bounds{Replicas: 1, Requests: 2, Views: 2, Crashes: 2},
 		},
 		{
-			Name:   "core-011-unreduced",
+			Name: "core-011-unreduced", Verify: true,
 			Bounds: Bounds{Replicas: 3, Views: 1, Crashes: 1, Full: true},
 		},
 		{
@@ -49,7 +49,7 @@ func vsrCfgs() []Cfg {
 			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Crashes: 1, EarlyPrepare: true},
 		},
 		{
-			Name: "core-early-walks", Walks: 100, Steps: 1000,
+			Name: "core-early-walks", Verify: true, Walks: 100, Steps: 1000,
 			Bounds: Bounds{Replicas: 3, Requests: 12, Views: 8, Crashes: 6, EarlyPrepare: true},
 		},
 		{

@@ -15,7 +15,7 @@ func transferCfgs() []Cfg {
 			Bounds: Bounds{Replicas: 3, Requests: 2, Checkpoints: 1, Suffix: 1},
 		},
 		{
-			Name:   "core-transfer-110",
+			Name: "core-transfer-110", Verify: true,
 			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
 		},
 		{
@@ -25,7 +25,7 @@ func transferCfgs() []Cfg {
 			},
 		},
 		{
-			Name:   "core-wipe-110",
+			Name: "core-wipe-110", Verify: true,
 			Bounds: Bounds{Replicas: 3, Requests: 1, Views: 1, Wipes: 1},
 		},
 		{

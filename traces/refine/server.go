@@ -13,18 +13,18 @@ import (
 func serverCfgs() []Cfg {
 	return []Cfg{
 		{
-			Name:   "core-server-101",
+			Name: "core-server-101", Verify: true,
 			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Crashes: 1, Checkpoints: 1, Suffix: 1},
 		},
 		{
-			Name: "core-server-walks", Walks: 100, Steps: 1000,
+			Name: "core-server-walks", Verify: true, Walks: 100, Steps: 1000,
 			Bounds: Bounds{
 				Server: true, Replicas: 3, Requests: 8, Views: 6, Crashes: 4, Wipes: 1, Checkpoints: 4,
 				Chunks: 2, Suffix: 1,
 			},
 		},
 		{
-			Name:   "core-server-110",
+			Name: "core-server-110", Verify: true,
 			Bounds: Bounds{Server: true, Replicas: 3, Requests: 1, Views: 1, Checkpoints: 1, Suffix: 1},
 		},
 	}

@@ -20,6 +20,14 @@ export GOFLAGS ?= -buildvcs=false
 # Patterns skip what is named testdata, and one such folder has tests of its own.
 PACKAGES := ./... ./traces/testdata
 
+# The tests of these packages start real processes, or programs that read the tree. Go's test cache
+# does not see what such a process reads, so they have a target of their own that never uses it.
+PROCESSES := ./cmd/internal/cli/member ./docs ./examples/go ./impl/node ./traces/mutants
+MODULE = $(shell $(GO) list -m)
+IN_PROCESS = $(filter-out $(PROCESSES:./%=$(MODULE)/%),$(shell $(GO) list $(PACKAGES)))
+
+EXAMPLE_MODULES := $(dir $(wildcard examples/*/go.mod))
+
 RACE := ./impl/... ./internal/runtime/... ./linearizability/... ./replicate
 
 # The searches and simulators allocate quickly, and a larger heap saves CPU time. The linter
@@ -46,25 +54,29 @@ quick: ## A small sample of verify.
 verify-full: ## Every cfg in TLC and all seeds; or one part: make verify-full SHARD=2/8
 	$(VIEWSTAMP) verify --full $(if $(SHARD),--shard $(SHARD))
 
-prove-liveness: ## The proofs that verify leaves out; needs Java and z3.
-	$(VIEWSTAMP) prove --confirm 300 CommitWalk Failover VSRLive
+test: ## The short tests. They need only Go, and a package that has not changed is not run again.
+	@# Tests with sockets mostly wait, so more of them run at once than two cores suggest.
+	@$(GOTEST) -short -parallel=4 $(IN_PROCESS)
 
-test: ## The tests, shuffled, without their long variants.
-	@# The tests of real processes mostly wait, so more of them run at once than two cores suggest.
-	@$(GOTEST) -short -shuffle=on -parallel=4 $(PACKAGES)
+test-processes: ## The short tests that start real processes, and the manual's commands.
+	@$(GOTEST) -short -count=1 -parallel=4 $(PROCESSES)
 
-test-full: ## The tests with their long variants.
-	@$(GOTEST) -timeout=30m -shuffle=on $(PACKAGES)
+test-full: ## All tests, with their long variants, shuffled; some need Java and z3.
+	@$(GOTEST) -timeout=1h -shuffle=on $(PACKAGES)
 
 compat: ## Compare this tree with each release: names, commands and stored data.
-	@$(GOTEST) ./cmd/tidy/compat
+	@$(GOTEST) -count=1 ./cmd/tidy/compat
 
-mutants: ## Check that each patch mutant compiles.
-	@$(GOTEST) -run=EachPatch ./traces/mutants
+nightly: ## All checks that the gate lacks, unless they are current; hours: SUITES='proof lab/1'
+	@$(GO) build -o out/bin/ ./cmd/internal/nightly
+	@PATH="$$PATH:$(CURDIR)/out/kubernetes/bin" exec out/bin/nightly $(ARGS) $(SUITES)
 
-examples: ## Test the example replicas in Python and Go, and the library on bbolt.
-	@VIEWSTAMP_EXAMPLES=ci $(GOTEST) ./examples/go
-	@$(GO) -C examples/boltkv test -short ./...
+nightly-status: ## Print the suites that are not current; fail on a failed one or a stale proof.
+	@$(GO) run ./cmd/internal/nightly -status
+
+examples: ## Test the example replicas in Python and Go, and the examples that are modules.
+	@VIEWSTAMP_EXAMPLES=ci $(GOTEST) -count=1 ./examples/go
+	@for module in $(EXAMPLE_MODULES); do $(GO) -C "$$module" test -count=1 -timeout=1h ./...; done
 
 examples-full: ## The same with 1,000 seeds for each group size and every bug in both languages.
 	VIEWSTAMP_EXAMPLES=full $(GO) test -count=1 -timeout=2h -v ./examples/go
@@ -101,7 +113,8 @@ test-systemd: ## The manual's deployment, in a container; needs root and systemd
 	VIEWSTAMP_DOCS=systemd $(DOCSTEST)
 
 lint-shell: ## ShellCheck on all shell scripts.
-	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run $$(find examples -name '*.sh')
+	shellcheck --external-sources --source-path=SCRIPTDIR .ci/run .ci/install \
+		$$(find examples -name '*.sh')
 
 lint-python: out/python/installed ## ruff on all Python code, and mypy on the examples.
 	out/python/bin/ruff check .
@@ -138,10 +151,17 @@ picture: .ci/node_modules/installed ## Regenerate the README's picture of the pl
 	npm ci --prefix .ci --ignore-scripts --no-audit --no-fund --loglevel=error
 	touch $@
 
-nightly: ## Every fault, flipped bit and counterexample, of which test and verify try some.
+test-counterexamples: ## Follow each mutant's counterexample in TLC; the tests try some.
 	@VIEWSTAMP_COUNTEREXAMPLES=1 $(GOTEST) -timeout=1h -run=EachMutantsCounterexample \
 		./cmd/viewstamp/verify
+
+test-coverage: ## Measure how often the simulators reach what a range of seeds must cover.
+	@VIEWSTAMP_COVERAGE=1 $(GOTEST) -timeout=2h -run=CommonEnough ./cmd/viewstamp/verify
+
+test-unreduced: ## Check the reductions of the search of cores, with state transfer.
 	@VIEWSTAMP_UNREDUCED=1 $(GOTEST) -timeout=1h -run=UnreducedShowsOf ./traces/refine
+
+test-faults: ## Every fault and flipped bit of the storage, of which the tests try some.
 	@VIEWSTAMP_FAULT_MATRIX=1 $(GOTEST) -timeout=3h -run='Matrix|Flipped|NoFault|FormatIs' $(MATRIX)
 
 race: ## The product and the history checkers under the race detector.
@@ -152,10 +172,11 @@ lint: ## Linters and formatters, at the version in .ci/tools.mod.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
 	bin/golangci-lint run $(PACKAGES)
 
-lint-peers: ## The same linters on the benchmark's peers and examples/boltkv, which are modules.
+lint-modules: ## The same linters on the other modules: the benchmark's peers and the examples.
 	GOFLAGS=-buildvcs=false $(GO) build -modfile=.ci/tools.mod -o bin/ $(LINTER)
-	cd bench/peers && ../../bin/golangci-lint run ./...
-	cd examples/boltkv && ../../bin/golangci-lint run ./...
+	for module in bench/peers $(EXAMPLE_MODULES); do \
+		(cd "$$module" && "$(CURDIR)/bin/golangci-lint" run ./...); \
+	done
 
 tidy: ## House rules; `go run ./cmd/tidy -rules` lists them.
 	@$(GO) run ./cmd/tidy
@@ -203,7 +224,7 @@ lab: ## Real nodes under lasting faults; needs root: make lab LAB='star mute.3' 
 sim: ## One run of the simulator: make sim SEED=7
 	$(VIEWSTAMP) sim run --seed $(SEED)
 
-ci: ## What CI runs.
+ci: ## The gate, which CI runs for every commit.
 	@.ci/run
 
 # The packages whose tests take -update.
@@ -213,7 +234,8 @@ GOLDEN = $(sort $(dir $(shell grep -rlE '"update", false' --include='*_test.go' 
 MATRIX = $(sort $(dir $(shell grep -rl VIEWSTAMP_FAULT_MATRIX --include='*_test.go' .)))
 
 .PHONY: examples examples-defects examples-full interop interop-crate lint-python lint-shell
-.PHONY: bench-node lint-peers test-docs test-install test-slurm test-kubernetes test-systemd
+.PHONY: bench-node lint-modules test-docs test-install test-slurm test-kubernetes test-systemd
 .PHONY: playground lint-web test-web picture
-.PHONY: verify-full prove-liveness test-full compat mutants lab members
+.PHONY: verify-full test-processes test-full compat lab members nightly-status
+.PHONY: test-counterexamples test-coverage test-unreduced test-faults
 .PHONY: help verify quick test nightly race lint tidy vet fuzz bench golden docs soak sim ci

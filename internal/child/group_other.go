@@ -5,6 +5,7 @@ package child
 import (
 	"os"
 	"os/exec"
+	"time"
 )
 
 // Shell returns a command that runs a command line in the system's shell.
@@ -15,3 +16,6 @@ func isolate(*exec.Cmd) {}
 func kill(p *os.Process) {
 	_ = p.Kill() // The process may be gone.
 }
+
+// terminate does nothing, because this system has no signal that asks a program to end.
+func terminate(*os.Process, time.Duration) {}

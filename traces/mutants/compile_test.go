@@ -22,7 +22,7 @@ import (
 func TestEachPatchCompiles(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("long; make mutants runs it")
+		t.Skip("long; make test-full runs it")
 	}
 	root, patches := tree(t)
 	source := loadSource(t, root)

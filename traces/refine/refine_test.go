@@ -133,7 +133,7 @@ func TestTheReducedSearchShowsWhatTheUnreducedShows(t *testing.T) {
 	}
 }
 
-// The same where somebody fetches a checkpoint, which takes a minute: make nightly does it.
+// The same where somebody fetches a checkpoint, which takes a minute: make test-unreduced.
 func TestTheReducedSearchShowsWhatTheUnreducedShowsOfTransfers(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("VIEWSTAMP_UNREDUCED") == "" {

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/cli"
 )
 
 // childVariable holds the job of a child process, as JSON.
@@ -62,9 +64,12 @@ func runParent(ctx context.Context) (status int, err error) {
 	list := flag.Bool("list", false, "print the names of the scenarios")
 	explain := flag.Bool("describe", false, "print what happens in each scenario")
 	check := flag.Bool("check", false, "only check that this machine can run the lab")
+	shard := cli.Shard{Index: 1, Count: 1}
+	flag.Var(&shard, "shard", "run only part `I/N` of the scenarios, counted from 1")
 	flag.Parse()
 	j.OtherServer = *server != ""
 	selected, err := selectTrials(flag.Args())
+	selected = partOf(selected, shard)
 	switch {
 	case err != nil:
 		return 0, err
@@ -101,6 +106,14 @@ func runParent(ctx context.Context) (status int, err error) {
 		return 0, err
 	}
 	return summarize(os.Stdout, runAll(ctx, j, built, selected, *jobs), j.Logs), nil
+}
+
+// partOf deals the trials out to the shards in turn, so that each gets some of the long ones.
+func partOf(trials []trial, shard cli.Shard) (part []trial) {
+	for i := shard.Index - 1; i < len(trials); i += shard.Count {
+		part = append(part, trials[i])
+	}
+	return part
 }
 
 // buildAll returns the programs of the trials, by workload.

@@ -16,7 +16,7 @@ import (
 
 // TLC and the Go model say the same of each mutant's counterexample: both refuse it at the same
 // event, or both explain it, where what is wrong is in nothing that a trace shows. To find them
-// all takes a minute: 'make nightly' does.
+// all takes a minute: make test-counterexamples does.
 func TestTLCAgreesAboutEachMutantsCounterexample(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("VIEWSTAMP_COUNTEREXAMPLES") == "" {

@@ -52,8 +52,8 @@
 //   - TLC trace validation: TLC and the Go validator accept the same traces and reject at the same
 //     line.
 //   - TLC mutants: TLC finds the manifest's violation for the spec mutants.
-//   - proofs: Z3 checks the safety proofs of all four modules, and TLC confirms them on 300 states
-//     of each instance, or 2,000 in full (not in quick). Only full has the liveness proofs.
+//   - proofs: Z3 checks every proof, and TLC confirms it on 2,000 states of each instance (full
+//     only).
 //   - code mutants: the named test catches a patch of the production code.
 //
 // Only the full set requires the simulators and the random walks of cores to reach every listed

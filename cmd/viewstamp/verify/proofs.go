@@ -12,20 +12,13 @@ import (
 // proofCost estimates the CPU seconds of one proof.
 const proofCost = 30
 
-// safetyProofs lists the proofs that the default sizes check. The others are those of liveness.
-var safetyProofs = []string{"Membership", "Merge", "Paper", "VSR"}
-
 // planProofs returns the section that checks the proof modules, if the sizes include it.
 func planProofs(sizes Sizes, models *Models) []Section {
 	if sizes.proofStates == 0 {
 		return nil
 	}
-	modules := safetyProofs
-	if sizes.allProofs {
-		modules = prove.Proved(spec.Files())
-	}
 	var all []Job
-	for _, module := range modules {
+	for _, module := range prove.Proved(spec.Files()) {
 		reproduce := fmt.Sprintf("viewstamp prove %s --confirm %d", module, sizes.proofStates)
 		job := runner.NewJob("prove/"+module, prove.Engine, reproduce,
 			func(ctx context.Context, c *Check) error {

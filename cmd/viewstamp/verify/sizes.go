@@ -59,8 +59,6 @@ type Sizes struct {
 
 	// proofStates is the most states of an instance on which TLC confirms a proof. 0 omits the proofs.
 	proofStates int
-	// allProofs adds the proofs of liveness to those of safety.
-	allProofs bool
 }
 
 // liveGraphMax is the largest state graph that TLC writes, in distinct states.
@@ -70,7 +68,6 @@ const liveGraphMax = 20_000
 func Full() Sizes {
 	return Sizes{
 		proofStates: prove.DefaultStates,
-		allProofs:   true,
 		Clean:       func(c spec.Cfg) bool { return c.IsClean() && c.Tier == spec.TierCI },
 		CleanTLC:    func(c spec.Cfg) bool { return c.IsClean() && c.TierTLC == spec.TierCI },
 		Mutants:     func(c spec.Cfg) bool { return !c.IsClean() },
@@ -92,6 +89,7 @@ func Full() Sizes {
 
 // Default returns the sizes of "viewstamp verify". The Go models check the same cfgs as in
 // [Full]. TLC checks the cheapest cfgs of every module, and the other layers run fewer seeds.
+// The proofs are left out.
 func Default() Sizes {
 	s, quick := Full(), Quick()
 	s.CleanTLC = cheapest(1, s.CleanTLC, quick.CleanTLC)
@@ -100,11 +98,9 @@ func Default() Sizes {
 		return c.Golden && c.Distinct <= 1500 && c.Module != "Core"
 	}
 	s.Graphs = cheapest(1, small, quick.Graphs)
-	s.proofStates, s.allProofs = 300, false
+	s.proofStates = 0
 	s.Judges, s.ModelCoverage = false, true
-	s.Core = func(c refine.Cfg) bool {
-		return c.Verify && c.Name != "core-210" && c.Name != "core-transfer-200" // The largest two.
-	}
+	s.Core = func(c refine.Cfg) bool { return c.Verify && !slices.Contains(longSearches, c.Name) }
 	s.CoreWalks = 20
 	s.EdgesOf, s.Walks, s.Goals, s.Recorded = "ci-110", 200, 2, 400
 	s.ControlTraces, s.ControlsEach = 10, 3
@@ -114,6 +110,12 @@ func Default() Sizes {
 	s.Partitions, s.Sessions = 30, 150
 	s.CodeMutants = quick.CodeMutants
 	return s
+}
+
+// longSearches lists the searches of cores that take too long for the default set.
+var longSearches = []string{
+	"core-210", "core-011-unreduced", "core-early-walks", "core-transfer-200", "core-transfer-110",
+	"core-wipe-110", "core-server-110",
 }
 
 // cheapest selects, for each module, the n cfgs accepted by keep that cost TLC the least.

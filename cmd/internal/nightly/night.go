@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// state says what the record knows about a suite as the tree has it now.
+type state string
+
+const (
+	stateCurrent   state = "current"
+	stateFailed    state = "failed"
+	stateUndecided state = "undecided"
+	stateStale     state = "stale"
+	stateNeverRun  state = "never run"
+)
+
+// night decides which suites run, and keeps the record.
+type night struct {
+	// suites are all suites of the tree, and hashes has the present hash of each.
+	suites []suite
+	hashes map[string]string
+	// record is saved in file after each suite.
+	record record
+	file   string
+	// out gets one line for each suite that runs, and a summary.
+	out io.Writer
+}
+
+func newNight(t *tree, suites []suite, file string, out io.Writer) (*night, error) {
+	r, err := readRecord(file)
+	if err != nil {
+		return nil, err
+	}
+	n := &night{suites: suites, hashes: map[string]string{}, record: r, file: file, out: out}
+	for _, s := range suites {
+		if n.hashes[s.name], err = t.hash(s); err != nil {
+			return nil, err
+		}
+	}
+	maps.DeleteFunc(n.record, func(name string, _ entry) bool { return n.hashes[name] == "" })
+	return n, nil
+}
+
+// state returns the state of a suite. A failure stays until the suite has run again, because a
+// change of its inputs need not be the repair.
+func (n *night) state(s suite) state {
+	latest, hasRun := n.record[s.name]
+	switch {
+	case !hasRun:
+		return stateNeverRun
+	case latest.verdict == failed:
+		return stateFailed
+	case latest.hash != n.hashes[s.name]:
+		return stateStale
+	case latest.verdict == undecided:
+		return stateUndecided
+	}
+	return stateCurrent
+}
+
+// selected returns the suites that have one of the names or lie below one. No names select all.
+func (n *night) selected(names []string) ([]suite, error) {
+	for _, name := range names {
+		if !slices.ContainsFunc(n.suites, func(s suite) bool { return within(s.name, name) }) {
+			return nil, fmt.Errorf("unknown suite %q; make nightly ARGS=-list prints the names", name)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(n.suites), func(s suite) bool {
+		return len(names) > 0 && !withinAny(s.name, names)
+	}), nil
+}
+
+// status prints the suites that are not current, and returns the exit status of the gate.
+func (n *night) status() int {
+	byState, blocking := map[state][]string{}, []string{}
+	for _, s := range n.suites {
+		now := n.state(s)
+		byState[now] = append(byState[now], s.name)
+		if now == stateFailed || now != stateCurrent && s.family() == proofFamily {
+			blocking = append(blocking, s.name)
+		}
+	}
+	for _, now := range []state{stateFailed, stateUndecided, stateStale, stateNeverRun} {
+		if names := byState[now]; len(names) > 0 {
+			fmt.Fprintf(n.out, "%s: %s\n", now, strings.Join(names, " "))
+		}
+	}
+	fmt.Fprintf(n.out, "nightly: %d of %d suites are current\n", len(byState[stateCurrent]),
+		len(n.suites))
+	if len(blocking) > 0 {
+		fmt.Fprintf(n.out, "A suite has failed, or a proof is not current. Run this, and commit %s:\n"+
+			"  make nightly SUITES='%s'\n", recordFile, strings.Join(blocking, " "))
+		return exitFailed
+	}
+	return exitPassed
+}
+
+// run runs those of the suites that are not current, or all if again is set. execute returns an
+// empty verdict if the suite could not run or was interrupted, and the record then stays as it is.
+func (n *night) run(
+	ctx context.Context, suites []suite, again bool,
+	execute func(context.Context, suite) (v verdict, detail string),
+) (status int, err error) {
+	counts, unchanged := map[verdict]int{}, 0
+	for _, s := range suites {
+		if !again && n.state(s) == stateCurrent {
+			unchanged++
+			continue
+		}
+		if ctx.Err() != nil {
+			continue
+		}
+		v, detail := execute(ctx, s)
+		if v == "" {
+			fmt.Fprintf(n.out, "nightly: %s SKIPPED: %s\n", s.name, detail)
+			continue
+		}
+		fmt.Fprintf(n.out, "nightly: %s %s %s\n", s.name, v, detail)
+		counts[v]++
+		n.record[s.name] = entry{verdict: v, hash: n.hashes[s.name]}
+		if err := n.record.write(n.file); err != nil {
+			return 0, err
+		}
+	}
+	notRun := len(suites) - unchanged - counts[passed] - counts[failed] - counts[undecided]
+	fmt.Fprintf(n.out, "nightly: %d passed, %d unchanged, %d failed, %d undecided, %d not run\n",
+		counts[passed], unchanged, counts[failed], counts[undecided], notRun)
+	switch {
+	case counts[failed] > 0:
+		return exitFailed, nil
+	case counts[undecided]+notRun > 0:
+		return exitUndecided, nil
+	}
+	return exitPassed, nil
+}

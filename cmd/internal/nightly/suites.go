@@ -1,0 +1,284 @@
+package main
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/viewstamp/viewstamp/cmd/internal/prove"
+	"github.com/viewstamp/viewstamp/spec"
+	"github.com/viewstamp/viewstamp/traces/refine"
+)
+
+// suite is the unit that runs, is recorded and is skipped as a whole.
+type suite struct {
+	// name is FAMILY/MEMBER, or a single word.
+	name string
+	// commands run in turn, each in a shell at the root of the tree, until one does not pass. The
+	// programs viewstamp and lab on their PATH are built from the tree.
+	commands []string
+	// needs are the programs that must be on the PATH, and needsRoot if the user must be root.
+	needs []string
+	// inputs are the files that can change the verdict.
+	inputs inputs
+}
+
+const (
+	// needsRoot stands among the needs of a suite for the rights of root.
+	needsRoot = "root"
+	// proofFamily has the suites that the gate requires to be current.
+	proofFamily = "proof"
+	// fullShards and labShards divide the full set and the lab into suites of some ten minutes.
+	fullShards, labShards = 4, 8
+)
+
+var (
+	needsTLC   = []string{"java", "javac"}
+	needsProof = []string{"java", "javac", "z3"}
+	needsLab   = []string{needsRoot, "ip", "nft", "mkfs.ext4", "busybox"}
+)
+
+func (s suite) family() string {
+	family, _, _ := strings.Cut(s.name, "/")
+	return family
+}
+
+// allSuites returns the suites in the order in which they run. Those that a change is most likely
+// to break come first, and the hours of model checking come last.
+func allSuites(t *tree) ([]suite, error) {
+	manifest, err := spec.Read()
+	if err != nil {
+		return nil, err
+	}
+	proofs, err := proofSuites()
+	if err != nil {
+		return nil, err
+	}
+	pages, err := pageSuites(t.fsys, t.files)
+	if err != nil {
+		return nil, err
+	}
+	cfgs, err := cfgSuites(manifest)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(proofs, testSuites(t), fullSuites(), targetSuites(), pages, labSuites(),
+		coreSuites(), cfgs), nil
+}
+
+// proofSuites returns one suite for each proof. A stale proof stops the gate, so the inputs are
+// only the modules, their parser and the prover, and not all that the prover imports.
+func proofSuites() ([]suite, error) {
+	var suites []suite
+	for _, module := range prove.Proved(spec.Files()) {
+		files, err := moduleFiles(module + prove.Suffix)
+		if err != nil {
+			return nil, err
+		}
+		suites = append(suites, suite{
+			name:     proofFamily + "/" + module,
+			commands: []string{"viewstamp prove --confirm 300 " + module},
+			needs:    needsProof,
+			inputs:   inputs{sources: append(files, "cmd/internal/prove", "internal/sany")},
+		})
+	}
+	return suites, nil
+}
+
+// testSuites returns one suite of long tests for each top-level folder that has tests.
+func testSuites(t *tree) []suite {
+	var suites []suite
+	for _, folder := range t.testedFolders() {
+		packages, in := "./"+folder+"/...", inputs{tests: []string{folder}}
+		switch folder {
+		case "cmd", "docs", "examples":
+			in = inputs{code: true, prose: true} // These tests build programs and read the manual.
+		case "traces":
+			// A pattern skips a folder named testdata. The tests of the mutants compile the server.
+			packages, in = packages+" ./traces/testdata", inputs{code: true}
+		}
+		suites = append(suites, suite{
+			name:     "tests/" + folder,
+			commands: []string{fmt.Sprintf("make test-full PACKAGES='%s'", packages)},
+			needs:    needsProof,
+			inputs:   in,
+		})
+	}
+	for _, folder := range []string{"impl", "internal/runtime", "linearizability", "replicate"} {
+		suites = append(suites, suite{
+			name:     "race/" + path.Base(folder),
+			commands: []string{"make race RACE=./" + folder + "/..."},
+			needs:    []string{"cc"},
+			inputs:   inputs{tests: []string{folder}},
+		})
+	}
+	return suites
+}
+
+// fullSuites returns the shards of "viewstamp verify --full", and the mutants that it leaves out.
+func fullSuites() []suite {
+	var suites []suite
+	for shard := 1; shard <= fullShards; shard++ {
+		suites = append(suites, suite{
+			name:     fmt.Sprint("full/", shard),
+			commands: []string{fmt.Sprintf("viewstamp verify --full --shard %d/%d", shard, fullShards)},
+			needs:    needsProof,
+			inputs:   inputs{code: true},
+		})
+	}
+	return append(suites, suite{
+		name:     "mutants/code",
+		commands: []string{"viewstamp check --code-mutants"},
+		inputs:   inputs{code: true},
+	}, suite{
+		name:     "mutants/swarm",
+		commands: []string{"viewstamp check --code-mutants --by-swarm"},
+		inputs:   inputs{code: true},
+	})
+}
+
+// targetSuites returns the suites that are one target of the Makefile each.
+func targetSuites() []suite {
+	target := func(name string, in inputs, needs ...string) suite {
+		return suite{name: name, commands: []string{"make " + name}, needs: needs, inputs: in}
+	}
+	code, storage := inputs{code: true}, inputs{tests: []string{"impl"}}
+	return []suite{
+		target("test-web", code, "npm", "chromium"),
+		target("interop", code, "python3"),
+		target("interop-crate", code, "cargo"),
+		target("examples", code, "python3"),
+		target("examples-full", code, "python3"),
+		target("test-coverage", inputs{tests: []string{"cmd/viewstamp/verify"}}),
+		target("test-counterexamples", inputs{tests: []string{"cmd/viewstamp/verify"}}, needsTLC...),
+		target("test-unreduced", inputs{tests: []string{"traces/refine"}}),
+		target("test-faults", storage),
+		target("soak", storage),
+		target("members", code),
+		target("fuzz", code),
+	}
+}
+
+// places describes, for each kind of slow block in the manual, the target that runs it.
+var places = map[string]struct {
+	target string
+	needs  []string
+}{
+	"long":       {"test-docs", slices.Concat(needsProof, []string{"mvn", "python3"})},
+	"clone":      {"test-install", []string{"git", "java"}},
+	"slurm":      {"test-slurm", []string{needsRoot, "slurmd"}},
+	"kubernetes": {"test-kubernetes", []string{"etcd", "kube-apiserver", "kubectl"}},
+	"systemd":    {"test-systemd", []string{needsRoot, "systemd-nspawn"}},
+}
+
+// pageSuites returns one suite for each page of the manual and each kind of slow block on it.
+func pageSuites(fsys fs.FS, files []string) ([]suite, error) {
+	var suites []suite
+	for _, file := range files {
+		if file != "README.md" && !(within(file, "docs") && isProse(file)) {
+			continue
+		}
+		text, err := fs.ReadFile(fsys, file)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range slices.Sorted(maps.Keys(places)) {
+			if !strings.Contains(string(text), "\n```console in="+name) {
+				continue
+			}
+			place, page := places[name], strings.ReplaceAll(file, "/", "_")
+			suites = append(suites, suite{
+				name:     "page/" + name + "/" + strings.TrimSuffix(path.Base(file), ".md"),
+				commands: []string{"make " + place.target + " PAGE=" + page},
+				needs:    place.needs,
+				inputs:   inputs{code: true, sources: []string{file}},
+			})
+		}
+	}
+	return suites, nil
+}
+
+// labSuites returns the shards of the lab. Its scenarios mostly wait, so three run at once.
+func labSuites() []suite {
+	var suites []suite
+	for shard := 1; shard <= labShards; shard++ {
+		suites = append(suites, suite{
+			name:     fmt.Sprint("lab/", shard),
+			commands: []string{fmt.Sprintf("lab -jobs 3 -shard %d/%d", shard, labShards)},
+			needs:    needsLab,
+			inputs: inputs{
+				programs: []string{"cmd/internal/lab", "cmd/viewstamp"},
+				sources:  []string{"examples", "docs/how-to/operate.md"},
+			},
+		})
+	}
+	return suites
+}
+
+// coreSuites returns the searches of real cores that the full set leaves out.
+func coreSuites() []suite {
+	var suites []suite
+	for _, cfg := range refine.Cfgs() {
+		if cfg.Nightly {
+			suites = append(suites, suite{
+				name:     "core/" + strings.TrimPrefix(cfg.Name, "core-"),
+				commands: []string{"viewstamp check --core --cfg " + cfg.Name},
+				inputs:   inputs{programs: []string{"traces/refine"}},
+			})
+		}
+	}
+	return suites
+}
+
+// cfgSuites returns the model checks that the full set leaves out. The cfgs of a module share one
+// suite for each engine. A cfg that is long even for the Go model can take TLC a quarter of an
+// hour, and has a suite of its own there.
+func cfgSuites(manifest *spec.Manifest) ([]suite, error) {
+	var suites []suite
+	add := func(name, engine string, cfg spec.Cfg, needs []string, checker ...string) error {
+		at := slices.IndexFunc(suites, func(s suite) bool { return s.name == name })
+		if at < 0 {
+			files, err := moduleFiles(cfg.Module)
+			if err != nil {
+				return err
+			}
+			files = append(files, "spec/manifest/"+cfg.Module+".json", "spec/cfg/"+cfg.Module)
+			at = len(suites)
+			suites = append(suites,
+				suite{name: name, needs: needs, inputs: inputs{sources: append(files, checker...)}})
+		}
+		suites[at].commands = append(suites[at].commands,
+			"viewstamp check --engine "+engine+" --cfg "+cfg.Name)
+		return nil
+	}
+	for _, cfg := range manifest.Select(func(c spec.Cfg) bool { return c.Tier == spec.TierNightly }) {
+		if err := add("go/"+cfg.Module, "go", cfg, nil, "model", "internal/coremodel"); err != nil {
+			return nil, err
+		}
+	}
+	inTLC := func(c spec.Cfg) bool { return c.TierTLC == spec.TierNightly }
+	for _, cfg := range manifest.Select(inTLC) {
+		name := "tlc/" + cfg.Module
+		if cfg.Tier == spec.TierNightly {
+			name += "/" + cfg.Name
+		}
+		// This file pins the version of TLC.
+		if err := add(name, "tlc", cfg, needsTLC, "model/tlc/tools.go"); err != nil {
+			return nil, err
+		}
+	}
+	return suites, nil
+}
+
+// moduleFiles returns the paths of a TLA+ module and of those that it uses.
+func moduleFiles(module string) ([]string, error) {
+	files, err := spec.ModuleFiles(module)
+	var paths []string
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		paths = append(paths, "spec/"+name)
+	}
+	return paths, err
+}

@@ -25,11 +25,11 @@
 //   - Cluster. Three nodes serve the release's data directories with every message, offset, user
 //     and token. From 0.3.0 on, the members of that cluster have changed.
 //   - Library. Three nodes of the library, of which one has replaced another, open the release's
-//     directories with every command.
+//     directories with every command. From 0.4.0 on, their state is on disk, and a backup restores.
 //   - Backup. The release's backup restores to a cluster with the same messages and offsets.
 //   - Files. The release's trace, history and recorded states pass with all their records. Its
 //     saved schedule shows the same violation. A saved search of each module resumes to the right
-//     state count.
+//     state count. Its behaviour of a user's spec passes with all its steps; that needs a JDK.
 //   - State graphs. Each released cfg keeps its number of states and its depth.
 //
 // verify and bench take too long for the list of command lines, so only the check of field names

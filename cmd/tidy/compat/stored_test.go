@@ -90,6 +90,25 @@ func TestTheRecordedStatesOfEachReleaseOpenWhole(t *testing.T) {
 	})
 }
 
+func TestTheStoredBehaviourOfEachReleaseOpensWhole(t *testing.T) {
+	t.Parallel()
+	forEachStored(t, "election/behaviour-00001.jsonl", func(t *testing.T, _, file string) {
+		if _, err := exec.LookPath("javac"); err != nil && os.Getenv("CI") == "" {
+			t.Skip("a user's spec needs a JDK")
+		}
+		p := newProgram(t)
+		folder, err := filepath.Abs(filepath.Dir(file))
+		require.NoError(t, err)
+		conform := func(edit func([]byte) []byte) result {
+			return p.run("trace", "conform", "--json", "--spec", folder, p.copyIn(file, edit))
+		}
+		assert.Equal(t, len(lines(t, file))-1, figure(t, conform(nil), "events"))
+		assert.Equal(t, 1, conform(func(text []byte) []byte {
+			return bytes.Replace(text, []byte(`"args":["n1"]`), []byte(`"args":["n3"]`), 1)
+		}).status, "the negative control")
+	})
+}
+
 // withExampleReplica returns a program whose folder has the example replica in Go, as "node".
 func withExampleReplica(t *testing.T) program {
 	t.Helper()
@@ -158,8 +177,8 @@ func TestTheStoredTraceAndHistoryOfEachReleaseOpenWhole(t *testing.T) {
 	})
 }
 
-// A trace with a change of members has version 2. It need not pass, because the release could
-// check it only against invariants, but it must not be rejected.
+// A trace with a change of members need not pass, because release 0.3.0 could check it only against
+// invariants. It must not be rejected.
 func TestTheStoredTraceWithEpochsOfEachReleaseOpensWhole(t *testing.T) {
 	t.Parallel()
 	forEachStored(t, "members.trace.jsonl.zst", func(t *testing.T, _, file string) {

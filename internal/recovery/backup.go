@@ -9,13 +9,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/viewstamp/viewstamp/impl/checkpoint"
 	"github.com/viewstamp/viewstamp/impl/wire"
-	"github.com/viewstamp/viewstamp/internal/runtime/process"
 )
 
 const (
@@ -81,30 +79,18 @@ func trailer(manifest []byte) []byte {
 // verify then gets the name of the complete temporary file. The file gets its own name last, so a
 // file of that name is always a verified backup.
 func Create(name, cluster string, fill func(*Backup) error, verify func(name string) error) error {
-	if _, err := os.Lstat(name); err == nil {
-		return fmt.Errorf("%s exists: remove it, or choose another name", name)
-	}
-	file, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".partial-")
-	if err != nil {
-		return err
-	}
-	defer func() { _, _ = file.Close(), os.Remove(file.Name()) }() // A backup was synced and renamed.
-	b := &Backup{Manifest{
-		ID: NewID(), Cluster: cluster, Time: time.Now().UTC(), Groups: map[wire.GroupID]Entry{},
-	}, file}
-	if err := fill(b); err != nil {
-		return err
-	}
-	if err := b.finish(); err != nil {
-		return err
-	}
-	if err := verify(file.Name()); err != nil {
-		return err
-	}
-	if err := os.Rename(file.Name(), name); err != nil {
-		return err
-	}
-	return process.SyncParents(name)
+	return CreateFile(name, func(file *os.File) error {
+		b := &Backup{Manifest{
+			ID: NewID(), Cluster: cluster, Time: time.Now().UTC(), Groups: map[wire.GroupID]Entry{},
+		}, file}
+		if err := fill(b); err != nil {
+			return err
+		}
+		if err := b.finish(); err != nil {
+			return err
+		}
+		return verify(file.Name())
+	})
 }
 
 // end returns the offset behind the last group.
